@@ -256,10 +256,13 @@ function(raftlab_lab lab)
   set(solution_options_target solutions_precompiled)
   string(TOUPPER "${CMAKE_BUILD_TYPE}" type)
   separate_arguments(solution_options UNIX_COMMAND "${CMAKE_CXX_FLAGS} ${CMAKE_CXX_FLAGS_${type}} -std=c++${CMAKE_CXX_STANDARD}")
-  get_target_property(options raftlab_flags INTERFACE_COMPILE_OPTIONS)
-  get_target_property(definitions raftlab_flags INTERFACE_COMPILE_DEFINITIONS)
+  # The sources get what CMake would give them as sources of the target LAB, which includes raftlab_flags.
+  get_directory_property(definitions COMPILE_DEFINITIONS)
   list(TRANSFORM definitions PREPEND -D)
-  list(APPEND solution_options ${options} ${definitions} ${raftlab_assert_options} ${raftlab_unfinished_flags} -I${PROJECT_SOURCE_DIR})
+  set(target_options "$<TARGET_PROPERTY:${lab},COMPILE_OPTIONS>"
+      "-D$<JOIN:$<REMOVE_DUPLICATES:$<TARGET_PROPERTY:${lab},COMPILE_DEFINITIONS>>,$<SEMICOLON>-D>"
+      "-I$<JOIN:$<REMOVE_DUPLICATES:$<TARGET_PROPERTY:${lab},INCLUDE_DIRECTORIES>>,$<SEMICOLON>-I>")
+  list(APPEND solution_options ${definitions} ${target_options} ${raftlab_assert_options} ${raftlab_unfinished_flags})
   set(watched_precompiled solutions_precompiled)
   set(unwatched_precompiled unwatched_precompiled)
   foreach(kind watched unwatched)
@@ -289,6 +292,7 @@ function(raftlab_lab lab)
   list(FILTER sources INCLUDE REGEX "/[A-Za-z0-9_.-]+$")
   add_library(${lab}_for_editors OBJECT EXCLUDE_FROM_ALL ${sources})
   target_link_libraries(${lab}_for_editors PRIVATE ${lab})
+  target_compile_options(${lab}_for_editors PRIVATE ${target_options})
   raftlab_watch(${lab}_for_editors)
   set_target_properties(${lab}_for_editors PROPERTIES UNITY_BUILD OFF)
 
@@ -298,7 +302,7 @@ function(raftlab_lab lab)
   set(options ${solution_options} ${raftlab_solution_warnings} ${includes} ${raftlab_race_options} ${raftlab_variables_options}
       ${watched_header})
   file(GENERATE OUTPUT ${PROJECT_BINARY_DIR}/${lab}/compiler_options.txt CONTENT "$<JOIN:${options},\n>\n"
-       TARGET ${solution_options_target})
+       CONDITION $<COMPILE_LANGUAGE:CXX> TARGET ${solution_options_target})
   # LAB_STAFF end
 endfunction()
 

@@ -43,6 +43,9 @@ endfunction()
 # raftlab_request(KEY VALUE...): appends a line for each value to the variable `request`. A value may be a generator expression.
 function(raftlab_request key)
   foreach(value IN LISTS ARGN)
+    if(value MATCHES "TARGET_PROPERTY")  # it expands to a list
+      set(value "$<JOIN:${value},\n${key} >")
+    endif()
     string(APPEND request "${key} ${value}\n")
   endforeach()
   set(request "${request}" PARENT_SCOPE)
@@ -64,6 +67,7 @@ endfunction()
 function(raftlab_describe_solution lab)
   cmake_parse_arguments(ARG EACH_ALONE "" "MOVED;READY" ${ARGN})
   set(request "")
+  raftlab_request(build "${PROJECT_BINARY_DIR}")
   raftlab_request(framework "${solution_framework}")
   raftlab_request(work "${solution_work}")
   raftlab_request(our_folder ${PROJECT_BINARY_DIR} ${solution_our_folders})
@@ -104,7 +108,8 @@ function(raftlab_describe_solution lab)
   elseif(NOT CMAKE_CROSSCOMPILING)  # ldd cannot read a program of another machine
     raftlab_request(node_host ${PROJECT_BINARY_DIR}/tests/node_host)
   endif()
-  file(GENERATE OUTPUT ${PROJECT_BINARY_DIR}/${lab}/request.txt CONTENT "${request}" TARGET ${solution_options_target})
+  file(GENERATE OUTPUT ${PROJECT_BINARY_DIR}/${lab}/request.txt CONTENT "${request}"
+       CONDITION $<COMPILE_LANGUAGE:CXX> TARGET ${solution_options_target})
 endfunction()
 
 # raftlab_build_step(TARGET LAB HEADERS [--covered] BYPRODUCTS file...): the step runs in each build, because only the plan knows

@@ -55,6 +55,18 @@ TEST(UnitsTest, EachSourceKeepsItsOwnCopyOfAHeadersVariable) {
   }
 }
 
+TEST(UnitsTest, AUnitIsDividedOnlyIfItsPartsCompileLikeTheWhole) {
+  const auto is_divisible = [](const std::string& header, const std::string& code) {
+    return IsDivisible({"a.cc", "b.cc"}, {{"a.cc", OutlineOf("#include \"a.h\"\n" + code)},
+                                          {"b.cc", OutlineOf("#include \"a.h\"")},
+                                          {"a.h", OutlineOf(header)}});
+  };
+  EXPECT_TRUE(is_divisible("#pragma once", "int A::F() { return 1; }"));
+  EXPECT_TRUE(is_divisible("// A.\n#ifndef A_H\n#define A_H\n#endif", ""));
+  EXPECT_FALSE(is_divisible("struct A {};", ""));
+  EXPECT_FALSE(is_divisible("#pragma once", "auto A::F() { return 1; }"));
+}
+
 TEST(UnitsTest, AnyTextHasAnOutline) {
   const std::string text = "#include <a\nnamespace a{ X::X():b{1}{ '\\\n R\"( /* \" operator< ::~";
   for (size_t begin = 0; begin < text.size(); ++begin) {

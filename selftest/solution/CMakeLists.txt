@@ -7,3 +7,8 @@ set(python NEEDS git COMMAND ${CMAKE_COMMAND} -E env PYTHONPATH=${PROJECT_SOURCE
     BUILD=${PROJECT_BINARY_DIR} LAB_NO_PRACTICE=1 python3 -B)
 raftlab_check(one_solution RANK 2 ABOUT tools/launcher/testing.py ${python} ${here}/one_solution_test.py Everyday)
 raftlab_check(one_solution_long LONG RANK 5 ${python} ${here}/one_solution_test.py Long)
+
+set(snapshot ABOUT raftlab_solution selftest/solution/fake_tools.sh COMMAND ${CMAKE_COMMAND} -E env PYTHONPATH=${PROJECT_SOURCE_DIR}
+    BUILDER=$<TARGET_FILE:raftlab_solution> COMPILER=${CMAKE_CXX_COMPILER})
+raftlab_check(build_snapshot ${snapshot} python3 -B ${here}/snapshot_test.py Fake Real)
+raftlab_check(build_snapshot_long LONG ${snapshot} SEQUENCES=200 python3 -B ${here}/snapshot_test.py)

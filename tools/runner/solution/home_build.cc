@@ -3,6 +3,7 @@
 #include "runner/solution/home_build.h"
 
 #include <algorithm>
+#include <cerrno>
 #include <cstdio>
 #include <fcntl.h>
 #include <filesystem>
@@ -13,12 +14,13 @@
 #include <utility>
 
 #include "absl/strings/str_cat.h"
-#include "runner/solution/compiler_warnings.h"
+#include "absl/strings/str_split.h"
+#include "runner/solution/diagnostics.h"
 #include "runner/solution/fields.h"
 #include "runner/solution/home_outputs.h"
 #include "runner/solution/local_compiler.h"
-#include "runner/solution/recent_edits.h"
 #include "runner/solution/remarks.h"
+#include "runner/system/files.h"
 
 namespace grading {
 namespace {
@@ -26,6 +28,7 @@ namespace {
 constexpr char kRequest[] = "request.txt";
 constexpr char kLastPlan[] = "plan.txt";
 constexpr char kDropped[] = "dropped_assertions.txt";
+constexpr char kTrialLibrary[] = "without_assertions.so";
 
 // The labs of one build folder share their objects, so only one of them builds at a time.
 class BuildLock {
@@ -82,13 +85,15 @@ class HomeBuild {
     return true;
   }
 
-  absl::StatusOr<TrialLibrary> BuildTrial() {
+  absl::StatusOr<TrialLibrary> BuildTrial(const HomeLab& tested) {
     absl::StatusOr<LocalSettings> settings = Begin();
     if (!settings.ok()) return settings.status();
-    const std::string library = home_.PathOf("without_assertions.so");
+    const std::string library = tested.PathOf(kTrialLibrary);
     settings->library = library;
     input_.assertions = Assertions::kOff;
     compiler_ = std::make_unique<LocalCompiler>(*std::move(settings), input_.texts, tree_);
+    const std::string texts = Fields::Read(tested.PathOf(kLastPlan)).One("texts");
+    if (texts != compiler_->fingerprint_of_texts()) return FilesChanged();
     if (absl::Status status = MakePlan(); !status.ok()) return status;
     return TrialLibrary{plan_.ok() ? library : "", AssertionsOfPlan()};
   }
@@ -104,7 +109,13 @@ class HomeBuild {
                                   .depends = request.All(kind + "_depends")};
     compilation.command.push_back(request.One("compiler"));
     compilation.depends.push_back(request.One("compiler"));
-    std::ranges::copy(request.All(kind + "_option"), std::back_inserter(compilation.command));
+    for (const std::string& option : request.All(kind + "_option")) {
+      ToolCommand words = {option};
+      // CMake's notation for an option of several words
+      if (option.starts_with("SHELL:"))
+        words = absl::StrSplit(option.substr(option.find(':') + 1), ' ', absl::SkipEmpty());
+      std::ranges::move(words, std::back_inserter(compilation.command));
+    }
     return compilation;
   }
 
@@ -124,10 +135,30 @@ class HomeBuild {
     return absl::OkStatus();
   }
 
+  // A student edits the same few sources again and again. With an object of its own, such a source is all that
+  // the next edit compiles. This changes only the cost of a build (units.h).
+  std::set<std::string> LikelyEdits(const std::string& lab) const {
+    constexpr size_t kMostRecent = 2;
+    std::error_code ignored;  // a missing file has the earliest time
+    std::multimap<std::filesystem::file_time_type, std::string, std::greater<>> sources;
+    for (const auto& [path, text] : input_.texts) {
+      if (TopFolderOf(path) != lab || !IsSource(path)) continue;
+      sources.emplace(std::filesystem::last_write_time(tree_.PlaceOf(path), ignored), path);
+    }
+    const auto built = std::filesystem::last_write_time(home_.PathOf(kLastPlan), ignored);
+    std::set<std::string> likely;
+    for (const auto& [saved, path] : sources) {
+      if (likely.size() < kMostRecent || saved > built) likely.insert(path);
+    }
+    return likely;
+  }
+
   absl::StatusOr<LocalSettings> Begin() {
     if (absl::Status status = ReadInput(); !status.ok()) return status;
-    LocalSettings settings = {
-        .framework = request_.One("framework"), .folder = home_.build, .nm = request_.One("nm")};
+    LocalSettings settings = {.framework = request_.One("framework"),
+                              .folder = home_.build,
+                              .nm = request_.One("nm"),
+                              .snapshot = &tree_};
     settings.link = {request_.One("compiler")};
     std::ranges::copy(LinkerOptions(settings.framework), std::back_inserter(settings.link));
     std::ranges::copy(request_.All("link_option"), std::back_inserter(settings.link));
@@ -135,9 +166,7 @@ class HomeBuild {
       const HomeLab lab = {home_.build, folder};
       settings.labs[folder] = CompilationOf(lab, "objects");
       settings.ready.merge(Fields::Read(lab.PathOf(kRequest)).Pairs("ready"));
-      auto edited = NoteEdits(lab.PathOf("edits.txt"), folder, input_.texts);
-      if (!edited.ok()) return edited.status();
-      settings.alone.merge(*edited);
+      settings.alone.merge(LikelyEdits(folder));
     }
     if (!request_.One("each_alone").empty()) {
       for (const auto& [path, text] : input_.texts) settings.alone.insert(path);
@@ -148,6 +177,7 @@ class HomeBuild {
   absl::Status MakePlan() {
     absl::StatusOr<Plan> plan = BuildSolution(input_, compiler_.get());
     if (!plan.ok()) return plan.status();
+    if (!tree_.IsIntact({})) return FilesChanged();
     plan_ = *std::move(plan);
     return plan_.ok() ? compiler_->Accept() : absl::OkStatus();
   }
@@ -162,9 +192,7 @@ class HomeBuild {
       assertion_warning_ = dropped.One("warning");
     }
     if (absl::Status status = MakePlan(); !status.ok()) return status;
-    if (!plan_.assertion_error.empty()) {
-      assertion_warning_ = BuildWarning(plan_.assertion_error, AssertionsOfPlan());
-    }
+    if (!plan_.assertion_warning.empty()) assertion_warning_ = plan_.assertion_warning;
     if (!plan_.ok()) PrintProblem();
     return plan_.ok();
   }
@@ -200,8 +228,7 @@ class HomeBuild {
     std::remove(path.c_str());
     const absl::StatusOr<UnlinkedSources> unlinked = LookAtUnlinked(Built());
     if (!unlinked.ok()) return unlinked.status();
-    absl::Status status = compiler_->Accept();
-    if (status.ok()) status = WriteOutputs(home_, request_, Built(), unlinked->usable);
+    absl::Status status = WriteOutputs(home_, request_, Built(), unlinked->usable);
     if (!status.ok()) return status;
     const auto missing =
         MissingAtGrader(Built(), tree_, request_.One("framework"), request_.All("our_folder"));
@@ -213,6 +240,7 @@ class HomeBuild {
     for (const std::string& remark : *missing) record.Add("remark", remark);
     if (!assertion_warning_.empty()) record.Add("remark", assertion_warning_);
     for (const std::string& remark : unlinked->remarks) record.Add("remark", remark);
+    for (const std::string& tie : unlinked->ties) record.Add("tie", tie);
     for (const std::string& warning : WarningsOfPlan()) record.Add("warning", warning);
     for (const std::string& file : plan_.files) {
       const bool is_moved = tree_.PlaceOf(file) != request_.One("work") + "/" + file;
@@ -228,19 +256,35 @@ class HomeBuild {
   const HomeLab home_;
   const BuildLock lock_;
   const Fields request_;
-  DiskTree tree_;
+  Snapshot tree_;
   PlanInput input_;
   std::unique_ptr<LocalCompiler> compiler_;
   Plan plan_;
   std::string assertion_warning_;
 };
 
+HomeLab OriginalOf(const HomeLab& copy) {
+  return {Fields::Read(copy.PathOf(kRequest)).One("build"), copy.lab};
+}
+
+// Starts over if a file changes during the build. The objects that were finished before stay in the cache.
+template <class Build>
+auto WithIntactSnapshot(const Build& build) {
+  constexpr int kMostAttempts = 20;
+  for (int attempt = 1;; ++attempt) {
+    auto result = build();
+    if (!absl::IsAborted(result.status()) || attempt == kMostAttempts) return result;
+  }
+}
+
 }  // namespace
 
-absl::StatusOr<bool> BuildAtHome(const HomeLab& home) { return HomeBuild(home).BuildServers(); }
+absl::StatusOr<bool> BuildAtHome(const HomeLab& home) {
+  return WithIntactSnapshot([&] { return HomeBuild(home).BuildServers(); });
+}
 
 absl::StatusOr<bool> BuildCoveredAtHome(const HomeLab& home) {
-  return HomeBuild(home).BuildCovered();
+  return WithIntactSnapshot([&] { return HomeBuild(home).BuildCovered(); });
 }
 
 std::vector<std::string> RemarksAtHome(const HomeLab& home) {
@@ -254,6 +298,10 @@ std::vector<std::string> RemarksAtHome(const HomeLab& home) {
   return remarks;
 }
 
+std::vector<std::string> TiesAtHome(const HomeLab& home) {
+  return Fields::Read(home.PathOf(kLastPlan)).All("tie");
+}
+
 std::vector<std::string> WarningsAtHome(const HomeLab& home) {
   return Fields::Read(home.PathOf(kLastPlan)).All("warning");
 }
@@ -263,17 +311,18 @@ bool HasAssertionsAtHome(const HomeLab& home) {
 }
 
 absl::StatusOr<TrialLibrary> BuildWithoutAssertions(const HomeLab& home) {
-  return HomeBuild(home).BuildTrial();
+  return WithIntactSnapshot([&] { return HomeBuild(OriginalOf(home)).BuildTrial(home); });
 }
 
 absl::Status DropAssertions(const HomeLab& home, const std::string& warning) {
   Fields dropped;
   dropped.Add("texts", Fields::Read(home.PathOf(kLastPlan)).One("texts"));
   dropped.Add("warning", warning);
-  if (absl::Status status = dropped.Write(home.PathOf(kDropped)); !status.ok()) return status;
-  const absl::StatusOr<bool> is_built = BuildAtHome(home);
-  if (!is_built.ok() || *is_built) return is_built.status();
-  return absl::AbortedError("your files have changed during the tests. Type the command again.");
+  const std::string library = home.PathOf(absl::StrCat("lib", home.lab, "_server.so"));
+  std::remove((library + ".accepted").c_str());
+  if (std::rename(home.PathOf(kTrialLibrary).c_str(), library.c_str()) != 0)
+    return FileError("write", library, errno);
+  return dropped.Write(OriginalOf(home).PathOf(kDropped));
 }
 
 }  // namespace grading

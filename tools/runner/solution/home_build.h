@@ -35,6 +35,9 @@ absl::StatusOr<bool> BuildCoveredAtHome(const HomeLab& home);
 // What the student should know about the last build, such as a file that would not reach the grader.
 std::vector<std::string> RemarksAtHome(const HomeLab& home);
 
+// Names each pair of rival sources of which nothing identifies the real one, and says which one was used.
+std::vector<std::string> TiesAtHome(const HomeLab& home);
+
 // The compiler's warnings about the files of the last build, also if it has compiled nothing:
 // "raft/raft.cc:70: declaration of 'log' shadows a member [-Wshadow]".
 std::vector<std::string> WarningsAtHome(const HomeLab& home);
@@ -42,10 +45,12 @@ std::vector<std::string> WarningsAtHome(const HomeLab& home);
 // Has the last build compiled any assertion, and can a judge load its servers?
 bool HasAssertionsAtHome(const HomeLab& home);
 
+// For these two, `home` may be a command's private copy of the build folder. Returns Aborted if the files
+// differ from those of its build.
 absl::StatusOr<TrialLibrary> BuildWithoutAssertions(const HomeLab& home);
 
-// From now on, and until the student edits the solution, each build leaves the assertions out. So a replay
-// shows the run that counts. `warning` becomes a remark.
+// Makes that library the servers' one. Until the student edits the solution, each build leaves the assertions
+// out, so a replay shows the run that counts. `warning` becomes a remark.
 absl::Status DropAssertions(const HomeLab& home, const std::string& warning);
 
 }  // namespace grading

@@ -52,6 +52,7 @@ absl::Status JoinObjects(const CompiledObjects& objects, const Fields& request,
   absl::Status status = OutputOfTool(link).status();
   if (status.ok()) status = WriteIfChanged(symbols, LocalSymbols(objects, has_own_templates));
   if (!status.ok()) return status;
+  std::remove(joined.c_str());  // objcopy would write through a hard link
   status = OutputOfTool({request.One("objcopy"), "--localize-symbols=" + symbols, whole, joined})
                .status();
   std::remove(whole.c_str());
@@ -77,8 +78,8 @@ absl::Status WriteOutputs(const HomeLab& home, const Fields& request, const Loca
   std::string list;
   absl::Status status;
   for (const CompiledObject* object : linked) {
-    absl::StrAppend(&list, object->sources[0], "\t", object->stem, ".o\n");
-    if (object->sources[0] == home.lab + "/program.cc") {
+    absl::StrAppend(&list, object->first_source(), "\t", object->stem, ".o\n");
+    if (object->first_source() == home.lab + "/program.cc") {
       const absl::StatusOr<std::string> bytes = ReadTextFile(object->stem + ".o");
       status.Update(bytes.ok() ? WriteIfChanged(home.PathOf("program.o"), *bytes) : bytes.status());
     } else {

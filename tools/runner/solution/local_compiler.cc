@@ -11,6 +11,7 @@
 #include "absl/strings/str_cat.h"
 #include "absl/strings/str_join.h"
 #include "absl/strings/str_split.h"
+#include "runner/solution/diagnostics.h"
 #include "runner/system/files.h"
 
 namespace grading {
@@ -18,16 +19,22 @@ namespace {
 
 // Each run of the compiler costs about as much as a small source does. A larger part would save more
 // after an edit of a header, but the first edit of one of its sources compiles all of them again.
-constexpr size_t kMostSourcesOfPart = 8;
+constexpr ptrdiff_t kMostSourcesOfPart = 8;
 
-// The file that includes the sources of a part means nothing to a student.
-std::string WithoutLinesOf(const std::string& file, const std::string& output) {
-  std::vector<std::string> lines;
-  for (const absl::string_view line : absl::StrSplit(output, '\n')) {
-    if (!absl::StrContains(line, "from " + file + ":")) lines.emplace_back(line);
-  }
-  return absl::StrJoin(lines, "\n");
+// Deals the sources out to as few parts as keep the idle jobs busy.
+std::vector<Part> Distribute(const Part& sources, ptrdiff_t idle_jobs) {
+  const ptrdiff_t fewest = (std::ssize(sources) + kMostSourcesOfPart - 1) / kMostSourcesOfPart;
+  std::vector<Part> parts(std::min(std::max(fewest, idle_jobs), std::ssize(sources)));
+  for (size_t i = 0; const auto& source : sources) parts[i++ % parts.size()].insert(source);
+  return parts;
 }
+
+std::string NamesOf(const Part& part, const char* separator) {
+  return absl::StrJoin(part, separator, [](std::string* out, const auto& it) { *out += it.first; });
+}
+
+// Is it a single source that borrows nothing? Only then is an error certain to be that source's own.
+bool IsPlain(const Part& part) { return part.size() == 1 && part.begin()->second.empty(); }
 
 // A source that the machine could not compile is not broken, so the plan must not go on without it.
 bool IsStoppedByMachine(const ToolRun& run) {
@@ -40,8 +47,16 @@ bool IsStoppedByMachine(const ToolRun& run) {
 
 }  // namespace
 
+LocalCompiler::LocalCompiler(LocalSettings settings, const Texts& texts, const DiskTree& tree)
+    : settings_(std::move(settings)), texts_(texts), tree_(tree), stamps_(texts, tree) {
+  const std::string header = absl::StrCat(settings_.framework, "/", kPrecompiled);
+  precompiled_ = OutlineOf(ReadTextFile(header).value_or("")).includes;
+}
+
 ToolCommand LocalCompiler::CommandOf(const std::string& lab, Assertions assertions) const {
   ToolCommand command = {"env", "-C", settings_.folder, "PWD=" + settings_.folder};
+  // ccache would keep the object of a file that changed under the compiler, and misses a shadowing header.
+  command.emplace_back("CCACHE_DISABLE=1");
   std::ranges::copy(settings_.labs.at(lab).command, std::back_inserter(command));
   if (assertions == Assertions::kOff) {
     std::ranges::copy(OptionsWithoutAsserts(), std::back_inserter(command));
@@ -62,88 +77,75 @@ ObjectCache& LocalCompiler::CacheOf(const std::string& source, Assertions assert
 }
 
 std::string LocalCompiler::PlaceOf(const std::string& source) const {
-  return stamps_.IsStudents(source) ? tree_.PlaceOf(source) : settings_.framework + "/" + source;
+  return texts_.contains(source) ? tree_.PlaceOf(source) : settings_.framework + "/" + source;
+}
+
+const CompiledObject* LocalCompiler::Find(const Part& part, Assertions assertions) {
+  return CacheOf(part.begin()->first, assertions).Find(part);
 }
 
 // Takes the objects that are there, and joins the other sources to new parts.
-std::vector<Unit> LocalCompiler::Divide(const Unit& unit, Assertions assertions) {
-  std::vector<Unit> parts;
-  std::map<std::string, Unit> open;  // by lab, because each lab has its own options
-  for (const std::string& source : unit) {
-    if (CacheOf(source, assertions).Find({source}) != nullptr) {
+std::vector<Part> LocalCompiler::Divide(const Unit& unit, Assertions assertions) {
+  const Part whole = PartOf(unit, stamps_.outlines(), precompiled_);
+  if (!IsDivisible(unit, stamps_.outlines())) return {whole};
+  // Globals are initialised in link order, which must not depend on the division.
+  const auto has_globals = [&](const auto& it) { return stamps_.outlines().at(it).has_globals; };
+  const bool has_order = std::ranges::count_if(unit, has_globals) > 1;
+  std::vector<Part> parts;
+  std::map<std::string, Part> open;  // by lab, because each lab has its own options
+  for (const auto& source : whole) {
+    if (Find({source}, assertions) != nullptr || (has_order && has_globals(source.first))) {
       parts.push_back({source});
     } else {
-      open[TopFolderOf(source)].push_back(source);
+      open[TopFolderOf(source.first)].insert(source);
     }
   }
   for (auto& [lab, sources] : open) {
     for (const auto& [part, object] : CacheOf(lab, assertions).objects()) {
       if (!std::ranges::includes(sources, part)) continue;
       // A part that does not compile is tried source by source, to find the one with the error.
-      for (const std::string& source : part) {
-        std::erase(sources, source);
+      for (const auto& source : part) {
+        sources.erase(source.first);
         if (!object.compilation.ok()) parts.push_back({source});
       }
       if (object.compilation.ok()) parts.push_back(part);
     }
-    std::ranges::move(JoinOpenSources(sources), std::back_inserter(parts));
+    // The given program keeps one job busy, and so does each source that is alone.
+    int idle_jobs = CompilerJobs() - 1;
+    for (const std::string& source : settings_.alone) {
+      if (!sources.contains(source)) continue;
+      parts.emplace_back().insert(sources.extract(source));
+      --idle_jobs;
+    }
+    std::ranges::move(Distribute(sources, idle_jobs), std::back_inserter(parts));
   }
   std::ranges::sort(parts);
   return parts;
 }
 
-std::vector<Unit> LocalCompiler::JoinOpenSources(const Unit& open) const {
-  std::vector<Unit> parts;
-  Unit joinable;
-  for (const std::string& source : open) {
-    if (settings_.alone.contains(source)) {
-      parts.push_back({source});
-    } else {
-      joinable.push_back(source);
-    }
-  }
-  // The given program keeps one job busy, and so does each source that is alone.
-  const size_t fewest = (joinable.size() + kMostSourcesOfPart - 1) / kMostSourcesOfPart;
-  const auto idle_jobs =
-      static_cast<size_t>(std::max<ptrdiff_t>(CompilerJobs() - 1 - std::ssize(parts), 0));
-  std::vector<Unit> joined(std::min(std::max(fewest, idle_jobs), joinable.size()));
-  for (size_t i = 0; i < joinable.size(); ++i) joined[i % joined.size()].push_back(joinable[i]);
-  std::ranges::move(joined, std::back_inserter(parts));
-  return parts;
-}
-
 absl::Status LocalCompiler::Announce(const std::vector<Unit>& units, Assertions assertions) {
-  std::vector<Unit> parts;
+  std::vector<Part> parts;
   for (const Unit& unit : units) {
+    if (AssertionsOf(unit, assertions) != assertions) continue;
     std::ranges::move(Divide(unit, assertions), std::back_inserter(parts));
   }
   return CompileParts(std::move(parts), assertions);
 }
 
 absl::StatusOr<Compilation> LocalCompiler::Compile(const Unit& unit, Assertions assertions) {
-  // Each round compiles at least one part, and only a part of several sources can fail without an end.
-  while (true) {
-    const std::vector<Unit> parts = Divide(unit, assertions);
-    bool is_complete = true;
-    for (const Unit& part : parts) {
-      const CompiledObject* const object = CacheOf(part[0], assertions).Find(part);
-      is_complete = is_complete && object != nullptr;
-      if (object == nullptr || object->compilation.ok()) continue;
-      Compilation failed = object->compilation;
-      failed.broken = part[0];
-      return failed;
-    }
-    if (is_complete) return Merge(parts, assertions);
-    if (absl::Status status = CompileParts(parts, assertions); !status.ok()) return status;
-  }
-}
-
-// Returns what the compiler would say about all parts at once.
-Compilation LocalCompiler::Merge(const std::vector<Unit>& parts, Assertions assertions) {
+  assertions = AssertionsOf(unit, assertions);
+  const std::vector<Part> parts = Divide(unit, assertions);
   Compilation merged;
   std::set<std::string> defined;
-  for (const Unit& part : parts) {
-    const Compilation& compiled = CacheOf(part[0], assertions).Find(part)->compilation;
+  // The first error in the order of the sources counts, whichever job has ended first.
+  for (const Part& part : parts) {
+    const CompiledObject* const object = Find(part, assertions);
+    if (object == nullptr) {
+      if (absl::Status status = CompileParts(parts, assertions); !status.ok()) return status;
+      return Compile(unit, assertions);  // a failure may have changed the division
+    }
+    const Compilation& compiled = object->compilation;
+    if (!compiled.ok()) return FailureOf(*object, assertions);
     merged.symbols += compiled.symbols;
     merged.read.insert(compiled.read.begin(), compiled.read.end());
     for (const std::string& symbol : UniqueSymbolsOf(compiled.symbols)) {
@@ -153,12 +155,24 @@ Compilation LocalCompiler::Merge(const std::vector<Unit>& parts, Assertions asse
   return merged;
 }
 
-absl::Status LocalCompiler::CompileParts(std::vector<Unit> parts, Assertions assertions) {
-  std::erase_if(parts, [&](const Unit& part) { return CacheOf(part[0], assertions).Find(part); });
+// If a unit fails, the grader compiles each source alone. So a source is broken only if it fails alone, too.
+absl::StatusOr<Compilation> LocalCompiler::FailureOf(const CompiledObject& object,
+                                                     Assertions assertions) {
+  Compilation failed = object.compilation;
+  if (IsPlain(object.part)) {
+    failed.broken = object.first_source();
+    return failed;
+  }
+  absl::StatusOr<Compilation> alone = Compile({object.first_source()}, assertions);
+  return alone.ok() && alone->ok() ? failed : alone;
+}
+
+absl::Status LocalCompiler::CompileParts(std::vector<Part> parts, Assertions assertions) {
+  std::erase_if(parts, [&](const Part& part) { return Find(part, assertions); });
   // The longest jobs begin first, so that the others can fill the gaps.
-  std::ranges::stable_sort(parts, std::greater(), &Unit::size);
+  std::ranges::stable_sort(parts, std::greater(), &Part::size);
   std::vector<ToolCommand> commands;
-  for (const Unit& part : parts) {
+  for (const Part& part : parts) {
     absl::StatusOr<ToolCommand> command = Prepare(part, assertions);
     if (!command.ok()) return command.status();
     commands.push_back(*std::move(command));
@@ -166,61 +180,77 @@ absl::Status LocalCompiler::CompileParts(std::vector<Unit> parts, Assertions ass
   const auto on_start = [&](size_t index) {
     if (!settings_.on_step) return;
     settings_.on_step(static_cast<int>(index), static_cast<int>(parts.size()),
-                      absl::StrJoin(parts[index], ", "));
+                      NamesOf(parts[index], ", "));
   };
   return RunTools(commands, CompilerJobs(), on_start, [&](size_t index, ToolRun run) {
     return Finish(parts[index], assertions, std::move(run));
   });
 }
 
-absl::StatusOr<ToolCommand> LocalCompiler::Prepare(const Unit& part, Assertions assertions) {
-  const std::string stem = CacheOf(part[0], assertions).StemFor(part);
+absl::StatusOr<ToolCommand> LocalCompiler::Prepare(const Part& part, Assertions assertions) {
+  const auto& [first, borrowed_by_first] = *part.begin();
+  const std::string stem = CacheOf(first, assertions).StemFor(part);
   // A ready source includes no header of the student, so its object fits each solution.
-  if (const auto ready = settings_.ready.find(part[0]); ready != settings_.ready.end()) {
-    const std::string member = std::filesystem::path(part[0]).filename().string() + ".o";
+  if (const auto ready = settings_.ready.find(first); ready != settings_.ready.end()) {
+    const std::string member = std::filesystem::path(first).filename().string() + ".o";
     return ToolCommand{"sh", "-c", R"(ar p "$0" "$1" >"$2")", ready->second, member, stem + ".o"};
   }
-  std::string file = PlaceOf(part[0]);
-  if (part.size() > 1) {
+  ToolCommand command = CommandOf(TopFolderOf(first), assertions);
+  std::string file = PlaceOf(first);
+  if (part.size() == 1) {
+    for (const auto& name : borrowed_by_first) command.insert(command.end(), {"-include", name});
+  } else {
     Unit places;
-    for (const std::string& source : part) places.push_back(PlaceOf(source));
+    for (const auto& [source, borrowed] : part) {
+      places.insert(places.end(), borrowed.begin(), borrowed.end());
+      places.push_back(PlaceOf(source));
+    }
     file = stem + ".cc";
     if (absl::Status status = WriteIfChanged(file, TextOfUnit(places)); !status.ok()) return status;
   }
-  ToolCommand command = CommandOf(TopFolderOf(part[0]), assertions);
-  command.insert(command.end(), {"-MD", "-MT", "object", "-MF", stem + ".d"});
+  command.insert(command.end(),
+                 {"-fdiagnostics-color=never", "-MD", "-MT", "object", "-MF", stem + ".d"});
   command.insert(command.end(), {"-o", stem + ".o", "-c", file});
   return command;
 }
 
-absl::Status LocalCompiler::Finish(const Unit& part, Assertions assertions, ToolRun run) {
+absl::Status LocalCompiler::Finish(const Part& part, Assertions assertions, ToolRun run) {
+  const std::string& first = part.begin()->first;
   if (!run.failure.empty() && IsStoppedByMachine(run)) {
     return absl::UnavailableError(
-        absl::StrCat(run.output, "The compiler of ", part[0], " ", run.failure, "."));
+        absl::StrCat(run.output, "The compiler of ", first, " ", run.failure, "."));
   }
-  ObjectCache& cache = CacheOf(part[0], assertions);
-  CompiledObject object = {.sources = part, .stem = cache.StemFor(part)};
+  ObjectCache& cache = CacheOf(first, assertions);
+  CompiledObject object = {.part = part, .stem = cache.StemFor(part)};
   Compilation& compiled = object.compilation;
   compiled.failure = std::move(run.failure);
-  compiled.output = WithoutLinesOf(object.stem + ".cc", run.output);
-  std::vector<std::string> inputs;
+  compiled.output = ForStudent(run.output, object.stem + ".cc", settings_.framework);
   if (compiled.ok()) {
     absl::StatusOr<std::string> symbols =
         OutputOfTool({settings_.nm, "--format=posix", object.stem + ".o"});
     if (!symbols.ok()) return symbols.status();
     compiled.symbols = *std::move(symbols);
-    inputs = InputsInRule(ReadTextFile(object.stem + ".d").value_or(""));
-    std::erase(inputs, object.stem + ".cc");
-    if (settings_.ready.contains(part[0])) inputs = {settings_.ready.at(part[0])};
-    Show(compiled.output);
-  } else if (part.size() == 1 && !std::exchange(has_shown_error_, true)) {
-    Show(compiled.output);  // an error in a header would come again with each source
   }
-  return cache.Add(std::move(object), inputs);
+  // g++ and clang also list the inputs after an error, unless it is fatal.
+  std::vector<std::string> inputs = InputsInRule(ReadTextFile(object.stem + ".d").value_or(""));
+  std::erase(inputs, object.stem + ".cc");
+  if (settings_.ready.contains(first)) inputs = {settings_.ready.at(first)};
+  for (const std::string& place : inputs) compiled.read.insert(stamps_.NameOf(place));
+  if (auto error = MissingFieldError(compiled, texts_, tree_)) compiled.output = *error;
+  std::vector<std::string> labs;
+  for (const auto& [lab, compilation] : settings_.labs) labs.push_back(lab);
+  // The record comes first, so that the check also covers what it says about the disk.
+  Fields record = stamps_.RecordOf(inputs, labs);
+  if (settings_.snapshot != nullptr && !settings_.snapshot->IsIntact(inputs)) return FilesChanged();
+  // An error in a header would come again with each source.
+  if (compiled.ok() || (IsPlain(part) && !std::exchange(has_shown_error_, true)))
+    Show(compiled.output);
+  return cache.Add(std::move(object), std::move(record));
 }
 
 void LocalCompiler::Show(const std::string& output) {
-  if (settings_.on_output && !output.empty() && shown_.insert(output).second) {
+  if (settings_.on_output && !output.empty() &&
+      shown_.insert(FirstError(output).value_or(output)).second) {
     settings_.on_output(output);
   }
 }
@@ -229,9 +259,8 @@ std::vector<const CompiledObject*> LocalCompiler::ObjectsOf(const std::vector<Un
                                                             Assertions assertions) {
   std::vector<const CompiledObject*> objects;
   for (const Unit& unit : units) {
-    for (const Unit& part : Divide(unit, assertions)) {
-      objects.push_back(CacheOf(part[0], assertions).Find(part));
-    }
+    const Assertions own = AssertionsOf(unit, assertions);
+    for (const Part& part : Divide(unit, own)) objects.push_back(Find(part, own));
   }
   return objects;
 }
@@ -262,6 +291,7 @@ absl::StatusOr<Compilation> LocalCompiler::Link(const std::vector<Unit>& units,
     return Compilation();
   }
   std::remove(record.c_str());
+  std::remove(settings_.library.c_str());  // a running test may have a hard link to it
   linked_ = Fields();
   const absl::StatusOr<ToolRun> run = RunTool(command);
   if (!run.ok()) return run.status();
@@ -278,10 +308,7 @@ absl::StatusOr<Compilation> LocalCompiler::Link(const std::vector<Unit>& units,
 }
 
 absl::Status LocalCompiler::Accept() {
-  absl::Status status;
-  for (auto& [key, cache] : caches_) status.Update(cache.KeepFailures());
-  if (linked_.has_value()) status.Update(linked_->Write(settings_.library + ".accepted"));
-  return status;
+  return linked_.has_value() ? linked_->Write(settings_.library + ".accepted") : absl::OkStatus();
 }
 
 std::string LocalCompiler::Demangle(const std::string& symbol) const {
@@ -304,7 +331,7 @@ std::string LocalCompiler::PlaceOfSymbol(const std::string& symbol, const Unit& 
       return std::filesystem::path(stamps_.NameOf(std::string(line.substr(tab + 1))))
           .lexically_normal();
     }
-    return absl::StrJoin(object->sources, " or ");
+    return NamesOf(object->part, " or ");
   }
   return absl::StrJoin(unit, " or ");
 }

@@ -21,6 +21,7 @@
 #include "runner/solution/fields.h"
 #include "runner/solution/object_cache.h"
 #include "runner/solution/plan.h"
+#include "runner/solution/snapshot.h"
 #include "runner/solution/tool_runs.h"
 
 namespace grading {
@@ -44,6 +45,8 @@ struct LocalSettings {
   ToolCommand link = {};             // without the objects and the output
   std::string library = {};          // without it, Link() does nothing
   std::string nm = "nm";
+  // For files that somebody may edit. After an edit, the compiler returns Aborted and discards its result.
+  const Snapshot* snapshot = nullptr;
   // Is called before each run of the compiler.
   std::function<void(int done, int all, const std::string& sources)> on_step = {};
   // Gets the compiler's warnings and its first errors, as soon as they are known.
@@ -53,8 +56,7 @@ struct LocalSettings {
 class LocalCompiler : public SolutionCompiler {
  public:
   // REQUIRES: `texts` and `tree` outlive the compiler.
-  LocalCompiler(LocalSettings settings, const Texts& texts, const DiskTree& tree)
-      : settings_(std::move(settings)), tree_(tree), stamps_(texts, tree) {}
+  LocalCompiler(LocalSettings settings, const Texts& texts, const DiskTree& tree);
 
   absl::Status Announce(const std::vector<Unit>& units, Assertions assertions) override;
   absl::StatusOr<Compilation> Compile(const Unit& unit, Assertions assertions) override;
@@ -62,8 +64,7 @@ class LocalCompiler : public SolutionCompiler {
                                    bool first_wins) override;
   std::string Demangle(const std::string& symbol) const override;
 
-  // Call this after a plan without problems. The next build then repeats neither its link, nor the
-  // compilation of its stray sources.
+  // Call this after a plan without problems. The next build then does not repeat its link.
   absl::Status Accept();
 
   // REQUIRES: the units have compiled.
@@ -74,7 +75,7 @@ class LocalCompiler : public SolutionCompiler {
   // "raft/raft.cc:12". Without debug information, it is the name of the source.
   std::string PlaceOfSymbol(const std::string& symbol, const Unit& unit, Assertions assertions);
 
-  // Passes the text to `on_output`, unless that has got it already.
+  // Passes the text to `on_output`, unless that has got it or its first error already.
   void Show(const std::string& output);
 
   const std::string& fingerprint_of_texts() const { return stamps_.of_all(); }
@@ -83,15 +84,17 @@ class LocalCompiler : public SolutionCompiler {
   ObjectCache& CacheOf(const std::string& source, Assertions assertions);
   ToolCommand CommandOf(const std::string& lab, Assertions assertions) const;
   std::string PlaceOf(const std::string& source) const;
-  std::vector<Unit> Divide(const Unit& unit, Assertions assertions);
-  std::vector<Unit> JoinOpenSources(const Unit& open) const;
-  absl::Status CompileParts(std::vector<Unit> parts, Assertions assertions);
-  absl::StatusOr<ToolCommand> Prepare(const Unit& part, Assertions assertions);
-  absl::Status Finish(const Unit& part, Assertions assertions, ToolRun run);
-  Compilation Merge(const std::vector<Unit>& parts, Assertions assertions);
+  const CompiledObject* Find(const Part& part, Assertions assertions);
+  std::vector<Part> Divide(const Unit& unit, Assertions assertions);
+  absl::Status CompileParts(std::vector<Part> parts, Assertions assertions);
+  absl::StatusOr<ToolCommand> Prepare(const Part& part, Assertions assertions);
+  absl::Status Finish(const Part& part, Assertions assertions, ToolRun run);
+  absl::StatusOr<Compilation> FailureOf(const CompiledObject& object, Assertions assertions);
 
   const LocalSettings settings_;
+  const Texts& texts_;
   const DiskTree& tree_;
+  std::vector<std::string> precompiled_;  // the headers that each source gets anyway
   InputStamps stamps_;
   std::map<std::pair<std::string, Assertions>, ObjectCache> caches_;  // by lab
   std::optional<Fields> linked_;  // the fingerprints of the last link

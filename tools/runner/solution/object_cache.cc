@@ -5,16 +5,23 @@
 #include <algorithm>
 #include <filesystem>
 #include <set>
+#include <string_view>
 #include <sys/stat.h>
+#include <unistd.h>
 #include <utility>
 
 #include "absl/strings/ascii.h"
 #include "absl/strings/match.h"
 #include "absl/strings/str_cat.h"
-#include "runner/solution/fields.h"
+#include "absl/strings/str_join.h"
 #include "runner/system/files.h"
 
 namespace grading {
+namespace {
+
+bool Exists(const std::string& place) { return access(place.c_str(), F_OK) == 0; }
+
+}  // namespace
 
 InputStamps::InputStamps(const Texts& texts, const DiskTree& tree) : texts_(texts), tree_(tree) {
   std::string all;
@@ -28,8 +35,13 @@ InputStamps::InputStamps(const Texts& texts, const DiskTree& tree) : texts_(text
 std::string InputStamps::OfSource(const std::string& source) const {
   if (!texts_.contains(source)) return source;  // a given one
   std::string all = absl::StrCat(source, "\n", texts_.at(source));
+  std::map<std::string_view, std::set<time_t>> dates;  // by text
   for (const std::string& header : HeadersOf(source, outlines_)) {
     absl::StrAppend(&all, "\n", header, "\n", texts_.at(header));
+    // g++ takes `#pragma once` headers with equal texts and dates for one file.
+    struct stat found = {};
+    stat(tree_.PlaceOf(header).c_str(), &found);
+    if (!dates[texts_.at(header)].insert(found.st_mtime).second) all += "\ntwin";
   }
   return FingerprintOf(all);
 }
@@ -47,9 +59,33 @@ const std::string& InputStamps::OfPlace(const std::string& place) {
   return stamp->second;
 }
 
-bool InputStamps::WasSavedMeanwhile(const std::string& place) const {
-  const auto text = texts_.find(NameOf(place));
-  return text != texts_.end() && ReadTextFile(place).value_or("") != text->second;
+Fields InputStamps::RecordOf(const std::vector<std::string>& inputs,
+                             const std::vector<std::string>& labs) {
+  Fields record;
+  for (const std::string& place : inputs) {
+    record.Add("input", absl::StrCat(OfPlace(place), " ", place));
+    RecordLookups(place, labs, &record);
+  }
+  return record;
+}
+
+void InputStamps::RecordLookups(const std::string& place, const std::vector<std::string>& labs,
+                                Fields* record) const {
+  const std::optional<std::string> path = tree_.PathAt(place);
+  if (!path.has_value()) return;
+  const Outline outline =
+      outlines_.contains(*path) ? outlines_.at(*path) : OutlineOf(ReadTextFile(place).value_or(""));
+  if (outline.has_computed_include) record->Add("solution", of_all_);
+  std::vector<std::filesystem::path> starts = {std::filesystem::path(*path).parent_path(), ""};
+  starts.insert(starts.end(), labs.begin(), labs.end());
+  for (const auto* names : {&outline.includes, &outline.probes}) {
+    for (const std::string& name : *names) {
+      for (const std::filesystem::path& start : starts) {
+        const std::string header = tree_.PlaceOf((start / name).lexically_normal());
+        record->Add(Exists(header) ? "present" : "absent", header);
+      }
+    }
+  }
 }
 
 ObjectCache::ObjectCache(std::string folder, std::string command, InputStamps* stamps)
@@ -70,8 +106,15 @@ ObjectCache::ObjectCache(std::string folder, std::string command, InputStamps* s
 
 bool ObjectCache::Load(const std::string& stem) {
   const Fields record = Fields::Read(stem + ".record");
-  CompiledObject object = {.sources = record.All("source"), .stem = stem};
-  if (object.sources.empty() || StemFor(object.sources) != stem) return false;
+  CompiledObject object = {.stem = stem};
+  for (const std::string& source : record.All("source")) {
+    object.part.emplace(source, record.All(absl::StrCat("borrowed", object.part.size())));
+  }
+  if (object.part.empty() || StemFor(object.part) != stem) return false;
+  if (std::ranges::any_of(record.All("absent"), Exists)) return false;
+  if (!std::ranges::all_of(record.All("present"), Exists)) return false;
+  const std::string solution = record.One("solution");
+  if (!solution.empty() && solution != stamps_->of_all()) return false;
   for (const std::string& input : record.All("input")) {
     const size_t space = input.find(' ');
     const std::string place = input.substr(space + 1);
@@ -79,71 +122,53 @@ bool ObjectCache::Load(const std::string& stem) {
     object.compilation.read.insert(stamps_->NameOf(place));
   }
   object.compilation.failure = record.One("failure");
-  const absl::StatusOr<std::string> text =
-      ReadTextFile(stem + (object.compilation.ok() ? ".symbols" : ".errors"));
-  if (!text.ok()) return false;
-  if (object.compilation.ok()) {
-    if (!std::filesystem::exists(stem + ".o")) return false;
-    object.compilation.symbols = *text;
-    object.compilation.output = ReadTextFile(stem + ".warnings").value_or("");
-  } else {
-    // A failure lists no inputs, and the stem of a given source does not cover the student's headers.
-    const bool is_given = !stamps_->IsStudents(object.sources[0]);
-    if (is_given && record.One("solution") != stamps_->of_all()) return false;
-    object.compilation.output = *text;
-  }
-  objects_[record.All("source")] = std::move(object);
+  if (object.compilation.ok() && !Exists(stem + ".o")) return false;
+  absl::StatusOr<std::string> symbols = ReadTextFile(stem + ".symbols");
+  absl::StatusOr<std::string> output = ReadTextFile(stem + ".output");
+  if (!symbols.ok() || !output.ok()) return false;
+  object.compilation.symbols = *std::move(symbols);
+  object.compilation.output = *std::move(output);
+  CompiledObject& loaded = objects_[object.part];
+  loaded = std::move(object);
   return true;
 }
 
-const CompiledObject* ObjectCache::Find(const Unit& sources) const {
-  const auto found = objects_.find(sources);
+const CompiledObject* ObjectCache::Find(const Part& part) const {
+  const auto found = objects_.find(part);
   return found == objects_.end() ? nullptr : &found->second;
 }
 
-std::string ObjectCache::StemFor(const Unit& sources) const {
+std::string ObjectCache::StemFor(const Part& part) const {
   constexpr size_t kLongestName = 40;
   std::string all = command_;
-  for (const std::string& source : sources) absl::StrAppend(&all, "\n", stamps_->OfSource(source));
-  std::string name = std::filesystem::path(sources[0]).stem().string().substr(0, kLongestName);
+  for (const auto& [source, borrowed] : part) {
+    absl::StrAppend(&all, "\n", stamps_->OfSource(source), absl::StrJoin(borrowed, "\n"));
+  }
+  std::string name =
+      std::filesystem::path(part.begin()->first).stem().string().substr(0, kLongestName);
   std::ranges::replace_if(
       name, [](char letter) { return !absl::ascii_isalnum(letter); }, '_');
   return absl::StrCat(folder_, "/", name, "-", FingerprintOf(all));
 }
 
-absl::Status ObjectCache::Add(CompiledObject object, const std::vector<std::string>& inputs) {
-  Fields record;
-  for (const std::string& source : object.sources) record.Add("source", source);
-  for (const std::string& place : inputs) {
-    record.Add("input", absl::StrCat(stamps_->OfPlace(place), " ", place));
-    object.compilation.read.insert(stamps_->NameOf(place));
+absl::Status ObjectCache::Add(CompiledObject object, Fields record) {
+  CompiledObject& added = objects_[object.part];
+  added = std::move(object);
+  const Compilation& compiled = added.compilation;
+  // After a fatal error, such as a missing header or a crash, the machine may be repaired.
+  const bool is_lasting = !compiled.read.empty() &&
+                          absl::StrContains(compiled.output, ": error: ") &&
+                          !absl::StrContains(compiled.output, "fatal error: ");
+  if (!compiled.ok() && !is_lasting) return absl::OkStatus();
+  record.Add("failure", compiled.failure);
+  for (int index = 0; const auto& [source, borrowed] : added.part) {
+    record.Add("source", source);
+    for (const std::string& name : borrowed) record.Add(absl::StrCat("borrowed", index), name);
+    ++index;
   }
-  const Unit sources = object.sources;
-  const CompiledObject& added = objects_[sources] = std::move(object);
-  // Nobody knows which version of a saved file the compiler has seen.
-  const auto was_saved = [&](const auto& place) { return stamps_->WasSavedMeanwhile(place); };
-  if (!added.compilation.ok() || std::ranges::any_of(inputs, was_saved)) return absl::OkStatus();
-  absl::Status status = WriteIfChanged(added.stem + ".symbols", added.compilation.symbols);
-  status.Update(WriteIfChanged(added.stem + ".warnings", added.compilation.output));
+  absl::Status status = WriteIfChanged(added.stem + ".symbols", compiled.symbols);
+  status.Update(WriteIfChanged(added.stem + ".output", compiled.output));
   return status.ok() ? record.Write(added.stem + ".record") : status;
-}
-
-absl::Status ObjectCache::KeepFailures() {
-  absl::Status status;
-  for (const auto& [sources, object] : objects_) {
-    const Compilation& compiled = object.compilation;
-    // After a fatal error, such as a missing header or a killed compiler, the machine may be repaired.
-    const bool is_lasting = absl::StrContains(compiled.output, ": error: ") &&
-                            !absl::StrContains(compiled.output, "fatal error: ");
-    if (compiled.ok() || !is_lasting) continue;
-    Fields record;
-    for (const std::string& source : sources) record.Add("source", source);
-    record.Add("failure", compiled.failure);
-    record.Add("solution", stamps_->of_all());
-    status.Update(WriteIfChanged(object.stem + ".errors", compiled.output));
-    if (status.ok()) status = record.Write(object.stem + ".record");
-  }
-  return status;
 }
 
 }  // namespace grading

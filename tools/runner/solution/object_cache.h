@@ -2,7 +2,7 @@
 //
 // The objects that earlier builds have left in a folder. The name of an object is a fingerprint of its
 // command and its sources, so no object is ever overwritten by another version. A record beside it lists
-// all files that the compiler has read.
+// all files that the compiler has read, and the places at which a new header would shadow one of them.
 //
 // Internal: this header may change in any release.
 
@@ -14,15 +14,18 @@
 #include <vector>
 
 #include "absl/status/status.h"
+#include "runner/solution/fields.h"
 #include "runner/solution/plan.h"
 
 namespace grading {
 
 // The result of one run of the compiler.
 struct CompiledObject {
-  Unit sources;
+  Part part;
   std::string stem;  // the path of its files, without ".o" or another suffix
   Compilation compilation;
+
+  const std::string& first_source() const { return part.begin()->first; }
 };
 
 // Says whether the inputs of a compilation have changed.
@@ -31,21 +34,24 @@ class InputStamps {
   // REQUIRES: the arguments outlive this object.
   InputStamps(const Texts& texts, const DiskTree& tree);
 
-  // Changes with the source and its headers, also if a new header hides another one.
+  // Changes with the source and its headers.
   std::string OfSource(const std::string& source) const;
   // Changes with any file of the student.
   const std::string& of_all() const { return of_all_; }
   // A student's file counts by its text, and any other file by its date and size.
   const std::string& OfPlace(const std::string& place);
 
-  // Has an editor saved this file of the student since the build began?
-  bool WasSavedMeanwhile(const std::string& place) const;
+  // Describes the files that a compiler has read or looked for. It has searched `labs` for headers.
+  Fields RecordOf(const std::vector<std::string>& inputs, const std::vector<std::string>& labs);
 
   // As Compilation::read names the file.
   std::string NameOf(const std::string& place) const { return tree_.PathAt(place).value_or(place); }
-  bool IsStudents(const std::string& path) const { return texts_.contains(path); }
+  const Outlines& outlines() const { return outlines_; }
 
  private:
+  void RecordLookups(const std::string& place, const std::vector<std::string>& labs,
+                     Fields* record) const;
+
   const Texts& texts_;
   const DiskTree& tree_;
   Outlines outlines_;
@@ -59,16 +65,14 @@ class ObjectCache {
   // compiler and its options.
   ObjectCache(std::string folder, std::string command, InputStamps* stamps);
 
-  // Returns null if the cache has no object of exactly these sources.
-  const CompiledObject* Find(const Unit& sources) const;
-  const std::map<Unit, CompiledObject>& objects() const { return objects_; }
+  // Returns null if the cache has no object of exactly this part.
+  const CompiledObject* Find(const Part& part) const;
+  const std::map<Part, CompiledObject>& objects() const { return objects_; }
 
-  std::string StemFor(const Unit& sources) const;
+  std::string StemFor(const Part& part) const;
 
-  // `inputs` are the places of all files that the compiler has read. A failure stays in memory.
-  absl::Status Add(CompiledObject object, const std::vector<std::string>& inputs);
-  // Keeps the failures for later builds, too. Call it if the build has succeeded without these sources.
-  absl::Status KeepFailures();
+  // `record` comes from InputStamps::RecordOf().
+  absl::Status Add(CompiledObject object, Fields record);
 
  private:
   bool Load(const std::string& stem);
@@ -76,7 +80,7 @@ class ObjectCache {
   const std::string folder_;
   const std::string command_;
   InputStamps* const stamps_;
-  std::map<Unit, CompiledObject> objects_;
+  std::map<Part, CompiledObject> objects_;
 };
 
 }  // namespace grading

@@ -74,6 +74,8 @@ class OutlineReader {
     if (is_include) outline_.includes.push_back(PathAt(line, begin));
     outline_.has_computed_include |= reads_file && is_computed;
     outline_.has_effects |= !is_include || !tokens_.empty();
+    const bool is_guard = line.starts_with("#ifndef") && tokens_.empty();
+    outline_.has_guard |= is_guard || line == "#pragmaonce";
 
     constexpr std::string_view kProbe = "__has_include(";
     for (size_t at = line.find(kProbe); at != line.npos; at = line.find(kProbe, at + 1)) {
@@ -163,8 +165,11 @@ class OutlineReader {
     if (head.is_function && has_braces && absl::ascii_isupper(head.scope.c_str()[0])) {
       outline_.defines_members = true;
       outline_.has_effects |= head.Has({"template", "inline"});
+      outline_.has_inline_members |= head.Has({"auto", "constexpr", "consteval"});
       return;
     }
+    const bool may_be_variable = head.is_function ? !has_braces : !is_type;  // as in `Timer t(1);`
+    outline_.has_globals |= may_be_variable && !head.Has({"constexpr", "using"});
     outline_.names.insert(head.name);
     if (head.Has({"enum"}) && !head.Has({"class"})) outline_.names.insert(rest.begin(), rest.end());
     const bool is_macro = head.is_function && head.name == absl::AsciiStrToUpper(head.name);

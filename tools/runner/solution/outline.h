@@ -27,6 +27,9 @@ struct Outline {
   bool has_effects = false;
   // As a header, it would give each source a variable or a function of its own.
   bool has_copies = false;
+  bool has_guard = false;           // against a second #include
+  bool has_globals = false;         // it may run initialisers before main()
+  bool has_inline_members = false;  // constexpr or auto: a caller must see their definitions
 };
 
 Outline OutlineOf(std::string_view text);

@@ -9,6 +9,7 @@
 #ifndef RAFTLAB_RUNNER_SOLUTION_UNITS_H_
 #define RAFTLAB_RUNNER_SOLUTION_UNITS_H_
 
+#include <map>
 #include <set>
 #include <string>
 #include <vector>
@@ -26,6 +27,17 @@ std::vector<Unit> FindUnits(const std::vector<std::string>& sources, const Outli
 
 // The files of `outlines` that the source includes, directly or not.
 std::set<std::string> HeadersOf(const std::string& source, const Outlines& outlines);
+
+// Some sources of a unit, each with the headers that it borrows: those that only the sources before it
+// include. With them, a source that lacks `#include <queue>` means the same in any part as in the whole unit.
+using Part = std::map<std::string, std::vector<std::string>>;
+
+// Returns the part with all sources. No source needs to borrow one of the `precompiled` headers.
+Part PartOf(const Unit& unit, const Outlines& outlines,
+            const std::vector<std::string>& precompiled);
+
+// Do the parts of the unit compile exactly if the whole unit does?
+bool IsDivisible(const Unit& unit, const Outlines& outlines);
 
 // The text of a file that includes the sources.
 std::string TextOfUnit(const Unit& unit);
