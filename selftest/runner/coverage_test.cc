@@ -32,14 +32,15 @@ TEST(Coverage, ShowsTheBeginningOfEachBlockThatNeverRan) {
                          "c\r\nd();\r\ne();\r\nf();\r\n";
   LinesOfFile lines = {{1, true}, {4, true}};
   for (const int number : {2, 3, 5, 6, 8, 9, 10}) lines[number] = false;
-  EXPECT_EQ(LinesText({{path, lines}, {"/usr/include/vector", {{1, false}}}}, folder->path(),
-                      {"toy.cc", "toy.h"}),
-            "Lines of your code: the runs executed 2 of 8. These never ran:\n"
-            "  toy.cc:2: alone();\n"
-            "  toy.cc:5: a();\n"
-            "  toy.cc:6: b();\n"
-            "  toy.cc:8: d();\n"
-            "    ... and all lines up to 10\n");
+  EXPECT_EQ(
+      LinesText({{path, lines}, {"/usr/include/vector", {{1, false}}}},
+                {.root = folder->path(), .paths = {"toy.cc", "toy.h"}, .texts = folder->path()}),
+      "Lines of your code: the runs executed 2 of 8. These never ran:\n"
+      "  toy.cc:2: alone();\n"
+      "  toy.cc:5: a();\n"
+      "  toy.cc:6: b();\n"
+      "  toy.cc:8: d();\n"
+      "    ... and all lines up to 10\n");
 }
 
 }  // namespace

@@ -57,7 +57,7 @@ LastRuns ReadLastRuns(const Site& site);
 void WriteLastRuns(const Site& site, const LastRuns& runs);
 
 // Changes with the student's files in this lab, and in the labs below it. The launcher computes it
-// (tools/launcher/last_runs.py), because its `status` compares it without any compiled program.
+// (tools/launcher/own_code.py), because its `status` compares it without any compiled program.
 std::string DigestOfCode(const Lab& lab);
 
 }  // namespace grading

@@ -160,6 +160,16 @@ void PrintRemarksOfBuild(const Campaign& campaign, const Site& site) {
   }
 }
 
+// The results may come from a backup of the student's source, so this warning must not scroll away.
+void PrintTies(const Campaign& campaign, const Site& site) {
+  std::set<std::string> printed;
+  for (const std::string& program : ProgramsOf(campaign.tests)) {
+    for (const std::string& tie : TiesAtHome({.build = site.build, .lab = FolderOf(program)})) {
+      if (printed.insert(tie).second) Print(sim::Wrapped("warning: " + tie, ""));
+    }
+  }
+}
+
 // Returns the exit code, or nothing if the grader gets other results.
 std::optional<int> RunAndReport(const CampaignOptions& options, const Site& site, bool is_repeat) {
   absl::StatusOr<Campaign> campaign = MakeCampaign("test", options, kDefaultSeeds);
@@ -291,6 +301,7 @@ std::optional<int> RunAndReport(const CampaignOptions& options, const Site& site
     if (InterruptSignal() != 0) return kInterrupted + InterruptSignal();
     if (!printed.ok()) return Complain(printed);
   }
+  PrintTies(*campaign, site);
   return ExitCodeOf(results);
 }
 

@@ -99,7 +99,7 @@ absl::StatusOr<std::string> DifferencesText(const CountedProgram& program, const
   if (!ways.ok()) return ways.status();
   const auto text_of = [&](const std::string& rule) {
     return SuspectSituationsText(ContrastOf(situations, rule), program.situations) +
-           SuspectLinesText(ContrastOf(*ways, rule), program.sources.root);
+           SuspectLinesText(ContrastOf(*ways, rule), program.sources.texts);
   };
   if (std::string text = text_of(""); !text.empty()) return text;
   // The failures of several mistakes have nothing in common.

@@ -3,6 +3,7 @@
 #include "runner/coverage/coverage.h"
 
 #include <cstdio>
+#include <filesystem>
 #include <set>
 
 #include "absl/strings/str_cat.h"
@@ -20,6 +21,15 @@ std::string CountedObjects(const Site& site, const std::string& program) {
 
 std::string ReachedFile(const Site& site, const std::string& program) {
   return CountedObjects(site, program) + "/reached.jsonl";
+}
+
+// The student may edit during the runs, so the launcher keeps copies (tools/launcher/snapshot.py).
+CountedSources SourcesOf(const Site& site, const Catalog& catalog, const std::string& program) {
+  const std::string copies = site.build + "/sources";
+  return {.objects = CountedObjects(site, program),
+          .root = site.root,
+          .paths = LabOf(catalog.labs, program).SolutionPaths(site.root),
+          .texts = std::filesystem::exists(copies) ? copies : site.root};
 }
 
 }  // namespace
@@ -49,9 +59,8 @@ absl::StatusOr<std::string> CoverageText(const Site& site, const Catalog& catalo
     if (!reached.ok()) return reached.status();
     const auto lines = ReadCounters(CountedObjects(site, program));
     if (!lines.ok()) return lines.status();
-    const Lab& lab = LabOf(catalog.labs, program);
     absl::StrAppend(&text, "\n", SituationsText(*situations, stages, *reached),
-                    LinesText(*lines, site.root, lab.SolutionPaths(site.root)));
+                    LinesText(*lines, SourcesOf(site, catalog, program)));
   }
   return text +
          "Coverage costs no points. Your design may rule out a situation, and a line may belong\n"
@@ -72,9 +81,7 @@ absl::StatusOr<std::string> ComparisonText(const Site& site, const Catalog& cata
     if (!reached.ok()) return reached.status();
     const Lab& lab = LabOf(catalog.labs, program);
     const CountedProgram counted{.path = campaign.launches.at(program).path,
-                                 .sources = {.objects = CountedObjects(site, program),
-                                             .root = site.root,
-                                             .paths = lab.SolutionPaths(site.root)},
+                                 .sources = SourcesOf(site, catalog, program),
                                  .situations = *situations,
                                  .reached = *reached};
     const auto compared = CompareRuns(counted, of_lab);

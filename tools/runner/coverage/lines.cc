@@ -126,15 +126,15 @@ std::vector<SourceLine> CountedLinesOf(const std::string& path, const LinesOfFil
   return lines;
 }
 
-std::string LinesText(const LinesOfFiles& lines, const std::string& root,
-                      const std::vector<std::string>& paths) {
+std::string LinesText(const LinesOfFiles& lines, const CountedSources& sources) {
   size_t all = 0;
   ptrdiff_t have_run = 0;
   std::string blocks;
-  for (const std::string& path : paths) {
-    const auto file = lines.find(RealPathOf(absl::StrCat(root, "/", path)));
+  for (const std::string& path : sources.paths) {
+    const auto file = lines.find(RealPathOf(absl::StrCat(sources.root, "/", path)));
     if (file == lines.end()) continue;
-    const std::vector<SourceLine> counted = CountedLinesOf(file->first, file->second);
+    const std::vector<SourceLine> counted =
+        CountedLinesOf(absl::StrCat(sources.texts, "/", path), file->second);
     all += counted.size();
     have_run += std::ranges::count(counted, true, &SourceLine::has_run);
     blocks += BlocksText(path, counted);

@@ -40,6 +40,7 @@ struct CountedSources {
   std::string objects;
   std::string root;
   std::vector<std::string> paths;  // from `root` on
+  std::string texts;               // the folder that has these files as they were compiled
 };
 absl::StatusOr<std::set<CodeWay>> ReadWays(const CountedSources& sources);
 
@@ -51,9 +52,8 @@ struct SourceLine {
 // Leaves out lines such as "});". Their code mostly cleans up after an exception.
 std::vector<SourceLine> CountedLinesOf(const std::string& path, const LinesOfFile& counted);
 
-// Says how many lines have run, and shows the others. `paths` begin at `root`.
-std::string LinesText(const LinesOfFiles& lines, const std::string& root,
-                      const std::vector<std::string>& paths);
+// Says how many lines have run, and shows the others.
+std::string LinesText(const LinesOfFiles& lines, const CountedSources& sources);
 
 }  // namespace grading
 
