@@ -24,7 +24,9 @@ std::string ForStudent(const std::string& output, const std::string& unit_file,
     } else if (absl::StrContains(line, " | ")) {
       lines.emplace_back(line);  // quoted code
     } else {
-      lines.push_back(absl::StrReplaceAll(line, {{" ./", " " + framework + "/"}}));
+      const std::string top = " " + framework + "/";
+      lines.push_back(absl::StrReplaceAll(
+          line, {{" ./", top}, {absl::StrCat(" ", kPrecompiled), top + kPrecompiled}}));
     }
   }
   return absl::StrJoin(lines, "\n");
