@@ -23,9 +23,9 @@ namespace {
 // Will the build or the runs make this finding again, if it still holds?
 bool IsOfGrading(const Finding& finding) {
   static const auto* const kinds = new std::set<std::string>{
-      "build",           "later-stage",      "suspicious",        "stopped-early",
-      "budget",          "unusual",          "refused-call",      "open-points",
-      "framework-fault", kWithoutAssertions, kAssertionsUnchecked};
+      "build",           "later-stage",      "suspicious",         "stopped-early",
+      "budget",          "unusual",          "refused-call",       "open-points",
+      "framework-fault", kWithoutAssertions, kAssertionsUnchecked, kStaleAssertion};
   return kinds->contains(finding.kind);
 }
 

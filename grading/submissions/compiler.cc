@@ -78,7 +78,13 @@ absl::Status SandboxedCompiler::Prepare() {
 }
 
 absl::Status SandboxedCompiler::Write(const std::string& path, std::string_view text) {
-  return WriteNewFile(toolchain_.sources(), path, text);
+  if (absl::Status status = WriteNewFile(toolchain_.sources(), path, text); !status.ok())
+    return status;
+  // g++ takes two equal files with `#pragma once` for one only if they also have the same date.
+  static const auto date = std::filesystem::file_time_type::clock::now();
+  std::error_code error;
+  std::filesystem::last_write_time(toolchain_.sources() + "/" + path, date, error);
+  return error ? FileError("write", path, error.value()) : absl::OkStatus();
 }
 
 void SandboxedCompiler::Share(const Unit& unit, SharedUnit shared) {
@@ -86,6 +92,7 @@ void SandboxedCompiler::Share(const Unit& unit, SharedUnit shared) {
 }
 
 SandboxedCompiler::Job& SandboxedCompiler::JobOf(const Unit& unit, Assertions assertions) {
+  assertions = AssertionsOf(unit, assertions);
   const auto shared = shared_.find(unit);
   if (shared != shared_.end() && shared->second.ignores_assertions) assertions = Assertions::kOn;
   Job& job = jobs_[{unit, assertions}];

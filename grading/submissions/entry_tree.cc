@@ -33,7 +33,7 @@ std::set<std::string> EntryTree::FilesBelow(const std::string& folder) {
 }
 
 std::optional<std::string> EntryTree::Read(const std::string& path) {
-  if (chosen_.contains(path)) return chosen_.at(path);
+  if (chosen_.contains(path)) return repair_(path, chosen_.at(path));
   const auto file = files_.find(top_ + path);
   if (file == files_.end()) {
     const std::string build = BuildFolderOf(path);
@@ -49,7 +49,8 @@ std::optional<std::string> EntryTree::Read(const std::string& path) {
     return std::nullopt;
   }
   const Entry& entry = *file->second.back();
-  if (entry.content.has_value()) return FromWideText(*entry.content).value_or(*entry.content);
+  if (entry.content.has_value())
+    return repair_(path, FromWideText(*entry.content).value_or(*entry.content));
   if (entry.bytes > kLargestFile) {
     too_large_.insert(file->first);
   } else if (unread_.names.size() < kMostGatheredFiles) {

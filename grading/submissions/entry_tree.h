@@ -8,6 +8,7 @@
 #ifndef RAFTLAB_GRADING_SUBMISSIONS_ENTRY_TREE_H_
 #define RAFTLAB_GRADING_SUBMISSIONS_ENTRY_TREE_H_
 
+#include <functional>
 #include <optional>
 #include <set>
 #include <string>
@@ -31,10 +32,18 @@ struct WantedFiles {
 
 class EntryTree : public SourceTree {
  public:
+  // Returns the text that Read() gives for a file.
+  using Repair = std::function<std::string(const std::string& path, const std::string& text)>;
+
   // `top` is the folder around the labs: "ada/", or "". The files in `chosen` come before the entries.
   // REQUIRES: the other arguments outlive the tree.
-  EntryTree(std::string top, const Entries& entries, const PlainFiles& files, const Texts& chosen)
-      : top_(std::move(top)), entries_(entries), files_(files), chosen_(chosen) {}
+  EntryTree(std::string top, const Entries& entries, const PlainFiles& files, const Texts& chosen,
+            Repair repair)
+      : top_(std::move(top)),
+        entries_(entries),
+        files_(files),
+        chosen_(chosen),
+        repair_(std::move(repair)) {}
 
   std::set<std::string> FilesBelow(const std::string& folder) override;
   std::optional<std::string> Read(const std::string& path) override;
@@ -50,6 +59,7 @@ class EntryTree : public SourceTree {
   const Entries& entries_;
   const PlainFiles& files_;
   const Texts& chosen_;
+  const Repair repair_;
   WantedFiles unread_;
   std::set<std::string> too_large_;
 };

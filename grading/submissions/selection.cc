@@ -36,7 +36,9 @@ class Selector {
         all_files_(FindPlainFiles(entries, &selection_.findings)),
         files_(WithoutFramework(all_files_)),
         candidates_(FindCandidates(files_, editable)),
-        in_place_(FindLabsInPlace(files_, editable, candidates_)) {}
+        in_place_(FindLabsInPlace(files_, editable, candidates_)) {
+    for (const auto& [path, same] : all_files_) spellings_.emplace(Folded(path), path);
+  }
 
   Selection Select(const std::set<std::string>& documents) {
     reported_ = documents;
@@ -219,24 +221,57 @@ class Selector {
     }
   }
 
+  std::vector<std::string> LabNames() const {
+    std::set<std::string> labs;
+    for (const EditableFile& file : editable_) labs.insert(ParentOf(file.path));
+    return {labs.begin(), labs.end()};
+  }
+
+  // The path in the tree for an #include that works only on a disk that ignores letter case, as on macOS
+  // and Windows. Any other #include stays as it is.
+  std::string WithTrueCase(const std::string& top, const std::string& source,
+                           const std::string& included) const {
+    std::string found;
+    for (const std::string& place : PlacesOfInclude(source, included, LabNames())) {
+      if (all_files_.contains(top + place) || ours_->contains(place)) return included;
+      const auto file = spellings_.find(Folded(top + place));
+      if (file == spellings_.end() || !file->second.starts_with(top)) continue;
+      if (found.empty()) found = file->second.substr(top.size());
+    }
+    if (!IsPortablePath(found) || Resolves(source, included)) return included;
+    // <version> beside a file VERSION works as it is, and so does <error.h> beside Error.h.
+    const bool may_be_standard = included.find_first_of("./") == included.npos;
+    std::error_code ignored;
+    const bool is_installed = std::filesystem::exists("/usr/include/" + included, ignored);
+    return may_be_standard || is_installed || ResolvesElsewhere(included) ? included : found;
+  }
+
+  EntryTree TreeAt(const std::string& top) {
+    const auto repair = [this, top](const std::string& source, const std::string& text) {
+      const auto replace = [&](const std::string& included) {
+        return NoteInclude(source, included, WithTrueCase(top, source, included));
+      };
+      return WithIncludes(WithIncludes(text, replace), replace, "<>");
+    };
+    return {top, entries_, all_files_, selection_.contents, repair};
+  }
+
   Texts Gather(const std::string& name, EntryTree* tree) const {
     LabFolder lab = {.name = name};
-    std::set<std::string> labs;
     for (const EditableFile& file : editable_) {
-      labs.insert(ParentOf(file.path));
       if (ParentOf(file.path) != name) continue;
       lab.listed.push_back(file.path);
       if (lab.given.empty()) lab.given = file.given;
     }
     std::set<std::string> ours = *ours_;
     for (const std::string& given : lab.given) ours.insert(name + "/" + given);
-    return GatherFiles(tree, lab, {labs.begin(), labs.end()}, ours);
+    return GatherFiles(tree, lab, LabNames(), ours);
   }
 
   // A file that the lab includes, such as common/messages.h, is no other version of a listed file.
   void DropIncludedCandidates(const std::string& name, const LabInPlace& place) {
     const std::string top = place.top();
-    EntryTree tree(top, entries_, all_files_, selection_.contents);
+    EntryTree tree = TreeAt(top);
     const Texts texts = Gather(name, &tree);
     for (auto& [wanted, candidates] : candidates_) {
       if (ParentOf(wanted) != name) continue;
@@ -250,7 +285,7 @@ class Selector {
 
   void TakeAsWritten(const std::string& name, const LabInPlace& place) {
     const std::string top = place.top();
-    EntryTree tree(top, entries_, all_files_, selection_.contents);
+    EntryTree tree = TreeAt(top);
     Texts texts = Gather(name, &tree);
     // A submission that does not build keeps its stray headers, as it does with guesses. So both selections
     // are mostly the same, and need only one build.
@@ -272,11 +307,14 @@ class Selector {
       if (TopFolderOf(path) != name) selection_.outside[name].insert(path);
       // Another lab's files come from that lab's home, and not from an old copy beside this lab.
       const LabInPlace* const owner = InPlace(TopFolderOf(path));
-      if (taken_.contains(path) || (owner != nullptr && owner->top() != top)) continue;
-      reached_.insert(path);
-      Take({.path = path},
-           reached_files_.emplace_back(ReadCandidate(top + path, all_files_.at(top + path))));
-      selection_.added.insert(path);
+      if (owner != nullptr && owner->top() != top) continue;
+      if (!taken_.contains(path)) {
+        reached_.insert(path);
+        Take({.path = path},
+             reached_files_.emplace_back(ReadCandidate(top + path, all_files_.at(top + path))));
+        selection_.added.insert(path);
+      }
+      if (selection_.contents.contains(path)) selection_.contents[path] = text;  // as repaired
     }
   }
 
@@ -354,14 +392,19 @@ class Selector {
 
   void MendIncludes(const std::string& source, std::string* text) {
     *text = WithIncludes(*text, [&](const std::string& included) {
-      std::string path = Resolves(source, included) ? included : PathInTree(source, included);
-      if (path != included) {
-        Add(Severity::kNote, "include",
-            absl::StrCat(source, " includes ", Quoted(included), ", which was read as ", path,
-                         "."));
-      }
-      return path;
+      if (Resolves(source, included)) return included;
+      return NoteInclude(source, included, PathInTree(source, included));
     });
+  }
+
+  // Returns `path`. A file may be read several times, but each of its repairs gets one note.
+  std::string NoteInclude(const std::string& source, const std::string& included,
+                          const std::string& path) {
+    if (path != included && repaired_.emplace(source, included).second) {
+      Add(Severity::kNote, "include",
+          absl::StrCat(source, " includes ", Quoted(included), ", which was read as ", path, "."));
+    }
+    return path;
   }
 
   void ReportPlaces() {
@@ -412,6 +455,8 @@ class Selector {
   std::set<std::string> listed_;    // the files that are a version of a listed one
   std::set<std::string> reached_;   // the paths in the tree of the added files of labs as written
   std::deque<Candidate> reached_files_;
+  std::map<std::string, std::string> spellings_;  // the paths of all files, by their Folded() forms
+  std::set<std::pair<std::string, std::string>> repaired_;  // a file, and the name in its #include
   Examples skeletons_;
 };
 

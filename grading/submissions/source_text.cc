@@ -29,15 +29,16 @@ bool IsOfOtherNamespace(const std::string& text, const std::string& name) {
 }
 
 std::string WithIncludes(const std::string& text,
-                         absl::FunctionRef<std::string(const std::string&)> replace) {
+                         absl::FunctionRef<std::string(const std::string&)> replace,
+                         std::string_view marks) {
   std::vector<std::string> lines = absl::StrSplit(text, '\n');
   for (std::string& line : lines) {
-    const size_t begin = line.find('"') + 1;  // npos + 1 is 0
-    const size_t end = line.find('"', begin);
+    const size_t begin = line.find(marks[0]) + 1;  // npos + 1 is 0
+    const size_t end = line.find(marks[1], begin);
     if (begin == 0 || end == line.npos) continue;
-    std::string directive = line.substr(0, begin);
+    std::string directive = line.substr(0, begin - 1);
     std::erase_if(directive, absl::ascii_isspace);
-    if (directive != "#include\"") continue;
+    if (directive != "#include") continue;
     line.replace(begin, end - begin, replace(line.substr(begin, end - begin)));
   }
   return absl::StrJoin(lines, "\n");

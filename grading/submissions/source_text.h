@@ -20,9 +20,11 @@ std::string CodeOf(std::string_view text);
 // Does the text declare a namespace, and never mention the namespace `name`?
 bool IsOfOtherNamespace(const std::string& text, const std::string& name);
 
-// Replaces the path of each `#include "path"` by the result of `replace`.
+// Replaces the path of each `#include "path"` by the result of `replace`. With the `marks` "<>", it does
+// so for each `#include <path>`.
 std::string WithIncludes(const std::string& text,
-                         absl::FunctionRef<std::string(const std::string&)> replace);
+                         absl::FunctionRef<std::string(const std::string&)> replace,
+                         std::string_view marks = "\"\"");
 
 }  // namespace grading
 

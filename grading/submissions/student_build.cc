@@ -217,13 +217,11 @@ class Builder {
   }
 
   void ReportAssertions(const Plan& plan) {
-    std::vector<Assertion> assertions = FindAssertions(input_.texts, plan.files);
-    if (plan.assertions == Assertions::kOn) {
-      result_.assertions = std::move(assertions);
-    } else if (!plan.assertion_error.empty()) {
-      Add({{Finding::Severity::kWarning, kWithoutAssertions,
-            BuildWarning(plan.assertion_error, assertions)}});
-    }
+    const bool are_on = plan.assertions == Assertions::kOn;
+    if (are_on) result_.assertions = FindAssertions(input_.texts, plan.files);
+    if (plan.assertion_warning.empty()) return;
+    Add({{Finding::Severity::kWarning, are_on ? kStaleAssertion : kWithoutAssertions,
+          plan.assertion_warning}});
   }
 
   void ReportLeftOut(const Plan& plan) {
@@ -233,6 +231,10 @@ class Builder {
       Add({{Finding::Severity::kWarning, "ambiguous",
             absl::StrCat("The first of two files was used: ",
                          PlainText(WhyNotLinked(linking, demangle)), ".")}});
+    }
+    for (const auto& [source, other] : plan.replaced) {
+      Add({{Finding::Severity::kWarning, "ambiguous",
+            absl::StrCat(source, " does not compile, so ", other, " was used in its place.")}});
     }
     constexpr int kMostNamedFiles = 10;  // a library may have hundreds
     int named = 0;

@@ -26,6 +26,8 @@ namespace grading {
 
 // The kind of the finding that a solution counts without its assertions.
 inline constexpr char kWithoutAssertions[] = "assertions";
+// The same if only some of its sources do. Each later build finds these sources again.
+inline constexpr char kStaleAssertion[] = "stale-assertion";
 
 // Is called before each run of the compiler, with numbers of sources.
 using OnCompile = std::function<void(int done, int all)>;

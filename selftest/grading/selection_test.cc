@@ -151,6 +151,29 @@ TEST_F(SelectionTest, SourcesThatAreNotTriedExplainAFailedBuild) {
   EXPECT_THAT(taken.as_written->excuses[0].text, HasSubstr("sources, and only 128 were tried"));
 }
 
+TEST_F(SelectionTest, LetterCaseIsRepairedInEachFileOfTheSolution) {
+  const std::string of_system = "#include <version>\n#include <error.h>\n";
+  Write("a/raft/raft.h", of_system);
+  Write("a/raft/raft.cc", "#include \"../Common/Log.h\"\n");
+  Write("a/common/log.h", "#include \"LEVELS.def\"\n#include <Raft/Raft.h>\n");
+  for (const char* name : {"common/Levels.def", "VERSION", "Error.h"})
+    Write(absl::StrCat("a/", name), "text");
+  Bash(
+      "tar cf a.tar a && cp -r a b && cd b && git init -q && git add . && "
+      "git -c user.name=a -c user.email=a commit -qm work");
+  const auto text_of = [&](const char* path) {
+    return Content(absl::StrCat(kAsWritten, "/", path));
+  };
+  for (const char* form : {"a", "a.tar", "b"}) {
+    SCOPED_TRACE(form);
+    Take(form);
+    EXPECT_EQ(text_of("raft/raft.h"), of_system);
+    EXPECT_EQ(text_of("raft/raft.cc"), "#include \"common/log.h\"\n");
+    EXPECT_EQ(text_of("common/log.h"), "#include \"common/Levels.def\"\n#include <raft/raft.h>\n");
+    EXPECT_EQ(text_of("common/Levels.def"), "text");
+  }
+}
+
 TEST(AuthorsTest, AClassIsToldFromTheVersionsOfOneStudent) {
   const auto authors = [](const std::vector<std::string>& paths) {
     return SeveralAuthors(paths, {"raft/raft.cc", "raft/raft.h"});

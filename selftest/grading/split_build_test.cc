@@ -62,6 +62,7 @@ TEST_F(SplitBuildTest, AnErrorInAUnitNamesItsSource) {
   const StudentBuild build = Build();
   EXPECT_FALSE(build.outcome.ok);
   EXPECT_THAT(build.outcome.output, AllOf(HasSubstr("raft/b.cc:2:"), Not(HasSubstr("unit"))));
+  EXPECT_THAT(build.outcome.output, Not(HasSubstr("no file defines")));
 }
 
 TEST_F(SplitBuildTest, AFunctionWithoutADefinitionIsNamed) {
@@ -79,6 +80,30 @@ TEST_F(SplitBuildTest, RivalsAskForALook) {
   EXPECT_TRUE(build.outcome.ok) << build.outcome.output;
   EXPECT_EQ(build.findings.at(0).kind, "ambiguous");
   EXPECT_THAT(build.findings[0].text, HasSubstr("both raft/b.cc and raft/b2.cc define Raft::B()"));
+}
+
+TEST_F(SplitBuildTest, RivalsAskForALookIfOneDoesNotCompile) {
+  WriteSource("raft.cc", kCallsB);
+  WriteSource("b.cc", "const char* Raft::B() { return \"new\" }");
+  WriteSource("b_old.cc", "const char* Raft::B() { return \"old\"; }");
+  const StudentBuild build = Build();
+  EXPECT_TRUE(build.outcome.ok) << build.outcome.output;
+  EXPECT_EQ(build.findings.at(0).kind, "ambiguous");
+  EXPECT_THAT(build.findings[0].text, HasSubstr("raft/b.cc does not compile, so raft/b_old.cc"));
+}
+
+TEST_F(SplitBuildTest, StrayErrorsDoNotHideAMissingFunction) {
+  WriteSource("raft.cc", kCallsB);
+  WriteSource("notes.cc", "no C++");
+  EXPECT_THAT(Build().outcome.output, HasSubstr("no file defines Raft::B()"));
+}
+
+TEST_F(SplitBuildTest, FilesThatTheCompilerDoesNotListAreKept) {
+  for (const char* name : {"one.h", "twin.h", "probed.h", "stray.h"})
+    WriteSource(name, "#pragma once\n");
+  WriteSource("raft.cc",
+              "#include \"one.h\"\n#include \"twin.h\"\n#if __has_include(\"probed.h\")\n#endif\n");
+  EXPECT_THAT(Build().unused, ElementsAre("raft/stray.h"));
 }
 
 TEST_F(SplitBuildTest, TheWorkComesBeforeUntouchedStubs) {
@@ -110,6 +135,19 @@ TEST_F(SplitBuildTest, TheLimitCountsTheFilesThatWereRead) {
   EXPECT_THAT(
       Texts(Build()),
       ElementsAre(HasSubstr("raft/ has 65 C++ files that are not given, and the limit is 64")));
+}
+
+TEST_F(SplitBuildTest, AStaleAssertionLeavesThoseOfOtherSourcesOn) {
+  WriteSource("raft.cc", "const char* Raft::A() { assert(B() != nullptr); return \"\"; }");
+  WriteSource("b.cc", "const char* Raft::B() { assert(renamed); return \"\"; }");
+  EXPECT_THAT(Texts(Build()), ElementsAre(HasSubstr("raft/b.cc:2 does not compile")));
+  EXPECT_THAT(Library(), HasSubstr("B() != nullptr"));
+}
+
+TEST_F(SplitBuildTest, AStaleSourceStillLendsItsIncludesToItsUnit) {
+  WriteSource("b.cc", "#include <cfenv>\nconst char* Raft::B() { assert(renamed); return \"\"; }");
+  WriteSource("raft.cc", "const char* Raft::A() { return B() + FE_TONEAREST; }");
+  EXPECT_THAT(Texts(Build()), ElementsAre(HasSubstr("the solution counts without its assertions")));
 }
 
 TEST_F(SplitBuildTest, AStaleAssertionOfAStraySourceLeavesTheOthersOn) {

@@ -73,6 +73,18 @@ TEST_F(LinkingTest, ABackupInASubfolderLosesAsAtHome) {
   EXPECT_EQ(Choose().linked.back().path, "raft/log.cc");
 }
 
+TEST_F(LinkingTest, SignsOfABackupOnlyDecideBetweenRivals) {
+  Add("raft/raft.cc", Role::kListed, "_Z1av U\n_Z1bv U");
+  Add("raft/b.cc", Role::kAdded, "_Z1bv T");
+  Add("raft/log copy.cc", Role::kAdded, "_Z1av T");
+  Add("raft/log.cc", Role::kAdded, "_Z1av T");
+  sources_[1].signs = sources_[2].signs = {.lacks_header = true};
+  const Linking linking = Choose();
+  EXPECT_EQ(linking.linked.at(1).path, "raft/b.cc");
+  EXPECT_EQ(linking.linked.at(2).path, "raft/log.cc");
+  EXPECT_TRUE(linking.clashes.at(0).is_doubtful());
+}
+
 TEST_F(LinkingTest, NoSourceReplacesAGivenFunction) {
   Add("program.cc", Role::kGiven, "_Z1av U\n_Z6Inlinev W");
   Add("raft.cc", Role::kListed, "_Z1av T\n_Z6Inlinev T");

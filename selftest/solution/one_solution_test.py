@@ -107,6 +107,13 @@ class Everyday(SolutionCase):
                        r"kvserver/ has 7\d C\+\+ files that are not given, and the limit is 64", "1A: 100.0 of"):
             self.assertRegex(said, remark)
 
+    def test_each_path_in_an_error_opens(self):
+        files = solution_of(LAB, "1A")
+        self.use(files | {SERVER: files[SERVER] + "auto bytes = labgob::Encode(std::vector<int*>());\n"})
+        said = self.raftlab(self.folder, "test", "1A", code=3, says="labgob/encodable.h:")
+        paths = re.findall(r"^(?:.* from )?([^:|\n]+):\d+[:,]", said, re.MULTILINE)
+        self.assertEqual({(self.folder / path).is_file() for path in paths}, {True}, said)
+
     def test_a_build_that_fails_says_why(self):
         files = solution_of(LAB, "1A")
         needs = 'extern "C" int archive_version_number();\nint (*volatile g_need)() = archive_version_number;\n'
@@ -125,6 +132,49 @@ class Long(SolutionCase):
         seeds = range(3, 20)
         self.assertEqual(len(set().union(*(draw_tree(seed).habits for seed in seeds))), 17)
         self.check_draws(seeds)
+
+    def use_store(self, more):
+        """The server calls Store(), which only the files in `more` define."""
+        files = solution_of(LAB, "1A")
+        files[SERVER] = '#include "store.h"\n' + files[SERVER].replace("Server() {\n", "Server() {\n  Store();\n")
+        self.use(files | {f"kvserver/{name}": text for name, text in ({"store.h": "void Store();\n"} | more).items()})
+
+    def test_a_backup_never_stands_in_for_its_source(self):
+        work, old = "void Store() {}\n", "void Store() { __builtin_trap(); }\n"
+        submit = (self.folder, "submit", "--no-tests", "--out", self.work / "store.zip")
+        for source, backup in (("store.cc", "backup.cc"), ("table.cc", "table copy.cc"), ("a.cc", "b.cc")):
+            with self.subTest(backup=backup):
+                self.use_store({source: work, backup: old})
+                for said in (self.at_home(), self.raftlab(*submit)):
+                    self.assertIn(f"kvserver/{source} was used, and not kvserver/{backup}.", said[-300:])
+                self.use_store({source: "void Store() { return }\n", backup: work})
+                for said in (self.at_home(code=3), self.at_home(code=3)):
+                    self.assertIn(f"kvserver/{source}:1:", said)
+                    self.assertNotIn("no file defines", said)
+        self.use_store({"store.cc": work, "store_old.cc": "void Store() { return }\n"})
+        self.assertIn("store_old.cc does not compile. The other files build without it", self.at_home())
+
+    def test_a_backup_with_a_better_path_is_noticed(self):
+        self.use_store({"src/store.cc": "void Store() { return }\n", "store_old.cc": "void Store() {}\n"})
+        self.assertIn("kvserver/src/store.cc:1:", self.at_home(code=3))
+        self.use_store({"store.cc": "void Store(int) {}\n", "store_old.cc": "void Store() {}\n"})
+        self.assertIn("store_old.cc was used, and not kvserver/store.cc", self.at_home()[-300:])
+
+    def test_a_function_in_a_header_gets_advice(self):
+        self.use_store({"store.h": "void Store();\nint One() { return 1; }\n",
+                        "store.cc": '#include "store.h"\nvoid Store() {}\n'})
+        self.assertRegex(self.at_home(code=3), r"One\(\) is defined at kvserver/store\.h:2, .* `inline`")
+
+    def test_a_stale_assertion_spares_the_side_effect_of_another(self):
+        self.use_store({"store.cc": "void Old();\nvoid Store() { int n = 0; assert(++n); n ? Old() : abort(); }\n",
+                        "old.cc": "void Old() { assert(renamed); }\n"})
+        self.assertRegex(self.at_home(), r"kvserver/old\.cc:1 does not compile\. So each source .* 1A: 100\.0 of")
+
+    def test_submit_builds_the_files_that_it_packs(self):
+        """No plan knows that the build needs flag.h."""
+        probe = '#if 0\n#include "flag.h"\n#endif\n#define FLAG "flag.h"\n#if __has_include(FLAG)\n'
+        self.use_store({"store.cc": probe + "void Store() {}\n#endif\n", "flag.h": ""})
+        self.raftlab(self.folder, "submit", "--no-tests", code=2, says="nothing was packed: no file defines Store()")
 
     def test_an_own_test_has_the_layout_of_the_solution(self):
         files = solution_of(LAB, "1A")

@@ -148,11 +148,24 @@ class SourceChooser {
     return std::nullopt;
   }
 
-  void LinkWaiting() {
-    const auto is_next = [&](const Compiled& it) {
-      if (it.source.role == Role::kGiven) return true;
-      return (it.source.role == Role::kListed || IsNeeded(it)) && !ClashOf(it).has_value();
+  bool HasBetterRival(const Compiled& it) const {
+    const auto is_common = [&](const std::string& name) {
+      return it.symbols.unique.contains(name);
     };
+    return std::ranges::any_of(waiting_, [&](const Compiled& other) {
+      if (other.source.role != it.source.role || other.source.signs >= it.source.signs)
+        return false;
+      return std::ranges::any_of(other.symbols.unique, is_common) && IsLinkable(other);
+    });
+  }
+
+  bool IsLinkable(const Compiled& it) const {
+    if (it.source.role == Role::kGiven) return true;
+    return (it.source.role == Role::kListed || IsNeeded(it)) && !ClashOf(it).has_value();
+  }
+
+  void LinkWaiting() {
+    const auto is_next = [&](const Compiled& it) { return IsLinkable(it) && !HasBetterRival(it); };
     for (auto next = std::ranges::find_if(waiting_, is_next); next != waiting_.end();
          next = std::ranges::find_if(waiting_, is_next)) {
       Link(*next);

@@ -7,6 +7,7 @@
 #ifndef RAFTLAB_RUNNER_LINKING_H_
 #define RAFTLAB_RUNNER_LINKING_H_
 
+#include <compare>
 #include <optional>
 #include <set>
 #include <string>
@@ -45,6 +46,15 @@ std::optional<std::string> FindUnloadableSymbol(const std::string& listing,
 std::vector<std::string> InputsInRule(const std::string& rule);
 std::set<std::string> ParseDependencies(const std::string& rule);
 
+// What makes the path of a source look like that of a backup, the strongest sign first.
+struct BackupSigns {
+  bool is_in_subfolder = false;
+  bool lacks_header = false;  // no header has its name
+  int extended_names = 0;     // of other sources, as store_old.cc extends that of store.cc
+
+  auto operator<=>(const BackupSigns&) const = default;
+};
+
 struct LinkSource {
   // In the order of their priority.
   enum class Role {
@@ -56,6 +66,7 @@ struct LinkSource {
   };
   std::string path;
   Role role = Role::kGiven;
+  BackupSigns signs = {};  // of two rivals with the same role, the one with fewer signs is linked
 };
 
 // A source that was left out, because a linked one defines the same symbol.

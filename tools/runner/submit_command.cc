@@ -1,7 +1,8 @@
 // Part of Raftlab, under the MIT License (see LICENSE).
 //
 // `./lab submit 2B` builds the student's files in a fresh copy, with the grader's options. It packs the files
-// that this build has read (solution/plan.h), and then tests the copy.
+// that this build has read (solution/plan.h), and then tests the copy. If it leaves a file out, it first builds
+// the others again without that file.
 
 #include <algorithm>
 #include <filesystem>
@@ -66,6 +67,13 @@ void PrintLines(const std::vector<std::string>& lines) {
   for (const std::string& line : lines) Print(line + "\n");
 }
 
+// What a build has found out.
+struct Packing {
+  Paths files;
+  std::vector<std::string> remarks;
+  std::vector<std::string> ties;  // as in UnlinkedSources
+};
+
 // The given files and the student's files in an empty folder, as at the grader.
 class FreshCopy {
  public:
@@ -79,10 +87,15 @@ class FreshCopy {
     for (const std::string& path : given) {
       status.Update(WriteNewFile(top(), path, TextOfFile(absl::StrCat(site_.root, "/", path))));
     }
-    for (const auto& [path, text] : input_.texts) status.Update(WriteNewFile(top(), path, text));
+    // As at the grader, all files have one date, because `#pragma once` depends on it.
+    const auto date = std::filesystem::file_time_type::clock::now();
+    std::error_code ignored;
+    for (const auto& [path, text] : input_.texts) {
+      status.Update(WriteNewFile(top(), path, text));
+      std::filesystem::last_write_time(tree_.PlaceOf(path), date, ignored);
+    }
     // The installed package has precompiled the common headers, or else the student's own build.
     std::string built = absl::StrCat(site_.build, "/", kPrecompiled, ".gch");
-    std::error_code ignored;
     if (!std::filesystem::exists(built, ignored)) {
       built = site_.build + "/CMakeFiles/solutions_precompiled.dir/cmake_pch.hxx.gch";
     }
@@ -90,8 +103,8 @@ class FreshCopy {
     return status;
   }
 
-  // Makes the file library(), and returns the paths of the files to pack.
-  absl::StatusOr<Paths> Build() {
+  // Makes the file library().
+  absl::StatusOr<Packing> Build() {
     ProgressBar bar(1);
     LocalSettings settings = SettingsFor(library());
     settings.on_step = [&bar](int /*done*/, int /*all*/, const std::string& sources) {
@@ -108,14 +121,9 @@ class FreshCopy {
     if (!missing->empty()) return NotPacked(absl::StrJoin(*missing, "\n"));
     const absl::StatusOr<UnlinkedSources> unlinked = LookAtUnlinked(build);
     if (!unlinked.ok()) return unlinked.status();
-    PrintLines(unlinked->remarks);
-    std::vector<Assertion> assertions = FindAssertions(input_.texts, plan->files);
-    if (plan->assertions == Assertions::kOn) {
-      assertions_ = std::move(assertions);
-    } else {
-      PrintLines({BuildWarning(plan->assertion_error, assertions)});
-    }
-    return FilesToPack(*plan, unlinked->usable);
+    if (plan->assertions == Assertions::kOn)
+      assertions_ = FindAssertions(input_.texts, plan->files);
+    return PackingOf(*plan, *unlinked);
   }
 
   absl::StatusOr<TrialLibrary> BuildWithoutAssertions() {
@@ -154,7 +162,12 @@ class FreshCopy {
 
   std::string WhyNot(const LocalBuild& build) const {
     constexpr size_t kMostOutput = 4000;
-    std::string output = absl::StrReplaceAll(build.plan.failed.output, {{top() + "/", ""}});
+    // Each path must open from the student's folder. Of two matches, the longer one is replaced.
+    std::map<std::string, std::string> places = {{top() + "/", ""}};
+    for (const std::string& path : GivenFiles(input_.sdk, site_.root)) {
+      if (site_.IsFolder()) places[tree_.PlaceOf(path)] = absl::StrCat(site_.root, "/", path);
+    }
+    std::string output = absl::StrReplaceAll(build.plan.failed.output, places);
     output = "your files do not build in a fresh copy.\n" + output.substr(0, kMostOutput);
     if (!build.plan.broken.empty() && build.plan.problems.size() == 1) return output;
     return (build.plan.failed.output.empty() ? "" : output) + WhyNotBuilt(build);
@@ -162,24 +175,26 @@ class FreshCopy {
 
   // A listed file stays although the build has not read it, because a grader's program may need the stubs
   // of a later stage. Only a source that has lost against a rival must not come along.
-  Paths FilesToPack(const Plan& plan, const std::vector<Unit>& usable) const {
-    Paths packed;
+  Packing PackingOf(const Plan& plan, const UnlinkedSources& unlinked) const {
+    Packing packing = {.remarks = unlinked.remarks, .ties = unlinked.ties};
+    if (!plan.assertion_warning.empty()) packing.remarks.push_back(plan.assertion_warning);
     Paths left;
     for (const auto& [path, text] : input_.texts) {
-      const bool is_harmless = !IsSource(path) || std::ranges::count(usable, Unit{path}) > 0;
+      const bool is_harmless =
+          !IsSource(path) || std::ranges::count(unlinked.usable, Unit{path}) > 0;
       const bool is_kept =
           plan.files.contains(path) || (!input_.added.contains(path) && is_harmless);
       if (is_kept) {
-        packed.push_back(path);
+        packing.files.push_back(path);
       } else if (IsSource(path)) {
         left.push_back(PlainText(path));
       }
     }
     if (!left.empty()) {
-      Print(absl::StrCat("Left out, because no other file needs them: ", absl::StrJoin(left, ", "),
-                         "\n"));
+      packing.remarks.push_back("Left out, because no other file needs them: " +
+                                absl::StrJoin(left, ", "));
     }
-    return packed;
+    return packing;
   }
 
   const ScratchFolder folder_;
@@ -223,13 +238,26 @@ absl::Status CheckZip(const std::string& zip, const std::string& copy, const Pat
   return absl::OkStatus();
 }
 
-absl::Status Pack(const std::string& copy, const Paths& files, OutputFile* archive) {
-  const std::string zip = copy + "/packed.units.zip";
+// Adds the stages' documents to the files.
+absl::Status Pack(const Texts& texts, const std::vector<Stage>& stages, const Site& site,
+                  OutputFile* archive) {
+  const auto folder = ScratchFolder::Make();
+  if (!folder.ok()) return folder.status();
+  absl::Status status;
+  Paths files;
+  for (const auto& [path, text] : texts) {
+    status.Update(WriteNewFile(folder->path(), path, text));
+    files.push_back(path);
+  }
+  if (status.ok()) status = AddDocuments(stages, site, folder->path(), &files);
+  const std::string zip = folder->path() + "/packed.units.zip";
   Paths arguments = {"cf", zip, "--format=zip", "--"};
   arguments.insert(arguments.end(), files.begin(), files.end());
-  absl::Status status = RunTar(copy, arguments);
-  if (status.ok()) status = CheckZip(zip, copy, files);
-  return status.ok() ? archive->Write(TextOfFile(zip)) : status;
+  if (status.ok()) status = RunTar(folder->path(), arguments);
+  if (status.ok()) status = CheckZip(zip, folder->path(), files);
+  if (status.ok()) status = archive->Write(TextOfFile(zip));
+  if (status.ok()) Print(absl::StrCat("Packed ", PlainText(absl::StrJoin(files, ", ")), "\n"));
+  return status;
 }
 
 // The archive is written already, so a problem here is no error of the command.
@@ -268,47 +296,62 @@ absl::StatusOr<std::vector<Stage>> StagesNamed(const std::string& names,
 // The fresh copies of the labs, by their test programs. Each lab has other given files.
 using FreshCopies = std::map<std::string, FreshCopy>;
 
-// Adds the copy of the program's lab, and returns the files to pack for that lab.
-absl::StatusOr<Paths> BuildCopy(const std::string& program, const std::vector<Lab>& labs,
-                                const Site& site, FreshCopies* copies) {
-  const Sdk sdk = SdkOf(labs, LabOf(labs, program), /*reference_below=*/false, site.root);
-  const Paths given = GivenFiles(sdk, site.root);
-  if (absl::Status status = CheckOriginals(site.root, given); !status.ok()) return status;
+// The student's files, by test program. They are all read before the first build, and never again.
+using PlanInputs = std::map<std::string, PlanInput>;
+
+absl::StatusOr<PlanInputs> ReadInputs(const std::vector<Stage>& stages,
+                                      const std::vector<Lab>& labs, const Site& site) {
   // The view of a student's folder has a link to that folder (tools/install/folder/view.py).
   DiskTree tree(site.IsFolder() ? site.root + "/.folder" : site.root);
-  absl::StatusOr<PlanInput> input = ReadPlanInput(&tree, sdk, site.root);
-  if (!input.ok()) return input.status();
-  PrintLines(UncompiledSources(&tree, *input));
-  auto folder = ScratchFolder::Make();
-  if (!folder.ok()) return folder.status();
-  FreshCopy& copy =
-      copies->try_emplace(program, *std::move(folder), *std::move(input), site).first->second;
-  if (absl::Status status = copy.Fill(given); !status.ok()) return status;
-  absl::StatusOr<Paths> files = copy.Build();
-  if (!files.ok()) return files;
-  if (absl::Status status = CheckLetterCase(*files, given); !status.ok()) return status;
-  return files;
+  PlanInputs inputs;
+  Texts first_read;  // two labs may share a file
+  for (const Stage& stage : stages) {
+    if (inputs.contains(stage.program)) continue;
+    const Sdk sdk = SdkOf(labs, LabOf(labs, stage.program), /*reference_below=*/false, site.root);
+    absl::StatusOr<PlanInput> input = ReadPlanInput(&tree, sdk, site.root);
+    if (!input.ok()) return input.status();
+    for (auto& [path, text] : input->texts) text = first_read.emplace(path, text).first->second;
+    PrintLines(UncompiledSources(&tree, *input));
+    inputs.emplace(stage.program, *std::move(input));
+  }
+  return inputs;
 }
 
-// Returns the files of all these stages' labs. The copy of the first stage's lab gets them all.
-absl::StatusOr<Paths> BuildCopies(const std::vector<Stage>& stages, const std::vector<Lab>& labs,
+// Adds or replaces the copy of the program's lab.
+absl::StatusOr<Packing> BuildCopy(const std::string& program, const PlanInput& input,
                                   const Site& site, FreshCopies* copies) {
+  const Paths given = GivenFiles(input.sdk, site.root);
+  if (absl::Status status = CheckOriginals(site.root, given); !status.ok()) return status;
+  auto folder = ScratchFolder::Make();
+  if (!folder.ok()) return folder.status();
+  copies->erase(program);
+  FreshCopy& copy = copies->try_emplace(program, *std::move(folder), input, site).first->second;
+  if (absl::Status status = copy.Fill(given); !status.ok()) return status;
+  absl::StatusOr<Packing> packing = copy.Build();
+  if (!packing.ok()) return packing;
+  if (absl::Status status = CheckLetterCase(packing->files, given); !status.ok()) return status;
+  return packing;
+}
+
+// Returns the files to pack. Afterwards, each copy has been built from these files alone.
+absl::StatusOr<Texts> BuildCopies(PlanInputs inputs, const Site& site, FreshCopies* copies,
+                                  std::set<std::string>* ties) {
   Print("Building your files in a fresh copy.\n");
-  Paths all;
-  for (const Stage& stage : stages) {
-    if (copies->contains(stage.program)) continue;
-    const absl::StatusOr<Paths> files = BuildCopy(stage.program, labs, site, copies);
-    if (!files.ok()) return files;
-    const std::string& first = copies->at(stages.front().program).top();
-    for (const std::string& path : *files) {
-      if (std::ranges::count(all, path) > 0) continue;
-      all.push_back(path);
-      if (ReadTextFile(absl::StrCat(first, "/", path)).ok()) continue;
-      const std::string text = TextOfFile(absl::StrCat(copies->at(stage.program).top(), "/", path));
-      if (absl::Status status = WriteNewFile(first, path, text); !status.ok()) return status;
-    }
+  Texts packed;
+  for (const auto& [program, input] : inputs) {
+    const absl::StatusOr<Packing> packing = BuildCopy(program, input, site, copies);
+    if (!packing.ok()) return packing.status();
+    PrintLines(packing->remarks);
+    ties->insert(packing->ties.begin(), packing->ties.end());
+    for (const std::string& path : packing->files) packed[path] = input.texts.at(path);
   }
-  return all;
+  const auto is_left_out = [&](const auto& file) { return !packed.contains(file.first); };
+  for (auto& [program, input] : inputs) {
+    if (std::erase_if(input.texts, is_left_out) == 0) continue;
+    const absl::StatusOr<Packing> again = BuildCopy(program, input, site, copies);
+    if (!again.ok()) return again.status();
+  }
+  return packed;
 }
 
 absl::Status Submit(const std::string& names, const std::string& out, bool runs_tests,
@@ -319,20 +362,20 @@ absl::Status Submit(const std::string& names, const std::string& out, bool runs_
   if (!stages.ok()) return stages.status();
   auto archive = OutputFile::Open("--out", out);
   if (!archive.ok()) return archive.status();
+  absl::StatusOr<PlanInputs> inputs = ReadInputs(*stages, *labs, site);
+  if (!inputs.ok()) return inputs.status();
   FreshCopies copies;
-  absl::StatusOr<Paths> files = BuildCopies(*stages, *labs, site, &copies);
+  std::set<std::string> ties;
+  const absl::StatusOr<Texts> files = BuildCopies(*std::move(inputs), site, &copies, &ties);
   if (!files.ok()) return files.status();
-  const FreshCopy& copy = copies.at(stages->front().program);
-  absl::Status status = AddDocuments(*stages, site, copy.top(), &*files);
-  if (status.ok()) status = Pack(copy.top(), *files, &*archive);
-  if (!status.ok()) return status;
-  Print(absl::StrCat("Packed ", PlainText(absl::StrJoin(*files, ", ")), "\n"));
+  if (absl::Status status = Pack(*files, *stages, site, &*archive); !status.ok()) return status;
   Print(absl::StrCat("They build. Hand in ", out, runs_tests ? ".\n" : ". No test has run.\n"));
   for (const Stage& stage : *stages) {
     if (!runs_tests || InterruptSignal() != 0) break;
     if (stages->size() > 1) Print(stage.name + ": ");
     PrintTrial(stage, &copies.at(stage.program), site);
   }
+  PrintLines({ties.begin(), ties.end()});
   return absl::OkStatus();
 }
 

@@ -85,6 +85,12 @@ std::string BuildWarning(const std::string& error, const std::vector<Assertion>&
   return absl::StrCat("With assertions, ", error, ".", where, " ", kCountsWithout);
 }
 
+std::string StaleWarning(const std::set<std::string>& places) {
+  return absl::StrCat("With assertions, the code at ", absl::StrJoin(places, ", "),
+                      " does not compile. So each source with this code counts without its "
+                      "assertions, as with NDEBUG.");
+}
+
 std::string RunWarning(const std::vector<const Run*>& failures,
                        const std::vector<Assertion>& assertions) {
   for (const Run* run : failures) {

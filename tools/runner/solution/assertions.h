@@ -42,8 +42,11 @@ std::vector<Assertion> FindAssertions(const Texts& texts, const std::set<std::st
 std::optional<std::string> PlaceOfFirstError(const std::string& output,
                                              const std::set<std::string>& files);
 
-// The warning about a build that assertions have stopped. `error` is Plan::assertion_error.
+// The warning about a build that assertions have stopped. `error` is as in "raft/raft.cc:12 does not compile".
 std::string BuildWarning(const std::string& error, const std::vector<Assertion>& assertions);
+
+// The warning about sources that alone are compiled without assertions. `places` are those of their errors.
+std::string StaleWarning(const std::set<std::string>& places);
 
 // The warning about a solution that earns more without assertions. `failures` are runs with them.
 std::string RunWarning(const std::vector<const Run*>& failures,

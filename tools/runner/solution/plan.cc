@@ -7,9 +7,11 @@
 #include <optional>
 #include <utility>
 
+#include "absl/strings/match.h"
 #include "absl/strings/str_cat.h"
 #include "absl/strings/str_join.h"
 #include "runner/solution/assertions.h"
+#include "runner/solution/backups.h"
 #include "runner/solution/skeletons.h"
 #include "runner/solution/tokens.h"
 #include "runner/system/plain_text.h"
@@ -39,14 +41,29 @@ std::string ExceededLimitOf(const std::set<std::string>& files, const PlanInput&
   return "";
 }
 
+using SignsBySource = std::map<std::string, BackupSigns>;
+
+// The name of a listed source is beyond suspicion.
+SignsBySource SignsOfSources(const PlanInput& input) {
+  SignsBySource signs;
+  for (const auto& [path, text] : input.texts) {
+    if (!IsSource(path)) continue;
+    signs[path] = input.added.contains(path) ? BackupSignsOf(path, input.texts) : BackupSigns();
+  }
+  return signs;
+}
+
 // The student's sources that may be linked, in the order of their paths.
-std::vector<std::string> SourcesToTry(const PlanInput& input) {
+std::vector<std::string> SourcesToTry(const PlanInput& input, const SignsBySource& signs) {
   std::set<std::string> paths;
   for (const auto& [path, text] : input.texts) paths.insert(path);
   std::vector<std::string> sources;
   for (const LabFolder& lab : input.sdk.labs) {
     std::set<std::string> codes;
-    for (const std::string& path : SourcesAmong(paths, lab)) {
+    std::vector<std::string> of_lab = SourcesAmong(paths, lab);
+    if (input.is_local)
+      std::ranges::stable_sort(of_lab, {}, [&](const auto& it) { return signs.at(it); });
+    for (const std::string& path : of_lab) {
       // An exact copy of an added source is no rival of it.
       const bool is_copy =
           input.added.contains(path) && !codes.insert(BareCode(input.texts.at(path))).second;
@@ -61,8 +78,12 @@ std::vector<std::string> SourcesToTry(const PlanInput& input) {
 class Planner {
  public:
   Planner(const PlanInput& input, Assertions assertions, SolutionCompiler* compiler)
-      : input_(input), compiler_(compiler), sources_(SourcesToTry(input)) {
+      : input_(input),
+        compiler_(compiler),
+        signs_(SignsOfSources(input)),
+        sources_(SourcesToTry(input, signs_)) {
     plan_.assertions = assertions;
+    if (assertions == Assertions::kOn) compiler->ForgetStale();
     for (const Texts* texts : {&input.texts, &input.stand_ins}) {
       for (const auto& [path, text] : *texts) outlines_[path] = OutlineOf(text);
     }
@@ -71,14 +92,30 @@ class Planner {
   absl::StatusOr<Plan> Build() {
     absl::Status status = Choose();
     if (status.ok()) status = FindFiles();
+    if (status.ok() && plan_.linking.ok) status = FindReplacedSources();
     if (status.ok()) status = plan_.linking.ok ? Link() : Explain();
     if (!status.ok()) return status;
     return std::move(plan_);
   }
 
  private:
+  // A stale assertion costs only its own source the assertions, because another source may rely on the side
+  // effect of one.
   absl::StatusOr<Compilation> Compile(const Unit& unit) {
-    return compiler_->Compile(unit, plan_.assertions);
+    absl::StatusOr<Compilation> with = compiler_->Compile(unit, plan_.assertions);
+    if (!with.ok() || with->ok()) return with;
+    if (unit.size() > 1 || !HasAssertions(input_.texts)) return with;
+    absl::StatusOr<Compilation> without = compiler_->Compile(unit, Assertions::kOff);
+    if (!without.ok()) return without;
+    // A member under `#ifndef NDEBUG` would give its class two layouts. Then all sources need one setting.
+    const auto may_change_layout = [&](const std::string& path) {
+      if (path == unit[0] || !input_.texts.contains(path)) return false;
+      return absl::StrContains(BareCode(input_.texts.at(path)), "NDEBUG");
+    };
+    if (!without->ok() || std::ranges::any_of(without->read, may_change_layout)) return with;
+    compiler_->MarkStale(unit);
+    stale_places_[unit] = PlaceOfFirstError(with->output, without->read).value_or(unit[0]);
+    return without;
   }
 
   // Returns the path by which the linking knows the unit.
@@ -98,7 +135,10 @@ class Planner {
     LinkSources sources;
     for (const Unit& unit : input_.reference) sources.push_back({Register(unit), Role::kGiven});
     for (const auto& path : input_.sdk.sources) sources.push_back({Register({path}), Role::kGiven});
-    for (const auto& path : sources_) sources.push_back({Register({path}), RoleOf(path)});
+    for (const auto& path : sources_) {
+      sources.push_back(
+          {Register({path}), RoleOf(path), input_.is_local ? signs_.at(path) : BackupSigns()});
+    }
     for (const auto& [path, text] : input_.stand_ins) {
       if (IsSource(path)) sources.push_back({Register({path}), Role::kStandIn});
     }
@@ -140,8 +180,9 @@ class Planner {
     if (absl::Status status = ChooseAmong(joined); !status.ok()) return status;
     // A unit may have hidden a rival, or may have brought in a stray source with needs of its own.
     const bool may_have_strays = !input_.added.empty() || !input_.untouched.empty();
-    const bool suspects_units =
-        !plan_.linking.clashes.empty() || (!plan_.linking.ok && may_have_strays);
+    const bool has_rivals =
+        !plan_.linking.clashes.empty() || (input_.is_local && !FindRivals().empty());
+    const bool suspects_units = has_rivals || (!plan_.linking.ok && may_have_strays);
     if (units.empty() || has_stopped_ || !suspects_units) return absl::OkStatus();
     return ChooseAmong(alone);
   }
@@ -157,7 +198,11 @@ class Planner {
       sources->push_back({Register(unit), Role::kListed});
       return absl::OkStatus();
     }
-    NoteError(compiled->broken);
+    if (!compiled->broken.empty()) {
+      const absl::StatusOr<Compilation> alone = Compile({compiled->broken});
+      if (!alone.ok()) return alone.status();
+      if (!alone->ok()) NoteError(compiled->broken);
+    }
     for (LinkSource& source : *sources) {
       if (is_member(source)) source.role = Role::kListed;
     }
@@ -166,7 +211,7 @@ class Planner {
 
   void NoteError(const std::string& source) {
     const bool is_listed = input_.texts.contains(source) && RoleOf(source) == Role::kListed;
-    if (!input_.stops_at_listed_error || !is_listed) return;
+    if (!input_.is_local || !is_listed) return;
     plan_.linking = {.broken = {{source, Role::kListed}}};
     has_stopped_ = true;
   }
@@ -190,33 +235,105 @@ class Planner {
     return absl::OkStatus();
   }
 
-  absl::Status FindFiles() {
+  std::set<std::string> LinkedSources() const {
     std::set<std::string> linked;
+    for (const Unit& unit : plan_.LinkedUnits()) linked.insert(unit.begin(), unit.end());
+    return linked;
+  }
+
+  // Returns each unlinked source that has a linked version and may be the real one, with that version.
+  std::map<std::string, std::string> FindRivals() const {
+    const std::set<std::string> linked = LinkedSources();
+    std::map<std::string, std::string> rivals;
+    for (const std::string& source : sources_) {
+      if (linked.contains(source) || RoleOf(source) == Role::kUntouched) continue;
+      for (const std::string& other : sources_) {
+        if (!linked.contains(other) || TopFolderOf(other) != TopFolderOf(source)) continue;
+        if (RoleOf(other) < RoleOf(source)) continue;
+        if (!IsOtherVersion(other, outlines_.at(other), source, input_.texts)) continue;
+        const bool is_peer = RoleOf(other) == RoleOf(source);
+        if (!is_peer || !IsClearlyBackup(source, other, input_.texts)) rivals[source] = other;
+      }
+    }
+    return rivals;
+  }
+
+  absl::Status FindReplacedSources() {
+    for (const auto& [source, other] : FindRivals()) {
+      if (plan_.files.contains(source)) continue;  // another source includes it
+      const absl::StatusOr<Compilation> compiled = Compile({source});
+      if (!compiled.ok()) return compiled.status();
+      if (compiled->ok()) continue;
+      plan_.replaced[source] = other;
+      if (input_.is_local) plan_.linking = {.broken = {{source, RoleOf(source)}}};
+    }
+    return absl::OkStatus();
+  }
+
+  absl::Status FindFiles() {
+    std::set<std::string> stale;
     for (const Unit& unit : plan_.LinkedUnits()) {
       if (std::ranges::count(input_.reference, unit) > 0) continue;
       const absl::StatusOr<Compilation> compiled = Compile(unit);
       if (!compiled.ok()) return compiled.status();
-      linked.insert(unit.begin(), unit.end());
+      if (stale_places_.contains(unit)) stale.insert(stale_places_.at(unit));
       std::ranges::copy_if(compiled->read, std::inserter(plan_.files, plan_.files.end()),
                            [&](const std::string& path) { return input_.texts.contains(path); });
     }
-    std::ranges::copy_if(sources_, std::back_inserter(plan_.unlinked),
-                         [&](const std::string& path) { return !linked.contains(path); });
+    if (!stale.empty()) plan_.assertion_warning = StaleWarning(stale);
+    std::ranges::set_difference(sources_, LinkedSources(), std::back_inserter(plan_.unlinked));
     plan_.exceeded_limit = ExceededLimitOf(plan_.files, input_);
+    const std::set<std::string> read = plan_.files;
+    for (const auto& [path, text] : input_.texts) {
+      if (!read.contains(path) && IsNeededUnread(path, read)) plan_.files.insert(path);
+    }
     return absl::OkStatus();
   }
 
+  // The compiler does not list a file that __has_include has found. Nor does g++ list an included file whose
+  // text it has already read under `#pragma once`.
+  bool IsNeededUnread(const std::string& path, const std::set<std::string>& read) const {
+    const auto has_same_text = [&](const auto& it) {
+      return input_.texts.at(it) == input_.texts.at(path);
+    };
+    const bool is_twin = !IsSource(path) && std::ranges::any_of(read, has_same_text);
+    return std::ranges::any_of(read, [&](const std::string& includer) {
+      const auto names_it = [&](const std::string& name) {
+        return std::ranges::count(PlacesOfInclude(includer, name, input_.sdk.folders), path) > 0;
+      };
+      const Outline& outline = outlines_.at(includer);
+      if (std::ranges::any_of(outline.probes, names_it)) return true;
+      return is_twin &&
+             (outline.has_computed_include || std::ranges::any_of(outline.includes, names_it));
+    });
+  }
+
+  // An added source may be a stray one. Its error is the cause if it has a header, or mentions a missing function.
+  bool IsCause(const LinkSource& broken) const {
+    if (broken.role != Role::kAdded || plan_.linking.missing.empty()) return true;
+    if (!signs_.at(broken.path).lacks_header) return true;
+    constexpr size_t kMostLooks = 3;  // each starts a process
+    for (size_t i = 0; i < std::min(plan_.linking.missing.size(), kMostLooks); ++i) {
+      const std::string name = compiler_->Demangle(plan_.linking.missing[i]);
+      // "Get" for "kvserver::Store::Get(int)", and "Store" for "vtable for kvserver::Store".
+      const std::string head = name.substr(0, name.find_first_of("[(<="));
+      const std::string word = head.substr(head.find_last_of(": ") + 1);
+      if (absl::StrContains(input_.texts.at(broken.path), word)) return true;
+    }
+    return false;
+  }
+
   absl::Status Explain() {
-    if (!plan_.linking.broken.empty()) {
-      const LinkSource& source = plan_.linking.broken[0];
+    if (const LinkSources& broken = plan_.linking.broken; !broken.empty()) {
+      const auto cause = std::ranges::find_if(broken, [&](const auto& it) { return IsCause(it); });
+      const LinkSource& source = cause == broken.end() ? broken[0] : *cause;
       const absl::StatusOr<Compilation> compiled = Compile(plan_.UnitOf(source));
       if (!compiled.ok()) return compiled.status();
       plan_.broken = source.path;
       plan_.failed = *compiled;
       plan_.problems.push_back(
           absl::StrCat("the compiler of ", source.path, " ", compiled->failure));
-      // An added source may be a stray one. Then its error is not the cause.
-      if (source.role != Role::kAdded || plan_.linking.missing.empty()) return absl::OkStatus();
+      if (cause != broken.end()) return absl::OkStatus();
     }
     const auto demangle = [&](const std::string& name) { return compiler_->Demangle(name); };
     plan_.problems.push_back(PlainText(WhyNotLinked(plan_.linking, demangle)));
@@ -260,8 +377,10 @@ class Planner {
 
   const PlanInput& input_;
   SolutionCompiler* const compiler_;
+  const SignsBySource signs_;
   const std::vector<std::string> sources_;
   Outlines outlines_;
+  std::map<Unit, std::string> stale_places_;  // of the first error
   Plan plan_;
   bool has_stopped_ = false;  // at an error in a listed source
 };
@@ -274,6 +393,13 @@ absl::StatusOr<std::set<std::string>> FindCuredSources(const Plan& plan,
     const absl::StatusOr<Compilation> compiled = compiler->Compile({source.path}, Assertions::kOff);
     if (!compiled.ok()) return compiled.status();
     if (compiled->ok()) cured.insert(source.path);
+  }
+  const bool lacks_listed =
+      std::ranges::count(plan.linking.broken, Role::kListed, &LinkSource::role) > 0;
+  if (plan.ok() && plan.replaced.empty() && !lacks_listed) return cured;
+  // A stale source leaves its unit, whose other sources may rely on its #include lines.
+  for (const auto& [path, unit] : plan.units) {
+    if (compiler->AssertionsOf(unit, Assertions::kOn) == Assertions::kOff) cured.insert(path);
   }
   return cured;
 }
@@ -297,7 +423,7 @@ absl::StatusOr<std::string> AssertionError(const Plan& with, const Plan& without
 
 absl::StatusOr<PlanInput> ReadPlanInput(SourceTree* tree, const Sdk& sdk,
                                         const std::string& framework) {
-  PlanInput input = {.sdk = sdk, .stops_at_listed_error = true};
+  PlanInput input = {.sdk = sdk, .is_local = true};
   const std::vector<std::string> given = GivenFiles(sdk, framework);
   std::vector<std::string> listed;
   for (const LabFolder& lab : sdk.labs) {
@@ -330,7 +456,8 @@ absl::StatusOr<Plan> BuildSolution(const PlanInput& input, SolutionCompiler* com
   const absl::StatusOr<std::set<std::string>> cured = FindCuredSources(*with, compiler);
   if (!cured.ok()) return cured.status();
   // An assertion may also call a function that no file defines. Then each source compiles.
-  const bool has_plain_error = !with->broken.empty() && with->problems.size() == 1;
+  const bool may_be_stray = input.added.contains(with->broken) && !with->linking.missing.empty();
+  const bool has_plain_error = !with->broken.empty() && !may_be_stray;
   if (cured->empty() && (with->ok() || has_plain_error)) return with;
 
   absl::StatusOr<Plan> without = Planner(input, Assertions::kOff, compiler).Build();
@@ -338,9 +465,10 @@ absl::StatusOr<Plan> BuildSolution(const PlanInput& input, SolutionCompiler* com
   // If both builds fail, the student should see an error that costs points.
   if (!without->ok() && !with->ok()) return cured->contains(with->broken) ? without : with;
   if (without->ok()) {
+    compiler->ForgetStale();
     const absl::StatusOr<std::string> error = AssertionError(*with, *without, *cured, compiler);
     if (!error.ok()) return error.status();
-    without->assertion_error = *error;
+    without->assertion_warning = BuildWarning(*error, FindAssertions(input.texts, without->files));
     if (!error->empty()) return without;
   }
   // The stale assertion is in a stray source. The second plan has replaced the library, so link it again.

@@ -24,8 +24,7 @@
 
 namespace grading {
 
-// All sources of a solution have the same setting. Otherwise a member under `#ifndef NDEBUG` would give
-// its class two layouts.
+// The setting of a whole solution. SolutionCompiler::AssertionsOf() has the exceptions.
 enum class Assertions { kOn, kOff };
 
 // The result of the compiler for one unit, or of the linker.
@@ -58,6 +57,16 @@ class SolutionCompiler {
   virtual absl::StatusOr<Compilation> Link(const std::vector<Unit>& units, Assertions assertions,
                                            bool first_wins) = 0;
   virtual std::string Demangle(const std::string& symbol) const = 0;
+
+  // A source with a stale assertion is compiled and linked without assertions, whatever is `wanted`.
+  Assertions AssertionsOf(const Unit& unit, Assertions wanted) const {
+    return stale_.contains(unit) ? Assertions::kOff : wanted;
+  }
+  void MarkStale(const Unit& unit) { stale_.insert(unit); }
+  void ForgetStale() { stale_.clear(); }
+
+ private:
+  std::set<Unit> stale_;
 };
 
 // All that a plan may choose from.
@@ -69,8 +78,9 @@ struct PlanInput {
   Texts stand_ins = {};              // skeletons in the place of missing files
   std::vector<Unit> reference = {};  // the reference's labs below, which the compiler has already
   std::string node_host = {};        // the program that will load the servers; may be empty
-  // A student wants to see the error in a listed source. The grader first tries to do without the source.
-  bool stops_at_listed_error = false;
+  // A student wants to see the error in a listed source, or in one that has a backup. The grader first tries to
+  // do without the source. It also ignores BackupSigns, which could lower a released grade, and asks for a review.
+  bool is_local = false;
   Assertions assertions = Assertions::kOn;  // with kOff, the plan does not try them
 };
 
@@ -84,14 +94,15 @@ struct Plan {
   std::vector<Unit> LinkedUnits() const;
 
   Assertions assertions = Assertions::kOn;
-  // If assertions have stopped the build: why, as in "raft/raft.cc:12 does not compile".
-  std::string assertion_error;
+  std::string assertion_warning;  // if assertions have stopped the build, or that of a source
   std::map<std::string, Unit>
       units;  // by the path in `linking`, which is the source of a single one
   Linking linking;
   std::vector<std::string> unlinked;  // the student's other sources
   std::set<std::string> files;        // the solution
-  std::string exceeded_limit;         // as ExceededLimit() says it
+  // Each source that does not compile, with the version of it that was linked instead.
+  std::map<std::string, std::string> replaced;
+  std::string exceeded_limit;  // as ExceededLimit() says it
 
   // Why there is no library: "the compiler of raft/raft.cc ended with exit code 1", "no file defines F()".
   std::vector<std::string> problems;

@@ -12,6 +12,7 @@
 #include "absl/strings/str_cat.h"
 #include "absl/strings/str_join.h"
 #include "absl/strings/str_split.h"
+#include "runner/solution/backups.h"
 #include "runner/system/files.h"
 #include "runner/system/plain_text.h"
 
@@ -32,13 +33,35 @@ std::string ShortName(const LocalBuild& build, const std::string& symbol) {
   return PlainText(end == name.npos ? name : name.substr(0, end) + "()");
 }
 
+// `outcome` follows if the definitions really are in two places.
 std::string TwoDefinitions(const LocalBuild& build, const std::string& symbol, const Unit& winner,
-                           const Unit& loser) {
-  const Assertions assertions = build.plan.assertions;
-  return PlainText(absl::StrCat(ShortName(build, symbol), " has two definitions, at ",
-                                build.compiler->PlaceOfSymbol(symbol, winner, assertions),
-                                " and at ",
-                                build.compiler->PlaceOfSymbol(symbol, loser, assertions), "."));
+                           const Unit& loser, const std::string& outcome) {
+  const std::string first = build.compiler->PlaceOfSymbol(symbol, winner, build.plan.assertions);
+  const std::string second = build.compiler->PlaceOfSymbol(symbol, loser, build.plan.assertions);
+  const std::string name = ShortName(build, symbol);
+  if (first != second) {
+    return PlainText(
+        absl::StrCat(name, " has two definitions, at ", first, " and at ", second, ". ", outcome));
+  }
+  const char* const advice = IsSource(first.substr(0, first.rfind(':')))
+                                 ? "another source includes that file. Include a header instead."
+                                 : "several sources include that header. Write `inline` before the "
+                                   "definition, or move it into one source.";
+  return PlainText(absl::StrCat(name, " is defined at ", first, ", and ", advice));
+}
+
+// An unlinked source may clash with nothing, because it no longer defines the symbol that its backup does.
+void AddSilentRivals(const LocalBuild& build, const std::string& source,
+                     std::vector<std::string>* ties) {
+  const Texts& texts = build.input.texts;
+  for (const std::string& other : build.plan.files) {
+    if (!IsSource(other) || !build.input.added.contains(other)) continue;
+    if (!IsOtherVersion(other, OutlineOf(texts.at(other)), source, texts)) continue;
+    if (IsClearlyBackup(source, other, texts)) continue;
+    ties->push_back(PlainText(absl::StrCat(
+        other, " was used, and not ", source,
+        ", which defines nothing that another file needs. If one is a backup, delete it.")));
+  }
 }
 
 // The headers of the system and of the compiler, which the grader has, too.
@@ -166,11 +189,19 @@ absl::StatusOr<UnlinkedSources> LookAtUnlinked(const LocalBuild& build) {
                                  " does not compile. The other files build without it.");
     } else if (!rivals.empty()) {
       const std::string& symbol = *rivals.begin();
-      unlinked.remarks.push_back(
-          absl::StrCat(TwoDefinitions(build, symbol, owners.at(symbol), {source}),
-                       " The first one counts, and all of ", PlainText(source), " is left out."));
+      const bool is_tie = std::ranges::any_of(build.plan.linking.clashes, [&](const Clash& it) {
+        return it.loser.path == source && it.is_doubtful();
+      });
+      const std::string outcome =
+          is_tie ? absl::StrCat(
+                       absl::StrJoin(owners.at(symbol), ", "), " was used, and not ", source,
+                       ". Delete the backup, because a grader that gets both files may use either.")
+                 : absl::StrCat("The first one counts, and all of ", source, " is left out.");
+      (is_tie ? unlinked.ties : unlinked.remarks)
+          .push_back(TwoDefinitions(build, symbol, owners.at(symbol), {source}, outcome));
     } else if (!is_program) {
       unlinked.usable.push_back({source});
+      if (build.input.added.contains(source)) AddSilentRivals(build, source, &unlinked.ties);
     }
   }
   return unlinked;
@@ -180,9 +211,8 @@ std::string WhyNotBuilt(const LocalBuild& build) {
   const Plan& plan = build.plan;
   const auto clash = std::ranges::find_if(plan.linking.clashes, &Clash::is_needed);
   if (clash == plan.linking.clashes.end()) return plan.problems.back() + ".";
-  return absl::StrCat(
-      TwoDefinitions(build, clash->symbol, plan.UnitOf(clash->winner), plan.UnitOf(clash->loser)),
-      " Your solution needs both files, so delete one of the definitions.");
+  return TwoDefinitions(build, clash->symbol, plan.UnitOf(clash->winner), plan.UnitOf(clash->loser),
+                        "Your solution needs both files, so delete one of the definitions.");
 }
 
 std::vector<std::string> UncompiledSources(SourceTree* tree, const PlanInput& input) {

@@ -28,6 +28,8 @@ struct UnlinkedSources {
   std::vector<Unit> usable;  // they fit beside the linked ones, so an own test may call them
   // Names each function with two definitions, and each source that does not compile.
   std::vector<std::string> remarks;
+  // The same for rivals that only their file names tell apart. A command prints these last.
+  std::vector<std::string> ties;
 };
 absl::StatusOr<UnlinkedSources> LookAtUnlinked(const LocalBuild& build);
 

@@ -49,12 +49,10 @@ class Gatherer {
   }
 
   void FollowIncludes(const std::string& path, const Outline& outline) {
-    std::vector<std::string> starts = {fs::path(path).parent_path(), ""};
-    starts.insert(starts.end(), labs_.begin(), labs_.end());
     for (const auto* names : {&outline.includes, &outline.probes}) {
       for (const std::string& name : *names) {
         if (ours_.contains(name)) continue;  // raft/sim/sim.h must not hide "sim/sim.h"
-        for (const fs::path start : starts) Offer((start / name).lexically_normal());
+        for (const std::string& place : PlacesOfInclude(path, name, labs_)) Offer(place);
       }
     }
     if (outline.has_computed_include && !std::exchange(offers_all_, true)) OfferAll();
@@ -147,6 +145,14 @@ Texts GatherFiles(SourceTree* tree, const LabFolder& lab,
   std::vector<std::string> labs = {lab.name};
   labs.insert(labs.end(), other_labs.begin(), other_labs.end());
   return Gatherer(tree, std::move(labs), ours).Gather(first);
+}
+
+std::vector<std::string> PlacesOfInclude(const std::string& includer, const std::string& name,
+                                         const std::vector<std::string>& labs) {
+  std::vector<std::string> places = {fs::path(includer).parent_path(), ""};
+  places.insert(places.end(), labs.begin(), labs.end());
+  for (std::string& place : places) place = (fs::path(place) / name).lexically_normal();
+  return places;
 }
 
 std::vector<std::string> SourcesAmong(const std::set<std::string>& paths, const LabFolder& lab) {

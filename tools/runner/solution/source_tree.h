@@ -70,6 +70,10 @@ inline constexpr size_t kMostGatheredBytes = 32 << 20;
 Texts GatherFiles(SourceTree* tree, const LabFolder& lab,
                   const std::vector<std::string>& other_labs, const std::set<std::string>& ours);
 
+// The paths at which the compiler looks for the `name` in an #include of `includer`, in its order.
+std::vector<std::string> PlacesOfInclude(const std::string& includer, const std::string& name,
+                                         const std::vector<std::string>& labs);
+
 // Returns the sources of the lab that a build may compile, those in subfolders last.
 std::vector<std::string> SourcesAmong(const std::set<std::string>& paths, const LabFolder& lab);
 

@@ -1,0 +1,29 @@
+// Part of Raftlab, under the MIT License (see LICENSE).
+//
+// Tells a source from its backup without the compiler, because one of the two may not compile.
+//
+// Internal: this header may change in any release.
+
+#ifndef RAFTLAB_RUNNER_SOLUTION_BACKUPS_H_
+#define RAFTLAB_RUNNER_SOLUTION_BACKUPS_H_
+
+#include <string>
+
+#include "runner/linking.h"
+#include "runner/solution/outline.h"
+#include "runner/solution/source_tree.h"
+
+namespace grading {
+
+BackupSigns BackupSignsOf(const std::string& source, const Texts& texts);
+
+// Do the paths leave no doubt that `source` is the backup? Having more signs is not enough for that.
+bool IsClearlyBackup(const std::string& source, const std::string& other, const Texts& texts);
+
+// Is `other`, which has this outline, another version of `source`? `source` may have any syntax error.
+bool IsOtherVersion(const std::string& other, const Outline& outline, const std::string& source,
+                    const Texts& texts);
+
+}  // namespace grading
+
+#endif  // RAFTLAB_RUNNER_SOLUTION_BACKUPS_H_
