@@ -144,6 +144,16 @@ TEST_F(SplitBuildTest, AStaleAssertionLeavesThoseOfOtherSourcesOn) {
   EXPECT_THAT(Library(), HasSubstr("B() != nullptr"));
 }
 
+TEST_F(SplitBuildTest, AStaleAssertionBesideADebugMacroStaysAloneUnlessAHeaderUsesTheMacro) {
+  const std::string macro = "#ifndef NDEBUG\n#define TRACE(x) x\n#else\n#define TRACE(x)\n#endif\n";
+  WriteSource("raft.cc", "const char* Raft::A() { assert(B() != nullptr); return \"\"; }");
+  WriteSource("b.cc", "#include \"trace.h\"\nconst char* Raft::B() { assert(old); return \"\"; }");
+  WriteSource("trace.h", macro);
+  EXPECT_FALSE(Build().assertions.empty());
+  FolderFixture::Write("raft/trace.h", macro + "struct Sized { TRACE(int history;) };\n");
+  EXPECT_THAT(Texts(Build()), ElementsAre(HasSubstr("the solution counts without its assertions")));
+}
+
 TEST_F(SplitBuildTest, AStaleSourceStillLendsItsIncludesToItsUnit) {
   WriteSource("b.cc", "#include <cfenv>\nconst char* Raft::B() { assert(renamed); return \"\"; }");
   WriteSource("raft.cc", "const char* Raft::A() { return B() + FE_TONEAREST; }");

@@ -152,7 +152,9 @@ class Long(SolutionCase):
                     self.assertIn(f"kvserver/{source}:1:", said)
                     self.assertNotIn("no file defines", said)
         self.use_store({"store.cc": work, "store_old.cc": "void Store() { return }\n"})
-        self.assertIn("store_old.cc does not compile. The other files build without it", self.at_home())
+        said = self.at_home()
+        self.assertIn("store_old.cc does not compile. The other files build without it", said)
+        self.assertIn("store.cc was used, and not kvserver/store_old.cc", said[-300:])
 
     def test_a_backup_with_a_better_path_is_noticed(self):
         self.use_store({"src/store.cc": "void Store() { return }\n", "store_old.cc": "void Store() {}\n"})

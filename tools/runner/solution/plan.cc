@@ -74,6 +74,33 @@ std::vector<std::string> SourcesToTry(const PlanInput& input, const SignsBySourc
   return sources;
 }
 
+// A member under `#ifndef NDEBUG` gives its class two layouts, and so may a macro that is defined there.
+// The usual macro for debug output is harmless, as long as only sources call it.
+bool MayHaveTwoLayouts(const std::string& headers) {
+  constexpr char kDefine[] = "#define";
+  std::vector<std::string> names = {"NDEBUG"};
+  std::string outside;  // of the blocks that depend on NDEBUG
+  int depth = 0;
+  for (const std::string& token : TokensOf(headers)) {
+    const bool opens_block = token.starts_with("#if") && absl::StrContains(token, "NDEBUG");
+    if (depth == 0 && !opens_block) {
+      absl::StrAppend(&outside, token, " ");
+    } else if (token.starts_with("#if")) {
+      ++depth;
+    } else if (token.starts_with("#endif")) {
+      --depth;
+    } else if (token.starts_with(kDefine) && absl::StrContains(token, '(')) {
+      names.push_back(token.substr(0, token.find('(')).substr(sizeof(kDefine) - 1));
+      // A token has no spaces, so `#define SIZE sizeof(int)` looks like a macro with parameters.
+      if (!absl::StrContains(headers, names.back() + "(")) return true;
+    } else if (!token.starts_with("#el") && !token.starts_with("#include<")) {
+      return true;
+    }
+  }
+  return std::ranges::any_of(names,
+                             [&](const auto& name) { return absl::StrContains(outside, name); });
+}
+
 // Makes the plan for one setting of the assertions.
 class Planner {
  public:
@@ -107,12 +134,12 @@ class Planner {
     if (unit.size() > 1 || !HasAssertions(input_.texts)) return with;
     absl::StatusOr<Compilation> without = compiler_->Compile(unit, Assertions::kOff);
     if (!without.ok()) return without;
-    // A member under `#ifndef NDEBUG` would give its class two layouts. Then all sources need one setting.
-    const auto may_change_layout = [&](const std::string& path) {
-      if (path == unit[0] || !input_.texts.contains(path)) return false;
-      return absl::StrContains(BareCode(input_.texts.at(path)), "NDEBUG");
-    };
-    if (!without->ok() || std::ranges::any_of(without->read, may_change_layout)) return with;
+    if (!without->ok()) return with;
+    std::string headers;
+    for (const std::string& path : without->read) {
+      if (path != unit[0] && input_.texts.contains(path)) headers += input_.texts.at(path) + "\n";
+    }
+    if (MayHaveTwoLayouts(headers)) return with;  // then all sources need one setting
     compiler_->MarkStale(unit);
     stale_places_[unit] = PlaceOfFirstError(with->output, without->read).value_or(unit[0]);
     return without;

@@ -50,17 +50,19 @@ std::string TwoDefinitions(const LocalBuild& build, const std::string& symbol, c
   return PlainText(absl::StrCat(name, " is defined at ", first, ", and ", advice));
 }
 
-// An unlinked source may clash with nothing, because it no longer defines the symbol that its backup does.
-void AddSilentRivals(const LocalBuild& build, const std::string& source,
+// An unlinked source may clash with nothing, because it does not compile, or no longer defines the symbol that
+// its backup does. An error is a sign of current work, even under a name such as store_v2.cc.
+void AddSilentRivals(const LocalBuild& build, const std::string& source, bool compiles,
                      std::vector<std::string>* ties) {
   const Texts& texts = build.input.texts;
   for (const std::string& other : build.plan.files) {
     if (!IsSource(other) || !build.input.added.contains(other)) continue;
     if (!IsOtherVersion(other, OutlineOf(texts.at(other)), source, texts)) continue;
-    if (IsClearlyBackup(source, other, texts)) continue;
-    ties->push_back(PlainText(absl::StrCat(
-        other, " was used, and not ", source,
-        ", which defines nothing that another file needs. If one is a backup, delete it.")));
+    if (compiles && IsClearlyBackup(source, other, texts)) continue;
+    ties->push_back(PlainText(
+        absl::StrCat(other, " was used, and not ", source, ", which ",
+                     compiles ? "defines nothing that another file needs" : "does not compile",
+                     ". If one is a backup, delete it.")));
   }
 }
 
@@ -187,6 +189,7 @@ absl::StatusOr<UnlinkedSources> LookAtUnlinked(const LocalBuild& build) {
     if (!compiled->ok()) {
       unlinked.remarks.push_back(PlainText(source) +
                                  " does not compile. The other files build without it.");
+      AddSilentRivals(build, source, /*compiles=*/false, &unlinked.ties);
     } else if (!rivals.empty()) {
       const std::string& symbol = *rivals.begin();
       const bool is_tie = std::ranges::any_of(build.plan.linking.clashes, [&](const Clash& it) {
@@ -201,7 +204,8 @@ absl::StatusOr<UnlinkedSources> LookAtUnlinked(const LocalBuild& build) {
           .push_back(TwoDefinitions(build, symbol, owners.at(symbol), {source}, outcome));
     } else if (!is_program) {
       unlinked.usable.push_back({source});
-      if (build.input.added.contains(source)) AddSilentRivals(build, source, &unlinked.ties);
+      if (build.input.added.contains(source))
+        AddSilentRivals(build, source, /*compiles=*/true, &unlinked.ties);
     }
   }
   return unlinked;
