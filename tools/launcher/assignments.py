@@ -45,7 +45,7 @@ def schedule_text(schedule: Schedule) -> str:
 def with_stages_of_assignment(workspace: Workspace, line: CommandLine) -> CommandLine:
     """Replaces the name of an assignment by its stages, as in 2A+2B, and prints the dates of what is handed in."""
     schedule, word = schedule_of(workspace), line.value("STAGE")
-    named = [assignment for assignment in schedule.assignments if _key_of(assignment.name) == _key_of(word)]
+    named = [assignment for assignment in schedule.assignments if key_of(assignment.name) == key_of(word)]
     around = [assignment for assignment in schedule.assignments if word.upper() in assignment.stages]
     for assignment in named or around:
         print(f"Assignment {assignment.name}: {assignment.dates}.", flush=True)
@@ -74,7 +74,7 @@ def _with_stages(workspace: Workspace, line: CommandLine, assignment: Assignment
     return parse(line.row, ["+".join(stages), f"--out={out}", *flags])
 
 
-def _key_of(name: str) -> str:
+def key_of(name: str) -> str:
     """As in the course's tables, letter case, spaces and punctuation do not count."""
     return "".join(letter for letter in name.casefold() if letter.isalnum())
 

@@ -116,6 +116,8 @@ def _print_help(workspace: Workspace, table: Table, row: Command) -> int:
 
 def _run(workspace: Workspace, line: CommandLine) -> int:
     command = line.command
+    if command.audience == "staff":
+        line = _function_named("tools.launcher.staff_labs:with_stages_of_assignments")(workspace, line)
     if command.plays_scenarios:
         line = scenarios.with_test_names(workspace, line)
     labs = _labs_of(workspace, line)

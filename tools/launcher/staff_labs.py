@@ -1,15 +1,47 @@
 # Part of Raftlab, under the MIT License (see LICENSE).
-"""Which labs is a command of the staff about? Only these are built. In doubt, the answer is all labs."""
+"""Which stages and labs is a command of the staff about? Only these labs are built; in doubt, all are."""
 
 import contextlib
 import re
 from collections.abc import Iterable
 from pathlib import Path
+from typing import TYPE_CHECKING
 
 from handout.problem import Problem
-from tools.launcher.command_line import CommandLine
+from tools.launcher.assignments import key_of
+from tools.launcher.command_line import CommandLine, parse
 from tools.launcher.grades_folder import planned_stages, stored_stages
 from tools.launcher.workspace import Workspace
+
+if TYPE_CHECKING:
+    from handout.course.model import Course
+
+
+def with_stages_of_assignments(workspace: Workspace, line: CommandLine) -> CommandLine:
+    """Replaces an assignment's name by its stages, or by its last stage if the command takes only one."""
+    given = next((name for name in ("--stages", "--stage", "STAGE") if name in line.values), "")
+    text = line.value(given)
+    are_stages = set(text.split(",")) <= {"", *(stage for lab in workspace.labs for stage in lab.stages)}
+    if are_stages or line.row.name == "export":  # an assignment's cell is more than its stages
+        return line
+    course = _course_of(line, line.path("GRADES") or line.path("--out"))
+    known = {key_of(name): it.stages for it in (course.schedule.assignments if course else [])
+             for name in ("+".join(it.stages), it.name)}
+    # The whole text comes first, because a name may contain a comma.
+    stages = known.get(key_of(text)) or [it for word in text.split(",") for it in known.get(key_of(word), [word])]
+    if stages == text.split(","):
+        return line
+    if not any(argument.name == "--stages" for argument in line.row.arguments):
+        return _replace(line, given, stages[-1]) if key_of(text) in known else line
+    return _replace(line, given, ("--stages=" if given == "STAGE" else "") + ",".join(stages))
+
+
+def _replace(line: CommandLine, name: str, value: str) -> CommandLine:
+    """A folder may be named like the assignment, so the parser decides which word is the argument's value."""
+    old = line.value(name)
+    tries = (parse(line.row, [*line.words[:at], word.removesuffix(old) + value, *line.words[at + 1:]])
+             for at, word in enumerate(line.words) if old in (word, word.partition("=")[2]))
+    return next((it for it in tries if it.value(name) != old), line)
 
 
 def of_stages(workspace: Workspace, line: CommandLine) -> list[str]:
@@ -62,6 +94,11 @@ def _stages_in(text: str) -> list[str] | None:
 
 
 def _stages_of_course(line: CommandLine, grades: Path | None) -> list[str] | None:
+    course = _course_of(line, grades)
+    return course.stages if course else None
+
+
+def _course_of(line: CommandLine, grades: Path | None) -> "Course | None":
     """Returns None without a course. The tool reports a course that cannot be read."""
     from handout.course.link import LINK, course_of  # a handout has no such module, and no command of the staff
     from handout.course.load import load_course
@@ -69,7 +106,7 @@ def _stages_of_course(line: CommandLine, grades: Path | None) -> list[str] | Non
     named = Path(line.value("--course")) if line.value("--course") else None
     with contextlib.suppress(Problem, OSError):
         if grades is not None and (grades / LINK).exists():
-            return course_of(grades, named).stages
+            return course_of(grades, named)
         if named is not None:
-            return load_course(named).stages
+            return load_course(named)
     return None
