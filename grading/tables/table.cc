@@ -66,19 +66,27 @@ std::vector<std::string> FilledCells(const CsvRecord& record) {
   return cells;
 }
 
-// Gives the row one cell for each title.
-absl::Status FitToTitles(const Table& table, bool ends_in_text, TableRow* row) {
+// Gives the row one cell for each title. Students read the free text, so a further cell continues it
+// only if it is clearly prose: a space follows the separator, and the header has no untitled column.
+absl::Status FitToTitles(const CsvRecord& header, bool ends_in_text, Table* table, TableRow* row) {
   std::vector<std::string>& cells = row->cells;
-  const size_t width = table.titles.size();
+  const size_t width = table->titles.size();
   if (cells.size() > width && !ends_in_text) {
     return absl::InvalidArgumentError(absl::StrCat(
-        table.PlaceOf(*row), " has ", cells.size(), " cells, and the header has ", width,
-        ": put a cell in quotes if it contains ", Quoted({&table.separator, 1}), "."));
+        table->PlaceOf(*row), " has ", cells.size(), " cells, and the header has ", width,
+        ": put a cell in quotes if it contains ", Quoted({&table->separator, 1}), "."));
   }
   for (size_t i = width; i < cells.size(); ++i) {
-    absl::StrAppend(&cells[width - 1], std::string(1, table.separator), " ", cells[i]);
+    if (header.cells.size() > width || !row->saved[i].starts_with(' ')) {
+      table->remarks.push_back(absl::StrCat(table->PlaceOf(*row), ": the text after the column ",
+                                            Quoted(table->titles.back()),
+                                            " is not used, because its column has no title."));
+      break;
+    }
+    absl::StrAppend(&cells[width - 1], std::string(1, table->separator), " ", cells[i]);
   }
   cells.resize(width);
+  row->saved.resize(width);
   return absl::OkStatus();
 }
 
@@ -89,7 +97,6 @@ absl::Status AddRows(const std::vector<CsvRecord>& records, size_t header, bool 
   for (size_t i = 0; i < records.size(); ++i) {
     TableRow row = {
         .line = records[i].line, .cells = FilledCells(records[i]), .saved = records[i].cells};
-    row.saved.resize(table->titles.size());
     for (std::string& cell : row.cells) {
       if (has_marks && cell.starts_with('#')) cell.erase(0, 1);
     }
@@ -108,7 +115,8 @@ absl::Status AddRows(const std::vector<CsvRecord>& records, size_t header, bool 
                                             ": ", Quoted(absl::StrJoin(row.cells, ",")), "."));
       continue;
     }
-    if (absl::Status status = FitToTitles(*table, ends_in_text, &row); !status.ok()) return status;
+    if (absl::Status status = FitToTitles(records[header], ends_in_text, table, &row); !status.ok())
+      return status;
     table->rows.push_back(std::move(row));
   }
   return absl::OkStatus();

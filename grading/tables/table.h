@@ -53,7 +53,7 @@ struct Table {
 struct TableForm {
   std::vector<Titles> columns;  // the header is the row that has most of these titles
   std::string wanted;           // for errors: it follows the word "wanted"
-  Titles free_text = {};        // as the last column, it may have separators without quotes
+  Titles free_text = {};        // as the last column, it may contain ", " without quotes
 };
 
 // An error is InvalidArgument, with a sentence that names the file and the way out. A file that is
