@@ -157,11 +157,11 @@ std::string StudentRow(const std::vector<Assignment>& columns, const Grade& grad
       "<tr data-text=\"", XmlEscape(FilterText(grade, who)), "\"><th scope=\"row\" data-v=\"",
       XmlEscape(NameOf(grade)), "\">", LinkToReport(grade),
       facts.empty() ? "" : Element("small", "class=\"soft\"", Trimmed(facts)), "</th>");
-  for (const Assignment& column : columns) row += PointsCell(grade, column);
+  // The total comes first, because the stages of a semester are wider than a screen.
   const std::optional<double> total = TotalPercent(grade);
-  absl::StrAppend(&row, Cell(Value(total), "<b>" + PercentText(total) + "</b>", Align::kRight),
-                  StatusCell(grade), FindingsCell(grade));
-  return row + "</tr>\n";
+  row += Cell(Value(total), "<b>" + PercentText(total) + "</b>", Align::kRight);
+  for (const Assignment& column : columns) row += PointsCell(grade, column);
+  return absl::StrCat(row, StatusCell(grade), FindingsCell(grade), "</tr>\n");
 }
 
 // Of the students who have points.
@@ -186,19 +186,19 @@ std::string GradesTable(const ClassGrades& grades) {
 <span id="found" class="soft" aria-live="polite"></span></div>
 <div class="scroll" tabindex="0"><table id="grades" class="sorts">
 <thead><tr>)",
-      Header("submission", Align::kLeft, "ascending", "student"));
+      Header("submission", Align::kLeft, "ascending", "student"),
+      Header("total", Align::kRight, "descending"));
   for (const Assignment& column : columns) text += Header(column.name, Align::kRight, "descending");
-  absl::StrAppend(&text, Header("total", Align::kRight, "descending"),
-                  Header("status", Align::kLeft), Header("findings", Align::kLeft, "descending"),
-                  "</tr></thead>\n<tbody>\n");
+  absl::StrAppend(&text, Header("status", Align::kLeft),
+                  Header("findings", Align::kLeft, "descending"), "</tr></thead>\n<tbody>\n");
   std::multimap<std::string, const Grade*> by_name;
   for (const Grade& grade : grades.grades) by_name.emplace(Folded(NameOf(grade)), &grade);
   for (const auto& [name, grade] : by_name) text += StudentRow(columns, *grade);
-  text += "</tbody>\n<tfoot><tr><th scope=\"row\">mean</th>";
+  text += "</tbody>\n<tfoot><tr><th scope=\"row\">mean</th><td></td>";
   for (const Assignment& column : columns) {
     absl::StrAppend(&text, "<td class=\"n\">", PercentText(MeanOf(grades, column)), "</td>");
   }
-  return text + "<td colspan=\"3\"></td></tr></tfoot>\n</table></div>\n</section>\n";
+  return text + "<td colspan=\"2\"></td></tr></tfoot>\n</table></div>\n</section>\n";
 }
 
 // `most` is the largest count of all stages, so that one can compare them.

@@ -3,6 +3,7 @@
 #include "grading/reports/gradebook_cells.h"
 
 #include "absl/strings/str_cat.h"
+#include "absl/strings/str_replace.h"
 #include "grading/reports/grade_view.h"
 #include "grading/tables/numbers.h"
 
@@ -48,17 +49,24 @@ void AddExcuseForMoodle(const GradebookCell& cell, CsvRow* row, Remarks* remarks
   row->Verbatim(cell.old);
 }
 
-void AddComment(const GradebookCell& cell, const std::optional<std::string>& comment, CsvRow* row,
-                Remarks* remarks) {
+void AddComment(const GradebookCell& cell, const std::optional<std::string>& comment,
+                MoodleImport target, CsvRow* row, Remarks* remarks) {
   if (!comment) {
     row->Verbatim(cell.old);
     return;
   }
-  if (!KeyOf(cell.old).empty() && KeyOf(cell.old) != KeyOf(*comment)) {
+  // Moodle's text_to_html() drops a newline after a tag, so the gradebook does not double the breaks.
+  const std::string html = absl::StrReplaceAll(
+      *comment, {{"&", "&amp;"}, {"<", "&lt;"}, {">", "&gt;"}, {"\n", "<br>\n"}});
+  const std::string old = KeyOf(cell.old);
+  // An export may return our feedback with or without its markup.
+  const bool is_ours = old == KeyOf(html) || old == KeyOf(*comment);
+  if (!old.empty() && !is_ours) {
     remarks->push_back(
         absl::StrCat(cell.place, ": the feedback replaces the comment ", Quoted(cell.old), "."));
   }
-  row->Text(*comment);
+  const bool has_markup = comment->find_first_of("&<>") != std::string::npos;
+  row->Text(has_markup || target == MoodleImport::kWorksheet ? html : *comment);
 }
 
 }  // namespace grading

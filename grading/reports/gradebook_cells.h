@@ -32,8 +32,11 @@ void AddExcuseForCanvas(const GradebookCell& cell, CsvRow* row, Remarks* remarks
 // the cell stays, and a remark asks for that step.
 void AddExcuseForMoodle(const GradebookCell& cell, CsvRow* row, Remarks* remarks);
 
-void AddComment(const GradebookCell& cell, const std::optional<std::string>& comment, CsvRow* row,
-                Remarks* remarks);
+// Moodle reads feedback as HTML. Its gradebook turns newlines into breaks itself (FORMAT_MOODLE), so
+// there a text without markup characters stays as it is. `comment` is plain text.
+enum class MoodleImport { kGradebook, kWorksheet };
+void AddComment(const GradebookCell& cell, const std::optional<std::string>& comment,
+                MoodleImport target, CsvRow* row, Remarks* remarks);
 
 }  // namespace grading
 

@@ -210,8 +210,8 @@ std::string MoodleCsv(const ClassGrades& grades, const std::vector<ChosenColumn>
         AddPoints(old, points, column.possible, &row, remarks);
       }
       AddComment(CellOf(column.comments, grade, subject),
-                 points || is_excused ? std::optional(Feedback(grade, cell)) : std::nullopt, &row,
-                 remarks);
+                 points || is_excused ? std::optional(Feedback(grade, cell)) : std::nullopt,
+                 MoodleImport::kGradebook, &row, remarks);
     }
     text += row.str();
   }

@@ -63,23 +63,26 @@ std::string StrangersTask(const ClassGrades& grades) {
                   {XmlEscape(absl::StrJoin(strangers, ", "))}, 1);
 }
 
-std::string RemarksTask(const ClassGrades& grades) {
+// Remarks are not tasks: many stay for the whole semester, and no decision removes them.
+std::string RemarksSection(const ClassGrades& grades) {
+  if (grades.remarks.empty()) return "";
   std::vector<std::string> items;
   items.reserve(grades.remarks.size());
   for (const std::string& remark : grades.remarks)
     items.push_back(Element("span", "dir=\"ltr\"", remark));
-  return TaskHtml(Plural(std::ssize(items), "remark") + " on the input",
-                  "Check that nothing is lost.", items, items.size());
+  return absl::StrCat("<section id=\"remarks\">\n<h2>How the input was read</h2>\n",
+                      TaskHtml(Plural(std::ssize(items), "remark"), "", items, items.size()),
+                      "</section>\n");
 }
 
 }  // namespace
 
 std::string TasksHtml(const ClassGrades& grades) {
-  const std::string tasks = absl::StrCat(LooksTask(grades), MarkingTasks(grades),
-                                         StrangersTask(grades), RemarksTask(grades));
+  const std::string tasks =
+      absl::StrCat(LooksTask(grades), MarkingTasks(grades), StrangersTask(grades));
   return absl::StrCat("<section id=\"tasks\">\n<h2>To do</h2>\n",
                       tasks.empty() ? "<p>Nothing: no grade needs a look or a mark.</p>\n" : tasks,
-                      "</section>\n");
+                      "</section>\n", RemarksSection(grades));
 }
 
 std::string LinkToReport(const Grade& grade) {

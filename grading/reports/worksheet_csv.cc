@@ -52,7 +52,7 @@ absl::StatusOr<std::string> MoodleWorksheet(const ClassGrades& grades, const std
       const Grade& grade = *found->second;
       const GradebookCell old = {absl::StrCat(NameOf(grade), " in ", subject.name), row.saved[i]};
       if (i == feedback) {
-        AddComment(old, Feedback(grade, cell), &filled, remarks);
+        AddComment(old, Feedback(grade, cell), MoodleImport::kWorksheet, &filled, remarks);
       } else if (is_excused) {
         AddExcuseForMoodle(old, &filled, remarks);
       } else {
