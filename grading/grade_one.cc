@@ -14,7 +14,6 @@
 #include "grading/submissions/crypto.h"
 #include "grading/submissions/machine_faults.h"
 #include "grading/term/store.h"
-#include "runner/documents.h"
 #include "runner/system/files.h"
 
 namespace grading {
@@ -66,10 +65,14 @@ void AddIntake(const GradingPlan& plan, const Stage& stage, const Submission& su
   }
   result->receipts.front().has_our_solution =
       plan.our_solutions.IsMostlyIn(stage.name, submission.code);
-  const std::vector<std::string> asked_for = DocumentsOf(plan.catalog.course.markings, {stage});
-  for (const FoundDocument& document : submission.documents) {
-    if (std::ranges::count(asked_for, document.file.name) == 0) continue;
-    result->receipts.front().documents.push_back(document.file);
+  for (const auto& [file, chosen, stages] : submission.documents) {
+    if (std::ranges::count(stages, stage.name) == 0) continue;
+    Receipt& receipt = result->receipts.front();
+    receipt.documents.push_back(file);
+    if (!chosen.is_tie) continue;
+    receipt.doubts.push_back(
+        {Finding::Severity::kWarning, kAmbiguous,
+         absl::StrCat("Several files could be ", file.name, ": ", chosen.remarks.front())});
   }
 }
 

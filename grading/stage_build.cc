@@ -247,9 +247,10 @@ absl::StatusOr<Submission> TakeForPlan(const GradingPlan& plan, const Submission
     const FilePaths given = GivenFiles(SdkOfStage(plan, stage, site), site.root);
     ours.insert(given.begin(), given.end());
   }
-  const std::vector<Marking>& markings = plan.catalog.course.markings;
-  return TakeSubmission(from, plan.editable, sandbox, folder, ours,
-                        {DocumentsOf(markings, plan.catalog.stages), markings});
+  const Catalog& catalog = plan.catalog;
+  return TakeSubmission(
+      from, plan.editable, sandbox, folder, ours,
+      DocumentsOf(catalog.course.markings, catalog.stages, StagesOf(catalog.labs)));
 }
 
 std::vector<TakenFile> FilesOfLab(const Submission& submission, const Sdk& sdk) {

@@ -9,11 +9,13 @@
 #include "absl/functional/function_ref.h"
 #include "absl/status/status.h"
 #include "absl/strings/ascii.h"
+#include "absl/strings/match.h"
 #include "absl/strings/str_cat.h"
 #include "absl/strings/str_join.h"
 #include "grading/reports/grade_view.h"
 #include "grading/reports/gradebook.h"
 #include "grading/reports/marks_view.h"
+#include "runner/best_match.h"
 
 namespace grading {
 namespace {
@@ -70,27 +72,52 @@ Columns ColumnsWithTitle(const Roster& roster, const std::string& title) {
   Columns found;
   if (title.empty()) return found;
   for (const Column& column : roster.columns) {
-    if (KeyOf(column.title) == KeyOf(title)) return {&column};
-    const size_t number = column.title.rfind(" (");
-    if (number == std::string::npos) continue;
-    if (KeyOf(column.title.substr(0, number)) == KeyOf(title) ||
-        KeyOf(column.title.substr(number)) == KeyOf(title)) {
-      found.push_back(&column);
-    }
+    const size_t number = std::min(column.title.rfind(" ("), column.title.size());
+    const auto forms = {column.title, column.title.substr(0, number), column.title.substr(number)};
+    const auto fits = [&](const std::string& it) {
+      return !it.empty() && KeyOf(it) == KeyOf(title);
+    };
+    if (std::ranges::any_of(forms, fits)) found.push_back(&column);
   }
-  return found;
+  return BestMatches(found, [&](const Column* it) {
+    return std::pair(it->title != title, KeyOf(it->title) != KeyOf(title));
+  });
 }
 
-// The name that a course has given goes before the names of the stages.
+// Only a title that equals the assignment's name outranks the other titles with its name or its stages.
 Columns ColumnsOfAssignment(const Roster& roster, const Assignment& assignment) {
-  const auto has_name = [&](const std::string& it) { return HasName(it, assignment.name); };
-  Columns found;
-  if (assignment.name != absl::StrJoin(assignment.stages, "+")) {
-    found = ColumnsWithTitle(roster, assignment.name);
-    if (found.empty()) found = ColumnsThat(roster, has_name);
+  const bool is_named = assignment.name != absl::StrJoin(assignment.stages, "+");
+  Columns exact = ColumnsWithTitle(roster, is_named ? assignment.name : "");
+  if (!exact.empty()) return exact;
+  return ColumnsThat(roster, [&](const std::string& it) {
+    return HasName(it, assignment.name) || NamesAllStages(it, assignment);
+  });
+}
+
+// "Project 2: Raft (Real)" is clearly the column of "Raft", but "Raft paper summary" only has that word.
+bool IsClearTitle(const std::string& title, const Assignment& subject) {
+  // Moodle puts its word for an assignment before each title, in the user's language.
+  static const auto* const labels =
+      new std::set<std::string>{"lab",    "project", "homework", "hw",      "assignment", "aufgabe",
+                                "devoir", "tarea",   "tarefa",   "compito", "opdracht"};
+  const std::string bare = title.substr(0, title.rfind(" ("));
+  if (KeyOf(bare) == KeyOf(subject.name)) return true;
+  std::vector<std::string> words = WordsIn(bare);
+  for (const std::string& own : WordsIn(subject.name)) std::erase(words, own);
+  for (const char* other_work :
+       {"paper", "summary", "review", "essay", "report", "demo", "presentation"}) {
+    if (std::ranges::count(words, other_work) > 0) return false;
   }
-  if (!found.empty()) return found;
-  return ColumnsThat(roster, [&](const std::string& it) { return NamesAllStages(it, assignment); });
+  if (NamesAllStages(title, subject)) return true;
+  // A numbered name identifies the column even with a subtitle: "Lab 1: a server".
+  const auto has_subtitle = [&](const char* mark) {
+    return absl::StrContains(Folded(title), Folded(subject.name) + mark);
+  };
+  if (absl::ascii_isdigit(subject.name.back()) && (has_subtitle(":") || has_subtitle(" - ")))
+    return true;
+  // Only a label may have a number: "Raft 2" is another assignment.
+  if (words.size() > 1 && absl::ascii_isdigit(words.back()[0])) words.pop_back();
+  return std::ranges::all_of(words, [](const std::string& it) { return labels->contains(it); });
 }
 
 absl::Status AskForTitle(const std::string& subject, const Columns& columns) {
@@ -185,6 +212,13 @@ class ColumnChooser {
     const std::string word = WordFor(subject);
     if (!wish.title.empty()) found = ColumnsWithTitle(roster_, wish.title);
     if (found.size() > 1) return AskForTitle(word, found);
+    const bool is_guessed = wish.title.empty() && !found.empty();
+    if (is_guessed && !IsClearTitle(found[0]->title, subject)) {
+      return absl::InvalidArgumentError(absl::StrCat(
+          "the column ", Quoted(found[0]->title), " mentions ", subject.name,
+          ", but may be for other work. Name that column or a new one, as in --title '", word, "=",
+          subject.name, "'."));
+    }
     Column column = found.empty() ? Column{.title = wish.title} : *found[0];
     if (column.title.empty()) column.title = subject.name == word ? "Lab " + word : subject.name;
     if (wish.possible > 0) column.possible = wish.possible;

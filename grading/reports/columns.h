@@ -30,7 +30,7 @@ struct ChosenColumn {
 // An assignment of several stages fills its own column, and those that the roster has for its stages.
 // If it has no column, each of its stages gets one.
 //
-// Each column gets a remark. If several columns could be meant, the error asks for --title.
+// Each column gets a remark. If the column is not clear, the error asks for --title.
 absl::StatusOr<std::vector<ChosenColumn>> ChooseColumns(const ClassGrades& grades,
                                                         const ColumnWishes& wishes,
                                                         Remarks* remarks);

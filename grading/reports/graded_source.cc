@@ -5,7 +5,9 @@
 #include <algorithm>
 #include <utility>
 
+#include "absl/strings/numbers.h"
 #include "absl/strings/str_cat.h"
+#include "absl/strings/str_replace.h"
 #include "grading/reports/export.h"
 #include "grading/reports/grade_view.h"
 #include "grading/reports/line_diff.h"
@@ -31,7 +33,16 @@ absl::StatusOr<std::string> ReadDecoded(const std::string& path) {
   if (!bytes.ok()) return bytes;
   const auto is_plain_ascii = [](char c) { return static_cast<signed char>(c) > 0; };
   if (std::ranges::all_of(*bytes, is_plain_ascii)) return bytes;
-  return DecodeText(*bytes).text;
+  const DecodedText decoded = DecodeText(*bytes);
+  if (decoded.guessed.empty()) return decoded.text;
+  // Another encoding rarely forms valid UTF-8. So if at least half of the characters outside of ASCII
+  // are valid, the others are stray bytes, which become U+FFFD.
+  const std::string as_utf8 = Utf8Or(*bytes, "UTF-8");
+  const auto count_non_ascii = [](const std::string& text) {
+    return std::ranges::count_if(text, [](unsigned char c) { return c >= 0xC0; });
+  };
+  const auto valid = count_non_ascii(absl::StrReplaceAll(as_utf8, {{"\uFFFD", ""}}));
+  return 2 * valid >= count_non_ascii(as_utf8) ? as_utf8 : decoded.text;
 }
 
 absl::StatusOr<TextsByPath> ReadStoredFiles(const std::string& folder) {
@@ -109,15 +120,37 @@ absl::Status AddVersions(const Grade& grade, const std::string& out_dir, const S
   return absl::OkStatus();
 }
 
-absl::Status AddTextDocuments(const MarkedWork& work, const std::string& out_dir,
-                              GradedSource* source) {
+// WriteDocuments() has named each file POSITION-LINE.
+absl::Status AddStoredPictures(const std::string& folder, ShownFile* file) {
+  const auto names = ListFilesBelow(folder);
+  if (!names.ok()) return names.status();
+  for (const std::string& name : *names) {
+    int line = 0;
+    if (!absl::SimpleAtoi(name.substr(name.find('-') + 1), &line)) continue;
+    absl::StatusOr<std::string> bytes = ReadTextFile(absl::StrCat(folder, "/", name));
+    if (!bytes.ok()) return bytes.status();
+    file->pictures[line].push_back(*std::move(bytes));
+  }
+  return absl::OkStatus();
+}
+
+absl::Status AddStoredDocuments(const MarkedWork& work, const std::string& out_dir,
+                                GradedSource* source) {
   for (const HandedDocument& document : work.documents) {
-    if (document.is_missing() || IsPdfName(document.file.path)) continue;
+    if (document.is_missing()) continue;
+    const std::string path =
+        absl::StrCat(out_dir, "/", PathOfDocument(document.submission, document.file));
     const absl::StatusOr<std::string> text =
-        ReadDecoded(absl::StrCat(out_dir, "/", PathOfDocument(document.submission, document.file)));
+        IsPdfName(path) ? ReadTextFile(path) : ReadDecoded(path);
     if (absl::IsNotFound(text.status())) continue;  // the page says so
     if (!text.ok()) return text.status();
+    if (IsPdfName(path)) {
+      source->pdfs[document.file.sha256] = *text;
+      continue;
+    }
     ShownFile file = {.path = document.file.name};
+    if (absl::Status status = AddStoredPictures(path + ".pictures", &file); !status.ok())
+      return status;
     size_t room = kMostShownLines;
     for (const std::string_view line : LinesThatFit(*text, &room, &file))
       file.lines.push_back({.text = std::string(line)});
@@ -163,7 +196,7 @@ absl::StatusOr<GradedSource> ReadGradedSource(const Grade& grade, const std::str
   GradedSource source;
   absl::Status status = AddVersions(grade, out_dir, skeletons, &source);
   for (const MarkedWork& work : grade.marked) {
-    if (status.ok()) status = AddTextDocuments(work, out_dir, &source);
+    if (status.ok()) status = AddStoredDocuments(work, out_dir, &source);
   }
   if (!status.ok()) return status;
   return source;

@@ -35,6 +35,7 @@ struct ShownFile {
   std::string base;  // that it is compared with: "the skeleton", or an assignment; may be empty
   std::vector<ShownLine> lines;
   bool is_cut = false;
+  std::map<int, std::vector<std::string>> pictures;  // their bytes, by the line that refers to them
 };
 
 // One set of files, and the stages for which it counts.
@@ -46,8 +47,7 @@ struct ShownVersion {
 struct GradedSource {
   std::vector<ShownVersion> versions;          // in the order of the semester
   std::map<std::string, ShownFile> documents;  // those in plain text, by their digests
-  // From the page to the folder of the grades, for the links to PDFs. Empty if the page travels alone.
-  std::string way_to_grades;
+  std::map<std::string, std::string> pdfs;     // their bytes, by their digests
 };
 
 // Files that the folder has never stored are left out. A file that cannot be read is an error.

@@ -95,6 +95,16 @@ std::string AddressOf(const Grade& grade, const std::string& domain) {
                                          : absl::StrCat(login, "@", absl::StripPrefix(domain, "@"));
 }
 
+// Mail servers commonly refuse more than 20 MB, and base64 adds a third to the page.
+std::string AttachedPage(const Grade& grade, GradedSource source) {
+  constexpr size_t kLargestPage = 14 << 20;
+  std::string page = StudentHtml(grade, source);
+  if (page.size() <= kLargestPage) return page;
+  source.pdfs.clear();
+  for (auto& [digest, document] : source.documents) document.pictures.clear();
+  return StudentHtml(grade, source);
+}
+
 // `headers` are those about the sender and the receiver.
 std::string MessageFor(const Grade& grade, const GradedSource& source, const std::string& headers) {
   const Grade shown = ForStudents(grade);
@@ -111,7 +121,7 @@ std::string MessageFor(const Grade& grade, const GradedSource& source, const std
       Body(text), "\n--", kBoundary,
       "\nContent-Type: text/html; charset=utf-8\nContent-Transfer-Encoding: base64\n"
       "Content-Disposition: attachment; filename=\"grades.html\"\n\n",
-      Body(StudentHtml(grade, source)), "\n--", kBoundary, "--\n");
+      Body(AttachedPage(grade, source)), "\n--", kBoundary, "--\n");
 }
 
 }  // namespace

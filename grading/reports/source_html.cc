@@ -7,12 +7,13 @@
 #include <optional>
 
 #include "absl/strings/ascii.h"
+#include "absl/strings/escaping.h"
 #include "absl/strings/str_cat.h"
 #include "absl/strings/str_join.h"
-#include "grading/reports/export.h"
 #include "grading/reports/html_page.h"
 #include "grading/reports/prism.js.h"
 #include "grading/reports/source.js.h"
+#include "runner/document_pictures.h"
 #include "runner/documents.h"
 #include "runner/system/plain_text.h"
 
@@ -55,6 +56,16 @@ std::string NotesHtml(const std::vector<LineNote>& notes) {
   for (const LineNote& note : notes) {
     html += Element("a", absl::StrCat("class=\"note ", note.kind, "\" href=\"#", note.anchor, "\""),
                     note.text);
+  }
+  return html;
+}
+
+// In an <img>, a browser runs no script of an SVG, and loads nothing that the SVG refers to.
+std::string PicturesHtml(const std::vector<std::string>& pictures) {
+  std::string html;
+  for (const std::string& bytes : pictures) {
+    absl::StrAppend(&html, "<img alt=\"The picture of the line above\" src=\"data:",
+                    MediaTypeOfPicture(bytes), ";base64,", absl::Base64Escape(bytes), "\">");
   }
   return html;
 }
@@ -192,11 +203,16 @@ std::string Listings::Pin(const MarkedWork& work, const GraderComment& comment,
 std::string Listings::LinkTo(const HandedDocument& document) const {
   const TakenDocument& file = document.file;
   if (of_documents_.contains(file.sha256)) return Link(of_documents_.at(file.sha256), 0, file.name);
-  if (!IsPdfName(file.path) || source_.way_to_grades.empty())
-    return XmlEscape(file.name + " (not on this page)");
-  const std::string address = source_.way_to_grades + PathOfDocument(document.submission, file);
-  return Element("a", absl::StrCat("href=\"", XmlEscape(address), "\""),
-                 IsPdfName(file.name) ? file.name : file.name + " (PDF)");
+  const auto pdf = source_.pdfs.find(file.sha256);
+  if (pdf == source_.pdfs.end()) return XmlEscape(file.name + " (not on this page)");
+  // The PDF is embedded, because a student gets the page alone. Browsers open a data URL only as a download.
+  const std::string saved_as =
+      absl::StrCat(grade_.submission, "-", file.name.substr(0, file.name.rfind('.')), ".pdf");
+  return Element(
+      "a",
+      absl::StrCat("download=\"", XmlEscape(saved_as), "\" href=\"data:application/pdf;base64,",
+                   absl::Base64Escape(pdf->second), "\""),
+      IsPdfName(file.name) ? file.name : file.name + " (PDF)");
 }
 
 std::string Listings::AddressOfSource(const std::string& stage) const {
@@ -238,6 +254,7 @@ std::string Listings::ListingHtml(const Listing& listing, const std::string& abo
     AppendEscapedLine(line.text, &html);
     html += "\n</span>";
     if (notes != listing.notes.end()) html += NotesHtml(notes->second);
+    if (file.pictures.contains(number)) html += PicturesHtml(file.pictures.at(number));
   }
   html += "</div>\n";
   if (file.is_cut)

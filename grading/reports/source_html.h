@@ -43,7 +43,7 @@ class Listings {
   // Pins the comment. Returns its place as markup, which is a link if the page has that place.
   std::string Pin(const MarkedWork& work, const GraderComment& comment, const std::string& anchor);
 
-  // The name of the document as markup, which is a link if the page has it or can reach it.
+  // The name of the document as markup, which is a link if the page has it.
   std::string LinkTo(const HandedDocument& document) const;
   // The address of the sources that count for the stage: "#source-2A". Empty if the page has none.
   std::string AddressOfSource(const std::string& stage) const;

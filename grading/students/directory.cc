@@ -7,6 +7,7 @@
 #include "absl/strings/ascii.h"
 #include "grading/students/owners.h"
 #include "grading/tables/text.h"
+#include "runner/best_match.h"
 
 namespace grading {
 namespace {
@@ -18,6 +19,7 @@ constexpr char kParticipant = 'p';
 constexpr char kStudentNumber = 's';
 constexpr char kLogin = 'l';
 constexpr char kAddress = 'a';
+constexpr char kStoredName = 'f';  // an id as the name of a submission: "ada_example.edu"
 constexpr char kHint = 'h';  // each id without its kind, and the part of an address before the '@'
 
 using FactsByKind = std::map<char, std::set<std::string>>;
@@ -76,6 +78,7 @@ Directory::Facts Directory::FactsOf(const Student& student) {
     const std::string id = PlainId(text);
     if (id.empty()) return;
     facts[kind].insert(id);
+    if (SafeName(id) != id) facts[kStoredName].insert(SafeName(id));
     facts[kHint].insert(id.substr(0, id.find('@')));
   };
   const std::string participant = ParticipantNumber(student.id);
@@ -121,9 +124,8 @@ std::vector<size_t> Directory::FindById(const Facts& facts) const {
       if (!is_typo) found.insert(person);
     }
   }
-  std::vector<size_t> named(found.begin(), found.end());
-  std::erase_if(named, [&](size_t person) { return Differ(facts, persons_[person], kName); });
-  return named.size() == 1 ? named : std::vector<size_t>(found.begin(), found.end());
+  return BestMatches(std::vector<size_t>(found.begin(), found.end()),
+                     [&](size_t person) { return Differ(facts, persons_[person], kName); });
 }
 
 std::vector<size_t> Directory::FindByHint(const Facts& facts) const {
@@ -161,7 +163,7 @@ bool Directory::HasLogin(const std::string& login) const {
 Directory::Found Directory::FindWord(const std::string& word) const {
   const std::string participant = ParticipantNumber(word);
   std::set<size_t> persons;
-  for (const char kind : {kAddress, kLogin, kCanvasId, kStudentNumber}) {
+  for (const char kind : {kAddress, kLogin, kCanvasId, kStudentNumber, kStoredName}) {
     persons.merge(WhoHas(kind, {PlainId(word)}));
   }
   if (persons.empty()) persons = WhoHas(kHint, {PlainId(word)});

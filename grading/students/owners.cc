@@ -76,4 +76,17 @@ std::string ParticipantNumber(const std::string& id) {
 
 std::string ParticipantId(const std::string& number) { return "Participant " + number; }
 
+std::string TeamNameOf(const std::string& submission, const std::vector<Student>& senders) {
+  if (senders.size() != 1 || ParticipantNumber(senders[0].id).empty()) return submission;
+  // Both names may contain hyphens, so the group ends at the last one before the member's whole name.
+  const std::vector<std::string> name = WordsIn(SafeName(senders[0].student));
+  for (size_t end = submission.rfind('-'); end != submission.npos && end > 0;
+       end = submission.rfind('-', end - 1)) {
+    const std::vector<std::string> rest = WordsIn(submission.substr(end));
+    const auto is_in_rest = [&](const std::string& it) { return std::ranges::count(rest, it) > 0; };
+    if (std::ranges::all_of(name, is_in_rest)) return "group " + submission.substr(0, end);
+  }
+  return submission;
+}
+
 }  // namespace grading

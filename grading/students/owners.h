@@ -31,6 +31,10 @@ std::string GradescopesName(const std::string& submission);
 std::string ParticipantNumber(const std::string& id);
 std::string ParticipantId(const std::string& number);
 
+// The name that all members of a team share, which is usually that of the submission. Before 4.1,
+// Moodle gives each member a copy such as "Team_1-Ada_Quill_501", and the name is "group Team_1".
+std::string TeamNameOf(const std::string& submission, const std::vector<Student>& senders);
+
 }  // namespace grading
 
 #endif  // RAFTLAB_GRADING_STUDENTS_OWNERS_H_

@@ -208,7 +208,8 @@ std::vector<size_t> People::FindSenders(const SignedSubmission& submission) {
 void People::Give(const SignedSubmission& submission, size_t person) {
   std::vector<std::string>& own = persons_[person].submissions;
   if (std::ranges::count(own, submission.name) == 0) own.push_back(submission.name);
-  for (const std::string& name : {submission.name, GradescopesName(submission.name)}) {
+  const std::string team = TeamNameOf(submission.name, submission.senders);
+  for (const std::string& name : {submission.name, GradescopesName(submission.name), team}) {
     if (name.empty()) continue;
     AddOnce(person, &senders_[SubmissionKey(name)]);
     AddOnce(person, &senders_[SubmissionKey(name, submission.stage)]);

@@ -122,8 +122,7 @@ class Walk {
 }  // namespace
 
 int64_t LargestContentOf(std::string_view path) {
-  static_assert(kLargestTextDocument <= kLargestFile);
-  return IsPdfName(path) ? kLargestPdf : kLargestFile;
+  return std::max(kLargestFile, SizeLimitOf(path));
 }
 
 void Break(const std::string& kind, const std::string& text, Entries* entries) {

@@ -8,8 +8,8 @@
 #ifndef RAFTLAB_GRADING_SUBMISSIONS_FOUND_DOCUMENTS_H_
 #define RAFTLAB_GRADING_SUBMISSIONS_FOUND_DOCUMENTS_H_
 
+#include <set>
 #include <string>
-#include <string_view>
 #include <vector>
 
 #include "grading/submissions/entries.h"
@@ -17,10 +17,10 @@
 
 namespace grading {
 
-bool MayBeDocument(std::string_view path, const WantedDocuments& wanted);
-
-// One element for each document that has a file, even an unusable one.
-std::vector<FoundDocument> FindDocuments(const Entries& entries, const WantedDocuments& wanted);
+// One element for each document that has a file, even an unusable one. Adds the names of the files
+// that the next pass must read, such as pictures, to `unread`.
+std::vector<FoundDocument> FindDocuments(const Entries& entries, const WantedDocuments& wanted,
+                                         std::set<std::string>* unread);
 
 }  // namespace grading
 

@@ -18,7 +18,7 @@
 #include "grading/submissions/plain_files.h"
 #include "grading/submissions/selection.h"
 #include "grading/submissions/source_text.h"
-#include "runner/documents.h"
+#include "runner/document_pictures.h"
 #include "runner/system/files.h"
 #include "runner/system/plain_text.h"
 
@@ -62,18 +62,24 @@ class Taker {
 
  private:
   bool IsWanted(std::string_view path) {
-    // A PDF may be large, so a reader gets only a few of them into its memory.
-    constexpr int kMostPdfs = 24;
-    const bool is_asked_for = MayBeEditable(path, editable_) || MayBeDocument(path, documents_);
+    // PDFs and pictures may be large, so a reader gets only a few of them into its memory.
+    constexpr int kMostPdfs = 24, kMostReadPictures = 120;
+    const auto is_document = [&](const WantedDocument& it) { return MayBeDocument(path, it); };
+    const bool is_asked_for =
+        MayBeEditable(path, editable_) || std::ranges::any_of(documents_, is_document);
     const bool is_wanted =
         also_wanted_.Has(std::string(path)) || (is_asked_for && BuildFolderOf(path).empty());
+    if (is_wanted && IsPictureName(path)) return ++pictures_ <= kMostReadPictures;
     return is_wanted && (!IsPdfName(path) || ++pdfs_ <= kMostPdfs);
   }
 
   Selections Choose(const Entries& entries) {
-    Selections selections = {.documents = FindDocuments(entries, documents_)};
+    Selections selections = {.documents = FindDocuments(entries, documents_, &unread_.names)};
     std::set<std::string> paths;
-    for (const FoundDocument& document : selections.documents) paths.insert(document.entry);
+    for (const FoundDocument& document : selections.documents) {
+      paths.insert(document.chosen.path);
+      for (const ChosenPicture& picture : document.chosen.pictures) paths.insert(picture.path);
+    }
     selections.guessed = Select(entries, editable_, paths);
     selections.as_written = SelectAsWritten(entries, editable_, ours_, paths);
     unread_.Add(selections.guessed.unread);
@@ -83,7 +89,7 @@ class Taker {
 
   absl::StatusOr<Selections> TakeOnce(const SubmissionPath& from) {
     const std::string& path = from.path;
-    pdfs_ = 0;
+    pdfs_ = pictures_ = 0;
     const auto wanted = [this](std::string_view file) { return IsWanted(file); };
     if (!from.loose.empty()) {
       const absl::StatusOr<Entries> loose = ReadLoose(from.loose, wanted);
@@ -217,7 +223,7 @@ class Taker {
   Submission* submission_;
   WantedFiles unread_;
   WantedFiles also_wanted_;
-  int pdfs_ = 0;  // that this pass has asked for
+  int pdfs_ = 0, pictures_ = 0;  // that this pass has asked for
 };
 
 // A file may be missing only because a limit has kept the grader from reading it. The limit is then the error.

@@ -13,6 +13,7 @@
 
 #include "absl/status/statusor.h"
 #include "grading/submissions/submissions.h"
+#include "runner/documents.h"
 #include "runner/results/grade.h"
 #include "runner/system/sandbox.h"
 
@@ -30,15 +31,12 @@ struct EditableFile {
   bool is_optional = false;                 // the skeleton is the default
 };
 
-struct WantedDocuments {
-  std::vector<std::string> names;
-  std::vector<Marking> markings;  // of the whole course
-};
+using WantedDocuments = std::vector<WantedDocument>;
 
 struct FoundDocument {
-  TakenDocument file;
-  std::string entry;  // its path, which `file` may have shortened
-  std::string content;
+  TakenDocument file;  // its digest also covers the pictures
+  ChosenDocument chosen;
+  std::vector<std::string> stages;  // of its assignment
 };
 
 struct Submission {

@@ -14,11 +14,16 @@ from handout.cut import solution_of
 from handout.labs import lab_in
 from handout.problem import Problem
 from selftest.manual.chromium import open_tab
+from tools.launcher.command_line import parse
+from tools.launcher.staff_labs import with_stages_of_assignments
+from tools.launcher.table import FRAMEWORK, read_table
+from tools.launcher.workspace import open_tree
 
 ASSIGNMENT = '[[assignments]];name = "Server";stages = ["1A"];documents = ["DESIGN.md"];'
 PART = '[[assignments.parts]];name = "design";points = 20;'
 CRASH = "  const int64_t version = entries_.at(args.key).version;"
-DOCUMENT = "# Design\n<script>document.title = 'owned'</script>\n"
+DOCUMENT = "# Design\n<script>document.title = 'owned'</script>\n![states](states.svg)\n"
+PICTURE = '<svg xmlns="http://www.w3.org/2000/svg" width="70" height="9" onload="top.document.title = 1"/>'
 
 
 def rubric(price):
@@ -41,6 +46,17 @@ class CourseFileTest(CourseCase):
         self.assertEqual(json.loads(course.for_students(["1A", "1B"]))["markings"],
                          [{"assignment": "Server", "stages": ["1B"], "documents": ["DESIGN.md"],
                            "parts": [{"name": "design", "points": 20, "rubric": []}]}])
+
+    def test_an_assignment_stands_for_its_stages(self):
+        self.settle("1A = 40;1B = 40;2A = 20", points='[[assignments]];name = "KV";stages = ["1A", "1B"];')
+        for command, typed, meant in (("grade", "KV --stages KV --out KV", "KV --stages 1A,1B --out KV"),
+                                      ("grade --reference", "--stages=kv,2A", "--stages=1A,1B,2A"),
+                                      ("grade", "--stages Quiz", "--stages Quiz"),
+                                      ("gradescope", "KV", "--stages=1A,1B"),
+                                      ("release", "--out KV KV", "--out KV 1B"),
+                                      ("export", "worksheet g --stage KV", "worksheet g --stage KV")):
+            line = parse(read_table(FRAMEWORK).commands[command], [f"--course={self.folder}", *typed.split()])
+            self.assertEqual(with_stages_of_assignments(open_tree(FRAMEWORK), line).words[1:], meant.split())
 
     def test_each_mistake_is_named(self):
         for text, why in ((ASSIGNMENT + PART.replace("20", "100"), "none are left for the tests"),
@@ -65,7 +81,7 @@ class MarkingTest(CourseCase):
         lines = files["kvserver/server.cc"].split("\n")
         files["kvserver/server.cc"] = "\n".join(CRASH if "const int64_t version" in line else line for line in lines)
         (self.work / "download.zip").write_bytes(zip_of({
-            "quillada_1_91_handin.zip": zip_of(files | {"DESIGN.md": DOCUMENT}),
+            "quillada_1_91_handin.zip": zip_of(files | {"DESIGN.md": DOCUMENT, "states.svg": PICTURE}),
             "mosscy_3_93_clerk.cc": "// Not begun.\n", **cys_document}))
         self.tool("grade", "download.zip", "--stages", "1A", "--seeds", "1", "--out", "grades", "--course", self.folder)
 
@@ -102,7 +118,13 @@ class MarkingTest(CourseCase):
         self.tool("export", "marks", "grades", "--graders", "anna,ben")
         self.fill("Server-ben.2.csv", points="15/20")
         self.assertEqual(self.canvas(), {"ada": "7", "bo": "7", "cy": "7.5"})
-        self.assertIn("<title>Grade of Bo<", self.tool("export", "html", "grades", "--submission", "bo"))
+        of_bo = self.tool("export", "html", "grades", "--submission", "bo")
+        self.assertIn("<title>Grade of Bo<", of_bo)
+        self.assertNotIn("mosscy", of_bo)
+        self.assertIn("mosscy_3 total: from 0 to 15", self.tool("export", "json", "grades", "--submission", "cy"))
+        self.assertIn("the files of 1A", self.tool("export", "dolos", "grades", "--stage", "Server", "--out", "dolos"))
+        self.assertIn('href="data:application/pdf;base64,JVBERi0xLjQ="',
+                      (self.work / "grades/submissions/mosscy_3/report.html").read_text())
         self.follow_failure()
 
     def follow_failure(self):
@@ -127,6 +149,7 @@ class MarkingTest(CourseCase):
             self.assertIn("Your code here", tab.value("document.body.innerText"))
             self.assertIn("<script>", follow("#marks-0 li a", f"{line}.closest('.lines:not(.cxx)')?.textContent"))
             self.assertEqual(tab.value(f"{line}.nextElementSibling.textContent"), "No figure shows it. <b>Why?</b>")
+            self.assertEqual(tab.value("document.querySelector('[data-n=\"3\"] + img').naturalWidth"), 70)
             self.assertEqual((tab.value("document.title"), tab.errors), ("Grade of Ada", []))
 
 

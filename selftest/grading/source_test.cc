@@ -101,6 +101,12 @@ TEST_F(GradedSourceTest, SourceStaysText) {
   EXPECT_EQ(page.find("</script"), page.rfind("</script")) << "only our own";
 }
 
+TEST_F(GradedSourceTest, AStrayByteDoesNotChangeTheEncoding) {
+  Store("2A", "aa", "café \x92s\n");
+  Store("2B", "bb", "th\xE9 vert\n");
+  EXPECT_THAT(Page(), AllOf(HasSubstr("café \uFFFDs"), HasSubstr("thé vert")));
+}
+
 TEST_F(GradedSourceTest, AHugeSourceIsCut) {
   Store("2A", "aa", std::string(1 << 20, '\n'));
   EXPECT_EQ(Source().versions.at(0).files.at(0).lines.size(), kMostShownLines);

@@ -45,6 +45,15 @@ TEST_F(PeopleTest, AStudentIsFoundOnEachPlatform) {
   EXPECT_EQ(BalanceOf(Class()).graded, 3);
 }
 
+TEST_F(PeopleTest, AFolderMayBeNamedByAnAddress) {
+  Write("roster.csv", "Name,Email\nAda,ada@x.edu\nBo,b+c@x.edu\nCy,b_c@x.edu\n");
+  HandIn(SafeName("Ada@x.edu"), "2A", 100);
+  HandIn(SafeName("b+c@x.edu"), "2A", 100);
+  EXPECT_THAT(Rows(),
+              testing::IsSupersetOf({"Ada_x.edu ada@x.edu 2A=100", "b_c_x.edu 2A=100 look"}));
+  EXPECT_THAT(Class().remarks, testing::Contains(HasSubstr("Bo (b+c@x.edu), Cy (b_c@x.edu)")));
+}
+
 TEST_F(PeopleTest, ANumberOfAnotherKindIsSomebodyElses) {
   Write("roster.csv", "Name,SID,Email\nAda Quill,4001,ada@x.edu\n,4002,bob@x.edu\n");
   HandIn("mosscy_4001", "2A", 100).owners = {"name mosscy", "id 4001"};

@@ -4,19 +4,30 @@
 
 #include <algorithm>
 #include <filesystem>
-#include <system_error>
 #include <tuple>
 
 #include "absl/strings/ascii.h"
 #include "absl/strings/match.h"
 #include "absl/strings/str_cat.h"
+#include "absl/strings/str_join.h"
 #include "absl/strings/str_replace.h"
-#include "runner/results/terminal.h"
-#include "runner/system/files.h"
+#include "runner/best_match.h"
+#include "runner/document_pictures.h"
+#include "runner/sdk.h"
 #include "runner/system/plain_text.h"
 
 namespace grading {
 namespace {
+
+namespace fs = std::filesystem;
+
+// The ways in which a file's name resembles that of a document, the nearest first.
+enum class DocumentName {
+  kSame,
+  kOtherForm,  // it has another letter case or ending: "design.pdf"
+  kCopy,       // a browser or a platform has numbered it: "DESIGN (1).md", "DESIGN-2.md"
+  kLoose,      // it has more words: "ada_design_final.pdf"
+};
 
 // The name in lower case and without its endings. Windows saves DESIGN.md as DESIGN.md.txt. Empty if
 // the name has no ending of a document.
@@ -51,87 +62,28 @@ std::optional<DocumentName> CompareWithDocument(std::string_view name,
   return std::nullopt;
 }
 
-// The student's file for the document, as a path below `top`. Empty if there is none.
-absl::StatusOr<std::string> FindOwnDocument(const std::string& top,
-                                            const std::vector<std::string>& folders,
-                                            const std::string& document,
-                                            const std::vector<Marking>& markings) {
-  namespace fs = std::filesystem;
-  for (const std::string& folder : folders) {
-    std::vector<std::tuple<DocumentName, std::string>> found;
-    std::error_code error;
-    const fs::directory_iterator end;
-    for (fs::directory_iterator it(fs::path(top) / folder, error); it != end; it.increment(error)) {
-      const std::string name = it->path().filename();
-      const std::optional<DocumentName> likeness = ResemblesDocument(name, document, markings);
-      if (likeness && likeness != DocumentName::kLoose) found.emplace_back(*likeness, name);
-    }
-    if (error && error != std::errc::no_such_file_or_directory) {
-      return FileError("read", fs::path(top) / folder, error.value());
-    }
-    if (!found.empty()) return folder + std::get<std::string>(std::ranges::min(found));
-  }
-  return "";
-}
-
-absl::Status AddOwnDocument(const std::string& top, const std::string& path,
-                            const std::string& copy, std::vector<std::string>* packed) {
-  const std::string whole_path = absl::StrCat(top, "/", path);
-  std::error_code error;
-  const auto bytes = static_cast<int64_t>(std::filesystem::file_size(whole_path, error));
-  if (error) return FileError("read", whole_path, error.value());
-  absl::StatusOr<std::string> content = std::string();
-  if (bytes <= kLargestPdf) content = ReadTextFile(whole_path);
-  if (!content.ok()) return content.status();
-  if (const std::string why = WhyNoDocument(path, bytes, *content); !why.empty()) {
-    Print(PlainText(absl::StrCat("WARNING: ", path, " ", why, ", so it is not packed.\n")));
-    return absl::OkStatus();
-  }
-  if (std::ranges::count(*packed, path) > 0) return absl::OkStatus();  // a source includes it
-  packed->push_back(path);
-  return WriteNewFile(copy, path, *content);
-}
-
-}  // namespace
-
-std::optional<DocumentName> ResemblesDocument(std::string_view path, const std::string& document,
-                                              const std::vector<Marking>& markings) {
+// Nothing if the name at the end of `path` does not resemble the document, or is nearer to another
+// document of the course.
+std::optional<DocumentName> LikenessOf(std::string_view path, const WantedDocument& wanted) {
   const std::string_view name = path.substr(path.find_last_of("/\\") + 1);  // npos + 1 is 0
-  const std::optional<DocumentName> likeness = CompareWithDocument(name, document);
+  const std::optional<DocumentName> likeness = CompareWithDocument(name, wanted.name);
   if (!likeness || likeness <= DocumentName::kOtherForm) return likeness;
-  for (const Marking& marking : markings) {
-    for (const std::string& other : marking.documents) {
-      const std::optional<DocumentName> rival = CompareWithDocument(name, other);
-      if (rival && rival < likeness) return std::nullopt;
-    }
+  for (const std::string& other : wanted.all_names) {
+    const std::optional<DocumentName> rival = CompareWithDocument(name, other);
+    if (rival && rival < likeness) return std::nullopt;
   }
   return likeness;
 }
 
-bool IsPdfName(std::string_view path) {
-  return absl::EndsWithIgnoreCase(absl::string_view(path.data(), path.size()), ".pdf");
-}
-
-std::vector<std::string> DocumentsOf(const std::vector<Marking>& markings,
-                                     const std::vector<Stage>& stages) {
-  std::vector<std::string> documents;
-  for (const Marking& marking : markings) {
-    const auto is_in_it = [&](const Stage& it) {
-      return std::ranges::count(marking.stages, it.name) > 0;
-    };
-    if (std::ranges::none_of(stages, is_in_it)) continue;
-    for (const std::string& document : marking.documents) {
-      if (std::ranges::count(documents, document) == 0) documents.push_back(document);
-    }
-  }
-  return documents;
-}
-
-std::string WhyNoDocument(std::string_view path, int64_t bytes, std::string_view content) {
+// The predicate of a sentence, such as "is empty". Empty for a usable document or picture.
+std::string WhyUnusable(std::string_view path, const OfferedFiles::File& file) {
   constexpr size_t kPdfHeaderWithin = 1024;  // bytes; readers of PDF accept a preamble
-  const int64_t most = IsPdfName(path) ? kLargestPdf : kLargestTextDocument;
-  if (bytes > most) return absl::StrCat("has more than ", most >> 20, " MiB");
+  const int64_t most = SizeLimitOf(path);
+  if (file.bytes > most) return absl::StrCat("has more than ", most >> 20, " MiB");
+  if (!file.content) return "was not read, because the submission has too many such files";
+  const std::string& content = *file.content;
   if (content.find_first_not_of(" \t\r\n") == content.npos) return "is empty";
+  if (IsPictureName(path)) return MediaTypeOfPicture(content).empty() ? "is not a picture" : "";
   if (IsPdfName(path)) {
     return content.substr(0, kPdfHeaderWithin).find("%PDF-") == content.npos ? "is no PDF" : "";
   }
@@ -140,26 +92,195 @@ std::string WhyNoDocument(std::string_view path, int64_t bytes, std::string_view
   return is_binary || content.starts_with("%PDF-") ? "is no plain text" : "";
 }
 
-absl::Status AddDocuments(const std::vector<Stage>& stages, const Site& site,
-                          const std::string& copy, std::vector<std::string>* packed) {
-  const absl::StatusOr<Course> course = ReadCourse(site.root);
-  if (!course.ok()) return course.status();
-  // The view of a student's folder has a link to that folder (tools/install/folder/view.py).
-  const std::string top = site.IsFolder() ? site.root + "/.folder" : site.root;
-  std::vector<std::string> folders = {""};
-  for (const Stage& stage : stages) folders.push_back(FolderOf(stage.program) + "/");
-  for (const std::string& document : DocumentsOf(course->markings, stages)) {
-    const absl::StatusOr<std::string> path =
-        FindOwnDocument(top, folders, document, course->markings);
-    if (!path.ok()) return path.status();
-    if (path->empty()) {
-      Print(absl::StrCat("WARNING: your course asks for ", PlainText(document),
-                         ", which is missing. Put it beside the file `lab`, and submit again.\n"));
-    } else if (absl::Status status = AddOwnDocument(top, *path, copy, packed); !status.ok()) {
-      return status;
-    }
+// A handout lists the digests of its files. A student's folder has no such list, and keeps the README of
+// the release that has created it.
+bool IsGenerated(fs::path path, const std::string& sha256, const OfferedFiles& files) {
+  // The start of the SHA-256 of each version of tools/install/folder/files/README.md.
+  constexpr std::string_view kReadmes[] = {"c0563b0bbcdd17a4", "4fd0261ff7341803",
+                                           "e5123f79fb9232be", "13f5b4251d8bc96b",
+                                           "a0ac5be59b96539a"};
+  if (std::ranges::count(kReadmes, sha256.substr(0, 16)) > 0) return true;
+  while (!path.empty() && !sha256.empty()) {
+    path = path.parent_path();
+    if (!files.paths.contains(path / kChecksums)) continue;
+    return absl::StrContains(files.read(path / kChecksums).content.value_or(""), sha256);
   }
-  return absl::OkStatus();
+  return false;
+}
+
+// The innermost lab whose folder has the file. Empty if there is none.
+std::string LabAround(const fs::path& path, const WantedDocument& wanted,
+                      const OfferedFiles& files) {
+  for (fs::path folder = path.parent_path(); !folder.empty(); folder = folder.parent_path()) {
+    // The folder around the labs may itself be named like a lab.
+    for (const std::string& lab : wanted.own_labs) {
+      const std::string prefix = folder / lab / "";
+      const auto inside = files.paths.lower_bound(prefix);
+      if (inside != files.paths.end() && inside->starts_with(prefix)) return "";
+    }
+    std::string name = absl::AsciiStrToLower(folder.filename().string());
+    if (wanted.all_labs.contains(name)) return name;
+  }
+  return "";
+}
+
+struct DocumentFile {
+  std::string path;
+  std::string sha256;
+  DocumentName likeness = DocumentName::kSame;
+  bool is_in_own_lab = false;
+  bool is_foreign = false;  // it is ours, or another lab's
+  std::string why_not;      // empty if the file is usable
+
+  // Depth outranks the name, because subfolders keep earlier work. The lab's folder is as good as the top.
+  auto rank() const {
+    const auto depth = std::ranges::count(path, '/') - (is_in_own_lab ? 1 : 0);
+    return std::tuple(is_foreign, likeness == DocumentName::kLoose, !why_not.empty(), depth,
+                      likeness);
+  }
+};
+
+std::vector<DocumentFile> CandidatesFor(const WantedDocument& wanted, const OfferedFiles& files) {
+  std::vector<DocumentFile> candidates;
+  for (const std::string& path : files.paths) {
+    const std::optional<DocumentName> likeness = LikenessOf(path, wanted);
+    if (!likeness) continue;
+    const OfferedFiles::File file = files.read(path);
+    const std::string lab = LabAround(path, wanted, files);
+    DocumentFile it = {path, file.sha256, *likeness, wanted.own_labs.contains(lab)};
+    if (!lab.empty() && !it.is_in_own_lab) it.why_not = "is in the folder of another lab";
+    if (file.bytes > 0 && IsGenerated(path, file.sha256, files))
+      it.why_not = "is unchanged since it was handed out";
+    it.is_foreign = !it.why_not.empty();
+    if (!it.is_foreign) it.why_not = WhyUnusable(path, file);
+    candidates.push_back(std::move(it));
+  }
+  return candidates;
+}
+
+// Names the files that lose against `taken`, the closest rival first.
+void NameRivals(const DocumentFile& taken, std::vector<DocumentFile> rivals,
+                ChosenDocument* chosen) {
+  constexpr size_t kMostNames = 10;
+  std::erase_if(rivals,
+                [&](const DocumentFile& it) { return it.is_foreign || it.sha256 == taken.sha256; });
+  if (rivals.empty()) return;
+  std::ranges::stable_sort(rivals, {}, &DocumentFile::rank);
+  chosen->is_tie = std::ranges::any_of(rivals, [&](const DocumentFile& it) {
+    const bool has_better_place = it.is_in_own_lab && !taken.is_in_own_lab;
+    return has_better_place || it.rank() == taken.rank();
+  });
+  std::vector<std::string> names;
+  for (const DocumentFile& it : rivals) {
+    if (names.size() == kMostNames) break;
+    names.push_back(it.why_not.empty() ? it.path
+                                       : absl::StrCat(it.path, " (which ", it.why_not, ")"));
+  }
+  if (rivals.size() > kMostNames)
+    names.push_back(absl::StrCat("or ", rivals.size() - kMostNames, " more"));
+  chosen->remarks.push_back(
+      absl::StrCat(taken.path, " was taken, and not ", absl::StrJoin(names, ", "), "."));
+}
+
+// The student's disk may ignore letter case, and an upload of single files loses their folders.
+std::vector<std::string> FilesForTarget(const fs::path& folder, const fs::path& target,
+                                        const OfferedFiles& files) {
+  const std::string exact = (folder / target.relative_path()).lexically_normal();
+  const std::string beside = folder / target.filename();
+  std::vector<std::string> found;
+  for (const std::string& path : files.paths) {
+    if (absl::EqualsIgnoreCase(path, exact) || path == beside) found.push_back(path);
+  }
+  return BestMatches(found,
+                     [&](const std::string& it) { return std::tuple(it != exact, it == beside); });
+}
+
+// Returns why the picture is left out, as WhyUnusable() does.
+std::string AddPicture(const PictureReference& reference, const OfferedFiles& files,
+                       ChosenDocument* chosen) {
+  if (absl::StrContains(reference.target, "://")) return "is a web address";
+  if (reference.target.starts_with("data:")) return "is not a file of its own";
+  if (!IsPictureName(reference.target)) return "is not a PNG, JPEG, GIF, WebP or SVG file";
+  const auto found = FilesForTarget(fs::path(chosen->path).parent_path(), reference.target, files);
+  if (found.empty()) return "is not among the files";
+  if (found.size() > 1) return absl::StrCat("could be ", found[0], " or ", found[1]);
+  if (chosen->pictures.size() == kMostPictures)
+    return absl::StrCat("exceeds the limit of ", kMostPictures, " pictures");
+  const OfferedFiles::File file = files.read(found[0]);
+  if (std::string why = WhyUnusable(found[0], file); !why.empty()) return why;
+  int64_t bytes = file.bytes;
+  for (const ChosenPicture& it : chosen->pictures) bytes += std::ssize(it.content);
+  if (bytes > kLargestPdf)
+    return absl::StrCat("exceeds the limit of ", kLargestPdf >> 20, " MiB for all pictures");
+  chosen->pictures.push_back({found[0], reference.line, file.content.value_or("")});
+  return "";
+}
+
+void AddPictures(const OfferedFiles& files, ChosenDocument* chosen) {
+  constexpr size_t kMostReferences = 60;
+  const auto references = FindPictureReferences(chosen->content, kMostReferences);
+  for (const PictureReference& it : references) {
+    const std::string why = AddPicture(it, files, chosen);
+    if (why.empty()) continue;
+    chosen->remarks.push_back(absl::StrCat("The picture ", it.target, " of ", chosen->path,
+                                           " is left out: it ", why, "."));
+  }
+  if (references.size() == kMostReferences)
+    chosen->remarks.emplace_back("Any further pictures are left out.");
+}
+
+}  // namespace
+
+std::vector<WantedDocument> DocumentsOf(const std::vector<Marking>& markings,
+                                        const std::vector<Stage>& stages,
+                                        const std::vector<Stage>& all) {
+  std::vector<WantedDocument> documents;
+  for (const Marking& marking : markings) {
+    const auto is_in_it = [&](const Stage& it) {
+      return std::ranges::count(marking.stages, it.name) > 0;
+    };
+    if (std::ranges::none_of(stages, is_in_it)) continue;
+    WantedDocument wanted = {.stages = marking.stages};
+    for (const Marking& it : markings)
+      wanted.all_names.insert(it.documents.begin(), it.documents.end());
+    for (const Stage& stage : all) {
+      wanted.all_labs.insert(FolderOf(stage.program));
+      if (is_in_it(stage)) wanted.own_labs.insert(FolderOf(stage.program));
+    }
+    for (const std::string& name : marking.documents) documents.emplace_back(wanted).name = name;
+  }
+  return documents;
+}
+
+ChosenDocument ChooseDocument(const WantedDocument& wanted, const OfferedFiles& files) {
+  const std::vector<DocumentFile> candidates = CandidatesFor(wanted, files);
+  const std::vector<DocumentFile> best = BestMatches(candidates, std::mem_fn(&DocumentFile::rank));
+  if (best.empty()) return {};
+  // In a tie, a file at the top is more likely to be left over from an earlier lab.
+  const DocumentFile taken = std::ranges::max(best, {}, &DocumentFile::is_in_own_lab);
+  ChosenDocument chosen = {.path = taken.path};
+  if (taken.why_not.empty()) {
+    chosen.content = files.read(taken.path).content.value_or("");
+    NameRivals(taken, candidates, &chosen);
+    if (!IsPdfName(taken.path)) AddPictures(files, &chosen);
+  } else {
+    chosen.remarks.push_back(absl::StrCat(taken.path, " ", taken.why_not, "."));
+  }
+  for (std::string& remark : chosen.remarks) remark = PlainText(remark);
+  return chosen;
+}
+
+bool MayBeDocument(std::string_view path, const WantedDocument& wanted) {
+  return LikenessOf(path, wanted).has_value();
+}
+
+bool IsPdfName(std::string_view path) {
+  return absl::EndsWithIgnoreCase(absl::string_view(path.data(), path.size()), ".pdf");
+}
+
+int64_t SizeLimitOf(std::string_view path) {
+  if (IsPictureName(path)) return kLargestPicture;
+  return IsPdfName(path) ? kLargestPdf : kLargestTextDocument;
 }
 
 }  // namespace grading

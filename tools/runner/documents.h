@@ -1,7 +1,7 @@
 // Part of Raftlab, under the MIT License (see LICENSE).
 //
 // The documents that a course collects with the code, such as DESIGN.md. `./lab submit` and the grader
-// recognise and check them by the same rules.
+// choose them and their pictures with the same function.
 //
 // Internal: this header may change in any release.
 
@@ -9,46 +9,70 @@
 #define RAFTLAB_RUNNER_DOCUMENTS_H_
 
 #include <cstdint>
+#include <functional>
 #include <optional>
+#include <set>
 #include <string>
 #include <string_view>
 #include <vector>
 
-#include "absl/status/status.h"
 #include "runner/catalog.h"
 
 namespace grading {
 
 inline constexpr int64_t kLargestPdf = 10 << 20;  // bytes
 inline constexpr int64_t kLargestTextDocument = 1 << 20;
+inline constexpr int64_t kLargestPicture = 4 << 20;
+inline constexpr size_t kMostPictures = 20;  // of a document; together at most kLargestPdf bytes
 
-// The ways in which a file's name resembles that of a document, the nearest first.
-enum class DocumentName {
-  kSame,
-  kOtherForm,  // it has another letter case or ending: "design.pdf"
-  kCopy,       // a browser or a platform has numbered it: "DESIGN (1).md", "DESIGN-2.md"
-  kLoose,      // it has more words: "ada_design_final.pdf"
+// A document of one assignment.
+struct WantedDocument {
+  std::string name;
+  std::vector<std::string> stages;  // of the assignment
+  std::set<std::string> own_labs;   // the folders of these stages
+  std::set<std::string> all_labs;
+  std::set<std::string> all_names;  // of the course's documents
 };
 
-// Nothing if the name at the end of `path` does not resemble `document`, or is nearer to another
-// document of the course.
-std::optional<DocumentName> ResemblesDocument(std::string_view path, const std::string& document,
-                                              const std::vector<Marking>& markings);
+// The documents of the assignments that have one of `stages`. `all` has the stages of all labs.
+std::vector<WantedDocument> DocumentsOf(const std::vector<Marking>& markings,
+                                        const std::vector<Stage>& stages,
+                                        const std::vector<Stage>& all);
+
+// The files of a student's folder, or of a submission.
+struct OfferedFiles {
+  struct File {
+    int64_t bytes = 0;
+    std::optional<std::string> content;  // nothing if it was not read
+    std::string sha256;
+  };
+  std::set<std::string> paths;
+  std::function<File(const std::string& path)> read;
+};
+
+struct ChosenPicture {
+  std::string path;
+  int line = 0;  // that refers to it
+  std::string content;
+};
+
+struct ChosenDocument {
+  std::string path;     // empty if no file resembles the document
+  std::string content;  // empty if that file is not usable
+  std::vector<ChosenPicture> pictures;
+  std::vector<std::string> remarks;  // sentences that name each file that is left out
+  bool is_tie = false;               // the first remark names a rival that fits equally well
+};
+
+ChosenDocument ChooseDocument(const WantedDocument& wanted, const OfferedFiles& files);
+
+// Is this file a candidate, by its name?
+bool MayBeDocument(std::string_view path, const WantedDocument& wanted);
 
 bool IsPdfName(std::string_view path);
 
-// The documents of the assignments that have one of these stages, each once.
-std::vector<std::string> DocumentsOf(const std::vector<Marking>& markings,
-                                     const std::vector<Stage>& stages);
-
-// Says why the file cannot be a document, as the predicate of a sentence: "is empty". Empty if it
-// can. The content of a file that is too large need not be there.
-std::string WhyNoDocument(std::string_view path, int64_t bytes, std::string_view content);
-
-// For `./lab submit`: copies the documents of these stages from the student's folder to the folder
-// `copy`, and adds their paths to `packed`. Prints a warning for each one that is missing or unusable.
-absl::Status AddDocuments(const std::vector<Stage>& stages, const Site& site,
-                          const std::string& copy, std::vector<std::string>* packed);
+// The limit in bytes for a document or a picture with this name.
+int64_t SizeLimitOf(std::string_view path);
 
 }  // namespace grading
 

@@ -18,12 +18,12 @@
 #include "absl/strings/str_replace.h"
 #include "absl/strings/str_split.h"
 #include "runner/commands.h"
-#include "runner/documents.h"
 #include "runner/results/terminal.h"
 #include "runner/sdk.h"
 #include "runner/solution/assertions.h"
 #include "runner/solution/local_compiler.h"
 #include "runner/solution/remarks.h"
+#include "runner/submit_documents.h"
 #include "runner/submit_trial.h"
 #include "runner/system/files.h"
 #include "runner/system/output_file.h"
@@ -238,9 +238,7 @@ absl::Status CheckZip(const std::string& zip, const std::string& copy, const Pat
   return absl::OkStatus();
 }
 
-// Adds the stages' documents to the files.
-absl::Status Pack(const Texts& texts, const std::vector<Stage>& stages, const Site& site,
-                  OutputFile* archive) {
+absl::Status Pack(const Texts& texts, OutputFile* archive) {
   const auto folder = ScratchFolder::Make();
   if (!folder.ok()) return folder.status();
   absl::Status status;
@@ -249,7 +247,6 @@ absl::Status Pack(const Texts& texts, const std::vector<Stage>& stages, const Si
     status.Update(WriteNewFile(folder->path(), path, text));
     files.push_back(path);
   }
-  if (status.ok()) status = AddDocuments(stages, site, folder->path(), &files);
   const std::string zip = folder->path() + "/packed.units.zip";
   Paths arguments = {"cf", zip, "--format=zip", "--"};
   arguments.insert(arguments.end(), files.begin(), files.end());
@@ -299,10 +296,14 @@ using FreshCopies = std::map<std::string, FreshCopy>;
 // The student's files, by test program. They are all read before the first build, and never again.
 using PlanInputs = std::map<std::string, PlanInput>;
 
+// The view of a student's folder has a link to that folder (tools/install/folder/view.py).
+std::string TopOfOwnFiles(const Site& site) {
+  return site.IsFolder() ? site.root + "/.folder" : site.root;
+}
+
 absl::StatusOr<PlanInputs> ReadInputs(const std::vector<Stage>& stages,
                                       const std::vector<Lab>& labs, const Site& site) {
-  // The view of a student's folder has a link to that folder (tools/install/folder/view.py).
-  DiskTree tree(site.IsFolder() ? site.root + "/.folder" : site.root);
+  DiskTree tree(TopOfOwnFiles(site));
   PlanInputs inputs;
   Texts first_read;  // two labs may share a file
   for (const Stage& stage : stages) {
@@ -366,9 +367,14 @@ absl::Status Submit(const std::string& names, const std::string& out, bool runs_
   if (!inputs.ok()) return inputs.status();
   FreshCopies copies;
   std::set<std::string> ties;
-  const absl::StatusOr<Texts> files = BuildCopies(*std::move(inputs), site, &copies, &ties);
+  absl::StatusOr<Texts> files = BuildCopies(*std::move(inputs), site, &copies, &ties);
   if (!files.ok()) return files.status();
-  if (absl::Status status = Pack(*files, *stages, site, &*archive); !status.ok()) return status;
+  const absl::StatusOr<Course> course = ReadCourse(site.root);
+  if (!course.ok()) return course.status();
+  absl::Status status = AddDocuments(DocumentsOf(course->markings, *stages, StagesOf(*labs)),
+                                     TopOfOwnFiles(site), &*files);
+  if (status.ok()) status = Pack(*files, &*archive);
+  if (!status.ok()) return status;
   Print(absl::StrCat("They build. Hand in ", out, runs_tests ? ".\n" : ". No test has run.\n"));
   for (const Stage& stage : *stages) {
     if (!runs_tests || InterruptSignal() != 0) break;

@@ -1,0 +1,99 @@
+// Part of Raftlab, under the MIT License (see LICENSE).
+
+#include "runner/document_pictures.h"
+
+#include <algorithm>
+
+#include "absl/strings/ascii.h"
+#include "absl/strings/match.h"
+#include "absl/strings/str_split.h"
+
+namespace grading {
+namespace {
+
+constexpr size_t kLongestTarget = 300;  // bytes
+
+// The link destination at the start of `text`, without its title, query and fragment. CommonMark allows
+// angle brackets around it, and balanced parentheses in it.
+std::string TargetAt(std::string text) {
+  text.erase(0, text.find_first_not_of(" \t<\"'"));
+  if (text.starts_with("data:")) return text.substr(0, text.find_first_of(";,"));
+  text = text.substr(0, text.find_first_of("\">?#|]"));
+  std::string target;
+  int depth = 0;
+  for (size_t i = 0; i < text.size(); ++i) {
+    if ((text[i] == ' ' || text[i] == '\'') && IsPictureName(target)) break;
+    if (text[i] == '(') ++depth;
+    if (text[i] == ')' && --depth < 0) break;
+    if (text[i] == '%' && absl::ascii_isxdigit(text[i + 1]) && absl::ascii_isxdigit(text[i + 2])) {
+      target += static_cast<char>(std::stoi(text.substr(i + 1, 2), nullptr, 16));
+      i += 2;
+    } else {
+      target += text[i] == '\\' ? '/' : text[i];
+    }
+  }
+  return std::string(absl::StripAsciiWhitespace(target));
+}
+
+std::vector<std::string> TargetsIn(const std::string& line) {
+  std::vector<std::string> targets;
+  // An embedded file counts with any ending, so that its author learns that it is left out.
+  bool is_embedded = false;
+  for (size_t i = 0; i < line.size(); ++i) {
+    const std::string_view rest = std::string_view(line).substr(i);
+    if (rest.starts_with("![") || rest.starts_with("<img")) is_embedded = true;
+    if (rest.starts_with("][")) is_embedded = false;  // another line defines the target
+    for (const std::string_view opener : {"](", "]:", "src=", "![["}) {
+      if (!rest.starts_with(opener)) continue;
+      const std::string target = TargetAt(line.substr(i + opener.size(), kLongestTarget));
+      is_embedded |= target.starts_with("data:image/");
+      if (is_embedded || IsPictureName(target)) targets.push_back(target);
+      is_embedded = false;
+    }
+  }
+  if (!targets.empty()) return targets;
+  for (absl::string_view word : absl::StrSplit(line, absl::ByAnyChar(" \t\r,;()<>`*\"'"))) {
+    const std::string name(word.substr(0, word.find_last_not_of(".:") + 1));
+    if (IsPictureName(name)) targets.push_back(name.substr(0, kLongestTarget));
+  }
+  return targets;
+}
+
+}  // namespace
+
+std::vector<PictureReference> FindPictureReferences(std::string text, size_t most) {
+  std::erase(text, '\0');  // makes the ASCII characters of UTF-16 readable
+  std::vector<PictureReference> references;
+  int number = 0;
+  bool is_code = false;
+  for (absl::string_view line : absl::StrSplit(text, '\n')) {
+    ++number;
+    line = absl::StripAsciiWhitespace(line);
+    if (absl::StartsWith(line, "```") && !absl::StrContains(line.substr(3), "```"))
+      is_code = !is_code;
+    if (is_code) continue;
+    for (const std::string& target : TargetsIn(std::string(line))) {
+      const bool is_new = std::ranges::count(references, target, &PictureReference::target) == 0;
+      if (is_new && !target.empty()) references.push_back({target, number});
+      if (references.size() == most) return references;
+    }
+  }
+  return references;
+}
+
+bool IsPictureName(std::string_view path) {
+  const std::string name = absl::AsciiStrToLower(std::string(path));
+  const auto endings = {".png", ".jpg", ".jpeg", ".gif", ".webp", ".svg"};
+  return std::ranges::any_of(endings,
+                             [&](const char* it) { return name.ends_with(it) && name != it; });
+}
+
+std::string MediaTypeOfPicture(std::string_view content) {
+  if (content.starts_with("\x89PNG")) return "image/png";
+  if (content.starts_with("\xFF\xD8\xFF")) return "image/jpeg";
+  if (content.starts_with("GIF8")) return "image/gif";
+  if (content.starts_with("RIFF") && content.find("WEBP") == 8) return "image/webp";
+  return content.find("<svg") == content.npos ? "" : "image/svg+xml";
+}
+
+}  // namespace grading
