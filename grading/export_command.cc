@@ -219,6 +219,11 @@ absl::StatusOr<std::string> MakeText(const ExportOptions& options, const Format&
   }
   const auto grade = ChooseGrade(options, term);
   if (!grade.ok()) return grade.status();
+  // A platform may show the output to this student, so it has nobody else's changes.
+  Term own = {.changes = term.changes};
+  std::erase_if(own.changes,
+                [&](const std::string& it) { return !it.starts_with((*grade)->submission + " "); });
+  std::fputs(ChangesText(own).c_str(), stderr);
   return format.of_grade(**grade);
 }
 

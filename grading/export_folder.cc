@@ -11,6 +11,7 @@
 #include "grading/reports/anonymous.h"
 #include "grading/reports/export.h"
 #include "grading/reports/grade_view.h"
+#include "grading/reports/gradebook.h"
 #include "grading/reports/similarity.h"
 #include "grading/skeletons.h"
 #include "grading/tables/folders.h"
@@ -20,10 +21,15 @@
 namespace grading {
 namespace {
 
-// The stage that was asked for, or the only one of the class.
+// The stage that was asked for, the last graded one of that assignment, or the only one of the class.
 absl::StatusOr<std::string> ChooseStage(const ExportOptions& options, const ClassGrades& grades) {
   if (options.stage.empty() && grades.stages.size() == 1) return grades.stages.front();
   if (std::ranges::count(grades.stages, options.stage) > 0) return options.stage;
+  for (const Assignment& it : grades.assignments) {
+    if (!IsCalled(it, options.stage) || !HasBegun(grades, it)) continue;
+    return *std::find_first_of(it.stages.rbegin(), it.stages.rend(), grades.stages.begin(),
+                               grades.stages.end());
+  }
   return absl::InvalidArgumentError(
       absl::StrCat(options.format, " is of one stage: name it with --stage; ", options.out_dir,
                    " has ", absl::StrJoin(grades.stages, ", "), "."));

@@ -3,7 +3,9 @@
 #include "grading/term/gradebook_changes.h"
 
 #include <algorithm>
+#include <map>
 #include <optional>
+#include <utility>
 
 #include "absl/strings/str_cat.h"
 #include "absl/strings/str_join.h"
@@ -43,42 +45,101 @@ std::string ReasonsOfTotal(const Grade& before, const Grade& now, const std::str
   return absl::StrJoin(reasons, ", ");
 }
 
-void AddChangedTotals(const Grade& before, const Grade& now, const ClassGrades& of_class,
-                      std::vector<std::string>* lines) {
-  const auto add = [&](const std::string& lab, double from, double to) {
-    if (Number(from) == Number(to)) return;
-    const std::string reasons = ReasonsOfTotal(before, now, lab, of_class);
-    if (reasons.empty()) return;  // the line of a stage explains it
-    lines->push_back(absl::StrCat(now.submission, lab.empty() ? " total" : " lab " + lab, ": from ",
-                                  Number(from), " to ", Number(to), " (", reasons, ")"));
-  };
-  for (const LabScore& lab : now.sheet.labs) {
-    const auto old = std::ranges::find(before.sheet.labs, lab.lab, &LabScore::lab);
-    if (old == before.sheet.labs.end() || lab.lab == kWholeCourse) continue;
-    add(lab.lab, old->percent, lab.percent);
-  }
-  const std::optional<double> from = TotalPercent(before), to = TotalPercent(now);
-  if (from && to) add("", *from, *to);
-}
+// A column of the gradebook.
+struct Heading {
+  enum class Kind { kStage, kMark, kAssignment, kTotal };
+  Kind kind;
+  std::string title;
+  std::string name = {};  // of the stage, the assignment or the lab
+  std::string part = {};
 
-// A first mark is no change, but one that is gone is.
-void AddChangedMarks(const Grade& before, const Grade& now, std::vector<std::string>* lines) {
-  for (const MarkedWork& old_work : before.marked) {
-    const MarkedWork* const work = WorkOf(now, old_work.assignment);
-    for (const HandMark& old : old_work.marks) {
-      const HandMark* const mark = work == nullptr ? nullptr : MarkOf(*work, old.part);
-      if (!old.is_marked) continue;
-      const std::string from = Number(EarnedPoints(old_work, old));
-      const bool is_marked = mark != nullptr && mark->is_marked;
-      const std::string to = is_marked ? Number(EarnedPoints(*work, *mark)) : "no mark";
-      if (from == to) continue;
-      lines->push_back(absl::StrCat(
-          now.submission, " ", old_work.assignment, ", ", old.part, ": from ", from, " to ", to,
-          is_marked ? absl::StrCat(" (", absl::StrJoin(mark->rows, " and "), ")") : ""));
+  auto operator<=>(const Heading&) const = default;
+};
+
+Heading HeadingOfStage(const std::string& stage) { return {Heading::Kind::kStage, stage, stage}; }
+
+constexpr char kExcusedValue[] = "no grade (excused)";
+
+// The filled cells of a student's row, rounded as in the exports.
+std::map<Heading, std::string> ValuesOfRow(const Grade& grade) {
+  std::map<Heading, std::string> values;
+  for (const StageScore& score : grade.sheet.stages) {
+    if (score.possible > 0) values[HeadingOfStage(score.stage.name)] = Number(score.points);
+  }
+  for (const std::string& stage : ExcusedStages(grade))
+    values[HeadingOfStage(stage)] = kExcusedValue;
+  for (const MarkedWork& work : grade.marked) {
+    for (const HandMark& mark : work.marks) {
+      const Heading heading = {Heading::Kind::kMark, absl::StrCat(work.assignment, ", ", mark.part),
+                               work.assignment, mark.part};
+      if (mark.is_marked) values[heading] = Number(EarnedPoints(work, mark));
     }
   }
+  for (const AssignmentCell& cell : grade.cells) {
+    const Heading heading = {Heading::Kind::kAssignment, "assignment " + cell.assignment,
+                             cell.assignment};
+    if (cell.standing == Standing::kPoints) values[heading] = Number(cell.points);
+    if (cell.standing == Standing::kExcused) values[heading] = kExcusedValue;
+  }
+  for (const auto& [lab, percent] : grade.sheet.labs) {
+    if (lab != kWholeCourse) values[{Heading::Kind::kTotal, "lab " + lab, lab}] = Number(percent);
+  }
+  if (const auto total = TotalPercent(grade))
+    values[{Heading::Kind::kTotal, "total"}] = Number(*total);
+  return values;
 }
 
+std::string ReasonOfStage(const Grade& before, const Grade& now, const std::string& stage,
+                          const Term& term) {
+  if (StageOf(before, stage) == nullptr || IsExcused(now, stage)) return "";
+  if (const StageScore* score = StageOf(now, stage); score != nullptr && score->possible > 0) {
+    const auto last =
+        std::ranges::find(now.history.rbegin(), now.history.rend(), stage, &Past::stage);
+    return last == now.history.rend() ? "" : last->why;
+  }
+  const Origin* const origin = OriginOf(before, stage);
+  const auto heirs = term.students_of.find(origin == nullptr ? "" : origin->submission);
+  if (heirs == term.students_of.end()) return "its submission or its row is gone";
+  const std::string& heir = term.grades.grades[heirs->second[0]].submission;
+  return heir == now.submission ? "that stage is not graded now"
+                                : "its submission counts for " + heir;
+}
+
+// Empty if the two reports do not show the reason.
+std::string ReasonOfChange(const Grade& before, const Grade& now, const Heading& heading,
+                           const Term& term) {
+  if (heading.kind == Heading::Kind::kStage) return ReasonOfStage(before, now, heading.name, term);
+  if (heading.kind == Heading::Kind::kTotal)
+    return ReasonsOfTotal(before, now, heading.name, term.grades);
+  const MarkedWork* const work = WorkOf(now, heading.name);
+  const HandMark* const mark = work == nullptr ? nullptr : MarkOf(*work, heading.part);
+  return mark == nullptr ? "" : absl::StrJoin(mark->rows, " and ");
+}
+
+// Up to format 7, a report had no cells of assignments.
+bool PredatesCells(const Grade& report) { return HasReport(report) && report.cells.empty(); }
+
+void AddChangedValues(const Grade& before, const Grade& now, const Term& term,
+                      std::vector<std::string>* lines) {
+  std::map<Heading, std::pair<std::optional<std::string>, std::optional<std::string>>> row;
+  for (const auto& [heading, value] : ValuesOfRow(before)) row[heading].first = value;
+  for (const auto& [heading, value] : ValuesOfRow(now)) row[heading].second = value;
+  for (const auto& [heading, values] : row) {
+    if (values.first == values.second) continue;
+    if (heading.kind == Heading::Kind::kAssignment) {
+      const auto stage = row.find(HeadingOfStage(heading.name));
+      const bool repeats_its_stage = stage != row.end() && stage->second == values;
+      if (repeats_its_stage || PredatesCells(before)) continue;
+    }
+    const char* const none = heading.kind == Heading::Kind::kMark ? "no mark" : "no grade";
+    const std::string why = ReasonOfChange(before, now, heading, term);
+    lines->push_back(absl::StrCat(now.submission, " ", heading.title, ": from ",
+                                  values.first.value_or(none), " to ", values.second.value_or(none),
+                                  why.empty() ? "" : " (" + why + ")"));
+  }
+}
+
+// The conversion of an old folder may question a grade that was final.
 void AddNewLooks(const Grade& before, const Grade& now, std::vector<std::string>* lines) {
   for (const std::string& stage : StagesToLookAt(now)) {
     if (StageOf(before, stage) == nullptr && !IsExcused(before, stage)) continue;
@@ -96,12 +157,20 @@ void AddNewLooks(const Grade& before, const Grade& now, std::vector<std::string>
 
 }  // namespace
 
-std::vector<std::string> ChangesOfGradebook(const Grade& before, const Grade& now,
-                                            const ClassGrades& of_class) {
+std::vector<std::string> ChangesOfGradebook(const Store& store, const Term& term) {
+  std::map<std::string, std::pair<const Grade*, const Grade*>> students;  // before, and now
+  for (const Grade& grade : store.gradebook) students[grade.submission].first = &grade;
+  for (const auto& [name, grade] : store.students) students[name].first = &grade;
+  if (students.empty()) return {};
+  for (const Grade& grade : term.grades.grades) students[grade.submission].second = &grade;
   std::vector<std::string> lines;
-  AddChangedTotals(before, now, of_class, &lines);
-  AddChangedMarks(before, now, &lines);
-  if (before.cells.empty()) AddNewLooks(before, now, &lines);
+  for (const auto& [name, grades] : students) {
+    const Grade absent = {.submission = name};
+    const Grade& before = grades.first == nullptr ? absent : *grades.first;
+    const Grade& now = grades.second == nullptr ? absent : *grades.second;
+    AddChangedValues(before, now, term, &lines);
+    if (PredatesCells(before)) AddNewLooks(before, now, &lines);
+  }
   return lines;
 }
 

@@ -1,7 +1,7 @@
 // Part of Raftlab, under the MIT License (see LICENSE).
 //
-// A total can change although no stage has other points: a deadline passes, or the class gets a new
-// stage. And a new release may question a grade that was final. The command prints both.
+// No grade changes silently: each command compares the gradebook with the stored one, value by value.
+// The comparison ignores causes, so a new way to change a grade needs no code here.
 //
 // Internal: this header may change in any release.
 
@@ -11,14 +11,13 @@
 #include <string>
 #include <vector>
 
-#include "runner/results/grade.h"
+#include "grading/term/term.h"
 
 namespace grading {
 
-// Returns lines such as "bob lab 1: from 100 to 50 (1B is missing)". `before` is the student's last
-// report, which has no cells if an earlier format wrote it.
-std::vector<std::string> ChangesOfGradebook(const Grade& before, const Grade& now,
-                                            const ClassGrades& of_class);
+// Returns a line for each stage, mark, assignment, lab and total that differs, such as
+// "bob lab 1: from 100 to 50 (1B is missing)". The first grading of a folder has no changes.
+std::vector<std::string> ChangesOfGradebook(const Store& store, const Term& term);
 
 }  // namespace grading
 

@@ -14,7 +14,9 @@
 #include "absl/strings/str_split.h"
 #include "grading/reports/grade_view.h"
 #include "grading/reports/marks_view.h"
+#include "grading/students/owners.h"
 #include "grading/term/rule_owners.h"
+#include "runner/best_match.h"
 
 namespace grading {
 namespace {
@@ -37,8 +39,9 @@ bool AreOneMark(const MarkRows& rows) {
          (std::ranges::all_of(rows, adds_up) && std::ranges::count_if(rows, has_no_line) <= 1);
 }
 
-// REQUIRES: AreOneMark(rows).
 void CountMark(const MarkRows& rows, HandMark* mark) {
+  if (rows.empty() || !AreOneMark(rows)) return;
+  mark->deductions.clear();
   mark->is_marked = true;
   mark->points = rows.front()->points.value_or(mark->possible);
   for (const MarkRow* row : rows) {
@@ -48,6 +51,56 @@ void CountMark(const MarkRows& rows, HandMark* mark) {
       mark->points = std::max(0.0, mark->points - item.points);
     }
   }
+}
+
+bool FitsTheFiles(const MarkRow& row, const MarkedWork& work) {
+  const auto is_ours = [&](const std::string& word) { return work.files.starts_with(word); };
+  return row.rule.files.empty() || std::ranges::any_of(row.rule.files, is_ours);
+}
+
+MarkRows RowsOfWork(const std::vector<MarkRow>& rows, const MarkedWork& work) {
+  MarkRows own;
+  for (const MarkRow& row : rows) {
+    if (row.assignment == work.assignment) own.push_back(&row);
+  }
+  return own;
+}
+
+// A member's mark replaces the team's.
+MarkRows RowsOfPart(MarkRows rows, const std::string& part) {
+  std::erase_if(rows, [&](const MarkRow* it) { return !it->is_mark() || it->part != part; });
+  return BestMatches(rows, [](const MarkRow* it) { return it->rule.reach; });
+}
+
+double SumOfMarks(const MarkRows& rows, const MarkedWork& work) {
+  double sum = 0;
+  for (const HandMark& part : work.marks) {
+    HandMark mark = {.possible = part.possible};
+    CountMark(RowsOfPart(rows, part.part), &mark);
+    sum += mark.points;
+  }
+  return sum;
+}
+
+// A mark for the files that count replaces one for other files. If only other versions are marked,
+// the one with the highest sum lends its marks, so that new work lowers no grade.
+MarkRows ChooseRows(const MarkRows& rows, const MarkedWork& work, const HandMark& mark) {
+  using Files = std::vector<std::string>;
+  std::map<Files, MarkRows> versions;  // the files that count have the empty key
+  for (const MarkRow* row : rows) {
+    versions[FitsTheFiles(*row, work) ? Files() : row->rule.files].push_back(row);
+  }
+  MarkRows best;
+  double highest = -1;
+  for (const auto& [files, of_version] : versions) {
+    MarkRows of_part = RowsOfPart(of_version, mark.part);
+    if (of_part.empty()) continue;
+    if (files.empty()) return of_part;
+    const double sum = SumOfMarks(of_version, work);
+    if (sum > highest) best = of_part;
+    highest = std::max(highest, sum);
+  }
+  return best;
 }
 
 // The one name that is `written`, or ends with it: "raft.cc" finds "raft/raft.cc". Empty if there is none.
@@ -73,51 +126,29 @@ class WorkMarker {
       }
     }
     for (HandMark& mark : work_.marks) {
-      const auto gives_it = [&](const MarkRow* it) {
-        return it->is_mark() && it->part == mark.part;
-      };
-      MarkRows rivals = rows;
-      std::erase_if(rivals, [&](const MarkRow* it) { return !gives_it(it); });
-      const MarkRows chosen = Choose(rivals);
-      if (!chosen.empty()) Give(chosen, &mark);
+      const MarkRows chosen = ChooseRows(rows, work_, mark);
+      if (chosen.empty()) continue;
+      Give(chosen, &mark);
+      const std::string why = chosen.front()->rule.place + " has the mark that counts now";
       // The comment of a mark goes with it.
       std::erase_if(rows, [&](const MarkRow* it) {
-        return gives_it(it) && (!mark.is_marked || std::ranges::count(chosen, it) == 0);
+        if (!it->is_mark() || it->part != mark.part) return false;
+        if (std::ranges::count(chosen, it) > 0) return !mark.is_marked;
+        if (!FitsTheFiles(*it, work_)) count_.remarks.insert(it->rule.NotUsed(why));
+        return true;
       });
     }
     for (const MarkRow* row : rows) AddComment(*row);
   }
 
  private:
-  bool FitsTheFiles(const MarkRow* row) const {
-    const auto is_ours = [&](const std::string& word) { return work_.files.starts_with(word); };
-    return row->rule.files.empty() || std::ranges::any_of(row->rule.files, is_ours);
-  }
-
   void AskForALook(const std::string& kind, const std::string& facts, const std::string& text) {
     stage_.notices.push_back({Finding::Severity::kWarning, kind, facts, text});
   }
 
-  // A mark for the files that count replaces one for other files, and a member's replaces the team's.
-  MarkRows Choose(MarkRows rows) {
-    const auto fitting =
-        std::ranges::find_if(rows, [&](const MarkRow* it) { return FitsTheFiles(it); });
-    if (fitting != rows.end()) {
-      const std::string why = (*fitting)->rule.place + " has the mark for the files that count now";
-      std::erase_if(rows, [&](const MarkRow* it) {
-        if (!FitsTheFiles(it)) count_.remarks.insert(it->rule.NotUsed(why));
-        return !FitsTheFiles(it);
-      });
-    }
-    size_t narrowest = SIZE_MAX;
-    for (const MarkRow* row : rows) narrowest = std::min(narrowest, row->rule.reach);
-    std::erase_if(rows, [&](const MarkRow* it) { return it->rule.reach > narrowest; });
-    return rows;
-  }
-
   void Give(const MarkRows& rows, HandMark* mark) {
     mark->rows = PlacesOfRows(rows);
-    mark->is_of_other_files = !FitsTheFiles(rows.front());
+    mark->is_of_other_files = !FitsTheFiles(*rows.front(), work_);
     const std::string places = absl::StrJoin(mark->rows, " and ");
     const std::string facts = absl::StrCat(work_.assignment, " ", mark->part, " ", work_.files);
     if (!AreOneMark(rows)) {
@@ -128,11 +159,25 @@ class WorkMarker {
       return AskForALook(kUnclearRow, facts, text);
     }
     CountMark(rows, mark);
+    for (const MarkRow* row : rows) CheckMaximum(*row, *mark);
     if (!mark->is_of_other_files) return;
-    AskForALook(kOldDecision, facts,
-                absl::StrCat("The mark for ", mark->part, " in ", places,
-                             " was given for other files. Mark it again, or write ",
-                             VersionWord(work_), " into the column \"files\"."));
+    AskForALook(
+        kOldDecision, facts,
+        absl::StrCat("The mark for ", mark->part, " in ", places,
+                     " was given for other files. Mark it again, or copy the row and write ",
+                     VersionWord(work_), " into the column \"files\"."));
+  }
+
+  // Only the grader knows whether 10 of 10 should become 10 or 20 of 20, so the mark is not scaled.
+  void CheckMaximum(const MarkRow& row, const HandMark& mark) {
+    const std::string then =
+        Number(row.maximum ? *row.maximum : count_.ledger.MaximumFor(row.rule, mark.possible));
+    const std::string now = Number(mark.possible);
+    if (then == now) return;
+    AskForALook(kOldDecision, absl::StrCat(mark.part, " out of ", then, " and ", now),
+                absl::StrCat("The mark for ", mark.part, " in ", row.rule.place,
+                             " was given out of ", then, " points, but now counts out of ", now,
+                             ". Check it, and write ", now, " into the column \"maximum\"."));
   }
 
   void AddComment(const MarkRow& row) {
@@ -144,7 +189,7 @@ class WorkMarker {
     if (sentences.empty()) return;
     GraderComment comment = {
         .part = row.part, .text = absl::StrJoin(sentences, " "), .place = row.line};
-    if (!FitsTheFiles(&row)) {  // other files have other lines
+    if (!FitsTheFiles(row, work_)) {  // other files have other lines
       comment.place = row.line.empty() ? "about other files" : row.line + " of other files";
     } else if (!row.line.empty()) {
       Locate(row, &comment);
@@ -189,8 +234,9 @@ void FindTeams(const People& people, const Assignments& assignments,
     for (MarkedWork& work : grade.works) {
       const StoredResult* const result = grade.Find(work.stage)->result();
       if (result == nullptr) continue;
+      const std::string team = TeamNameOf(result->submission, SendersOf(result->owners));
       const std::vector<size_t> members =
-          TeamInStage(people, result->submission, assignments.StagesWith(work.stage).back());
+          TeamInStage(people, team, assignments.StagesWith(work.stage).back());
       const auto shares_it = [&](size_t member) {
         const auto other = by_person.find(member);
         if (other == by_person.end()) return false;
@@ -200,16 +246,17 @@ void FindTeams(const People& people, const Assignments& assignments,
       };
       const bool is_member = std::ranges::count(members, grade.person) > 0;
       if (is_member && members.size() > 1 && std::ranges::all_of(members, shares_it))
-        work.team = result->submission;
+        work.team = team;
     }
   }
 }
 
 }  // namespace
 
-void MarkByHand(const std::vector<MarkRow>& rows, const People& people,
-                const std::vector<NamedPerson>& named, std::vector<StudentGrade>* grades,
-                ClassCount* count) {
+std::vector<std::vector<MarkRow>> MarksOfPeople(const std::vector<MarkRow>& rows,
+                                                const People& people,
+                                                const std::vector<NamedPerson>& named,
+                                                ClassCount* count) {
   std::vector<MarkRow> filled = rows;
   std::erase_if(filled, [](const MarkRow& it) { return it.is_blank(); });
   std::vector<Rule> rules;
@@ -221,27 +268,47 @@ void MarkByHand(const std::vector<MarkRow>& rows, const People& people,
       RulesOfPeople(people, named, &rules, &remarks);
   count->remarks.insert(remarks.begin(), remarks.end());
   for (size_t i = 0; i < filled.size(); ++i) filled[i].rule = rules[i];
+  std::vector<std::vector<MarkRow>> marks(of_people.size());
+  for (size_t i = 0; i < marks.size(); ++i) {
+    for (const Rule* rule : of_people[i]) marks[i].push_back(filled[rule - rules.data()]);
+  }
+  return marks;
+}
 
+void RecallMaxima(const std::vector<MarkRow>& rows, const Grade& last_report, Ledger* ledger) {
+  for (const MarkRow& row : rows) {
+    const MarkedWork* const work = WorkOf(last_report, row.assignment);
+    const HandMark* const old = work == nullptr ? nullptr : MarkOf(*work, row.part);
+    if (row.maximum || old == nullptr || !old->is_marked) continue;
+    if (row.deductions || row.points == old->points) ledger->MaximumFor(row.rule, old->possible);
+  }
+}
+
+void FillMarks(const std::vector<MarkRow>& rows, MarkedWork* work) {
+  const MarkRows own = RowsOfWork(rows, *work);
+  for (HandMark& mark : work->marks) CountMark(ChooseRows(own, *work, mark), &mark);
+}
+
+void MarkByHand(const std::vector<std::vector<MarkRow>>& of_people, const People& people,
+                std::vector<StudentGrade>* grades, ClassCount* count) {
   FindTeams(people, count->assignments, grades);
-  std::set<const MarkRow*> used;
+  std::set<std::string> used;  // the places of rows
   for (StudentGrade& grade : *grades) {
     for (MarkedWork& work : grade.works) {
-      MarkRows own;
-      for (const Rule* rule : of_people[grade.person]) {
-        const MarkRow& row = filled[rule - rules.data()];
-        if (row.assignment == work.assignment) own.push_back(&row);
-      }
-      used.insert(own.begin(), own.end());
+      const MarkRows own = RowsOfWork(of_people[grade.person], work);
+      for (const MarkRow* row : own) used.insert(row->rule.place);
       WorkMarker(&work, grade.Find(work.stage), count).Apply(own);
     }
     std::erase_if(grade.works, [](const MarkedWork& it) {
       return it.documents.empty() && it.marks.empty() && it.comments.empty();
     });
   }
-  for (const MarkRow& row : filled) {
-    if (row.rule.reach == 0 || used.contains(&row)) continue;
-    count->remarks.insert(row.rule.NotUsed(absl::StrCat(row.rule.who, " has handed in nothing for ",
-                                                        row.assignment, ", or is excused")));
+  for (const std::vector<MarkRow>& rows : of_people) {
+    for (const MarkRow& row : rows) {
+      if (used.contains(row.rule.place)) continue;
+      count->remarks.insert(row.rule.NotUsed(absl::StrCat(
+          row.rule.who, " has handed in nothing for ", row.assignment, ", or is excused")));
+    }
   }
 }
 

@@ -17,11 +17,22 @@
 
 namespace grading {
 
+// The filled rows of each person in People::all(), with the files that they were written for.
+std::vector<std::vector<MarkRow>> MarksOfPeople(const std::vector<MarkRow>& rows,
+                                                const People& people,
+                                                const std::vector<NamedPerson>& named,
+                                                ClassCount* count);
+
+// Up to 0.15.0, only the student's report kept the maximum of a row that states none.
+void RecallMaxima(const std::vector<MarkRow>& rows, const Grade& last_report, Ledger* ledger);
+
+// Gives the work the marks that MarkByHand() would, and records nothing. `rows` are one student's.
+void FillMarks(const std::vector<MarkRow>& rows, MarkedWork* work);
+
 // Gives the grades their marks, their comments, and the notices about them. Afterwards a grade has
 // only the works that have documents, parts or comments.
-void MarkByHand(const std::vector<MarkRow>& rows, const People& people,
-                const std::vector<NamedPerson>& named, std::vector<StudentGrade>* grades,
-                ClassCount* count);
+void MarkByHand(const std::vector<std::vector<MarkRow>>& of_people, const People& people,
+                std::vector<StudentGrade>* grades, ClassCount* count);
 
 }  // namespace grading
 

@@ -26,7 +26,17 @@ namespace grading {
 namespace {
 
 // The positions in SheetForm().columns. Its further columns only help the grader.
-enum class SheetColumn { kWho, kAssignment, kPart, kPoints, kDeductions, kLine, kComment, kFiles };
+enum class SheetColumn {
+  kWho,
+  kAssignment,
+  kPart,
+  kPoints,
+  kDeductions,
+  kLine,
+  kComment,
+  kFiles,
+  kMaximum
+};
 
 TableForm SheetForm() {
   const Titles comments = {"comment", "comments", "feedback"};
@@ -38,8 +48,8 @@ TableForm SheetForm() {
                       {"line", "file:line"},
                       comments,
                       {"files"},
-                      {"student"},
                       {"maximum"},
+                      {"student"},
                       {"report"}},
           .wanted = "\"submission,assignment,part,points,deductions,line,comment\"",
           .free_text = comments};
@@ -213,10 +223,12 @@ class SheetReader {
     if (!points.empty() && !deductions.empty()) {
       return absl::InvalidArgumentError("it has both points and deductions; keep one of the two");
     }
+    mark->maximum = ParseNumber(Cell(row, SheetColumn::kMaximum));
     if (!points.empty()) {
       const absl::StatusOr<double> parsed = ParseMark(points, *part);
       if (!parsed.ok()) return parsed.status();
       mark->points = *parsed;
+      if (!ParseNumber(points)) mark->maximum = part->points;  // "8 of 10" states it too
     } else if (!deductions.empty()) {
       auto parsed = ParseDeductions(deductions, *part);
       if (!parsed.ok()) return parsed.status();

@@ -24,6 +24,7 @@ struct MarkRow {
   std::string assignment;
   std::string part;  // empty for a comment on the whole assignment
   std::optional<double> points;
+  std::optional<double> maximum;  // of the part, if the row states it
   std::optional<std::vector<RubricItem>>
       deductions;    // with today's prices; "none" is an empty list
   std::string line;  // as written: "raft.cc:71"

@@ -124,8 +124,96 @@ TEST_F(MarksTest, ANewPriceReachesEverybody) {
       "vague,,\nada,,style,10\nbob,,style,,none\n");
   EXPECT_EQ(Vote("ada") + " " + Vote("bob"), "98 90");
   catalog_.course.markings[0].parts[0].rubric[0].points = 0.5;
-  EXPECT_THAT(Count().changes, ElementsAre("ada Vote, design: from 8 to 9.5 (anna.csv, row 2)",
-                                           "bob Vote, design: from 0 to 0.5 (anna.csv, row 3)"));
+  EXPECT_THAT(
+      Count().changes,
+      ElementsAre("ada Vote, design: from 8 to 9.5 (anna.csv, row 2)",
+                  "ada assignment Vote: from 98 to 99.5", "ada lab 2: from 98 to 99.5",
+                  "ada total: from 98 to 99.5", "bob Vote, design: from 0 to 0.5 (anna.csv, row 3)",
+                  "bob assignment Vote: from 90 to 90.5", "bob lab 2: from 90 to 90.5",
+                  "bob total: from 90 to 90.5"));
+}
+
+TEST_F(MarksTest, NewSharesAndASplitPrintExactlyWhatDiffers) {
+  Course& course = catalog_.course;
+  course.markings.clear();
+  course.grading.assignments[0].stages = {"2A", "2B"};
+  Deliver("ada", 100);
+  HandIn("ada", "2B", 0);
+  EXPECT_THAT(Count().changes, ElementsAre());
+  course.stages = {{"2A", 80, 80}, {"2B", 20, 20}};
+  course.Apply(&catalog_.stages);
+  EXPECT_THAT(Count().changes, ElementsAre("ada assignment Vote: from 40 to 80",
+                                           "ada lab 2: from 40 to 80", "ada total: from 40 to 80"));
+  course.grading.assignments[0].stages = {"2A"};
+  EXPECT_THAT(Count().changes, ElementsAre("ada assignment 2B: from no grade to 0",
+                                           "ada assignment Vote: from 80 to 100"));
+  EXPECT_THAT(Count().changes, ElementsAre());
+}
+
+TEST_F(MarksTest, AStudentWhoseFoldersWereDeletedIsPrinted) {
+  Deliver("ada", 100);
+  store_ = {.gradebook = Class().grades};
+  EXPECT_THAT(Count().changes, Contains("ada total: from 100 to no grade"));
+}
+
+TEST_F(MarksTest, AMarkOutOfAnotherMaximumNeedsReview) {
+  Deliver("ada", 100);
+  const auto mark = [&](const std::string& maximum_and_points) {
+    Write("marks/anna.csv",
+          "submission,part,maximum,points\nada,style,10,10\nada,design," + maximum_and_points);
+    return Vote("ada");
+  };
+  EXPECT_EQ(mark(",10"), "100");
+  catalog_.course.markings[0].parts[0].points = 20;
+  store_.decisions.clear();  // 0.15.0 recorded no maximum there
+  EXPECT_EQ(mark(",10"), "90 look");
+  EXPECT_EQ(mark("10,10"), "90 look");
+  EXPECT_EQ(mark(",10"), "90 look") << "the folder remembers the maximum";
+  EXPECT_EQ(mark("20,10"), "90");
+  EXPECT_EQ(mark(",10 of 20"), "90");
+}
+
+TEST_F(MarksTest, ANoteBesideTheCommentStaysWithTheStaff) {
+  Deliver("ada", 100);
+  for (const auto& [padding, note] :
+       {std::pair(",", "cribbed"), {",", " cribbed"}, {"", "cribbed"}, {"", ", cribbed"}}) {
+    Write("marks/anna.csv",
+          absl::StrCat("submission,part,points,comment", padding, "\nada,design,8,Fine.,", note));
+    Write("adjustments.csv",
+          absl::StrCat("submission,stage,points,comment", padding, "\nada,2A,-5,Untidy,", note));
+    EXPECT_THAT(StudentHtml(GradeOf("ada")),
+                AllOf(HasSubstr("Fine."), HasSubstr("Untidy"), Not(HasSubstr("cribbed"))));
+    EXPECT_THAT(Class().remarks, Contains(HasSubstr("its column has no title")).Times(2));
+  }
+}
+
+TEST_F(MarksTest, MoodleGetsFeedbackAsHtml) {
+  Deliver("ada", 100);
+  Sheet("ada,,design,8,,,\"Use lock_guard<std::mutex>\nand T&.\"\nada,,style,10\n");
+  const ClassGrades grades = Class();
+  Remarks remarks;
+  EXPECT_THAT(MoodleCsv(grades, ChooseColumns(grades, {}, &remarks).value(), &remarks),
+              HasSubstr("lock_guard&lt;std::mutex&gt;<br>\nand T&amp;."));
+}
+
+TEST_F(MarksTest, NothingIsLeftToDoAfterTheLastMark) {
+  Deliver("ada", 100);
+  Sheet("# Marked on Monday\nada,,design,8\nada,,style,10\n");
+  EXPECT_THAT(ClassHtml(Class()),
+              AllOf(HasSubstr("<h2>To do</h2>\n<p>Nothing"), HasSubstr("Marked on Monday")));
+}
+
+TEST_F(MarksTest, MoodlesCopiesForATeamShareOneMark) {
+  Deliver("A-1-Dia_Stone_1", 100).owners = {"name Dia Stone", "participant 1"};
+  Deliver("A-1-Jo-Eli_Ott_2", 100).owners = {"name Jo-Eli Ott", "participant 2"};
+  Deliver("A-2-Cy_Moss_3", 100).owners = {"name Cy Moss", "participant 3"};
+  Deliver("Jo-Ann_Lee_4", 100).owners = {"name Jo-Ann Lee", "participant 4"};
+  Deliver("Jo-Bo_Kim_5", 100).owners = {"name Jo-Bo Kim", "participant 5"};
+  EXPECT_EQ(GradeOf("A-1-Dia_Stone_1").marked.at(0).team, "group A-1");
+  EXPECT_EQ(GradeOf("Jo-Ann_Lee_4").marked.at(0).team, "");
+  Sheet("all of group A-1,,design,8\nall of group A-1,,style,10\n");
+  EXPECT_EQ(Vote("A-1-Dia_Stone_1") + " " + Vote("A-1-Jo-Eli_Ott_2"), "98 98");
+  EXPECT_EQ(Vote("A-2-Cy_Moss_3"), "not marked yet");
 }
 
 TEST_F(MarksTest, ASheetAsPeopleSaveIt) {
@@ -213,6 +301,10 @@ TEST_F(MarksTest, AMarkBelongsToItsFiles) {
                                       word, ",style,10\n"));
   EXPECT_EQ(Vote("ada"), "99");
   EXPECT_THAT(Class().remarks, Contains(HasSubstr("anna.csv, row 2 is not used")));
+  store_.results[0].receipts.push_back(ReceiptWith('3', "2026-10-01 14:00"));
+  Write("marks/third.csv",
+        "submission,files,part,points\nada,vabcdef,design,10\nada,vabcdef,style,1\n");
+  EXPECT_EQ(Vote("ada"), "99 look") << "all marks of the best version, and no mixture";
 }
 
 TEST_F(MarksTest, AMembersRowReplacesTheTeams) {
