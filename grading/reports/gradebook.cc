@@ -66,23 +66,6 @@ constexpr Standing kStandingsOfCells[] = {Standing::kNotDue, Standing::kNotGrade
                                           Standing::kPoints, Standing::kMissing,
                                           Standing::kExcused};
 
-AssignmentCell JoinParts(const std::string& assignment, std::vector<CellPart> parts) {
-  AssignmentCell cell = {.assignment = assignment, .parts = std::move(parts)};
-  for (const Standing standing : kStandingsOfCells) {
-    if (std::ranges::count(cell.parts, standing, &CellPart::standing) == 0) continue;
-    cell.standing = standing;
-    break;
-  }
-  if (cell.standing != Standing::kPoints) return cell;
-  WeightedMean mean;
-  for (const CellPart& part : cell.parts) {
-    // A stage outside the course has no weight, but its own cell still shows its points.
-    if (part.counts()) mean.Add(part.points, cell.parts.size() == 1 ? 1 : part.weight);
-  }
-  cell.points = mean.value();
-  return cell;
-}
-
 // A stage with the marks of its assignment. A part that is not marked yet is left out, so the stage
 // then counts with only a `share` of its weight.
 struct MarkedStage {
@@ -104,14 +87,20 @@ MarkedStage WithMarks(double points_of_tests, const MarkedWork* work) {
 
 AssignmentCell JoinWithMarks(const Grade& grade, const Assignment& assignment,
                              std::vector<CellPart> parts) {
-  AssignmentCell cell = JoinParts(assignment.name, std::move(parts));
+  AssignmentCell cell = {.assignment = assignment.name, .parts = std::move(parts)};
+  for (const Standing standing : kStandingsOfCells) {
+    if (std::ranges::count(cell.parts, standing, &CellPart::standing) == 0) continue;
+    cell.standing = standing;
+    break;
+  }
+  if (cell.standing != Standing::kPoints) return cell;
   const MarkedWork* const work = assignment.is_of_course ? WorkOf(grade, assignment.name) : nullptr;
-  if (work == nullptr || cell.standing != Standing::kPoints) return cell;
-  if (std::ranges::all_of(work->marks, &HandMark::is_marked)) {
-    cell.points = WithMarks(cell.points, work).points;
-  } else {
+  if (work != nullptr && !std::ranges::all_of(work->marks, &HandMark::is_marked)) {
     cell.standing = Standing::kNotMarked;
-    cell.points = 0;
+  } else if (cell.parts.size() == 1) {  // a stage outside the course has points, but no weight
+    cell.points = WithMarks(cell.parts[0].points, work).points;
+  } else {
+    cell.points = SummandOf(cell, work).points;
   }
   return cell;
 }
@@ -164,15 +153,20 @@ AssignmentCell CellFor(const Grade& grade, const Assignment& assignment) {
   return JoinWithMarks(grade, assignment, std::move(parts));
 }
 
+Summand SummandOf(const AssignmentCell& cell, const MarkedWork* work) {
+  WeightedMean mean;
+  for (const CellPart& part : cell.parts) {
+    const auto [points, share] = WithMarks(part.points, work);
+    if (part.counts()) mean.Add(points, share * part.weight);
+  }
+  return {cell.assignment, mean.value(), mean.weights()};
+}
+
 std::vector<Summand> SummandsOfTotal(const Grade& grade) {
   std::vector<Summand> summands;
   for (const AssignmentCell& cell : grade.cells) {
-    WeightedMean mean;
-    for (const CellPart& part : cell.parts) {
-      const auto [points, share] = WithMarks(part.points, WorkOf(grade, cell.assignment));
-      if (part.counts()) mean.Add(points, share * part.weight);
-    }
-    if (mean.weights() > 0) summands.push_back({cell.assignment, mean.value(), mean.weights()});
+    const Summand summand = SummandOf(cell, WorkOf(grade, cell.assignment));
+    if (summand.weight > 0) summands.push_back(summand);
   }
   return summands;
 }

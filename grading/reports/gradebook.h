@@ -40,6 +40,8 @@ struct Summand {
   double points = 0;  // of 100
   double weight = 0;
 };
+// Joins the stages that count and the marks of `work`, which may be null.
+Summand SummandOf(const AssignmentCell& cell, const MarkedWork* work);
 // The total of a course is the weighted mean of these.
 std::vector<Summand> SummandsOfTotal(const Grade& grade);
 

@@ -129,10 +129,15 @@ void AddChange(const Rule& rule, StageScore* score) {
   score->changes.push_back({rule.comment, points});
 }
 
+double WithChanges(const StageScore& score) {
+  double points = score.points;
+  for (const Change& change : score.changes) points += change.points;
+  return std::max(0.0, points);
+}
+
 void AddUp(StageGrade* stage) {
   StageScore& score = stage->score;
-  for (const Change& change : score.changes) score.points += change.points;
-  score.points = std::max(0.0, score.points);
+  score.points = WithChanges(score);
   if (score.points <= kImplausiblePoints) return;
   stage->notices.push_back({Finding::Severity::kWarning, kImplausible, Number(score.points),
                             absl::StrCat(stage->name(), " has ", Number(score.points),
@@ -188,6 +193,15 @@ void Adjust(const StudentFacts& facts, StudentGrade* grade, ClassCount* count) {
     if (rule->is_review()) stage->reviews.push_back(rule);
   }
   for (StageGrade& stage : grade->stages) AddUp(&stage);
+}
+
+double AdjustedPoints(const Choice& choice, const std::vector<const Rule*>& rules) {
+  StageScore score = {.points = choice.earned};
+  if (choice.penalty) score.changes.push_back(*choice.penalty);
+  for (const Rule* rule : rules) {
+    if (rule->is_adjustment() && rule->stage == choice.result->stage()) AddChange(*rule, &score);
+  }
+  return WithChanges(score);
 }
 
 void Settle(StudentGrade* grade, Ledger* ledger) {

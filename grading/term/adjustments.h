@@ -24,6 +24,9 @@ void CheckWrittenTimes(const std::vector<Choice>& choices, const LateTerms& term
 // that no longer fits still changes the points, but the grade needs a look.
 void Adjust(const StudentFacts& facts, StudentGrade* grade, ClassCount* count);
 
+// The points that Adjust() will give the stage if this version counts.
+double AdjustedPoints(const Choice& choice, const std::vector<const Rule*>& rules);
+
 // Settles each stage whose doubts are all covered by one review.
 // REQUIRES: the grade has all its notices, also those about the whole class.
 void Settle(StudentGrade* grade, Ledger* ledger);

@@ -41,7 +41,7 @@ std::weak_ordering ByKnownTime(const Attempt& a, const Attempt& b) {
 }
 
 // No fact shows the order. The better attempt comes last, and the other fields only make the order
-// independent of the gradings.
+// independent of the gradings: ExplainChoice() names the rivals of such a tie.
 bool PrecedesWithoutFacts(const Attempt& a, const Attempt& b) {
   const double points_a = a.result->score.points, points_b = b.result->score.points;
   if (points_a != points_b) return points_a < points_b;

@@ -117,17 +117,17 @@ bool IsLeftOut(const Rated& it, const std::vector<Rated>& all) {
       kExclusions, [&](const Exclusion& rule) { return rule.leaves_out(it, After(it, all)); });
 }
 
-const Rated& Best(const std::vector<Rated>& all) {
-  if (const Rated* fault = OpenFault(all)) return *fault;
-  const Rated* best = nullptr;
+std::vector<const Rated*> Ranking(const std::vector<Rated>& all) {
+  if (const Rated* fault = OpenFault(all)) return {fault};
+  std::vector<const Rated*> ranking;
   for (const Rated& it : all) {
-    if (IsLeftOut(it, all)) continue;
-    if (best == nullptr || IsPreferred(it, *best)) best = &it;
+    if (!IsLeftOut(it, all)) ranking.push_back(&it);
   }
-  if (best != nullptr) return *best;
+  std::ranges::sort(ranking, [](const Rated* a, const Rated* b) { return IsPreferred(*a, *b); });
+  if (!ranking.empty()) return ranking;
   // All are left out. The last one of the stage's own assignment is shown, with its doubt.
   const auto own = std::ranges::find(all.rbegin(), all.rend(), false, &Rated::is_for_later);
-  return own == all.rend() ? all.back() : *own;
+  return {own == all.rend() ? &all.back() : &*own};
 }
 
 // ---- Repositories: only some commits compete, because each one costs a grading. ----
@@ -168,19 +168,28 @@ NeededCommit CommitOf(const Attempt& it) {
   return {it.result->submission, it.receipt.commit, it.result->stage()};
 }
 
-// Names the commits that a grading must have graded, and asks for a look if one of them is not.
-void AddNeededCommits(const std::vector<Rated>& graded, const Rated& hope, Choice* choice) {
-  for (const Rated& it : graded) {
-    if (it.is_commit() && !choice->result->is_fault()) choice->commits.push_back(CommitOf(it));
+double CoverableDays(const Rated& it) { return it.is_closed || it.is_for_later ? 0 : it.days; }
+
+Choice ChoiceOf(const Rated& it, const Rated& first, const Due& due) {
+  Choice choice = {.result = it.result,
+                   .receipt = it.receipt,
+                   .time = it.time,
+                   .deadline = due.deadline,
+                   .late_days = it.days,
+                   .late_percent = it.percent,
+                   .is_graded = it.is_graded,
+                   .earned = it.earned()};
+  if (it.days > 0 && !it.result->is_fault()) {
+    choice.penalty = LateChange(it);
+    choice.free_days = it.free_days;
+    choice.first_late_days = std::min(CoverableDays(it), CoverableDays(first));
   }
-  if (hope.is_graded) return;
-  choice->commits.push_back(CommitOf(hope));
-  choice->notices.push_back(UngradedCommit(hope));
+  return choice;
 }
 
 }  // namespace
 
-Choice ChooseVersion(const std::vector<StoredResult>& results, const LateTerms& terms) {
+std::vector<Choice> RankVersions(const std::vector<StoredResult>& results, const LateTerms& terms) {
   const LatePolicy policy = PolicyOf(results);
   const std::vector<Attempt> history = AttemptsOf(results, terms);
   const Due due = DueOf(history, terms, policy);
@@ -188,34 +197,33 @@ Choice ChooseVersion(const std::vector<StoredResult>& results, const LateTerms& 
   const std::vector<Rated> hopes = Rate(attempts, due, terms);
   std::erase_if(attempts, [](const Attempt& it) { return !it.is_graded; });
   const std::vector<Rated> graded = Rate(attempts, due, terms);
-  const Rated& chosen = Best(graded);
 
-  Choice choice = {.result = chosen.result,
-                   .receipt = chosen.receipt,
-                   .time = chosen.time,
-                   .deadline = due.deadline,
-                   .late_days = chosen.days,
-                   .late_percent = chosen.percent,
-                   .notices = ExplainChoice(history, graded, chosen, due, terms),
-                   .points = chosen.points()};
-  for (const Rated& it : graded) {
-    // Points decide nothing about an attempt that the student has withdrawn.
-    const std::span<const Rated> later = After(it, graded);
-    if (IsReplaced(it, later) || IsNoLongerActive(it, later)) continue;
-    QuestionComparison(it, chosen, &choice.notices);
-  }
-  AddNeededCommits(graded, Best(hopes), &choice);
-  for (const Attempt& it : history) {
-    if (it.written != nullptr) choice.written[it.written] = FilesWord(it.result);
-  }
-  if (chosen.days > 0 && !chosen.result->is_fault()) {
-    choice.penalty = LateChange(chosen);
-    choice.free_days = choice.fewest_free_days = chosen.free_days;
-    if (policy.spares_free_days) {
-      choice.fewest_free_days = std::min(chosen.free_days, hopes.front().free_days);
+  std::vector<Choice> choices;
+  for (const Rated* chosen : Ranking(graded)) {
+    Choice& choice = choices.emplace_back(ChoiceOf(*chosen, hopes.front(), due));
+    choice.notices = ExplainChoice(history, graded, *chosen, due, terms);
+    for (const Rated& it : graded) {
+      if (it.is_commit() && !chosen->result->is_fault()) choice.commits.push_back(CommitOf(it));
+      // Points decide nothing about an attempt that the student has withdrawn.
+      const std::span<const Rated> later = After(it, graded);
+      if (IsReplaced(it, later) || IsNoLongerActive(it, later)) continue;
+      QuestionComparison(it, *chosen, &choice.notices);
+    }
+    for (const Attempt& it : history) {
+      if (it.written != nullptr) choice.written[it.written] = FilesWord(it.result);
     }
   }
-  return choice;
+  // The ungraded commits take their places among the graded ones.
+  auto place = choices.begin();
+  for (const Rated* hope : Ranking(hopes)) {
+    if (!hope->is_graded) {
+      place = choices.insert(place, ChoiceOf(*hope, hopes.front(), due));
+      place->notices = {UngradedCommit(*hope)};
+      place->commits = {CommitOf(*hope)};
+    }
+    if (place != choices.end()) ++place;
+  }
+  return choices;
 }
 
 std::vector<std::string> NamesOfChoiceRules() {

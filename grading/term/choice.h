@@ -1,8 +1,8 @@
 // Part of Raftlab, under the MIT License (see LICENSE).
 //
-// Chooses the version that counts for a stage, and counts its late days.
+// Ranks the versions of a stage, and counts their late days. cell.h picks one for each stage.
 //
-// The choice is a short list of named rules. Some rules leave attempts out, and the others say which
+// The ranking is a short list of named rules. Some rules leave attempts out, and the others say which
 // of two attempts is preferred. docs/deadlines.md has a worked example for each rule, and
 // selftest/grading/term_examples_test.cc runs these examples.
 //
@@ -41,15 +41,20 @@ struct Choice {
   std::optional<Change> penalty;
   std::vector<Notice> notices;                 // about the choice
   std::map<const Rule*, std::string> written;  // the files that each row "handed in" has found
-  // The graded commits that compete, and one that would win if it earned all points.
-  std::vector<NeededCommit> commits;
-  double points = 0;            // after the late days
-  double free_days = 0;         // that it uses
-  double fewest_free_days = 0;  // that it would use for the first attempt
+  std::vector<NeededCommit> commits;           // the graded ones that compete, or else this one
+  bool is_graded = true;       // false for a commit that is rated as if it earned all points
+  bool is_ignored = false;     // it earns nothing, and the marks do not pay for its late days
+  double earned = 0;           // from the tests
+  double free_days = 0;        // that it uses
+  double first_late_days = 0;  // of the stage's first attempt, if free days can cover them
+
+  double points() const { return earned * (100 - late_percent) / 100; }
+  UnixTime late_since() const { return penalty ? time.value_or(0) : 0; }  // 0 if it is on time
 };
 
+// Returns the versions that may count, the preferred one first. At least one of them is graded.
 // REQUIRES: `results` is not empty, and has the counted results of one student in one stage.
-Choice ChooseVersion(const std::vector<StoredResult>& results, const LateTerms& terms);
+std::vector<Choice> RankVersions(const std::vector<StoredResult>& results, const LateTerms& terms);
 
 // The names of the rules, in the order in which they apply.
 std::vector<std::string> NamesOfChoiceRules();

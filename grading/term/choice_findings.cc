@@ -58,16 +58,18 @@ bool MayBeActiveAgain(const Rated& other, const Rated& chosen) {
   return &other < &chosen && other.receipt.active->file_date > chosen.receipt.active->file_date;
 }
 
-// Have only the points decided between two uploads to one assignment?
-bool IsUnorderedRival(const Rated& other, const Rated& chosen) {
+// Are both uploads to one assignment, in an unknown order?
+bool IsUnorderedRival(const Rated& other, const Rated& chosen, const Assignments& assignments) {
   const bool has_order =
       &other < &chosen ? IsKnownToFollow(chosen, other) : IsKnownToFollow(other, chosen);
-  if (has_order || other.points() == chosen.points()) return false;
-  return other.receipt.assignment == chosen.receipt.assignment;
+  const bool have_times = other.time && chosen.time;  // perhaps from rows "handed in"
+  const bool times_decide = have_times && other.time != chosen.time;
+  if (has_order || (times_decide && other.points() == chosen.points())) return false;
+  return assignments.AreJoined(other.receipt.assignment, chosen.receipt.assignment);
 }
 
 // Says why another submission does not count.
-Notice PassedOver(const Rated& other, const Rated& chosen) {
+Notice PassedOver(const Rated& other, const Rated& chosen, bool is_unordered) {
   // A review was made for the other version's points, so it ends when they change.
   const std::string facts = absl::StrCat(FilesWord(other.result), " ", Number(other.points()));
   const std::string text =
@@ -97,7 +99,11 @@ Notice PassedOver(const Rated& other, const Rated& chosen) {
     return {kWarning, kAmbiguous, facts,
             text + ", and does not count. Only a name says that both are of one student."};
   }
-  return {kNote, IsUnorderedRival(other, chosen) ? kNoOrder : "other-submission", facts,
+  if (is_unordered && other.points() == chosen.points()) {
+    return {kNote, kTiedVersions, facts,
+            text + ", too, and does not count. No time says which of the two is the final one."};
+  }
+  return {kNote, is_unordered ? kNoOrder : "other-submission", facts,
           text + ", and does not count."};
 }
 
@@ -112,13 +118,18 @@ Notice NoticeOfRepository(const Finding& finding) {
 }
 
 void ExplainVersions(const std::vector<Rated>& all, const Rated& chosen,
-                     std::vector<Notice>* notices) {
+                     const Assignments& assignments, std::vector<Notice>* notices) {
   bool is_draft = true;
   std::set<std::string> seen = {chosen.result->digest};
   for (const Rated& other : all) {
     if (other.result->digest == chosen.result->digest) is_draft &= other.receipt.draft;
-    if (!other.result->is_fault() && seen.insert(other.result->digest).second) {
-      notices->push_back(PassedOver(other, chosen));
+    const bool is_unordered = IsUnorderedRival(other, chosen, assignments);
+    // The same code is a rival, too, if it came with other documents.
+    const bool has_rival_documents =
+        other.receipt.documents != chosen.receipt.documents && is_unordered;
+    if (other.result->is_fault()) continue;
+    if (seen.insert(other.result->digest).second || has_rival_documents) {
+      notices->push_back(PassedOver(other, chosen, is_unordered));
     }
   }
   if (chosen.is_ours) {
@@ -186,7 +197,7 @@ std::vector<Notice> ExplainChoice(const std::vector<Attempt>& all, const std::ve
                                   const Rated& chosen, const Due& due, const LateTerms& terms) {
   std::vector<Notice> notices;
   for (const Finding& doubt : chosen.receipt.doubts) notices.push_back(NoticeOfRepository(doubt));
-  ExplainVersions(graded, chosen, &notices);
+  ExplainVersions(graded, chosen, *terms.assignments, &notices);
   if (const auto notice = ExplainTime(chosen, due.deadline)) notices.push_back(*notice);
   if (const auto notice = ExplainRebase(all, chosen, due)) notices.push_back(*notice);
   if (chosen.points() >= 100 && chosen.days == 0) DismissOtherFiles(&notices);
@@ -195,6 +206,10 @@ std::vector<Notice> ExplainChoice(const std::vector<Attempt>& all, const std::ve
     notices.push_back({kNote, "extension", "",
                        absl::StrCat("The platform has extended the deadline of ", stage, " to ",
                                     TimeText(*due.deadline), ".")});
+  }
+  if (terms.early_last_days.contains(stage)) {
+    notices.push_back({kWarning, kImplausible, absl::StrCat(terms.last_days.at(stage)),
+                       terms.early_last_days.at(stage)});
   }
   return notices;
 }

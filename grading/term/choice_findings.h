@@ -16,6 +16,8 @@ namespace grading {
 // order.
 inline constexpr char kNoTime[] = "no-time";
 inline constexpr char kNoOrder[] = "no-order";
+// Such versions also have equal points. The cell decides whether that needs review (cell.h).
+inline constexpr char kTiedVersions[] = "tied-versions";
 
 // `graded` are the attempts that have competed, and `all` also has each commit of the history.
 // REQUIRES: `chosen` is an element of `graded`.

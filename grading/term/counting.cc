@@ -12,7 +12,6 @@
 #include "grading/term/adjustments.h"
 #include "grading/term/free_days.h"
 #include "grading/term/late_terms.h"
-#include "grading/term/marked_works.h"
 #include "grading/term/unclear_rows.h"
 
 namespace grading {
@@ -63,34 +62,46 @@ double WeightOf(const Stage& stage, const Course& course, double percent_of_lab)
   return course.exists() || weight == 0 ? weight : weight / percent_of_lab;
 }
 
-// Groups the results by assignment and stage. The assignments are in the order of their deadlines.
-std::vector<AssignmentResults> ByAssignment(const std::vector<StoredResult>& results,
-                                            const Course& course, const LateTerms& terms) {
-  std::map<std::string, std::vector<StoredResult>> by_stage;
-  for (const StoredResult& result : results) by_stage[result.stage()].push_back(result);
-  std::map<std::string, double> percents;  // of the stages that were handed in, by lab
-  for (const auto& [name, of_stage] : by_stage) {
-    const Stage& stage = of_stage.front().score.stage;
-    percents[stage.lab] += stage.percent;
+// Groups the facts by assignment and stage. The assignments are in the order of their deadlines.
+std::vector<CellFacts> ByAssignment(const StudentFacts& facts, const std::vector<Excuse>& excuses,
+                                    const ClassCount& count, const LateTerms& terms) {
+  std::map<std::string, Stage> stages;  // that count, also the missing ones
+  for (const Stage& stage : count.catalog.stages) {
+    if (count.graded.contains(stage.name)) stages[stage.name] = stage;
   }
-  std::map<std::pair<std::optional<UnixTime>, size_t>, AssignmentResults> by_deadline;
-  for (auto& [name, of_stage] : by_stage) {
-    const Stage& stage = of_stage.front().score.stage;
-    const double weight = WeightOf(stage, course, percents[stage.lab]);
-    const size_t place = terms.assignments->PlaceOf(terms.assignments->StagesWith(name).front());
-    by_deadline[{terms.DeadlineOf(name), place}].push_back({std::move(of_stage), weight});
+  for (const Excuse& excuse : excuses) stages.erase(excuse.stage);
+  std::map<std::string, std::vector<StoredResult>> results;
+  for (const StoredResult& result : facts.results) {
+    results[result.stage()].push_back(result);
+    stages.emplace(result.stage(), result.score.stage);
   }
-  std::vector<AssignmentResults> assignments;
-  for (auto& [key, stages] : by_deadline) assignments.push_back(std::move(stages));
-  return assignments;
+  std::map<std::string, double> percents;  // by lab
+  for (const auto& [name, stage] : stages) percents[stage.lab] += stage.percent;
+
+  const Course& course = count.catalog.course;
+  std::vector<CellFacts> all;
+  for (const Assignment& assignment : count.assignments.all()) {
+    CellFacts& cell = all.emplace_back(CellFacts{.assignment = &assignment, .student = &facts});
+    const auto marking = std::ranges::find(course.markings, assignment.name, &Marking::assignment);
+    if (marking != course.markings.end()) cell.marking = &*marking;
+    for (const std::string& name : assignment.stages) {
+      if (!stages.contains(name)) continue;
+      const double weight = WeightOf(stages[name], course, percents[stages[name].lab]);
+      cell.stages.push_back({std::move(results[name]), weight});
+    }
+  }
+  std::ranges::stable_sort(all, {}, [&](const CellFacts& it) {
+    return terms.DeadlineOf(it.assignment->stages.front());
+  });
+  return all;
 }
 
 StageGrade GradeOf(const Choice& choice) {
   const StoredResult& result = *choice.result;
-  StageGrade grade = {.score = result.score,
-                      .version = {{result, choice.receipt, choice.time, choice.late_days,
-                                   choice.free_days, choice.late_percent}},
-                      .deadline = choice.deadline};
+  StageGrade grade = {
+      .score = result.score,
+      .version = {{result, choice.receipt, choice.time, choice.late_days, choice.free_days}},
+      .deadline = choice.deadline};
   if (choice.penalty) grade.score.changes.push_back(*choice.penalty);
   // A result's findings follow from its files, so a number tells those of one kind apart.
   std::map<std::string, int> numbers;
@@ -141,21 +152,38 @@ std::vector<RivalRows> RivalTimes(const LateTerms& terms, const std::vector<Choi
   return rivals;
 }
 
-// A second extension often stands below the first. So two dates need a look only in the stages whose
+const PossibleCell& CellOf(const std::vector<PossibleCell>& cells, const std::string& assignment) {
+  return *std::ranges::find(cells, assignment, [](const auto& it) { return it.work.assignment; });
+}
+
+// A second extension often stands below the first. So two dates need a look only in the cells whose
 // points would differ without the row that holds.
 void QuestionRivalDates(const RivalRows& rivals, const StudentFacts& facts,
-                        const std::vector<Choice>& choices, StudentGrade* grade,
+                        const std::vector<PossibleCell>& cells, StudentGrade* grade,
                         ClassCount* count) {
   std::vector<const Rule*> rules = facts.rules;
   std::erase_if(rules, [&](const Rule* it) { return it->place == rivals.later->place; });
   std::set<std::string> made_already;
   const LateTerms terms = TermsOf(rules, count->assignments, &made_already);
-  const auto assignments = ByAssignment(facts.results, count->catalog.course, terms);
-  for (const Choice& other : ChooseVersions(assignments, terms)) {
-    const std::string& stage = other.result->stage();
-    const auto chosen =
-        std::ranges::find(choices, stage, [](const Choice& it) { return it.result->stage(); });
-    if (chosen->points != other.points) QuestionRivals(rivals, stage, grade, &count->remarks);
+  const auto assignments = ByAssignment(facts, grade->excuses, *count, terms);
+  for (const PossibleCell& other : ChooseCells(assignments, terms)) {
+    if (CellOf(cells, other.work.assignment).worth == other.worth) continue;
+    for (const Choice& it : other.choices) {
+      QuestionRivals(rivals, it.result->stage(), grade, &count->remarks);
+    }
+  }
+}
+
+// Work without a submission can be marked, too, if an adjustment has given it points.
+void AddWorks(const std::vector<PossibleCell>& cells, const Assignments& assignments,
+              StudentGrade* grade) {
+  for (const Assignment& assignment : assignments.all()) {
+    MarkedWork work = CellOf(cells, assignment.name).work;
+    const bool has_files = !work.stage.empty();
+    for (const std::string& stage : assignment.stages) {
+      if (!has_files && grade->Find(stage) != nullptr) work.stage = stage;
+    }
+    if (!work.stage.empty()) grade->works.push_back(std::move(work));
   }
 }
 
@@ -174,9 +202,12 @@ StudentGrade CountStudent(StudentFacts facts, ClassCount* count) {
   for (StoredResult& result : facts.results) CountTests(&result, count);
 
   const LateTerms terms = TermsOf(facts.rules, count->assignments, &count->remarks);
-  const std::vector<AssignmentResults> assignments =
-      ByAssignment(facts.results, count->catalog.course, terms);
-  const std::vector<Choice> choices = ChooseVersions(assignments, terms);
+  const std::vector<CellFacts> assignments = ByAssignment(facts, grade.excuses, *count, terms);
+  const std::vector<PossibleCell> cells = ChooseCells(assignments, terms);
+  std::vector<Choice> choices;
+  for (const PossibleCell& it : cells) {
+    choices.insert(choices.end(), it.choices.begin(), it.choices.end());
+  }
   for (const Choice& choice : choices) {
     grade.stages.push_back(GradeOf(choice));
     count->commits.insert(choice.commits.begin(), choice.commits.end());
@@ -186,7 +217,7 @@ StudentGrade CountStudent(StudentFacts facts, ClassCount* count) {
   Adjust(facts, &grade, count);
   QuestionRows(all_rules, &grade, &count->remarks);
   for (const std::vector<RivalRows>& all : {terms.rivals, RivalTimes(terms, choices)}) {
-    for (const RivalRows& it : all) QuestionRivalDates(it, facts, choices, &grade, count);
+    for (const RivalRows& it : all) QuestionRivalDates(it, facts, cells, &grade, count);
   }
   grade.ends = EndsOf(terms);
   grade.deadlines = terms.deadlines;
@@ -194,7 +225,7 @@ StudentGrade CountStudent(StudentFacts facts, ClassCount* count) {
     if (stage.deadline) grade.deadlines[stage.name()] = *stage.deadline;
   }
   grade.free_days = terms.free_days;
-  grade.works = WorksOf(grade, facts.results, count->assignments, count->catalog.course.markings);
+  AddWorks(cells, count->assignments, &grade);
   // Reports list the stages as the labs do. Scripts rely on that, and it says nothing about time.
   std::ranges::sort(grade.stages, {}, &StageGrade::name);
   return grade;

@@ -3,7 +3,7 @@
 // Turns the stored results of one student into a grade, in these steps:
 //
 //   1. Count the points of each result with today's weights of the tests.
-//   2. Choose the version of each stage, and subtract its late days (choice.h, free_days.h).
+//   2. Choose the versions that give the best cell of each assignment (cell.h, free_days.h).
 //   3. Apply the rows that people have written (adjustments.h), and question those that may not
 //      mean what their authors thought (unclear_rows.h).
 
@@ -17,6 +17,7 @@
 #include "grading/term/assignments.h"
 #include "grading/term/choice.h"
 #include "grading/term/decisions.h"
+#include "grading/term/mark_sheets.h"
 #include "grading/term/rules.h"
 #include "grading/term/student_grade.h"
 #include "runner/catalog.h"
@@ -39,6 +40,7 @@ struct ClassCount {
 struct StudentFacts {
   std::vector<StoredResult> results;
   std::vector<const Rule*> rules;  // for everybody and for the student, in the order of their rows
+  std::vector<MarkRow> marks;
   const Grade* last_report = nullptr;  // what a person has seen who wrote a new row; may be null
 };
 

@@ -50,6 +50,10 @@ Basis Ledger::BasisFor(const Rule& rule, const StoredResult& version, const Basi
   return seen;
 }
 
+double Ledger::MaximumFor(const Rule& rule, double seen) {
+  return all_[rule.Key()].bases.emplace("part maximum", Basis{.points = seen}).first->second.points;
+}
+
 bool Ledger::Covers(const Rule& rule, const std::string& digest, const std::vector<Doubt>& doubts) {
   const auto& reviews = Stored(rule).reviews;
   std::vector<Doubt> reviewed = reviews.contains(digest) ? reviews.at(digest) : doubts;

@@ -43,7 +43,7 @@ inline constexpr char kUnknownFacts[] = "?";
 
 struct Decision {
   std::set<std::string> files;                        // as in Rule::files
-  std::map<std::string, Basis> bases;                 // by "SUBMISSION DIGEST"
+  std::map<std::string, Basis> bases;                 // by "SUBMISSION DIGEST", or "part maximum"
   std::map<std::string, std::vector<Doubt>> reviews;  // of an "ok" or a "set", by the files' digest
 };
 using Decisions = std::map<std::string, Decision>;  // by Rule::Key()
@@ -61,6 +61,9 @@ class Ledger {
 
   // The basis on which the row was written for this version. A new row gets `seen`.
   Basis BasisFor(const Rule& rule, const StoredResult& version, const Basis& seen);
+
+  // The points that a mark's part had when the row was written. A new row gets `seen`.
+  double MaximumFor(const Rule& rule, double seen);
 
   // Has the row reviewed all of these doubts? A new row reviews those that are there now.
   bool Covers(const Rule& rule, const std::string& digest, const std::vector<Doubt>& doubts);

@@ -4,99 +4,136 @@
 
 #include <algorithm>
 #include <cmath>
-#include <deque>
+#include <cstdint>
 #include <map>
+#include <set>
 #include <utility>
+
+#include "grading/term/attempts.h"
 
 namespace grading {
 namespace {
 
-// The choices for the stages of one assignment, if it may use a certain number of free days.
-struct Offer {
-  std::vector<Choice> choices;
-  double worth = 0;      // its part of the total
-  double free_days = 0;  // that it uses
-  double fewest_free_days = 0;
-};
-
-// Makes each offer of one assignment once.
+// The possible cells of one assignment, computed once for each number of free days.
 class Offers {
  public:
-  Offers(const AssignmentResults& stages, LateTerms terms)
-      : stages_(stages), terms_(std::move(terms)) {}
+  Offers(const CellFacts& facts, LateTerms terms) : facts_(facts), terms_(std::move(terms)) {}
 
-  const Offer& With(double days) {
-    const auto [known, is_new] = offers_.try_emplace(days);
-    Offer& offer = known->second;
-    if (!is_new) return offer;
+  const std::vector<PossibleCell>& With(double days) {
     terms_.free_days = days;
-    for (const StageResults& stage : stages_) {
-      const Choice& choice = offer.choices.emplace_back(ChooseVersion(stage.results, terms_));
-      offer.worth += stage.weight * choice.points;
-      offer.free_days = std::max(offer.free_days, choice.free_days);
-      offer.fewest_free_days = std::max(offer.fewest_free_days, choice.fewest_free_days);
-    }
-    return offer;
+    if (!cells_.contains(days)) cells_[days] = ComputeCells(facts_, terms_);
+    return cells_[days];
   }
 
-  // The offers for up to `days` days, from the most days to the fewest.
-  std::vector<const Offer*> UpTo(double days) {
-    std::vector<const Offer*> all = {&With(days)};
-    while (std::ceil(all.back()->free_days) - 1 >= all.front()->fewest_free_days) {
-      all.push_back(&With(std::ceil(all.back()->free_days) - 1));
+  // The best graded cell of the submissions up to `time`. If it gets fewer `days` than are `left`, it
+  // must do without each stage whose first attempt would take more.
+  const PossibleCell& Best(UnixTime time, double days, double left = 0) {
+    return *std::ranges::find_if(With(days), [&](const PossibleCell& it) {
+      if (it.late_since > time || std::min(it.first_late_days, left) > days) return false;
+      return std::ranges::all_of(it.choices, &Choice::is_graded);
+    });
+  }
+
+  // The best cells with the days that are left, and with fewer.
+  std::vector<const PossibleCell*> UpTo(UnixTime time, double left) {
+    const bool may_spare = std::ranges::all_of(facts_.stages, [](const StageResults& it) {
+      return it.results.empty() || PolicyOf(it.results).spares_free_days;
+    });
+    std::vector<const PossibleCell*> all = {&Best(time, left)};
+    while (may_spare && all.back()->free_days > 0) {
+      all.push_back(&Best(time, std::ceil(all.back()->free_days) - 1, left));
     }
     return all;
   }
 
+  // The best cell, with the ungraded commits that could beat it with these days or with all.
+  PossibleCell Final(double days, double all_days) {
+    PossibleCell cell = Best(INT64_MAX, days);
+    for (size_t i = 0; i < cell.choices.size(); ++i) {
+      Choice& choice = cell.choices[i];
+      const Choice& hope = With(days).front().choices[i];
+      if (!hope.is_graded) choice.notices.push_back(hope.notices.front());
+      for (const Choice* it : {&hope, &With(all_days).front().choices[i]}) {
+        choice.commits.insert(choice.commits.end(), it->commits.begin(), it->commits.end());
+      }
+    }
+    return cell;
+  }
+
  private:
-  const AssignmentResults& stages_;
+  const CellFacts& facts_;
   LateTerms terms_;
-  std::map<double, Offer> offers_;
+  std::map<double, std::vector<PossibleCell>> cells_;
 };
 
-// One offer for each of the first assignments.
 struct Sharing {
   double total = 0;
-  std::vector<const Offer*> offers;
+  std::vector<double> days;  // of each assignment
+  double left = 0;
 
   // Of two equal totals, the one with more free days for an earlier assignment wins.
   bool operator<(const Sharing& other) const {
-    if (std::abs(total - other.total) > 1e-9) return total < other.total;
-    return std::ranges::lexicographical_compare(offers, other.offers, {}, &Offer::free_days,
-                                                &Offer::free_days);
+    return std::abs(total - other.total) > 1e-9 ? total < other.total : days < other.days;
   }
 };
 
-}  // namespace
-
-std::vector<Choice> ChooseVersions(const std::vector<AssignmentResults>& assignments,
-                                   const LateTerms& terms) {
-  std::deque<Offers> offers;
-  std::map<double, Sharing> best = {{terms.free_days, {}}};  // by the days that are left
-  for (const AssignmentResults& assignment : assignments) {
-    offers.emplace_back(assignment, terms);
+// The best sharing of all free days among the submissions up to `time`.
+Sharing Reshare(const Sharing& start, UnixTime time, std::vector<Offers>* offers) {
+  std::map<double, Sharing> best = {{start.left, start}};  // by the days that are left
+  for (size_t i = 0; i < offers->size(); ++i) {
     for (const auto& [left, before] : std::exchange(best, {})) {
-      for (const Offer* offer : offers.back().UpTo(left)) {
-        Sharing next = {before.total + offer->worth, before.offers};
-        next.offers.push_back(offer);
-        Sharing& known = best[left - offer->free_days];
-        known = std::max(known, next);
+      for (const PossibleCell* cell : (*offers)[i].UpTo(time, left)) {
+        Sharing next = {before.total + cell->worth, before.days, left - cell->free_days};
+        next.days[i] = cell->free_days;
+        best[next.left] = std::max(best[next.left], next);
       }
     }
   }
   Sharing winner;
   for (const auto& [left, sharing] : best) winner = std::max(winner, sharing);
-  std::vector<Choice> choices;
+  return winner;
+}
+
+// Spends the days that are left, and adds up the cells. Work without free days counts with its penalty.
+Sharing SpendRest(Sharing sharing, UnixTime time, std::vector<Offers>* offers) {
+  sharing.total = 0;
+  for (size_t i = 0; i < offers->size(); ++i) {
+    const double days = sharing.days[i] + sharing.left;
+    const PossibleCell& cell = (*offers)[i].Best(time, days);
+    sharing.total += cell.worth;
+    sharing.days[i] = cell.free_days;
+    sharing.left = days - cell.free_days;
+  }
+  return sharing;
+}
+
+}  // namespace
+
+std::vector<PossibleCell> ChooseCells(const std::vector<CellFacts>& assignments,
+                                      const LateTerms& terms) {
+  std::vector<Offers> offers;
+  std::set<std::pair<UnixTime, size_t>> late_submissions;
   for (size_t i = 0; i < assignments.size(); ++i) {
-    const Offer& with_all_days = offers[i].With(terms.free_days);
-    for (size_t stage = 0; stage < assignments[i].size(); ++stage) {
-      // A commit that is not graded yet may win with more days.
-      const std::vector<NeededCommit>& more = with_all_days.choices[stage].commits;
-      Choice& choice = choices.emplace_back(winner.offers[i]->choices[stage]);
-      choice.commits.insert(choice.commits.end(), more.begin(), more.end());
+    for (const PossibleCell& it :
+         offers.emplace_back(assignments[i], terms).With(terms.free_days)) {
+      if (it.late_since != 0) late_submissions.emplace(it.late_since, i);
     }
   }
-  return choices;
+  // Replays the late submissions. One takes days from other assignments only if the total does not fall.
+  const Sharing start = {.days = std::vector<double>(offers.size()), .left = terms.free_days};
+  Sharing sharing = start;
+  for (const auto& [time, assignment] : late_submissions) {
+    sharing = SpendRest(sharing, time, &offers);
+    const Sharing other = SpendRest(Reshare(start, time, &offers), time, &offers);
+    if (other.days[assignment] > sharing.days[assignment]) sharing = std::max(sharing, other);
+  }
+  std::vector<PossibleCell> cells;
+  cells.reserve(offers.size());
+  for (size_t i = 0; i < offers.size(); ++i) {
+    const double days = sharing.days[i] + sharing.left;
+    sharing.left = days - cells.emplace_back(offers[i].Final(days, terms.free_days)).free_days;
+  }
+  return cells;
 }
 
 }  // namespace grading

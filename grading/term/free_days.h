@@ -1,7 +1,7 @@
 // Part of Raftlab, under the MIT License (see LICENSE).
 //
-// Shares a student's free days among the assignments. The earliest deadline gets them first. But a
-// further attempt at a stage gets them only if the total gains by it, so it never lowers the total.
+// Shares a student's free days among the assignments, so that no late submission lowers the total.
+// The earliest deadline gets them first, with the exceptions in docs/deadlines.md ("Free days").
 //
 // The stages of one assignment use the same days: the assignment is charged for its latest stage.
 
@@ -10,20 +10,14 @@
 
 #include <vector>
 
-#include "grading/term/choice.h"
+#include "grading/term/cell.h"
 
 namespace grading {
 
-struct StageResults {
-  std::vector<StoredResult> results;  // as for ChooseVersion()
-  double weight = 0;                  // in the total
-};
-using AssignmentResults = std::vector<StageResults>;
-
-// Returns a choice for each stage. The choices refer to the results.
+// Returns the cell that counts for each assignment.
 // REQUIRES: the assignments are in the order of their deadlines.
-std::vector<Choice> ChooseVersions(const std::vector<AssignmentResults>& assignments,
-                                   const LateTerms& terms);
+std::vector<PossibleCell> ChooseCells(const std::vector<CellFacts>& assignments,
+                                      const LateTerms& terms);
 
 }  // namespace grading
 

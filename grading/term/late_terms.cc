@@ -70,7 +70,17 @@ LateTerms TermsOf(const std::vector<const Rule*>& rules, const Assignments& assi
   }
   for (const auto& [key, rule] : last) {
     const std::string& stage = std::get<std::string>(key);
-    if (rule->kind == Kind::kLastDay) terms.last_days[stage] = rule->time;
+    if (rule->kind == Kind::kLastDay) {
+      terms.last_days[stage] = rule->time;
+      terms.early_last_days.erase(stage);
+      // The deadlines of narrower scopes come later in `last`, so an extension may pass the last day.
+      if (rule->time < terms.DeadlineOf(stage)) {
+        terms.early_last_days[stage] =
+            absl::StrCat("The last day of ", stage, " (", rule->place,
+                         ") is before its deadline, so late work earns nothing. Is a date wrong?");
+        remarks->insert(terms.early_last_days[stage]);
+      }
+    }
     if (rule->kind == Kind::kPercentADay) terms.percent_a_day = rule->number;
     if (rule->kind == Kind::kFreeDays) terms.free_days = rule->number;
     if (rule->kind == Kind::kGraceMinutes) {

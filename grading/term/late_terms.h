@@ -36,6 +36,7 @@ struct LateTerms {
   double free_days = 0;           // that are left
   int64_t grace_seconds = 0;      // each deadline and last day ends so much later
   std::vector<RivalRows> rivals;  // those with different values
+  std::map<std::string, std::string> early_last_days;  // a warning, by stage
 
   std::optional<UnixTime> DeadlineOf(const std::string& stage) const;
 };

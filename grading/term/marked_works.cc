@@ -17,12 +17,13 @@ namespace {
 struct Delivery {
   HandedDocument document;
   std::optional<int64_t> number;  // as in its receipt
+  std::optional<UnixTime> graded;
 
   auto moment() const { return std::tie(document.time, number); }
-  // The digest only makes the order independent of the gradings.
+  // As with versions, the digest only makes the order total.
   bool operator<(const Delivery& other) const {
-    return std::tie(document.time, number, document.file.sha256) <
-           std::tie(other.document.time, other.number, other.document.file.sha256);
+    return std::tie(document.time, number, graded, document.file.sha256) <
+           std::tie(other.document.time, other.number, other.graded, other.document.file.sha256);
   }
 };
 
@@ -30,14 +31,15 @@ std::optional<Delivery> DeliveryIn(const StoredResult& result, const Receipt& re
                                    const std::string& name) {
   const auto file = std::ranges::find(receipt.documents, name, &TakenDocument::name);
   if (file == receipt.documents.end()) return std::nullopt;
-  return Delivery{{*file, result.submission, receipt.time.value_or(0)}, receipt.number};
+  return Delivery{
+      {*file, result.submission, receipt.time.value_or(0)}, receipt.number, result.graded};
 }
 
 // Chooses the documents of one student in one assignment.
 class DocumentChooser {
  public:
   // `counted` has the versions that count, the last stage first.
-  DocumentChooser(const Assignment& assignment, const std::vector<const CountedVersion*>& counted,
+  DocumentChooser(const Assignment& assignment, const std::vector<const Choice*>& counted,
                   const std::vector<StoredResult>& results, const Assignments& assignments)
       : assignment_(assignment), counted_(counted), results_(results), assignments_(assignments) {}
 
@@ -81,27 +83,27 @@ class DocumentChooser {
 
   std::optional<Delivery> Choose(const std::string& name,
                                  const std::optional<Delivery>& last_own) const {
-    const auto is_own = [&](const CountedVersion* it) { return Has(it->receipt.assignment); };
+    const auto is_own = [&](const Choice* it) { return Has(it->receipt.assignment); };
     const bool has_own = std::ranges::any_of(counted_, is_own);
     if (!has_own && last_own) return last_own;
-    for (const CountedVersion* version : counted_) {
+    for (const Choice* version : counted_) {
       if (has_own && !is_own(version)) continue;
-      if (auto it = DeliveryIn(version->result, version->receipt, name)) return it;
+      if (auto it = DeliveryIn(*version->result, version->receipt, name)) return it;
     }
     return std::nullopt;
   }
 
   const Assignment& assignment_;
-  const std::vector<const CountedVersion*>& counted_;
+  const std::vector<const Choice*>& counted_;
   const std::vector<StoredResult>& results_;
   const Assignments& assignments_;
 };
 
 // Stages with the same files give one digest, so a mark stays when a further stage of the same upload is graded.
-std::string DigestOfWork(const std::vector<const CountedVersion*>& counted,
+std::string DigestOfWork(const std::vector<const Choice*>& counted,
                          const std::vector<HandedDocument>& documents) {
   std::set<std::string> digests;
-  for (const CountedVersion* version : counted) digests.insert(version->result.digest);
+  for (const Choice* version : counted) digests.insert(version->result->digest);
   for (const HandedDocument& document : documents) digests.insert(document.file.sha256);
   digests.erase("");
   if (digests.empty()) return "none";
@@ -110,31 +112,20 @@ std::string DigestOfWork(const std::vector<const CountedVersion*>& counted,
 
 }  // namespace
 
-std::vector<MarkedWork> WorksOf(const StudentGrade& grade, const std::vector<StoredResult>& results,
-                                const Assignments& assignments,
-                                const std::vector<Marking>& markings) {
-  std::vector<MarkedWork> works;
-  for (const Assignment& assignment : assignments.all()) {
-    MarkedWork work = {.assignment = assignment.name};
-    std::vector<const CountedVersion*> counted;
-    for (const std::string& name : assignment.stages) {
-      const auto stage = std::ranges::find(grade.stages, name, &StageGrade::name);
-      if (stage == grade.stages.end()) continue;
-      if (stage->version) counted.insert(counted.begin(), &*stage->version);
-      if (stage->version || counted.empty()) work.stage = name;
-    }
-    if (work.stage.empty()) continue;
-    if (!counted.empty()) work.late_percent = counted.front()->late_percent;
-    const auto marking = std::ranges::find(markings, assignment.name, &Marking::assignment);
-    if (marking != markings.end()) {
-      const DocumentChooser chooser(assignment, counted, results, assignments);
-      for (const std::string& name : marking->documents) chooser.Add(name, &work.documents);
-      for (const MarkedPart& part : marking->parts) work.marks.push_back({part.name, part.points});
-    }
-    work.files = DigestOfWork(counted, work.documents);
-    works.push_back(std::move(work));
+MarkedWork WorkToMark(const CellFacts& facts, const std::vector<const Choice*>& counted,
+                      const Assignments& assignments) {
+  MarkedWork work = {.assignment = facts.assignment->name};
+  if (!counted.empty()) {
+    work.stage = counted.front()->result->stage();
+    work.late_percent = counted.front()->late_percent;
   }
-  return works;
+  if (const Marking* marking = facts.marking) {
+    const DocumentChooser chooser(*facts.assignment, counted, facts.student->results, assignments);
+    for (const std::string& name : marking->documents) chooser.Add(name, &work.documents);
+    for (const MarkedPart& part : marking->parts) work.marks.push_back({part.name, part.points});
+  }
+  work.files = DigestOfWork(counted, work.documents);
+  return work;
 }
 
 }  // namespace grading

@@ -8,19 +8,15 @@
 #ifndef RAFTLAB_GRADING_TERM_MARKED_WORKS_H_
 #define RAFTLAB_GRADING_TERM_MARKED_WORKS_H_
 
-#include <string>
 #include <vector>
 
-#include "grading/term/assignments.h"
-#include "grading/term/student_grade.h"
+#include "grading/term/cell.h"
 
 namespace grading {
 
-// Returns one element for each assignment in which the student has a stage. It has no marks yet.
-// `results` are all of the student's, also those that do not count.
-std::vector<MarkedWork> WorksOf(const StudentGrade& grade, const std::vector<StoredResult>& results,
-                                const Assignments& assignments,
-                                const std::vector<Marking>& markings);
+// The work has no marks yet. `counted` has the versions that count, the last stage first.
+MarkedWork WorkToMark(const CellFacts& facts, const std::vector<const Choice*>& counted,
+                      const Assignments& assignments);
 
 }  // namespace grading
 

@@ -110,8 +110,7 @@ Grade ReportOf(const StudentGrade& grade) {
   return report;
 }
 
-std::vector<std::string> Remember(absl::Time now, Grade* report) {
-  std::vector<std::string> lines;
+void Remember(absl::Time now, Grade* report) {
   for (const StageScore& score : report->sheet.stages) {
     if (score.possible == 0) continue;
     Past past = {
@@ -133,15 +132,9 @@ std::vector<std::string> Remember(absl::Time now, Grade* report) {
     if (before != report->history.rend()) {
       if (Number(before->points) == Number(past.points) && before->files == past.files) continue;
       past.why = Reason(*before, past);
-      if (Number(before->points) != Number(past.points)) {
-        lines.push_back(absl::StrCat(report->submission, " ", past.stage, ": from ",
-                                     Number(before->points), " to ", Number(past.points), " (",
-                                     past.why, ")"));
-      }
     }
     report->history.push_back(std::move(past));
   }
-  return lines;
 }
 
 }  // namespace grading

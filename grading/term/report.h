@@ -22,8 +22,7 @@ namespace grading {
 Grade ReportOf(const StudentGrade& grade);
 
 // Adds the stages whose points or files have changed to the report's history, with the reason.
-// Returns a line for each change of earlier points: "ada 2A: from 100 to 80 (REASON)".
-std::vector<std::string> Remember(absl::Time now, Grade* report);
+void Remember(absl::Time now, Grade* report);
 
 }  // namespace grading
 

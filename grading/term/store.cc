@@ -172,7 +172,7 @@ absl::StatusOr<Store> ReadStore(const std::string& out_dir) {
     absl::StatusOr<ClassGrades> settings = ReadClass(out_dir);
     if (!settings.ok()) return settings.status();
     store.settings = *std::move(settings);
-    store.settings.grades.clear();
+    store.gradebook = std::exchange(store.settings.grades, {});
   }
   const auto submissions = StoredNames(out_dir);
   if (!submissions.ok()) return submissions.status();
@@ -252,11 +252,18 @@ absl::Status RemoveResult(const std::string& out_dir, const StoredResult& result
 
 absl::Status WriteDocuments(const std::string& out_dir, const std::string& submission,
                             const std::vector<FoundDocument>& documents) {
-  for (const auto& [file, entry, content] : documents) {
+  for (const auto& [file, chosen, stages] : documents) {
     if (file.sha256.empty()) continue;
     const fs::path path = fs::path(out_dir) / PathOfDocument(submission, file);
     absl::Status status = MakeFolder("--out", path.parent_path());
-    if (status.ok()) status = WriteReport(path, content);
+    if (status.ok()) status = WriteReport(path, chosen.content);
+    // reports/graded_source.cc reads the pictures from DOCUMENT.pictures/POSITION-LINE.
+    const std::string folder = path.string() + ".pictures";
+    if (!chosen.pictures.empty()) status.Update(MakeFolder("--out", folder));
+    for (int position = 0; const ChosenPicture& it : chosen.pictures) {
+      const std::string name = absl::StrCat(absl::Dec(++position, absl::kZeroPad2), "-", it.line);
+      status.Update(WriteReport(fs::path(folder) / name, it.content));
+    }
     if (!status.ok()) return status;
   }
   return absl::OkStatus();

@@ -9,7 +9,7 @@
 //   received/decisions.json                       what each row of a table was written for
 //   submissions/STUDENT/grade.json                the last report, with its history
 //   submissions/TEAM                              a link to the folder of one member
-//   grades.json                                   only the seeds and the strategy
+//   grades.json                                   the seeds, the strategy and the last gradebook
 //   originals/FORMAT/                             documents of earlier formats, as they were
 //
 // Earlier formats had no received/, and kept their results in submissions/.
@@ -36,6 +36,7 @@ struct Store {
   ClassGrades settings;  // without grades
   std::vector<StoredResult> results;
   std::map<std::string, Grade> students;  // their last reports, without the runs
+  std::vector<Grade> gradebook;  // as in grades.json, which outlasts a student's deleted folder
   // The targets of the teams' links. It is empty where a copy of the folder has resolved the link.
   std::map<std::string, std::string> team_links;
   Decisions decisions;

@@ -40,7 +40,6 @@ struct CountedVersion {
   std::optional<UnixTime> time;
   double late_days = 0;
   double free_days = 0;
-  double late_percent = 0;  // that the late days cost
 };
 
 struct StageGrade {

@@ -5,11 +5,9 @@
 #include <algorithm>
 #include <atomic>
 #include <filesystem>
-#include <iterator>
 #include <numeric>
 #include <set>
 #include <thread>
-#include <tuple>
 #include <utility>
 
 #include "absl/functional/function_ref.h"
@@ -136,7 +134,7 @@ std::vector<Assignment> AssignmentsOfGradebook(const ClassCount& count, const Cl
   return assignments;
 }
 
-// Adds the reports with their cells and histories to the term, and a line for each change of points.
+// Adds the reports with their cells and histories to the term.
 void AddReports(const std::vector<StudentGrade>& grades, const std::vector<NamedPerson>& named,
                 const Course& course, absl::Time now, Term* term) {
   std::map<std::string, const NamedPerson*> by_name;
@@ -152,17 +150,8 @@ void AddReports(const std::vector<StudentGrade>& grades, const std::vector<Named
       }
     }
     report.history = by_name.at(grade.name)->history;
-    std::ranges::move(Remember(now, &report), std::back_inserter(term->changes));
+    Remember(now, &report);
     term->grades.grades.push_back(std::move(report));
-  }
-}
-
-void AddChangesOfGradebook(const Store& store, Term* term) {
-  for (const Grade& grade : term->grades.grades) {
-    const auto before = store.students.find(grade.submission);
-    if (before == store.students.end()) continue;
-    std::ranges::move(ChangesOfGradebook(before->second, grade, term->grades),
-                      std::back_inserter(term->changes));
   }
 }
 
@@ -175,35 +164,6 @@ Remarks QuestionTimeZone(const std::vector<Rule>& rules, const std::string& zone
   return {absl::StrCat("The deadlines were read in the time zone ", zone_before,
                        " before, and now in ", ZoneText(),
                        ". Late days may differ: set TZ, or write the zone into deadlines.csv.")};
-}
-
-// Adds a line for each stage that had points, and has none now.
-void AddLostGrades(const Store& store, Term* term) {
-  std::set<std::tuple<std::string, std::string>> graded, excused;
-  for (const Grade& grade : term->grades.grades) {
-    for (const std::string& stage : ExcusedStages(grade)) excused.emplace(grade.submission, stage);
-    for (const StageScore& score : grade.sheet.stages) {
-      if (score.possible > 0) graded.emplace(grade.submission, score.stage.name);
-    }
-  }
-  for (const auto& [name, before] : store.students) {
-    for (const StageScore& score : before.sheet.stages) {
-      const std::string& stage = score.stage.name;
-      if (score.possible == 0 || graded.contains({name, stage})) continue;
-      const Origin* origin = OriginOf(before, stage);
-      const auto heirs = term->students_of.find(origin == nullptr ? "" : origin->submission);
-      std::string why = "its submission or its row is gone";
-      if (excused.contains({name, stage})) {
-        why = "excused";
-      } else if (heirs != term->students_of.end()) {
-        const std::string& heir = term->grades.grades[heirs->second[0]].submission;
-        why = heir == name ? "that stage is not graded now" : "its submission counts for " + heir;
-      }
-      term->changes.push_back(absl::StrCat(name, " ", stage, ": from ", Number(score.points),
-                                           " to no grade (", why, ")"));
-    }
-  }
-  std::ranges::sort(term->changes);
 }
 
 // Gives the student's folder the files that count, for `./lab replay --submission`.
@@ -230,7 +190,6 @@ absl::Status WriteStudent(const Grade& grade, const Store& store, const std::str
   }
   absl::StatusOr<GradedSource> source = ReadGradedSource(grade, out_dir, skeletons);
   if (!source.ok()) return source.status();
-  source->way_to_grades = "../../";
   return WriteGrade(grade, out_dir, *source);
 }
 
@@ -320,17 +279,19 @@ Term CountTerm(const Catalog& catalog, const TermTables& tables, const Store& st
   const std::vector<NamedPerson> named = NamePeople(people, store.students);
   std::vector<Rule> rows = count.ledger.WithTheirFiles(tables.rules);
   const auto rules = RulesOfPeople(people, named, &rows, &reports.remarks);
+  const auto marks = MarksOfPeople(tables.marks, people, named, &count);
   const auto facts_of = [&](size_t person) {
-    StudentFacts facts = {.rules = rules[person]};
+    StudentFacts facts = {.rules = rules[person], .marks = marks[person]};
     for (const size_t i : people.all()[person].signed_ones) facts.results.push_back(*results[i]);
     const auto last = store.students.find(named[person].name);
     if (last != store.students.end()) facts.last_report = &last->second;
+    if (facts.last_report != nullptr) RecallMaxima(marks[person], last->second, &count.ledger);
     return facts;
   };
 
   // Each grade alone, and then the doubts that only the class shows. The reviews must see them all.
   std::vector<StudentGrade> grades = CountPeople(people, named, facts_of, &count, &term);
-  MarkByHand(tables.marks, people, named, &grades, &count);
+  MarkByHand(marks, people, &grades, &count);
   add_remarks(QuestionDeadlines(rows, assignments, graded));
   add_remarks(count.remarks);
   add_remarks(people.remarks());
@@ -348,8 +309,7 @@ Term CountTerm(const Catalog& catalog, const TermTables& tables, const Store& st
   AddReports(grades, named, catalog.course, now, &term);
   RemarkOnCourse(catalog, &reports);
   RemarkOnMixedCounting(&reports);
-  AddChangesOfGradebook(store, &term);
-  AddLostGrades(store, &term);
+  term.changes = ChangesOfGradebook(store, term);
   term.decisions = count.ledger.all();
   term.commits = std::move(count.commits);
   term.team_links = LinksOfTeams(people, named);

@@ -140,6 +140,18 @@ TEST_F(CellsTest, ACourseNamesAnAssignmentAndTheTableWins) {
   EXPECT_FALSE(NeedsALook(GradeOf("bob")));
 }
 
+TEST_F(CellsTest, AWordInALongerTitleChoosesNoColumn) {
+  HandIn("ada", "2A", 100, "2026-10-01 12:00");
+  const int64_t due = ParseTime("2026-10-02")->last_second;
+  catalog_.course.grading = {.assignments = {{"Raft", {"2A"}, due, 0, "UTC"}}};
+  EXPECT_THAT(ForCanvas("Lab 2A (1),Raft paper (2)"), HasSubstr("several columns"));
+  for (const char* title : {"Raft talk (2)", "Raft 2", "Lab 2A peer review"})
+    EXPECT_THAT(ForCanvas(title), HasSubstr("may be for other work"));
+  EXPECT_THAT(ForCanvas("Raft paper (2)", {{"2A", {"2"}}}), HasSubstr("Section,Raft paper (2)"));
+  EXPECT_THAT(ForCanvas("Raft paper (2),Raft (3)"), HasSubstr("Section,Raft (3)\r\n"));
+  EXPECT_THAT(ForCanvas("Project 2: Raft (4)"), HasSubstr("Section,Project 2: Raft (4)\r\n"));
+}
+
 TEST_F(CellsTest, AStudentsDateGoesBeforeTheSectionsAndGraceMovesBoth) {
   Write("roster.csv", "login,section\nada,A\nbob,A and B\ncy,B\n");
   for (const char* name : {"ada", "bob", "cy"}) HandIn(name, "2A", 100, "2026-10-04 00:10");

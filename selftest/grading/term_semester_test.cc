@@ -251,6 +251,24 @@ class SemesterTest : public TermFixture {
     return sum / labs;
   }
 
+  // The best total that the student could have had by withholding some of the late stages.
+  double BestTotalWithLessWork(const Learner& learner) const {
+    std::vector<Learner> variants = {learner};
+    for (const Task& task : tasks_) {
+      for (const std::string& stage : task.stages) {
+        const auto work = learner.work.find(stage);
+        if (work == learner.work.end() || work->second.time <= EndOf(task, learner)) continue;
+        for (Learner variant : std::vector(variants)) {
+          variant.work[stage] = {.points = 0, .time = task.due};
+          variants.push_back(std::move(variant));
+        }
+      }
+    }
+    double best = 0;
+    for (const Learner& it : variants) best = std::max(best, ExpectedTotal(ExpectedPoints(it)));
+    return best;
+  }
+
   // ---- The comparison. ----
 
   void CheckCell(const AssignmentCell& cell, const Task& task, const Learner& learner) {
@@ -274,9 +292,13 @@ class SemesterTest : public TermFixture {
         << cell.assignment;
   }
 
-  void CheckGrade(const Grade& grade) {
-    SCOPED_TRACE(grade.submission);
-    const Learner& learner = learners_[grade.roster_row];
+  void CheckPoints(const Grade& grade, const Learner& learner) {
+    // Free days leave the order of the deadlines only if that order would punish more work.
+    const double least = BestTotalWithLessWork(learner);
+    if (least > ExpectedTotal(ExpectedPoints(learner)) + 1e-9) {
+      EXPECT_GE(TotalPercent(grade).value_or(0), least - 1e-9);
+      return;
+    }
     ASSERT_EQ(grade.cells.size(), tasks_.size());
     for (size_t i = 0; i < tasks_.size(); ++i) CheckCell(grade.cells[i], tasks_[i], learner);
     if (const std::optional<double> total = TotalPercent(grade)) {
@@ -284,6 +306,12 @@ class SemesterTest : public TermFixture {
     } else {
       EXPECT_THAT(StagesThatAre(Standing::kPoints, grade), testing::IsEmpty());
     }
+  }
+
+  void CheckGrade(const Grade& grade) {
+    SCOPED_TRACE(grade.submission);
+    const Learner& learner = learners_[grade.roster_row];
+    CheckPoints(grade, learner);
     std::vector<std::string> looks;
     for (const auto& [stage, work] : learner.again) {
       const bool would_gain = work.points > learner.work.at(stage).points;

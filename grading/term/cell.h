@@ -1,0 +1,46 @@
+// Part of Raftlab, under the MIT License (see LICENSE).
+//
+// Computes one student's cell of an assignment from the submissions, the marks and the tables. Marks
+// lose points for the late days of the code, so the best version of each stage need not give the best
+// cell. A late submission only adds possible cells, which is why it cannot lower the best one.
+//
+// Internal: this header may change in any release.
+
+#ifndef RAFTLAB_GRADING_TERM_CELL_H_
+#define RAFTLAB_GRADING_TERM_CELL_H_
+
+#include <vector>
+
+#include "grading/term/counting.h"
+
+namespace grading {
+
+struct StageResults {
+  std::vector<StoredResult> results;  // empty if the student has not submitted the stage
+  double weight = 0;                  // in the total
+};
+
+struct CellFacts {
+  const Assignment* assignment = nullptr;
+  const Marking* marking = nullptr;  // null if nothing is marked by hand
+  const StudentFacts* student = nullptr;
+  std::vector<StageResults> stages;  // that count, in the assignment's order
+};
+
+struct PossibleCell {
+  std::vector<Choice> choices;  // one for each submitted stage; they refer to the CellFacts
+  MarkedWork work;              // what the graders read, without their marks
+  double worth = 0;             // its points in the gradebook, times its weight in the total
+  // The maxima of the choices.
+  double free_days = 0;
+  double first_late_days = 0;
+  UnixTime late_since = 0;
+};
+
+// Returns the cell for each combination of versions, the best one first, with up to `terms.free_days`
+// free days. At least one cell has only graded versions and counts no late one. Has no side effects.
+std::vector<PossibleCell> ComputeCells(const CellFacts& facts, const LateTerms& terms);
+
+}  // namespace grading
+
+#endif  // RAFTLAB_GRADING_TERM_CELL_H_

@@ -1,0 +1,320 @@
+// Part of Raftlab, under the MIT License (see LICENSE).
+//
+// The gradebook's three invariants (ARCHITECTURE.md), in generated semesters with marks, documents,
+// teams, commits, free days, resubmissions, and edits of the course after grading.
+
+#include <map>
+#include <random>
+#include <set>
+
+#include "absl/strings/str_format.h"
+#include "absl/strings/str_join.h"
+#include "grading/reports/marks_view.h"
+#include "selftest/grading/term_fixture.h"
+
+namespace grading {
+namespace invariants {
+namespace {
+
+constexpr int64_t kOneDay = int64_t{24} * 60 * 60;
+constexpr int64_t kFirstDue = 1'790'899'199;  // 2026-10-01 23:59:59 UTC
+
+struct Upload {
+  int team = 0;                       // 0 has two members, and 1 uses git
+  std::map<std::string, int> points;  // by stage
+  std::optional<UnixTime> time;
+  int code = 0;
+  int document = 0;  // 0 if it has none
+};
+
+using Values = std::map<std::string, double>;  // by the start of a line in the list of changes
+
+Values ValuesOf(const Grade& grade) {
+  Values values;
+  const std::string who = grade.submission + " ";
+  for (const StageScore& it : grade.sheet.stages) values[who + it.stage.name] = it.points;
+  for (const AssignmentCell& it : grade.cells) {
+    if (it.standing == Standing::kPoints) values[who + "assignment " + it.assignment] = it.points;
+  }
+  for (const MarkedWork& work : grade.marked) {
+    for (const HandMark& it : work.marks) {
+      if (it.is_marked) values[who + work.assignment + ", " + it.part] = EarnedPoints(work, it);
+    }
+  }
+  for (const auto& [lab, percent] : grade.sheet.labs) {
+    values[who + (lab == kWholeCourse ? "total" : "lab " + lab)] = percent;
+  }
+  return values;
+}
+
+class InvariantsTest : public TermFixture {
+ protected:
+  int Draw(int count) { return static_cast<int>(random_() % count); }
+  std::string Digest(int file) const { return absl::StrFormat("%012x", file ^ renaming_); }
+  std::vector<Assignment>& assignments() { return catalog_.course.grading.assignments; }
+
+  // Three assignments of two stages, four days apart. In each, a design document has 30 points.
+  void Begin(int free_days) {
+    catalog_ = {};
+    store_ = {};
+    sheet_.clear();
+    SaveSheet();
+    Course& course = catalog_.course;
+    for (const std::string lab : {"1", "2", "3"}) {
+      const std::vector<std::string> stages = {lab + "A", lab + "B"};
+      for (const std::string& stage : stages) {
+        catalog_.stages.push_back({.name = stage, .lab = lab, .percent = 50});
+        course.stages.push_back({.name = stage, .share = 1});
+      }
+      const int64_t due = kFirstDue + 4 * kOneDay * std::ssize(assignments());
+      assignments().push_back({"Task" + lab, stages, due, 0, "UTC"});
+      course.markings.push_back({"Task" + lab, stages, {"DESIGN.md"}, {{"design", 30}}});
+      // A stage counts as missing only once somebody has points in it.
+      Submit({.team = 9, .points = {{stages[0], 100}, {stages[1], 100}}, .time = due});
+    }
+    course.grading.late = {{"percent a day", 10}, {"free days", static_cast<double>(free_days)}};
+  }
+
+  void Submit(const Upload& upload) {
+    std::vector<Stage> stages = catalog_.stages;
+    std::erase_if(stages, [&](const Stage& it) { return !upload.points.contains(it.name); });
+    Receipt receipt = ReceiptOf({.handed_in = upload.time.value_or(0)}, {}, stages);
+    if (upload.team == 1 && upload.time) {
+      receipt.commit = absl::StrCat(*upload.time);
+      receipt.ref = "HEAD";
+    }
+    if (upload.document != 0)
+      receipt.documents = {{"DESIGN.md", "DESIGN.md", Digest(upload.document)}};
+    for (const Stage& stage : stages) {
+      StoredResult result = {.submission = absl::StrCat("team", upload.team),
+                             .owners = {absl::StrCat("email s", upload.team, "@example.edu")},
+                             .receipts = {receipt},
+                             .digest = Digest(upload.code),
+                             .judge = "judge",
+                             .graded = ++clock_,
+                             .score = {.stage = stage, .possible = 100, .way = Way::kStrict}};
+      result.build.ok = true;
+      if (upload.team == 0) result.owners.emplace_back("email partner@example.edu");
+      for (int test = 0; test < 10; ++test) {
+        const int passed = 10 * test < upload.points.at(stage.name) ? 1 : 0;
+        result.score.tests.push_back({.test = absl::StrCat("Test", test),
+                                      .tally = {.passed = passed, .failed = 1 - passed},
+                                      .weight = 10});
+      }
+      const auto same = std::ranges::find_if(store_.results, [&](const StoredResult& it) {
+        return it.digest == result.digest && it.stage() == stage.name;
+      });
+      if (same == store_.results.end()) {
+        store_.results.push_back(std::move(result));
+      } else {
+        KeepReceipts(result, &*same);
+      }
+    }
+  }
+
+  void SaveSheet() {
+    Write("marks/anna.csv",
+          "submission,assignment,files,part,points\n" + absl::StrJoin(sheet_, ""));
+  }
+
+  // Marks all work that has no mark for its files yet. The old rows stay in the sheet.
+  void Mark(const ClassGrades& grades, int points) {
+    for (const Grade& grade : grades.grades) {
+      for (const MarkedWork& work : grade.marked) {
+        if (work.marks[0].is_marked && !work.marks[0].is_of_other_files) continue;
+        sheet_.push_back(absl::StrCat(grade.student.email, ",", work.assignment, ",",
+                                      VersionWord(work), ",design,", points, "\n"));
+      }
+    }
+    SaveSheet();
+  }
+
+  // Begins a semester, and returns its uploads by time. None of them replaces another one.
+  std::vector<Upload> DrawSemester(unsigned seed) {
+    random_.seed(seed);
+    Begin(Draw(4));
+    for (CourseStage& stage : catalog_.course.stages) stage.share = 1 + Draw(9);
+    std::vector<Upload> uploads;
+    int files = 0;
+    for (const Assignment& assignment : assignments()) {
+      for (int team = 0; team < 2; ++team) {
+        Upload upload = {.team = team};
+        for (int day = Draw(2) * Draw(9); day < 10; day += 1 + Draw(8)) {
+          const bool has_new_code = upload.points.empty() || Draw(4) != 0;
+          if (has_new_code) {
+            upload.code = ++files;
+            for (const std::string& it : assignment.stages) upload.points[it] = 10 * Draw(11);
+            if (Draw(3) == 0) upload.points.erase(assignment.stages[1]);
+          }
+          if (!has_new_code || Draw(2) == 0) upload.document = ++files;
+          upload.time = assignment.due + day * kOneDay - files;
+          uploads.push_back(upload);
+        }
+      }
+    }
+    std::ranges::sort(uploads, {}, &Upload::time);
+    return uploads;
+  }
+
+  void EditCourse() {
+    Course& course = catalog_.course;
+    const int edit = Draw(4);
+    if (edit == 0) course.stages[Draw(6)].share += 1;
+    if (edit == 1) course.markings[Draw(3)].parts[0].points += 1;
+    if (edit == 2) assignments()[Draw(3)].due += kOneDay;
+    if (edit == 3) course.grading.late = {{"percent a day", 5.0 * Draw(4)}, {"free days", 2}};
+  }
+
+  static Values AllValues(const ClassGrades& grades) {
+    Values values;
+    for (const Grade& grade : grades.grades) values.merge(ValuesOf(grade));
+    return values;
+  }
+
+  double Cell(size_t assignment) { return GradeOf("team2").cells.at(assignment).points; }
+
+  std::mt19937 random_;
+  int renaming_ = 0;  // changes the order of all digests
+  std::vector<std::string> sheet_;
+};
+
+bool UsesFreeDays(const Grade& grade, const AssignmentCell& cell) {
+  return std::ranges::any_of(grade.origins, [&](const Origin& it) {
+    return it.free_days > 0 && std::ranges::count(cell.parts, it.stage, &CellPart::stage) > 0;
+  });
+}
+
+TEST_F(InvariantsTest, MoreWorkNeverLowersAGrade) {
+  for (unsigned seed = 1; seed <= 40 && !HasFailure(); ++seed) {
+    for (const Upload& upload : DrawSemester(seed)) {
+      SCOPED_TRACE(absl::StrCat("seed ", seed, ", code ", upload.code));
+      const ClassGrades before = Class();
+      Submit(upload);
+      const ClassGrades after = Class();
+      for (const Grade& old : before.grades) {
+        const Grade& now = *std::ranges::find(after.grades, old.submission, &Grade::submission);
+        EXPECT_GE(TotalPercent(now).value_or(0), TotalPercent(old).value_or(0) - 1e-6);
+        for (size_t i = 0; i < old.cells.size(); ++i) {
+          // Two assignments cannot both keep the same free days, so there only the total is safe.
+          const bool is_other = old.cells[i].parts[0].stage != upload.points.begin()->first;
+          if (is_other && UsesFreeDays(old, old.cells[i])) continue;
+          EXPECT_GE(now.cells[i].points, old.cells[i].points - 1e-6) << old.submission << " " << i;
+        }
+      }
+      Mark(after, Draw(31));
+    }
+  }
+}
+
+TEST_F(InvariantsTest, ExactlyTheChangedValuesArePrinted) {
+  for (unsigned seed = 1; seed <= 8 && !HasFailure(); ++seed) {
+    const std::vector<Upload> uploads = DrawSemester(seed);
+    ClassGrades last = Class();
+    for (auto next = uploads.begin(); next != uploads.end() && !HasFailure();) {
+      const int step = Draw(4);
+      if (step == 0) EditCourse();
+      if (step == 1) Mark(last, Draw(31));
+      if (step >= 2) Submit(*next++);
+      const Term term = Count();
+      std::map<std::string, std::pair<std::string, std::string>> values;
+      for (const auto& [name, value] : AllValues(last)) values[name].first = Number(value);
+      for (const auto& [name, value] : AllValues(term.grades)) values[name].second = Number(value);
+      std::multiset<std::string> changed, printed;
+      for (const auto& [name, both] : values) {
+        if (both.first != both.second) changed.insert(name);
+      }
+      for (const std::string& line : term.changes) printed.insert(line.substr(0, line.find(':')));
+      EXPECT_EQ(printed, changed) << "seed " << seed;
+      last = term.grades;
+    }
+  }
+}
+
+TEST_F(InvariantsTest, ATieBetweenVersionsNeedsReview) {
+  int ties = 0;
+  for (unsigned seed = 1; seed <= 30 && !HasFailure(); ++seed) {
+    std::map<std::pair<std::string, std::string>, std::map<int, std::set<int>>> codes_by_points;
+    for (Upload upload : DrawSemester(seed)) {
+      upload.time.reset();
+      Submit(upload);
+      for (const auto& [stage, points] : upload.points) {
+        codes_by_points[{absl::StrCat("team", upload.team), stage}][points].insert(upload.code);
+      }
+    }
+    for (const Grade& grade : Class().grades) {
+      for (const Origin& it : grade.origins) {
+        const auto& codes = codes_by_points[{it.submission, it.stage}];
+        const bool is_tie = !codes.empty() && codes.rbegin()->second.size() > 1;
+        ties += is_tie ? 1 : 0;
+        EXPECT_EQ(std::ranges::count(StagesToLookAt(grade), it.stage) > 0, is_tie)
+            << "seed " << seed;
+      }
+    }
+  }
+  EXPECT_GT(ties, 10);
+}
+
+TEST_F(InvariantsTest, DigestsAndTheOrderOfInputsChangeNoPoints) {
+  const auto play = [&](unsigned seed, int renaming) {
+    renaming_ = renaming;
+    std::mt19937 order(renaming);
+    for (Upload upload : DrawSemester(seed)) {
+      if (seed % 2 == 0) upload.time.reset();
+      Submit(upload);
+      std::ranges::shuffle(store_.results, order);
+      std::ranges::shuffle(sheet_, order);
+      Mark(Class(), Draw(31));
+    }
+    return AllValues(Class());
+  };
+  for (unsigned seed = 1; seed <= 8 && !HasFailure(); ++seed) {
+    EXPECT_EQ(play(seed, 0), play(seed, 0xfff)) << "seed " << seed;
+  }
+}
+
+TEST_F(InvariantsTest, ALateFixCountsOnlyIfTheMarkedCellGains) {
+  for (const auto& [days, cell] : {std::pair(4, 82.5), std::pair(1, 93.5)}) {
+    Begin(0);
+    Submit({2, {{"1A", 100}, {"1B", 50}}, kFirstDue, 1, 3});
+    Mark(Class(), 30);
+    Submit({2, {{"1A", 100}, {"1B", 100}}, kFirstDue + days * kOneDay, 2, 3});
+    EXPECT_NEAR(Cell(0), cell, 1e-9);
+    EXPECT_EQ(NeedsALook(GradeOf("team2")), days == 1) << "only other files need a new mark";
+  }
+}
+
+TEST_F(InvariantsTest, ALateStageIsIgnoredIfTheMarksWouldLoseMore) {
+  Begin(0);
+  Submit({2, {{"1A", 100}}, kFirstDue, 1, 3});
+  Mark(Class(), 30);
+  Submit({2, {{"1B", 100}}, kFirstDue + 8 * kOneDay, 2, 3});
+  EXPECT_NEAR(Cell(0), 35 + 30, 1e-9);
+}
+
+TEST_F(InvariantsTest, WeakWorkLeavesItsFreeDaysToALaterAssignment) {
+  Begin(2);
+  Submit({2, {{"1A", 10}}, kFirstDue + 2 * kOneDay, 1});
+  Submit({2, {{"2A", 100}}, kFirstDue + 6 * kOneDay, 2});
+  EXPECT_THAT(PointsOf("team2"), testing::ElementsAre(8, 100));
+}
+
+TEST_F(InvariantsTest, OfEqualVersionsTheOneGradedLastCounts) {
+  for (const int last : {1, 3}) {
+    Begin(0);
+    for (const int code : {2, last}) Submit({2, {{"1A", 100}}, std::nullopt, code});
+    EXPECT_EQ(GradeOf("team2").origins.at(0).files, Digest(last));
+  }
+}
+
+TEST_F(InvariantsTest, ALastDayBeforeTheDeadlineNeedsReview) {
+  Begin(0);
+  Submit({2, {{"1A", 100}}, kFirstDue + kOneDay, 1});
+  Write("deadlines.csv", "what,submission,value\nlast day 1A,,2026-09-05\n");
+  EXPECT_TRUE(NeedsALook(GradeOf("team2")));
+  Write("deadlines.csv", "what,submission,value\nlast day 1A,,2026-10-05\n1A,team2,2026-10-09\n");
+  EXPECT_FALSE(NeedsALook(GradeOf("team2"))) << "an extension may pass the last day";
+}
+
+}  // namespace
+}  // namespace invariants
+}  // namespace grading
