@@ -178,10 +178,13 @@ class InvariantsTest : public TermFixture {
   std::vector<std::string> sheet_;
 };
 
-bool UsesFreeDays(const Grade& grade, const AssignmentCell& cell) {
-  return std::ranges::any_of(grade.origins, [&](const Origin& it) {
-    return it.free_days > 0 && std::ranges::count(cell.parts, it.stage, &CellPart::stage) > 0;
-  });
+double FreeDaysOf(const Grade& grade, size_t cell) {
+  double days = 0;
+  for (const Origin& it : grade.origins) {
+    if (std::ranges::count(grade.cells[cell].parts, it.stage, &CellPart::stage) == 0) continue;
+    days = std::max(days, it.free_days);
+  }
+  return days;
 }
 
 TEST_F(InvariantsTest, MoreWorkNeverLowersAGrade) {
@@ -196,8 +199,11 @@ TEST_F(InvariantsTest, MoreWorkNeverLowersAGrade) {
         EXPECT_GE(TotalPercent(now).value_or(0), TotalPercent(old).value_or(0) - 1e-6);
         for (size_t i = 0; i < old.cells.size(); ++i) {
           // Two assignments cannot both keep the same free days, so there only the total is safe.
-          const bool is_other = old.cells[i].parts[0].stage != upload.points.begin()->first;
-          if (is_other && UsesFreeDays(old, old.cells[i])) continue;
+          const auto gains_days = [&](size_t it) {
+            return FreeDaysOf(now, it) > FreeDaysOf(old, it);
+          };
+          const bool have_moved = gains_days((i + 1) % 3) || gains_days((i + 2) % 3);
+          if (have_moved && FreeDaysOf(now, i) < FreeDaysOf(old, i)) continue;
           EXPECT_GE(now.cells[i].points, old.cells[i].points - 1e-6) << old.submission << " " << i;
         }
       }
