@@ -16,6 +16,7 @@ foreach(lab ${labs})
     file(STRINGS ${file} lines REGEX "^#include \"(tests|linearizability)/")
     list(APPEND libraries ${lines})
   endforeach()
+  list(FILTER libraries EXCLUDE REGEX "^#include \"tests/(play|explain)/")  # not libraries: programs link their objects
   list(TRANSFORM libraries REPLACE "^#include \"linearizability/.*" linearizability)
   list(TRANSFORM libraries REPLACE "^#include \"tests/(harness|cluster|oracles)/.*" "test_\\1")
   list(TRANSFORM libraries REPLACE "^#include \"tests/([^/]*)/.*" "\\1_test_support")

@@ -34,7 +34,10 @@ int PrepareCourseSite(const CourseRequest& request, Site* site) {
   std::vector<std::string> arguments = {"prepare", "--answer=" + answer, "--build=" + site->build};
   if (!request.folder.empty()) arguments.push_back("--course=" + request.folder);
   if (!request.grades.empty()) arguments.push_back("--grades=" + request.grades);
-  if (!request.needs_programs) arguments.emplace_back("--no-build");
+  if (!request.needs_programs) {
+    // An export builds the programs if it can, because they show whether the tests have changed.
+    arguments.emplace_back(request.grades.empty() ? "--no-build" : "--for-export");
+  }
   for (const std::string& lab : site->labs) arguments.push_back("--lab=" + lab);
   const absl::StatusOr<int> code = RunInForeground(PythonProgram("handout.course", arguments));
   if (!code.ok()) return Complain(code.status());

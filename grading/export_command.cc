@@ -255,6 +255,23 @@ absl::StatusOr<Store> ReadGradedStore(const std::string& out_dir) {
   return ReadClass(out_dir).status();
 }
 
+// A course whose tests are broken has no programs that could list them. The latest grading of each
+// stage knows them, too.
+std::vector<Test> TestsAsGraded(const Store& store, const Course& course) {
+  std::map<std::string, const StoredResult*> latest;
+  for (const StoredResult* result : CurrentResults(store.results)) {
+    if (result->is_fault() || result->runs.tests.empty()) continue;
+    const StoredResult*& known = latest[result->stage()];
+    if (known == nullptr || known->graded <= result->graded) known = result;
+  }
+  std::vector<Test> tests;
+  for (const auto& [stage, result] : latest) {
+    for (const TestResult& each : result->runs.tests) tests.push_back(each.test);
+  }
+  course.Apply(&tests);
+  return tests;
+}
+
 absl::Status Export(const ExportOptions& options, const Site& site) {
   const absl::StatusOr<GradescopeOptions> gradescope = ParseGradescope(options);
   if (!gradescope.ok()) return gradescope.status();
@@ -305,6 +322,7 @@ absl::Status Export(const ExportOptions& options, const Site& site) {
   for (const std::string& remark : RemarkOnChangedTests(site, *catalog, *store, options.out_dir)) {
     std::fprintf(stderr, "lab: %s\n", PlainText(remark).c_str());
   }
+  if (catalog->tests.empty()) catalog->tests = TestsAsGraded(*store, catalog->course);
   Term term = CountTerm(*catalog, *tables, *store);
   if (is_folder) {
     const absl::Status status =

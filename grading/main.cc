@@ -69,6 +69,7 @@ Action PrepareCourse(Arguments& line) {
     if (!manifests.ok()) return Complain(manifests);
     std::vector<std::string> arguments = {"show", "--course=" + folder};
     if (publish.has_value()) arguments.push_back("--publish=" + *publish);
+    if (!skips_build) arguments.push_back("--build=" + site.build);
     if (accepts) arguments.emplace_back("--accept");
     return Complain(Exec(PythonProgram("handout.course", arguments)));
   };
@@ -120,6 +121,19 @@ Action PrepareMutants(Arguments& line) {
   return [options](const Site& site) { return MutantsCommand(options, site); };
 }
 
+// Like WithCourseOption(), but an export goes on even if the course's tests are broken.
+Action WithCourse(Arguments& line, PrepareSubcommand prepare) {
+  if (line.command() != "export") return WithCourseOption(line, prepare);
+  std::optional<std::string> folder;
+  line.Read("--course", &folder);
+  if (folder == "") line.Refuse("--course: it is empty");
+  const CourseRequest request = {
+      .folder = folder.value_or(""), .grades = GradesFolderOf(line), .needs_programs = false};
+  return [request, action = prepare(line)](const Site& site) {
+    return RunInCourse(request, site, action);
+  };
+}
+
 }  // namespace
 }  // namespace grading
 
@@ -136,5 +150,5 @@ int main(int argc, char** argv) {
                       {"course", PrepareCourse},
                       {"mutants", PrepareMutants},
                       {"lend-judge", PrepareLendJudge}});
-  return RunTool(argc, argv, subcommands, WithCourseOption);
+  return RunTool(argc, argv, subcommands, WithCourse);
 }

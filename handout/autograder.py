@@ -12,6 +12,7 @@ import shutil
 from pathlib import Path
 
 from handout.commit import Commit, zip_of
+from handout.course.audience import audience_of
 from handout.course.load import load_course
 from handout.files import read_text, write_whole
 from handout.problem import Problem, say
@@ -41,6 +42,8 @@ def make_autograder(root: Path, stages: str, seeds: str, minutes: str, visibilit
     tree = commit.read([path for path in commit.paths if not _WITH_SOLUTIONS.match(path) and commit.is_plain(path)
                         and not any(lab.is_solution(path) for lab in commit.labs)])
     if commit.course:
+        private = {path for path, audience in audience_of(commit.course).items() if not audience.has_autograder}
+        tree = {path: text for path, text in tree.items() if path not in private}
         tree = commit.course.with_index(tree, commit.course.for_staff(with_folder=False))
     for lab in commit.labs:
         tree |= lab.skeleton()  # a lab's tests may include its messages.h

@@ -42,7 +42,7 @@ def names_of_hidden_tests(tests: list[str], tree: Files) -> Iterator[str]:
 
 
 def hidden_tests_of(commit: Commit) -> list[str]:
-    own = [test.name for test in commit.course.declared if test.hidden] if commit.course else []
+    own = commit.course.secret_names if commit.course else []
     return own + [test for test in hidden_tests_in(commit.root) if test not in own]
 
 

@@ -17,6 +17,7 @@ from pathlib import Path
 from handout.agreement import traces_of_later_stages
 from handout.commit import LONG_AGO, Commit, files_in
 from handout.course.model import Course
+from handout.course.publish import lacking_include
 from handout.cut import solution_of
 from handout.files import MANIFEST, Files, read_text, sums_in, write_whole
 from handout.labs import ROOT, Lab, lab_of, labs_until
@@ -128,6 +129,9 @@ def _read_previous(archive: Path) -> Files:
 
 def _check(commit: Commit, order: Order, tree: Files) -> None:
     problems = list(problems_in(commit, tree))
+    if course := commit.course:
+        problems += [f"{path} cannot compile, because {why}." for path in course.files
+                     if (why := lacking_include(course, path, tree.get(path, ""), tree))]
     lab = lab_of(order.stage, commit.labs)
     if order.solution and not lab.is_one_source():
         problems += traces_of_later_stages(lab, order.stage)

@@ -6,9 +6,10 @@ import re
 from dataclasses import dataclass
 
 from handout.commit import Commit
+from handout.course.audience import given_files
 from handout.course.folder import is_secret
 from handout.course.model import Course
-from handout.course.pages import about_course, fitted, is_due
+from handout.course.pages import about_course, fitted
 from handout.cut import given_of, skeleton_of
 from handout.files import (MANIFEST, RECEIVED_SKELETONS, SHARED_MODULES, SOURCE_SUFFIXES, Files, read_text, sha256_of,
                            sums_in)
@@ -92,8 +93,6 @@ def _paths_of(commit: Commit, edition: Edition, stages: list[str]) -> list[str]:
     shown = commit.stages_until(edition.stage)
     wanted = _EVERYWHERE + [rf"handout/pages/({stage}\.md|figures/{stage}-.*)" for stage in shown]
     wanted += [rf"handout/pages/steps/{stage}\.json" for stage in shown if edition.kind == "guided"]
-    if course := commit.course:
-        wanted += [re.escape(path) for path in course.files if is_due(course, path, shown)]
     wanted += ["tests/explain/.*"] if edition.has_explain else []
     for lab in labs:
         wanted += [rf"(tests/)?{re.escape(lab.folder)}/[^/]*|tools/serve/labs/{re.escape(lab.folder)}\.cc"]
@@ -101,8 +100,17 @@ def _paths_of(commit: Commit, edition: Edition, stages: list[str]) -> list[str]:
     later = [re.escape(stage.lower()) + "(_.*)?" for stage in stages_of(commit.labs) if stage not in stages]
     unwanted = "|".join([rf".*_({'|'.join(['hidden', *later])})_test\.(cc|play)",
                          *_held_back(commit.course, edition.stage)])
-    return [path for path in commit.paths if re.fullmatch("|".join(wanted), path) and not re.fullmatch(unwanted, path)
-            and not any(lab.is_solution(path) for lab in labs) and not (course and is_secret(path))]
+    paths = [path for path in commit.paths if re.fullmatch("|".join(wanted), path) and not re.fullmatch(unwanted, path)
+             and not any(lab.is_solution(path) for lab in labs)]
+    course = commit.course
+    if not course:
+        return paths
+    ours = [path for path in paths if path not in course.files and not (path.startswith("tests/") and is_secret(path))]
+    # A custom lab may be needed to compile another one, before its own stage and pages are released.
+    early = [lab.stages[0] for lab in labs if lab in course.own_labs]
+    unneeded = ("handout/skeletons/", *(["handout/pages/steps/"] if edition.kind == "bare" else []))
+    return (ours + [path for path in given_files(course, shown) if not path.startswith(unneeded)]
+            + [path for path in given_files(course, early) if path in paths])
 
 
 def _held_back(course: Course | None, stage: str) -> list[str]:

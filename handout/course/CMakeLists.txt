@@ -29,25 +29,29 @@ list(REMOVE_ITEM options -UNDEBUG -DRAFTLAB_SOFT_ASSERT)
 add_compile_options(${options} -Wall -Wextra -Wno-missing-field-initializers -DLAB_SOLUTION=1 "-I${tree}"
                     "-ffile-prefix-map=${tree}/=" "-fdebug-prefix-map=${PROJECT_BINARY_DIR}="
                     $<$<CXX_COMPILER_ID:GNU>:--param=ggc-min-heapsize=1000000>)
+add_compile_options("SHELL:-include cmake/precompiled.h")  # as in the tree, so a test may rely on the common headers
 add_link_options(${raftlab_fast_linker} $<$<CXX_COMPILER_ID:GNU>:-fno-use-linker-plugin>)
 link_libraries(Boost::headers nlohmann_json::nlohmann_json)
 set(others GTest::gtest ${raftlab_server_libraries} Boost::fiber Boost::context ${CMAKE_DL_LIBS})
 
 list(TRANSFORM support PREPEND "${tree}/")
-add_library(course_support STATIC ${support} "${tree}/cmake/precompiled.cc")
+if(support)
+  add_library(course_support STATIC ${support})
+  set(support course_support)
+endif()
 
 # add_tests(NAME LAB ARCHIVE...): a program with all tests of the lab, and the whole of these archives.
 function(add_tests name lab)
   add_executable(${name} $<TARGET_OBJECTS:${lab}_course>)
   # The lab's own archive comes first, because other labs may use the same names.
   target_link_libraries(${name} PRIVATE -Wl,--whole-archive ${ARGN} ${${lab}_whole} -Wl,--no-whole-archive
-                        -Wl,--start-group course_support ${${lab}_support} ${libraries} -Wl,--end-group ${others})
+                        -Wl,--start-group ${support} ${${lab}_support} ${libraries} -Wl,--end-group ${others})
 endfunction()
 
 # add_solution(NAME FOLDER SOURCE...): objects of a lab. The headers in FOLDER come before those of the reference.
 function(add_solution name folder)
   add_library(${name} OBJECT ${ARGN})
-  target_compile_options(${name} PRIVATE -w "-iquote${folder}" -include cmake/precompiled.h)
+  target_compile_options(${name} PRIVATE -w "-iquote${folder}")
   set_target_properties(${name} PROPERTIES UNITY_BUILD ON UNITY_BUILD_BATCH_SIZE 0)
 endfunction()
 

@@ -3,19 +3,20 @@
 
 import argparse
 import sys
+from dataclasses import replace
 from datetime import datetime
 from pathlib import Path
 
+from handout.course.audience import audience_of, early_pages
 from handout.course.changes import accept, report_changes
 from handout.course.link import course_of, remember
 from handout.course.load import load_course
 from handout.course.model import Course
 from handout.course.publish import publication_of
 from handout.course.record import RECORD
-from handout.course.runs import try_scenarios
-from handout.course.scenarios import ungraded_scenarios
+from handout.course.runs import try_public_tests, try_scenarios
 from handout.course.settings import FILE
-from handout.course.site import make_site
+from handout.course.site import Site, make_site
 from handout.files import bytes_of, write_whole
 from handout.problem import USAGE, Problem, exit_on_problem, say
 
@@ -26,29 +27,46 @@ def show(arguments: argparse.Namespace) -> None:
     sys.stdout.buffer.write(bytes_of(_summary(course) + "\n" + _own_tests(course) + _assignments(course)))
     sys.stdout.flush()
     print(*(assignment.by_hand.summary() for assignment in course.schedule.assignments), sep="", end="", flush=True)
+    print(_files(course), end="", flush=True)
+    for warning in early_pages(course):
+        say(warning)
     for name in course.unused:
         say(f"{name} is not used, because its stage is not in [stages].")
     if arguments.accept:
         accept(course)
         say(f"{RECORD} has the tests of this version.")
     if arguments.publish:
+        if arguments.build:
+            try_public_tests(course, arguments.build)
         _publish(course, arguments.publish)
 
 
 def prepare(arguments: argparse.Namespace) -> None:
-    course = course_of(arguments.grades, arguments.course) if arguments.grades else load_course(arguments.course)
-    report_changes(course)
-    for path in ungraded_scenarios(course.files):
-        say(f"{course.folder / path} is not graded. The name of a graded scenario has its stage, and ends with "
-            "_test.play or _hidden_test.play. An example for students belongs in the subfolder play/.")
-    site = make_site(course, arguments.build, arguments.lab, not arguments.no_build)
-    if not arguments.no_build:
-        try_scenarios(course, {lab: site.build / f"tests/{lab}_tests" for lab in site.labs})
+    try:
+        site = _site_with_tests(arguments)
+    except (Problem, OSError) as problem:
+        if not arguments.for_export:
+            raise
+        course = course_of(arguments.grades, arguments.course, with_tests=False)
+        # No lab has programs. An empty list would stand for all labs.
+        site = replace(make_site(course, arguments.build, [], with_programs=False), labs=["-"])
+        # A platform may show this output to a student, so it must not quote the source of a hidden test.
+        cause = str(problem).removeprefix("lab: ").partition("\n")[0].rstrip(":.")
+        say(f"WARNING: {cause}. This export counts the tests as they were graded, with [points] and dropped of {FILE}.")
     arguments.answer.write_bytes(bytes_of("".join(f"{line}\n" for line in [site.root, site.build, *site.labs])))
 
 
 def link(arguments: argparse.Namespace) -> None:
-    remember(load_course(arguments.course), arguments.grades)
+    remember(load_course(arguments.course, with_tests=False), arguments.grades)
+
+
+def _site_with_tests(arguments: argparse.Namespace) -> Site:
+    course = course_of(arguments.grades, arguments.course) if arguments.grades else load_course(arguments.course)
+    report_changes(course)
+    site = make_site(course, arguments.build, arguments.lab, not arguments.no_build)
+    if not arguments.no_build:
+        try_scenarios(course, {lab: site.build / f"tests/{lab}_tests" for lab in site.labs})
+    return site
 
 
 def _publish(course: Course, out: Path) -> None:
@@ -99,6 +117,14 @@ def _own_tests(course: Course) -> str:
     return _table([["your test", "points", "kind", "file"], *rows]) if rows else ""
 
 
+def _files(course: Course) -> str:
+    given, withheld = [["students get", "since", "why"]], [["withheld", "until", "why"]]
+    for path, audience in sorted(audience_of(course).items()):
+        rows = given if audience.stage in course.released else withheld
+        rows.append([path, audience.stage or "always", audience.reason])
+    return "".join(_table(rows) for rows in (given, withheld) if rows[1:])
+
+
 def _table(rows: list[list[str]]) -> str:
     widths = [max(len(cell) for cell in column) for column in zip(*rows)]
     return "\n" + "".join("  ".join(map(str.ljust, row, widths)).rstrip() + "\n" for row in rows)
@@ -113,6 +139,7 @@ def main() -> None:
     parser.add_argument("--lab", action="append", default=[])
     parser.add_argument("--accept", action="store_true")
     parser.add_argument("--no-build", action="store_true")
+    parser.add_argument("--for-export", action="store_true")
     arguments = parser.parse_args()
     with exit_on_problem(USAGE):
         actions[arguments.action](arguments)

@@ -7,6 +7,8 @@ from handout.problem import say
 
 
 def report_changes(course: Course) -> None:
+    for remark in course.remarks:
+        say(remark)
     if course.record is None:
         try:
             accept(course)

@@ -38,39 +38,58 @@ def own_labs(folder: Path, root: Path, ours: list[Lab]) -> list[Lab]:
     return labs
 
 
-def own_files(folder: Path, root: Path, labs: list[Lab]) -> Files:
-    """Returns the texts by their paths in the tree. Other files, such as a README or grades, are the instructor's."""
+def own_files(folder: Path, labs: list[Lab], with_tests: bool) -> Files:
+    """Returns the texts by their paths in the tree. Files in other folders, such as grades, are the instructor's."""
     own = [lab.folder for lab in labs if lab.root == folder]
+    tops = ["tests", "handout", *own] if with_tests else ["handout/skeletons", *own]
     files = {}
-    for path in sorted(path for top in ["tests", "handout", *own] for path in files_below(folder / top)):
+    for path in sorted(path for top in tops for path in files_below(folder / top)):
         name = path.relative_to(folder).as_posix()
         if not _BACKUP.fullmatch(name) and stat.S_ISREG(path.stat().st_mode):
-            _check_place(path, name, root, labs, own)
+            _check_place(path, name, labs, own)
             files[name] = read_text(path) if path.suffix == ".png" else plain_text(path.read_bytes())
-    _check_strays(folder, files, labs)
+    if with_tests:
+        _check_strays(folder, files, labs)
     return files
 
 
-def own_tests(folder: Path, files: Files, sources: Files, labs: list[Lab]) -> list[Test]:
-    """`sources` has Raftlab's tests, which the course's tests may include."""
-    tests = []
-    for path in (path for path in files if path.startswith("tests/")):
+def own_tests(folder: Path, files: Files, sources: Files, labs: list[Lab],
+              reserved: list[Test]) -> tuple[list[Test], list[str]]:
+    """Returns the tests, and a remark for each scenario that looks like a test but is not graded.
+
+    `sources` has Raftlab's tests, which the course's tests may include. No test may have a name of `reserved`.
+    """
+    tests: list[Test] = []
+    ungraded = [f"{path} lies in no folder that Raftlab reads; to grade it, move it to tests/LAB/."
+                for path in _strays(folder, files, f"*{SCENARIO}", f"*/*{SCENARIO}", f"*/*/*{SCENARIO}")]
+    ungraded += [f"{folder / path} does not end with {SCENARIO}; an example for students belongs in play/."
+                 for path in files if re.fullmatch(r"tests/[^/]*/[^/]*\.(?i:play)(?<!_test\.play)", path)]
+    # Scenarios come last, so that they never take the name of a test in C++.
+    for path in sorted((path for path in files if path.startswith("tests/")), key=lambda it: it.endswith(SCENARIO)):
         lab = next(lab for lab in labs if lab.folder == path.split("/")[1])
-        if path.endswith(SCENARIO):
-            declared = [scenario_test(folder, path, files[path], lab, _suites_of(lab, sources))]
-        else:
-            declared = declared_tests(path, sources | files)
-        if not declared and path.endswith(HIDDEN):
-            raise Problem(f"{folder / path} has no line that begins with LAB_TEST(SUITE, NAME, POINTS, TITLE).")
-        for test in declared:
-            _check_test(folder, test, lab)
-        tests += declared
-    return tests
+        try:
+            for test in _tests_of(folder, path, files, sources, lab):
+                _check_test(folder, test, lab, reserved + tests)
+                tests.append(test)
+        except Problem as problem:
+            if not path.endswith(SCENARIO):
+                raise
+            ungraded += problem.args  # before 0.15.0, a course could save a scenario under any name
+    return tests, [f"WARNING: a scenario is not graded: {why}" for why in ungraded]
 
 
 def is_secret(path: str) -> bool:
-    """A hidden test may have a header, with the same word in its name."""
-    return path.startswith("tests/") and "hidden" in path.split("/", 2)[-1].lower()
+    """Whether the path marks a file as private, even if a public test or a page refers to it."""
+    return bool(re.search(r"hidden|private/|private.*\.md", path.removeprefix("tests/").partition("/")[2].lower()))
+
+
+def _tests_of(folder: Path, path: str, files: Files, sources: Files, lab: Lab) -> list[Test]:
+    if path.endswith(SCENARIO):
+        return [scenario_test(folder, path, files[path], lab, _suites_of(lab, sources))]
+    declared = [] if path.endswith(".md") else declared_tests(path, sources | files)
+    if not declared and path.endswith(HIDDEN):
+        raise Problem(f"{folder / path} has no line that begins with LAB_TEST(SUITE, NAME, POINTS, TITLE).")
+    return declared
 
 
 def _suites_of(lab: Lab, sources: Files) -> dict[str, str]:
@@ -89,11 +108,9 @@ def _check_references(lab: Lab, labs: list[Lab]) -> None:
                               f"the nearest is {nearest(str(word), valid)}.")
 
 
-def _check_place(path: Path, name: str, root: Path, labs: list[Lab], own: list[str]) -> None:
+def _check_place(path: Path, name: str, labs: list[Lab], own: list[str]) -> None:
     places = [PAGES, *(f"tests/{lab.folder}/" for lab in labs), *(f"{lab}/" for lab in own),
               *(f"handout/skeletons/{lab}/" for lab in own)]
-    if not name.startswith(PAGES) and (root / name).exists():
-        raise Problem(f"{path}: Raftlab has a file of this name, and a course may replace only pages; rename yours.")
     if not name.startswith(tuple(places)):
         raise Problem(f"{path} lies in no folder that Raftlab reads; "
                       f"the nearest is {nearest(f'{PurePosixPath(name).parent}/', places)}.")
@@ -101,13 +118,15 @@ def _check_place(path: Path, name: str, root: Path, labs: list[Lab], own: list[s
         raise Problem(f"{path}: use only letters, digits, dots, - and _ in the name of this file.")
 
 
+def _strays(folder: Path, files: Files, *patterns: str) -> list[Path]:
+    names = [path.relative_to(folder).as_posix() for pattern in patterns for path in sorted(folder.glob(pattern))]
+    return [folder / name for name in names if name not in files and not _BACKUP.fullmatch(name)]
+
+
 def _check_strays(folder: Path, files: Files, labs: list[Lab]) -> None:
     """A test or a page in another place would have no effect."""
-    for pattern in ("*_test.cc", f"*/*{HIDDEN}", f"*/*/*{HIDDEN}", "hidden*/*_test.cc",
-                    f"*{SCENARIO}", f"*/*{SCENARIO}", f"*/*/*{SCENARIO}"):
-        for path in folder.glob(pattern):
-            if (name := path.relative_to(folder).as_posix()) not in files and not _BACKUP.fullmatch(name):
-                raise Problem(f"{path} lies in no folder that Raftlab reads; move it to tests/LAB/, such as tests/raft/.")
+    for path in _strays(folder, files, "*_test.cc", f"*/*{HIDDEN}", f"*/*/*{HIDDEN}", "hidden*/*_test.cc"):
+        raise Problem(f"{path} lies in no folder that Raftlab reads; move it to tests/LAB/, such as tests/raft/.")
     for name in ("pages", "skeletons"):
         if (folder / name).is_dir():
             raise Problem(f"{folder / name} is no folder that Raftlab reads; move it to handout/{name}/.")
@@ -117,13 +136,15 @@ def _check_strays(folder: Path, files: Files, labs: list[Lab]) -> None:
                           f"tests for that lab belong in tests/{lab.folder}/.")
 
 
-def _check_test(folder: Path, test: Test, lab: Lab) -> None:
+def _check_test(folder: Path, test: Test, lab: Lab, others: list[Test]) -> None:
     path, name = folder / test.path, PurePosixPath(test.path).name
     if test.stage not in lab.stages:
         raise Problem(f"{path}: the suite of {test.name} must end with a stage of {lab.folder}/; "
                       f"the nearest is {nearest(test.stage, lab.stages)}.")
     if test.path.count("/") != 2:
         raise Problem(f"{path}: tests in a subfolder are not compiled; move the file to tests/{lab.folder}/.")
+    if first := next((other for other in others if other.name == test.name), None):
+        raise Problem(f"{path}: {first.path} has a test {test.name} already; rename yours.")
     if test.hidden:
         return
     suffix = PurePosixPath(name).suffix if name.endswith(SCENARIO) else ".cc"

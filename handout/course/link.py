@@ -31,15 +31,15 @@ def remember(course: Course, grades: Path) -> None:
         write_whole(grades / LINK, bytes_of(json.dumps(asdict(link), indent=1) + "\n"))
 
 
-def course_of(grades: Path, named: Path | None) -> Course:
+def course_of(grades: Path, named: Path | None, with_tests: bool = True) -> Course:
     """Returns the course for a command on the grades. `named` is its --course."""
     link = _read_link(grades)
     if link is None:
-        return load_course(named or grades)
+        return load_course(named or grades, with_tests=with_tests)
     places = [(grades / link.relative).resolve(), Path(link.folder)]
     belongs = f'{grades} belongs to the course "{link.name}" in {link.folder}'
     if named:
-        course = load_course(named)
+        course = load_course(named, with_tests=with_tests)
         if course.name != link.name and course.folder not in places:
             raise Problem(f'{belongs}, and not to "{course.name}"; use another folder for these grades, '
                           f"or delete {grades / LINK} to change the course.")
@@ -47,7 +47,7 @@ def course_of(grades: Path, named: Path | None) -> Course:
     found = [place for place in places if is_there(place / FILE)]
     if not found:
         raise Problem(f"{belongs}, which is not there; name its new place with --course.")
-    course = load_course(found[0])
+    course = load_course(found[0], with_tests=with_tests)
     if course.name != link.name:
         raise Problem(f'{belongs}, but the course in {course.folder} is called "{course.name}"; '
                       "name the right course with --course.")

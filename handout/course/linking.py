@@ -64,7 +64,7 @@ class Linker:
         self._build(names, "one of our designs does not build with the course's tests")
 
     def _has_scenarios(self, lab: str) -> bool:
-        return any(path.startswith(f"tests/{lab}/") and path.endswith(SCENARIO) for path in self._course.files)
+        return any(it.path.startswith(f"tests/{lab}/") and it.path.endswith(SCENARIO) for it in self._course.declared)
 
     def _provide_archives(self, labs: list[str]) -> None:
         build = self._archives.build

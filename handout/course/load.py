@@ -1,7 +1,7 @@
 # Part of Raftlab, under the MIT License (see LICENSE).
 """Reads a course's folder, and checks it against the labs. This needs neither a build nor git."""
 
-from collections import Counter
+from dataclasses import replace
 from pathlib import Path
 
 from handout.course.disk import is_there
@@ -11,6 +11,7 @@ from handout.course.model import Course
 from handout.course.record import Points, read_record
 from handout.course.scenarios import sources_of_scenarios
 from handout.course.settings import FILE, Settings, read_settings
+from handout.course.taken_names import alias_of, with_aliases
 from handout.course.tests import Test, declared_tests, stage_of
 from handout.files import Files, read_text
 from handout.labs import ROOT, Lab, lab_of, load_labs, stages_of
@@ -27,11 +28,18 @@ def folder_of(path: Path) -> Path:
     return folder.resolve()
 
 
-def load_course(path: Path, root: Path = ROOT) -> Course:
-    """Raises a Problem with one sentence about the first mistake."""
+def load_course(path: Path, root: Path = ROOT, with_tests: bool = True) -> Course:
+    """Raises a Problem with one sentence about the first mistake.
+
+    Without its tests and pages, a course is only good for counting stored grades.
+    """
     folder = folder_of(path)
     try:
-        course = _join(folder, root, read_settings(folder / FILE))
+        settings = read_settings(folder / FILE)
+        course = _join(folder, root, settings, with_tests)
+        if not with_tests:  # [points] and `dropped` apply only to declared tests
+            return replace(course, declared=[Test(name, 0, "") for name in course.named])
+        _check_tests(settings, course.declared, course.record or {})
         _check_each_stage_has_points(course)
     except Mistake as mistake:
         raise Problem(f"{folder / FILE}: {mistake.sentence}") from mistake
@@ -45,30 +53,46 @@ def check_stage(course: Course, stage: str) -> None:
                       f"and all are {' '.join(course.stages)}.")
 
 
-def _join(folder: Path, root: Path, settings: Settings) -> Course:
+def _join(folder: Path, root: Path, settings: Settings, with_tests: bool) -> Course:
     ours = load_labs(root)
     labs = sorted(ours + own_labs(folder, root, ours), key=lambda lab: lab.name)
     _check_stages(settings, labs)
-    files = own_files(folder, root, labs)
-    sources = {path.relative_to(root).as_posix(): read_text(path)
-               for lab in ours for path in sorted((root / "tests" / lab.folder).glob("*_test.cc"))}
-    own = own_tests(folder, files, sources, labs)
-    declared = [test for path in sources for test in declared_tests(path, sources)] + own
-    _check_names_differ(folder, own, declared)
-    files |= _without_namesakes(folder, sources_of_scenarios(own, files), files)
-    record = read_record(folder)
-    _check_tests(settings, declared, record or {})
+    record = read_record(folder) if with_tests else None
+    files, declared, replaced, remarks = _join_tests(folder, root, labs, own_files(folder, labs, with_tests), record)
+    own = [test for test in declared if test.path in files]
     idle = [lab for lab in labs if lab not in ours and lab.stages[0] not in settings.shares]
     places = tuple(f"{top}{lab.folder}/" for lab in idle for top in ("", "tests/", "handout/skeletons/"))
     places += tuple(f"handout/pages/{stage}{end}" for lab in idle for stage in lab.stages for end in ".-")
     return Course(folder=folder, root=root, name=settings.name, skeleton=settings.skeleton, shares=settings.shares,
                   released=_released(settings), points=settings.points, dropped=settings.dropped, counting=settings.counting,
                   race_is_rule=settings.race_is_rule, schedule=settings.schedule, seeds=settings.seeds,
-                  key=_key_of(settings, folder, files),
+                  key=_key_of(settings, folder, files), replaced=replaced, remarks=remarks,
                   labs=[lab for lab in labs if lab not in idle], declared=declared, record=record,
                   files={path: text for path, text in files.items() if not path.startswith(places)},
                   unused=[f"{lab.folder}/" for lab in idle] + [
                       test.name for test in own if test.stage not in settings.shares and not test.path.startswith(places)])
+
+
+def _join_tests(folder: Path, root: Path, labs: list[Lab], files: Files,
+                record: Points | None) -> tuple[Files, list[Test], list[str], list[str]]:
+    """Returns the fields `files`, `declared`, `replaced` and `remarks` of the course."""
+    sources = {path.relative_to(root).as_posix(): read_text(path)
+               for lab in labs for path in sorted((root / "tests" / lab.folder).glob("*_test.cc"))}
+    ours = {test.name: test for path in sources for test in declared_tests(path, sources)}
+    # The course had a name first if its record lacks our test. A replaced test never enters the record.
+    reserved = [test for test in ours.values() if test.name in (record or {})]
+    own, remarks = own_tests(folder, files, sources, labs, reserved)
+    replaced = [test.name for test in own if test.name in ours]
+    taken = [path for path in files if path.startswith("tests/") and (root / path).exists()]
+    remarks += [f"Raftlab now has a test {name}, too. Yours replaces it; rename yours to use both."
+                for name in replaced]
+    remarks += [f"Raftlab has a file {path}, too. Our tests use ours, and your course uses yours, as {alias_of(path)}."
+                for path in taken]
+    taken += [test.path for test in own if test.name in replaced and test.path.endswith(".cc")]
+    own = [replace(test, path=alias_of(test.path)) if test.path in taken else test for test in own]
+    files = with_aliases(files, taken)
+    files |= _without_namesakes(folder, sources_of_scenarios(own, files, replaced), files)
+    return files, [test for test in ours.values() if test.name not in replaced] + own, replaced, remarks
 
 
 def _without_namesakes(folder: Path, made: Files, files: Files) -> Files:
@@ -124,14 +148,6 @@ def _released(settings: Settings) -> list[str]:
         raise Mistake(f"released names {settings.released}, which is not in [stages]; "
                       f"the nearest is {nearest(settings.released, stages)}.")
     return stages[:stages.index(settings.released) + 1]
-
-
-def _check_names_differ(folder: Path, own: list[Test], declared: list[Test]) -> None:
-    counts = Counter(test.name for test in declared)
-    for test in reversed(own):
-        if counts[test.name] > 1:
-            first = next(other for other in declared if other.name == test.name)
-            raise Problem(f"{folder / test.path}: {first.path} has a test {test.name} already; rename yours.")
 
 
 def _check_tests(settings: Settings, declared: list[Test], record: Points) -> None:

@@ -3,14 +3,14 @@
 
 import json
 import re
-from dataclasses import dataclass
+from dataclasses import dataclass, replace
 from pathlib import Path
 
 from handout.course.marking import markings_json
 from handout.course.published import PUBLISHED, TREE_SCHEMA
 from handout.course.record import Points
 from handout.course.schedule import Schedule
-from handout.course.tests import Test
+from handout.course.tests import Test, stage_of
 from handout.files import Files
 from handout.labs import Lab, lab_of, labs_until
 
@@ -35,6 +35,8 @@ class Course:
     declared: list[Test]  # all tests of the labs, with the points in their sources
     record: Points | None
     unused: list[str]  # own labs and tests of stages that the course leaves out
+    replaced: list[str]  # Raftlab's tests whose names the course had first (taken_names.py); `declared` lacks them
+    remarks: list[str]  # about its files, for each command
 
     @property
     def stages(self) -> list[str]:
@@ -45,6 +47,11 @@ class Course:
         """The tests that count, with their points in the course."""
         return [Test(test.name, self.points.get(test.name, test.points), test.path) for test in self.declared
                 if test.stage in self.shares and test.name not in self.dropped]
+
+    @property
+    def secret_names(self) -> list[str]:
+        """The hidden tests, except for those whose names students find in Raftlab's own pages and sources."""
+        return [test.name for test in self.declared if test.hidden and test.name not in self.replaced]
 
     @property
     def named(self) -> set[str]:
@@ -83,14 +90,15 @@ class Course:
         """Returns the course.json of a tree that has the hidden tests. An autograder gets no folder and no dates."""
         names = {test.name for test in self.declared}
         if not with_folder:
-            return self._json(self.stages, names, "", {})
+            undated = [replace(it, due=None, last_day=None).as_json() for it in self.schedule.assignments]
+            return self._json(self.stages, names, "", self._schedule([]) | {"assignments": undated, "late": []})
         return self._json(self.stages, names, str(self.folder),
                           self._schedule(self.stages) | {"seeds": self.seeds, "key": str(self.key or "")})
 
     def with_index(self, tree: Files, course_json: str) -> Files:
         """Adds the files by which the tool and CMake follow the course."""
         sources = [path.removeprefix("tests/") for path in self.files
-                   if path in tree and re.fullmatch(r"tests/[^/]*/[^/]*_test\.cc", path)]
+                   if path in tree and re.fullmatch(r"tests/.*\.cc", path)]
         listed = {"tests/course_sources.txt": "\n".join(sources) + "\n"} if sources else {}
         return tree | listed | {PUBLISHED: course_json}
 
@@ -101,15 +109,18 @@ class Course:
                     "hidden_points": sum(test.points for test in tests if test.stage == stage and test.name not in present)}
 
         tests = self.tests
+        # Where the course's hidden test is absent, Raftlab's test of the same name must not run in its place.
+        dropped = [test for test in self.replaced if test not in present and stage_of(test) in stages]
+        dropped += [test for test in self.dropped if test in present]
         return json.dumps({
             "schema": TREE_SCHEMA, "name": self.name, "skeleton": self.skeleton, "folder": folder,
             **({"counting": self.counting} if self.counting else {}),
             **({"race_is_rule": True} if self.race_is_rule else {}),
-            **({"grading": grading} if grading else {}),
+            "grading": grading,
             "stages": [about(stage) for stage in stages],
             **markings_json([assignment.by_hand for assignment in self.schedule.assignments], stages, bool(folder)),
             "points": [{"test": test, "points": points} for test, points in self.points.items() if test in present],
-            "dropped": [test for test in self.dropped if test in present]}, indent=1, ensure_ascii=False) + "\n"
+            "dropped": dropped}, indent=1, ensure_ascii=False) + "\n"
 
     def _schedule(self, stages: list[str]) -> dict[str, object]:
         """Returns CourseGrading of tools/runner/course.h for students of these stages: without seeds and key."""

@@ -1,28 +1,27 @@
 # Part of Raftlab, under the MIT License (see LICENSE).
 """The lab pages of a course: Raftlab's and the course's own, fitted to its stages and tests."""
 
+import json
 import re
 from pathlib import PurePosixPath
 
+from handout.assignments import assignments_in
+from handout.course.audience import given_files, stage_of_our_page
 from handout.course.dropped import without_dropped
 from handout.course.folder import PAGES
 from handout.course.model import Course
 from handout.files import Files, read_text
-from handout.labs import stages_of
-from handout.manual.links import anchors_of
+from handout.manual.links import anchors_of, links_in, without_dead_links
 
 _LINK = re.compile(r"\[([^\]]*)\]\(([\w.-]+\.md)(?:#([^)]*))?\)")
 
 
 def pages_of(course: Course, stages: list[str]) -> Files:
     """Returns the pages and figures for students of these stages, by their paths. They still have their marks."""
-    return fitted(course, {path: text for path, text in _all_pages(course).items() if is_due(course, path, stages)})
-
-
-def is_due(course: Course, path: str, stages: list[str]) -> bool:
-    """A page such as 2B.md or 2B-notes.md comes with its stage, and every other page with the first stage."""
-    stage = re.split("[-_.]", PurePosixPath(path).name)[0].upper()
-    return path.startswith(PAGES) and (stage in stages or stage not in stages_of(course.labs))
+    ours = {path: text for path, text in _all_pages(course).items()
+            if path not in course.files and stage_of_our_page(course, path) in ("", *stages)}
+    own = {path: text for path, text in given_files(course, stages).items() if path.startswith(PAGES)}
+    return fitted(course, ours | own)
 
 
 def fitted(course: Course, pages: Files) -> Files:
@@ -34,8 +33,12 @@ def fitted(course: Course, pages: Files) -> Files:
         is_dead = PAGES + link[2] in missing and (PAGES + link[2] not in pages or link[3] is None)
         return link[1] if is_dead else link[0]
 
-    return {path: _LINK.sub(mended, without_dropped(course.dropped, text)) if path.endswith(".md") else text
-            for path, text in pages.items()}
+    def fit(path: str, text: str) -> str:
+        text = without_dead_links(path, text, {target for target, _ in links_in(path, text)} - withheld)
+        return _LINK.sub(mended, without_dropped(course.dropped, text))
+
+    withheld = missing.keys() - pages.keys()
+    return {path: fit(path, text) if path.endswith(".md") else text for path, text in pages.items()}
 
 
 def _all_pages(course: Course) -> Files:
@@ -59,8 +62,12 @@ def _excerpts(course: Course, pages: Files, missing: Files) -> Files:
 
 def about_course(course: Course, stages: list[str], tree: Files) -> str:
     """Returns a section for the README of a handout."""
-    name = re.sub(r"([\\`*_<>\[\]()&#|~])", r"\\\1", course.name)
+    def escaped(text: str) -> str:
+        return re.sub(r"([\\`*_<>\[\]()&#|~])", r"\\\1", text)
+
+    name = escaped(course.name)
     rows = "".join(f"| {stage} | {course.shares[stage]:g}% |\n" for stage in stages)
+    rows += "".join(f"\n{escaped(it.summary)}\n" for it in assignments_in(json.loads(course.for_students(stages))))
     own = "".join(f"- [{PurePosixPath(path).name}]({path})\n" for path in course.files
                   if path in tree and path.startswith(PAGES) and path.endswith(".md"))
     return (f"\n## Your course\n\nThis handout is for {name}. `./lab list` shows the points of its tests.\n\n"

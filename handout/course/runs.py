@@ -13,6 +13,8 @@ from handout.course.scenarios import SUFFIX as SCENARIO
 from handout.machine import RUN_BYTES, jobs_that_fit
 from handout.problem import Problem, say
 
+USUAL_SEEDS = 20  # as in a grading
+
 
 @dataclass(frozen=True)
 class Run:
@@ -33,6 +35,17 @@ def run_tests(program: Path, tests: list[str], seeds: Iterable[int], settings: M
     if len(answers) < len(pairs):
         raise Problem(f"{program} has ended early, with exit code {done.returncode}: {done.stderr[-500:]}")
     return [Run(*pair, answers[number]["verdict"], answers[number]["message"]) for number, pair in enumerate(pairs)]
+
+
+def try_public_tests(course: Course, build: Path) -> None:
+    """Warns of each released test of the course that the reference fails. `build` is that of the course's site."""
+    for test in course.tests:
+        if test.path not in course.files or test.hidden or test.stage not in course.released:
+            continue
+        runs = run_tests(build / f"{Path(test.path).parent}_tests", [test.name], range(1, USUAL_SEEDS + 1))
+        if failed := [run for run in runs if run.verdict not in ("pass", "skip")]:
+            say(f"WARNING: the reference solution fails your public test {test.name} with {len(failed)} of "
+                f"{len(runs)} seeds; seed {failed[0].seed}: {failed[0].message.rstrip('.')}.")
 
 
 def try_scenarios(course: Course, programs: Mapping[str, Path]) -> None:

@@ -4,6 +4,7 @@
 import re
 from pathlib import Path, PurePosixPath
 
+from handout.course.taken_names import alias_of
 from handout.course.tests import Test
 from handout.files import Files, bytes_of
 from handout.labs import Lab
@@ -31,20 +32,19 @@ def scenario_test(folder: Path, path: str, text: str, lab: Lab, suites: dict[str
     return Test(f"{suites.get(stage, lab.folder.capitalize() + stage)}.{name}", _USUAL_POINTS, path)
 
 
-def sources_of_scenarios(tests: list[Test], files: Files) -> Files:
-    """The builds know these sources by the ends of their names, and link the player (cmake/lab_targets.cmake)."""
-    return {re.sub(r"(_hidden)?_test\.play$", r"_scenario\1_test.cc", test.path): _source_of(test, files[test.path])
+def source_path(test: Test, replaced: list[str]) -> str:
+    """The builds know a scenario's source by the end of its name, and link the player (cmake/lab_targets.cmake)."""
+    path = re.sub(r"(_hidden)?_test\.play$", r"_scenario\1_test.cc", test.path)
+    return alias_of(path) if path != test.path and test.name in replaced else path
+
+
+def sources_of_scenarios(tests: list[Test], files: Files, replaced: list[str]) -> Files:
+    return {source_path(test, replaced): _source_of(test, files[test.path])
             for test in tests if test.path.endswith(SUFFIX)}
 
 
-def ungraded_scenarios(files: Files) -> list[str]:
-    """Returns those that lie among the tests, but lack the name of a test. Examples belong in tests/LAB/play/."""
-    return [path for path in files
-            if re.fullmatch(r"tests/[^/]*/[^/]*\.play", path, re.IGNORECASE) and not path.endswith(SUFFIX)]
-
-
 def _stage_of(path: Path, in_name: str, text: str, lab: Lab) -> str:
-    in_header = _header_line("lab", text).partition("#")[0].strip().upper()
+    in_header = header_line("lab", text).upper()
     if in_header not in ("", lab.name, *lab.stages):
         raise Problem(f"{path} has the line `lab {in_header[:20]}`, but lies in the folder of lab {lab.name}.")
     stages = {in_name, in_header} - {"", lab.name}
@@ -56,14 +56,14 @@ def _stage_of(path: Path, in_name: str, text: str, lab: Lab) -> str:
     return stages.pop()
 
 
-def _header_line(keyword: str, text: str) -> str:
+def header_line(keyword: str, text: str) -> str:
     found = re.search(rf"^[^\S\n]*{keyword}[^\S\n]+(.*)", text, re.IGNORECASE | re.MULTILINE)
-    return found[1].strip() if found else ""
+    return found[1].partition("#")[0].strip() if found else ""
 
 
 def _source_of(test: Test, text: str) -> str:
     text = re.sub("[\t\N{NO-BREAK SPACE}]", " ", text)
-    title = _header_line("title", text).partition("#")[0].strip() or "A scenario"
+    title = header_line("title", text) or "A scenario"
     title = bytes_of(title)[:_MOST_TITLE_BYTES].decode(errors="ignore")
     suite, _, name = test.name.partition(".")
     file = PurePosixPath(test.path).name

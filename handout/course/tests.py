@@ -49,9 +49,13 @@ def declared_tests(path: str, sources: Files) -> list[Test]:
             if name not in left_out]
 
 
+def without_comments(source: str) -> str:
+    return _COMMENT_OR_TEXT.sub(lambda it: it[1] or "", source)
+
+
 def _declarations(path: str, sources: Files, suites: dict[str, str]) -> Iterator[tuple[str, str]]:
     others = {other: text for other, text in sources.items() if other != path}
-    for found in _DECLARATION.finditer(_COMMENT_OR_TEXT.sub(lambda it: it[1] or "", sources.get(path, ""))):
+    for found in _DECLARATION.finditer(without_comments(sources.get(path, ""))):
         if found["macro"]:
             suites[found["macro"]] = found["value"]
         elif found["included"]:

@@ -9,6 +9,7 @@ from dataclasses import dataclass, field
 from pathlib import Path
 
 from handout.assignments import Assignment, assignments_in, late_policy_in
+from handout.course.audience import early_pages
 from handout.course.load import load_course
 from handout.course.model import Course
 from handout.course.pages import pages_of
@@ -83,12 +84,14 @@ def site_of_stage(stage: str, skeleton: str) -> Site:
 
 def site_of_course(folder: Path) -> Site:
     course = load_course(folder)
-    hidden = [test.name for test in course.declared if test.hidden]
+    for warning in early_pages(course):
+        say(warning)
+    hidden = course.secret_names
     site = Site(course.name, course.labs, course.released, pages_of(course, course.released), True, hidden, course.shares,
                 own_stages=[stage for lab in course.own_labs for stage in lab.stages])
     if course.released:
         _add_downloads(site, course)
-    return _for_students(site, course.skeleton, own=[path for path in course.files if path.endswith(".md")])
+    return _for_students(site, course.skeleton, own=course.files)
 
 
 def _add_downloads(site: Site, course: Course) -> None:
@@ -193,7 +196,8 @@ def _assignment_rows(site: Site) -> list[str]:
     columns = {"assignment": [_plain(it.name) for it in site.assignments],
                "stages": [", ".join(it.stages) for it in site.assignments],
                "due": [it.due for it in site.assignments],
-               "last day": [it.last_day for it in site.assignments]}
+               "last day": [it.last_day for it in site.assignments],
+               "grading": [_plain(it.marking) for it in site.assignments]}
     late = [f"Late work: {site.late_policy}.", ""] if site.late_policy else []
     return ["## Assignments", "", *_table_of(columns), "", *late]
 

@@ -8,6 +8,7 @@ import unittest
 
 from course_case import CourseCase, hidden_test
 
+from handout.course.changes import accept
 from handout.course.link import LINK, course_of, remember
 from handout.course.published import read_published
 from handout.course.record import RECORD
@@ -20,6 +21,7 @@ ZONE = 'time_zone = "Europe/Berlin"'
 WRONG_ENTRIES = [
     ({"top": 'time_zone = "Berlin"'}, "the nearest is Europe/Berlin."),
     ({"top": 'time_zone = "../x"'}, "no time zone '../x'"),
+    ({"top": 'time_zone = "PST"'}, 'such as "America/Los_Angeles"'),
     ({"top": "seeds = 0"}, "seeds is a whole number"),
     ({"points": '[assignments];stages = ["2A"]'}, "in double brackets"),
     ({"points": '[[assignments]];name = "Raft"'}, "needs its stages"),
@@ -86,11 +88,14 @@ WRONG_FILES = [
     ("tests/rafts/raft_2a_hidden_test.cc", SECRET, "the nearest is tests/raft/."),
     ("raft_2a_hidden_test.cc", SECRET, "move it to tests/LAB/"),
     ("tests/raft/more/raft_2a_hidden_test.cc", SECRET, "in a subfolder are not compiled"),
-    ("tests/raft/raft_2a_test.cc", SECRET, "may replace only pages"),
     ("tests/raft/a_hidden_test.cc", f"/*\n{SECRET}*/", "has no line that begins with LAB_TEST"),
     ("tests/raft/a_hidden_test.cc", hidden_test("Raft2a", "Secret"), "the nearest is 2A."),
     ("tests/raft/a_hidden_test.cc", hidden_test("Raft2A", "Swarm"), "has a test Raft2A.Swarm already"),
     ("tests/raft/a_hidden_test.cc", SECRET.replace("3", "-3"), "as a plain number"),
+    (RECORD, "# raftlab-known-tests-2\n", "use the version of Raftlab that wrote it"),
+    ("pages/weeks.md", "# Weeks\n", "move it to handout/pages/"),
+]
+UNGRADED_SCENARIOS = [
     ("tests/raft/lost_hidden_test.play", "lab 2\n", "names no stage"),
     ("tests/raft/raft_2a_hidden_test.play", "lab 2B\n", "change one of them"),
     ("tests/raft/raft_2a_hidden_test.play", "lab 3A\n", "lies in the folder of lab 2"),
@@ -99,8 +104,9 @@ WRONG_FILES = [
     ("tests/raft/play/raft_2a_hidden_test.play", "", "in a subfolder"),
     ("tests/kvserver/kv_1a_hidden_test.play", "", "lab 1 has no scenarios"),
     ("raft_2a_hidden_test.play", "", "move it to tests/LAB/"),
-    (RECORD, "# raftlab-known-tests-2\n", "use the version of Raftlab that wrote it"),
-    ("pages/weeks.md", "# Weeks\n", "move it to handout/pages/"),
+    ("tests/raft/vote_test.play", "lab 2A\n", "name the file raft_2a_own_test.play"),
+    ("lecture/vote_test.play", "lab 2A\n", "move it to tests/LAB/"),
+    ("tests/raft/vote.play", "lab 2A\n", "does not end with _test.play"),
 ]
 
 
@@ -124,7 +130,9 @@ class FolderTest(CourseCase):
         of_staff = json.loads(course.for_staff(with_folder=True))["grading"]
         self.assertEqual((of_staff["seeds"], of_staff["key"]), (7, f"{self.folder}/course.key"))
         self.assertEqual(json.loads(course.for_students(["2A"]))["grading"], of_staff | {"seeds": 0, "key": ""})
-        self.assertNotIn("grading", json.loads(course.for_staff(with_folder=False)))
+        undated = [of_staff["assignments"][0] | {"due": 0, "time_zone": ""}]
+        self.assertEqual(json.loads(course.for_staff(with_folder=False))["grading"],
+                         of_staff | {"seeds": 0, "key": "", "assignments": undated})
         self.write("handout/pages/course.key", "a secret")
         self.settle(top='key = "handout/pages/course.key"')
         self.assert_refused("lies among the files that students may get")
@@ -143,11 +151,24 @@ class FolderTest(CourseCase):
 
     def test_wrong_files(self):
         self.settle()
+        accept(self.load())
         for path, text, part in WRONG_FILES:
             with self.subTest(path):
                 self.write(path, text)
                 self.assert_refused(part)
                 (self.folder / path).unlink()
+
+    def test_a_scenario_that_cannot_be_a_test_is_only_a_warning(self):
+        self.settle()
+        accept(self.load())
+        ours = self.load().tests
+        for path, text, part in UNGRADED_SCENARIOS:
+            with self.subTest(path):
+                self.write(path, text)
+                course = self.load()
+                (self.folder / path).unlink()
+                self.assertIn(part, "".join(course.remarks))
+                self.assertEqual(course.tests, ours)
 
     def test_a_stage_must_keep_some_points(self):
         self.settle("1A = 100")

@@ -40,6 +40,12 @@ class HandoutsTest(CourseInRepository):
         self.assertIn("no stage 2B; the nearest is 2A", self.release(f"--course={self.folder}", "2B", code=2))
         self.assertIn("has the bare skeleton", self.release(f"--course={self.folder}", "--skeleton=guided", "2A", code=2))
 
+    def test_our_test_does_not_run_in_place_of_a_hidden_one_that_replaces_it(self):
+        self.settle()
+        self.write("known-tests.txt", "# raftlab-known-tests-1\n")
+        self.write("tests/raft/raft_2a_hidden_test.cc", hidden_test("Raft2A", "SingleServer"))
+        self.assertEqual(json.loads(self.handout("2A")["course.json"])["dropped"], ["Raft2A.SingleServer"])
+
     def test_a_course_may_leave_out_2g(self):
         self.settle("2A = 40;2B = 10;2C = 10;2D = 10;2E = 10;2F = 10;2H = 10")
         files = self.handout("2H")

@@ -6,7 +6,7 @@ import shutil
 import subprocess
 import unittest
 
-from course_case import CourseCase
+from course_case import CourseCase, hidden_test
 
 from handout.labs import ROOT, load_labs
 
@@ -27,6 +27,31 @@ class Everyday(CourseCase):
         self.assertEqual({(run["test"], run["verdict"]) for run in runs},
                          {("Raft2A.FirstLeader", "pass"), ("Raft2A.Misfit", "skip")})
         self.assertRegex(self.tool("list", "FirstLeader", "--course", self.folder), r'A "leader" \\ for ever')
+
+    def test_an_old_course_keeps_its_names_its_headers_and_its_grades(self):
+        self.settle("1A = 100")
+        self.write("known-tests.txt", "# raftlab-known-tests-1\n")
+        self.write("tests/kvserver/kv_service.h", '#include "sim/failure.h"\nconstexpr char kWords[] = "my own";\n')
+        path = "tests/kvserver/kv_1a_own_test.cc"
+        body = """sim::Fail(sim::Verdict::kSafety, absl::StrJoin(absl::StrSplit(kWords, ' '), "-"));"""
+        source = '#include "tests/kvserver/kv_service.h"\n' + hidden_test("Kv1A", "PutAndGet", body)
+        self.write(path, source)
+        said = self.tool("course", self.folder, "--accept", "--publish", "course.json")
+        self.assertRegex(said, "Kv1A.PutAndGet, too. Yours replaces it")
+        self.assertRegex(said, "fails your public test Kv1A.PutAndGet .*my-own")
+        self.assertEqual(self.tool("list", "--course", self.folder).count(" Kv1A.PutAndGet "), 1)
+
+        shutil.copytree(ROOT / "kvserver", self.work / "class/ada/kvserver")
+        self.tool("grade", "class", "--seeds", "1", "--out", "grades", "--course", self.folder)
+        as_graded = self.exported()
+        self.settle("1A = 100", points="Kv1A.PutAndGet = 200")
+        expected = self.exported()
+        self.assertNotEqual(expected, as_graded)
+        for broken in ('#include "absent.h"\n' + source, source.replace("3", "three")):
+            self.write(path, broken)
+            self.assertEqual(self.exported(), expected)
+        self.assertIn("as they were graded", self.tool("export", "all", "grades"))
+        self.tool("grade", "class", "--seeds", "1", "--out", "grades", code=2)
 
 
 class Long(CourseCase):

@@ -59,6 +59,7 @@ class PublishedTest(CourseCase):
         write_files(self.folder, {
             "tests/raft/raft_2b_own_test.cc": hidden_test("Raft2B", "Later"),
             "tests/raft/hidden_steps.h": "// Secret\n",
+            PUBLIC: '#include "steps.h"\n' + hidden_test("Raft2A", "Ours"),
             "tests/raft/steps.h": "", "tests/raft/raft_2a_lost-vote_test.play": "elect n0\n",
             "tests/raft/cutoff_hidden_test.play": "lab 2A\n", "tests/raft/play/later.play": "lab 2B\n",
             "handout/pages/notes.md": "![](figures/a.png)\n<!-- LAB_STAFF begin -->\nSecret\n<!-- LAB_STAFF end -->\n",
@@ -75,6 +76,28 @@ class PublishedTest(CourseCase):
         self.assertEqual((published.public_tests["Raft2A.Ours"], published.public_tests["Raft2A.LostVote"]), (3, 5))
         self.assertEqual(published.fields["stages"][0]["hidden_points"], 3 + 5)
         self.assertEqual([it.due for it in assignments_in(published.fields)], ["Fri 2027-10-01 23:59 UTC"])
+
+    def test_a_file_is_private_unless_something_released_needs_it(self):
+        given = {PUBLIC: '#include "tests/raft/steps_2b.h"\n// "README.md"\n' + hidden_test("Raft2A", "Ours"),
+                 "tests/raft/steps_2b.h": "[[nodiscard]] int Step();\nextern int n;\n",
+                 "tests/raft/steps_2b.cc": 'void Check() { Read("tests/raft/data/" + name); }\n',
+                 "tests/raft/data/1.txt": "", "tests/raft/n.cc": "int n = 1;\n",
+                 "tests/raft/more.cc": "int Step() {}\n", "handout/pages/a.txt": "",
+                 "handout/pages/pa-hours.md": "<!--\n[old](grades.csv)\n-->\n",
+                 "handout/pages/notes.md": "[a](a.txt) [b](2B/answers.md) [c](for-2b.png) [d](private/key.md)\n"}
+        private = ["tests/raft/README.md", "tests/raft/private/grades.csv", "tests/raft/oracle.h",
+                   "tests/raft/oracle.cc", "handout/pages/grades.csv", "handout/pages/private/key.md",
+                   "handout/pages/2C.md", "tests/raft/exam.cc", "tests/raft/play/2c-exam.play"]
+        later = ["handout/pages/2B/answers.md", "handout/pages/answers-lab2b.md", "handout/pages/for-2b.png"]
+        write_files(self.folder, given | dict.fromkeys(private + later, "void Check() { Step(); }\n"))
+        said = self.tool("course", self.folder, "--no-build", "--publish", "course.json")
+        published = parse_published((self.work / "course.json").read_bytes(), "it")
+        self.assertCountEqual(published.files, given)
+        self.assertEqual(published.files["handout/pages/notes.md"], "[a](a.txt) b c d\n")
+        self.assertIn("pa-hours.md now, because PA is not in [stages]", said)
+        for paths, stage in ((given, "2A"), (later, "2B"), (private, "always")):
+            for path in paths:
+                self.assertRegex(said, rf"\n{path} +{stage} ")
 
     def test_a_secret_stops_the_publication(self):
         line = next(line for line, place in solution_lines(self.load().labs).items()
@@ -102,13 +125,16 @@ class PublishedTest(CourseCase):
         text = publication_of(self.load()).text
         good = json.loads(text)
         for encoding in ("utf-8-sig", "utf-16"):
-            self.assertEqual(parse_published(text.replace("\n", "\r\n").encode(encoding), "it").fields, good)
+            self.assertEqual(parse_published(text.replace("\n", "\r\n").encode(encoding), "it").text, text)
         paths = ["../lab", "/tmp/a.cc", "tests/raft/../../lab.cc", "raft/raft.cc", "tests/raft/.a.cc",
                  "tests/raft/a]=].cc", "handout/pages/figures", "tests/raft/a.cc\n", f"tests/raft/{'a' * 300}.cc"]
         changes = [({"files": [{"path": path, "text": ""}]}, "files.path") for path in paths] + [
-            ({"schema": "raftlab-course-3"}, "has the format raftlab-course-3"), ({"stages": []}, "stages"),
+            ({"schema": "raftlab-course-9"}, "has the format raftlab-course-9"), ({"stages": []}, "stages"),
             ({"files": [{"path": f"tests/raft/{n}.h", "text": ""} for n in range(501)]}, "the limit is 500"),
             ({"files": [{"path": PUBLIC, "text": 1}]}, "files"), ({"skeleton": "none"}, "skeleton"),
+            ({"forum": ""}, "a field 'forum'"), ({"stages": [good["stages"][0] | {"week": 1}]}, "a field 'week'"),
+            ({"race_is_rule": 1}, "race_is_rule"), ({"markings": [{"assignment": "2A"}]}, "markings.stages"),
+            ({"grading": good["grading"] | {"seeds": 1 << 31}}, "grading.seeds"), ({"counting": None}, "counting"),
             ({"folder": "/home"}, "folder"), ({"points": [{"test": "A.B", "points": -1}]}, "points")]
         cases = [(json.dumps(good | change), part) for change, part in changes] + [
             ("[" * 100_000, "is not the course.json"), ("<html>", "a web page"), (text[:-9], "is not the course.json"),

@@ -78,7 +78,9 @@ def _found(pattern: str, *files: Path) -> list[str]:
 def _headers(root: Path) -> list[str]:
     given = [f"{lab.parent.name}/{name}" for lab in root.glob("*/lab.json") for name in json.loads(lab.read_text()).get("given", [])]
     installed = _found(r"^\w.*", root / "cmake/installed_headers.txt")
-    return [path for path in (*installed, *given) if path.endswith(".h") and (root / path).is_file()]
+    for_courses = [str(path.relative_to(root)) for path in root.glob("tests/*/*.h")
+                   if path.parent.name not in ("harness", "cluster")]  # these two are a part of the library
+    return [path for path in (*installed, *given, *for_courses) if path.endswith(".h") and (root / path).is_file()]
 
 
 def _cmake(root: Path, build: Path) -> Iterator[tuple[str, list[str]]]:

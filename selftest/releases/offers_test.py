@@ -19,6 +19,11 @@ class OffersTest(SampleCase):
 
     def test_each_header_that_the_manual_names_is_promised(self):
         named = re.findall(r"\b(?:sim|labrpc|labgob|linearizability|viewer|tests)/[\w/]+\.h\b", (ROOT / "docs/library.md").read_text())
+        examples = [path for pattern in ("README.md", "docs/*.md", "handout/pages/*.md", "tools/publish/templates/*")
+                    for path in ROOT.glob(pattern)]
+        included = [name for path in examples for name in re.findall(r'(?m)^ *#include "(.*)"', path.read_text())]
+        self.assertIn("tests/raft/cluster.h", included)
+        named += [name for name in included if (ROOT / name).exists()]
         listed = read_list()
         self.assertGreater(len(named), 10)
         self.assertEqual([path for path in named if f"header {path}" not in listed], [], "add these with offers.py --promise")

@@ -146,6 +146,15 @@ bool Register(const std::string& suite, const std::string& name, const Worth& wo
                .line = line,
                .body = body};
   std::vector<LabTest>& tests = AllTests();
+  // A course keeps a name that it had before Raftlab (handout/course/taken_names.py). Either of the
+  // two tests may register first.
+  const auto replaces = [](const LabTest& one, const LabTest& other) {
+    return one.about.name == other.about.name && other.about.stage != "own" &&
+           one.file.substr(one.file.rfind('/') + 1).starts_with("course-");
+  };
+  if (std::ranges::any_of(tests, [&](const LabTest& it) { return replaces(it, test); }))
+    return true;
+  std::erase_if(tests, [&](const LabTest& it) { return replaces(test, it); });
   tests.insert(std::ranges::upper_bound(tests, PlaceOf(test), {}, PlaceOf), std::move(test));
   return true;
 }

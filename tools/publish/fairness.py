@@ -14,7 +14,7 @@ from handout.course.entries import nearest
 from handout.course.linking import Archives, Linker
 from handout.course.load import load_course
 from handout.course.model import Course
-from handout.course.runs import Run, run_tests, try_scenarios
+from handout.course.runs import USUAL_SEEDS, Run, run_tests, try_scenarios
 from handout.course.site import locked_folder, make_site
 from handout.course.tests import Test
 from handout.files import SOURCE_SUFFIXES, Files, read_text, write_files
@@ -22,7 +22,6 @@ from handout.labs import Lab
 from handout.problem import FAILED, Problem, counted, say
 from tools.launcher.call import Call
 
-_USUAL_SEEDS = 20  # as in a grading
 _MOST_SEEDS = 10_000
 _DRAW = "RAFTLAB_DRAW"  # tests/harness/freedom.h
 
@@ -44,7 +43,7 @@ class Design:
 
 
 def try_designs(call: Call) -> int:
-    seeds = call.line.value("--seeds") if "--seeds" in call.line.values else str(_USUAL_SEEDS)
+    seeds = call.line.value("--seeds") if "--seeds" in call.line.values else str(USUAL_SEEDS)
     if not re.fullmatch("[0-9]{1,5}", seeds) or not 1 <= int(seeds) <= _MOST_SEEDS:
         raise Problem(f"--seeds {seeds}: give a whole number from 1 to {_MOST_SEEDS:,}.")
     course = load_course(Path(call.line.value("FOLDER")))

@@ -5,12 +5,13 @@ import os
 import sys
 from pathlib import Path
 
+from handout.course.audience import early_pages
 from handout.course.changes import report_changes
 from handout.course.entries import nearest
 from handout.course.load import check_stage, load_course
 from handout.course.model import Course
 from handout.labs import ROOT, load_labs, stages_of
-from handout.problem import FAILED, USAGE, Problem, exit_on_problem
+from handout.problem import FAILED, USAGE, Problem, exit_on_problem, say
 from handout.release import Order, release
 from tools.launcher.command_line import read_own
 from tools.practice.pages import pages_of
@@ -60,6 +61,8 @@ def check_with_course(order: Order, course: Course) -> None:
     if order.skeleton not in (None, course.skeleton):
         raise Problem(f"the course has the {course.skeleton} skeleton: change course.toml, or leave out --skeleton.")
     report_changes(course)
+    for warning in early_pages(course):
+        say(warning)
 
 
 def main() -> None:

@@ -1,0 +1,150 @@
+# Part of Raftlab, under the MIT License (see LICENSE).
+"""Decides who gets each file of a course, and from which stage on. Every output follows audience_of().
+
+A file is private unless it is a page, a public test, an example, part of a custom lab, or needed by one of these.
+"""
+
+import posixpath
+import re
+from dataclasses import dataclass
+
+from handout.course.folder import PAGES, is_secret
+from handout.course.model import Course
+from handout.course.scenarios import header_line, source_path
+from handout.course.tests import SUPPORT, without_comments
+from handout.files import CXX_SUFFIXES, Files
+from handout.labs import stages_of
+from handout.manual.links import without_markers
+from handout.marks import with_marked, without_marked
+
+_SECRET = "its path says hidden or private"
+_LINK = re.compile(r"""(?:\]\(|\]: +|\b(?:src|href)=)["'<]?([\w./+-]+)""")
+_IMAGE = re.compile(r"""(?:!\[[^\]]*\]\(|\bsrc=)["'<]?([\w./+-]+)""")
+_QUOTED_PATH = re.compile(r'["<]([\w./+-]+)[">]')  # in an #include, or the name of a data file
+_FUNCTION = r"(?<!return )(?<=[\w>*&] )[*&]?(?:\w+::)*(\w+)\([^;{]*?\)[\w ]*"  # after its return type
+# Both have the same three groups: a function, a variable and a class.
+_DECLARED = re.compile(rf"{_FUNCTION};|\bextern [^;(]*?(\w+)(?:\[\w*\])?;|\b(?:class|struct) (\w+)")
+_DEFINED = re.compile(rf"{_FUNCTION}\{{|(\w+)(?:\[\w*\])? = |\b(\w+)::~?\3\(")
+# Raftlab finds these by their location, so no test refers to them.
+_FOUND_BY_PLACE = re.compile(r"tests/[^/]*/(costs\.csv|play/[^/]*\.(play|cc)|(diagnosis|situations)/[^/]*\.cc)")
+
+
+@dataclass(frozen=True)
+class Audience:
+    stage: str  # the first stage whose students get the file; empty if students never do
+    reason: str
+    has_autograder: bool = True
+
+
+def audience_of(course: Course) -> dict[str, Audience]:
+    decided = {path: audience for path in course.files if (audience := _by_kind(course, path))}
+    # Earlier stages come first, so a shared file is released with the first file that needs it.
+    for stage in [*course.stages, ""]:
+        pending = [path for path, audience in decided.items() if audience.stage == stage and audience.has_autograder]
+        for user in pending:
+            required, optional = _needed_by(course, user, for_students=bool(stage))
+            for path in sorted((required | optional) & (course.files.keys() - decided.keys())):
+                first = _latest(course, [stage, *_words_of(path)]) if stage and path not in required else stage
+                decided[path] = Audience(first, f"needed by {posixpath.basename(user)}")
+                if first == stage:
+                    pending.append(path)
+    for path in course.files.keys() - decided.keys():
+        reason = _SECRET if is_secret(path) else "no page or public test needs it"
+        decided[path] = Audience("", reason, has_autograder=path.endswith(CXX_SUFFIXES))
+    return decided
+
+
+def given_files(course: Course, stages: list[str]) -> Files:
+    """Returns the course's files for students of these stages. The texts still have their marks."""
+    return {path: course.files[path] for path, audience in audience_of(course).items() if audience.stage in stages}
+
+
+def early_pages(course: Course) -> list[str]:
+    """Returns a warning for each released page that seems to be meant for a stage that the course leaves out."""
+    absent = [stage for stage in stages_of(course.labs) if stage not in course.stages]
+    return [f"WARNING: students get {path} now, because {stage} is not in [stages]. To withhold the page, move it to "
+            f"{PAGES}private/." for path in given_files(course, course.released) if path.endswith(".md")
+            for stage in absent if stage in _words_of(path)]
+
+
+def students_text(course: Course, path: str, text: str) -> str:
+    text = without_marked("LAB_STAFF", path, text)
+    text = (with_marked if course.skeleton == "guided" else without_marked)("LAB_GUIDE", path, text)
+    return without_markers(text) if path.endswith(".md") else text
+
+
+def stage_of_our_page(course: Course, path: str) -> str:
+    """Raftlab's pages and figures begin with their stage, as in 2B.md. Returns "" for one that all stages share."""
+    word = _words_of(posixpath.basename(path))[0]
+    return word if word in stages_of(course.labs) else ""
+
+
+def _by_kind(course: Course, path: str) -> Audience | None:
+    """Returns None for a file whose audience is that of the files that need it."""
+    def from_stage(stages: list[str], kind: str) -> Audience:
+        stage = _latest(course, stages)
+        return Audience(stage, kind if stage else "its stage is not in [stages]")
+
+    for lab in course.own_labs:
+        if lab.is_solution(path):
+            return Audience("", "your solution", has_autograder=False)
+        is_built = path.endswith((*CXX_SUFFIXES, "/lab.json", "/CMakeLists.txt", ".cmake"))
+        is_given = path in lab.given_files() or (is_built and posixpath.dirname(path) == lab.folder)
+        if is_given or (is_built and path.startswith(f"handout/skeletons/{lab.folder}/")):
+            return Audience(lab.stages[0], "part of your lab")
+    if tests := [test for test in course.declared if path in (test.path, source_path(test, course.replaced))]:
+        stages = [test.stage for test in tests]
+        return Audience("", "hidden test") if tests[0].hidden else from_stage(stages, "public test")
+    if is_secret(path):
+        return Audience("", _SECRET) if path.endswith(CXX_SUFFIXES) else None
+    if path.startswith(PAGES) and (course.root / path).exists():
+        return from_stage([stage_of_our_page(course, path) or course.stages[0]], "replaces ours")
+    if re.fullmatch(rf"{PAGES}(.*\.md|steps/\w\w\.json)", path):
+        return from_stage([course.stages[0], *_words_of(path)], "page")
+    if _FOUND_BY_PLACE.fullmatch(path):
+        lab = next(lab for lab in course.labs if lab.folder == path.split("/")[1])
+        words = [lab.stages[0], header_line("lab", course.files[path]).upper(), *_words_of(path)]
+        last = [stage for stage in lab.stages if stage in words][-1]  # it needs the code of that stage
+        return from_stage(words if last in course.stages else [],
+                          "example scenario" if path.endswith(".play") else "supports the lab's tests")
+    return None
+
+
+def _needed_by(course: Course, user: str, for_students: bool) -> tuple[set[str], set[str]]:
+    """Returns the paths that a page or source requires, and those that can wait for a later stage in their name."""
+    def resolved(names: list[str]) -> set[str]:
+        return {*names, *(posixpath.normpath(posixpath.join(posixpath.dirname(user), name)) for name in names)}
+
+    def allowed(paths: set[str]) -> set[str]:
+        return {path for path in paths if not (for_students and is_secret(path))}
+
+    if user.endswith((".png", ".svg", ".play")):
+        return set(), set()
+    text = students_text(course, user, course.files[user]) if for_students else course.files[user]
+    if user.endswith((".md", ".html")):
+        text = re.sub("<!--.*?-->", "", text, flags=re.DOTALL)
+        figures = {path for path in resolved(_IMAGE.findall(text)) if posixpath.dirname(path) == f"{PAGES}figures"}
+        return figures, allowed(resolved(_LINK.findall(text)))
+    names = _QUOTED_PATH.findall(without_comments(text))
+    sources = {path for path in course.files if SUPPORT.fullmatch(path) and _implements(course, path, user)}
+    # A test may compose the name of a data file. Only a subfolder counts, and never all of tests/LAB/.
+    folders = tuple(f"{path}/" for path in map(posixpath.normpath, names) if path.count("/") > 1)
+    return allowed(resolved(names) | sources), allowed({path for path in course.files if path.startswith(folders)})
+
+
+def _implements(course: Course, source: str, user: str) -> bool:
+    """steps.cc goes with steps.h. A source without such a header goes with a file that declares one of its names."""
+    header = source.removesuffix(".cc") + ".h"
+    if header in course.files:
+        return user == header
+    return not set(_DEFINED.findall(course.files[source])).isdisjoint(_DECLARED.findall(course.files[user]))
+
+
+def _words_of(path: str) -> list[str]:
+    """A stage with a digit needs no separator, as in lab2b.md or 2Banswers.md."""
+    joined = re.findall(r"(?<!\d)\d(?:[A-Z]|[a-z](?![a-z]))", path)
+    return [word.upper() for word in re.findall("[A-Za-z0-9]+", path) + joined]
+
+
+def _latest(course: Course, words: list[str]) -> str:
+    return next((stage for stage in reversed(course.stages) if stage in words), "")
