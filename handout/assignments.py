@@ -4,6 +4,7 @@
 from __future__ import annotations
 
 import re
+import unicodedata
 from collections.abc import Mapping
 from datetime import datetime, timedelta, timezone, tzinfo
 from typing import Any, NamedTuple
@@ -14,18 +15,39 @@ class Assignment(NamedTuple):
     stages: list[str]
     due: str  # as in "Thu 2026-10-08 23:59 CEST"; empty if there is no such date
     last_day: str
+    marking: str  # see marking_text()
 
     @property
-    def dates(self) -> str:
+    def terms(self) -> str:
+        """The dates never appear without the documents and the manually graded parts."""
         parts = [f"due {self.due}" if self.due else "", f"last day {self.last_day}" if self.last_day else ""]
-        return ", ".join(filter(None, parts)) or "no date"
+        dates = ", ".join(filter(None, parts)) or "no date"
+        return f"{dates}; {self.marking}" if self.marking else dates
+
+    @property
+    def summary(self) -> str:
+        return f"Assignment {self.name}: {self.terms}."
 
 
 def assignments_in(course: Mapping[str, Any]) -> list[Assignment]:
     """Returns those that the course states. Each other stage is an assignment alone, without a date."""
+    markings = {marking["assignment"]: marking_text(marking) for marking in course.get("markings", [])}
     return [Assignment(printable(entry["name"]), list(entry["stages"]), _time_of(entry["due"], entry["time_zone"]),
-                       _time_of(entry["last_day"], entry["time_zone"]))
+                       _time_of(entry["last_day"], entry["time_zone"]), markings.get(entry["name"], ""))
             for entry in course.get("grading", {}).get("assignments", [])]
+
+
+def marking_text(marking: Mapping[str, Any]) -> str:
+    """Returns words such as "tests 80, design 20 points; students hand in DESIGN.md"."""
+    points = [f"tests {100 - sum(part['points'] for part in marking['parts']):g}",
+              *(f"{part['name']} {part['points']:g}" for part in marking["parts"])]
+    documents = f"; students hand in {', '.join(marking['documents'])}" if marking["documents"] else ""
+    return printable(f"{', '.join(points)} points{documents}")
+
+
+def key_of(name: str) -> str:
+    """Names are compared without letter case, spaces and punctuation, as by KeyOf() in grading/tables/text.h."""
+    return "".join(letter for letter in unicodedata.normalize("NFKC", name).casefold() if letter.isalnum())
 
 
 def late_policy_in(course: Mapping[str, Any]) -> str:

@@ -23,7 +23,8 @@ CHOSEN_BUILD_JOBS = "RAFTLAB_CHOSEN_BUILD_JOBS"
 
 _SYSTEM = Path("/")
 # The files with a control group's limit and use of memory, and the prefix of its statistics: in version 2, and in 1.
-_MEMORY_FILES = (("memory.max", "memory.current", ""), ("memory.limit_in_bytes", "memory.usage_in_bytes", "total_"))
+_MEMORY_FILES = (("memory.max", "memory.current", ""), ("memory.high", "memory.current", ""),
+                 ("memory.limit_in_bytes", "memory.usage_in_bytes", "total_"))
 
 
 def compiler_jobs() -> int:

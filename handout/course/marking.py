@@ -4,6 +4,7 @@
 import re
 from dataclasses import asdict, dataclass, replace
 
+from handout.assignments import key_of, marking_text
 from handout.course.entries import Mistake, Table, nearest, text_in
 
 KEYS = ("documents", "parts")  # of an entry of [[assignments]]
@@ -39,10 +40,7 @@ class Marking:
 
     def summary(self) -> str:
         """Returns a line for `./lab course`, or nothing if there are neither parts nor documents."""
-        points = [f"tests {100 - sum(part.points for part in self.parts):g}",
-                  *(f"{part.name} {part.points:g}" for part in self.parts)]
-        documents = f"; students hand in {', '.join(self.documents)}" if self.documents else ""
-        return f"{self.assignment}: {', '.join(points)} points{documents}\n" if self.parts or documents else ""
+        return f"{self.assignment}: {marking_text(asdict(self))}\n" if self.parts or self.documents else ""
 
 
 def read_marking(entry: Table, assignment: str, stages: list[str]) -> Marking:
@@ -84,7 +82,7 @@ def _documents(entry: Table, assignment: str) -> list[str]:
 
 def _part(entry: Table, assignment: str) -> MarkedPart:
     name = text_in(entry, "name", "").strip()
-    if not _key_of(name) or re.search("[\0-\x1f\x7f]", name):
+    if not key_of(name) or re.search("[\0-\x1f\x7f]", name):
         raise Mistake(f'each part of {assignment} needs a name of one line, as in name = "design".')
     what = f"the part {name} of {assignment}"
     for key in entry:
@@ -104,7 +102,7 @@ def _part(entry: Table, assignment: str) -> MarkedPart:
 
 def _rubric_item(name: str, entry: object, part: str, most: float) -> RubricItem:
     what = f"the deduction {name} in {part}"
-    if not _DEDUCTION.fullmatch(name) or _key_of(name) == "none":
+    if not _DEDUCTION.fullmatch(name) or key_of(name) == "none":
         raise Mistake(f'{what} needs another name: one word that begins with a letter, and is not "none".')
     if not isinstance(entry, dict) or set(entry) != {"points", "text"} or not text_in(entry, "text", "").strip():
         raise Mistake(f"{what} needs its points and a sentence, as in {_RUBRIC_EXAMPLE}")
@@ -119,13 +117,8 @@ def _points(entry: Table, what: str, most: float) -> float:
     return float(points)
 
 
-def _key_of(name: str) -> str:
-    """A sheet compares names without letter case, spaces and punctuation."""
-    return "".join(letter for letter in name.casefold() if letter.isalnum())
-
-
 def _check_they_differ(names: list[str], what: str) -> None:
-    keys = [_key_of(name) for name in names]
+    keys = [key_of(name) for name in names]
     for name in names:
-        if keys.count(_key_of(name)) > 1:
+        if keys.count(key_of(name)) > 1:
             raise Mistake(f"two {what} are called {name}; rename one.")

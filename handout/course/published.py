@@ -4,10 +4,13 @@
 The file for students with the package (publish.py) has these fields more:
 
     raftlab         the version that has written it
+    published       the Unix time at which it was written, so that a folder can recognise an older file
     public_tests    the name and the points of each public test of the released stages, also of Raftlab's
     files           the course's pages and public tests: each has its `path`, and its `text` or its bytes in `base64`
 
-Such a file may come from the network, so all of it is checked before anything is written.
+Such a file may come from the network, so all of it is checked before anything is written. The shapes below must
+accept nothing that ReadCourse() in tools/runner/course.cc refuses, such as an unknown key.
+A new key needs a new schema, because 0.15.0 would store such a file and then fail to read it.
 """
 
 from __future__ import annotations
@@ -15,6 +18,7 @@ from __future__ import annotations
 import base64
 import json
 import re
+import time
 from pathlib import Path
 from typing import Any, NamedTuple
 
@@ -22,10 +26,11 @@ from handout.files import Files, plain_text, text_of
 from handout.problem import Problem
 
 PUBLISHED = "course.json"
-SCHEMA = "raftlab-course-2"
+_SCHEMA = "raftlab-course-3"
 TREE_SCHEMA = "raftlab-course-1"  # up to 0.14.0, also that of a published file
 MOST_BYTES = 16 << 20
 MOST_FILES = 500
+LOGIN_HINT = "If the file needs a login, download it in your browser, and name the download with --course."
 # Only the last part has a dot, and not at its beginning. So no path leaves its folder, and no file is another's folder.
 PLACE = re.compile(r"(?=.{,200}\Z)(tests/[a-z0-9]+|handout/pages)(/[\w+-]+)*/[\w+-][\w.+-]*\.\w+", re.ASCII)
 
@@ -33,13 +38,19 @@ _NUMBER = (int, float)
 _STAGE = re.compile("[0-9A-Z]{2}")
 _TEST = re.compile(r"\w+\.\w+", re.ASCII)
 _POINTS = [{"test": _TEST, "points": _NUMBER}]
-_SHAPE_OF_TREE = {"name": str, "skeleton": re.compile("guided|bare"), "stages": [{"name": _STAGE}]}
-_ASSIGNMENT = {"name": str, "stages": [_STAGE], "due": int, "last_day": int, "time_zone": str, "weight": _NUMBER}
-_SHAPE = _SHAPE_OF_TREE | {
-    "folder": re.compile(""), "points": _POINTS, "dropped": [_TEST],
+_ASSIGNMENT = {"name": str, "stages": [_STAGE], "due": int, "last_day": int, "time_zone": str, "weight": _NUMBER,
+               "is_of_course": bool}
+_PART = {"name": str, "points": _NUMBER, "rubric": [{"name": str, "points": _NUMBER, "text": str}]}
+_SHAPE_OF_TREE = {
+    "schema": str, "name": str, "skeleton": re.compile("guided|bare"), "folder": str,
     "stages": [{"name": _STAGE, "share": _NUMBER, "percent": _NUMBER, "hidden_points": _NUMBER}],
-    "grading": {"assignments": [_ASSIGNMENT], "late": [{"what": str, "value": _NUMBER}], "time_zone": str},
-    "raftlab": re.compile(r"[0-9.]{1,20}"), "public_tests": _POINTS, "files": [{"path": PLACE}]}
+    "points": _POINTS, "dropped": [_TEST], "counting?": str, "race_is_rule?": bool,
+    "grading?": {"assignments": [_ASSIGNMENT], "late": [{"what": str, "value": _NUMBER}], "time_zone": str,
+                 "seeds": range(1 << 31), "key": str},
+    "markings?": [{"assignment": str, "stages": [_STAGE], "documents": [str], "parts": [_PART]}]}
+_SHAPE = _SHAPE_OF_TREE | {"folder": re.compile(""), "raftlab": re.compile(r"[0-9.]{1,20}"), "public_tests": _POINTS,
+                           "files": [{"path": PLACE, "text?": str, "base64?": str}]}
+_SHAPES = {TREE_SCHEMA: _SHAPE_OF_TREE, "raftlab-course-2": _SHAPE, _SCHEMA: _SHAPE | {"published": _NUMBER}}
 
 
 class LaterFormat(Problem):
@@ -51,14 +62,19 @@ class Published(NamedTuple):
     skeleton: str
     stages: list[str]  # in the order of the term
     text: str  # the whole file
-    fields: dict[str, Any]  # all of the file, as JSON
+    fields: dict[str, Any]  # all of the file as JSON, except its time
     files: Files
+    time: float  # of its publication; 0 in the earlier formats
 
     @property
     def public_tests(self) -> dict[str, float]:
         """The points by test. Empty in the earlier format."""
-        listed = self.fields["public_tests"] if self.fields["schema"] == SCHEMA else []
-        return {entry["test"]: entry["points"] for entry in listed}
+        return {entry["test"]: entry["points"] for entry in self.fields.get("public_tests", [])}
+
+
+def stamp() -> dict[str, object]:
+    """Returns the fields that identify a file which is published now."""
+    return {"schema": _SCHEMA, "published": round(time.time(), 3)}
 
 
 def read_published(path: Path) -> Published:
@@ -79,20 +95,20 @@ def parse_published(data: bytes, origin: str) -> Published:
         fields = json.loads(text, parse_constant=int)  # int() refuses NaN and Infinity
         json.dumps(fields, ensure_ascii=False, allow_nan=False).encode()  # refuses 1e999, and half of a surrogate pair
         schema = fields["schema"]
-        if schema not in (SCHEMA, TREE_SCHEMA) and re.fullmatch(r"raftlab-course-\d{1,9}", schema):
-            raise LaterFormat(f"{origin} has the format {schema}, and this version of Raftlab reads {SCHEMA}; "
+        if schema not in _SHAPES and re.fullmatch(r"raftlab-course-\d{1,9}", schema):
+            raise LaterFormat(f"{origin} has the format {schema}, and this version of Raftlab reads {_SCHEMA}; "
                               "install the version that your course uses.")
-        optional = {key: _SHAPE[key] for key in ("dropped", "grading") if key in fields}
-        _check_shape(origin, "", fields, {SCHEMA: _SHAPE, TREE_SCHEMA: _SHAPE_OF_TREE | optional}[schema])
+        _check_shape(origin, "", fields, _SHAPES[schema])
         stages = [stage["name"] for stage in fields["stages"]]
         if not stages or len(set(stages)) < len(stages):
             raise _damaged(origin, "stages")
-        files = _files_in(origin, fields["files"]) if schema == SCHEMA else {}
+        files = _files_in(origin, fields.get("files", []))
     except (ValueError, KeyError, TypeError, RecursionError) as error:
-        hint = "It is a web page: give the address of the file itself." if text.lstrip().startswith("<") else \
-            f"An instructor writes it with `./lab course FOLDER --publish {PUBLISHED}`."
+        hint = f"An instructor writes it with `./lab course FOLDER --publish {PUBLISHED}`."
+        if text.lstrip().startswith("<"):
+            hint = f"It is a web page: give the address of the file itself. {LOGIN_HINT}"
         raise Problem(f"{origin} is not the {PUBLISHED} of a course. {hint}") from error
-    return Published(fields["name"], fields["skeleton"], stages, text, fields, files)
+    return Published(fields["name"], fields["skeleton"], stages, text, fields, files, fields.pop("published", 0))
 
 
 def _files_in(origin: str, entries: list[dict[str, Any]]) -> Files:
@@ -100,23 +116,33 @@ def _files_in(origin: str, entries: list[dict[str, Any]]) -> Files:
         raise Problem(f"{origin} has {len(entries):,} files, and the limit is {MOST_FILES}.")
     files = {entry["path"]: entry["text"] if "text" in entry else text_of(base64.b64decode(entry["base64"]))
              for entry in entries}
-    if len(files) < len(entries) or not all(isinstance(text, str) for text in files.values()):
+    if len(files) < len(entries):
         raise _damaged(origin, "files")
     return files
 
 
 def _check_shape(origin: str, field: str, value: Any, shape: Any) -> None:
-    """A shape is a type, a pattern, a list with the shape of all its items, or a dict with the shapes of some keys."""
+    """A shape is a type, a pattern, a range, a list with the shape of all items, or a dict with those of all keys.
+
+    A key that ends with "?" is optional.
+    """
     if isinstance(shape, dict) and isinstance(value, dict):
+        if unknown := value.keys() - {key.rstrip("?") for key in shape}:
+            raise Problem(f"{origin} has a field {min(unknown)[:40]!r}, which this version of Raftlab cannot read.")
         for key, inner in shape.items():
-            _check_shape(origin, f"{field}.{key}".lstrip("."), value.get(key), inner)
+            name = key.rstrip("?")
+            if name in value or name == key:
+                _check_shape(origin, f"{field}.{name}".lstrip("."), value.get(name), inner)
     elif isinstance(shape, list) and isinstance(value, list):
         for item in value:
             _check_shape(origin, field, item, shape[0])
     elif isinstance(shape, re.Pattern):
         if not isinstance(value, str) or not shape.fullmatch(value):
             raise _damaged(origin, field)
-    elif isinstance(shape, (dict, list)) or isinstance(value, bool) or not isinstance(value, shape):
+    elif isinstance(shape, range):
+        if type(value) is not int or value not in shape:
+            raise _damaged(origin, field)
+    elif isinstance(shape, (dict, list)) or isinstance(value, bool) != (shape is bool) or not isinstance(value, shape):
         raise _damaged(origin, field)
     elif not isinstance(value, str) and not 0 <= value < 1e11:  # also a date, in seconds
         raise _damaged(origin, field)

@@ -7,6 +7,7 @@ from dataclasses import dataclass
 from datetime import date, datetime, time, tzinfo
 from zoneinfo import ZoneInfo, available_timezones
 
+from handout.assignments import key_of
 from handout.course import marking
 from handout.course.entries import Mistake, Table, nearest, text_in
 
@@ -72,6 +73,9 @@ def _zone(name: str) -> tzinfo:
     try:
         return ZoneInfo(name)
     except (KeyError, ValueError, OSError) as error:
+        if len(name) <= 4 and name.isalpha():  # the zone with the most similar name is somewhere else
+            raise Mistake(f'there is no time zone {name!r}; write a name such as "America/Los_Angeles" or "UTC", '
+                          'or "Etc/GMT+12" for Anywhere on Earth.') from error
         known = available_timezones() or {"UTC"}
         raise Mistake(f"there is no time zone {name!r}; the nearest is {nearest(name[:100], known)}.") from error
 
@@ -92,7 +96,7 @@ def _assignment(entry: Table, shares: dict[str, float], zone: tzinfo | None) -> 
                           f"the nearest is {nearest(stage, shares)}.")
     stages = [stage for stage in shares if stage in named]
     name = text_in(entry, "name", "+".join(stages)).strip()
-    if not _key_of(name) or re.search("[\0-\x1f\x7f=]", name):
+    if not key_of(name) or re.search("[\0-\x1f\x7f=]", name):
         raise Mistake(f"the name of the assignment {'+'.join(stages)} needs a letter or a digit, "
                       'and one line without "=".')
     due, last_day = (_last_second(entry[key], f"{key} of {name}", zone) if key in entry else None
@@ -123,14 +127,9 @@ def _last_second(value: object, what: str, zone: tzinfo | None) -> datetime:
     return moment.replace(tzinfo=zone)
 
 
-def _key_of(name: str) -> str:
-    """Tables and options compare names without letter case, spaces and punctuation."""
-    return "".join(letter for letter in name.casefold() if letter.isalnum())
-
-
 def _check_they_differ(assignments: list[Assignment], shares: dict[str, float]) -> None:
     # The tables read "Lab 2A" as the stage 2A, so no other assignment may have such a name.
-    meanings = {_key_of(word + stage): [stage] for stage in shares for word in ("", "lab", "stage", "deadline")}
+    meanings = {key_of(word + stage): [stage] for stage in shares for word in ("", "lab", "stage", "deadline")}
     homes: dict[str, str] = {}
     for assignment in assignments:
         for stage in assignment.stages:
@@ -138,7 +137,7 @@ def _check_they_differ(assignments: list[Assignment], shares: dict[str, float]) 
                 raise Mistake(f"{stage} is in the assignments {homes[stage]} and {assignment.name}, "
                               "but a stage can be in only one.")
             homes[stage] = assignment.name
-        meant = meanings.setdefault(_key_of(assignment.name), assignment.stages)
+        meant = meanings.setdefault(key_of(assignment.name), assignment.stages)
         if meant != assignment.stages:
             raise Mistake(f"the name {assignment.name} stands for {'+'.join(meant)} already; "
                           f"give {'+'.join(assignment.stages)} another one.")

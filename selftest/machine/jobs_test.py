@@ -35,6 +35,9 @@ class JobsTest(unittest.TestCase):
         files = {f"sys/fs/cgroup/user/{name}": f"{text}\n" for name, text in group.items()}
         self.assertEqual(self.jobs(VERSION_2 | files), 4)
 
+    def test_a_limit_that_only_throttles_counts_too(self):
+        self.assertEqual(self.jobs(VERSION_2 | {"sys/fs/cgroup/user/memory.high": f"{3 * GIB}\n"}), 2)
+
     def test_a_container_of_version_1(self):
         group = {"limit_in_bytes": 4 * GIB, "usage_in_bytes": 2 * GIB, "stat": f"total_inactive_file {GIB}"}
         files = {f"sys/fs/cgroup/memory/memory.{name}": f"{text}\n" for name, text in group.items()}

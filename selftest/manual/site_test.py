@@ -171,11 +171,13 @@ class StartPage(Case):
     def test_a_released_stage_without_an_archive_begins_with_the_package(self):
         write_files(self.work / "course", {"handout-2A.tar.gz": "", "course.toml": (
             'name = "C"\ntime_zone = "UTC"\n[stages]\n2A = 50\n2B = 50\n'
-            '[[assignments]]\nname = "<Raft>"\nstages = ["2A", "2B"]\ndue = 2027-10-01\n')})
+            '[[assignments]]\nname = "<Raft>"\nstages = ["2A", "2B"]\ndue = 2027-10-01\n'
+            'documents = ["DESIGN.md"]\nparts = [{ name = "<design>", points = 20 }]\n')})
         files = site_of_course(self.work / "course").files
         self.assertIn("downloads/course.json", files)
         self.assertRegex(files["README.md"], r"\| \[2B\].*`raftlab next 2B` \|")
-        self.assertIn("| &lt;Raft&gt; | 2A, 2B | Fri 2027-10-01 23:59 UTC |", files["README.md"])
+        self.assertIn("| &lt;Raft&gt; | 2A, 2B | Fri 2027-10-01 23:59 UTC | "
+                      "tests 80, &lt;design&gt; 20 points; students hand in DESIGN.md |", files["README.md"])
 
 
 class Project(Case):

@@ -23,6 +23,8 @@ dropped = ["Kv1A.PutAndGet"]
 name = "Lab 1"
 stages = ["1A", "1B"]
 due = {due}
+documents = ["DESIGN.md"]
+parts = [{{ name = "design", points = 20 }}]
 """
 
 
@@ -43,12 +45,16 @@ class CourseInFolder(InstalledCase):
     def test_a_folder_takes_the_corrections_of_its_course(self) -> None:
         server = self.serve(self.publish())
         folder = self.start("1A", "--course", server.address)
-        self.raftlab(folder, "status", says="Lab 1  1A+1B  due Fri 2027-10-01 23:59 CEST")
+        terms = "due Fri 2027-10-01 23:59 CEST; tests 80, design 20 points; students hand in DESIGN.md"
+        self.raftlab(folder, "status", says=f"Lab 1  1A+1B  {terms}")
         self.raftlab(folder, "read", "weeks")
         self.assertIn("does not use `Kv1A.PutAndGet`", (folder / "given/handout/pages/1A.md").read_text())
         self.raftlab(folder, "submit", "lab one", code=2, says="The assignments are: Lab 1.")
         self.assertEqual(len(server.requests), 1)
         self.raftlab(folder, "next", code=2, says="1A is the last stage that your course has released.")
+
+        self.publish()
+        self.assertNotIn("Your course has changed", self.raftlab(folder, "next", "1A", says=terms))
 
         corrected = 'LAB_TEST(Kv1A, Corrected, 4, "Ours") {}\n'
         self.publish(due="2027-10-02", files={TEST: corrected, "handout/pages/1A.md": "# Ours\n"})
@@ -72,20 +78,24 @@ class CourseInFolder(InstalledCase):
         before = contents_of(folder)
         good = json.loads((self.publish(due="2027-10-02") / "course.json").read_text())
         outside = good | {"files": [{"path": "kvserver/server.cc", "text": ""}]}
-        write_files(course, {"outside.json": json.dumps(outside)})
+        write_files(course, {"outside.json": json.dumps(outside), "older.json": json.dumps(good | {"published": 1})})
         unsafe = server.address.replace("127.0.0.1", "localhost")  # the same server, but not by the one allowed name
         for words, part in ((["next", "1B"], "has not released a stage 1B"),
                             (["next", "--from", "nowhere", "1A"], "not a folder"),
                             (["next", "--course", f"{server.top}/outside.json"], "is damaged"),
+                            (["upgrade", "--course", f"{server.top}/older.json"], "is older"),
                             (["next", "--course", f"{server.top}/missing.json"], "status 404"),
                             (["upgrade", "--course", f"{server.top}/"], "a web page"),
                             (["upgrade", "--course", unsafe], "no https address"),
                             (["upgrade", "--course", f"{server.top}/redirect/{unsafe}"], "no https address")):
             self.raftlab(folder, *words, code=2, says=part)
             self.assertEqual(contents_of(folder), before, words)
-        write_files(course, {"course.json": json.dumps(good | {"schema": "raftlab-course-3"})})
-        self.raftlab(folder, "upgrade", says="has the format raftlab-course-3")
-        self.assertEqual(contents_of(folder), before)
+        for change, part in (({"schema": "raftlab-course-9"}, "has the format raftlab-course-9"),
+                             ({"files": [{"path": TEST, "text": "LAB_TEST(Kv1A, Ours, many,"}]}, "a plain number"),
+                             ({"forum": ""}, "a field 'forum'"), ({"published": 1}, "is older")):
+            write_files(course, {"course.json": json.dumps(good | change)})
+            self.raftlab(folder, "upgrade", says=part)
+            self.assertEqual(contents_of(folder), before)
 
         write_files(self.work / "taken", {"course.json": "Mine."})
         self.raftlab(self.work, "start", "1A", "taken", "--course", self.publish(), code=2)

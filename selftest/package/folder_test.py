@@ -138,14 +138,16 @@ class FolderTest(course_in_folder.CourseInFolder):
         self.raftlab(folder, "test", code=2, says="is damaged")
 
     def test_a_course_gives_the_order_and_the_skeleton(self):
-        course = {"schema": "raftlab-course-1", "name": "Ours", "skeleton": "bare", "stages": [{"name": "2A"}]}
+        course = {"schema": "raftlab-course-1", "name": "Ours", "skeleton": "bare", "folder": "", "points": [],
+                  "dropped": [], "stages": [{"name": "2A", "share": 100, "percent": 100, "hidden_points": 0}]}
         (self.work / "course.json").write_text(json.dumps(course))
         self.raftlab(self.work, "start", "1A", "other", "--course", "course.json", code=2, says="its stages are 2A")
         folder = self.start("2A", "--course", "course.json")
         self.assertNotIn("RunElectionTimer", (folder / "raft/raft.h").read_text())
         self.assertNotIn("RunElectionTimer", (folder / "given/handout/pages/2A.md").read_text())
         self.raftlab(folder, "next", code=2, says="--course NEW_FILE")
-        (self.work / "course.json").write_text(json.dumps(course | {"stages": [{"name": "2A"}, {"name": "PA"}]}))
+        course["stages"].append(course["stages"][0] | {"name": "PA"})
+        (self.work / "course.json").write_text(json.dumps(course))
         self.raftlab(folder, "next", "--course", "../course.json", says="The current stage is PA")
 
     def test_a_stage_that_the_folder_lacks_is_named(self):

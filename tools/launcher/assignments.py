@@ -7,7 +7,7 @@ import json
 import re
 from typing import NamedTuple
 
-from handout.assignments import Assignment, assignments_in, late_policy_in
+from handout.assignments import Assignment, assignments_in, key_of, late_policy_in
 from handout.files import plain_text
 from handout.problem import Problem, say
 from tools.launcher.command_line import CommandLine, hint_of_nearest, parse
@@ -35,7 +35,7 @@ def schedule_of(workspace: Workspace) -> Schedule:
 
 def schedule_text(schedule: Schedule) -> str:
     """Returns a line for each assignment, and one for the late policy."""
-    rows = [(assignment.name, "+".join(assignment.stages), assignment.dates) for assignment in schedule.assignments]
+    rows = [(assignment.name, "+".join(assignment.stages), assignment.terms) for assignment in schedule.assignments]
     widths = [max(len(cell) for cell in column) for column in zip(*rows)]
     lines = ["  " + "  ".join(map(str.ljust, row, widths)).rstrip() + "\n" for row in rows]
     late = f"Late work: {schedule.late_policy}.\n" if schedule.late_policy else ""
@@ -48,7 +48,7 @@ def with_stages_of_assignment(workspace: Workspace, line: CommandLine) -> Comman
     named = [assignment for assignment in schedule.assignments if key_of(assignment.name) == key_of(word)]
     around = [assignment for assignment in schedule.assignments if word.upper() in assignment.stages]
     for assignment in named or around:
-        print(f"Assignment {assignment.name}: {assignment.dates}.", flush=True)
+        print(assignment.summary, flush=True)
     if around:
         if len(around[0].stages) > 1:
             say(f"this is only {word.upper()}. To hand in {'+'.join(around[0].stages)}, type "
@@ -72,11 +72,6 @@ def _with_stages(workspace: Workspace, line: CommandLine, assignment: Assignment
     out = line.value("--out") or f"handin-{_file_name_of(assignment)}.zip"
     flags = [name for name in line.values if name.startswith("--") and not line.values[name]]
     return parse(line.row, ["+".join(stages), f"--out={out}", *flags])
-
-
-def key_of(name: str) -> str:
-    """As in the course's tables, letter case, spaces and punctuation do not count."""
-    return "".join(letter for letter in name.casefold() if letter.isalnum())
 
 
 def _file_name_of(assignment: Assignment) -> str:

@@ -7,8 +7,8 @@ from collections.abc import Iterable
 from pathlib import Path
 from typing import TYPE_CHECKING
 
+from handout.assignments import key_of
 from handout.problem import Problem
-from tools.launcher.assignments import key_of
 from tools.launcher.command_line import CommandLine, parse
 from tools.launcher.grades_folder import planned_stages, stored_stages
 from tools.launcher.workspace import Workspace

@@ -50,8 +50,10 @@ absl::StatusOr<Course> ReadCourse(const std::string& root) {
   if (!text.ok()) return text.status();
   absl::StatusOr<nlohmann::json> json = labgob::OpenDocument("raftlab-course-1", *text);
   // A published file has some fields more, for the launcher (handout/course/published.py).
-  if (!json.ok()) json = labgob::OpenDocument("raftlab-course-2", *text);
-  for (const char* key : {"raftlab", "public_tests", "files"}) {
+  for (const char* schema : {"raftlab-course-2", "raftlab-course-3"}) {
+    if (!json.ok()) json = labgob::OpenDocument(schema, *text);
+  }
+  for (const char* key : {"raftlab", "published", "public_tests", "files"}) {
     if (json.ok()) json->erase(key);
   }
   if (json.ok()) json->emplace("grading", labgob::ToJson(CourseGrading()));

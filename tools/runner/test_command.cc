@@ -9,6 +9,7 @@
 #include <unistd.h>
 
 #include "absl/strings/str_cat.h"
+#include "absl/strings/str_join.h"
 #include "runner/assertion_check.h"
 #include "runner/commands.h"
 #include "runner/coverage/comparison.h"
@@ -26,11 +27,30 @@
 #include "runner/results/terminal.h"
 #include "runner/solution/home_build.h"
 #include "runner/steps.h"
+#include "runner/system/plain_text.h"
 #include "runner/system/process.h"
 #include "sim/world/wrap.h"
 
 namespace grading {
 namespace {
+
+// Names the manually graded parts and the documents of the assignments that were tested.
+std::string MarkingsText(const Course& course, const ScoreSheet& sheet) {
+  std::string text;
+  for (const Marking& marking : course.markings) {
+    const bool is_tested = std::ranges::any_of(sheet.stages, [&](const StageScore& it) {
+      return std::ranges::count(marking.stages, it.stage.name) > 0;
+    });
+    if (!is_tested) continue;
+    std::vector<std::string> items = marking.documents;
+    for (const MarkedPart& part : marking.parts) {
+      items.push_back(absl::StrCat(part.name, " (", part.points, " of its 100 points)"));
+    }
+    absl::StrAppend(&text, "Not tested here, but part of ", marking.assignment, ": ",
+                    absl::StrJoin(items, ", "), "\n");
+  }
+  return PlainText(text);
+}
 
 constexpr char kDefaultSeeds[] = "10";
 constexpr char kFloodText[] =
@@ -288,6 +308,7 @@ std::optional<int> RunAndReport(const CampaignOptions& options, const Site& site
     Print(CostsText(results, *costs));
     Print(PointsText(catalog->stages, catalog->tests, results, hidden, campaign->countings));
   }
+  Print(MarkingsText(catalog->course, sheet));
   const std::vector<Stage> whole = WholeStages(*catalog, *campaign, results);
   Print(is_unfinished ? StepText(*missing) : NextCommandText(site, whole, results));
   Remember(site, *campaign, results, shown, sheet, whole, digests);

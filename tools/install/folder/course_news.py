@@ -12,7 +12,8 @@ from tools.install.folder.record import RAFTLAB, installed_version
 
 _MOST_LINES = 30
 # The fields whose changes get sentences of their own, or mean nothing to a student.
-_EXPLAINED = {"schema", "raftlab", "folder", "name", "stages", "grading", "points", "dropped", "public_tests", "files"}
+_EXPLAINED = {"schema", "raftlab", "folder", "name", "stages", "grading", "points", "dropped", "public_tests", "files",
+              "markings"}
 
 
 def news_between(old: Followed | None, new: Followed | None) -> str:
@@ -58,14 +59,14 @@ def _of_settings(old: Published, new: Published) -> Iterator[str]:
 def _of_assignments(old: Published, new: Published) -> Iterator[str]:
     def by_name(course: Published) -> dict[str, tuple[str, Any]]:
         stored = course.fields.get("grading", {}).get("assignments", [])
-        return {shown.name: (shown.dates, entry) for shown, entry in zip(assignments_in(course.fields), stored)}
+        return {shown.name: (shown.terms, entry) for shown, entry in zip(assignments_in(course.fields), stored)}
 
     before, after = by_name(old), by_name(new)
-    for name, (dates, entry) in after.items():
+    for name, (terms, entry) in after.items():
         if name not in before:
-            yield f"Assignment {name} is new: {dates}."
-        elif dates != before[name][0]:
-            yield f"Assignment {name}: now {dates}; before, {before[name][0]}."
+            yield f"Assignment {name} is new: {terms}."
+        elif terms != before[name][0]:
+            yield f"Assignment {name}: now {terms}; before, {before[name][0]}."
         elif entry != before[name][1]:
             yield f"Assignment {name} has changed."
     yield from (f"Assignment {name} is gone." for name in before if name not in after)

@@ -10,6 +10,7 @@ from pathlib import Path
 from typing import NamedTuple
 
 from handout.course.published import MOST_BYTES, PUBLISHED, LaterFormat, Published, parse_published, read_published
+from handout.course.tests import declared_tests
 from handout.files import Files, plain_text, sha256_of, write_files, write_whole
 from handout.problem import Problem, say
 from tools.install.folder.record import RAFTLAB, Record
@@ -34,12 +35,17 @@ def is_address(word: str) -> bool:
 
 def fetch(word: str) -> Followed:
     """`word` is an address, a course.json, or a folder with that file."""
-    if not is_address(word):
-        stays = (os.path.isfile(word) or os.path.isdir(word)) and not word.startswith(("/dev/", "/proc/"))
-        return Followed(read_published(Path(word)), os.path.abspath(word) if stays and word.isprintable() else "")
-    from tools.install.folder.download import download  # its libraries take long to load
+    if is_address(word):
+        from tools.install.folder.download import download  # its libraries take long to load
 
-    return Followed(parse_published(download(word, MOST_BYTES), word), word)
+        course, source = parse_published(download(word, MOST_BYTES), word), word
+    else:
+        stays = (os.path.isfile(word) or os.path.isdir(word)) and not word.startswith(("/dev/", "/proc/"))
+        course, source = read_published(Path(word)), os.path.abspath(word) if stays and word.isprintable() else ""
+    for path in course.files:
+        if re.fullmatch(r"tests/\w+/[^/]*_test\.cc", path):
+            declared_tests(path, course.files)  # raises now what the folder's view would raise in every command
+    return Followed(course, source)
 
 
 def stored_in(folder: Path) -> Followed | None:
@@ -61,9 +67,11 @@ def old_and_new(folder: Path, record: Record, named: Followed | None) -> tuple[F
         old, damage = None, problem
     source = old.source if old else source
     if named:
+        if old and named.course.name == old.course.name:
+            _refuse_older(named, old)
         is_own_copy = named.source in ("", str(folder), str(folder / PUBLISHED))
         return old, named._replace(source=source) if is_own_copy else named
-    new = _fetch_again(source, record) if source else None
+    new = _fetch_again(source, record, old) if source else None
     if damage and not new:
         raise Problem(f"{damage.args[0]} `{RAFTLAB} upgrade --course FILE` replaces it.")
     return old, new or old
@@ -95,15 +103,23 @@ def write_course(folder: Path, files: Files) -> None:
     write_files(folder, files)
 
 
-def _fetch_again(source: str, record: Record) -> Followed | None:
+def _fetch_again(source: str, record: Record, old: Followed | None) -> Followed | None:
     try:
         new = fetch(source)
+        _refuse_older(new, old)
         if record.stage not in new.course.stages:
             raise Problem(f"{source} does not have your stage {record.stage}, so it may be another course.")
     except Problem as problem:
         say(f"{problem.args[0]} Going on with the course as this folder has it, which may be outdated.")
         return None
     return new
+
+
+def _refuse_older(new: Followed, old: Followed | None) -> None:
+    """A web cache may serve an earlier file after a later one."""
+    if old and new.course.time < old.course.time:
+        raise Problem(f"{new.source or 'that file'} is older than this folder's {PUBLISHED}; "
+                      "to use it anyway, copy it over that file.")
 
 
 def _source_of(folder: Path) -> tuple[str, str]:

@@ -10,6 +10,7 @@ from email.message import Message
 from typing import IO, NoReturn
 
 from handout.assignments import printable
+from handout.course.published import LOGIN_HINT
 from handout.problem import Problem
 
 _LOOPBACK = "127.0.0.1"
@@ -18,7 +19,7 @@ _MOST_SECONDS = 120  # for the whole file
 
 
 def download(address: str, most_bytes: int) -> bytes:
-    """Returns at most one byte more than `most_bytes`. Raises a Problem with one sentence."""
+    """Returns at most one byte more than `most_bytes`. Raises a Problem with the cause."""
     has_proxy = _check_address(address) != _LOOPBACK
     opener = urllib.request.build_opener(_Redirects, urllib.request.ProxyHandler(None if has_proxy else {}))
     request = urllib.request.Request(urllib.parse.quote(address, safe="%/:?#[]@!$&'()*+,;="),
@@ -33,7 +34,9 @@ def download(address: str, most_bytes: int) -> bytes:
                 raise OSError("the connection has ended before the file")
             return data
     except urllib.error.HTTPError as error:
-        raise Problem(f"cannot fetch {address}: the server answers with the status {error.code}.") from error
+        # A login that needs a cookie ends as a loop of redirects.
+        hint = f" {LOGIN_HINT}" if error.code in (302, 303, 401, 403) else ""
+        raise Problem(f"cannot fetch {address}: the server answers with the status {error.code}.{hint}") from error
     except (OSError, ValueError, http.client.HTTPException) as error:
         cause = error.reason if isinstance(error, urllib.error.URLError) else error
         why = getattr(cause, "strerror", None) or str(cause)

@@ -18,7 +18,7 @@ from tools.install.folder.course_source import Followed, is_address, old_and_new
 from tools.install.folder.electives import note_on_electives
 from tools.install.folder.record import CLONE, RAFTLAB, RECORD, Record, check_version, installed_version, read_record
 from tools.install.folder.view import COURSE, HERE, refresh, view_of
-from handout.assignments import printable
+from handout.assignments import assignments_in, printable
 from handout.course.published import Published
 from handout.cut import skeleton_of
 from handout.files import MANIFEST, Files, read_text, write_files
@@ -77,7 +77,7 @@ def start(stage: str, folder: Path, skeleton: str | None, followed: Followed | N
         print(f"{stage} needs the stages of lab {lab.name} before it, so you write those first. "
               "--from copies them from an earlier folder.")
     if course:
-        print(_about_course(course), end="")
+        print(_about_course(course) + _about_assignment(stage, course), end="")
     print(f"\n  cd {shlex.quote(str(folder))}\n{_first_steps(stage)}")
 
 
@@ -100,7 +100,7 @@ def add_next(folder: Path, stage: str | None, named: Followed | None, earlier: P
         return
     print(f"The current stage is {stage}. " + (f"It has added code to {', '.join(changed)}." if changed else
                                                "None of your files has changed."))
-    print(f"\n{_first_steps(stage)}")
+    print(f"{_about_assignment(stage, course)}\n{_first_steps(stage)}")
 
 
 def upgrade(folder: Path, named: Followed | None) -> None:
@@ -147,7 +147,13 @@ def _add_stage(stage: str, folder: Path, view: Path, record: Record, course: Pub
 def _about_course(course: Published) -> str:
     pages = [Path(path).stem for path in course.files if re.fullmatch(r"handout/pages/[^/]*\.md", path)]
     hint = f" `{RAFTLAB} read PAGE` opens its pages: {' '.join(pages[:_MOST_NAMES])}." if pages else ""
+    if any(path.startswith("tests/") for path in course.files):
+        hint += "\nThe course's own tests are code that runs on your machine, so follow only a course that you trust."
     return f"It follows the course {printable(course.name)}.{hint}\n{advice_on(course)}"
+
+
+def _about_assignment(stage: str, course: Published | None) -> str:
+    return "".join(f"{it.summary}\n" for it in assignments_in(course.fields if course else {}) if stage in it.stages)
 
 
 def _rename_image(folder: Path, old: str, new: str) -> bool:
