@@ -129,7 +129,14 @@ def _needed_by(course: Course, user: str, for_students: bool) -> tuple[set[str],
     sources = {path for path in course.files if SUPPORT.fullmatch(path) and _implements(course, path, user)}
     # A test may compose the name of a data file. Only a subfolder counts, and never all of tests/LAB/.
     folders = tuple(f"{path}/" for path in map(posixpath.normpath, names) if path.count("/") > 1)
-    return allowed(resolved(names) | sources), allowed({path for path in course.files if path.startswith(folders)})
+    data = {path for path in course.files if path.startswith(folders) and not _is_for_hidden_test(course, path, text)}
+    return allowed(resolved(names) | sources), allowed(data)
+
+
+def _is_for_hidden_test(course: Course, path: str, source: str) -> bool:
+    """Whether hidden code names this data file, while `source` names only its folder."""
+    name = f'{posixpath.basename(path)}"'
+    return name not in source and any(name in text for other, text in course.files.items() if is_secret(other))
 
 
 def _implements(course: Course, source: str, user: str) -> bool:

@@ -88,6 +88,8 @@ class PublishedTest(CourseCase):
         private = ["tests/raft/README.md", "tests/raft/private/grades.csv", "tests/raft/oracle.h",
                    "tests/raft/oracle.cc", "handout/pages/grades.csv", "handout/pages/private/key.md",
                    "handout/pages/2C.md", "tests/raft/exam.cc", "tests/raft/play/2c-exam.play"]
+        self.write("tests/raft/hidden_steps.h", 'auto exam = Read("tests/raft/data/exam.txt");\n')
+        private.append("tests/raft/data/exam.txt")
         later = ["handout/pages/2B/answers.md", "handout/pages/answers-lab2b.md", "handout/pages/for-2b.png"]
         write_files(self.folder, given | dict.fromkeys(private + later, "void Check() { Step(); }\n"))
         said = self.tool("course", self.folder, "--no-build", "--publish", "course.json")
