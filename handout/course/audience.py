@@ -128,7 +128,7 @@ def _needed_by(course: Course, user: str, for_students: bool) -> tuple[set[str],
     names = _QUOTED_PATH.findall(without_comments(text))
     sources = {path for path in course.files if SUPPORT.fullmatch(path) and _implements(course, path, user)}
     # A test may compose the name of a data file. Only a subfolder counts, and never all of tests/LAB/.
-    folders = tuple(f"{path}/" for path in map(posixpath.normpath, names) if path.count("/") > 1)
+    folders = tuple(f"{folder}/" for name in names if (folder := posixpath.normpath(name)).count("/") > 1)
     data = {path for path in course.files if path.startswith(folders) and not _is_for_hidden_test(course, path, text)}
     return allowed(resolved(names) | sources), allowed(data)
 
