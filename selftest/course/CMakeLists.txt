@@ -3,10 +3,11 @@ set(python ${CMAKE_COMMAND} -E env PYTHONPATH=${PROJECT_SOURCE_DIR} RAFTLAB=${to
     HANDOUT_WORK=${PROJECT_BINARY_DIR}/handout-test LAB_NO_PRACTICE=1 python3 -B)
 set(here ${CMAKE_CURRENT_SOURCE_DIR})
 raftlab_check(course_folder ABOUT handout/course handout/pages ${graded_tests} COMMAND ${python} ${here}/folder_test.py)
-raftlab_check(course_published ABOUT handout/course handout/pages docs/planning.md tests/raft
+raftlab_check(course_published ABOUT handout/course handout/pages docs/planning.md tests/raft tools/publish
               COMMAND ${python} ${here}/published_test.py)
 if(TARGET raftlab_student_package)  # only that build has the archives
   raftlab_check(course_scenario ABOUT handout/course tests/play tests/raft/play tests/raft/variants
+                      tests/harness grading/export_command.cc
                 COMMAND ${python} ${here}/linked_test.py Everyday)
   raftlab_check(course_linked LONG COMMAND ${python} ${here}/linked_test.py Long)
 endif()
@@ -19,4 +20,17 @@ if(LAB_SOLUTION)
   raftlab_check(course_own_lab LONG COMMAND ${python} ${here}/own_lab_test.py)
   # They share the folder of the other releases, and so its compiler cache.
   set_tests_properties(course_handouts course_own_lab PROPERTIES RESOURCE_LOCK release_test)
+endif()
+if(LAB_SOLUTION AND TARGET raftlab_student_package)
+  # The sample course: what its outputs contain, and whether they work for their receivers.
+  raftlab_check(course_outputs ABOUT handout/course handout/site handout/tree.py handout/autograder.py tools/publish
+                      grading/reports releases/samples/course-all-features.tar.xz
+                NEEDS mkdocs COMMAND ${python} ${here}/outputs_test.py Everyday)
+  raftlab_check(course_outputs_long LONG COMMAND ${python} ${here}/outputs_test.py Long)
+  set(receiver COMMAND ${python} ${here}/receivers_test.py)
+  raftlab_check(course_used_handout LONG ${receiver} Handout)
+  raftlab_check(course_used_autograder LONG NEEDS unzip setpriv ${receiver} Autograder)
+  raftlab_check(course_used_folder LONG ${receiver} Folder)
+  set_tests_properties(course_outputs course_outputs_long course_used_handout course_used_autograder course_used_folder
+                       PROPERTIES RESOURCE_LOCK release_test)
 endif()
