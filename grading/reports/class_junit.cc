@@ -6,6 +6,7 @@
 #include "grading/reports/grade_view.h"
 #include "grading/reports/gradebook.h"
 #include "grading/reports/lost_points.h"
+#include "grading/reports/marks_view.h"
 #include "runner/results/junit_file.h"
 #include "runner/system/plain_text.h"
 
@@ -51,7 +52,7 @@ void AddGrade(const Grade& grade, JunitFile* file) {
   for (const StageScore& stage : grade.sheet.stages) {
     for (const TestView& test : TestsOf(grade, stage)) AddTest(suite, grade, test);
   }
-  std::string points = LostPointsText(grade);
+  std::string points = LostPointsText(grade) + CutText(MarksText(grade), kMostText);
   for (const std::string& stage : StagesThatAre(Standing::kMissing, grade)) {
     absl::StrAppend(&points, stage, ": missing\n");
   }

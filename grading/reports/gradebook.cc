@@ -174,13 +174,20 @@ std::vector<Summand> SummandsOfTotal(const Grade& grade) {
 Grade WithMarksInStages(Grade grade) {
   for (const AssignmentCell& cell : grade.cells) {
     const MarkedWork* const work = WorkOf(grade, cell.assignment);
-    if (work == nullptr || std::ranges::none_of(work->marks, &HandMark::is_marked)) continue;
+    if (work == nullptr || work->marks.empty()) continue;
     for (StageScore& stage : grade.sheet.stages) {
       if (stage.possible == 0 ||
           std::ranges::count(cell.parts, stage.stage.name, &CellPart::stage) == 0)
         continue;
-      const double points = WithMarks(stage.points, work).points;
-      stage.changes.push_back({"with the marks of " + cell.assignment, points - stage.points});
+      // A platform takes the score for the whole grade, so it gets only the points earned so far.
+      const auto [percent, share] = WithMarks(stage.points, work);
+      const double points = percent * share;
+      std::string why = "with the marks of " + cell.assignment;
+      for (const HandMark& mark : work->marks) {
+        if (mark.is_marked) continue;
+        why += "; " + mark.part + " (" + Number(mark.possible) + " points) is not marked yet";
+      }
+      stage.changes.push_back({why, points - stage.points});
       stage.points = points;
     }
   }

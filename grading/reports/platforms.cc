@@ -59,7 +59,7 @@ std::string ConductText(const Grade& grade) {
 }
 
 // The part about the submission as a whole: its state, the findings, the build and the points.
-std::string Summary(const Grade& grade) {
+std::string Summary(const Grade& grade, const std::string& points) {
   std::string text;
   const std::string status = OutcomeOf(grade);
   if (status != "graded") absl::StrAppend(&text, "Status: ", status, ".\n");
@@ -73,8 +73,7 @@ std::string Summary(const Grade& grade) {
                     CutText(PlainText(finding.text), kMostFindingText), "\n");
   }
   if (!grade.build.ok) absl::StrAppend(&text, "\n", BuildText(grade, kMostBuildOutput));
-  return text + LostPointsText(grade) + CutText(MarksText(grade), kMostBuildOutput) +
-         ConductText(grade);
+  return text + points + CutText(MarksText(grade), kMostBuildOutput) + ConductText(grade);
 }
 
 std::string TestText(const TestView& test, size_t most) {
@@ -133,6 +132,43 @@ double SumOfMedians(const Grade& grade, Number Run::*field) {
   return sum;
 }
 
+// The share of the total that does not wait for a mark, from 0 to 1.
+double MarkedShare(const Grade& grade) {
+  double marked = 0, all = 0;
+  for (const AssignmentCell& cell : grade.cells) {
+    marked += SummandOf(cell, WorkOf(grade, cell.assignment)).weight;
+    all += SummandOf(cell, nullptr).weight;
+  }
+  return all > 0 ? marked / all : 1;
+}
+
+// The marks and the missing documents of the stage's assignment, for a format without a summary.
+std::string MarksOfStage(const Grade& grade, const StageScore& stage) {
+  const auto work = std::ranges::find(grade.marked, stage.stage.name, &MarkedWork::stage);
+  return work == grade.marked.end() ? "" : CutText(MarksText(*work), kMostOfAGithubTest);
+}
+
+// The reasons for lost points that reveal nothing about withheld tests. A deduction or a late penalty
+// is a percentage of the stage's total, so it appears without its amount.
+std::string PublicLossesText(const Grade& grade, const StageScore& stage,
+                             const GradescopeOptions& options) {
+  std::string text = stage.stage.name + ": the total is withheld with the hidden tests.\n";
+  for (const TestView& test : TestsOf(grade, stage)) {
+    const TestScore& it = *test.score;
+    if (it.hidden || options.not_public.contains(it.test) || it.points >= it.weight) continue;
+    absl::StrAppend(&text, "  ", it.test, " (", test.verdict, "): ", Number(it.points - it.weight),
+                    "\n");
+  }
+  for (const Cause& cause : FindCauses(grade.results)) {  // these lack the runs of hidden tests
+    if (options.not_public.contains(cause.first().test)) continue;
+    if (std::ranges::count(stage.deductions, cause.key, &Deduction::cause) == 0) continue;
+    absl::StrAppend(&text, "  a deduction for ", cause.name(), "\n");
+  }
+  const std::string lateness = LatenessOf(grade, stage.stage.name);
+  if (!lateness.empty()) absl::StrAppend(&text, "  ", lateness, "\n");
+  return PlainText(text);
+}
+
 Json GradescopeTest(const TestView& test, const StageScore& stage, const std::string& number,
                     const GradescopeOptions& options) {
   Json json = {{"name", TitleOf(*test.score)}, {"number", number}};
@@ -177,6 +213,9 @@ Json GithubStage(const Grade& grade, const StageScore& stage) {
   for (const Change& change : ChangesOf(stage)) {
     tests.push_back(GithubTest(PlainText(change.why), "pass", change.points, "", ""));
   }
+  if (const std::string marks = MarksOfStage(grade, stage); !marks.empty()) {
+    tests.push_back(GithubTest(marks, "pass", 0, "", ""));
+  }
   double sum = 0;
   for (const Json& test : tests) sum += test["score"].get<double>();
   if (sum < 0) tests.push_back(GithubTest("a stage has at least 0 points", "pass", -sum, "", ""));
@@ -197,18 +236,28 @@ bool IsGradescopeVisibility(const std::string& visibility) {
 std::string GradescopeResults(const Grade& whole, const GradescopeOptions& options) {
   const Grade grade = WithMarksInStages(ForStudents(whole));
   Json tests = Json::array();
+  std::string visible_points;
   for (size_t i = 0; i < grade.sheet.stages.size(); ++i) {
     const StageScore& stage = grade.sheet.stages[i];
     const std::vector<TestView> views = TestsOf(grade, stage);
+    std::optional<size_t> withheld;
     for (size_t k = 0; k < views.size(); ++k) {
       tests.push_back(GradescopeTest(views[k], stage, absl::StrCat(i + 1, ".", k + 1), options));
+      if (tests.back()["visibility"] != "visible") withheld = tests.size() - 1;
+    }
+    // The stage's total would reveal the points of a withheld test, so it appears with that test.
+    if (withheld) {
+      tests[*withheld]["output"].get_ref<std::string&>() += LostPointsText(grade, stage);
+      visible_points += PublicLossesText(grade, stage, options);
+    } else {
+      visible_points += LostPointsText(grade, stage);
     }
   }
   Json json = Json::object();
   if (const auto score = SumOfStages(grade)) json["score"] = *score;
   json.update(
       {{"execution_time", grade.results.real_seconds},
-       {"output", Summary(grade)},
+       {"output", Summary(grade, visible_points)},
        {"output_format", "text"},
        {"test_output_format", "text"},
        {"test_name_format", "text"},
@@ -216,7 +265,15 @@ std::string GradescopeResults(const Grade& whole, const GradescopeOptions& optio
        {"stdout_visibility", "hidden"},
        {"extra_data", {{"digest", grade.digest}, {"framework", PlainText(grade.framework)}}},
        {"tests", tests}});
-  if (options.leaderboard && HasEveryPoint(grade)) {
+  // A place on the leaderboard must not reveal the result of a withheld test.
+  const auto is_withheld = [](const Json& test) { return test["visibility"] != "visible"; };
+  const auto looks_passed = [&](const Json& test) {
+    return is_withheld(test) || test.value("status", "") == "passed";
+  };
+  const bool is_ranked = std::ranges::any_of(tests, is_withheld)
+                             ? std::ranges::all_of(tests, looks_passed)
+                             : HasEveryPoint(grade);
+  if (options.leaderboard && is_ranked) {
     json["leaderboard"] = {
         {{"name", "RPCs"}, {"value", SumOfMedians(grade, &Run::rpcs)}, {"order", "asc"}},
         {{"name", "bytes"}, {"value", SumOfMedians(grade, &Run::bytes)}, {"order", "asc"}}};
@@ -259,10 +316,10 @@ absl::StatusOr<std::string> Classroom50Result(const Grade& whole, std::string_vi
     if (stage.possible == 0) continue;
     const int64_t score = std::llround(std::min(100.0, stage.points));
     sum += score;
-    tests.push_back({{"test-name", absl::StrCat(stage.stage.name, ": ", stage.stage.title)},
-                     {"passed", score == 100},
-                     {"score", score},
-                     {"max-score", 100}});
+    std::string name = absl::StrCat(stage.stage.name, ": ", stage.stage.title);
+    if (const std::string marks = MarksOfStage(grade, stage); !marks.empty()) name += "\n" + marks;
+    tests.push_back(
+        {{"test-name", name}, {"passed", score == 100}, {"score", score}, {"max-score", 100}});
   }
   json.update({{"score", sum}, {"max-score", 100 * tests.size()}, {"tests", tests}});
   return Dump(json, 1) + "\n";
@@ -270,7 +327,7 @@ absl::StatusOr<std::string> Classroom50Result(const Grade& whole, std::string_vi
 
 std::string AutolabOutput(const Grade& whole) {
   const Grade grade = WithMarksInStages(ForStudents(whole));
-  std::string text = Summary(grade);
+  std::string text = Summary(grade, LostPointsText(grade));
   Json scores = Json::object();
   Json board = Json::array();
   Json checks = {{"_presentation", "semantic"}, {"stages", {"Build"}}};
@@ -311,11 +368,11 @@ std::string PrairieLearnResults(const Grade& whole) {
   }
   const std::optional<double> total = TotalPercent(grade);
   Json json = {{"gradable", grade.build.ok && total.has_value()},
-               {"score", std::min(1.0, total.value_or(0) / 100)},
+               {"score", std::min(1.0, MarkedShare(grade) * total.value_or(0) / 100)},
                {"message", OutcomeOf(grade)},
-               {"output", Summary(grade)},
+               {"output", Summary(grade, LostPointsText(grade))},
                {"tests", tests}};
-  if (!grade.build.ok) json["format_errors"] = Json::array({Summary(grade)});
+  if (!grade.build.ok) json["format_errors"] = Json::array({json["output"]});
   return Dump(json, 1) + "\n";
 }
 

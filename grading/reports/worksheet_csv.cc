@@ -1,5 +1,6 @@
 // Part of Raftlab, under the MIT License (see LICENSE).
 
+#include <algorithm>
 #include <map>
 #include <optional>
 
@@ -29,6 +30,12 @@ absl::StatusOr<std::string> MoodleWorksheet(const ClassGrades& grades, const std
     if (grade.in_roster && !grade.student.id.empty()) by_id[grade.student.id] = &grade;
   }
   RemarkOnIncompleteCells(grades, subject, remarks);
+  for (const Assignment& whole : grades.assignments) {
+    if (whole.stages == subject.stages || std::ranges::count(whole.stages, subject.name) == 0)
+      continue;
+    remarks->push_back(absl::StrCat("The worksheet has only the tests of ", subject.name,
+                                    ". For the whole assignment, use --stage '", whole.name, "'."));
+  }
   std::string text = CsvHeader(table->titles);
   for (const TableRow& row : table->rows) {
     const auto found = by_id.find(row[ids]);

@@ -58,7 +58,8 @@ TEST(LostPointsTest, TheReasonsOfEachExportAddUp) {
     };
     for (const std::string& feedback :
          {Feedback(grade, "2B"), AutolabOutput(grade), GradeJunit(grade),
-          output(GradescopeResults(grade, {})), output(PrairieLearnResults(grade))}) {
+          output(GradescopeResults(grade, {.visibility = "visible"})),
+          output(PrairieLearnResults(grade))}) {
       EXPECT_EQ(Number(PointsByHand(feedback, stage)), Number(stage.points)) << feedback;
     }
     EXPECT_NEAR(PointsAtGithub(grade), stage.points, 1e-6);

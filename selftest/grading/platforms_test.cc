@@ -7,11 +7,13 @@
 #include <gmock/gmock.h>
 #include <gtest/gtest.h>
 
+#include "absl/strings/escaping.h"
 #include "absl/strings/str_cat.h"
 #include "absl/strings/str_split.h"
 #include "grading/reports/class_junit.h"
 #include "grading/reports/grade_json.h"
 #include "labgob/json.h"
+#include "runner/results/causes.h"
 #include "runner/system/plain_text.h"
 #include "selftest/grading/some_class.h"
 #include "selftest/runner/golden.h"
@@ -74,6 +76,61 @@ TEST(GradescopeTest, TheScoreIsThatOfTheTestsAfterTheDeductions) {
       << "what could not be run is open, and nothing else counts for more";
 }
 
+TEST(GradescopeTest, TheTotalOfAStageIsAsHiddenAsItsTests) {
+  Grade grade = GradeOf("partial");
+  TestScore& test = grade.sheet.stages[1].tests.back();
+  const auto shows_total = [&](const GradescopeOptions& options) {
+    const std::string output = Json::parse(GradescopeResults(grade, options))["output"];
+    return testing::Value(output, testing::ContainsRegex("2B: [0-9.]+ of 100"));
+  };
+  EXPECT_TRUE(shows_total({}));
+  EXPECT_FALSE(shows_total({.not_public = {test.test}}));
+  test.hidden = true;
+  EXPECT_TRUE(shows_total({.visibility = "visible"}));
+  for (const char* when : {"hidden", "after_due_date", "after_published"}) {
+    EXPECT_FALSE(shows_total({.visibility = when})) << when;
+  }
+}
+
+TEST(GradescopeTest, TheLossesInPublicTestsStayVisible) {
+  Grade grade = GradeOf("safety-capped");
+  StageScore& stage = grade.sheet.stages[1];
+  stage.tests.push_back({.test = "Raft2B.Public", .weight = 7});
+  stage.tests.push_back({.test = "Raft2B.Secret", .weight = 5, .hidden = true});
+  const Cause cause = FindCauses(grade.results).at(0);
+  stage.deductions = {{cause.key, "takes 10% of 61.23", 6.123}};
+  const std::string output = Json::parse(GradescopeResults(grade, {}))["output"];
+  EXPECT_THAT(output, testing::ContainsRegex("Raft2B.Public .*: -7\n"));
+  EXPECT_THAT(output, HasSubstr("a deduction for " + cause.name()));
+  EXPECT_THAT(output, Not(testing::ContainsRegex("61\\.23|6\\.12|hidden tests of")));
+}
+
+TEST(PlatformsTest, TheTestsAreNotTheWholeGradeWhileAPartIsUnmarked) {
+  Grade grade = GradeOf("perfect");
+  grade.cells = {{.assignment = "Raft"}};
+  for (const char* stage : {"2A", "2B"}) {
+    grade.cells[0].parts.push_back({.stage = stage, .weight = 50, .standing = Standing::kPoints});
+  }
+  grade.marked = {{.assignment = "Raft",
+                   .stage = "2B",
+                   .documents = {{.file = {.name = "DESIGN.md"}}},
+                   .marks = {{.part = "design", .possible = 20}}}};
+  const std::string classroom = *Classroom50Result(grade, R"({"classroom":"","submission":""})");
+  const std::string outputs = GithubClassroomOutputs(grade);
+  std::string github;
+  ASSERT_TRUE(absl::Base64Unescape(outputs.substr(outputs.find("stage2B=") + 8), &github));
+  for (const std::string& text : {GradescopeResults(grade, {}), PrairieLearnResults(grade),
+                                  AutolabOutput(grade), GradeJunit(grade), classroom, github}) {
+    EXPECT_THAT(text, HasSubstr("design: not marked yet"));
+    EXPECT_THAT(text, HasSubstr("DESIGN.md is missing"));
+  }
+  EXPECT_EQ(Json::parse(GradescopeResults(grade, {}))["score"], 160);
+  EXPECT_EQ(Json::parse(classroom)["score"], 160);
+  EXPECT_DOUBLE_EQ(Json::parse(PrairieLearnResults(grade))["score"], 0.8);
+  EXPECT_THAT(AutolabOutput(grade), HasSubstr(R"({"2A":80.0,"2B":80.0})"));
+  EXPECT_THAT(github, HasSubstr(R"("score":-20.0)"));
+}
+
 TEST(GradescopeTest, NothingGradedIsNoZero) {
   Grade grade = GradeOf("framework-fault");
   for (StageScore& stage : grade.sheet.stages) {
@@ -92,6 +149,10 @@ TEST(GradescopeTest, TheLeaderboardIsForEveryPoint) {
   EXPECT_EQ(perfect["leaderboard"][0],
             Json({{"name", "RPCs"}, {"value", 4 * 1234.0}, {"order", "asc"}}));
   EXPECT_FALSE(Json::parse(GradescopeResults(GradeOf("partial"), options)).contains("leaderboard"));
+  Grade grade = GradeOf("perfect");
+  grade.sheet.stages[1].tests.push_back({.test = "Raft2B.Failed", .weight = 5, .hidden = true});
+  EXPECT_TRUE(Json::parse(GradescopeResults(grade, options)).contains("leaderboard"))
+      << "a missing entry would reveal the withheld result";
 }
 
 TEST(AutolabTest, Golden) {

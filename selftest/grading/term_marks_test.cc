@@ -114,6 +114,10 @@ TEST_F(MarksTest, ARosterWithColumnsOfStagesGetsOneForTheMarks) {
   Sheet("ada,2B,design,10,,,\nada,2A+2B,style,5,,,\n");
   EXPECT_THAT(ForCanvas(),
               AllOf(HasSubstr("Vote,Lab 2A (1),Lab 2B (2)"), EndsWith(",47,100,0\r\n")));
+  Write("sheet.csv", "Identifier,Grade,Maximum Grade\nP 1,,20\n");
+  Remarks remarks;
+  ASSERT_TRUE(MoodleWorksheet(Class(), folder_ / "sheet.csv", LoneStage("2B"), &remarks).ok());
+  EXPECT_THAT(remarks, Contains(HasSubstr("only the tests of 2B")));
 }
 
 TEST_F(MarksTest, ANewPriceReachesEverybody) {
