@@ -37,7 +37,10 @@ inline Action WithCourseOption(Arguments& line, PrepareSubcommand prepare) {
   std::optional<std::string> folder;
   line.Read("--course", &folder);
   if (folder == "") line.Refuse("--course: it is empty");
-  const CourseRequest request = {.folder = folder.value_or(""), .grades = GradesFolderOf(line)};
+  // An export goes on even if the course's tests are broken.
+  const CourseRequest request = {.folder = folder.value_or(""),
+                                 .grades = GradesFolderOf(line),
+                                 .needs_programs = line.command() != "export"};
   return [request, action = prepare(line)](const Site& site) {
     return RunInCourse(request, site, action);
   };

@@ -121,19 +121,6 @@ Action PrepareMutants(Arguments& line) {
   return [options](const Site& site) { return MutantsCommand(options, site); };
 }
 
-// Like WithCourseOption(), but an export goes on even if the course's tests are broken.
-Action WithCourse(Arguments& line, PrepareSubcommand prepare) {
-  if (line.command() != "export") return WithCourseOption(line, prepare);
-  std::optional<std::string> folder;
-  line.Read("--course", &folder);
-  if (folder == "") line.Refuse("--course: it is empty");
-  const CourseRequest request = {
-      .folder = folder.value_or(""), .grades = GradesFolderOf(line), .needs_programs = false};
-  return [request, action = prepare(line)](const Site& site) {
-    return RunInCourse(request, site, action);
-  };
-}
-
 }  // namespace
 }  // namespace grading
 
@@ -150,5 +137,5 @@ int main(int argc, char** argv) {
                       {"course", PrepareCourse},
                       {"mutants", PrepareMutants},
                       {"lend-judge", PrepareLendJudge}});
-  return RunTool(argc, argv, subcommands, WithCourse);
+  return RunTool(argc, argv, subcommands, WithCourseOption);
 }
