@@ -99,6 +99,7 @@ class Long(Outputs):
 
     def test_the_other_reports(self):
         self.grade()
+        write_files(self.work / "class/ada", {"result.json": json.dumps({"classroom": "cs", "submission": "submit/1"})})
         reports = {platform: self.export(platform) for platform in ("html", "classroom50", "autolab", "prairielearn")}
         reports["github"] = text_of(base64.b64decode(self.export("github").removeprefix("stage2A=")))
         reports["mail"] = self.mail_to("ada")
