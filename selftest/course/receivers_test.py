@@ -11,7 +11,6 @@ import zipfile
 from sample_course import DOCUMENT, PART, PUBLIC_TESTS, SampleCourse, copy_without_own_lab, read_folder, solution
 
 from handout.files import read_text, write_files
-from handout.labs import ROOT
 from selftest.handout.repository import REPOSITORY, WORK
 
 AUTOGRADER = WORK / "autograder"
@@ -80,7 +79,6 @@ class Autograder(Receiver):
 
         path = AUTOGRADER / "results/results.json"
         print(log, read_text(path))
-        self.expect(0, sys.executable, ROOT / "grading/gradescope/check_results.py", path, "True")
         self.assert_nothing_private({path.name: read_text(path)})
         results = json.loads(read_text(path))
         self.assertEqual(results["stdout_visibility"], "hidden")  # the log may name hidden tests
@@ -89,6 +87,7 @@ class Autograder(Receiver):
         [hidden] = [test for test in results["tests"] if "hidden" in test["name"].lower()]
         self.assertEqual(hidden["visibility"], "after_due_date")
         self.assertTrue(0 < hidden["score"] < hidden["max_score"], hidden)  # one passes, and two fail
+        self.assertTrue(0 < results["score"] <= 0.8 * sum(test["score"] for test in results["tests"]))  # 20 by hand
         self.assert_mentions(results["output"], DOCUMENT, PART)
         self.assertNotRegex(results["output"], r"hidden.*-\d|\d of 100 points")
 
