@@ -144,24 +144,57 @@ std::optional<std::string> FindHastyAttempt(JobCluster& cluster, Task task) {
       shown::Time(attempts[1]->began), absl::FormatDuration(kTimeout));
 }
 
+// The only worker crashes in each task of this kind, and restarts at once. That soon uses up any backup
+// attempts. Returns true if the worker then has to wait for a task, and gets one in the end.
+bool ReassignsAfterWaiting(JobCluster& cluster, Task::Kind kind) {
+  constexpr sim::NodeId kWorker = 1;
+  constexpr int kMostCrashes = 10;
+  constexpr absl::Duration kTaskTime = absl::Milliseconds(100);
+  constexpr absl::Duration kShortestWait = absl::Milliseconds(250);
+  const Workload workload(cluster.world(), {.shortest = kTaskTime, .longest = kTaskTime});
+  cluster.Begin(workload, /*workers=*/1);
+  const auto& attempts = cluster.job().attempts;
+  const auto await = [&](const std::function<bool()>& condition) {
+    const absl::Time end =
+        sim::Now() + workload.shape().timeout + mapreduce_rules::kTakeOver.time();
+    cluster.Await([&] { return condition() || sim::Now() > end; });
+    return condition();
+  };
+  absl::Duration first_wait;  // a worker may pause before any request, which is not a timeout
+  for (int crashes = 0; crashes < kMostCrashes; ++crashes) {
+    const absl::Time booted = sim::Now();
+    const size_t before = attempts.size();
+    if (!await([&] { return attempts.size() > before; })) return false;
+    const absl::Duration waited = sim::Now() - booted;
+    if (crashes == 0) first_wait = waited;
+    if (waited >= first_wait + kShortestWait) return true;
+    if (!await([&] { return attempts.back().task.kind == kind; })) return false;
+    cluster.Crash(kWorker);
+    cluster.StartWorker(kWorker);
+  }
+  return false;
+}
+
 // A coordinator that gives a running task to any idle worker survives each crash without a timeout.
-// If only one kind of task lacks its timeout, that is a single mistake.
+// Backup tasks, a short timeout, or a timeout for only one kind of task are ordinary mistakes.
 void CheckWaitsForTimeouts(JobCluster& cluster) {
   std::vector<std::string> hasty;
-  for (const Task task : {Task{Task::kMap, 1}, Task{Task::kReduce, 1}}) {
-    const std::optional<std::string> attempt = FindHastyAttempt(cluster, task);
-    sim::CountOccasion(mapreduce_rules::kReassignsTasks, /*is_done=*/!attempt.has_value());
+  bool has_timeout = false;
+  for (const Task::Kind kind : {Task::kMap, Task::kReduce}) {
+    const std::optional<std::string> attempt = FindHastyAttempt(cluster, {kind, 1});
     if (attempt.has_value()) hasty.push_back(*attempt);
+    if (!has_timeout) has_timeout = !attempt.has_value() || ReassignsAfterWaiting(cluster, kind);
   }
-  if (hasty.size() == 1) cluster.Fail(mapreduce_rules::kKeepWork, hasty.back());
+  sim::CountOccasion(mapreduce_rules::kReassignsTasks, /*is_done=*/has_timeout);
   if (hasty.empty()) return;
+  if (has_timeout) cluster.Fail(mapreduce_rules::kKeepWork, hasty.back());
   cluster.Fail(mapreduce_rules::kReassignsTasks, "the test has seen no timeout. " + hasty.back());
 }
 
 LAB_TEST(JobMB, SlowTasks, 4, "A slow task is not given away before its timeout") {
-  sim::Enforce(mapreduce_rules::kKeepWork);
   JobCluster cluster(world, {.workers = 2, .checks_final_files = true});
   CheckWaitsForTimeouts(cluster);
+  sim::Enforce(mapreduce_rules::kKeepWork);  // earlier, it would end the run before the count
   // The maps together take longer than the timeout, and one worker waits for the last one.
   const absl::Duration time = absl::Milliseconds(5100);
   cluster.Begin(Workload(

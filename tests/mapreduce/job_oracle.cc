@@ -190,8 +190,10 @@ void CheckRepetition(const JobState& job, const Attempt& attempt, const std::str
   for (const Attempt* earlier : job.AttemptsAt(attempt.task)) {
     if (job.machines[earlier->worker].has_failed || !earlier->arguments.contains(argument))
       continue;
+    // kKeepWork includes kOnce. Stage MB uses only the former, so that a repetition costs once.
+    const bool is_about_faults = job.HasFault() || sim::IsOfThisStage(mapreduce_rules::kKeepWork);
     BreakUnlessExcused(
-        job.HasFault() ? mapreduce_rules::kKeepWork : mapreduce_rules::kOnce,
+        is_about_faults ? mapreduce_rules::kKeepWork : mapreduce_rules::kOnce,
         absl::StrFormat("n%d runs %s again, although n%d has begun it at %s and has had no fault",
                         attempt.worker, attempt.task.Name(), earlier->worker,
                         shown::Time(earlier->began)),

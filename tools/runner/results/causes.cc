@@ -76,7 +76,9 @@ std::vector<Cause> FindCauses(const std::vector<TestResult>& tests, bool by_plac
       if (!IsFailure(run.verdict)) continue;
       AddToCause(test, run, by_place, &causes).stalled += IsLeftOut(run.LastVerdict()) ? 1 : 0;
       for (const Run& later : run.behind) {
-        if (IsFailure(later.verdict)) AddToCause(test, later, by_place, &causes);
+        if (!IsFailure(later.verdict)) continue;
+        Cause::In& in = AddToCause(test, later, by_place, &causes);
+        if (CauseOf(later, by_place) == CauseOf(run, by_place)) --in.runs;  // still the same run
       }
     }
   }
