@@ -64,10 +64,9 @@ LAB_TEST(Kv1A, ManyClients, 10, "Of several Puts with one version, one writes") 
   service.Put(0, "first", service.NewText(), 0);
   const bool takes_old = service.Put(1, "first", service.NewText(), 0) == Outcome::kOk;
   const bool takes_future = service.Put(2, "first", service.NewText(), 7) == Outcome::kOk;
-  for (const bool is_taken : {takes_old, takes_future}) {
-    sim::CountOccasion(kvserver_rules::kChecksVersions, /*is_done=*/!is_taken);
-  }
-  if (takes_old && takes_future) {
+  const bool checks_versions = !takes_old || !takes_future;
+  sim::CountOccasion(kvserver_rules::kChecksVersions, /*is_done=*/checks_versions);
+  if (!checks_versions) {
     service.Fail(kvserver_rules::kChecksVersions,
                  "the test has seen no check of versions. After a key's first Put, a Put with "
                  "version 0 and a Put with version 7 both returned kOk");

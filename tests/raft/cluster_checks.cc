@@ -25,6 +25,25 @@ constexpr int64_t kEntriesOfSeveralSnapshots = 3 * raft_rules::kLogSize.count(1)
 
 constexpr int kMostStuckCommands = 20;  // in a row, on a reliable network
 
+// Waits for one step of the slowest applier that page 2B allows. Returns the time of the wait if a server
+// has spent it on a backlog of committed entries before `index`, and zero otherwise. The test's own
+// commands have caused that backlog, so this time does not count against the servers.
+absl::Duration WaitForAppliers(const Servers& servers, const ApplyOracle& applies,
+                               const MessageOracles& messages, int64_t index) {
+  constexpr absl::Duration kStep = absl::Milliseconds(20);
+  PerServer<int64_t> before(servers);
+  for (sim::NodeId node = servers.first; node < servers.end(); ++node) {
+    before[node] = applies.last_applied(node);
+  }
+  sim::SleepFor(kStep);
+  for (sim::NodeId node = servers.first; node < servers.end(); ++node) {
+    const int64_t applied = applies.last_applied(node);
+    if (applied <= before[node] || applied >= index) continue;
+    if (applied < messages.StandingOf(node, /*seen=*/0).most_commit.value_or(0)) return kStep;
+  }
+  return absl::ZeroDuration();
+}
+
 }  // namespace
 
 int Cluster::AwaitOneLeader() {
@@ -136,7 +155,8 @@ int64_t Cluster::AwaitAgreement(const std::string& command, const Agreement& agr
   const absl::Time began = sim::Now();
   std::vector<int64_t> indices;  // that Start() returned
   absl::Duration limit = raft_rules::kAgreement.time();
-  while (sim::Now() - began < limit) {
+  absl::Duration spent_on_backlog;
+  while (sim::Now() - began < limit + spent_on_backlog) {
     const int64_t saves_before = saves_;
     const std::optional<raft::StartReply> accepted = StartAnywhere(command);
     if (!accepted.has_value()) {
@@ -147,8 +167,8 @@ int64_t Cluster::AwaitAgreement(const std::string& command, const Agreement& agr
       continue;
     }
     indices.push_back(accepted->index);
-    const absl::Time started = sim::Now();
-    while (sim::Now() - started < raft_rules::kAgreement.time(1)) {
+    absl::Time end = sim::Now() + raft_rules::kAgreement.time(1);
+    while (sim::Now() < end) {
       std::string applied;
       if (CountApplied(accepted->index, &applied) >= agreement.expected && applied == command) {
         if (size() > 1) sim::CountOccasion(raft_rules::kSendsEntries, /*is_done=*/has_sent_entry_);
@@ -156,7 +176,10 @@ int64_t Cluster::AwaitAgreement(const std::string& command, const Agreement& agr
         if (indices.size() == 1) stuck_commands_ = 0;
         return accepted->index;
       }
-      SleepMillis(20);
+      const absl::Duration excused =
+          WaitForAppliers(servers_, applies_, messages_, accepted->index);
+      end += excused;
+      spent_on_backlog += excused;
     }
     // If every command needs a retry, the run must end by this rule, and not by its length.
     const bool is_stuck = network().reliable() && last_committed() < accepted->index;
@@ -335,11 +358,26 @@ void Cluster::AwaitSavedSnapshot() {
 void Cluster::CheckCompacts(int64_t max_raft_state) {
   const int64_t most = raft_rules::kServiceCompacts.count() * max_raft_state;
   if (AwaitCompaction([&] { return LogSize() <= most; })) return;
+  std::vector<int> too_large;
+  std::vector<int> compacted;
+  for (int server = 0; server < size(); ++server) {
+    const bool is_too_large = std::ssize(world().disk(NodeOf(server)).state) > most;
+    (is_too_large ? too_large : compacted).push_back(server);
+  }
+  std::string message = absl::StrFormat(
+      "the log is not compacted on %s, where Raft has saved up to %d bytes. With a limit of %d, "
+      "the log must be compacted to at most %d within %s",
+      NamesOf(too_large), LogSize(), max_raft_state, most, raft_rules::kServiceCompacts.Shown(1));
+  const std::optional<sim::NodeId> leader = Health().leader;
+  if (leader.has_value() && std::ranges::count(compacted, *leader - NodeOf(0)) > 0) {
+    absl::StrAppendFormat(&message,
+                          ". The leader n%d is within that size, so only followers exceed it: "
+                          "every server must make its own snapshots",
+                          *leader);
+  }
   FailUnlessExcused(
       HasSavedSnapshot() ? raft_rules::kServiceCompacts : raft_rules::kServiceSnapshots,
-      absl::StrFormat("a server's Raft has saved %d bytes. With a limit of %d, the log must be "
-                      "compacted to at most %d within %s",
-                      LogSize(), max_raft_state, most, raft_rules::kServiceCompacts.Shown(1)));
+      std::move(message));
 }
 
 }  // namespace tests

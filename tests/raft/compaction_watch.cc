@@ -2,6 +2,8 @@
 
 #include "tests/raft/compaction_watch.h"
 
+#include <algorithm>
+
 #include "absl/time/time.h"
 #include "sim/world/occasions.h"
 #include "tests/oracles/rules.h"
@@ -27,10 +29,27 @@ void CompactionWatch::Applied(int server, sim::Nanos now) {
   if (stretch.entries++ == 0) stretch.began = now;
   if (stretch.entries < kFewestEntries) return;
   if (absl::Nanoseconds(now - stretch.began) < kShortestStretch) return;
-  const bool is_compacted = stretch.removed > 0 && 2 * stretch.removed >= stretch.added;
-  if (!is_compacted && stretch.state_bytes <= most_bytes_) return;
+  const bool is_compacted = HasCompacted();
+  if (!is_compacted && !AreAllTooLarge(stretch.entries / 2)) return;
   sim::CountOccasion(task_, is_compacted);
-  stretch = {.state_bytes = stretch.state_bytes};
+  for (auto& [each, ended] : stretches_) ended = {.state_bytes = ended.state_bytes};
+}
+
+bool CompactionWatch::HasCompacted() const {
+  int64_t added = 0;
+  int64_t removed = 0;
+  for (const auto& [server, stretch] : stretches_) {
+    added = std::max(added, stretch.added);
+    removed = std::max(removed, stretch.removed);
+  }
+  return removed > 0 && 2 * removed >= added;
+}
+
+bool CompactionWatch::AreAllTooLarge(int64_t fewest_entries) const {
+  return std::ranges::all_of(stretches_, [&](const auto& of_server) {
+    const Stretch& stretch = of_server.second;
+    return stretch.entries < fewest_entries || stretch.state_bytes > most_bytes_;
+  });
 }
 
 }  // namespace tests

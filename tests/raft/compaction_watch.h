@@ -15,9 +15,13 @@
 
 namespace tests {
 
-// An occasion is a stretch of a server's life with many entries. It is done once the saves of the
-// stretch have removed at least half of the bytes that they have added. It is missed if the state
-// outgrows `most_bytes` before that. So neither a lazy compaction nor a bulky format counts as missing.
+// An occasion is a stretch of time in which the cluster applies many entries. It is done once some
+// server has removed at least half as many bytes as the logs have grown. It is missed if, before that,
+// the state of every server that keeps up outgrows `most_bytes`. So neither a lazy compaction nor a
+// bulky format counts as missing.
+//
+// The cluster is judged as a whole, because all servers run the same code. Code that compacts in one
+// role only has done the task, however often an InstallSnapshot happens to shorten the other logs.
 class CompactionWatch {
  public:
   CompactionWatch(const sim::Rule& task, int64_t most_bytes)
@@ -36,6 +40,10 @@ class CompactionWatch {
     int64_t entries = 0;
     sim::Nanos began = 0;  // the time of its first entry
   };
+
+  bool HasCompacted() const;
+  // Ignores the servers that have applied fewer entries in this stretch, since their logs may lag.
+  bool AreAllTooLarge(int64_t fewest_entries) const;
 
   const sim::Rule& task_;
   const int64_t most_bytes_;

@@ -48,8 +48,7 @@ LAB_TEST(Raft2B, RPCBytesAfterElection, 2, "A new leader does not send the whole
     cluster.AwaitAgreement(cluster.NewCommand().append(kSize, 'x'), {.expected = 3});
   }
   // Each follower needs one copy of the log, and gets ten if each request has all entries.
-  sim::CountOccasion(raft_rules::kUsesNextIndex,
-                     /*is_done=*/cluster.network().bytes() < 2 * 5 * kLogBytes);
+  const bool sends_only_news = cluster.network().bytes() < 2 * 5 * kLogBytes;
   cluster.CheckUsesNextIndex();
   // Messages to the old leader do not count, because it cannot be reached.
   const int old_leader = cluster.AwaitOneLeader();
@@ -64,7 +63,7 @@ LAB_TEST(Raft2B, RPCBytesAfterElection, 2, "A new leader does not send the whole
 
   const int64_t sent = received() - before;
   constexpr int64_t kAllowed = raft_rules::kBytesAfterElection.count();
-  sim::CountOccasion(raft_rules::kUsesNextIndex, /*is_done=*/sent <= kAllowed);
+  sim::CountOccasion(raft_rules::kUsesNextIndex, /*is_done=*/sends_only_news || sent <= kAllowed);
   if (sent > kAllowed) {
     cluster.Fail(raft_rules::kBytesAfterElection,
                  absl::StrFormat(
