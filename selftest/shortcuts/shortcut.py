@@ -65,7 +65,8 @@ def all_ablations() -> list[Ablation]:
 
 def grade(name: str, files: Files, stages: list[str], seeds: int, tool: str) -> dict[str, Score]:
     """Grades the files with the staff's tool. They must compile, because a build that fails proves nothing."""
-    on_raft = ["--raft", "reference"] if lab_of(stages[-1], LABS).builds_on_in(stages[-1]) else []
+    needs_our_raft = lab_of(stages[-1], LABS).builds_on_in(stages[-1]) and "raft/raft.cc" not in files
+    on_raft = ["--raft", "reference"] if needs_our_raft else []
     with tempfile.TemporaryDirectory() as folder:
         work = Path(folder)
         write_files(files, work / name)

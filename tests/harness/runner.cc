@@ -32,6 +32,7 @@
 #include "tests/harness/google_test.h"
 #include "tests/harness/host.h"
 #include "tests/harness/late_tests.h"
+#include "tests/harness/prerequisite.h"
 #include "tests/harness/real_files.h"
 #include "tests/harness/replay.h"
 #include "tests/harness/search.h"
@@ -166,7 +167,8 @@ void RegisterLateTest(const std::string& name, const std::string& title, sim::Ru
 
 sim::RunBody BodyOf(const LabTest& test) {
   if (LateBodies().contains(test.about.name)) return LateBodies().at(test.about.name);
-  return [test](sim::World& world) {
+  return [test, missing = FindMissingPrerequisite(test.about.name)](sim::World& world) {
+    g_missing_prerequisite = missing;
     sim::SetStageOfTest(test.about.stage);
     const AssertionsFailTheRun assertions;
     world.Run([&world, &test] {

@@ -9,12 +9,14 @@
 #include <vector>
 
 #include "absl/strings/str_format.h"
+#include "tests/harness/prerequisite.h"
 #include "tests/harness/registry.h"
 #include "tests/kvraft/kv_cluster.h"
 #include "tests/kvraft/kv_mix.h"
 #include "tests/kvraft/kv_workload.h"
 #include "tests/kvraft/rules.h"
 #include "tests/raft/directed.h"
+#include "tests/raft/one_server.h"
 
 namespace tests {
 namespace {
@@ -46,6 +48,15 @@ void CheckServesWithoutLeader(KvCluster& cluster) {
   cluster.Append(0, "k", cluster.NewText());
 }
 
+[[maybe_unused]] const bool kNeedOneKvServer = RegisterPrerequisite({"Kv3"}, [] {
+  return TryOneServer([](sim::World& world, int servers) {
+    KvCluster cluster(world, {.servers = servers});
+    EndOneServerTrial(cluster.servers(), [&](int /*leader*/) {
+      cluster.Begin(0, OperationKind::kPut, "k", cluster.NewText());
+    });
+  });
+});
+
 LAB_TEST(Kv3A, SingleServer, 3, "A cluster of one answers at once") {
   constexpr int kAppends = 50;
   KvCluster cluster(world, {.servers = 1, .clients = 2});
@@ -58,7 +69,9 @@ LAB_TEST(Kv3A, SingleServer, 3, "A cluster of one answers at once") {
   }
   cluster.CheckValue(1, "k", wanted);
   const absl::Duration each = (sim::Now() - began) / kAppends;
-  if (each < kvraft_rules::kSingleServer.time()) return cluster.RestartAndReadOnSomeSeeds();
+  const bool is_too_slow =
+      cluster.servers().size() == 1 && each >= kvraft_rules::kSingleServer.time();
+  if (!is_too_slow) return cluster.RestartAndReadOnSomeSeeds();
   cluster.FailForSpeed(
       kvraft_rules::kSingleServer,
       absl::StrFormat("an operation takes %.1f ms on average on a single server, which commits it "

@@ -74,10 +74,12 @@ LAB_TEST(Kv3B, CrashAfterSnapshot, 3, "A busy server crashes right after a snaps
   }
   while (working > 0) {
     SleepMillis(20);
-    if (!servers.up(0)) servers.RestartAndConnect(0);
+    for (int server = 0; server < servers.size(); ++server) {
+      if (!servers.up(server)) servers.RestartAndConnect(server);
+    }
   }
   cluster.SetSaved({});
-  servers.RestartAndConnect(0);
+  for (int server = 0; server < servers.size(); ++server) servers.RestartAndConnect(server);
   cluster.Get(0, "k");
   cluster.CheckHistory();
   cluster.CheckMakesSnapshots();

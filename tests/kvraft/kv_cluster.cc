@@ -11,6 +11,7 @@
 #include "sim/world/occasions.h"
 #include "tests/cluster/live.h"
 #include "tests/kvraft/rules.h"
+#include "tests/raft/one_server.h"
 
 namespace tests {
 namespace {
@@ -21,14 +22,19 @@ constexpr KvClients::Words kWords = {
     .program = "kvraft/program.cc",
 };
 
+KvCluster::Options WithSupportedSize(KvCluster::Options options) {
+  options.servers = SupportedSize(options.servers);
+  return options;
+}
+
 }  // namespace
 
 KvCluster::KvCluster(sim::World& world, const Options& options)
     : KvClients(options.clients, kWords),
-      options_(options),
+      options_(WithSupportedSize(options)),
       calls_(world),
-      situations_(world, options.servers),
-      machines_(world, options.servers + options.clients),
+      situations_(world, options_.servers),
+      machines_(world, options_.servers + options_.clients),
       servers_(machines_, 0, OptionsOfServers()) {
   machines_.SetWatch(std::bind_front(&KvCluster::HandleMessage, this));
   BeginHistory();

@@ -87,6 +87,8 @@ inline constexpr MainTask kMakesSnapshots{
 // clang-format on
 
 inline constexpr sim::SharedRule kShared[] = {
+    {"3A", raft_rules::kElectsAlone},
+    {"3A", raft_rules::kCommitsAlone},
     {"3B", raft_rules::kServiceCompacts},
     {"3B", raft_rules::kServiceSnapshots},
 };

@@ -28,6 +28,10 @@ inline constexpr Conduct kNoOwnHeartbeat{"raft.no-own-heartbeat", kContract, "2A
 inline constexpr Rule kElection{"raft.election", kLiveness, "2A", "Raft paper, 5.2",
     "A connected majority has a leader within {0}.", {absl::Seconds(5)}, {},
     "The election timer, the start of an election, and the count of the votes."};
+inline constexpr Conduct kElectsAlone{"raft.election.alone", kLiveness, "2A", "Raft paper, 5.2",
+    "A cluster of one server elects that server. If it does not, later stages test with more servers.",
+    {}, {},
+    "Raft's start of an election: the candidate's own vote may already be a majority."};
 inline constexpr Rule kHardElection{"raft.hard-election", kLiveness, "2A", "Raft paper, 5.2",
     "After a split vote, a crash or a partial partition, a connected majority has a leader "
     "within {0}. Heartbeats of a deposed leader do not prevent this.", {absl::Seconds(10)}, {},
@@ -96,6 +100,11 @@ inline constexpr Rule kTimerRuns{"raft.timer-runs", kLiveness, "2A", "Raft paper
     "not reset its timer.", {absl::Seconds(5)}, {},
     "The handlers of the refused requests: they must not restart the election timer. Then the "
     "timer itself, which must also expire for a candidate."};
+inline constexpr Conduct kHeartbeatRate{"raft.heartbeat-rate", kBudget, "2A", "this lab",
+    "A leader sends each follower at least {0} heartbeats a second, also while calls fail and "
+    "afterwards. A lower rate is a warning, and a rate below {1} fails.", {5, 3}, {},
+    "The pause between two heartbeats, and the handling of a failed call: it must not delay later "
+    "heartbeats."};
 inline constexpr Conduct kRpcBudget{"raft.rpc-budget", kBudget, "2A", "this lab",
     "A run makes at most {0} RPCs a second from each server to each other server. It may add {1} "
     "for each server and command, and {2} more.", {60, 20, 1'000}, {},
@@ -107,6 +116,10 @@ inline constexpr Rule kAgreement{"raft.agreement", kLiveness, "2B", "Raft paper,
     "{2} in all.", {absl::Seconds(10), absl::Seconds(2), absl::Seconds(30)}, {},
     "The path of an entry: Start(), the handler of AppendEntries, the handling of its reply, the "
     "commit rule, and the fiber that applies entries."};
+inline constexpr Conduct kCommitsAlone{"raft.agreement.alone", kLiveness, "2B", "Raft paper, 5.3",
+    "A cluster of one server commits its commands. If it does not, later stages test with more "
+    "servers.", {}, {},
+    "Raft's Start(): the leader's own log may already be a majority, and then no reply will come."};
 inline constexpr MainTask kSendsEntries{"raft.agreement.never", kLiveness, "2B", "Raft paper, 5.3",
     "A leader sends the entries of its log to its followers.", {}, {},
     "The leader's request: it must carry the entries from nextIndex on. Then Start(), which must "
@@ -333,6 +346,11 @@ inline constexpr MainTask kAsksForPreVotes{
     "raft.pre-vote-first.never", kSafety, "2E", "dissertation, 9.6",
     "Servers use PreVote: a candidate has the yes of another server before it begins a term.", {}, {},
     "The election timer: it must start a round of PreVote, and not an election."};
+inline constexpr Conduct kPreVotesAlone{
+    "raft.election.alone-with-pre-vote", kLiveness, "2E", "dissertation, 9.6",
+    "A cluster of one server also works with PreVote and CheckQuorum. If it does not, later stages "
+    "test with more servers.", {}, {},
+    "The start of a PreVote round, and the leader's check of its quorum: one of one is a majority."};
 inline constexpr Conduct kPreVoteKeepsTerm{
     "raft.pre-vote-keeps-term", kSafety, "2E", "dissertation, 9.6",
     "A PreVote does not change the receiver's term.", {}, {},

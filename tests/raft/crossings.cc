@@ -78,9 +78,10 @@ Crossings::Crossings(Cluster& cluster, Work work, const Options& options)
 void Crossings::Run(int plays) {
   if (cluster_.world().options().variation.deviations.empty()) CrossOldRequests();
   std::vector<Scenario> scenarios;
-  if (cluster_.size() == 1) {
+  // The other scenarios overlap the commands of one client, which a service's clerk does not allow.
+  if (cluster_.size() == 1 || cluster_.has_service()) {
     scenarios.push_back(ScenarioOf("two operations reach a server", [this] {
-      scenarios_.AwaitLeader();
+      focus_ = scenarios_.AwaitLeader();
       backlog_.resize(2);
     }));
   } else {

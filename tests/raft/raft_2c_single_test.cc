@@ -6,16 +6,17 @@
 #include "tests/harness/registry.h"
 #include "tests/oracles/rules.h"
 #include "tests/raft/cluster.h"
+#include "tests/raft/one_server.h"
 
 namespace tests {
 namespace {
 
 LAB_TEST(Raft2C, SingleServer, 1, "A cluster of one restarts, and leads a newer term") {
-  Cluster cluster(world, {.servers = 1});
+  Cluster cluster(world, {.servers = SupportedSize(1)});
   int64_t old_term = 0;
   for (int life = 0; life < 3; ++life) {
     // The commit proves that the term is saved. Before that, a restart may still forget it.
-    cluster.AwaitAgreement(cluster.NewCommand(), {.expected = 1, .retry = true});
+    cluster.AwaitAgreement(cluster.NewCommand(), {.expected = cluster.size(), .retry = true});
     cluster.CheckSomethingIsSaved();
     const int64_t term = cluster.CheckTerms();
     if (term <= old_term) {
@@ -27,7 +28,7 @@ LAB_TEST(Raft2C, SingleServer, 1, "A cluster of one restarts, and leads a newer 
                           old_term, term));
     }
     old_term = term;
-    cluster.RestartAndConnect(0);
+    for (int server = 0; server < cluster.size(); ++server) cluster.RestartAndConnect(server);
   }
 }
 

@@ -10,6 +10,7 @@
 #include "tests/harness/registry.h"
 #include "tests/oracles/rules.h"
 #include "tests/raft/cluster.h"
+#include "tests/raft/one_server.h"
 #include "tests/raft/steady.h"
 #include "tests/raft/swarm.h"
 
@@ -201,7 +202,7 @@ LAB_TEST(Raft2E, ManyElections, 5, "A new leader follows each crash") {
 }
 
 LAB_TEST(Raft2E, AnySize, 4, "Clusters of one to seven servers, and half of them") {
-  const int size = 1 + static_cast<int>(world.choices("test").Choose(7, "size"));
+  const int size = SupportedSize(1 + static_cast<int>(world.choices("test").Choose(7, "size")));
   Cluster cluster(world, {.servers = size, .steady = true});
   const Reign reign = AwaitCalm(cluster);
   if (size == 1) return;

@@ -14,6 +14,7 @@
 #include "tests/raft/cluster.h"
 #include "tests/raft/crash_sweep.h"
 #include "tests/raft/directed.h"
+#include "tests/raft/one_server.h"
 #include "tests/raft/steady.h"
 
 namespace tests {
@@ -133,7 +134,7 @@ LAB_TEST(Raft2F, StillNeeded, 6, "A server that has removed itself must lead onc
                       leader, leader, 1 - leader));
   administrator.Remove(leader);
   cluster.Crash(leader);
-  administrator.AwaitAgreement(1);
+  if (MayUseOneServer()) administrator.AwaitAgreement(1);
 }
 
 LAB_TEST(Raft2F, LearnerVotes, 6, "A voter that takes itself for a learner must vote") {

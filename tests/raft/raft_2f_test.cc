@@ -8,10 +8,12 @@
 #include "absl/strings/str_cat.h"
 #include "absl/strings/str_format.h"
 #include "absl/strings/str_replace.h"
+#include "tests/harness/prerequisite.h"
 #include "tests/harness/registry.h"
 #include "tests/oracles/rules.h"
 #include "tests/raft/administrator.h"
 #include "tests/raft/cluster.h"
+#include "tests/raft/one_server.h"
 #include "tests/raft/requests.h"
 #include "tests/raft/steady.h"
 #include "tests/raft/weather.h"
@@ -42,6 +44,15 @@ void CheckSize(Cluster& cluster, Administrator& administrator) {
   for (const int voter : administrator.voters()) cluster.Connect(voter);
 }
 
+const sim::Rule* TryOneSteadyRaft() {
+  if (TryOneRaft(/*steady=*/true) == nullptr) return nullptr;
+  const sim::Rule* const of_plain_raft = TryOneRaft(/*steady=*/false);
+  return of_plain_raft != nullptr ? of_plain_raft : &raft_rules::kPreVotesAlone;
+}
+
+[[maybe_unused]] const bool kNeedOneVoter =
+    RegisterPrerequisite({"Raft2F", "Raft2G", "Raft2H"}, TryOneSteadyRaft);
+
 LAB_TEST(Raft2F, GrowingCluster, 7, "A cluster grows from three servers to seven") {
   Cluster cluster(world, {.servers = 7, .steady = true, .founders = std::set{0, 1, 2}});
   Administrator administrator(cluster);
@@ -54,11 +65,12 @@ LAB_TEST(Raft2F, GrowingCluster, 7, "A cluster grows from three servers to seven
 LAB_TEST(Raft2F, ShrinkingCluster, 7, "A cluster shrinks from four servers to one") {
   Cluster cluster(world, {.servers = 4, .steady = true, .founders = std::set{0, 1, 2, 3}});
   Administrator administrator(cluster);
-  for (int server = 3; server > 0; --server) {
+  const int fewest = MayUseOneServer() ? 1 : 2;
+  for (int server = 3; server >= fewest; --server) {
     administrator.RemoveVoter(server);
     CheckSize(cluster, administrator);
   }
-  if (!administrator.Ask(kRemove, 0)) return;
+  if (fewest > 1 || !administrator.Ask(kRemove, 0)) return;
   cluster.Fail(raft_rules::kOneVoter, "n0 is the only voter, and has begun to remove itself");
 }
 
@@ -127,14 +139,17 @@ LAB_TEST(Raft2F, LeaderRemovesItself, 6, "A leader removes itself") {
 }
 
 LAB_TEST(Raft2F, DownToOne, 5, "One of two servers fails, and the other goes on alone") {
-  Cluster cluster(world, {.servers = 2, .steady = true, .founders = std::set{0, 1}});
+  const int left = MayUseOneServer() ? 1 : 2;
+  const std::set<int> founders = left == 1 ? std::set{0, 1} : std::set{0, 1, 2};
+  Cluster cluster(world, {.servers = left + 1, .steady = true, .founders = founders});
   Administrator administrator(cluster);
-  const int leader = administrator.AwaitCalm().leader;
-  cluster.Crash(1 - leader);
-  for (int tries = 0; tries < 5 && !administrator.Ask(kRemove, 1 - leader); ++tries) {
+  const int failed = cluster.After(administrator.AwaitCalm().leader);
+  cluster.Crash(failed);
+  for (int tries = 0; tries < 5 && !administrator.Ask(kRemove, failed); ++tries) {
     SleepMillis(10);
   }
-  administrator.AwaitAgreement(1);
+  administrator.AwaitAgreement(left);
+  if (left > 1) administrator.Remove(failed);  // two of three also commit without the change
 }
 
 struct Nonsense {

@@ -13,6 +13,7 @@
 #include "tests/raft/cluster.h"
 #include "tests/raft/crash_sweep.h"
 #include "tests/raft/directed.h"
+#include "tests/raft/one_server.h"
 #include "tests/raft/requests.h"
 #include "tests/raft/weather.h"
 
@@ -109,17 +110,20 @@ LAB_TEST(Raft2G, NextLeaderEnds, 7, "Another leader ends what the last one has b
 
 // n0 alone has the entry, so only n0 can win. It needs its own vote, as the old voter.
 LAB_TEST(Raft2G, OneForOne, 6, "A server takes the place of the only one") {
-  Cluster cluster(world, {.servers = 2, .steady = true, .founders = std::set{0}});
+  const int voters = MayUseOneServer() ? 1 : 2;
+  const std::set<int> founders = voters == 1 ? std::set{0} : std::set{0, 1};
+  const std::set<int> successors = voters == 1 ? std::set{1} : std::set{2, 3};
+  Cluster cluster(world, {.servers = 2 * voters, .steady = true, .founders = founders});
   Administrator administrator(cluster);
-  AddLearners(administrator, 1, 2);
-  administrator.AwaitCalm();
-  cluster.Disconnect(0);
-  administrator.BeginReplacingAt(0, {1});
+  AddLearners(administrator, voters, 2 * voters);
+  const int leader = administrator.AwaitCalm().leader;
+  cluster.Disconnect(leader);
+  administrator.BeginReplacingAt(leader, successors);
   SleepMillis(5000);
-  cluster.Connect(0);
-  administrator.AwaitVoters({1});
-  cluster.Crash(0);
-  administrator.AwaitAgreement(1);
+  cluster.Connect(leader);
+  administrator.AwaitVoters(successors);
+  cluster.Crash(leader);
+  administrator.AwaitAgreement(voters);
 }
 
 // n0 leads. It stays, or it makes room for n3.

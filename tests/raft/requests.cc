@@ -4,6 +4,7 @@
 
 #include <utility>
 
+#include "tests/raft/one_server.h"
 #include "tests/raft/workload.h"
 
 namespace tests {
@@ -76,7 +77,8 @@ void Requests::MakeRequestsOf(int server) {
 
 void Requests::AskForChange(int server) {
   if (operations_.replacements && IsDue(2)) {
-    cluster_.ReplaceVoters(server, DrawVoters());
+    const std::set<int> voters = DrawVoters();
+    if (voters.size() != 1 || MayUseOneServer()) cluster_.ReplaceVoters(server, voters);
     return;
   }
   const int about = AnyServer();
@@ -85,6 +87,9 @@ void Requests::AskForChange(int server) {
                         : members.learners.contains(about) ? kPromote
                                                            : kAddLearner;
   if (IsDue(8)) change = static_cast<raft::Change>(cluster_.chance().Choose(3, "any-change"));
+  // The leader may be one removal ahead of the members that the test has seen.
+  const bool may_leave_one_voter = change == kRemove && members.voters.size() <= 3;
+  if (may_leave_one_voter && !MayUseOneServer()) return;
   cluster_.ChangeMembers(server, change, about);
 }
 

@@ -175,7 +175,8 @@ inline constexpr sim::SharedRule kShared[] = {
     {"4B", kvraft_rules::kWriteCommitted}, {"4B", kvraft_rules::kProgress},
     {"4B", kvraft_rules::kProgressSoon},   {"4B", kvraft_rules::kNoSnapshots},
     {"4B", raft_rules::kServiceCompacts},  {"4B", raft_rules::kServiceSnapshots},
-    {"4A", kvraft_rules::kClerkPauses},
+    {"4A", kvraft_rules::kClerkPauses},    {"4A", raft_rules::kElectsAlone},
+    {"4A", raft_rules::kCommitsAlone},
 };
 
 }  // namespace tests::shardkv_rules

@@ -7,9 +7,11 @@
 #include <string>
 
 #include "absl/strings/str_format.h"
+#include "tests/harness/prerequisite.h"
 #include "tests/harness/registry.h"
 #include "tests/kvraft/kv_workload.h"
 #include "tests/raft/directed.h"
+#include "tests/raft/one_server.h"
 #include "tests/shardkv/rules.h"
 #include "tests/shardkv/shard_cluster.h"
 
@@ -66,6 +68,17 @@ void CheckNumber(ShardCluster& cluster, int64_t calls, std::string_view how) {
                                last.number, calls, how, Shown(last)));
 }
 
+[[maybe_unused]] const bool kNeedOneController = RegisterPrerequisite({"Shard4"}, [] {
+  return TryOneServer([](sim::World& world, int servers) {
+    ShardCluster cluster(world, {.groups = 0, .clients = 0, .controllers = servers});
+    EndOneServerTrial(cluster.controller(), [&](int /*leader*/) {
+      sim::Go("join", [&cluster] {
+        cluster.Control(0, {.kind = shardkv::ControlKind::kJoin, .groups = {{1, {1}}}});
+      });
+    });
+  });
+});
+
 LAB_TEST(Shard4A, SingleServer, 2, "A controller of one server") {
   constexpr int kCalls = 20;
   ShardCluster cluster(world, {.groups = 0, .clients = 0, .controllers = 1});
@@ -77,7 +90,7 @@ LAB_TEST(Shard4A, SingleServer, 2, "A controller of one server") {
   // This server leads again after its restart, so it takes every old request.
   cluster.RestartAndRepeatRequests(cluster.controller());
   CheckNumber(cluster, kCalls, "with copies of their requests after a restart");
-  if (each < shardkv_rules::kSingleController.time()) return;
+  if (cluster.controller().size() > 1 || each < shardkv_rules::kSingleController.time()) return;
   cluster.Fail(
       shardkv_rules::kSingleController,
       absl::StrFormat(

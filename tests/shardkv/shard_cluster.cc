@@ -11,6 +11,7 @@
 #include "labgob/labgob.h"
 #include "sim/rules.h"
 #include "tests/harness/plural.h"
+#include "tests/raft/one_server.h"
 #include "tests/raft/wire.h"
 #include "tests/shardkv/control_picture.h"
 #include "tests/shardkv/rules.h"
@@ -56,6 +57,12 @@ std::string NameOf(const ControlArgs& args) {
   return name;
 }
 
+ShardCluster::Options WithSupportedSizes(ShardCluster::Options options) {
+  options.controllers = SupportedSize(options.controllers);
+  for (int& size : options.sizes) size = SupportedSize(size);
+  return options;
+}
+
 }  // namespace
 
 int ShardCluster::SizeOf(const Options& options, int group) {
@@ -71,11 +78,11 @@ int ShardCluster::MachinesOf(const Options& options) {
 
 ShardCluster::ShardCluster(sim::World& world, const Options& options)
     : KvClients(options.clients, kWords),
-      options_(options),
+      options_(WithSupportedSizes(options)),
       past_(world, static_cast<size_t>(options.shards)),
       situations_(world, past_, changes_),
       stuck_clerks_(world),
-      machines_(world, MachinesOf(options)) {
+      machines_(world, MachinesOf(options_)) {
   controller_ = MakeController("the controller", 0);
   ProgramConfig config{.role = Role::kGroup,
                        .shards = options.shards,
@@ -86,7 +93,7 @@ ShardCluster::ShardCluster(sim::World& world, const Options& options)
     config.peers = NodesOf(group);
     config.gid = GidOf(group);
     for (const int node : config.peers) past_.SetParty(node, config.gid);
-    situations_.AddServers(config.gid, FirstNodeOf(group), SizeOf(options, group));
+    situations_.AddServers(config.gid, FirstNodeOf(group), SizeOf(options_, group));
     auto events = [this, first = FirstNodeOf(group)](int server, const std::string& event,
                                                      const std::string& bytes) {
       HandleEvent(first + server, event, bytes);
@@ -94,7 +101,7 @@ ShardCluster::ShardCluster(sim::World& world, const Options& options)
     groups_.push_back(
         std::make_unique<Cluster>(machines_, FirstNodeOf(group),
                                   Cluster::Options{.name = absl::StrCat("group ", config.gid),
-                                                   .servers = SizeOf(options, group),
+                                                   .servers = SizeOf(options_, group),
                                                    .reliable = options.reliable,
                                                    .slowest_save = options.slowest_save,
                                                    .service_config = labgob::Encode(config),
