@@ -50,7 +50,10 @@ void Windows::Pass(Kind kind, Place place) {
       {.kind = Output::Kind::kWindow, .id = count, .has_extra = stops, .method = name});
   if (!stops) return;
   ++stopped_count_;
-  stopped_.WaitUntil(self->machine->clock() + kLongestStop, WaitKind::kSleep, place);
+  // Counts begin with 1. A second stop with the count 0 renews this one until the next Input::kWindows.
+  do {
+    stopped_.WaitUntil(self->machine->clock() + kLongestStop, WaitKind::kSleep, place);
+  } while (stops_.contains({name, 0}));
   --stopped_count_;
 }
 

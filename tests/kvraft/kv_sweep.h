@@ -18,6 +18,9 @@ void CrossOnKey(KvClients& clients, Cluster& server, size_t text_size, int plays
 // The same for tests/raft/second_term.h, with the clients 0 to 2.
 void OverwriteRequestsOnKey(KvClients& clients, Cluster& servers);
 
+// The same for tests/raft/late_results.h. Client 1 reads, so that another request's result shows.
+void DelayResultsOnKey(KvClients& clients, Cluster& servers);
+
 }  // namespace tests
 
 #endif  // RAFTLAB_TESTS_KVRAFT_KV_SWEEP_H_

@@ -112,6 +112,37 @@ LAB_TEST(Kv1B, OneClient, 8, "One client on an unreliable network") {
   }
 }
 
+LAB_TEST(Kv1B, SpeedAfterLosses, 2, "A Put is fast again when the losses have ended") {
+  constexpr int kPuts = 30;
+  KvService service(world, {});
+  uint64_t version = 0;
+  const auto put = [&] { service.Put(0, "k", service.NewText(), version++); };
+  const auto measure = [&] {
+    const absl::Time began = sim::Now();
+    for (int i = 0; i < kPuts; ++i) put();
+    return (sim::Now() - began) / kPuts;
+  };
+  // A clerk that is always slow has paid for that in 1A.
+  const bool was_fast = measure() <= kvserver_rules::kSpeed.time();
+  for (const Message lost : {Message::kRequestSent, Message::kReplySent}) {
+    service.LoseNextPut(0, lost);
+    put();
+  }
+  service.CutOff(0, absl::Seconds(2));
+  put();
+  sim::SleepFor(absl::Seconds(1));
+  measure();  // a pause that has grown may shrink step by step
+  const absl::Duration each = measure();
+  service.CheckPut(0, "k", service.NewText(), version, Outcome::kOk);
+  if (!was_fast || each <= kvserver_rules::kSpeed.time()) return;
+  service.Fail(
+      kvserver_rules::kSpeed,
+      absl::StrFormat("a Put takes %.1f ms on average, although the network is good again; "
+                      "wanted at most %s, as before the losses",
+                      absl::ToDoubleMilliseconds(each), kvserver_rules::kSpeed.Shown()),
+      {.step = "The clerk's pause between retries: it must not delay the next operation."});
+}
+
 LAB_TEST(Kv1B, ManyClients, 12, "Many clients on an unreliable network") {
   constexpr int kRounds = 170;  // of all clients together
   sim::Choices& chance = world.choices("test");

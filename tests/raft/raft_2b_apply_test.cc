@@ -4,6 +4,7 @@
 
 #include <algorithm>
 #include <map>
+#include <optional>
 #include <span>
 
 #include "absl/strings/str_format.h"
@@ -11,6 +12,7 @@
 #include "tests/oracles/rules.h"
 #include "tests/raft/cluster.h"
 #include "tests/raft/directed.h"
+#include "tests/raft/recovery.h"
 #include "tests/raft/workload.h"
 
 namespace tests {
@@ -97,6 +99,33 @@ LAB_TEST(Raft2B, AppliesSoon, 3, "Committed entries are applied at once") {
     }
     return true;
   });
+}
+
+LAB_TEST(Raft2B, AppliesSoonAfterFaults, 1, "Entries are applied at once after a fault, too") {
+  constexpr int kFewest = 3;  // commands; a slow server gets more, which evens out single delays
+  constexpr int kMost = 20;
+  const sim::Rule& rule = raft_rules::kApplySoon;
+  std::optional<ApplyDelays> delays;
+  Cluster cluster(world, {.servers = 3});
+  Director director(cluster);
+  director.SetRule([&](const Call& call) { return delays ? delays->See(call) : Fate::kDeliver; });
+  const auto measure = [&]() -> std::optional<Overrun> {
+    delays.emplace(cluster, cluster.AwaitOneLeader());
+    absl::Duration slowest;
+    for (int done = 1; done <= kMost; ++done) {
+      if (!delays->Measure(director)) return std::nullopt;  // the leader has changed
+      slowest =
+          absl::Nanoseconds(std::max({delays->MeanOf(0), delays->MeanOf(1), delays->MeanOf(2)}));
+      if (done >= kFewest && slowest <= rule.time()) return std::nullopt;
+      SleepMillis(static_cast<int64_t>(cluster.chance().Choose(100, "gap")));
+    }
+    return Overrun{&rule,
+                   absl::StrFormat("a server applies entries %.0f ms after it knows of their "
+                                   "commit, on average; wanted at most %s",
+                                   absl::ToDoubleMilliseconds(slowest), rule.Shown())};
+  };
+  CheckRecovery(cluster,
+                {.most_faults = 3, .operate = CommitOneCommand(cluster), .measure = measure});
 }
 
 // The largest index that `server` knows to be committed, from the replies since message number `from`.

@@ -10,7 +10,9 @@
 #include "tests/oracles/rules.h"
 #include "tests/raft/administrator.h"
 #include "tests/raft/directed.h"
+#include "tests/raft/one_server.h"
 #include "tests/raft/reads.h"
+#include "tests/raft/recovery.h"
 #include "tests/raft/requests.h"
 #include "tests/raft/scenarios.h"
 #include "tests/raft/steady.h"
@@ -68,10 +70,16 @@ LAB_TEST(Raft2H, Speed, 1, "A read does not wait for the next heartbeat") {
                         millis, most));
   }
   CheckReadsNeedNoEntries(reads);
+  const auto read = [&] { reads.AwaitRead(); };
+  CheckRecovery(reads.cluster(),
+                {.restarts = true,
+                 .most_faults = 3,
+                 .operate = CommitOneCommand(reads.cluster()),
+                 .measure = AverageDuration(raft_rules::kReadSpeed, "a read", read)});
 }
 
 LAB_TEST(Raft2H, OneServer, 1, "A single server reads, also after a restart") {
-  Reads reads(world, {.servers = 1});
+  Reads reads(world, {.servers = SupportedSize(1)});
   Write(reads.cluster());
   reads.cluster().RestartAndConnect(0);
   reads.AwaitRead();

@@ -15,6 +15,7 @@
 #include "sim/world/occasions.h"
 #include "tests/harness/registry.h"
 #include "tests/raft/crossings.h"
+#include "tests/raft/late_results.h"
 #include "tests/raft/scenarios.h"
 #include "tests/raft/second_term.h"
 #include "tests/shardkv/config_oracle.h"
@@ -404,6 +405,10 @@ LAB_TEST(Shard4A, Windows, 3, "An input arrives between two critical sections") 
 
 LAB_TEST(Shard4A, LeadsAgain, 2, "A waiting request loses its index, and its server leads again") {
   PlayWithJoins(world, 3, OverwriteWaitingRequests);
+}
+
+LAB_TEST(Shard4A, ResultAtTimeout, 1, "A result arrives just as its request times out") {
+  PlayWithJoins(world, 2, DelayResultsUntilTimeout);
 }
 
 LAB_TEST(Shard4A, LostProposal, 2, "A leader loses the entry of a Join, and leads again") {

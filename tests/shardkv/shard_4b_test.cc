@@ -345,6 +345,13 @@ LAB_TEST(Shard4B, LeadsAgain, 1, "A waiting request loses its index, and its ser
   CheckShardsMove(cluster);
 }
 
+LAB_TEST(Shard4B, ResultAtTimeout, 1, "A result arrives just as its request times out") {
+  ShardCluster cluster(world, {.groups = 2, .sizes = {3, 1}, .clients = 2, .controllers = 1});
+  cluster.Join({0});
+  DelayResultsOnKey(cluster, cluster.group(0));
+  CheckShardsMove(cluster);
+}
+
 LAB_TEST(Shard4B, Crossings, 1, "Inputs arrive at bad moments, and old requests come again") {
   ShardCluster cluster(
       world, {.groups = 2, .sizes = {1, 1}, .clients = 2, .controllers = 1, .max_raft_state = 1});

@@ -11,6 +11,7 @@
 #include "absl/strings/str_format.h"
 #include "tests/cluster/calls.h"
 #include "tests/harness/registry.h"
+#include "tests/raft/recovery.h"
 #include "tests/shardkv/group_mail.h"
 #include "tests/shardkv/rules.h"
 #include "tests/shardkv/shard_cluster.h"
@@ -343,6 +344,14 @@ LAB_TEST(Shard4C, Speed, 1, "Transactions are fast while nobody disturbs them") 
                         "a transaction may wait for a timer",
                         millis, shardkv_rules::kTransactionSpeed.Shown()));
   }
+  const auto transact = [&] { service.transactions.Run(0, service.Work({0, 1})); };
+  const auto group = static_cast<int>(world.choices("test").Choose(2, "faulty-group"));
+  CheckRecovery(
+      service.cluster.group(group),
+      {.restarts = true,
+       .most_faults = 1,
+       .operate = transact,
+       .measure = AverageDuration(shardkv_rules::kTransactionSpeed, "a transaction", transact)});
   service.transactions.CheckAll(0);
 }
 
