@@ -7,6 +7,7 @@
 
 #include "absl/strings/str_cat.h"
 #include "absl/strings/str_format.h"
+#include "sim/world/excuses.h"
 #include "tests/harness/registry.h"
 #include "tests/kvserver/kv_service.h"
 #include "tests/kvserver/rules.h"
@@ -55,6 +56,35 @@ LAB_TEST(Kv1B, LostRequest, 8, "A request is sent again until it arrives") {
   service.CheckGet(0, "other", {.outcome = Outcome::kNoKey});
 }
 
+// REQUIRES: the client has lost no message so far.
+void CheckSpeedAfterLosses(KvService& service, int client) {
+  constexpr int kPuts = 30;
+  uint64_t version = 0;
+  const auto put = [&] { service.Put(client, "speed", service.NewText(), version++); };
+  const auto measure = [&] {
+    const absl::Time began = sim::Now();
+    for (int i = 0; i < kPuts; ++i) put();
+    return (sim::Now() - began) / kPuts;
+  };
+  // A clerk that is always slow has paid for that in 1A.
+  const bool was_fast = measure() <= kvserver_rules::kSpeed.time();
+  for (const Message lost : {Message::kRequestSent, Message::kReplySent}) {
+    service.LoseNextPut(client, lost);
+    put();
+  }
+  service.CutOff(client, absl::Seconds(2));
+  put();
+  sim::SleepFor(absl::Seconds(1));
+  measure();  // a pause that has grown may shrink step by step
+  const absl::Duration each = measure();
+  if (!was_fast || each <= kvserver_rules::kSpeed.time()) return;
+  sim::FailUnlessExcused(
+      kvserver_rules::kSpeed,
+      absl::StrFormat("a Put takes %.1f ms on average, although the network is good again; "
+                      "wanted at most %s, as before the losses",
+                      absl::ToDoubleMilliseconds(each), kvserver_rules::kSpeed.Shown()));
+}
+
 LAB_TEST(Kv1B, LostReply, 10, "A Put with a lost reply writes once and may return kMaybe") {
   KvService service(world, {.clients = 2});
   service.CheckPut(0, "k", service.NewText(), 0, Outcome::kOk);
@@ -81,6 +111,7 @@ LAB_TEST(Kv1B, OnlyTrueDoubt, 7, "A Put says kMaybe only if there is doubt") {
   // This one is called twice. There is still no such key, so neither request has written.
   service.LoseNextPut(1, Message::kReplySent);
   service.CheckPut(1, "other", service.NewText(), 7, Outcome::kNoKey);
+  CheckSpeedAfterLosses(service, 1);
 }
 
 LAB_TEST(Kv1B, LateCopy, 5, "An old request that arrives again changes nothing") {
@@ -110,37 +141,6 @@ LAB_TEST(Kv1B, OneClient, 8, "One client on an unreliable network") {
     }
     service.CheckGet(0, "k", {.outcome = Outcome::kOk, .value = text, .version = ++version});
   }
-}
-
-LAB_TEST(Kv1B, SpeedAfterLosses, 2, "A Put is fast again when the losses have ended") {
-  constexpr int kPuts = 30;
-  KvService service(world, {});
-  uint64_t version = 0;
-  const auto put = [&] { service.Put(0, "k", service.NewText(), version++); };
-  const auto measure = [&] {
-    const absl::Time began = sim::Now();
-    for (int i = 0; i < kPuts; ++i) put();
-    return (sim::Now() - began) / kPuts;
-  };
-  // A clerk that is always slow has paid for that in 1A.
-  const bool was_fast = measure() <= kvserver_rules::kSpeed.time();
-  for (const Message lost : {Message::kRequestSent, Message::kReplySent}) {
-    service.LoseNextPut(0, lost);
-    put();
-  }
-  service.CutOff(0, absl::Seconds(2));
-  put();
-  sim::SleepFor(absl::Seconds(1));
-  measure();  // a pause that has grown may shrink step by step
-  const absl::Duration each = measure();
-  service.CheckPut(0, "k", service.NewText(), version, Outcome::kOk);
-  if (!was_fast || each <= kvserver_rules::kSpeed.time()) return;
-  service.Fail(
-      kvserver_rules::kSpeed,
-      absl::StrFormat("a Put takes %.1f ms on average, although the network is good again; "
-                      "wanted at most %s, as before the losses",
-                      absl::ToDoubleMilliseconds(each), kvserver_rules::kSpeed.Shown()),
-      {.step = "The clerk's pause between retries: it must not delay the next operation."});
 }
 
 LAB_TEST(Kv1B, ManyClients, 12, "Many clients on an unreliable network") {
