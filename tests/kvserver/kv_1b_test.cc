@@ -102,7 +102,7 @@ LAB_TEST(Kv1B, LostReply, 10, "A Put with a lost reply writes once and may retur
 }
 
 LAB_TEST(Kv1B, OnlyTrueDoubt, 7, "A Put says kMaybe only if there is doubt") {
-  KvService service(world, {.clients = 2});
+  KvService service(world, {.clients = 3});
   service.LoseNextPut(0, Message::kReplySent);
   service.Put(0, "k", service.NewText(), 0);
   // This Put is called once and answered, so it is certain that it has not written.
@@ -111,7 +111,7 @@ LAB_TEST(Kv1B, OnlyTrueDoubt, 7, "A Put says kMaybe only if there is doubt") {
   // This one is called twice. There is still no such key, so neither request has written.
   service.LoseNextPut(1, Message::kReplySent);
   service.CheckPut(1, "other", service.NewText(), 7, Outcome::kNoKey);
-  CheckSpeedAfterLosses(service, 1);
+  CheckSpeedAfterLosses(service, 2);
 }
 
 LAB_TEST(Kv1B, LateCopy, 5, "An old request that arrives again changes nothing") {
