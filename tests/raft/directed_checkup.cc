@@ -40,8 +40,9 @@ void CheckNewLeaderRepairs(Cluster& cluster) {
   cluster.Fail(
       raft_rules::kAgreement,
       absl::StrFormat("n%d has not applied the committed command at index %d, though it has had a "
-                      "new leader for %s. A leader sends a follower the entries that it lacks, "
-                      "also if no new command comes (Figure 2, Rules for Leaders, rule 3)",
+                      "new leader for %s. Even without a new command, a new leader must find out "
+                      "which entries a follower lacks, with a request at nextIndex, and send them "
+                      "(section 5.3)",
                       behind, index, raft_rules::kAgreement.Shown()));
 }
 

@@ -51,10 +51,12 @@ class LoadedLeader {
   void Run() {
     sim::Log(sim::Topic::kTest, "n%d gets %s", leader_, load_.InWords());
     const absl::Duration interval = absl::Milliseconds(load_.interval_millis);
-    for (int64_t i = 0; i < load_.commands; ++i) GiveAfter(interval);
-    if (load_.interval_millis > 0) KeepUpUntilApplied(interval);
+    GiveAfter(interval);
+    const int64_t first_index = last_index_;
+    for (int64_t i = 1; i < load_.commands; ++i) GiveAfter(interval);
+    if (load_.interval_millis > 0) KeepUpUntilProgress(interval, first_index);
     sim::Log(sim::Topic::kTest, "no more commands come");
-    AwaitCommitInSilence();
+    AwaitAppliedInSilence();
     if (!cluster_.AwaitApplied(last_index_, cluster_.size(), term_).has_value()) FailForLostTerm();
   }
 
@@ -67,35 +69,41 @@ class LoadedLeader {
     last_index_ = started->index;
   }
 
-  // A leader that waits for a pause would pass if the stream ended first.
-  void KeepUpUntilApplied(absl::Duration interval) {
+  // A leader that waits for a pause would pass if the stream ended first. An applier may be slower
+  // than the stream, so it only has to begin: waiting for its backlog would add an ever larger one.
+  void KeepUpUntilProgress(absl::Duration interval, int64_t first_index) {
     const int64_t index = last_index_;
     const int majority = cluster_.size() / 2 + 1;
     const absl::Time end = sim::Now() + raft_rules::kAgreement.time(1);
-    while (cluster_.CountApplied(index) < majority) {
-      if (sim::Now() > end) FailForStarvation(index);
+    while (cluster_.MayBeCommittedThrough() < index) {
+      if (sim::Now() > end) FailForStarvation("acknowledged", index);
+      GiveAfter(interval);
+    }
+    while (cluster_.CountApplied(first_index) < majority) {
+      if (sim::Now() > end) FailForStarvation("applied", first_index);
       GiveAfter(interval);
     }
   }
 
-  void AwaitCommitInSilence() {
+  void AwaitAppliedInSilence() {
     const absl::Time end = sim::Now() + raft_rules::kAgreement.time();
     while (cluster_.last_committed() < last_index_ && sim::Now() < end) SleepMillis(10);
     if (cluster_.last_committed() >= last_index_) return;
     if (cluster_.CheckTerms() != term_) FailForLostTerm();
-    cluster_.Fail(raft_rules::kAgreement,
-                  absl::StrFormat("n%d got %s up to index %d. %s later, no server has applied more "
-                                  "than %d. The last commands must commit without a further one",
-                                  leader_, load_.InWords(), last_index_,
-                                  raft_rules::kAgreement.Shown(), cluster_.last_committed()));
+    cluster_.Fail(
+        raft_rules::kAgreement,
+        absl::StrFormat("n%d got %s up to index %d. %s later, no server has applied more "
+                        "than %d. The last commands must be applied without a further one",
+                        leader_, load_.InWords(), last_index_, raft_rules::kAgreement.Shown(),
+                        cluster_.last_committed()));
   }
 
-  [[noreturn]] void FailForStarvation(int64_t index) {
+  [[noreturn]] void FailForStarvation(const char* step, int64_t index) {
     sim::Failure failure = sim::FailureOf(
         raft_rules::kAgreement,
-        absl::StrFormat("n%d gets %s, and no majority has applied index %d after %s. Commands "
-                        "must commit while more of them come",
-                        leader_, load_.InWords(), index, raft_rules::kAgreement.Shown(1)));
+        absl::StrFormat("n%d gets %s, and no majority has %s index %d after %s. Commands "
+                        "must be replicated and applied while more of them come",
+                        leader_, load_.InWords(), step, index, raft_rules::kAgreement.Shown(1)));
     failure.diagnosis.step =
         "Each step that a new command can put off: the sending of entries, the handling of a "
         "reply when the log has grown meanwhile, and the applier.";
