@@ -1,0 +1,388 @@
+// Part of Raftlab, under the MIT License (see LICENSE).
+//
+// What a server must do depends on the term of the message:
+//
+//   older   Refuse a request and ignore a reply. Keep the term, the role, the vote and the timer.
+//   same    Keep the vote. For a request of the leader, become a follower and reset the timer. For a
+//           rival's request or refusal, keep the role and the timer.
+//   newer   Adopt the term, become a follower, clear the vote, and save before speaking in that term.
+//           Reset the timer for a leader or a granted vote. Stand for election if nothing follows.
+//
+// Ignoring the newer term in a reply that the server no longer awaits is only a warning.
+//
+// kTable names the test of these duties for each message and role. A server handles the rest of a
+// message only after that, and so in a single role:
+//
+//   follower    compare logs before a vote    Raft2B.LongerLogOfOlderTerm, ShorterLogOfSameTerm
+//               check prevLogIndex            Raft2B.HeartbeatBeyondTheLog
+//               remove only conflicts         Raft2B.ConflictRemovesTheRest, OldAppendEntries
+//               follow leaderCommit           Raft2B.CommitOnlyWhatIsChecked, CommitAfterShortBatch
+//               save votes and entries        Raft2C.VoteSurvivesCrash, CrashSweepFollower
+//               keep or discard the log       Raft2D.InstallKeepsWhatFollows, InstallRemovesConflict
+//   candidate   count this term's votes       Raft2A.LateVote, DistinctVoters, VotesOfTwoTerms
+//               save its vote, stand again    Raft2C.OwnVoteSurvivesCrash, Raft2A.LostElections
+//   leader      move nextIndex, matchIndex    Raft2B.Backup, ReplyForWhatWasSent, ReplyOfEarlierTerm
+//               commit in its own term        Raft2B.Figure8StepByStep
+
+#include "tests/raft/duties.h"
+
+#include <algorithm>
+#include <array>
+#include <functional>
+#include <optional>
+#include <string>
+#include <utility>
+#include <vector>
+
+#include "absl/strings/str_format.h"
+#include "absl/strings/strip.h"
+#include "tests/oracles/rules.h"
+#include "tests/raft/directed.h"
+#include "tests/raft/encounters.h"
+#include "tests/raft/snapshot_lag.h"
+
+namespace tests::duties {
+namespace {
+
+using labrpc::Call;
+
+constexpr Message kVote{.stage = "2A", .method = kRequestVote};
+constexpr Message kVoteReply{.stage = "2A", .method = kRequestVote, .is_reply = true};
+constexpr Message kAppend{.stage = "2A", .method = kAppendEntries};
+constexpr Message kAppendReply{.stage = "2A", .method = kAppendEntries, .is_reply = true};
+constexpr Message kVoteBadLog{.stage = "2B", .method = kRequestVote, .fails_log_check = true};
+constexpr Message kAppendBadLog{.stage = "2B", .method = kAppendEntries, .fails_log_check = true};
+constexpr Message kInstall{.stage = "2D", .method = kInstallSnapshot};
+constexpr Message kInstallReply{.stage = "2D", .method = kInstallSnapshot, .is_reply = true};
+
+// A cell is the name of a test in the message's stage, or one of these:
+constexpr std::string_view kHere = "EachRole";
+constexpr std::string_view kNever = "cannot happen";
+constexpr std::string_view kLate = "always late: see the next row";
+constexpr std::string_view kNoDuty = "the reply has no effect in this role";
+
+struct Row {
+  Message message;
+  Age age;
+  std::array<std::string_view, 3> tests;  // by Role
+};
+
+// clang-format off
+constexpr Row kTable[] = {
+    // message      its term             follower                      candidate  leader
+    {kVote,         Age::kOlder,        {kHere,                        kHere,     kHere}},
+    {kVote,         Age::kSame,         {kHere,                        kHere,     kHere}},
+    {kVote,         Age::kNewer,        {kHere,                        kHere,     kHere}},
+    {kVoteBadLog,   Age::kNewer,        {kHere,                        kHere,     kHere}},
+    {kVoteReply,    Age::kOlder,        {kHere,                        kHere,     kHere}},
+    {kVoteReply,    Age::kSame,         {kNoDuty,                      kHere,     kHere}},
+    {kVoteReply,    Age::kNewer,        {kHere,                        kHere,     kHere}},
+    {kVoteReply,    Age::kNewerButLate, {kHere,                        kHere,     kHere}},
+    {kAppend,       Age::kOlder,        {kHere,                        kHere,     kHere}},
+    {kAppend,       Age::kSame,         {"VoteOutlastsHeartbeat",      kHere,     kNever}},
+    {kAppend,       Age::kNewer,        {kHere,                        kHere,     kHere}},
+    {kAppendBadLog, Age::kSame,         {"RefusedEntriesKeepFollower", kHere,     kNever}},
+    {kAppendBadLog, Age::kNewer,        {kHere,                        kHere,     kHere}},
+    {kAppendReply,  Age::kOlder,        {kHere,                        kHere,     kHere}},
+    {kAppendReply,  Age::kSame,         {kNoDuty,                      kNoDuty,   "LeaderStays"}},
+    {kAppendReply,  Age::kNewer,        {kHere,                        kLate,     kHere}},
+    {kAppendReply,  Age::kNewerButLate, {kHere,                        kHere,     kHere}},
+    {kInstall,      Age::kOlder,        {kHere,                        kHere,     kHere}},
+    {kInstall,      Age::kSame,         {"SnapshotsKeepFollower",      kHere,     kNever}},
+    {kInstall,      Age::kNewer,        {kHere,                        kHere,     kHere}},
+    {kInstallReply, Age::kOlder,        {kHere,                        kHere,     kHere}},
+    {kInstallReply, Age::kSame,         {kNoDuty,                      kNoDuty,   "SnapshotInstall"}},
+    {kInstallReply, Age::kNewer,        {kHere,                        kLate,     kHere}},
+    {kInstallReply, Age::kNewerButLate, {kHere,                        kHere,     kHere}},
+};
+// clang-format on
+
+// A caller may stop waiting for a reply after 60 ms (page 2B, "Retries"), and then never sees it.
+constexpr absl::Duration kPromptReply = absl::Milliseconds(50);
+constexpr absl::Duration kReaction = raft_rules::kNewestTerm.time();
+
+bool IsConsent(const Call& reply) {
+  if (reply.method == kRequestVote) return ReadVoteReply(reply).vote_granted;
+  return reply.method == kAppendEntries && ReadAppendReply(reply).success;
+}
+
+// Delivers the message of one scene, and checks the server's reaction. The oracles check the term and
+// the verdict of each reply, second votes, and leaders without a majority.
+class Trial {
+ public:
+  Trial(Cluster& cluster, Director& director, Arranger& arranger, const Encounter& encounter,
+        const Scene& scene)
+      : cluster_(cluster),
+        director_(director),
+        arranger_(arranger),
+        encounter_(encounter),
+        scene_(scene) {}
+
+  void CheckReaction() {
+    const std::optional<Call> reply = Deliver();
+    const bool is_newer = term_ > scene_.term;
+    const bool is_of_leader = IsRequest(message_) && message_.method != kRequestVote;
+    const bool must_follow = is_newer || (term_ == scene_.term && is_of_leader);
+    if (!must_follow) return CheckNothingChanges(reply);
+    if (!AwaitTerm()) return ReportIgnoredTerm();
+    if (reply.has_value()) CheckTimerIsReset(*reply);
+    if (scene_.vote.has_value()) director_.Deliver(*scene_.vote);  // it must elect nobody now
+    // A granted vote would restart a timer that has stopped.
+    const std::optional<Call> ballot = is_about_timer_ ? std::nullopt : AskForVote(term_);
+    const Call candidacy = AwaitCandidacy();
+    // A server that knows the leader of its term has no reason to vote in it.
+    if (ballot.has_value() && !is_of_leader) CheckVoteWasFree(*ballot, candidacy);
+  }
+
+  // A server may put off the save until it speaks in the new term. So after a reply, the server gets an
+  // old heartbeat, which it refuses without another reason to save.
+  void CheckTermIsSaved() {
+    std::optional<Call> spoken = Deliver();
+    if (!AwaitTerm()) return;
+    const Call* const heartbeat = director_.LastSent(
+        [this](const Call& call) { return call.to == server_ && IsRequest(call, kAppendEntries); });
+    if (IsReply(message_) && heartbeat != nullptr) spoken = Ask(Call(*heartbeat));
+    if (!spoken.has_value()) return;
+    cluster_.RestartAndConnect(server_);
+    const int64_t restored = State().term;
+    if (restored >= TermOf(*spoken)) return;
+    Report(raft_rules::kSaveTerm,
+           absl::StrFormat("It then answered a request in term %d, but restarted in term %d",
+                           TermOf(*spoken), restored));
+  }
+
+ private:
+  // Returns the server's reply, if the message is a request.
+  std::optional<Call> Deliver() {
+    sim::Log(sim::Topic::kTest, "%s", Describe());
+    if (IsRequest(message_)) return Ask(message_);
+    director_.Deliver(message_);
+    return std::nullopt;
+  }
+
+  std::optional<Call> Ask(const Call& request) {
+    cluster_.network().Repeat(request);
+    const auto is_reply = [&](const Call& call) {
+      return IsReply(call) && call.to == server_ && call.args == request.args;
+    };
+    return arranger_.AwaitSent(director_.sent().size(), is_reply, kReaction);
+  }
+
+  // Repeats the requests of the others for a vote in `term` until one is granted. Returns the last reply.
+  std::optional<Call> AskForVote(int64_t term) {
+    std::optional<Call> ballot;
+    for (const int candidate : {scene_.rival, scene_.partner}) {
+      const std::optional<Call> request = arranger_.FindVoteRequest(candidate, term);
+      if (!request.has_value()) continue;
+      ballot = Ask(*request);
+      if (!ballot.has_value() || ReadVoteReply(*ballot).vote_granted) break;
+    }
+    return ballot;
+  }
+
+  bool AwaitState(const std::function<bool(const raft::GetStateReply&)>& holds) {
+    for (const absl::Time end = sim::Now() + kReaction; !holds(State()); SleepMillis(10)) {
+      if (sim::Now() > end) return false;
+    }
+    return true;
+  }
+
+  bool AwaitTerm() {
+    return AwaitState([this](const raft::GetStateReply& state) { return state.term >= term_; });
+  }
+
+  void ReportIgnoredTerm() {
+    const bool may_protect_leader =
+        encounter_.role != Role::kCandidate || arranger_.may_be_sticky();
+    if (IsRequest(message_, kRequestVote) && may_protect_leader) return;
+    const std::string what = absl::StrFormat(
+        "%s later it is still in term %d. A newer term counts in every role ("
+        "Figure 2, Rules for All Servers, rule 2)",
+        raft_rules::kNewestTerm.Shown(), State().term);
+    // The pages let a server discard a reply once it has left the role or the term of the request.
+    const Role caller = message_.method == kRequestVote ? Role::kCandidate : Role::kLeader;
+    const bool is_prompt = absl::Nanoseconds(at_ - message_.sent_at) <= kPromptReply;
+    const bool is_awaited = encounter_.role == caller && is_prompt;
+    if (IsRequest(message_) || is_awaited) Report(raft_rules::kNewestTerm, what);
+    cluster_.world().Warn(
+        sim::kJudge,
+        absl::StrFormat(
+            "a server ignored the newer term in a late reply to %s. That is safe, but Figure 2 "
+            "adopts a newer term from every reply (Rules for All Servers, rule 2)",
+            absl::StripPrefix(message_.method, "Raft.")));
+  }
+
+  void CheckTimerIsReset(const Call& reply) {
+    const bool is_vote = reply.method == kRequestVote;
+    if (is_vote && !ReadVoteReply(reply).vote_granted) return;
+    SleepMillis(5);
+    if (State().term != term_) return;  // the timer expired just as the request arrived
+    const absl::Duration passed = absl::Nanoseconds(cluster_.world().now() - at_);
+    if (passed >= raft_rules::kVoteResetsTimer.time()) return;
+    sim::SleepFor(raft_rules::kVoteResetsTimer.time() - passed);
+    if (State().term == term_) return;
+    if (reply.method == kInstallSnapshot && SendsHeartbeatsWithSnapshots()) return;
+    const sim::Rule& of_leader =
+        reply.method == kAppendEntries ? raft_rules::kTimerReset : raft_rules::kInstallResetsTimer;
+    Report(is_vote ? raft_rules::kVoteResetsTimer : of_leader,
+           absl::StrFormat("It %s, but began an election within %s",
+                           is_vote ? "granted the vote" : "answered this leader",
+                           raft_rules::kVoteResetsTimer.Shown()));
+  }
+
+  // Such a leader leaves the reset of the timer to its heartbeats, which the scene has lost.
+  bool SendsHeartbeatsWithSnapshots() const {
+    return std::ranges::any_of(director_.sent(), [this](const Call& call) {
+      return IsBetween(call, message_.from, server_) && IsRequest(call, kAppendEntries) &&
+             call.sent_at >= message_.sent_at;
+    });
+  }
+
+  // Returns the server's next RequestVote or pre-vote.
+  Call AwaitCandidacy() {
+    const size_t from = director_.sent().size();
+    director_.LoseAll();
+    const auto stands = [this](const Call& call) {
+      if (call.from != server_ || !IsRequest(call)) return false;
+      if (call.method == kRequestVote) return TermOf(call) > term_;
+      return call.method != kAppendEntries && call.method != kInstallSnapshot;
+    };
+    const sim::Rule& rule = raft_rules::kTimerRuns;
+    const std::optional<Call> request = arranger_.AwaitSent(from, stands, rule.time());
+    if (request.has_value()) return *request;
+    Report(rule,
+           absl::StrFormat("It then heard nothing for %s, but began no election", rule.Shown()));
+  }
+
+  // The server's own candidacy shows its log, and so whether the log was a reason to refuse.
+  void CheckVoteWasFree(const Call& ballot, const Call& candidacy) {
+    const bool is_refused = !ReadVoteReply(ballot).vote_granted && TermOf(ballot) == term_;
+    if (!is_refused || candidacy.method != kRequestVote) return;
+    const auto log_end = [](const Call& call) {
+      const VoteRequest request = ReadVoteRequest(call);
+      return std::pair(request.last_log_term, request.last_log_index);
+    };
+    const auto is_own_vote = [this](const Call& call) {
+      return call.from == server_ && IsRequest(call, kRequestVote) && TermOf(call) == term_;
+    };
+    if (log_end(ballot) < log_end(candidacy) || director_.LastSent(is_own_vote) != nullptr) return;
+    if (arranger_.may_be_sticky()) return;
+    Report(
+        raft_rules::kNewestTerm,
+        absl::StrFormat("It adopted that term, but refused n%d its vote in it, though it had not "
+                        "voted and n%d's log was up to date. A new term clears votedFor",
+                        ballot.from, ballot.from));
+  }
+
+  void CheckNothingChanges(const std::optional<Call>& reply) {
+    // The oracles report a wrong vote or success. Its effects are no second mistake.
+    if (reply.has_value() && IsConsent(*reply)) return;
+    AskForVote(scene_.term);  // the oracles notice a second vote
+    if (encounter_.role == Role::kLeader) return CheckStillLeads();
+    const bool checks_timer = is_about_timer_ && IsRequest(message_);  // a reply cannot be repeated
+    if (scene_.vote.has_value() && !checks_timer) return CheckStillWins();
+    State();  // fails if the term has fallen
+    if (IsReply(message_) || director_.StandsDespite(message_)) return;
+    Report(raft_rules::kTimerRuns,
+           absl::StrFormat("It then got only copies of this request for %s, and began no election",
+                           raft_rules::kTimerRuns.Shown()));
+  }
+
+  void CheckStillLeads() {
+    SleepMillis(20);
+    if (State().is_leader || cluster_.GetState(scene_.partner)->term > scene_.term) return;
+    Report(raft_rules::kLeaderStays, "It stepped down, but only a newer term deposes a leader");
+  }
+
+  void CheckStillWins() {
+    const size_t from = director_.sent().size();
+    if (absl::Nanoseconds(cluster_.world().now() - scene_.vote->sent_at) > kPromptReply) return;
+    director_.Deliver(*scene_.vote);
+    if (AwaitState([](const raft::GetStateReply& state) { return state.is_leader; })) return;
+    if (director_.StandsAfter(from, server_, scene_.term)) return;
+    Report(
+        term_ < scene_.term ? raft_rules::kOldTerm : raft_rules::kElection,
+        absl::StrFormat("It then got the deciding vote from n%d, but did not become leader. Only "
+                        "a newer term, a leader of its term or a timeout ends a candidacy",
+                        scene_.partner));
+  }
+
+  raft::GetStateReply State() { return *cluster_.GetState(server_); }
+
+  std::string Describe() const {
+    constexpr std::array kRoles = {"a follower", "a candidate", "the leader"};
+    const bool is_reply = IsReply(message_);
+    return absl::StrFormat("n%d was %s in term %d when n%d's %s%s arrived with term %d, at %.3f s",
+                           server_, kRoles.at(static_cast<size_t>(encounter_.role)), scene_.term,
+                           is_reply ? message_.to : message_.from, is_reply ? "reply to " : "",
+                           absl::StripPrefix(message_.method, "Raft."), term_, Seconds(at_));
+  }
+
+  [[noreturn]] void Report(const sim::Rule& rule, const std::string& what) {
+    cluster_.Fail(rule, Describe() + ". " + what);
+  }
+
+  Cluster& cluster_;
+  Director& director_;
+  Arranger& arranger_;
+  const Encounter encounter_;
+  const Scene scene_;
+  const int server_ = scene_.server;
+  const Call& message_ = scene_.message;
+  const int64_t term_ = TermOf(message_);
+  const sim::Nanos at_ = cluster_.world().now();
+  // Checks of the timer and checks of votes spoil each other, so the seeds take turns.
+  const bool is_about_timer_ = cluster_.world().options().seed % 2 == 0;
+};
+
+struct Cell {
+  Encounter encounter;
+  void (Trial::*check)();
+};
+
+// A cell belongs to the stage of its message, but no save is checked before 2C.
+std::vector<Cell> CellsOf(std::string_view stage) {
+  std::vector<Cell> cells;
+  for (const auto& [message, age, tests] : kTable) {
+    const bool checks_save =
+        IsNewer(age) && stage == std::max<std::string_view>(message.stage, "2C");
+    for (const Role role : {Role::kFollower, Role::kCandidate, Role::kLeader}) {
+      if (tests.at(static_cast<size_t>(role)) != kHere) continue;
+      if (stage == message.stage) cells.push_back({{message, age, role}, &Trial::CheckReaction});
+      if (checks_save) cells.push_back({{message, age, role}, &Trial::CheckTermIsSaved});
+    }
+  }
+  return cells;
+}
+
+void CheckCells(Cluster& cluster, std::vector<Cell> cells, int64_t lag) {
+  Director director(cluster, "each kind of message reaches a server in each role");
+  Arranger arranger(cluster, director, lag);
+  // A design may avoid any encounter, but not an election.
+  director.Retry([&] {
+    return arranger.ProbeStickiness() ||
+           director.TryAgain(
+               "a leader was elected, and a follower that heard nothing began a newer term");
+  });
+  for (; !cells.empty() && arranger.HasTime(); cells.pop_back()) {
+    std::swap(cells.back(), cells[cluster.chance().Choose(cells.size(), "duty")]);
+    const auto& [encounter, check] = cells.back();
+    const std::optional<Scene> scene = arranger.Arrange(encounter);
+    if (!scene.has_value()) continue;
+    Trial trial(cluster, director, arranger, encounter, *scene);
+    (trial.*check)();
+  }
+}
+
+}  // namespace
+}  // namespace tests::duties
+
+namespace tests {
+
+void CheckDuties(Cluster& cluster, std::string_view stage) {
+  const int64_t lag = stage == duties::kInstall.stage ? MeasureLag(cluster) : 0;
+  cluster.CheckInstallation();
+  duties::CheckCells(cluster, duties::CellsOf(stage), lag);
+}
+
+}  // namespace tests

@@ -1,0 +1,21 @@
+// Part of Raftlab, under the MIT License (see LICENSE).
+//
+// Lab 2A: terms, votes and timers, in each role. The table of cases is in duties.cc.
+
+#include "tests/harness/registry.h"
+#include "tests/oracles/rules.h"
+#include "tests/raft/cluster.h"
+#include "tests/raft/duties.h"
+
+namespace tests {
+namespace {
+
+LAB_TEST(Raft2A, EachRole, 1, "Each role handles each request and reply by its term") {
+  sim::Enforce(raft_rules::kNewestTerm);
+  sim::Enforce(raft_rules::kOldTerm);
+  Cluster cluster(world, {.servers = 3});
+  CheckDuties(cluster, "2A");
+}
+
+}  // namespace
+}  // namespace tests

@@ -1,0 +1,18 @@
+// Part of Raftlab, under the MIT License (see LICENSE).
+//
+// Lab 2B: requests that fail the check of the log, in each role. The table of cases is in duties.cc.
+
+#include "tests/harness/registry.h"
+#include "tests/raft/cluster.h"
+#include "tests/raft/duties.h"
+
+namespace tests {
+namespace {
+
+LAB_TEST(Raft2B, EachRole, 1, "Each role heeds the term of a request that it refuses") {
+  Cluster cluster(world, {.servers = 3});
+  CheckDuties(cluster, "2B");
+}
+
+}  // namespace
+}  // namespace tests

@@ -1,0 +1,18 @@
+// Part of Raftlab, under the MIT License (see LICENSE).
+//
+// Lab 2D: InstallSnapshot and its reply, in each role. The table of cases is in duties.cc.
+
+#include "tests/harness/registry.h"
+#include "tests/raft/cluster.h"
+#include "tests/raft/duties.h"
+
+namespace tests {
+namespace {
+
+LAB_TEST(Raft2D, EachRole, 1, "Each role handles a snapshot and its reply by their terms") {
+  Cluster cluster(world, {.servers = 3, .snapshots = true});
+  CheckDuties(cluster, "2D");
+}
+
+}  // namespace
+}  // namespace tests
