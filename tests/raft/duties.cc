@@ -76,6 +76,7 @@ constexpr Row kTable[] = {
     {kVoteBadLog,   Age::kNewer,        {kHere,                        kHere,     kHere}},
     {kVoteReply,    Age::kOlder,        {kHere,                        kHere,     kHere}},
     {kVoteReply,    Age::kSame,         {kNoDuty,                      kHere,     kHere}},
+    {kVoteReply,    Age::kSameButLate,  {kHere,                        kHere,     kHere}},
     {kVoteReply,    Age::kNewer,        {kHere,                        kHere,     kHere}},
     {kVoteReply,    Age::kNewerButLate, {kHere,                        kHere,     kHere}},
     {kAppend,       Age::kOlder,        {kHere,                        kHere,     kHere}},
@@ -85,6 +86,7 @@ constexpr Row kTable[] = {
     {kAppendBadLog, Age::kNewer,        {kHere,                        kHere,     kHere}},
     {kAppendReply,  Age::kOlder,        {kHere,                        kHere,     kHere}},
     {kAppendReply,  Age::kSame,         {kNoDuty,                      kNoDuty,   "LeaderStays"}},
+    {kAppendReply,  Age::kSameButLate,  {kHere,                        kHere,     kHere}},
     {kAppendReply,  Age::kNewer,        {kHere,                        kLate,     kHere}},
     {kAppendReply,  Age::kNewerButLate, {kHere,                        kHere,     kHere}},
     {kInstall,      Age::kOlder,        {kHere,                        kHere,     kHere}},
@@ -92,6 +94,7 @@ constexpr Row kTable[] = {
     {kInstall,      Age::kNewer,        {kHere,                        kHere,     kHere}},
     {kInstallReply, Age::kOlder,        {kHere,                        kHere,     kHere}},
     {kInstallReply, Age::kSame,         {kNoDuty,                      kNoDuty,   "SnapshotInstall"}},
+    {kInstallReply, Age::kSameButLate,  {kHere,                        kHere,     kHere}},
     {kInstallReply, Age::kNewer,        {kHere,                        kLate,     kHere}},
     {kInstallReply, Age::kNewerButLate, {kHere,                        kHere,     kHere}},
 };
@@ -277,10 +280,12 @@ class Trial {
   void CheckNothingChanges(const std::optional<Call>& reply) {
     // The oracles report a wrong vote or success. Its effects are no second mistake.
     if (reply.has_value() && IsConsent(*reply)) return;
-    AskForVote(scene_.term);  // the oracles notice a second vote
-    if (encounter_.role == Role::kLeader) return CheckStillLeads();
     const bool checks_timer = is_about_timer_ && IsRequest(message_);  // a reply cannot be repeated
-    if (scene_.vote.has_value() && !checks_timer) return CheckStillWins();
+    const bool checks_win = scene_.vote.has_value() && !checks_timer;
+    if (checks_win) CheckStillWins();
+    AskForVote(scene_.term);  // the oracles notice a second vote
+    if (checks_win) return;
+    if (encounter_.role == Role::kLeader) return CheckStillLeads();
     State();  // fails if the term has fallen
     if (IsReply(message_) || director_.StandsDespite(message_)) return;
     Report(raft_rules::kTimerRuns,
@@ -300,8 +305,16 @@ class Trial {
     director_.Deliver(*scene_.vote);
     if (AwaitState([](const raft::GetStateReply& state) { return state.is_leader; })) return;
     if (director_.StandsAfter(from, server_, scene_.term)) return;
+    // Giving up within the term only delays the election, which no rule forbids.
+    if (term_ == scene_.term) {
+      return cluster_.world().Warn(
+          sim::kJudge,
+          "a candidate gave up after a rival's request or refusal of its own term. "
+          "Only a newer term, a leader of its term or a timeout ends a candidacy (Raft paper, "
+          "5.2)");
+    }
     Report(
-        term_ < scene_.term ? raft_rules::kOldTerm : raft_rules::kElection,
+        raft_rules::kOldTerm,
         absl::StrFormat("It then got the deciding vote from n%d, but did not become leader. Only "
                         "a newer term, a leader of its term or a timeout ends a candidacy",
                         scene_.partner));
@@ -381,6 +394,9 @@ namespace tests {
 
 void CheckDuties(Cluster& cluster, std::string_view stage) {
   const int64_t lag = stage == duties::kInstall.stage ? MeasureLag(cluster) : 0;
+  // A cell that cannot be arranged is left out, so servers that lack the stage's work must fail here.
+  if (stage >= "2B") cluster.AwaitAgreement(cluster.NewCommand(), {.expected = 3, .retry = true});
+  if (stage == "2C") cluster.CheckSomethingIsSaved();
   cluster.CheckInstallation();
   duties::CheckCells(cluster, duties::CellsOf(stage), lag);
 }

@@ -23,7 +23,7 @@ constexpr int64_t kEntriesForSnapshot = 12;
 
 bool HasAge(int64_t term, int64_t receivers_term, Age age) {
   if (age == Age::kOlder) return term < receivers_term;
-  return age == Age::kSame ? term == receivers_term : term > receivers_term;
+  return IsNewer(age) ? term > receivers_term : term == receivers_term;
 }
 
 Director::Filter Requests(std::string_view method, int from, int to) {
@@ -44,7 +44,7 @@ int64_t TermOf(const Call& call) {
 
 std::optional<Scene> Arranger::Arrange(const Encounter& encounter) {
   std::optional<Call> message;
-  if (encounter.age == Age::kOlder || encounter.age == Age::kNewerButLate) {
+  if (encounter.age != Age::kSame && encounter.age != Age::kNewer) {
     message = encounter.message.is_reply ? DelayReply(encounter) : DelayRequest(encounter);
   } else if (encounter.message.is_reply) {
     message = GetPromptRefusal(encounter);
@@ -79,7 +79,12 @@ bool Arranger::ProbeStickiness() {
   SleepMillis(250);  // the rival's log is complete after one more heartbeat
   Link(server_, partner_, kRequestVote);
   if (!AwaitNext(Requests(kRequestVote, rival_, server_))) return false;
+  // A follower may be sticky for less than a heartbeat interval, so ask it just after a heartbeat.
+  const auto has_heard = [this](const Call& call) {
+    return IsBetween(call, server_, partner_) && IsReply(call, kAppendEntries);
+  };
   SleepMillis(5);
+  if (!AwaitNext(has_heard)) return false;
   may_be_sticky_ = std::ranges::any_of(std::array{partner_, server_}, [this](int voter) {
     const std::optional<Call> request = director_.FindHeld(Requests(kRequestVote, rival_, voter));
     const std::optional<Call> reply = request.has_value() ? HoldReply(*request) : std::nullopt;
@@ -116,6 +121,8 @@ std::optional<Call> Arranger::DelayReply(const Encounter& encounter) {
   const std::optional<Call> request = HoldFirstRequest(message.method, server_, partner_, rival_);
   if (!request.has_value()) return std::nullopt;
   if (age == Age::kNewerButLate && !LetRivalAdvance(4)) return std::nullopt;
+  const int64_t elections = role == Role::kFollower ? 1 : 2;  // until the server has its role
+  if (age == Age::kSameButLate && !LetRivalAdvance(elections)) return std::nullopt;
   std::optional<Call> reply = HoldReply(*request);
   if (!TakeRole(Role::kFollower)) return std::nullopt;
   return role == Role::kFollower || TakeRole(role) ? reply : std::nullopt;

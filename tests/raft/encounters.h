@@ -25,7 +25,9 @@ enum class Age {
   kOlder,
   kSame,
   kNewer,
-  kNewerButLate,  // a reply whose request was sent at least one election ago
+  // Replies whose request was sent at least one election ago:
+  kSameButLate,
+  kNewerButLate,
 };
 
 constexpr bool IsNewer(Age age) { return age == Age::kNewer || age == Age::kNewerButLate; }
