@@ -15,6 +15,21 @@
 namespace tests {
 namespace {
 
+// Keys of World::stats(), by which a trial that has crashed still shows how far it got.
+constexpr char kTrialHasLeader[] = "trial has a leader";
+constexpr char kTrialUsesService[] = "trial uses a service";
+
+// A service that breaks on a request to a single server has a mistake of its own stage.
+bool ShowsOmissionOfRaft(const sim::RunResult& trial) {
+  const std::string& rule = trial.rule.id;
+  if (rule == raft_rules::kElection.id || rule == raft_rules::kAgreement.id) return true;
+  const bool has_stopped = trial.verdict == sim::Verdict::kCrash ||
+                           trial.verdict == sim::Verdict::kDeadlock ||
+                           trial.verdict == sim::Verdict::kHang;
+  const bool is_in_raft = !trial.backtrace.empty() && trial.backtrace.front().starts_with("raft/");
+  return has_stopped && (is_in_raft || !trial.stats.contains(kTrialUsesService));
+}
+
 // A no-op does not count: a Raft may commit it on another path than a command.
 bool HasAppliedAnyCommand(const Cluster& cluster) {
   for (int64_t index = 1; index <= cluster.last_committed(); ++index) {
@@ -53,7 +68,10 @@ bool MayUseOneServer() {
 
 void EndOneServerTrial(Cluster& cluster, const std::function<void(int leader)>& submit) {
   if (!cluster.runs_raft()) sim::Fail(sim::Verdict::kSkip, "the servers run another protocol");
-  submit(cluster.AwaitOneLeader());
+  const int leader = cluster.AwaitOneLeader();
+  cluster.world().stats()[kTrialHasLeader] = 1;
+  if (cluster.has_service()) cluster.world().stats()[kTrialUsesService] = 1;
+  submit(leader);
   const absl::Time end = sim::Now() + raft_rules::kAgreement.time();
   while (!HasAppliedAnyCommand(cluster)) {
     if (sim::Now() > end) cluster.Fail(raft_rules::kAgreement, "no command was applied");
@@ -64,16 +82,23 @@ void EndOneServerTrial(Cluster& cluster, const std::function<void(int leader)>& 
 }
 
 const sim::Rule* TryOneServer(const OneServerTrial& trial) {
-  const std::string violated = RunOneServerTrial(trial, 1).rule.id;
-  const bool lacks_leader = violated == raft_rules::kElection.id;
-  if (!lacks_leader && violated != raft_rules::kAgreement.id) return nullptr;
+  const sim::RunResult alone = RunOneServerTrial(trial, 1);
+  if (!ShowsOmissionOfRaft(alone)) return nullptr;
   if (RunOneServerTrial(trial, 3).verdict != sim::Verdict::kPass) return nullptr;
+  const bool lacks_leader = !alone.stats.contains(kTrialHasLeader);
   return lacks_leader ? &raft_rules::kElectsAlone : &raft_rules::kCommitsAlone;
 }
 
 const sim::Rule* TryOneRaft(bool steady) {
   return TryOneServer([steady](sim::World& world, int servers) {
     Cluster cluster(world, {.servers = servers, .steady = steady});
+    if (steady && servers == 1) {
+      cluster.AwaitOneLeader();
+      const int64_t term = cluster.CheckTerms();
+      sim::SleepFor(raft_rules::kStepDown.time());
+      const bool still_leads = cluster.Leads(0) && cluster.CheckTerms() == term;
+      if (!still_leads) cluster.Fail(raft_rules::kElection, "the only server has stepped down");
+    }
     EndOneServerTrial(cluster, [&](int leader) { cluster.Start(leader, cluster.NewCommand()); });
   });
 }

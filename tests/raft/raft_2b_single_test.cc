@@ -2,8 +2,10 @@
 //
 // Lab 2B: a cluster of one gets no reply that could trigger a commit. Section 5.3.
 
+#include "sim/world/excuses.h"
 #include "tests/harness/prerequisite.h"
 #include "tests/harness/registry.h"
+#include "tests/oracles/rules.h"
 #include "tests/raft/cluster.h"
 #include "tests/raft/one_server.h"
 
@@ -15,6 +17,7 @@ namespace {
     [] { return TryOneRaft(/*steady=*/false); });
 
 LAB_TEST(Raft2B, SingleServer, 1, "A cluster of one commits its commands") {
+  sim::Enforce(raft_rules::kElectsAlone);  // more servers could not show this test's subject
   Cluster cluster(world, {.servers = SupportedSize(1)});
   cluster.AwaitAgreement(cluster.NewCommand(), {.expected = 1});
   cluster.AwaitAgreement(cluster.NewCommand(), {.expected = 1});
