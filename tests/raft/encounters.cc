@@ -137,7 +137,8 @@ std::optional<Call> Arranger::GetRequestOfCandidate(const Encounter& encounter) 
   if (message.fails_log_check && !Commit(first, second, 1)) return std::nullopt;
   const int64_t ahead = age == Age::kNewer ? 1 : 0;
   if (!LetRivalAdvance(1 + ahead) || !TakeRole(role)) return std::nullopt;
-  const bool may_reset_timer = role != Role::kLeader && age == Age::kNewer;
+  const bool may_get_vote = age == Age::kNewer && !message.fails_log_check;
+  const bool may_reset_timer = role != Role::kLeader && may_get_vote;
   if (may_reset_timer && !RunDownTimer()) return std::nullopt;
   return FindVoteRequest(rival_, TermOfServer(server_) + ahead);
 }
