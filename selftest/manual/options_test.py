@@ -9,8 +9,10 @@ import sys
 import unittest
 from collections.abc import Iterator
 from pathlib import Path
+from unittest import mock
 
 from handout.labs import ROOT
+from tools.launcher.help_text import help_of, overview_of
 from tools.launcher.table import Command, read_table
 
 BUILD = Path(os.environ["RAFTLAB_BUILD"])
@@ -67,6 +69,13 @@ class OptionsTest(unittest.TestCase):
                     for argument in command.arguments:
                         if argument.audience == command.audience:
                             self.assertIn(argument.meaning, " ".join(done.stdout.split()))
+
+    def test_each_help_fits_the_terminal(self) -> None:
+        for columns in (80, 100):
+            with mock.patch.dict(os.environ, COLUMNS=str(columns)):
+                text = overview_of(read_table(ROOT), "raftlab")
+                text += "".join(help_of(command, "raftlab") for command in COMMANDS.values())
+            self.assertEqual([line for line in text.splitlines() if len(line) > columns], [])
 
     def test_replay_passes_on_only_options_that_the_test_programs_read(self) -> None:
         sources = [ROOT / "tools/runner/subcommands.cc", ROOT / "grading/course_option.h",

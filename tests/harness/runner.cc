@@ -43,24 +43,28 @@ namespace {
 
 constexpr char kHelp[] = R"(Runs tests in a simulated world. The same seed gives the same run.
 
-  --seeds N, --seeds A..B    each test with the seeds 1 to N, or A to B; a test stops at its first failure
+  --seeds N, --seeds A..B    each test with the seeds 1 to N, or A to B; a test
+                             stops at its first failure
   --seed S               only this seed
-  --default-seeds N      for ctest: the seeds if neither these flags nor the environment variable
-                         RAFTLAB_SEEDS name any (default 1)
-  --jobs J               J runs at a time (default 1); the results do not depend on J
+  --default-seeds N      for ctest: the seeds if neither these flags nor the
+                         environment variable RAFTLAB_SEEDS name any (default 1)
+  --jobs J               J runs at a time (default 1), with the same results
   --count                go on after a failure, and count the seeds that fail
-  --strategy NAME        how fibers are scheduled: random, pct, fifo, mix (default mix)
-  --gtest_filter=TESTS   only these tests, as in 'Suite.*'; --gtest_help lists more such flags
+  --strategy NAME        fiber scheduling: random, pct, fifo, mix (default)
+  --gtest_filter=TESTS   only these tests, as in 'Suite.*'; see --gtest_help
 
-  --replay TEST --seed S     one run with its log; --node N, --log TOPIC, --from T and --until T select lines
+  --replay TEST --seed S     one run with its log; --node N, --log TOPIC,
+                             --from T and --until T select lines
       --html FILE            a picture in place of the log
-      --variables            with --html: the picture also has the fields of the servers
+      --variables            with --html: add the fields of the servers
       --var NAMES            each change of these fields, with its line
       --state [T]            all fields at this time, or at the end of the run
       --check-determinism    the first event that depends on more than the seed
-  --explain TEST --seed S    a shorter run with the same failure, and its story; also with --html FILE
-  --search TESTS             tries each injected fault (deviation) of the tests' sweeps, then each pair;
-                             also with --seed S, --seconds N, --deviations N, --jobs J and --html FILE
+  --explain TEST --seed S    a shorter run with the same failure, and its story;
+                             also with --html FILE
+  --search TESTS             tries each injected fault (deviation) of the tests'
+                             sweeps, then each pair; also with --seed S,
+                             --seconds N, --deviations N, --jobs J, --html FILE
 )";
 
 // No graded test has such assertions, so the rule is on no page.

@@ -16,8 +16,8 @@ from tools.launcher.stale_builds import (correct_future_dates, discard_future_ou
 from tools.launcher.updates import touch_changed_files
 
 _STEP = re.compile(r"\[\d+/\d+\] ")
-# Ninja checks the globs and the includes even if nothing has changed. A mismatch is no error: a source is new or gone.
-_NOISE = re.compile(r"\[\d+/\d+\] Re-checking (globbed|the includes|the solution)|-- GLOB mismatch!|ninja: (?!error: )")
+# Ninja checks the globs and the includes even if nothing has changed. CMake's status messages begin with "-- ".
+_NOISE = re.compile(r"\[\d+/\d+\] Re-(checking|running CMake)|-- |ninja: (?!error: )")
 _DIAGNOSTIC = re.compile(r"(\S.*?: )??(fatal error|error|warning|note):(?= )")
 _COLOURS = {"fatal error": 31, "error": 31, "warning": 35, "note": 36}  # red, magenta and cyan, as in g++
 # What compilers, linkers and ninja say if the machine stops them, by its cause.

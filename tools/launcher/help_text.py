@@ -1,12 +1,14 @@
 # Part of Raftlab, under the MIT License (see LICENSE).
 """The texts of --help, from the table. They need no package and no build."""
 
+import re
+import shutil
 import textwrap
 from collections.abc import Iterable
 
 from tools.launcher.table import DEVELOPER, LEARNER, STAFF, STUDENT, Command, Table
 
-_WIDTH = 110
+_NARROWEST, _WIDEST = 60, 110
 _HEADINGS = {LEARNER: "A folder for your own work:", STUDENT: "For students:", STAFF: "For instructors and graders:",
              DEVELOPER: "For the developers of Raftlab:"}
 _GENERAL = {"--version": "the version of Raftlab", "COMMAND --help": "all options of a command"}
@@ -14,13 +16,13 @@ _GENERAL = {"--version": "the version of Raftlab", "COMMAND --help": "all option
 
 def overview_of(table: Table, launcher: str) -> str:
     """`launcher` is the name that the user types: "./lab" or "raftlab"."""
-    parts = [table.overview["tree" if launcher == "./lab" else "package"] + "\n"]
+    parts = [_prose(table.overview["tree" if launcher == "./lab" else "package"])]
     for audience, heading in _HEADINGS.items():
         examples = [(f"{command.name} {words}", effect) for command in table.documented()
                     if command.audience == audience for words, effect in command.examples.items()]
         if examples:
             parts.append(f"{heading}\n{_examples(examples, launcher)}")
-    return "\n".join([*parts, _examples(_GENERAL.items(), launcher), table.overview["end"]])
+    return "\n".join([*parts, _examples(_GENERAL.items(), launcher), _prose(table.overview["end"])])
 
 
 def help_of(command: Command, launcher: str) -> str:
@@ -28,13 +30,27 @@ def help_of(command: Command, launcher: str) -> str:
     usage = [argument.spelling for argument in arguments if not argument.is_option]
     usage += [argument.shown for argument in arguments if argument.name in command.required_options]
     usage += ["[OPTION...]"] if any(argument.is_option for argument in arguments) else []
-    parts = [" ".join(["Usage: ./lab", command.name, *usage]) + "\n", command.about.rstrip() + "\n"]
+    parts = [_prose(" ".join(["Usage:", launcher, command.name, *usage])), _prose(command.about, launcher)]
     if arguments:
-        rows = [(it.shown, it.help) for it in arguments]
+        rows = [(it.shown, it.help.replace("./lab", launcher)) for it in arguments]
         parts.append("Options:\n" + _two_columns(rows, indent=25))
     if command.notes:
-        parts.append(command.notes.rstrip() + "\n")
-    return "\n".join(parts).replace("./lab", launcher)
+        parts.append(_prose(command.notes, launcher))
+    return "\n".join(parts)
+
+
+def _wrapped(text: str, indent: int) -> str:
+    """Fits the terminal, or 80 columns in a pipe. `indent` applies from the second line on."""
+    width = min(max(shutil.get_terminal_size().columns, _NARROWEST), _WIDEST)
+    return textwrap.fill(text, width, subsequent_indent=" " * indent, break_on_hyphens=False,
+                         break_long_words=False) + "\n"
+
+
+def _prose(text: str, launcher: str = "./lab") -> str:
+    """Fills each paragraph. An indented line is an example or a row of a table, and keeps its indentation."""
+    blocks = re.findall(r"^\S.*(?:\n\S.*)*|^.*", text.rstrip().replace("./lab", launcher), re.MULTILINE)
+    return "".join(_wrapped(block, block.rfind("  ", 0, _NARROWEST // 2) + 2 if block.startswith(" ") else 0)
+                   for block in blocks)
 
 
 def _examples(examples: Iterable[tuple[str, str]], launcher: str) -> str:
@@ -44,12 +60,11 @@ def _examples(examples: Iterable[tuple[str, str]], launcher: str) -> str:
 
 def _two_columns(rows: Iterable[tuple[str, str]], indent: int) -> str:
     """A left text that does not fit has a line of its own."""
-    lines = []
+    text = ""
     for left, right in rows:
         start = f"  {left}  "
         if len(start) > indent:
-            lines.append(start.rstrip())
+            text += _wrapped(start, indent=4)
             start = ""
-        lines += textwrap.wrap(right, _WIDTH, initial_indent=start.ljust(indent), subsequent_indent=" " * indent,
-                               break_on_hyphens=False)
-    return "".join(f"{line}\n" for line in lines)
+        text += _wrapped(start.ljust(indent) + right, indent)
+    return text

@@ -48,7 +48,8 @@ def tests_named(workspace: Workspace, line: CommandLine) -> list[str]:
 
 def of_failed_tests(workspace: Workspace, line: CommandLine) -> list[str]:
     failed = read_last_runs(workspace.root).get("failed")
-    return labs_named(workspace, failed) if failed else []  # then the tool says that nothing has failed
+    names = line.values.get("NAMES") or failed
+    return labs_named(workspace, names) if names else []  # then the tool says that nothing has failed
 
 
 def of_reported_failure(workspace: Workspace, line: CommandLine) -> list[str]:
