@@ -19,7 +19,8 @@ void Persister::Save(std::string state) {
 
 void Persister::Save(std::string state, std::string snapshot) {
   disk_.Wait();
-  snapshot_ = std::move(snapshot);
+  // Saving the same bytes again is not a write, so it cannot race with a service that reads them at boot.
+  if (snapshot != snapshot_) snapshot_ = std::move(snapshot);
   const sim::races::Unwatched unwatched;
   state_size_ = state.size();
   sim::Machine::Current()->Emit({.kind = sim::Output::Kind::kPersist,

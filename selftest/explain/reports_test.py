@@ -63,6 +63,14 @@ class Reports(unittest.TestCase):
                 [run] = runs_of(program_for(built(bug)[0]), [test], stop_at="outcome")
                 self.assertEqual({each["rule"]["id"] for each in (run, *run["behind"])}, {rule})
 
+    def test_an_early_election_is_blamed_by_the_measured_silence(self) -> None:
+        for bug, rule, words in (("AF1_heartbeats_back_off", "raft.heartbeat-rate", r"a heartbeat for \d{3} ms"),
+                                 ("E21_only_success_resets_timer", "raft.timer-reset", r"only [\d.]+ ms after")):
+            with self.subTest(bug):
+                [run] = runs_of(program_for(built(bug)[0]), ["Raft2B.RefusedEntriesKeepFollower"])
+                self.assertEqual(run["rule"]["id"], rule)
+                self.assertRegex(run["message"], words)
+
     def test_a_write_that_is_done_twice_shows_its_calls(self):
         report = " ".join(self.witness_of("kvraft", "K01_no_duplicate")[-1].split())
         self.assertRegex(report, r"what the judge saw:.*client \d+'s .* called .*kvraft/clerk.cc:\d+")

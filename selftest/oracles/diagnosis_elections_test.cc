@@ -21,6 +21,25 @@ TEST_F(Elections, OnlyASilentRunHasWrittenNothingYet) {
                     testing::Not(HasSubstr("written nothing"))));
 }
 
+TEST_F(Elections, AnUnknownTermIsNotZero) {
+  Wait(5000);
+  EXPECT_THAT(Told(kElection), HasSubstr("No server has sent any message. =>"));
+  Scene alone = scene();
+  alone.servers.count = 1;
+  const auto seen = [&] { return HealthOf(alone).blocked.value_or(Diagnosis()).seen; };
+  EXPECT_THAT(seen(), testing::ElementsAre(HasSubstr("its term is unknown")));
+  EXPECT_THAT(HealthOf(alone).summary, testing::Not(HasSubstr("0")));
+  digest_.Says(0, 30, /*leads=*/false, now_);
+  EXPECT_THAT(seen(), testing::ElementsAre(HasSubstr("last reported term 30")));
+}
+
+TEST_F(Elections, AReplyLacksItsTerm) {
+  Stand(0, 1, true);
+  Append(1, {.reply = {}}, labrpc::Call::State::kReplySent);
+  EXPECT_THAT(Told(raft_rules::kNewestTerm, 1),
+              HasSubstr("=> The term in the reply of AppendEntries on n1"));
+}
+
 TEST_F(Elections, AMinorityIsNotBlamed) {
   is_linked_ = false;
   Wait(5000);

@@ -135,6 +135,61 @@ TEST_F(Logs, ASnapshotDoesNotHelp) {
   EXPECT_THAT(Told(), HasSubstr("=> The handler of InstallSnapshot on n2"));
 }
 
+TEST_F(Logs, AFollowerLosesItsLogAtBoot) {
+  CommitOnAll();
+  digest_.Booted(2, 5, now_);
+  Install(2, 5);
+  Beat(calm_, {.previous = 5, .reply = {.term = 1}});
+  EXPECT_THAT(Told(), AllOf(HasSubstr("n2 restarted at"),
+                            HasSubstr("=> The code that saves the state of n2")));
+}
+
+TEST_F(Logs, ARestartMattersOnlyUntilTheServerHasItsLogAgain) {
+  CommitOnAll();
+  digest_.Booted(2, 0, now_);
+  EXPECT_THAT(Told(raft_rules::kKeepEntries, 2), HasSubstr("restores it at boot"));
+  EXPECT_THAT(Told(raft_rules::kKeepEntries, 1), testing::Not(HasSubstr("restart")));
+  Append(2, calm_);
+  EXPECT_THAT(Told(raft_rules::kKeepEntries, 2), testing::Not(HasSubstr("restart")));
+}
+
+TEST_F(Logs, AVoterThatLostItsLogElectsAnIncompleteLeader) {
+  CommitWithoutN2();
+  digest_.Booted(1, 0, now_);
+  Stand(2, 2, true);
+  EXPECT_THAT(Told(raft_rules::kLeaderCompleteness, 2),
+              HasSubstr("=> The code that saves the state of n1"));
+}
+
+TEST_F(Logs, AWrongSnapshotComesFromARestartedLeader) {
+  CommitWithoutN2();
+  digest_.Booted(0, 4, now_);
+  Apply({0}, 6);
+  Install(2, 4);
+  EXPECT_THAT(Told(raft_rules::kSnapshotContent, 2), HasSubstr("n0 restarted at"));
+}
+
+TEST_F(Logs, TheIndexOfAServiceSnapshotIsUnknown) {
+  CommitOnAll();
+  digest_.Booted(2, 0, now_, /*has_snapshot=*/true);
+  EXPECT_THAT(HealthOf(scene()).summary, HasSubstr("5 on n1, unknown on n2"));
+}
+
+TEST_F(Logs, AFollowerRefusesAnIndexInsideItsSnapshot) {
+  CommitOnAll();
+  digest_.Compacted(2, 4);
+  Beat(calm_, {.reply = {.term = 1}});
+  EXPECT_THAT(Told(raft_rules::kNextIndex), HasSubstr("The snapshot of n2 covers that index"));
+}
+
+TEST_F(Logs, AnEntryOutOfOrderShowsTheDeliveryBeforeIt) {
+  digest_.Applied(0, {.kind = raft::ApplyMsg::Kind::kSnapshot, .index = 9}, now_, /*act=*/7);
+  const Diagnosis found =
+      DiagnosisOf(scene(), sim::FailureOf(raft_rules::kApplyOrder), 0).value_or(Diagnosis());
+  EXPECT_THAT(found.seen, testing::ElementsAre(HasSubstr("a snapshot through index 9")));
+  EXPECT_THAT(found.acts, testing::ElementsAre(7));
+}
+
 TEST_F(Logs, NoCommitAndNoApply) {
   Stand(0, 1, true);
   Take(5);

@@ -35,6 +35,18 @@ TEST(Persister, SavesTakeNoTimeOnAFastDisk) {
   EXPECT_EQ(result.stats.at("nanoseconds"), 0);
 }
 
+// A write would race with a service that reads the snapshot in its constructor.
+TEST(Persister, SavingTheSameSnapshotDoesNotWriteIt) {
+  const sim::RunResult result = sim::RunScenario({.program = [](const sim::BootImage& image) {
+    Persister* persister = MakePersister(image, absl::ZeroDuration());
+    persister->Save("old", std::string(100, 's'));
+    const char* const bytes = persister->snapshot().data();
+    persister->Save("new", persister->snapshot());
+    sim::Report("same buffer", persister->snapshot().data() == bytes ? 1 : 0);
+  }});
+  EXPECT_EQ(result.stats.at("same buffer"), 1);
+}
+
 TEST(Persister, OthersRunDuringASlowSave) {
   const sim::RunResult result = sim::RunScenario({.program = [](const sim::BootImage& image) {
     Persister* persister = MakePersister(image, kSlowest);

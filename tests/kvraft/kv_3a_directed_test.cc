@@ -297,9 +297,10 @@ LAB_TEST(Kv3A, IndexComesAgain, 4, "A request is answered by its own entry only"
     if (!director.TryAwait([&] { return other_put->done; }, absl::Seconds(3)))
       return director.TryAgain("a write returned at the new leader");
     if (put->done) {
-      cluster.FailForReturn(*put,
-                            "only one server has its entry. A server replies only after the entry "
-                            "is committed (section 8)");
+      cluster.FailForReturn(
+          *put,
+          "only one server can have its entry. A server replies only after the entry "
+          "is committed (section 8)");
     }
     // The old leader gets that entry. Client 0 can still reach only the old leader.
     director.Follow(leader, {other, old_leader}, clerks);
@@ -314,8 +315,8 @@ LAB_TEST(Kv3A, IndexComesAgain, 4, "A request is answered by its own entry only"
         cluster.FailForValue(
             kvraft_rules::kLinearizable,
             absl::StrFormat("client 0's Put(\"k\", \"%s\") returned, but the value is \"%s\". "
-                            "Another leader's entry replaced this Put's entry at the same index, "
-                            "and was taken for it. An entry is named by index and term",
+                            "The Put went to a deposed leader, which must not mistake the new "
+                            "leader's entry at the same index for its own: compare index and term",
                             lost, value));
       }
     }

@@ -22,7 +22,7 @@ inline constexpr Rule kLinearizable{"kv.linearizable", kLinearizability, "3A", "
     "return.", {}, {},
     "The execution of a command, with its check for duplicates. Then the way from an applied entry "
     "to the waiting request, and the clerk's numbers. After a restart or a snapshot, also the "
-    "state that a snapshot holds."};
+    "code that saves and restores the data and the duplicate table."};
 inline constexpr Rule kClerkCalls{"kv.clerk-calls", kContract, "3A", "this lab",
     "A clerk calls a server for each operation.", {}, {},
     "The clerk's function for this operation, before its first call."};

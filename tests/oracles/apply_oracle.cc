@@ -170,10 +170,11 @@ bool ApplyOracle::AppliedEntry(NodeId node, const ApplyMsg& msg) {
   if (msg.index != server.last + 1 && !may_begin) {
     sim::FailUnlessExcused(
         raft_rules::kApplyOrder,
-        absl::StrFormat(
-            "n%d applied index %d after index %d; entries are applied in order of the log, "
-            "each once (Figure 2, Rules for All Servers, rule 1)",
-            node, msg.index, server.last));
+        absl::StrFormat("n%d applied index %d %s; entries are applied in order of the log, "
+                        "each once (Figure 2, Rules for All Servers, rule 1)",
+                        node, msg.index,
+                        server.last > 0 ? absl::StrFormat("after index %d", server.last)
+                                        : "as its first entry since boot"));
     return false;
   }
   server.last = msg.index;

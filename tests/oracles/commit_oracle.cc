@@ -69,9 +69,10 @@ void CommitOracle::ReplyArrived(NodeId follower, uint64_t call) {
   if (++last.heard < kLeastHeard || last.times < kWithoutEnd) return;
   sim::FailUnlessExcused(
       raft_rules::kNextIndex,
-      absl::StrFormat("n%d refused AppendEntries of n%d with prevLogIndex %d, %d times in a "
-                      "row. The leader's nextIndex gets no further",
-                      follower, last.leader, last.previous, last.times));
+      absl::StrFormat(
+          "n%d refused AppendEntries of n%d with prevLogIndex %d, %d times in a "
+          "row. Either the follower should accept it, or the leader should try another index",
+          follower, last.leader, last.previous, last.times));
 }
 
 void CommitOracle::TookCommand(NodeId leader, int64_t term, int64_t index, Moment asked) {

@@ -152,13 +152,13 @@ void PromiseOracle::Granted(NodeId voter, NodeId candidate, const SeenVote& vote
   }
   FailForMessage(
       raft_rules::kUpToDate, {promise->at},
-      absl::StrFormat("n%d granted n%d its vote in term %d at %.3f s, though the candidate's log "
-                      "ends at %d/%d and its own reaches %d/%d or further: it %s. A server votes "
-                      "only for a candidate with a log at least as up-to-date as its own: the "
-                      "later last term wins, and with equal terms the longer log (section 5.4.1)",
-                      voter, candidate, vote.term, Seconds(now), vote.last_log_term,
-                      vote.last_log_index, promise->end.term, promise->end.index,
-                      Describe(*promise)));
+      absl::StrFormat(
+          "n%d granted n%d its vote in term %d at %.3f s, though the candidate's log "
+          "ends at %d/%d and its own must reach %d/%d or further: it %s. A server votes "
+          "only for a candidate with a log at least as up-to-date as its own: the "
+          "later last term wins, and with equal terms the longer log (section 5.4.1)",
+          voter, candidate, vote.term, Seconds(now), vote.last_log_term, vote.last_log_index,
+          promise->end.term, promise->end.index, Describe(*promise)));
 }
 
 void PromiseOracle::WouldVote(NodeId voter, NodeId candidate, const SeenVote& question,

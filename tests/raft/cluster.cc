@@ -163,7 +163,7 @@ void Cluster::HandleApplied(int server, const std::string& bytes) {
   const NodeId node = NodeOf(server);
   if (!applies_.Applied(node, *msg)) return;
   messages_.Applied(node, *msg);
-  digest_->Applied(node, *msg, world().now());
+  digest_->Applied(node, *msg, world().now(), world().acts().current());
   situations_->Applied(node, *msg);
   if (options_.service_config.has_value()) return messages_.Offered(node, msg->index);
   if (msg->kind != raft::ApplyMsg::Kind::kSnapshot) last_entries_[Index(server)] = msg->index;

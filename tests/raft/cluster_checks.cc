@@ -108,7 +108,12 @@ void Cluster::CheckNoLeader() {
 }
 
 void Cluster::CheckReplyTerms() {
-  if (!messages_.old_reply().empty()) Fail(raft_rules::kNewestTerm, messages_.old_reply());
+  if (messages_.old_reply().empty()) return;
+  sim::Failure failure = sim::FailureOf(raft_rules::kNewestTerm, messages_.old_reply());
+  failure.diagnosis.step =
+      "The handler of that request: it must adopt a newer term first, and every return must put "
+      "currentTerm into the reply, including an early one.";
+  Fail(std::move(failure));
 }
 
 void Cluster::CheckIdle(std::string_view advice) {

@@ -27,7 +27,7 @@ std::string PaxosCells(const std::string& ballot, const std::string& accepted) {
 }
 
 // The middle of a server's row in the table of a report.
-std::string CellsOf(const Standing& standing, int servers, int64_t applied) {
+std::string CellsOf(const Standing& standing, int servers, int64_t applied, bool is_term_known) {
   const Position& end = standing.log_end;
   if (!standing.ballot.empty()) {
     return PaxosCells(standing.ballot, end.index > 0 ? absl::StrCat("slot ", end.index) : "-");
@@ -36,7 +36,7 @@ std::string CellsOf(const Standing& standing, int servers, int64_t applied) {
   std::string log = end.index > 0 ? absl::StrCat(end.term, "/", end.index) : "-";
   // The log has grown since the server's last message about it, as with a snapshot.
   if (end.index > 0 && end.index < applied) log = absl::StrCat(">= ", applied);
-  return RaftCells(standing.term > 0 || servers > 1 ? absl::StrCat(standing.term) : "-",
+  return RaftCells(standing.term > 0 || is_term_known ? absl::StrCat(standing.term) : "-",
                    standing.vote.has_value() ? absl::StrCat("n", *standing.vote) : "-", log,
                    knows_commit ? absl::StrCat(*standing.most_commit) : "-");
 }
@@ -142,9 +142,15 @@ std::vector<std::string> Cluster::DescribeServers() const {
       standing = AsLastShown(standing, *digest_, NodeOf(server), world().now());
     }
     const int64_t applied = applies_.last_applied(NodeOf(server));
-    lines.push_back(absl::StrFormat(
-        "%-6s %-10s %-10s %s %8d%s", NameOf(server), DescribeLinks(server), standing.role,
-        CellsOf(standing, size(), applied), applied, DescribeReach(server)));
+    const diagnosis::Life* const life = digest_ != nullptr ? &(*digest_)[NodeOf(server)] : nullptr;
+    // In its first life, a server with peers leaves term 0 only with a message.
+    const bool is_term_known =
+        life != nullptr && (life->has_shown_term || (life->is_first && size() > 1));
+    const bool is_applied_known = applied > 0 || life == nullptr || life->is_applied_known();
+    lines.push_back(
+        absl::StrFormat("%-6s %-10s %-10s %s %8s%s", NameOf(server), DescribeLinks(server),
+                        standing.role, CellsOf(standing, size(), applied, is_term_known),
+                        is_applied_known ? absl::StrCat(applied) : "-", DescribeReach(server)));
   }
   return lines;
 }
@@ -172,6 +178,9 @@ void Cluster::AddFacts(bool is_late, sim::Diagnosis* diagnosis) const {
           "entry of the leader's term, so the service must start a command.",
           *health.leader);
     }
+    // Without a step, the report uses the guess of the service's rule, which is not known here.
+    if (!diagnosis->step.empty())
+      diagnosis::AddRestart(SceneNow(), &raft_rules::kAgreement, diagnosis);
     std::string facts = context + health.summary;
     const raft::ApplyMsg* last = nullptr;
     for (int server = 0; server < size() && last == nullptr; ++server)
@@ -181,7 +190,7 @@ void Cluster::AddFacts(bool is_late, sim::Diagnosis* diagnosis) const {
       absl::StrAppend(&facts, " Entry ", last->index, " is ", shown::Fields(last->data), ".");
     }
     diagnosis->seen.insert(diagnosis->seen.begin(), facts);
-    return;
+    if (!diagnosis->step.empty()) return;
   }
   for (int server = 0; server < size(); ++server) {
     if (std::ranges::count(diagnosis->servers, NodeOf(server)) == 0) continue;

@@ -39,8 +39,8 @@ void CheckNewLeaderRepairs(Cluster& cluster) {
   if (cluster.HasApplied(behind, index)) return cluster.HealAll();
   cluster.Fail(
       raft_rules::kAgreement,
-      absl::StrFormat("n%d has not applied the committed command at index %d, though it has had a "
-                      "new leader for %s. Even without a new command, a new leader must find out "
+      absl::StrFormat("n%d has not applied the committed command at index %d, %s after a new "
+                      "leader was elected. Even without a new command, a new leader must find out "
                       "which entries a follower lacks, with a request at nextIndex, and send them "
                       "(section 5.3)",
                       behind, index, raft_rules::kAgreement.Shown()));
@@ -131,10 +131,11 @@ void Director::CheckTimers() {
   if (waiting.empty()) return;
   const int server = waiting.begin()->first;
   sim::Failure failure = sim::FailureOf(
-      rule, absl::StrFormat("n%d has got no message for %s, but began no new election. Each "
-                            "follower and candidate needs a running timer, however it got this "
-                            "role (Figure 2, Rules for Followers and Rules for Candidates)",
-                            server, rule.Shown()));
+      rule,
+      absl::StrFormat("n%d has got no message for %s, but sent no request for a new election. Each "
+                      "follower and candidate needs a running timer, however it got this "
+                      "role (Figure 2, Rules for Followers and Rules for Candidates)",
+                      server, rule.Shown()));
   // The rule's own guess is about refused requests, but this server has got none.
   failure.diagnosis = {
       .step =

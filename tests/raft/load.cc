@@ -65,7 +65,7 @@ class LoadedLeader {
     sim::SleepFor(pause);
     const auto started = cluster_.Start(leader_, cluster_.NewCommand());
     const bool still_leads = started.has_value() && started->is_leader && started->term == term_;
-    if (!still_leads) FailForLostTerm();
+    if (!still_leads) FailForStart(started.value_or(raft::StartReply()));
     last_index_ = started->index;
   }
 
@@ -92,10 +92,11 @@ class LoadedLeader {
     if (cluster_.CheckTerms() != term_) FailForLostTerm();
     cluster_.Fail(
         raft_rules::kAgreement,
-        absl::StrFormat("n%d got %s up to index %d. %s later, no server has applied more "
-                        "than %d. The last commands must be applied without a further one",
+        absl::StrFormat("n%d got %s up to index %d. %s later, a majority has acknowledged index "
+                        "%d, and no server has applied more than %d. The last commands must be "
+                        "applied without a further one",
                         leader_, load_.InWords(), last_index_, raft_rules::kAgreement.Shown(),
-                        cluster_.last_committed()));
+                        cluster_.MayBeCommittedThrough(), cluster_.last_committed()));
   }
 
   [[noreturn]] void FailForStarvation(const char* step, int64_t index) {
@@ -108,6 +109,17 @@ class LoadedLeader {
         "Each step that a new command can put off: the sending of entries, the handling of a "
         "reply when the log has grown meanwhile, and the applier.";
     cluster_.Fail(std::move(failure));
+  }
+
+  [[noreturn]] void FailForStart(const raft::StartReply& reply) {
+    const auto state = cluster_.GetState(leader_);
+    if (!state.has_value() || !state->is_leader || state->term != term_) FailForLostTerm();
+    cluster_.Fail(
+        raft_rules::kStartAppends,
+        absl::StrFormat("n%d got %s and still says that it leads term %d, but its Start() %s",
+                        leader_, load_.InWords(), term_,
+                        reply.is_leader ? absl::StrFormat("returned term %d", reply.term)
+                                        : "refused a command"));
   }
 
   [[noreturn]] void FailForLostTerm() {

@@ -60,14 +60,20 @@ LAB_TEST(Raft2A, DeposedLeaderHeartbeats, 4, "Old heartbeats do not prevent an e
     return winner != -1;
   };
   if (!director.TryAwait(elected, raft_rules::kHardElection.time())) {
+    const Call* const vote = director.LastSent([&](const Call& call) {
+      return IsRequest(call, kRequestVote) && cluster.connected(call.from);
+    });
+    const std::string elections =
+        vote == nullptr
+            ? "None of them asked for a vote"
+            : absl::StrFormat("They last asked for a vote at %.3f s", Seconds(vote->sent_at));
     cluster.Fail(
         raft_rules::kHardElection,
-        absl::StrFormat(
-            "no leader in %s after n%d was cut off, though three of five servers can reach each "
-            "other. They heard only heartbeats of n%d, a deposed leader. Refuse an "
-            "AppendEntries of an older term, and do not reset the election timer (section 5.1; "
-            "Figure 2, AppendEntries, rule 1, and Rules for Followers)",
-            raft_rules::kHardElection.Shown(), leader, deposed));
+        absl::StrFormat("no leader in %s after n%d was cut off, though three of five servers can "
+                        "reach each other. %s. The deposed leader n%d can still send to them: an "
+                        "AppendEntries of an older term must be refused, and must not reset the "
+                        "election timer (section 5.1; Figure 2, AppendEntries, rule 1)",
+                        raft_rules::kHardElection.Shown(), leader, elections, deposed));
   }
 }
 

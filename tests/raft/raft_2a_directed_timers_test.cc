@@ -10,6 +10,7 @@
 #include "tests/oracles/rules.h"
 #include "tests/raft/cluster.h"
 #include "tests/raft/directed.h"
+#include "tests/raft/early_election.h"
 
 namespace tests {
 namespace {
@@ -94,13 +95,13 @@ LAB_TEST(Raft2A, CandidateFollowsLeader, 4, "A candidate follows the leader of i
       CheckLateRivalDeposesNobody(cluster, director, candidate, leader);
       return true;
     }
-    cluster.Fail(
-        raft_rules::kTimerReset,
-        absl::StrFormat("n%d stood for election in term %d. It then heard n%d, the leader of that "
-                        "term, all the time, but began another election, in term %d. A candidate "
-                        "that gets an AppendEntries of its own term converts to follower (Figure "
-                        "2, Rules for Candidates, rule 3; section 5.2)",
-                        candidate, term, leader, ReadVoteRequest(*director.LastSent(stands)).term));
+    return BlameOrTryAgain(cluster, director,
+                           {.leader = leader,
+                            .follower = candidate,
+                            .term = term,
+                            .advice = "It had been a candidate in that term. A candidate that gets "
+                                      "an AppendEntries of its own term converts to follower "
+                                      "(Figure 2, Rules for Candidates, rule 3; section 5.2)"});
   });
 }
 

@@ -12,6 +12,7 @@
 #include "tests/oracles/rules.h"
 #include "tests/raft/cluster.h"
 #include "tests/raft/directed.h"
+#include "tests/raft/early_election.h"
 
 namespace tests {
 namespace {
@@ -235,7 +236,8 @@ LAB_TEST(Raft2B, ConflictKeepsEarlierEntries, 2, "A conflict removes no earlier 
     if (director.AwaitVoteRequest(follower).last_log_index >= shared->index) return true;
     cluster.Fail(
         raft_rules::kKeepEntries,
-        absl::StrFormat("n%d has lost the entry %d/%d (term/index), which its leader n%d has, too. "
+        absl::StrFormat("n%d asks for votes with a log that ends before the entry %d/%d "
+                        "(term/index), which its leader n%d has, too. "
                         "Only later entries of that term were in conflict. Delete nothing before "
                         "the conflicting entry: it may be committed (Figure 2, AppendEntries, "
                         "rule 3)",
@@ -302,11 +304,11 @@ bool CopiesKeepFollower(Cluster& cluster, Director& director, const Call request
   if (!director.StandsDespite(request)) return true;
   cluster.Fail(
       raft_rules::kTimerReset,
-      absl::StrFormat("n%d hears n%d, the leader of term %d, all the time, but stood for "
-                      "election. It refused each AppendEntries, because it lacks the entry "
-                      "before theirs. Still, every AppendEntries of the current leader "
-                      "resets the election timer (Figure 2, Rules for Followers, rule 2)",
-                      request.to, request.from, term));
+      absl::StrFormat(
+          "n%d got a copy of an AppendEntries from n%d, the leader of term %d, every 30 ms, but "
+          "stood for election. It lacks the previous entry, but even a refused AppendEntries of "
+          "the current leader resets the election timer (Figure 2, Rules for Followers, rule 2)",
+          request.to, request.from, term));
 }
 
 LAB_TEST(Raft2B, RefusedEntriesKeepFollower, 3, "A refused AppendEntries resets the timer") {
@@ -365,13 +367,15 @@ LAB_TEST(Raft2B, RefusedEntriesKeepFollower, 3, "A refused AppendEntries resets 
       return stands > term;
     };
     if (!director.TryAwait(stood, absl::Seconds(3))) return true;
-    cluster.Fail(
-        raft_rules::kTimerReset,
-        absl::StrFormat("n%d hears n%d, the leader of term %d, all the time, but stood for "
-                        "election in term %d. It refused %d AppendEntries, because it lacks the "
-                        "entry before theirs. Still, every AppendEntries of the current leader "
-                        "resets the election timer (Figure 2, Rules for Followers, rule 2)",
-                        follower, leader, term, stands, refusals));
+    return BlameOrTryAgain(
+        cluster, director,
+        {.leader = leader,
+         .follower = follower,
+         .term = term,
+         .advice = absl::StrFormat(
+             "It refused %d of them, but even a refused AppendEntries of the current leader resets "
+             "the election timer (Figure 2, Rules for Followers, rule 2)",
+             refusals)});
   });
 }
 

@@ -172,8 +172,8 @@ LAB_TEST(Raft2B, ConcurrentStarts, 3, "Concurrent calls of Start") {
     if (StartsAtOnceAreCommitted(cluster)) return;
   }
   cluster.Fail(raft_rules::kLeaderStays,
-               "in none of 5 tries, on a good network, did the servers report the same term for "
-               "long enough to commit 5 commands");
+               "in none of 5 tries, on a good network, did one leader keep its term and accept all "
+               "5 commands");
 }
 
 LAB_TEST(Raft2B, Bursts, 2, "Bursts of commands") {

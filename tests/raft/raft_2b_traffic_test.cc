@@ -141,8 +141,8 @@ LAB_TEST(Raft2B, Count, 3, "RPC counts are not too high") {
   }
   if (!cheap) {
     cluster.Fail(raft_rules::kLeaderStays,
-                 "in none of 5 tries, on a good network, did the servers report the same term for "
-                 "long enough to commit 10 commands");
+                 "in none of 5 tries, on a good network, did one leader keep its term and accept "
+                 "all 10 commands");
   }
   cluster.CheckIdle();
 }

@@ -204,10 +204,10 @@ LAB_TEST(Raft2D, SnapshotsKeepFollower, 1, "A snapshot of the leader resets the 
       return director.TryAgain("the follower took snapshots for some time before it stood");
     if (now - accepted.back() > recently) return true;
     cluster.Fail(raft_rules::kInstallResetsTimer,
-                 absl::StrFormat("n%d got snapshots from n%d, the leader of term %d, all the time, "
-                                 "but stood for election. Every snapshot of the current leader "
-                                 "resets the election timer, even a duplicate (Figure 13, caption)",
-                                 follower, leader, term));
+                 absl::StrFormat("n%d stood for election within %d ms of a snapshot from n%d, the "
+                                 "leader of term %d. Every snapshot of the current leader resets "
+                                 "the election timer, even a duplicate (Figure 13, caption)",
+                                 follower, (now - accepted.back()) / 1'000'000 + 1, leader, term));
   });
   director.MaybeRestartAll();
   cluster.CheckInstallation();
@@ -227,10 +227,11 @@ void CheckAbsentFollower(Cluster& cluster, bool absent_is_first, int64_t lag) {
   if (cluster.GetState(present)->term == term && cluster.GetState(leader)->is_leader) return;
   cluster.Fail(
       raft_rules::kLeaderStays,
-      absl::StrFormat("n%d lost its lead of term %d, though it could always reach n%d. Only n%d "
-                      "was cut off, and needed a snapshot. A snapshot must not delay the "
-                      "heartbeats to other followers (Figure 2, Rules for Leaders, rule 1)",
-                      leader, term, present, absent));
+      absl::StrFormat(
+          "n%d lost its lead of term %d, though it could always reach n%d. Only n%d "
+          "was cut off, and fell behind. Sending it entries or a snapshot must not delay the "
+          "heartbeats to other followers (Figure 2, Rules for Leaders, rule 1)",
+          leader, term, present, absent));
 }
 
 LAB_TEST(Raft2D, AbsentFollowerDelaysNobody, 2,

@@ -256,12 +256,12 @@ LAB_TEST(Raft2D, InstallReachesService, 2, "A snapshot is applied without later 
     const int64_t index = LastInstalled(director, from, leader, follower)->last_included_index;
     const auto applied = [&] { return cluster.HasApplied(follower, index); };
     if (director.TryAwait(applied, raft_rules::kInstallApplies.time())) return true;
-    cluster.Fail(
-        raft_rules::kInstallApplies,
-        absl::StrFormat("n%d accepted a snapshot through index %d from n%d, but its service "
-                        "has not got it after %s. The service needs it even if no later entry "
-                        "comes (Figure 13, rule 8)",
-                        follower, index, leader, raft_rules::kInstallApplies.Shown()));
+    cluster.Fail(raft_rules::kInstallApplies,
+                 absl::StrFormat(
+                     "n%d answered an InstallSnapshot through index %d from n%d, but its service "
+                     "has not got it after %s. The service needs it even if no later entry "
+                     "comes (Figure 13, rule 8)",
+                     follower, index, leader, raft_rules::kInstallApplies.Shown()));
   });
   director.MaybeRestartAll();
   cluster.CheckInstallation();

@@ -44,7 +44,7 @@ LAB_TEST(Raft2D, FreesMemory, 1, "Compacted entries take no memory") {
     cluster.Fail(
         raft_rules::kFreeMemory,
         absl::StrFormat("the memory of n%d has grown by more than %d KB during %d commands "
-                        "of %d KB, though snapshots have replaced them. A snapshot frees "
+                        "of %d KB, though its service has made snapshots of them. A snapshot frees "
                         "its entries (section 7). No log, queue or waiting fiber may keep them",
                         server, kMostGrowth / 1000, kCommands, kLargeCommandBytes / 1000));
   }

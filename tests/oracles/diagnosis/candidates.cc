@@ -70,10 +70,22 @@ void AddPastOfSleeper(const Scene& scene, NodeId node, Diagnosis* found) {
   const Life& life = scene.digest[node];
   if (!scene.digest.has_seen_call() && scene.IsMajority({node})) {
     found->seen = {
-        StrFormat("n%d is a majority by itself, and has reached term %d.", node, life.term)};
-    found->step += " Its own vote is enough, and no reply will come.";
+        life.has_shown_term
+            ? StrFormat("n%d is a majority by itself, and last reported term %d.", node, life.term)
+            : StrFormat(
+                  "n%d is a majority by itself. It sends no messages, so its term is unknown.",
+                  node)};
+    found->step = StrFormat(
+        "The start of an election on n%d: its own vote is enough, and no reply will come.", node);
+    if (life.term == 0) found->step += " Then the election timer.";
+    if (scene.has_service)
+      found->step += " If it does lead, Start() must commit without a reply, too.";
   } else if (!scene.digest.has_seen_call() && life.term == 0) {
-    found->seen = {"No server has sent any message, and all terms are 0."};
+    const bool are_terms_zero = std::ranges::all_of(scene.Running(), [&](NodeId other) {
+      return scene.digest[other].has_shown_term && scene.digest[other].term == 0;
+    });
+    found->seen = {are_terms_zero ? "No server has sent any message, and all terms are 0."
+                                  : "No server has sent any message."};
     if (scene.steady || scene.has_service || life.booted > 0) return;
     found->step +=
         " If you have written nothing yet, begin with this timer, RequestVote() and GetState().";
@@ -97,7 +109,8 @@ void AddPastOfSleeper(const Scene& scene, NodeId node, Diagnosis* found) {
         node);
   } else if (IsCandidate(scene, node)) {
     found->seen.push_back(StrFormat(
-        "n%d has lost its election in term %d. A candidate must time out, too.", node, life.term));
+        "n%d stood in term %d, and sent nothing as its leader. A candidate must time out, too.",
+        node, life.term));
   } else if (life.office.since != kNotYet) {
     found->seen.push_back(StrFormat("n%d has led term %d before.", node, life.office.term));
   }

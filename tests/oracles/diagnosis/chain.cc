@@ -58,16 +58,21 @@ Found FindBlockedStep(const Scene& scene, const RaftHealth& health) {
   return found;
 }
 
+std::string DescribeLeadership(const RaftHealth& health) {
+  if (!health.has_majority) return "No majority of the servers runs and is connected";
+  if (health.leader.has_value()) return StrFormat("n%d leads term %d", *health.leader, health.term);
+  if (health.term == 0) return "No message shows a leader or a term";
+  return StrFormat("No server acts as leader, and the newest term seen is %d", health.term);
+}
+
 std::string SummaryOf(const Scene& scene, const RaftHealth& health) {
   std::vector<std::string> applied;
   for (const NodeId node : scene.Running()) {
-    applied.push_back(StrFormat("%d on n%d", scene.digest[node].applied.value(), node));
+    const Life& life = scene.digest[node];
+    applied.push_back(life.is_applied_known() ? StrFormat("%d on n%d", life.applied.value(), node)
+                                              : StrFormat("unknown on n%d", node));
   }
-  const std::string office =
-      !health.has_majority ? "No majority of the servers runs and is connected"
-      : health.leader.has_value()
-          ? StrFormat("n%d leads term %d", *health.leader, health.term)
-          : StrFormat("No server leads, and the newest term is %d", health.term);
+  const std::string office = DescribeLeadership(health);
   if (health.committed == 0)
     return office + ". No server has shown a committed entry since its start.";
   return StrFormat("%s. Index %d is committed%s%s.", office, health.committed,
@@ -152,6 +157,29 @@ bool IsAboutOneStep(const sim::Rule* rule) {
                         &rules::kStepDown, &rules::kNoLonelyTerm, &rules::kLearnerFirst});
 }
 
+Found FindCause(const Scene& scene, const sim::Failure& failure, std::optional<NodeId> in_step) {
+  const sim::Rule* const rule = failure.rule;
+  const bool is_elsewhere =
+      in_step.has_value() && (*in_step < scene.servers.first || *in_step >= scene.servers.end());
+  if (IsAmong(rule, {&sim::run_rules::kRealTime})) return FindFlood(scene);
+  const bool has_stopped = !failure.backtrace.empty() && failure.verdict != sim::Verdict::kBudget;
+  if (has_stopped && in_step.has_value() && !is_elsewhere && !scene.has_service) {
+    return StepBeforeStop(scene, *in_step);
+  }
+  const Found of_rule =
+      rule == nullptr || is_elsewhere ? std::nullopt : StepOfRule(scene, *rule, in_step);
+  const bool is_late = failure.verdict == sim::Verdict::kLiveness && !IsAboutOneStep(rule);
+  if (!is_late && !IsAmong(rule, {&rules::kRpcBudget})) return of_rule;
+  const RaftHealth health = HealthOf(scene);
+  Found found = health.blocked.has_value() ? health.blocked : FindForRule(scene, rule);
+  if (!found.has_value()) found = of_rule;
+  if (scene.has_service || health.leader.has_value()) return found;
+  if (!found.has_value()) found = DescribeLastElection(scene);
+  const std::string repeats = FindHastyElections(scene) ? "" : DescribeRepeatedElections(scene);
+  if (found.has_value() && !repeats.empty()) found->seen.insert(found->seen.begin(), repeats);
+  return found;
+}
+
 }  // namespace
 
 Found FindSilentHandler(const Scene& scene) {
@@ -208,26 +236,15 @@ RaftHealth HealthOf(const Scene& scene) {
 }
 
 Found DiagnosisOf(const Scene& scene, const sim::Failure& failure, std::optional<NodeId> in_step) {
-  const sim::Rule* const rule = failure.rule;
-  const bool is_elsewhere =
-      in_step.has_value() && (*in_step < scene.servers.first || *in_step >= scene.servers.end());
-  if (IsAmong(rule, {&sim::run_rules::kRealTime})) return FindFlood(scene);
-  const bool has_stopped = !failure.backtrace.empty() && failure.verdict != sim::Verdict::kBudget;
-  if (has_stopped && in_step.has_value() && !is_elsewhere && !scene.has_service) {
-    return StepBeforeStop(scene, *in_step);
-  }
-  const Found of_rule =
-      rule == nullptr || is_elsewhere ? std::nullopt : StepOfRule(scene, *rule, in_step);
-  const bool is_late = failure.verdict == sim::Verdict::kLiveness && !IsAboutOneStep(rule);
-  if (!is_late && !IsAmong(rule, {&rules::kRpcBudget})) return of_rule;
-  const RaftHealth health = HealthOf(scene);
-  Found found = health.blocked.has_value() ? health.blocked : FindForRule(scene, rule);
-  if (!found.has_value()) found = of_rule;
-  if (scene.has_service || health.leader.has_value()) return found;
-  if (!found.has_value()) found = DescribeLastElection(scene);
-  const std::string repeats = FindHastyElections(scene) ? "" : DescribeRepeatedElections(scene);
-  if (found.has_value() && !repeats.empty()) found->seen.insert(found->seen.begin(), repeats);
-  return found;
+  const Found cause = FindCause(scene, failure, in_step);
+  const bool has_crashed = in_step.has_value() && !failure.backtrace.empty();
+  if (!has_crashed && (!cause.has_value() || failure.rule == nullptr)) return cause;
+  Diagnosis found = cause.has_value() ? *cause : Diagnosis{.servers = {*in_step}};
+  // Endless refusals also end a run by its budgets.
+  const bool is_flood = IsAmong(failure.rule, {&rules::kRpcBudget, &sim::run_rules::kRealTime});
+  const sim::Rule* const rule = is_flood ? &rules::kNextIndex : failure.rule;
+  AddRestart(scene, has_crashed ? nullptr : rule, &found);
+  return found.empty() ? cause : found;
 }
 
 }  // namespace tests::diagnosis

@@ -37,7 +37,13 @@ int64_t Rise::Before(Nanos moment) const {
 void Digest::Booted(NodeId node, int64_t snapshot_index, Nanos now, bool has_snapshot) {
   Life& life = lives_[node];
   const bool is_first = life.booted == kNotYet;
+  Restart restart{.term = std::max(life.term, life.restart.term),
+                  .log_end = life.log_end,
+                  .snapshot = snapshot_index};
+  if (has_snapshot && snapshot_index == 0) restart.snapshot.reset();
   life = Life();
+  life.log_end = restart.log_end;
+  life.restart = std::move(restart);
   life.booted = now;
   life.is_first = is_first;
   life.compacted = snapshot_index;
@@ -63,8 +69,12 @@ std::vector<Recovery> Digest::RecoveriesOf(NodeId node, Nanos until) const {
   return found;
 }
 
-void Digest::Applied(NodeId node, const raft::ApplyMsg& msg, Nanos now) {
+void Digest::Applied(NodeId node, const raft::ApplyMsg& msg, Nanos now, int64_t act) {
   Life& life = lives_[node];
+  if (!life.is_applied_known() && msg.kind != raft::ApplyMsg::Kind::kSnapshot) {
+    life.restart.snapshot = msg.index - 1;
+  }
+  life.last_apply_act = act;
   life.applied.Raise(msg.index, now);
   life.last_applied_kind = msg.kind;
   if (msg.kind == raft::ApplyMsg::Kind::kSnapshot) Compacted(node, msg.index);
@@ -83,6 +93,7 @@ void Digest::Compacted(NodeId node, int64_t index) {
 
 void Digest::Reaches(NodeId node, int64_t term) {
   Life& life = lives_[node];
+  life.has_shown_term = true;
   if (term <= life.term) return;
   life.term = term;
   life.claimed = kNotYet;
@@ -109,6 +120,7 @@ void Digest::Started(NodeId node, const raft::StartReply& reply, Nanos now) {
   life.refused_commands = {};
   life.has_taken_command = true;
   ++commands_;
+  Holds(node, {.index = reply.index, .term = reply.term});
   Office* office = OfficeOf(node, reply.term, now);
   if (office == nullptr) return;
   office->log_end.Raise(reply.index, now);

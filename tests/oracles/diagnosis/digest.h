@@ -182,11 +182,30 @@ struct Transfer {
   bool has_begun = false;
 };
 
+// Orders the ends of two logs as an election does (section 5.4.1).
+inline bool IsBehind(Position one, Position other) {
+  return std::pair(one.term, one.index) < std::pair(other.term, other.index);
+}
+
+// What a server had before its last restart, and what its messages have shown of that since.
+struct Restart {
+  int64_t term = 0;
+  Position log_end = {};
+  // The last index of the snapshot on its disk, or 0. With a service, only the first applied entry shows it.
+  std::optional<int64_t> snapshot = 0;
+  bool has_log_again = false;  // it has accepted an AppendEntries that reaches `log_end`
+  std::string sign_of_loss =
+      {};  // the first one, as in "asked for votes with a log that ends at index 0"
+};
+
 // One life of a server.
 struct Life {
   Nanos booted = kNotYet;
   bool is_first = true;
-  int64_t term = 0;  // the newest one that it has shown
+  Restart restart;
+  int64_t term = 0;             // the newest one that it has shown
+  bool has_shown_term = false;  // otherwise `term` is unknown
+  Position log_end = {};  // the newest entry that it has acknowledged or appended, in any life
   Heard heard;
   Nanos heard_old_leader = kNotYet;  // the last request of a leader of an older term
   Nanos ordered = kNotYet;           // the last TimeoutNow
@@ -206,9 +225,12 @@ struct Life {
   Rise applied;
   int64_t compacted = 0;  // its log begins after this index, or later
   std::optional<raft::ApplyMsg::Kind> last_applied_kind;
+  int64_t last_apply_act = -1;           // as in sim/world/acts.h
   std::array<Streak, kRpcs> unanswered;  // by Rpc: requests that have arrived since its last reply
   Nanos own_call = kNotYet;              // its last RPC of a student's own
   Nanos read_as_follower = kNotYet;      // the first StartRead() that it has wrongly taken
+
+  bool is_applied_known() const { return restart.snapshot.has_value() || applied.value() > 0; }
 };
 
 // The last message that has left a server.
@@ -237,7 +259,7 @@ class Digest {
   void Moved(const labrpc::Call& call, MessageReader& reader, Nanos now);
   // The index of a service's snapshot is unknown, and given as 0.
   void Booted(NodeId node, int64_t snapshot_index, Nanos now, bool has_snapshot = false);
-  void Applied(NodeId node, const raft::ApplyMsg& msg, Nanos now);
+  void Applied(NodeId node, const raft::ApplyMsg& msg, Nanos now, int64_t act = -1);
   void Compacted(NodeId node, int64_t index);
   // The answers of GetState(), Start(), TransferLeadership(), and of a change of the members.
   void Says(NodeId node, int64_t term, bool leads, Nanos now);
@@ -283,6 +305,9 @@ class Digest {
   Office* OfficeOf(NodeId leader, int64_t term, Nanos now);
   void Reaches(NodeId node, int64_t term);
   void Recovered(const Recovery& recovery);
+  void Holds(NodeId node, Position entry);
+  void NoteLoss(NodeId node, const char* sign, Position entry);
+  void NoteLogInReply(const SeenCall& call);
 
   const bool steady_;
   PerServer<Life> lives_;

@@ -122,6 +122,9 @@ void Digest::VoteLeft(SeenCall call, const SeenVote& vote) {
   if (vote.term < 0) return;
   call.term = vote.term;
   call.position = {.index = vote.last_log_index, .term = vote.last_log_term};
+  if (IsBehind(call.position, lives_[call.from].restart.log_end)) {
+    NoteLoss(call.from, "asked for votes with a log that ends at", call.position);
+  }
   if (call.rpc != Rpc::kPreVote) {
     Reaches(call.from, call.term);
     Voted(call.from, call.term, call.from);
@@ -176,7 +179,10 @@ void Digest::AppendLeft(SeenCall call, const SeenAppend& append) {
     members_[index] = *entry.members;
     if (members_.size() > kMostMembersEntries) members_.erase(members_.begin());
   }
-  if (!append.entries.empty()) office->log_end.Raise(call.through, call.sent);
+  if (!append.entries.empty()) {
+    office->log_end.Raise(call.through, call.sent);
+    Holds(call.from, {.index = call.through, .term = call.last_term});
+  }
   office->commit.Raise(call.commit, call.sent);
   LeaderCalled(call);
 }
@@ -240,6 +246,7 @@ void Digest::Arrived(const labrpc::Call& call, Rpc rpc, Nanos now) {
 void Digest::Replied(SeenCall& call, Nanos now) {
   call.replied = now;
   Reaches(call.to, call.reply.term);
+  NoteLogInReply(call);
   if (!call.reply.yes || call.rpc == Rpc::kPreVote) return;
   Life& life = lives_[call.to];
   if (IsElection(call.rpc)) {

@@ -63,6 +63,7 @@ class StuckLane {
  public:
   StuckLane(const Scene& scene, NodeId leader, NodeId follower, const Lane& lane)
       : life_(scene.digest[leader]),
+        follower_life_(scene.digest[follower]),
         lane_(lane),
         leader_(leader),
         follower_(follower),
@@ -92,6 +93,11 @@ class StuckLane {
   const SeenCall& last() const { return *tries_.front(); }
   Diagnosis Says(std::vector<std::string> seen, std::string step) const {
     return {.seen = std::move(seen), .step = std::move(step), .servers = {leader_, follower_}};
+  }
+
+  // A report shows the code of its first server.
+  Diagnosis BlamesFollower(std::vector<std::string> seen, std::string step) const {
+    return {.seen = std::move(seen), .step = std::move(step), .servers = {follower_, leader_}};
   }
 
   Found NewerTerm() const {
@@ -154,9 +160,18 @@ class StuckLane {
         "n%d refuses AppendEntries of its leader n%d with prevLogIndex %d and prevLogTerm %d.",
         follower_, leader_, previous, call.position.term);
     if (call.reply.term > call.term) return std::nullopt;
+    if (previous < follower_life_.compacted) {
+      return BlamesFollower(
+          {refuses, StrFormat("The snapshot of n%d covers that index: it reaches index %d.",
+                              follower_, follower_life_.compacted)},
+          StrFormat("The handler of AppendEntries on n%d: a prevLogIndex inside its "
+                    "snapshot always matches, because those entries are committed. If it "
+                    "refuses on purpose, the leader must move nextIndex forward.",
+                    follower_));
+    }
     if (snapshot.has_value() && snapshot->returned != kNotYet &&
         snapshot->position == call.position) {
-      return Says(
+      return BlamesFollower(
           {refuses, "It has answered an InstallSnapshot that ends with exactly this entry."},
           StrFormat("The handler of InstallSnapshot on n%d, which must take the snapshot's last "
                     "index and "
@@ -175,7 +190,7 @@ class StuckLane {
                                                 : ""));
     }
     if (previous != 0 && previous != lane_.stored.Before(call.sent)) return std::nullopt;
-    return Says(
+    return BlamesFollower(
         {refuses, previous == 0 ? "Each log matches at index 0."
                                 : "It has acknowledged this entry to the same leader before."},
         StrFormat(
@@ -259,6 +274,7 @@ class StuckLane {
   }
 
   const Life& life_;  // the leader's
+  const Life& follower_life_;
   const Lane& lane_;
   const NodeId leader_;
   const NodeId follower_;

@@ -120,6 +120,10 @@ Found FindFlood(const Scene& scene);
 Found FindDoubledRequests(const Scene& scene);
 sim::Diagnosis MostFrequentRpc(const Scene& scene);
 
+// If a suspect has restarted since it last had the state that the rule is about, adds that restart to the
+// evidence, and saving and restoring to the guess (restarts.cc). The rule is null for a crash.
+void AddRestart(const Scene& scene, const sim::Rule* rule, Diagnosis* found);
+
 // Walks the chain (chain.cc).
 RaftHealth HealthOf(const Scene& scene);
 // Chooses the searches by the broken rule. `in_step` is as in sim::Diagnoser.

@@ -129,6 +129,18 @@ std::string StepOfApply(const sim::Rule& rule, NodeId node, const Life& life) {
   return "";
 }
 
+// Either of two messages that are out of order may be the wrong one, so the report shows the code of both.
+void AddPreviousApply(const sim::Rule& rule, NodeId node, const Life& life, Diagnosis* found) {
+  const bool is_about_order =
+      rule.id == kApplyOrder.id || sim::WithoutCase(rule.id) == kSnapshotOrder.id;
+  if (!is_about_order || !life.last_applied_kind.has_value()) return;
+  const bool is_snapshot = life.last_applied_kind == raft::ApplyMsg::Kind::kSnapshot;
+  found->seen.push_back(StrFormat("Before that, n%d delivered %s index %d, at %s.", node,
+                                  is_snapshot ? "a snapshot through" : "the entry at",
+                                  life.applied.value(), At(life.applied.at())));
+  found->acts.push_back(life.last_apply_act);
+}
+
 // A follower has applied an index that no leader has called committed.
 bool IsCommitOfFollower(const sim::Rule& rule, const Life& life, const std::optional<Act>& act) {
   const bool is_about_commit =
@@ -207,7 +219,7 @@ Found StepBeforeStop(const Scene& scene, NodeId node) {
         "cutting of the log.";
     if (!life.is_first) {
       found.step +=
-          " The server has restarted, so also its boot: the commit index and the last applied "
+          " After a restart, the commit index and the last applied "
           "index must begin at the snapshot.";
     }
   }
@@ -257,6 +269,13 @@ Found StepOfRule(const Scene& scene, const sim::Rule& rule, std::optional<NodeId
       return ExplainSecondVote(scene, *act);
     if (Found late = act.has_value() ? FindLateRequest(rule, *act, life) : std::nullopt)
       return late;
+    if (rule.id == kNewestTerm.id && act.has_value() && act->is_reply) {
+      found.step = StrFormat(
+          "The term in the reply of %s on n%d: every return must set it to currentTerm, including "
+          "an early one. Then each place that sets currentTerm.",
+          NameOf(act->rpc), *in_step);
+    }
+    AddPreviousApply(rule, *in_step, life, &found);
     if (IsCommitOfFollower(rule, life, act)) found.step = kFollowerCommit.where;
     if (found.step.empty()) found.step = StepOfApply(rule, *in_step, life);
     found.servers = {*in_step};
