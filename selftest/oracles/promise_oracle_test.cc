@@ -258,7 +258,7 @@ TEST(PromiseOracle, VotesForUpToDateLogsOnly) {
   };
   EXPECT_THAT(Verdict([&](OracleScript& run) { grant(run, 2, 2); }),
               AllOf(StartsWith("safety: n1 granted n2 its vote in term 3"),
-                    HasSubstr("ends at 2/2 and its own reaches 2/3"),
+                    HasSubstr("ends at 2/2 and its own must reach 2/3"),
                     HasSubstr("acknowledged entries through 2/3")));
   EXPECT_THAT(Verdict([&](OracleScript& run) { grant(run, 9, 1); }),
               StartsWith("safety: n1 granted n2"));
