@@ -20,6 +20,7 @@ Item = TypeVar("Item")
 
 FAILED, USAGE, FAULT, INTERRUPTED = 1, 2, 3, 130  # the exit codes of ./lab
 SEE_DOCTOR = "`./lab doctor` checks this machine."  # follows each fault of the machine
+_ERASE_LINE = "\r\x1b[K"
 
 
 class Problem(Exception):
@@ -60,7 +61,9 @@ class Progress:
     longest_silence = 4.0  # seconds
     silent_since = time.monotonic()
 
-    def __init__(self, work: str, total: int = 0) -> None:
+    def __init__(self, work: str, total: int = 0, prints_nothing: bool = False) -> None:
+        """If the work prints nothing, a terminal shows the progress on one line, and erases it at the end."""
+        self._is_one_line = prints_nothing and sys.stderr.isatty()
         self.work, self.done, self.total = work, 0, total
         self._start = time.monotonic()
         self._has_ended = threading.Event()
@@ -77,8 +80,13 @@ class Progress:
     def _speak(self) -> None:
         while not self._has_ended.wait(self.longest_silence / 8):
             now = time.monotonic()
-            if now - Progress.silent_since >= self.longest_silence:
-                say(f"{self.work}, {f'{self.done} of {self.total}, ' if self.total else ''}{now - self._start:.0f} s")
+            state = f"{self.work}, {f'{self.done} of {self.total}, ' if self.total else ''}{now - self._start:.0f} s"
+            if self._is_one_line:
+                print(f"{_ERASE_LINE}lab: {state}", end="", file=sys.stderr, flush=True)
+            elif now - Progress.silent_since >= self.longest_silence:
+                say(state)
+        if self._is_one_line:
+            print(_ERASE_LINE, end="", file=sys.stderr, flush=True)
 
 
 def counted(work: str, items: Collection[Item]) -> Iterator[Item]:

@@ -203,7 +203,8 @@ def _broken_sources(root: Path, framework: Path, lab: str, files: Files, sources
     compiler = [*os.environ.get("CXX", "c++").split(), "-std=c++20", "-w", "-DNDEBUG", "-I.", f"-I{framework}",
                 f"-iquote{lab}", f"-iquote{framework / lab}", f"-idirafter{lab}", f"-idirafter{root}",
                 f"-idirafter{root / lab}"]
-    with tempfile.TemporaryDirectory() as folder, Progress(f"compiling your files in {lab}/", len(sources)) as progress:
+    progress = Progress(f"checking that the new code fits your files in {lab}/", prints_nothing=True)
+    with tempfile.TemporaryDirectory() as folder, progress:
         def passes(*words: str) -> bool:
             return subprocess.run([*compiler, *words], cwd=folder, capture_output=True, check=False).returncode == 0
 
@@ -211,10 +212,7 @@ def _broken_sources(root: Path, framework: Path, lab: str, files: Files, sources
         passes("-x", "c++-header", "common.h")  # only saves time
         with ThreadPoolExecutor(min(4, compiler_jobs())) as pool:
             results = pool.map(lambda path: passes("-fsyntax-only", "-include", "common.h", path), sources)
-            for path, has_passed in zip(sources, results):
-                if not has_passed:
-                    yield path
-                progress.done += 1
+            yield from (path for path, has_passed in zip(sources, results) if not has_passed)
 
 
 if __name__ == "__main__":

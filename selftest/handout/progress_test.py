@@ -28,6 +28,11 @@ class ProgressTest(unittest.TestCase):
             self.await_text(f"lab: sorting, {number} of 2, ")
         self.assertRegex(self.said.getvalue(), r"\A(lab: sorting, [01] of 2, \d+ s\n)+\Z")
 
+    def test_silent_work_leaves_no_line_in_a_terminal(self):
+        with mock.patch.object(self.said, "isatty", return_value=True), Progress("sorting", prints_nothing=True):
+            self.await_text("lab: sorting, ")
+        self.assertRegex(self.said.getvalue(), r"\A(\r\x1b\[Klab: sorting, \d+ s)+\r\x1b\[K\Z")
+
     def test_quick_work_says_nothing(self):
         with mock.patch.object(Progress, "longest_silence", 1e6), Progress("sorting"):
             pass

@@ -36,7 +36,7 @@ _CONTAINER = ".devcontainer.json"
 _SEARCH_IN_PATH = "command -v raftlab"  # a line of files/lab begins so
 # The files of files/, by their paths in a student's folder.
 _FILES = {"README.md": "README.md", "lab": "lab", ".gitignore": "gitignore", ".gitattributes": "gitattributes",
-          ".vscode/settings.json": "settings.json", _CONTAINER: "devcontainer.json"}
+          ".vscode/settings.json": "settings.json", ".clangd": "clangd", _CONTAINER: "devcontainer.json"}
 
 
 def list_stages(followed: Followed | None) -> None:

@@ -190,9 +190,11 @@ def _variables_for_cmake(view: Path, folder: Path, record: Record, labs: list[La
 def _commands_for_editors(folder: Path, record: Record, labs: list[Lab]) -> str:
     """Editors get the list before any build, and without the options that only g++ knows."""
     compiler = compiler_of_package(PROGRAMS) or "c++"
+    # g++ rejects -Wthread-safety, so that option is in .clangd.
+    warnings = ["-Wall", "-Wextra", "-Wshadow", "-Wno-missing-field-initializers", "-Wno-unused-parameter"]
     return json.dumps([
         {"directory": str(folder), "file": str(path),
-         "arguments": [compiler, "-std=c++20", f"-I{ROOT}", f"-I{folder}",
+         "arguments": [compiler, "-std=c++20", *warnings, f"-I{ROOT}", f"-I{folder}",
                        f"-iquote{ROOT / lab.folder}", f"-idirafter{folder / lab.folder}",
                        "-include", str(ROOT / "cmake/precompiled.h"), "-c", str(path)]}
         for lab in labs if lab.folder in record.labs
