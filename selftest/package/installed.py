@@ -1,9 +1,13 @@
 # Part of Raftlab, under the MIT License (see LICENSE).
 """The base of the tests that use an installed Raftlab, as its users do."""
 
+import contextlib
 import os
+import pty
+import re
 import subprocess
 import tempfile
+import termios
 import unittest
 from pathlib import Path
 from typing import ClassVar
@@ -43,6 +47,21 @@ class InstalledCase(unittest.TestCase):
         self.assertIn(says, done.stdout)
         self.assertNotIn("Traceback", done.stdout)
         return done.stdout
+
+    def run_in_terminal(self, folder: Path, *words: str | Path, code: int = 0, columns: int = 100) -> str:
+        """Returns the lines that stay on the screen, without their colours."""
+        ours, theirs = pty.openpty()
+        termios.tcsetwinsize(theirs, (35, columns))
+        said = b""
+        with subprocess.Popen(words, cwd=folder, env=self.environment, stdin=theirs, stdout=theirs,
+                              stderr=theirs) as child:
+            os.close(theirs)
+            with open(ours, "rb", buffering=0) as terminal, contextlib.suppress(OSError):  # after the last line
+                while part := terminal.read(4096):
+                    said += part
+        text = re.sub(r".*\r|\x1b\[[\d;]*[mK]", "", said.decode().replace("\r\n", "\n"))
+        self.assertEqual(child.returncode, code, text[-4000:])
+        return text
 
     def raftlab(self, folder: Path, *words: str | Path, code: int = 0, says: str = "") -> str:
         return self.run_in(folder, "raftlab", *words, code=code, says=says)

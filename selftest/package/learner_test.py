@@ -3,7 +3,6 @@
 
 import contextlib
 import os
-import pty
 import re
 import signal
 import subprocess
@@ -62,21 +61,14 @@ class LearnerTest(InstalledCase):
         server.write_text(re.sub(r"(Server::Get\(.*\{\n.*\n)", r"\1  return {};\n", server.read_text()))
         output = self.lab("replay", "Kv1A.PutAndGet", "--seed", "1", "--gdb", typed="run\nbt\nquit\n")
         self.assertRegex(output, r"framework and libraries: \d+ folded")
-        self.assertNotIn("boost::", output)
+        self.assertNotRegex(output, "boost::|No such file|Pass to program")
         self.assertRegex(output, r"breaks the rule:\n#\d+ .*kvserver::\w+::Get[^#]*kvserver/\w+\.cc:\d+")
 
     def test_only_a_terminal_gets_the_first_build_in_the_background(self):
         self.assertFalse((self.folder / "build/release").exists())
         folder = self.work / "at a terminal"
-        ours, theirs = pty.openpty()
-        subprocess.run([ROOT / "lab", "start", "1B", folder], stdin=theirs, stdout=theirs, stderr=theirs,
-                       env=self.environment, check=True)
-        os.close(theirs)
-        with open(ours, "rb", buffering=0) as terminal, contextlib.suppress(OSError):  # after the last line
-            said = b""
-            while part := terminal.read(4096):
-                said += part
-        builder = int(re.search(rb"in the background, at low priority \(`kill -- -(\d+)`", said)[1])
+        said = self.run_in_terminal(self.work, ROOT / "lab", "start", "1B", folder)
+        builder = int(re.search(r"in the background, at low priority \(`kill -- -(\d+)`", said)[1])
         while os.getpriority(os.PRIO_PROCESS, builder) != 19:
             os.sched_yield()
         # Other checks keep the machine busy, so that build would starve while it holds the lock.

@@ -120,10 +120,11 @@ class Everyday(SolutionCase):
         self.use(files | {SERVER: files[SERVER] + needs})
         self.assertIn("error: the code needs archive_version_number, which is in no library of a server", self.at_home(code=3))
 
-        needs = '#include "../common/log.h"\nvoid (*volatile g_need)() = Log;\n'
+        needs = '#include "../common/log.h"\nvoid Need() { Log(); }\n'
         self.use(files | {SERVER: files[SERVER] + needs, "common/log.h": "void Log();\n", "common/log.cc": "void Log() {}\n"})
         said = self.at_home(code=3)
-        self.assertIn("error: no file defines Log().", said)
+        line = len((files[SERVER] + needs).splitlines())
+        self.assertIn(f"error: no file defines Log(). It is used at {SERVER}:{line}.", said)
         self.assertIn("common/log.cc is no part of your solution: only the sources in kvserver/ are compiled.", said)
 
 

@@ -86,13 +86,19 @@ absl::Status AddVariables(const ReplayOptions& options, std::vector<std::string>
 }
 
 // At the stop of a broken rule (sim/breakpoint.h), gdb selects the innermost frame in these files.
+// The program stops inside raise(), whose source is not installed. gdb runs hook-stop before it prints
+// that frame, and the handlers of the stop event afterwards.
 std::string SelectOwnFrame(const std::vector<Lab>& labs, const Site& site) {
   std::vector<std::string> paths;
   for (const Lab& lab : labs)
     std::ranges::move(lab.SolutionPaths(site.root), std::back_inserter(paths));
   return absl::StrFormat(R"(python
+def is_in_raise():
+    return gdb.selected_thread() and "raise" in gdb.execute("backtrace -no-filters 4", to_string=True)
+gdb.execute("define hook-stop\npython if is_in_raise(): gdb.execute('set print frame-info short-location')\nend")
 def select_own_frame(event):
-    if isinstance(event, gdb.SignalEvent) or "raise" not in gdb.execute("backtrace -no-filters 4", to_string=True):
+    gdb.execute("set print frame-info auto")
+    if isinstance(event, gdb.SignalEvent) or not is_in_raise():
         return
     own, frame = tuple(bytes.fromhex("%s").decode(errors="replace").split(":")), gdb.newest_frame()
     while frame and not (frame.find_sal().symtab and frame.find_sal().symtab.filename.endswith(own)):
@@ -117,10 +123,11 @@ std::vector<std::string> GdbCommand(const Site& site, const Catalog& catalog, co
   }
   for (const char* line :
        {"set confirm off", "set pagination off", "set print pretty on", "set breakpoint pending on",
-        "handle SIGPROF SIGALRM SIGVTALRM SIGUSR1 SIGUSR2 nostop noprint pass",
-        "handle SIGSEGV SIGABRT SIGFPE SIGILL SIGBUS stop print pass",
-        "echo Type run. It stops at your line of a broken rule, and at your breakpoints (break "
-        "raft.cc:120). The same seed runs the same way each time.\\n"}) {
+        // `handle` prints a table of the signals.
+        "pipe handle SIGPROF SIGALRM SIGVTALRM SIGUSR1 SIGUSR2 nostop noprint pass | cat "
+        ">/dev/null",
+        "echo Type run. It stops at your line of a broken rule, and at your breakpoints\\n"
+        "(break raft.cc:120). The same seed runs the same way each time.\\n"}) {
     command.insert(command.end(), {"-ex", line});
   }
   command.insert(command.end(), {"-ex", sim::kFoldFramesInGdb});

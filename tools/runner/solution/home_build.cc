@@ -199,7 +199,7 @@ class HomeBuild {
 
   void PrintProblem() {
     compiler_->Show(plan_.failed.output);
-    if (!plan_.broken.empty() && plan_.problems.size() == 1) return;  // the compiler has said all
+    if (plan_.has_only_compiler_error()) return;  // the compiler has said all
     PrintNow(absl::StrCat("error: ", WhyNotBuilt(Built()), "\n"));
     for (const std::string& remark : UncompiledSources(&tree_, input_)) PrintNow(remark + "\n");
   }

@@ -316,22 +316,25 @@ std::string LocalCompiler::Demangle(const std::string& symbol) const {
   return name.substr(0, name.find('\n'));
 }
 
+std::string LocalCompiler::PlaceInObject(const std::string& symbol, const CompiledObject& object) {
+  // A line is "SYMBOL T ADDRESS SIZE", a tab, and the place. For an undefined symbol, that is a use.
+  const std::string listing = OutputOfTool({settings_.nm, "--format=posix", "--line-numbers",
+                                            "--extern-only", object.stem + ".o"})
+                                  .value_or("");
+  for (const absl::string_view line : absl::StrSplit(listing, '\n')) {
+    const size_t tab = line.find('\t');
+    if (!absl::StartsWith(line, symbol + " ") || tab == line.npos) continue;
+    return std::filesystem::path(stamps_.NameOf(std::string(line.substr(tab + 1))))
+        .lexically_normal();
+  }
+  return NamesOf(object.part, " or ");
+}
+
 std::string LocalCompiler::PlaceOfSymbol(const std::string& symbol, const Unit& unit,
                                          Assertions assertions) {
   for (const CompiledObject* object : ObjectsOf({unit}, assertions)) {
-    if (!UniqueSymbolsOf(object->compilation.symbols).contains(symbol)) continue;
-    // A line is "SYMBOL T ADDRESS SIZE", a tab, and the place.
-    const std::string listing =
-        OutputOfTool({settings_.nm, "--format=posix", "--line-numbers", "--defined-only",
-                      "--extern-only", object->stem + ".o"})
-            .value_or("");
-    for (const absl::string_view line : absl::StrSplit(listing, '\n')) {
-      const size_t tab = line.find('\t');
-      if (!absl::StartsWith(line, symbol + " ") || tab == line.npos) continue;
-      return std::filesystem::path(stamps_.NameOf(std::string(line.substr(tab + 1))))
-          .lexically_normal();
-    }
-    return NamesOf(object->part, " or ");
+    if (UniqueSymbolsOf(object->compilation.symbols).contains(symbol))
+      return PlaceInObject(symbol, *object);
   }
   return absl::StrJoin(unit, " or ");
 }

@@ -74,6 +74,8 @@ class LocalCompiler : public SolutionCompiler {
   std::string FingerprintOfObjects(const std::vector<const CompiledObject*>& objects);
   // "raft/raft.cc:12". Without debug information, it is the name of the source.
   std::string PlaceOfSymbol(const std::string& symbol, const Unit& unit, Assertions assertions);
+  // The same for one object. If the object only uses the symbol, this is the place of a use.
+  std::string PlaceInObject(const std::string& symbol, const CompiledObject& object);
 
   // Passes the text to `on_output`, unless that has got it or its first error already.
   void Show(const std::string& output);

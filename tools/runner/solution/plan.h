@@ -90,6 +90,7 @@ absl::StatusOr<PlanInput> ReadPlanInput(SourceTree* tree, const Sdk& sdk,
 
 struct Plan {
   bool ok() const { return problems.empty(); }
+  bool has_only_compiler_error() const { return !broken.empty() && problems.size() == 1; }
   const Unit& UnitOf(const LinkSource& source) const { return units.at(source.path); }
   std::vector<Unit> LinkedUnits() const;
 

@@ -168,6 +168,20 @@ std::vector<std::string> IgnoredByGit(const std::string& top,
   return ignored;
 }
 
+// " It is used at raft/raft.cc:12.", or nothing if the build's last problem is not a missing symbol.
+std::string UseOfMissingSymbol(const LocalBuild& build) {
+  const Plan& plan = build.plan;
+  const std::vector<std::string>& missing = plan.linking.missing;
+  if (plan.linking.ok || missing.empty() || plan.has_only_compiler_error()) return "";
+  for (const auto* object : build.compiler->ObjectsOf(plan.LinkedUnits(), plan.assertions)) {
+    if (object == nullptr || !absl::StrContains(object->compilation.symbols, missing[0] + " U"))
+      continue;
+    return absl::StrCat(missing.size() == 1 ? " It" : " The first one", " is used at ",
+                        PlainText(build.compiler->PlaceInObject(missing[0], *object)), ".");
+  }
+  return "";
+}
+
 }  // namespace
 
 absl::StatusOr<UnlinkedSources> LookAtUnlinked(const LocalBuild& build) {
@@ -214,7 +228,8 @@ absl::StatusOr<UnlinkedSources> LookAtUnlinked(const LocalBuild& build) {
 std::string WhyNotBuilt(const LocalBuild& build) {
   const Plan& plan = build.plan;
   const auto clash = std::ranges::find_if(plan.linking.clashes, &Clash::is_needed);
-  if (clash == plan.linking.clashes.end()) return plan.problems.back() + ".";
+  if (clash == plan.linking.clashes.end())
+    return absl::StrCat(plan.problems.back(), ".", UseOfMissingSymbol(build));
   return TwoDefinitions(build, clash->symbol, plan.UnitOf(clash->winner), plan.UnitOf(clash->loser),
                         "Your solution needs both files, so delete one of the definitions.");
 }
