@@ -3,6 +3,7 @@
 #include "sim/world/symbolize.h"
 
 #include <algorithm>
+#include <cerrno>
 #include <cstdio>
 #include <cstring>
 #include <map>
@@ -131,14 +132,16 @@ std::string Addr2Line(const std::string& arguments) {
   return text;
 }
 
-// The project's libraries are linked into the program. Its module name may be the relative path that
-// started it.
+// The project's libraries are linked into the program. Its module name is the path that started it,
+// which may be relative or lead through a symbolic link.
 Address AddressOf(const Frame& frame) {
   static const auto* const self = [] {
     char path[4096] = {};
     return new std::string(readlink("/proc/self/exe", path, sizeof(path) - 1) > 0 ? path : "");
   }();
-  const bool is_self = frame.module == *self || (!frame.module.empty() && frame.module[0] != '/');
+  const bool is_relative = !frame.module.empty() && frame.module[0] != '/';
+  const bool is_self =
+      is_relative || frame.module == *self || frame.module == program_invocation_name;
   return {is_self ? "" : frame.module.empty() ? "?" : frame.module, frame.offset};
 }
 

@@ -23,6 +23,7 @@
 #include "sim/world/report.h"
 #include "sim/world/run.h"
 #include "sim/world/shared_variables.h"
+#include "sim/world/wrap.h"
 #include "tests/harness/picture.h"
 #include "tests/harness/real_files.h"
 #include "tests/harness/registry.h"
@@ -293,6 +294,25 @@ void WarnIfRunDiffers(const Request& request, const sim::RunResult& recorded) {
       sim::VerdictName(plain.verdict), plain.hash);
 }
 
+// A terminal would break a long line inside a word. Unlike sim::Wrapped(), this keeps the columns.
+std::string FoldedForTerminal(const std::string& text) {
+  constexpr size_t kIndent = 8;
+  const size_t columns = sim::TerminalColumns().value_or(text.npos);
+  std::vector<std::string> lines = absl::StrSplit(text, '\n', absl::SkipEmpty());
+  std::string folded;
+  for (std::string& line : lines) {
+    while (line.size() > columns) {
+      size_t cut = line.rfind(" < ", columns);  // before a caller
+      if (cut == line.npos || cut <= kIndent) cut = line.rfind(' ', columns);
+      if (cut == line.npos || cut <= kIndent) break;  // one word fills the line
+      absl::StrAppend(&folded, line.substr(0, cut), "\n");
+      line.replace(0, cut + 1, kIndent, ' ');
+    }
+    absl::StrAppend(&folded, line, "\n");
+  }
+  return folded;
+}
+
 // The report would push the variables off the screen, so only its first sentence follows them.
 int PrintVariables(const Request& request) {
   using Kind = sim::variables::Query::Kind;
@@ -308,12 +328,13 @@ int PrintVariables(const Request& request) {
     std::cerr << result.why_no_variables;
     return 2;
   }
-  std::cout << result.variables
-            << absl::StrFormat("%s: %s, seed %d, at %.3f s, hash %016x\n",
-                               sim::VerdictName(result.verdict), request.test->about.name,
-                               options.seed, static_cast<double>(result.virtual_time) / 1e9,
-                               result.hash);
-  if (!result.message.empty()) std::cout << "  " << sim::SplitMessage(result.message).first << "\n";
+  std::string text = result.variables;
+  absl::StrAppendFormat(&text, "%s: %s, seed %d, at %.3f s, hash %016x\n",
+                        sim::VerdictName(result.verdict), request.test->about.name, options.seed,
+                        static_cast<double>(result.virtual_time) / 1e9, result.hash);
+  if (!result.message.empty())
+    absl::StrAppend(&text, "  ", sim::SplitMessage(result.message).first);
+  std::cout << FoldedForTerminal(text);
   TellRealFiles(result.warnings);
   WarnIfRunDiffers(request, result);
   return result.verdict == sim::Verdict::kPass ? 0 : 1;
