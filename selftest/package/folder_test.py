@@ -10,6 +10,7 @@ import unittest
 from pathlib import Path
 
 import course_in_folder
+import evidence
 from installed import BUILD, contents_of
 
 from handout.files import write_files
@@ -17,7 +18,7 @@ from handout.labs import ROOT, load_labs
 from tools.install.package.sources import Sources
 
 
-class FolderTest(course_in_folder.CourseInFolder):
+class FolderTest(course_in_folder.CourseInFolder, evidence.EvidenceInFolder):
     @classmethod
     def install(cls, prefix: Path) -> None:
         for component in ("raftlab", "student"):

@@ -40,8 +40,11 @@ struct CampaignOptions {
 
 // The command that starts a test program as a worker.
 struct Launch {
+  enum class Kind { kPlain, kIsolated, kCovered };
+
   std::string path;
   std::vector<std::string> arguments;
+  Kind kind = Kind::kPlain;
 };
 
 // The checked options.

@@ -101,7 +101,7 @@ absl::StatusOr<std::map<std::string, Isolation>> IsolateOwnServers(
 }
 
 Launch JudgeOf(const Site& site, const std::string& program, const Isolation& isolation) {
-  return {site.JudgePath(program), isolation.arguments()};
+  return {site.JudgePath(program), isolation.arguments(), Launch::Kind::kIsolated};
 }
 
 }  // namespace grading

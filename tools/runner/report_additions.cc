@@ -7,6 +7,7 @@
 #include <vector>
 
 #include "absl/strings/str_cat.h"
+#include "absl/strings/str_join.h"
 #include "absl/strings/str_split.h"
 #include "runner/results/report_sections.h"
 #include "runner/solution/home_build.h"
@@ -39,35 +40,42 @@ std::vector<std::string> WrongWriteLines(const std::string& program, const Run& 
   return absl::StrSplit(wrapped, '\n', absl::SkipEmpty());
 }
 
-std::vector<std::string> CompilerLines(const HomeLab& home) {
+std::string CompilerWarnings(const Site& site, const std::string& program) {
   constexpr size_t kMostWarnings = 3;
-  const std::vector<std::string> warnings = WarningsAtHome(home);
-  std::vector<std::string> lines;
-  for (const std::string& warning : warnings) {
-    if (lines.size() < kMostWarnings) lines.push_back(kIndentOfSection + warning);
+  std::vector<std::string> warnings = WarningsAtHome({site.build, FolderOf(program)});
+  if (const size_t count = warnings.size(); count > kMostWarnings) {
+    warnings.resize(kMostWarnings);
+    absl::StrAppend(&warnings.back(), " (and ", count - kMostWarnings, " more)");
   }
-  if (warnings.size() > kMostWarnings)
-    absl::StrAppend(&lines.back(), " (and ", warnings.size() - kMostWarnings, " more)");
-  return lines;
+  return warnings.empty() ? "" : sim::Wrapped(absl::StrJoin(warnings, "\n"), kIndentOfSection);
 }
 
 }  // namespace
 
 void AddToReport(const Campaign& campaign, const Site& site, Run* run) {
   const std::string& program = std::ranges::find(campaign.tests, run->test, &Test::name)->program;
-  const std::string lab = FolderOf(program);
   const std::string before = run->report.empty() ? run->message + "\n" : run->report;
   std::string report = before;
   // After a mistake of C++, any variable may be wrong. Isolated servers show no variables, and a program
   // that counts lines has no hooks.
   const bool has_misuse = run->report.find(sim::kGraveMisuseTitle) != std::string::npos;
-  const bool is_plain_run = !campaign.launches.contains(program);
-  if (lab == kInspectedLab && is_plain_run && !has_misuse)
+  const auto launch = campaign.launches.find(program);
+  const bool is_plain_run =
+      launch == campaign.launches.end() || launch->second.kind == Launch::Kind::kPlain;
+  if (FolderOf(program) == kInspectedLab && is_plain_run && !has_misuse)
     report = WithSection(report, sim::kWrongWriteTitle,
                          WrongWriteLines(site.ProgramPath(program), *run));
-  report =
-      WithSection(report, sim::kCompilerTitle, CompilerLines({.build = site.build, .lab = lab}));
+  report = WithSection(report, sim::kCompilerTitle,
+                       absl::StrSplit(CompilerWarnings(site, program), '\n', absl::SkipEmpty()));
   if (report != before) run->report = report;
+}
+
+std::string CompilerWarningsText(const Campaign& campaign, const Site& site) {
+  for (const std::string& program : ProgramsOf(campaign.tests)) {
+    const std::string warnings = CompilerWarnings(site, program);
+    if (!warnings.empty()) return absl::StrCat(sim::kCompilerTitle, ":\n", warnings);
+  }
+  return "";
 }
 
 }  // namespace grading

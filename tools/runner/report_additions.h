@@ -8,6 +8,8 @@
 #ifndef RAFTLAB_RUNNER_REPORT_ADDITIONS_H_
 #define RAFTLAB_RUNNER_REPORT_ADDITIONS_H_
 
+#include <string>
+
 #include "runner/campaign.h"
 #include "runner/catalog.h"
 #include "runner/results/results.h"
@@ -16,6 +18,9 @@ namespace grading {
 
 // Changes only the run's report. REQUIRES: the run is of this campaign.
 void AddToReport(const Campaign& campaign, const Site& site, Run* run);
+
+// For a campaign without a failure: the section with the warnings of the first lab that has any.
+std::string CompilerWarningsText(const Campaign& campaign, const Site& site);
 
 }  // namespace grading
 

@@ -40,7 +40,8 @@ absl::Status PrepareCoverage(const Site& site, Campaign* campaign) {
     if (!reset.ok()) return reset;
     std::remove(ReachedFile(site, program).c_str());
     campaign->launches[program] = {.path = site.ProgramPath(program) + "_covered",
-                                   .arguments = {"--reached", ReachedFile(site, program)}};
+                                   .arguments = {"--reached", ReachedFile(site, program)},
+                                   .kind = Launch::Kind::kCovered};
   }
   return absl::OkStatus();
 }

@@ -1,0 +1,54 @@
+# Part of Raftlab, under the MIT License (see LICENSE).
+"""A part of folder_test.py: a report has the same evidence wherever a student works."""
+
+import re
+from pathlib import Path
+
+from installed import BUILD, InstalledCase
+
+from handout.labs import ROOT
+
+RUN = ("Raft2A.VoteOutlastsHeartbeat", "--seed", "1")
+TITLES = ("what the judge saw", "your code at these events", "the first write that went wrong",
+          "the compiler has warned", "where to look")
+
+
+def evidence_in(output: str) -> dict[str, str]:
+    """Returns the report's sections by title, without their line breaks."""
+    sections = re.findall(r"^  (\w.*):\n((?:    .*\n)+)", output, re.MULTILINE)
+    return {title: " ".join(text.split()) for title, text in sections if title in TITLES}
+
+
+class EvidenceInFolder(InstalledCase):
+    def write_wrong_raft(self, folder: Path) -> int:
+        """StepDown() forgets the vote within a term, and has an unused variable. Returns the line of both."""
+        self.solve(folder, "2A")
+        source = folder / "raft/raft.cc"
+        before, head, after = source.read_text().partition("void Raft::StepDown(int64_t term) {")
+        source.write_text(f"{before}{head}\n  int spare; persistent_.voted_for = -1;{after}")
+        return before.count("\n") + 2
+
+    def test_a_wrong_raft_gets_the_same_evidence_everywhere(self) -> None:
+        guided, bare = self.start("2A", name="guided"), self.start("2A", "--skeleton", "bare", name="bare")
+        line = self.write_wrong_raft(guided)
+        self.write_wrong_raft(bare)
+        expected = evidence_in(self.raftlab(bare, "test", *RUN, code=1))
+        self.assertEqual(set(expected), set(TITLES))
+        self.assertIn(f"raft/raft.cc:{line} StepDown", expected["the first write that went wrong"])
+        self.assertIn(f"raft/raft.cc:{line}: unused variable", expected["the compiler has warned"])
+
+        # The checkout's own Raft must stay correct, so its runner borrows the programs of the bare folder.
+        # Their path has a symbolic link, which must not cost the source lines.
+        in_checkout = ["env", f"RAFTLAB_ROOT={ROOT}", f"RAFTLAB_BUILD={bare}/build/release", "RAFTLAB_LABS=raft",
+                       f"{BUILD}/runner/raftlab"]
+        for place, launcher in ((guided, ["raftlab"]), (bare, ["raftlab"]), (ROOT, in_checkout)):
+            for run in (self.run_in, self.run_in_terminal):
+                with self.subTest(place=place.name, output=run.__name__):
+                    self.assertEqual(evidence_in(run(place, *launcher, "test", *RUN, code=1)), expected)
+
+        with self.subTest("a passing test repeats the warnings of an earlier build"):
+            self.raftlab(guided, "test", "Raft2A.InitialElection", "--seed", "1", says="unused variable")
+        with self.subTest("the variables fit the terminal, and lose no word"):
+            state = self.run_in_terminal(guided, "raftlab", "replay", *RUN, "--state", code=1, columns=80)
+            self.assertLessEqual(max(map(len, state.splitlines())), 80)
+            self.assertEqual(state.split(), self.raftlab(guided, "replay", *RUN, "--state", code=1).split())
