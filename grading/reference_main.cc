@@ -83,6 +83,7 @@ int GradeReference(Options options, const Site& site) {
   const bool is_short = !options.all_rows && isatty(STDOUT_FILENO) == 1;
   campaign->prints_table = !is_short;
   const Results results = RunCampaign(*campaign, site);
+  PrintReports(results, FindCauses(results));
   const ScoreSheet sheet =
       MakeScoreSheet(selected->stages, selected->tests, results.tests, campaign->countings);
   const bool whole = results.interrupted_by == 0 && results.fault.empty();

@@ -54,9 +54,11 @@ grep -q '<failure type="contract"' "$work/junit.xml" || fail "no JUnit"
 mkdir "$work/root/build"
 with FAKE_RULES='Raft2A.ReElection:*:safety'
 expect 1 '3 tests, 25 runs' test 2A
-says '1 test failed in each run, and got no more seeds'
+says '1 test failed in every run, so the remaining seeds were skipped'
 says '2A: 54.0 of'
 expect 1 '1 test, 5 runs' test --failed
+expect 1 '1 test, 5 runs' test 2A --failed
+expect 2 'none of these tests failed' test 2B --failed
 expect 1 '3 tests, 30 runs' test 2A --seeds 10
 says '2A: 54.0 of'
 with FAKE_RULES='*:5:pass;Raft2A.ReElection:*:safety'
@@ -67,21 +69,28 @@ with FAKE_RULES='Raft2B.Count:*:pass;Raft2B.Backup:*:crash;*:*:safety'
 expect 1 '10 tests, 19 runs' test 2B
 expect 1 '10 tests, 100 runs' test 2B --seeds 10
 
-# A terminal gets the first report while a later run has not ended. Ctrl-C then repeats no report.
+# A terminal is told of the first failure while a later run has not ended. Ctrl-C then prints its report.
 with FAKE_RULES='Raft2A.InitialElection:1:safety;Raft2A.ReElection:1:mute'
 exits 0 timeout 60 python3 -c '
 import os, pty, sys
-def interrupt_at_report(terminal):
+def interrupt_at_notice(terminal):
     text = os.read(terminal, 1 << 16)
-    if b"wanted 1" in text:
+    if b"press Ctrl-C" in text:
         os.write(terminal, b"\x03")
     return text
-pty.spawn(sys.argv[1:], interrupt_at_report)' "$tool" test 2A --jobs 1 </dev/null
+pty.spawn(sys.argv[1:], interrupt_at_notice)' "$tool" test 2A --jobs 1 </dev/null
 says 'Interrupted: '
 [[ $(grep -c 'wanted 1' "$work/said") == 1 ]] || fail "the first report does not come once"
 with FAKE_RULES='Raft2A.ReElection:*:safety'
 exits 0 python3 -c 'import pty, sys; pty.spawn(sys.argv[1:])' "$tool" test 2A --jobs 1 </dev/null
-says 'Its report is above.'
+ends_on_failure() {
+  [[ $(tail -n 30 "$work/said") == *' points '*'Fix this first'*'at index 7'*'./lab test 2A --failed'* ]] ||
+    fail "the output does not end on the failure"
+  [[ $(grep -c 'wanted 1' "$work/said") == 1 ]] || fail "there is not exactly one full report"
+}
+ends_on_failure
+FAKE_RULES='Raft2A.ReElection:*:safety;Raft2B.Backup:1:hang' expect 1 'Raft2B.Backup: hang' test 2
+ends_on_failure
 
 # A step that a run has shown is never missing again.
 mkdir -p "$work/root/handout/pages/steps" && touch "$work/root/MANIFEST.sha256"

@@ -63,7 +63,7 @@ TEST(ReportTextTest, OneCauseIsOneReport) {
                                  MakeResult("Raft2B.Z", "2B", {Verdict::kSafety, Verdict::kHang})});
   results.tests[0].runs[1].message = "n1 voted for n0 in term 3. One vote a term";
   results.tests[2].runs[0].message = "n2 voted for n1 in term 7, too. One vote a term";
-  const std::string text = CausesText(results, /*colour=*/false);
+  const std::string text = CausesText(results, FindCauses(results), /*colour=*/false);
   EXPECT_THAT(text, HasSubstr("==== Raft2A.X: safety, seed 2 ===="));
   EXPECT_THAT(text, HasSubstr("also failed with this rule: Raft2A.X (1 of 2), Raft2B.Z (1 of 2)\n"
                               "replay it: ./lab replay Raft2A.X --seed 2\n"));
@@ -71,7 +71,7 @@ TEST(ReportTextTest, OneCauseIsOneReport) {
   EXPECT_THAT(text, HasSubstr("==== Raft2B.Z: hang, seed 2 ===="));
   results.tests.resize(2);
   results.tests.erase(results.tests.begin());
-  EXPECT_EQ(CausesText(results, false), "");
+  EXPECT_EQ(CausesText(results, FindCauses(results), false), "");
 }
 
 TEST(CausesTest, TheRuleAndThePlaceDecideAndNotTheWords) {
@@ -117,8 +117,7 @@ TEST(ReportTextTest, TheSummaryCounts) {
   Results results = MakeResults({MakeResult("Raft2A.X", "2A", {kPass, kPass}),
                                  MakeResult("Raft2A.Y", "2A", {kPass, Verdict::kHang})});
   EXPECT_EQ(SummaryText(results),
-            "\n2 tests, 4 runs: 1 passed, 1 failed in 1 run in 1.2 s; virtual 30 s\n"
-            "a picture of the first failure: ./lab replay Raft2A.Y --seed 2 --html run.html\n");
+            "\n2 tests, 4 runs: 1 passed, 1 failed in 1 run in 1.2 s; virtual 30 s\n");
   results.tests.pop_back();
   EXPECT_EQ(SummaryText(results),
             "\n1 test, 2 runs: 1 passed in 1.2 s; virtual 15 s\n"
@@ -178,6 +177,15 @@ repeated after a framework fault: no memory
 skipped: Raft2A.Y: nobody campaigned
   in 2 runs, first: ./lab replay Raft2A.Y --seed 2
 )");
+}
+
+TEST(ReportTextTest, ANoteThatAsksForNothingAppearsOnlyOnRequest) {
+  Results results = MakeResults({MakeResult("Raft2A.X", "2A", {kPass})});
+  results.tests[0].runs[0].notes = {"Args has a field that the paper does not have, index",
+                                    "Raft.Ping is none of the paper's RPCs", "the scenario stops"};
+  EXPECT_THAT(WarningsText(results, /*all_notes=*/true), HasSubstr("has a field"));
+  EXPECT_THAT(WarningsText(results, /*all_notes=*/false), Not(HasSubstr("paper")));
+  EXPECT_THAT(WarningsText(results, /*all_notes=*/false), HasSubstr("the scenario stops"));
 }
 
 TEST(ReportTextTest, TheScoreSheet) {

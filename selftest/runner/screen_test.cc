@@ -3,15 +3,19 @@
 #include "runner/results/screen.h"
 
 #include <algorithm>
+#include <cstdlib>
 #include <string>
 #include <vector>
 
 #include "absl/strings/str_cat.h"
+#include "absl/strings/str_join.h"
+#include "absl/strings/str_split.h"
 #include "gmock/gmock.h"
 #include "gtest/gtest.h"
 #include "runner/campaign.h"
 #include "runner/results/report_sections.h"
 #include "selftest/runner/some_results.h"
+#include "sim/world/wrap.h"
 
 namespace grading {
 namespace {
@@ -29,13 +33,18 @@ TestResult BrokenBy(const std::string& name, const std::string& stage, Verdict v
   return result;
 }
 
-std::string ScreenOf(const std::vector<TestResult>& results, const grading::Run* early = nullptr) {
+std::string ScreenOf(const std::vector<TestResult>& results, const std::string& step = "") {
   std::vector<grading::Test> tests;
   tests.reserve(results.size());
   for (const TestResult& result : results) tests.push_back(result.test);
   const std::vector<Stage> stages = {{.name = "2A", .lab = "2"}, {.name = "2B", .lab = "2"}};
-  return ScreenText(MakeResults(results), MakeScoreSheet(stages, tests, results), /*colour=*/false,
-                    early);
+  const Results all = MakeResults(results);
+  const ScoreSheet sheet = MakeScoreSheet(stages, tests, results);
+  setenv(sim::kColumnsVariable, "100", 1);
+  std::string screen = ScreenText(
+      {.results = all, .sheet = sheet, .causes = OrderedCauses(all, sheet, nullptr), .step = step});
+  unsetenv(sim::kColumnsVariable);
+  return screen;
 }
 
 TEST(ScreenTest, HasOnlyTheReportOfTheMostExpensiveMistake) {
@@ -44,18 +53,19 @@ TEST(ScreenTest, HasOnlyTheReportOfTheMostExpensiveMistake) {
                                        BrokenBy("Raft2B.Two", "2B", Verdict::kSafety, "second")});
   EXPECT_THAT(screen, HasSubstr("the report of Raft2B.Two"));
   EXPECT_THAT(screen, testing::Not(HasSubstr("the report of Raft2A.One")));
-  EXPECT_THAT(screen, HasSubstr("./lab replay Raft2A.One --seed 1"));
-  EXPECT_THAT(screen, testing::ContainsRegex("second +Raft2B.Two +100.0 in 2B"));
+  EXPECT_THAT(screen, HasSubstr("./lab replay Raft2A.One --seed 1 --from 1e9\n"));
+  EXPECT_THAT(screen, HasSubstr("1. second: costs 100.0 points in 2B; fails 1 test\n2. first"));
 }
 
-TEST(ScreenTest, ShowsTheFirstBrokenRuleOfThatRun) {
+TEST(ScreenTest, ACheapRuleEarlierInTheRunDoesNotComeFirst) {
   TestResult result = BrokenBy("Raft2B.Cause", "2B", Verdict::kSafety, "votes");
   result.runs.front().is_excused = true;
   result.runs.front().behind = BrokenBy("Raft2B.Effect", "2B", Verdict::kSafety, "logs").runs;
   result.runs.front().behind.front().test = "Raft2B.Cause";
   const std::string screen = ScreenOf({result});
-  EXPECT_THAT(screen, HasSubstr("Fix this first: votes, which comes before logs"));
-  EXPECT_THAT(screen, HasSubstr("the report of Raft2B.Cause"));
+  EXPECT_THAT(screen, HasSubstr("Fix this first: logs ="));
+  EXPECT_THAT(screen, HasSubstr("Earlier in this run"));
+  EXPECT_THAT(screen, HasSubstr("the report of Raft2B.Effect"));
 }
 
 TEST(ScreenTest, ARaceOfAnotherRunGetsALine) {
@@ -65,16 +75,9 @@ TEST(ScreenTest, ARaceOfAnotherRunGetsALine) {
               HasSubstr("a data race: ./lab replay Raft2A.Fine --seed 1"));
 }
 
-TEST(ScreenTest, FortyMistakesFitIntoEightyLines) {
-  std::vector<TestResult> results;
-  results.reserve(40);
-  for (int i = 0; i < 40; ++i) {
-    results.push_back(
-        BrokenBy(absl::StrCat("Raft2A.T", i), "2A", Verdict::kLiveness, absl::StrCat("rule", i)));
-  }
-  const std::string screen = ScreenOf(results);
-  EXPECT_LE(std::ranges::count(screen, '\n'), 80);
-  EXPECT_THAT(screen, HasSubstr("more broken rules"));
+TEST(ScreenTest, ASingleMistakeNeedsNoList) {
+  EXPECT_THAT(ScreenOf({BrokenBy("Raft2A.One", "2A", Verdict::kSafety, "first")}),
+              testing::Not(HasSubstr("Your mistakes")));
 }
 
 // 46 lines, as in a terminal.
@@ -86,17 +89,35 @@ std::string LongReport(const std::string& test) {
   return report + "  replay: ./lab replay " + test + "\n";
 }
 
-TEST(ScreenTest, TwoReportsShareTheEightyLines) {
-  std::vector<TestResult> results = {BrokenBy("Raft2A.One", "2A", Verdict::kSafety, "first"),
-                                     MakeResult("Raft2A.Fine", "2A", {kPass}),
-                                     BrokenBy("Raft2B.Two", "2B", Verdict::kSafety, "second")};
-  for (TestResult& result : results) result.runs.front().report = LongReport(result.test.name);
-  const grading::Run early = results.front().runs.front();
-  const std::string screen = EarlyReportText(early, /*colour=*/false) + ScreenOf(results, &early);
-  EXPECT_LE(std::ranges::count(screen, '\n'), 80);
-  EXPECT_THAT(
-      screen,
-      HasSubstr("  n0 is wrong.\n  where to look:\n    the guess of Raft2B.Two\n  replay: "));
+TEST(ScreenTest, FortyLongReportsStillEndOnTheFailure) {
+  const std::string words = absl::StrJoin(std::vector<std::string>(30, "word"), " ");
+  std::vector<TestResult> results;
+  for (int i = 0; i < 40; ++i) {
+    const std::string name = absl::StrCat("Raft2A.", std::string(60, 'T'), i);
+    results.push_back(BrokenBy(name, "2A", Verdict::kSafety, absl::StrCat("rule", i)));
+    grading::Run& run = results.back().runs.front();
+    run.message = "n0 is wrong. " + words;
+    run.report = WithSection(LongReport(name), "where it happened",
+                             {"    raft/log.cc:7 " + words, "    \"" + std::string(120, 'x')});
+  }
+  for (const std::string& step : {std::string(), "a long step" + std::string(15, '\n')}) {
+    const std::vector<std::string> rows =
+        absl::StrSplit(EarlyNoticeText({.message = words}) + ScreenOf(results, step), '\n');
+    ASSERT_GE(rows.size(), 30u);
+    EXPECT_LE(rows.size(), 80u);
+    EXPECT_THAT(rows, testing::Each(SizeIs(testing::Le(100))));
+    const std::string last = absl::StrJoin(rows.end() - 30, rows.end(), "\n");
+    for (const char* text : {"n0 is wrong.", "raft/log.cc:7", "of 100.0 points", "./lab test 2A"})
+      EXPECT_THAT(last, HasSubstr(text));
+  }
+}
+
+TEST(ReportSectionsTest, TheExcerptPrefersTheWrongWriteAndKeepsItsSourceLine) {
+  const std::string report =
+      "  where it happened:\n    a.cc:1\n  the first write that went wrong:\n    one\n    two\n    "
+      "at b.h:2\n";
+  EXPECT_EQ(SourceExcerpt(report, 2), "  the first write that went wrong:\n    at b.h:2\n");
+  EXPECT_EQ(SourceExcerpt(LongReport("T"), 8), "");
 }
 
 TEST(ReportSectionsTest, ANewSectionStandsBeforeTheGuessInPlaceOfOldEvents) {

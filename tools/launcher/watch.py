@@ -15,7 +15,7 @@ from tools.launcher.needed_labs import read_last_runs
 from tools.launcher.own_code import Versions, read_code, read_own_tests
 from tools.launcher.workspace import Workspace
 
-_PAUSE = 0.2  # seconds between two looks at the files
+_PAUSE = 0.2  # seconds between two checks of the files
 
 
 class Saved(Exception):
@@ -33,12 +33,12 @@ class Watch:
         """Returns the exit code of the tests. Raises Saved if a save has made them needless."""
         if failure := self._last_failure():
             code = self._test(failure, is_quiet=True)
-            # The compiler has told why. But an isolated run may be from another machine, and impossible on this one.
+            # The compiler has said why. But an isolated run may be from another machine, and impossible on this one.
             if code > USAGE and "--isolated" not in failure:
                 return code
             if code <= FAILED:
                 state = "still fails" if code == FAILED else "passes now"
-                print(f"{failure[0]}, seed {failure[2]}: {state}. All tests follow.\n", flush=True)
+                print(f"{failure[0]}, seed {failure[2]}: {state}. Running your selected tests.", flush=True)
         return self._test(arguments)
 
     def await_save(self) -> None:
@@ -95,7 +95,7 @@ def watch(call: Call) -> int:
             with contextlib.suppress(Saved):
                 if watcher.run_round(call.line.words) == USAGE:
                     return USAGE
-                print("\nWaiting for your next save. Ctrl-C ends.", flush=True)
+                print("Waiting for your next save. Press Ctrl-C to stop.", flush=True)
                 watcher.await_save()
     except KeyboardInterrupt:
         return INTERRUPTED

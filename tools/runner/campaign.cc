@@ -20,6 +20,7 @@
 #include "runner/results/junit_report.h"
 #include "runner/results/points.h"
 #include "runner/results/report_text.h"
+#include "runner/results/screen.h"
 #include "runner/results/terminal.h"
 #include "runner/seeds.h"
 #include "tests/harness/worker.h"
@@ -35,9 +36,7 @@ class LiveTable {
       : seeds_(campaign.seeds.size()),
         strategy_(campaign.strategy),
         prints_table_(campaign.prints_table),
-        prints_reports_(campaign.prints_reports),
         may_print_(campaign.may_print),
-        print_first_failure_(campaign.print_first_failure),
         table_(campaign.tests, UseColour()),
         bar_(static_cast<int>(campaign.tests.size() * seeds_)) {
     for (const Test& test : campaign.tests) {
@@ -82,17 +81,16 @@ class LiveTable {
   bool Open() {
     if (is_open_.has_value()) return *is_open_;
     bar_.Clear();
-    is_open_ = !may_print_ || may_print_(nullptr);
+    is_open_ = !may_print_ || may_print_();
     if (*is_open_ && prints_table_) Print(table_.Header());
     return *is_open_;
   }
 
   void PrintFirstFailure(const Run& run) {
-    const bool is_wanted = prints_reports_ || print_first_failure_;
-    if (!is_wanted || !Open()) return;
+    if (!Open()) return;
     bar_.Clear();
-    if (print_first_failure_) return print_first_failure_(run);
-    Print(FirstFailureText(run, strategy_, UseColour()));
+    Print(Fitted(prints_table_ ? FirstFailureText(run, strategy_, UseColour())
+                               : EarlyNoticeText(run)));
   }
 
   bool IsComplete(const TestResult& result) const {
@@ -110,9 +108,7 @@ class LiveTable {
   const size_t seeds_;
   const std::string strategy_;
   const bool prints_table_;
-  const bool prints_reports_;
-  const std::function<bool(const Results*)> may_print_;
-  const std::function<void(const Run&)> print_first_failure_;
+  const std::function<bool()> may_print_;
   std::optional<bool> is_open_;
   const TestTable table_;
   ProgressBar bar_;
@@ -196,10 +192,9 @@ absl::Status RunRounds(const Campaign& campaign, const Site& site, LiveTable* li
 
 }  // namespace
 
-void PrintReports(const Results& results) {
-  Print(CausesText(results, UseColour()));
-  Print(WarningsText(results));
-  Print(SummaryText(results));
+void PrintReports(const Results& results, const std::vector<Cause>& causes, bool all_notes) {
+  Print(Fitted(CausesText(results, causes, UseColour()) + WarningsText(results, all_notes) +
+               SummaryText(results)));
 }
 
 absl::StatusOr<std::string> ParseStrategy(const std::string& text) {
@@ -323,9 +318,6 @@ Results RunCampaign(const Campaign& campaign, const Site& site) {
   results.real_seconds = absl::ToDoubleSeconds(absl::Now() - start);
   results.interrupted_by = absl::IsCancelled(status) ? InterruptSignal() : 0;
   if (!status.ok() && results.interrupted_by == 0) results.fault = std::string(status.message());
-  if (campaign.annotate) campaign.annotate(&results);
-  const bool may_print = !campaign.may_print || campaign.may_print(&results);
-  if (campaign.prints_reports && may_print) PrintReports(results);
   if (!results.fault.empty()) Complain(status);
   return results;
 }

@@ -17,6 +17,7 @@
 #include "absl/time/time.h"
 #include "runner/catalog.h"
 #include "runner/hopeless.h"
+#include "runner/results/causes.h"
 #include "runner/results/points.h"
 #include "runner/results/results.h"
 #include "runner/system/output_file.h"
@@ -25,8 +26,9 @@ namespace grading {
 
 // The options as typed. Empty means not given.
 struct CampaignOptions {
-  std::vector<std::string> names;  // stages, tests, patterns; empty means all
-  std::string seeds;               // "200", "100..200"
+  std::vector<std::string> names;   // stages, tests, patterns; empty means all
+  std::vector<std::string> failed;  // with --failed: only these of the named tests
+  std::string seeds;                // "200", "100..200"
   std::string seed;
   std::string jobs;
   std::string strategy;
@@ -73,16 +75,10 @@ struct Campaign {
   // A report costs several times as much as its run. Without this flag, a run may lack its report if
   // the test has failed in the same way with an earlier seed.
   bool needs_all_reports = true;
-  // If set, may change the results before their reports are printed.
-  std::function<void(Results*)> annotate;
-  // If set, prints the first failure while the other runs go on.
-  std::function<void(const Run&)> print_first_failure;
   std::function<void(const Job&, const tests::Answer&)> on_answer;  // as in PoolOptions
-  // If set, is asked before the first line of the table, with null, and before the reports. After the
-  // answer false, the campaign prints nothing more.
-  std::function<bool(const Results*)> may_print;
-  bool prints_table = true;    // a row for each test
-  bool prints_reports = true;  // the failures, the warnings and the summary
+  // If set, is called before the first output. If it returns false, the campaign prints nothing.
+  std::function<bool()> may_print;
+  bool prints_table = true;  // a row for each test
 
   // Counts as the course does.
   void Follow(const Course& course) {
@@ -115,10 +111,11 @@ void NameReportedFailures(const std::vector<TestResult>& results, KnownFailures 
 absl::Status RunPools(const Campaign& campaign, const Site& site,
                       const std::function<void(Run)>& done, const std::function<void()>& idle);
 
-// Runs all tests. Prints the table, then the failures, the warnings and the summary.
+// Runs all tests. Prints the table, and a notice of the first failure.
 Results RunCampaign(const Campaign& campaign, const Site& site);
 
-void PrintReports(const Results& results);
+// Prints the failures in the order of `causes`, the warnings (see WarningsText()) and the summary.
+void PrintReports(const Results& results, const std::vector<Cause>& causes, bool all_notes = true);
 
 // The exit code of the command (terminal.h).
 int ExitCodeOf(const Results& results);

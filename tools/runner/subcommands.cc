@@ -24,7 +24,8 @@ void Give(const std::string& value, std::string* option) {
 void NameFailedTests(Arguments& line, CampaignOptions* options) {
   const LastRuns last = ReadLastRuns(Site::Find());
   if (last.failed.empty()) return line.Refuse("--failed: no test has failed in its last run");
-  options->names = last.failed;
+  options->failed = last.failed;
+  if (options->names.empty()) options->names = last.failed;
   if (options->seed.empty()) Give(last.seeds, &options->seeds);
   Give(last.reported.strategy, &options->strategy);
 }
@@ -55,7 +56,6 @@ Action PrepareTest(Arguments& line) {
   ReadCampaignOptions(line, &options);
   bool is_only_failed = false;
   line.Read("--failed", &is_only_failed);
-  line.Exclude("--failed", {"NAMES"});
   if (is_only_failed) NameFailedTests(line, &options);
   return [options](const Site& site) {
     TellWidth();

@@ -3,7 +3,6 @@
 #include <algorithm>
 #include <cstdlib>
 #include <fstream>
-#include <memory>
 #include <optional>
 #include <set>
 #include <unistd.h>
@@ -55,7 +54,7 @@ std::string MarkingsText(const Course& course, const ScoreSheet& sheet) {
 constexpr char kDefaultSeeds[] = "10";
 constexpr char kFloodText[] =
     "Stopped early: your code floods the network, so the other runs would be slow.\n"
-    "Only the finished runs count below. For all points, add --seeds 1 or more.\n";
+    "Only the finished runs count below. To run every test, add --seeds 1 or more.\n";
 
 bool MayHaveMemoryError(const Run& run) {
   return run.verdict == Verdict::kNondeterministic || run.may_be_memory_error;
@@ -149,21 +148,8 @@ CheckTime TimeOfChecks(const CampaignOptions& options) {
   return wish == "after" ? CheckTime::kAfterResults : CheckTime::kBeforeResults;
 }
 
-// The run that the student should look at first, or null if no test has failed. `early` is the failure
-// that a terminal has got during the runs, or null.
-const Run* ReportedRun(const Results& results, const ScoreSheet& sheet,
-                       const std::optional<MissingStep>& missing, const Run* early) {
-  if (results.failed_tests() == 0) return nullptr;
-  if (early == nullptr)
-    return missing.has_value() ? missing->failure : &FindCauses(results).front().first();
-  if (results.interrupted_by != 0) return early;
-  const Run* const chosen =
-      missing.has_value() ? missing->failure : &RunToMendFirst(results, sheet);
-  return IsReportedEarly(*chosen, early) ? early : chosen;
-}
-
 // Such as a file that would not reach the grader. Labs on one Raft have the same remarks about it.
-void PrintRemarksOfBuild(const Campaign& campaign, const Site& site) {
+std::string RemarksOfBuild(const Campaign& campaign, const Site& site) {
   constexpr size_t kMostRemarks = 6;
   std::vector<std::string> remarks;
   for (const std::string& program : ProgramsOf(campaign.tests)) {
@@ -171,13 +157,12 @@ void PrintRemarksOfBuild(const Campaign& campaign, const Site& site) {
       if (std::ranges::count(remarks, remark) == 0) remarks.push_back(std::move(remark));
     }
   }
-  for (size_t i = 0; i < std::min(remarks.size(), kMostRemarks); ++i) {
-    Print(sim::Wrapped("warning: " + remarks[i], ""));
-  }
-  if (remarks.size() > kMostRemarks) {
-    Print(absl::StrCat("`./lab submit` shows ", remarks.size() - kMostRemarks,
-                       " more about your files.\n"));
-  }
+  std::string text;
+  for (size_t i = 0; i < std::min(remarks.size(), kMostRemarks); ++i)
+    text += sim::Wrapped("warning: " + remarks[i], "");
+  if (remarks.size() <= kMostRemarks) return text;
+  return absl::StrCat(text, "`./lab submit` shows ", remarks.size() - kMostRemarks,
+                      " more about your files.\n");
 }
 
 // The results may come from a backup of the student's source, so this warning must not scroll away.
@@ -199,8 +184,17 @@ std::optional<int> RunAndReport(const CampaignOptions& options, const Site& site
   const auto tests = SelectAll(catalog->RunnableTests(), options.names);
   if (!tests.ok()) return Complain(tests.status());
   campaign->tests = *tests;
+  if (!options.failed.empty()) {
+    std::erase_if(campaign->tests, [&](const Test& test) {
+      return std::ranges::count(options.failed, test.name) == 0;
+    });
+    if (campaign->tests.empty())
+      return Complain(
+          absl::InvalidArgumentError("--failed: none of these tests failed in its last run"));
+  }
   campaign->Follow(catalog->course);
-  if (!is_repeat) PrintRemarksOfBuild(*campaign, site);
+  const std::string build_remarks = is_repeat ? "" : RemarksOfBuild(*campaign, site);
+  Print(build_remarks);
   std::map<std::string, Isolation> isolations;
   if (options.isolated) {
     auto made = IsolateOwnServers(site, ProgramsOf(campaign->tests));
@@ -225,38 +219,13 @@ std::optional<int> RunAndReport(const CampaignOptions& options, const Site& site
     digests[stage.program] = DigestOfCode(LabOf(catalog->labs, stage.program));
 
   const bool is_short = !options.rows && isatty(STDOUT_FILENO) == 1;
-  campaign->prints_table = campaign->prints_reports = !is_short;
+  campaign->prints_table = !is_short;
   campaign->stops_at_failure = options.fail_fast;
   // Somebody who names the seeds, or asks for coverage, wants to compare many runs.
   const bool has_default_seeds = options.seeds.empty() && options.seed.empty();
   const bool writes_reports = !options.json.empty() || !options.junit.empty();
   campaign->stops_hopeless_tests = has_default_seeds && !options.coverage;
   campaign->needs_all_reports = writes_reports || options.coverage;
-  std::unique_ptr<Run> early;
-  if (is_short) {
-    campaign->print_first_failure = [&](const Run& run) {
-      early = std::make_unique<Run>(run);
-      AddToReport(*campaign, site, early.get());
-      Print(EarlyReportText(*early, UseColour()));
-    };
-  }
-  std::optional<MissingStep> missing;
-  std::map<std::string, double> hidden;
-  for (const CourseStage& stage : catalog->course.stages) hidden[stage.name] = stage.hidden_points;
-  const auto sheet_of = [&](const Results& results) {
-    return OwnScoreSheet(catalog->stages, catalog->tests, results, hidden, campaign->countings);
-  };
-  campaign->annotate = [&](Results* results) {
-    guide->Note(*results);
-    missing = guide->Find(WholeStages(*catalog, *campaign, *results), *results);
-    if (results->failed_tests() == 0 || results->interrupted_by != 0) return;
-    // Without a terminal, the reports come in the order of their causes, whichever step is missing.
-    const Run* const first = is_short
-                                 ? ReportedRun(*results, sheet_of(*results), missing, early.get())
-                                 : &FindCauses(*results).front().first();
-    if (first != early.get())
-      AddToReport(*campaign, site, const_cast<Run*>(first));  // it is in `results`
-  };
   GraderCheck check(site, *campaign);
   const CheckTime check_time = TimeOfChecks(options);
   const bool checks_grader = check_time != CheckTime::kNever && !options.isolated;
@@ -274,43 +243,54 @@ std::optional<int> RunAndReport(const CampaignOptions& options, const Site& site
     if (campaign->go_on) flood.Note(answer.run);
     if (checks_grader) check.Note(job, answer);
   };
-  if (check_time == CheckTime::kBeforeResults) {
-    campaign->may_print = [&](const Results* results) {
-      if (results != nullptr) {
-        check_results(*results, ReportedRun(*results, sheet_of(*results), missing, early.get()));
-      } else if (checks_grader) {
-        check.CheckEarly();
-      }
+  if (check_time == CheckTime::kBeforeResults && checks_grader) {
+    campaign->may_print = [&] {
+      check.CheckEarly();
       return !must_repeat();
     };
   }
-  const Results results = RunCampaign(*campaign, site);
+  Results results = RunCampaign(*campaign, site);
+
+  guide->Note(results);
+  const std::vector<Stage> whole = WholeStages(*catalog, *campaign, results);
+  const std::optional<MissingStep> missing = guide->Find(whole, results);
+  std::map<std::string, double> hidden;
+  for (const CourseStage& stage : catalog->course.stages) hidden[stage.name] = stage.hidden_points;
+  const bool has_points = results.interrupted_by == 0 && results.fault.empty();
+  const ScoreSheet sheet = has_points ? OwnScoreSheet(catalog->stages, catalog->tests, results,
+                                                      hidden, campaign->countings)
+                                      : ScoreSheet();
+  const std::vector<Cause> causes =
+      OrderedCauses(results, sheet, missing.has_value() ? missing->failure : nullptr);
+  const Run* const shown = causes.empty() ? nullptr : &causes.front().first();
+  if (shown != nullptr && results.interrupted_by == 0)
+    AddToReport(*campaign, site, const_cast<Run*>(shown));  // it is in `results`
+  if (check_time == CheckTime::kBeforeResults) check_results(results, shown);
   if (must_repeat()) return std::nullopt;
 
-  const ScoreSheet sheet = sheet_of(results);
-  const Run* const shown = ReportedRun(results, sheet, missing, early.get());
-  const bool is_unfinished = missing.has_value();
-  if (flood.has_flood()) Print(kFloodText);
-  if (!WasCutShort(*campaign, results)) Print(StoppedTestsText(results));
-  if (is_short && shown != nullptr && results.interrupted_by == 0 && results.fault.empty()) {
-    Print(is_unfinished ? UnfinishedScreenText(results, sheet, *shown, UseColour(), early.get())
-                        : ScreenText(results, sheet, UseColour(), early.get()));
+  Screen screen = {.results = results,
+                   .sheet = sheet,
+                   .causes = causes,
+                   .remarks = MarkingsText(catalog->course, sheet),
+                   .step = missing.has_value() ? StepText(*missing) : "",
+                   .other_rows = std::ranges::count(build_remarks, '\n'),
+                   .colour = UseColour()};
+  if (flood.has_flood()) screen.remarks += kFloodText;
+  if (!WasCutShort(*campaign, results)) screen.remarks += StoppedTestsText(results);
+  if (is_short && shown != nullptr && results.fault.empty()) {
+    if (!has_points) screen.remarks += SummaryText(results);
+    Print(ScreenText(screen));
   } else {
-    // After Ctrl-C, further reports would push the early one off the screen.
-    if (early != nullptr && results.interrupted_by != 0) {
-      Print(SummaryText(results));
-    } else if (is_short) {
-      PrintReports(results);
-    }
-    if (!options.coverage && !options.isolated && CanBeCompared(results)) {
-      Print("the lines of your code that come with the failures: add --coverage to this command\n");
-    }
-    Print(CostsText(results, *costs));
-    Print(PointsText(catalog->stages, catalog->tests, results, hidden, campaign->countings));
+    PrintReports(results, causes, /*all_notes=*/options.rows);
+    if (shown == nullptr) Print(CompilerWarningsText(*campaign, site));
+    if (!options.coverage && !options.isolated && CanBeCompared(results))
+      Print("To see which lines correlate with the failures, add --coverage to this command.\n");
+    Print(Fitted(CostsText(results, *costs) + PointsText(catalog->stages, catalog->tests, results,
+                                                         hidden, campaign->countings)));
+    Print(shown != nullptr
+              ? EndingText(screen)
+              : Fitted(screen.remarks + screen.step + NextCommandText(site, whole, results)));
   }
-  Print(MarkingsText(catalog->course, sheet));
-  const std::vector<Stage> whole = WholeStages(*catalog, *campaign, results);
-  Print(is_unfinished ? StepText(*missing) : NextCommandText(site, whole, results));
   Remember(site, *campaign, results, shown, sheet, whole, digests);
   if (check_time == CheckTime::kAfterResults) check_results(results, shown);
   if (must_repeat()) return std::nullopt;

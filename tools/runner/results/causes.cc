@@ -29,11 +29,6 @@ std::string ShapeOf(const Run& run) {
   return shape;
 }
 
-std::string CauseOf(const Run& run, bool by_place) {
-  const std::string rule = run.rule.id.empty() ? ShapeOf(run) : run.rule.id;
-  return by_place ? rule + " " + run.place : rule;
-}
-
 // Counts the run for its cause, and returns the counts of that cause in this test.
 Cause::In& AddToCause(const TestResult& test, const Run& run, bool by_place,
                       std::vector<Cause>* causes) {
@@ -52,16 +47,15 @@ Cause::In& AddToCause(const TestResult& test, const Run& run, bool by_place,
 
 }  // namespace
 
+std::string CauseOf(const Run& run, bool by_place) {
+  const std::string rule = run.rule.id.empty() ? ShapeOf(run) : run.rule.id;
+  return by_place ? rule + " " + run.place : rule;
+}
+
 const Run& Cause::first() const {
   const auto found =
       std::ranges::find_if(tests, [](const In& in) { return !in.first->report.empty(); });
   return *(found == tests.end() ? tests.front() : *found).first;
-}
-
-const Run& Cause::beginning() const {
-  const Run& part = first();
-  const TestResult& test = *std::ranges::find(tests, &part, &In::first)->test;
-  return *std::ranges::find(test.runs, part.seed, &Run::seed);
 }
 
 std::string Cause::name() const {

@@ -26,11 +26,12 @@ struct Cause {
 
   // A run with this cause; if possible, one with a report.
   const Run& first() const;
-  // The beginning of that run. It has the run's first broken rule, which may be another one.
-  const Run& beginning() const;
   // The id of the rule, or the verdict of a failure that names no rule.
   std::string name() const;
 };
+
+// The key of the cause of a failed run.
+std::string CauseOf(const Run& run, bool by_place = true);
 
 // Causes with the most failing tests come first. Without `by_place`, a crash is the same mistake
 // wherever it happens, because places differ between submissions.

@@ -3,6 +3,7 @@
 #include "runner/results/report_sections.h"
 
 #include <algorithm>
+#include <fnmatch.h>
 #include <iterator>
 
 #include "absl/strings/str_cat.h"
@@ -14,7 +15,7 @@ namespace grading {
 namespace {
 
 struct ReportPart {
-  std::string title;               // empty for a line outside of the sections
+  std::string title;               // empty for any other line, and the details below it
   std::vector<std::string> lines;  // with the title's
 };
 using ReportParts = std::vector<ReportPart>;
@@ -29,7 +30,7 @@ ReportParts PartsOfReport(const std::string& report) {
     const std::string& line = lines[i];
     const bool is_title =
         !is_body(i) && line.starts_with("  ") && line.ends_with(':') && is_body(i + 1);
-    const bool goes_on = is_body(i) && !parts.empty() && !parts.back().title.empty();
+    const bool goes_on = is_body(i) && !parts.empty();
     if (!goes_on) parts.push_back({.title = is_title ? line.substr(2, line.size() - 3) : ""});
     parts.back().lines.push_back(line);
   }
@@ -44,13 +45,25 @@ std::string TextOfReport(const ReportParts& parts) {
   return text;
 }
 
-// 0 for the section that tells most. A section without a rank goes first.
+// 0 for the most useful section. Sections that are not listed here share the last rank.
 ptrdiff_t RankOfSection(const ReportPart& part) {
-  constexpr const char* kTelling[] = {
-      sim::kGraveMisuseTitle, sim::kWrongWriteTitle, sim::kCausesTitle,   sim::kMisuseTitle,
-      sim::kGuessTitle,       sim::kBacktraceTitle,  sim::kCompilerTitle, sim::kEvidenceTitle};
-  if (part.title.empty()) return -1;
-  return std::find(std::begin(kTelling), std::end(kTelling), part.title) - std::begin(kTelling);
+  constexpr const char* kTitles[] = {sim::kGraveMisuseTitle,
+                                     sim::kWrongWriteTitle,
+                                     sim::kCausesTitle,
+                                     sim::kMisuseTitle,
+                                     sim::kGuessTitle,
+                                     sim::kBacktraceTitle,
+                                     "",
+                                     "your code at these events",
+                                     sim::kEvidenceTitle,
+                                     "how it came to this",
+                                     sim::kCompilerTitle};
+  return std::ranges::find(kTitles, part.title) - std::begin(kTitles);
+}
+
+// As in "raft/raft.cc:120".
+bool NamesSourceLine(const std::string& line) {
+  return fnmatch("*.@(cc|cpp|cxx|h|hh|hpp|inc):[0-9]*", line.c_str(), FNM_EXTMATCH) == 0;
 }
 
 // The guess, or else the place where it would stand.
@@ -89,13 +102,40 @@ std::string ShortenedReport(const std::string& report, int64_t most) {
   ReportParts parts = PartsOfReport(report);
   while (size > most && !parts.empty()) {
     // Of sections with equal ranks, the last one goes first.
-    const auto least = std::max_element(parts.rbegin(), parts.rend(), [](auto& one, auto& other) {
-      return RankOfSection(one) < RankOfSection(other);
-    });
+    const auto least = std::ranges::max_element(
+        parts.rbegin(), parts.rend(), {},
+        [](const ReportPart& part) { return part.title.empty() ? -1 : RankOfSection(part); });
     if (least->title.empty()) break;
+    if (least->title == sim::kEventsTitle && size - most < std::ssize(least->lines) - 1) {
+      least->lines.erase(least->lines.begin() + 1, least->lines.begin() + 1 + (size - most));
+      break;
+    }
     size -= std::ssize(least->lines);
     parts.erase(std::next(least).base());
   }
+  return TextOfReport(parts);
+}
+
+std::string SourceExcerpt(const std::string& report, int64_t most) {
+  ReportParts parts = PartsOfReport(report);
+  std::ranges::stable_sort(parts, {}, RankOfSection);
+  for (ReportPart& part : parts) {
+    std::vector<std::string>& lines = part.lines;
+    const auto source = std::find_if(lines.begin() + 1, lines.end(), NamesSourceLine);
+    if (source == lines.end()) continue;
+    if (part.title.empty()) lines.front() = "  details:";
+    if (source - lines.begin() >= most) lines.erase(lines.begin() + 1, source);
+    // A cut comes after a source line, so that no event is left without its code.
+    const bool is_cut = std::ssize(lines) > most;
+    while (std::ssize(lines) > most || (is_cut && !NamesSourceLine(lines.back()))) lines.pop_back();
+    return TextOfReport({part});
+  }
+  return "";
+}
+
+std::string SectionOf(const std::string& report, const std::string& title) {
+  ReportParts parts = PartsOfReport(report);
+  std::erase_if(parts, [&title](const ReportPart& part) { return part.title != title; });
   return TextOfReport(parts);
 }
 

@@ -22,6 +22,13 @@ std::string WithSection(const std::string& report, const std::string& title,
 // sentence about the failure and its replay command always stay.
 std::string ShortenedReport(const std::string& report, int64_t most);
 
+// At most `most` lines from the most useful section that names a source line. Empty if none does.
+// REQUIRES: most >= 2.
+std::string SourceExcerpt(const std::string& report, int64_t most);
+
+// The section with this title, or an empty string.
+std::string SectionOf(const std::string& report, const std::string& title);
+
 }  // namespace grading
 
 #endif  // RAFTLAB_RUNNER_RESULTS_REPORT_SECTIONS_H_

@@ -8,6 +8,7 @@
 #include <map>
 #include <utility>
 
+#include "absl/strings/match.h"
 #include "absl/strings/str_cat.h"
 #include "absl/strings/str_format.h"
 #include "absl/strings/str_join.h"
@@ -16,7 +17,6 @@
 #include "runner/results/terminal.h"
 #include "runner/system/plain_text.h"
 #include "sim/world/warning_key.h"
-#include "sim/world/wrap.h"
 
 namespace grading {
 namespace {
@@ -26,11 +26,6 @@ constexpr size_t kMostRanges = 8;
 constexpr size_t kMostWarnings = 10;
 
 std::string Whole(double number) { return WithCommas(std::llround(number)); }
-
-// Only a terminal gets wrapped lines: a file is easier to search without them. Ends with a newline.
-std::string Paragraph(const std::string& text) {
-  return sim::TerminalColumns().has_value() ? sim::Wrapped(text, "") : text + "\n";
-}
 
 std::string CountOf(Verdict verdict, const std::vector<uint64_t>& seeds) {
   return absl::StrCat(std::string(VerdictName(verdict)), " ", seeds.size(),
@@ -54,6 +49,13 @@ void Add(const std::string& text, const Run& run, std::vector<Warning>* warnings
   ++found->runs;
 }
 
+// Students may add fields and RPCs, and the oracles note both for the grader. An RPC that the oracles
+// do not understand can explain a failure, though.
+bool NeedsAttention(const std::string& note, const Run& run) {
+  if (absl::StrContains(note, " is none of the ")) return IsFailure(run.verdict);
+  return !absl::StrContains(note, " has a field that the paper does not have");
+}
+
 // A line about the runs that the framework could not finish, or an empty string.
 std::string FaultsText(const TestResult& result) {
   const auto by_failure = result.SeedsByFailure();
@@ -72,7 +74,7 @@ std::string TitleOf(const Run& run, bool colour) {
 
 std::string ShortReport(const Run& run) {
   const std::string rule = run.rule.id.empty() ? "" : absl::StrCat("rule: ", run.rule.id, "\n");
-  return Paragraph(PlainText(run.message)) + PlainText(rule);
+  return PlainText(run.message + "\n" + rule);
 }
 
 std::string CostLine(const char* owner, const UsualCost& cost) {
@@ -82,14 +84,12 @@ std::string CostLine(const char* owner, const UsualCost& cost) {
 
 }  // namespace
 
-std::string CausesText(const Results& results, bool colour) {
-  constexpr size_t kReports = 3;
+std::string CausesText(const Results& results, const std::vector<Cause>& causes, bool colour) {
   constexpr size_t kMostTests = 8;
-  const std::vector<Cause> causes = FindCauses(results);
   std::string text;
   for (size_t i = 0; i < causes.size(); ++i) {
     const Run& run = causes[i].first();
-    const bool has_report = i < kReports && !run.report.empty();
+    const bool has_report = i == 0 && !run.report.empty();
     const std::string shown = has_report ? PlainText(run.report) : ShortReport(run);
     std::vector<std::string> tests;
     for (const Cause::In& in : causes[i].tests) {
@@ -101,8 +101,8 @@ std::string CausesText(const Results& results, bool colour) {
           absl::StrCat(in.test->test.name, " (", in.runs, " of ", in.test->runs.size(), ")"));
     }
     absl::StrAppend(&text, "\n", TitleOf(run, colour), "\n", absl::StripSuffix(shown, "\n"), "\n\n",
-                    Paragraph("also failed with this rule: " + absl::StrJoin(tests, ", ")),
-                    "replay it: ", ReplayLine(run, results.strategy), "\n");
+                    "also failed with this rule: ", absl::StrJoin(tests, ", "),
+                    "\nreplay it: ", ReplayLine(run, results.strategy), "\n");
   }
   for (const TestResult& test : results.tests) {
     if (test.FirstFailure() == nullptr) {
@@ -185,12 +185,14 @@ std::string FirstMisuse(const Results& results) {
   return "";
 }
 
-std::string WarningsText(const Results& results) {
+std::string WarningsText(const Results& results, bool all_notes) {
   std::vector<Warning> warnings;
   for (const TestResult& test : results.tests) {
     for (const Run& run : test.runs) {
       for (const std::string& text : run.warnings) Add("warning: " + text, run, &warnings);
-      for (const std::string& text : run.notes) Add("note: " + text, run, &warnings);
+      for (const std::string& text : run.notes) {
+        if (all_notes || NeedsAttention(text, run)) Add("note: " + text, run, &warnings);
+      }
       if (run.verdict == Verdict::kSkip) {
         Add(absl::StrCat("skipped: ", test.test.name, ": ", run.message), run, &warnings);
       }
@@ -203,10 +205,7 @@ std::string WarningsText(const Results& results) {
   std::string text;
   for (size_t i = 0; i < std::min(warnings.size(), kMostWarnings); ++i) {
     const Warning& warning = warnings[i];
-    const bool is_race = warning.text.find('\n') != std::string::npos;  // its lines are laid out
-    absl::StrAppend(&text, "\n",
-                    is_race ? PlainText(warning.text) + "\n" : Paragraph(PlainText(warning.text)),
-                    "  in ", Plural(warning.runs, "run"),
+    absl::StrAppend(&text, "\n", PlainText(warning.text), "\n  in ", Plural(warning.runs, "run"),
                     ", first: ", ReplayLine(*warning.first, results.strategy), "\n");
   }
   if (warnings.size() > kMostWarnings) {
@@ -258,11 +257,6 @@ std::string SummaryText(const Results& results) {
       complete && results.failed_tests() + skipped == 0 && results.faulty_tests() == 0;
   if (clean && results.seeds.size() > 1) {
     text += ConfidenceText(static_cast<int64_t>(results.seeds.size())) + "\n";
-  }
-  const std::vector<Cause> causes = FindCauses(results);
-  if (!causes.empty()) {
-    absl::StrAppend(&text, "a picture of the first failure: ",
-                    ReplayLine(causes[0].first(), results.strategy), " --html run.html\n");
   }
   return text;
 }

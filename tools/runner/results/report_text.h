@@ -10,6 +10,7 @@
 #include <string>
 #include <vector>
 
+#include "runner/results/causes.h"
 #include "runner/results/costs.h"
 #include "runner/results/points.h"
 #include "runner/results/results.h"
@@ -34,9 +35,9 @@ class TestTable {
 std::string FailureText(const TestResult& result, const std::string& strategy, bool colour);
 
 // Describes the failures of all tests, grouped by cause, because one mistake may fail many tests.
-// Each group has the names of its tests and the command that replays one run. The first groups have
-// a complete report. Empty without failures and faults.
-std::string CausesText(const Results& results, bool colour);
+// Each group has the names of its tests and the command that replays one run. Only the first group has
+// a full report. Empty without failures and faults.
+std::string CausesText(const Results& results, const std::vector<Cause>& causes, bool colour);
 
 // Describes a new failure in a few lines, during the runs.
 std::string FirstFailureText(const Run& run, const std::string& strategy, bool colour);
@@ -47,7 +48,8 @@ std::string FirstFailureText(const Run& run, const std::string& strategy, bool c
 std::string HowOften(const TestResult& result, int64_t runs);
 
 // The warnings and repeated runs of all tests, each text once. Empty if there are none.
-std::string WarningsText(const Results& results);
+// Notes about permitted extensions of the protocol appear only with `all_notes`.
+std::string WarningsText(const Results& results, bool all_notes = true);
 
 // Compares the messages, bytes and virtual time with those of the reference solution, and names the
 // tests that need far more. Empty if no test has passed with seed 1.

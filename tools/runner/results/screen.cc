@@ -3,12 +3,14 @@
 #include "runner/results/screen.h"
 
 #include <algorithm>
-#include <tuple>
+#include <map>
+#include <utility>
 #include <vector>
 
 #include "absl/strings/str_cat.h"
 #include "absl/strings/str_format.h"
 #include "absl/strings/str_join.h"
+#include "absl/strings/str_split.h"
 #include "runner/results/causes.h"
 #include "runner/results/points_text.h"
 #include "runner/results/report_sections.h"
@@ -16,41 +18,32 @@
 #include "runner/results/terminal.h"
 #include "runner/system/plain_text.h"
 #include "sim/world/warning_key.h"
+#include "sim/world/wrap.h"
 
 namespace grading {
 namespace {
 
-constexpr int64_t kMostLines = 78;  // StoppedTestsText() may add two
+// Both limits leave room for the launcher's lines, and the first one for the early notice.
+constexpr int64_t kMostRows = 71;
+constexpr int64_t kRowsOfLastScreen = 26;
 constexpr size_t kMostStageRows = 8;
-
-struct Mistake {
-  const Cause* cause;
-  std::string name;
-  double price = 0;
-  std::vector<std::string> prices = {};  // such as "12.5 in 2A"
-};
 
 int64_t LinesIn(const std::string& text) { return std::ranges::count(text, '\n'); }
 
-// The most expensive mistake comes first. At equal prices, that of the earlier stage does.
-std::vector<Mistake> MistakesOf(const std::vector<Cause>& causes, const ScoreSheet& sheet) {
-  std::vector<Mistake> mistakes;
-  for (const Cause& cause : causes) mistakes.push_back({&cause, cause.name()});
-  for (const StageScore& score : sheet.stages) {
-    const std::map<std::string, double> prices = ShownPrices(causes, score);
-    for (Mistake& mistake : mistakes) {
-      const double price = prices.at(mistake.cause->key);
-      mistake.price += price;
-      if (price > 0)
-        mistake.prices.push_back(absl::StrFormat("%.1f in %s", price, score.stage.name));
-    }
+// A message may quote long values, so it is cut after `most` rows.
+std::string MessageRows(const std::string& message, size_t most) {
+  std::vector<std::string> rows =
+      absl::StrSplit(sim::Wrapped(PlainText(message), "  "), '\n', absl::SkipEmpty());
+  if (rows.size() > most) {
+    rows.resize(most);
+    rows.back() = "  ...";
   }
-  std::ranges::stable_sort(mistakes, {}, [&sheet](const Mistake& it) {
-    const auto stage = std::ranges::find(sheet.stages, it.cause->tests.front().test->test.stage,
-                                         [](const StageScore& score) { return score.stage.name; });
-    return std::pair(-it.price, stage - sheet.stages.begin());
-  });
-  return mistakes;
+  return absl::StrJoin(rows, "\n") + "\n";
+}
+
+// The log begins after the end of any run, so this replay prints only the report.
+std::string ReportCommand(const Run& run, const Results& results) {
+  return ReplayLine(run, results.strategy) + " --from 1e9";
 }
 
 std::string StageRows(const ScoreSheet& sheet) {
@@ -67,7 +60,7 @@ std::string StageRows(const ScoreSheet& sheet) {
     rows.push_back(absl::StrFormat("%-6s %5.1f of %5.1f points  %2d of %2d tests pass%s\n",
                                    score.stage.name, ShownPoints(score), score.possible, passed,
                                    score.tests.size(),
-                                   open > 0 ? absl::StrCat(", ", open, " have open points") : ""));
+                                   open > 0 ? absl::StrCat(", ", open, " inconclusive") : ""));
     rows.back() += MissingTaskLines(score, "       ");
   }
   const size_t more = rows.size() - std::min(rows.size(), kMostStageRows);
@@ -75,16 +68,39 @@ std::string StageRows(const ScoreSheet& sheet) {
   if (more > 0)
     rows.push_back(absl::StrCat("and ", Plural(more, "later stage"), " with failures\n"));
   if (!complete.empty())
-    rows.push_back(absl::StrCat("all points: ", absl::StrJoin(complete, " "), "\n"));
+    rows.push_back(absl::StrCat("full points: ", absl::StrJoin(complete, " "), "\n"));
   return absl::StrJoin(rows, "");
 }
 
-std::string RuleRow(const Mistake& mistake) {
-  const std::vector<Cause::In>& tests = mistake.cause->tests;
-  const std::string names = absl::StrCat(
-      tests.front().test->test.name, tests.size() > 1 ? absl::StrCat(" +", tests.size() - 1) : "");
-  return absl::StrFormat("%-26s %-30s %s\n", mistake.name, names,
-                         mistake.prices.empty() ? "nothing" : absl::StrJoin(mistake.prices, ", "));
+std::string MistakeLine(const Screen& screen, const Cause& cause) {
+  // Rounding depends on the order of the causes, so this uses the same order as PointsText().
+  std::vector<std::string> prices;
+  for (const StageScore& score : screen.sheet.stages) {
+    const double price = ShownPrices(FindCauses(screen.results), score).at(cause.key);
+    if (price > 0) prices.push_back(absl::StrFormat("%.1f points in %s", price, score.stage.name));
+  }
+  const auto failed =
+      std::ranges::count_if(cause.tests, [](const Cause::In& in) { return in.losses > 0; });
+  const auto others = std::ssize(cause.tests) - failed;
+  std::vector<std::string> facts;
+  if (!prices.empty()) facts.push_back("costs " + absl::StrJoin(prices, ", "));
+  if (failed > 0) facts.push_back("fails " + Plural(failed, "test"));
+  if (others > 0) facts.push_back("tolerated in " + Plural(others, "test"));
+  return absl::StrCat(cause.name(), ": ", absl::StrJoin(facts, "; "), "\n");
+}
+
+std::string MistakeList(const Screen& screen, size_t most) {
+  const std::vector<Cause>& causes = screen.causes;
+  if (causes.size() == 1) return "\n" + MistakeLine(screen, causes.front());
+  std::string text = "\nYour mistakes. Each command prints one report, without the log:\n";
+  for (size_t i = 0; i < std::min(causes.size(), most); ++i) {
+    absl::StrAppend(&text, i + 1, ". ", MistakeLine(screen, causes[i]));
+    if (i > 0)
+      absl::StrAppend(&text, "     ", ReportCommand(causes[i].first(), screen.results), "\n");
+  }
+  if (causes.size() > most)
+    absl::StrAppend(&text, "and ", causes.size() - most, " more, which --rows lists\n");
+  return text;
 }
 
 // One line, unless the report has the race.
@@ -96,7 +112,7 @@ std::string RaceLine(const Results& results, const Run& shown) {
         return text.starts_with(sim::kRaceWarning);
       };
       if (std::ranges::any_of(run.warnings, is_race))
-        return absl::StrCat("\nwarning: a data race: ", ReplayLine(run, results.strategy), "\n");
+        return absl::StrCat("warning: a data race: ", ReportCommand(run, results), "\n");
     }
   }
   return "";
@@ -106,52 +122,83 @@ std::string TitleLine(const Run& run, const std::string& title, bool colour) {
   return Paint(run.verdict, absl::StrCat("==== ", PlainText(title), " ===="), colour) + "\n";
 }
 
-std::string ReportWithReplay(const Run& run, const std::string& strategy) {
-  std::string report = PlainText(run.report.empty() ? run.message + "\n" : run.report);
-  if (report.find("\n  replay: ") != std::string::npos) return report;
-  return absl::StrCat(report, "  replay: ", ReplayLine(run, strategy), "\n");
+std::string NextCommands(const Screen& screen) {
+  const Run& run = screen.causes.front().first();
+  const std::string& stage = screen.causes.front().tests.front().test->test.stage;
+  const bool is_scored = std::ranges::any_of(
+      screen.sheet.stages, [&stage](const StageScore& it) { return it.stage.name == stage; });
+  const std::string test = absl::StrCat(tests::LabCommand(), " test ", is_scored ? stage : run.test,
+                                        run.isolated ? " --isolated" : "");
+  if (!screen.step.empty())
+    return absl::StrCat("Next: write or fix the step above, then run ", test, "\n");
+  return absl::StrCat("To see this run: ", ReplayLine(run, screen.results.strategy),
+                      " --html run.html\n", "Next: fix the mistake, then run ", test,
+                      " --failed\n");
 }
 
-int64_t EarlyLines(const Run* early) {
-  return early != nullptr ? LinesIn(EarlyReportText(*early, /*colour=*/false)) : 0;
+// A run continues after it violates a protocol rule, and that violation is evidence, too.
+std::string EarlierViolation(const Cause& cause) {
+  const Run& shown = cause.first();
+  const TestResult& test = *std::ranges::find(cause.tests, &shown, &Cause::In::first)->test;
+  const Run& first = *std::ranges::find(test.runs, shown.seed, &Run::seed);
+  if (&first == &shown) return "";
+  return MessageRows(
+      "Earlier in this run, and possibly unrelated: " + FirstSentence(first.message).first, 3);
 }
 
-// `other_lines` is the room that the rest of the screen needs at least.
-std::string ReportOf(const Results& results, const Run& chosen, const Run* early,
-                     const std::string& title, int64_t other_lines, bool colour) {
-  const bool is_above = IsReportedEarly(chosen, early);
-  const Run& run = is_above ? *early : chosen;
-  // The report's own run has had all checks. So the findings of other runs come after it.
-  const std::string misuse =
-      run.report.find(sim::kMisuseWarning) == std::string::npos ? FirstMisuse(results) : "";
-  const std::string head = "\n" + TitleLine(run, title, colour);
-  const std::string tail = absl::StrCat(
-      RaceLine(results, run),
-      misuse.empty() ? "" : "\nwarning, from another run: " + PlainText(misuse) + "\n");
-  if (is_above) {
-    return absl::StrCat(head, "Its report is above.\n  replay: ", ReplayLine(run, results.strategy),
-                        "\n", tail);
-  }
-  // The early report is still on the screen. A shortened one ends with its replay, which has all of it.
-  const int64_t room = kMostLines - other_lines - LinesIn(head + tail) - EarlyLines(early);
-  return head + ShortenedReport(ReportWithReplay(run, results.strategy), room) + tail;
+std::string Ending(const Screen& screen, size_t most_mistakes) {
+  const Cause& cause = screen.causes.front();
+  const Run& run = cause.first();
+  const bool is_finished = screen.step.empty();
+  const std::string title = is_finished ? "Fix this first: " : "Fails without this step: ";
+  const std::string report = Fitted(PlainText(run.report));
+  const std::string next = Fitted(NextCommands(screen));
+  std::string last = Fitted(StageRows(screen.sheet)) +
+                     TitleLine(run, title + cause.name(), screen.colour) +
+                     MessageRows(run.message, 6);
+  const auto room = [&] { return kRowsOfLastScreen - LinesIn(last + next); };
+  // If nothing happens because a step is missing, the report can only name unrelated lines.
+  if (is_finished || run.verdict != Verdict::kLiveness)
+    last += SourceExcerpt(report, std::clamp<int64_t>(room(), 2, 8));
+  if (const std::string earlier = EarlierViolation(cause); LinesIn(earlier) <= room())
+    last += earlier;
+  // The guess is about code that exists, so it would mislead a student who has not written the step.
+  const std::string guess = SectionOf(report, sim::kGuessTitle);
+  if (is_finished && LinesIn(guess) <= room()) last += guess;
+  const std::string overview =
+      is_finished ? PlainText(MistakeList(screen, most_mistakes)) : screen.step;
+  return absl::StrCat(Fitted(screen.remarks + overview), "\n", last, next);
 }
 
 }  // namespace
 
-const Run& RunToMendFirst(const Results& results, const ScoreSheet& sheet) {
-  const std::vector<Cause> causes = FindCauses(results);
-  return MistakesOf(causes, sheet).front().cause->beginning();
+std::vector<Cause> OrderedCauses(const Results& results, const ScoreSheet& sheet,
+                                 const Run* symptom) {
+  std::vector<Cause> causes = FindCauses(results);
+  std::map<std::string, double> prices;
+  for (const StageScore& score : sheet.stages) {
+    for (const auto& [key, price] : ShownPrices(causes, score)) prices[key] += price;
+  }
+  // At equal prices, the earlier test decides.
+  std::ranges::stable_sort(causes, {}, [&prices](const Cause& cause) {
+    return std::pair(-prices[cause.key], cause.tests.front().test);
+  });
+  // A rule that is only violated in the middle of runs has no report, so it cannot lead the list.
+  const auto first = std::ranges::find_if(causes, [symptom](const Cause& cause) {
+    return symptom != nullptr ? cause.key == CauseOf(*symptom) : !cause.first().report.empty();
+  });
+  if (first != causes.end()) std::rotate(causes.begin(), first, first + 1);
+  if (symptom != nullptr) {  // the step's own test gives the simplest report
+    std::ranges::stable_partition(causes.front().tests, [symptom](const Cause::In& in) {
+      return in.first->test == symptom->test;
+    });
+  }
+  return causes;
 }
 
-std::string EarlyReportText(const Run& run, bool colour) {
-  return absl::StrCat(TitleLine(run, "The first failure", colour),
-                      ReportWithReplay(run, run.strategy), "\n");
-}
-
-bool IsReportedEarly(const Run& run, const Run* early) {
-  if (early == nullptr || run.place != early->place) return false;
-  return run.rule.id.empty() ? run.message == early->message : run.rule.id == early->rule.id;
+std::string EarlyNoticeText(const Run& run) {
+  return absl::StrCat(run.test, " failed. Wait for the report, or press Ctrl-C to get it now.\n",
+                      MessageRows(FirstSentence(run.message).first, 3));
 }
 
 std::string StoppedTestsText(const Results& results) {
@@ -161,52 +208,27 @@ std::string StoppedTestsText(const Results& results) {
   const auto first = std::ranges::find_if(results.tests, is_stopped);
   if (first == results.tests.end()) return "";
   return absl::StrCat(Plural(std::ranges::count_if(results.tests, is_stopped), "test"),
-                      " failed in each run, and got no more seeds. To run all seeds of a test:\n  ",
+                      " failed in every run, so the remaining seeds were skipped. To run them:\n  ",
                       tests::LabCommand(), " test ", first->test.name, " --seeds ",
                       results.seeds.front(), "..", results.seeds.back(), "\n");
 }
 
-std::string UnfinishedScreenText(const Results& results, const ScoreSheet& sheet, const Run& shown,
-                                 bool colour, const Run* early) {
-  constexpr int64_t kLinesOfStep = 10;  // the text of the missing step follows
-  const std::string rows = StageRows(sheet);
-  return rows +
-         ReportOf(results, shown, early, "This fails so far", LinesIn(rows) + kLinesOfStep, colour);
-}
+std::string EndingText(const Screen& screen) { return Ending(screen, screen.causes.size()); }
 
-std::string ScreenText(const Results& results, const ScoreSheet& sheet, bool colour,
-                       const Run* early) {
-  const std::vector<Cause> causes = FindCauses(results);
-  const std::vector<Mistake> mistakes = MistakesOf(causes, sheet);
-  const Mistake& dearest = mistakes.front();
-  const Run& first = dearest.cause->beginning();
-  const std::string name = &first == &dearest.cause->first()
-                               ? dearest.name
-                               : absl::StrCat(first.rule.id, ", which comes before ", dearest.name);
-  const bool has_more = !WarningsText(results).empty() || results.faulty_tests() > 0;
-  const std::string end =
-      absl::StrCat("\nAdd --html run.html to a replay for a picture. Add --rows here for each test",
-                   has_more ? " and each warning.\n" : ".\n");
-  std::string rules =
-      absl::StrFormat("%s\n%-26s %-30s %s\n", StageRows(sheet), "broken rule", "tests", "costs");
-  std::string others = mistakes.size() > 1 ? "\nThe reports of the other mistakes:\n" : "";
-  constexpr int64_t kLinesOfTwoMistakes = 4;  // a row and a replay for each
+std::string ScreenText(const Screen& screen) {
+  const Results& results = screen.results;
+  const Run& run = screen.causes.front().first();
+  std::string warnings = RaceLine(results, run);
+  const std::string misuse = FirstMisuse(results);
+  if (!misuse.empty() && run.report.find(sim::kMisuseWarning) == std::string::npos)
+    absl::StrAppend(&warnings, "warning, from another run: ", PlainText(misuse), "\n");
+  if (!WarningsText(results, /*all_notes=*/false).empty() || results.faulty_tests() > 0)
+    warnings += "Add --rows to see all warnings.\n";
+  const std::string rest = Fitted(warnings) + Ending(screen, /*most_mistakes=*/5);
+  const int64_t room = kMostRows - screen.other_rows - LinesIn(rest) - 1;
   const std::string report =
-      ReportOf(results, first, early, "Fix this first: " + name,
-               LinesIn(rules + others + end) + kLinesOfTwoMistakes + 1, colour);
-  // One line is for the number of the mistakes that find no room, and one for the first replay.
-  const int64_t room = kMostLines - LinesIn(rules + report + others + end) - EarlyLines(early) - 2;
-  const size_t shown =
-      std::min(mistakes.size(), static_cast<size_t>(std::max<int64_t>(1, (room + 1) / 2)));
-  for (size_t i = 0; i < shown; ++i) {
-    rules += PlainText(RuleRow(mistakes[i]));
-    if (&mistakes[i].cause->first() != &first)
-      absl::StrAppend(&others, "  ", ReplayLine(mistakes[i].cause->first(), results.strategy),
-                      "\n");
-  }
-  if (shown < mistakes.size())
-    absl::StrAppend(&rules, "and ", Plural(mistakes.size() - shown, "more broken rule"), "\n");
-  return rules + report + others + end;
+      run.report.empty() ? "For the report, run " + ReportCommand(run, results) + "\n" : run.report;
+  return absl::StrCat("\n", ShortenedReport(Fitted(PlainText(report)), room), rest);
 }
 
 }  // namespace grading

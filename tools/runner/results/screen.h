@@ -1,35 +1,46 @@
 // Part of Raftlab, under the MIT License (see LICENSE).
 //
-// The results of ./lab test on one screen of a terminal: a row for each stage, a row for each broken
-// rule, and the report of the mistake to fix first.
+// The output of ./lab test after a failure. It ends on what the student needs first: the points, the
+// failure to fix, its source line and the next command.
 
 #ifndef RAFTLAB_RUNNER_RESULTS_SCREEN_H_
 #define RAFTLAB_RUNNER_RESULTS_SCREEN_H_
 
+#include <cstdint>
 #include <string>
+#include <vector>
 
+#include "runner/results/causes.h"
 #include "runner/results/points.h"
 #include "runner/results/results.h"
 
 namespace grading {
 
-// The first broken rule in a run of the most expensive mistake. REQUIRES: a run has failed.
-const Run& RunToMendFirst(const Results& results, const ScoreSheet& sheet);
+// The mistakes in the order in which to fix them: the most expensive first. If `symptom` is not null,
+// it shows that a step of the page is missing (runner/steps.h), and its cause comes before all others.
+std::vector<Cause> OrderedCauses(const Results& results, const ScoreSheet& sheet,
+                                 const Run* symptom);
 
-// The report of the first failure, for the time in which the other runs go on.
-std::string EarlyReportText(const Run& run, bool colour);
+// A short notice of the first failure, while the other runs continue.
+std::string EarlyNoticeText(const Run& run);
 
-// True if the early report is about the same mistake as `run`. `early` is null if there was none.
-bool IsReportedEarly(const Run& run, const Run* early);
+struct Screen {
+  const Results& results;
+  const ScoreSheet& sheet;
+  const std::vector<Cause>& causes;  // from OrderedCauses(); not empty
+  std::string remarks = {};          // other text that belongs below the report
+  std::string step = {};             // the missing step, which replaces the list of mistakes
+  int64_t other_rows = 0;            // that the command prints before or after this screen
+  bool colour = false;
+};
 
-// At most 80 lines, together with the report of `early`, which the screen does not repeat.
-// REQUIRES: a run has failed.
-std::string ScreenText(const Results& results, const ScoreSheet& sheet, bool colour,
-                       const Run* early = nullptr);
+// The list of mistakes, the points, an excerpt of the first mistake's report, and the next command.
+// The last three fit into 30 rows.
+std::string EndingText(const Screen& screen);
 
-// The same with only one failure, while a stage is not finished (runner/steps.h).
-std::string UnfinishedScreenText(const Results& results, const ScoreSheet& sheet, const Run& shown,
-                                 bool colour, const Run* early = nullptr);
+// The first mistake's report, followed by the ending. The report is shortened if the command's output
+// would exceed 80 rows.
+std::string ScreenText(const Screen& screen);
 
 // Says how many failing tests have not got all seeds (runner/hopeless.h). Empty if there is none.
 std::string StoppedTestsText(const Results& results);

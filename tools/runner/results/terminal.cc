@@ -9,9 +9,12 @@
 #include <sys/ioctl.h>
 #include <unistd.h>
 #include <utility>
+#include <vector>
 
 #include "absl/strings/str_cat.h"
 #include "absl/strings/str_format.h"
+#include "absl/strings/str_join.h"
+#include "absl/strings/str_split.h"
 #include "absl/time/clock.h"
 #include "runner/system/files.h"
 #include "runner/system/plain_text.h"
@@ -55,6 +58,27 @@ void TellWidth() {
   winsize size = {};
   if (ioctl(STDOUT_FILENO, TIOCGWINSZ, &size) != 0 || size.ws_col == 0) return;
   setenv(sim::kColumnsVariable, absl::StrCat(size.ws_col).c_str(), 1);
+}
+
+std::string Fitted(const std::string& text) {
+  const size_t columns = sim::TerminalColumns().value_or(text.size());
+  std::vector<std::string> rows;
+  for (std::string line : std::vector<std::string>(absl::StrSplit(text, '\n'))) {
+    const size_t indent = std::min(line.find_first_not_of(' '), columns / 2) + 2;
+    // A backslash lets the reader paste a command that takes two rows.
+    const std::string row_end = line.find(" --seed ") != std::string::npos ? " \\" : "";
+    while (line.size() > columns) {
+      const size_t space = line.rfind(' ', columns - row_end.size());
+      if (space == std::string::npos || space <= indent) break;
+      rows.push_back(line.substr(0, space) + row_end);
+      line.replace(0, space + 1, indent, ' ');
+    }
+    // A quoted value may be longer than a whole row.
+    if (line.size() > columns && line.find('"') < columns)
+      line = line.substr(0, columns - 3) + "...";
+    rows.push_back(line);
+  }
+  return absl::StrJoin(rows, "\n");
 }
 
 std::string Paint(Verdict verdict, std::string_view text, bool colour) {

@@ -31,6 +31,11 @@ bool UseColour();
 
 // Tells the test programs the width of the terminal, if standard output is one.
 void TellWidth();
+
+// Breaks the lines that are too long for the terminal between words, and keeps their indentation. Text
+// for a pipe is returned unchanged, because scripts search it line by line.
+std::string Fitted(const std::string& text);
+
 std::string Paint(Verdict verdict, std::string_view text, bool colour);
 
 // Shows progress in the last line of a terminal, or else prints a plain line every four seconds.
