@@ -171,13 +171,13 @@ void PromiseOracle::WouldVote(NodeId voter, NodeId candidate, const SeenVote& qu
   }
   FailForMessage(
       raft_rules::kUpToDate, {promise->at},
-      absl::StrFormat("n%d answered PreVote of n%d, for term %d, with yes at %.3f s, though the "
-                      "candidate's log ends at %d/%d and its own reaches %d/%d or further: it %s. "
-                      "The answer is yes only if the server would really vote for the candidate, "
-                      "so the logs count, too (section 5.4.1)",
-                      voter, candidate, question.term, Seconds(now), question.last_log_term,
-                      question.last_log_index, promise->end.term, promise->end.index,
-                      Describe(*promise)));
+      absl::StrFormat(
+          "n%d answered PreVote of n%d, for term %d, with yes at %.3f s, though the "
+          "candidate's log ends at %d/%d and its own must reach %d/%d or further: it %s. "
+          "The answer is yes only if the server would really vote for the candidate, "
+          "so the logs count, too (section 5.4.1)",
+          voter, candidate, question.term, Seconds(now), question.last_log_term,
+          question.last_log_index, promise->end.term, promise->end.index, Describe(*promise)));
 }
 
 // An entry can come into a log in three ways. A leader sent it, a snapshot covers it, or the server

@@ -53,9 +53,13 @@ void CheckHeartbeatsToUnreachable(Cluster& cluster) {
       cluster, [away](const labrpc::Call& call) { return call.from == away || call.to == away; });
   SleepMillis(5000);  // a backoff needs time to grow
   if (const auto overrun = MeasureHeartbeats(cluster, leader)) {
-    cluster.Fail(raft_rules::kHeartbeatRate,
-                 absl::StrFormat("%s. n%d is unreachable, but may return at any moment",
-                                 overrun->message, away));
+    sim::Failure failure =
+        sim::FailureOf(raft_rules::kHeartbeatRate,
+                       absl::StrFormat("%s. n%d is unreachable, but may return at any moment",
+                                       overrun->message, away));
+    failure.diagnosis = {.step = std::string(raft_rules::kHeartbeatRate.where),
+                         .servers = {leader}};
+    cluster.Fail(failure);
   }
 }
 

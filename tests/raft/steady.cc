@@ -20,7 +20,7 @@ bool Leads(Cluster& cluster, const Reign& reign) {
 [[noreturn]] void FailDeposed(Cluster& cluster, const Reign& reign, std::string_view why) {
   const auto state = cluster.GetState(reign.leader);
   cluster.Fail(raft_rules::kSteadyLeader,
-               absl::StrFormat("n%d led term %d and a majority heard it all the time, but it does "
+               absl::StrFormat("n%d led term %d and could always reach a majority, but it does "
                                "not lead that term any more (now it is in term %d). %s",
                                reign.leader, reign.term, state.has_value() ? state->term : 0, why));
 }
