@@ -83,7 +83,8 @@ int GradeReference(Options options, const Site& site) {
   const bool is_short = !options.all_rows && isatty(STDOUT_FILENO) == 1;
   campaign->prints_table = !is_short;
   const Results results = RunCampaign(*campaign, site);
-  PrintReports(results, FindCauses(results));
+  Print(Fitted(CausesText(results, FindCauses(results), UseColour()) + WarningsText(results) +
+               SummaryText(results)));
   const ScoreSheet sheet =
       MakeScoreSheet(selected->stages, selected->tests, results.tests, campaign->countings);
   const bool whole = results.interrupted_by == 0 && results.fault.empty();

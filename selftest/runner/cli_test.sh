@@ -90,6 +90,7 @@ ends_on_failure() {
 }
 ends_on_failure
 FAKE_RULES='Raft2A.ReElection:*:safety;Raft2B.Backup:1:hang' expect 1 'Raft2B.Backup: hang' test 2
+says 'replay it: ./lab replay Raft2B.Backup --seed 1 --from 1e9'
 ends_on_failure
 
 # A step that a run has shown is never missing again.

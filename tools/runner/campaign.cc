@@ -192,11 +192,6 @@ absl::Status RunRounds(const Campaign& campaign, const Site& site, LiveTable* li
 
 }  // namespace
 
-void PrintReports(const Results& results, const std::vector<Cause>& causes, bool all_notes) {
-  Print(Fitted(CausesText(results, causes, UseColour()) + WarningsText(results, all_notes) +
-               SummaryText(results)));
-}
-
 absl::StatusOr<std::string> ParseStrategy(const std::string& text) {
   if (text.empty()) return std::string(kDefaultStrategy);
   const std::vector<std::string> known(std::begin(kStrategies), std::end(kStrategies));

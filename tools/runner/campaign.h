@@ -114,9 +114,6 @@ absl::Status RunPools(const Campaign& campaign, const Site& site,
 // Runs all tests. Prints the table, and a notice of the first failure.
 Results RunCampaign(const Campaign& campaign, const Site& site);
 
-// Prints the failures in the order of `causes`, the warnings (see WarningsText()) and the summary.
-void PrintReports(const Results& results, const std::vector<Cause>& causes, bool all_notes = true);
-
 // The exit code of the command (terminal.h).
 int ExitCodeOf(const Results& results);
 

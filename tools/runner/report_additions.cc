@@ -23,14 +23,15 @@ constexpr char kIndentOfSection[] = "    ";
 
 // tests/harness/replay.h explains the options. Any trouble only costs this section.
 std::vector<std::string> WrongWriteLines(const std::string& program, const Run& run) {
-  constexpr absl::Duration kLongestWait = absl::Seconds(20);  // on a busy machine
+  const bool is_hurried = InterruptSignal() != 0;  // Ctrl-C asks for the report now
+  const absl::Duration timeout = absl::Seconds(is_hurried ? 3 : 20);
   std::vector<std::string> command = {program, "--replay", run.test, "--seed",
                                       absl::StrCat(run.seed)};
   command.insert(command.end(),
                  {"--strategy", run.strategy, "--wrong-write", "--expect-hash", run.hash});
   if (!run.stop_at.empty()) command.insert(command.end(), {"--stop-at", run.stop_at});
-  const std::vector<std::string> lines =
-      absl::StrSplit(OutputOf(command, kLongestWait).value_or(""), '\n');
+  const std::vector<std::string> lines = absl::StrSplit(
+      OutputOf(command, timeout, /*is_interruptible=*/!is_hurried).value_or(""), '\n');
   std::string wrapped;
   for (size_t i = 1; i + 1 < lines.size(); ++i) {  // the first line has the fields
     const std::string& line = lines[i];

@@ -263,7 +263,7 @@ std::optional<int> RunAndReport(const CampaignOptions& options, const Site& site
   const std::vector<Cause> causes =
       OrderedCauses(results, sheet, missing.has_value() ? missing->failure : nullptr);
   const Run* const shown = causes.empty() ? nullptr : &causes.front().first();
-  if (shown != nullptr && results.interrupted_by == 0)
+  if (shown != nullptr)
     AddToReport(*campaign, site, const_cast<Run*>(shown));  // it is in `results`
   if (check_time == CheckTime::kBeforeResults) check_results(results, shown);
   if (must_repeat()) return std::nullopt;
@@ -281,15 +281,19 @@ std::optional<int> RunAndReport(const CampaignOptions& options, const Site& site
     if (!has_points) screen.remarks += SummaryText(results);
     Print(ScreenText(screen));
   } else {
-    PrintReports(results, causes, /*all_notes=*/options.rows);
-    if (shown == nullptr) Print(CompilerWarningsText(*campaign, site));
+    std::string rest = WarningsText(results, /*all_notes=*/options.rows) + SummaryText(results);
+    if (shown == nullptr) rest += CompilerWarningsText(*campaign, site);
     if (!options.coverage && !options.isolated && CanBeCompared(results))
-      Print("To see which lines correlate with the failures, add --coverage to this command.\n");
-    Print(Fitted(CostsText(results, *costs) + PointsText(catalog->stages, catalog->tests, results,
-                                                         hidden, campaign->countings)));
-    Print(shown != nullptr
-              ? EndingText(screen)
-              : Fitted(screen.remarks + screen.step + NextCommandText(site, whole, results)));
+      rest += "To see which lines correlate with the failures, add --coverage to this command.\n";
+    const bool prints_all = shown == nullptr || options.rows;
+    if (prints_all) rest += CostsText(results, *costs);
+    rest += PointsText(catalog->stages, catalog->tests, results, hidden, campaign->countings);
+    if (shown == nullptr)
+      rest += screen.remarks + screen.step + NextCommandText(site, whole, results);
+    Print(Fitted(prints_all ? CausesText(results, causes, UseColour())
+                            : ShortenedCausesText(screen, rest)));
+    Print(Fitted(rest));
+    if (shown != nullptr && !options.coverage) Print(EndingText(screen));
   }
   Remember(site, *campaign, results, shown, sheet, whole, digests);
   if (check_time == CheckTime::kAfterResults) check_results(results, shown);
@@ -301,6 +305,7 @@ std::optional<int> RunAndReport(const CampaignOptions& options, const Site& site
     const absl::Status printed = PrintCoverage(site, *catalog, *campaign, results);
     if (InterruptSignal() != 0) return kInterrupted + InterruptSignal();
     if (!printed.ok()) return Complain(printed);
+    if (shown != nullptr) Print(EndingText(screen));
   }
   PrintTies(*campaign, site);
   return ExitCodeOf(results);

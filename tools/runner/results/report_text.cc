@@ -84,6 +84,10 @@ std::string CostLine(const char* owner, const UsualCost& cost) {
 
 }  // namespace
 
+std::string ReportCommand(const Run& run, const Results& results) {
+  return ReplayLine(run, results.strategy) + " --from 1e9";
+}
+
 std::string CausesText(const Results& results, const std::vector<Cause>& causes, bool colour) {
   constexpr size_t kMostTests = 8;
   std::string text;
@@ -101,8 +105,8 @@ std::string CausesText(const Results& results, const std::vector<Cause>& causes,
           absl::StrCat(in.test->test.name, " (", in.runs, " of ", in.test->runs.size(), ")"));
     }
     absl::StrAppend(&text, "\n", TitleOf(run, colour), "\n", absl::StripSuffix(shown, "\n"), "\n\n",
-                    "also failed with this rule: ", absl::StrJoin(tests, ", "),
-                    "\nreplay it: ", ReplayLine(run, results.strategy), "\n");
+                    "also failed with this rule: ", absl::StrJoin(tests, ", "), "\nreplay it: ",
+                    i == 0 ? ReplayLine(run, results.strategy) : ReportCommand(run, results), "\n");
   }
   for (const TestResult& test : results.tests) {
     if (test.FirstFailure() == nullptr) {

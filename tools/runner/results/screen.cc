@@ -10,6 +10,7 @@
 #include "absl/strings/str_cat.h"
 #include "absl/strings/str_format.h"
 #include "absl/strings/str_join.h"
+#include "absl/strings/str_replace.h"
 #include "absl/strings/str_split.h"
 #include "runner/results/causes.h"
 #include "runner/results/points_text.h"
@@ -39,11 +40,6 @@ std::string MessageRows(const std::string& message, size_t most) {
     rows.back() = "  ...";
   }
   return absl::StrJoin(rows, "\n") + "\n";
-}
-
-// The log begins after the end of any run, so this replay prints only the report.
-std::string ReportCommand(const Run& run, const Results& results) {
-  return ReplayLine(run, results.strategy) + " --from 1e9";
 }
 
 std::string StageRows(const ScoreSheet& sheet) {
@@ -89,17 +85,18 @@ std::string MistakeLine(const Screen& screen, const Cause& cause) {
   return absl::StrCat(cause.name(), ": ", absl::StrJoin(facts, "; "), "\n");
 }
 
-std::string MistakeList(const Screen& screen, size_t most) {
+std::string MistakeList(const Screen& screen) {
+  constexpr size_t kMostMistakes = 5;
   const std::vector<Cause>& causes = screen.causes;
   if (causes.size() == 1) return "\n" + MistakeLine(screen, causes.front());
   std::string text = "\nYour mistakes. Each command prints one report, without the log:\n";
-  for (size_t i = 0; i < std::min(causes.size(), most); ++i) {
+  for (size_t i = 0; i < std::min(causes.size(), kMostMistakes); ++i) {
     absl::StrAppend(&text, i + 1, ". ", MistakeLine(screen, causes[i]));
     if (i > 0)
       absl::StrAppend(&text, "     ", ReportCommand(causes[i].first(), screen.results), "\n");
   }
-  if (causes.size() > most)
-    absl::StrAppend(&text, "and ", causes.size() - most, " more, which --rows lists\n");
+  if (causes.size() > kMostMistakes)
+    absl::StrAppend(&text, "and ", causes.size() - kMostMistakes, " more, which --rows lists\n");
   return text;
 }
 
@@ -146,7 +143,7 @@ std::string EarlierViolation(const Cause& cause) {
       "Earlier in this run, and possibly unrelated: " + FirstSentence(first.message).first, 3);
 }
 
-std::string Ending(const Screen& screen, size_t most_mistakes) {
+std::string Ending(const Screen& screen, const std::string& mistakes) {
   const Cause& cause = screen.causes.front();
   const Run& run = cause.first();
   const bool is_finished = screen.step.empty();
@@ -165,8 +162,7 @@ std::string Ending(const Screen& screen, size_t most_mistakes) {
   // The guess is about code that exists, so it would mislead a student who has not written the step.
   const std::string guess = SectionOf(report, sim::kGuessTitle);
   if (is_finished && LinesIn(guess) <= room()) last += guess;
-  const std::string overview =
-      is_finished ? PlainText(MistakeList(screen, most_mistakes)) : screen.step;
+  const std::string overview = is_finished ? mistakes : screen.step;
   return absl::StrCat(Fitted(screen.remarks + overview), "\n", last, next);
 }
 
@@ -213,7 +209,16 @@ std::string StoppedTestsText(const Results& results) {
                       results.seeds.front(), "..", results.seeds.back(), "\n");
 }
 
-std::string EndingText(const Screen& screen) { return Ending(screen, screen.causes.size()); }
+std::string EndingText(const Screen& screen) { return Ending(screen, /*mistakes=*/""); }
+
+std::string ShortenedCausesText(const Screen& screen, const std::string& rest) {
+  constexpr int64_t kFewestRows = 26;  // the evidence matters more than the limit
+  const std::string text = CausesText(screen.results, screen.causes, screen.colour);
+  const std::string report = PlainText(screen.causes.front().first().report);
+  const int64_t others = LinesIn(text + rest + EndingText(screen)) - LinesIn(report);
+  const int64_t room = std::max(kFewestRows, kMostRows - screen.other_rows - others);
+  return absl::StrReplaceAll(text, {{report, ShortenedReport(report, room)}});
+}
 
 std::string ScreenText(const Screen& screen) {
   const Results& results = screen.results;
@@ -224,7 +229,7 @@ std::string ScreenText(const Screen& screen) {
     absl::StrAppend(&warnings, "warning, from another run: ", PlainText(misuse), "\n");
   if (!WarningsText(results, /*all_notes=*/false).empty() || results.faulty_tests() > 0)
     warnings += "Add --rows to see all warnings.\n";
-  const std::string rest = Fitted(warnings) + Ending(screen, /*most_mistakes=*/5);
+  const std::string rest = Fitted(warnings) + Ending(screen, PlainText(MistakeList(screen)));
   const int64_t room = kMostRows - screen.other_rows - LinesIn(rest) - 1;
   const std::string report =
       run.report.empty() ? "For the report, run " + ReportCommand(run, results) + "\n" : run.report;

@@ -34,11 +34,13 @@ struct Screen {
   bool colour = false;
 };
 
-// The list of mistakes, the points, an excerpt of the first mistake's report, and the next command.
-// The last three fit into 30 rows.
+// Ends with the points, an excerpt of the first mistake's report, and the next command, within 30 rows.
 std::string EndingText(const Screen& screen);
 
-// The first mistake's report, followed by the ending. The report is shortened if the command's output
+// CausesText(), with its report shortened to leave room for `rest` and the ending.
+std::string ShortenedCausesText(const Screen& screen, const std::string& rest);
+
+// The first mistake's report, the list of mistakes, and the ending. The report is shortened if the output
 // would exceed 80 rows.
 std::string ScreenText(const Screen& screen);
 

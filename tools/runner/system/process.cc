@@ -166,14 +166,14 @@ std::string EndInWords(int status) {
 }
 
 absl::StatusOr<std::string> OutputOf(const std::vector<std::string>& command,
-                                     absl::Duration timeout) {
+                                     absl::Duration timeout, bool is_interruptible) {
   absl::StatusOr<Child> child = Child::Start(command);
   if (!child.ok()) return child.status();
   child->CloseInput();
   std::string output;
   sim::FairClock clock;
   while (child->Wait(absl::Milliseconds(100), false, &output) != Child::Event::kEnd) {
-    if (InterruptSignal() != 0) return absl::CancelledError("was interrupted");
+    if (is_interruptible && InterruptSignal() != 0) return absl::CancelledError("was interrupted");
     if (clock.Watch(child->pid()) < timeout) continue;
     return absl::InternalError(absl::StrCat("was not done after ", absl::FormatDuration(timeout)));
   }

@@ -74,7 +74,7 @@ std::string EndInWords(int status);
 // Returns the output of `command` if it ends with exit code 0 in time, not counting its waits for a
 // processor. An error is half a sentence: "ended with exit code 1".
 absl::StatusOr<std::string> OutputOf(const std::vector<std::string>& command,
-                                     absl::Duration timeout);
+                                     absl::Duration timeout, bool is_interruptible = true);
 
 // Does PATH contain this program?
 bool IsInPath(const std::string& program);
