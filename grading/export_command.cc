@@ -41,6 +41,7 @@
 #include "runner/system/output_file.h"
 #include "runner/system/plain_text.h"
 #include "runner/system/process.h"
+#include "runner/system/sort.h"
 
 namespace grading {
 namespace {
@@ -286,7 +287,7 @@ absl::Status Export(const ExportOptions& options, const Site& site) {
   if (format == formats.end() && !is_folder) {
     std::vector<std::string> names = {"all", "jplag", "dolos", "marks"};
     for (const auto& [name, unused] : formats) names.push_back(name);
-    std::ranges::sort(names);
+    Sort(names);
     const std::string nearest = Nearest(options.format, names);
     return absl::InvalidArgumentError(absl::StrCat(
         "no format is called ", options.format, "; ",

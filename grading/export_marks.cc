@@ -19,6 +19,7 @@
 #include "runner/results/terminal.h"
 #include "runner/system/output_file.h"
 #include "runner/system/plain_text.h"
+#include "runner/system/sort.h"
 
 namespace grading {
 namespace {
@@ -72,8 +73,7 @@ std::vector<WorkToMark> FindWorkToMark(const ClassGrades& grades, const std::str
     if (!it.parts.empty()) LookAtRows(rows, &it);
     if (!it.parts.empty()) all.push_back(std::move(it));
   }
-  std::ranges::stable_sort(
-      all, {}, [](const WorkToMark& it) { return Folded(NameOf(*it.students.front())); });
+  Sort(all, {}, [](const WorkToMark& it) { return Folded(NameOf(*it.students.front())); });
   return all;
 }
 

@@ -24,6 +24,7 @@
 #include "runner/system/output_file.h"
 #include "runner/system/plain_text.h"
 #include "runner/system/process.h"
+#include "runner/system/sort.h"
 
 namespace grading {
 namespace {
@@ -229,9 +230,8 @@ int RunMutants(const MutantsOptions& options, const Site& site) {
         bar.Update(static_cast<int>(entries.size()), bad, names.empty() ? "" : names.front());
       });
   bar.Clear();
-  std::ranges::sort(entries, {}, [&](const ZooEntry& entry) {
-    return std::ranges::find(zoo, entry.mutant) - zoo.begin();
-  });
+  Sort(entries, {},
+       [&](const ZooEntry& entry) { return std::ranges::find(zoo, entry.mutant) - zoo.begin(); });
   if (status.ok() && zoo.size() == 1) status = PrintBugReport(entries.front(), run);
   Print(ZooSummary(run.plan, entries));
   if (options.write_witnesses) status.Update(WriteHeaders(entries));

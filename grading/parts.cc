@@ -2,7 +2,6 @@
 
 #include "grading/parts.h"
 
-#include <algorithm>
 #include <filesystem>
 
 #include "absl/strings/numbers.h"
@@ -13,6 +12,7 @@
 #include "labgob/json.h"
 #include "runner/system/files.h"
 #include "runner/system/output_file.h"
+#include "runner/system/sort.h"
 
 namespace grading {
 namespace {
@@ -116,7 +116,7 @@ absl::StatusOr<std::vector<int>> PartsLeft(const std::string& out) {
     int number = 0;
     if (absl::SimpleAtoi(absl::StripSuffix(name, ".json"), &number)) numbers.push_back(number);
   }
-  std::ranges::sort(numbers);
+  Sort(numbers);
   return numbers;
 }
 

@@ -10,6 +10,7 @@
 #include "absl/strings/strip.h"
 #include "grading/known_bugs/kill_matrix_report.h"
 #include "runner/system/plain_text.h"
+#include "runner/system/sort.h"
 
 namespace grading {
 namespace {
@@ -178,7 +179,7 @@ std::string ZooCounts(const std::vector<ZooEntry>& zoo) {
                           killed, 100 * named / killed);
   }
   if (!until_killed.empty()) {
-    std::ranges::sort(until_killed);
+    Sort(until_killed);
     absl::StrAppendFormat(&text,
                           "CPU time until the tests of its stage kill a known bug: %.3f s in the "
                           "median, %.3f s at most.\n",

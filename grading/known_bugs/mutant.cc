@@ -20,6 +20,7 @@
 #include "runner/catalog.h"
 #include "runner/names.h"
 #include "runner/system/files.h"
+#include "runner/system/sort.h"
 
 namespace grading {
 namespace {
@@ -213,8 +214,8 @@ absl::StatusOr<std::vector<Mutant>> LoadZoo(const std::string& folder,
   if (!status.ok()) return status;
   InheritLastStages(variants, &variants);
   InheritLastStages(variants, &bugs);
-  std::ranges::sort(bugs, {}, &Mutant::name);
-  std::ranges::sort(variants, {}, &Mutant::name);
+  Sort(bugs, {}, &Mutant::name);
+  Sort(variants, {}, &Mutant::name);
   bugs.insert(bugs.end(), variants.begin(), variants.end());
   if (!bugs.empty()) return bugs;
   return absl::InvalidArgumentError(

@@ -2,7 +2,6 @@
 
 #include "grading/reports/anonymous.h"
 
-#include <algorithm>
 #include <random>
 #include <set>
 #include <string_view>
@@ -16,6 +15,7 @@
 #include "grading/tables/table.h"
 #include "runner/system/files.h"
 #include "runner/system/output_file.h"
+#include "runner/system/sort.h"
 
 namespace grading {
 namespace {
@@ -147,7 +147,7 @@ void Anonymizer::Hide(Grade* grade) const {
 
 void Anonymizer::Hide(ClassGrades* grades) const {
   for (Grade& grade : grades->grades) Hide(&grade);
-  std::ranges::sort(grades->grades, {}, &Grade::submission);
+  Sort(grades->grades, {}, &Grade::submission);
   grades->roster = {.students = std::vector<Student>(grades->roster.students.size())};
   grades->remarks.clear();
 }

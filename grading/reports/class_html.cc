@@ -22,6 +22,7 @@
 #include "grading/tables/text.h"
 #include "runner/results/causes.h"
 #include "runner/system/plain_text.h"
+#include "runner/system/sort.h"
 
 namespace grading {
 namespace {
@@ -280,8 +281,7 @@ std::string Mistakes(const ClassGrades& grades) {
     }
   }
   if (mistakes.empty()) return "";
-  std::ranges::stable_sort(mistakes, std::greater(),
-                           [](const Shared& it) { return it.submissions.size(); });
+  Sort(mistakes, std::greater(), [](const Shared& it) { return it.submissions.size(); });
   std::string text = "<section>\n<h2>What the class gets wrong</h2>\n<ol>\n";
   for (const Shared& it : std::span(mistakes).first(std::min(kMost, mistakes.size()))) {
     const auto [event, rest] = FirstSentence(it.run->message);

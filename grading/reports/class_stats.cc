@@ -7,6 +7,7 @@
 #include <tuple>
 
 #include "grading/reports/grade_view.h"
+#include "runner/system/sort.h"
 
 namespace grading {
 namespace {
@@ -76,7 +77,7 @@ std::vector<TestStats> StatsOfTests(const ClassGrades& grades) {
       }
     }
   }
-  std::ranges::stable_sort(all, [](const TestStats& a, const TestStats& b) {
+  Sort(all, [](const TestStats& a, const TestStats& b) {
     return std::tie(a.failing, a.failing_runs) > std::tie(b.failing, b.failing_runs);
   });
   return all;

@@ -3,7 +3,6 @@
 #include "grading/reports/mail.h"
 
 #include <algorithm>
-#include <regex>
 #include <vector>
 
 #include "absl/strings/ascii.h"
@@ -15,7 +14,9 @@
 #include "grading/reports/html_reports.h"
 #include "grading/reports/lost_points.h"
 #include "grading/reports/marks_view.h"
+#include "grading/tables/patterns.h"
 #include "runner/system/plain_text.h"
+#include "runner/system/sort.h"
 
 namespace grading {
 namespace {
@@ -71,9 +72,9 @@ std::string PointsOf(const Grade& grade) {
 // An addr-spec without quoted parts. Letters outside of ASCII are allowed by RFC 6532.
 bool IsAddress(const std::string& text) {
   constexpr size_t kLongest = 254;
-  static const auto* const address =
-      new std::regex(R"([^\x00-\x20\x7F@<>()\[\],;:"\\]+@[^\x00-\x20\x7F@<>()\[\],;:"\\]+)");
-  return text.size() <= kLongest && std::regex_match(text, *address);
+  constexpr char kAddress[] =
+      R"([^\x00-\x20\x7F@<>()\[\],;:"\\]+@[^\x00-\x20\x7F@<>()\[\],;:"\\]+)";
+  return text.size() <= kLongest && !MatchWhole(kAddress, text).empty();
 }
 
 std::string MailboxText(const std::string& name, const std::string& address) {
@@ -110,7 +111,7 @@ std::string MessageFor(const Grade& grade, const GradedSource& source, const std
   const Grade shown = ForStudents(grade);
   std::vector<std::string> stages = ExcusedStages(grade);
   for (const StageScore& stage : shown.sheet.stages) stages.push_back(stage.stage.name);
-  std::ranges::sort(stages);
+  Sort(stages);
   const std::string text =
       absl::StrCat("These are your grades:\n\n", PointsOf(shown),
                    "\nThe attached page explains each lost point. Open it in a browser.\n");

@@ -2,7 +2,6 @@
 
 #include "grading/reports/tasks_html.h"
 
-#include <algorithm>
 #include <vector>
 
 #include "absl/strings/str_cat.h"
@@ -12,6 +11,7 @@
 #include "grading/reports/html_page.h"
 #include "grading/tables/text.h"
 #include "runner/system/plain_text.h"
+#include "runner/system/sort.h"
 
 namespace grading {
 namespace {
@@ -44,7 +44,7 @@ std::string MarkingTasks(const ClassGrades& grades) {
   constexpr size_t kNamesInALine = 8;
   std::string html;
   for (OpenMarking& open : OpenMarkings(grades)) {
-    std::ranges::sort(open.students, {}, [](const Grade* it) { return Folded(NameOf(*it)); });
+    Sort(open.students, {}, [](const Grade* it) { return Folded(NameOf(*it)); });
     std::vector<std::string> links;
     links.reserve(open.students.size());
     for (const Grade* grade : open.students) links.push_back(LinkToReport(*grade));

@@ -11,6 +11,7 @@
 #include "absl/strings/str_split.h"
 #include "grading/students/accounts.h"
 #include "grading/students/owners.h"
+#include "runner/system/sort.h"
 
 namespace grading {
 namespace {
@@ -69,7 +70,7 @@ People::People(const std::vector<Student>& roster, const std::vector<Student>& o
   });
   std::vector<size_t> order(submissions.size());
   std::iota(order.begin(), order.end(), 0);
-  std::ranges::stable_sort(order, {}, [&](size_t i) { return Vagueness(submissions[i]); });
+  Sort(order, {}, [&](size_t i) { return Vagueness(submissions[i]); });
   std::vector<std::vector<size_t>> senders(submissions.size());
   for (const size_t i : order) senders[i] = FindSenders(submissions[i]);
   for (size_t i = 0; i < submissions.size(); ++i) {

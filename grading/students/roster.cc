@@ -4,7 +4,6 @@
 
 #include <algorithm>
 #include <map>
-#include <regex>
 #include <set>
 #include <utility>
 
@@ -14,6 +13,7 @@
 #include "absl/strings/str_join.h"
 #include "grading/students/titles.h"
 #include "grading/tables/numbers.h"
+#include "grading/tables/patterns.h"
 
 namespace grading {
 namespace {
@@ -41,19 +41,19 @@ ColumnNumber ColumnOfAddresses(const Table& table, ColumnNumber login) {
 
 // Does the platform compute this column, or is it only about another column?
 bool TakesNoPoints(const std::string& title) {
-  static const auto* const computed = new std::regex(
+  constexpr char kComputed[] =
       R"((current|final|override) (score|points|grade|status)( \(.*\))?$)"
-      R"(| - (max points|submission time|lateness)|\((feedback|percentage|letter|prozent)\)$)");
+      R"(| - (max points|submission time|lateness)|\((feedback|percentage|letter|prozent)\)$)";
   constexpr size_t kLongest = 1000;
-  return title.empty() || title.size() > kLongest || std::regex_search(Folded(title), *computed);
+  return title.empty() || title.size() > kLongest || !FindMatch(kComputed, Folded(title)).empty();
 }
 
 // Gradescope has the maximum in a column of its own, and Brightspace in the title. 0 if unknown.
 double MaximumOf(const Table& table, size_t column) {
-  static const auto* const in_title = new std::regex(R"(MaxPoints:([\d.]+))");
+  constexpr char kInTitle[] = R"(MaxPoints:([\d.]+))";
   const std::string& title = table.titles[column];
-  if (std::smatch parts; std::regex_search(title, parts, *in_title)) {
-    return ParseNumber(parts[1].str()).value_or(0);
+  if (const MatchGroups parts = FindMatch(kInTitle, title); !parts.empty()) {
+    return ParseNumber(parts[1]).value_or(0);
   }
   const ColumnNumber maxima = table.Find({title + " - Max Points"});
   for (const TableRow& row : table.rows) {

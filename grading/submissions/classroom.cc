@@ -5,7 +5,6 @@
 #include <algorithm>
 #include <filesystem>
 #include <map>
-#include <regex>
 #include <set>
 #include <vector>
 
@@ -16,6 +15,7 @@
 #include "grading/students/roster.h"
 #include "grading/students/titles.h"
 #include "grading/submissions/file_names.h"
+#include "grading/tables/patterns.h"
 
 namespace grading {
 namespace {
@@ -56,15 +56,15 @@ absl::StatusOr<Members> ReadMembers(const std::string& path, Remarks* remarks) {
 // The account that follows the name of the download's folder. Teams of two assignments may have one
 // name and other members, so a team's name is no account.
 std::string AccountAfterFolder(const std::string& folder, const std::string& name) {
-  static const auto* const download = new std::regex("(.+)[-_]submissions(_[0-9_t]+)?");
-  static const auto* const team = new std::regex("(group|team)([-_0-9].*)?");
+  constexpr char kDownload[] = "(.+)[-_]submissions(_[0-9_t]+)?";
+  constexpr char kTeam[] = "(group|team)([-_0-9].*)?";
   const std::string around = Folded(LastPart(folder));
-  std::smatch parts;
-  if (!std::regex_match(around, parts, *download) || !name.starts_with(parts[1].str() + "-")) {
+  const MatchGroups parts = MatchWhole(kDownload, around);
+  if (parts.empty() || !name.starts_with(parts[1] + "-")) {
     return "";
   }
   const std::string account = name.substr(parts[1].length() + 1);
-  return std::regex_match(account, *team) ? "" : account;
+  return !MatchWhole(kTeam, account).empty() ? "" : account;
 }
 
 }  // namespace

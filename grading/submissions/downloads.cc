@@ -6,7 +6,6 @@
 #include <filesystem>
 #include <map>
 #include <optional>
-#include <regex>
 #include <set>
 #include <utility>
 
@@ -23,6 +22,7 @@
 #include "grading/students/worksheet.h"
 #include "grading/submissions/file_names.h"
 #include "grading/submissions/gradescope_export.h"
+#include "grading/tables/patterns.h"
 #include "grading/tables/times.h"
 
 namespace grading {
@@ -41,50 +41,45 @@ using NamedEntries = std::map<std::string, NamedEntry>;  // by the entry's name
 
 // Canvas's lib/content_zipper.rb writes these names. The name of a group may end in a short number.
 std::optional<NamedEntry> ParseCanvas(const std::string& entry) {
-  static const auto* const anonymous =
-      new std::regex(R"((LATE_)?(anon_[A-Za-z0-9]{5})_(?:\d+_(.+)|((?:link|text)\.html)))");
-  static const auto* const named =
-      new std::regex(R"((.*?(?:_\d\d?(?=_(?:LATE_|late_)?\d{3,}_(?:\d{3,}_|link\.|text\.)))?))"
-                     R"(_(LATE_|late_)?(\d+)_(?:\d+_(.+)|((?:link|text)\.html)))");
-  std::smatch parts;
-  // The number of the upload stands between the student's part and the name of the file.
-  const auto number_after = [&](int part) {
-    const std::string rest(parts[part].second + 1, entry.end());
+  constexpr char kAnonymous[] =
+      R"((LATE_)?(anon_[A-Za-z0-9]{5})_(?:(\d+)_(.+)|((?:link|text)\.html)))";
+  constexpr char kNamed[] =
+      R"((.*?(?:_\d\d?(?=_(?:LATE_|late_)?\d{3,}_(?:\d{3,}_|link\.|text\.)))?))"
+      R"(_(LATE_|late_)?(\d+)_(?:(\d+)_(.+)|((?:link|text)\.html)))";
+  const auto upload_number = [](const std::string& digits) {
     int64_t number = 0;
-    return absl::SimpleAtoi(rest.substr(0, rest.find('_')), &number) ? number : 0;
+    return absl::SimpleAtoi(digits, &number) ? number : 0;
   };
-  if (std::regex_match(entry, parts, *anonymous)) {
+  if (const MatchGroups parts = MatchWhole(kAnonymous, entry); !parts.empty()) {
     return NamedEntry{.submission = parts[2],
-                      .file = parts[3].str() + parts[4].str(),
-                      .late = parts[1].matched,
-                      .is_upload = parts[3].matched,
-                      .number = number_after(2)};
+                      .file = parts[4] + parts[5],
+                      .late = !parts[1].empty(),
+                      .is_upload = !parts[4].empty(),
+                      .number = upload_number(parts[3])};
   }
-  if (!std::regex_match(entry, parts, *named)) return std::nullopt;
-  return NamedEntry{.submission = absl::StrCat(parts[1].str(), "_", parts[3].str()),
+  const MatchGroups parts = MatchWhole(kNamed, entry);
+  if (parts.empty()) return std::nullopt;
+  return NamedEntry{.submission = absl::StrCat(parts[1], "_", parts[3]),
                     .sender = {.student = parts[1], .id = parts[3]},
-                    .file = parts[4].str() + parts[5].str(),
-                    .late = parts[2].matched,
-                    .is_upload = parts[4].matched,
-                    .number = number_after(3)};
+                    .file = parts[5] + parts[6],
+                    .late = !parts[2].empty(),
+                    .is_upload = !parts[5].empty(),
+                    .number = upload_number(parts[4])};
 }
 
 // Moodle's mod/assign/classes/downloader.php writes these names. The default group has no number.
 std::optional<NamedEntry> ParseMoodle(const std::string& entry) {
-  static const auto* const pattern =
-      new std::regex(R"((.+?)(?:_(\d+))?_assignsubmission_([a-z]+)_?(.*))");
+  constexpr char kPattern[] = R"((.+?)(?:_(\d+))?_assignsubmission_([a-z]+)_?(.*))";
   static const auto* const nameless = new std::set<std::string>{
       "participant", "teilnehmerin", "participante", "partecipante", "deelnemer"};
-  std::smatch parts;
-  if (!absl::StrContains(entry, "_assignsubmission_") ||
-      !std::regex_match(entry, parts, *pattern)) {
-    return std::nullopt;
-  }
+  if (!absl::StrContains(entry, "_assignsubmission_")) return std::nullopt;
+  const MatchGroups parts = MatchWhole(kPattern, entry);
+  if (parts.empty()) return std::nullopt;
   NamedEntry named = {.submission = parts[1], .file = parts[4], .is_upload = parts[3] == "file"};
-  if (!nameless->contains(KeyOf(parts[1].str()))) named.sender.student = parts[1];
-  if (parts[2].matched) {
+  if (!nameless->contains(KeyOf(parts[1]))) named.sender.student = parts[1];
+  if (!parts[2].empty()) {
     named.sender.id = ParticipantId(parts[2]);
-    absl::StrAppend(&named.submission, "_", parts[2].str());
+    absl::StrAppend(&named.submission, "_", parts[2]);
   }
   return named;
 }
@@ -209,12 +204,12 @@ std::map<std::string, SubmissionPath*> MoodleSubmissions(std::vector<SubmissionP
 // Reads a status such as "Draft (not submitted) - Extension granted until: 8 October 2026". In each
 // language, only an extension has a year. Returns false if its date cannot be read.
 bool ReadStatus(const std::string& status, DateOrder order, SubmissionPath* submission) {
-  static const auto* const year = new std::regex(R"(\b20\d\d\b)");
+  constexpr char kYear[] = R"(\b20\d\d\b)";
   submission->draft = std::ranges::any_of(KnownTitles().drafts, [&](const std::string& word) {
     return Folded(status).starts_with(Folded(word));
   });
   for (const std::string& part : std::vector<std::string>(absl::StrSplit(status, " - "))) {
-    if (part.size() > 200 || !std::regex_search(part, *year)) continue;
+    if (part.size() > 200 || FindMatch(kYear, part).empty()) continue;
     for (size_t at = part.find(' '); at != part.npos; at = part.find(' ', at + 1)) {
       const absl::StatusOr<TimeSpan> time = ParseTime(part.substr(at), order);
       if (!time.ok()) continue;

@@ -4,12 +4,12 @@
 
 #include <algorithm>
 #include <map>
-#include <regex>
 #include <set>
 
 #include "absl/strings/ascii.h"
 #include "absl/strings/match.h"
 #include "absl/strings/str_replace.h"
+#include "grading/tables/patterns.h"
 #include "grading/tables/text.h"
 #include "runner/labs.h"
 
@@ -41,9 +41,9 @@ struct SourceName {
 // Nothing for a file that is no C++ source, such as "raft.cc.o".
 std::optional<SourceName> ParseSourceName(const std::string& name) {
   // Canvas adds a UUID to a file that a student has uploaded eight times.
-  static const auto* const uuid = new std::regex("-[0-9a-f]{8}(-[0-9a-f]{4}){3}-[0-9a-f]{12}");
-  static const auto* const source =
-      new std::regex(R"((.+)\.(?:(h|hh|hpp|hxx|h\+\+)|c|cc|cp|cpp|cxx|c\+\+)([-_. (~#].*)?)");
+  constexpr char kUuid[] = "-[0-9a-f]{8}(-[0-9a-f]{4}){3}-[0-9a-f]{12}";
+  constexpr char kSource[] =
+      R"((.+)\.(?:(h|hh|hpp|hxx|h\+\+)|c|cc|cp|cpp|cxx|c\+\+)([-_. (~#].*)?)";
   static const auto* const backups = new std::set<std::string>{"bak", "orig", "old", "save"};
   // Some platforms take only text files, so students hand in raft_cc.txt.
   const std::string lower =
@@ -52,13 +52,13 @@ std::optional<SourceName> ParseSourceName(const std::string& name) {
       !(absl::StrContains(lower, ".c") || absl::StrContains(lower, ".h"))) {
     return std::nullopt;
   }
-  const std::string plain = std::regex_replace(lower, *uuid, "");
-  std::smatch parts;
-  if (!std::regex_match(plain, parts, *source)) return std::nullopt;
-  SourceName parsed = {.words = WordsIn(parts[1].str()),
-                       .is_header = parts[2].matched,
+  const std::string plain = ReplaceMatches(kUuid, lower, "");
+  const MatchGroups parts = MatchWhole(kSource, plain);
+  if (parts.empty()) return std::nullopt;
+  SourceName parsed = {.words = WordsIn(parts[1]),
+                       .is_header = !parts[2].empty(),
                        .is_backup = name.ends_with('~') || name.ends_with('#')};
-  for (const std::string& word : WordsIn(parts[3].str())) {
+  for (const std::string& word : WordsIn(parts[3])) {
     parsed.is_backup |= backups->contains(word);
     if (!backups->contains(word) && word != "txt" && word != "new" && !MarksACopy(word))
       return std::nullopt;

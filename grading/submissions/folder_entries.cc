@@ -17,6 +17,7 @@
 #include "grading/tables/text.h"
 #include "runner/documents.h"
 #include "runner/system/files.h"
+#include "runner/system/sort.h"
 
 namespace grading {
 namespace {
@@ -69,7 +70,7 @@ class Walk {
       if (names.size() > static_cast<size_t>(kMostEntries)) break;
     }
     if (errno != 0) Unreadable(path);
-    std::sort(names.begin(), names.end());
+    Sort(names);
     return names;
   }
 

@@ -14,6 +14,7 @@
 #include "grading/tables/text.h"
 #include "grading/tables/times.h"
 #include "runner/own_files.h"
+#include "runner/system/sort.h"
 
 namespace grading {
 namespace {
@@ -131,7 +132,7 @@ class History {
       places[commit.id] = history.size();
       history.push_back(std::move(commit));
     }
-    std::ranges::stable_sort(history, {}, &Commit::time);
+    Sort(history, {}, &Commit::time);
     if (too_early.empty()) return;
     Doubt("doubtful-date",
           absl::StrCat("The commit ", too_early.substr(0, 12),

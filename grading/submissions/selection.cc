@@ -19,6 +19,7 @@
 #include "grading/submissions/source_text.h"
 #include "grading/tables/text.h"
 #include "runner/labs.h"
+#include "runner/system/sort.h"
 
 namespace grading {
 namespace {
@@ -86,7 +87,7 @@ class Selector {
         in_place != nullptr ? in_place->home : HomeOf(ParentOf(file.path), candidates_);
     DropFilesOfSubfolders(file, home, &candidates);
     if (candidates.empty()) return;
-    std::ranges::stable_sort(candidates, {}, [&](const Candidate& it) {
+    Sort(candidates, {}, [&](const Candidate& it) {
       return std::tuple(it.likeness == Likeness::kBackup, it.is_skeleton, it.folder() != home,
                         it.likeness, std::ranges::count(it.path, '/'));
     });

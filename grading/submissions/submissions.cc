@@ -21,6 +21,7 @@
 #include "grading/submissions/unpack.h"
 #include "runner/system/files.h"
 #include "runner/system/plain_text.h"
+#include "runner/system/sort.h"
 
 namespace grading {
 namespace {
@@ -38,7 +39,7 @@ std::vector<std::string> EntriesOf(const fs::path& folder) {
     if (!name.starts_with('.') && name != "__MACOSX") names.push_back(name);
   }
   if (error) throw fs::filesystem_error("cannot list", folder, error);
-  std::ranges::sort(names);
+  Sort(names);
   return names;
 }
 

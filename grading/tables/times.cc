@@ -4,7 +4,6 @@
 
 #include <map>
 #include <optional>
-#include <regex>
 #include <set>
 
 #include "absl/status/status.h"
@@ -16,6 +15,7 @@
 #include "absl/time/clock.h"
 #include "absl/time/time.h"
 #include "grading/tables/date_words.h"
+#include "grading/tables/patterns.h"
 #include "grading/tables/text.h"
 
 namespace grading {
@@ -28,15 +28,6 @@ absl::Status NoTime(const std::string& why) {
 int Integer(const std::string& digits) {
   int number = 0;
   return absl::SimpleAtoi(digits, &number) ? number : 0;
-}
-
-// Removes the first match from `text` and returns its groups. Empty without a match.
-std::vector<std::string> CutMatch(const std::regex& pattern, std::string* text) {
-  std::smatch match;
-  if (!std::regex_search(*text, match, pattern)) return {};
-  std::vector<std::string> groups(match.begin(), match.end());
-  *text = absl::StrCat(match.prefix().str(), " ", match.suffix().str());
-  return groups;
 }
 
 // Only names with one meaning: CST, IST and BST each name several zones. People write PST also in
@@ -75,48 +66,45 @@ struct WrittenTime {
 };
 
 void CutClock(std::string* text, WrittenTime* time) {
-  static const auto* const clock =
-      new std::regex(R"((\d{1,2})[:h](\d\d)(?::(\d\d)(?:[.,]\d+)?)?( *[ap]m\b)?)"
-                     R"((?:[ (]*(?:utc|gmt)? *([-+])(\d\d?):?(\d\d)?\b(?![-/.]\d))?)");
-  static const auto* const hour = new std::regex(R"(\b(\d{1,2}) *([ap]m)\b)");
-  static const auto* const with_point = new std::regex(R"((\d{4},? +\d\d?)\.(\d\d)(?![\d.]))");
-  *text = std::regex_replace(*text, *with_point, "$1:$2");
+  constexpr char kClock[] = R"((\d{1,2})[:h](\d\d)(?::(\d\d)(?:[.,]\d+)?)?( *[ap]m\b)?)"
+                            R"((?:[ (]*(?:utc|gmt)? *([-+])(\d\d?):?(\d\d)?\b(?![-/.]\d))?)";
+  constexpr char kHour[] = R"(\b(\d{1,2}) *([ap]m)\b)";
+  constexpr char kWithPoint[] = R"((\d{4},? +\d\d?)\.(\d\d)(?![\d.]))";
+  *text = ReplaceMatches(kWithPoint, *text, "$1:$2");
   // In the dates of git, the year stands between the clock and its offset.
-  static const auto* const apart =
-      new std::regex(R"((?:(?:utc|gmt) *| (?=[-+]\d\d:?\d\d\W*$))([-+])(\d\d?):?(\d\d)?\b)");
+  constexpr char kApart[] = R"((?:(?:utc|gmt) *| (?=[-+]\d\d:?\d\d\W*$))([-+])(\d\d?):?(\d\d)?\b)";
   const auto read_offset = [&](const std::vector<std::string>& parts, size_t sign) {
     if (parts.empty() || parts[sign].empty()) return;
     const int minutes = Integer(parts[sign + 1]) * 60 + Integer(parts[sign + 2]);
     time->offset = (parts[sign] == "-" ? -60 : 60) * minutes;
   };
-  if (const auto parts = CutMatch(*clock, text); !parts.empty()) {
+  if (const auto parts = CutMatch(kClock, text); !parts.empty()) {
     time->hour = Integer(parts[1]);
     time->minute = Integer(parts[2]);
     time->second = Integer(parts[3]);
     *text += " " + parts[4];
     read_offset(parts, 5);
-  } else if (const auto whole = CutMatch(*hour, text); !whole.empty()) {
+  } else if (const auto whole = CutMatch(kHour, text); !whole.empty()) {
     time->hour = Integer(whole[1]);
     *text += " " + whole[2];
   }
-  if (!time->offset) read_offset(CutMatch(*apart, text), 1);
+  if (!time->offset) read_offset(CutMatch(kApart, text), 1);
 }
 
 WrittenTime SplitTime(std::string_view written) {
   constexpr size_t kLongest = 200;
-  static const auto* const region =
-      new std::regex(R"(Etc/GMT[-+]\d+|[A-Z][A-Za-z]+(/[A-Z][A-Za-z_-]+)+)");
-  static const auto* const label = new std::regex(R"(^(author|commit)?date:)");
-  static const auto* const half = new std::regex(R"(([ap])\. ?m\b\.?)");
-  static const auto* const points = new std::regex(R"(\d\. ?\d+\. ?\d)");
+  constexpr char kRegion[] = R"(Etc/GMT[-+]\d+|[A-Z][A-Za-z]+(/[A-Z][A-Za-z_-]+)+)";
+  constexpr char kLabel[] = R"(^(author|commit)?date:)";
+  constexpr char kHalf[] = R"(([ap])\. ?m\b\.?)";
+  constexpr char kPoints[] = R"(\d\. ?\d+\. ?\d)";
   WrittenTime time;
   if (written.size() > kLongest) return time;
   std::string text(written);
-  if (const auto zone = CutMatch(*region, &text); !zone.empty()) time.zone = zone[0];
+  if (const auto zone = CutMatch(kRegion, &text); !zone.empty()) time.zone = zone[0];
   text = absl::StrReplaceAll(Folded(text), {{"\u2212", "-"}, {"anywhere on earth", "aoe"}});
-  text = std::regex_replace(std::regex_replace(text, *label, ""), *half, "$1m");
+  text = ReplaceMatches(kHalf, ReplaceMatches(kLabel, text, ""), "$1m");
   CutClock(&text, &time);
-  time.has_points = std::regex_search(text, *points);
+  time.has_points = !FindMatch(kPoints, text).empty();
   for (const std::string& word : WordsIn(text)) {
     if (const auto zone = ZoneNames().find(word); zone != ZoneNames().end()) {
       time.zone = zone->second;
@@ -198,9 +186,8 @@ DateOrder OrderOfDates(const std::vector<std::string>& texts) {
 }
 
 absl::StatusOr<TimeSpan> ParseTime(std::string_view text, DateOrder order) {
-  static const auto* const unix_time = new std::regex(R"(@?(1\d{9})( [-+]\d{4})?)");
-  if (std::match_results<std::string_view::const_iterator> parts;
-      std::regex_match(text.begin(), text.end(), parts, *unix_time)) {
+  constexpr char kUnixTime[] = R"(@?(1\d{9})( [-+]\d{4})?)";
+  if (const MatchGroups parts = MatchWhole(kUnixTime, std::string(text)); !parts.empty()) {
     return TimeSpan{.first_second = Integer(parts[1]), .last_second = Integer(parts[1])};
   }
   const WrittenTime time = SplitTime(text);

@@ -10,6 +10,8 @@
 #include <tuple>
 #include <utility>
 
+#include "runner/system/sort.h"
+
 namespace grading {
 namespace {
 
@@ -56,7 +58,7 @@ void SortAttempts(std::vector<Attempt>* attempts) {
   // A comparison of only some attempts by their moments would not be transitive.
   const auto has_moment = [](const Attempt& it) { return it.receipt.time.has_value(); };
   if (std::ranges::all_of(*attempts, has_moment)) comparisons.insert(comparisons.begin(), ByMoment);
-  std::ranges::sort(*attempts, [&](const Attempt& a, const Attempt& b) {
+  Sort(*attempts, [&](const Attempt& a, const Attempt& b) {
     for (const auto compare : comparisons) {
       if (const std::weak_ordering order = compare(a, b); std::is_neq(order)) {
         return std::is_lt(order);
@@ -131,9 +133,8 @@ void AddHistories(std::vector<Attempt>* attempts) {
 
 // If a hand-in is still active after a newer one has come, the student has chosen it.
 void MarkChoices(std::vector<Attempt>* attempts) {
-  std::ranges::sort(*attempts, {}, [](const Attempt& it) {
-    return it.receipt.active ? it.receipt.active->last_upload : 0;
-  });
+  Sort(*attempts, {},
+       [](const Attempt& it) { return it.receipt.active ? it.receipt.active->last_upload : 0; });
   for (Attempt& attempt : *attempts) {
     Receipt& it = attempt.receipt;
     const auto is_passed_over = [&](const Attempt& other) {

@@ -12,6 +12,7 @@
 #include "grading/term/choice_findings.h"
 #include "grading/term/hand_marks.h"
 #include "grading/term/marked_works.h"
+#include "runner/system/sort.h"
 
 namespace grading {
 namespace {
@@ -103,8 +104,7 @@ std::vector<PossibleCell> ComputeCells(const CellFacts& facts, const LateTerms& 
   }
   for (PossibleCell& cell : cells) Evaluate(facts, terms, &cell);
   // Between equal cells, the rankings of the stages decide, and no rounding error does.
-  std::ranges::stable_sort(cells, {},
-                           [](const PossibleCell& it) { return -std::round(it.worth * 1e6); });
+  Sort(cells, {}, [](const PossibleCell& it) { return -std::round(it.worth * 1e6); });
   return cells;
 }
 

@@ -11,6 +11,7 @@
 
 #include "grading/term/choice_findings.h"
 #include "grading/term/rating.h"
+#include "runner/system/sort.h"
 
 namespace grading {
 namespace {
@@ -123,7 +124,7 @@ std::vector<const Rated*> Ranking(const std::vector<Rated>& all) {
   for (const Rated& it : all) {
     if (!IsLeftOut(it, all)) ranking.push_back(&it);
   }
-  std::ranges::sort(ranking, [](const Rated* a, const Rated* b) { return IsPreferred(*a, *b); });
+  Sort(ranking, [](const Rated* a, const Rated* b) { return IsPreferred(*a, *b); });
   if (!ranking.empty()) return ranking;
   // All are left out. The last one of the stage's own assignment is shown, with its doubt.
   const auto own = std::ranges::find(all.rbegin(), all.rend(), false, &Rated::is_for_later);

@@ -13,6 +13,7 @@
 #include "grading/term/free_days.h"
 #include "grading/term/late_terms.h"
 #include "grading/term/unclear_rows.h"
+#include "runner/system/sort.h"
 
 namespace grading {
 namespace {
@@ -90,9 +91,8 @@ std::vector<CellFacts> ByAssignment(const StudentFacts& facts, const std::vector
       cell.stages.push_back({std::move(results[name]), weight});
     }
   }
-  std::ranges::stable_sort(all, {}, [&](const CellFacts& it) {
-    return terms.DeadlineOf(it.assignment->stages.front());
-  });
+  Sort(all, {},
+       [&](const CellFacts& it) { return terms.DeadlineOf(it.assignment->stages.front()); });
   return all;
 }
 
@@ -227,7 +227,7 @@ StudentGrade CountStudent(StudentFacts facts, ClassCount* count) {
   grade.free_days = terms.free_days;
   AddWorks(cells, count->assignments, &grade);
   // Reports list the stages as the labs do. Scripts rely on that, and it says nothing about time.
-  std::ranges::sort(grade.stages, {}, &StageGrade::name);
+  Sort(grade.stages, {}, &StageGrade::name);
   return grade;
 }
 

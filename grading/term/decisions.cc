@@ -6,6 +6,7 @@
 
 #include "absl/strings/str_cat.h"
 #include "grading/reports/grade_view.h"
+#include "runner/system/sort.h"
 
 namespace grading {
 
@@ -25,8 +26,8 @@ Basis BasisOf(const StageScore& score) {
     }
   }
   for (const Deduction& deduction : score.deductions) basis.points -= deduction.points;
-  std::ranges::sort(basis.failed);
-  std::ranges::sort(basis.open);
+  Sort(basis.failed);
+  Sort(basis.open);
   return basis;
 }
 

@@ -9,6 +9,7 @@
 #include "absl/functional/function_ref.h"
 #include "absl/strings/str_cat.h"
 #include "grading/tables/text.h"
+#include "runner/system/sort.h"
 
 namespace grading {
 namespace {
@@ -125,7 +126,7 @@ std::vector<Past> HistoryIn(const std::vector<std::string>& names, const Person&
       if (is_own && std::ranges::count(history, past) == 0) history.push_back(past);
     }
   }
-  std::ranges::stable_sort(history, {}, &Past::time);
+  Sort(history, {}, &Past::time);
   return history;
 }
 

@@ -10,6 +10,7 @@
 
 #include "grading/reports/grade_view.h"
 #include "grading/students/owners.h"
+#include "runner/system/sort.h"
 
 namespace grading {
 namespace {
@@ -97,7 +98,7 @@ void KeepReceipts(const StoredResult& stored, StoredResult* result) {
       return !it.time && !is_own_upload;
     });
   }
-  std::ranges::sort(all, {}, IdentityOf);
+  Sort(all, {}, IdentityOf);
   if (HasAddress(stored) && !HasAddress(*result)) result->owners = stored.owners;
   result->has_namesake |= stored.has_namesake;
 }
@@ -105,7 +106,7 @@ void KeepReceipts(const StoredResult& stored, StoredResult* result) {
 std::vector<const StoredResult*> CurrentResults(const std::vector<StoredResult>& all) {
   std::vector<const StoredResult*> results;
   for (const StoredResult& result : all) results.push_back(&result);
-  std::ranges::stable_sort(results, {}, &StoredResult::graded);
+  Sort(results, {}, &StoredResult::graded);
   const auto key = [](const StoredResult* it) {
     const std::string own_name = GradescopesName(it->submission);
     return std::tuple(own_name.empty() ? it->submission : own_name, it->stage(), it->digest,
@@ -116,9 +117,8 @@ std::vector<const StoredResult*> CurrentResults(const std::vector<StoredResult>&
   std::erase_if(results, [&](const StoredResult* it) {
     return it->receipts.back().time && last.at(key(it)) != it;
   });
-  std::ranges::sort(results, {}, [](const StoredResult* it) {
-    return std::tie(it->stage(), it->submission, it->digest);
-  });
+  Sort(results, {},
+       [](const StoredResult* it) { return std::tie(it->stage(), it->submission, it->digest); });
   return results;
 }
 

@@ -37,6 +37,7 @@
 #include "grading/term/way_of_counting.h"
 #include "runner/system/files.h"
 #include "runner/system/plain_text.h"
+#include "runner/system/sort.h"
 
 namespace grading {
 namespace {
@@ -79,7 +80,7 @@ Roster WithKnownTeams(const TermTables& tables, const Roster& stored, Remarks* r
 std::vector<size_t> OrderOfReports(const People& people, const std::vector<NamedPerson>& named) {
   std::vector<size_t> order(named.size());
   std::iota(order.begin(), order.end(), 0);
-  std::ranges::sort(order, {}, [&](size_t i) {
+  Sort(order, {}, [&](size_t i) {
     return std::pair(people.all()[i].submissions.empty(), std::string_view(named[i].name));
   });
   return order;

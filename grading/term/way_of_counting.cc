@@ -8,6 +8,7 @@
 #include "absl/strings/str_cat.h"
 #include "grading/reports/grade_view.h"
 #include "grading/tables/text.h"
+#include "runner/system/sort.h"
 
 namespace grading {
 namespace {
@@ -52,7 +53,7 @@ void RememberCountings(const Countings& countings, ClassGrades* settings) {
                   [&](const Counting& it) { return it.stage == counting.stage; });
     settings->countings.push_back(counting);
   }
-  std::ranges::sort(settings->countings, {}, &Counting::stage);
+  Sort(settings->countings, {}, &Counting::stage);
 }
 
 void RemarkOnMixedCounting(ClassGrades* grades) {

@@ -23,6 +23,7 @@
 #include "runner/results/screen.h"
 #include "runner/results/terminal.h"
 #include "runner/seeds.h"
+#include "runner/system/sort.h"
 #include "tests/harness/worker.h"
 
 namespace grading {
@@ -99,7 +100,7 @@ class LiveTable {
 
   void PrintNext() {
     TestResult& result = results_[next_++];
-    std::ranges::sort(result.runs, {}, &Run::seed);
+    Sort(result.runs, {}, &Run::seed);
     if (result.runs.empty() || !prints_table_ || !Open()) return;
     bar_.Clear();
     Print(table_.Row(result));

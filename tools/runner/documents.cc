@@ -15,6 +15,7 @@
 #include "runner/document_pictures.h"
 #include "runner/sdk.h"
 #include "runner/system/plain_text.h"
+#include "runner/system/sort.h"
 
 namespace grading {
 namespace {
@@ -165,7 +166,7 @@ void NameRivals(const DocumentFile& taken, std::vector<DocumentFile> rivals,
   std::erase_if(rivals,
                 [&](const DocumentFile& it) { return it.is_foreign || it.sha256 == taken.sha256; });
   if (rivals.empty()) return;
-  std::ranges::stable_sort(rivals, {}, &DocumentFile::rank);
+  Sort(rivals, {}, &DocumentFile::rank);
   chosen->is_tie = std::ranges::any_of(rivals, [&](const DocumentFile& it) {
     const bool has_better_place = it.is_in_own_lab && !taken.is_in_own_lab;
     return has_better_place || it.rank() == taken.rank();

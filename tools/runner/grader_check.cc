@@ -14,6 +14,7 @@
 #include "runner/results/terminal.h"
 #include "runner/system/plain_text.h"
 #include "runner/system/process.h"
+#include "runner/system/sort.h"
 #include "sim/rules.h"
 #include "sim/warning_kinds.h"
 #include "sim/world/warning_key.h"
@@ -127,7 +128,7 @@ std::vector<GraderCheck::HomeRun*> GraderCheck::PassingRunsOf(const std::string&
   for (HomeRun& it : runs_) {
     if (it.test->stage == stage && HasPassed(it.run)) passing.push_back(&it);
   }
-  std::ranges::sort(passing, {}, [](const HomeRun* it) {
+  Sort(passing, {}, [](const HomeRun* it) {
     return std::tuple(it->run.servers == 1 || it->run.rpcs == 0, it->run.events, it->job.test);
   });
   return passing;

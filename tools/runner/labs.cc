@@ -10,6 +10,7 @@
 #include "absl/strings/str_cat.h"
 #include "labgob/json.h"
 #include "runner/system/files.h"
+#include "runner/system/sort.h"
 
 namespace grading {
 namespace {
@@ -97,7 +98,7 @@ std::vector<std::string> Lab::SolutionPaths(const std::string& tree) const {
   for (const std::string& path : OwnFilesAmong(present, folder, manifest.given)) {
     paths.push_back(absl::StrCat(folder, "/", path));
   }
-  std::ranges::stable_sort(paths, {}, IsInSubfolder);
+  Sort(paths, {}, IsInSubfolder);
   return paths;
 }
 
@@ -136,7 +137,7 @@ std::vector<std::string> CxxFilesIn(const std::string& folder) {
     if (name.starts_with('.') || entry.is_directory(ignored)) continue;
     if (IsSource(name) || IsHeader(name)) names.push_back(name);
   }
-  std::ranges::sort(names);
+  Sort(names);
   return names;
 }
 
@@ -161,7 +162,7 @@ absl::StatusOr<std::vector<Lab>> LoadLabs(const std::string& root) {
     return absl::NotFoundError(absl::StrCat("no folder in ", root, " has a ", kManifest,
                                             "; start the tool as ./lab in Raftlab's own folder."));
   }
-  std::ranges::sort(labs, {}, [](const Lab& lab) { return lab.manifest.lab; });
+  Sort(labs, {}, [](const Lab& lab) { return lab.manifest.lab; });
   return labs;
 }
 

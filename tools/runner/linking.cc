@@ -17,6 +17,7 @@
 #include "absl/strings/str_replace.h"
 #include "absl/strings/str_split.h"
 #include "runner/system/process.h"
+#include "runner/system/sort.h"
 
 namespace grading {
 namespace {
@@ -62,7 +63,7 @@ class SourceChooser {
     if (!result_.broken.empty()) return BlameAListedSource();
     if (absl::Status status = CompileAll(Role::kListed); !status.ok()) return status;
     // Among rivals, the more complete one wins.
-    std::ranges::stable_sort(waiting_, {}, [](const Compiled& it) {
+    Sort(waiting_, {}, [](const Compiled& it) {
       return std::tuple(it.source.role, -std::ssize(it.symbols.unique));
     });
     LinkWaiting();

@@ -11,6 +11,7 @@
 #include "absl/strings/str_cat.h"
 #include "absl/strings/str_format.h"
 #include "runner/system/plain_text.h"
+#include "runner/system/sort.h"
 #include "sim/world/warning_key.h"
 #include "sim/world/wrap.h"
 
@@ -26,7 +27,7 @@ struct Suspect {
 // Lists the rarest suspects. A choice among equally rare ones would be a guess, so the list has all
 // of them or none.
 std::string RarestText(std::vector<Suspect> suspects, size_t most, size_t failed, size_t passed) {
-  std::ranges::stable_sort(suspects, {}, &Suspect::passed);
+  Sort(suspects, {}, &Suspect::passed);
   std::string text;
   for (size_t i = 0; i < suspects.size(); ++i) {
     const ptrdiff_t count = suspects[i].passed;
@@ -83,7 +84,7 @@ std::string StepsText(const std::vector<DiagnosedRun>& failed, const std::string
   }
   if (steps.size() < 2) return "";
   std::erase_if(steps, [](const Step& step) { return step.key.empty(); });
-  std::ranges::stable_sort(steps, std::greater(), &Step::runs);
+  Sort(steps, std::greater(), &Step::runs);
   steps.resize(std::min(steps.size(), kMostSteps));
   std::string text =
       steps.size() == 1

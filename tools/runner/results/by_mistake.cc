@@ -8,6 +8,7 @@
 
 #include "absl/strings/str_cat.h"
 #include "runner/results/deductions.h"
+#include "runner/system/sort.h"
 
 namespace grading {
 namespace {
@@ -77,8 +78,8 @@ class Deductions {
   Deductions(std::vector<Cause> causes, StageScore* score)
       : score_(*score), causes_(std::move(causes)) {
     // The stage's own rules pay first. The order must not depend on the results of other stages.
-    std::ranges::sort(
-        causes_, {}, [this](const Cause& cause) { return std::pair(IsEarlier(cause), cause.key); });
+    Sort(causes_, {},
+         [this](const Cause& cause) { return std::pair(IsEarlier(cause), cause.key); });
   }
 
   void ForConduct() {

@@ -7,6 +7,7 @@
 #include <utility>
 
 #include "absl/strings/ascii.h"
+#include "runner/system/sort.h"
 
 namespace grading {
 namespace {
@@ -76,8 +77,7 @@ std::vector<Cause> FindCauses(const std::vector<TestResult>& tests, bool by_plac
       }
     }
   }
-  std::ranges::stable_sort(causes, std::greater(),
-                           [](const Cause& cause) { return cause.tests.size(); });
+  Sort(causes, std::greater(), [](const Cause& cause) { return cause.tests.size(); });
   return causes;
 }
 

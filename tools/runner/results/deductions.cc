@@ -10,6 +10,7 @@
 #include "absl/strings/str_format.h"
 #include "runner/results/by_mistake.h"
 #include "runner/results/main_task.h"
+#include "runner/system/sort.h"
 
 namespace grading {
 namespace {
@@ -62,7 +63,7 @@ void ChargeMissingTask(const sim::Occasions& task, const std::vector<Cause>& cau
 
 // A rule pays once, even if it has several causes, as crashes in several places are.
 void DeductByShare(std::vector<Cause> causes, StageScore* score) {
-  std::ranges::sort(causes, {}, &Cause::key);
+  Sort(causes, {}, &Cause::key);
   Charges charges;
   for (const Cause& cause : causes) ChargeRule(cause, *score, &charges);
   for (const sim::Occasions& task : score->occasions) {

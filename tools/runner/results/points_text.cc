@@ -14,6 +14,7 @@
 #include "runner/results/main_task.h"
 #include "runner/results/points.h"
 #include "runner/system/plain_text.h"
+#include "runner/system/sort.h"
 
 namespace grading {
 namespace {
@@ -82,7 +83,7 @@ std::string MistakeLines(const StageScore& score, const std::vector<Cause>& caus
             failed == seen ? "fails " + Plural(failed, "test")
                            : absl::StrCat("seen in ", Plural(seen, "test"), ", fails ", failed)));
   }
-  std::ranges::stable_sort(lines, std::greater(), [](const auto& line) { return line.first; });
+  Sort(lines, std::greater(), [](const auto& line) { return line.first; });
   std::string text;
   for (const auto& [price, line] : lines) text += line;
   return PlainText(text);

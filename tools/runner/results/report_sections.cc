@@ -8,6 +8,7 @@
 
 #include "absl/strings/str_cat.h"
 #include "absl/strings/str_split.h"
+#include "runner/system/sort.h"
 #include "sim/world/report_titles.h"
 #include "sim/world/warning_key.h"
 
@@ -118,7 +119,7 @@ std::string ShortenedReport(const std::string& report, int64_t most) {
 
 std::string SourceExcerpt(const std::string& report, int64_t most) {
   ReportParts parts = PartsOfReport(report);
-  std::ranges::stable_sort(parts, {}, RankOfSection);
+  Sort(parts, {}, RankOfSection);
   for (ReportPart& part : parts) {
     std::vector<std::string>& lines = part.lines;
     const auto source = std::find_if(lines.begin() + 1, lines.end(), NamesSourceLine);

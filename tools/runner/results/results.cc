@@ -5,6 +5,7 @@
 #include <algorithm>
 
 #include "absl/strings/str_cat.h"
+#include "runner/system/sort.h"
 
 namespace grading {
 
@@ -50,7 +51,7 @@ std::map<Verdict, std::vector<uint64_t>> TestResult::SeedsByFailure() const {
 
 double MedianOf(std::vector<double> values) {
   if (values.empty()) return 0;
-  std::ranges::sort(values);
+  Sort(values);
   const size_t middle = values.size() / 2;
   if (values.size() % 2 == 1) return values[middle];
   return (values[middle - 1] + values[middle]) / 2;

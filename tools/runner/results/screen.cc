@@ -18,6 +18,7 @@
 #include "runner/results/report_text.h"
 #include "runner/results/terminal.h"
 #include "runner/system/plain_text.h"
+#include "runner/system/sort.h"
 #include "sim/world/warning_key.h"
 #include "sim/world/wrap.h"
 
@@ -176,7 +177,7 @@ std::vector<Cause> OrderedCauses(const Results& results, const ScoreSheet& sheet
     for (const auto& [key, price] : ShownPrices(causes, score)) prices[key] += price;
   }
   // At equal prices, the earlier test decides.
-  std::ranges::stable_sort(causes, {}, [&prices](const Cause& cause) {
+  Sort(causes, {}, [&prices](const Cause& cause) {
     return std::pair(-prices[cause.key], cause.tests.front().test);
   });
   // A rule that is only violated in the middle of runs has no report, so it cannot lead the list.

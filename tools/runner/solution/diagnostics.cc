@@ -11,6 +11,7 @@
 #include "absl/strings/str_replace.h"
 #include "absl/strings/str_split.h"
 #include "runner/solution/tokens.h"
+#include "runner/system/sort.h"
 
 namespace grading {
 
@@ -88,7 +89,7 @@ std::vector<std::string> WarningLines(const std::string& output,
     if (std::ranges::count(warnings, warning) == 0) warnings.push_back(warning);
   }
   // The order of the files must not depend on which sources were compiled together.
-  std::ranges::stable_sort(warnings, {}, [](const auto& it) { return it.substr(0, it.find(':')); });
+  Sort(warnings, {}, [](const auto& it) { return it.substr(0, it.find(':')); });
   return warnings;
 }
 

@@ -13,6 +13,7 @@
 #include "absl/strings/str_split.h"
 #include "runner/solution/diagnostics.h"
 #include "runner/system/files.h"
+#include "runner/system/sort.h"
 
 namespace grading {
 namespace {
@@ -119,7 +120,7 @@ std::vector<Part> LocalCompiler::Divide(const Unit& unit, Assertions assertions)
     }
     std::ranges::move(Distribute(sources, idle_jobs), std::back_inserter(parts));
   }
-  std::ranges::sort(parts);
+  Sort(parts);
   return parts;
 }
 
@@ -170,7 +171,7 @@ absl::StatusOr<Compilation> LocalCompiler::FailureOf(const CompiledObject& objec
 absl::Status LocalCompiler::CompileParts(std::vector<Part> parts, Assertions assertions) {
   std::erase_if(parts, [&](const Part& part) { return Find(part, assertions); });
   // The longest jobs begin first, so that the others can fill the gaps.
-  std::ranges::stable_sort(parts, std::greater(), &Part::size);
+  Sort(parts, std::greater(), &Part::size);
   std::vector<ToolCommand> commands;
   for (const Part& part : parts) {
     absl::StatusOr<ToolCommand> command = Prepare(part, assertions);

@@ -15,6 +15,7 @@
 #include "runner/solution/skeletons.h"
 #include "runner/solution/tokens.h"
 #include "runner/system/plain_text.h"
+#include "runner/system/sort.h"
 
 namespace grading {
 namespace {
@@ -61,8 +62,7 @@ std::vector<std::string> SourcesToTry(const PlanInput& input, const SignsBySourc
   for (const LabFolder& lab : input.sdk.labs) {
     std::set<std::string> codes;
     std::vector<std::string> of_lab = SourcesAmong(paths, lab);
-    if (input.is_local)
-      std::ranges::stable_sort(of_lab, {}, [&](const auto& it) { return signs.at(it); });
+    if (input.is_local) Sort(of_lab, {}, [&](const auto& it) { return signs.at(it); });
     for (const std::string& path : of_lab) {
       // An exact copy of an added source is no rival of it.
       const bool is_copy =
@@ -70,7 +70,7 @@ std::vector<std::string> SourcesToTry(const PlanInput& input, const SignsBySourc
       if (!is_copy) sources.push_back(path);
     }
   }
-  std::ranges::sort(sources);
+  Sort(sources);
   return sources;
 }
 

@@ -14,6 +14,7 @@
 #include "runner/solution/outline.h"
 #include "runner/system/files.h"
 #include "runner/system/plain_text.h"
+#include "runner/system/sort.h"
 
 namespace grading {
 namespace {
@@ -169,7 +170,7 @@ std::vector<std::string> SourcesAmong(const std::set<std::string>& paths, const 
     ++sizes[TopFolderOf(path)];
   }
   // The examples of a large library must not crowd out a small subfolder of the student's.
-  std::ranges::stable_sort(sources, {}, [&](const std::string& path) {
+  Sort(sources, {}, [&](const std::string& path) {
     const bool is_added = std::ranges::count(lab.listed, path) == 0;
     return std::tuple(IsInSubfolder(path), is_added,
                       sizes[TopFolderOf(path.substr(prefix.size()))]);
