@@ -19,7 +19,13 @@ jobs:
         long:
           - ${{ github.event_name == 'schedule' || github.event_name == 'workflow_dispatch' }}
     runs-on: ubuntu-24.04
-    timeout-minutes: ${{ matrix.long && 240 || 60 }}
+    # Enough for an empty cache (docs/measurements.md). GitHub's own runners stop any job after 360 minutes.
+    timeout-minutes: ${{ matrix.long && 360 || 120 }}
+    env:
+      CMAKE_CXX_COMPILER_LAUNCHER: ccache
+      CCACHE_DIR: /var/cache/ccache
+      CCACHE_MAXSIZE: 2G
+      CCACHE_COMPILERCHECK: content
     container:
       image: debian:12
       # The sandbox for student code needs namespaces, which a usual container does not allow.
@@ -29,14 +35,20 @@ jobs:
       - name: Allow user namespaces
         run: echo 0 >/proc/sys/kernel/apparmor_restrict_unprivileged_userns
       # Without git, the checkout would be a plain folder. Handouts are made from a commit.
-      - name: Install git
+      - name: Install git and ccache
         run: |
           apt-get update
-          apt-get install -y --no-install-recommends git ca-certificates
+          apt-get install -y --no-install-recommends git ca-certificates ccache zstd
           git config --system --add safe.directory "$GITHUB_WORKSPACE"
       - uses: actions/checkout@v6
         with:
           persist-credentials: false
+      # A cache entry is immutable. So each commit saves its own, and starts from the newest one.
+      - uses: actions/cache@v5
+        with:
+          path: ${{ env.CCACHE_DIR }}
+          key: objects-${{ matrix.long }}-${{ github.sha }}
+          restore-keys: objects-${{ matrix.long }}-
       - if: ${{ !matrix.long }}
         run: .ci/run
       - if: ${{ matrix.long }}
