@@ -22,7 +22,7 @@ set(CMAKE_CXX_SCAN_FOR_MODULES OFF)  # there are none, and the search would swit
 # Several sources are compiled as one file: that reads the headers once, and takes a third of the time. So names in
 # their unnamed namespaces must differ. The preset small_units compiles each alone.
 option(CMAKE_UNITY_BUILD "" ON)
-set(CMAKE_UNITY_BUILD_BATCH_SIZE 32)
+set(CMAKE_UNITY_BUILD_BATCH_SIZE 48)
 set(CMAKE_EXPORT_COMPILE_COMMANDS ON)
 # With frame pointers and line tables, failures carry file and line in every build. Asserts of
 # ours are always on (CHECK-like), so NDEBUG only switches off those of the libraries.

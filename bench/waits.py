@@ -32,6 +32,8 @@ def waits_with(seeds: int) -> dict[str, Wait]:
     return {
         "first": Wait("{first}", is_fresh=True),
         "selftest": Wait("{tests}", before="{first}", is_fresh=True),
+        # The skeleton fails its tests, which is exit code 1.
+        "folder": Wait("cd $work/my && { ./lab test 2A; [ $? = 1 ]; }", before="./lab start 2A $work/my", is_fresh=True),
         "handout": Wait("$work/handout/lab build 2A", before="python3 -Bm handout tree . 2A $work/handout"),
         **{stage: Wait(f"./lab test {stage}", before=f"./lab build {stage}") for stage in ("3A", "4B")},
         **{f"grade-{stage}": Wait(f"./lab grade $work/class --stages {stage} --seeds 1..{seeds} --out $work/grades", before=submit)

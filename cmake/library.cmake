@@ -1,10 +1,9 @@
 # Raftlab as a library for other projects (docs/library.md): the targets raftlab::NAME, and the installed files
 # that find_package(raftlab) reads.
 
-# The harness of another project: its host, and explain. Nothing calls explain by name, so the archive is linked whole.
+# The harness of another project: its host. Only the libraries below it call the host, so the archive is linked whole.
 # An export does not rename the targets inside of LINK_LIBRARY, so the archive has its public name there.
 raftlab_library(project_host SOURCES ${PROJECT_SOURCE_DIR}/tests/harness/project_host.cc DEPS test_cluster)
-target_sources(${raftlab_prefix}project_host PRIVATE ${raftlab_explain})
 add_library(raftlab_harness INTERFACE)
 target_link_libraries(raftlab_harness INTERFACE
   $<LINK_LIBRARY:WHOLE_ARCHIVE,raftlab::project_host> ${raftlab_prefix}test_cluster ${raftlab_prefix}linearizability)
@@ -60,9 +59,18 @@ write_basic_package_version_file(${package}/raftlabConfigVersion.cmake COMPATIBI
 # target raftlab_libraries.
 install(TARGETS ${libraries} raftlab_harness EXPORT raftlab ARCHIVE DESTINATION lib/raftlab COMPONENT raftlab)
 install(TARGETS ${libraries} ARCHIVE DESTINATION lib/raftlab COMPONENT raftlab_library EXCLUDE_FROM_ALL)
+# A clone builds only the archives that its folders need. find_package() demands all files, so the others are empty.
+set(for_folders COMPONENT raftlab_for_folders EXCLUDE_FROM_ALL)
+install(TARGETS ${libraries} ARCHIVE DESTINATION lib/raftlab OPTIONAL ${for_folders})
+foreach(name ${libraries})
+  set(archive "\${CMAKE_INSTALL_PREFIX}/lib/raftlab/lib${name}.a")
+  install(CODE "if(NOT EXISTS \"${archive}\")
+      file(WRITE \"${archive}\" \"!<arch>\\n\")
+    endif()" ${for_folders})
+endforeach()
 set_property(DIRECTORY APPEND PROPERTY CMAKE_CONFIGURE_DEPENDS cmake/installed_headers.txt)
 file(STRINGS cmake/installed_headers.txt raftlab_installed_headers REGEX "^[a-z]")
-foreach(component "COMPONENT;raftlab" "COMPONENT;raftlab_library;EXCLUDE_FROM_ALL")
+foreach(component "COMPONENT;raftlab" "COMPONENT;raftlab_library;EXCLUDE_FROM_ALL" "${for_folders}")
   foreach(header ${raftlab_installed_headers})
     cmake_path(GET header PARENT_PATH folder)
     install(FILES ${header} DESTINATION include/raftlab/${folder} ${component})

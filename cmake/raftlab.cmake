@@ -50,7 +50,7 @@ endif()
 # LAB_STAFF end
 
 # Most code is compiled with -O1. The first option is for the libraries in which runs spend their time. The second is for
-# tools and unit tests, which mostly wait.
+# cold code: tools, reports and the bodies of tests.
 if(CMAKE_BUILD_TYPE STREQUAL Release)
   set(raftlab_quick_to_run -O2)
   set(raftlab_quick_to_compile -Og $<$<CXX_COMPILER_ID:GNU>:-Wno-maybe-uninitialized>)  # <regex> causes false warnings
@@ -189,7 +189,7 @@ function(raftlab_read_list result json)
 endfunction()
 
 # raftlab_find_labs(RESULT): the folders with a manifest, lab.json, by the lab's name. For each LAB, also sets
-# LAB_builds_on, LAB_stages and LAB_given.
+# LAB_builds_on, LAB_stages, LAB_core and LAB_given.
 function(raftlab_find_labs result)
   file(GLOB manifests CONFIGURE_DEPENDS ${PROJECT_SOURCE_DIR}/*/lab.json)
   set(named)
@@ -207,11 +207,14 @@ function(raftlab_find_labs result)
     if(LAB_ON_PAXOS AND "raft" IN_LIST builds_on AND NOT lab STREQUAL "paxos")
       list(APPEND builds_on paxos)
     endif()
-    set(given)
-    string(JSON type ERROR_VARIABLE absent TYPE "${json}" given)
-    if(NOT absent)
-      raftlab_read_list(given "${json}" given)
-    endif()
+    foreach(optional given core)
+      set(words)
+      string(JSON type ERROR_VARIABLE absent TYPE "${json}" ${optional})
+      if(NOT absent)
+        raftlab_read_list(words "${json}" ${optional})
+      endif()
+      set(${lab}_${optional} "${words}" PARENT_SCOPE)
+    endforeach()
     set(stages)
     string(JSON length LENGTH "${json}" stages)
     math(EXPR last "${length} - 1")
@@ -221,7 +224,6 @@ function(raftlab_find_labs result)
     endforeach()
     set(${lab}_builds_on "${builds_on}" PARENT_SCOPE)
     set(${lab}_stages "${stages}" PARENT_SCOPE)
-    set(${lab}_given "${given}" PARENT_SCOPE)
   endforeach()
   list(SORT named COMPARE NATURAL)
   list(TRANSFORM named REPLACE "^.*/" "")
@@ -251,6 +253,7 @@ endfunction()
 # raftlab_lab(LAB): the targets of the lab's code (solution.cmake). program.cc boots the servers on a machine.
 function(raftlab_lab lab)
   set(solution_builder raftlab_solution)
+  set(solution_host server_symbols)
   set(solution_framework ${PROJECT_SOURCE_DIR})
   set(solution_work ${PROJECT_SOURCE_DIR})
   set(solution_options_target solutions_precompiled)
@@ -274,15 +277,15 @@ function(raftlab_lab lab)
       list(APPEND ${lab}_include_options "-iquote${${each}_published}")
     endif()
   endforeach()
-  set(each_alone)
+  set(rarely_edited)
   # LAB_STAFF begin
-  set(each_alone EACH_ALONE)  # ./lab mutants replaces single objects
+  set(rarely_edited RARELY_EDITED)
   if(NOT LAB_SOLUTION)
     list(APPEND ${lab}_include_options "-iquote${PROJECT_SOURCE_DIR}/handout/skeletons")
   endif()
   # LAB_STAFF end
   raftlab_find_moved_labs(moved)
-  raftlab_describe_solution(${lab} ${each_alone} MOVED ${moved})
+  raftlab_describe_solution(${lab} ${rarely_edited} MOVED ${moved})
   raftlab_add_solution(${lab})
   raftlab_link(${lab} labrpc labgob sim)
   target_compile_options(${lab} INTERFACE ${raftlab_unfinished_flags})

@@ -4,6 +4,7 @@
 # Both a tree and a student's folder (tools/install/folder/) set these variables first:
 #
 #   solution_builder                           that program, as a target or a path
+#   solution_host                              a program in tests/ of the build that exports all that a server may call
 #   solution_framework, solution_work          the tree with the given files, and the tree with the student's
 #   solution_our_folders                       all other places of Raftlab's headers
 #   solution_options                           for all code of a lab
@@ -61,11 +62,11 @@ function(raftlab_precompiled_files result)
   set(${result} "${files}" PARENT_SCOPE)
 endfunction()
 
-# raftlab_describe_solution(LAB [EACH_ALONE] [MOVED "LAB FOLDER"...] [READY "SOURCE ARCHIVE"...]): writes LAB/request.txt for
-# tools/runner/solution/home_build.cc. With EACH_ALONE, each source gets an object of its own. MOVED names the labs whose
+# raftlab_describe_solution(LAB [RARELY_EDITED] [MOVED "LAB FOLDER"...] [READY "SOURCE ARCHIVE"...]): writes LAB/request.txt for
+# tools/runner/solution/home_build.cc. With RARELY_EDITED, the first build joins all sources that it can. MOVED names the labs whose
 # solutions lie in another folder. A READY given source is compiled already.
 function(raftlab_describe_solution lab)
-  cmake_parse_arguments(ARG EACH_ALONE "" "MOVED;READY" ${ARGN})
+  cmake_parse_arguments(ARG RARELY_EDITED "" "MOVED;READY" ${ARGN})
   set(request "")
   raftlab_request(build "${PROJECT_BINARY_DIR}")
   raftlab_request(framework "${solution_framework}")
@@ -73,8 +74,8 @@ function(raftlab_describe_solution lab)
   raftlab_request(our_folder ${PROJECT_BINARY_DIR} ${solution_our_folders})
   raftlab_request(moved ${ARG_MOVED})
   raftlab_request(ready ${ARG_READY})
-  if(ARG_EACH_ALONE)
-    raftlab_request(each_alone yes)
+  if(ARG_RARELY_EDITED)
+    raftlab_request(rarely_edited yes)
   endif()
   if(LAB_ON_PAXOS AND "paxos" IN_LIST ${lab}_builds_on)
     raftlab_request(also_builds_on paxos)
@@ -106,7 +107,7 @@ function(raftlab_describe_solution lab)
   if(LAB_SANITIZE)
     raftlab_request(link_option -fsanitize=${LAB_SANITIZE})
   elseif(NOT CMAKE_CROSSCOMPILING)  # ldd cannot read a program of another machine
-    raftlab_request(node_host ${PROJECT_BINARY_DIR}/tests/node_host)
+    raftlab_request(node_host ${PROJECT_BINARY_DIR}/tests/${solution_host})
   endif()
   file(GENERATE OUTPUT ${PROJECT_BINARY_DIR}/${lab}/request.txt CONTENT "${request}"
        CONDITION $<COMPILE_LANGUAGE:CXX> TARGET ${solution_options_target})
@@ -125,7 +126,7 @@ function(raftlab_build_step target lab headers)
     endif()
   endforeach()
   if(NOT LAB_SANITIZE)  # its symbols tell which libraries a server may use
-    add_dependencies(${target} node_host)
+    add_dependencies(${target} ${solution_host})
   endif()
 endfunction()
 

@@ -49,7 +49,7 @@ raftlab_embed(known_bugs known_bugs/kill_matrix.css)
 # The tests of each lab on servers that are loaded into the run's own process, for ./lab mutants.
 raftlab_objects(loaded_host SOURCES known_bugs/loaded_host.cc DEPS sim)
 foreach(lab ${raftlab_labs})
-  add_executable(${lab}_tests_loaded $<TARGET_OBJECTS:loaded_host> ${raftlab_explain})
+  add_executable(${lab}_tests_loaded $<TARGET_OBJECTS:loaded_host>)
   target_link_libraries(${lab}_tests_loaded PRIVATE ${lab}_test_objects ${CMAKE_DL_LIBS})
   raftlab_loads_servers(${lab}_tests_loaded)
 endforeach()

@@ -5,9 +5,13 @@ set(tool $<TARGET_FILE:raftlab_staff>)
 raftlab_precompile(selftest_precompiled <filesystem> <fstream> <gmock/gmock.h> <gtest/gtest.h>)
 target_link_libraries(selftest_precompiled PRIVATE GTest::gmock)
 # The programs of `./lab selftest --quick`. Its unit tests add themselves.
-list(TRANSFORM raftlab_labs APPEND _tests OUTPUT_VARIABLE test_programs)
 add_custom_target(quick_checks)
-add_dependencies(quick_checks ${test_programs} raftlab_staff node_host raft_judge raft_server raft_tests_loaded)
+add_dependencies(quick_checks raftlab_staff raft_judge)
+foreach(lab ${raftlab_labs})
+  if(${lab}_core)
+    add_dependencies(quick_checks ${lab}_tests)
+  endif()
+endforeach()
 
 # Subjects that several checks are ABOUT (declarations.cmake).
 set(manual README.md ARCHITECTURE.md CONTRIBUTING.md docs)

@@ -95,13 +95,13 @@ endfunction()
 # number of runs. The sources that it tests are compiled into it, so that they are instrumented too. Their paths begin
 # at the root. DEPS are Abseil's names for pkg-config, without absl_.
 function(raftlab_fuzzer test)
-  find_package(PkgConfig REQUIRED QUIET)
   cmake_parse_arguments(ARG "" "" "SOURCES;DEPS" ${ARGN})
   list(TRANSFORM ARG_DEPS PREPEND absl_ OUTPUT_VARIABLE packages)
-  pkg_check_modules(${test}_ABSL REQUIRED ${packages})
+  list(JOIN packages " " packages)
+  set(libraries "`pkg-config --libs ${packages}`")  # asking for them here would add seconds to each configuration
   list(TRANSFORM ARG_SOURCES PREPEND ${PROJECT_SOURCE_DIR}/)
   raftlab_check(${test} LONG NEEDS clang++
-    COMMAND sh -c "\"$@\" -o fuzzer-${test} && ./fuzzer-${test} -runs=200000 -max_len=4096 -seed=1" sh
+    COMMAND sh -c "\"$@\" ${libraries} -o fuzzer-${test} && ./fuzzer-${test} -runs=200000 -max_len=4096 -seed=1" sh
     clang++ -std=c++20 -O1 -g -fsanitize=fuzzer,address,undefined -fno-sanitize-recover=all
-    -I${PROJECT_SOURCE_DIR} ${ARG_SOURCES} ${${test}_ABSL_LDFLAGS})
+    -I${PROJECT_SOURCE_DIR} ${ARG_SOURCES})
 endfunction()

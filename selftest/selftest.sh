@@ -20,8 +20,8 @@ shift
 while (($# > 0)); do
   case $1 in
     --long) only_one "$1"; kind=long ;;
-    --quick) only_one "$1"; part=(-L '^(quick|stage)$') ;;
-    --others) only_one "$1"; part=(-LE '^(quick|stage|long|soak)$') ;;
+    --quick) only_one "$1"; part=(-L '^quick$') ;;
+    --others) only_one "$1"; part=(-LE '^(quick|long|soak)$') ;;
     --changed) only_one "$1" ;;
     --since) only_one --changed; since=("--since=${2-}") && shift ;;
     --since=*) only_one --changed; since=("$1") ;;

@@ -1,23 +1,20 @@
 # The simulated world.
 file(GLOB sources CONFIGURE_DEPENDS *.cc races/*.cc threads/*.cc world/*.cc)
-raftlab_library(sim QUICK SOURCES ${sources}
-  DEPS labgob recording ${raftlab_server_libraries} Boost::fiber Boost::context ${CMAKE_DL_LIBS})
-# As one unit, the library would keep one core busy long after the others are done. So it has three of about the same size:
-# the machines, the world with labrpc/, and the reports. The inner loops of a run stay within one of the first two.
-set_target_properties(${raftlab_prefix}sim PROPERTIES UNITY_BUILD_MODE GROUP)
-foreach(source ${sources})
-  if(source MATCHES "/world/(equal_timeouts|evidence|excuses|processor|run|situation|trace|world)[.]cc$")
-    set_source_files_properties(${source} PROPERTIES UNITY_GROUP world)
-  elseif(source MATCHES "/world/[^/]*$")
-    set_source_files_properties(${source} PROPERTIES UNITY_GROUP reports)
-  else()
-    set_source_files_properties(${source} PROPERTIES UNITY_GROUP machines)
-  endif()
-endforeach()
-file(GLOB network CONFIGURE_DEPENDS ${PROJECT_SOURCE_DIR}/labrpc/*.cc)
-set_source_files_properties(${network} PROPERTIES UNITY_GROUP world)
+set(libraries labgob recording ${raftlab_server_libraries} Boost::fiber Boost::context ${CMAKE_DL_LIBS})
 # These define functions under the system's names, or silence a warning.
-set_source_files_properties(threads/posix.cc threads/abseil.cc PROPERTIES SKIP_UNITY_BUILD_INCLUSION ON)
+set(replacements threads/posix.cc threads/abseil.cc)
+set_source_files_properties(${replacements} PROPERTIES SKIP_UNITY_BUILD_INCLUSION ON)
+
+# The inner loops of a run are one optimised unit, with labrpc/. The other sources, mostly reports, are compiled with the
+# precompiled header, which rules out -O2. Another project needs all of them optimised (cmake/library.cmake).
+if(PROJECT_IS_TOP_LEVEL)
+  file(GLOB cold world/*.cc ${replacements})
+  list(FILTER cold EXCLUDE REGEX "/(equal_timeouts|evidence|excuses|trace|world)[.]cc$")
+  list(REMOVE_ITEM sources ${cold})
+  raftlab_objects(sim_cold SOURCES ${cold} DEPS ${libraries})
+  list(APPEND sources $<TARGET_OBJECTS:sim_cold>)
+endif()
+raftlab_library(sim QUICK SOURCES ${sources} DEPS ${libraries})
 add_subdirectory(variables)
 if(NOT PROJECT_IS_TOP_LEVEL)
   return()

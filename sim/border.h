@@ -48,7 +48,9 @@ struct Input {
     kLost,      // no reply to the call `id` will ever arrive
     kSlowDisk,  // from now on, sim::SaveState takes up to `id` nanoseconds
     kWindows,  // the machine reports its windows (windows.h) if `id` is 1, and no longer if it is 0
-    kStop,  // a fiber stops at the window `method` when the machine passes it for the `id`th time
+    // A fiber stops at the window `method` when the machine passes it for the `id`th time. With `id` 0,
+    // a stop at that window lasts until the next kWindows.
+    kStop,
   };
   Kind kind = Kind::kRequest;
   uint64_t id = 0;

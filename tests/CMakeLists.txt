@@ -4,6 +4,7 @@
 file(GLOB harness CONFIGURE_DEPENDS harness/*.cc)
 list(FILTER harness EXCLUDE REGEX "_host[.]cc$")
 raftlab_library(test_harness SOURCES ${harness} DEPS viewer labgob_json labrpc sim GTest::gtest)
+target_compile_options(${raftlab_prefix}test_harness PRIVATE ${raftlab_quick_to_compile})
 # Benchmarks have their own main().
 set(given_files)
 foreach(lab ${raftlab_labs})
@@ -18,12 +19,12 @@ set_source_files_properties(harness/real_files.cc PROPERTIES SKIP_UNITY_BUILD_IN
 file(GLOB cluster CONFIGURE_DEPENDS cluster/*.cc)
 raftlab_library(test_cluster INTO test_harness SOURCES ${cluster})
 
-# A course may leave this folder out.
+# Each test program has the option --explain, unless a course leaves this folder out. In the unit of the harness, it costs
+# little. Nothing calls it by name, so the linker must be asked for it.
 if(EXISTS ${CMAKE_CURRENT_SOURCE_DIR}/explain)
   file(GLOB sources CONFIGURE_DEPENDS explain/*.cc)
-  raftlab_objects(test_explain SOURCES ${sources} DEPS test_harness)
-  set(raftlab_explain $<TARGET_OBJECTS:${raftlab_prefix}test_explain>)
-  set(raftlab_explain ${raftlab_explain} PARENT_SCOPE)
+  raftlab_library(test_explain INTO test_harness SOURCES ${sources})
+  target_link_options(${raftlab_prefix}test_harness INTERFACE -Wl,-u,raftlab_has_explain)
 endif()
 
 if(NOT PROJECT_IS_TOP_LEVEL)
@@ -35,6 +36,7 @@ raftlab_objects(remote_host SOURCES harness/remote_host.cc DEPS sim_isolation)
 if(TARGET raft)  # a handout of an earlier lab has none
   file(GLOB oracles CONFIGURE_DEPENDS oracles/*.cc oracles/diagnosis/*.cc oracles/situations/*.cc)
   raftlab_library(test_oracles SOURCES ${oracles} DEPS labrpc labgob sim)
+  target_compile_options(test_oracles PRIVATE ${raftlab_quick_to_compile})
   include(play/player.cmake)
 endif()
 
@@ -44,6 +46,12 @@ include(old_layout.cmake)
 
 raftlab_program(node_host ${PROJECT_SOURCE_DIR}/sim/isolation/node_host.cc sim_node labrpc labgob sim)
 raftlab_loads_servers(node_host)
+# A solution's build needs only the symbols that the node host exports, and this program costs just a link.
+file(CONFIGURE OUTPUT server_symbols.cc CONTENT "int main() {}\n")
+add_executable(server_symbols ${CMAKE_CURRENT_BINARY_DIR}/server_symbols.cc)
+target_link_libraries(server_symbols PRIVATE labrpc labgob sim)
+set_target_properties(server_symbols PROPERTIES EXPORT_COMPILE_COMMANDS OFF)
+raftlab_loads_servers(server_symbols)
 
 # Each lab links only the libraries whose headers its tests include. After an edit of a test, the build looks at the
 # includes again. CMake runs again only if a lab needs other libraries.
@@ -85,8 +93,7 @@ function(raftlab_test_program name lab host)
   add_executable(${name} $<TARGET_OBJECTS:${host}> ${ARGN})
   if(host STREQUAL remote_host)
     target_link_libraries(${name} PRIVATE sim_isolation)
-  else()
-    target_sources(${name} PRIVATE ${raftlab_explain})
+    add_dependencies(${name} node_host)
   endif()
   target_link_libraries(${name} PRIVATE ${lab}_test_objects)
 endfunction()
@@ -104,6 +111,7 @@ function(raftlab_graded_tests lab)
   list(FILTER support EXCLUDE REGEX "_test[.]cc$")
   if(support)
     raftlab_library(${lab}_test_support SOURCES ${support} DEPS ${libraries})
+    target_compile_options(${lab}_test_support PRIVATE ${raftlab_quick_to_compile})
   else()
     add_library(${lab}_test_support INTERFACE)
     target_link_libraries(${lab}_test_support INTERFACE raftlab_flags ${libraries})
@@ -112,6 +120,7 @@ function(raftlab_graded_tests lab)
   file(GLOB tests CONFIGURE_DEPENDS ${lab}/*_test.cc)
   list(REMOVE_ITEM tests ${own_tests} "")
   raftlab_objects(${lab}_test_objects SOURCES ${tests} DEPS ${lab}_test_support)
+  target_compile_options(${lab}_test_objects PRIVATE ${raftlab_quick_to_compile})
   # Each source of a course is compiled alone, so that its names never collide with those of a later version.
   if(EXISTS ${CMAKE_CURRENT_SOURCE_DIR}/course_sources.txt)
     file(STRINGS course_sources.txt alone)
@@ -130,9 +139,6 @@ function(raftlab_graded_tests lab)
 
   raftlab_add_own_tests(${lab} ${own_tests})
   raftlab_add_test_programs(${lab})
-  if(lab STREQUAL raft)  # its reports name the first wrong write
-    add_dependencies(raft_tests raftlab_variables)
-  endif()
   if(LAB_ON_PAXOS AND "paxos" IN_LIST ${lab}_builds_on)
     target_sources(${lab}_test_objects PRIVATE paxos/paxos_pc_rules_test.cc)
     target_link_libraries(${lab}_test_objects PUBLIC paxos_test_support)
@@ -147,7 +153,12 @@ foreach(lab ${raftlab_labs})
   set(no_races FAIL_REGULAR_EXPRESSION "warning: data race")
   # LAB_STAFF end
   foreach(stage ${${lab}_stages})
+    # gtest_discover_tests() splits a list into several properties, but ctest adds up repeated LABELS.
+    set(labels LABELS stage LABELS ${stage})
+    if(stage IN_LIST ${lab}_core)
+      list(APPEND labels LABELS quick)
+    endif()
     gtest_discover_tests(${lab}_tests TEST_FILTER "*${stage}.*" TEST_LIST tests_${stage}
-      PROPERTIES LABELS "stage;${stage}" TIMEOUT 300 ${no_races} DISCOVERY_TIMEOUT 60 DISCOVERY_MODE PRE_TEST)
+      PROPERTIES ${labels} TIMEOUT 300 ${no_races} DISCOVERY_TIMEOUT 60 DISCOVERY_MODE PRE_TEST)
   endforeach()
 endforeach()

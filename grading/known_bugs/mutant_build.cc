@@ -94,7 +94,8 @@ class Builder {
   absl::Status Digest() {
     const auto objects = ReadTextFile(OfLab("server_objects.txt"));
     if (!objects.ok()) return objects.status();
-    objects_ = absl::StrSplit(*objects, '\n', absl::SkipEmpty());
+    for (const absl::string_view line : absl::StrSplit(*objects, '\n', absl::SkipEmpty()))
+      objects_.push_back(absl::StrSplit(line, '\t'));
     const auto options = ReadTextFile(OfLab("compiler_options.txt"));
     if (!options.ok()) return options.status();
     result_.sanitized = absl::StrContains(*options, "-fsanitize=");
@@ -121,15 +122,38 @@ class Builder {
         work_ / name_};
     std::set<std::string> sources;
     std::ranges::copy_if(changed_, std::inserter(sources, sources.end()), IsSource);
-    for (const std::string& line : objects_) {
-      const std::string source = line.substr(0, line.find('\t'));
-      const std::string object = line.substr(source.size() + 1);
+    std::set<std::string> outdated;
+    for (const auto& [source, object] : objects_) {
       if (header_changed && source.starts_with(lab_.folder + "/")) sources.insert(source);
-      if (!sources.contains(source)) link.push_back(object);
+      if (sources.contains(source)) outdated.insert(object);
     }
-    absl::Status status = CompileAll(sources, &link);
+    absl::Status status;
+    for (const auto& [source, object] : objects_) {
+      if (sources.contains(source) || std::ranges::count(link, object) > 0) continue;
+      if (outdated.contains(object)) {
+        status.Update(SplitOff(source, object, &link));
+      } else {
+        link.push_back(object);
+      }
+    }
+    if (status.ok() && result_.problem.empty()) status = CompileAll(sources, &link);
     if (!status.ok() || !result_.problem.empty()) return status;
     return RunCompiler(link);
+  }
+
+  // An unchanged source shares the `joined` object with a changed one, so it needs an object of its own.
+  // Later mutants reuse that object until the reference is rebuilt.
+  absl::Status SplitOff(const std::string& source, const std::string& joined,
+                        std::vector<std::string>* objects) {
+    const fs::path kept = fs::path(site_.build) / (source + ".o");
+    std::error_code ignored;  // a missing file has the earliest time, and the linker reports it
+    objects->push_back(kept);
+    if (fs::last_write_time(kept, ignored) > fs::last_write_time(joined, ignored))
+      return absl::OkStatus();
+    std::vector<std::string> compiled;
+    absl::Status status = CompileOne(source, &compiled);
+    if (status.ok() && result_.problem.empty()) fs::rename(compiled.front(), kept, ignored);
+    return status;
   }
 
   // One unit of all sources reads the headers only once. Sources that clash there are compiled alone.
@@ -196,8 +220,9 @@ class Builder {
   const std::string name_;  // the library's
   const fs::path folder_;
   const fs::path work_;
-  std::vector<std::string> objects_;  // the reference's lines of server_objects.txt
-  std::set<std::string> changed_;     // paths in the tree
+  std::vector<std::pair<std::string, std::string>>
+      objects_;                    // the reference's, each after a source
+  std::set<std::string> changed_;  // paths in the tree
   MutantBuild result_;
 };
 

@@ -1,4 +1,4 @@
-raftlab_unit_test(labgob_test QUICK ALONE describe_test.cc hostile_bytes_test.cc DEPS labgob)
+raftlab_unit_test(labgob_test QUICK DEPS labgob)
 
 # Types that labgob refuses: the compiler must say the sentence.
 set(LABGOB_COMPILE ${CMAKE_CXX_COMPILER} -std=c++20 -fsyntax-only -I${PROJECT_SOURCE_DIR}

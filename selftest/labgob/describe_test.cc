@@ -15,7 +15,7 @@
 
 #include "labgob/labgob.h"
 
-namespace {
+namespace describe_test {
 
 using labgob::Encode;
 using testing::ElementsAre;
@@ -154,4 +154,4 @@ TEST(Describe, Errors) {
   EXPECT_FALSE(labgob::Describe(Encode(1) + "x").ok());
 }
 
-}  // namespace
+}  // namespace describe_test

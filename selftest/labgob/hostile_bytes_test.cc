@@ -37,7 +37,7 @@ void operator delete[](void* memory) noexcept { std::free(memory); }
 void operator delete(void* memory, size_t) noexcept { std::free(memory); }
 void operator delete[](void* memory, size_t) noexcept { std::free(memory); }
 
-namespace {
+namespace hostile_bytes_test {
 
 using labgob::Decode;
 using labgob::Encode;
@@ -214,4 +214,4 @@ TEST(HostileBytes, IntegersOutOfTheirRange) {
   EXPECT_TRUE(Decode<uint64_t>(header + std::string(9, '\xff') + '\x01').ok());
 }
 
-}  // namespace
+}  // namespace hostile_bytes_test

@@ -1,4 +1,4 @@
-raftlab_unit_test(linearizability_test QUICK ALONE kv_repeats_test.cc kv_test.cc transactions_test.cc
+raftlab_unit_test(linearizability_test QUICK
                   LONG KvRandom.TheFastPathAgreesWithTheDefinition KvRandom.*OnLargerHistories KvRepeats.AgreesWithTheDefinition
                        KvGenerated.* Transactions.AgreesWithAllOrders Search.*OnVersionedKeys
                   DEPS linearizability)

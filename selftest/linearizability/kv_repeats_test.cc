@@ -13,7 +13,7 @@
 #include "selftest/linearizability/random_kv_history.h"
 
 namespace linearizability {
-namespace {
+namespace kv_repeats_test {
 
 using Kind = KvInput::Kind;
 
@@ -122,5 +122,5 @@ TEST(KvRepeats, OneTextBeginsAnother) {
   EXPECT_GT(counts.illegal, 500);
 }
 
-}  // namespace
+}  // namespace kv_repeats_test
 }  // namespace linearizability

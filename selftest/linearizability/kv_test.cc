@@ -12,7 +12,7 @@
 #include "linearizability/kv/kv_decode.h"
 
 namespace linearizability {
-namespace {
+namespace kv_test {
 
 using testing::ElementsAre;
 using testing::HasSubstr;
@@ -207,5 +207,5 @@ TEST(Kv, BytesAreShownSafelyAndLongValuesAreCut) {
             "\"" + std::string(40, 'a') + "..." + std::string(40, 'a') + "\" (1000 bytes)");
 }
 
-}  // namespace
+}  // namespace kv_test
 }  // namespace linearizability

@@ -15,7 +15,7 @@
 #include "selftest/linearizability/random_history.h"
 
 namespace linearizability {
-namespace {
+namespace transactions_test {
 
 using Kind = TransactionStep::Kind;
 using testing::ElementsAre;
@@ -234,5 +234,5 @@ TEST(Transactions, AgreesWithAllOrders) {
   EXPECT_LT(searched, kHistories / 20);
 }
 
-}  // namespace
+}  // namespace transactions_test
 }  // namespace linearizability

@@ -14,6 +14,13 @@ raftlab_check(long_run ABOUT selftest/selftest.sh tools/upkeep
 
 raftlab_check(changed ABOUT tools/upkeep COMMAND python3 -B ${CMAKE_CURRENT_SOURCE_DIR}/changed_test.py ${PROJECT_BINARY_DIR})
 
+# Only ninja can tell which sources a target compiles.
+if(CMAKE_GENERATOR STREQUAL Ninja)
+  raftlab_check(first_build ABOUT raftlab_reference raft_tests raft
+                COMMAND ${CMAKE_COMMAND} -E env PYTHONPATH=${PROJECT_SOURCE_DIR}
+                        python3 -B ${CMAKE_CURRENT_SOURCE_DIR}/first_build_test.py ${PROJECT_BINARY_DIR})
+endif()
+
 raftlab_check(reconfigure ABOUT tests/CMakeLists.txt COMMAND ${CMAKE_CURRENT_SOURCE_DIR}/reconfigure_test.sh ${PROJECT_SOURCE_DIR})
 
 # Does the editor's debugger stop in every lab?
@@ -47,11 +54,7 @@ foreach(lab ${raftlab_labs})
   raftlab_check(${lab}_situations_all_seeds LONG NEEDS python3 COMMAND ${situations} --all)
   set(isolated_determinism ${CMAKE_CURRENT_SOURCE_DIR}/isolated_determinism_test.sh $<TARGET_FILE:${lab}_tests>
       $<TARGET_FILE:${lab}_judge> $<TARGET_FILE:node_host> $<TARGET_FILE:${lab}_server>)
-  set(kind)
-  if(lab STREQUAL raft)
-    set(kind QUICK)
-  endif()
-  raftlab_check(${lab}_isolated ${kind} ABOUT ${lab}_tests ${lab}_judge NEEDS jq COMMAND ${isolated_determinism} 6 1 mix)
+  raftlab_check(${lab}_isolated ABOUT ${lab}_tests ${lab}_judge NEEDS jq COMMAND ${isolated_determinism} 6 1 mix)
   raftlab_check(${lab}_isolated_determinism LONG NEEDS jq COMMAND ${isolated_determinism} 1 2 random pct fifo)
   raftlab_check(${lab}_determinism LONG
                 COMMAND ${CMAKE_CURRENT_SOURCE_DIR}/determinism_test.sh $<TARGET_FILE:${lab}_tests>)

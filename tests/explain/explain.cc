@@ -295,7 +295,7 @@ class Explainer {
 }  // namespace
 
 // The test programs find this folder's work here, if it is there (tests/harness/replay.h).
-const bool added = (SetExplain(&Explain), true);
+extern "C" const bool raftlab_has_explain = (SetExplain(&Explain), true);
 
 int Explain(const LabTest& test, const sim::RunOptions& options, const std::string& page) {
   return Explainer(test, options).Explain(page);

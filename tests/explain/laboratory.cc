@@ -14,12 +14,12 @@
 namespace tests {
 namespace {
 
-volatile sig_atomic_t g_interrupted = 0;
+volatile sig_atomic_t g_stops_searching = 0;
 
 void CatchInterrupt() {
   static const bool caught = [] {
     signal(SIGINT, [](int) {
-      g_interrupted = 1;
+      g_stops_searching = 1;
       signal(SIGINT, SIG_DFL);  // the second Ctrl-C ends the program
     });
     return true;
@@ -40,7 +40,9 @@ std::string RuleOf(const sim::RunResult& result) {
   return shape;
 }
 
-bool Laboratory::IsOver(double part) const { return g_interrupted != 0 || used_ >= budget_ * part; }
+bool Laboratory::IsOver(double part) const {
+  return g_stops_searching != 0 || used_ >= budget_ * part;
+}
 
 std::vector<sim::RunResult> Laboratory::Run(const std::vector<sim::RunOptions>& runs) {
   CatchInterrupt();

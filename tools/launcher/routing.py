@@ -153,7 +153,8 @@ def _labs_of(workspace: Workspace, line: CommandLine) -> list[str]:
 def _provide_program(workspace: Workspace, line: CommandLine, labs: list[str], snapshot: Snapshot) -> list[str]:
     """Builds the targets, sets the variables that programs read (tools/runner/catalog.h), and returns the command."""
     command = line.command
-    patterns = dict.fromkeys([*command.targets, *([] if workspace.has_sanitizer else command.unsanitized_targets)])
+    patterns = dict.fromkeys([*command.targets, *([] if workspace.has_sanitizer else command.unsanitized_targets),
+                              *(command.raft_targets if "raft" in labs else [])])
     targets = [pattern.format(lab=lab) for pattern in patterns for lab in (labs if "{lab}" in pattern else [""])]
     targets = [scenarios.twin_of(target) for target in targets]
     path, *words = command.program.format(command=command.name).split() or [""]

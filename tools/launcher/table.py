@@ -107,6 +107,7 @@ class Command(NamedTuple):
     packages: Sequence[str] = ()  # lists of Debian's packages
     optional_packages: Sequence[str] = ()  # the command goes on without these
     targets: Sequence[str] = ()  # of CMake; {lab} stands for each lab that the command is about
+    raft_targets: Sequence[str] = ()  # only for lab 2
     unsanitized_targets: Sequence[str] = ()  # it goes on without these if the preset has a sanitizer
     # The argument whose values name these labs, or "module:function" for a function of the workspace and the command
     # line. The default is all labs.

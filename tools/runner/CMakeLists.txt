@@ -17,8 +17,8 @@ target_include_directories(campaign PUBLIC ..)
 target_compile_definitions(campaign PRIVATE RAFTLAB_SOURCE_DIR="${PROJECT_SOURCE_DIR}"
                            RAFTLAB_BINARY_DIR="${PROJECT_BINARY_DIR}" RAFTLAB_VERSION="${PROJECT_VERSION}")
 # The library solution builds a student's files. Each lab's build runs it as a program (cmake/solution.cmake).
-raftlab_library(solution SOURCES ${solution} DEPS campaign)
-raftlab_embed(solution solution/released_skeletons.txt)
+raftlab_library(solution INTO campaign SOURCES ${solution})
+raftlab_embed(campaign solution/released_skeletons.txt)
 raftlab_program(raftlab_solution solution/main.cc solution)
 raftlab_library(runner SOURCES ${commands} DEPS solution PkgConfig::SECCOMP)
 # Each version of g++ needs its own gcov.
@@ -33,7 +33,7 @@ set(raftlab_unwatched_options ${options} PARENT_SCOPE)
 list(APPEND options ${raftlab_race_options})
 set(raftlab_students_options ${options} PARENT_SCOPE)
 list(JOIN options " " options)
-target_compile_definitions(solution PRIVATE RAFTLAB_CXX_COMPILER="${CMAKE_CXX_COMPILER}"
+target_compile_definitions(campaign PRIVATE RAFTLAB_CXX_COMPILER="${CMAKE_CXX_COMPILER}"
                                             RAFTLAB_COMPILER_OPTIONS="${options}")
 target_compile_definitions(runner PRIVATE RAFTLAB_CXX_COMPILER="${CMAKE_CXX_COMPILER}")
 # The tool waits for others most of the time: its own speed is worth less than that of its compilation.

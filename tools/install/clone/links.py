@@ -48,7 +48,7 @@ def _forget_deleted_files(programs: Path) -> None:
 
 
 def _install_library(build: Path, prefix: Path, programs: Path) -> None:
-    command = ["cmake", "--install", str(build), "--prefix", str(prefix), "--component", "raftlab_library"]
+    command = ["cmake", "--install", str(build), "--prefix", str(prefix), "--component", "raftlab_for_folders"]
     if subprocess.run(command, stdout=subprocess.DEVNULL, check=False).returncode != 0:
         raise Fault(f"cannot install the library into {prefix}; see the message above.")
     # A clone builds no ready objects, so a folder compiles the given files itself.

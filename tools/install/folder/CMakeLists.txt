@@ -149,6 +149,7 @@ endforeach()
 # ---- The labs. ----
 
 set(solution_builder "${programs}/runner/raftlab_solution")
+set(solution_host node_host)
 set(solution_framework "${PROJECT_SOURCE_DIR}")
 set(solution_work "${folder}")
 set(solution_our_folders "${share}" "${programs}")

@@ -139,6 +139,9 @@ def _supply_from_clone(workspace: Workspace, targets: Sequence[str], program: st
     needed = [program] if program else []
     if targets:
         needed += [f"{lab.folder}_for_folder" for lab in workspace.labs]
+        has_own_tests = any(workspace.own_tests.sources(lab) for lab in workspace.labs)
+        if has_own_tests or (workspace.root / "course/tests").exists():  # these tests may use any library
+            needed.append("raftlab_archives")
         needed += [target for target in ("node_host", "raftlab_variables") if target in targets]
         needed += [f"{lab.folder}_play_archive" for lab in workspace.labs
                    if scenarios.target(lab.folder) in targets or scenarios.has_graded(workspace, lab.folder)]

@@ -103,7 +103,7 @@ install(FILES ${PROJECT_BINARY_DIR}/grading/precompiled.h.gch DESTINATION ${prog
 
 # ---- The labs. ----
 
-install_archive(local_host_archive $<TARGET_OBJECTS:local_host> ${raftlab_explain})
+install_archive(local_host_archive $<TARGET_OBJECTS:local_host>)
 install_archive(remote_host_archive $<TARGET_OBJECTS:remote_host>)
 install_archive(sim_isolation)
 install_archive(test_oracles)
@@ -113,7 +113,7 @@ foreach(lab ${raftlab_labs})
   install_archive(${lab}_public_tests "$<FILTER:$<TARGET_OBJECTS:${lab}_test_objects>,EXCLUDE,_hidden_test[.]cc[.]o$>")
   get_target_property(type ${lab}_test_support TYPE)
   # All that a folder of this lab needs from a clone (../clone/links.py).
-  add_custom_target(${lab}_for_folder DEPENDS raftlab_archives local_host_archive remote_host_archive sim_isolation ${lab}_public_tests
+  add_custom_target(${lab}_for_folder DEPENDS test_cluster local_host_archive remote_host_archive sim_isolation ${lab}_public_tests
                     raftlab_solution node_host)
   if(type STREQUAL STATIC_LIBRARY)
     install_archive(${lab}_test_support)
@@ -124,9 +124,9 @@ foreach(lab ${raftlab_labs})
   install_staff_archive(${lab}_reference ${PROJECT_BINARY_DIR}/${lab}/joined.o)
   add_dependencies(${lab}_reference ${lab}_server)
   # All that the link of a course's tests needs from a checkout (handout/course/linking.py).
-  add_custom_target(${lab}_for_course DEPENDS ${lab}_for_folder ${lab}_hidden_tests ${lab}_reference)
+  add_custom_target(${lab}_for_course DEPENDS raftlab_archives ${lab}_for_folder ${lab}_hidden_tests ${lab}_reference)
   if(lab STREQUAL raft)  # its reports name the first wrong write
-    add_dependencies(raft_for_folder raftlab_variables)
+    add_dependencies(raft_for_course raftlab_variables)
   endif()
   if(TARGET ${lab}_play)
     install_archive(${lab}_play_archive $<TARGET_OBJECTS:test_play> $<TARGET_OBJECTS:${lab}_play>)

@@ -168,9 +168,8 @@ class HomeBuild {
       settings.ready.merge(Fields::Read(lab.PathOf(kRequest)).Pairs("ready"));
       settings.alone.merge(LikelyEdits(folder));
     }
-    if (!request_.One("each_alone").empty()) {
-      for (const auto& [path, text] : input_.texts) settings.alone.insert(path);
-    }
+    const bool is_first_build = !std::filesystem::exists(home_.PathOf(kLastPlan));
+    if (is_first_build && !request_.One("rarely_edited").empty()) settings.alone.clear();
     return settings;
   }
 

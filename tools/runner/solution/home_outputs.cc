@@ -78,7 +78,8 @@ absl::Status WriteOutputs(const HomeLab& home, const Fields& request, const Loca
   std::string list;
   absl::Status status;
   for (const CompiledObject* object : linked) {
-    absl::StrAppend(&list, object->first_source(), "\t", object->stem, ".o\n");
+    for (const auto& [source, borrowed] : object->part)
+      absl::StrAppend(&list, source, "\t", object->stem, ".o\n");
     if (object->first_source() == home.lab + "/program.cc") {
       const absl::StatusOr<std::string> bytes = ReadTextFile(object->stem + ".o");
       status.Update(bytes.ok() ? WriteIfChanged(home.PathOf("program.o"), *bytes) : bytes.status());

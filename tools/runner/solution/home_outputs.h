@@ -7,7 +7,7 @@
 //   archived.txt        lists the other objects, and those that only an own test may need, for the target LAB
 //   solution_version.cc changes with these objects, so that CMake makes the target LAB again
 //   assertions.h        gives an own test the solution's setting of NDEBUG
-//   server_objects.txt  for ./lab mutants: a line for each linked object, with its source and a tab before it
+//   server_objects.txt  for ./lab mutants: a line for each linked source, with a tab and its object
 //
 // Internal: this header may change in any release.
 
