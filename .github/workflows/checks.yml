@@ -44,15 +44,22 @@ jobs:
         with:
           persist-credentials: false
       # A cache entry is immutable. So each commit saves its own, and starts from the newest one.
-      - uses: actions/cache@v5
+      - uses: actions/cache/restore@v5
         with:
           path: ${{ env.CCACHE_DIR }}
           key: objects-${{ matrix.long }}-${{ github.sha }}
-          restore-keys: objects-${{ matrix.long }}-
+          restore-keys: |
+            objects-${{ matrix.long }}-
+            objects-
       - if: ${{ !matrix.long }}
         run: .ci/run
       - if: ${{ matrix.long }}
         run: ./lab selftest --long
+      - if: ${{ always() }}
+        uses: actions/cache/save@v5
+        with:
+          path: ${{ env.CCACHE_DIR }}
+          key: objects-${{ matrix.long }}-${{ github.sha }}
       - if: ${{ always() && matrix.long }}
         uses: actions/upload-artifact@v6
         with:

@@ -150,6 +150,7 @@ class Builder {
     objects->push_back(kept);
     if (fs::last_write_time(kept, ignored) > fs::last_write_time(joined, ignored))
       return absl::OkStatus();
+    fs::create_directories(kept.parent_path(), ignored);
     std::vector<std::string> compiled;
     absl::Status status = CompileOne(source, &compiled);
     if (status.ok() && result_.problem.empty()) fs::rename(compiled.front(), kept, ignored);

@@ -30,7 +30,7 @@ add_compile_options(${options} -Wall -Wextra -Wno-missing-field-initializers -DL
                     "-ffile-prefix-map=${tree}/=" "-fdebug-prefix-map=${PROJECT_BINARY_DIR}="
                     $<$<CXX_COMPILER_ID:GNU>:--param=ggc-min-heapsize=1000000>)
 add_compile_options("SHELL:-include cmake/precompiled.h")  # as in the tree, so a test may rely on the common headers
-add_link_options(${raftlab_fast_linker} $<$<CXX_COMPILER_ID:GNU>:-fno-use-linker-plugin>)
+add_link_options(${raftlab_fast_linker} $<$<CXX_COMPILER_ID:GNU>:-fno-use-linker-plugin> -Wl,-u,raftlab_has_explain)
 link_libraries(Boost::headers nlohmann_json::nlohmann_json)
 set(others GTest::gtest ${raftlab_server_libraries} Boost::fiber Boost::context ${CMAKE_DL_LIBS})
 

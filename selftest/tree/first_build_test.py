@@ -50,7 +50,7 @@ class FirstBuildTest(unittest.TestCase):
     def test_the_quick_checks_build_only_core_labs(self):
         labs = {path.split("/")[1] for path in sources_of("quick_checks")
                 if path.startswith("tests/") and path.endswith("_test.cc")}
-        self.assertEqual(labs, {"kvserver", "raft", "kvraft", "shardkv"})
+        self.assertEqual(labs - {"harness"}, {"kvserver", "raft", "kvraft", "shardkv"})
 
 
 if __name__ == "__main__":

@@ -237,18 +237,18 @@ builds() {
   lab "${@:2}"
   [[ $(xargs <"$work/built") == "$1" ]] || fail "./lab ${*:2} did not build $1"
 }
-builds 'raftlab raft_tests raft_judge raft_server node_host' test 2a --seeds 3
-builds 'raftlab raft_tests' --preset asan test 2A
+builds 'raftlab raft_tests raft_judge raft_server node_host raftlab_variables' test 2a --seeds 3
+builds 'raftlab raft_tests raftlab_variables' --preset asan test 2A
 echo '{"configurePresets": [{"name": "mine", "inherits": ["asan"]}]}' >"$root/CMakeUserPresets.json"
-builds 'raftlab raft_tests' --preset mine test 2A  # its sanitizer counts, and not its name
+builds 'raftlab raft_tests raftlab_variables' --preset mine test 2A  # its sanitizer counts, and not its name
 builds 'raftlab kvraft_tests' list 3
-both_labs='raftlab raft_tests kvraft_tests raft_judge kvraft_judge raft_server kvraft_server node_host'
+both_labs='raftlab raft_tests kvraft_tests raft_judge kvraft_judge raft_server kvraft_server node_host raftlab_variables'
 builds "$both_labs" test 2A --seed 1 3B
 builds "$both_labs" test 2A backup
 builds "$both_labs" test --seeds 2
 builds "$both_labs" test --json after2A.json
-builds 'raftlab raft_tests raft_judge raft_server node_host' test --json 3B 2A
-builds 'raftlab raft_tests' replay --seed 3 Raft2B.Backup
+builds 'raftlab raft_tests raft_judge raft_server node_host raftlab_variables' test --json 3B 2A
+builds 'raftlab raft_tests raftlab_variables' replay --seed 3 Raft2B.Backup
 builds 'raftlab kvraft_tests kvraft_judge kvraft_server node_host' build --isolated 3
 builds 'raftlab raft_tests' explain Raft2B.Backup --seed 3
 builds 'raftlab_reference raft_tests kvraft_tests' grade --reference
@@ -267,7 +267,7 @@ expect 0 $? '2A  Leader election' 'not tested'
 builds raftlab replay
 echo '{"failed": ["Kv3A.Basic"], "reported": {"test": "Raft2B.Backup", "strategy": "mix"}, "stages": []}' >"$root/.raftlab/last.json"
 builds 'raftlab kvraft_tests kvraft_judge kvraft_server node_host' test --failed
-builds 'raftlab raft_tests' replay
+builds 'raftlab raft_tests raftlab_variables' replay
 builds 'raftlab raft_tests raftlab_variables' replay --state 3.2
 builds 'raftlab kvraft_tests raftlab_variables' replay --state Kv3A.Basic --seed 1
 

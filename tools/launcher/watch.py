@@ -85,7 +85,8 @@ class Watch:
 def watch(call: Call) -> int:
     workspace = call.workspace
     if workspace.supply is not None:  # a save must not interrupt the first build of the framework
-        workspace.supply(workspace, ["node_host", *(f"{lab}_tests" for lab in call.labs)], "raftlab")
+        plugins = ["raftlab_variables"] if "raft" in call.labs else []
+        workspace.supply(workspace, ["node_host", *plugins, *(f"{lab}_tests" for lab in call.labs)], "raftlab")
     for number in (signal.SIGTERM, signal.SIGHUP):
         signal.signal(number, signal.default_int_handler)
     watcher = Watch(workspace)

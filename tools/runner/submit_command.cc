@@ -80,6 +80,9 @@ class FreshCopy {
   FreshCopy(ScratchFolder folder, PlanInput input, const Site& site)
       : folder_(std::move(folder)), tree_(folder_.path()), input_(std::move(input)), site_(site) {
     input_.node_host = site.NodeHostPath();
+    // A tree that has run no isolated server has only the host's stand-in (tests/CMakeLists.txt).
+    if (!std::filesystem::exists(input_.node_host))
+      input_.node_host = site.build + "/tests/server_symbols";
   }
 
   absl::Status Fill(const Paths& given) {
