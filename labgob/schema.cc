@@ -170,7 +170,7 @@ bool Schema::Parser::ParseEnum(int& type) {
   uint8_t integer = 0;
   if (!in.Byte(integer)) return false;
   if (!IsInteger(static_cast<Kind>(integer))) {
-    return in.Fail("the description of the type holds an enum that is no integer");
+    return in.Fail("the description of the type holds an enum that is not an integer");
   }
   type = static_cast<int>(schema.nodes_.size());
   schema.nodes_.push_back({.kind = static_cast<Kind>(integer), .values = std::move(values)});

@@ -406,10 +406,10 @@ std::optional<std::string> Network::Ask(NodeId node, const std::string& method, 
     if (question.queue.WaitUntil(end, sim::WaitKind::kCall, {__FILE__, __LINE__})) continue;
     const Nanos busy = std::min(sim::BusyTimeOf(node) - busy_before, kMostExcused);
     if (busy == std::exchange(excused, busy)) break;
-    world_.Warn(
-        node,
-        "hundreds of fibers are ready again and again, and each turn or lock costs 1 us. So "
-        "this server answers late. Does one WakeAll() wake all waiting handlers?");
+    world_.Warn(node,
+                "this server answers late because hundreds of fibers keep becoming runnable, and "
+                "each turn or lock costs 1 "
+                "us. Does one WakeAll() wake all waiting handlers?");
   }
   questions_.erase(id);
   return std::move(question.answer);

@@ -68,7 +68,7 @@ Report ReportIllegal(const M& model, const History<M>& history, const std::strin
 inline Report ReportMalformed(size_t index) {
   return {.verdict = Verdict::kUnknown,
           .explanation = absl::StrCat("operation ", index,
-                                      " returns before it is called, so this is no history")};
+                                      " returns before it is called, so the history is invalid")};
 }
 
 // Searches the parts in turns. Each turn is about as long as all earlier turns together.

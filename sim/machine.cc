@@ -363,10 +363,10 @@ void Machine::Suspend(WaitKind kind, Place place, const Mutex* mutex) {
 
 void Machine::MakeReady(Fiber* fiber) {
   if (fiber->machine != this) {
-    Fail(run_rules::kInterface,
-         absl::StrFormat("n%d woke the fiber \"%s\" of n%d: servers share no memory; they "
-                         "may meet only in remote calls (is there a global or static variable?)",
-                         id_, fiber->name, fiber->machine->id()));
+    Fail(run_rules::kInterface, absl::StrFormat("n%d woke the fiber \"%s\" of n%d: servers share "
+                                                "no memory; they may communicate only through "
+                                                "RPCs (is there a global or static variable?)",
+                                                id_, fiber->name, fiber->machine->id()));
   }
   variables::NoteWake(*fiber);
   ++fiber->epoch;

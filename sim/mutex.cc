@@ -121,8 +121,9 @@ void Mutex::CheckNoCircle(const Fiber* self, Place place) const {
         self->machine->id(), self->name, place.ToString(), held_at_.ToString());
   } else {
     failure.message = absl::StrFormat(
-        "deadlock on n%d: \"%s\" locks at %s a mutex that \"%s\" has held since %s, which "
-        "waits in its turn for one that \"%s\" has held since %s; lock the two in the same order "
+        "deadlock on n%d: \"%s\" locks at %s a mutex that \"%s\" has held since %s, which in turn "
+        "waits "
+        "for one that \"%s\" has held since %s; lock the two in the same order "
         "everywhere",
         self->machine->id(), self->name, place.ToString(), holder_->name, held_at_.ToString(),
         self->name, mutex->held_at_.ToString());

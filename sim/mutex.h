@@ -88,7 +88,7 @@ class ABSL_LOCKABLE Mutex {
 // Holds a mutex until the end of a block.
 class ABSL_SCOPED_LOCKABLE MutexLock {
  public:
-  [[nodiscard("a lock without a name ends at once; write `sim::MutexLock lock(&mutex);`")]]  //
+  [[nodiscard("an unnamed lock is released immediately; write `sim::MutexLock lock(&mutex);`")]]  //
   explicit MutexLock(Mutex* mutex, const char* file = __builtin_FILE(), int line = __builtin_LINE())
       ABSL_EXCLUSIVE_LOCK_FUNCTION(mutex)
       : mutex_(mutex) {

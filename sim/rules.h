@@ -27,7 +27,7 @@ inline constexpr Rule kRealTime{"run.real-time", kHang, "all", "Raftlab",
     {40, 30, 25}, {},
     "A loop that repeats a call without a pause, or a state that grows without end."};
 inline constexpr Rule kNoDeadlock{"run.no-deadlock", kDeadlock, "all", "Raftlab",
-    "Fibers do not wait for each other in a circle, and none locks a mutex that it holds.", {}, {},
+    "Fibers do not wait for each other in a cycle, and none locks a mutex that it holds.", {}, {},
     "The places at which the listed fibers lock and wait."};
 inline constexpr Conduct kNoRace{"run.no-race", kContract, "all", "the C++ standard",
     "Fibers do not use the same memory without a lock if one of them writes. A race is only a "

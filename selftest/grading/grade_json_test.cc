@@ -82,15 +82,17 @@ TEST(GradeJsonTest, OtherFilesAreRejected) {
   EXPECT_EQ(WhyNot(std::string(1'000'000, '[')), "is not a grade: it is nested too deeply");
   EXPECT_EQ(change("\"seeds\"", "\"seads\""), "is not a grade: results.seeds is missing");
   EXPECT_EQ(change("\"seed\": 2", "\"seed\": -2"),
-            "is not a grade: results.tests[1].runs[0].seed is no whole number that fits");
-  EXPECT_EQ(change("\"servers\": 3", "\"servers\": 3000000000"),
-            "is not a grade: results.tests[1].runs[0].servers is no whole number that fits");
+            "is not a grade: results.tests[1].runs[0].seed is not an integer in the allowed range");
+  EXPECT_EQ(
+      change("\"servers\": 3", "\"servers\": 3000000000"),
+      "is not a grade: results.tests[1].runs[0].servers is not an integer in the allowed range");
   EXPECT_EQ(change("\"liveness\"", "\"lively\""),
             "is not a grade: results.tests[1].runs[0].verdict is none of the known words");
-  EXPECT_EQ(change("\"g++ 12.2.0\"", "[]"), "is not a grade: compiler is no text");
+  EXPECT_EQ(change("\"g++ 12.2.0\"", "[]"), "is not a grade: compiler is not a string");
   EXPECT_EQ(change("\"ok\": true", "\"ok\": 1"),
             "is not a grade: build.ok is neither true nor false");
-  EXPECT_EQ(change("\"findings\": []", "\"findings\": 1"), "is not a grade: findings is no list");
+  EXPECT_EQ(change("\"findings\": []", "\"findings\": 1"),
+            "is not a grade: findings is not a list");
   EXPECT_EQ(WhyNot(std::string(good).insert(1, "\"a new key\": {},")),
             "is not a grade: a new key is unknown");
   EXPECT_THAT(std::string(ClassFromJson(good).status().message()),

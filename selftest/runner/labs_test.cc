@@ -67,7 +67,7 @@ TEST_F(LabsTest, AMistakeIsNamedWithItsPlace) {
   EXPECT_EQ(Complaint("\"lab\": \"7\"", "\"lab\": \"7\", \"label\": 7"),
             "letters/lab.json: label is unknown.");
   EXPECT_EQ(Complaint("\"title\": \"One\"", "\"title\": 1"),
-            "letters/lab.json: stages[0].title is no text.");
+            "letters/lab.json: stages[0].title is not a string.");
   EXPECT_EQ(Complaint("\"share\": 3", "\"share\": 0"),
             "letters/lab.json: the share of the stage 7B is not positive.");
   EXPECT_EQ(Complaint("a.cc", "c.cc"), "letters/lab.json: there is no file c.cc.");

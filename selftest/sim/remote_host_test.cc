@@ -241,9 +241,9 @@ TEST_F(RemoteNodes, SignalsAreBlockedButForTheRefusalOfCalls) {
 }
 
 TEST_F(RemoteNodes, ForgedFramesEndTheRun) {
-  const std::string forged = "does not keep to the judge's protocol";
+  const std::string forged = "violates the judge's protocol";
   ExpectEnd("garbage", Verdict::kContract, forged);
-  ExpectEnd("unknown kind", Verdict::kContract, "a frame of another kind was due");
+  ExpectEnd("unknown kind", Verdict::kContract, "a frame of another kind was expected");
   ExpectEnd("giant length", Verdict::kContract, "a frame of 4294967295 bytes is larger than");
   ExpectEnd("two frames", Verdict::kContract, "more than one frame");
   ExpectEnd("forged past", Verdict::kContract, "clock is before its beginning");

@@ -278,7 +278,7 @@ std::optional<Failure> RemoteHost::Receive(NodeId node, FrameKind kind) {
   }
   frame_ = std::string_view(in_).substr(kFrameHeaderBytes, header.bytes);
   if (header.kind == FrameKind::kFailed) return WhatNodeSays(node);
-  if (header.kind != kind) return Forgery(node, "a frame of another kind was due");
+  if (header.kind != kind) return Forgery(node, "a frame of another kind was expected");
   return std::nullopt;
 }
 
@@ -376,10 +376,9 @@ Failure RemoteHost::Killed(NodeId node) const {
 Failure RemoteHost::Forgery(NodeId node, const std::string& why) {
   return FailureOf(
       run_rules::kInterface,
-      absl::StrFormat(
-          "n%d's process does not keep to the judge's protocol: %s. Only the given framework "
-          "may write to its descriptor %d",
-          node, why, kFramesOut));
+      absl::StrFormat("n%d's process violates the judge's protocol: %s. Only the given framework "
+                      "may write to its descriptor %d",
+                      node, why, kFramesOut));
 }
 
 // The node is off first, so that the report does not ask it anything.

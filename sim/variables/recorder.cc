@@ -158,7 +158,7 @@ class SnapshotRecorder final : public Recorder {
       return "Variables need debug information, and this program has none. Compile it with -g, as "
              "./lab --preset debug does.\n";
     }
-    return "This run has no variables: no server has come to its call of sim::ShowVariables, which "
+    return "This run has no variables: no server has reached its call of sim::ShowVariables, which "
            "follows its constructor, or its object has no fields.\n";
   }
 

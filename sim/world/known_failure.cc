@@ -30,7 +30,7 @@ Failure KnownFailure::InPlaceOf(const Failure& last) {
 Failure WithoutDiagnosis(Failure failure, const Failure& of_search) {
   failure.diagnosis = {
       .seen = {"The failure is certain, but the search for its cause has not finished.",
-               "For the staff, this has stopped the search: " + of_search.message}};
+               "For the staff, the search was stopped by: " + of_search.message}};
   return failure;
 }
 

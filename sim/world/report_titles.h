@@ -12,7 +12,7 @@ namespace sim {
 
 inline constexpr char kCausesTitle[] = "this came before the failure, and may be its cause";
 inline constexpr char kGraveMisuseTitle[] =
-    "fix this first, because it may be the cause of all below";
+    "fix this first, because it may be the cause of everything below";
 inline constexpr char kMisuseTitle[] = "this may be the cause";
 inline constexpr char kEvidenceTitle[] = "what the judge saw";
 inline constexpr char kBacktraceTitle[] = "where it happened";

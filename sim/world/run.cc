@@ -263,7 +263,7 @@ ChildRun ChildRun::Start(const RunOptions& options, const RunBody& body) {
   run.result_fd_ = memfd_create("raftlab-result", MFD_CLOEXEC);
   run.output_fd_ = options.print_lines ? -1 : memfd_create("raftlab-output", MFD_CLOEXEC);
   // Without its result, the run would look like a server that has exited.
-  SIM_CHECK(run.result_fd_ >= 0, "this machine gives no file for a run's result (memfd_create)");
+  SIM_CHECK(run.result_fd_ >= 0, "cannot create a file for a run's result (memfd_create)");
   run.started_micros_ = RealMicros();
   std::fflush(stdout);
   run.pid_ = fork();

@@ -63,7 +63,7 @@ inline const Situation kCrashInStep{
     "fault.crash-in-step", "",
     "A machine crashes right after a message or a save, in the middle of its work.", "",
     Situation::kFeature};
-inline const Situation kPause{"fault.pause", "", "A machine stands still for a while.", "",
+inline const Situation kPause{"fault.pause", "", "A machine is paused for a while.", "",
                               Situation::kFeature};
 inline const Situation kCutLink{"fault.cut-link", "", "A message meets a cut link.", "",
                                 Situation::kFeature};

@@ -108,7 +108,7 @@ void World::TakeEvent() {
   SetWorldTime(now_);
   if (now_ > options_.limit) FailForLength();
   if (now_ > options_.variation.limit || trace_.events() > options_.variation.most_events) {
-    Fail(Verdict::kSkip, "the run is longer than it may be");
+    Fail(Verdict::kSkip, "the run exceeds its maximum length");
   }
   if (event.node == kAction) {
     const std::function<void()> action = std::exchange(actions_[event.action], nullptr);

@@ -112,7 +112,7 @@ void BasicCluster::ConnectClient(sim::NodeId client, const std::vector<int>& ser
   const bool is_server = client >= first_node_ && client < NodeOf(size());
   SIM_REQUIRE(client >= 0 && client < world_.node_count() && !is_server,
               absl::StrCat("the test has called ConnectClient for n", client,
-                           ", which is no client's machine"));
+                           ", which is not a client's machine"));
   const auto own = own_clients_.find(client);
   if (own != own_clients_.end()) own->second = servers;
   for (int server = 0; server < size(); ++server) {

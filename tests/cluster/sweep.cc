@@ -129,7 +129,7 @@ bool Sweep::PlayRequest(const std::vector<Scenario>& scenarios) {
   for (size_t i = 1; i < parts.size(); ++i) {
     const std::optional<Deviation> read = Deviation::Read(parts[i]);
     if (!read.has_value()) {
-      Skip(absl::StrCat("\"", parts[i], "\" is no deviation"));
+      Skip(absl::StrCat("\"", parts[i], "\" is not a deviation"));
     }
     deviations.push_back(*read);
   }

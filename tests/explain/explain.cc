@@ -264,7 +264,7 @@ class Explainer {
 
   void TellWhatIsLeft() const {
     std::cout << absl::StrFormat(
-        "The same rule breaks in a shorter run: seed %d, %d events in place of %d", best_.seed,
+        "The same rule is violated in a shorter run: seed %d, %d events in place of %d", best_.seed,
         failed_.events, first_failed_.events);
     const size_t left_out = best_.variation.left_out.size();
     if (left_out > 0) {

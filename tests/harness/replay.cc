@@ -87,7 +87,7 @@ Complaint ReadNumbers(const std::string& value, const char* what, std::set<int>*
   for (const std::string& word : std::vector<std::string>(absl::StrSplit(value, ','))) {
     int number = 0;
     if (!absl::SimpleAtoi(word, &number) || number < 0) {
-      return absl::StrCat(what, " is a number from 0 on, not \"", word, "\"");
+      return absl::StrCat(what, " must be a non-negative number, not \"", word, "\"");
     }
     numbers->insert(number);
   }
@@ -120,7 +120,7 @@ Complaint ReadFlag(const std::string& flag, const std::string& value, Request* r
       return absl::StrCat("there is no test \"", value, "\"; --list shows all");
   } else if (flag == "--seed") {
     if (!absl::SimpleAtoi(value, &request->options.seed)) {
-      return absl::StrCat("a seed is a whole number from 0 on, not \"", value, "\"");
+      return absl::StrCat("a seed must be a non-negative integer, not \"", value, "\"");
     }
   } else if (flag == "--strategy") {
     const auto strategy = sim::StrategyFromName(value);
@@ -149,7 +149,7 @@ Complaint ReadFlag(const std::string& flag, const std::string& value, Request* r
     return ReadStateTime(value, &request->state_at);
   } else if (flag == "--expect-hash") {
     if (!absl::SimpleHexAtoi(value, &request->expected_hash.emplace()))
-      return absl::StrCat("a hash has hexadecimal digits, unlike \"", value, "\"");
+      return absl::StrCat("a hash must be hexadecimal, not \"", value, "\"");
   } else if (flag == "--tape") {
     std::ifstream file(value);
     if (!file) return absl::StrCat("the tape ", value, " cannot be read");

@@ -260,7 +260,7 @@ std::string ShortReport(const LabTest& test, const sim::RunOptions& options,
   replay.variation.stop_at = StopOfReplay(test, options, result);
   result.diagnosis = {};
   result.detail.emplace_back(
-      "Earlier runs have broken the same rule. The replay gives the whole report of this one.");
+      "Earlier runs violated the same rule. Replay this run for its full report.");
   return sim::FormatReport(result, test.about.name, options, ReplayCommand(test, replay));
 }
 
@@ -361,7 +361,7 @@ int Main(int argc, char** argv) {
   if (has("--list") || has("--worker") || has("--replay") || has("--explain")) AddPlainTests();
   if (has("--list")) return ListTests();
   if (has("--list-situations")) return ListSituations();
-  WatchRealFiles("the one of your lab, such as raft::Persister");  // a host may name another disk
+  WatchRealFiles("your lab's, such as raft::Persister");  // a host may name another disk
   if (const std::string complaint = PrepareHosts(&arguments); !complaint.empty()) {
     std::cerr << complaint << "\n";
     return 3;

@@ -213,7 +213,8 @@ void StartJob(const std::string& line, const Reported& reported,
   const absl::StatusOr<Job> job =
       json.ok() ? labgob::FromJson<Job>(*std::move(json)) : absl::StatusOr<Job>(json.status());
   if (!job.ok()) {
-    AnswerUnknown(-1, absl::StrCat("a line is no job, since ", job.status().message(), ": ", line));
+    AnswerUnknown(
+        -1, absl::StrCat("a line is not a job, because ", job.status().message(), ": ", line));
     return;
   }
   StartedJob started = {.job = *job, .test = FindTest(job->test), .reported = &reported};

@@ -74,7 +74,7 @@ inline constexpr Conduct kSnapshotSize{"kv.snapshot-size", kBudget, "3B", "this 
     "The state that the service gives to Raft::Snapshot(), and the data that each command adds to "
     "it."};
 inline constexpr MainTask kDropsHistory{"kv.snapshot-size.history", kBudget, "3B", "Raft paper, 7",
-    "A snapshot holds the state, and is no copy of the log: it does not keep all overwritten "
+    "A snapshot holds the state, not a copy of the log: it does not keep all overwritten "
     "values.", {}, {},
     "The state that the service gives to Raft::Snapshot(): the current values and the data to "
     "detect duplicates, but no list of commands."};

@@ -21,7 +21,7 @@ inline const Situation kPutReplaces{"kv.put-replaces", "3A",
 inline const Situation kEmptyValue{"kv.empty-value", "3A",
     "A client writes the empty text.", "Kv3A.AnyValues Kv3B.AnyValues", Situation::kFeature};
 inline const Situation kEqualWrites{"kv.equal-writes", "3A",
-    "A client makes the same write twice in a row, and the second one is no retry.",
+    "A client makes the same write twice in a row, and the second one is not a retry.",
     "Kv3A.AnyValues"};
 inline const Situation kAnyBytes{"kv.any-bytes", "3A",
     "A key or a value has a zero byte.", "Kv3A.AnyValues Kv3B.AnyValues"};

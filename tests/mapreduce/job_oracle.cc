@@ -73,9 +73,9 @@ Task CheckMap(const JobState& job, sim::NodeId node, const mapreduce::Request& r
     return {Task::kMap, *map};
   }
   Break(mapreduce_rules::kMapInput,
-        absl::StrFormat("n%d calls Map(%s, %s), but %s", node, InQuotes(request.name),
-                        InQuotes(request.text),
-                        map.has_value() ? "this file has other contents" : "that is no input file"),
+        absl::StrFormat(
+            "n%d calls Map(%s, %s), but %s", node, InQuotes(request.name), InQuotes(request.text),
+            map.has_value() ? "this file has other contents" : "that is not an input file"),
         {.step = "the worker's map task: it must read the input file, and pass on its name and all "
                  "its bytes. Then its reading of a file, and the input that the coordinator puts "
                  "into a task"});

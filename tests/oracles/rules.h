@@ -372,7 +372,7 @@ inline constexpr Rule kSteadyLeader{"raft.steady-leader", kLiveness, "2E", "diss
 inline constexpr Rule kStepDown{"raft.step-down", kLiveness, "2E", "dissertation, 6.2",
     "A leader steps down within {0} if no majority answers it.", {absl::Seconds(5)}, {},
     "The leader's check that a majority still answers it, and the loop that makes this check. Then "
-    "the place that notes an answer: a call without a reply is no answer."};
+    "the place that notes an answer: a call without a reply does not count as an answer."};
 inline constexpr Rule kNoLonelyTerm{"raft.no-lonely-term", kLiveness, "2E", "dissertation, 9.6",
     "A server that reaches no majority begins no term.", {}, {},
     "The election timer, which must start a round of PreVote first. Then the count of the replies "
@@ -443,8 +443,8 @@ inline constexpr MainTask kBeginsChanges{
     "Leaders change the members: ChangeMembers() does not refuse every change.", {}, {},
     "ChangeMembers(): its conditions for a change, and the entry that it appends."};
 inline constexpr Rule kSenselessChange{"raft.senseless-change", kContract, "2F", "raft/raft.h",
-    "ChangeMembers() returns index 0 if it is asked to add a member, to promote a server that is "
-    "no learner, or to remove a server that is no member.", {}, {},
+    "ChangeMembers() returns index 0 if it is asked to add a member, to promote a server that is not a "
+    "learner, or to remove a server that is not a member.", {}, {},
     "The code that builds the new members in ChangeMembers(): its checks of the server's present role."};
 inline constexpr Rule kOnlyTheChange{"raft.only-the-change", kContract, "2F", "this lab",
     "A change does only what was asked. A removed voter does not become a learner, and each other "
@@ -452,7 +452,7 @@ inline constexpr Rule kOnlyTheChange{"raft.only-the-change", kContract, "2F", "t
     "The code that builds the new members in ChangeMembers() or ReplaceVoters(), and at the end of a "
     "joint phase. Then the search for the latest members, from which they begin."};
 inline constexpr Rule kSuccessorVotes{"raft.successor-votes", kContract, "2F", "this lab",
-    "TransferLeadership() returns false if the successor is no voter.", {}, {},
+    "TransferLeadership() returns false if the successor is not a voter.", {}, {},
     "TransferLeadership(): its check that the successor is a voter."};
 inline constexpr Rule kLearnerFirst{"raft.learner-first", kLiveness, "2F", "dissertation, 4.2.1",
     "A learner becomes a voter only if it has all committed entries, and has answered in the last {0}.",
@@ -470,7 +470,7 @@ inline constexpr Rule kJointPhase{"raft.joint-phase", kSafety, "2G", "Raft paper
     "The count of a majority in a joint phase, and the step that ends this phase: its condition "
     "and its members. Then the joint members that ReplaceVoters() makes."};
 inline constexpr Rule kSenselessVoters{"raft.senseless-voters", kContract, "2G", "raft/raft.h",
-    "ReplaceVoters() returns index 0 for an empty set, and for a set with a server that is no "
+    "ReplaceVoters() returns index 0 for an empty set, and for a set with a server that is not a "
     "member.", {}, {},
     "The code that builds the joint members in ReplaceVoters(): its checks of the new voters."};
 inline constexpr Rule kJointPhaseEnds{"raft.joint-phase-ends", kLiveness, "2G", "dissertation, 4.3",

@@ -169,7 +169,7 @@ inline const Situation kChangeTakenBack{"raft.change-taken-back", "2F",
     "A conflict removes a change of the members from a log.",
     "Raft2F.TakenBack Raft2F.ChangeOfAnOldSet"};
 inline const Situation kLeaderIsNoVoter{"raft.leader-is-no-voter", "2F",
-    "A leader is no voter of the latest members in its log.",
+    "A leader is not a voter among the latest members in its log.",
     "Raft2F.StillNeeded Raft2F.LeaderRemovesItself"};
 inline const Situation kStrangersVote{"raft.strangers-vote", "2F",
     "A request for a vote arrives, and the receiver's log does not call both servers voters.",

@@ -113,7 +113,7 @@ absl::Status Crash(Driver& driver, const Arguments& step) {
 void ExplainEmptyDisks(Driver& driver) {
   constexpr char kNote[] =
       "A server has restarted while no server had saved anything.\n"
-      "Before stage 2C or PB, that is no mistake of yours: use `cut` or `pause`.";
+      "Before stage 2C or PB, that is not your mistake: use `cut` or `pause`.";
   sim::World& world = driver.cluster().world();
   const bool has_saves = std::ranges::any_of(driver.roster().servers, [&world](NodeId server) {
     return !world.disk(server).state.empty();

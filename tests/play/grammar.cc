@@ -116,7 +116,7 @@ class StepParser {
 
   void Require(const std::string& keyword) {
     if (!Skip(keyword))
-      Complain(absl::StrCat("`", Take(), "` stands in the place of `", keyword, "`"));
+      Complain(absl::StrCat("`", Take(), "` was found instead of `", keyword, "`"));
   }
 
   template <class Value>
@@ -226,7 +226,7 @@ class StepParser {
     if (kind == "COMMAND" && value.empty()) Complain("a command cannot be empty");
     const bool is_word = !value.empty() && std::ranges::all_of(value, absl::ascii_isalnum);
     if (kind == "WORD" && !is_word)
-      Complain("`" + value + "` is no word of ASCII letters and digits");
+      Complain("`" + value + "` must consist of ASCII letters and digits");
   }
 
   bool IsArrowAt(size_t place) const {
@@ -239,7 +239,7 @@ class StepParser {
     if (IsArrowAt(0)) word += WithPlainArrow(Take());
     if (word.ends_with('>')) word += Take();
     const size_t arrow = word.find('>');
-    if (arrow == word.npos) Complain("`" + word + "` is no direction like n0>n1");
+    if (arrow == word.npos) Complain("`" + word + "` is not a direction such as n0>n1");
     const auto end_named = [this](const std::string& name) {
       return name == "*" ? roster_.All() : Nodes{NodeNamed(name, "machine", roster_.All())};
     };

@@ -106,7 +106,7 @@ absl::Status ReadTakeoverField(const std::string& key, const std::string& value,
                                Takeover* takeover) {
   if (key == "seed") {
     if (!absl::SimpleAtoi(value, &takeover->seed))
-      return InvalidArgumentError(value + " is no seed");
+      return InvalidArgumentError(value + " is not a seed");
   } else if (key == "at") {
     const auto time = ParseTime(value, absl::Seconds(sim::run_rules::kLength.count()));
     if (!time.ok()) return time.status();
@@ -281,7 +281,7 @@ absl::StatusOr<int> ParseNumber(const std::string& word, int least, int most) {
   int number = 0;
   if (absl::SimpleAtoi(word, &number) && std::clamp(number, least, most) == number) return number;
   return InvalidArgumentError(
-      absl::StrFormat("`%s` is no number from %d to %d", word, least, most));
+      absl::StrFormat("`%s` is not a number from %d to %d", word, least, most));
 }
 
 absl::StatusOr<absl::Duration> ParseTime(const std::string& word, absl::Duration most) {
@@ -291,8 +291,9 @@ absl::StatusOr<absl::Duration> ParseTime(const std::string& word, absl::Duration
   const std::string plain = unit.empty() ? AsciiStrToLower(word) : word.substr(0, digits) + unit;
   const bool is_time = absl::ParseDuration(plain, &time);
   if (is_time && std::clamp(time, absl::ZeroDuration(), most) == time) return time;
-  return InvalidArgumentError(absl::StrFormat("`%s` is no time like 200ms or 1.5s, of at most %ds",
-                                              word, absl::ToInt64Seconds(most)));
+  return InvalidArgumentError(
+      absl::StrFormat("`%s` is not a duration such as 200ms or 1.5s, of at most %ds", word,
+                      absl::ToInt64Seconds(most)));
 }
 
 bool IsUnitOfTime(const std::string& word) { return !UnitNamed(word).empty(); }

@@ -33,9 +33,10 @@ Reign Administrator::AwaitCalm() {
     if (!before.has_value() || !after.has_value() || !after->is_leader) continue;
     if (before->term == after->term) return {.leader = leader_, .term = after->term};
   }
-  cluster_.Fail(raft_rules::kLeaderStays,
-                "nothing failed, but five times no leader stayed for a second. Servers that are no "
-                "members do not stand for election, and the rules of stage 2E are in force");
+  cluster_.Fail(
+      raft_rules::kLeaderStays,
+      "nothing failed, but five times no leader stayed for a second. Servers that are not "
+      "members do not stand for election, and the rules of stage 2E are in force");
 }
 
 void Administrator::AwaitAgreement(std::optional<int> servers) {

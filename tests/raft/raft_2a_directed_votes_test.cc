@@ -190,7 +190,7 @@ LAB_TEST(Raft2A, LateVote, 4, "A late vote does not count in a newer term") {
   }
 }
 
-LAB_TEST(Raft2A, DistinctVoters, 4, "One voter is no majority") {
+LAB_TEST(Raft2A, DistinctVoters, 4, "One voter is not a majority") {
   constexpr int kVotes = 4;
   Cluster cluster(world, {.servers = 5});
   Director director(cluster, "one voter grants several votes to one candidate");

@@ -128,7 +128,7 @@ LAB_TEST(Raft2F, StillNeeded, 6, "A server that has removed itself must lead onc
   cluster.RestartAndConnect(leader);
   AwaitElected(
       cluster,
-      absl::StrFormat("Only n%d has the entry with its removal, so only n%d can win. It is no "
+      absl::StrFormat("Only n%d has the entry with its removal, so only n%d can win. It is not a "
                       "member any more, but it still stands for election, and the vote of n%d "
                       "is a majority (section 4.2.2 of the dissertation)",
                       leader, leader, 1 - leader));

@@ -133,7 +133,7 @@ LAB_TEST(Raft2F, LeaderRemovesItself, 6, "A leader removes itself") {
   cluster.Fail(
       raft_rules::kRemovedLeader,
       absl::StrFormat("n%d led and was removed, but %s later no voter leads. A leader that "
-                      "is no voter steps down when its removal is committed (section 4.2.2 "
+                      "is not a voter steps down when its removal is committed (section 4.2.2 "
                       "of the dissertation)",
                       old, raft_rules::kRemovedLeader.Shown()));
 }
@@ -175,8 +175,8 @@ void CheckRefusesNonsense(Cluster& cluster, int leader) {
   for (const Nonsense& asked : {Nonsense{kAddLearner, voter, "add the voter n%d as a learner"},
                                 {kAddLearner, 3, "add the learner n%d again"},
                                 {kPromote, voter, "promote the voter n%d"},
-                                {kPromote, 6, "promote n%d, which is no member"},
-                                {kRemove, 6, "remove n%d, which is no member"}}) {
+                                {kPromote, 6, "promote n%d, which is not a member"},
+                                {kRemove, 6, "remove n%d, which is not a member"}}) {
     CheckRefuses(cluster, leader, asked);
   }
   if (!cluster.Transfer(leader, 3)) return;
@@ -189,13 +189,13 @@ LAB_TEST(Raft2F, PatientNewcomers, 5, "Newcomers wait, and count in no majority"
   Cluster cluster(world, {.servers = 7, .steady = true, .founders = std::set{0, 1, 2}});
   Administrator administrator(cluster);
   const Reign reign = administrator.AwaitCalm();
-  CheckStays(cluster, reign, absl::Seconds(6), 3, "The four other servers are no members");
+  CheckStays(cluster, reign, absl::Seconds(6), 3, "The four other servers are not members");
   for (int server = 3; server < 7; ++server) {
     const auto state = cluster.GetState(server);
     if (!state.has_value() || !state->is_leader) continue;
     cluster.Fail(
         raft_rules::kMajorityVote,
-        absl::StrFormat("n%d says that it leads term %d, but it is no member of any cluster. "
+        absl::StrFormat("n%d says that it leads term %d, but it is not a member of any cluster. "
                         "Of no voters, there is no majority",
                         server, state->term));
   }

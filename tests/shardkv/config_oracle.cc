@@ -85,7 +85,7 @@ std::string Shown(const Config& config) {
 
 std::optional<std::string> FindImbalance(const Config& config) {
   if (const std::optional<Gid> gid = FindUnknownOwner(config)) {
-    return absl::StrFormat("a shard is at %d, which is no group of this configuration; %s", *gid,
+    return absl::StrFormat("a shard is at %d, which is not a group in this configuration; %s", *gid,
                            Shown(config));
   }
   std::map<Gid, int> counts;

@@ -107,8 +107,9 @@ std::string StepOfWrongField(const storage::Contents& contents, const LogModel& 
 
 std::string StepOf(const Mistake& mistake, const Evidence& evidence, const std::string& of_field) {
   if (!evidence.damage.empty()) {
-    return "Open(): each byte needs a checksum, and a bad record with flushed data behind it is no "
-           "torn write";
+    return "Open(): each byte needs a checksum, and a bad record with flushed data behind it is "
+           "not a torn "
+           "write";
   }
   if (mistake.lost != nullptr) return StepOfLostChange(*mistake.lost, evidence);
   if (mistake.kind == Mistake::Kind::kReturned) {

@@ -73,7 +73,7 @@ inline constexpr Conduct kFreesSpace{"storage.frees-space", kBudget, "SB", "this
 inline constexpr Rule kHonest{"storage.honest", kSafety, "SC", "Protocol-Aware Recovery (FAST 2018)",
     "After damage to synced bytes, Open() returns the right contents or an error.",
     {}, Rule::kAboutSaves,
-    "Open(): a bad record with flushed data behind it is no torn write."};
+    "Open(): a bad record with flushed data behind it is not a torn write."};
 inline constexpr MainTask kNoticesDamage{"storage.honest.never", kSafety, "SC",
     "Protocol-Aware Recovery (FAST 2018)",
     "The log detects damage at all: Open() reports or repairs it in the middle of a log.",

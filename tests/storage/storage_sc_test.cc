@@ -125,7 +125,7 @@ LAB_TEST(DamageSC, Snapshot, 25, "A snapshot or a long entry is damaged") {
   log.CheckCost();
 }
 
-LAB_TEST(DamageSC, WithTornWrite, 30, "A torn write is no damage, and hides no damage") {
+LAB_TEST(DamageSC, WithTornWrite, 30, "A torn write neither counts as damage nor hides it") {
   LogBench log(world);
   log.Open();
   FlushEntries(log, 3, 70);

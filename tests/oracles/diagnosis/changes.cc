@@ -191,13 +191,14 @@ Found FindBlockedChange(const Scene& scene) {
   if (!latest->old_voters.empty()) return FindOpenJointPhase(scene, *leader, *latest);
   if (latest != scene.members) return FindInheritedChange(scene, *leader, *latest);
   if (!scene.IsVoter(*leader)) {
-    return Diagnosis{.seen = {StrFormat(
-                         "The committed members are %s. n%d is no voter, but still leads term %d.",
-                         raft::ToString(*latest), *leader, life.term)},
-                     .step = StrFormat("The step of n%d after each new commit index: it must "
-                                       "notice that its removal is committed, and step down.",
-                                       *leader),
-                     .servers = {*leader}};
+    return Diagnosis{
+        .seen = {StrFormat(
+            "The committed members are %s. n%d is not a voter, but still leads term %d.",
+            raft::ToString(*latest), *leader, life.term)},
+        .step = StrFormat("The step of n%d after each new commit index: it must "
+                          "notice that its removal is committed, and step down.",
+                          *leader),
+        .servers = {*leader}};
   }
   if (life.refused_changes.last - life.refused_changes.first > kOverdue)
     return ExplainRefusedChanges(scene, *leader);

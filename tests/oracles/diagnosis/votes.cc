@@ -88,7 +88,7 @@ Found ExplainOldVotes(const Scene& scene, NodeId node, bool is_pre_vote) {
   const char* const rpc = NameOf(last->rpc);
   Diagnosis found{
       .seen = {StrFormat("The last round of %s on n%d began at %s, for term %d. It has got "
-                         "%s. With its own vote, that is no majority.",
+                         "%s. With its own vote, that is not a majority.",
                          rpc, node, At(last->began), last->term,
                          fresh.empty() ? "no yes" : "the yes of " + Names(fresh))},
       .servers = {node}};

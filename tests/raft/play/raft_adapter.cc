@@ -166,7 +166,7 @@ absl::Status RaftAdapter::Campaign(NodeId candidate, const Nodes& voters,
   return Misfit(absl::StrFormat("n%d has asked %s %d times, and has not won. %s", candidate,
                                 driver_.roster().NamesOf(voters), 2 * kRoundsOfCampaign,
                                 are_enough ? "Is its log as up to date as theirs (section 5.4.1)?"
-                                           : "Together they are no majority"));
+                                           : "Together they are not a majority"));
 }
 
 // A server may ignore candidates while it believes in a leader (section 6). A follower's belief ends
