@@ -10,18 +10,15 @@ import os
 import subprocess
 import sys
 import tempfile
-import tomllib
 import unittest
 from pathlib import Path
 
 from handout.labs import ROOT
-from tools.launcher import plain_toml
-from tools.launcher.table import TABLE
 
 IS_REAL = "--real" in sys.argv
 ENTRIES = ["tools.launcher.routing", "tools.install.folder.workspace", "tools.launcher.help_text",
            "tools.launcher.read", "tools.launcher.completion", "tools.launcher.page_server",
-           "tools.launcher.doctor.command", "tools.launcher.plain_toml"]
+           "tools.launcher.doctor.command"]
 NEW_NAMES = {"tomllib", "Self", "TypeAlias", "StrEnum", "pairwise", "Never", "assert_never"}
 
 
@@ -41,12 +38,6 @@ def objections_to(text):
 
 
 class OldPythonTest(unittest.TestCase):
-    def test_the_table_reads_as_with_tomllib(self):
-        text = (ROOT / TABLE).read_text()
-        self.assertEqual(plain_toml.loads(text), tomllib.loads(text))
-        for damaged in ("[commands", "a = [1", "a b"):
-            self.assertRaises(ValueError, plain_toml.loads, damaged)
-
     def test_the_loaded_modules_need_no_later_python(self):
         script = f"import sys, {', '.join(ENTRIES)}\nfor it in sys.modules.values(): print(getattr(it, '__file__', ''))"
         loaded = subprocess.check_output([sys.executable, "-Bc", script], cwd=ROOT, text=True).splitlines()

@@ -77,6 +77,19 @@ class OptionsTest(unittest.TestCase):
                 text += "".join(help_of(command, "raftlab") for command in COMMANDS.values())
             self.assertEqual([line for line in text.splitlines() if len(line) > columns], [])
 
+    @mock.patch.dict(os.environ, COLUMNS="80")
+    def test_the_overview_has_one_line_per_command_and_the_examples_are_in_its_help(self) -> None:
+        table = read_table(ROOT)
+        for launcher in ("./lab", "raftlab"):
+            lines = overview_of(table, launcher).splitlines()
+            self.assertLessEqual(len(lines), 45)
+            self.assertCountEqual([line.split()[1] for line in lines if line.startswith(" ")],
+                                  {command.name.split()[0] for command in table.documented()})
+            for command in table.documented():
+                text = " ".join(help_of(command, launcher).split())
+                for words, effect in command.examples.items():
+                    self.assertIn(" ".join([launcher, command.name, *words.split(), effect]), text)
+
     def test_replay_passes_on_only_options_that_the_test_programs_read(self) -> None:
         sources = [ROOT / "tools/runner/subcommands.cc", ROOT / "grading/course_option.h",
                    *ROOT.glob("tests/harness/*.cc")]

@@ -159,7 +159,7 @@ class FolderTest(course_in_folder.CourseInFolder, evidence.EvidenceInFolder):
             self.raftlab(folder, *command.split(), code=2, says=f"no {missing}; its current stage is 2A. `raftlab next {first}`")
 
     def test_the_help_names_both_commands(self):
-        text = self.raftlab(self.work, "--help", says="In your folder, ./lab is another name for it.")
+        text = self.raftlab(self.work, "--help", says="in your folder, ./lab also works")
         self.assertEqual(text.count("./lab"), 1)
 
     def test_the_files_in_the_commands_of_lab_m_exist(self):

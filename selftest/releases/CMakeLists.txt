@@ -38,10 +38,10 @@ foreach(name known_bug library_programs)  # each of these samples must be compil
 endforeach()
 raftlab_check(stored_disks ABOUT tools/serve NEEDS ${needs} redis-cli COMMAND ${python} ${here}/disks_test.py)
 raftlab_check(stored_trees LONG NEEDS ${needs} COMMAND ${python} ${here}/trees_test.py)
-raftlab_check(released_offers ABOUT releases/offered.txt docs tools/launcher/commands.toml tools/serve bench .ci
+raftlab_check(released_offers ABOUT releases/offered.txt docs tools/launcher/commands.ini tools/serve bench .ci
                     tests/*/known_bugs *.h
               NEEDS python3 COMMAND ${python} ${here}/offers_test.py)
-raftlab_check(released_options ABOUT tools/launcher/commands.toml tools/launcher/command_line.py tools/launcher/table.py
+raftlab_check(released_options ABOUT tools/launcher/commands.ini tools/launcher/command_line.py tools/launcher/table.py
                     tools/launcher/routing.py
               NEEDS ${needs} COMMAND ${python} ${here}/command_lines_test.py OptionsTest)
 raftlab_check(released_commands LONG NEEDS ${needs} COMMAND ${python} ${here}/command_lines_test.py RunsTest)

@@ -41,7 +41,7 @@ class OffersTest(SampleCase):
         tree = self.copy_of_tree()
         for path in ("labrpc/event_loop.h", "bench/reports.py", "tests/raft/known_bugs/reference-0.9.0.tar.xz"):
             (tree / path).unlink()
-        for path, text in (("tools/launcher/commands.toml", "--rows"), ("sim/sim.h", "void Yield();"),
+        for path, text in (("tools/launcher/commands.ini", "--rows ="), ("sim/sim.h", "void Yield();"),
                            ("sim/failure.h", "[[noreturn]] void Fail(Failure failure);"),
                            ("cmake/installed_headers.txt", "sim/check.h"), ("tools/serve/labs/coord.cc", "HOLDER")):
             (tree / path).write_text((tree / path).read_text().replace(text, ""))

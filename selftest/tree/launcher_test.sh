@@ -17,7 +17,7 @@ unset MAMBA_EXE CONDA_EXE LAB_CONDA LAB_PRESET LAB_NO_INSTALL CMAKE_BUILD_PARALL
 
 # ---- The simulated system. ----
 
-mkdir -p "$bin" "$root" && (cd "$1" && cp --parents CMake{Lists.txt,Presets.json} lab tools/__init__.py tools/launcher/*.{py,toml} environment.yml \
+mkdir -p "$bin" "$root" && (cd "$1" && cp --parents CMake{Lists.txt,Presets.json} lab tools/__init__.py tools/launcher/*.{py,ini} environment.yml \
   cmake/conda.sh {raft,kvraft}/lab.json handout/*.py handout/course/*.py tests/raft/known_bugs/E02_* tools/serve/labs/{kv,}raft.cc "$root/")
 ln -s "$(python3 -c 'import sys; print(sys.executable)')" "$bin/python3"
 for program in bash cat chmod cmp cp cut dirname dpkg env flock grep mkdir readlink rm sed sh sort tail touch true uname; do
@@ -320,25 +320,29 @@ expect 2 $? 'there is no command tset'
 # ---- A new command is one row of the table. ----
 
 system "$all libboost-fiber-dev=1.99" "$all sl=5"
-cat >>"$root/tools/launcher/commands.toml" <<'END'
+cat >>"$root/tools/launcher/commands.ini" <<'END'
 
 [commands.greet]
-about = "Greets the servers of a stage."
-program = "runner/raftlab hello"
-packages = ["sl"]
-targets = ["{lab}_server"]
-labs = "STAGE"
-completes = ["stages"]
-examples = { "2A" = "greet the servers" }
-arguments = { "STAGE" = "as in 2A", "--loudly" = "with a raised voice" }
+summary = greet the servers
+about = Greets the servers of a stage.
+program = runner/raftlab hello
+packages = sl
+targets = {lab}_server
+labs = STAGE
+completes = stages
+[commands.greet.examples]
+greet 2A = greet those of 2A
+[commands.greet.arguments]
+STAGE = as in 2A
+--loudly = with a raised voice
 END
 builds 'raftlab kvraft_server' greet 3A --loudly
 says 'the tool runs: hello 3A --loudly'
 grep -q 'install .* sl$' "$work/apt" || fail "the new command did not get its package"
 lab --help
-matches '^  \./lab greet 2A +greet the servers$'
+matches '^  \./lab greet +greet the servers$'
 lab greet --help
-expect 0 $? 'Usage: ./lab greet STAGE [OPTION...]' 'with a raised voice'
+expect 0 $? 'Usage: ./lab greet STAGE [OPTION...]' 'with a raised voice' './lab greet 2A'
 for words in 'gre=greet' 'greet --l=--loudly' 'greet 3B=3B'; do
   # shellcheck disable=SC2086  # several words
   lab completion -- ${words%=*}

@@ -5,7 +5,7 @@ set(table ${CMAKE_CURRENT_BINARY_DIR}/table.cc)
 set(launcher ${PROJECT_SOURCE_DIR}/tools/launcher)
 # The launcher names its Python in the environment. The shell reads it, so that the rule is the same without the launcher.
 add_custom_command(OUTPUT ${table} WORKING_DIRECTORY ${PROJECT_SOURCE_DIR}
-  DEPENDS ${launcher}/commands.toml ${launcher}/table.py ${launcher}/table_source.py
+  DEPENDS ${launcher}/commands.ini ${launcher}/table.py ${launcher}/table_source.py
   COMMAND sh -c [["${RAFTLAB_PYTHON:-python3}" -BEm tools.launcher.table_source "$0"]] ${table} VERBATIM)
 set_source_files_properties(${table} PROPERTIES SKIP_PRECOMPILE_HEADERS ON)
 

@@ -257,7 +257,7 @@ absl::Status Arguments::Check() const {
   }
   if (!defect.empty()) {
     return absl::InternalError(absl::StrCat("the program of ", command(), " ", defect,
-                                            "; see tools/launcher/commands.toml."));
+                                            "; see tools/launcher/commands.ini."));
   }
   if (parser_->mistake.empty()) return absl::OkStatus();
   return absl::InvalidArgumentError(

@@ -1,6 +1,6 @@
 // Part of Raftlab, under the MIT License (see LICENSE).
 //
-// Parses a program's command line by its row of tools/launcher/commands.toml. The row has the name,
+// Parses a program's command line by its row of tools/launcher/commands.ini. The row has the name,
 // the kind and the help of each argument, so a program only reads the values:
 //
 //   Arguments line("wordcount", {argv + 1, argv + argc});

@@ -1,6 +1,6 @@
 // Part of Raftlab, under the MIT License (see LICENSE).
 //
-// The arguments of tools/launcher/commands.toml, for C++. The build writes their source with
+// The arguments of tools/launcher/commands.ini, for C++. The build writes their source with
 // tools/launcher/table_source.py, so a change of the table compiles only that small file.
 //
 // Internal: this header may change in any release.

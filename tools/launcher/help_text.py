@@ -9,20 +9,20 @@ from collections.abc import Iterable
 from tools.launcher.table import DEVELOPER, LEARNER, STAFF, STUDENT, Command, Table
 
 _NARROWEST, _WIDEST = 60, 110
-_HEADINGS = {LEARNER: "A folder for your own work:", STUDENT: "For students:", STAFF: "For instructors and graders:",
-             DEVELOPER: "For the developers of Raftlab:"}
-_GENERAL = {"--version": "the version of Raftlab", "COMMAND --help": "all options of a command"}
+_HEADINGS = {"For students:": (LEARNER, STUDENT), "For instructors and graders:": (STAFF,),
+             "For Raftlab's developers:": (DEVELOPER,)}
 
 
 def overview_of(table: Table, launcher: str) -> str:
     """`launcher` is the name that the user types: "./lab" or "raftlab"."""
-    parts = [_prose(table.overview["tree" if launcher == "./lab" else "package"])]
-    for audience, heading in _HEADINGS.items():
-        examples = [(f"{command.name} {words}", effect) for command in table.documented()
-                    if command.audience == audience for words, effect in command.examples.items()]
-        if examples:
-            parts.append(f"{heading}\n{_examples(examples, launcher)}")
-    return "\n".join([*parts, _examples(_GENERAL.items(), launcher), _prose(table.overview["end"])])
+    listing = ""
+    for heading, audiences in _HEADINGS.items():
+        rows = [(f"{launcher} {command.name}", command.summary) for audience in audiences
+                for command in table.documented() if command.audience == audience and command.summary]
+        if rows:
+            listing += f"{heading}\n{_two_columns(rows, indent=15 + len(launcher))}"
+    usage = _prose(table.overview["tree" if launcher == "./lab" else "package"])
+    return "\n".join([usage, listing, _prose(table.overview["end"], launcher)])
 
 
 def help_of(command: Command, launcher: str) -> str:
@@ -34,6 +34,9 @@ def help_of(command: Command, launcher: str) -> str:
     if arguments:
         rows = [(it.shown, it.help.replace("./lab", launcher)) for it in arguments]
         parts.append("Options:\n" + _two_columns(rows, indent=25))
+    if command.examples:
+        rows = [(f"{launcher} {command.name} {words}".strip(), effect) for words, effect in command.examples.items()]
+        parts.append("Examples:\n" + _two_columns(rows, indent=25))
     if command.notes:
         parts.append(_prose(command.notes, launcher))
     return "\n".join(parts)
@@ -51,11 +54,6 @@ def _prose(text: str, launcher: str = "./lab") -> str:
     blocks = re.findall(r"^\S.*(?:\n\S.*)*|^.*", text.rstrip().replace("./lab", launcher), re.MULTILINE)
     return "".join(_wrapped(block, block.rfind("  ", 0, _NARROWEST // 2) + 2 if block.startswith(" ") else 0)
                    for block in blocks)
-
-
-def _examples(examples: Iterable[tuple[str, str]], launcher: str) -> str:
-    rows = [(f"{launcher} {words}".strip(), effect.replace("./lab", launcher)) for words, effect in examples]
-    return _two_columns(rows, indent=28 + len(launcher))
 
 
 def _two_columns(rows: Iterable[tuple[str, str]], indent: int) -> str:

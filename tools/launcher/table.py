@@ -1,22 +1,18 @@
 # Part of Raftlab, under the MIT License (see LICENSE).
-"""Reads commands.toml, the table of all commands."""
+"""Reads commands.ini, the table of all commands."""
 
 from __future__ import annotations
 
-import sys
+import configparser
+import re
 from collections.abc import Collection, Mapping, Sequence
 from pathlib import Path
 from typing import Any, NamedTuple
 
 from handout.problem import Problem
 
-if sys.version_info >= (3, 11):
-    from tomllib import loads
-else:
-    from tools.launcher.plain_toml import loads
-
 FRAMEWORK = Path(__file__).resolve().parents[2]
-TABLE = "tools/launcher/commands.toml"
+TABLE = "tools/launcher/commands.ini"
 
 # The audiences. A workspace runs the commands of some audiences itself, and hands others on (workspace.py).
 STUDENT, LEARNER, STAFF, DEVELOPER = AUDIENCES = ("student", "learner", "staff", "developer")
@@ -83,6 +79,7 @@ class Command(NamedTuple):
 
     # ---- The help. ----
     about: str
+    summary: str = ""  # its line in `./lab --help`; a row that a flag selects has none
     notes: str = ""  # they follow the arguments
     examples: Mapping[str, str] = {}  # arguments and their effect; without an example, the command is internal
     arguments: Sequence[Argument] = ()  # the row has them as a table, and gets more from its "groups"
@@ -149,7 +146,7 @@ class Command(NamedTuple):
 
 class Table(NamedTuple):
     commands: dict[str, Command]
-    overview: Mapping[str, str]  # the texts around the list of examples
+    overview: Mapping[str, str]  # the texts around the list of commands
 
     def find(self, words: Sequence[str]) -> Command | None:
         """Returns the row for the words of a command line."""
@@ -167,25 +164,55 @@ class Table(NamedTuple):
 
 
 def read_table(framework: Path) -> Table:
+    parser = _Parser(delimiters=["="], interpolation=None)
     try:
-        table = loads((framework / TABLE).read_text(encoding="utf-8-sig"))
-        commands = {name: _command_of(name, table) for name in table["commands"]}
-    except (ValueError, KeyError, TypeError) as error:
-        raise Problem(f"{TABLE} is no table of commands: {error}.") from error
-    return Table(commands, table["overview"])
+        parser.read_string((framework / TABLE).read_text(encoding="utf-8-sig"), TABLE)
+        sections = {title: dict(parser.items(title)) for title in parser.sections()}
+        names = [title.split(".")[1] for title in sections if re.fullmatch(r"commands\.[^.]+", title)]
+        return Table({name: _command_of(name, sections) for name in names}, sections["overview"])
+    except (configparser.Error, ValueError, KeyError, TypeError) as error:
+        raise Problem(f"{TABLE} is not a valid table of commands: {' '.join(str(error).split())}.") from error
 
 
-def _command_of(name: str, table: Row) -> Command:
-    row: dict[str, Any] = dict(table["commands"][name])
+class _Parser(configparser.ConfigParser):
+    SECTCRE = re.compile(r"\[(?P<header>[^]]+)\]$")  # "[STAGE] = ..." is an argument, not a section
+
+    def optionxform(self, optionstr: str) -> str:
+        return optionstr  # keys are case-sensitive
+
+
+def _command_of(name: str, sections: Mapping[str, Row]) -> Command:
+    row = _fields_of(sections[f"commands.{name}"])
+    examples = _fields_of(sections.get(f"commands.{name}.examples", {}))
+    row["examples"] = {line.removeprefix(name).strip(): effect for line, effect in examples.items()}
     if "arguments_of" in row:
-        other = _command_of(row["arguments_of"], table)
+        other = _command_of(row["arguments_of"], sections)
         return Command(name, **row)._replace(arguments=other.arguments, completes=other.completes)
-    parts = [row, *(table["groups"][group] for group in row.pop("groups", []))]
-    audience = row.get("audience", STUDENT)
-    arguments = [Argument(spelling, meaning, part.get("audience", audience))
-                 for part in parts for spelling, meaning in part.get("arguments", {}).items()]
-    cases = [case for part in parts for case in part.get("cases", [])]
+    arguments, cases = [], []
+    for part in [f"commands.{name}", *(f"groups.{group}" for group in row.pop("groups", []))]:
+        audience = sections[part].get("audience", row.get("audience", STUDENT))
+        meanings = _fields_of(sections.get(f"{part}.arguments", {}))
+        arguments += [Argument(spelling, meaning, audience) for spelling, meaning in meanings.items()]
+        cases += [_fields_of(case) for title, case in sections.items() if title.startswith(f"{part}.case ")]
     return Command(name, **row)._replace(arguments=arguments, cases=cases)
+
+
+def _fields_of(section: Row) -> dict[str, Any]:
+    return {key: _value_of(key, text) for key, text in section.items()}
+
+
+def _value_of(key: str, text: str) -> object:
+    """A field has the type of its default in Command."""
+    if key in ("about", "notes"):
+        return text.replace("\n|", "\n ")
+    text = text.replace("\n", " ")
+    items = [item.strip() for item in text.split(",") if item]
+    default = Command._field_defaults.get(key)
+    if isinstance(default, bool):
+        return _Parser.BOOLEAN_STATES[text]
+    if isinstance(default, dict):
+        return dict(item.split("=") for item in items)
+    return items if default == () or key in ("groups", "with", "without") else text
 
 
 def _applies(case: Row, given: Collection[str]) -> bool:
