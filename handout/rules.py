@@ -96,7 +96,7 @@ def _shown(limit: str, place: str) -> str:
         return f"{int(digits):,}"
     time = re.fullmatch(r"absl::(\w+)\((\d+)\)", digits)
     if time is None or time[1] not in _SECONDS:
-        raise Problem(f"{place}: the limit {limit} is no whole number, and no time such as absl::Seconds(5).")
+        raise Problem(f"{place}: the limit {limit} is neither an integer nor a duration such as absl::Seconds(5).")
     seconds = int(time[2]) * _SECONDS[time[1]]
     return f"{seconds * 1000:g} ms" if seconds < 1 else f"{seconds:g} s"
 
@@ -108,21 +108,21 @@ def _table(rules: list[Rule]) -> str:
 def section(tables: Tables, lab: Lab, stage: str) -> str:
     """Returns the generated end of a stage's page. It has no rule of a later stage."""
     is_first = stage == lab.stages[0]
-    text = HEADING + "\nA failed test names the broken rule by its id."
-    text += " If you break a rule of the kind *outcome*, the test fails. If you break a rule of the kind *conduct*,"
-    text += " only the tests about this rule fail. Each broken rule also takes 2.5% to 10% of your points in the stage."
+    text = HEADING + "\nA failure report gives the violated rule's id and its *verdict*, the type of failure. The"
+    text += " rule's *kind* decides the cost: violating an *outcome* rule fails the test, while violating a *conduct*"
+    text += " rule fails only the tests for that rule. Each violated rule also deducts 2.5% to 10% of your stage score."
     if any(rule.kind == "main task" for rule in tables.of_stage(stage)):
-        text += " The runs also count the occasions that need a *main task*. If your code leaves that task undone at most of them, you"
-        text += " lose half of the points."
+        text += " A *main task* is a central feature of the stage. You lose half the points if your code skips it"
+        text += " more than half of the times it is needed."
     if not is_first:
-        text += " The rules of this lab's earlier stages hold, too."
+        text += " Rules from this lab's earlier stages still apply."
     elif lab.builds_on_in(stage):
-        text += " Where a test runs the code of an earlier lab, that lab's rules hold, too."
+        text += " When a test runs code from an earlier lab, that lab's rules also apply."
     text += "\n"
     if rules := tables.of_stage(stage):
         text += _table(rules)
     if is_first:
-        text += "\nThese rules hold in every lab:\n" + _table(tables.of_stage("all"))
+        text += "\nThese rules apply to every lab:\n" + _table(tables.of_stage("all"))
     return text
 
 
