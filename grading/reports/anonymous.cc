@@ -16,14 +16,10 @@
 #include "runner/system/files.h"
 #include "runner/system/output_file.h"
 #include "runner/system/sort.h"
+#include "runner/system/status_macros.h"
 
 namespace grading {
 namespace {
-
-const std::vector<std::string>& Header() {
-  static const auto* header = new std::vector<std::string>{"code", "submission"};
-  return *header;
-}
 
 // A code that nobody has. It says nothing about the name, not even its place in the alphabet.
 std::string NewCode(std::set<std::string>* codes) {
@@ -38,9 +34,7 @@ std::string NewCode(std::set<std::string>* codes) {
 // The words by which people know a student.
 std::vector<std::string> WordsOf(const Student& student) {
   std::vector<std::string> words = absl::StrSplit(student.student, absl::ByAnyChar(" ,"));
-  for (const std::string& text : {student.id, student.sis_user_id, student.sis_login_id}) {
-    words.push_back(text);
-  }
+  words.insert(words.end(), {student.id, student.sis_user_id, student.sis_login_id});
   words.push_back(student.email.substr(0, student.email.find('@')));
   constexpr size_t kShortest = 3;  // a shorter one is also a part of usual text
   std::erase_if(words, [](const std::string& word) { return word.size() < kShortest; });
@@ -66,16 +60,13 @@ absl::StatusOr<Anonymizer> Anonymizer::Make(const ClassGrades& grades, const std
   const std::string path = out_dir + "/names.csv";
   Anonymizer anonymizer;
   std::set<std::string> codes;
-  const absl::StatusOr<bool> has_codes = PathExists(path);
-  if (!has_codes.ok()) return has_codes.status();
-  if (*has_codes) {
-    const TableForm form = {.columns = {{Header()[0]}, {Header()[1]}},
-                            .wanted = "\"code,submission\""};
-    const auto table = ReadTable(path, form);
-    if (!table.ok()) return table.status();
-    const ColumnNumber code = table->Find(form.columns[0]), name = table->Find(form.columns[1]);
-    if (!code || !name) return LacksColumn(*table, Header()[code ? 1 : 0], form);
-    for (const TableRow& row : table->rows) {
+  ASSIGN_OR_RETURN(const bool has_codes, PathExists(path));
+  if (has_codes) {
+    const TableForm form = {.columns = {{"code"}, {"submission"}}, .wanted = "\"code,submission\""};
+    ASSIGN_OR_RETURN(const auto table, ReadTable(path, form));
+    const ColumnNumber code = table.Find(form.columns[0]), name = table.Find(form.columns[1]);
+    if (!code || !name) return LacksColumn(table, code ? "submission" : "code", form);
+    for (const TableRow& row : table.rows) {
       codes.insert(row[code]);
       anonymizer.by_submission_[row[name]].code = row[code];
     }
@@ -93,12 +84,11 @@ absl::StatusOr<Anonymizer> Anonymizer::Make(const ClassGrades& grades, const std
       names.words.insert(names.words.end(), words.begin(), words.end());
     }
   }
-  std::string key = CsvHeader(Header());
+  std::string key = CsvRow().Text("code").Text("submission").str();
   for (const auto& [submission, names] : anonymizer.by_submission_) {
     key += CsvRow().Text(names.code).Text(submission).str();
   }
-  const absl::Status written = WriteReport(path, key);
-  if (!written.ok()) return written;
+  RETURN_IF_ERROR(WriteReport(path, key));
   return anonymizer;
 }
 

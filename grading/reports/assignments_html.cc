@@ -111,7 +111,7 @@ std::string RowsOfCell(const Grade& grade, const AssignmentCell& cell, const Lis
   const bool has_marks = work != nullptr && !work->marks.empty();
   const auto is_ahead = [](const CellPart& it) { return it.standing == Standing::kNotDue; };
   if (!has_marks && (cell.parts.size() == 1 || std::ranges::all_of(cell.parts, is_ahead))) {
-    absl::StrAppend(&whole.name, " ", Element("span", "class=\"soft\"", SubjectOfCell(cell)));
+    absl::StrAppend(&whole.name, " ", Soft(SubjectOfCell(cell)));
     return whole.Html("");
   }
   std::string html = whole.Html("");
@@ -125,7 +125,7 @@ std::string RowsOfCell(const Grade& grade, const AssignmentCell& cell, const Lis
         .points = StandingHtml(part.standing, part.points)};
     if (part.standing == Standing::kPoints && weights > 0) {
       const double most = (has_marks ? PointsOfTests(*work) : 100) * part.weight / weights;
-      row.points = absl::StrCat(Element("span", "class=\"soft\"", Number(part.points) + "% ="), " ",
+      row.points = absl::StrCat(Soft(Number(part.points) + "% ="), " ",
                                 Number(part.points * most / 100), " of ", Number(most));
     }
     html += row.Html(" class=\"sub\"");
@@ -198,10 +198,7 @@ std::string CommentItems(const MarkedWork& work, const std::string& part, const 
 }
 
 std::string MarksOfWork(const MarkedWork& work, const std::string& anchor, Listings* listings) {
-  const auto list = [](const std::string& items) {
-    return items.empty() ? "" : "<ul>\n" + items + "</ul>\n";
-  };
-  std::string html = list(CommentItems(work, "", anchor, listings));
+  std::string html = ListHtml(CommentItems(work, "", anchor, listings));
   for (const HandedDocument& document : work.documents) {
     if (!document.file.remark.empty())
       html += Element("p", "dir=\"ltr\"", document.file.remark) + "\n";
@@ -209,11 +206,10 @@ std::string MarksOfWork(const MarkedWork& work, const std::string& anchor, Listi
   for (const HandMark& mark : work.marks) {
     std::string items;
     for (const auto& [why, points] : ReasonsOfMark(work, mark)) {
-      absl::StrAppend(&items, "<li><b>", points > 0 ? "+" : "", Number(points), "</b> ",
-                      XmlEscape(why), "</li>\n");
+      absl::StrAppend(&items, "<li><b>", SignedNumber(points), "</b> ", XmlEscape(why), "</li>\n");
     }
     absl::StrAppend(&html, Element("h3", "", absl::StrCat(mark.part, ": ", MarkText(work, mark))),
-                    "\n", list(items + CommentItems(work, mark.part, anchor, listings)));
+                    "\n", ListHtml(items + CommentItems(work, mark.part, anchor, listings)));
   }
   return html;
 }

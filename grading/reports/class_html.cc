@@ -45,8 +45,6 @@ std::string Cell(const std::string& sort_by, const std::string& markup, Align al
                       XmlEscape(sort_by), "\">", markup, "</td>");
 }
 
-std::string Value(std::optional<double> percent) { return percent ? Number(*percent) : ""; }
-
 // The columns of the table: each stage, and after its stages each assignment that has several,
 // or has marks.
 std::vector<Assignment> ColumnsOfTable(const ClassGrades& grades) {
@@ -108,8 +106,7 @@ std::string PointsCell(const Grade& grade, const Assignment& column) {
 
 std::string StatusCell(const Grade& grade) {
   const std::string stages = absl::StrJoin(StagesToLookAt(grade), ", ");
-  const std::string where =
-      stages.empty() ? "" : " " + Element("span", "class=\"soft\"", "in " + stages);
+  const std::string where = stages.empty() ? "" : " " + Soft("in " + stages);
   return Cell(StatusOf(grade), Badge(StatusOf(grade)) + where, Align::kLeft);
 }
 
@@ -160,7 +157,7 @@ std::string StudentRow(const std::vector<Assignment>& columns, const Grade& grad
       facts.empty() ? "" : Element("small", "class=\"soft\"", Trimmed(facts)), "</th>");
   // The total comes first, because the stages of a semester are wider than a screen.
   const std::optional<double> total = TotalPercent(grade);
-  row += Cell(Value(total), "<b>" + PercentText(total) + "</b>", Align::kRight);
+  row += Cell(total ? Number(*total) : "", "<b>" + PercentText(total) + "</b>", Align::kRight);
   for (const Assignment& column : columns) row += PointsCell(grade, column);
   return absl::StrCat(row, StatusCell(grade), FindingsCell(grade), "</tr>\n");
 }
@@ -219,7 +216,7 @@ std::string Histogram(const StageStats& stats, int most) {
   return absl::StrCat(
       "<div class=\"card\">",
       Element("h3", "style=\"margin-top:0\"", absl::StrCat(stats.stage, ": ", stats.title)),
-      Element("span", "class=\"soft\"", facts), "<div class=\"hist\" role=\"img\" aria-label=\"",
+      Soft(facts), "<div class=\"hist\" role=\"img\" aria-label=\"",
       XmlEscape("submissions by percent: " + absl::StrJoin(words, ", ")), "\">", bars,
       "</div></div>\n");
 }
@@ -234,7 +231,7 @@ std::string TestRow(const TestStats& stats) {
   const std::string name = XmlEscape(stats.test);
   return absl::StrCat(
       "<tr><th scope=\"row\" data-v=\"", name, "\"><a href=\"grades.html#filter=", name, "\">",
-      name, "</a><br>", Element("span", "class=\"soft\"", stats.title), "</th>",
+      name, "</a><br>", Soft(stats.title), "</th>",
       Cell(stats.stage, XmlEscape(stats.stage), Align::kLeft),
       Cell(Number(share), absl::StrCat(stats.failing, " of ", stats.submissions, Bar(share)),
            Align::kRight),
@@ -288,20 +285,17 @@ std::string Mistakes(const ClassGrades& grades) {
     const sim::BrokenRule& broken = it.run->rule;
     const std::string rule =
         broken.id.empty() ? rest : absl::StrCat("Rule ", broken.id, ": ", broken.sentence);
-    absl::StrAppend(
-        &text, "<li><b>", Plural(static_cast<int64_t>(it.submissions.size()), "submission"),
-        "</b>, as ", LinkToReport(*it.submissions.front()), ": ",
-        XmlEscape(CutText(event, kLongestMistake)), "<br><span class=\"soft\">",
-        XmlEscape(CutText(rule, kLongestMistake)), rule.empty() ? "" : " ", "(stage ",
-        XmlEscape(it.stage), ": handout/pages/", XmlEscape(it.stage), ".md)</span></li>\n");
+    absl::StrAppend(&text, "<li><b>", Plural(std::ssize(it.submissions), "submission"), "</b>, as ",
+                    LinkToReport(*it.submissions.front()), ": ",
+                    XmlEscape(CutText(event, kLongestMistake)), "<br><span class=\"soft\">",
+                    XmlEscape(CutText(rule, kLongestMistake)), rule.empty() ? "" : " ", "(stage ",
+                    XmlEscape(it.stage), ": handout/pages/", XmlEscape(it.stage),
+                    ".md)</span></li>\n");
   }
   text += "</ol>\n";
   if (mistakes.size() > kMost) {
-    text +=
-        Element("p", "class=\"soft\"",
-                absl::StrCat(Plural(static_cast<int64_t>(mistakes.size() - kMost), "rarer mistake"),
-                             " not shown.")) +
-        "\n";
+    text += SoftParagraph(Plural(std::ssize(mistakes) - int64_t{kMost}, "rarer mistake") +
+                          " not shown.");
   }
   return text + "</section>\n";
 }
@@ -322,8 +316,7 @@ std::string Copies(const ClassGrades& grades) {
     absl::StrAppend(&text, "<li>", XmlEscape(stage_and_files.first), ": ",
                     XmlEscape(absl::StrJoin(submissions, ", ")), "</li>\n");
   }
-  return text.empty() ? ""
-                      : "<section>\n<h2>The same files</h2>\n<ul>\n" + text + "</ul>\n</section>\n";
+  return SectionHtml("The same files", ListHtml(text));
 }
 
 std::string Distribution(const ClassGrades& grades) {
@@ -343,22 +336,18 @@ std::string AllFindings(const ClassGrades& grades) {
     if (grade.findings.empty()) continue;
     absl::StrAppend(&text, Element("h3", "", NameOf(grade)), "\n", FindingsHtml(grade.findings));
   }
-  return text.empty() ? "" : "<section>\n<h2>Findings</h2>\n" + text + "</section>\n";
-}
-
-std::string ListOf(const std::vector<std::string>& sentences) {
-  std::string text;
-  for (const std::string& sentence : sentences)
-    text += Element("li", "dir=\"ltr\"", sentence) + "\n";
-  return text.empty() ? "" : "<ul>\n" + text + "</ul>\n";
+  return SectionHtml("Findings", text);
 }
 
 std::string BalanceSection(const ClassGrades& grades) {
   const Balance balance = BalanceOf(grades);
-  std::string text = "<section>\n<h2>Balance</h2>\n<div class=\"cards\">\n";
-  for (const auto& [title, count] : balance.Rows()) text += Card(title, absl::StrCat(count));
-  absl::StrAppend(&text, "</div>\n", ListOf(BalanceNotes(balance)));
-  return text + "</section>\n";
+  std::string cards, notes;
+  for (const auto& [title, count] : balance.Rows()) {
+    absl::StrAppend(&cards, "<div class=\"card\">", Soft(title), "<b>", count, "</b></div>\n");
+  }
+  for (const std::string& it : BalanceNotes(balance))
+    notes += Element("li", "dir=\"ltr\"", it) + "\n";
+  return SectionHtml("Balance", "<div class=\"cards\">\n" + cards + "</div>\n" + ListHtml(notes));
 }
 
 // A line for each version of Raftlab, with the stages that it has graded.
@@ -370,9 +359,7 @@ std::string VersionsText(const ClassGrades& grades) {
   stages.erase("");
   std::string text;
   for (const auto& [version, names] : stages) {
-    const std::string line =
-        absl::StrCat(absl::StrJoin(names, ", "), ": graded by Raftlab ", version);
-    text += Element("p", "class=\"soft\"", line) + "\n";
+    text += SoftParagraph(absl::StrJoin(names, ", ") + ": graded by Raftlab " + version);
   }
   return text;
 }
@@ -393,20 +380,17 @@ std::string SeedsText(const ClassGrades& grades, const std::string& stage) {
   for (const SeedProof& proof : grades.seed_proofs) {
     if (proof.stage == stage) absl::StrAppend(&text, "; SHA-256 of their key: ", proof.digest);
   }
-  return Element("p", "class=\"soft\"", text) + "\n";
+  return SoftParagraph(text);
 }
 
 std::string HowItWasGraded(const ClassGrades& grades) {
   std::string seeds = "Schedules: " + grades.strategy;
-  if (std::ranges::any_of(grades.grades,
-                          [](const Grade& grade) { return grade.raft == "reference"; })) {
+  if (std::ranges::count(grades.grades, std::string("reference"), &Grade::raft) > 0) {
     seeds += "; services ran on the reference's Raft";
   }
-  std::string text = absl::StrCat("<section>\n<h2>Graded with</h2>\n<p class=\"soft\">",
-                                  XmlEscape(seeds), "</p>\n");
-  text += VersionsText(grades);
+  std::string text = SoftParagraph(seeds) + VersionsText(grades);
   for (const std::string& stage : grades.stages) text += SeedsText(grades, stage);
-  return text + "</section>\n";
+  return SectionHtml("Graded with", text);
 }
 
 }  // namespace

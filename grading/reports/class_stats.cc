@@ -34,8 +34,7 @@ void Add(const TestView& view, TestStats* stats) {
 std::vector<StageStats> StatsOfStages(const ClassGrades& grades) {
   std::vector<StageStats> all;
   for (const std::string& name : grades.stages) {
-    StageStats stats;
-    stats.stage = name;
+    StageStats stats = {.stage = name};
     std::vector<double> percents;
     double sum = 0;
     for (const Grade& grade : grades.grades) {
@@ -66,12 +65,7 @@ std::vector<TestStats> StatsOfTests(const ClassGrades& grades) {
       for (const TestView& view : TestsOf(grade, stage)) {
         auto found = std::ranges::find(all, view.score->test, &TestStats::test);
         if (found == all.end()) {
-          TestStats stats;
-          stats.test = view.score->test;
-          stats.stage = stage.stage.name;
-          stats.title = view.score->title;
-          all.push_back(stats);
-          found = all.end() - 1;
+          found = all.insert(found, {view.score->test, stage.stage.name, view.score->title});
         }
         Add(view, &*found);
       }

@@ -16,6 +16,7 @@
 #include "grading/reports/gradebook.h"
 #include "grading/reports/marks_view.h"
 #include "runner/best_match.h"
+#include "runner/system/status_macros.h"
 
 namespace grading {
 namespace {
@@ -142,10 +143,8 @@ class ColumnChooser {
     for (const std::string& stage : grades_.stages) {
       for (const Assignment& assignment : grades_.assignments) {
         if (std::ranges::count(assignment.stages, stage) == 0) continue;
-        absl::Status status;
-        if (done.insert(&assignment).second) status = ChooseForAssignment(assignment);
-        if (status.ok() && assignment.stages.size() > 1) status = ChooseForPart(assignment, stage);
-        if (!status.ok()) return status;
+        if (done.insert(&assignment).second) RETURN_IF_ERROR(ChooseForAssignment(assignment));
+        if (assignment.stages.size() > 1) RETURN_IF_ERROR(ChooseForPart(assignment, stage));
       }
     }
     for (const auto& [word, wish] : wishes_) {
@@ -231,7 +230,7 @@ class ColumnChooser {
       absl::StrAppend(&more, " The roster has no such column; --title '", word, "=...' names one.");
     }
     if (wish.title.empty()) more += QuestionTitle(subject, column.title);
-    if (absl::Status status = CheckIsFree(subject, column.title); !status.ok()) return status;
+    RETURN_IF_ERROR(CheckIsFree(subject, column.title));
     remarks_->push_back(absl::StrCat(subject.name, " goes to the column ", Quoted(column.title),
                                      ", with ", Number(column.possible), " points at most.", more));
     RemarkOnIncompleteCells(grades_, subject, remarks_);

@@ -9,11 +9,6 @@
 
 namespace grading {
 
-void CsvRow::Cell(const std::string& cell) {
-  absl::StrAppend(&row_, first_ ? "" : ",", cell);
-  first_ = false;
-}
-
 CsvRow& CsvRow::Text(std::string_view bytes) {
   // PlainText() replaces a carriage return, so this check uses the original bytes.
   const bool formula =
@@ -23,16 +18,15 @@ CsvRow& CsvRow::Text(std::string_view bytes) {
 
 CsvRow& CsvRow::Verbatim(const std::string& text) {
   if (text.find_first_of(",\"\r\n") == text.npos) {
-    Cell(text);
+    cells_.push_back(text);
   } else {
-    Cell(absl::StrCat("\"", absl::StrReplaceAll(text, {{"\"", "\"\""}}), "\""));
+    cells_.push_back(absl::StrCat("\"", absl::StrReplaceAll(text, {{"\"", "\"\""}}), "\""));
   }
   return *this;
 }
 
 CsvRow& CsvRow::Points(std::optional<double> points) {
-  Cell(points ? Number(*points) : "");
-  return *this;
+  return Verbatim(points ? Number(*points) : "");
 }
 
 std::string CsvHeader(const std::vector<std::string>& cells) {

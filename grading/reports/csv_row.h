@@ -11,6 +11,8 @@
 #include <string_view>
 #include <vector>
 
+#include "absl/strings/str_join.h"
+
 namespace grading {
 
 class CsvRow {
@@ -19,13 +21,10 @@ class CsvRow {
   CsvRow& Verbatim(const std::string& text);     // for a cell that goes back to where it came from
   CsvRow& Points(std::optional<double> points);  // at most two decimals; empty without a value
 
-  std::string str() const { return row_ + "\r\n"; }
+  std::string str() const { return absl::StrJoin(cells_, ",") + "\r\n"; }
 
  private:
-  void Cell(const std::string& cell);
-
-  std::string row_;
-  bool first_ = true;
+  std::vector<std::string> cells_;
 };
 
 // A row of texts.

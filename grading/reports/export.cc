@@ -17,6 +17,7 @@
 #include "runner/documents.h"
 #include "runner/system/files.h"
 #include "runner/system/output_file.h"
+#include "runner/system/status_macros.h"
 
 namespace grading {
 namespace {
@@ -40,32 +41,19 @@ absl::Status BadFile(const std::string& path, const absl::Status& why, const std
 
 }  // namespace
 
-absl::Status WriteReports(const ClassGrades& grades, const std::string& out_dir,
-                          const ColumnWishes& wishes) {
-  absl::Status status;
-  for (const Grade& grade : grades.grades) status.Update(WriteGrade(grade, out_dir));
-  ClassGrades small = grades;
-  for (Grade& grade : small.grades) grade = Abridged(std::move(grade));
-  // The class comes last: if its files exist, every grade exists too.
-  status.Update(WriteClassReports(small, out_dir, wishes));
-  return status;
-}
-
 absl::Status WriteGrade(const Grade& grade, const std::string& out_dir,
                         const GradedSource& source) {
-  absl::Status status = CheckName(grade.submission);
-  if (!status.ok()) return status;
+  RETURN_IF_ERROR(CheckName(grade.submission));
   const std::string folder = FolderOf(out_dir, grade.submission);
-  status = MakeFolder("--out", folder);
-  if (!status.ok()) return status;
-  status = WriteReport(folder + "/report.html", StudentHtml(grade, source));
-  return status.ok() ? WriteReport(folder + "/grade.json", GradeJson(grade)) : status;
+  RETURN_IF_ERROR(MakeFolder("--out", folder));
+  RETURN_IF_ERROR(WriteReport(folder + "/report.html", StudentHtml(grade, source)));
+  return WriteReport(folder + "/grade.json", GradeJson(grade));
 }
 
 absl::Status RemoveGrade(const std::string& folder) {
   // The document goes last, so that the next command finds the folder again after a failure.
   for (const char* name : {"/files", "/report.html", "/grade.json"}) {
-    if (absl::Status status = RemoveTree(folder + name); !status.ok()) return status;
+    RETURN_IF_ERROR(RemoveTree(folder + name));
   }
   std::error_code is_not_empty;
   std::filesystem::remove(folder, is_not_empty);
@@ -74,9 +62,8 @@ absl::Status RemoveGrade(const std::string& folder) {
 
 absl::Status WriteClassReports(const ClassGrades& grades, const std::string& out_dir,
                                const ColumnWishes& wishes) {
-  absl::Status status = MakeFolder("--out", out_dir);
-  if (!status.ok()) return status;
-  status.Update(WriteReport(out_dir + "/grades.json", ClassJson(grades)));
+  RETURN_IF_ERROR(MakeFolder("--out", out_dir));
+  absl::Status status = WriteReport(out_dir + "/grades.json", ClassJson(grades));
   status.Update(WriteReport(out_dir + "/grades.html", ClassHtml(grades)));
   status.Update(WriteReport(out_dir + "/tests.html", TestsHtml(grades)));
   status.Update(WriteReport(out_dir + "/grades.csv", PlainCsv(grades)));
@@ -99,7 +86,7 @@ absl::StatusOr<ClassGrades> ReadClass(const std::string& out_dir) {
     return absl::InvalidArgumentError(
         absl::StrCat(text.status().message(), "; name the folder that `./lab grade --out` wrote."));
   }
-  if (!text.ok()) return text.status();
+  RETURN_IF_ERROR(text.status());
   absl::StatusOr<ClassGrades> grades = ClassFromJson(*text);
   if (!grades.ok()) return BadFile(path, grades.status(), kRemoveIt);
   for (const Grade& grade : grades->grades) {
@@ -126,15 +113,13 @@ std::string PathOfDocument(const std::string& submission, const TakenDocument& d
 }
 
 absl::StatusOr<Grade> ReadGradeFile(const std::string& path, const std::string& cure) {
-  const absl::StatusOr<std::string> text = ReadTextFile(path);
-  if (!text.ok()) return text.status();
-  absl::StatusOr<Grade> grade = GradeFromJson(*text);
+  ASSIGN_OR_RETURN(const std::string text, ReadTextFile(path));
+  absl::StatusOr<Grade> grade = GradeFromJson(text);
   return grade.ok() ? grade : BadFile(path, grade.status(), cure);
 }
 
 absl::StatusOr<Grade> ReadGrade(const std::string& out_dir, const std::string& submission) {
-  const absl::Status named = CheckName(submission);
-  if (!named.ok()) return named;
+  RETURN_IF_ERROR(CheckName(submission));
   const std::string path = FolderOf(out_dir, submission) + "/grade.json";
   absl::StatusOr<Grade> grade = ReadGradeFile(path, kRemoveIt);
   if (grade.ok() && grade->submission != submission) {

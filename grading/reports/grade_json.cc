@@ -17,6 +17,7 @@ namespace {
 
 using Document = nlohmann::json;
 
+constexpr int kCurrentFormat = 9;
 constexpr char kGradeSchema[] = "raftlab-grade-9";
 constexpr char kClassSchema[] = "raftlab-class-9";
 
@@ -28,25 +29,6 @@ void AddNewFields(const std::vector<std::string>& keys, Document& object) {
   for (const std::string& key : keys) object.emplace(key, empty->at(key));
 }
 
-template <typename Visit>
-void ForEachIn(Document& object, const char* key, Visit visit) {
-  if (!object.contains(key) || !object[key].is_array()) return;
-  for (Document& item : object[key]) visit(item);
-}
-
-void GradeToFormat4(Document& grade) {
-  AddNewFields<Grade>({"has_namesake", "student", "in_roster", "settled"}, grade);
-  ForEachIn(grade, "origins", [](Document& origin) {
-    AddNewFields<Origin>({"submission", "assignment", "late"}, origin);
-  });
-  ForEachIn(grade, "history", [](Document& past) { AddNewFields<Past>({"submission"}, past); });
-}
-
-void ClassToFormat4(Document& grades) {
-  AddNewFields<ClassGrades>({"time_zone", "remarks"}, grades);
-  ForEachIn(grades, "grades", GradeToFormat4);
-}
-
 // Earlier formats have the place of a failure only in its report.
 std::string PlaceIn(const std::string& report) {
   constexpr std::string_view kTitle = "where it happened:\n    ";
@@ -56,130 +38,98 @@ std::string PlaceIn(const std::string& report) {
   return report.substr(line, report.find('\n', line) - line);
 }
 
-void RunToFormat5(Document& run) {
-  AddNewFields<Run>({"rule", "place", "may_be_memory_error"}, run);
-  if (run.contains("report") && run["report"].is_string()) run["place"] = PlaceIn(run["report"]);
-}
+// ---- Each function converts one object from `format`, which is at least 3, to the current one. ----
 
-void GradeToFormat5(Document& grade) {
-  if (!grade.contains("results")) return;
-  ForEachIn(grade["results"], "tests",
-            [](Document& test) { ForEachIn(test, "runs", RunToFormat5); });
-}
-
-void ClassToFormat5(Document& grades) { ForEachIn(grades, "grades", GradeToFormat5); }
-
-void RunToFormat6(Document& run) {
-  AddNewFields<Run>({"stop_at", "is_excused", "behind"}, run);
-  if (run.contains("rule")) AddNewFields<sim::BrokenRule>({"stage", "is_conduct"}, run["rule"]);
-}
-
-// Earlier formats have only the strict way of counting.
-void GradeToFormat6(Document& grade) {
-  AddNewFields<Grade>({"roster_row"}, grade);
-  ForEachIn(grade, "origins", [](Document& origin) {
-    AddNewFields<Origin>({"arrivals", "seeds", "commit", "late_days"}, origin);
-  });
-  ForEachIn(grade, "history", [](Document& past) { AddNewFields<Past>({"plan"}, past); });
-  if (!grade.contains("results") || !grade.contains("sheet")) return;
-  ForEachIn(grade["results"], "tests",
-            [](Document& test) { ForEachIn(test, "runs", RunToFormat6); });
-  ForEachIn(grade["sheet"], "stages", [](Document& score) {
-    AddNewFields<StageScore>({"deductions"}, score);
-    if (score.is_object()) score["is_strict"] = true;
-  });
-}
-
-// Earlier formats have one key for all stages.
-void ClassToFormat6(Document& grades) {
-  AddNewFields<ClassGrades>({"seed_proofs", "countings"}, grades);
-  ForEachIn(grades, "grades", GradeToFormat6);
-  if (grades.contains("roster")) {
-    ForEachIn(grades["roster"], "columns", [](Document& column) {
-      AddNewFields<Column>({"cells", "comments"}, column);
-    });
+void UpgradeRun(int format, Document& run) {
+  if (format < 5) {
+    AddNewFields<Run>({"rule", "place", "may_be_memory_error"}, run);
+    if (run.contains("report") && run["report"].is_string()) run["place"] = PlaceIn(run["report"]);
   }
-  const Document digest = grades.value("seed_commitment", Document(""));
-  ForEachIn(grades, "stages", [&](const Document& stage) {
-    if (digest != "") grades["seed_proofs"].push_back({{"stage", stage}, {"digest", digest}});
-  });
+  if (format < 6) AddNewFields<Run>({"stop_at", "is_excused", "behind"}, run);
+  if (format < 9) AddNewFields<Run>({"occasions"}, run);
+  if (run.contains("rule")) {
+    if (format < 6) AddNewFields<sim::BrokenRule>({"stage", "is_conduct"}, run["rule"]);
+    if (format < 7) AddNewFields<sim::BrokenRule>({"is_own_work"}, run["rule"]);
+  }
+  for (Document* later : ListAt(run, "behind")) UpgradeRun(format, *later);
 }
 
-void RunToFormat7(Document& run) {
-  if (run.contains("rule")) AddNewFields<sim::BrokenRule>({"is_own_work"}, run["rule"]);
-  ForEachIn(run, "behind", RunToFormat7);
-}
-
-void WayToFormat7(Document& object) {
-  if (!object.contains("is_strict")) return;
+void UpgradeWay(int format, Document& object) {
+  if (format < 6) object["is_strict"] = true;  // there was no other scoring policy
+  if (format >= 7 || !object.contains("is_strict")) return;
   object["way"] = WayName(object["is_strict"] == true ? Way::kStrict : Way::kByMistake);
   object.erase("is_strict");
 }
 
-void ArrivalToFormat7(Document& arrival) {
-  AddNewFields<Arrival>({"active", "has_our_solution"}, arrival);
-  if (arrival.is_object()) arrival["is_of_format_6"] = true;
-  ForEachIn(arrival, "history", [](Document& it) {
-    AddNewFields<Commit>({"authored", "followed"}, it);
-  });
+void UpgradeArrival(int format, Document& arrival) {
+  if (format < 7) {
+    AddNewFields<Arrival>({"active", "has_our_solution"}, arrival);
+    arrival["is_of_format_6"] = true;
+    for (Document* commit : ListAt(arrival, "history")) {
+      AddNewFields<Commit>({"authored", "followed"}, *commit);
+    }
+  }
+  if (format < 8) AddNewFields<Arrival>({"stages"}, arrival);
+  if (format < 9) AddNewFields<Arrival>({"documents"}, arrival);
 }
 
-void GradeToFormat7(Document& grade) {
-  ForEachIn(grade, "origins", [](Document& it) { ForEachIn(it, "arrivals", ArrivalToFormat7); });
-  if (!grade.contains("results") || !grade.contains("sheet")) return;
-  ForEachIn(grade["results"], "tests",
-            [](Document& test) { ForEachIn(test, "runs", RunToFormat7); });
-  ForEachIn(grade["sheet"], "stages", WayToFormat7);
+void UpgradeOrigin(int format, Document& origin) {
+  if (format < 4) AddNewFields<Origin>({"submission", "assignment", "late"}, origin);
+  if (format < 6) AddNewFields<Origin>({"arrivals", "seeds", "commit", "late_days"}, origin);
+  if (format < 9) AddNewFields<Origin>({"free_days"}, origin);
+  for (Document* arrival : ListAt(origin, "arrivals")) UpgradeArrival(format, *arrival);
 }
 
-void ClassToFormat7(Document& grades) {
-  ForEachIn(grades, "grades", GradeToFormat7);
-  ForEachIn(grades, "countings", WayToFormat7);
+void UpgradeGrade(int format, Document& grade) {
+  if (format < 4) AddNewFields<Grade>({"has_namesake", "student", "in_roster", "settled"}, grade);
+  if (format < 6) AddNewFields<Grade>({"roster_row"}, grade);
+  if (format < 8) AddNewFields<Grade>({"identifier", "cells"}, grade);
+  if (format < 9) AddNewFields<Grade>({"marked", "free_days"}, grade);
+
+  for (Document* origin : ListAt(grade, "origins")) UpgradeOrigin(format, *origin);
+  for (Document* past : ListAt(grade, "history")) {
+    if (format < 4) AddNewFields<Past>({"submission"}, *past);
+    if (format < 6) AddNewFields<Past>({"plan"}, *past);
+  }
+  for (Document* cell : ListAt(grade, "cells")) {
+    for (Document* part : ListAt(*cell, "parts")) {
+      if (format < 9) AddNewFields<CellPart>({"due"}, *part);
+    }
+  }
+  for (Document* test : ListAt(grade, "results", "tests")) {
+    for (Document* run : ListAt(*test, "runs")) UpgradeRun(format, *run);
+  }
+  for (Document* score : ListAt(grade, "sheet", "stages")) {
+    if (format < 6) AddNewFields<StageScore>({"deductions"}, *score);
+    if (format < 9) AddNewFields<StageScore>({"occasions"}, *score);
+    UpgradeWay(format, *score);
+  }
 }
 
-void GradeToFormat8(Document& grade) {
-  AddNewFields<Grade>({"identifier", "cells"}, grade);
-  ForEachIn(grade, "origins", [](Document& origin) {
-    ForEachIn(origin, "arrivals", [](Document& it) { AddNewFields<Arrival>({"stages"}, it); });
-  });
-}
-
-void ClassToFormat8(Document& grades) {
-  AddNewFields<ClassGrades>({"assignments"}, grades);
-  ForEachIn(grades, "grades", GradeToFormat8);
-}
-
-void RunToFormat9(Document& run) {
-  AddNewFields<Run>({"occasions"}, run);
-  ForEachIn(run, "behind", RunToFormat9);
-}
-
-void GradeToFormat9(Document& grade) {
-  AddNewFields<Grade>({"marked", "free_days"}, grade);
-  ForEachIn(grade, "origins", [](Document& origin) {
-    AddNewFields<Origin>({"free_days"}, origin);
-    ForEachIn(origin, "arrivals", [](Document& it) { AddNewFields<Arrival>({"documents"}, it); });
-  });
-  ForEachIn(grade, "cells", [](Document& cell) {
-    ForEachIn(cell, "parts", [](Document& part) { AddNewFields<CellPart>({"due"}, part); });
-  });
-  if (!grade.contains("results") || !grade.contains("sheet")) return;
-  ForEachIn(grade["results"], "tests",
-            [](Document& test) { ForEachIn(test, "runs", RunToFormat9); });
-  ForEachIn(grade["sheet"], "stages",
-            [](Document& score) { AddNewFields<StageScore>({"occasions"}, score); });
-}
-
-void ClassToFormat9(Document& grades) {
-  AddNewFields<ClassGrades>({"markings"}, grades);
-  ForEachIn(grades, "grades", GradeToFormat9);
+void UpgradeClass(int format, Document& grades) {
+  if (format < 4) AddNewFields<ClassGrades>({"time_zone", "remarks"}, grades);
+  if (format < 6) {
+    AddNewFields<ClassGrades>({"seed_proofs", "countings"}, grades);
+    for (Document* column : ListAt(grades, "roster", "columns")) {
+      AddNewFields<Column>({"cells", "comments"}, *column);
+    }
+    // Earlier formats have one key for all stages.
+    const Document digest = grades.value("seed_commitment", Document(""));
+    for (const Document& stage : grades.value("stages", Document())) {
+      if (digest != "") grades["seed_proofs"].push_back({{"stage", stage}, {"digest", digest}});
+    }
+  }
+  if (format < 8) AddNewFields<ClassGrades>({"assignments"}, grades);
+  if (format < 9) AddNewFields<ClassGrades>({"markings"}, grades);
+  for (Document* grade : ListAt(grades, "grades")) UpgradeGrade(format, *grade);
+  for (Document* counting : ListAt(grades, "countings")) UpgradeWay(format, *counting);
 }
 
 struct DocumentKind {
   const char* name;  // for sentences
   std::string schema;
   absl::StatusOr<Document> (*to_format3)(Document);
-  std::vector<void (*)(Document&)> steps;  // from format 3 to 4, from 4 to 5, ...
+  void (*upgrade)(int format, Document&);
 };
 
 std::string SchemaOf(const Document& document) {
@@ -199,16 +149,16 @@ absl::StatusOr<T> Read(std::string_view text, const DocumentKind& kind) {
   if (!schema.starts_with(prefix)) {
     return is_not(absl::StrCat("its \"schema\" is not \"", kind.schema, "\""));
   }
-  size_t step = kind.steps.size();  // the first that the document needs
-  while (step > 0 && schema != absl::StrCat(prefix, 3 + step)) --step;
-  if (step == 0) {
+  int format = kCurrentFormat;
+  while (format > 3 && schema != absl::StrCat(prefix, format)) --format;
+  if (format == 3) {
     document = kind.to_format3(*std::move(document));
     if (!document.ok()) {
       return absl::UnimplementedError(absl::StrCat(
           "has the format ", PlainText(schema), ", which Raftlab ", Version(), " does not know"));
     }
   }
-  for (; step < kind.steps.size(); ++step) kind.steps[step](*document);
+  if (format < kCurrentFormat) kind.upgrade(format, *document);
   document->erase("schema");
   absl::StatusOr<T> value = labgob::FromJson<T>(*std::move(document));
   return value.ok() ? value : is_not(value.status().message());
@@ -228,19 +178,12 @@ std::string ClassJson(const ClassGrades& grades) {
 }
 
 absl::StatusOr<Grade> GradeFromJson(std::string_view text) {
-  return Read<Grade>(text, {"a grade",
-                            kGradeSchema,
-                            GradeToFormat3,
-                            {GradeToFormat4, GradeToFormat5, GradeToFormat6, GradeToFormat7,
-                             GradeToFormat8, GradeToFormat9}});
+  return Read<Grade>(text, {"a grade", kGradeSchema, GradeToFormat3, UpgradeGrade});
 }
 
 absl::StatusOr<ClassGrades> ClassFromJson(std::string_view text) {
-  return Read<ClassGrades>(text, {"the grades of a class",
-                                  kClassSchema,
-                                  ClassToFormat3,
-                                  {ClassToFormat4, ClassToFormat5, ClassToFormat6, ClassToFormat7,
-                                   ClassToFormat8, ClassToFormat9}});
+  return Read<ClassGrades>(text,
+                           {"the grades of a class", kClassSchema, ClassToFormat3, UpgradeClass});
 }
 
 std::string EarlierFormatOf(std::string_view text) {

@@ -347,6 +347,8 @@ std::string Number(double number) {
   return text == "-0" ? "0" : text;
 }
 
+std::string SignedNumber(double number) { return (number > 0 ? "+" : "") + Number(number); }
+
 std::string PointsText(const TestScore& score) {
   if (!score.graded) return absl::StrCat("open: ", Number(score.weight));
   return absl::StrCat(Number(score.points), " of ", Number(score.weight));

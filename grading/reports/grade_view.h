@@ -121,6 +121,7 @@ std::string OutcomeOf(const Grade& grade);
 
 // At most two decimals: "87.5", "100", "-0.25".
 std::string Number(double number);
+std::string SignedNumber(double number);  // with "+" if it is positive
 
 // "12.5 of 14", or "open: 14".
 std::string PointsText(const TestScore& score);

@@ -15,6 +15,7 @@
 #include "grading/tables/text.h"
 #include "runner/documents.h"
 #include "runner/system/files.h"
+#include "runner/system/status_macros.h"
 
 namespace grading {
 namespace {
@@ -29,15 +30,14 @@ struct EarlierFile {
 using EarlierFiles = std::map<std::string, EarlierFile>;  // by path
 
 absl::StatusOr<std::string> ReadDecoded(const std::string& path) {
-  absl::StatusOr<std::string> bytes = ReadTextFile(path);
-  if (!bytes.ok()) return bytes;
+  ASSIGN_OR_RETURN(std::string bytes, ReadTextFile(path));
   const auto is_plain_ascii = [](char c) { return static_cast<signed char>(c) > 0; };
-  if (std::ranges::all_of(*bytes, is_plain_ascii)) return bytes;
-  const DecodedText decoded = DecodeText(*bytes);
+  if (std::ranges::all_of(bytes, is_plain_ascii)) return bytes;
+  const DecodedText decoded = DecodeText(bytes);
   if (decoded.guessed.empty()) return decoded.text;
   // Another encoding rarely forms valid UTF-8. So if at least half of the characters outside of ASCII
   // are valid, the others are stray bytes, which become U+FFFD.
-  const std::string as_utf8 = Utf8Or(*bytes, "UTF-8");
+  const std::string as_utf8 = Utf8Or(bytes, "UTF-8");
   const auto count_non_ascii = [](const std::string& text) {
     return std::ranges::count_if(text, [](unsigned char c) { return c >= 0xC0; });
   };
@@ -46,13 +46,10 @@ absl::StatusOr<std::string> ReadDecoded(const std::string& path) {
 }
 
 absl::StatusOr<TextsByPath> ReadStoredFiles(const std::string& folder) {
-  const auto paths = ListFilesBelow(folder);
-  if (!paths.ok()) return paths.status();
+  ASSIGN_OR_RETURN(const auto paths, ListFilesBelow(folder));
   TextsByPath texts;
-  for (const std::string& path : *paths) {
-    absl::StatusOr<std::string> text = ReadDecoded(absl::StrCat(folder, "/", path));
-    if (!text.ok()) return text.status();
-    texts[path] = *std::move(text);
+  for (const std::string& path : paths) {
+    ASSIGN_OR_RETURN(texts[path], ReadDecoded(absl::StrCat(folder, "/", path)));
   }
   return texts;
 }
@@ -106,14 +103,13 @@ absl::Status AddVersions(const Grade& grade, const std::string& out_dir, const S
         source->versions[places[origin->files]].stages.push_back(part.stage);
         continue;
       }
-      absl::StatusOr<TextsByPath> texts = ReadStoredFiles(FolderOf(out_dir, *origin) + "/files");
-      if (!texts.ok()) return texts.status();
-      if (texts->empty()) continue;
+      ASSIGN_OR_RETURN(TextsByPath texts, ReadStoredFiles(FolderOf(out_dir, *origin) + "/files"));
+      if (texts.empty()) continue;
       places[origin->files] = source->versions.size();
       source->versions.push_back(
           {{part.stage},
-           ShowFiles(*texts, earlier, skeleton == skeletons.end() ? unknown : skeleton->second)});
-      for (auto& [path, text] : *texts) of_assignment[path] = {cell.assignment, std::move(text)};
+           ShowFiles(texts, earlier, skeleton == skeletons.end() ? unknown : skeleton->second)});
+      for (auto& [path, text] : texts) of_assignment[path] = {cell.assignment, std::move(text)};
     }
     for (auto& [path, file] : of_assignment) earlier[path] = std::move(file);
   }
@@ -122,14 +118,12 @@ absl::Status AddVersions(const Grade& grade, const std::string& out_dir, const S
 
 // WriteDocuments() has named each file POSITION-LINE.
 absl::Status AddStoredPictures(const std::string& folder, ShownFile* file) {
-  const auto names = ListFilesBelow(folder);
-  if (!names.ok()) return names.status();
-  for (const std::string& name : *names) {
+  ASSIGN_OR_RETURN(const auto names, ListFilesBelow(folder));
+  for (const std::string& name : names) {
     int line = 0;
     if (!absl::SimpleAtoi(name.substr(name.find('-') + 1), &line)) continue;
-    absl::StatusOr<std::string> bytes = ReadTextFile(absl::StrCat(folder, "/", name));
-    if (!bytes.ok()) return bytes.status();
-    file->pictures[line].push_back(*std::move(bytes));
+    ASSIGN_OR_RETURN(std::string bytes, ReadTextFile(absl::StrCat(folder, "/", name)));
+    file->pictures[line].push_back(std::move(bytes));
   }
   return absl::OkStatus();
 }
@@ -143,14 +137,13 @@ absl::Status AddStoredDocuments(const MarkedWork& work, const std::string& out_d
     const absl::StatusOr<std::string> text =
         IsPdfName(path) ? ReadTextFile(path) : ReadDecoded(path);
     if (absl::IsNotFound(text.status())) continue;  // the page says so
-    if (!text.ok()) return text.status();
+    RETURN_IF_ERROR(text.status());
     if (IsPdfName(path)) {
       source->pdfs[document.file.sha256] = *text;
       continue;
     }
     ShownFile file = {.path = document.file.name};
-    if (absl::Status status = AddStoredPictures(path + ".pictures", &file); !status.ok())
-      return status;
+    RETURN_IF_ERROR(AddStoredPictures(path + ".pictures", &file));
     size_t room = kMostShownLines;
     for (const std::string_view line : LinesThatFit(*text, &room, &file))
       file.lines.push_back({.text = std::string(line)});
@@ -194,11 +187,10 @@ std::vector<ShownLine> CompareLines(const std::vector<std::string_view>& lines,
 absl::StatusOr<GradedSource> ReadGradedSource(const Grade& grade, const std::string& out_dir,
                                               const Skeletons& skeletons) {
   GradedSource source;
-  absl::Status status = AddVersions(grade, out_dir, skeletons, &source);
+  RETURN_IF_ERROR(AddVersions(grade, out_dir, skeletons, &source));
   for (const MarkedWork& work : grade.marked) {
-    if (status.ok()) status = AddStoredDocuments(work, out_dir, &source);
+    RETURN_IF_ERROR(AddStoredDocuments(work, out_dir, &source));
   }
-  if (!status.ok()) return status;
   return source;
 }
 

@@ -24,17 +24,27 @@ std::string Element(const std::string& tag, std::string_view attributes, std::st
                       XmlEscape(text), "</", tag, ">");
 }
 
+std::string Soft(std::string_view text) { return Element("span", "class=\"soft\"", text); }
+
+std::string SoftParagraph(std::string_view text) {
+  return Element("p", "class=\"soft\"", text) + "\n";
+}
+
+std::string SectionHtml(std::string_view heading, const std::string& body) {
+  if (body.empty()) return "";
+  return absl::StrCat("<section>\n", Element("h2", "", heading), "\n", body, "</section>\n");
+}
+
+std::string ListHtml(const std::string& items) {
+  return items.empty() ? "" : "<ul>\n" + items + "</ul>\n";
+}
+
 std::string HtmlPage(const std::string& title, const std::string& body, const char* script) {
   return absl::StrReplaceAll(embedded::page_html, {{"{{title}}", XmlEscape(title)},
                                                    {"{{style}}", embedded::page_css},
                                                    {"{{body}}", body},
                                                    {"{{page script}}", embedded::page_js},
                                                    {"{{script}}", script}});
-}
-
-std::string Card(std::string_view title, std::string_view figure) {
-  return absl::StrCat("<div class=\"card\">", Element("span", "class=\"soft\"", title),
-                      Element("b", "", figure), "</div>\n");
 }
 
 std::string Badge(std::string_view word) {
@@ -66,15 +76,14 @@ std::string PercentText(std::optional<double> percent) {
 }
 
 std::string FindingsHtml(const std::vector<Finding>& findings) {
-  if (findings.empty()) return "";
-  std::string text = "<ul>\n";
+  std::string text;
   for (const Finding& finding : findings) {
     absl::StrAppend(
         &text, "<li>", Badge(SeverityName(finding.severity)), " ",
         Element("span", "dir=\"ltr\"", CutText(PlainText(finding.text), kMostOfAFinding)), " ",
-        Element("span", "class=\"soft\"", finding.kind), "</li>\n");
+        Soft(finding.kind), "</li>\n");
   }
-  return text + "</ul>\n";
+  return ListHtml(text);
 }
 
 }  // namespace grading

@@ -20,11 +20,16 @@ namespace grading {
 // <tag attributes>text</tag>, with the text escaped. `attributes` are markup.
 std::string Element(const std::string& tag, std::string_view attributes, std::string_view text);
 
+// Text in a muted colour, within a line or as a paragraph.
+std::string Soft(std::string_view text);
+std::string SoftParagraph(std::string_view text);
+
+// A section with its heading, and a list. Both take markup, and are empty without it.
+std::string SectionHtml(std::string_view heading, const std::string& body);
+std::string ListHtml(const std::string& items);
+
 // The whole document. `body` is markup. `script` is our own code and runs at the end.
 std::string HtmlPage(const std::string& title, const std::string& body, const char* script);
-
-// A figure with its title, in a box.
-std::string Card(std::string_view title, std::string_view figure);
 
 // A verdict or status in its colour.
 std::string Badge(std::string_view word);

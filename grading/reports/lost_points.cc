@@ -34,7 +34,7 @@ std::vector<Change> ReasonsOf(const Grade& grade, const StageScore& stage) {
 double AsPrinted(double points) { return std::stod(Number(points)); }
 
 std::string Line(const std::string& why, double points) {
-  return absl::StrCat("  ", why, ": ", points > 0 ? "+" : "", Number(points), "\n");
+  return absl::StrCat("  ", why, ": ", SignedNumber(points), "\n");
 }
 
 }  // namespace

@@ -17,6 +17,7 @@
 #include "grading/tables/patterns.h"
 #include "runner/system/plain_text.h"
 #include "runner/system/sort.h"
+#include "runner/system/status_macros.h"
 
 namespace grading {
 namespace {
@@ -152,16 +153,15 @@ absl::StatusOr<std::string> Mailbox(const ClassGrades& grades, const MailOptions
       without_address.push_back(grade.submission);
       continue;
     }
-    const absl::StatusOr<GradedSource> source =
-        options.source_of ? options.source_of(grade) : GradedSource();
-    if (!source.ok()) return source.status();
+    ASSIGN_OR_RETURN(const GradedSource source,
+                     options.source_of ? options.source_of(grade) : GradedSource());
     const std::string headers = absl::StrCat(
         "From: ", MailboxText(Trimmed(name), sender),
         "\nTo: ", MailboxText(grade.student.student, address),
         "\nDate: ", date("%a, %d %b %Y %H:%M:%S %z"), "\nMessage-ID: <raftlab.",
         absl::ToUnixMicros(options.date), ".", ++number, sender.substr(sender.find('@')), ">\n");
     absl::StrAppend(&mailbox, "From raftlab ", date("%a %b %e %H:%M:%S %Y"), "\n",
-                    MessageFor(grade, *source, headers), "\n");
+                    MessageFor(grade, source, headers), "\n");
   }
   const std::string cure =
       "Add a column \"email\" to the roster, or make addresses from logins with --domain "
@@ -170,7 +170,7 @@ absl::StatusOr<std::string> Mailbox(const ClassGrades& grades, const MailOptions
     return absl::InvalidArgumentError("no student has an address, so there is no mail. " + cure);
   }
   if (!without_address.empty()) {
-    remarks->push_back(absl::StrCat(Plural(static_cast<int64_t>(without_address.size()), "student"),
+    remarks->push_back(absl::StrCat(Plural(std::ssize(without_address), "student"),
                                     without_address.size() == 1 ? " has" : " have",
                                     " no address in the roster, and no message: ",
                                     absl::StrJoin(without_address, ", "), ". ", cure));

@@ -93,7 +93,7 @@ std::string MarksText(const MarkedWork& work) {
   for (const HandMark& mark : work.marks) {
     absl::StrAppend(&text, mark.part, ": ", MarkText(work, mark), "\n");
     for (const auto& [why, points] : ReasonsOfMark(work, mark)) {
-      absl::StrAppend(&text, "  ", points > 0 ? "+" : "", Number(points), ": ", why, "\n");
+      absl::StrAppend(&text, "  ", SignedNumber(points), ": ", why, "\n");
     }
     add_comments(mark.part, "  ");
   }

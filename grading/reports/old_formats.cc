@@ -8,6 +8,7 @@
 #include "absl/status/status.h"
 #include "absl/strings/str_cat.h"
 #include "absl/strings/str_format.h"
+#include "runner/system/status_macros.h"
 
 namespace grading {
 // The build joins the files of a folder, so short names need a namespace of their own.
@@ -24,21 +25,6 @@ Json Field(const Json& object, const char* key) {
 double NumberAt(const Json& object, const char* key) {
   const Json value = Field(object, key);
   return value.is_number() ? value.get<double>() : 0;
-}
-
-// Returns the objects in the list `object[key]`. A damaged document may have none.
-std::vector<Json*> ListAt(Json& object, const char* key) {
-  std::vector<Json*> items;
-  if (!object.contains(key) || !object[key].is_array()) return items;
-  for (Json& item : object[key]) {
-    if (item.is_object()) items.push_back(&item);
-  }
-  return items;
-}
-
-// The same for `object[part][key]`.
-std::vector<Json*> ListAt(Json& object, const char* part, const char* key) {
-  return object.contains(part) ? ListAt(object[part], key) : std::vector<Json*>();
 }
 
 // Adds those keys of `defaults` that the object lacks.
@@ -162,18 +148,29 @@ absl::StatusOr<int> TakeFormat(const char* prefix, Json& document) {
 }  // namespace
 }  // namespace old_formats
 
+std::vector<nlohmann::json*> ListAt(nlohmann::json& object, const char* key) {
+  std::vector<nlohmann::json*> items;
+  if (!object.contains(key) || !object[key].is_array()) return items;
+  for (nlohmann::json& item : object[key]) {
+    if (item.is_object()) items.push_back(&item);
+  }
+  return items;
+}
+
+std::vector<nlohmann::json*> ListAt(nlohmann::json& object, const char* part, const char* key) {
+  return object.contains(part) ? ListAt(object[part], key) : std::vector<nlohmann::json*>();
+}
+
 absl::StatusOr<nlohmann::json> GradeToFormat3(nlohmann::json document) {
-  const absl::StatusOr<int> format = old_formats::TakeFormat("raftlab-grade-", document);
-  if (!format.ok()) return format.status();
-  old_formats::ConvertGrade(*format, document);
+  ASSIGN_OR_RETURN(const int format, old_formats::TakeFormat("raftlab-grade-", document));
+  old_formats::ConvertGrade(format, document);
   return document;
 }
 
 absl::StatusOr<nlohmann::json> ClassToFormat3(nlohmann::json document) {
-  const absl::StatusOr<int> format = old_formats::TakeFormat("raftlab-class-", document);
-  if (!format.ok()) return format.status();
-  for (nlohmann::json* grade : old_formats::ListAt(document, "grades")) {
-    old_formats::ConvertGrade(*format, *grade);
+  ASSIGN_OR_RETURN(const int format, old_formats::TakeFormat("raftlab-class-", document));
+  for (nlohmann::json* grade : ListAt(document, "grades")) {
+    old_formats::ConvertGrade(format, *grade);
   }
   const nlohmann::json none = nlohmann::json::array();
   old_formats::AddMissing({{"roster", {{"students", none}, {"columns", none}}}}, document);

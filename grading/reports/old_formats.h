@@ -18,6 +18,8 @@
 #ifndef RAFTLAB_GRADING_REPORTS_OLD_FORMATS_H_
 #define RAFTLAB_GRADING_REPORTS_OLD_FORMATS_H_
 
+#include <vector>
+
 #include <nlohmann/json.hpp>
 
 #include "absl/status/statusor.h"
@@ -26,6 +28,10 @@ namespace grading {
 
 // Origin::judge of a stage that was graded in format 1 or 2. No judge has this version.
 inline constexpr char kUnknownJudge[] = "unknown";
+
+// Returns the objects in the list `object[key]`, or `object[part][key]`. A damaged document may have none.
+std::vector<nlohmann::json*> ListAt(nlohmann::json& object, const char* key);
+std::vector<nlohmann::json*> ListAt(nlohmann::json& object, const char* part, const char* key);
 
 // Takes a document of raftlab-grade-1, -2 or -3. InvalidArgument for any other schema.
 absl::StatusOr<nlohmann::json> GradeToFormat3(nlohmann::json document);

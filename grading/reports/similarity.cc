@@ -15,6 +15,7 @@
 #include "runner/sdk.h"
 #include "runner/system/files.h"
 #include "runner/system/output_file.h"
+#include "runner/system/status_macros.h"
 
 namespace grading {
 namespace {
@@ -26,16 +27,14 @@ constexpr char kSkeletonFolder[] = "skeleton";
 // Writes the whole skeleton of each lab in `folders`, because students may move its code to any file.
 absl::Status WriteSkeletons(const std::set<std::string>& folders, const std::string& tree,
                             const fs::path& to) {
-  const absl::StatusOr<std::vector<Lab>> labs = LoadLabs(tree);
-  if (!labs.ok()) return labs.status();
-  for (const Lab& lab : *labs) {
+  ASSIGN_OR_RETURN(const std::vector<Lab> labs, LoadLabs(tree));
+  for (const Lab& lab : labs) {
     if (!folders.contains(lab.folder)) continue;
-    absl::Status status = MakeFolder("--out", to / lab.folder);
+    RETURN_IF_ERROR(MakeFolder("--out", to / lab.folder));
     for (const std::string& path : lab.EditedPaths()) {
-      const absl::StatusOr<std::string> text = ReadSkeleton(tree, path);
-      status.Update(text.ok() ? WriteReport(to / path, *text) : text.status());
+      ASSIGN_OR_RETURN(const std::string text, ReadSkeleton(tree, path));
+      RETURN_IF_ERROR(WriteReport(to / path, text));
     }
-    if (!status.ok()) return status;
   }
   return absl::OkStatus();
 }
@@ -43,11 +42,9 @@ absl::Status WriteSkeletons(const std::set<std::string>& folders, const std::str
 // Writes submissions/NAME/ for each submission with files of the stage, and skeleton/.
 absl::Status WriteFolders(const ClassGrades& grades, const SimilarityRequest& request) {
   const fs::path to = request.to;
-  absl::Status status = MakeFolder("--out", to);
-  if (!status.ok()) return status;
-  const auto present = ListNames(to);
-  if (!present.ok()) return present.status();
-  if (!present->empty()) {
+  RETURN_IF_ERROR(MakeFolder("--out", to));
+  ASSIGN_OR_RETURN(const auto present, ListNames(to));
+  if (!present.empty()) {
     return absl::InvalidArgumentError(
         absl::StrCat("--out ", request.to, ": the folder has files; name a new one."));
   }
@@ -63,10 +60,9 @@ absl::Status WriteFolders(const ClassGrades& grades, const SimilarityRequest& re
       files = fs::path(FolderOf(request.out_dir, origin->submission)) / "files" / request.stage;
       paths = ListFilesBelow(files);
     }
-    if (!paths.ok()) return paths.status();
+    RETURN_IF_ERROR(paths.status());
     for (const std::string& path : *paths) {
-      status = CopyWholeFile(files / path, to / "submissions" / grade.submission / path);
-      if (!status.ok()) return status;
+      RETURN_IF_ERROR(CopyWholeFile(files / path, to / "submissions" / grade.submission / path));
       folders.insert(fs::path(path).parent_path());
     }
   }
@@ -80,44 +76,38 @@ absl::Status WriteFolders(const ClassGrades& grades, const SimilarityRequest& re
 // Joins the files below the folder, and removes it.
 absl::Status Join(const fs::path& folder, const fs::path& file) {
   std::string joined;
-  const auto paths = ListFilesBelow(folder);
-  if (!paths.ok()) return paths.status();
-  for (const std::string& path : *paths) {
-    const auto text = ReadTextFile(folder / path);
-    if (!text.ok()) return text.status();
-    absl::StrAppend(&joined, "// ", path, "\n", *text, "\n");
+  ASSIGN_OR_RETURN(const auto paths, ListFilesBelow(folder));
+  for (const std::string& path : paths) {
+    ASSIGN_OR_RETURN(const auto text, ReadTextFile(folder / path));
+    absl::StrAppend(&joined, "// ", path, "\n", text, "\n");
   }
-  const absl::Status status = RemoveTree(folder);
-  return status.ok() ? WriteReport(file, joined) : status;
+  RETURN_IF_ERROR(RemoveTree(folder));
+  return WriteReport(file, joined);
 }
 
 }  // namespace
 
 absl::StatusOr<std::string> WriteForJplag(const ClassGrades& grades,
                                           const SimilarityRequest& request) {
-  const absl::Status status = WriteFolders(grades, request);
-  if (!status.ok()) return status;
+  RETURN_IF_ERROR(WriteFolders(grades, request));
   return absl::StrCat("java -jar jplag.jar -l cpp -bc ", request.to, "/skeleton ", request.to,
                       "/submissions");
 }
 
 absl::StatusOr<std::string> WriteForDolos(const ClassGrades& grades,
                                           const SimilarityRequest& request) {
-  absl::Status status = WriteFolders(grades, request);
-  if (!status.ok()) return status;
+  RETURN_IF_ERROR(WriteFolders(grades, request));
   const fs::path to = request.to;
-  status = Join(to / kSkeletonFolder, to / "skeleton.cc");
+  RETURN_IF_ERROR(Join(to / kSkeletonFolder, to / "skeleton.cc"));
   std::string info = CsvHeader({"filename", "full_name", "ignored"}) +
                      CsvRow().Text("skeleton.cc").Text(kSkeletonFolder).Text("true").str();
-  const auto names = ListFolders(to / "submissions");
-  if (!names.ok()) return names.status();
-  for (const std::string& name : *names) {
+  ASSIGN_OR_RETURN(const auto names, ListFolders(to / "submissions"));
+  for (const std::string& name : names) {
     const std::string file = absl::StrCat("submissions/", name, ".cc");
-    if (status.ok()) status = Join(to / "submissions" / name, to / file);
+    RETURN_IF_ERROR(Join(to / "submissions" / name, to / file));
     info += CsvRow().Text(file).Text(name).Text("").str();
   }
-  status.Update(WriteReport(to / "info.csv", info));
-  if (!status.ok()) return status;
+  RETURN_IF_ERROR(WriteReport(to / "info.csv", info));
   return absl::StrCat("dolos run -l cpp -f web ", request.to, "/info.csv");
 }
 

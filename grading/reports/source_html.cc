@@ -230,7 +230,7 @@ std::string Listings::ListingHtml(const Listing& listing, const std::string& abo
   std::string html =
       absl::StrCat("<details class=\"file\" id=\"", listing.id, "\"",
                    is_open || !listing.notes.empty() ? " open" : "", "><summary>",
-                   Element("code", "", file.path), " ", Element("span", "class=\"soft\"", about),
+                   Element("code", "", file.path), " ", Soft(about),
                    "</summary>\n<div class=\"lines", is_source ? " cxx" : "", "\" dir=\"ltr\">");
   if (listing.notes.contains(0)) html += NotesHtml(listing.notes.at(0));
   const std::vector<bool> is_near = NearChanges(file.lines);
@@ -275,10 +275,7 @@ std::string Listings::DocumentsHtml(const MarkedWork& work,
                         /*is_source=*/false,
                         /*is_open=*/document.counts);
   }
-  return html.empty()
-             ? ""
-             : absl::StrCat("<section>\n", Element("h2", "", "Documents of " + work.assignment),
-                            "\n", html, "</section>\n");
+  return SectionHtml("Documents of " + work.assignment, html);
 }
 
 std::string Listings::VersionHtml(const ShownVersion& version) const {

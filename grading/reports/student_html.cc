@@ -53,8 +53,7 @@ std::string TestRow(const TestView& test) {
           ? XmlEscape(name)
           : Element("a", absl::StrCat("href=\"#", XmlEscape(name), "\""), name);
   const int counted = test.score->tally.passed + test.score->tally.failed;
-  return absl::StrCat("<tr><th scope=\"row\">", cell, "<br>",
-                      Element("span", "class=\"soft\"", test.score->title), "</th><td>",
+  return absl::StrCat("<tr><th scope=\"row\">", cell, "<br>", Soft(test.score->title), "</th><td>",
                       Badge(test.verdict), "</td><td class=\"n\">",
                       counted > 0 ? absl::StrCat(test.score->tally.passed, " of ", counted,
                                                  Bar(100.0 * test.score->tally.passed / counted))
@@ -66,31 +65,26 @@ std::string StageSection(const Grade& grade, const StageScore& stage) {
   const std::string points = stage.possible > 0 ? absl::StrCat(Number(stage.points), " of ",
                                                                Number(stage.possible), " points")
                                                 : "Not graded";
-  std::string text = absl::StrCat(
-      Element("h2", "", absl::StrCat("Stage ", stage.stage.name, ": ", stage.stage.title)), "\n",
-      Element(
-          "p", "class=\"soft\"",
-          absl::StrCat(points, "; ", Number(stage.stage.percent), "% of lab ", stage.stage.lab)),
-      "\n");
+  const Stage& about = stage.stage;
+  std::string text =
+      Element("h2", "", absl::StrCat("Stage ", about.name, ": ", about.title)) + "\n";
+  text += SoftParagraph(absl::StrCat(points, "; ", Number(about.percent), "% of lab ", about.lab));
   const Origin* origin = OriginOf(grade, stage.stage.name);
   if (origin != nullptr && origin->handed_in != 0) {
-    text += Element("p", "class=\"soft\"", "Handed in: " + TimeText(origin->handed_in)) + "\n";
+    text += SoftParagraph("Handed in: " + TimeText(origin->handed_in));
   }
   if (origin != nullptr && !origin->commit.empty()) {
-    text += Element("p", "class=\"soft\"", "Commit: " + origin->commit) + "\n";
+    text += SoftParagraph("Commit: " + origin->commit);
   }
   if (const std::string version = FrameworkOf(grade, stage.stage.name); !version.empty()) {
-    text += Element("p", "class=\"soft\"", "Graded by Raftlab " + version) + "\n";
+    text += SoftParagraph("Graded by Raftlab " + version);
   }
   const bool ran = std::ranges::any_of(
       stage.tests, [](const TestScore& test) { return test.hidden || test.tally != Tally{}; });
   if (!ran) {
     text += stage.tests.empty() ? "<p>Nothing was handed in.</p>\n" : "<p>No test could run.</p>\n";
     for (const Change& change : stage.changes) {
-      text += Element("p", "",
-                      absl::StrCat(change.why, ": ", change.points > 0 ? "+" : "",
-                                   Number(change.points))) +
-              "\n";
+      text += Element("p", "", change.why + ": " + SignedNumber(change.points)) + "\n";
     }
     return text;
   }
@@ -102,8 +96,7 @@ passed</th><th scope="col" class="n">Points</th></tr></thead>
   for (const TestView& test : TestsOf(grade, stage)) text += TestRow(test);
   for (const Change& change : ChangesOf(stage)) {
     absl::StrAppend(&text, "<tr><th scope=\"row\" colspan=\"3\">", XmlEscape(change.why),
-                    "</th><td class=\"n\">", change.points > 0 ? "+" : "", Number(change.points),
-                    "</td></tr>\n");
+                    "</th><td class=\"n\">", SignedNumber(change.points), "</td></tr>\n");
   }
   return text + "</tbody>\n</table></div>\n";
 }
@@ -239,11 +232,10 @@ std::string Mistake(const Grade& grade, const Cause& cause, const std::string& a
     absl::StrAppend(
         &tests, "<li", is_new ? " id=\"" + XmlEscape(test->test.name) + "\"" : "", ">",
         XmlEscape(absl::StrCat(test->test.name, ": ", test->test.title)), "<br>",
-        Element("span", "class=\"soft\"",
-                losses == 0 ? absl::StrCat("seen with ", Plural(runs, "seed"), "; the test went on")
-                            : HowOften(*test, score == nullptr
-                                                  ? runs
-                                                  : score->tally.passed + score->tally.failed)));
+        Soft(losses == 0
+                 ? absl::StrCat("seen with ", Plural(runs, "seed"), "; the test went on")
+                 : HowOften(*test,
+                            score == nullptr ? runs : score->tally.passed + score->tally.failed)));
     if (first != &cause.first())
       tests += Element("code", "", ReplayLine(*first, grade.results.strategy));
     tests += "</li>\n";
@@ -257,7 +249,7 @@ std::string Mistake(const Grade& grade, const Cause& cause, const std::string& a
       Element("h3", "", CutText(PlainText(event), kMostOfAReport)), "\n<p>",
       Badge(VerdictName(run.verdict)),
       run.rule.id.empty() ? "" : " " + Element("code", "", run.rule.id), " in ",
-      Plural(static_cast<int64_t>(cause.tests.size()), "test"),
+      Plural(std::ssize(cause.tests), "test"),
       cost > 0 ? absl::StrCat("; it costs ", Number(cost), cost == 1 ? " point" : " points") : "",
       costs.size() > 1 ? absl::StrCat(" (", absl::StrJoin(costs, ", "), ")") : "", "</p>\n",
       rule.empty() ? "" : Element("p", "", CutText(PlainText(rule), kMostOfAReport)) + "\n", places,
@@ -388,10 +380,7 @@ std::string StudentHtml(const Grade& whole, const GradedSource& source) {
   if (!grade.build.ok && HasHandedIn(grade)) body += BuildSection(grade, &listings);
   body += MarksHtml(grade, &listings);
   body += Mistakes(grade, &listings);
-  if (!grade.findings.empty()) {
-    absl::StrAppend(&body, "<section>\n<h2>Findings</h2>\n", FindingsHtml(grade.findings),
-                    "</section>\n");
-  }
+  body += SectionHtml("Findings", FindingsHtml(grade.findings));
   for (const StageScore& stage : grade.sheet.stages) body += StageSection(grade, stage);
   body += WarningsSection(grade, &listings);
   if (grade.build.ok) body += BuildSection(grade, &listings);

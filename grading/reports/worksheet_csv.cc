@@ -14,17 +14,17 @@
 #include "grading/students/titles.h"
 #include "grading/students/worksheet.h"
 #include "grading/tables/numbers.h"
+#include "runner/system/status_macros.h"
 
 namespace grading {
 
 absl::StatusOr<std::string> MoodleWorksheet(const ClassGrades& grades, const std::string& path,
                                             const Assignment& subject, Remarks* remarks) {
   const PlatformTitles& known = KnownTitles();
-  absl::StatusOr<Table> table = ReadWorksheet(path, known.grade);
-  if (!table.ok()) return table.status();
-  const ColumnNumber ids = table->Find(known.id), points = table->Find(known.grade);
-  const ColumnNumber maxima = table->Find(known.maximum), feedback = table->Find(known.feedback);
-  if (!points || !maxima) return WorksheetLacks(*table, known.maximum);
+  ASSIGN_OR_RETURN(Table table, ReadWorksheet(path, known.grade));
+  const ColumnNumber ids = table.Find(known.id), points = table.Find(known.grade);
+  const ColumnNumber maxima = table.Find(known.maximum), feedback = table.Find(known.feedback);
+  if (!points || !maxima) return WorksheetLacks(table, known.maximum);
   std::map<std::string, const Grade*> by_id;
   for (const Grade& grade : grades.grades) {
     if (grade.in_roster && !grade.student.id.empty()) by_id[grade.student.id] = &grade;
@@ -36,8 +36,8 @@ absl::StatusOr<std::string> MoodleWorksheet(const ClassGrades& grades, const std
     remarks->push_back(absl::StrCat("The worksheet has only the tests of ", subject.name,
                                     ". For the whole assignment, use --stage '", whole.name, "'."));
   }
-  std::string text = CsvHeader(table->titles);
-  for (const TableRow& row : table->rows) {
+  std::string text = CsvHeader(table.titles);
+  for (const TableRow& row : table.rows) {
     const auto found = by_id.find(row[ids]);
     const AssignmentCell cell =
         found == by_id.end() ? AssignmentCell() : CellFor(*found->second, subject);
@@ -46,7 +46,7 @@ absl::StatusOr<std::string> MoodleWorksheet(const ClassGrades& grades, const std
     const double maximum = ParseNumber(row[maxima]).value_or(0);
     if (is_graded && maximum <= 0) {
       return absl::InvalidArgumentError(
-          absl::StrCat(table->PlaceOf(row), ": the maximum grade ", Quoted(row[maxima]),
+          absl::StrCat(table.PlaceOf(row), ": the maximum grade ", Quoted(row[maxima]),
                        " is no clear number; write it as in 1000 or 12.5."));
     }
     CsvRow filled;

@@ -8,6 +8,7 @@
 #include "absl/strings/str_split.h"
 #include "grading/reports/grade_view.h"
 #include "labgob/json.h"
+#include "runner/system/status_macros.h"
 
 namespace grading {
 
@@ -61,8 +62,8 @@ BOOST_DESCRIBE_STRUCT(FirstDecisions, (), (decisions))
 std::vector<Doubt> ReviewedIn(const std::map<std::string, Grade>& reports, const std::string& stage,
                               const std::string& digest,
                               const std::vector<std::string>& sentences) {
-  std::map<std::string, std::string>
-      kinds;  // by sentence; the members of a team share most of them
+  // By sentence, because the members of a team share most of them.
+  std::map<std::string, std::string> kinds;
   for (const auto& [name, report] : reports) {
     const Origin* origin = OriginOf(report, stage);
     if (origin == nullptr || origin->files != digest) continue;
@@ -114,10 +115,10 @@ absl::StatusOr<Decisions> DecisionsFromJson(std::string_view text,
                                             const std::map<std::string, Grade>& reports) {
   const auto first = labgob::ReadDocument<FirstDecisions>("raftlab-decisions-1", text);
   if (first.ok()) return Convert(*first, reports);
-  const auto stored = labgob::ReadDocument<StoredDecisions>(kDecisionsSchema, text);
-  if (!stored.ok()) return stored.status();
+  ASSIGN_OR_RETURN(const auto stored,
+                   labgob::ReadDocument<StoredDecisions>(kDecisionsSchema, text));
   Decisions decisions;
-  for (const StoredDecision& entry : stored->decisions) {
+  for (const StoredDecision& entry : stored.decisions) {
     Decision& decision = decisions[entry.row];
     decision.files = {entry.files.begin(), entry.files.end()};
     for (const auto& [version, basis] : entry.bases) decision.bases[version] = basis;

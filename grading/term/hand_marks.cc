@@ -23,12 +23,6 @@ namespace {
 
 using MarkRows = std::vector<const MarkRow*>;
 
-std::vector<std::string> PlacesOfRows(const MarkRows& rows) {
-  std::vector<std::string> places;
-  for (const MarkRow* row : rows) places.push_back(row->rule.place);
-  return places;
-}
-
 // One grader may spread deductions over several rows, to put each at its line.
 bool AreOneMark(const MarkRows& rows) {
   const auto adds_up = [&](const MarkRow* it) {
@@ -147,7 +141,7 @@ class WorkMarker {
   }
 
   void Give(const MarkRows& rows, HandMark* mark) {
-    mark->rows = PlacesOfRows(rows);
+    for (const MarkRow* row : rows) mark->rows.push_back(row->rule.place);
     mark->is_of_other_files = !FitsTheFiles(*rows.front(), work_);
     const std::string places = absl::StrJoin(mark->rows, " and ");
     const std::string facts = absl::StrCat(work_.assignment, " ", mark->part, " ", work_.files);

@@ -21,6 +21,7 @@
 #include "grading/tables/times.h"
 #include "grading/term/assignments.h"
 #include "runner/system/plain_text.h"
+#include "runner/system/status_macros.h"
 
 namespace grading {
 namespace {
@@ -158,13 +159,12 @@ class SheetReader {
           absl::StrCat("the line ", Quoted(mark.line), " has no comment"));
     }
     if (mark.rule.who.empty()) return absl::InvalidArgumentError("it names no student");
-    if (!files.empty() && !IsDigest(files)) {
+    if (!files.empty() && !IsFilesWord(files)) {
       return absl::InvalidArgumentError(
           "the column \"files\" takes a word as in the report, such as v3fa81c09d2e4");
     }
-    absl::Status status = FindAssignment(&mark);
-    if (status.ok()) status = ReadMark(row, has_mark, &mark);
-    if (!status.ok()) return status;
+    RETURN_IF_ERROR(FindAssignment(&mark));
+    RETURN_IF_ERROR(ReadMark(row, has_mark, &mark));
     // With its key, the folder remembers the files of a row that names none (decisions.h).
     mark.rule.comment =
         absl::StrJoin({std::string("mark"), mark.part, Cell(row, SheetColumn::kDeductions),
@@ -177,12 +177,6 @@ class SheetReader {
  private:
   std::string Cell(const TableRow& row, SheetColumn column) const {
     return row[columns_[static_cast<size_t>(column)]];
-  }
-
-  static bool IsDigest(const std::string& word) {
-    constexpr size_t kShortest = 6;
-    return word == "none" ||
-           (word.size() >= kShortest && std::ranges::all_of(word, absl::ascii_isxdigit));
   }
 
   // A row may name its assignment by one stage, or only by a part that no other assignment has.
@@ -217,7 +211,7 @@ class SheetReader {
           absl::StrCat(why, "; in course.toml, ", mark->assignment, " has ", ListOfNames(parts)));
     }
     mark->part = part->name;
-    if (absl::Status status = CheckCommas(row, *part); !status.ok()) return status;
+    RETURN_IF_ERROR(CheckCommas(row, *part));
     const std::string points = Cell(row, SheetColumn::kPoints),
                       deductions = Cell(row, SheetColumn::kDeductions);
     if (!points.empty() && !deductions.empty()) {
@@ -225,14 +219,10 @@ class SheetReader {
     }
     mark->maximum = ParseNumber(Cell(row, SheetColumn::kMaximum));
     if (!points.empty()) {
-      const absl::StatusOr<double> parsed = ParseMark(points, *part);
-      if (!parsed.ok()) return parsed.status();
-      mark->points = *parsed;
+      ASSIGN_OR_RETURN(mark->points, ParseMark(points, *part));
       if (!ParseNumber(points)) mark->maximum = part->points;  // "8 of 10" states it too
     } else if (!deductions.empty()) {
-      auto parsed = ParseDeductions(deductions, *part);
-      if (!parsed.ok()) return parsed.status();
-      mark->deductions = *std::move(parsed);
+      ASSIGN_OR_RETURN(mark->deductions, ParseDeductions(deductions, *part));
     }
     return absl::OkStatus();
   }
@@ -270,14 +260,14 @@ class SheetReader {
 
 // The names of the sheets. Editors and spreadsheets keep hidden files and backups beside them.
 absl::StatusOr<std::vector<std::string>> ListSheets(const std::string& folder, Remarks* remarks) {
-  const auto names = ListByKind(folder);  // Emacs locks a file with a link that leads nowhere
-  if (!names.ok()) return names.status();
-  for (const std::string& name : names->folders) {
+  // Emacs locks a file with a link that leads nowhere.
+  ASSIGN_OR_RETURN(const auto names, ListByKind(folder));
+  for (const std::string& name : names.folders) {
     if (name.starts_with('.')) continue;
     remarks->push_back(absl::StrCat("marks/", name, " is a folder, so its sheets are not read."));
   }
-  std::set<std::string> files = names->files;
-  for (const auto& [name, target] : names->aliases) {
+  std::set<std::string> files = names.files;
+  for (const auto& [name, target] : names.aliases) {
     if (!files.contains(target)) files.insert(name);
   }
   std::vector<std::string> sheets;
@@ -315,22 +305,20 @@ absl::StatusOr<std::vector<MarkRow>> ReadMarkSheets(const Catalog& catalog,
                                                     const std::vector<Rule>& rules,
                                                     const std::string& out_dir, Remarks* remarks) {
   std::vector<MarkRow> marks;
-  const auto sheets = ListSheets(MarksFolder(out_dir), remarks);
-  if (!sheets.ok()) return sheets.status();
-  if (sheets->empty()) return marks;
+  ASSIGN_OR_RETURN(const auto sheets, ListSheets(MarksFolder(out_dir), remarks));
+  if (sheets.empty()) return marks;
   const Assignments assignments(catalog, rules, {});
   std::vector<std::string> wrong;
-  for (const std::string& name : *sheets) {
-    absl::StatusOr<Table> table =
-        ReadRuleTable(MarksFolder(out_dir) + "/" + name, SheetForm(), 1, remarks);
-    if (!table.ok()) return table.status();
-    const SheetReader reader(*table, assignments, catalog.course.markings);
-    for (const TableRow& row : table->rows) {
+  for (const std::string& name : sheets) {
+    ASSIGN_OR_RETURN(Table table,
+                     ReadRuleTable(MarksFolder(out_dir) + "/" + name, SheetForm(), 1, remarks));
+    const SheetReader reader(table, assignments, catalog.course.markings);
+    for (const TableRow& row : table.rows) {
       absl::StatusOr<MarkRow> mark = reader.Read(row);
       if (mark.ok()) {
         marks.push_back(*std::move(mark));
       } else {
-        wrong.push_back(absl::StrCat(table->PlaceOf(row), ": ", mark.status().message(), "."));
+        wrong.push_back(absl::StrCat(table.PlaceOf(row), ": ", mark.status().message(), "."));
       }
     }
   }

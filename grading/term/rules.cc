@@ -20,6 +20,7 @@
 #include "grading/tables/times.h"
 #include "runner/names.h"
 #include "runner/system/files.h"
+#include "runner/system/status_macros.h"
 
 namespace grading {
 namespace {
@@ -53,9 +54,8 @@ absl::StatusOr<std::vector<std::string>> ParseStages(const Catalog& catalog,
   }
   std::set<std::string> named;
   for (const absl::string_view part : absl::StrSplit(text, '+')) {
-    const auto name = ParseStage(catalog.stages, Trimmed(std::string(part)));
-    if (!name.ok()) return name.status();
-    named.insert(*name);
+    ASSIGN_OR_RETURN(const auto name, ParseStage(catalog.stages, Trimmed(std::string(part))));
+    named.insert(name);
   }
   std::vector<std::string> names;
   for (const Stage& stage : catalog.stages) {
@@ -117,8 +117,7 @@ bool ParsePoints(const std::string& cell, Rule* rule) {
 absl::Status ParseFiles(const Table& table, const TableRow& row, Rule* rule) {
   const std::string word = Folded(row[table.Find({"files"})]);
   if (word.empty()) return absl::OkStatus();
-  const bool is_digest = word.size() >= 6 && std::ranges::all_of(word, absl::ascii_isxdigit);
-  if (!is_digest && word != "none") {
+  if (!IsFilesWord(word)) {
     return WrongRow(table, row, "the column \"files\" takes a digest as in the report, or none");
   }
   rule->files = {word};
@@ -131,33 +130,31 @@ absl::Status ReadAdjustments(const Catalog& catalog, const std::string& out_dir,
   const TableForm form = {.columns = {WhoTitles(), {"stage"}, {"points"}, comments, {"files"}},
                           .wanted = "\"submission,stage,points,comment\"",
                           .free_text = comments};
-  const auto table = ReadRuleTable(out_dir + "/adjustments.csv", form, 3, remarks);
-  if (!table.ok()) return table.status();
-  const ColumnNumber who = table->Find(form.columns[0]), stage = table->Find(form.columns[1]);
-  const ColumnNumber points = table->Find(form.columns[2]), comment = table->Find(comments);
-  for (const TableRow& row : table->rows) {
+  ASSIGN_OR_RETURN(const auto table, ReadRuleTable(out_dir + "/adjustments.csv", form, 3, remarks));
+  const ColumnNumber who = table.Find(form.columns[0]), stage = table.Find(form.columns[1]);
+  const ColumnNumber points = table.Find(form.columns[2]), comment = table.Find(comments);
+  for (const TableRow& row : table.rows) {
     const auto names = ParseStages(catalog, row[stage]);
-    if (!names.ok()) return WrongRow(*table, row, std::string(names.status().message()));
-    Rule rule = {.place = table->PlaceOf(row),
+    if (!names.ok()) return WrongRow(table, row, std::string(names.status().message()));
+    Rule rule = {.place = table.PlaceOf(row),
                  .who = row[who],
                  .stages_of_row = *names,
                  .comment = row[comment]};
     if (!ParsePoints(row[points], &rule)) {
-      return WrongRow(*table, row,
+      return WrongRow(table, row,
                       "write the points as in -10 (or +10), -20% (of the earned points), set 80, "
                       "ok or excused");
     }
     if (rule.kind == Rule::Kind::kExcuse && rule.who.empty()) {
-      return WrongRow(*table, row, "name the student who is excused");
+      return WrongRow(table, row, "name the student who is excused");
     }
-    const bool changes_points = rule.is_adjustment() && rule.kind != Rule::Kind::kAccept;
-    if (changes_points && names->size() > 1) {
-      return WrongRow(*table, row, "points belong to one stage, so write a row for each stage");
+    if (rule.changes_points() && names->size() > 1) {
+      return WrongRow(table, row, "points belong to one stage, so write a row for each stage");
     }
-    if (IsSplitNumber(*table, rule.comment)) {
-      return WrongRow(*table, row, "a decimal comma has split the points; write them as in 2.5");
+    if (IsSplitNumber(table, rule.comment)) {
+      return WrongRow(table, row, "a decimal comma has split the points; write them as in 2.5");
     }
-    if (absl::Status status = ParseFiles(*table, row, &rule); !status.ok()) return status;
+    RETURN_IF_ERROR(ParseFiles(table, row, &rule));
     if (rule.comment.empty() && rule.is_adjustment()) rule.comment = "changed by hand";
     AddRules(std::move(rule), rules);
   }
@@ -200,13 +197,11 @@ absl::Status ParseDeadline(const Catalog& catalog, const std::string& what,
   if (rule->kind == Rule::Kind::kHandedIn && rule->who.empty()) {
     return absl::InvalidArgumentError("name the submission that was handed in then");
   }
-  const absl::StatusOr<TimeSpan> time = ParseTime(value, order);
-  if (!time.ok()) return time.status();
+  ASSIGN_OR_RETURN(const TimeSpan time, ParseTime(value, order));
   // A date alone is the end of that day, for all kinds.
-  const bool is_day = time->last_second - time->first_second >= 60;
-  rule->time =
-      is_day || rule->kind != Rule::Kind::kHandedIn ? time->last_second : time->first_second;
-  rule->zone = time->zone;
+  const bool is_day = time.last_second - time.first_second >= 60;
+  rule->time = is_day || rule->kind != Rule::Kind::kHandedIn ? time.last_second : time.first_second;
+  rule->zone = time.zone;
   return absl::OkStatus();
 }
 
@@ -216,21 +211,20 @@ absl::Status ReadDeadlines(const Catalog& catalog, const std::string& out_dir,
   const TableForm form = {
       .columns = {{"what", "stage"}, WhoTitles(), values, {"comment"}, {"files"}},
       .wanted = "\"what,submission,value\""};
-  const auto table = ReadRuleTable(out_dir + "/deadlines.csv", form, 3, remarks);
-  if (!table.ok()) return table.status();
-  const ColumnNumber what = table->Find(form.columns[0]), who = table->Find(form.columns[1]);
-  const ColumnNumber value = table->Find(values);
+  ASSIGN_OR_RETURN(const auto table, ReadRuleTable(out_dir + "/deadlines.csv", form, 3, remarks));
+  const ColumnNumber what = table.Find(form.columns[0]), who = table.Find(form.columns[1]);
+  const ColumnNumber value = table.Find(values);
   std::vector<std::string> texts;
-  for (const TableRow& row : table->rows) texts.push_back(row[value]);
+  for (const TableRow& row : table.rows) texts.push_back(row[value]);
   const DateOrder order = OrderOfDates(texts);
-  for (const TableRow& row : table->rows) {
-    Rule rule = {.place = table->PlaceOf(row), .who = row[who]};
+  for (const TableRow& row : table.rows) {
+    Rule rule = {.place = table.PlaceOf(row), .who = row[who]};
     const absl::Status status = ParseDeadline(catalog, row[what], row[value], order, &rule);
-    if (!status.ok()) return WrongRow(*table, row, std::string(status.message()));
-    if (rule.stages_of_row.empty() && IsSplitNumber(*table, row[table->Find(form.columns[3])])) {
-      return WrongRow(*table, row, "a decimal comma has split the value; write it as in 2.5");
+    if (!status.ok()) return WrongRow(table, row, std::string(status.message()));
+    if (rule.stages_of_row.empty() && IsSplitNumber(table, row[table.Find(form.columns[3])])) {
+      return WrongRow(table, row, "a decimal comma has split the value; write it as in 2.5");
     }
-    if (absl::Status files = ParseFiles(*table, row, &rule); !files.ok()) return files;
+    RETURN_IF_ERROR(ParseFiles(table, row, &rule));
     if (rule.kind == Rule::Kind::kPercentADay && rule.number > 0 && rule.number < 1) {
       remarks->push_back(absl::StrCat(rule.place, ": a late day costs only ", rule.number,
                                       "% of the points. Write 10 for a tenth of them."));
@@ -292,27 +286,25 @@ Titles WhoTitles() { return {"submission", "student", "who", "login", "email", "
 
 absl::StatusOr<Table> ReadRuleTable(const std::string& path, const TableForm& form, size_t needed,
                                     Remarks* remarks) {
-  const absl::StatusOr<bool> exists = PathExists(path);
-  if (!exists.ok()) return exists.status();
-  if (!*exists) return Table();
-  absl::StatusOr<Table> table = ReadTable(path, form);
-  if (!table.ok()) return table;
-  table->name = std::filesystem::path(path).filename();
-  if (table->titles.empty()) {
-    remarks->push_back(table->name + " is empty.");
+  ASSIGN_OR_RETURN(const bool exists, PathExists(path));
+  if (!exists) return Table();
+  ASSIGN_OR_RETURN(Table table, ReadTable(path, form));
+  table.name = std::filesystem::path(path).filename();
+  if (table.titles.empty()) {
+    remarks->push_back(table.name + " is empty.");
     return table;
   }
   for (size_t i = 0; i < needed; ++i) {
-    if (!table->Find(form.columns[i])) return LacksColumn(*table, form.columns[i][0], form);
+    if (!table.Find(form.columns[i])) return LacksColumn(table, form.columns[i][0], form);
   }
-  remarks->insert(remarks->end(), table->remarks.begin(), table->remarks.end());
-  for (size_t i = 0; i < table->titles.size(); ++i) {
-    const auto is_it = [&](const Titles& titles) { return table->Find(titles) == i; };
+  remarks->insert(remarks->end(), table.remarks.begin(), table.remarks.end());
+  for (size_t i = 0; i < table.titles.size(); ++i) {
+    const auto is_it = [&](const Titles& titles) { return table.Find(titles) == i; };
     const auto has_text = [&](const TableRow& row) { return !row.cells[i].empty(); };
-    if (std::ranges::any_of(form.columns, is_it) || std::ranges::none_of(table->rows, has_text)) {
+    if (std::ranges::any_of(form.columns, is_it) || std::ranges::none_of(table.rows, has_text)) {
       continue;
     }
-    remarks->push_back(absl::StrCat(table->name, ": the column ", Quoted(table->titles[i]),
+    remarks->push_back(absl::StrCat(table.name, ": the column ", Quoted(table.titles[i]),
                                     " is not used; wanted ", form.wanted, "."));
   }
   return table;
@@ -322,6 +314,11 @@ bool IsSplitNumber(const Table& table, const std::string& next_cell) {
   const std::string digits = next_cell.substr(0, next_cell.find_first_of(",%"));
   return table.separator == ',' && !digits.empty() && digits.size() <= 2 &&
          std::ranges::all_of(digits, absl::ascii_isdigit);
+}
+
+bool IsFilesWord(const std::string& word) {
+  if (word == "none") return true;
+  return word.size() >= 6 && std::ranges::all_of(word, absl::ascii_isxdigit);
 }
 
 std::string FilesWord(const StoredResult* result) {
@@ -346,11 +343,10 @@ std::string Rule::NotUsed(const std::string& why) const {
 absl::StatusOr<std::vector<Rule>> ReadRules(const Catalog& catalog, const std::string& out_dir,
                                             Remarks* remarks) {
   std::vector<Rule> rules;
-  absl::Status status = AddRulesOfCourse(catalog.course.grading, &rules);
-  if (status.ok()) status = ReadAdjustments(catalog, out_dir, &rules, remarks);
-  if (status.ok()) status = ReadDeadlines(catalog, out_dir, &rules, remarks);
-  if (status.ok()) status = CheckAssignments(catalog.course.grading, rules);
-  if (!status.ok()) return status;
+  RETURN_IF_ERROR(AddRulesOfCourse(catalog.course.grading, &rules));
+  RETURN_IF_ERROR(ReadAdjustments(catalog, out_dir, &rules, remarks));
+  RETURN_IF_ERROR(ReadDeadlines(catalog, out_dir, &rules, remarks));
+  RETURN_IF_ERROR(CheckAssignments(catalog.course.grading, rules));
   std::map<std::string, int> seen;
   for (Rule& rule : rules) rule.copies = seen[rule.Key()]++;
   return rules;

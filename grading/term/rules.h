@@ -69,6 +69,7 @@ struct Rule {
   bool names_one_alone = false;
 
   bool is_adjustment() const { return kind >= Kind::kAdd && kind <= Kind::kAccept; }
+  bool changes_points() const { return is_adjustment() && kind != Kind::kAccept; }
   bool is_review() const { return kind == Kind::kSet || kind == Kind::kAccept; }
   // Does it say when work is late, or what that costs?
   bool is_late_term() const {
@@ -90,6 +91,9 @@ struct Rule {
 
 // The word for the files of a result in Rule::files.
 std::string FilesWord(const StoredResult* result);
+
+// Is this "none", or a long enough prefix of a digest?
+bool IsFilesWord(const std::string& word);
 
 // The titles of the column that names a student.
 Titles WhoTitles();

@@ -19,6 +19,7 @@
 #include "labgob/json.h"
 #include "runner/system/files.h"
 #include "runner/system/output_file.h"
+#include "runner/system/status_macros.h"
 
 namespace grading {
 namespace {
@@ -45,7 +46,7 @@ absl::Status ReadDecisions(const std::string& out_dir, Store* store) {
   const std::string path = absl::StrCat(out_dir, "/", kDecisionsFile);
   const auto text = ReadTextFile(path);
   if (absl::IsNotFound(text.status())) return absl::OkStatus();
-  if (!text.ok()) return text.status();
+  RETURN_IF_ERROR(text.status());
   absl::StatusOr<Decisions> decisions = DecisionsFromJson(*text, store->students);
   if (!decisions.ok()) {
     return absl::InvalidArgumentError(
@@ -61,7 +62,7 @@ std::string RemarksPath(const std::string& out_dir) { return out_dir + "/receive
 absl::StatusOr<StoredRemarks> ReadRemarks(const std::string& out_dir) {
   const auto text = ReadTextFile(RemarksPath(out_dir));
   if (absl::IsNotFound(text.status())) return StoredRemarks();
-  if (!text.ok()) return text.status();
+  RETURN_IF_ERROR(text.status());
   auto stored = labgob::ReadDocument<StoredRemarks>(kRemarksSchema, *text);
   if (stored.ok()) return stored;
   return absl::InvalidArgumentError(absl::StrCat(
@@ -77,17 +78,16 @@ bool IsCopyOfTeamLink(const std::string& out_dir, const std::string& name) {
 absl::Status ReadStudents(const std::string& out_dir, Store* store) {
   std::set<std::string> stored;
   for (const StoredResult& result : store->results) stored.insert(FolderOf(out_dir, result));
-  const auto names = ListByKind(out_dir + "/submissions");
-  if (!names.ok()) return names.status();
-  store->team_links = names->aliases;
-  for (const std::string& name : names->folders) {
+  ASSIGN_OR_RETURN(const auto names, ListByKind(out_dir + "/submissions"));
+  store->team_links = names.aliases;
+  for (const std::string& name : names.folders) {
     absl::StatusOr<Grade> grade = ReadGrade(out_dir, name);
     if (absl::IsNotFound(grade.status())) continue;
     if (absl::IsInvalidArgument(grade.status()) && IsCopyOfTeamLink(out_dir, name)) {
       store->team_links[name] = "";
       continue;
     }
-    if (!grade.ok()) return grade.status();
+    RETURN_IF_ERROR(grade.status());
     const std::vector<StoredResult> own = ResultsInside(*grade);
     if (!own.empty()) store->unconverted.push_back(name);
     for (const StoredResult& result : own) {
@@ -108,7 +108,7 @@ absl::Status ReadStudents(const std::string& out_dir, Store* store) {
 absl::StatusOr<bool> HasTodaysFormat(const std::string& out_dir) {
   const auto text = ReadTextFile(out_dir + "/grades.json");
   if (absl::IsNotFound(text.status())) return false;
-  if (!text.ok()) return text.status();
+  RETURN_IF_ERROR(text.status());
   return EarlierFormatOf(*text).empty();
 }
 
@@ -116,14 +116,14 @@ absl::StatusOr<bool> HasTodaysFormat(const std::string& out_dir) {
 absl::Status KeepOriginal(const std::string& out_dir, const std::string& path) {
   const auto text = ReadTextFile(absl::StrCat(out_dir, "/", path));
   if (absl::IsNotFound(text.status())) return absl::OkStatus();
-  if (!text.ok()) return text.status();
+  RETURN_IF_ERROR(text.status());
   const std::string format = EarlierFormatOf(*text);
   if (format.empty() || format == kDecisionsSchema) return absl::OkStatus();
   for (std::string copy = absl::StrCat(out_dir, "/originals/", format, "/", path);; copy += "+") {
     const auto earlier = ReadTextFile(copy);
     if (absl::IsNotFound(earlier.status())) {
-      const absl::Status status = MakeFolder("--out", fs::path(copy).parent_path());
-      return status.ok() ? WriteReport(copy, *text) : status;
+      RETURN_IF_ERROR(MakeFolder("--out", fs::path(copy).parent_path()));
+      return WriteReport(copy, *text);
     }
     if (!earlier.ok() || *earlier == *text) return earlier.status();
   }
@@ -131,23 +131,20 @@ absl::Status KeepOriginal(const std::string& out_dir, const std::string& path) {
 
 // The student's own document changes last. Until then, the next command finds the results in it.
 absl::Status ConvertStudent(const std::string& out_dir, const std::string& name) {
-  absl::StatusOr<Grade> grade = ReadGrade(out_dir, name);
-  if (!grade.ok()) return grade.status();
+  ASSIGN_OR_RETURN(Grade grade, ReadGrade(out_dir, name));
   std::vector<Origin> origins;
-  for (const StoredResult& result : ResultsInside(*grade)) {
+  for (const StoredResult& result : ResultsInside(grade)) {
     origins.push_back(DocumentOf(result).origins.front());
     origins.back().arrivals.clear();
     const std::string home = FolderOf(out_dir, result);
-    const absl::StatusOr<bool> is_stored = PathExists(home + "/grade.json");
-    if (!is_stored.ok()) return is_stored.status();
-    if (*is_stored) continue;
+    ASSIGN_OR_RETURN(const bool is_stored, PathExists(home + "/grade.json"));
+    if (is_stored) continue;
     const std::string files = absl::StrCat(FolderOf(out_dir, name), "/files/", result.stage());
-    absl::Status status = LinkFiles(files, home + "/files");
-    if (status.ok()) status = WriteResult(out_dir, result, "");
-    if (!status.ok()) return status;
+    RETURN_IF_ERROR(LinkFiles(files, home + "/files"));
+    RETURN_IF_ERROR(WriteResult(out_dir, result, ""));
   }
-  grade->origins = origins;
-  return WriteGrade(*grade, out_dir);
+  grade.origins = origins;
+  return WriteGrade(grade, out_dir);
 }
 
 }  // namespace
@@ -166,61 +163,50 @@ absl::StatusOr<std::set<std::string>> StoredNames(const std::string& out_dir) {
 
 absl::StatusOr<Store> ReadStore(const std::string& out_dir) {
   Store store;
-  const absl::StatusOr<bool> has_settings = PathExists(out_dir + "/grades.json");
-  if (!has_settings.ok()) return has_settings.status();
-  if (*has_settings) {
-    absl::StatusOr<ClassGrades> settings = ReadClass(out_dir);
-    if (!settings.ok()) return settings.status();
-    store.settings = *std::move(settings);
+  ASSIGN_OR_RETURN(const bool has_settings, PathExists(out_dir + "/grades.json"));
+  if (has_settings) {
+    ASSIGN_OR_RETURN(store.settings, ReadClass(out_dir));
     store.gradebook = std::exchange(store.settings.grades, {});
   }
-  const auto submissions = StoredNames(out_dir);
-  if (!submissions.ok()) return submissions.status();
-  for (const std::string& submission : *submissions) {
-    absl::StatusOr<std::vector<StoredResult>> results = ReadResults(out_dir, submission);
-    if (!results.ok()) return results.status();
-    std::ranges::move(*results, std::back_inserter(store.results));
+  ASSIGN_OR_RETURN(const auto submissions, StoredNames(out_dir));
+  for (const std::string& submission : submissions) {
+    ASSIGN_OR_RETURN(std::vector<StoredResult> results, ReadResults(out_dir, submission));
+    std::ranges::move(results, std::back_inserter(store.results));
   }
-  if (absl::Status status = ReadStudents(out_dir, &store); !status.ok()) return status;
-  if (absl::Status status = ReadDecisions(out_dir, &store); !status.ok()) return status;
-  const absl::StatusOr<StoredRemarks> remarks = ReadRemarks(out_dir);
-  if (!remarks.ok()) return remarks.status();
-  for (const DownloadRemarks& about : remarks->downloads) {
+  RETURN_IF_ERROR(ReadStudents(out_dir, &store));
+  RETURN_IF_ERROR(ReadDecisions(out_dir, &store));
+  ASSIGN_OR_RETURN(const StoredRemarks remarks, ReadRemarks(out_dir));
+  for (const DownloadRemarks& about : remarks.downloads) {
     store.remarks.insert(store.remarks.end(), about.remarks.begin(), about.remarks.end());
   }
   return store;
 }
 
 absl::Status ConvertStore(const std::string& out_dir, const Store& store) {
-  const absl::StatusOr<bool> is_converted = HasTodaysFormat(out_dir);
-  if (!is_converted.ok()) return is_converted.status();
-  absl::Status status = *is_converted ? absl::OkStatus() : KeepOriginal(out_dir, "grades.json");
-  if (status.ok()) status = KeepOriginal(out_dir, kDecisionsFile);
+  ASSIGN_OR_RETURN(const bool is_converted, HasTodaysFormat(out_dir));
+  if (!is_converted) RETURN_IF_ERROR(KeepOriginal(out_dir, "grades.json"));
+  RETURN_IF_ERROR(KeepOriginal(out_dir, kDecisionsFile));
   // The conversion of the decisions needs the reports, which the command will soon replace.
-  if (status.ok()) status = WriteDecisions(out_dir, store.decisions);
+  RETURN_IF_ERROR(WriteDecisions(out_dir, store.decisions));
   for (const auto& [name, student] : store.students) {
-    const bool is_current = *is_converted && !student.cells.empty();  // format 7 has no cells
-    if (!status.ok() || is_current) continue;
-    status = KeepOriginal(out_dir, absl::StrCat("submissions/", name, "/grade.json"));
+    if (is_converted && !student.cells.empty()) continue;  // format 7 has no cells
+    RETURN_IF_ERROR(KeepOriginal(out_dir, absl::StrCat("submissions/", name, "/grade.json")));
   }
-  for (const std::string& name : store.unconverted) {
-    if (status.ok()) status = ConvertStudent(out_dir, name);
-  }
-  return status;
+  for (const std::string& name : store.unconverted) RETURN_IF_ERROR(ConvertStudent(out_dir, name));
+  return absl::OkStatus();
 }
 
 absl::StatusOr<std::vector<StoredResult>> ReadResults(const std::string& out_dir,
                                                       const std::string& submission) {
   const std::string folder = absl::StrCat(ReceivedFolder(out_dir), "/", submission);
   std::vector<StoredResult> results;
-  const auto names = ListFolders(folder);
-  if (!names.ok()) return names.status();
-  for (const std::string& name : *names) {
+  ASSIGN_OR_RETURN(const auto names, ListFolders(folder));
+  for (const std::string& name : names) {
     const std::string home = absl::StrCat(folder, "/", name);
     const absl::StatusOr<Grade> document =
         ReadGradeFile(home + "/grade.json", "remove its folder, and grade that submission again.");
     if (absl::IsNotFound(document.status())) continue;  // its grading was interrupted
-    if (!document.ok()) return document.status();
+    RETURN_IF_ERROR(document.status());
     std::optional<StoredResult> result = ResultIn(*document);
     if (!result || FolderOf(out_dir, *result) != home) {
       return absl::InvalidArgumentError(absl::StrCat(
@@ -235,10 +221,9 @@ absl::StatusOr<std::vector<StoredResult>> ReadResults(const std::string& out_dir
 absl::Status WriteResult(const std::string& out_dir, const StoredResult& result,
                          const std::string& files) {
   const fs::path home = FolderOf(out_dir, result);
-  if (absl::Status status = MakeFolder("--out", home); !status.ok()) return status;
+  RETURN_IF_ERROR(MakeFolder("--out", home));
   for (const TakenFile& file : files.empty() ? std::vector<TakenFile>() : result.files) {
-    absl::Status status = CopyWholeFile(fs::path(files) / file.path, home / "files" / file.path);
-    if (!status.ok()) return status;
+    RETURN_IF_ERROR(CopyWholeFile(fs::path(files) / file.path, home / "files" / file.path));
   }
   return WriteReport(home / "grade.json", GradeJson(DocumentOf(result)));
 }
@@ -246,8 +231,8 @@ absl::Status WriteResult(const std::string& out_dir, const StoredResult& result,
 absl::Status RemoveResult(const std::string& out_dir, const StoredResult& result) {
   // The document goes first, so that no result is ever left without its files.
   const std::string home = FolderOf(out_dir, result);
-  const absl::Status status = RemoveTree(home + "/grade.json");
-  return status.ok() ? RemoveTree(home) : status;
+  RETURN_IF_ERROR(RemoveTree(home + "/grade.json"));
+  return RemoveTree(home);
 }
 
 absl::Status WriteDocuments(const std::string& out_dir, const std::string& submission,
@@ -255,55 +240,48 @@ absl::Status WriteDocuments(const std::string& out_dir, const std::string& submi
   for (const auto& [file, chosen, stages] : documents) {
     if (file.sha256.empty()) continue;
     const fs::path path = fs::path(out_dir) / PathOfDocument(submission, file);
-    absl::Status status = MakeFolder("--out", path.parent_path());
-    if (status.ok()) status = WriteReport(path, chosen.content);
+    RETURN_IF_ERROR(MakeFolder("--out", path.parent_path()));
+    RETURN_IF_ERROR(WriteReport(path, chosen.content));
     // reports/graded_source.cc reads the pictures from DOCUMENT.pictures/POSITION-LINE.
     const std::string folder = path.string() + ".pictures";
-    if (!chosen.pictures.empty()) status.Update(MakeFolder("--out", folder));
+    if (!chosen.pictures.empty()) RETURN_IF_ERROR(MakeFolder("--out", folder));
     for (int position = 0; const ChosenPicture& it : chosen.pictures) {
       const std::string name = absl::StrCat(absl::Dec(++position, absl::kZeroPad2), "-", it.line);
-      status.Update(WriteReport(fs::path(folder) / name, it.content));
+      RETURN_IF_ERROR(WriteReport(fs::path(folder) / name, it.content));
     }
-    if (!status.ok()) return status;
   }
   return absl::OkStatus();
 }
 
 absl::Status WriteRemarks(const std::string& out_dir, const std::string& download,
                           const Remarks& remarks) {
-  absl::StatusOr<StoredRemarks> stored = ReadRemarks(out_dir);
-  if (!stored.ok()) return stored.status();
+  ASSIGN_OR_RETURN(StoredRemarks stored, ReadRemarks(out_dir));
   const size_t removed = std::erase_if(
-      stored->downloads, [&](const DownloadRemarks& it) { return it.download == download; });
+      stored.downloads, [&](const DownloadRemarks& it) { return it.download == download; });
   if (removed == 0 && remarks.empty()) return absl::OkStatus();
-  if (!remarks.empty()) stored->downloads.push_back({download, remarks});
-  const absl::Status status = MakeFolder("--out", ReceivedFolder(out_dir));
-  if (!status.ok()) return status;
-  return WriteReport(RemarksPath(out_dir), labgob::WriteDocument(kRemarksSchema, *stored));
+  if (!remarks.empty()) stored.downloads.push_back({download, remarks});
+  RETURN_IF_ERROR(MakeFolder("--out", ReceivedFolder(out_dir)));
+  return WriteReport(RemarksPath(out_dir), labgob::WriteDocument(kRemarksSchema, stored));
 }
 
 absl::Status WriteDecisions(const std::string& out_dir, const Decisions& decisions) {
   if (decisions.empty()) return absl::OkStatus();
-  const absl::Status status = MakeFolder("--out", ReceivedFolder(out_dir));
-  if (!status.ok()) return status;
+  RETURN_IF_ERROR(MakeFolder("--out", ReceivedFolder(out_dir)));
   return WriteReport(absl::StrCat(out_dir, "/", kDecisionsFile), DecisionsJson(decisions));
 }
 
 absl::Status LinkFiles(const std::string& from, const std::string& to) {
-  const auto paths = ListFilesBelow(from);
-  if (!paths.ok()) return paths.status();
+  ASSIGN_OR_RETURN(const auto paths, ListFilesBelow(from));
   const fs::path unfinished = to + ".tmp";
-  absl::Status status = RemoveTree(unfinished);
-  for (const std::string& path : *paths) {
+  RETURN_IF_ERROR(RemoveTree(unfinished));
+  for (const std::string& path : paths) {
     const fs::path original = fs::path(from) / path, copy = unfinished / path;
-    if (status.ok()) status = MakeFolder("--out", copy.parent_path());
+    RETURN_IF_ERROR(MakeFolder("--out", copy.parent_path()));
     // Some disks have no hard links, and Linux may refuse a link to the file of another user.
-    if (status.ok() && link(original.c_str(), copy.c_str()) != 0) {
-      status = CopyWholeFile(original, copy);
-    }
+    if (link(original.c_str(), copy.c_str()) != 0) RETURN_IF_ERROR(CopyWholeFile(original, copy));
   }
-  if (status.ok()) status = RemoveTree(to);
-  if (!status.ok() || paths->empty()) return status;
+  RETURN_IF_ERROR(RemoveTree(to));
+  if (paths.empty()) return absl::OkStatus();
   if (std::rename(unfinished.c_str(), to.c_str()) != 0) return FileError("write", to, errno);
   return absl::OkStatus();
 }

@@ -10,16 +10,9 @@
 #include "grading/reports/export.h"
 #include "grading/tables/folders.h"
 #include "runner/system/output_file.h"
+#include "runner/system/status_macros.h"
 
 namespace grading {
-namespace {
-
-bool HasLink(const TeamLinks& links, const TeamLinks::value_type& link) {
-  const auto found = links.find(link.first);
-  return found != links.end() && found->second == link.second;
-}
-
-}  // namespace
 
 TeamLinks LinksOfTeams(const People& people, const std::vector<NamedPerson>& named) {
   std::set<std::string> taken;
@@ -37,16 +30,14 @@ TeamLinks LinksOfTeams(const People& people, const std::vector<NamedPerson>& nam
 absl::Status RemoveOldLinks(const TeamLinks& present, const TeamLinks& wanted,
                             const std::string& out_dir) {
   for (const auto& link : present) {
-    if (HasLink(wanted, link)) continue;
+    if (std::ranges::count(wanted, link) > 0) continue;
     const auto& [team, member] = link;
     const std::string path = FolderOf(out_dir, team);
-    absl::Status status;
     if (member.empty()) {
-      status = RemoveGrade(path);
+      RETURN_IF_ERROR(RemoveGrade(path));
     } else if (member.starts_with(team + "-")) {  // any other link is a person's
-      status = RemoveTree(path);
+      RETURN_IF_ERROR(RemoveTree(path));
     }
-    if (!status.ok()) return status;
   }
   return absl::OkStatus();
 }
@@ -55,7 +46,8 @@ absl::Status MakeNewLinks(const TeamLinks& present, const TeamLinks& wanted,
                           const std::string& out_dir) {
   for (const auto& link : wanted) {
     const std::string path = FolderOf(out_dir, link.first);
-    if (HasLink(present, link) || symlink(link.second.c_str(), path.c_str()) == 0) continue;
+    if (std::ranges::count(present, link) > 0) continue;
+    if (symlink(link.second.c_str(), path.c_str()) == 0) continue;
     // A folder with a person's files may be in the way, and some disks have no links.
     const bool is_harmless =
         errno == EEXIST || errno == EPERM || errno == EOPNOTSUPP || errno == ENOSYS;

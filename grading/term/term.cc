@@ -38,6 +38,7 @@
 #include "runner/system/files.h"
 #include "runner/system/plain_text.h"
 #include "runner/system/sort.h"
+#include "runner/system/status_macros.h"
 
 namespace grading {
 namespace {
@@ -138,8 +139,6 @@ std::vector<Assignment> AssignmentsOfGradebook(const ClassCount& count, const Cl
 // Adds the reports with their cells and histories to the term.
 void AddReports(const std::vector<StudentGrade>& grades, const std::vector<NamedPerson>& named,
                 const Course& course, absl::Time now, Term* term) {
-  std::map<std::string, const NamedPerson*> by_name;
-  for (const NamedPerson& person : named) by_name[person.name] = &person;
   for (const StudentGrade& grade : grades) {
     Grade report = ReportOf(grade);
     TimeLeft time_left;
@@ -150,7 +149,7 @@ void AddReports(const std::vector<StudentGrade>& grades, const std::vector<Named
         if (grade.deadlines.contains(part.stage)) part.due = grade.deadlines.at(part.stage);
       }
     }
-    report.history = by_name.at(grade.name)->history;
+    report.history = named[grade.person].history;
     Remember(now, &report);
     term->grades.grades.push_back(std::move(report));
   }
@@ -176,31 +175,25 @@ absl::Status WriteStudent(const Grade& grade, const Store& store, const std::str
   const fs::path files = FolderOf(out_dir, grade.submission) + "/files";
   for (const Origin& old : before) {
     if (OriginOf(grade, old.stage) != nullptr || !IsSubmissionName(old.stage)) continue;
-    if (absl::Status status = RemoveTree(files / old.stage); !status.ok()) return status;
+    RETURN_IF_ERROR(RemoveTree(files / old.stage));
   }
   for (const Origin& origin : grade.origins) {
     const auto old = std::ranges::find(before, origin.stage, &Origin::stage);
-    absl::StatusOr<bool> is_there = false;
     if (old != before.end() && old->files == origin.files) {
-      is_there = PathExists(files / origin.stage);
+      ASSIGN_OR_RETURN(const bool is_there, PathExists(files / origin.stage));
+      if (is_there) continue;
     }
-    if (!is_there.ok()) return is_there.status();
-    if (*is_there) continue;
-    absl::Status status = LinkFiles(FolderOf(out_dir, origin) + "/files", files / origin.stage);
-    if (!status.ok()) return status;
+    RETURN_IF_ERROR(LinkFiles(FolderOf(out_dir, origin) + "/files", files / origin.stage));
   }
-  absl::StatusOr<GradedSource> source = ReadGradedSource(grade, out_dir, skeletons);
-  if (!source.ok()) return source.status();
-  return WriteGrade(grade, out_dir, *source);
+  ASSIGN_OR_RETURN(GradedSource source, ReadGradedSource(grade, out_dir, skeletons));
+  return WriteGrade(grade, out_dir, source);
 }
 
 // Writes the folder of each student who has a report, and removes all others.
 absl::Status WriteStudents(const Term& term, const Store& store, const std::string& out_dir,
                            const Skeletons& skeletons) {
   const std::vector<Grade>& grades = term.grades.grades;
-  if (absl::Status status = RemoveOldLinks(store.team_links, term.team_links, out_dir);
-      !status.ok())
-    return status;
+  RETURN_IF_ERROR(RemoveOldLinks(store.team_links, term.team_links, out_dir));
   std::vector<absl::Status> written(grades.size());
   std::atomic<size_t> next = 0;
   const auto work = [&] {
@@ -213,12 +206,12 @@ absl::Status WriteStudents(const Term& term, const Store& store, const std::stri
   workers.clear();  // waits for them
   std::set<std::string> names;
   for (size_t i = 0; i < written.size(); ++i) {
-    if (!written[i].ok()) return written[i];
+    RETURN_IF_ERROR(written[i]);
     if (HasReport(grades[i])) names.insert(grades[i].submission);
   }
   for (const auto& [name, before] : store.students) {
     if (names.contains(name)) continue;
-    if (absl::Status status = RemoveGrade(FolderOf(out_dir, name)); !status.ok()) return status;
+    RETURN_IF_ERROR(RemoveGrade(FolderOf(out_dir, name)));
   }
   return MakeNewLinks(store.team_links, term.team_links, out_dir);
 }
@@ -229,26 +222,17 @@ absl::StatusOr<TermTables> ReadTables(const Catalog& catalog, const std::string&
                                       const std::string& roster) {
   TermTables tables;
   const std::string own = out_dir + "/roster.csv";
-  const absl::StatusOr<bool> has_own = PathExists(own);
-  if (!has_own.ok()) return has_own.status();
-  const absl::StatusOr<bool> names_own = AreSameFile(roster, own);
-  if (!names_own.ok()) return names_own.status();
-  if (*has_own) {
-    auto read = ReadRoster(own, &tables.remarks);
-    if (!read.ok()) return read.status();
-    tables.roster = *std::move(read);
+  ASSIGN_OR_RETURN(const bool has_own, PathExists(own));
+  ASSIGN_OR_RETURN(const bool names_own, AreSameFile(roster, own));
+  if (has_own) {
+    ASSIGN_OR_RETURN(tables.roster, ReadRoster(own, &tables.remarks));
   }
-  if (!roster.empty() && !*names_own) {
-    auto read = ReadRoster(roster, &tables.remarks);
-    if (!read.ok()) return read.status();
-    tables.other_rows = std::exchange(tables.roster, *std::move(read)).students;
+  if (!roster.empty() && !names_own) {
+    ASSIGN_OR_RETURN(auto read, ReadRoster(roster, &tables.remarks));
+    tables.other_rows = std::exchange(tables.roster, std::move(read)).students;
   }
-  auto rules = ReadRules(catalog, out_dir, &tables.remarks);
-  if (!rules.ok()) return rules.status();
-  tables.rules = *std::move(rules);
-  auto marks = ReadMarkSheets(catalog, tables.rules, out_dir, &tables.remarks);
-  if (!marks.ok()) return marks.status();
-  tables.marks = *std::move(marks);
+  ASSIGN_OR_RETURN(tables.rules, ReadRules(catalog, out_dir, &tables.remarks));
+  ASSIGN_OR_RETURN(tables.marks, ReadMarkSheets(catalog, tables.rules, out_dir, &tables.remarks));
   return tables;
 }
 
@@ -324,9 +308,8 @@ std::string ChangesText(const Term& term) {
 
 absl::Status WriteTerm(Term* term, const Store& store, const std::string& out_dir,
                        const ColumnWishes& wishes, const Skeletons& skeletons) {
-  if (absl::Status status = WriteDecisions(out_dir, term->decisions); !status.ok()) return status;
-  if (absl::Status status = WriteStudents(*term, store, out_dir, skeletons); !status.ok())
-    return status;
+  RETURN_IF_ERROR(WriteDecisions(out_dir, term->decisions));
+  RETURN_IF_ERROR(WriteStudents(*term, store, out_dir, skeletons));
   ClassGrades* grades = &term->grades;
   Remarks choices;
   if (const auto columns = ChooseColumns(*grades, wishes, &choices); columns.ok()) {

@@ -20,10 +20,6 @@ void AddUnclearRow(const std::string& stage, const std::string& facts, const std
   }
 }
 
-bool ChangesPoints(const Rule& rule) {
-  return rule.is_adjustment() && rule.kind != Rule::Kind::kAccept;
-}
-
 // A row for one student may make an exception from a row for a team, or for the class.
 bool IsException(const Rule& rule, const Rule& from) {
   return rule.scope > from.scope || rule.reach < from.reach;
@@ -32,15 +28,16 @@ bool IsException(const Rule& rule, const Rule& from) {
 bool AreContradictory(const Rule& earlier, const Rule& later) {
   using enum Rule::Kind;
   // An excuse holds wherever its row stands.
-  if (earlier.kind == kExcuse) return ChangesPoints(later) && !IsException(earlier, later);
+  if (earlier.kind == kExcuse) return later.changes_points() && !IsException(earlier, later);
   if (IsException(later, earlier)) return false;
-  if (later.kind == kExcuse) return ChangesPoints(earlier);
+  if (later.kind == kExcuse) return earlier.changes_points();
   return earlier.kind == kSet && later.kind == kSet && earlier.number != later.number;
 }
 
 // Such pairs do what the manual says, so they get only a remark.
 void RemarkOnPair(const Rule& earlier, const Rule& later, std::set<std::string>* remarks) {
-  if (!ChangesPoints(earlier) || !ChangesPoints(later) || earlier.kind == Rule::Kind::kSet) return;
+  if (!earlier.changes_points() || !later.changes_points() || earlier.kind == Rule::Kind::kSet)
+    return;
   if (later.kind == Rule::Kind::kSet) {
     if (IsException(later, earlier)) return;
     remarks->insert(earlier.NotUsed(absl::StrCat(later.place, " sets the points afterwards")));
@@ -62,7 +59,7 @@ void QuestionRows(const std::vector<const Rule*>& rules, StudentGrade* grade,
       remarks->insert(doubt.remark);
       AddUnclearRow(rule->stage, rule->Key(), doubt.text, grade);
     }
-    if (!ChangesPoints(*rule) && rule->kind != Rule::Kind::kExcuse) continue;
+    if (!rule->changes_points() && rule->kind != Rule::Kind::kExcuse) continue;
     for (const Rule* earlier : before) {
       if (earlier->stage != rule->stage) continue;
       if (AreContradictory(*earlier, *rule)) {

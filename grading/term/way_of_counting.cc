@@ -9,6 +9,7 @@
 #include "grading/reports/grade_view.h"
 #include "grading/tables/text.h"
 #include "runner/system/sort.h"
+#include "runner/system/status_macros.h"
 
 namespace grading {
 namespace {
@@ -38,7 +39,7 @@ Way StoredWay(const Store& store, const std::string& stage) {
 
 absl::StatusOr<Countings> ChooseCountings(const Catalog& catalog, const std::string& asked,
                                           const Store& store) {
-  if (absl::Status status = CheckWay(asked, catalog.course.counting); !status.ok()) return status;
+  RETURN_IF_ERROR(CheckWay(asked, catalog.course.counting));
   const std::optional<Way> wanted = ParseWay(asked.empty() ? catalog.course.counting : asked);
   Countings countings;
   for (const Stage& stage : catalog.stages) {

@@ -132,8 +132,10 @@ TEST_F(ArrivalsTest, ImplausibleResultsAreQuestioned) {
   EXPECT_THAT(Class().remarks, ElementsAre(HasSubstr("gives bob an earlier deadline"),
                                            "More than 100 points in 2A: ada (180)."));
   for (const char* year : {"2025", "2027"}) {
-    Due(absl::StrCat("2A,,", year, "-10-01\n"));
-    EXPECT_THAT(ReasonsToLook(GradeOf("cy")), Contains(HasSubstr("Is one of these dates wrong?")));
+    Write("deadlines.csv",
+          absl::StrCat("what,submission,value\npercent a day,,10\n2A,,", year, "-10-01\n"));
+    EXPECT_THAT(ReasonsToLook(GradeOf("cy")),
+                ElementsAre(HasSubstr("Is one of these dates wrong?")));
   }
   Due("2A,,2026-09-29\n");
   EXPECT_THAT(Class().remarks, Contains(HasSubstr("3 of 3 students are late")));

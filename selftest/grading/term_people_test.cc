@@ -85,7 +85,7 @@ TEST_F(PeopleTest, ANamesakeWhoIsNotInTheRosterTakesNoGrade) {
 TEST_F(PeopleTest, ALaterRosterSeparatesWhatOnlyANameHadJoined) {
   AtMoodle("Wei Li", 1, "2A", 100);
   AtMoodle("Wei Li", 7, "2B", 30);
-  EXPECT_THAT(Class().remarks, ElementsAre(HasSubstr("Only the name shows")));
+  EXPECT_THAT(Class().remarks, ElementsAre(HasSubstr("by name alone")));
   EXPECT_THAT(Rows(), ElementsAre("Wei_Li_1 2A=100 2B=30"));
   Write("roster.csv", "email,submission\none@x.edu,Wei_Li_1\ntwo@x.edu,Wei_Li_7\n");
   EXPECT_THAT(Rows(), ElementsAre("Wei_Li_1 one@x.edu 2A=100", "Wei_Li_7 two@x.edu 2B=30"));

@@ -145,8 +145,10 @@ TEST_F(RulesTest, LateDaysCost) {
   SetDeadlines("handed in 2A,ada,2026-10-02 12:00\n");
   EXPECT_THAT(Rows(), ElementsAre("ada 2A=54 2B=90", "bob 2A=48 2B=90"));
   SetDeadlines("2A,,2026-10-05 23:59\n");
-  EXPECT_THAT(Class().remarks, Contains("deadlines.csv, row 2 is not used, because "
-                                        "deadlines.csv, row 5 replaces it."));
+  EXPECT_THAT(Class().remarks,
+              ElementsAre(HasSubstr("row 2 and deadlines.csv, row 5 contradict each other"),
+                          "deadlines.csv, row 2 is not used, because "
+                          "deadlines.csv, row 5 replaces it."));
 }
 
 TEST_F(RulesTest, ALaterSubmissionNeverMakesAPunctualStageLate) {
