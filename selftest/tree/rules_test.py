@@ -132,7 +132,7 @@ class GeneratorTest(unittest.TestCase):
     def test_a_wrong_row_gets_a_sentence(self):
         for row, words in (('"raft.election", kSafety, "2A", "a", "b"', "two rules have the id raft.election"),
                            ('"a.b", kSafety, "2A", "a", "no number", {5}', "kNew: the sentence must name each limit"),
-                           ('"a.b", kSafety, "2A", "a", "{0}", {kFive}', "the limit kFive is no whole number"),
+                           ('"a.b", kSafety, "2A", "a", "{0}", {kFive}', "the limit kFive is neither an integer"),
                            ('"a.b", kSafety, "2A"', "kNew is not a row of literals")):
             self.add(row)
             with self.assertRaisesRegex(Problem, words):
