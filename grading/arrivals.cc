@@ -22,6 +22,7 @@
 #include "grading/tables/times.h"
 #include "grading/term/store.h"
 #include "runner/system/files.h"
+#include "runner/system/status_macros.h"
 
 namespace grading {
 namespace {
@@ -42,28 +43,25 @@ absl::Status AddPath(const std::string& path, const GradeOptions& options,
                      const std::vector<std::string>& editable,
                      std::vector<SubmissionPath>* submissions, Remarks* remarks) {
   const std::string& out = options.out;
-  const auto stored = StoredSubmissionsAt(path, out);
-  if (!stored.ok()) return stored.status();
-  if (!stored->empty()) {
-    submissions->insert(submissions->end(), stored->begin(), stored->end());
+  ASSIGN_OR_RETURN(const auto stored, StoredSubmissionsAt(path, out));
+  if (!stored.empty()) {
+    submissions->insert(submissions->end(), stored.begin(), stored.end());
     return absl::OkStatus();
   }
   // The parts of a plan need their files until the last one is graded.
-  const auto unpacked = UnpackDownload(
-      path, out + (options.plan ? "/downloads/.plan" : "/downloads"), editable, remarks);
-  if (!unpacked.ok()) return unpacked.status();
-  const auto found = FindSubmissions(*unpacked, editable);
-  if (!found.ok()) return found.status();
-  for (const SubmissionPath& one : found->submissions) {
-    const absl::StatusOr<bool> has_grades = AreSameFile(one.path, out);
-    if (!has_grades.ok()) return has_grades.status();
-    if (*has_grades) {
-      remarks->push_back(Quoted(one.name) + " is not graded, because it has the grades.");
+  ASSIGN_OR_RETURN(const auto unpacked,
+                   UnpackDownload(path, out + (options.plan ? "/downloads/.plan" : "/downloads"),
+                                  editable, remarks));
+  ASSIGN_OR_RETURN(const auto found, FindSubmissions(unpacked, editable));
+  for (const SubmissionPath& one : found.submissions) {
+    ASSIGN_OR_RETURN(const bool has_grades, AreSameFile(one.path, out));
+    if (has_grades) {
+      remarks->push_back(Quoted(one.name) + " is not graded, because it is the output folder.");
     } else {
       submissions->push_back(one);
     }
   }
-  remarks->insert(remarks->end(), found->remarks.begin(), found->remarks.end());
+  remarks->insert(remarks->end(), found.remarks.begin(), found.remarks.end());
   for (std::string& remark : *remarks) remark = absl::StrCat(path, ": ", remark);
   return absl::OkStatus();
 }
@@ -84,7 +82,7 @@ absl::Status CheckAccess(const SubmissionPath& from, const std::vector<std::stri
     const auto is_solution = [&](std::string_view file) {
       return ResemblesAny(LastPart(std::string(file)), editable);
     };
-    if (absl::Status status = ReadFolder(path, is_solution).status(); !status.ok()) return status;
+    RETURN_IF_ERROR(ReadFolder(path, is_solution).status());
   }
   return absl::OkStatus();
 }
@@ -106,27 +104,24 @@ absl::StatusOr<std::vector<SubmissionPath>> FindArrivals(const GradeOptions& opt
   std::vector<SubmissionPath> submissions;
   std::map<std::string, Remarks> remarks;  // by path
   for (const std::string& path : paths) {
-    const absl::Status status =
-        IsTableName(path) ? ApplyWorksheet(path, &submissions, &remarks[path])
-                          : AddPath(path, options, editable, &submissions, &remarks[path]);
-    if (!status.ok()) return status;
+    RETURN_IF_ERROR(IsTableName(path)
+                        ? ApplyWorksheet(path, &submissions, &remarks[path])
+                        : AddPath(path, options, editable, &submissions, &remarks[path]));
   }
   if (submissions.empty()) {
     return absl::InvalidArgumentError(
-        "name the submissions too, as in `./lab grade download.zip worksheet.csv`.");
+        "specify the submissions too, as in `./lab grade download.zip worksheet.csv`.");
   }
   for (SubmissionPath& one : submissions) {
     one.git = {.branch = options.branch, .tag = options.tag};
     if (one.handed_in == 0 && one.number == 0) one.handed_in = collected->last_second;
   }
-  absl::Status status = CheckNames(submissions);
-  for (const SubmissionPath& one : submissions) status.Update(CheckAccess(one, editable));
+  RETURN_IF_ERROR(CheckNames(submissions));
+  for (const SubmissionPath& one : submissions) RETURN_IF_ERROR(CheckAccess(one, editable));
   for (const auto& [path, of_path] : remarks) {
-    const absl::StatusOr<std::string> key = KeyOfPaths({path}, options);
-    status.Update(key.status());
-    if (status.ok()) status = WriteRemarks(options.out, *key, of_path);
+    ASSIGN_OR_RETURN(const std::string key, KeyOfPaths({path}, options));
+    RETURN_IF_ERROR(WriteRemarks(options.out, key, of_path));
   }
-  if (!status.ok()) return status;
   return submissions;
 }
 
@@ -137,10 +132,9 @@ absl::Status MarkUnfinished(const GradeOptions& options, bool is_unfinished) {
   const std::string remark =
       absl::StrCat("The grading of ", has_parts ? "the plan" : absl::StrJoin(paths, " "),
                    " is not finished, so grades may be missing or old: ",
-                   has_parts ? "grade its parts, and merge them." : "type its command again.");
-  const absl::StatusOr<std::string> key = has_parts ? std::string() : KeyOfPaths(paths, options);
-  if (!key.ok()) return key.status();
-  return WriteRemarks(options.out, "unfinished " + *key,
+                   has_parts ? "grade its parts, and merge them." : "run the same command again.");
+  ASSIGN_OR_RETURN(const std::string key, has_parts ? std::string() : KeyOfPaths(paths, options));
+  return WriteRemarks(options.out, "unfinished " + key,
                       is_unfinished ? Remarks{remark} : Remarks());
 }
 

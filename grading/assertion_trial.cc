@@ -11,6 +11,7 @@
 
 #include "absl/status/status.h"
 #include "runner/results/main_task.h"
+#include "runner/system/status_macros.h"
 
 namespace grading {
 namespace {
@@ -46,7 +47,7 @@ absl::StatusOr<bool> MayEarnMore(const StoredResult& result, Campaign campaign, 
     if (!EndsAlike(first, repeat)) differs = true;
     if (lacks_task && first.occasions != repeat.occasions) differs = true;
   };
-  if (absl::Status status = RunPools(campaign, site, compare, [] {}); !status.ok()) return status;
+  RETURN_IF_ERROR(RunPools(campaign, site, compare, [] {}));
   if (!differs && !pending.empty()) return absl::DeadlineExceededError("the budget has ended");
   return differs;
 }

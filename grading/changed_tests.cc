@@ -51,12 +51,11 @@ Remarks RemarkOnChangedTests(const Site& site, const Catalog& catalog, const Sto
     if (judges.DiffersFrom(*result, test->program)) changed.insert(result->stage());
   }
   if (changed.empty()) return {};
-  return {
-      absl::StrCat("The tests have changed since the grading of ", absl::StrJoin(changed, ", "),
-                   ", in that stage or in another one of its lab, and these points are those of "
-                   "the old tests. To use the new tests, grade ",
-                   ReceivedFolder(out_dir), " with --stages ", absl::StrJoin(changed, ","),
-                   " and the options of that grading.")};
+  return {absl::StrCat("The tests have changed since the grading of ", absl::StrJoin(changed, ", "),
+                       ", either in that stage or in another stage of its lab, so these points "
+                       "come from the old tests. To use the new tests, grade ",
+                       ReceivedFolder(out_dir), " with --stages ", absl::StrJoin(changed, ","),
+                       " and the same options as before.")};
 }
 
 }  // namespace grading

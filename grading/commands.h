@@ -1,7 +1,7 @@
 // Part of Raftlab, under the MIT License (see LICENSE).
 //
-// The subcommands that only staff have. Each prints its results and errors, and returns its exit
-// code (terminal.h). An empty option was not given.
+// The subcommands that only staff have. Each prints its results, and returns its exit code
+// (terminal.h) or an error. An empty option was not given.
 
 #ifndef RAFTLAB_GRADING_COMMANDS_H_
 #define RAFTLAB_GRADING_COMMANDS_H_
@@ -85,11 +85,14 @@ struct MutantsOptions {
   bool build_only = false;  // build them and print the paths, but run nothing
 };
 
-int GradeCommand(const GradeOptions& options, const Site& site);
-int ExportCommand(const ExportOptions& options, const Site& site);
-int MutantsCommand(const MutantsOptions& options, const Site& site);
+// Checks the argument of --visibility.
+absl::Status CheckVisibility(const std::string& visibility);
+
+absl::StatusOr<int> GradeCommand(const GradeOptions& options, const Site& site);
+absl::StatusOr<int> ExportCommand(const ExportOptions& options, const Site& site);
+absl::StatusOr<int> MutantsCommand(const MutantsOptions& options, const Site& site);
 // These commands also replace this process by another program.
-int GradescopeCommand(const AutograderOptions& given, const Site& site);
+absl::StatusOr<int> GradescopeCommand(const AutograderOptions& given, const Site& site);
 
 }  // namespace grading
 

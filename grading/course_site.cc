@@ -10,6 +10,7 @@
 #include "runner/results/terminal.h"
 #include "runner/system/files.h"
 #include "runner/system/process.h"
+#include "runner/system/status_macros.h"
 
 namespace grading {
 namespace {
@@ -27,10 +28,9 @@ absl::StatusOr<bool> RemembersCourse(const std::string& grades) {
 }
 
 // Changes `site` into that of the course, and returns an exit code.
-int PrepareCourseSite(const CourseRequest& request, Site* site) {
-  const auto scratch = ScratchFolder::Make();
-  if (!scratch.ok()) return Complain(scratch.status());
-  const std::string answer = scratch->path() + "/site";
+absl::StatusOr<int> PrepareCourseSite(const CourseRequest& request, Site* site) {
+  ASSIGN_OR_RETURN(const auto scratch, ScratchFolder::Make());
+  const std::string answer = scratch.path() + "/site";
   std::vector<std::string> arguments = {"prepare", "--answer=" + answer, "--build=" + site->build};
   if (!request.folder.empty()) arguments.push_back("--course=" + request.folder);
   if (!request.grades.empty()) arguments.push_back("--grades=" + request.grades);
@@ -39,13 +39,11 @@ int PrepareCourseSite(const CourseRequest& request, Site* site) {
     arguments.emplace_back(request.grades.empty() ? "--no-build" : "--for-export");
   }
   for (const std::string& lab : site->labs) arguments.push_back("--lab=" + lab);
-  const absl::StatusOr<int> code = RunInForeground(PythonProgram("handout.course", arguments));
-  if (!code.ok()) return Complain(code.status());
-  if (*code != kPassed) return *code;
+  ASSIGN_OR_RETURN(int code, RunInForeground(PythonProgram("handout.course", arguments)));
+  if (code != kPassed) return code;
   // The lines of the answer are the root, the build folder, and the labs that have programs there.
-  const absl::StatusOr<std::string> text = ReadTextFile(answer);
-  if (!text.ok()) return Complain(text.status());
-  std::istringstream lines(*text);
+  ASSIGN_OR_RETURN(const std::string text, ReadTextFile(answer));
+  std::istringstream lines(text);
   std::getline(lines, site->root);
   std::getline(lines, site->build);
   site->labs.clear();
@@ -55,12 +53,12 @@ int PrepareCourseSite(const CourseRequest& request, Site* site) {
 
 }  // namespace
 
-int RunInCourse(const CourseRequest& request, const Site& framework, const Action& action) {
-  const absl::StatusOr<bool> is_remembered = RemembersCourse(request.grades);
-  if (!is_remembered.ok()) return Complain(is_remembered.status());
-  if (request.folder.empty() && !*is_remembered) return action(framework);
+absl::StatusOr<int> RunInCourse(const CourseRequest& request, const Site& framework,
+                                const Action& action) {
+  ASSIGN_OR_RETURN(const bool is_remembered, RemembersCourse(request.grades));
+  if (request.folder.empty() && !is_remembered) return action(framework);
   Site site = framework;
-  const int code = PrepareCourseSite(request, &site);
+  ASSIGN_OR_RETURN(const int code, PrepareCourseSite(request, &site));
   return code == kPassed ? action(site) : code;
 }
 
@@ -70,7 +68,8 @@ absl::Status RememberCourse(const Site& site, const std::string& grades) {
   const absl::StatusOr<int> code = RunInForeground(PythonProgram(
       "handout.course", {"remember", "--course=" + course->folder, "--grades=" + grades}));
   if (!code.ok() || *code == kPassed) return code.status();
-  return absl::UnavailableError(absl::StrCat(grades, " cannot remember its course."));
+  return absl::UnavailableError(
+      absl::StrCat(grades, ": cannot record which course this folder belongs to."));
 }
 
 std::vector<std::string> PythonProgram(const std::string& module,

@@ -24,7 +24,8 @@ struct CourseRequest {
 };
 
 // Executes the action on the site of the course. Without a course, this is `framework`.
-int RunInCourse(const CourseRequest& request, const Site& framework, const Action& action);
+absl::StatusOr<int> RunInCourse(const CourseRequest& request, const Site& framework,
+                                const Action& action);
 
 // Later commands on the folder of grades will use the course of this site, if it has one.
 absl::Status RememberCourse(const Site& site, const std::string& grades);

@@ -42,6 +42,7 @@
 #include "runner/system/plain_text.h"
 #include "runner/system/process.h"
 #include "runner/system/sort.h"
+#include "runner/system/status_macros.h"
 
 namespace grading {
 namespace {
@@ -65,7 +66,7 @@ absl::StatusOr<std::string> Mail(const ExportOptions& options, const ClassGrades
   }
   absl::StatusOr<std::string> mailbox = Mailbox(grades, mail, remarks);
   if (mailbox.ok() && options.from.empty()) {
-    remarks->push_back(absl::StrCat("The sender is ", mail.from, "; --from names another one."));
+    remarks->push_back(absl::StrCat("The sender is ", mail.from, "; use --from to change it."));
   }
   return mailbox;
 }
@@ -90,19 +91,19 @@ absl::StatusOr<Assignment> ChooseSubject(const ExportOptions& options, const Cla
     if (std::ranges::count(names, assignment.name) == 0) names.push_back(assignment.name);
   }
   return absl::InvalidArgumentError(
-      absl::StrCat(options.format, " is of one stage or assignment: name it with --stage; ",
+      absl::StrCat(options.format, " exports one stage or assignment: select it with --stage; ",
                    options.out_dir, " has ", absl::StrJoin(names, ", "), "."));
 }
 
 absl::StatusOr<std::string> Worksheet(const ExportOptions& options, const ClassGrades& grades,
                                       Remarks* remarks) {
-  const auto subject = ChooseSubject(options, grades);
-  if (!subject.ok()) return subject.status();
+  ASSIGN_OR_RETURN(const auto subject, ChooseSubject(options, grades));
   if (options.roster.empty()) {
     return absl::InvalidArgumentError(
-        "worksheet fills in the grading worksheet of a Moodle assignment: name it with --roster.");
+        "worksheet fills in the grading worksheet of a Moodle assignment: specify the worksheet "
+        "with --roster.");
   }
-  return MoodleWorksheet(grades, options.roster, *subject, remarks);
+  return MoodleWorksheet(grades, options.roster, subject, remarks);
 }
 
 absl::StatusOr<std::string> ForClassroom50(const Grade& grade) {
@@ -119,15 +120,14 @@ std::map<std::string, Format> Formats(const ExportOptions& options, const Column
                                       const GradescopeOptions& gradescope,
                                       const Skeletons& skeletons, Remarks* remarks) {
   const auto report = [&options, &skeletons](const Grade& grade) -> absl::StatusOr<std::string> {
-    const absl::StatusOr<GradedSource> source = ReadGradedSource(grade, options.out_dir, skeletons);
-    if (!source.ok()) return source.status();
-    return StudentHtml(grade, *source);
+    ASSIGN_OR_RETURN(const GradedSource source,
+                     ReadGradedSource(grade, options.out_dir, skeletons));
+    return StudentHtml(grade, source);
   };
   const auto gradebook = [&wishes, remarks](auto write) {
     return [&wishes, remarks, write](const ClassGrades& grades) -> absl::StatusOr<std::string> {
-      const auto columns = ChooseColumns(grades, wishes, remarks);
-      if (!columns.ok()) return columns.status();
-      return write(grades, *columns, remarks);
+      ASSIGN_OR_RETURN(const auto columns, ChooseColumns(grades, wishes, remarks));
+      return write(grades, columns, remarks);
     };
   };
   return {
@@ -162,10 +162,8 @@ absl::StatusOr<GradescopeOptions> ParseGradescope(const ExportOptions& options) 
   gradescope.not_public = {options.not_public.begin(), options.not_public.end()};
   gradescope.leaderboard = options.leaderboard;
   if (!options.visibility.empty()) gradescope.visibility = options.visibility;
-  if (IsGradescopeVisibility(gradescope.visibility)) return gradescope;
-  return absl::InvalidArgumentError(
-      absl::StrCat("--visibility ", options.visibility,
-                   ": it is hidden, after_due_date, after_published or visible."));
+  RETURN_IF_ERROR(CheckVisibility(gradescope.visibility));
+  return gradescope;
 }
 
 absl::StatusOr<ColumnWishes> ReadWishes(const ExportOptions& options) {
@@ -175,7 +173,7 @@ absl::StatusOr<ColumnWishes> ReadWishes(const ExportOptions& options) {
         absl::StrSplit(title, absl::MaxSplits('=', 1));
     if (parts.second.empty()) {
       return absl::InvalidArgumentError(
-          absl::StrCat("--title ", title, ": write it as in --title '2A=Lab 2A (12345)'."));
+          absl::StrCat("--title ", title, ": use the form --title '2A=Lab 2A (12345)'."));
     }
     wishes[absl::AsciiStrToUpper(parts.first)].title = parts.second;
   }
@@ -184,7 +182,7 @@ absl::StatusOr<ColumnWishes> ReadWishes(const ExportOptions& options) {
     const double points = ParseNumber(parts.second).value_or(0);
     if (points <= 0) {
       return absl::InvalidArgumentError(
-          absl::StrCat("--maximum ", maximum, ": write it as in --maximum 2A=20."));
+          absl::StrCat("--maximum ", maximum, ": use the form --maximum 2A=20."));
     }
     wishes[absl::AsciiStrToUpper(parts.first)].possible = points;
   }
@@ -197,7 +195,7 @@ absl::StatusOr<const Grade*> ChooseGrade(const ExportOptions& options, const Ter
   if (options.submission.empty()) {
     if (grades.size() == 1) return &grades.front();
     return absl::InvalidArgumentError(
-        absl::StrCat(options.format, " is of one submission: name it with --submission; ",
+        absl::StrCat(options.format, " exports one submission: select it with --submission; ",
                      options.out_dir, " has ", grades.size(), "."));
   }
   const auto later = term.students_of.find(options.submission);
@@ -216,16 +214,15 @@ absl::StatusOr<std::string> MakeText(const ExportOptions& options, const Format&
   if (options.submission.empty() && format.of_class) return format.of_class(term.grades);
   if (!format.of_grade) {
     return absl::InvalidArgumentError(
-        absl::StrCat(options.format, " is of the whole class: leave out --submission."));
+        absl::StrCat(options.format, " exports the whole class: leave out --submission."));
   }
-  const auto grade = ChooseGrade(options, term);
-  if (!grade.ok()) return grade.status();
+  ASSIGN_OR_RETURN(const auto grade, ChooseGrade(options, term));
   // A platform may show the output to this student, so it has nobody else's changes.
   Term own = {.changes = term.changes};
   std::erase_if(own.changes,
-                [&](const std::string& it) { return !it.starts_with((*grade)->submission + " "); });
+                [&](const std::string& it) { return !it.starts_with(grade->submission + " "); });
   std::fputs(ChangesText(own).c_str(), stderr);
-  return format.of_grade(**grade);
+  return format.of_grade(*grade);
 }
 
 // Standard output may be the exported file, so the remarks go to standard error.
@@ -237,7 +234,7 @@ void PrintRemarks(const Term& term, const Remarks& more) {
   if (balance.looks > 0) {
     remarks.push_back(absl::StrCat(Plural(balance.looks, "grade"),
                                    balance.looks == 1 ? " needs" : " need",
-                                   " a look; grades.html has the reasons."));
+                                   " review; see grades.html for the reasons."));
   }
   for (const OpenMarking& open : OpenMarkings(grades)) remarks.push_back(open.Text() + ".");
   remarks.insert(remarks.end(), more.begin(), more.end());
@@ -249,9 +246,8 @@ void PrintRemarks(const Term& term, const Remarks& more) {
 
 absl::StatusOr<Store> ReadGradedStore(const std::string& out_dir) {
   for (const char* name : {"/grades.json", "/received"}) {
-    const absl::StatusOr<bool> exists = PathExists(out_dir + name);
-    if (!exists.ok()) return exists.status();
-    if (*exists) return ReadStore(out_dir);
+    ASSIGN_OR_RETURN(const bool exists, PathExists(out_dir + name));
+    if (exists) return ReadStore(out_dir);
   }
   return ReadClass(out_dir).status();
 }
@@ -273,15 +269,15 @@ std::vector<Test> TestsAsGraded(const Store& store, const Course& course) {
   return tests;
 }
 
-absl::Status Export(const ExportOptions& options, const Site& site) {
-  const absl::StatusOr<GradescopeOptions> gradescope = ParseGradescope(options);
-  if (!gradescope.ok()) return gradescope.status();
-  const absl::StatusOr<ColumnWishes> wishes = ReadWishes(options);
-  if (!wishes.ok()) return wishes.status();
+}  // namespace
+
+absl::StatusOr<int> ExportCommand(const ExportOptions& options, const Site& site) {
+  ASSIGN_OR_RETURN(const GradescopeOptions gradescope, ParseGradescope(options));
+  ASSIGN_OR_RETURN(const ColumnWishes wishes, ReadWishes(options));
   Remarks remarks;
   Skeletons skeletons;  // for the formats with reports, once the class is known
   const std::map<std::string, Format> formats =
-      Formats(options, *wishes, *gradescope, skeletons, &remarks);
+      Formats(options, wishes, gradescope, skeletons, &remarks);
   const auto format = formats.find(options.format);
   const bool is_folder = IsFolderFormat(options.format);
   if (format == formats.end() && !is_folder) {
@@ -296,62 +292,52 @@ absl::Status Export(const ExportOptions& options, const Site& site) {
   }
   if (options.anonymous && options.format != "all") {
     return absl::InvalidArgumentError(
-        "--anonymous is for all, as in `./lab export all grades/ --anonymous --out pages/`.");
+        "--anonymous applies only to the format all, as in `./lab export all grades/ --anonymous "
+        "--out pages/`.");
   }
   if (!options.graders.empty() && options.format != "marks") {
     return absl::InvalidArgumentError(
-        "--graders is for marks, as in `./lab export marks grades/ --graders anna,ben`.");
+        "--graders applies only to the format marks, as in `./lab export marks grades/ --graders "
+        "anna,ben`.");
   }
   std::optional<OutputFile> file;
   if (!options.out.empty() && !is_folder) {
-    auto opened = OutputFile::Open("--out", options.out);
-    if (!opened.ok()) return opened.status();
-    file.emplace(*std::move(opened));
+    ASSIGN_OR_RETURN(auto opened, OutputFile::Open("--out", options.out));
+    file.emplace(std::move(opened));
   }
   const bool changes_folder = options.format == "all" || options.format == "marks";
   const FolderLock lock(options.out_dir,
                         changes_folder ? FolderLock::Use::kAlone : FolderLock::Use::kShared);
-  if (!lock.status().ok()) return lock.status();
-  const absl::StatusOr<Store> store = ReadGradedStore(options.out_dir);
-  if (!store.ok()) return store.status();
-  absl::StatusOr<Catalog> catalog = LoadCatalog(site);
-  if (!catalog.ok()) return catalog.status();
-  if (absl::Status status = AddUnbuiltStages(site, &*catalog); !status.ok()) return status;
-  UseTimeZoneOf(catalog->course);
-  const auto tables = ReadTables(*catalog, options.out_dir, options.roster);
-  if (!tables.ok()) return tables.status();
-  for (const std::string& remark : RemarkOnChangedTests(site, *catalog, *store, options.out_dir)) {
+  RETURN_IF_ERROR(lock.status());
+  ASSIGN_OR_RETURN(const Store store, ReadGradedStore(options.out_dir));
+  ASSIGN_OR_RETURN(Catalog catalog, LoadCatalog(site));
+  RETURN_IF_ERROR(AddUnbuiltStages(site, &catalog));
+  UseTimeZoneOf(catalog.course);
+  ASSIGN_OR_RETURN(const auto tables, ReadTables(catalog, options.out_dir, options.roster));
+  for (const std::string& remark : RemarkOnChangedTests(site, catalog, store, options.out_dir)) {
     std::fprintf(stderr, "lab: %s\n", PlainText(remark).c_str());
   }
-  if (catalog->tests.empty()) catalog->tests = TestsAsGraded(*store, catalog->course);
-  Term term = CountTerm(*catalog, *tables, *store);
+  if (catalog.tests.empty()) catalog.tests = TestsAsGraded(store, catalog.course);
+  Term term = CountTerm(catalog, tables, store);
   if (is_folder) {
-    const absl::Status status =
-        options.format == "marks"
-            ? ExportMarks(options, term.grades, tables->marks)
-            : ExportFolder(options, site, catalog->course, *store, *wishes, &term);
-    if (status.ok()) PrintRemarks(term, remarks);
-    return status;
+    RETURN_IF_ERROR(options.format == "marks"
+                        ? ExportMarks(options, term.grades, tables.marks)
+                        : ExportFolder(options, site, catalog.course, store, wishes, &term));
+    PrintRemarks(term, remarks);
+    return kPassed;
   }
   if (options.format == "mail" || (options.format == "html" && !options.submission.empty())) {
-    auto read = ReadSkeletons(site, catalog->course, term.grades, options.out_dir);
-    if (!read.ok()) return read.status();
-    skeletons = *std::move(read);
+    ASSIGN_OR_RETURN(skeletons, ReadSkeletons(site, catalog.course, term.grades, options.out_dir));
   }
-  const absl::StatusOr<std::string> text = MakeText(options, format->second, term);
-  if (!text.ok()) return text.status();
+  ASSIGN_OR_RETURN(const std::string text, MakeText(options, format->second, term));
   // The remarks name other students, and a platform may show them to this one.
   if (format->second.of_class && options.submission.empty()) PrintRemarks(term, remarks);
-  if (file) return file->Write(*text);
-  Print(*text);
-  return absl::OkStatus();
-}
-
-}  // namespace
-
-int ExportCommand(const ExportOptions& options, const Site& site) {
-  const absl::Status status = Export(options, site);
-  return status.ok() ? kPassed : Complain(status);
+  if (file) {
+    RETURN_IF_ERROR(file->Write(text));
+  } else {
+    Print(text);
+  }
+  return kPassed;
 }
 
 }  // namespace grading

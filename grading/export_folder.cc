@@ -17,6 +17,7 @@
 #include "grading/tables/folders.h"
 #include "grading/term/term.h"
 #include "runner/results/terminal.h"
+#include "runner/system/status_macros.h"
 
 namespace grading {
 namespace {
@@ -31,7 +32,7 @@ absl::StatusOr<std::string> ChooseStage(const ExportOptions& options, const Clas
                                grades.stages.end());
   }
   return absl::InvalidArgumentError(
-      absl::StrCat(options.format, " is of one stage: name it with --stage; ", options.out_dir,
+      absl::StrCat(options.format, " exports one stage: select it with --stage; ", options.out_dir,
                    " has ", absl::StrJoin(grades.stages, ", "), "."));
 }
 
@@ -40,16 +41,15 @@ absl::Status ExportFiles(const ExportOptions& options, const Site& site,
                          const ClassGrades& grades) {
   if (options.out.empty()) {
     return absl::InvalidArgumentError(
-        absl::StrCat(options.format, " writes a folder: name it with --out, as in --out ",
+        absl::StrCat(options.format, " writes a folder: specify it with --out, as in --out ",
                      options.format, "/."));
   }
-  const auto stage = ChooseStage(options, grades);
-  if (!stage.ok()) return stage.status();
+  ASSIGN_OR_RETURN(const auto stage, ChooseStage(options, grades));
   const SimilarityRequest request = {
-      .out_dir = options.out_dir, .stage = *stage, .tree = site.root, .to = options.out};
+      .out_dir = options.out_dir, .stage = stage, .tree = site.root, .to = options.out};
   const auto next =
       options.format == "jplag" ? WriteForJplag(grades, request) : WriteForDolos(grades, request);
-  if (next.ok()) Print(absl::StrCat("Wrote the files of ", *stage, ". Now type:\n  ", *next, "\n"));
+  if (next.ok()) Print(absl::StrCat("Wrote the files of ", stage, ". Now run:\n  ", *next, "\n"));
   return next.status();
 }
 
@@ -58,25 +58,23 @@ absl::Status ExportFiles(const ExportOptions& options, const Site& site,
 absl::Status ExportAnonymous(const ExportOptions& options, ClassGrades grades) {
   if (options.out.empty()) {
     return absl::InvalidArgumentError(
-        "all --anonymous writes a folder of its own: name it with --out, as in --out pages/.");
+        "all --anonymous writes a separate folder: specify it with --out, as in --out pages/.");
   }
-  const absl::StatusOr<bool> is_same = AreSameFile(options.out, options.out_dir);
-  if (!is_same.ok()) return is_same.status();
-  if (*is_same) {
+  ASSIGN_OR_RETURN(const bool is_same, AreSameFile(options.out, options.out_dir));
+  if (is_same) {
     return absl::InvalidArgumentError(
-        "all --anonymous would replace the grades: name another --out.");
+        "all --anonymous would replace the grades: choose a different --out.");
   }
-  const auto anonymizer = Anonymizer::Make(grades, options.out_dir);
-  if (!anonymizer.ok()) return anonymizer.status();
-  anonymizer->Hide(&grades);
+  ASSIGN_OR_RETURN(const auto anonymizer, Anonymizer::Make(grades, options.out_dir));
+  anonymizer.Hide(&grades);
   for (const Grade& grade : grades.grades) {
     if (!HasReport(grade)) continue;
-    if (absl::Status status = WriteGrade(grade, options.out); !status.ok()) return status;
+    RETURN_IF_ERROR(WriteGrade(grade, options.out));
   }
-  const absl::Status written = WriteClassReports(grades, options.out, {});
-  if (written.ok())
-    Print(absl::StrCat("Whose code is whose is in ", options.out_dir, "/names.csv.\n"));
-  return written;
+  RETURN_IF_ERROR(WriteClassReports(grades, options.out, {}));
+  Print(
+      absl::StrCat("The mapping from codes to students is in ", options.out_dir, "/names.csv.\n"));
+  return absl::OkStatus();
 }
 
 }  // namespace
@@ -93,12 +91,12 @@ absl::Status ExportFolder(const ExportOptions& options, const Site& site, const 
     return absl::InvalidArgumentError(
         "all rewrites every file of the folder: leave out --out and --submission.");
   }
-  const auto skeletons = ReadSkeletons(site, course, term->grades, options.out_dir);
-  if (!skeletons.ok()) return skeletons.status();
-  absl::Status status = RememberCourse(site, options.out_dir);
-  if (status.ok()) status = ConvertStore(options.out_dir, store);
-  if (status.ok()) status = WriteTerm(term, store, options.out_dir, wishes, *skeletons);
-  return status.ok() ? KeepSkeletons(*skeletons, course, options.out_dir) : status;
+  ASSIGN_OR_RETURN(const auto skeletons,
+                   ReadSkeletons(site, course, term->grades, options.out_dir));
+  RETURN_IF_ERROR(RememberCourse(site, options.out_dir));
+  RETURN_IF_ERROR(ConvertStore(options.out_dir, store));
+  RETURN_IF_ERROR(WriteTerm(term, store, options.out_dir, wishes, skeletons));
+  return KeepSkeletons(skeletons, course, options.out_dir);
 }
 
 }  // namespace grading

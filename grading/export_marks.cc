@@ -20,6 +20,7 @@
 #include "runner/system/output_file.h"
 #include "runner/system/plain_text.h"
 #include "runner/system/sort.h"
+#include "runner/system/status_macros.h"
 
 namespace grading {
 namespace {
@@ -128,18 +129,17 @@ Piles Divide(std::vector<WorkToMark> all, const std::string& assignment,
 
 absl::Status WriteSheet(const std::string& folder, const std::string& stem,
                         const std::vector<WorkToMark>& pile) {
-  if (absl::Status status = MakeFolder("OUT_DIR", folder); !status.ok()) return status;
-  const auto present = ListNames(folder);
-  if (!present.ok()) return present.status();
+  RETURN_IF_ERROR(MakeFolder("OUT_DIR", folder));
+  ASSIGN_OR_RETURN(const auto present, ListNames(folder));
   std::string name = stem + ".csv";
-  for (int number = 2; present->contains(name); ++number)
+  for (int number = 2; present.contains(name); ++number)
     name = absl::StrCat(stem, ".", number, ".csv");
   // Without the byte order mark, Excel would not read the names as UTF-8.
   std::string text = "\uFEFF" + CsvHeader({"submission", "student", "assignment", "files", "part",
                                            "maximum", "points", "deductions", "line", "comment"});
   for (const WorkToMark& it : pile) text += SheetRows(it);
   const std::string path = absl::StrCat(folder, "/", name);
-  if (absl::Status status = WriteReport(path, text); !status.ok()) return status;
+  RETURN_IF_ERROR(WriteReport(path, text));
   Print(PlainText(
       absl::StrCat("Wrote ", path, ", with ", Plural(std::ssize(pile), "submission"), ".\n")));
   return absl::OkStatus();
@@ -186,12 +186,12 @@ absl::StatusOr<std::vector<Marking>> ChooseMarkings(const ExportOptions& options
   }
   if (!chosen.empty()) return chosen;
   if (names.empty()) {
-    return absl::InvalidArgumentError(absl::StrCat(
-        "no graded assignment of ", options.out_dir,
-        " has parts that are marked by hand; docs/marks.md shows how a course states them."));
+    return absl::InvalidArgumentError(
+        absl::StrCat("no graded assignment of ", options.out_dir,
+                     " has manually graded parts; docs/marks.md explains how to define them."));
   }
   return absl::InvalidArgumentError(absl::StrCat(
-      "--stage ", options.stage, ": the graded assignments with parts that are marked by hand are ",
+      "--stage ", options.stage, ": the graded assignments with manually graded parts are ",
       absl::StrJoin(names, ", "), "."));
 }
 
@@ -199,21 +199,19 @@ absl::StatusOr<std::vector<Marking>> ChooseMarkings(const ExportOptions& options
 
 absl::Status ExportMarks(const ExportOptions& options, const ClassGrades& grades,
                          const std::vector<MarkRow>& rows) {
-  if (absl::Status status = CheckMarksOptions(options); !status.ok()) return status;
-  const auto markings = ChooseMarkings(options, grades);
-  if (!markings.ok()) return markings.status();
-  for (const Marking& marking : *markings) {
+  RETURN_IF_ERROR(CheckMarksOptions(options));
+  ASSIGN_OR_RETURN(const auto markings, ChooseMarkings(options, grades));
+  for (const Marking& marking : markings) {
     const std::vector<WorkToMark> all = FindWorkToMark(grades, marking.assignment, rows);
     if (all.empty()) {
       Print(PlainText(absl::StrCat(marking.assignment,
-                                   " needs no new sheet: all work has its rows in ",
+                                   " needs no new sheet: every submission already has its rows in ",
                                    MarksFolder(options.out_dir), ".\n")));
       continue;
     }
     for (const auto& [stem, pile] : Divide(all, marking.assignment, options.graders)) {
       if (pile.empty()) continue;
-      if (absl::Status status = WriteSheet(MarksFolder(options.out_dir), stem, pile); !status.ok())
-        return status;
+      RETURN_IF_ERROR(WriteSheet(MarksFolder(options.out_dir), stem, pile));
     }
     Print(RubricText(marking));
   }

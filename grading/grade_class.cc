@@ -19,6 +19,7 @@
 #include "runner/results/terminal.h"
 #include "runner/system/plain_text.h"
 #include "runner/system/process.h"
+#include "runner/system/status_macros.h"
 
 namespace grading {
 namespace {
@@ -116,11 +117,10 @@ class ClassRun {
       }
       while (next_ < submissions_.size() && std::ssize(gradings_) < jobs_) {
         const TimeBudget budget = {.length = plan_.budget.length, .start = absl::Now()};
-        if (absl::Status status = Start(submissions_[next_++], 1, budget); !status.ok())
-          return status;
+        RETURN_IF_ERROR(Start(submissions_[next_++], 1, budget));
       }
       HandOutFreeJobs();
-      if (absl::Status status = Listen(); !status.ok()) return status;
+      RETURN_IF_ERROR(Listen());
       bar_.ShowWork(progress_.Line(absl::Now()));
     }
     return graded_;
@@ -128,14 +128,14 @@ class ClassRun {
 
  private:
   absl::Status Start(const SubmissionPath& from, int attempt, const TimeBudget& budget) {
-    auto child = Child::Start([&] {
+    const auto grade = [&] {
       GradingPlan plan = plan_;
       plan.budget = budget;
       return GradeHere(std::move(plan), from, out_, site_, sandbox_);
-    });
-    if (!child.ok()) return child.status();
+    };
+    ASSIGN_OR_RETURN(Child child, Child::Start(grade));
     gradings_.push_back(
-        {.from = &from, .attempt = attempt, .budget = budget, .process = *std::move(child)});
+        {.from = &from, .attempt = attempt, .budget = budget, .process = std::move(child)});
     return absl::OkStatus();
   }
 
@@ -163,9 +163,7 @@ class ClassRun {
       (event == Child::Event::kEnd ? ended : still).push_back(std::move(grading));
     }
     gradings_ = std::move(still);
-    for (Grading& grading : ended) {
-      if (absl::Status status = Finish(&grading); !status.ok()) return status;
-    }
+    for (Grading& grading : ended) RETURN_IF_ERROR(Finish(&grading));
     return absl::OkStatus();
   }
 
@@ -180,7 +178,7 @@ class ClassRun {
     if (!end.empty()) {
       const std::string why =
           grading->fault.empty() ? absl::StrCat("its grading process ", end, ".") : grading->fault;
-      if (absl::Status status = RecordFault(*grading->from, why); !status.ok()) return status;
+      RETURN_IF_ERROR(RecordFault(*grading->from, why));
       news = "not graded, because " + why;
     }
     if (grading->kept) graded_.kept.insert(grading->from->name);

@@ -29,6 +29,7 @@
 #include "grading/skeletons.h"
 #include "grading/students/owners.h"
 #include "grading/submissions/crypto.h"
+#include "grading/submissions/machine_faults.h"
 #include "grading/term/folder_lock.h"
 #include "grading/term/term.h"
 #include "grading/term/way_of_counting.h"
@@ -38,6 +39,7 @@
 #include "runner/system/output_file.h"
 #include "runner/system/plain_text.h"
 #include "runner/system/process.h"
+#include "runner/system/status_macros.h"
 
 namespace grading {
 namespace {
@@ -116,13 +118,6 @@ int ExitCodeOf(const ClassGrades& grades) {
   return fault ? kFault : kPassed;
 }
 
-absl::Status CheckSandbox(const GradeOptions& options, const FoundSandbox& found) {
-  if (found.warning.empty() || options.no_sandbox) return absl::OkStatus();
-  return absl::FailedPreconditionError(
-      absl::StrCat(found.warning, " ", found.cure,
-                   " --no-sandbox grades without one: only submissions that you trust."));
-}
-
 // For each of the submissions that needs one, an earlier commit that is not among the `tried` ones.
 absl::StatusOr<std::vector<SubmissionPath>> NextCommits(
     const Prepared& prepared, const std::vector<SubmissionPath>& submissions,
@@ -131,18 +126,16 @@ absl::StatusOr<std::vector<SubmissionPath>> NextCommits(
   std::map<std::string, SubmissionPath> repositories;
   for (const SubmissionPath& from : submissions) {
     if (IsStored(from, out)) continue;  // it has no history
-    const auto results = ReadResults(out, from.name);
-    if (!results.ok()) return results.status();
-    for (const StoredResult& result : *results) {
+    ASSIGN_OR_RETURN(const auto results, ReadResults(out, from.name));
+    for (const StoredResult& result : results) {
       const auto is_commit = [](const Receipt& it) { return !it.ref.empty(); };
       if (std::ranges::any_of(result.receipts, is_commit)) repositories[from.name] = from;
     }
   }
   std::vector<SubmissionPath> next;
   if (repositories.empty()) return next;
-  const absl::StatusOr<Store> store = ReadStore(out);
-  if (!store.ok()) return store.status();
-  for (const NeededCommit& needed : CountTerm(prepared.catalog, prepared.tables, *store).commits) {
+  ASSIGN_OR_RETURN(const Store store, ReadStore(out));
+  for (const NeededCommit& needed : CountTerm(prepared.catalog, prepared.tables, store).commits) {
     const auto found = repositories.find(needed.submission);
     if (found == repositories.end() || tried->contains(needed) ||
         std::ranges::count(prepared.plan.catalog.stages, needed.stage, &Stage::name) == 0) {
@@ -169,16 +162,15 @@ absl::StatusOr<std::vector<SubmissionPath>> OtherVersions(
     if (IsStored(submissions.front(), out)) return std::vector<SubmissionPath>();
     return std::vector{StoredSubmission(submissions.front().name, out)};
   }
-  const absl::StatusOr<Store> store = ReadStore(out);
-  if (!store.ok()) return store.status();
-  Term term = CountTerm(prepared.catalog, prepared.tables, *store);
+  ASSIGN_OR_RETURN(const Store store, ReadStore(out));
+  Term term = CountTerm(prepared.catalog, prepared.tables, store);
   std::set<size_t> students;
   for (const SubmissionPath& from : submissions) {
     const std::vector<size_t>& senders = term.students_of[from.name];
     students.insert(senders.begin(), senders.end());
   }
   std::map<std::pair<size_t, std::string>, std::vector<std::string>> versions;  // by student, stage
-  for (const StoredResult& result : store->results) {
+  for (const StoredResult& result : store.results) {
     if (std::ranges::count(prepared.plan.catalog.stages, result.stage(), &Stage::name) == 0)
       continue;
     for (const size_t student : term.students_of[result.submission]) {
@@ -208,56 +200,49 @@ absl::StatusOr<GradedClass> GradeAll(const Prepared& prepared,
   Print(Protection(sandbox) + "\n");
   // All temporary files are below this folder and are deleted with it, even if the grading of a
   // submission is interrupted.
-  const auto scratch = ScratchFolder::Make();
-  if (!scratch.ok()) return scratch.status();
-  setenv("TMPDIR", scratch->path().c_str(), 1);
-  const auto jobs = ParseJobs(options.campaign.jobs);
-  if (!jobs.ok()) return jobs.status();
-  const auto shared = ScratchFolder::Make();
-  if (!shared.ok()) return shared.status();
+  ASSIGN_OR_RETURN(const auto scratch, ScratchFolder::Make());
+  setenv("TMPDIR", scratch.path().c_str(), 1);
+  ASSIGN_OR_RETURN(const auto jobs, ParseJobs(options.campaign.jobs));
+  ASSIGN_OR_RETURN(const auto shared, ScratchFolder::Make());
   GradingPlan plan = prepared.plan;
-  plan.shared_folder = shared->path();
+  plan.shared_folder = shared.path();
   ClassProgress progress(absl::Now());
   CatchInterrupts();
   GradedClass all;
   for (const SubmissionPath& from : submissions) all.kept.insert(from.name);
-  const auto grade = [&](const absl::StatusOr<std::vector<SubmissionPath>>& round) {
-    if (!round.ok() || round->empty()) return round.status();
-    const auto graded = GradeClass(plan, *round, *jobs, options.out, site, sandbox, &progress);
-    if (!graded.ok()) return graded.status();
-    for (const SubmissionPath& from : *round) {
-      if (!graded->kept.contains(from.name)) all.kept.erase(from.name);
+  const auto grade = [&](const std::vector<SubmissionPath>& round) -> absl::Status {
+    if (round.empty()) return absl::OkStatus();
+    ASSIGN_OR_RETURN(const auto graded,
+                     GradeClass(plan, round, jobs, options.out, site, sandbox, &progress));
+    for (const SubmissionPath& from : round) {
+      if (!graded.kept.contains(from.name)) all.kept.erase(from.name);
     }
-    all.remarks.insert(all.remarks.end(), graded->remarks.begin(), graded->remarks.end());
-    all.has_fault |= graded->has_fault;
+    all.remarks.insert(all.remarks.end(), graded.remarks.begin(), graded.remarks.end());
+    all.has_fault |= graded.has_fault;
     return absl::OkStatus();
   };
-  absl::Status status = grade(submissions);
-  if (status.ok()) status = grade(OtherVersions(prepared, submissions));
+  RETURN_IF_ERROR(grade(submissions));
+  ASSIGN_OR_RETURN(const auto other_versions, OtherVersions(prepared, submissions));
+  RETURN_IF_ERROR(grade(other_versions));
   std::set<NeededCommit> tried;
-  while (status.ok()) {
-    const auto commits = NextCommits(prepared, submissions, &tried);
-    if (commits.ok() && commits->empty()) return all;
-    status = grade(commits);
+  while (true) {
+    ASSIGN_OR_RETURN(const auto commits, NextCommits(prepared, submissions, &tried));
+    if (commits.empty()) return all;
+    RETURN_IF_ERROR(grade(commits));
   }
-  return status;
 }
 
 // Counts all grades of the folder, and writes the reports.
 absl::StatusOr<Term> Finish(const Prepared& prepared, const Site& site, bool is_unfinished) {
   const std::string& out = prepared.options.out;
-  if (absl::Status status = MarkUnfinished(prepared.options, is_unfinished); !status.ok())
-    return status;
-  absl::StatusOr<Store> store = ReadStore(out);
-  if (!store.ok()) return store.status();
-  store->settings = prepared.store.settings;
-  Term term = CountTerm(prepared.catalog, prepared.tables, *store);
+  RETURN_IF_ERROR(MarkUnfinished(prepared.options, is_unfinished));
+  ASSIGN_OR_RETURN(Store store, ReadStore(out));
+  store.settings = prepared.store.settings;
+  Term term = CountTerm(prepared.catalog, prepared.tables, store);
   const Course& course = prepared.catalog.course;
-  const absl::StatusOr<Skeletons> skeletons = ReadSkeletons(site, course, term.grades, out);
-  if (!skeletons.ok()) return skeletons.status();
-  absl::Status status = WriteTerm(&term, *store, out, {}, *skeletons);
-  if (status.ok()) status = KeepSkeletons(*skeletons, course, out);
-  if (!status.ok()) return status;
+  ASSIGN_OR_RETURN(const Skeletons skeletons, ReadSkeletons(site, course, term.grades, out));
+  RETURN_IF_ERROR(WriteTerm(&term, store, out, {}, skeletons));
+  RETURN_IF_ERROR(KeepSkeletons(skeletons, course, out));
   return term;
 }
 
@@ -269,34 +254,30 @@ void PrintBalance(const Term& term) {
                      term.changes.empty() ? "" : "\n"));
 }
 
-int SavePlan(const GradeOptions& options, const GradingPlan& plan,
-             const std::vector<SubmissionPath>& submissions) {
-  const absl::Status status = WriteParts(options, plan, submissions);
-  if (!status.ok()) return Complain(status);
+absl::StatusOr<int> SavePlan(const GradeOptions& options, const GradingPlan& plan,
+                             const std::vector<SubmissionPath>& submissions) {
+  RETURN_IF_ERROR(WriteParts(options, plan, submissions));
   Print(absl::StrCat(
-      Plural(std::ssize(submissions), "part"), ". Grade with one of these lines:\n",
+      Plural(std::ssize(submissions), "part"), ". Grade with one of these commands:\n",
       "  grading/cluster/slurm.sh ", options.out, "\n", "  grading/cluster/parallel.sh ",
       options.out, "\n", "  ./lab grade --part K --out ", options.out, "    for each K from 1 to ",
       submissions.size(), ", and then ./lab grade --merge --out ", options.out, "\n"));
   return kPassed;
 }
 
-int Merge(const Prepared& prepared, const Site& site) {
+absl::StatusOr<int> Merge(const Prepared& prepared, const Site& site) {
   const std::string& out = prepared.options.out;
-  const absl::StatusOr<std::vector<int>> parts = PartsLeft(out);
-  if (!parts.ok()) return Complain(parts.status());
-  const std::vector<int>& left = *parts;
-  const absl::StatusOr<Term> term = Finish(prepared, site, /*is_unfinished=*/!left.empty());
-  if (!term.ok()) return Complain(term.status());
-  PrintBalance(*term);
+  ASSIGN_OR_RETURN(const std::vector<int> left, PartsLeft(out));
+  ASSIGN_OR_RETURN(const Term term, Finish(prepared, site, /*is_unfinished=*/!left.empty()));
+  PrintBalance(term);
   if (left.empty()) {
     Print(absl::StrCat("All parts are graded: see ", out, "/grades.html\n"));
-    return ExitCodeOf(term->grades);
+    return ExitCodeOf(term.grades);
   }
-  return Complain(absl::UnavailableError(
+  return absl::UnavailableError(
       absl::StrCat(left.size() == 1 ? "1 part is" : absl::StrCat(left.size(), " parts are"),
                    " not graded yet: ", absl::StrJoin(left, ","),
-                   ". Grade them, and merge again. The reports have all the others.")));
+                   ". Grade them, and merge again. The reports include all other parts."));
 }
 
 // A merge takes the ways from its plan.
@@ -304,9 +285,8 @@ absl::Status ChooseCounting(Prepared* prepared) {
   GradeOptions& options = prepared->options;
   const Catalog& catalog = prepared->plan.catalog;
   if (!options.merge && options.part == 0) {
-    auto countings = ChooseCountings(catalog, options.counting, prepared->store);
-    if (!countings.ok()) return countings.status();
-    options.countings = *std::move(countings);
+    ASSIGN_OR_RETURN(options.countings,
+                     ChooseCountings(catalog, options.counting, prepared->store));
   }
   prepared->plan.countings = options.countings;
   RememberCountings(options.countings, &prepared->store.settings);
@@ -318,20 +298,18 @@ absl::Status CheckKey(Prepared* prepared) {
   const GradeOptions& options = prepared->options;
   if (absl::StrContains(options.campaign.seeds, "..")) return absl::OkStatus();
   const std::string path = options.key.empty() ? options.out + "/course.key" : options.key;
-  const absl::StatusOr<bool> exists = PathExists(path);
-  if (!exists.ok()) return exists.status();
+  ASSIGN_OR_RETURN(const bool exists, PathExists(path));
   std::string commitment;  // a key that the grading will make has none yet
-  if (*exists || !options.key.empty()) {
-    const absl::StatusOr<std::string> key = ReadKeyFile(path);
-    if (!key.ok()) return key.status();
-    commitment = KeyCommitment(*key);
+  if (exists || !options.key.empty()) {
+    ASSIGN_OR_RETURN(const std::string key, ReadKeyFile(path));
+    commitment = KeyCommitment(key);
   }
   const std::string& earlier = prepared->store.settings.seed_commitment;
   if (earlier.empty() || earlier == commitment) return absl::OkStatus();
   prepared->tables.remarks.push_back(
-      absl::StrCat("The last grading had another key than ", path,
-                   ", so the seeds are new. If you did not mean "
-                   "that, name the earlier key with --key, and grade again."));
+      absl::StrCat("The last grading used a different key from ", path,
+                   ", so the seeds are new. If this was not intended, pass the earlier key with "
+                   "--key and grade again."));
   return absl::OkStatus();
 }
 
@@ -352,7 +330,7 @@ absl::Status Prepare(const Site& site, Prepared* prepared) {
   const bool has_plan = options.part > 0 || options.merge;
   if (options.submissions.empty() && !has_plan) {
     return absl::InvalidArgumentError(
-        "name the submissions, as in `./lab grade submissions/ --out grades/`. `./lab grade "
+        "specify the submissions, as in `./lab grade submissions/ --out grades/`. `./lab grade "
         "--reference` grades this tree.");
   }
   if (options.out.empty()) {
@@ -362,37 +340,30 @@ absl::Status Prepare(const Site& site, Prepared* prepared) {
   absl::StatusOr<std::string> version = std::string();
   if (has_plan) version = ReadPlan(&options, &prepared->plan.early_stages);
   if (!version.ok()) return version.status();
-  auto catalog = LoadCatalog(site);
-  if (!catalog.ok()) return catalog.status();
-  prepared->catalog = *std::move(catalog);
+  ASSIGN_OR_RETURN(prepared->catalog, LoadCatalog(site));
   const Course& course = prepared->catalog.course;
   UseTimeZoneOf(course);
   if (!has_plan) UseSeedsOf(course, &options.campaign.seeds, &options.key);
-  const absl::Status planned = MakePlan(options, site, prepared->catalog, &prepared->plan);
-  if (!planned.ok()) return planned;
-  if (absl::Status status = AddUnbuiltStages(site, &prepared->catalog); !status.ok()) return status;
+  RETURN_IF_ERROR(MakePlan(options, site, prepared->catalog, &prepared->plan));
+  RETURN_IF_ERROR(AddUnbuiltStages(site, &prepared->catalog));
   if (has_plan && *version != VersionOf(prepared->plan)) {
     return absl::FailedPreconditionError(
-        "the plan was made with other tests or another compiler, so the grades could differ: make "
-        "it again, and use the same ones on all machines.");
+        "the plan was made with different tests or a different compiler, so the grades could "
+        "differ. Create the plan again, and use the same tests and compiler on all machines.");
   }
   // The plan has checked the folder for its parts.
-  auto store = options.part > 0 ? Store() : ReadStore(options.out);
-  if (!store.ok()) return store.status();
-  prepared->store = *std::move(store);
-  if (absl::Status status = ChooseCounting(prepared); !status.ok()) return status;
-  auto tables = ReadTables(prepared->catalog, options.out, "");
-  if (!tables.ok()) return tables.status();
-  prepared->tables = *std::move(tables);
+  ASSIGN_OR_RETURN(prepared->store, options.part > 0 ? Store() : ReadStore(options.out));
+  RETURN_IF_ERROR(ChooseCounting(prepared));
+  ASSIGN_OR_RETURN(prepared->tables, ReadTables(prepared->catalog, options.out, ""));
   return CheckKey(prepared);
 }
 
 absl::StatusOr<std::vector<SubmissionPath>> FindAll(const Prepared& prepared) {
   const GradeOptions& options = prepared.options;
+  if (options.merge) return std::vector<SubmissionPath>();
   if (options.part == 0) return FindArrivals(options, prepared.catalog.labs);
-  auto part = ReadPart(options.out, options.part);
-  if (!part.ok()) return part.status();
-  return std::vector<SubmissionPath>{*std::move(part)};
+  ASSIGN_OR_RETURN(auto part, ReadPart(options.out, options.part));
+  return std::vector<SubmissionPath>{std::move(part)};
 }
 
 // A new row of a table is about the files and results that count now, and not about the next ones.
@@ -404,68 +375,65 @@ absl::Status KeepDecisions(const Prepared& prepared) {
                         CountTerm(prepared.catalog, prepared.tables, prepared.store).decisions);
 }
 
-int GradeAndReport(const Prepared& prepared, const std::vector<SubmissionPath>& submissions,
-                   const Site& site, const Sandbox& sandbox) {
+absl::StatusOr<int> GradeAndReport(const Prepared& prepared,
+                                   const std::vector<SubmissionPath>& submissions, const Site& site,
+                                   const Sandbox& sandbox) {
   const GradeOptions& options = prepared.options;
   const absl::Time start = absl::Now();
   const absl::StatusOr<GradedClass> graded = GradeAll(prepared, submissions, site, sandbox);
   if (absl::IsCancelled(graded.status())) {
-    Print("Interrupted. Type the same command again to go on from here.\n");
+    Print("Interrupted. Run the same command again to resume.\n");
     return kInterrupted + InterruptSignal();
   }
-  if (!graded.ok()) return Complain(graded.status());
+  if (!graded.ok()) return graded.status();
   for (const std::string& remark : graded->remarks) Print(PlainText(remark) + "\n");
   if (options.part > 0) {
     if (graded->has_fault) return kFault;  // the part stays to be done
     Print(absl::StrCat(submissions[0].name, " is graded; --merge counts the points.\n"));
-    const absl::Status removed = RemovePart(options.out, options.part);
-    return removed.ok() ? kPassed : Complain(removed);
+    RETURN_IF_ERROR(RemovePart(options.out, options.part));
+    return kPassed;
   }
-  const absl::StatusOr<Term> term = Finish(prepared, site, /*is_unfinished=*/false);
-  if (!term.ok()) return Complain(term.status());
-  Print(LinesOf(*term, submissions, graded->kept));
-  PrintBalance(*term);
+  ASSIGN_OR_RETURN(const Term term, Finish(prepared, site, /*is_unfinished=*/false));
+  Print(LinesOf(term, submissions, graded->kept));
+  PrintBalance(term);
   Print(absl::StrFormat("%d graded in %.0f s: see %s\n", submissions.size(),
                         absl::ToDoubleSeconds(absl::Now() - start),
                         (std::filesystem::path(options.out) / "grades.html").string()));
-  return graded->has_fault ? kFault : ExitCodeOf(term->grades);
+  return graded->has_fault ? kFault : ExitCodeOf(term.grades);
 }
 
-int GradeInFolder(const GradeOptions& given, const Site& site) {
+absl::StatusOr<int> GradeInFolder(const GradeOptions& given, const Site& site) {
   Prepared prepared = {.options = given};
   const GradeOptions& options = prepared.options;
-  absl::Status status = Prepare(site, &prepared);
-  if (!status.ok()) return Complain(status);
+  RETURN_IF_ERROR(Prepare(site, &prepared));
   const FoundSandbox found =
       options.merge ? FoundSandbox{Sandbox(Sandbox::Kind::kNone)} : FindSandbox();
-  absl::StatusOr<std::vector<SubmissionPath>> submissions = std::vector<SubmissionPath>();
-  if (!options.merge) submissions = FindAll(prepared);
-  status = submissions.status();
-  if (status.ok()) status = CheckSandbox(options, found);
-  if (status.ok()) status = ReadKey(options, &prepared.plan, &prepared.store);
-  if (status.ok() && options.part == 0) status = RememberCourse(site, options.out);
-  if (status.ok() && options.part == 0) status = ConvertStore(options.out, prepared.store);
-  if (status.ok() && options.part == 0) status = KeepDecisions(prepared);
-  if (status.ok() && options.part == 0) status = MarkUnfinished(options, true);
-  if (!status.ok()) return Complain(status);
-  QuestionSeeds(*submissions, &prepared);
+  ASSIGN_OR_RETURN(const std::vector<SubmissionPath> submissions, FindAll(prepared));
+  RETURN_IF_ERROR(CheckSandbox(found, options.no_sandbox));
+  RETURN_IF_ERROR(ReadKey(options, &prepared.plan, &prepared.store));
+  if (options.part == 0) {
+    RETURN_IF_ERROR(RememberCourse(site, options.out));
+    RETURN_IF_ERROR(ConvertStore(options.out, prepared.store));
+    RETURN_IF_ERROR(KeepDecisions(prepared));
+    RETURN_IF_ERROR(MarkUnfinished(options, true));
+  }
+  QuestionSeeds(submissions, &prepared);
   prepared.store.results.clear();  // the processes that grade need no copy of them
   if (options.merge) return Merge(prepared, site);
-  if (options.plan) return SavePlan(options, prepared.plan, *submissions);
-  return GradeAndReport(prepared, *submissions, site, found.sandbox);
+  if (options.plan) return SavePlan(options, prepared.plan, submissions);
+  return GradeAndReport(prepared, submissions, site, found.sandbox);
 }
 
 }  // namespace
 
-int GradeCommand(const GradeOptions& options, const Site& site) {
+absl::StatusOr<int> GradeCommand(const GradeOptions& options, const Site& site) {
   // The folder must be there for its lock. A refused command leaves no empty one.
   const absl::StatusOr<bool> existed = PathExists(options.out);
-  absl::Status status = options.out.empty() ? absl::OkStatus() : MakeFolder("--out", options.out);
-  status.Update(existed.status());
-  if (!status.ok()) return Complain(status);
+  if (!options.out.empty()) RETURN_IF_ERROR(MakeFolder("--out", options.out));
+  RETURN_IF_ERROR(existed.status());
   const FolderLock lock(options.out,
                         options.part > 0 ? FolderLock::Use::kShared : FolderLock::Use::kAlone);
-  const int code = lock.status().ok() ? GradeInFolder(options, site) : Complain(lock.status());
+  absl::StatusOr<int> code = lock.status().ok() ? GradeInFolder(options, site) : lock.status();
   std::error_code is_not_empty;
   if (!*existed) std::filesystem::remove(options.out, is_not_empty);
   return code;

@@ -15,6 +15,7 @@
 #include "grading/submissions/machine_faults.h"
 #include "grading/term/store.h"
 #include "runner/system/files.h"
+#include "runner/system/status_macros.h"
 
 namespace grading {
 namespace {
@@ -174,18 +175,16 @@ bool RunsOnRaft(const Catalog& catalog) {
 absl::StatusOr<bool> GradeSubmission(const GradingPlan& plan, const SubmissionPath& from,
                                      const std::string& out_dir, const Site& site,
                                      const Sandbox& sandbox) {
-  const auto scratch = ScratchFolder::Make();
-  if (!scratch.ok()) return scratch.status();
-  const auto submission = TakeForPlan(plan, from, site, sandbox, scratch->path());
+  ASSIGN_OR_RETURN(const auto scratch, ScratchFolder::Make());
+  const auto submission = TakeForPlan(plan, from, site, sandbox, scratch.path());
   if (absl::IsNotFound(submission.status()) && !from.git.commit.empty()) return false;
   if (!submission.ok()) return submission.status();
   const std::vector<Stage> stages = StagesOf(plan, from);
-  const auto stored = ReadResults(out_dir, from.name);
-  if (!stored.ok()) return stored.status();
-  for (const StoredResult& old : *stored) {
+  ASSIGN_OR_RETURN(const auto stored, ReadResults(out_dir, from.name));
+  for (const StoredResult& old : stored) {
     const bool is_asked = std::ranges::count(stages, old.stage(), &Stage::name);
     if (!is_asked || !old.is_fault()) continue;
-    if (absl::Status removed = RemoveResult(out_dir, old); !removed.ok()) return removed;
+    RETURN_IF_ERROR(RemoveResult(out_dir, old));
   }
   const auto is_superseded = [&](const StoredResult& old, const StoredResult& result) {
     const Sdk sdk = SdkOfStage(plan, result.score.stage, site);
@@ -201,34 +200,33 @@ absl::StatusOr<bool> GradeSubmission(const GradingPlan& plan, const SubmissionPa
     status.Update(PlanRuns(plan, site, &result));
     if (!status.ok()) return;
     open.erase(stage.name);
-    if (needs_build || !Reuse(*stored, plan.catalog.tests, &result)) {
+    if (needs_build || !Reuse(stored, plan.catalog.tests, &result)) {
       open[stage.name] = std::move(result);
-    } else if (std::ranges::count(*stored, result) == 0) {
+    } else if (std::ranges::count(stored, result) == 0) {
       status.Update(WriteResult(out_dir, result, ""));
     }
   };
   for (const Stage& stage : stages) {
-    reuse_or_open(stage, submission->AsWritten(), MayNeedGuesses(*submission, *stored, stage));
+    reuse_or_open(stage, submission->AsWritten(), MayNeedGuesses(*submission, stored, stage));
   }
-  auto builds = BuildLabs(plan, *submission, scratch->path(), site, sandbox, open);
-  if (!builds.ok()) return builds.status();
+  ASSIGN_OR_RETURN(auto builds, BuildLabs(plan, *submission, scratch.path(), site, sandbox, open));
   // Only the build knows which files are the solution.
   for (const Stage& stage : stages) {
     if (!open.contains(stage.name)) continue;
-    const LabBuild& built = builds->at(stage.program);
+    const LabBuild& built = builds.at(stage.program);
     const auto build = built.stages.find(stage.name);
     const auto unused =
         build != built.stages.end() ? build->second.unused : std::set<std::string>();
     reuse_or_open(stage, Without(*built.submission, unused), /*needs_build=*/false);
   }
-  status.Update(RunTests(plan, *builds, site, &open));
+  status.Update(RunTests(plan, builds, site, &open));
   for (auto& [stage, result] : open) {
     if (!status.ok()) break;
-    for (const StoredResult& old : *stored) {
+    for (const StoredResult& old : stored) {
       if (is_superseded(old, result) && !HasSameUpload(old, result)) KeepReceipts(old, &result);
     }
-    status = WriteResult(out_dir, result, builds->at(result.score.stage.program).folder);
-    for (const StoredResult& old : *stored) {
+    status = WriteResult(out_dir, result, builds.at(result.score.stage.program).folder);
+    for (const StoredResult& old : stored) {
       if (status.ok() && is_superseded(old, result)) status = RemoveResult(out_dir, old);
     }
   }
@@ -244,7 +242,7 @@ absl::Status WriteFault(const GradingPlan& plan, const SubmissionPath& from, con
     result.runs.fault = why;
     result.findings.push_back({Finding::Severity::kError, "framework-fault",
                                absl::StrCat("The framework could not grade this: ", why,
-                                            " No points are lost by it; type the command again.")});
+                                            " No points are lost; run the command again.")});
     result.score = ScoreOfRuns(plan, stage, {});
     result.score.possible = 0;
     for (TestScore& test : result.score.tests) test.graded = false;

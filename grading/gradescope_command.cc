@@ -25,6 +25,7 @@
 #include "runner/seeds.h"
 #include "runner/system/output_file.h"
 #include "runner/system/process.h"
+#include "runner/system/status_macros.h"
 
 namespace grading {
 namespace {
@@ -36,14 +37,13 @@ constexpr int kMostMinutes = 40;  // Gradescope's own limit
 
 // In the form of `grade --stages`.
 absl::StatusOr<std::string> StagesOf(const AutograderOptions& options, const Site& site) {
-  const auto stages = LoadStages(site);
-  if (!stages.ok()) return stages.status();
+  ASSIGN_OR_RETURN(const auto stages, LoadStages(site));
   std::vector<std::string> known;
-  for (const Stage& stage : *stages) known.push_back(stage.name);
+  for (const Stage& stage : stages) known.push_back(stage.name);
   if (options.stage.empty() == options.stages.empty()) {
     return absl::InvalidArgumentError(
-        "which stages? `./lab gradescope 2B` grades lab 2 up to 2B, `./lab gradescope --stages "
-        "2B` that one alone.");
+        "which stages? `./lab gradescope 2B` grades lab 2 up to 2B, and `./lab gradescope --stages "
+        "2B` grades only 2B.");
   }
   const std::vector<std::string> wanted = options.stages.empty()
                                               ? std::vector<std::string>{options.stage}
@@ -54,10 +54,10 @@ absl::StatusOr<std::string> StagesOf(const AutograderOptions& options, const Sit
         "no stage is called ", stage, NearestHint(stage, known), " `./lab list` shows all."));
   }
   if (!options.stages.empty()) return options.stages;
-  const auto last = std::ranges::find(*stages, options.stage, &Stage::name);
-  const auto first = std::ranges::find(*stages, last->lab, &Stage::lab);
-  return absl::StrJoin(known.begin() + (first - stages->begin()),
-                       known.begin() + (last - stages->begin()) + 1, ",");
+  const auto last = std::ranges::find(stages, options.stage, &Stage::name);
+  const auto first = std::ranges::find(stages, last->lab, &Stage::lab);
+  return absl::StrJoin(known.begin() + (first - stages.begin()),
+                       known.begin() + (last - stages.begin()) + 1, ",");
 }
 
 // The absolute path of the course key. By default a new key is made next to the zip file.
@@ -65,9 +65,9 @@ absl::StatusOr<std::string> KeyFileOf(const AutograderOptions& options, const st
   std::filesystem::path path = options.key_file;
   if (path.empty()) {
     path = std::filesystem::absolute(out).parent_path() / "course.key";
-    if (absl::Status made = MakeKeyFile(path); !made.ok()) return made;
+    RETURN_IF_ERROR(MakeKeyFile(path));
   }
-  if (const auto key = ReadKeyFile(path); !key.ok()) return key.status();
+  RETURN_IF_ERROR(ReadKeyFile(path).status());
   return std::filesystem::absolute(path).string();
 }
 
@@ -76,14 +76,9 @@ absl::Status CheckMinutes(const std::string& text) {
   if (absl::SimpleAtoi(text, &minutes) && minutes >= kLeastMinutes && minutes <= kMostMinutes) {
     return absl::OkStatus();
   }
-  return absl::InvalidArgumentError(absl::StrCat("--minutes ", text, ": it is a whole number from ",
-                                                 kLeastMinutes, " to ", kMostMinutes, "."));
-}
-
-absl::Status CheckVisibility(const std::string& visibility) {
-  if (IsGradescopeVisibility(visibility)) return absl::OkStatus();
-  return absl::InvalidArgumentError(absl::StrCat(
-      "--visibility ", visibility, ": it is hidden, after_due_date, after_published or visible."));
+  return absl::InvalidArgumentError(absl::StrCat("--minutes ", text,
+                                                 ": expected a whole number from ", kLeastMinutes,
+                                                 " to ", kMostMinutes, "."));
 }
 
 // The CPU seconds that one seed of these stages may need. They grow with the number of calls. This
@@ -123,46 +118,50 @@ std::string Or(const std::string& given, const std::string& otherwise) {
 
 }  // namespace
 
-int GradescopeCommand(const AutograderOptions& given, const Site& site) {
-  const absl::StatusOr<Course> course = ReadCourse(site.root);
-  if (!course.ok()) return Complain(course.status());
+absl::Status CheckVisibility(const std::string& visibility) {
+  if (IsGradescopeVisibility(visibility)) return absl::OkStatus();
+  return absl::InvalidArgumentError(
+      absl::StrCat("--visibility ", visibility,
+                   ": expected hidden, after_due_date, after_published or visible."));
+}
+
+absl::StatusOr<int> GradescopeCommand(const AutograderOptions& given, const Site& site) {
+  ASSIGN_OR_RETURN(const Course course, ReadCourse(site.root));
   AutograderOptions options = given;
-  UseSeedsOf(*course, &options.seeds, &options.key_file);
-  const auto stages = StagesOf(options, site);
-  if (!stages.ok()) return Complain(stages.status());
+  UseSeedsOf(course, &options.seeds, &options.key_file);
+  ASSIGN_OR_RETURN(const auto stages, StagesOf(options, site));
   std::string seeds = Or(options.seeds, kDefaultGradeSeeds);
   const std::string minutes = Or(options.minutes, "10");
   const std::string visibility = Or(options.visibility, "hidden");
   const std::string out = Or(options.out, "autograder.zip");
-  absl::Status checked = ParseSeeds(seeds).status();
-  checked.Update(CheckMinutes(minutes));
-  checked.Update(CheckVisibility(visibility));
-  checked.Update(OutputFile::Open("--out", out).status());
-  if (!checked.ok()) return Complain(checked);
-  const auto key = KeyFileOf(options, out);
-  if (!key.ok()) return Complain(key.status());
-  const auto costs = LoadCosts(site);
-  if (!costs.ok()) return Complain(costs.status());
-  const int wanted = static_cast<int>(ParseSeeds(seeds)->size());
+  ASSIGN_OR_RETURN(const auto wanted_seeds, ParseSeeds(seeds));
+  RETURN_IF_ERROR(CheckMinutes(minutes));
+  RETURN_IF_ERROR(CheckVisibility(visibility));
+  RETURN_IF_ERROR(OutputFile::Open("--out", out).status());
+  ASSIGN_OR_RETURN(const auto key, KeyFileOf(options, out));
+  ASSIGN_OR_RETURN(const auto costs, LoadCosts(site));
+  const int wanted = static_cast<int>(wanted_seeds.size());
   const Container container =
-      ChooseContainer(SecondsOfASeed(*stages, *costs), wanted, std::stoi(minutes));
+      ChooseContainer(SecondsOfASeed(stages, costs), wanted, std::stoi(minutes));
   if (options.seeds.empty())
     seeds = absl::StrCat(std::clamp(container.seeds, kFewestDefaultSeeds, kMostDefaultSeeds));
   Print(absl::StrFormat(
-      "At Gradescope, select the container with %.1f CPU. It has time for about %d seeds.%s\n",
+      "On Gradescope, select the container with %.1f CPU. It has time for about %d seeds.%s\n",
       container.cpus, container.seeds,
       container.seeds < wanted ? " For more, raise --minutes." : ""));
   if (container.seeds < static_cast<int>(ParseSeeds(seeds)->size())) {
-    Print("If the time ends before the last seed, students may see other points than they get.\n");
+    Print(
+        "If time runs out before the last seed, the points that students see may differ from their "
+        "final points.\n");
   }
-  for (const std::string& remark : QuestionSeedsOfAutograder(*course, seeds, *key)) {
+  for (const std::string& remark : QuestionSeedsOfAutograder(course, seeds, key)) {
     Print(remark + "\n");
   }
-  if (absl::Status printed = CheckStandardOutput(); !printed.ok()) return Complain(printed);
+  RETURN_IF_ERROR(CheckStandardOutput());
   std::vector<std::string> words = {
-      "autograder", *stages, seeds, minutes, visibility, *key, std::filesystem::absolute(out)};
-  if (!course->folder.empty()) words.push_back("--course=" + course->folder);
-  return Complain(Exec(PythonProgram("handout", words)));
+      "autograder", stages, seeds, minutes, visibility, key, std::filesystem::absolute(out)};
+  if (!course.folder.empty()) words.push_back("--course=" + course.folder);
+  return Exec(PythonProgram("handout", words));
 }
 
 }  // namespace grading

@@ -12,6 +12,7 @@
 #include "grading/submissions/crypto.h"
 #include "runner/system/files.h"
 #include "runner/system/process.h"
+#include "runner/system/status_macros.h"
 
 namespace grading {
 namespace {
@@ -54,11 +55,10 @@ absl::StatusOr<std::string> JudgeVersion(const Site& site, const std::string& pr
                                          const Sdk& sdk) {
   std::string parts;
   for (const std::string& path : {site.NodeHostPath(), site.JudgePath(program)}) {
-    const auto text = ReadTextFile(path);
-    if (!text.ok()) return text.status();
-    const std::string judges = WhatJudges(*text);
+    ASSIGN_OR_RETURN(const auto text, ReadTextFile(path));
+    const std::string judges = WhatJudges(text);
     if (judges.empty()) {
-      return absl::InternalError(absl::StrCat(path, " is no program that Linux can run."));
+      return absl::InternalError(absl::StrCat(path, " is not a Linux executable."));
     }
     parts += judges;
   }
@@ -68,14 +68,12 @@ absl::StatusOr<std::string> JudgeVersion(const Site& site, const std::string& pr
     paths.push_back(absl::StrCat(kOpaqueFolder, "/", path));
   }
   for (const std::string& path : sdk.replaceable) {
-    const absl::StatusOr<std::string> text = ReadSkeleton(site.root, path);
-    if (!text.ok()) return text.status();
-    absl::StrAppend(&parts, path, " ", Sha256Hex(*text), "\n");
+    ASSIGN_OR_RETURN(const std::string text, ReadSkeleton(site.root, path));
+    absl::StrAppend(&parts, path, " ", Sha256Hex(text), "\n");
   }
   for (const std::string& path : paths) {
-    const auto text = ReadTextFile(absl::StrCat(site.root, "/", path));
-    if (!text.ok()) return text.status();
-    absl::StrAppend(&parts, path, " ", Sha256Hex(*text), "\n");
+    ASSIGN_OR_RETURN(const auto text, ReadTextFile(absl::StrCat(site.root, "/", path)));
+    absl::StrAppend(&parts, path, " ", Sha256Hex(text), "\n");
   }
   return Sha256Hex(parts).substr(0, 16);
 }

@@ -8,8 +8,10 @@
 #include "absl/strings/str_cat.h"
 #include "grading/stage_build.h"
 #include "grading/submissions/crypto.h"
+#include "grading/submissions/machine_faults.h"
 #include "labgob/json.h"
 #include "runner/results/terminal.h"
+#include "runner/system/status_macros.h"
 
 namespace grading {
 namespace {
@@ -31,20 +33,14 @@ struct Loan {
 };
 BOOST_DESCRIBE_STRUCT(Loan, (), (judge, arguments, tests, seeds))
 
-int LendJudge(const LendOptions& options, const Site& site) {
-  if (const FoundSandbox found = FindSandbox(); !found.warning.empty() && !options.no_sandbox) {
-    return Complain(absl::FailedPreconditionError(
-        absl::StrCat(found.warning, " ", found.cure,
-                     " --no-sandbox goes on without one: only for submissions that you trust.")));
-  }
-  absl::StatusOr<Catalog> catalog = LoadCatalog(site);
-  if (catalog.ok()) catalog = SelectStages(*catalog, options.stage);
-  if (!catalog.ok()) return Complain(catalog.status());
-  Loan loan{.tests = catalog->tests};
+absl::StatusOr<int> LendJudge(const LendOptions& options, const Site& site) {
+  RETURN_IF_ERROR(CheckSandbox(FindSandbox(), options.no_sandbox));
+  ASSIGN_OR_RETURN(const Catalog all, LoadCatalog(site));
+  ASSIGN_OR_RETURN(const Catalog catalog, SelectStages(all, options.stage));
+  Loan loan{.tests = catalog.tests};
   if (!options.key.empty()) {
-    const absl::StatusOr<std::string> key = ReadKeyFile(options.key);
-    if (!key.ok()) return Complain(key.status());
-    loan.seeds = DeriveSeeds(StageKey(*key, loan.tests.at(0).stage), kFirstSeeds);
+    ASSIGN_OR_RETURN(const std::string key, ReadKeyFile(options.key));
+    loan.seeds = DeriveSeeds(StageKey(key, loan.tests.at(0).stage), kFirstSeeds);
   }
   const Test& test = loan.tests.at(0);
   const absl::StatusOr<Isolation> isolation = BuildServers(options.submission, test, site);

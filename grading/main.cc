@@ -1,7 +1,7 @@
 // Part of Raftlab, under the MIT License (see LICENSE).
 //
 // ./lab as staff have it: the students' subcommands, and those below.
-// tools/launcher/commands.toml declares their options.
+// tools/launcher/commands.ini declares their options.
 
 #include <optional>
 #include <string>
@@ -15,6 +15,7 @@
 #include "runner/results/terminal.h"
 #include "runner/subcommands.h"
 #include "runner/system/process.h"
+#include "runner/system/status_macros.h"
 #include "runner/tool.h"
 
 namespace grading {
@@ -64,14 +65,13 @@ Action PrepareCourse(Arguments& line) {
   line.Read("--publish", &publish);
   line.Read("--accept", &accepts);
   line.Read("--no-build", &skips_build);
-  const Action show = [=](const Site& site) {
-    const absl::Status manifests = LoadStages(site).status();
-    if (!manifests.ok()) return Complain(manifests);
+  const Action show = [=](const Site& site) -> absl::StatusOr<int> {
+    RETURN_IF_ERROR(LoadStages(site).status());
     std::vector<std::string> arguments = {"show", "--course=" + folder};
     if (publish.has_value()) arguments.push_back("--publish=" + *publish);
     if (!skips_build) arguments.push_back("--build=" + site.build);
     if (accepts) arguments.emplace_back("--accept");
-    return Complain(Exec(PythonProgram("handout.course", arguments)));
+    return Exec(PythonProgram("handout.course", arguments));
   };
   return [=](const Site& site) {
     return RunInCourse({.folder = folder, .needs_programs = !skips_build}, site, show);

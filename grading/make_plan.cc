@@ -15,6 +15,7 @@
 #include "grading/submissions/student_build.h"
 #include "runner/campaign.h"
 #include "runner/results/terminal.h"
+#include "runner/system/status_macros.h"
 #include "runner/version.h"
 
 namespace grading {
@@ -24,12 +25,12 @@ absl::Status ReadRaft(const std::string& text, GradingPlan* plan) {
   if (text.empty() || text == "own") return absl::OkStatus();
   if (text != "reference") {
     return absl::InvalidArgumentError(absl::StrCat(
-        "--raft ", text, ": services run on the student's `own` Raft, or on the `reference`'s."));
+        "--raft ", text, ": expected `own` (services run on the student's Raft) or `reference`."));
   }
   if (!RunsOnRaft(plan->catalog)) {
     return absl::InvalidArgumentError(
-        "--raft chooses the Raft of the services, and none of the stages has a service: leave it "
-        "out.");
+        "--raft selects the Raft that services run on, but none of the stages has a service: leave "
+        "it out.");
   }
   plan->reference_raft = true;
   return absl::OkStatus();
@@ -40,7 +41,7 @@ absl::Status ReadBudget(const std::string& text, GradingPlan* plan) {
   int64_t seconds = 0;
   if (!absl::SimpleAtoi(text, &seconds) || seconds <= 0) {
     return absl::InvalidArgumentError(
-        absl::StrCat("--budget ", text, ": it is a whole number of seconds, as in 300."));
+        absl::StrCat("--budget ", text, ": expected a whole number of seconds, such as 300."));
   }
   plan->budget.length = absl::Seconds(seconds);
   return absl::OkStatus();
@@ -50,31 +51,22 @@ absl::Status ReadBudget(const std::string& text, GradingPlan* plan) {
 
 absl::Status MakePlan(const GradeOptions& options, const Site& site, const Catalog& all,
                       GradingPlan* plan) {
-  const auto campaign = MakeCampaign("grade", options.campaign, kDefaultGradeSeeds);
-  if (!campaign.ok()) return campaign.status();
-  plan->seeds = campaign->seeds;
-  plan->seed_count = static_cast<int>(campaign->seeds.size());
-  plan->strategy = campaign->strategy;
-  absl::Status status = ReadBudget(options.budget, plan);
-  if (!status.ok()) return status;
-  auto selected = SelectStages(all, options.stages);
-  if (!selected.ok()) return selected.status();
-  plan->catalog = *std::move(selected);
-  if (status = ReadRaft(options.raft, plan); !status.ok()) return status;
-  auto editable = SelectEditable(*plan, site);
-  if (!editable.ok()) return editable.status();
-  plan->editable = *std::move(editable);
-  auto ours = OurSolutions::Read(plan->catalog.stages);
-  if (!ours.ok()) return ours.status();
-  plan->our_solutions = *std::move(ours);
+  ASSIGN_OR_RETURN(const auto campaign,
+                   MakeCampaign("grade", options.campaign, kDefaultGradeSeeds));
+  plan->seeds = campaign.seeds;
+  plan->seed_count = static_cast<int>(campaign.seeds.size());
+  plan->strategy = campaign.strategy;
+  RETURN_IF_ERROR(ReadBudget(options.budget, plan));
+  ASSIGN_OR_RETURN(plan->catalog, SelectStages(all, options.stages));
+  RETURN_IF_ERROR(ReadRaft(options.raft, plan));
+  ASSIGN_OR_RETURN(plan->editable, SelectEditable(*plan, site));
+  ASSIGN_OR_RETURN(plan->our_solutions, OurSolutions::Read(plan->catalog.stages));
   plan->framework = absl::StrCat(Version(), ", commit ", CommitOfFramework());
   plan->compiler = CompilerVersion();
   for (const std::string& program : ProgramsOf(plan->catalog.tests)) {
     const std::vector<Lab>& labs = plan->catalog.labs;
-    const auto version = JudgeVersion(
-        site, program, SdkOf(labs, LabOf(labs, program), plan->reference_raft, site.root));
-    if (!version.ok()) return version.status();
-    plan->judges[program] = *version;
+    const Sdk sdk = SdkOf(labs, LabOf(labs, program), plan->reference_raft, site.root);
+    ASSIGN_OR_RETURN(plan->judges[program], JudgeVersion(site, program, sdk));
   }
   const bool runs_tests = !options.plan && !options.merge;
   return runs_tests ? TryMachine(site) : absl::OkStatus();
@@ -89,23 +81,21 @@ absl::Status ReadKey(const GradeOptions& options, GradingPlan* plan, Store* stor
     grades->seed_policy = "fixed";
     if (options.key.empty()) return absl::OkStatus();
     return absl::InvalidArgumentError(
-        "--seeds A..B names the seeds, and --key says where they come from: give one of the two.");
+        "--seeds A..B lists the seeds explicitly, while --key derives them from a key: give only "
+        "one of the two.");
   }
   plan->key_file = options.key.empty() ? options.out + "/course.key" : options.key;
-  if (options.key.empty()) {
-    if (absl::Status made = MakeKeyFile(plan->key_file); !made.ok()) return made;
-  }
-  const auto key = ReadKeyFile(plan->key_file);
-  if (!key.ok()) return key.status();
+  if (options.key.empty()) RETURN_IF_ERROR(MakeKeyFile(plan->key_file));
+  ASSIGN_OR_RETURN(const auto key, ReadKeyFile(plan->key_file));
   grades->seed_policy = "keyed";
-  grades->seed_commitment = KeyCommitment(*key);
-  const uint64_t first_of_course = DeriveSeeds(*key, 1)[0];
+  grades->seed_commitment = KeyCommitment(key);
+  const uint64_t first_of_course = DeriveSeeds(key, 1)[0];
   for (const StoredResult& result : store->results) {
     if (std::ranges::count(result.runs.seeds, first_of_course) == 0) continue;
     plan->early_stages.insert(result.stage());
   }
   for (const Stage& stage : plan->catalog.stages) {
-    const SeedProof proof = {stage.name, KeyCommitment(SeedKey(*plan, *key, stage.name))};
+    const SeedProof proof = {stage.name, KeyCommitment(SeedKey(*plan, key, stage.name))};
     if (std::ranges::count(grades->seed_proofs, proof) == 0) grades->seed_proofs.push_back(proof);
   }
   Print(absl::StrCat("Seeds come from ", plan->key_file, ": keep it, and keep it secret.\n"));

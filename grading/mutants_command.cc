@@ -25,6 +25,7 @@
 #include "runner/system/plain_text.h"
 #include "runner/system/process.h"
 #include "runner/system/sort.h"
+#include "runner/system/status_macros.h"
 
 namespace grading {
 namespace {
@@ -40,12 +41,11 @@ absl::StatusOr<std::vector<Mutant>> SelectZoo(const MutantsOptions& options, con
     return absl::InvalidArgumentError(
         absl::StrCat("no stage is called ", options.stage, NearestHint(options.stage, stages)));
   }
-  auto all = LoadZoo(options.zoo.empty() ? site.root + "/tests" : options.zoo, labs);
-  if (!all.ok()) return all.status();
-  if (options.no_variants) std::erase_if(*all, [](const Mutant& mutant) { return mutant.control; });
-  auto selected = SelectMutants(*all, options.names, options.stage);
-  if (!selected.ok()) return selected;
-  for (const Mutant& bug : *selected) {
+  ASSIGN_OR_RETURN(auto all,
+                   LoadZoo(options.zoo.empty() ? site.root + "/tests" : options.zoo, labs));
+  if (options.no_variants) std::erase_if(all, [](const Mutant& mutant) { return mutant.control; });
+  ASSIGN_OR_RETURN(auto selected, SelectMutants(all, options.names, options.stage));
+  for (const Mutant& bug : selected) {
     const auto is_old_name = [&bug](const std::string& word) { return WasCalled(bug, word); };
     if (std::ranges::any_of(options.names, is_old_name))
       Print(absl::StrCat(bug.formerly, " of ", bug.folder, "/ is now called ", bug.name, ".\n"));
@@ -72,15 +72,13 @@ std::string OutFolder(const MutantsOptions& options, const Site& site) {
 // Turns the options into a run.
 absl::Status MakeRun(const MutantsOptions& options, const Site& site, ZooRun* run,
                      std::vector<Mutant>* zoo, std::string* how) {
-  const auto catalog = LoadCatalog(site);
-  if (!catalog.ok()) return catalog.status();
-  auto selected = SelectZoo(options, site, catalog->labs);
-  if (!selected.ok()) return selected.status();
-  const auto tests = SelectAll(catalog->tests, options.tests);
-  if (!tests.ok()) return tests.status();
-  std::erase_if(*selected, [&](const Mutant& mutant) { return !HasTests(mutant, *tests); });
-  if (selected->empty()) {
-    return absl::InvalidArgumentError("none of these tests is for these known bugs and variants.");
+  ASSIGN_OR_RETURN(const auto catalog, LoadCatalog(site));
+  ASSIGN_OR_RETURN(auto selected, SelectZoo(options, site, catalog.labs));
+  ASSIGN_OR_RETURN(const auto tests, SelectAll(catalog.tests, options.tests));
+  std::erase_if(selected, [&](const Mutant& mutant) { return !HasTests(mutant, tests); });
+  if (selected.empty()) {
+    return absl::InvalidArgumentError(
+        "none of these tests applies to the selected known bugs and variants.");
   }
   if (!options.draws.empty()) {
     const auto draws = ParseSeeds(options.draws);
@@ -89,69 +87,67 @@ absl::Status MakeRun(const MutantsOptions& options, const Site& site, ZooRun* ru
                                                      ": give a number up to ", kMostDraws,
                                                      ", or a range such as 17..20."));
     }
-    *selected = DrawsOf(*selected, *draws);
-    if (selected->empty())
+    selected = DrawsOf(selected, *draws);
+    if (selected.empty())
       return absl::InvalidArgumentError(
           "--draws needs a seeded solution: a variant with a file freedoms.h.");
   }
-  if (!options.draws.empty() || std::ranges::all_of(*selected, &Mutant::generated))
+  if (!options.draws.empty() || std::ranges::all_of(selected, &Mutant::generated))
     run->plan.seeds = kUsualSeeds;
   if (!options.seeds.empty()) {
-    const auto seeds = ParseSeeds(options.seeds);
-    if (!seeds.ok()) return seeds.status();
-    if (seeds->front() != 1 || seeds->back() > *std::ranges::rbegin(kRounds)) {
-      return absl::InvalidArgumentError(absl::StrCat(
-          "--seeds ", options.seeds, ": it is how many, from seed 1 on, at most 10000."));
+    ASSIGN_OR_RETURN(const auto seeds, ParseSeeds(options.seeds));
+    if (seeds.front() != 1 || seeds.back() > *std::ranges::rbegin(kRounds)) {
+      return absl::InvalidArgumentError(
+          absl::StrCat("--seeds ", options.seeds,
+                       ": expected the number of seeds (starting at seed 1), at most 10000."));
     }
-    run->plan.seeds = seeds->back();
+    run->plan.seeds = seeds.back();
   }
-  const auto jobs = ParseJobs(options.jobs);
-  if (!jobs.ok()) return jobs.status();
-  for (const Mutant& mutant : *selected) {
+  ASSIGN_OR_RETURN(const auto jobs, ParseJobs(options.jobs));
+  for (const Mutant& mutant : selected) {
     std::string* const digest = &run->tests_digests[mutant.folder];
     if (!mutant.wrong.empty() || !digest->empty()) continue;
-    const auto program = ReadTextFile(LoadedTestsPath(site, mutant.folder));
-    if (!program.ok()) return program.status();
-    *digest = Sha256Hex(*program);
+    ASSIGN_OR_RETURN(const auto program, ReadTextFile(LoadedTestsPath(site, mutant.folder)));
+    *digest = Sha256Hex(program);
   }
-  *how = absl::StrCat("at most ", Plural(static_cast<int64_t>(run->plan.seeds), "seed"), " a test");
+  *how =
+      absl::StrCat("at most ", Plural(static_cast<int64_t>(run->plan.seeds), "seed"), " per test");
   run->plan.quick = options.quick || options.write_witnesses;
   if (!options.sample.empty() && !run->plan.quick) {
-    return absl::InvalidArgumentError("--sample draws the known bugs of --quick: give both.");
+    return absl::InvalidArgumentError(
+        "--sample selects the known bugs for --quick, so it requires --quick.");
   }
   if (options.sample == "all" || (options.write_witnesses && options.sample.empty())) {
     absl::StrAppend(how, ", until the first kill");
   } else if (run->plan.quick) {
     const std::string word = options.sample.empty() ? CommitOfFramework() : options.sample;
-    *selected = SampleOf(*selected, word);
+    selected = SampleOf(selected, word);
     *how = absl::StrCat("quick, with the sample ", word, "; again: ./lab mutants --quick --sample ",
                         word);
   }
-  for (const Test& test : *tests) {
+  for (const Test& test : tests) {
     if (run->tests_digests.contains(FolderOf(test.program))) run->plan.tests.push_back(test);
   }
-  run->labs = catalog->labs;
+  run->labs = catalog.labs;
   run->site = site;
   run->out = OutFolder(options, site);
-  run->jobs = *jobs;
-  *zoo = *std::move(selected);
+  run->jobs = jobs;
+  *zoo = std::move(selected);
   return MakeFolder("--out", run->out + "/results");
 }
 
 // Builds the mutants without running them, and prints the path of each shared object.
-int BuildOnly(const MutantsOptions& options, const Site& site) {
-  const auto labs = LoadLabs(site.root);
-  if (!labs.ok()) return Complain(labs.status());
-  const auto zoo = SelectZoo(options, site, *labs);
-  if (!zoo.ok()) return Complain(zoo.status());
-  for (const Mutant& mutant : *zoo) {
-    const auto build = BuildMutant(mutant, LabOf(*labs, mutant.folder + "_tests"), site);
-    if (!build.ok()) return Complain(build.status());
-    if (!build->problem.empty()) {
-      return Complain(absl::InvalidArgumentError(
-          absl::StrCat(mutant.shown(), " ", build->problem, ":\n", build->output)));
+absl::StatusOr<int> BuildOnly(const MutantsOptions& options, const Site& site) {
+  ASSIGN_OR_RETURN(const auto labs, LoadLabs(site.root));
+  ASSIGN_OR_RETURN(const auto zoo, SelectZoo(options, site, labs));
+  for (const Mutant& mutant : zoo) {
+    ASSIGN_OR_RETURN(const auto build,
+                     BuildMutant(mutant, LabOf(labs, mutant.folder + "_tests"), site));
+    if (!build.problem.empty()) {
+      return absl::InvalidArgumentError(
+          absl::StrCat(mutant.shown(), " ", build.problem, ":\n", build.output));
     }
-    Print(build->library + "\n");
+    Print(build.library + "\n");
   }
   return kPassed;
 }
@@ -160,10 +156,10 @@ absl::Status PrintBugReport(const ZooEntry& entry, const ZooRun& run) {
   const Mutant& bug = entry.mutant;
   if (!entry.result.problem.empty()) return absl::OkStatus();
   // The run has built the bug already, so this only finds the path.
-  const auto build = BuildMutant(bug, LabOf(run.labs, bug.folder + "_tests"), run.site);
-  if (!build.ok()) return build.status();
-  Print(BugReport(entry, build->changed_lines,
-                  {.tests = LoadedTestsPath(run.site, bug.folder), .library = build->library}));
+  ASSIGN_OR_RETURN(const auto build,
+                   BuildMutant(bug, LabOf(run.labs, bug.folder + "_tests"), run.site));
+  Print(BugReport(entry, build.changed_lines,
+                  {.tests = LoadedTestsPath(run.site, bug.folder), .library = build.library}));
   return absl::OkStatus();
 }
 
@@ -175,17 +171,15 @@ absl::Status WriteHeaders(const std::vector<ZooEntry>& zoo) {
     const std::optional<Witness> witness = NewWitness(mutant, result);
     const std::optional<std::string> rule = NewRule(mutant, result);
     if (!witness.has_value() && !rule.has_value()) continue;
-    absl::StatusOr<std::string> text = ReadTextFile(mutant.path);
-    if (!text.ok()) return text.status();
-    if (witness.has_value()) text = WithWitness(*text, *witness);
+    ASSIGN_OR_RETURN(std::string text, ReadTextFile(mutant.path));
+    if (witness.has_value()) text = WithWitness(text, *witness);
     if (rule.has_value()) {
-      text = WithField(WithoutField(*text, "Message"), "Reported as", *rule);
+      text = WithField(WithoutField(text, "Message"), "Reported as", *rule);
       Print(absl::StrCat("  ", mutant.shown(), " is reported as ", *rule, ": ",
                          PlainText(mutant.title), "\n"));
     }
-    auto file = OutputFile::Open("--write-witnesses", mutant.path);
-    if (!file.ok()) return file.status();
-    if (absl::Status status = file->Write(*text); !status.ok()) return status;
+    ASSIGN_OR_RETURN(auto file, OutputFile::Open("--write-witnesses", mutant.path));
+    RETURN_IF_ERROR(file.Write(text));
     witnesses += witness.has_value();
     rules += rule.has_value();
   }
@@ -204,12 +198,11 @@ int ExitCodeOf(const std::vector<ZooEntry>& zoo) {
   return code;
 }
 
-int RunMutants(const MutantsOptions& options, const Site& site) {
+absl::StatusOr<int> RunMutants(const MutantsOptions& options, const Site& site) {
   ZooRun run;
   std::vector<Mutant> zoo;
   std::string how;
-  absl::Status status = MakeRun(options, site, &run, &zoo, &how);
-  if (!status.ok()) return Complain(status);
+  RETURN_IF_ERROR(MakeRun(options, site, &run, &zoo, &how));
   size_t width = 0;
   for (const Mutant& mutant : zoo) width = std::max(width, mutant.shown().size());
   Print(absl::StrCat(Plural(static_cast<int64_t>(zoo.size()), "solution"), ", ", how, "\n"));
@@ -218,7 +211,7 @@ int RunMutants(const MutantsOptions& options, const Site& site) {
   std::vector<ZooEntry> entries;
   int bad = 0;
   ProgressBar bar(static_cast<int>(zoo.size()), "solution");
-  status = RunZoo(
+  absl::Status status = RunZoo(
       run, zoo,
       [&](const ZooEntry& entry) {
         bad += IsBad(FateOf(entry.mutant, entry.result));
@@ -236,38 +229,37 @@ int RunMutants(const MutantsOptions& options, const Site& site) {
   Print(ZooSummary(run.plan, entries));
   if (options.write_witnesses) status.Update(WriteHeaders(entries));
   if (absl::IsCancelled(status)) {
-    Print("Interrupted. Type the same command again to go on from here.\n");
+    Print("Interrupted. Run the same command again to resume.\n");
     return kInterrupted + InterruptSignal();
   }
-  if (status.ok())
-    status = WriteReport(run.out + "/mutants.json", KillMatrixJson(run.plan.tests, entries));
-  if (status.ok())
-    status = WriteReport(run.out + "/mutants.html", KillMatrixHtml(run.plan, entries, how));
-  if (!status.ok()) return Complain(status);
+  RETURN_IF_ERROR(status);
+  RETURN_IF_ERROR(WriteReport(run.out + "/mutants.json", KillMatrixJson(run.plan.tests, entries)));
+  RETURN_IF_ERROR(WriteReport(run.out + "/mutants.html", KillMatrixHtml(run.plan, entries, how)));
   Print(absl::StrCat("See ", run.out, "/mutants.html\n"));
   return ExitCodeOf(entries);
 }
 
 // Writes the drawn edits as a zoo beside their results, and runs that zoo.
-int RunGenerated(const MutantsOptions& options, const Site& site) {
+absl::StatusOr<int> RunGenerated(const MutantsOptions& options, const Site& site) {
   const std::string out = std::filesystem::absolute(OutFolder(options, site));
-  if (const absl::Status status = MakeFolder("--out", out); !status.ok()) return Complain(status);
+  RETURN_IF_ERROR(MakeFolder("--out", out));
   const std::string sample = options.sample.empty() ? CommitOfFramework() : options.sample;
-  const auto drawn = GenerateZoo(
-      {.count = options.generate, .sample = sample, .names = options.names, .folder = out + "/zoo"},
-      site);
-  if (!drawn.ok()) return Complain(drawn.status());
-  Print(absl::StrCat("The sample is ", PlainText(sample), ". ", drawn->summary));
-  if (drawn->is_empty) return kPassed;
-  const int code = RunMutants({.tests = options.tests,
-                               .seeds = options.seeds,
-                               .jobs = options.jobs,
-                               .out = out,
-                               .zoo = out + "/zoo"},
-                              site);
+  ASSIGN_OR_RETURN(const auto drawn, GenerateZoo({.count = options.generate,
+                                                  .sample = sample,
+                                                  .names = options.names,
+                                                  .folder = out + "/zoo"},
+                                                 site));
+  Print(absl::StrCat("The sample is ", PlainText(sample), ". ", drawn.summary));
+  if (drawn.is_empty) return kPassed;
+  const MutantsOptions of_zoo = {.tests = options.tests,
+                                 .seeds = options.seeds,
+                                 .jobs = options.jobs,
+                                 .out = out,
+                                 .zoo = out + "/zoo"};
+  ASSIGN_OR_RETURN(const int code, RunMutants(of_zoo, site));
   if (code == kFailed) {
     Print(absl::StrCat(
-        "A survivor is a gap in the tests, or harmless. Its file is in ", out,
+        "A surviving edit either reveals a gap in the tests or is harmless. Its file is in ", out,
         "/zoo/.\nList a harmless edit in tests/LAB/known_bugs/harmless.txt, as `NAME: reason`.\n"));
   }
   return code;
@@ -275,7 +267,7 @@ int RunGenerated(const MutantsOptions& options, const Site& site) {
 
 }  // namespace
 
-int MutantsCommand(const MutantsOptions& options, const Site& site) {
+absl::StatusOr<int> MutantsCommand(const MutantsOptions& options, const Site& site) {
   if (options.build_only) return BuildOnly(options, site);
   return options.generate > 0 ? RunGenerated(options, site) : RunMutants(options, site);
 }

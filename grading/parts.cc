@@ -13,6 +13,7 @@
 #include "runner/system/files.h"
 #include "runner/system/output_file.h"
 #include "runner/system/sort.h"
+#include "runner/system/status_macros.h"
 
 namespace grading {
 namespace {
@@ -45,21 +46,18 @@ absl::Status WriteJson(const T& value, const std::string& path) {
 
 template <typename T>
 absl::StatusOr<T> ReadJson(const std::string& path) {
-  const auto text = ReadTextFile(path);
-  if (!text.ok()) return text.status();
-  auto json = labgob::ParseJson(*text);
-  if (!json.ok()) return json.status();
-  return labgob::FromJson<T>(*std::move(json));
+  ASSIGN_OR_RETURN(const auto text, ReadTextFile(path));
+  ASSIGN_OR_RETURN(auto json, labgob::ParseJson(text));
+  return labgob::FromJson<T>(std::move(json));
 }
 
 }  // namespace
 
 absl::Status WriteParts(const GradeOptions& options, const GradingPlan& plan,
                         const std::vector<SubmissionPath>& submissions) {
-  absl::Status status = RemoveTree(PartsFolder(options.out));
-  if (status.ok()) status = MakeFolder("--out", PartsFolder(options.out));
-  if (!status.ok()) return status;
-  status =
+  RETURN_IF_ERROR(RemoveTree(PartsFolder(options.out)));
+  RETURN_IF_ERROR(MakeFolder("--out", PartsFolder(options.out)));
+  absl::Status status =
       WriteJson(SavedPlan{.stages = options.stages,
                           .countings = options.countings,
                           .raft = options.raft,
@@ -109,10 +107,9 @@ absl::Status RemovePart(const std::string& out, int number) {
 }
 
 absl::StatusOr<std::vector<int>> PartsLeft(const std::string& out) {
-  const auto names = ListNames(PartsFolder(out));
-  if (!names.ok()) return names.status();
+  ASSIGN_OR_RETURN(const auto names, ListNames(PartsFolder(out)));
   std::vector<int> numbers;
-  for (const std::string& name : *names) {
+  for (const std::string& name : names) {
     int number = 0;
     if (absl::SimpleAtoi(absl::StripSuffix(name, ".json"), &number)) numbers.push_back(number);
   }

@@ -17,6 +17,7 @@
 #include "runner/results/points_text.h"
 #include "runner/results/report_text.h"
 #include "runner/results/terminal.h"
+#include "runner/system/status_macros.h"
 #include "runner/tool.h"
 
 namespace grading {
@@ -57,43 +58,36 @@ std::string StagesText(const ScoreSheet& sheet) {
 absl::StatusOr<std::optional<OutputFile>> OpenOut(const std::string& out,
                                                   CampaignOptions* campaign) {
   if (out.empty()) return std::nullopt;
-  const absl::Status made = MakeFolder("--out", out);
-  if (!made.ok()) return made;
+  RETURN_IF_ERROR(MakeFolder("--out", out));
   if (campaign->json.empty()) campaign->json = out + "/results.json";
   if (campaign->junit.empty()) campaign->junit = out + "/results.xml";
-  auto sheet = OutputFile::Open("--out", out + "/scores.txt");
-  if (!sheet.ok()) return sheet.status();
-  return std::optional<OutputFile>(*std::move(sheet));
+  ASSIGN_OR_RETURN(auto sheet, OutputFile::Open("--out", out + "/scores.txt"));
+  return std::optional<OutputFile>(std::move(sheet));
 }
 
-int GradeReference(Options options, const Site& site) {
-  absl::StatusOr<Campaign> campaign = MakeCampaign("grade", options.campaign, kDefaultSeeds);
-  if (!campaign.ok()) return Complain(campaign.status());
-  const absl::StatusOr<Catalog> catalog = LoadCatalog(site);
-  if (!catalog.ok()) return Complain(catalog.status());
-  const auto selected = SelectStages(*catalog, options.stages);
-  if (!selected.ok()) return Complain(selected.status());
-  auto out = OpenOut(options.out, &options.campaign);
-  if (!out.ok()) return Complain(out.status());
-  absl::StatusOr<ReportFiles> files = ReportFiles::Open(options.campaign);
-  if (!files.ok()) return Complain(files.status());
+absl::StatusOr<int> GradeReference(Options options, const Site& site) {
+  ASSIGN_OR_RETURN(Campaign campaign, MakeCampaign("grade", options.campaign, kDefaultSeeds));
+  ASSIGN_OR_RETURN(const Catalog catalog, LoadCatalog(site));
+  ASSIGN_OR_RETURN(const auto selected, SelectStages(catalog, options.stages));
+  ASSIGN_OR_RETURN(auto out, OpenOut(options.out, &options.campaign));
+  ASSIGN_OR_RETURN(ReportFiles files, ReportFiles::Open(options.campaign));
 
-  campaign->tests = selected->tests;
-  campaign->Follow(catalog->course);
+  campaign.tests = selected.tests;
+  campaign.Follow(catalog.course);
   const bool is_short = !options.all_rows && isatty(STDOUT_FILENO) == 1;
-  campaign->prints_table = !is_short;
-  const Results results = RunCampaign(*campaign, site);
+  campaign.prints_table = !is_short;
+  const Results results = RunCampaign(campaign, site);
   Print(Fitted(CausesText(results, FindCauses(results), UseColour()) + WarningsText(results) +
                SummaryText(results)));
   const ScoreSheet sheet =
-      MakeScoreSheet(selected->stages, selected->tests, results.tests, campaign->countings);
+      MakeScoreSheet(selected.stages, selected.tests, results.tests, campaign.countings);
   const bool whole = results.interrupted_by == 0 && results.fault.empty();
   const std::string text =
       whole ? ScoreSheetText(sheet) : "\nNo score sheet: not every test was run.\n";
   Print(whole && is_short ? StagesText(sheet) + kNextSteps : text);
-  absl::Status written = files->Write(results, selected->stages, whole ? &sheet : nullptr);
-  if (out->has_value()) written.Update((*out)->Write(text));
-  if (!written.ok()) return Complain(written);
+  absl::Status written = files.Write(results, selected.stages, whole ? &sheet : nullptr);
+  if (out.has_value()) written.Update(out->Write(text));
+  if (!written.ok()) return written;
   return ExitCodeOf(results);
 }
 

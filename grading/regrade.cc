@@ -16,6 +16,7 @@
 #include "grading/tables/folders.h"
 #include "grading/term/store.h"
 #include "runner/system/files.h"
+#include "runner/system/status_macros.h"
 
 namespace grading {
 namespace {
@@ -40,7 +41,7 @@ absl::StatusOr<StoredResult> Reopened(const GradingPlan& plan, const Stage& stag
     result.digest = DigestOf(result.files);
   }
   BeginResult(plan, stage, &result);
-  if (absl::Status status = PlanRuns(plan, site, &result); !status.ok()) return status;
+  RETURN_IF_ERROR(PlanRuns(plan, site, &result));
   return result;
 }
 
@@ -65,7 +66,7 @@ std::string WhyNotGradable(const GradingPlan& plan, const StoredResult& stored,
   const bool needs_own_raft = !plan.reference_raft && !lab.manifest.builds_on.empty();
   if (needs_own_raft && stored.raft == "reference") return "it was stored without its Raft";
   const bool is_complete = IsComplete(taken.files, plan.editable, stored.stage());
-  return stored.build.ok && !is_complete ? "today's lab needs further files" : "";
+  return stored.build.ok && !is_complete ? "the current lab needs additional files" : "";
 }
 
 // The results of the submission, without those that another name has replaced. A new grading would
@@ -74,14 +75,12 @@ absl::StatusOr<std::vector<StoredResult>> ReadCurrentResults(const std::string& 
                                                              const std::string& name) {
   const std::string at_gradescope = GradescopesName(name);
   std::vector<StoredResult> related;
-  const auto names = StoredNames(out_dir);
-  if (!names.ok()) return names.status();
-  for (const std::string& other : *names) {
+  ASSIGN_OR_RETURN(const auto names, StoredNames(out_dir));
+  for (const std::string& other : names) {
     const bool is_renamed = !at_gradescope.empty() && GradescopesName(other) == at_gradescope;
     if (other != name && !is_renamed) continue;
-    const auto results = ReadResults(out_dir, other);
-    if (!results.ok()) return results.status();
-    related.insert(related.end(), results->begin(), results->end());
+    ASSIGN_OR_RETURN(const auto results, ReadResults(out_dir, other));
+    related.insert(related.end(), results.begin(), results.end());
   }
   std::vector<StoredResult> current;
   for (const StoredResult* result : CurrentResults(related)) {
@@ -107,21 +106,19 @@ class Regrade {
         remarks_(remarks) {}
 
   absl::StatusOr<bool> Run(const std::string& name) {
-    const auto results = ReadCurrentResults(out_dir_, name);
-    if (!results.ok()) return results.status();
+    ASSIGN_OR_RETURN(const auto results, ReadCurrentResults(out_dir_, name));
     std::map<std::string, Version> versions;  // by digest
-    for (const StoredResult& stored : *results) {
+    for (const StoredResult& stored : results) {
       const auto stage = std::ranges::find(plan_.catalog.stages, stored.stage(), &Stage::name);
       if (stage == plan_.catalog.stages.end() || stored.files.empty()) continue;
-      absl::StatusOr<StoredResult> reopened = Reopened(plan_, *stage, site_, stored);
-      if (!reopened.ok()) return reopened.status();
-      if (!IsOutdated(stored, *reopened, plan_.catalog.tests)) continue;
+      ASSIGN_OR_RETURN(StoredResult reopened, Reopened(plan_, *stage, site_, stored));
+      if (!IsOutdated(stored, reopened, plan_.catalog.tests)) continue;
       versions[stored.digest].stored[stage->name] = &stored;
-      versions[stored.digest].open[stage->name] = *std::move(reopened);
+      versions[stored.digest].open[stage->name] = std::move(reopened);
     }
     bool has_run = false;
     for (auto& [digest, version] : versions) {
-      if (absl::Status status = GradeVersion(&version); !status.ok()) return status;
+      RETURN_IF_ERROR(GradeVersion(&version));
       has_run |= !version.open.empty();
       plan_.budget.start = absl::Now();  // each version was a submission of its own
     }
@@ -130,14 +127,12 @@ class Regrade {
 
  private:
   absl::Status GradeVersion(Version* version) {
-    const auto scratch = ScratchFolder::Make();
-    if (!scratch.ok()) return scratch.status();
+    ASSIGN_OR_RETURN(const auto scratch, ScratchFolder::Make());
     const StoredResult& first = *version->stored.begin()->second;
     const SubmissionPath from = {first.submission, FolderOf(out_dir_, first) + "/files"};
     absl::StatusOr<Submission> taken = Submission();
-    const absl::StatusOr<bool> has_files = PathExists(from.path);
-    if (!has_files.ok()) return has_files.status();
-    if (*has_files) taken = TakeForPlan(plan_, from, site_, sandbox_, scratch->path());
+    ASSIGN_OR_RETURN(const bool has_files, PathExists(from.path));
+    if (has_files) taken = TakeForPlan(plan_, from, site_, sandbox_, scratch.path());
     if (!taken.ok()) return taken.status();
     for (const auto& [stage, stored] : version->stored) {
       const std::string why =
@@ -148,11 +143,11 @@ class Regrade {
                                        " is not graded again, because ", why,
                                        ". Grade the download that has this version."));
     }
-    const auto builds = BuildLabs(plan_, *taken, scratch->path(), site_, sandbox_, version->open);
-    if (!builds.ok()) return builds.status();
-    absl::Status status = RunTests(plan_, *builds, site_, &version->open);
+    ASSIGN_OR_RETURN(const auto builds,
+                     BuildLabs(plan_, *taken, scratch.path(), site_, sandbox_, version->open));
+    absl::Status status = RunTests(plan_, builds, site_, &version->open);
     for (auto& [stage, result] : version->open) {
-      const std::string& files = builds->at(result.score.stage.program).folder;
+      const std::string& files = builds.at(result.score.stage.program).folder;
       if (status.ok()) status = Replace(*version->stored.at(stage), files, &result);
     }
     return status;
@@ -162,14 +157,13 @@ class Regrade {
   absl::Status Replace(const StoredResult& stored, const std::string& files, StoredResult* result) {
     if (result->digest == stored.digest) return WriteResult(out_dir_, *result, "");
     // The result moves. Versions that differed only in their Raft become one.
-    const auto others = ReadResults(out_dir_, stored.submission);
-    if (!others.ok()) return others.status();
-    for (const StoredResult& other : *others) {
+    ASSIGN_OR_RETURN(const auto others, ReadResults(out_dir_, stored.submission));
+    for (const StoredResult& other : others) {
       if (other.stage() == result->stage() && other.digest == result->digest)
         KeepReceipts(other, result);
     }
-    const absl::Status status = WriteResult(out_dir_, *result, files);
-    return status.ok() ? RemoveResult(out_dir_, stored) : status;
+    RETURN_IF_ERROR(WriteResult(out_dir_, *result, files));
+    return RemoveResult(out_dir_, stored);
   }
 
   GradingPlan plan_;
@@ -193,16 +187,13 @@ bool IsStored(const SubmissionPath& from, const std::string& out_dir) {
 
 absl::StatusOr<std::vector<SubmissionPath>> StoredSubmissionsAt(const std::string& path,
                                                                 const std::string& out_dir) {
-  const auto names = StoredNames(out_dir);
-  if (!names.ok()) return names.status();
-  const absl::StatusOr<bool> wants_all = AreSameFile(path, ReceivedFolder(out_dir));
-  if (!wants_all.ok()) return wants_all.status();
+  ASSIGN_OR_RETURN(const auto names, StoredNames(out_dir));
+  ASSIGN_OR_RETURN(const bool wants_all, AreSameFile(path, ReceivedFolder(out_dir)));
   std::vector<SubmissionPath> found;
-  for (const std::string& name : *names) {
+  for (const std::string& name : names) {
     SubmissionPath stored = StoredSubmission(name, out_dir);
-    const absl::StatusOr<bool> is_wanted = *wants_all ? wants_all : AreSameFile(path, stored.path);
-    if (!is_wanted.ok()) return is_wanted.status();
-    if (*is_wanted) found.push_back(std::move(stored));
+    ASSIGN_OR_RETURN(const bool is_wanted, wants_all ? true : AreSameFile(path, stored.path));
+    if (is_wanted) found.push_back(std::move(stored));
   }
   return found;
 }

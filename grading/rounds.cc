@@ -9,6 +9,7 @@
 #include "absl/strings/str_format.h"
 #include "absl/time/clock.h"
 #include "runner/hopeless.h"
+#include "runner/system/status_macros.h"
 
 namespace grading {
 namespace {
@@ -42,8 +43,7 @@ absl::Status Rounds::Run() {
     if (campaign_.tests.empty()) break;  // all are hopeless
     const size_t until = EndOfRound(begun);
     left_ = static_cast<int>(campaign_.tests.size() * (seeds.size() - begun));
-    const absl::Status status = RunRound(std::exchange(begun, until), until);
-    if (!status.ok()) return status;
+    RETURN_IF_ERROR(RunRound(std::exchange(begun, until), until));
     DropHopeless(begun == 1 && seeds.size() > 1 ? StuckTests(results_) : std::set<std::string>());
   }
   CountMissing(seeds.size());
@@ -77,9 +77,8 @@ absl::Status Rounds::RunRound(size_t begin, size_t end) {
     part.go_on = [this, begin] { return HasTimeFor(begin); };
     // A result keeps only the reports of a test's lowest failing seeds (BoundTexts).
     NameReportedFailures(results_, KnownFailures::kConfirm, site_, &part);
-    const absl::Status status = RunPools(
-        part, site_, [this](grading::Run run) { Take(std::move(run)); }, [] {});
-    if (!status.ok()) return status;
+    RETURN_IF_ERROR(RunPools(
+        part, site_, [this](grading::Run run) { Take(std::move(run)); }, [] {}));
   }
   return absl::OkStatus();
 }
@@ -115,13 +114,14 @@ void Rounds::CountMissing(size_t seeds) {
       result.missing =
           static_cast<int>(std::min(seeds, kLeastSeeds) - std::min({seeds, kLeastSeeds, runs}));
     }
-    out_of_time_ = is_slow ? absl::StrFormat(
-                                 "The time for one submission was over before all seeds were run. "
-                                 "Its servers took %.0f times as long as the judge, so the other "
-                                 "seeds count as failed.",
-                                 servers_ms_ / std::max(judge_ms_, 1.0))
-                           : "The time for one submission was over before all seeds were run; the "
-                             "points are those of the seeds that were.";
+    out_of_time_ =
+        is_slow
+            ? absl::StrFormat(
+                  "The submission reached its time limit before all seeds were run. Its servers "
+                  "took %.0f times as long as the judge, so the other seeds count as failed.",
+                  servers_ms_ / std::max(judge_ms_, 1.0))
+            : "The submission reached its time limit before all seeds were run; the points are "
+              "based on the completed seeds.";
   }
 }
 

@@ -93,14 +93,14 @@ void AddOpenPoints(const ScoreSheet& sheet, const Results& results,
             {Finding::Severity::kWarning, "open-points",
              absl::StrCat(score->test, " leaves ", score->weight,
                           score->weight == 1 ? " point" : " points",
-                          " open, since most of its runs say nothing; in the first, ",
+                          " undecided, because most of its runs are inconclusive; in the first, ",
                           WhyLeftOut(result), ". Decide whether the submission has earned them.")});
       } else if (faults > 0) {
         findings->push_back(
             {Finding::Severity::kWarning, "framework-fault",
              absl::StrCat(faults, " of ", result.runs.size(), " runs of ", score->test,
                           " do not count; in the first, ", WhyLeftOut(result),
-                          ". See whether the submission has brought that about.")});
+                          ". Check whether the submission caused this.")});
       }
     }
   }

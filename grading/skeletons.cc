@@ -12,6 +12,7 @@
 #include "runner/system/files.h"
 #include "runner/system/output_file.h"
 #include "runner/system/process.h"
+#include "runner/system/status_macros.h"
 
 namespace grading {
 namespace {
@@ -45,13 +46,12 @@ absl::StatusOr<Skeletons> ReadKeptSkeletons(const std::string& path, const std::
 
 absl::StatusOr<Skeletons> ReadSkeletons(const Site& site, const Course& course,
                                         const ClassGrades& grades, const std::string& out_dir) {
-  absl::StatusOr<Skeletons> skeletons =
-      ReadKeptSkeletons(SkeletonsPath(out_dir), KindOfSkeleton(course));
-  if (!skeletons.ok()) return skeletons;
+  ASSIGN_OR_RETURN(Skeletons skeletons,
+                   ReadKeptSkeletons(SkeletonsPath(out_dir), KindOfSkeleton(course)));
   std::vector<std::string> stages;
   for (const Assignment& assignment : grades.assignments) {
     const std::string& last = assignment.stages.back();
-    if (HasBegun(grades, assignment) && !skeletons->contains(last)) stages.push_back(last);
+    if (HasBegun(grades, assignment) && !skeletons.contains(last)) stages.push_back(last);
   }
   if (stages.empty()) return skeletons;
   std::vector<std::string> command =
@@ -64,15 +64,14 @@ absl::StatusOr<Skeletons> ReadSkeletons(const Site& site, const Course& course,
     return absl::InternalError(absl::StrCat(
         "cannot read the skeletons: handout/stage_skeletons.py ", json.status().message(), "."));
   }
-  skeletons->merge(json->get<Skeletons>());
+  skeletons.merge(json->get<Skeletons>());
   return skeletons;
 }
 
 absl::Status KeepSkeletons(const Skeletons& skeletons, const Course& course,
                            const std::string& out_dir) {
   if (skeletons.empty()) return absl::OkStatus();
-  if (absl::Status status = MakeFolder("--out", ReceivedFolder(out_dir)); !status.ok())
-    return status;
+  RETURN_IF_ERROR(MakeFolder("--out", ReceivedFolder(out_dir)));
   const nlohmann::json document = {{"schema", kSkeletonsSchema},
                                    {KindOfSkeleton(course), skeletons}};
   return WriteReport(SkeletonsPath(out_dir), document.dump());

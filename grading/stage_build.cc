@@ -19,6 +19,7 @@
 #include "runner/documents.h"
 #include "runner/results/terminal.h"
 #include "runner/system/files.h"
+#include "runner/system/status_macros.h"
 
 namespace grading {
 namespace {
@@ -35,14 +36,13 @@ bool IsUsedByGivenFiles(const std::string& path, const Sdk& sdk, const Site& sit
 
 absl::StatusOr<EditableFile> DescribeFile(const std::string& path, const std::vector<Lab>& labs,
                                           const Sdk& sdk, const Site& site) {
-  absl::StatusOr<std::string> skeleton = ReadSkeleton(site.root, path);
-  if (!skeleton.ok()) return skeleton.status();
+  ASSIGN_OR_RETURN(std::string skeleton, ReadSkeleton(site.root, path));
   const bool is_optional = std::ranges::count(sdk.replaceable, path) > 0;
   return EditableFile{.path = path,
                       .required = !is_optional && IsUsedByGivenFiles(path, sdk, site),
                       .is_needed = false,
                       .skeletons = ReleasedSkeletonsOf(path),
-                      .skeleton = *std::move(skeleton),
+                      .skeleton = std::move(skeleton),
                       .given = LabOf(labs, ParentOf(path) + "_tests").manifest.given,
                       .is_optional = is_optional};
 }
@@ -67,12 +67,11 @@ class StageBuilder {
     if (has_tried_ && (is_same || (!failed_.broken.empty() && !headers_changed_))) return failed_;
     tried_ = request;
     has_tried_ = true;
-    absl::StatusOr<StudentBuild> build = BuildStudent(request, sandbox);
-    if (!build.ok()) return build;
-    failed_ = *build;
+    ASSIGN_OR_RETURN(StudentBuild build, BuildStudent(request, sandbox));
+    failed_ = build;
     headers_changed_ = false;
-    if (!build->outcome.ok || left_out_.empty()) return build;
-    build->findings.push_back(
+    if (!build.outcome.ok || left_out_.empty()) return build;
+    build.findings.push_back(
         {.kind = "later-stage",
          .text = absl::StrCat("The submission builds only without the files of later stages, so "
                               "the given ones are used: ",
@@ -148,21 +147,19 @@ absl::StatusOr<LabBuild> LabBuilder::Build(const Submission& submission, const s
   // After each failure, the files of the last stage go, and with them the stages that need them.
   while (!stages.empty()) {
     const int last = StageNumber(lab, stages.back().name);
-    absl::StatusOr<StudentBuild> build = builder.Build(last, sandbox);
-    if (!build.ok()) return build.status();
-    if (!build->outcome.ok) {
-      build->findings.insert(build->findings.begin(), submission.excuses.begin(),
-                             submission.excuses.end());
+    ASSIGN_OR_RETURN(StudentBuild build, builder.Build(last, sandbox));
+    if (!build.outcome.ok) {
+      build.findings.insert(build.findings.begin(), submission.excuses.begin(),
+                            submission.excuses.end());
     }
     // A function that is missing only because its file was dropped is not the cause to report.
-    const bool is_telling = build->outcome.ok || !build->broken.empty();
+    const bool is_telling = build.outcome.ok || !build.broken.empty();
     for (const Stage& stage : stages) {
-      if (is_telling || !built.stages.contains(stage.name)) built.stages[stage.name] = *build;
+      if (is_telling || !built.stages.contains(stage.name)) built.stages[stage.name] = build;
     }
-    if (build->outcome.ok) {
-      auto isolation = Isolation::Make(site, sandbox, request.library);
-      if (!isolation.ok()) return isolation.status();
-      built.isolation.emplace(*std::move(isolation));
+    if (build.outcome.ok) {
+      ASSIGN_OR_RETURN(auto isolation, Isolation::Make(site, sandbox, request.library));
+      built.isolation.emplace(std::move(isolation));
       break;
     }
     const int dropped = builder.DropLastStage(last);
@@ -182,9 +179,8 @@ absl::StatusOr<std::string> WithoutLogin(const std::string& path) {
   const std::string out_dir = folder.parent_path() / "..";
   const bool may_be_login = folder.parent_path().filename() == "submissions" && !fs::exists(folder);
   if (!may_be_login || !fs::exists(out_dir + "/grades.json")) return path;
-  const absl::StatusOr<ClassGrades> grades = ReadClass(out_dir);
-  if (!grades.ok()) return grades.status();
-  const absl::StatusOr<const Grade*> grade = FindNamedStudent(*grades, folder.filename());
+  ASSIGN_OR_RETURN(const ClassGrades grades, ReadClass(out_dir));
+  const absl::StatusOr<const Grade*> grade = FindNamedStudent(grades, folder.filename());
   if (grade.ok()) return (folder.parent_path() / (*grade)->submission).string();
   if (!absl::IsNotFound(grade.status())) return grade.status();
   return absl::InvalidArgumentError(absl::StrCat("no submission in ", folder.parent_path().string(),
@@ -227,9 +223,8 @@ absl::StatusOr<std::vector<EditableFile>> SelectEditable(const GradingPlan& plan
     for (const std::string& path : StudentsFiles(plan.catalog.labs, sdk)) {
       auto file = std::ranges::find(editable, path, &EditableFile::path);
       if (file == editable.end()) {
-        absl::StatusOr<EditableFile> described = DescribeFile(path, plan.catalog.labs, sdk, site);
-        if (!described.ok()) return described.status();
-        file = editable.insert(file, *std::move(described));
+        ASSIGN_OR_RETURN(EditableFile described, DescribeFile(path, plan.catalog.labs, sdk, site));
+        file = editable.insert(file, std::move(described));
       }
       if (FirstNeed(lab, path) > StageNumber(lab, stage.name)) continue;
       file->is_needed = true;
@@ -293,23 +288,18 @@ absl::StatusOr<LabBuild> BuildLab(const GradingPlan& plan, const std::vector<Sta
 absl::StatusOr<Isolation> BuildServers(const std::string& path, const Test& test,
                                        const Site& site) {
   GradingPlan plan;
-  auto catalog = LoadCatalog(site);
-  if (catalog.ok()) catalog = SelectStages(*catalog, test.stage);
-  if (!catalog.ok()) return catalog.status();
-  plan.catalog = *std::move(catalog);
+  ASSIGN_OR_RETURN(const Catalog catalog, LoadCatalog(site));
+  ASSIGN_OR_RETURN(plan.catalog, SelectStages(catalog, test.stage));
   Assertions assertions = Assertions::kOn;
-  absl::StatusOr<std::string> from = WithoutLogin(path);
-  if (from.ok()) from = FolderToReplay(*from, test, &plan, &assertions);
-  if (!from.ok()) return from.status();
-  const auto editable = SelectEditable(plan, site);
-  if (!editable.ok()) return editable.status();
+  ASSIGN_OR_RETURN(const std::string folder, WithoutLogin(path));
+  ASSIGN_OR_RETURN(const std::string from, FolderToReplay(folder, test, &plan, &assertions));
+  ASSIGN_OR_RETURN(plan.editable, SelectEditable(plan, site));
   FilePaths paths;
-  for (const EditableFile& file : plan.editable = *editable) paths.push_back(file.path);
-  const auto found = FindSubmissions(*from, paths);
-  if (!found.ok()) return found.status();
-  if (found->submissions.size() != 1) {
+  for (const EditableFile& file : plan.editable) paths.push_back(file.path);
+  ASSIGN_OR_RETURN(const auto found, FindSubmissions(from, paths));
+  if (found.submissions.size() != 1) {
     return absl::InvalidArgumentError(absl::StrCat(
-        "--submission ", path, " has ", found->submissions.size(), " submissions: name one."));
+        "--submission ", path, " has ", found.submissions.size(), " submissions: specify one."));
   }
   std::fprintf(stderr, "compiling the submission in the sandbox\n");
   ProgressBar bar(1);
@@ -317,20 +307,18 @@ absl::StatusOr<Isolation> BuildServers(const std::string& path, const Test& test
     bar.ShowWork(absl::StrCat("compiling, ", done, " of ", all, " files"));
   };
   const Sandbox sandbox = FindSandbox().sandbox;
-  const auto scratch = ScratchFolder::Make();
-  if (!scratch.ok()) return scratch.status();
-  const auto taken = TakeForPlan(plan, found->submissions[0], site, sandbox, scratch->path());
-  if (!taken.ok()) return taken.status();
-  auto built =
-      BuildLab(plan, plan.catalog.stages, *taken, scratch->path(), site, sandbox, assertions);
-  if (!built.ok()) return built.status();
-  if (built->isolation.has_value()) return *std::move(built->isolation);
-  for (const Finding& finding : built->submission->findings) {
+  ASSIGN_OR_RETURN(const auto scratch, ScratchFolder::Make());
+  ASSIGN_OR_RETURN(const auto taken,
+                   TakeForPlan(plan, found.submissions[0], site, sandbox, scratch.path()));
+  ASSIGN_OR_RETURN(auto built, BuildLab(plan, plan.catalog.stages, taken, scratch.path(), site,
+                                        sandbox, assertions));
+  if (built.isolation.has_value()) return *std::move(built.isolation);
+  for (const Finding& finding : built.submission->findings) {
     if (finding.severity != Finding::Severity::kError) continue;
     return absl::InvalidArgumentError(absl::StrCat(path, ": ", finding.text));
   }
   return absl::InvalidArgumentError(
-      absl::StrCat(path, " does not compile:\n", built->stages[test.stage].outcome.output));
+      absl::StrCat(path, " does not compile:\n", built.stages[test.stage].outcome.output));
 }
 
 }  // namespace grading

@@ -16,6 +16,7 @@
 #include "grading/run_findings.h"
 #include "grading/submissions/crypto.h"
 #include "runner/campaign.h"
+#include "runner/system/status_macros.h"
 
 namespace grading {
 namespace {
@@ -25,9 +26,8 @@ constexpr char kOutOfTime[] = "budget";  // the kind of a finding
 absl::StatusOr<std::vector<uint64_t>> SeedsFor(const GradingPlan& plan, const Stage& stage) {
   if (plan.key_file.empty()) return plan.seeds;
   // The key is read only now, after the process that read the submission's archive has ended.
-  const auto key = ReadKeyFile(plan.key_file);
-  if (!key.ok()) return key.status();
-  return DeriveSeeds(SeedKey(plan, *key, stage.name), plan.seed_count);
+  ASSIGN_OR_RETURN(const auto key, ReadKeyFile(plan.key_file));
+  return DeriveSeeds(SeedKey(plan, key, stage.name), plan.seed_count);
 }
 
 void AddRuns(const Results& all, const Rounds& rounds, StoredResult* result) {
@@ -88,7 +88,7 @@ absl::Status RunBuilt(const GradingPlan& plan, const LabBuilds& builds, const Si
   for (const auto& [stage, result] : *open) seeds[stage] = result.runs.seeds;
   const absl::Time start = absl::Now();
   Rounds rounds(std::move(campaign), std::move(seeds), plan.budget, site, plan.on_run);
-  if (absl::Status status = rounds.Run(); !status.ok()) return status;
+  RETURN_IF_ERROR(rounds.Run());
   const Results all = {.tests = rounds.TakeResults(),
                        .real_seconds = absl::ToDoubleSeconds(absl::Now() - start)};
   for (auto& [stage, result] : *open) {
@@ -99,7 +99,7 @@ absl::Status RunBuilt(const GradingPlan& plan, const LabBuilds& builds, const Si
 
 absl::Status RunAndScore(const GradingPlan& plan, const LabBuilds& builds, const Site& site,
                          OpenResults* open) {
-  if (absl::Status status = RunBuilt(plan, builds, site, open); !status.ok()) return status;
+  RETURN_IF_ERROR(RunBuilt(plan, builds, site, open));
   for (auto& [stage, result] : *open) {
     result.score = ScoreOfRuns(plan, result.score.stage, result.runs.tests);
     AddOpenPoints({.stages = {result.score}}, result.runs, &result.findings);
@@ -120,7 +120,7 @@ absl::Status RepeatStage(const GradingPlan& plan, const LabBuild& built, const L
   if (!may_earn_more.ok() || !*may_earn_more) return may_earn_more.status();
 
   OpenResults repeats = {{stage.name, planned}};
-  if (absl::Status status = RunAndScore(plan, without, site, &repeats); !status.ok()) return status;
+  RETURN_IF_ERROR(RunAndScore(plan, without, site, &repeats));
   StoredResult& repeat = repeats.at(stage.name);
   const bool was_cut_short = std::ranges::count(repeat.findings, kOutOfTime, &Finding::kind) > 0 &&
                              repeat.runs.runs() < result->runs.runs();
@@ -174,13 +174,12 @@ void BeginResult(const GradingPlan& plan, const Stage& stage, StoredResult* resu
 }
 
 absl::Status PlanRuns(const GradingPlan& plan, const Site& site, StoredResult* result) {
-  const auto seeds = SeedsFor(plan, result->score.stage);
-  if (!seeds.ok()) return seeds.status();
-  result->runs.seeds = *seeds;
+  ASSIGN_OR_RETURN(const auto seeds, SeedsFor(plan, result->score.stage));
+  result->runs.seeds = seeds;
   const bool is_on_reference = !SdkOfStage(plan, result->score.stage, site).unseen.empty();
   std::string runs = absl::StrCat(plan.compiler, "\n", CompilerOptions(), "\n",
                                   is_on_reference ? "reference\n" : "", plan.strategy, "\n",
-                                  absl::StrJoin(*seeds, " "));
+                                  absl::StrJoin(seeds, " "));
   if (result->score.way != Way::kStrict) absl::StrAppend(&runs, "\n", WayName(result->score.way));
   if (plan.catalog.course.race_is_rule) absl::StrAppend(&runs, "\nraces");
   // The same files are graded anew when a doubt about them has come or gone.
@@ -227,9 +226,8 @@ absl::StatusOr<LabBuilds> BuildLabs(const GradingPlan& plan, const Submission& s
   }
   LabBuilds builds;
   for (const auto& [program, stages] : by_program) {
-    auto built = BuildLab(plan, stages, submission, folder, site, sandbox);
-    if (!built.ok()) return built.status();
-    builds.emplace(program, *std::move(built));
+    ASSIGN_OR_RETURN(auto built, BuildLab(plan, stages, submission, folder, site, sandbox));
+    builds.emplace(program, std::move(built));
   }
   return builds;
 }

@@ -93,8 +93,8 @@ lab 2 'which stages?' 2A --stages 2B
 lab 2 'no stage is called 2X' 2X
 lab 2 'no stage is called 9' --stages 2A,9
 lab 2 '--seeds 0' 2A --seeds 0
-lab 2 '--minutes 4: it is a whole number from 5 to 40.' 2A --minutes 4
-lab 2 '--visibility later: it is hidden' 2A --visibility later
+lab 2 '--minutes 4: expected a whole number from 5 to 40.' 2A --minutes 4
+lab 2 '--visibility later: expected hidden' 2A --visibility later
 lab 2 'needs at least 16' 2A --key-file "$out/short"
 lab 2 'No such file or directory' 2A --out "$out/none/x.zip"
 echo >>"$repository/README.md"

@@ -31,9 +31,9 @@ fi
 IFS=, read -ra graded <<<"$stages"
 lab=$source/raftlab/lab
 if ! bash "$lab" build "${graded[@]}" --isolated --staff; then
-  echo "setup.sh: Raftlab could not be built; the words above say why." >&2
+  echo "setup.sh: Raftlab could not be built; see the output above." >&2
   [[ -f $source/bin/micromamba ]] || echo "setup.sh: this archive has no micromamba, which Ubuntu 22.04 needs." \
-    "Install micromamba on your own machine, and type ./lab gradescope again." >&2
+    "Install micromamba on your own machine, and run ./lab gradescope again." >&2
   exit 1
 fi
 chmod o= "$source"

@@ -93,7 +93,7 @@ def main() -> int:
     writing.add_argument("lab", choices=folders)
     writing.add_argument("mutant", type=Path, metavar="path")
     writing.add_argument("folder", type=Path)
-    writing.add_argument("--unchecked", action="store_true", help="takes the newest text that fits, and asks no compiler")
+    writing.add_argument("--unchecked", action="store_true", help="uses the newest source that fits, without compiling it")
     drawing = commands.add_parser("generate", help="replaces the generated bugs in a folder")
     drawing.add_argument("count", type=int)
     drawing.add_argument("sample")

@@ -31,7 +31,7 @@ std::string BugReport(const ZooEntry& entry, const std::string& changed_lines,
   const auto kill = ShownKill(bug, entry.result);
   if (bug.control) return kill.has_value() ? "\n" + FailureOfBug(bug, *kill, paths) + "\n" : "";
   std::string text = absl::StrCat(
-      "\nThe bug: ", PlainText(bug.title), "\nIt breaks: ", PlainText(bug.rule),
+      "\nThe bug: ", PlainText(bug.title), "\nIt violates: ", PlainText(bug.rule),
       bug.source.empty() ? "" : "\nIts source: " + PlainText(bug.source),
       bug.builds_on.empty() ? "" : "\nIt builds on: " + PlainText(bug.builds_on), "\n\n",
       PlainText(changed_lines), "\nThe changed source is in ",

@@ -41,7 +41,7 @@ def parse_edits(text: str) -> list[Edit]:
         elif edits and line[0] in "-+ \t":
             edits[-1].lines.append((line[0].replace("\t", " "), line[1:].removeprefix(" ")))
         else:
-            raise Misfit(f"this line belongs to no edit: {line}")
+            raise Misfit(f"this line is not part of any edit: {line}")
     for edit in edits:
         _check_signs(edit)
     return edits
@@ -78,7 +78,7 @@ def _declarations(files: Files, name: str) -> list[tuple[str, Declaration]]:
     found = [(path, declaration) for path in paths if all(word in files[path] for word in last_word)
              for declaration in _outline_of(files[path]) if declaration.name == name]
     if not found:
-        raise Misfit(f"the solution declares no {name}.")
+        raise Misfit(f"the solution does not declare {name}.")
     return found
 
 

@@ -33,7 +33,7 @@ std::string Details(const ZooEntry& entry) {
   if (mutant.generated()) {
     absl::StrAppend(&text, Indented(result.changed_lines));
   } else if (!mutant.control && mutant.wrong.empty()) {
-    absl::StrAppend(&text, "  breaks: ", PlainText(mutant.rule), "\n  hard ", mutant.hard,
+    absl::StrAppend(&text, "  violates: ", PlainText(mutant.rule), "\n  hard ", mutant.hard,
                     ": the tests of ", mutant.stage, " have ", Plural(SeedsToKill(mutant), "seed"),
                     "; expected: ", PlainText(mutant.killed_by), "\n");
   }
@@ -42,10 +42,11 @@ std::string Details(const ZooEntry& entry) {
   }
   if (FateOf(mutant, result) == Fate::kSkips) {
     absl::StrAppend(&text, "  it skips most runs of ", absl::StrJoin(SkippedTests(result), ", "),
-                    ", so these points would stay open\n");
+                    ", so the result would be inconclusive\n");
   }
   if (FateOf(mutant, result) == Fate::kOpen) {
-    absl::StrAppend(&text, "  it is still alive: run it with --seeds ", SeedsToKill(mutant), "\n");
+    absl::StrAppend(&text, "  it has survived so far: run it with --seeds ", SeedsToKill(mutant),
+                    "\n");
   }
   if (!result.fault.empty()) absl::StrAppend(&text, "  fault: ", PlainText(result.fault), "\n");
   if (const auto kill = ShownKill(mutant, entry.result)) {
@@ -54,7 +55,7 @@ std::string Details(const ZooEntry& entry) {
                     ": ", PlainText(kill->test->message), "\n");
   }
   if (mutant.draw > 0) {
-    absl::StrAppend(&text, "  again, with a report: ./lab mutants ", mutant.name, " --draws ",
+    absl::StrAppend(&text, "  for a full report: ./lab mutants ", mutant.name, " --draws ",
                     mutant.draw, "..", mutant.draw, "\n");
   }
   if (FateOf(mutant, result) == Fate::kMisnamed) {
@@ -180,13 +181,13 @@ std::string ZooCounts(const std::vector<ZooEntry>& zoo) {
   }
   if (!until_killed.empty()) {
     Sort(until_killed);
-    absl::StrAppendFormat(&text,
-                          "CPU time until the tests of its stage kill a known bug: %.3f s in the "
-                          "median, %.3f s at most.\n",
-                          until_killed[until_killed.size() / 2], until_killed.back());
+    absl::StrAppendFormat(
+        &text,
+        "CPU time until the tests of its stage kill a known bug: median %.3f s, maximum %.3f s.\n",
+        until_killed[until_killed.size() / 2], until_killed.back());
   }
-  absl::StrAppendFormat(&text, "CPU time of all runs: %.0f s, of it %.0f s in runs that hung.\n",
-                        cpu, hung);
+  absl::StrAppendFormat(
+      &text, "CPU time of all runs: %.0f s, including %.0f s in runs that hung.\n", cpu, hung);
   return text;
 }
 

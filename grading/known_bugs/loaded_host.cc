@@ -28,7 +28,7 @@ std::unique_ptr<sim::Host> MakeHost(sim::World& world) {
 std::string PrepareHosts(std::vector<std::string>* arguments) {
   const auto flag = std::find(arguments->begin(), arguments->end(), "--server");
   if (flag == arguments->end() || flag + 1 == arguments->end()) {
-    return "the servers are missing: say --server and the shared object that they are built into";
+    return "the servers are missing: pass their shared object with --server";
   }
   sim::BeginLoading({});
   void* const library = dlopen((flag + 1)->c_str(), RTLD_NOW | RTLD_LOCAL);

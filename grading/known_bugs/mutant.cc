@@ -21,6 +21,7 @@
 #include "runner/names.h"
 #include "runner/system/files.h"
 #include "runner/system/sort.h"
+#include "runner/system/status_macros.h"
 
 namespace grading {
 namespace {
@@ -39,7 +40,7 @@ std::string TakeFields(const std::string& text, const std::map<std::string, std:
     const size_t colon = line.find(':');
     const auto field = fields.find(line.substr(0, colon));
     if (colon == std::string::npos || field == fields.end()) {
-      return absl::StrCat("its header has a line that is no `Key: value` of ours: ", line);
+      return absl::StrCat("its header has a line that is not a known `Key: value` field: ", line);
     }
     *field->second = std::string(absl::StripAsciiWhitespace(line.substr(colon + 1)));
   }
@@ -72,24 +73,24 @@ std::string TakeHeader(const std::string& text, const Lab& lab, Mutant* mutant) 
                                         {"Witness", &witness}});
   if (!wrong.empty()) return wrong;
   if (!absl::SimpleAtoi(hard, &mutant->hard) || mutant->hard < 1 || mutant->hard > 3) {
-    return absl::StrCat("Hard is 1, 2 or 3, not ", hard, ".");
+    return absl::StrCat("Hard must be 1, 2 or 3, not ", hard, ".");
   }
   if (std::ranges::find(kKinds, mutant->kind) == std::end(kKinds)) {
-    return absl::StrCat("Class is one of ", absl::StrJoin(kKinds, ", "), ", not ", mutant->kind,
-                        ".");
+    return absl::StrCat("Class must be one of ", absl::StrJoin(kKinds, ", "), ", not ",
+                        mutant->kind, ".");
   }
   std::vector<std::string> names;
   for (const LabStage& stage : lab.manifest.stages) names.push_back(stage.name);
   if (std::ranges::find(names, mutant->stage) == names.end()) {
-    return absl::StrCat("Stage is one of ", absl::StrJoin(names, ", "), ", not ", mutant->stage,
-                        ".");
+    return absl::StrCat("Stage must be one of ", absl::StrJoin(names, ", "), ", not ",
+                        mutant->stage, ".");
   }
   mutant->reported_as = absl::StrSplit(ids, absl::ByAnyChar(" \t,"), absl::SkipEmpty());
   if (witness.empty()) return "";
   const std::optional<Witness> parsed = ParseWitness(witness);
   if (!parsed.has_value()) {
-    return absl::StrCat("Witness is a test and a seed, as in `Raft2B.Backup 17`, not ", witness,
-                        ".");
+    return absl::StrCat("Witness must be a test and a seed, as in `Raft2B.Backup 17`, not ",
+                        witness, ".");
   }
   mutant->witness = *parsed;
   if (mutant->killed_by.empty()) mutant->killed_by = parsed->test;
@@ -190,28 +191,25 @@ absl::StatusOr<std::vector<Mutant>> LoadZoo(const std::string& folder,
   std::vector<Mutant> variants;
   const auto load = [](const fs::path& path, const Lab& lab, auto parse,
                        std::vector<Mutant>* list) {
-    const auto text = ReadTextFile(path);
-    if (!text.ok()) return text.status();
-    list->push_back(parse(path.stem(), *text, lab));
+    ASSIGN_OR_RETURN(const auto text, ReadTextFile(path));
+    list->push_back(parse(path.stem(), text, lab));
     list->back().path = fs::absolute(path);
     return absl::OkStatus();
   };
-  absl::Status status = absl::OkStatus();
   for (const Lab& lab : labs) {
     const fs::path home = fs::path(folder) / lab.folder;
     for (const fs::path& path : PathsIn(home / "known_bugs")) {
-      if (HasChanges(path)) status.Update(load(path, lab, ParseMutant, &bugs));
+      if (HasChanges(path)) RETURN_IF_ERROR(load(path, lab, ParseMutant, &bugs));
     }
     for (const fs::path& path : PathsIn(home / "variants")) {
       if (path.filename() == "retired") continue;
       if (fs::is_directory(path)) variants.push_back(LoadVariant(path, lab));
-      if (HasChanges(path)) status.Update(load(path, lab, ParseVariant, &variants));
+      if (HasChanges(path)) RETURN_IF_ERROR(load(path, lab, ParseVariant, &variants));
     }
     for (const fs::path& path : PathsIn(home / "variants/retired")) {
       variants.emplace_back(LoadVariant(path, lab)).is_retired = true;
     }
   }
-  if (!status.ok()) return status;
   InheritLastStages(variants, &variants);
   InheritLastStages(variants, &bugs);
   Sort(bugs, {}, &Mutant::name);
@@ -242,7 +240,7 @@ absl::StatusOr<std::vector<Mutant>> SelectMutants(const std::vector<Mutant>& zoo
            (stage.empty() || mutant.stage == stage);
   });
   if (!selected.empty()) return selected;
-  return absl::InvalidArgumentError(absl::StrCat("no known bug is of the stage ", stage, "."));
+  return absl::InvalidArgumentError(absl::StrCat("there is no known bug for stage ", stage, "."));
 }
 
 std::vector<Mutant> DrawsOf(const std::vector<Mutant>& zoo, const std::vector<uint64_t>& draws) {

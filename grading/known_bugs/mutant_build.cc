@@ -18,6 +18,7 @@
 #include "runner/system/files.h"
 #include "runner/system/process.h"
 #include "runner/system/run_limited.h"
+#include "runner/system/status_macros.h"
 
 namespace grading {
 namespace {
@@ -48,15 +49,14 @@ class Builder {
   }
 
   absl::StatusOr<MutantBuild> Build(BaseOfMutant base) {
-    absl::Status status = LayOut(base);
-    if (status.ok() && result_.problem.empty()) status = Digest();
-    if (!status.ok()) return status;
+    RETURN_IF_ERROR(LayOut(base));
     if (!result_.problem.empty()) return result_;
+    RETURN_IF_ERROR(Digest());
     const fs::path home =
         folder_ / absl::StrCat(mutant_.program(), ".", result_.digest.substr(0, 16));
     result_.library = home / name_;
     if (fs::exists(result_.library)) return result_;
-    if (status = Compile(); !status.ok()) return status;
+    RETURN_IF_ERROR(Compile());
     if (!result_.problem.empty()) {
       result_.library.clear();
       return result_;
@@ -80,9 +80,7 @@ class Builder {
     if (base == BaseOfMutant::kNewestThatFits) command.emplace_back("--unchecked");
     absl::Status status = Run(command, "does not apply");
     if (!status.ok() || !result_.problem.empty()) return status;
-    const auto lines = ReadTextFile(work_ / "changed_lines.txt");
-    if (!lines.ok()) return lines.status();
-    result_.changed_lines = *lines;
+    ASSIGN_OR_RETURN(result_.changed_lines, ReadTextFile(work_ / "changed_lines.txt"));
     // An empty file hides each file that only the reference has.
     for (const std::string& path : lab_.SolutionPaths(site_.root)) {
       if (!fs::exists(work_ / path)) status.Update(WriteNewFile(folder_, InFolder(path), ""));
@@ -92,22 +90,18 @@ class Builder {
 
   // Reads the files, and notes which of them differ from the reference.
   absl::Status Digest() {
-    const auto objects = ReadTextFile(OfLab("server_objects.txt"));
-    if (!objects.ok()) return objects.status();
-    for (const absl::string_view line : absl::StrSplit(*objects, '\n', absl::SkipEmpty()))
+    ASSIGN_OR_RETURN(const auto objects, ReadTextFile(OfLab("server_objects.txt")));
+    for (const absl::string_view line : absl::StrSplit(objects, '\n', absl::SkipEmpty()))
       objects_.push_back(absl::StrSplit(line, '\t'));
-    const auto options = ReadTextFile(OfLab("compiler_options.txt"));
-    if (!options.ok()) return options.status();
-    result_.sanitized = absl::StrContains(*options, "-fsanitize=");
-    const auto reference = ReadTextFile(site_.ServersPath(lab_.folder + "_tests"));
-    if (!reference.ok()) return reference.status();
-    std::string all = absl::StrCat(*options, Sha256Hex(*reference), "\n");
+    ASSIGN_OR_RETURN(const auto options, ReadTextFile(OfLab("compiler_options.txt")));
+    result_.sanitized = absl::StrContains(options, "-fsanitize=");
+    ASSIGN_OR_RETURN(const auto reference, ReadTextFile(site_.ServersPath(lab_.folder + "_tests")));
+    std::string all = absl::StrCat(options, Sha256Hex(reference), "\n");
     for (const std::string& path : lab_.SolutionPaths(work_)) {
-      const auto text = ReadTextFile(work_ / path);
-      if (!text.ok()) return text.status();
+      ASSIGN_OR_RETURN(const auto text, ReadTextFile(work_ / path));
       const auto original = ReadTextFile(absl::StrCat(site_.root, "/", path));
-      if (!original.ok() || *text != *original) changed_.insert(path);
-      absl::StrAppend(&all, path, Sha256Hex(*text), "\n");
+      if (!original.ok() || text != *original) changed_.insert(path);
+      absl::StrAppend(&all, path, Sha256Hex(text), "\n");
     }
     result_.digest = Sha256Hex(all);
     return absl::OkStatus();
@@ -189,11 +183,10 @@ class Builder {
   }
 
   absl::Status Run(const std::vector<std::string>& command, const std::string& problem) {
-    const auto run = RunLimited(command, CompilerLimits());
-    if (!run.ok()) return run.status();
-    if (run->ok()) return absl::OkStatus();
+    ASSIGN_OR_RETURN(const auto run, RunLimited(command, CompilerLimits()));
+    if (run.ok()) return absl::OkStatus();
     result_.problem = problem;
-    result_.output = absl::StrCat(run->output, "the command ", run->Why(), "\n");
+    result_.output = absl::StrCat(run.output, "the command ", run.Why(), "\n");
     return absl::OkStatus();
   }
 

@@ -19,6 +19,7 @@
 #include "runner/system/files.h"
 #include "runner/system/output_file.h"
 #include "runner/system/process.h"
+#include "runner/system/status_macros.h"
 #include "tests/harness/freedom.h"
 
 namespace grading {
@@ -42,9 +43,8 @@ std::optional<MutantResult> ReadResult(const std::string& out, const Mutant& mut
 }
 
 absl::Status WriteResult(const std::string& out, const Mutant& mutant, const MutantResult& result) {
-  auto file = OutputFile::Open("--out", ResultPath(out, mutant));
-  if (!file.ok()) return file.status();
-  return file->Write(MutantJson(result));
+  ASSIGN_OR_RETURN(auto file, OutputFile::Open("--out", ResultPath(out, mutant)));
+  return file.Write(MutantJson(result));
 }
 
 // Runs the tests on one mutant, in a separate process.
@@ -175,10 +175,9 @@ absl::Status RunZoo(const ZooRun& run, const std::vector<Mutant>& zoo,
     }
     while (next < zoo.size() && under_way.size() < static_cast<size_t>(run.jobs)) {
       const Mutant& mutant = zoo[next++];
-      auto child =
-          Child::Start([&] { return OneMutant(run, mutant).Run().ok() ? kPassed : kFault; });
-      if (!child.ok()) return child.status();
-      under_way.push_back({&mutant, *std::move(child)});
+      const auto run_one = [&] { return OneMutant(run, mutant).Run().ok() ? kPassed : kFault; };
+      ASSIGN_OR_RETURN(Child child, Child::Start(run_one));
+      under_way.push_back({&mutant, std::move(child)});
     }
     std::vector<std::string> names;
     for (auto one = under_way.begin(); one != under_way.end();) {

@@ -132,7 +132,7 @@ def _patched(patch: str, lab: Lab, base: Files) -> Files:
         raise Misfit("it has no unified diff.")
     for path in paths:
         if Path(path).parent != Path(lab.folder) or Path(path).name in lab.given:
-            raise Misfit(f"it changes {path}, which is no part of a solution of {lab.folder}/.")
+            raise Misfit(f"it changes {path}, which is not part of a solution of {lab.folder}/.")
     with tempfile.TemporaryDirectory() as work:
         write_files(base, Path(work))
         run = subprocess.run(["patch", "--strip=1", "--fuzz=0", "--batch", "--forward"], cwd=work,

@@ -81,7 +81,7 @@ People::People(const std::vector<Student>& roster, const std::vector<Student>& o
   }
   if (joined_by_name_.empty()) return;
   remarks_.push_back(absl::StrCat(
-      "Only the name shows that these submissions are by the student of an earlier one: ",
+      "These submissions were matched to the student of an earlier submission by name alone: ",
       SomeOf(joined_by_name_, 10), ". A roster would show if two students have that name."));
 }
 
@@ -256,8 +256,8 @@ size_t People::Match(const std::string& submission, const Student& sender) {
   for (const size_t other : found.persons) candidates.push_back(Described(persons_[other].student));
   remarks_.push_back(absl::StrCat(
       "The student of ", submission, " is unclear. It may be ", SomeOf(candidates, 4),
-      ", or somebody with the same name. Write the submission into the roster's column "
-      "\"submission\", or grade it again with a worksheet of Moodle that has the addresses."));
+      ", or somebody with the same name. Enter the submission in the roster's column "
+      "\"submission\", or grade it again with a Moodle worksheet that includes email addresses."));
   return person;
 }
 

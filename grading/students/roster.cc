@@ -14,6 +14,7 @@
 #include "grading/students/titles.h"
 #include "grading/tables/numbers.h"
 #include "grading/tables/patterns.h"
+#include "runner/system/status_macros.h"
 
 namespace grading {
 namespace {
@@ -95,7 +96,7 @@ class RosterReader {
         return cell.size() < 40 && KeyOf(cell) == "pointspossible";
       };
       if (roster_.students.empty() && std::ranges::any_of(row.cells, is_maximum)) {
-        if (absl::Status status = ReadMaxima(row); !status.ok()) return status;
+        RETURN_IF_ERROR(ReadMaxima(row));
       } else if (IsStaff(row)) {
         LeaveOut(row, absl::StrCat("the role of ", Quoted(student.student), " is ", row[role_]));
       } else if (student != Student{.student = student.student, .section = student.section}) {
@@ -109,7 +110,7 @@ class RosterReader {
     if (!roster_.students.empty() && std::ranges::none_of(roster_.students, has_name)) {
       remarks_->push_back(table_.name +
                           R"( has no columns "First name" and "Last name", so a name )"
-                          "alone finds no student.");
+                          "alone does not identify a student.");
     }
     return std::move(roster_);
   }
@@ -133,9 +134,10 @@ class RosterReader {
       const std::string& cell = row.cells[assignments_[i]];
       const std::optional<double> points = ParseNumber(cell);
       if (!points && cell.find_first_of("0123456789") != cell.npos) {
-        return absl::InvalidArgumentError(absl::StrCat(
-            table_.PlaceOf(row), ": the maximum ", Quoted(cell), " of ",
-            Quoted(roster_.columns[i].title), " is no clear number; write it as in 1000 or 12.5."));
+        return absl::InvalidArgumentError(
+            absl::StrCat(table_.PlaceOf(row), ": the maximum ", Quoted(cell), " of ",
+                         Quoted(roster_.columns[i].title),
+                         " is not a clear number; use a form such as 1000 or 12.5."));
       }
       roster_.columns[i].possible = std::max(0.0, points.value_or(0));
     }
@@ -159,7 +161,7 @@ class RosterReader {
     }
     Student& first = roster_.students[known->second];
     if (student.submission.empty() || student.submission == first.submission) {
-      return LeaveOut(row, absl::StrCat(Quoted(student.student), " is there twice"));
+      return LeaveOut(row, absl::StrCat(Quoted(student.student), " is listed twice"));
     }
     absl::StrAppend(&first.submission, first.submission.empty() ? "" : ";", student.submission);
   }

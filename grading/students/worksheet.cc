@@ -3,6 +3,7 @@
 #include "grading/students/worksheet.h"
 
 #include "grading/students/titles.h"
+#include "runner/system/status_macros.h"
 
 namespace grading {
 namespace {
@@ -20,10 +21,9 @@ TableForm WorksheetForm() {
 }  // namespace
 
 absl::StatusOr<Table> ReadWorksheet(const std::string& path, const Titles& needed) {
-  absl::StatusOr<Table> table = ReadTable(path, WorksheetForm());
-  if (!table.ok()) return table;
-  if (!table->Find(KnownTitles().id)) return WorksheetLacks(*table, KnownTitles().id);
-  if (!table->Find(needed)) return WorksheetLacks(*table, needed);
+  ASSIGN_OR_RETURN(Table table, ReadTable(path, WorksheetForm()));
+  if (!table.Find(KnownTitles().id)) return WorksheetLacks(table, KnownTitles().id);
+  if (!table.Find(needed)) return WorksheetLacks(table, needed);
   return table;
 }
 

@@ -10,22 +10,20 @@
 #include <sys/stat.h>
 #include <unistd.h>
 
-#include <nlohmann/json.hpp>
-
 #include "absl/strings/str_cat.h"
 #include "grading/submissions/archive_reader.h"
 #include "grading/submissions/entries.h"
 #include "grading/submissions/file_names.h"
 #include "grading/tables/folders.h"
+#include "labgob/labgob.h"
 #include "runner/system/files.h"
 #include "runner/system/plain_text.h"
 #include "runner/system/process.h"
+#include "runner/system/status_macros.h"
 #include "sim/isolation/fair_clock.h"
 
 namespace grading {
 namespace {
-
-using nlohmann::json;
 
 constexpr size_t kMostReport = size_t{128} << 20;  // bytes, for all paths and contents
 constexpr int kDeepestArchive = 4;
@@ -157,60 +155,13 @@ class Reader {
   int seen_ = 0;
 };
 
-json Bytes(const std::string& text) {
-  return json::binary(std::vector<uint8_t>(text.begin(), text.end()));
-}
-std::string Text(const json& bytes) {
-  const auto& binary = bytes.get_binary();
-  return std::string(binary.begin(), binary.end());
-}
-
-std::vector<uint8_t> ToReport(const Entries& entries) {
-  json list = json::array();
-  for (const Entry& entry : entries.entries) {
-    list.push_back({Bytes(entry.path), static_cast<int>(entry.kind), Bytes(entry.target),
-                    entry.bytes, entry.content ? Bytes(*entry.content) : json(),
-                    Bytes(entry.archive)});
-  }
-  json findings = json::array();
-  for (const Finding& finding : entries.findings) {
-    findings.push_back({static_cast<int>(finding.severity), finding.kind, finding.text});
-  }
-  json folders = json::array();
-  for (const std::string& folder : entries.build_folders) folders.push_back(Bytes(folder));
-  return json::to_cbor({list, findings, entries.broken, folders});
-}
-
-// Throws json::exception if the bytes are not a result of ToReport().
-Entries FromReport(const std::string& bytes) {
-  const json report = json::from_cbor(bytes);
-  Entries entries;
-  for (const json& from : report.at(0)) {
-    Entry& entry = entries.entries.emplace_back();
-    entry.path = Text(from.at(0));
-    entry.kind = static_cast<Entry::Kind>(from.at(1).get<int>());
-    entry.target = Text(from.at(2));
-    entry.bytes = from.at(3);
-    if (!from.at(4).is_null()) entry.content = Text(from.at(4));
-    entry.archive = Text(from.at(5));
-  }
-  for (const json& from : report.at(1)) {
-    entries.findings.push_back({.severity = static_cast<Finding::Severity>(from.at(0).get<int>()),
-                                .kind = from.at(1),
-                                .text = from.at(2)});
-  }
-  entries.broken = report.at(2);
-  for (const json& folder : report.at(3)) entries.build_folders.insert(Text(folder));
-  return entries;
-}
-
 // Runs in the child process and returns its exit code.
 int ReadAndReport(int file, Wanted wanted) {
   LimitReader();
   Entries entries;
   ReadSoFar all;
   Reader(wanted, 0, &all, &entries).Read(file);
-  const std::vector<uint8_t> report = ToReport(entries);
+  const std::string report = labgob::Encode(entries);
   for (size_t sent = 0; sent < report.size();) {
     const ssize_t written = write(STDOUT_FILENO, report.data() + sent, report.size() - sent);
     if (written <= 0) return 1;
@@ -220,18 +171,17 @@ int ReadAndReport(int file, Wanted wanted) {
 }
 
 absl::StatusOr<Entries> ReadOpenArchive(int file, Wanted wanted, sim::FairClock* clock) {
-  absl::StatusOr<Child> child = Child::Start([&] { return ReadAndReport(file, wanted); });
-  if (!child.ok()) return child.status();
+  ASSIGN_OR_RETURN(Child child, Child::Start([&] { return ReadAndReport(file, wanted); }));
   std::string report;
   const absl::Duration deadline = clock->elapsed() + absl::Seconds(10 * kReaderCpuSeconds);
-  while (child->Wait(sim::FairClock::kInterval, false, &report) != Child::Event::kEnd) {
+  while (child.Wait(sim::FairClock::kInterval, false, &report) != Child::Event::kEnd) {
     if (InterruptSignal() != 0) return absl::CancelledError("was interrupted");
-    if (clock->Watch(child->pid()) > deadline || report.size() > kMostReport) break;
+    if (clock->Watch(child.pid()) > deadline || report.size() > kMostReport) break;
   }
   Entries entries;
   const bool too_much = report.size() > kMostReport;
-  const std::string end = child->Reap();
-  if (end.empty() && !too_much) return FromReport(report);
+  const std::string end = child.Reap();
+  if (end.empty() && !too_much) return labgob::Decode<Entries>(report);
   Break("damaged",
         absl::StrCat("the reader of its archive, which may use ", kReaderCpuSeconds,
                      " s of CPU time, ", too_much ? "said too much" : end),

@@ -16,6 +16,7 @@
 #include "grading/students/titles.h"
 #include "grading/submissions/file_names.h"
 #include "grading/tables/patterns.h"
+#include "runner/system/status_macros.h"
 
 namespace grading {
 namespace {
@@ -70,9 +71,9 @@ std::string AccountAfterFolder(const std::string& folder, const std::string& nam
 }  // namespace
 
 absl::Status ReadClassroom(const std::string& folder, FoundSubmissions* found) {
-  const auto read = ReadMembers(absl::StrCat(folder, "/", kClassroomScores), &found->remarks);
-  if (!read.ok()) return read.status();
-  const Members& members = *read;
+  ASSIGN_OR_RETURN(const auto read,
+                   ReadMembers(absl::StrCat(folder, "/", kClassroomScores), &found->remarks));
+  const Members& members = read;
   std::set<std::string> names, with_repository;
   for (const SubmissionPath& one : found->submissions) names.insert(Folded(one.name));
   std::map<std::string, std::string> accounts =

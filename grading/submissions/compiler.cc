@@ -18,6 +18,7 @@
 #include "grading/submissions/shared_files.h"
 #include "labgob/labgob.h"
 #include "runner/system/files.h"
+#include "runner/system/status_macros.h"
 
 namespace grading {
 
@@ -70,7 +71,7 @@ SandboxedCompiler::~SandboxedCompiler() {
 }
 
 absl::Status SandboxedCompiler::Prepare() {
-  if (absl::Status status = CheckBuildDeadline(request_.deadline); !status.ok()) return status;
+  RETURN_IF_ERROR(CheckBuildDeadline(request_.deadline));
   // Without bubblewrap, only this mode keeps the sandbox's user away from the objects.
   if (mkdir(shared_objects_.c_str(), 0700) != 0 && errno != EEXIST)
     return FileError("make", shared_objects_, errno);
@@ -78,8 +79,7 @@ absl::Status SandboxedCompiler::Prepare() {
 }
 
 absl::Status SandboxedCompiler::Write(const std::string& path, std::string_view text) {
-  if (absl::Status status = WriteNewFile(toolchain_.sources(), path, text); !status.ok())
-    return status;
+  RETURN_IF_ERROR(WriteNewFile(toolchain_.sources(), path, text));
   // g++ takes two equal files with `#pragma once` for one only if they also have the same date.
   static const auto date = std::filesystem::file_time_type::clock::now();
   std::error_code error;
@@ -126,7 +126,7 @@ absl::StatusOr<Compilation> SandboxedCompiler::Compile(const Unit& unit, Asserti
   // The budget is spent in the order of the plan's requests, not in the order in which the jobs end.
   if (!is_reference && IsOverBudget()) return Compilation{.failure = kOverBudget};
   if (on_compile_) on_compile_(unit);
-  if (absl::Status status = Await(&job); !status.ok()) return status;
+  RETURN_IF_ERROR(Await(&job));
   const bool is_given = is_shared && !is_reference;
   if (is_given && !job.result.run.compilation.ok()) {
     // It may need a file of the submission after all, which only the compiler's search path reveals.
@@ -157,7 +157,7 @@ absl::Status SandboxedCompiler::StartJobs() {
     if (job->is_done || job->child.has_value()) continue;
     const int slots = request_.jobs ? std::max(request_.jobs(), 1) : 1;
     if (std::ssize(running_) >= slots) break;
-    if (absl::Status status = TryToStart(job); !status.ok()) return status;
+    RETURN_IF_ERROR(TryToStart(job));
     if (queued_.front()->is_done) break;  // the plan can go on
   }
   return absl::OkStatus();
@@ -172,12 +172,12 @@ absl::Status SandboxedCompiler::TryToStart(Job* job) {
 }
 
 absl::Status SandboxedCompiler::Fork(Job* job) {
-  absl::StatusOr<Child> child = Child::Start([&] {
-    CatchInterrupts();  // so that Terminate() also waits for the compiler's end
-    return ReportToParent(job->shared_file.empty() ? CompileOwn(*job) : CompileShared(*job));
-  });
-  if (!child.ok()) return child.status();
-  job->child.emplace(*std::move(child));
+  ASSIGN_OR_RETURN(
+      Child child, Child::Start([&] {
+        CatchInterrupts();  // so that Terminate() also waits for the compiler's end
+        return ReportToParent(job->shared_file.empty() ? CompileOwn(*job) : CompileShared(*job));
+      }));
+  job->child.emplace(std::move(child));
   running_.push_back(job);
   return absl::OkStatus();
 }
@@ -185,7 +185,7 @@ absl::Status SandboxedCompiler::Fork(Job* job) {
 // Waits a moment for the running jobs, and finishes at most one.
 absl::Status SandboxedCompiler::PollJobs() {
   if (InterruptSignal() != 0) return absl::CancelledError("was interrupted");
-  if (absl::Status status = CheckBuildDeadline(request_.deadline); !status.ok()) return status;
+  RETURN_IF_ERROR(CheckBuildDeadline(request_.deadline));
   if (running_.empty()) absl::SleepFor(kPollingRound);
   for (Job* job : running_) {
     const absl::Duration patience = kPollingRound / running_.size() + absl::Milliseconds(1);
@@ -215,34 +215,29 @@ absl::Status SandboxedCompiler::Finish(Job* job, std::string_view report) {
 }
 
 absl::StatusOr<CompiledUnit> SandboxedCompiler::CompileOwn(const Job& job) const {
-  absl::StatusOr<CompilerRun> run =
-      toolchain_.Compile(job.unit, request_.sdk, job.assertions, job.stem);
-  if (!run.ok()) return run.status();
-  return CompiledUnit{.run = *std::move(run)};
+  ASSIGN_OR_RETURN(CompilerRun run,
+                   toolchain_.Compile(job.unit, request_.sdk, job.assertions, job.stem));
+  return CompiledUnit{.run = std::move(run)};
 }
 
 // Nothing of the submission reaches this compiler: no file, no search path, and not the job's stem.
 absl::StatusOr<CompiledUnit> SandboxedCompiler::CompileShared(const Job& job) const {
   const std::string folder = absl::StrCat(scratch_, "/shared", job.stem);
   Toolchain clean(toolchain_.settings(), folder);
-  absl::Status status = clean.Prepare();
-  for (const auto& [path, text] : shared_.at(job.unit).files) {
-    if (status.ok()) status = WriteNewFile(clean.sources(), path, text);
-  }
-  if (!status.ok()) return status;
-  absl::StatusOr<CompilerRun> run = clean.Compile(job.unit, Sdk(), job.assertions, "0");
-  if (!run.ok()) return run.status();
+  RETURN_IF_ERROR(clean.Prepare());
+  for (const auto& [path, text] : shared_.at(job.unit).files)
+    RETURN_IF_ERROR(WriteNewFile(clean.sources(), path, text));
+  ASSIGN_OR_RETURN(CompilerRun run, clean.Compile(job.unit, Sdk(), job.assertions, "0"));
   std::optional<std::string> object =
       ReadFileBelow(clean.objects(), "0.o", request_.limits.file_bytes);
-  if (status = RemoveFromBuild(folder); !status.ok()) return status;
+  RETURN_IF_ERROR(RemoveFromBuild(folder));
 
-  CompiledUnit result = {.run = *std::move(run)};
+  CompiledUnit result = {.run = std::move(run)};
   // A failure is not published, because one bad moment of the machine must not affect the whole class.
   if (!result.run.compilation.ok()) return result;
   if (!object.has_value()) return absl::InternalError("cannot read the compiler's output.");
   result.object = *std::move(object);
-  if (status = PublishSharedFile(job.shared_file, labgob::Encode(result)); !status.ok())
-    return status;
+  RETURN_IF_ERROR(PublishSharedFile(job.shared_file, labgob::Encode(result)));
   return result;
 }
 
@@ -251,20 +246,18 @@ absl::StatusOr<CompiledUnit> SandboxedCompiler::CompileShared(const Job& job) co
 absl::StatusOr<Compilation> SandboxedCompiler::Link(const std::vector<Unit>& units,
                                                     Assertions assertions, bool first_wins) {
   if (IsOverBudget()) return Compilation{.failure = kOverBudget};
-  absl::Status status;
-  while (status.ok() && !running_.empty()) status = PollJobs();
+  while (!running_.empty()) RETURN_IF_ERROR(PollJobs());
   std::vector<std::string> stems;
   std::vector<std::string> borrowed;
   for (const Unit& unit : units) {
     const Job& job = JobOf(unit, assertions);
     stems.push_back(job.stem);
-    if (!status.ok() || job.shared_file.empty()) continue;
+    if (job.shared_file.empty()) continue;
     borrowed.push_back(job.stem + ".o");
-    status = WriteNewFile(toolchain_.objects(), borrowed.back(), job.result.object);
+    RETURN_IF_ERROR(WriteNewFile(toolchain_.objects(), borrowed.back(), job.result.object));
   }
-  if (!status.ok()) return status;
   const absl::StatusOr<CompilerRun> run = toolchain_.Link(stems, first_wins, request_.library);
-  status = run.status();
+  absl::Status status = run.status();
   for (const std::string& name : borrowed)
     status.Update(RemoveFromBuild(toolchain_.objects() + "/" + name));
   if (!status.ok()) return status;

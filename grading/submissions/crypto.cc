@@ -21,6 +21,7 @@
 #include "runner/seeds.h"
 #include "runner/system/files.h"
 #include "runner/system/output_file.h"
+#include "runner/system/status_macros.h"
 
 namespace grading {
 namespace {
@@ -52,7 +53,7 @@ absl::Status KeyNotOpened(const std::string& path, int error) {
         failure.message(), " Ask its owner to share it with your group: chmod g+r ", path));
   }
   if (error != ENOENT) return failure;
-  if (absl::Status dangling = PathExists(path).status(); !dangling.ok()) return dangling;
+  RETURN_IF_ERROR(PathExists(path).status());
   return absl::InvalidArgumentError(absl::StrCat(
       "there is no course key ", path, ". If your course has a key already, copy it there. ",
       "Otherwise make one with: openssl rand -hex 32 > ", path.empty() ? "course.key" : path));
@@ -108,11 +109,10 @@ absl::Status MakeKeyFile(const std::string& path) {
   const std::string key = absl::BytesToHexString(absl::string_view(
                               reinterpret_cast<const char*>(bytes), sizeof(bytes))) +
                           "\n";
-  const absl::StatusOr<mode_t> mode = ModeOfKey(path);
-  if (!mode.ok()) return mode.status();
+  ASSIGN_OR_RETURN(const mode_t mode, ModeOfKey(path));
   // The key gets its name only when it is complete, because no command ever replaces a key.
   const std::string unfinished = absl::StrCat(path, ".", getpid(), ".tmp");
-  const int file = open(unfinished.c_str(), O_WRONLY | O_CREAT | O_EXCL | O_CLOEXEC, *mode);
+  const int file = open(unfinished.c_str(), O_WRONLY | O_CREAT | O_EXCL | O_CLOEXEC, mode);
   if (file < 0) return OutputError("write", path, errno);
   errno = ENOSPC;  // the cause of a short write
   bool is_done = write(file, key.data(), key.size()) == static_cast<ssize_t>(key.size());
@@ -131,7 +131,7 @@ absl::StatusOr<std::string> ReadKeyFile(const std::string& path) {
     return absl::InvalidArgumentError(absl::StrCat("the course key ", path, " ", why));
   };
   // Another key gives other seeds, so a key that is there must never be replaced.
-  const char* const advice = "; name the right file, or restore it from your backup.";
+  const char* const advice = "; specify the correct file, or restore it from your backup.";
   const int file = open(path.c_str(), O_RDONLY | O_CLOEXEC);
   if (file < 0) return KeyNotOpened(path, errno);
   std::string key(kLongestKey + 1, '\0');

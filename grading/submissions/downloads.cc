@@ -24,6 +24,7 @@
 #include "grading/submissions/gradescope_export.h"
 #include "grading/tables/patterns.h"
 #include "grading/tables/times.h"
+#include "runner/system/status_macros.h"
 
 namespace grading {
 namespace {
@@ -272,16 +273,15 @@ absl::StatusOr<Download> ReadDownload(const std::string& folder,
 
 absl::Status ApplyWorksheet(const std::string& path, std::vector<SubmissionPath>* submissions,
                             Remarks* remarks) {
-  const absl::StatusOr<Table> table = ReadWorksheet(path, KnownTitles().handed_in);
-  if (!table.ok()) return table.status();
-  remarks->insert(remarks->end(), table->remarks.begin(), table->remarks.end());
-  const StudentColumns students(*table);
-  const ColumnNumber times = table->Find(KnownTitles().handed_in);
-  const ColumnNumber groups = table->Find(KnownTitles().group);
-  const ColumnNumber status = table->Find(KnownTitles().status);
+  ASSIGN_OR_RETURN(const Table table, ReadWorksheet(path, KnownTitles().handed_in));
+  remarks->insert(remarks->end(), table.remarks.begin(), table.remarks.end());
+  const StudentColumns students(table);
+  const ColumnNumber times = table.Find(KnownTitles().handed_in);
+  const ColumnNumber groups = table.Find(KnownTitles().group);
+  const ColumnNumber status = table.Find(KnownTitles().status);
   std::vector<std::string> texts;
   std::set<std::string> names_of_groups;
-  for (const TableRow& row : table->rows) {
+  for (const TableRow& row : table.rows) {
     texts.push_back(row[times]);
     names_of_groups.insert(row[groups]);
   }
@@ -289,7 +289,7 @@ absl::Status ApplyWorksheet(const std::string& path, std::vector<SubmissionPath>
   const std::map<std::string, SubmissionPath*> known =
       MoodleSubmissions(submissions, names_of_groups);
   std::map<SubmissionPath*, std::vector<Student>> senders;
-  for (const TableRow& row : table->rows) {
+  for (const TableRow& row : table.rows) {
     Student student = students.StudentIn(row);
     const size_t digits = student.id.find_last_not_of("0123456789") + 1;  // npos + 1 is 0
     student.id = ParticipantId(student.id.substr(digits));
@@ -299,7 +299,7 @@ absl::Status ApplyWorksheet(const std::string& path, std::vector<SubmissionPath>
       if (found != known.end() && HasOtherName(*found->second, student)) found = known.end();
     }
     const bool has_time = !KeyOf(row[times]).empty();  // Moodle writes "-" for none
-    const std::string place = absl::StrCat(table->PlaceOf(row), " (", student.student, ")");
+    const std::string place = absl::StrCat(table.PlaceOf(row), " (", student.student, ")");
     if (found == known.end()) {
       if (has_time) remarks->push_back(place + " is not used: the download has no files for it.");
       continue;

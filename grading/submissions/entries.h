@@ -46,6 +46,7 @@ struct Entry {
   int64_t committed = 0;  // the time of its commit; 0 without git
   std::string archive;    // the path of the inner archive that has it; `path` begins with that
 };
+BOOST_DESCRIBE_STRUCT(Entry, (), (path, kind, target, bytes, content, committed, archive))
 
 struct Entries {
   std::vector<Entry> entries;           // without folders
@@ -54,6 +55,7 @@ struct Entries {
   bool broken = false;  // nothing may be taken; `findings` has the reason
   Arrival git;  // from a repository: the commit with its time, `ref`, `history` and `doubts`
 };
+BOOST_DESCRIBE_STRUCT(Entries, (), (entries, build_folders, findings, broken, git))
 
 // Is the content of the file at this path wanted? In the folder of a build, the answer also decides whether
 // a reader lists the file at all, and whether it enters a folder, whose path then ends in '/'.

@@ -18,6 +18,7 @@
 #include "runner/documents.h"
 #include "runner/system/files.h"
 #include "runner/system/sort.h"
+#include "runner/system/status_macros.h"
 
 namespace grading {
 namespace {
@@ -168,7 +169,7 @@ absl::StatusOr<Entries> ReadFolder(const std::string& path, Wanted wanted,
   if (folder < 0) return FileError("read", path, errno);
   Walk walk(path, wanted, build_folders, &entries);
   walk.Folder(folder, "", 0);
-  if (!walk.status().ok()) return walk.status();
+  RETURN_IF_ERROR(walk.status());
   return entries;
 }
 

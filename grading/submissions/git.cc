@@ -6,6 +6,7 @@
 
 #include "absl/status/status.h"
 #include "absl/strings/str_cat.h"
+#include "runner/system/status_macros.h"
 
 namespace grading {
 namespace {
@@ -44,11 +45,11 @@ absl::StatusOr<LimitedRun> Git::Run(const std::vector<std::string>& arguments, i
   command.insert(command.end(), arguments.begin(), arguments.end());
   auto run = RunLimited(sandbox_.Command(spec_, limits, command), limits, Streams::kOutput);
   if (!run.ok() || run->ok()) return run;
-  auto check = RunLimited(sandbox_.Command(spec_, limits, {"git", "--version"}), limits);
-  if (!check.ok()) return check;
-  if (check->ok()) return run;
+  ASSIGN_OR_RETURN(auto check,
+                   RunLimited(sandbox_.Command(spec_, limits, {"git", "--version"}), limits));
+  if (check.ok()) return run;
   return absl::UnavailableError(
-      absl::StrCat("git does not run on this machine: it ", check->Why(), "."));
+      absl::StrCat("git does not run on this machine: it ", check.Why(), "."));
 }
 
 }  // namespace grading

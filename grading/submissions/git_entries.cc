@@ -20,6 +20,7 @@
 #include "grading/submissions/git_history.h"
 #include "runner/system/files.h"
 #include "runner/system/plain_text.h"
+#include "runner/system/status_macros.h"
 
 namespace grading {
 namespace {
@@ -38,15 +39,14 @@ bool IsNeeded(std::string_view path) {
 // Copies the needed files of the repository in `path`. Returns false if that breaks `entries`.
 absl::StatusOr<bool> CopyRepository(const std::string& path, const std::string& to,
                                     Entries* entries) {
-  const auto list = ReadFolder(
-      path, [](std::string_view) { return false; }, BuildFolders::kRead);
-  if (!list.ok()) return list.status();
-  if (list->broken) {
-    *entries = *list;
+  const auto no_contents = [](std::string_view) { return false; };
+  ASSIGN_OR_RETURN(const Entries list, ReadFolder(path, no_contents, BuildFolders::kRead));
+  if (list.broken) {
+    *entries = list;
     return false;
   }
   int64_t bytes = 0;
-  for (const Entry& entry : list->entries) {
+  for (const Entry& entry : list.entries) {
     if (!IsNeeded(entry.path)) continue;
     if (entry.kind != Entry::Kind::kFile) {
       Break("damaged", "its git repository has links in place of files", entries);
@@ -61,7 +61,7 @@ absl::StatusOr<bool> CopyRepository(const std::string& path, const std::string& 
     }
     const auto content = ReadFileBelow(path, entry.path, kLargestRepository);
     if (!content.has_value()) return FileError("read", path + "/" + entry.path, errno);
-    if (absl::Status status = WriteNewFile(to, entry.path, *content); !status.ok()) return status;
+    RETURN_IF_ERROR(WriteNewFile(to, entry.path, *content));
   }
   return true;
 }
@@ -98,26 +98,25 @@ std::optional<TreeRow> ParseRow(const std::string& row) {
 }
 
 absl::Status ReadTree(const Git& git, const GitChoice& choice, Wanted wanted, Entries* entries) {
-  const absl::StatusOr<Arrival> found = FindCommit(git, choice);
-  if (!found.ok()) return found.status();
-  entries->git = *found;
-  if (found->commit.empty()) {
+  ASSIGN_OR_RETURN(const Arrival found, FindCommit(git, choice));
+  entries->git = found;
+  if (found.commit.empty()) {
     const auto any = git.Run({"rev-list", "--all", "-1"}, kLargestList);
     if (any.ok() && any->ok() && any->output.empty()) {
       Break("no-commit", "its git repository has no commit", entries);
       return absl::OkStatus();
     }
   }
-  const std::string commit = found->commit.empty() ? "HEAD" : found->commit;
-  const auto list = git.Run({"ls-tree", "-r", "-l", "-z", "--full-tree", commit}, kLargestList);
-  if (!list.ok()) return list.status();
-  if (!list->ok() || list->output_cut) {
-    GitFailed("list the files of its last commit", *list, entries);
+  const std::string commit = found.commit.empty() ? "HEAD" : found.commit;
+  ASSIGN_OR_RETURN(const auto list,
+                   git.Run({"ls-tree", "-r", "-l", "-z", "--full-tree", commit}, kLargestList));
+  if (!list.ok() || list.output_cut) {
+    GitFailed("list the files of its last commit", list, entries);
     return absl::OkStatus();
   }
   int kept = 0;
   for (const std::string& row :
-       std::vector<std::string>(absl::StrSplit(list->output, '\0', absl::SkipEmpty()))) {
+       std::vector<std::string>(absl::StrSplit(list.output, '\0', absl::SkipEmpty()))) {
     std::optional<TreeRow> parsed = ParseRow(row);
     if (!parsed.has_value()) continue;
     Entry& entry = parsed->entry;
@@ -128,14 +127,13 @@ absl::Status ReadTree(const Git& git, const GitChoice& choice, Wanted wanted, En
     const int64_t most = LargestContentOf(entry.path);
     if (entry.kind == Entry::Kind::kFile && entry.bytes <= most && kept < kMostContents &&
         wanted(entry.path)) {
-      const auto blob = git.Run({"cat-file", "blob", parsed->object}, most);
-      if (!blob.ok()) return blob.status();
-      if (!blob->ok() || blob->output_cut) {
-        GitFailed(absl::StrCat("read ", PlainText(entry.path)), *blob, entries);
+      ASSIGN_OR_RETURN(const auto blob, git.Run({"cat-file", "blob", parsed->object}, most));
+      if (!blob.ok() || blob.output_cut) {
+        GitFailed(absl::StrCat("read ", PlainText(entry.path)), blob, entries);
         return absl::OkStatus();
       }
-      entry.content = blob->output;
-      entry.committed = found->time;
+      entry.content = blob.output;
+      entry.committed = found.time;
       ++kept;
     }
     entries->entries.push_back(std::move(entry));
@@ -165,9 +163,9 @@ absl::Status MakeRepository(const std::string& path) {
   std::error_code error;
   for (const char* folder : {"", "/objects", "/refs"}) {
     std::filesystem::create_directory(path + folder, error);
-    if (absl::Status status = GiveToSandbox(path + folder); !status.ok()) return status;
+    RETURN_IF_ERROR(GiveToSandbox(path + folder));
   }
-  if (absl::Status status = WriteNewFile(path, "config", kConfig); !status.ok()) return status;
+  RETURN_IF_ERROR(WriteNewFile(path, "config", kConfig));
   return WriteNewFile(path, "HEAD", "ref: refs/heads/submission\n");
 }
 
@@ -176,29 +174,23 @@ absl::Status MakeRepository(const std::string& path) {
 absl::StatusOr<Entries> ReadGit(const std::string& path, const GitChoice& choice,
                                 const Sandbox& sandbox, Wanted wanted) {
   Entries entries;
-  absl::StatusOr<ScratchFolder> copy = ScratchFolder::Make();
-  if (!copy.ok()) return copy.status();
-  const absl::StatusOr<bool> copied = CopyRepository(path, copy->path(), &entries);
-  if (!copied.ok()) return copied.status();
-  if (!*copied) return entries;
+  ASSIGN_OR_RETURN(ScratchFolder copy, ScratchFolder::Make());
+  ASSIGN_OR_RETURN(const bool copied, CopyRepository(path, copy.path(), &entries));
+  if (!copied) return entries;
   for (const char* folder : {"objects", "refs"}) {
     std::error_code ignored;
-    std::filesystem::create_directory(absl::StrCat(copy->path(), "/", folder), ignored);
+    std::filesystem::create_directory(absl::StrCat(copy.path(), "/", folder), ignored);
   }
-  if (absl::Status status = WriteNewFile(copy->path(), "config", kConfig); !status.ok()) {
-    return status;
-  }
-  const absl::Status status = ReadTree(Git(sandbox, copy->path()), choice, wanted, &entries);
-  if (!status.ok()) return status;
+  RETURN_IF_ERROR(WriteNewFile(copy.path(), "config", kConfig));
+  RETURN_IF_ERROR(ReadTree(Git(sandbox, copy.path()), choice, wanted, &entries));
   return entries;
 }
 
 absl::StatusOr<Entries> ReadBundle(const std::string& path, const GitChoice& choice,
                                    const Sandbox& sandbox, Wanted wanted) {
   Entries entries;
-  absl::StatusOr<ScratchFolder> scratch = ScratchFolder::Make();
-  if (!scratch.ok()) return scratch.status();
-  const std::string repository = scratch->path() + "/repository";
+  ASSIGN_OR_RETURN(ScratchFolder scratch, ScratchFolder::Make());
+  const std::string repository = scratch.path() + "/repository";
   const auto content = ReadRegularFile(AT_FDCWD, path, kLargestPacked);
   const bool is_no_bundle = errno == EINVAL || errno == EFBIG || errno == ELOOP;
   if (!content.has_value() && !is_no_bundle) return FileError("read", path, errno);
@@ -206,35 +198,32 @@ absl::StatusOr<Entries> ReadBundle(const std::string& path, const GitChoice& cho
     Break("unreadable", "its bundle cannot be read, or is too large", &entries);
     return entries;
   }
-  absl::Status status = MakeRepository(repository);
-  if (status.ok()) status = WriteNewFile(scratch->path(), "bundle", *content);
-  if (!status.ok()) return status;
+  RETURN_IF_ERROR(MakeRepository(repository));
+  RETURN_IF_ERROR(WriteNewFile(scratch.path(), "bundle", *content));
 
   Git git(sandbox, repository);
-  git.Fill(scratch->path() + "/bundle");
-  const auto heads = git.Run({"bundle", "list-heads", git.bundle()}, kLargestList);
-  if (!heads.ok()) return heads.status();
-  if (!heads->ok() || heads->output_cut) {
-    GitFailed("read its bundle", *heads, &entries);
+  git.Fill(scratch.path() + "/bundle");
+  ASSIGN_OR_RETURN(const auto heads, git.Run({"bundle", "list-heads", git.bundle()}, kLargestList));
+  if (!heads.ok() || heads.output_cut) {
+    GitFailed("read its bundle", heads, &entries);
     return entries;
   }
-  const std::string reference = ChooseReference(heads->output, choice);
+  const std::string reference = ChooseReference(heads.output, choice);
   if (reference.empty()) {
     Break("damaged", "its bundle has several branches and none of them is HEAD, main or master",
           &entries);
     return entries;
   }
-  const auto fetched = git.Run({"fetch", "--quiet", "--no-tags", "--no-write-fetch-head",
-                                git.bundle(), absl::StrCat(reference, ":refs/heads/submission"),
-                                "refs/heads/*:refs/remotes/origin/*", "refs/tags/*:refs/tags/*"},
-                               kLargestList);
-  if (!fetched.ok()) return fetched.status();
-  if (!fetched->ok()) {
-    GitFailed("unpack its bundle", *fetched, &entries);
+  ASSIGN_OR_RETURN(const auto fetched,
+                   git.Run({"fetch", "--quiet", "--no-tags", "--no-write-fetch-head", git.bundle(),
+                            absl::StrCat(reference, ":refs/heads/submission"),
+                            "refs/heads/*:refs/remotes/origin/*", "refs/tags/*:refs/tags/*"},
+                           kLargestList));
+  if (!fetched.ok()) {
+    GitFailed("unpack its bundle", fetched, &entries);
     return entries;
   }
-  status = ReadTree(git, choice, wanted, &entries);
-  if (!status.ok()) return status;
+  RETURN_IF_ERROR(ReadTree(git, choice, wanted, &entries));
   return entries;
 }
 

@@ -15,6 +15,7 @@
 #include "grading/tables/times.h"
 #include "runner/own_files.h"
 #include "runner/system/sort.h"
+#include "runner/system/status_macros.h"
 
 namespace grading {
 namespace {
@@ -104,7 +105,7 @@ class History {
     status_.Update(shallow.status());
     if (!shallow.ok() || !shallow->output.starts_with("true")) return;
     Doubt("doubtful-date",
-          "The history of the repository is cut, so an on-time commit may be missing. Clone it "
+          "The repository is a shallow clone, so an on-time commit may be missing. Clone it "
           "without --depth.");
   }
 
@@ -136,7 +137,7 @@ class History {
     if (too_early.empty()) return;
     Doubt("doubtful-date",
           absl::StrCat("The commit ", too_early.substr(0, 12),
-                       " has an earlier date than its parent, and counts with the parent's date."));
+                       " has an earlier date than its parent, so the parent's date is used."));
   }
 
   // The last commit among these revisions that changes a source, with the name of its branch.
@@ -152,9 +153,10 @@ class History {
   void LookForOtherWork(const std::string& head) {
     const Commit other = LastWork({"--branches", "--remotes", "^" + head});
     if (other.time == 0 || other.time < LastWork({head}).time) return;
-    Doubt("other-branch", absl::StrCat("The branch ", Quoted(other.id), " has newer work, of ",
-                                       TimeText(other.time),
-                                       ". It was not graded; --branch names another branch."));
+    Doubt("other-branch",
+          absl::StrCat("The branch ", Quoted(other.id), " has newer work, dated ",
+                       TimeText(other.time),
+                       ". It was not graded; use --branch to select another branch."));
   }
 
   void Doubt(const std::string& kind, const std::string& text) {
@@ -169,20 +171,19 @@ class History {
 }  // namespace
 
 absl::StatusOr<Arrival> FindCommit(const Git& git, const GitChoice& choice) {
-  absl::StatusOr<Arrival> found = History(git).Read(choice);
-  if (!found.ok()) return found;
-  const std::vector<Commit>& history = found->history;
+  ASSIGN_OR_RETURN(Arrival found, History(git).Read(choice));
+  const std::vector<Commit>& history = found.history;
   if (choice.commit.empty() && history.empty()) return Arrival();
   const auto commit = choice.commit.empty()
                           ? history.end() - 1
                           : std::ranges::find(history, choice.commit, &Commit::id);
   if (commit == history.end()) return absl::NotFoundError("there is no such commit.");
-  found->commit = commit->id;
-  found->time = commit->time;
-  found->number = commit->number;
+  found.commit = commit->id;
+  found.time = commit->time;
+  found.number = commit->number;
   if (commit != history.end() - 1) {
-    found->history.clear();
-    found->doubts.clear();
+    found.history.clear();
+    found.doubts.clear();
   }
   return found;
 }

@@ -121,7 +121,8 @@ absl::StatusOr<Download> ReadGradescopeExport(const std::string& folder,
   } catch (const YAML::Exception& error) {
     return wrong(error.what());
   }
-  if (download.found.submissions.empty()) return wrong("it names no submission that is there");
+  if (download.found.submissions.empty())
+    return wrong("none of the submissions that it lists is present");
   struct stat about {};
   stat(path.c_str(), &about);
   std::vector<SubmissionPath>& all = download.found.submissions;

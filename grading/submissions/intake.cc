@@ -21,6 +21,7 @@
 #include "runner/document_pictures.h"
 #include "runner/system/files.h"
 #include "runner/system/plain_text.h"
+#include "runner/system/status_macros.h"
 
 namespace grading {
 namespace {
@@ -92,9 +93,8 @@ class Taker {
     pdfs_ = pictures_ = 0;
     const auto wanted = [this](std::string_view file) { return IsWanted(file); };
     if (!from.loose.empty()) {
-      const absl::StatusOr<Entries> loose = ReadLoose(from.loose, wanted);
-      if (!loose.ok()) return loose.status();
-      return SelectFromAny(*loose, [&](const Entry& archive) {
+      ASSIGN_OR_RETURN(const Entries loose, ReadLoose(from.loose, wanted));
+      return SelectFromAny(loose, [&](const Entry& archive) {
         return std::ranges::find(from.loose, archive.path, &LooseFile::name)->path;
       });
     }
@@ -114,10 +114,9 @@ class Taker {
     } else if (IsBare(path)) {
       return SelectFrom(ReadGit(path, choice_, sandbox_, wanted));
     }
-    const absl::StatusOr<Entries> folder = ReadFolder(path, wanted);
-    if (!folder.ok()) return folder.status();
+    ASSIGN_OR_RETURN(const Entries folder, ReadFolder(path, wanted));
     return SelectFromAny(
-        *folder, [&](const Entry& archive) { return absl::StrCat(path, "/", archive.path); });
+        folder, [&](const Entry& archive) { return absl::StrCat(path, "/", archive.path); });
   }
 
   // Throws for any error but "no such file". TakeSubmission() catches it.
@@ -165,9 +164,8 @@ class Taker {
         all.entries.push_back(entry);
         continue;
       }
-      absl::StatusOr<Entries> inner = ReadPacked(path_of(entry));
-      if (!inner.ok()) return inner.status();
-      AddInnerArchive(entry.path, *std::move(inner), &all);
+      ASSIGN_OR_RETURN(Entries inner, ReadPacked(path_of(entry)));
+      AddInnerArchive(entry.path, std::move(inner), &all);
     }
     return SelectFrom(all);
   }
@@ -175,29 +173,27 @@ class Taker {
   // Takes the committed files. If no work was committed, takes the files in the folder.
   absl::StatusOr<Selections> TakeWorkingCopy(const SubmissionPath& from, Wanted wanted) {
     const std::string& path = from.path;
-    absl::StatusOr<Entries> committed = ReadGit(path + "/.git", choice_, sandbox_, wanted);
-    if (!committed.ok()) return committed.status();
+    ASSIGN_OR_RETURN(const Entries committed, ReadGit(path + "/.git", choice_, sandbox_, wanted));
     // Without the repository, nothing would show that the folder's files are late.
     const bool has_time = from.handed_in != 0 || from.number != 0;
-    if (!has_time && std::ranges::count(committed->findings, "too-large", &Finding::kind) > 0)
+    if (!has_time && std::ranges::count(committed.findings, "too-large", &Finding::kind) > 0)
       return SelectFrom(committed);
     // The folder belongs to the last commit of HEAD.
-    const Arrival& git = committed->git;
+    const Arrival& git = committed.git;
     if (!git.commit.empty() && (git.ref != "HEAD" || git.history.empty()))
       return SelectFrom(committed);
-    const absl::StatusOr<Entries> folder = ReadFolder(path, wanted);
-    if (!folder.ok()) return folder.status();
-    const Selections uncommitted = Choose(*folder);
+    ASSIGN_OR_RETURN(const Entries folder, ReadFolder(path, wanted));
+    const Selections uncommitted = Choose(folder);
     Selections selections;
-    if (!committed->broken) selections = Choose(*committed);
+    if (!committed.broken) selections = Choose(committed);
     if (!selections.guessed.has_work() && uncommitted.guessed.has_work()) {
-      Add(committed->findings);
+      Add(committed.findings);
       Add(Severity::kWarning, "git",
           "Its git repository holds none of the files in its last commit, or only the skeleton; "
           "those in its folder were taken.");
       return SelectFrom(folder);
     }
-    Add(committed->findings);
+    Add(committed.findings);
     submission_->git = git;
     const Texts in_folder = AllTexts(uncommitted);
     for (const auto& [file, content] : AllTexts(selections)) {
@@ -261,7 +257,7 @@ absl::StatusOr<Submission> WithFiles(Submission submission, const Selection& sel
   submission.outside = selection.outside;
   submission.excuses = selection.excuses;
   for (const auto& [path, content] : selection.contents) {
-    if (absl::Status status = WriteNewFile(destination, path, content); !status.ok()) return status;
+    RETURN_IF_ERROR(WriteNewFile(destination, path, content));
     submission.code += BareCode(content);
     submission.files.push_back({.path = path,
                                 .bytes = static_cast<int64_t>(content.size()),
@@ -289,12 +285,11 @@ absl::StatusOr<Submission> TakeSubmission(const SubmissionPath& from,
   if (!selections.ok()) return selections.status();
   const Selection &guessed = selections->guessed, &as_written = selections->as_written;
   entries.documents = std::move(selections->documents);
-  absl::StatusOr<Submission> submission = WithFiles(entries, guessed, editable, destination);
-  if (!submission.ok()) return submission;
+  ASSIGN_OR_RETURN(Submission submission, WithFiles(entries, guessed, editable, destination));
   // Archives and repositories are read with temporary files.
-  if (std::ranges::any_of(submission->findings,
+  if (std::ranges::any_of(submission.findings,
                           [](const Finding& it) { return it.severity != Severity::kNote; })) {
-    if (absl::Status room = CheckRoom(destination); !room.ok()) return room;
+    RETURN_IF_ERROR(CheckRoom(destination));
   }
   const bool is_same = as_written.contents == guessed.contents && as_written.outside.empty() &&
                        as_written.excuses.empty() && as_written.findings == guessed.findings;
@@ -302,9 +297,8 @@ absl::StatusOr<Submission> TakeSubmission(const SubmissionPath& from,
   const std::string folder = absl::StrCat(destination, "/", kAsWritten);
   std::error_code ignored;  // the first file reports a folder that is not there
   fs::create_directory(folder, ignored);
-  absl::StatusOr<Submission> plain = WithFiles(std::move(entries), as_written, editable, folder);
-  if (!plain.ok()) return plain;
-  submission->as_written = std::make_shared<const Submission>(*std::move(plain));
+  ASSIGN_OR_RETURN(Submission plain, WithFiles(std::move(entries), as_written, editable, folder));
+  submission.as_written = std::make_shared<const Submission>(std::move(plain));
   return submission;
 }
 

@@ -15,9 +15,12 @@
 #include "absl/strings/match.h"
 #include "absl/strings/str_cat.h"
 #include "absl/strings/str_format.h"
+#include "absl/strings/str_split.h"
 #include "grading/submissions/student_build.h"
 #include "runner/isolation.h"
 #include "runner/sdk.h"
+#include "runner/solution/diagnostics.h"
+#include "runner/system/status_macros.h"
 
 namespace grading {
 namespace {
@@ -36,20 +39,18 @@ absl::Status CheckUmask() {
   const mode_t mask = umask(0);
   umask(mask);
   if (geteuid() != 0 || (mask & (S_IROTH | S_IXOTH)) == 0) return absl::OkStatus();
-  return absl::UnavailableError(absl::StrFormat(
-      "root's umask %03o hides the submissions from the user of the sandbox. Type `umask 022`, or "
-      "grade as an ordinary user.",
-      mask));
+  return absl::UnavailableError(
+      absl::StrFormat("root's umask %03o hides the submissions from the sandbox user. Run `umask "
+                      "022`, or grade as an ordinary user.",
+                      mask));
 }
 
 absl::Status TryCompiler(const Sandbox& sandbox) {
-  const absl::StatusOr<ScratchFolder> folder = ScratchFolder::Make();
-  if (!folder.ok()) return folder.status();
-  absl::Status status = CheckRoom(folder->path());
-  if (status.ok()) status = WriteNewFile(folder->path(), "trial.cc", kTrialSource);
-  if (status.ok()) status = GiveToSandbox(folder->path());
-  if (!status.ok()) return status;
-  SandboxSpec spec = {.writable = {{.host = folder->path(), .inside = "/build"}},
+  ASSIGN_OR_RETURN(const ScratchFolder folder, ScratchFolder::Make());
+  RETURN_IF_ERROR(CheckRoom(folder.path()));
+  RETURN_IF_ERROR(WriteNewFile(folder.path(), "trial.cc", kTrialSource));
+  RETURN_IF_ERROR(GiveToSandbox(folder.path()));
+  SandboxSpec spec = {.writable = {{.host = folder.path(), .inside = "/build"}},
                       .working_folder = "/build",
                       .environment = {{"LC_ALL", "C"}, {"CCACHE_DISABLE", "1"}}};
   const std::string prefix = std::filesystem::path(CompilerPath()).parent_path().parent_path();
@@ -60,6 +61,13 @@ absl::Status TryCompiler(const Sandbox& sandbox) {
 }
 
 }  // namespace
+
+absl::Status CheckSandbox(const FoundSandbox& found, bool no_sandbox) {
+  if (found.warning.empty() || no_sandbox) return absl::OkStatus();
+  return absl::FailedPreconditionError(absl::StrCat(
+      found.warning, " ", found.cure,
+      " --no-sandbox grades without one; use it only for submissions that you trust."));
+}
 
 absl::Status TryMachine(const Site& site) {
   const Sandbox sandbox = FindSandbox().sandbox;
@@ -89,10 +97,18 @@ bool BlamesTheMachine(std::string_view output) {
                                       "Input/output error",
                                       "Read-only file system",
                                       "Too many open files in system",
-                                      "Resource temporarily unavailable",
-                                      "Killed signal terminated program"};
-  return std::ranges::any_of(kComplaints,
-                             [&](const char* words) { return output.find(words) != output.npos; });
+                                      "Resource temporarily unavailable"};
+  return CompilerWasKilled(output) || std::ranges::any_of(kComplaints, [&](const char* words) {
+           return output.find(words) != output.npos;
+         });
+}
+
+bool DriverReportsKill(const std::string& output) {
+  const std::vector<std::string> lines = absl::StrSplit(output, '\n');
+  return std::ranges::any_of(lines, [](const std::string& line) {
+    // The driver's lines begin with "g++: ", and a diagnostic begins with "raft.cc:1:2: ".
+    return CompilerWasKilled(line) && line.find_first_of(": ") == line.find(": ");
+  });
 }
 
 }  // namespace grading

@@ -11,8 +11,12 @@
 
 #include "absl/status/status.h"
 #include "runner/catalog.h"
+#include "runner/system/sandbox.h"
 
 namespace grading {
+
+// Fails if this machine has no sandbox, unless the user has passed --no-sandbox.
+absl::Status CheckSandbox(const FoundSandbox& found, bool no_sandbox);
 
 // Tries all that a grading needs, without any submission: isolated servers, and the compiler with
 // its libraries. An error names the cause. Without this trial, each student would get that error.
@@ -24,6 +28,9 @@ absl::Status CheckRoom(const std::string& folder, int64_t bytes = int64_t{4} << 
 // Does a program's output complain about the machine? A student can forge such words, so they are
 // only a reason to try again.
 bool BlamesTheMachine(std::string_view output);
+
+// Does the compiler's driver report a killed compiler? The text of an #error does not count.
+bool DriverReportsKill(const std::string& output);
 
 }  // namespace grading
 

@@ -69,8 +69,8 @@ PlainFiles FindPlainFiles(const Entries& entries, std::vector<Finding>* findings
                   "are symbolic links and were not followed", findings);
   hard.Report(kWarning, "hardlink", "is a hard link and was not followed",
               "are hard links and were not followed", findings);
-  devices.Report(kWarning, "no-file", "is no regular file and was left out",
-                 "are no regular files and were left out", findings);
+  devices.Report(kWarning, "no-file", "is not a regular file and was left out",
+                 "are not regular files and were left out", findings);
   return files;
 }
 

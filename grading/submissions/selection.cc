@@ -421,8 +421,8 @@ class Selector {
     }
     if (flat.empty()) return;
     Add(Severity::kNote, "flat",
-        absl::StrCat("The files lie without the tree's folders, as ", flat,
-                     "; they were taken all the same."));
+        absl::StrCat("The files are not in the expected folders, for example ", flat,
+                     "; they were accepted anyway."));
   }
 
   void ReportTheRest() {
@@ -432,8 +432,8 @@ class Selector {
     for (const auto& [path, same] : all_files_) {
       if (!reported_.contains(path)) left.Add(ShowPath(path));
     }
-    left.Report(Severity::kNote, "left-out", "was left out: it is no part of a solution",
-                "were left out, because they are no part of a solution", &selection_.findings);
+    left.Report(Severity::kNote, "left-out", "was left out: it is not part of a solution",
+                "were left out, because they are not part of a solution", &selection_.findings);
     std::vector<std::string> folders;
     for (const std::string& folder : entries_.build_folders) folders.push_back(ShowPath(folder));
     if (folders.empty()) return;

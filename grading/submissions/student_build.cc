@@ -21,6 +21,7 @@
 #include "runner/system/files.h"
 #include "runner/system/plain_text.h"
 #include "runner/system/process.h"
+#include "runner/system/status_macros.h"
 
 namespace grading {
 namespace {
@@ -42,16 +43,14 @@ class Builder {
   }
 
   absl::StatusOr<StudentBuild> Build() {
-    absl::Status status = compiler_.Prepare();
-    if (status.ok()) status = AddGivenFiles();
-    if (status.ok()) status = AddReference();
-    if (status.ok()) status = AddStudentsFiles();
-    if (!status.ok()) return status;
+    RETURN_IF_ERROR(compiler_.Prepare());
+    RETURN_IF_ERROR(AddGivenFiles());
+    RETURN_IF_ERROR(AddReference());
+    RETURN_IF_ERROR(AddStudentsFiles());
     for (auto& [unit, shared] : FindSharedUnits(input_, given_))
       compiler_.Share(unit, std::move(shared));
-    const absl::StatusOr<Plan> plan = MakePlan();
-    if (!plan.ok()) return plan.status();
-    if (status = Report(*plan); !status.ok()) return status;
+    ASSIGN_OR_RETURN(const Plan plan, MakePlan());
+    RETURN_IF_ERROR(Report(plan));
     result_.outcome.cpu_seconds = compiler_.cpu_seconds();
     return std::move(result_);
   }
@@ -79,17 +78,15 @@ class Builder {
 
   // Copies a file into the compiler's reach, and returns its text.
   absl::StatusOr<std::string> Copy(const std::string& root, const std::string& path) {
-    absl::StatusOr<std::string> text = Read(root, path);
-    if (!text.ok()) return text;
-    if (absl::Status status = compiler_.Write(path, *text); !status.ok()) return status;
+    ASSIGN_OR_RETURN(std::string text, Read(root, path));
+    RETURN_IF_ERROR(compiler_.Write(path, text));
     return text;
   }
 
   absl::Status AddGivenFiles() {
     for (const std::string& path : GivenFiles(request_.sdk, request_.tree)) {
-      const absl::StatusOr<std::string> text = Copy(request_.tree, path);
-      if (!text.ok()) return text.status();
-      given_[path] = *text;
+      ASSIGN_OR_RETURN(const std::string text, Copy(request_.tree, path));
+      given_[path] = text;
     }
     return absl::OkStatus();
   }
@@ -102,17 +99,16 @@ class Builder {
     for (const std::string& path : OpaqueFiles(request_.sdk, request_.tree)) {
       if (IsSource(path)) roots[path] = opaque;
       if (!IsHeader(path)) continue;
-      if (absl::Status status = Copy(opaque, path).status(); !status.ok()) return status;
+      RETURN_IF_ERROR(Copy(opaque, path).status());
     }
     std::vector<std::string> sources;
     Outlines outlines;
     for (const auto& [path, root] : roots) {
       const bool is_hidden =
           IsSource(path) || std::filesystem::exists(opaque + "/" + ParentOf(path));
-      const absl::StatusOr<std::string> text = is_hidden ? Read(root, path) : Copy(root, path);
-      if (!text.ok()) return text.status();
-      reference_[path] = *text;
-      outlines[path] = OutlineOf(*text);
+      ASSIGN_OR_RETURN(const std::string text, is_hidden ? Read(root, path) : Copy(root, path));
+      reference_[path] = text;
+      outlines[path] = OutlineOf(text);
       if (IsSource(path)) sources.push_back(path);
     }
     for (const Unit& unit : FindUnits(sources, outlines)) {
@@ -134,9 +130,8 @@ class Builder {
   absl::Status FinishReference() {
     for (size_t i = 0; i < input_.reference.size();) {
       const Unit unit = input_.reference[i];
-      const absl::StatusOr<Compilation> compiled = compiler_.Compile(unit, Assertions::kOn);
-      if (!compiled.ok()) return compiled.status();
-      if (compiled->ok()) {
+      ASSIGN_OR_RETURN(const Compilation compiled, compiler_.Compile(unit, Assertions::kOn));
+      if (compiled.ok()) {
         ++i;
         continue;
       }
@@ -149,13 +144,10 @@ class Builder {
 
   absl::StatusOr<Plan> MakePlan() {
     // Only bubblewrap keeps two running compilers apart. Without it, the reference's must be gone first.
-    if (sandbox_.kind() != Sandbox::Kind::kBubblewrap) {
-      if (absl::Status status = FinishReference(); !status.ok()) return status;
-    }
+    if (sandbox_.kind() != Sandbox::Kind::kBubblewrap) RETURN_IF_ERROR(FinishReference());
     const std::vector<Unit> assumed = input_.reference;
-    absl::StatusOr<Plan> plan = BuildSolution(input_, &compiler_);
-    if (!plan.ok()) return plan;
-    if (absl::Status status = FinishReference(); !status.ok()) return status;
+    ASSIGN_OR_RETURN(Plan plan, BuildSolution(input_, &compiler_));
+    RETURN_IF_ERROR(FinishReference());
     if (input_.reference == assumed) return plan;
     return BuildSolution(input_, &compiler_);
   }
@@ -163,16 +155,14 @@ class Builder {
   absl::Status AddStudentsFiles() {
     for (const std::string& path : request_.taken) {
       if (IsInReference(request_.sdk, path)) continue;
-      const absl::StatusOr<std::string> text = Copy(request_.files, path);
-      if (!text.ok()) return text.status();
-      input_.texts[path] = *text;
+      ASSIGN_OR_RETURN(const std::string text, Copy(request_.files, path));
+      input_.texts[path] = text;
     }
     for (const std::string& path : request_.sdk.replaceable) {
       if (input_.texts.contains(path)) continue;
-      const absl::StatusOr<std::string> text = ReadSkeleton(request_.tree, path);
-      if (!text.ok()) return text.status();
-      if (absl::Status status = compiler_.Write(path, *text); !status.ok()) return status;
-      input_.stand_ins[path] = *text;
+      ASSIGN_OR_RETURN(const std::string text, ReadSkeleton(request_.tree, path));
+      RETURN_IF_ERROR(compiler_.Write(path, text));
+      input_.stand_ins[path] = text;
     }
     return absl::OkStatus();
   }
@@ -181,11 +171,10 @@ class Builder {
     for (const LinkSource& source : plan.linking.linked) {
       const Unit& unit = plan.UnitOf(source);
       if (std::ranges::count(input_.reference, unit) > 0) continue;
-      const absl::StatusOr<Compilation> compiled = compiler_.Compile(unit, plan.assertions);
-      if (!compiled.ok()) return compiled.status();
-      if (plan.linking.ok) Quote(*compiled);
+      ASSIGN_OR_RETURN(const Compilation compiled, compiler_.Compile(unit, plan.assertions));
+      if (plan.linking.ok) Quote(compiled);
       if (source.role == Role::kGiven || source.role == Role::kStandIn) continue;
-      Add(ScanSymbols(absl::StrJoin(unit, " or "), compiled->symbols));
+      Add(ScanSymbols(absl::StrJoin(unit, " or "), compiled.symbols));
     }
     for (const auto& [path, text] : input_.texts) {
       if (!plan.linking.ok || plan.files.contains(path)) Add(ScanSource(path, text));
@@ -303,9 +292,8 @@ std::vector<std::string> OpaqueFiles(const Sdk& sdk, const std::string& tree) {
 
 absl::StatusOr<StudentBuild> BuildStudent(const StudentBuildRequest& request,
                                           const Sandbox& sandbox) {
-  const absl::StatusOr<ScratchFolder> scratch = ScratchFolder::Make();
-  if (!scratch.ok()) return scratch.status();
-  return Builder(request, sandbox, *scratch).Build();
+  ASSIGN_OR_RETURN(const ScratchFolder scratch, ScratchFolder::Make());
+  return Builder(request, sandbox, scratch).Build();
 }
 
 std::string CompilerVersion() {

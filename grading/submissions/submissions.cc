@@ -22,6 +22,7 @@
 #include "runner/system/files.h"
 #include "runner/system/plain_text.h"
 #include "runner/system/sort.h"
+#include "runner/system/status_macros.h"
 
 namespace grading {
 namespace {
@@ -112,14 +113,15 @@ void AddEntry(const fs::path& path, const std::vector<std::string>& editable,
               FoundSubmissions* found) {
   const std::string name = Quoted(path.filename().string());
   if (!MayBeSubmission(path)) {
-    found->remarks.push_back(name + " is not graded, because it is no folder and no archive.");
+    found->remarks.push_back(name +
+                             " is not graded, because it is neither a folder nor an archive.");
   } else if (!IsPlainFolder(path) && IsZippedDownload(path)) {
     found->remarks.push_back(
-        name + " is not graded, because it is the download of a class: name that file itself.");
+        name + " is not graded, because it is the download of a class: pass that file directly.");
   } else if (!ClassIn(path, /*fewest=*/2, editable).empty()) {
     found->remarks.push_back(name +
-                             " is not graded, because it seems to have the work of several "
-                             "students: name that folder itself.");
+                             " is not graded, because it seems to contain the work of several "
+                             "students: pass that folder directly.");
   } else {
     Add(path, found);
   }
@@ -138,10 +140,9 @@ void JoinVersions(std::vector<SubmissionPath>* submissions) {
 absl::StatusOr<FoundSubmissions> InDownload(const fs::path& folder,
                                             const std::vector<std::string>& entries,
                                             const std::vector<std::string>& editable) {
-  absl::StatusOr<Download> download = ReadDownload(folder, entries);
-  if (!download.ok()) return download.status();
-  FoundSubmissions& found = download->found;
-  for (const std::string& entry : download->others) {
+  ASSIGN_OR_RETURN(Download download, ReadDownload(folder, entries));
+  FoundSubmissions& found = download.found;
+  for (const std::string& entry : download.others) {
     if (!IsTableName(entry)) {
       AddEntry(folder / entry, editable, &found);
       continue;
@@ -163,9 +164,8 @@ absl::Status CheckOneAuthor(const fs::path& folder, const std::vector<std::strin
       " has sources or a .git of its own, but also the work of several "
       "students (",
       SomeOf(authors, 3),
-      "). Give each student a folder or an archive, and name "
-      "these, as in submissions/*/. If it is one student's work, put its archive into a folder, "
-      "and name that folder."));
+      "). Give each student a folder or an archive and pass those, as in submissions/*/. If it is "
+      "one student's work, put its archive into a folder and pass that folder."));
 }
 
 absl::StatusOr<FoundSubmissions> InFolder(const fs::path& folder,
@@ -174,7 +174,7 @@ absl::StatusOr<FoundSubmissions> InFolder(const fs::path& folder,
   if (StudentsInDownload(entries) > 0) return InDownload(folder, entries, editable);
   FoundSubmissions found;
   if (IsSubmission(folder, editable)) {
-    if (absl::Status status = CheckOneAuthor(folder, editable); !status.ok()) return status;
+    RETURN_IF_ERROR(CheckOneAuthor(folder, editable));
     Add(folder, &found);
     return found;
   }
@@ -188,13 +188,12 @@ absl::StatusOr<FoundSubmissions> InFolder(const fs::path& folder,
       AddEntry(folder / entry, editable, &found);
       continue;
     }
-    const absl::StatusOr<FoundSubmissions> inner = InFolder(folder / entry, editable);
-    if (!inner.ok()) return inner.status();
-    found.submissions = inner->submissions;
-    found.remarks.insert(found.remarks.end(), inner->remarks.begin(), inner->remarks.end());
+    ASSIGN_OR_RETURN(const FoundSubmissions inner, InFolder(folder / entry, editable));
+    found.submissions = inner.submissions;
+    found.remarks.insert(found.remarks.end(), inner.remarks.begin(), inner.remarks.end());
   }
   JoinVersions(&found.submissions);
-  if (absl::Status status = ReadClassroom(folder, &found); !status.ok()) return status;
+  RETURN_IF_ERROR(ReadClassroom(folder, &found));
   MarkNamesakes(&found.submissions);
   return found;
 }
@@ -239,10 +238,10 @@ absl::StatusOr<FoundSubmissions> FindSubmissions(const std::string& path,
   }
   if (!found.ok()) return found;
   if (found->submissions.empty()) {
-    return absl::InvalidArgumentError(
-        absl::StrCat("there is no submission in the folder ", PlainText(path),
-                     ": name a submission, or a folder of them.", found->remarks.empty() ? "" : " ",
-                     found->remarks.empty() ? "" : found->remarks[0]));
+    return absl::InvalidArgumentError(absl::StrCat(
+        "there is no submission in the folder ", PlainText(path),
+        ": specify a submission or a folder of submissions.", found->remarks.empty() ? "" : " ",
+        found->remarks.empty() ? "" : found->remarks[0]));
   }
   for (SubmissionPath& one : found->submissions) one.name = NameOf(one);
   return found;

@@ -17,6 +17,7 @@
 #include "grading/submissions/shared_files.h"
 #include "runner/linking.h"
 #include "runner/system/files.h"
+#include "runner/system/status_macros.h"
 
 namespace grading {
 namespace {
@@ -104,8 +105,7 @@ absl::StatusOr<CompilerRun> Toolchain::Compile(const Unit& unit, const Sdk& sdk,
   if (unit.size() > 1) {
     // The name of the lab decides where the compiler looks for headers first.
     file = absl::StrCat(TopFolderOf(file), ".unit", stem, ".cc");
-    if (absl::Status status = WriteNewFile(sources_, file, TextOfUnit(unit)); !status.ok())
-      return status;
+    RETURN_IF_ERROR(WriteNewFile(sources_, file, TextOfUnit(unit)));
   }
   std::vector<std::string> arguments = absl::StrSplit(CompilerOptions(), ' ');
   std::ranges::copy(IncludeOptions(sdk, file), std::back_inserter(arguments));
@@ -119,11 +119,9 @@ absl::StatusOr<CompilerRun> Toolchain::Compile(const Unit& unit, const Sdk& sdk,
        file, "-o", InObjects(stem + ".o")});
   absl::StatusOr<CompilerRun> result = RunCompiler(std::move(arguments));
   if (!result.ok() || !result->compilation.ok()) return result;
-  absl::StatusOr<LimitedRun> listing = RunTool({"nm", "--format=posix", InObjects(stem + ".o")});
-  if (!listing.ok()) return listing.status();
-  if (!listing->ok() || listing->output_cut)
-    result->compilation.failure = "wrote unreadable symbols";
-  result->compilation.symbols = std::move(listing->output);
+  ASSIGN_OR_RETURN(LimitedRun listing, RunTool({"nm", "--format=posix", InObjects(stem + ".o")}));
+  if (!listing.ok() || listing.output_cut) result->compilation.failure = "wrote unreadable symbols";
+  result->compilation.symbols = std::move(listing.output);
   result->compilation.read =
       ParseDependencies(ReadFileBelow(objects_, stem + ".d", kLargestListing).value_or(""));
   return result;
@@ -138,8 +136,7 @@ absl::StatusOr<CompilerRun> Toolchain::Link(const std::vector<std::string>& stem
   if (first_wins) arguments.emplace_back("-Wl,-z,muldefs");
   absl::StatusOr<CompilerRun> result = RunCompiler(std::move(arguments));
   if (result.ok() && result->compilation.ok()) {
-    if (absl::Status status = ExportLibrary(library, &result->compilation); !status.ok())
-      return status;
+    RETURN_IF_ERROR(ExportLibrary(library, &result->compilation));
   }
   std::error_code error;
   fs::remove(fs::path(objects_) / kLibrary, error);
@@ -148,9 +145,9 @@ absl::StatusOr<CompilerRun> Toolchain::Link(const std::vector<std::string>& stem
 }
 
 absl::Status Toolchain::ExportLibrary(const std::string& library, Compilation* linked) const {
-  absl::StatusOr<LimitedRun> listing = RunTool({"nm", "-D", "--format=posix", InObjects(kLibrary)});
-  if (!listing.ok()) return listing.status();
-  if (listing->ok() && !listing->output_cut) linked->symbols = std::move(listing->output);
+  ASSIGN_OR_RETURN(LimitedRun listing,
+                   RunTool({"nm", "-D", "--format=posix", InObjects(kLibrary)}));
+  if (listing.ok() && !listing.output_cut) linked->symbols = std::move(listing.output);
   const auto bytes = ReadFileBelow(objects_, kLibrary, settings_.limits.file_bytes);
   if (!bytes.has_value()) return absl::InternalError("cannot read the linker's output.");
   const fs::path path = library;
@@ -173,7 +170,7 @@ absl::StatusOr<CompilerRun> Toolchain::RunCompiler(std::vector<std::string> argu
   auto run = Run(arguments, limits);
   // A disk may have been full for a moment.
   if (run.ok() && !run->ok() && run->limit.empty() && BlamesTheMachine(run->output)) {
-    if (absl::Status room = CheckRoom(objects_, limits.file_bytes); !room.ok()) return room;
+    RETURN_IF_ERROR(CheckRoom(objects_, limits.file_bytes));
     run = Run(arguments, limits);
   }
   if (!run.ok()) return run.status();
@@ -182,16 +179,15 @@ absl::StatusOr<CompilerRun> Toolchain::RunCompiler(std::vector<std::string> argu
                         .hit_limit = !run->limit.empty()};
   if (run->ok()) return result;
   // A broken machine or sandbox must not cost the student points.
-  if (absl::Status room = CheckRoom(objects_); !room.ok()) return room;
-  if (run->limit.empty() && absl::StrContains(run->output, "fatal error: Killed signal")) {
+  RETURN_IF_ERROR(CheckRoom(objects_));
+  if (run->limit.empty() && DriverReportsKill(run->output)) {
     return absl::UnavailableError(
         "the system has killed the compiler, perhaps for lack of memory.");
   }
-  const absl::StatusOr<LimitedRun> check = RunTool({"true"});
-  if (!check.ok()) return check.status();
-  if (!check->ok()) {
+  ASSIGN_OR_RETURN(const LimitedRun check, RunTool({"true"}));
+  if (!check.ok()) {
     return absl::InternalError(
-        absl::StrCat("the compiler's sandbox ", check->Why(), ", saying: ", check->output));
+        absl::StrCat("the compiler's sandbox ", check.Why(), ", saying: ", check.output));
   }
   result.compilation.failure = WhyCompilerFailed(*run, limits);
   return result;
@@ -213,9 +209,8 @@ absl::StatusOr<LimitedRun> Toolchain::Run(const std::vector<std::string>& progra
     command.insert(command.begin(),
                    {"timeout", "--foreground", "--signal=KILL", absl::StrCat(seconds)});
   }
-  absl::StatusOr<LimitedRun> run = RunLimited(command, limits);
-  if (!run.ok()) return run;
-  if (absl::Status status = CheckBuildDeadline(settings_.deadline); !status.ok()) return status;
+  ASSIGN_OR_RETURN(LimitedRun run, RunLimited(command, limits));
+  RETURN_IF_ERROR(CheckBuildDeadline(settings_.deadline));
   return run;
 }
 

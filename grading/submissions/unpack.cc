@@ -27,6 +27,7 @@
 #include "runner/system/files.h"
 #include "runner/system/output_file.h"
 #include "runner/system/process.h"
+#include "runner/system/status_macros.h"
 
 namespace grading {
 namespace {
@@ -49,7 +50,7 @@ absl::StatusOr<ChildReport> ForEachEntry(const std::string& path, absl::Function
   const int file = open(path.c_str(), O_RDONLY | O_NONBLOCK | O_CLOEXEC);
   if (file < 0) return FileError("read", path, errno);
   const absl::Cleanup close_it = [&] { close(file); };
-  auto child = Child::Start([&] {
+  const auto read_entries = [&] {
     ArchiveReader source;
     prepare();
     archive_entry* entry = nullptr;
@@ -61,14 +62,14 @@ absl::StatusOr<ChildReport> ForEachEntry(const std::string& path, absl::Function
       take(source.get(), entry);
     }
     return 1;
-  });
-  if (!child.ok()) return child.status();
+  };
+  ASSIGN_OR_RETURN(Child child, Child::Start(read_entries));
   std::string output;
-  while (child->Wait(absl::Milliseconds(100), false, &output) != Child::Event::kEnd) {
+  while (child.Wait(absl::Milliseconds(100), false, &output) != Child::Event::kEnd) {
     if (InterruptSignal() != 0) return absl::CancelledError("interrupted");
   }
   return ChildReport{.texts = absl::StrSplit(output, absl::ByChar('\0'), absl::SkipEmpty()),
-                     .is_whole = child->Reap().empty()};
+                     .is_whole = child.Reap().empty()};
 }
 
 // The normal paths of the archive's entries. That of a folder ends in '/'.
@@ -99,7 +100,8 @@ std::string Extract(archive* source, archive_entry* entry, const fs::path& folde
     }
     return "";
   }
-  if (type != AE_IFREG || archive_entry_hardlink(entry) != nullptr) return "it is no regular file";
+  if (type != AE_IFREG || archive_entry_hardlink(entry) != nullptr)
+    return "it is not a regular file";
   const fs::path path = folder / *name;
   fs::create_directories(path.parent_path(), error);
   const int file = open(path.c_str(), O_WRONLY | O_CREAT | O_EXCL | O_CLOEXEC, 0666);
@@ -158,11 +160,11 @@ std::string RemoveRoot(std::vector<std::string>* paths) {
 }
 
 absl::Status RefuseClass(const std::string& path, const std::vector<std::string>& authors) {
-  return absl::InvalidArgumentError(absl::StrCat(
-      path, " seems to have the work of several students (", SomeOf(authors, 3),
-      "), but is no download of Canvas, Moodle or Gradescope. Unpack it, so that each student has "
-      "a folder or an archive, and name the folder around them. If it is one student's work, put "
-      "it into a folder, and name that folder."));
+  return absl::InvalidArgumentError(
+      absl::StrCat(path, " seems to contain the work of several students (", SomeOf(authors, 3),
+                   "), but is not a Canvas, Moodle or Gradescope download. Unpack it so that each "
+                   "student has a folder or an archive, and pass the parent folder. If it is one "
+                   "student's work, put it into a folder and pass that folder."));
 }
 
 }  // namespace
@@ -177,7 +179,7 @@ absl::StatusOr<std::string> UnpackDownload(const std::string& path, const std::s
   absl::StatusOr<ChildReport> list = ListEntries(path);
   if (list.ok() && !list->is_whole) {
     // To libarchive, a disk that fails looks like a damaged download, or like none.
-    if (absl::Status readable = CheckReadable(path); !readable.ok()) return readable;
+    RETURN_IF_ERROR(CheckReadable(path));
     list = ListEntries(path);  // the failure may have passed
   }
   if (!list.ok()) return list.status();
@@ -191,9 +193,9 @@ absl::StatusOr<std::string> UnpackDownload(const std::string& path, const std::s
     return RefuseClass(path, authors);
   }
   const auto damaged = [&] {
-    if (absl::Status readable = CheckReadable(path); !readable.ok()) return readable;
+    RETURN_IF_ERROR(CheckReadable(path));
     return absl::InvalidArgumentError(
-        absl::StrCat(path, " is damaged or not complete: download it again."));
+        absl::StrCat(path, " is damaged or incomplete: download it again."));
   };
   if (!list->is_whole || IsCutZip(path)) return damaged();
   // Platforms give all downloads the same name.
@@ -204,24 +206,23 @@ absl::StatusOr<std::string> UnpackDownload(const std::string& path, const std::s
     return absl::UnavailableError(
         absl::StrCat("cannot unpack ", path, " into ", to.string(), ": ", error.message(), "."));
   }
-  if (absl::Status made = MakeFolder("--out", to); !made.ok()) return made;
-  const auto unpacked = ForEachEntry(
-      path, [] {},
-      [&](archive* source, archive_entry* entry) {
-        const std::string why = Extract(source, entry, to);
-        if (why.empty()) return;
-        ReportText(absl::StrCat(Quoted(PathOf(entry)), " could not be unpacked: ", why, "."));
-      });
-  if (!unpacked.ok()) return unpacked.status();
-  if (!unpacked->is_whole) return damaged();
+  RETURN_IF_ERROR(MakeFolder("--out", to));
+  const auto extract = [&](archive* source, archive_entry* entry) {
+    const std::string why = Extract(source, entry, to);
+    if (why.empty()) return;
+    ReportText(absl::StrCat(Quoted(PathOf(entry)), " could not be unpacked: ", why, "."));
+  };
+  const auto no_limits = [] {};
+  ASSIGN_OR_RETURN(const ChildReport unpacked, ForEachEntry(path, no_limits, extract));
+  if (!unpacked.is_whole) return damaged();
   // A file that did not fit on the disk has been emptied, so the disk may have room again.
-  const auto blamed = std::ranges::find_if(unpacked->texts, [](const std::string& text) {
+  const auto blamed = std::ranges::find_if(unpacked.texts, [](const std::string& text) {
     return BlamesTheMachine(text.substr(text.rfind(':')));
   });
-  if (blamed != unpacked->texts.end()) {
+  if (blamed != unpacked.texts.end()) {
     return absl::UnavailableError(absl::StrCat(path, " in ", folder, ": ", *blamed));
   }
-  remarks->insert(remarks->end(), unpacked->texts.begin(), unpacked->texts.end());
+  remarks->insert(remarks->end(), unpacked.texts.begin(), unpacked.texts.end());
   return to / root;
 }
 

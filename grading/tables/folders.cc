@@ -15,6 +15,7 @@
 #include "absl/strings/str_cat.h"
 #include "runner/system/files.h"
 #include "runner/system/output_file.h"
+#include "runner/system/status_macros.h"
 
 namespace grading {
 namespace {
@@ -27,7 +28,7 @@ absl::StatusOr<std::map<std::string, bool>> ListEntriesOf(
   DIR* const list = opendir(folder.c_str());
   if (list == nullptr) {
     if (errno != ENOENT) return FileError("read", folder, errno);
-    if (absl::Status dangling = PathExists(folder).status(); !dangling.ok()) return dangling;
+    RETURN_IF_ERROR(PathExists(folder).status());
     return entries;
   }
   const absl::Cleanup close_it = [list] { closedir(list); };
@@ -58,18 +59,16 @@ absl::StatusOr<std::map<std::string, bool>> ListEntriesOf(
 }  // namespace
 
 absl::StatusOr<std::set<std::string>> ListNames(const std::string& folder) {
-  const auto entries = ListEntriesOf(folder);
-  if (!entries.ok()) return entries.status();
+  ASSIGN_OR_RETURN(const auto entries, ListEntriesOf(folder));
   std::set<std::string> names;
-  for (const auto& [name, is_folder] : *entries) names.insert(name);
+  for (const auto& [name, is_folder] : entries) names.insert(name);
   return names;
 }
 
 absl::StatusOr<std::set<std::string>> ListFolders(const std::string& folder) {
-  const auto entries = ListEntriesOf(folder);
-  if (!entries.ok()) return entries.status();
+  ASSIGN_OR_RETURN(const auto entries, ListEntriesOf(folder));
   std::set<std::string> names;
-  for (const auto& [name, is_folder] : *entries) {
+  for (const auto& [name, is_folder] : entries) {
     if (is_folder) names.insert(name);
   }
   return names;
@@ -77,25 +76,22 @@ absl::StatusOr<std::set<std::string>> ListFolders(const std::string& folder) {
 
 absl::StatusOr<FolderEntries> ListByKind(const std::string& folder) {
   FolderEntries found;
-  const auto entries = ListEntriesOf(folder, &found.aliases);
-  if (!entries.ok()) return entries.status();
-  for (const auto& [name, is_folder] : *entries)
+  ASSIGN_OR_RETURN(const auto entries, ListEntriesOf(folder, &found.aliases));
+  for (const auto& [name, is_folder] : entries)
     (is_folder ? found.folders : found.files).insert(name);
   return found;
 }
 
 absl::StatusOr<std::set<std::string>> ListFilesBelow(const std::string& folder) {
-  const auto entries = ListEntriesOf(folder);
-  if (!entries.ok()) return entries.status();
+  ASSIGN_OR_RETURN(const auto entries, ListEntriesOf(folder));
   std::set<std::string> paths;
-  for (const auto& [name, is_folder] : *entries) {
+  for (const auto& [name, is_folder] : entries) {
     if (!is_folder) {
       paths.insert(name);
       continue;
     }
-    const auto inner = ListFilesBelow(absl::StrCat(folder, "/", name));
-    if (!inner.ok()) return inner.status();
-    for (const std::string& path : *inner) paths.insert(absl::StrCat(name, "/", path));
+    ASSIGN_OR_RETURN(const auto inner, ListFilesBelow(absl::StrCat(folder, "/", name)));
+    for (const std::string& path : inner) paths.insert(absl::StrCat(name, "/", path));
   }
   return paths;
 }
@@ -123,10 +119,9 @@ absl::Status CheckReadable(const std::string& path) {
 }
 
 absl::Status CopyWholeFile(const std::string& from, const std::string& to) {
-  const absl::StatusOr<std::string> text = ReadTextFile(from);
-  if (!text.ok()) return text.status();
-  const absl::Status status = MakeFolder("--out", std::filesystem::path(to).parent_path());
-  return status.ok() ? WriteReport(to, *text) : status;
+  ASSIGN_OR_RETURN(const std::string text, ReadTextFile(from));
+  RETURN_IF_ERROR(MakeFolder("--out", std::filesystem::path(to).parent_path()));
+  return WriteReport(to, text);
 }
 
 absl::Status RemoveTree(const std::string& path) {

@@ -16,6 +16,7 @@
 #include "absl/strings/str_join.h"
 #include "runner/system/csv.h"
 #include "runner/system/files.h"
+#include "runner/system/status_macros.h"
 
 namespace grading {
 namespace {
@@ -115,8 +116,7 @@ absl::Status AddRows(const std::vector<CsvRecord>& records, size_t header, bool 
                                             ": ", Quoted(absl::StrJoin(row.cells, ",")), "."));
       continue;
     }
-    if (absl::Status status = FitToTitles(records[header], ends_in_text, table, &row); !status.ok())
-      return status;
+    RETURN_IF_ERROR(FitToTitles(records[header], ends_in_text, table, &row));
     table->rows.push_back(std::move(row));
   }
   return absl::OkStatus();
@@ -143,7 +143,7 @@ absl::StatusOr<Table> ParseTable(std::string_view bytes, const std::string& name
                                  const TableForm& form) {
   if (bytes.starts_with("PK\x03\x04") || bytes.starts_with("\xD0\xCF\x11\xE0")) {
     return absl::InvalidArgumentError(
-        absl::StrCat(name, " is a spreadsheet's own file, not a text: save it as CSV."));
+        absl::StrCat(name, " is a spreadsheet file, not text: save it as CSV."));
   }
   DecodedText decoded = DecodeText(bytes);
   if (decoded.text.ends_with('\x1A')) decoded.text.pop_back();  // the end of a file in DOS
@@ -153,7 +153,7 @@ absl::StatusOr<Table> ParseTable(std::string_view bytes, const std::string& name
   if (header.known_titles == 0) {
     const std::string first = decoded.text.substr(0, decoded.text.find_first_of("\r\n"));
     return absl::InvalidArgumentError(
-        absl::StrCat(name, " begins with ", Quoted(first), "; wanted ", form.wanted, "."));
+        absl::StrCat(name, " begins with ", Quoted(first), "; expected ", form.wanted, "."));
   }
   if (!decoded.guessed.empty()) {
     table.remarks.push_back(absl::StrCat(name, " is not UTF-8, and was read as ", decoded.guessed,
@@ -163,8 +163,7 @@ absl::StatusOr<Table> ParseTable(std::string_view bytes, const std::string& name
   table.separator = header.separator;
   table.titles = FilledCells(records[header.record]);
   const bool ends_in_text = table.Find(form.free_text) == table.titles.size() - 1;
-  const absl::Status status = AddRows(records, header.record, ends_in_text, &table);
-  if (!status.ok()) return status;
+  RETURN_IF_ERROR(AddRows(records, header.record, ends_in_text, &table));
   return table;
 }
 
@@ -192,7 +191,7 @@ absl::StatusOr<Table> ReadTable(const std::string& path, const TableForm& form) 
 absl::Status LacksColumn(const Table& table, const std::string& title, const TableForm& form) {
   return absl::InvalidArgumentError(
       absl::StrCat(table.name, " has no column ", Quoted(title), ". Its header is ",
-                   Quoted(absl::StrJoin(table.titles, ",")), "; wanted ", form.wanted, "."));
+                   Quoted(absl::StrJoin(table.titles, ",")), "; expected ", form.wanted, "."));
 }
 
 }  // namespace grading

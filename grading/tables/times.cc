@@ -17,6 +17,7 @@
 #include "grading/tables/date_words.h"
 #include "grading/tables/patterns.h"
 #include "grading/tables/text.h"
+#include "runner/system/status_macros.h"
 
 namespace grading {
 namespace {
@@ -192,18 +193,18 @@ absl::StatusOr<TimeSpan> ParseTime(std::string_view text, DateOrder order) {
   }
   const WrittenTime time = SplitTime(text);
   const std::set<DateWords> meanings = ReadDateWords(time.words);
-  if (meanings.empty()) return NoTime("it has a word that names no month and no single time zone");
+  if (meanings.empty())
+    return NoTime("it contains a word that is neither a month nor an unambiguous time zone");
   if (meanings.size() > 1) return NoTime("its words mean different dates in different languages");
-  const auto day = ChooseDay(time, meanings.begin()->month, order);
-  if (!day.ok()) return day.status();
+  ASSIGN_OR_RETURN(const auto day, ChooseDay(time, meanings.begin()->month, order));
   const std::optional<int> hour = HourOf(time, meanings.begin()->half);
-  if (!hour) return NoTime("no day has that time");
+  if (!hour) return NoTime("the time of day is invalid");
   absl::TimeZone zone = absl::LocalTimeZone();
   if (!time.zone.empty() && !absl::LoadTimeZone(time.zone, &zone)) {
     return NoTime(absl::StrCat("this machine does not know the time zone ", time.zone));
   }
   if (time.offset) zone = absl::FixedTimeZone(*time.offset);
-  const absl::CivilSecond first(day->year(), day->month(), day->day(), *hour, time.minute,
+  const absl::CivilSecond first(day.year(), day.month(), day.day(), *hour, time.minute,
                                 time.second);
   const int seconds = !time.hour ? 24 * 60 * 60 : time.second == 0 ? 60 : 1;
   return TimeSpan{.first_second = absl::ToUnixSeconds(absl::FromCivil(first, zone)),

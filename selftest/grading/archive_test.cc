@@ -147,7 +147,7 @@ TEST_F(ArchiveIntake, FollowsNoLinkAndMakesNoDevice) {
                              "raft/raft.cc -> /etc/passwd, out -> /tmp."),
                     Contains("warning hardlink: raft/raft.h -> /etc/passwd is a hard link and was "
                              "not followed."),
-                    Contains("warning no-file: 2 files are no regular files and were left out: "
+                    Contains("warning no-file: 2 files are not regular files and were left out: "
                              "raft/messages.h, raft/sda.")));
 }
 

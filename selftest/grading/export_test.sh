@@ -37,7 +37,7 @@ xmllint --noout "$class/junit.xml" "$work/one.xml" || fail "no XML"
 header=submission,student,id,sis_user_id,sis_login_id,section,email
 printf '%s\npartial,"Lamport, Leslie",11,s11,leslie,A,l@example.edu\nabsent,X,1,2,3,4,5\n' $header >"$work/roster.csv"
 expect 0 '"Lamport, Leslie",11,s11,leslie,A,66.5,45.12' canvas "$class" --roster "$work/roster.csv"
-expect 0 'are of nobody in the roster: build-error, empty' moodle "$class" --roster "$work/roster.csv"
+expect 0 'match nobody in the roster: build-error, empty' moodle "$class" --roster "$work/roster.csv"
 expect 0 'Section,Lab 2A (77),Lab 2B' canvas "$class" --title '2A=Lab 2A (77)'
 
 expect 0 'Section,Lab 2A (77),B' canvas --title '2A=Lab 2A (77)' --title 2B=B "$class"
@@ -72,12 +72,12 @@ expect 2 'there are all, autolab, canvas' whatever-else "$class"
 expect 2 'FORMAT' # which is missing
 expect 2 'OUT_DIR' canvas
 expect 2 'name the folder that `./lab grade --out` wrote.' canvas "$work/none"
-expect 2 'gradescope is of one submission: name it with --submission' gradescope "$class"
+expect 2 'gradescope exports one submission: select it with --submission' gradescope "$class"
 expect 2 'is called partail; the nearest is partial.' gradescope "$class" --submission partail
-expect 2 'canvas is of the whole class: leave out --submission.' canvas "$class" --submission partial
+expect 2 'canvas exports the whole class: leave out --submission.' canvas "$class" --submission partial
 expect 2 'leave out --out and --submission' all "$class" --out "$work/x"
-expect 2 '--visibility later: it is hidden' gradescope "$class" --submission partial --visibility later
-expect 2 "--title 2A: write it as in --title '2A=" canvas "$class" --title 2A
+expect 2 '--visibility later: expected hidden' gradescope "$class" --submission partial --visibility later
+expect 2 "--title 2A: use the form --title '2A=" canvas "$class" --title 2A
 expect 2 'none.csv: No such file' canvas "$class" --roster "$work/none.csv"
 expect 2 'wanted the gradebook that' canvas "$class" --roster "$class/junit.xml"
 expect 2 'No such file or directory' canvas "$class" --out "$work/none/x.csv"

@@ -87,9 +87,9 @@ TEST(RosterTest, BadOnesAreRefused) {
   };
   EXPECT_EQ(why("submission,email\na,x@y\na,z@y\n"), "");
   EXPECT_THAT(why("name,grade\nb,1\n"), HasSubstr("r.csv has no column \"Email address\""));
-  EXPECT_THAT(why("a,b\n"), HasSubstr("r.csv begins with \"a,b\"; wanted the gradebook"));
+  EXPECT_THAT(why("a,b\n"), HasSubstr("r.csv begins with \"a,b\"; expected the gradebook"));
   EXPECT_THAT(why(""), HasSubstr("r.csv is empty"));
-  EXPECT_THAT(why("Student,ID,Lab\nPoints Possible,,1.000\n"), HasSubstr("is no clear number"));
+  EXPECT_THAT(why("Student,ID,Lab\nPoints Possible,,1.000\n"), HasSubstr("is not a clear number"));
 }
 
 TEST(RosterTest, EachRowIsUsedOrNamed) {
@@ -98,7 +98,7 @@ TEST(RosterTest, EachRowIsUsedOrNamed) {
       "Name,Email,Role\nb,x@y,Student\nb,x@y,Student\nTotal,,\nt,t@y,TA\n", "r.csv", &remarks);
   EXPECT_EQ(roster->students.size(), 1u);
   EXPECT_THAT(remarks,
-              ElementsAre("r.csv, row 3 is not used, because \"b\" is there twice.",
+              ElementsAre("r.csv, row 3 is not used, because \"b\" is listed twice.",
                           HasSubstr("row 4 is not used, because \"Total,,\" has no id"),
                           HasSubstr("row 5 is not used, because the role of \"t\" is TA")));
 }

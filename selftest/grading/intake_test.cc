@@ -7,6 +7,7 @@
 #include <sys/stat.h>
 
 #include "grading/submissions/crypto.h"
+#include "grading/submissions/machine_faults.h"
 #include "selftest/grading/intake_fixture.h"
 
 namespace grading {
@@ -50,7 +51,7 @@ TEST_F(FolderIntake, TakesOnlyWhatMayBeEdited) {
                                                  Sha256Hex("header"), "  raft/raft.h\n")));
   EXPECT_THAT(Lines(taken),
               ElementsAre("note missing-file: raft/messages.h is missing; the given one is used.",
-                          "note left-out: 2 files were left out, because they are no part of "
+                          "note left-out: 2 files were left out, because they are not part of "
                           "a solution: CMakeLists.txt, raft/program.cc."));
 }
 
@@ -65,7 +66,7 @@ TEST_F(FolderIntake, UnderstandsWhereTheFilesLie) {
   const Submission flat = Take("flat");
   EXPECT_TRUE(flat.complete);
   EXPECT_THAT(contents_, ElementsAre("4", "5"));
-  EXPECT_THAT(Lines(flat), Contains(StartsWith("note flat: The files lie without the tree's")));
+  EXPECT_THAT(Lines(flat), Contains(StartsWith("note flat: The files are not in the expected")));
   Write("two/a/raft/raft.cc", "6");
   Write("two/b/raft/raft.cc", "7");
   const Submission two = Take("two");
@@ -107,7 +108,7 @@ TEST_F(FolderIntake, WaitsForNoFifoAndReadsNothingHuge) {
   EXPECT_THAT(Paths(taken), ElementsAre("raft/messages.h"));
   EXPECT_THAT(
       Lines(taken),
-      AllOf(Contains("warning no-file: raft/raft.cc is no regular file and was left out."),
+      AllOf(Contains("warning no-file: raft/raft.cc is not a regular file and was left out."),
             Contains("error too-large: raft/raft.h has more than 1024 KiB and was not taken."),
             Contains("warning no-text: raft/messages.h is not plain text: save it as UTF-8.")));
   EXPECT_THAT(Lines(Take("a/raft/raft.cc")), ElementsAre(HasSubstr("neither a file nor a folder")));
@@ -188,7 +189,7 @@ TEST_F(GitIntake, DoubtsACutHistoryAndABackdatedCommit) {
   EXPECT_EQ(taken.git.time, 2234347200) << "20 October";
   EXPECT_THAT(Doubts(taken), ElementsAre(HasSubstr("an earlier date than its parent")));
   Bash("git clone -q --depth 1 file://$PWD/alice cut");
-  EXPECT_THAT(Doubts(Take("cut")), ElementsAre(HasSubstr("is cut")));
+  EXPECT_THAT(Doubts(Take("cut")), ElementsAre(HasSubstr("shallow clone")));
 }
 
 TEST_F(GitIntake, ReadsBareRepositoriesAndBundles) {
@@ -280,6 +281,13 @@ TEST_F(GitIntake, WithoutACommitTheFolderCounts) {
   const Submission taken = Take("new");
   EXPECT_TRUE(taken.complete);
   EXPECT_THAT(Lines(taken), Contains(HasSubstr("holds none of the files in its last commit")));
+}
+
+TEST(MachineFaultsTest, OnlyTheDriverReportsAKilledCompiler) {
+  EXPECT_TRUE(DriverReportsKill("g++: fatal error: Killed signal terminated program cc1plus\n"));
+  EXPECT_TRUE(DriverReportsKill("clang: error: unable to execute command: Killed\n"));
+  EXPECT_FALSE(DriverReportsKill("raft.cc:1:2: error: #error g++: fatal error: Killed signal\n"));
+  EXPECT_FALSE(DriverReportsKill("    1 | #error g++: fatal error: Killed signal\n"));
 }
 
 }  // namespace

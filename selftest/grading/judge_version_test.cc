@@ -59,7 +59,7 @@ TEST_F(JudgeVersionTest, GivenFilesCount) {
 
 TEST_F(JudgeVersionTest, AnotherFileIsNoJudge) {
   program_ = "#!/bin/sh\n" + std::string(kRule);
-  EXPECT_TRUE(VersionWith(kRule, kRule).ends_with("is no program that Linux can run."));
+  EXPECT_TRUE(VersionWith(kRule, kRule).ends_with("is not a Linux executable."));
 }
 
 }  // namespace

@@ -60,7 +60,7 @@ TEST(MutantTest, AWitnessIsOptionalAndCanBeReplaced) {
             absl::StrReplaceAll(kBug, {{"twice\n", "twice\nWitness: Raft2A.B 17\n"}}));
   for (const std::string wrong : {"Raft2A.A", "Raft2A.A 0", "Raft2A.A -1", "Raft2A.A 1 2"}) {
     EXPECT_THAT(Parse("Hard:", "Witness: " + wrong + "\nHard:").wrong,
-                HasSubstr("Witness is a test and a seed"));
+                HasSubstr("Witness must be a test and a seed"));
   }
 }
 
@@ -101,11 +101,13 @@ TEST(MutantTest, AHeaderMayBeSavedInOtherWays) {
 }
 
 TEST(MutantTest, WhatIsWrongIsSaid) {
-  EXPECT_THAT(Parse("Title: ", "Titel: ").wrong, HasSubstr("no `Key: value` of ours: Titel: a"));
+  EXPECT_THAT(Parse("Title: ", "Titel: ").wrong,
+              HasSubstr("not a known `Key: value` field: Titel: a"));
   EXPECT_THAT(Parse("Rule: Figure 2\n", "").wrong, HasSubstr("has no Rule"));
-  EXPECT_THAT(Parse("Hard: 1", "Hard: 4").wrong, HasSubstr("Hard is 1, 2 or 3, not 4."));
-  EXPECT_THAT(Parse("Class: safety", "Class: S").wrong, HasSubstr("Class is one of safety,"));
-  EXPECT_THAT(Parse("Stage: 2A", "Stage: 2E").wrong, HasSubstr("Stage is one of 2A, 2B, not 2E."));
+  EXPECT_THAT(Parse("Hard: 1", "Hard: 4").wrong, HasSubstr("Hard must be 1, 2 or 3, not 4."));
+  EXPECT_THAT(Parse("Class: safety", "Class: S").wrong, HasSubstr("Class must be one of safety,"));
+  EXPECT_THAT(Parse("Stage: 2A", "Stage: 2E").wrong,
+              HasSubstr("Stage must be one of 2A, 2B, not 2E."));
 }
 
 TEST(MutantTest, NamesNumbersPatternsAndStagesSelect) {
@@ -131,7 +133,7 @@ TEST(MutantTest, NamesNumbersPatternsAndStagesSelect) {
   EXPECT_EQ(names({}, "2B"), "R1_log ");
   EXPECT_THAT(names({"E2_vot"}, ""),
               HasSubstr("no known bug or variant is called E2_vot; the nearest is E2_vote"));
-  EXPECT_THAT(names({}, "2C"), HasSubstr("no known bug is of the stage 2C."));
+  EXPECT_THAT(names({}, "2C"), HasSubstr("no known bug for stage 2C."));
 }
 
 TEST(MutantTest, ASampleIsDrawnByAWord) {

@@ -119,7 +119,7 @@ done
 kill -INT $pid
 wait $pid
 [[ $? == 130 ]] || fail "the exit code after Ctrl-C is not 130"
-grep -q 'go on from here' "$work/said" || fail "nothing about the interruption"
+grep -q 'again to resume' "$work/said" || fail "nothing about the interruption"
 expect 0 '1 variant: 1 passed' M1 same --seeds 5
 cp "$work/out/mutants.json" "$work/in_parts.json"
 rm -r "$work/out/results"
@@ -186,7 +186,7 @@ expect 2 'no known bug or variant is called M9' M9
 expect 2 'no stage is called 2Z' --stage 2Z
 expect 2 'no test .*Bakup' --tests Bakup
 expect 2 'none of these tests' M1 --tests 2B
-expect 2 'it is how many, from seed 1 on' --seeds 3..5
-expect 2 'give both' --sample monday
+expect 2 'expected the number of seeds' --seeds 3..5
+expect 2 'it requires --quick' --sample monday
 
 finish

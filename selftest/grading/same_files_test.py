@@ -39,9 +39,17 @@ FOLDERS = ["", "", "", "", "timers/", "src/", "include/", "util/deep/", "old/", 
 TEXTS = ["int Helper{}() {{ return 0; }}\n", "int main() {{ return {}; }}\n", "TEST(Mine, Case{}) {{}}\n"]
 SUFFIXES = [*SOURCE_SUFFIXES, *HEADER_SUFFIXES, ".cc", ".cpp", ".h", ".md", ".cc~", ".cc.bak", ".o"]
 REQUIRED = {"raft/raft.h", "raft/raft.cc", "kvraft/clerk.h", "kvraft/kv_server.h", "kvraft/kv_server.cc"}
+# A path that matches one of these patterns is not the student's own file, unless another file includes it.
+EXCLUSIONS = {
+    "unusable name": r";|x{200}",
+    "hidden": r"/\.",
+    "build folder": r"/(build|cmake-build-debug|CMakeFiles|node_modules)/",
+    "would hide a header": r"^(\w+)/(sim|\1)/",
+    "too deep": r"/h/i/",
+}
 
 
-def draw_tree(seed):
+def draw_tree(seed: int) -> dict[str, str]:
     """Returns a student's files. Each has other code, because the grader takes an exact copy only once."""
     chance = random.Random(seed)
     files = {}
@@ -63,6 +71,17 @@ def draw_tree(seed):
     if chance.random() < 0.3:
         files[f"raft/{chance.choice(['old', 'timers'])}/raft.cc"] = "void OldCopy() {}\n"
     return files
+
+
+def own_headers(seed: int) -> set[str]:
+    """Returns the headers that the grader takes even if no file includes them."""
+    given = {f"{lab.folder}/{name}" for lab in (RAFT, KVRAFT) for name in lab.given}
+    headers = {path for path in paths_in_labs(seed) - given if path.endswith(HEADER_SUFFIXES)}
+    return {path for path in headers if not any(re.search(pattern, path) for pattern in EXCLUSIONS.values())}
+
+
+def paths_in_labs(seed: int) -> set[str]:
+    return {path for path in draw_tree(seed) if path.startswith(("raft/", "kvraft/"))}
 
 
 def paths_in(lines, kind):
@@ -111,11 +130,9 @@ class SameFilesTest(unittest.TestCase):
         for form in ("", ".zip", "-git"):
             intakes = intakes_of([f"{folder}{form}" for folder in folders])
             self.assertEqual(len(intakes), TREES)
-            for folder, home, intake in zip(folders, homes, intakes):
+            for seed, (folder, home, intake) in enumerate(zip(folders, homes, intakes)):
                 with self.subTest(f"{folder.name}{form}"):
-                    taken = paths_in(intake, "file")
-                    self.assertEqual(home - taken, set())
-                    self.assertEqual([path for path in taken - home if not path.endswith(HEADER_SUFFIXES)], [])
+                    self.assertEqual(paths_in(intake, "file"), home | own_headers(seed))
                     self.assertEqual(paths_in(intake, "warning"), set())
 
     def test_from_copies_the_files_of_home_and_names_the_rest(self):
@@ -126,10 +143,16 @@ class SameFilesTest(unittest.TestCase):
             with self.subTest(folder.name), contextlib.redirect_stderr(io.StringIO()) as said:
                 files = take_over(folder, KVRAFT, "3A", Record("0.0.0", "3A", "guided"))
                 write_files(copy, files)
-                self.assertEqual(paths_in(intake, "home") - files.keys(), set())
+                self.assertEqual(paths_in(intakes_of([copy])[0], "home"), paths_in(intake, "home"))
                 for lab in (RAFT, KVRAFT):
                     left = set(files_below(folder / lab.folder)) - set(files_below(copy / lab.folder)) - set(lab.given)
                     self.assertEqual([path for path in left if path not in said.getvalue()], [])
+
+    def test_the_draws_reach_each_reason_to_exclude_a_file(self) -> None:
+        paths = [path for seed in range(TREES) for path in paths_in_labs(seed)]
+        code = [path for path in paths if path.endswith(SOURCE_SUFFIXES + HEADER_SUFFIXES)]
+        for reason, pattern in (EXCLUSIONS | {"old copy": r"^raft/old/raft\.cc$"}).items():
+            self.assertTrue(any(re.search(pattern, path) for path in code), reason)
 
 
 if __name__ == "__main__":

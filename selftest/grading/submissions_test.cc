@@ -150,10 +150,10 @@ TEST_F(SubmissionsTest, AClassNeverBecomesOneSubmission) {
                            "canvas/b_2_902_lab.zip", "one/old/raft.cc", "one/new/raft.cc"}) {
     Touch(name);
   }
-  EXPECT_THAT(Unpack("plain"), HasSubstr("seems to have the work of several students"));
+  EXPECT_THAT(Unpack("plain"), HasSubstr("seems to contain the work of several students"));
   EXPECT_EQ(Unpack("one"), "one.zip");
   EXPECT_THAT(Unpack("canvas", "mkdir in && cp canvas.zip in && truncate -s 220 canvas.zip"),
-              HasSubstr("is damaged or not complete"));
+              HasSubstr("is damaged or incomplete"));
   EXPECT_THAT(Find({"in"})[0], HasSubstr("it is the download of a class"));
   Touch("plain/raft.cc");
   EXPECT_THAT(Find({"plain"})[0], HasSubstr("but also the work of several students"));
@@ -169,7 +169,7 @@ TEST_F(SubmissionsTest, ACommonBeginningOfNamesIsNoStudent) {
   }
   EXPECT_EQ(Find({"dirs", "zips"}).size(), 4U);
   for (const char* name : {"zips", "ilias", "board"}) {
-    EXPECT_THAT(Unpack(name), HasSubstr("seems to have the work of several students"));
+    EXPECT_THAT(Unpack(name), HasSubstr("seems to contain the work of several students"));
   }
 }
 
@@ -214,7 +214,8 @@ TEST_F(SubmissionsTest, AClassMayLieDeep) {
               ElementsAre("ada=d/lab/all/ada", "ada.zip=d/lab/all/ada.zip", "bob=d/lab/all/bob"));
   Touch("d/cy/raft.cc");
   EXPECT_THAT(Find({"d"}), ElementsAre("cy=d/cy"));
-  EXPECT_THAT(remarks_, ElementsAre(HasSubstr("\"lab\" is not graded, because it seems to have")));
+  EXPECT_THAT(remarks_,
+              ElementsAre(HasSubstr("\"lab\" is not graded, because it seems to contain")));
 }
 
 TEST_F(SubmissionsTest, TheWorksheetNamesTheMembersOfMoodlesGroups) {
@@ -316,7 +317,8 @@ submission_6:
 TEST_F(SubmissionsTest, WhatIsNotThereIsSaid) {
   EXPECT_THAT(Find({"nobody"})[0], HasSubstr("/nobody: No such file or directory."));
   fs::create_directories(folder_ / "empty");
-  EXPECT_THAT(Find({"empty"})[0], HasSubstr("/empty: name a submission, or a folder of them."));
+  EXPECT_THAT(Find({"empty"})[0],
+              HasSubstr("/empty: specify a submission or a folder of submissions."));
 }
 
 }  // namespace

@@ -66,7 +66,7 @@ TEST(TableTest, EachRowThatIsLeftOutIsNamed) {
 }
 
 TEST(TableTest, BrokenTablesAreRefused) {
-  EXPECT_EQ(RowsOf("a,b\n1,2\n"), "t.csv begins with \"a,b\"; wanted a name.");
+  EXPECT_EQ(RowsOf("a,b\n1,2\n"), "t.csv begins with \"a,b\"; expected a name.");
   EXPECT_THAT(RowsOf("full name,id\nQuill, Ada,7\n"), HasSubstr("row 2 has 3 cells"));
   EXPECT_THAT(RowsOf("full name,id\n\"Ada,7\nBob,8\n"), HasSubstr("row 2 opens a quote"));
   EXPECT_THAT(RowsOf("PK\x03\x04..."), HasSubstr("save it as CSV"));
@@ -141,9 +141,9 @@ TEST(TimeTest, Forms) {
 TEST(TimeTest, NothingIsGuessed) {
   EXPECT_THAT(SpanOf("01-10-26 23:59"), HasSubstr("it can be 10 January 2026 or 01 October 2026"));
   EXPECT_THAT(SpanOf("10/1/2026"), HasSubstr("ambiguous"));
-  EXPECT_THAT(SpanOf("2026-10-13 23:59 IST"), HasSubstr("no single time zone"));
+  EXPECT_THAT(SpanOf("2026-10-13 23:59 IST"), HasSubstr("nor an unambiguous time zone"));
   EXPECT_THAT(SpanOf("2026-10-13 23:59 Mars/Base"), HasSubstr("does not know the time zone"));
-  EXPECT_THAT(SpanOf("2026-10-13 25:00"), HasSubstr("no day has that time"));
+  EXPECT_THAT(SpanOf("2026-10-13 25:00"), HasSubstr("the time of day is invalid"));
   for (const char* text : {"", "2026-02-30", "46308.999", "13 October", "23:59"}) {
     EXPECT_THAT(SpanOf(text), HasSubstr("it has no date")) << text;
   }

@@ -61,7 +61,7 @@ TZ=UTC grade "$work/class" --stages 1A
 says 'bob  1A  70.0  (as before)'
 says 'names bod, who has no grade; the nearest is bob.'
 says 'ada  1A  90.0  1B 100.0  1A 1 day late  needs a look in 1A  (as before)'
-says 'ada needs a look: 1A: The files are late, and have most of our solution.'
+says 'ada needs a look: 1A: The files are late and contain most of our solution.'
 says 'the time is missing for 1 submission: bob'
 
 # The platform's gradebook names the students, and what the assignments are worth.
@@ -81,7 +81,7 @@ is "ada's points" "$(grep "^$code," "$work/pages/grades.csv" | cut -d, -f 3)" 90
 is "ada's code" "$(sed -n 's/,ada\r$//p' "$grades/names.csv")" "$code"
 "$tool" export jplag "$grades" --out "$work/jplag" >"$work/said" 2>&1
 is 'the exit code' $? 2
-says 'name it with --stage'
+says 'select it with --stage'
 exits 0 "$tool" export jplag "$grades" --stage 1A --out "$work/jplag"
 cmp kvserver/server.cc "$work/jplag/submissions/bob/kvserver/server.cc" || fail "bob's file is another one"
 cmp -s {handout/skeletons,"$work/jplag/skeleton"}/kvserver/server.cc || fail "the skeleton has the solution"

@@ -102,7 +102,7 @@ grade() { run grade "$@" --stages 1A,1B --seeds 1..1 --out "$grades"; }
 until compgen -G "$grades/received/*/1B-*/grade.json" >"$work/graded" || ! kill -0 $!; do sleep 0.2; done
 kill -INT $!
 wait $!
-grep -q 'Type the same command again' "$work/interrupted" || fail "the grading was not interrupted"
+grep -q 'Run the same command again' "$work/interrupted" || fail "the grading was not interrupted"
 grade "$work/submissions.zip"
 grep -q 'as before' "$work/said" || fail "the interrupted grading was lost"
 check 'the first grading' first

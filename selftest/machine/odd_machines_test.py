@@ -27,7 +27,7 @@ from tools.install.package.sources import Sources
 
 IS_SLOW = "--slow" in sys.argv
 WANTED = [word.removeprefix("--machine=") for word in sys.argv if word.startswith("--machine=")]
-NOT_CHECKED = "Not checked whether the grader gets the same results"
+NOT_CHECKED = "Could not check whether the grader gets the same results"
 ALL_POINTS = "1A: 100.0 of 100.0"
 
 
@@ -113,7 +113,7 @@ class OddMachinesTest(InstalledCase):
                     self.see_doctor(visit, folder)
                     self.grade(visit, folder)
                 if IS_SLOW and not machine.no_tests:
-                    said = visit.type(folder, "./lab", "submit", says="they earn 100.0 points")
+                    said = visit.type(folder, "./lab", "submit", says="your files earn 100.0 points")
                     self.assertEqual(NOT_CHECKED in said, bool(machine.no_isolation), said)
 
     def begin(self, visit):
@@ -137,7 +137,7 @@ class OddMachinesTest(InstalledCase):
             self.set_clock_back_and_break_the_code(visit, folder)
         said = visit.type(folder, "./lab", "test", "--seeds", "1", says=ALL_POINTS)
         if not IS_SLOW:  # another check may make the clone build, but not this folder
-            self.assertNotRegex(said, "building anew|kvserver/server.cc")
+            self.assertNotRegex(said, "rebuilding from scratch|kvserver/server.cc")
         notes = [line for line in said.splitlines() if NOT_CHECKED in line]
         self.assertEqual(len(notes), bool(machine.no_isolation), said)
         self.assertLessEqual(said.count("randomisation"), 1, said)
@@ -178,7 +178,7 @@ class OddMachinesTest(InstalledCase):
         if cause := machine.no_isolation or machine.no_tests:
             self.assertIn("doctor", visit.type(visit.work, *command, code=3, says=cause))
         elif machine.umask & stat.S_IROTH and os.geteuid() == 0:
-            visit.type(visit.work, *command, code=3, says="Type `umask 022`")
+            visit.type(visit.work, *command, code=3, says="Run `umask 022`")
         else:
             visit.type(visit.work, *command, says="ada 1A 100.0")
             return

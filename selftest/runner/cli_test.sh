@@ -27,7 +27,7 @@ with() {
 with
 expect 0 '28 tests, 280 runs: 28 passed' test
 expect 0 '3 tests, 600 runs: 3 passed' test 2A --seeds 200 --jobs 3
-expect 0 '0 failures in 200 seeds: a bug that shows in more than 1.5%' test 2A --seeds 200
+expect 0 '0 failures in 200 seeds: a bug that appears in more than 1.5%' test 2A --seeds 200
 expect 0 '28 tests, 28 runs' test lab2 --seed 5
 expect 0 '2 tests, 202 runs' test '*churn' --seeds 100..200
 expect 0 '4 tests, 40 runs' test 2A backup
@@ -114,7 +114,7 @@ expect 3 'was killed by signal 9 (Killed) while this run was under way' test 2A
 with FAKE_RULES='Raft2A.ReElection:3:die-once'
 expect 0 'repeated after a framework fault' test 2A
 with FAKE_RULES='*:*:exit'
-expect 3 'the rest is not run' test 2A
+expect 3 'the remaining runs are skipped' test 2A
 with FAKE_RULES='*:1:framework-fault;*:2:safety'
 expect 3 'not your code' test InitialElection
 with FAKE_LIST=$'Hello, world\n'
@@ -122,7 +122,7 @@ expect 3 'printed a line that is not a test: Hello, world' test 2A
 with FAKE_ONLY=nothing
 expect 3 'printed no test' test 2A
 with FAKE_LIST='{"name":"Raft9Z.X","stage":"9Z","title":"","points":1,"hidden":false,"program":""}'
-expect 3 'of stage 9Z, which no lab.json has' test 2A
+expect 3 'belongs to stage 9Z, which is not defined in any lab.json' test 2A
 # A suite that is not named after a stage is a student's own.
 with FAKE_LIST='{"name":"Mine.X","stage":"ne","title":"","points":9,"hidden":false,"program":""}'
 expect 0 '2A: 100.0 of 100.0' test 2A Mine
@@ -206,9 +206,9 @@ FAKE_RULES='Raft2A.ReElection:3:safety' in_terminal
 grep -qE '^2A +2 of 3 ' "$work/said" || fail "the short sheet hides a failed test"
 grep -q 'replay Raft2A.ReElection --seed 3' "$work/said" || fail "the short sheet has no failure report"
 tool=$reference expect 2 'there is no stage 2E; the nearest is 2A.' grade --reference --stages 2E
-tool=$reference expect 2 'does not go with --raft' grade --reference --raft reference
+tool=$reference expect 2 'cannot be combined with --raft' grade --reference --raft reference
 expect 2 'the folder for the grades is missing' grade submissions/
-expect 2 'name the submissions' grade
+expect 2 'specify the submissions' grade
 with FAKE_ONLY=2A
 tool=$reference expect 3 'the stage 2B has no tests' grade --reference
 with

@@ -55,9 +55,9 @@ class EditTest(unittest.TestCase):
         self.assertEqual(apply_edits(files, parse_edits("In: b.cc/k\n- int k = 1;")), files | {"x/b.cc": ""})
 
     def test_a_misfit_names_its_cause(self):
-        for edits, cause in (("In: X::Put\n- a", "declares no X::Put"), ("In: X::Get\n- ++n_;", "this text 2 times"),
+        for edits, cause in (("In: X::Put\n- a", "does not declare X::Put"), ("In: X::Get\n- ++n_;", "this text 2 times"),
                              ("In: X::Get\n- --n_;", "this text 0 times"), ("In: X::Get\n  ++n_;", "no line that begins"),
-                             ("In: X::Get\nreturn n_;", "belongs to no edit"), ("After: X\n- a", "must begin with"),
+                             ("In: X::Get\nreturn n_;", "not part of any edit"), ("After: X\n- a", "must begin with"),
                              ("In: X::n_\n+ a", "needs a line of the old text")):
             with self.subTest(edits), self.assertRaisesRegex(Misfit, cause):
                 source_after(edits)
@@ -109,7 +109,7 @@ class FileTest(unittest.TestCase):
     def test_a_wrong_file_names_its_cause(self):
         for name, text, cause in (("a.bug", "Title: t\n", "no edit"), ("a.bug", "Builds on: a\n", "builds on itself"),
                                   ("a.bug", "Builds on: b\n", "does not exist"), ("a.patch", "Title: t\n", "no unified diff"),
-                                  ("a.patch", "+++ b/raft/program.cc\n", "no part of a solution"),
+                                  ("a.patch", "+++ b/raft/program.cc\n", "not part of a solution"),
                                   ("a.patch", "--- a/raft/raft.cc\n+++ b/raft/raft.cc\n@@ -1 +1 @@\n-a\n+b\n", "fits neither")):
             with self.subTest(text), self.assertRaisesRegex(Misfit, cause):
                 self.files_of(name, text.encode())
