@@ -45,7 +45,7 @@ class CourseInFolder(InstalledCase):
     def test_a_folder_takes_the_corrections_of_its_course(self) -> None:
         server = self.serve(self.publish())
         folder = self.start("1A", "--course", server.address)
-        terms = "due Fri 2027-10-01 23:59 CEST; tests 80, design 20 points; students hand in DESIGN.md"
+        terms = "due Fri 2027-10-01 23:59 CEST; tests 80, design 20 points; students submit DESIGN.md"
         self.raftlab(folder, "status", says=f"Lab 1  1A+1B  {terms}")
         self.raftlab(folder, "read", "weeks")
         self.assertIn("does not use `Kv1A.PutAndGet`", (folder / "given/handout/pages/1A.md").read_text())
@@ -69,7 +69,7 @@ class CourseInFolder(InstalledCase):
         self.publish(released="1B")
         self.raftlab(folder, "upgrade", says="Stage 1B is released.")
         server.stop()
-        self.assertRegex(self.raftlab(folder, "next", "1A"), r"cannot fetch .* Going on with.*\nThe current stage")
+        self.assertRegex(self.raftlab(folder, "next", "1A"), r"cannot fetch .* Continuing with.*\nThe current stage")
 
     def test_a_refused_course_changes_nothing(self) -> None:
         course = self.publish()
@@ -86,12 +86,12 @@ class CourseInFolder(InstalledCase):
                             (["upgrade", "--course", f"{server.top}/older.json"], "is older"),
                             (["next", "--course", f"{server.top}/missing.json"], "status 404"),
                             (["upgrade", "--course", f"{server.top}/"], "a web page"),
-                            (["upgrade", "--course", unsafe], "no https address"),
-                            (["upgrade", "--course", f"{server.top}/redirect/{unsafe}"], "no https address")):
+                            (["upgrade", "--course", unsafe], "not an https address"),
+                            (["upgrade", "--course", f"{server.top}/redirect/{unsafe}"], "not an https address")):
             self.raftlab(folder, *words, code=2, says=part)
             self.assertEqual(contents_of(folder), before, words)
         for change, part in (({"schema": "raftlab-course-9"}, "has the format raftlab-course-9"),
-                             ({"files": [{"path": TEST, "text": "LAB_TEST(Kv1A, Ours, many,"}]}, "a plain number"),
+                             ({"files": [{"path": TEST, "text": "LAB_TEST(Kv1A, Ours, many,"}]}, "a plain non-negative number"),
                              ({"forum": ""}, "a field 'forum'"), ({"published": 1}, "is older")):
             write_files(course, {"course.json": json.dumps(good | change)})
             self.raftlab(folder, "upgrade", says=part)
@@ -116,6 +116,12 @@ class CourseInFolder(InstalledCase):
         write_files(folder, {"course.json": (old / "course/course.json").read_text()})
         self.raftlab(folder, "upgrade")
         self.assertEqual((folder / "course.json").read_bytes(), (old / "course/course.json").read_bytes())
+
+    def test_a_published_file_of_the_third_format_opens(self) -> None:
+        folder = self.start("1A", "--course", self.unpack("course-135ef8a9") / "course.json")
+        self.raftlab(folder, "status", says="due Thu 2026-10-08 23:59 CEST, last day Thu 2026-10-15")
+        original = self.unpack("course-fc0ba328") / "course" / TEST
+        self.assertEqual((folder / "given/course" / TEST).read_bytes(), original.read_bytes())
 
     def test_a_folder_of_an_earlier_release_keeps_its_course_and_its_points(self) -> None:
         old = self.unpack("course-fc0ba328")
