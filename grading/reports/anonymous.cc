@@ -4,7 +4,6 @@
 
 #include <random>
 #include <set>
-#include <string_view>
 
 #include "absl/strings/ascii.h"
 #include "absl/strings/str_cat.h"

@@ -54,8 +54,8 @@ std::string DocumentHtml(const HandedDocument& document, const Listings& listing
   if (document.is_missing())
     return Element("span", "class=\"fail\"", document.file.name + " is missing");
   if (document.counts) return listings.LinkTo(document);
-  const std::string when = document.time == 0 ? "" : ", of " + TimeText(document.time);
-  return absl::StrCat(listings.LinkTo(document), " from a hand-in that does not count", when);
+  const std::string when = document.time == 0 ? "" : ", dated " + TimeText(document.time);
+  return absl::StrCat(listings.LinkTo(document), " from a submission that does not count", when);
 }
 
 std::string AnchorOfMarks(const Grade& grade, const MarkedWork& work) {
@@ -160,7 +160,7 @@ std::string TotalsHtml(const Grade& grade) {
   }
   if (labs.empty()) return html;
   return absl::StrCat(html, "<p>", absl::StrJoin(labs, ", "),
-                      ". <span class=\"soft\">Each total is a mean by the weights. Missing work "
+                      ". <span class=\"soft\">Each total is a weighted mean. Missing work "
                       "counts as 0. Work that is excused, "
                       "or not yet due, graded or marked, is left out.</span></p>\n");
 }
@@ -219,8 +219,8 @@ std::string MarksOfWork(const MarkedWork& work, const std::string& anchor, Listi
 std::string AssignmentsHtml(const Grade& grade, const Listings& listings) {
   if (grade.cells.empty()) return TotalsHtml(grade);
   std::string html = R"(<div class="scroll" tabindex="0"><table id="assignments">
-<thead><tr><th scope="col">Assignment</th><th scope="col">Due</th><th scope="col">Handed in</th>
-<th scope="col" class="n">Points</th><th scope="col" class="n">Weight</th><th scope="col">To read</th></tr></thead>
+<thead><tr><th scope="col">Assignment</th><th scope="col">Due</th><th scope="col">Submitted</th>
+<th scope="col" class="n">Points</th><th scope="col" class="n">Weight</th><th scope="col">Files and comments</th></tr></thead>
 <tbody>
 )";
   for (const AssignmentCell& cell : grade.cells) html += RowsOfCell(grade, cell, listings);

@@ -50,17 +50,16 @@ std::vector<std::string> BalanceNotes(const Balance& balance) {
   std::vector<std::string> notes;
   if (balance.in_roster == 0) {
     notes.emplace_back(
-        "There is no roster.csv with students, so those who have handed in nothing cannot be "
-        "counted.");
+        "There is no roster.csv with students, so missing submissions cannot be counted.");
   }
   if (!balance.strangers.empty()) {
     notes.push_back(absl::StrCat(
-        "These submissions are of nobody in the roster: ", absl::StrJoin(balance.strangers, ", "),
+        "These submissions match nobody in the roster: ", absl::StrJoin(balance.strangers, ", "),
         ". The roster's column \"submission\" can name them."));
   }
   for (const auto& [stage, absent] : balance.absent_in_stage) {
     notes.push_back(absl::StrCat(absent, " of the graded students ", absent == 1 ? "has" : "have",
-                                 " handed in nothing for ", stage, "."));
+                                 " submitted nothing for ", stage, "."));
   }
   return notes;
 }
@@ -94,7 +93,9 @@ std::string BalanceText(const ClassGrades& grades) {
                     " needs a look: ", PlainText(absl::StrJoin(reasons, " ")), "\n");
   }
   if (balance.looks > 0) {
-    text += "A row of adjustments.csv decides such a grade: \"set 80\", or \"ok\" to accept it.\n";
+    text +=
+        "To resolve such a grade, add a row to adjustments.csv: \"set 80\", or \"ok\" to accept "
+        "it.\n";
   }
   for (const OpenMarking& open : OpenMarkings(grades)) {
     absl::StrAppend(&text, PlainText(open.Text()), "; `./lab export marks` writes the sheets.\n");

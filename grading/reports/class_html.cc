@@ -243,9 +243,8 @@ std::string TestRow(const TestStats& stats) {
 std::string TestsTable(const ClassGrades& grades) {
   std::string text = absl::StrCat(
       R"(<section>
-<h2>Which tests bite</h2>
-<p class="soft">Of the submissions that ran a test: how many it failed with at least one seed. A test's
-name shows whom.</p>
+<h2>Which tests fail most</h2>
+<p class="soft">How many submissions failed each test with at least one seed. Click a test to list them.</p>
 <div class="scroll" tabindex="0"><table class="sorts">
 <thead><tr>)",
       Header("test", Align::kLeft), Header("stage", Align::kLeft),
@@ -285,8 +284,8 @@ std::string Mistakes(const ClassGrades& grades) {
     const sim::BrokenRule& broken = it.run->rule;
     const std::string rule =
         broken.id.empty() ? rest : absl::StrCat("Rule ", broken.id, ": ", broken.sentence);
-    absl::StrAppend(&text, "<li><b>", Plural(std::ssize(it.submissions), "submission"), "</b>, as ",
-                    LinkToReport(*it.submissions.front()), ": ",
+    absl::StrAppend(&text, "<li><b>", Plural(std::ssize(it.submissions), "submission"),
+                    "</b>, for example ", LinkToReport(*it.submissions.front()), ": ",
                     XmlEscape(CutText(event, kLongestMistake)), "<br><span class=\"soft\">",
                     XmlEscape(CutText(rule, kLongestMistake)), rule.empty() ? "" : " ", "(stage ",
                     XmlEscape(it.stage), ": handout/pages/", XmlEscape(it.stage),
@@ -316,7 +315,7 @@ std::string Copies(const ClassGrades& grades) {
     absl::StrAppend(&text, "<li>", XmlEscape(stage_and_files.first), ": ",
                     XmlEscape(absl::StrJoin(submissions, ", ")), "</li>\n");
   }
-  return SectionHtml("The same files", ListHtml(text));
+  return SectionHtml("Identical submissions", ListHtml(text));
 }
 
 std::string Distribution(const ClassGrades& grades) {
@@ -325,7 +324,7 @@ std::string Distribution(const ClassGrades& grades) {
   for (const StageStats& stats : all) {
     most = std::max(most, *std::ranges::max_element(stats.buckets));
   }
-  std::string text = "<section>\n<h2>How the points are spread</h2>\n<div class=\"hists\">\n";
+  std::string text = "<section>\n<h2>Distribution of points</h2>\n<div class=\"hists\">\n";
   for (const StageStats& stats : all) text += Histogram(stats, most);
   return text + "</div>\n</section>\n";
 }
@@ -347,7 +346,7 @@ std::string BalanceSection(const ClassGrades& grades) {
   }
   for (const std::string& it : BalanceNotes(balance))
     notes += Element("li", "dir=\"ltr\"", it) + "\n";
-  return SectionHtml("Balance", "<div class=\"cards\">\n" + cards + "</div>\n" + ListHtml(notes));
+  return SectionHtml("Summary", "<div class=\"cards\">\n" + cards + "</div>\n" + ListHtml(notes));
 }
 
 // A line for each version of Raftlab, with the stages that it has graded.
@@ -375,7 +374,7 @@ std::string SeedsText(const ClassGrades& grades, const std::string& stage) {
   std::string text = stage + ": the students have different seeds";
   if (lists.size() == 1) {
     text = absl::StrCat(stage, ": ", Plural(std::ssize(*lists.begin()), "seed"),
-                        " a test, the same for all");
+                        " per test, the same for all");
   }
   for (const SeedProof& proof : grades.seed_proofs) {
     if (proof.stage == stage) absl::StrAppend(&text, "; SHA-256 of their key: ", proof.digest);
@@ -386,7 +385,7 @@ std::string SeedsText(const ClassGrades& grades, const std::string& stage) {
 std::string HowItWasGraded(const ClassGrades& grades) {
   std::string seeds = "Schedules: " + grades.strategy;
   if (std::ranges::count(grades.grades, std::string("reference"), &Grade::raft) > 0) {
-    seeds += "; services ran on the reference's Raft";
+    seeds += "; services ran on the reference Raft";
   }
   std::string text = SoftParagraph(seeds) + VersionsText(grades);
   for (const std::string& stage : grades.stages) text += SeedsText(grades, stage);

@@ -125,7 +125,7 @@ absl::Status AskForTitle(const std::string& subject, const Columns& columns) {
   std::vector<std::string> titles;
   for (const Column* column : columns) titles.push_back(Quoted(column->title));
   return absl::InvalidArgumentError(absl::StrCat(
-      "several columns of the roster could be that of ", subject, ": ", SomeOf(titles, 5),
+      "several columns of the roster could belong to ", subject, ": ", SomeOf(titles, 5),
       ". Choose one, as in --title '", subject, "=", columns[0]->title, "'."));
 }
 

@@ -27,8 +27,9 @@ constexpr char kRemoveIt[] = "restore it, or remove it and grade again.";
 
 absl::Status CheckName(const std::string& submission) {
   if (IsSubmissionName(submission)) return absl::OkStatus();
-  return absl::InvalidArgumentError(absl::StrCat(
-      "\"", submission, "\" is no name of a submission; one has letters, digits, '.', '_', '-'."));
+  return absl::InvalidArgumentError(
+      absl::StrCat("\"", submission,
+                   "\" is not a valid submission name; use only letters, digits, '.', '_', '-'."));
 }
 
 // "DIR/grades.json is not ...: why; grade again."
@@ -123,7 +124,7 @@ absl::StatusOr<Grade> ReadGrade(const std::string& out_dir, const std::string& s
   const std::string path = FolderOf(out_dir, submission) + "/grade.json";
   absl::StatusOr<Grade> grade = ReadGradeFile(path, kRemoveIt);
   if (grade.ok() && grade->submission != submission) {
-    return BadFile(path, absl::InvalidArgumentError("is of another submission"), kRemoveIt);
+    return BadFile(path, absl::InvalidArgumentError("belongs to another submission"), kRemoveIt);
   }
   return grade;
 }

@@ -2,7 +2,6 @@
 
 #include "grading/reports/grade_json.h"
 
-#include <algorithm>
 #include <utility>
 #include <vector>
 

@@ -102,9 +102,11 @@ void AddLooksOfRuns(const Grade& grade, const StageScore& stage, std::vector<Loo
     add("A server could not be loaded: " + unloaded->message.substr(0, kLongestReason));
   }
   if (!slow.empty()) {
-    add("The real time ran out in " + SomeOf(slow, 3) + ". If the machine was busy, grade again.");
+    add("The real-time limit was exceeded in " + SomeOf(slow, 3) +
+        ". Check whether the solution is slow or stuck, or grade again.");
   }
-  if (!open.empty()) add("The points of " + SomeOf(open, 3) + " are open.");
+  if (!open.empty())
+    add("The points of " + SomeOf(open, 3) + " are undecided, because the runs were inconclusive.");
   if (!faulty.empty()) add("The framework failed in " + SomeOf(faulty, 3) + ".");
 }
 
@@ -135,8 +137,9 @@ std::string RulesBrokenInHiddenTests(const Grade& grade, const StageScore& stage
   std::set<std::string> sentences;
   for (const Cause& cause : FindCauses(hidden)) {
     const sim::BrokenRule& rule = cause.first().rule;
-    sentences.insert(rule.id.empty() ? absl::StrCat("A run failed: ", cause.name(), ".")
-                                     : absl::StrCat("Broken rule ", rule.id, ": ", rule.sentence));
+    sentences.insert(rule.id.empty()
+                         ? absl::StrCat("A run failed: ", cause.name(), ".")
+                         : absl::StrCat("Violated rule ", rule.id, ": ", rule.sentence));
   }
   return absl::StrJoin(sentences, " ");
 }
@@ -355,8 +358,7 @@ std::string PointsText(const TestScore& score) {
 }
 
 std::string BuildText(const Grade& grade, size_t most) {
-  if (grade.files.empty())
-    return "No file of the submission could be taken, so nothing was built.\n";
+  if (grade.files.empty()) return "The submission has no usable files, so nothing was built.\n";
   if (grade.build.output.empty()) {
     if (grade.build.cpu_seconds == 0 && !grade.build.ok) {
       return "A file is missing, so nothing was built.\n";

@@ -21,9 +21,9 @@ void AddPoints(const GradebookCell& cell, std::optional<double> points, std::opt
     return;
   }
   if (most && *points > *most + 0.005) {
-    remarks->push_back(
-        absl::StrCat(cell.place, " has ", Number(*points),
-                     " points, and gets the maximum: Moodle takes no higher grade."));
+    remarks->push_back(absl::StrCat(
+        cell.place, " has ", Number(*points),
+        " points, and is capped at the maximum, because Moodle rejects higher grades."));
     points = most;
   }
   const std::optional<double> old = ParseNumber(Trimmed(cell.old));

@@ -172,7 +172,7 @@ absl::StatusOr<std::string> Mailbox(const ClassGrades& grades, const MailOptions
   if (!without_address.empty()) {
     remarks->push_back(absl::StrCat(Plural(std::ssize(without_address), "student"),
                                     without_address.size() == 1 ? " has" : " have",
-                                    " no address in the roster, and no message: ",
+                                    " no address in the roster and will get no message: ",
                                     absl::StrJoin(without_address, ", "), ". ", cure));
   }
   return mailbox;

@@ -46,7 +46,7 @@ absl::Status WriteFolders(const ClassGrades& grades, const SimilarityRequest& re
   ASSIGN_OR_RETURN(const auto present, ListNames(to));
   if (!present.empty()) {
     return absl::InvalidArgumentError(
-        absl::StrCat("--out ", request.to, ": the folder has files; name a new one."));
+        absl::StrCat("--out ", request.to, ": the folder is not empty; name a new one."));
   }
   std::set<std::string> folders;  // of labs
   std::set<std::string> written;  // the members of a team have one submission

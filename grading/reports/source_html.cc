@@ -271,7 +271,7 @@ std::string Listings::DocumentsHtml(const MarkedWork& work,
     const auto found = unshown->extract(document.file.sha256);
     if (!found) continue;
     html += ListingHtml(listings_[found.mapped()],
-                        document.counts ? "" : "from a hand-in that does not count",
+                        document.counts ? "" : "from a submission that does not count",
                         /*is_source=*/false,
                         /*is_open=*/document.counts);
   }

@@ -2,7 +2,6 @@
 
 #include <algorithm>
 #include <map>
-#include <optional>
 #include <set>
 #include <string_view>
 #include <vector>
@@ -71,7 +70,7 @@ std::string StageSection(const Grade& grade, const StageScore& stage) {
   text += SoftParagraph(absl::StrCat(points, "; ", Number(about.percent), "% of lab ", about.lab));
   const Origin* origin = OriginOf(grade, stage.stage.name);
   if (origin != nullptr && origin->handed_in != 0) {
-    text += SoftParagraph("Handed in: " + TimeText(origin->handed_in));
+    text += SoftParagraph("Submitted: " + TimeText(origin->handed_in));
   }
   if (origin != nullptr && !origin->commit.empty()) {
     text += SoftParagraph("Commit: " + origin->commit);
@@ -82,7 +81,7 @@ std::string StageSection(const Grade& grade, const StageScore& stage) {
   const bool ran = std::ranges::any_of(
       stage.tests, [](const TestScore& test) { return test.hidden || test.tally != Tally{}; });
   if (!ran) {
-    text += stage.tests.empty() ? "<p>Nothing was handed in.</p>\n" : "<p>No test could run.</p>\n";
+    text += stage.tests.empty() ? "<p>Nothing was submitted.</p>\n" : "<p>No test could run.</p>\n";
     for (const Change& change : stage.changes) {
       text += Element("p", "", change.why + ": " + SignedNumber(change.points)) + "\n";
     }
@@ -112,7 +111,7 @@ std::string History(const Grade& grade) {
   }
   if (rows.empty()) return "";
   return absl::StrCat(R"(<section>
-<h2>History of the points</h2>
+<h2>Grade history</h2>
 <div class="scroll" tabindex="0"><table>
 <thead><tr><th scope="col">From</th><th scope="col">Stage</th><th scope="col" class="n">Points</th>
 <th scope="col">Reason</th><th scope="col">Files that counted</th></tr></thead>
@@ -233,7 +232,7 @@ std::string Mistake(const Grade& grade, const Cause& cause, const std::string& a
         &tests, "<li", is_new ? " id=\"" + XmlEscape(test->test.name) + "\"" : "", ">",
         XmlEscape(absl::StrCat(test->test.name, ": ", test->test.title)), "<br>",
         Soft(losses == 0
-                 ? absl::StrCat("seen with ", Plural(runs, "seed"), "; the test went on")
+                 ? absl::StrCat("seen with ", Plural(runs, "seed"), "; the test continued")
                  : HowOften(*test,
                             score == nullptr ? runs : score->tally.passed + score->tally.failed)));
     if (first != &cause.first())
@@ -265,8 +264,8 @@ std::string Mistakes(const Grade& grade, Listings* listings) {
       absl::StrCat("<section>\n<h2>",
                    causes.size() == 1 ? "One mistake" : absl::StrCat(causes.size(), " mistakes"),
                    R"(</h2>
-<p class="soft">Each has the run with the lowest seed that shows the mistake. With <code>--html run.html</code> at its end, the
-replay line draws a picture of the run.</p>
+<p class="soft">Each mistake is shown with the lowest seed that exposes it. Add <code>--html run.html</code> to the
+replay command to visualize the run.</p>
 )");
   std::set<std::string> seen;
   for (size_t i = 0; i < causes.size(); ++i) {
@@ -338,7 +337,7 @@ std::string BuildSection(const Grade& grade, Listings* listings) {
   }
   if (!text.empty()) {
     absl::StrAppend(&html, "<details", grade.build.ok || !error.empty() ? "" : " open",
-                    "><summary>The build's output</summary>\n", Pre(text, *listings, stage),
+                    "><summary>Build output</summary>\n", Pre(text, *listings, stage),
                     "</details>\n");
   }
   return html + "</section>\n";
@@ -357,10 +356,10 @@ std::string Provenance(const Grade& grade) {
   std::string text = absl::StrCat(
       "<section>\n<h2>Graded with</h2>\n<dl>\n", Fact("Submission", grade.submission),
       Fact("SHA-256 of the files", grade.digest), Fact("Compiler", grade.compiler),
-      Fact("Raft below services", RaftText(grade)), Fact("Strategy", grade.results.strategy),
+      Fact("Raft used by the services", RaftText(grade)), Fact("Strategy", grade.results.strategy),
       Fact("Seeds of each test", absl::StrCat(grade.results.seeds.size())), "</dl>\n");
   if (!grade.files.empty()) {
-    text += "<details><summary>Files taken</summary>\n<ul>\n";
+    text += "<details><summary>Graded files</summary>\n<ul>\n";
     for (const TakenFile& file : grade.files) {
       absl::StrAppend(&text, "<li>", Element("code", "", file.path), " ",
                       Plural(file.bytes, "byte"), "<br>",

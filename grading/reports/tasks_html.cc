@@ -35,7 +35,7 @@ std::string LooksTask(const ClassGrades& grades) {
                                  Element("span", "dir=\"ltr\"", absl::StrJoin(reasons, " "))));
   }
   return TaskHtml(absl::StrCat(Plural(std::ssize(items), "grade"),
-                               items.size() == 1 ? " needs" : " need", " a look"),
+                               items.size() == 1 ? " needs" : " need", " review"),
                   "Fix the cause, or decide with a row of <code>adjustments.csv</code>.", items,
                   items.size());
 }
@@ -80,9 +80,10 @@ std::string RemarksSection(const ClassGrades& grades) {
 std::string TasksHtml(const ClassGrades& grades) {
   const std::string tasks =
       absl::StrCat(LooksTask(grades), MarkingTasks(grades), StrangersTask(grades));
-  return absl::StrCat("<section id=\"tasks\">\n<h2>To do</h2>\n",
-                      tasks.empty() ? "<p>Nothing: no grade needs a look or a mark.</p>\n" : tasks,
-                      "</section>\n", RemarksSection(grades));
+  return absl::StrCat(
+      "<section id=\"tasks\">\n<h2>To do</h2>\n",
+      tasks.empty() ? "<p>Nothing: no grade needs review or manual grading.</p>\n" : tasks,
+      "</section>\n", RemarksSection(grades));
 }
 
 std::string LinkToReport(const Grade& grade) {

@@ -2,7 +2,6 @@
 
 #include <algorithm>
 #include <map>
-#include <optional>
 
 #include "absl/status/status.h"
 #include "absl/strings/str_cat.h"
@@ -47,7 +46,7 @@ absl::StatusOr<std::string> MoodleWorksheet(const ClassGrades& grades, const std
     if (is_graded && maximum <= 0) {
       return absl::InvalidArgumentError(
           absl::StrCat(table.PlaceOf(row), ": the maximum grade ", Quoted(row[maxima]),
-                       " is no clear number; write it as in 1000 or 12.5."));
+                       " is not an unambiguous number; write it as in 1000 or 12.5."));
     }
     CsvRow filled;
     for (size_t i = 0; i < row.saved.size(); ++i) {

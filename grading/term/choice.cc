@@ -7,7 +7,6 @@
 #include <compare>
 #include <span>
 #include <tuple>
-#include <utility>
 
 #include "grading/term/choice_findings.h"
 #include "grading/term/rating.h"

@@ -28,7 +28,7 @@ void RemarkOnUnrunTests(const Catalog& catalog, const std::string& stage, ClassG
   }
   if (unrun.empty()) return;
   grades->remarks.push_back(
-      absl::StrCat("Some grades of ", stage, " were made without ",
+      absl::StrCat("Some grades of ", stage, " were computed without ",
                    SomeOf(std::vector<std::string>(unrun.begin(), unrun.end()), 5),
                    ", and count only the other tests. Grade ", stage,
                    " again, or drop these tests in course.toml."));
@@ -41,12 +41,13 @@ void RemarkOnCourse(const Catalog& catalog, ClassGrades* grades) {
   if (!course.exists()) return;
   grades->remarks.insert(
       grades->remarks.begin(),
-      absl::StrCat("Points and shares are those of the course \"", course.name, "\"."));
+      absl::StrCat("Points and weights come from the course \"", course.name, "\"."));
   for (const std::string& stage : grades->stages) {
     RemarkOnUnrunTests(catalog, stage, grades);
     if (course.FindStage(stage) != nullptr) continue;
-    grades->remarks.push_back(absl::StrCat(
-        stage, " is no stage of the course. Its stored points are shown, but count for no total."));
+    grades->remarks.push_back(absl::StrCat(stage,
+                                           " is not a stage of the course. Its stored points are "
+                                           "shown, but excluded from all totals."));
   }
 }
 

@@ -19,7 +19,7 @@ FolderLock::FolderLock(const std::string& folder, Use use)
   if (file_ < 0 && !is_absent) status_ = OutputError("open", folder, errno);
   const int operation = use == Use::kShared ? LOCK_SH : LOCK_EX;
   if (file_ < 0 || flock(file_, operation | LOCK_NB) == 0 || errno != EWOULDBLOCK) return;
-  std::fprintf(stderr, "lab: another command uses %s; waiting for it.\n",
+  std::fprintf(stderr, "lab: another command is using %s; waiting for it.\n",
                PlainText(folder).c_str());
   while (flock(file_, operation) != 0 && errno == EINTR) {
   }

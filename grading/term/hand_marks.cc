@@ -206,8 +206,8 @@ class WorkMarker {
     const std::string file = FindWrittenFile(Trimmed(sides.first), names);
     if (file.empty() || (!rest.empty() && !absl::SimpleAtoi(digits, &comment->line))) {
       count_.remarks.insert(absl::StrCat(row.rule.place, ": ", Quoted(row.line),
-                                         " is no line of one of the files, so the comment stands "
-                                         "at no line. Write it as in raft/raft.cc:71."));
+                                         " is not a line of a submitted file, so the comment is "
+                                         "not attached to a line. Use the form raft/raft.cc:71."));
       return;
     }
     comment->file = file;
@@ -301,7 +301,7 @@ void MarkByHand(const std::vector<std::vector<MarkRow>>& of_people, const People
     for (const MarkRow& row : rows) {
       if (used.contains(row.rule.place)) continue;
       count->remarks.insert(row.rule.NotUsed(absl::StrCat(
-          row.rule.who, " has handed in nothing for ", row.assignment, ", or is excused")));
+          row.rule.who, " has submitted nothing for ", row.assignment, ", or is excused")));
     }
   }
 }

@@ -115,9 +115,9 @@ Remarks QuestionDeadlines(const std::vector<Rule>& rules, const Assignments& ass
   const LateTerms terms = TermsOfClass(rules, assignments);
   for (const std::string& stage : graded) {
     if (terms.deadlines.contains(stage) || terms.last_days.contains(stage)) continue;
-    remarks.push_back(absl::StrCat(
-        stage, " has no deadline for the class, although there are other deadlines. So ", stage,
-        " is never late."));
+    remarks.push_back(absl::StrCat(stage,
+                                   " has no deadline for the class, although other stages do, so ",
+                                   stage, " is never late."));
   }
   QuestionEqualDeadlines(terms, &remarks);
   return remarks;

@@ -101,7 +101,8 @@ absl::StatusOr<double> ParseMark(const std::string& text, const MarkedPart& part
         "looks like a date. A spreadsheet turns 8/10 into one, so format the cell as a number, and "
         "write only 8");
   }
-  if (!points || !out_of || *points < 0) return wrong("is no number of points from 0 to " + most);
+  if (!points || !out_of || *points < 0)
+    return wrong("is not a number of points from 0 to " + most);
   if (*out_of != part.points)
     return wrong(absl::StrCat("does not fit ", part.name, ", which has ", most, " points"));
   if (*points > part.points)
@@ -161,7 +162,7 @@ class SheetReader {
     if (mark.rule.who.empty()) return absl::InvalidArgumentError("it names no student");
     if (!files.empty() && !IsFilesWord(files)) {
       return absl::InvalidArgumentError(
-          "the column \"files\" takes a word as in the report, such as v3fa81c09d2e4");
+          "the column \"files\" takes the version shown in the report, such as v3fa81c09d2e4");
     }
     RETURN_IF_ERROR(FindAssignment(&mark));
     RETURN_IF_ERROR(ReadMark(row, has_mark, &mark));
@@ -205,8 +206,8 @@ class SheetReader {
     const std::vector<MarkedPart>& parts = PartsOf(markings_, mark->assignment);
     const MarkedPart* const part = FindByName(parts, mark->part);
     if (part == nullptr) {
-      const std::string why =
-          mark->part.empty() ? "a mark needs its part" : "there is no part " + Quoted(mark->part);
+      const std::string why = mark->part.empty() ? "a mark must name its part"
+                                                 : "there is no part " + Quoted(mark->part);
       return absl::InvalidArgumentError(
           absl::StrCat(why, "; in course.toml, ", mark->assignment, " has ", ListOfNames(parts)));
     }
@@ -244,7 +245,8 @@ class SheetReader {
       return "";
     };
     if (IsSplitNumber(table_, after(SheetColumn::kPoints))) {
-      return absl::InvalidArgumentError("a comma divides its points; write them as in 7.5");
+      return absl::InvalidArgumentError(
+          "a comma splits its points; use a decimal point, as in 7.5");
     }
     const std::string next = after(SheetColumn::kDeductions);
     if (FindByName(part.rubric, next.substr(0, next.find(table_.separator))) == nullptr)

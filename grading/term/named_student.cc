@@ -25,7 +25,7 @@ absl::StatusOr<const Grade*> FindNamedStudent(const ClassGrades& grades, const s
   if (persons.size() > 1) {
     for (const size_t person : persons) names.push_back(grades.grades[person].identifier);
     return absl::InvalidArgumentError(
-        absl::StrCat("--submission ", word, " fits several students: ", SomeOf(names, 5), "."));
+        absl::StrCat("--submission ", word, " matches several students: ", SomeOf(names, 5), "."));
   }
   for (const Grade& grade : grades.grades)
     names.insert(names.end(), {grade.submission, grade.student.sis_login_id});

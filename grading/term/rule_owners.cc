@@ -2,7 +2,6 @@
 
 #include "grading/term/rule_owners.h"
 
-#include <algorithm>
 #include <map>
 #include <numeric>
 #include <optional>
@@ -46,7 +45,7 @@ class OwnerFinder {
     Persons found = people_.FindWord(rule->who);
     if (found.size() == 1) return found;
     if (found.size() > 1) {
-      return Nobody(*rule, absl::StrCat(Quoted(rule->who), " fits ", found.size(),
+      return Nobody(*rule, absl::StrCat(Quoted(rule->who), " matches ", found.size(),
                                         " students: name one by the identifier in grades.csv."));
     }
     if (const std::optional<size_t> line = LineIn(lines_, rule->who)) return {*line};
@@ -68,7 +67,7 @@ class OwnerFinder {
   Persons Everybody(const Rule& rule) {
     if (rule.is_adjustment()) {
       remarks_->push_back(
-          absl::StrCat(rule.place, " names nobody, so it applies to everybody who has handed in ",
+          absl::StrCat(rule.place, " names nobody, so it applies to everybody who has submitted ",
                        rule.stage, "."));
     }
     Persons all(named_.size());
@@ -97,7 +96,7 @@ class OwnerFinder {
     // A folder may be named by the login of one member.
     if (const Persons found = people_.FindWord(rule->who); !one && found.size() == 1)
       one = found[0];
-    if (one && persons != Persons{*one}) QuestionName(*one, "all who have handed that in", rule);
+    if (one && persons != Persons{*one}) QuestionName(*one, "everyone who submitted it", rule);
     return persons;
   }
 

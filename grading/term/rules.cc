@@ -177,7 +177,7 @@ absl::Status ParseDeadline(const Catalog& catalog, const std::string& what,
     rule->kind = *kind;
     rule->number = ParseNumber(std::string(absl::StripSuffix(Folded(value), "%"))).value_or(-1);
     if (rule->number >= 0) return absl::OkStatus();
-    return absl::InvalidArgumentError("the value is a number from 0 on");
+    return absl::InvalidArgumentError("the value must be a non-negative number");
   }
   // A key has no '+', so only the part up to the first stage becomes one.
   const size_t plus = std::min(what.find('+'), what.size());
@@ -195,7 +195,7 @@ absl::Status ParseDeadline(const Catalog& catalog, const std::string& what,
   }
   rule->stages_of_row = *names;
   if (rule->kind == Rule::Kind::kHandedIn && rule->who.empty()) {
-    return absl::InvalidArgumentError("name the submission that was handed in then");
+    return absl::InvalidArgumentError("name the submission that this time applies to");
   }
   ASSIGN_OR_RETURN(const TimeSpan time, ParseTime(value, order));
   // A date alone is the end of that day, for all kinds.

@@ -210,7 +210,7 @@ absl::StatusOr<std::vector<StoredResult>> ReadResults(const std::string& out_dir
     std::optional<StoredResult> result = ResultIn(*document);
     if (!result || FolderOf(out_dir, *result) != home) {
       return absl::InvalidArgumentError(absl::StrCat(
-          home, " has the results of another submission or stage; give it its old name again."));
+          home, " has the results of another submission or stage; restore its original name."));
     }
     results.push_back(*std::move(result));
   }

@@ -6,7 +6,6 @@
 #include <map>
 #include <set>
 #include <tuple>
-#include <utility>
 
 #include "grading/reports/grade_view.h"
 #include "grading/students/owners.h"

@@ -31,7 +31,7 @@ struct Notice {
 
 // Ends the text of each doubt that the stored files can remove.
 inline constexpr char kRegradeAdvice[] =
-    "To grade the stored files again, give the folder received/ to ./lab grade.";
+    "To grade the stored files again, pass the folder received/ to ./lab grade.";
 
 // The version that counts for a stage.
 struct CountedVersion {

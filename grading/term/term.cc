@@ -72,7 +72,7 @@ Roster WithKnownTeams(const TermTables& tables, const Roster& stored, Remarks* r
   }
   if (kept.empty()) return roster;
   remarks->push_back(
-      absl::StrCat("The roster names no submissions, so those of an earlier roster still hold: ",
+      absl::StrCat("The roster names no submissions, so those of an earlier roster still apply: ",
                    SomeOf(kept, 5), ". A filled column \"submission\" replaces them all."));
   return roster;
 }
@@ -317,8 +317,8 @@ absl::Status WriteTerm(Term* term, const Store& store, const std::string& out_di
     CanvasCsv(*grades, *columns, &replaced);
     if (!replaced.empty()) {
       grades->remarks.push_back(absl::StrCat(
-          "The roster has other grades in ", Plural(std::ssize(replaced), "cell"),
-          " already. Before an import, type ./lab export canvas or moodle: it names each one."));
+          "The roster has different grades in ", Plural(std::ssize(replaced), "cell"),
+          " already. Before an import, run ./lab export canvas or moodle to list them."));
     }
   } else {
     grades->remarks.push_back(absl::StrCat("canvas.csv and moodle.csv are not written, because ",

@@ -67,8 +67,8 @@ void RemarkOnMixedCounting(ClassGrades* grades) {
     }
     if (others.empty()) continue;
     grades->remarks.push_back(absl::StrCat(
-        counting.stage, " has the counting ", WayName(counting.way), ", but ", SomeOf(others, 5),
-        " got points by another scoring policy. Grade these submissions again."));
+        counting.stage, " uses the scoring policy ", WayName(counting.way), ", but ",
+        SomeOf(others, 5), " got points under a different one. Grade these submissions again."));
   }
 }
 

@@ -24,7 +24,7 @@ class GradesTest(CourseCase):
         self.assertIn("no stage 2B", self.tool("grade", "class", "--stages", "2B", "--out", "grades",
                                                "--course", self.folder, code=2))
         self.assertFalse((self.work / "grades").exists())
-        self.assertIn('those of the course "Systems"', self.grade("--course", self.folder))
+        self.assertIn('come from the course "Systems"', self.grade("--course", self.folder))
         report = self.work / "grades/submissions/ada/report.html"
         self.assertNotIn(first, report.read_text())
 
@@ -43,8 +43,8 @@ class GradesTest(CourseCase):
 
         # A test that comes back has no results yet.
         self.settle(STAGES)
-        self.assertIn(f"Some grades of 1A were made without {first}", self.tool("export", "all", "grades"))
-        self.assertNotRegex(self.grade(), "as before|were made without")
+        self.assertIn(f"Some grades of 1A were computed without {first}", self.tool("export", "all", "grades"))
+        self.assertNotRegex(self.grade(), "as before|were computed without")
         self.assertIn(first, report.read_text())
 
         # The table's time is in the course's zone, too.
@@ -67,7 +67,7 @@ class GradesTest(CourseCase):
         self.assertEqual(json.loads((self.work / "grades/parts/plan.json").read_text())["seeds"], "2")
 
         self.folder.rename(self.work / "moved")
-        self.assertIn("name its new place with --course", self.tool("export", "csv", "grades", code=2))
+        self.assertIn("give its new location with --course", self.tool("export", "csv", "grades", code=2))
 
 
 if __name__ == "__main__":

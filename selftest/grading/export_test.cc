@@ -61,11 +61,11 @@ TEST_F(ExportTest, BadFoldersAreRefused) {
   ASSERT_EQ(WriteAll(SomeClass()), absl::OkStatus());
   EXPECT_TRUE(absl::IsNotFound(ReadGrade(folder_, "nobody").status()));
   EXPECT_THAT(std::string(ReadGrade(folder_, "../x").status().message()),
-              HasSubstr("is no name of a submission"));
+              HasSubstr("is not a valid submission name"));
   fs::copy_file(folder_ / "submissions/partial/grade.json",
                 folder_ / "submissions/perfect/grade.json", fs::copy_options::overwrite_existing);
   EXPECT_THAT(std::string(ReadGrade(folder_, "perfect").status().message()),
-              EndsWith("is of another submission; restore it, or remove it and grade again."));
+              EndsWith("belongs to another submission; restore it, or remove it and grade again."));
   Write("submissions/partial/grade.json", "{");
   EXPECT_THAT(
       std::string(ReadGrade(folder_, "partial").status().message()),
@@ -87,7 +87,7 @@ TEST_F(ExportTest, NoNameLeadsOutOfTheFolder) {
   ASSERT_EQ(WriteAll(SomeClass()), absl::OkStatus());
   Write("grades.json", ClassJson(grades));
   EXPECT_THAT(std::string(ReadClass(folder_).status().message()),
-              HasSubstr("is no name of a submission"));
+              HasSubstr("is not a valid submission name"));
 }
 
 }  // namespace

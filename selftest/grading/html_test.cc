@@ -85,7 +85,7 @@ TEST(ClassHtmlTest, CopiesAreNamed) {
   grades.grades[5].origins = {{.stage = "2A", .files = "f"}, {.stage = "2B", .files = "g"}};
   grades.grades[6].origins = {{.stage = "2A", .files = "f"}, {.stage = "2B", .files = "h"}};
   EXPECT_THAT(ClassHtml(grades), HasSubstr("<ul>\n<li>2A: partial, perfect</li>\n</ul>"));
-  EXPECT_THAT(ClassHtml(SomeClass()), Not(HasSubstr("The same files")));
+  EXPECT_THAT(ClassHtml(SomeClass()), Not(HasSubstr("Identical submissions")));
 }
 
 TEST(ClassHtmlTest, AnAbridgedClassIsEnough) {

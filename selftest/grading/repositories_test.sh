@@ -54,7 +54,7 @@ done
 exec {lock}<"$grades" && flock "$lock"
 "$tool" grade "$class" --stages 1A --seeds 1 --out "$grades" >"$work/said" 2>&1 {lock}<&- &
 until grep -q 'waiting for it' "$work/said" || ! kill -0 $!; do sleep 0.1; done
-says 'another command uses'
+says 'another command is using'
 exec {lock}<&-
 wait $! || fail "the second command ended with $?"
 ! grep -rq 'No space left' "$grades/received" || fail "the failed build stays"

@@ -248,15 +248,15 @@ TEST_F(MarksTest, EachWrongRowIsNamed) {
   const std::pair<const char*, const char*> cases[] = {
       {"ada,Vote,design,11,,,", "is too many points: design has 10"},
       {"ada,Vote,design,8/20,,,", "does not fit design"},
-      {"ada,Vote,design,-2,,,", "is no number of points from 0 to 10"},
-      {"ada,Vote,design,80%,,,", "is no number of points"},
-      {"ada,Vote,design,n/a,,,", "is no number of points"},
-      {"ada,Vote,design,7,5,,,", "a comma divides its points"},
+      {"ada,Vote,design,-2,,,", "is not a number of points from 0 to 10"},
+      {"ada,Vote,design,80%,,,", "is not a number of points"},
+      {"ada,Vote,design,n/a,,,", "is not a number of points"},
+      {"ada,Vote,design,7,5,,,", "a comma splits its points"},
       {"ada,Vote,design,,no-figure,vague,,", "in two cells"},
       {"ada,Vote,design,8,vague,,", "both points and deductions"},
       {"ada,Vote,design,,ugly,,", "no deduction \"ugly\"; its rubric has no-figure, vague"},
       {"ada,Vote,speed,1,,,", "there is no part \"speed\""},
-      {"ada,Vote,,1,,,", "a mark needs its part"},
+      {"ada,Vote,,1,,,", "a mark must name its part"},
       {"ada,Quiz,design,1,,,", "there is no assignment \"Quiz\""},
       {",Vote,design,1,,,", "it names no student"}};
   for (const auto& [row, why] : cases) {
@@ -288,7 +288,7 @@ TEST_F(MarksTest, ADeductionAtTwoLinesCostsOnce) {
           GraderComment{"design", "No figure.", "raft/raft.cc:3", "raft/raft.cc", 3},
           GraderComment{"design", "No figure. Here too.", "raft/raft.cc:9-12", "raft/raft.cc", 9},
           GraderComment{"style", "Good.", "log.cc:1"}));
-  EXPECT_THAT(Class().remarks, Contains(HasSubstr("row 4: \"log.cc:1\" is no line")));
+  EXPECT_THAT(Class().remarks, Contains(HasSubstr("row 4: \"log.cc:1\" is not a line")));
 }
 
 TEST_F(MarksTest, AMarkBelongsToItsFiles) {

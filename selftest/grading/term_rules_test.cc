@@ -39,7 +39,7 @@ TEST_F(RulesTest, ACourseCountsAMissingStageAsZero) {
   EXPECT_EQ(TotalPercent(GradeOf("bob")), 25);
   catalog_.course.stages.pop_back();
   EXPECT_EQ(TotalPercent(GradeOf("ada")), 60);
-  EXPECT_THAT(Class().remarks, Contains(HasSubstr("2B is no stage of the course")));
+  EXPECT_THAT(Class().remarks, Contains(HasSubstr("2B is not a stage of the course")));
 }
 
 TEST_F(RulesTest, OtherWeightsNeedNoOtherRuns) {
@@ -111,7 +111,7 @@ TEST_F(RulesTest, ARowNamesAStudentInAnyWay) {
   EXPECT_THAT(
       Class().remarks,
       ElementsAre(HasSubstr("row 9 names nobody, so it applies to everybody"),
-                  HasSubstr("row 10 is not used, because \"Eli Orr\" fits 2 students"),
+                  HasSubstr("row 10 is not used, because \"Eli Orr\" matches 2 students"),
                   HasSubstr("row 11 is not used, because it names aqq, who has no grade; the "
                             "nearest is aq."),
                   HasSubstr("row 12 is not used, because 2B is not graded yet")));
@@ -297,7 +297,7 @@ TEST_F(RulesTest, OtherTestsThanTheClassAreMarked) {
   HandIn("bob", "2A", 100);
   HandIn("cy", "2A", 100).judge = "newer";
   EXPECT_THAT(Rows(), ElementsAre("ada 2A=100", "bob 2A=100", "cy 2A=100 look"));
-  EXPECT_THAT(ReasonsToLook(GradeOf("cy")), Contains(HasSubstr("other tests")));
+  EXPECT_THAT(ReasonsToLook(GradeOf("cy")), Contains(HasSubstr("different tests")));
 }
 
 TEST_F(RulesTest, EachChangeOfPointsHasAReason) {

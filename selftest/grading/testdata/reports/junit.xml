@@ -51,7 +51,7 @@
  </testsuite>
  <testsuite name="empty" time="0.000" tests="5" failures="1" errors="0" skipped="4">
   <testcase classname="empty" name="build">
-   <failure type="build" message="nothing to grade">No file of the submission could be taken, so nothing was built.
+   <failure type="build" message="nothing to grade">The submission has no usable files, so nothing was built.
 </failure>
   </testcase>
   <testcase classname="empty.Raft2A" name="X">
