@@ -41,7 +41,7 @@ def marking_text(marking: Mapping[str, Any]) -> str:
     """Returns words such as "tests 80, design 20 points; students hand in DESIGN.md"."""
     points = [f"tests {100 - sum(part['points'] for part in marking['parts']):g}",
               *(f"{part['name']} {part['points']:g}" for part in marking["parts"])]
-    documents = f"; students hand in {', '.join(marking['documents'])}" if marking["documents"] else ""
+    documents = f"; students submit {', '.join(marking['documents'])}" if marking["documents"] else ""
     return printable(f"{', '.join(points)} points{documents}")
 
 
@@ -53,7 +53,8 @@ def key_of(name: str) -> str:
 def late_policy_in(course: Mapping[str, Any]) -> str:
     """Returns words such as "10 percent a day, 3 free days", or ""."""
     late = course.get("grading", {}).get("late", [])
-    return ", ".join(f"{entry['value']:g} {printable(entry['what'])}" for entry in late)
+    rules = [f"{entry['value']:g} {printable(entry['what'])}" for entry in late]
+    return ", ".join(rule.removesuffix("s") if rule.startswith("1 ") else rule for rule in rules)
 
 
 def printable(text: str) -> str:

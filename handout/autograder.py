@@ -30,7 +30,7 @@ def _micromamba() -> Path | None:
 
     if named := os.environ.get("LAB_MICROMAMBA"):
         if not fits(Path(named)):
-            raise Problem(f"LAB_MICROMAMBA names {named}, which is no standalone program for Linux on x86-64.")
+            raise Problem(f"LAB_MICROMAMBA names {named}, which is not a standalone program for Linux on x86-64.")
         return Path(named)
     found = (Path(name) for name in (shutil.which("micromamba"), os.environ.get("MAMBA_EXE")) if name)
     return next((path for path in found if fits(path)), None)
@@ -70,4 +70,4 @@ def make_autograder(root: Path, stages: str, seeds: str, minutes: str, visibilit
     say(f"the course key {key} is in it: anyone with the zip can compute the seeds.")
     if not micromamba:
         say("WARNING: this autograder cannot be built on Ubuntu 22.04, because no micromamba for Linux on x86-64 was "
-            "found here. Install it (docs/other-systems.md), and type the command again.")
+            "found here. Install it (docs/other-systems.md) and rerun the command.")

@@ -28,7 +28,7 @@ class Commit:
             self._git("ls-files", "--error-unmatch", "lab")
             self.name, time = self._git("log", "-1", "--no-show-signature", "--abbrev=12", "--format=%h %ct").split()
         except subprocess.CalledProcessError as error:
-            raise Problem(f"{root} is not committed to a git repository of yours; "
+            raise Problem(f"{root} is not committed to a git repository that you own; "
                           f"{product} is made from a commit.") from error
         changed = self._git("diff", "--name-only", "--relative", "-z", "HEAD", "--").split("\0")[:-1]
         if changed:
@@ -62,7 +62,7 @@ class Commit:
     def read(self, paths: Collection[str]) -> Files:
         for path in paths:
             if not self.is_plain(path):
-                raise Problem(f"{path} is not a plain file; a handout has no others.")
+                raise Problem(f"{path} is not a plain file; handouts can only contain plain files.")
         return {path: self._own[path] if path in self._own else read_text(self.root / path) for path in paths}
 
     def write(self, folder: Path, files: Files) -> None:

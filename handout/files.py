@@ -2,9 +2,14 @@
 """Files as texts. Reading and writing keeps every byte, in any encoding and with any line ends."""
 
 import codecs
+import fcntl
 import os
 import re
+from collections.abc import Iterator
+from contextlib import contextmanager
 from pathlib import Path
+
+from handout.problem import say
 
 HEADER_SUFFIXES = (".h", ".hh", ".hpp", ".hxx", ".h++", ".inc", ".inl", ".ipp", ".tcc", ".tpp")
 SOURCE_SUFFIXES = (".cc", ".cpp", ".cxx", ".c++")
@@ -62,6 +67,25 @@ def write_files(folder: Path, files: Files) -> None:
         write_whole(folder / path, bytes_of(text))
 
 
+def write_changed(folder: Path, files: Files) -> None:
+    """An unchanged file keeps its date, so that ninja and CMake do not repeat their work."""
+    write_files(folder, {path: text for path, text in files.items()
+                         if not (folder / path).is_file() or read_text(folder / path) != text})
+
+
+@contextmanager
+def locked(path: Path, holder: str = "") -> Iterator[None]:
+    """Holds a lock file. `holder` tells the user whom the command waits for."""
+    with open(path, "ab") as lock:
+        try:
+            fcntl.flock(lock, fcntl.LOCK_EX | fcntl.LOCK_NB)
+        except BlockingIOError:
+            if holder:
+                say(f"waiting for {holder}.")
+            fcntl.flock(lock, fcntl.LOCK_EX)
+        yield
+
+
 def sha256_of(text: str) -> str:
     import hashlib  # it loads OpenSSL, for which no command of the launcher should wait
 
@@ -71,3 +95,8 @@ def sha256_of(text: str) -> str:
 def sums_in(manifest: str) -> dict[str, str]:
     """Maps each path of a manifest to its SHA-256."""
     return {line[66:]: line[:64] for line in manifest.splitlines() if not line.startswith("#")}
+
+
+def is_folder_guide(path: Path) -> bool:
+    """Recognises a README for visitors of the repository. tools/runner/documents.cc looks for the same first line."""
+    return path.stem == "README" and path.is_file() and read_text(path).startswith("<!-- Raftlab folder guide.")

@@ -3,6 +3,7 @@
 
 from __future__ import annotations
 
+import subprocess
 from collections.abc import Collection
 from pathlib import Path
 
@@ -65,6 +66,10 @@ class Lab(Manifest):
     def _files_in(self, folder: Path) -> list[Path]:
         return sorted(path for path in folder.glob("[!.]*")
                       if self.tracked is None or str(path.relative_to(self.root)) in self.tracked)
+
+
+def version_of(root: Path) -> str:
+    return subprocess.check_output(["bash", root / "lab", "--version"], text=True).split()[-1]
 
 
 def load_labs(root: Path = ROOT, tracked: Collection[str] | None = None) -> list[Lab]:

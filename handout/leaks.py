@@ -26,11 +26,11 @@ def problems_in(commit: Commit, tree: Files) -> Iterator[str]:
             if path.startswith(f"{lab.folder}/") and path.endswith(_OTHER_CXX_SUFFIXES):
                 yield f"{path} may be a part of the solution. Name it .h or .cc, or list it as given in lab.json."
     yield from problems_of_pages(tree)
-    yield from _lines_with(tree, _MARK, "has a mark of text that is not for students")
+    yield from _lines_with(tree, _MARK, "has a marker for staff-only text")
     # A path of one word, such as /raftlab in the container, tells nothing about a machine.
     for folder in (str(commit.root), f"{Path.home()}/"):
         if re.match("/.+/.", folder):
-            yield from _lines_with(tree, re.escape(folder), "has a path of this machine")
+            yield from _lines_with(tree, re.escape(folder), "contains a local path")
     yield from names_of_hidden_tests(hidden_tests_of(commit), tree)
     given = commit.read([path for path in commit.paths if is_given_code(path, commit.labs)])
     yield from lines_of_the_solution(commit.labs, given, tree)

@@ -22,13 +22,14 @@ class Manifest(NamedTuple):
     name: str  # "2"
     stages: list[str]
     builds_on: list[str]
-    given: list[str]  # the names of the C++ files in the folder that are no part of a solution
+    given: list[str]  # the names of the C++ files in the folder that are not part of a solution
     edited: dict[str, str]  # maps each file of the skeleton to the stage that brings it
     tracked: Collection[str] | None = None  # if set, all other files of the tree are ignored
     is_alone: bool = False  # the lab has handouts of its own
     needs: Mapping[str, list[str]] = {}  # by stage, as in the manifest
     core: Sequence[str] = ()  # the stages that are no electives
     titles: Mapping[str, str] = {}  # by stage; the lab's own title has the key ""
+    given_only: Sequence[str] = ()  # it needs only the given files of these labs below it
 
     @classmethod
     def read(cls, folder: str, root: Path, tracked: Collection[str] | None = None) -> Self:
@@ -40,12 +41,13 @@ class Manifest(NamedTuple):
                 root=root, folder=folder, name=fields["lab"], stages=list(stages), builds_on=fields["builds_on"],
                 given=fields["given"] if "given" in fields else _unedited_files(root, folder, edited, tracked),
                 edited=edited, tracked=tracked, is_alone=fields.get("alone", False), core=fields.get("core", []),
+                given_only=fields.get("given_only", []),
                 needs={stage: about["needs"] for stage, about in stages.items() if "needs" in about},
                 titles={stage: str(about.get("title", stage)) for stage, about in ({"": fields} | stages).items()})
         except KeyError as error:
             raise Problem(f"{folder}/lab.json lacks the field {error}.") from error
         except (ValueError, TypeError) as error:
-            raise Problem(f"{folder}/lab.json is no manifest of a lab: {error}.") from error
+            raise Problem(f"{folder}/lab.json is not a valid lab manifest: {error}.") from error
 
     @classmethod
     def read_all(cls, root: Path, tracked: Collection[str] | None = None) -> list[Self]:

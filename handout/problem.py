@@ -34,6 +34,10 @@ class Fault(Problem):
     """A fault of the machine or of the build, and not of the command line."""
 
 
+class Misuse(Problem):
+    """The command line is wrong."""
+
+
 def say(sentence: str) -> None:
     print(f"lab: {sentence}", file=sys.stderr)
     Progress.silent_since = time.monotonic()
@@ -47,7 +51,7 @@ def exit_on_problem(code: int) -> Iterator[None]:
         yield
     except Problem as problem:
         print(problem, file=sys.stderr)
-        sys.exit(code)
+        sys.exit(USAGE if isinstance(problem, Misuse) else code)
     except OSError as error:
         say(f"{error.filename}: {error.strerror}." if error.filename else f"{error}.")
         sys.exit(FAULT)

@@ -1,7 +1,6 @@
 # Part of Raftlab, under the MIT License (see LICENSE).
 """Makes a handout, an update or a solution, checks it, and writes its archive."""
 
-import fcntl
 import hashlib
 import json
 import re
@@ -19,7 +18,7 @@ from handout.commit import LONG_AGO, Commit, files_in
 from handout.course.model import Course
 from handout.course.publish import lacking_include
 from handout.cut import solution_of
-from handout.files import MANIFEST, Files, read_text, sums_in, write_whole
+from handout.files import MANIFEST, Files, locked, read_text, sums_in, write_whole
 from handout.labs import ROOT, Lab, lab_of, labs_until
 from handout.leaks import problems_in
 from handout.pieces import digests_of
@@ -61,7 +60,7 @@ def release(root: Path, order: Order, course: Course | None, exercises_of: Calla
     try:
         _check(commit, order, tree)
     except Problem as problem:
-        raise Problem(*problem.args, "nothing was released: repair the problems above.") from problem
+        raise Problem(*problem.args, "nothing was released: fix the problems above.") from problem
     if order.solution:
         tree = {f"solution-{order.stage}/{path}": text
                 for path, text in solution_with_readme(commit.labs, order.stage, course).items()}
@@ -72,7 +71,7 @@ def release(root: Path, order: Order, course: Course | None, exercises_of: Calla
     write_whole(order.out, archive)
     say(f"wrote {order.out}: {len(tree)} files, {size_and_sum(archive)}")
     if not order.solution and not order.update:
-        say(f"a handout has no folder at its top. Tell your students to unpack it into a new one: {unpack_command(order.out.name)}")
+        say(f"the archive has no top-level folder. Tell your students to unpack it into a new one: {unpack_command(order.out.name)}")
 
 
 def unpack_command(archive: str) -> str:
@@ -138,7 +137,7 @@ def _check(commit: Commit, order: Order, tree: Files) -> None:
     if problems:
         raise Problem(*problems)
     if order.no_verify:
-        say("NOT VERIFIED: nobody has built this tree or run its tests. Release it only for a try. "
+        say("NOT VERIFIED: this tree was neither built nor tested, so use it only as a preview. "
             "It has no exercises for ./lab practice.")
         return
     with _folder_for_trial(commit.root) as folder:
@@ -154,12 +153,7 @@ def _folder_for_trial(root: Path) -> Iterator[Path]:
     """The path is always the same, so that the compiler's cache finds earlier results."""
     folder = root / "build/handout/tried"
     folder.parent.mkdir(parents=True, exist_ok=True)
-    with open(root / "build/.handout-lock", "wb") as lock:
-        try:
-            fcntl.flock(lock, fcntl.LOCK_EX | fcntl.LOCK_NB)
-        except BlockingIOError:
-            say("waiting for another release that is under way in this tree.")
-            fcntl.flock(lock, fcntl.LOCK_EX)
+    with locked(root / "build/.handout-lock", "another release that is under way in this tree"):
         try:
             shutil.rmtree(folder, ignore_errors=True)
             yield folder

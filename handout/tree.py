@@ -11,9 +11,9 @@ from handout.course.folder import is_secret
 from handout.course.model import Course
 from handout.course.pages import about_course, fitted
 from handout.cut import given_of, skeleton_of
-from handout.files import (MANIFEST, RECEIVED_SKELETONS, SHARED_MODULES, SOURCE_SUFFIXES, Files, read_text, sha256_of,
-                           sums_in)
-from handout.labs import ROOT, Lab, lab_of, stages_of
+from handout.files import (MANIFEST, RECEIVED_SKELETONS, SHARED_MODULES, SOURCE_SUFFIXES, Files, is_folder_guide,
+                           read_text, sha256_of, sums_in)
+from handout.labs import ROOT, Lab, lab_of, stages_of, version_of
 from handout.manual.contents import STUDENT_PAGES, TITLES
 from handout.manual.links import links_in, without_dead_links, without_markers
 from handout.marks import has_sides, with_marked, without_marked
@@ -77,7 +77,7 @@ def tree_of(commit: Commit, edition: Edition, exercises: Files | None = None) ->
     files |= exercises or {}
     skeleton = skeletons_of(commit, edition.stage, edition.kind)
     files[RECEIVED_SKELETONS] = sources_as_json(skeleton)
-    version = "Raftlab " + "".join(re.findall(r"^project\(raftlab VERSION ([0-9.]+)", files["CMakeLists.txt"], re.M))
+    version = f"Raftlab {version_of(commit.root)}"
     files["README.md"] += f"\nThis handout is part of {version}.\n"
     manifest = (f"# {version}, handout {edition.stage}, {edition.kind} skeleton, made from commit {commit.name}.\n"
                 f"# The files that are not yours to edit; sha256sum -c --quiet {MANIFEST} shows the changed ones.\n"
@@ -101,7 +101,7 @@ def _paths_of(commit: Commit, edition: Edition, stages: list[str]) -> list[str]:
     unwanted = "|".join([rf".*_({'|'.join(['hidden', *later])})_test\.(cc|play)",
                          *_held_back(commit.course, edition.stage)])
     paths = [path for path in commit.paths if re.fullmatch("|".join(wanted), path) and not re.fullmatch(unwanted, path)
-             and not any(lab.is_solution(path) for lab in labs)]
+             and not any(lab.is_solution(path) for lab in labs) and not is_folder_guide(commit.root / path)]
     course = commit.course
     if not course:
         return paths

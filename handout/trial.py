@@ -35,7 +35,7 @@ class Trial:
     def try_handout(self) -> None:
         """Every test must fail on the skeleton, and pass with the reference solution."""
         lab = self._last[0]
-        say("building the students' tree (minutes, if nothing of it was built before)")
+        say("building the students' tree (the first build takes a few minutes)")
         runs = self._expect_failures("the skeleton")
         say(f"on the skeleton, {len(runs)} of {len(runs)} runs of {len({run['test'] for run in runs})} tests "
             "fail as they should")

@@ -51,7 +51,8 @@ class Receipt:
         try:
             return Receipt(**json.loads(read_text(root / RECEIPT).removeprefix("\ufeff")))
         except (ValueError, TypeError) as error:
-            raise Problem(f"the update waits, because {RECEIPT} is damaged. Restore it with git, or delete it.") from error
+            raise Problem(f"the update cannot be applied because {RECEIPT} is damaged. "
+                          "Restore it with git, or delete it.") from error
 
 
 @dataclass

@@ -76,16 +76,16 @@ def _publish(course: Course, out: Path) -> None:
         raise Problem(f"--publish {out} would replace a file of the course; name another one, such as course.json.")
     publication = publication_of(course)
     if publication.problems:
-        raise Problem(*publication.problems, "nothing was published: repair the problems above.")
+        raise Problem(*publication.problems, "nothing was published: fix the problems above.")
     write_whole(out, bytes_of(publication.text))
     for sentence in publication.obstacles:
         say(f"WARNING: {sentence}")
     for lab in course.own_labs:
         for stage in (stage for stage in lab.stages if stage in course.released):
-            say(f"WARNING: your lab {lab.folder}/ cannot travel in the file. Give students of {stage} a handout: "
+            say(f"WARNING: your lab {lab.folder}/ cannot be published in the file. Give students of {stage} a handout: "
                 f"`./lab release {stage} --course FOLDER`.")
     say(f"wrote {out}, with the stages {' '.join(course.released)}. Put it on a web server. "
-        f"Students then type: raftlab start {course.released[0]} my-labs --course ITS_ADDRESS")
+        f"Students then run: raftlab start {course.released[0]} my-labs --course ITS_ADDRESS")
 
 
 def _summary(course: Course) -> str:

@@ -32,5 +32,5 @@ def nearest(word: str, valid: Collection[str]) -> str:
 def text_in(table: Table, key: str, default: str) -> str:
     value = table.get(key, default)
     if not isinstance(value, str):
-        raise Mistake(f"{key} must be a text in quotes, and not {value}.")
+        raise Mistake(f"{key} must be a quoted string, not {value}.")
     return value

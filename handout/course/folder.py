@@ -26,12 +26,13 @@ def own_labs(folder: Path, root: Path, ours: list[Lab]) -> list[Lab]:
         if (root / lab.folder).exists() or (root / "tests" / lab.folder).exists():
             raise Problem(f"{manifest.parent}: Raftlab has a folder {lab.folder}/, too; give your lab another folder.")
         if not re.fullmatch("[a-z][a-z0-9]*", lab.folder):
-            raise Problem(f"{manifest.parent}: the folder of a lab has only small letters and digits.")
+            raise Problem(f"{manifest.parent}: a lab's folder name may only contain lowercase letters and digits.")
         if other := next((other for other in ours + labs if other.name == lab.name), None):
             raise Problem(f"{manifest}: {other.folder}/ is lab {lab.name} already; give your lab another digit or letter.")
         for stage in lab.stages:
             if not re.fullmatch("[0-9A-Z]{2}", str(stage)) or stage[0] != lab.name:
-                raise Problem(f"{manifest}: a stage has the lab's digit or letter and one more capital, unlike {stage}.")
+                raise Problem(f"{manifest}: a stage's name must be the lab's digit or letter plus one capital, "
+                              f"unlike {stage}.")
         labs.append(lab)
     for lab in labs:
         _check_references(lab, ours + labs)
@@ -60,7 +61,7 @@ def own_tests(folder: Path, files: Files, sources: Files, labs: list[Lab],
     `sources` has Raftlab's tests, which the course's tests may include. No test may have a name of `reserved`.
     """
     tests: list[Test] = []
-    ungraded = [f"{path} lies in no folder that Raftlab reads; to grade it, move it to tests/LAB/."
+    ungraded = [f"{path} is not in a folder that Raftlab reads; to grade it, move it to tests/LAB/."
                 for path in _strays(folder, files, f"*{SCENARIO}", f"*/*{SCENARIO}", f"*/*/*{SCENARIO}")]
     ungraded += [f"{folder / path} does not end with {SCENARIO}; an example for students belongs in play/."
                  for path in files if re.fullmatch(r"tests/[^/]*/[^/]*\.(?i:play)(?<!_test\.play)", path)]
@@ -112,7 +113,7 @@ def _check_place(path: Path, name: str, labs: list[Lab], own: list[str]) -> None
     places = [PAGES, *(f"tests/{lab.folder}/" for lab in labs), *(f"{lab}/" for lab in own),
               *(f"handout/skeletons/{lab}/" for lab in own)]
     if not name.startswith(tuple(places)):
-        raise Problem(f"{path} lies in no folder that Raftlab reads; "
+        raise Problem(f"{path} is not in a folder that Raftlab reads; "
                       f"the nearest is {nearest(f'{PurePosixPath(name).parent}/', places)}.")
     if not re.fullmatch(r"[\w./+-]*", name, re.ASCII):
         raise Problem(f"{path}: use only letters, digits, dots, - and _ in the name of this file.")
@@ -126,10 +127,10 @@ def _strays(folder: Path, files: Files, *patterns: str) -> list[Path]:
 def _check_strays(folder: Path, files: Files, labs: list[Lab]) -> None:
     """A test or a page in another place would have no effect."""
     for path in _strays(folder, files, "*_test.cc", f"*/*{HIDDEN}", f"*/*/*{HIDDEN}", "hidden*/*_test.cc"):
-        raise Problem(f"{path} lies in no folder that Raftlab reads; move it to tests/LAB/, such as tests/raft/.")
+        raise Problem(f"{path} is not in a folder that Raftlab reads; move it to tests/LAB/, such as tests/raft/.")
     for name in ("pages", "skeletons"):
         if (folder / name).is_dir():
-            raise Problem(f"{folder / name} is no folder that Raftlab reads; move it to handout/{name}/.")
+            raise Problem(f"{folder / name} is not a folder that Raftlab reads; move it to handout/{name}/.")
     for lab in labs:
         if lab.root != folder and (folder / lab.folder).is_dir():
             raise Problem(f"{folder / lab.folder}: a course cannot change Raftlab's {lab.folder}/; "

@@ -46,7 +46,7 @@ def course_of(grades: Path, named: Path | None, with_tests: bool = True) -> Cour
         return course
     found = [place for place in places if is_there(place / FILE)]
     if not found:
-        raise Problem(f"{belongs}, which is not there; name its new place with --course.")
+        raise Problem(f"{belongs}, which no longer exists; give its new location with --course.")
     course = load_course(found[0], with_tests=with_tests)
     if course.name != link.name:
         raise Problem(f'{belongs}, but the course in {course.folder} is called "{course.name}"; '

@@ -1,7 +1,6 @@
 # Part of Raftlab, under the MIT License (see LICENSE).
 """Compiles only a course's own tests, and links them with the framework's archives. CMakeLists.txt has the rules."""
 
-import fcntl
 import re
 from collections.abc import Mapping, Sequence
 from dataclasses import dataclass
@@ -11,7 +10,7 @@ from handout.course.building import run_build
 from handout.course.model import Course
 from handout.course.scenarios import SUFFIX as SCENARIO
 from handout.course.tests import SUPPORT
-from handout.files import read_text, sha256_of, write_files
+from handout.files import locked, read_text, sha256_of, write_files
 from handout.machine import compiler_jobs
 
 _LIBRARY = ("test_harness", "sim", "labgob_json", "labgob", "linearizability")  # the others of the library are empty
@@ -75,8 +74,7 @@ class Linker:
         included = {"raft" if name == "oracles" else name for name in re.findall(r'#include "tests/(\w+)/', texts)}
         targets = [f"{lab.folder}_for_course" for lab in self._course.labs if lab.folder in {*labs, *included}]
         targets += [f"{lab}_play_archive" for lab in labs if self._has_scenarios(lab)]
-        with open(build.parent / f".lock-{build.name}", "ab") as lock:  # that of tools/launcher/locks.py
-            fcntl.flock(lock, fcntl.LOCK_EX)
+        with locked(build.parent / f".lock-{build.name}"):  # that of tools/launcher/locks.py
             run_build(self._course, self._tree, "the framework does not build",
                       ["cmake", "--build", str(build), "-j", str(compiler_jobs()), "--target", *targets])
 
@@ -104,7 +102,7 @@ class Linker:
 
     def _build(self, targets: list[str], failure: str) -> None:
         if not (self.folder / "build.ninja").exists():
-            run_build(self._course, self._tree, "CMake refuses the course's tests",
+            run_build(self._course, self._tree, "CMake cannot configure the course's tests",
                       ["cmake", "-G", "Ninja", "-S", str(self._course.root / "handout/course"), "-B", str(self.folder)])
         run_build(self._course, self._tree, failure,
                   ["ninja", "-C", str(self.folder), "-j", str(compiler_jobs()), *targets])

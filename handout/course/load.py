@@ -106,10 +106,10 @@ def _key_of(settings: Settings, folder: Path, files: Files) -> Path | None:
     if not settings.key:
         return None
     if not settings.key.isprintable() or len(settings.key.encode()) > _LONGEST_KEY_PATH:
-        raise Mistake('key is the path of a file, as in key = "course.key".')
+        raise Mistake('key must be a file path, as in key = "course.key".')
     key = (folder / settings.key).resolve()
     if any(key == (folder / path).resolve() for path in files):
-        raise Mistake(f"the key {settings.key} lies among the files that students may get; move it beside {FILE}.")
+        raise Mistake(f"the key {settings.key} is among the files that students may receive; move it beside {FILE}.")
     return key
 
 
@@ -130,7 +130,7 @@ def _check_stages(settings: Settings, labs: list[Lab]) -> None:
             if lab.stages.index(stage) > lab.stages.index(following):
                 raise Mistake(f"{following} must come before {stage} in [stages], as in lab {lab.name}.")
     if abs(sum(settings.shares.values()) - 100) > 0.101:  # three times 33.3 is good enough
-        raise Mistake(f"the shares in [stages] are percents of the course, but add up to {sum(settings.shares.values()):g}.")
+        raise Mistake(f"the shares in [stages] are percentages, but add up to {sum(settings.shares.values()):g}.")
 
 
 def _needs_of(stage: str, labs: list[Lab]) -> list[str]:

@@ -83,11 +83,11 @@ def _documents(entry: Table, assignment: str) -> list[str]:
 def _part(entry: Table, assignment: str) -> MarkedPart:
     name = text_in(entry, "name", "").strip()
     if not key_of(name) or re.search("[\0-\x1f\x7f]", name):
-        raise Mistake(f'each part of {assignment} needs a name of one line, as in name = "design".')
+        raise Mistake(f'each part of {assignment} needs a single-line name, as in name = "design".')
     what = f"the part {name} of {assignment}"
     for key in entry:
         if key in ("documents", "stages", "due", "last_day"):
-            raise Mistake(f"{key} stands below {what}; move it above the first [[assignments.parts]].")
+            raise Mistake(f"{key} appears below {what}; move it above the first [[assignments.parts]].")
         if key not in _PART_KEYS:
             raise Mistake(f"{what} has no key {key}; the nearest is {nearest(key, _PART_KEYS)}.")
     points = _points(entry, what, 100)

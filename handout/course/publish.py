@@ -15,6 +15,7 @@ from handout.course.pages import pages_of
 from handout.course.published import MOST_BYTES, MOST_FILES, PLACE, stamp
 from handout.course.site import sources_of
 from handout.files import CXX_SUFFIXES, Files, bytes_of, read_text
+from handout.labs import version_of
 from handout.leaks import is_given_code, lines_of_the_solution, names_of_hidden_tests
 
 
@@ -30,13 +31,12 @@ def publication_of(course: Course) -> Publication:
     files = _released_files(course)
     obstacles = _take_out_obstacles(course, files)
     public = [test for test in course.tests if test.stage in course.released and not test.hidden]
-    version = re.findall(r"^project\(raftlab VERSION ([0-9.]+)", read_text(course.root / "CMakeLists.txt"), re.M)[0]
-    fields = json.loads(course.for_students(course.released)) | {
-        **stamp(), "raftlab": version,
+    fields = json.loads(course.for_students(course.released)) | stamp() | {
+        "raftlab": version_of(course.root),
         "public_tests": [{"test": test.name, "points": test.points} for test in public]}
     entries = [_entry_of(path, text) for path, text in sorted(files.items())]
     text = json.dumps(fields | {"files": entries}, indent=1, ensure_ascii=False) + "\n"
-    left_out = [f"{course.folder / path} cannot travel in the file, because {why}." for path, why in obstacles.items()]
+    left_out = [f"{course.folder / path} cannot be published, because {why}." for path, why in obstacles.items()]
     searched = files | {"course.toml": json.dumps(fields, ensure_ascii=False)}
     return Publication(text, left_out, [*_secrets_in(course, searched), *_exceeded_limits(files, text)])
 

@@ -30,7 +30,7 @@ _SCHEMA = "raftlab-course-3"
 TREE_SCHEMA = "raftlab-course-1"  # up to 0.14.0, also that of a published file
 MOST_BYTES = 16 << 20
 MOST_FILES = 500
-LOGIN_HINT = "If the file needs a login, download it in your browser, and name the download with --course."
+LOGIN_HINT = "If the file needs a login, download it in your browser, and pass the file with --course."
 # Only the last part has a dot, and not at its beginning. So no path leaves its folder, and no file is another's folder.
 PLACE = re.compile(r"(?=.{,200}\Z)(tests/[a-z0-9]+|handout/pages)(/[\w+-]+)*/[\w+-][\w.+-]*\.\w+", re.ASCII)
 
@@ -40,14 +40,16 @@ _TEST = re.compile(r"\w+\.\w+", re.ASCII)
 _POINTS = [{"test": _TEST, "points": _NUMBER}]
 _ASSIGNMENT = {"name": str, "stages": [_STAGE], "due": int, "last_day": int, "time_zone": str, "weight": _NUMBER,
                "is_of_course": bool}
-_PART = {"name": str, "points": _NUMBER, "rubric": [{"name": str, "points": _NUMBER, "text": str}]}
+_RUBRIC_ITEM = {"name": str, "points": _NUMBER, "text": str}
+_PART = {"name": str, "points": _NUMBER, "rubric": [_RUBRIC_ITEM]}
+_MARKING = {"assignment": str, "stages": [_STAGE], "documents": [str], "parts": [_PART]}
 _SHAPE_OF_TREE = {
     "schema": str, "name": str, "skeleton": re.compile("guided|bare"), "folder": str,
     "stages": [{"name": _STAGE, "share": _NUMBER, "percent": _NUMBER, "hidden_points": _NUMBER}],
     "points": _POINTS, "dropped": [_TEST], "counting?": str, "race_is_rule?": bool,
     "grading?": {"assignments": [_ASSIGNMENT], "late": [{"what": str, "value": _NUMBER}], "time_zone": str,
                  "seeds": range(1 << 31), "key": str},
-    "markings?": [{"assignment": str, "stages": [_STAGE], "documents": [str], "parts": [_PART]}]}
+    "markings?": [_MARKING]}
 _SHAPE = _SHAPE_OF_TREE | {"folder": re.compile(""), "raftlab": re.compile(r"[0-9.]{1,20}"), "public_tests": _POINTS,
                            "files": [{"path": PLACE, "text?": str, "base64?": str}]}
 _SHAPES = {TREE_SCHEMA: _SHAPE_OF_TREE, "raftlab-course-2": _SHAPE, _SCHEMA: _SHAPE | {"published": _NUMBER}}
@@ -106,7 +108,7 @@ def parse_published(data: bytes, origin: str) -> Published:
     except (ValueError, KeyError, TypeError, RecursionError) as error:
         hint = f"An instructor writes it with `./lab course FOLDER --publish {PUBLISHED}`."
         if text.lstrip().startswith("<"):
-            hint = f"It is a web page: give the address of the file itself. {LOGIN_HINT}"
+            hint = f"It is a web page; use the direct URL of the file. {LOGIN_HINT}"
         raise Problem(f"{origin} is not the {PUBLISHED} of a course. {hint}") from error
     return Published(fields["name"], fields["skeleton"], stages, text, fields, files, fields.pop("published", 0))
 
@@ -149,4 +151,4 @@ def _check_shape(origin: str, field: str, value: Any, shape: Any) -> None:
 
 
 def _damaged(origin: str, field: str) -> Problem:
-    return Problem(f"{origin} is damaged: its field {field} has a value that no course can have.")
+    return Problem(f"{origin} is damaged: its field {field} has an invalid value.")

@@ -47,7 +47,7 @@ def differences(record: Points, today: Points, stages: list[str], named: set[str
         elif test in named:
             continue
         elif test not in record:
-            sentences.append(f"{test} is new, and counts with {today[test]:g} points unless you drop it.")
+            sentences.append(f"{test} is new, and is worth {today[test]:g} points unless you drop it.")
         elif record[test] != today[test]:
             sentences.append(f"{test} has {today[test]:g} points, and had {record[test]:g}.")
     return sentences

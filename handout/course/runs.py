@@ -33,7 +33,7 @@ def run_tests(program: Path, tests: list[str], seeds: Iterable[int], settings: M
                           capture_output=True, encoding="utf-8", errors="replace", env={**os.environ, **settings})
     answers = {answer["id"]: answer["run"] for answer in map(json.loads, filter(None, done.stdout.split("\n")))}
     if len(answers) < len(pairs):
-        raise Problem(f"{program} has ended early, with exit code {done.returncode}: {done.stderr[-500:]}")
+        raise Problem(f"{program} exited early, with exit code {done.returncode}: {done.stderr[-500:]}")
     return [Run(*pair, answers[number]["verdict"], answers[number]["message"]) for number, pair in enumerate(pairs)]
 
 

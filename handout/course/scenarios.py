@@ -46,7 +46,7 @@ def sources_of_scenarios(tests: list[Test], files: Files, replaced: list[str]) -
 def _stage_of(path: Path, in_name: str, text: str, lab: Lab) -> str:
     in_header = header_line("lab", text).upper()
     if in_header not in ("", lab.name, *lab.stages):
-        raise Problem(f"{path} has the line `lab {in_header[:20]}`, but lies in the folder of lab {lab.name}.")
+        raise Problem(f"{path} has the line `lab {in_header[:20]}`, but is in the folder of lab {lab.name}.")
     stages = {in_name, in_header} - {"", lab.name}
     if not stages:
         example = f"{lab.folder}_{lab.stages[0].lower()}_{path.name}"

@@ -63,7 +63,7 @@ def _check_keys(table: Table, title: str, valid: Collection[str], top_keys: Coll
         if key in valid:
             continue
         if key in top_keys:
-            raise Mistake(f"{key} stands below {title}, so it belongs to that table; move it to the top of the file.")
+            raise Mistake(f"{key} appears below {title}, so it belongs to that table; move it to the top of the file.")
         if key in ("weight", "share"):
             raise Mistake(f"{title} has no key {key}: an assignment weighs as much as its stages in [stages].")
         raise Mistake(f"{title} has no key {key}; the nearest is {nearest(key, valid)}.")
@@ -146,12 +146,12 @@ def _check_they_differ(assignments: list[Assignment], shares: dict[str, float]) 
 def _late(table: Table, top_keys: Collection[str]) -> dict[str, float]:
     entries = table.get("late", {})
     if not isinstance(entries, dict):
-        raise Mistake("late is a table: write the line [late], and below it lines such as percent_a_day = 10.")
+        raise Mistake("late must be a table: write [late], followed by lines such as percent_a_day = 10.")
     _check_keys(entries, "[late]", _LATE_KEYS, top_keys)
     for key, value in entries.items():
         is_number = isinstance(value, int | float) and not isinstance(value, bool)
         if not is_number or not 0 <= value <= _LATE_KEYS[key]:
-            raise Mistake(f"{key} in [late] needs a number from 0 to {_LATE_KEYS[key]}, and not {value!r}.")
+            raise Mistake(f"{key} in [late] needs a number from 0 to {_LATE_KEYS[key]}, not {value!r}.")
     if 0 < entries.get("percent_a_day", 0) < 1:
         raise Mistake("percent_a_day in [late] is less than 1%; write 10 for a tenth of the points.")
     return {key: float(value) for key, value in entries.items()}

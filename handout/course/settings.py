@@ -56,15 +56,16 @@ def _settings_in(table: Table) -> Settings:
             raise Mistake(f"there is no key {key}; the nearest is {nearest(key, _KEYS)}.")
     name, skeleton = text_in(table, "name", ""), text_in(table, "skeleton", _SKELETONS[0])
     if not name.strip() or re.search("[\0-\x1f\x7f]", name):
-        raise Mistake('the course needs a name of one line, as in name = "Distributed Systems".')
+        raise Mistake('the course needs a single-line name, as in name = "Distributed Systems".')
     if skeleton not in _SKELETONS:
-        raise Mistake(f"the skeleton is guided or bare, and not {skeleton}; the nearest is {nearest(skeleton, _SKELETONS)}.")
+        raise Mistake(f"skeleton must be guided or bare, not {skeleton}; "
+                      f"the nearest is {nearest(skeleton, _SKELETONS)}.")
     counting = text_in(table, "counting", "")
     if "counting" in table and counting not in _COUNTINGS:
-        raise Mistake(f"the counting is {' or '.join(_COUNTINGS)}, and not {counting!r}.")
+        raise Mistake(f"counting must be {' or '.join(_COUNTINGS)}, not {counting!r}.")
     races = text_in(table, "races", "warning")
     if races not in ("warning", "rule"):
-        raise Mistake(f"races are a warning or a rule, and not {races!r}.")
+        raise Mistake(f"races must be 'warning' or 'rule', not {races!r}.")
     shares = _shares(table)
     return Settings(name=name.strip(), skeleton=skeleton, counting=counting, race_is_rule=races == "rule",
                     shares=shares, points=_points(table), schedule=read_schedule(table, shares, _KEYS),
@@ -83,7 +84,7 @@ def _parse(path: Path) -> Table:
         raise Mistake(f"one of its lines has more than {_MOST_DOTS:,} dots; divide a long list into several lines.")
     if undecoded := re.search("[\udc80-\udcff\0]", text):
         line = text.count("\n", 0, undecoded.start()) + 1
-        raise Mistake(f"line {line} is not in the encoding UTF-8; save the file as UTF-8.")
+        raise Mistake(f"line {line} is not valid UTF-8; save the file as UTF-8.")
     try:
         return tomllib.loads(text)
     except tomllib.TOMLDecodeError as error:
@@ -102,7 +103,7 @@ def _about_syntax(lines: list[str], error: tomllib.TOMLDecodeError) -> str:
     if not key_of(line).startswith("[") or key_of(line).startswith("[["):
         earlier[:start] = [""] * start
     if key_of(line) and key_of(line) in earlier:
-        return f"{key_of(line)} is there twice, in lines {earlier.index(key_of(line)) + 1} and {number}; keep one."
+        return f"{key_of(line)} appears twice, in lines {earlier.index(key_of(line)) + 1} and {number}; keep one."
     if key_of(line) in ("due", "last_day"):
         return f'line {number} cannot be read: `{line.strip()}`; write it as in {key_of(line)} = "2026-10-01 23:59".'
     return (f"line {number} cannot be read: `{line.strip()}`; write KEY = VALUE, with a number such as 7.5, "
@@ -122,7 +123,7 @@ def _seeds(table: Table) -> int:
     if seeds is None:
         return 0
     if isinstance(seeds, bool) or not isinstance(seeds, int) or not 1 <= seeds <= _MOST_SEEDS:
-        raise Mistake(f"seeds is a whole number from 1 to {_MOST_SEEDS:,}, as in seeds = 20, and not {seeds!r}.")
+        raise Mistake(f"seeds must be a whole number from 1 to {_MOST_SEEDS:,}, as in seeds = 20, not {seeds!r}.")
     return seeds
 
 
@@ -138,15 +139,15 @@ def _entries(table: Table, prefix: str = "") -> Iterator[tuple[str, object]]:
 def _numbers(table: Table, key: str, example: str) -> dict[str, float]:
     inner = table.get(key, {})
     if not isinstance(inner, dict):
-        raise Mistake(f"{key} is a table: write the line [{key}], and below it lines such as {example}.")
+        raise Mistake(f"{key} must be a table: write [{key}], followed by lines such as {example}.")
     numbers: dict[str, float] = {}
     for name, value in _entries(inner):
         if name in _KEYS:
-            raise Mistake(f"{name} stands below [{key}], so it belongs to that table; move it to the top of the file.")
+            raise Mistake(f"{name} appears below [{key}], so it belongs to that table; move it to the top of the file.")
         if name in numbers:
-            raise Mistake(f"{name} is twice in [{key}]; keep one.")
+            raise Mistake(f"{name} appears twice in [{key}]; keep one.")
         if isinstance(value, bool) or not isinstance(value, int | float) or not abs(value) <= _MOST_POINTS:
-            raise Mistake(f"{name} in [{key}] needs a number up to {_MOST_POINTS:,}, as in {example}, and not {value!r}.")
+            raise Mistake(f"{name} in [{key}] needs a number up to {_MOST_POINTS:,}, as in {example}, not {value!r}.")
         numbers[name] = float(value)
     return numbers
 
@@ -154,7 +155,7 @@ def _numbers(table: Table, key: str, example: str) -> dict[str, float]:
 def _shares(table: Table) -> dict[str, float]:
     shares = _numbers(table, "stages", "2A = 25")
     if not shares:
-        raise Mistake("the course has no stage: write the line [stages], and below it lines such as 2A = 25.")
+        raise Mistake("the course has no stage: write [stages], followed by lines such as 2A = 25.")
     for stage, share in shares.items():
         if share <= 0:
             raise Mistake(f"the share of {stage} is {share:g}, and must be more than 0.")
@@ -172,8 +173,8 @@ def _points(table: Table) -> dict[str, float]:
 def _dropped(table: Table) -> list[str]:
     dropped = table.get("dropped", [])
     if not isinstance(dropped, list) or not all(isinstance(test, str) for test in dropped):
-        raise Mistake('dropped is a list of tests, as in dropped = ["Raft2B.Count"].')
+        raise Mistake('dropped must be a list of tests, as in dropped = ["Raft2B.Count"].')
     for test, count in Counter(dropped).items():
         if count > 1:
-            raise Mistake(f"{test} is twice in dropped; keep one.")
+            raise Mistake(f"{test} appears twice in dropped; keep one.")
     return dropped

@@ -7,7 +7,6 @@
     COURSES/KEY/PRESET/       the programs: links to Raftlab's own, and copies from one of these two builds
 """
 
-import fcntl
 import filecmp
 import os
 import re
@@ -21,10 +20,10 @@ from handout.course.linking import Archives, Linker
 from handout.course.model import Course
 from handout.course.published import PUBLISHED
 from handout.course.workshop import build_in_workshop, programs_of
-from handout.files import SHARED_MODULES, Files, bytes_of, read_text, sha256_of, write_whole
+from handout.files import SHARED_MODULES, Files, locked, read_text, sha256_of, write_changed
 from handout.marks import without_marked
 from handout.machine import user_cache
-from handout.problem import Problem, say
+from handout.problem import Problem
 
 Programs = dict[str, Path | None]  # the built files, by their paths in a build folder; None if a file is not built
 
@@ -69,12 +68,7 @@ def locked_folder(root: Path, build: Path) -> Iterator[Path]:
     if not (build / "build.ninja").exists() or not os.access(build.parent, os.W_OK):  # an installed Raftlab
         courses = user_cache() / "courses" / sha256_of(str(root))[:16]
     courses.mkdir(parents=True, exist_ok=True)
-    with open(courses / ".lock", "wb") as lock:
-        try:
-            fcntl.flock(lock, fcntl.LOCK_EX | fcntl.LOCK_NB)
-        except BlockingIOError:
-            say("waiting for another command, which prepares a course.")
-            fcntl.flock(lock, fcntl.LOCK_EX)
+    with locked(courses / ".lock", "another command, which prepares a course"):
         yield courses.resolve()
 
 
@@ -105,9 +99,7 @@ def _mirror(files: Files, folder: Path) -> None:
         (folder / path).unlink()
         with suppress(OSError):
             os.removedirs((folder / path).parent)  # only empty ones
-    for path, text in files.items():
-        if path not in present or read_text(folder / path) != text:
-            write_whole(folder / path, bytes_of(text))
+    write_changed(folder, files)
 
 
 def _gather(build: Path, own: Programs, folder: Path) -> None:

@@ -67,5 +67,5 @@ def _declarations(path: str, sources: Files, suites: dict[str, str]) -> Iterator
 
 def _points(path: str, name: str, text: str) -> float:
     if not re.fullmatch(r"\d+\.?\d*|\.\d+", text):
-        raise Problem(f"{path}: write the points of {name} as a plain number from 0, and not as `{text}`.")
+        raise Problem(f"{path}: write the points of {name} as a plain non-negative number, not as `{text}`.")
     return float(text)

@@ -25,7 +25,7 @@ def build_in_workshop(course: Course, workshop: Path, preset: str, labs: list[st
     preset = preset if preset in presets else "release"
     build = workshop / "build" / preset
     ninja = ["ninja", "-C", str(build), "-j", str(compiler_jobs())]
-    refused = "CMake refuses the course's tests or labs"
+    refused = "CMake cannot configure the course's tests or labs"
     if not (build / "build.ninja").exists():
         run_build(course, workshop, refused, ["cmake", "--preset", preset, "-DLAB_SOLUTION=ON"])
     run_build(course, workshop, refused, [*ninja, "build.ninja"])
@@ -36,7 +36,7 @@ def build_in_workshop(course: Course, workshop: Path, preset: str, labs: list[st
     for lab in labs:
         paths = programs_of(lab, course)
         if not (build / paths[0]).exists():
-            say(f"building {lab}/ with the course's tests; the first time takes some minutes.")
+            say(f"building {lab}/ with the course's tests; the first time takes a few minutes.")
         run_build(course, workshop, f"{lab}/ does not build with the course's files", [*ninja, *paths])
         programs |= {path: build / path for path in paths}
     return programs

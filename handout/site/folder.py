@@ -16,14 +16,14 @@ def check_folder(out: Path) -> set[str]:
     """Returns the files of the earlier site. A folder with only hidden files, such as .git, counts as empty."""
     nearest = next(folder for folder in (out, *out.absolute().parents) if os.path.lexists(folder))
     if not nearest.is_dir() or not os.access(nearest, os.W_OK):
-        raise Problem(f"--out {out}: {nearest} is no folder that you can write to.")
+        raise Problem(f"--out {out}: {nearest} is not a folder that you can write to.")
     if not (out / LIST).is_file():
         if any(out.glob("[!.]*")):
-            raise Problem(f"--out {out}: the folder has files, and ./lab site has not made it; name a new one.")
+            raise Problem(f"--out {out}: the folder has files but was not created by ./lab site; name a new one.")
         return set()
     first, *paths = read_text(out / LIST).splitlines() or [""]
     if first != _FORMAT:
-        raise Problem(f"--out {out}: its file {LIST} is damaged, or of a newer Raftlab; name a new folder.")
+        raise Problem(f"--out {out}: its file {LIST} is damaged, or from a newer Raftlab; name a new folder.")
     return {path for path in paths if _is_inside(out, path)}
 
 
@@ -33,7 +33,7 @@ def replace_site(out: Path, made: Path) -> None:
     new = {str(path.relative_to(made)) for path in made.rglob("*") if path.is_file()}
     for path in sorted(new - old):
         if os.path.lexists(out / path) or not _is_inside(out, path):
-            raise Problem(f"--out {out}: the site needs the place of your file {path}; move it, or name a new folder.")
+            raise Problem(f"--out {out}: the site would overwrite your file {path}; move it, or name a new folder.")
     _write_list(out, old | new)
     for path in sorted(old - new):
         (out / path).unlink(missing_ok=True)

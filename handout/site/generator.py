@@ -25,7 +25,7 @@ def generate(site: Site, work: Path) -> Path:
     write_files(work, {"mkdocs.yml": json.dumps(_settings_of(site), ensure_ascii=False)})
     done = subprocess.run(["mkdocs", "build", "--quiet"], cwd=work, capture_output=True, text=True, errors="replace", check=False)
     if done.returncode != 0:
-        raise Problem(f"MkDocs has failed:\n{done.stderr.strip()}")
+        raise Problem(f"MkDocs failed:\n{done.stderr.strip()}")
     made = work / "site"
     _add_search_from_disk(made)
     # A sitemap needs the site's address. The others are large, and no page loads them.

@@ -143,14 +143,14 @@ def _home_of(site: Site) -> str:
         f"# {_plain(site.name)}", "",
         "A service should keep working when some of its machines fail. In these labs, you write such servers in C++.",
         "They run on simulated machines, on a network that loses, delays and reorders messages.",
-        "A failed test names the rule that your code has broken. You can repeat that run exactly, and draw it:", "",
+        "A failed test names the rule that your code violated. You can repeat that run exactly, and draw it:", "",
         *(picture if _PICTURE in site.files else []),
         *([*_first_steps(site), "", "## Stages", "", *_stage_rows(site)] if site.stages else ["No stage is released yet."]), "",
         *_assignment_rows(site),
         "## Read next", "", *others,
         "- [The simulated world](docs/world.md): fibers, locks, time and remote calls",
         f"- [When a test fails]({PAGES}when-a-test-fails.md): from a report to the bug",
-        "- [Handing in](docs/handing-in.md), and [how runs become points](docs/points.md)", ""])
+        "- [Submitting your work](docs/handing-in.md), and [how runs become points](docs/points.md)", ""])
 
 
 def _first_steps(site: Site) -> list[str]:
@@ -178,7 +178,7 @@ def _stage_rows(site: Site) -> list[str]:
                "begin with": [_ways_to_begin(site, stage) if site.shares else "" for stage in site.stages]}
     has_updates = any(name.startswith("update-") for name in site.downloads)
     return [*_table_of(columns),
-            *(["", "Unpack an update inside your folder, and type `./lab build`. All your edits stay."] if has_updates else [])]
+            *(["", "Unpack an update inside your folder, and type `./lab build`. Your edits are preserved."] if has_updates else [])]
 
 
 def _ways_to_begin(site: Site, stage: str) -> str:

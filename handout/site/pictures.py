@@ -38,7 +38,7 @@ def add_pictures(site: Site, build: Path) -> None:
     runs = {name: run for name, run in _runs_in(site).items() if stage_of(run.test) in site.stages}
     public = {test["name"] for lab in labs for test in public_tests(build, lab)}
     for name in [name for name, run in runs.items() if run.test not in public]:
-        say(f"the figure {name} stays a still image, because {runs.pop(name).test} is none of Raftlab's public tests.")
+        say(f"the figure {name} is static because {runs.pop(name).test} is not one of Raftlab's public tests.")
     if not runs:
         return
     with Progress("compiling the known bugs of the figures"):
@@ -91,7 +91,7 @@ def _picture_of(program: list[str], run: Run) -> str:
         page = Path(folder, "run.html")
         done = subprocess.run([*program, "--replay", run.test, "--seed", run.seed, "--html", page], capture_output=True, check=False)
         if not page.exists():
-            raise Problem(f"{run.test} with seed {run.seed} has drawn no picture (exit code {done.returncode}).")
+            raise Problem(f"{run.test} with seed {run.seed} produced no picture (exit code {done.returncode}).")
         return page.read_text(encoding="utf-8")
 
 

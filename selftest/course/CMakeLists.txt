@@ -3,6 +3,9 @@ set(python ${CMAKE_COMMAND} -E env PYTHONPATH=${PROJECT_SOURCE_DIR} RAFTLAB=${to
     HANDOUT_WORK=${PROJECT_BINARY_DIR}/handout-test LAB_NO_PRACTICE=1 python3 -B)
 set(here ${CMAKE_CURRENT_SOURCE_DIR})
 raftlab_check(course_folder ABOUT handout/course handout/pages ${graded_tests} COMMAND ${python} ${here}/folder_test.py)
+raftlab_check(shared_facts ABOUT handout/course handout/assignments.py tools/launcher/environment.py grading/commands.h
+              tests/harness/seeds.h tests/harness/registry.h tools/runner/results
+              COMMAND ${python} ${here}/shared_facts_test.py)
 raftlab_check(course_published ABOUT handout/course handout/pages docs/planning.md tests/raft tools/publish
               COMMAND ${python} ${here}/published_test.py)
 if(TARGET raftlab_student_package)  # only that build has the archives
@@ -24,7 +27,7 @@ endif()
 if(LAB_SOLUTION AND TARGET raftlab_student_package)
   # The sample course: what its outputs contain, and whether they work for their receivers.
   raftlab_check(course_outputs ABOUT handout/course handout/site handout/tree.py handout/autograder.py tools/publish
-                      grading/reports releases/samples/course-all-features.tar.xz
+                      grading/reports grading/gradescope releases/samples/course-all-features.tar.xz
                 NEEDS mkdocs COMMAND ${python} ${here}/outputs_test.py Everyday)
   raftlab_check(course_outputs_long LONG COMMAND ${python} ${here}/outputs_test.py Long)
   set(receiver COMMAND ${python} ${here}/receivers_test.py)

@@ -22,7 +22,7 @@ WRONG_ENTRIES = [
     ({"top": 'time_zone = "Berlin"'}, "the nearest is Europe/Berlin."),
     ({"top": 'time_zone = "../x"'}, "no time zone '../x'"),
     ({"top": 'time_zone = "PST"'}, 'such as "America/Los_Angeles"'),
-    ({"top": "seeds = 0"}, "seeds is a whole number"),
+    ({"top": "seeds = 0"}, "seeds must be a whole number"),
     ({"points": '[assignments];stages = ["2A"]'}, "in double brackets"),
     ({"points": '[[assignments]];name = "Raft"'}, "needs its stages"),
     ({"points": '[[assignments]];stages = ["2B"]'}, "2B, which is not in [stages]"),
@@ -42,11 +42,11 @@ WRONG_ENTRIES = [
     ({"top": "format = 2;term = 1"}, "it has format 2"),
     ({"top": 'format = "1"'}, "write format = 1"),
     ({"top": 'released = "2B"'}, "released names 2B"),
-    ({"top": 'name = "Other"'}, "name is there twice, in lines 1 and 2"),
-    ({"name": " "}, "needs a name"),
+    ({"top": 'name = "Other"'}, "name appears twice, in lines 1 and 2"),
+    ({"name": " "}, "needs a single-line name"),
     ({"stages": ""}, "has no stage"),
     ({"stages": "2a = 100"}, "no stage 2a; the nearest is 2A"),
-    ({"stages": "2A = 50;2A = 50"}, "2A is there twice, in lines 4 and 5"),
+    ({"stages": "2A = 50;2A = 50"}, "2A appears twice, in lines 4 and 5"),
     ({"stages": "2A = 100%"}, "line 4 cannot be read: `2A = 100%`"),
     ({"stages": "2A = 110;2B = -10"}, "the share of 2B is -10"),
     ({"stages": "2A = 100;2B = 0"}, "the share of 2B is 0"),
@@ -62,10 +62,10 @@ WRONG_ENTRIES = [
     ({"points": 'Raft2A.ReElection = "many"'}, "needs a number"),
     ({"points": "Raft2A.ReElection = true"}, "needs a number"),
     ({"points": "Raft2A.ReElection = 7,5"}, "a number such as 7.5"),
-    ({"points": 'Raft2A.ReElection = 1;"Raft2A.ReElection" = 2'}, "Raft2A.ReElection is twice in [points]"),
+    ({"points": 'Raft2A.ReElection = 1;"Raft2A.ReElection" = 2'}, "Raft2A.ReElection appears twice in [points]"),
     ({"points": "Raft2B.Backup = 1"}, "belongs to 2B, which is not in [stages]"),
     ({"points": 'dropped = ["Raft2A.Swarm"]'}, "move it to the top"),
-    ({"top": 'dropped = "Raft2A.Swarm"'}, "dropped is a list"),
+    ({"top": 'dropped = "Raft2A.Swarm"'}, "dropped must be a list"),
     ({"top": 'dropped = ["Raft2A.Swam"]'}, "the nearest is Raft2A.Swarm."),
     ({"top": 'dropped = ["Raft2A.Swarm", "Raft2A.Swarm"]'}, "twice in dropped"),
     ({"top": 'dropped = ["Raft2A.Swarm"]', "points": "Raft2A.Swarm = 1"}, "is dropped, and also has points"),
@@ -77,7 +77,7 @@ WRONG_ENTRIES = [
     ({"top": "# " + "x" * 300_000}, "more than 256 KiB"),
     ({"top": "x" * 100_000 + " = 1"}, "xxx...xxx"),
     ({"top": 'skeleton = "two\\nlines"'}, "and not two lines"),
-    ({"top": 'key = "\\u0000"'}, "key is the path of a file"),
+    ({"top": 'key = "\\u0000"'}, "key must be a file path"),
     ({"top": f'time_zone = "{"x" * 5000}"'}, "there is no time zone"),
 ]
 SECRET = hidden_test("Raft2A", "Secret")
@@ -91,14 +91,14 @@ WRONG_FILES = [
     ("tests/raft/a_hidden_test.cc", f"/*\n{SECRET}*/", "has no line that begins with LAB_TEST"),
     ("tests/raft/a_hidden_test.cc", hidden_test("Raft2a", "Secret"), "the nearest is 2A."),
     ("tests/raft/a_hidden_test.cc", hidden_test("Raft2A", "Swarm"), "has a test Raft2A.Swarm already"),
-    ("tests/raft/a_hidden_test.cc", SECRET.replace("3", "-3"), "as a plain number"),
+    ("tests/raft/a_hidden_test.cc", SECRET.replace("3", "-3"), "as a plain non-negative number"),
     (RECORD, "# raftlab-known-tests-2\n", "use the version of Raftlab that wrote it"),
     ("pages/weeks.md", "# Weeks\n", "move it to handout/pages/"),
 ]
 UNGRADED_SCENARIOS = [
     ("tests/raft/lost_hidden_test.play", "lab 2\n", "names no stage"),
     ("tests/raft/raft_2a_hidden_test.play", "lab 2B\n", "change one of them"),
-    ("tests/raft/raft_2a_hidden_test.play", "lab 3A\n", "lies in the folder of lab 2"),
+    ("tests/raft/raft_2a_hidden_test.play", "lab 3A\n", "is in the folder of lab 2"),
     ("tests/raft/raft_2a_hiden_test.play", "", "must end with _hidden_test.play"),
     ("tests/raft/raft_2a_swarm_test.play", "", "has a test Raft2A.Swarm already"),
     ("tests/raft/play/raft_2a_hidden_test.play", "", "in a subfolder"),
@@ -135,7 +135,7 @@ class FolderTest(CourseCase):
                          of_staff | {"seeds": 0, "key": "", "assignments": undated})
         self.write("handout/pages/course.key", "a secret")
         self.settle(top='key = "handout/pages/course.key"')
-        self.assert_refused("lies among the files that students may get")
+        self.assert_refused("is among the files that students may receive")
 
     def test_a_test_that_cannot_be_read_is_not_absent(self):
         self.settle()
@@ -236,7 +236,7 @@ class FolderTest(CourseCase):
         self.settle(name="Next year")
         self.assert_refused('is called "Next year"', lambda: course_of(grades, None))
         self.folder = self.folder.rename(self.work / "moved")
-        self.assert_refused("name its new place with --course", lambda: course_of(grades, None))
+        self.assert_refused("give its new location with --course", lambda: course_of(grades, None))
         self.assert_refused('and not to "Next year"', lambda: course_of(grades, self.folder))
         self.settle()
         remember(course_of(grades, self.folder), grades)

@@ -39,7 +39,7 @@ class NewCourseTest(CourseCase):
         self.write("notes.txt", "Mine.")
         for words, part in ((["new", "--first-day", "6.9.27"], "as in 2027-09-06"),
                             (["new", "--weeks", "12"], "10 or 14"),
-                            (["new", "--time-zone", "Berlin"], "Europe/Berlin"), ([self.folder], "no empty folder")):
+                            (["new", "--time-zone", "Berlin"], "Europe/Berlin"), ([self.folder], "not an empty folder")):
             done = subprocess.run([ROOT / "lab", "course", "--new", *words], cwd=self.work, capture_output=True,
                                   text=True)
             self.assertEqual(done.returncode, 2)
@@ -118,7 +118,7 @@ class PublishedTest(CourseCase):
         self.write("tests/raft/hidden_steps.h", "")
         self.write(PUBLIC, '#include "hidden_steps.h"\n' + hidden_test("Raft2A", "Ours"))
         said = self.tool("course", self.folder, "--no-build", "--publish", "course.json")
-        self.assertRegex(said, r"own_test.cc cannot travel.*hidden_steps.h.*\n.*toy/ cannot travel")
+        self.assertRegex(said, r"own_test.cc cannot be published.*hidden_steps.h.*\n.*toy/ cannot be published")
         published = parse_published((self.work / "course.json").read_bytes(), "it")
         self.assertEqual([path for path in published.files if path.startswith("tests/")], [])
         self.assertIn("Raft2A.Ours", published.public_tests)  # so the folder knows what it lacks

@@ -145,14 +145,14 @@ class ReleaseTest(RepositoryCase):
     def test_mistakes_in_files_are_refused_with_their_place(self):
         readme = "handout/student_README.md"
         mistakes = [
-            ("sim/world/world.h", "// #if LAB_SOLUTION", "world.h:@ has a mark of text that is not for students"),
+            ("sim/world/world.h", "// #if LAB_SOLUTION", "world.h:@ has a marker for staff-only text"),
             ("sim/CMakeLists.txt", "# LAB_STAFF begin", "CMakeLists.txt has no LAB_STAFF end for the begin in line @"),
             ("labrpc/labrpc.cc", "#if LAB_SOLUTION\n#endif", "labrpc/labrpc.cc holds a part of the solution"),
             ("tests/toy/toy_0a_secret_test.cc", HIDDEN_TEST, "toy_0a_secret_test.cc:2 names a hidden test"),
             (readme, "Beware of Raft2A.SecretBallot.", "README.md:@ names a hidden test: Beware"),
             (readme, "[Next](9Z.md#hints), [paper](https://raft.github.io)", "README.md:@ links to 9Z.md#hints, which"),
             (readme, "Call `Raft::NoSuchFunction()`.", "README.md:@ names a function that is not in this handout"),
-            ("sim/world/world.h", f"// see {REPOSITORY}/raft", "world.h:@ has a path of this machine: // see"),
+            ("sim/world/world.h", f"// see {REPOSITORY}/raft", "world.h:@ contains a local path: // see"),
             ("sim/blob.bin", "a\0b", "sim/blob.bin is not plain text"),
             ("toy/sum.txx", "int answer;", "toy/sum.txx may be a part of the solution"),
             ("handout/skeletons/toy/sum.cc", "int x;  // [0B]", "skeletons/toy/sum.cc:@: the tag [0B] names no stage"),
@@ -177,8 +177,8 @@ class ReleaseTest(RepositoryCase):
     def test_a_release_needs_a_stage_and_a_commit(self):
         for words, sentence in (
                 ("", "name a stage"), ("2a", "no stage is called 2a; the nearest is 2A."), ("--update 0A", "0A is the first stage"),
-                ("2A --previous x", "add --update"), ("2A --skeleton none", "--skeleton none: it is guided or bare"),
-                ("--solution 2B --skeleton bare", "no option for handouts"), ("--solution 2B --update", "no option for handouts"),
+                ("2A --previous x", "add --update"), ("2A --skeleton none", "--skeleton none: choose guided or bare"),
+                ("--solution 2B --skeleton bare", "with handout options"), ("--solution 2B --update", "with handout options"),
                 ("--update 2B --previous absent", "cannot read --previous"), ("2A --out .", "it is a folder"),
                 ("2A --out no/such/file", "its folder is missing"), ("2A --quick", "--quick; `./lab release --help`")):
             self.assertIn(sentence, self.expect(2, REPOSITORY / "lab", "release", *words.split()))

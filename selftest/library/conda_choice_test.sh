@@ -47,7 +47,7 @@ for tool in conda mamba micromamba; do
 done
 expect 0 0 ''
 rm -r "$root/build"  # another tree shares the environment
-expect 0 0 'So Raftlab uses conda-forge.'
+expect 0 0 'Using conda-forge instead.'
 
 # An unfinished environment is made again, and only from conda-forge.
 start_anew && touch "$work/offline"

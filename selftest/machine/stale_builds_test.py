@@ -46,9 +46,9 @@ class StaleBuildsTest(unittest.TestCase):
 
     def test_only_another_package_or_compiler_builds_anew(self):
         self.assertEqual(self.build(), "")
-        self.assertIn("building anew", self.build("two"))
+        self.assertIn("rebuilding from scratch", self.build("two"))
         self.use_compiler('cp -- "$@"')
-        self.assertIn("building anew", self.build("two"))
+        self.assertIn("rebuilding from scratch", self.build("two"))
         self.assertEqual(self.build("two"), "")
 
     def test_a_copy_of_the_tree_builds_its_own_sources(self):
@@ -110,7 +110,7 @@ class StaleBuildsTest(unittest.TestCase):
         for complaint, kind, sentence in (("fatal error: Killed signal terminated program cc1plus", Fault, "memory"),
                                           ("virtual memory exhausted: Cannot allocate memory", Fault, "memory"),
                                           ("fatal error: error writing to a.s: No space left on device", Fault, "disk"),
-                                          ("a.cc:1: error: expected ;", BuildFailed, "repair the first error")):
+                                          ("a.cc:1: error: expected ;", BuildFailed, "fix the first error")):
             self.use_compiler(f"echo '{complaint}'; exit 1")
             with self.assertRaisesRegex(Fault, sentence) as raised:
                 self.build()

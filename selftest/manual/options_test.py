@@ -41,7 +41,8 @@ def names_read_in(source: str) -> set[str]:
     for node in ast.walk(ast.parse(source)):
         if isinstance(node, (ast.Call, ast.Compare, ast.Subscript)):
             parts = list(ast.iter_child_nodes(node))
-            if any(re.fullmatch(r"(\w+\.)?line(\.(value|path|values|values\.get))?", ast.unparse(it)) for it in parts):
+            reader = r"(\w+\.)?line(\.(value|path|number|values|values\.get))?"
+            if any(re.fullmatch(reader, ast.unparse(it)) for it in parts):
                 names |= {it.value for it in parts if isinstance(it, ast.Constant) and isinstance(it.value, str)}
     return {name for name in names if re.fullmatch(r"--[\w-]+|[A-Z_]{2,}", name)}
 

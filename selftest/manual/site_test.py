@@ -102,7 +102,7 @@ class Folder(Case):
         self.assertIn("no stage is called 9Z", self.site("--stage", "9z", code=2))
         self.assertIn("nowhere", self.site("--course", "nowhere", code=2))
         self.out.write_text("mine")
-        self.assertIn("no folder", self.site(code=2))
+        self.assertIn("not a folder", self.site(code=2))
 
 
 class Students(Case):
@@ -177,7 +177,7 @@ class StartPage(Case):
         self.assertIn("downloads/course.json", files)
         self.assertRegex(files["README.md"], r"\| \[2B\].*`raftlab next 2B` \|")
         self.assertIn("| &lt;Raft&gt; | 2A, 2B | Fri 2027-10-01 23:59 UTC | "
-                      "tests 80, &lt;design&gt; 20 points; students hand in DESIGN.md |", files["README.md"])
+                      "tests 80, &lt;design&gt; 20 points; students submit DESIGN.md |", files["README.md"])
 
 
 class Project(Case):

@@ -186,7 +186,7 @@ class Folder(PageCase):
             self.assertEqual(self.text("#outcome"), "safety")
             self.press("Home")
             self.click("[data-takeover]", '[data-node="3"]', '[data-step="elect n3"]')
-            self.assertEqual((self.text("#outcome"), self.count('.leader[data-node="3"]')), ("no rule broken", 1))
+            self.assertEqual((self.text("#outcome"), self.count('.leader[data-node="3"]')), ("no rule violated", 1))
 
         with self.serving("figure8") as url:
             self.open(url)
@@ -194,7 +194,7 @@ class Folder(PageCase):
             self.assertIn("raft.commit-own-term", self.text("#detail"))
 
             self.press("ArrowUp")
-            self.assertEqual(self.text("#outcome"), "no rule broken yet")
+            self.assertEqual(self.text("#outcome"), "no rule violated yet")
             self.click('[data-node="0"]', '[data-partner="1"]', '[data-partner="3"]',
                        '[data-step="replicate n0 to n1 n3"]')
             steps = self.text("#steps")
@@ -213,7 +213,7 @@ class Folder(PageCase):
             self.edit("no_such_name", OWN_TERM)
             self.assertTrue(self.tab.await_value("$('problem').hidden"))
             self.await_idle()
-            self.assertEqual((self.text("#outcome"), self.text("#steps")), ("no rule broken", steps))
+            self.assertEqual((self.text("#outcome"), self.text("#steps")), ("no rule violated", steps))
         self.lab("test", "Play.old-term", "--seed", "1")
 
     def test_saving_stays_in_tests_and_asks_before_it_replaces(self):

@@ -58,10 +58,10 @@ class Exercises(Claims):
         self.assertRegex(after, "Right .*voted twice.*etcd had this bug.*The story")
 
     def test_earlier_event_is_a_wrong_answer(self):
-        self.assertIn("You have found the rule  but it is first broken by event", self.solve("raft.old-term", -1, "raft.old-term")[1])
+        self.assertIn("You have found the rule  but it is first violated by event", self.solve("raft.old-term", -1, "raft.old-term")[1])
 
     def test_correct_run_breaks_no_rule(self):
-        self.assertRegex(self.solve("", 0, "none")[1], "Right  no rule is broken")
+        self.assertRegex(self.solve("", 0, "none")[1], "Right  no rule is violated")
 
     def test_a_site_links_the_page_and_finds_no_secret_in_it(self):
         site = site_of_stage("2A", "guided")

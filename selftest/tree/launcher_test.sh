@@ -157,7 +157,7 @@ as_student() {
 stub sudo <<<'echo "[sudo] password:" >&2; exit 1'
 system "$all libboost-fiber-dev=1.99 gdb=13 cmark-gfm=0.29 node-prismjs=1.29" "libdw-dev=0.188"
 as_student replay Raft2B.Backup --state
-expect 0 $? 'going on without them' 'the tool runs: replay'
+expect 0 $? 'continuing without them' 'the tool runs: replay'
 head -n 1 "$work/said" | grep -q 'asking for sudo.*: libdw-dev. LAB_NO_INSTALL=1' || fail "sudo came before the names"
 as_student replay Raft2B.Backup --state
 expect 0 $? 'the tool runs: replay'
@@ -365,7 +365,7 @@ expect 0 $? '--gdb (release)'
 # ---- A run with signs of a memory error. ----
 
 lab test suspect
-expect 1 $? 'the tool runs: test suspect' 'looks for a memory error' 'has found no error'
+expect 1 $? 'the tool runs: test suspect' 'looks for a memory error' 'found no error'
 lab test suspect-guilty
 expect 1 $? 'crash: the test runs: suspect-guilty --seed 7' 'build/asan/details.txt'
 ! grep -q 'a line of the log' "$work/said" || fail "the log hides the sanitizer's report"

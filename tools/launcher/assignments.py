@@ -51,7 +51,7 @@ def with_stages_of_assignment(workspace: Workspace, line: CommandLine) -> Comman
         print(assignment.summary, flush=True)
     if around:
         if len(around[0].stages) > 1:
-            say(f"this is only {word.upper()}. To hand in {'+'.join(around[0].stages)}, type "
+            say(f"this is only {word.upper()}. To submit {'+'.join(around[0].stages)}, type "
                 f"`{workspace.launcher} submit {_file_name_of(around[0])}`.")
         return line
     if named:

@@ -23,7 +23,7 @@ _COLOURS = {"fatal error": 31, "error": 31, "warning": 35, "note": 36}  # red, m
 # What compilers, linkers and ninja say if the machine stops them, by its cause.
 _LACKS = {"memory": re.compile("Killed signal terminated|unable to execute command: Killed|terminated with signal 9|"
                                "out of memory|memory exhausted|Cannot allocate memory"),
-          "room on its disk": re.compile("No space left on device|Disk quota exceeded")}
+          "disk space": re.compile("No space left on device|Disk quota exceeded")}
 
 # Gets the finished build folder while it is still locked, and returns the folder that the command uses (snapshot.py).
 Pin = Callable[[Path], Path]
@@ -60,7 +60,7 @@ def _configure(root: Path, preset: str, folder: Path) -> None:
     presets = subprocess.run(["cmake", "--list-presets"], cwd=root, env=plain_locale(), stdout=subprocess.PIPE,
                              text=True, check=False)
     if presets.returncode != 0:
-        raise Fault("cmake cannot read the presets, for which it needs version 3.25; see its message above.")
+        raise Fault("cmake cannot read the presets, which require version 3.25; see its message above.")
     if f'"{preset}"' not in presets.stdout:
         raise Problem(f"there is no preset {preset}; CMakePresets.json has them.")
     say(f"configuring {folder}")
@@ -88,8 +88,8 @@ def _run_ninja(folder: Path, targets: Sequence[str], lock: Lock) -> None:
         return
     for lack, complaint in _LACKS.items():
         if complaint.search(messages):
-            raise Fault(f"the build has stopped, because this machine has too little {lack}. The same command goes on.")
-    raise BuildFailed("the build failed: repair the first error above, then type the command again.")
+            raise Fault(f"the build stopped because this machine has too little {lack}. Rerun the command to resume.")
+    raise BuildFailed("the build failed: fix the first error above, then rerun the command.")
 
 
 def _without_noise(lines: Iterable[str]) -> Iterator[str]:

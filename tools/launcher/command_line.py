@@ -7,12 +7,13 @@ tools/command_line/ in C++.
 
 from __future__ import annotations
 
+import re
 import sys
 from collections.abc import Collection, Iterator, Mapping, Sequence
 from pathlib import Path
 from typing import NamedTuple
 
-from handout.problem import Problem
+from handout.problem import Misuse
 from tools.launcher.table import FRAMEWORK, Argument, Command, read_table
 
 
@@ -37,6 +38,12 @@ class CommandLine(NamedTuple):
 
     def path(self, name: str) -> Path | None:
         return Path(self.value(name)) if name in self.values else None
+
+    def number(self, name: str, default: int, least: int = 1, most: int | None = None) -> int:
+        word = self.value(name) if name in self.values else str(default)
+        if not re.fullmatch("[0-9]{1,20}", word) or int(word) < least or (most is not None and int(word) > most):
+            raise Misuse(f"{name} {word}: give a whole number from {least} {f'to {most}' if most else 'on'}.")
+        return int(word)
 
     def with_defaults(self, defaults: Mapping[str, Sequence[str]]) -> "CommandLine":
         """Adds the arguments that are missing, as if they had been typed."""
@@ -141,5 +148,5 @@ def _distribute(row: Command, words: list[str], values: dict[str, list[str]]) ->
     return words
 
 
-def _mistake(row: Command, what: str) -> Problem:
-    return Problem(f"{what}; `./lab {row.name} --help` shows all.")
+def _mistake(row: Command, what: str) -> Misuse:
+    return Misuse(f"{what}; `./lab {row.name} --help` shows all.")

@@ -60,7 +60,7 @@ class LocalHandler(BaseHTTPRequestHandler):
         if origin is not None and origin.lower() not in own_origins:
             return f"Another site may not use this page: the request to {host} has come from {origin}."
         if not secrets.compare_digest(token.encode(errors="replace"), self.server.token.encode()):
-            return "The token is missing or outdated. Open the whole address that the last command has printed."
+            return "The token is missing or outdated. Open the full URL printed by the last command."
         return ""
 
     def send(self, status: HTTPStatus, kind: str, body: bytes) -> None:

@@ -18,6 +18,7 @@ from pathlib import Path
 from typing import NoReturn
 from urllib.parse import quote, unquote, urlsplit
 
+from handout.files import locked
 from handout.machine import user_cache
 from tools.launcher.local_server import LOOPBACK, LocalHandler, LocalServer
 
@@ -35,8 +36,7 @@ def address_of(page: Path, folder: Path | None) -> str:
     home.mkdir(mode=0o700, parents=True, exist_ok=True)
     shown = (folder or page).resolve()
     link = home / hashlib.sha256(bytes(shown)).hexdigest()[:8]
-    with open(home / "turn", "wb") as turn:
-        fcntl.flock(turn, fcntl.LOCK_EX)
+    with locked(home / "turn"):
         server = _find_or_start(home)
         if not link.is_symlink():
             link.symlink_to(shown)
@@ -97,7 +97,7 @@ class _Handler(LocalHandler):
             file = self._find(link, unquote(path, errors="surrogateescape"))
             body = file.read_bytes()
         except (OSError, ValueError):
-            self.send_text(HTTPStatus.NOT_FOUND, "text/plain", "There is no such page. Type the command again.")
+            self.send_text(HTTPStatus.NOT_FOUND, "text/plain", "There is no such page. Rerun the command.")
             return
         self.send(HTTPStatus.OK, _KINDS.get(file.suffix, _PAGE), body)
 

@@ -50,7 +50,7 @@ class Snapshot(contextlib.ExitStack):
                 if self._read() == self._files:
                     raise
             if self.changed_files():
-                say("your files have changed during the build, so it starts again.")
+                say("your files have changed during the build; rebuilding.")
             if workspace.enter is not None:  # a folder's view must learn of new files
                 workspace.enter(workspace, self._line)
         raise Fault(f"your files have changed during {_MOST_BUILDS} builds in a row; type the command again.")

@@ -42,7 +42,7 @@ def compiler_of_package(programs: Path | None) -> str:
 
 def discard_if_stale(root: Path, folder: Path, installation: str) -> None:
     if reason := _why_stale(root, folder, installation):
-        say(f"building anew, because {reason}.")
+        say(f"rebuilding from scratch because {reason}.")
         shutil.rmtree(folder)
 
 

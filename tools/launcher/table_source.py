@@ -8,6 +8,7 @@ import json
 import sys
 from pathlib import Path
 
+from handout.files import write_changed
 from handout.problem import FAILED, exit_on_problem
 from tools.launcher.table import FRAMEWORK, STAFF, Argument, Command, read_table
 
@@ -43,8 +44,7 @@ def write_source(path: Path) -> None:
     """An unchanged file keeps its date, so that a change of another field links no program again."""
     commands = [command for command in read_table(FRAMEWORK).commands.values() if command.program]
     text = _SOURCE % "".join(_declaration_of(command, it) for command in commands for it in command.arguments)
-    if not path.exists() or path.read_text("utf-8") != text:
-        path.write_text(text, "utf-8")
+    write_changed(path.parent, {path.name: text})
 
 
 if __name__ == "__main__":

@@ -44,7 +44,7 @@ def submit(call: Call) -> int:
     call = call._replace(line=line, labs=labs, program=[*call.program[:2], *line.words])
     if "--no-tests" in line.values or _provide_both_ways(call):
         return call.finish_with_program()
-    say("submit goes on without tests.")
+    say("submit continues without tests.")
     program, command, *words = call.program
     return call._replace(program=[program, command, "--no-tests", *words]).finish_with_program()
 
@@ -68,8 +68,8 @@ def _provide_both_ways(call: Call) -> bool:
 def _look_for_memory_error(call: Call, run: list[str]) -> None:
     if call.snapshot.changed_files():  # the sanitizer would examine other code than the code that failed
         return
-    say("AddressSanitizer now looks for a memory error in a run that failed. "
-        "Its first build takes some minutes; Ctrl-C ends it.")
+    say("AddressSanitizer now looks for a memory error in a failed run. "
+        "Its first build takes a few minutes; press Ctrl-C to skip it.")
     run = [twin_of(run[0]), *run[1:]]
     workspace = call.workspace._replace(chosen_preset="asan")
     snapshot = call.snapshot.enter_context(Snapshot(workspace, call.line, call.labs))
@@ -86,7 +86,7 @@ def _look_for_memory_error(call: Call, run: list[str]) -> None:
     if code >= _FIRST_SIGNAL:
         return
     if b"AddressSanitizer" not in (build / "details.txt").read_bytes():
-        say("AddressSanitizer has found no error. It cannot find a variable that was never set.")
+        say("AddressSanitizer found no error, but it cannot detect uninitialised variables.")
         return
     # The report begins with its verdict, after the log.
     found = re.search(r"^[a-z-]*: .*", (build / "report.txt").read_text("utf-8", "replace"), re.MULTILINE | re.DOTALL)

@@ -14,7 +14,7 @@ from pathlib import Path
 
 from handout.machine import COMPILER_BYTES, jobs_that_fit
 from handout.problem import Problem, Progress
-from tools.launcher.command_line import CommandLine, read_own
+from tools.launcher.command_line import read_own
 from tools.lint.batches import batches_of, find_suspects
 from tools.lint.clean_results import CleanResults
 from tools.lint.linters import Job, all_jobs
@@ -30,14 +30,6 @@ class Outcome:
     job: Job
     findings: str = ""
     was_known: bool = False
-
-
-def number_of_jobs(line: CommandLine) -> int:
-    if "--jobs" not in line.values:
-        return jobs_that_fit(COMPILER_BYTES)
-    if not re.fullmatch(r"0*[1-9][0-9]*", line.value("--jobs")):
-        raise Problem("--jobs needs a number from 1 on.")
-    return int(line.value("--jobs"))
 
 
 def select_jobs(tree: Tree, build: Path, paths: list[Path]) -> list[Job]:
@@ -100,7 +92,7 @@ def print_summary(outcomes: list[Outcome]) -> None:
 def main() -> int:
     try:
         line = read_own("lint", sys.argv[1:])
-        threads = number_of_jobs(line)
+        threads = line.number("--jobs", jobs_that_fit(COMPILER_BYTES))
         root, build = (Path(os.environ[name]).resolve() for name in ("RAFTLAB_ROOT", "RAFTLAB_BUILD"))
         is_of_changes = "--changed" in line.values or "--since" in line.values
         jobs = select_jobs(read_tree(root), build, [Path(path) for path in line.values.get("PATH", [])])
@@ -110,7 +102,7 @@ def main() -> int:
         print(f"lab: {problem}", file=sys.stderr)
         return USAGE
     except subprocess.CalledProcessError:
-        print(f"lab: lint needs a git repository, and {root} is none.", file=sys.stderr)
+        print(f"lab: lint needs a git repository, but {root} is not one.", file=sys.stderr)
         return FAULT
     except ValueError as error:
         print(f"lab: {error}.", file=sys.stderr)

@@ -23,7 +23,7 @@ from tools.play.session import Opening, Session, read_scenario
 
 
 def play(call: Call) -> None:
-    port = _number(call.line, "--port", default=0, limit=2**16)
+    port = call.line.number("--port", default=0, least=0, most=2**16 - 1)
     address = _address(call.line)
     session = Session(call, choose_opening(call.workspace, call.line))
     try:
@@ -36,7 +36,7 @@ def play(call: Call) -> None:
         signal.signal(number, signal.default_int_handler)
     with server:
         session.build()
-        print(f"Open this page in your browser. Ctrl-C ends.\n  {server.url}", flush=True)
+        print(f"Open this page in your browser. Press Ctrl-C to stop.\n  {server.url}", flush=True)
         open_in_browser(server.url)
         server.serve_forever()
 
@@ -45,7 +45,7 @@ def choose_opening(workspace: Workspace, line: CommandLine) -> Opening:
     labs = _playable(workspace)
     if not labs:
         raise Problem(f"`./lab play` is for {SCENARIO_LABS}, and you have none of them yet.")
-    seed = _number(line, "--seed", default=1, limit=2**64)
+    seed = line.number("--seed", default=1, least=0, most=2**64 - 1)
     if line.value("WHAT"):
         return _named(workspace, line.value("WHAT"), seed)
     if "--seed" not in line.values and (failure := _last_failure(workspace)):
@@ -95,7 +95,7 @@ def _last_failure(workspace: Workspace) -> Opening | None:
     try:
         opening = _named(workspace, run.test, run.seed)
     except Problem:
-        say(f"your last failure, {run.test}, cannot be played here. So the page opens a new cluster.")
+        say(f"your last failure, {run.test}, cannot be played here, so the page opens a new cluster.")
         return None
     say(f"opening your last failure: {run.test}, seed {run.seed}. `./lab play {opening.stage}` opens a new cluster.")
     if failure.get("isolated"):
@@ -122,12 +122,3 @@ def _address(line: CommandLine) -> str:
         return str(ipaddress.IPv4Address(word))
     except ValueError as error:
         raise Problem(f"--listen {word}: give an IPv4 address, such as 0.0.0.0.") from error
-
-
-def _number(line: CommandLine, option: str, default: int, limit: int) -> int:
-    if option not in line.values:
-        return default
-    word = line.value(option)
-    if not re.fullmatch("[0-9]{1,20}", word) or int(word) >= limit:
-        raise Problem(f"{option} {word}: give a whole number from 0 to {limit - 1}.")
-    return int(word)

@@ -62,7 +62,7 @@ class Engine(NamedTuple):
             output = _output_of(command, {**plain_locale(), **(environment or {})})
             picture = page.read_text("utf-8") if page.exists() else ""
         if not picture:
-            raise Fault("the test program has ended before the run began.", output)
+            raise Fault("the test program exited before the run began.", output)
         return Replay(picture, "".join(line for line in output.splitlines(True) if str(page) not in line))
 
 

@@ -113,7 +113,7 @@ class Session:
         namesakes = (path for path in scenarios.own_files(self._workspace) if path.stem.lower() == name.lower())
         path = next(namesakes, work / "tests" / self._opening.lab.folder / f"{name}.play").resolve()
         if not path.is_relative_to(work / "tests"):
-            raise Problem(f"{name}.play would lie outside of your folder tests/, because of a symbolic link.")
+            raise Problem(f"{name}.play would be outside your folder tests/, because of a symbolic link.")
         if path.exists() and not may_replace:
             raise NameTaken(f"{path.relative_to(work)} exists.")
         path.parent.mkdir(parents=True, exist_ok=True)

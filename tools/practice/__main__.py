@@ -1,21 +1,20 @@
 # Part of Raftlab, under the MIT License (see LICENSE).
 """`./lab practice`, `./lab repair` and `./lab interview`, as the staff have them. Exit codes are those of ./lab."""
 
-import signal
 import sys
 from pathlib import Path
 
 from handout.files import write_files
 from handout.labs import ROOT, Lab, lab_of, load_labs, stages_of
 from handout.machine import COMPILER_BYTES, jobs_that_fit
-from handout.problem import Problem, say
+from handout.problem import FAULT, Misuse, Problem, exit_on_problem, say
 from tools.launcher.command_line import CommandLine, read_own
 from tools.launcher.practice import open_page_of
 from tools.practice.interview import interview
 from tools.practice.pages import pages_of
 from tools.practice.programs import build_of
 from tools.practice.repair import repair
-from tools.practice.students import Grades, Misuse
+from tools.practice.students import Grades
 
 _COMMANDS = ("practice", "repair", "interview")
 
@@ -23,17 +22,7 @@ _COMMANDS = ("practice", "repair", "interview")
 def read_line(words: list[str]) -> CommandLine:
     if not words or words[0] not in _COMMANDS:
         raise Misuse(f"begin with a command: {', '.join(_COMMANDS)}.")
-    try:
-        return read_own(words[0], words[1:])
-    except Problem as problem:
-        raise Misuse(*problem.args) from problem
-
-
-def positive(line: CommandLine, option: str, default: int, most: int | None = None) -> int:
-    word = line.value(option) if option in line.values else str(default)
-    if not word.isdecimal() or int(word) < 1 or (most is not None and int(word) > most):
-        raise Misuse(f"{option} {word}: give a whole number from 1 {f'to {most}' if most else 'on'}.")
-    return int(word)
+    return read_own(words[0], words[1:])
 
 
 def lab_named(stage: str) -> Lab:
@@ -67,8 +56,8 @@ def execute(line: CommandLine) -> int:
     command, named_out = line.row.name, line.path("--out")
     if command == "practice":
         return practice([name.upper() for name in line.values.get("STAGE", [])], named_out)
-    bugs, hard = positive(line, "--bugs", 8), positive(line, "--hard", 1, most=3)
-    jobs = positive(line, "--jobs", jobs_that_fit(COMPILER_BYTES))
+    bugs, hard = line.number("--bugs", 8), line.number("--hard", 1, most=3)
+    jobs = line.number("--jobs", jobs_that_fit(COMPILER_BYTES))
     stage, folder = line.value("--stage").upper(), Path(line.value("GRADES"))
     lab, grades = lab_named(stage), Grades(folder)
     out, options = named_out or folder / command / stage, ["--no-sandbox"] * ("--no-sandbox" in line.values)
@@ -81,19 +70,6 @@ def execute(line: CommandLine) -> int:
     return 0
 
 
-def main() -> int:
-    signal.signal(signal.SIGTERM, signal.default_int_handler)
-    try:
-        return execute(read_line(sys.argv[1:]))
-    except Problem as problem:
-        print(problem, file=sys.stderr)
-        return 2 if isinstance(problem, Misuse) else 3
-    except OSError as error:
-        say(f"{error.filename}: {error.strerror}." if error.filename else f"{error}.")
-        return 3
-    except KeyboardInterrupt:
-        return 130
-
-
 if __name__ == "__main__":
-    sys.exit(main())
+    with exit_on_problem(FAULT):
+        sys.exit(execute(read_line(sys.argv[1:])))

@@ -12,7 +12,7 @@ const attempt = { event: -1, rule: "", answer: null };
 const eventAt = (line) => events.findIndex(([at]) => at === line);
 
 function eventHtml([, time, machine, words], number) {
-  const heading = number === exercise.begin && number > 0 ? "<h2>The events above break no rule. Judge the events from here on.</h2>" : "";
+  const heading = number === exercise.begin && number > 0 ? "<h2>The events above violate no rule. Judge the events from here on.</h2>" : "";
   return `${heading}<div class="event ${number < exercise.begin ? "early" : ""}" data-event="${number}"><span>${number + 1}</span>
     <span>${escapeHtml(time)}</span><b>${escapeHtml(machine)}</b><span>${escapeHtml(words)}</span></div>`;
 }
@@ -20,17 +20,17 @@ function eventHtml([, time, machine, words], number) {
 function questionHtml() {
   const choiceHtml = ([id, sentence]) => `<label><input type="radio" name="rule" value="${escapeHtml(id)}">
     <span>${escapeHtml(sentence)} <small>${id === NO_RULE ? "" : escapeHtml(id)}</small></span></label>`;
-  return `<form><h2 id="chosen"></h2>${[...exercise.choices, [NO_RULE, "No rule is broken."]].map(choiceHtml).join("")}
+  return `<form><h2 id="chosen"></h2>${[...exercise.choices, [NO_RULE, "No rule is violated."]].map(choiceHtml).join("")}
     <button id="check" disabled>Check my answer</button></form>`;
 }
 
 function judgement() {
   const { event, rule, answer } = attempt, first = `event ${answer.moment + 1}`;
-  if (!answer.rule) return rule === NO_RULE ? [true, "Right: no rule is broken."] : [false, "Not right: no rule is broken."];
+  if (!answer.rule) return rule === NO_RULE ? [true, "Right: no rule is violated."] : [false, "Not right: no rule is violated."];
   const isRule = rule === answer.rule, isEvent = rule !== NO_RULE && answer.accepted.includes(event);
   if (isRule && isEvent) return [true, `Right: ${first} breaks this rule.`];
-  if (isEvent) return [false, "You have found the event, but it breaks another rule."];
-  return [false, isRule ? `You have found the rule, but it is first broken by ${first}.` : `Not right: ${first} breaks a rule.`];
+  if (isEvent) return [false, "You have found the event, but it violates a different rule."];
+  return [false, isRule ? `You have found the rule, but it is first violated by ${first}.` : `Not right: ${first} violates a rule.`];
 }
 
 function answerHtml() {
@@ -69,9 +69,9 @@ showHead = () => {
   $("verdict").hidden = $("filter").hidden = document.querySelector('[data-key="c"]').hidden = true;
   $("test").textContent = `Practice ${stage}`;
   $("seed").innerHTML = exercises.map((_, i) => `<a href="#${i + 1}" ${i + 1 === current ? 'aria-current="page"' : ""}>${i + 1}</a>`).join("");
-  $("event").textContent = "Which event is the first to break a rule?";
+  $("event").textContent = "Which event is the first to violate a rule?";
   const machines = exercise.only_clients ? "The list has the operations of all clients." : exercise.servers > 1 ? `There are ${exercise.servers} servers.` : "";
-  $("rule").textContent = `Click this event, and choose the rule. Some runs break no rule. ${machines} ${exercise.note}`;
+  $("rule").textContent = `Click this event, and choose the rule. Some runs violate no rule. ${machines} ${exercise.note}`;
   if (exercise.only_clients) ui.lanes = run.machines.filter((machine) => machine.client !== null);
   ui.list = events.map(([line]) => line);
 };
@@ -96,7 +96,7 @@ showLog = () => {
 
 showDetail = () => {
   if (attempt.answer) return;
-  $("chosen").textContent = attempt.event < 0 ? "Click an event. Which rule does it break?" : `Which rule does event ${attempt.event + 1} break?`;
+  $("chosen").textContent = attempt.event < 0 ? "Click an event. Which rule does it violate?" : `Which rule does event ${attempt.event + 1} violate?`;
   $("check").disabled = !attempt.rule || attempt.rule !== NO_RULE && attempt.event < 0;
 };
 

@@ -159,7 +159,7 @@ class Search:
             return None
         position = sum(event.line.number < wrong.moment for event in self._censor.events(wrong.run, False))
         moments = [event.line.number for event in self._censor.events(run, False)[position:position + 1]]
-        why = f"A wrong solution would break {wrong.rule} near the marked event. This solution keeps the rule."
+        why = f"A wrong solution would violate {wrong.rule} near the marked event. This solution obeys the rule."
         return self._correct(run, moments[0], wrong.rule, why) if moments else None
 
     def _correct(self, run: Recording, line: int, rule: str, why: str) -> Finding | None:

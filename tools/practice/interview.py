@@ -6,12 +6,12 @@ from pathlib import Path
 
 from handout.files import write_whole
 from handout.labs import Lab, load_labs
-from handout.problem import Progress, say
+from handout.problem import Misuse, Progress, say
 from tools.practice.material import notes_of
 from tools.practice.moments import moments_of
 from tools.practice.programs import NoBuild, Programs
 from tools.practice.sheets import Interview, Sheets
-from tools.practice.students import Grades, Misuse, Student
+from tools.practice.students import Grades, Student
 
 _FEWEST = 3  # moments of a whole sheet
 
@@ -28,13 +28,13 @@ def interview(lab: Lab, stage: str, grades: Grades, out: Path, jobs: int, option
     def prepare(student: Student) -> Interview:
         home = grades.home_of(student)
         if not (home / "files" / stage).is_dir():
-            return Interview(student, home, [], f"No files were handed in for {stage}, so there are no runs to talk about.")
+            return Interview(student, home, [], f"No files were submitted for {stage}, so there are no runs to talk about.")
         try:
             with programs.submission(home, stage, *options) as tester:
                 moments = moments_of(lab, stage, tester, f"{student.id} {stage}")
         except NoBuild:
             return Interview(student, home, [], "The code does not build, so there are no runs to talk about. The grade's report has the reason.")
-        remark = f"The runs of this code reach {'only few' if moments else 'none'} of the situations for an interview. The grade's report shows how they end."
+        remark = f"The runs of this code reach {'only a few' if moments else 'none'} of the situations for an interview. The grade's report shows how they end."
         return Interview(student, home, moments, "" if len(moments) >= _FEWEST else remark)
 
     done = []

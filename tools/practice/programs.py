@@ -15,6 +15,7 @@ from typing import Any
 from handout.files import read_text
 from handout.labs import Lab
 from handout.problem import Problem, run_with_progress
+from tools.launcher.stale_builds import compiler_of_package
 from tools.practice.recording import Recording
 
 Json = dict[str, Any]
@@ -74,8 +75,7 @@ class Programs:
 
     def compiler(self) -> list[str]:
         """Returns the command that compiles a file of the lab, with warnings."""
-        if (facts := self.build / "package.cmake").exists():  # an installed tree
-            compiler = re.findall(r'^set\(compiler "(.*)"\)', read_text(facts), re.MULTILINE)[0]
+        if compiler := compiler_of_package(self.build):  # an installed tree
             return [compiler, "-std=c++20", "-O1", "-Wall", "-Wextra", "-Wno-missing-field-initializers", f"-I{self.lab.root}"]
         compiler = re.findall(r"^CMAKE_CXX_COMPILER:\w+=(.*)", read_text(self.build / "CMakeCache.txt"), re.MULTILINE)[0]
         return [compiler, f"@{self.build}/{self.lab.folder}/compiler_options.txt"]

@@ -18,11 +18,11 @@ from handout.commit import LONG_AGO, Commit
 from handout.cxx import declarations_of, tokens_of
 from handout.files import CXX_SUFFIXES, Files, read_text, write_files, write_whole
 from handout.labs import Lab, load_labs
-from handout.problem import Problem, Progress, say
+from handout.problem import Misuse, Problem, Progress, say
 from handout.release import solution_with_readme
 from tools.practice.material import Bug, bugs_of, draw, shuffled
 from tools.practice.programs import NoBuild, Programs
-from tools.practice.students import Grades, Misuse
+from tools.practice.students import Grades
 
 _CLASSES = ("safety", "durability", "liveness", "contract")
 _VERDICTS = ("safety", "linearizability", "liveness", "contract")  # a crash would name the bug's line
@@ -49,7 +49,7 @@ class Workshop:
         self._own = {path: text for path, text in self._solution.items() if lab.is_solution(path)}
         self._formatter = shutil.which("clang-format-14") or shutil.which("clang-format") or ""
         if not self._formatter:
-            raise Problem("./lab repair needs clang-format, so that no layout shows the bug: apt-get install clang-format.")
+            raise Problem("./lab repair needs clang-format, so that formatting does not reveal the bug: apt-get install clang-format.")
         self._plain: dict[tuple[str, str], str] = {}
         self._usual: dict[str, set[str]] = {}  # the warnings of each source without a bug
 

@@ -45,7 +45,7 @@ class Sheets:
                 f"<style>\n{style}</style>\n" + "".join(self._sheet(it, title, with_answers) for it in interviews))
 
     def _sheet(self, interview: Interview, title: str, with_answers: bool) -> str:
-        intro = ("The answers are what the student's code did in the replay. This sheet judges nobody." if with_answers else
+        intro = ("The answers are what the student's code did in the replay. This sheet is not graded." if with_answers else
                  "Each moment is from a run of your own code. The state is what the server's messages have shown.")
         code = _sources_in(interview.home / "files" / self._stage, self._lab)
         parts = [f"<h1>{title}</h1><p class=name><bdi>{_text(interview.student.name)}</bdi></p>"]
@@ -93,7 +93,7 @@ class Sheets:
         if moment.logged:
             rows.append(("It logs", "; ".join(f"<code>{_text(line[:100])}</code>" for line in moment.logged[:4])))
         if moment.failure:
-            when = "This answer breaks" if moment.fails_here else "Later, this run breaks"
+            when = "This answer violates" if moment.fails_here else "Later, this run violates"
             rows.append(("Failure", f"{when} {_text(moment.broken_rule or 'a rule')}: {_text(moment.failure[:400])}"))
         replay = f"./lab replay {moment.test} --seed {moment.seed} --from {moment.seconds:.6f} --submission {shlex.quote(str(home))}"
         return _table([*rows, ("Replay", f"<code>{_text(replay)}</code>")], "evidence")

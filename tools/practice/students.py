@@ -7,12 +7,8 @@ import re
 from dataclasses import dataclass
 from pathlib import Path
 
-from handout.problem import Problem
+from handout.problem import Misuse
 from tools.launcher.grades_folder import CLASS_SCHEMAS, homes_in, read_class
-
-
-class Misuse(Problem):
-    """The command line is wrong."""
 
 
 @dataclass(frozen=True)

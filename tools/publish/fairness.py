@@ -17,7 +17,7 @@ from handout.course.model import Course
 from handout.course.runs import USUAL_SEEDS, Run, run_tests, try_scenarios
 from handout.course.site import locked_folder, make_site
 from handout.course.tests import Test
-from handout.files import SOURCE_SUFFIXES, Files, read_text, write_files
+from handout.files import SOURCE_SUFFIXES, Files, read_text, write_changed
 from handout.labs import Lab
 from handout.problem import FAILED, Problem, counted, say
 from tools.launcher.call import Call
@@ -43,15 +43,13 @@ class Design:
 
 
 def try_designs(call: Call) -> int:
-    seeds = call.line.value("--seeds") if "--seeds" in call.line.values else str(USUAL_SEEDS)
-    if not re.fullmatch("[0-9]{1,5}", seeds) or not 1 <= int(seeds) <= _MOST_SEEDS:
-        raise Problem(f"--seeds {seeds}: give a whole number from 1 to {_MOST_SEEDS:,}.")
+    seeds = call.line.number("--seeds", USUAL_SEEDS, most=_MOST_SEEDS)
     course = load_course(Path(call.line.value("FOLDER")))
     tests = _chosen_tests(course, call.line.values.get("TESTS", []))
     labs = [lab for lab in course.labs if any(test.stage in lab.stages for test in tests)]
     designs = [design for lab in labs for design in _designs_of(lab) if any(it.stage in design.stages for it in tests)]
     programs = _build(course, labs, designs)
-    runs = [_runs_of(design, programs, tests, int(seeds)) for design in counted("trying the designs", designs)]
+    runs = [_runs_of(design, programs, tests, seeds) for design in counted("trying the designs", designs)]
     verdicts = [_report(test, list(zip(designs, runs))) for test in tests]
     return 0 if all(verdicts) else FAILED
 
@@ -116,8 +114,7 @@ def _sources_below(lab: Lab, tree: Path) -> list[Path]:
 
 
 def _design_rules(design: Design, tree: Path, folder: Path) -> str:
-    write_files(folder, {path: text for path, text in design.files.items()
-                         if not (folder / path).exists() or read_text(folder / path) != text})
+    write_changed(folder, design.files)
     files = [*(folder / path for path in design.files), *(tree / path for path in design.lab.given_files())]
     solutions = [f"{design.program}_code", *(f"{lab}_below" for lab in design.lab.builds_on)]
     return (_solution_rule(solutions[0], folder, files)

@@ -48,7 +48,7 @@ def write_course(call: Call) -> None:
     first_day = _date_of(line.value("--first-day")) if "--first-day" in line.values else None
     zone = _zone_of(line.value("--time-zone")) if "--time-zone" in line.values else _zone_of_machine()
     if os.path.lexists(folder) and (not folder.is_dir() or any(folder.glob("[!.]*"))):
-        raise Problem(f"{folder} exists already, and is no empty folder; name a new one.")
+        raise Problem(f"{folder} exists already and is not an empty folder; name a new one.")
     write_files(folder, files_of_plan(plan, first_day, zone))
     launcher = "raftlab" if call.workspace.kind is Kind.SOURCE else "./lab"
     quoted, published = shlex.quote(str(folder)), shlex.quote(str(folder / "course.json"))

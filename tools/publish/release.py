@@ -33,11 +33,11 @@ def parse_arguments() -> tuple[Order, Course | None]:
 
 def check_options(order: Order) -> None:
     if order.solution and (order.update or order.previous or order.skeleton or order.without_explain):
-        raise Problem("--solution packs only the solution, so no option for handouts goes with it.")
+        raise Problem("--solution packs only the solution, so it cannot be combined with handout options.")
     if order.skeleton not in (None, "guided", "bare"):
-        raise Problem(f"--skeleton {order.skeleton}: it is guided or bare.")
+        raise Problem(f"--skeleton {order.skeleton}: choose guided or bare.")
     if order.previous and not order.update:
-        raise Problem("--previous only means something for an update; add --update.")
+        raise Problem("--previous only applies to an update; add --update.")
     if order.previous and not os.access(order.previous, os.R_OK):
         raise Problem(f"cannot read --previous {order.previous}; name the handout that students have.")
     # A bad path must show before the build.

@@ -27,11 +27,11 @@ from tools.publish.recordings import add_recordings  # noqa: E402
 
 def check_options(line: CommandLine) -> None:
     if "--course" in line.values and "--stage" in line.values:
-        raise Problem("--course and --stage both choose the readers: give one of the two options.")
+        raise Problem("--course and --stage both select the audience; give only one of them.")
     if "--skeleton" not in line.values:
         return
     if line.value("--skeleton") not in ("guided", "bare"):
-        raise Problem(f"--skeleton {line.value('--skeleton')}: it is guided or bare.")
+        raise Problem(f"--skeleton {line.value('--skeleton')}: choose guided or bare.")
     if not line.value("--stage"):
         raise Problem("--skeleton needs --stage; a course names its skeleton in course.toml.")
 
@@ -62,7 +62,7 @@ def write_site(site: Site, out: Path, build: Path | None) -> None:
         add_exercises(site, pages_of(ROOT, site.stages))
     site.remove_markers_and_dead_links()
     if site.is_for_students and (secrets := list(secrets_in(site))):
-        raise Problem(*secrets, "no site was written: repair the problems above.")
+        raise Problem(*secrets, "no site was written: fix the problems above.")
     with tempfile.TemporaryDirectory() as work, Progress("writing the pages with MkDocs"):
         replace_site(out, generate(site, Path(work)))
     pages = sum(path.endswith(".md") for path in site.files)

@@ -7,7 +7,7 @@
 import subprocess
 from pathlib import Path
 
-from handout.files import read_text, write_files
+from handout.files import read_text, write_changed
 from handout.problem import Fault
 from tools.launcher.build import BuildFailed
 from tools.launcher.call import Call
@@ -21,7 +21,7 @@ def build_for_folder(call: Call) -> None:
     try:
         build = call.workspace._replace(ready=None).provide(targets).build
     except BuildFailed as failure:
-        raise Fault("the framework does not build, and your code is no part of that build; see the first error "
+        raise Fault("the framework does not build, which is not caused by your code; see the first error "
                     "above.") from failure
     prefix = clone / "build/student"
     programs = prefix / "lib/raftlab/programs"
@@ -54,9 +54,7 @@ def _install_library(build: Path, prefix: Path, programs: Path) -> None:
     # A clone builds no ready objects, so a folder compiles the given files itself.
     lines = read_text(build / "package/package.cmake").splitlines(keepends=True)
     facts = "".join(line for line in lines if "_ready " not in line)
-    # With a new date, CMake would configure each folder again.
-    if not (programs / "package.cmake").exists() or read_text(programs / "package.cmake") != facts:
-        write_files(programs, {"package.cmake": facts})
+    write_changed(programs, {"package.cmake": facts})
 
 
 def _link(path: Path, target: Path) -> None:

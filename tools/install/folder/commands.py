@@ -22,13 +22,13 @@ _LOWEST_PRIORITY = 19
 def start(call: Call) -> None:
     stage, skeleton = call.line.value("STAGE").upper(), call.line.value("--skeleton")
     if "--skeleton" in call.line.values and skeleton not in ("guided", "bare"):
-        raise Problem(f"--skeleton {skeleton}: it is guided or bare.")
+        raise Problem(f"--skeleton {skeleton}: choose guided or bare.")
     if not stage:
         growth.list_stages(_course_of(call))
         return
     folder = Path(call.line.value("FOLDER") or f"my-{stage}")
     _make_resumable()
-    growth.start(stage, folder, skeleton or None, _course_of(call), _earlier_folder_of(call))
+    growth.start(stage, folder, skeleton or None, _course_of(call), call.line.path("--from"))
     if CLONE and all(stream.isatty() for stream in (sys.stdin, sys.stdout, sys.stderr)):
         _begin_first_build(CLONE, folder.resolve())
 
@@ -36,7 +36,7 @@ def start(call: Call) -> None:
 def add_next(call: Call) -> None:
     _make_resumable()
     growth.add_next(folder_of(call.workspace, call.line), call.line.value("STAGE").upper() or None, _course_of(call),
-                    _earlier_folder_of(call))
+                    call.line.path("--from"))
 
 
 def upgrade(call: Call) -> None:
@@ -48,13 +48,9 @@ def _course_of(call: Call) -> Followed | None:
     return fetch(call.line.value("--course")) if "--course" in call.line.values else None
 
 
-def _earlier_folder_of(call: Call) -> Path | None:
-    return Path(call.line.value("--from")) if "--from" in call.line.values else None
-
-
 def _make_resumable() -> None:
     def stop(number: int, frame: object) -> None:
-        say("interrupted; the same command resumes.")
+        say("interrupted; rerun the command to resume.")
         raise KeyboardInterrupt
 
     for number in (signal.SIGINT, signal.SIGTERM):
@@ -64,7 +60,7 @@ def _make_resumable() -> None:
 def _begin_first_build(clone: Path, folder: Path) -> None:
     """The learner reads the task meanwhile. A later command waits at the lock of this build, and shows its steps."""
     if not has_compiler(clone):  # an installation may ask for a password, which a background process cannot do
-        print("\nYour first test installs the compiler and builds the framework, which takes some minutes.")
+        print("\nYour first test installs the compiler and builds the framework, which takes a few minutes.")
         return
     settings = {"LAB_NO_INSTALL": "1", f"{TYPED}_BY_USER": f"the first build for {folder}, in the background"}
     # Its own process group keeps it from the terminal's Ctrl-C. A session of its own would undo its low priority,
@@ -72,5 +68,5 @@ def _begin_first_build(clone: Path, folder: Path) -> None:
     build = subprocess.Popen(["nice", "-n", str(_LOWEST_PRIORITY), "sh", folder / "lab", "build"], cwd=folder,
                              env=os.environ | settings, process_group=0, stdin=subprocess.DEVNULL,
                              stdout=subprocess.DEVNULL, stderr=subprocess.DEVNULL)
-    print(f"\nThe first build has begun in the background, at low priority (`kill -- -{build.pid}` stops it).\n"
-          "Read the task meanwhile. Your first test joins that build.")
+    print(f"\nThe first build has started in the background, at low priority (`kill -- -{build.pid}` stops it).\n"
+          "Read the lab page in the meantime; your first test will reuse this build.")

@@ -26,7 +26,7 @@ def news_between(old: Followed | None, new: Followed | None) -> str:
     if new.course.fields == old.course.fields:
         return text
     lines = [*_of_settings(old.course, new.course), *_of_assignments(old.course, new.course),
-             *_of_tests(old.course, new.course), *_of_files(old.course, new.course)] or ["Only details are new."]
+             *_of_tests(old.course, new.course), *_of_files(old.course, new.course)] or ["Only minor details changed."]
     if len(lines) > _MOST_LINES:
         lines[_MOST_LINES:] = [f"There are {len(lines) - _MOST_LINES} more changes."]
     return text + "Your course has changed:\n" + "".join(f"  {line}\n" for line in lines) + advice_on(new.course)
@@ -79,7 +79,7 @@ def _of_tests(old: Published, new: Published) -> Iterator[str]:
     before, after = old.public_tests, new.public_tests
     if not before or not after:
         if any(new.fields.get(key) != old.fields.get(key) for key in ("points", "dropped")):
-            yield f"Tests are dropped, or have other points; `{RAFTLAB} list` shows them."
+            yield f"Some tests were dropped or reweighted; `{RAFTLAB} list` shows them."
         return
     common = set(old.stages) & set(new.stages)
     for test in (test for test in {**before, **after} if stage_of(test) in common):

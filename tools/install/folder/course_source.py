@@ -110,7 +110,7 @@ def _fetch_again(source: str, record: Record, old: Followed | None) -> Followed 
         if record.stage not in new.course.stages:
             raise Problem(f"{source} does not have your stage {record.stage}, so it may be another course.")
     except Problem as problem:
-        say(f"{problem.args[0]} Going on with the course as this folder has it, which may be outdated.")
+        say(f"{problem.args[0]} Continuing with this folder's copy of the course, which may be outdated.")
         return None
     return new
 
@@ -130,7 +130,7 @@ def _source_of(folder: Path) -> tuple[str, str]:
     try:
         fields = json.loads(plain_text(path.read_bytes()))
         if fields["schema"] != _SCHEMA:
-            raise LaterFormat(f"{path} is of a later version of Raftlab; install that version.")
+            raise LaterFormat(f"{path} is from a later version of Raftlab; install that version.")
         if not fields["source"].isprintable():
             raise ValueError(path)
         return str(fields["source"]), str(fields["sha256"])

@@ -56,7 +56,7 @@ def note_on_lacking_tests(course: Published, record: Record, labs: list[Lab]) ->
     version = course.fields["raftlab"]
     advice = f"Install Raftlab {version}, and type `{RAFTLAB} upgrade`." if version != installed_version() else \
         "Tell your instructor."
-    return (f"These runs pass, but your course has public tests that this folder lacks, and that count at the grader: "
+    return (f"These runs pass, but your course has public tests that this folder lacks, and they count in grading: "
             f"{', '.join(lacking[:_MOST_NAMES])}{more}. {advice}")
 
 

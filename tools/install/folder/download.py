@@ -31,12 +31,12 @@ def download(address: str, most_bytes: int) -> bytes:
         with opener.open(request, timeout=_MOST_SILENCE) as answer:
             data: bytes = answer.read(most_bytes + 1)
             if len(data) <= most_bytes and answer.length:  # a read with a size does not report a missing end
-                raise OSError("the connection has ended before the file")
+                raise OSError("the connection closed before the download finished")
             return data
     except urllib.error.HTTPError as error:
         # A login that needs a cookie ends as a loop of redirects.
         hint = f" {LOGIN_HINT}" if error.code in (302, 303, 401, 403) else ""
-        raise Problem(f"cannot fetch {address}: the server answers with the status {error.code}.{hint}") from error
+        raise Problem(f"cannot fetch {address}: the server returned status {error.code}.{hint}") from error
     except (OSError, ValueError, http.client.HTTPException) as error:
         cause = error.reason if isinstance(error, urllib.error.URLError) else error
         why = getattr(cause, "strerror", None) or str(cause)
@@ -52,12 +52,12 @@ def _check_address(address: str) -> str:
     try:
         parts = urllib.parse.urlsplit(address)
     except ValueError as error:
-        raise Problem(f"{shown} is no address.") from error
+        raise Problem(f"{shown} is not a valid URL.") from error
     if parts.username is not None:
-        raise Problem("a course's address cannot have a name or a password; download the file, and name that file.")
+        raise Problem("a course's address cannot contain a user name or a password; download the file instead.")
     is_safe = parts.scheme == "https" or (parts.scheme == "http" and parts.hostname == _LOOPBACK)
     if not is_safe or not parts.hostname or not address.isprintable():
-        raise Problem(f"{shown} is no https address, and a course's file must not travel without encryption.")
+        raise Problem(f"{shown} is not an https address; course files require an encrypted connection.")
     return parts.hostname
 
 

@@ -4,14 +4,12 @@
 The record is written last, and a merge may be repeated. So the same command resumes after an interruption.
 """
 
-import json
 import os
 import re
 import shlex
 from collections.abc import Iterator
 from contextlib import contextmanager
 from pathlib import Path
-from typing import Any
 
 from tools.install.folder.course_news import advice_on, news_between
 from tools.install.folder.course_source import Followed, is_address, old_and_new, stored_in, taking, write_course
@@ -21,8 +19,8 @@ from tools.install.folder.view import COURSE, HERE, refresh, view_of
 from handout.assignments import assignments_in, printable
 from handout.course.published import Published
 from handout.cut import skeleton_of
-from handout.files import MANIFEST, Files, read_text, write_files
-from handout.labs import ROOT, Lab, lab_of, labs_until, load_labs, stages_of
+from handout.files import MANIFEST, Files, is_folder_guide, read_text, write_files
+from handout.labs import Lab, lab_of, labs_until, load_labs, stages_of
 from handout.own_files import files_below
 from handout.own_tests import OwnTests
 from handout.pieces import digests_of
@@ -53,7 +51,7 @@ def list_stages(followed: Followed | None) -> None:
 
 def start(stage: str, folder: Path, skeleton: str | None, followed: Followed | None, earlier: Path | None) -> None:
     if (folder / RECORD).exists():
-        raise Problem(f"{folder} is a folder of Raftlab already. There, `{RAFTLAB} next` adds the next stage.")
+        raise Problem(f"{folder} is already a Raftlab folder. There, `{RAFTLAB} next` adds the next stage.")
     if earlier and followed is None:
         followed = stored_in(earlier)
     course = followed.course if followed else None
@@ -111,7 +109,7 @@ def upgrade(folder: Path, named: Followed | None) -> None:
         old_course, new_course = old_and_new(folder, record, named)
         if named and record.stage not in named.course.stages:
             raise Problem(f"that course does not have your stage {record.stage}. `{RAFTLAB} next STAGE --course FILE` "
-                          f"goes on with one of its stages: {' '.join(named.course.stages)}.")
+                          f"continues with one of its stages: {' '.join(named.course.stages)}.")
         with _following(folder, view, record, new_course):
             changed = _merge(record.labs, folder, view, record)
         has_new_image = _rename_image(folder, old, record.version)
@@ -171,7 +169,7 @@ def _lab_of(stage: str, course: Published | None) -> Lab:
         raise Problem(f"your course has not released a stage {stage}; its stages are {' '.join(course.stages)}. "
                       f"If it has by now, give the newer {COURSE} with --course.")
     if course and stage not in stages_of(labs):
-        raise Problem(f"{stage} is a stage of your course's own, or of another version. Ask for its handout.")
+        raise Problem(f"{stage} is a custom stage, or belongs to another version. Ask for its handout.")
     return lab_of(stage, labs)
 
 
@@ -193,18 +191,18 @@ def _no_next_stage(stage: str, followed: Followed | None) -> str:
 
 def _labs_below(lab: Lab, stage: str) -> list[Lab]:
     """Returns the labs whose solutions the stage needs."""
-    needed = set(lab.builds_on) - set(_manifest_of(lab).get("given_only", []))
+    needed = set(lab.builds_on) - set(lab.given_only)
     return [below for below, _ in labs_until(stage, load_labs()) if below.folder in needed]
 
 
 def _check_labs_below(lab: Lab, stage: str, record: Record, command: str, course: Published | None) -> None:
-    stages = _manifest_of(lab)["stages"][:lab.stages.index(stage) + 1]
+    stages = lab.stages[:lab.stages.index(stage) + 1]
     for below in _labs_below(lab, stage):
-        needs = [name for name in below.stages if any(name in each.get("needs", []) for each in stages)]
+        needs = [name for name in below.stages if any(name in lab.needs.get(each, []) for each in stages)]
         needed, title = (needs or below.stages[:1])[-1], below.title()
         if below.folder not in record.labs:
             raise Problem(
-                f"{stage} runs on the {title} of lab {below.name}, and you have named none. Choose one way:\n"
+                f"{stage} runs on the {title} of lab {below.name}, but you have not provided one. Your options:\n"
                 f"  you have written one:      {command} --from YOUR_FOLDER\n"
                 f"  your course has given one: unpack it, then {command} --from ITS_FOLDER\n"
                 f"  write one first:           {RAFTLAB} {command.split()[1]} {below.stages[0]}, and then `{RAFTLAB} next`"
@@ -252,11 +250,11 @@ def _own_tests_in(earlier: Path, lab: Lab) -> Files:
 
 
 def _name_the_rest(place: Path, copied: list[str]) -> None:
-    rest = sorted(set(files_below(place)).difference(copied))
+    rest = sorted(path for path in files_below(place) if path not in copied and not is_folder_guide(place / path))
     if rest:
         names = ", ".join(rest[:_MOST_NAMES])
         more = f" and {len(rest) - _MOST_NAMES} more" if len(rest) > _MOST_NAMES else ""
-        say(f"these files of {place} are no part of a solution, and were not copied: {names}{more}.")
+        say(f"these files of {place} are not part of a solution, and were not copied: {names}{more}.")
 
 
 def _note_received(earlier: Path, lab: Lab, files: Files, record: Record) -> None:
@@ -344,8 +342,3 @@ def _merge(stages: dict[str, str], folder: Path, view: Path, record: Record) -> 
 
 def _first_steps(stage: str) -> str:
     return f"  {RAFTLAB} read    # the task {stage}, in your browser\n  {RAFTLAB} watch   # tests after each save; `test` runs once"
-
-
-def _manifest_of(lab: Lab) -> dict[str, Any]:
-    manifest: dict[str, Any] = json.loads(read_text(ROOT / lab.folder / "lab.json"))
-    return manifest

@@ -42,7 +42,7 @@ def _source_of(staff: Path) -> Path:
         source.parent.mkdir(parents=True, exist_ok=True)
         lock = open(f"{source}.lock", "ab")
     except OSError as error:
-        raise Fault(f"cannot write to {source.parent}. Set XDG_CACHE_HOME to a folder of yours.") from error
+        raise Fault(f"cannot write to {source.parent}. Set XDG_CACHE_HOME to a writable folder.") from error
     with lock:
         fcntl.flock(lock, fcntl.LOCK_EX)
         if not source.is_dir():

@@ -8,7 +8,6 @@ student's folder stays small. A view can be deleted at any time.
 from __future__ import annotations
 
 import contextlib
-import fcntl
 import hashlib
 import json
 import os
@@ -20,8 +19,8 @@ from typing import Union
 
 from handout.course.published import Published, read_published
 from tools.install.folder.record import CLONE, PROGRAMS, Record
-from handout.files import (CXX_SUFFIXES, MANIFEST, RECEIVED_SKELETONS, SHARED_MODULES, SOURCE_SUFFIXES, read_text,
-                           write_files)
+from handout.files import (CXX_SUFFIXES, MANIFEST, RECEIVED_SKELETONS, SHARED_MODULES, SOURCE_SUFFIXES, locked,
+                           read_text, write_changed, write_files)
 from handout.labs import ROOT, Lab, lab_of, load_labs
 from handout.machine import user_cache
 from handout.own_files import code_in
@@ -43,8 +42,7 @@ Entries = dict[str, Union[Path, str]]  # Python 3.9 cannot evaluate Path | str
 def view_of(folder: Path) -> Iterator[Path]:
     """Returns the view's place. Other commands in this folder wait meanwhile."""
     view = _make_place(folder)
-    with open(view / ".lock", "wb") as lock:
-        fcntl.flock(lock, fcntl.LOCK_EX)
+    with locked(view / ".lock"):
         yield view
 
 
@@ -110,7 +108,7 @@ def _make_place(folder: Path) -> Path:
             _link(views / name / _OWNER, folder)
             if os.access(views / name, os.W_OK):
                 return (views / name).resolve()
-    raise Fault(f"cannot write to {user_cache().parent}, nor to {folder}. Set XDG_CACHE_HOME to a folder of yours.")
+    raise Fault(f"cannot write to {user_cache().parent}, nor to {folder}. Set XDG_CACHE_HOME to a writable folder.")
 
 
 def _remove_orphans(views: Path) -> None:
@@ -140,9 +138,7 @@ def _keep_own_data(view: Path, folder: Path) -> None:
     """The folder itself has all that must survive the loss of the cache: the progress, and the way to its Raftlab."""
     keep_progress(folder, view)
     with contextlib.suppress(OSError):  # the folder is read-only
-        record = folder / PROGRESS / "launcher"  # for the folder's own ./lab
-        if not record.is_file() or read_text(record) != str(_LAUNCHER):
-            write_files(record.parent, {record.name: str(_LAUNCHER)})
+        write_changed(folder / PROGRESS, {"launcher": str(_LAUNCHER)})  # for the folder's own ./lab
     if os.access(folder / PROGRESS, os.W_OK):
         _link(view / PROGRESS, folder / PROGRESS)
 

@@ -46,7 +46,7 @@ def folder_of(workspace: Workspace, line: CommandLine) -> Path:
     """Raises a Problem outside of a student's folder."""
     if workspace.work is not None:
         return workspace.work
-    sentences = [f"this is not a folder of Raftlab. Go to yours, or make one: {RAFTLAB} start 2A my-raft"]
+    sentences = [f"this is not a Raftlab folder. Go to yours, or make one: {RAFTLAB} start 2A my-raft"]
     if not CLONE and (Path(MANIFEST).exists() or Path("CMakePresets.json").exists()):
         sentences.append(" ".join(["in a handout or a checkout, type ./lab", line.row.name, *line.words]))
     raise Problem(*sentences)
@@ -160,7 +160,7 @@ def _supply_from_clone(workspace: Workspace, targets: Sequence[str], program: st
 def _to_staff(workspace: Workspace, line: CommandLine) -> NoReturn:
     if STAFF not in workspace.audiences:
         home = f"{CLONE}/lab" if CLONE else "the package raftlab-staff"
-        raise Problem(f"{' '.join([RAFTLAB, line.row.name.split()[0], *line.words])} is a command of the staff: "
+        raise Problem(f"{' '.join([RAFTLAB, line.row.name.split()[0], *line.words])} is a staff command: "
                       f"it comes with {home}.")
     from tools.install.folder.staff import run_in_source  # no student's command needs this module
 

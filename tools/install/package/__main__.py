@@ -17,6 +17,7 @@ from handout.labs import ROOT, stages_of
 from handout.problem import FAILED, Problem, Progress, exit_on_problem
 from tools.install.package.secrets import secrets_in_binaries, secrets_in_texts
 from tools.install.package.sources import Sources, shared_files, students_tree
+from tools.launcher.stale_builds import compiler_of_package
 from tools.practice.pages import pages_of
 from tools.practice.programs import build_of
 
@@ -30,13 +31,13 @@ def install_student(sources: Sources, version: str, prefix: Path) -> None:
     problems = [*secrets_in_texts(sources, guided | exercises), *secrets_in_binaries(sources, guided, programs.parent)]
     if problems:
         shutil.rmtree(programs)
-        raise Problem(*problems, "the students' part was not installed: repair the problems above.")
+        raise Problem(*problems, "the students' part was not installed: fix the problems above.")
     shutil.rmtree(share, ignore_errors=True)
     files = shared_files(sources, guided, bare)
     write_share(sources, version, share, files | exercises | {"DIGEST": _digest_of(files, programs.parent) + "\n"})
     _link(prefix / "bin/raftlab", share / "lab")
     # Beside a compiler from conda-forge, the launcher also finds CMake, ninja and Python.
-    tools = Path(re.findall(r'^set\(compiler "(.*)"\)', read_text(programs / "package.cmake"), re.MULTILINE)[0]).parent
+    tools = Path(compiler_of_package(programs)).parent
     if tools != Path("/usr/bin"):
         (share / ".tools").symlink_to(tools)
     manual = Path(__file__).with_name("raftlab.1").read_bytes()

@@ -9,6 +9,7 @@ import subprocess
 from pathlib import Path
 
 from handout.files import read_text
+from handout.labs import version_of
 from handout.problem import Fault, Problem, say
 from tools.launcher.call import Call
 
@@ -38,14 +39,14 @@ def _prefix_of(typed: str) -> Path:
     prefix = Path(os.path.expanduser(typed)).resolve()
     existing = next(folder for folder in (prefix, *prefix.parents) if os.path.exists(folder))
     if not existing.is_dir() or not os.access(existing, os.W_OK):
-        raise Problem(f"cannot write to {prefix}; name a folder of yours.")
+        raise Problem(f"cannot write to {prefix}; choose a writable folder.")
     return prefix
 
 
 def _install(build: Path, components: list[str], prefix: Path) -> None:
     for component in components:
         _run(["cmake", "--install", str(build), "--prefix", str(prefix), "--component", component], build,
-             "the installation has failed.")
+             "the installation failed.")
     print(f"Installed {prefix}/bin/raftlab.")
     if f"{prefix}/bin" not in os.environ.get("PATH", "").split(os.pathsep):
         print(f"Add its folder to your PATH: export PATH={shlex.quote(f'{prefix}/bin')}:$PATH")
@@ -53,10 +54,9 @@ def _install(build: Path, components: list[str], prefix: Path) -> None:
 
 def _pack(root: Path, build: Path, components: list[str]) -> None:
     packages = os.environ["LAB_PACKAGES"].split()  # the list in the file `lab`
-    version = subprocess.check_output(["bash", root / "lab", "--version"], text=True).split()[-1]
     for_students = _dependencies([*filter(_FOR_STUDENTS.match, packages), _PAGE_RENDERER, *_FOR_COURSES])
     settings = {"COMPONENTS_ALL": ";".join([*components, "debian"]), "DEBIAN_STUDENTS_PACKAGE_DEPENDS": for_students,
-                "DEBIAN_STAFF_PACKAGE_DEPENDS": f"raftlab (= {version}),{_dependencies(packages)}"}
+                "DEBIAN_STAFF_PACKAGE_DEPENDS": f"raftlab (= {version_of(root)}),{_dependencies(packages)}"}
     if email := os.environ.get("DEBEMAIL"):
         settings["DEBIAN_PACKAGE_MAINTAINER"] = f"{os.environ.get('DEBFULLNAME') or 'Raftlab maintainers'} <{email}>"
     made, out = build / "package/made", root / "build/packages"
@@ -65,7 +65,7 @@ def _pack(root: Path, build: Path, components: list[str]) -> None:
     say("packing")
     options = [word for name, value in settings.items() for word in ("-D", f"CPACK_{name}={value}")]
     _run(["cpack", "--config", str(build / "CPackConfig.cmake"), *options], build,
-         f"CPack has failed; its output is in {build}/package/log.txt.")
+         f"CPack failed; its output is in {build}/package/log.txt.")
     out.mkdir(exist_ok=True)
     for old in [*out.glob("raftlab_*.deb"), *out.glob("raftlab-staff_*.deb")]:
         old.unlink()

@@ -26,15 +26,15 @@ def examine(call: Call) -> int:
     workspace = call.workspace
     environment = decide(workspace, call.line.command)
     _print(_describe(workspace))
-    _print("\nRaftlab has chosen:")
+    _print("\nConfiguration:")
     for name, value in _decisions(environment).items():
         _print(f"  {name:9}{value}")
-    _print("\nIt has tried:")
+    _print("\nChecks:")
     can_test = True
     for finding in _trials(workspace, environment):
         _print(_text_of(finding).replace("`./lab ", f"`{workspace.launcher} "))
         can_test &= not finding.stops_tests
-    _print("\nTests can run." if can_test else "\nTests cannot run, until each PROBLEM is cured.")
+    _print("\nTests can run." if can_test else "\nTests cannot run until each PROBLEM is fixed.")
     return 0 if can_test else FAULT
 
 

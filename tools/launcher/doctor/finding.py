@@ -41,5 +41,5 @@ def attempt(command: Sequence[str | Path]) -> Outcome:
     except subprocess.SubprocessError as error:
         return Outcome(False, str(error))
     if done.returncode != 0 and not done.stdout.strip():
-        return Outcome(False, f"{command[0]} has ended with code {done.returncode}")
+        return Outcome(False, f"{command[0]} exited with code {done.returncode}")
     return Outcome(done.returncode == 0, done.stdout)

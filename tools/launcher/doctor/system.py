@@ -56,7 +56,7 @@ def try_isolation(workspace: Workspace) -> list[Finding]:
         isolation = Finding("isolation", "a server's process starts" if built else "seccomp filters work")
     if not trial["no_sandbox"]:
         return [isolation, Finding("sandbox", "bubblewrap works")]
-    return [isolation, Finding("sandbox", trial["no_sandbox"].rstrip("."), "Your own tests need none. `./lab grade` "
+    return [isolation, Finding("sandbox", trial["no_sandbox"].rstrip("."), "Only grading needs it. `./lab grade` "
                                "refuses to start.", trial["cure_of_sandbox"])]
 
 

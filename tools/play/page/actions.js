@@ -114,7 +114,7 @@ function goalsHtml(goals) {
   const toggles = run.machines.filter((machine) => machine !== ui.selected).map((machine) =>
     `<button data-partner="${machine.number}" aria-pressed="${partners.has(machine.number)}"
       >${stepName(machine)}</button>`);
-  return `<div class="buttons"><b></b><span class="soft kind" title="A goal moves all messages that its result needs."
+  return `<div class="buttons"><b></b><span class="soft kind" title="A goal delivers all the messages needed to reach it."
     >to the end</span>${goals.map(buttonHtml).join("")}<span class="soft">only with</span>${toggles.join("")}</div>`;
 }
 
@@ -126,8 +126,8 @@ function chosenHtml() {
   }
   if (!ui.selected) return hint("Click a server to act on it and to see its variables, or click a message.");
   const { name, steps, goals } = selectedActions();
-  if (!name) return hint(`${titleOf(ui.selected, false)}: this message does not wait after step ${script.base}.`);
-  const kind = goals.length ? '<span class="soft kind" title="The messages that it causes wait.">one event</span>' : "";
+  if (!name) return hint(`${titleOf(ui.selected, false)}: this message is not pending after step ${script.base}.`);
+  const kind = goals.length ? '<span class="soft kind" title="Any messages it causes stay pending.">one event</span>' : "";
   return `<div class="buttons"><b>${escapeHtml(name)}</b>${kind}${steps.map(buttonHtml).join("")}</div>
     ${goals.length ? goalsHtml(goals) : ""}`;
 }

@@ -40,7 +40,7 @@ async function request(route, body) {
   }
   if (!kind.startsWith("application/json")) {
     throw new Refusal(`The program that forwards the port answers with status ${response.status}. ` +
-                      `Does ./lab play still run? ${WITHOUT_SERVER}`);
+                      `Is ./lab play still running? ${WITHOUT_SERVER}`);
   }
   const reply = await response.json();
   if (!response.ok) throw new Refusal(reply.problem, { detail: reply.detail, isTaken: response.status === 409 });
@@ -227,7 +227,7 @@ async function takeSources(sources) {
   if (hasNewText) addBranch(`${setup.name}, from your editor`, sources.file);
   notify("Building your code…");
   showRun(await fetchRun(game.branch.text), step);
-  notify(hasNewText ? "The file has changed, and has run again." : "The same steps have run on your new code.");
+  notify(hasNewText ? "The file has changed and was rerun." : "The same steps have run on your new code.");
 }
 
 async function watchSources() {

@@ -12,7 +12,7 @@ const STOPS = {
     badge: "does not fit",
     advice: "Try another step. If this one should work, your code is unfinished or wrong: ./lab test says more.",
   },
-  unexpected: { badge: "not as expected", advice: "No rule is broken, but the scenario does not pass." },
+  unexpected: { badge: "not as expected", advice: "No rule is violated, but the scenario does not pass." },
   impossible: { badge: "cannot happen", advice: "This design rules out the bad case, so the scenario ends here." },
   unreadable: { badge: "cannot be read", advice: "Correct the line in your editor, or with Edit." },
 };
@@ -55,14 +55,14 @@ function endingCaption() {
 
 function stepCaption() {
   const { current, plan, ends, waiting, title, isScenario, hasStopped } = script;
-  const badge = hasStopped ? "no rule broken yet" : "no rule broken";
+  const badge = hasStopped ? "no rule violated yet" : "no rule broken";
   if (!isScenario || ui.cursor !== ends[current]) {
     const where = current ? `Inside step ${current}: ${plan[current - 1].text}` : `At ${timeOf(ui.cursor)} s`;
     return { badge, headline: asSentence(eventSentence(ui.cursor)), subline: where };
   }
   const count = (waiting[current] || []).length;
   const traffic = count ? `${plural(count, "One message waits", "messages wait")}.` : "No message waits.";
-  if (!plan.length) return { badge, headline: "All clocks and messages stand still until you act.", subline: traffic };
+  if (!plan.length) return { badge, headline: "Time and messages are paused until you act.", subline: traffic };
   if (!current) {
     const preview = hasStopped ? ` The run stops in step ${script.lastBegun}: press End to go there.` : "";
     return { badge, headline: title || "The start", subline: `Press ↓ or Next for the first step.${preview}` };
