@@ -12,7 +12,7 @@ python=("${RAFTLAB_PYTHON:-python3}" -Bm)
 
 kind=everyday jobs='' list='' no_skips=0 chosen='' since=() names=() part=(-LE 'long|soak')
 only_one() {
-  [[ $kind != soak ]] || refuse "$1 belongs to ./lab selftest."
+  [[ $kind != soak ]] || refuse "$1 is an option of ./lab selftest, not of ./lab soak."
   [[ ${chosen:=$1} == "$1" ]] || refuse "give only one of $chosen and $1."
 }
 [[ $1 != soak ]] || kind=soak
@@ -27,8 +27,8 @@ while (($# > 0)); do
     --since=*) only_one --changed; since=("$1") ;;
     --list) list=1 ;;
     --no-skips) no_skips=1 ;;
-    --jobs) jobs=${2-} && shift; [[ $jobs =~ ^[1-9][0-9]*$ ]] || refuse "--jobs needs a number from 1 on." ;;
-    -*) refuse "there is no option $1; \`./lab selftest --help\` shows all." ;;
+    --jobs) jobs=${2-} && shift; [[ $jobs =~ ^[1-9][0-9]*$ ]] || refuse "--jobs needs a positive number." ;;
+    -*) refuse "unknown option $1; see \`./lab selftest --help\`." ;;
     *) names+=("$1") ;;
   esac
   shift
@@ -54,7 +54,7 @@ selected_checks() { "${ctest[@]}" -N "${selection[@]}" | sed -nE 's/^ *Test +#[0
 if ((${#names[@]} > 0)); then
   all=$(selected_checks)
   for name in "${names[@]}"; do
-    grep -qxF -- "$name" <<<"$all" || refuse "no $kind check is called $name; --list shows all."
+    grep -qxF -- "$name" <<<"$all" || refuse "no $kind check is called $name; use --list to see the names."
   done
   selection+=(-R "^($(IFS='|' && echo "${names[*]}"))\$")
 fi
@@ -121,14 +121,14 @@ mkdir -p "$steps" && echo "$digest" >"$steps/tree" || exit 3
 mapfile -t all_steps < <(selected_checks)
 echo "Results and logs of ${#all_steps[@]} checks go to $steps/"
 
-trap 'echo; echo "interrupted; the same command continues from here."; exit 130' INT TERM
+trap 'echo; echo "interrupted; run the same command again to resume."; exit 130' INT TERM
 export RAFTLAB_STEPS=$steps
 # Several steps build at once, so each takes fewer jobs than ninja would.
 export CMAKE_BUILD_PARALLEL_LEVEL=${CMAKE_BUILD_PARALLEL_LEVEL:-$(nproc)}
 "${ctest[@]}" -j "${jobs:-$(nproc)}" "${selection[@]}"
 code=$?
 if [[ $kind == long ]] && ((${#names[@]} == 0)); then
-  echo "The everyday tests run now."
+  echo "Running the everyday checks."
   all_steps+=(everyday)
   "$here/step.sh" everyday "${ctest[@]}" -j "$everyday_jobs" || code=1
 fi

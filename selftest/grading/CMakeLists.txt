@@ -32,7 +32,7 @@ raftlab_check(export_command ABOUT ${class_reports} grading/term made_up_class
 
 # Each graded submission costs seconds of compiling. So own_files is the everyday case of a class.
 set(class_test ${CMAKE_COMMAND} -E env RAFTLAB=${tool} ${PROJECT_SOURCE_DIR}/bench/class.sh)
-raftlab_check(one_submission QUICK ABOUT ${class_reports} grading/term tests/raft
+raftlab_check(one_submission QUICK ABOUT ${class_reports} grading/term tests/raft handout/*.py handout/skeletons
               COMMAND ${here}/one_submission_test.sh ${tool} ${PROJECT_SOURCE_DIR})
 raftlab_check(class LONG COMMAND ${class_test} --seeds 1 reference_zip old_term_commit type_error)
 raftlab_check(handing_in LONG COMMAND ${here}/handing_in_test.sh ${tool})

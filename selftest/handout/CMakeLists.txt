@@ -6,11 +6,12 @@ foreach(name stages merge update progress)
   raftlab_check(handout_${name} ABOUT *${name}.py COMMAND ${python} ${here}/${name}_test.py)
 endforeach()
 if(LAB_SOLUTION)
-  raftlab_check(skeletons ABOUT ${graded_tests} handout/pages COMMAND ${python} -m handout check)
+  raftlab_check(skeletons ABOUT ${graded_tests} handout COMMAND ${python} -m handout check)
 endif()
 
 # These checks use one folder, and so one compiler cache.
 raftlab_check(handout ABOUT ${manual} handout/pages ${graded_tests} ${the_launcher} tools/publish tests/explain tests/play
+              .vscode .devcontainer handout/make_* handout/stage_*
               COMMAND ${python} ${here}/release_test.py -k handout_of_2a -k new_lab -k test_solution
               -k line_of_the_solution -k needs_a_stage)
 raftlab_check(handout_contents LONG RANK 7 COMMAND ${python} ${here}/release_test.py)

@@ -7,7 +7,7 @@ raftlab_check(help_texts ABOUT ${the_launcher} *.cc *.py COMMAND ${python} ${her
 
 # These checks type ./lab, which uses this build. clang refuses some known bugs that the figures show.
 if(LAB_SOLUTION AND PROJECT_BINARY_DIR STREQUAL "${PROJECT_SOURCE_DIR}/build/release" AND NOT CMAKE_CXX_COMPILER_ID MATCHES Clang)
-  raftlab_check(manual_tables ABOUT ${manual} handout/pages ${graded_tests} handout/manual tools/launcher/*.ini
+  raftlab_check(manual_tables ABOUT ${manual} ${graded_tests} handout tools/launcher/*.ini
                       tools/publish/commands_page.py
                 COMMAND ${python} -m handout.manual --check --build ${PROJECT_BINARY_DIR})
   raftlab_check(manual_first_commands ABOUT README.md ${the_launcher} COMMAND ${python} ${here}/walk_test.py FirstCommands)

@@ -30,18 +30,18 @@ set(of_hidden_tests stored_hidden_tests)
 set(of_known_bug grading/known_bugs)
 set(of_library_programs examples)
 foreach(name grades versions histories results hidden_tests)
-  raftlab_check(stored_${name} ABOUT ${of_${name}} NEEDS ${needs} COMMAND ${python} ${here}/${name}_test.py)
+  raftlab_check(stored_${name} ABOUT releases ${of_${name}} NEEDS ${needs} COMMAND ${python} ${here}/${name}_test.py)
 endforeach()
 foreach(name known_bug library_programs)  # each of these samples must be compiled
-  raftlab_check(stored_${name} ABOUT ${of_${name}} NEEDS ${needs} COMMAND ${python} ${here}/${name}_test.py Everyday)
+  raftlab_check(stored_${name} ABOUT releases ${of_${name}} NEEDS ${needs} COMMAND ${python} ${here}/${name}_test.py Everyday)
   raftlab_check(stored_${name}_long LONG NEEDS ${needs} COMMAND ${python} ${here}/${name}_test.py Long)
 endforeach()
-raftlab_check(stored_disks ABOUT tools/serve NEEDS ${needs} redis-cli COMMAND ${python} ${here}/disks_test.py)
+raftlab_check(stored_disks ABOUT releases tools/serve NEEDS ${needs} redis-cli COMMAND ${python} ${here}/disks_test.py)
 raftlab_check(stored_trees LONG NEEDS ${needs} COMMAND ${python} ${here}/trees_test.py)
 raftlab_check(released_offers ABOUT releases/offered.txt docs tools/launcher/commands.ini tools/serve bench .ci
                     tests/*/known_bugs *.h
               NEEDS python3 COMMAND ${python} ${here}/offers_test.py)
-raftlab_check(released_options ABOUT tools/launcher/commands.ini tools/launcher/command_line.py tools/launcher/table.py
+raftlab_check(released_options ABOUT releases tools/launcher/commands.ini tools/launcher/command_line.py tools/launcher/table.py
                     tools/launcher/routing.py
               NEEDS ${needs} COMMAND ${python} ${here}/command_lines_test.py OptionsTest)
 raftlab_check(released_commands LONG NEEDS ${needs} COMMAND ${python} ${here}/command_lines_test.py RunsTest)

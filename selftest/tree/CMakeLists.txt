@@ -37,7 +37,7 @@ raftlab_check(all_headers SOAK ${headers})
 # Do all known bugs fit the references, and do they still fit after harmless changes?
 raftlab_check(freedoms NEEDS python3 COMMAND python3 -B ${CMAKE_CURRENT_SOURCE_DIR}/freedoms_test.py)
 raftlab_check(generated_bugs NEEDS python3 COMMAND python3 -B ${CMAKE_CURRENT_SOURCE_DIR}/generated_bugs_test.py)
-raftlab_check(known_bug_edits ABOUT grading/known_bugs tests/*/known_bugs tests/*/variants
+raftlab_check(known_bug_edits ABOUT releases/solutions grading/known_bugs tests/*/known_bugs tests/*/variants
               COMMAND ${CMAKE_CURRENT_SOURCE_DIR}/known_bug_edits_test.py)
 
 # Another version of the formatter has other opinions.

@@ -6,6 +6,7 @@ import subprocess
 import sys
 import tempfile
 import unittest
+from dataclasses import replace
 from pathlib import Path
 
 ROOT = Path(__file__).resolve().parents[2]
@@ -67,8 +68,8 @@ class ChoiceTest(unittest.TestCase):
 
     def expect(self, changed, runs=(), leaves_out=()):
         choice = choose(self.checks, self.inputs, [changed])
-        self.assertLessEqual(set(runs), {check.name for check in choice.chosen})
-        self.assertLessEqual(set(leaves_out), {check.name for check in choice.left_out})
+        self.assertEqual(set(runs) - {check.name for check in choice.chosen}, set(), changed)
+        self.assertEqual(set(leaves_out) - {check.name for check in choice.left_out}, set(), changed)
         return choice
 
     def test_a_page_needs_no_test_program(self):
@@ -79,7 +80,8 @@ class ChoiceTest(unittest.TestCase):
         self.expect("tests/raft/cluster.cc", ["Raft2A.ReElection", "paxos_isolated"], ["kvserver_isolated"])
 
     def test_a_header_reaches_the_sources_that_include_it(self):
-        self.expect("grading/reports/gradebook.cc", ["reports_test"], ["regrade"])
+        self.expect("grading/reports/gradebook.cc", ["reports_test", "regrade"], ["sim_test"])
+        self.expect("tests/raft/cluster.h", ["some_mutants", "paxos_isolated"], ["labgob_test"])
         self.expect("grading/reports/gradebook.h", ["reports_test", "regrade"])
 
     def test_a_check_runs_for_its_script_and_for_its_imports(self):
@@ -90,10 +92,30 @@ class ChoiceTest(unittest.TestCase):
         choice = self.expect("selftest/package/packages_test.py", leaves_out=["folder"])
         self.assertNotIn("packages", [check.name for check in choice.chosen])
 
-    def test_in_doubt_each_check_runs_that_may_use_the_file(self):
-        self.expect("sim/machine.cc", ["folder", "serve", "sim_test"], ["labgob_test"])
-        for path in ("new/file.txt", "raft/election.cc", "tools/serve/CMakeLists.txt"):
-            self.assertEqual(self.expect(path).left_out, [], path)
+    def test_the_harness_and_the_solutions_reach_each_check_that_may_start_a_run(self):
+        self.expect("sim/machine.cc", ["folder", "serve", "sim_test", "wrong_write"], ["labgob_test"])
+        self.expect("raft/election.cc", ["Raft2A.ReElection", "some_mutants", "skeletons"], ["labgob_test", "sim_test"])
+
+    def test_a_build_file_selects_everything(self):
+        self.assertEqual(self.expect("tools/serve/CMakeLists.txt").left_out, [])
+
+    def test_an_undeclared_file_selects_only_its_users(self):
+        unrelated = ["sim_test", "serve", "regrade", "Raft2A.ReElection"]
+        for path, users in [("LICENSE", ["handout"]), ("new/file.txt", []), ("sim/README.md", ["manual_pages"]),
+                            ("tools/install/folder/course_news.py", ["folder", "layers"])]:
+            self.expect(path, users, unrelated)
+
+    def test_a_check_needs_no_declaration_for_the_files_behind_its_commands(self):
+        self.checks = [replace(check, about=()) for check in self.checks]
+        self.expect("tools/publish/templates/course.toml.in", ["course_published"], ["serve"])
+        self.expect("tools/publish/new_course.py", ["course_published"], ["serve"])
+        self.expect("grading/term/store.cc", ["attacks", "stored_grades"], ["serve"])
+        self.expect("tools/runner/solution/released_skeletons.txt", ["runner_test"], ["labgob_test"])
+
+    def test_a_declaration_hides_no_file_from_other_checks(self):
+        self.checks = [*self.checks, replace(self.checks[0], name="greedy", about=("sim", "tools"))]
+        self.expect("sim/machine.cc", ["folder"])
+        self.expect("tools/install/folder/course_news.py", ["folder"])
 
     def test_generate_repeats_only_the_runs_that_a_file_can_change(self):
         def labs_of(path):

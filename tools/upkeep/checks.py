@@ -9,55 +9,41 @@ from fnmatch import fnmatchcase
 from pathlib import Path
 from typing import Any
 
-_WRAPPERS = ("step.sh", "needs.sh")  # these only start the check's command
-
 
 @dataclass(frozen=True)
 class Check:
     name: str
     number: int | None  # ctest's number in an everyday run; a slow check has none
     about: tuple[str, ...]  # paths and patterns, from the root
-    programs: tuple[Path, ...]  # all of whose sources it is about
+    programs: tuple[Path, ...]  # those that it declares, and those in its command
     scripts: tuple[str, ...]  # the tree's files in its command
-    is_program: bool  # its command is a test program, whose inputs the build knows
-
-    @property
-    def is_declared(self) -> bool:
-        return bool(self.about or self.programs)
+    is_declared: bool  # otherwise it runs for every change
+    is_program: bool  # its command is a compiled program rather than a script
 
     def is_about(self, path: str) -> bool:
         return any(matches(path, pattern) for pattern in self.about)
-
-    def claims(self, path: str) -> bool:
-        """A pattern such as *.cc is a kind of file in the whole tree, and says nothing about a file's users."""
-        return any(matches(path, pattern) for pattern in self.about if not pattern.startswith("*"))
 
 
 def read_checks(root: Path, build: Path) -> list[Check]:
     declared = dict(line.split("=", 1) for line in (build / "checks_about.txt").read_text().splitlines())
     numbers = {test["name"]: number for number, test in enumerate(_tests_of(build), 1)}
-    return [_check_of(test, numbers.get(test["name"]), declared.get(test["name"], ""), root)
+    return [_check_of(test, numbers.get(test["name"]), declared.get(test["name"], ""), root, build)
             for test in _tests_of(build, "-C", "slow")]
 
 
-def _check_of(test: dict[str, Any], number: int | None, declaration: str, root: Path) -> Check:
+def _check_of(test: dict[str, Any], number: int | None, declaration: str, root: Path, build: Path) -> Check:
     words = test.get("command", [])  # ctest gives none if the program is missing
     subjects = [subject for subject in declaration.split(";") if subject]
-    programs = [Path(subject) for subject in subjects if os.path.isabs(subject)]
-    labels: list[str] = next((it["value"] for it in test.get("properties", []) if it["name"] == "LABELS"), [])
-    if "stage" in labels:  # a graded test, which GoogleTest has found
-        programs += map(Path, words[:1])
-    files = [Path(word) for word in words if word.startswith(f"{root}/") and not word.endswith(_WRAPPERS)]
-    scripts = [str(file.relative_to(root)) for file in files if file.is_file()]
-    return Check(test["name"], number, tuple(subject for subject in subjects if not os.path.isabs(subject)),
-                 tuple(programs), tuple(script for script in scripts if not script.startswith("build/")),
-                 is_program=_first_of(words) in programs)
-
-
-def _first_of(words: list[str]) -> Path:
-    """step.sh takes the check's name, and then its command."""
-    command = words[2:] if words and words[0].endswith(_WRAPPERS[0]) else words
-    return Path(*command[:1])
+    about = tuple(subject for subject in subjects if not os.path.isabs(subject))
+    # A path may be the value of a variable, as in BUILDER=/path.
+    paths = [Path(word.rpartition("=")[2]) for word in [*words, *subjects]]
+    files = [path for path in paths if path.is_relative_to(root) and not path.is_dir()]
+    programs = tuple(file for file in files if file.is_relative_to(build))
+    scripts = tuple(str(file.relative_to(root)) for file in files if file not in programs)
+    is_graded_test = any(it["name"] == "LABELS" and "stage" in it["value"] for it in test.get("properties", []))
+    command = words[:1] if is_graded_test else words[2:3]  # step.sh and the check's name come first
+    return Check(test["name"], number, about, programs, scripts, is_declared=bool(subjects) or is_graded_test,
+                 is_program=any(Path(word) in programs for word in command))
 
 
 def _tests_of(build: Path, *options: str) -> list[dict[str, Any]]:

@@ -12,12 +12,16 @@ from collections.abc import Collection, Iterable, Sequence
 from dataclasses import dataclass
 from pathlib import Path
 
+from handout.labs import load_labs
 from handout.problem import USAGE, Problem, say
 from tools.upkeep.changes import Changes, changes_of, files_of
-from tools.upkeep.checks import Check, read_checks
+from tools.upkeep.checks import Check, matches, read_checks
 from tools.upkeep.inputs import Inputs
 
-_OWN_TESTS = "selftest/"
+# ninja's graph does not show which test programs a script or the runner starts, so they all depend on the harness.
+_RUNNER = "tools/runner/pool.cc"
+_HARNESS = ("sim", "labgob", "labrpc", "linearizability", "tests/harness", "tests/cluster", "tests/oracles")
+_BUILD = ("*CMakeLists.txt", "*.cmake", "CMakePresets.json", "cmake")
 _MOST_FILES = 5  # in a sentence
 
 
@@ -25,53 +29,38 @@ _MOST_FILES = 5  # in a sentence
 class Choice:
     chosen: list[Check]
     left_out: list[Check]
-    in_doubt: list[str]  # the changed files that no check claims
 
 
 def choose(checks: Sequence[Check], inputs: Inputs, changed: Collection[str]) -> Choice:
-    """Slow checks are never chosen, but they claim files: a change of a slow check's script affects no other check."""
+    """Decides each everyday check by its own inputs, so that no declaration can hide a file from another check."""
     touched = inputs.with_includers(changed)
-    used = {check.name: _files_used_by(check, inputs) for check in checks}
-    used_by_any = frozenset().union(*used.values())
-
-    def is_claimed(path: str) -> bool:
-        if _is_of_build(path):
-            return False
-        is_part_of_a_check = path.startswith(_OWN_TESTS) and path in used_by_any
-        return is_part_of_a_check or any(check.claims(path) for check in checks)
-
-    in_doubt = sorted(path for path in touched if not is_claimed(path))
-    # The build knows which test programs have a source. It does not know who reads any other file.
-    is_all_in_doubt = not used_by_any.issuperset(in_doubt) or not all(path.endswith((".h", ".cc")) for path in in_doubt)
+    labs = {lab.folder for lab in load_labs()}
+    code = [path for path in touched if not path.endswith(".md")]
+    # A program that has a lab's given files also has its solution, which ninja does not compile.
+    touched |= {f"{lab}/program.h" for lab in labs for path in code if matches(path, lab)}
+    changes_runs = any(matches(path, folder) for path in code for folder in (*_HARNESS, *labs))
+    changes_build = any(matches(path, pattern) for path in changed for pattern in _BUILD)
 
     def is_affected(check: Check) -> bool:
-        if not check.is_declared or is_all_in_doubt or (in_doubt and not check.is_program):
+        if changes_build or not check.is_declared or any(map(check.is_about, touched)):
             return True
-        return not used[check.name].isdisjoint(touched) or any(map(check.is_about, touched))
+        used = inputs.of_check(check.scripts, check.programs)
+        may_start_runs = _RUNNER in used or not check.is_program
+        return not used.isdisjoint(touched) or (changes_runs and may_start_runs)
 
     everyday = [check for check in checks if check.number is not None]
     chosen = [check for check in everyday if changed and is_affected(check)]
-    return Choice(chosen, [check for check in everyday if check not in chosen], in_doubt)
-
-
-def _files_used_by(check: Check, inputs: Inputs) -> frozenset[str]:
-    return frozenset().union(*map(inputs.of_script, check.scripts), *map(inputs.of_program, check.programs))
-
-
-def _is_of_build(path: str) -> bool:
-    return path.endswith(("CMakeLists.txt", ".cmake"))
+    return Choice(chosen, [check for check in everyday if check not in chosen])
 
 
 def explain(changes: Changes, choice: Choice) -> list[str]:
     if not changes.files:
-        return [f"No file differs from {changes.since}, so no check runs. --since names an earlier commit."]
+        return [f"No file differs from {changes.since}, so there is nothing to check. Use --since for an earlier commit."]
     lines = [f"Changed since {changes.since}: {_some(changes.files)}."]
-    if choice.in_doubt:
-        lines.append(f"No check is declared for {_some(choice.in_doubt)}, so each check that may use this runs.")
     if choice.left_out:
-        lines.append(f"Left out, because they are about other files: {_names(choice.left_out)}.")
+        lines.append(f"Skipped because they use none of these files: {_names(choice.left_out)}.")
     everyday = len(choice.chosen) + len(choice.left_out)
-    return [*lines, f"Chosen: {len(choice.chosen)} of the {everyday} everyday checks, and no slow check."]
+    return [*lines, f"Selected {len(choice.chosen)} of the {everyday} everyday checks."]
 
 
 def _some(paths: Collection[str]) -> str:
