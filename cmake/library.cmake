@@ -77,7 +77,7 @@ foreach(component "COMPONENT;raftlab" "COMPONENT;raftlab_library;EXCLUDE_FROM_AL
   endforeach()
   # For a project with AddressSanitizer (races.cmake).
   install(DIRECTORY sim labrpc DESTINATION lib/raftlab/sources ${component} PATTERN *.txt EXCLUDE PATTERN isolation EXCLUDE
-          PATTERN variables EXCLUDE)
+          PATTERN variables EXCLUDE REGEX "/(sim|labrpc)/README.md$" EXCLUDE)
   # It is missing without libdw, and in a clone whose folders have not needed it yet.
   install(FILES ${PROJECT_BINARY_DIR}/tests/libraftlab_variables.so DESTINATION ${raftlab_plugin_folder} OPTIONAL ${component})
   install(DIRECTORY ${package}/ DESTINATION lib/cmake/raftlab ${component})

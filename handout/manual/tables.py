@@ -47,9 +47,9 @@ class Tables:
 
     def _table(self, found: re.Match[str]) -> str:
         makers = {"commands": lambda: commands_text(ROOT), "labs": self._lab_rows, "pages": _page_rows,
-                  "stages": self._stage_rows, "bugs": _number_of_bugs, "report": _short_report}
+                  "stages": self._stage_rows, "bugs": _number_of_bugs, "report": _short_report, "test": _sample_test}
         if found[2] not in makers:
-            raise Problem(f"no table is called {found[2]}; there are {', '.join(makers)}.")
+            raise Problem(f"unknown table {found[2]}; the tables are {', '.join(makers)}.")
         return found[1] + makers[found[2]]() + found[3]
 
     def _lab_rows(self) -> str:
@@ -97,3 +97,9 @@ def _short_report() -> str:
     parts = re.findall(r"^(?:```.*|safety: .*\n.*|  rule .*\n.*|  your code .*| +[\d.]+s n\d (?:calls|answers) .*\n.*|  replay: .*)\n",
                        report, re.MULTILINE)
     return "\n" + re.sub(r", \w+ schedule", "", "".join(parts))
+
+
+def _sample_test() -> str:
+    """Quotes the test whose failure _short_report() shows."""
+    test = re.findall(r"(?ms)^LAB_TEST\(Raft2A, ReElection,.*?^}\n", read_text(ROOT / "tests/raft/raft_2a_test.cc"))[0]
+    return f"\n```cpp\n{test}```\n"

@@ -97,6 +97,14 @@ TEST_F(DocumentsTest, TheDocumentOfAnotherLabIsNeverTaken) {
   EXPECT_EQ(Design(), "kvserver/DESIGN.md") << "now it is the folder around the labs";
 }
 
+TEST_F(DocumentsTest, AFolderGuideIsNotTheStudentsWork) {
+  markings_[0].documents = {"README.md"};
+  Write("ada/raft/README.md", ReadTextFile(RAFTLAB_SOURCE_DIR "/raft/README.md").value());
+  Write("ada/README.md", "Mine.\n");
+  EXPECT_EQ(Design(), "README.md");
+  EXPECT_THAT(Submit(), testing::Not(HasSubstr("raft/README.md")));
+}
+
 TEST_F(DocumentsTest, OurUnchangedReadmeIsNotTheStudentsWork) {
   markings_[0].documents = {"README.md"};
   const std::string unchanged = "README.md is unchanged since it was handed out.";

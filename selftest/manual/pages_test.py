@@ -5,14 +5,19 @@
 import re
 import unittest
 
+from handout.cut import solution_of
+from handout.files import is_folder_guide
 from handout.labs import ROOT, load_labs, stages_of
 from handout.manual.contents import STUDENT_PAGES, TITLES
 from handout.manual.links import anchors_of, links_in, without_dead_links
 from handout.marks import without_marked
+from tools.install.package.sources import Sources, students_tree
 
+GUIDES = [f"{folder}/README.md" for folder in
+          ("raft", "kvraft", "shardkv", "labrpc", "labgob", "sim", "tests", "handout", "grading", "tools")]
 MANUAL = {path: (ROOT / path).read_text() for path in ["README.md", *TITLES] if (ROOT / path).exists()}
 PAGES = MANUAL | {str(path.relative_to(ROOT)): path.read_text()
-                  for pattern in ("handout/pages/*.md", "examples/*/README.md") for path in ROOT.glob(pattern)}
+                  for pattern in ("handout/pages/*.md", "examples/*/README.md", *GUIDES) for path in ROOT.glob(pattern)}
 # Files of the reader, of a handout, or of an earlier release.
 ELSEWHERE = re.compile(r"[A-Z]{3}|toy|mine|0A|hidden|_own_|weeks|notes|lost-entry|lecture|received\.json|facts\.py|rubric\.csv|handout/practice|\.\.\.")
 
@@ -55,7 +60,7 @@ class PagesTest(unittest.TestCase):
                           if anchor and path in texts and anchor not in anchors_of(texts[path])], [])
 
     def test_students_are_not_sent_to_the_solutions(self):
-        paths = [*STUDENT_PAGES, "handout/student_README.md", "tools/install/folder/files/README.md", *(path for path in PAGES if path.startswith("handout/"))]
+        paths = [*STUDENT_PAGES, "handout/student_README.md", "tools/install/folder/files/README.md", *(path for path in PAGES if path.startswith("handout/pages/"))]
         self.assertEqual([f"{path}: {words}" for path in paths for words in re.findall(
             r"git clone|raftlab-staff|raftlab source|lab package|checkout", without_marked("LAB_STAFF", path, (ROOT / path).read_text()))], [])
 
@@ -74,6 +79,20 @@ class PagesTest(unittest.TestCase):
         self.assertEqual([f"{page}: {path}" for page, text in MANUAL.items()
                           for path in re.findall(rf"`((?:{folders})/[\w./-]*)`", text)
                           if not (ROOT / path).exists() and not ELSEWHERE.search(path)], [])
+
+    def test_the_files_in_folder_guides_exist(self):
+        self.assertEqual([f"{page}: {path}" for page in GUIDES
+                          for path in re.findall(r"`([a-z][\w/]*(?:/|\.(?:h|cc|py|toml|ini|cmake)))`", PAGES[page])
+                          if not (ROOT / path).exists() and not ((ROOT / page).parent / path).exists()
+                          and not path.startswith("build/")], [])
+
+    def test_students_receive_no_folder_guide(self):
+        self.assertEqual([page for page in GUIDES if not is_folder_guide(ROOT / page)], [])
+        sources = Sources(ROOT)
+        received = set(students_tree(sources, "guided"))  # all handouts; the package and its folders derive from them
+        received.update(*(solution_of(lab, lab.stages[-1]) for lab in sources.labs))
+        self.assertLessEqual({"raft/apply.h", "raft/raft.cc", "sim/threads/README.md"}, received)
+        self.assertEqual(received.intersection(GUIDES), set())
 
     def test_commands_and_options_exist(self):
         sections = re.findall(r"^## (.*)\n((?:(?!## ).*\n)*)", MANUAL["docs/commands.md"], re.MULTILINE)

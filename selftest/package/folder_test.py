@@ -83,7 +83,7 @@ class FolderTest(course_in_folder.CourseInFolder, evidence.EvidenceInFolder):
         mine = {"raft/util/quorum.hh": "int Quorum();\n", "raft/util/quorum.cxx": "int Quorum() { return 2; }\n",
                 "tests/raft/fixture.h": "// For my tests.\n", "tests/top.play": "elect n0\n", "tests/raft/inner.play": "",
                 "raft/util/debug.h": '#include "../../common/table.def"\n', "common/table.def": "// Mine.\n"}
-        write_files(first, mine | {"raft/notes.md": "Mine.\n"})
+        write_files(first, mine | {"raft/notes.md": "Mine.\n", "raft/README.md": (ROOT / "raft/README.md").read_text()})
         said = self.raftlab(self.work, "start", "2A", "rescued", "--from", first)
         self.assertEqual({path: (self.work / "rescued" / path).read_text() for path in mine}, mine)
         self.assertIn("were not copied: notes.md.", said)

@@ -147,6 +147,8 @@ std::vector<DocumentFile> CandidatesFor(const WantedDocument& wanted, const Offe
     const std::optional<DocumentName> likeness = LikenessOf(path, wanted);
     if (!likeness) continue;
     const OfferedFiles::File file = files.read(path);
+    // A checkout has our own README in a lab's folder (is_folder_guide() in handout/files.py).
+    if (file.content && file.content->starts_with("<!-- Raftlab folder guide.")) continue;
     const std::string lab = LabAround(path, wanted, files);
     DocumentFile it = {path, file.sha256, *likeness, wanted.own_labs.contains(lab)};
     if (!lab.empty() && !it.is_in_own_lab) it.why_not = "is in the folder of another lab";
