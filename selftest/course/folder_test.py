@@ -76,7 +76,7 @@ WRONG_ENTRIES = [
     ({"top": "seeds = 0x" + "f" * 5000}, "too many digits"),
     ({"top": "# " + "x" * 300_000}, "more than 256 KiB"),
     ({"top": "x" * 100_000 + " = 1"}, "xxx...xxx"),
-    ({"top": 'skeleton = "two\\nlines"'}, "and not two lines"),
+    ({"top": 'skeleton = "two\\nlines"'}, ", not two lines"),
     ({"top": 'key = "\\u0000"'}, "key must be a file path"),
     ({"top": f'time_zone = "{"x" * 5000}"'}, "there is no time zone"),
 ]
