@@ -180,21 +180,24 @@ Vocabulary CommonSteps(Driver& driver) {
   };
   Vocabulary vocabulary;
   vocabulary.steps = {
-      {"timeout MACHINE", "runs only its clock, until it calls somebody", with(Timeout)},
-      {"run TIME", "runs all clocks, and lets the messages travel", with(RunFor)},
-      {"settle [MACHINE...]", "delivers the messages among them, until none is left", with(Settle)},
-      {"deliver MESSAGE", "lets it arrive", moving(Move::kDeliver)},
-      {"drop MESSAGE", "loses it; the call fails at once", moving(Move::kDrop)},
-      {"duplicate MESSAGE", "delivers a copy of a request, which goes on waiting",
+      {"timeout MACHINE", "advances only this machine's clock, until it sends an RPC",
+       with(Timeout)},
+      {"run TIME", "advances all clocks and delivers messages", with(RunFor)},
+      {"settle [MACHINE...]", "delivers messages among these machines until none remain",
+       with(Settle)},
+      {"deliver MESSAGE", "delivers the message", moving(Move::kDeliver)},
+      {"drop MESSAGE", "drops the message; the call fails at once", moving(Move::kDrop)},
+      {"duplicate MESSAGE", "delivers a copy of a request; the original stays pending",
        moving(Move::kDuplicate)},
-      {"hold MESSAGE", "keeps it back until a step names it", moving(Move::kHold)},
-      {"release MESSAGE", "ends the hold", moving(Move::kRelease)},
+      {"hold MESSAGE", "holds the message until a step releases it or selects it individually",
+       moving(Move::kHold)},
+      {"release MESSAGE", "makes a held message deliverable again", moving(Move::kRelease)},
       {"crash SERVER...", "cuts the power", with(Crash)},
       {"restart SERVER...", "boots from the disk; a running server crashes first", with(Restart)},
-      {"pause SERVER...", "stops the process", with(Pause)},
+      {"pause SERVER...", "suspends the process", with(Pause)},
       {"resume SERVER...", "continues the process", with(Resume)},
-      {"cut LINKS", "loses all messages on these links from now on", with(Cut)},
-      {"heal [MACHINE...]", "ends their cuts, or all cuts", with(Heal)},
+      {"cut LINKS", "drops all messages on these links from now on", with(Cut)},
+      {"heal [MACHINE...]", "restores these machines' links, or by default all links", with(Heal)},
   };
   return vocabulary;
 }

@@ -43,7 +43,7 @@ class KvAdapter : public Adapter {
         {"append CLIENT KEY WORD", "begins an Append", begin(OperationKind::kAppend)});
     vocabulary->steps.push_back({"get CLIENT KEY", "begins a Get", begin(OperationKind::kGet)});
     vocabulary->goals.push_back({"serve CLIENT at SERVER",
-                                 "the server answers a request of the client; the reply waits",
+                                 "the server answers the client; the reply stays pending",
                                  own(&KvAdapter::Serve)});
     vocabulary->goals.push_back(
         {"finish CLIENT", "everything runs until its operation returns", own(&KvAdapter::Finish)});

@@ -33,7 +33,8 @@ class PaxosAdapter : public Adapter {
     vocabulary->steps.push_back(
         {"propose SERVER SLOT VALUE", "calls Start()", own(&PaxosAdapter::Propose)});
     vocabulary->goals = {
-        {"prepare SERVER [at SERVER...]", "it wins phase 1 with these acceptors; its Accept waits",
+        {"prepare SERVER [at SERVER...]",
+         "the server wins phase 1 with these acceptors; its Accept stays pending",
          own(&PaxosAdapter::Prepare)},
         {"accept SERVER [at SERVER...]", "these acceptors answer its Accept, with yes or no",
          own(&PaxosAdapter::Accept)},
@@ -41,7 +42,8 @@ class PaxosAdapter : public Adapter {
          own(&PaxosAdapter::Learn)},
     };
     vocabulary->conditions = {
-        {"decided SLOT VALUE [on SERVER...]", "some server has decided it, or each of these",
+        {"decided SLOT VALUE [on SERVER...]",
+         "all listed servers have decided the value (any server, if none is listed)",
          own(&PaxosAdapter::CheckDecided), /*is_about_given_value=*/true},
     };
   }

@@ -45,25 +45,27 @@ void RaftAdapter::AddWords(Vocabulary* vocabulary) {
     return Finding{runs && StateOf(it.subject).term == it.number, DescribeState(it.subject)};
   };
   vocabulary->conditions = {
-      {"leader SERVER", "it says that it leads", leads},
-      {"term SERVER TERM", "it says that it is in this term", has_term},
+      {"leader SERVER", "the server considers itself leader", leads},
+      {"term SERVER TERM", "the server reports this term", has_term},
       {"snapshot SERVER", "its disk has a snapshot", own(&RaftAdapter::CheckSnapshot)},
   };
   vocabulary->steps.push_back({"heartbeat SERVER",
-                               "runs only this leader's clock, until it calls somebody",
+                               "advances only this leader's clock, until it sends an RPC",
                                own(&RaftAdapter::Heartbeat)});
   if (!cluster_.has_service()) {
     vocabulary->steps.push_back(
         {"submit SERVER COMMAND...", "calls Start() of a leader", own(&RaftAdapter::Submit)});
     vocabulary->conditions.push_back(
-        {"applied COMMAND [on SERVER...]", "some server has applied it, or each of these",
+        {"applied COMMAND [on SERVER...]",
+         "all listed servers have applied the command (any server, if none is listed)",
          own(&RaftAdapter::CheckApplied), /*is_about_given_value=*/true});
   }
   if (!cluster_.runs_raft()) return;
   vocabulary->goals = {
-      {"stand SERVER [asking SERVER...]", "it becomes a candidate; its requests for votes wait",
-       own(&RaftAdapter::Stand)},
-      {"elect SERVER [by SERVER...]", "these voters elect it; its first AppendEntries wait",
+      {"stand SERVER [asking SERVER...]",
+       "the server becomes a candidate; its vote requests stay pending", own(&RaftAdapter::Stand)},
+      {"elect SERVER [by SERVER...]",
+       "these voters elect the server; its first AppendEntries stay pending",
        own(&RaftAdapter::Elect)},
       {"replicate SERVER [to SERVER...]", "these followers get its whole log and its commit index",
        own(&RaftAdapter::Replicate)},
