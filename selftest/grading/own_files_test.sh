@@ -29,7 +29,7 @@ touch "$lab/part"{1..64}.h && printf '#include "part%s.h"\n' {1..64} >>"$lab/own
 submit 2 && matches 'kvserver/ has 7. C\+\+ files that are not given, and the limit is 64'
 cp "$work/own.hpp" "$lab/own.hpp" && rm "$lab"/part*.h && touch "$lab/Program.h"
 mkdir "$lab/old" && touch "$lab/old/server.cc"
-submit 0 && matches 'no other file needs them: kvserver/main.cc, kvserver/old/server.cc$' && matches 'earn 100.0 points in the grader.s way, as in'
+submit 0 && matches 'no other file needs them: kvserver/main.cc, kvserver/old/server.cc$' && matches 'earn 100.0 points with isolated servers, as in'
 is 'the added files in the zip' "$(cmake -E tar tf "$work/handin.zip" | grep -E 'pp$|main|Program' | paste -sd,)" \
   'kvserver/my store.cpp,kvserver/own.hpp'
 
@@ -44,7 +44,7 @@ touch "$helpers/kvserver/retry/clerk.cc"
 # Earlier releases never compiled an assertion, so this one has always built.
 printf '%s\n' '#include <cassert>' 'void Check() { assert(renamed_long_ago > 0); }' >>"$helpers/kvserver/clerk.cc"
 RAFTLAB_ROOT=$helpers expect 0 submit 1A --no-tests --out "$work/zips/bea.zip"
-says 'kvserver/retry/clerk.cc is no part of your solution: it counts as an old copy of kvserver/clerk.cc'
+says 'kvserver/retry/clerk.cc is not part of your solution: it counts as an old copy of kvserver/clerk.cc'
 expect 0 grade "$work/zips" --stages 1A --seeds 1..1 --out "$grades"
 is 'the grade with helpers' "$(row bea)" graded,100
 

@@ -62,7 +62,7 @@ class LearnerTest(InstalledCase):
         output = self.lab("replay", "Kv1A.PutAndGet", "--seed", "1", "--gdb", typed="run\nbt\nquit\n")
         self.assertRegex(output, r"framework and libraries: \d+ folded")
         self.assertNotRegex(output, "boost::|No such file|Pass to program")
-        self.assertRegex(output, r"breaks the rule:\n#\d+ .*kvserver::\w+::Get[^#]*kvserver/\w+\.cc:\d+")
+        self.assertRegex(output, r"violates the rule:\n#\d+ .*kvserver::\w+::Get[^#]*kvserver/\w+\.cc:\d+")
 
     def test_only_a_terminal_gets_the_first_build_in_the_background(self):
         self.assertFalse((self.folder / "build/release").exists())

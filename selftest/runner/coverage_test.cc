@@ -19,7 +19,7 @@ TEST(Coverage, NamesTheUnreachedSituationsOfTheTestedStages) {
       {.id = "toy.missed", .stage = "9A", .sentence = "It is rare.", .tests = {"Toy9A.Rare"}},
       {.id = "toy.later", .stage = "9B", .sentence = "It comes later."}};
   EXPECT_EQ(SituationsText(situations, {"9A", "9C"}, {"toy.met"}),
-            "Situations of 9A: the runs reached 1 of 2. The judge has not noted these:\n"
+            "Situations of 9A: the runs reached 1 of 2. These were not observed:\n"
             "  toy.missed\n"
             "    It is rare. Toy9A.Rare aims at this.\n");
 }

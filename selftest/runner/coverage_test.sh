@@ -14,4 +14,4 @@ output=$(coverage 1C --seeds 2)
 [[ $output != *'entries_[args.key] ='* ]] || fail "The tests of 1C write a key."
 output=$(coverage "$(RAFTLAB_LABS=kvserver "$tool" list 1A | grep -om1 '\w*1A\.\w*')" --seeds 1)
 [[ $output == *'kvserver/lock.cc:'*'Lock::Acquire'* ]] || fail "No test of 1A acquires a lock."
-[[ $output == *'The judge has not noted these:'* ]] || fail "One test of 1A cannot reach all situations."
+[[ $output == *'These were not observed:'* ]] || fail "One test of 1A cannot reach all situations."

@@ -28,7 +28,7 @@ says_in_words() { tr '\n' ' ' <"$work/said" | grep -qF "$1" || fail "the output 
 use "$build"
 exits 0 "$tool" test 1A --seeds 1
 says_first 'verdict'
-! grep -qE "$differs|Not checked|warning" "$work/said" || fail "the check is not silent about the reference"
+! grep -qE "$differs|Could not check|warning" "$work/said" || fail "the check is not silent about the reference"
 
 use "$habits/STATIC"
 exits 0 "$tool" test 1A --seeds 1
@@ -53,6 +53,6 @@ says_first 'the programs for isolated servers are not built'
 
 printf '\nLAB_SANITIZE:STRING=address\n' >"$work/build/CMakeCache.txt"
 exits 0 "$tool" test 1A --seeds 1
-[[ $(grep -c 'Not checked .* sanitizer' "$work/said") == 1 ]] || fail "no single line about the sanitizer"
+[[ $(grep -c 'Could not check .* sanitizer' "$work/said") == 1 ]] || fail "no single line about the sanitizer"
 
 finish

@@ -105,8 +105,8 @@ std::string WhyNot(const std::string& text) {
 TEST(HistoryJson, WhatIsWrongIsNamed) {
   const std::string get = R"({"client":3,"call":3,"return":4,"op":"get","key":"x","output":"1"})";
   EXPECT_EQ(WhyNot(get), "");
-  EXPECT_EQ(WhyNot(get + "\n\nnonsense"), "line 3: is no JSON object");
-  EXPECT_EQ(WhyNot("[1]"), "line 1: is no JSON object");
+  EXPECT_EQ(WhyNot(get + "\n\nnonsense"), "line 3: is not a JSON object");
+  EXPECT_EQ(WhyNot("[1]"), "line 1: is not a JSON object");
   EXPECT_EQ(WhyNot(R"({"schema":"raftlab-history-1","model":"queue"})"),
             R"(line 1: is not {"schema": "raftlab-history-1", "model": "kv"})");
   EXPECT_EQ(WhyNot(R"({"client":3,"return":4,"op":"get","key":"x","output":"1"})"),
@@ -114,11 +114,11 @@ TEST(HistoryJson, WhatIsWrongIsNamed) {
   EXPECT_EQ(WhyNot(R"({"client":3,"call":5,"return":4,"op":"get","key":"x","output":"1"})"),
             "line 1: \"return\" is before \"call\"");
   EXPECT_EQ(WhyNot(R"({"client":3,"call":1.5,"return":4,"op":"get","key":"x","output":"1"})"),
-            "line 1: \"call\" is no whole number that fits");
+            "line 1: \"call\" is not an integer in the allowed range");
   EXPECT_EQ(WhyNot(R"({"client":3,"call":1,"return":4,"op":"cas","key":"x","output":"1"})"),
-            "line 1: \"op\" is nothing that this model knows");
+            "line 1: \"op\" is not valid for this model");
   EXPECT_EQ(WhyNot(R"({"client":3,"call":1,"return":4,"op":"get","key":"x","output":7})"),
-            "line 1: \"output\" is no text");
+            "line 1: \"output\" is not a string");
   // Otherwise this would count as an operation without an answer.
   EXPECT_EQ(WhyNot(R"({"client":3,"call":1,"retrun":4,"op":"put","key":"x","value":"a"})"),
             "line 1: \"retrun\" does not belong here");

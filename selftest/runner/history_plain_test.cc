@@ -80,17 +80,17 @@ TEST(HistoryPlain, WhatIsWrongIsNamed) {
   EXPECT_EQ(WhyNot("model queue"), "line 1: is not `model kv`");
   EXPECT_EQ(WhyNot("1 3 4 get x 1 2"), "line 1: \"2\" is an extra argument");
   EXPECT_EQ(WhyNot("1 5 4 get x 1"), "line 1: \"return\" is before \"call\"");
-  EXPECT_EQ(WhyNot("1 1.5 4 get x 1"), "line 1: \"call\" is no whole number that fits");
-  EXPECT_EQ(WhyNot("1 - 4 get x 1"), "line 1: \"call\" is no whole number that fits");
-  EXPECT_EQ(WhyNot("1 3 4 cas x 1"), "line 1: \"op\" is nothing that this model knows");
+  EXPECT_EQ(WhyNot("1 1.5 4 get x 1"), "line 1: \"call\" is not an integer in the allowed range");
+  EXPECT_EQ(WhyNot("1 - 4 get x 1"), "line 1: \"call\" is not an integer in the allowed range");
+  EXPECT_EQ(WhyNot("1 3 4 cas x 1"), "line 1: \"op\" is not valid for this model");
   EXPECT_EQ(WhyNot("1 3 4 get x \"1"),
-            "line 1: has a quote without its end, or an escape that is none in C");
+            "line 1: has an unterminated quote or an invalid C escape sequence");
   EXPECT_EQ(WhyNot("1 3 4 get x \"1\"2"),
-            "line 1: has a quote without its end, or an escape that is none in C");
+            "line 1: has an unterminated quote or an invalid C escape sequence");
   EXPECT_EQ(WhyNot("1 3 4 get x \"\\"),
-            "line 1: has a quote without its end, or an escape that is none in C");
+            "line 1: has an unterminated quote or an invalid C escape sequence");
   EXPECT_EQ(WhyNot("1 3 4 get x \"\\y\""),
-            "line 1: has a quote without its end, or an escape that is none in C");
+            "line 1: has an unterminated quote or an invalid C escape sequence");
   EXPECT_EQ(WhyNot("band 3 2 crash"), "line 1: \"end\" is before \"begin\"");
 }
 

@@ -74,7 +74,7 @@ TEST_F(LabsTest, AMistakeIsNamedWithItsPlace) {
   EXPECT_EQ(Complaint("7A", "8A"),
             "letters/lab.json: the stage 8A does not begin with the lab's name.");
   EXPECT_EQ(Complaint("[\"b.h\"],", "[\"d.h\"],"),
-            "letters/lab.json: the optional file d.h is edited in no stage.");
+            "letters/lab.json: the optional file d.h is not edited in any stage.");
   EXPECT_EQ(Complaint("\"lab\"", "lab"), "letters/lab.json: it is not JSON, or only part of it.");
   fs::remove(folder_ / "letters/lab.json");
   EXPECT_THAT(std::string(LoadLabs(folder_).status().message()), StartsWith("no folder in "));

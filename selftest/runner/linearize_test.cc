@@ -76,7 +76,7 @@ TEST(Linearize, UnknownIsNeverOk) {
   EXPECT_EQ(result.verdict, lin::Verdict::kUnknown);
   EXPECT_EQ(result.text,
             "unknown: some.txt (16 operations by 16 clients, model queue)\n"
-            "Whether it is linearizable is not known, so it must not be taken for legal: the "
+            "Whether it is linearizable is not known, so do not assume that it is: the "
             "budget of 100 steps ran out with 1 of 1 parts of the history undecided. A larger "
             "--max-steps may decide it.\n");
 }
@@ -93,11 +93,13 @@ TEST(Linearize, WhatIsWrongIsSaid) {
   EXPECT_EQ(WhyNot("{}", "", "kv"),
             "some.txt: line 1: \"client\" is missing; ./lab linearize --help shows the json "
             "format.");
-  EXPECT_EQ(WhyNot("1 2 3 get x 1", "json", "kv"),
-            "some.txt: line 1: is no JSON object; ./lab linearize --help shows the json format.");
-  EXPECT_EQ(WhyNot("1 2 3 get x 1", "", ""),
-            "some.txt names no model in its first line, so --model must. The models are kv, "
-            "versioned-kv, register, counter, queue, lock and transactions.");
+  EXPECT_EQ(
+      WhyNot("1 2 3 get x 1", "json", "kv"),
+      "some.txt: line 1: is not a JSON object; ./lab linearize --help shows the json format.");
+  EXPECT_EQ(
+      WhyNot("1 2 3 get x 1", "", ""),
+      "some.txt names no model in its first line; specify one with --model. The models are kv, "
+      "versioned-kv, register, counter, queue, lock and transactions.");
   EXPECT_EQ(WhyNot("", "", "tree"),
             "there is no model tree. The models are kv, versioned-kv, register, counter, queue, "
             "lock and transactions.");

@@ -32,12 +32,12 @@ END
 sed 's/"output": "1 7;"/"output": ""/' "$work/legal" >"$work/illegal"
 linearize 0 'is linearizable' "$work/legal"
 linearize 1 'The longest prefix of the operations on "x" that is linearizable ends at 420 ns' "$work/illegal"
-linearize 2 'line 1: has a quote without its end' "$work/legal" --format plain --model kv
+linearize 2 'line 1: has an unterminated quote' "$work/legal" --format plain --model kv
 linearize 2 'line 1: is not {"schema": "raftlab-history-1", "model": "lock"}' "$work/legal" --model lock
 linearize 2 'there is no model tree.' "$work/legal" --model tree
 linearize 2 'No such file or directory' "$work/nothing"
 linearize 2 'cannot be read: Is a directory' "$work"
-linearize 2 '--max-steps none: the number of search steps is a whole number' "$work/legal" --max-steps none
+linearize 2 '--max-steps none: the number of search steps must be a positive integer' "$work/legal" --max-steps none
 linearize 2 'cannot write --html' "$work/legal" --html "$work/no/folder.html"
 linearize 2 'FILE' # is required
 linearize=$lab linearize 0 'band 240 310 partition' linearize --help
@@ -46,7 +46,7 @@ linearize=$lab linearize 0 'band 240 310 partition' linearize --help
   for i in {0..9}; do echo "$i 0 100 enqueue $i"; done
   for i in {1..10}; do echo "1$i 200 300 dequeue $i"; done
 } >"$work/hard"
-linearize 1 'must not be taken for legal: the budget of 1000 steps ran out' "$work/hard" --max-steps 1000
+linearize 1 'do not assume that it is: the budget of 1000 steps ran out' "$work/hard" --max-steps 1000
 # The examples in the help are valid.
 linearize=$lab linearize 0 '' linearize --help
 sed -n 's/^  \([{1-9mb]\)/\1/p' "$work/said" >"$work/examples"

@@ -117,8 +117,9 @@ TEST_F(PoolTest, ASilentWorkerIsReplaced) {
 
 TEST_F(PoolTest, GivesUpOnAWorkerThatNeverWorks) {
   const absl::Status status = Run("*:*:exit", 50);
-  EXPECT_THAT(std::string(status.message()),
-              HasSubstr("ended with exit code 4; after 10 such ends the rest is not run."));
+  EXPECT_THAT(
+      std::string(status.message()),
+      HasSubstr("ended with exit code 4; after 10 such exits, the remaining runs are skipped."));
   EXPECT_LT(runs_.size(), 50u);
 }
 

@@ -119,10 +119,11 @@ TEST(ReportTextTest, TheSummaryCounts) {
   EXPECT_EQ(SummaryText(results),
             "\n2 tests, 4 runs: 1 passed, 1 failed in 1 run in 1.2 s; virtual 30 s\n");
   results.tests.pop_back();
-  EXPECT_EQ(SummaryText(results),
-            "\n1 test, 2 runs: 1 passed in 1.2 s; virtual 15 s\n"
-            "0 failures in 2 seeds: a bug that shows in more than 78% of the seeds would have been "
-            "seen with 95% confidence.\n");
+  EXPECT_EQ(
+      SummaryText(results),
+      "\n1 test, 2 runs: 1 passed in 1.2 s; virtual 15 s\n"
+      "0 failures in 2 seeds: a bug that appears in more than 78% of the seeds would have been "
+      "seen with 95% confidence.\n");
 }
 
 TEST(ReportTextTest, WhatWasNotRunIsNotClaimed) {

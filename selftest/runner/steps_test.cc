@@ -50,7 +50,7 @@ TEST(StepsTest, AFailureOfAnotherKindIsNoMissingStep) {
 TEST(StepsTest, TellsWhatWorks) {
   EXPECT_EQ(StepText({"2A", 1, ThreeSteps()[0]}),
             "\n2A: No step works yet. Next: step 1, asking.\n  Write Ask().\n"
-            "Follow the guess of a report only if you have written this step.\n");
+            "Rely on a report's guess only if you have implemented this step.\n");
   EXPECT_THAT(StepText({"2A", 4, ThreeSteps()[2]}),
               testing::HasSubstr("Steps 1 to 3 work. Next: step 4, leading."));
 }

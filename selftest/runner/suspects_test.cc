@@ -29,7 +29,7 @@ TEST(Suspects, TooManyEquallyRareOnesAreAllLeftOut) {
   EXPECT_EQ(SuspectSituationsText(contrast, situations), "");
   contrast.passed[0] = {"a", "b", "d"};
   EXPECT_EQ(SuspectSituationsText(contrast, situations),
-            "These situations come with the failure:\n"
+            "These situations correlate with the failure:\n"
             "  in 1 of 1 failed runs, and in 0 of 4 passed runs:\n"
             "    c\n");
 }

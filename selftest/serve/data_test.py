@@ -108,7 +108,7 @@ class DataTest(unittest.TestCase):
         self.assertTrue(locks)
         for lock in locks:
             lock.unlink()
-        self.expect_refusal(2, "a cluster runs already", "--fresh")
+        self.expect_refusal(2, "a cluster is already running", "--fresh")
         run.stop()
         self.assertEqual(self.start().ready().ask(0, "GET", "x"), text(1))
 

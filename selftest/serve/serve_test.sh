@@ -69,7 +69,7 @@ grep -q 'cannot open port' "$work/second" || fail "a port in use is not reported
 
 # The same command in another terminal must not touch the disks of the running servers.
 "$program" --port "$port" --data "$work/disks" --fresh >"$work/second" 2>&1 && fail "two clusters have the same disks"
-grep -q 'a cluster runs already' "$work/second" || fail "the second command says: $(<"$work/second")"
+grep -q 'a cluster is already running' "$work/second" || fail "the second command says: $(<"$work/second")"
 [[ $(client 0 append x 4) == 4 ]] || fail "the second command has disturbed the cluster"
 
 # All of them stop, and come back.

@@ -100,7 +100,7 @@ class Everyday(SolutionCase):
         (self.folder / "kvserver/link.h").symlink_to(self.work / "linked.h")
         self.run_in(self.folder, *GIT, "init", "-q")
         said = self.at_home()
-        for remark in (r"A grader will not have \S*.*outside\.h: it lies outside of your folder",
+        for remark in (r"A grader will not have \S*.*outside\.h: it is outside your folder",
                        r"A grader will not have sim/world/wrap\.h: it is a part of Raftlab",
                        r"No commit will have local\.h, because git ignores it",
                        r"No commit will have kvserver/link\.h, because kvserver/link\.h is a symbolic link",
@@ -125,7 +125,7 @@ class Everyday(SolutionCase):
         said = self.at_home(code=3)
         line = len((files[SERVER] + needs).splitlines())
         self.assertIn(f"error: no file defines Log(). It is used at {SERVER}:{line}.", said)
-        self.assertIn("common/log.cc is no part of your solution: only the sources in kvserver/ are compiled.", said)
+        self.assertIn("common/log.cc is not part of your solution: only the sources in kvserver/ are compiled.", said)
 
 
 class Long(SolutionCase):

@@ -1,6 +1,7 @@
 # Part of Raftlab, under the MIT License (see LICENSE).
 """After any history of edits, renames and interruptions, a build equals a clean build of the same files."""
 
+import json
 import os
 import random
 import re
@@ -62,10 +63,13 @@ class SnapshotCase(unittest.TestCase):
     def build(self, name: str = "build", jobs: int = 1, during: tuple[str, str] | None = None) -> list[str] | int:
         """Returns what the linked functions return, or the exit code. `during` runs before and after one compiler."""
         build = self.work / name
-        request = [*self.tools.items(), ("framework", ROOT), ("work", self.folder), ("launcher", "sh"),
-                   ("launcher", self.work / "launcher"), ("ready", f"kvserver/program.cc {self.work}/ready.a"),
-                   *(("objects_option", option) for option in ("-std=c++20", "-fPIC", f"-I{self.folder}", f"-I{ROOT}"))]
-        write_files(build, {"kvserver/request.txt": "".join(f"{key} {text}\n" for key, text in request)})
+        request = {**self.tools, "build": str(build), "framework": str(ROOT), "work": str(self.folder), "node_host": "",
+                   "ready": [f"kvserver/program.cc {self.work}/ready.a"], "moved": [], "our_folders": [],
+                   "link_options": [], "objects_depends": [], "covered_depends": [],
+                   "rarely_edited": False, "on_paxos": False, "own_templates": False}
+        command = ["sh", f"{self.work}/launcher", self.tools["compiler"], "-std=c++20", "-fPIC", f"-I{self.folder}",
+                   f"-I{ROOT}"]
+        write_files(build / "kvserver", {"request.json": json.dumps(request), "objects.command": "\n".join(command)})
         hook = self.work / "launcher.hook"
         if during:
             hook.write_text(f'cd {self.folder}\n{during[0]}\n"$@"; code=$?\n{during[1]}\nexit $code\n')
@@ -133,6 +137,15 @@ class Fake(SnapshotCase):
     def test_sequences(self) -> None:
         self.check_sequences(range(SEQUENCES))
 
+    def test_objects_are_reused_unless_their_records_have_another_format(self) -> None:
+        first = self.build()
+        self.assertEqual(self.build(), first)
+        self.assertNotIn("Compiling", self.said)
+        for record in self.work.glob("build/kvserver/objects/**/*.record"):
+            record.write_text("source kvserver/clerk.cc\n")
+        self.assertEqual(self.build(), first)
+        self.assertIn("Compiling kvserver/clerk.cc", self.said)
+
 
 class Real(SnapshotCase):
     FIRST = [f"{name}0v0" for name in NAMES]
@@ -192,13 +205,14 @@ class TargetOptions(unittest.TestCase):
         work = Path(self.enterContext(tempfile.TemporaryDirectory()))
         (work / "mine.cmake").write_text("add_compile_definitions(EVERYWHERE)\n" + "".join(
             f"cmake_language(DEFER CALL target_{kind} kvserver PRIVATE {words})\n" for kind, words in
-            (("compile_options", "-Wp,-DA -DB"), ("compile_definitions", "C D=1"), ("include_directories", "/mine"))))
+            (("compile_options", r'-Wp,-DA -DB [[-DE="\n"]]'), ("compile_definitions", "C D=1"),
+             ("include_directories", "/mine"))))
         subprocess.run(["cmake", "-GNinja", "-S", ROOT, "-B", work,
                         f"-DCMAKE_PROJECT_raftlab_INCLUDE={work}/mine.cmake"],
                        check=True, stdout=subprocess.DEVNULL)
-        for option in ("-DEVERYWHERE", "-Wp,-DA", "-DB", "-DC", "-DD=1", "-I/mine"):
-            self.assertIn(f"objects_option {option}\n", (work / "kvserver/request.txt").read_text())
-        self.assertNotIn("-DD=1", (work / "raft/request.txt").read_text())
+        for option in ("-DEVERYWHERE", "-Wp,-DA", "-DB", "-DC", "-DD=1", r'-DE="\n"', "-I/mine"):
+            self.assertIn(option, (work / "kvserver/objects.command").read_text().splitlines())
+        self.assertNotIn("-DD=1", (work / "raft/objects.command").read_text())
 
 
 if __name__ == "__main__":

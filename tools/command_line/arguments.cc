@@ -150,7 +150,7 @@ class Arguments::Parser {
       return colon == std::string::npos ? what : what.substr(0, colon) + " needs a value";
     }
     const std::string word = rest.front().substr(0, rest.front().find('='));
-    if (!Selector().empty()) return absl::StrCat(Selector(), " does not go with ", word);
+    if (!Selector().empty()) return absl::StrCat(Selector(), " cannot be combined with ", word);
     if (!word.starts_with('-')) return word + " is an unexpected argument";
     std::vector<std::string> options = {"--help"};
     for (const Typed& typed : all) {

@@ -12,6 +12,7 @@
 #include "runner/solution/home_build.h"
 #include "runner/system/plain_text.h"
 #include "runner/system/process.h"
+#include "runner/system/status_macros.h"
 #include "runner/trial_runs.h"
 #include "sim/world/wrap.h"
 
@@ -32,20 +33,18 @@ class AssertionTrial {
     for (const TestResult& result : results_) {
       const Run* const failure = result.FirstFailure();
       if (failure == nullptr || !rules.insert(failure->rule.id).second) continue;
-      const auto repeat = Repeat({result.test}, {failure->seed});
-      if (!repeat.ok()) return repeat.status();
-      if (repeat->at(0).runs.at(0).rule.id != failure->rule.id) seeds.insert(failure->seed);
+      ASSIGN_OR_RETURN(const auto repeat, Repeat({result.test}, {failure->seed}));
+      if (repeat.at(0).runs.at(0).rule.id != failure->rule.id) seeds.insert(failure->seed);
     }
     if (seeds.empty()) return false;
 
     std::vector<Test> tests;
     tests.reserve(results_.size());
     for (const TestResult& result : results_) tests.push_back(result.test);
-    const auto repeats = Repeat(tests, {seeds.begin(), seeds.end()});
-    if (!repeats.ok()) return repeats.status();
+    ASSIGN_OR_RETURN(const auto repeats, Repeat(tests, {seeds.begin(), seeds.end()}));
     int gain = 0;
     for (size_t i = 0; i < results_.size(); ++i) {
-      for (const Run& repeat : repeats->at(i).runs) {
+      for (const Run& repeat : repeats.at(i).runs) {
         if (repeat.verdict == Verdict::kFrameworkFault)
           return absl::UnavailableError(repeat.message + ".");
         const auto first = std::ranges::find(results_[i].runs, repeat.seed, &Run::seed);
@@ -94,7 +93,7 @@ absl::StatusOr<bool> DropIn(const std::string& program, const Campaign& campaign
   if (!is_better.ok() || !*is_better) return is_better;
 
   const std::string warning = PlainText(RunWarning(FirstFailures(results), library->assertions));
-  if (absl::Status status = DropAssertions(home, warning); !status.ok()) return status;
+  RETURN_IF_ERROR(DropAssertions(home, warning));
   Print(absl::StrCat(
       Paint(Verdict::kContract, "==== Your assertions make tests fail ====", UseColour()), "\n",
       sim::Wrapped("warning: " + warning, ""),
@@ -111,7 +110,7 @@ bool DropCostlyAssertions(const Campaign& campaign, const Results& results, cons
     const absl::StatusOr<bool> dropped = DropIn(program, campaign, results.tests, site);
     has_dropped = has_dropped || dropped.value_or(false);
     if (dropped.ok() || absl::IsCancelled(dropped.status())) continue;
-    Print(absl::StrCat("Not checked whether your assertions cause a failure: ",
+    Print(absl::StrCat("Could not check whether your assertions cause a failure: ",
                        PlainText(std::string(dropped.status().message())), "\n"));
   }
   return has_dropped;

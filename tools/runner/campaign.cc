@@ -24,6 +24,7 @@
 #include "runner/results/terminal.h"
 #include "runner/seeds.h"
 #include "runner/system/sort.h"
+#include "runner/system/status_macros.h"
 #include "tests/harness/worker.h"
 
 namespace grading {
@@ -180,8 +181,7 @@ absl::Status RunRounds(const Campaign& campaign, const Site& site, LiveTable* li
   const size_t seeds = campaign.seeds.size();
   size_t end = 1;
   for (size_t begin = 0; begin < seeds;) {
-    if (absl::Status status = RunRound(campaign, site, begin, end, live); !status.ok())
-      return status;
+    RETURN_IF_ERROR(RunRound(campaign, site, begin, end, live));
     StopHopelessTests(campaign, end, live);
     const bool may_stop_more =
         campaign.stops_hopeless_tests && std::ranges::any_of(live->results(), HasOnlyLosses);
@@ -211,20 +211,14 @@ absl::StatusOr<Campaign> MakeCampaign(const std::string& command, const Campaign
         "--seed is one seed and --seeds are many: give one of the two options.");
   }
   if (!options.seed.empty()) {
-    const auto seed = ParseSeed(options.seed);
-    if (!seed.ok()) return seed.status();
-    campaign.seeds = {*seed};
+    ASSIGN_OR_RETURN(const auto seed, ParseSeed(options.seed));
+    campaign.seeds = {seed};
   } else {
-    auto seeds = ParseSeeds(options.seeds.empty() ? default_seeds : options.seeds);
-    if (!seeds.ok()) return seeds.status();
-    campaign.seeds = *std::move(seeds);
+    ASSIGN_OR_RETURN(campaign.seeds,
+                     ParseSeeds(options.seeds.empty() ? default_seeds : options.seeds));
   }
-  const auto jobs = ParseJobs(options.jobs);
-  if (!jobs.ok()) return jobs.status();
-  campaign.jobs = *jobs;
-  const auto strategy = ParseStrategy(options.strategy);
-  if (!strategy.ok()) return strategy.status();
-  campaign.strategy = *strategy;
+  ASSIGN_OR_RETURN(campaign.jobs, ParseJobs(options.jobs));
+  ASSIGN_OR_RETURN(campaign.strategy, ParseStrategy(options.strategy));
   return campaign;
 }
 
@@ -233,9 +227,8 @@ absl::StatusOr<std::vector<Test>> SelectAll(const std::vector<Test>& tests,
   if (names.empty()) return tests;
   std::vector<Test> wanted;
   for (const std::string& name : names) {
-    const auto found = SelectTests(tests, name);
-    if (!found.ok()) return found.status();
-    wanted.insert(wanted.end(), found->begin(), found->end());
+    ASSIGN_OR_RETURN(const auto found, SelectTests(tests, name));
+    wanted.insert(wanted.end(), found.begin(), found.end());
   }
   std::vector<Test> ordered;
   std::ranges::copy_if(tests, std::back_inserter(ordered), [&](const Test& test) {
@@ -293,8 +286,7 @@ absl::Status RunPools(const Campaign& campaign, const Site& site,
                            .deadline = campaign.deadline};
     if (campaign.go_on) options.wanted = [&campaign](size_t) { return campaign.go_on(); };
     Pool pool(std::move(options), JobsOf(campaign, program), count, idle);
-    const absl::Status status = pool.Run();
-    if (!status.ok()) return status;
+    RETURN_IF_ERROR(pool.Run());
   }
   return absl::OkStatus();
 }
@@ -329,14 +321,12 @@ int ExitCodeOf(const Results& results) {
 absl::StatusOr<ReportFiles> ReportFiles::Open(const CampaignOptions& options) {
   ReportFiles files;
   if (!options.json.empty()) {
-    auto file = OutputFile::Open("--json", options.json);
-    if (!file.ok()) return file.status();
-    files.json_.emplace(*std::move(file));
+    ASSIGN_OR_RETURN(auto file, OutputFile::Open("--json", options.json));
+    files.json_.emplace(std::move(file));
   }
   if (!options.junit.empty()) {
-    auto file = OutputFile::Open("--junit", options.junit);
-    if (!file.ok()) return file.status();
-    files.junit_.emplace(*std::move(file));
+    ASSIGN_OR_RETURN(auto file, OutputFile::Open("--junit", options.junit));
+    files.junit_.emplace(std::move(file));
   }
   return files;
 }

@@ -19,6 +19,7 @@
 #include "runner/system/files.h"
 #include "runner/system/plain_text.h"
 #include "runner/system/process.h"
+#include "runner/system/status_macros.h"
 
 namespace grading {
 namespace {
@@ -86,13 +87,11 @@ std::vector<Test> Catalog::RunnableTests() const {
 }
 
 absl::StatusOr<Catalog> LoadCatalog(const Site& site) {
-  auto labs = LoadLabs(site.root);
-  if (!labs.ok()) return labs.status();
-  auto course = ReadCourse(site.root);
-  if (!course.ok()) return course.status();
-  std::vector<Stage> stages = StagesOf(*labs);
+  ASSIGN_OR_RETURN(auto labs, LoadLabs(site.root));
+  ASSIGN_OR_RETURN(auto course, ReadCourse(site.root));
+  std::vector<Stage> stages = StagesOf(labs);
   const std::vector<Stage> all_stages = stages;
-  course->Apply(&stages);
+  course.Apply(&stages);
   std::erase_if(stages, [&site](const Stage& stage) {
     return !site.labs.empty() && !site.labs.contains(FolderOf(stage.program));
   });
@@ -105,28 +104,24 @@ absl::StatusOr<Catalog> LoadCatalog(const Site& site) {
   std::vector<Test> own_tests;
   std::vector<Test> listed;
   for (const std::string& program : programs) {
-    auto tests = ListTests(site, program);
-    if (!tests.ok()) return tests.status();
-    const auto own = TakeOwnTests(LabOf(*labs, program), site.IsStudents(), &*tests);
-    if (!own.ok()) return own.status();
-    own_tests.insert(own_tests.end(), own->begin(), own->end());
-    listed.insert(listed.end(), tests->begin(), tests->end());
+    ASSIGN_OR_RETURN(auto tests, ListTests(site, program));
+    ASSIGN_OR_RETURN(const auto own, TakeOwnTests(LabOf(labs, program), site.IsStudents(), &tests));
+    own_tests.insert(own_tests.end(), own.begin(), own.end());
+    listed.insert(listed.end(), tests.begin(), tests.end());
   }
-  course->Apply(&listed);
+  course.Apply(&listed);
   std::erase_if(listed, [&](const Test& test) {
-    return course->exists() && course->FindStage(test.stage) == nullptr &&
+    return course.exists() && course.FindStage(test.stage) == nullptr &&
            std::ranges::count(all_stages, test.stage, &Stage::name) > 0;
   });
   Catalog catalog;
-  catalog.course = *std::move(course);
-  catalog.labs = *std::move(labs);
+  catalog.course = std::move(course);
+  catalog.labs = std::move(labs);
   catalog.stages = stages;
   catalog.own_tests = std::move(own_tests);
   for (const Stage& stage : catalog.stages) {
     std::ranges::copy_if(listed, std::back_inserter(catalog.tests),
                          [&](const Test& test) { return test.stage == stage.name; });
-  }
-  for (const Stage& stage : catalog.stages) {
     if (std::ranges::find(listed, stage.name, &Test::stage) == listed.end()) {
       return absl::FailedPreconditionError(
           absl::StrCat("the stage ", stage.name, " has no tests in ", stage.program, "."));
@@ -134,8 +129,9 @@ absl::StatusOr<Catalog> LoadCatalog(const Site& site) {
   }
   for (const Test& test : listed) {
     if (std::ranges::find(catalog.tests, test.name, &Test::name) == catalog.tests.end()) {
-      return absl::FailedPreconditionError(absl::StrCat("the test ", test.name, " is of stage ",
-                                                        test.stage, ", which no lab.json has."));
+      return absl::FailedPreconditionError(absl::StrCat("the test ", test.name,
+                                                        " belongs to stage ", test.stage,
+                                                        ", which is not defined in any lab.json."));
     }
   }
   return catalog;
@@ -173,27 +169,23 @@ absl::Status AddUnbuiltStages(const Site& site, Catalog* catalog) {
 // LAB_STAFF end
 
 absl::StatusOr<std::vector<Stage>> LoadStages(const Site& site) {
-  const auto labs = LoadLabs(site.root);
-  if (!labs.ok()) return labs.status();
-  const auto course = ReadCourse(site.root);
-  if (!course.ok()) return course.status();
-  std::vector<Stage> stages = StagesOf(*labs);
-  course->Apply(&stages);
+  ASSIGN_OR_RETURN(const auto labs, LoadLabs(site.root));
+  ASSIGN_OR_RETURN(const auto course, ReadCourse(site.root));
+  std::vector<Stage> stages = StagesOf(labs);
+  course.Apply(&stages);
   return stages;
 }
 
 absl::StatusOr<std::vector<UsualCost>> LoadCosts(const Site& site) {
-  const auto labs = LoadLabs(site.root);
-  if (!labs.ok()) return labs.status();
+  ASSIGN_OR_RETURN(const auto labs, LoadLabs(site.root));
   std::vector<UsualCost> all;
-  for (const Lab& lab : *labs) {
+  for (const Lab& lab : labs) {
     const std::string path = absl::StrCat("tests/", lab.folder, "/costs.csv");
     const auto csv = ReadTextFile(absl::StrCat(site.root, "/", path));
     if (absl::IsNotFound(csv.status())) continue;  // nobody has measured this lab yet
     if (!csv.ok()) return csv.status();
-    const auto costs = ParseCosts(*csv, path);
-    if (!costs.ok()) return costs.status();
-    all.insert(all.end(), costs->begin(), costs->end());
+    ASSIGN_OR_RETURN(const auto costs, ParseCosts(*csv, path));
+    all.insert(all.end(), costs.begin(), costs.end());
   }
   return all;
 }
@@ -208,7 +200,7 @@ absl::StatusOr<std::vector<Test>> ParseTestList(const std::string& lines,
     if (!test.ok()) {
       return absl::InternalError(absl::StrCat(
           "`", program, " --list` printed a line that is not a test: ", text.substr(0, 120),
-          "; does a global object print when it is made?"));
+          "; does a global object print in its constructor?"));
     }
     test->program = program;
     tests.push_back(*std::move(test));

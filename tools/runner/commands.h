@@ -1,7 +1,7 @@
 // Part of Raftlab, under the MIT License (see LICENSE).
 //
-// The subcommands that students have. Each prints its results and errors, and returns its exit code
-// (terminal.h).
+// The subcommands that students have. Each prints its results, and returns its exit code
+// (terminal.h) or an error.
 
 #ifndef RAFTLAB_RUNNER_COMMANDS_H_
 #define RAFTLAB_RUNNER_COMMANDS_H_
@@ -58,14 +58,14 @@ using IsolateSubmission = absl::StatusOr<Isolation> (*)(const std::string& submi
                                                         const Test& test, const Site& site);
 void SetIsolateSubmission(IsolateSubmission isolate);
 
-int TestCommand(const CampaignOptions& options, const Site& site);
-int SubmitCommand(const SubmitOptions& options, const Site& site);
-int ListCommand(const std::vector<std::string>& names, const Site& site);
-int DoctorCommand(const Site& site);
+absl::StatusOr<int> TestCommand(const CampaignOptions& options, const Site& site);
+absl::StatusOr<int> SubmitCommand(const SubmitOptions& options, const Site& site);
+absl::StatusOr<int> ListCommand(const std::vector<std::string>& names, const Site& site);
+absl::StatusOr<int> DoctorCommand(const Site& site);
 
 // These become another program.
-int SearchCommand(const SearchOptions& options, const Site& site);
-int ReplayCommand(const ReplayOptions& options, const Site& site);
+absl::StatusOr<int> SearchCommand(const SearchOptions& options, const Site& site);
+absl::StatusOr<int> ReplayCommand(const ReplayOptions& options, const Site& site);
 
 // The command line that `replay` becomes, apart from gdb's; checks all options.
 absl::StatusOr<std::vector<std::string>> ReplayArguments(const ReplayOptions& options,

@@ -63,7 +63,7 @@ absl::StatusOr<Course> ReadCourse(const std::string& root) {
   absl::StatusOr<Course> course = json.ok() ? labgob::FromJson<Course>(*json) : json.status();
   if (course.ok()) return course;
   return absl::InvalidArgumentError(
-      absl::StrCat(path, " is damaged, or of a later version of Raftlab (",
+      absl::StrCat(path, " is damaged, or comes from a later version of Raftlab (",
                    course.status().message(), "). Restore the file that your course gave you."));
 }
 

@@ -24,7 +24,7 @@ BOOST_DESCRIBE_STRUCT(IsolationTrial, (), (no_sandbox, cure_of_sandbox, no_isola
 
 }  // namespace
 
-int DoctorCommand(const Site& site) {
+absl::StatusOr<int> DoctorCommand(const Site& site) {
   const FoundSandbox found = FindSandbox();
   const absl::Status isolation = TryIsolation(site, found.sandbox);
   Print(labgob::ToLine(IsolationTrial{.no_sandbox = found.warning,

@@ -15,6 +15,7 @@
 #include "runner/system/plain_text.h"
 #include "runner/system/process.h"
 #include "runner/system/sort.h"
+#include "runner/system/status_macros.h"
 #include "sim/rules.h"
 #include "sim/warning_kinds.h"
 #include "sim/world/warning_key.h"
@@ -67,7 +68,7 @@ std::string DifferenceOf(const Run& home, const Run& isolated) {
   const std::string name = absl::StrCat(home.test, " with seed ", home.seed);
   if (home.verdict == isolated.verdict)
     return absl::StrCat(name, " ", OutcomeOf(home),
-                        " in both ways, but takes another course at the grader.");
+                        " both locally and in the grader, but the two runs differ.");
   return absl::StrCat(name, " ", OutcomeOf(home), " with all servers in one process, but ",
                       OutcomeOf(isolated), " at the grader.");
 }
@@ -169,7 +170,7 @@ void GraderCheck::Repeat(HomeRun* failure) {
     const absl::Status status = RepeatIn(program, chosen);
     has_given_up_ = !status.ok();
     if (has_given_up_ && !absl::IsCancelled(status))
-      Print(absl::StrCat("Not checked whether the grader gets the same results: ",
+      Print(absl::StrCat("Could not check whether the grader gets the same results: ",
                          PlainText(std::string(status.message())), "\n"));
     if (has_given_up_ || differs_) return;
   }
@@ -181,10 +182,9 @@ absl::Status GraderCheck::Isolate(const std::string& program) {
   if (!IsBuilt(site_, program))
     return absl::NotFoundError("the programs for isolated servers are not built.");
   // Without bubblewrap, the processes and their filter are still those of the grader.
-  absl::StatusOr<Isolation> isolation =
-      Isolation::Make(site_, FindSandbox().sandbox, site_.ServersPath(program));
-  if (!isolation.ok()) return isolation.status();
-  isolations_.emplace(program, *std::move(isolation));
+  ASSIGN_OR_RETURN(Isolation isolation,
+                   Isolation::Make(site_, FindSandbox().sandbox, site_.ServersPath(program)));
+  isolations_.emplace(program, std::move(isolation));
   return absl::OkStatus();
 }
 
@@ -199,7 +199,7 @@ absl::Status GraderCheck::RepeatIn(const std::string& program,
     if (!home->job.race_is_rule) jobs.back().finds_races = false;  // the detector changes no run
   }
   if (jobs.empty()) return absl::OkStatus();
-  if (absl::Status status = Isolate(program); !status.ok()) return status;
+  RETURN_IF_ERROR(Isolate(program));
 
   const Launch judge = JudgeOf(site_, program, isolations_.at(program));
   std::vector<Run> repeats;
@@ -232,7 +232,7 @@ void GraderCheck::Compare(const HomeRun& home, const Run& isolated) {
               "==== Your servers run differently at the grader ====", UseColour()),
         "\n", sim::Wrapped(DifferenceOf(home.run, isolated), ""),
         PlainText(CausesOf(home, isolated)),
-        "So all tests now run in the grader's way, which is slower. These results count:\n\n"));
+        "All tests now rerun with isolated servers, which is slower. These results count:\n\n"));
     return;
   }
   // The refusal has not changed this run, but it may change another one.
@@ -253,7 +253,7 @@ std::string GraderCheck::CausesOf(const HomeRun& home, const Run& isolated) cons
   text += SharedVariablesText(site_.ProgramPath(home.test->program), home.job);
   if (!text.empty()) return text;
   return sim::Wrapped(
-      "We have not found the cause. Look for code that depends on an address, on the order of a "
+      "The cause is unknown. Look for code that depends on an address, on the order of a "
       "hash table, on "
       "getpid(), on an environment variable or on a file.",
       "");

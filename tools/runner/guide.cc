@@ -10,6 +10,7 @@
 #include "absl/strings/ascii.h"
 #include "runner/coverage/situations.h"
 #include "runner/last_runs.h"
+#include "runner/system/status_macros.h"
 
 namespace grading {
 
@@ -17,15 +18,13 @@ absl::StatusOr<Guide> Guide::Make(const Site& site, const Catalog& catalog, Camp
   Guide guide;
   if (!site.IsStudents()) return guide;
   for (const Stage& stage : catalog.stages) {
-    auto steps = ReadSteps(site.root, stage.name);
-    if (!steps.ok()) return steps.status();
-    if (!steps->empty()) guide.steps_[stage.name] = *std::move(steps);
+    ASSIGN_OR_RETURN(auto steps, ReadSteps(site.root, stage.name));
+    if (!steps.empty()) guide.steps_[stage.name] = std::move(steps);
   }
   if (guide.steps_.empty()) return guide;
   guide.Recall(site);
-  auto folder = ScratchFolder::Make();
-  if (!folder.ok()) return folder.status();
-  guide.folder_.emplace(*std::move(folder));
+  ASSIGN_OR_RETURN(auto folder, ScratchFolder::Make());
+  guide.folder_.emplace(std::move(folder));
   for (const std::string& program : ProgramsOf(campaign->tests)) {
     campaign->launches.try_emplace(program, Launch{site.ProgramPath(program)});
     std::vector<std::string>& words = campaign->launches[program].arguments;

@@ -10,6 +10,7 @@
 #include "absl/status/status.h"
 #include "absl/strings/str_cat.h"
 #include "runner/results/terminal.h"
+#include "runner/system/status_macros.h"
 #include "sim/world/run.h"
 
 namespace grading {
@@ -49,42 +50,36 @@ absl::StatusOr<std::string> CopyReadable(const std::string& from, const std::str
 // isolate servers shows here, and never as a failed run. Returns the sandbox's spec with that copy.
 absl::StatusOr<SandboxSpec> PrepareNodeHost(const Site& site, const Sandbox& sandbox,
                                             const std::string& folder) {
-  const auto host = CopyReadable(site.NodeHostPath(), folder);
-  if (!host.ok()) return host.status();
+  ASSIGN_OR_RETURN(const auto host, CopyReadable(site.NodeHostPath(), folder));
   SandboxSpec spec = {
-      .read_only = {{*host, kNodeHost}},
+      .read_only = {{host, kNodeHost}},
       .working_folder = "/",
       .environment = {std::begin(sim::kRunEnvironment), std::end(sim::kRunEnvironment)},
   };
-  const absl::Status status =
-      TryInSandbox(sandbox, spec, kServerLimits, {sandbox.PathOf(spec, kNodeHost), "--try"},
-                   "servers cannot be isolated");
-  if (!status.ok()) return status;
+  RETURN_IF_ERROR(TryInSandbox(sandbox, spec, kServerLimits,
+                               {sandbox.PathOf(spec, kNodeHost), "--try"},
+                               "servers cannot be isolated"));
   return spec;
 }
 
 }  // namespace
 
 absl::Status TryIsolation(const Site& site, const Sandbox& sandbox) {
-  const absl::StatusOr<ScratchFolder> folder = ScratchFolder::Make();
-  if (!folder.ok()) return folder.status();
-  return PrepareNodeHost(site, sandbox, folder->path()).status();
+  ASSIGN_OR_RETURN(const ScratchFolder folder, ScratchFolder::Make());
+  return PrepareNodeHost(site, sandbox, folder.path()).status();
 }
 
 absl::StatusOr<Isolation> Isolation::Make(const Site& site, const Sandbox& sandbox,
                                           const std::string& library) {
-  absl::StatusOr<ScratchFolder> folder = ScratchFolder::Make();
-  if (!folder.ok()) return folder.status();
-  absl::StatusOr<SandboxSpec> spec = PrepareNodeHost(site, sandbox, folder->path());
-  if (!spec.ok()) return spec.status();
-  const auto copy = CopyReadable(library, folder->path());
-  if (!copy.ok()) return copy.status();
-  spec->read_only.push_back({*copy, kLibrary});
+  ASSIGN_OR_RETURN(ScratchFolder folder, ScratchFolder::Make());
+  ASSIGN_OR_RETURN(SandboxSpec spec, PrepareNodeHost(site, sandbox, folder.path()));
+  ASSIGN_OR_RETURN(const auto copy, CopyReadable(library, folder.path()));
+  spec.read_only.push_back({copy, kLibrary});
   std::vector<std::string> arguments = {"--node-host"};
   const std::vector<std::string> command = sandbox.Command(
-      *spec, kServerLimits, {sandbox.PathOf(*spec, kNodeHost), sandbox.PathOf(*spec, kLibrary)});
+      spec, kServerLimits, {sandbox.PathOf(spec, kNodeHost), sandbox.PathOf(spec, kLibrary)});
   arguments.insert(arguments.end(), command.begin(), command.end());
-  return Isolation(*std::move(folder), std::move(arguments));
+  return Isolation(std::move(folder), std::move(arguments));
 }
 
 absl::StatusOr<std::map<std::string, Isolation>> IsolateOwnServers(
@@ -93,9 +88,9 @@ absl::StatusOr<std::map<std::string, Isolation>> IsolateOwnServers(
   if (!found.warning.empty()) Complain(absl::UnavailableError(found.warning));
   std::map<std::string, Isolation> isolations;
   for (const std::string& program : programs) {
-    auto isolation = Isolation::Make(site, found.sandbox, site.ServersPath(program));
-    if (!isolation.ok()) return isolation.status();
-    isolations.emplace(program, *std::move(isolation));
+    ASSIGN_OR_RETURN(auto isolation,
+                     Isolation::Make(site, found.sandbox, site.ServersPath(program)));
+    isolations.emplace(program, std::move(isolation));
   }
   return isolations;
 }

@@ -11,6 +11,7 @@
 #include "labgob/json.h"
 #include "runner/system/files.h"
 #include "runner/system/sort.h"
+#include "runner/system/status_macros.h"
 
 namespace grading {
 namespace {
@@ -20,24 +21,23 @@ namespace fs = std::filesystem;
 constexpr char kManifest[] = "lab.json";
 
 absl::StatusOr<LabManifest> ReadManifest(const fs::path& path) {
-  absl::StatusOr<nlohmann::json> json = labgob::ParseJson(ReadTextFile(path).value_or(""));
-  if (!json.ok()) return json.status();
-  const bool lists_given = json->contains("given");
+  ASSIGN_OR_RETURN(nlohmann::json json, labgob::ParseJson(ReadTextFile(path).value_or("")));
+  const bool lists_given = json.contains("given");
   for (const char* list : {"given_only", "given"}) {
-    if (json->is_object()) json->emplace(list, nlohmann::json::array());
+    if (json.is_object()) json.emplace(list, nlohmann::json::array());
   }
   // With "alone": true, the lab's handouts have only the labs of `builds_on`, and the handouts of
   // other labs leave it out. "core" lists the stages that are no electives. Only handout/manifest.py
   // reads these keys.
   for (const char* key : {"alone", "core"}) {
-    if (json->is_object()) json->erase(key);
+    if (json.is_object()) json.erase(key);
   }
-  if (json->contains("stages") && (*json)["stages"].is_array()) {
-    for (nlohmann::json& stage : (*json)["stages"]) {
+  if (json.contains("stages") && json["stages"].is_array()) {
+    for (nlohmann::json& stage : json["stages"]) {
       if (stage.is_object()) stage.emplace("needs", nlohmann::json::array());
     }
   }
-  absl::StatusOr<LabManifest> manifest = labgob::FromJson<LabManifest>(*std::move(json));
+  absl::StatusOr<LabManifest> manifest = labgob::FromJson<LabManifest>(std::move(json));
   if (!manifest.ok() || lists_given) return manifest;
   manifest->given = CxxFilesIn(path.parent_path());
   for (const LabStage& stage : manifest->stages) {
@@ -66,7 +66,7 @@ std::string FindMistake(const Lab& lab, const fs::path& folder) {
   }
   for (const std::string& file : lab.manifest.optional) {
     if (!edited.contains(file))
-      return absl::StrCat("the optional file ", file, " is edited in no stage");
+      return absl::StrCat("the optional file ", file, " is not edited in any stage");
   }
   return "";
 }

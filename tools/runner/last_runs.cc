@@ -2,7 +2,6 @@
 
 #include "runner/last_runs.h"
 
-#include <algorithm>
 #include <cstdlib>
 #include <unistd.h>
 

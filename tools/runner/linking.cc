@@ -18,6 +18,7 @@
 #include "absl/strings/str_split.h"
 #include "runner/system/process.h"
 #include "runner/system/sort.h"
+#include "runner/system/status_macros.h"
 
 namespace grading {
 namespace {
@@ -59,9 +60,9 @@ class SourceChooser {
       : sources_(sources), compile_(compile) {}
 
   absl::StatusOr<Linking> Choose() {
-    if (absl::Status status = CompileAll(Role::kGiven); !status.ok()) return status;
+    RETURN_IF_ERROR(CompileAll(Role::kGiven));
     if (!result_.broken.empty()) return BlameAListedSource();
-    if (absl::Status status = CompileAll(Role::kListed); !status.ok()) return status;
+    RETURN_IF_ERROR(CompileAll(Role::kListed));
     // Among rivals, the more complete one wins.
     Sort(waiting_, {}, [](const Compiled& it) {
       return std::tuple(it.source.role, -std::ssize(it.symbols.unique));
@@ -108,15 +109,14 @@ class SourceChooser {
   absl::Status CompileAll(Role role) {
     for (const LinkSource& source : sources_) {
       if (source.role != role || (role == Role::kGiven && !result_.broken.empty())) continue;
-      if (absl::Status status = Compile(source); !status.ok()) return status;
+      RETURN_IF_ERROR(Compile(source));
     }
     return absl::OkStatus();
   }
 
   absl::Status Compile(const LinkSource& source) {
-    absl::StatusOr<std::optional<Symbols>> symbols = compile_(source.path);
-    if (!symbols.ok()) return symbols.status();
-    if (std::optional<Symbols>& found = *symbols; found.has_value()) {
+    ASSIGN_OR_RETURN(std::optional<Symbols> symbols, compile_(source.path));
+    if (std::optional<Symbols>& found = symbols; found.has_value()) {
       waiting_.push_back({source, *std::move(found)});
     } else if (source.role != Role::kStandIn) {
       result_.broken.push_back(source);
@@ -128,9 +128,8 @@ class SourceChooser {
   absl::StatusOr<Linking> BlameAListedSource() {
     const auto listed = std::ranges::find(sources_, Role::kListed, &LinkSource::role);
     if (listed == sources_.end()) return std::move(result_);
-    const absl::StatusOr<std::optional<Symbols>> symbols = compile_(listed->path);
-    if (!symbols.ok()) return symbols.status();
-    if (!symbols->has_value()) result_.broken.insert(result_.broken.begin(), *listed);
+    ASSIGN_OR_RETURN(const std::optional<Symbols> symbols, compile_(listed->path));
+    if (!symbols.has_value()) result_.broken.insert(result_.broken.begin(), *listed);
     return std::move(result_);
   }
 

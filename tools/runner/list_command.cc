@@ -6,18 +6,17 @@
 #include "absl/strings/str_format.h"
 #include "runner/commands.h"
 #include "runner/results/terminal.h"
+#include "runner/system/status_macros.h"
 
 namespace grading {
 
-int ListCommand(const std::vector<std::string>& names, const Site& site) {
-  const absl::StatusOr<Catalog> catalog = LoadCatalog(site);
-  if (!catalog.ok()) return Complain(catalog.status());
-  const auto tests = SelectAll(catalog->RunnableTests(), names);
-  if (!tests.ok()) return Complain(tests.status());
+absl::StatusOr<int> ListCommand(const std::vector<std::string>& names, const Site& site) {
+  ASSIGN_OR_RETURN(const Catalog catalog, LoadCatalog(site));
+  ASSIGN_OR_RETURN(const auto tests, SelectAll(catalog.RunnableTests(), names));
   size_t width = 4;
-  for (const Test& test : *tests) width = std::max(width, test.name.size());
+  for (const Test& test : tests) width = std::max(width, test.name.size());
   std::string text = absl::StrFormat("stage  %-*s  points  title\n", width, "test");
-  for (const Test& test : *tests) {
+  for (const Test& test : tests) {
     absl::StrAppend(&text, absl::StrFormat("%-5s  %-*s  %6g  %s\n", test.stage, width, test.name,
                                            test.points, test.title));
   }

@@ -10,6 +10,7 @@
 #include "absl/strings/ascii.h"
 #include "absl/strings/str_cat.h"
 #include "runner/own_tests.h"
+#include "runner/system/status_macros.h"
 #include "tests/harness/nearest.h"
 
 namespace grading {
@@ -101,12 +102,11 @@ absl::StatusOr<std::vector<Test>> SelectTests(const std::vector<Test>& tests,
 }
 
 absl::StatusOr<Test> FindTest(const std::vector<Test>& tests, std::string_view word) {
-  absl::StatusOr<std::vector<Test>> found = SelectTests(tests, word);
-  if (!found.ok()) return found.status();
-  if (found->size() == 1) return found->front();
-  return absl::InvalidArgumentError(absl::StrCat(std::string(word), " names ", found->size(),
-                                                 " tests, from ", found->front().name, " to ",
-                                                 found->back().name, "; name one of them."));
+  ASSIGN_OR_RETURN(std::vector<Test> found, SelectTests(tests, word));
+  if (found.size() == 1) return found.front();
+  return absl::InvalidArgumentError(absl::StrCat(std::string(word), " names ", found.size(),
+                                                 " tests, from ", found.front().name, " to ",
+                                                 found.back().name, "; name one of them."));
 }
 
 }  // namespace grading

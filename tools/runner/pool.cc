@@ -8,6 +8,7 @@
 #include "absl/time/clock.h"
 #include "labgob/json.h"
 #include "runner/system/plain_text.h"
+#include "runner/system/status_macros.h"
 
 namespace grading {
 namespace {
@@ -53,9 +54,9 @@ Pool::Pool(PoolOptions options, std::vector<Job> jobs, std::function<void(gradin
 absl::Status Pool::Run() {
   while (absl::Now() < options_.deadline) {
     if (InterruptSignal() != 0) return absl::CancelledError("interrupted");
-    if (absl::Status status = AssignJobs(); !status.ok()) return status;
+    RETURN_IF_ERROR(AssignJobs());
     if (busy_.empty()) break;
-    if (absl::Status status = Listen(); !status.ok()) return status;
+    RETURN_IF_ERROR(Listen());
     idle_();
   }
   for (Worker& worker : spare_) worker.process.CloseInput();
@@ -72,9 +73,8 @@ absl::Status Pool::AssignJobs() {
     if (spare_.empty()) {
       std::vector<std::string> command = {options_.program, "--worker", "--jobs", "1"};
       command.insert(command.end(), options_.arguments.begin(), options_.arguments.end());
-      absl::StatusOr<Child> process = Child::Start(command);
-      if (!process.ok()) return process.status();
-      spare_.push_back({.process = *std::move(process), .clock = sim::FairClock()});
+      ASSIGN_OR_RETURN(Child process, Child::Start(command));
+      spare_.push_back({.process = std::move(process), .clock = sim::FairClock()});
     }
     busy_.splice(busy_.end(), spare_, spare_.begin());
     Worker& worker = busy_.back();
@@ -101,8 +101,7 @@ absl::Status Pool::Listen() {
       continue;
     }
     busy_.erase(worker);
-    const absl::Status status = WorkerEnded(job, std::string(has_answered.status().message()));
-    if (!status.ok()) return status;
+    RETURN_IF_ERROR(WorkerEnded(job, std::string(has_answered.status().message())));
   }
   return absl::OkStatus();
 }
@@ -112,8 +111,7 @@ absl::StatusOr<bool> Pool::ListenTo(Worker* worker) {
   const Child::Event event =
       worker->process.Wait(absl::ZeroDuration(), /*wants_to_send=*/false, &unread);
   if (const size_t end = unread.find('\n'); end != std::string::npos) {
-    const absl::Status status = TakeAnswer(worker->job, unread.substr(0, end));
-    if (!status.ok()) return status;
+    RETURN_IF_ERROR(TakeAnswer(worker->job, unread.substr(0, end)));
     unread.erase(0, end + 1);
     return true;
   }
@@ -121,19 +119,18 @@ absl::StatusOr<bool> Pool::ListenTo(Worker* worker) {
     const std::string how = worker->process.Reap();
     return absl::InternalError(how.empty() ? "ended early" : how);
   }
-  if (unread.size() > kLongestLine) return absl::InternalError("printed a line without an end");
+  if (unread.size() > kLongestLine) return absl::InternalError("printed an unterminated line");
   if (worker->clock.Watch(worker->process.pid()) < options_.silence) return false;
   return absl::InternalError("said nothing for " + absl::FormatDuration(options_.silence));
 }
 
 absl::Status Pool::TakeAnswer(size_t job, const std::string& line) {
-  absl::StatusOr<tests::Answer> answer = ParseAnswer(line);
-  if (!answer.ok()) return answer.status();
-  if (answer->id != jobs_[job].id) {
+  ASSIGN_OR_RETURN(tests::Answer answer, ParseAnswer(line));
+  if (answer.id != jobs_[job].id) {
     return absl::InternalError(
-        absl::StrCat("reported on the job ", answer->id, ", which it does not have"));
+        absl::StrCat("reported on the job ", answer.id, ", which it does not have"));
   }
-  grading::Run& run = answer->run;
+  grading::Run& run = answer.run;
   if (run.test.empty()) {  // a job that the worker could not make sense of
     run.test = jobs_[job].test;
     run.seed = jobs_[job].seed;
@@ -147,8 +144,8 @@ absl::Status Pool::TakeAnswer(size_t job, const std::string& line) {
     Retry(job, std::move(run));
     return absl::OkStatus();
   }
-  UseFirstRaceTexts(&race_texts_, &*answer);
-  if (options_.on_answer) options_.on_answer(jobs_[job], *answer);
+  UseFirstRaceTexts(&race_texts_, &answer);
+  if (options_.on_answer) options_.on_answer(jobs_[job], answer);
   if (faults_.contains(job)) run.faults = faults_.at(job);
   done_(std::move(run));
   return absl::OkStatus();
@@ -157,7 +154,7 @@ absl::Status Pool::TakeAnswer(size_t job, const std::string& line) {
 absl::Status Pool::WorkerEnded(size_t job, const std::string& how) {
   if (++worker_ends_ >= options_.most_worker_ends) {
     return absl::InternalError(absl::StrCat(options_.program, " ", how, "; after ", worker_ends_,
-                                            " such ends the rest is not run."));
+                                            " such exits, the remaining runs are skipped."));
   }
   Retry(job,
         {.test = jobs_[job].test,

@@ -17,6 +17,7 @@
 #include "runner/results/terminal.h"
 #include "runner/seeds.h"
 #include "runner/system/process.h"
+#include "runner/system/status_macros.h"
 #include "sim/world/gdb_frames.h"
 
 namespace grading {
@@ -37,14 +38,13 @@ absl::Status AddTimes(const ReplayOptions& options, std::vector<std::string>* ar
   for (const auto& [option, text] :
        {std::pair("--from", options.from), std::pair("--until", options.until)}) {
     if (text.empty()) continue;
-    const auto seconds = ParseTime(option, text);
-    if (!seconds.ok()) return seconds.status();
-    if (*seconds < last) {
+    ASSIGN_OR_RETURN(const auto seconds, ParseTime(option, text));
+    if (seconds < last) {
       return absl::InvalidArgumentError(
           absl::StrCat("--until ", text, " is before --from ", options.from, "."));
     }
-    last = *seconds;
-    arguments->insert(arguments->end(), {option, absl::StrFormat("%.9g", *seconds)});
+    last = seconds;
+    arguments->insert(arguments->end(), {option, absl::StrFormat("%.9g", seconds)});
   }
   return absl::OkStatus();
 }
@@ -58,7 +58,7 @@ absl::Status AddNodes(const std::string& text, std::vector<std::string>* argumen
     int node = 0;
     if (!absl::SimpleAtoi(digits, &node) || node < 0) {
       return absl::InvalidArgumentError(absl::StrCat(
-          "--node ", text, ": nodes are numbered from 0 on. For several, say --node 0,2."));
+          "--node ", text, ": nodes are numbered from 0. To select several, use --node 0,2."));
     }
     nodes.push_back(absl::StrCat(node));
   }
@@ -105,7 +105,7 @@ def select_own_frame(event):
         frame = frame.older()
     if frame:
         frame.select()
-        gdb.write("\nYour code, at the event that breaks the rule:\n")
+        gdb.write("\nYour code, at the event that violates the rule:\n")
         gdb.execute("frame")
 gdb.events.stop.connect(select_own_frame)
 )",
@@ -126,7 +126,7 @@ std::vector<std::string> GdbCommand(const Site& site, const Catalog& catalog, co
         // `handle` prints a table of the signals.
         "pipe handle SIGPROF SIGALRM SIGVTALRM SIGUSR1 SIGUSR2 nostop noprint pass | cat "
         ">/dev/null",
-        "echo Type run. It stops at your line of a broken rule, and at your breakpoints\\n"
+        "echo Type run. It stops where your code violates a rule, and at your breakpoints\\n"
         "(break raft.cc:120). The same seed runs the same way each time.\\n"}) {
     command.insert(command.end(), {"-ex", line});
   }
@@ -138,14 +138,14 @@ std::vector<std::string> GdbCommand(const Site& site, const Catalog& catalog, co
 
 IsolateSubmission isolate_submission = nullptr;
 
-int ReplayIsolated(const Site& site, const std::string& program, const Isolation& isolation,
-                   const std::vector<std::string>& arguments) {
+absl::StatusOr<int> ReplayIsolated(const Site& site, const std::string& program,
+                                   const Isolation& isolation,
+                                   const std::vector<std::string>& arguments) {
   const Launch judge = JudgeOf(site, program, isolation);
   std::vector<std::string> command = {judge.path};
   command.insert(command.end(), arguments.begin(), arguments.end());
   command.insert(command.end(), judge.arguments.begin(), judge.arguments.end());
-  const absl::StatusOr<int> code = RunInForeground(command);
-  return code.ok() ? *code : Complain(code.status());
+  return RunInForeground(command);
 }
 
 }  // namespace
@@ -159,10 +159,8 @@ absl::StatusOr<std::vector<std::string>> ReplayArguments(const ReplayOptions& op
                                                    options.explain ? "explain " : "replay ",
                                                    test.name, " --seed 17`."));
   }
-  const auto seed = ParseSeed(options.seed);
-  if (!seed.ok()) return seed.status();
-  const auto strategy = ParseStrategy(options.strategy);
-  if (!strategy.ok()) return strategy.status();
+  ASSIGN_OR_RETURN(const auto seed, ParseSeed(options.seed));
+  ASSIGN_OR_RETURN(const auto strategy, ParseStrategy(options.strategy));
   if (options.gdb && options.check_determinism) {
     return absl::InvalidArgumentError(
         "--check-determinism runs twice and gdb once: give one of the two options.");
@@ -174,9 +172,9 @@ absl::StatusOr<std::vector<std::string>> ReplayArguments(const ReplayOptions& op
   std::vector<std::string> arguments = {options.explain ? "--explain" : "--replay",
                                         test.name,
                                         "--seed",
-                                        absl::StrCat(*seed),
+                                        absl::StrCat(seed),
                                         "--strategy",
-                                        *strategy};
+                                        strategy};
   std::ranges::copy(options.for_test_program, std::back_inserter(arguments));
   if (!options.stop_at.empty()) arguments.insert(arguments.end(), {"--stop-at", options.stop_at});
   absl::Status status = AddNodes(options.node, &arguments);
@@ -189,32 +187,27 @@ absl::StatusOr<std::vector<std::string>> ReplayArguments(const ReplayOptions& op
   return arguments;
 }
 
-int ReplayCommand(const ReplayOptions& options, const Site& site) {
-  const absl::StatusOr<Catalog> catalog = LoadCatalog(site);
-  if (!catalog.ok()) return Complain(catalog.status());
-  const auto test = FindTest(catalog->RunnableTests(), options.test);
-  if (!test.ok()) return Complain(test.status());
-  const auto arguments = ReplayArguments(options, *test);
-  if (!arguments.ok()) return Complain(arguments.status());
+absl::StatusOr<int> ReplayCommand(const ReplayOptions& options, const Site& site) {
+  ASSIGN_OR_RETURN(const Catalog catalog, LoadCatalog(site));
+  ASSIGN_OR_RETURN(const auto test, FindTest(catalog.RunnableTests(), options.test));
+  ASSIGN_OR_RETURN(const auto arguments, ReplayArguments(options, test));
   if (!options.submission.empty()) {
-    const auto isolation = isolate_submission(options.submission, *test, site);
-    if (!isolation.ok()) return Complain(isolation.status());
-    return ReplayIsolated(site, test->program, *isolation, *arguments);
+    ASSIGN_OR_RETURN(const auto isolation, isolate_submission(options.submission, test, site));
+    return ReplayIsolated(site, test.program, isolation, arguments);
   }
   if (options.isolated) {
-    const auto isolations = IsolateOwnServers(site, {test->program});
-    if (!isolations.ok()) return Complain(isolations.status());
-    return ReplayIsolated(site, test->program, isolations->at(test->program), *arguments);
+    ASSIGN_OR_RETURN(const auto isolations, IsolateOwnServers(site, {test.program}));
+    return ReplayIsolated(site, test.program, isolations.at(test.program), arguments);
   }
-  std::vector<std::string> command = {site.ProgramPath(test->program)};
-  command.insert(command.end(), arguments->begin(), arguments->end());
+  std::vector<std::string> command = {site.ProgramPath(test.program)};
+  command.insert(command.end(), arguments.begin(), arguments.end());
   if (options.gdb && !IsInPath("gdb")) {
     Complain(
         absl::NotFoundError("gdb is not installed; on Debian and Ubuntu: apt-get install gdb."));
     return kFault;
   }
   if (!options.gdb) UsePlainLocale();  // as in the run that is repeated
-  return Complain(Exec(options.gdb ? GdbCommand(site, *catalog, *test, command) : command));
+  return Exec(options.gdb ? GdbCommand(site, catalog, test, command) : command);
 }
 
 }  // namespace grading

@@ -14,37 +14,35 @@
 #include "runner/results/terminal.h"
 #include "runner/seeds.h"
 #include "runner/system/process.h"
+#include "runner/system/status_macros.h"
 
 namespace grading {
 
-int SearchCommand(const SearchOptions& options, const Site& site) {
-  const absl::StatusOr<Catalog> catalog = LoadCatalog(site);
-  if (!catalog.ok()) return Complain(catalog.status());
-  const auto seed = ParseSeed(options.seed);
-  if (!seed.ok()) return Complain(seed.status());
+absl::StatusOr<int> SearchCommand(const SearchOptions& options, const Site& site) {
+  ASSIGN_OR_RETURN(const Catalog catalog, LoadCatalog(site));
+  ASSIGN_OR_RETURN(const auto seed, ParseSeed(options.seed));
   for (const auto& [option, text] :
        {std::pair("--seconds", options.seconds), std::pair("--deviations", options.deviations)}) {
     if (uint32_t number = 0; absl::SimpleAtoi(text, &number) && number > 0) continue;
-    return Complain(absl::InvalidArgumentError(
-        absl::StrCat(option, " ", text, ": give a whole number from 1 on.")));
+    return absl::InvalidArgumentError(
+        absl::StrCat(option, " ", text, ": give a whole number from 1 on."));
   }
   std::string program;
   std::vector<std::string> names;
   for (const std::string& word : options.names) {
-    const auto tests = SelectTests(catalog->RunnableTests(), word);
-    if (!tests.ok()) return Complain(tests.status());
-    for (const Test& test : *tests) {
+    ASSIGN_OR_RETURN(const auto tests, SelectTests(catalog.RunnableTests(), word));
+    for (const Test& test : tests) {
       if (!program.empty() && program != test.program) {
-        return Complain(absl::InvalidArgumentError(
-            "a search takes the tests of one lab. Name a stage, as in `./lab search 2B`."));
+        return absl::InvalidArgumentError(
+            "a search is limited to the tests of one lab. Name a stage, as in `./lab search 2B`.");
       }
       program = test.program;
       names.push_back(test.name);
     }
   }
-  return Complain(Exec({site.ProgramPath(program), "--search", absl::StrJoin(names, ","), "--seed",
-                        absl::StrCat(*seed), "--seconds", options.seconds, "--deviations",
-                        options.deviations, "--html", options.html}));
+  return Exec({site.ProgramPath(program), "--search", absl::StrJoin(names, ","), "--seed",
+               absl::StrCat(seed), "--seconds", options.seconds, "--deviations", options.deviations,
+               "--html", options.html});
 }
 
 }  // namespace grading

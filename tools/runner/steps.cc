@@ -110,7 +110,7 @@ std::string StepText(const MissingStep& missing) {
                                      missing.number, missing.step.title);
   for (absl::string_view item : absl::StrSplit(items, '\n'))
     text += sim::Wrapped(std::string(item), "  ");
-  text += "Follow the guess of a report only if you have written this step.\n";
+  text += "Rely on a report's guess only if you have implemented this step.\n";
   return PlainText(text);
 }
 

@@ -7,7 +7,7 @@
 
 namespace grading {
 
-// The subcommands that students have. tools/launcher/commands.toml declares their options.
+// The subcommands that students have. tools/launcher/commands.ini declares their options.
 Subcommands StudentSubcommands();
 
 }  // namespace grading

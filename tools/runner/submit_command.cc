@@ -30,6 +30,7 @@
 #include "runner/system/plain_text.h"
 #include "runner/system/process.h"
 #include "runner/system/run_limited.h"
+#include "runner/system/status_macros.h"
 
 namespace grading {
 namespace {
@@ -52,11 +53,11 @@ std::string TextOfFile(const std::string& path) { return ReadTextFile(path).valu
 // A grader has the given files of a handout unchanged.
 absl::Status CheckOriginals(const std::string& root, const Paths& given) {
   if (TextOfFile(absl::StrCat(root, "/", kChecksums)).empty()) return absl::OkStatus();
-  const auto check = RunIn(root, {"LC_ALL=C", "sha256sum", "--check", "--quiet", kChecksums});
-  if (!check.ok()) return check.status();
+  ASSIGN_OR_RETURN(const auto check,
+                   RunIn(root, {"LC_ALL=C", "sha256sum", "--check", "--quiet", kChecksums}));
   Paths changed;
   std::ranges::copy_if(given, std::back_inserter(changed), [&](const std::string& path) {
-    return absl::StrContains("\n" + check->output, absl::StrCat("\n", path, ": FAILED"));
+    return absl::StrContains("\n" + check.output, absl::StrCat("\n", path, ": FAILED"));
   });
   if (changed.empty()) return absl::OkStatus();
   return NotPacked(absl::StrCat("you have changed ", absl::StrJoin(changed, ", "),
@@ -119,14 +120,12 @@ class FreshCopy {
     if (!plan.ok()) return plan.status();
     const LocalBuild build = {input_, *plan, &compiler};
     if (!plan->ok()) return NotPacked(WhyNot(build));
-    const auto missing = MissingAtGrader(build, tree_, top(), {});
-    if (!missing.ok()) return missing.status();
-    if (!missing->empty()) return NotPacked(absl::StrJoin(*missing, "\n"));
-    const absl::StatusOr<UnlinkedSources> unlinked = LookAtUnlinked(build);
-    if (!unlinked.ok()) return unlinked.status();
+    ASSIGN_OR_RETURN(const auto missing, MissingAtGrader(build, tree_, top(), {}));
+    if (!missing.empty()) return NotPacked(absl::StrJoin(missing, "\n"));
+    ASSIGN_OR_RETURN(const UnlinkedSources unlinked, LookAtUnlinked(build));
     if (plan->assertions == Assertions::kOn)
       assertions_ = FindAssertions(input_.texts, plan->files);
-    return PackingOf(*plan, *unlinked);
+    return PackingOf(*plan, unlinked);
   }
 
   absl::StatusOr<TrialLibrary> BuildWithoutAssertions() {
@@ -135,9 +134,8 @@ class FreshCopy {
     PlanInput input = input_;
     input.assertions = Assertions::kOff;
     LocalCompiler compiler(SettingsFor(library), input.texts, tree_);
-    const absl::StatusOr<Plan> plan = BuildSolution(input, &compiler);
-    if (!plan.ok()) return plan.status();
-    return TrialLibrary{plan->ok() ? library : "", assertions_};
+    ASSIGN_OR_RETURN(const Plan plan, BuildSolution(input, &compiler));
+    return TrialLibrary{plan.ok() ? library : "", assertions_};
   }
 
   const std::string& top() const { return folder_.path(); }
@@ -211,9 +209,8 @@ class FreshCopy {
 absl::Status RunTar(const std::string& folder, const Paths& arguments) {
   Paths command = {"LC_ALL=C.UTF-8", "cmake", "-E", "tar"};
   command.insert(command.end(), arguments.begin(), arguments.end());
-  const auto run = RunIn(folder, command);
-  if (!run.ok()) return run.status();
-  return run->ok() ? absl::OkStatus() : absl::InternalError("cmake -E tar: " + run->output);
+  ASSIGN_OR_RETURN(const auto run, RunIn(folder, command));
+  return run.ok() ? absl::OkStatus() : absl::InternalError("cmake -E tar: " + run.output);
 }
 
 // On a disk that ignores letter case, a platform would unpack such a file over the given one.
@@ -228,11 +225,10 @@ absl::Status CheckLetterCase(const Paths& packed, const Paths& given) {
 
 // Unpacks the zip again, because the format may change a name.
 absl::Status CheckZip(const std::string& zip, const std::string& copy, const Paths& packed) {
-  const auto unpacked = ScratchFolder::Make();
-  if (!unpacked.ok()) return unpacked.status();
-  if (absl::Status status = RunTar(unpacked->path(), {"xf", zip}); !status.ok()) return status;
+  ASSIGN_OR_RETURN(const auto unpacked, ScratchFolder::Make());
+  RETURN_IF_ERROR(RunTar(unpacked.path(), {"xf", zip}));
   for (const std::string& path : packed) {
-    if (ReadTextFile(absl::StrCat(unpacked->path(), "/", path)) ==
+    if (ReadTextFile(absl::StrCat(unpacked.path(), "/", path)) ==
         ReadTextFile(absl::StrCat(copy, "/", path)))
       continue;
     return NotPacked(absl::StrCat("a grader would not find ", PlainText(path),
@@ -242,19 +238,18 @@ absl::Status CheckZip(const std::string& zip, const std::string& copy, const Pat
 }
 
 absl::Status Pack(const Texts& texts, OutputFile* archive) {
-  const auto folder = ScratchFolder::Make();
-  if (!folder.ok()) return folder.status();
+  ASSIGN_OR_RETURN(const auto folder, ScratchFolder::Make());
   absl::Status status;
   Paths files;
   for (const auto& [path, text] : texts) {
-    status.Update(WriteNewFile(folder->path(), path, text));
+    status.Update(WriteNewFile(folder.path(), path, text));
     files.push_back(path);
   }
-  const std::string zip = folder->path() + "/packed.units.zip";
+  const std::string zip = folder.path() + "/packed.units.zip";
   Paths arguments = {"cf", zip, "--format=zip", "--"};
   arguments.insert(arguments.end(), files.begin(), files.end());
-  if (status.ok()) status = RunTar(folder->path(), arguments);
-  if (status.ok()) status = CheckZip(zip, folder->path(), files);
+  if (status.ok()) status = RunTar(folder.path(), arguments);
+  if (status.ok()) status = CheckZip(zip, folder.path(), files);
   if (status.ok()) status = archive->Write(TextOfFile(zip));
   if (status.ok()) Print(absl::StrCat("Packed ", PlainText(absl::StrJoin(files, ", ")), "\n"));
   return status;
@@ -312,11 +307,10 @@ absl::StatusOr<PlanInputs> ReadInputs(const std::vector<Stage>& stages,
   for (const Stage& stage : stages) {
     if (inputs.contains(stage.program)) continue;
     const Sdk sdk = SdkOf(labs, LabOf(labs, stage.program), /*reference_below=*/false, site.root);
-    absl::StatusOr<PlanInput> input = ReadPlanInput(&tree, sdk, site.root);
-    if (!input.ok()) return input.status();
-    for (auto& [path, text] : input->texts) text = first_read.emplace(path, text).first->second;
-    PrintLines(UncompiledSources(&tree, *input));
-    inputs.emplace(stage.program, *std::move(input));
+    ASSIGN_OR_RETURN(PlanInput input, ReadPlanInput(&tree, sdk, site.root));
+    for (auto& [path, text] : input.texts) text = first_read.emplace(path, text).first->second;
+    PrintLines(UncompiledSources(&tree, input));
+    inputs.emplace(stage.program, std::move(input));
   }
   return inputs;
 }
@@ -325,15 +319,13 @@ absl::StatusOr<PlanInputs> ReadInputs(const std::vector<Stage>& stages,
 absl::StatusOr<Packing> BuildCopy(const std::string& program, const PlanInput& input,
                                   const Site& site, FreshCopies* copies) {
   const Paths given = GivenFiles(input.sdk, site.root);
-  if (absl::Status status = CheckOriginals(site.root, given); !status.ok()) return status;
-  auto folder = ScratchFolder::Make();
-  if (!folder.ok()) return folder.status();
+  RETURN_IF_ERROR(CheckOriginals(site.root, given));
+  ASSIGN_OR_RETURN(auto folder, ScratchFolder::Make());
   copies->erase(program);
-  FreshCopy& copy = copies->try_emplace(program, *std::move(folder), input, site).first->second;
-  if (absl::Status status = copy.Fill(given); !status.ok()) return status;
-  absl::StatusOr<Packing> packing = copy.Build();
-  if (!packing.ok()) return packing;
-  if (absl::Status status = CheckLetterCase(packing->files, given); !status.ok()) return status;
+  FreshCopy& copy = copies->try_emplace(program, std::move(folder), input, site).first->second;
+  RETURN_IF_ERROR(copy.Fill(given));
+  ASSIGN_OR_RETURN(Packing packing, copy.Build());
+  RETURN_IF_ERROR(CheckLetterCase(packing.files, given));
   return packing;
 }
 
@@ -343,45 +335,36 @@ absl::StatusOr<Texts> BuildCopies(PlanInputs inputs, const Site& site, FreshCopi
   Print("Building your files in a fresh copy.\n");
   Texts packed;
   for (const auto& [program, input] : inputs) {
-    const absl::StatusOr<Packing> packing = BuildCopy(program, input, site, copies);
-    if (!packing.ok()) return packing.status();
-    PrintLines(packing->remarks);
-    ties->insert(packing->ties.begin(), packing->ties.end());
-    for (const std::string& path : packing->files) packed[path] = input.texts.at(path);
+    ASSIGN_OR_RETURN(const Packing packing, BuildCopy(program, input, site, copies));
+    PrintLines(packing.remarks);
+    ties->insert(packing.ties.begin(), packing.ties.end());
+    for (const std::string& path : packing.files) packed[path] = input.texts.at(path);
   }
   const auto is_left_out = [&](const auto& file) { return !packed.contains(file.first); };
   for (auto& [program, input] : inputs) {
     if (std::erase_if(input.texts, is_left_out) == 0) continue;
-    const absl::StatusOr<Packing> again = BuildCopy(program, input, site, copies);
-    if (!again.ok()) return again.status();
+    RETURN_IF_ERROR(BuildCopy(program, input, site, copies).status());
   }
   return packed;
 }
 
 absl::Status Submit(const std::string& names, const std::string& out, bool runs_tests,
                     const Site& site) {
-  const auto labs = LoadLabs(site.root);
-  if (!labs.ok()) return labs.status();
-  const absl::StatusOr<std::vector<Stage>> stages = StagesNamed(names, *labs);
-  if (!stages.ok()) return stages.status();
-  auto archive = OutputFile::Open("--out", out);
-  if (!archive.ok()) return archive.status();
-  absl::StatusOr<PlanInputs> inputs = ReadInputs(*stages, *labs, site);
-  if (!inputs.ok()) return inputs.status();
+  ASSIGN_OR_RETURN(const auto labs, LoadLabs(site.root));
+  ASSIGN_OR_RETURN(const std::vector<Stage> stages, StagesNamed(names, labs));
+  ASSIGN_OR_RETURN(auto archive, OutputFile::Open("--out", out));
+  ASSIGN_OR_RETURN(PlanInputs inputs, ReadInputs(stages, labs, site));
   FreshCopies copies;
   std::set<std::string> ties;
-  absl::StatusOr<Texts> files = BuildCopies(*std::move(inputs), site, &copies, &ties);
-  if (!files.ok()) return files.status();
-  const absl::StatusOr<Course> course = ReadCourse(site.root);
-  if (!course.ok()) return course.status();
-  absl::Status status = AddDocuments(DocumentsOf(course->markings, *stages, StagesOf(*labs)),
-                                     TopOfOwnFiles(site), &*files);
-  if (status.ok()) status = Pack(*files, &*archive);
-  if (!status.ok()) return status;
-  Print(absl::StrCat("They build. Hand in ", out, runs_tests ? ".\n" : ". No test has run.\n"));
-  for (const Stage& stage : *stages) {
+  ASSIGN_OR_RETURN(Texts files, BuildCopies(std::move(inputs), site, &copies, &ties));
+  ASSIGN_OR_RETURN(const Course course, ReadCourse(site.root));
+  RETURN_IF_ERROR(AddDocuments(DocumentsOf(course.markings, stages, StagesOf(labs)),
+                               TopOfOwnFiles(site), &files));
+  RETURN_IF_ERROR(Pack(files, &archive));
+  Print(absl::StrCat("They build. Submit ", out, runs_tests ? ".\n" : ". No test has run.\n"));
+  for (const Stage& stage : stages) {
     if (!runs_tests || InterruptSignal() != 0) break;
-    if (stages->size() > 1) Print(stage.name + ": ");
+    if (stages.size() > 1) Print(stage.name + ": ");
     PrintTrial(stage, &copies.at(stage.program), site);
   }
   PrintLines({ties.begin(), ties.end()});
@@ -390,7 +373,7 @@ absl::Status Submit(const std::string& names, const std::string& out, bool runs_
 
 }  // namespace
 
-int SubmitCommand(const SubmitOptions& options, const Site& site) {
+absl::StatusOr<int> SubmitCommand(const SubmitOptions& options, const Site& site) {
   const std::string stage = absl::AsciiStrToUpper(options.stage);
   const std::string out = options.out.empty() ? "handin-" + stage + ".zip" : options.out;
   const absl::Status status = Submit(stage, out, !options.no_tests, site);

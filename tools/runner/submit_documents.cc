@@ -11,6 +11,7 @@
 #include "runner/system/files.h"
 #include "runner/system/plain_text.h"
 #include "runner/system/run_limited.h"
+#include "runner/system/status_macros.h"
 
 namespace grading {
 namespace {
@@ -20,14 +21,12 @@ absl::StatusOr<OfferedFiles::File> ReadOffered(const std::string& path) {
   const auto bytes = static_cast<int64_t>(std::filesystem::file_size(path, error));
   if (error) return FileError("read", path, error.value());
   if (bytes > SizeLimitOf(path)) return OfferedFiles::File{.bytes = bytes};
-  const absl::StatusOr<std::string> content = ReadTextFile(path);
-  if (!content.ok()) return content.status();
+  ASSIGN_OR_RETURN(const std::string content, ReadTextFile(path));
   // The students' tool links no hashing library. --zero turns off the escaping of file names.
-  const auto sum = RunLimited({"sha256sum", "--zero", "--", path},
-                              {.wall = absl::Minutes(1), .output_bytes = 1 << 16});
-  if (!sum.ok()) return sum.status();
-  if (!sum->ok()) return absl::UnavailableError(absl::StrCat("sha256sum ", sum->Why(), "."));
-  return OfferedFiles::File{bytes, *content, sum->output.substr(0, sum->output.find(' '))};
+  ASSIGN_OR_RETURN(const auto sum, RunLimited({"sha256sum", "--zero", "--", path},
+                                              {.wall = absl::Minutes(1), .output_bytes = 1 << 16}));
+  if (!sum.ok()) return absl::UnavailableError(absl::StrCat("sha256sum ", sum.Why(), "."));
+  return OfferedFiles::File{bytes, content, sum.output.substr(0, sum.output.find(' '))};
 }
 
 }  // namespace

@@ -3,10 +3,8 @@
 #include "runner/submit_trial.h"
 
 #include <algorithm>
-#include <utility>
 #include <vector>
 
-#include "absl/strings/str_cat.h"
 #include "absl/strings/str_format.h"
 #include "runner/campaign.h"
 #include "runner/isolation.h"
@@ -15,6 +13,7 @@
 #include "runner/results/terminal.h"
 #include "runner/system/plain_text.h"
 #include "runner/system/process.h"
+#include "runner/system/status_macros.h"
 #include "runner/trial_runs.h"
 
 namespace grading {
@@ -27,11 +26,10 @@ struct Trial {
 
 absl::StatusOr<Trial> ScoreOf(const Campaign& campaign, const Catalog& catalog, const Site& site,
                               const std::string& library = "") {
-  const absl::StatusOr<std::vector<TestResult>> results = RunTrial(campaign, site, library);
-  if (!results.ok()) return results.status();
+  ASSIGN_OR_RETURN(const std::vector<TestResult> results, RunTrial(campaign, site, library));
   const ScoreSheet sheet =
-      MakeScoreSheet(catalog.stages, catalog.tests, *results, campaign.countings);
-  return Trial{sheet.stages.at(0), *results};
+      MakeScoreSheet(catalog.stages, catalog.tests, results, campaign.countings);
+  return Trial{sheet.stages.at(0), results};
 }
 
 // The report of the first run that has failed in another way than in `other`, or "".
@@ -52,12 +50,13 @@ std::string Comparison(const Trial& own, const Trial& graded) {
       std::ranges::equal(own.score.tests, graded.score.tests, {}, &TestScore::points,
                          &TestScore::points)) {
     return absl::StrFormat(
-        "With seed 1, they earn %.1f points in the grader's way, as in `./lab test`.\n",
+        "With seed 1, your files earn %.1f points with isolated servers, as in `./lab test`.\n",
         ShownPoints(graded.score));
   }
   const std::string report = OwnFailure(graded, own);
   return absl::StrFormat(
-      "WARNING: with seed 1, they earn %.1f points in the grader's way, and %.1f in `./lab test`.\n"
+      "WARNING: with seed 1, your files earn %.1f points with isolated servers, and %.1f in `./lab "
+      "test`.\n"
       "%sFor all reports: ./lab test %s --seed 1 --isolated\n",
       ShownPoints(graded.score), ShownPoints(own.score),
       report.empty() ? OwnFailure(own, graded) : report, own.score.stage.name);
@@ -67,42 +66,34 @@ std::string Comparison(const Trial& own, const Trial& graded) {
 
 absl::StatusOr<std::string> TryBothWays(const std::string& stage, const std::string& library,
                                         MakeTrialLibrary without_assertions, const Site& site) {
-  const absl::StatusOr<Catalog> catalog = LoadCatalog(site);
-  if (!catalog.ok()) return catalog.status();
-  absl::StatusOr<Campaign> campaign = MakeCampaign("test", {}, "1");
-  if (!campaign.ok()) return campaign.status();
-  auto tests = SelectAll(catalog->tests, {stage});
-  if (!tests.ok()) return tests.status();
-  campaign->tests = *std::move(tests);
-  campaign->Follow(catalog->course);
+  ASSIGN_OR_RETURN(const Catalog catalog, LoadCatalog(site));
+  ASSIGN_OR_RETURN(Campaign campaign, MakeCampaign("test", {}, "1"));
+  ASSIGN_OR_RETURN(campaign.tests, SelectAll(catalog.tests, {stage}));
+  campaign.Follow(catalog.course);
   CatchInterrupts();
-  const absl::StatusOr<Trial> own = ScoreOf(*campaign, *catalog, site);
-  if (!own.ok()) return own.status();
+  ASSIGN_OR_RETURN(const Trial own, ScoreOf(campaign, catalog, site));
 
   const FoundSandbox found = FindSandbox();
   if (!found.warning.empty()) Complain(absl::UnavailableError(found.warning));
   if (const absl::Status machine = TryIsolation(site, found.sandbox); !machine.ok()) {
     return absl::StrFormat(
-        "With seed 1, they earn %.1f points in `./lab test`.\n"
-        "Not checked whether the grader gets the same results: %s\n",
-        ShownPoints(own->score), machine.message());
+        "With seed 1, your files earn %.1f points in `./lab test`.\n"
+        "Could not check whether the grader gets the same results: %s\n",
+        ShownPoints(own.score), machine.message());
   }
-  const absl::StatusOr<Trial> graded = ScoreOf(*campaign, *catalog, site, library);
-  if (!graded.ok()) return graded.status();
-  if (FirstFailures(graded->results).empty()) return Comparison(*own, *graded);
+  ASSIGN_OR_RETURN(const Trial graded, ScoreOf(campaign, catalog, site, library));
+  if (FirstFailures(graded.results).empty()) return Comparison(own, graded);
 
   // As the grader does (grading/stage_runs.cc).
-  const absl::StatusOr<TrialLibrary> second = without_assertions();
-  if (!second.ok()) return second.status();
-  if (second->path.empty()) return Comparison(*own, *graded);
-  const absl::StatusOr<Trial> without = ScoreOf(*campaign, *catalog, site, second->path);
-  if (!without.ok()) return without.status();
-  if (without->score.points >= graded->score.points + kSmallestGain) {
-    return absl::StrFormat("%s\nWith seed 1, they earn %.1f points in the grader's way.\n",
-                           RunWarning(FirstFailures(graded->results), second->assertions),
-                           ShownPoints(without->score));
+  ASSIGN_OR_RETURN(const TrialLibrary second, without_assertions());
+  if (second.path.empty()) return Comparison(own, graded);
+  ASSIGN_OR_RETURN(const Trial without, ScoreOf(campaign, catalog, site, second.path));
+  if (without.score.points >= graded.score.points + kSmallestGain) {
+    return absl::StrFormat("%s\nWith seed 1, your files earn %.1f points with isolated servers.\n",
+                           RunWarning(FirstFailures(graded.results), second.assertions),
+                           ShownPoints(without.score));
   }
-  return Comparison(*own, *graded);
+  return Comparison(own, graded);
 }
 
 }  // namespace grading

@@ -28,6 +28,7 @@
 #include "runner/steps.h"
 #include "runner/system/plain_text.h"
 #include "runner/system/process.h"
+#include "runner/system/status_macros.h"
 #include "sim/world/wrap.h"
 
 namespace grading {
@@ -176,118 +177,105 @@ void PrintTies(const Campaign& campaign, const Site& site) {
 }
 
 // Returns the exit code, or nothing if the grader gets other results.
-std::optional<int> RunAndReport(const CampaignOptions& options, const Site& site, bool is_repeat) {
-  absl::StatusOr<Campaign> campaign = MakeCampaign("test", options, kDefaultSeeds);
-  if (!campaign.ok()) return Complain(campaign.status());
-  const absl::StatusOr<Catalog> catalog = LoadCatalog(site);
-  if (!catalog.ok()) return Complain(catalog.status());
-  const auto tests = SelectAll(catalog->RunnableTests(), options.names);
-  if (!tests.ok()) return Complain(tests.status());
-  campaign->tests = *tests;
+absl::StatusOr<std::optional<int>> RunAndReport(const CampaignOptions& options, const Site& site,
+                                                bool is_repeat) {
+  ASSIGN_OR_RETURN(Campaign campaign, MakeCampaign("test", options, kDefaultSeeds));
+  ASSIGN_OR_RETURN(const Catalog catalog, LoadCatalog(site));
+  ASSIGN_OR_RETURN(campaign.tests, SelectAll(catalog.RunnableTests(), options.names));
   if (!options.failed.empty()) {
-    std::erase_if(campaign->tests, [&](const Test& test) {
+    std::erase_if(campaign.tests, [&](const Test& test) {
       return std::ranges::count(options.failed, test.name) == 0;
     });
-    if (campaign->tests.empty())
-      return Complain(
-          absl::InvalidArgumentError("--failed: none of these tests failed in its last run"));
+    if (campaign.tests.empty())
+      return absl::InvalidArgumentError("--failed: none of these tests failed in its last run");
   }
-  campaign->Follow(catalog->course);
-  const std::string build_remarks = is_repeat ? "" : RemarksOfBuild(*campaign, site);
+  campaign.Follow(catalog.course);
+  const std::string build_remarks = is_repeat ? "" : RemarksOfBuild(campaign, site);
   Print(build_remarks);
   std::map<std::string, Isolation> isolations;
   if (options.isolated) {
-    auto made = IsolateOwnServers(site, ProgramsOf(campaign->tests));
-    if (!made.ok()) return Complain(made.status());
-    isolations = *std::move(made);
+    ASSIGN_OR_RETURN(isolations, IsolateOwnServers(site, ProgramsOf(campaign.tests)));
   }
   for (const auto& [program, isolation] : isolations) {
-    campaign->launches[program] = JudgeOf(site, program, isolation);
+    campaign.launches[program] = JudgeOf(site, program, isolation);
   }
-  if (options.coverage) {
-    const absl::Status prepared = PrepareCoverage(site, &*campaign);
-    if (!prepared.ok()) return Complain(prepared);
-  }
-  absl::StatusOr<ReportFiles> files = ReportFiles::Open(options);
-  if (!files.ok()) return Complain(files.status());
-  const auto costs = LoadCosts(site);
-  if (!costs.ok()) return Complain(costs.status());
-  absl::StatusOr<Guide> guide = Guide::Make(site, *catalog, &*campaign);
-  if (!guide.ok()) return Complain(guide.status());
+  if (options.coverage) RETURN_IF_ERROR(PrepareCoverage(site, &campaign));
+  ASSIGN_OR_RETURN(ReportFiles files, ReportFiles::Open(options));
+  ASSIGN_OR_RETURN(const auto costs, LoadCosts(site));
+  ASSIGN_OR_RETURN(Guide guide, Guide::Make(site, catalog, &campaign));
   std::map<std::string, std::string> digests;
-  for (const Stage& stage : catalog->stages)
-    digests[stage.program] = DigestOfCode(LabOf(catalog->labs, stage.program));
+  for (const Stage& stage : catalog.stages)
+    digests[stage.program] = DigestOfCode(LabOf(catalog.labs, stage.program));
 
   const bool is_short = !options.rows && isatty(STDOUT_FILENO) == 1;
-  campaign->prints_table = !is_short;
-  campaign->stops_at_failure = options.fail_fast;
+  campaign.prints_table = !is_short;
+  campaign.stops_at_failure = options.fail_fast;
   // Somebody who names the seeds, or asks for coverage, wants to compare many runs.
   const bool has_default_seeds = options.seeds.empty() && options.seed.empty();
   const bool writes_reports = !options.json.empty() || !options.junit.empty();
-  campaign->stops_hopeless_tests = has_default_seeds && !options.coverage;
-  campaign->needs_all_reports = writes_reports || options.coverage;
-  GraderCheck check(site, *campaign);
+  campaign.stops_hopeless_tests = has_default_seeds && !options.coverage;
+  campaign.needs_all_reports = writes_reports || options.coverage;
+  GraderCheck check(site, campaign);
   const CheckTime check_time = TimeOfChecks(options);
   const bool checks_grader = check_time != CheckTime::kNever && !options.isolated;
   bool has_dropped_assertions = false;
   const auto check_results = [&](const Results& results, const Run* reported) {
     if (checks_grader) check.Check(reported);
-    if (!check.differs()) has_dropped_assertions = DropCostlyAssertions(*campaign, results, site);
+    if (!check.differs()) has_dropped_assertions = DropCostlyAssertions(campaign, results, site);
   };
   const auto must_repeat = [&] { return check.differs() || has_dropped_assertions; };
-  FloodWatch flood(*costs);
+  FloodWatch flood(costs);
   // A script that reads the files expects a result for each test.
-  if (campaign->stops_hopeless_tests && !writes_reports)
-    campaign->go_on = [&flood] { return !flood.has_flood(); };
-  campaign->on_answer = [&](const Job& job, const tests::Answer& answer) {
-    if (campaign->go_on) flood.Note(answer.run);
+  if (campaign.stops_hopeless_tests && !writes_reports)
+    campaign.go_on = [&flood] { return !flood.has_flood(); };
+  campaign.on_answer = [&](const Job& job, const tests::Answer& answer) {
+    if (campaign.go_on) flood.Note(answer.run);
     if (checks_grader) check.Note(job, answer);
   };
   if (check_time == CheckTime::kBeforeResults && checks_grader) {
-    campaign->may_print = [&] {
+    campaign.may_print = [&] {
       check.CheckEarly();
       return !must_repeat();
     };
   }
-  Results results = RunCampaign(*campaign, site);
+  Results results = RunCampaign(campaign, site);
 
-  guide->Note(results);
-  const std::vector<Stage> whole = WholeStages(*catalog, *campaign, results);
-  const std::optional<MissingStep> missing = guide->Find(whole, results);
+  guide.Note(results);
+  const std::vector<Stage> whole = WholeStages(catalog, campaign, results);
+  const std::optional<MissingStep> missing = guide.Find(whole, results);
   std::map<std::string, double> hidden;
-  for (const CourseStage& stage : catalog->course.stages) hidden[stage.name] = stage.hidden_points;
+  for (const CourseStage& stage : catalog.course.stages) hidden[stage.name] = stage.hidden_points;
   const bool has_points = results.interrupted_by == 0 && results.fault.empty();
-  const ScoreSheet sheet = has_points ? OwnScoreSheet(catalog->stages, catalog->tests, results,
-                                                      hidden, campaign->countings)
-                                      : ScoreSheet();
+  const ScoreSheet sheet =
+      has_points ? OwnScoreSheet(catalog.stages, catalog.tests, results, hidden, campaign.countings)
+                 : ScoreSheet();
   const std::vector<Cause> causes =
       OrderedCauses(results, sheet, missing.has_value() ? missing->failure : nullptr);
   const Run* const shown = causes.empty() ? nullptr : &causes.front().first();
-  if (shown != nullptr)
-    AddToReport(*campaign, site, const_cast<Run*>(shown));  // it is in `results`
+  if (shown != nullptr) AddToReport(campaign, site, const_cast<Run*>(shown));  // it is in `results`
   if (check_time == CheckTime::kBeforeResults) check_results(results, shown);
   if (must_repeat()) return std::nullopt;
 
   Screen screen = {.results = results,
                    .sheet = sheet,
                    .causes = causes,
-                   .remarks = MarkingsText(catalog->course, sheet),
+                   .remarks = MarkingsText(catalog.course, sheet),
                    .step = missing.has_value() ? StepText(*missing) : "",
                    .other_rows = std::ranges::count(build_remarks, '\n'),
                    .colour = UseColour()};
   if (flood.has_flood()) screen.remarks += kFloodText;
-  if (!WasCutShort(*campaign, results)) screen.remarks += StoppedTestsText(results);
+  if (!WasCutShort(campaign, results)) screen.remarks += StoppedTestsText(results);
   if (is_short && shown != nullptr && results.fault.empty()) {
     if (!has_points) screen.remarks += SummaryText(results);
     Print(ScreenText(screen));
   } else {
     std::string rest = WarningsText(results, /*all_notes=*/options.rows) + SummaryText(results);
-    if (shown == nullptr) rest += CompilerWarningsText(*campaign, site);
+    if (shown == nullptr) rest += CompilerWarningsText(campaign, site);
     if (!options.coverage && !options.isolated && CanBeCompared(results))
       rest += "To see which lines correlate with the failures, add --coverage to this command.\n";
     const bool prints_all = shown == nullptr || options.rows;
-    if (prints_all) rest += CostsText(results, *costs);
-    rest += PointsText(catalog->stages, catalog->tests, results, hidden, campaign->countings);
+    if (prints_all) rest += CostsText(results, costs);
+    rest += PointsText(catalog.stages, catalog.tests, results, hidden, campaign.countings);
     if (shown == nullptr)
       rest += screen.remarks + screen.step + NextCommandText(site, whole, results);
     Print(Fitted(prints_all ? CausesText(results, causes, UseColour())
@@ -295,32 +283,31 @@ std::optional<int> RunAndReport(const CampaignOptions& options, const Site& site
     Print(Fitted(rest));
     if (shown != nullptr && !options.coverage) Print(EndingText(screen));
   }
-  Remember(site, *campaign, results, shown, sheet, whole, digests);
+  Remember(site, campaign, results, shown, sheet, whole, digests);
   if (check_time == CheckTime::kAfterResults) check_results(results, shown);
   if (must_repeat()) return std::nullopt;
   NameSuspect(results, site);
-  const absl::Status written = files->Write(results, catalog->stages, nullptr);
-  if (!written.ok()) return Complain(written);
+  RETURN_IF_ERROR(files.Write(results, catalog.stages, nullptr));
   if (options.coverage) {
-    const absl::Status printed = PrintCoverage(site, *catalog, *campaign, results);
+    const absl::Status printed = PrintCoverage(site, catalog, campaign, results);
     if (InterruptSignal() != 0) return kInterrupted + InterruptSignal();
-    if (!printed.ok()) return Complain(printed);
+    RETURN_IF_ERROR(printed);
     if (shown != nullptr) Print(EndingText(screen));
   }
-  PrintTies(*campaign, site);
+  PrintTies(campaign, site);
   return ExitCodeOf(results);
 }
 
 }  // namespace
 
-int TestCommand(const CampaignOptions& options, const Site& site) {
+absl::StatusOr<int> TestCommand(const CampaignOptions& options, const Site& site) {
   // The grader's way may differ, and then the assertions may still cost points.
   constexpr int kMostRepeats = 2;
-  std::optional<int> code = RunAndReport(options, site, /*is_repeat=*/false);
+  ASSIGN_OR_RETURN(std::optional<int> code, RunAndReport(options, site, /*is_repeat=*/false));
   CampaignOptions as_grader = options;
   as_grader.isolated = true;
   for (int repeat = 0; !code.has_value() && repeat < kMostRepeats; ++repeat) {
-    code = RunAndReport(as_grader, site, /*is_repeat=*/true);
+    ASSIGN_OR_RETURN(code, RunAndReport(as_grader, site, /*is_repeat=*/true));
   }
   return code.value_or(kFault);
 }

@@ -51,7 +51,7 @@ int RunTool(int argc, char** argv, const Subcommands& subcommands, PrepareForSta
     const Action action = for_staff == nullptr ? prepare(line) : for_staff(line, prepare);
     if (const absl::Status status = line.Check(); !status.ok()) return Complain(status);
     if (line.PrintHelpIfAsked()) return kPassed;
-    const int code = action(Site::Find());
+    const int code = ExitCodeOf(action(Site::Find()));
     const absl::Status printed = CheckStandardOutput();
     return printed.ok() ? code : Complain(printed);
   }

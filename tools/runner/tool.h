@@ -1,7 +1,7 @@
 // Part of Raftlab, under the MIT License (see LICENSE).
 //
 // How a program with several subcommands executes one of them. Their arguments are declared in
-// tools/launcher/commands.toml.
+// tools/launcher/commands.ini.
 
 #ifndef RAFTLAB_RUNNER_TOOL_H_
 #define RAFTLAB_RUNNER_TOOL_H_
@@ -10,6 +10,7 @@
 #include <map>
 #include <string>
 
+#include "absl/status/statusor.h"
 #include "command_line/arguments.h"
 #include "runner/campaign.h"
 #include "runner/catalog.h"
@@ -18,8 +19,8 @@ namespace grading {
 
 using command_line::Arguments;
 
-// Executes a subcommand, and returns its exit code (terminal.h).
-using Action = std::function<int(const Site& site)>;
+// Executes a subcommand, and returns its exit code (terminal.h), or an error for RunTool() to print.
+using Action = std::function<absl::StatusOr<int>(const Site& site)>;
 
 // Reads the arguments of a subcommand. The action runs only if they are right.
 using PrepareSubcommand = Action (*)(Arguments& line);

@@ -8,6 +8,7 @@
 
 #include "runner/isolation.h"
 #include "runner/results/terminal.h"
+#include "runner/system/status_macros.h"
 
 namespace grading {
 
@@ -15,10 +16,9 @@ absl::StatusOr<std::vector<TestResult>> RunTrial(Campaign campaign, const Site& 
                                                  const std::string& library) {
   std::optional<Isolation> isolation;
   if (!library.empty()) {
-    absl::StatusOr<Isolation> made = Isolation::Make(site, FindSandbox().sandbox, library);
-    if (!made.ok()) return made.status();
+    ASSIGN_OR_RETURN(Isolation made, Isolation::Make(site, FindSandbox().sandbox, library));
     const std::string& program = campaign.tests.front().program;
-    campaign.launches[program] = JudgeOf(site, program, isolation.emplace(*std::move(made)));
+    campaign.launches[program] = JudgeOf(site, program, isolation.emplace(std::move(made)));
   }
   std::vector<TestResult> results;
   results.reserve(campaign.tests.size());
@@ -31,7 +31,7 @@ absl::StatusOr<std::vector<TestResult>> RunTrial(Campaign campaign, const Site& 
         std::ranges::find(results, run.test, [](const TestResult& it) { return it.test.name; });
     result->runs.push_back(std::move(run));
   };
-  if (absl::Status status = RunPools(campaign, site, keep, [] {}); !status.ok()) return status;
+  RETURN_IF_ERROR(RunPools(campaign, site, keep, [] {}));
   return results;
 }
 

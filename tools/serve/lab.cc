@@ -3,7 +3,6 @@
 #include "serve/lab.h"
 
 #include <memory>
-#include <utility>
 
 #include "absl/strings/numbers.h"
 #include "absl/strings/str_cat.h"

@@ -49,7 +49,7 @@ std::vector<Letter> Link::Exchange() {
     std::memcpy(&size, received_.data(), sizeof size);
     if (received_.size() - sizeof size < size) break;
     auto letter = labgob::Decode<Letter>(std::string_view(received_).substr(sizeof size, size));
-    SIM_CHECK(letter.ok(), "a letter between two processes cannot be read");
+    SIM_CHECK(letter.ok(), "a message between two processes cannot be read");
     letters.push_back(*std::move(letter));
     received_.erase(0, sizeof size + size);
   }

@@ -148,7 +148,8 @@ class RealMachine {
       link_.Send({.kind = Letter::Kind::kReply, .id = output.id, .bytes = std::move(output.bytes)});
     } else if (output.kind == Output::Kind::kEvent) {
       const auto request = labgob::Decode<mapreduce::Request>(output.bytes);
-      if (!request.ok()) Stop(machine_.id(), "it has sent an event that is no request to its host");
+      if (!request.ok())
+        Stop(machine_.id(), "it has sent an event that is not a request to its host");
       Answer(*request);
     }
   }

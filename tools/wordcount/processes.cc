@@ -125,13 +125,13 @@ class Processes {
     if (node == kCoordinatorNode || (number != SIGKILL && number != SIGTERM)) {
       const std::string how = number == 0 ? "" : absl::StrCat(" (", strsignal(number), ")");
       return absl::AbortedError(
-          absl::StrCat("the job cannot go on: ", NameOf(node), " has ended", how));
+          absl::StrCat("the job cannot continue: ", NameOf(node), " has ended", how));
     }
     absl::FPrintF(stderr, "wordcount: %s was killed\n", NameOf(node));
     const bool has_worker = std::any_of(processes_.begin() + 1, processes_.end(),
                                         [](const Process& other) { return other.link != nullptr; });
     return has_worker ? absl::OkStatus()
-                      : absl::AbortedError("the job cannot go on: no worker is left");
+                      : absl::AbortedError("the job cannot continue: no worker is left");
   }
 
   void LoseCallsToTheDead() {

@@ -13,6 +13,7 @@
 #include "runner/results/causes.h"
 #include "runner/results/terminal.h"
 #include "runner/system/plain_text.h"
+#include "runner/system/status_macros.h"
 #include "sim/rules.h"
 
 namespace grading {
@@ -67,11 +68,10 @@ absl::StatusOr<TraitsOfRuns<CodeWay>> RepeatAndCount(const CountedProgram& progr
         {{.test = run->test, .seed = run->seed, .strategy = run->strategy}},
         [&](const Run& again) { is_same = again.hash == run->hash; },
         [&] { bar.Update(done, std::nullopt, "comparing runs"); });
-    absl::Status status = ResetCounters(program.sources.objects);
-    if (status.ok()) status = pool.Run();
-    auto ways = status.ok() ? ReadWays(program.sources) : status;
-    if (!ways.ok()) return ways.status();
-    if (is_same && !ways->empty()) ways_of[run] = *std::move(ways);
+    RETURN_IF_ERROR(ResetCounters(program.sources.objects));
+    RETURN_IF_ERROR(pool.Run());
+    ASSIGN_OR_RETURN(auto ways, ReadWays(program.sources));
+    if (is_same && !ways.empty()) ways_of[run] = std::move(ways);
     ++done;
   }
   return ways_of;
@@ -95,17 +95,16 @@ absl::StatusOr<std::string> DifferencesText(const CountedProgram& program, const
   if (!CanBeCompared(results)) {
     return "Too few runs pass for a comparison. Add tests that pass, such as an earlier stage.\n";
   }
-  const auto ways = RepeatAndCount(program, SampleOfRuns(results));
-  if (!ways.ok()) return ways.status();
+  ASSIGN_OR_RETURN(const auto ways, RepeatAndCount(program, SampleOfRuns(results)));
   const auto text_of = [&](const std::string& rule) {
     return SuspectSituationsText(ContrastOf(situations, rule), program.situations) +
-           SuspectLinesText(ContrastOf(*ways, rule), program.sources.texts);
+           SuspectLinesText(ContrastOf(ways, rule), program.sources.texts);
   };
   if (std::string text = text_of(""); !text.empty()) return text;
   // The failures of several mistakes have nothing in common.
   const std::string rule = FindCauses(results).front().first().rule.id;
   const std::string text = text_of(rule);
-  if (text.empty() && ContrastOf(*ways, "").failed.empty()) {
+  if (text.empty() && ContrastOf(ways, "").failed.empty()) {
     return "No lines were compared, because the failed runs hang or cannot be repeated.\n";
   }
   if (text.empty()) return "No single line or situation stands out.\n";
@@ -132,9 +131,8 @@ absl::StatusOr<std::string> CompareRuns(const CountedProgram& program, const Res
       if (IsFailure(run.verdict)) failed.push_back({&run, record.step});
     }
   }
-  const auto differences = DifferencesText(program, results, situations);
-  if (!differences.ok()) return differences.status();
-  return StepsText(failed, results.strategy) + *differences;
+  ASSIGN_OR_RETURN(const auto differences, DifferencesText(program, results, situations));
+  return StepsText(failed, results.strategy) + differences;
 }
 
 }  // namespace grading

@@ -10,6 +10,7 @@
 #include "runner/coverage/comparison.h"
 #include "runner/coverage/lines.h"
 #include "runner/coverage/situations.h"
+#include "runner/system/status_macros.h"
 
 namespace grading {
 namespace {
@@ -36,8 +37,7 @@ CountedSources SourcesOf(const Site& site, const Catalog& catalog, const std::st
 
 absl::Status PrepareCoverage(const Site& site, Campaign* campaign) {
   for (const std::string& program : ProgramsOf(campaign->tests)) {
-    absl::Status reset = ResetCounters(CountedObjects(site, program));
-    if (!reset.ok()) return reset;
+    RETURN_IF_ERROR(ResetCounters(CountedObjects(site, program)));
     std::remove(ReachedFile(site, program).c_str());
     campaign->launches[program] = {.path = site.ProgramPath(program) + "_covered",
                                    .arguments = {"--reached", ReachedFile(site, program)},
@@ -54,17 +54,14 @@ absl::StatusOr<std::string> CoverageText(const Site& site, const Catalog& catalo
     for (const Test& test : campaign.tests) {
       if (test.program == program) stages.insert(test.stage);
     }
-    const auto situations = ListSituations(site.ProgramPath(program));
-    if (!situations.ok()) return situations.status();
-    const auto reached = ReadReached(ReachedFile(site, program));
-    if (!reached.ok()) return reached.status();
-    const auto lines = ReadCounters(CountedObjects(site, program));
-    if (!lines.ok()) return lines.status();
-    absl::StrAppend(&text, "\n", SituationsText(*situations, stages, *reached),
-                    LinesText(*lines, SourcesOf(site, catalog, program)));
+    ASSIGN_OR_RETURN(const auto situations, ListSituations(site.ProgramPath(program)));
+    ASSIGN_OR_RETURN(const auto reached, ReadReached(ReachedFile(site, program)));
+    ASSIGN_OR_RETURN(const auto lines, ReadCounters(CountedObjects(site, program)));
+    absl::StrAppend(&text, "\n", SituationsText(situations, stages, reached),
+                    LinesText(lines, SourcesOf(site, catalog, program)));
   }
   return text +
-         "Coverage costs no points. Your design may rule out a situation, and a line may belong\n"
+         "Coverage is not graded. Your design may rule out a situation, and a line may belong\n"
          "to another stage. Otherwise, a bug can hide there: try more seeds. A failed run may end\n"
          "before the judge notes its situations.\n";
 }
@@ -76,19 +73,16 @@ absl::StatusOr<std::string> ComparisonText(const Site& site, const Catalog& cata
     Results of_lab = results;
     std::erase_if(of_lab.tests, [&](const TestResult& one) { return one.test.program != program; });
     if (of_lab.failed_tests() == 0) continue;
-    const auto situations = ListSituations(site.ProgramPath(program));
-    if (!situations.ok()) return situations.status();
-    const auto reached = ReadReachedRuns(ReachedFile(site, program));
-    if (!reached.ok()) return reached.status();
+    ASSIGN_OR_RETURN(const auto situations, ListSituations(site.ProgramPath(program)));
+    ASSIGN_OR_RETURN(const auto reached, ReadReachedRuns(ReachedFile(site, program)));
     const Lab& lab = LabOf(catalog.labs, program);
     const CountedProgram counted{.path = campaign.launches.at(program).path,
                                  .sources = SourcesOf(site, catalog, program),
-                                 .situations = *situations,
-                                 .reached = *reached};
-    const auto compared = CompareRuns(counted, of_lab);
-    if (!compared.ok()) return compared.status();
-    absl::StrAppend(&text, "\n==== ", lab.folder, ": failed runs beside passed runs ====\n",
-                    *compared);
+                                 .situations = situations,
+                                 .reached = reached};
+    ASSIGN_OR_RETURN(const auto compared, CompareRuns(counted, of_lab));
+    absl::StrAppend(&text, "\n==== ", lab.folder, ": failed runs compared with passed runs ====\n",
+                    compared);
   }
   if (text.empty()) return text;
   return text +

@@ -14,6 +14,7 @@
 #include "labgob/json.h"
 #include "runner/system/plain_text.h"
 #include "runner/system/process.h"
+#include "runner/system/status_macros.h"
 
 namespace grading {
 namespace {
@@ -108,8 +109,7 @@ absl::StatusOr<std::set<CodeWay>> ReadWays(const CountedSources& sources) {
       }
     }
   };
-  const absl::Status status = VisitCounters(sources.objects, add);
-  if (!status.ok()) return status;
+  RETURN_IF_ERROR(VisitCounters(sources.objects, add));
   return ways;
 }
 

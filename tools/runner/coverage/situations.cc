@@ -10,6 +10,7 @@
 #include "absl/strings/str_format.h"
 #include "labgob/json.h"
 #include "runner/system/process.h"
+#include "runner/system/status_macros.h"
 #include "sim/world/wrap.h"
 
 namespace grading {
@@ -23,7 +24,8 @@ absl::StatusOr<std::vector<Record>> ReadRecords(std::istream& lines) {
     auto record = json.ok() ? labgob::FromJson<Record>(*std::move(json)) : json.status();
     if (!record.ok()) {
       return absl::InternalError(absl::StrCat(
-          "a test program wrote a wrong line about situations: ", record.status().message(), "."));
+          "a test program wrote a malformed line about situations: ", record.status().message(),
+          "."));
     }
     records.push_back(*std::move(record));
   }
@@ -54,10 +56,9 @@ absl::StatusOr<std::vector<tests::ReachedSituations>> ReadReachedRuns(const std:
 }
 
 absl::StatusOr<std::set<std::string>> ReadReached(const std::string& path) {
-  const auto runs = ReadReachedRuns(path);
-  if (!runs.ok()) return runs.status();
+  ASSIGN_OR_RETURN(const auto runs, ReadReachedRuns(path));
   std::set<std::string> ids;
-  for (const tests::ReachedSituations& run : *runs) ids.insert(run.ids.begin(), run.ids.end());
+  for (const tests::ReachedSituations& run : runs) ids.insert(run.ids.begin(), run.ids.end());
   return ids;
 }
 
@@ -80,7 +81,7 @@ std::string SituationsText(const std::vector<tests::ListedSituation>& situations
     }
     if (all == 0) continue;
     absl::StrAppendFormat(&text, "Situations of %s: the runs reached %d of %d.%s\n%s", stage, met,
-                          all, missed.empty() ? "" : " The judge has not noted these:", missed);
+                          all, missed.empty() ? "" : " These were not observed:", missed);
   }
   return text;
 }

@@ -110,7 +110,7 @@ std::string SuspectSituationsText(const Contrast<std::string>& contrast,
   }
   const std::string list = RarestText(std::move(suspects), kMostSituations, contrast.failed.size(),
                                       contrast.passed.size());
-  return list.empty() ? "" : "These situations come with the failure:\n" + list;
+  return list.empty() ? "" : "These situations correlate with the failure:\n" + list;
 }
 
 std::string SuspectLinesText(const Contrast<CodeWay>& contrast, const std::string& root) {
@@ -126,7 +126,7 @@ std::string SuspectLinesText(const Contrast<CodeWay>& contrast, const std::strin
   const std::string list =
       RarestText(std::move(blocks), kMostBlocks, contrast.failed.size(), contrast.passed.size());
   if (list.empty()) return "";
-  return "In a sample of the runs, these lines of your code come with the failure.\n"
+  return "In a sample of the runs, these lines of your code correlate with the failure.\n"
          "Each may be the mistake, or may only lead to it or follow from it.\n" +
          list;
 }

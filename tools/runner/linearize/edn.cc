@@ -94,7 +94,7 @@ Edn EdnReader::ReadElement(int depth) {
     Fail(line_, absl::StrCat("has more than ", kMostEdnElements, " elements in one operation"));
   SkipBlanks(depth);
   if (rest_.empty()) {
-    Fail(line_, "ends where a value must come");
+    Fail(line_, "ends where a value is expected");
     return {};
   }
   if (rest_.starts_with("#{") || rest_.starts_with("#\"")) {  // a set, or a regular expression
@@ -118,7 +118,7 @@ Edn EdnReader::ReadItems(Edn::Kind kind, char end, int depth) {
     all.items.push_back(ReadElement(depth + 1));
   }
   if (rest_.empty()) {
-    Fail(line, absl::StrCat("has a ", std::string(1, begin), " without its end"));
+    Fail(line, absl::StrCat("has a ", std::string(1, begin), " that is never closed"));
     return {};
   }
   TakeByte();
@@ -136,7 +136,7 @@ Edn EdnReader::ReadString() {
     if (byte == '"') return string;
     byte == '\\' && !rest_.empty() ? TakeEscape(&string.text) : string.text.push_back(byte);
   }
-  Fail(line, "has a string without its end");
+  Fail(line, "has an unterminated string");
   return {};
 }
 
@@ -157,7 +157,7 @@ Edn EdnReader::ReadAtom() {
   const std::string_view atom = rest_.substr(0, rest_.find_first_of(kEndsOfAtom, least));
   rest_.remove_prefix(atom.size());
   if (atom.empty())
-    Fail(line_, absl::StrCat("has a ", std::string(1, rest_.front()), " without its beginning"));
+    Fail(line_, absl::StrCat("has a ", std::string(1, rest_.front()), " that was never opened"));
   return {.text = std::string(PlainInteger(atom))};
 }
 

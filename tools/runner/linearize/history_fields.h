@@ -68,7 +68,7 @@ class FieldReader {
   template <typename Enum>
   void TakeName(const char* key, const std::string& name, Enum& value) {
     const auto found = std::ranges::find(kNamesOf<Enum>, name);
-    if (found == kNamesOf<Enum>.end()) return Wrong(key, "is nothing that this model knows");
+    if (found == kNamesOf<Enum>.end()) return Wrong(key, "is not valid for this model");
     value = static_cast<Enum>(found - kNamesOf<Enum>.begin());
   }
   void Wrong(const std::string& key, const char* what) {

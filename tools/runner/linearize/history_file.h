@@ -6,6 +6,7 @@
 #ifndef RAFTLAB_RUNNER_LINEARIZE_HISTORY_FILE_H_
 #define RAFTLAB_RUNNER_LINEARIZE_HISTORY_FILE_H_
 
+#include <algorithm>
 #include <string>
 #include <string_view>
 #include <utility>
@@ -51,6 +52,28 @@ bool WithModel(std::string_view name, Function take) {
 // InvalidArgument: `line 3: "call" is missing`.
 inline absl::Status WrongLine(int line, const std::string& what) {
   return absl::InvalidArgumentError(absl::StrCat("line ", line, ": ", what));
+}
+
+// The lines that are not blank, with their numbers from 1.
+inline std::vector<std::pair<int, std::string_view>> NonBlankLines(std::string_view text) {
+  std::vector<std::pair<int, std::string_view>> lines;
+  for (int number = 1; !text.empty(); ++number) {
+    const std::string_view line = text.substr(0, text.find('\n'));
+    text.remove_prefix(std::min(line.size() + 1, text.size()));
+    if (line.find_first_not_of(" \t\r") != line.npos) lines.emplace_back(number, line);
+  }
+  return lines;
+}
+
+template <typename Reader>
+absl::Status TakeBand(int line, Reader reader, const char* key_of_name, std::vector<Band>* bands) {
+  Band& band = bands->emplace_back();
+  reader.Field("begin", band.begin_ns);
+  reader.Optional("end", band.end_ns);
+  reader.Field(key_of_name, band.name);
+  if (const std::string wrong = reader.Complaint(); !wrong.empty()) return WrongLine(line, wrong);
+  if (!band.end_ns || *band.end_ns >= band.begin_ns) return absl::OkStatus();
+  return WrongLine(line, R"("end" is before "begin")");
 }
 
 // Reads the operation of a line with a reader of history_fields.h, and adds it to the file.

@@ -15,6 +15,7 @@
 #include "absl/strings/str_cat.h"
 #include "labgob/json.h"
 #include "runner/linearize/history_fields.h"
+#include "runner/system/status_macros.h"
 
 namespace grading {
 namespace {
@@ -36,19 +37,14 @@ class LineWriter {
   }
   template <typename T>
   void Field(const char* key, const T& value) {
-    json_[key] = value;
-  }
-  void Field(const char* key, const std::string& bytes) { json_[key] = TextOf(bytes); }
-  void Field(const char* key, const std::vector<std::string>& texts) {
-    Json& list = json_[key] = Json::array();
-    for (const std::string& text : texts) list.push_back(TextOf(text));
+    json_[key] = labgob::ToJson(value);
   }
   void Field(const char* key, const std::vector<lin::TransactionStep>& steps) {
     Json& list = json_[key] = Json::array();
     for (const lin::TransactionStep& step : steps) {
       const char* name = *(kNamesOf<Kind>.begin() + static_cast<int>(step.kind));
-      list.push_back({name, TextOf(step.key)});
-      if (step.kind != Kind::kGet) list.back().push_back(TextOf(step.value));
+      list.push_back({name, labgob::ToJson(step.key)});
+      if (step.kind != Kind::kGet) list.back().push_back(labgob::ToJson(step.value));
     }
   }
   template <typename T>
@@ -58,10 +54,6 @@ class LineWriter {
   std::string Line() const { return json_.dump() + "\n"; }
 
  private:
-  static Json TextOf(const std::string& bytes) {
-    return labgob::IsUtf8(bytes) ? Json(bytes) : Json{{"base64", absl::Base64Escape(bytes)}};
-  }
-
   Json json_ = Json::object();
 };
 
@@ -106,7 +98,7 @@ class LineReader : public FieldReader {
     } else if (!json.is_object() || json.size() != 1 || base64 == json.end() ||
                !base64->is_string() ||
                !absl::Base64Unescape(base64->get_ref<const std::string&>(), &value)) {
-      Wrong(key, "is no text");
+      Wrong(key, "is not a string");
     }
   }
   void Take(const char* key, const ParsedJson& json, bool& value) {
@@ -115,7 +107,7 @@ class LineReader : public FieldReader {
   }
   template <typename T>
   void Take(const char* key, const ParsedJson& json, std::vector<T>& values) {
-    if (!json.is_array()) return Wrong(key, "is no list");
+    if (!json.is_array()) return Wrong(key, "is not a list");
     for (const ParsedJson& value : json) Take(key, value, values.emplace_back());
   }
   // ["append", "x", "1 7;"]
@@ -134,7 +126,7 @@ class LineReader : public FieldReader {
     const bool fits = json.is_number_unsigned()
                           ? std::in_range<Number>(json.get<uint64_t>())
                           : json.is_number_integer() && std::in_range<Number>(json.get<int64_t>());
-    if (!fits) return Wrong(key, "is no whole number that fits");
+    if (!fits) return Wrong(key, "is not an integer in the allowed range");
     value = json.get<Number>();
   }
 
@@ -151,56 +143,23 @@ std::optional<std::string> ModelOf(const ParsedJson& json) {
   return model->get<std::string>();
 }
 
-// Calls take(number, json) for each line that is not blank, until a call returns an error.
-template <typename Function>
-absl::Status ForEachObject(std::string_view text, Function take) {
-  for (int line = 1; !text.empty(); ++line) {
-    const size_t end = std::min(text.find('\n'), text.size());
-    const std::string_view one = text.substr(0, end);
-    text.remove_prefix(std::min(end + 1, text.size()));
-    if (one.find_first_not_of(" \t\r") == one.npos) continue;
-    const ParsedJson json = ParsedJson::parse(one, nullptr, /*allow_exceptions=*/false);
-    if (!json.is_object()) return WrongLine(line, "is no JSON object");
-    if (absl::Status status = take(line, json); !status.ok()) return status;
-  }
-  return absl::OkStatus();
-}
-
-template <typename Archive, typename Band>
-void FieldsOfBand(Archive& archive, Band& band) {
-  archive.Field("band", band.name);
-  archive.Field("begin", band.begin_ns);
-  archive.Optional("end", band.end_ns);
-}
-
-absl::Status TakeBand(int line, const ParsedJson& json, std::vector<Band>* bands) {
-  Band band;
-  LineReader reader(json);
-  FieldsOfBand(reader, band);
-  if (const std::string wrong = reader.Complaint(); !wrong.empty()) return WrongLine(line, wrong);
-  if (band.end_ns && *band.end_ns < band.begin_ns) {
-    return WrongLine(line, "\"end\" is before \"begin\"");
-  }
-  bands->push_back(std::move(band));
-  return absl::OkStatus();
-}
-
 }  // namespace
 
 template <typename M>
 absl::StatusOr<HistoryFile<M>> ParseHistory(std::string_view text) {
   HistoryFile<M> file;
   bool is_first = true;
-  const absl::Status status = ForEachObject(text, [&](int line, const ParsedJson& json) {
+  for (const auto& [line, content] : NonBlankLines(text)) {
+    const ParsedJson json = ParsedJson::parse(content, nullptr, /*allow_exceptions=*/false);
+    if (!json.is_object()) return WrongLine(line, "is not a JSON object");
     if (std::exchange(is_first, false) && json.contains("schema")) {
-      if (ModelOf(json) == kModelName<M>) return absl::OkStatus();
+      if (ModelOf(json) == kModelName<M>) continue;
       return WrongLine(line, absl::StrCat("is not {\"schema\": \"", kSchema, "\", \"model\": \"",
                                           kModelName<M>, "\"}"));
     }
-    if (json.contains("band")) return TakeBand(line, json, &file.bands);
-    return TakeOperation(line, LineReader(json), &file);
-  });
-  if (!status.ok()) return status;
+    RETURN_IF_ERROR(json.contains("band") ? TakeBand(line, LineReader(json), "band", &file.bands)
+                                          : TakeOperation(line, LineReader(json), &file));
+  }
   return file;
 }
 
@@ -215,7 +174,9 @@ std::string FormatHistory(const lin::History<M>& history, const std::vector<Band
   }
   for (const Band& band : bands) {
     LineWriter writer;
-    FieldsOfBand(writer, band);
+    writer.Field("band", band.name);
+    writer.Field("begin", band.begin_ns);
+    writer.Optional("end", band.end_ns);
     text += writer.Line();
   }
   return text;

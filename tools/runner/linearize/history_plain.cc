@@ -50,7 +50,8 @@ std::optional<std::vector<Word>> WordsOf(std::string_view line) {
 // Reads one word after another, for the fields of history_fields.h.
 class WordReader : public FieldReader {
  public:
-  explicit WordReader(const std::vector<Word>& words) : words_(words) {}
+  explicit WordReader(const std::vector<Word>& words, size_t first = 0)
+      : words_(words), next_(first) {}
 
   template <typename Enum>
   void Name(const char* key, Enum& value) {
@@ -90,43 +91,23 @@ class WordReader : public FieldReader {
   }
   template <typename Number>
   void Take(const char* key, const std::string& word, Number& value) {
-    if (!absl::SimpleAtoi(word, &value)) Wrong(key, "is no whole number that fits");
+    if (!absl::SimpleAtoi(word, &value)) Wrong(key, "is not an integer in the allowed range");
   }
 
   const std::vector<Word>& words_;
-  size_t next_ = 0;
+  size_t next_;
 };
 
 // Calls take(number, words) for each line that is neither blank nor a comment, until a call
 // returns an error.
 template <typename Function>
 absl::Status ForEachLine(std::string_view text, Function take) {
-  for (int line = 1; !text.empty(); ++line) {
-    const size_t end = std::min(text.find('\n'), text.size());
-    const std::string_view one = text.substr(0, end);
-    text.remove_prefix(std::min(end + 1, text.size()));
-    const size_t first = one.find_first_not_of(kBlanks);
-    if (first == one.npos || one[first] == '#') continue;
+  for (const auto& [line, one] : NonBlankLines(text)) {
+    if (one[one.find_first_not_of(kBlanks)] == '#') continue;
     const std::optional<std::vector<Word>> words = WordsOf(one);
-    if (!words)
-      return WrongLine(line, "has a quote without its end, or an escape that is none in C");
+    if (!words) return WrongLine(line, "has an unterminated quote or an invalid C escape sequence");
     if (absl::Status status = take(line, *words); !status.ok()) return status;
   }
-  return absl::OkStatus();
-}
-
-absl::Status TakeBand(int line, std::vector<Word> words, std::vector<Band>* bands) {
-  words.erase(words.begin());
-  WordReader reader(words);
-  Band band;
-  reader.Field("begin", band.begin_ns);
-  reader.Optional("end", band.end_ns);
-  reader.Field("name", band.name);
-  if (const std::string wrong = reader.Complaint(); !wrong.empty()) return WrongLine(line, wrong);
-  if (band.end_ns && *band.end_ns < band.begin_ns) {
-    return WrongLine(line, "\"end\" is before \"begin\"");
-  }
-  bands->push_back(std::move(band));
   return absl::OkStatus();
 }
 
@@ -141,7 +122,8 @@ absl::StatusOr<HistoryFile<M>> ParsePlainHistory(std::string_view text) {
       if (words.size() == 2 && words[1].text == kModelName<M>) return absl::OkStatus();
       return WrongLine(line, absl::StrCat("is not `model ", kModelName<M>, "`"));
     }
-    if (words[0].text == "band") return TakeBand(line, words, &file.bands);
+    if (words[0].text == "band")
+      return TakeBand(line, WordReader(words, /*first=*/1), "name", &file.bands);
     return TakeOperation(line, WordReader(words), &file);
   });
   if (!status.ok()) return status;

@@ -10,6 +10,7 @@
 #include "absl/strings/numbers.h"
 #include "absl/strings/str_cat.h"
 #include "runner/linearize/history_file.h"
+#include "runner/system/status_macros.h"
 
 namespace grading {
 namespace {
@@ -37,7 +38,7 @@ std::string_view WithoutSpaces(std::string_view text) {
 absl::StatusOr<JepsenEvent> EventOfMap(Edn map, int line) {
   if (map.kind != Edn::Kind::kMap) {
     return WrongLine(
-        line, absl::StrCat("has ", Shortened(map.Text()), " where the map of an event must be"));
+        line, absl::StrCat("has ", Shortened(map.Text()), " where an event map is expected"));
   }
   std::map<std::string, Edn> fields;
   for (size_t i = 0; i < map.items.size(); i += 2) {
@@ -65,11 +66,9 @@ absl::StatusOr<JepsenEvent> EventOfMap(Edn map, int line) {
 
 absl::Status TakeEvent(EdnReader* reader, JepsenEvents* events) {
   const int line = reader->line();
-  absl::StatusOr<Edn> map = reader->Read();
-  if (!map.ok()) return map.status();
-  absl::StatusOr<JepsenEvent> event = EventOfMap(*std::move(map), line);
-  if (!event.ok()) return event.status();
-  events->all.push_back(*std::move(event));
+  ASSIGN_OR_RETURN(Edn map, reader->Read());
+  ASSIGN_OR_RETURN(JepsenEvent event, EventOfMap(std::move(map), line));
+  events->all.push_back(std::move(event));
   return absl::OkStatus();
 }
 
@@ -129,10 +128,10 @@ absl::StatusOr<JepsenEvents> ReadEdnEvents(std::string_view text) {
   while (end == '\0' ? !reader.AtEnd() : !reader.Take(end)) {
     if (reader.AtEnd())
       return WrongLine(reader.line(), "ends before the history's closing bracket");
-    if (absl::Status status = TakeEvent(&reader, &events); !status.ok()) return status;
+    RETURN_IF_ERROR(TakeEvent(&reader, &events));
   }
   if (!reader.AtEnd())
-    return WrongLine(reader.line(), "goes on behind the history's closing bracket");
+    return WrongLine(reader.line(), "continues after the history's closing bracket");
   return events;
 }
 

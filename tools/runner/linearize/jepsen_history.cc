@@ -10,6 +10,7 @@
 #include "absl/strings/str_cat.h"
 #include "runner/linearize/jepsen_events.h"
 #include "runner/system/plain_text.h"
+#include "runner/system/status_macros.h"
 
 namespace grading {
 namespace {
@@ -58,8 +59,7 @@ absl::StatusOr<std::vector<Exchange>> PairEvents(const std::vector<JepsenEvent>&
     if (found == running.end() && event.type == EventType::kInvoke) {
       running[*event.process] = exchanges.size();
       exchanges.push_back({.call = &event});
-      if (absl::Status status = CheckFunction(event, *exchanges[0].call); !status.ok())
-        return status;
+      RETURN_IF_ERROR(CheckFunction(event, *exchanges[0].call));
     } else if (found != running.end()) {
       Exchange& exchange = exchanges[found->second];
       if (event.type == EventType::kInvoke || event.function != exchange.call->function) {
@@ -82,7 +82,7 @@ absl::StatusOr<Edn> ArgumentOf(const Exchange& exchange) {
   if (given.is_nil() || given.Text() == exchange.end->value.Text()) return exchange.end->value;
   return WrongLine(
       exchange.end->line,
-      absl::StrCat("has another value than its invocation in line ", exchange.call->line));
+      absl::StrCat("has a different value from its invocation in line ", exchange.call->line));
 }
 
 // ---- Registers. ----
@@ -148,14 +148,13 @@ absl::Status TakeKvOperation(const Exchange& exchange, lin::KvOperation* op) {
   op->input.key = call.key.kind == Edn::Kind::kString ? call.key.text : call.key.Text();
   const bool gets = call.function == ":get";
   if (gets && (exchange.end == nullptr || exchange.end->value.is_nil())) return absl::OkStatus();
-  const absl::StatusOr<Edn> value = gets ? exchange.end->value : ArgumentOf(exchange);
-  if (!value.ok()) return value.status();
-  if (value->kind != Edn::Kind::kString) {
+  ASSIGN_OR_RETURN(const Edn value, gets ? exchange.end->value : ArgumentOf(exchange));
+  if (value.kind != Edn::Kind::kString) {
     return WrongLine((gets ? *exchange.end : call).line,
-                     absl::StrCat("has ", call.function, " with a :value that is no string"));
+                     absl::StrCat("has ", call.function, " with a :value that is not a string"));
   }
   op->input.kind = gets ? Kind::kGet : call.function == ":put" ? Kind::kPut : Kind::kAppend;
-  (gets ? op->output.value : op->input.value) = value->text;
+  (gets ? op->output.value : op->input.value) = value.text;
   return absl::OkStatus();
 }
 
@@ -202,7 +201,7 @@ absl::StatusOr<JepsenHistory> MakeHistory(M model, const JepsenEvents& events,
     lin::OperationOf<M> op = {.client = *exchange.call->process,
                               .call_ns = TimeOfEvent(events, exchange.call)};
     if (exchange.end != nullptr) op.return_ns = TimeOfEvent(events, exchange.end);
-    if (absl::Status status = take(exchange, &model, &op); !status.ok()) return status;
+    RETURN_IF_ERROR(take(exchange, &model, &op));
     file.history.push_back(std::move(op));
     file.lines.push_back(exchange.call->line);
   }
@@ -263,28 +262,26 @@ std::vector<std::string> LeaveOutFailures(bool keeps_failed_cas, std::vector<Exc
 
 absl::StatusOr<JepsenHistory> ParseJepsenHistory(std::string_view text, const std::string& format,
                                                  const JepsenOptions& options) {
-  const absl::StatusOr<JepsenEvents> events =
-      format == "edn" ? ReadEdnEvents(text) : ReadLogEvents(text);
-  if (!events.ok()) return events.status();
-  absl::StatusOr<std::vector<Exchange>> exchanges = PairEvents(events->all);
-  if (!exchanges.ok()) return exchanges.status();
+  ASSIGN_OR_RETURN(const JepsenEvents events,
+                   format == "edn" ? ReadEdnEvents(text) : ReadLogEvents(text));
+  ASSIGN_OR_RETURN(std::vector<Exchange> exchanges, PairEvents(events.all));
   const std::string_view model =
-      ModelOfFunction(exchanges->empty() ? ":read" : exchanges->front().call->function);
-  std::vector<std::string> notes = LeaveOutFailures(format == "porcupine-log", &*exchanges);
-  if (events->other_lines > 0)
+      ModelOfFunction(exchanges.empty() ? ":read" : exchanges.front().call->function);
+  std::vector<std::string> notes = LeaveOutFailures(format == "porcupine-log", &exchanges);
+  if (events.other_lines > 0)
     notes.push_back(
-        absl::StrCat("Left out: ", Plural(events->other_lines, "line"), " without an event."));
+        absl::StrCat("Left out: ", Plural(events.other_lines, "line"), " without an event."));
   if (model == kModelName<JepsenRegister>)
-    return MakeRegisterHistory(*events, *std::move(exchanges), std::move(notes), options);
+    return MakeRegisterHistory(events, std::move(exchanges), std::move(notes), options);
   if (options != JepsenOptions())
     return absl::InvalidArgumentError("--initial and --ignore-nil-reads are only for registers");
   if (model == kModelName<lin::KvModel>) {
     return MakeHistory(
-        lin::KvModel(), *events, *exchanges, std::move(notes),
+        lin::KvModel(), events, exchanges, std::move(notes),
         [](const Exchange& exchange, auto*, auto* op) { return TakeKvOperation(exchange, op); });
   }
   return MakeHistory(
-      lin::LockModel(), *events, *exchanges, std::move(notes),
+      lin::LockModel(), events, exchanges, std::move(notes),
       [](const Exchange& exchange, auto*, auto* op) { return TakeLockOperation(exchange, op); });
 }
 

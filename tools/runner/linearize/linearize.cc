@@ -114,9 +114,9 @@ Linearization LinearizeFile(const M& model, const std::string& name, const Histo
       result.text = absl::StrCat(head, answer, "\n\n", IllegalText(model, file, report));
       break;
     case lin::Verdict::kUnknown:
-      report.explanation = absl::StrCat(
-          "Whether it is linearizable is not known, so it must not be taken for legal: ",
-          report.explanation, ".");
+      report.explanation =
+          absl::StrCat("Whether it is linearizable is not known, so do not assume that it is: ",
+                       report.explanation, ".");
       result.text =
           absl::StrCat(head, "\n", report.explanation, " A larger --max-steps may decide it.\n");
       break;
@@ -173,7 +173,8 @@ absl::StatusOr<Linearization> LinearizeOurs(const std::string& file, std::string
   if (name.empty()) {
     const auto named = is_json ? ModelOfHistory(history) : ModelOfPlainHistory(history);
     if (!named) {
-      return NoModel(absl::StrCat(file, " names no model in its first line, so --model must."));
+      return NoModel(
+          absl::StrCat(file, " names no model in its first line; specify one with --model."));
     }
     name = *named;
   }

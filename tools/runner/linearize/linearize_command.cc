@@ -17,6 +17,7 @@
 #include "runner/results/terminal.h"
 #include "runner/system/output_file.h"
 #include "runner/system/plain_text.h"
+#include "runner/system/status_macros.h"
 
 namespace grading {
 namespace {
@@ -46,21 +47,17 @@ absl::StatusOr<Linearization> LinearizeAsTold(const LinearizeOptions& options) {
       (!absl::SimpleAtoi(options.max_steps, &limits.max_steps) || limits.max_steps == 0)) {
     return absl::InvalidArgumentError(
         absl::StrCat("--max-steps ", options.max_steps,
-                     ": the number of search steps is a whole number from 1 on, as in 50000000."));
+                     ": the number of search steps must be a positive integer, as in 50000000."));
   }
-  const absl::StatusOr<std::string> history = ReadHistory(options.file);
-  if (!history.ok()) return history.status();
+  ASSIGN_OR_RETURN(const std::string history, ReadHistory(options.file));
   std::optional<OutputFile> page;
   if (!options.html.empty()) {
-    absl::StatusOr<OutputFile> opened = OutputFile::Open("--html", options.html);
-    if (!opened.ok()) return opened.status();
-    page.emplace(*std::move(opened));
+    ASSIGN_OR_RETURN(OutputFile opened, OutputFile::Open("--html", options.html));
+    page.emplace(std::move(opened));
   }
-  absl::StatusOr<Linearization> result =
-      Linearize(options.file, *history, options.format, options.model, limits, options.jepsen);
-  if (result.ok() && page) {
-    if (absl::Status status = page->Write(result->html); !status.ok()) return status;
-  }
+  ASSIGN_OR_RETURN(Linearization result, Linearize(options.file, history, options.format,
+                                                   options.model, limits, options.jepsen));
+  if (page) RETURN_IF_ERROR(page->Write(result.html));
   return result;
 }
 

@@ -6,7 +6,6 @@
 #include <cmath>
 #include <functional>
 #include <map>
-#include <utility>
 
 #include "absl/strings/match.h"
 #include "absl/strings/str_cat.h"
@@ -301,7 +300,7 @@ std::string ConfidenceText(int64_t seeds) {
   // and is close to 3/n (the rule of three).
   const double rate = 100 * (1 - std::pow(0.05, 1.0 / static_cast<double>(seeds)));
   const std::string percent = absl::StrFormat("%.*f", rate >= 10 ? 0 : rate >= 0.1 ? 1 : 3, rate);
-  return absl::StrCat("0 failures in ", Plural(seeds, "seed"), ": a bug that shows in more than ",
+  return absl::StrCat("0 failures in ", Plural(seeds, "seed"), ": a bug that appears in more than ",
                       percent, "% of the seeds would have been seen with 95% confidence.");
 }
 

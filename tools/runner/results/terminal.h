@@ -9,7 +9,7 @@
 #include <string>
 #include <string_view>
 
-#include "absl/status/status.h"
+#include "absl/status/statusor.h"
 #include "absl/time/time.h"
 #include "runner/results/verdict.h"
 
@@ -25,6 +25,9 @@ absl::Status CheckStandardOutput();
 
 // Prints "lab: <the status's message>" on standard error. Returns the exit code for the status.
 int Complain(const absl::Status& status);
+inline int ExitCodeOf(const absl::StatusOr<int>& code) {
+  return code.ok() ? *code : Complain(code.status());
+}
 
 // Colours are only for terminals, and only without NO_COLOR.
 bool UseColour();

@@ -61,6 +61,31 @@ std::vector<Assertion> FindAssertions(const Texts& texts, const std::set<std::st
   return assertions;
 }
 
+bool MayHaveTwoLayouts(const std::string& headers) {
+  constexpr char kDefine[] = "#define";
+  std::vector<std::string> names = {"NDEBUG"};
+  std::string outside;  // of the blocks that depend on NDEBUG
+  int depth = 0;
+  for (const std::string& token : TokensOf(headers)) {
+    const bool opens_block = token.starts_with("#if") && absl::StrContains(token, "NDEBUG");
+    if (depth == 0 && !opens_block) {
+      absl::StrAppend(&outside, token, " ");
+    } else if (token.starts_with("#if")) {
+      ++depth;
+    } else if (token.starts_with("#endif")) {
+      --depth;
+    } else if (token.starts_with(kDefine) && absl::StrContains(token, '(')) {
+      names.push_back(token.substr(0, token.find('(')).substr(sizeof(kDefine) - 1));
+      // A token has no spaces, so `#define SIZE sizeof(int)` looks like a macro with parameters.
+      if (!absl::StrContains(headers, names.back() + "(")) return true;
+    } else if (!token.starts_with("#el") && !token.starts_with("#include<")) {
+      return true;
+    }
+  }
+  return std::ranges::any_of(names,
+                             [&](const auto& name) { return absl::StrContains(outside, name); });
+}
+
 std::optional<std::string> PlaceOfFirstError(const std::string& output,
                                              const std::set<std::string>& files) {
   // Such a line is "PATH:LINE:COLUMN: error: ...". The path may be absolute, or may have a "..".

@@ -38,6 +38,10 @@ bool HasAssertions(const Texts& texts);
 // Those in the files with these paths.
 std::vector<Assertion> FindAssertions(const Texts& texts, const std::set<std::string>& paths);
 
+// A member under `#ifndef NDEBUG` gives its class two layouts, and so may a macro that is defined there.
+// The usual macro for debug output is harmless, as long as only sources call it.
+bool MayHaveTwoLayouts(const std::string& headers);
+
 // Returns "raft/raft.cc:12" for the first error in the output of g++ or clang that lies in one of the files.
 std::optional<std::string> PlaceOfFirstError(const std::string& output,
                                              const std::set<std::string>& files);

@@ -33,6 +33,11 @@ std::string ForStudent(const std::string& output, const std::string& unit_file,
   return absl::StrJoin(lines, "\n");
 }
 
+bool CompilerWasKilled(std::string_view output) {
+  return output.find("fatal error: Killed signal") != output.npos ||       // g++
+         output.find("unable to execute command: Killed") != output.npos;  // clang
+}
+
 std::optional<std::string> FirstError(const std::string& output) {
   for (const absl::string_view line : absl::StrSplit(output, '\n')) {
     if (absl::StrContains(line, " error: ")) return std::string(line);

@@ -9,6 +9,7 @@
 
 #include <optional>
 #include <string>
+#include <string_view>
 #include <vector>
 
 #include "absl/functional/function_ref.h"
@@ -20,6 +21,9 @@ namespace grading {
 // paths of the precompiled header, which are relative to `framework`.
 std::string ForStudent(const std::string& output, const std::string& unit_file,
                        const std::string& framework);
+
+// Whether the output says that the compiler was killed, which usually means that memory ran out.
+bool CompilerWasKilled(std::string_view output);
 
 // The line of the first error.
 std::optional<std::string> FirstError(const std::string& output);

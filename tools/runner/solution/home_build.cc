@@ -14,21 +14,49 @@
 #include <utility>
 
 #include "absl/strings/str_cat.h"
+#include "absl/strings/str_join.h"
 #include "absl/strings/str_split.h"
 #include "runner/solution/diagnostics.h"
-#include "runner/solution/fields.h"
 #include "runner/solution/home_outputs.h"
 #include "runner/solution/local_compiler.h"
+#include "runner/solution/records.h"
 #include "runner/solution/remarks.h"
 #include "runner/system/files.h"
+#include "runner/system/status_macros.h"
 
 namespace grading {
 namespace {
 
-constexpr char kRequest[] = "request.txt";
-constexpr char kLastPlan[] = "plan.txt";
-constexpr char kDropped[] = "dropped_assertions.txt";
+constexpr char kRequest[] = "request.json";
+constexpr char kLastPlan[] = "plan.json";
+constexpr char kDropped[] = "dropped_assertions.json";
 constexpr char kTrialLibrary[] = "without_assertions.so";
+
+// The result of the last build. kDropped has only `texts`, and the warning as its one remark.
+struct PlanRecord {
+  std::string version;  // of the texts and the objects
+  std::string texts;    // their fingerprint
+  std::vector<std::string> remarks, ties, warnings, files;
+  bool has_assertions = false;
+};
+BOOST_DESCRIBE_STRUCT(PlanRecord, (),
+                      (version, texts, remarks, ties, warnings, files, has_assertions))
+
+PlanRecord LastPlanOf(const HomeLab& home) {
+  return ReadRecord<PlanRecord>(home.PathOf(kLastPlan));
+}
+
+BuildRequest RequestOf(const HomeLab& home) {
+  return ReadRecord<BuildRequest>(home.PathOf(kRequest));
+}
+
+// Splits entries such as "raft /path/of/raft".
+std::map<std::string, std::string> PathsByName(const std::vector<std::string>& entries) {
+  std::map<std::string, std::string> paths;
+  for (const std::string& entry : entries)
+    paths.emplace(entry.substr(0, entry.find(' ')), entry.substr(entry.find(' ') + 1));
+  return paths;
+}
 
 // The labs of one build folder share their objects, so only one of them builds at a time.
 class BuildLock {
@@ -60,41 +88,37 @@ class HomeBuild {
   explicit HomeBuild(HomeLab home)
       : home_(std::move(home)),
         lock_(home_.build),
-        request_(Fields::Read(home_.PathOf(kRequest))),
-        tree_(request_.One("work"), request_.Pairs("moved")) {}
+        request_(RequestOf(home_)),
+        tree_(request_.work, PathsByName(request_.moved)) {}
 
   absl::StatusOr<bool> BuildServers() {
-    absl::StatusOr<LocalSettings> settings = Begin();
-    if (!settings.ok()) return settings.status();
-    settings->library = home_.PathOf(absl::StrCat("lib", home_.lab, "_server.so"));
-    absl::StatusOr<bool> is_built = BuildAloud(*std::move(settings));
+    ASSIGN_OR_RETURN(LocalSettings settings, Begin());
+    settings.library = home_.PathOf(absl::StrCat("lib", home_.lab, "_server.so"));
+    absl::StatusOr<bool> is_built = BuildAloud(std::move(settings));
     if (!is_built.ok() || !*is_built) return is_built;
-    if (absl::Status status = Publish(); !status.ok()) return status;
+    RETURN_IF_ERROR(Publish());
     return true;
   }
 
   absl::StatusOr<bool> BuildCovered() {
-    absl::StatusOr<LocalSettings> settings = Begin();
-    if (!settings.ok()) return settings.status();
-    settings->labs[home_.lab] = CompilationOf(home_, "covered");
-    for (const auto& [path, text] : input_.texts) settings->alone.insert(path);
-    absl::StatusOr<bool> is_built = BuildAloud(*std::move(settings));
+    ASSIGN_OR_RETURN(LocalSettings settings, Begin());
+    settings.labs[home_.lab] = CompilationOf(home_, "covered");
+    for (const auto& [path, text] : input_.texts) settings.alone.insert(path);
+    absl::StatusOr<bool> is_built = BuildAloud(std::move(settings));
     if (!is_built.ok() || !*is_built) return is_built;
-    const absl::Status status = WriteCoveredObject(home_, request_, Built());
-    if (!status.ok()) return status;
+    RETURN_IF_ERROR(WriteCoveredObject(home_, request_, Built()));
     return true;
   }
 
   absl::StatusOr<TrialLibrary> BuildTrial(const HomeLab& tested) {
-    absl::StatusOr<LocalSettings> settings = Begin();
-    if (!settings.ok()) return settings.status();
+    ASSIGN_OR_RETURN(LocalSettings settings, Begin());
     const std::string library = tested.PathOf(kTrialLibrary);
-    settings->library = library;
+    settings.library = library;
     input_.assertions = Assertions::kOff;
-    compiler_ = std::make_unique<LocalCompiler>(*std::move(settings), input_.texts, tree_);
-    const std::string texts = Fields::Read(tested.PathOf(kLastPlan)).One("texts");
+    compiler_ = std::make_unique<LocalCompiler>(std::move(settings), input_.texts, tree_);
+    const std::string texts = LastPlanOf(tested).texts;
     if (texts != compiler_->fingerprint_of_texts()) return FilesChanged();
-    if (absl::Status status = MakePlan(); !status.ok()) return status;
+    RETURN_IF_ERROR(MakePlan());
     return TrialLibrary{plan_.ok() ? library : "", AssertionsOfPlan()};
   }
 
@@ -103,13 +127,13 @@ class HomeBuild {
 
   // `kind` is "objects" or "covered". Each has its own options and its own folder.
   static LabCompilation CompilationOf(const HomeLab& lab, const std::string& kind) {
-    const Fields request = Fields::Read(lab.PathOf(kRequest));
-    LabCompilation compilation = {.command = request.All("launcher"),
-                                  .folder = lab.PathOf(kind),
-                                  .depends = request.All(kind + "_depends")};
-    compilation.command.push_back(request.One("compiler"));
-    compilation.depends.push_back(request.One("compiler"));
-    for (const std::string& option : request.All(kind + "_option")) {
+    const BuildRequest request = RequestOf(lab);
+    LabCompilation compilation = {
+        .folder = lab.PathOf(kind),
+        .depends = kind == "covered" ? request.covered_depends : request.objects_depends};
+    compilation.depends.push_back(request.compiler);
+    const std::string lines = ReadTextFile(lab.PathOf(kind + ".command")).value_or("");
+    for (const std::string& option : ToolCommand(absl::StrSplit(lines, '\n', absl::SkipEmpty()))) {
       ToolCommand words = {option};
       // CMake's notation for an option of several words
       if (option.starts_with("SHELL:"))
@@ -120,18 +144,15 @@ class HomeBuild {
   }
 
   absl::Status ReadInput() {
-    const std::string framework = request_.One("framework");
+    const std::string& framework = request_.framework;
     if (framework.empty())
       return absl::NotFoundError("cannot read " + home_.PathOf(kRequest) + ".");
-    const absl::StatusOr<std::vector<Lab>> labs = LoadLabs(framework);
-    if (!labs.ok()) return labs.status();
-    Lab lab = LabOf(*labs, home_.lab + "_tests");
-    std::ranges::copy(request_.All("also_builds_on"), std::back_inserter(lab.manifest.builds_on));
-    const Sdk sdk = SdkOf(*labs, lab, /*reference_below=*/false, framework);
-    absl::StatusOr<PlanInput> input = ReadPlanInput(&tree_, sdk, framework);
-    if (!input.ok()) return input.status();
-    input_ = *std::move(input);
-    input_.node_host = request_.One("node_host");
+    ASSIGN_OR_RETURN(const std::vector<Lab> labs, LoadLabs(framework));
+    Lab lab = LabOf(labs, home_.lab + "_tests");
+    if (request_.on_paxos) lab.manifest.builds_on.emplace_back("paxos");
+    const Sdk sdk = SdkOf(labs, lab, /*reference_below=*/false, framework);
+    ASSIGN_OR_RETURN(input_, ReadPlanInput(&tree_, sdk, framework));
+    input_.node_host = request_.node_host;
     return absl::OkStatus();
   }
 
@@ -154,30 +175,29 @@ class HomeBuild {
   }
 
   absl::StatusOr<LocalSettings> Begin() {
-    if (absl::Status status = ReadInput(); !status.ok()) return status;
-    LocalSettings settings = {.framework = request_.One("framework"),
+    RETURN_IF_ERROR(ReadInput());
+    LocalSettings settings = {.framework = request_.framework,
                               .folder = home_.build,
-                              .nm = request_.One("nm"),
+                              .nm = request_.nm,
                               .snapshot = &tree_};
-    settings.link = {request_.One("compiler")};
+    settings.link = {request_.compiler};
     std::ranges::copy(LinkerOptions(settings.framework), std::back_inserter(settings.link));
-    std::ranges::copy(request_.All("link_option"), std::back_inserter(settings.link));
+    std::ranges::copy(request_.link_options, std::back_inserter(settings.link));
     for (const std::string& folder : input_.sdk.folders) {
       const HomeLab lab = {home_.build, folder};
       settings.labs[folder] = CompilationOf(lab, "objects");
-      settings.ready.merge(Fields::Read(lab.PathOf(kRequest)).Pairs("ready"));
+      settings.ready.merge(PathsByName(RequestOf(lab).ready));
       settings.alone.merge(LikelyEdits(folder));
     }
     const bool is_first_build = !std::filesystem::exists(home_.PathOf(kLastPlan));
-    if (is_first_build && !request_.One("rarely_edited").empty()) settings.alone.clear();
+    if (is_first_build && request_.rarely_edited) settings.alone.clear();
     return settings;
   }
 
   absl::Status MakePlan() {
-    absl::StatusOr<Plan> plan = BuildSolution(input_, compiler_.get());
-    if (!plan.ok()) return plan.status();
+    ASSIGN_OR_RETURN(Plan plan, BuildSolution(input_, compiler_.get()));
     if (!tree_.IsIntact({})) return FilesChanged();
-    plan_ = *std::move(plan);
+    plan_ = std::move(plan);
     return plan_.ok() ? compiler_->Accept() : absl::OkStatus();
   }
 
@@ -185,12 +205,12 @@ class HomeBuild {
     settings.on_step = PrintStep;
     settings.on_output = PrintNow;
     compiler_ = std::make_unique<LocalCompiler>(std::move(settings), input_.texts, tree_);
-    const Fields dropped = Fields::Read(home_.PathOf(kDropped));
-    if (dropped.One("texts") == compiler_->fingerprint_of_texts()) {
+    const auto dropped = ReadRecord<PlanRecord>(home_.PathOf(kDropped));
+    if (dropped.texts == compiler_->fingerprint_of_texts()) {
       input_.assertions = Assertions::kOff;
-      assertion_warning_ = dropped.One("warning");
+      assertion_warning_ = absl::StrJoin(dropped.remarks, "");
     }
-    if (absl::Status status = MakePlan(); !status.ok()) return status;
+    RETURN_IF_ERROR(MakePlan());
     if (!plan_.assertion_warning.empty()) assertion_warning_ = plan_.assertion_warning;
     if (!plan_.ok()) PrintProblem();
     return plan_.ok();
@@ -223,38 +243,33 @@ class HomeBuild {
                                              compiler_->FingerprintOfObjects(compiler_->ObjectsOf(
                                                  plan_.LinkedUnits(), plan_.assertions)));
     const std::string path = home_.PathOf(kLastPlan);
-    if (Fields::Read(path).One("version") == version && HasOutputs(home_)) return absl::OkStatus();
+    if (LastPlanOf(home_).version == version && HasOutputs(home_)) return absl::OkStatus();
     std::remove(path.c_str());
-    const absl::StatusOr<UnlinkedSources> unlinked = LookAtUnlinked(Built());
-    if (!unlinked.ok()) return unlinked.status();
-    absl::Status status = WriteOutputs(home_, request_, Built(), unlinked->usable);
-    if (!status.ok()) return status;
-    const auto missing =
-        MissingAtGrader(Built(), tree_, request_.One("framework"), request_.All("our_folder"));
-    if (!missing.ok()) return missing.status();
+    ASSIGN_OR_RETURN(const UnlinkedSources unlinked, LookAtUnlinked(Built()));
+    RETURN_IF_ERROR(WriteOutputs(home_, request_, Built(), unlinked.usable));
+    ASSIGN_OR_RETURN(const auto missing,
+                     MissingAtGrader(Built(), tree_, request_.framework, request_.our_folders));
 
-    Fields record;
-    record.Add("version", version);
-    record.Add("texts", compiler_->fingerprint_of_texts());
-    for (const std::string& remark : *missing) record.Add("remark", remark);
-    if (!assertion_warning_.empty()) record.Add("remark", assertion_warning_);
-    for (const std::string& remark : unlinked->remarks) record.Add("remark", remark);
-    for (const std::string& tie : unlinked->ties) record.Add("tie", tie);
-    for (const std::string& warning : WarningsOfPlan()) record.Add("warning", warning);
+    PlanRecord record = {.version = version,
+                         .texts = compiler_->fingerprint_of_texts(),
+                         .remarks = missing,
+                         .ties = unlinked.ties,
+                         .warnings = WarningsOfPlan()};
+    if (!assertion_warning_.empty()) record.remarks.push_back(assertion_warning_);
+    std::ranges::copy(unlinked.remarks, std::back_inserter(record.remarks));
     for (const std::string& file : plan_.files) {
-      const bool is_moved = tree_.PlaceOf(file) != request_.One("work") + "/" + file;
-      if (!is_moved) record.Add("file", file);
+      const bool is_moved = tree_.PlaceOf(file) != request_.work + "/" + file;
+      if (!is_moved) record.files.push_back(file);
     }
     const bool is_loadable = !input_.node_host.empty();
-    if (is_loadable && plan_.assertions == Assertions::kOn && !AssertionsOfPlan().empty()) {
-      record.Add("has_assertions", "yes");
-    }
-    return record.Write(path);
+    record.has_assertions =
+        is_loadable && plan_.assertions == Assertions::kOn && !AssertionsOfPlan().empty();
+    return WriteRecord(path, record);
   }
 
   const HomeLab home_;
   const BuildLock lock_;
-  const Fields request_;
+  const BuildRequest request_;
   Snapshot tree_;
   PlanInput input_;
   std::unique_ptr<LocalCompiler> compiler_;
@@ -262,9 +277,7 @@ class HomeBuild {
   std::string assertion_warning_;
 };
 
-HomeLab OriginalOf(const HomeLab& copy) {
-  return {Fields::Read(copy.PathOf(kRequest)).One("build"), copy.lab};
-}
+HomeLab OriginalOf(const HomeLab& copy) { return {RequestOf(copy).build, copy.lab}; }
 
 // Starts over if a file changes during the build. The objects that were finished before stay in the cache.
 template <class Build>
@@ -287,41 +300,31 @@ absl::StatusOr<bool> BuildCoveredAtHome(const HomeLab& home) {
 }
 
 std::vector<std::string> RemarksAtHome(const HomeLab& home) {
-  const Fields record = Fields::Read(home.PathOf(kLastPlan));
-  const std::vector<std::string> files = record.All("file");
+  const PlanRecord record = LastPlanOf(home);
   std::vector<std::string> remarks;
   // An edit of .gitignore starts no build, so this question is asked each time.
-  if (!files.empty())
-    remarks = MissingInGit(Fields::Read(home.PathOf(kRequest)).One("work"), files);
-  std::ranges::copy(record.All("remark"), std::back_inserter(remarks));
+  if (!record.files.empty()) remarks = MissingInGit(RequestOf(home).work, record.files);
+  std::ranges::copy(record.remarks, std::back_inserter(remarks));
   return remarks;
 }
 
-std::vector<std::string> TiesAtHome(const HomeLab& home) {
-  return Fields::Read(home.PathOf(kLastPlan)).All("tie");
-}
+std::vector<std::string> TiesAtHome(const HomeLab& home) { return LastPlanOf(home).ties; }
 
-std::vector<std::string> WarningsAtHome(const HomeLab& home) {
-  return Fields::Read(home.PathOf(kLastPlan)).All("warning");
-}
+std::vector<std::string> WarningsAtHome(const HomeLab& home) { return LastPlanOf(home).warnings; }
 
-bool HasAssertionsAtHome(const HomeLab& home) {
-  return !Fields::Read(home.PathOf(kLastPlan)).One("has_assertions").empty();
-}
+bool HasAssertionsAtHome(const HomeLab& home) { return LastPlanOf(home).has_assertions; }
 
 absl::StatusOr<TrialLibrary> BuildWithoutAssertions(const HomeLab& home) {
   return WithIntactSnapshot([&] { return HomeBuild(OriginalOf(home)).BuildTrial(home); });
 }
 
 absl::Status DropAssertions(const HomeLab& home, const std::string& warning) {
-  Fields dropped;
-  dropped.Add("texts", Fields::Read(home.PathOf(kLastPlan)).One("texts"));
-  dropped.Add("warning", warning);
+  const PlanRecord dropped = {.texts = LastPlanOf(home).texts, .remarks = {warning}};
   const std::string library = home.PathOf(absl::StrCat("lib", home.lab, "_server.so"));
   std::remove((library + ".accepted").c_str());
   if (std::rename(home.PathOf(kTrialLibrary).c_str(), library.c_str()) != 0)
     return FileError("write", library, errno);
-  return dropped.Write(OriginalOf(home).PathOf(kDropped));
+  return WriteRecord(OriginalOf(home).PathOf(kDropped), dropped);
 }
 
 }  // namespace grading

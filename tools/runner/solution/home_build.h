@@ -1,6 +1,6 @@
 // Part of Raftlab, under the MIT License (see LICENSE).
 //
-// Builds a lab's solution in the student's own build folder. CMake writes the file BUILD/LAB/request.txt
+// Builds a lab's solution in the student's own build folder. CMake writes the file BUILD/LAB/request.json
 // with the compiler and the places (cmake/solution.cmake), and each build then calls BuildAtHome().
 //
 // Internal: this header may change in any release.

@@ -9,7 +9,9 @@
 
 #include "absl/strings/str_cat.h"
 #include "absl/strings/str_split.h"
+#include "runner/solution/records.h"
 #include "runner/system/files.h"
+#include "runner/system/status_macros.h"
 
 namespace grading {
 namespace {
@@ -42,21 +44,20 @@ std::string LocalSymbols(const CompiledObjects& objects, bool has_own_templates)
   return local;
 }
 
-absl::Status JoinObjects(const CompiledObjects& objects, const Fields& request,
+absl::Status JoinObjects(const CompiledObjects& objects, const BuildRequest& request,
                          bool has_own_templates, const std::string& joined) {
   const std::string whole = joined + ".whole";
   const std::string symbols = joined + ".local";
-  ToolCommand link = {request.One("linker"), "-r", "-o", whole};
+  ToolCommand link = {request.linker, "-r", "-o", whole};
   if (has_own_templates) link.emplace_back("--force-group-allocation");
   for (const CompiledObject* object : objects) link.push_back(object->stem + ".o");
-  absl::Status status = OutputOfTool(link).status();
-  if (status.ok()) status = WriteIfChanged(symbols, LocalSymbols(objects, has_own_templates));
-  if (!status.ok()) return status;
+  RETURN_IF_ERROR(OutputOfTool(link).status());
+  RETURN_IF_ERROR(WriteIfChanged(symbols, LocalSymbols(objects, has_own_templates)));
   std::remove(joined.c_str());  // objcopy would write through a hard link
-  status = OutputOfTool({request.One("objcopy"), "--localize-symbols=" + symbols, whole, joined})
-               .status();
+  const auto copied =
+      OutputOfTool({request.objcopy, "--localize-symbols=" + symbols, whole, joined});
   std::remove(whole.c_str());
-  return status;
+  return copied.status();
 }
 
 // ar reads its arguments from such a file after "@". A path may have spaces.
@@ -70,7 +71,7 @@ std::string ListForAr(const CompiledObjects& objects) {
 
 }  // namespace
 
-absl::Status WriteOutputs(const HomeLab& home, const Fields& request, const LocalBuild& build,
+absl::Status WriteOutputs(const HomeLab& home, const BuildRequest& request, const LocalBuild& build,
                           const std::vector<Unit>& usable) {
   const Assertions assertions = build.plan.assertions;
   const CompiledObjects linked = build.compiler->ObjectsOf(build.plan.LinkedUnits(), assertions);
@@ -88,8 +89,7 @@ absl::Status WriteOutputs(const HomeLab& home, const Fields& request, const Loca
     }
   }
   std::ranges::copy(build.compiler->ObjectsOf(usable, assertions), std::back_inserter(archived));
-  const bool has_own_templates = !request.One("own_templates").empty();
-  status.Update(JoinObjects(linked, request, has_own_templates, home.PathOf("joined.o")));
+  status.Update(JoinObjects(linked, request, request.own_templates, home.PathOf("joined.o")));
   status.Update(WriteIfChanged(home.PathOf("archived.txt"), ListForAr(archived)));
   status.Update(WriteIfChanged(home.PathOf("solution_version.cc"),
                                "// " + build.compiler->FingerprintOfObjects(archived) + "\n"));
@@ -105,7 +105,7 @@ bool HasOutputs(const HomeLab& home) {
       kOutputs, [&](const char* name) { return std::filesystem::exists(home.PathOf(name)); });
 }
 
-absl::Status WriteCoveredObject(const HomeLab& home, const Fields& request,
+absl::Status WriteCoveredObject(const HomeLab& home, const BuildRequest& request,
                                 const LocalBuild& build) {
   const CompiledObjects linked =
       build.compiler->ObjectsOf(build.plan.LinkedUnits(), build.plan.assertions);

@@ -14,22 +14,39 @@
 #ifndef RAFTLAB_RUNNER_SOLUTION_HOME_OUTPUTS_H_
 #define RAFTLAB_RUNNER_SOLUTION_HOME_OUTPUTS_H_
 
+#include <string>
 #include <vector>
 
+#include <boost/describe.hpp>
+
 #include "absl/status/status.h"
-#include "runner/solution/fields.h"
 #include "runner/solution/home_build.h"
 #include "runner/solution/remarks.h"
 
 namespace grading {
 
+// BUILD/LAB/request.json, as raftlab_describe_solution() writes and explains it.
+struct BuildRequest {
+  std::string build, framework, work;
+  std::vector<std::string> our_folders, moved, ready;
+  std::string compiler, linker, nm, objcopy, node_host;
+  std::vector<std::string> link_options, objects_depends, covered_depends;
+  bool rarely_edited = false;
+  bool on_paxos = false;
+  bool own_templates = false;
+};
+BOOST_DESCRIBE_STRUCT(BuildRequest, (),
+                      (build, framework, work, our_folders, moved, ready, compiler, linker, nm,
+                       objcopy, node_host, link_options, objects_depends, covered_depends,
+                       rarely_edited, on_paxos, own_templates))
+
 // `request` names the binutils. `usable` are the sources for own tests.
-absl::Status WriteOutputs(const HomeLab& home, const Fields& request, const LocalBuild& build,
+absl::Status WriteOutputs(const HomeLab& home, const BuildRequest& request, const LocalBuild& build,
                           const std::vector<Unit>& usable);
 bool HasOutputs(const HomeLab& home);
 
 // Writes covered.o in the place of joined.o, unless it is up to date.
-absl::Status WriteCoveredObject(const HomeLab& home, const Fields& request,
+absl::Status WriteCoveredObject(const HomeLab& home, const BuildRequest& request,
                                 const LocalBuild& build);
 
 }  // namespace grading

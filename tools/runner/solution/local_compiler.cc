@@ -12,8 +12,10 @@
 #include "absl/strings/str_join.h"
 #include "absl/strings/str_split.h"
 #include "runner/solution/diagnostics.h"
+#include "runner/solution/records.h"
 #include "runner/system/files.h"
 #include "runner/system/sort.h"
+#include "runner/system/status_macros.h"
 
 namespace grading {
 namespace {
@@ -39,11 +41,10 @@ bool IsPlain(const Part& part) { return part.size() == 1 && part.begin()->second
 
 // A source that the machine could not compile is not broken, so the plan must not go on without it.
 bool IsStoppedByMachine(const ToolRun& run) {
-  for (const char* words : {"fatal error: Killed signal", "unable to execute command: Killed",
-                            "virtual memory exhausted", "No space left on device"}) {
+  for (const char* words : {"virtual memory exhausted", "No space left on device"}) {
     if (absl::StrContains(run.output, words)) return true;
   }
-  return absl::StartsWith(run.failure, "was killed");
+  return CompilerWasKilled(run.output) || absl::StartsWith(run.failure, "was killed");
 }
 
 }  // namespace
@@ -142,7 +143,7 @@ absl::StatusOr<Compilation> LocalCompiler::Compile(const Unit& unit, Assertions 
   for (const Part& part : parts) {
     const CompiledObject* const object = Find(part, assertions);
     if (object == nullptr) {
-      if (absl::Status status = CompileParts(parts, assertions); !status.ok()) return status;
+      RETURN_IF_ERROR(CompileParts(parts, assertions));
       return Compile(unit, assertions);  // a failure may have changed the division
     }
     const Compilation& compiled = object->compilation;
@@ -174,9 +175,8 @@ absl::Status LocalCompiler::CompileParts(std::vector<Part> parts, Assertions ass
   Sort(parts, std::greater(), &Part::size);
   std::vector<ToolCommand> commands;
   for (const Part& part : parts) {
-    absl::StatusOr<ToolCommand> command = Prepare(part, assertions);
-    if (!command.ok()) return command.status();
-    commands.push_back(*std::move(command));
+    ASSIGN_OR_RETURN(ToolCommand command, Prepare(part, assertions));
+    commands.push_back(std::move(command));
   }
   const auto on_start = [&](size_t index) {
     if (!settings_.on_step) return;
@@ -207,7 +207,7 @@ absl::StatusOr<ToolCommand> LocalCompiler::Prepare(const Part& part, Assertions 
       places.push_back(PlaceOf(source));
     }
     file = stem + ".cc";
-    if (absl::Status status = WriteIfChanged(file, TextOfUnit(places)); !status.ok()) return status;
+    RETURN_IF_ERROR(WriteIfChanged(file, TextOfUnit(places)));
   }
   command.insert(command.end(),
                  {"-fdiagnostics-color=never", "-MD", "-MT", "object", "-MF", stem + ".d"});
@@ -227,10 +227,8 @@ absl::Status LocalCompiler::Finish(const Part& part, Assertions assertions, Tool
   compiled.failure = std::move(run.failure);
   compiled.output = ForStudent(run.output, object.stem + ".cc", settings_.framework);
   if (compiled.ok()) {
-    absl::StatusOr<std::string> symbols =
-        OutputOfTool({settings_.nm, "--format=posix", object.stem + ".o"});
-    if (!symbols.ok()) return symbols.status();
-    compiled.symbols = *std::move(symbols);
+    ASSIGN_OR_RETURN(compiled.symbols,
+                     OutputOfTool({settings_.nm, "--format=posix", object.stem + ".o"}));
   }
   // g++ and clang also list the inputs after an error, unless it is fatal.
   std::vector<std::string> inputs = InputsInRule(ReadTextFile(object.stem + ".d").value_or(""));
@@ -241,7 +239,7 @@ absl::Status LocalCompiler::Finish(const Part& part, Assertions assertions, Tool
   std::vector<std::string> labs;
   for (const auto& [lab, compilation] : settings_.labs) labs.push_back(lab);
   // The record comes first, so that the check also covers what it says about the disk.
-  Fields record = stamps_.RecordOf(inputs, labs);
+  ObjectRecord record = stamps_.RecordOf(inputs, labs);
   if (settings_.snapshot != nullptr && !settings_.snapshot->IsIntact(inputs)) return FilesChanged();
   // An error in a header would come again with each source.
   if (compiled.ok() || (IsPlain(part) && !std::exchange(has_shown_error_, true)))
@@ -268,11 +266,10 @@ std::vector<const CompiledObject*> LocalCompiler::ObjectsOf(const std::vector<Un
 
 // An object keeps its name if only a header of the framework changes. So the date counts, too.
 std::string LocalCompiler::FingerprintOfObjects(const std::vector<const CompiledObject*>& objects) {
-  std::string all;
-  for (const CompiledObject* object : objects) {
-    absl::StrAppend(&all, object->stem, " ", stamps_.OfPlace(object->stem + ".o"), "\n");
-  }
-  return FingerprintOf(all);
+  std::vector<std::string> places;
+  places.reserve(objects.size());
+  for (const CompiledObject* object : objects) places.push_back(object->stem + ".o");
+  return stamps_.OfPlaces(places);
 }
 
 absl::StatusOr<Compilation> LocalCompiler::Link(const std::vector<Unit>& units,
@@ -286,30 +283,28 @@ absl::StatusOr<Compilation> LocalCompiler::Link(const std::vector<Unit>& units,
   const std::string version =
       FingerprintOf(absl::StrJoin(command, "\n") + FingerprintOfObjects(objects));
   const std::string record = settings_.library + ".accepted";
-  const Fields accepted = Fields::Read(record);
+  const auto accepted = ReadRecord<LinkRecord>(record);
   linked_ = accepted;
-  if (std::filesystem::exists(settings_.library) && accepted.One("objects") == version) {
+  if (std::filesystem::exists(settings_.library) && accepted.objects == version) {
     return Compilation();
   }
   std::remove(record.c_str());
   std::remove(settings_.library.c_str());  // a running test may have a hard link to it
-  linked_ = Fields();
-  const absl::StatusOr<ToolRun> run = RunTool(command);
-  if (!run.ok()) return run.status();
-  Compilation linked = {.failure = run->failure, .output = run->output};
+  linked_ = LinkRecord();
+  ASSIGN_OR_RETURN(const ToolRun run, RunTool(command));
+  Compilation linked = {.failure = run.failure, .output = run.output};
   if (!linked.ok()) return linked;
-  absl::StatusOr<std::string> needs =
-      OutputOfTool({settings_.nm, "-D", "--undefined-only", "--format=posix", settings_.library});
-  if (!needs.ok()) return needs.status();
-  linked_->Add("objects", version);
-  linked_->Add("needs", FingerprintOf(*needs));
+  ASSIGN_OR_RETURN(std::string needs, OutputOfTool({settings_.nm, "-D", "--undefined-only",
+                                                    "--format=posix", settings_.library}));
+  linked_ = LinkRecord{version, FingerprintOf(needs)};
   // Most edits need no new symbol of the framework, and the plan's look at them takes a while.
-  if (accepted.One("needs") != linked_->One("needs")) linked.symbols = *std::move(needs);
+  if (accepted.needs != linked_->needs) linked.symbols = std::move(needs);
   return linked;
 }
 
 absl::Status LocalCompiler::Accept() {
-  return linked_.has_value() ? linked_->Write(settings_.library + ".accepted") : absl::OkStatus();
+  return linked_.has_value() ? WriteRecord(settings_.library + ".accepted", *linked_)
+                             : absl::OkStatus();
 }
 
 std::string LocalCompiler::Demangle(const std::string& symbol) const {

@@ -18,7 +18,8 @@
 #include <utility>
 #include <vector>
 
-#include "runner/solution/fields.h"
+#include <boost/describe.hpp>
+
 #include "runner/solution/object_cache.h"
 #include "runner/solution/plan.h"
 #include "runner/solution/snapshot.h"
@@ -52,6 +53,13 @@ struct LocalSettings {
   // Gets the compiler's warnings and its first errors, as soon as they are known.
   std::function<void(const std::string&)> on_output = {};
 };
+
+// The fingerprints of a library's objects and of its undefined symbols.
+struct LinkRecord {
+  std::string objects;
+  std::string needs;
+};
+BOOST_DESCRIBE_STRUCT(LinkRecord, (), (objects, needs))
 
 class LocalCompiler : public SolutionCompiler {
  public:
@@ -99,7 +107,7 @@ class LocalCompiler : public SolutionCompiler {
   std::vector<std::string> precompiled_;  // the headers that each source gets anyway
   InputStamps stamps_;
   std::map<std::pair<std::string, Assertions>, ObjectCache> caches_;  // by lab
-  std::optional<Fields> linked_;  // the fingerprints of the last link
+  std::optional<LinkRecord> linked_;                                  // of the last link
   std::set<std::string> shown_;
   bool has_shown_error_ = false;
 };

@@ -14,6 +14,7 @@
 #include "absl/strings/match.h"
 #include "absl/strings/str_cat.h"
 #include "absl/strings/str_join.h"
+#include "runner/solution/records.h"
 #include "runner/system/files.h"
 
 namespace grading {
@@ -59,30 +60,33 @@ const std::string& InputStamps::OfPlace(const std::string& place) {
   return stamp->second;
 }
 
-Fields InputStamps::RecordOf(const std::vector<std::string>& inputs,
-                             const std::vector<std::string>& labs) {
-  Fields record;
-  for (const std::string& place : inputs) {
-    record.Add("input", absl::StrCat(OfPlace(place), " ", place));
-    RecordLookups(place, labs, &record);
-  }
+std::string InputStamps::OfPlaces(const std::vector<std::string>& places) {
+  std::string all;
+  for (const std::string& place : places) absl::StrAppend(&all, place, " ", OfPlace(place), "\n");
+  return FingerprintOf(all);
+}
+
+ObjectRecord InputStamps::RecordOf(const std::vector<std::string>& inputs,
+                                   const std::vector<std::string>& labs) {
+  ObjectRecord record = {.inputs = inputs, .stamp = OfPlaces(inputs)};
+  for (const std::string& place : inputs) RecordLookups(place, labs, &record);
   return record;
 }
 
 void InputStamps::RecordLookups(const std::string& place, const std::vector<std::string>& labs,
-                                Fields* record) const {
+                                ObjectRecord* record) const {
   const std::optional<std::string> path = tree_.PathAt(place);
   if (!path.has_value()) return;
   const Outline outline =
       outlines_.contains(*path) ? outlines_.at(*path) : OutlineOf(ReadTextFile(place).value_or(""));
-  if (outline.has_computed_include) record->Add("solution", of_all_);
+  if (outline.has_computed_include) record->solution = of_all_;
   std::vector<std::filesystem::path> starts = {std::filesystem::path(*path).parent_path(), ""};
   starts.insert(starts.end(), labs.begin(), labs.end());
   for (const auto* names : {&outline.includes, &outline.probes}) {
     for (const std::string& name : *names) {
       for (const std::filesystem::path& start : starts) {
         const std::string header = tree_.PlaceOf((start / name).lexically_normal());
-        record->Add(Exists(header) ? "present" : "absent", header);
+        (Exists(header) ? record->present : record->absent).push_back(header);
       }
     }
   }
@@ -105,31 +109,21 @@ ObjectCache::ObjectCache(std::string folder, std::string command, InputStamps* s
 }
 
 bool ObjectCache::Load(const std::string& stem) {
-  const Fields record = Fields::Read(stem + ".record");
-  CompiledObject object = {.stem = stem};
-  for (const std::string& source : record.All("source")) {
-    object.part.emplace(source, record.All(absl::StrCat("borrowed", object.part.size())));
+  const auto record = ReadRecord<ObjectRecord>(stem + ".record");
+  Part part;
+  for (const std::vector<std::string>& names : record.part) {
+    if (!names.empty()) part[names.front()].assign(names.begin() + 1, names.end());
   }
-  if (object.part.empty() || StemFor(object.part) != stem) return false;
-  if (std::ranges::any_of(record.All("absent"), Exists)) return false;
-  if (!std::ranges::all_of(record.All("present"), Exists)) return false;
-  const std::string solution = record.One("solution");
-  if (!solution.empty() && solution != stamps_->of_all()) return false;
-  for (const std::string& input : record.All("input")) {
-    const size_t space = input.find(' ');
-    const std::string place = input.substr(space + 1);
-    if (stamps_->OfPlace(place) != input.substr(0, space)) return false;
-    object.compilation.read.insert(stamps_->NameOf(place));
-  }
-  object.compilation.failure = record.One("failure");
-  if (object.compilation.ok() && !Exists(stem + ".o")) return false;
-  absl::StatusOr<std::string> symbols = ReadTextFile(stem + ".symbols");
-  absl::StatusOr<std::string> output = ReadTextFile(stem + ".output");
-  if (!symbols.ok() || !output.ok()) return false;
-  object.compilation.symbols = *std::move(symbols);
-  object.compilation.output = *std::move(output);
-  CompiledObject& loaded = objects_[object.part];
-  loaded = std::move(object);
+  if (part.empty() || StemFor(part) != stem) return false;
+  if (std::ranges::any_of(record.absent, Exists)) return false;
+  if (!std::ranges::all_of(record.present, Exists)) return false;
+  if (!record.solution.empty() && record.solution != stamps_->of_all()) return false;
+  if (record.stamp != stamps_->OfPlaces(record.inputs)) return false;
+  Compilation compiled = {
+      .failure = record.failure, .output = record.output, .symbols = record.symbols};
+  if (compiled.ok() && !Exists(stem + ".o")) return false;
+  for (const std::string& place : record.inputs) compiled.read.insert(stamps_->NameOf(place));
+  objects_[part] = {part, stem, std::move(compiled)};
   return true;
 }
 
@@ -151,7 +145,7 @@ std::string ObjectCache::StemFor(const Part& part) const {
   return absl::StrCat(folder_, "/", name, "-", FingerprintOf(all));
 }
 
-absl::Status ObjectCache::Add(CompiledObject object, Fields record) {
+absl::Status ObjectCache::Add(CompiledObject object, ObjectRecord record) {
   CompiledObject& added = objects_[object.part];
   added = std::move(object);
   const Compilation& compiled = added.compilation;
@@ -160,15 +154,14 @@ absl::Status ObjectCache::Add(CompiledObject object, Fields record) {
                           absl::StrContains(compiled.output, ": error: ") &&
                           !absl::StrContains(compiled.output, "fatal error: ");
   if (!compiled.ok() && !is_lasting) return absl::OkStatus();
-  record.Add("failure", compiled.failure);
-  for (int index = 0; const auto& [source, borrowed] : added.part) {
-    record.Add("source", source);
-    for (const std::string& name : borrowed) record.Add(absl::StrCat("borrowed", index), name);
-    ++index;
+  record.failure = compiled.failure;
+  record.output = compiled.output;
+  record.symbols = compiled.symbols;
+  for (const auto& [source, borrowed] : added.part) {
+    std::vector<std::string>& names = record.part.emplace_back(borrowed);
+    names.insert(names.begin(), source);
   }
-  absl::Status status = WriteIfChanged(added.stem + ".symbols", compiled.symbols);
-  status.Update(WriteIfChanged(added.stem + ".output", compiled.output));
-  return status.ok() ? record.Write(added.stem + ".record") : status;
+  return WriteRecord(added.stem + ".record", record);
 }
 
 }  // namespace grading

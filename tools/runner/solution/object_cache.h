@@ -13,8 +13,9 @@
 #include <string>
 #include <vector>
 
+#include <boost/describe.hpp>
+
 #include "absl/status/status.h"
-#include "runner/solution/fields.h"
 #include "runner/solution/plan.h"
 
 namespace grading {
@@ -28,6 +29,19 @@ struct CompiledObject {
   const std::string& first_source() const { return part.begin()->first; }
 };
 
+// The file beside an object.
+struct ObjectRecord {
+  std::vector<std::string> inputs;           // the files that the compiler has read
+  std::string stamp;                         // OfPlaces(inputs)
+  std::vector<std::string> present, absent;  // where it may have looked for a header
+  std::string solution;                      // of_all(), if the name of a header is computed
+  std::vector<std::vector<std::string>>
+      part;                              // each source, followed by the headers that it borrows
+  std::string failure, output, symbols;  // as in Compilation
+};
+BOOST_DESCRIBE_STRUCT(ObjectRecord, (),
+                      (inputs, stamp, present, absent, solution, part, failure, output, symbols))
+
 // Says whether the inputs of a compilation have changed.
 class InputStamps {
  public:
@@ -40,9 +54,11 @@ class InputStamps {
   const std::string& of_all() const { return of_all_; }
   // A student's file counts by its text, and any other file by its date and size.
   const std::string& OfPlace(const std::string& place);
+  std::string OfPlaces(const std::vector<std::string>& places);
 
   // Describes the files that a compiler has read or looked for. It has searched `labs` for headers.
-  Fields RecordOf(const std::vector<std::string>& inputs, const std::vector<std::string>& labs);
+  ObjectRecord RecordOf(const std::vector<std::string>& inputs,
+                        const std::vector<std::string>& labs);
 
   // As Compilation::read names the file.
   std::string NameOf(const std::string& place) const { return tree_.PathAt(place).value_or(place); }
@@ -50,7 +66,7 @@ class InputStamps {
 
  private:
   void RecordLookups(const std::string& place, const std::vector<std::string>& labs,
-                     Fields* record) const;
+                     ObjectRecord* record) const;
 
   const Texts& texts_;
   const DiskTree& tree_;
@@ -72,7 +88,7 @@ class ObjectCache {
   std::string StemFor(const Part& part) const;
 
   // `record` comes from InputStamps::RecordOf().
-  absl::Status Add(CompiledObject object, Fields record);
+  absl::Status Add(CompiledObject object, ObjectRecord record);
 
  private:
   bool Load(const std::string& stem);

@@ -16,6 +16,7 @@
 #include "runner/solution/tokens.h"
 #include "runner/system/plain_text.h"
 #include "runner/system/sort.h"
+#include "runner/system/status_macros.h"
 
 namespace grading {
 namespace {
@@ -74,33 +75,6 @@ std::vector<std::string> SourcesToTry(const PlanInput& input, const SignsBySourc
   return sources;
 }
 
-// A member under `#ifndef NDEBUG` gives its class two layouts, and so may a macro that is defined there.
-// The usual macro for debug output is harmless, as long as only sources call it.
-bool MayHaveTwoLayouts(const std::string& headers) {
-  constexpr char kDefine[] = "#define";
-  std::vector<std::string> names = {"NDEBUG"};
-  std::string outside;  // of the blocks that depend on NDEBUG
-  int depth = 0;
-  for (const std::string& token : TokensOf(headers)) {
-    const bool opens_block = token.starts_with("#if") && absl::StrContains(token, "NDEBUG");
-    if (depth == 0 && !opens_block) {
-      absl::StrAppend(&outside, token, " ");
-    } else if (token.starts_with("#if")) {
-      ++depth;
-    } else if (token.starts_with("#endif")) {
-      --depth;
-    } else if (token.starts_with(kDefine) && absl::StrContains(token, '(')) {
-      names.push_back(token.substr(0, token.find('(')).substr(sizeof(kDefine) - 1));
-      // A token has no spaces, so `#define SIZE sizeof(int)` looks like a macro with parameters.
-      if (!absl::StrContains(headers, names.back() + "(")) return true;
-    } else if (!token.starts_with("#el") && !token.starts_with("#include<")) {
-      return true;
-    }
-  }
-  return std::ranges::any_of(names,
-                             [&](const auto& name) { return absl::StrContains(outside, name); });
-}
-
 // Makes the plan for one setting of the assertions.
 class Planner {
  public:
@@ -117,11 +91,10 @@ class Planner {
   }
 
   absl::StatusOr<Plan> Build() {
-    absl::Status status = Choose();
-    if (status.ok()) status = FindFiles();
-    if (status.ok() && plan_.linking.ok) status = FindReplacedSources();
-    if (status.ok()) status = plan_.linking.ok ? Link() : Explain();
-    if (!status.ok()) return status;
+    RETURN_IF_ERROR(Choose());
+    RETURN_IF_ERROR(FindFiles());
+    if (plan_.linking.ok) RETURN_IF_ERROR(FindReplacedSources());
+    RETURN_IF_ERROR(plan_.linking.ok ? Link() : Explain());
     return std::move(plan_);
   }
 
@@ -199,12 +172,12 @@ class Planner {
   absl::Status Choose() {
     const LinkSources alone = EachAlone();
     const std::vector<Unit> units = FindJoinable();
-    if (absl::Status status = Announce(units); !status.ok()) return status;
+    RETURN_IF_ERROR(Announce(units));
     LinkSources joined = alone;
     for (const Unit& unit : units) {
       if (absl::Status status = Join(unit, &joined); !status.ok() || has_stopped_) return status;
     }
-    if (absl::Status status = ChooseAmong(joined); !status.ok()) return status;
+    RETURN_IF_ERROR(ChooseAmong(joined));
     // A unit may have hidden a rival, or may have brought in a stray source with needs of its own.
     const bool may_have_strays = !input_.added.empty() || !input_.untouched.empty();
     const bool has_rivals =
@@ -217,18 +190,16 @@ class Planner {
   // Replaces the sources by their unit. They are also linked whole if only each alone compiles, because
   // a compiler with several jobs divides a unit, and would not notice that.
   absl::Status Join(const Unit& unit, LinkSources* sources) {
-    const absl::StatusOr<Compilation> compiled = Compile(unit);
-    if (!compiled.ok()) return compiled.status();
+    ASSIGN_OR_RETURN(const Compilation compiled, Compile(unit));
     const auto is_member = [&](const auto& it) { return std::ranges::count(unit, it.path) > 0; };
-    if (compiled->ok()) {
+    if (compiled.ok()) {
       std::erase_if(*sources, is_member);
       sources->push_back({Register(unit), Role::kListed});
       return absl::OkStatus();
     }
-    if (!compiled->broken.empty()) {
-      const absl::StatusOr<Compilation> alone = Compile({compiled->broken});
-      if (!alone.ok()) return alone.status();
-      if (!alone->ok()) NoteError(compiled->broken);
+    if (!compiled.broken.empty()) {
+      ASSIGN_OR_RETURN(const Compilation alone, Compile({compiled.broken}));
+      if (!alone.ok()) NoteError(compiled.broken);
     }
     for (LinkSource& source : *sources) {
       if (is_member(source)) source.role = Role::kListed;
@@ -246,9 +217,8 @@ class Planner {
   absl::Status ChooseAmong(const LinkSources& sources) {
     const auto symbols_of = [&](const std::string& path) -> absl::StatusOr<std::optional<Symbols>> {
       if (has_stopped_) return std::nullopt;
-      const absl::StatusOr<Compilation> compiled = Compile(plan_.units.at(path));
-      if (!compiled.ok()) return compiled.status();
-      if (compiled->ok()) return ParseSymbols(compiled->symbols, input_.sdk.folders);
+      ASSIGN_OR_RETURN(const Compilation compiled, Compile(plan_.units.at(path)));
+      if (compiled.ok()) return ParseSymbols(compiled.symbols, input_.sdk.folders);
       NoteError(path);
       return std::nullopt;
     };
@@ -288,9 +258,8 @@ class Planner {
   absl::Status FindReplacedSources() {
     for (const auto& [source, other] : FindRivals()) {
       if (plan_.files.contains(source)) continue;  // another source includes it
-      const absl::StatusOr<Compilation> compiled = Compile({source});
-      if (!compiled.ok()) return compiled.status();
-      if (compiled->ok()) continue;
+      ASSIGN_OR_RETURN(const Compilation compiled, Compile({source}));
+      if (compiled.ok()) continue;
       plan_.replaced[source] = other;
       if (input_.is_local) plan_.linking = {.broken = {{source, RoleOf(source)}}};
     }
@@ -301,10 +270,9 @@ class Planner {
     std::set<std::string> stale;
     for (const Unit& unit : plan_.LinkedUnits()) {
       if (std::ranges::count(input_.reference, unit) > 0) continue;
-      const absl::StatusOr<Compilation> compiled = Compile(unit);
-      if (!compiled.ok()) return compiled.status();
+      ASSIGN_OR_RETURN(const Compilation compiled, Compile(unit));
       if (stale_places_.contains(unit)) stale.insert(stale_places_.at(unit));
-      std::ranges::copy_if(compiled->read, std::inserter(plan_.files, plan_.files.end()),
+      std::ranges::copy_if(compiled.read, std::inserter(plan_.files, plan_.files.end()),
                            [&](const std::string& path) { return input_.texts.contains(path); });
     }
     if (!stale.empty()) plan_.assertion_warning = StaleWarning(stale);
@@ -354,12 +322,11 @@ class Planner {
     if (const LinkSources& broken = plan_.linking.broken; !broken.empty()) {
       const auto cause = std::ranges::find_if(broken, [&](const auto& it) { return IsCause(it); });
       const LinkSource& source = cause == broken.end() ? broken[0] : *cause;
-      const absl::StatusOr<Compilation> compiled = Compile(plan_.UnitOf(source));
-      if (!compiled.ok()) return compiled.status();
+      ASSIGN_OR_RETURN(const Compilation compiled, Compile(plan_.UnitOf(source)));
       plan_.broken = source.path;
-      plan_.failed = *compiled;
+      plan_.failed = compiled;
       plan_.problems.push_back(
-          absl::StrCat("the compiler of ", source.path, " ", compiled->failure));
+          absl::StrCat("the compiler of ", source.path, " ", compiled.failure));
       if (cause != broken.end()) return absl::OkStatus();
     }
     const auto demangle = [&](const std::string& name) { return compiler_->Demangle(name); };
@@ -371,13 +338,12 @@ class Planner {
     if (absl::Status status = FindReplacement(); !status.ok() || !plan_.ok()) return status;
     const bool fills_gaps =
         std::ranges::count(plan_.linking.linked, Role::kStandIn, &LinkSource::role) > 0;
-    const absl::StatusOr<Compilation> linked =
-        compiler_->Link(plan_.LinkedUnits(), plan_.assertions, fills_gaps);
-    if (!linked.ok()) return linked.status();
-    if (!linked->ok()) {
-      plan_.failed = *linked;
-      plan_.problems.push_back("the compiler of the shared object " + linked->failure);
-    } else if (const auto symbol = FindUnloadableSymbol(linked->symbols, input_.node_host)) {
+    ASSIGN_OR_RETURN(const Compilation linked,
+                     compiler_->Link(plan_.LinkedUnits(), plan_.assertions, fills_gaps));
+    if (!linked.ok()) {
+      plan_.failed = linked;
+      plan_.problems.push_back("the compiler of the shared object " + linked.failure);
+    } else if (const auto symbol = FindUnloadableSymbol(linked.symbols, input_.node_host)) {
       plan_.problems.push_back(absl::StrCat(
           "the code needs ", PlainText(compiler_->Demangle(*symbol)),
           ", which is in no library of a server. A server may only link the standard library, "
@@ -389,9 +355,8 @@ class Planner {
   absl::Status FindReplacement() {
     for (const LinkSource& source : plan_.linking.linked) {
       if (source.role == Role::kGiven || source.role == Role::kStandIn) continue;
-      const absl::StatusOr<Compilation> compiled = Compile(plan_.UnitOf(source));
-      if (!compiled.ok()) return compiled.status();
-      const Symbols symbols = ParseSymbols(compiled->symbols, input_.sdk.folders);
+      ASSIGN_OR_RETURN(const Compilation compiled, Compile(plan_.UnitOf(source)));
+      const Symbols symbols = ParseSymbols(compiled.symbols, input_.sdk.folders);
       const std::optional<std::string> symbol = FindReplacedSymbol(symbols, input_.node_host);
       if (!symbol.has_value()) continue;
       plan_.problems.push_back(
@@ -417,9 +382,9 @@ absl::StatusOr<std::set<std::string>> FindCuredSources(const Plan& plan,
                                                        SolutionCompiler* compiler) {
   std::set<std::string> cured;
   for (const LinkSource& source : plan.linking.broken) {
-    const absl::StatusOr<Compilation> compiled = compiler->Compile({source.path}, Assertions::kOff);
-    if (!compiled.ok()) return compiled.status();
-    if (compiled->ok()) cured.insert(source.path);
+    ASSIGN_OR_RETURN(const Compilation compiled,
+                     compiler->Compile({source.path}, Assertions::kOff));
+    if (compiled.ok()) cured.insert(source.path);
   }
   const bool lacks_listed =
       std::ranges::count(plan.linking.broken, Role::kListed, &LinkSource::role) > 0;
@@ -438,9 +403,8 @@ absl::StatusOr<std::string> AssertionError(const Plan& with, const Plan& without
   for (const Unit& unit : without.LinkedUnits()) {
     const auto source = std::ranges::find_first_of(unit, cured);
     if (source == unit.end()) continue;
-    const absl::StatusOr<Compilation> compiled = compiler->Compile({*source}, Assertions::kOn);
-    if (!compiled.ok()) return compiled.status();
-    return PlaceOfFirstError(compiled->output, without.files).value_or(*source) +
+    ASSIGN_OR_RETURN(const Compilation compiled, compiler->Compile({*source}, Assertions::kOn));
+    return PlaceOfFirstError(compiled.output, without.files).value_or(*source) +
            " does not compile";
   }
   return with.ok() ? "" : with.problems.back();
@@ -460,9 +424,7 @@ absl::StatusOr<PlanInput> ReadPlanInput(SourceTree* tree, const Sdk& sdk,
   for (const auto& [path, text] : input.texts) {
     if (std::ranges::count(listed, path) == 0) input.added.insert(path);
   }
-  absl::StatusOr<std::set<std::string>> untouched = FindUntouched(input.texts, listed, framework);
-  if (!untouched.ok()) return untouched.status();
-  input.untouched = *std::move(untouched);
+  ASSIGN_OR_RETURN(input.untouched, FindUntouched(input.texts, listed, framework));
   return input;
 }
 
@@ -480,23 +442,21 @@ absl::StatusOr<Plan> BuildSolution(const PlanInput& input, SolutionCompiler* com
   if (with->ok() && with->linking.broken.empty()) return with;
   if (!HasAssertions(input.texts)) return with;
 
-  const absl::StatusOr<std::set<std::string>> cured = FindCuredSources(*with, compiler);
-  if (!cured.ok()) return cured.status();
+  ASSIGN_OR_RETURN(const std::set<std::string> cured, FindCuredSources(*with, compiler));
   // An assertion may also call a function that no file defines. Then each source compiles.
   const bool may_be_stray = input.added.contains(with->broken) && !with->linking.missing.empty();
   const bool has_plain_error = !with->broken.empty() && !may_be_stray;
-  if (cured->empty() && (with->ok() || has_plain_error)) return with;
+  if (cured.empty() && (with->ok() || has_plain_error)) return with;
 
   absl::StatusOr<Plan> without = Planner(input, Assertions::kOff, compiler).Build();
   if (!without.ok()) return without;
   // If both builds fail, the student should see an error that costs points.
-  if (!without->ok() && !with->ok()) return cured->contains(with->broken) ? without : with;
+  if (!without->ok() && !with->ok()) return cured.contains(with->broken) ? without : with;
   if (without->ok()) {
     compiler->ForgetStale();
-    const absl::StatusOr<std::string> error = AssertionError(*with, *without, *cured, compiler);
-    if (!error.ok()) return error.status();
-    without->assertion_warning = BuildWarning(*error, FindAssertions(input.texts, without->files));
-    if (!error->empty()) return without;
+    ASSIGN_OR_RETURN(const std::string error, AssertionError(*with, *without, cured, compiler));
+    without->assertion_warning = BuildWarning(error, FindAssertions(input.texts, without->files));
+    if (!error.empty()) return without;
   }
   // The stale assertion is in a stray source. The second plan has replaced the library, so link it again.
   return Planner(input, Assertions::kOn, compiler).Build();

@@ -15,6 +15,7 @@
 #include "runner/solution/backups.h"
 #include "runner/system/files.h"
 #include "runner/system/plain_text.h"
+#include "runner/system/status_macros.h"
 
 namespace grading {
 namespace {
@@ -112,7 +113,7 @@ class ReadFiles {
   }
 
  private:
-  static constexpr char kOutside[] = "it lies outside of your folder. Copy it into your folder.";
+  static constexpr char kOutside[] = "it is outside your folder. Copy it into your folder.";
   static constexpr char kNotGiven[] = "it is a part of Raftlab that no server may include.";
   static constexpr char kReplaced[] =
       "it has the name of a given file, and a grader uses Raftlab's version. Delete or rename it.";
@@ -188,19 +189,17 @@ absl::StatusOr<UnlinkedSources> LookAtUnlinked(const LocalBuild& build) {
   const Assertions assertions = build.plan.assertions;
   std::map<std::string, Unit> owners;  // by symbol
   for (const Unit& unit : build.plan.LinkedUnits()) {
-    const absl::StatusOr<Compilation> compiled = build.compiler->Compile(unit, assertions);
-    if (!compiled.ok()) return compiled.status();
-    for (const std::string& symbol : UniqueSymbolsOf(compiled->symbols)) owners[symbol] = unit;
+    ASSIGN_OR_RETURN(const Compilation compiled, build.compiler->Compile(unit, assertions));
+    for (const std::string& symbol : UniqueSymbolsOf(compiled.symbols)) owners[symbol] = unit;
   }
   UnlinkedSources unlinked;
   for (const std::string& source : build.plan.unlinked) {
     if (build.plan.files.contains(source)) continue;  // another source includes it
-    const absl::StatusOr<Compilation> compiled = build.compiler->Compile({source}, assertions);
-    if (!compiled.ok()) return compiled.status();
-    std::set<std::string> rivals = UniqueSymbolsOf(compiled->symbols);
+    ASSIGN_OR_RETURN(const Compilation compiled, build.compiler->Compile({source}, assertions));
+    std::set<std::string> rivals = UniqueSymbolsOf(compiled.symbols);
     const bool is_program = rivals.erase("main") > 0;
     std::erase_if(rivals, [&](const std::string& symbol) { return !owners.contains(symbol); });
-    if (!compiled->ok()) {
+    if (!compiled.ok()) {
       unlinked.remarks.push_back(PlainText(source) +
                                  " does not compile. The other files build without it.");
       AddSilentRivals(build, source, /*compiles=*/false, &unlinked.ties);
@@ -237,7 +236,7 @@ std::string WhyNotBuilt(const LocalBuild& build) {
 std::vector<std::string> UncompiledSources(SourceTree* tree, const PlanInput& input) {
   std::vector<std::string> remarks;
   const auto add = [&](const std::string& path, const std::string& why) {
-    remarks.push_back(PlainText(absl::StrCat(path, " is no part of your solution: ", why, ".")));
+    remarks.push_back(PlainText(absl::StrCat(path, " is not part of your solution: ", why, ".")));
   };
   for (const LabFolder& lab : input.sdk.labs) {
     std::set<std::string> inside;
@@ -267,15 +266,14 @@ absl::StatusOr<std::vector<std::string>> MissingAtGrader(
     const std::vector<std::string>& our_folders) {
   ReadFiles files(build.input, tree, framework, our_folders);
   for (const Unit& unit : build.plan.LinkedUnits()) {
-    const absl::StatusOr<Compilation> compiled =
-        build.compiler->Compile(unit, build.plan.assertions);
-    if (!compiled.ok()) return compiled.status();
-    for (const std::string& name : compiled->read) files.Add(name);
+    ASSIGN_OR_RETURN(const Compilation compiled,
+                     build.compiler->Compile(unit, build.plan.assertions));
+    for (const std::string& name : compiled.read) files.Add(name);
   }
   std::vector<std::string> remarks = files.Remarks();
   if (!build.plan.exceeded_limit.empty()) {
     remarks.push_back(
-        absl::StrCat("A grader will refuse your solution: ", build.plan.exceeded_limit, "."));
+        absl::StrCat("A grader will reject your solution: ", build.plan.exceeded_limit, "."));
   }
   return remarks;
 }

@@ -11,6 +11,7 @@
 #include "runner/solution/tokens.h"
 #include "runner/system/files.h"
 #include "runner/system/process.h"
+#include "runner/system/status_macros.h"
 #include "tools/runner/solution/released_skeletons.txt.h"
 
 namespace grading {
@@ -20,12 +21,10 @@ namespace {
 absl::StatusOr<Texts> DigestsOfTexts(const Texts& texts) {
   constexpr size_t kDigestBytes = 64;
   if (texts.empty()) return Texts();
-  const absl::StatusOr<ScratchFolder> scratch = ScratchFolder::Make();
-  if (!scratch.ok()) return scratch.status();
-  std::vector<std::string> command = {"/usr/bin/env", "-C", scratch->path(), "sha256sum", "--"};
+  ASSIGN_OR_RETURN(const ScratchFolder scratch, ScratchFolder::Make());
+  std::vector<std::string> command = {"/usr/bin/env", "-C", scratch.path(), "sha256sum", "--"};
   for (const auto& [path, text] : texts) {
-    if (absl::Status status = WriteNewFile(scratch->path(), path, text); !status.ok())
-      return status;
+    RETURN_IF_ERROR(WriteNewFile(scratch.path(), path, text));
     command.push_back(path);
   }
   const absl::StatusOr<std::string> output = OutputOf(command, absl::Minutes(1));
@@ -67,9 +66,8 @@ absl::StatusOr<std::set<std::string>> FindUntouched(const Texts& texts,
       others[path] = BareCode(texts.at(path));
     }
   }
-  const absl::StatusOr<Texts> digests = DigestsOfTexts(others);
-  if (!digests.ok()) return digests.status();
-  for (const auto& [path, digest] : *digests) {
+  ASSIGN_OR_RETURN(const Texts digests, DigestsOfTexts(others));
+  for (const auto& [path, digest] : digests) {
     if (std::ranges::count(ReleasedSkeletonsOf(path), digest) > 0) untouched.insert(path);
   }
   return untouched;

@@ -31,7 +31,7 @@ class Snapshot : public DiskTree {
 };
 
 inline absl::Status FilesChanged() {
-  return absl::AbortedError("your files have changed meanwhile. Type the command again.");
+  return absl::AbortedError("your files changed while the command was running. Run it again.");
 }
 
 }  // namespace grading

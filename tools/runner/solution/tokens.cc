@@ -91,21 +91,7 @@ int EndOfBlock(const std::vector<NumberedToken>& tokens, size_t at) {
 std::string BareCode(std::string_view text) {
   if (text.starts_with("\uFEFF")) text.remove_prefix(3);
   std::string code;
-  for (size_t i = 0; i < text.size();) {
-    const std::string_view rest = text.substr(i);
-    if (rest.starts_with("//")) {
-      i = std::min(text.find_first_of("\r\n", i), text.size());
-    } else if (rest.starts_with("/*")) {
-      i = Behind(text, "*/", i + 2);
-    } else if (rest.starts_with('"')) {
-      const size_t end = BehindString(text, i);
-      code += text.substr(i, end - i);
-      i = end;
-    } else {
-      if (!absl::ascii_isspace(text[i])) code += text[i];
-      ++i;
-    }
-  }
+  for (const NumberedToken& token : NumberedTokensOf(text)) code += token.text;
   return code;
 }
 

@@ -2,7 +2,6 @@
 
 #include "runner/solution/tool_runs.h"
 
-#include <algorithm>
 #include <cstdio>
 #include <cstdlib>
 #include <list>
@@ -13,6 +12,7 @@
 #include "absl/strings/numbers.h"
 #include "absl/strings/str_cat.h"
 #include "runner/system/process.h"
+#include "runner/system/status_macros.h"
 
 namespace grading {
 namespace {
@@ -26,7 +26,7 @@ struct RunningTool {
 absl::StatusOr<Child> StartTool(const ToolCommand& command) {
   return Child::Start([&command] {
     dup2(STDOUT_FILENO, STDERR_FILENO);
-    setenv("LC_ALL", "C", 1);  // the build looks for the word "error" in the output
+    UsePlainLocale();  // the build looks for the word "error" in the output
     const absl::Status failure = Exec(command);
     dprintf(STDERR_FILENO, "%s\n", std::string(failure.message()).c_str());
     return 127;
@@ -45,9 +45,8 @@ absl::Status RunTools(const std::vector<ToolCommand>& commands, int jobs,
     if (InterruptSignal() != 0) return absl::CancelledError("was interrupted");
     if (next < commands.size() && std::ssize(running) < jobs) {
       on_start(next);
-      absl::StatusOr<Child> child = StartTool(commands[next]);
-      if (!child.ok()) return child.status();
-      running.push_back({next++, *std::move(child)});
+      ASSIGN_OR_RETURN(Child child, StartTool(commands[next]));
+      running.push_back({next++, std::move(child)});
       continue;
     }
     RunningTool& tool = running.front();
@@ -57,7 +56,7 @@ absl::Status RunTools(const std::vector<ToolCommand>& commands, int jobs,
     }
     ToolRun run = {.failure = tool.child.Reap(), .output = std::move(tool.output)};
     if (!run.failure.empty()) next = commands.size();
-    if (absl::Status status = on_end(tool.index, std::move(run)); !status.ok()) return status;
+    RETURN_IF_ERROR(on_end(tool.index, std::move(run)));
     running.pop_front();
   }
   return absl::OkStatus();
@@ -69,17 +68,15 @@ absl::StatusOr<ToolRun> RunTool(const ToolCommand& command) {
     result = std::move(run);
     return absl::OkStatus();
   };
-  const absl::Status status = RunTools(
-      {command}, 1, [](size_t /*index*/) {}, keep);
-  if (!status.ok()) return status;
+  RETURN_IF_ERROR(RunTools(
+      {command}, 1, [](size_t /*index*/) {}, keep));
   return result;
 }
 
 absl::StatusOr<std::string> OutputOfTool(const ToolCommand& command) {
-  absl::StatusOr<ToolRun> run = RunTool(command);
-  if (!run.ok()) return run.status();
-  if (run->failure.empty()) return std::move(run->output);
-  return absl::InternalError(absl::StrCat(command[0], " ", run->failure, ": ", run->output));
+  ASSIGN_OR_RETURN(ToolRun run, RunTool(command));
+  if (run.failure.empty()) return std::move(run.output);
+  return absl::InternalError(absl::StrCat(command[0], " ", run.failure, ": ", run.output));
 }
 
 int CompilerJobs() {

@@ -6,7 +6,6 @@
 #include <filesystem>
 #include <set>
 
-#include "absl/strings/str_join.h"
 #include "runner/labs.h"
 
 namespace grading {

@@ -18,6 +18,7 @@
 #include "absl/strings/str_cat.h"
 #include "absl/strings/str_split.h"
 #include "absl/time/clock.h"
+#include "runner/system/status_macros.h"
 #include "sim/isolation/fair_clock.h"
 
 namespace grading {
@@ -167,17 +168,16 @@ std::string EndInWords(int status) {
 
 absl::StatusOr<std::string> OutputOf(const std::vector<std::string>& command,
                                      absl::Duration timeout, bool is_interruptible) {
-  absl::StatusOr<Child> child = Child::Start(command);
-  if (!child.ok()) return child.status();
-  child->CloseInput();
+  ASSIGN_OR_RETURN(Child child, Child::Start(command));
+  child.CloseInput();
   std::string output;
   sim::FairClock clock;
-  while (child->Wait(absl::Milliseconds(100), false, &output) != Child::Event::kEnd) {
+  while (child.Wait(absl::Milliseconds(100), false, &output) != Child::Event::kEnd) {
     if (is_interruptible && InterruptSignal() != 0) return absl::CancelledError("was interrupted");
-    if (clock.Watch(child->pid()) < timeout) continue;
+    if (clock.Watch(child.pid()) < timeout) continue;
     return absl::InternalError(absl::StrCat("was not done after ", absl::FormatDuration(timeout)));
   }
-  const std::string end = child->Reap();
+  const std::string end = child.Reap();
   if (!end.empty()) return absl::InternalError(end);
   return output;
 }

@@ -11,7 +11,6 @@
 #include <system_error>
 #include <unistd.h>
 
-#include "absl/status/statusor.h"
 #include "absl/strings/match.h"
 #include "absl/strings/str_cat.h"
 #include "absl/strings/str_split.h"
@@ -171,14 +170,13 @@ std::string CureOfNoBubblewrap() {
     return "`sudo apt-get install bubblewrap util-linux` installs it.";
   }
   if (IsForbiddenByAppArmor()) {
-    return "Ubuntu forbids bubblewrap to ordinary users. Allow it by the AppArmor profile that "
-           "the package apparmor-profiles has: `sudo apt-get install apparmor-profiles && sudo "
+    return "Ubuntu blocks bubblewrap for ordinary users. Allow it with the AppArmor profile from "
+           "the package apparmor-profiles: `sudo apt-get install apparmor-profiles && sudo "
            "install -m 644 /usr/share/apparmor/extra-profiles/bwrap-userns-restrict "
            "/etc/apparmor.d/ && sudo systemctl reload apparmor`.";
   }
-  return "Bubblewrap needs user namespaces. In a container, start that with `--security-opt "
-         "seccomp=unconfined --security-opt apparmor=unconfined`; on a machine of your own, see "
-         "that "
+  return "Bubblewrap needs user namespaces. Start a container with `--security-opt "
+         "seccomp=unconfined --security-opt apparmor=unconfined`; on your own machine, check that "
          "`sysctl user.max_user_namespaces` is not 0.";
 }
 

@@ -98,7 +98,7 @@ bool TellHowToUse(const Options& options, const Lab& lab, const DataFolder& data
 
 void TellWhyNoLeader(const Options& options, const Processes& processes) {
   if (TellOfMissing(options, options.ForClients(processes.begin()->first))) return;
-  Say("the servers run, but they elect nobody. Does ./lab test 2A pass?");
+  Say("the servers are running, but have not elected a leader. Does ./lab test 2A pass?");
 }
 
 }  // namespace serve

@@ -108,7 +108,8 @@ class Cluster {
           absl::StrCat("there is no ", name, ": the last one is ", ServerName(servers - 1), "."));
     }
     if (!options_.IsHere(server)) {
-      return Say(absl::StrCat(name, " belongs to ", options_.HostOf(server), ": type it there."));
+      return Say(
+          absl::StrCat(name, " belongs to ", options_.HostOf(server), ": run the command there."));
     }
     if (processes_.contains(server)) return Say(name + " is running.");
     Start(server, true);

@@ -25,7 +25,7 @@ std::string LockFile(const std::string& data) {
 
 absl::Status Taken(const std::string& detail) {
   return absl::FailedPreconditionError(absl::StrCat(
-      "a cluster runs already (", detail, "): stop it, or give another --data and --port."));
+      "a cluster is already running (", detail, "): stop it, or give another --data and --port."));
 }
 
 }  // namespace

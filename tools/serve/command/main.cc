@@ -6,9 +6,7 @@
 #include <cstdlib>
 #include <filesystem>
 #include <random>
-#include <set>
 #include <string>
-#include <vector>
 
 #include "absl/strings/str_cat.h"
 #include "command_line/arguments.h"
@@ -49,12 +47,12 @@ void ReadOptions(command_line::Arguments& line, Options* options) {
 std::string FindWrongUse(const Options& options) {
   const auto machines = static_cast<int>(options.hosts.size());
   if ((machines == 0) != (options.self < 0) || options.self >= std::max(1, machines)) {
-    return "--hosts and --self belong together, as in --hosts ada,bob,eve --self 0.";
+    return "--hosts and --self must be used together, as in --hosts ada,bob,eve --self 0.";
   }
   if (options.page && machines > 0) {
-    return "--page shows servers on one machine, so it does not go with --hosts.";
+    return "--page shows servers on one machine, so it cannot be combined with --hosts.";
   }
-  if (!options.listen.empty() && machines == 0) return "--listen goes only with --hosts.";
+  if (!options.listen.empty() && machines == 0) return "--listen requires --hosts.";
   if (!Labs().contains(options.lab)) {
     return absl::StrCat("--lab ", options.lab, ": there are ", LabNumbers(), ".");
   }

@@ -42,11 +42,11 @@ int RunServer(const Options& options, const Lab& lab, const DataFolder& data, Se
     io.run();
   } catch (const boost::system::system_error& error) {
     const bool is_taken = error.code() == boost::asio::error::address_in_use;
-    Say(absl::StrCat("cannot open port ", clients.port, " or ", clients.port + kPeerPorts, " at ",
-                     clients.host, ": ", error.code().message(),
-                     is_taken
-                         ? ". Another cluster may have it: stop that, or give another --port."
-                         : ". Check --self, or give an address of this machine with --listen."));
+    Say(absl::StrCat(
+        "cannot open port ", clients.port, " or ", clients.port + kPeerPorts, " at ", clients.host,
+        ": ", error.code().message(),
+        is_taken ? ". Another cluster may be using it: stop that cluster, or choose another --port."
+                 : ". Check --self, or give an address of this machine with --listen."));
     return kFault;
   }
   return 0;

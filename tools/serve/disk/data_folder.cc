@@ -15,7 +15,7 @@ namespace {
 
 constexpr char kNewMark[] = "not-begun";  // an empty file
 constexpr char kOrFresh[] =
-    "\nFor a new cluster, give another --data, or forget this one: --fresh.";
+    "\nFor a new cluster, give another --data, or erase this one with --fresh.";
 
 bool IsForeignName(const std::string& name) {
   return !name.starts_with('.') && !name.ends_with(".new") && name != kNewMark;
@@ -56,9 +56,9 @@ absl::Status LostDiskError(int server, const std::string& sentence) {
   const std::string name = ServerName(server);
   return absl::DataLossError(absl::StrCat(
       sentence, "\n", name, " cannot start: it would forget its votes and entries, and the cluster",
-      " could lose answered writes. You can\n  put its latest file back, or\n  go on without ",
+      " could lose acknowledged writes. You can\n  put its latest file back, or\n  go on without ",
       name, " (at a start, add --without ", server,
-      "), or\n  forget all data of the cluster: --fresh."));
+      "), or\n  erase all of the cluster's data with --fresh."));
 }
 
 DataFolder::DataFolder(Files* files, StartPlan plan, std::function<uint64_t()> random)
@@ -222,8 +222,9 @@ absl::Status DataFolder::CheckOptions(const Found& found) const {
     return absl::FailedPreconditionError(absl::StrCat(folder_, words..., kOrFresh));
   };
   if (cluster_.servers != plan_.servers || std::ssize(cluster_.members) != plan_.members) {
-    return misfit(" belongs to a cluster with --servers ", cluster_.servers,
-                  ". Use that number: with other members, a majority could miss answered writes.");
+    return misfit(
+        " belongs to a cluster with --servers ", cluster_.servers,
+        ". Use that number: with other members, a majority could miss acknowledged writes.");
   }
   if (cluster_.hosts != plan_.hosts && !plan_.moved) {
     return misfit(

@@ -62,7 +62,8 @@ class MachineFiles : public Files {
     struct stat about {};
     if (file.descriptor() < 0 || fstat(file.descriptor(), &about) != 0) return Cannot("read", path);
     if (!S_ISREG(about.st_mode)) {
-      return absl::UnavailableError(absl::StrCat("cannot read ", path, ": it is no file."));
+      return absl::UnavailableError(
+          absl::StrCat("cannot read ", path, ": it is not a regular file."));
     }
     std::string bytes(static_cast<size_t>(about.st_size) + 1, '\0');
     for (size_t done = 0;;) {  // the file may grow meanwhile

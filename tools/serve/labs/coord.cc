@@ -111,9 +111,9 @@ void AddTreeCommands(const std::shared_ptr<ClerkPool>& pool, Commands* commands)
                      });
                    }});
   };
-  add("CREATE path text", "makes a node",
+  add("CREATE path text", "creates a node",
       [](const Words& words) { return coord::Create(words[1], words[2]); });
-  add("TICKET path text", "makes a node, and adds a number to its path",
+  add("TICKET path text", "creates a node, and adds a number to its path",
       [](const Words& words) { return coord::Numbered(coord::Create(words[1], words[2])); });
   add("DELETE path", "removes a node without children",
       [](const Words& words) { return coord::Delete(words[1]); });
@@ -256,8 +256,7 @@ void AddCoordCommands(Server* server, Commands* commands) {
        }});
   commands->Add({"LOCK", "waits until this connection has the lock",
                  [locks](const RequestPtr& request) { locks->Lock(request); }});
-  commands->Add(
-      {"UNLOCK", "gives the lock back; so does the end of the connection", Locks::Unlock});
+  commands->Add({"UNLOCK", "releases the lock, as does closing the connection", Locks::Unlock});
   commands->Add({"HOLDER", "the server of the client with the lock",
                  [pool, server](const RequestPtr& request) {
                    Holder(pool.get(), server->servers(), request);

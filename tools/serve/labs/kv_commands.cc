@@ -144,7 +144,7 @@ void AddKvCommands(Server* server, const std::string& clerk_config, Commands* co
   commands->Add({"STRLEN key", "the length of the value", with_clerk(Strlen)});
   commands->Add({"SET key value", "replaces the value", with_clerk(Set),
                  "syntax error: SET takes no options here"});
-  commands->Add({"APPEND key value", "appends, and answers the new length", with_clerk(Append)});
+  commands->Add({"APPEND key value", "appends, and returns the new length", with_clerk(Append)});
   commands->Add(
       {"DEL key", "deletes the key; 1 if it had a value, or 0", with_clerk(Del), one_key});
 }

@@ -3,7 +3,6 @@
 #include "serve/node/outlet.h"
 
 #include <algorithm>
-#include <optional>
 #include <string_view>
 #include <utility>
 
