@@ -26,6 +26,10 @@
 
 namespace grading {
 
+// Writes all files. The grades must be complete, not abridged (grade_json.h).
+absl::Status WriteReports(const ClassGrades& grades, const std::string& out_dir,
+                          const ColumnWishes& wishes = {});
+
 // Writes the two files of one student.
 absl::Status WriteGrade(const Grade& grade, const std::string& out_dir,
                         const GradedSource& source = {});

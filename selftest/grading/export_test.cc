@@ -12,7 +12,6 @@
 #include "grading/reports/class_junit.h"
 #include "grading/reports/grade_json.h"
 #include "grading/reports/html_reports.h"
-#include "runner/system/status_macros.h"
 #include "selftest/grading/some_class.h"
 #include "selftest/runner/folder_fixture.h"
 
@@ -23,17 +22,11 @@ namespace fs = std::filesystem;
 using ::testing::EndsWith;
 using ::testing::HasSubstr;
 
-class ExportTest : public FolderFixture {
- protected:
-  absl::Status WriteAll(const ClassGrades& grades) {
-    for (const Grade& grade : grades.grades) RETURN_IF_ERROR(WriteGrade(grade, folder_));
-    return WriteClassReports(grades, folder_, {});
-  }
-};
+class ExportTest : public FolderFixture {};
 
 TEST_F(ExportTest, WhatWasWrittenIsRead) {
   const ClassGrades grades = SomeClass();
-  ASSERT_EQ(WriteAll(grades), absl::OkStatus());
+  ASSERT_EQ(WriteReports(grades, folder_), absl::OkStatus());
   for (const char* name : {"grades.json", "grades.html", "grades.csv", "canvas.csv", "moodle.csv",
                            "junit.xml", "submissions/empty/report.html"}) {
     EXPECT_TRUE(fs::exists(folder_ / name)) << name;
@@ -58,7 +51,7 @@ TEST_F(ExportTest, BadFoldersAreRefused) {
   EXPECT_EQ(std::string(ReadClass(folder_).status().message()),
             absl::StrCat("cannot read ", folder_.string(),
                          "/grades.json; name the folder that `./lab grade --out` wrote."));
-  ASSERT_EQ(WriteAll(SomeClass()), absl::OkStatus());
+  ASSERT_EQ(WriteReports(SomeClass(), folder_), absl::OkStatus());
   EXPECT_TRUE(absl::IsNotFound(ReadGrade(folder_, "nobody").status()));
   EXPECT_THAT(std::string(ReadGrade(folder_, "../x").status().message()),
               HasSubstr("is not a valid submission name"));
@@ -81,10 +74,10 @@ TEST_F(ExportTest, NoNameLeadsOutOfTheFolder) {
   for (const char* name : {"", ".", "..", "../x", "a/b", "a b", "a\n", "\xff"}) {
     EXPECT_FALSE(IsSubmissionName(name)) << name;
     grades.grades[0].submission = name;
-    EXPECT_TRUE(absl::IsInvalidArgument(WriteAll(grades))) << name;
+    EXPECT_TRUE(absl::IsInvalidArgument(WriteReports(grades, folder_))) << name;
   }
   EXPECT_TRUE(IsSubmissionName("a.B-c_9"));
-  ASSERT_EQ(WriteAll(SomeClass()), absl::OkStatus());
+  ASSERT_EQ(WriteReports(SomeClass(), folder_), absl::OkStatus());
   Write("grades.json", ClassJson(grades));
   EXPECT_THAT(std::string(ReadClass(folder_).status().message()),
               HasSubstr("is not a valid submission name"));

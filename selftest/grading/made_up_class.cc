@@ -14,7 +14,6 @@
 #include "absl/strings/str_cat.h"
 #include "absl/strings/str_format.h"
 #include "grading/reports/export.h"
-#include "grading/reports/grade_json.h"
 #include "selftest/grading/some_class.h"
 
 namespace grading {
@@ -86,12 +85,7 @@ int Main(int argc, char** argv) {
   grades.grades.push_back(Megabyte());
   if (argc == 4) grades = LargeClass(std::atoi(argv[2]), std::atoi(argv[3]));
   FillGradebook(&grades);
-  absl::Status status;
-  for (Grade& grade : grades.grades) {
-    status.Update(WriteGrade(grade, argv[1]));
-    grade = Abridged(grade);
-  }
-  status.Update(WriteClassReports(grades, argv[1], {}));
+  const absl::Status status = WriteReports(grades, argv[1]);
   if (!status.ok()) std::fprintf(stderr, "%s\n", status.ToString().c_str());
   return status.ok() ? 0 : 1;
 }

@@ -6,6 +6,7 @@
 #include "grading/reports/gradebook_csv.h"
 #include "grading/reports/html_reports.h"
 #include "grading/reports/platforms.h"
+#include "grading/term/course_points.h"
 #include "selftest/grading/term_fixture.h"
 
 namespace grading {
@@ -266,7 +267,7 @@ TEST_F(CellsTest, TwoDatesNeedALookIfThePointsDependOnThem) {
   }
 }
 
-TEST(CourseTotalTest, WeighsTheStagesAndCountsAnAbsentOneAsZero) {
+TEST(CountCourseTest, WeighsTheStagesAndCountsAnAbsentOneAsZero) {
   Catalog catalog;
   catalog.stages = {{.name = "2A"}, {.name = "2B"}};
   catalog.course.stages = {{.name = "2A", .share = 25}, {.name = "2B", .share = 75}};
@@ -274,9 +275,7 @@ TEST(CourseTotalTest, WeighsTheStagesAndCountsAnAbsentOneAsZero) {
   grades.stages = {"2A", "2B"};
   Grade& grade = grades.grades.emplace_back();
   grade.sheet.stages = {{.stage = catalog.stages[0], .points = 80, .possible = 100}};
-  grades.all_stages = catalog.stages;
-  grades.assignments = {LoneStage("2A"), LoneStage("2B")};
-  FillCells(grades, catalog.course, {}, &grade);
+  CountCourse(catalog, &grades);
   const auto total = std::ranges::find(grade.sheet.labs, kWholeCourse, &LabScore::lab);
   ASSERT_NE(total, grade.sheet.labs.end());
   EXPECT_EQ(total->percent, 20);
