@@ -56,9 +56,9 @@ if(CMAKE_BUILD_TYPE STREQUAL Release)
   set(raftlab_quick_to_compile -Og $<$<CXX_COMPILER_ID:GNU>:-Wno-maybe-uninitialized>)  # <regex> causes false warnings
 endif()
 if(CMAKE_BUILD_TYPE STREQUAL Release AND CMAKE_CXX_COMPILER_ID STREQUAL GNU)
-  # The compiler is faster if it collects no garbage below 1 GB, and does not join large functions.
+  # The compiler is faster if it collects no garbage below 1 GB, which is twice this parameter, and does not join large functions.
   list(APPEND raftlab_code_options -fno-inline-functions-called-once)
-  target_compile_options(raftlab_flags INTERFACE --param=ggc-min-heapsize=1000000 ${raftlab_code_options})
+  target_compile_options(raftlab_flags INTERFACE --param=ggc-min-heapsize=500000 ${raftlab_code_options})
 endif()
 
 # By default, ccache keeps nothing that uses a precompiled header.
