@@ -5,7 +5,6 @@
 #include <iostream>
 #include <limits>
 
-#include "absl/strings/str_cat.h"
 #include "grading/stage_build.h"
 #include "grading/submissions/crypto.h"
 #include "grading/submissions/machine_faults.h"

@@ -3,7 +3,6 @@
 #include "absl/strings/str_cat.h"
 #include "absl/strings/str_format.h"
 #include "absl/strings/str_join.h"
-#include "absl/strings/strip.h"
 #include "grading/known_bugs/kill_matrix.css.h"
 #include "grading/known_bugs/kill_matrix_report.h"
 #include "grading/reports/html_page.h"

@@ -6,7 +6,7 @@
 #include "absl/strings/str_cat.h"
 #include "absl/strings/str_format.h"
 #include "absl/strings/str_join.h"
-#include "absl/strings/str_split.h"
+#include "absl/strings/str_replace.h"
 #include "absl/strings/strip.h"
 #include "grading/known_bugs/kill_matrix_report.h"
 #include "runner/system/plain_text.h"
@@ -16,11 +16,8 @@ namespace grading {
 namespace {
 
 std::string Indented(const std::string& text) {
-  return absl::StrCat("    ",
-                      absl::StrJoin(std::vector<std::string>(absl::StrSplit(
-                                        absl::StripSuffix(PlainText(text), "\n"), '\n')),
-                                    "\n    "),
-                      "\n");
+  const std::string lines(absl::StripSuffix(PlainText(text), "\n"));
+  return absl::StrCat("    ", absl::StrReplaceAll(lines, {{"\n", "\n    "}}), "\n");
 }
 
 // The details of a mutant or control with a bad fate.
