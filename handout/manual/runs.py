@@ -10,6 +10,7 @@ from collections.abc import Collection
 from pathlib import Path
 from typing import Any
 
+from handout.course.tests import stage_of
 from handout.labs import ROOT, Lab, lab_of
 from handout.problem import Problem
 
@@ -18,10 +19,6 @@ COMMAND = re.compile(r"\./lab (replay|explain) (\S+) --seed (\d+)([^`\n]*)")
 # The data of the pictures of ./lab explain, by their figures. Another machine would find another story.
 STORIES = ROOT / "handout/pages/stories"
 _DATA = re.compile(r'(?<=id="data">)[^<]*')  # in viewer/page.html
-
-
-def stage_of(test: str) -> str:
-    return test.split(".")[0][-2:]
 
 
 def build_bugs(tool: Path, names: Collection[str]) -> dict[str, str]:

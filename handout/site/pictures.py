@@ -12,8 +12,9 @@ from dataclasses import dataclass
 from pathlib import Path
 from urllib.parse import quote
 
+from handout.course.tests import stage_of
 from handout.labs import load_labs
-from handout.manual.runs import COMMAND, MARKED, STORIES, build_bugs, data_of, program_of, public_tests, stage_of, with_data
+from handout.manual.runs import COMMAND, MARKED, STORIES, build_bugs, data_of, program_of, public_tests, with_data
 from handout.problem import Problem, Progress, counted, say
 from handout.site.pages import Site
 

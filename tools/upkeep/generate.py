@@ -6,10 +6,11 @@ import sys
 from collections.abc import Collection, Sequence
 from pathlib import Path
 
+from handout.course.tests import stage_of
 from handout.files import bytes_of, read_text, write_whole
 from handout.labs import Lab, load_labs
 from handout.manual.costs import costs_file, costs_text
-from handout.manual.runs import COMMAND, MARKED, stage_of
+from handout.manual.runs import COMMAND, MARKED
 from handout.problem import Problem
 from tools.launcher.call import Call
 from tools.upkeep.changes import changes_of, files_of
