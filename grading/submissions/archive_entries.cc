@@ -181,7 +181,11 @@ absl::StatusOr<Entries> ReadOpenArchive(int file, Wanted wanted, sim::FairClock*
   Entries entries;
   const bool too_much = report.size() > kMostReport;
   const std::string end = child.Reap();
-  if (end.empty() && !too_much) return labgob::Decode<Entries>(report);
+  if (end.empty() && !too_much) {
+    ASSIGN_OR_RETURN(entries, labgob::Decode<Entries>(report));
+    entries.git = Arrival();  // the child has parsed untrusted bytes, so it must not date the work
+    return entries;
+  }
   Break("damaged",
         absl::StrCat("the reader of its archive, which may use ", kReaderCpuSeconds,
                      " s of CPU time, ", too_much ? "said too much" : end),

@@ -161,7 +161,7 @@ class Probes(ProbeCase):
 
     def test_nothing_passes_in_silence(self) -> None:
         for test, cause in (("Expectation", r"assertion of the test has failed at probes\.cc:\d+"),
-                            ("NoSuchClient", "n7, which is no client"), ("PollForFile", r"called poll\(\)"),
+                            ("NoSuchClient", "n7, which is not a client"), ("PollForFile", r"called poll\(\)"),
                             ("StaleReadAmongManyOpenWrites", r"Write\(2\) by client 0 returned Read\(\) by client 0 returned 1")):
             report = self.probe(f"Fails.{test}", code=1)
             self.assertRegex(report, cause)

@@ -37,7 +37,7 @@ TEST(FindImbalance, GroupsDifferByOne) {
   EXPECT_THAT(FindImbalance(Make(1, {1, 1}, {1, 2})),
               Optional(HasSubstr("group 1 has 2 shards and group 2 has 0")));
   EXPECT_THAT(FindImbalance(Make(1, {1, 3}, {1, 2})),
-              Optional(HasSubstr("a shard is at 3, which is no group")));
+              Optional(HasSubstr("a shard is at 3, which is not a group")));
   EXPECT_THAT(FindImbalance(Make(1, {1, 0}, {1})), Optional(HasSubstr("a shard is at 0")));
 }
 

@@ -164,7 +164,7 @@ with
 expect 2 'which run? Name its seed' replay Raft2B.Backup
 expect 2 '2B names 10 tests' replay 2B --seed 17
 expect 2 'the nearest is Raft2B.Backup' replay Raft2B.Bakup --seed 17
-expect 2 '--node x: nodes are numbered from 0 on.' replay Raft2B.Backup --seed 17 --node x
+expect 2 '--node x: nodes are numbered from 0.' replay Raft2B.Backup --seed 17 --node x
 expect 2 '--from x: a time is in virtual seconds' replay Raft2B.Backup --seed 17 --from x
 expect 2 '--until 1 is before --from 2' replay Raft2B.Backup --seed 17 --from 2 --until 1
 (

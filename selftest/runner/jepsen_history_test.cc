@@ -184,7 +184,7 @@ TEST(JepsenHistory, AFileThatCannotBeCheckedGetsOneSentence) {
       {"{:type :invoke :f :read}", "has no :process"},
       {"{:type :invoke :f :read :process :a}", "neither a whole number nor :nemesis"},
       {"[" + call, "ends before the history's closing bracket"},
-      {"[" + call + "] " + call, "line 2: goes on behind"},
+      {"[" + call + "] " + call, "line 2: continues after"},
       {call + "{:type\n:ok", "line 2: has a { that is never closed"},
       {call + "7", "has 7 where an event map is expected"},
       {Done("write", "\"a"), "line 1: has"},
