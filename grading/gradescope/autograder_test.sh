@@ -102,7 +102,7 @@ lab 1 'tracked files differ from it (README.md)' 2A --out "$zip"
 git -C "$repository" checkout -q README.md
 [[ ! -e $zip ]] || fail "a zip was written in spite of an error"
 
-LAB_MICROMAMBA=$key lab 1 'no standalone program' 2A --out "$zip"
+LAB_MICROMAMBA=$key lab 1 'not a standalone program' 2A --out "$zip"
 
 # ---- The zip. ----
 

@@ -74,7 +74,7 @@ class Format(unittest.TestCase):
             "elect n0 with n1": "Write `elect SERVER [by SERVER...]`",
             "timeout": "a word is missing",
             "timeout n0 n1": "`n1` is an extra argument",
-            "deliver n0": "no direction",
+            "deliver n0": "not a direction",
             "elect n0 // the first": "a comment begins with #",
             'submit n0 "a': "closing quote",
             'submit n0 ""': "cannot be empty",
@@ -110,7 +110,7 @@ class Format(unittest.TestCase):
             "deliver n0>n1": "no message waits",
             "timeout n0\ndrop n0>n1 RequestVot all": "Did you mean `RequestVote`?",
             "cut n1\nelect n0 by n1": "n0 is cut off from n1",
-            "servers 5\nelect n0 by n1": "no majority",
+            "servers 5\nelect n0 by n1": "not a majority",
             "elect n0\nsubmit n0 a\nreplicate n0 to n1\nelect n2 by n1": "up to date",
             "from Raft2A.InitialElection seed 1 at 100s": "ends before"})
 

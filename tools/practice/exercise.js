@@ -28,7 +28,7 @@ function judgement() {
   const { event, rule, answer } = attempt, first = `event ${answer.moment + 1}`;
   if (!answer.rule) return rule === NO_RULE ? [true, "Right: no rule is violated."] : [false, "Not right: no rule is violated."];
   const isRule = rule === answer.rule, isEvent = rule !== NO_RULE && answer.accepted.includes(event);
-  if (isRule && isEvent) return [true, `Right: ${first} breaks this rule.`];
+  if (isRule && isEvent) return [true, `Right: ${first} violates this rule.`];
   if (isEvent) return [false, "You have found the event, but it violates a different rule."];
   return [false, isRule ? `You have found the rule, but it is first violated by ${first}.` : `Not right: ${first} violates a rule.`];
 }

@@ -55,7 +55,7 @@ function endingCaption() {
 
 function stepCaption() {
   const { current, plan, ends, waiting, title, isScenario, hasStopped } = script;
-  const badge = hasStopped ? "no rule violated yet" : "no rule broken";
+  const badge = hasStopped ? "no rule violated yet" : "no rule violated";
   if (!isScenario || ui.cursor !== ends[current]) {
     const where = current ? `Inside step ${current}: ${plan[current - 1].text}` : `At ${timeOf(ui.cursor)} s`;
     return { badge, headline: asSentence(eventSentence(ui.cursor)), subline: where };
