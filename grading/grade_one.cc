@@ -62,7 +62,7 @@ void AddIntake(const GradingPlan& plan, const Stage& stage, const Submission& su
       std::ranges::count(result->findings, Finding::Severity::kError, &Finding::severity) == 0;
   if (is_whole && IsSkeleton(LabOf(plan.catalog.labs, stage.program), stage, submission)) {
     result->findings.push_back({Finding::Severity::kWarning, kSkeleton,
-                                "The files equal the skeleton. Were the wrong files handed in?"});
+                                "The files equal the skeleton. Were the wrong files submitted?"});
   }
   result->receipts.front().has_our_solution =
       plan.our_solutions.IsMostlyIn(stage.name, submission.code);

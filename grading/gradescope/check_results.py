@@ -46,7 +46,7 @@ def check(results):
         for name in ("name", "score", "max_score", "status", "visibility"):
             assert name in test, f"{where} has no {name}"
         assert 0 <= test["score"] <= test["max_score"], f"{where} has {test['score']} of {test['max_score']}"
-        assert all(isinstance(tag, str) for tag in test["tags"]), f"{where} has a tag that is no text"
+        assert all(isinstance(tag, str) for tag in test["tags"]), f"{where} has a tag that is not a string"
     if tests:
         points = sum(test["score"] for test in tests)
         assert abs(points - results["score"]) < 1e-6, f"the tests' points sum to {points}, not {results['score']}"

@@ -72,7 +72,7 @@ class Reader {
 
   void NotAnArchive() {
     Break("no-archive",
-          absl::StrCat("it is no archive that can be read (",
+          absl::StrCat("it is not a readable archive (",
                        PlainText(TextOr(archive_error_string(source_.get()), "unknown")),
                        "); a .tar.gz or .zip can"),
           entries_);

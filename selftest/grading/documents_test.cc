@@ -171,7 +171,7 @@ TEST_F(DocumentsTest, APdfMayBeLargerThanASourceInEachKindOfSubmission) {
 
 TEST_F(DocumentsTest, AnUnusableFileIsNamed) {
   const std::pair<std::string, const char*> pdfs[] = {
-      {"<html>", "DESIGN.pdf is no PDF."},
+      {"<html>", "DESIGN.pdf is not a PDF."},
       {"\n", "DESIGN.pdf is empty."},
       {"%PDF-" + std::string(kLargestPdf, 'x'), "DESIGN.pdf has more than 10 MiB."}};
   for (const auto& [content, remark] : pdfs) {
@@ -179,7 +179,7 @@ TEST_F(DocumentsTest, AnUnusableFileIsNamed) {
     EXPECT_EQ(Design(), remark);
   }
   Write("ada/DESIGN.md", std::string("PK\3\4\0", 5));
-  EXPECT_EQ(Design(), "DESIGN.md is no plain text.");
+  EXPECT_EQ(Design(), "DESIGN.md is not plain text.");
 }
 
 TEST_F(DocumentsTest, SubmitPacksThemAndWarnsOfAMissingOne) {

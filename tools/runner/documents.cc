@@ -86,11 +86,11 @@ std::string WhyUnusable(std::string_view path, const OfferedFiles::File& file) {
   if (content.find_first_not_of(" \t\r\n") == content.npos) return "is empty";
   if (IsPictureName(path)) return MediaTypeOfPicture(content).empty() ? "is not a picture" : "";
   if (IsPdfName(path)) {
-    return content.substr(0, kPdfHeaderWithin).find("%PDF-") == content.npos ? "is no PDF" : "";
+    return content.substr(0, kPdfHeaderWithin).find("%PDF-") == content.npos ? "is not a PDF" : "";
   }
   const bool is_utf16 = content.starts_with("\xFF\xFE") || content.starts_with("\xFE\xFF");
   const bool is_binary = content.find('\0') != content.npos && !is_utf16;
-  return is_binary || content.starts_with("%PDF-") ? "is no plain text" : "";
+  return is_binary || content.starts_with("%PDF-") ? "is not plain text" : "";
 }
 
 // A handout lists the digests of its files. A student's folder has no such list, and keeps the README of

@@ -17,7 +17,7 @@ class Changes:
 def changes_of(root: Path, since: str | None) -> Changes:
     """Without `since`, the changes are all that the branch's upstream lacks, or else all that is not committed."""
     if not _succeeds(root, "rev-parse", "--verify", "HEAD"):
-        raise Problem(f"only git knows the changed files, and {root} is no repository with a commit.")
+        raise Problem(f"only git knows the changed files, and {root} is not a repository with a commit.")
     if since is None:
         has_upstream = _succeeds(root, "rev-parse", "--verify", "@{upstream}")
         since = _git(root, "rev-parse", "--abbrev-ref", "@{upstream}").strip() if has_upstream else "HEAD"

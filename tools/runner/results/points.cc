@@ -99,7 +99,7 @@ std::string PointsPolicy(const Countings& countings) {
 them 1, from 99% 0.9, from 95% 0.75, from 80% 0.5, from 50% 0.25, else 0.
 A wrong answer (safety, linearizability) on any seed caps the factor at 0.5.
 Skipped runs, and runs that the framework could not finish, count neither way. If fewer than
-half of a test's runs count, its points stay open: the grade says that it needs a look.
+half of a test's runs count, the test is inconclusive and the grade needs review.
 If a submission fails a test with each of the first 5 seeds, or hangs with the first, the other
 seeds are not run. Seeds that a slow submission loses count as failed.
 The tests of a stage sum to 100 points. The lab's lab.json has the share of each stage.)";

@@ -21,7 +21,7 @@ namespace {
 
 constexpr char kMeaningOfSkip[] = R"(
 A skipped run did not reach the situation that its test needs. It counts neither for nor against you.
-If more than half of a test's runs do not count, its points stay open, and the staff decides.
+If more than half of a test's runs do not count, the test is inconclusive and the staff decides.
 )";
 
 double RoundedDown(double points) { return std::floor(points * 10 + 1e-6) / 10; }
