@@ -102,6 +102,8 @@ class Trial:
                  if path.is_file() and (path.suffix in (".a", ".o") or os.access(path, os.X_OK))]
         found = subprocess.run(["grep", "-aoHFf", "-", *built], input="\n".join(secrets), stdout=subprocess.PIPE,
                                text=True, env=os.environ | {"LC_ALL": "C"}, check=False)
+        if found.returncode > 1:  # 1 means that nothing was found
+            raise Problem("cannot search the build of the students' tree for secrets; see grep's message above.")
         _refuse("the build of the students' tree holds strings of the solution or of hidden tests:",
                 found.stdout.splitlines())
 
