@@ -232,8 +232,8 @@ TEST_F(ArchiveIntake, OthersAreNoArchives) {
   EXPECT_THAT(Lines(Take("none.zip")), ElementsAre(HasSubstr("its archive is empty")));
   Write("text.tar.gz", "Dear grader, I could not finish.\n");
   EXPECT_THAT(Lines(Take("text.tar.gz")),
-              ElementsAre(HasSubstr("error no-archive: The submission was not taken: it is no "
-                                    "archive that can be read")));
+              ElementsAre(HasSubstr("error no-archive: The submission was not taken: it is not a "
+                                    "readable archive")));
   Honest("secret.zip", Format::kZip, "password");
   EXPECT_THAT(Lines(Take("secret.zip")), ElementsAre(HasSubstr("is protected by a password")));
   EXPECT_THAT(Lines(Take("nobody")), ElementsAre(HasSubstr("it cannot be opened")));
