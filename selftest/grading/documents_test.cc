@@ -33,7 +33,7 @@ class DocumentsTest : public IntakeFixture {
                                       .value();
     EXPECT_THAT(Paths(submission), ElementsAre("raft/raft.cc", "raft/raft.h"));
     if (submission.documents.empty()) return "missing";
-    const std::string left_out = submission.documents.front().chosen.path + " was left out";
+    const std::string left_out = " " + submission.documents.front().chosen.path + " was left out";
     EXPECT_THAT(Lines(submission), Not(Contains(HasSubstr(left_out))));
     found_ = submission.documents.front();
     const TakenDocument& file = found_.file;

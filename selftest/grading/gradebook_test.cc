@@ -193,7 +193,7 @@ TEST(GradebookTest, MoodlesWorksheetIsFilledIn) {
   EXPECT_THAT(fill("ID;Bewertung;Bestwertung;Feedback als Kommentar\nP 1;;20,00;\n"),
               HasSubstr("P 1,13.3,\"20,00\",\"2A: 66.5 of 100 points<br>\n"));
   EXPECT_THAT(fill("Identifier,Grade,Scale\n"), HasSubstr("has no column \"Maximum grade\""));
-  EXPECT_THAT(fill("a,b\n"), HasSubstr("wanted a grading worksheet"));
+  EXPECT_THAT(fill("a,b\n"), HasSubstr("expected a grading worksheet"));
 }
 
 TEST(GradebookTest, AnEmptyClass) {

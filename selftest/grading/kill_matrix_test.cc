@@ -305,7 +305,7 @@ TEST(KillMatrixTest, AloneIsWhatAllOthersRanOnInVain) {
   EXPECT_THAT(text, HasSubstr("Raft2A.B      1      0  kills nothing alone"));
   EXPECT_THAT(text, HasSubstr("3 known bugs: 3 killed."));
   EXPECT_THAT(text, HasSubstr("names a listed rule for 3 of 3 (100%)"));
-  EXPECT_THAT(text, HasSubstr("of it 40 s in runs that hung"));
+  EXPECT_THAT(text, HasSubstr("including 40 s in runs that hung"));
 }
 
 TEST(KillMatrixTest, AResultIsReadBackAsItWasWritten) {
