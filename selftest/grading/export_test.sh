@@ -79,7 +79,7 @@ expect 2 'leave out --out and --submission' all "$class" --out "$work/x"
 expect 2 '--visibility later: expected hidden' gradescope "$class" --submission partial --visibility later
 expect 2 "--title 2A: use the form --title '2A=" canvas "$class" --title 2A
 expect 2 'none.csv: No such file' canvas "$class" --roster "$work/none.csv"
-expect 2 'wanted the gradebook that' canvas "$class" --roster "$class/junit.xml"
+expect 2 'expected the gradebook that' canvas "$class" --roster "$class/junit.xml"
 expect 2 'No such file or directory' canvas "$class" --out "$work/none/x.csv"
 expect 2 'export has no option --rooster; the nearest is --roster;' canvas "$class" --rooster x
 echo '{"schema": "raftlab-grade-1"' >"$class/submissions/partial/grade.json"

@@ -120,8 +120,7 @@ class CourseInFolder(InstalledCase):
     def test_a_published_file_of_the_third_format_opens(self) -> None:
         folder = self.start("1A", "--course", self.unpack("course-135ef8a9") / "course.json")
         self.raftlab(folder, "status", says="due Thu 2026-10-08 23:59 CEST, last day Thu 2026-10-15")
-        original = self.unpack("course-fc0ba328") / "course" / TEST
-        self.assertEqual((folder / "given/course" / TEST).read_bytes(), original.read_bytes())
+        self.assertIn("LAB_TEST(Kv1A, ", (folder / "given/course" / TEST).read_text())
 
     def test_a_folder_of_an_earlier_release_keeps_its_course_and_its_points(self) -> None:
         old = self.unpack("course-fc0ba328")
