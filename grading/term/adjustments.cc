@@ -54,14 +54,14 @@ Basis SeenBasis(const StoredResult& version, const Grade* last_report) {
 Notice OtherResultsCount(const Rule& rule, const Basis& then, const Basis& now) {
   const std::string change =
       Number(then.points) == Number(now.points)
-          ? absl::StrCat(" was written when different tests of ", rule.stage, " lost points. ")
+          ? absl::StrCat(" was written when other tests of ", rule.stage, " lost points. ")
           : absl::StrCat(" was written when the tests gave ", Number(then.points), " points in ",
                          rule.stage, ", and now they give ", Number(now.points), ". ");
   // An "ok" changes no points. It only stops covering the doubts, which then ask for a look.
   if (rule.kind == Kind::kAccept) {
-    return {.kind = "old-review",
-            .text = absl::StrCat(rule.place, change,
-                                 "It therefore no longer marks the grade as reviewed.")};
+    return {
+        .kind = "old-review",
+        .text = absl::StrCat(rule.place, change, "So it no longer marks the grade as reviewed.")};
   }
   return {Finding::Severity::kWarning, kOldDecision, absl::StrCat(rule.Key(), " ", now.points),
           absl::StrCat(rule.place, change, "Remove the row, or change its comment to confirm it.")};
@@ -111,7 +111,7 @@ StageGrade* AdjustedStage(const Rule& rule, StudentGrade* grade, ClassCount* cou
   }
   if (!is_graded && rule.kind != Kind::kSet) return not_used(rule.stage + " is not graded yet");
   if (rule.kind == Kind::kAddPercent || rule.kind == Kind::kAccept) {
-    return not_used(absl::StrCat(rule.who, " has submitted nothing for ", rule.stage));
+    return not_used(absl::StrCat(rule.who, " has handed in nothing for ", rule.stage));
   }
   const Stage& about = *std::ranges::find(count->catalog.stages, rule.stage, &Stage::name);
   return &grade->stages.emplace_back(StageGrade{.score = {.stage = about, .possible = 100}});

@@ -83,7 +83,7 @@ Notice PassedOver(const Rated& other, const Rated& chosen, bool is_unordered) {
   }
   if (other.is_ours && is_better) {
     return {kWarning, kOurSolution, facts,
-            text + ". It contains most of our solution, so it does not count."};
+            text + ". It has most of our solution, so it does not count."};
   }
   if (IsUnbuiltSuccessor(other, chosen)) {
     return {kWarning, kUnbuiltCommit, facts,
@@ -96,14 +96,12 @@ Notice PassedOver(const Rated& other, const Rated& chosen, bool is_unordered) {
                 "again?"};
   }
   if (MayBeTwoStudents(other, chosen)) {
-    return {
-        kWarning, kAmbiguous, facts,
-        text +
-            ", and does not count. Only the name suggests that both belong to the same student."};
+    return {kWarning, kAmbiguous, facts,
+            text + ", and does not count. Only a name says that both are of one student."};
   }
   if (is_unordered && other.points() == chosen.points()) {
     return {kNote, kTiedVersions, facts,
-            text + ", too, and does not count. No timestamp shows which of the two is final."};
+            text + ", too, and does not count. No time says which of the two is the final one."};
   }
   return {kNote, is_unordered ? kNoOrder : "other-submission", facts,
           text + ", and does not count."};
@@ -137,7 +135,7 @@ void ExplainVersions(const std::vector<Rated>& all, const Rated& chosen,
   if (chosen.is_ours) {
     notices->push_back(
         {kWarning, kOurSolution, "",
-         "The files are late and contain most of our solution. Was it published by then?"});
+         "The files are late, and have most of our solution. Was it published by then?"});
   }
   if (is_draft) {
     notices->push_back({kWarning, kDraft, "",
@@ -150,7 +148,7 @@ std::optional<Notice> ExplainTime(const Rated& chosen, std::optional<UnixTime> d
   if (!chosen.time && chosen.receipt.late) {
     return Notice{kWarning, kLateWithoutTime, "",
                   absl::StrCat("The platform says that ", stage,
-                               " is late, but not when it was submitted: enter the time in "
+                               " is late, but not when it was handed in: write the time into "
                                "deadlines.csv.")};
   }
   if (!deadline || chosen.result->files.empty()) return std::nullopt;
@@ -163,7 +161,7 @@ std::optional<Notice> ExplainTime(const Rated& chosen, std::optional<UnixTime> d
   if (days < kImplausibleDays) return std::nullopt;
   return Notice{
       kWarning, kImplausible, absl::StrCat(*chosen.time, " ", *deadline),
-      absl::StrCat(stage, " was submitted at ", TimeText(*chosen.time), ", and its deadline is ",
+      absl::StrCat(stage, " was handed in at ", TimeText(*chosen.time), ", and its deadline is ",
                    TimeText(*deadline), ". Is one of these dates wrong?")};
 }
 
@@ -182,7 +180,7 @@ std::optional<Notice> ExplainRebase(const std::vector<Attempt>& all, const Rated
                 absl::StrCat("The commit ", commit.substr(0, 12), " was first made at ",
                              TimeText(rewritten->dates.authored), ". It was rewritten at ",
                              TimeText(*rewritten->time),
-                             ", for example by a rebase, and this later date counts.")};
+                             ", as by a rebase, and counts with this later date.")};
 }
 
 // With all points on time, other files could not earn more. So they need no look.
@@ -229,7 +227,7 @@ void QuestionComparison(const Rated& rival, const Rated& chosen, std::vector<Not
   notices->push_back(
       {kWarning, kUnequalTests, facts,
        absl::StrCat("Another submission of ", other.stage(), " ", VersionText(rival),
-                    " was graded with different tests or seeds, so its points cannot be compared. ",
+                    " was graded with other tests or seeds, so its points cannot be compared. ",
                     kRegradeAdvice)});
 }
 

@@ -65,10 +65,10 @@ void MarkMinority(const Entrants& entrants, Condition word_of, const std::string
     if (word_of == SeedsWord && it.result().judge == kUnknownJudge) continue;
     it.grade->notices.push_back(
         {Finding::Severity::kWarning, kOtherTests, absl::StrCat(own, " ", usual),
-         absl::StrCat(
-             it.grade->name(), " was graded with different ", what,
-             " than the rest of the class. Regrade the whole class so that everyone has the same ",
-             what, ".")});
+         absl::StrCat(it.grade->name(), " was graded with other ", what,
+                      " than for the rest of the class. Grade the whole class again, so that all "
+                      "have the same ",
+                      what, ".")});
   }
 }
 
@@ -112,8 +112,8 @@ void MarkLaterArrivals(const Entrants& entrants, const Assignments& assignments)
     for (Notice& notice : it.grade->notices) {
       if (notice.kind != kNoTime) continue;
       notice = {Finding::Severity::kWarning, kLateWithoutTime, assignment,
-                absl::StrCat(it.grade->name(), " was submitted only together with ", assignment,
-                             ", so it may be late: enter the time in deadlines.csv.")};
+                absl::StrCat(it.grade->name(), " came only together with ", assignment,
+                             ", so it may be late: write the time into deadlines.csv.")};
     }
   }
 }
@@ -142,7 +142,7 @@ void QuestionPoints(const std::string& stage, const Entrants& entrants, Remarks*
     if (holds) remarks->push_back(absl::StrCat(words...));
   };
   remark(!above.empty(), "More than 100 points in ", stage, ": ", SomeOf(above, 5), ".");
-  remark(!unordered.empty(), "No timestamp shows which version of ", stage,
+  remark(!unordered.empty(), "No time says which version of ", stage,
          " is the last, so the best one counts for: ", SomeOf(unordered, 5), ".");
   if (graded < kSmallestClass) return;
   remark(3 * late > 2 * graded, late, " of ", graded, " students are late with ", stage,
@@ -161,7 +161,7 @@ void RemarkOnTimes(const std::string& stage, const Entrants& entrants, Remarks* 
     if (names.empty()) return;
     remarks->push_back(absl::StrCat(stage, " has a deadline, but the time is missing for ",
                                     Plural(std::ssize(names), "submission"), ": ", SomeOf(names, 5),
-                                    ". A submission without a time counts as on time. ", more));
+                                    ". Without a time, a submission is on time. ", more));
   };
   remark(of_canvas, "Canvas gives no times, and has not marked these as late.");
   remark(others, absl::StrCat("Grade again and name Moodle's grading worksheet after the download, "
@@ -185,7 +185,7 @@ void RemarkOnTeams(const std::string& stage, const Entrants& entrants, Remarks* 
     if (deadlines.size() == 1) continue;
     remarks->push_back(absl::StrCat(
         "The members of ", team, " have different deadlines for ", stage, ": ", SomeOf(names, 5),
-        ". A row of deadlines.csv that names \"all of ", team, "\" applies to all of them."));
+        ". A row of deadlines.csv that names \"all of ", team, "\" holds for all of them."));
   }
 }
 
@@ -214,7 +214,7 @@ void MarkUnclearStudent(StudentGrade* grade) {
     if (!stage.version) continue;
     stage.notices.push_back(
         {Finding::Severity::kWarning, kUnclearStudent, "",
-         "The submission matches more than one student, so it is not assigned to anyone."});
+         "The submission fits more than one student, so it is not given to any."});
   }
 }
 

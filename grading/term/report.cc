@@ -102,7 +102,7 @@ Grade ReportOf(const StudentGrade& grade) {
   }
   report.framework = JoinFrameworks(frameworks);
   for (const auto& [stage, reason, notices] : grade.excuses) {
-    const std::string text = absl::StrCat(stage, " is excused and excluded from all totals",
+    const std::string text = absl::StrCat(stage, " is excused, and counts for no total",
                                           reason.empty() ? "" : ": ", reason, ".");
     AddNotice({.kind = kExcused, .text = text}, stage, &report);
     for (const Notice& notice : notices) AddNotice(notice, stage, &report);

@@ -78,7 +78,7 @@ void QuestionRivals(const RivalRows& rows, const std::string& stage, StudentGrad
   const Rule& holds = earlier.kind == Rule::Kind::kExcuse ? earlier : later;
   const std::string text =
       absl::StrCat(earlier.place, " and ", later.place, " contradict each other, and ", holds.place,
-                   " takes precedence. Remove one of the two.");
+                   " holds. Remove one of the two.");
   remarks->insert(text);
   AddUnclearRow(stage, absl::StrCat(earlier.Key(), " ", later.Key()), text, grade);
 }

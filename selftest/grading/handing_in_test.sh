@@ -73,7 +73,7 @@ Teilnehmer/in5,"Eli Orr",eli@example.edu,,"20,00",-
 END
 grade "$work/worksheet.csv"
 matches '^Jürgen_Brück_1  1A  80.0  1C 100.0  1A 2 days late  needs a look in 1A$'
-says 'Jürgen_Brück_1 needs a look: 1A: The files are late and contain most of our solution.'
+says 'Jürgen_Brück_1 needs a look: 1A: The files are late, and have most of our solution.'
 matches '^  Jürgen_Brück_1 1A: from 100 to 80 \(2 days late'
 grep -q '>2 days late</small>' "$grades/grades.html" || fail "the class's page does not show the lateness"
 expect 0 export worksheet "$grades" --stage 1A --roster "$work/worksheet.csv" --out "$work/filled.csv"

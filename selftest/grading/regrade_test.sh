@@ -49,7 +49,7 @@ misjudge
 rm "$monday/files/kvserver/clerk.cc"
 grade "$grades/received"
 says 'is not graded again, because its files are missing or changed'
-says 'was graded with different tests or seeds'
+says 'was graded with other tests or seeds'
 is 'the judge' "$(jq -r '.origins[0].judge' "$monday/grade.json")" wrong
 
 finish

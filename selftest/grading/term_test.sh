@@ -61,7 +61,7 @@ TZ=UTC grade "$work/class" --stages 1A
 says 'bob  1A  70.0  (as before)'
 says 'names bod, who has no grade; the nearest is bob.'
 says 'ada  1A  90.0  1B 100.0  1A 1 day late  needs a look in 1A  (as before)'
-says 'ada needs a look: 1A: The files are late and contain most of our solution.'
+says 'ada needs a look: 1A: The files are late, and have most of our solution.'
 says 'the time is missing for 1 submission: bob'
 
 # The platform's gradebook names the students, and what the assignments are worth.

@@ -50,7 +50,7 @@ class ChangesTest(unittest.TestCase):
         self.assertEqual(changes_of(self.tree, None).files, uncommitted | {"committed"})
 
     def test_a_wrong_commit_and_a_missing_repository_are_named(self):
-        with self.assertRaisesRegex(Problem, "no repository"):
+        with self.assertRaisesRegex(Problem, "not a repository"):
             changes_of(self.tree, None)
         self.git("init")
         self.commit("a")
