@@ -297,7 +297,7 @@ TEST_F(RulesTest, OtherTestsThanTheClassAreMarked) {
   HandIn("bob", "2A", 100);
   HandIn("cy", "2A", 100).judge = "newer";
   EXPECT_THAT(Rows(), ElementsAre("ada 2A=100", "bob 2A=100", "cy 2A=100 look"));
-  EXPECT_THAT(ReasonsToLook(GradeOf("cy")), Contains(HasSubstr("different tests")));
+  EXPECT_THAT(ReasonsToLook(GradeOf("cy")), Contains(HasSubstr("other tests")));
 }
 
 TEST_F(RulesTest, EachChangeOfPointsHasAReason) {
