@@ -42,9 +42,11 @@ class EvidenceInFolder(InstalledCase):
         in_checkout = ["env", f"RAFTLAB_ROOT={ROOT}", f"RAFTLAB_BUILD={bare}/build/release", "RAFTLAB_LABS=raft",
                        f"{BUILD}/runner/raftlab"]
         for place, launcher in ((guided, ["raftlab"]), (bare, ["raftlab"]), (ROOT, in_checkout)):
-            for run in (self.run_in, self.run_in_terminal):
-                with self.subTest(place=place.name, output=run.__name__):
-                    self.assertEqual(evidence_in(run(place, *launcher, "test", *RUN, code=1)), expected)
+            command = [*launcher, "test", *RUN]
+            with self.subTest("in a pipe", place=place.name):
+                self.assertEqual(evidence_in(self.run_in(place, *command, code=1)), expected)
+            with self.subTest("in a terminal", place=place.name):
+                self.assertEqual(evidence_in(self.run_in_terminal(place, *command, code=1)), expected)
 
         with self.subTest("a passing test repeats the warnings of an earlier build"):
             self.raftlab(guided, "test", "Raft2A.InitialElection", "--seed", "1", says="unused variable")
