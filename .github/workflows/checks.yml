@@ -19,7 +19,7 @@ jobs:
         long:
           - ${{ github.event_name == 'schedule' || github.event_name == 'workflow_dispatch' }}
     runs-on: ubuntu-24.04
-    # Enough for an empty cache (docs/measurements.md). GitHub's own runners stop any job after 360 minutes.
+    # Enough for an empty cache. GitHub's own runners stop any job after 360 minutes.
     timeout-minutes: ${{ matrix.long && 360 || 120 }}
     env:
       CMAKE_CXX_COMPILER_LAUNCHER: ccache

@@ -44,7 +44,7 @@ class CourseWalk(InstalledCase):
         self.addCleanup(self.server.stop)
 
     def type(self, folder, block):
-        """Prints the CPU time of each line, for docs/measurements.md."""
+        """Prints the CPU time of each line."""
         said = ""
         for line in block.splitlines():
             before = cpu_seconds()
