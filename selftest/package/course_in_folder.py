@@ -123,7 +123,11 @@ class CourseInFolder(InstalledCase):
         self.assertIn("LAB_TEST(Kv1A, ", (folder / "given/course" / TEST).read_text())
 
     def test_a_folder_of_an_earlier_release_keeps_its_course_and_its_points(self) -> None:
-        old = self.unpack("course-fc0ba328")
+        for sample in ("course-fc0ba328", "course-47b1ae58"):
+            with self.subTest(sample):
+                self._assert_keeps_course_and_points(self.unpack(sample))
+
+    def _assert_keeps_course_and_points(self, old: Path) -> None:
         folder, code = old / "folder", contents_of(old / "folder/kvserver")
         source = json.loads((folder / ".course-source.json").read_text())["source"]
         self.raftlab(folder, "upgrade", says=source)  # that file is gone, so the folder uses its own copy

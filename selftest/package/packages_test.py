@@ -183,9 +183,23 @@ class PackagesTest(InstalledCase):
         self.go_on_with("folder-229f2654", "0.11.0")
         self.go_on_with("folder-976fb4c4", "0.13.1")
         self.go_on_with("folder-fc0ba328", "0.15.0")
+        self.go_on_with("folder-47b1ae58", "0.17.0")
 
     def test_the_last_failure_and_the_course_tests_of_an_earlier_release_run(self):
-        old = self.unpack("course-fc0ba328")
+        for sample in ("course-fc0ba328", "course-47b1ae58"):
+            with self.subTest(sample):
+                self.run_course_tests(self.unpack(sample))
+
+    def test_a_guided_folder_of_an_earlier_release_remembers_its_failed_test(self):
+        folder = self.unpack("failed-test-47b1ae58")
+        steps = set((folder / ".raftlab/seen_steps.txt").read_text().splitlines())
+        self.raftlab(folder, "upgrade")
+        self.raftlab(folder, "status", says="65.0 of 100.0 with 2 seeds")
+        self.raftlab(folder, "replay", code=1, says="Raft2A.ManyElections")
+        self.raftlab(folder, "test", "--failed", code=1, says="raft.one-leader")
+        self.assertLessEqual(steps, set((folder / ".raftlab/seen_steps.txt").read_text().splitlines()))
+
+    def run_course_tests(self, old):
         folder = old / "folder"
         self.raftlab(folder, "upgrade")
         self.raftlab(folder, "replay", code=1, says="Kv1A.Versions")

@@ -117,6 +117,19 @@ class GradesTest(SampleCase):
         self.assertIn("The clerk repeats a request", report)  # her document
         self.assertIn("Clear names.", report)  # the grader's comment
 
+    def test_a_folder_of_47b1ae58_keeps_its_free_days_reports_and_warnings(self):
+        folder = self.unpack("grades-47b1ae58") / "grades"
+        stored, before = grades_in(folder), files_of(folder)
+        self.assertTrue(failures_of(stored["bob"]) and findings_of(stored["bob"]))
+        for _ in range(2):  # the second time reads what the first has written
+            self.assertNotIn("Changed grades", self.expect(0, STAFF_TOOL, "export", "all", folder))
+            self.assert_kept(stored, folder)
+            self.assert_originals(before, folder)
+            # Free days in deadline order would give 100 and 60.
+            self.assertEqual(stage_points(folder / "grades.csv", ["1A", "1B"])["ada"], ["60", "100"])
+            self.assertEqual((folder / "canvas.csv").read_bytes(), before["canvas.csv"])
+            self.assertIn("data race", (folder / "submissions/bob/report.html").read_text())
+
     def test_a_mark_of_format_9_still_belongs_to_its_files(self):
         sample = self.unpack("grades-9")
         folder = sample / "grades"
