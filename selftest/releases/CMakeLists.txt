@@ -47,3 +47,8 @@ raftlab_check(released_options ABOUT releases tools/launcher/commands.ini tools/
 raftlab_check(released_commands LONG NEEDS ${needs} COMMAND ${python} ${here}/command_lines_test.py RunsTest)
 raftlab_check(released_solutions LONG NEEDS ${needs} COMMAND ${python} ${here}/solutions_test.py)
 raftlab_check(released_tests LONG NEEDS ${needs} COMMAND ${python} ${here}/graded_tests_test.py)
+raftlab_check(release_corrections ABOUT selftest/releases/comparison
+              NEEDS python3 COMMAND ${python} ${here}/comparison_test.py Everyday)
+if(PROJECT_BINARY_DIR STREQUAL "${PROJECT_SOURCE_DIR}/build/release")  # ./lab uses that build
+  raftlab_check(release_comparison LONG RANK 5 NEEDS ${needs} git mkdocs COMMAND ${python} ${here}/comparison_test.py Long)
+endif()
