@@ -7,6 +7,7 @@
 #include <gmock/gmock.h>
 #include <gtest/gtest.h>
 
+#include "grading/known_bugs/former_ids.h"
 #include "grading/known_bugs/kill_matrix_report.h"
 
 namespace grading {
@@ -278,6 +279,18 @@ TEST(KillMatrixTest, OnlyAListedRuleMayReportABug) {
   both.witness = both.tests[0];
   EXPECT_EQ(FateOf(bug, both), Fate::kMisnamed);
   EXPECT_EQ(NamesTheRule(bug, NothingYet(SamplePlan(), bug)), std::nullopt);
+}
+
+TEST(KillMatrixTest, AFormerIdAcceptsTheRuleThatTookOverItsFailures) {
+  Mutant bug = Bug(1);
+  bug.reported_as = {"raft.timer-reset"};
+  const Failing slow{.seed = 1, .rule = "raft.heartbeat-rate"};
+  EXPECT_EQ(FateOf(bug, RunAll(SamplePlan(), bug, {{"Raft2A.A", slow}})), Fate::kKilled);
+  EXPECT_TRUE(AcceptsRule("mapreduce.once", "mapreduce.keep-work", "MB"));
+  EXPECT_TRUE(AcceptsRule("mapreduce.once", "mapreduce.keep-work.never", "MB"));
+  EXPECT_FALSE(AcceptsRule("mapreduce.once", "mapreduce.keep-work", "MA"));
+  EXPECT_FALSE(AcceptsRule("mapreduce.keep-work", "mapreduce.once", "MB"));
+  EXPECT_FALSE(AcceptsRule("mapreduce.once", "mapreduce.output", "MB"));
 }
 
 TEST(KillMatrixTest, AnyRuleMayReportABugWithoutIds) {
