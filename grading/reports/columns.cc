@@ -8,10 +8,10 @@
 
 #include "absl/functional/function_ref.h"
 #include "absl/status/status.h"
-#include "absl/strings/ascii.h"
-#include "absl/strings/match.h"
 #include "absl/strings/str_cat.h"
 #include "absl/strings/str_join.h"
+#include "absl/strings/str_replace.h"
+#include "grading/reports/column_titles.h"
 #include "grading/reports/grade_view.h"
 #include "grading/reports/gradebook.h"
 #include "grading/reports/marks_view.h"
@@ -23,49 +23,13 @@ namespace {
 
 using Columns = std::vector<const Column*>;
 
-// "Lab 2A", "lab2a" and "Raft (2-A)" name the stage 2A. "12A" and "Lab 2: A log" do not.
-bool NamesStage(const std::string& title, const std::string& stage) {
-  const std::string text = " " + Folded(title) + " ", name = Folded(stage);
-  for (const char* mark : {"", "-", "."}) {
-    const std::string form = absl::StrCat(name.substr(0, 1), mark, name.substr(1));
-    for (size_t at = text.find(form); at != text.npos; at = text.find(form, at + 1)) {
-      const auto continues =
-          absl::ascii_isdigit(form[0]) ? absl::ascii_isdigit : absl::ascii_isalnum;
-      if (!continues(text[at - 1]) && !absl::ascii_isalnum(text[at + form.size()])) return true;
-    }
-  }
-  return false;
-}
-
-// "Lab 1: a server" has the name "Lab 1". "Lab 1A" and "Lab 12" do not.
-bool HasName(const std::string& title, const std::string& name) {
-  const std::string text = " " + Folded(title) + " ", form = Folded(name);
-  for (size_t at = text.find(form); at != text.npos; at = text.find(form, at + 1)) {
-    const bool is_part =
-        absl::ascii_isalnum(text[at - 1]) || absl::ascii_isalnum(text[at + form.size()]);
-    if (!is_part) return true;
-  }
-  return false;
-}
-
-bool IsOtherWork(const std::string& title) {
-  static const auto* const words =
-      new std::set<std::string>{"quiz", "exam", "reading", "midterm", "survey", "prelab", "pre"};
-  return std::ranges::any_of(WordsIn(title),
-                             [](const std::string& word) { return words->contains(word); });
-}
-
-Columns ColumnsThat(const Roster& roster, absl::FunctionRef<bool(const std::string&)> fits) {
+Columns ColumnsThat(const Roster& roster, const Assignment& subject,
+                    absl::FunctionRef<bool(const std::string&)> fits) {
   Columns found;
   for (const Column& column : roster.columns) {
-    if (fits(column.title) && !IsOtherWork(column.title)) found.push_back(&column);
+    if (fits(column.title) && !IsOtherWork(column.title, subject)) found.push_back(&column);
   }
   return found;
-}
-
-bool NamesAllStages(const std::string& title, const Assignment& assignment) {
-  return std::ranges::all_of(assignment.stages,
-                             [&](const std::string& stage) { return NamesStage(title, stage); });
 }
 
 // The title may lack Canvas's number, or be only that number.
@@ -85,40 +49,29 @@ Columns ColumnsWithTitle(const Roster& roster, const std::string& title) {
   });
 }
 
-// Only a title that equals the assignment's name outranks the other titles with its name or its stages.
-Columns ColumnsOfAssignment(const Roster& roster, const Assignment& assignment) {
+// A title that equals the assignment's name outranks all others, and one that clearly has the name
+// outranks the doubtful ones. Clear titles come first, because an error suggests the first.
+Columns ColumnsOfAssignment(const ClassGrades& grades, const Assignment& assignment) {
   const bool is_named = assignment.name != absl::StrJoin(assignment.stages, "+");
-  Columns exact = ColumnsWithTitle(roster, is_named ? assignment.name : "");
+  Columns exact = ColumnsWithTitle(grades.roster, is_named ? assignment.name : "");
   if (!exact.empty()) return exact;
-  return ColumnsThat(roster, [&](const std::string& it) {
+  const auto mentions_it = [&](const std::string& it) {
     return HasName(it, assignment.name) || NamesAllStages(it, assignment);
-  });
+  };
+  Columns found, doubtful;
+  for (const Column* it : ColumnsThat(grades.roster, assignment, mentions_it)) {
+    (IsClearTitle(it->title, assignment, grades.assignments) ? found : doubtful).push_back(it);
+  }
+  const auto has_name = [&](const Column* it) { return HasName(it->title, assignment.name); };
+  if (is_named && std::ranges::any_of(found, has_name)) return found;
+  found.insert(found.end(), doubtful.begin(), doubtful.end());
+  return found;
 }
 
-// "Project 2: Raft (Real)" is clearly the column of "Raft", but "Raft paper summary" only has that word.
-bool IsClearTitle(const std::string& title, const Assignment& subject) {
-  // Moodle puts its word for an assignment before each title, in the user's language.
-  static const auto* const labels =
-      new std::set<std::string>{"lab",    "project", "homework", "hw",      "assignment", "aufgabe",
-                                "devoir", "tarea",   "tarefa",   "compito", "opdracht"};
-  const std::string bare = title.substr(0, title.rfind(" ("));
-  if (KeyOf(bare) == KeyOf(subject.name)) return true;
-  std::vector<std::string> words = WordsIn(bare);
-  for (const std::string& own : WordsIn(subject.name)) std::erase(words, own);
-  for (const char* other_work :
-       {"paper", "summary", "review", "essay", "report", "demo", "presentation"}) {
-    if (std::ranges::count(words, other_work) > 0) return false;
-  }
-  if (NamesAllStages(title, subject)) return true;
-  // A numbered name identifies the column even with a subtitle: "Lab 1: a server".
-  const auto has_subtitle = [&](const char* mark) {
-    return absl::StrContains(Folded(title), Folded(subject.name) + mark);
-  };
-  if (absl::ascii_isdigit(subject.name.back()) && (has_subtitle(":") || has_subtitle(" - ")))
-    return true;
-  // Only a label may have a number: "Raft 2" is another assignment.
-  if (words.size() > 1 && absl::ascii_isdigit(words.back()[0])) words.pop_back();
-  return std::ranges::all_of(words, [](const std::string& it) { return labels->contains(it); });
+// The option that fills this column, quoted for a shell.
+std::string TitleOption(const std::string& subject, const Column& column) {
+  return absl::StrCat("--title '", subject, "=",
+                      absl::StrReplaceAll(column.title, {{"'", R"('\'')"}}), "'");
 }
 
 absl::Status AskForTitle(const std::string& subject, const Columns& columns) {
@@ -126,7 +79,7 @@ absl::Status AskForTitle(const std::string& subject, const Columns& columns) {
   for (const Column* column : columns) titles.push_back(Quoted(column->title));
   return absl::InvalidArgumentError(absl::StrCat(
       "several columns of the roster could belong to ", subject, ": ", SomeOf(titles, 5),
-      ". Choose one, as in --title '", subject, "=", columns[0]->title, "'."));
+      ". Choose one, as in ", TitleOption(subject, *columns[0]), "."));
 }
 
 // A word for a command line, which needs no quotes.
@@ -172,7 +125,7 @@ class ColumnChooser {
   }
 
   absl::Status ChooseForAssignment(const Assignment& assignment) {
-    Columns found = ColumnsOfAssignment(roster_, assignment);
+    Columns found = ColumnsOfAssignment(grades_, assignment);
     if (assignment.stages.size() == 1 || WishFor(assignment) != Column()) {
       return Add(assignment, found);
     }
@@ -191,7 +144,7 @@ class ColumnChooser {
 
   // A column that names the whole assignment is never that of one stage.
   Columns ColumnsOfPart(const Assignment& assignment, const std::string& stage) const {
-    return ColumnsThat(roster_, [&](const std::string& title) {
+    return ColumnsThat(roster_, assignment, [&](const std::string& title) {
       return NamesStage(title, stage) && !NamesAllStages(title, assignment);
     });
   }
@@ -212,11 +165,11 @@ class ColumnChooser {
     if (!wish.title.empty()) found = ColumnsWithTitle(roster_, wish.title);
     if (found.size() > 1) return AskForTitle(word, found);
     const bool is_guessed = wish.title.empty() && !found.empty();
-    if (is_guessed && !IsClearTitle(found[0]->title, subject)) {
+    if (is_guessed && !IsClearTitle(found[0]->title, subject, grades_.assignments)) {
       return absl::InvalidArgumentError(absl::StrCat(
           "the column ", Quoted(found[0]->title), " mentions ", subject.name,
-          ", but may be for other work. Name that column or a new one, as in --title '", word, "=",
-          subject.name, "'."));
+          ", but may be for other work. To fill it, add ", TitleOption(word, *found[0]),
+          ". A title that is not in the roster creates a new column."));
     }
     Column column = found.empty() ? Column{.title = wish.title} : *found[0];
     if (column.title.empty()) column.title = subject.name == word ? "Lab " + word : subject.name;

@@ -1,0 +1,34 @@
+// Part of Raftlab, under the MIT License (see LICENSE).
+//
+// Decides whether the title of a platform's column means a stage or an assignment.
+//
+// Internal: this header may change in any release.
+
+#ifndef RAFTLAB_GRADING_REPORTS_COLUMN_TITLES_H_
+#define RAFTLAB_GRADING_REPORTS_COLUMN_TITLES_H_
+
+#include <string>
+#include <vector>
+
+#include "runner/results/assignment.h"
+
+namespace grading {
+
+// "Lab 2A", "lab2a" and "Raft (2-A)" name the stage 2A. "12A" and "Lab 2: A log" do not.
+bool NamesStage(const std::string& title, const std::string& stage);
+bool NamesAllStages(const std::string& title, const Assignment& assignment);
+
+// "Lab 1: a server" has the name "Lab 1". "Lab 1A" and "Lab 12" do not.
+bool HasName(const std::string& title, const std::string& name);
+
+// Is it the column of a quiz, an exam or the like? Words of the subject's own name do not count.
+bool IsOtherWork(const std::string& title, const Assignment& subject);
+
+// "PA2: Raft (Real)" is clearly the column of "Raft", but "Raft paper summary" only has that word.
+// `all` are the assignments of the class. REQUIRES: the title has the subject's name or all its stages.
+bool IsClearTitle(const std::string& title, const Assignment& subject,
+                  const std::vector<Assignment>& all);
+
+}  // namespace grading
+
+#endif  // RAFTLAB_GRADING_REPORTS_COLUMN_TITLES_H_
