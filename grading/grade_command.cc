@@ -413,6 +413,8 @@ absl::StatusOr<int> GradeInFolder(const GradeOptions& given, const Site& site) {
   RETURN_IF_ERROR(ReadKey(options, &prepared.plan, &prepared.store));
   if (options.part == 0) {
     RETURN_IF_ERROR(RememberCourse(site, options.out));
+    const FreeDaysOrder kept = KeptOrder(prepared.catalog, prepared.tables, prepared.store);
+    RETURN_IF_ERROR(WriteFreeDaysOrder(options.out, kept));
     RETURN_IF_ERROR(ConvertStore(options.out, prepared.store));
     RETURN_IF_ERROR(KeepDecisions(prepared));
     RETURN_IF_ERROR(MarkUnfinished(options, true));

@@ -3,7 +3,6 @@
 #include "grading/grade_one.h"
 
 #include <algorithm>
-#include <cstdio>
 #include <set>
 #include <utility>
 
@@ -95,10 +94,7 @@ bool HasSameUpload(const StoredResult& stored, const StoredResult& result) {
 bool IsUploadOfOldIntake(const StoredResult& stored, const StoredResult& result,
                          const std::string& guessed_digest) {
   if (stored.stage() != result.stage() || stored.is_fault()) return false;
-  int major = 0;
-  int minor = 0;
-  const bool has_version = std::sscanf(stored.framework.c_str(), "%3d.%3d.", &major, &minor) == 2;
-  const bool is_old = !has_version || (major == 0 && minor <= 13);
+  const bool is_old = !IsReleaseSince(stored.framework, 0, 14);
   // Without such a finding, the old grader has taken the whole upload as it was. A new file is then new work.
   const bool was_changed = std::ranges::any_of(stored.findings, [](const Finding& it) {
     const std::set<std::string> kinds = {"left-out", "too-large", "build-folder", "renamed",

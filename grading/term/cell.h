@@ -18,6 +18,7 @@ namespace grading {
 struct StageResults {
   std::vector<StoredResult> results;  // empty if the student has not submitted the stage
   double weight = 0;                  // in the total
+  double weight_among_submitted = 0;  // the same, if missing stages did not count for their labs
 };
 
 struct CellFacts {

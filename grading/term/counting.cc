@@ -76,8 +76,11 @@ std::vector<CellFacts> ByAssignment(const StudentFacts& facts, const std::vector
     results[result.stage()].push_back(result);
     stages.emplace(result.stage(), result.score.stage);
   }
-  std::map<std::string, double> percents;  // by lab
-  for (const auto& [name, stage] : stages) percents[stage.lab] += stage.percent;
+  std::map<std::string, double> percents, submitted_percents;  // by lab
+  for (const auto& [name, stage] : stages) {
+    percents[stage.lab] += stage.percent;
+    if (results.contains(name)) submitted_percents[stage.lab] += stage.percent;
+  }
 
   const Course& course = count.catalog.course;
   std::vector<CellFacts> all;
@@ -87,8 +90,12 @@ std::vector<CellFacts> ByAssignment(const StudentFacts& facts, const std::vector
     if (marking != course.markings.end()) cell.marking = &*marking;
     for (const std::string& name : assignment.stages) {
       if (!stages.contains(name)) continue;
-      const double weight = WeightOf(stages[name], course, percents[stages[name].lab]);
-      cell.stages.push_back({std::move(results[name]), weight});
+      const Stage& stage = stages[name];
+      StageResults& added = cell.stages.emplace_back();
+      added.weight = WeightOf(stage, course, percents[stage.lab]);
+      if (!results.contains(name)) continue;
+      added.results = std::move(results[name]);
+      added.weight_among_submitted = WeightOf(stage, course, submitted_percents[stage.lab]);
     }
   }
   Sort(all, {},
@@ -166,7 +173,7 @@ void QuestionRivalDates(const RivalRows& rivals, const StudentFacts& facts,
   std::set<std::string> made_already;
   const LateTerms terms = TermsOf(rules, count->assignments, &made_already);
   const auto assignments = ByAssignment(facts, grade->excuses, *count, terms);
-  for (const PossibleCell& other : ChooseCells(assignments, terms)) {
+  for (const PossibleCell& other : ChooseCells(assignments, terms, count->kept_order)) {
     if (CellOf(cells, other.work.assignment).worth == other.worth) continue;
     for (const Choice& it : other.choices) {
       QuestionRivals(rivals, it.result->stage(), grade, &count->remarks);
@@ -203,7 +210,7 @@ StudentGrade CountStudent(StudentFacts facts, ClassCount* count) {
 
   const LateTerms terms = TermsOf(facts.rules, count->assignments, &count->remarks);
   const std::vector<CellFacts> assignments = ByAssignment(facts, grade.excuses, *count, terms);
-  const std::vector<PossibleCell> cells = ChooseCells(assignments, terms);
+  const std::vector<PossibleCell> cells = ChooseCells(assignments, terms, count->kept_order);
   std::vector<Choice> choices;
   for (const PossibleCell& it : cells) {
     choices.insert(choices.end(), it.choices.begin(), it.choices.end());

@@ -31,6 +31,7 @@ struct ClassCount {
   const Catalog& catalog;
   std::set<std::string> graded;  // the stages that anybody has results for
   const Assignments& assignments;
+  FreeDaysOrder kept_order = kDefaultFreeDaysOrder;  // the folder's; a rule overrides it
   Ledger ledger;
   std::set<std::string> remarks;  // about rules without effect
   std::set<NeededCommit> commits;

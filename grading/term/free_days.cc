@@ -10,6 +10,7 @@
 #include <utility>
 
 #include "grading/term/attempts.h"
+#include "grading/term/deadline_order.h"
 
 namespace grading {
 namespace {
@@ -107,10 +108,8 @@ Sharing SpendRest(Sharing sharing, UnixTime time, std::vector<Offers>* offers) {
   return sharing;
 }
 
-}  // namespace
-
-std::vector<PossibleCell> ChooseCells(const std::vector<CellFacts>& assignments,
-                                      const LateTerms& terms) {
+std::vector<PossibleCell> CellsThatProtectTotal(const std::vector<CellFacts>& assignments,
+                                                const LateTerms& terms) {
   std::vector<Offers> offers;
   std::set<std::pair<UnixTime, size_t>> late_submissions;
   for (size_t i = 0; i < assignments.size(); ++i) {
@@ -134,6 +133,30 @@ std::vector<PossibleCell> ChooseCells(const std::vector<CellFacts>& assignments,
     sharing.left = days - cells.emplace_back(offers[i].Final(days, terms.free_days)).free_days;
   }
   return cells;
+}
+
+std::vector<PossibleCell> CellsInDeadlineOrder(const std::vector<CellFacts>& assignments,
+                                               const LateTerms& terms) {
+  const std::vector<double> limits = LimitsInDeadlineOrder(assignments, terms);
+  std::vector<PossibleCell> cells;
+  cells.reserve(assignments.size());
+  double left = terms.free_days;
+  for (size_t i = 0; i < assignments.size(); ++i) {
+    cells.push_back(
+        Offers(assignments[i], terms).Final(std::min(left, limits[i]), terms.free_days));
+    left -= cells.back().free_days;
+  }
+  return cells;
+}
+
+}  // namespace
+
+std::vector<PossibleCell> ChooseCells(const std::vector<CellFacts>& assignments,
+                                      const LateTerms& terms, FreeDaysOrder kept) {
+  if (terms.free_days_order.value_or(kept) == FreeDaysOrder::kDeadline) {
+    return CellsInDeadlineOrder(assignments, terms);
+  }
+  return CellsThatProtectTotal(assignments, terms);
 }
 
 }  // namespace grading

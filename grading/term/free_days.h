@@ -1,7 +1,6 @@
 // Part of Raftlab, under the MIT License (see LICENSE).
 //
-// Shares a student's free days among the assignments, so that no late submission lowers the total.
-// The earliest deadline gets them first, with the exceptions in docs/deadlines.md ("Free days").
+// Shares a student's free days among the assignments, in one of the orders of docs/deadlines.md.
 //
 // The stages of one assignment use the same days: the assignment is charged for its latest stage.
 
@@ -14,10 +13,10 @@
 
 namespace grading {
 
-// Returns the cell that counts for each assignment.
+// Returns the cell that counts for each assignment. `kept` applies unless the terms name an order.
 // REQUIRES: the assignments are in the order of their deadlines.
 std::vector<PossibleCell> ChooseCells(const std::vector<CellFacts>& assignments,
-                                      const LateTerms& terms);
+                                      const LateTerms& terms, FreeDaysOrder kept);
 
 }  // namespace grading
 

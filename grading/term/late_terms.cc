@@ -37,7 +37,8 @@ void QuestionEqualDeadlines(const LateTerms& terms, Remarks* remarks) {
 
 // The table is the place for exceptions from course.toml, and a member's row is one from the team's.
 bool Contradicts(const Rule& later, const Rule& earlier) {
-  if (later.time == earlier.time && later.number == earlier.number) return false;
+  const auto value = [](const Rule& it) { return std::tie(it.time, it.number, it.order); };
+  if (value(later) == value(earlier)) return false;
   const bool is_narrower = later.scope == Rule::Scope::kStudents && later.reach < earlier.reach;
   return !earlier.is_of_course && !is_narrower;
 }
@@ -83,6 +84,7 @@ LateTerms TermsOf(const std::vector<const Rule*>& rules, const Assignments& assi
     }
     if (rule->kind == Kind::kPercentADay) terms.percent_a_day = rule->number;
     if (rule->kind == Kind::kFreeDays) terms.free_days = rule->number;
+    if (rule->kind == Kind::kFreeDaysOrder) terms.free_days_order = rule->order;
     if (rule->kind == Kind::kGraceMinutes) {
       constexpr double kMostMinutes = 1e9;  // keeps the sum with a deadline in range
       terms.grace_seconds = std::llround(60 * std::min(rule->number, kMostMinutes));

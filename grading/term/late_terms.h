@@ -37,6 +37,7 @@ struct LateTerms {
   int64_t grace_seconds = 0;      // each deadline and last day ends so much later
   std::vector<RivalRows> rivals;  // those with different values
   std::map<std::string, std::string> early_last_days;  // a warning, by stage
+  std::optional<FreeDaysOrder> free_days_order;        // if a rule names one
 
   std::optional<UnixTime> DeadlineOf(const std::string& stage) const;
 };

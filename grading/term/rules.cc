@@ -170,9 +170,20 @@ std::optional<Rule::Kind> KindOfPolicy(const std::string& what) {
   return std::nullopt;
 }
 
+absl::Status ParseOrderRow(const std::string& value, Rule* rule) {
+  if (!rule->who.empty()) {
+    return absl::InvalidArgumentError(
+        "the order of free days applies to the whole class, so leave the submission empty");
+  }
+  rule->kind = Rule::Kind::kFreeDaysOrder;
+  ASSIGN_OR_RETURN(rule->order, ParseFreeDaysOrder(value));
+  return absl::OkStatus();
+}
+
 // Reads the columns "what" and "value". The error continues a sentence.
 absl::Status ParseDeadline(const Catalog& catalog, const std::string& what,
                            const std::string& value, DateOrder order, Rule* rule) {
+  if (KeyOf(what) == "freedaysorder") return ParseOrderRow(value, rule);
   if (const std::optional<Rule::Kind> kind = KindOfPolicy(what)) {
     rule->kind = *kind;
     rule->number = ParseNumber(std::string(absl::StripSuffix(Folded(value), "%"))).value_or(-1);
@@ -191,7 +202,7 @@ absl::Status ParseDeadline(const Catalog& catalog, const std::string& what,
   if (!names.ok()) {
     return absl::InvalidArgumentError(absl::StrCat(
         names.status().message(),
-        R"(; a row is about a stage, "2A+2B", "percent a day", "free days", "grace minutes", "last day 2A" or "handed in 2A")"));
+        R"(; a row is about a stage, "2A+2B", "percent a day", "free days", "free days order", "grace minutes", "last day 2A" or "handed in 2A")"));
   }
   rule->stages_of_row = *names;
   if (rule->kind == Rule::Kind::kHandedIn && rule->who.empty()) {
@@ -244,6 +255,10 @@ absl::Status AddRulesOfCourse(const CourseGrading& course, std::vector<Rule>* ru
     if (!kind) return absl::InternalError(absl::StrCat("course.json has the setting ", what, "."));
     const std::string place = absl::StrCat("The value of \"", what, "\" in course.toml");
     rules->push_back({.kind = *kind, .place = place, .number = value, .is_of_course = true});
+  }
+  if (!course.free_days_order.empty()) {
+    rules->push_back({.place = "The order of free days in course.toml", .is_of_course = true});
+    RETURN_IF_ERROR(ParseOrderRow(course.free_days_order, &rules->back()));
   }
   for (const Assignment& assignment : course.assignments) {
     Rule rule = {.stages_of_row = assignment.stages, .is_of_course = true};

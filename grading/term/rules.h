@@ -8,6 +8,7 @@
 #define RAFTLAB_GRADING_TERM_RULES_H_
 
 #include <cstdint>
+#include <optional>
 #include <string>
 #include <vector>
 
@@ -15,6 +16,7 @@
 #include "absl/time/time.h"
 #include "grading/tables/table.h"
 #include "grading/tables/text.h"
+#include "grading/term/free_days_order.h"
 #include "grading/term/stored_result.h"
 #include "runner/catalog.h"
 
@@ -36,6 +38,7 @@ struct Rule {
     kLastDay,
     kExcuse,
     kGraceMinutes,
+    kFreeDaysOrder,
   };
   // A date for a narrower scope is an exception from that for a wider one.
   enum class Scope { kClass, kSection, kStudents };
@@ -56,6 +59,7 @@ struct Rule {
   double number = 0;
   int64_t time = 0;  // Unix time; a deadline's last second
   absl::TimeZone zone;
+  std::optional<FreeDaysOrder> order;  // only of kFreeDaysOrder
   std::string comment;
   // The digests of the files that a decision was made for, or their beginnings: from the column
   // "files", or else from the store. Empty for a new row.

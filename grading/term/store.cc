@@ -175,6 +175,7 @@ absl::StatusOr<Store> ReadStore(const std::string& out_dir) {
   }
   RETURN_IF_ERROR(ReadStudents(out_dir, &store));
   RETURN_IF_ERROR(ReadDecisions(out_dir, &store));
+  ASSIGN_OR_RETURN(store.free_days_order, ReadFreeDaysOrder(out_dir, store));
   ASSIGN_OR_RETURN(const StoredRemarks remarks, ReadRemarks(out_dir));
   for (const DownloadRemarks& about : remarks.downloads) {
     store.remarks.insert(store.remarks.end(), about.remarks.begin(), about.remarks.end());

@@ -7,6 +7,7 @@
 //   received/SUBMISSION/documents/                the documents of all its hand-ins
 //   received/remarks.json                         the entries of downloads that were not graded
 //   received/decisions.json                       what each row of a table was written for
+//   received/settings.json                        the order of free days
 //   submissions/STUDENT/grade.json                the last report, with its history
 //   submissions/TEAM                              a link to the folder of one member
 //   grades.json                                   the seeds, the strategy and the last gradebook
@@ -18,6 +19,7 @@
 #define RAFTLAB_GRADING_TERM_STORE_H_
 
 #include <map>
+#include <optional>
 #include <set>
 #include <string>
 #include <vector>
@@ -27,6 +29,7 @@
 #include "grading/submissions/intake.h"
 #include "grading/tables/text.h"
 #include "grading/term/decisions.h"
+#include "grading/term/free_days_order.h"
 #include "grading/term/stored_result.h"
 #include "runner/results/grade.h"
 
@@ -42,6 +45,8 @@ struct Store {
   Decisions decisions;
   Remarks remarks;                       // about all downloads
   std::vector<std::string> unconverted;  // students whose results are still in submissions/
+  // Empty if only a recount can tell; see KeptOrder() in term.h.
+  std::optional<FreeDaysOrder> free_days_order = kDefaultFreeDaysOrder;
 };
 
 // The folder with the results of all submissions, and the folder of one result.

@@ -3,6 +3,7 @@
 #include "grading/term/stored_result.h"
 
 #include <algorithm>
+#include <cstdio>
 #include <map>
 #include <set>
 #include <tuple>
@@ -126,6 +127,12 @@ bool HaveSameTests(const StoredResult& a, const StoredResult& b) {
     return std::tie(it.judge, it.runs.seeds, it.runs.strategy, it.score.way);
   };
   return conditions(a) == conditions(b) && TestNames(a) == TestNames(b);
+}
+
+bool IsReleaseSince(const std::string& framework, int major, int minor) {
+  std::pair<int, int> version;
+  const int fields = std::sscanf(framework.c_str(), "%3d.%3d.", &version.first, &version.second);
+  return fields == 2 && version >= std::pair(major, minor);
 }
 
 }  // namespace grading

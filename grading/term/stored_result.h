@@ -119,6 +119,9 @@ std::vector<const StoredResult*> CurrentResults(const std::vector<StoredResult>&
 // schedules and scoring policy.
 bool HaveSameTests(const StoredResult& a, const StoredResult& b);
 
+// Is a StoredResult::framework of this version or a later one? The first releases stored no version.
+bool IsReleaseSince(const std::string& framework, int major, int minor);
+
 }  // namespace grading
 
 #endif  // RAFTLAB_GRADING_TERM_STORED_RESULT_H_

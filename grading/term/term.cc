@@ -8,6 +8,7 @@
 #include <numeric>
 #include <set>
 #include <thread>
+#include <tuple>
 #include <utility>
 
 #include "absl/functional/function_ref.h"
@@ -216,28 +217,8 @@ absl::Status WriteStudents(const Term& term, const Store& store, const std::stri
   return MakeNewLinks(store.team_links, term.team_links, out_dir);
 }
 
-}  // namespace
-
-absl::StatusOr<TermTables> ReadTables(const Catalog& catalog, const std::string& out_dir,
-                                      const std::string& roster) {
-  TermTables tables;
-  const std::string own = out_dir + "/roster.csv";
-  ASSIGN_OR_RETURN(const bool has_own, PathExists(own));
-  ASSIGN_OR_RETURN(const bool names_own, AreSameFile(roster, own));
-  if (has_own) {
-    ASSIGN_OR_RETURN(tables.roster, ReadRoster(own, &tables.remarks));
-  }
-  if (!roster.empty() && !names_own) {
-    ASSIGN_OR_RETURN(auto read, ReadRoster(roster, &tables.remarks));
-    tables.other_rows = std::exchange(tables.roster, std::move(read)).students;
-  }
-  ASSIGN_OR_RETURN(tables.rules, ReadRules(catalog, out_dir, &tables.remarks));
-  ASSIGN_OR_RETURN(tables.marks, ReadMarkSheets(catalog, tables.rules, out_dir, &tables.remarks));
-  return tables;
-}
-
-Term CountTerm(const Catalog& catalog, const TermTables& tables, const Store& store,
-               absl::Time now) {
+Term CountInOrder(FreeDaysOrder kept, const Catalog& catalog, const TermTables& tables,
+                  const Store& store, absl::Time now) {
   Term term = {.grades = store.settings};
   ClassGrades& reports = term.grades;
   reports.remarks = store.remarks;
@@ -258,6 +239,7 @@ Term CountTerm(const Catalog& catalog, const TermTables& tables, const Store& st
   ClassCount count = {.catalog = catalog,
                       .graded = graded,
                       .assignments = assignments,
+                      .kept_order = kept,
                       .ledger = Ledger(store.decisions)};
   reports.roster = WithKnownTeams(tables, store.settings.roster, &reports.remarks);
   const People people(reports.roster.students, tables.other_rows, submissions);
@@ -301,6 +283,66 @@ Term CountTerm(const Catalog& catalog, const TermTables& tables, const Store& st
   return term;
 }
 
+// A student whose dates have changed since the last report matches under neither order.
+bool SpendsDaysAsStored(const Grade& grade, const Store& store) {
+  const auto stored = store.students.find(grade.submission);
+  if (stored == store.students.end()) return false;
+  const auto days = [](const Origin& it) { return std::tie(it.files, it.late_days, it.free_days); };
+  return std::ranges::equal(grade.origins, stored->second.origins, {}, days, days);
+}
+
+}  // namespace
+
+absl::StatusOr<TermTables> ReadTables(const Catalog& catalog, const std::string& out_dir,
+                                      const std::string& roster) {
+  TermTables tables;
+  const std::string own = out_dir + "/roster.csv";
+  ASSIGN_OR_RETURN(const bool has_own, PathExists(own));
+  ASSIGN_OR_RETURN(const bool names_own, AreSameFile(roster, own));
+  if (has_own) {
+    ASSIGN_OR_RETURN(tables.roster, ReadRoster(own, &tables.remarks));
+  }
+  if (!roster.empty() && !names_own) {
+    ASSIGN_OR_RETURN(auto read, ReadRoster(roster, &tables.remarks));
+    tables.other_rows = std::exchange(tables.roster, std::move(read)).students;
+  }
+  ASSIGN_OR_RETURN(tables.rules, ReadRules(catalog, out_dir, &tables.remarks));
+  ASSIGN_OR_RETURN(tables.marks, ReadMarkSheets(catalog, tables.rules, out_dir, &tables.remarks));
+  return tables;
+}
+
+FreeDaysOrder KeptOrder(const Catalog& catalog, const TermTables& tables, const Store& store) {
+  if (store.free_days_order) return *store.free_days_order;
+  TermTables without_order = tables;
+  std::erase_if(without_order.rules, [](const Rule& it) { return it.order.has_value(); });
+  const auto reproduced_by = [&](FreeDaysOrder order) {
+    const Term term = CountInOrder(order, catalog, without_order, store, absl::Now());
+    return std::ranges::count_if(term.grades.grades,
+                                 [&](const Grade& it) { return SpendsDaysAsStored(it, store); });
+  };
+  // The results are of 0.15.0 or earlier, so the deadline order wins a tie.
+  using enum FreeDaysOrder;
+  return reproduced_by(kProtectTotal) > reproduced_by(kDeadline) ? kProtectTotal : kDeadline;
+}
+
+Term CountTerm(const Catalog& catalog, const TermTables& tables, const Store& store,
+               absl::Time now) {
+  const FreeDaysOrder kept = KeptOrder(catalog, tables, store);
+  Term term = CountInOrder(kept, catalog, tables, store, now);
+  term.free_days_order = kept;
+  for (const Rule& rule : tables.rules) {
+    if (rule.order) term.free_days_order = *rule.order;
+  }
+  if (term.free_days_order != kept && !store.students.empty()) {
+    term.grades.remarks.push_back(
+        absl::StrCat("The order of free days changes from ", FreeDaysOrderName(kept), " to ",
+                     FreeDaysOrderName(term.free_days_order),
+                     ". To keep the earlier order, add the row \"free days order,,",
+                     FreeDaysOrderName(kept), "\" to deadlines.csv."));
+  }
+  return term;
+}
+
 std::string ChangesText(const Term& term) {
   if (term.changes.empty()) return "";
   return PlainText(absl::StrCat("Changed grades:\n  ", absl::StrJoin(term.changes, "\n  "), "\n"));
@@ -308,6 +350,7 @@ std::string ChangesText(const Term& term) {
 
 absl::Status WriteTerm(Term* term, const Store& store, const std::string& out_dir,
                        const ColumnWishes& wishes, const Skeletons& skeletons) {
+  RETURN_IF_ERROR(WriteFreeDaysOrder(out_dir, term->free_days_order));
   RETURN_IF_ERROR(WriteDecisions(out_dir, term->decisions));
   RETURN_IF_ERROR(WriteStudents(*term, store, out_dir, skeletons));
   ClassGrades* grades = &term->grades;

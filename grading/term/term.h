@@ -48,10 +48,14 @@ struct Term {
   // A line for each grade that differs from the one that was last written.
   std::vector<std::string> changes;
   TeamLinks team_links;
+  FreeDaysOrder free_days_order = kDefaultFreeDaysOrder;  // that these grades were counted in
 };
 
 // The changes under a title, for the terminal. Empty if there are none.
 std::string ChangesText(const Term& term);
+
+// The order of free days that produced the stored gradebook.
+FreeDaysOrder KeptOrder(const Catalog& catalog, const TermTables& tables, const Store& store);
 
 // `now` decides whether absent work is missing or not yet due. The points of a stage never depend on it.
 Term CountTerm(const Catalog& catalog, const TermTables& tables, const Store& store,

@@ -92,8 +92,10 @@ class Course:
         if not with_folder:
             undated = [replace(it, due=None, last_day=None).as_json() for it in self.schedule.assignments]
             return self._json(self.stages, names, "", self._schedule([]) | {"assignments": undated, "late": []})
-        return self._json(self.stages, names, str(self.folder),
-                          self._schedule(self.stages) | {"seeds": self.seeds, "key": str(self.key or "")})
+        grading = self._schedule(self.stages) | {"seeds": self.seeds, "key": str(self.key or "")}
+        if self.schedule.free_days_order:  # never published, because students' earlier versions refuse a new key
+            grading["free_days_order"] = self.schedule.free_days_order
+        return self._json(self.stages, names, str(self.folder), grading)
 
     def with_index(self, tree: Files, course_json: str) -> Files:
         """Adds the files by which the tool and CMake follow the course."""

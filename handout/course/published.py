@@ -48,7 +48,7 @@ _SHAPE_OF_TREE = {
     "stages": [{"name": _STAGE, "share": _NUMBER, "percent": _NUMBER, "hidden_points": _NUMBER}],
     "points": _POINTS, "dropped": [_TEST], "counting?": str, "race_is_rule?": bool,
     "grading?": {"assignments": [_ASSIGNMENT], "late": [{"what": str, "value": _NUMBER}], "time_zone": str,
-                 "seeds": range(1 << 31), "key": str},
+                 "seeds": range(1 << 31), "key": str, "free_days_order?": str},
     "markings?": [_MARKING]}
 _SHAPE = _SHAPE_OF_TREE | {"folder": re.compile(""), "raftlab": re.compile(r"[0-9.]{1,20}"), "public_tests": _POINTS,
                            "files": [{"path": PLACE, "text?": str, "base64?": str}]}

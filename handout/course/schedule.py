@@ -14,6 +14,13 @@ from handout.course.entries import Mistake, Table, nearest, text_in
 _ASSIGNMENT_KEYS = ("name", "stages", "due", "last_day", *marking.KEYS)
 # Each key of [late], with its largest value. The grader knows it as the row of deadlines.csv with the same words.
 _LATE_KEYS = {"percent_a_day": 100, "free_days": 1000, "grace_minutes": 24 * 60}
+_ORDER_KEY = "free_days_order"
+# The orders of grading/term/free_days_order.h, as the course's website explains them.
+FREE_DAYS_ORDERS = {
+    "deadline": "Free days are applied automatically to late assignments, in the order of their deadlines. "
+                "A late resubmission uses them only if they would not save more test points on a later assignment.",
+    "protect-total": "Free days are applied automatically, and move between assignments where that keeps a late "
+                     "submission from lowering your total. The score of an earlier assignment can then drop."}
 _DATE = re.compile(r"\d{4}-\d\d-\d\d([ T]\d\d:\d\d(:\d\d)? ?(Z|[-+]\d\d:\d\d)?)?")
 
 
@@ -39,8 +46,15 @@ class Assignment:
 @dataclass(frozen=True)
 class Schedule:
     assignments: list[Assignment]  # only the stated ones; each other stage is an assignment alone
-    late: dict[str, float]  # only the stated entries of [late]
+    late: dict[str, float]  # only the stated numbers of [late]
     time_zone: str  # empty if the course does not say
+    free_days_order: str = ""  # likewise
+
+    def explained(self, late_policy: str) -> str:
+        """Adds the order of free days to the words of late_policy_in(), again without a final period."""
+        if not self.free_days_order or not self.late.get("free_days"):
+            return late_policy
+        return f"{late_policy}. {FREE_DAYS_ORDERS[self.free_days_order]}".removesuffix(".")
 
 
 def read_schedule(table: Table, shares: dict[str, float], top_keys: Collection[str]) -> Schedule:
@@ -55,7 +69,7 @@ def read_schedule(table: Table, shares: dict[str, float], top_keys: Collection[s
         _check_keys(entry, "[[assignments]]", _ASSIGNMENT_KEYS, top_keys)
         assignments.append(_assignment(entry, shares, zone))
     _check_they_differ(assignments, shares)
-    return Schedule(assignments, _late(table, top_keys), zone_name)
+    return Schedule(assignments, _late(table, top_keys), zone_name, _free_days_order(table))
 
 
 def _check_keys(table: Table, title: str, valid: Collection[str], top_keys: Collection[str]) -> None:
@@ -143,11 +157,23 @@ def _check_they_differ(assignments: list[Assignment], shares: dict[str, float]) 
                           f"give {'+'.join(assignment.stages)} another one.")
 
 
+def _free_days_order(table: Table) -> str:
+    entries = table.get("late")
+    if not isinstance(entries, dict) or _ORDER_KEY not in entries:
+        return ""
+    order = entries[_ORDER_KEY]
+    if not isinstance(order, str) or order not in FREE_DAYS_ORDERS:
+        names = " or ".join(f'"{name}"' for name in FREE_DAYS_ORDERS)
+        raise Mistake(f"{_ORDER_KEY} in [late] must be {names}, not {order!r}.")
+    return order
+
+
 def _late(table: Table, top_keys: Collection[str]) -> dict[str, float]:
     entries = table.get("late", {})
     if not isinstance(entries, dict):
         raise Mistake("late must be a table: write [late], followed by lines such as percent_a_day = 10.")
-    _check_keys(entries, "[late]", _LATE_KEYS, top_keys)
+    _check_keys(entries, "[late]", [*_LATE_KEYS, _ORDER_KEY], top_keys)
+    entries = {key: value for key, value in entries.items() if key != _ORDER_KEY}
     for key, value in entries.items():
         is_number = isinstance(value, int | float) and not isinstance(value, bool)
         if not is_number or not 0 <= value <= _LATE_KEYS[key]:

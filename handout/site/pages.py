@@ -100,7 +100,7 @@ def _add_downloads(site: Site, course: Course) -> None:
     site.downloads = {path.name: read_text(path) for path in paths if path.is_file()}
     publication = publication_of(course)
     fields = json.loads(publication.text)
-    site.assignments, site.late_policy = assignments_in(fields), late_policy_in(fields)
+    site.assignments, site.late_policy = assignments_in(fields), course.schedule.explained(late_policy_in(fields))
     uncovered = [stage for stage in site.stages if not _archives_of(site, stage)]
     for stage in (stage for stage in uncovered if stage in site.own_stages):
         say(f"WARNING: students cannot begin {stage} without its handout. Type `./lab release {stage} --course FOLDER "

@@ -36,6 +36,7 @@ WRONG_ENTRIES = [
     ({"top": ZONE, "points": f"{ONE};due = 2026-10-02;last_day = 2026-10-01"}, "before its due date"),
     ({"stages": "2A = 50;2B = 50", "points": f'{ONE};name = "Lab 2B"'}, "stands for 2B already"),
     ({"points": "[late];percent_per_day = 10"}, "the nearest is percent_a_day."),
+    ({"points": "[late];free_days_order = 1"}, 'must be "deadline" or "protect-total", not 1.'),
     ({"points": "[late];grace_minutes = -1"}, "needs a number from 0"),
     ({"top": 'skelton = "bare"'}, "no key skelton; the nearest is skeleton."),
     ({"top": 'skeleton = "bear"'}, "the nearest is bare."),

@@ -27,6 +27,8 @@ class NewCourseTest(CourseCase):
             files = files_of_plan(plan, date(2027, 9, 6), "Europe/Berlin")
             write_files(self.folder, files)
             course = self.load()
+            self.assertEqual(json.loads(course.for_staff(with_folder=True))["grading"]["free_days_order"], "deadline")
+            self.assertNotIn("free_days_order", course.for_students(course.stages))
             assignments = assignments_in(json.loads(course.for_students(course.stages)))
             self.assertEqual([assignment.name for assignment in assignments], course.stages)
             self.assertEqual((assignments[0].due, assignments[-1].due), ("Sun 2027-09-12 23:59 CEST", last_due))

@@ -41,6 +41,13 @@ class SharedFactsTest(unittest.TestCase):
             self.assertCountEqual(written, fields_of("marking.h", kind.__name__))
             self.assertCountEqual(written, shape)
 
+    def test_orders_of_free_days(self) -> None:
+        names = found_in("grading/term/free_days_order.cc", r"kFreeDaysOrders\[\] = (.*)")
+        self.assertCountEqual(re.findall(r"[\w-]+", names), schedule.FREE_DAYS_ORDERS)
+        manual = (ROOT / "docs/deadlines.md").read_text().replace("\n> ", " ")
+        on_website = schedule.Schedule([], {"free_days": 3}, "", "deadline").explained("3 free days")
+        self.assertIn(f"syllabus:\n {on_website.removeprefix('3 free days. ')}.", manual)
+
     def test_the_graders_late_rules_are_singular_only_for_one(self) -> None:
         for value, text in ((1.0, "1 percent a day, 1 free day, 1 grace minute"),
                             (11, "11 percent a day, 11 free days, 11 grace minutes")):

@@ -145,11 +145,77 @@ TEST_F(CellsTest, AWordInALongerTitleChoosesNoColumn) {
   const int64_t due = ParseTime("2026-10-02")->last_second;
   catalog_.course.grading = {.assignments = {{"Raft", {"2A"}, due, 0, "UTC"}}};
   EXPECT_THAT(ForCanvas("Lab 2A (1),Raft paper (2)"), HasSubstr("several columns"));
-  for (const char* title : {"Raft talk (2)", "Raft 2", "Lab 2A peer review"})
+  for (const char* title :
+       {"Raft talk (2)", "Raft paper summary", "PA2: Raft paper summary", "Sharded Raft",
+        "Raft setup 2", "Lecture 5: Raft", "Raft: design document", "Lab 2A peer review"})
     EXPECT_THAT(ForCanvas(title), HasSubstr("may be for other work"));
   EXPECT_THAT(ForCanvas("Raft paper (2)", {{"2A", {"2"}}}), HasSubstr("Section,Raft paper (2)"));
   EXPECT_THAT(ForCanvas("Raft paper (2),Raft (3)"), HasSubstr("Section,Raft (3)\r\n"));
   EXPECT_THAT(ForCanvas("Project 2: Raft (4)"), HasSubstr("Section,Project 2: Raft (4)\r\n"));
+}
+
+TEST_F(CellsTest, ALabelOrANumberMayAccompanyTheName) {
+  HandIn("ada", "2A", 100);
+  const std::map<std::string, std::vector<std::string>> titles = {
+      {"Warm-up",
+       {"PA1: Warm-up", "MP1 Warm-up", "Programming Assignment 1: Warm-up",
+        "Lab 1: Key/Value Warm-up", "01 - Warm-up", "[CS 425] Warm-up", "Warm-up #1",
+        "Warm-up (PA1)", "Warm-up – Übung 1", "Lab II Warm-up", "Zadanie: Warm-up", "Warm-up Lab",
+        "PA1 (Warm-up)"}},
+      {"Lab 1", {"Lab 1: a server", "Lab 1 Key/Value", "CS425 Lab 1"}},
+      {"Pre-vote", {"PA5: Pre-vote"}}};
+  for (const auto& [name, of_name] : titles) {
+    catalog_.course.grading = {.assignments = {{name, {"2A"}}}};
+    for (const std::string& bare : of_name) {
+      for (const std::string& title : {bare, bare + " (4711)", "Aufgabe: " + bare + " (Punkte)"}) {
+        EXPECT_THAT(ForCanvas(absl::StrCat(name, " paper summary,", title)),
+                    HasSubstr("Section," + title + "\r\n"));
+      }
+    }
+  }
+}
+
+TEST_F(CellsTest, TheColumnOfAnotherAssignmentIsNotFilled) {
+  HandIn("ada", "2A", 100);
+  catalog_.course.stages = {{.name = "2A", .share = 75}, {.name = "2B", .share = 25}};
+  catalog_.course.grading = {.assignments = {{"Raft", {"2A"}}, {"Raft 2", {"2B"}}}};
+  EXPECT_THAT(ForCanvas("Raft 2"), HasSubstr("may be for other work"));
+  EXPECT_THAT(ForCanvas("PA2: Raft 2,PA1: Raft"), HasSubstr("Section,PA1: Raft\r\n"));
+  EXPECT_THAT(ForCanvas("PA1: Raft,PA2: Raft"), HasSubstr("several columns"));
+}
+
+TEST_F(CellsTest, ARefusalPrintsTheOptionThatFillsTheColumn) {
+  HandIn("ada", "2A", 100);
+  const std::string title = "Ada's 2A demo (7)";
+  EXPECT_THAT(ForCanvas(title), HasSubstr(R"(--title '2A=Ada'\''s 2A demo (7)')"));
+  EXPECT_THAT(ForCanvas(title, {{"2A", {title}}}), HasSubstr("Section," + title + "\r\n"));
+  EXPECT_THAT(ForCanvas(title + ",Lab 2A (8)"), HasSubstr("--title '2A=Lab 2A (8)'"));
+}
+
+TEST_F(CellsTest, InDeadlineOrderOnlyAResubmissionGivesUpFreeDays) {
+  catalog_.stages[0].percent = 5;
+  HandIn("bob", "2A", 40, "2026-10-01 12:00");
+  for (const char* name : {"ada", "bob"}) {
+    HandIn(name, "2A", 100, "2026-10-05 12:00");
+    HandIn(name, "2B", 100, "2026-10-12 12:00");
+  }
+  for (StoredResult& it : store_.results) it.receipts[0].policy = {};  // as graded today
+  const std::string rows = "2A,,2026-10-01\n2B,,2026-10-08\nfree days,,4\n";
+  WriteDeadlines(rows);
+  EXPECT_THAT(Rows(), ElementsAre("ada 2A=60 2B=100", "bob 2A=60 2B=100"));
+  catalog_.course.grading.free_days_order = "deadline";
+  EXPECT_THAT(Rows(), ElementsAre("ada 2A=100 2B=60", "bob 2A=60 2B=100"));
+  WriteAdjustments("bob,2B,set 50,\n");
+  EXPECT_THAT(PointsOf("bob"), ElementsAre(60, 50)) << "an adjustment moves no days";
+  WriteDeadlines(rows + "Free days order,,Protect total\n");
+  EXPECT_THAT(PointsOf("ada"), ElementsAre(60, 100));
+}
+
+TEST_F(CellsTest, AWrongOrderOfFreeDaysIsRefused) {
+  WriteDeadlines("free days order,,best\n");
+  EXPECT_THAT(WhyNot(), HasSubstr("must be deadline or protect-total"));
+  WriteDeadlines("free days order,ada,deadline\n");
+  EXPECT_THAT(WhyNot(), HasSubstr("applies to the whole class"));
 }
 
 TEST_F(CellsTest, AStudentsDateGoesBeforeTheSectionsAndGraceMovesBoth) {

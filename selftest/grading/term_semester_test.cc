@@ -293,9 +293,10 @@ class SemesterTest : public TermFixture {
   }
 
   void CheckPoints(const Grade& grade, const Learner& learner) {
-    // Free days leave the order of the deadlines only if that order would punish more work.
+    // protect-total leaves the order of the deadlines only if that order would punish more work.
     const double least = BestTotalWithLessWork(learner);
-    if (least > ExpectedTotal(ExpectedPoints(learner)) + 1e-9) {
+    const bool may_move = store_.free_days_order == FreeDaysOrder::kProtectTotal;
+    if (may_move && least > ExpectedTotal(ExpectedPoints(learner)) + 1e-9) {
       EXPECT_GE(TotalPercent(grade).value_or(0), least - 1e-9);
       return;
     }
@@ -343,12 +344,16 @@ TEST_F(SemesterTest, EachCellAndTotalIsAsCalculated) {
     WritePlan();
     DrawClass();
     DrawAdjustments();
-    const ClassGrades grades = Class();
-    ASSERT_EQ(grades.grades.size(), kStudents);
-    for (const Grade& grade : grades.grades) CheckGrade(grade);
+    for (const FreeDaysOrder order : {FreeDaysOrder::kDeadline, FreeDaysOrder::kProtectTotal}) {
+      SCOPED_TRACE(FreeDaysOrderName(order));
+      store_.free_days_order = order;
+      const ClassGrades grades = CountOnly().grades;
+      ASSERT_EQ(grades.grades.size(), kStudents);
+      for (const Grade& grade : grades.grades) CheckGrade(grade);
+    }
   }
   EXPECT_EQ(seen_.size(), std::size(kStandingNames) - 1) << "all but \"not marked yet\"";
-  EXPECT_GT(looks_, 50U);
+  EXPECT_GT(looks_, 100U);
 }
 
 }  // namespace

@@ -57,6 +57,8 @@ absl::StatusOr<Course> ReadCourse(const std::string& root) {
     if (json.ok()) json->erase(key);
   }
   if (json.ok()) json->emplace("grading", labgob::ToJson(CourseGrading()));
+  if (json.ok() && json->at("grading").is_object())
+    json->at("grading").emplace("free_days_order", "");
   if (json.ok()) json->emplace("counting", "");
   if (json.ok()) json->emplace("race_is_rule", false);
   if (json.ok()) json->emplace("markings", nlohmann::json::array());

@@ -46,11 +46,13 @@ BOOST_DESCRIBE_STRUCT(LateSetting, (), (what, value))
 struct CourseGrading {
   std::vector<Assignment> assignments;  // only those that course.toml states
   std::vector<LateSetting> late;
-  std::string time_zone;  // of all times that name none; empty: the machine's
-  int seeds = 0;          // of each test; 0 if the course does not say
-  std::string key;        // the path of the course key; empty if the course names none
+  std::string time_zone;        // of all times that name none; empty: the machine's
+  int seeds = 0;                // of each test; 0 if the course does not say
+  std::string key;              // the path of the course key; empty if the course names none
+  std::string free_days_order;  // empty if the course does not say
 };
-BOOST_DESCRIBE_STRUCT(CourseGrading, (), (assignments, late, time_zone, seeds, key))
+BOOST_DESCRIBE_STRUCT(CourseGrading, (),
+                      (assignments, late, time_zone, seeds, key, free_days_order))
 
 // Without a course, all fields are empty and the functions change nothing.
 struct Course {

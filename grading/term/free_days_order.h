@@ -1,0 +1,44 @@
+// Part of Raftlab, under the MIT License (see LICENSE).
+//
+// The order in which free days are spent (docs/deadlines.md). Changing it can lower posted grades, so a
+// grades folder records its order in received/settings.json, and keeps it until the staff name another.
+//
+// Internal: this header may change in any release.
+
+#ifndef RAFTLAB_GRADING_TERM_FREE_DAYS_ORDER_H_
+#define RAFTLAB_GRADING_TERM_FREE_DAYS_ORDER_H_
+
+#include <optional>
+#include <string>
+#include <string_view>
+
+#include "absl/status/status.h"
+#include "absl/status/statusor.h"
+
+namespace grading {
+
+struct Store;
+
+enum class FreeDaysOrder {
+  kDeadline,      // the only order up to 0.15.0
+  kProtectTotal,  // the only order of 0.16.0 and 0.17.0
+};
+
+// For a new folder, so that a course or a script without the setting gets the grades of 0.17.0.
+inline constexpr FreeDaysOrder kDefaultFreeDaysOrder = FreeDaysOrder::kProtectTotal;
+
+std::string FreeDaysOrderName(FreeDaysOrder order);
+// The error continues a sentence.
+absl::StatusOr<FreeDaysOrder> ParseFreeDaysOrder(std::string_view name);
+
+// Returns the recorded order, or else that of the release which wrote the gradebook. Returns nothing if
+// that release is unknown. REQUIRES: the store has its results and its gradebook.
+absl::StatusOr<std::optional<FreeDaysOrder>> ReadFreeDaysOrder(const std::string& out_dir,
+                                                               const Store& store);
+
+// Call this before writing any result or report, because those identify the earlier release.
+absl::Status WriteFreeDaysOrder(const std::string& out_dir, FreeDaysOrder order);
+
+}  // namespace grading
+
+#endif  // RAFTLAB_GRADING_TERM_FREE_DAYS_ORDER_H_
