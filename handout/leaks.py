@@ -7,6 +7,7 @@ from collections.abc import Callable, Iterator
 from pathlib import Path
 
 from handout.commit import Commit
+from handout.course.contents import is_attachment, is_binary, searchable
 from handout.files import CXX_SUFFIXES, Files
 from handout.labs import Lab
 from handout.tree import tests_in
@@ -18,7 +19,12 @@ _SHORTEST_LINE = 16  # shorter lines, such as "while (true) {", are too common t
 
 
 def problems_in(commit: Commit, tree: Files) -> Iterator[str]:
-    for path, text in tree.items():
+    own = {path: text for path, text in tree.items() if commit.course and path in commit.course.files}
+    attachments = searchable({path: text for path, text in own.items() if is_attachment(path, text)})
+    tree = tree | attachments
+    # A course's binary attachments are searched only for secrets. A PDF often records the paths of its sources.
+    texts = {path: text for path, text in tree.items() if not (path in attachments and is_binary(text))}
+    for path, text in texts.items():
         if "\0" in text and not path.endswith(".png"):
             yield f"{path} is not plain text, so it cannot be checked; leave it out of the handout."
     for lab in (lab for lab in commit.labs if not lab.is_one_source()):
@@ -26,11 +32,11 @@ def problems_in(commit: Commit, tree: Files) -> Iterator[str]:
             if path.startswith(f"{lab.folder}/") and path.endswith(_OTHER_CXX_SUFFIXES):
                 yield f"{path} may be a part of the solution. Name it .h or .cc, or list it as given in lab.json."
     yield from problems_of_pages(tree)
-    yield from _lines_with(tree, _MARK, "has a marker for staff-only text")
+    yield from _lines_with(texts, _MARK, "has a marker for staff-only text")
     # A path of one word, such as /raftlab in the container, tells nothing about a machine.
     for folder in (str(commit.root), f"{Path.home()}/"):
         if re.match("/.+/.", folder):
-            yield from _lines_with(tree, re.escape(folder), "contains a local path")
+            yield from _lines_with(texts, re.escape(folder), "contains a local path")
     yield from names_of_hidden_tests(hidden_tests_of(commit), tree)
     given = commit.read([path for path in commit.paths if is_given_code(path, commit.labs)])
     yield from lines_of_the_solution(commit.labs, given, tree)

@@ -16,7 +16,8 @@ from pathlib import Path
 from handout.agreement import traces_of_later_stages
 from handout.commit import LONG_AGO, Commit, files_in
 from handout.course.model import Course
-from handout.course.publish import lacking_include
+from handout.course.publish import lacking_helpers, lacking_include
+from handout.course.students_build import find_helpers
 from handout.cut import solution_of
 from handout.files import MANIFEST, Files, locked, read_text, sums_in, write_whole
 from handout.labs import ROOT, Lab, lab_of, labs_until
@@ -55,6 +56,8 @@ def release(root: Path, order: Order, course: Course | None, exercises_of: Calla
     edition = Edition(order.stage, kind, not order.without_explain)
     say(f"making the {'solution and the ' if order.solution else ''}students' tree of {order.stage} ({kind} skeleton) "
         f"from commit {commit.name}")
+    if course:
+        find_helpers(course)
     exercises = {} if order.solution or order.no_verify else exercises_of(root, commit.stages_until(order.stage))
     tree = tree_of(commit, edition, {f"handout/practice/{stage}.html": page for stage, page in exercises.items()})
     try:
@@ -131,6 +134,7 @@ def _check(commit: Commit, order: Order, tree: Files) -> None:
     if course := commit.course:
         problems += [f"{path} cannot compile, because {why}." for path in course.files
                      if (why := lacking_include(course, path, tree.get(path, ""), tree))]
+        problems += lacking_helpers(course, tree)
     lab = lab_of(order.stage, commit.labs)
     if order.solution and not lab.is_one_source():
         problems += traces_of_later_stages(lab, order.stage)

@@ -7,6 +7,7 @@ from dataclasses import dataclass
 
 from handout.commit import Commit
 from handout.course.audience import given_files
+from handout.course.contents import is_attachment
 from handout.course.folder import is_secret
 from handout.course.model import Course
 from handout.course.pages import about_course, fitted
@@ -65,10 +66,12 @@ def tree_of(commit: Commit, edition: Edition, exercises: Files | None = None) ->
     _name_stage_in_examples(files, edition.stage, commit.course.dropped if commit.course else [])
     if commit.course:
         files = _for_course(commit.course, edition.stage, files)
-    files = {path: _for_students(path, text, edition, stages) for path, text in files.items()}
-    pages = "".join(text for path, text in files.items() if path.endswith(".md"))
-    files = {path: text for path, text in files.items()
-             if not path.startswith("handout/pages/figures/") or path.removeprefix("handout/pages/") in pages}
+    attachments = _attachments_in(commit.course, files)
+    files = {path: text if path in attachments else _for_students(path, text, edition, stages)
+             for path, text in files.items()}
+    # Otherwise git would convert their line ends in a student's repository.
+    files[".gitattributes"] += "".join(f"/{path} -text\n" for path in attachments)
+    files = _without_unused_figures(commit, files)
     files |= {path: without_dead_links(path, files[path], files) for path in STUDENT_PAGES if path in files}
     # A lab page may link to any page of the manual. Its other dead links are errors (leaks.py).
     absent = TITLES.keys() - files.keys()
@@ -111,6 +114,18 @@ def _paths_of(commit: Commit, edition: Edition, stages: list[str]) -> list[str]:
     unneeded = ("handout/skeletons/", *(["handout/pages/steps/"] if edition.kind == "bare" else []))
     return (ours + [path for path in given_files(course, shown) if not path.startswith(unneeded)]
             + [path for path in given_files(course, early) if path in paths])
+
+
+def _attachments_in(course: Course | None, files: Files) -> list[str]:
+    return [path for path in (course.files if course else []) if path in files and is_attachment(path, files[path])]
+
+
+def _without_unused_figures(commit: Commit, files: Files) -> Files:
+    """Applies to Raftlab's figures. audience_of() has already selected those that a course adds."""
+    pages = "".join(text for path, text in files.items() if path.endswith(".md"))
+    ours = [path for path in files if path.startswith("handout/pages/figures/") and (commit.root / path).exists()]
+    unused = {path for path in ours if path.removeprefix("handout/pages/") not in pages}
+    return {path: text for path, text in files.items() if path not in unused}
 
 
 def _held_back(course: Course | None, stage: str) -> list[str]:

@@ -1,10 +1,12 @@
 # Links a course's tests with the framework that is built already. linking.py configures this project, and writes the
 # file course.cmake into its build folder:
 #
-#   facts            the package's file with compiler and options (tools/install/package/CMakeLists.txt)
+#   facts            the package's file with compiler and options (tools/install/package/CMakeLists.txt), if it exists
 #   tree             Raftlab's sources, with the course's files among them
 #   libraries        the archives of the framework
 #   support          the course's sources without a test
+#   players          the course's sources for `./lab play`, which are compiled only for their symbols
+#   for_students     whether the tree has the files as students get them
 #   labs             the labs with tests of the course
 #   local, remote    the archives of the two hosts
 #
@@ -13,12 +15,16 @@
 cmake_minimum_required(VERSION 3.25)
 
 include("${CMAKE_BINARY_DIR}/course.cmake")
-include("${facts}")
+if(facts)
+  include("${facts}")
+  set(CMAKE_CXX_COMPILER "${compiler}")
+else()
+  set(options -std=c++20)
+endif()
 include("${tree}/cmake/ignore_conda.cmake")
-set(CMAKE_CXX_COMPILER "${compiler}")
 project(raftlab_course LANGUAGES CXX)
 raftlab_ignore_conda()
-cmake_path(SET tools NORMALIZE "${compiler}/../..")
+cmake_path(SET tools NORMALIZE "${CMAKE_CXX_COMPILER}/../..")
 list(APPEND CMAKE_PREFIX_PATH "${tools}")  # an environment of conda has the libraries beside the compiler
 include("${tree}/cmake/dependencies.cmake")
 include("${tree}/cmake/lab_targets.cmake")
@@ -26,6 +32,11 @@ set(CMAKE_CXX_SCAN_FOR_MODULES OFF)
 
 # The judge has no soft assertions. The map keeps the place of the course out of the judge's version.
 list(REMOVE_ITEM options -UNDEBUG -DRAFTLAB_SOFT_ASSERT)
+if(for_students)
+  # A student's debug build keeps the calls in assertions, and those that the optimiser would remove.
+  list(APPEND options -O0 -UNDEBUG)
+  set(CMAKE_EXPORT_COMPILE_COMMANDS ON)
+endif()
 add_compile_options(${options} -Wall -Wextra -Wno-missing-field-initializers -DLAB_SOLUTION=1 "-I${tree}"
                     "-ffile-prefix-map=${tree}/=" "-fdebug-prefix-map=${PROJECT_BINARY_DIR}="
                     $<$<CXX_COMPILER_ID:GNU>:--param=ggc-min-heapsize=1000000>)
@@ -38,6 +49,10 @@ list(TRANSFORM support PREPEND "${tree}/")
 if(support)
   add_library(course_support STATIC ${support})
   set(support course_support)
+endif()
+list(TRANSFORM players PREPEND "${tree}/")
+if(players)
+  add_library(course_players OBJECT ${players})
 endif()
 
 # add_tests(NAME LAB ARCHIVE...): a program with all tests of the lab, and the whole of these archives.

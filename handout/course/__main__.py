@@ -17,6 +17,7 @@ from handout.course.record import RECORD
 from handout.course.runs import try_public_tests, try_scenarios
 from handout.course.settings import FILE
 from handout.course.site import Site, make_site
+from handout.course.students_build import find_helpers, try_published
 from handout.files import bytes_of, write_whole
 from handout.problem import USAGE, Problem, exit_on_problem, say
 
@@ -27,6 +28,7 @@ def show(arguments: argparse.Namespace) -> None:
     sys.stdout.buffer.write(bytes_of(_summary(course) + "\n" + _own_tests(course) + _assignments(course)))
     sys.stdout.flush()
     print(*(assignment.by_hand.summary() for assignment in course.schedule.assignments), sep="", end="", flush=True)
+    find_helpers(course, may_compile=bool(arguments.build))
     print(_files(course), end="", flush=True)
     for warning in early_pages(course):
         say(warning)
@@ -36,9 +38,7 @@ def show(arguments: argparse.Namespace) -> None:
         accept(course)
         say(f"{RECORD} has the tests of this version.")
     if arguments.publish:
-        if arguments.build:
-            try_public_tests(course, arguments.build)
-        _publish(course, arguments.publish)
+        _publish(course, arguments.publish, arguments.build)
 
 
 def prepare(arguments: argparse.Namespace) -> None:
@@ -69,17 +69,21 @@ def _site_with_tests(arguments: argparse.Namespace) -> Site:
     return site
 
 
-def _publish(course: Course, out: Path) -> None:
+def _publish(course: Course, out: Path, build: Path | None) -> None:
+    """`build` is that of the course's site, or None with --no-build."""
     if not course.released:
         raise Problem("the course has released no stage, so there is nothing to publish.")
     if out.resolve() in [course.key, *(course.folder / path for path in [FILE, RECORD, *course.files])]:
         raise Problem(f"--publish {out} would replace a file of the course; name another one, such as course.json.")
     publication = publication_of(course)
-    if publication.problems:
-        raise Problem(*publication.problems, "nothing was published: fix the problems above.")
-    write_whole(out, bytes_of(publication.text))
     for sentence in publication.obstacles:
         say(f"WARNING: {sentence}")
+    if publication.problems:
+        raise Problem(*publication.problems, "nothing was published: fix the problems above.")
+    try_published(course, publication.files, may_build=bool(build))
+    if build:
+        try_public_tests(course, build, course.own_labs)
+    write_whole(out, bytes_of(publication.text))
     for lab in course.own_labs:
         for stage in (stage for stage in lab.stages if stage in course.released):
             say(f"WARNING: your lab {lab.folder}/ cannot be published in the file. Give students of {stage} a handout: "

@@ -8,23 +8,19 @@ import posixpath
 import re
 from dataclasses import dataclass
 
+from handout.course.contents import is_binary, searchable, students_text
 from handout.course.folder import PAGES, is_secret
 from handout.course.model import Course
 from handout.course.scenarios import header_line, source_path
-from handout.course.tests import SUPPORT, without_comments
+from handout.course.symbols import Needs, helpers_of, known_needs
+from handout.course.tests import without_comments
 from handout.files import CXX_SUFFIXES, Files
 from handout.labs import stages_of
-from handout.manual.links import without_markers
-from handout.marks import with_marked, without_marked
 
 _SECRET = "its path says hidden or private"
 _LINK = re.compile(r"""(?:\]\(|\]: +|\b(?:src|href)=)["'<]?([\w./+-]+)""")
 _IMAGE = re.compile(r"""(?:!\[[^\]]*\]\(|\bsrc=)["'<]?([\w./+-]+)""")
 _QUOTED_PATH = re.compile(r'["<]([\w./+-]+)[">]')  # in an #include, or the name of a data file
-_FUNCTION = r"(?<!return )(?<=[\w>*&] )[*&]?(?:\w+::)*(\w+)\([^;{]*?\)[\w ]*"  # after its return type
-# Both have the same three groups: a function, a variable and a class.
-_DECLARED = re.compile(rf"{_FUNCTION};|\bextern [^;(]*?(\w+)(?:\[\w*\])?;|\b(?:class|struct) (\w+)")
-_DEFINED = re.compile(rf"{_FUNCTION}\{{|(\w+)(?:\[\w*\])? = |\b(\w+)::~?\3\(")
 # Raftlab finds these by their location, so no test refers to them.
 _FOUND_BY_PLACE = re.compile(r"tests/[^/]*/(costs\.csv|play/[^/]*\.(play|cc)|(diagnosis|situations)/[^/]*\.cc)")
 
@@ -38,16 +34,15 @@ class Audience:
 
 def audience_of(course: Course) -> dict[str, Audience]:
     decided = {path: audience for path in course.files if (audience := _by_kind(course, path))}
+    needs = known_needs(course)
     # Earlier stages come first, so a shared file is released with the first file that needs it.
-    for stage in [*course.stages, ""]:
-        pending = [path for path, audience in decided.items() if audience.stage == stage and audience.has_autograder]
-        for user in pending:
-            required, optional = _needed_by(course, user, for_students=bool(stage))
-            for path in sorted((required | optional) & (course.files.keys() - decided.keys())):
-                first = _latest(course, [stage, *_words_of(path)]) if stage and path not in required else stage
-                decided[path] = Audience(first, f"needed by {posixpath.basename(user)}")
-                if first == stage:
-                    pending.append(path)
+    for stage in course.stages:
+        _add_needed(course, stage, needs, decided)
+    # The autograder compiles every helper, so it also gets their data files.
+    unneeded = "not compiled, so not known to be needed" if needs is None else "no public test uses its symbols"
+    for path in helpers_of(course):
+        decided.setdefault(path, Audience("", unneeded))
+    _add_needed(course, "", needs, decided)
     for path in course.files.keys() - decided.keys():
         reason = _SECRET if is_secret(path) else "no page or public test needs it"
         decided[path] = Audience("", reason, has_autograder=path.endswith(CXX_SUFFIXES))
@@ -67,10 +62,12 @@ def early_pages(course: Course) -> list[str]:
             for stage in absent if stage in _words_of(path)]
 
 
-def students_text(course: Course, path: str, text: str) -> str:
-    text = without_marked("LAB_STAFF", path, text)
-    text = (with_marked if course.skeleton == "guided" else without_marked)("LAB_GUIDE", path, text)
-    return without_markers(text) if path.endswith(".md") else text
+def included_by(course: Course, path: str, text: str) -> list[str]:
+    """Returns the files of the course that a source includes directly."""
+    if not path.endswith(CXX_SUFFIXES):
+        return []
+    names = re.findall(r'^\s*#\s*include\s*["<]([^">]*)', text, re.MULTILINE)
+    return sorted(_resolved(path, names) & course.files.keys())
 
 
 def stage_of_our_page(course: Course, path: str) -> str:
@@ -110,27 +107,46 @@ def _by_kind(course: Course, path: str) -> Audience | None:
     return None
 
 
-def _needed_by(course: Course, user: str, for_students: bool) -> tuple[set[str], set[str]]:
-    """Returns the paths that a page or source requires, and those that can wait for a later stage in their name."""
-    def resolved(names: list[str]) -> set[str]:
-        return {*names, *(posixpath.normpath(posixpath.join(posixpath.dirname(user), name)) for name in names)}
+def _add_needed(course: Course, stage: str, needs: Needs | None, decided: dict[str, Audience]) -> None:
+    """Adds all that the files of this stage need, directly or not. The empty stage stands for the autograder."""
+    pending = [path for path, audience in decided.items() if audience.stage == stage and audience.has_autograder]
+    for user in pending:
+        required, optional = _named_by(course, user, for_students=bool(stage))
+        if needs is not None:
+            required.update(needs.get(user, []))
+        else:
+            for helper in _presumed_helpers(course, user):
+                (required if _header_of(helper) == user else optional).add(helper)
+        for path in sorted((required | optional) & (course.files.keys() - decided.keys())):
+            first = _latest(course, [stage, *_words_of(path)]) if stage and path not in required else stage
+            decided[path] = Audience(first, f"needed by {posixpath.basename(user)}")
+            if first == stage:
+                pending.append(path)
 
+
+def _named_by(course: Course, user: str, for_students: bool) -> tuple[set[str], set[str]]:
+    """Returns the paths that a page or source requires, and those that can wait for a later stage in their name."""
     def allowed(paths: set[str]) -> set[str]:
         return {path for path in paths if not (for_students and is_secret(path))}
 
-    if user.endswith((".png", ".svg", ".play")):
+    text = searchable({user: course.files[user]})[user]
+    if is_binary(text) or user.lower().endswith((".svg", ".play")):
         return set(), set()
-    text = students_text(course, user, course.files[user]) if for_students else course.files[user]
-    if user.endswith((".md", ".html")):
+    text = students_text(course, user, text) if for_students else text
+    if user.lower().endswith((".md", ".html", ".htm")):
         text = re.sub("<!--.*?-->", "", text, flags=re.DOTALL)
-        figures = {path for path in resolved(_IMAGE.findall(text)) if posixpath.dirname(path) == f"{PAGES}figures"}
-        return figures, allowed(resolved(_LINK.findall(text)))
+        images = _resolved(user, _IMAGE.findall(text))
+        figures = {path for path in images if posixpath.dirname(path) == f"{PAGES}figures"}
+        return figures, allowed(_resolved(user, _LINK.findall(text)))
     names = _QUOTED_PATH.findall(without_comments(text))
-    sources = {path for path in course.files if SUPPORT.fullmatch(path) and _implements(course, path, user)}
     # A test may compose the name of a data file. Only a subfolder counts, and never all of tests/LAB/.
     folders = tuple(f"{folder}/" for name in names if (folder := posixpath.normpath(name)).count("/") > 1)
     data = {path for path in course.files if path.startswith(folders) and not _is_for_hidden_test(course, path, text)}
-    return allowed(resolved(names) | sources), allowed(data)
+    return allowed(_resolved(user, names)), allowed(data)
+
+
+def _resolved(user: str, names: list[str]) -> set[str]:
+    return {*names, *(posixpath.normpath(posixpath.join(posixpath.dirname(user), name)) for name in names)}
 
 
 def _is_for_hidden_test(course: Course, path: str, source: str) -> bool:
@@ -139,12 +155,30 @@ def _is_for_hidden_test(course: Course, path: str, source: str) -> bool:
     return name not in source and any(name in text for other, text in course.files.items() if is_secret(other))
 
 
-def _implements(course: Course, source: str, user: str) -> bool:
-    """steps.cc goes with steps.h. A source without such a header goes with a file that declares one of its names."""
-    header = source.removesuffix(".cc") + ".h"
-    if header in course.files:
-        return user == header
-    return not set(_DEFINED.findall(course.files[source])).isdisjoint(_DECLARED.findall(course.files[user]))
+def _presumed_helpers(course: Course, header: str) -> list[str]:
+    """Without symbols, steps.cc goes with steps.h, and a source without such a header goes with those it includes.
+
+    A leak cannot be undone, so the latter is withheld if it shares a header with hidden code.
+    """
+    def goes_with_header(helper: str) -> bool:
+        if _header_of(helper) in course.files:
+            return _header_of(helper) == header
+        included = included_by(course, helper, course.files[helper])
+        return header in included and _hidden_code(course).isdisjoint(included)
+
+    return list(filter(goes_with_header, helpers_of(course)))
+
+
+def _hidden_code(course: Course) -> set[str]:
+    """Returns the hidden files, and all that they include."""
+    found = list(filter(is_secret, course.files))
+    for path in found:
+        found += [other for other in included_by(course, path, course.files[path]) if other not in found]
+    return set(found)
+
+
+def _header_of(source: str) -> str:
+    return source.removesuffix(".cc") + ".h"
 
 
 def _words_of(path: str) -> list[str]:

@@ -6,12 +6,13 @@ import re
 import stat
 from pathlib import Path, PurePosixPath
 
+from handout.course.contents import content_of, is_binary
 from handout.course.disk import files_below
 from handout.course.entries import nearest
 from handout.course.scenarios import SUFFIX as SCENARIO
 from handout.course.scenarios import scenario_test
 from handout.course.tests import HIDDEN, Test, declared_tests
-from handout.files import Files, plain_text, read_text
+from handout.files import Files
 from handout.labs import Lab, lab_in, stages_of
 from handout.problem import Problem
 
@@ -48,7 +49,7 @@ def own_files(folder: Path, labs: list[Lab], with_tests: bool) -> Files:
         name = path.relative_to(folder).as_posix()
         if not _BACKUP.fullmatch(name) and stat.S_ISREG(path.stat().st_mode):
             _check_place(path, name, labs, own)
-            files[name] = read_text(path) if path.suffix == ".png" else plain_text(path.read_bytes())
+            files[name] = content_of(name, path.read_bytes())
     if with_tests:
         _check_strays(folder, files, labs)
     return files
@@ -87,7 +88,8 @@ def is_secret(path: str) -> bool:
 def _tests_of(folder: Path, path: str, files: Files, sources: Files, lab: Lab) -> list[Test]:
     if path.endswith(SCENARIO):
         return [scenario_test(folder, path, files[path], lab, _suites_of(lab, sources))]
-    declared = [] if path.endswith(".md") else declared_tests(path, sources | files)
+    is_document = path.endswith(".md") or (is_binary(files[path]) and not path.endswith(".cc"))
+    declared = [] if is_document else declared_tests(path, sources | files)
     if not declared and path.endswith(HIDDEN):
         raise Problem(f"{folder / path} has no line that begins with LAB_TEST(SUITE, NAME, POINTS, TITLE).")
     return declared

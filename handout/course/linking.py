@@ -1,7 +1,9 @@
 # Part of Raftlab, under the MIT License (see LICENSE).
 """Compiles only a course's own tests, and links them with the framework's archives. CMakeLists.txt has the rules."""
 
+import json
 import re
+import shlex
 from collections.abc import Mapping, Sequence
 from dataclasses import dataclass
 from pathlib import Path
@@ -9,9 +11,11 @@ from pathlib import Path
 from handout.course.building import run_build
 from handout.course.model import Course
 from handout.course.scenarios import SUFFIX as SCENARIO
-from handout.course.tests import SUPPORT
+from handout.course.symbols import helpers_of
+from handout.course.tests import PLAYER
 from handout.files import locked, read_text, sha256_of, write_files
 from handout.machine import compiler_jobs
+from handout.problem import run_with_progress
 
 _LIBRARY = ("test_harness", "sim", "labgob_json", "labgob", "linearizability")  # the others of the library are empty
 
@@ -43,11 +47,27 @@ class Archives:
 class Linker:
     """The build of one course. `tree` has Raftlab's sources and the course's. REQUIRES: the lock of the courses."""
 
-    def __init__(self, course: Course, archives: Archives, tree: Path) -> None:
-        self._course, self._archives, self._tree = course, archives, tree
+    def __init__(self, course: Course, archives: Archives | None, tree: Path, for_students: bool = False) -> None:
+        """Without archives, it can only compile, and uses CMake's default compiler."""
+        self._course, self._archives, self._tree, self._for_students = course, archives, tree, for_students
         # CMake cannot change the compiler of a build folder.
-        self.folder = tree.parent / "linked" / sha256_of(read_text(archives.facts).partition("\n")[0])[:8]
+        compiler = read_text(archives.facts).partition("\n")[0] if archives else ""
+        self.folder = tree.parent / "linked" / sha256_of(compiler)[:8]
         self._labs = [lab.folder for lab in course.labs if course.test_sources(lab.folder)]
+
+    def compile(self, sources: list[str]) -> dict[str, Path]:
+        """Returns the object file of each source that compiles."""
+        self._write("course.cmake", _as_cmake(self._variables()))
+        self._build(["build.ninja"], "CMake cannot configure the course's tests")
+        commands = json.loads(read_text(self.folder / "compile_commands.json"))
+        outputs = {Path(entry["file"]): _output_of(entry["command"]) for entry in commands}
+        targets = {source: outputs[self._tree / source] for source in sources}
+        objects = {source: self.folder / target for source, target in targets.items()}
+        for file in objects.values():
+            file.unlink(missing_ok=True)  # a failing compiler would leave the old one in place
+        run_with_progress("finding the helpers that the public tests need",
+                          ["ninja", "-j", str(compiler_jobs()), "-k", "0", *targets.values()], self.folder)
+        return {source: file for source, file in objects.items() if file.exists()}
 
     def link_tests(self, labs: list[str]) -> dict[str, Path]:
         """Returns the programs of these labs, by their paths in a build folder."""
@@ -66,7 +86,7 @@ class Linker:
         return any(it.path.startswith(f"tests/{lab}/") and it.path.endswith(SCENARIO) for it in self._course.declared)
 
     def _provide_archives(self, labs: list[str]) -> None:
-        build = self._archives.build
+        build = self._archives.build if self._archives else None
         if build is None:
             return
         # A test may use the clusters of another lab, and the oracles come with lab 2.
@@ -79,11 +99,15 @@ class Linker:
                       ["cmake", "--build", str(build), "-j", str(compiler_jobs()), "--target", *targets])
 
     def _variables(self) -> dict[str, Sequence[str | Path]]:
-        named = self._archives.named
+        def named(*patterns: str) -> list[Path]:
+            return self._archives.named(*patterns) if self._archives else []
+
         variables: dict[str, Sequence[str | Path]] = {
-            "facts": [self._archives.facts], "tree": [self._tree], "labs": self._labs,
+            "facts": [self._archives.facts] if self._archives else [], "tree": [self._tree], "labs": self._labs,
+            "for_students": ["ON"] if self._for_students else [],
+            "players": [path for path in self._course.files if PLAYER.fullmatch(path)],
             "libraries": named("*_test_support", "test_oracles", "sim_isolation", *_LIBRARY),
-            "support": [path for path in self._course.files if SUPPORT.fullmatch(path)],
+            "support": helpers_of(self._course),
             "local": named("local_host_archive"), "remote": named("remote_host_archive")}
         for lab in self._labs:
             player = named(f"{lab}_play_archive") if self._has_scenarios(lab) else []
@@ -106,6 +130,11 @@ class Linker:
                       ["cmake", "-G", "Ninja", "-S", str(self._course.root / "handout/course"), "-B", str(self.folder)])
         run_build(self._course, self._tree, failure,
                   ["ninja", "-C", str(self.folder), "-j", str(compiler_jobs()), *targets])
+
+
+def _output_of(command: str) -> str:
+    words = shlex.split(command)
+    return words[words.index("-o") + 1]
 
 
 def _as_cmake(variables: Mapping[str, Sequence[str | Path]]) -> str:

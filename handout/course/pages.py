@@ -18,7 +18,7 @@ _LINK = re.compile(r"\[([^\]]*)\]\(([\w.-]+\.md)(?:#([^)]*))?\)")
 
 def pages_of(course: Course, stages: list[str]) -> Files:
     """Returns the pages and figures for students of these stages, by their paths. They still have their marks."""
-    ours = {path: text for path, text in _all_pages(course).items()
+    ours = {path: text for path, text in _our_pages(course).items()
             if path not in course.files and stage_of_our_page(course, path) in ("", *stages)}
     own = {path: text for path, text in given_files(course, stages).items() if path.startswith(PAGES)}
     return fitted(course, ours | own)
@@ -26,8 +26,8 @@ def pages_of(course: Course, stages: list[str]) -> Files:
 
 def fitted(course: Course, pages: Files) -> Files:
     """Takes the dropped tests out of the tables, and mends the links to pages that students do not have."""
-    missing = {path: text for path, text in _all_pages(course).items() if path not in pages}
-    pages = pages | _excerpts(course, pages, missing)
+    missing = {path for path in [*_our_pages(course), *course.files] if path.startswith(PAGES)} - pages.keys()
+    pages = pages | _excerpts(course, pages)
 
     def mended(link: re.Match[str]) -> str:
         is_dead = PAGES + link[2] in missing and (PAGES + link[2] not in pages or link[3] is None)
@@ -37,19 +37,22 @@ def fitted(course: Course, pages: Files) -> Files:
         text = without_dead_links(path, text, {target for target, _ in links_in(path, text)} - withheld)
         return _LINK.sub(mended, without_dropped(course.dropped, text))
 
-    withheld = missing.keys() - pages.keys()
+    withheld = missing - pages.keys()
     return {path: fit(path, text) if path.endswith(".md") else text for path, text in pages.items()}
 
 
-def _all_pages(course: Course) -> Files:
+def _our_pages(course: Course) -> Files:
     folder = course.root / PAGES
-    ours = {path.relative_to(course.root).as_posix(): read_text(path)
+    return {path.relative_to(course.root).as_posix(): read_text(path)
             for path in sorted([*folder.glob("*.md"), *folder.glob("figures/*")])}
-    return ours | {path: text for path, text in course.files.items() if path.startswith(PAGES)}
 
 
-def _excerpts(course: Course, pages: Files, missing: Files) -> Files:
-    """A section is part of a stage's contract if our page links to it. So it comes even without the rest of its page."""
+def _excerpts(course: Course, pages: Files) -> Files:
+    """A section is part of a stage's contract if our page links to it. So it comes even without the rest of its page.
+
+    The text is always Raftlab's, because a course's replacement for the missing page has not been released.
+    """
+    missing = {path: text for path, text in _our_pages(course).items() if path not in pages}
     links = {(PAGES + link[2], link[3]) for path, text in pages.items() if path not in course.files
              for link in _LINK.finditer(text) if link[3]}
     excerpts: Files = {}

@@ -8,13 +8,15 @@ import re
 from collections.abc import Iterator
 from dataclasses import dataclass
 
-from handout.course.audience import given_files, students_text
+from handout.course.audience import given_files, included_by
+from handout.course.contents import is_attachment, is_binary, searchable, students_text
 from handout.course.folder import PAGES
 from handout.course.model import Course
 from handout.course.pages import pages_of
-from handout.course.published import MOST_BYTES, MOST_FILES, PLACE, stamp
+from handout.course.published import MOST_BYTES, MOST_FILES, PLACE, PUBLISHED, stamp
 from handout.course.site import sources_of
-from handout.files import CXX_SUFFIXES, Files, bytes_of, read_text
+from handout.course.symbols import known_needs
+from handout.files import Files, bytes_of, read_text
 from handout.labs import version_of
 from handout.leaks import is_given_code, lines_of_the_solution, names_of_hidden_tests
 
@@ -22,6 +24,7 @@ from handout.leaks import is_given_code, lines_of_the_solution, names_of_hidden_
 @dataclass(frozen=True)
 class Publication:
     text: str
+    files: Files  # those in `text`
     obstacles: list[str]  # a sentence for each released file that cannot travel in it. No own lab can, either.
     problems: list[str]  # a sentence for each reason why students must not get the file
 
@@ -34,11 +37,12 @@ def publication_of(course: Course) -> Publication:
     fields = json.loads(course.for_students(course.released)) | stamp() | {
         "raftlab": version_of(course.root),
         "public_tests": [{"test": test.name, "points": test.points} for test in public]}
-    entries = [_entry_of(path, text) for path, text in sorted(files.items())]
-    text = json.dumps(fields | {"files": entries}, indent=1, ensure_ascii=False) + "\n"
+    obstacles |= _take_out_excess(fields, files)
+    text = _text_of(fields, files)
     left_out = [f"{course.folder / path} cannot be published, because {why}." for path, why in obstacles.items()]
-    searched = files | {"course.toml": json.dumps(fields, ensure_ascii=False)}
-    return Publication(text, left_out, [*_secrets_in(course, searched), *_exceeded_limits(files, text)])
+    searched = searchable(files) | {"course.toml": json.dumps(fields, ensure_ascii=False)}
+    problems = [*_secrets_in(course, searched), *_exceeded_limits(files, text), *lacking_helpers(course, files)]
+    return Publication(text, files, left_out, problems)
 
 
 def _released_files(course: Course) -> Files:
@@ -59,27 +63,56 @@ def _take_out_obstacles(course: Course, files: Files) -> dict[str, str]:
     return obstacles
 
 
+def _take_out_excess(fields: dict[str, object], files: Files) -> dict[str, str]:
+    """Removes the largest attachments of pages until the rest fits. Returns the reason for each removed path."""
+    attachments = [path for path, text in files.items() if path.startswith(PAGES) and is_attachment(path, text)]
+    excess = len(bytes_of(_text_of(fields, files))) - MOST_BYTES
+    removed = {}
+    for path in sorted(attachments, key=lambda path: -len(files[path])):
+        if excess <= 0 and len(files) <= MOST_FILES:
+            break
+        excess -= len(bytes_of(json.dumps(_entry_of(path, files.pop(path)), ensure_ascii=False)))
+        removed[path] = (f"{PUBLISHED} is limited to {MOST_BYTES >> 20} MiB and {MOST_FILES} files; "
+                         "the website and handouts still include it")
+    return removed
+
+
 def _obstacle_of(course: Course, path: str, text: str, files: Files) -> str:
     if not PLACE.fullmatch(path):
         return "its name needs a suffix, and its path no other dot and at most 200 characters"
-    if "\0" in text and not path.endswith(".png"):
-        return "it is neither plain text nor a PNG picture"
     return lacking_include(course, path, text, files)
 
 
 def lacking_include(course: Course, path: str, text: str, files: Files) -> str:
     """Returns why a source cannot compile with only `files` of the course, or ""."""
-    included = re.findall(r'^\s*#\s*include\s*["<]([^">]*)', text, re.MULTILINE) if path.endswith(CXX_SUFFIXES) else []
-    for name in included:
-        for other in (name, posixpath.normpath(posixpath.join(posixpath.dirname(path), name))):
-            if other in course.files and other not in files:
-                return f"it includes {other}, which students do not get"
-    return ""
+    lacking = [other for other in included_by(course, path, text) if other not in files]
+    return f"it includes {lacking[0]}, which students do not get" if lacking else ""
+
+
+def lacking_helpers(course: Course, files: Files) -> list[str]:
+    """Returns a sentence for each helper that the tests among `files` are known to need, and that `files` lacks."""
+    needs = known_needs(course) or {}
+    linked = [path for path in files if path.endswith("_test.cc")]
+    sentences = []
+    for path in linked:
+        for helper in needs.get(path, []):
+            if helper not in files:
+                sentences.append(f"{path} cannot be linked, because it needs {helper}, which students do not get.")
+            elif helper not in linked:
+                linked.append(helper)
+    return sentences
+
+
+def _text_of(fields: dict[str, object], files: Files) -> str:
+    entries = [_entry_of(path, text) for path, text in sorted(files.items())]
+    return json.dumps(fields | {"files": entries}, indent=1, ensure_ascii=False) + "\n"
 
 
 def _entry_of(path: str, text: str) -> dict[str, str]:
     is_utf8 = not re.search("[\udc80-\udcff]", text)
-    return {"path": path, **({"text": text} if is_utf8 else {"base64": base64.b64encode(bytes_of(text)).decode()})}
+    if is_utf8 and not is_binary(text):
+        return {"path": path, "text": text}
+    return {"path": path, "base64": base64.b64encode(bytes_of(text)).decode()}
 
 
 def _secrets_in(course: Course, files: Files) -> Iterator[str]:

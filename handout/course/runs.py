@@ -10,6 +10,7 @@ from pathlib import Path
 
 from handout.course.model import Course
 from handout.course.scenarios import SUFFIX as SCENARIO
+from handout.labs import Lab, stages_of
 from handout.machine import RUN_BYTES, jobs_that_fit
 from handout.problem import Problem, say
 
@@ -37,10 +38,11 @@ def run_tests(program: Path, tests: list[str], seeds: Iterable[int], settings: M
     return [Run(*pair, answers[number]["verdict"], answers[number]["message"]) for number, pair in enumerate(pairs)]
 
 
-def try_public_tests(course: Course, build: Path) -> None:
+def try_public_tests(course: Course, build: Path, labs: list[Lab]) -> None:
     """Warns of each released test of the course that the reference fails. `build` is that of the course's site."""
+    stages = [stage for stage in stages_of(labs) if stage in course.released]
     for test in course.tests:
-        if test.path not in course.files or test.hidden or test.stage not in course.released:
+        if test.path not in course.files or test.hidden or test.stage not in stages:
             continue
         runs = run_tests(build / f"{Path(test.path).parent}_tests", [test.name], range(1, USUAL_SEEDS + 1))
         if failed := [run for run in runs if run.verdict not in ("pass", "skip")]:

@@ -5,6 +5,7 @@
     COURSES/KEY/linked/       the build of the course's tests, against the framework's archives (linking.py)
     COURSES/workshop/         for own labs and other presets: the whole build of the last such course (workshop.py)
     COURSES/KEY/PRESET/       the programs: links to Raftlab's own, and copies from one of these two builds
+    COURSES/KEY/students/     the same folders for the files as students get them (students_build.py)
 """
 
 import filecmp
@@ -35,7 +36,7 @@ class Site:
     labs: list[str]  # the folders of the labs that have programs
 
 
-def make_site(course: Course, build: Path, wanted: list[str], with_programs: bool) -> Site:
+def make_site(course: Course, build: Path, wanted: list[str], with_programs: bool, for_students: bool = False) -> Site:
     """`build` has Raftlab's programs of the labs in `wanted`. An empty list stands for all labs."""
     used = [lab for lab in course.labs if lab.stages[0] in course.stages]
     labs = [lab.folder for lab in used if not wanted or lab.folder in wanted or lab in course.own_labs]
@@ -45,7 +46,7 @@ def make_site(course: Course, build: Path, wanted: list[str], with_programs: boo
     due = [lab for lab in extended if lab in labs]
     sources = course.with_index(sources_of(course) | course.files, course.for_staff(with_folder=True))
     with locked_folder(course.root, build) as courses:
-        place = courses / sha256_of(str(course.folder))[:16]
+        place = _place_of(course, courses, for_students)
         site = Site(place / "root", place / build.name, labs)
         _mirror(sources, site.root)
         if not with_programs:
@@ -54,12 +55,21 @@ def make_site(course: Course, build: Path, wanted: list[str], with_programs: boo
         programs: Programs = {path: None for lab in extended for path in programs_of(lab, course)}
         archives = Archives.of_build(build)
         if due and archives and not course.own_labs:
-            programs |= Linker(course, archives, site.root).link_tests(due)
+            programs |= Linker(course, archives, site.root, for_students).link_tests(due)
         elif due:
             _mirror({path: text for path, text in sources.items() if path != PUBLISHED}, courses / "workshop")
             programs |= build_in_workshop(course, courses / "workshop", build.name, due)
         _gather(build, programs, site.build)
     return site
+
+
+@contextmanager
+def compiled_for_students(course: Course, build: Path, sources: list[str]) -> Iterator[dict[str, Path]]:
+    """Yields the object file of each source that compiles. The framework need not be built."""
+    with locked_folder(course.root, build) as courses:
+        tree = _place_of(course, courses, for_students=True) / "root"
+        _mirror(sources_of(course) | course.files, tree)
+        yield Linker(course, Archives.of_build(build), tree, for_students=True).compile(sources)
 
 
 @contextmanager
@@ -83,6 +93,11 @@ def sources_of(course: Course) -> Files:
     for folder in folders:
         files |= {path: read_text(root / path) for path in _paths_below(root, folder, ("known_bugs", "variants"))}
     return files
+
+
+def _place_of(course: Course, courses: Path, for_students: bool) -> Path:
+    place = courses / sha256_of(str(course.folder))[:16]
+    return place / "students" if for_students else place
 
 
 def _paths_below(root: Path, folder: str, skipped: tuple[str, ...]) -> Iterator[str]:

@@ -12,6 +12,7 @@ HIDDEN = "_hidden_test.cc"
 HIDDEN_SCENARIO = "_hidden_test.play"
 # A source that tests may call, as in tests/CMakeLists.txt.
 SUPPORT = re.compile(r"tests/[^/]*/((diagnosis|situations)/)?[^/]*(?<!_test)\.cc")
+PLAYER = re.compile(r"tests/[^/]*/play/[^/]*\.cc")  # a source of `./lab play`
 _COMMENT_OR_TEXT = re.compile(r'''//.*|/\*(?s:.*?)\*/|("(?:\\.|[^"\\\n])*"|'(?:\\.|[^'\\\n])')''')
 _DECLARATION = re.compile(r'''^[ \t]*(?: LAB_(?:TEST|SCENARIO) \s*\( \s*(?P<suite>\w+)\s*,
                                            \s*(?P<name>\w+)\s*, (?P<points>[^,]*),

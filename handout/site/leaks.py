@@ -7,6 +7,7 @@ import re
 import zlib
 from collections.abc import Iterator
 
+from handout.course.contents import searchable
 from handout.course.published import PUBLISHED
 from handout.files import text_of
 from handout.labs import ROOT
@@ -20,7 +21,7 @@ def secrets_in(site: Site) -> Iterator[str]:
     bugs = {path.stem for path in ROOT.glob("tests/*/known_bugs/*") if path.suffix in (".bug", ".patch")}
     # The file for the package has its own search, because its tests may share lines with a solution's given code.
     yield from site.problems
-    texts = {path: unpacked(text) for path, text in site.files.items() if path != f"downloads/{PUBLISHED}"}
+    texts = {path: unpacked(text) for path, text in searchable(site.files).items() if path != f"downloads/{PUBLISHED}"}
     for path, text in sorted(texts.items()):
         if has_variables(text):
             yield f"{path} has the variables of a solution."

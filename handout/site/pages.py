@@ -9,12 +9,14 @@ from dataclasses import dataclass, field
 from pathlib import Path
 
 from handout.assignments import Assignment, assignments_in, late_policy_in
-from handout.course.audience import early_pages
+from handout.course.audience import early_pages, given_files
+from handout.course.contents import is_attachment
 from handout.course.load import load_course
 from handout.course.model import Course
 from handout.course.pages import pages_of
 from handout.course.publish import publication_of
 from handout.course.published import PUBLISHED
+from handout.course.students_build import find_helpers
 from handout.files import Files, read_text
 from handout.labs import ROOT, Lab, lab_of, load_labs, stages_of, stages_until
 from handout.leaks import hidden_tests_in
@@ -45,6 +47,8 @@ class Site:
     assignments: list[Assignment] = field(default_factory=list)
     late_policy: str = ""
     problems: list[str] = field(default_factory=list)  # of the file for the package
+    course: Course | None = None
+    published: Files = field(default_factory=dict)  # the contents of the file for the package, if the site offers it
 
     @property
     def menu(self) -> Menu:
@@ -86,12 +90,15 @@ def site_of_course(folder: Path) -> Site:
     course = load_course(folder)
     for warning in early_pages(course):
         say(warning)
-    hidden = course.secret_names
-    site = Site(course.name, course.labs, course.released, pages_of(course, course.released), True, hidden, course.shares,
-                own_stages=[stage for lab in course.own_labs for stage in lab.stages])
+    find_helpers(course)
+    pages = pages_of(course, course.released)
+    data = {path: text for path, text in given_files(course, course.released).items()
+            if path.startswith("tests/") and is_attachment(path, text)}  # a page may link to these
+    site = Site(course.name, course.labs, course.released, pages | data, True, course.secret_names, course.shares,
+                own_stages=[stage for lab in course.own_labs for stage in lab.stages], course=course)
     if course.released:
         _add_downloads(site, course)
-    return _for_students(site, course.skeleton, own=course.files)
+    return _for_students(site, course.skeleton, own=[path for path in course.files if path in pages])
 
 
 def _add_downloads(site: Site, course: Course) -> None:
@@ -107,6 +114,7 @@ def _add_downloads(site: Site, course: Course) -> None:
             f"--out FOLDER/handout-{stage}.tar.gz`, and write the site again.")
     if set(uncovered) - set(site.own_stages):
         site.downloads[PUBLISHED], site.problems = publication.text, publication.problems
+        site.published = publication.files
         for sentence in publication.obstacles:
             say(f"WARNING: {sentence}")
 
@@ -121,7 +129,8 @@ def _archives_of(site: Site, stage: str) -> list[str]:
 def _for_students(site: Site, skeleton: str, own: Iterable[str] = ()) -> Site:
     """Keeps the pages of the stages, the course's own ones, and the files that these link to. Adds the manual and a first page."""
     guide = with_marked if skeleton == "guided" else without_marked
-    files = {path: guide("LAB_GUIDE", path, without_marked("LAB_STAFF", path, text)) if path.endswith(".md") else text
+    files = {path: text if is_attachment(path, text)
+             else guide("LAB_GUIDE", path, without_marked("LAB_STAFF", path, text))
              for path, text in (site.files | _read(STUDENT_PAGES)).items()}
     site.files = {}
     pending = [f"{PAGES}when-a-test-fails.md", *own, *(f"{PAGES}{stage}.md" for stage in site.stages)]

@@ -12,6 +12,8 @@ if(TARGET raftlab_student_package)  # only that build has the archives
   raftlab_check(course_scenario ABOUT handout/course tests/play tests/raft/play tests/raft/variants
                       tests/harness grading/export_command.cc
                 COMMAND ${python} ${here}/linked_test.py Everyday)
+  raftlab_check(course_helpers ABOUT handout/course COMMAND ${python} ${here}/helpers_test.py SymbolsTest Everyday)
+  raftlab_check(course_helpers_long LONG COMMAND ${python} ${here}/helpers_test.py Long)
   raftlab_check(course_linked LONG COMMAND ${python} ${here}/linked_test.py Long)
 endif()
 if(LAB_SOLUTION)

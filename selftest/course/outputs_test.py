@@ -11,11 +11,12 @@ from contextlib import closing
 from sample_course import (DOCUMENT, PART, PUBLIC_TESTS, SampleCourse, copy_without_own_lab, markers_in, read_folder,
                            solution)
 
+from handout.course.published import parse_published
 from handout.files import read_text, text_of, write_files
 from selftest.handout.repository import REPOSITORY, WORK
 
-PUBLIC_PAGES = {"zzpublicpage", "zzpublicnotes", "zzpublicfigure"}
-PUBLIC = PUBLIC_PAGES | {"zzpublictest", "zzpublicheader", "zzpublicscenario", "zzpubliclecture"}
+PUBLIC_PAGES = {"zzpublicpage", "zzpublicnotes", "zzpublicfigure", "zzpublicslides", "zzpublicphoto"}
+PUBLIC = PUBLIC_PAGES | {"zzpublictest", "zzpublicheader", "zzpublicscenario", "zzpubliclecture", "zzpublichelper"}
 HIDDEN_TESTS = {"zzsecretpassing", "zzsecretfailing", "zzsecretmessage", "zzsecretscenario"}
 MARKS = f"""submission,assignment,part,points,deductions,comment,note
 ada,Election,{PART},,no-figure,Well argued.,zzSecretGradersNote
@@ -24,8 +25,7 @@ zzsecretclassmate,Election,{PART},3,,zzSecretClassmatesComment,
 
 
 def decode_published(text):
-    binary = [entry for entry in json.loads(text)["files"] if "base64" in entry]
-    return {"course.json": text} | {entry["path"]: text_of(base64.b64decode(entry["base64"])) for entry in binary}
+    return {"course.json": text} | parse_published(text.encode(), "course.json").files
 
 
 class Outputs(SampleCourse):
@@ -54,21 +54,28 @@ class Everyday(Outputs):
         files = decode_published(read_text(self.publish()))
         self.assert_nothing_private(files)
         self.assertEqual(markers_in(files, "public"), PUBLIC)
+        self.assert_has_attachments(files)
         self.assert_mentions(files["course.json"], DOCUMENT, PART, *PUBLIC_TESTS)
 
     def test_the_website(self):
-        self.expect(0, REPOSITORY / "lab", "site", "--course", self.folder, "--no-runs", "--out", self.work / "site")
+        said = self.expect(0, REPOSITORY / "lab", "site", "--course", self.folder, "--no-runs",
+                           "--out", self.work / "site")
+        self.assertIn("neither linked nor run", said)
+        self.assertNotIn("which helpers", said)  # the symbols have decided
         files = read_folder(self.work / "site")
         download = decode_published(files.pop(next(path for path in files if path.endswith("course.json"))))
         self.assert_nothing_private(files | download)
         self.assertLessEqual(PUBLIC_PAGES, markers_in(files, "public"))
         self.assertEqual(markers_in(download, "public"), PUBLIC)
+        self.assert_has_attachments(files)
         self.assert_mentions(files["index.html"], DOCUMENT, PART)
 
     def test_the_handout(self):
         files = self.handout("2A")
         self.assert_nothing_private(files)
         self.assertEqual(markers_in(files, "public"), PUBLIC)
+        self.assert_has_attachments(files)
+        self.assertIn("/handout/pages/timeouts.csv -text\n", files[".gitattributes"])
         self.assert_mentions(files["course.json"], DOCUMENT, PART)
 
     def test_the_autograder(self):
@@ -81,6 +88,7 @@ class Everyday(Outputs):
                      if not name.startswith("raftlab/selftest/")}
         found = markers_in(files, "(?:public|secret)")
         self.assertLessEqual(HIDDEN_TESTS | {"zzsecretkey", "zzpublictest", "zzpublicscenario"}, found)
+        self.assertLessEqual({"zzpublichelper", "zzsecrethelper"}, found)
         self.assertNotIn("zzsecretreference", found)
 
     def test_the_reports(self):

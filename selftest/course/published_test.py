@@ -9,12 +9,14 @@ from datetime import date
 from course_case import CourseCase, hidden_test
 
 from handout.assignments import assignments_in
+from handout.course.pages import pages_of
 from handout.course.publish import publication_of
 from handout.course.published import MOST_BYTES, parse_published
-from handout.files import bytes_of, write_files
+from handout.files import bytes_of, text_of, write_files
 from handout.labs import ROOT
 from handout.leaks import solution_lines
 from handout.problem import Problem
+from tools.launcher.read import write_pages
 from tools.publish.new_course import files_of_plan
 
 PUBLIC = "tests/raft/raft_2a_own_test.cc"
@@ -83,8 +85,8 @@ class PublishedTest(CourseCase):
         given = {PUBLIC: '#include "tests/raft/steps_2b.h"\n// "README.md"\n' + hidden_test("Raft2A", "Ours"),
                  "tests/raft/steps_2b.h": "[[nodiscard]] int Step();\nextern int n;\n",
                  "tests/raft/steps_2b.cc": 'void Check() { Read("tests/raft/data/" + name); }\n',
-                 "tests/raft/data/1.txt": "", "tests/raft/n.cc": "int n = 1;\n",
-                 "tests/raft/more.cc": "int Step() {}\n", "handout/pages/a.txt": "",
+                 "tests/raft/data/1.txt": "", "tests/raft/n.cc": '#include "steps_2b.h"\nint n = 1;\n',
+                 "tests/raft/more.cc": '#include "steps_2b.h"\nint Step() {}\n', "handout/pages/a.txt": "",
                  "handout/pages/pa-hours.md": "<!--\n[old](grades.csv)\n-->\n",
                  "handout/pages/notes.md": "[a](a.txt) [b](2B/answers.md) [c](for-2b.png) [d](private/key.md)\n"}
         private = ["tests/raft/README.md", "tests/raft/private/grades.csv", "tests/raft/oracle.h",
@@ -102,6 +104,42 @@ class PublishedTest(CourseCase):
         for paths, stage in ((given, "2A"), (later, "2B"), (private, "always")):
             for path in paths:
                 self.assertRegex(said, rf"\n{path} +{stage} ")
+
+    def attach(self, attachments):
+        write_files(self.folder / "handout/pages", {name: text_of(data) for name, data in attachments.items()})
+        self.write("handout/pages/notes.md", "".join(f"[a file]({name})\n" for name in attachments))
+        return publication_of(self.load())
+
+    def test_attachments_keep_their_bytes(self):
+        attachments = {"figures/A.PNG": b"\x89PNG\r\n\0", "a.zip": b"PK\3\4\0\rLAB_STAFF begin\n",
+                       "a.pdf": b"%PDF-1.4\r\n\n\n\n(LAB_GUIDE end)\r", "a.csv": b"\xef\xbb\xbfa,b\r\n",
+                       "a.txt": "a\r\n".encode("utf-16"), "a.bin": b"\xff\xfe\r"}
+        publication = self.attach(attachments)
+        self.assertEqual((publication.problems, publication.obstacles), ([], []))
+        write_files(self.work / "view", parse_published(bytes_of(publication.text), "it").files)
+        write_pages(self.work / "view", self.work / "read")
+        read = self.work / "read/handout/pages"
+        self.assertEqual({name: (read / name).read_bytes() for name in attachments}, attachments)
+
+    def test_an_attachment_leaks_nothing_in_any_encoding(self):
+        for encoding in ("utf-8", "utf-16", "latin-1"):
+            marked = "café\r\nLAB_STAFF begin\r\nanswer\r\nLAB_STAFF end\r\n".encode(encoding)
+            self.assertRegex(self.attach({"a.txt": marked}).files["handout/pages/a.txt"], r"\Acaf.\n\Z")
+            self.assertIn("names a hidden test", self.attach({"a.txt": "Raft2A.Secret".encode(encoding)}).problems[0])
+
+    def test_an_attachment_that_is_too_large_does_not_stop_the_rest(self):
+        publication = self.attach({"talk.mp4": bytes(MOST_BYTES), "a.pdf": b"%PDF-"})
+        self.assertEqual(publication.problems, [])
+        self.assertRegex("".join(publication.obstacles), "talk.mp4 cannot be published.*16 MiB")
+        self.assertIn("handout/pages/a.pdf", parse_published(bytes_of(publication.text), "it").files)
+
+    def test_an_excerpt_is_never_from_an_unreleased_page_of_the_course(self):
+        self.settle("2A = 20;2B = 20;2C = 20;3A = 20;2D = 20", top='released = "3A"')
+        self.write("handout/pages/2D.md", "# Ours\n\n### What a service may assume\n\nUnreleased\n")
+        course = self.load()
+        excerpt = pages_of(course, course.released)["handout/pages/2D.md"]
+        self.assertIn("### What a service may assume", excerpt)
+        self.assertNotIn("Unreleased", excerpt)
 
     def test_a_secret_stops_the_publication(self):
         line = next(line for line, place in solution_lines(self.load().labs).items()

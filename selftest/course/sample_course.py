@@ -22,6 +22,7 @@ from handout.site.leaks import unpacked
 SAMPLE = ROOT / "releases/samples/course-all-features.tar.xz"
 DOCUMENT, PART = "RATIONALE.md", "write-up"
 PUBLIC_TESTS = ("Raft2A.EvenCluster", "Raft2A.FirstLeader")  # one in C++, and one scenario
+ATTACHMENTS = [f"handout/pages/{name}" for name in ("slides.pdf", "figures/Board.JPG", "timeouts.csv")]
 
 
 def read_folder(folder: Path) -> Files:
@@ -61,6 +62,10 @@ class SampleCourse(CourseInRepository):
         self.assertTrue(files)
         found = {path: markers_in({path: text}, "(?:secret|later)") for path, text in files.items()}
         self.assertEqual({path: markers for path, markers in found.items() if markers}, {})
+
+    def assert_has_attachments(self, files: Files) -> None:
+        for path in ATTACHMENTS:
+            self.assertEqual(files[path], read_text(self.folder / path), path)
 
     def assert_mentions(self, text: str, *words: str) -> None:
         self.assertEqual([word for word in words if word not in text], [], text[-3000:])

@@ -10,6 +10,7 @@ from __future__ import annotations
 
 import fcntl
 import hashlib
+import mimetypes
 import os
 import socket
 import time
@@ -25,7 +26,6 @@ from tools.launcher.local_server import LOOPBACK, LocalHandler, LocalServer
 _LONGEST_IDLE = 8 * 3600  # seconds
 _PAUSE = 2  # seconds between two looks at the folder
 _ADDRESS = "address"  # a file; the server holds its lock
-_KINDS = {".svg": "image/svg+xml", ".png": "image/png"}
 _PAGE = "text/html; charset=utf-8"
 
 
@@ -76,6 +76,14 @@ def _serve_in_background(server: _Server, record: int) -> NoReturn:
         os._exit(0)
 
 
+def _type_of(file: Path) -> str:
+    """A run's picture may be saved under any name, so a file of an unknown type is a page."""
+    kind, compression = mimetypes.guess_type(file.name)
+    if compression:
+        return "application/octet-stream"
+    return kind if kind and kind != "text/html" else _PAGE
+
+
 class _Server(LocalServer):
     timeout = _PAUSE
 
@@ -99,7 +107,7 @@ class _Handler(LocalHandler):
         except (OSError, ValueError):
             self.send_text(HTTPStatus.NOT_FOUND, "text/plain", "There is no such page. Rerun the command.")
             return
-        self.send(HTTPStatus.OK, _KINDS.get(file.suffix, _PAGE), body)
+        self.send(HTTPStatus.OK, _type_of(file), body)
 
     def _find(self, link: str, path: str) -> Path:
         shown = (self.server.home / link).readlink()

@@ -69,9 +69,20 @@ def write_pages(root: Path, out: Path) -> None:
     for folder in ("handout/pages", "docs"):
         (out / folder).mkdir(parents=True, exist_ok=True)
         for page in (root / folder).glob("*.md"):
-            (out / folder / f"{page.stem}.html").write_text(as_html(page.read_text("utf-8-sig", "replace")), "utf-8")
+            text = page.read_text("utf-8-sig", "replace")
+            (out / folder / f"{page.stem}.html").write_text(as_html(text), "utf-8")
+            _copy_attachments(text, page.parent, out / folder)
     shutil.copytree(root / "handout/pages/figures", out / "handout/pages/figures", dirs_exist_ok=True,
                     copy_function=shutil.copyfile)
+
+
+def _copy_attachments(markdown: str, folder: Path, out: Path) -> None:
+    """Copies the files in or below a page's folder that the page links to."""
+    for link in map(Path, re.findall(r"\](?:\(|: +)<?([\w.+-][\w./+-]*)", markdown)):
+        is_attachment = link.suffix != ".md" and ".." not in link.parts
+        if is_attachment and (folder / link).is_file():
+            (out / link).parent.mkdir(parents=True, exist_ok=True)
+            shutil.copyfile(folder / link, out / link)
 
 
 def open_page(call: Call) -> None:

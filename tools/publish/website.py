@@ -10,6 +10,7 @@ from pathlib import Path
 sys.dont_write_bytecode = True
 sys.path[0] = str(Path(__file__).resolve().parents[2])
 
+from handout.course.students_build import try_published  # noqa: E402
 from handout.labs import ROOT  # noqa: E402
 from handout.problem import FAILED, FAULT, USAGE, Problem, Progress, exit_on_problem, say  # noqa: E402
 from handout.site.exercises import add_exercises  # noqa: E402
@@ -63,6 +64,8 @@ def write_site(site: Site, out: Path, build: Path | None) -> None:
     site.remove_markers_and_dead_links()
     if site.is_for_students and (secrets := list(secrets_in(site))):
         raise Problem(*secrets, "no site was written: fix the problems above.")
+    if site.course:
+        try_published(site.course, site.published, may_build=build is not None)
     with tempfile.TemporaryDirectory() as work, Progress("writing the pages with MkDocs"):
         replace_site(out, generate(site, Path(work)))
     pages = sum(path.endswith(".md") for path in site.files)
