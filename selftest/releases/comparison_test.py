@@ -45,9 +45,9 @@ class Everyday(unittest.TestCase):
         self.assertFalse(is_permitted(COURSE, published(), published("talk.pdf", state=NORMALISED)))
 
     def test_an_output_that_was_refused_must_have_the_right_files(self):
-        self.assertTrue(is_permitted(COURSE, Output(2), published("fill.cc", "talk.pdf")))
-        self.assertFalse(is_permitted(COURSE, Output(2), published("talk.pdf")))
-        self.assertFalse(is_permitted(COURSE, Output(2), published(*COURSE.files)))
+        self.assertTrue(is_permitted(COURSE, Output(1), published("fill.cc", "talk.pdf")))
+        self.assertFalse(is_permitted(COURSE, Output(1), published("talk.pdf")))
+        self.assertFalse(is_permitted(COURSE, Output(1), published(*COURSE.files)))
 
     def test_a_correction_expires_with_the_release_that_made_it(self):
         self.assertFalse(is_permitted(COURSE, published(), published("fill.cc"), since=(0, 17, 1)))

@@ -120,7 +120,7 @@ def _delivers_attachment(difference: Difference) -> bool:
 
 def _accepts_attachments(difference: Difference) -> bool:
     attachments = _public_attachments(difference)
-    if not attachments or not _exit_changes(difference, 2, 0):
+    if not attachments or not _exit_changes(difference, 1, 0):
         return False
     given = {path: state for (path, field), state in difference.later[difference.output].values.items()
              if field == CONTENTS}
