@@ -23,9 +23,14 @@ constexpr std::string_view kWrittenWorkWords[] = {"paper",  "summary", "review",
                                                   "report", "demo",    "presentation"};
 // These make a title doubtful if it has only the name, which may also be the topic of other work.
 constexpr std::string_view kActivityWords[] = {
-    "attendance", "bonus",    "critique", "design",        "discussion", "extra",     "feedback",
-    "interview",  "lecture",  "notes",    "participation", "poster",     "proposal",  "questions",
-    "reflection", "response", "slides",   "talk",          "total",      "worksheet", "writeup"};
+    "attendance",    "bonus",     "critique",      "design",     "discussion",    "discussions",
+    "doc",           "document",  "documentation", "exams",      "extra",         "feedback",
+    "interview",     "late",      "lecture",       "notes",      "oral",          "papers",
+    "participation", "peer",      "penalty",       "poster",     "presentations", "proposal",
+    "questions",     "quizzes",   "readings",      "recitation", "reflection",    "regrade",
+    "reports",       "response",  "resubmission",  "reviews",    "seminar",       "slides",
+    "style",         "summaries", "talk",          "theory",     "total",         "tutorial",
+    "worksheet",     "write",     "writeup",       "written"};
 // The words that may adjoin the name. A label that is numbered or set off by punctuation needs no entry.
 constexpr std::string_view kLabelWords[] = {
     "assignment", "aufgabe",     "code",     "coding", "compito", "coursework",
@@ -67,19 +72,36 @@ bool HasOnlyLabels(const std::string& phrase) {
   });
 }
 
+// Does the title mean one of the subject's stages, or another assignment? A course may have "Raft",
+// "Raft 2" and "KV", the last with the column "Lab 3: KV on Raft".
+bool NamesOtherSubject(const std::string& title, const Assignment& subject,
+                       const std::vector<Assignment>& all) {
+  const auto is_named_stage = [&](const std::string& stage) {
+    return NamesStage(title, stage) && !NamesStage(subject.name, stage);
+  };
+  const auto is_named_other = [&](const Assignment& other) {
+    return HasName(title, other.name) && !HasName(subject.name, other.name);
+  };
+  return std::ranges::any_of(subject.stages, is_named_stage) ||
+         std::ranges::any_of(all, is_named_other);
+}
+
+// A numbered name identifies its column with any subtitle: "Lab 1: design a server".
+bool HasNumberedNameAndSubtitle(const std::string& title, const std::string& name) {
+  const size_t at = FindWholeName(title, name);
+  if (at == title.npos || !absl::ascii_isdigit(name.back())) return false;
+  const std::string after = title.substr(at + name.size());
+  return after.starts_with(":") || after.starts_with(" - ");
+}
+
 // Is the rest of the title a label, a number or a subtitle? "Web server" and "Server setup" are other names.
 bool IsLabelledName(const std::string& title, const std::string& name) {
   const size_t at = FindWholeName(title, name);
   if (at == title.npos) return false;
-  const std::string before = title.substr(0, at), after = title.substr(at + name.size());
-  const bool is_numbered = absl::ascii_isdigit(name.back());
-  const bool has_subtitle = after.starts_with(":") || after.starts_with(" - ");
-  if (is_numbered && has_subtitle) return true;
-  if (HasWordBesideName(title, name, kActivityWords)) return false;
-
-  const std::string next = PhrasesOfTitle(after).front();
+  const std::string before = title.substr(0, at);
+  const std::string next = PhrasesOfTitle(title.substr(at + name.size())).front();
   // "Lab 1 Key/Value" is the column of "Lab 1", but "Lab 1.2" is not.
-  if (is_numbered) return !absl::ascii_isdigit(KeyOf(next)[0]);
+  if (absl::ascii_isdigit(name.back())) return !absl::ascii_isdigit(KeyOf(next)[0]);
   // After a numbered label, the name may be spelled out: "Lab 1: Key/Value Warm-up".
   const bool is_introduced = std::ranges::any_of(before, absl::ascii_isdigit) ||
                              HasOnlyLabels(PhrasesOfTitle(before).back());
@@ -114,18 +136,21 @@ bool IsOtherWork(const std::string& title, const Assignment& subject) {
   return HasWordBesideName(title, subject.name, kExamWords);
 }
 
-bool IsClearTitle(const std::string& title, const Assignment& subject,
-                  const std::vector<Assignment>& all) {
+TitleFit FitOfTitle(const std::string& title, const Assignment& subject,
+                    const std::vector<Assignment>& all) {
   // Canvas ends a title with its number in parentheses, and Moodle with the type of the grade.
   const std::string bare = title.substr(0, title.rfind(" ("));
-  if (KeyOf(bare) == KeyOf(subject.name) || KeyOf(title) == KeyOf(subject.name)) return true;
-  if (HasWordBesideName(bare, subject.name, kWrittenWorkWords)) return false;
-  if (NamesAllStages(title, subject)) return true;
-  for (const Assignment& other : all) {  // a course may have both "Raft" and "Raft 2"
-    const bool extends_name = other.name != subject.name && HasName(other.name, subject.name);
-    if (extends_name && HasName(title, other.name)) return false;
+  const std::string name = Folded(subject.name);
+  if (KeyOf(bare) == KeyOf(name) || KeyOf(title) == KeyOf(name)) return TitleFit::kClear;
+  if (HasWordBesideName(bare, name, kWrittenWorkWords)) return TitleFit::kUnlikely;
+  if (NamesAllStages(title, subject)) return TitleFit::kClear;
+
+  const std::string text = Folded(HasName(bare, name) ? bare : title);
+  if (HasNumberedNameAndSubtitle(text, name)) return TitleFit::kClear;
+  if (NamesOtherSubject(text, subject, all) || HasWordBesideName(text, name, kActivityWords)) {
+    return TitleFit::kUnlikely;
   }
-  return IsLabelledName(Folded(HasName(bare, subject.name) ? bare : title), Folded(subject.name));
+  return IsLabelledName(text, name) ? TitleFit::kClear : TitleFit::kPossible;
 }
 
 }  // namespace grading

@@ -24,10 +24,16 @@ bool HasName(const std::string& title, const std::string& name);
 // Is it the column of a quiz, an exam or the like? Words of the subject's own name do not count.
 bool IsOtherWork(const std::string& title, const Assignment& subject);
 
-// "PA2: Raft (Real)" is clearly the column of "Raft", but "Raft paper summary" only has that word.
+// How well a title fits an assignment such as "Raft".
+enum class TitleFit {
+  kClear,     // "PA2: Raft (Real)"
+  kPossible,  // "Raft implementation", whose other word is unknown
+  kUnlikely,  // "Raft paper summary", or the title of another assignment or of a single stage
+};
+
 // `all` are the assignments of the class. REQUIRES: the title has the subject's name or all its stages.
-bool IsClearTitle(const std::string& title, const Assignment& subject,
-                  const std::vector<Assignment>& all);
+TitleFit FitOfTitle(const std::string& title, const Assignment& subject,
+                    const std::vector<Assignment>& all);
 
 }  // namespace grading
 

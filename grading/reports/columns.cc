@@ -50,7 +50,7 @@ Columns ColumnsWithTitle(const Roster& roster, const std::string& title) {
 }
 
 // A title that equals the assignment's name outranks all others, and one that clearly has the name
-// outranks the doubtful ones. Clear titles come first, because an error suggests the first.
+// outranks the unlikely ones. The best fit comes first, because an error suggests the first.
 Columns ColumnsOfAssignment(const ClassGrades& grades, const Assignment& assignment) {
   const bool is_named = assignment.name != absl::StrJoin(assignment.stages, "+");
   Columns exact = ColumnsWithTitle(grades.roster, is_named ? assignment.name : "");
@@ -58,13 +58,17 @@ Columns ColumnsOfAssignment(const ClassGrades& grades, const Assignment& assignm
   const auto mentions_it = [&](const std::string& it) {
     return HasName(it, assignment.name) || NamesAllStages(it, assignment);
   };
-  Columns found, doubtful;
-  for (const Column* it : ColumnsThat(grades.roster, assignment, mentions_it)) {
-    (IsClearTitle(it->title, assignment, grades.assignments) ? found : doubtful).push_back(it);
+  const auto fit = [&](const Column* it) {
+    return FitOfTitle(it->title, assignment, grades.assignments);
+  };
+  const auto clearly_has_name = [&](const Column* it) {
+    return fit(it) == TitleFit::kClear && HasName(it->title, assignment.name);
+  };
+  Columns found = ColumnsThat(grades.roster, assignment, mentions_it);
+  if (is_named && std::ranges::any_of(found, clearly_has_name)) {
+    std::erase_if(found, [&](const Column* it) { return fit(it) == TitleFit::kUnlikely; });
   }
-  const auto has_name = [&](const Column* it) { return HasName(it->title, assignment.name); };
-  if (is_named && std::ranges::any_of(found, has_name)) return found;
-  found.insert(found.end(), doubtful.begin(), doubtful.end());
+  std::ranges::stable_sort(found, {}, fit);
   return found;
 }
 
@@ -165,7 +169,8 @@ class ColumnChooser {
     if (!wish.title.empty()) found = ColumnsWithTitle(roster_, wish.title);
     if (found.size() > 1) return AskForTitle(word, found);
     const bool is_guessed = wish.title.empty() && !found.empty();
-    if (is_guessed && !IsClearTitle(found[0]->title, subject, grades_.assignments)) {
+    if (is_guessed &&
+        FitOfTitle(found[0]->title, subject, grades_.assignments) != TitleFit::kClear) {
       return absl::InvalidArgumentError(absl::StrCat(
           "the column ", Quoted(found[0]->title), " mentions ", subject.name,
           ", but may be for other work. To fill it, add ", TitleOption(word, *found[0]),

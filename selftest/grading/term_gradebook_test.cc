@@ -147,7 +147,8 @@ TEST_F(CellsTest, AWordInALongerTitleChoosesNoColumn) {
   EXPECT_THAT(ForCanvas("Lab 2A (1),Raft paper (2)"), HasSubstr("several columns"));
   for (const char* title :
        {"Raft talk (2)", "Raft paper summary", "PA2: Raft paper summary", "Sharded Raft",
-        "Raft setup 2", "Lecture 5: Raft", "Raft: design document", "Lab 2A peer review"})
+        "Raft setup 2", "Lecture 5: Raft", "Raft: design document", "PA2: Raft - Write-up",
+        "Readings: Raft", "Raft: late days", "Lab 2A peer review"})
     EXPECT_THAT(ForCanvas(title), HasSubstr("may be for other work"));
   EXPECT_THAT(ForCanvas("Raft paper (2)", {{"2A", {"2"}}}), HasSubstr("Section,Raft paper (2)"));
   EXPECT_THAT(ForCanvas("Raft paper (2),Raft (3)"), HasSubstr("Section,Raft (3)\r\n"));
@@ -182,6 +183,18 @@ TEST_F(CellsTest, TheColumnOfAnotherAssignmentIsNotFilled) {
   EXPECT_THAT(ForCanvas("Raft 2"), HasSubstr("may be for other work"));
   EXPECT_THAT(ForCanvas("PA2: Raft 2,PA1: Raft"), HasSubstr("Section,PA1: Raft\r\n"));
   EXPECT_THAT(ForCanvas("PA1: Raft,PA2: Raft"), HasSubstr("several columns"));
+  EXPECT_THAT(ForCanvas("HW3: Raft,Project 2: Raft implementation"), HasSubstr("several columns"));
+  catalog_.course.grading.assignments[1].name = "KV";
+  EXPECT_THAT(ForCanvas("Lab 3: KV on Raft"), HasSubstr("may be for other work"));
+}
+
+TEST_F(CellsTest, TheColumnOfAStageDoesNotGetTheWholeAssignment) {
+  HandIn("ada", "2A", 100);
+  HandIn("ada", "2B", 50);
+  catalog_.course.grading = {.assignments = {{"Raft", {"2A", "2B"}}}};
+  EXPECT_THAT(ForCanvas("Lab 2A: Raft"), HasSubstr("may be for other work"));
+  EXPECT_THAT(ForCanvas("Raft 2A,Raft 2B,PA2: Raft"),
+              HasSubstr("Section,PA2: Raft,Raft 2A,Raft 2B\r\n"));
 }
 
 TEST_F(CellsTest, ARefusalPrintsTheOptionThatFillsTheColumn) {
