@@ -10,6 +10,7 @@ from handout.commit import Commit
 from handout.course.contents import is_attachment, is_binary, searchable
 from handout.files import CXX_SUFFIXES, Files
 from handout.labs import Lab
+from handout.manual.links import DESTINATION
 from handout.tree import tests_in
 
 # A condition of the preprocessor counts even in a comment. The students' tool may name the macro in its own code.
@@ -95,7 +96,8 @@ def problems_of_pages(tree: Files) -> Iterator[str]:
     words = {word for path, text in tree.items() if path.endswith(CXX_SUFFIXES) for word in re.findall(r"\w+", text)}
     for path in sorted(path for path in tree if path.endswith(".md")):
         for number, line in enumerate(tree[path].split("\n"), 1):
-            for link in re.findall(r"\]\(([^#):][^):]*)\)", line):
+            without_titles = re.sub(rf"\]{DESTINATION}", r"](\g<target>)", line)
+            for link in re.findall(r"\]\(([^#):][^):]*)\)", without_titles):
                 target = posixpath.normpath(posixpath.join(posixpath.dirname(path), link.split("#")[0]))
                 if target not in tree and not any(other.startswith(target + "/") for other in tree):
                     yield f"{path}:{number} links to {link}, which is not in this handout."

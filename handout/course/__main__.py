@@ -7,7 +7,7 @@ from dataclasses import replace
 from datetime import datetime
 from pathlib import Path
 
-from handout.course.audience import audience_of, early_pages
+from handout.course.audience import audience_of, early_pages, has_unpaired_helper
 from handout.course.changes import accept, report_changes
 from handout.course.link import course_of, remember
 from handout.course.load import load_course
@@ -28,7 +28,9 @@ def show(arguments: argparse.Namespace) -> None:
     sys.stdout.buffer.write(bytes_of(_summary(course) + "\n" + _own_tests(course) + _assignments(course)))
     sys.stdout.flush()
     print(*(assignment.by_hand.summary() for assignment in course.schedule.assignments), sep="", end="", flush=True)
-    find_helpers(course, may_compile=bool(arguments.build))
+    # A wrong guess would break every student's build or leak a helper, so this overrides --no-build.
+    needs_symbols = bool(arguments.publish) and has_unpaired_helper(course)
+    find_helpers(course, may_compile=bool(arguments.build) or needs_symbols)
     print(_files(course), end="", flush=True)
     for warning in early_pages(course):
         say(warning)

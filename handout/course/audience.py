@@ -62,6 +62,11 @@ def early_pages(course: Course) -> list[str]:
             for stage in absent if stage in _words_of(path)]
 
 
+def has_unpaired_helper(course: Course) -> bool:
+    """Whether a helper lacks a header of its own name, so that only its symbols show who needs it."""
+    return any(_header_of(path) not in course.files for path in helpers_of(course) if not is_secret(path))
+
+
 def included_by(course: Course, path: str, text: str) -> list[str]:
     """Returns the files of the course that a source includes directly."""
     if not path.endswith(CXX_SUFFIXES):

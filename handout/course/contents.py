@@ -8,8 +8,8 @@ from handout.files import CXX_SUFFIXES, Files, bytes_of, plain_text, text_of
 from handout.manual.links import without_markers
 from handout.marks import with_marked, without_marked
 
-_INTERPRETED = re.compile(r".*\.(md|play|cmake|bug|variant)|.*/CMakeLists\.txt|[^/]*/lab\.json|tests/[^/]*/costs\.csv"
-                          r"|handout/pages/steps/\w\w\.json")
+_INTERPRETED = re.compile(r".*\.(md|play|cmake|bug|variant)|.*/CMakeLists\.txt|[^/]*/lab\.json|tests/[^/]*/costs\.csv")
+_INTERPRETED_PAGE = re.compile(r".*\.md|handout/pages/steps/\w\w\.json")
 _MARK = re.compile("LAB_(STAFF|GUIDE) (begin|end)")
 
 
@@ -21,7 +21,7 @@ def content_of(path: str, data: bytes) -> str:
 
 def is_attachment(path: str, text: str) -> bool:
     """A text file with marked sections is not an attachment, because the sections for the staff must be removed."""
-    if path.endswith(CXX_SUFFIXES) or _INTERPRETED.fullmatch(path):
+    if _is_interpreted(path):
         return False
     return is_binary(text) or not _MARK.search(text)
 
@@ -42,3 +42,9 @@ def students_text(course: Course, path: str, text: str) -> str:
 def searchable(files: Files) -> Files:
     """Decodes the attachments in UTF-16, so that a search for secrets can read them."""
     return {path: plain_text(bytes_of(text)) if "\0" in text else text for path, text in files.items()}
+
+
+def _is_interpreted(path: str) -> bool:
+    if path.startswith("handout/pages/"):  # a source file here is only a download
+        return bool(_INTERPRETED_PAGE.fullmatch(path))
+    return path.endswith(CXX_SUFFIXES) or bool(_INTERPRETED.fullmatch(path))

@@ -7,8 +7,10 @@ from collections.abc import Container, Iterator
 from urllib.parse import unquote
 
 _FENCED = r"^[ \t]*```.*?^[ \t]*```"
+# What follows the words of a link: (a.png), (<a.png>) or (a.png "A title").
+DESTINATION = r"""\(<?(?P<target>[^)\s>]+)>?(?: +(?:"[^"\n]*"|'[^'\n]*'))?\)"""
 # Code comes first, because a lambda such as [&](int i) looks like a link.
-_CODE_OR_LINK = re.compile(rf"{_FENCED}|`[^`\n]*`|!?\[(?P<words>[^\[\]]*)\]\((?P<target>[^)\s]+)\)", re.MULTILINE | re.DOTALL)
+_CODE_OR_LINK = re.compile(rf"{_FENCED}|`[^`\n]*`|!?\[(?P<words>[^\[\]]*)\]{DESTINATION}", re.MULTILINE | re.DOTALL)
 
 
 def links_in(page: str, text: str) -> Iterator[tuple[str, str]]:

@@ -8,6 +8,7 @@ from unittest import mock
 
 from course_case import CourseCase, hidden_test
 
+from handout.course.publish import publication_of
 from handout.course.published import read_published
 from handout.course.symbols import needs_in
 from handout.files import write_files
@@ -72,12 +73,20 @@ class Everyday(HelpersCase):
     def test_without_a_build_it_says_what_it_presumed_and_keeps_possible_secrets(self):
         self.add("fill.cc", "int Fill(Options) { return 0; }")
         self.add("steps_1b.cc", "int Later() { return 0; }")
-        said = self.publish("--no-build")
+        said = self.tool("course", self.folder, "--no-build")
         self.assertRegex(said, r"NOT VERIFIED.*\n.*fill.cc: released with 1A\n.*steps_1b.cc: released with 1B")
-        self.assertEqual(self.published_helpers(), {"fill.cc"})
+        without_helpers = {PLACE + "helpers.h", PLACE + "kv_1a_own_test.cc"}
+        self.assertCountEqual(publication_of(self.load()).files, without_helpers | {PLACE + "fill.cc"})
         self.add("kv_1a_hidden_test.cc", hidden_test("Kv1A", "Secret"))
-        self.assertIn("fill.cc: withheld", self.publish("--no-build"))
-        self.assertEqual(self.published_helpers(), set())
+        self.assertIn("fill.cc: withheld", self.tool("course", self.folder, "--no-build"))
+        self.assertCountEqual(publication_of(self.load()).files, without_helpers)
+
+    def test_publishing_without_a_build_separates_the_helpers_of_a_shared_header(self):
+        self.add("fill.cc", "int Fill(Options) { return 0; }")
+        self.add("answer.cc", "int Answer() { return 42; }")
+        self.add("kv_1a_hidden_test.cc", hidden_test("Kv1A", "Secret", "Answer();"))
+        self.assertIn("neither linked nor run", self.publish("--no-build"))
+        self.assertEqual(self.published_helpers(), {"fill.cc"})
 
     def test_a_test_that_links_only_for_the_staff_is_not_published(self):
         definition = "// LAB_STAFF begin\nint Fill(Options) { return 0; }\n// LAB_STAFF end\n"

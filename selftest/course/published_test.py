@@ -14,7 +14,7 @@ from handout.course.publish import publication_of
 from handout.course.published import MOST_BYTES, parse_published
 from handout.files import bytes_of, text_of, write_files
 from handout.labs import ROOT
-from handout.leaks import solution_lines
+from handout.leaks import problems_of_pages, solution_lines
 from handout.problem import Problem
 from tools.launcher.read import write_pages
 from tools.publish.new_course import files_of_plan
@@ -96,8 +96,8 @@ class PublishedTest(CourseCase):
         private.append("tests/raft/data/exam.txt")
         later = ["handout/pages/2B/answers.md", "handout/pages/answers-lab2b.md", "handout/pages/for-2b.png"]
         write_files(self.folder, given | dict.fromkeys(private + later, "void Check() { Step(); }\n"))
-        said = self.tool("course", self.folder, "--no-build", "--publish", "course.json")
-        published = parse_published((self.work / "course.json").read_bytes(), "it")
+        said = self.tool("course", self.folder, "--no-build")
+        published = parse_published(bytes_of(publication_of(self.load()).text), "it")
         self.assertCountEqual(published.files, given)
         self.assertEqual(published.files["handout/pages/notes.md"], "[a](a.txt) b c d\n")
         self.assertIn("pa-hours.md now, because PA is not in [stages]", said)
@@ -113,13 +113,22 @@ class PublishedTest(CourseCase):
     def test_attachments_keep_their_bytes(self):
         attachments = {"figures/A.PNG": b"\x89PNG\r\n\0", "a.zip": b"PK\3\4\0\rLAB_STAFF begin\n",
                        "a.pdf": b"%PDF-1.4\r\n\n\n\n(LAB_GUIDE end)\r", "a.csv": b"\xef\xbb\xbfa,b\r\n",
-                       "a.txt": "a\r\n".encode("utf-16"), "a.bin": b"\xff\xfe\r"}
+                       "a.txt": "a\r\n".encode("utf-16"), "a.bin": b"\xff\xfe\r", "example.cc": b"int x;\r\n"}
         publication = self.attach(attachments)
         self.assertEqual((publication.problems, publication.obstacles), ([], []))
         write_files(self.work / "view", parse_published(bytes_of(publication.text), "it").files)
         write_pages(self.work / "view", self.work / "read")
         read = self.work / "read/handout/pages"
         self.assertEqual({name: (read / name).read_bytes() for name in attachments}, attachments)
+
+    def test_a_link_may_have_a_title_or_angle_brackets(self):
+        page, links = "handout/pages/notes.md", '![a](a.jpg "The board (left)") [b](<b.pdf>)'
+        write_files(self.folder / "handout/pages", dict.fromkeys(["a.jpg", "b.pdf", "hidden.pdf"], ""))
+        self.write(page, links + " [c](hidden.pdf 'Answers')\n")
+        files = publication_of(self.load()).files
+        self.assertEqual(files[page], links + " c\n")
+        self.assertEqual(list(problems_of_pages(files)), [])
+        self.assertEqual(len(list(problems_of_pages({page: links}))), 2)
 
     def test_an_attachment_leaks_nothing_in_any_encoding(self):
         for encoding in ("utf-8", "utf-16", "latin-1"):
