@@ -8,7 +8,7 @@ from collections.abc import Callable
 from typing import NamedTuple
 
 from outcome import ABSENT, EXIT_CODE, Difference
-from publishing import CONTENTS, INTACT, Publishing
+from publishing import CONTENTS, INTACT, NORMALISED, Publishing
 from release import Version
 from rosters import Export, Rosters
 from semesters import Semester
@@ -101,8 +101,12 @@ def _private_files(difference: Difference) -> set[str]:
     return _marked(difference, "zzsecret", "zzlater") - _public_files(difference)
 
 
+def _is_attachment(path: str) -> bool:
+    return not path.endswith((".md", *CXX_SUFFIXES))
+
+
 def _public_attachments(difference: Difference) -> set[str]:
-    return {path for path in _public_files(difference) if not path.endswith((".md", *CXX_SUFFIXES))}
+    return set(filter(_is_attachment, _public_files(difference)))
 
 
 def _withholds_private_file(difference: Difference) -> bool:
@@ -115,7 +119,10 @@ def _publishes_needed_source(difference: Difference) -> bool:
 
 
 def _delivers_attachment(difference: Difference) -> bool:
-    return difference.new == INTACT and difference.subject in _public_attachments(difference)
+    if difference.new != INTACT or not _is_attachment(difference.subject):
+        return False
+    was_left_out = difference.old == ABSENT and difference.subject in _public_files(difference)
+    return was_left_out or difference.old == NORMALISED
 
 
 def _accepts_attachments(difference: Difference) -> bool:
