@@ -9,6 +9,7 @@
 #include <utility>
 #include <vector>
 
+#include "sim/report_section.h"
 #include "sim/world/run.h"
 
 namespace sim {
@@ -16,8 +17,12 @@ namespace sim {
 // Splits a message after its first sentence, which tells the event.
 std::pair<std::string, std::string> SplitMessage(const std::string& message);
 
-// Returns the broken rule, the facts, the code and the last events, in at most 60 lines. The text ends with a
-// newline. `name` is the test's name, `replay` the command that repeats the run.
+// Returns the whole report: the broken rule, the facts, the code and the last events. `name` is the
+// test's name, `replay` the command that repeats the run.
+std::vector<ReportSection> BuildReport(const RunResult& result, const std::string& name,
+                                       const RunOptions& options, const std::string& replay);
+
+// The same report as text, in at most 60 lines. The text ends with a newline.
 std::string FormatReport(const RunResult& result, const std::string& name,
                          const RunOptions& options, const std::string& replay);
 

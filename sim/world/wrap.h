@@ -47,6 +47,30 @@ inline std::string Wrapped(const std::string& text, const std::string& indent) {
   return out;
 }
 
+// Breaks the lines that are too long for the terminal between words. Unlike Wrapped(), this keeps
+// indentation and columns, and returns text for a pipe unchanged, because scripts search it line by
+// line. `row_end` is appended to each row that continues.
+inline std::string Fitted(const std::string& text, const std::string& row_end = "") {
+  const size_t columns = TerminalColumns().value_or(text.size());
+  std::string out;
+  for (const absl::string_view whole : absl::StrSplit(text, '\n')) {
+    std::string line(whole);
+    const size_t indent = std::min(line.find_first_not_of(' '), columns / 2) + 2;
+    while (line.size() > columns) {
+      const size_t space = line.rfind(' ', columns - row_end.size());
+      if (space == std::string::npos || space <= indent) break;  // one word fills the row
+      absl::StrAppend(&out, line.substr(0, space), row_end, "\n");
+      line.replace(0, space + 1, indent, ' ');
+    }
+    absl::StrAppend(&out, line, "\n");
+  }
+  out.pop_back();  // the last line had no newline
+  return out;
+}
+
+// A backslash lets the reader paste a command that takes two rows.
+inline std::string FittedCommand(const std::string& line) { return Fitted(line, " \\"); }
+
 }  // namespace sim
 
 #endif  // RAFTLAB_SIM_WORLD_WRAP_H_

@@ -15,7 +15,9 @@
 #define RAFTLAB_TESTS_HARNESS_RUNNER_H_
 
 #include <string>
+#include <vector>
 
+#include "sim/report_section.h"
 #include "sim/world/run.h"
 #include "tests/harness/registry.h"
 
@@ -35,8 +37,9 @@ std::string ReplayCommand(const LabTest& test, const sim::RunOptions& options);
 
 struct ConfirmedRun {
   sim::RunResult result;
-  std::string report;        // for people; empty on pass and skip
-  std::string stop_at = {};  // the option that a replay of the failure needs
+  std::string report;                             // for people; empty on pass and skip
+  std::string stop_at = {};                       // the option that a replay of the failure needs
+  std::vector<sim::ReportSection> sections = {};  // the whole report, which `report` shortens
 };
 
 // Repeats a failed run with a full log, to confirm the verdict before a student loses points. Every
