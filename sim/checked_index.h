@@ -14,7 +14,8 @@
 namespace sim {
 
 // `function` is the __PRETTY_FUNCTION__ of the operator. world/signals.cc has the definition.
-[[noreturn, gnu::cold]] void FailForIndex(const char* function, size_t index, size_t size) noexcept;
+[[noreturn, gnu::cold]] void FailForIndex(const char* function, const void* container, size_t index,
+                                          size_t size) noexcept;
 
 }  // namespace sim
 
@@ -23,7 +24,8 @@ namespace sim {
 #undef __glibcxx_requires_subscript
 // NOLINTNEXTLINE(bugprone-reserved-identifier)
 #define __glibcxx_requires_subscript(index) \
-  ((index) < this->size() ? void() : ::sim::FailForIndex(__PRETTY_FUNCTION__, index, this->size()))
+  ((index) < this->size() ? void()          \
+                          : ::sim::FailForIndex(__PRETTY_FUNCTION__, this, index, this->size()))
 #endif
 
 #endif  // RAFTLAB_SIM_CHECKED_INDEX_H_

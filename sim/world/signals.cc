@@ -314,7 +314,8 @@ bool IsAboutSize(const std::exception& exception) {
            absl::StrCat(WhoRuns(), " ", DescribeLibraryAssertion(function, condition)));
 }
 
-void FailForIndex(const char* function, size_t index, size_t size) noexcept {
+void FailForIndex(const char* function, const void* /*container*/, size_t index,
+                  size_t size) noexcept {
   FailHere(run_rules::kNoCrash,
            absl::StrCat(WhoRuns(), " ", DescribeBadIndex(function, index, size)));
 }
