@@ -85,7 +85,8 @@ constexpr bool CheckEncodable() {
     static_assert(
         kNever<T>,
         "labgob: this struct is not described: write BOOST_DESCRIBE_STRUCT(Name, (), (field, "
-        "field)) behind it, in the same namespace, with all its fields.");
+        "field)) after it, in the same namespace, with all its fields. A description inside a "
+        "class or a function has no effect: move the struct and its description out of it.");
   } else if constexpr (!std::is_aggregate_v<T>) {
     static_assert(
         kNever<T>,

@@ -119,7 +119,10 @@ class Service {
             internal::CheckType(bytes, labgob::TypeOf<Args>());
             Args args{};
             if (absl::Status status = labgob::Fill(bytes, args); !status.ok()) return status;
-            return labgob::Encode(function(args));
+            // g++ builds a handler's `Reply reply;` in the caller's memory. Only a named variable gets
+            // the pattern that reveals an uninitialised field (labgob/unset.h).
+            decltype(auto) reply = function(args);
+            return labgob::Encode(reply);
           });
     } else {
       internal::RefuseFunction<Args>();

@@ -16,6 +16,7 @@
 
 #include <cstdint>
 #include <functional>
+#include <initializer_list>
 #include <limits>
 #include <string>
 #include <string_view>
@@ -101,14 +102,17 @@ std::string_view TopicName(Topic topic);
 namespace internal {
 bool Logging();
 void LogLine(Topic topic, std::string line);
+void LogFormatted(Topic topic, const absl::UntypedFormatSpec& format,
+                  std::initializer_list<absl::FormatArg> args);
 Nanos NowNanos();
 }  // namespace internal
 
 // Writes a line to the run's log: sim::Log(sim::Topic::kVote, "granted to n%d", candidate).
 // This costs almost nothing unless the run is replayed or has failed. It never changes the run.
+// If the format does not fit the arguments, the line names the mismatch and its place.
 template <class... Args>
 void Log(Topic topic, const absl::FormatSpec<Args...>& format, const Args&... args) {
-  if (internal::Logging()) internal::LogLine(topic, absl::StrFormat(format, args...));
+  if (internal::Logging()) internal::LogFormatted(topic, format, {absl::FormatArg(args)...});
 }
 
 }  // namespace sim

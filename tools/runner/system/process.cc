@@ -155,6 +155,7 @@ std::string Child::Reap() {
   }
   kill(-pid_, SIGKILL);  // processes that the child may have left behind
   pid_ = -1;
+  was_killed_ = WIFSIGNALED(status);
   return EndInWords(status);
 }
 

@@ -60,12 +60,15 @@ class Child {
   // Returns how the child ended, after it closed its output: "ended with exit code 3", "was killed
   // by signal 11 (Segmentation fault)", or "" for exit code 0. Kills a child that does not end.
   std::string Reap();
+  // After Reap(): has a signal ended the child?
+  bool was_killed() const { return was_killed_; }
 
  private:
   Child(pid_t pid, int socket) : pid_(pid), socket_(socket) {}
 
   pid_t pid_;  // -1 once reaped
   int socket_;
+  bool was_killed_ = false;
 };
 
 // Describes a status of waitpid in the words of Child::Reap().
