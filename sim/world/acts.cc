@@ -49,17 +49,6 @@ void Acts::End(int64_t last_line) {
   if (std::exchange(is_open_, false)) all_.back().last_line = last_line;
 }
 
-std::vector<int64_t> Acts::LastOf(NodeId node, size_t most, bool only_saves) const {
-  std::vector<int64_t> found;
-  std::set<std::string> fibers;
-  for (int64_t i = std::ssize(all_) - 1; i >= 0 && found.size() < most; --i) {
-    const Kept& act = all_[static_cast<size_t>(i)];
-    if (act.node != node || (act.kind == Output::Kind::kPersist) != only_saves) continue;
-    if (fibers.insert(act.shared->origins.front().fiber).second) found.push_back(i);
-  }
-  return found;
-}
-
 std::vector<Act> Acts::Behind(const Failure& failure) const {
   std::vector<int64_t> wanted = {current()};  // the most telling ones come first
   for (const int64_t line : failure.lines) {
@@ -69,13 +58,6 @@ std::vector<Act> Acts::Behind(const Failure& failure) const {
   }
   wanted.insert(wanted.end(), failure.diagnosis.acts.begin(), failure.diagnosis.acts.end());
   std::erase(wanted, kNone);
-  if (!failure.diagnosis.servers.empty() && failure.backtrace.empty()) {
-    const NodeId suspect = failure.diagnosis.servers.front();
-    if (wanted.empty()) wanted = LastOf(suspect, 3, /*only_saves=*/false);
-    if (failure.rule != nullptr && failure.rule->subject == Rule::kAboutSaves) {
-      std::ranges::copy(LastOf(suspect, 1, /*only_saves=*/true), std::back_inserter(wanted));
-    }
-  }
   std::set<int64_t> shown;
   for (const int64_t number : wanted) {
     if (shown.size() < kMostShown) shown.insert(number);

@@ -42,7 +42,8 @@ class Acts {
   // The number of the act that the judge is looking at, or kNone.
   int64_t current() const { return is_open_ ? std::ssize(all_) - 1 : kNone; }
 
-  // The acts for the report of this failure, in the order of time.
+  // The acts that contradict each other in this failure, or that its diagnosis names, in the order of
+  // time. Code that merely ran last is usually correct, so there may be none.
   std::vector<Act> Behind(const Failure& failure) const;
 
  private:
@@ -56,9 +57,6 @@ class Acts {
     NodeId node;
     Output::Kind kind;
   };
-
-  // The last acts of the node that have different code, at most `most` of them.
-  std::vector<int64_t> LastOf(NodeId node, size_t most, bool only_saves) const;
 
   std::vector<Kept> all_;
   std::map<uint64_t, Act> shared_;  // by a hash

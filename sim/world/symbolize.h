@@ -13,7 +13,8 @@
 namespace sim {
 
 // Returns "raft/raft.cc:120 raft::Raft::Start(...)" for each frame of the project's own code,
-// with frames of sim/ only if `framework`. Needs binutils' addr2line and debug information.
+// with frames of sim/ only if `framework`. Otherwise the given files stay out, too, unless they have
+// all frames. Needs binutils' addr2line and debug information.
 // Slow (a process per module): for reports only.
 std::vector<std::string> Symbolize(std::vector<Frame> frames, bool framework);
 

@@ -14,6 +14,7 @@
 
 #include "labrpc/network.h"
 #include "sim/world/world.h"
+#include "tests/oracles/log_oracle.h"
 #include "tests/oracles/seen_messages.h"
 #include "tests/oracles/term_oracle.h"
 
@@ -21,8 +22,9 @@ namespace tests {
 
 class CommitOracle {
  public:
-  CommitOracle(const Saves& saves, const Servers& servers)
-      : saves_(saves),
+  CommitOracle(const LogOracle& logs, const Saves& saves, const Servers& servers)
+      : logs_(logs),
+        saves_(saves),
         servers_(servers),
         unsaved_(servers),
         followers_(servers),
@@ -48,6 +50,7 @@ class CommitOracle {
   void CheckLeaderCommit(sim::NodeId leader, sim::NodeId to, const SeenAppend& append, Moment now);
   // `node` is the first to apply `index`. Returns the term of the leader that committed the entry,
   // or of a later leader; 0 if unknown.
+  // `term` is that of the ApplyMsg, which may be wrong.
   int64_t CheckCommitted(sim::NodeId node, int64_t index, int64_t term, Moment now);
 
   // No leader can have committed an entry after this index.
@@ -117,7 +120,10 @@ class CommitOracle {
   // `claim` is the beginning of a sentence; `entry_term` is 0 if unknown.
   void FailCommitted(const std::string& claim, int64_t index, int64_t entry_term,
                      int64_t leader_term) const;
+  // What the followers have answered to that leader about `index`.
+  std::string DescribeReplies(int64_t leader_term, int64_t index) const;
 
+  const LogOracle& logs_;
   const Saves& saves_;
   const Servers servers_;
   std::map<int64_t, Majority> majorities_;  // by leader's term

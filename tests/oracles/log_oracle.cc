@@ -8,8 +8,20 @@
 #include "tests/oracles/rules.h"
 
 namespace tests {
+namespace {
+
+constexpr std::string_view kInVoteRequest = "RequestVote";
+constexpr std::string_view kInAppend = "AppendEntries";
+constexpr std::string_view kInSnapshot = "InstallSnapshot";
+
+}  // namespace
 
 using sim::NodeId;
+
+std::string InWords(Position position) {
+  if (position == Position()) return "index 0";
+  return absl::StrFormat("index %d of term %d", position.index, position.term);
+}
 
 void LogOracle::Campaigned(NodeId candidate, const SeenVote& vote, Moment now) {
   campaigns_.try_emplace({vote.term, candidate},
@@ -21,16 +33,14 @@ void LogOracle::Elected(NodeId leader, int64_t term, Moment now) {
   const auto campaign = campaigns_.find({term, leader});
   if (campaign == campaigns_.end()) return;
   const Position end = campaign->second.end;
+  const Claim claim{end, campaign->second.at, kInVoteRequest};
   if (end.index >= 1 && end.index <= kLargestIndex && end.term >= 1) {
-    CheckHolds(leader, term, logs_[term], end, now);
+    CheckHolds(leader, term, logs_[term], claim, now);
   }
   for (size_t i = committed_.size(); i > 0; --i) {
     if (committed_[i - 1].by_term == 0 || committed_[i - 1].by_term >= term) continue;
     if (end.index < static_cast<int64_t>(i)) {
-      FailCompleteness(leader, term, static_cast<int64_t>(i),
-                       absl::StrFormat("when it asked for votes at %.3f s its log ended at %d/%d",
-                                       Seconds(campaign->second.at), end.term, end.index),
-                       now);
+      FailCompleteness(leader, term, static_cast<int64_t>(i), claim, now);
     }
     return;
   }
@@ -45,7 +55,7 @@ void LogOracle::Sent(NodeId leader, const std::shared_ptr<const SeenAppend>& app
   // A leader may omit prevLogTerm in heartbeats if it ignores their replies.
   const bool says_nothing = append->entries.empty() && previous_term < 1;
   if (index > 0 && !says_nothing) {
-    CheckHolds(leader, append->term, log, {index, previous_term}, now);
+    CheckHolds(leader, append->term, log, {{index, previous_term}, now, kInAppend}, now);
   }
   if (index < log.checked_from || index > log.checked_from + std::ssize(log.checked)) {
     log.checked_from = index;
@@ -58,7 +68,7 @@ void LogOracle::Sent(NodeId leader, const std::shared_ptr<const SeenAppend>& app
     const auto place = static_cast<size_t>(index - log.checked_from - 1);
     if (place < log.checked.size() && log.checked[place] == check) continue;
     CheckEntry(leader, position, check.previous_term, entry, now);
-    CheckHolds(leader, append->term, log, position, now);
+    CheckHolds(leader, append->term, log, {position, now, kInAppend}, now);
     if (place == log.checked.size()) log.checked.push_back(check);
   }
   if (previous_term > append->term) {
@@ -73,8 +83,8 @@ void LogOracle::Sent(NodeId leader, const std::shared_ptr<const SeenAppend>& app
 
 void LogOracle::Sent(NodeId leader, const SeenSnapshot& snapshot, Moment now) {
   if (snapshot.last_included_index < 1) return;
-  CheckHolds(leader, snapshot.term, logs_[snapshot.term],
-             {snapshot.last_included_index, snapshot.last_included_term}, now);
+  const Position last{snapshot.last_included_index, snapshot.last_included_term};
+  CheckHolds(leader, snapshot.term, logs_[snapshot.term], {last, now, kInSnapshot}, now);
 }
 
 void LogOracle::CheckEntry(NodeId leader, Position position, int64_t previous_term,
@@ -115,35 +125,54 @@ void LogOracle::CheckEntry(NodeId leader, Position position, int64_t previous_te
   }
 }
 
-void LogOracle::CheckHolds(NodeId leader, int64_t leader_term, LeaderLog& log, Position position,
+void LogOracle::CheckHolds(NodeId leader, int64_t leader_term, LeaderLog& log, const Claim& claim,
                            Moment now) {
+  const Position position = claim.entry;
   const auto next = log.terms.empty() || log.terms.rbegin()->first < position.index
                         ? log.terms.end()
                         : log.terms.lower_bound(position.index);
   if (next == log.terms.end() || next->first != position.index) {
-    log.terms.emplace_hint(next, position.index, std::make_pair(position.term, now));
-  } else if (next->second.first != position.term) {
-    FailForMessage(
-        raft_rules::kAppendOnly, {next->second.second},
-        absl::StrFormat("n%d, as leader of term %d, shows an entry of term %d at index %d at %.3f "
-                        "s, where at %.3f s it showed one of term %d. Leader Append-Only (Figure "
-                        "3): a leader never overwrites or deletes entries in its log",
-                        leader, leader_term, position.term, position.index, Seconds(now),
-                        Seconds(next->second.second), next->second.first));
+    log.terms.emplace_hint(next, position.index, KnownTerm{position.term, claim});
+  } else if (next->second.term != position.term) {
+    FailAppendOnly(leader, leader_term, next->second, claim);
   }
   if (position.index > static_cast<int64_t>(committed_.size())) return;
   const CommittedEntry& committed = committed_[static_cast<size_t>(position.index - 1)];
   if (committed.term == 0 || committed.by_term >= leader_term) return;
   if (committed.term == position.term) return;
-  FailCompleteness(leader, leader_term, position.index,
-                   absl::StrFormat("its log has an entry of term %d there", position.term), now);
+  FailCompleteness(leader, leader_term, position.index, claim, now);
+}
+
+std::string LogOracle::Describe(const Claim& claim) {
+  return absl::StrFormat("its %s at %.3f s said that its log %s %s", claim.rpc, Seconds(claim.at),
+                         claim.rpc == kInVoteRequest ? "ends at" : "has", InWords(claim.entry));
+}
+
+void LogOracle::FailAppendOnly(NodeId leader, int64_t leader_term, const KnownTerm& known,
+                               const Claim& claim) {
+  std::string earlier = Describe(known.source);
+  if (known.source.entry.index != claim.entry.index) {
+    earlier += ", an entry that comes after " + InWords({claim.entry.index, known.term});
+  }
+  std::string_view hint;
+  if (known.source.rpc == kInVoteRequest) {
+    hint =
+        "Check that lastLogIndex and lastLogTerm in RequestVote are those of the log's last entry, "
+        "also after a truncation or a snapshot. If so, check the later request.";
+  }
+  FailWithHint(raft_rules::kAppendOnly, {known.source.at},
+               absl::StrFormat(
+                   "n%d, the leader of term %d, contradicts itself: %s, but %s. Leader Append-Only "
+                   "(Figure 3): a leader never overwrites or deletes entries in its log",
+                   leader, leader_term, earlier, Describe(claim)),
+               hint);
 }
 
 void LogOracle::FailCompleteness(NodeId leader, int64_t leader_term, int64_t index,
-                                 const std::string& instead, Moment now) const {
+                                 const Claim& claim, Moment now) const {
   const CommittedEntry& committed = committed_[static_cast<size_t>(index - 1)];
   FailForMessage(
-      raft_rules::kLeaderCompleteness, {committed.at},
+      raft_rules::kLeaderCompleteness, {committed.at, claim.at},
       absl::StrFormat(
           "n%d leads term %d at %.3f s without the committed entry at index %d%s, which was "
           "committed by the leader of term %d at the latest and which n%d applied at %.3f s: %s. "
@@ -151,7 +180,7 @@ void LogOracle::FailCompleteness(NodeId leader, int64_t leader_term, int64_t ind
           "the leaders of all later terms",
           leader, leader_term, Seconds(now), index,
           committed.term > 0 ? absl::StrFormat(" (term %d)", committed.term) : "",
-          committed.by_term, committed.first_by, Seconds(committed.at), instead));
+          committed.by_term, committed.first_by, Seconds(committed.at), Describe(claim)));
 }
 
 void LogOracle::Committed(NodeId first_by, int64_t index, int64_t term, Moment now) {
@@ -171,6 +200,13 @@ int64_t LogOracle::TermAt(int64_t index, Position end) const {
   return end.term;
 }
 
+int64_t LogOracle::TermOfNewestLeaderAt(int64_t index) const {
+  if (logs_.empty()) return 0;
+  const auto& terms = logs_.rbegin()->second.terms;
+  const auto known = terms.lower_bound(index);
+  return known == terms.end() ? 0 : TermAt(index, {known->first, known->second.term});
+}
+
 int64_t LogOracle::TermInLogOf(int64_t leader_term, int64_t index) {
   const auto log = logs_.find(leader_term);
   if (log == logs_.end()) return 0;
@@ -179,12 +215,12 @@ int64_t LogOracle::TermInLogOf(int64_t leader_term, int64_t index) {
   if (known == terms.end()) return 0;
   // Keep each term that is found on the way, so that the next index is found at once.
   while (known->first > index) {
-    const auto entry = entries_.find({known->first, known->second.first});
+    const auto entry = entries_.find({known->first, known->second.term});
     if (entry == entries_.end()) return 0;
     known = terms.emplace_hint(known, known->first - 1,
-                               std::make_pair(entry->second.previous_term, entry->second.at));
+                               KnownTerm{entry->second.previous_term, known->second.source});
   }
-  return known->second.first;
+  return known->second.term;
 }
 
 }  // namespace tests

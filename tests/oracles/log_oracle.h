@@ -14,6 +14,7 @@
 #include <map>
 #include <memory>
 #include <string>
+#include <string_view>
 #include <unordered_map>
 #include <vector>
 
@@ -34,6 +35,9 @@ struct PositionHash {
   }
 };
 
+// "index 5 of term 2", or "index 0" for the end of an empty log.
+std::string InWords(Position position);
+
 class LogOracle {
  public:
   // A candidate tells how its log ends. The log does not change during the candidacy.
@@ -52,6 +56,8 @@ class LogOracle {
   // The term of the entry at `index` in the log that has an entry at `end`; 0 if unknown.
   // REQUIRES: index <= end.index.
   int64_t TermAt(int64_t index, Position end) const;
+  // The term at `index` in the log of the newest leader, by its messages; 0 if unknown.
+  int64_t TermOfNewestLeaderAt(int64_t index) const;
   // True if some AppendEntries has carried an entry.
   bool has_seen_entry() const { return !entries_.empty(); }
   // True if some AppendEntries has had a prevLogIndex above 0.
@@ -81,9 +87,19 @@ class LogOracle {
     uint64_t command = 0;
     bool operator==(const CheckedEntry&) const = default;
   };
-  // The log of one term's leader: the term of each index, and the moment when it was seen.
+  // A message in which a server has named an entry of its log.
+  struct Claim {
+    Position entry;
+    Moment at;
+    std::string_view rpc;  // a literal
+  };
+  struct KnownTerm {
+    int64_t term;
+    Claim source;  // of this entry, or of a later one from which Log Matching leads here
+  };
+  // The log of one term's leader.
   struct LeaderLog {
-    std::map<int64_t, std::pair<int64_t, Moment>> terms;
+    std::map<int64_t, KnownTerm> terms;  // by index
     // Entries that need no second check when the leader sends them again: the last message, and the
     // consecutive entries after index `checked_from`.
     std::shared_ptr<const SeenAppend> last;
@@ -94,11 +110,14 @@ class LogOracle {
   // Checks Log Matching: an entry and its predecessor are the same in every log.
   void CheckEntry(sim::NodeId leader, Position position, int64_t previous_term,
                   const SeenEntry& entry, Moment now);
-  // Checks Leader Append-Only, and Leader Completeness for the entry committed at `position`.
-  void CheckHolds(sim::NodeId leader, int64_t leader_term, LeaderLog& log, Position position,
+  // Checks Leader Append-Only, and Leader Completeness for the entry committed at the claimed index.
+  void CheckHolds(sim::NodeId leader, int64_t leader_term, LeaderLog& log, const Claim& claim,
                   Moment now);
-  void FailCompleteness(sim::NodeId leader, int64_t leader_term, int64_t index,
-                        const std::string& instead, Moment now) const;
+  static void FailAppendOnly(sim::NodeId leader, int64_t leader_term, const KnownTerm& known,
+                             const Claim& claim);
+  void FailCompleteness(sim::NodeId leader, int64_t leader_term, int64_t index, const Claim& claim,
+                        Moment now) const;
+  static std::string Describe(const Claim& claim);
   // The term of the entry at `index` in the leader's log; 0 if unknown.
   int64_t TermInLogOf(int64_t leader_term, int64_t index);
 

@@ -38,7 +38,7 @@ MessageOracles::MessageOracles(sim::World& world, const Servers& servers, bool s
       terms_(world, saves_, servers),
       members_(logs_, servers, founders),
       elections_(world, saves_, members_, servers),
-      commits_(saves_, servers),
+      commits_(logs_, saves_, servers),
       promises_(elections_, logs_, saves_, servers),
       own_calls_(servers),
       servers_(servers) {

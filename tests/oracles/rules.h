@@ -20,321 +20,329 @@ inline constexpr Rule kMessageFields{
     "raft.message-fields", kContract, "2A", "Raft paper, Figures 2 and 13",
     "Messages keep the names and types of the given fields. The indices and terms of entries "
     "begin with 1.", {}, {},
-    "The structs of the messages, and the first index and term of the log."};
+    "Check that the message structs keep their given fields, and that nextIndex never falls "
+    "below 1."};
 inline constexpr Conduct kNoOwnHeartbeat{"raft.no-own-heartbeat", kContract, "2A", "this lab",
     "No RPC of your own replaces AppendEntries. A leader that calls other servers sends an "
     "AppendEntries at least once in {0}.", {absl::Seconds(1)}, {},
-    "The leader's loop of heartbeats: it must send AppendEntries."};
+    "Check that the leader's heartbeat loop sends AppendEntries."};
 inline constexpr Rule kElection{"raft.election", kLiveness, "2A", "Raft paper, 5.2",
     "A connected majority has a leader within {0}.", {absl::Seconds(5)}, {},
-    "The election timer, the start of an election, and the count of the votes."};
+    "Check that the election timer starts an election, and that a majority of votes makes the "
+    "candidate a leader."};
 inline constexpr Conduct kElectsAlone{"raft.election.alone", kLiveness, "2A", "Raft paper, 5.2",
     "A cluster of one server elects that server. If it does not, later stages test with more servers.",
     {}, {},
-    "Raft's start of an election: the candidate's own vote may already be a majority."};
+    "Check for a majority as soon as Raft starts an election: the candidate's own vote may be "
+    "enough."};
 inline constexpr Rule kHardElection{"raft.hard-election", kLiveness, "2A", "Raft paper, 5.2",
     "After a split vote, a crash or a partial partition, a connected majority has a leader "
     "within {0}. Heartbeats of a deposed leader do not prevent this.", {absl::Seconds(10)}, {},
-    "The choice of the election timeout, and each place that restarts the timer."};
+    "Check that each election timeout is a new random time, and that requests of an older term "
+    "do not reset the timer."};
 inline constexpr Rule kOneLeader{"raft.one-leader", kSafety, "2A", "Raft paper, Figure 3",
     "A term has at most one leader.", {}, {},
-    "The count of votes in the handling of replies to RequestVote. Then the handler of "
-    "RequestVote, which grants one vote in a term."};
+    "Check that a candidate counts only votes of its currentTerm, and that the RequestVote "
+    "handler checks and sets votedFor."};
 inline constexpr Rule kMajorityVote{"raft.majority-vote", kSafety, "2A", "Raft paper, 5.2",
     "A leader has the votes of a majority of all servers, all from its own term. Each voter "
     "counts once.", {}, {},
-    "The handling of replies to RequestVote: which replies it counts, and how many make a "
-    "majority. Each election must begin a new count."};
+    "Check that each election clears the votes, and that a candidate needs granted votes of its "
+    "currentTerm from more than half of all servers."};
 inline constexpr MainTask kHoldsElections{
     "raft.majority-vote.never", kSafety, "2A", "Raft paper, 5.2",
     "Servers hold an election: nobody leads before any server has asked for a vote.", {}, {},
-    "The start of an election: a candidate asks all others, and leads only when their replies "
-    "make a majority. Then the role that GetState() returns."};
+    "Check that a candidate sends RequestVote, and that GetState() reports a leader only after a "
+    "majority has voted for it."};
 inline constexpr Conduct kLeadOwnTerm{"raft.lead-own-term", kSafety, "2A", "Raft paper, 5.1",
     "A server acts as leader only in a term in which it stood for election. The first election "
     "begins term 1.", {}, {},
-    "The leader's loop and the code that builds its requests: the role and the term must be read under "
-    "one lock. A newer term must end the role of leader."};
+    "Check that a newer term makes a leader a follower, and that its heartbeat loop reads the "
+    "role and currentTerm under one lock."};
 inline constexpr Conduct kOneVote{"raft.one-vote", kSafety, "2A", "Raft paper, 5.2",
     "A server votes for at most one candidate in a term.", {}, {},
-    "The handler of RequestVote, which checks and sets votedFor. A candidate must set it, too, and "
-    "only a newer term may clear it."};
+    "Check that each vote sets votedFor, including a candidate's own, and that only a newer term "
+    "clears it."};
 inline constexpr Conduct kVoteAfterElection{"raft.one-vote.late", kSafety, "2A", "Raft paper, 5.2",
     "A server whose candidate has lost the election does not vote again in that term.", {}, {},
-    "Each place that clears votedFor: only a newer term may clear it. Then the handler of "
-    "RequestVote, which checks it."};
+    "Check that only a newer term clears votedFor, and that the RequestVote handler tests it."};
 inline constexpr Conduct kNewestTerm{"raft.newest-term", kSafety, "2A", "Raft paper, Figure 2",
     "A server adopts a newer term from a request or reply within {0}, and replies with that term. "
     "Its term never falls. It may ignore vote requests for {1} after it has heard a leader.",
     {absl::Milliseconds(250), absl::Seconds(5)}, {},
-    "The handling of the request or reply that brought the newer term: the server must adopt that "
-    "term, and become a follower."};
+    "Check that every request and reply with a newer term sets currentTerm and makes the server "
+    "a follower."};
 inline constexpr Conduct kOldTerm{"raft.old-term", kSafety, "2A", "Raft paper, 5.1",
     "A server refuses every request of an older term.", {}, {},
-    "The handler of that request: its check for an older term."};
+    "Check that the handler refuses at once if the request's term is below currentTerm."};
 inline constexpr Rule kSameTerm{"raft.same-term", kLiveness, "2A", "Raft paper, 5.1",
     "A leader's heartbeats bring all connected servers into its term within {0}.",
     {absl::Milliseconds(50)}, {},
-    "The handler of AppendEntries, which adopts a newer term. Then the leader's first heartbeat, "
-    "and the term that GetState() returns."};
+    "Check that a new leader sends heartbeats at once, that the AppendEntries handler adopts "
+    "their term, and that GetState() returns currentTerm."};
 inline constexpr Rule kLeaderStays{"raft.leader-stays", kLiveness, "2A", "Raft paper, 5.6",
     "A leader keeps its term while a majority hears it and nothing else fails.", {}, {},
-    "The terms that GetState() and Start() return. Then each place that ends the role of leader."};
+    "Check that only a newer term makes a leader step down, that it ignores its election timer, "
+    "and that GetState() and Start() return currentTerm."};
 inline constexpr MainTask kSendsHeartbeats{
     "raft.leader-stays.never", kLiveness, "2A", "Raft paper, 5.2",
     "Leaders send heartbeats: a leader does not lose its term before any AppendEntries was sent.",
     {}, {},
-    "The moment at which a server becomes leader: it must start the loop of heartbeats."};
+    "Check that a server starts its heartbeat loop when it becomes leader."};
 inline constexpr Conduct kTimerReset{"raft.timer-reset", kLiveness, "2A", "Raft paper, Figure 2",
     "Each request of the current leader resets the election timer, even a refused request. A "
     "candidate of that term becomes a follower.", {}, {},
-    "The handler of AppendEntries: it makes the server a follower and restarts the election timer, "
-    "before it looks at the log."};
+    "Check that the AppendEntries handler makes the server a follower and resets the election "
+    "timer before it looks at the log."};
 inline constexpr Conduct kVoteResetsTimer{
     "raft.vote-resets-timer", kLiveness, "2A", "Raft paper, Figure 2",
     "After it has granted a vote, a server begins no election for {0}.",
     {absl::Milliseconds(100)}, {},
-    "The handler of RequestVote: a granted vote restarts the election timer."};
+    "Check that the RequestVote handler resets the election timer when it grants a vote."};
 inline constexpr Rule kTimerRuns{"raft.timer-runs", kLiveness, "2A", "Raft paper, Figure 2",
     "A server that hears no leader stands for election within {0}. Requests that it refuses do "
     "not reset its timer.", {absl::Seconds(5)}, {},
-    "The handlers of the refused requests: they must not restart the election timer. Then the "
-    "timer itself, which must also expire for a candidate."};
+    "Check that a refused vote or a request of an older term does not reset the election timer, "
+    "and that a candidate times out, too."};
 inline constexpr Conduct kHeartbeatRate{"raft.heartbeat-rate", kBudget, "2A", "this lab",
     "A leader sends each follower at least {0} heartbeats a second, also while calls fail and "
     "afterwards. A lower rate is a warning, and a rate below {1} fails.", {5, 3}, {},
-    "The pause between two heartbeats, and the handling of a failed call: it must not delay later "
+    "Check the pause in the heartbeat loop, and that a failed call does not delay later "
     "heartbeats."};
 inline constexpr Conduct kRpcBudget{"raft.rpc-budget", kBudget, "2A", "this lab",
     "A run makes at most {0} RPCs a second from each server to each other server. It may add {1} "
     "for each server and command, and {2} more.", {60, 20, 1'000}, {},
-    "The pause in the leader's loop, and each reply that causes another request at once."};
+    "Check that the heartbeat loop pauses, and that a reply does not always cause another "
+    "request."};
 
 inline constexpr Rule kAgreement{"raft.agreement", kLiveness, "2B", "Raft paper, 5.3",
     "The servers of a connected majority apply a command within {0}, and within {1} if the "
     "leader's term lasts. On an unreliable network, time without a leader does not count, up to "
     "{2} in all.", {absl::Seconds(10), absl::Seconds(2), absl::Seconds(30)}, {},
-    "The path of an entry: Start(), the handler of AppendEntries, the handling of its reply, the "
-    "commit rule, and the fiber that applies entries."};
+    "Follow the entry from Start() through the follower's log, matchIndex and commitIndex to "
+    "lastApplied, and check where it stops."};
 inline constexpr Conduct kCommitsAlone{"raft.agreement.alone", kLiveness, "2B", "Raft paper, 5.3",
     "A cluster of one server commits its commands. If it does not, later stages test with more "
     "servers.", {}, {},
-    "Raft's Start(): the leader's own log may already be a majority, and then no reply will come."};
+    "Check that Raft's Start() tries to advance commitIndex: a single server gets no replies."};
 inline constexpr MainTask kSendsEntries{"raft.agreement.never", kLiveness, "2B", "Raft paper, 5.3",
     "A leader sends the entries of its log to its followers.", {}, {},
-    "The leader's request: it must carry the entries from nextIndex on. Then Start(), which must "
-    "append the entry."};
+    "Check that Start() appends to the log, and that AppendEntries carries the entries from "
+    "nextIndex on."};
 inline constexpr Rule kCatchUp{"raft.catch-up", kLiveness, "2B", "Raft paper, 5.3",
     "A connected server applies a committed entry within {0}.", {absl::Seconds(30)}, {},
-    "The leader's nextIndex for a follower that is behind, and the follower's commit index."};
+    "Check the leader's nextIndex for the follower that is behind, and that the follower's "
+    "commitIndex follows leaderCommit."};
 inline constexpr Rule kNextIndex{"raft.next-index", kLiveness, "2B", "Raft paper, 5.3",
     "A leader moves nextIndex back after a refusal. It sends the same refused request fewer than "
     "{0} times.", {20'000}, {},
-    "The leader's choice of nextIndex after a refusal. Then the follower's check of the previous "
-    "entry, and the hint in its refusal."};
+    "Check that a refused AppendEntries lowers nextIndex, and that the follower accepts a "
+    "matching prevLogIndex."};
 inline constexpr Rule kStartAppends{"raft.start-appends", kContract, "2B", "Raft paper, Figure 2",
     "A leader accepts each command, also an equal one, and also if it reaches nobody. Commands "
     "in a row get consecutive indices.", {}, {},
-    "Start(), and the appending of its entry."};
+    "Check that Start() on a leader always appends exactly one entry, and returns its index."};
 inline constexpr Rule kStartIndex{"raft.start-index", kSafety, "2B", "Raft paper, Figure 2",
     "A new command gets an index after all committed entries. It stays there while the leader's "
     "term lasts. No other entry is applied with this index and term.", {}, {},
-    "The index that Start() returns, and the appending of its entry. Then the kind of the "
-    "ApplyMsg."};
+    "Check that Start() returns the index of its new entry, and that the ApplyMsg has that "
+    "entry's index, kind and command."};
 inline constexpr Rule kApplyOrder{"raft.apply-order", kContract, "2B", "Raft paper, Figure 2",
     "A server applies entries in the order of the log, each once.", {}, {},
-    "The fiber that applies entries: its choice of the next entry, and the index in the ApplyMsg. "
-    "Several such fibers can overtake each other."};
+    "Check that a single fiber applies entries, that it advances lastApplied by one, and that "
+    "ApplyMsg::index is lastApplied."};
 inline constexpr Conduct kApplyTerm{"raft.apply-term", kContract, "2B", "raft/apply.h",
     "An applied entry or snapshot carries the term of the entry at its index.", {}, {},
-    "The code that builds an ApplyMsg: its field term."};
+    "Check that ApplyMsg::term is the term of the entry, not currentTerm."};
 inline constexpr Rule kSameEntry{"raft.same-entry", kSafety, "2B", "Raft paper, Figure 3",
     "All servers apply the same entry at an index.", {}, {},
-    "The handler of AppendEntries: its check of the previous entry, its storing of entries, and "
-    "its new commit index. Then the entry that the applier takes for an index. Also each place "
-    "that appends an entry, such as a no-op: only a leader may do that."};
+    "Check that the AppendEntries handler tests prevLogTerm, replaces conflicting entries, and "
+    "keeps commitIndex within the request's entries."};
 inline constexpr Rule kGivenCommands{"raft.given-commands", kSafety, "2B", "Raft paper, Figure 2",
     "Each applied command was given to Start(), with the same bytes, and at least as often. An "
     "entry of Raft's own is applied as kNoop.", {}, {},
-    "The code that builds an ApplyMsg: its kind and its data. Then each entry that a leader appends, in "
-    "Start() or as a no-op. Then the follower's storing of entries."};
+    "Check the kind and data of the ApplyMsg, and that Start() and the AppendEntries handler "
+    "append each entry only once."};
 inline constexpr Rule kAnyCommand{"raft.any-command", kContract, "2B", "this lab",
     "A command has 1 to {0} bytes of any value.",
     {200'000}, {},
-    "Each place that treats a command as text, or that limits its size."};
+    "Check that no code treats a command as a C string, or limits its size."};
 inline constexpr Rule kCommitMajority{"raft.commit-majority", kSafety, "2B", "Raft paper, 5.3",
     "An entry is committed only when a majority has acknowledged it. A success counts only for "
     "the entries and the term of its request.", {}, {},
-    "The leader's commit rule, and the matchIndex that it reads. A reply to AppendEntries moves "
-    "matchIndex, and each new leader resets it. Then the fiber that applies entries: it must stop "
-    "at the commit index."};
+    "Check that commitIndex needs a majority of matchIndex. A new leader resets matchIndex, and "
+    "a success of its term sets it to prevLogIndex + the number of entries sent."};
 inline constexpr Rule kCommitOwnTerm{
     "raft.commit-own-term", kSafety, "2B", "Raft paper, 5.4.2, Figure 8",
     "A leader counts replicas only for entries of its own term. Older entries are committed with "
     "them.", {}, {},
-    "The leader's commit rule: its check of the entry's term."};
+    "Check that the leader advances commitIndex to N only if log[N].term is currentTerm."};
 inline constexpr Conduct kFollowerCommit{"raft.follower-commit", kSafety, "2B", "Raft paper, Figure 2",
     "A follower commits no further than leaderCommit, and no further than the last entry that a "
     "request has checked.", {}, {},
-    "The follower's new commit index, in the handler of AppendEntries. Then the fiber that applies "
-    "entries: it must stop at the commit index."};
+    "Check that the AppendEntries handler sets commitIndex to min(leaderCommit, prevLogIndex + "
+    "the number of entries), and that lastApplied stops there."};
 inline constexpr Conduct kPreviousEntry{"raft.previous-entry", kSafety, "2B", "Raft paper, Figure 2",
     "A follower refuses a request unless its log has the entry at prevLogIndex with the term "
     "prevLogTerm.", {}, {},
-    "The handler of AppendEntries: its check of the previous entry."};
+    "Check that the AppendEntries handler refuses unless the log has prevLogTerm at "
+    "prevLogIndex."};
 inline constexpr Rule kLogMatching{"raft.log-matching", kSafety, "2B", "Raft paper, Figure 3",
     "Two logs with an entry of the same index and term are identical up to that entry. Terms in "
     "a log never fall, and never exceed the server's term.", {}, {},
-    "The handler of AppendEntries: its check of the previous entry, and its storing of entries. "
-    "Then the leader's request: its entries must follow prevLogIndex and prevLogTerm. Also the "
-    "term that a leader gives a new entry."};
+    "Check that the leader sends the entries right after prevLogIndex, and that the "
+    "AppendEntries handler tests prevLogTerm and truncates the log at a conflict."};
 inline constexpr Rule kAppendOnly{"raft.append-only", kSafety, "2B", "Raft paper, Figure 3",
     "A leader never overwrites or deletes entries in its log.", {}, {},
-    "The leader's request: prevLogIndex, prevLogTerm and the entries. Then each place where a "
-    "leader changes its log."};
+    "Check that prevLogTerm and the entries of an AppendEntries fit its prevLogIndex, and that a "
+    "leader never truncates its log."};
 inline constexpr Rule kLeaderCompleteness{
     "raft.leader-completeness", kSafety, "2B", "Raft paper, Figure 3",
     "A committed entry is in the logs of all later leaders.", {}, {},
-    "The voter's comparison of the two logs, and the last index and term that a candidate sends. "
-    "Then each place that removes entries."};
+    "Check lastLogIndex and lastLogTerm in RequestVote, how the voter compares them with its "
+    "log, and that only a conflict truncates a log."};
 inline constexpr Conduct kUpToDate{"raft.up-to-date", kSafety, "2B", "Raft paper, 5.4.1",
     "A server votes only for a candidate with a log that is at least as up-to-date as its own.",
     {}, {},
-    "The voter's comparison of the two logs."};
+    "Check that every vote in the RequestVote handler depends on the logs: compare lastLogTerm "
+    "first, and lastLogIndex only if the terms are equal."};
 inline constexpr Rule kKeepEntries{"raft.keep-entries", kSafety, "2B", "Raft paper, Figure 2",
     "A server deletes entries only from the first conflict with its leader's log on.", {}, {},
-    "The handler of AppendEntries: its removal of entries."};
+    "Check that the AppendEntries handler truncates the log only at an entry whose term "
+    "conflicts: a late request must remove nothing."};
 inline constexpr Rule kConflict{"raft.conflict", kSafety, "2B", "Raft paper, Figure 2",
     "A follower deletes a conflicting entry, and all entries after it.", {}, {},
-    "The handler of AppendEntries: its storing of entries, which must cut the log at a conflict."};
+    "Check that the AppendEntries handler truncates the log at the first entry whose term "
+    "conflicts."};
 inline constexpr Conduct kNewTermTimer{"raft.new-term-timer", kLiveness, "2B", "Raft paper, Figure 2",
     "A server that only refuses votes in ever newer terms stands for election within {0}.",
     {absl::Seconds(3)}, {},
-    "The handler of RequestVote, and the adoption of a newer term: neither may restart the timer "
-    "of a follower that refuses."};
+    "Check that neither a refused RequestVote nor adopting its term resets the election timer."};
 inline constexpr Conduct kApplySoon{"raft.apply-soon", kBudget, "2B", "this lab",
     "A server applies an entry within {0} on average after it knows of the commit.",
     {absl::Milliseconds(30)}, {},
-    "The wake-up of the fiber that applies entries, after each new commit index of a leader or a "
-    "follower."};
+    "Check that each change of commitIndex wakes the applier, on leaders and on followers."};
 inline constexpr Conduct kApplyEach{"raft.apply-each", kBudget, "2B", "this lab",
     "A server applies each entry within {0} after it knows of the commit.",
     {absl::Milliseconds(80)}, {},
-    "The wake-up of the fiber that applies entries, after each new commit index of a leader or a "
-    "follower. Then the wait of that fiber, and its condition."};
+    "Check that each change of commitIndex wakes the applier, and that it waits only while "
+    "lastApplied has reached commitIndex."};
 inline constexpr Conduct kFastBackup{"raft.fast-backup", kBudget, "2B", "Raft paper, 5.3",
     "A leader needs at most {0} refusals to get past {1} entries that a follower lacks or must "
     "replace.", {25, 100}, {},
-    "The leader's choice of nextIndex after a refusal, and the hint that the follower puts into "
-    "the refusal."};
+    "Check that a refused AppendEntries tells the leader where the conflict begins, and that "
+    "nextIndex jumps there."};
 inline constexpr Conduct kBytes{"raft.bytes", kBudget, "2B", "this lab",
     "Three servers send at most {0} bytes for {1} commands of {2} bytes each.",
     {200'000, 10, 5'000}, {},
-    "The leader's nextIndex after a successful AppendEntries, and its choice of the entries to "
-    "send."};
+    "Check that a successful AppendEntries advances nextIndex, and that the leader sends only "
+    "the entries from nextIndex on."};
 inline constexpr Conduct kBytesAfterElection{"raft.bytes-after-election", kBudget, "2B", "this lab",
     "Two servers with equal logs send at most {0} bytes to elect a leader and to agree on a "
     "short command.", {50'000}, {},
-    "The moment at which a server becomes leader: the initial value of nextIndex. Then the leader's "
-    "choice of the entries to send, which must begin at nextIndex."};
+    "Check that a new leader sets each nextIndex to its last index + 1, and sends only the "
+    "entries from there on."};
 inline constexpr MainTask kUsesNextIndex{
     "raft.bytes-after-election.whole-log", kBudget, "2B", "Raft paper, 5.3",
     "Leaders use nextIndex: the bytes for a new command, and those after an election, do not both "
     "grow with the whole log.", {}, {},
-    "The leader's request: prevLogIndex is the follower's nextIndex - 1, and the entries begin at "
+    "Check that prevLogIndex is the follower's nextIndex - 1, and that the entries begin at "
     "nextIndex."};
 inline constexpr Conduct kElectionRpcs{"raft.election-rpcs", kBudget, "2B", "this lab",
     "Three servers make at most {0} RPCs until the test sees their first leader.", {30}, {},
-    "The election timer, and the pause in the leader's loop of heartbeats."};
+    "Check that starting an election resets the election timer, and that the heartbeat loop "
+    "pauses."};
 inline constexpr Conduct kCommandRpcs{"raft.command-rpcs", kBudget, "2B", "this lab",
     "Three servers make at most {0} RPCs for {1} commands that come one right after the other.",
     {100, 12}, {},
-    "Each place that sends AppendEntries: Start(), the leader's loop, and the handling of a reply."};
+    "Check that Start(), the heartbeat loop and the handling of replies do not all send the same "
+    "AppendEntries."};
 inline constexpr Conduct kIdleRpcs{"raft.idle-rpcs", kBudget, "2B", "this lab",
     "An idle cluster makes at most {0} RPCs a second for each server.", {20}, {},
-    "The pause in the leader's loop of heartbeats, and each reply that causes another request at "
-    "once."};
+    "Check the pause in the heartbeat loop, and that a reply does not always cause another "
+    "request."};
 
 inline constexpr Conduct kSaveTerm{"raft.save-term", kSafety, "2C", "Raft paper, Figure 2",
     "A server saves a new term before any message of that term leaves. It restarts as a follower "
     "in the saved term.", {}, Rule::kAboutSaves,
-    "The start of an election, and the adoption of a newer term: both must save the term. Then the "
-    "reading of the saved state at boot."};
+    "Check that each change of currentTerm is saved, both when stepping down and when starting "
+    "an election, and that the constructor restores it."};
 inline constexpr Conduct kSaveVote{"raft.save-vote", kSafety, "2C", "Raft paper, Figure 2",
     "A server saves its vote before the reply leaves, and keeps the vote after a restart.",
     {}, Rule::kAboutSaves,
-    "The handler of RequestVote, which must save votedFor before it returns. Then the saved state, "
-    "and its reading at boot."};
+    "Check that each change of votedFor is saved before a message leaves, and that the "
+    "constructor restores it."};
 inline constexpr Conduct kSaveEntries{"raft.save-entries", kSafety, "2C", "Raft paper, Figure 2",
     "A follower saves entries before it acknowledges them. A leader saves an entry before it "
     "counts itself for that entry.", {}, Rule::kAboutSaves,
-    "The handler of AppendEntries, and the leader's appending of an entry: both must save the log. "
-    "If they do, the handler has taken a new entry for one that it has: check its indices."};
+    "Check that Start() and the AppendEntries handler store each new entry in the log, and save "
+    "the log before they return."};
 inline constexpr MainTask kSavesState{"raft.save-entries.never", kSafety, "2C", "Raft paper, Figure 2",
     "Servers save their logs: between Start() and the commit, some server calls Save().", {},
     Rule::kAboutSaves,
-    "The saving of the term, the vote and the log, after each change. Then the reading of the "
-    "saved state at boot."};
+    "Check that each change of currentTerm, votedFor or the log is saved, and that the "
+    "constructor restores them."};
 
 inline constexpr Rule kSnapshotOrder{"raft.snapshot-order", kContract, "2D", "Raft paper, 7",
     "A service gets no snapshot that is older than its last applied index.", {}, {},
-    "The delivery of a snapshot to the service: its condition, and the last applied index after "
-    "it. Then the handler of InstallSnapshot, which must ignore an old snapshot."};
+    "Check that the InstallSnapshot handler ignores an old snapshot, and that the applier "
+    "delivers only a snapshot beyond lastApplied."};
 inline constexpr Conduct kSnapshotRepeat{"raft.snapshot-order.repeat", kContract, "2D",
     "Raft paper, 7", "A service gets no snapshot that ends at its last applied index.", {}, {},
-    "The delivery of a snapshot to the service: its condition, and the last applied index after "
-    "it. A service reads its saved snapshot itself when it boots."};
+    "Check that lastApplied moves to the snapshot's index, both when the applier delivers a "
+    "snapshot and at boot."};
 inline constexpr Rule kSnapshotContent{"raft.snapshot-content", kSafety, "2D", "Raft paper, 7",
     "A snapshot has the unchanged bytes that a service made at its index. It covers only applied "
     "entries.", {}, {},
-    "The path of a snapshot: its saving in Snapshot() and in the handler of InstallSnapshot, its "
-    "sending, and its delivery to the service. Index and bytes must stay together. Each other save "
-    "must keep the snapshot."};
+    "Check that a snapshot's bytes stay with their index in Snapshot(), InstallSnapshot and the "
+    "ApplyMsg, and that no other save drops them."};
 inline constexpr Rule kInstallDiscards{
     "raft.install-discards", kSafety, "2D", "Raft paper, Figure 13",
     "A follower discards its whole log if the log contradicts a snapshot.", {}, {},
-    "The handler of InstallSnapshot: its decision to keep or discard the log."};
+    "Check that the InstallSnapshot handler discards the log unless it has lastIncludedTerm at "
+    "lastIncludedIndex."};
 inline constexpr Rule kInstallKeeps{"raft.install-keeps", kSafety, "2D", "Raft paper, Figure 13",
     "A follower keeps the entries after a snapshot that agrees with its log. Old requests remove "
     "no applied entries.", {}, {},
-    "The handler of InstallSnapshot: its decision to keep or discard the log."};
+    "Check that the InstallSnapshot handler ignores an old snapshot, and keeps the later entries "
+    "if the log has lastIncludedTerm at lastIncludedIndex."};
 inline constexpr Rule kInstallApplies{
     "raft.install-applies", kLiveness, "2D", "Raft paper, Figure 13",
     "The service gets an installed snapshot within {0}, even if no entry follows.",
     {absl::Seconds(2)}, {},
-    "The handler of InstallSnapshot: it must move the commit index, and wake the fiber that "
-    "applies entries."};
+    "Check that the InstallSnapshot handler advances commitIndex and wakes the applier."};
 inline constexpr Conduct kInstallResetsTimer{
     "raft.install-resets-timer", kLiveness, "2D", "Raft paper, Figure 13",
     "After each snapshot of its leader, a follower begins no election for {0}.",
     {absl::Milliseconds(120)}, {},
-    "The handler of InstallSnapshot: it restarts the election timer, before it looks at the "
+    "Check that the InstallSnapshot handler resets the election timer before it looks at the "
     "snapshot."};
 inline constexpr Conduct kLogSize{"raft.log-size", kBudget, "2D", "this lab",
     "The saved state stays below {0} bytes if the service makes a snapshot every {1} entries. It "
     "may be larger for {2}.", {2'000, 10, absl::Seconds(1)}, {},
-    "Snapshot(): it must remove the covered entries from the log, and save the shorter log."};
+    "Check that Snapshot() removes the covered entries from the log, and saves the shorter log."};
 inline constexpr Rule kSavesSnapshots{"raft.log-size.no-snapshot", kBudget, "2D", "this lab",
     "A server saves the snapshots of its service, with a shorter log. Without them, no test of "
     "snapshots can pass.",
-    {}, {}, "Snapshot(): it must save the snapshot together with the shorter log."};
+    {}, {},
+    "Check that Snapshot() saves the snapshot together with the shorter log."};
 inline constexpr MainTask kCompacts{"raft.log-size.never", kBudget, "2D", "Raft paper, 7",
     "Servers compact their logs again and again: a saved state that has outgrown its budget does "
     "not just keep growing.", {}, {},
-    "Snapshot(): it must remove the covered entries from the log, and save the shorter log."};
+    "Check that Snapshot() removes the covered entries from the log, and saves the shorter log."};
 inline constexpr Rule kSendsSnapshot{"raft.agreement.no-install", kLiveness, "2D", "Raft paper, 7",
     "A leader sends InstallSnapshot to a follower that has missed hundreds of entries.", {}, {},
-    "The leader's choice between InstallSnapshot and AppendEntries. Then Snapshot(), which must "
-    "drop the covered entries from the memory, too."};
+    "Check that the leader sends InstallSnapshot when nextIndex lies inside its snapshot, and "
+    "that Snapshot() drops the covered entries from memory."};
 inline constexpr Conduct kFewInstalls{"raft.few-installs", kBudget, "2D", "this lab",
     "While nothing fails, at most one InstallSnapshot is sent for every {0} entries.", {3}, {},
-    "The leader's choice between InstallSnapshot and AppendEntries, and its nextIndex after a "
-    "reply."};
+    "Check that the leader sends InstallSnapshot only when nextIndex lies inside its snapshot, "
+    "and that the reply advances nextIndex."};
 inline constexpr Conduct kFreeMemory{"raft.free-memory", kBudget, "2D", "this lab",
     "A server's memory grows by at most {0} percent of the size of the commands that snapshots "
     "have replaced.", {75}, {},
-    "Each place that keeps entries after a snapshot: the log, a queue for the applier, or the "
-    "arguments of a call."};
+    "Check that neither the log, a queue of the applier nor the arguments of a call keep entries "
+    "that a snapshot covers."};
 
 inline constexpr Conduct kPreVoteFirst{"raft.pre-vote-first", kSafety, "2E", "dissertation, 9.6",
     "A server begins a term only after a majority has said yes to its PreVote for that term. A "

@@ -109,8 +109,20 @@ Moment MomentNow(sim::World& world, uint64_t event) {
   return {event, world.now(), world.trace().last_line()};
 }
 
+namespace {
+
 // Its empty id means that the failure names no rule.
 constexpr sim::Rule kNoRule;
+
+sim::Failure ContradictionOf(const sim::Rule& rule, std::initializer_list<Moment> earlier,
+                             std::string message) {
+  sim::Failure failure = sim::FailureOf(rule, std::move(message));
+  for (const Moment& moment : earlier) failure.lines.push_back(moment.line);
+  failure.lines.push_back(MomentNow(sim::World::Current(), 0).line);
+  return failure;
+}
+
+}  // namespace
 
 void FailForMessage(std::initializer_list<Moment> earlier, std::string message) {
   if (sim::World::Current().options().variation.only_symptoms) throw SilentFailure();
@@ -123,8 +135,16 @@ void FailSafety(std::initializer_list<Moment> earlier, std::string message, int6
 
 void FailForMessage(const sim::Rule& rule, std::initializer_list<Moment> earlier,
                     std::string message) {
+  FailWithHint(rule, earlier, std::move(message), /*hint=*/"");
+}
+
+void FailWithHint(const sim::Rule& rule, std::initializer_list<Moment> earlier, std::string message,
+                  std::string_view hint) {
   if (sim::World::Current().options().variation.only_symptoms) throw SilentFailure();
-  ReportBreach(rule, earlier, std::move(message));
+  if (sim::Excuse(rule, message)) return;
+  sim::Failure failure = ContradictionOf(rule, earlier, std::move(message));
+  failure.diagnosis.step = hint;
+  sim::Fail(std::move(failure));
 }
 
 void ReportBreach(const sim::Rule& rule, std::initializer_list<Moment> earlier, std::string message,
@@ -134,10 +154,8 @@ void ReportBreach(const sim::Rule& rule, std::initializer_list<Moment> earlier, 
 
 void FailSafety(const sim::Rule& rule, std::initializer_list<Moment> earlier, std::string message,
                 int64_t index) {
-  sim::Failure failure = sim::FailureOf(rule, std::move(message));
+  sim::Failure failure = ContradictionOf(rule, earlier, std::move(message));
   failure.index = index;
-  for (const Moment& moment : earlier) failure.lines.push_back(moment.line);
-  failure.lines.push_back(MomentNow(sim::World::Current(), 0).line);
   sim::Fail(std::move(failure));
 }
 

@@ -42,7 +42,10 @@ void ReportBreach(const sim::Rule& rule, std::initializer_list<Moment> earlier, 
 // ReportBreach for a rule about messages. Throws SilentFailure if the run looks only for symptoms.
 void FailForMessage(const sim::Rule& rule, std::initializer_list<Moment> earlier,
                     std::string message);
-// Both for oracles without a table of rules.
+// The same for an oracle that knows the likely cause better than the rule's own hint does.
+void FailWithHint(const sim::Rule& rule, std::initializer_list<Moment> earlier, std::string message,
+                  std::string_view hint);
+// FailSafety and FailForMessage for oracles without a table of rules.
 [[noreturn]] void FailSafety(std::initializer_list<Moment> earlier, std::string message,
                              int64_t index = 0);
 [[noreturn]] void FailForMessage(std::initializer_list<Moment> earlier, std::string message);
