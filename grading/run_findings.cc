@@ -8,7 +8,7 @@
 
 #include "absl/strings/str_cat.h"
 #include "runner/system/plain_text.h"
-#include "sim/warning_kinds.h"
+#include "sim/warning.h"
 
 namespace grading {
 namespace {
@@ -29,8 +29,8 @@ std::string WhyLeftOut(const TestResult& result) {
 // The first refused system call in the test's runs, or null.
 const std::string* RefusalIn(const TestResult& result) {
   for (const Run& run : result.runs) {
-    for (const std::string& warning : run.warnings) {
-      if (warning.starts_with(sim::kRefusalWarning)) return &warning;
+    for (const sim::Warning& warning : run.warning_records) {
+      if (warning.kind == sim::Warning::Kind::kRefusal) return &warning.text;
     }
   }
   return nullptr;
@@ -71,10 +71,8 @@ void AddRemarks(const Results& results, std::vector<Finding>* findings) {
   for (const TestResult& result : results.tests) {
     for (const Run& run : result.runs) {
       for (const std::string& note : run.notes) add("unusual", note, run);
-      for (const std::string& warning : run.warnings) {
-        if (warning.starts_with(sim::kRefusalWarning)) {
-          add("refused-call", warning, run);
-        }
+      for (const sim::Warning& warning : run.warning_records) {
+        if (warning.kind == sim::Warning::Kind::kRefusal) add("refused-call", warning.text, run);
       }
     }
   }

@@ -82,7 +82,7 @@ struct Output {
     kPersist,  // `bytes` replace the state on disk; `extra` replaces the snapshot if `has_extra`
     kEvent,    // an event of the lab (an applied entry): `method` is its name, `bytes` its data
     kLog,      // a line of the student's log: `method` is the topic, `bytes` the text
-    kWarning,  // a warning for the student, not a failure: `bytes` is a sentence
+    kWarning,  // a warning for the student, not a failure: `bytes` is a sentence (warning_outputs.h)
     kRace,     // the two `origins` race; `bytes` are equal for all races of one mistake
     kMisuse,   // the notes of the `origins` tell a mistake of C++ (races/misuse.h)
     kWindow,   // a fiber is at the window `method` for the `id`th time; it stops if `has_extra`

@@ -12,13 +12,13 @@
 #include "sim/breakpoint.h"
 #include "sim/machine.h"
 #include "sim/threads/thread.h"
-#include "sim/warning_kinds.h"
+#include "sim/warning.h"
 
 namespace sim {
 namespace {
 
-std::vector<std::string>& AssertWarnings() {
-  static auto* const warnings = new std::vector<std::string>;
+std::vector<Warning>& AssertWarnings() {
+  static auto* const warnings = new std::vector<Warning>;
   return *warnings;
 }
 
@@ -28,11 +28,14 @@ void NoteFailedAssert(const char* condition, const char* file, int line) {
   const races::Unwatched unwatched;
   static auto* const known = new std::set<std::pair<std::string_view, int>>;
   if (!known->emplace(file, line).second) return;
-  const std::string warning =
-      absl::StrCat(kAssertWarning, "assert(", condition, ") at ", Place{file, line}.ToString(),
-                   " was false. The server went on");
+  const std::string place = Place{file, line}.ToString();
+  const Warning warning = {.kind = Warning::Kind::kAssertion,
+                           .place = place,
+                           .text = absl::StrCat("failed assertion: assert(", condition, ") at ",
+                                                place, " was false. The server went on")};
   const bool is_on_node = threads::IsOnNode();
-  if (!is_on_node || g_breakpoint.stops_at_asserts) std::fprintf(stderr, "%s\n", warning.c_str());
+  if (!is_on_node || g_breakpoint.stops_at_asserts)
+    std::fprintf(stderr, "%s\n", warning.text.c_str());
   if (is_on_node) {
     AssertWarnings().push_back(warning);
     Machine::Current()->Warn(warning);
@@ -40,6 +43,6 @@ void NoteFailedAssert(const char* condition, const char* file, int line) {
   if (g_breakpoint.stops_at_asserts) std::raise(SIGTRAP);
 }
 
-const std::vector<std::string>& FailedAsserts() { return AssertWarnings(); }
+const std::vector<Warning>& FailedAsserts() { return AssertWarnings(); }
 
 }  // namespace sim

@@ -7,8 +7,9 @@
 #ifndef RAFTLAB_SIM_FAILED_ASSERTS_H_
 #define RAFTLAB_SIM_FAILED_ASSERTS_H_
 
-#include <string>
 #include <vector>
+
+#include "sim/warning.h"
 
 namespace sim {
 
@@ -17,7 +18,7 @@ namespace sim {
 void NoteFailedAssert(const char* condition, const char* file, int line);
 
 // The warnings so far. A crash loses the outputs of its step, and often follows a failed assertion.
-const std::vector<std::string>& FailedAsserts();
+const std::vector<Warning>& FailedAsserts();
 
 }  // namespace sim
 

@@ -14,6 +14,7 @@
 #include "sim/border.h"
 #include "sim/rule.h"
 #include "sim/verdict.h"
+#include "sim/warning.h"
 
 namespace sim {
 
@@ -44,6 +45,7 @@ struct Failure {
   std::vector<Origin> misuse = {};  // of an isolated server (races/misuse.h)
   std::vector<std::string> warnings =
       {};  // of an isolated server; the failure has cut their step short
+  std::vector<Warning> warning_records = {};
 };
 
 // A failure with the rule and its verdict. REQUIRES: the rule is a constant of a table.

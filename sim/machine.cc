@@ -25,6 +25,7 @@
 #include "sim/system_random.h"
 #include "sim/threads/thread.h"
 #include "sim/variable_hooks.h"
+#include "sim/warning_outputs.h"
 
 namespace sim {
 namespace {
@@ -235,8 +236,12 @@ void Machine::Emit(Output output) {
 
 void Machine::Warn(const std::string& sentence) {
   const races::Unwatched unwatched;
-  if (!warned_.insert(sentence).second) return;
-  Emit({.kind = Output::Kind::kWarning, .bytes = sentence});
+  Warn(Warning{.text = sentence});
+}
+
+void Machine::Warn(const Warning& warning) {
+  const races::Unwatched unwatched;
+  if (warned_.insert(warning.text).second) Emit(OutputOfWarning(warning));
 }
 
 void Machine::Go(std::string name, std::function<void()> body, const void* started_by) {
@@ -320,10 +325,12 @@ void Machine::CountTurn(Place place) {
 void Machine::CountTimeout(Fiber* fiber) {
   if (id_ == kJudge || fiber->waits_at.file == kInterrupted) return;
   if (++fiber->timeouts != kMostTimeouts + 1) return;
-  Warn(absl::StrFormat(
+  const std::string place = fiber->waits_at.ToString();
+  const std::string text = absl::StrFormat(
       "\"%s\" polls at %s, more than %d times a second, and this makes every run slow. Let it wait "
       "for the change, with a condition variable",
-      fiber->name, fiber->waits_at.ToString(), kMostTimeouts));
+      fiber->name, place, kMostTimeouts);
+  Warn({.kind = Warning::Kind::kPolling, .place = place, .text = text});
 }
 
 void Machine::AtLock(Place place) {
@@ -458,10 +465,13 @@ WaitQueue::~WaitQueue() {
 void WarnOfHeldLocks(std::string_view what, std::string_view which, Place place) {
   const Fiber* self = CurrentFiber();
   if (self == nullptr || self->held.empty()) return;
+  const std::string lock = self->held.back().place.ToString();
+  const std::string text = absl::StrFormat(
+      "the mutex locked at %s is held across %s%s at %s: no other fiber can lock "
+      "it until that wait ends, perhaps never",
+      lock, what, which, place.ToString());
   self->machine->Warn(
-      absl::StrFormat("the mutex locked at %s is held across %s%s at %s: no other fiber can lock "
-                      "it until that wait ends, perhaps never",
-                      self->held.back().place.ToString(), what, which, place.ToString()));
+      {.kind = Warning::Kind::kHeldLock, .place = place.ToString(), .text = text, .subject = lock});
 }
 
 void WaitQueue::DropDead() {

@@ -24,6 +24,7 @@
 #include "sim/rules.h"
 #include "sim/slow_disk.h"
 #include "sim/strategy.h"
+#include "sim/warning.h"
 #include "sim/windows.h"
 
 namespace sim {
@@ -97,6 +98,7 @@ class Machine {
   void Emit(Output output);
   // Gives the student a warning. A repeated sentence is given once.
   void Warn(const std::string& sentence);
+  void Warn(const Warning& warning);
   void Go(std::string name, std::function<void()> body, const void* started_by = nullptr);
   void Yield();
   void SleepUntil(Nanos deadline, WaitKind kind, Place place);

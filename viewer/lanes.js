@@ -161,9 +161,8 @@ function drawOperations(g, machine, lane) {
     reserve(x1, y - half, x2, y + half);
     if (x2 - x1 < 12) continue;
     const result = it.returned === Infinity ? "" : ` ${it.result}`, name = it.text.replace(/\(.*/, "");
-    const value = !it.text.includes("), ") && /"([^"]*)"\)?$/.exec(it.text.includes(",") ? it.text : result)?.[1];  // what a single call wrote or read
     const room = x2 - x1 - (it.returned === run.offence ? 24 : 10), fits = (words) => words && widthOf(g, words) < room;
-    const text = [it.text + result, value && `${name} ${value}`, it.text].find(fits) ?? (room > 90 ? shortened(g, it.text, room) : fits(name) && name);
+    const text = [it.text + result, it.value && `${name} ${it.value}`, it.text].find(fits) ?? (room > 90 ? shortened(g, it.text, room) : fits(name) && name);
     if (text) writeInside(g, text, [[x1 + 5, y + 4]], { halo: theme.panel });
     const place = run.fail < 0 ? run.order.indexOf(it.index) : -1;
     if (place >= 0 && it.index >= 0 && ui.laneHeight > 50) ui.notes.push([String(place + 1), [[x1 + 2, y - half - 5]], { colour: theme.soft, font: "650 11px" }]);

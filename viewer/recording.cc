@@ -177,6 +177,11 @@ void Recording::Returned(int machine, const std::string& operation, const std::s
   Add("returned", machine, result);
 }
 
+void Recording::Operands(int machine, const std::string& key, const std::string& value) {
+  constexpr size_t kLongestValue = 100;  // a longer one would not fit into the operation's box
+  Add("operands", machine, key, value.size() <= kLongestValue ? value : std::string());
+}
+
 void Recording::Suspect(int64_t number) { Accuse(-1, {static_cast<size_t>(number)}); }
 
 void Recording::Accuse(int64_t culprit, const std::vector<size_t>& witness) {

@@ -37,6 +37,7 @@
 //   about the clients of a service; each has one operation at a time
 //     operation  machine, text, number in the history (-1: none)
 //     returned   machine, text
+//     operands   machine, key, value: what its last operation wrote or read, if that uses a single key
 //     order      numbers of operations in a legal order
 //     break      number of the operation that no legal order explains (or -1), numbers of the witness
 //   at the end
@@ -171,6 +172,8 @@ class Recording {
 
   void Began(int machine, const std::string& operation, int64_t number);
   void Returned(int machine, const std::string& operation, const std::string& result);
+  // Follows Began or Returned. An empty value leaves the earlier one.
+  void Operands(int machine, const std::string& key, const std::string& value);
   // The story must tell this operation.
   void Suspect(int64_t number);
   // No legal order explains these operations.

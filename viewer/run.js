@@ -125,12 +125,15 @@ class Reader {
   // ---- The clients of a service. ----
 
   operation(number, text, index) {
-    const key = /^\w+\(("(?:[^"\\]|\\.)*")[,)](?!.*\), )/.exec(text)?.[1];  // of a single call, as in Get("k")
-    const operation = { machine: number, text, key, index, began: this.at, returned: Infinity, result: "" };
+    const operation = { machine: number, text, index, began: this.at, returned: Infinity, result: "" };
     this.machine(number).operations.push(operation);
     this.run.operations.push(operation);
   }
   returned(number, result) { Object.assign(this.machine(number).operations.at(-1), { returned: this.at, result }); }
+  operands(number, key, value) {
+    const operation = this.machine(number).operations.at(-1);
+    Object.assign(operation, { key, value: value || operation.value });
+  }
   order(list) { this.run.order = list; }
   break(culprit, witness) {
     const { run } = this;

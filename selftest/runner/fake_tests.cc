@@ -135,10 +135,12 @@ int Work(size_t jobs) {
         .rpcs = 1000 + static_cast<int64_t>(seed),
         .bytes = 1234567,
         .commits = 11};
-    if (seed == 3) run.warnings = {"a mutex is held across Call"};
+    if (seed == 3) sim::AddWarningOnce({.text = "a mutex is held across Call"}, &run);
     tests::Answer answer = {.id = job->id, .run = run};
     if (verdict == "race") {
-      answer.run.warnings.push_back(absl::StrCat("a race with the seed ", seed));
+      sim::AddWarningOnce(
+          {.kind = sim::Warning::Kind::kRace, .text = absl::StrCat("a race with the seed ", seed)},
+          &answer.run);
       answer.race_ids = {"1"};
     }
     std::string text = labgob::ToLine(answer);

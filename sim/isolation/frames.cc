@@ -8,6 +8,7 @@
 
 #include "absl/strings/str_cat.h"
 #include "sim/machine.h"
+#include "sim/warning_outputs.h"
 
 namespace sim {
 namespace {
@@ -201,6 +202,18 @@ std::vector<Origin> TakeOrigins(Reader* reader) {
   return origins;
 }
 
+void PutOutput(const Output& output, Writer* writer) {
+  writer->Number(output.kind);
+  writer->Number(output.at);
+  writer->Number(output.id);
+  writer->Number(output.to);
+  writer->Number(output.has_extra);
+  writer->Text(output.method);
+  writer->Text(output.bytes);
+  writer->Text(output.extra);
+  PutOrigins(output.origins, writer);
+}
+
 Output TakeOutput(Reader* reader) {
   Output output;
   output.kind = reader->KindUpTo(Output::Kind::kWindow);
@@ -217,6 +230,16 @@ Output TakeOutput(Reader* reader) {
     CutText(&output.bytes);
   }
   return output;
+}
+
+std::vector<Warning> TakeWarnings(Reader* reader) {
+  std::vector<Warning> warnings;
+  for (size_t left = reader->Count(kOutputBytes); left > 0 && reader->ok(); --left) {
+    Warning warning = WarningInOutput(TakeOutput(reader));
+    CutText(&warning.text);
+    if (warnings.size() < kMostLines) warnings.push_back(std::move(warning));
+  }
+  return warnings;
 }
 
 }  // namespace
@@ -303,17 +326,7 @@ void WriteDone(const StepResult& result, std::string* out) {
   writer.Number(result.clock);
   writer.Number(result.next_timer);
   writer.Number(static_cast<uint32_t>(result.outputs.size()));
-  for (const Output& output : result.outputs) {
-    writer.Number(output.kind);
-    writer.Number(output.at);
-    writer.Number(output.id);
-    writer.Number(output.to);
-    writer.Number(output.has_extra);
-    writer.Text(output.method);
-    writer.Text(output.bytes);
-    writer.Text(output.extra);
-    PutOrigins(output.origins, &writer);
-  }
+  for (const Output& output : result.outputs) PutOutput(output, &writer);
 }
 
 absl::Status ReadDone(std::string_view bytes, Nanos now, StepResult* result) {
@@ -366,7 +379,10 @@ void WriteFailed(const Failure& failure, std::string* out) {
   PutBacktrace(failure.backtrace, &writer);
   writer.Number(static_cast<uint8_t>(failure.may_be_memory_error));
   PutOrigins(failure.misuse, &writer);
-  if (!failure.warnings.empty()) writer.Texts(failure.warnings);
+  if (failure.warnings.empty()) return;
+  writer.Number(static_cast<uint32_t>(failure.warnings.size()));
+  for (const Warning& warning : RecordsOfWarnings(failure.warnings, failure.warning_records))
+    PutOutput(OutputOfWarning(warning), &writer);
 }
 
 absl::Status ReadFailed(std::string_view bytes, Failure* failure) {
@@ -379,8 +395,7 @@ absl::Status ReadFailed(std::string_view bytes, Failure* failure) {
   failure->backtrace = TakeBacktrace(&reader);
   failure->may_be_memory_error = reader.Bool();
   failure->misuse = TakeOrigins(&reader);
-  if (!reader.AtEnd().ok()) failure->warnings = reader.Texts();
-  CutLines(&failure->warnings);
+  if (!reader.AtEnd().ok()) SetWarnings(TakeWarnings(&reader), failure);
   if (!verdict.has_value()) return absl::InvalidArgumentError("a failure has no known verdict");
   failure->verdict = *verdict;
   return reader.AtEnd();

@@ -37,7 +37,7 @@
 #include "sim/rules.h"
 #include "sim/scheduler.h"
 #include "sim/threads/places.h"
-#include "sim/warning_kinds.h"
+#include "sim/warning.h"
 #include "sim/world/run.h"
 
 namespace sim {
@@ -294,8 +294,7 @@ std::string PlaceOf(const Refusal& refusal) {
   const std::vector<threads::Module>& modules = threads::FindModules();
   if (modules.size() <= g_host_modules) return "";
   const std::string mark = threads::MarkOf(refusal.callers, modules[g_host_modules]);
-  return mark == threads::kMarkBegin ? ""
-                                     : absl::StrCat(" at ", mark, std::string(threads::kMarkEnd));
+  return mark == threads::kMarkBegin ? "" : absl::StrCat(mark, std::string(threads::kMarkEnd));
 }
 
 void OnRefusedCall(int, siginfo_t* info, void* context) {
@@ -426,18 +425,24 @@ bool TryLockdown(const Lockdown& lockdown) {
   return is_locked;
 }
 
-std::vector<std::string> TakeRefusals() {
-  std::vector<std::string> sentences;
+std::vector<Warning> TakeRefusalWarnings() {
+  std::vector<Warning> warnings;
   while (g_told_refusals < g_refusal_count) {
     const Refusal& refusal = g_refusals[g_told_refusals++];
     char* name = seccomp_syscall_resolve_num_arch(SCMP_ARCH_NATIVE, refusal.call);
-    sentences.push_back(absl::StrFormat(
-        "%s\"%s\"%s, and was refused: it has its messages, its Persister and its memory, and "
-        "nothing else",
-        kRefusalWarning, name != nullptr ? name : "an unknown call", PlaceOf(refusal)));
+    const std::string call = name != nullptr ? name : "an unknown call";
     std::free(name);
+    const std::string place = PlaceOf(refusal);
+    const std::string text = absl::StrFormat(
+        "a server asked the operating system for \"%s\"%s, and was refused: it has its messages, "
+        "its Persister and its memory, and nothing else",
+        call, place.empty() ? "" : " at " + place);
+    warnings.push_back(
+        {.kind = Warning::Kind::kRefusal, .place = place, .text = text, .subject = call});
   }
-  return sentences;
+  return warnings;
 }
+
+std::vector<std::string> TakeRefusals() { return TextsOfWarnings(TakeRefusalWarnings()); }
 
 }  // namespace sim

@@ -20,6 +20,8 @@
 #include <string>
 #include <vector>
 
+#include "sim/warning.h"
+
 namespace sim {
 
 // The filters. The node host makes them once, because that takes longer than a fork.
@@ -47,8 +49,10 @@ void PutInForce(const std::vector<sock_filter>& filter);
 // that. Standard error then has the cause, as a sentence without its end.
 bool TryLockdown(const Lockdown& lockdown);
 
-// Returns a sentence for each newly refused system call, once per call and process. It has the
+// Returns a warning for each newly refused system call, once per call and process. It has the
 // place of the call as a mark (threads/places.h).
+std::vector<Warning> TakeRefusalWarnings();
+// The same, but only the texts.
 std::vector<std::string> TakeRefusals();
 
 }  // namespace sim

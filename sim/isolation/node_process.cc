@@ -21,6 +21,7 @@
 #include "sim/races/misuse.h"
 #include "sim/rules.h"
 #include "sim/system_random.h"
+#include "sim/warning_outputs.h"
 #include "sim/world/signals.h"
 
 namespace sim {
@@ -51,13 +52,13 @@ void SendFrame(std::string_view bytes) {
   std::fflush(stdout);
   std::string frame;
   failure.misuse = races::ToldMisuse();
-  failure.warnings = FailedAsserts();
+  SetWarnings(FailedAsserts(), &failure);
   // A program seldom expects a refusal. So a failure in the same step is most likely its result.
-  const std::vector<std::string> refusals = TakeRefusals();
-  failure.warnings.insert(failure.warnings.end(), refusals.begin(), refusals.end());
+  const std::vector<Warning> refusals = TakeRefusalWarnings();
+  for (const Warning& refusal : refusals) AddWarningOnce(refusal, &failure);
   if (!refusals.empty()) {
     absl::StrAppend(&failure.message, failure.message.ends_with('?') ? "" : ".", " Just before, ",
-                    refusals.back());
+                    refusals.back().text);
   }
   WriteFailed(failure, &frame);
   SendFrame(frame);
@@ -130,9 +131,8 @@ class Node {
                                      : absl::InvalidArgumentError("no such frame"));
       SetWorldTime(now);
       StepResult result = machine_.Step(now, std::move(inputs));
-      for (std::string& refusal : TakeRefusals()) {
-        result.outputs.push_back(
-            {.kind = Output::Kind::kWarning, .at = result.clock, .bytes = std::move(refusal)});
+      for (const Warning& refusal : TakeRefusalWarnings()) {
+        result.outputs.push_back(OutputOfWarning(refusal, result.clock));
       }
       std::fflush(stdout);
       WriteDone(result, &out_);

@@ -17,24 +17,31 @@ namespace {
 constexpr size_t kMostWarnings = 30;
 constexpr size_t kLongestWarning = 1000;
 
-void AddOnce(std::string sentence, std::vector<std::string>* sentences) {
-  if (sentence.size() > kLongestWarning) sentence.resize(kLongestWarning);
-  if (sentences->size() < kMostWarnings &&
-      std::find(sentences->begin(), sentences->end(), sentence) == sentences->end()) {
-    sentences->push_back(std::move(sentence));
-  }
+void AddOnce(Warning record, std::vector<std::string>* texts, std::vector<Warning>* records) {
+  if (record.text.size() > kLongestWarning) record.text.resize(kLongestWarning);
+  if (texts->size() >= kMostWarnings || std::ranges::count(*texts, record.text) > 0) return;
+  texts->push_back(record.text);
+  records->push_back(std::move(record));
 }
 
 }  // namespace
 
 void Evidence::AddWarning(Trace& trace, Nanos at, NodeId node, const std::string& sentence) {
-  trace.Line(at, node, Topic::kWarn, sentence);
-  AddOnce(sentence, &warnings);
+  AddWarning(trace, at, node, Warning{.text = sentence});
+}
+
+void Evidence::AddWarning(Trace& trace, Nanos at, NodeId node, const Warning& warning) {
+  trace.Line(at, node, Topic::kWarn, warning.text);
+  AddOnce(warning, &warnings, &warning_records);
 }
 
 void Evidence::AddRemark(Trace& trace, Nanos at, const std::string& sentence) {
-  trace.Line(at, kJudge, Topic::kWarn, sentence);
-  AddOnce(sentence, &remarks);
+  AddRemark(trace, at, Warning{.text = sentence});
+}
+
+void Evidence::AddRemark(Trace& trace, Nanos at, const Warning& remark) {
+  trace.Line(at, kJudge, Topic::kWarn, remark.text);
+  AddOnce(remark, &remarks, &remark_records);
 }
 
 void Evidence::AddRace(Trace& trace, NodeId node, Output& output) {

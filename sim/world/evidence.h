@@ -13,6 +13,7 @@
 #include <vector>
 
 #include "sim/border.h"
+#include "sim/warning.h"
 #include "sim/world/acts.h"
 #include "sim/world/equal_timeouts.h"
 #include "sim/world/trace.h"
@@ -33,10 +34,14 @@ class Evidence {
   std::function<void(viewer::Recording&)> add_last_rows;
 
   EqualTimeouts equal_timeouts;  // only in a run with a log
+  std::vector<Warning> warning_records;
+  std::vector<Warning> remark_records;
 
   // Each of these also writes a line of the trace. A repeated sentence or race is kept once.
   void AddWarning(Trace& trace, Nanos at, NodeId node, const std::string& sentence);
+  void AddWarning(Trace& trace, Nanos at, NodeId node, const Warning& warning);
   void AddRemark(Trace& trace, Nanos at, const std::string& sentence);
+  void AddRemark(Trace& trace, Nanos at, const Warning& remark);
   void AddRace(Trace& trace, NodeId node, Output& output);
   void AddMisuse(Trace& trace, NodeId node, Output& output);
 

@@ -16,11 +16,6 @@ namespace {
 
 constexpr Nanos kLongFiberWait = 1'000'000'000;
 
-// The description of a fiber without the duration of its wait.
-std::string NameAndPlaceOf(const std::string& fiber) {
-  return fiber.substr(0, fiber.find(", for "));
-}
-
 std::vector<NodeId> AccusedNodes(const World& world, const Diagnosis& diagnosis) {
   std::vector<NodeId> nodes = diagnosis.servers;
   if (nodes.empty()) {
@@ -55,8 +50,12 @@ std::vector<std::string> FibersToBlame(World& world, const Diagnosis& diagnosis)
   std::vector<std::string> lines;
   for (const NodeId node : AccusedNodes(world, diagnosis)) {
     std::vector<std::string> oldest_first;
-    for (const std::string& fiber : world.DescribeFibers(node, kLongFiberWait)) {
-      const std::string place = NameAndPlaceOf(fiber);
+    // Both lists begin with the longest waits, so they have the same fiber at the same position.
+    const std::vector<std::string> fibers = world.DescribeFibers(node, kLongFiberWait);
+    const std::vector<std::string> untimed = world.DescribeFibers(node, kWithoutTimes);
+    for (size_t i = 0; i < std::min(fibers.size(), untimed.size()); ++i) {
+      const std::string& fiber = fibers[i];
+      const std::string& place = untimed[i];
       const bool is_shown_elsewhere =
           absl::StrContains(fiber, kWaitsForMutex) || absl::StrContains(told, place);
       if (!is_shown_elsewhere && places.insert(place).second)

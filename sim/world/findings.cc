@@ -13,6 +13,7 @@
 #include "sim/races/uninitialised.h"
 #include "sim/world/marks.h"
 #include "sim/world/own_code.h"
+#include "sim/world/result_records.h"
 
 namespace sim {
 namespace {
@@ -106,7 +107,7 @@ void Blame(Suspect suspect, RunResult* result) {
   ReplaceMarks({&suspect.origin.note});
   result->misuse = {suspect.origin};
   if (suspect.is_field()) result->misuse.emplace_back();  // see races::IsCertain
-  result->warnings.insert(result->warnings.begin(), DescribeMisuse(result->misuse));
+  PutMisuseFirst(result);
 }
 
 void ExamineSuspects(const RunOptions& options, const RunBody& body, RunResult* result) {
@@ -132,7 +133,7 @@ void ExamineSuspects(const RunOptions& options, const RunBody& body, RunResult* 
   if (field == suspects.end()) return;
   ReplaceMarks({&field->origin.note});
   result->suspects = {*field};
-  result->warnings.push_back(DescribeHarmlessField(field->origin));
+  AddWarningOnce(WarningOfHarmlessField(field->origin), result);
 }
 
 // Only a run with a log has the quarantine that tells where memory was freed. A failed run gets such a
@@ -150,7 +151,7 @@ void AddCauseOfMisuse(const RunOptions& options, const RunBody& body, RunResult*
   }
   if (known->second.empty()) return;
   result->misuse = known->second;
-  std::ranges::replace(result->warnings, warning, DescribeMisuse(result->misuse));
+  PutMisuseFirst(result);
 }
 
 }  // namespace

@@ -36,9 +36,14 @@ std::vector<Code> CodeOf(const std::vector<Origin>& origins) {
 }
 
 // Such as "raft/raft.cc:120".
-std::string InnermostPlace(const Code& code) {
-  const std::string& line = code.lines.empty() ? code.start : code.lines.front();
-  return line.empty() ? "an unknown line" : line.substr(0, line.find(' ', line.find(':')));
+std::string PlaceOfOrigin(const Origin& origin) {
+  const std::string place = OwnPlaceOfFrames(origin.frames);
+  return place.empty() ? OwnPlaceOfFrames({origin.start}) : place;
+}
+
+std::string ShownPlaceOf(const Origin& origin) {
+  const std::string place = PlaceOfOrigin(origin);
+  return place.empty() ? "an unknown line" : place;
 }
 
 }  // namespace
@@ -100,13 +105,34 @@ std::string DescribeMisuse(const std::vector<Origin>& misuse) {
 }
 
 std::string DescribeRaceBriefly(const Race& race) {
-  const std::vector<Code> code = CodeOf(race.act.origins);
-  return absl::StrCat(kRaceWarning, "no lock orders ", InnermostPlace(code.front()), " and ",
-                      InnermostPlace(code.back()));
+  const std::vector<Origin>& origins = race.act.origins;
+  CodeOf(origins);  // looks up both accesses with one addr2line
+  return absl::StrCat(kRaceWarning, "no lock orders ", ShownPlaceOf(origins.front()), " and ",
+                      ShownPlaceOf(origins.back()));
 }
 
 std::string DescribeHarmlessField(const Origin& origin) {
-  return absl::StrCat(InnermostPlace(CodeOf({origin}).front()), ": ", origin.note);
+  return absl::StrCat(ShownPlaceOf(origin), ": ", origin.note);
+}
+
+// The text comes first, because it looks up all frames with one addr2line.
+Warning WarningOfRace(const Race& race) {
+  const std::string text = DescribeRace(race);
+  return {.kind = Warning::Kind::kRace,
+          .place = PlaceOfOrigin(race.act.origins.front()),
+          .text = text,
+          .subject = PlaceOfOrigin(race.act.origins.back())};
+}
+
+Warning WarningOfMisuse(const std::vector<Origin>& misuse) {
+  const std::string text = DescribeMisuse(misuse);
+  return {.kind = Warning::Kind::kMisuse, .place = PlaceOfOrigin(misuse.front()), .text = text};
+}
+
+Warning WarningOfHarmlessField(const Origin& origin) {
+  return {.kind = Warning::Kind::kUninitialisedField,
+          .place = PlaceOfOrigin(origin),
+          .text = DescribeHarmlessField(origin)};
 }
 
 }  // namespace sim

@@ -24,6 +24,11 @@ std::string DescribeMisuse(const std::vector<Origin>& misuse);
 std::string DescribeRaceBriefly(const Race& race);
 std::string DescribeHarmlessField(const Origin& origin);
 
+// The same findings as records.
+Warning WarningOfRace(const Race& race);
+Warning WarningOfMisuse(const std::vector<Origin>& misuse);  // REQUIRES: there is one
+Warning WarningOfHarmlessField(const Origin& origin);
+
 }  // namespace sim
 
 #endif  // RAFTLAB_SIM_WORLD_OWN_CODE_H_

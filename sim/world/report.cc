@@ -16,7 +16,7 @@
 #include "absl/strings/str_join.h"
 #include "absl/strings/str_split.h"
 #include "sim/races/misuse.h"
-#include "sim/warning_kinds.h"
+#include "sim/warning.h"
 #include "sim/world/own_code.h"
 #include "sim/world/report_repeats.h"
 #include "sim/world/report_titles.h"
@@ -241,13 +241,14 @@ std::string FormatReport(const RunResult& result, const std::string& name,
   // After a grave mistake of C++, a guess at the protocol would lead to correct code.
   const std::string misuse = DescribeMisuse(result.misuse);
   const bool is_grave = races::IsCertain(result.misuse);
-  Lines warnings = result.warnings;
-  std::erase(warnings, misuse);
-  for (const races::Suspect& field : result.suspects)
-    std::erase(warnings, DescribeHarmlessField(field.origin));
   Lines causes;
-  std::ranges::copy_if(warnings, std::back_inserter(causes), MayExplainFailure);
-  std::erase_if(warnings, MayExplainFailure);
+  Lines warnings;
+  for (const Warning& warning : RecordsOfWarnings(result.warnings, result.warning_records)) {
+    const bool has_own_section = warning.kind == Warning::Kind::kMisuse ||
+                                 warning.kind == Warning::Kind::kUninitialisedField;
+    if (!has_own_section)
+      (warning.may_explain_failure() ? causes : warnings).push_back(warning.text);
+  }
   std::vector<Section> sections = {
       {kCausesTitle, WrappedNotes(absl::StrJoin(causes, "\n")), 6},
       {is_grave ? kGraveMisuseTitle : kMisuseTitle, WrappedNotes(misuse), 12},

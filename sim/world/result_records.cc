@@ -42,7 +42,8 @@ BOOST_DESCRIBE_STRUCT(RunResult, (),
                        hash, events, virtual_time, cpu_micros, real_micros, queued_micros,
                        waited_micros, peak_kilobytes, stats, situations, next_deviations, tape,
                        index, is_contradiction, is_about_operation, recording, story, seen,
-                       suspects, variables, why_no_variables, has_root_objects, occasions))
+                       suspects, variables, why_no_variables, has_root_objects, occasions,
+                       warning_records, remark_records, places, evidence))
 
 namespace {
 
@@ -135,19 +136,30 @@ void AddMisuse(const World& world, const Failure& failure, RunResult* result) {
   result->suspects = races::Suspects();
 }
 
-void AddNewWarnings(const std::vector<std::string>& more, std::vector<std::string>* warnings) {
-  for (const std::string& warning : more) {
-    if (std::ranges::count(*warnings, warning) == 0) warnings->push_back(warning);
+void CollectWarnings(const Evidence& evidence, const Failure& failure, RunResult* result) {
+  SetWarnings(RecordsOfWarnings(evidence.warnings, evidence.warning_records), result);
+  // A failure inside of a step loses the step's outputs, and with them the warnings that may explain it.
+  for (const Warning& warning : RecordsOfWarnings(failure.warnings, failure.warning_records))
+    AddWarningOnce(warning, result);
+  if (Machine::Current() != nullptr && Machine::Current()->id() != kJudge) {
+    for (const Warning& warning : FailedAsserts()) AddWarningOnce(warning, result);
   }
+  result->remarks = evidence.remarks;
+  result->remark_records = RecordsOfWarnings(evidence.remarks, evidence.remark_records);
 }
 
 // All texts that may name a place or a fiber.
 std::vector<std::string*> TextsOf(RunResult* result) {
   std::vector<std::string*> texts = {&result->message, &result->diagnosis.step, &result->recording,
                                      &result->variables};
-  for (auto* lines : {&result->detail, &result->warnings, &result->diagnosis.seen, &result->fibers,
-                      &result->states, &result->last_news, &result->last_lines}) {
+  for (auto* lines : {&result->detail, &result->diagnosis.seen, &result->fibers, &result->states,
+                      &result->last_news, &result->last_lines}) {
     for (std::string& line : *lines) texts.push_back(&line);
+  }
+  for (Warning& warning : result->warning_records)
+    texts.insert(texts.end(), {&warning.place, &warning.text, &warning.subject});
+  for (ReportSection& section : result->evidence.sections) {
+    for (std::string& line : section.lines) texts.push_back(&line);
   }
   for (Slip& slip : result->slips) texts.push_back(&slip.message);
   for (auto* events : {&result->story, &result->seen}) {
@@ -194,12 +206,7 @@ std::string WriteResult(const Failure& failure, const RunOptions& options, const
     AddMisuse(*world, failure, &result);
     result.races = world->races();
     result.last_lines = world->trace().LastLines();
-    result.warnings = world->warnings();
-    // A failure inside of a step loses the step's outputs, and with them the warnings that may explain it.
-    AddNewWarnings(failure.warnings, &result.warnings);
-    if (Machine::Current() != nullptr && Machine::Current()->id() != kJudge)
-      AddNewWarnings(FailedAsserts(), &result.warnings);
-    result.remarks = world->remarks();
+    CollectWarnings(world->evidence(), failure, &result);
     result.hash = world->trace().hash();
     result.events = world->trace().events();
     result.virtual_time = world->now();
@@ -213,15 +220,28 @@ std::string WriteResult(const Failure& failure, const RunOptions& options, const
   return labgob::Encode(result);
 }
 
+void PutMisuseFirst(RunResult* result) {
+  if (result->misuse.empty()) return;
+  std::vector<Warning> records = {WarningOfMisuse(result->misuse)};
+  for (const Warning& record : result->warning_records) {
+    if (record.kind != Warning::Kind::kMisuse) records.push_back(record);
+  }
+  SetWarnings(records, result);
+}
+
 RunResult ReadResult(std::string_view bytes) {
   RunResult result = labgob::Decode<RunResult>(bytes).value_or(
       RunResult{.message = "the result of the run cannot be read"});
-  result.backtrace = Symbolize(result.frames, result.verdict == Verdict::kFrameworkFault);
+  const bool shows_framework = result.verdict == Verdict::kFrameworkFault;
+  result.backtrace = Symbolize(result.frames, shows_framework);
+  result.places = PlacesOfFrames(result.frames, shows_framework);
   ReplaceMarks(TextsOf(&result));
   // Different marks may have named the same line.
-  AddNewWarnings(std::exchange(result.warnings, {}), &result.warnings);
+  result.warnings.clear();
+  for (const Warning& warning : std::exchange(result.warning_records, {}))
+    AddWarningOnce(warning, &result);
   if (!result.misuse.empty()) {
-    result.warnings.insert(result.warnings.begin(), DescribeMisuse(result.misuse));
+    PutMisuseFirst(&result);
   } else if (std::ranges::none_of(result.suspects, &races::Suspect::is_field)) {
     PointToMemoryError(&result);  // for a pattern in a message, a refill gives a better answer
   }

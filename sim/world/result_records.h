@@ -25,6 +25,9 @@ void SetTimeOfServers(std::function<absl::Duration()> time);
 
 // Also finds the source lines of the backtrace.
 RunResult ReadResult(std::string_view bytes);
+
+// Makes the result's misuse its first warning, in place of an earlier one. Does nothing without a misuse.
+void PutMisuseFirst(RunResult* result);
 // The same, under its name in release 0.7.
 inline void ReadResultInto(RunResult* result, std::string_view bytes) {
   *result = ReadResult(bytes);

@@ -17,7 +17,9 @@
 
 #include "sim/failure.h"
 #include "sim/races/uninitialised.h"
+#include "sim/report_section.h"
 #include "sim/rules.h"
+#include "sim/warning.h"
 #include "sim/world/excuses.h"
 #include "sim/world/world.h"
 
@@ -102,6 +104,10 @@ struct RunResult {
   std::string why_no_variables;
   bool has_root_objects = false;  // a server in the run's own process has called ShowVariables
   std::vector<Occasions> occasions;
+  std::vector<Warning> warning_records = {};  // change them with SetWarnings or AddWarningOnce
+  std::vector<Warning> remark_records = {};
+  std::vector<std::string> places = {};  // of the lines of `backtrace`: "raft/raft.cc:120"
+  VariableEvidence evidence = {};
 };
 
 // Gives the result this rule and its verdict.
@@ -145,6 +151,8 @@ std::optional<std::string> FindDivergence(RunOptions options, const RunBody& bod
 // The same, and appends the warnings of both runs.
 std::optional<std::string> FindDivergence(RunOptions options, const RunBody& body,
                                           std::vector<std::string>* warnings);
+std::optional<std::string> FindDivergence(RunOptions options, const RunBody& body,
+                                          std::vector<Warning>* warnings);
 
 // The environment of programs that run tests or servers, by name and value. It only saves time.
 // The loader binds all functions early, because every run is a fork. Large pages help runs with

@@ -94,9 +94,14 @@ std::string PlainName(const std::string& symbol) {
 
 using Address = std::pair<std::string, uint64_t>;  // module and offset
 
+struct SymbolizedLine {
+  std::string place;
+  std::string function;
+};
+
 // The lines of each address that was looked up. Many runs of a wrong server fail at the same place.
-std::map<Address, std::vector<std::string>>& KnownLines() {
-  static auto* const known = new std::map<Address, std::vector<std::string>>;
+std::map<Address, std::vector<SymbolizedLine>>& KnownLines() {
+  static auto* const known = new std::map<Address, std::vector<SymbolizedLine>>;
   return *known;
 }
 
@@ -104,7 +109,7 @@ std::map<Address, std::vector<std::string>>& KnownLines() {
 void ReadAnswer(const std::string& text, const std::string& module,
                 const std::set<uint64_t>& asked) {
   const std::vector<std::string> answer = absl::StrSplit(text, '\n');
-  std::vector<std::string>* lines = nullptr;
+  std::vector<SymbolizedLine>* lines = nullptr;
   for (size_t i = 0; i + 1 < answer.size(); ++i) {
     uint64_t offset = 0;
     if (answer[i].size() == kAddressBytes && absl::SimpleHexAtoi(answer[i], &offset) &&
@@ -118,7 +123,7 @@ void ReadAnswer(const std::string& text, const std::string& module,
     const std::string path = OwnPath(place.substr(0, place.find(" (discriminator")));
     if (lines == nullptr || path.empty() || lines->size() == kMostSymbols) continue;
     const char* more = name.size() > kMostNameBytes ? "..." : "";
-    lines->push_back(Readable(absl::StrCat(path, " ", name.substr(0, kMostNameBytes), more)));
+    lines->push_back({Readable(path), Readable(name.substr(0, kMostNameBytes) + more)});
   }
 }
 
@@ -170,6 +175,18 @@ bool IsOfFramework(const std::string& line) {
          !absl::StrContains(line, "_test.cc:");
 }
 
+std::vector<SymbolizedLine> LinesOfFrames(const std::vector<Frame>& frames, bool framework) {
+  LookUp(frames);
+  std::vector<SymbolizedLine> lines;
+  for (const Frame& frame : frames) {
+    for (const SymbolizedLine& line : KnownLines()[AddressOf(frame)]) {
+      const bool is_shown = framework || !IsOfFramework(line.place);
+      if (is_shown && lines.size() < kMostSymbols) lines.push_back(line);
+    }
+  }
+  return lines;
+}
+
 bool IsGiven(const std::string& line) {
   const std::string path = line.substr(0, line.find(':'));
   return path.starts_with("labgob/") ||
@@ -193,14 +210,22 @@ std::string ModuleOfServers() { return g_source.modules.empty() ? "." : g_source
 void SetGivenFiles(std::string_view paths) { g_given = paths; }
 
 std::vector<std::string> Symbolize(std::vector<Frame> frames, bool framework) {
-  LookUp(frames);
   std::vector<std::string> lines;
-  for (const Frame& frame : frames) {
-    for (const std::string& line : KnownLines()[AddressOf(frame)]) {
-      if (lines.size() < kMostSymbols && (framework || !IsOfFramework(line))) lines.push_back(line);
-    }
-  }
+  for (const auto& [place, function] : LinesOfFrames(frames, framework))
+    lines.push_back(absl::StrCat(place, " ", function));
   return lines;
+}
+
+std::vector<std::string> PlacesOfFrames(const std::vector<Frame>& frames, bool framework) {
+  std::vector<std::string> places;
+  for (const SymbolizedLine& line : LinesOfFrames(frames, framework)) places.push_back(line.place);
+  return places;
+}
+
+std::string OwnPlaceOfFrames(const std::vector<Frame>& frames) {
+  const std::vector<std::string> places = PlacesOfFrames(frames, /*framework=*/false);
+  const auto own = std::ranges::find_if_not(places, IsGiven);
+  return own == places.end() ? "" : *own;
 }
 
 std::vector<std::vector<std::string>> SymbolizeOwn(

@@ -17,6 +17,10 @@ namespace sim {
 // all frames. Needs binutils' addr2line and debug information.
 // Slow (a process per module): for reports only.
 std::vector<std::string> Symbolize(std::vector<Frame> frames, bool framework);
+// The same without the functions: "raft/raft.cc:120".
+std::vector<std::string> PlacesOfFrames(const std::vector<Frame>& frames, bool framework);
+// The innermost place outside of the given files, or "".
+std::string OwnPlaceOfFrames(const std::vector<Frame>& frames);
 
 // The same for several backtraces, with one process for all. The given files of the labs stay out.
 std::vector<std::vector<std::string>> SymbolizeOwn(

@@ -8,17 +8,17 @@
 #include <string>
 
 #include "absl/strings/ascii.h"
+#include "sim/warning.h"
 
 namespace sim {
 
-// The beginning of each warning that names such a mistake.
+// How the texts of these warnings begin. To recognise a warning, use its kind.
 inline constexpr char kMisuseWarning[] = "mistake of C++: ";
 inline constexpr char kRaceWarning[] = "data race: ";
 // The title of a report's section with the guess.
 inline constexpr char kGuessTitle[] = "where to look";
 
-// One mistake causes warnings with many servers, terms and times. They all have the same key. Line
-// numbers count: they follow a colon.
+// The text without its servers, terms and times. Line numbers stay: they follow a colon.
 inline std::string KeyOfWarning(const std::string& text) {
   std::string key;
   bool is_line = false;
@@ -28,6 +28,15 @@ inline std::string KeyOfWarning(const std::string& text) {
     if (!is_digit || is_line) key += c;
   }
   return key;
+}
+
+// Equal for all warnings about one mistake. A test may warn with a bare sentence, which is then all
+// that identifies the mistake.
+inline std::string IdentityOf(const Warning& warning) {
+  const std::string kind(kWarningKindNames[static_cast<size_t>(warning.kind)]);
+  const bool is_bare = warning.place.empty() && warning.subject.empty();
+  return kind + '\n' +
+         (is_bare ? KeyOfWarning(warning.text) : warning.place + '\n' + warning.subject);
 }
 
 }  // namespace sim

@@ -15,6 +15,7 @@
 #include "sim/failure.h"
 #include "sim/rules.h"
 #include "sim/scheduler.h"
+#include "sim/warning_outputs.h"
 #include "sim/world/busy_time.h"
 #include "sim/world/diagnoser.h"
 #include "sim/world/signals.h"
@@ -194,7 +195,7 @@ bool World::HandleOutput(NodeId id, Output& output) {
       }
       return true;
     case Output::Kind::kWarning:
-      Warn(id, output.bytes);
+      Warn(id, WarningInOutput(output));
       if (++node.warnings > kMostNodeWarnings) {
         Fail(run_rules::kResources,
              absl::StrFormat("n%d has given more than %d warnings", id, kMostNodeWarnings));

@@ -134,7 +134,11 @@ class World {
   void Warn(NodeId node, const std::string& sentence) {
     evidence_.AddWarning(trace_, now(), node, sentence);
   }
+  void Warn(NodeId node, const Warning& warning) {
+    evidence_.AddWarning(trace_, now(), node, warning);
+  }
   void Remark(const std::string& sentence) { evidence_.AddRemark(trace_, now(), sentence); }
+  void Remark(const Warning& remark) { evidence_.AddRemark(trace_, now(), remark); }
 
   // Adds nodes 0 to `count`-1, which live on `host`. All nodes are off.
   void AddNodes(std::unique_ptr<Host> host, int count);

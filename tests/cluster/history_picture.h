@@ -10,6 +10,7 @@
 #include <cstdint>
 #include <string>
 
+#include "linearizability/operands.h"
 #include "linearizability/report.h"
 #include "sim/world/world.h"
 #include "viewer/recording.h"
@@ -35,6 +36,8 @@ void RecordOperation(sim::World& world, sim::NodeId node, const Model& model,
   } else {
     recording->Began(node, model.Call(operation.input), static_cast<int64_t>(place));
   }
+  if (const auto operands = linearizability::OperandsOf(model, operation))
+    recording->Operands(node, operands->key, operands->value);
 }
 
 // Adds the order in which the operations took effect, or those that no order explains.

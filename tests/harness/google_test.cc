@@ -7,6 +7,7 @@
 #include <cstdint>
 #include <cstdlib>
 #include <deque>
+#include <functional>
 #include <iostream>
 #include <optional>
 #include <set>
@@ -22,7 +23,7 @@
 #include "absl/strings/str_join.h"
 #include "absl/strings/str_split.h"
 #include "absl/strings/strip.h"
-#include "sim/warning_kinds.h"
+#include "sim/warning.h"
 #include "sim/world/findings.h"
 #include "sim/world/own_code.h"
 #include "sim/world/report.h"
@@ -81,17 +82,17 @@ void TellFindings(const LabTest& test, const sim::RunOptions& options,
     if (!text.empty() && told.insert(key).second)
       std::cout << "warning: " << text << "\n  replay: " << ReplayCommand(test, options) << "\n";
   };
-  TellRealFiles(result.warnings);
+  TellRealFiles(result.warning_records);
   const std::string misuse = sim::DescribeMisuse(result.misuse);
   tell(misuse, misuse);
   for (const sim::Race& race : result.races) tell(race.key, sim::DescribeRace(race));
 }
 
 void TellFailedRun(const LabTest& test, const ConfirmedRun& run) {
-  std::vector<std::string> warnings = run.result.warnings;
-  std::erase_if(warnings, sim::MayExplainFailure);  // the report begins with these
+  std::vector<sim::Warning> warnings = run.result.warning_records;
+  std::erase_if(warnings, std::mem_fn(&sim::Warning::may_explain_failure));  // in the report
   ADD_FAILURE_AT(std::string(test.file).c_str(), test.line)
-      << run.report << sim::FormatWarnings(warnings);
+      << run.report << sim::FormatWarnings(sim::TextsOfWarnings(warnings));
 }
 
 void TellFailedSeeds(std::span<const uint64_t> failed, uint64_t all) {

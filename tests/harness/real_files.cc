@@ -26,7 +26,7 @@
 #include "sim/real.h"
 #include "sim/threads/places.h"
 #include "sim/threads/thread.h"
-#include "sim/warning_kinds.h"
+#include "sim/warning.h"
 #include "sim/world/warning_key.h"
 #include "sim/world/world.h"
 
@@ -78,15 +78,17 @@ void NoteRead(const char* path, const void* return_address) {
   static auto* const known_places = new std::set<uint64_t>;
   if (!known_places->insert(place).second || std::ranges::any_of(callers, ReadsForItself)) return;
   ++g_file_warnings;
-  // No output of the machine: a crash in this step would lose it, and the file may well be its cause.
-  sim::World::Current().warnings().push_back(absl::StrCat(
-      sim::kRealFileWarning, "\"",
-      absl::Utf8SafeCEscape(std::string(path).substr(0, kLongestShownPath)), "\" at ",
-      sim::threads::MarkOf(callers, sim::threads::OwnProcess().program),
-      std::string(sim::threads::kMarkEnd),
+  const std::string file = absl::Utf8SafeCEscape(std::string(path).substr(0, kLongestShownPath));
+  const std::string mark = sim::threads::MarkOf(callers, sim::threads::OwnProcess().program) +
+                           std::string(sim::threads::kMarkEnd);
+  const std::string text = absl::StrCat(
+      "a server reads the real file \"", file, "\" at ", mark,
       ". Real files are not simulated and outlive the run, so the same seed may give another run. "
       "Use the simulated disk: ",
-      g_simulated_disk, "."));
+      g_simulated_disk, ".");
+  // No output of the machine: a crash in this step would lose it, and the file may well be its cause.
+  sim::AddWarningOnce({.kind = sim::Warning::Kind::kRealFile, .place = mark, .text = text},
+                      &sim::World::Current().evidence());
 }
 
 // A file that begins empty has nothing of an earlier run.
@@ -109,12 +111,12 @@ int StatAt(int folder, const char* path, void* out, int flags) {
 
 void WatchRealFiles(const char* disk) { g_simulated_disk = disk; }
 
-void TellRealFiles(const std::vector<std::string>& warnings) {
+void TellRealFiles(const std::vector<sim::Warning>& warnings) {
   static std::set<std::string> told;
-  for (const std::string& warning : warnings) {
-    if (warning.starts_with(sim::kRealFileWarning) &&
-        told.insert(sim::KeyOfWarning(warning)).second)
-      std::cout << "warning: " << warning << "\n";
+  for (const sim::Warning& warning : warnings) {
+    if (warning.kind == sim::Warning::Kind::kRealFile &&
+        told.insert(sim::IdentityOf(warning)).second)
+      std::cout << "warning: " << warning.text << "\n";
   }
 }
 

@@ -11,8 +11,9 @@
 #ifndef RAFTLAB_TESTS_HARNESS_REAL_FILES_H_
 #define RAFTLAB_TESTS_HARNESS_REAL_FILES_H_
 
-#include <string>
 #include <vector>
+
+#include "sim/warning.h"
 
 namespace tests {
 
@@ -20,7 +21,7 @@ namespace tests {
 void WatchRealFiles(const char* disk);
 
 // Prints the warnings of this kind that the program has not printed yet.
-void TellRealFiles(const std::vector<std::string>& warnings);
+void TellRealFiles(const std::vector<sim::Warning>& warnings);
 
 }  // namespace tests
 

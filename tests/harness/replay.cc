@@ -16,7 +16,7 @@
 #include "absl/strings/str_cat.h"
 #include "absl/strings/str_format.h"
 #include "absl/strings/str_split.h"
-#include "sim/warning_kinds.h"
+#include "sim/warning.h"
 #include "sim/world/overtime.h"
 #include "sim/world/own_code.h"
 #include "sim/world/recorded_variables.h"
@@ -236,7 +236,7 @@ int ExplainRun(const Request& request) {
 }
 
 int CheckDeterminism(const Request& request) {
-  std::vector<std::string> warnings;
+  std::vector<sim::Warning> warnings;
   const auto difference = sim::FindDivergence(request.options, BodyOf(*request.test), &warnings);
   TellRealFiles(warnings);  // both runs may have found the same file, unlike an earlier run
   if (!difference.has_value()) {
@@ -335,7 +335,7 @@ int PrintVariables(const Request& request) {
   if (!result.message.empty())
     absl::StrAppend(&text, "  ", sim::SplitMessage(result.message).first);
   std::cout << FoldedForTerminal(text);
-  TellRealFiles(result.warnings);
+  TellRealFiles(result.warning_records);
   WarnIfRunDiffers(request, result);
   return result.verdict == sim::Verdict::kPass ? 0 : 1;
 }
@@ -401,8 +401,8 @@ int Replay(const std::vector<std::string>& arguments) {
     std::cout << "This run has played no scenario, so --deviate has changed nothing.\n";
   }
   if (result.verdict == sim::Verdict::kPass) {
-    for (const std::string& warning : result.warnings) {
-      if (sim::MayExplainFailure(warning)) std::cout << "warning: " << warning << "\n";
+    for (const sim::Warning& warning : result.warning_records) {
+      if (warning.may_explain_failure()) std::cout << "warning: " << warning.text << "\n";
     }
     if (!result.misuse.empty())
       std::cout << "warning: " << sim::DescribeMisuse(result.misuse) << "\n";

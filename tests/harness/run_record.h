@@ -19,8 +19,10 @@
 
 #include <boost/describe.hpp>
 
+#include "sim/report_section.h"
 #include "sim/rule.h"
 #include "sim/verdict.h"
+#include "sim/warning.h"
 
 namespace tests {
 
@@ -95,6 +97,11 @@ struct Run {
   // The rest of an excused run: each further excused rule, and then its end, unless it has passed.
   std::vector<Run> behind;
   std::vector<sim::Occasions> occasions;  // of the whole run, so its parts in `behind` have none
+  std::vector<sim::ReportSection> sections = {};  // the report as data
+  // `warnings` and `notes` are the texts of these records (sim::SetWarnings).
+  std::vector<sim::Warning> warning_records = {};
+  std::vector<sim::Warning> note_records = {};
+  std::vector<std::string> places = {};  // of the backtrace, innermost first: "raft/raft.cc:120"
 
   // The verdict that counts for the test's points.
   sim::Verdict LastVerdict() const {
@@ -108,7 +115,8 @@ BOOST_DESCRIBE_STRUCT(Run, (),
                       (test, seed, strategy, schedule, isolated, verdict, message, rule, place,
                        may_be_memory_error, report, hash, events, virtual_seconds, cpu_ms, real_ms,
                        waited_ms, peak_kb, servers, rpcs, bytes, commits, warnings, notes, faults,
-                       stop_at, is_excused, behind, occasions))
+                       stop_at, is_excused, behind, occasions, sections, warning_records,
+                       note_records, places))
 
 struct Answer {
   int64_t id = -1;  // the job's

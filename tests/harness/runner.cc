@@ -24,10 +24,11 @@
 #include "gtest/gtest-spi.h"
 #include "sim/failure.h"
 #include "sim/rules.h"
-#include "sim/warning_kinds.h"
+#include "sim/warning.h"
 #include "sim/world/own_code.h"
 #include "sim/world/recorded_variables.h"
 #include "sim/world/report.h"
+#include "sim/world/result_records.h"
 #include "sim/world/signals.h"
 #include "tests/harness/google_test.h"
 #include "tests/harness/host.h"
@@ -303,16 +304,16 @@ ConfirmedRun Confirm(const LabTest& test, const sim::RunOptions& options,
   }
   second.cpu_micros = first.cpu_micros;
   second.real_micros = first.real_micros;
+  sim::PutMisuseFirst(&second);
   // The caller shows each warning once, for all runs together.
-  std::vector<std::string> warnings = second.warnings;
-  std::erase_if(second.warnings, std::not_fn(sim::MayExplainFailure));
-  const std::string misuse = sim::DescribeMisuse(second.misuse);
-  if (!misuse.empty() && std::ranges::count(warnings, misuse) == 0) warnings.push_back(misuse);
+  const std::vector<sim::Warning> warnings = second.warning_records;
+  std::erase_if(second.warning_records, std::not_fn(&sim::Warning::may_explain_failure));
+  second.warnings = sim::TextsOfWarnings(second.warning_records);
   sim::RunOptions replay = options;
   replay.variation.stop_at = StopOfReplay(test, options, second);
   std::string report =
       sim::FormatReport(second, test.about.name, options, ReplayCommand(test, replay));
-  second.warnings = std::move(warnings);
+  sim::SetWarnings(warnings, &second);
   CutMiddle(kMostReportBytes, &report);
   return {second, report, replay.variation.stop_at};
 }

@@ -151,7 +151,7 @@ class Searcher {
       failed_ = {trial, result};
       return;
     }
-    TellRealFiles(result.warnings);
+    TellRealFiles(result.warning_records);
     ++passed_;
     ++all_passed_;
     next_planned_ += result.next_deviations.size();

@@ -100,7 +100,11 @@ Run RecordOf(const StartedJob& started, const ConfirmedRun& run) {
           .commits = stat("commits"),
           .warnings = result.warnings,
           .notes = result.remarks,
-          .stop_at = run.stop_at};
+          .stop_at = run.stop_at,
+          .sections = run.sections,
+          .warning_records = result.warning_records,
+          .note_records = result.remark_records,
+          .places = result.places};
 }
 
 // The run as if the slip had ended it.
@@ -156,9 +160,10 @@ void AddRest(const StartedJob& started, const sim::RunResult& whole, Run* first)
   std::tie(all.verdict, all.message, all.rule, all.place, all.report, all.hash) = std::tie(
       first->verdict, first->message, first->rule, first->place, first->report, first->hash);
   all.may_be_memory_error = first->may_be_memory_error;
-  for (const std::string& warning : first->warnings) {  // only the repeat may have seen a misuse
-    if (std::ranges::count(all.warnings, warning) == 0) all.warnings.push_back(warning);
-  }
+  all.sections = first->sections;
+  all.places = first->places;
+  // Only the repeat may have seen a misuse.
+  for (const sim::Warning& warning : first->warning_records) sim::AddWarningOnce(warning, &all);
   all.is_excused = true;
   *first = std::move(all);
   for (size_t i = 1; i < whole.slips.size(); i++) {
@@ -171,33 +176,41 @@ void AddRest(const StartedJob& started, const sim::RunResult& whole, Run* first)
   ConfirmedRun end = ConfirmIfNeeded(started, started.options, whole);
   if (end.result.verdict == sim::Verdict::kPass) return;
   end.stop_at = started.options.variation.stop_at;
-  end.result.warnings.clear();
+  sim::SetWarnings({}, &end.result);
+  end.result.remark_records.clear();
   end.result.remarks.clear();
   first->behind.push_back(RecordOf(started, end));
 }
 
 // A race is a warning, or the run's first broken rule. All runs with one mistake get the same text.
 void AddRaces(const StartedJob& started, const std::vector<sim::Race>& races, Answer* answer) {
-  static std::map<std::string, std::string> texts;
+  static std::map<std::string, sim::Warning> known;
   Run* const run = &answer->run;
   for (const sim::Race& race : races) {
-    std::string& text = texts[race.key];
-    if (text.empty()) text = sim::DescribeRace(race);
-    run->warnings.push_back(text);
+    sim::Warning& warning = known[race.key];
+    if (warning.text.empty()) warning = sim::WarningOfRace(race);
+    run->warnings.push_back(warning.text);
+    run->warning_records.push_back(warning);
     answer->race_ids.push_back(absl::BytesToHexString(race.key));
   }
   if (races.empty() || !started.job.race_is_rule) return;
   Run rest = *run;
   if (rest.verdict != sim::Verdict::kPass) {
-    rest.warnings.clear();
+    sim::SetWarnings({}, &rest);
     rest.behind.clear();
     run->behind.insert(run->behind.begin(), std::move(rest));
   }
   const sim::Rule& rule = sim::run_rules::kNoRace;
   run->verdict = rule.verdict;
   run->rule = rule.Broken();
-  run->report = texts[races.front().key] + "\n";
-  run->message = run->report.substr(0, run->report.find('\n'));
+  const sim::Warning& race = known[races.front().key];
+  const std::vector<std::string> lines = absl::StrSplit(race.text, '\n');
+  run->report = race.text + "\n";
+  run->message = lines.front();
+  run->sections = {
+      {.kind = sim::ReportSection::Kind::kMessage, .lines = {lines.front()}},
+      {.kind = sim::ReportSection::Kind::kDetail, .lines = {lines.begin() + 1, lines.end()}}};
+  run->places = {race.place, race.subject};
   run->place.clear();
   run->is_excused = true;
 }

@@ -177,10 +177,14 @@ Message MessageReader::Read(Kind& kind, std::string_view bytes) {
                           kind.name, absl::StrJoin(changes->missing, ", ")));
     }
     if (changes.ok() && !changes->added.empty() && !kind.may_have_more) {
-      world_.Remark(
-          absl::StrFormat("%s has a field that the paper does not have, %s; each such "
-                          "message still counts as one of the paper's",
-                          kind.name, absl::StrJoin(changes->added, ", ")));
+      const std::string added = absl::StrJoin(changes->added, ", ");
+      const std::string text = absl::StrFormat(
+          "%s has a field that the paper does not have, %s; each such "
+          "message still counts as one of the paper's",
+          kind.name, added);
+      world_.Remark({.kind = sim::Warning::Kind::kExtraField,
+                     .text = text,
+                     .subject = absl::StrFormat("%s: %s", kind.name, added)});
     }
     if (changes.ok()) kind.description = changes->description;
   }
@@ -278,8 +282,9 @@ int64_t MessageReader::TermOfReply(std::string_view method, std::string_view rep
 
 void MessageReader::Other(const std::string& method) {
   if (!absl::StartsWith(method, "Raft.")) return;
-  world_.Remark(absl::StrFormat(
-      "%s is none of the paper's RPCs; the tests assume that it carries no information", method));
+  const std::string text = absl::StrFormat(
+      "%s is none of the paper's RPCs; the tests assume that it carries no information", method);
+  world_.Remark({.kind = sim::Warning::Kind::kUnknownRpc, .text = text, .subject = method});
 }
 
 }  // namespace tests

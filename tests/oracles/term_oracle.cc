@@ -67,7 +67,8 @@ void TermOracle::Answered(const Answer& answer, Moment now) {
           "n%d answered %s of n%d, of term %d, with the older term %d at %.3f s; a server adopts a "
           "newer term first, and then replies with it (Figure 2, Rules for All Servers, rule 2)",
           answer.node, answer.method, answer.asker, answer.asked, answer.answered, Seconds(now));
-      world_.Warn(sim::kJudge, old_reply_);
+      world_.Warn(sim::kJudge, {.text = old_reply_,
+                                .subject = absl::StrFormat("old term in %s", answer.method)});
     }
     if (answer.asked > server.told) {
       server.told = answer.asked;

@@ -90,10 +90,11 @@ void PaxosOracle::Check(const Call& call) {
                                 ShownValue(args.value), args.slot),
                 now);
   } else if (call.method != "Paxos.Learn" && own_methods_.insert(call.method).second) {
-    world_.Remark(
-        absl::StrFormat("%s is none of the messages in paxos/messages.h. So the tests "
-                        "assume that it tells others what a server has accepted",
-                        call.method));
+    const std::string text = absl::StrFormat(
+        "%s is none of the messages in paxos/messages.h. So the tests "
+        "assume that it tells others what a server has accepted",
+        call.method);
+    world_.Remark({.kind = sim::Warning::Kind::kUnknownRpc, .text = text, .subject = call.method});
   }
 }
 

@@ -26,7 +26,7 @@ bool ShowsOmissionOfRaft(const sim::RunResult& trial) {
   const bool has_stopped = trial.verdict == sim::Verdict::kCrash ||
                            trial.verdict == sim::Verdict::kDeadlock ||
                            trial.verdict == sim::Verdict::kHang;
-  const bool is_in_raft = !trial.backtrace.empty() && trial.backtrace.front().starts_with("raft/");
+  const bool is_in_raft = !trial.places.empty() && trial.places.front().starts_with("raft/");
   return has_stopped && (is_in_raft || !trial.stats.contains(kTrialUsesService));
 }
 

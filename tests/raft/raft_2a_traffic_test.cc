@@ -40,7 +40,7 @@ std::optional<Overrun> MeasureHeartbeats(Cluster& cluster, int leader) {
         "the leader n%d sent n%d %d heartbeat(s) in %d s; wanted at least %d a second", leader,
         follower, requests[follower], kSeconds, rule.count());
     if (requests[follower] < rule.count(1) * kSeconds) return Overrun{&rule, message};
-    cluster.world().Warn(sim::kJudge, message);
+    cluster.world().Warn(sim::kJudge, {.text = message, .subject = std::string(rule.id)});
   }
   return std::nullopt;
 }

@@ -14,6 +14,7 @@
 #include "sim/fiber.h"
 #include "sim/scheduler.h"
 #include "sim/sim.h"
+#include "sim/warning_outputs.h"
 #include "sim/world/diagnoser.h"
 #include "storage/operation.h"
 #include "tests/harness/host.h"
@@ -55,7 +56,8 @@ std::vector<const LogWatch*> DifferentMoments(const LogBench::Moments& moments) 
 
 // Shows the log's own lines and warnings.
 void PassOn(sim::World& world, const sim::Output& output) {
-  if (output.kind == sim::Output::Kind::kWarning) world.Warn(kLogNode, output.bytes);
+  if (output.kind == sim::Output::Kind::kWarning)
+    world.Warn(kLogNode, sim::WarningInOutput(output));
   if (output.kind != sim::Output::Kind::kLog) return;
   for (int number = 0; number <= static_cast<int>(sim::Topic::kInfo); ++number) {
     const auto topic = static_cast<sim::Topic>(number);

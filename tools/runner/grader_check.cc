@@ -17,8 +17,7 @@
 #include "runner/system/sort.h"
 #include "runner/system/status_macros.h"
 #include "sim/rules.h"
-#include "sim/warning_kinds.h"
-#include "sim/world/warning_key.h"
+#include "sim/warning.h"
 #include "sim/world/wrap.h"
 
 namespace grading {
@@ -73,9 +72,11 @@ std::string DifferenceOf(const Run& home, const Run& isolated) {
                       OutcomeOf(isolated), " at the grader.");
 }
 
-std::vector<std::string> WarningsOf(const Run& run, const char* kind) {
-  std::vector<std::string> found = run.warnings;
-  std::erase_if(found, [kind](const std::string& text) { return !text.starts_with(kind); });
+std::vector<std::string> WarningsOf(const Run& run, sim::Warning::Kind kind) {
+  std::vector<std::string> found;
+  for (const sim::Warning& warning : run.warning_records) {
+    if (warning.kind == kind) found.push_back(warning.text);
+  }
   return found;
 }
 
@@ -236,7 +237,7 @@ void GraderCheck::Compare(const HomeRun& home, const Run& isolated) {
     return;
   }
   // The refusal has not changed this run, but it may change another one.
-  for (const std::string& refusal : WarningsOf(isolated, sim::kRefusalWarning)) {
+  for (const std::string& refusal : WarningsOf(isolated, sim::Warning::Kind::kRefusal)) {
     if (told_refusals_.insert(refusal).second)
       Print(sim::Wrapped(PlainText("warning: at the grader, " + refusal), "") + "\n");
   }
@@ -244,11 +245,11 @@ void GraderCheck::Compare(const HomeRun& home, const Run& isolated) {
 
 std::string GraderCheck::CausesOf(const HomeRun& home, const Run& isolated) const {
   std::string text;
-  for (const std::string& refusal : WarningsOf(isolated, sim::kRefusalWarning))
+  for (const std::string& refusal : WarningsOf(isolated, sim::Warning::Kind::kRefusal))
     text += sim::Wrapped(absl::StrCat("At the grader, ", refusal, "."), "");
   // After a refusal, a program may go on in the same way. Then the cause is another one.
   if (!text.empty() && IsFailure(isolated.verdict)) return text;
-  const std::vector<std::string> misuses = WarningsOf(home.run, sim::kMisuseWarning);
+  const std::vector<std::string> misuses = WarningsOf(home.run, sim::Warning::Kind::kMisuse);
   if (!misuses.empty()) return absl::StrCat(text, "The likely cause is a ", misuses.front(), "\n");
   text += SharedVariablesText(site_.ProgramPath(home.test->program), home.job);
   if (!text.empty()) return text;

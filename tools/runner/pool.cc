@@ -28,13 +28,14 @@ absl::StatusOr<tests::Answer> ParseAnswer(const std::string& line) {
 }
 
 // The text of a race names the fibers of one run. With the first text in all runs, the race is shown once.
-void UseFirstRaceTexts(std::map<std::string, std::string>* texts, tests::Answer* answer) {
-  std::vector<std::string>& warnings = answer->run.warnings;
+void UseFirstRaceTexts(std::map<std::string, sim::Warning>* known, tests::Answer* answer) {
+  std::vector<sim::Warning> warnings = answer->run.warning_records;
   auto warning = warnings.rbegin();
   auto id = answer->race_ids.rbegin();
   for (; id != answer->race_ids.rend() && warning != warnings.rend(); ++id, ++warning) {
-    *warning = texts->try_emplace(*id, *warning).first->second;
+    *warning = known->try_emplace(*id, *warning).first->second;
   }
+  sim::SetWarnings(warnings, &answer->run);
 }
 
 }  // namespace

@@ -81,7 +81,7 @@ class Pool {
   std::list<Worker> busy_;
   std::list<Worker> spare_;
   std::map<size_t, std::vector<std::string>> faults_;  // of each job's attempts so far
-  std::map<std::string, std::string> race_texts_;      // by the race's id
+  std::map<std::string, sim::Warning> race_texts_;     // by the race's id
   int worker_ends_ = 0;
 };
 

@@ -7,7 +7,6 @@
 #include <functional>
 #include <map>
 
-#include "absl/strings/match.h"
 #include "absl/strings/str_cat.h"
 #include "absl/strings/str_format.h"
 #include "absl/strings/str_join.h"
@@ -31,28 +30,30 @@ std::string CountOf(Verdict verdict, const std::vector<uint64_t>& seeds) {
                       seeds.size() == 1 ? " (seed " : " (seeds ", SeedRanges(seeds), ")");
 }
 
-struct Warning {
+struct CountedWarning {
   std::string key;
   std::string text;
   int runs = 0;
   const Run* first = nullptr;
+  const Run* last = nullptr;
 };
 
-void Add(const std::string& text, const Run& run, std::vector<Warning>* warnings) {
-  const std::string key = text.starts_with("warning: ") ? sim::KeyOfWarning(text) : text;
-  auto found = std::ranges::find(*warnings, key, &Warning::key);
+void Add(const std::string& key, const std::string& text, const Run& run,
+         std::vector<CountedWarning>* warnings) {
+  auto found = std::ranges::find(*warnings, key, &CountedWarning::key);
   if (found == warnings->end()) {
     warnings->push_back({.key = key, .text = text, .first = &run});
     found = warnings->end() - 1;
   }
-  ++found->runs;
+  if (found->last != &run) ++found->runs;
+  found->last = &run;
 }
 
 // Students may add fields and RPCs, and the oracles note both for the grader. An RPC that the oracles
 // do not understand can explain a failure, though.
-bool NeedsAttention(const std::string& note, const Run& run) {
-  if (absl::StrContains(note, " is none of the ")) return IsFailure(run.verdict);
-  return !absl::StrContains(note, " has a field that the paper does not have");
+bool NeedsAttention(const sim::Warning& note, const Run& run) {
+  if (note.kind == sim::Warning::Kind::kUnknownRpc) return IsFailure(run.verdict);
+  return note.kind != sim::Warning::Kind::kExtraField;
 }
 
 // A line about the runs that the framework could not finish, or an empty string.
@@ -180,8 +181,8 @@ std::string HowOften(const TestResult& result, int64_t runs) {
 std::string FirstMisuse(const Results& results) {
   for (const TestResult& test : results.tests) {
     for (const Run& run : test.runs) {
-      for (const std::string& text : run.warnings) {
-        if (text.starts_with(sim::kMisuseWarning)) return text;
+      for (const sim::Warning& warning : run.warning_records) {
+        if (warning.kind == sim::Warning::Kind::kMisuse) return warning.text;
       }
     }
   }
@@ -189,25 +190,27 @@ std::string FirstMisuse(const Results& results) {
 }
 
 std::string WarningsText(const Results& results, bool all_notes) {
-  std::vector<Warning> warnings;
+  std::vector<CountedWarning> warnings;
   for (const TestResult& test : results.tests) {
     for (const Run& run : test.runs) {
-      for (const std::string& text : run.warnings) Add("warning: " + text, run, &warnings);
-      for (const std::string& text : run.notes) {
-        if (all_notes || NeedsAttention(text, run)) Add("note: " + text, run, &warnings);
+      for (const sim::Warning& warning : run.warning_records)
+        Add(sim::IdentityOf(warning), "warning: " + warning.text, run, &warnings);
+      const auto add = [&](const std::string& text) { Add(text, text, run, &warnings); };
+      for (const sim::Warning& note : run.note_records) {
+        if (all_notes || NeedsAttention(note, run)) add("note: " + note.text);
       }
       if (run.verdict == Verdict::kSkip) {
-        Add(absl::StrCat("skipped: ", test.test.name, ": ", run.message), run, &warnings);
+        add(absl::StrCat("skipped: ", test.test.name, ": ", run.message));
       }
       if (run.verdict == Verdict::kFrameworkFault) continue;  // reported as a failure itself
       for (const std::string& text : run.faults) {
-        Add("repeated after a framework fault: " + text, run, &warnings);
+        add("repeated after a framework fault: " + text);
       }
     }
   }
   std::string text;
   for (size_t i = 0; i < std::min(warnings.size(), kMostWarnings); ++i) {
-    const Warning& warning = warnings[i];
+    const CountedWarning& warning = warnings[i];
     absl::StrAppend(&text, "\n", PlainText(warning.text), "\n  in ", Plural(warning.runs, "run"),
                     ", first: ", ReplayLine(*warning.first, results.strategy), "\n");
   }

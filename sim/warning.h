@@ -1,0 +1,104 @@
+// Part of Raftlab, under the MIT License (see LICENSE).
+//
+// A warning for the student, or a note for the grader. Programs act on its kind and its place, so its text
+// can be reworded freely. The tool and the test programs share this header.
+//
+// Internal: this header may change in any release.
+
+#ifndef RAFTLAB_SIM_WARNING_H_
+#define RAFTLAB_SIM_WARNING_H_
+
+#include <cstdint>
+#include <string>
+#include <string_view>
+#include <vector>
+
+#include <boost/describe/class.hpp>
+
+#include "labgob/enum_names.h"
+
+namespace sim {
+
+struct Warning {
+  enum class Kind : uint8_t {
+    kOther,
+    kAssertion,
+    kRefusal,  // of a system call
+    kRealFile,
+    kMisuse,  // a memory error, or another mistake of C++
+    kRace,
+    kUninitialisedField,
+    kLogFormat,
+    kPolling,
+    kHeldLock,
+    // These two are notes.
+    kExtraField,
+    kUnknownRpc,
+  };
+  Kind kind = Kind::kOther;
+  std::string place = {};  // "raft/raft.cc:120", or empty
+  std::string text = {};
+  // Distinguishes the mistakes of one kind at one place: a system call, or the other line of a race.
+  std::string subject = {};
+
+  // Such a warning heads the report of a failed run.
+  bool may_explain_failure() const {
+    return kind == Kind::kAssertion || kind == Kind::kRefusal || kind == Kind::kRealFile;
+  }
+
+  bool operator==(const Warning&) const = default;
+};
+BOOST_DESCRIBE_STRUCT(Warning, (), (kind, place, text, subject))
+
+// In the order of the enum.
+inline constexpr std::string_view kWarningKindNames[] = {
+    "other",       "assertion",           "refusal",    "real-file", "memory-error",
+    "race",        "uninitialised-field", "log-format", "polling",   "held-lock",
+    "extra-field", "unknown-rpc"};
+
+inline std::vector<std::string> TextsOfWarnings(const std::vector<Warning>& records) {
+  std::vector<std::string> texts;
+  texts.reserve(records.size());
+  for (const Warning& record : records) texts.push_back(record.text);
+  return texts;
+}
+
+// A test may edit a released list of texts, such as World::warnings(). This returns a record for each
+// text: the one among `known`, or else one of the kind kOther.
+inline std::vector<Warning> RecordsOfWarnings(const std::vector<std::string>& texts,
+                                              const std::vector<Warning>& known) {
+  std::vector<Warning> records(texts.size());
+  for (size_t i = 0; i < texts.size(); ++i) {
+    records[i].text = texts[i];
+    for (const Warning& record : known) {
+      if (record.text == texts[i]) records[i] = record;
+    }
+  }
+  return records;
+}
+
+// A Failure, a RunResult and a tests::Run have both the records and the released list of their texts.
+// These two functions keep the lists in step.
+template <class Owner>
+void SetWarnings(const std::vector<Warning>& records, Owner* owner) {
+  owner->warnings = TextsOfWarnings(records);
+  owner->warning_records = records;
+}
+
+template <class Owner>
+void AddWarningOnce(const Warning& record, Owner* owner) {
+  for (const std::string& text : owner->warnings) {
+    if (text == record.text) return;
+  }
+  owner->warnings.push_back(record.text);
+  owner->warning_records.push_back(record);
+}
+
+}  // namespace sim
+
+template <>
+struct labgob::EnumNames<sim::Warning::Kind> {
+  static constexpr const auto& names = sim::kWarningKindNames;
+};
+
+#endif  // RAFTLAB_SIM_WARNING_H_
