@@ -219,8 +219,7 @@ absl::StatusOr<std::string> MakeText(const ExportOptions& options, const Format&
   ASSIGN_OR_RETURN(const auto grade, ChooseGrade(options, term));
   // A platform may show the output to this student, so it has nobody else's changes.
   Term own = {.changes = term.changes};
-  std::erase_if(own.changes,
-                [&](const std::string& it) { return !it.starts_with(grade->submission + " "); });
+  std::erase_if(own.changes, [&](const auto& it) { return it.first != grade->submission; });
   std::fputs(ChangesText(own).c_str(), stderr);
   return format.of_grade(*grade);
 }

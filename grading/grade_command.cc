@@ -103,9 +103,7 @@ std::string LinesOf(const Term& term, const std::vector<SubmissionPath>& submiss
   std::string text;
   for (const auto& [student, is_kept] : students) {
     const Grade& grade = term.grades.grades[student];
-    const bool has_changed = std::ranges::any_of(term.changes, [&](const std::string& line) {
-      return line.starts_with(grade.submission + " ");
-    });
+    const bool has_changed = term.changes.contains(grade.submission);
     text += LineOf(grade, is_kept && !has_changed, width);
   }
   return text;

@@ -111,10 +111,20 @@ bool MayEndBetter(const StoredResult& result) {
   const auto lacks_runs = [](const TestResult& test) { return test.missing > 0; };
   if (std::ranges::any_of(result.runs.tests, lacks_runs)) return true;
   if (std::ranges::count(result.findings, kAssertionsUnchecked, &Finding::kind) > 0) return true;
-  const std::string& output = result.build.output;
-  // Without an error, the compiler has met a limit, and the machine may have been slow.
-  return !result.build.ok && !output.empty() &&
-         (BlamesTheMachine(output) || output.find("error") == output.npos);
+  const BuildOutcome& build = result.build;
+  return !build.ok && (build.was_stopped || BlamesTheMachine(build.output));
+}
+
+// Equal plans have the same kinds of doubts in the same order, but today's upload may have other details.
+void UpdateDoubts(const StoredResult& today, StoredResult* kept) {
+  auto next = kept->findings.begin();
+  for (const Finding& doubt : today.findings) {
+    if (!AsksForALook(doubt)) continue;
+    next = std::find_if(next, kept->findings.end(), AsksForALook);
+    if (next == kept->findings.end()) return;
+    if (next->kind == doubt.kind) next->text = doubt.text;
+    ++next;
+  }
 }
 
 // Adds the stored receipts of its files to a new result. Returns true if its runs would end as
@@ -131,6 +141,7 @@ bool Reuse(const std::vector<StoredResult>& stored, const std::vector<Test>& tes
   if (same->judge != result->judge || same->plan != result->plan) return false;
   if (!HasAllTests(*same, tests) || MayEndBetter(*same)) return false;
   StoredResult kept = *same;
+  UpdateDoubts(*result, &kept);
   kept.receipts = result->receipts;
   kept.source = result->source;
   kept.owners = result->owners;

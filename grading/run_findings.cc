@@ -7,6 +7,7 @@
 #include <string>
 
 #include "absl/strings/str_cat.h"
+#include "grading/reports/stored_sections.h"
 #include "runner/system/plain_text.h"
 #include "sim/warning.h"
 
@@ -24,6 +25,14 @@ std::string WhyLeftOut(const TestResult& result) {
     }
   }
   return "there was no time";
+}
+
+Finding WarningAboutTest(const std::string& kind, const std::string& before,
+                         const std::string& test, const std::string& after) {
+  Finding finding = {Finding::Severity::kWarning, kind, before};
+  finding.AppendTestName(test);
+  finding.text += after;
+  return finding;
 }
 
 // The first refused system call in the test's runs, or null.
@@ -65,8 +74,7 @@ void AddRemarks(const Results& results, std::vector<Finding>* findings) {
   std::set<std::string> told;
   const auto add = [&](const std::string& kind, const std::string& sentence, const Run& run) {
     if (told.size() >= kMostRemarks || !told.insert(sentence).second) return;
-    findings->push_back(
-        {Finding::Severity::kWarning, kind, absl::StrCat(sentence, " (first in ", run.test, ")")});
+    findings->push_back(WarningAboutTest(kind, sentence + " (first in ", run.test, ")"));
   };
   for (const TestResult& result : results.tests) {
     for (const Run& run : result.runs) {
@@ -87,18 +95,17 @@ void AddOpenPoints(const ScoreSheet& sheet, const Results& results,
       if (score == stage.tests.end()) continue;
       const int faults = result.Count(Verdict::kFrameworkFault);
       if (!score->graded) {
-        findings->push_back(
-            {Finding::Severity::kWarning, "open-points",
-             absl::StrCat(score->test, " leaves ", score->weight,
-                          score->weight == 1 ? " point" : " points",
-                          " undecided, because most of its runs are inconclusive; in the first, ",
-                          WhyLeftOut(result), ". Decide whether the submission has earned them.")});
+        findings->push_back(WarningAboutTest(
+            "open-points", "", score->test,
+            absl::StrCat(" leaves ", score->weight, score->weight == 1 ? " point" : " points",
+                         " undecided, because most of its runs are inconclusive; in the first, ",
+                         WhyLeftOut(result), ". Decide whether the submission has earned them.")));
       } else if (faults > 0) {
-        findings->push_back(
-            {Finding::Severity::kWarning, "framework-fault",
-             absl::StrCat(faults, " of ", result.runs.size(), " runs of ", score->test,
-                          " do not count; in the first, ", WhyLeftOut(result),
-                          ". Check whether the submission caused this.")});
+        findings->push_back(WarningAboutTest(
+            "framework-fault", absl::StrCat(faults, " of ", result.runs.size(), " runs of "),
+            score->test,
+            absl::StrCat(" do not count; in the first, ", WhyLeftOut(result),
+                         ". Check whether the submission caused this.")));
       }
     }
   }
@@ -117,15 +124,18 @@ void BoundTexts(Results* results) {
       const auto cut = [&](Run* part) {
         const bool is_shown = part == failure || part == loss || (run == fault && part == &*run);
         part->report = is_shown ? CutText(part->report, most) : "";
+        if (!is_shown) part->places.clear();
         part->message = CutText(part->message, kMostMessage);
       };
       cut(&*run);
       for (Run& later : run->behind) cut(&later);
-      std::erase_if(run->warnings, [&](const std::string& warning) {
-        return told.size() >= kMostWarnings || !told.insert(warning).second;
+      std::erase_if(run->warning_records, [&](const sim::Warning& warning) {
+        return told.size() >= kMostWarnings || !told.insert(warning.text).second;
       });
+      run->warnings = sim::TextsOfWarnings(run->warning_records);
     }
   }
+  KeepShownSections(results);
 }
 
 }  // namespace grading

@@ -41,10 +41,13 @@ void AddRuns(const Results& all, const Rounds& rounds, StoredResult* result) {
     if (std::ranges::count(rounds.dropped(), test.test.name) > 0) dropped.push_back(test.test.name);
   }
   if (!dropped.empty()) {
-    result->findings.push_back(
-        {Finding::Severity::kNote, "stopped-early",
-         absl::StrCat("These failed with each of their first seeds and were not run further: ",
-                      absl::StrJoin(dropped, ", "), ".")});
+    Finding note = {Finding::Severity::kNote, "stopped-early",
+                    "These failed with each of their first seeds and were not run further: "};
+    for (const std::string& test : dropped) {
+      note.AppendTestName(test);
+      note.text += test == dropped.back() ? "." : ", ";
+    }
+    result->findings.push_back(std::move(note));
   }
   if (!rounds.out_of_time().empty()) {
     result->findings.push_back({Finding::Severity::kWarning, kOutOfTime, rounds.out_of_time()});
@@ -126,8 +129,8 @@ absl::Status RepeatStage(const GradingPlan& plan, const LabBuild& built, const L
                              repeat.runs.runs() < result->runs.runs();
   if (repeat.score.points >= result->score.points + kSmallestGain) {
     repeat.findings.push_back(
-        {Finding::Severity::kWarning, kWithoutAssertions,
-         RunWarning(FirstFailures(result->runs.tests), built.stages.at(stage.name).assertions)});
+        RunWarning(FirstFailures(result->runs.tests), built.stages.at(stage.name).assertions));
+    repeat.findings.back().kind = kWithoutAssertions;
     *result = std::move(repeat);
   }
   return was_cut_short ? absl::DeadlineExceededError("the budget has ended") : absl::OkStatus();
@@ -184,7 +187,8 @@ absl::Status PlanRuns(const GradingPlan& plan, const Site& site, StoredResult* r
   if (plan.catalog.course.race_is_rule) absl::StrAppend(&runs, "\nraces");
   // The same files are graded anew when a doubt about them has come or gone.
   for (const Finding& finding : result->findings) {
-    if (AsksForALook(finding)) absl::StrAppend(&runs, "\n", finding.text);
+    if (AsksForALook(finding))
+      absl::StrAppend(&runs, "\n", finding.kind, " ", std::string(SeverityName(finding.severity)));
   }
   result->plan = Sha256Hex(runs);
   return absl::OkStatus();

@@ -51,7 +51,7 @@ def release(root: Path, order: Order, course: Course | None, exercises_of: Calla
     if order.skeleton == "bare" and not lab.has_guide():
         raise Problem(f"{order.stage} has no bare skeleton: the usual skeleton of {lab.folder}/ is already the "
                       "interface alone. Leave out --skeleton bare.")
-    kind = order.skeleton or ("bare" if re.search("^# .* bare skeleton", previous.get(MANIFEST, "")) else "guided")
+    kind = order.skeleton or _skeleton_kind_of(previous)
     kind = course.skeleton if course else kind
     edition = Edition(order.stage, kind, not order.without_explain)
     say(f"making the {'solution and the ' if order.solution else ''}students' tree of {order.stage} ({kind} skeleton) "
@@ -127,6 +127,15 @@ def _read_previous(archive: Path) -> Files:
     if MANIFEST not in files:
         raise Problem(f"--previous {archive} is not a handout (a .tar.gz file with {MANIFEST}).")
     return files
+
+
+def _skeleton_kind_of(handout: Files) -> str:
+    if RECEIPT not in handout:  # the earliest releases recorded the kind only in the manifest's first line
+        return "bare" if re.search("^# .* bare skeleton", handout.get(MANIFEST, "")) else "guided"
+    try:
+        return "bare" if "bare" in json.loads(handout[RECEIPT])["kinds"].values() else "guided"
+    except (ValueError, TypeError, KeyError, AttributeError) as error:
+        raise Problem(f"--previous has a damaged {RECEIPT}. Pass the archive as it was released.") from error
 
 
 def _check(commit: Commit, order: Order, tree: Files) -> None:

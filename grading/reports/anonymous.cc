@@ -10,6 +10,7 @@
 #include "absl/strings/str_split.h"
 #include "grading/reports/csv_row.h"
 #include "grading/reports/export.h"
+#include "grading/reports/stored_sections.h"
 #include "grading/students/owners.h"
 #include "grading/tables/table.h"
 #include "runner/system/files.h"
@@ -50,6 +51,21 @@ void ReplaceWord(const std::string& word, const std::string& code, std::string* 
         (at > 0 && IsLetter((*text)[at - 1])) || (end < text->size() && IsLetter((*text)[end]));
     if (!is_part) text->replace(at, word.size(), code);
     at += is_part ? 1 : code.size();
+  }
+}
+
+void AddTextsOfRun(Run& run, std::vector<std::string*>* texts) {
+  texts->insert(texts->end(), {&run.message, &run.place, &run.report});
+  for (auto* list : {&run.warnings, &run.notes, &run.places}) {
+    for (std::string& text : *list) texts->push_back(&text);
+  }
+  for (auto* records : {&run.warning_records, &run.note_records}) {
+    for (sim::Warning& it : *records)
+      texts->insert(texts->end(), {&it.place, &it.text, &it.subject});
+  }
+  for (sim::ReportSection& section : run.sections) {
+    texts->push_back(&section.title);
+    for (std::string& line : section.lines) texts->push_back(&line);
   }
 }
 
@@ -95,16 +111,7 @@ void Anonymizer::Hide(Grade* grade) const {
   const Names& names = by_submission_.at(grade->submission);
   std::vector<std::string*> texts = {&grade->build.output};
   for (Finding& finding : grade->findings) texts.push_back(&finding.text);
-  for (TestResult& result : grade->results.tests) {
-    for (Run& run : result.runs) {
-      texts.insert(texts.end(), {&run.message, &run.place, &run.report});
-      for (Run& later : run.behind) {
-        texts.insert(texts.end(), {&later.message, &later.place, &later.report});
-      }
-      for (std::string& warning : run.warnings) texts.push_back(&warning);
-      for (std::string& note : run.notes) texts.push_back(&note);
-    }
-  }
+  ForEachRun(&grade->results, [&texts](Run& run) { AddTextsOfRun(run, &texts); });
   for (StageScore& stage : grade->sheet.stages) {
     for (Change& change : stage.changes) texts.push_back(&change.why);
   }

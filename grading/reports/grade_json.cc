@@ -2,11 +2,14 @@
 
 #include "grading/reports/grade_json.h"
 
+#include <span>
 #include <utility>
 #include <vector>
 
 #include "absl/strings/str_cat.h"
 #include "grading/reports/old_formats.h"
+#include "grading/reports/old_sentences.h"
+#include "grading/reports/stored_sections.h"
 #include "labgob/json.h"
 #include "runner/system/plain_text.h"
 #include "runner/version.h"
@@ -16,9 +19,9 @@ namespace {
 
 using Document = nlohmann::json;
 
-constexpr int kCurrentFormat = 9;
-constexpr char kGradeSchema[] = "raftlab-grade-9";
-constexpr char kClassSchema[] = "raftlab-class-9";
+constexpr int kCurrentFormat = 10;
+constexpr char kGradeSchema[] = "raftlab-grade-10";
+constexpr char kClassSchema[] = "raftlab-class-10";
 
 // Adds the fields of an empty T that the object lacks.
 template <typename T>
@@ -28,29 +31,23 @@ void AddNewFields(const std::vector<std::string>& keys, Document& object) {
   for (const std::string& key : keys) object.emplace(key, empty->at(key));
 }
 
-// Earlier formats have the place of a failure only in its report.
-std::string PlaceIn(const std::string& report) {
-  constexpr std::string_view kTitle = "where it happened:\n    ";
-  const size_t title = report.find(kTitle);
-  if (title == std::string::npos) return "";
-  const size_t line = title + kTitle.size();
-  return report.substr(line, report.find('\n', line) - line);
-}
-
 // ---- Each function converts one object from `format`, which is at least 3, to the current one. ----
 
 void UpgradeRun(int format, Document& run) {
-  if (format < 5) {
-    AddNewFields<Run>({"rule", "place", "may_be_memory_error"}, run);
-    if (run.contains("report") && run["report"].is_string()) run["place"] = PlaceIn(run["report"]);
-  }
+  if (format < 5) AddNewFields<Run>({"rule", "place", "may_be_memory_error"}, run);
   if (format < 6) AddNewFields<Run>({"stop_at", "is_excused", "behind"}, run);
   if (format < 9) AddNewFields<Run>({"occasions"}, run);
+  if (format < 10)
+    AddNewFields<Run>({"sections", "warning_records", "note_records", "places"}, run);
   if (run.contains("rule")) {
     if (format < 6) AddNewFields<sim::BrokenRule>({"stage", "is_conduct"}, run["rule"]);
     if (format < 7) AddNewFields<sim::BrokenRule>({"is_own_work"}, run["rule"]);
   }
   for (Document* later : ListAt(run, "behind")) UpgradeRun(format, *later);
+}
+
+void UpgradeFinding(int format, Document& finding) {
+  if (format < 10) AddNewFields<Finding>({"mentions"}, finding);
 }
 
 void UpgradeWay(int format, Document& object) {
@@ -70,6 +67,7 @@ void UpgradeArrival(int format, Document& arrival) {
   }
   if (format < 8) AddNewFields<Arrival>({"stages"}, arrival);
   if (format < 9) AddNewFields<Arrival>({"documents"}, arrival);
+  for (Document* doubt : ListAt(arrival, "doubts")) UpgradeFinding(format, *doubt);
 }
 
 void UpgradeOrigin(int format, Document& origin) {
@@ -84,7 +82,10 @@ void UpgradeGrade(int format, Document& grade) {
   if (format < 6) AddNewFields<Grade>({"roster_row"}, grade);
   if (format < 8) AddNewFields<Grade>({"identifier", "cells"}, grade);
   if (format < 9) AddNewFields<Grade>({"marked", "free_days"}, grade);
+  if (format < 10 && grade.contains("build"))
+    AddNewFields<BuildOutcome>({"was_stopped"}, grade["build"]);
 
+  for (Document* finding : ListAt(grade, "findings")) UpgradeFinding(format, *finding);
   for (Document* origin : ListAt(grade, "origins")) UpgradeOrigin(format, *origin);
   for (Document* past : ListAt(grade, "history")) {
     if (format < 4) AddNewFields<Past>({"submission"}, *past);
@@ -124,6 +125,9 @@ void UpgradeClass(int format, Document& grades) {
   for (Document* counting : ListAt(grades, "countings")) UpgradeWay(format, *counting);
 }
 
+std::span<Grade> GradesInDocument(Grade& grade) { return {&grade, 1}; }
+std::span<Grade> GradesInDocument(ClassGrades& grades) { return grades.grades; }
+
 struct DocumentKind {
   const char* name;  // for sentences
   std::string schema;
@@ -160,7 +164,11 @@ absl::StatusOr<T> Read(std::string_view text, const DocumentKind& kind) {
   if (format < kCurrentFormat) kind.upgrade(format, *document);
   document->erase("schema");
   absl::StatusOr<T> value = labgob::FromJson<T>(*std::move(document));
-  return value.ok() ? value : is_not(value.status().message());
+  if (!value.ok()) return is_not(value.status().message());
+  if (format < 10) {
+    for (Grade& grade : GradesInDocument(*value)) RecoverFactsFromSentences(format, &grade);
+  }
+  return value;
 }
 
 }  // namespace
@@ -204,11 +212,12 @@ Grade WithoutPasses(Grade grade) {
 Grade Abridged(Grade grade) {
   for (TestResult& result : grade.results.tests) {
     std::erase_if(result.runs, [](const Run& run) { return run.verdict == Verdict::kPass; });
-    for (Run& run : result.runs) {
-      run.report.clear();
-      for (Run& later : run.behind) later.report.clear();
-    }
   }
+  ForEachRun(&grade.results, [](Run& run) {
+    run.report.clear();
+    run.sections.clear();
+    run.places.clear();
+  });
   return grade;
 }
 

@@ -6,7 +6,6 @@
 #include <string_view>
 #include <vector>
 
-#include "absl/strings/ascii.h"
 #include "absl/strings/str_cat.h"
 #include "absl/strings/str_join.h"
 #include "absl/strings/str_split.h"
@@ -22,6 +21,7 @@
 #include "runner/results/deductions.h"
 #include "runner/results/report_text.h"
 #include "runner/system/plain_text.h"
+#include "sim/world/wrap.h"
 
 namespace grading {
 namespace {
@@ -29,7 +29,6 @@ namespace {
 constexpr size_t kMostOfAReport = 60'000;
 constexpr size_t kMostOfTheBuild = 100'000;
 constexpr size_t kMostOfANote = 400;
-constexpr std::string_view kLog = "  the events before it:\n";
 
 std::string Head(const Grade& grade, const Listings& listings) {
   std::string text = absl::StrCat("<header>\n", Element("h1", "dir=\"auto\"", NameOf(grade)),
@@ -126,39 +125,47 @@ std::string Pre(std::string_view text, const Listings& listings, const std::stri
   return absl::StrCat("<pre tabindex=\"0\" dir=\"ltr\">", listings.Linked(text, stage), "</pre>\n");
 }
 
-// The report without its beginning. The page already has the message.
-std::string_view AfterMessage(std::string_view report, std::string_view message) {
-  const auto is_letter = [](unsigned char c) { return absl::ascii_isalnum(c) || c >= 0x80; };
-  size_t i = report.find('\n');
-  for (const char c : message) {  // the report has other spaces and marks between sentences
-    if (!is_letter(c)) continue;
-    while (i < report.size() && !is_letter(report[i])) ++i;
-    if (i >= report.size() || absl::ascii_tolower(report[i++]) != absl::ascii_tolower(c))
-      return report;
+// Lines that begin with a space are code or rows of a table, so they are not wrapped.
+std::string SectionForPage(const sim::ReportSection& section) {
+  if (section.lines.empty()) return "";
+  const std::string indent = section.title.empty() ? "" : "  ";
+  std::string text = section.title.empty() ? "" : section.title + ":\n";
+  for (const std::string& line : section.lines) {
+    text += line.starts_with(' ') ? absl::StrCat(indent, line, "\n") : sim::Wrapped(line, indent);
   }
-  const size_t next = report.find('\n', i);
-  return next == report.npos ? "" : report.substr(next + 1);
+  return text;
+}
+
+// The report without its log, and without the parts that the page shows above it.
+std::string FactsOfReport(const Run& run, bool with_output) {
+  using Kind = sim::ReportSection::Kind;
+  constexpr Kind kShownElsewhere[] = {Kind::kHeadline, Kind::kMessage, Kind::kEvents,
+                                      Kind::kVariablesCommand, Kind::kCommand};
+  if (run.sections.empty()) return run.report;
+  std::string text;
+  for (const sim::ReportSection& section : run.sections) {
+    if (section.kind == Kind::kOutput && !with_output) continue;
+    if (std::ranges::count(kShownElsewhere, section.kind) == 0) text += SectionForPage(section);
+  }
+  return text;
 }
 
 // The facts of a report, and its log with the last events first. Most of the log is folded.
 std::string Report(const Run& run, const Listings& listings, const std::string& stage) {
   const auto pre = [&](std::string_view text) { return Pre(text, listings, stage); };
   constexpr size_t kShown = 12;  // lines
-  const std::string_view report = run.report;
-  const size_t log = report.find(kLog);
-  if (log == report.npos) return pre(CutText(PlainText(run.report), kMostOfAReport));
-  std::vector<std::string> lines = absl::StrSplit(
-      CutText(PlainText(std::string(report.substr(log + kLog.size()))), kMostOfAReport), '\n');
-  std::erase_if(lines, [](const std::string& line) {
-    return line.empty() || line.starts_with("  replay: ");
-  });
-  for (std::string& line : lines) line = std::string(absl::StripPrefix(line, "    "));
+  const auto shortened = [](const std::string& text) {
+    return CutText(PlainText(text), kMostOfAReport);
+  };
+  std::string text = pre(shortened(FactsOfReport(run, /*with_output=*/true)));
+  const auto log =
+      std::ranges::find(run.sections, sim::ReportSection::Kind::kEvents, &sim::ReportSection::kind);
+  if (log == run.sections.end() || log->lines.empty()) return text;
+  std::vector<std::string> lines = absl::StrSplit(shortened(absl::StrJoin(log->lines, "\n")), '\n');
   std::ranges::reverse(lines);
   const auto shown = lines.begin() + static_cast<ptrdiff_t>(std::min(kShown, lines.size()));
-  std::string text =
-      absl::StrCat(pre(PlainText(std::string(AfterMessage(report.substr(0, log), run.message)))),
-                   "<p class=\"soft\">The last events, the newest first:</p>\n",
-                   pre(absl::StrJoin(lines.begin(), shown, "\n")));
+  absl::StrAppend(&text, "<p class=\"soft\">The last events, the newest first:</p>\n",
+                  pre(absl::StrJoin(lines.begin(), shown, "\n")));
   if (shown == lines.end()) return text;
   return absl::StrCat(text, "<details><summary>", Plural(lines.end() - shown, "earlier event"),
                       "</summary>\n", pre(absl::StrJoin(shown, lines.end(), "\n")), "</details>\n");
@@ -203,7 +210,7 @@ std::string PinFailure(const Run& run, const std::string& stage, const std::stri
                        Listings* listings) {
   constexpr size_t kMostLinks = 8;
   const std::string facts =
-      absl::StrCat(run.place, "\n", run.message, "\n", run.report.substr(0, run.report.find(kLog)));
+      absl::StrCat(run.place, "\n", run.message, "\n", FactsOfReport(run, /*with_output=*/false));
   const LineNote note = {
       "failure", "Failure: " + CutText(PlainText(FirstSentence(run.message).first), kMostOfANote),
       anchor};

@@ -62,6 +62,9 @@ class SandboxedCompiler : public SolutionCompiler {
   // Includes the shared units, so that it does not depend on the order of the submissions.
   double cpu_seconds() const { return cpu_seconds_; }
 
+  // Has a compiler reached its limit, or have all of them used up the budget?
+  bool HasHitLimit() const { return stopped_runs_ > 0 || IsOverBudget(); }
+
  private:
   struct Job {
     Unit unit;

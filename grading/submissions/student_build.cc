@@ -8,6 +8,7 @@
 #include <utility>
 
 #include "absl/status/status.h"
+#include "absl/strings/ascii.h"
 #include "absl/strings/str_cat.h"
 #include "absl/strings/str_join.h"
 #include "absl/strings/str_split.h"
@@ -194,13 +195,16 @@ class Builder {
     std::filesystem::remove(request_.library, ignored);
     result_.broken = plan.broken;
     Quote(plan.failed);
-    if (!plan.exceeded_limit.empty()) Fail("the solution is too large: " + plan.exceeded_limit);
-    for (const std::string& problem : plan.problems) Fail(problem);
+    const bool has_died_silently = !plan.failed.ok() && plan.failed.output.empty();
+    result_.outcome.was_stopped = compiler_.HasHitLimit() || has_died_silently;
+    if (!plan.exceeded_limit.empty()) Fail({"the solution is too large: " + plan.exceeded_limit});
+    for (const BuildProblem& problem : plan.problems) Fail(problem);
   }
 
-  void Fail(const std::string& why) {
-    const std::string sentence =
-        why.starts_with("the ") ? "T" + why.substr(1) : "The files do not link: " + why;
+  void Fail(const BuildProblem& problem) {
+    const std::string& why = problem.text;
+    std::string sentence = problem.is_of_linking ? "the files do not link: " + why : why;
+    sentence[0] = absl::ascii_toupper(sentence[0]);
     absl::StrAppend(&result_.outcome.output, sentence, ".\n");
     Add({{Finding::Severity::kError, "build", absl::StrCat("It does not build: ", why, ".")}});
   }

@@ -7,7 +7,6 @@
 #include <utility>
 
 #include "absl/strings/str_cat.h"
-#include "absl/strings/str_replace.h"
 #include "grading/reports/old_formats.h"
 #include "grading/term/adjustments.h"
 #include "grading/term/free_days.h"
@@ -18,6 +17,27 @@
 namespace grading {
 namespace {
 
+// Returns false if the finding does not name the test.
+bool RemoveTestName(const std::string& test, Finding* finding) {
+  const std::string text = std::exchange(finding->text, {});
+  bool was_named = false;
+  size_t copied = 0;
+  for (const auto& [offset, length] : std::exchange(finding->mentions, {})) {
+    if (offset < copied || offset > text.size()) break;  // somebody has edited the stored file
+    const std::string name = text.substr(offset, length);
+    finding->text += text.substr(copied, offset - copied);
+    copied = offset + name.size();
+    if (name == test) {
+      finding->text += "a dropped test";
+      was_named = true;
+    } else {
+      finding->AppendTestName(name);
+    }
+  }
+  finding->text += text.substr(copied);
+  return was_named;
+}
+
 // Removes the runs of a test that no longer counts. Its name goes too, because it may be hidden.
 void ForgetTest(const std::string& test, StoredResult* result, ClassCount* count) {
   const bool is_dropped = std::ranges::count(count->catalog.course.dropped, test) > 0;
@@ -25,11 +45,10 @@ void ForgetTest(const std::string& test, StoredResult* result, ClassCount* count
       "The test ", test, is_dropped ? " is dropped in the course" : " is not in this tree",
       ", so its stored results do not count. The other tests share its points."));
   std::erase_if(result->runs.tests, [&](const TestResult& it) { return it.test.name == test; });
-  // A name ends before one of these marks. Without the mark, it could be a part of a longer name.
-  for (const char* mark : {" ", ",", ".", ")"}) {
-    for (Finding& finding : result->findings) {
-      absl::StrReplaceAll({{test + mark, absl::StrCat("a dropped test", mark)}}, &finding.text);
-    }
+  for (Finding& finding : std::exchange(result->findings, {})) {
+    // The faults of its runs no longer matter, and their messages may quote its name.
+    const bool is_obsolete = RemoveTestName(test, &finding) && finding.kind == "framework-fault";
+    if (!is_obsolete) result->findings.push_back(std::move(finding));
   }
 }
 

@@ -157,21 +157,24 @@ void AddNewLooks(const Grade& before, const Grade& now, std::vector<std::string>
 
 }  // namespace
 
-std::vector<std::string> ChangesOfGradebook(const Store& store, const Term& term) {
+std::map<std::string, std::vector<std::string>> ChangesOfGradebook(const Store& store,
+                                                                   const Term& term) {
   std::map<std::string, std::pair<const Grade*, const Grade*>> students;  // before, and now
   for (const Grade& grade : store.gradebook) students[grade.submission].first = &grade;
   for (const auto& [name, grade] : store.students) students[name].first = &grade;
   if (students.empty()) return {};
   for (const Grade& grade : term.grades.grades) students[grade.submission].second = &grade;
-  std::vector<std::string> lines;
+  std::map<std::string, std::vector<std::string>> changes;
   for (const auto& [name, grades] : students) {
     const Grade absent = {.submission = name};
     const Grade& before = grades.first == nullptr ? absent : *grades.first;
     const Grade& now = grades.second == nullptr ? absent : *grades.second;
+    std::vector<std::string> lines;
     AddChangedValues(before, now, term, &lines);
     if (PredatesCells(before)) AddNewLooks(before, now, &lines);
+    if (!lines.empty()) changes[name] = std::move(lines);
   }
-  return lines;
+  return changes;
 }
 
 }  // namespace grading

@@ -8,6 +8,7 @@
 #ifndef RAFTLAB_GRADING_TERM_GRADEBOOK_CHANGES_H_
 #define RAFTLAB_GRADING_TERM_GRADEBOOK_CHANGES_H_
 
+#include <map>
 #include <string>
 #include <vector>
 
@@ -15,9 +16,10 @@
 
 namespace grading {
 
-// Returns a line for each stage, mark, assignment, lab and total that differs, such as
+// Returns, by student, a line for each stage, mark, assignment, lab and total that differs, such as
 // "bob lab 1: from 100 to 50 (1B is missing)". The first grading of a folder has no changes.
-std::vector<std::string> ChangesOfGradebook(const Store& store, const Term& term);
+std::map<std::string, std::vector<std::string>> ChangesOfGradebook(const Store& store,
+                                                                   const Term& term);
 
 }  // namespace grading
 

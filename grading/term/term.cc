@@ -343,9 +343,17 @@ Term CountTerm(const Catalog& catalog, const TermTables& tables, const Store& st
   return term;
 }
 
+std::vector<std::string> ChangeLines(const Term& term) {
+  std::vector<std::string> all;
+  for (const auto& [student, lines] : term.changes)
+    all.insert(all.end(), lines.begin(), lines.end());
+  return all;
+}
+
 std::string ChangesText(const Term& term) {
   if (term.changes.empty()) return "";
-  return PlainText(absl::StrCat("Changed grades:\n  ", absl::StrJoin(term.changes, "\n  "), "\n"));
+  return PlainText(
+      absl::StrCat("Changed grades:\n  ", absl::StrJoin(ChangeLines(term), "\n  "), "\n"));
 }
 
 absl::Status WriteTerm(Term* term, const Store& store, const std::string& out_dir,

@@ -45,12 +45,14 @@ struct Term {
   std::map<std::string, std::vector<size_t>> students_of;
   Decisions decisions;  // those of the store, and the new ones
   std::set<NeededCommit> commits;
-  // A line for each grade that differs from the one that was last written.
-  std::vector<std::string> changes;
+  // A line for each grade that differs from the one that was last written, by the student's name.
+  std::map<std::string, std::vector<std::string>> changes;
   TeamLinks team_links;
   FreeDaysOrder free_days_order = kDefaultFreeDaysOrder;  // that these grades were counted in
 };
 
+// The lines of all students.
+std::vector<std::string> ChangeLines(const Term& term);
 // The changes under a title, for the terminal. Empty if there are none.
 std::string ChangesText(const Term& term);
 

@@ -3,6 +3,7 @@ raftlab_program(made_up_class made_up_class.cc reports)
 raftlab_unit_test(reports_test
   SOURCES exporters_test.cc export_test.cc grade_json_test.cc gradebook_test.cc html_test.cc kill_matrix_test.cc
           judge_version_test.cc lost_points_test.cc mutant_test.cc platforms_test.cc scheduling_test.cc source_test.cc
+          stored_runs_test.cc
   ABOUT selftest/grading/testdata DEPS grading)
 target_compile_definitions(reports_test PRIVATE RAFTLAB_GOLDENS="${CMAKE_CURRENT_SOURCE_DIR}/testdata/reports"
                                                 FAKE_TESTS="$<TARGET_FILE:fake_tests>")

@@ -66,7 +66,7 @@ TEST_F(ExportTest, BadFoldersAreRefused) {
                "or remove it and grade again."));
   Write("grades.json", "[]");
   EXPECT_THAT(std::string(ReadClass(folder_).status().message()),
-              EndsWith("is not \"raftlab-class-9\"; restore it, or remove it and grade again."));
+              EndsWith("is not \"raftlab-class-10\"; restore it, or remove it and grade again."));
 }
 
 TEST_F(ExportTest, NoNameLeadsOutOfTheFolder) {

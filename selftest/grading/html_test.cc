@@ -10,6 +10,7 @@
 #include "grading/reports/grade_json.h"
 #include "grading/reports/html_page.h"
 #include "grading/reports/html_reports.h"
+#include "grading/reports/old_sentences.h"
 #include "labgob/json.h"
 #include "runner/system/plain_text.h"
 #include "selftest/grading/some_class.h"
@@ -49,7 +50,7 @@ TEST(StudentHtmlTest, DoesNotTellWhereTheGraderKeepsThings) {
   EXPECT_THAT(StudentHtml(SomeClass().grades[5]), Not(HasSubstr("submissions/partial.zip")));
 }
 
-TEST(StudentHtmlTest, TheNewestEventsComeFirst) {
+TEST(StudentHtmlTest, TheNewestEventsOfAnOldReportComeFirst) {
   Grade grade = SomeClass().grades[5];
   grading::Run& run = grade.results.tests[1].runs[1];
   run.message = "n0 waits; nobody answers";
@@ -58,6 +59,7 @@ TEST(StudentHtmlTest, TheNewestEventsComeFirst) {
       "  the events before it:\n";
   for (int i = 0; i < 20; ++i) run.report += absl::StrCat("       ", i, "s event\n");
   run.report += "  replay: ./lab\n";
+  RecoverFactsFromSentences(9, &grade);
   const std::string html = StudentHtml(grade);
   EXPECT_THAT(html, HasSubstr("<h3>n0 waits.</h3>"));
   EXPECT_THAT(html, HasSubstr("<p>Nobody answers</p>"));
@@ -65,6 +67,19 @@ TEST(StudentHtmlTest, TheNewestEventsComeFirst) {
   EXPECT_THAT(html, HasSubstr("\">   19s event&#10;   18s event"));
   EXPECT_THAT(html, HasSubstr("<summary>8 earlier events</summary>"));
   EXPECT_THAT(html, HasSubstr("it costs 15 points"));
+}
+
+TEST(StudentHtmlTest, ASectionIsShownByItsKind) {
+  using Kind = sim::ReportSection::Kind;
+  Grade grade = SomeClass().grades[5];
+  grade.results.tests[1].runs[1].sections = {
+      {.kind = Kind::kFacts, .title = "facts", .lines = {"n0 is up"}},
+      {.kind = Kind::kEvents, .title = "any title", .lines = {"older", "  replay: newer"}},
+      {.kind = Kind::kCommand, .lines = {"the next command"}}};
+  const std::string html = StudentHtml(grade);
+  EXPECT_THAT(html, HasSubstr(">facts:&#10;  n0 is up&#10;</pre>"));
+  EXPECT_THAT(html, HasSubstr(">  replay: newer&#10;older</pre>"));
+  EXPECT_THAT(html, Not(HasSubstr("the next command")));
 }
 
 TEST(StudentHtmlTest, EveryLostPointHasAReplayLine) {

@@ -72,7 +72,8 @@ TEST_F(GradedSourceTest, AFailureLinksToTheFilesOfItsOwnStage) {
   Store("2B", "bb", "1\nb\n3\n");
   grade_.results.tests[2].runs[2].report =
       "at raft/raft.cc:2, tests/raft/raft.cc:3 and raft/raft.cc:4";
-  grade_.results.tests[0].runs[0].warnings = {"data race\n  raft/raft.cc:1 writes"};
+  sim::SetWarnings({{.text = "data race\n  raft/raft.cc:1 writes"}},
+                   &grade_.results.tests[0].runs[0]);
   EXPECT_THAT(
       Page(),
       AllOf(HasSubstr(
@@ -86,7 +87,7 @@ TEST_F(GradedSourceTest, AHiddenTestMarksNoLine) {
   Store("2B", "bb", "1\n2\n3\n");
   grading::Run& run = grade_.results.tests[2].runs[2];
   run.place = "raft/raft.cc:2";
-  run.warnings = {"data race at raft/raft.cc:3"};
+  sim::SetWarnings({{.text = "data race at raft/raft.cc:3"}}, &run);
   EXPECT_THAT(Page(), AllOf(HasSubstr("#f0-2"), HasSubstr("#f0-3")));
   grade_.sheet.stages[1].tests[0].hidden = true;
   EXPECT_THAT(Page(), AllOf(Not(HasSubstr("#f0-")), Not(HasSubstr("class=\"note"))));

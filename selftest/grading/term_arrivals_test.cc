@@ -99,7 +99,7 @@ TEST_F(ArrivalsTest, TheColumnFilesRenewsADecision) {
   Write("adjustments.csv", "submission,stage,points\nada,2A,+5\n");
   Count();
   Arrive("ada", 100, {.number = 2});
-  EXPECT_THAT(Count().changes,
+  EXPECT_THAT(ChangeLines(Count()),
               ElementsAre("ada 2A: from 65 to 105 (another submission counts)",
                           "ada lab 2: from 65 to 105", "ada total: from 65 to 105"));
   EXPECT_THAT(ReasonsToLook(GradeOf("ada")),
@@ -108,10 +108,10 @@ TEST_F(ArrivalsTest, TheColumnFilesRenewsADecision) {
   EXPECT_THAT(Rows(), ElementsAre("ada 2A=105"));
   EXPECT_THAT(PrairieLearnResults(GradeOf("ada")), HasSubstr("\"score\": 1.0,"));
   store_.results.clear();
-  EXPECT_THAT(Count().changes,
+  EXPECT_THAT(ChangeLines(Count()),
               ElementsAre(HasSubstr("ada 2A: from 105 to no grade"),
                           "ada lab 2: from 105 to no grade", "ada total: from 105 to no grade"));
-  EXPECT_THAT(Count().changes, IsEmpty());
+  EXPECT_THAT(ChangeLines(Count()), IsEmpty());
 }
 
 TEST_F(ArrivalsTest, ACommitThatMayWinIsAskedFor) {

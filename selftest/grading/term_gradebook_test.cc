@@ -85,9 +85,9 @@ TEST_F(CellsTest, WorkIsMissingOnlyAfterTheStudentsOwnDeadline) {
   EXPECT_EQ(TotalPercent(GradeOf("bob")), 100);
   EXPECT_THAT(StudentHtml(GradeOf("bob")), HasSubstr(">not yet due<"));
   now_ += absl::Hours(24 * 30);
-  EXPECT_THAT(Count().changes, ElementsAre("bob lab 2: from 100 to 50 (2B is missing)",
-                                           "bob total: from 100 to 50 (2B is missing)"));
-  EXPECT_THAT(Count().changes, IsEmpty());
+  EXPECT_THAT(ChangeLines(Count()), ElementsAre("bob lab 2: from 100 to 50 (2B is missing)",
+                                                "bob total: from 100 to 50 (2B is missing)"));
+  EXPECT_THAT(ChangeLines(Count()), IsEmpty());
 }
 
 TEST_F(CellsTest, EachCorrectionOfAnOldFolderIsPrinted) {
@@ -99,9 +99,9 @@ TEST_F(CellsTest, EachCorrectionOfAnOldFolderIsPrinted) {
     CountLabs(&report.sheet);
   }
   WriteAdjustments("ada,2A,0,\n");
-  EXPECT_THAT(Count().changes, ElementsAre(HasSubstr("ada 2A: needs a look now"),
-                                           "bob lab 2: from 100 to 50 (2B is missing)",
-                                           "bob total: from 100 to 50 (2B is missing)"));
+  EXPECT_THAT(ChangeLines(Count()), ElementsAre(HasSubstr("ada 2A: needs a look now"),
+                                                "bob lab 2: from 100 to 50 (2B is missing)",
+                                                "bob total: from 100 to 50 (2B is missing)"));
 }
 
 TEST_F(CellsTest, AnAssignmentFillsItsColumn) {
@@ -295,7 +295,7 @@ TEST_F(CellsTest, AMemberKeepsNameAndHistoryWhenARosterBringsALogin) {
   WriteAdjustments("team-ada,2A,-10,\n");
   Count();
   Write("roster.csv", "login,email\naq,ada@x.edu\nbr,bob@x.edu\n");
-  EXPECT_THAT(Count().changes, IsEmpty());
+  EXPECT_THAT(ChangeLines(Count()), IsEmpty());
   EXPECT_THAT(PointsOf("team-ada"), ElementsAre(90));
 }
 

@@ -229,7 +229,8 @@ TEST_F(InvariantsTest, ExactlyTheChangedValuesArePrinted) {
       for (const auto& [name, both] : values) {
         if (both.first != both.second) changed.insert(name);
       }
-      for (const std::string& line : term.changes) printed.insert(line.substr(0, line.find(':')));
+      for (const std::string& line : ChangeLines(term))
+        printed.insert(line.substr(0, line.find(':')));
       EXPECT_EQ(printed, changed) << "seed " << seed;
       last = term.grades;
     }

@@ -129,7 +129,7 @@ TEST_F(MarksTest, ANewPriceReachesEverybody) {
   EXPECT_EQ(Vote("ada") + " " + Vote("bob"), "98 90");
   catalog_.course.markings[0].parts[0].rubric[0].points = 0.5;
   EXPECT_THAT(
-      Count().changes,
+      ChangeLines(Count()),
       ElementsAre("ada Vote, design: from 8 to 9.5 (anna.csv, row 2)",
                   "ada assignment Vote: from 98 to 99.5", "ada lab 2: from 98 to 99.5",
                   "ada total: from 98 to 99.5", "bob Vote, design: from 0 to 0.5 (anna.csv, row 3)",
@@ -143,21 +143,22 @@ TEST_F(MarksTest, NewSharesAndASplitPrintExactlyWhatDiffers) {
   course.grading.assignments[0].stages = {"2A", "2B"};
   Deliver("ada", 100);
   HandIn("ada", "2B", 0);
-  EXPECT_THAT(Count().changes, ElementsAre());
+  EXPECT_THAT(ChangeLines(Count()), ElementsAre());
   course.stages = {{"2A", 80, 80}, {"2B", 20, 20}};
   course.Apply(&catalog_.stages);
-  EXPECT_THAT(Count().changes, ElementsAre("ada assignment Vote: from 40 to 80",
-                                           "ada lab 2: from 40 to 80", "ada total: from 40 to 80"));
+  EXPECT_THAT(ChangeLines(Count()),
+              ElementsAre("ada assignment Vote: from 40 to 80", "ada lab 2: from 40 to 80",
+                          "ada total: from 40 to 80"));
   course.grading.assignments[0].stages = {"2A"};
-  EXPECT_THAT(Count().changes, ElementsAre("ada assignment 2B: from no grade to 0",
-                                           "ada assignment Vote: from 80 to 100"));
-  EXPECT_THAT(Count().changes, ElementsAre());
+  EXPECT_THAT(ChangeLines(Count()), ElementsAre("ada assignment 2B: from no grade to 0",
+                                                "ada assignment Vote: from 80 to 100"));
+  EXPECT_THAT(ChangeLines(Count()), ElementsAre());
 }
 
 TEST_F(MarksTest, AStudentWhoseFoldersWereDeletedIsPrinted) {
   Deliver("ada", 100);
   store_ = {.gradebook = Class().grades};
-  EXPECT_THAT(Count().changes, Contains("ada total: from 100 to no grade"));
+  EXPECT_THAT(ChangeLines(Count()), Contains("ada total: from 100 to no grade"));
 }
 
 TEST_F(MarksTest, AMarkOutOfAnotherMaximumNeedsReview) {

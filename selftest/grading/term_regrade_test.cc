@@ -101,6 +101,21 @@ TEST_F(RegradeTest, ANewRowWasWrittenForTheLastReport) {
   EXPECT_THAT(Rows(), ElementsAre("ada 2A=120 look"));
 }
 
+TEST_F(RegradeTest, FindingsDoNotNameADroppedTest) {
+  const std::string kept = catalog_.tests[0].name;
+  const std::string dropped = catalog_.tests[1].name;
+  Finding finding = {Finding::Severity::kNote, "stopped-early", "Stopped: "};
+  for (const std::string& test : {dropped, kept, dropped}) {
+    finding.AppendTestName(test);
+    finding.text += ";";
+  }
+  finding.mentions.push_back({.offset = 9999, .length = 5});
+  OnTime("ada", 60).findings = {finding};
+  catalog_.tests.erase(catalog_.tests.begin() + 1);
+  EXPECT_EQ(GradeOf("ada").findings.at(0).text,
+            "Stopped: a dropped test;" + kept + ";a dropped test;");
+}
+
 TEST_F(RegradeTest, AReviewEndsWithItsResult) {
   OnTime("ada", 60).findings = {Rivals("Two files.")};
   OnTime("bob", 0).findings = {{Finding::Severity::kError, "build", "It does not build."}};

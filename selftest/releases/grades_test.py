@@ -129,6 +129,8 @@ class GradesTest(SampleCase):
             self.assertEqual(stage_points(folder / "grades.csv", ["1A", "1B"])["ada"], ["60", "100"])
             self.assertEqual((folder / "canvas.csv").read_bytes(), before["canvas.csv"])
             self.assertIn("data race", (folder / "submissions/bob/report.html").read_text())
+            runs = [run for test in grades_in(folder)["bob"]["results"]["tests"] for run in test["runs"]]
+            self.assertEqual({record["kind"] for run in runs for record in run["warning_records"]}, {"race"})
 
     def test_a_mark_of_format_9_still_belongs_to_its_files(self):
         sample = self.unpack("grades-9")

@@ -149,9 +149,10 @@ TEST(ReportTextTest, SeedsInFewWords) {
 
 TEST(ReportTextTest, WarningsDifferByLinesAndNotByTimes) {
   Results results = MakeResults({MakeResult("Raft2A.X", "2A", {kPass, kPass})});
-  results.tests[0].runs[0].warnings = {"n0 polls at a.cc:10 since 0.3 s"};
-  results.tests[0].runs[1].warnings = {"n2 polls at a.cc:10 since 12.5 s",
-                                       "n2 polls at a.cc:20 since 1.0 s"};
+  sim::SetWarnings({{.text = "n0 polls at a.cc:10 since 0.3 s"}}, &results.tests[0].runs[0]);
+  sim::SetWarnings(
+      {{.text = "n2 polls at a.cc:10 since 12.5 s"}, {.text = "n2 polls at a.cc:20 since 1.0 s"}},
+      &results.tests[0].runs[1]);
   EXPECT_EQ(WarningsText(results), R"(
 warning: n0 polls at a.cc:10 since 0.3 s
   in 2 runs, first: ./lab replay Raft2A.X --seed 1
@@ -161,10 +162,23 @@ warning: n2 polls at a.cc:20 since 1.0 s
 )");
 }
 
+TEST(ReportTextTest, KindPlaceAndSubjectIdentifyAWarning) {
+  using Kind = sim::Warning::Kind;
+  Results results = MakeResults({MakeResult("Raft2A.X", "2A", {kPass, kPass})});
+  results.tests[0].runs[0].warning_records = {{Kind::kRefusal, "a.cc:1", "no dup2", "dup2"},
+                                              {Kind::kOther, "", "mistake of C++: so a test says"}};
+  results.tests[0].runs[1].warning_records = {{Kind::kRefusal, "a.cc:1", "reworded", "dup2"},
+                                              {Kind::kRefusal, "a.cc:1", "no dup3", "dup3"},
+                                              {Kind::kMisuse, "a.cc:1", "freed"}};
+  EXPECT_THAT(WarningsText(results), HasSubstr("no dup2\n  in 2 runs"));
+  EXPECT_THAT(WarningsText(results), HasSubstr("no dup3\n  in 1 run"));
+  EXPECT_EQ(FirstMisuse(results), "freed");
+}
+
 TEST(ReportTextTest, WarningsAreSaidOnce) {
   Results results = MakeResults({MakeResult("Raft2A.X", "2A", {kPass, kPass})});
-  results.tests[0].runs[0].warnings = {"a mutex is held"};
-  results.tests[0].runs[1].warnings = {"a mutex is held"};
+  sim::SetWarnings({{.text = "a mutex is held"}}, &results.tests[0].runs[0]);
+  sim::SetWarnings({{.text = "a mutex is held"}}, &results.tests[0].runs[1]);
   results.tests[0].runs[1].faults = {"no memory"};
   results.tests.push_back(MakeResult("Raft2A.Y", "2A", {kPass, Verdict::kSkip, Verdict::kSkip}));
   for (auto& run : results.tests[1].runs) run.message = "nobody campaigned";
@@ -182,8 +196,10 @@ skipped: Raft2A.Y: nobody campaigned
 
 TEST(ReportTextTest, ANoteThatAsksForNothingAppearsOnlyOnRequest) {
   Results results = MakeResults({MakeResult("Raft2A.X", "2A", {kPass})});
-  results.tests[0].runs[0].notes = {"Args has a field that the paper does not have, index",
-                                    "Raft.Ping is none of the paper's RPCs", "the scenario stops"};
+  results.tests[0].runs[0].note_records = {
+      {.kind = sim::Warning::Kind::kExtraField, .text = "Args has a field beyond the paper"},
+      {.kind = sim::Warning::Kind::kUnknownRpc, .text = "the paper lacks Raft.Ping"},
+      {.text = "the scenario stops: n1 is none of the leaders"}};
   EXPECT_THAT(WarningsText(results, /*all_notes=*/true), HasSubstr("has a field"));
   EXPECT_THAT(WarningsText(results, /*all_notes=*/false), Not(HasSubstr("paper")));
   EXPECT_THAT(WarningsText(results, /*all_notes=*/false), HasSubstr("the scenario stops"));

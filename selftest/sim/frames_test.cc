@@ -14,6 +14,20 @@
 namespace sim {
 namespace {
 
+TEST(Frames, AFailureCarriesItsWarningRecords) {
+  const Warning refusal = {Warning::Kind::kRefusal, "a.cc:7", "refused", "socket"};
+  Failure sent = SomeFailure();
+  SetWarnings({refusal, {.kind = Warning::Kind::kMisuse, .text = "of the judge"}}, &sent);
+  sent.warnings.emplace_back("bare");
+  std::string frame;
+  WriteFailed(sent, &frame);
+  Failure read;
+  ASSERT_TRUE(ReadFailed(frame.substr(kFrameHeaderBytes), &read).ok());
+  EXPECT_EQ(read.warnings, sent.warnings);
+  EXPECT_EQ(read.warning_records,
+            (std::vector<Warning>{refusal, {.text = "of the judge"}, {.text = "bare"}}));
+}
+
 TEST(Frames, TheHeaderTellsLengthAndKind) {
   const std::string frame = Done(SomeResult());
   const FrameHeader header = ReadFrameHeader(frame);

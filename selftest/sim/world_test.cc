@@ -14,6 +14,7 @@
 #include "sim/channel.h"
 #include "sim/mutex.h"
 #include "sim/sim.h"
+#include "sim/warning_outputs.h"
 
 namespace sim {
 namespace {
@@ -217,6 +218,18 @@ TEST(World, WarningsAreKeptOnce) {
           },
   });
   EXPECT_THAT(result.warnings, ::testing::ElementsAre("mind the gap"));
+}
+
+TEST(World, AWarningKeepsOnlyAKindThatServersMayGive) {
+  const Warning assertion = {Warning::Kind::kAssertion, "a.cc:7", "it was false", "x > 0"};
+  const RunResult result = RunAndExpectPass({.program = [&](const BootImage&) {
+    Machine::Current()->Emit(OutputOfWarning(assertion));
+    Machine::Current()->Warn({.kind = Warning::Kind::kRace, .text = "of the judge"});
+    Machine::Current()->Emit({.kind = Output::Kind::kWarning, .id = 257, .bytes = "unknown"});
+  }});
+  EXPECT_THAT(result.warning_records,
+              ::testing::ElementsAre(assertion, Warning{.text = "of the judge"},
+                                     Warning{.text = "unknown"}));
 }
 
 TEST(World, TheRunEndsWithItsTest) {

@@ -53,6 +53,9 @@ void CoordCluster::Record(const TreeCall& call) {
   } else {
     recording->Returned(node, text, "returned " + answers);
   }
+  if (call.operations.size() != 1 || call.operations[0].kind == Operation::Kind::kSync) return;
+  const Operation& only = call.operations[0];
+  recording->Operands(node, only.path, call.answers.empty() ? only.data : call.answers[0].data);
 }
 
 std::vector<Answer> CoordCluster::Call(int client, const std::vector<Operation>& operations,

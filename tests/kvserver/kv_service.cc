@@ -108,6 +108,7 @@ kvserver::OperateReply KvService::Operate(int client, const kvserver::OperateArg
   const uint64_t put_before = LastPut(client).id;
   if (viewer::Recording* recording = world_.recording()) {
     recording->Began(NodeOf(client), name, -1);
+    recording->Operands(NodeOf(client), args.key, args.value);
   }
   const std::optional<std::string> bytes =
       network().Ask(NodeOf(client), "Judge.Operate", labgob::Encode(args), kLongestOperation);
@@ -176,6 +177,8 @@ KvService::Result KvService::RunInHistory(int client, const VersionedKvInput& in
   }
   done.return_ns = world_.now();
   LogReturn(client, name, model.Result(input, done.output));
+  if (viewer::Recording* recording = world_.recording())
+    recording->Operands(NodeOf(client), input.key, done.output.value);
   return done.output;
 }
 

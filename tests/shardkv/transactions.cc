@@ -68,6 +68,7 @@ size_t Transactions::Add(int client, const Steps& steps, bool is_transaction) {
                         [&] { return absl::StrCat("client ", client, ": ", call); });
   if (viewer::Recording* recording = world_.recording()) {
     recording->Began(node, call, std::ssize(*history_));
+    if (steps.size() == 1) recording->Operands(node, steps[0].key, steps[0].value);
   }
   cluster_.BeginSteps(client, steps, is_transaction);
   if (!is_transaction) plain_.insert(history_->size());
@@ -87,7 +88,11 @@ void Transactions::Ended(size_t number, const Outcome& outcome) {
   world_.trace().Record(world_.now(), node, sim::Topic::kCmnd, {operation.client, 1}, result, [&] {
     return absl::StrCat("client ", operation.client, ": ", call, " ", result);
   });
-  if (viewer::Recording* recording = world_.recording()) recording->Returned(node, call, result);
+  viewer::Recording* const recording = world_.recording();
+  if (recording == nullptr) return;
+  recording->Returned(node, call, result);
+  if (operation.input.steps.size() == 1 && !outcome.seen.empty())
+    recording->Operands(node, operation.input.steps[0].key, outcome.seen[0]);
 }
 
 std::optional<Outcome> Transactions::Await(size_t number, absl::Duration limit) {

@@ -17,9 +17,10 @@ _FAULTS = {("power", 0): "crashes", ("power", 1): "restarts from its disk", ("pa
            ("pause", 0): "continues after its pause"}
 _VERBS = {"sent": "sends {} to {}", "arrived": "receives {} from {}", "answered": "answers {} of {}",
           "replied": "receives the answer to {} from {}", "lost": "gets no answer to {} from {}"}
-_DRAWN = ("group", "client", "band", "link", "state", "empty", "change", "table", "operation", "returned")  # rows for the picture
+_DRAWN = ("group", "client", "band", "link", "state", "empty", "change", "table", "operation", "returned",
+          "operands")  # rows for the picture
 _OF_MESSAGES = ("copy", "arrived", "replied", "lost", "request", "reply", "words")
-_OF_CLIENTS = ("client", "operation", "returned")
+_OF_CLIENTS = ("client", "operation", "returned", "operands")
 
 
 @dataclass(frozen=True)

@@ -92,7 +92,8 @@ absl::StatusOr<bool> DropIn(const std::string& program, const Campaign& campaign
       AssertionTrial(campaign, results, site, library->path).HasFewerFailures();
   if (!is_better.ok() || !*is_better) return is_better;
 
-  const std::string warning = PlainText(RunWarning(FirstFailures(results), library->assertions));
+  const std::string warning =
+      PlainText(RunWarning(FirstFailures(results), library->assertions).text);
   RETURN_IF_ERROR(DropAssertions(home, warning));
   Print(absl::StrCat(
       Paint(Verdict::kContract, "==== Your assertions make tests fail ====", UseColour()), "\n",

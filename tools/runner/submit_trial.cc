@@ -90,7 +90,7 @@ absl::StatusOr<std::string> TryBothWays(const std::string& stage, const std::str
   ASSIGN_OR_RETURN(const Trial without, ScoreOf(campaign, catalog, site, second.path));
   if (without.score.points >= graded.score.points + kSmallestGain) {
     return absl::StrFormat("%s\nWith seed 1, your files earn %.1f points with isolated servers.\n",
-                           RunWarning(FirstFailures(graded.results), second.assertions),
+                           RunWarning(FirstFailures(graded.results), second.assertions).text,
                            ShownPoints(without.score));
   }
   return Comparison(own, graded);

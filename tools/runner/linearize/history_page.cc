@@ -58,6 +58,8 @@ std::string DrawHistory(const viewer::About& about, const std::vector<DrawnOpera
                    [&recording, &operation, &lanes, i](int64_t at) {
                      recording.AddLine(at, lanes[i], "CMND", operation.call);
                      recording.Began(lanes[i], operation.call, static_cast<int64_t>(i));
+                     if (const auto& operands = operation.operands)
+                       recording.Operands(lanes[i], operands->key, operands->value);
                    });
     if (!operation.return_ns) continue;
     events.emplace(std::pair(*operation.return_ns, 2), [&recording, &operation, &lanes,

@@ -10,6 +10,7 @@
 #include <string>
 #include <vector>
 
+#include "linearizability/operands.h"
 #include "linearizability/report.h"
 #include "viewer/page.h"
 
@@ -21,6 +22,7 @@ struct DrawnOperation {
   std::string result;  // `returned "ab"`
   int64_t call_ns = 0;
   std::optional<int64_t> return_ns;  // none: it had no answer
+  std::optional<linearizability::KeyAndValue> operands = {};
 };
 
 // A condition that lasted for a while, such as a partition or a crash.

@@ -129,7 +129,8 @@ Linearization LinearizeFile(const M& model, const std::string& name, const Histo
                           .call = model.Call(op.input),
                           .result = op.is_open() ? "" : model.Result(op.input, op.output),
                           .call_ns = op.call_ns,
-                          .return_ns = op.return_ns});
+                          .return_ns = op.return_ns,
+                          .operands = lin::OperandsOf(model, op)});
   }
   result.html = DrawHistory({.test = name,
                              .verdict = std::string(lin::VerdictName(report.verdict)),

@@ -20,6 +20,15 @@
 
 namespace grading {
 
+// The bytes of a text that are the name of a test.
+struct TestMention {
+  uint64_t offset = 0;
+  uint64_t length = 0;
+
+  bool operator==(const TestMention&) const = default;
+};
+BOOST_DESCRIBE_STRUCT(TestMention, (), (offset, length))
+
 // Something about the submission that a person should read.
 struct Finding {
   enum class Severity {
@@ -31,11 +40,18 @@ struct Finding {
   std::string kind;  // one word for programs: "missing-file", "symlink", "build", "attack"
   std::string text;  // one sentence for people
   std::vector<std::string> stages = {};  // that it concerns
+  // In the order of the text. Only a stored result has them, so that a dropped test's name can be removed.
+  std::vector<TestMention> mentions = {};
+
+  void AppendTestName(const std::string& test) {
+    mentions.push_back({text.size(), test.size()});
+    text += test;
+  }
 
   bool operator==(const Finding&) const = default;
 };
 
-BOOST_DESCRIBE_STRUCT(Finding, (), (severity, kind, text, stages))
+BOOST_DESCRIBE_STRUCT(Finding, (), (severity, kind, text, stages, mentions))
 
 // In the order of the enum.
 inline constexpr std::string_view kSeverityNames[] = {"note", "warning", "error"};
@@ -58,10 +74,11 @@ struct BuildOutcome {
   bool ok = false;     // at least one lab was built; errors in `findings` report the others
   std::string output;  // the compiler's output, cut at a limit; hostile text
   double cpu_seconds = 0;
+  bool was_stopped = false;  // by a limit or a signal, so another attempt may succeed
 
   bool operator==(const BuildOutcome&) const = default;
 };
-BOOST_DESCRIBE_STRUCT(BuildOutcome, (), (ok, output, cpu_seconds))
+BOOST_DESCRIBE_STRUCT(BuildOutcome, (), (ok, output, cpu_seconds, was_stopped))
 
 // A commit in the history of a repository.
 struct Commit {

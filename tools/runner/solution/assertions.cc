@@ -3,7 +3,6 @@
 #include "runner/solution/assertions.h"
 
 #include <algorithm>
-#include <cstdlib>
 #include <filesystem>
 
 #include "absl/strings/match.h"
@@ -17,21 +16,24 @@ namespace {
 
 constexpr char kCountsWithout[] = "So the solution counts without its assertions, as with NDEBUG.";
 
-// Returns the first place in the report, such as a line of a backtrace, that lies inside an assertion.
-std::optional<std::string> PlaceInside(const std::string& report,
-                                       const std::vector<Assertion>& assertions) {
-  size_t first = report.npos;
-  std::optional<std::string> place;
+bool IsInAssertion(const std::string& place, const std::vector<Assertion>& assertions) {
   for (const auto& [path, lines] : assertions) {
-    const std::string prefix = path + ":";
-    for (size_t at = report.find(prefix); at < first; at = report.find(prefix, at + 1)) {
-      const int64_t line = std::strtol(report.c_str() + at + prefix.size(), nullptr, 10);
-      if (line < lines.first || line > lines.last) continue;
-      first = at;
-      place = absl::StrCat(prefix, line);
+    for (auto line = lines.first; line <= lines.last; ++line) {
+      if (place == absl::StrCat(path, ":", line)) return true;
     }
   }
-  return place;
+  return false;
+}
+
+// The lines that may have caused the failure, in the order of the report.
+std::vector<std::string> SuspectedPlaces(const Run& run) {
+  std::vector<std::string> places;
+  for (const sim::Warning& warning : run.warning_records) {
+    if (warning.may_explain_failure() || warning.kind == sim::Warning::Kind::kMisuse)
+      places.push_back(warning.place);
+  }
+  places.insert(places.end(), run.places.begin(), run.places.end());
+  return places;
 }
 
 // For an assertion that does its harm unseen, for example by a side effect.
@@ -103,8 +105,9 @@ std::optional<std::string> PlaceOfFirstError(const std::string& output,
   return std::nullopt;
 }
 
-std::string BuildWarning(const std::string& error, const std::vector<Assertion>& assertions) {
-  const std::string where = PlaceInside(error, assertions).has_value()
+std::string BuildWarning(const std::string& error, const std::string& place,
+                         const std::vector<Assertion>& assertions) {
+  const std::string where = IsInAssertion(place, assertions)
                                 ? ""
                                 : absl::StrCat(" Look at ", PlacesText(assertions), ".");
   return absl::StrCat("With assertions, ", error, ".", where, " ", kCountsWithout);
@@ -116,15 +119,20 @@ std::string StaleWarning(const std::set<std::string>& places) {
                       "assertions, as with NDEBUG.");
 }
 
-std::string RunWarning(const std::vector<const Run*>& failures,
-                       const std::vector<Assertion>& assertions) {
+Finding RunWarning(const std::vector<const Run*>& failures,
+                   const std::vector<Assertion>& assertions) {
+  Finding warning = {.severity = Finding::Severity::kWarning};
   for (const Run* run : failures) {
-    const std::optional<std::string> place = PlaceInside(run->report, assertions);
-    if (!place.has_value()) continue;
-    return absl::StrCat(run->test, " fails at the assertion in ", *place, ". ", kCountsWithout);
+    for (const std::string& place : SuspectedPlaces(*run)) {
+      if (!IsInAssertion(place, assertions)) continue;
+      warning.AppendTestName(run->test);
+      absl::StrAppend(&warning.text, " fails at the assertion in ", place, ". ", kCountsWithout);
+      return warning;
+    }
   }
-  return absl::StrCat("The solution earns fewer points with its assertions. Look at ",
-                      PlacesText(assertions), ". ", kCountsWithout);
+  warning.text = absl::StrCat("The solution earns fewer points with its assertions. Look at ",
+                              PlacesText(assertions), ". ", kCountsWithout);
+  return warning;
 }
 
 std::vector<const Run*> FirstFailures(const std::vector<TestResult>& tests) {

@@ -13,6 +13,7 @@
 #include <string>
 #include <vector>
 
+#include "runner/results/grade.h"
 #include "runner/results/results.h"
 #include "runner/solution/source_tree.h"
 #include "runner/solution/tokens.h"
@@ -47,14 +48,16 @@ std::optional<std::string> PlaceOfFirstError(const std::string& output,
                                              const std::set<std::string>& files);
 
 // The warning about a build that assertions have stopped. `error` is as in "raft/raft.cc:12 does not compile".
-std::string BuildWarning(const std::string& error, const std::vector<Assertion>& assertions);
+std::string BuildWarning(const std::string& error, const std::string& place,
+                         const std::vector<Assertion>& assertions);
 
 // The warning about sources that alone are compiled without assertions. `places` are those of their errors.
 std::string StaleWarning(const std::set<std::string>& places);
 
 // The warning about a solution that earns more without assertions. `failures` are runs with them.
-std::string RunWarning(const std::vector<const Run*>& failures,
-                       const std::vector<Assertion>& assertions);
+// The caller sets its kind.
+Finding RunWarning(const std::vector<const Run*>& failures,
+                   const std::vector<Assertion>& assertions);
 
 // The runs that have failed, the first one of each test.
 std::vector<const Run*> FirstFailures(const std::vector<TestResult>& tests);

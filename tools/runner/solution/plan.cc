@@ -326,11 +326,12 @@ class Planner {
       plan_.broken = source.path;
       plan_.failed = compiled;
       plan_.problems.push_back(
-          absl::StrCat("the compiler of ", source.path, " ", compiled.failure));
+          {absl::StrCat("the compiler of ", source.path, " ", compiled.failure)});
       if (cause != broken.end()) return absl::OkStatus();
     }
     const auto demangle = [&](const std::string& name) { return compiler_->Demangle(name); };
-    plan_.problems.push_back(PlainText(WhyNotLinked(plan_.linking, demangle)));
+    plan_.problems.push_back(
+        {.text = PlainText(WhyNotLinked(plan_.linking, demangle)), .is_of_linking = true});
     return absl::OkStatus();
   }
 
@@ -342,12 +343,12 @@ class Planner {
                      compiler_->Link(plan_.LinkedUnits(), plan_.assertions, fills_gaps));
     if (!linked.ok()) {
       plan_.failed = linked;
-      plan_.problems.push_back("the compiler of the shared object " + linked.failure);
+      plan_.problems.push_back({"the compiler of the shared object " + linked.failure});
     } else if (const auto symbol = FindUnloadableSymbol(linked.symbols, input_.node_host)) {
-      plan_.problems.push_back(absl::StrCat(
+      plan_.problems.push_back({absl::StrCat(
           "the code needs ", PlainText(compiler_->Demangle(*symbol)),
           ", which is in no library of a server. A server may only link the standard library, "
-          "zlib, and Abseil's containers, strings, time, status and random numbers"));
+          "zlib, and Abseil's containers, strings, time, status and random numbers")});
     }
     return absl::OkStatus();
   }
@@ -360,8 +361,8 @@ class Planner {
       const std::optional<std::string> symbol = FindReplacedSymbol(symbols, input_.node_host);
       if (!symbol.has_value()) continue;
       plan_.problems.push_back(
-          absl::StrCat("the code of ", absl::StrJoin(plan_.UnitOf(source), " or "), " defines ",
-                       PlainText(compiler_->Demangle(*symbol)), ", as Raftlab does"));
+          {absl::StrCat("the code of ", absl::StrJoin(plan_.UnitOf(source), " or "), " defines ",
+                        PlainText(compiler_->Demangle(*symbol)), ", as Raftlab does")});
       break;
     }
     return absl::OkStatus();
@@ -396,18 +397,20 @@ absl::StatusOr<std::set<std::string>> FindCuredSources(const Plan& plan,
   return cured;
 }
 
-// Says what has stopped the build with assertions. Empty if `without` has gained nothing.
-absl::StatusOr<std::string> AssertionError(const Plan& with, const Plan& without,
-                                           const std::set<std::string>& cured,
-                                           SolutionCompiler* compiler) {
+// The warning about what has stopped the build with assertions. Empty if `without` has gained nothing.
+absl::StatusOr<std::string> AssertionWarning(const Texts& texts, const Plan& with,
+                                             const Plan& without,
+                                             const std::set<std::string>& cured,
+                                             SolutionCompiler* compiler) {
+  const std::vector<Assertion> assertions = FindAssertions(texts, without.files);
   for (const Unit& unit : without.LinkedUnits()) {
     const auto source = std::ranges::find_first_of(unit, cured);
     if (source == unit.end()) continue;
     ASSIGN_OR_RETURN(const Compilation compiled, compiler->Compile({*source}, Assertions::kOn));
-    return PlaceOfFirstError(compiled.output, without.files).value_or(*source) +
-           " does not compile";
+    const std::string place = PlaceOfFirstError(compiled.output, without.files).value_or(*source);
+    return BuildWarning(place + " does not compile", place, assertions);
   }
-  return with.ok() ? "" : with.problems.back();
+  return with.ok() ? "" : BuildWarning(with.problems.back().text, /*place=*/"", assertions);
 }
 
 }  // namespace
@@ -454,9 +457,9 @@ absl::StatusOr<Plan> BuildSolution(const PlanInput& input, SolutionCompiler* com
   if (!without->ok() && !with->ok()) return cured.contains(with->broken) ? without : with;
   if (without->ok()) {
     compiler->ForgetStale();
-    ASSIGN_OR_RETURN(const std::string error, AssertionError(*with, *without, cured, compiler));
-    without->assertion_warning = BuildWarning(error, FindAssertions(input.texts, without->files));
-    if (!error.empty()) return without;
+    ASSIGN_OR_RETURN(without->assertion_warning,
+                     AssertionWarning(input.texts, *with, *without, cured, compiler));
+    if (!without->assertion_warning.empty()) return without;
   }
   // The stale assertion is in a stray source. The second plan has replaced the library, so link it again.
   return Planner(input, Assertions::kOn, compiler).Build();

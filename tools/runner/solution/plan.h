@@ -88,6 +88,11 @@ struct PlanInput {
 absl::StatusOr<PlanInput> ReadPlanInput(SourceTree* tree, const Sdk& sdk,
                                         const std::string& framework);
 
+struct BuildProblem {
+  std::string text;
+  bool is_of_linking = false;  // a symbol is missing, or is defined twice
+};
+
 struct Plan {
   bool ok() const { return problems.empty(); }
   bool has_only_compiler_error() const { return !broken.empty() && problems.size() == 1; }
@@ -106,7 +111,7 @@ struct Plan {
   std::string exceeded_limit;  // as ExceededLimit() says it
 
   // Why there is no library: "the compiler of raft/raft.cc ended with exit code 1", "no file defines F()".
-  std::vector<std::string> problems;
+  std::vector<BuildProblem> problems;
   std::string broken;  // the source that does not compile
   Compilation failed;  // the compiler's or the linker's words about the first problem
 };

@@ -228,7 +228,7 @@ std::string WhyNotBuilt(const LocalBuild& build) {
   const Plan& plan = build.plan;
   const auto clash = std::ranges::find_if(plan.linking.clashes, &Clash::is_needed);
   if (clash == plan.linking.clashes.end())
-    return absl::StrCat(plan.problems.back(), ".", UseOfMissingSymbol(build));
+    return absl::StrCat(plan.problems.back().text, ".", UseOfMissingSymbol(build));
   return TwoDefinitions(build, clash->symbol, plan.UnitOf(clash->winner), plan.UnitOf(clash->loser),
                         "Your solution needs both files, so delete one of the definitions.");
 }

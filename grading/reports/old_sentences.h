@@ -1,0 +1,20 @@
+// Part of Raftlab, under the MIT License (see LICENSE).
+//
+// Up to format 9, some facts were stored only within sentences. This migration is the only code that reads
+// them. Its phrases are those of the old releases, and must not follow a rewording.
+//
+// Internal: this header may change in any release.
+
+#ifndef RAFTLAB_GRADING_REPORTS_OLD_SENTENCES_H_
+#define RAFTLAB_GRADING_REPORTS_OLD_SENTENCES_H_
+
+#include "runner/results/grade.h"
+
+namespace grading {
+
+// Fills the places, sections and warning records of the runs, and the findings' mentions of tests.
+void RecoverFactsFromSentences(int format, Grade* grade);
+
+}  // namespace grading
+
+#endif  // RAFTLAB_GRADING_REPORTS_OLD_SENTENCES_H_
