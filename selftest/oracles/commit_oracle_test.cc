@@ -110,6 +110,16 @@ TEST(CommitOracle, OldEntriesAreNotCounted) {
   EXPECT_THAT(Verdict([&](OracleScript& run) { figure8(run, {1, 3}); }), IsEmpty());
 }
 
+TEST(CommitOracle, AWrongTermInTheApplyMsgDoesNotHideAnOldEntry) {
+  EXPECT_THAT(
+      Verdict([](OracleScript& run) {
+        run.Elect(0, 3, {1, 2}, 1, 1);
+        run.Accept(run.Append(0, 1, 3, {.terms = {1}}), 3);
+        run.Apply(0, 1, /*term=*/3);
+      }),
+      AllOf(HasSubstr("has term 1, although your ApplyMsg says term 3"), HasSubstr("Figure 8")));
+}
+
 TEST(CommitOracle, ALeaderCountsItselfOnceItHasSaved) {
   const auto commit = [](OracleScript& run, bool save, bool both) {
     run.Elect(0, 1, {1, 2});

@@ -16,9 +16,10 @@ TEST_F(Elections, OnlyASilentRunHasWrittenNothingYet) {
   Call(0, 1, Rpc::kVote, raft::RequestVoteArgs{.term = 21}, raft::RequestVoteReply{},
        labrpc::Call::State::kRequestSent);
   Wait(5000);
-  EXPECT_THAT(Told(kElection),
-              AllOf(HasSubstr("A candidate must time out, too. => The election timer of n0"),
-                    testing::Not(HasSubstr("written nothing"))));
+  EXPECT_THAT(
+      Told(kElection),
+      AllOf(HasSubstr("A candidate must time out, too. => Check that the election timer of n0"),
+            testing::Not(HasSubstr("written nothing"))));
 }
 
 TEST_F(Elections, AnUnknownTermIsNotZero) {
@@ -37,7 +38,7 @@ TEST_F(Elections, AReplyLacksItsTerm) {
   Stand(0, 1, true);
   Append(1, {.reply = {}}, labrpc::Call::State::kReplySent);
   EXPECT_THAT(Told(raft_rules::kNewestTerm, 1),
-              HasSubstr("=> The term in the reply of AppendEntries on n1"));
+              HasSubstr("every return of the AppendEntries handler on n1"));
 }
 
 TEST_F(Elections, AMinorityIsNotBlamed) {
@@ -52,7 +53,15 @@ TEST_F(Elections, VotesAreNotCounted) {
   Stand(0, 1, true);
   Wait(300);
   digest_.Says(0, 1, /*leads=*/false, now_);
-  EXPECT_THAT(Told(kElection), HasSubstr("=> The handling of replies to RequestVote on n0"));
+  EXPECT_THAT(Told(kElection), HasSubstr("=> Check that n0 counts each granted RequestVote"));
+}
+
+TEST_F(Elections, TheOwnVoteIsSuspectedIfTheMajorityNeedsIt) {
+  Wait(2000);
+  Call(0, 1, Rpc::kVote, raft::RequestVoteArgs{.term = 1}, raft::RequestVoteReply{1, true});
+  Wait(300);
+  EXPECT_THAT(Told(kElection), AllOf(HasSubstr("n1 voted for it"),
+                                     HasSubstr("=> Check that n0 counts its own vote")));
 }
 
 TEST_F(Elections, PreVotesAreNotCounted) {
@@ -61,7 +70,7 @@ TEST_F(Elections, PreVotesAreNotCounted) {
     Wait(500);
   }
   EXPECT_THAT(Told(kElection),
-              HasSubstr("4 times since 0.000 s. => The handling of replies to PreVote on n0"));
+              HasSubstr("4 times since 0.000 s. => Check that n0 counts each granted PreVote"));
 }
 
 TEST_F(Elections, OnlyARefusalOfANewerLogIsWrong) {
@@ -74,10 +83,9 @@ TEST_F(Elections, OnlyARefusalOfANewerLogIsWrong) {
     Wait(400);
     Stand(1, term + 1, false, {.index = 4, .term = 1});
   }
-  EXPECT_THAT(
-      Told(kElection),
-      AllOf(HasSubstr("n1 refused the RequestVote of n0"),
-            HasSubstr("=> The handler of RequestVote on n1: its comparison of the two logs.")));
+  EXPECT_THAT(Told(kElection),
+              AllOf(HasSubstr("n1 refused the RequestVote of n0"),
+                    HasSubstr("the RequestVote handler of n1 compares lastLogTerm first")));
 }
 
 TEST_F(Elections, SplitVotes) {
@@ -85,7 +93,7 @@ TEST_F(Elections, SplitVotes) {
     Wait(400);
     for (const NodeId node : {0, 1, 2}) Stand(node, term, false);
   }
-  EXPECT_THAT(Told(kElection), HasSubstr("=> The choice of the election timeout"));
+  EXPECT_THAT(Told(kElection), HasSubstr("draws a new random timeout"));
 }
 
 TEST_F(Elections, ACandidateStaysInItsTerm) {
@@ -93,7 +101,7 @@ TEST_F(Elections, ACandidateStaysInItsTerm) {
     Wait(400);
     for (const NodeId node : {0, 1, 2}) Stand(node, 1, false);
   }
-  EXPECT_THAT(Told(kElection), HasSubstr("each timeout begins a new term"));
+  EXPECT_THAT(Told(kElection), HasSubstr("each election timeout of n0 increments currentTerm"));
 }
 
 TEST_F(Elections, ACandidateAsksOneServerAndIgnoresItsTerm) {
@@ -104,7 +112,7 @@ TEST_F(Elections, ACandidateAsksOneServerAndIgnoresItsTerm) {
   EXPECT_THAT(Told(kElection), HasSubstr("never asked n2 for a vote"));
   Call(0, 2, Rpc::kVote, raft::RequestVoteArgs{.term = 4}, raft::RequestVoteReply{.term = 9});
   Wait(200);
-  EXPECT_THAT(Told(kElection), HasSubstr("must adopt a newer term"));
+  EXPECT_THAT(Told(kElection), HasSubstr("reply with a newer term sets currentTerm on n0"));
 }
 
 TEST_F(Elections, APreVoteAsksForTheOwnTerm) {
@@ -141,7 +149,7 @@ TEST_F(Elections, AHandlerDoesNotReturn) {
   Call(0, 1, Rpc::kVote, raft::RequestVoteArgs{.term = 1}, raft::RequestVoteReply{},
        labrpc::Call::State::kHandling);
   Wait(5000);
-  EXPECT_THAT(Told(kElection), HasSubstr("=> The handler of RequestVote on n1, and the lock"));
+  EXPECT_THAT(Told(kElection), HasSubstr("which lock or event the RequestVote handler of n1"));
 }
 
 TEST_F(Elections, AFollowerStandsThoughItHearsItsLeader) {
@@ -149,7 +157,8 @@ TEST_F(Elections, AFollowerStandsThoughItHearsItsLeader) {
   Beat({}, {}, 4);
   Wait(30);
   Stand(1, 2, true);
-  EXPECT_THAT(Told(raft_rules::kLeaderStays), HasSubstr("=> The handler of AppendEntries on n1"));
+  EXPECT_THAT(Told(raft_rules::kLeaderStays),
+              HasSubstr("the AppendEntries handler makes n1 a follower"));
 }
 
 TEST_F(Elections, HeartbeatsStop) {
@@ -157,7 +166,7 @@ TEST_F(Elections, HeartbeatsStop) {
   Beat({}, {}, 4);
   Wait(400);
   Stand(1, 2, true);
-  EXPECT_THAT(Told(raft_rules::kLeaderStays), HasSubstr("=> The loop of heartbeats on n0"));
+  EXPECT_THAT(Told(raft_rules::kLeaderStays), HasSubstr("=> Check that the heartbeat loop of n0"));
 }
 
 TEST_F(Elections, ALeaderSendsNoHeartbeat) {
@@ -167,7 +176,8 @@ TEST_F(Elections, ALeaderSendsNoHeartbeat) {
   digest_.Says(0, 1, /*leads=*/true, now_);
   Wait(200);
   Stand(1, 2, true);
-  EXPECT_THAT(Told(raft_rules::kLeaderStays), HasSubstr("=> The way to a heartbeat on n0"));
+  EXPECT_THAT(Told(raft_rules::kLeaderStays),
+              HasSubstr("=> Check that n0 starts its heartbeat loop"));
 }
 
 TEST_F(Elections, ALostHeartbeatIsNotTheFaultOfItsLeader) {
@@ -178,14 +188,14 @@ TEST_F(Elections, ALostHeartbeatIsNotTheFaultOfItsLeader) {
        labrpc::Call::State::kRequestSent);
   Wait(300);
   Stand(1, 2, true);
-  EXPECT_THAT(Told(raft_rules::kLeaderStays), testing::Not(HasSubstr("heartbeats")));
+  EXPECT_THAT(Told(raft_rules::kLeaderStays), testing::Not(HasSubstr("heartbeat")));
 }
 
 TEST_F(Elections, ALeaderStands) {
   Stand(0, 1, true);
   Beat({}, {}, 4);
   Stand(0, 2, true);
-  EXPECT_THAT(Told(raft_rules::kLeaderStays), HasSubstr("a leader begins no election"));
+  EXPECT_THAT(Told(raft_rules::kLeaderStays), HasSubstr("a leader must ignore its timeout"));
 }
 
 TEST_F(Elections, ALeaderStepsDownThoughAllAnswer) {
@@ -195,24 +205,24 @@ TEST_F(Elections, ALeaderStepsDownThoughAllAnswer) {
   Wait(400);
   digest_.Says(0, 1, /*leads=*/false, now_);
   EXPECT_THAT(Told(raft_rules::kSteadyLeader),
-              HasSubstr("=> Each place where n0 steps down: its check that a majority still"));
+              HasSubstr("n0 steps down only when no majority has answered"));
 }
 
 TEST_F(Elections, ALeaderGoesOnInANewerTerm) {
   Stand(0, 1, true);
   Beat({}, {}, 1);
   digest_.Says(0, 2, /*leads=*/true, now_);
-  EXPECT_THAT(Told(raft_rules::kOneLeader), HasSubstr("=> GetState() on n0"));
+  EXPECT_THAT(Told(raft_rules::kOneLeader), HasSubstr("=> Check that GetState() on n0"));
 }
 
 TEST_F(Elections, ALeaderWithoutAMajorityIsNotToldThatItCountsEarlierRounds) {
   Stand(0, 1, true);
   Wait(400);
   Stand(0, 2, false);
-  EXPECT_THAT(
-      Told(raft_rules::kMajorityVote, 0),
-      AllOf(HasSubstr("for term 2. It has got no yes"), testing::Not(HasSubstr("earlier round")),
-            HasSubstr("=> The handling of replies to RequestVote on n0")));
+  EXPECT_THAT(Told(raft_rules::kMajorityVote, 0),
+              AllOf(HasSubstr("for term 2 at 0.401 s, and has received no vote"),
+                    testing::Not(HasSubstr("earlier round")),
+                    HasSubstr("each round of RequestVote on n0 clears the votes")));
 }
 
 TEST_F(Elections, HastyElectionsAreNamedByTheirPace) {
@@ -220,8 +230,8 @@ TEST_F(Elections, HastyElectionsAreNamedByTheirPace) {
     Wait(10);
     Stand(0, term, false);
   }
-  EXPECT_THAT(Told(kElection), AllOf(HasSubstr("n0 begins an election every 11 ms"),
-                                     HasSubstr("=> The election timeout of n0 is too short")));
+  EXPECT_THAT(Told(kElection), AllOf(HasSubstr("n0 starts an election every 11 ms"),
+                                     HasSubstr("=> Check that n0 resets its election timer")));
 }
 
 // The digest keeps 64 rounds. So its oldest term has lost the round of n0, who refuses the others.
@@ -239,7 +249,7 @@ TEST_F(Elections, StartClaimsATermWithoutAnElection) {
   Stand(0, 1, true);
   Beat({}, {}, 1);
   digest_.Started(0, {.is_leader = true, .index = 1, .term = 2}, now_);
-  EXPECT_THAT(Told(raft_rules::kMajorityVote), HasSubstr("=> Start() on n0"));
+  EXPECT_THAT(Told(raft_rules::kMajorityVote), HasSubstr("=> Check that Start() on n0"));
 }
 
 TEST_F(Elections, ARestartedServerLeadsItsOldTermAgain) {
@@ -250,12 +260,12 @@ TEST_F(Elections, ARestartedServerLeadsItsOldTermAgain) {
   Stand(0, 1, true);
   Beat({}, {}, 1);
   EXPECT_THAT(Told(raft_rules::kLogMatching, 0),
-              AllOf(HasSubstr("it has led term 1"), HasSubstr("=> The constructor")));
+              AllOf(HasSubstr("it has led term 1"), HasSubstr("the constructor restores it")));
 }
 
 TEST_F(Elections, TheFirstLeaderAsksForNoVote) {
   Append(1, {});
-  EXPECT_THAT(Told(raft_rules::kLeadOwnTerm), HasSubstr("its check for a cluster of one"));
+  EXPECT_THAT(Told(raft_rules::kLeadOwnTerm), HasSubstr("n0 leads only after a majority of votes"));
 }
 
 }  // namespace

@@ -54,7 +54,7 @@ TEST_F(Logs, ALeaderRefusesCommands) {
     digest_.Started(0, {}, now_);
     Beat(calm_, calm_, 1);
   }
-  EXPECT_THAT(Told(), HasSubstr("=> Start() on n0"));
+  EXPECT_THAT(Told(), HasSubstr("=> Check that Start() on n0"));
   digest_.Transferred(0, {.successor = 1, .term = 1, .at = 0, .has_begun = true});
   digest_.Transferred(0, {.successor = 2, .term = 2, .at = now_, .has_begun = false});
   EXPECT_THAT(Told(), HasSubstr("=> The end of a transfer on n0"));
@@ -72,35 +72,35 @@ TEST_F(Logs, AFollowerGetsNothing) {
 TEST_F(Logs, AFollowerGetsNoEntriesOrNoSnapshot) {
   CommitWithoutN2();
   Beat(calm_, {});
-  EXPECT_THAT(Told(), HasSubstr("=> The code that builds an AppendEntries on n0"));
+  EXPECT_THAT(Told(), HasSubstr("each AppendEntries of n0 carries the entries"));
   digest_.Compacted(0, 4);
-  EXPECT_THAT(Told(), HasSubstr("=> The choice between InstallSnapshot and AppendEntries on n0"));
+  EXPECT_THAT(Told(), HasSubstr("n0 sends InstallSnapshot when nextIndex"));
   Install(2, 4, labrpc::Call::State::kRequestSent);
   Beat(calm_, {}, 100);
   EXPECT_THAT(Told(), AllOf(HasSubstr("was never sent again."),
-                            HasSubstr("=> The sending of InstallSnapshot on n0")));
+                            HasSubstr("n0 sends InstallSnapshot again")));
 }
 
 TEST_F(Logs, AFollowerGetsTheSameEntries) {
   CommitWithoutN2();
   Beat(calm_, {.entries = 2});
-  EXPECT_THAT(Told(), HasSubstr("=> The handling of a successful AppendEntries on n0"));
+  EXPECT_THAT(Told(), HasSubstr("a successful AppendEntries moves nextIndex on n0"));
 }
 
 TEST_F(Logs, TheHintOfARefusalShowsWhichSideIsStuck) {
   CommitWithoutN2();
   Beat(calm_, {.previous = 5, .reply = {.term = 1, .conflict_index = 1}});
-  EXPECT_THAT(Told(), HasSubstr("=> The handling of a refused AppendEntries on n0"));
+  EXPECT_THAT(Told(), HasSubstr("a refused AppendEntries lowers nextIndex on n0"));
   Beat(calm_, {.previous = 5, .reply = {.term = 1, .conflict_index = 6}});
-  EXPECT_THAT(Told(), HasSubstr("=> The refusal that the handler of AppendEntries makes on n2"));
+  EXPECT_THAT(Told(), HasSubstr("the AppendEntries handler of n2 returns a conflict_index"));
   Beat(calm_, {.reply = {.term = 1}});
   EXPECT_THAT(
       Told(),
       AllOf(HasSubstr(
                 "Each log matches at index 0. The same request has been refused at least 40 times"),
-            HasSubstr("=> The handler of AppendEntries on n2")));
+            HasSubstr("the AppendEntries handler of n2 returns success")));
   Beat(calm_, {.reply = {.term = 2}});
-  EXPECT_THAT(Told(), HasSubstr("a newer term makes it step down"));
+  EXPECT_THAT(Told(), HasSubstr("a newer term makes n0 step down"));
 }
 
 TEST_F(Logs, ALeaderSendsAWrongPreviousTerm) {
@@ -109,7 +109,7 @@ TEST_F(Logs, ALeaderSendsAWrongPreviousTerm) {
     Call(0, 2, Rpc::kAppend, raft::AppendEntriesArgs{.term = 1, .prev_log_index = 5},
          raft::AppendEntriesReply{.term = 1});
   }
-  EXPECT_THAT(Told(), HasSubstr("on n0: its field prev_log_term"));
+  EXPECT_THAT(Told(), HasSubstr("n0 sets prev_log_term"));
 }
 
 TEST_F(Logs, ARepeatedSnapshotIsCountedAndShowsNoCommitIndex) {
@@ -130,9 +130,9 @@ TEST_F(Logs, ASnapshotDoesNotHelp) {
     Append(1, calm_);
     Install(2, 4);
   }
-  EXPECT_THAT(Told(), HasSubstr("=> The handling of replies to InstallSnapshot on n0"));
+  EXPECT_THAT(Told(), HasSubstr("a reply to InstallSnapshot sets nextIndex on n0 to 5"));
   Beat(calm_, {.previous = 4, .reply = {.term = 1}});
-  EXPECT_THAT(Told(), HasSubstr("=> The handler of InstallSnapshot on n2"));
+  EXPECT_THAT(Told(), HasSubstr("=> Check that the InstallSnapshot handler of n2"));
 }
 
 TEST_F(Logs, AFollowerLosesItsLogAtBoot) {
@@ -140,14 +140,14 @@ TEST_F(Logs, AFollowerLosesItsLogAtBoot) {
   digest_.Booted(2, 5, now_);
   Install(2, 5);
   Beat(calm_, {.previous = 5, .reply = {.term = 1}});
-  EXPECT_THAT(Told(), AllOf(HasSubstr("n2 restarted at"),
-                            HasSubstr("=> The code that saves the state of n2")));
+  EXPECT_THAT(Told(),
+              AllOf(HasSubstr("n2 restarted at"), HasSubstr("=> Check that every save on n2")));
 }
 
 TEST_F(Logs, ARestartMattersOnlyUntilTheServerHasItsLogAgain) {
   CommitOnAll();
   digest_.Booted(2, 0, now_);
-  EXPECT_THAT(Told(raft_rules::kKeepEntries, 2), HasSubstr("restores it at boot"));
+  EXPECT_THAT(Told(raft_rules::kKeepEntries, 2), HasSubstr("the constructor restores them"));
   EXPECT_THAT(Told(raft_rules::kKeepEntries, 1), testing::Not(HasSubstr("restart")));
   Append(2, calm_);
   EXPECT_THAT(Told(raft_rules::kKeepEntries, 2), testing::Not(HasSubstr("restart")));
@@ -158,7 +158,7 @@ TEST_F(Logs, AVoterThatLostItsLogElectsAnIncompleteLeader) {
   digest_.Booted(1, 0, now_);
   Stand(2, 2, true);
   EXPECT_THAT(Told(raft_rules::kLeaderCompleteness, 2),
-              HasSubstr("=> The code that saves the state of n1"));
+              HasSubstr("=> Check that every save on n1"));
 }
 
 TEST_F(Logs, AWrongSnapshotComesFromARestartedLeader) {
@@ -194,15 +194,15 @@ TEST_F(Logs, NoCommitAndNoApply) {
   Stand(0, 1, true);
   Take(5);
   Beat({.entries = 5}, {.entries = 5});
-  EXPECT_THAT(Told(), HasSubstr("it must move matchIndex and nextIndex"));
+  EXPECT_THAT(Told(), HasSubstr("advances matchIndex and nextIndex"));
   Beat({.previous = 5}, {.previous = 5});
-  EXPECT_THAT(Told(), HasSubstr("=> The commit rule of n0"));
+  EXPECT_THAT(Told(), HasSubstr("on n0 and then advances commitIndex"));
   Beat(calm_, calm_);
-  EXPECT_THAT(Told(), HasSubstr("=> The fiber of n0 that applies entries"));
+  EXPECT_THAT(Told(), HasSubstr("=> Check that the applier of n0"));
   // The report lists the fibers of this server.
   EXPECT_THAT(HealthOf(scene()).blocked.value_or(Diagnosis()).servers, testing::ElementsAre(0));
   Apply({0}, 5);
-  EXPECT_THAT(Told(), HasSubstr("=> The follower's commit index"));
+  EXPECT_THAT(Told(), HasSubstr("handler advances commitIndex to leaderCommit"));
   Apply({1, 2}, 5);
   EXPECT_EQ(Told(), "");
 }
@@ -264,7 +264,7 @@ TEST_F(Logs, TheLeaderDoesNotCountItself) {
   Take(2);
   Append(1, {.previous = 1, .entries = 1, .commit = 1});
   Beat({.previous = 2, .commit = 1}, {.previous = 1, .commit = 1});
-  EXPECT_THAT(Told(), HasSubstr("=> The own entries of n0 in its count"));
+  EXPECT_THAT(Told(), HasSubstr("=> Check that n0 counts itself"));
 }
 
 TEST_F(Logs, AFollowerThatNeedsASnapshotGetsNothing) {
@@ -275,24 +275,57 @@ TEST_F(Logs, AFollowerThatNeedsASnapshotGetsNothing) {
     Wait(100);
     Append(1, {.previous = 5, .commit = 5});
   }
-  EXPECT_THAT(Told(), HasSubstr("=> The sending of InstallSnapshot on n0"));
+  EXPECT_THAT(Told(), HasSubstr("n0 sends InstallSnapshot when nextIndex"));
 }
 
 TEST_F(Logs, ACrashFollowsASnapshot) {
   const sim::Failure crash{.verdict = sim::Verdict::kCrash, .backtrace = {{}}};
   Install(1, 5, labrpc::Call::State::kHandling);
   EXPECT_THAT(DiagnosisOf(scene(), crash, 1).value_or(Diagnosis()).step,
-              HasSubstr("The handler of InstallSnapshot"));
+              HasSubstr("the InstallSnapshot handler"));
   EXPECT_FALSE(DiagnosisOf(scene(), crash, 2).has_value());
   Wait(50);
   EXPECT_FALSE(DiagnosisOf(scene(), crash, 1).has_value());
+}
+
+TEST_F(Logs, ACrashIsExplainedByTheOpenRequest) {
+  const sim::Failure crash{.verdict = sim::Verdict::kCrash, .backtrace = {{}}};
+  const auto crash_at = [&](int64_t previous) {
+    Append(1, {.previous = previous}, labrpc::Call::State::kHandling);
+    return DiagnosisOf(scene(), crash, 1).value_or(Diagnosis());
+  };
+  CommitWithoutN2();
+  EXPECT_THAT(crash_at(7).seen, testing::ElementsAre(HasSubstr("prevLogIndex 7, 0 entries")));
+  EXPECT_THAT(crash_at(7).step, HasSubstr("a prevLogIndex beyond its log"));
+  digest_.Compacted(1, 4);
+  EXPECT_THAT(crash_at(3).step, HasSubstr("inside the snapshot, such as this prevLogIndex"));
+  EXPECT_THAT(crash_at(4).step, HasSubstr("its loops stop there"));
+  const sim::Failure deadlock{.verdict = sim::Verdict::kDeadlock, .backtrace = {{}}};
+  EXPECT_FALSE(DiagnosisOf(scene(), deadlock, 1).has_value());
+}
+
+TEST_F(Logs, ALeaderCrashesAtTheHeartbeatAfterARefusal) {
+  CommitWithoutN2();
+  Append(2, {.previous = 5, .reply = {.term = 1}});
+  Wait(100);
+  const sim::Failure crash{.verdict = sim::Verdict::kCrash, .backtrace = {{}}};
+  EXPECT_THAT(DiagnosisOf(scene(), crash, 0).value_or(Diagnosis()).seen,
+              testing::Contains(HasSubstr("n2 had refused prevLogIndex 5")));
+}
+
+TEST_F(Logs, AWrongRefusalShowsTheCodeOfThatReply) {
+  CommitWithoutN2();
+  Beat(calm_, {.reply = {.term = 1}});
+  // The last act is the arrival of that reply.
+  EXPECT_THAT(HealthOf(scene()).blocked.value_or(Diagnosis()).acts,
+              testing::ElementsAre(acts_ - 1));
 }
 
 TEST_F(Logs, StartAppendsNothing) {
   Stand(0, 1, true);
   Take(0);
   Beat({}, {});
-  EXPECT_THAT(Told(), HasSubstr("=> The appending of a command on n0"));
+  EXPECT_THAT(Told(), HasSubstr("Start() on n0 appends"));
 }
 
 }  // namespace

@@ -27,7 +27,7 @@ TEST(LogOracle, SameIndexAndTermSameCommand) {
                                                  .entries = {{1, "another"}},
                                                  .leader_commit = 0});
               }),
-              AllOf(StartsWith("safety: entry 1/2 is \"2 of term 1\" in n0's log"),
+              AllOf(StartsWith("safety: entry 2 of term 1 is \"2 of term 1\" in n0's log"),
                     HasSubstr("\"another\"")));
 }
 
@@ -40,7 +40,7 @@ TEST(LogOracle, SameIndexAndTermSamePrefix) {
                 run.Elect(2, 3, {0}, 3, 2);
                 run.Append(2, 0, 3, {.prev_index = 2, .prev_term = 2, .terms = {2}});
               }),
-              StartsWith("safety: entry 2/3 follows 1/2 in n1's log"));
+              StartsWith("safety: entry 3 of term 2 follows entry 2 of term 1 in n1's log"));
 }
 
 TEST(LogOracle, TermsInALogNeverDecrease) {
@@ -48,12 +48,12 @@ TEST(LogOracle, TermsInALogNeverDecrease) {
                 run.Elect(0, 3, {1});
                 run.Append(0, 1, 3, {.terms = {2, 3, 2}});
               }),
-              StartsWith("safety: n0 sent the entry 2/3"));
+              StartsWith("safety: n0 sent entry 3 of term 2"));
   EXPECT_THAT(Verdict([](OracleScript& run) {
                 run.Elect(0, 3, {1});
                 run.Append(0, 1, 3, {.terms = {4}});
               }),
-              StartsWith("safety: n0, as leader of term 3, sent the entry 4/1"));
+              StartsWith("safety: n0, as leader of term 3, sent entry 1 of term 4"));
 }
 
 TEST(LogOracle, ALeaderOnlyAppends) {
@@ -62,15 +62,17 @@ TEST(LogOracle, ALeaderOnlyAppends) {
                 run.Append(0, 1, 3, {.terms = {1, 1, 3}});
                 run.Append(0, 2, 3, {.prev_index = 1, .prev_term = 1, .terms = {3}});
               }),
-              AllOf(StartsWith("safety: n0, as leader of term 3, shows an entry of term 3 at index "
-                               "2"),
-                    HasSubstr("it showed one of term 1")));
+              AllOf(StartsWith("safety: n0, the leader of term 3, contradicts itself"),
+                    HasSubstr("has index 2 of term 3."),
+                    HasSubstr("has index 2 of term 1, but its AppendEntries")));
   // The leader's log begins with the last entry that it named as a candidate.
-  EXPECT_THAT(Verdict([](OracleScript& run) {
-                run.Elect(0, 3, {1}, 2, 2);
-                run.Append(0, 1, 3, {.prev_index = 1, .prev_term = 1, .terms = {3}});
-              }),
-              StartsWith("safety: n0, as leader of term 3, shows an entry of term 3 at index 2"));
+  EXPECT_THAT(
+      Verdict([](OracleScript& run) {
+        run.Elect(0, 3, {1}, 2, 2);
+        run.Append(0, 1, 3, {.prev_index = 1, .prev_term = 1, .terms = {3}});
+      }),
+      AllOf(HasSubstr("its RequestVote at 0.002 s said that its log ends at index 2 of term 2"),
+            HasSubstr("its AppendEntries at 0.006 s said that its log has index 2 of term 3")));
   // A leader may send parts of its log in any order. A later leader may overwrite entries.
   EXPECT_THAT(Verdict([](OracleScript& run) {
                 run.Elect(0, 1, {1, 2});
@@ -107,21 +109,22 @@ TEST(LogOracle, LeadersHoldWhatIsCommitted) {
               }),
               AllOf(StartsWith("safety: n2 leads term 2 at"),
                     HasSubstr("the committed entry at index 1 (term 1)"),
-                    HasSubstr("its log ended at 0/0")));
+                    HasSubstr("said that its log ends at index 0")));
   EXPECT_THAT(Verdict([](OracleScript& run) {
                 CommitOne(run);
                 run.Restart(0);
                 run.Elect(2, 3, {0}, 1, 2);
                 run.Append(2, 1, 3, {.terms = {2}});
               }),
-              AllOf(StartsWith("safety: n2 leads term 3"), HasSubstr("an entry of term 2 there")));
+              AllOf(StartsWith("safety: n2 leads term 3"), HasSubstr("ends at index 1 of term 2")));
   EXPECT_THAT(Verdict([](OracleScript& run) {
                 CommitOne(run);
                 run.Restart(0);
                 run.Elect(2, 3, {0}, 1, 1);
                 run.Install(2, 1, 3, 1, 3);
               }),
-              StartsWith("safety: n2, as leader of term 3, shows an entry of term 3 at index 1"));
+              AllOf(StartsWith("safety: n2, the leader of term 3, contradicts itself"),
+                    HasSubstr("index 1 of term 1, but its InstallSnapshot")));
   // Leaders of the same term or of earlier terms need not hold the entry.
   EXPECT_THAT(Verdict([](OracleScript& run) {
                 run.Elect(2, 1, {0, 1});

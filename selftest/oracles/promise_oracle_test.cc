@@ -54,7 +54,7 @@ TEST(PromiseOracle, ASilentLeaderHoldsItsOwnEntries) {
   };
   EXPECT_THAT(Verdict([&](OracleScript& run) { acknowledge(run, 0); }), IsEmpty());
   EXPECT_THAT(Verdict([&](OracleScript& run) { acknowledge(run, 2); }),
-              HasSubstr("cannot hold the entry 1/1"));
+              HasSubstr("cannot hold entry 1 of term 1"));
 }
 
 TEST(PromiseOracle, AReplyCountsAfterAFloodOfRequests) {
@@ -91,7 +91,7 @@ TEST(PromiseOracle, AnAcknowledgedEntryIsSaved) {
                 run.Arrive(append);
                 run.Reply(append, 1);
               }),
-              AllOf(StartsWith("safety: n1 acknowledged entries through 1/1"),
+              AllOf(StartsWith("safety: n1 acknowledged entries through index 1 of term 1"),
                     HasSubstr("saved nothing since")));
   // Entries need no new save if they were saved before, or are a leader's own or a snapshot's.
   EXPECT_THAT(Verdict([](OracleScript& run) {
@@ -132,9 +132,10 @@ TEST(PromiseOracle, AcknowledgedEntriesAreNotRefused) {
     run.Arrive(append);
     run.Reply(append, 1, false);
   };
-  EXPECT_THAT(Verdict([&](OracleScript& run) { refuse(run, 3, 1); }),
-              AllOf(StartsWith("safety: n1 acknowledged entries through 1/3 to n0 in term 1"),
-                    HasSubstr("refuses prevLogIndex 3")));
+  EXPECT_THAT(
+      Verdict([&](OracleScript& run) { refuse(run, 3, 1); }),
+      AllOf(StartsWith("safety: n1 acknowledged entries through index 3 of term 1 to n0 in term 1"),
+            HasSubstr("refuses prevLogIndex 3")));
   EXPECT_THAT(Verdict([&](OracleScript& run) { refuse(run, 4, 1); }), IsEmpty());
   // The rule holds in another leader's term, too.
   EXPECT_THAT(Verdict([](OracleScript& run) {
@@ -177,9 +178,10 @@ TEST(PromiseOracle, DeletedByALaterLeader) {
     run.AskVote(1, 0, 3, prev, 1);
   };
   EXPECT_THAT(Verdict([&](OracleScript& run) { conflict(run, {1, 2}, 1); }, 5), IsEmpty());
-  EXPECT_THAT(Verdict([&](OracleScript& run) { conflict(run, {1}, 1); }, 5),
-              AllOf(StartsWith("safety: n1 acknowledged entries through 1/3"),
-                    HasSubstr("asks for votes in term 3 with a log that ends at 1/1")));
+  EXPECT_THAT(
+      Verdict([&](OracleScript& run) { conflict(run, {1}, 1); }, 5),
+      AllOf(StartsWith("safety: n1 acknowledged entries through index 3 of term 1"),
+            HasSubstr("asks for votes in term 3 with a log that ends at index 1 of term 1")));
   // A different prevLogTerm alone may delete entries.
   EXPECT_THAT(Verdict(
                   [](OracleScript& run) {
@@ -224,10 +226,10 @@ TEST(PromiseOracle, ASnapshotKeepsWhatFollowsIt) {
     run.AskVote(1, 0, 3, last_index, 1);
   };
   EXPECT_THAT(Verdict([&](OracleScript& run) { install(run, 1, 2); }),
-              HasSubstr("with a log that ends at 1/2"));
+              HasSubstr("with a log that ends at index 2 of term 1"));
   EXPECT_THAT(Verdict([&](OracleScript& run) { install(run, 1, 3); }), IsEmpty());
   EXPECT_THAT(Verdict([&](OracleScript& run) { install(run, 0, 2); }),
-              HasSubstr("with a log that ends at 1/2"));
+              HasSubstr("with a log that ends at index 2 of term 1"));
   // A log without the snapshot's last entry is discarded, whatever its own last term.
   EXPECT_THAT(Verdict(
                   [](OracleScript& run) {
@@ -256,10 +258,11 @@ TEST(PromiseOracle, VotesForUpToDateLogsOnly) {
     run.Save(1);
     run.Vote(vote, 3);
   };
-  EXPECT_THAT(Verdict([&](OracleScript& run) { grant(run, 2, 2); }),
-              AllOf(StartsWith("safety: n1 granted n2 its vote in term 3"),
-                    HasSubstr("ends at 2/2 and its own must reach 2/3"),
-                    HasSubstr("acknowledged entries through 2/3")));
+  EXPECT_THAT(
+      Verdict([&](OracleScript& run) { grant(run, 2, 2); }),
+      AllOf(StartsWith("safety: n1 granted n2 its vote in term 3"),
+            HasSubstr("has term 2 (index 2), and the voter must have an entry of term 2 (index 3)"),
+            HasSubstr("acknowledged entries through index 3 of term 2")));
   EXPECT_THAT(Verdict([&](OracleScript& run) { grant(run, 9, 1); }),
               StartsWith("safety: n1 granted n2"));
   EXPECT_THAT(Verdict([&](OracleScript& run) { grant(run, 3, 2); }), IsEmpty());
@@ -301,7 +304,7 @@ TEST(PromiseOracle, WhatWasNotAcknowledgedMayBeLostInACrash) {
     run.AskVote(node, 2, 2, 0, 0);
   };
   EXPECT_THAT(Verdict([&](OracleScript& run) { restart(run, true); }),
-              HasSubstr("asks for votes in term 2 with a log that ends at 0/0"));
+              HasSubstr("asks for votes in term 2 with a log that ends at index 0 of term 0"));
   EXPECT_THAT(Verdict([&](OracleScript& run) { restart(run, false); }), IsEmpty());
 }
 

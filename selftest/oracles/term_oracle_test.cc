@@ -32,7 +32,7 @@ TEST(TermOracle, AReplyIsNotOlderThanItsRequest) {
                     HasSubstr("with the older term 2 at")));
   EXPECT_THAT(Verdict([&](OracleScript& run) { answer_old(run, 2); }),
               AllOf(StartsWith("safety: n2 answered Raft.AppendEntries of n0 with term 2"),
-                    HasSubstr("was told of term 3")));
+                    HasSubstr("had already received a request with term 3")));
 }
 
 TEST(TermOracle, ARequestForAVoteMayBeDisregardedForALeader) {
@@ -93,7 +93,7 @@ TEST(TermOracle, TermsOnlyGrow) {
   };
   EXPECT_THAT(Verdict([&](OracleScript& run) { answer_old(run, false); }),
               AllOf(StartsWith("safety: n2 answered Raft.AppendEntries of n0 with term 3"),
-                    HasSubstr("had spoken in term 4 at")));
+                    HasSubstr("had already sent a message with term 4 at")));
   // The server may have made the reply before it began term 4.
   EXPECT_THAT(Verdict([&](OracleScript& run) { answer_old(run, true); }), IsEmpty());
 }

@@ -29,6 +29,9 @@ std::vector<Code> CodeOf(const std::vector<Origin>& origins) {
   std::vector<Code> code;
   for (size_t i = 0; i < lines.size(); i += 2) {
     lines[i].erase(std::unique(lines[i].begin(), lines[i].end()), lines[i].end());
+    // A lambda on the line that starts the fiber only repeats that line.
+    const std::string started_at = OwnPlaceOfFrames(backtraces[i + 1]);
+    if (lines[i].size() > 1 && lines[i].back().starts_with(started_at + " ")) lines[i].pop_back();
     lines[i].resize(std::min(lines[i].size(), kMostFrames));
     code.push_back({std::move(lines[i]), lines[i + 1].empty() ? "" : lines[i + 1].front()});
   }

@@ -184,21 +184,24 @@ std::vector<SymbolizedLine> LinesOfFrames(const std::vector<Frame>& frames, bool
       if (is_shown && lines.size() < kMostSymbols) lines.push_back(line);
     }
   }
+  // Students do not edit the given files, but those are better than no place at all.
+  const auto is_given = [](const SymbolizedLine& line) { return IsInGivenFile(line.place); };
+  if (!framework && !std::ranges::all_of(lines, is_given)) std::erase_if(lines, is_given);
   return lines;
 }
 
-bool IsGiven(const std::string& line) {
+}  // namespace
+
+bool IsInGivenFile(const std::string& line) {
   const std::string path = line.substr(0, line.find(':'));
   return path.starts_with("labgob/") ||
          absl::StrContains(absl::StrCat(" ", std::string(g_given), " "),
                            absl::StrCat(" ", path, " "));
 }
 
-}  // namespace
-
 std::string OwnSourcePath(const std::string& path) {
   const std::string own = OwnPath(path);
-  return IsOfFramework(own) || IsGiven(own) ? "" : own;
+  return IsOfFramework(own) || IsInGivenFile(own) ? "" : own;
 }
 
 void ShowSourcesOfOtherProjects() { g_shows_other_projects = true; }
@@ -224,7 +227,7 @@ std::vector<std::string> PlacesOfFrames(const std::vector<Frame>& frames, bool f
 
 std::string OwnPlaceOfFrames(const std::vector<Frame>& frames) {
   const std::vector<std::string> places = PlacesOfFrames(frames, /*framework=*/false);
-  const auto own = std::ranges::find_if_not(places, IsGiven);
+  const auto own = std::ranges::find_if_not(places, IsInGivenFile);
   return own == places.end() ? "" : *own;
 }
 
@@ -236,7 +239,7 @@ std::vector<std::vector<std::string>> SymbolizeOwn(
   LookUp(all);
   std::vector<std::vector<std::string>> own;
   for (const std::vector<Frame>& frames : backtraces) {
-    std::erase_if(own.emplace_back(Symbolize(frames, false)), IsGiven);
+    std::erase_if(own.emplace_back(Symbolize(frames, false)), IsInGivenFile);
   }
   return own;
 }

@@ -27,6 +27,8 @@ std::vector<std::vector<std::string>> SymbolizeOwn(
     const std::vector<std::vector<Frame>>& backtraces);
 // Their paths, with spaces between them. REQUIRES: the text lives as long as the program.
 void SetGivenFiles(std::string_view paths);
+// `line` begins with a path or a place, such as "raft/server.h:89".
+bool IsInGivenFile(const std::string& line);
 // Returns the path of a source as SymbolizeOwn shows it, or "" if that function leaves the source out.
 std::string OwnSourcePath(const std::string& path);
 

@@ -31,6 +31,13 @@ using raft::ApplyMsg;
 using sim::Fail;
 using sim::NodeId;
 
+sim::Diagnosis BlameKindOfSnapshot(NodeId node, const ApplyMsg& msg) {
+  const char* const kind = msg.kind == ApplyMsg::Kind::kNoop ? "kNoop" : "kCommand";
+  return {.seen = {absl::StrFormat("This ApplyMsg holds a snapshot, but its kind is %s.", kind)},
+          .step = "Check that the applier sets ApplyMsg::kind to kSnapshot for a snapshot.",
+          .servers = {node}};
+}
+
 std::string Shown(const ApplyMsg& msg) {
   if (const std::optional<raft::Members> members = raft::MembersIn(msg.data)) {
     return "the members " + raft::ToString(*members) +
@@ -168,13 +175,15 @@ bool ApplyOracle::AppliedEntry(NodeId node, const ApplyMsg& msg) {
   const bool may_begin = std::exchange(server.may_begin_anywhere, false) && msg.index >= 1 &&
                          msg.index <= last_committed() + 1;
   if (msg.index != server.last + 1 && !may_begin) {
-    sim::FailUnlessExcused(
+    sim::Failure failure = sim::FailureOf(
         raft_rules::kApplyOrder,
         absl::StrFormat("n%d applied index %d %s; entries are applied in order of the log, "
                         "each once (Figure 2, Rules for All Servers, rule 1)",
                         node, msg.index,
                         server.last > 0 ? absl::StrFormat("after index %d", server.last)
                                         : "as its first entry since boot"));
+    if (SnapshotIndex(msg.data).has_value()) failure.diagnosis = BlameKindOfSnapshot(node, msg);
+    sim::FailUnlessExcused(std::move(failure));
     return false;
   }
   server.last = msg.index;
@@ -189,15 +198,18 @@ bool ApplyOracle::AppliedEntry(NodeId node, const ApplyMsg& msg) {
   }
   const Committed& first = committed_[static_cast<size_t>(msg.index - 1)];
   if (first.msg.kind == msg.kind && first.msg.data == msg.data) return true;
-  ReportBreach(
-      raft_rules::kSameEntry, {first.at},
+  sim::Failure failure = sim::FailureOf(
+      raft_rules::kSameEntry,
       absl::StrFormat(
-          "n%d applied %s (term %d) at index %d, where n%d applied %s (term %d) at %.3f s. "
-          "State Machine Safety (Figure 3): if a server has applied a log entry at a given "
-          "index, no other server will ever apply a different one for it",
+          "n%d applied %s (ApplyMsg::term %d) at index %d, where n%d applied %s (ApplyMsg::term "
+          "%d) at %.3f s. State Machine Safety (Figure 3): if a server has applied a log entry at "
+          "a given index, no other server will ever apply a different one for it",
           node, Shown(msg), msg.term, msg.index, first.first_by, Shown(first.msg), first.msg.term,
-          Seconds(first.at)),
-      msg.index);
+          Seconds(first.at)));
+  failure.index = msg.index;
+  failure.lines = {first.at.line, MomentNow(world_, 0).line};
+  if (SnapshotIndex(msg.data).has_value()) failure.diagnosis = BlameKindOfSnapshot(node, msg);
+  sim::FailUnlessExcused(std::move(failure));
   return true;
 }
 
@@ -210,8 +222,8 @@ void ApplyOracle::CheckGiven(NodeId node, const ApplyMsg& msg) {
         commands_, [&msg](const auto& given) { return given.first.starts_with(msg.data + '\0'); });
     return ReportBreach(
         raft_rules::kGivenCommands, {},
-        absl::StrFormat("n%d applied %s (term %d) at index %d as a command, but it was never "
-                        "given to Start(). %s",
+        absl::StrFormat("n%d applied %s (ApplyMsg::term %d) at index %d as a command, but it was "
+                        "never given to Start(). %s",
                         node, Shown(msg), msg.term, msg.index,
                         is_cut ? "The command was cut at a zero byte. Is it used as a C string?"
                                : "Deliver an entry of Raft's own, such as a new leader's no-op, as "
@@ -219,13 +231,12 @@ void ApplyOracle::CheckGiven(NodeId node, const ApplyMsg& msg) {
   }
   Command& command = known->second;
   if (++command.committed <= command.given) return;
-  ReportBreach(
-      raft_rules::kGivenCommands, {},
-      absl::StrFormat("n%d applied %s (term %d) at index %d: the log up to there has it %s, "
-                      "but it was given to Start() only %s. A leader appends a command once "
-                      "(Figure 2, Rules for Leaders, rule 2)",
-                      node, Shown(msg), msg.term, msg.index, Times(command.committed),
-                      Times(command.given)));
+  ReportBreach(raft_rules::kGivenCommands, {},
+               absl::StrFormat("n%d applied %s (ApplyMsg::term %d) at index %d: the log up to "
+                               "there has it %s, but it was given to Start() only %s. A leader "
+                               "appends a command once (Figure 2, Rules for Leaders, rule 2)",
+                               node, Shown(msg), msg.term, msg.index, Times(command.committed),
+                               Times(command.given)));
 }
 
 std::optional<raft::Members> ApplyOracle::LatestMembers() const {

@@ -128,12 +128,38 @@ int64_t CommitOracle::CheckCommitted(NodeId node, int64_t index, int64_t term, M
   if (servers_.count == 1) return 0;
   const int64_t by = CommittedBy(index);
   if (by == 0 && index > known_committed_) {
-    FailCommitted(absl::StrFormat("n%d applied index %d (term %d) at %.3f s", node, index, term,
-                                  Seconds(now)),
+    FailCommitted(absl::StrFormat("n%d applied index %d at %.3f s", node, index, Seconds(now)),
                   index, term, std::max(term, newest_leader_));
   }
   known_committed_ = std::max(known_committed_, index);
   return by;
+}
+
+std::string CommitOracle::DescribeReplies(int64_t leader_term, int64_t index) const {
+  std::string known =
+      absl::StrFormat("no server has acknowledged an entry of term %d yet", leader_term);
+  if (const auto found = majorities_.find(leader_term); found != majorities_.end()) {
+    known = absl::StrFormat(
+        "in term %d, led by n%d, %s", leader_term, found->second.leader,
+        absl::StrJoin(found->second.followers, ", ", [](std::string* out, const auto& follower) {
+          *out +=
+              absl::StrFormat("n%d acknowledged index %d", follower.first, follower.second.through);
+        }));
+  }
+  const auto has_acknowledged = [&](NodeId node) {
+    const auto majority = majorities_.find(leader_term);
+    if (majority == majorities_.end()) return false;
+    const auto follower = majority->second.followers.find(node);
+    return follower != majority->second.followers.end() && follower->second.through >= index;
+  };
+  for (NodeId node = servers_.first; node < servers_.end(); ++node) {
+    const Refusal& refusal = refusals_[node];
+    if (refusal.term != leader_term || refusal.through < index) continue;
+    if (has_acknowledged(node)) continue;  // a retry has succeeded, so the refusal explains nothing
+    known += absl::StrFormat(", and the reply of n%d to call #%d at %.3f s was a refusal", node,
+                             refusal.call, Seconds(refusal.at));
+  }
+  return known;
 }
 
 void CommitOracle::FailCommitted(const std::string& claim, int64_t index, int64_t entry_term,
@@ -151,38 +177,26 @@ void CommitOracle::FailCommitted(const std::string& claim, int64_t index, int64_
             "before it counts itself (Figure 2; section 5.3)",
             claim, majority.leader, term, unsaved.index, Seconds(unsaved.given), servers_.count));
   }
-  std::string known =
-      absl::StrFormat("no server has acknowledged an entry of term %d yet", leader_term);
-  if (const auto found = majorities_.find(leader_term); found != majorities_.end()) {
-    known = absl::StrFormat(
-        "in term %d n%d got successes from %s", leader_term, found->second.leader,
-        absl::StrJoin(found->second.followers, ", ", [](std::string* out, const auto& follower) {
-          *out += absl::StrFormat("n%d through index %d", follower.first, follower.second.through);
-        }));
+  // The rule goes by the server's own word. The explanation goes by the leader's log, if that is known.
+  const bool is_called_old = entry_term > 0 && entry_term < newest_leader_;
+  const int64_t logged_term = leader_term == newest_leader_ ? logs_.TermOfNewestLeaderAt(index) : 0;
+  const bool is_old = is_called_old || (logged_term > 0 && logged_term < leader_term);
+  std::string known = DescribeReplies(leader_term, index);
+  if (logged_term > 0) {
+    known += absl::StrFormat(". The leader's entry at that index has term %d", logged_term);
+    if (entry_term > 0 && entry_term != logged_term)
+      known += absl::StrFormat(", although your ApplyMsg says term %d", entry_term);
   }
-  const auto has_acknowledged = [&](NodeId node) {
-    const auto majority = majorities_.find(leader_term);
-    if (majority == majorities_.end()) return false;
-    const auto follower = majority->second.followers.find(node);
-    return follower != majority->second.followers.end() && follower->second.through >= index;
-  };
-  for (NodeId node = servers_.first; node < servers_.end(); ++node) {
-    const Refusal& refusal = refusals_[node];
-    if (refusal.term != leader_term || refusal.through < index) continue;
-    if (has_acknowledged(node)) continue;  // a retry has succeeded, so the refusal explains nothing
-    known += absl::StrFormat(", and the reply of n%d to call #%d at %.3f s was a refusal", node,
-                             refusal.call, Seconds(refusal.at));
-  }
-  const bool is_old = entry_term > 0 && entry_term < newest_leader_;
   const char* const rule =
       is_old
           ? kOwnTermRule
           : "A leader commits an entry of its own term that a majority stores, and all entries "
             "before it. A success counts only for the entries and the term of its request, and a "
             "refusal never counts (Figure 2, Rules for Leaders, rules 3 and 4)";
-  FailForMessage(
-      is_old ? raft_rules::kCommitOwnTerm : raft_rules::kCommitMajority, {},
-      absl::StrFormat("%s, but no leader can have committed it: %s. %s", claim, known, rule));
+  FailWithHint(
+      is_called_old ? raft_rules::kCommitOwnTerm : raft_rules::kCommitMajority, {},
+      absl::StrFormat("%s, but no leader can have committed it: %s. %s", claim, known, rule),
+      is_old == is_called_old ? "" : raft_rules::kCommitOwnTerm.where);
 }
 
 // ---- Followers. ----

@@ -74,9 +74,9 @@ void LogOracle::Sent(NodeId leader, const std::shared_ptr<const SeenAppend>& app
   if (previous_term > append->term) {
     FailForMessage(
         raft_rules::kLogMatching, {},
-        absl::StrFormat("n%d, as leader of term %d, sent the entry %d/%d at %.3f s: no log holds "
-                        "entries of a later term than its server's currentTerm (section 5.3)",
-                        leader, append->term, previous_term, index, Seconds(now)));
+        absl::StrFormat("n%d, as leader of term %d, sent entry %d of term %d at %.3f s: no log "
+                        "holds entries of a later term than its server's currentTerm (section 5.3)",
+                        leader, append->term, index, previous_term, Seconds(now)));
   }
   log.last = append;
 }
@@ -92,10 +92,10 @@ void LogOracle::CheckEntry(NodeId leader, Position position, int64_t previous_te
   if (entry.term < previous_term) {
     FailForMessage(
         raft_rules::kLogMatching, {},
-        absl::StrFormat("n%d sent the entry %d/%d at %.3f s, right after an entry of term %d. "
+        absl::StrFormat("n%d sent entry %d of term %d at %.3f s, right after an entry of term %d. "
                         "Terms in a log never decrease: a leader's entry replaces a conflicting "
                         "entry and all that follow it (Figure 2, AppendEntries, rule 3)",
-                        leader, entry.term, position.index, Seconds(now), previous_term));
+                        leader, position.index, entry.term, Seconds(now), previous_term));
   }
   const auto [it, inserted] = entries_.try_emplace(position);
   Entry& first = it->second;
@@ -104,23 +104,22 @@ void LogOracle::CheckEntry(NodeId leader, Position position, int64_t previous_te
     return;
   }
   if (first.command != entry.command) {
-    FailForMessage(
-        raft_rules::kLogMatching, {first.at},
-        absl::StrFormat("entry %d/%d is %s in n%d's log, sent at %.3f s, but %s in n%d's log, "
-                        "sent at %.3f s. Log Matching (section 5.3): entries with the same index "
-                        "and term store the same command",
-                        position.term, position.index, first.shown, first.by, Seconds(first.at),
-                        entry.shown, leader, Seconds(now)));
+    FailForMessage(raft_rules::kLogMatching, {first.at},
+                   absl::StrFormat("entry %d of term %d is %s in n%d's log, sent at %.3f s, but %s "
+                                   "in n%d's log, sent at %.3f s. Log Matching (section 5.3): "
+                                   "entries with the same index and term store the same command",
+                                   position.index, position.term, first.shown, first.by,
+                                   Seconds(first.at), entry.shown, leader, Seconds(now)));
   }
   if (first.previous_term != previous_term) {
     FailForMessage(
         raft_rules::kLogMatching, {first.at},
-        absl::StrFormat("entry %d/%d follows %d/%d in n%d's log, sent at %.3f s, but follows "
-                        "%d/%d in n%d's log, sent at %.3f s. Log Matching (Figure 3): if two logs "
-                        "contain an entry with the same index and term, they are identical in all "
-                        "entries up through it",
-                        position.term, position.index, first.previous_term, position.index - 1,
-                        first.by, Seconds(first.at), previous_term, position.index - 1, leader,
+        absl::StrFormat("entry %d of term %d follows entry %d of term %d in n%d's log, sent at "
+                        "%.3f s, but follows entry %d of term %d in n%d's log, sent at %.3f s. Log "
+                        "Matching (Figure 3): if two logs contain an entry with the same index and "
+                        "term, they are identical in all entries up through it",
+                        position.index, position.term, position.index - 1, first.previous_term,
+                        first.by, Seconds(first.at), position.index - 1, previous_term, leader,
                         Seconds(now)));
   }
 }

@@ -92,17 +92,17 @@ void PromiseOracle::Sent(NodeId leader, NodeId to, const SeenAppend& append, Mom
 std::string PromiseOracle::Describe(const Promise& promise) {
   switch (promise.kind) {
     case Promise::Kind::kAcknowledged:
-      return absl::StrFormat("acknowledged entries through %d/%d to n%d in term %d at %.3f s",
-                             promise.end.term, promise.end.index, promise.to, promise.term,
-                             Seconds(promise.at));
+      return absl::StrFormat(
+          "acknowledged entries through index %d of term %d to n%d in term %d at %.3f s",
+          promise.end.index, promise.end.term, promise.to, promise.term, Seconds(promise.at));
     case Promise::Kind::kSent:
-      return absl::StrFormat("sent entries through %d/%d as leader of term %d to n%d at %.3f s",
-                             promise.end.term, promise.end.index, promise.term, promise.to,
-                             Seconds(promise.at));
+      return absl::StrFormat(
+          "sent entries through index %d of term %d as leader of term %d to n%d at %.3f s",
+          promise.end.index, promise.end.term, promise.term, promise.to, Seconds(promise.at));
     case Promise::Kind::kCampaigned:
-      return absl::StrFormat("asked for votes in term %d with a log through %d/%d at %.3f s",
-                             promise.term, promise.end.term, promise.end.index,
-                             Seconds(promise.at));
+      return absl::StrFormat(
+          "asked for votes in term %d with a log through index %d of term %d at %.3f s",
+          promise.term, promise.end.index, promise.end.term, Seconds(promise.at));
   }
   return "";
 }
@@ -120,13 +120,12 @@ void PromiseOracle::Campaigned(NodeId candidate, const SeenVote& vote, Moment no
     if (!holds) {
       FailForMessage(
           raft_rules::kKeepEntries, {promise->at},
-          absl::StrFormat("n%d %s, and now, at %.3f s, asks for votes in term %d with a log that "
-                          "ends at %d/%d. Either the request is wrong, or it has not stored and "
-                          "kept these entries. "
-                          "Only a conflict with a leader's entry removes entries (Figure 2, "
-                          "AppendEntries, rule 3), and entries are persistent",
-                          candidate, Describe(*promise), Seconds(now), vote.term, end.term,
-                          end.index));
+          absl::StrFormat(
+              "n%d %s, and now, at %.3f s, asks for votes in term %d with a log that ends at index "
+              "%d of term %d. Either the request is wrong, or it has not stored and kept these "
+              "entries. Only a conflict with a leader's entry removes entries (Figure 2, "
+              "AppendEntries, rule 3), and entries are persistent",
+              candidate, Describe(*promise), Seconds(now), vote.term, end.index, end.term));
     }
   }
   if (end.index < 1 || end.index > kLargestIndex) return;
@@ -153,10 +152,10 @@ void PromiseOracle::Granted(NodeId voter, NodeId candidate, const SeenVote& vote
   FailForMessage(
       raft_rules::kUpToDate, {promise->at},
       absl::StrFormat(
-          "n%d granted n%d its vote in term %d at %.3f s, though the candidate's log "
-          "ends at %d/%d and its own must reach %d/%d or further: it %s. A server votes "
-          "only for a candidate with a log at least as up-to-date as its own: the "
-          "later last term wins, and with equal terms the longer log (section 5.4.1)",
+          "n%d granted n%d its vote in term %d at %.3f s, though the candidate's last entry has "
+          "term %d (index %d), and the voter must have an entry of term %d (index %d). The voter "
+          "%s. A server votes only for a candidate with a log at least as up-to-date as its own: "
+          "the later last term wins, and with equal terms the longer log (section 5.4.1)",
           voter, candidate, vote.term, Seconds(now), vote.last_log_term, vote.last_log_index,
           promise->end.term, promise->end.index, Describe(*promise)));
 }
@@ -172,10 +171,10 @@ void PromiseOracle::WouldVote(NodeId voter, NodeId candidate, const SeenVote& qu
   FailForMessage(
       raft_rules::kUpToDate, {promise->at},
       absl::StrFormat(
-          "n%d answered PreVote of n%d, for term %d, with yes at %.3f s, though the "
-          "candidate's log ends at %d/%d and its own must reach %d/%d or further: it %s. "
-          "The answer is yes only if the server would really vote for the candidate, "
-          "so the logs count, too (section 5.4.1)",
+          "n%d answered PreVote of n%d, for term %d, with yes at %.3f s, though the candidate's "
+          "last entry has term %d (index %d), and the voter must have an entry of term %d (index "
+          "%d). The voter %s. The answer is yes only if the server would really vote for the "
+          "candidate, so the logs count, too (section 5.4.1)",
           voter, candidate, question.term, Seconds(now), question.last_log_term,
           question.last_log_index, promise->end.term, promise->end.index, Describe(*promise)));
 }
@@ -211,22 +210,22 @@ bool PromiseOracle::Acknowledged(NodeId node, NodeId leader, const SeenAppend& a
         raft_rules::kPreviousEntry, {},
         absl::StrFormat(
             "n%d answered AppendEntries of n%d, with prevLogIndex %d and prevLogTerm %d, with "
-            "success in term %d at %.3f s, but cannot hold the entry %d/%d: no AppendEntries "
-            "brought it, and no snapshot covers it. A follower refuses unless its log has an "
-            "entry at prevLogIndex with the term prevLogTerm (Figure 2, AppendEntries, rule 2)",
-            node, leader, previous.index, previous.term, append.term, Seconds(now), previous.term,
-            previous.index));
+            "success in term %d at %.3f s, but cannot hold entry %d of term %d: no AppendEntries "
+            "brought it, and no snapshot covers it. A follower refuses unless its log has an entry "
+            "at prevLogIndex with the term prevLogTerm (Figure 2, AppendEntries, rule 2)",
+            node, leader, previous.index, previous.term, append.term, Seconds(now), previous.index,
+            previous.term));
   }
   const Position end{append.through(), append.last_term()};
   const std::optional<Moment> since = CanHoldSince(node, end);
   if (since.has_value() && since->event > 0 && saves_.NothingSince(node, since->event)) {
     FailForMessage(
         raft_rules::kSaveEntries, {*since},
-        absl::StrFormat("n%d acknowledged entries through %d/%d to n%d in term %d at %.3f s, and "
-                        "has saved nothing since that entry first reached it at %.3f s: a crash "
-                        "now would lose entries that the leader counts. The log is persistent "
-                        "state, saved before the reply leaves (Figure 2)",
-                        node, end.term, end.index, leader, append.term, Seconds(now),
+        absl::StrFormat("n%d acknowledged entries through index %d of term %d to n%d in term %d at "
+                        "%.3f s, and has saved nothing since that entry first reached it at %.3f "
+                        "s: a crash now would lose entries that the leader counts. The log is "
+                        "persistent state, saved before the reply leaves (Figure 2)",
+                        node, end.index, end.term, leader, append.term, Seconds(now),
                         Seconds(*since)));
   }
   Promised(node, {.kind = Promise::Kind::kAcknowledged,

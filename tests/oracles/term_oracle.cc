@@ -44,8 +44,9 @@ void TermOracle::Spoke(NodeId node, int64_t term, const char* what, Moment now) 
 
 TermOracle::Known TermOracle::Least(NodeId node) {
   const Server& server = Of(node);
-  if (server.told > server.newest) return {server.told, server.told_at, "was told of"};
-  return {server.newest, server.newest_at, "had spoken in"};
+  if (server.told > server.newest)
+    return {server.told, server.told_at, "had already received a request with"};
+  return {server.newest, server.newest_at, "had already sent a message with"};
 }
 
 void TermOracle::Answered(const Answer& answer, Moment now) {
@@ -113,11 +114,11 @@ void TermOracle::CheckSurvives(NodeId node, int64_t term, const char* what, Mome
   if (term >= server.newest_before) return;
   FailForMessage(
       raft_rules::kSaveTerm, {server.newest_before_at},
-      absl::StrFormat(
-          "n%d %s in term %d at %.3f s, after its restart, but had spoken in term %d at %.3f s: "
-          "currentTerm is persistent state, saved before any message of the new term leaves "
-          "(Figure 2)",
-          node, what, term, Seconds(now), server.newest_before, Seconds(server.newest_before_at)));
+      absl::StrFormat("n%d %s in term %d at %.3f s, after its restart, but had already sent a "
+                      "message with term %d at %.3f s: currentTerm is persistent state, saved "
+                      "before any message of the new term leaves (Figure 2)",
+                      node, what, term, Seconds(now), server.newest_before,
+                      Seconds(server.newest_before_at)));
 }
 
 }  // namespace tests

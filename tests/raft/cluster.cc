@@ -125,7 +125,7 @@ void Cluster::HandleMessage(const labrpc::Call& call) {
   installs_ += IsRequest(call, kInstallSnapshot);
   if (IsRequest(call, kAppendEntries)) has_sent_heartbeat_ = true;
   if (messages_.other_rules() == nullptr) {
-    digest_->Moved(call, messages_.reader(), world().now());
+    digest_->Moved(call, messages_.reader(), world().now(), world().acts().current());
     if (!options_.service_config.has_value()) situations_->Moved(call, messages_.reader());
   }
   if (!runs_raft() || options_.service_states) calls_.Observe(call);

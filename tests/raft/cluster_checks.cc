@@ -11,10 +11,10 @@
 
 #include "absl/strings/str_cat.h"
 #include "absl/strings/str_format.h"
-#include "absl/strings/str_join.h"
 #include "absl/strings/str_replace.h"
 #include "sim/world/occasions.h"
 #include "tests/harness/plural.h"
+#include "tests/oracles/diagnosis/scene.h"
 #include "tests/oracles/rules.h"
 #include "tests/raft/cluster.h"
 
@@ -42,6 +42,23 @@ absl::Duration WaitForAppliers(const Servers& servers, const ApplyOracle& applie
     if (applied < messages.StandingOf(node, /*seen=*/0).most_commit.value_or(0)) return kStep;
   }
   return absl::ZeroDuration();
+}
+
+bool HasAppliedCommand(const ApplyOracle& applies, sim::NodeId node, const std::string& command) {
+  for (int64_t index = applies.last_applied(node); index > 0; --index) {
+    if (applies.At(node, index)->data == command) return true;
+  }
+  return false;
+}
+
+std::string DescribeAppliers(const std::vector<sim::NodeId>& have,
+                             const std::vector<sim::NodeId>& lack, int expected) {
+  if (have.empty()) return "no server applied it";
+  const std::string names = diagnosis::Names(have);
+  if (std::ssize(have) >= expected) return names + " applied it, but too late or at another index";
+  if (lack.empty())
+    return absl::StrFormat("only %s applied it, and %d servers must", names, expected);
+  return absl::StrFormat("only %s applied it, while %s did not", names, diagnosis::Names(lack));
 }
 
 }  // namespace
@@ -111,8 +128,8 @@ void Cluster::CheckReplyTerms() {
   if (messages_.old_reply().empty()) return;
   sim::Failure failure = sim::FailureOf(raft_rules::kNewestTerm, messages_.old_reply());
   failure.diagnosis.step =
-      "The handler of that request: it must adopt a newer term first, and every return must put "
-      "currentTerm into the reply, including an early one.";
+      "Check that each handler sets the reply's term to currentTerm after it has adopted a newer "
+      "term, on every return.";
   Fail(std::move(failure));
 }
 
@@ -208,13 +225,13 @@ bool Cluster::TermHasPassed(int64_t term) {
 
 void Cluster::FailAgreement(const std::string& command, const Agreement& agreement,
                             absl::Duration waited, const std::vector<int64_t>& indices) {
-  std::vector<std::string> have;
+  std::vector<sim::NodeId> have;
+  std::vector<sim::NodeId> lack;
   for (int server = 0; server < size(); ++server) {
-    for (int64_t index = applies_.last_applied(NodeOf(server)); index > 0; --index) {
-      const raft::ApplyMsg* msg = applies_.At(NodeOf(server), index);
-      if (msg == nullptr || msg->data != command) continue;
-      have.push_back(absl::StrFormat("%s at index %d", NameOf(server), index));
-      break;
+    if (HasAppliedCommand(applies_, NodeOf(server), command)) {
+      have.push_back(NodeOf(server));
+    } else if (connected(server)) {
+      lack.push_back(NodeOf(server));
     }
   }
   const bool has_followers = size() > 1 && runs_raft() && !has_founders();
@@ -223,10 +240,9 @@ void Cluster::FailAgreement(const std::string& command, const Agreement& agreeme
   if (has_sent_none) sim::CountOccasion(raft_rules::kSendsEntries, /*is_done=*/!never_replicates);
   sim::Failure failure = sim::FailureOf(
       never_replicates ? raft_rules::kSendsEntries : raft_rules::kAgreement,
-      absl::StrFormat("no agreement on %s after %.1f s: wanted %s to apply it, got %s. %s",
-                      Shown(command), absl::ToDoubleSeconds(waited),
-                      Counted(agreement.expected, "server"),
-                      have.empty() ? "none" : absl::StrJoin(have, ", "),
+      absl::StrFormat("no agreement on %s after %.1f s: %s. %s", Shown(command),
+                      absl::ToDoubleSeconds(waited),
+                      DescribeAppliers(have, lack, agreement.expected),
                       indices.empty() ? "No connected server accepted it"
                                       : absl::StrCat("Start() returned index ", indices.back())));
   if (options_.founders.has_value()) {
@@ -234,14 +250,19 @@ void Cluster::FailAgreement(const std::string& command, const Agreement& agreeme
   }
   if (!indices.empty() && !have.empty() && std::ranges::count(indices, IndexOf(command)) == 0) {
     failure.diagnosis = {
-        .seen = {"The command was applied at an index that Start() never returned for it."},
-        .step = "The index that Start() returns, and the index in the ApplyMsg."};
+        .seen = {absl::StrFormat(
+            "The command was applied at index %d, which Start() never returned for it.",
+            IndexOf(command))},
+        .step =
+            "Check that Start() returns the index of its new entry, and that ApplyMsg::index is "
+            "the same."};
   }
   if (has_sent_none && !never_replicates) {
     failure.diagnosis = {
         .seen = {"No request carried an entry until the test gave the leader more commands."},
         .step =
-            "The leader's condition for sending entries: it must also send a single new entry."};
+            "Check that AppendEntries carries the entries from nextIndex through the last index, "
+            "even a single one."};
   }
   Fail(std::move(failure));
 }

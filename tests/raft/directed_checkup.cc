@@ -54,11 +54,11 @@ void CheckLeaderStays(Cluster& cluster) {
   SleepMillis(5000);
   const auto state = cluster.GetState(leader);
   if (state->is_leader && state->term == term) return;
-  cluster.Fail(raft_rules::kLeaderStays,
-               absl::StrFormat("n%d led term %d, nothing failed, and 5 s later it does not lead "
-                               "that term. Several heartbeats must come within the shortest "
-                               "election timeout (section 5.6)",
-                               leader, term));
+  cluster.Fail(
+      raft_rules::kLeaderStays,
+      absl::StrFormat(
+          "n%d led term %d, nothing failed, and 5 s later it does not lead that term (section 5.6)",
+          leader, term));
 }
 
 }  // namespace
@@ -137,11 +137,10 @@ void Director::CheckTimers() {
                       "role (Figure 2, Rules for Followers and Rules for Candidates)",
                       server, rule.Shown()));
   // The rule's own guess is about refused requests, but this server has got none.
-  failure.diagnosis = {
-      .step =
-          "The loop of the election timer: it must go on in each role, and must not wait for "
-          "replies. Then each change of role, which must leave the timer running.",
-      .servers = {cluster_.NodeOf(server)}};
+  failure.diagnosis = {.step =
+                           "Check that the election timer's loop keeps running in every role, and "
+                           "never waits for replies.",
+                       .servers = {cluster_.NodeOf(server)}};
   cluster_.Fail(std::move(failure));
 }
 

@@ -357,12 +357,12 @@ void Director::CheckOverwritten(const Overwritten& overwritten, std::string_view
   if (request.last_log_index == entry.index && request.last_log_term == entry.term) return;
   cluster_.Fail(
       raft_rules::kConflict,
-      absl::StrFormat("n%d's log ended at index %d when it acknowledged the entry %d/%d "
-                      "(term/index) of n%d, which conflicts with its own%s. Now it asks for votes "
-                      "with a log that ends at %d/%d instead of %d/%d. Delete the conflicting "
-                      "entry and all that follow it (Figure 2, AppendEntries, rule 3)",
-                      follower, end, entry.term, entry.index, leader, since, request.last_log_term,
-                      request.last_log_index, entry.term, entry.index));
+      absl::StrFormat("n%d's log ended at index %d when it acknowledged entry %d of term %d from "
+                      "n%d, which conflicts with its own%s. Now it asks for votes with a log that "
+                      "ends at index %d of term %d instead of index %d of term %d. Delete the "
+                      "conflicting entry and all that follow it (Figure 2, AppendEntries, rule 3)",
+                      follower, end, entry.index, entry.term, leader, since, request.last_log_index,
+                      request.last_log_term, entry.index, entry.term));
 }
 
 bool Director::CheckAppliedTerms(int entries) {

@@ -55,7 +55,8 @@ bool BlameOrTryAgain(Cluster& cluster, Director& director, const EarlyElection& 
                       rate.count()));
   failure.diagnosis = {.step = std::string(rate.where),
                        .servers = {election.leader, election.follower}};
-  if (!still_leads) failure.diagnosis.step += " Then each place where a leader steps down.";
+  if (!still_leads)
+    failure.diagnosis.step += " Also check that only a newer term makes a leader step down.";
   cluster.Fail(std::move(failure));
 }
 

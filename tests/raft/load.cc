@@ -106,8 +106,8 @@ class LoadedLeader {
                         "must be replicated and applied while more of them come",
                         leader_, load_.InWords(), step, index, raft_rules::kAgreement.Shown(1)));
     failure.diagnosis.step =
-        "Each step that a new command can put off: the sending of entries, the handling of a "
-        "reply when the log has grown meanwhile, and the applier.";
+        "Check that a new command delays neither the next AppendEntries nor the applier, and that "
+        "a reply advances matchIndex even if the log has grown.";
     cluster_.Fail(std::move(failure));
   }
 
@@ -130,8 +130,8 @@ class LoadedLeader {
                         "timeout (section 5.6)",
                         leader_, term_, load_.InWords()));
     failure.diagnosis.step =
-        "The leader's wait for its next AppendEntries: a new command must not put it off. Then "
-        "the follower's timer, which each AppendEntries restarts, with or without entries.";
+        "Check that a new command does not delay the next AppendEntries, and that each "
+        "AppendEntries resets the follower's election timer.";
     cluster_.Fail(std::move(failure));
   }
 

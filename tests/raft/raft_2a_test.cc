@@ -47,11 +47,9 @@ LAB_TEST(Raft2A, LeaderStays, 4, "A leader stays while nothing fails") {
     if (now == term) continue;
     cluster.Fail(
         cluster.has_sent_heartbeat() ? raft_rules::kLeaderStays : raft_rules::kSendsHeartbeats,
-        absl::StrFormat(
-            "n%d led term %d, nothing failed, and %d s later the servers are in term %d. Several "
-            "heartbeats must come within the shortest election timeout, and each must reset the "
-            "follower's timer (section 5.6: broadcast time << election timeout)",
-            leader, term, second, now));
+        absl::StrFormat("n%d led term %d, nothing failed, and %d s later the servers are in term "
+                        "%d (section 5.6)",
+                        leader, term, second, now));
   }
 }
 

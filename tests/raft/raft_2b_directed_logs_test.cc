@@ -236,12 +236,11 @@ LAB_TEST(Raft2B, ConflictKeepsEarlierEntries, 2, "A conflict removes no earlier 
     if (director.AwaitVoteRequest(follower).last_log_index >= shared->index) return true;
     cluster.Fail(
         raft_rules::kKeepEntries,
-        absl::StrFormat("n%d asks for votes with a log that ends before the entry %d/%d "
-                        "(term/index), which its leader n%d has, too. "
-                        "Only later entries of that term were in conflict. Delete nothing before "
-                        "the conflicting entry: it may be committed (Figure 2, AppendEntries, "
-                        "rule 3)",
-                        follower, shared->term, shared->index, leader));
+        absl::StrFormat(
+            "n%d asks for votes with a log that ends before entry %d of term %d, which its leader "
+            "n%d has, too. Only later entries of that term were in conflict. Delete nothing before "
+            "the conflicting entry: it may be committed (Figure 2, AppendEntries, rule 3)",
+            follower, shared->index, shared->term, leader));
   });
 }
 

@@ -21,11 +21,11 @@ void CheckRefused(Cluster& cluster, const Director::Ballot& ballot, int voter, i
                   const Director::Taken& entry, std::string_view why) {
   if (!ballot.reply.vote_granted) return;
   cluster.Fail(raft_rules::kUpToDate,
-               absl::StrFormat("n%d has acknowledged the committed entry %d/%d (term/index). Then "
-                               "it granted its vote in term %d to n%d, but the candidate's log "
-                               "ends at %d/%d and lacks the entry. %s (section 5.4.1)",
-                               voter, entry.term, entry.index, ballot.request.term, candidate,
-                               ballot.request.last_log_term, ballot.request.last_log_index, why));
+               absl::StrFormat("n%d has acknowledged the committed entry %d of term %d. Then it "
+                               "granted its vote in term %d to n%d, but the candidate's log ends "
+                               "at index %d of term %d and lacks the entry. %s (section 5.4.1)",
+                               voter, entry.index, entry.term, ballot.request.term, candidate,
+                               ballot.request.last_log_index, ballot.request.last_log_term, why));
 }
 
 // An entry that `leader` has committed with `keeper`'s help. No server has sent it to `other`.
@@ -100,11 +100,11 @@ bool FormerLeaderRefuses(Cluster& cluster, Director& director) {
   if (!ballot.reply.vote_granted || ballot.request.last_log_index >= entry->index) return true;
   cluster.Fail(
       raft_rules::kUpToDate,
-      absl::StrFormat("n%d has appended the entry %d/%d (term/index). Then it granted its "
-                      "vote to n%d, but the candidate's log ends at %d/%d. If the logs end "
-                      "in the same term, the longer one is more up-to-date (section 5.4.1)",
-                      leader, entry->term, entry->index, candidate, ballot.request.last_log_term,
-                      ballot.request.last_log_index));
+      absl::StrFormat("n%d has appended entry %d of term %d. Then it granted its vote to n%d, but "
+                      "the candidate's log ends at index %d of term %d. If the logs end in the "
+                      "same term, the longer one is more up-to-date (section 5.4.1)",
+                      leader, entry->index, entry->term, candidate, ballot.request.last_log_index,
+                      ballot.request.last_log_term));
 }
 
 LAB_TEST(Raft2B, ShorterLogOfSameTerm, 2, "A shorter log of the same term gets no vote") {
@@ -153,12 +153,12 @@ LAB_TEST(Raft2B, AcknowledgedEntryOutlastsTerm, 2, "A newer term removes no entr
       cluster.Fail(
           raft_rules::kKeepEntries,
           absl::StrFormat(
-              "n%d acknowledged the entry %d/%d (term/index) to n%d, which committed it. Then it "
-              "heard of a newer term, and now it asks for votes with a log that ends at %d/%d. A "
-              "new term removes no entries, not even uncommitted ones: only a conflict with a "
+              "n%d acknowledged entry %d of term %d to n%d, which committed it. Then it heard of a "
+              "newer term, and now it asks for votes with a log that ends at index %d of term %d. "
+              "A new term removes no entries, not even uncommitted ones: only a conflict with a "
               "leader's entries does (Figure 2, AppendEntries, rule 3)",
-              keeper, entry.term, entry.index, leader, request.last_log_term,
-              request.last_log_index));
+              keeper, entry.index, entry.term, leader, request.last_log_index,
+              request.last_log_term));
     }
     cluster.Disconnect(leader);
     director.Heal();

@@ -85,8 +85,8 @@ class LogRepairs {
             "after refusals: %s",
             bytes, large_.size(), kCommandBytes, raft_rules::kBytes.count(), last_copy_));
     failure.diagnosis.step =
-        "The leader's choice of nextIndex after a refusal: it goes back to where the logs differ, "
-        "and not to the beginning of the log (section 5.3).";
+        "Check that a refusal moves nextIndex back only to where the logs differ, not to the "
+        "beginning of the log.";
     cluster_.Fail(std::move(failure));
   }
 

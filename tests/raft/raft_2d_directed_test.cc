@@ -96,9 +96,9 @@ void CheckKeeps(Cluster& cluster, Director& director, int follower, int64_t inde
   if (request.last_log_index >= index) return;
   cluster.Fail(
       raft_rules::kInstallKeeps,
-      absl::StrFormat("n%d had the log up to index %d when %s. Now it asks for votes with a "
-                      "log that ends at %d/%d (term/index)",
-                      follower, index, since, request.last_log_term, request.last_log_index));
+      absl::StrFormat("n%d had the log up to index %d when %s. Now it asks for votes with a log "
+                      "that ends at index %d of term %d",
+                      follower, index, since, request.last_log_index, request.last_log_term));
 }
 
 struct Overlap {
@@ -301,11 +301,11 @@ LAB_TEST(Raft2D, InstallRemovesConflict, 4, "A snapshot removes a log that contr
       cluster.Fail(
           raft_rules::kInstallDiscards,
           absl::StrFormat("n%d had a log of an older term that contradicts the snapshot through "
-                          "%d/%d (term/index) which it got from n%d. Now it asks for votes with a "
-                          "log that ends at %d/%d instead of the snapshot's end. It must discard "
-                          "its entire log, on the disk, too (Figure 13, rule 7)",
-                          follower, snapshot.last_included_term, snapshot.last_included_index,
-                          leader, request.last_log_term, request.last_log_index));
+                          "index %d of term %d which it got from n%d. Now it asks for votes with a "
+                          "log that ends at index %d of term %d instead of the snapshot's end. It "
+                          "must discard its entire log, on the disk, too (Figure 13, rule 7)",
+                          follower, snapshot.last_included_index, snapshot.last_included_term,
+                          leader, request.last_log_index, request.last_log_term));
     }
     AgreeAgain(cluster, director);
     return true;
@@ -397,9 +397,9 @@ LAB_TEST(Raft2D, ElectionAfterCompaction, 4, "Elections when the whole log is co
           raft_rules::kUpToDate,
           absl::StrFormat(
               "n%d has the committed entry at index 9 in its snapshot, but voted for n%d. The "
-              "candidate's log ends at %d/%d (term/index) without the entry. If the log is empty, "
+              "candidate's log ends at index %d of term %d without the entry. If the log is empty, "
               "compare the snapshot's last index and term (section 5.4.1, Figure 13)",
-              voter, behind, ballot.request.last_log_term, ballot.request.last_log_index));
+              voter, behind, ballot.request.last_log_index, ballot.request.last_log_term));
     }
     AgreeAgain(cluster, director);
     return true;

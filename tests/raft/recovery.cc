@@ -147,8 +147,8 @@ void CheckRecovery(Cluster& cluster, const Recovery& recovery) {
                           "was met before that fault",
                           overrun->message, absl::ToDoubleSeconds(sim::Now() - ended), fault.name));
       failure.diagnosis.step =
-          "State that the fault has changed and that no later success resets, such as a longer "
-          "pause, a retry mode or an extra fiber.";
+          "Look for state that the fault has changed and that no later success resets, such as a "
+          "longer pause, a retry mode or an extra fiber.";
       cluster.Fail(std::move(failure));
     }
   }

@@ -52,7 +52,7 @@ Found FindEndlessElection(const Scene& scene) {
         .seen = {StrFormat(
             "n%d has asked for votes in term %d from %s to %s, and has not begun a newer term.",
             round.candidate, round.term, At(round.began), At(last))},
-        .step = StrFormat("The start of an election on n%d: each timeout begins a new term.",
+        .step = StrFormat("Check that each election timeout of n%d increments currentTerm.",
                           round.candidate),
         .servers = {round.candidate}};
   }
@@ -76,8 +76,10 @@ void AddPastOfSleeper(const Scene& scene, NodeId node, Diagnosis* found) {
                   "n%d is a majority by itself. It sends no messages, so its term is unknown.",
                   node)};
     found->step = StrFormat(
-        "The start of an election on n%d: its own vote is enough, and no reply will come.", node);
-    if (life.term == 0) found->step += " Then the election timer.";
+        "Check that n%d looks for a majority as soon as it starts an election: its own vote is "
+        "enough, and no reply will come.",
+        node);
+    if (life.term == 0) found->step += " Also check that its election timer runs.";
     if (scene.has_service)
       found->step += " If it does lead, Start() must commit without a reply, too.";
   } else if (!scene.digest.has_seen_call() && life.term == 0) {
@@ -92,25 +94,26 @@ void AddPastOfSleeper(const Scene& scene, NodeId node, Diagnosis* found) {
   } else if (!scene.digest.has_seen_call()) {
     found->seen = {
         StrFormat("No server has sent any message, but n%d has reached term %d.", node, life.term)};
-    found->step = StrFormat("The start of an election: it must send %s to all other servers.",
+    found->step = StrFormat("Check that starting an election sends %s to all other servers.",
                             FirstRequest(scene));
   } else if (IsAsked(scene, node)) {
-    found->seen.push_back(
-        StrFormat("Requests of other candidates kept arriving at n%d. Only a granted "
-                  "vote may restart its timer.",
-                  node));
-    found->step = StrFormat("The election timer of n%d, and the places that restart it.", node);
+    found->seen.push_back(StrFormat("Requests of other candidates kept arriving at n%d.", node));
+    found->step = StrFormat(
+        "Check that the RequestVote handler of n%d resets the election timer only when it grants a "
+        "vote.",
+        node);
   } else if (life.heard_old_leader > scene.now - kOverdue) {
     found->seen.push_back(
         StrFormat("Requests of a leader of an older term kept arriving at n%d.", node));
     found->step = StrFormat(
-        "The handlers of AppendEntries and InstallSnapshot on n%d: a request of an older term must "
-        "not restart the election timer.",
+        "Check that an AppendEntries or InstallSnapshot of an older term does not reset the "
+        "election timer of n%d.",
         node);
   } else if (IsCandidate(scene, node)) {
-    found->seen.push_back(StrFormat(
-        "n%d stood in term %d, and sent nothing as its leader. A candidate must time out, too.",
-        node, life.term));
+    found->seen.push_back(
+        StrFormat("n%d was a candidate in term %d, and sent nothing as its leader. A candidate "
+                  "must time out, too.",
+                  node, life.term));
   } else if (life.office.since != kNotYet) {
     found->seen.push_back(StrFormat("n%d has led term %d before.", node, life.office.term));
   }
@@ -131,9 +134,9 @@ Found FindMissingCandidate(const Scene& scene) {
   if (sleepers.empty()) return std::nullopt;
   Diagnosis found{.seen = {StrFormat("For %s, %s heard no leader, granted no vote, and sent no %s.",
                                      For(idle), Names(sleepers), FirstRequest(scene))},
-                  .step = StrFormat("The election timer of n%d, and the start of an election when "
-                                    "the timer expires, with the sending of its requests.",
-                                    sleepers.front()),
+                  .step = StrFormat(
+                      "Check that the election timer of n%d expires, and then starts an election.",
+                      sleepers.front()),
                   .servers = sleepers};
   if (scene.members.has_value() && scene.IsMajority({sleepers.front()})) {
     found.seen.push_back(StrFormat("n%d is the only voter.", sleepers.front()));
@@ -143,7 +146,8 @@ Found FindMissingCandidate(const Scene& scene) {
   } else {
     AddPastOfSleeper(scene, sleepers.front(), &found);
   }
-  if (scene.members.has_value()) found.step += " Then its check whether it is still a member.";
+  if (scene.members.has_value())
+    found.step += " Also check how it decides whether it is still a member.";
   return found;
 }
 

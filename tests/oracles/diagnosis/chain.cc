@@ -54,7 +54,7 @@ Found FindBlockedStep(const Scene& scene, const RaftHealth& health) {
   }
   Found found = scene.is_reliable && IsRestless(scene) ? FindDeposedLeader(scene) : std::nullopt;
   if (found.has_value())
-    found->seen.insert(found->seen.begin(), "Nothing fails, but no leader stays.");
+    found->seen.emplace_back("The leader keeps changing, although nothing fails.");
   return found;
 }
 
@@ -98,8 +98,8 @@ Found FindForgottenPeer(const Scene& scene) {
     return Diagnosis{
         .seen = {StrFormat("As leader of term %d, n%d has called other servers, but never n%d.",
                            office.term, *leader, peer)},
-        .step = StrFormat("The list of the other servers on n%d, and the leader's loop over it.",
-                          *leader),
+        .step =
+            StrFormat("Check that the heartbeat loop of n%d covers all other servers.", *leader),
         .servers = {*leader, peer}};
   }
   return std::nullopt;
@@ -126,12 +126,11 @@ Found FindSlowFollower(const Scene& scene) {
                            follower, lane.stored.value(), office.log_end.value(),
                            For(last.sent - first.sent), lane.calls.size(), *leader,
                            first.position.index, last.through)},
-        .step =
-            StrFormat("The code that builds an AppendEntries on n%d: the number of its entries. "
-                      "Then the handling of a success, which sets nextIndex and may send the next "
-                      "request at once.",
-                      *leader),
-        .servers = {*leader, follower}};
+        .step = StrFormat("Check that n%d sends all entries from nextIndex on, or sends the next "
+                          "batch right after each success.",
+                          *leader),
+        .servers = {*leader, follower},
+        .acts = {last.request_act}};
   }
   return std::nullopt;
 }
@@ -157,6 +156,11 @@ bool IsAboutOneStep(const sim::Rule* rule) {
                         &rules::kStepDown, &rules::kNoLonelyTerm, &rules::kLearnerFirst});
 }
 
+// The log and the last restart explain neither a deadlock nor a loop without a wait.
+bool IsStuck(const sim::Failure& failure) {
+  return failure.verdict == sim::Verdict::kDeadlock || failure.verdict == sim::Verdict::kHang;
+}
+
 Found FindCause(const Scene& scene, const sim::Failure& failure, std::optional<NodeId> in_step) {
   const sim::Rule* const rule = failure.rule;
   const bool is_elsewhere =
@@ -164,7 +168,7 @@ Found FindCause(const Scene& scene, const sim::Failure& failure, std::optional<N
   if (IsAmong(rule, {&sim::run_rules::kRealTime})) return FindFlood(scene);
   const bool has_stopped = !failure.backtrace.empty() && failure.verdict != sim::Verdict::kBudget;
   if (has_stopped && in_step.has_value() && !is_elsewhere && !scene.has_service) {
-    return StepBeforeStop(scene, *in_step);
+    return IsStuck(failure) ? std::nullopt : StepBeforeStop(scene, *in_step);
   }
   const Found of_rule =
       rule == nullptr || is_elsewhere ? std::nullopt : StepOfRule(scene, *rule, in_step);
@@ -176,7 +180,7 @@ Found FindCause(const Scene& scene, const sim::Failure& failure, std::optional<N
   if (scene.has_service || health.leader.has_value()) return found;
   if (!found.has_value()) found = DescribeLastElection(scene);
   const std::string repeats = FindHastyElections(scene) ? "" : DescribeRepeatedElections(scene);
-  if (found.has_value() && !repeats.empty()) found->seen.insert(found->seen.begin(), repeats);
+  if (found.has_value() && !repeats.empty()) found->seen.push_back(repeats);
   return found;
 }
 
@@ -194,8 +198,8 @@ Found FindSilentHandler(const Scene& scene) {
           .seen = {StrFormat(
               "n%d has answered no %s since %s. %d of them have arrived in that time.", node, name,
               At(waiting.first), waiting.times)},
-          .step = StrFormat("The handler of %s on n%d, and the lock or event that it waits for.",
-                            name, node),
+          .step =
+              StrFormat("Check which lock or event the %s handler of n%d waits for.", name, node),
           .servers = {node}};
     }
   }
@@ -237,7 +241,7 @@ RaftHealth HealthOf(const Scene& scene) {
 
 Found DiagnosisOf(const Scene& scene, const sim::Failure& failure, std::optional<NodeId> in_step) {
   const Found cause = FindCause(scene, failure, in_step);
-  const bool has_crashed = in_step.has_value() && !failure.backtrace.empty();
+  const bool has_crashed = in_step.has_value() && !failure.backtrace.empty() && !IsStuck(failure);
   if (!has_crashed && (!cause.has_value() || failure.rule == nullptr)) return cause;
   Diagnosis found = cause.has_value() ? *cause : Diagnosis{.servers = {*in_step}};
   // Endless refusals also end a run by its budgets.

@@ -48,22 +48,20 @@ bool HadMajorityOfFollowers(const Scene& scene, const Office& office) {
 
 // The step for a server that knows of a commit. `setter` is the step that moves its commit index.
 std::string WayToService(const Scene& scene, NodeId node, const std::string& setter) {
-  const std::string applier = StrFormat("fiber of n%d that applies entries", node);
   if (scene.has_service) {
     return StrFormat(
-        "The loop of the service on n%d that receives from the apply channel. If that loop "
-        "waits for the channel, look at Raft's fiber that applies entries.",
+        "Check that the service on n%d keeps receiving from the apply channel. If it does, check "
+        "Raft's applier.",
         node);
   }
   const bool others_apply = std::ranges::any_of(scene.Running(), [&](NodeId other) {
     return scene.digest[other].applied.value() > scene.digest[node].applied.value();
   });
-  return others_apply
-             ? absl::StrCat(setter, ", and wake the ", applier,
-                            ". Then the condition for which that fiber waits.")
-             : absl::StrCat(
-                   "The ", applier,
-                   ": its start, its condition, and the wake-up after each new commit index.");
+  if (others_apply) return StrFormat("Check that %s and wakes the applier of n%d.", setter, node);
+  return StrFormat(
+      "Check that the applier of n%d is started, wakes at each change of commitIndex, and runs "
+      "until lastApplied reaches it.",
+      node);
 }
 
 }  // namespace
@@ -81,10 +79,9 @@ Found FindBlockedCommit(const Scene& scene, NodeId leader) {
         .seen = {StrFormat(
             "n%d is a majority by itself. It has accepted index %d, but has applied only index %d.",
             leader, stored.index, life.applied.value())},
-        .step =
-            StrFormat("The appending of a command on n%d. No reply will come, so it must count its "
-                      "own entry and check for a commit at once.",
-                      leader),
+        .step = StrFormat("Check that Start() on n%d counts its own entry and advances "
+                          "commitIndex: no reply will come.",
+                          leader),
         .servers = {leader}};
   }
   // Only a recent AppendEntries shows the leader's commit index. A snapshot has no such field.
@@ -95,34 +92,35 @@ Found FindBlockedCommit(const Scene& scene, NodeId leader) {
   });
   if (!shows_commit) return std::nullopt;
   const std::string has = StrFormat(
-      "The leader n%d has got successes through index %d, of its own term %d, from %s. With the "
-      "leader, that is a majority.",
-      leader, stored.index, office.term, Names(stored.followers));
+      "%s acknowledged index %d to the leader n%d. The entry is of its term %d, and a majority has "
+      "it.",
+      Names(stored.followers), stored.index, leader, office.term);
+  const SeenCall& last = office.lanes.at(stored.followers.front()).calls.back();
   if (has_applied) {
     return Diagnosis{
-        .seen = {has,
-                 StrFormat("It has applied that index, but its requests still say leaderCommit %d.",
-                           office.commit.value())},
-        .step = StrFormat("The code that builds an AppendEntries on n%d: its field leader_commit.",
-                          leader),
-        .servers = {leader}};
+        .seen =
+            {has,
+             StrFormat(
+                 "The leader has applied that index, but its requests still say leaderCommit %d.",
+                 office.commit.value())},
+        .step = StrFormat(
+            "Check that n%d sets leader_commit to its commitIndex in each AppendEntries.", leader),
+        .servers = {leader},
+        .acts = {last.request_act}};
   }
   Diagnosis found{
-      .seen =
-          {has,
-           StrFormat(
-               "More than %s later, it has applied index %d, and its requests say leaderCommit %d.",
-               For(kOverdue), life.applied.value(), office.commit.value())},
+      .seen = {has, StrFormat("More than %s later, the leader has applied only index %d, and its "
+                              "requests say leaderCommit %d.",
+                              For(kOverdue), life.applied.value(), office.commit.value())},
       .servers = {leader}};
-  const SeenCall& last = office.lanes.at(stored.followers.front()).calls.back();
+
   if (last.rpc == Rpc::kAppend && last.position.index < stored.index &&
       last.through >= stored.index) {
     found.seen.push_back(
         StrFormat("It still sends n%d the acknowledged entries, after prevLogIndex %d.", last.to,
                   last.position.index));
     found.step = StrFormat(
-        "The handling of a successful AppendEntries on n%d: it must move matchIndex and nextIndex.",
-        leader);
+        "Check that a successful AppendEntries advances matchIndex and nextIndex on n%d.", leader);
   } else if (office.first_own > 0 && office.commit.value() >= office.first_own &&
              !scene.IsMajority({stored.followers.begin(), stored.followers.end()}) &&
              HadMajorityOfFollowers(scene, office)) {
@@ -130,16 +128,13 @@ Found FindBlockedCommit(const Scene& scene, NodeId leader) {
         "It has committed index %d, which a majority of followers had without the leader.",
         office.commit.value()));
     found.step = StrFormat(
-        "The own entries of n%d in its count: the appending of an entry must move the leader's own "
-        "matchIndex, or the commit rule must count the leader. Then the size of a majority.",
+        "Check that n%d counts itself in the majority for commitIndex, for example through its own "
+        "matchIndex.",
         leader);
   } else {
-    found.seen.push_back("It does not send these entries again.");
     found.step = StrFormat(
-        "The commit rule of n%d: its search for an index that a majority has, and its check of the "
-        "entry's "
-        "term. The rule must run after each success, and needs the matchIndex of each server, also "
-        "of the leader.",
+        "Check that each success sets matchIndex on n%d and then advances commitIndex. The search "
+        "for N must include the last index, and count the leader.",
         leader);
   }
   return found;
@@ -157,19 +152,16 @@ Found FindBlockedApply(const Scene& scene, NodeId node) {
     found.seen = {StrFormat("n%d has answered an InstallSnapshot through index %d.", node,
                             life.installed.Before(then))};
     found.step = WayToService(
-        scene, node,
-        "The handler of InstallSnapshot: it must take the snapshot, move the commit index");
+        scene, node, "the InstallSnapshot handler stores the snapshot, advances commitIndex");
   } else if (life.office.commit.Before(then) > applied) {
     found.seen = {StrFormat("As leader, n%d has told others that index %d is committed.", node,
                             life.office.commit.Before(then))};
-    found.step =
-        WayToService(scene, node, "The leader's commit rule: it must move the commit index");
+    found.step = WayToService(scene, node, "the leader advances commitIndex");
   } else if (life.told.Before(then) > applied) {
     found.seen = {StrFormat("n%d has accepted an AppendEntries that commits index %d.", node,
                             life.told.Before(then))};
-    found.step = WayToService(
-        scene, node,
-        "The follower's commit index in the handler of AppendEntries: it must follow leaderCommit");
+    found.step =
+        WayToService(scene, node, "the AppendEntries handler advances commitIndex to leaderCommit");
   } else {
     return std::nullopt;
   }

@@ -23,6 +23,7 @@
 #include "raft/members.h"
 #include "raft/program.h"
 #include "sim/border.h"
+#include "sim/world/acts.h"
 #include "tests/oracles/log_oracle.h"
 #include "tests/oracles/seen_messages.h"
 #include "tests/oracles/servers.h"
@@ -74,6 +75,8 @@ struct SeenCall {
   Nanos returned = kNotYet;  // the reply has reached the caller
   SeenReply reply = {};
   std::string refusal = {};  // the bytes of a reply that refuses entries
+  int64_t request_act = sim::Acts::kNone;
+  int64_t reply_act = sim::Acts::kNone;
 };
 
 // A number that only grows, with some of its earlier values.
@@ -163,6 +166,7 @@ struct Round {
   int64_t term = 0;
   Position log_end = {};
   Nanos began = 0;
+  int64_t act = sim::Acts::kNone;  // of its first request
   std::map<NodeId, SeenCall> asked = {};
   Nanos led = kNotYet;            // its first call as leader of this term
   Nanos denied = kNotYet;         // its last word that it does not lead this term
@@ -256,7 +260,8 @@ class Digest {
   Digest(const Servers& servers, bool steady) : steady_(steady), lives_(servers) {}
 
   // REQUIRES: called whenever a message between servers leaves or arrives.
-  void Moved(const labrpc::Call& call, MessageReader& reader, Nanos now);
+  void Moved(const labrpc::Call& call, MessageReader& reader, Nanos now,
+             int64_t act = sim::Acts::kNone);
   // The index of a service's snapshot is unknown, and given as 0.
   void Booted(NodeId node, int64_t snapshot_index, Nanos now, bool has_snapshot = false);
   void Applied(NodeId node, const raft::ApplyMsg& msg, Nanos now, int64_t act = -1);
@@ -288,7 +293,8 @@ class Digest {
   int64_t commands() const { return commands_; }                      // that leaders have taken
 
  private:
-  void RequestLeft(const labrpc::Call& call, Rpc rpc, MessageReader& reader, Nanos now);
+  void RequestLeft(const labrpc::Call& call, Rpc rpc, MessageReader& reader, Nanos now,
+                   int64_t act);
   void VoteLeft(SeenCall call, const SeenVote& vote);
   void AppendLeft(SeenCall call, const SeenAppend& append);
   void LeaderCalled(SeenCall call);

@@ -47,7 +47,7 @@ std::optional<Rpc> RpcOf(const labrpc::Call& call, bool steady) {
   return std::nullopt;
 }
 
-void Digest::Moved(const labrpc::Call& call, MessageReader& reader, Nanos now) {
+void Digest::Moved(const labrpc::Call& call, MessageReader& reader, Nanos now, int64_t act) {
   has_seen_call_ = true;
   const std::optional<Rpc> rpc = RpcOf(call, steady_);
   if (!rpc.has_value()) {
@@ -55,7 +55,8 @@ void Digest::Moved(const labrpc::Call& call, MessageReader& reader, Nanos now) {
     if (call.method.starts_with("Raft.")) lives_[call.from].own_call = now;
     return;
   }
-  if (call.state == labrpc::Call::State::kRequestSent) return RequestLeft(call, *rpc, reader, now);
+  if (call.state == labrpc::Call::State::kRequestSent)
+    return RequestLeft(call, *rpc, reader, now, act);
   if (call.state == labrpc::Call::State::kHandling) return Arrived(call, *rpc, now);
   SeenCall* exchange = Find(call, *rpc);
   if (exchange == nullptr) UnknownReplyMoved(call, *rpc, reader, now);
@@ -66,6 +67,7 @@ void Digest::Moved(const labrpc::Call& call, MessageReader& reader, Nanos now) {
   last_act_ = {.is_reply = true, .node = call.to, .other = call.from, .rpc = *rpc, .at = now};
   lives_[call.to].unanswered[static_cast<size_t>(*rpc)] = {};
   if (exchange == nullptr) return;
+  exchange->reply_act = act;
   exchange->reply = ReplyIn(call, *rpc, exchange->term, reader);
   if (*rpc == Rpc::kAppend && !exchange->reply.yes) exchange->refusal = call.reply;
   Replied(*exchange, now);
@@ -99,10 +101,12 @@ std::set<NodeId> Digest::VotesOf(NodeId voter, int64_t term) const {
   return candidates;
 }
 
-void Digest::RequestLeft(const labrpc::Call& call, Rpc rpc, MessageReader& reader, Nanos now) {
+void Digest::RequestLeft(const labrpc::Call& call, Rpc rpc, MessageReader& reader, Nanos now,
+                         int64_t act) {
   last_act_ = {.is_reply = false, .node = call.from, .other = call.to, .rpc = rpc, .at = now};
   ++calls_[static_cast<size_t>(rpc)];
-  SeenCall exchange{.id = call.id, .rpc = rpc, .from = call.from, .to = call.to, .sent = now};
+  SeenCall exchange{
+      .id = call.id, .rpc = rpc, .from = call.from, .to = call.to, .sent = now, .request_act = act};
   if (rpc == Rpc::kAppend) return AppendLeft(exchange, *reader.Append(call.args));
   if (rpc == Rpc::kPreVote) return VoteLeft(exchange, reader.PreVote(call.args));
   if (IsElection(rpc)) return VoteLeft(exchange, reader.Vote(call.args));
@@ -144,6 +148,7 @@ void Digest::VoteLeft(SeenCall call, const SeenVote& vote) {
               .term = call.term,
               .log_end = call.position,
               .began = call.sent,
+              .act = call.request_act,
               .asked = {{call.to, call}},
               .heard = life.heard,
               .own_term = life.office.term,

@@ -31,9 +31,10 @@ Found FindUnaskedVoter(const Scene& scene, const Rounds& rounds) {
   for (const NodeId candidate : scene.Running()) {
     std::set<NodeId> asked = {candidate};
     int times = 0;
+    int64_t last_act = sim::Acts::kNone;
     for (const Round* round : rounds) {
       if (round->candidate != candidate || scene.now - round->began < kPrompt) continue;
-      ++times;
+      if (++times == 1) last_act = round->act;
       for (const auto& [voter, call] : round->asked) asked.insert(voter);
     }
     std::vector<NodeId> missed = scene.PeersOf(candidate);
@@ -41,16 +42,16 @@ Found FindUnaskedVoter(const Scene& scene, const Rounds& rounds) {
                   [&](NodeId peer) { return asked.contains(peer) || !scene.IsVoter(peer); });
     if (times < 2 || missed.empty()) continue;
     return Diagnosis{
-        .seen = {StrFormat("Since %s, n%d stood %s, but never asked %s for a vote.",
+        .seen = {StrFormat("Since %s, n%d started an election %s, but never asked %s for a vote.",
                            At(rounds.back()->began), candidate, Times(times), Names(missed))},
-        .step = StrFormat("The start of an election on n%d: it must ask all other servers at once, "
-                          "each call on a fiber of its own.%s",
+        .step = StrFormat("Check that n%d asks all other servers for their votes at once, each "
+                          "call on its own fiber.%s",
                           candidate,
                           scene.members.has_value()
-                              ? " Then its list of these servers: the latest members in its log "
-                                "count, committed or not."
+                              ? " The latest members in its log count, committed or not."
                               : ""),
-        .servers = {candidate}};
+        .servers = {candidate},
+        .acts = {last_act}};
   }
   return std::nullopt;
 }
@@ -70,13 +71,12 @@ Found FindSplitVotes(const Rounds& rounds) {
   }
   if (split.size() < kManyTerms || split.size() + 1 < terms.size()) return std::nullopt;
   return Diagnosis{
-      .seen = {StrFormat(
-          "In %d terms from %d to %d, several servers stood within %s of each other. "
-          "Each had voted for itself, so the votes were split.",
-          split.size(), *split.begin(), *split.rbegin(), For(kTogether))},
+      .seen = {StrFormat("In %d terms from %d to %d, several servers became candidates within %s "
+                         "of each other. Each had voted for itself, so the votes were split.",
+                         split.size(), *split.begin(), *split.rbegin(), For(kTogether))},
       .step =
-          "The choice of the election timeout: each restart of the timer needs a new random time. "
-          "Then the wait of the timer's fiber, which must end at that time."};
+          "Check that each reset of the election timer draws a new random timeout, and that the "
+          "timer's fiber wakes at that time."};
 }
 
 // A candidate whose term stays behind those of its voters.
@@ -104,8 +104,7 @@ Found FindDeafCandidate(const Scene& scene, const Rounds& rounds) {
                              "term %d, which is not newer.",
                              next.candidate, call.reply.term, voter, At(call.returned),
                              At(next.began), NameOf(next.rpc), next.term)},
-          .step = StrFormat("The handling of replies to %s on n%d, which must adopt a newer term. "
-                            "Then the term in its next request.",
+          .step = StrFormat("Check that a %s reply with a newer term sets currentTerm on n%d.",
                             NameOf(call.rpc), next.candidate),
           .servers = {next.candidate, voter}};
     }
@@ -158,29 +157,30 @@ Found FindUncountedVotes(const Scene& scene, const Round& round) {
     if (other.term > round.term || (is_pre_vote && other.term == round.term)) return std::nullopt;
   }
   const NodeId node = round.candidate;
-  Diagnosis found{.seen = {StrFormat("n%d sent %s for term %d, and had the yes of %s by %s. With "
-                                     "its own vote, that is a majority.",
+  Diagnosis found{.seen = {StrFormat("n%d sent %s for term %d, and %s voted for it by %s. With its "
+                                     "own vote, that is a majority.",
                                      node, NameOf(round.rpc), round.term, Names(voters), At(won))},
                   .servers = {node}};
-  const std::string count = StrFormat(
-      "The handling of replies to %s on n%d: its checks of the reply, and its count of a "
-      "majority%s",
-      NameOf(round.rpc), node, scene.members.has_value() ? " among the latest voters" : "");
+  const bool needs_own_vote = !scene.IsMajority({voters.begin(), voters.end()});
+  const std::string count =
+      StrFormat("Check that n%d counts %seach granted %s towards a majority%s", node,
+                needs_own_vote ? "its own vote and " : "", NameOf(round.rpc),
+                scene.members.has_value() ? " of the latest voters" : "");
   if (is_pre_vote) {
     found.seen.push_back("But it sent no RequestVote for that term.");
-    found.step = count + ". The count begins with its own vote.";
+    found.step = count + ".";
   } else if (round.claimed > won) {
     found.seen.push_back("Its GetState() said that it leads, but it sent no AppendEntries.");
     found.step = StrFormat(
-        "The way to a heartbeat on n%d: the change to leader starts a loop, and the loop makes and "
-        "sends a request for each other server.",
+        "Check that n%d starts its heartbeat loop when it becomes leader, and that the loop sends "
+        "AppendEntries to all others.",
         node);
   } else if (SkipsEachOtherTerm(scene)) {
     found.seen.push_back(
         "But it sent no AppendEntries. The elections leave out every second term.");
     found.step = StrFormat(
-        "The term that n%d puts into its requests for votes: it must be its own current term. Then "
-        "the start of an election, which increases the term once.",
+        "Check that n%d increments currentTerm once for each election, and sends exactly that term "
+        "in RequestVote.",
         node);
   } else if (scene.steady && round.rpc == Rpc::kVote && round.own_term > 0) {
     found.seen.push_back(StrFormat(
@@ -194,12 +194,10 @@ Found FindUncountedVotes(const Scene& scene, const Round& round) {
         StrFormat("But it sent no AppendEntries, and at %s its GetState() said that "
                   "it does not lead that term.",
                   At(round.denied)));
-    found.step =
-        count +
-        ". Then the changes of its role: to candidate when the election starts, and to leader.";
+    found.step = count + ", and that its role changes to candidate and then to leader.";
   } else {
     found.seen.push_back("But it sent no AppendEntries in that term.");
-    found.step = count + ". Then the change to leader, with its first heartbeats.";
+    found.step = count + ", and that it then becomes leader and sends heartbeats.";
     if (scene.steady)
       found.step += " Its check that a majority answers must not end the term at once.";
   }
@@ -212,11 +210,11 @@ Found DescribeLastElection(const Scene& scene) {
   const Round& round = *rounds.front();
   Diagnosis found{.seen = {StrFormat("At %s, n%d sent %s for term %d, with a log that ends at %s.",
                                      At(round.began), round.candidate, NameOf(round.rpc),
-                                     round.term, Entry(round.log_end))}};
+                                     round.term, InWords(round.log_end))}};
   for (const auto& [voter, call] : round.asked) {
     if (call.replied == kNotYet) continue;
-    found.seen.push_back(StrFormat("n%d said %s, in term %d.", voter, call.reply.yes ? "yes" : "no",
-                                   call.reply.term));
+    found.seen.push_back(StrFormat("n%d %s its vote, in term %d.", voter,
+                                   call.reply.yes ? "granted" : "refused", call.reply.term));
   }
   return found;
 }

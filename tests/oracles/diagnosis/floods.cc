@@ -20,7 +20,9 @@ Found FindOwnEntries(const Scene& scene) {
   return Diagnosis{
       .seen = {StrFormat("The log has %d entries, but leaders have taken only %d from the test.",
                          applied, scene.digest.commands())},
-      .step = "Each place where a leader appends an entry by itself, such as after a commit."};
+      .step =
+          "Check each place where a leader appends an entry of its own to the log, such as after a "
+          "commit."};
 }
 
 // A leader that goes on sending entries after the follower's yes.
@@ -34,15 +36,14 @@ Found FindResentEntries(const Scene& scene) {
              call.position.index < std::min(call.through, stored.value());
     };
     if (lane.calls.size() < 2 || !std::ranges::all_of(lane.calls, is_resent)) continue;
-    return Diagnosis{
-        .seen = {StrFormat(
-            "n%d has acknowledged index %d. But n%d still sends it the entries after "
-            "index %d.",
-            follower, stored.value(), *leader, lane.calls.back().position.index)},
-        .step = StrFormat("The handling of a successful reply to AppendEntries on n%d: it must "
-                          "advance nextIndex. Then the choice of the entries for a request.",
-                          *leader),
-        .servers = {*leader, follower}};
+    return Diagnosis{.seen = {StrFormat(
+                         "n%d has acknowledged index %d. But n%d still sends it the entries after "
+                         "index %d.",
+                         follower, stored.value(), *leader, lane.calls.back().position.index)},
+                     .step = StrFormat("Check that a successful AppendEntries advances nextIndex "
+                                       "on n%d, and that requests begin at nextIndex.",
+                                       *leader),
+                     .servers = {*leader, follower}};
   }
   return std::nullopt;
 }
@@ -54,17 +55,16 @@ Diagnosis MostFrequentRpc(const Scene& scene) {
   const auto* const most = std::ranges::max_element(calls);
   const auto rpc = static_cast<Rpc>(most - calls.begin());
   if (*most == 0) return {};
-  return {
-      .seen = {StrFormat("The most frequent RPC of the run is %s, with %d calls.", NameOf(rpc),
-                         *most)},
-      .step =
-          rpc == Rpc::kAppend ? "The pause in the leader's loop of heartbeats, and each reply to "
-                                "AppendEntries that causes another request at once."
-          : rpc <= Rpc::kVoteNow
-              ? StrFormat("The election timer, which each election must restart, and each place "
-                          "that sends %s again.",
-                          NameOf(rpc))
-              : StrFormat("Each place that sends %s, and the handling of its reply.", NameOf(rpc))};
+  return {.seen = {StrFormat("The most frequent RPC of the run is %s, with %d calls.", NameOf(rpc),
+                             *most)},
+          .step = rpc == Rpc::kAppend ? "Check the pause in the heartbeat loop, and that a reply "
+                                        "to AppendEntries does not always cause another request."
+                  : rpc <= Rpc::kVoteNow
+                      ? StrFormat("Check that starting an election resets the election timer, and "
+                                  "that no loop repeats %s without a pause.",
+                                  NameOf(rpc))
+                      : StrFormat("Check when %s is sent, and that its reply ends the need for it.",
+                                  NameOf(rpc))};
 }
 
 // A leader that sends all its last requests to a follower in equal pairs.
@@ -88,8 +88,8 @@ Found FindDoubledRequests(const Scene& scene) {
       return Diagnosis{
           .seen = {StrFormat("n%d sends each request to n%d more than once, at the same moment.",
                              node, follower)},
-          .step = StrFormat("The handling of votes on n%d: a late vote must not make it leader "
-                            "again, with a second loop that sends. Then each place that sends.",
+          .step = StrFormat("Check that n%d counts votes only as a candidate: a late vote must not "
+                            "make it leader again, with a second heartbeat loop.",
                             node),
           .servers = {node, follower}};
     }

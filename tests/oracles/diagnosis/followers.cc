@@ -95,9 +95,18 @@ class StuckLane {
     return {.seen = std::move(seen), .step = std::move(step), .servers = {leader_, follower_}};
   }
 
-  // A report shows the code of its first server.
-  Diagnosis BlamesFollower(std::vector<std::string> seen, std::string step) const {
-    return {.seen = std::move(seen), .step = std::move(step), .servers = {follower_, leader_}};
+  Diagnosis BlamesRequest(const SeenCall& call, std::vector<std::string> seen,
+                          std::string step) const {
+    Diagnosis found = Says(std::move(seen), std::move(step));
+    found.acts = {call.request_act};
+    return found;
+  }
+  Diagnosis BlamesRefusal(const SeenCall& call, std::vector<std::string> seen,
+                          std::string step) const {
+    return {.seen = std::move(seen),
+            .step = std::move(step),
+            .servers = {follower_, leader_},
+            .acts = {call.reply_act}};
   }
 
   Found NewerTerm() const {
@@ -105,7 +114,7 @@ class StuckLane {
         {StrFormat("n%d answers each %s of n%d with term %d. But n%d goes on as leader of term %d.",
                    follower_, NameOf(last().rpc), leader_, last().reply.term, leader_,
                    last().term)},
-        StrFormat("The handling of replies to %s on n%d: a newer term makes it step down.",
+        StrFormat("Check that an %s reply with a newer term makes n%d step down.",
                   NameOf(last().rpc), leader_));
   }
 
@@ -122,18 +131,18 @@ class StuckLane {
            StrFormat(
                "It accepts each request, but gets the entries after index %d again and again.",
                last().position.index)},
-          StrFormat("The handling of a successful AppendEntries on n%d: it must move nextIndex "
-                    "past the sent entries.",
-                    leader_));
+          StrFormat(
+              "Check that a successful AppendEntries moves nextIndex on n%d past the sent entries.",
+              leader_));
     }
     const std::string beats = StrFormat(
         "It gets only heartbeats without entries, with prevLogIndex %d, and accepts them.",
         last().position.index);
     if (life_.compacted <= lane_.stored.value()) {
-      return Says({lacks, beats},
-                  StrFormat("The code that builds an AppendEntries on n%d: the choice of "
-                            "its entries, from nextIndex on.",
-                            leader_));
+      return BlamesRequest(last(), {lacks, beats},
+                           StrFormat("Check that each AppendEntries of n%d carries the entries "
+                                     "from nextIndex through the last index.",
+                                     leader_));
     }
     const std::optional<SeenCall>& snapshot = lane_.last_snapshot;
     const bool is_lost = snapshot.has_value() && snapshot->returned == kNotYet;
@@ -146,10 +155,11 @@ class StuckLane {
                              At(snapshot->sent))
                  : "No InstallSnapshot is on its way."},
         is_lost
-            ? StrFormat("The sending of InstallSnapshot on n%d: after a call without a reply, it "
-                        "must send the snapshot again.",
+            ? StrFormat("Check that n%d sends InstallSnapshot again after a call without a reply.",
                         leader_)
-            : StrFormat("The choice between InstallSnapshot and AppendEntries on n%d.", leader_));
+            : StrFormat(
+                  "Check that n%d sends InstallSnapshot when nextIndex lies inside its snapshot.",
+                  leader_));
   }
 
   // The follower refuses a request that it must accept.
@@ -161,43 +171,43 @@ class StuckLane {
         follower_, leader_, previous, call.position.term);
     if (call.reply.term > call.term) return std::nullopt;
     if (previous < follower_life_.compacted) {
-      return BlamesFollower(
+      return BlamesRefusal(
+          call,
           {refuses, StrFormat("The snapshot of n%d covers that index: it reaches index %d.",
                               follower_, follower_life_.compacted)},
-          StrFormat("The handler of AppendEntries on n%d: a prevLogIndex inside its "
-                    "snapshot always matches, because those entries are committed. If it "
-                    "refuses on purpose, the leader must move nextIndex forward.",
+          StrFormat("Check that the AppendEntries handler of n%d accepts a prevLogIndex inside its "
+                    "snapshot, or that its refusal moves nextIndex forward.",
                     follower_));
     }
     if (snapshot.has_value() && snapshot->returned != kNotYet &&
         snapshot->position == call.position) {
-      return BlamesFollower(
-          {refuses, "It has answered an InstallSnapshot that ends with exactly this entry."},
-          StrFormat("The handler of InstallSnapshot on n%d, which must take the snapshot's last "
-                    "index and "
-                    "term into its log. Then the check of the previous entry in AppendEntries.",
+      return BlamesRefusal(
+          call, {refuses, "It has answered an InstallSnapshot that ends with exactly this entry."},
+          StrFormat("Check that the InstallSnapshot handler of n%d keeps lastIncludedIndex and "
+                    "lastIncludedTerm, and that AppendEntries compares prevLogTerm with them.",
                     follower_));
     }
     if (previous > 0 && previous == lane_.stored.value() &&
         call.position.term != lane_.stored_term) {
-      return Says(
+      return BlamesRequest(
+          call,
           {refuses,
            StrFormat("But the leader has sent that entry with term %d.", lane_.stored_term)},
-          StrFormat("The code that builds an AppendEntries on n%d: its field prev_log_term.%s",
+          StrFormat("Check that n%d sets prev_log_term to the term of the entry at prevLogIndex.%s",
                     leader_,
-                    previous == life_.compacted ? " The snapshot ends at this index, so also the "
-                                                  "cutting of the log: it must keep this term."
-                                                : ""));
+                    previous == life_.compacted
+                        ? " Its snapshot ends there, so Snapshot() must keep that term."
+                        : ""));
     }
     if (previous != 0 && previous != lane_.stored.Before(call.sent)) return std::nullopt;
-    return BlamesFollower(
+    return BlamesRefusal(
+        call,
         {refuses, previous == 0 ? "Each log matches at index 0."
                                 : "It has acknowledged this entry to the same leader before."},
-        StrFormat(
-            "The handler of AppendEntries on n%d: its checks of the term and of the previous "
-            "entry%s.",
-            follower_,
-            previous == 0 ? "" : ", and whether it has stored the entries that it acknowledged"));
+        StrFormat("Check that the AppendEntries handler of n%d returns success if prevLogIndex and "
+                  "prevLogTerm match%s.",
+                  follower_,
+                  previous == 0 ? "" : ", and that it keeps acknowledged entries in its log"));
   }
 
   Found Refusals(const SeenCall& call, bool has_only_refusals) const {
@@ -210,17 +220,15 @@ class StuckLane {
     const std::string reply = absl::StrCat(
         "The last refusal is ", labgob::Describe(call.refusal).value_or("unreadable"), ".");
     const std::optional<int64_t> hint = ConflictIndexOf(call);
-    const std::string handling = StrFormat(
-        "The handling of a refused AppendEntries on n%d, and its choice of the new nextIndex",
-        leader_);
-    const std::string fields =
-        StrFormat("The refusal that the handler of AppendEntries makes on n%d", follower_);
+    const std::string handling =
+        StrFormat("Check that a refused AppendEntries lowers nextIndex on n%d", leader_);
+
     if (goes_back) {
-      return Says({StrFormat("n%d still looks for the place where the log of n%d matches its own.",
-                             leader_, follower_),
-                   Story(tries_), reply},
-                  handling + ": it should skip a whole term, and try again at once. " + fields +
-                      " must tell it how far.");
+      return Says(
+          {StrFormat("n%d still looks for the place where the log of n%d matches its own.", leader_,
+                     follower_),
+           Story(tries_), reply},
+          handling + " by a whole term, using a hint in the refusal, and that it retries at once.");
     }
     const std::string stuck =
         is_same
@@ -231,31 +239,32 @@ class StuckLane {
             : StrFormat("The requests of the leader n%d to n%d go round in a circle. %s", leader_,
                         follower_, Story(tries_));
     if (hint.has_value() && *hint > previous) {
-      return Says({stuck, reply, "Its conflict_index does not lead back."},
-                  fields + ": the hint for the leader, and the check that has led to the refusal.");
+      return BlamesRefusal(call, {stuck, reply, "Its conflict_index does not lead back."},
+                           StrFormat("Check that the AppendEntries handler of n%d returns a "
+                                     "conflict_index of at most prevLogIndex.",
+                                     follower_));
     }
     if (previous <= life_.compacted && is_same) {
-      return Says({stuck, reply,
-                   StrFormat("The leader's log begins after index %d, so n%d needs a snapshot.",
-                             life_.compacted, follower_)},
-                  handling +
-                      ". Then its choice of a snapshot, and the matchIndex that a reply to "
-                      "InstallSnapshot sets.");
+      return Says(
+          {stuck, reply,
+           StrFormat("The leader's log begins after index %d, so n%d needs a snapshot.",
+                     life_.compacted, follower_)},
+          handling +
+              ", and that it sends InstallSnapshot when nextIndex lies inside its snapshot.");
     }
     if (previous < lane_.stored.value()) {
       return Says({stuck, reply,
                    StrFormat("n%d has acknowledged index %d to this leader before.", follower_,
                              lane_.stored.value())},
-                  StrFormat("The handler of AppendEntries on n%d: its check of the previous entry.",
+                  StrFormat("Check how the AppendEntries handler of n%d compares prevLogIndex and "
+                            "prevLogTerm with its log.",
                             follower_));
     }
     if (!is_same) return Says({stuck, reply}, handling + ".");
     if (lane_.stored.value() > 0 && previous > lane_.stored.value())
       return PastSuccess(stuck, reply);
     return Says({stuck, reply},
-                handling +
-                    ". Then the first matchIndex of a new leader, which can hold nextIndex up. "
-                    "Then the hint that the follower puts into its refusal.");
+                handling + ". An old matchIndex or a wrong hint in the refusal can prevent that.");
   }
 
   // The leader's nextIndex stays beyond the follower's last success.
@@ -264,13 +273,12 @@ class StuckLane {
     const bool is_snapshot =
         lane_.last_snapshot.has_value() && lane_.last_snapshot->through == stored;
     const char* const rpc = NameOf(is_snapshot ? Rpc::kSnapshot : Rpc::kAppend);
-    return Says(
-        {stuck, reply,
-         StrFormat("This leader has successes of n%d only through index %d, for an %s.", follower_,
-                   stored, rpc)},
-        StrFormat("The handling of a successful %s on n%d: matchIndex must not pass the end "
-                  "of that request. Then its choice of nextIndex after a refusal.",
-                  rpc, leader_));
+    return Says({stuck, reply,
+                 StrFormat("n%d has acknowledged only index %d to this leader, in reply to an %s.",
+                           follower_, stored, rpc)},
+                StrFormat("Check that a successful %s sets matchIndex on n%d to the end of that "
+                          "request, and that a refusal lowers nextIndex.",
+                          rpc, leader_));
   }
 
   const Life& life_;  // the leader's

@@ -28,7 +28,8 @@ Found FindRefusedCommands(const Scene& scene, NodeId leader) {
       .seen = {StrFormat("n%d leads term %d and sends heartbeats. But its Start() has refused %d "
                          "commands in a row, since %s.",
                          leader, life.term, refused.times, At(refused.first))},
-      .step = StrFormat("Start() on n%d: the conditions under which it refuses a command.", leader),
+      .step = StrFormat("Check that Start() on n%d returns is_leader = true whenever it leads.",
+                        leader),
       .servers = {leader}};
   if (has_handed_over) {
     found.seen.push_back(
@@ -46,28 +47,24 @@ Found FindRefusedCommands(const Scene& scene, NodeId leader) {
 // The steps that end the time of a leader.
 std::string StepsDown(const Scene& scene, NodeId leader) {
   if (scene.digest[leader].office.lanes.contains(leader)) {
-    return StrFormat("The list of the servers that n%d sends to: it has sent requests to itself.",
-                     leader);
+    return StrFormat(
+        "Check that the heartbeat loop of n%d skips its own id: it has sent requests to itself.",
+        leader);
   }
-  return StrFormat(
-      "Each place where n%d steps down: %sits checks for a newer term in requests and replies%s.",
-      leader,
-      scene.steady ? "its check that a majority still answers, with the times that the handling "
-                     "of replies notes, and "
-                   : "",
-      scene.members.has_value() ? ". Also its check whether it was removed" : "");
+  return StrFormat("Check that n%d steps down only %sfor a term above currentTerm%s.", leader,
+                   scene.steady ? "when no majority has answered it recently, or " : "",
+                   scene.members.has_value() ? ", or after its removal" : "");
 }
 
 // A leader that has not called for a while, though it has not left its term.
 Diagnosis ExplainSilence(const Scene& scene, NodeId leader, NodeId follower, Nanos from,
                          Nanos until) {
-  Diagnosis found{
-      .seen = {StrFormat("The leader n%d sent n%d nothing for %s, from %s on.", leader, follower,
-                         For(until - from), At(from))},
-      .step = StrFormat("The loop of heartbeats on n%d: its condition, its pause, and the "
-                        "servers that it sends to.",
-                        leader),
-      .servers = {leader, follower}};
+  Diagnosis found{.seen = {StrFormat("The leader n%d sent n%d nothing for %s, from %s on.", leader,
+                                     follower, For(until - from), At(from))},
+                  .step = StrFormat("Check that the heartbeat loop of n%d keeps sending to every "
+                                    "follower, without waiting for replies.",
+                                    leader),
+                  .servers = {leader, follower}};
   const Office& office = scene.digest[leader].office;
   const auto own = office.lanes.find(follower);
   const int64_t compacted = scene.digest[leader].compacted;
@@ -78,7 +75,8 @@ Diagnosis ExplainSilence(const Scene& scene, NodeId leader, NodeId follower, Nan
         "The leader's log begins after index %d, and n%d has not acknowledged that index. So it "
         "needs a snapshot.",
         compacted, follower));
-    found.step = StrFormat("The sending of InstallSnapshot on n%d.", leader);
+    found.step = StrFormat(
+        "Check that n%d sends InstallSnapshot when nextIndex lies inside its snapshot.", leader);
     return found;
   }
   for (const auto& [other, lane] : office.lanes) {
@@ -148,10 +146,9 @@ Found ExplainChallenge(const Scene& scene, const Round& round) {
     return Diagnosis{
         .seen = {stood, StrFormat("It had received %s from that leader since %s.",
                                   Counted(heard.times, "request"), At(heard.first))},
-        .step = StrFormat(
-            "The handler of %s on n%d, which must make it a follower and restart its election "
-            "timer. Then that timer: the length of its timeout, and its check of the deadline.",
-            NameOf(heard.rpc), round.candidate),
+        .step = StrFormat("Check that the %s handler makes n%d a follower and resets its election "
+                          "timer, and that the timeout lasts several heartbeats.",
+                          NameOf(heard.rpc), round.candidate),
         .servers = {round.candidate, heard.leader}};
   }
   // The leader is not to blame for a request that got lost.
@@ -163,13 +160,13 @@ Found ExplainChallenge(const Scene& scene, const Round& round) {
     found.seen.push_back(StrFormat(
         "Its requests came every %s. Several must come within one election timeout.", For(pace)));
     found.step =
-        "The pause in the leader's loop of heartbeats, and the length of the election timeout.";
+        "Check that the heartbeat interval is several times shorter than the election timeout.";
     return found;
   }
   if (office.lanes.contains(heard.leader)) {
     found.step = StepsDown(scene, heard.leader);
   } else if (office.term == heard.term && office.last_call < round.began) {
-    found.step += " Or it has stopped leading. " + StepsDown(scene, heard.leader);
+    found.step += " " + StepsDown(scene, heard.leader);
   }
   return found;
 }
@@ -186,10 +183,9 @@ Found FindIdleLeader(const Scene& scene, NodeId leader) {
             "n%d sends AppendEntries as leader of term %d. But since %s, its GetState() has "
             "said %s that it does not lead.",
             leader, life.term, At(life.denials.first), Times(life.denials.times))},
-        .step = StrFormat(
-            "GetState() on n%d, and the role that it reads. If n%d has stepped down, its loop "
-            "of heartbeats must end.",
-            leader, leader),
+        .step = StrFormat("Check that GetState() on n%d reports its role, and that the heartbeat "
+                          "loop ends when n%d steps down.",
+                          leader, leader),
         .servers = {leader}};
   }
   if (Found found = FindRefusedCommands(scene, leader)) return found;
@@ -198,8 +194,9 @@ Found FindIdleLeader(const Scene& scene, NodeId leader) {
         .seen = {StrFormat("Start() on n%d has taken a command, but has returned index 0, and the "
                            "leader has sent no entry. The first index is 1.",
                            leader)},
-        .step = StrFormat("The appending of a command on n%d, and the index that Start() returns.",
-                          leader),
+        .step = StrFormat(
+            "Check that Start() on n%d appends the command to the log, and returns its index.",
+            leader),
         .servers = {leader}};
   }
   if (!has_office || life.own_call > life.office.since) return std::nullopt;
@@ -228,14 +225,15 @@ Found FindDeposedLeader(const Scene& scene) {
     if (round.began <= scene.calm_since || std::ranges::any_of(rounds, follows)) continue;
     const bool has_led = round.own_last_call != kNotYet && round.own_term == round.term - 1;
     if (has_led && round.began - round.own_last_call < kShortestTimeout) {
-      return Diagnosis{
-          .seen = {StrFormat("n%d led term %d, and sent requests until %s. At %s it began the next "
-                             "election itself.",
-                             round.candidate, round.own_term, At(round.own_last_call),
-                             At(round.began))},
-          .step =
-              StrFormat("The election timer of n%d: a leader begins no election.", round.candidate),
-          .servers = {round.candidate}};
+      return Diagnosis{.seen = {StrFormat("n%d itself started the next election at %s, only %s "
+                                          "after its last request as the leader of term %d.",
+                                          round.candidate, At(round.began),
+                                          For(round.began - round.own_last_call), round.own_term)},
+                       .step = StrFormat("Check that the election timer of n%d tests the role: a "
+                                         "leader must ignore its timeout.",
+                                         round.candidate),
+                       .servers = {round.candidate},
+                       .acts = {round.act}};
     }
     const Heard& heard = round.heard;
     if (heard.at <= scene.calm_since || heard.term != round.term - 1) continue;

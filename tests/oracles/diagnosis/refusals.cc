@@ -60,7 +60,7 @@ bool HasGrantedAny(const Scene& scene, Rpc rpc) {
 
 Diagnosis ExplainRefusal(const Scene& scene, const SeenCall& call, Position own) {
   const bool is_pre_vote = call.rpc == Rpc::kPreVote;
-  Diagnosis found{.servers = {call.from, call.to}};
+  Diagnosis found{.servers = {call.from, call.to}, .acts = {call.reply_act}};
   found.seen = {
       StrFormat("n%d refused the %s of n%d for term %d at %s. It was in term %d, %s.", call.to,
                 NameOf(call.rpc), call.from, call.term, At(call.replied), call.reply.term,
@@ -68,33 +68,33 @@ Diagnosis ExplainRefusal(const Scene& scene, const SeenCall& call, Position own)
                             : "and no message shows that it voted for another server in that term"),
       own == call.position
           ? StrFormat("By their requests, both logs end at %s. Equal logs are up-to-date.",
-                      Entry(own))
+                      InWords(own))
           : StrFormat("By their requests, the candidate's log ends at %s, and the voter's at %s. "
-                      "So the candidate's log is more up-to-date: the later last term wins, and "
-                      "the length counts only if the terms are equal.",
-                      Entry(call.position), Entry(own))};
-  found.step = StrFormat("The handler of %s on n%d: ", NameOf(call.rpc), call.to);
+                      "So the candidate's log is more up-to-date.",
+                      InWords(call.position), InWords(own))};
+  found.step = StrFormat("Check that the %s handler of n%d ", NameOf(call.rpc), call.to);
   if (!is_pre_vote && call.reply.term < call.term) {
-    found.step += scene.steady ? "its check for a current leader, and the adoption of a newer term."
-                               : "it must adopt the newer term before it decides.";
+    found.step += scene.steady ? "adopts a newer term unless it has recently heard a leader."
+                               : "adopts a newer term before it decides.";
     return found;
   }
   const bool has_granted = HasGrantedAny(scene, call.rpc);
   if (!has_granted)
-    found.seen.push_back(StrFormat("No server has said yes to any recent %s.", NameOf(call.rpc)));
+    found.seen.push_back(StrFormat("No server has granted any recent %s.", NameOf(call.rpc)));
   if (has_granted && own != call.position && own.index > call.position.index) {
-    found.step += "its comparison of the two logs.";
+    found.step += "compares lastLogTerm first, and lastLogIndex only if the terms are equal.";
   } else if (is_pre_vote) {
     found.step +=
-        "its check of the term, its check for a current leader, and its comparison of the logs.";
+        "agrees if the term is newer, it hears no leader, and the candidate's log is up-to-date.";
   } else {
     found.step +=
-        "its check of votedFor, which each new term must clear, and its comparison of the logs.";
+        "grants its vote if votedFor is free and the candidate's log is up-to-date. Each new term "
+        "must clear votedFor.";
   }
   if (scene.members.has_value()) found.step += " The answer must not depend on the members.";
-  found.step +=
-      " Also check the last index and last term that candidates send, because the judge knows both "
-      "logs only from these fields.";
+  // The judge knows both logs only from these fields.
+  if (own.index > 0)
+    found.step += " If so, check the lastLogIndex and lastLogTerm that candidates send.";
   return found;
 }
 
@@ -124,14 +124,14 @@ Found FindFalseLogEnd(const Scene& scene, bool trusts_storing) {
                            At(round.began), NameOf(round.rpc), round.candidate, round.log_end.index,
                            round.log_end.term),
                  doubt},
-        .step =
-            StrFormat("The code that builds a %s on n%d: its last index and last term. If they are "
-                      "right, %s.",
-                      NameOf(round.rpc), round.candidate,
-                      scene.digest[round.candidate].compacted > 0
-                          ? "the cutting of the log, which must keep the snapshot's index and term"
-                          : "the steps that store and remove entries"),
-        .servers = {round.candidate}};
+        .step = StrFormat("Check lastLogIndex and lastLogTerm in the %s of n%d. If they fit its "
+                          "log, check that %s.",
+                          NameOf(round.rpc), round.candidate,
+                          scene.digest[round.candidate].compacted > 0
+                              ? "it keeps the index and term of its snapshot"
+                              : "it stores and keeps acknowledged entries"),
+        .servers = {round.candidate},
+        .acts = {round.act}};
   }
   return std::nullopt;
 }

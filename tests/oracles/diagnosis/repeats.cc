@@ -28,6 +28,7 @@ std::string PaceOf(const Streak& streak) {
 struct Elections {
   NodeId candidate = 0;
   Streak rounds;
+  int64_t last_act = sim::Acts::kNone;
 };
 
 // The server that has stood most often since the last fault, if it stands again and again.
@@ -35,12 +36,15 @@ std::optional<Elections> MostElections(const Scene& scene) {
   Elections most;
   for (const NodeId node : scene.Running()) {
     Streak rounds;
+    int64_t last_act = sim::Acts::kNone;
     for (const Round& round : scene.digest.rounds()) {
       const bool counts = round.rpc == Rpc::kVote && round.began >= scene.calm_since;
-      if (counts && round.candidate == node) rounds.Add(round.began);
+      if (!counts || round.candidate != node) continue;
+      rounds.Add(round.began);
+      last_act = round.act;
     }
     const bool goes_on = scene.now - rounds.last < kLongOverdue && scene.ReachesMajority(node);
-    if (goes_on && rounds.times > most.rounds.times) most = {node, rounds};
+    if (goes_on && rounds.times > most.rounds.times) most = {node, rounds, last_act};
   }
   return most.rounds.times >= kManyRepeats ? std::optional(most) : std::nullopt;
 }
@@ -50,7 +54,7 @@ std::optional<Elections> MostElections(const Scene& scene) {
 std::string DescribeRepeatedElections(const Scene& scene) {
   const std::optional<Elections> most = MostElections(scene);
   if (!most.has_value()) return "";
-  return StrFormat("n%d begins an election %s: %d times from %s to %s.", most->candidate,
+  return StrFormat("n%d starts an election %s: %d times from %s to %s.", most->candidate,
                    PaceOf(most->rounds), most->rounds.times, At(most->rounds.first),
                    At(most->rounds.last));
 }
@@ -61,12 +65,13 @@ Found FindHastyElections(const Scene& scene) {
   if (!most.has_value() || scene.now - most->rounds.last > kOverdue) return std::nullopt;
   const Streak& rounds = most->rounds;
   if (rounds.last - rounds.first >= kHasty * (rounds.times - 1)) return std::nullopt;
-  return Diagnosis{.seen = {DescribeRepeatedElections(scene)},
-                   .step = StrFormat(
-                       "The election timeout of n%d is too short: look at its length and its unit. "
-                       "Then the start of an election, which must restart the timer.",
-                       most->candidate),
-                   .servers = {most->candidate}};
+  return Diagnosis{
+      .seen = {DescribeRepeatedElections(scene)},
+      .step = StrFormat("Check that n%d resets its election timer when it becomes a candidate. If "
+                        "it does, check the length and unit of the timeout.",
+                        most->candidate),
+      .servers = {most->candidate},
+      .acts = {most->last_act}};
 }
 
 Found FindRepeatedSnapshot(const Scene& scene, NodeId leader) {
@@ -86,11 +91,9 @@ Found FindRepeatedSnapshot(const Scene& scene, NodeId leader) {
             "and n%d has acknowledged it %d times since %s.",
             leader, follower, PaceOf(answers), call.through, follower, answers.times,
             At(answers.first))},
-        .step = StrFormat(
-            "The handling of replies to InstallSnapshot on n%d, which moves nextIndex past "
-            "the snapshot. Then its choice between a snapshot and entries: nextIndex "
-            "%d needs no snapshot.",
-            leader, call.through + 1),
+        .step = StrFormat("Check that a reply to InstallSnapshot sets nextIndex on n%d to %d, and "
+                          "that it then sends entries again.",
+                          leader, call.through + 1),
         .servers = {leader, follower}};
   }
   return std::nullopt;

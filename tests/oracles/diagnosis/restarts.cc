@@ -75,11 +75,17 @@ std::string DescribeRestart(NodeId node, const Life& life) {
   if (restart.snapshot > 0) absl::StrAppend(&text, " through index ", *restart.snapshot);
   if (restart.log_end.index > 0) {
     absl::StrAppend(&text, ". Before that, it had acknowledged or appended ",
-                    Entry(restart.log_end));
+                    InWords(restart.log_end));
   }
   if (!restart.sign_of_loss.empty())
     absl::StrAppend(&text, ". Afterwards it ", restart.sign_of_loss);
   return text + ".";
+}
+
+const char* StateToSave(const Life& life, Needs needs) {
+  if (needs == Needs::kTermAndVote) return "currentTerm and votedFor";
+  return life.restart.snapshot != 0 ? "the log and the snapshot's index and term"
+                                    : "all log entries";
 }
 
 }  // namespace
@@ -91,7 +97,7 @@ void Digest::Holds(NodeId node, Position entry) {
 void Digest::NoteLoss(NodeId node, const char* sign, Position entry) {
   Restart& restart = lives_[node].restart;
   if (restart.log_end.index == 0 || restart.has_log_again || !restart.sign_of_loss.empty()) return;
-  restart.sign_of_loss = absl::StrCat(sign, " ", Entry(entry));
+  restart.sign_of_loss = absl::StrCat(sign, " ", InWords(entry));
 }
 
 void Digest::NoteLogInReply(const SeenCall& call) {
@@ -135,22 +141,24 @@ void AddRestart(const Scene& scene, const sim::Rule* rule, Diagnosis* found) {
   const bool is_lost = std::ranges::any_of(named, shows_loss);
   if (is_lost) std::erase_if(named, std::not_fn(shows_loss));
   named.resize(std::min(named.size(), kMostNamed));
-  for (const NodeId node : named) found->seen.push_back(DescribeRestart(node, scene.digest[node]));
+  std::vector<std::string> restarts;
+  for (const NodeId node : named) restarts.push_back(DescribeRestart(node, scene.digest[node]));
+  found->seen.insert(is_lost ? found->seen.begin() : found->seen.end(), restarts.begin(),
+                     restarts.end());
 
-  // A report shows the code of its first server.
+  // The first server is the main suspect.
   if (is_lost)
     std::ranges::stable_partition(found->servers,
                                   [&](NodeId node) { return node == named.front(); });
 
-  const std::string code = absl::StrFormat(
-      "code that saves the state of %s, and the code that restores it at boot.", Names(named));
+  const std::string duty =
+      absl::StrFormat("every save on %s includes %s, and that the constructor restores them.",
+                      Names(named), StateToSave(scene.digest[named.front()], needs));
   if (found->step.empty() && rule != nullptr) found->step = rule->where;
-  if (found->step.empty()) {
-    found->step = "The " + code;
-  } else if (is_lost) {
-    found->step = absl::StrCat("The ", code, " If both are right: ", found->step);
+  if (found->step.empty() || is_lost) {
+    found->step = "Check that " + duty;
   } else {
-    absl::StrAppend(&found->step, " Because of the restart, also the ", code);
+    absl::StrAppend(&found->step, " Also check that ", duty);
   }
 }
 

@@ -112,9 +112,4 @@ std::string Names(const std::vector<NodeId>& nodes) {
   return names;
 }
 
-std::string Entry(Position position) {
-  if (position.index == 0) return "index 0";
-  return absl::StrFormat("index %d of term %d", position.index, position.term);
-}
-
 }  // namespace tests::diagnosis

@@ -4,7 +4,8 @@
 //
 // Each search returns a diagnosis only if the digest shows that a step is overdue. It returns nothing
 // for a busy cluster, for messages that the test holds back, and for a design that it cannot read.
-// A diagnosis names steps of the protocol, because students name their functions as they like.
+// Its hint is a short instruction that names a handler or a variable of Figure 2, because students name
+// their functions as they like. It must make sense alone: a screen may omit the rest of the report.
 
 #ifndef RAFTLAB_TESTS_ORACLES_DIAGNOSIS_SCENE_H_
 #define RAFTLAB_TESTS_ORACLES_DIAGNOSIS_SCENE_H_
@@ -69,8 +70,6 @@ std::string At(Nanos moment);
 std::string For(Nanos duration);
 // "n1", "n1 and n2", or "n1, n2 and n3".
 std::string Names(const std::vector<NodeId>& nodes);
-// "index 5 of term 2".
-std::string Entry(Position position);
 
 // --- The links of the chain, in its order. ---
 
@@ -128,7 +127,7 @@ void AddRestart(const Scene& scene, const sim::Rule* rule, Diagnosis* found);
 RaftHealth HealthOf(const Scene& scene);
 // Chooses the searches by the broken rule. `in_step` is as in sim::Diagnoser.
 Found DiagnosisOf(const Scene& scene, const sim::Failure& failure, std::optional<NodeId> in_step);
-// A handler that has changed the log just before the server stopped, as in a crash (steps.cc).
+// What the server was handling when it stopped, as in a crash (crashes.cc).
 Found StepBeforeStop(const Scene& scene, NodeId node);
 // The rule's own guess, narrowed by the failing server's past (steps.cc).
 Found StepOfRule(const Scene& scene, const sim::Rule& rule, std::optional<NodeId> in_step);

@@ -46,8 +46,8 @@ Found FindRepeatedTerm(const Scene& scene) {
                     "although each election needs a new term.",
                     node, round.term, At(life.booted), life.office.term)};
       found.step =
-          "The constructor, which must restore the saved state before anything runs. Then the code "
-          "that saves the term.";
+          "Check that each change of currentTerm is saved, and that the constructor restores it "
+          "before anything runs.";
       found.servers = {node};
       return found;
     }
@@ -55,19 +55,12 @@ Found FindRepeatedTerm(const Scene& scene) {
   return std::nullopt;
 }
 
-// True if the server is handling a new snapshot, or has answered one within `span`.
-bool HasJustInstalled(const Scene& scene, const Life& life, Nanos span) {
-  const Streak& open = life.unanswered[static_cast<size_t>(Rpc::kSnapshot)];
-  return (open.times > 0 && scene.now - open.last <= span) ||
-         (life.installed.value() > 0 && scene.now - life.installed.at() <= span);
-}
-
 Found FindElectionInTermZero(const Scene& scene) {
   for (const Round& round : scene.digest.rounds()) {
     if (round.term != 0 || round.led == kNotYet) continue;
     return Diagnosis{
         .seen = {StrFormat("n%d has asked for votes in term 0.", round.candidate)},
-        .step = StrFormat("The start of an election on n%d: it must increase the term.",
+        .step = StrFormat("Check that n%d increments currentTerm when it starts an election.",
                           round.candidate),
         .servers = {round.candidate}};
   }
@@ -101,8 +94,8 @@ Found FindLateRequest(const sim::Rule& rule, const Act& act, const Life& life) {
           NameOf(life.heard.rpc), life.heard.term, act.node, At(life.heard.at), act.node,
           NameOf(act.rpc))},
       .step =
-          "The code that builds this request: it must read the role, the term and the log under "
-          "one lock. Then the adoption of a newer term, which must end the role of leader.",
+          "Check that the leader reads its role, currentTerm and the log under one lock when it "
+          "builds a request, and that a newer term makes it a follower.",
       .servers = {act.node, life.heard.leader}};
 }
 
@@ -110,20 +103,16 @@ std::string StepOfApply(const sim::Rule& rule, NodeId node, const Life& life) {
   const bool is_first_after_boot = !life.is_first && !life.last_applied_kind.has_value();
   if ((rule.id == kApplyOrder.id || sim::WithoutCase(rule.id) == kSnapshotOrder.id) &&
       is_first_after_boot && life.installed.value() == 0) {
-    return StrFormat(
-        "The boot of n%d, which sets the last applied index from its snapshot. This is its first "
-        "ApplyMsg after a restart.%s",
-        node,
-        life.compacted > 0 ? " Then Snapshot() and the handler of InstallSnapshot: they must "
-                             "save the shortened log with the snapshot."
-                           : " Its disk had no snapshot. If it has shortened its log, look at the "
-                             "saving of the snapshot.");
+    return StrFormat("Check that n%d sets lastApplied to its snapshot's index at boot.%s", node,
+                     life.compacted > 0
+                         ? ""
+                         : " Its disk had no snapshot: a shortened log must be saved with one.");
   }
   if (rule.id == kApplyOrder.id && life.installed.value() > 0 &&
       life.installed.value() >= life.applied.value()) {
     return StrFormat(
-        "The delivery of an installed snapshot to the service of n%d, and the last applied index "
-        "after it.",
+        "Check that the applier of n%d delivers an installed snapshot before later entries, and "
+        "then sets lastApplied to its index.",
         node);
   }
   return "";
@@ -155,10 +144,9 @@ std::string WithRpcOf(const std::optional<Act>& act, std::string_view hint) {
   if (!act.has_value() || names(act->rpc) || !(names(Rpc::kAppend) || names(Rpc::kVote)))
     return std::string(hint);
   const char* const rpc = NameOf(act->rpc);
-  if (act->is_reply)
-    return StrFormat("The handler of %s on n%d. Otherwise: %s", rpc, act->node, hint);
-  return StrFormat("The code that builds this %s on n%d%s. Otherwise: %s", rpc, act->node,
-                   IsElection(act->rpc) ? ", with its last index and last term" : "", hint);
+  if (act->is_reply) return StrFormat("%s Also check the %s handler.", hint, rpc);
+  return StrFormat("%s Also check %s of this %s.", hint,
+                   IsElection(act->rpc) ? "lastLogIndex and lastLogTerm" : "the fields", rpc);
 }
 
 // Snapshots give some rules further ways to break.
@@ -171,60 +159,13 @@ std::string WithSnapshots(const std::string& step, const sim::Rule& rule, const 
       !is_among({kKeepEntries.id, kSaveEntries.id, kAppendOnly.id, kLogMatching.id, kSameEntry.id,
                  kGivenCommands.id, kStartIndex.id, kApplyTerm.id}))
     return step;
-  if (life->installed.value() > 0) {
-    return StrFormat(
-        "%s The server has answered an InstallSnapshot at %s, so also that handler's change of the "
-        "log.",
-        step, At(life->installed.at()));
-  }
+  if (life->installed.value() > 0)
+    return step + " Also check how the InstallSnapshot handler changes the log.";
   if (life->compacted == 0) return step;
-  return step +
-         " The server has a snapshot, so also the cutting of its log, with the index and term that "
-         "it keeps. Then the place of an index in the shorter log.";
+  return step + " Each use of the log must subtract the snapshot's index.";
 }
 
 }  // namespace
-
-Found StepBeforeStop(const Scene& scene, NodeId node) {
-  const Life& life = scene.digest[node];
-  const bool has_just_installed = HasJustInstalled(scene, life, 10 * kMilli);
-  Diagnosis found{.step = "The lines of the backtrace.", .servers = {node}};
-  for (const Rpc rpc : {Rpc::kSnapshot, Rpc::kAppend}) {
-    const Streak& waiting = life.unanswered[static_cast<size_t>(rpc)];
-    const bool is_open = waiting.times > 0 && scene.now - waiting.last <= kMilli;
-    if (!is_open && !(rpc == Rpc::kSnapshot && has_just_installed)) continue;
-    found.seen = {StrFormat("An %s had just reached n%d.", NameOf(rpc), node)};
-    found.step = StrFormat(
-        "The handler of %s, and the lines of the backtrace. The handler may have left a log or a "
-        "commit index "
-        "that they cannot use.",
-        NameOf(rpc));
-    break;
-  }
-  for (const auto& [follower, lane] : life.office.lanes) {
-    const auto is_new_refusal = [&scene](const SeenCall& call) {
-      return call.rpc == Rpc::kAppend && !call.reply.yes && call.returned == scene.now;
-    };
-    if (!found.seen.empty() || std::ranges::none_of(lane.calls, is_new_refusal)) continue;
-    found.seen = {StrFormat("A refusal of n%d had just reached n%d.", follower, node)};
-    found.step =
-        "The lines of the backtrace, and the leader's nextIndex after a refusal. Then the hint "
-        "that the "
-        "follower puts into the refusal: it may lie outside the leader's log.";
-  }
-  if (const int64_t snapshot = std::max(life.compacted, life.installed.value()); snapshot > 0) {
-    found.seen.push_back(StrFormat("n%d has a snapshot through index %d.", node, snapshot));
-    found.step +=
-        " If they read the log, check for an index that the snapshot has replaced, and then the "
-        "cutting of the log.";
-    if (!life.is_first) {
-      found.step +=
-          " After a restart, the commit index and the last applied "
-          "index must begin at the snapshot.";
-    }
-  }
-  return found.seen.empty() ? std::nullopt : Found(found);
-}
 
 Found StepOfRule(const Scene& scene, const sim::Rule& rule, std::optional<NodeId> in_step) {
   if (rule.verdict == sim::Verdict::kSafety && rule.subject != sim::Rule::kAboutSaves) {
@@ -271,8 +212,8 @@ Found StepOfRule(const Scene& scene, const sim::Rule& rule, std::optional<NodeId
       return late;
     if (rule.id == kNewestTerm.id && act.has_value() && act->is_reply) {
       found.step = StrFormat(
-          "The term in the reply of %s on n%d: every return must set it to currentTerm, including "
-          "an early one. Then each place that sets currentTerm.",
+          "Check that every return of the %s handler on n%d puts currentTerm into the reply, and "
+          "that currentTerm never falls.",
           NameOf(act->rpc), *in_step);
     }
     AddPreviousApply(rule, *in_step, life, &found);

@@ -36,32 +36,32 @@ Found ExplainSecondVote(const Scene& scene, const Act& act) {
   Diagnosis found{.servers = {node, act.other}};
   if (!act.is_reply) {
     found.step = StrFormat(
-        "The start of an election on n%d: it needs a new term, and its requests must carry the "
-        "term in which it voted for itself.",
+        "Check that n%d increments currentTerm for each election, and builds its RequestVote under "
+        "the same lock.",
         node);
   } else if (life.office.term == life.term) {
     found.seen = {StrFormat("n%d has led this term.", node)};
     found.step = StrFormat(
-        "The moments at which n%d becomes leader and steps down: only a newer term may clear "
-        "votedFor. Then the handler of RequestVote.",
+        "Check that n%d keeps votedFor when it becomes leader or steps down: only a newer term may "
+        "clear it.",
         node);
   } else if (life.heard.at != kNotYet && life.heard.term == life.term) {
     found.seen = {
         StrFormat("n%d has heard the leader of this term, at %s.", node, At(life.heard.at))};
     found.step = StrFormat(
-        "The handler of RequestVote on n%d, which must check and set votedFor. Then the change to "
-        "a follower in the handler of AppendEntries: only a newer term may clear votedFor.",
+        "Check that an AppendEntries of the same term does not clear votedFor on n%d, and that the "
+        "RequestVote handler tests and sets it.",
         node);
   } else if (HasStood(scene, node, life.term)) {
     found.seen = {StrFormat("n%d has asked for votes in this term itself.", node)};
     found.step = StrFormat(
-        "The start of an election on n%d, which must set votedFor. Then the handler of "
-        "RequestVote, which must check it. Then the candidateId that a candidate sends.",
+        "Check that n%d sets votedFor to itself as a candidate, and that the RequestVote handler "
+        "compares it with the right candidateId.",
         node);
   } else {
     found.step = StrFormat(
-        "The handler of RequestVote on n%d: it must check votedFor, and set it. Then the "
-        "candidateId that a candidate sends.",
+        "Check that the RequestVote handler of n%d tests and sets votedFor, and that candidates "
+        "send their candidateId.",
         node);
   }
   return found;
@@ -86,28 +86,27 @@ Found ExplainOldVotes(const Scene& scene, NodeId node, bool is_pre_vote) {
   votes.insert(node);
   if (last == nullptr || scene.IsMajority(votes)) return std::nullopt;
   const char* const rpc = NameOf(last->rpc);
-  Diagnosis found{
-      .seen = {StrFormat("The last round of %s on n%d began at %s, for term %d. It has got "
-                         "%s. With its own vote, that is not a majority.",
-                         rpc, node, At(last->began), last->term,
-                         fresh.empty() ? "no yes" : "the yes of " + Names(fresh))},
-      .servers = {node}};
+  Diagnosis found{.seen = {StrFormat("n%d sent %s for term %d at %s, and has received %s. With its "
+                                     "own vote, that is not a majority.",
+                                     node, rpc, last->term, At(last->began),
+                                     fresh.empty() ? "no vote" : "a vote from " + Names(fresh))},
+                  .servers = {node}};
   votes.insert(late.begin(), late.end());
   if (!scene.IsMajority(votes)) {
     found.step = StrFormat(
-        "The handling of replies to %s on n%d: which of them count, how many make a majority, and "
-        "whether it is still in that round when it acts. Then the start of a round, which must "
-        "begin "
-        "a new count.",
+        "Check that each round of %s on n%d clears the votes, that only granted votes count, and "
+        "that a majority is more than half of all servers.",
         rpc, node);
     return found;
   }
-  found.seen.push_back(StrFormat("Since then, a yes of %s to an earlier round has arrived.",
-                                 Names({late.begin(), late.end()})));
+  found.seen.push_back(
+      StrFormat("Since then, a late vote from an earlier round has arrived from %s.",
+                Names({late.begin(), late.end()})));
   const bool has_two_rpcs = scene.steady && last->rpc == Rpc::kVote;
-  found.step =
-      StrFormat("The handling of replies to %s on n%d: a reply to an earlier round must not count.",
-                has_two_rpcs ? "RequestVote and RequestVoteNow" : rpc, node);
+  found.step = StrFormat(
+      "Check that a reply to %s counts only if n%d is still in that round: compare the request's "
+      "term with currentTerm.",
+      has_two_rpcs ? "RequestVote and RequestVoteNow" : rpc, node);
   return found;
 }
 
@@ -126,8 +125,8 @@ Found ExplainMereClaim(const Scene& scene) {
         .seen = {StrFormat("No other server's vote for term %d has reached n%d. It has sent "
                            "nothing as a leader, but its GetState() says that it leads.",
                            life.term, node)},
-        .step = StrFormat("GetState() on n%d: a candidate does not lead. Then the start of an "
-                          "election, and the count of its votes.",
+        .step = StrFormat("Check that GetState() on n%d does not report a candidate as leader, and "
+                          "that it becomes leader only with a majority of votes.",
                           node),
         .servers = {node}};
   }
@@ -152,8 +151,8 @@ Found ExplainFalseLeader(const Scene& scene) {
     if (HasLateVote(scene, node)) {
       found.seen.emplace_back("A vote for an earlier term has just reached it.");
       found.step = StrFormat(
-          "The handling of replies to RequestVote on n%d: a vote counts only for a candidate in "
-          "the term of the request.",
+          "Check that n%d counts a RequestVote reply only if it is still a candidate, and the "
+          "request's term is currentTerm.",
           node);
     } else if (life.ordered != kNotYet && scene.now - life.ordered < kOverdue) {
       found.seen.push_back(StrFormat("It got a TimeoutNow at %s.", At(life.ordered)));
@@ -166,35 +165,33 @@ Found ExplainFalseLeader(const Scene& scene) {
           "has said that it leads.",
           function));
       found.step = StrFormat(
-          "%s on n%d: it must read role and term under the lock. Then the adoption of a newer "
-          "term, which must also make the server a follower.",
+          "Check that %s on n%d reads the role and currentTerm under one lock, and that a newer "
+          "term makes it a follower.",
           function, node);
     } else if (has_won && scene.now - life.answered <= kMilli) {
       found.seen.emplace_back("A reply to a request of its earlier term has just reached it.");
       found.step = StrFormat(
-          "The handling of replies on n%d: it must check that it still leads in the term of the "
-          "request. Then the adoption of a newer term, which must make it a follower.",
+          "Check that n%d ignores a reply unless it still leads the request's term, and that a "
+          "newer term makes it a follower.",
           node);
     } else if (has_won && life.heard.term == life.term && life.heard.at != kNotYet &&
                scene.now - life.heard.first > kOverdue / 2) {
       found.seen.push_back(StrFormat("It has led an earlier term, and has followed n%d since %s.",
                                      life.heard.leader, At(life.heard.first)));
       found.step = StrFormat(
-          "The start of an election on n%d: it needs a new term and a new count, before it looks "
-          "for a majority. Then the adoption of a newer term, which must end the role of leader.",
+          "Check that n%d increments currentTerm and clears its votes before it looks for a "
+          "majority, and that a newer term makes it a follower.",
           node);
     } else if (has_won) {
       found.seen.push_back("It has led an earlier term.");
       found.step = StrFormat(
-          "The adoption of a newer term on n%d: it must also become a follower. Then its loop of "
-          "heartbeats, which must end with its term. A leader must check its role and build a "
-          "request under one lock, before the request's fiber starts.",
+          "Check that a newer term makes n%d a follower, and that its heartbeat loop tests the "
+          "role and builds each request under one lock.",
           node);
     } else {
       found.step = StrFormat(
-          "The places where n%d decides that it leads: the start of an election, with its check "
-          "for a cluster of one, the count of "
-          "votes, and the checks of the role in GetState() and Start().",
+          "Check that n%d leads only after a majority of votes, and that the heartbeat loop, "
+          "GetState() and Start() test the role.",
           node);
     }
     return found;

@@ -1,0 +1,135 @@
+// Part of Raftlab, under the MIT License (see LICENSE).
+//
+// What a server was doing when it crashed. Most crashes of a Raft are reads outside its log, and the
+// message that it was handling often shows where the index came from.
+
+#include <algorithm>
+
+#include "absl/strings/str_format.h"
+#include "tests/oracles/diagnosis/scene.h"
+
+namespace tests::diagnosis {
+namespace {
+
+using absl::StrFormat;
+
+int64_t SnapshotEndOf(const Life& life) { return std::max(life.compacted, life.installed.value()); }
+
+// A crash discards the outputs of its step, so the handler may have returned already.
+bool IsHandling(const Scene& scene, const Life& life, Rpc rpc, Nanos span) {
+  const Streak& open = life.unanswered[static_cast<size_t>(rpc)];
+  return open.times > 0 && scene.now - open.last <= span;
+}
+
+// Null if the digest has not kept the request.
+const SeenCall* OpenAppendOf(const Scene& scene, NodeId node) {
+  const Life& life = scene.digest[node];
+  if (life.heard.at == kNotYet) return nullptr;
+  const auto& lanes = scene.digest[life.heard.leader].office.lanes;
+  const auto lane = lanes.find(node);
+  if (lane == lanes.end()) return nullptr;
+  const Nanos arrived = life.unanswered[static_cast<size_t>(Rpc::kAppend)].last;
+  for (const SeenCall& call : Backwards(lane->second.calls)) {
+    if (call.rpc == Rpc::kAppend && call.arrived == arrived) return &call;
+  }
+  return nullptr;
+}
+
+Found FindCrashAfterSnapshot(const Scene& scene, NodeId node) {
+  constexpr Nanos kJustNow = 10 * kMilli;
+  const Life& life = scene.digest[node];
+  const bool has_answered =
+      life.installed.value() > 0 && scene.now - life.installed.at() <= kJustNow;
+  if (!has_answered && !IsHandling(scene, life, Rpc::kSnapshot, kJustNow)) return std::nullopt;
+  return Diagnosis{
+      .seen = {StrFormat("An InstallSnapshot had just reached n%d.", node)},
+      .step =
+          "Check that the InstallSnapshot handler copes with any lastIncludedIndex, and that the "
+          "applier then delivers the snapshot and moves lastApplied past the discarded entries."};
+}
+
+const char* HintForAppend(const Life& life, const SeenCall* call) {
+  if (call != nullptr && call->position.index < SnapshotEndOf(life)) {
+    return "Check that the AppendEntries handler skips indices inside the snapshot, such as this "
+           "prevLogIndex: their entries are no longer in the log.";
+  }
+  if (SnapshotEndOf(life) > 0) {
+    return "Check that the AppendEntries handler subtracts the snapshot's index, and that its "
+           "loops stop there: entries inside the snapshot are no longer in the log.";
+  }
+  if (call != nullptr && call->position.index > life.log_end.index) {
+    return "Check that the AppendEntries handler refuses a prevLogIndex beyond its log, before it "
+           "reads that entry or changes commitIndex.";
+  }
+  return "Check that the AppendEntries handler reads only indices that the log has, truncates it "
+         "only at a conflict, and keeps commitIndex within it.";
+}
+
+Found FindCrashAfterAppend(const Scene& scene, NodeId node) {
+  const Life& life = scene.digest[node];
+  if (!IsHandling(scene, life, Rpc::kAppend, kMilli)) return std::nullopt;
+  const SeenCall* const call = OpenAppendOf(scene, node);
+  std::string fields;
+  if (call != nullptr) {
+    const int64_t entries = call->through - call->position.index;
+    fields = StrFormat(", with prevLogIndex %d, %d %s and leaderCommit %d", call->position.index,
+                       entries, entries == 1 ? "entry" : "entries", call->commit);
+  }
+  Diagnosis found{.seen = {StrFormat("An AppendEntries had just reached n%d%s.", node, fields)}};
+  // Before the first command, the solution may have no log at all.
+  if (scene.digest.commands() > 0) found.step = HintForAppend(life, call);
+  return found;
+}
+
+// A leader computes nextIndex from a reply, but may use it only at its next heartbeat.
+Found FindCrashOfLeader(const Scene& scene, NodeId node) {
+  const Life& life = scene.digest[node];
+  const bool leads = life.office.term == life.term && life.office.since != kNotYet;
+  if (!leads || scene.digest.commands() == 0) return std::nullopt;
+  Diagnosis found{
+      .seen = {StrFormat("n%d was the leader of term %d.", node, life.term)},
+      .step =
+          "If the crash involves nextIndex, check that a success sets it to prevLogIndex + the "
+          "number of entries sent + 1: two replies may acknowledge the same entries."};
+  for (const auto& [follower, lane] : life.office.lanes) {
+    const auto last = std::ranges::max_element(lane.calls, {}, &SeenCall::returned);
+    const bool is_unused = last->returned >= lane.calls.back().sent;
+    if (!is_unused || last->refusal.empty()) continue;
+    found.seen.push_back(StrFormat("At %s, it learned that n%d had refused prevLogIndex %d.",
+                                   At(last->returned), follower, last->position.index));
+    found.step =
+        "Check that nextIndex stays between 1 and the last index + 1 after a refusal, whatever "
+        "hint the follower returns.";
+    break;
+  }
+  if (SnapshotEndOf(life) > 0) {
+    found.step =
+        "Check that each use of the log subtracts the snapshot's index, and that the leader sends "
+        "InstallSnapshot when nextIndex lies inside its snapshot.";
+  }
+  return found;
+}
+
+}  // namespace
+
+Found StepBeforeStop(const Scene& scene, NodeId node) {
+  Found found = FindCrashAfterSnapshot(scene, node);
+  if (!found.has_value()) found = FindCrashAfterAppend(scene, node);
+  if (!found.has_value()) found = FindCrashOfLeader(scene, node);
+  const Life& life = scene.digest[node];
+  if (const int64_t snapshot = SnapshotEndOf(life); snapshot > 0) {
+    if (!found.has_value()) {
+      found = Diagnosis{.step =
+                            "Check that each use of the log subtracts the snapshot's index, and "
+                            "skips indices inside the snapshot."};
+    }
+    found->seen.push_back(StrFormat("n%d has a snapshot through index %d.", node, snapshot));
+    const bool has_applied_nothing = !life.is_first && !life.last_applied_kind.has_value();
+    if (has_applied_nothing)
+      found->step += " At boot, lastApplied must begin at the snapshot's index.";
+  }
+  if (found.has_value()) found->servers = {node};
+  return found;
+}
+
+}  // namespace tests::diagnosis
