@@ -55,6 +55,12 @@ class Reports(unittest.TestCase):
         self.assertRegex(report, r"(?s)your code at these events:.*raft/election.cc:\d+ raft::Raft::RequestVote\(\)")
         self.assertIn("Our guess:", report)
 
+    def test_a_stalled_run_shows_only_the_code_that_its_diagnosis_names(self):
+        report = self.witness_of("raft", "E34_leader")[-1]
+        self.assertIn("raft::Raft::StartElection()", report)
+        for bystander in ("GetState()", "CallAppendEntries()", "raft/server.h"):
+            self.assertNotIn(bystander, report)
+
     def test_a_wrong_vote_is_not_blamed_on_the_timer(self):
         for bug, test, rule in (("E62_each_old_request_gets_a_vote", "Raft2A.RefusedVotesDelayNobody", "raft.old-term"),
                                 ("E02_votes_for_everybody", "Raft2A.RivalsDelayNobody", "raft.one-vote"),

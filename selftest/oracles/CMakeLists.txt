@@ -1,7 +1,7 @@
 # The oracles, on made-up messages.
 raftlab_unit_test(message_oracles_test
-  SOURCES commit_oracle_test.cc election_oracle_test.cc log_oracle_test.cc members_oracle_test.cc message_oracles_test.cc
-          promise_oracle_test.cc steady_oracle_test.cc term_oracle_test.cc
+  SOURCES apply_oracle_test.cc commit_oracle_test.cc election_oracle_test.cc log_oracle_test.cc members_oracle_test.cc
+          message_oracles_test.cc promise_oracle_test.cc steady_oracle_test.cc term_oracle_test.cc
   DEPS test_oracles)
 raftlab_unit_test(diagnosis_test SOURCES diagnosis_elections_test.cc diagnosis_logs_test.cc log_tree_test.cc DEPS test_oracles)
 raftlab_unit_test(shard_oracles_test SOURCES shard_oracles_test.cc DEPS shardkv_test_support local_host shardkv_program)

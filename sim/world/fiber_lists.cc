@@ -10,11 +10,18 @@
 #include "absl/strings/match.h"
 #include "absl/strings/str_cat.h"
 #include "absl/strings/str_join.h"
+#include "sim/world/symbolize.h"
 
 namespace sim {
 namespace {
 
 constexpr Nanos kLongFiberWait = 1'000'000'000;
+
+// Such a wait is normal, like that of the test's service for the next entry. A description without
+// times ends with the place of the wait.
+bool WaitsInGivenFile(const std::string& untimed) {
+  return IsInGivenFile(untimed.substr(untimed.rfind(' ') + 1));
+}
 
 std::vector<NodeId> AccusedNodes(const World& world, const Diagnosis& diagnosis) {
   std::vector<NodeId> nodes = diagnosis.servers;
@@ -56,6 +63,7 @@ std::vector<std::string> FibersToBlame(World& world, const Diagnosis& diagnosis)
     for (size_t i = 0; i < std::min(fibers.size(), untimed.size()); ++i) {
       const std::string& fiber = fibers[i];
       const std::string& place = untimed[i];
+      if (WaitsInGivenFile(place)) continue;
       const bool is_shown_elsewhere =
           absl::StrContains(fiber, kWaitsForMutex) || absl::StrContains(told, place);
       if (!is_shown_elsewhere && places.insert(place).second)
