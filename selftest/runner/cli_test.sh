@@ -86,12 +86,23 @@ exits 0 python3 -c 'import pty, sys; pty.spawn(sys.argv[1:])' "$tool" test 2A --
 ends_on_failure() {
   [[ $(tail -n 30 "$work/said") == *' points '*'Fix this first'*'at index 7'*'./lab test 2A --failed'* ]] ||
     fail "the output does not end on the failure"
-  [[ $(grep -c 'wanted 1' "$work/said") == 1 ]] || fail "there is not exactly one full report"
 }
 ends_on_failure
+[[ $(grep -c 'at index 7' "$work/said") == 1 ]] || fail "the terminal does not show the failure exactly once"
 FAKE_RULES='Raft2A.ReElection:*:safety;Raft2B.Backup:1:hang' expect 1 'Raft2B.Backup: hang' test 2
-says 'replay it: ./lab replay Raft2B.Backup --seed 1 --from 1e9'
+says 'replay it: ./lab replay Raft2B.Backup --seed 1'
 ends_on_failure
+[[ $(grep -c 'Rule broken' "$work/said") == 1 ]] || fail "there is not exactly one full report"
+
+# The reports of the last test, by their numbers.
+expect 0 'Mistake 1 of 2: safety' report
+expect 0 'hang: Raft2B.Backup, seed 1' report 2
+says 'wanted 1, got 2'
+says 'Your code has changed'  # the launcher has named no lab
+expect 2 'there is no mistake 3; the last test found 2 mistakes' report 3
+expect 2 'there is no mistake x' report x
+FAKE_RULES='' expect 0 '1 passed' test Backup
+expect 2 'there is no report' report
 
 # A step that a run has shown is never missing again.
 mkdir -p "$work/root/handout/pages/steps" && touch "$work/root/MANIFEST.sha256"

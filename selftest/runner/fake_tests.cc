@@ -135,6 +135,10 @@ int Work(size_t jobs) {
         .rpcs = 1000 + static_cast<int64_t>(seed),
         .bytes = 1234567,
         .commits = 11};
+    if (!passed) {
+      run.sections = {{sim::ReportSection::Kind::kMessage, "", {run.message}},
+                      {sim::ReportSection::Kind::kDetail, "", {"wanted 1, got 2 ]]> &"}}};
+    }
     if (seed == 3) sim::AddWarningOnce({.text = "a mutex is held across Call"}, &run);
     tests::Answer answer = {.id = job->id, .run = run};
     if (verdict == "race") {

@@ -13,8 +13,8 @@
 #include "gmock/gmock.h"
 #include "gtest/gtest.h"
 #include "runner/campaign.h"
-#include "runner/results/report_sections.h"
 #include "selftest/runner/some_results.h"
+#include "sim/world/report_layout.h"
 #include "sim/world/wrap.h"
 
 namespace grading {
@@ -22,18 +22,23 @@ namespace {
 
 using testing::HasSubstr;
 using testing::IsEmpty;
+using testing::Not;
 using testing::SizeIs;
+using Part = sim::ReportSection::Kind;
+
+constexpr int kScreenRows = 33;
 
 TestResult BrokenBy(const std::string& name, const std::string& stage, Verdict verdict,
                     const std::string& rule) {
   TestResult result = MakeResult(name, stage, {verdict});
   Run& run = result.runs.front();
   run.rule = {.id = rule, .stage = stage};
-  run.report = "the report of " + name + std::string(52, '\n');
+  run.report = "the report of " + name;
+  run.sections = {{Part::kHeadline, "", {run.report}}};
   return result;
 }
 
-std::string ScreenOf(const std::vector<TestResult>& results, const std::string& step = "") {
+std::string ScreenOf(const std::vector<TestResult>& results) {
   std::vector<grading::Test> tests;
   tests.reserve(results.size());
   for (const TestResult& result : results) tests.push_back(result.test);
@@ -41,8 +46,12 @@ std::string ScreenOf(const std::vector<TestResult>& results, const std::string& 
   const Results all = MakeResults(results);
   const ScoreSheet sheet = MakeScoreSheet(stages, tests, results);
   setenv(sim::kColumnsVariable, "100", 1);
-  std::string screen = ScreenText(
-      {.results = all, .sheet = sheet, .causes = OrderedCauses(all, sheet, nullptr), .step = step});
+  std::string screen = ScreenText({.results = all,
+                                   .sheet = sheet,
+                                   .causes = OrderedCauses(all, sheet, nullptr),
+                                   .progress = StageRows(sheet),
+                                   .next = "Next: test again\n",
+                                   .rows = kScreenRows});
   unsetenv(sim::kColumnsVariable);
   return screen;
 }
@@ -53,8 +62,9 @@ TEST(ScreenTest, HasOnlyTheReportOfTheMostExpensiveMistake) {
                                        BrokenBy("Raft2B.Two", "2B", Verdict::kSafety, "second")});
   EXPECT_THAT(screen, HasSubstr("the report of Raft2B.Two"));
   EXPECT_THAT(screen, testing::Not(HasSubstr("the report of Raft2A.One")));
-  EXPECT_THAT(screen, HasSubstr("./lab replay Raft2A.One --seed 1 --from 1e9\n"));
-  EXPECT_THAT(screen, HasSubstr("1. second: costs 100.0 points in 2B; fails 1 test\n2. first"));
+  EXPECT_THAT(screen, HasSubstr("second (costs 100.0 points in 2B; seen in 1 test)"));
+  EXPECT_THAT(screen,
+              HasSubstr("Other mistakes: 2. first\nWhole report: ./lab report 1 (up to 2)"));
 }
 
 TEST(ScreenTest, ACheapRuleEarlierInTheRunDoesNotComeFirst) {
@@ -63,68 +73,88 @@ TEST(ScreenTest, ACheapRuleEarlierInTheRunDoesNotComeFirst) {
   result.runs.front().behind = BrokenBy("Raft2B.Effect", "2B", Verdict::kSafety, "logs").runs;
   result.runs.front().behind.front().test = "Raft2B.Cause";
   const std::string screen = ScreenOf({result});
-  EXPECT_THAT(screen, HasSubstr("Fix this first: logs ="));
-  EXPECT_THAT(screen, HasSubstr("Earlier in this run"));
+  EXPECT_THAT(screen, HasSubstr("Fix this first: logs ("));
+  EXPECT_THAT(screen, HasSubstr("earlier in this run, possibly a separate mistake"));
   EXPECT_THAT(screen, HasSubstr("the report of Raft2B.Effect"));
 }
 
 TEST(ScreenTest, ARaceOfAnotherRunGetsALine) {
   TestResult racing = MakeResult("Raft2A.Fine", "2A", {kPass});
-  racing.runs.front().warnings = {"data race: two fibers write term_"};
+  sim::SetWarnings({{sim::Warning::Kind::kRace, "raft/raft.cc:7", "in any words"}},
+                   &racing.runs.front());
   EXPECT_THAT(ScreenOf({BrokenBy("Raft2A.One", "2A", Verdict::kSafety, "first"), racing}),
-              HasSubstr("a data race: ./lab replay Raft2A.Fine --seed 1"));
+              HasSubstr("Warning: a data race at raft/raft.cc:7."));
 }
 
 TEST(ScreenTest, ASingleMistakeNeedsNoList) {
   EXPECT_THAT(ScreenOf({BrokenBy("Raft2A.One", "2A", Verdict::kSafety, "first")}),
-              testing::Not(HasSubstr("Your mistakes")));
+              testing::Not(HasSubstr("Other mistakes")));
 }
 
-// 46 lines, as in a terminal.
-std::string LongReport(const std::string& test) {
-  std::string report = "safety: " + test + "\n  n0 is wrong.\n  what the judge saw:\n";
-  for (int i = 0; i < 20; ++i) report += "    a fact\n";
-  report += "  where to look:\n    the guess of " + test + "\n  the events before it:\n";
-  for (int i = 0; i < 19; ++i) absl::StrAppend(&report, "    event ", i, "\n");
-  return report + "  replay: ./lab replay " + test + "\n";
-}
-
-TEST(ScreenTest, FortyLongReportsStillEndOnTheFailure) {
-  const std::string words = absl::StrJoin(std::vector<std::string>(30, "word"), " ");
-  std::vector<TestResult> results;
-  for (int i = 0; i < 40; ++i) {
-    const std::string name = absl::StrCat("Raft2A.", std::string(60, 'T'), i);
-    results.push_back(BrokenBy(name, "2A", Verdict::kSafety, absl::StrCat("rule", i)));
-    grading::Run& run = results.back().runs.front();
-    run.message = "n0 is wrong. " + words;
-    run.report = WithSection(LongReport(name), "where it happened",
-                             {"    raft/log.cc:7 " + words, "    \"" + std::string(120, 'x')});
+// Has thirty lines of each kind of evidence, such as "facts 0".
+std::vector<sim::ReportSection> LongReport(const std::string& message) {
+  std::vector<sim::ReportSection> report = {{Part::kHeadline, "", {"the headline"}},
+                                            {Part::kMessage, "", {message}},
+                                            {Part::kHint, "where to look", {"the hint"}}};
+  for (const Part kind : {Part::kFacts, Part::kCode, Part::kWrites, Part::kSeparateMistake,
+                          Part::kSideFindings, Part::kStates, Part::kEvents, Part::kOutput}) {
+    sim::ReportSection section = {kind, "a title"};
+    const std::string name(labgob::EnumNames<Part>::names[static_cast<size_t>(kind)]);
+    for (int i = 0; i < 30; ++i) section.lines.push_back(absl::StrCat(name, " ", i));
+    sim::AddSection(section, &report);
   }
-  for (const std::string& step : {std::string(), "a long step" + std::string(15, '\n')}) {
-    const std::vector<std::string> rows =
-        absl::StrSplit(EarlyNoticeText({.message = words}) + ScreenOf(results, step), '\n');
-    ASSERT_GE(rows.size(), 30u);
-    EXPECT_LE(rows.size(), 80u);
-    EXPECT_THAT(rows, testing::Each(SizeIs(testing::Le(100))));
-    const std::string last = absl::StrJoin(rows.end() - 30, rows.end(), "\n");
-    for (const char* text : {"n0 is wrong.", "raft/log.cc:7", "of 100.0 points", "./lab test 2A"})
-      EXPECT_THAT(last, HasSubstr(text));
+  sim::AddVariableEvidence({.options = "--var log"}, "./lab replay", &report);
+  return report;
+}
+
+TEST(ScreenTest, FortyLongReportsLeaveTheEvidenceOfOneOnTheScreen) {
+  const std::string words = absl::StrJoin(std::vector<std::string>(900, "word"), " ");
+  for (const std::string& value : {words, std::string(5000, 'x')}) {
+    std::vector<TestResult> results;
+    for (int i = 0; i < 40; ++i) {
+      results.push_back(
+          BrokenBy(absl::StrCat("Raft2A.T", i), "2A", Verdict::kSafety, absl::StrCat("rule", i)));
+      results.back().runs.front().sections = LongReport("n0 is wrong: " + value);
+    }
+    const std::string screen = ScreenOf(results);
+    size_t rows = 0;
+    for (const absl::string_view line : absl::StrSplit(screen, '\n'))
+      rows += (line.size() + 99) / 100;
+    EXPECT_LE(rows, kScreenRows);
+    for (const char* text : {"of 100.0 points", "n0 is wrong", "facts 4", "writes 4", "the hint",
+                             "./lab replay --var log", "and 37 more", "Next: test again"})
+      EXPECT_THAT(screen, HasSubstr(text));
+    for (const char* text : {"separate-mistake", "side-findings", "states", "events", "output"})
+      EXPECT_THAT(screen, Not(HasSubstr(text)));
   }
 }
 
-TEST(ReportSectionsTest, TheExcerptPrefersTheWrongWriteAndKeepsItsSourceLine) {
-  const std::string report =
-      "  where it happened:\n    a.cc:1\n  the first write that went wrong:\n    one\n    two\n    "
-      "at b.h:2\n";
-  EXPECT_EQ(SourceExcerpt(report, 2), "  the first write that went wrong:\n    at b.h:2\n");
-  EXPECT_EQ(SourceExcerpt(LongReport("T"), 8), "");
+TEST(ScreenTest, TheLastEventsStandInForMissingEvidence) {
+  TestResult result = BrokenBy("Raft2A.One", "2A", Verdict::kSafety, "first");
+  result.runs.front().sections.push_back({Part::kEvents, "events", {"n0 sent \x1b[2J"}});
+  EXPECT_THAT(ScreenOf({result}), testing::AllOf(HasSubstr("n0 sent"), Not(HasSubstr("\x1b"))));
 }
 
-TEST(ReportSectionsTest, ANewSectionStandsBeforeTheGuessInPlaceOfOldEvents) {
-  const std::string report = WithSection(LongReport("T"), "news", {"    one", "    two"});
-  EXPECT_THAT(report, HasSubstr("  news:\n    one\n    two\n  where to look:\n"));
-  EXPECT_THAT(report, HasSubstr("  the events before it:\n    event 3\n"));
-  EXPECT_EQ(std::ranges::count(report, '\n'), 46);
+TEST(ScreenTest, ASubsetCountsTestsInsteadOfPoints) {
+  const Results results = MakeResults({BrokenBy("Raft2A.One", "2A", Verdict::kSafety, "first"),
+                                       MakeResult("Raft2A.Fine", "2A", {kPass})});
+  EXPECT_EQ(SubsetRow(results, /*is_rerun=*/true), "1 of 2 failing tests now pass.\n");
+}
+
+TEST(ReportLayoutTest, TheWholeReportHasEveryLine) {
+  const std::string text = sim::WholeReportText(LongReport(std::string(5000, 'x')));
+  EXPECT_EQ(std::ranges::count(text, '\n'), 8 * 31 + 5);
+  EXPECT_THAT(text, HasSubstr(std::string(5000, 'x')));
+}
+
+TEST(ReportLayoutTest, AnEventKeepsItsSourceLine) {
+  EXPECT_EQ(sim::ShortReportText({{Part::kCode, "code", {"one", " a.cc:1", "two", " b.cc:2"}}}, 4),
+            "  code:\n    one\n     a.cc:1 (2 more lines)\n");
+}
+
+TEST(ReportLayoutTest, AStoryKeepsItsPinnedLinesAndItsEnd) {
+  EXPECT_EQ(sim::ShortReportText({{Part::kStory, "story", {"a", "b", "c", "d"}, {0}}}, 3),
+            "  story:\n    a\n    d\n");
 }
 
 // Twelve tests of a stage, of which some fail.

@@ -18,8 +18,8 @@
 #include "sim/races/misuse.h"
 #include "sim/warning.h"
 #include "sim/world/own_code.h"
+#include "sim/world/report_layout.h"
 #include "sim/world/report_repeats.h"
-#include "sim/world/report_titles.h"
 #include "sim/world/scripted_run.h"
 #include "sim/world/warning_key.h"
 #include "sim/world/wrap.h"
@@ -29,25 +29,12 @@ namespace {
 
 using Lines = std::vector<std::string>;
 
-constexpr size_t kMostLines = 60;
-constexpr size_t kMostLinesOnScreen = 46;  // ./lab test adds tables, and a short second report
+using SectionKind = ReportSection::Kind;
+
 constexpr size_t kMostEvents = 16;
-constexpr size_t kMostPinned = 8;
 constexpr size_t kMostPrintedLines = 10;
-constexpr size_t kMostColumns = 140;
-
-// A part of a report that may be shortened.
-struct Section {
-  std::string title;
-  Lines lines;
-  size_t fewest = 3;                  // lines that stay
-  bool keeps_end = false;             // the last lines matter most
-  std::set<std::string> pinned = {};  // with `keeps_end`, these lines go last
-  size_t cut = 0;
-
-  size_t size() const { return lines.size() + (lines.empty() || title.empty() ? 0 : 1); }
-  size_t spare() const { return lines.size() - std::min(lines.size(), fewest); }
-};
+// A server controls some of a report's text, and a folder may contain thousands of reports.
+constexpr size_t kMostSectionBytes = size_t{16} << 10;
 
 Lines LinesOf(const std::string& text) { return absl::StrSplit(text, '\n', absl::SkipEmpty()); }
 
@@ -70,74 +57,62 @@ Lines Folded(const Lines& lines) {
   return folded;
 }
 
-void CutOneLine(Section* section) {
-  Lines& lines = section->lines;
-  ++section->cut;
-  if (!section->keeps_end) return lines.pop_back();
-  const auto unpinned = std::ranges::find_if(
-      lines, [section](const std::string& line) { return !section->pinned.contains(line); });
-  lines.erase(unpinned != lines.end() ? unpinned : lines.begin());
-}
+// Each of the texts may have several lines.
+Lines LinesOf(const Lines& texts) { return LinesOf(absl::StrJoin(texts, "\n")); }
 
-// Takes lines from the longest sections, until the sections fit.
-void Fit(size_t most, std::vector<Section>* sections) {
-  size_t size = 0;
-  for (const Section& section : *sections) size += section.size();
-  for (; size > most; --size) {
-    Section& longest = *std::ranges::max_element(*sections, {}, &Section::spare);
-    if (longest.spare() == 0) return;
-    CutOneLine(&longest);
-  }
-}
-
-std::string TextOf(const Section& section) {
-  if (section.lines.empty()) return "";
-  std::string text = section.title.empty() ? "" : absl::StrCat("  ", section.title, ":\n");
-  const size_t columns = TerminalColumns().value_or(kMostColumns);
-  for (const std::string& line : section.lines) {
-    const bool is_last = &line == &section.lines.back();
-    std::string more;
-    if (is_last && section.cut > 0 && !section.keeps_end) {
-      more = absl::StrCat(" (", section.cut, section.cut == 1 ? " more line)" : " more lines)");
+ReportSection WithinByteLimit(ReportSection section) {
+  size_t room = kMostSectionBytes;
+  for (size_t i = 0; i < section.lines.size(); ++i) {
+    std::string& line = section.lines[i];
+    if (line.size() > room) {
+      line.replace(room, line.npos, " (...)");
+      section.lines.resize(i + 1);
+      break;
     }
-    const bool is_long = section.keeps_end && line.size() > columns;  // the replay has whole events
-    absl::StrAppend(&text, is_long ? line.substr(0, columns - 3) + "..." : line, more, "\n");
+    room -= line.size();
   }
-  return text;
+  return section;
 }
 
-Lines Indented(const Lines& lines) {
-  Lines indented;
-  for (const std::string& text : lines) {
-    for (const std::string& line : LinesOf(text)) indented.push_back("    " + line);
+ReportSection FactsOf(const Diagnosis& diagnosis) {
+  return {SectionKind::kFacts, "what the judge saw", LinesOf(diagnosis.seen)};
+}
+
+ReportSection HintOf(const Diagnosis& diagnosis) {
+  return {SectionKind::kHint, kGuessTitle,
+          LinesOf(diagnosis.step.empty() ? "" : "Our guess: " + diagnosis.step)};
+}
+
+ReportSection MessageOf(const RunResult& result) {
+  const auto [event, rest] = SplitMessage(result.message);
+  return {SectionKind::kMessage, "",
+          LinesOf(event + "\n" + WithoutRule(rest, result.rule.sentence))};
+}
+
+ReportSection MisuseOf(const RunResult& result) {
+  const Lines lines = LinesOf(DescribeMisuse(result.misuse));
+  if (!races::IsCertain(result.misuse))
+    return {SectionKind::kMisuse, "this may be the cause", lines};
+  return {SectionKind::kGraveMisuse,
+          "fix this first, because it may be the cause of everything below", lines};
+}
+
+// One text for each mistake, of those that may explain the failure or of all others.
+Lines WarningLines(const std::vector<Warning>& warnings, bool may_explain_failure) {
+  Lines texts;
+  std::set<std::string> mistakes;
+  for (const Warning& warning : warnings) {
+    const bool has_own_section = warning.kind == Warning::Kind::kMisuse ||
+                                 warning.kind == Warning::Kind::kUninitialisedField;
+    if (has_own_section || warning.may_explain_failure() != may_explain_failure) continue;
+    if (mistakes.insert(IdentityOf(warning)).second) texts.push_back(warning.text);
   }
-  return indented;
+  return LinesOf(texts);
 }
 
-// Lines of code are indented, and stay whole.
-Lines WrappedNotes(const std::string& text) {
-  std::string wrapped;
-  for (const std::string& line : LinesOf(text))
-    wrapped += line.starts_with(' ') ? "    " + line + "\n" : Wrapped(line, "    ");
-  return LinesOf(wrapped);
-}
-
-Lines FactsOf(const Diagnosis& diagnosis) {
-  return LinesOf(diagnosis.seen.empty() ? ""
-                                        : Wrapped(absl::StrJoin(diagnosis.seen, "\n"), "    "));
-}
-
-Lines HintOf(const Diagnosis& diagnosis) {
-  return LinesOf(diagnosis.step.empty() ? "" : Wrapped("Our guess: " + diagnosis.step, "    "));
-}
-
-std::vector<std::string> LinesOf(const std::vector<ToldEvent>& story) {
-  std::vector<std::string> lines;
-  for (const ToldEvent& told : story) {
-    lines.push_back(
-        absl::StrFormat("%8.3fs %s", static_cast<double>(told.at) / 1e9, told.sentence));
-  }
-  return lines;
+ReportSection OtherWarningsOf(const std::vector<Warning>& warnings) {
+  return {SectionKind::kWarnings, "warnings",
+          WarningLines(warnings, /*may_explain_failure=*/false)};
 }
 
 std::string MomentOfEnd(const RunResult& result) {
@@ -148,34 +123,25 @@ std::string MomentOfEnd(const RunResult& result) {
 }
 
 // The story if the run has one, and otherwise its last events.
-Section EventsOf(const RunResult& result) {
-  if (result.story.empty())
-    return {.title = kEventsTitle,
-            .lines = Indented(LastOf(FoldedEvents(result.last_news), kMostEvents)),
-            .fewest = 0,
-            .keeps_end = true};
-  // A shortened story must still have the operations that the headline names, and their likely cause.
-  std::vector<ToldEvent> kept;
-  std::ranges::copy_if(result.story, std::back_inserter(kept), &ToldEvent::is_before_answer);
-  const size_t before_answer = kept.size();
-  std::ranges::copy_if(result.story, std::back_inserter(kept), &ToldEvent::is_accused);
-  const Lines pinned = Indented(LinesOf(kept));
-  return {.title = "how it came to this",
-          .lines = Indented(LinesOf(result.story)),
-          .fewest = std::min(pinned.size(), kMostPinned + before_answer),
-          .keeps_end = true,
-          .pinned = {pinned.begin(), pinned.end()}};
-}
-
-Section PrintedBy(const RunResult& result) {
-  return {.title = "the program printed",
-          .lines = Indented(LastOf(LinesOf(result.output), kMostPrintedLines)),
-          .keeps_end = true};
+ReportSection EventsOf(const RunResult& result) {
+  if (result.story.empty()) {
+    return {SectionKind::kEvents, "the events before it",
+            LinesOf(LastOf(FoldedEvents(result.last_news), kMostEvents))};
+  }
+  ReportSection story = {SectionKind::kStory, "how it came to this"};
+  for (const ToldEvent& told : result.story) {
+    // A shortened story must still have the operations that the message names, and their likely cause.
+    if (told.is_accused || told.is_before_answer)
+      story.pinned.push_back(static_cast<int>(story.lines.size()));
+    story.lines.push_back(
+        absl::StrFormat("%8.3fs %s", static_cast<double>(told.at) / 1e9, told.sentence));
+  }
+  return story;
 }
 
 // Fibers switch only at locks and waits, so a racing access reads and writes whole values, as it would
 // with a lock of its own. A race is therefore no better a lead than the diagnosis.
-Section SideFindingsOf(const RunResult& result) {
+ReportSection SideFindingsOf(const RunResult& result) {
   constexpr size_t kMostRaces = 2;
   Lines lines;
   for (const Race& race : result.races) {
@@ -185,7 +151,7 @@ Section SideFindingsOf(const RunResult& result) {
   }
   for (const races::Suspect& field : result.suspects)
     lines.push_back(DescribeHarmlessField(field.origin));
-  return {"also found, but probably not the cause", Indented(lines)};
+  return {SectionKind::kSideFindings, "also found, possibly a separate mistake", LinesOf(lines)};
 }
 
 std::pair<std::string, std::string> Split(const std::string& message, bool at_semicolon) {
@@ -218,61 +184,58 @@ std::pair<std::string, std::string> SplitSentences(const std::string& message) {
 }
 
 std::string FormatDiagnosis(const Diagnosis& diagnosis) {
-  return TextOf({kEvidenceTitle, FactsOf(diagnosis)}) + TextOf({kGuessTitle, HintOf(diagnosis)});
+  return WholeReportText({FactsOf(diagnosis), HintOf(diagnosis)});
 }
 
 std::string FormatWarnings(const std::vector<std::string>& warnings) {
-  std::string out;
-  if (!warnings.empty()) out += "  warnings:\n";
-  std::set<std::string> warned;
-  for (const std::string& warning : warnings) {
-    if (warned.insert(KeyOfWarning(warning)).second) out += Wrapped(warning, "    ");
+  return WholeReportText({OtherWarningsOf(RecordsOfWarnings(warnings, /*known=*/{}))});
+}
+
+std::vector<ReportSection> BuildReport(const RunResult& result, const std::string& name,
+                                       const RunOptions& options, const std::string& replay) {
+  const std::string headline = absl::StrFormat(
+      "%s: %s, seed %d, %s schedule, %s", VerdictName(result.verdict), name, options.seed,
+      StrategyName(ResolveStrategy(options.strategy, options.seed)), MomentOfEnd(result));
+  const BrokenRule& rule = result.rule;
+  const std::vector<Warning> warnings = RecordsOfWarnings(result.warnings, result.warning_records);
+
+  std::vector<ReportSection> report;
+  const auto add = [&report](ReportSection section) {
+    AddSection(WithinByteLimit(std::move(section)), &report);
+  };
+  add({SectionKind::kHeadline, "", {headline}});
+  add({SectionKind::kEarlierWarnings, "this came before the failure, and may be its cause",
+       WarningLines(warnings, /*may_explain_failure=*/true)});
+  add(MisuseOf(result));
+  add(MessageOf(result));
+  add({SectionKind::kDetail, "", LinesOf(Folded(result.detail))});
+  add({SectionKind::kRule, absl::StrCat("rule ", rule.id, " (", rule.source, ")"),
+       LinesOf(rule.sentence)});
+  add(FactsOf(result.diagnosis));
+  add({SectionKind::kFibers, "fibers that have waited for long", LinesOf(result.fibers)});
+  add({SectionKind::kCode, "your code at these events", DescribeActs(result.acts)});
+  add({SectionKind::kBacktrace, "where it happened", LinesOf(Folded(result.backtrace))});
+  // After a grave C++ error, any variable may be wrong, and a hint would lead to correct code.
+  if (!races::IsCertain(result.misuse)) {
+    AddVariableEvidence(result.evidence, replay, &report);
+    add(HintOf(result.diagnosis));
   }
-  return out;
+  add(SideFindingsOf(result));
+  add({SectionKind::kStates, "the servers at that moment, as their messages show them",
+       LinesOf(result.states)});
+  add(EventsOf(result));
+  add(OtherWarningsOf(warnings));
+  add({SectionKind::kOutput, "the program printed",
+       LastOf(LinesOf(result.output), kMostPrintedLines)});
+  if (result.has_root_objects)
+    add({SectionKind::kCommand, "your variables", {replay + " --state"}});
+  add({SectionKind::kCommand, "replay", {replay}});
+  return report;
 }
 
 std::string FormatReport(const RunResult& result, const std::string& name,
                          const RunOptions& options, const std::string& replay) {
-  std::string out = absl::StrFormat(
-      "%s: %s, seed %d, %s schedule, %s\n", VerdictName(result.verdict), name, options.seed,
-      StrategyName(ResolveStrategy(options.strategy, options.seed)), MomentOfEnd(result));
-  const auto [event, rest] = SplitMessage(result.message);
-  const BrokenRule& rule = result.rule;
-  // After a grave mistake of C++, a guess at the protocol would lead to correct code.
-  const std::string misuse = DescribeMisuse(result.misuse);
-  const bool is_grave = races::IsCertain(result.misuse);
-  Lines causes;
-  Lines warnings;
-  for (const Warning& warning : RecordsOfWarnings(result.warnings, result.warning_records)) {
-    const bool has_own_section = warning.kind == Warning::Kind::kMisuse ||
-                                 warning.kind == Warning::Kind::kUninitialisedField;
-    if (!has_own_section)
-      (warning.may_explain_failure() ? causes : warnings).push_back(warning.text);
-  }
-  std::vector<Section> sections = {
-      {kCausesTitle, WrappedNotes(absl::StrJoin(causes, "\n")), 6},
-      {is_grave ? kGraveMisuseTitle : kMisuseTitle, WrappedNotes(misuse), 12},
-      {"", LinesOf(Wrapped(event, "  ") + Wrapped(WithoutRule(rest, rule.sentence), "  ")), 8},
-      {"", Indented(Folded(result.detail))},
-      {absl::StrCat("rule ", rule.id, " (", rule.source, ")"),
-       LinesOf(Wrapped(rule.sentence, "    ")), 4},
-      {kEvidenceTitle, FactsOf(result.diagnosis), 10},
-      {"fibers that have waited for long", WrappedNotes(absl::StrJoin(result.fibers, "\n")), 4},
-      {"your code at these events", Indented(DescribeActs(result.acts)), 8},
-      {kBacktraceTitle, Indented(Folded(result.backtrace))},
-      {kWrongWriteTitle, is_grave ? Lines() : WrappedNotes(result.variables), 6},
-      {kGuessTitle, is_grave ? Lines() : HintOf(result.diagnosis), 4},
-      SideFindingsOf(result),
-      {"the servers at that moment, as their messages show them", Indented(result.states), 1},
-      EventsOf(result),
-      {"", LinesOf(FormatWarnings(warnings))},
-      PrintedBy(result)};
-  const size_t fixed_lines = result.has_root_objects ? 3 : 2;
-  Fit((TerminalColumns().has_value() ? kMostLinesOnScreen : kMostLines) - fixed_lines, &sections);
-  for (const Section& section : sections) out += TextOf(section);
-  if (result.has_root_objects) absl::StrAppend(&out, "  your variables: ", replay, " --state\n");
-  absl::StrAppend(&out, "  replay: ", replay, "\n");
-  return out;
+  return ShortReportText(BuildReport(result, name, options, replay), kRowsOfStoredReport);
 }
 
 }  // namespace sim

@@ -28,6 +28,7 @@
 #include "sim/world/own_code.h"
 #include "sim/world/recorded_variables.h"
 #include "sim/world/report.h"
+#include "sim/world/report_layout.h"
 #include "sim/world/result_records.h"
 #include "sim/world/signals.h"
 #include "tests/harness/google_test.h"
@@ -217,17 +218,7 @@ namespace {
 // should show before the first failure, because such a failure cannot be replayed.
 constexpr uint64_t kSeedsToASecondLook = 10;
 
-// Reports must be readable, and a folder may contain thousands of them.
-constexpr size_t kMostReportBytes = size_t{64} << 10;
-
 constexpr uint64_t kMostRecorded = 200'000;  // events
-
-void CutMiddle(size_t most, std::string* text) {
-  if (text->size() <= most) return;
-  constexpr std::string_view kGap = "\n(...)\n";
-  const size_t half = (most - kGap.size()) / 2;
-  text->replace(half, text->size() - 2 * half, kGap);
-}
 
 // A timeout of the real clock or a fault of the framework may not happen again.
 bool MayBeAccident(const sim::RunResult& result) {
@@ -311,11 +302,13 @@ ConfirmedRun Confirm(const LabTest& test, const sim::RunOptions& options,
   second.warnings = sim::TextsOfWarnings(second.warning_records);
   sim::RunOptions replay = options;
   replay.variation.stop_at = StopOfReplay(test, options, second);
-  std::string report =
-      sim::FormatReport(second, test.about.name, options, ReplayCommand(test, replay));
+  const std::vector<sim::ReportSection> sections =
+      sim::BuildReport(second, test.about.name, options, ReplayCommand(test, replay));
   sim::SetWarnings(warnings, &second);
-  CutMiddle(kMostReportBytes, &report);
-  return {second, report, replay.variation.stop_at};
+  return {.result = second,
+          .report = sim::ShortReportText(sections, sim::kRowsOfStoredReport),
+          .stop_at = replay.variation.stop_at,
+          .sections = sections};
 }
 
 ConfirmedRun ConfirmQuietly(const LabTest& test, const sim::RunOptions& options,

@@ -10,6 +10,7 @@ from handout.manifest import Manifest
 from handout.problem import Problem
 from tools.launcher import scenarios
 from tools.launcher.command_line import CommandLine
+from tools.launcher.own_code import digest_of_code
 from tools.launcher.progress import progress_folder
 from tools.launcher.workspace import Workspace
 
@@ -17,6 +18,7 @@ _SERVED_BY_DEFAULT = "3"  # as in tools/serve/command/options.h
 # The part of last.json that the launcher reads.
 _LAST_RUNS = {"failed": [str], "reported": {"test": str, "strategy": str},
               "stages": [{"name": str, "points": (int, float), "possible": (int, float), "seeds": int, "code": str}]}
+_LAST_MISTAKES = [{"lab": str, "code": str}]  # tools/runner/last_mistakes.h
 
 
 def labs_named(workspace: Workspace, names: Sequence[str]) -> list[str]:
@@ -39,8 +41,8 @@ def labs_of_own_suite(workspace: Workspace, name: str) -> list[str]:
 
 
 def tests_named(workspace: Workspace, line: CommandLine) -> list[str]:
-    """Returns the names in the command line, or the last failures if a case of the row puts them in their place."""
-    if line.command.labs == line.row.labs:
+    """Returns the names in the command line, or the last failures if a function chooses the command's labs."""
+    if ":" not in line.command.labs:
         return line.values.get(line.row.labs, [])
     last = read_last_runs(workspace.root)
     return [*last["failed"], last["reported"]["test"]] if last else []
@@ -57,6 +59,13 @@ def of_reported_failure(workspace: Workspace, line: CommandLine) -> list[str]:
     return labs_named(workspace, [test]) if test else []  # then the tool asks for a test
 
 
+def of_last_mistakes(workspace: Workspace, _: CommandLine) -> list[str]:
+    """Leaves out a lab whose code has changed, because its runs would not repeat, and it may not even compile."""
+    mistakes = _read_json(workspace.root / "build/mistakes.json", _LAST_MISTAKES) or []
+    tested = {mistake["lab"]: mistake["code"] for mistake in mistakes}
+    return [lab for lab, code in tested.items() if code == digest_of_code(workspace, lab)]
+
+
 def of_service(workspace: Workspace, line: CommandLine) -> list[str]:
     wanted = line.value("--lab") or _SERVED_BY_DEFAULT
     services = [lab for lab in workspace.labs if (workspace.framework / f"tools/serve/labs/{lab.folder}.cc").exists()]
@@ -68,11 +77,16 @@ def of_service(workspace: Workspace, line: CommandLine) -> list[str]:
 
 def read_last_runs(root: Path) -> dict[str, Any]:
     """tools/runner/last_runs.h explains the file. If it cannot be read, nothing has run yet."""
+    return _read_json(progress_folder(root) / "last.json", _LAST_RUNS) or {}
+
+
+def _read_json(path: Path, shape: Any) -> Any:
+    """Returns None if the file cannot be read or has another shape."""
     try:
-        last: dict[str, Any] = json.loads((progress_folder(root) / "last.json").read_bytes())
+        value = json.loads(path.read_bytes())
     except (OSError, ValueError):
-        return {}
-    return last if _has_shape(last, _LAST_RUNS) else {}
+        return None
+    return value if _has_shape(value, shape) else None
 
 
 def _has_shape(value: Any, shape: Any) -> bool:

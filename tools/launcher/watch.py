@@ -67,7 +67,7 @@ class Watch:
 
     def _test(self, arguments: list[str], is_quiet: bool = False) -> int:
         workspace = self._workspace
-        settings = {"RAFTLAB_FOLDER": str(self._work), "LAB_PRESET": workspace.chosen_preset,
+        settings = {"RAFTLAB_FOLDER": str(self._work), "LAB_PRESET": workspace.chosen_preset, "RAFTLAB_WATCHING": "1",
                     "RAFTLAB_GRADER_CHECK": "never" if is_quiet else "after"}  # no result waits for that check
         with subprocess.Popen(["bash", workspace.framework / "lab", "test", *arguments], start_new_session=True,
                               stdin=subprocess.DEVNULL, stdout=subprocess.DEVNULL if is_quiet else None,

@@ -20,7 +20,6 @@
 #include "runner/results/junit_report.h"
 #include "runner/results/points.h"
 #include "runner/results/report_text.h"
-#include "runner/results/screen.h"
 #include "runner/results/terminal.h"
 #include "runner/seeds.h"
 #include "runner/system/sort.h"
@@ -29,6 +28,10 @@
 
 namespace grading {
 namespace {
+
+// It names no failure, because the report may be about another one.
+constexpr char kEarlyNotice[] =
+    "A test has failed. Wait for the report, or press Ctrl-C to get it now.\n";
 
 // Collects the runs and shows them as they arrive. A test's row appears when all its seeds are
 // done. The rows keep the order of the tests.
@@ -91,8 +94,7 @@ class LiveTable {
   void PrintFirstFailure(const Run& run) {
     if (!Open()) return;
     bar_.Clear();
-    Print(Fitted(prints_table_ ? FirstFailureText(run, strategy_, UseColour())
-                               : EarlyNoticeText(run)));
+    Print(Fitted(prints_table_ ? FirstFailureText(run, strategy_, UseColour()) : kEarlyNotice));
   }
 
   bool IsComplete(const TestResult& result) const {
@@ -247,6 +249,11 @@ std::vector<std::string> ProgramsOf(const std::vector<Test>& tests) {
   return programs;
 }
 
+Launch LaunchOf(const Campaign& campaign, const Site& site, const std::string& program) {
+  const auto named = campaign.launches.find(program);
+  return named != campaign.launches.end() ? named->second : Launch{site.ProgramPath(program)};
+}
+
 void NameReportedFailures(const std::vector<TestResult>& results, KnownFailures treatment,
                           const Site& site, Campaign* round) {
   for (const Cause& cause : FindCauses(results)) {
@@ -275,9 +282,7 @@ absl::Status RunPools(const Campaign& campaign, const Site& site,
     done(std::move(run));
   };
   for (const std::string& program : ProgramsOf(campaign.tests)) {
-    const auto named = campaign.launches.find(program);
-    const Launch launch =
-        named != campaign.launches.end() ? named->second : Launch{site.ProgramPath(program)};
+    const Launch launch = LaunchOf(campaign, site, program);
     PoolOptions options = {.program = launch.path,
                            .arguments = launch.arguments,
                            .jobs = campaign.jobs,

@@ -100,6 +100,8 @@ absl::StatusOr<std::string> ParseStrategy(const std::string& text);
 // The programs of the tests, each once.
 std::vector<std::string> ProgramsOf(const std::vector<Test>& tests);
 
+Launch LaunchOf(const Campaign& campaign, const Site& site, const std::string& program);
+
 // What a worker does about a failure that needs no further report (tests/harness/worker.h).
 enum class KnownFailures { kAccept, kConfirm };
 

@@ -59,6 +59,7 @@ using IsolateSubmission = absl::StatusOr<Isolation> (*)(const std::string& submi
 void SetIsolateSubmission(IsolateSubmission isolate);
 
 absl::StatusOr<int> TestCommand(const CampaignOptions& options, const Site& site);
+absl::StatusOr<int> ReportCommand(const std::string& typed_number, const Site& site);
 absl::StatusOr<int> SubmitCommand(const SubmitOptions& options, const Site& site);
 absl::StatusOr<int> ListCommand(const std::vector<std::string>& names, const Site& site);
 absl::StatusOr<int> DoctorCommand(const Site& site);

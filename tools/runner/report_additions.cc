@@ -7,74 +7,87 @@
 #include <vector>
 
 #include "absl/strings/str_cat.h"
-#include "absl/strings/str_join.h"
-#include "absl/strings/str_split.h"
-#include "runner/results/report_sections.h"
+#include "labgob/json.h"
+#include "runner/pool.h"
 #include "runner/solution/home_build.h"
 #include "runner/system/process.h"
-#include "sim/world/report_titles.h"
-#include "sim/world/wrap.h"
+#include "sim/world/report_layout.h"
 
 namespace grading {
 namespace {
 
 constexpr char kInspectedLab[] = "raft";
-constexpr char kIndentOfSection[] = "    ";
 
-// tests/harness/replay.h explains the options. Any trouble only costs this section.
-std::vector<std::string> WrongWriteLines(const std::string& program, const Run& run) {
+// A report costs a run, so a worker makes none for a rule that a run violates along the way, or for
+// a failure that it has reported before. Returns nothing if the repeat fails differently.
+std::vector<sim::ReportSection> SectionsOfRepeat(const Launch& launch, const Run& run, Way way) {
+  const Job job = {.test = run.test,
+                   .seed = run.seed,
+                   .strategy = run.strategy,
+                   .stop_at = run.stop_at,
+                   .is_strict = way == Way::kStrict};
+  std::vector<sim::ReportSection> sections;
+  const auto keep = [&](const Run& repeat) {
+    const Run& end = repeat.behind.empty() ? repeat : repeat.behind.back();
+    if (end.hash == run.hash) sections = end.sections;
+  };
+  Pool({.program = launch.path, .arguments = launch.arguments}, {job}, keep, [] {})
+      .Run()
+      .IgnoreError();
+  return sections;
+}
+
+// tests/harness/replay.h explains the options. Any trouble only costs this evidence.
+sim::VariableEvidence EvidenceOfVariables(const std::string& program, const Run& run) {
   const bool is_hurried = InterruptSignal() != 0;  // Ctrl-C asks for the report now
   const absl::Duration timeout = absl::Seconds(is_hurried ? 3 : 20);
   std::vector<std::string> command = {program, "--replay", run.test, "--seed",
                                       absl::StrCat(run.seed)};
   command.insert(command.end(),
-                 {"--strategy", run.strategy, "--wrong-write", "--expect-hash", run.hash});
+                 {"--strategy", run.strategy, "--evidence", "--expect-hash", run.hash});
   if (!run.stop_at.empty()) command.insert(command.end(), {"--stop-at", run.stop_at});
-  const std::vector<std::string> lines = absl::StrSplit(
-      OutputOf(command, timeout, /*is_interruptible=*/!is_hurried).value_or(""), '\n');
-  std::string wrapped;
-  for (size_t i = 1; i + 1 < lines.size(); ++i) {  // the first line has the fields
-    const std::string& line = lines[i];
-    wrapped +=
-        sim::Wrapped(line, absl::StrCat(kIndentOfSection, line.starts_with(' ') ? "  " : ""));
-  }
-  return absl::StrSplit(wrapped, '\n', absl::SkipEmpty());
+  auto json =
+      labgob::ParseJson(OutputOf(command, timeout, /*is_interruptible=*/!is_hurried).value_or(""));
+  if (!json.ok()) return {};
+  return labgob::FromJson<sim::VariableEvidence>(*std::move(json))
+      .value_or(sim::VariableEvidence());
 }
 
-std::string CompilerWarnings(const Site& site, const std::string& program) {
-  constexpr size_t kMostWarnings = 3;
-  std::vector<std::string> warnings = WarningsAtHome({site.build, FolderOf(program)});
-  if (const size_t count = warnings.size(); count > kMostWarnings) {
-    warnings.resize(kMostWarnings);
-    absl::StrAppend(&warnings.back(), " (and ", count - kMostWarnings, " more)");
-  }
-  return warnings.empty() ? "" : sim::Wrapped(absl::StrJoin(warnings, "\n"), kIndentOfSection);
+sim::ReportSection CompilerWarnings(const Site& site, const std::string& program) {
+  return {.kind = sim::ReportSection::Kind::kCompiler,
+          .title = "the compiler has warned",
+          .lines = WarningsAtHome({site.build, FolderOf(program)})};
 }
 
 }  // namespace
 
-void AddToReport(const Campaign& campaign, const Site& site, Run* run) {
-  const std::string& program = std::ranges::find(campaign.tests, run->test, &Test::name)->program;
-  const std::string before = run->report.empty() ? run->message + "\n" : run->report;
-  std::string report = before;
-  // After a mistake of C++, any variable may be wrong. Isolated servers show no variables, and a program
-  // that counts lines has no hooks.
-  const bool has_misuse = run->report.find(sim::kGraveMisuseTitle) != std::string::npos;
-  const auto launch = campaign.launches.find(program);
-  const bool is_plain_run =
-      launch == campaign.launches.end() || launch->second.kind == Launch::Kind::kPlain;
-  if (FolderOf(program) == kInspectedLab && is_plain_run && !has_misuse)
-    report = WithSection(report, sim::kWrongWriteTitle,
-                         WrongWriteLines(site.ProgramPath(program), *run));
-  report = WithSection(report, sim::kCompilerTitle,
-                       absl::StrSplit(CompilerWarnings(site, program), '\n', absl::SkipEmpty()));
-  if (report != before) run->report = report;
+void CompleteReport(const Campaign& campaign, const Site& site, Run* run) {
+  const Test& test = *std::ranges::find(campaign.tests, run->test, &Test::name);
+  const Launch launch = LaunchOf(campaign, site, test.program);
+  // A repeat would add to the counts of lines.
+  if (run->sections.empty() && launch.kind != Launch::Kind::kCovered)
+    run->sections = SectionsOfRepeat(launch, *run, WayOf(campaign.countings, test.stage));
+  if (run->sections.empty()) return;
+
+  // After a grave C++ error, any variable may be wrong. Isolated servers show no variables, and a
+  // program that counts lines has no hooks.
+  const bool has_misuse = std::ranges::count(run->sections, sim::ReportSection::Kind::kGraveMisuse,
+                                             &sim::ReportSection::kind) > 0;
+  const bool shows_variables =
+      FolderOf(test.program) == kInspectedLab && launch.kind == Launch::Kind::kPlain;
+  if (shows_variables && !has_misuse) {
+    sim::AddVariableEvidence(EvidenceOfVariables(launch.path, *run),
+                             ReplayLine(*run, run->strategy), &run->sections);
+  }
+  sim::AddSection(CompilerWarnings(site, test.program), &run->sections);
+  run->report = sim::ShortReportText(run->sections, sim::kRowsOfStoredReport);
 }
 
 std::string CompilerWarningsText(const Campaign& campaign, const Site& site) {
+  constexpr int64_t kMostRows = 10;
   for (const std::string& program : ProgramsOf(campaign.tests)) {
-    const std::string warnings = CompilerWarnings(site, program);
-    if (!warnings.empty()) return absl::StrCat(sim::kCompilerTitle, ":\n", warnings);
+    std::string text = sim::ShortReportText({CompilerWarnings(site, program)}, kMostRows);
+    if (!text.empty()) return text;
   }
   return "";
 }

@@ -1,7 +1,7 @@
 // Part of Raftlab, under the MIT License (see LICENSE).
 //
-// What `./lab test` adds to the failure that it reports, and to no other run: the compiler's warnings about the
-// student's files, and in lab 2 the first write that went wrong (tests/oracles/diagnosis/wrong_write.h).
+// What the tool adds to a report that a student is about to read, and to no other: the compiler's warnings
+// about the student's files, and in lab 2 the evidence of the variables (sim/world/recorded_variables.h).
 //
 // Internal: this header may change in any release.
 
@@ -16,8 +16,9 @@
 
 namespace grading {
 
-// Changes only the run's report. REQUIRES: the run is of this campaign.
-void AddToReport(const Campaign& campaign, const Site& site, Run* run);
+// Changes only the run's report, which it first obtains if the run has none.
+// REQUIRES: the run is of this campaign.
+void CompleteReport(const Campaign& campaign, const Site& site, Run* run);
 
 // For a campaign without a failure: the section with the warnings of the first lab that has any.
 std::string CompilerWarningsText(const Campaign& campaign, const Site& site);

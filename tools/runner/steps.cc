@@ -83,6 +83,10 @@ std::optional<MissingStep> FindMissingStep(const std::string& stage,
                                            const std::vector<PageStep>& steps,
                                            const Results& results,
                                            const std::set<std::string>& seen) {
+  // A crash keeps the tests from seeing steps that are written.
+  const auto has_crash = [](const TestResult& test) { return test.Count(Verdict::kCrash) > 0; };
+  if (2 * std::ranges::count_if(results.tests, has_crash) > std::ssize(results.tests))
+    return std::nullopt;
   for (size_t number = 1; number <= steps.size(); ++number) {
     const PageStep& step = steps[number - 1];
     const Run* const symptom =
@@ -98,20 +102,9 @@ std::optional<MissingStep> FindMissingStep(const std::string& stage,
 }
 
 std::string StepText(const MissingStep& missing) {
-  const size_t done = missing.number - 1;
-  const std::string progress = done == 0   ? "No step works yet."
-                               : done == 1 ? "Step 1 works."
-                               : done == 2 ? "Steps 1 and 2 work."
-                                           : absl::StrCat("Steps 1 to ", done, " work.");
-  const std::string items =
-      absl::StrReplaceAll(absl::StrJoin(missing.step.text, "\n"),
-                          {{"`", ""}, {"*", ""}, {"\n- ", "\n- "}, {"\n", " "}});
-  std::string text = absl::StrFormat("\n%s: %s Next: step %d, %s.\n", missing.stage, progress,
-                                     missing.number, missing.step.title);
-  for (absl::string_view item : absl::StrSplit(items, '\n'))
-    text += sim::Wrapped(std::string(item), "  ");
-  text += "Rely on a report's guess only if you have implemented this step.\n";
-  return PlainText(text);
+  return PlainText(absl::StrFormat("%s: Next: step %d, %s. Its instructions: ./lab read %s\n",
+                                   missing.stage, missing.number, missing.step.title,
+                                   missing.stage));
 }
 
 }  // namespace grading

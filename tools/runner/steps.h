@@ -55,7 +55,7 @@ std::optional<MissingStep> FindMissingStep(const std::string& stage,
                                            const Results& results,
                                            const std::set<std::string>& seen);
 
-// "2A: Steps 1 to 3 work. Next: step 4, voting.", and the step's text.
+// One row that names the step, and points to its text.
 std::string StepText(const MissingStep& missing);
 
 }  // namespace grading

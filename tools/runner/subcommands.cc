@@ -63,6 +63,15 @@ Action PrepareTest(Arguments& line) {
   };
 }
 
+Action PrepareReport(Arguments& line) {
+  std::string number = "1";
+  line.Read("NUMBER", &number);
+  return [number](const Site& site) {
+    TellWidth();
+    return ReportCommand(number, site);
+  };
+}
+
 // The time is optional, so the word after --state may be the test.
 void ReadStateTime(Arguments& line, ReplayOptions* options) {
   line.Read("--state", &options->state);
@@ -157,7 +166,8 @@ Action PrepareBuild(Arguments& line) {
 Subcommands StudentSubcommands() {
   return {{"test", PrepareTest},     {"replay", PrepareReplay}, {"explain", PrepareExplain},
           {"search", PrepareSearch}, {"list", PrepareList},     {"status", PrepareStatus},
-          {"submit", PrepareSubmit}, {"build", PrepareBuild},   {"doctor", PrepareDoctor}};
+          {"submit", PrepareSubmit}, {"build", PrepareBuild},   {"doctor", PrepareDoctor},
+          {"report", PrepareReport}};
 }
 
 }  // namespace grading

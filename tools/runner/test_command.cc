@@ -17,6 +17,7 @@
 #include "runner/guide.h"
 #include "runner/hopeless.h"
 #include "runner/isolation.h"
+#include "runner/last_mistakes.h"
 #include "runner/last_runs.h"
 #include "runner/report_additions.h"
 #include "runner/results/causes.h"
@@ -53,9 +54,13 @@ std::string MarkingsText(const Course& course, const ScoreSheet& sheet) {
 }
 
 constexpr char kDefaultSeeds[] = "10";
+// The prompt and a line of the launcher follow the last screen.
+constexpr int64_t kRowsAfterScreen = 2;
+// The output with the table has the whole report further up.
+constexpr int64_t kRowsAfterTable = 26;
 constexpr char kFloodText[] =
-    "Stopped early: your code floods the network, so the other runs would be slow.\n"
-    "Only the finished runs count below. To run every test, add --seeds 1 or more.\n";
+    "Stopped early, because your code floods the network. To run every test anyway, add --seeds "
+    "10.\n";
 
 bool MayHaveMemoryError(const Run& run) {
   return run.verdict == Verdict::kNondeterministic || run.may_be_memory_error;
@@ -167,13 +172,47 @@ std::string RemarksOfBuild(const Campaign& campaign, const Site& site) {
 }
 
 // The results may come from a backup of the student's source, so this warning must not scroll away.
-void PrintTies(const Campaign& campaign, const Site& site) {
+std::string TiesText(const Campaign& campaign, const Site& site) {
+  std::string text;
   std::set<std::string> printed;
   for (const std::string& program : ProgramsOf(campaign.tests)) {
     for (const std::string& tie : TiesAtHome({.build = site.build, .lab = FolderOf(program)})) {
-      if (printed.insert(tie).second) Print(sim::Wrapped("warning: " + tie, ""));
+      if (printed.insert(tie).second) text += sim::Wrapped("warning: " + tie, "");
     }
   }
+  return text;
+}
+
+ScoreSheet OnlyStages(const std::vector<Stage>& stages, ScoreSheet sheet) {
+  std::erase_if(sheet.stages, [&stages](const StageScore& score) {
+    return std::ranges::count(stages, score.stage.name, &Stage::name) == 0;
+  });
+  return sheet;
+}
+
+std::string RetestRow(const ScoreSheet& sheet, const Cause& cause, bool has_step) {
+  const std::string task = has_step ? "Next: write or fix that step" : "Next: fix the mistake";
+  if (std::getenv("RAFTLAB_WATCHING") != nullptr) return task + " and save.\n";
+  const Test& test = cause.tests.front().test->test;
+  const bool is_scored = std::ranges::any_of(
+      sheet.stages, [&test](const StageScore& it) { return it.stage.name == test.stage; });
+  return absl::StrCat(task, ", then run ", tests::LabCommand(), " test ",
+                      is_scored ? test.stage : test.name,
+                      cause.first().isolated ? " --isolated" : "", has_step ? "\n" : " --failed\n");
+}
+
+void RememberMistakes(const Site& site, const Catalog& catalog, const Screen& screen) {
+  std::vector<ListedMistake> mistakes;
+  for (const Cause& cause : screen.causes) {
+    const Run& run = cause.first();
+    const Test& test = std::ranges::find(cause.tests, &run, &Cause::In::first)->test->test;
+    const Lab& lab = LabOf(catalog.labs, test.program);
+    mistakes.push_back({.title = MistakeTitle(screen.results, screen.sheet, cause),
+                        .lab = lab.folder,
+                        .code = DigestOfCode(lab),
+                        .run = run});
+  }
+  WriteLastMistakes(site, mistakes);
 }
 
 // Returns the exit code, or nothing if the grader gets other results.
@@ -252,21 +291,29 @@ absl::StatusOr<std::optional<int>> RunAndReport(const CampaignOptions& options, 
   const std::vector<Cause> causes =
       OrderedCauses(results, sheet, missing.has_value() ? missing->failure : nullptr);
   const Run* const shown = causes.empty() ? nullptr : &causes.front().first();
-  if (shown != nullptr) AddToReport(campaign, site, const_cast<Run*>(shown));  // it is in `results`
+  if (shown != nullptr)
+    CompleteReport(campaign, site, const_cast<Run*>(shown));  // it is in `results`
   if (check_time == CheckTime::kBeforeResults) check_results(results, shown);
   if (must_repeat()) return std::nullopt;
 
+  const ScoreSheet scores = OnlyStages(whole, sheet);
+  const std::string remarks = MarkingsText(catalog.course, sheet);
+  const std::string step = missing.has_value() ? StepText(*missing) : "";
+  const std::string ties = TiesText(campaign, site);
   Screen screen = {.results = results,
-                   .sheet = sheet,
+                   .sheet = scores,
                    .causes = causes,
-                   .remarks = MarkingsText(catalog.course, sheet),
-                   .step = missing.has_value() ? StepText(*missing) : "",
-                   .other_rows = std::ranges::count(build_remarks, '\n'),
+                   .progress = remarks,
+                   .rows = is_short ? TerminalRows() - kRowsAfterScreen : kRowsAfterTable,
                    .colour = UseColour()};
-  if (flood.has_flood()) screen.remarks += kFloodText;
-  if (!WasCutShort(campaign, results)) screen.remarks += StoppedTestsText(results);
+  if (flood.has_flood()) screen.progress += kFloodText;
+  if (!WasCutShort(campaign, results)) screen.progress += StoppedTestsText(results);
+  screen.progress +=
+      whole.empty() ? SubsetRow(results, !options.failed.empty()) : StageRows(scores);
+  screen.progress += step;
+  if (shown != nullptr) screen.next = RetestRow(sheet, causes.front(), missing.has_value()) + ties;
   if (is_short && shown != nullptr && results.fault.empty()) {
-    if (!has_points) screen.remarks += SummaryText(results);
+    if (!has_points) Print(SummaryText(results));
     Print(ScreenText(screen));
   } else {
     std::string rest = WarningsText(results, /*all_notes=*/options.rows) + SummaryText(results);
@@ -276,14 +323,12 @@ absl::StatusOr<std::optional<int>> RunAndReport(const CampaignOptions& options, 
     const bool prints_all = shown == nullptr || options.rows;
     if (prints_all) rest += CostsText(results, costs);
     rest += PointsText(catalog.stages, catalog.tests, results, hidden, campaign.countings);
-    if (shown == nullptr)
-      rest += screen.remarks + screen.step + NextCommandText(site, whole, results);
-    Print(Fitted(prints_all ? CausesText(results, causes, UseColour())
-                            : ShortenedCausesText(screen, rest)));
-    Print(Fitted(rest));
-    if (shown != nullptr && !options.coverage) Print(EndingText(screen));
+    if (shown == nullptr) rest += remarks + step + NextCommandText(site, whole, results);
+    Print(Fitted(CausesText(results, causes, UseColour()) + rest));
+    if (shown != nullptr && !options.coverage) Print("\n" + ScreenText(screen));
   }
   Remember(site, campaign, results, shown, sheet, whole, digests);
+  RememberMistakes(site, catalog, screen);
   if (check_time == CheckTime::kAfterResults) check_results(results, shown);
   if (must_repeat()) return std::nullopt;
   NameSuspect(results, site);
@@ -292,9 +337,9 @@ absl::StatusOr<std::optional<int>> RunAndReport(const CampaignOptions& options, 
     const absl::Status printed = PrintCoverage(site, catalog, campaign, results);
     if (InterruptSignal() != 0) return kInterrupted + InterruptSignal();
     RETURN_IF_ERROR(printed);
-    if (shown != nullptr) Print(EndingText(screen));
+    if (shown != nullptr) Print("\n" + ScreenText(screen));
   }
-  PrintTies(campaign, site);
+  if (shown == nullptr) Print(ties);
   return ExitCodeOf(results);
 }
 

@@ -77,16 +77,16 @@ std::string ShortReport(const Run& run) {
   return PlainText(run.message + "\n" + rule);
 }
 
+std::string ReplayRow(const std::string& label, const Run& run, const std::string& strategy) {
+  return sim::FittedCommand(label + ReplayLine(run, strategy)) + "\n";
+}
+
 std::string CostLine(const char* owner, const UsualCost& cost) {
   return absl::StrFormat("  %-12s %7s virtual s %9s RPCs %13s bytes\n", owner,
                          Whole(cost.virtual_seconds), Whole(cost.rpcs), Whole(cost.bytes));
 }
 
 }  // namespace
-
-std::string ReportCommand(const Run& run, const Results& results) {
-  return ReplayLine(run, results.strategy) + " --from 1e9";
-}
 
 std::string CausesText(const Results& results, const std::vector<Cause>& causes, bool colour) {
   constexpr size_t kMostTests = 8;
@@ -105,8 +105,8 @@ std::string CausesText(const Results& results, const std::vector<Cause>& causes,
           absl::StrCat(in.test->test.name, " (", in.runs, " of ", in.test->runs.size(), ")"));
     }
     absl::StrAppend(&text, "\n", TitleOf(run, colour), "\n", absl::StripSuffix(shown, "\n"), "\n\n",
-                    "also failed with this rule: ", absl::StrJoin(tests, ", "), "\nreplay it: ",
-                    i == 0 ? ReplayLine(run, results.strategy) : ReportCommand(run, results), "\n");
+                    "also failed with this rule: ", absl::StrJoin(tests, ", "), "\n",
+                    ReplayRow("replay it: ", run, results.strategy));
   }
   for (const TestResult& test : results.tests) {
     if (test.FirstFailure() == nullptr) {
@@ -120,7 +120,7 @@ std::string CausesText(const Results& results, const std::vector<Cause>& causes,
 
 std::string FirstFailureText(const Run& run, const std::string& strategy, bool colour) {
   return absl::StrCat(TitleOf(run, colour), "\n", ShortReport(run),
-                      "replay it: ", ReplayLine(run, strategy), "\n\n");
+                      ReplayRow("replay it: ", run, strategy), "\n");
 }
 
 TestTable::TestTable(const std::vector<Test>& tests, bool colour)
@@ -162,7 +162,7 @@ std::string FailureText(const TestResult& result, const std::string& strategy, b
   const std::string report = PlainText(shown->report.empty() ? shown->message : shown->report);
   return absl::StrCat("\n", TitleOf(*shown, colour), "\n", absl::StripSuffix(report, "\n"), "\n\n",
                       HowOften(result, static_cast<int64_t>(result.runs.size())),
-                      "replay it: ", ReplayLine(*shown, strategy), "\n");
+                      ReplayRow("replay it: ", *shown, strategy));
 }
 
 std::string HowOften(const TestResult& result, int64_t runs) {
@@ -211,8 +211,9 @@ std::string WarningsText(const Results& results, bool all_notes) {
   std::string text;
   for (size_t i = 0; i < std::min(warnings.size(), kMostWarnings); ++i) {
     const CountedWarning& warning = warnings[i];
-    absl::StrAppend(&text, "\n", PlainText(warning.text), "\n  in ", Plural(warning.runs, "run"),
-                    ", first: ", ReplayLine(*warning.first, results.strategy), "\n");
+    const std::string label = absl::StrCat("  in ", Plural(warning.runs, "run"), ", first: ");
+    absl::StrAppend(&text, "\n", PlainText(warning.text), "\n",
+                    ReplayRow(label, *warning.first, results.strategy));
   }
   if (warnings.size() > kMostWarnings) {
     absl::StrAppend(&text, "\nand ", Plural(warnings.size() - kMostWarnings, "more warning"),
@@ -292,10 +293,12 @@ std::string CostsText(const Results& results, const std::vector<UsualCost>& usua
     absl::StrAppend(&far_more, "  ", result.test.name, ": ", absl::StrJoin(parts, ", "), "\n");
   }
   if (ours.rpcs == 0) return "";
-  return absl::StrCat(
-      "\nThe passed runs of seed 1 together:\n", CostLine("your code", own),
-      CostLine("our solution", ours),
-      far_more.empty() ? "" : "These tests pass, but need far more than our solution:\n", far_more);
+  return absl::StrCat("\nThe passed runs of seed 1 together:\n", CostLine("your code", own),
+                      CostLine("our solution", ours),
+                      far_more.empty() ? ""
+                                       : "These tests pass, but need far more traffic or time than "
+                                         "our solution. This costs no points:\n",
+                      far_more);
 }
 
 std::string ConfidenceText(int64_t seeds) {

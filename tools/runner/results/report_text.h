@@ -36,11 +36,8 @@ std::string FailureText(const TestResult& result, const std::string& strategy, b
 
 // Describes the failures of all tests, grouped by cause, because one mistake may fail many tests.
 // Each group has the names of its tests and the command that replays one run. Only the first group has
-// a full report; the commands of the others print theirs. Empty without failures and faults.
+// a full report; the replays of the others end with theirs. Empty without failures and faults.
 std::string CausesText(const Results& results, const std::vector<Cause>& causes, bool colour);
-
-// The log of this replay begins after the end of any run, so it prints only the report.
-std::string ReportCommand(const Run& run, const Results& results);
 
 // Describes a new failure in a few lines, during the runs.
 std::string FirstFailureText(const Run& run, const std::string& strategy, bool colour);

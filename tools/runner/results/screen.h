@@ -1,7 +1,6 @@
 // Part of Raftlab, under the MIT License (see LICENSE).
 //
-// The output of ./lab test after a failure. It ends on what the student needs first: the points, the
-// failure to fix, its source line and the next command.
+// The last screen of ./lab test after a failure: the progress, one report, and the next command.
 
 #ifndef RAFTLAB_RUNNER_RESULTS_SCREEN_H_
 #define RAFTLAB_RUNNER_RESULTS_SCREEN_H_
@@ -21,31 +20,34 @@ namespace grading {
 std::vector<Cause> OrderedCauses(const Results& results, const ScoreSheet& sheet,
                                  const Run* symptom);
 
-// A short notice of the first failure, while the other runs continue.
-std::string EarlyNoticeText(const Run& run);
+// The points and the number of passing tests, in a row for each stage.
+std::string StageRows(const ScoreSheet& sheet);
 
-struct Screen {
-  const Results& results;
-  const ScoreSheet& sheet;
-  const std::vector<Cause>& causes;  // from OrderedCauses(); not empty
-  std::string remarks = {};          // other text that belongs below the report
-  std::string step = {};             // the missing step, which replaces the list of mistakes
-  int64_t other_rows = 0;            // that the command prints before or after this screen
-  bool colour = false;
-};
-
-// Ends with the points, an excerpt of the first mistake's report, and the next command, within 30 rows.
-std::string EndingText(const Screen& screen);
-
-// CausesText(), with its report shortened to leave room for `rest` and the ending.
-std::string ShortenedCausesText(const Screen& screen, const std::string& rest);
-
-// The first mistake's report, the list of mistakes, and the ending. The report is shortened if the output
-// would exceed 80 rows.
-std::string ScreenText(const Screen& screen);
+// Takes the place of StageRows() if only some tests of a stage have run, because their points would
+// look like the stage's score. `is_rerun` means that each of these tests had failed before.
+std::string SubsetRow(const Results& results, bool is_rerun);
 
 // Says how many failing tests have not got all seeds (runner/hopeless.h). Empty if there is none.
 std::string StoppedTestsText(const Results& results);
+
+// As in "raft.one-vote (costs 4.0 points in 2A; fails 3 tests)".
+std::string MistakeTitle(const Results& results, const ScoreSheet& sheet, const Cause& cause);
+
+// The sections of the run's report, or only its message if it has no report. Their text is safe to print.
+std::vector<sim::ReportSection> PrintableReport(const Run& run);
+
+struct Screen {
+  const Results& results;
+  const ScoreSheet& sheet;           // only of stages that have run completely
+  const std::vector<Cause>& causes;  // from OrderedCauses(); not empty
+  std::string progress = {};         // the rows above the report
+  std::string next = {};             // the rows below it, which say what to do
+  int64_t rows = 0;                  // for the whole text
+  bool colour = false;
+};
+
+// Shows as much of the first mistake's report as fits, and only names the other mistakes.
+std::string ScreenText(const Screen& screen);
 
 }  // namespace grading
 

@@ -13,8 +13,6 @@
 
 #include "absl/strings/str_cat.h"
 #include "absl/strings/str_format.h"
-#include "absl/strings/str_join.h"
-#include "absl/strings/str_split.h"
 #include "absl/time/clock.h"
 #include "runner/system/files.h"
 #include "runner/system/plain_text.h"
@@ -60,25 +58,11 @@ void TellWidth() {
   setenv(sim::kColumnsVariable, absl::StrCat(size.ws_col).c_str(), 1);
 }
 
-std::string Fitted(const std::string& text) {
-  const size_t columns = sim::TerminalColumns().value_or(text.size());
-  std::vector<std::string> rows;
-  for (std::string line : std::vector<std::string>(absl::StrSplit(text, '\n'))) {
-    const size_t indent = std::min(line.find_first_not_of(' '), columns / 2) + 2;
-    // A backslash lets the reader paste a command that takes two rows.
-    const std::string row_end = line.find(" --seed ") != std::string::npos ? " \\" : "";
-    while (line.size() > columns) {
-      const size_t space = line.rfind(' ', columns - row_end.size());
-      if (space == std::string::npos || space <= indent) break;
-      rows.push_back(line.substr(0, space) + row_end);
-      line.replace(0, space + 1, indent, ' ');
-    }
-    // A quoted value may be longer than a whole row.
-    if (line.size() > columns && line.find('"') < columns)
-      line = line.substr(0, columns - 3) + "...";
-    rows.push_back(line);
-  }
-  return absl::StrJoin(rows, "\n");
+int64_t TerminalRows() {
+  constexpr int64_t kUsualRows = 35;
+  winsize size = {};
+  if (ioctl(STDOUT_FILENO, TIOCGWINSZ, &size) != 0 || size.ws_row == 0) return kUsualRows;
+  return size.ws_row;
 }
 
 std::string Paint(Verdict verdict, std::string_view text, bool colour) {

@@ -5,6 +5,7 @@
 #ifndef RAFTLAB_RUNNER_RESULTS_TERMINAL_H_
 #define RAFTLAB_RUNNER_RESULTS_TERMINAL_H_
 
+#include <cstdint>
 #include <optional>
 #include <string>
 #include <string_view>
@@ -12,6 +13,7 @@
 #include "absl/status/statusor.h"
 #include "absl/time/time.h"
 #include "runner/results/verdict.h"
+#include "sim/world/wrap.h"
 
 namespace grading {
 
@@ -35,9 +37,10 @@ bool UseColour();
 // Tells the test programs the width of the terminal, if standard output is one.
 void TellWidth();
 
-// Breaks the lines that are too long for the terminal between words, and keeps their indentation. Text
-// for a pipe is returned unchanged, because scripts search it line by line.
-std::string Fitted(const std::string& text);
+// The height of the terminal, or a usual height if it is unknown.
+int64_t TerminalRows();
+
+using sim::Fitted;
 
 std::string Paint(Verdict verdict, std::string_view text, bool colour);
 

@@ -1,0 +1,221 @@
+// Part of Raftlab, under the MIT License (see LICENSE).
+//
+// Turns the sections of a report into text, whole or within a number of rows. The functions are inline
+// because the tool, which shares them with the test programs, does not link the simulator.
+//
+// Internal: this header may change in any release.
+
+#ifndef RAFTLAB_SIM_WORLD_REPORT_LAYOUT_H_
+#define RAFTLAB_SIM_WORLD_REPORT_LAYOUT_H_
+
+#include <algorithm>
+#include <cstdint>
+#include <string>
+#include <utility>
+#include <vector>
+
+#include "absl/strings/str_cat.h"
+#include "absl/strings/str_split.h"
+#include "sim/report_section.h"
+#include "sim/world/wrap.h"
+
+namespace sim {
+
+// The length of Run::report, which grades and result files store.
+inline constexpr int64_t kRowsOfStoredReport = 60;
+
+// Counts the rows that a terminal needs for the text, including those into which it breaks long words.
+inline int64_t RowsOfText(const std::string& text) {
+  const size_t columns = TerminalColumns().value_or(text.size());
+  int64_t rows = std::ranges::count(text, '\n');
+  for (const absl::string_view line : absl::StrSplit(text, '\n', absl::SkipEmpty()))
+    rows += static_cast<int64_t>((line.size() - 1) / columns);
+  return rows;
+}
+
+namespace layout_internal {
+
+using Kind = ReportSection::Kind;
+
+// A shortened report hands out its rows in this order: what went wrong, the place or the facts, the
+// student's writes, and a hint. A section takes whole lines until it has the number of rows given here.
+// All sections then share the remaining rows equally.
+inline constexpr std::pair<Kind, int64_t> kPriorities[] = {
+    {Kind::kHeadline, 1},
+    {Kind::kCommand, 1},
+    {Kind::kVariablesCommand, 1},
+    {Kind::kMessage, 3},
+    {Kind::kGraveMisuse, 9},
+    {Kind::kMisuse, 5},
+    {Kind::kEarlierWarnings, 3},
+    {Kind::kBacktrace, 4},
+    {Kind::kFacts, 6},
+    {Kind::kWrites, 6},
+    {Kind::kDetail, 3},
+    {Kind::kCompiler, 3},
+    {Kind::kHint, 2},
+    {Kind::kCode, 7},
+    {Kind::kFibers, 3},
+    {Kind::kFacts, 11},
+    {Kind::kWrites, 11},
+    {Kind::kRule, 2},
+    {Kind::kStory, 10},
+};
+
+inline bool IsCommand(Kind kind) {
+  return kind == Kind::kCommand || kind == Kind::kVariablesCommand;
+}
+
+// The last lines of these sections matter most.
+inline bool IsTimeline(Kind kind) {
+  return kind == Kind::kStory || kind == Kind::kEvents || kind == Kind::kOutput;
+}
+
+// Such lines have columns or source paths, which wrapping would tear apart.
+inline bool IsPreformatted(Kind kind, const std::string& line) {
+  const bool is_listing = kind == Kind::kCode || kind == Kind::kBacktrace;
+  const bool may_be_table = kind == Kind::kDetail || kind == Kind::kStates;
+  if (is_listing || may_be_table) return true;
+  return IsTimeline(kind) || line.starts_with(' ');
+}
+
+inline std::string Abbreviated(const std::string& line, size_t most) {
+  return line.size() > most ? line.substr(0, most - 3) + "..." : line;
+}
+
+inline std::string TextOfLine(const ReportSection& section, const std::string& line) {
+  if (section.kind == Kind::kHeadline) return Fitted(line) + "\n";
+  if (section.kind == Kind::kMessage) return Wrapped(line, "  ");
+  if (IsCommand(section.kind))
+    return FittedCommand(absl::StrCat("  ", section.title, ": ", line)) + "\n";
+  return IsPreformatted(section.kind, line) ? Fitted("    " + line) + "\n" : Wrapped(line, "    ");
+}
+
+inline std::string TextOfSection(const ReportSection& section) {
+  if (section.lines.empty()) return "";
+  const bool has_title_row = !section.title.empty() && !IsCommand(section.kind);
+  std::string text = has_title_row ? Fitted("  " + section.title) + ":\n" : "";
+  for (const std::string& line : section.lines) text += TextOfLine(section, line);
+  return text;
+}
+
+// The part of a section that a shortened report shows.
+class Excerpt {
+ public:
+  // A line may quote a long value, so it is abbreviated to `rows_per_line`, and an event to one row.
+  Excerpt(ReportSection section, int64_t rows_per_line) : whole_(std::move(section)) {
+    constexpr size_t kColumnsOfPipe = 140;
+    const size_t width = TerminalColumns().value_or(kColumnsOfPipe) - 4;
+    const size_t most = IsTimeline(kind()) ? width : width * static_cast<size_t>(rows_per_line);
+    for (std::string& line : whole_.lines) {
+      if (!IsCommand(kind())) line = Abbreviated(line, most);
+    }
+  }
+
+  Kind kind() const { return whole_.kind; }
+  const std::string& text() const { return text_; }
+
+  // Shows one more line and subtracts its rows from `room`. Returns false if none is left or fits.
+  bool Grow(int64_t* room) {
+    if (shown_ == whole_.lines.size()) return false;
+    const size_t count = shown_ + (IntroducesNextLine(shown_) ? 2 : 1);
+    std::string longer = TextOfSection(
+        {kind(), whole_.title, IsTimeline(kind()) ? LastLines(count) : FirstLines(count)});
+    const int64_t cost = RowsOfText(longer) - RowsOfText(text_);
+    if (cost > *room) return false;
+    *room -= cost;
+    shown_ = count;
+    text_ = std::move(longer);
+    return true;
+  }
+
+ private:
+  // An event is of little use without the source line below it.
+  bool IntroducesNextLine(size_t i) const {
+    if (IsTimeline(kind()) || i + 1 == whole_.lines.size()) return false;
+    return whole_.lines[i + 1].find_first_not_of(' ') > whole_.lines[i].find_first_not_of(' ');
+  }
+
+  std::vector<std::string> FirstLines(size_t count) const {
+    std::vector<std::string> lines(whole_.lines.begin(),
+                                   whole_.lines.begin() + static_cast<ptrdiff_t>(count));
+    if (const size_t more = whole_.lines.size() - count; more > 0)
+      absl::StrAppend(&lines.back(), " (", more, more == 1 ? " more line)" : " more lines)");
+    return lines;
+  }
+
+  // Prefers the pinned lines, and then the latest ones.
+  std::vector<std::string> LastLines(size_t count) const {
+    size_t pinned = std::min(count, whole_.pinned.size());
+    size_t others = count - pinned;
+    std::vector<std::string> lines;
+    for (size_t i = whole_.lines.size(); i-- > 0;) {
+      size_t& left = std::ranges::count(whole_.pinned, static_cast<int>(i)) > 0 ? pinned : others;
+      if (left == 0) continue;
+      --left;
+      lines.insert(lines.begin(), whole_.lines[i]);
+    }
+    return lines;
+  }
+
+  ReportSection whole_;
+  size_t shown_ = 0;  // lines
+  std::string text_;
+};
+
+}  // namespace layout_internal
+
+// Inserts the section at the place of its kind, unless it is empty.
+inline void AddSection(ReportSection section, std::vector<ReportSection>* report) {
+  if (section.lines.empty()) return;
+  const auto place = std::ranges::upper_bound(*report, section.kind, {}, &ReportSection::kind);
+  report->insert(place, std::move(section));
+}
+
+// `replay` is the command that repeats the run.
+inline void AddVariableEvidence(const VariableEvidence& evidence, const std::string& replay,
+                                std::vector<ReportSection>* report) {
+  for (const ReportSection& section : evidence.sections) AddSection(section, report);
+  if (evidence.options.empty()) return;
+  AddSection({.kind = ReportSection::Kind::kVariablesCommand,
+              .title = "each write",
+              .lines = {absl::StrCat(replay, " ", evidence.options)}},
+             report);
+}
+
+inline std::string WholeReportText(const std::vector<ReportSection>& report) {
+  std::string text;
+  for (const ReportSection& section : report) text += layout_internal::TextOfSection(section);
+  return text;
+}
+
+// Keeps the most useful lines that fit into `rows`. The sections keep their order.
+inline std::string ShortReportText(const std::vector<ReportSection>& report, int64_t rows) {
+  using layout_internal::Excerpt;
+  std::vector<Excerpt> excerpts;
+  excerpts.reserve(report.size());
+  for (const ReportSection& section : report)
+    excerpts.emplace_back(section, /*rows_per_line=*/std::max<int64_t>(rows / 5, 3));
+
+  for (const auto& [kind, share] : layout_internal::kPriorities) {
+    for (Excerpt& excerpt : excerpts) {
+      if (excerpt.kind() != kind) continue;
+      while (RowsOfText(excerpt.text()) < share && excerpt.Grow(&rows)) {
+      }
+    }
+  }
+  for (bool has_grown = true; has_grown;) {
+    has_grown = false;
+    for (Excerpt& excerpt : excerpts) {
+      if (excerpt.Grow(&rows)) has_grown = true;
+    }
+  }
+
+  std::string text;
+  for (const Excerpt& excerpt : excerpts) text += excerpt.text();
+  return text;
+}
+
+}  // namespace sim
+
+#endif  // RAFTLAB_SIM_WORLD_REPORT_LAYOUT_H_

@@ -1,0 +1,75 @@
+// Part of Raftlab, under the MIT License (see LICENSE).
+
+#include <algorithm>
+#include <string>
+#include <vector>
+
+#include "absl/strings/numbers.h"
+#include "absl/strings/str_cat.h"
+#include "runner/commands.h"
+#include "runner/isolation.h"
+#include "runner/last_mistakes.h"
+#include "runner/report_additions.h"
+#include "runner/results/screen.h"
+#include "runner/results/terminal.h"
+#include "runner/system/plain_text.h"
+#include "runner/system/status_macros.h"
+#include "sim/world/report_layout.h"
+
+namespace grading {
+namespace {
+
+absl::StatusOr<size_t> ParseMistakeNumber(const std::string& typed, size_t count) {
+  if (count == 0) {
+    return absl::InvalidArgumentError(
+        "there is no report, because the last ./lab test found no mistake or none has run yet.");
+  }
+  size_t number = 0;
+  const bool is_number = absl::SimpleAtoi(typed, &number);
+  if (is_number && number >= 1 && number <= count) return number;
+  return absl::InvalidArgumentError(absl::StrCat("there is no mistake ", typed,
+                                                 "; the last test found ", Plural(count, "mistake"),
+                                                 ", numbered from 1."));
+}
+
+// `test` completes only the report that it shows, because that takes further runs.
+absl::Status CompleteStoredReport(const Site& site, Run* run) {
+  ASSIGN_OR_RETURN(const Catalog catalog, LoadCatalog(site));
+  Campaign campaign;
+  campaign.tests = catalog.RunnableTests();
+  campaign.Follow(catalog.course);
+  const auto test = std::ranges::find(campaign.tests, run->test, &Test::name);
+  if (test == campaign.tests.end()) return absl::OkStatus();  // such as a deleted test of one's own
+
+  std::map<std::string, Isolation> isolations;
+  if (run->isolated) {
+    ASSIGN_OR_RETURN(isolations, IsolateOwnServers(site, {test->program}));
+    campaign.launches[test->program] = JudgeOf(site, test->program, isolations.at(test->program));
+  }
+  CompleteReport(campaign, site, run);
+  return absl::OkStatus();
+}
+
+}  // namespace
+
+absl::StatusOr<int> ReportCommand(const std::string& typed_number, const Site& site) {
+  std::vector<ListedMistake> mistakes = ReadLastMistakes(site);
+  ASSIGN_OR_RETURN(const size_t number, ParseMistakeNumber(typed_number, mistakes.size()));
+  ListedMistake& mistake = mistakes[number - 1];
+  // The launcher builds the lab only if it still has the code that was tested.
+  const bool has_same_code = site.labs.contains(mistake.lab);
+  if (has_same_code && number > 1) RETURN_IF_ERROR(CompleteStoredReport(site, &mistake.run));
+
+  const std::string title =
+      absl::StrCat("==== Mistake ", number, " of ", mistakes.size(), ": ", mistake.title, " ====");
+  Print(Paint(mistake.run.verdict, Fitted(PlainText(title)), UseColour()) + "\n");
+  Print(sim::WholeReportText(PrintableReport(mistake.run)));
+  if (!has_same_code) {
+    Print(
+        Fitted("Your code has changed since this test. Test again for current line numbers and all "
+               "the evidence.\n"));
+  }
+  return kPassed;
+}
+
+}  // namespace grading
