@@ -43,6 +43,7 @@ jobs:
       - uses: actions/checkout@v6
         with:
           persist-credentials: false
+          fetch-depth: 0  # release_comparison builds the previous release
       # A cache entry is immutable. So each commit saves its own, and starts from the newest one.
       - uses: actions/cache/restore@v5
         with:
