@@ -25,7 +25,7 @@ from selftest.student_folder import CORE, StudentFolder, bugs_of_first_seed, nam
 
 FIRST_REPORT_SECONDS = 5
 TIMES_THE_REFERENCE = 2
-END_OF_REPORT = b"  replay: "
+END_OF_REPORT = b"Whole report: "
 NEXT_BUILD = b"AddressSanitizer now looks"  # follows the results, and is not measured
 
 

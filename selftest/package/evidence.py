@@ -14,9 +14,9 @@ TITLES = ("what the judge saw", "your code at these events", "the first write th
 
 
 def evidence_in(output: str) -> dict[str, str]:
-    """Returns the report's sections by title, without their line breaks."""
+    """Returns the report's sections by title, without their line breaks. Ignores a later excerpt."""
     sections = re.findall(r"^  (\w.*):\n((?:    .*\n)+)", output, re.MULTILINE)
-    return {title: " ".join(text.split()) for title, text in sections if title in TITLES}
+    return {title: " ".join(text.split()) for title, text in reversed(sections) if title in TITLES}
 
 
 class EvidenceInFolder(InstalledCase):
@@ -46,7 +46,14 @@ class EvidenceInFolder(InstalledCase):
             with self.subTest("in a pipe", place=place.name):
                 self.assertEqual(evidence_in(self.run_in(place, *command, code=1)), expected)
             with self.subTest("in a terminal", place=place.name):
-                self.assertEqual(evidence_in(self.run_in_terminal(place, *command, code=1)), expected)
+                on_screen = evidence_in(self.run_in_terminal(place, *command, code=1))
+                for title in set(TITLES) - {"your code at these events"}:  # which gets only the spare rows
+                    self.assertEqual(on_screen[title], expected[title])
+
+        with self.subTest("the whole report, also after an edit that does not compile"):
+            self.assertEqual(evidence_in(self.raftlab(bare, "report")), expected)
+            (bare / "raft/raft.cc").write_text("half a line")
+            self.assertEqual(evidence_in(self.raftlab(bare, "report", says="Your code has changed")), expected)
 
         with self.subTest("a passing test repeats the warnings of an earlier build"):
             self.raftlab(guided, "test", "Raft2A.InitialElection", "--seed", "1", says="unused variable")

@@ -37,6 +37,7 @@ class Trial(NamedTuple):
 TRIALS = {
     "read": Trial("1A", "1A.html"),
     "test": Trial("1A --seeds 1", "1A: 100.0 of"),
+    "report": Trial("", "istake"),  # in the checkout, another check may have left one
     "watch": Trial("1A --seeds 1", "Waiting for your next save", runs_on=True),
     "status": Trial("", "1B  Lost messages"),
     "replay": Trial("Kv1A.PutAndGet --seed 1", "Kv1A.PutAndGet"),

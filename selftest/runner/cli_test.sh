@@ -102,7 +102,7 @@ says 'Your code has changed'  # the launcher has named no lab
 expect 2 'there is no mistake 3; the last test found 2 mistakes' report 3
 expect 2 'there is no mistake x' report x
 FAKE_RULES='' expect 0 '1 passed' test Backup
-expect 2 'there is no report' report
+expect 0 'There is no mistake to report' report
 
 # A step that a run has shown is never missing again.
 mkdir -p "$work/root/handout/pages/steps" && touch "$work/root/MANIFEST.sha256"

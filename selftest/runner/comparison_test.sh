@@ -25,7 +25,7 @@ failing_test 1A
 [[ $output == *'add --coverage to this command'* ]] || fail "Nothing leads to the comparison."
 failing_test 1A --coverage
 [[ $output == *'compared with passed runs'*'kvserver/server.cc:'*'if (args.value.empty()) return'* ]] || fail "The mistake is missing."
-[[ ${output#*beside passed runs} != *'entries_[args.key] ='* ]] || fail "A line of all runs is listed."
+[[ ${output#*compared with passed runs} != *'entries_[args.key] ='* ]] || fail "A line of all runs is listed."
 [[ $output == *'compared with passed runs'*'among the lines that never ran?'* ]] || fail "Nothing leads to the lines that never ran."
 [[ $(tail -n 30 <<<"$output") == *'Fix this first'*' --failed' ]] || fail "The output does not end on the failure."
 read -ra run < <(sed -n 's|^replay it: ./lab replay ||p' <<<"$output")

@@ -47,12 +47,9 @@ TEST(StepsTest, AFailureOfAnotherKindIsNoMissingStep) {
   EXPECT_EQ(NextStep({kStuck}, {"asks"}, "same-entry"), 0);
 }
 
-TEST(StepsTest, TellsWhatWorks) {
-  EXPECT_EQ(StepText({"2A", 1, ThreeSteps()[0]}),
-            "\n2A: No step works yet. Next: step 1, asking.\n  Write Ask().\n"
-            "Rely on a report's guess only if you have implemented this step.\n");
-  EXPECT_THAT(StepText({"2A", 4, ThreeSteps()[2]}),
-              testing::HasSubstr("Steps 1 to 3 work. Next: step 4, leading."));
+TEST(StepsTest, NamesTheStepWithoutVouchingForEarlierOnes) {
+  EXPECT_EQ(StepText({"2A", 4, ThreeSteps()[2]}),
+            "2A: Next: step 4, leading. Its instructions: ./lab read 2A\n");
 }
 
 TEST(StepsTest, AMistakeInASeenStepBlamesNoLaterStep) {

@@ -20,10 +20,6 @@ namespace grading {
 namespace {
 
 absl::StatusOr<size_t> ParseMistakeNumber(const std::string& typed, size_t count) {
-  if (count == 0) {
-    return absl::InvalidArgumentError(
-        "there is no report, because the last ./lab test found no mistake or none has run yet.");
-  }
   size_t number = 0;
   const bool is_number = absl::SimpleAtoi(typed, &number);
   if (is_number && number >= 1 && number <= count) return number;
@@ -54,6 +50,10 @@ absl::Status CompleteStoredReport(const Site& site, Run* run) {
 
 absl::StatusOr<int> ReportCommand(const std::string& typed_number, const Site& site) {
   std::vector<ListedMistake> mistakes = ReadLastMistakes(site);
+  if (mistakes.empty()) {
+    Print("There is no mistake to report: the last ./lab test found none, or none has run yet.\n");
+    return kPassed;
+  }
   ASSIGN_OR_RETURN(const size_t number, ParseMistakeNumber(typed_number, mistakes.size()));
   ListedMistake& mistake = mistakes[number - 1];
   // The launcher builds the lab only if it still has the code that was tested.
