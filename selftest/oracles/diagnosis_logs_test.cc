@@ -304,6 +304,15 @@ TEST_F(Logs, ACrashIsExplainedByTheOpenRequest) {
   EXPECT_FALSE(DiagnosisOf(scene(), deadlock, 1).has_value());
 }
 
+TEST_F(Logs, AFollowerCrashesWithEntriesToApply) {
+  CommitWithoutN2();
+  Append(2, {.entries = 5, .commit = 5});
+  const sim::Failure crash{.verdict = sim::Verdict::kCrash, .backtrace = {{}}};
+  EXPECT_THAT(DiagnosisOf(scene(), crash, 2).value_or(Diagnosis()).step,
+              HasSubstr("the log always reaches commitIndex"));
+  EXPECT_FALSE(DiagnosisOf(scene(), crash, 1).has_value());
+}
+
 TEST_F(Logs, ALeaderCrashesAtTheHeartbeatAfterARefusal) {
   CommitWithoutN2();
   Append(2, {.previous = 5, .reply = {.term = 1}});

@@ -155,7 +155,7 @@ TEST(SteadyOracle, APreVoteComparesTheLogs) {
                 run.Wait(1);
                 PreVote(run, 2, 1, 2);
               }),
-              HasSubstr("though the candidate's log ends at 0/0"));
+              HasSubstr("though the candidate's request shows an empty log"));
 }
 
 TEST(SteadyOracle, OnlyATimeoutNowAllowsRequestVoteNow) {

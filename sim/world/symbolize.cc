@@ -193,6 +193,9 @@ std::vector<SymbolizedLine> LinesOfFrames(const std::vector<Frame>& frames, bool
 }  // namespace
 
 bool IsInGivenFile(const std::string& line) {
+  // Some builds write paths relative to an include folder, or to the build's folder.
+  if (line.starts_with("./") || line.starts_with("../"))
+    return IsInGivenFile(line.substr(line.find('/') + 1));
   const std::string path = line.substr(0, line.find(':'));
   return path.starts_with("labgob/") ||
          absl::StrContains(absl::StrCat(" ", std::string(g_given), " "),

@@ -182,9 +182,10 @@ void CommitOracle::FailCommitted(const std::string& claim, int64_t index, int64_
   const int64_t logged_term = leader_term == newest_leader_ ? logs_.TermOfNewestLeaderAt(index) : 0;
   const bool is_old = is_called_old || (logged_term > 0 && logged_term < leader_term);
   std::string known = DescribeReplies(leader_term, index);
-  if (logged_term > 0) {
+  const bool is_misreported = entry_term > 0 && entry_term != logged_term;
+  if (logged_term > 0 && (is_old || is_misreported)) {
     known += absl::StrFormat(". The leader's entry at that index has term %d", logged_term);
-    if (entry_term > 0 && entry_term != logged_term)
+    if (is_misreported)
       known += absl::StrFormat(", although your ApplyMsg says term %d", entry_term);
   }
   const char* const rule =

@@ -157,7 +157,7 @@ void LogOracle::FailAppendOnly(NodeId leader, int64_t leader_term, const KnownTe
   if (known.source.rpc == kInVoteRequest) {
     hint =
         "Check that lastLogIndex and lastLogTerm in RequestVote are those of the log's last entry, "
-        "also after a truncation or a snapshot. If so, check the later request.";
+        "also after a truncation or a snapshot. If they are, check the later request.";
   }
   FailWithHint(raft_rules::kAppendOnly, {known.source.at},
                absl::StrFormat(

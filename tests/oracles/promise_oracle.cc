@@ -9,6 +9,16 @@
 #include "tests/oracles/rules.h"
 
 namespace tests {
+namespace {
+
+// The term comes first, as in the comparison of section 5.4.1.
+std::string DescribeLogEnd(const SeenVote& vote) {
+  if (vote.last_log_index == 0 && vote.last_log_term == 0) return "request shows an empty log";
+  return absl::StrFormat("last entry has term %d (index %d)", vote.last_log_term,
+                         vote.last_log_index);
+}
+
+}  // namespace
 
 using sim::NodeId;
 
@@ -152,12 +162,12 @@ void PromiseOracle::Granted(NodeId voter, NodeId candidate, const SeenVote& vote
   FailForMessage(
       raft_rules::kUpToDate, {promise->at},
       absl::StrFormat(
-          "n%d granted n%d its vote in term %d at %.3f s, though the candidate's last entry has "
-          "term %d (index %d), and the voter must have an entry of term %d (index %d). The voter "
-          "%s. A server votes only for a candidate with a log at least as up-to-date as its own: "
-          "the later last term wins, and with equal terms the longer log (section 5.4.1)",
-          voter, candidate, vote.term, Seconds(now), vote.last_log_term, vote.last_log_index,
-          promise->end.term, promise->end.index, Describe(*promise)));
+          "n%d granted n%d its vote in term %d at %.3f s, though the candidate's %s, and the voter "
+          "must have an entry of term %d (index %d). The voter %s. A server votes only for a "
+          "candidate with a log at least as up-to-date as its own: the later last term wins, and "
+          "with equal terms the longer log (section 5.4.1)",
+          voter, candidate, vote.term, Seconds(now), DescribeLogEnd(vote), promise->end.term,
+          promise->end.index, Describe(*promise)));
 }
 
 void PromiseOracle::WouldVote(NodeId voter, NodeId candidate, const SeenVote& question,
@@ -170,13 +180,12 @@ void PromiseOracle::WouldVote(NodeId voter, NodeId candidate, const SeenVote& qu
   }
   FailForMessage(
       raft_rules::kUpToDate, {promise->at},
-      absl::StrFormat(
-          "n%d answered PreVote of n%d, for term %d, with yes at %.3f s, though the candidate's "
-          "last entry has term %d (index %d), and the voter must have an entry of term %d (index "
-          "%d). The voter %s. The answer is yes only if the server would really vote for the "
-          "candidate, so the logs count, too (section 5.4.1)",
-          voter, candidate, question.term, Seconds(now), question.last_log_term,
-          question.last_log_index, promise->end.term, promise->end.index, Describe(*promise)));
+      absl::StrFormat("n%d answered PreVote of n%d, for term %d, with yes at %.3f s, though the "
+                      "candidate's %s, and the voter must have an entry of term %d (index %d). The "
+                      "voter %s. The answer is yes only if the server would really vote for the "
+                      "candidate, so the logs count, too (section 5.4.1)",
+                      voter, candidate, question.term, Seconds(now), DescribeLogEnd(question),
+                      promise->end.term, promise->end.index, Describe(*promise)));
 }
 
 // An entry can come into a log in three ways. A leader sent it, a snapshot covers it, or the server

@@ -21,16 +21,22 @@ bool IsHandling(const Scene& scene, const Life& life, Rpc rpc, Nanos span) {
   return open.times > 0 && scene.now - open.last <= span;
 }
 
-// Null if the digest has not kept the request.
-const SeenCall* OpenAppendOf(const Scene& scene, NodeId node) {
-  const Life& life = scene.digest[node];
-  if (life.heard.at == kNotYet) return nullptr;
-  const auto& lanes = scene.digest[life.heard.leader].office.lanes;
+// The recent calls of the last leader that the server has heard. Null if the digest has none.
+const Lane* LaneTo(const Scene& scene, NodeId node) {
+  const Heard& heard = scene.digest[node].heard;
+  if (heard.at == kNotYet) return nullptr;
+  const auto& lanes = scene.digest[heard.leader].office.lanes;
   const auto lane = lanes.find(node);
-  if (lane == lanes.end()) return nullptr;
-  const Nanos arrived = life.unanswered[static_cast<size_t>(Rpc::kAppend)].last;
-  for (const SeenCall& call : Backwards(lane->second.calls)) {
-    if (call.rpc == Rpc::kAppend && call.arrived == arrived) return &call;
+  return lane == lanes.end() ? nullptr : &lane->second;
+}
+
+// The last request of this kind that the server has not answered, or null.
+const SeenCall* OpenRequestOf(const Scene& scene, NodeId node, Rpc rpc) {
+  const Lane* const lane = LaneTo(scene, node);
+  const Streak& open = scene.digest[node].unanswered[static_cast<size_t>(rpc)];
+  if (lane == nullptr || open.times == 0) return nullptr;
+  for (const SeenCall& call : Backwards(lane->calls)) {
+    if (call.rpc == rpc && call.arrived == open.last) return &call;
   }
   return nullptr;
 }
@@ -48,12 +54,17 @@ Found FindCrashAfterSnapshot(const Scene& scene, NodeId node) {
           "applier then delivers the snapshot and moves lastApplied past the discarded entries."};
 }
 
-const char* HintForAppend(const Life& life, const SeenCall* call) {
-  if (call != nullptr && call->position.index < SnapshotEndOf(life)) {
+const char* HintForAppend(const Scene& scene, NodeId node, const SeenCall* call) {
+  const Life& life = scene.digest[node];
+  int64_t snapshot = SnapshotEndOf(life);
+  // The reply to a snapshot may still be waiting for a slow disk.
+  if (const SeenCall* install = OpenRequestOf(scene, node, Rpc::kSnapshot))
+    snapshot = std::max(snapshot, install->through);
+  if (call != nullptr && call->position.index < snapshot) {
     return "Check that the AppendEntries handler skips indices inside the snapshot, such as this "
            "prevLogIndex: their entries are no longer in the log.";
   }
-  if (SnapshotEndOf(life) > 0) {
+  if (snapshot > 0) {
     return "Check that the AppendEntries handler subtracts the snapshot's index, and that its "
            "loops stop there: entries inside the snapshot are no longer in the log.";
   }
@@ -68,7 +79,7 @@ const char* HintForAppend(const Life& life, const SeenCall* call) {
 Found FindCrashAfterAppend(const Scene& scene, NodeId node) {
   const Life& life = scene.digest[node];
   if (!IsHandling(scene, life, Rpc::kAppend, kMilli)) return std::nullopt;
-  const SeenCall* const call = OpenAppendOf(scene, node);
+  const SeenCall* const call = OpenRequestOf(scene, node, Rpc::kAppend);
   std::string fields;
   if (call != nullptr) {
     const int64_t entries = call->through - call->position.index;
@@ -77,8 +88,21 @@ Found FindCrashAfterAppend(const Scene& scene, NodeId node) {
   }
   Diagnosis found{.seen = {StrFormat("An AppendEntries had just reached n%d%s.", node, fields)}};
   // Before the first command, the solution may have no log at all.
-  if (scene.digest.commands() > 0) found.step = HintForAppend(life, call);
+  if (scene.digest.commands() > 0) found.step = HintForAppend(scene, node, call);
   return found;
+}
+
+// A follower without an open request has probably crashed in its applier.
+Found FindCrashWithBacklog(const Scene& scene, NodeId node) {
+  const Life& life = scene.digest[node];
+  if (life.told.value() <= life.applied.value()) return std::nullopt;
+  return Diagnosis{
+      .seen = {StrFormat("n%d had accepted an AppendEntries that commits index %d, and its service "
+                         "had received index %d.",
+                         node, life.told.value(), life.applied.value())},
+      .step =
+          "Check that the log always reaches commitIndex: the AppendEntries handler may truncate "
+          "it only at a conflict, and a late request must remove nothing."};
 }
 
 // A leader computes nextIndex from a reply, but may use it only at its next heartbeat.
@@ -113,10 +137,18 @@ Found FindCrashOfLeader(const Scene& scene, NodeId node) {
 }  // namespace
 
 Found StepBeforeStop(const Scene& scene, NodeId node) {
-  Found found = FindCrashAfterSnapshot(scene, node);
-  if (!found.has_value()) found = FindCrashAfterAppend(scene, node);
-  if (!found.has_value()) found = FindCrashOfLeader(scene, node);
   const Life& life = scene.digest[node];
+  Found found = FindCrashAfterSnapshot(scene, node);
+  if (Found append = FindCrashAfterAppend(scene, node)) {
+    if (found.has_value()) {
+      // Either handler may be at fault, but the later request is the likelier cause.
+      append->seen.push_back(found->seen.front());
+      if (life.heard.rpc == Rpc::kSnapshot) append->step = found->step;
+    }
+    found = append;
+  }
+  if (!found.has_value()) found = FindCrashOfLeader(scene, node);
+  if (!found.has_value() && SnapshotEndOf(life) == 0) found = FindCrashWithBacklog(scene, node);
   if (const int64_t snapshot = SnapshotEndOf(life); snapshot > 0) {
     if (!found.has_value()) {
       found = Diagnosis{.step =

@@ -94,7 +94,7 @@ Diagnosis ExplainRefusal(const Scene& scene, const SeenCall& call, Position own)
   if (scene.members.has_value()) found.step += " The answer must not depend on the members.";
   // The judge knows both logs only from these fields.
   if (own.index > 0)
-    found.step += " If so, check the lastLogIndex and lastLogTerm that candidates send.";
+    found.step += " If it does, check the lastLogIndex and lastLogTerm that candidates send.";
   return found;
 }
 
@@ -102,7 +102,8 @@ Diagnosis ExplainRefusal(const Scene& scene, const SeenCall& call, Position own)
 std::string DoubtAboutLogEnd(const Scene& scene, const Round& round, bool trusts_storing) {
   const Position end = round.log_end;
   if ((end.index > 0) != (end.term > 0)) return "But no log can end there.";
-  if (!trusts_storing) return "";
+  // A request that names an empty log has more likely left its fields unset than lost every entry.
+  if (!trusts_storing && end.index > 0) return "";
   const NodeId leader = round.heard.leader;
   const Office& office = scene.digest[leader].office;
   const auto lane = office.lanes.find(round.candidate);

@@ -155,7 +155,9 @@ void AddRestart(const Scene& scene, const sim::Rule* rule, Diagnosis* found) {
       absl::StrFormat("every save on %s includes %s, and that the constructor restores them.",
                       Names(named), StateToSave(scene.digest[named.front()], needs));
   if (found->step.empty() && rule != nullptr) found->step = rule->where;
-  if (found->step.empty() || is_lost) {
+  // One server's loss does not excuse the crash of another.
+  const bool is_crash_of_another = rule == nullptr && named.front() != suspects.front();
+  if (found->step.empty() || (is_lost && !is_crash_of_another)) {
     found->step = "Check that " + duty;
   } else {
     absl::StrAppend(&found->step, " Also check that ", duty);
