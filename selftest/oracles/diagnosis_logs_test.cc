@@ -285,7 +285,11 @@ TEST_F(Logs, ACrashFollowsASnapshot) {
               HasSubstr("the InstallSnapshot handler"));
   EXPECT_FALSE(DiagnosisOf(scene(), crash, 2).has_value());
   Wait(50);
-  EXPECT_FALSE(DiagnosisOf(scene(), crash, 1).has_value());
+  EXPECT_TRUE(DiagnosisOf(scene(), crash, 1).has_value()) << "the request is still open";
+  Install(1, 5);
+  Wait(50);
+  EXPECT_THAT(DiagnosisOf(scene(), crash, 1).value_or(Diagnosis()).seen,
+              testing::ElementsAre("n1 has a snapshot through index 5."));
 }
 
 TEST_F(Logs, ACrashIsExplainedByTheOpenRequest) {
@@ -299,7 +303,7 @@ TEST_F(Logs, ACrashIsExplainedByTheOpenRequest) {
   EXPECT_THAT(crash_at(7).step, HasSubstr("a prevLogIndex beyond its log"));
   digest_.Compacted(1, 4);
   EXPECT_THAT(crash_at(3).step, HasSubstr("inside the snapshot, such as this prevLogIndex"));
-  EXPECT_THAT(crash_at(4).step, HasSubstr("its loops stop there"));
+  EXPECT_THAT(crash_at(4).step, HasSubstr("nor in a loop"));
   const sim::Failure deadlock{.verdict = sim::Verdict::kDeadlock, .backtrace = {{}}};
   EXPECT_FALSE(DiagnosisOf(scene(), deadlock, 1).has_value());
 }

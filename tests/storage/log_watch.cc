@@ -45,10 +45,10 @@ std::string LineOf(const Operation& operation, bool fails) {
 // The log has crashed in this call, or has stopped itself.
 std::string StepOfStop(LogCall::Kind kind) {
   if (kind == LogCall::Kind::kOpen)
-    return "the lines below. If the disk has records, also the Flush() that has written them, and "
-           "the indexes that earlier calls have left for it";
-  return "the lines below, and the log's earlier calls, which the events show: one of them, also "
-         "Open() or Flush(), may have left an index that does not fit the entries";
+    return "the code that has crashed. If the disk has records, also the Flush() that has written "
+           "them, and the indexes that earlier calls have left for it";
+  return "the code that has crashed, and the log's earlier calls: one of them, also Open() or "
+         "Flush(), may have left an index that does not fit the entries";
 }
 
 [[noreturn]] void FailForOperation(sim::NodeId node) {

@@ -279,21 +279,22 @@ sim::Diagnosis DiagnoseStop(const JobState& job, sim::NodeId node) {
   if (std::optional<sim::Diagnosis> read = DiagnoseLastRead(job, node)) return *std::move(read);
   if (node == mapreduce::kCoordinatorNode) {
     return {.step =
-                "the lines below. Then the list of tasks that the coordinator makes for each "
-                "phase, also in its constructor. Then the arguments that the worker sends"};
+                "the code that has crashed. Then the list of tasks that the coordinator makes for "
+                "each phase, also in its constructor. Then the arguments that the worker sends"};
   }
   const JobMachine& worker = job.machines[node];
   const auto last = worker.read.find(worker.last_read);
   if (last == worker.read.end() || !last->second.has_value() || last->second->attempt == nullptr) {
-    return {.step = "the lines below. Then the fields that the coordinator puts into a task"};
+    return {.step =
+                "the code that has crashed. Then the fields that the coordinator puts into a task"};
   }
   const SharedFile& file = *last->second;
   return {.seen = {absl::StrFormat("n%d has last read %s. n%d wrote it for %s: %s", node,
                                    InQuotes(last->first), file.writer, file.attempt->task.Name(),
                                    InQuotes(file.text))},
           .step =
-              "the lines below, and the reading of a file. If they are right: the bytes that the "
-              "worker's map task stores, and its writing of a file"};
+              "the code that has crashed, and the reading of a file. If they are right: the bytes "
+              "that the worker's map task stores, and its writing of a file"};
 }
 
 sim::Diagnosis DiagnoseOutput(const JobState& job, int partition) {

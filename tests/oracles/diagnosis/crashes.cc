@@ -15,10 +15,10 @@ using absl::StrFormat;
 
 int64_t SnapshotEndOf(const Life& life) { return std::max(life.compacted, life.installed.value()); }
 
-// A crash discards the outputs of its step, so the handler may have returned already.
-bool IsHandling(const Scene& scene, const Life& life, Rpc rpc, Nanos span) {
-  const Streak& open = life.unanswered[static_cast<size_t>(rpc)];
-  return open.times > 0 && scene.now - open.last <= span;
+// The request may have waited for a slow disk or for the end of a pause. A crash discards the outputs of
+// its step, so the handler may also have returned already.
+bool IsHandling(const Life& life, Rpc rpc) {
+  return life.unanswered[static_cast<size_t>(rpc)].times > 0;
 }
 
 // The recent calls of the last leader that the server has heard. Null if the digest has none.
@@ -46,9 +46,10 @@ Found FindCrashAfterSnapshot(const Scene& scene, NodeId node) {
   const Life& life = scene.digest[node];
   const bool has_answered =
       life.installed.value() > 0 && scene.now - life.installed.at() <= kJustNow;
-  if (!has_answered && !IsHandling(scene, life, Rpc::kSnapshot, kJustNow)) return std::nullopt;
+  if (!has_answered && !IsHandling(life, Rpc::kSnapshot)) return std::nullopt;
   return Diagnosis{
-      .seen = {StrFormat("An InstallSnapshot had just reached n%d.", node)},
+      .seen = {StrFormat("n%d had %s an InstallSnapshot.", node,
+                         has_answered ? "just answered" : "not yet answered")},
       .step =
           "Check that the InstallSnapshot handler copes with any lastIncludedIndex, and that the "
           "applier then delivers the snapshot and moves lastApplied past the discarded entries."};
@@ -65,8 +66,8 @@ const char* HintForAppend(const Scene& scene, NodeId node, const SeenCall* call)
            "prevLogIndex: their entries are no longer in the log.";
   }
   if (snapshot > 0) {
-    return "Check that the AppendEntries handler subtracts the snapshot's index, and that its "
-           "loops stop there: entries inside the snapshot are no longer in the log.";
+    return "Check that the AppendEntries handler subtracts the snapshot's index, and reads no "
+           "entry inside the snapshot, neither at prevLogIndex nor in a loop.";
   }
   if (call != nullptr && call->position.index > life.log_end.index) {
     return "Check that the AppendEntries handler refuses a prevLogIndex beyond its log, before it "
@@ -78,15 +79,16 @@ const char* HintForAppend(const Scene& scene, NodeId node, const SeenCall* call)
 
 Found FindCrashAfterAppend(const Scene& scene, NodeId node) {
   const Life& life = scene.digest[node];
-  if (!IsHandling(scene, life, Rpc::kAppend, kMilli)) return std::nullopt;
+  if (!IsHandling(life, Rpc::kAppend)) return std::nullopt;
   const SeenCall* const call = OpenRequestOf(scene, node, Rpc::kAppend);
   std::string fields;
   if (call != nullptr) {
     const int64_t entries = call->through - call->position.index;
-    fields = StrFormat(", with prevLogIndex %d, %d %s and leaderCommit %d", call->position.index,
+    fields = StrFormat(" with prevLogIndex %d, %d %s and leaderCommit %d", call->position.index,
                        entries, entries == 1 ? "entry" : "entries", call->commit);
   }
-  Diagnosis found{.seen = {StrFormat("An AppendEntries had just reached n%d%s.", node, fields)}};
+  Diagnosis found{
+      .seen = {StrFormat("n%d had not yet answered an AppendEntries%s.", node, fields)}};
   // Before the first command, the solution may have no log at all.
   if (scene.digest.commands() > 0) found.step = HintForAppend(scene, node, call);
   return found;
@@ -143,7 +145,10 @@ Found StepBeforeStop(const Scene& scene, NodeId node) {
     if (found.has_value()) {
       // Either handler may be at fault, but the later request is the likelier cause.
       append->seen.push_back(found->seen.front());
-      if (life.heard.rpc == Rpc::kSnapshot) append->step = found->step;
+      const auto arrival_of = [&life](Rpc rpc) {
+        return life.unanswered[static_cast<size_t>(rpc)].last;
+      };
+      if (arrival_of(Rpc::kSnapshot) > arrival_of(Rpc::kAppend)) append->step = found->step;
     }
     found = append;
   }
