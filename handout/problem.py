@@ -3,6 +3,7 @@
 
 from __future__ import annotations
 
+import os
 import re
 import signal
 import subprocess
@@ -12,7 +13,7 @@ import time
 from collections.abc import Collection, Iterator, Mapping, Sequence
 from contextlib import contextmanager
 from pathlib import Path
-from typing import TypeVar
+from typing import TextIO, TypeVar
 
 from handout.machine import plain_locale
 
@@ -38,8 +39,29 @@ class Misuse(Problem):
     """The command line is wrong."""
 
 
+def fitted(text: str, stream: TextIO) -> str:
+    """Breaks long lines between words if the stream is a terminal. Indented lines and `commands` stay whole."""
+    try:
+        columns = os.get_terminal_size(stream.fileno()).columns
+    except (OSError, ValueError):  # no terminal
+        return text
+    rows = []
+    for line in text.split("\n"):
+        if not 0 < columns < len(line) or line[0].isspace():
+            rows.append(line)
+            continue
+        first, *words = re.findall(r"(?:`[^`]*`|\S)+", line)
+        rows.append(first)
+        for word in words:
+            if len(f"{rows[-1]} {word}") <= columns:
+                rows[-1] += f" {word}"
+            else:
+                rows.append(word)
+    return "\n".join(rows)
+
+
 def say(sentence: str) -> None:
-    print(f"lab: {sentence}", file=sys.stderr)
+    print(fitted(f"lab: {sentence}", sys.stderr), file=sys.stderr)
     Progress.silent_since = time.monotonic()
 
 

@@ -110,7 +110,9 @@ class StaleBuildsTest(unittest.TestCase):
         for complaint, kind, sentence in (("fatal error: Killed signal terminated program cc1plus", Fault, "memory"),
                                           ("virtual memory exhausted: Cannot allocate memory", Fault, "memory"),
                                           ("fatal error: error writing to a.s: No space left on device", Fault, "disk"),
-                                          ("a.cc:1: error: expected ;", BuildFailed, "fix the first error")):
+                                          ("cannot create a.o: Read-only file system", Fault, "read-only"),
+                                          ("    1 | // out of memory", BuildFailed, "first error above"),
+                                          ("a.cc:1: error: expected ;", BuildFailed, "first error:\na.cc:1: error")):
             self.use_compiler(f"echo '{complaint}'; exit 1")
             with self.assertRaisesRegex(Fault, sentence) as raised:
                 self.build()

@@ -55,7 +55,8 @@ echo "$RAFTLAB_PYTHON $CMAKE_BUILD_PARALLEL_LEVEL $RAFTLAB_JOBS" >"$WORK/decisio
 TOOL
 mkdir "build/$2/tests" && cat >"build/$2/tests/raft_tests" <<'TEST'
 #!/bin/bash
-printf '   0.000s a line of the log\ncrash: the test runs: %s\n' "$*"
+[[ $* == *--from* ]] || echo '   0.000s a line of the log'
+printf 'crash: the test runs: %s\n' "$*"
 [[ $1 != suspect-guilty ]] || echo "ERROR: AddressSanitizer: heap-use-after-free" >&2
 TEST
 chmod +x "build/$2/runner/raftlab" "build/$2/tests/raft_tests"

@@ -1,6 +1,7 @@
 # Part of Raftlab, under the MIT License (see LICENSE).
 """Configures and builds targets with CMake and ninja, in build/PRESET of a tree."""
 
+import configparser
 import os
 import re
 import subprocess
@@ -10,6 +11,7 @@ from pathlib import Path
 
 from handout.machine import compiler_jobs, plain_locale
 from handout.problem import SEE_DOCTOR, Fault, Problem, say
+from tools.launcher.first_error import first_error
 from tools.launcher.locks import Lock, hold, show_step
 from tools.launcher.stale_builds import (correct_future_dates, discard_future_outputs, discard_if_stale,
                                          discard_outdated_own_tests, record_origin)
@@ -20,10 +22,8 @@ _STEP = re.compile(r"\[\d+/\d+\] ")
 _NOISE = re.compile(r"\[\d+/\d+\] Re-(checking|running CMake)|-- |ninja: (?!error: )")
 _DIAGNOSTIC = re.compile(r"(\S.*?: )??(fatal error|error|warning|note):(?= )")
 _COLOURS = {"fatal error": 31, "error": 31, "warning": 35, "note": 36}  # red, magenta and cyan, as in g++
-# What compilers, linkers and ninja say if the machine stops them, by its cause.
-_LACKS = {"memory": re.compile("Killed signal terminated|unable to execute command: Killed|terminated with signal 9|"
-                               "out of memory|memory exhausted|Cannot allocate memory"),
-          "disk space": re.compile("No space left on device|Disk quota exceeded")}
+# By the sections of machine_faults.ini.
+_TROUBLES = {"killed": "has too little memory", "memory": "has too little memory", "disk": "has too little disk space"}
 
 # Gets the finished build folder while it is still locked, and returns the folder that the command uses (snapshot.py).
 Pin = Callable[[Path], Path]
@@ -40,6 +40,7 @@ def build_targets(root: Path, preset: str, targets: Sequence[str], is_handout: b
     In a student's folder, `installation` identifies the Raftlab whose files the build uses.
     """
     folder = root / "build" / preset
+    own_files = list(own_files)
     with hold(root, preset, f"builds in build/{preset}") as lock:
         # The lock was just written. So it has the time of the disk, which may be a server with a clock of its own.
         now = os.fstat(lock.descriptor).st_mtime
@@ -52,7 +53,7 @@ def build_targets(root: Path, preset: str, targets: Sequence[str], is_handout: b
         if not (folder / "build.ninja").exists():
             _configure(root, preset, folder)
         record_origin(folder, installation)
-        _run_ninja(folder, targets, lock)
+        _run_ninja(folder, targets, lock, own_files)
         return pin(folder)
 
 
@@ -74,7 +75,7 @@ def _configure(root: Path, preset: str, folder: Path) -> None:
         raise BuildFailed(f"cmake could not configure the build (preset {preset}); see its message above. {SEE_DOCTOR}")
 
 
-def _run_ninja(folder: Path, targets: Sequence[str], lock: Lock) -> None:
+def _run_ninja(folder: Path, targets: Sequence[str], lock: Lock, own_files: Sequence[Path]) -> None:
     command = ["ninja", "-C", str(folder), "-j", str(compiler_jobs()), *targets]
     # Ninja holds the lock too, so that no second build begins if somebody kills only the launcher.
     with subprocess.Popen(command, stdout=subprocess.PIPE, stderr=subprocess.STDOUT, pass_fds=[lock.descriptor],
@@ -86,10 +87,24 @@ def _run_ninja(folder: Path, targets: Sequence[str], lock: Lock) -> None:
             raise
     if ninja.returncode == 0:
         return
-    for lack, complaint in _LACKS.items():
-        if complaint.search(messages):
-            raise Fault(f"the build stopped because this machine has too little {lack}. Rerun the command to resume.")
-    raise BuildFailed("the build failed: fix the first error above, then rerun the command.")
+    if trouble := _trouble_of_machine(messages):
+        raise Fault(f"the build stopped because this machine {trouble}. Rerun the command to resume.")
+    # The compiler's notes have often pushed the error off the screen.
+    if error := first_error(messages, own_files):
+        raise BuildFailed("\n".join(["the build failed; fix the first error:", *map(_coloured, error)]))
+    raise BuildFailed("the build failed: fix the first error above.")
+
+
+def _trouble_of_machine(messages: Sequence[str]) -> str:
+    """Returns words such as "has too little memory", or none."""
+    table = configparser.ConfigParser(allow_no_value=True, delimiters=["="])
+    table.read_string(Path(__file__).with_name("machine_faults.ini").read_text("utf-8"))
+    said = "\n".join(line for line in messages if not line.startswith(" ")).lower()  # as are configparser's keys
+    for cause in table.sections():
+        for complaint in table[cause]:
+            if complaint in said:
+                return _TROUBLES.get(cause, f'reports "{complaint}"')
+    return ""
 
 
 def _without_noise(lines: Iterable[str]) -> Iterator[str]:
@@ -102,7 +117,7 @@ def _without_noise(lines: Iterable[str]) -> Iterator[str]:
             yield line.rstrip("\n")
 
 
-def _show(lines: Iterable[str], targets: Sequence[str], lock: Lock) -> str:
+def _show(lines: Iterable[str], targets: Sequence[str], lock: Lock) -> list[str]:
     """Returns the lines that are no steps."""
     messages = []
     has_begun = False
@@ -121,7 +136,7 @@ def _show(lines: Iterable[str], targets: Sequence[str], lock: Lock) -> str:
             show_step("")
             print(_coloured(line), file=sys.stderr, flush=True)
     show_step("")
-    return "\n".join(messages)
+    return messages
 
 
 def _coloured(line: str) -> str:

@@ -2,7 +2,6 @@
 """`./lab test` and `./lab submit`: the tool does the work, but may need further builds before or after it."""
 
 import os
-import re
 from pathlib import Path
 
 from handout.problem import FAILED, say
@@ -15,6 +14,7 @@ from tools.launcher.snapshot import Snapshot
 from tools.launcher.workspace import RELEASE
 
 _FIRST_SIGNAL = 128  # as an exit code
+_WITHOUT_LOG = ("--from", "1e9")  # no run lasts so long, so a replay prints only its report
 
 
 def run_tests(call: Call) -> int:
@@ -68,8 +68,8 @@ def _provide_both_ways(call: Call) -> bool:
 def _look_for_memory_error(call: Call, run: list[str]) -> None:
     if call.snapshot.changed_files():  # the sanitizer would examine other code than the code that failed
         return
-    say("AddressSanitizer now looks for a memory error in a failed run. "
-        "Its first build takes a few minutes; press Ctrl-C to skip it.")
+    # One row each for this and for the result, because the report is still on the screen.
+    say("AddressSanitizer now looks for a memory error. Its first build takes minutes; Ctrl-C skips it.")
     run = [twin_of(run[0]), *run[1:]]
     workspace = call.workspace._replace(chosen_preset="asan")
     snapshot = call.snapshot.enter_context(Snapshot(workspace, call.line, call.labs))
@@ -81,14 +81,12 @@ def _look_for_memory_error(call: Call, run: list[str]) -> None:
         return
     build = workspace.root / "build/asan"
     with open(build / "report.txt", "wb") as report, open(build / "details.txt", "wb") as details:
-        code = run_in_foreground([program, *run[1:]], os.environ | {"RAFTLAB_REPLAY_PRESET": "asan"},
+        code = run_in_foreground([program, *run[1:], *_WITHOUT_LOG], os.environ | {"RAFTLAB_REPLAY_PRESET": "asan"},
                                  output=report, errors=details)
     if code >= _FIRST_SIGNAL:
         return
     if b"AddressSanitizer" not in (build / "details.txt").read_bytes():
         say("AddressSanitizer found no error, but it cannot detect uninitialised variables.")
         return
-    # The report begins with its verdict, after the log.
-    found = re.search(r"^[a-z-]*: .*", (build / "report.txt").read_text("utf-8", "replace"), re.MULTILINE | re.DOTALL)
-    print(found[0] if found else "", end="", flush=True)
+    print((build / "report.txt").read_text("utf-8", "replace"), end="", flush=True)
     say("AddressSanitizer's full report is in build/asan/details.txt.")

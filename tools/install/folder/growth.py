@@ -7,6 +7,7 @@ The record is written last, and a merge may be repeated. So the same command res
 import os
 import re
 import shlex
+import sys
 from collections.abc import Iterator
 from contextlib import contextmanager
 from pathlib import Path
@@ -24,7 +25,7 @@ from handout.labs import Lab, lab_of, labs_until, load_labs, stages_of
 from handout.own_files import files_below
 from handout.own_tests import OwnTests
 from handout.pieces import digests_of
-from handout.problem import Problem, say
+from handout.problem import Problem, fitted, say
 from handout.update import RECEIPT, Plan, Receipt, merge_skeletons
 from tools.launcher.progress import PROGRESS
 from tools.launcher.workspace import PAGES
@@ -42,11 +43,11 @@ def list_stages(followed: Followed | None) -> None:
     for lab in load_labs():
         stages = [stage for stage in lab.stages if course is None or stage in course.stages]
         if stages:
-            print(f"Lab {lab.name}: {lab.title()}")
+            _tell(f"Lab {lab.name}: {lab.title()}")
         for stage in stages:
-            print(f"  {stage}  {lab.title(stage)}{'' if course or stage in lab.core else ' (elective)'}")
+            _tell(f"  {stage}  {lab.title(stage)}{'' if course or stage in lab.core else ' (elective)'}")
     first, option = (followed.course.stages[0], f" --course {shlex.quote(followed.source)}") if followed else ("2A", "")
-    print(f"\nBegin with a stage and a new folder, as in: {RAFTLAB} start {first} my-work{option}")
+    _tell(f"\nBegin with a stage and a new folder, as in: {RAFTLAB} start {first} my-work{option}")
 
 
 def start(stage: str, folder: Path, skeleton: str | None, followed: Followed | None, earlier: Path | None) -> None:
@@ -70,13 +71,13 @@ def start(stage: str, folder: Path, skeleton: str | None, followed: Followed | N
     write_course(folder, followed.files() if followed else {})
     with view_of(folder.resolve()) as view:
         _add(stage, lab, folder.resolve(), view, record)
-    print(f"{folder} has stage {stage}. Write your code in its folder {lab.folder}/.")
+    _tell(f"{folder} has stage {stage}. Write your code in its folder {lab.folder}/.")
     if stage != lab.stages[0] and is_fresh:
-        print(f"{stage} needs the stages of lab {lab.name} before it, so you write those first. "
+        _tell(f"{stage} needs the stages of lab {lab.name} before it, so you write those first. "
               "--from copies them from an earlier folder.")
     if course:
-        print(_about_course(course) + _about_assignment(stage, course), end="")
-    print(f"\n  cd {shlex.quote(str(folder))}\n{_first_steps(stage)}")
+        _tell(_about_course(course) + _about_assignment(stage, course), end="")
+    _tell(f"\n  cd {shlex.quote(str(folder))}\n{_first_steps(stage)}")
 
 
 def add_next(folder: Path, stage: str | None, named: Followed | None, earlier: Path | None) -> None:
@@ -86,19 +87,19 @@ def add_next(folder: Path, stage: str | None, named: Followed | None, earlier: P
         old, new = old_and_new(folder, record, named)
         course, news = new.course if new else None, news_between(old, new)
         if stage is None and course is None and (note := note_on_electives(record.stage)):
-            print(note, "You can still type that afterwards.", flush=True)
+            _tell(f"{note} You can still type that afterwards.")
         stage = stage or _stage_after(record.stage, course)
         if stage is None and not (news and earlier is None):
             raise Problem(_no_next_stage(record.stage, new))
         with _following(folder, view, record, new):
             changed = _add_stage(stage, folder, view, record, course, earlier) if stage else []
-    print(news, end="")
+    _tell(news, end="")
     if stage is None:
-        print(f"{_no_next_stage(record.stage, new)} None of your files has changed.")
+        _tell(f"{_no_next_stage(record.stage, new)} None of your files has changed.")
         return
-    print(f"The current stage is {stage}. " + (f"It has added code to {', '.join(changed)}." if changed else
+    _tell(f"The current stage is {stage}. " + (f"It has added code to {', '.join(changed)}." if changed else
                                                "None of your files has changed."))
-    print(f"{_about_assignment(stage, course)}\n{_first_steps(stage)}")
+    _tell(f"{_about_assignment(stage, course)}\n{_first_steps(stage)}")
 
 
 def upgrade(folder: Path, named: Followed | None) -> None:
@@ -114,11 +115,11 @@ def upgrade(folder: Path, named: Followed | None) -> None:
             changed = _merge(record.labs, folder, view, record)
         has_new_image = _rename_image(folder, old, record.version)
         write_files(folder, _with_git_settings(folder, ".gitattributes") | _with_way_to_launcher(folder))
-    print(news_between(old_course, new_course), end="")
-    print(f"This folder is for Raftlab {record.version}" + (" already. " if old == record.version else f"; it was for {old}. ")
+    _tell(news_between(old_course, new_course), end="")
+    _tell(f"This folder is for Raftlab {record.version}" + (" already. " if old == record.version else f"; it was for {old}. ")
           + (f"New code is in {', '.join(changed)}." if changed else "Your code has not changed."))
     if has_new_image:
-        print(f"{_CONTAINER} now names the image raftlab:{record.version}.")
+        _tell(f"{_CONTAINER} now names the image raftlab:{record.version}.")
 
 
 @contextmanager
@@ -342,3 +343,7 @@ def _merge(stages: dict[str, str], folder: Path, view: Path, record: Record) -> 
 
 def _first_steps(stage: str) -> str:
     return f"  {RAFTLAB} read    # the task {stage}, in your browser\n  {RAFTLAB} watch   # tests after each save; `test` runs once"
+
+
+def _tell(text: str, end: str = "\n") -> None:
+    print(fitted(text, sys.stdout), end=end, flush=True)

@@ -1,0 +1,70 @@
+# Part of Raftlab, under the MIT License (see LICENSE).
+"""The last lines of a failed build, from the real output of each installed compiler."""
+
+import fcntl
+import io
+import os
+import shutil
+import struct
+import subprocess
+import tempfile
+import termios
+import unittest
+from pathlib import Path
+
+from handout.machine import plain_locale
+from handout.problem import fitted
+from tools.launcher.first_error import first_error
+
+LIBRARY = """template <class T> int Inner(T value) { return value.size; }
+template <class T> int Outer(T value) { return Inner(value); }
+#define TWICE(x) ((x) * missing)
+"""
+# The line with the mistake, and words of its error.
+MISTAKES = {"int a = undeclared;": "undeclared",
+            "int a = Outer(1);": "member",
+            "int a = TWICE(1);": "missing",
+            '#include "absent.h"': "absent.h",
+            "int Gone(); int Use() { return Gone(); }": "undefined reference to .Gone"}
+
+
+class FirstError(unittest.TestCase):
+    def setUp(self):
+        self.folder = Path(self.enterContext(tempfile.TemporaryDirectory(prefix="my work ")))
+        (self.folder / "library.h").write_text(LIBRARY)
+        self.source = self.folder / "raft/raft.cc"
+        self.source.parent.mkdir()
+
+    def ending(self, compiler, mistake):
+        lines = ['\ufeff#include "../library.h"', '  int main() { const char* unused = "a: error: b"; }', mistake,
+                 "int Later(); int b = Later();"]
+        self.source.write_bytes("\r\n".join(lines).encode())
+        done = subprocess.run([compiler, "-Wall", "-gdwarf-4", self.source], cwd=self.folder, env=plain_locale(),
+                              capture_output=True, text=True, check=False)
+        return first_error(done.stderr.splitlines(), [self.source])
+
+    def test_it_has_the_error_and_the_students_line(self):
+        for compiler in ["c++", *filter(shutil.which, ["clang++"])]:
+            for mistake, words in MISTAKES.items():
+                with self.subTest(compiler=compiler, mistake=mistake):
+                    ending = self.ending(compiler, mistake)
+                    self.assertRegex(ending[0], f"error: .*{words}")
+                    self.assertIn("raft/raft.cc:3:", "".join(ending))
+                    self.assertIn(f"    3 | {mistake}", ending)
+                    self.assertLessEqual(len(ending), 4)
+
+    def test_a_long_name_loses_its_middle(self):
+        [line] = first_error([f"a.cc:1:1: error: 'List<{'int, ' * 900}>' has no member named 'x'"], [])
+        self.assertLess(len(line), 700)
+        self.assertRegex(line, "^a.cc:1:1: error: 'List.* has no member named 'x'$")
+
+    def test_a_terminal_gets_whole_words_commands_and_code(self):
+        text = "the build failed, so run `./lab test 2A` again\n    3 | int a = one + two + three + four;\n"
+        _, terminal = (self.enterContext(open(end, "w")) for end in os.openpty())
+        fcntl.ioctl(terminal, termios.TIOCSWINSZ, struct.pack("HHHH", 35, 32, 0, 0))
+        self.assertEqual(fitted(text, terminal), text.replace("run ", "run\n"))
+        self.assertEqual(fitted(text, io.StringIO()), text)
+
+
+if __name__ == "__main__":
+    unittest.main()
