@@ -4,6 +4,7 @@
 // mismatch would silently give an empty line.
 
 #include <algorithm>
+#include <set>
 #include <string>
 #include <utility>
 
@@ -11,6 +12,8 @@
 #include "absl/strings/str_format.h"
 #include "absl/types/span.h"
 #include "sim/entry.h"
+#include "sim/machine.h"
+#include "sim/races/detector.h"
 #include "sim/sim.h"
 #include "sim/threads/places.h"
 
@@ -72,10 +75,17 @@ void LogFormatted(Topic topic, const absl::UntypedFormatSpec& format,
   const bool is_formatted = absl::FormatUntyped(&line, format, args);
   if (is_formatted && !LeavesArgumentUnused(text, args)) return LogLine(topic, std::move(line));
   const Entry entry;
-  const std::string place =
-      CurrentFiber() == nullptr ? "" : " at " + threads::PlaceOfCaller().ToString();
-  LogLine(topic, absl::StrCat(is_formatted ? line : text, " (wrong sim::Log format", place, ": ",
-                              DescribeMismatch(text, args), ")"));
+  const races::Unwatched unwatched;
+  const std::string place = CurrentFiber() == nullptr ? "" : threads::PlaceOfCaller().ToString();
+  const std::string complaint = absl::StrCat("wrong sim::Log format", place.empty() ? "" : " at ",
+                                             place, ": ", DescribeMismatch(text, args));
+  LogLine(topic, absl::StrCat(is_formatted ? line : text, " (", complaint, ")"));
+  // Too many warnings would end the run, and a log must never change it.
+  constexpr size_t kMostWarnings = 3;
+  static auto* const warned = new std::set<std::string>;
+  if (warned->size() < kMostWarnings && warned->emplace(text).second)
+    Machine::Current()->Warn(
+        Warning{.kind = Warning::Kind::kLogFormat, .place = place, .text = complaint});
 }
 
 }  // namespace sim::internal

@@ -393,6 +393,27 @@ TEST(Log, LinesAreMadeOnlyWhenWantedAndNeverChangeTheRun) {
   EXPECT_THAT(absl::StrJoin(verbose.last_lines, "\n"), HasSubstr("n0  VOTE  granted to n2"));
 }
 
+#ifndef __clang__  // which refuses these formats
+TEST(Log, AWrongFormatIsNamedWithItsPlace) {
+  const auto program = [](const BootImage&) {
+    Log(Topic::kRole, "100%% term %ld role %s", 3, Topic::kRole);
+    Log(Topic::kRole, "key %d", std::string("k"));
+    Log(Topic::kRole, "%d of %5d", 1);
+    Log(Topic::kRole, "n%d has term {}", 1, 2);
+    Log(Topic::kRole, "%d%", 50);
+    Log(Topic::kRole, "right:%*d", 2, 7);
+  };
+  const RunResult result = RunScenario({.options = {.verbose = true}, .program = program});
+  EXPECT_EQ(result.hash, RunScenario({.program = program}).hash);
+  EXPECT_THAT(result.warnings, testing::Contains(HasSubstr("wrong sim::Log format")));
+  const std::string log = absl::StrJoin(result.last_lines, "\n") + "\n";
+  EXPECT_THAT(log, testing::ContainsRegex("fiber_test.cc:[0-9]+: argument 2 needs %d, not %s"));
+  for (const char* words : {"argument 1 needs %s, not %d", "%5d has no argument", "n1 has term {}",
+                            "add %d for argument 2", "write %%", "right: 7\n"})
+    EXPECT_THAT(log, HasSubstr(words));
+}
+#endif
+
 // Debian's kernels use huge pages unless a program refuses. Then many fibers break the memory limit.
 TEST(Fiber, StacksRefuseHugePages) {
   if (access("/sys/kernel/mm/transparent_hugepage", F_OK) != 0) GTEST_SKIP();

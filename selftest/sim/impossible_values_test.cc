@@ -5,6 +5,8 @@
 #include <gmock/gmock.h>
 #include <gtest/gtest.h>
 
+#include "sim/world/unstable_field.h"
+
 namespace sim {
 namespace {
 
@@ -29,6 +31,17 @@ TEST(ImpossibleValues, DoNotIncludeIdsAndLimits) {
       ExplainImpossibleValue("client_id: 4512290017726610531, id: 1715870810, term -1, index "
                              "9223372036854775807, term 18446744073709551615, \"1515870810\""),
       "");
+}
+
+TEST(UnstableField, OnlyGarbageInTheFirstDifferenceIsBlamed) {
+  const std::string log = "0.1s n0 SEND (a.cc:1) Args{term: 1, hint: 0}\n";
+  EXPECT_THAT(DescribeUnstableField(log, "0.1s n0 SEND Args{term: 1, hint: -327287808}\n"),
+              testing::StartsWith("the field `hint` is 0 in one run, and -327287808 in another"));
+  EXPECT_THAT(DescribeUnstableField(log, "0.1s n0 SEND Args{term: 32767, hint: 0}\n"),
+              testing::StartsWith("the field `term`"));
+  for (const char* other : {"0.1s n0 SEND Args{term: 2, hint: 32767}",
+                            "0.2s n0 SEND Args{term: 32767}", "", log.c_str()})
+    EXPECT_EQ(DescribeUnstableField(log, other), "") << other;
 }
 
 }  // namespace

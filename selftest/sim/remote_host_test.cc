@@ -99,7 +99,7 @@ TEST_F(RemoteNodes, CrashesAreTheNodes) {
   ExpectEnd("null", Verdict::kCrash, "\"main\" on n0 used a null pointer");
   ExpectEnd("throw", Verdict::kCrash, "an exception of type std::runtime_error left a fiber: from");
   ExpectEnd("overflow", Verdict::kCrash, "overflowed its stack");
-  ExpectEnd("abort", Verdict::kContract, "abort()");
+  ExpectEnd("abort", Verdict::kCrash, "abort()");
 }
 
 TEST_F(RemoteNodes, NobodyExits) {

@@ -4,6 +4,7 @@
 
 #include <algorithm>
 #include <array>
+#include <csignal>
 #include <cstdio>
 #include <deque>
 #include <memory>
@@ -108,6 +109,30 @@ PROGRAM(FieldFromUnsetVariable, BEGINS_WITH "fix this first.*the field PartlyUse
   WANT(labrpc::ClientEnd(sim::kJudge).Call<PartlyUsed>("Echo", request)->client == 0);
 }
 
+// Too large for registers, so a function builds it in its caller's memory.
+struct Refusal {
+  int64_t term = 0;
+  int64_t length = 0;
+  int64_t hint;
+};
+BOOST_DESCRIBE_STRUCT(Refusal, (), (term, length, hint))
+
+struct Refuser {
+  [[gnu::noinline]] Refusal Refuse(const int& term) {
+    Refusal reply;
+    reply.term = term;
+    return reply;
+  }
+};
+
+PROGRAM(UnusedFieldOfReply, BEGINS_WITH "wrong result.*the field Refusal::hint") {
+  Refuser refuser;
+  labrpc::Service service("Log");
+  service.Handle("Refuse", &refuser, &Refuser::Refuse);
+  labrpc::Serve(service);
+  WANT(labrpc::ClientEnd(0).Call<Refusal>("Log.Refuse", 1)->term == 2);
+}
+
 #ifndef __clang__
 PROGRAM(OneOfManySuspectsMatters,
         BEGINS_WITH "this may be the cause: [^/]*uninitialised[^/]*" IN_FINDINGS
@@ -142,6 +167,22 @@ PROGRAM(LastPrintedLines, "printed: line 9991 .* line 9999 FATAL ") {
   std::fputs("FATAL\n", stderr);
   std::abort();
 }
+
+PROGRAM(UncheckedStatusOr,
+        "^crash: .*StatusOr that holds an error .NOT_FOUND: x{200} ends here.*" IN_FINDINGS) {
+  const absl::StatusOr<int> saved = absl::NotFoundError(std::string(200, 'x') + " ends here");
+  Nap(*saved);
+}
+
+PROGRAM(OwnCheckFails,
+        "^crash: .*called abort... The last line printed was: CHECK failed.*" IN_FINDINGS) {
+  std::fputs("booted\nCHECK failed\n", stderr);
+  std::abort();
+}
+
+PROGRAM(RaisedTrap, "^crash: .*\"program\" on n0 died of Trace") { std::raise(SIGTRAP); }
+
+PROGRAM(Terminate, "^crash: .*std::terminate was called.*" IN_FINDINGS) { std::terminate(); }
 
 // The block leaves the quarantine, gets a new owner, and is freed again by an innocent line.
 PROGRAM(FreedTwiceOver, "reads freed memory: " IN_FINDINGS " [^T]*TwiceOver[^T]* wrong result") {

@@ -127,7 +127,7 @@ TEST_F(Standard, WrongProgramsAreNamedInBothModes) {
 TEST_F(Standard, AMisuseInAPassingRunIsAWarning) {
   const sim::RunResult result = RunProgram("LocalOfAnEndedFiber", true, {.finds_races = true});
   EXPECT_EQ(result.verdict, sim::Verdict::kPass);
-  EXPECT_THAT(result.warnings, testing::ElementsAre(testing::StartsWith("mistake of C++: ")));
+  EXPECT_THAT(result.warnings, testing::ElementsAre(testing::StartsWith("C++ error: ")));
 }
 
 TEST(Assumptions, ThePageExplainsEach) {

@@ -144,7 +144,7 @@ PROGRAM(UnsetNumber, "an uninitialised value.*" HERE) {
 }
 #endif
 
-PROGRAM(UnsetField, HERE ".*the field Vote::granted") {
+PROGRAM(UnsetField, "the field Vote::granted") {
   Vote vote;
   labrpc::ClientEnd(sim::kJudge).Call<Vote>("Echo", vote);
 }

@@ -39,6 +39,7 @@
 #include "sim/threads/places.h"
 #include "sim/warning.h"
 #include "sim/world/run.h"
+#include "sim/world/signals.h"
 
 namespace sim {
 namespace {
@@ -297,6 +298,15 @@ std::string PlaceOf(const Refusal& refusal) {
   return mark == threads::kMarkBegin ? "" : absl::StrCat(mark, std::string(threads::kMarkEnd));
 }
 
+// No signal is sent. But abort() and its like get the same verdict as with all servers in one process.
+[[noreturn]] void FailForSignal(int call, const mcontext_t& machine) {
+  // tkill and tgkill come from raise(), in which the C library may use a thread's real, cached ID.
+  const bool is_for_itself = call != SYS_kill || ArgumentOf(machine, 0) == kNodeProcessId;
+  const auto number = static_cast<int>(ArgumentOf(machine, call == SYS_tgkill ? 2 : 1));
+  if (is_for_itself) FailIfCrashSignal(number);
+  FailForEnding("sent a signal");
+}
+
 void OnRefusedCall(int, siginfo_t* info, void* context) {
   const int call = info->si_syscall;
   auto* interrupted = static_cast<ucontext_t*>(context);
@@ -311,9 +321,8 @@ void OnRefusedCall(int, siginfo_t* info, void* context) {
     return SetResult(kNodeProcessId, &interrupted->uc_mcontext);
   }
   if (IsOneOf(call, {SYS_exit, SYS_exit_group})) FailForEnding("ended its own process");
-  if (IsOneOf(call, {SYS_kill, SYS_tkill, SYS_tgkill})) {
-    FailForEnding("sent a signal (abort(), or a failed assertion?)");
-  }
+  if (IsOneOf(call, {SYS_kill, SYS_tkill, SYS_tgkill}))
+    FailForSignal(call, interrupted->uc_mcontext);
   if (const auto result = ResultForDiscardedFile(call, interrupted->uc_mcontext))
     return SetResult(*result, &interrupted->uc_mcontext);
   NoteRefusal(call);

@@ -147,7 +147,7 @@ Origin CauseAt(const Trail& trail, const char* note) {
 Origin LastOwner(const Fiber& stack, const void* address) {
   if (const int owner = OwnerAtStart(stack, address); owner >= 0) {
     return CauseAt({CurrentFiber()->history->start.returns[owner]},
-                   "The variable ended with the function that started the fiber");
+                   "Capture the variable by value, not by reference. It ended with this function");
   }
   const StackHistory& history = *stack.history;
   for (size_t age = 1; age <= std::min(history.wait_count, history.waits.size()); ++age) {

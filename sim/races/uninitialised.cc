@@ -147,7 +147,7 @@ void __sim_unset_field(const char* type, const char* field) {
   const bool is_local = g_pattern_read.byte == labgob::kFillOfLocals;
   EmitSuspect(is_local ? Suspect::Kind::kLocalField : Suspect::Kind::kField, g_pattern_read.trail,
               absl::StrCat("sends or saves the field ", labgob::NameInSignature(type), "::", field,
-                           ", which is uninitialised"));
+                           ", which is uninitialised. Give it an initial value, such as `= 0`"));
 }
 
 // -fsanitize=bool calls this after the load of a bool that is neither 0 nor 1. A project may also link

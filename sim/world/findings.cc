@@ -3,10 +3,13 @@
 #include "sim/world/findings.h"
 
 #include <algorithm>
+#include <cstdio>
 #include <map>
 #include <span>
 #include <string>
+#include <sys/mman.h>
 #include <tuple>
+#include <unistd.h>
 #include <utility>
 #include <vector>
 
@@ -14,6 +17,7 @@
 #include "sim/world/marks.h"
 #include "sim/world/own_code.h"
 #include "sim/world/result_records.h"
+#include "sim/world/unstable_field.h"
 
 namespace sim {
 namespace {
@@ -154,7 +158,34 @@ void AddCauseOfMisuse(const RunOptions& options, const RunBody& body, RunResult*
   PutMisuseFirst(result);
 }
 
+// The judge's lines about messages and saves. `options` only decide whether the servers log, too.
+std::string LogOfMessages(const RunOptions& options, const RunBody& body) {
+  const int file = memfd_create("raftlab-messages", MFD_CLOEXEC);
+  if (file < 0) return "";
+  const RunBody logged = [&](World& world) {
+    world.trace().SetVerbose(true);
+    world.trace().SetLineSink([file](Nanos, NodeId, Topic topic, const std::string& line) {
+      const bool has_struct =
+          topic == Topic::kSend || topic == Topic::kRply || topic == Topic::kDisk;
+      if (has_struct) dprintf(file, "%s\n", line.c_str());
+    });
+    body(world);
+  };
+  ChildRun::Start(options, logged).Collect();
+  std::string log(static_cast<size_t>(lseek(file, 0, SEEK_END)), '\0');
+  if (pread(file, log.data(), log.size(), 0) != std::ssize(log)) log.clear();
+  close(file);
+  return log;
+}
+
 }  // namespace
+
+std::string FindUnstableField(const RunOptions& options, const RunBody& body) {
+  RunOptions repeat = QuietRepeatOf(options);
+  const std::string quiet = LogOfMessages(repeat, body);
+  repeat.verbose = repeat.finds_races = true;
+  return DescribeUnstableField(quiet, LogOfMessages(repeat, body));
+}
 
 void ExamineFindings(const RunOptions& options, const RunBody& body, RunResult* result) {
   if (!result->suspects.empty()) return ExamineSuspects(options, body, result);

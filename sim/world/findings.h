@@ -8,6 +8,8 @@
 #ifndef RAFTLAB_SIM_WORLD_FINDINGS_H_
 #define RAFTLAB_SIM_WORLD_FINDINGS_H_
 
+#include <string>
+
 #include "sim/world/run.h"
 
 namespace sim {
@@ -16,6 +18,10 @@ namespace sim {
 // run then takes another course, the responsible suspect becomes the result's misuse. Harmless suspects
 // cost two repeats without a log, and a run without findings costs none. The verdict never changes.
 void ExamineFindings(const RunOptions& options, const RunBody& body, RunResult* result);
+
+// For a seed that has run differently twice. Repeats it with and without the servers' log, and returns
+// DescribeUnstableField() of the two runs (unstable_field.h).
+std::string FindUnstableField(const RunOptions& options, const RunBody& body);
 
 }  // namespace sim
 

@@ -5,6 +5,7 @@
 #include <cstdlib>
 #include <cstring>
 
+#include "absl/strings/ascii.h"
 #include "absl/strings/match.h"
 #include "absl/strings/str_cat.h"
 #include "absl/strings/str_format.h"
@@ -12,10 +13,6 @@
 
 namespace sim {
 namespace {
-
-constexpr char kIndexAdvice[] =
-    "If the index is right, look at the code that fills the container, such as a constructor. If "
-    "the index comes in a message, also look at the code that has chosen it";
 
 // Turns "T& std::vector<T, A>::front() [with T = int]" into "std::vector::front".
 std::string WithoutTemplates(const std::string& function) {
@@ -37,9 +34,8 @@ std::string WithoutTemplates(const std::string& function) {
 
 std::string DescribeBadIndex(const std::string& function, size_t index, size_t size) {
   // A huge index is a negative number that was converted to size_t.
-  return absl::StrFormat(
-      "used an index out of range in %s: the index is %d, and the size is %d. %s",
-      WithoutTemplates(function), static_cast<ptrdiff_t>(index), size, kIndexAdvice);
+  return absl::StrFormat("used an index out of range in %s: the index is %d, and the size is %d",
+                         WithoutTemplates(function), static_cast<ptrdiff_t>(index), size);
 }
 
 std::string DescribeLibraryAssertion(const std::string& function, const std::string& condition) {
@@ -49,15 +45,12 @@ std::string DescribeLibraryAssertion(const std::string& function, const std::str
   }
   const std::string name = WithoutTemplates(function);
   if (absl::StrContains(condition, "empty()"))
-    return absl::StrCat("called ", name,
-                        " on an empty container. Check empty() first, or look at the code that "
-                        "fills the container, such as a constructor");
+    return absl::StrCat("called ", name, " on an empty container. Check empty() first");
   const bool is_about_pointer =
       absl::StrContains(condition, "nullptr") || absl::StrContains(condition, "pointer()");
   if (is_about_pointer)
     return "used a null pointer: a std::unique_ptr or std::shared_ptr that owns no object";
-  if (name.ends_with("operator[]"))
-    return absl::StrCat("used an index out of range in ", name, ". ", kIndexAdvice);
+  if (name.ends_with("operator[]")) return absl::StrCat("used an index out of range in ", name);
   return absl::StrCat("called ", name, ", whose precondition ",
                       absl::StrReplaceAll(condition, {{"__", ""}}), " does not hold");
 }
@@ -73,6 +66,20 @@ std::optional<std::string> DescribeOutOfRange(const std::string& what) {
   const std::string function =
       absl::StrReplaceAll(what.substr(0, what.find(": ")), {{"_M_range_check", "at"}});
   return DescribeBadIndex("std::" + function, number_at(first), number_at(second));
+}
+
+std::string DescribeAbort(const std::string& printed) {
+  // Abseil prints this, and then the status, just before it aborts.
+  constexpr absl::string_view kBadStatusOr = "Attempting to fetch value instead of handling error ";
+  const absl::string_view text = absl::StripTrailingAsciiWhitespace(printed);
+  if (const size_t at = text.rfind(kBadStatusOr); at != text.npos) {
+    return absl::StrCat("used the value of a StatusOr that holds an error (",
+                        absl::StrReplaceAll(text.substr(at + kBadStatusOr.size()), {{"\n", " "}}),
+                        "). Check ok() first");
+  }
+  if (text.empty()) return "called abort()";
+  return absl::StrCat("called abort(). The last line printed was: ",
+                      text.substr(text.rfind('\n') + 1));  // npos + 1 is 0
 }
 
 }  // namespace sim

@@ -1,6 +1,6 @@
 // Part of Raftlab, under the MIT License (see LICENSE).
 //
-// Puts the failed checks of libstdc++ into a student's words, without the library's internal names. Each
+// Puts the failed checks of libraries into a student's words, without their internal names. Each
 // result continues a sentence that begins with the fiber.
 //
 // Internal: this header may change in any release.
@@ -20,6 +20,9 @@ std::string DescribeLibraryAssertion(const std::string& function, const std::str
 
 // For the what() of a std::out_of_range, as from at(). Returns nothing unless it has an index and a size.
 std::optional<std::string> DescribeOutOfRange(const std::string& what);
+
+// For a call of abort(). `printed` is the end of the program's output, where a failed check leaves its reason.
+std::string DescribeAbort(const std::string& printed);
 
 }  // namespace sim
 

@@ -114,9 +114,8 @@ std::string DescribeRaceBriefly(const Race& race) {
                       ShownPlaceOf(origins.back()));
 }
 
-std::string DescribeHarmlessField(const Origin& origin) {
-  return absl::StrCat(ShownPlaceOf(origin), ": ", origin.note);
-}
+// The field needs its value where it is declared. The line of the origin may only register a handler.
+std::string DescribeHarmlessField(const Origin& origin) { return origin.note; }
 
 // The text comes first, because it looks up all frames with one addr2line.
 Warning WarningOfRace(const Race& race) {

@@ -44,6 +44,7 @@ namespace {
 constexpr int kTickMillis = 250;  // of CPU time in the program itself, without the kernel's
 constexpr int kStillSeconds = 5;  // of real time, between two checks
 constexpr int kStillLooks = 3;
+constexpr int kCrashSignals[] = {SIGSEGV, SIGBUS, SIGFPE, SIGILL, SIGTRAP, SIGABRT};
 
 uint64_t g_seen_switches = 0;  // at the last tick of CPU time
 int g_busy_ticks = 0;
@@ -126,6 +127,24 @@ bool InGuardPage(const void* address) {
   return at < fiber->stack && at >= fiber->stack - kGuardBytes;
 }
 
+// Empty if standard error cannot be read back, as in a replay. An isolated server may not call pread().
+std::string EndOfPrintedText() {
+  constexpr off_t kMostBytes = 4096;
+  const off_t end = lseek(STDERR_FILENO, 0, SEEK_CUR);
+  if (end <= 0) return "";
+  std::string text(static_cast<size_t>(std::min(end, kMostBytes)), '\0');
+  lseek(STDERR_FILENO, end - std::ssize(text), SEEK_SET);
+  const bool is_read = read(STDERR_FILENO, text.data(), text.size()) == std::ssize(text);
+  lseek(STDERR_FILENO, end, SEEK_SET);
+  return is_read ? text : "";
+}
+
+[[noreturn]] void FailForSentSignal(int number, const void* interrupted) {
+  const std::string what = number == SIGABRT ? DescribeAbort(EndOfPrintedText())
+                                             : absl::StrFormat("died of %s", strsignal(number));
+  FailHere(run_rules::kNoCrash, absl::StrCat(WhoRuns(), " ", what), interrupted);
+}
+
 void OnCrash(int number, siginfo_t* info, void* context) {
   if (g_counter_rests && ReadsCycleCounter(info, InstructionOf(context))) {
     g_counter_rests = false;
@@ -143,6 +162,8 @@ void OnCrash(int number, siginfo_t* info, void* context) {
             "only clock is virtual. Use sim::Now(), and wait with std::condition_variable"),
         InstructionOf(context));
   }
+  const bool was_sent = info->si_code == SI_USER || info->si_code == SI_TKILL;
+  if (was_sent) FailForSentSignal(number, InstructionOf(context));
   const auto address = reinterpret_cast<uintptr_t>(info->si_addr);
   std::string what = absl::StrFormat("died of %s", strsignal(number));
   bool is_wild = false;  // the address is neither null nor near the stack
@@ -171,8 +192,6 @@ void OnCrash(int number, siginfo_t* info, void* context) {
         "executed a trap instruction (undefined behaviour). Does the first function of the "
         "backtrace end without "
         "a return statement?";
-  } else if (number == SIGABRT) {
-    what = "called abort() (a failed assertion?)";
   }
   FailHere(run_rules::kNoCrash, absl::StrCat(WhoRuns(), " ", what), InstructionOf(context),
            is_wild);
@@ -346,6 +365,10 @@ void StartTimer(__itimer_which which, int64_t micros) {
 
 }  // namespace
 
+void FailIfCrashSignal(int number) {
+  if (std::ranges::count(kCrashSignals, number) > 0) FailForSentSignal(number, nullptr);
+}
+
 void CheckMemoryLimit() {
   g_has_ticked = 0;
   rusage usage{};
@@ -385,7 +408,7 @@ void InstallSignalHandlers() {
   alternate.ss_size = sizeof(stack);
   sigaltstack(&alternate, nullptr);
 
-  for (const int number : {SIGSEGV, SIGBUS, SIGFPE, SIGILL, SIGTRAP, SIGABRT}) CatchCrash(number);
+  for (const int number : kCrashSignals) CatchCrash(number);
   g_has_handlers = true;
   Handle(SIGXFSZ, OnOutputLimit, SA_ONSTACK);
   Handle(SIGXCPU, OnCpuLimit, SA_ONSTACK);

@@ -11,6 +11,10 @@ namespace sim {
 // loops and blocked processes. Call once in a run's process, before its world begins.
 void InstallSignalHandlers();
 
+// Ends the run as a crash if InstallSignalHandlers catches this signal, and otherwise returns. For a
+// process that may not really send itself a signal, as abort() does (isolation/lockdown.h).
+void FailIfCrashSignal(int number);
+
 // Fails if the process has used up its CPU time. The world calls this between two events.
 void CheckCpuLimit();
 // Fails the run if it has exceeded the memory of sim/limits.h. CheckCpuLimit calls this now and then.

@@ -13,7 +13,7 @@
 namespace sim {
 
 // How the texts of these warnings begin. To recognise a warning, use its kind.
-inline constexpr char kMisuseWarning[] = "mistake of C++: ";
+inline constexpr char kMisuseWarning[] = "C++ error: ";
 inline constexpr char kRaceWarning[] = "data race: ";
 // The title of a report's section with the guess.
 inline constexpr char kGuessTitle[] = "where to look";

@@ -25,6 +25,7 @@
 #include "sim/failure.h"
 #include "sim/rules.h"
 #include "sim/warning.h"
+#include "sim/world/findings.h"
 #include "sim/world/own_code.h"
 #include "sim/world/recorded_variables.h"
 #include "sim/world/report.h"
@@ -256,6 +257,26 @@ std::string ShortReport(const LabTest& test, const sim::RunOptions& options,
   return sim::FormatReport(result, test.about.name, options, ReplayCommand(test, replay));
 }
 
+void FailAsUnrepeatable(const LabTest& test, sim::RunOptions options, const sim::RunResult& first,
+                        sim::RunResult* second) {
+  sim::SetBroken(sim::run_rules::kRepeatable, second);
+  const std::string first_time =
+      ". The first time: " + (first.message.empty() ? "it passed" : first.message);
+  if (const std::string field = sim::FindUnstableField(options, BodyOf(test)); !field.empty()) {
+    second->message = field + first_time;
+    second->may_be_memory_error = false;
+    second->suspects.clear();  // the report would call them harmless
+    return;
+  }
+  second->message = absl::StrCat("the same seed ran differently twice", first_time,
+                                 ". Does the code depend on addresses (a hash map's order), on a "
+                                 "static variable, or on uninitialized memory?");
+  second->may_be_memory_error = true;
+  options.finds_races = true;
+  if (auto difference = sim::FindDivergence(options, BodyOf(test)))
+    second->detail.push_back(*difference);
+}
+
 }  // namespace
 
 ConfirmedRun Confirm(const LabTest& test, const sim::RunOptions& options,
@@ -284,14 +305,7 @@ ConfirmedRun Confirm(const LabTest& test, const sim::RunOptions& options,
     second = first;
     second.misuse = std::move(misuse);
   } else if (!MayBeAccident(first) && !same) {
-    second.message = absl::StrCat("the same seed ran differently twice. The first time: ",
-                                  first.message.empty() ? "it passed" : first.message,
-                                  ". Does the code depend on addresses (a hash map's order), on a "
-                                  "static variable, or on uninitialized memory?");
-    sim::SetBroken(sim::run_rules::kRepeatable, &second);
-    if (auto difference = sim::FindDivergence(verbose, BodyOf(test))) {
-      second.detail.push_back(*difference);
-    }
+    FailAsUnrepeatable(test, options, first, &second);
   }
   second.cpu_micros = first.cpu_micros;
   second.real_micros = first.real_micros;
