@@ -3,7 +3,6 @@
 #include "grading/submissions/machine_faults.h"
 
 #include <algorithm>
-#include <array>
 #include <cerrno>
 #include <cstdlib>
 #include <fcntl.h>
@@ -92,22 +91,17 @@ absl::Status CheckRoom(const std::string& folder, int64_t bytes) {
 }
 
 bool BlamesTheMachine(std::string_view output) {
-  constexpr std::array kComplaints = {"No space left on device",
-                                      "Disk quota exceeded",
-                                      "Input/output error",
-                                      "Read-only file system",
-                                      "Too many open files in system",
-                                      "Resource temporarily unavailable"};
-  return CompilerWasKilled(output) || std::ranges::any_of(kComplaints, [&](const char* words) {
-           return output.find(words) != output.npos;
-         });
+  // A compiler that runs out of memory has met the limit that each submission gets.
+  using enum MachineTrouble;
+  return ReportsTrouble(output, {kKilled, kDisk, kSystem});
 }
 
 bool DriverReportsKill(const std::string& output) {
   const std::vector<std::string> lines = absl::StrSplit(output, '\n');
   return std::ranges::any_of(lines, [](const std::string& line) {
     // The driver's lines begin with "g++: ", and a diagnostic begins with "raft.cc:1:2: ".
-    return CompilerWasKilled(line) && line.find_first_of(": ") == line.find(": ");
+    return ReportsTrouble(line, {MachineTrouble::kKilled}) &&
+           line.find_first_of(": ") == line.find(": ");
   });
 }
 

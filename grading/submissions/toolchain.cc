@@ -16,6 +16,7 @@
 #include "grading/submissions/machine_faults.h"
 #include "grading/submissions/shared_files.h"
 #include "runner/linking.h"
+#include "runner/solution/diagnostics.h"
 #include "runner/system/files.h"
 #include "runner/system/status_macros.h"
 
@@ -41,9 +42,7 @@ fs::path PrecompiledHeaders() {
 // The exit code of the compiler's driver hides why its child died, but its output tells it.
 std::string WhyCompilerFailed(const LimitedRun& run, const SandboxLimits& limits) {
   if (!run.limit.empty()) return run.limit;
-  for (const char* words : {"out of memory", "virtual memory exhausted", "memory exhausted",
-                            "Cannot allocate memory", "std::bad_alloc"}) {
-    if (limits.memory_bytes == 0 || !absl::StrContains(run.output, words)) continue;
+  if (limits.memory_bytes != 0 && ReportsTrouble(run.output, {MachineTrouble::kMemory})) {
     return absl::StrCat("needed more than ", limits.memory_bytes >> 20, " MiB of memory");
   }
   if (absl::StrContains(run.output, "CPU time limit exceeded")) {

@@ -163,6 +163,18 @@ class Long(SolutionCase):
         self.use_store({"store.cc": "void Store(int) {}\n", "store_old.cc": "void Store() {}\n"})
         self.assertIn("store_old.cc was used, and not kvserver/store.cc", self.at_home()[-300:])
 
+    def test_a_similar_name_is_no_backup(self):
+        self.use_store({"store.cc": '#include "store.h"\n', "store_handlers.cc": "void Store() {}\n"})
+        self.assertNotIn("backup", self.at_home())
+
+    def test_a_replay_says_that_assertions_are_off(self):
+        self.use_store({"store.cc": "void Store() { int n = 0; assert(++n); if (n) abort(); }\n"})
+        replay = (self.folder, "replay", "Kv1A.PutAndGet", "--seed", "1")
+        self.assertNotIn("assertions are off", self.raftlab(*replay, code=1))
+        self.at_home()
+        for mode in ([], ["--isolated"]):
+            self.raftlab(*replay, *mode, says="your assertions are off in this run")
+
     def test_a_function_in_a_header_gets_advice(self):
         self.use_store({"store.h": "void Store();\nint One() { return 1; }\n",
                         "store.cc": '#include "store.h"\nvoid Store() {}\n'})

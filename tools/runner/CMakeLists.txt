@@ -4,7 +4,7 @@ find_package(pugixml REQUIRED GLOBAL)
 # The library campaign runs tests and counts points. README's first command waits for no other part of the tool.
 file(GLOB commands RELATIVE ${CMAKE_CURRENT_SOURCE_DIR} CONFIGURE_DEPENDS *_command.cc coverage/*.cc)
 list(APPEND commands assertion_check.cc grader_check.cc guide.cc isolation.cc last_runs.cc report_additions.cc steps.cc
-     last_mistakes.cc document_pictures.cc documents.cc submit_documents.cc submit_trial.cc trial_runs.cc
+     last_mistakes.cc document_pictures.cc documents.cc sanitizer_request.cc submit_documents.cc submit_trial.cc trial_runs.cc
      system/namespace_filter.cc system/run_limited.cc system/sandbox.cc)
 file(GLOB solution RELATIVE ${CMAKE_CURRENT_SOURCE_DIR} CONFIGURE_DEPENDS solution/*.cc)
 list(APPEND solution linking.cc sdk.cc)
@@ -18,7 +18,7 @@ target_compile_definitions(campaign PRIVATE RAFTLAB_SOURCE_DIR="${PROJECT_SOURCE
                            RAFTLAB_BINARY_DIR="${PROJECT_BINARY_DIR}" RAFTLAB_VERSION="${PROJECT_VERSION}")
 # The library solution builds a student's files. Each lab's build runs it as a program (cmake/solution.cmake).
 raftlab_library(solution INTO campaign SOURCES ${solution})
-raftlab_embed(campaign solution/released_skeletons.txt)
+raftlab_embed(campaign solution/released_skeletons.txt ../launcher/machine_faults.ini)
 raftlab_program(raftlab_solution solution/main.cc solution)
 raftlab_library(runner SOURCES ${commands} DEPS solution PkgConfig::SECCOMP)
 # Each version of g++ needs its own gcov.

@@ -12,12 +12,14 @@
 #include "runner/own_tests.h"
 #include "runner/pool.h"
 #include "runner/results/terminal.h"
+#include "runner/solution/tool_runs.h"
 #include "runner/system/plain_text.h"
 #include "runner/system/process.h"
 #include "runner/system/sort.h"
 #include "runner/system/status_macros.h"
 #include "sim/rules.h"
 #include "sim/warning.h"
+#include "sim/world/unstable_field.h"
 #include "sim/world/wrap.h"
 
 namespace grading {
@@ -80,11 +82,18 @@ std::vector<std::string> WarningsOf(const Run& run, sim::Warning::Kind kind) {
   return found;
 }
 
-// Lets the test program repeat the job, and name the variables that its servers share. Returns "" for none.
-std::string SharedVariablesText(const std::string& program, const Job& job) {
-  std::vector<std::string> command = {program, "--replay", job.test, "--shared-variables"};
+std::vector<std::string> CommandToRepeat(const Launch& launch, const Job& job,
+                                         const std::string& option) {
+  std::vector<std::string> command = {launch.path, "--replay", job.test, option};
   command.insert(command.end(), {"--seed", absl::StrCat(job.seed), "--strategy", job.strategy});
   if (!job.stop_at.empty()) command.insert(command.end(), {"--stop-at", job.stop_at});
+  command.insert(command.end(), launch.arguments.begin(), launch.arguments.end());
+  return command;
+}
+
+// Lets the test program repeat the job, and name the variables that its servers share. Returns "" for none.
+std::string SharedVariablesText(const std::string& program, const Job& job) {
+  const auto command = CommandToRepeat({.path = program}, job, "--shared-variables");
   const std::string variables = OutputOf(command, absl::Minutes(1)).value_or("");
   if (variables.empty()) return "";
   std::string text = sim::Wrapped(
@@ -228,11 +237,13 @@ absl::Status GraderCheck::RepeatIn(const std::string& program,
 void GraderCheck::Compare(const HomeRun& home, const Run& isolated) {
   differs_ = !AreSame(home.run, isolated);
   if (differs_) {
+    const Explanation why = Explain(home, isolated);
+    const char* const title = why.is_undefined_behaviour
+                                  ? "==== A C++ error makes your runs unrepeatable ===="
+                                  : "==== Your servers run differently at the grader ====";
     Print(absl::StrCat(
-        Paint(Verdict::kContract,
-              "==== Your servers run differently at the grader ====", UseColour()),
-        "\n", sim::Wrapped(DifferenceOf(home.run, isolated), ""),
-        PlainText(CausesOf(home, isolated)),
+        Paint(Verdict::kContract, title, UseColour()), "\n",
+        sim::Wrapped(DifferenceOf(home.run, isolated), ""), PlainText(why.text),
         "All tests now rerun with isolated servers, which is slower. These results count:\n\n"));
     return;
   }
@@ -243,21 +254,37 @@ void GraderCheck::Compare(const HomeRun& home, const Run& isolated) {
   }
 }
 
-std::string GraderCheck::CausesOf(const HomeRun& home, const Run& isolated) const {
+std::string GraderCheck::UnstableFieldOf(const HomeRun& home) const {
+  const auto log_of = [&home](const Launch& launch) {
+    return RunTool(CommandToRepeat(launch, home.job, "--log=SEND,RPLY,DISK"))
+        .value_or(ToolRun())
+        .output;
+  };
+  const std::string& program = home.test->program;
+  return sim::DescribeUnstableField(log_of({.path = site_.ProgramPath(program)}),
+                                    log_of(JudgeOf(site_, program, isolations_.at(program))));
+}
+
+GraderCheck::Explanation GraderCheck::Explain(const HomeRun& home, const Run& isolated) const {
   std::string text;
   for (const std::string& refusal : WarningsOf(isolated, sim::Warning::Kind::kRefusal))
     text += sim::Wrapped(absl::StrCat("At the grader, ", refusal, "."), "");
   // After a refusal, a program may go on in the same way. Then the cause is another one.
-  if (!text.empty() && IsFailure(isolated.verdict)) return text;
+  if (!text.empty() && IsFailure(isolated.verdict)) return {text};
   const std::vector<std::string> misuses = WarningsOf(home.run, sim::Warning::Kind::kMisuse);
-  if (!misuses.empty()) return absl::StrCat(text, "The likely cause is a ", misuses.front(), "\n");
+  if (!misuses.empty())
+    return {.text = absl::StrCat(text, "The likely cause is a ", misuses.front(), "\n"),
+            .is_undefined_behaviour = true};
   text += SharedVariablesText(site_.ProgramPath(home.test->program), home.job);
-  if (!text.empty()) return text;
-  return sim::Wrapped(
-      "The cause is unknown. Look for code that depends on an address, on the order of a "
-      "hash table, on "
-      "getpid(), on an environment variable or on a file.",
-      "");
+  if (!text.empty()) return {text};
+  if (const std::string field = UnstableFieldOf(home); !field.empty())
+    return {.text = sim::Wrapped(absl::StrCat("The first difference: ", field, "."), ""),
+            .is_undefined_behaviour = true};
+  return {
+      sim::Wrapped("The cause is unknown. Look for a variable or field without an initial value, "
+                   "and for code that depends on an address, on the order of a hash table, on "
+                   "getpid(), on an environment variable or on a file.",
+                   "")};
 }
 
 }  // namespace grading

@@ -46,13 +46,19 @@ class GraderCheck {
     bool is_chosen = false;
   };
 
+  struct Explanation {
+    std::string text;
+    bool is_undefined_behaviour = false;  // then any two runs may differ, wherever they are made
+  };
+
   std::vector<HomeRun*> PassingRunsOf(const std::string& stage);
   void ChoosePassingRuns(const std::string& stage, std::vector<HomeRun*>* chosen);
   void Repeat(HomeRun* failure);
   absl::Status RepeatIn(const std::string& program, const std::vector<HomeRun*>& chosen);
   absl::Status Isolate(const std::string& program);
   void Compare(const HomeRun& home, const Run& isolated);
-  std::string CausesOf(const HomeRun& home, const Run& isolated) const;
+  Explanation Explain(const HomeRun& home, const Run& isolated) const;
+  std::string UnstableFieldOf(const HomeRun& home) const;
 
   const Site& site_;
   const Campaign& campaign_;

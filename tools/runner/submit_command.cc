@@ -21,6 +21,7 @@
 #include "runner/results/terminal.h"
 #include "runner/sdk.h"
 #include "runner/solution/assertions.h"
+#include "runner/solution/diagnostics.h"
 #include "runner/solution/local_compiler.h"
 #include "runner/solution/remarks.h"
 #include "runner/submit_documents.h"
@@ -162,14 +163,13 @@ class FreshCopy {
   }
 
   std::string WhyNot(const LocalBuild& build) const {
-    constexpr size_t kMostOutput = 4000;
     // Each path must open from the student's folder. Of two matches, the longer one is replaced.
     std::map<std::string, std::string> places = {{top() + "/", ""}};
     for (const std::string& path : GivenFiles(input_.sdk, site_.root)) {
       if (site_.IsFolder()) places[tree_.PlaceOf(path)] = absl::StrCat(site_.root, "/", path);
     }
     std::string output = absl::StrReplaceAll(build.plan.failed.output, places);
-    output = "your files do not build in a fresh copy.\n" + output.substr(0, kMostOutput);
+    output = "your files do not build in a fresh copy.\n" + UpToFirstError(output);
     if (!build.plan.broken.empty() && build.plan.problems.size() == 1) return output;
     return (build.plan.failed.output.empty() ? "" : output) + WhyNotBuilt(build);
   }

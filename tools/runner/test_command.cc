@@ -2,7 +2,6 @@
 
 #include <algorithm>
 #include <cstdlib>
-#include <fstream>
 #include <optional>
 #include <set>
 #include <unistd.h>
@@ -25,6 +24,7 @@
 #include "runner/results/report_text.h"
 #include "runner/results/screen.h"
 #include "runner/results/terminal.h"
+#include "runner/sanitizer_request.h"
 #include "runner/solution/home_build.h"
 #include "runner/steps.h"
 #include "runner/system/plain_text.h"
@@ -61,27 +61,6 @@ constexpr int64_t kRowsAfterTable = 26;
 constexpr char kFloodText[] =
     "Stopped early, because your code floods the network. To run every test anyway, add --seeds "
     "10.\n";
-
-bool MayHaveMemoryError(const Run& run) {
-  return run.verdict == Verdict::kNondeterministic || run.may_be_memory_error;
-}
-
-// Writes the first such run into a file. ./lab repeats it with AddressSanitizer.
-void NameSuspect(const Results& results, const Site& site) {
-  if (!FirstMisuse(results).empty()) return;  // the cause is known
-  for (const TestResult& test : results.tests) {
-    for (const Run& first : test.runs) {
-      const Run& run =
-          first.behind.empty() || MayHaveMemoryError(first) ? first : first.behind.back();
-      if (!MayHaveMemoryError(run)) continue;
-      std::ofstream(site.build + "/suspect")
-          << test.test.program << " --replay " << run.test << " --seed " << run.seed
-          << " --strategy " << results.strategy << (run.stop_at.empty() ? "" : " --stop-at ")
-          << run.stop_at << "\n";
-      return;
-    }
-  }
-}
 
 absl::Status PrintCoverage(const Site& site, const Catalog& catalog, const Campaign& campaign,
                            const Results& results) {
@@ -306,6 +285,7 @@ absl::StatusOr<std::optional<int>> RunAndReport(const CampaignOptions& options, 
                    .progress = remarks,
                    .rows = is_short ? TerminalRows() - kRowsAfterScreen : kRowsAfterTable,
                    .colour = UseColour()};
+  if (NeedsSanitizer(results, shown)) screen.rows -= kSanitizerRows;
   if (flood.has_flood()) screen.progress += kFloodText;
   if (!WasCutShort(campaign, results)) screen.progress += StoppedTestsText(results);
   screen.progress +=
@@ -331,7 +311,7 @@ absl::StatusOr<std::optional<int>> RunAndReport(const CampaignOptions& options, 
   RememberMistakes(site, catalog, screen);
   if (check_time == CheckTime::kAfterResults) check_results(results, shown);
   if (must_repeat()) return std::nullopt;
-  NameSuspect(results, site);
+  if (NeedsSanitizer(results, shown)) RequestSanitizer(results, *shown, site);
   RETURN_IF_ERROR(files.Write(results, catalog.stages, nullptr));
   if (options.coverage) {
     const absl::Status printed = PrintCoverage(site, catalog, campaign, results);

@@ -49,6 +49,12 @@ bool IsClearlyBackup(const std::string& source, const std::string& other, const 
   return ExtendsName(source, other) || (own.is_in_subfolder && !others.is_in_subfolder);
 }
 
+bool SharesFunction(const Outline& outline, const std::string& text) {
+  const std::string code = BareCode(text);
+  return std::ranges::any_of(outline.definitions,
+                             [&](const std::string& head) { return DefinesFunction(code, head); });
+}
+
 bool IsOtherVersion(const std::string& other, const Outline& outline, const std::string& source,
                     const Texts& texts) {
   // The error may be in the head of the only function, and then only the file names remain.
@@ -56,9 +62,7 @@ bool IsOtherVersion(const std::string& other, const Outline& outline, const std:
     return !BackupSignsOf(path, texts).lacks_header;
   };
   if (ExtendsName(other, source) && has_header(source) && !has_header(other)) return true;
-  const std::string code = BareCode(texts.at(source));
-  return std::ranges::any_of(outline.definitions,
-                             [&](const std::string& head) { return DefinesFunction(code, head); });
+  return SharesFunction(outline, texts.at(source));
 }
 
 }  // namespace grading

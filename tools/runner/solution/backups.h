@@ -20,7 +20,11 @@ BackupSigns BackupSignsOf(const std::string& source, const Texts& texts);
 // Do the paths leave no doubt that `source` is the backup? Having more signs is not enough for that.
 bool IsClearlyBackup(const std::string& source, const std::string& other, const Texts& texts);
 
-// Is `other`, which has this outline, another version of `source`? `source` may have any syntax error.
+// Does the text define a function with the same name as one of the outline's?
+bool SharesFunction(const Outline& outline, const std::string& text);
+
+// Is `other`, which has this outline, another version of `source`? This is for a `source` that does not
+// compile, so similar file names are enough.
 bool IsOtherVersion(const std::string& other, const Outline& outline, const std::string& source,
                     const Texts& texts);
 

@@ -12,8 +12,27 @@
 #include "absl/strings/str_split.h"
 #include "runner/solution/tokens.h"
 #include "runner/system/sort.h"
+#include "tools/launcher/machine_faults.ini.h"
 
 namespace grading {
+namespace {
+
+std::vector<std::string> ComplaintsAbout(MachineTrouble trouble) {
+  constexpr const char* kSections[] = {"[killed]", "[memory]", "[disk]", "[system]"};
+  std::vector<std::string> complaints;
+  bool is_inside = false;
+  for (const absl::string_view line : absl::StrSplit(embedded::machine_faults_ini, '\n')) {
+    if (line.empty() || line.front() == '#') continue;
+    if (line.front() == '[') {
+      is_inside = line == kSections[static_cast<int>(trouble)];
+    } else if (is_inside) {
+      complaints.emplace_back(line);
+    }
+  }
+  return complaints;
+}
+
+}  // namespace
 
 std::string ForStudent(const std::string& output, const std::string& unit_file,
                        const std::string& framework) {
@@ -33,9 +52,17 @@ std::string ForStudent(const std::string& output, const std::string& unit_file,
   return absl::StrJoin(lines, "\n");
 }
 
-bool CompilerWasKilled(std::string_view output) {
-  return output.find("fatal error: Killed signal") != output.npos ||       // g++
-         output.find("unable to execute command: Killed") != output.npos;  // clang
+bool ReportsTrouble(std::string_view output, std::initializer_list<MachineTrouble> troubles) {
+  std::string messages;  // without the code that they quote
+  for (const absl::string_view line : absl::StrSplit(std::string(output), '\n')) {
+    if (!absl::StartsWith(line, " ")) absl::StrAppend(&messages, line, "\n");
+  }
+  for (const MachineTrouble trouble : troubles) {
+    for (const std::string& complaint : ComplaintsAbout(trouble)) {
+      if (absl::StrContains(messages, complaint)) return true;
+    }
+  }
+  return false;
 }
 
 std::optional<std::string> FirstError(const std::string& output) {
@@ -43,6 +70,22 @@ std::optional<std::string> FirstError(const std::string& output) {
     if (absl::StrContains(line, " error: ")) return std::string(line);
   }
   return std::nullopt;
+}
+
+std::string UpToFirstError(const std::string& output) {
+  std::string kept;
+  bool has_error = false;
+  for (const absl::string_view line : absl::StrSplit(output, '\n', absl::SkipEmpty())) {
+    // clang names the user of a template after the error, and does not indent quoted code.
+    const bool is_user = absl::StrContains(line, "requested here");
+    const bool is_message =
+        !absl::StartsWith(line, " ") &&
+        (absl::StrContains(line, ": ") || absl::StartsWith(line, "In file included"));
+    if (has_error && is_message && !is_user) break;
+    has_error = has_error || absl::StrContains(line, " error: ");
+    absl::StrAppend(&kept, line, "\n");
+  }
+  return kept;
 }
 
 std::optional<std::string> MissingFieldError(const Compilation& compiled, const Texts& texts,

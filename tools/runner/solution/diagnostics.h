@@ -7,6 +7,7 @@
 #ifndef RAFTLAB_RUNNER_SOLUTION_DIAGNOSTICS_H_
 #define RAFTLAB_RUNNER_SOLUTION_DIAGNOSTICS_H_
 
+#include <initializer_list>
 #include <optional>
 #include <string>
 #include <string_view>
@@ -22,11 +23,17 @@ namespace grading {
 std::string ForStudent(const std::string& output, const std::string& unit_file,
                        const std::string& framework);
 
-// Whether the output says that the compiler was killed, which usually means that memory ran out.
-bool CompilerWasKilled(std::string_view output);
+// The sections of tools/launcher/machine_faults.ini.
+enum class MachineTrouble { kKilled, kMemory, kDisk, kSystem };
+
+// Does the output of a tool report one of these troubles?
+bool ReportsTrouble(std::string_view output, std::initializer_list<MachineTrouble> troubles);
 
 // The line of the first error.
 std::optional<std::string> FirstError(const std::string& output);
+
+// Cuts the output after its first error, and the code that the error quotes.
+std::string UpToFirstError(const std::string& output);
 
 // If the first error is labgob's about an incomplete description, returns one line that points to it.
 std::optional<std::string> MissingFieldError(const Compilation& compiled, const Texts& texts,

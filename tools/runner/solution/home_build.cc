@@ -38,9 +38,11 @@ struct PlanRecord {
   std::string texts;    // their fingerprint
   std::vector<std::string> remarks, ties, warnings, files;
   bool has_assertions = false;
+  std::string missing_assertions;
 };
 BOOST_DESCRIBE_STRUCT(PlanRecord, (),
-                      (version, texts, remarks, ties, warnings, files, has_assertions))
+                      (version, texts, remarks, ties, warnings, files, has_assertions,
+                       missing_assertions))
 
 PlanRecord LastPlanOf(const HomeLab& home) {
   return ReadRecord<PlanRecord>(home.PathOf(kLastPlan));
@@ -255,7 +257,12 @@ class HomeBuild {
                          .remarks = missing,
                          .ties = unlinked.ties,
                          .warnings = WarningsOfPlan()};
-    if (!assertion_warning_.empty()) record.remarks.push_back(assertion_warning_);
+    if (!assertion_warning_.empty()) {
+      record.remarks.push_back(assertion_warning_);
+      record.missing_assertions =
+          absl::StrCat(plan_.assertions == Assertions::kOff ? "your" : "some of your",
+                       " assertions are off in this run. ", assertion_warning_);
+    }
     std::ranges::copy(unlinked.remarks, std::back_inserter(record.remarks));
     for (const std::string& file : plan_.files) {
       const bool is_moved = tree_.PlaceOf(file) != request_.work + "/" + file;
@@ -311,6 +318,10 @@ std::vector<std::string> RemarksAtHome(const HomeLab& home) {
 std::vector<std::string> TiesAtHome(const HomeLab& home) { return LastPlanOf(home).ties; }
 
 std::vector<std::string> WarningsAtHome(const HomeLab& home) { return LastPlanOf(home).warnings; }
+
+std::string MissingAssertionsAtHome(const HomeLab& home) {
+  return LastPlanOf(home).missing_assertions;
+}
 
 bool HasAssertionsAtHome(const HomeLab& home) { return LastPlanOf(home).has_assertions; }
 

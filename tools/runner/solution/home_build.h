@@ -42,6 +42,9 @@ std::vector<std::string> TiesAtHome(const HomeLab& home);
 // "raft/raft.cc:70: declaration of 'log' shadows a member [-Wshadow]".
 std::vector<std::string> WarningsAtHome(const HomeLab& home);
 
+// Says that the last build has left assertions out, and why. Empty if it has not.
+std::string MissingAssertionsAtHome(const HomeLab& home);
+
 // Has the last build compiled any assertion, and can a judge load its servers?
 bool HasAssertionsAtHome(const HomeLab& home);
 

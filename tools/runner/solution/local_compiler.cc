@@ -41,10 +41,8 @@ bool IsPlain(const Part& part) { return part.size() == 1 && part.begin()->second
 
 // A source that the machine could not compile is not broken, so the plan must not go on without it.
 bool IsStoppedByMachine(const ToolRun& run) {
-  for (const char* words : {"virtual memory exhausted", "No space left on device"}) {
-    if (absl::StrContains(run.output, words)) return true;
-  }
-  return CompilerWasKilled(run.output) || absl::StartsWith(run.failure, "was killed");
+  using enum MachineTrouble;
+  return run.was_killed || ReportsTrouble(run.output, {kKilled, kMemory, kDisk, kSystem});
 }
 
 }  // namespace

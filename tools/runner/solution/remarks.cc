@@ -58,8 +58,11 @@ void AddSilentRivals(const LocalBuild& build, const std::string& source, bool co
   const Texts& texts = build.input.texts;
   for (const std::string& other : build.plan.files) {
     if (!IsSource(other) || !build.input.added.contains(other)) continue;
-    if (!IsOtherVersion(other, OutlineOf(texts.at(other)), source, texts)) continue;
-    if (compiles && IsClearlyBackup(source, other, texts)) continue;
+    const Outline outline = OutlineOf(texts.at(other));
+    const bool is_rival = compiles ? SharesFunction(outline, texts.at(source)) &&
+                                         !IsClearlyBackup(source, other, texts)
+                                   : IsOtherVersion(other, outline, source, texts);
+    if (!is_rival) continue;
     ties->push_back(PlainText(
         absl::StrCat(other, " was used, and not ", source, ", which ",
                      compiles ? "defines nothing that another file needs" : "does not compile",

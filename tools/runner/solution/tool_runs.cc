@@ -55,6 +55,7 @@ absl::Status RunTools(const std::vector<ToolCommand>& commands, int jobs,
       continue;
     }
     ToolRun run = {.failure = tool.child.Reap(), .output = std::move(tool.output)};
+    run.was_killed = tool.child.was_killed();
     if (!run.failure.empty()) next = commands.size();
     RETURN_IF_ERROR(on_end(tool.index, std::move(run)));
     running.pop_front();

@@ -18,8 +18,9 @@ namespace grading {
 using ToolCommand = std::vector<std::string>;
 
 struct ToolRun {
-  std::string failure;  // "ended with exit code 1"; empty after a success
-  std::string output;   // with the errors
+  std::string failure;      // "ended with exit code 1"; empty after a success
+  std::string output;       // with the errors
+  bool was_killed = false;  // by a signal
 };
 
 // Runs the commands in their order, `jobs` at a time. `on_start` and `on_end` get a command's index. After
