@@ -42,6 +42,16 @@ struct Moment {
   int64_t line = -1;  // the last line of the run's log so far
 };
 
+struct Type;
+
+// A change for people. Its path may lead into a container: `followers_[2].next_index`.
+struct Detail {
+  std::string path;
+  std::string words;       // "3 -> 4"
+  const Type* type;        // of the value at the path
+  std::string value = {};  // the new one, if it has replaced another as a whole
+};
+
 // One change of one field (variables/changes.h). A constructor writes all fields.
 struct Write {
   NodeId node = 0;
@@ -53,6 +63,9 @@ struct Write {
   size_t begin = 0;
   size_t removed = 0;
   std::span<const std::string> added;
+  size_t size = 0;          // of a container, after the write
+  uintptr_t container = 0;  // its address
+  std::span<const Detail> details;
   std::string_view place;  // the student's statement; empty for a power cut
   std::string_view cause;
 };
@@ -109,7 +122,8 @@ class Recorder {
   virtual void WakeByTimer(const void* fiber) = 0;
   virtual void WakeByRunningFiber(const void* fiber) = 0;
 
-  virtual Answer Finish() = 0;
+  // A state ends with the machine `accused`, which then stays on the screen. It may be kJudge.
+  virtual Answer Finish(NodeId accused) = 0;
   // All changes in their order, or none if the first ones are lost. They stay valid until the process
   // ends. REQUIRES: Finish() was called, and the query is of the kind kPicture or kWrites.
   virtual std::span<const Write> Writes() = 0;

@@ -1,5 +1,5 @@
 // What the judge has read from the real variables of a Raft: its logs, and the first write that went wrong.
-// tests/oracles/diagnosis/wrong_write.h explains the rows.
+// tests/oracles/diagnosis/wrong_write.h and inspector.h explain the rows.
 
 /* global run, hasVariables, lineOfChange, lastBefore, logAt, stateAt */
 /* exported logDifferences, wrongWriteTexts */

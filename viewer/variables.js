@@ -124,7 +124,7 @@ function newsLineHtml(field, before, news, shown) {
   const isPlain = before !== undefined && before.shape === "plain" && last.shape === "plain";
   const words = isPlain ? `${shown(before.text)} -> ${shown(last.text)}`
     : news.map((change) => changeText(field, change)).join("; ");
-  const [source] = /^\S+:\d+/.exec(last.place) || [""];
+  const [source] = /[^\s(]+:\d+/.exec(last.place) || [""];
   return `<b>${escapeHtml(name)}</b> <span>${escapeHtml(words)}</span>
     <small data-source="${escapeHtml(source)}">${escapeHtml(source.split("/").at(-1))}</small>`;
 }

@@ -36,8 +36,9 @@ grep -q 'Each server votes for at most one candidate' "$work/replayed" || fail "
 # The longer log counts as up to date. An old log wins after its server has missed entries, and the lost entry shows later.
 explain E24_longer_log_wins Raft2B.Swarm 45 --html "$work/run.html"
 tells '^ > +[0-9.]+  '
+tells '  n. acknowledges entr'
 tells '^ > made the failure likely: before it [0-9]+% .* after it [0-9]+%\. Without this event, this run does not fail in this way\.$'
-tells '^ x is the consequence, at '
+tells '^ x is the likely consequence, at '
 if [[ -n $chromium ]]; then
   ask_page "$work/run.html" ''
   quiet "$name" 3

@@ -47,7 +47,10 @@ class Reports(unittest.TestCase):
         program = program_for(built(file.stem)[0])
         [run] = runs_of(program, [test], seed)
         self.assertLessEqual(run["report"].count("\n"), 60, run["report"])
-        self.assertNotIn("the fibers of", run["report"])
+        kinds = {section["kind"] for section in run["sections"]}
+        self.assertIn("message", kinds)
+        if run["verdict"] != "liveness":  # long waits explain only missing progress
+            self.assertNotIn("fibers", kinds)
         return program, test, seed, run["report"]
 
     def test_two_votes_show_the_lines_of_the_voter(self):

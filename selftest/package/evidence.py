@@ -34,7 +34,7 @@ class EvidenceInFolder(InstalledCase):
         self.write_wrong_raft(bare)
         expected = evidence_in(self.raftlab(bare, "test", *RUN, code=1))
         self.assertEqual(set(expected), set(TITLES))
-        self.assertIn(f"raft/raft.cc:{line} StepDown", expected["the first write that went wrong"])
+        self.assertIn(f"StepDown (raft/raft.cc:{line})", expected["the first write that went wrong"])
         self.assertIn(f"raft/raft.cc:{line}: unused variable", expected["the compiler has warned"])
 
         # The checkout's own Raft must stay correct, so its runner borrows the programs of the bare folder.

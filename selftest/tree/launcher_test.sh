@@ -251,7 +251,7 @@ builds "$both_labs" test --json after2A.json
 builds 'raftlab raft_tests raft_judge raft_server node_host raftlab_variables' test --json 3B 2A
 builds 'raftlab raft_tests raftlab_variables' replay --seed 3 Raft2B.Backup
 builds 'raftlab kvraft_tests kvraft_judge kvraft_server node_host' build --isolated 3
-builds 'raftlab raft_tests' explain Raft2B.Backup --seed 3
+builds 'raftlab raft_tests raftlab_variables' explain Raft2B.Backup --seed 3
 builds 'raftlab_reference raft_tests kvraft_tests' grade --reference
 builds 'raftlab_reference raft_tests' grade --reference --stages 2A,2B,2C,2D
 builds 'raftlab_reference raft_tests' grade --stages 2A --reference=true

@@ -22,6 +22,8 @@ if(NOT LAB_ON_PAXOS)
   raftlab_check(variables_of_labs ABOUT ${graded_tests} COMMAND ${python} ${here}/labs_test.py)
   set(in_tree env RAFTLAB_ROOT=${PROJECT_SOURCE_DIR} ${python})
   raftlab_check(wrong_write ABOUT tests/raft ${run_reports} COMMAND ${in_tree} ${here}/wrong_write_test.py Everyday)
+  raftlab_check(variables_evidence ABOUT tests/raft tests/explain selftest/variables/unfinished ${run_reports}
+                COMMAND ${in_tree} ${here}/evidence_test.py)
   raftlab_check(wrong_write_gate LONG COMMAND ${in_tree} ${here}/wrong_write_test.py Long)
 endif()
 raftlab_check(variables_page ABOUT ${pictures} NEEDS chromium COMMAND ${python} ${here}/page_test.py)

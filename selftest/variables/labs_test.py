@@ -45,7 +45,7 @@ class LabsTest(unittest.TestCase):
             with self.subTest(test):
                 lines = self.replay(test, "--var", "_").splitlines()
                 for path, folder in roots:
-                    self.assertTrue(any(line.startswith(f"  {path}") and f"  {folder}" in line for line in lines), path)
+                    self.assertTrue(any(line.startswith(f"  {path}") and f" ({folder}" in line for line in lines), path)
 
     def test_the_commands_of_a_service_are_decoded(self):
         shown = self.replay("Kv3B.SnapshotRPC", "--var", "entries", "--node", "0", "--until", "1")
@@ -53,7 +53,7 @@ class LabsTest(unittest.TestCase):
 
     def test_each_change_has_its_cause(self):
         shown = self.tool("Raft2B.BasicAgree", "--seed", "1", "--var", "role_,commit_index_", "--var", "last_applied_")
-        for pattern in (r'on the timer of "election timer"\n  role_: kFollower -> kCandidate +raft/election\.cc:\d+',
+        for pattern in (r'on the timer of "election timer"\n  role_: kFollower -> kCandidate +\w+ \(raft/election\.cc',
                         r"on the reply to RequestVote #\d+ from n\d\n  role_: kCandidate -> kLeader",
                         r"on AppendEntries #\d+ from n\d\n  commit_index_: 0 -> 1",
                         r'in "applier", after AppendEntries #\d+ from n\d\n  last_applied_: 0 -> 1'):

@@ -48,7 +48,7 @@ class PageTest(unittest.TestCase):
         self.open_first_server_at_end("tests/raft_tests", "Raft2B.BasicAgree")
         self.assertRegex(self.text('[data-field="commit_index_"]'), r"^commit_index_ 2 -> 3 commit\.cc:\d+$")
         self.click('[data-field="commit_index_"]')
-        self.assertRegex(self.text(".var-history"), r"starts as 0 .* 0 -> 1 raft/commit\.cc:\d+ .* 1 -> 2 .* 2 -> 3")
+        self.assertRegex(self.text(".var-history"), r"starts as 0 .* 0 -> 1 \w+ \(raft/commit\.cc:\d+\).* 1 -> 2 .* 2 -> 3")
         self.click(".var-jump:nth-child(2)")
         self.assertEqual(self.text('.var-changed [data-field="commit_index_"]'), "commit_index_ 1")
         self.assertEqual(self.text('.var:not(.var-changed) [data-field="me_"]'), "me_ 0")

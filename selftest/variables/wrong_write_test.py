@@ -17,8 +17,9 @@ GATE = ["Raft2A.ManyElections", "Raft2B.Rejoin", "Raft2C.Persist2", "Raft2C.AllA
 VARIANTS = ["always_steady", "asks_itself_for_the_vote", "eager", "etcd_style", "heartbeats_beside_snapshots",
             "polling_ticker", "reads_at_the_end_of_the_log", "standard_threads"]
 BUGS = {"E11": r"role_ goes from kCandidate to kLeader .* with the votes of only .*\n.* HandleVoteReply",
-        "P05": r"after the restart, .*\n  no save followed its write at raft/replication.cc",
-        "S09": r"though no request conflicts with it\n.* InstallSnapshot",
+        "P05": r"is missing after the restart.\nNo save followed the write in Append \(raft/replication.cc",
+        "R48": r"acknowledges index \d+ of term \d+, but \S+ has nothing there\n  MergeEntries",
+        "S09": r"though no current request conflicts with it\n.* InstallSnapshot",
         "S23": r"snapshot_term is \d+, but the snapshot ends with index"}
 
 
@@ -43,10 +44,10 @@ class Everyday(unittest.TestCase):
 
     def test_a_report_has_the_write_before_the_guess_and_only_for_its_own_run(self):
         bug, test = PROGRAMS.known_bug("S44"), "Raft2D.VoteOutlastsSnapshot"
-        self.assertRegex(replay(bug, test, 1, "--from", "999"),
-                         r"the first write that went wrong:\n +n\d at [\d.]+ s: persistent_.voted_for goes from \d "
-                         r"to -1 within term \d+\n +raft/snapshot.cc:\d+ InstallSnapshot, on InstallSnapshot #\d+ "
-                         r"from n\d\n  where to look:")
+        self.assertRegex(" ".join(replay(bug, test, 1, "--from", "999").split()),
+                         r"the first write that went wrong: n\d at [\d.]+ s, on InstallSnapshot #\d+ from n\d: "
+                         r"persistent_.voted_for goes from \d to -1 within term \d+ "
+                         r"InstallSnapshot \(raft/snapshot.cc:\d+\) where to look:")
         self.assertEqual(inspect(bug, test, 1, "--expect-hash", "1"), ({}, ""))
 
 

@@ -13,7 +13,7 @@ from pathlib import Path
 PROGRAM = sys.argv.pop(1)
 SOURCE = Path(__file__).with_name("zoo.cc").read_text().splitlines()
 EACH_FIELD = "a,e,i,o,u"
-CHANGE = re.compile(r"^  (\S.*?)  +(?:\S*zoo\.cc:(\d+) |\(line unknown\))", re.MULTILINE)
+CHANGE = re.compile(r"^  (\S.*?)  +(?:\S[^(\n]* \(\S*zoo\.cc:(\d+)\)|\(line unknown\))", re.MULTILINE)
 
 
 class ZooTest(unittest.TestCase):
@@ -53,7 +53,9 @@ class ZooTest(unittest.TestCase):
     def test_the_state_has_each_value_with_its_last_change(self):
         self.assertRegex(self.replay("Plain", "--state", "0.05"), r"  colour = kRed +0\.000s \(the constructor\)")
         state = self.replay("Plain", "--state", "0.1")
-        self.assertRegex(state, r"  colour = kGreen +0\.100s \S*zoo\.cc:\d+ ChangeScalars < \S+ Play")
+        self.assertRegex(state, r"  colour = kGreen +0\.100s ChangeScalars \(\S*zoo\.cc:\d+\)\n")
+        self.assertRegex(self.replay("Plain", "--state", "0.1", "--var", "colour"),
+                         r"ChangeScalars \(\S+\), called from Play \(\S*zoo\.cc:\d+\)\n")
         for text in ("either = <Either>", 'flat = {1: "one!"}', "deque = size 300", "[298] 6", "290 more", "raw.a = 8"):
             self.assertIn(text, state)
         self.assertNotIn("mutex", state)
@@ -66,8 +68,8 @@ class ZooTest(unittest.TestCase):
             self.assertIn("<damaged>", self.replay("Smash", "--state", "1", seed=seed))
 
     def test_a_crash_and_an_endless_loop_keep_their_last_change(self):
-        self.assertRegex(self.replay("Crash", "--state", code=1), r"counter = 77 .*zoo\.cc:\d+ Play")
-        self.assertRegex(self.replay("Hang", "--state", code=1), r"atomic = \d{3,} .*zoo\.cc:\d+ Play")
+        self.assertRegex(self.replay("Crash", "--state", code=1), r"counter = 77 .*Play \(\S*zoo\.cc:\d+\)")
+        self.assertRegex(self.replay("Hang", "--state", code=1), r"atomic = \d{3,} .*Play \(\S*zoo\.cc:\d+\)")
 
     def test_a_report_names_the_replay_with_the_state(self):
         self.assertRegex(self.replay("Crash", code=1), r"\n  your variables: (.* --seed 1) --state\n  replay: \1\n")

@@ -7,6 +7,7 @@
 #include <vector>
 
 #include "sim/variables/scalars.h"
+#include "sim/variables/statements.h"
 
 namespace sim::variables {
 namespace {
@@ -72,7 +73,9 @@ std::string ItemLines(const FieldChange& field, bool shows_all) {
 std::string FieldLines(const Change& last, Nanos machine_time, bool shows_all) {
   const FieldChange field = SeenAt(machine_time, last.field);
   const std::string name = "  " + field.name.path + " = ";
-  const std::string origin = Seconds(last.context.moment.at) + ' ' + last.context.place;
+  // With callers, each field would take two rows, and one server would not fit on a screen.
+  const std::string place = shows_all ? last.context.place : WithoutCaller(last.context.place);
+  const std::string origin = Seconds(last.context.moment.at) + ' ' + place;
   if (field.shape == Shape::kPlain) return TwoColumns(name + field.text, origin);
   const std::string items = Joined(field.items.added, ", ");
   if (items.size() <= kLongestLineOfItems) {
@@ -150,7 +153,7 @@ std::string ChangesText(const History& history, RunFacts& run) {
   return history.merged_count() > 0 ? text + NoteOnCut(history) + '\n' : text;
 }
 
-std::string StateText(const Query& query, const History& history, RunFacts& run) {
+std::string StateText(const Query& query, const History& history, RunFacts& run, NodeId accused) {
   const Nanos end = run.Now().at;
   const Nanos moment = std::min(query.until, end);
   struct MachineState {
@@ -170,8 +173,10 @@ std::string StateText(const Query& query, const History& history, RunFacts& run)
   }
   const std::string time = Seconds(moment);
   if (machines.empty()) return "These fields do not exist yet at " + time + ".\n";
-  std::string text;
+  std::string of_others;
+  std::string of_accused;
   for (const auto& [node, machine] : machines) {
+    std::string& text = node == accused ? of_accused : of_others;
     text += NodeName(node) + " at " + time + (query.until >= end ? ", the end of the run\n" : "\n");
     text += machine.lines;
     if (machine.lines.empty()) {
@@ -179,7 +184,7 @@ std::string StateText(const Query& query, const History& history, RunFacts& run)
               WithoutControls(machine.last_removal->cause) + '\n';
     }
   }
-  return text;
+  return of_others + of_accused;
 }
 
 std::vector<Write> WritesIn(const History& history) {
@@ -194,6 +199,9 @@ std::vector<Write> WritesIn(const History& history) {
                       .begin = field.items.begin,
                       .removed = field.items.removed,
                       .added = field.items.added,
+                      .size = field.size,
+                      .container = field.container,
+                      .details = field.details,
                       .place = context.place,
                       .cause = context.cause});
   }

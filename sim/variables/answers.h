@@ -20,7 +20,7 @@ std::string ComplaintAbout(const Query& query, const History& history);
 
 // Both show a point in time by its distance, as in "in 400 ms". REQUIRES: the run has ended.
 std::string ChangesText(const History& history, RunFacts& run);
-std::string StateText(const Query& query, const History& history, RunFacts& run);
+std::string StateText(const Query& query, const History& history, RunFacts& run, NodeId accused);
 
 // See Recorder::Writes. The result points into the history.
 std::vector<Write> WritesIn(const History& history);

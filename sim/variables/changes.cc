@@ -126,8 +126,8 @@ void AddDetails(const std::string& path, const Value& old, const Value& now, Det
   if (old.hash == now.hash) return;
   const Type& type = *now.type;
   if (old.type != &type || IsReplaced(old, now)) {
-    details->push_back(
-        {path, TextOf(old, kDetailChars) + " -> " + TextOf(now, kDetailChars), &type});
+    const std::string text = TextOf(now, kDetailChars);
+    details->push_back({path, TextOf(old, kDetailChars) + " -> " + text, &type, text});
   } else if (type.is_holder()) {
     AddDetails(path, *old.parts.front(), *now.parts.front(), details);
   } else if (type.kind == Kind::kStruct) {
@@ -157,6 +157,8 @@ FieldChange ChangeOfField(const FieldName& name, const Value* old, const Value* 
 
   if (container != nullptr) {
     change.shape = container->type->has_keys ? Shape::kKeyed : Shape::kSequence;
+    change.container = container->address;
+    change.size = container->parts.size();
     for (size_t i = items.begin; i < items.new_end; ++i)
       change.items.added.push_back(TextOfParts(*container, i, i + 1, kItemChars));
   } else {

@@ -14,6 +14,7 @@
 #include <string>
 #include <vector>
 
+#include "sim/variable_recorder.h"
 #include "sim/variables/value.h"
 
 namespace sim::variables {
@@ -21,12 +22,6 @@ namespace sim::variables {
 struct FieldName {
   std::string path;
   std::vector<size_t> position;  // the index of each member on the path: the order of declaration
-};
-
-struct Detail {
-  std::string path;
-  std::string words;  // "3 -> 4"
-  const Type* type;   // of the value at the path
 };
 
 // Turns the old items of a container into the new ones, so that no change repeats a long log.
@@ -43,6 +38,8 @@ struct FieldChange {
   Shape shape = Shape::kAbsent;  // a field is absent while the pointer to its struct is null
   std::string text;              // the new value, unless the field is a container
   const Type* type = nullptr;
+  Address container = 0;  // its address, if the field is one
+  size_t size = 0;        // of that container
   Splice items;
   std::vector<Detail> details;
 };

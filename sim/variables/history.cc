@@ -33,10 +33,8 @@ void History::Add(Change change) {
   change.context.moment.at = latest;
   if (!Select(&change)) return;
   if (query_.kind == Query::Kind::kState) return Merge(std::move(change));
-  if (query_.kind == Query::Kind::kWrites) {  // the first ones matter most, and the run is short
-    change.field.details = {};
-    return recent_.push_back(std::move(change));
-  }
+  // For an inspector the first changes matter too, and its run is short.
+  if (query_.kind == Query::Kind::kWrites) return recent_.push_back(std::move(change));
   recent_bytes_ += BytesOfText(change);
   recent_.push_back(std::move(change));
   while (recent_bytes_ > kMostRecentBytes && recent_.size() > 1) {

@@ -85,7 +85,7 @@ class SnapshotRecorder final : public Recorder {
   void WakeByTimer(const void* fiber) override { causes_.WakeByTimer(fiber); }
   void WakeByRunningFiber(const void* fiber) override { causes_.WakeBy(turn_, fiber); }
 
-  Answer Finish() override {
+  Answer Finish(NodeId accused) override {
     BeginTurn({});  // a crash ends the run in the middle of a turn
     answer_ = Refusal();
     if (!answer_.empty()) return {answer_, /*is_refusal=*/true};
@@ -97,7 +97,7 @@ class SnapshotRecorder final : public Recorder {
         answer_ = ChangesText(history_, run_);
         break;
       case Query::Kind::kState:
-        answer_ = StateText(query_, history_, run_);
+        answer_ = StateText(query_, history_, run_, accused);
         break;
       case Query::Kind::kWrites:
         break;

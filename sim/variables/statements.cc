@@ -7,6 +7,8 @@
 namespace sim::variables {
 namespace {
 
+constexpr char kCalledFrom[] = ", called from ";
+
 // A frame pointer points to this, on x86-64 and on Arm.
 struct StackFrame {
   const StackFrame* caller;
@@ -17,7 +19,11 @@ struct StackFrame {
 
 std::string PlaceOf(const Statement& statement) {
   if (statement.empty()) return "(line unknown)";
-  return statement.size() == 1 ? *statement[0] : *statement[0] + " < " + *statement[1];
+  return statement.size() == 1 ? *statement[0] : *statement[0] + kCalledFrom + *statement[1];
+}
+
+std::string WithoutCaller(const std::string& place) {
+  return place.substr(0, place.find(kCalledFrom));
 }
 
 const Statement& StatementFinder::Find(const void* frame, const Turn& turn) {
@@ -53,7 +59,7 @@ const std::vector<StatementFinder::OwnFrame>& StatementFinder::OwnFramesAt(uintp
       if (line.empty()) continue;
       if (frame.line > 0) line.append(":").append(std::to_string(frame.line));
       const std::string_view name = frame.function.template_name();
-      line.append(" ").append(name == "operator()" ? "a lambda" : name);
+      line.insert(0, " (").insert(0, name == "operator()" ? "a lambda" : name).append(")");
       own.push_back({&*lines_.insert(line).first, IsSpecialMember(frame.function)});
     }
   });

@@ -18,12 +18,13 @@
 
 namespace sim::variables {
 
-// The student's lines on a stack, innermost first, such as "store.cc:48 Erase". Equal lines
+// The student's lines on a stack, innermost first, such as "Erase (store.cc:48)". Equal lines
 // have the same address.
 using Statement = std::vector<const std::string*>;
 
-// "store.cc:48 Erase < server.cc:151 Handle".
+// "Erase (store.cc:48), called from Handle (server.cc:151)".
 std::string PlaceOf(const Statement& statement);
+std::string WithoutCaller(const std::string& place);
 
 class StatementFinder {
  public:

@@ -44,7 +44,7 @@ std::string DescribeLibraryAssertion(const std::string& function, const std::str
            "of a call, which may get no reply";
   }
   const std::string name = WithoutTemplates(function);
-  if (absl::StrContains(condition, "empty()"))
+  if (NeedsAnItem(condition))
     return absl::StrCat("called ", name, " on an empty container. Check empty() first");
   const bool is_about_pointer =
       absl::StrContains(condition, "nullptr") || absl::StrContains(condition, "pointer()");
@@ -55,17 +55,25 @@ std::string DescribeLibraryAssertion(const std::string& function, const std::str
                       absl::StrReplaceAll(condition, {{"__", ""}}), " does not hold");
 }
 
+bool NeedsAnItem(const std::string& condition) { return absl::StrContains(condition, "empty()"); }
+
 // Such as "vector::_M_range_check: __n (which is 5) >= this->size() (which is 3)".
-std::optional<std::string> DescribeOutOfRange(const std::string& what) {
+std::optional<variables::BadIndex> BadIndexIn(const std::string& what) {
   const size_t first = what.find("(which is ");
   const size_t second = what.rfind("(which is ");
   if (first == second) return std::nullopt;
   const auto number_at = [&what](size_t at) {
     return std::strtoull(&what[at + std::strlen("(which is ")], nullptr, 10);
   };
+  return variables::BadIndex{static_cast<int64_t>(number_at(first)), number_at(second)};
+}
+
+std::optional<std::string> DescribeOutOfRange(const std::string& what) {
+  const std::optional<variables::BadIndex> access = BadIndexIn(what);
+  if (!access.has_value()) return std::nullopt;
   const std::string function =
       absl::StrReplaceAll(what.substr(0, what.find(": ")), {{"_M_range_check", "at"}});
-  return DescribeBadIndex("std::" + function, number_at(first), number_at(second));
+  return DescribeBadIndex("std::" + function, static_cast<size_t>(access->index), access->size);
 }
 
 std::string DescribeAbort(const std::string& printed) {

@@ -8,12 +8,14 @@
 #include <unistd.h>
 #include <utility>
 
+#include "absl/cleanup/cleanup.h"
 #include "absl/strings/str_cat.h"
 #include "labgob/labgob.h"
 #include "labgob/wire.h"
 #include "sim/limits.h"
 #include "sim/races/lifetimes.h"
 #include "sim/variable_hooks.h"
+#include "sim/world/diagnoser.h"
 #include "sim/world/scripted_run.h"
 #include "sim/world/symbolize.h"
 
@@ -89,16 +91,32 @@ Plugin LoadPlugin() {
 }
 
 struct Setup {
-  Query query;
+  std::optional<Query> query;
   Plugin plugin;
   FactsOfThisRun facts = {};
   bool is_run_recorded = false;
 };
 Setup* g_setup = nullptr;
+std::optional<BadIndex> g_bad_index;
 
 Inspector& InspectorOfRun() {
   static auto* const inspector = new Inspector;
   return *inspector;
+}
+
+NodeId AccusedIn(const RunResult& result) {
+  if (result.verdict == Verdict::kPass) return kJudge;
+  if (const NodeId node = NodeInStep::node().value_or(kJudge); node != kJudge) return node;
+  if (!result.diagnosis.servers.empty()) return result.diagnosis.servers.front();
+  return result.acts.empty() ? kJudge : result.acts.back().node;
+}
+
+Incident IncidentOf(const RunResult& result) {
+  if (result.by_real_clock) return {};  // the repeat may have ended before the failure
+  return {.rule = result.rule.id,
+          .accused = AccusedIn(result),
+          .has_stopped = !result.frames.empty(),
+          .bad_index = g_bad_index};
 }
 
 void InspectWrites(std::span<const Write> writes, World& world, RunResult* result) {
@@ -108,14 +126,17 @@ void InspectWrites(std::span<const Write> writes, World& world, RunResult* resul
     while (!writes.empty() && writes.back().moment.line == last_line)
       writes = writes.first(writes.size() - 1);
   }
-  const Inspection found = InspectorOfRun().inspect(writes, world.trace().whole_recording());
-  result->variables = found.finding;
-  if (g_setup->query.kind == Query::Kind::kWrites) result->detail = {found.fields};
+  const Inspection found =
+      InspectorOfRun().inspect(writes, IncidentOf(*result), world.trace().whole_recording());
+  result->evidence = found.evidence;
+  // Such a result goes only to InspectRepeat.
+  if (g_setup->query->kind == Query::Kind::kWrites)
+    result->detail = {found.culprit, found.finding, found.fields};
 }
 
-Answer FinishRecorder(Recorder* recorder) {
+Answer FinishRecorder(Recorder* recorder, NodeId accused) {
   if (!g_setup->plugin.problem.empty()) return {g_setup->plugin.problem, /*is_refusal=*/true};
-  if (recorder != nullptr) return recorder->Finish();
+  if (recorder != nullptr) return recorder->Finish(accused);
   return {"The variables are lost, because the run ended while they were being read.\n",
           /*is_refusal=*/true};
 }
@@ -130,7 +151,7 @@ void SetQuery(Query query) {
   g_setup->query = std::move(query);
 }
 
-bool HasQuery() { return g_setup != nullptr; }
+bool HasQuery() { return g_setup != nullptr && g_setup->query.has_value(); }
 
 void SetInspector(Inspector inspector) { InspectorOfRun() = std::move(inspector); }
 
@@ -141,6 +162,9 @@ bool CanBeInspected(const RunResult& result) {
 }
 
 Inspection InspectRepeat(RunOptions options, const RunBody& body, std::optional<uint64_t> hash) {
+  const absl::Cleanup restore = [query = HasQuery() ? g_setup->query : std::nullopt] {
+    g_setup->query = query;
+  };
   SetQuery({.kind = Query::Kind::kWrites});
   if (!g_setup->plugin.problem.empty()) return {};
   options.verbose = options.finds_races = true;  // as in the run of a report
@@ -151,15 +175,20 @@ Inspection InspectRepeat(RunOptions options, const RunBody& body, std::optional<
   const bool is_same_run = repeat.by_real_clock || hash.value_or(repeat.hash) == repeat.hash;
   const bool is_inspected = CanBeInspected(repeat) && repeat.why_no_variables.empty();
   if (!is_same_run || !is_inspected) return {};
-  return {.finding = repeat.variables, .fields = repeat.detail.back()};
+  return {.evidence = repeat.evidence,
+          .culprit = repeat.detail.at(0),
+          .finding = repeat.detail.at(1),
+          .fields = repeat.detail.at(2)};
 }
+
+void NoteBadIndex(std::optional<BadIndex> access) { g_bad_index = access; }
 
 void BeginRun(const RunOptions& options) {
   if (!HasQuery()) return;
-  const bool is_for_picture = g_setup->query.kind == Query::Kind::kPicture;
+  const bool is_for_picture = g_setup->query->kind == Query::Kind::kPicture;
   g_setup->is_run_recorded = is_for_picture ? options.record_run : options.verbose;
   if (g_setup->is_run_recorded && g_setup->plugin.make_recorder != nullptr)
-    g_recorder = g_setup->plugin.make_recorder(g_setup->query, g_setup->facts);
+    g_recorder = g_setup->plugin.make_recorder(*g_setup->query, g_setup->facts);
 }
 
 void FinishRun(World& world, RunResult* result) {
@@ -167,9 +196,9 @@ void FinishRun(World& world, RunResult* result) {
   if (InspectorOfRun().explains_failures) result->stats[kHasInspector] = 1;
   if (!IsRunRecorded()) return;
   Recorder* const recorder = std::exchange(g_recorder, nullptr);
-  const Answer answer = FinishRecorder(recorder);
+  const Answer answer = FinishRecorder(recorder, AccusedIn(*result));
   if (answer.is_refusal) result->why_no_variables = answer.text;
-  const Query::Kind kind = g_setup->query.kind;
+  const Query::Kind kind = g_setup->query->kind;
   if (kind == Query::Kind::kPicture) {
     world.trace().whole_recording()->Add("variables", answer.is_refusal ? "" : answer.text,
                                          result->why_no_variables);

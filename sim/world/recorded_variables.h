@@ -12,8 +12,10 @@
 #include <span>
 #include <string>
 
+#include "sim/report_section.h"
 #include "sim/variable_recorder.h"
 #include "sim/world/run.h"
+#include "sim/world/write_evidence.h"
 
 namespace sim::variables {
 
@@ -23,16 +25,18 @@ namespace sim::variables {
 void SetQuery(Query query);
 bool HasQuery();
 
-// --- The first write that went wrong. Only a lab knows which values are wrong. ---
+// --- Evidence for a report. Only a lab knows which values are wrong, and which ones matter. ---
 
 struct Inspection {
-  std::string finding = {};  // lines for the report; empty if no write is wrong
+  VariableEvidence evidence = {};
+  std::string culprit = {};  // the statement that the evidence blames, if any
+  std::string finding = {};  // lines about the run's first wrong write, even if the run passes
   std::string fields = {};   // which field holds which variable of the protocol
 };
 
 struct Inspector {
   // Reads the changes when a recorded run has ended. It may add rows to the recording, if there is one.
-  std::function<Inspection(std::span<const Write>, viewer::Recording*)> inspect;
+  std::function<Inspection(std::span<const Write>, const Incident&, viewer::Recording*)> inspect;
   bool explains_failures = false;  // otherwise it only adds to pictures
 };
 
@@ -45,6 +49,9 @@ bool CanBeInspected(const RunResult& result);
 // Repeats a run for its inspector, with at most a second of CPU time. Of a longer run, the inspector sees
 // the beginning. Finds nothing without the plugin, or if the repeat ends with another hash than `hash`.
 Inspection InspectRepeat(RunOptions options, const RunBody& body, std::optional<uint64_t> hash);
+
+// Call this before the run fails for that access.
+void NoteBadIndex(std::optional<BadIndex> access);
 
 // The run's own process calls these two, around the run.
 void BeginRun(const RunOptions& options);

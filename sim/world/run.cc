@@ -40,6 +40,7 @@
 #include "sim/world/report.h"
 #include "sim/world/result_records.h"
 #include "sim/world/signals.h"
+#include "sim/world/wrap.h"
 
 // Only programs for `./lab test --coverage` have this function of the compiler's library.
 extern "C" [[gnu::weak]] void SaveLineCounts() asm("__gcov_dump");
@@ -127,7 +128,8 @@ class Child {
     world.trace().SetLineSink(
         [this, &world, screen](Nanos at, NodeId node, Topic topic, const std::string& line) {
           if (options_.line_filter && !options_.line_filter(at, node, topic)) return;
-          const std::string shown = WithoutMarks(line);
+          const std::string shown =
+              options_.print_hashes ? WithoutMarks(line) : Fitted(WithoutMarks(line));
           std::fwrite(shown.data(), 1, shown.size(), screen);
           if (options_.print_hashes) {
             std::fputs(absl::StrFormat("  (%d ns, hash %016x)", at, world.trace().hash()).c_str(),

@@ -32,6 +32,7 @@
 #include "sim/threads/thread.h"
 #include "sim/variable_hooks.h"
 #include "sim/world/library_errors.h"
+#include "sim/world/recorded_variables.h"
 #include "sim/world/run.h"
 
 #if defined(__SANITIZE_ADDRESS__)
@@ -311,6 +312,7 @@ bool IsAboutSize(const std::exception& exception) {
     try {
       std::rethrow_exception(std::current_exception());
     } catch (const std::exception& exception) {
+      variables::NoteBadIndex(BadIndexIn(exception.what()));
       const std::optional<std::string> bad_index = DescribeOutOfRange(exception.what());
       absl::StrAppend(&what, ": ", bad_index ? "it " + *bad_index : exception.what());
       is_about_size = IsAboutSize(exception);
@@ -329,12 +331,13 @@ bool IsAboutSize(const std::exception& exception) {
 // The standard library calls this when _GLIBCXX_ASSERTIONS finds an error, such as an index out of
 // range. The default function would print the message and abort, so the report would not have it.
 [[noreturn]] void FailAssertion(const char* function, const char* condition) {
+  if (NeedsAnItem(condition)) variables::NoteBadIndex({{.index = 0, .size = 0}});
   FailHere(run_rules::kNoCrash,
            absl::StrCat(WhoRuns(), " ", DescribeLibraryAssertion(function, condition)));
 }
 
-void FailForIndex(const char* function, const void* /*container*/, size_t index,
-                  size_t size) noexcept {
+void FailForIndex(const char* function, const void* container, size_t index, size_t size) noexcept {
+  variables::NoteBadIndex({{static_cast<int64_t>(index), size, container}});
   FailHere(run_rules::kNoCrash,
            absl::StrCat(WhoRuns(), " ", DescribeBadIndex(function, index, size)));
 }

@@ -30,7 +30,7 @@ bool Curve::Measure(sim::Nanos at, int continuations) {
   const std::vector<sim::RunResult> results = laboratory_.Run(runs);
   if (results.size() < runs.size()) return false;
   for (const sim::RunResult& result : results) {
-    same += RuleOf(result) == RuleOf(failed_) && result.index == failed_.index;
+    same += SignatureOf(result) == SignatureOf(failed_) && result.index == failed_.index;
   }
   points_[at] = static_cast<double>(same) / continuations;
   return true;

@@ -15,9 +15,10 @@
 #include "absl/strings/numbers.h"
 #include "absl/strings/str_cat.h"
 #include "absl/strings/str_format.h"
-#include "absl/strings/str_join.h"
-#include "sim/world/own_code.h"
+#include "sim/world/recorded_variables.h"
 #include "sim/world/report.h"
+#include "sim/world/report_layout.h"
+#include "sim/world/wrap.h"
 #include "tests/explain/curve.h"
 #include "tests/explain/laboratory.h"
 #include "tests/harness/picture.h"
@@ -69,9 +70,7 @@ class Explainer {
       return 0;
     }
     first_failed_ = failed_;
-    rule_ = RuleOf(failed_);
-    FindShorterSeed();
-    LeaveOutFaults();
+    Shrink();
     FindSymptom();
     FindLikelyEvent();
     Tell(name, page);
@@ -83,10 +82,41 @@ class Explainer {
     if (isatty(STDERR_FILENO)) std::cerr << "\r\033[K" << text << std::flush;
   }
 
-  // Takes the run as the new best one if it breaks the same rule.
-  bool Improves(const sim::RunResult& result) const {
-    return RuleOf(result) == rule_ && result.events < failed_.events;
+  sim::RunResult RunWithLog(sim::RunOptions run) {
+    run.verbose = true;
+    return laboratory_.Run(run);
   }
+
+  sim::variables::Inspection Inspect(const sim::RunOptions& run,
+                                     const sim::RunResult& result) const {
+    if (!sim::variables::CanBeInspected(result)) return {};
+    return sim::variables::InspectRepeat(run, BodyOf(test_), result.hash);
+  }
+
+  // Unfinished code has several bugs, which may violate the same rule.
+  bool FailsAlike(const sim::RunOptions& run, const sim::RunResult& result) {
+    if (SignatureOf(result) != SignatureOf(first_failed_)) return false;
+    return code_.empty() || CodeOfViolation(RunWithLog(run)) == code_;
+  }
+
+  // Reading the variables is slow, so only the result of the search must have the same wrong write.
+  void Shrink() {
+    const sim::RunOptions first = best_;
+    code_ = CodeOfViolation(RunWithLog(first));
+    FindShorterSeed();
+    LeaveOutFaults();
+    inspection_ = Inspect(best_, failed_);
+    if (!IsShrunk()) return;
+    sim::variables::Inspection of_first = Inspect(first, first_failed_);
+    // A long run may be too slow to inspect, and then gives no reason to return to it.
+    const bool knows_first = !of_first.evidence.options.empty();
+    if (!knows_first || of_first.culprit == inspection_.culprit) return;
+    best_ = first;
+    failed_ = first_failed_;
+    inspection_ = std::move(of_first);
+  }
+
+  bool IsShrunk() const { return best_.seed != first_seed_ || !best_.variation.left_out.empty(); }
 
   // Stops when as many seeds again have brought nothing better.
   void FindShorterSeed() {
@@ -102,7 +132,7 @@ class Explainer {
       }
       const std::vector<sim::RunResult> results = laboratory_.Run(runs);
       for (size_t i = 0; i < results.size(); ++i) {
-        if (!Improves(results[i])) continue;
+        if (results[i].events >= failed_.events || !FailsAlike(runs[i], results[i])) continue;
         best_.seed = runs[i].seed;
         last_found = best_.seed;
         failed_ = results[i];
@@ -128,7 +158,7 @@ class Explainer {
         run.variation.most_events =
             std::min(failed_.events + failed_.events / 4, first_failed_.events);
         const sim::RunResult result = laboratory_.Run(run);
-        if (RuleOf(result) != rule_ || !result.is_contradiction) continue;
+        if (!result.is_contradiction || !FailsAlike(run, result)) continue;
         best_.variation.left_out = run.variation.left_out;
         failed_ = result;
       }
@@ -167,7 +197,7 @@ class Explainer {
     run.variation.quiet_from = step->from;
     run.variation.quiet_until = step->until;
     const sim::RunResult without = laboratory_.Run(run);
-    if (RuleOf(without) == RuleOf(*symptom_) && without.index == symptom_->index) return;
+    if (SignatureOf(without) == SignatureOf(*symptom_) && without.index == symptom_->index) return;
     step_ = step;
     likely_ = result.seen.front();
   }
@@ -178,8 +208,8 @@ class Explainer {
     run.verbose = run.record_run = true;
     if (likely_.has_value()) run.also_tell = likely_->line;
     sim::RunResult result = sim::RunInChild(run, BodyOf(test_));
-    told_.diagnosis = result.diagnosis;
-    told_.acts = result.acts;
+    told_ = result;
+    told_.evidence = inspection_.evidence;
     for (const sim::ToldEvent& told : result.story) {
       if (told.is_mark) broken_.insert(told.line);
     }
@@ -196,8 +226,8 @@ class Explainer {
   void Tell(const std::string& name, const std::string& page) {
     sim::RunResult result = Record();
     Progress("");
-    std::cout << name << ": " << SentenceOf(first_failed_) << "\n";
-    if (best_.seed != first_seed_ || !best_.variation.left_out.empty()) TellWhatIsLeft();
+    std::cout << sim::Fitted(name + ": " + SentenceOf(first_failed_)) << "\n";
+    if (IsShrunk()) TellWhatIsLeft();
     std::cout << "\n";
     std::string marks;
     for (const sim::ToldEvent& told : result.story) {
@@ -212,10 +242,10 @@ class Explainer {
     const char last = shows_ ? 'x' : '!';
     const sim::RunResult& end = shows_ ? *symptom_ : failed_;
     if (!absl::StrContains(marks, last)) TellEvent(last, end.virtual_time, EndingOf(end.verdict));
-    std::cout << Comments();
+    std::cout << sim::Fitted(Comments());
     if (page.empty()) {
-      std::cout << "\na picture of this run: " << ReplayCommand(test_, best_)
-                << " --html run.html\n";
+      std::cout << sim::FittedCommand("\na picture of this run: " + ReplayCommand(test_, best_) +
+                                      " --html run.html\n");
       return;
     }
     result.verdict = failed_.verdict;
@@ -245,35 +275,43 @@ class Explainer {
     }
     const std::string more = sim::SplitSentences(failed_.message).second;
     if (!more.empty()) absl::StrAppend(&comments, "   ", more, "\n");
-    comments += sim::FormatDiagnosis(told_.diagnosis);
-    const std::vector<std::string> code = sim::DescribeActs(told_.acts);
-    if (!code.empty())
-      absl::StrAppend(&comments, "  your code at these events:\n    ",
-                      absl::StrJoin(code, "\n    "), "\n");
+    comments += sim::WholeReportText(SectionsWithEvidence());
     if (shows_) {
-      absl::StrAppendFormat(&comments, " x is the consequence, at %.3f s: %s\n",
+      absl::StrAppendFormat(&comments, " x is the likely consequence, at %.3f s: %s\n",
                             static_cast<double>(symptom_->virtual_time) / 1e9,
                             SentenceOf(*symptom_));
     }
     return comments.empty() ? "" : "\n" + comments;
   }
 
+  // The story replaces the other sections of the report.
+  std::vector<sim::ReportSection> SectionsWithEvidence() const {
+    using enum sim::ReportSection::Kind;
+    const std::set kept = {kFacts,           kCode, kBacktrace, kWrites, kHint, kSeparateMistake,
+                           kVariablesCommand};
+    std::vector<sim::ReportSection> report =
+        sim::BuildReport(told_, test_.about.name, best_, ReplayCommand(test_, best_));
+    std::erase_if(report, [&kept](const auto& section) { return !kept.contains(section.kind); });
+    return report;
+  }
+
   static void TellEvent(char mark, sim::Nanos at, const std::string& sentence) {
-    std::cout << absl::StrFormat(" %c %8.3f  %s\n", mark, static_cast<double>(at) / 1e9, sentence);
+    std::cout << sim::Fitted(
+        absl::StrFormat(" %c %8.3f  %s\n", mark, static_cast<double>(at) / 1e9, sentence));
   }
 
   void TellWhatIsLeft() const {
-    std::cout << absl::StrFormat(
+    std::string text = absl::StrFormat(
         "The same rule is violated in a shorter run: seed %d, %d events in place of %d", best_.seed,
         failed_.events, first_failed_.events);
     const size_t left_out = best_.variation.left_out.size();
-    if (left_out > 0) {
-      std::cout << ", without " << left_out << (left_out == 1 ? " fault" : " faults")
-                << " of the test";
-    }
-    std::cout << ".\n";
+    if (left_out > 0)
+      absl::StrAppend(&text, ", without ", left_out, left_out == 1 ? " fault" : " faults",
+                      " of the test");
+    text += ".\n";
     const std::string sentence = SentenceOf(failed_);
-    if (sentence != SentenceOf(first_failed_)) std::cout << "There, " << sentence << "\n";
+    if (sentence != SentenceOf(first_failed_)) absl::StrAppend(&text, "There, ", sentence, "\n");
+    std::cout << sim::Fitted(text);
   }
 
   const LabTest& test_;
@@ -281,10 +319,11 @@ class Explainer {
   sim::RunOptions best_;
   const uint64_t first_seed_;
   sim::RunResult first_failed_;
-  sim::RunResult failed_;  // of the best run
-  sim::RunResult told_;    // the same with a log, which has more facts
-  std::string rule_;
-  std::set<int64_t> broken_;  // the lines that contradict each other
+  sim::RunResult failed_;                  // of the best run
+  sim::RunResult told_;                    // the same with a log, which has more facts
+  std::vector<uint64_t> code_;             // of the first violation
+  sim::variables::Inspection inspection_;  // of the best run
+  std::set<int64_t> broken_;               // the lines that contradict each other
   std::optional<sim::RunResult> symptom_;
   bool shows_ = false;  // the story ends with the symptom
   std::map<sim::Nanos, double> points_;

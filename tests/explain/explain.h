@@ -4,7 +4,7 @@
 //
 //   raft_tests --explain Suite.Test --seed S [--strategy NAME] [--html FILE]
 //
-// First it looks for a shorter run that breaks the same rule: with another seed, and with fewer
+// First it looks for a shorter run that fails in the same way at the same place: with another seed, and with fewer
 // faults. Then it asks which event made the failure likely (curve.h), and where the broken rule has
 // consequences. Progress goes to standard error. After Ctrl-C, the best story so far is printed.
 //

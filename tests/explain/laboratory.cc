@@ -7,6 +7,7 @@
 #include <signal.h>
 
 #include "absl/strings/ascii.h"
+#include "absl/strings/str_join.h"
 #include "sim/world/processor.h"
 #include "tests/harness/picture.h"
 #include "tests/harness/runner.h"
@@ -29,8 +30,10 @@ void CatchInterrupt() {
 
 }  // namespace
 
-std::string RuleOf(const sim::RunResult& result) {
-  if (!result.rule.id.empty()) return result.rule.id;
+std::string SignatureOf(const sim::RunResult& result) {
+  // The real clock stops an endless loop at any of its lines.
+  const std::string places = result.by_real_clock ? "" : absl::StrJoin(result.places, " ");
+  if (!result.rule.id.empty()) return result.rule.id + " " + places;
   std::string shape(sim::VerdictName(result.verdict));
   bool quoted = false;
   for (const char c : HeadlineOf(result).event) {
@@ -38,6 +41,16 @@ std::string RuleOf(const sim::RunResult& result) {
     if (!quoted && absl::ascii_isalpha(static_cast<unsigned char>(c))) shape += c;
   }
   return shape;
+}
+
+std::vector<uint64_t> CodeOfViolation(const sim::RunResult& result) {
+  const bool is_one_act =
+      result.verdict == sim::Verdict::kSafety || result.verdict == sim::Verdict::kContract;
+  if (!is_one_act || result.is_about_operation || result.acts.empty()) return {};
+  std::vector<uint64_t> code;
+  for (const sim::Frame& frame : result.acts.back().origins.front().frames)
+    code.push_back(frame.offset);
+  return code;
 }
 
 bool Laboratory::IsOver(double part) const {

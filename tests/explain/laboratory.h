@@ -13,9 +13,13 @@
 
 namespace tests {
 
-// The id of the broken rule. A failure without a rule is known by its verdict and the letters of its
-// first sentence. Equal rules may have different causes.
-std::string RuleOf(const sim::RunResult& result);
+// Equal for runs that violate the same rule and, after a crash, have the same backtrace. A failure without
+// a rule is known by its verdict and the letters of its first sentence.
+std::string SignatureOf(const sim::RunResult& result);
+
+// The instructions behind the act that has violated a rule. Empty if no single act has, as in a timeout.
+// REQUIRES: the run was verbose.
+std::vector<uint64_t> CodeOfViolation(const sim::RunResult& result);
 
 class Laboratory {
  public:

@@ -16,6 +16,7 @@
 #include "absl/strings/str_cat.h"
 #include "absl/strings/str_format.h"
 #include "absl/strings/str_split.h"
+#include "labgob/json.h"
 #include "sim/warning.h"
 #include "sim/world/overtime.h"
 #include "sim/world/own_code.h"
@@ -54,7 +55,8 @@ struct Request {
   bool check_determinism = false;
   bool explain = false;
   bool lists_shared_variables = false;  // for tools/runner/grader_check.h
-  bool finds_wrong_write = false;       // for tools/runner/report_additions.h
+  bool finds_wrong_write = false;
+  bool prints_evidence = false;  // for tools/runner/report_additions.h
   std::optional<uint64_t> expected_hash;
 
   bool prints_variables() const { return !field_names.empty() || state_at.has_value(); }
@@ -203,6 +205,8 @@ Complaint ReadRequest(const std::vector<std::string>& arguments, Request* reques
       request->lists_shared_variables = true;
     } else if (arguments[i] == "--wrong-write") {
       request->finds_wrong_write = true;
+    } else if (arguments[i] == "--evidence") {
+      request->prints_evidence = true;
     } else if (arguments[i] == "--overtime") {
       sim::AllowOvertime();
     } else if (i + 1 == arguments.size()) {
@@ -255,21 +259,25 @@ int ListSharedVariables(const Request& request) {
   return 0;
 }
 
-int PrintWrongWrite(const Request& request) {
+int PrintInspection(const Request& request) {
   const sim::variables::Inspection found =
       sim::variables::InspectRepeat(request.options, BodyOf(*request.test), request.expected_hash);
-  std::cout << found.fields << "\n" << found.finding;
+  if (request.prints_evidence) {
+    std::cout << labgob::ToLine(found.evidence);
+  } else {
+    std::cout << found.fields << "\n" << found.finding;
+  }
   return 0;
 }
 
 // A run that records variables for its picture has been inspected already. A picture without variables
 // may be for the public.
-void AddWrongWrite(const Request& request, sim::RunResult* result) {
+void AddEvidenceOfVariables(const Request& request, sim::RunResult* result) {
   const bool has_failed =
       result->verdict != sim::Verdict::kPass && result->verdict != sim::Verdict::kSkip;
   if (!has_failed || request.options.record_run || !sim::variables::CanBeInspected(*result)) return;
-  result->variables =
-      sim::variables::InspectRepeat(request.options, BodyOf(*request.test), result->hash).finding;
+  result->evidence =
+      sim::variables::InspectRepeat(request.options, BodyOf(*request.test), result->hash).evidence;
 }
 
 // Times are printed in whole milliseconds. So such a bound includes all times that are printed as it.
@@ -294,25 +302,6 @@ void WarnIfRunDiffers(const Request& request, const sim::RunResult& recorded) {
       sim::VerdictName(plain.verdict), plain.hash);
 }
 
-// A terminal would break a long line inside a word. Unlike sim::Wrapped(), this keeps the columns.
-std::string FoldedForTerminal(const std::string& text) {
-  constexpr size_t kIndent = 8;
-  const size_t columns = sim::TerminalColumns().value_or(text.npos);
-  std::vector<std::string> lines = absl::StrSplit(text, '\n', absl::SkipEmpty());
-  std::string folded;
-  for (std::string& line : lines) {
-    while (line.size() > columns) {
-      size_t cut = line.rfind(" < ", columns);  // before a caller
-      if (cut == line.npos || cut <= kIndent) cut = line.rfind(' ', columns);
-      if (cut == line.npos || cut <= kIndent) break;  // one word fills the line
-      absl::StrAppend(&folded, line.substr(0, cut), "\n");
-      line.replace(0, cut + 1, kIndent, ' ');
-    }
-    absl::StrAppend(&folded, line, "\n");
-  }
-  return folded;
-}
-
 // The report would push the variables off the screen, so only its first sentence follows them.
 int PrintVariables(const Request& request) {
   using Kind = sim::variables::Query::Kind;
@@ -333,8 +322,8 @@ int PrintVariables(const Request& request) {
                         sim::VerdictName(result.verdict), request.test->about.name, options.seed,
                         static_cast<double>(result.virtual_time) / 1e9, result.hash);
   if (!result.message.empty())
-    absl::StrAppend(&text, "  ", sim::SplitMessage(result.message).first);
-  std::cout << FoldedForTerminal(text);
+    absl::StrAppend(&text, "  ", sim::SplitMessage(result.message).first, "\n");
+  std::cout << sim::Fitted(text);
   TellRealFiles(result.warning_records);
   WarnIfRunDiffers(request, result);
   return result.verdict == sim::Verdict::kPass ? 0 : 1;
@@ -368,7 +357,7 @@ int Replay(const std::vector<std::string>& arguments) {
   }
   if (request.check_determinism) return CheckDeterminism(request);
   if (request.lists_shared_variables) return ListSharedVariables(request);
-  if (request.finds_wrong_write) return PrintWrongWrite(request);
+  if (request.finds_wrong_write || request.prints_evidence) return PrintInspection(request);
   if (request.explain) return ExplainRun(request);
   if (request.prints_variables()) return PrintVariables(request);
 
@@ -385,7 +374,7 @@ int Replay(const std::vector<std::string>& arguments) {
 
   CatchInterrupts();
   sim::RunResult result = sim::RunInChild(options, BodyOf(*request.test));
-  if (g_interrupted == 0) AddWrongWrite(request, &result);
+  if (g_interrupted == 0) AddEvidenceOfVariables(request, &result);
   if (g_interrupted != 0) {
     std::cout << "\ninterrupted: the run had not ended\n";
     return 128 + g_interrupted;
@@ -402,12 +391,13 @@ int Replay(const std::vector<std::string>& arguments) {
   }
   if (result.verdict == sim::Verdict::kPass) {
     for (const sim::Warning& warning : result.warning_records) {
-      if (warning.may_explain_failure()) std::cout << "warning: " << warning.text << "\n";
+      if (warning.may_explain_failure())
+        std::cout << sim::Fitted("warning: " + warning.text) << "\n";
     }
     if (!result.misuse.empty())
-      std::cout << "warning: " << sim::DescribeMisuse(result.misuse) << "\n";
+      std::cout << sim::Fitted("warning: " + sim::DescribeMisuse(result.misuse)) << "\n";
     for (const sim::Race& race : result.races)
-      std::cout << "warning: " << sim::DescribeRace(race) << "\n";
+      std::cout << sim::Fitted("warning: " + sim::DescribeRace(race)) << "\n";
     std::cout << "pass: " << request.test->about.name << ", seed " << options.seed << ", hash "
               << hash << "\n";
   } else {

@@ -14,7 +14,8 @@
 //   --var NAMES           prints the changes of these fields, in place of the log (sim/variables/)
 //   --state [T]           prints the fields at this time, or at the end of the run
 //   --wrong-write         prints a line with the protocol's fields, and then the first write that went wrong
-//   --expect-hash HASH    with --wrong-write: prints no finding about a run with another hash
+//   --evidence            prints what the variables say about the failure, as JSON (sim::VariableEvidence)
+//   --expect-hash HASH    with these two: prints no finding about a run with another hash
 //   --no-fork             keeps the run in this process, for a debugger, which then stops at --from
 //   --check-determinism   runs the seed twice, and shows the first difference
 //   --record FILE         writes all choices of the run to a file

@@ -175,8 +175,13 @@ void Recorder::Holds(NodeId node, int64_t before, const std::vector<SeenEntry>& 
     ++next;
   }
   if (next < entries.size()) {
-    std::string sentence = "adds " + EntriesWithTerms(static_cast<int64_t>(index) + 1,
-                                                      std::span(entries).subspan(next));
+    // The judge sees only messages, so the sentence must not claim that the real log has changed.
+    const uint64_t message = recording()->line(recording()->last_line()).message;
+    const bool is_reply = message != 0 && recording()->message(message).to == node &&
+                          recording()->message(message).answered == recording()->last_line();
+    std::string sentence =
+        (is_reply ? "acknowledges " : "announces ") +
+        EntriesWithTerms(static_cast<int64_t>(index) + 1, std::span(entries).subspan(next));
     const size_t keep = std::min(index, log.entries.size());
     const size_t dropped = log.entries.size() - keep;
     const Entries old(log.entries.begin() + static_cast<ptrdiff_t>(keep), log.entries.end());
@@ -193,7 +198,7 @@ void Recorder::Holds(NodeId node, int64_t before, const std::vector<SeenEntry>& 
     Record(node, keep);
     const auto last = static_cast<int64_t>(log.entries.size());
     if (dropped > 0)
-      absl::StrAppend(&sentence, ", in place of ", dropped == 1 ? "another" : "others");
+      absl::StrAppend(&sentence, ", where it had shown ", dropped == 1 ? "another" : "others");
     recording()->Took(node, static_cast<int64_t>(index) + 1, last, log.entries.back().term,
                       sentence);
   }
@@ -206,7 +211,8 @@ void Recorder::EndsAt(NodeId node, int64_t index) {
   if (index < 0 || length <= index) return;
   log.entries.resize(static_cast<size_t>(index));
   Record(node, log.entries.size());
-  recording()->Changed(node, Change::kDropped, "loses " + EntriesFrom(index + 1, length), index);
+  recording()->Changed(node, Change::kDropped,
+                       "asks for votes without " + EntriesFrom(index + 1, length), index);
 }
 
 void Recorder::Record(NodeId node, size_t keep) {

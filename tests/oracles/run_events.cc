@@ -50,6 +50,7 @@ SeenReply ReplyTo(const Request& request, const std::string& reply, MessageReade
 void Note(sim::World& world, Event event) {
   if (!sim::variables::IsRunRecorded()) return;
   event.line = world.trace().last_line();
+  event.at = world.now();
   if (event.kind == Event::Kind::kBoot || event.kind == Event::Kind::kSave)
     event.has_snapshot = !world.disk(event.node).snapshot.empty();
   if (event.kind == Event::Kind::kBoot) event.saved_state = world.disk(event.node).state;

@@ -57,6 +57,7 @@ struct Event {
   int64_t index = 0;
   int64_t term = 0;
   int64_t line = 0;  // of the run's log
+  sim::Nanos at = 0;
 
   // Of a message.
   uint64_t id = 0;
@@ -68,7 +69,7 @@ struct Event {
   std::string saved_state = {};  // only of a boot
 };
 
-// Both fill in the line, and what the disk holds.
+// Both fill in the line, the time, and what the disk holds.
 void Note(sim::World& world, Event event);
 void NoteMessage(sim::World& world, const labrpc::Call& call, MessageReader& reader);
 

@@ -12,7 +12,7 @@
 #include "absl/strings/str_join.h"
 #include "labgob/labgob.h"
 #include "tests/oracles/diagnosis/digest.h"
-#include "tests/oracles/diagnosis/wrong_write.h"
+#include "tests/oracles/diagnosis/inspector.h"
 #include "tests/oracles/rules.h"
 #include "tests/oracles/situations/watch.h"
 #include "tests/raft/wire.h"

@@ -24,6 +24,11 @@ bool NameHas(Path path, NameParts parts) {
   return std::ranges::any_of(parts, [&name](auto part) { return name.find(part) != name.npos; });
 }
 
+bool IsNameOfTerm(Path path) {
+  return NameIs(path, {"term", "currentterm", "currterm", "curterm"});
+}
+bool IsNameOfVote(Path path) { return NameIs(path, {"vote", "voted", "votedfor"}); }
+
 // The only one of these paths, or else the only one with the right name.
 Path OnlyOne(Paths paths, absl::FunctionRef<bool(Path)> has_name) {
   if (paths.size() > 1) std::erase_if(paths, [&](Path path) { return !has_name(path); });
@@ -121,14 +126,10 @@ class Binder {
 
   Binding Result(bool has_service) const {
     Binding bound;
-    bound.term = OnlyOne(terms_.Best(), [](Path path) {
-      return NameIs(path, {"term", "currentterm", "currterm", "curterm"});
-    });
+    bound.term = OnlyOne(terms_.Best(), IsNameOfTerm);
     Paths votes = votes_.Best();
     std::erase(votes, bound.term);
-    bound.vote = OnlyOne(votes, [](Path path) {
-      return NameIs(path, {"vote", "voted", "votedfor"});
-    });
+    bound.vote = OnlyOne(votes, IsNameOfVote);
     BindRole(&bound);
     bound.log = OnlyOne(logs_.Best(), [](Path path) { return NameHas(path, {"log", "entries"}); });
     if (bound.log.empty()) return bound;
@@ -236,6 +237,10 @@ class Binder {
       if (is_of_snapshot(path) || IsEverWritten(path, has_base)) terms.push_back(path);
     }
     bound->base_term = OnlyOne(Nearest(terms, bound->base), is_of_snapshot);
+    for (const auto& [path, field] : first_boot_) {
+      if (bound->VariableAt(path).has_value() || !IsEverWritten(path, has_base)) continue;
+      if (!IsEverWritten(path, std::not_fn(has_base))) bound->with_base.push_back(path);
+    }
   }
 
   Fields first_boot_;
@@ -252,6 +257,26 @@ class Binder {
 };
 
 }  // namespace
+
+std::optional<Variable> Binding::VariableAt(Path path) const {
+  using enum Variable;
+  const std::pair<Path, Variable> by_value[] = {{term, kTerm}, {vote, kVote}, {role, kRole},
+                                                {log, kLog},   {base, kLog},  {base_term, kLog}};
+  for (const auto& [field, variable] : by_value) {
+    if (!field.empty() && path.substr(0, path.find('[')) == field) return variable;
+  }
+  // A very wrong server may fit too few facts.
+  if (term.empty() && IsNameOfTerm(path)) return kTerm;
+  if (vote.empty() && IsNameOfVote(path)) return kVote;
+  if (path.ends_with(']')) path = path.substr(0, path.rfind('['));
+  if (NameIs(path, {"commit", "committed"}) || NameHas(path, {"commiti", "committedi"}))
+    return kCommit;
+  if (NameHas(path, {"applied"})) return kApplied;
+  if (NameIs(path, {"next"}) || NameHas(path, {"nextind", "nextidx"})) return kNext;
+  if (NameHas(path, {"match"})) return kMatch;
+  if (NameHas(path, {"votes", "votecount", "granted"})) return kTally;
+  return std::nullopt;
+}
 
 std::string Binding::ToString() const {
   const std::pair<const char*, Path> variables[] = {{"term", term}, {"vote", vote},

@@ -10,12 +10,27 @@
 #define RAFTLAB_TESTS_ORACLES_DIAGNOSIS_BINDING_H_
 
 #include <cstdint>
+#include <optional>
 #include <string>
 #include <string_view>
+#include <vector>
 
 #include "tests/oracles/diagnosis/field_walk.h"
 
 namespace tests::diagnosis::writes {
+
+// The variables of Figure 2, and a candidate's count of its votes. The snapshot belongs to the log.
+enum class Variable : uint8_t {
+  kTerm,
+  kVote,
+  kLog,
+  kRole,
+  kTally,
+  kCommit,
+  kApplied,
+  kNext,
+  kMatch
+};
 
 // A path is empty if its variable is unbound.
 struct Binding {
@@ -28,7 +43,11 @@ struct Binding {
   Path base = {};          // the last index of the snapshot, plus `empty_base`
   int64_t empty_base = 0;  // the value of `base` without a snapshot
   Path base_term = {};
+  std::vector<Path> with_base = {};  // all other fields that change only together with `base`
 
+  // No message shows the volatile indices or the tally, so only their names can identify them. `path` may
+  // lead into a container.
+  std::optional<Variable> VariableAt(Path path) const;
   // "term=current_term_ vote=voted_for_"
   std::string ToString() const;
 };

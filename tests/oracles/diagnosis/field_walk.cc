@@ -9,15 +9,6 @@
 namespace tests::diagnosis::writes {
 namespace {
 
-// Sums of such numbers cannot overflow.
-std::optional<int64_t> ParseSmallNumber(std::string_view text) {
-  int64_t number = 0;
-  const auto [end, error] = std::from_chars(text.begin(), text.end(), number);
-  const bool is_whole = error == std::errc() && end == text.end();
-  if (!is_whole || number < -kLargestIndex || number > kLargestIndex) return std::nullopt;
-  return number;
-}
-
 // Splits `{term: 1, command: "a, b"}` at its own commas. Any other text has no members.
 std::vector<std::string_view> MembersOf(std::string_view text) {
   std::vector<std::string_view> members;
@@ -67,6 +58,14 @@ size_t LengthOfStep(std::span<const Write> writes) {
 }
 
 }  // namespace
+
+std::optional<int64_t> ParseSmallNumber(std::string_view text) {
+  int64_t number = 0;
+  const auto [end, error] = std::from_chars(text.begin(), text.end(), number);
+  const bool is_whole = error == std::errc() && end == text.end();
+  if (!is_whole || number < -kLargestIndex || number > kLargestIndex) return std::nullopt;
+  return number;
+}
 
 std::optional<int64_t> NumberIn(const Fields& fields, Path path) {
   const auto field = fields.find(path);

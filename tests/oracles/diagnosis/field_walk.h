@@ -43,6 +43,8 @@ struct Field {
 // A field that the server lacks at the moment is not in the map.
 using Fields = std::map<Path, Field>;
 
+// Sums of such numbers cannot overflow.
+std::optional<int64_t> ParseSmallNumber(std::string_view text);
 std::optional<int64_t> NumberIn(const Fields& fields, Path path);
 // The last part of a path in lower case, without underscores: "votedfor" for "state_.voted_for_".
 std::string PlainName(Path path);

@@ -4,7 +4,6 @@
 
 #include <algorithm>
 #include <map>
-#include <memory>
 #include <optional>
 #include <set>
 #include <string>
@@ -14,23 +13,13 @@
 
 #include "absl/strings/str_format.h"
 #include "tests/oracles/diagnosis/binding.h"
+#include "tests/oracles/diagnosis/lost_state.h"
 #include "tests/oracles/diagnosis/real_state.h"
-#include "tests/oracles/diagnosis/scene.h"
 
 namespace tests::diagnosis::writes {
 namespace {
 
 using absl::StrFormat;
-
-struct WrongWrite {
-  const Write* write = nullptr;
-  std::string sentence;
-  std::string place;
-};
-
-std::string PlaceOfWrite(const Write& write) {
-  return StrFormat("%s, %s", write.place, write.cause);
-}
 
 // Null if the step has not written this field.
 const Write* LastWriteOf(const Step& step, Path path) {
@@ -41,12 +30,23 @@ const Write* LastWriteOf(const Step& step, Path path) {
   return last;
 }
 
+// The last removal that the rest of the step has not made up for, or else the last write.
+const Write* DecisiveWriteOf(const Step& step, Path log) {
+  const Write* const last = LastWriteOf(step, log);
+  if (last == nullptr) return nullptr;
+  const Write* decisive = last;
+  for (const Write& write : step.writes) {
+    if (write.path == log && write.begin + write.removed > last->size) decisive = &write;
+  }
+  return decisive;
+}
+
 // What a server remembers until it loses power.
 struct Incarnation {
   Fields scalars;  // after its last step
   std::optional<RealLog> log;
-  std::map<uint64_t, std::shared_ptr<const Request>>
-      open;                                    // they have arrived, and have no answer yet
+  const Write* log_write = nullptr;            // of the last step that has changed the log
+  std::map<uint64_t, const Event*> open;       // the arrivals of requests that have no answer yet
   std::map<int64_t, int64_t> installs;         // the last terms of snapshots, by their index
   std::map<int64_t, NodeId> shown_votes;       // by term
   std::map<int64_t, NodeId> leaders;           // by term
@@ -59,10 +59,10 @@ struct Server {
   Incarnation life;
   bool has_met_snapshot = false;
   const Event* boot = nullptr;
-  int64_t last_save = -1;                        // its line
   std::map<int64_t, const Item*> promised;       // entries that others count on, by index
   std::map<int64_t, const Write*> entry_writes;  // by index
   std::map<int64_t, int64_t> base_terms;         // of its snapshots, by their index
+  std::vector<size_t> standing;                  // the numbers of its findings that are not over
 };
 
 class Rules {
@@ -70,24 +70,25 @@ class Rules {
   Rules(const Binding& bound, ClusterKind kind, viewer::Recording* recording)
       : bound_(bound), kind_(kind), recording_(recording), can_read_logs_(!bound.log.empty()) {}
 
-  const std::optional<WrongWrite>& first() const { return first_; }
+  const std::vector<WrongWrite>& found() const { return found_; }
 
   void OnEvent(const Event& event) {
     Server& server = servers_[event.node];
+    if (event.kind == Event::Kind::kEmptyDisk) restarts_.erase(event.node);
+    restarts_.try_emplace(event.node, bound_).first->second.OnEvent(event);
     switch (event.kind) {
       case Event::Kind::kEmptyDisk:
+        EndFindings(event.node, [](const WrongWrite&) { return true; });
         server = {.cluster_size = event.index};
         return;
       case Event::Kind::kBoot:
         server.life = {};
         server.boot = &event;
         return;
-      case Event::Kind::kSave:
-        server.last_save = event.line;
-        return;
       case Event::Kind::kSnapshot:
         server.has_met_snapshot = true;
         return;
+      case Event::Kind::kSave:
       case Event::Kind::kTook:
         return;
       case Event::Kind::kApplied:
@@ -101,6 +102,7 @@ class Rules {
     Server& server = servers_[step.node];
     if (server.cluster_size == 0) return;  // a client
     if (!step.is_boot) {
+      if (LastWriteOf(step, bound_.term) != nullptr) EndFindingsOfTerm(step.node);
       CheckVote(step, fields, server.life);
       CheckRole(step, fields, server);
     }
@@ -109,6 +111,8 @@ class Rules {
              write.path == bound_.base_term;
     });
     if (has_new_log && can_read_logs_) CheckLog(step, fields, &server);
+    if (step.is_boot) CheckRestart(step, fields, &server);
+    restarts_.at(step.node).OnStep(step);
     for (const Write& write : step.writes) {
       const auto field = fields.find(write.path);
       if (field != fields.end() && !write.is_sequence)
@@ -117,29 +121,55 @@ class Rules {
   }
 
  private:
-  void Report(const Write& write, std::string sentence, std::string place = "") {
-    if (first_.has_value()) return;
-    first_ = {&write, std::move(sentence), place.empty() ? PlaceOfWrite(write) : std::move(place)};
+  // A field that is wrong already makes correct code look wrong, so only its first finding counts.
+  void Report(WrongWrite wrong) {
+    std::vector<size_t>& standing = servers_[wrong.write.node].standing;
+    const auto is_alike = [&](const WrongWrite& other) {
+      return bound_.VariableAt(other.paths.front()) == bound_.VariableAt(wrong.paths.front());
+    };
+    if (wrong.kind == WrongWrite::Kind::kRestart) EndFindings(wrong.write.node, is_alike);
+    if (std::ranges::any_of(standing, [&](size_t i) { return is_alike(found_[i]); })) return;
+    standing.push_back(found_.size());
+    found_.push_back(std::move(wrong));
+  }
+
+  void Report(const Write& write, std::string sentence, Position entry = {}) {
+    Report(
+        {.write = write, .paths = {write.path}, .sentence = std::move(sentence), .entry = entry});
+  }
+
+  void EndFindings(NodeId node, absl::FunctionRef<bool(const WrongWrite&)> is_over) {
+    std::erase_if(servers_[node].standing,
+                  [&](size_t i) { return found_[i].is_over = is_over(found_[i]); });
+  }
+
+  void EndFindingsOfTerm(NodeId node) {
+    EndFindings(node, [this](const WrongWrite& wrong) {
+      return wrong.paths.front() == bound_.vote || wrong.paths.front() == bound_.role;
+    });
   }
 
   // --- What the messages show. ---
 
-  void OnMessage(const Event& event, Server* server) const {
+  void OnMessage(const Event& event, Server* server) {
     const Request& request = *event.request;
     Incarnation& life = server->life;
     const bool is_vote = request.rpc == Request::kVote;
     if (event.kind == Event::Kind::kSent) {
       if (is_vote) life.shown_votes[request.term] = request.from;
     } else if (event.kind == Event::Kind::kArrived) {
-      life.open[event.id] = event.request;
+      life.open[event.id] = &event;
       if (!is_vote) life.leaders[request.term] = request.from;
       if (request.rpc != Request::kSnapshot) return;
       life.installs[request.previous.index] = request.previous.term;
       server->has_met_snapshot = true;
     } else if (event.kind == Event::Kind::kAnswered) {
-      life.open.erase(event.id);
       if (event.reply.yes && is_vote) life.shown_votes[request.term] = request.from;
-      if (event.reply.yes && request.rpc == Request::kAppend) NoteAcknowledged(request, server);
+      if (event.reply.yes && request.rpc == Request::kAppend) {
+        CheckAcknowledged(event, life, server->has_met_snapshot);
+        NoteAcknowledged(request, server);
+      }
+      life.open.erase(event.id);
     } else if (event.reply.yes && is_vote) {
       life.voters[request.term].insert(request.to);
     } else if (event.reply.yes) {
@@ -162,7 +192,10 @@ class Rules {
   void NoteOwnCopy(int64_t index, Server* server) const {
     const Incarnation& life = server->life;
     const std::optional<int64_t> term = NumberIn(life.scalars, bound_.term);
-    if (kind_.changes_members || !term.has_value() || !life.log.has_value()) return;
+    if (kind_.changes_members || !life.log.has_value() || life.log->At(index) == nullptr) return;
+    // A single server sends no message that would reveal its term.
+    if (server->cluster_size == 1) server->promised[index] = life.log->At(index);
+    if (!term.has_value()) return;
     if (life.log->TermAt(index) != term || life.leaders.contains(*term)) return;
     const auto holders = std::ranges::count_if(life.acknowledged, [&](const auto& follower) {
       return follower.first.first == *term && follower.second >= index;
@@ -211,9 +244,15 @@ class Rules {
     if (!now.has_value() || MayHideOffset(step, fields, old, *now, *server))
       return GiveUpLogs(step);
     RecordLog(step, step.node, now);
-    if (!old.has_value()) return CheckRestart(step, *now, *server);
+    if (!old.has_value()) return;
+    if (const Write* write = DecisiveWriteOf(step, bound_.log)) server->life.log_write = write;
+    EndFindings(step.node, [&now](const WrongWrite& wrong) {
+      const Position& entry = wrong.entry;
+      return entry.index > 0 &&
+             (entry.index <= now->base || now->TermAt(entry.index) >= entry.term);
+    });
     const int64_t changed = FirstChange(*old, *now);
-    if (old->At(changed) != nullptr && !HasConflict(*old, *now, server->life))
+    if (old->At(changed) != nullptr && !HasConflict(*old, *now, *server))
       ReportLoss(step, changed, *old, *now);
     if (now->base > old->base) CheckBaseTerm(step, *old, *now, server);
     server->promised.erase(server->promised.lower_bound(changed), server->promised.end());
@@ -257,10 +296,17 @@ class Rules {
     return is_installed && old.TermAt(now.base) != install->second;
   }
 
-  static bool HasConflict(const RealLog& old, const RealLog& now, const Incarnation& life) {
-    for (const auto& [id, request] : life.open) {
-      if (request->rpc == Request::kVote) continue;
-      for (int64_t index = request->previous.index; index <= request->through(); ++index) {
+  bool HasConflict(const RealLog& old, const RealLog& now, const Server& server) const {
+    const Incarnation& life = server.life;
+    const int64_t changed = FirstChange(old, now);
+    for (const auto& [id, arrival] : life.open) {
+      const Request* const request = arrival->request.get();
+      if (request->rpc == Request::kVote || request->term < NumberIn(life.scalars, bound_.term))
+        continue;
+      // A conflict further on is no reason to remove an acknowledged entry.
+      const bool must_stay = request->rpc == Request::kAppend && server.promised.contains(changed);
+      const int64_t last = must_stay ? std::min(changed, request->through()) : request->through();
+      for (int64_t index = request->previous.index; index <= last; ++index) {
         if (old.At(index) != nullptr && old.TermAt(index) != request->TermAt(index)) return true;
       }
     }
@@ -275,9 +321,10 @@ class Rules {
         removal != step.writes.end() ? &*removal : LastWriteOf(step, bound_.base);
     if (write == nullptr) return;
     Report(*write,
-           StrFormat("index %d of %s had %s, and now has %s, though no request conflicts "
+           StrFormat("index %d of %s had %s, and now has %s, though no current request conflicts "
                      "with it",
-                     index, bound_.log, EntryText(old.At(index)), EntryText(now.At(index))));
+                     index, bound_.log, EntryText(old.At(index)), EntryText(now.At(index))),
+           {.index = old.last(), .term = old.TermAt(old.last()).value_or(0)});
   }
 
   std::string BaseTermText(const RealLog& log, int64_t right_term) const {
@@ -299,35 +346,57 @@ class Rules {
     Report(write != nullptr ? *write : *LastWriteOf(step, bound_.base), BaseTermText(now, *term));
   }
 
-  void CheckRestart(const Step& boot, const RealLog& now, const Server& server) {
-    const auto term = server.base_terms.find(now.base);
-    if (term != server.base_terms.end() && now.base_term.value_or(term->second) != term->second) {
-      return Report(boot.writes.front(), "after the restart, " + BaseTermText(now, term->second),
-                    "the code that encodes the state, or the constructor that restores it");
-    }
-    for (const auto& [index, entry] : server.promised) {
-      if (index <= now.base || IsSameEntry(entry, now.At(index))) continue;
-      return Report(boot.writes.front(),
-                    StrFormat("after the restart, %s has %s at index %d, where others count on %s",
-                              bound_.log, EntryText(now.At(index)), index, EntryText(entry)),
-                    WhyLost(server, index, *entry));
-    }
+  void CheckAcknowledged(const Event& answer, const Incarnation& life, bool has_met_snapshot) {
+    const Request& request = *answer.request;
+    if (!life.log.has_value() || NumberIn(life.scalars, bound_.term) != request.term) return;
+    if (bound_.base.empty() && has_met_snapshot) return;
+    int64_t index = std::max(request.previous.index, life.log->base + 1);
+    while (index <= request.through() && life.log->TermAt(index) == request.TermAt(index)) ++index;
+    if (index > request.through() || !life.open.contains(answer.id)) return;
+    const Position entry{.index = index, .term = request.TermAt(index)};
+    const std::string sentence =
+        StrFormat("its reply to #%d acknowledges index %d of term %d, but %s has %s there",
+                  answer.id, index, entry.term, bound_.log, EntryText(life.log->At(index)));
+    const bool has_written =
+        life.log_write != nullptr && life.log_write->moment.line >= life.open.at(answer.id)->line;
+    if (has_written) return Report(*life.log_write, sentence, entry);
+    Report({.kind = WrongWrite::Kind::kMissingWrite,
+            .write = {.node = answer.node, .moment = {answer.at, answer.line}},
+            .paths = {bound_.log},
+            .sentence = sentence,
+            .advice =
+                StrFormat("Your handler accepted AppendEntries #%d from n%d without changing %s.",
+                          answer.id, request.from, bound_.log),
+            .entry = entry});
   }
 
-  static std::string WhyLost(const Server& server, int64_t index, const Item& entry) {
-    const auto written = server.entry_writes.find(index);
-    const Write* const write = written != server.entry_writes.end() ? written->second : nullptr;
-    if (write != nullptr && server.last_save <= write->moment.line)
-      return "no save followed its write at " + PlaceOfWrite(*write);
-    // Only a short command without escapes has the same bytes in the recorder's text and on the disk.
-    const std::string_view quoted = entry.command;
-    const bool is_plain = quoted.size() > 2 && quoted.find_first_of("\\\"", 1) == quoted.size() - 1;
-    if (!is_plain || server.boot == nullptr)
-      return "the code that saves the log, or the constructor that restores it";
-    if (server.boot->saved_state.find(quoted.substr(1, quoted.size() - 2)) != std::string::npos)
-      return "its saved state has this command, so look at the constructor that restores the log";
-    const std::string lacks = "its saved state lacks this command, so look at the code that saves";
-    return write != nullptr ? lacks + ", and at its write at " + PlaceOfWrite(*write) : lacks;
+  // --- Rule 6. ---
+
+  static std::optional<LostEntry> FindLostEntry(const RealLog& now, Server& server) {
+    for (const auto& [index, entry] : server.promised) {
+      if (index > now.base && !IsSameEntry(entry, now.At(index)))
+        return LostEntry{index, entry, now.At(index), server.entry_writes[index]};
+    }
+    return std::nullopt;
+  }
+
+  void CheckRestart(const Step& boot, const Fields& fields, Server* server) {
+    const RealLog now = server->life.log.value_or(RealLog());
+    const auto term = server->base_terms.find(now.base);
+    const bool has_wrong_term =
+        term != server->base_terms.end() && now.base_term.value_or(term->second) != term->second;
+    const std::optional<LostEntry> entry =
+        server->life.log.has_value() ? FindLostEntry(now, *server) : std::nullopt;
+    if (entry.has_value()) server->promised.clear();
+    if (auto loss = restarts_.at(boot.node).FindLoss(boot, fields, entry, has_wrong_term))
+      return Report(*std::move(loss));
+    if (!has_wrong_term || !bound_.base_term.empty()) return;
+    Report(
+        {.kind = WrongWrite::Kind::kRestart,
+         .write = boot.writes.front(),
+         .paths = {bound_.log},
+         .sentence = "after the restart, " + BaseTermText(now, term->second),
+         .advice = "Check the code that saves this item, and the constructor that restores it."});
   }
 
   // --- The picture. ---
@@ -360,36 +429,18 @@ class Rules {
   viewer::Recording* const recording_;
   bool can_read_logs_;
   std::map<NodeId, Server> servers_;
-  std::optional<WrongWrite> first_;
+  std::map<NodeId, RestartWatch> restarts_;
+  std::vector<WrongWrite> found_;
 };
 
 }  // namespace
 
-sim::variables::Inspection FindWrongWrite(std::span<const Write> writes,
-                                          std::span<const Event> events, ClusterKind kind,
-                                          viewer::Recording* recording) {
-  FieldWalk walk(writes, events);
-  const Binding bound = Bind(walk, kind.has_service);
+std::vector<WrongWrite> FindWrongWrites(FieldWalk& walk, const Binding& bound, ClusterKind kind,
+                                        viewer::Recording* recording) {
   Rules rules(bound, kind, recording);
   walk.Run([&](const Step& step, const Fields& fields) { rules.OnStep(step, fields); },
            [&](const Event& event, const Fields&) { rules.OnEvent(event); });
-  const std::optional<WrongWrite>& wrong = rules.first();
-  if (!wrong.has_value() || kind.has_service) return {.fields = bound.ToString()};
-  const Write& write = *wrong->write;
-  if (recording != nullptr) {
-    recording->Add("wrong_write", write.node, write.moment.at, write.moment.line, wrong->sentence,
-                   wrong->place);
-  }
-  return {.finding = StrFormat("n%d at %s: %s\n  %s\n", write.node, At(write.moment.at),
-                               wrong->sentence, wrong->place),
-          .fields = bound.ToString()};
-}
-
-void InspectVariables(ClusterKind kind) {
-  const auto inspect = [kind](std::span<const Write> writes, viewer::Recording* recording) {
-    return FindWrongWrite(writes, EventsOfRun(), kind, recording);
-  };
-  sim::variables::SetInspector({.inspect = inspect, .explains_failures = !kind.has_service});
+  return rules.found();
 }
 
 }  // namespace tests::diagnosis::writes
