@@ -43,7 +43,8 @@ class EvidenceTest(unittest.TestCase):
 
     def test_a_bad_index_names_its_origin_and_the_last_removal(self):
         self.assertRegex(self.evidence("Raft2B.Swarm", 5)[0]["writes"],
-                         r"next_index: 10 -> 12\n  HandleAppendReply .*\nThe container is \S+entries. It has not shrunk")
+                         r"next_index: 10 -> 12\n  HandleAppendReply .*\n"
+                         r"The container is \S+entries. It has not shrunk")
         self.assertRegex(self.evidence("Raft2D.Swarm", 7)[0]["writes"], r"shrank from size 13 to 4\n  CompactThrough ")
 
     def test_an_acknowledged_entry_names_its_removal(self):
