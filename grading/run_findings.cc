@@ -7,6 +7,7 @@
 #include <string>
 
 #include "absl/strings/str_cat.h"
+#include "absl/strings/str_split.h"
 #include "grading/reports/stored_sections.h"
 #include "runner/system/plain_text.h"
 #include "sim/warning.h"
@@ -27,11 +28,15 @@ std::string WhyLeftOut(const TestResult& result) {
   return "there was no time";
 }
 
-Finding WarningAboutTest(const std::string& kind, const std::string& before,
-                         const std::string& test, const std::string& after) {
-  Finding finding = {Finding::Severity::kWarning, kind, before};
-  finding.AppendTestName(test);
-  finding.text += after;
+// The text may quote a message of the test, which may name the test again.
+Finding WarningAboutTest(const std::string& kind, const std::string& test,
+                         const std::string& text) {
+  const std::vector<std::string> between = absl::StrSplit(text, test);
+  Finding finding = {Finding::Severity::kWarning, kind, between.front()};
+  for (size_t i = 1; i < between.size(); ++i) {
+    finding.AppendTestName(test);
+    finding.text += between[i];
+  }
   return finding;
 }
 
@@ -74,7 +79,8 @@ void AddRemarks(const Results& results, std::vector<Finding>* findings) {
   std::set<std::string> told;
   const auto add = [&](const std::string& kind, const std::string& sentence, const Run& run) {
     if (told.size() >= kMostRemarks || !told.insert(sentence).second) return;
-    findings->push_back(WarningAboutTest(kind, sentence + " (first in ", run.test, ")"));
+    findings->push_back(
+        WarningAboutTest(kind, run.test, absl::StrCat(sentence, " (first in ", run.test, ")")));
   };
   for (const TestResult& result : results.tests) {
     for (const Run& run : result.runs) {
@@ -96,15 +102,16 @@ void AddOpenPoints(const ScoreSheet& sheet, const Results& results,
       const int faults = result.Count(Verdict::kFrameworkFault);
       if (!score->graded) {
         findings->push_back(WarningAboutTest(
-            "open-points", "", score->test,
-            absl::StrCat(" leaves ", score->weight, score->weight == 1 ? " point" : " points",
+            "open-points", score->test,
+            absl::StrCat(score->test, " leaves ", score->weight,
+                         score->weight == 1 ? " point" : " points",
                          " undecided, because most of its runs are inconclusive; in the first, ",
                          WhyLeftOut(result), ". Decide whether the submission has earned them.")));
       } else if (faults > 0) {
         findings->push_back(WarningAboutTest(
-            "framework-fault", absl::StrCat(faults, " of ", result.runs.size(), " runs of "),
-            score->test,
-            absl::StrCat(" do not count; in the first, ", WhyLeftOut(result),
+            "framework-fault", score->test,
+            absl::StrCat(faults, " of ", result.runs.size(), " runs of ", score->test,
+                         " do not count; in the first, ", WhyLeftOut(result),
                          ". Check whether the submission caused this.")));
       }
     }

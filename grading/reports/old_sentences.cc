@@ -74,9 +74,10 @@ std::vector<sim::ReportSection> SectionsOfOldReport(const Run& run) {
   for (const std::string& line : lines_of(report.substr(log + kLog.size()))) {
     if (!line.starts_with("  replay: ")) events.lines.emplace_back(absl::StripPrefix(line, "    "));
   }
-  return {{.kind = sim::ReportSection::Kind::kDetail,
-           .lines = lines_of(AfterMessage(report.substr(0, log), run.message))},
-          std::move(events)};
+  sim::ReportSection facts = {.kind = sim::ReportSection::Kind::kDetail};
+  for (const std::string& line : lines_of(AfterMessage(report.substr(0, log), run.message)))
+    facts.lines.emplace_back(absl::StripPrefix(line, "  "));
+  return {std::move(facts), std::move(events)};
 }
 
 // The length of the test's name with which `text` begins, or 0.

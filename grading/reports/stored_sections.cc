@@ -13,29 +13,12 @@
 namespace grading {
 namespace {
 
-void KeepLastLines(ptrdiff_t most, sim::ReportSection* section) {
-  std::vector<std::string>& lines = section->lines;
-  if (std::ssize(lines) > most) lines.erase(lines.begin(), lines.end() - most);
-}
-
 size_t BytesOfSections(const Run& run) {
   size_t bytes = 0;
   for (const sim::ReportSection& section : run.sections) {
     for (const std::string& line : section.lines) bytes += line.size() + 1;
   }
   return bytes;
-}
-
-// A submission may print any amount. The text is already cut, so its size limits the sections.
-void BoundSections(Run* run) {
-  using Kind = sim::ReportSection::Kind;
-  constexpr int kMostLogLines = 16;
-  if (BytesOfSections(*run) <= run->report.size()) return;
-  for (sim::ReportSection& section : run->sections) {
-    if (section.kind == Kind::kEvents || section.kind == Kind::kOutput)
-      KeepLastLines(kMostLogLines, &section);
-  }
-  if (BytesOfSections(*run) > 2 * run->report.size()) run->sections.clear();
 }
 
 auto KeyOfStoredRun(const Run& run) { return std::tuple(run.test, run.seed, run.rule.id); }
@@ -48,8 +31,9 @@ void KeepShownSections(Results* results) {
   std::set<std::tuple<std::string, uint64_t, std::string>> shown;
   for (const Cause& cause : FindCauses(public_tests)) shown.insert(KeyOfStoredRun(cause.first()));
   ForEachRun(results, [&shown](Run& run) {
-    if (!shown.contains(KeyOfStoredRun(run))) run.sections.clear();
-    BoundSections(&run);
+    // A submission may print any amount. The text is already cut, so its size limits the sections.
+    const bool is_too_large = BytesOfSections(run) > 2 * run.report.size();
+    if (is_too_large || !shown.contains(KeyOfStoredRun(run))) run.sections.clear();
   });
 }
 

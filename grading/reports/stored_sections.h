@@ -23,7 +23,7 @@ void ForEachRun(Results* results, const Visit& visit) {
   }
 }
 
-// Keeps the sections of one run for each mistake in the public tests, and limits their size.
+// Keeps the sections of one run for each mistake in the public tests, unless they are very large.
 void KeepShownSections(Results* results);
 
 }  // namespace grading

@@ -21,7 +21,7 @@
 #include "runner/results/deductions.h"
 #include "runner/results/report_text.h"
 #include "runner/system/plain_text.h"
-#include "sim/world/wrap.h"
+#include "sim/world/report_layout.h"
 
 namespace grading {
 namespace {
@@ -125,17 +125,6 @@ std::string Pre(std::string_view text, const Listings& listings, const std::stri
   return absl::StrCat("<pre tabindex=\"0\" dir=\"ltr\">", listings.Linked(text, stage), "</pre>\n");
 }
 
-// Lines that begin with a space are code or rows of a table, so they are not wrapped.
-std::string SectionForPage(const sim::ReportSection& section) {
-  if (section.lines.empty()) return "";
-  const std::string indent = section.title.empty() ? "" : "  ";
-  std::string text = section.title.empty() ? "" : section.title + ":\n";
-  for (const std::string& line : section.lines) {
-    text += line.starts_with(' ') ? absl::StrCat(indent, line, "\n") : sim::Wrapped(line, indent);
-  }
-  return text;
-}
-
 // The report without its log, and without the parts that the page shows above it.
 std::string FactsOfReport(const Run& run, bool with_output) {
   using Kind = sim::ReportSection::Kind;
@@ -145,7 +134,8 @@ std::string FactsOfReport(const Run& run, bool with_output) {
   std::string text;
   for (const sim::ReportSection& section : run.sections) {
     if (section.kind == Kind::kOutput && !with_output) continue;
-    if (std::ranges::count(kShownElsewhere, section.kind) == 0) text += SectionForPage(section);
+    if (std::ranges::count(kShownElsewhere, section.kind) == 0)
+      text += sim::WholeReportText({section});
   }
   return text;
 }

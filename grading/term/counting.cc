@@ -17,10 +17,8 @@
 namespace grading {
 namespace {
 
-// Returns false if the finding does not name the test.
-bool RemoveTestName(const std::string& test, Finding* finding) {
+void RemoveTestName(const std::string& test, Finding* finding) {
   const std::string text = std::exchange(finding->text, {});
-  bool was_named = false;
   size_t copied = 0;
   for (const auto& [offset, length] : std::exchange(finding->mentions, {})) {
     if (offset < copied || offset > text.size()) break;  // somebody has edited the stored file
@@ -29,13 +27,11 @@ bool RemoveTestName(const std::string& test, Finding* finding) {
     copied = offset + name.size();
     if (name == test) {
       finding->text += "a dropped test";
-      was_named = true;
     } else {
       finding->AppendTestName(name);
     }
   }
   finding->text += text.substr(copied);
-  return was_named;
 }
 
 // Removes the runs of a test that no longer counts. Its name goes too, because it may be hidden.
@@ -45,11 +41,7 @@ void ForgetTest(const std::string& test, StoredResult* result, ClassCount* count
       "The test ", test, is_dropped ? " is dropped in the course" : " is not in this tree",
       ", so its stored results do not count. The other tests share its points."));
   std::erase_if(result->runs.tests, [&](const TestResult& it) { return it.test.name == test; });
-  for (Finding& finding : std::exchange(result->findings, {})) {
-    // The faults of its runs no longer matter, and their messages may quote its name.
-    const bool is_obsolete = RemoveTestName(test, &finding) && finding.kind == "framework-fault";
-    if (!is_obsolete) result->findings.push_back(std::move(finding));
-  }
+  for (Finding& finding : result->findings) RemoveTestName(test, &finding);
 }
 
 // Counts the points of the tests with their weights of today.

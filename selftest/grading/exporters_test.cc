@@ -105,7 +105,11 @@ TEST(JsonReportTest, KeepsTheSchema) {
    "stop_at": "",
    "is_excused": false,
    "behind": [],
-   "occasions": []
+   "occasions": [],
+   "sections": [],
+   "warning_records": [],
+   "note_records": [],
+   "places": []
   }
  ]
 }

@@ -63,7 +63,7 @@ TEST(StudentHtmlTest, TheNewestEventsOfAnOldReportComeFirst) {
   const std::string html = StudentHtml(grade);
   EXPECT_THAT(html, HasSubstr("<h3>n0 waits.</h3>"));
   EXPECT_THAT(html, HasSubstr("<p>Nobody answers</p>"));
-  EXPECT_THAT(html, HasSubstr("\">  the servers:&#10;    n0 up&#10;</pre>"));
+  EXPECT_THAT(html, HasSubstr("\">    the servers:&#10;      n0 up&#10;</pre>"));
   EXPECT_THAT(html, HasSubstr("\">   19s event&#10;   18s event"));
   EXPECT_THAT(html, HasSubstr("<summary>8 earlier events</summary>"));
   EXPECT_THAT(html, HasSubstr("it costs 15 points"));
@@ -77,7 +77,7 @@ TEST(StudentHtmlTest, ASectionIsShownByItsKind) {
       {.kind = Kind::kEvents, .title = "any title", .lines = {"older", "  replay: newer"}},
       {.kind = Kind::kCommand, .lines = {"the next command"}}};
   const std::string html = StudentHtml(grade);
-  EXPECT_THAT(html, HasSubstr(">facts:&#10;  n0 is up&#10;</pre>"));
+  EXPECT_THAT(html, HasSubstr(">  facts:&#10;    n0 is up&#10;</pre>"));
   EXPECT_THAT(html, HasSubstr(">  replay: newer&#10;older</pre>"));
   EXPECT_THAT(html, Not(HasSubstr("the next command")));
 }

@@ -44,6 +44,18 @@ matches '^cyd  1A 100.0'
 grade "$grades/received/cyd"
 says '(as before)'
 
+# The details of a doubt are updated, but only its kind can cause a regrade. These uploads need no compiler.
+for folder in first second; do
+  mkdir -p "$work/rivals/dan/$folder/kvserver" && echo "int $folder;" >"$work/rivals/dan/$folder/kvserver/server.cc"
+done
+grade_rivals() { exits 0 "$tool" grade "$work/rivals" --stages 1A --seeds 1..1 --out "$work/rival-grades"; }
+grade_rivals
+mv "$work/rivals/dan/second" "$work/rivals/dan/the-other"
+grade_rivals
+says '(as before)'
+exits 0 jq -r '.findings[] | select(.kind == "ambiguous").text' "$work/rival-grades/submissions/dan/grade.json"
+says 'the-other'
+
 # Files that are not those of the result are never graded in its name.
 misjudge
 rm "$monday/files/kvserver/clerk.cc"

@@ -76,6 +76,14 @@ TEST(StoredRunsTest, SectionsAndRecordsAreAnonymised) {
   EXPECT_THAT(GradeJson(grade), Not(HasSubstr("lovelace")));
 }
 
+TEST(StoredRunsTest, AFindingKnowsEachMentionOfItsTest) {
+  Grade grade = GradeWithTexts("a fact");
+  grade.results.tests[0].runs[0].notes = {"Raft2A.X is slow"};
+  AddRemarks(grade.results, &grade.findings);
+  EXPECT_EQ(grade.findings.at(0).text, "Raft2A.X is slow (first in Raft2A.X)");
+  EXPECT_EQ(grade.findings.at(0).mentions, (std::vector<TestMention>{{0, 8}, {27, 8}}));
+}
+
 TEST(StoredRunsTest, OldSentencesBecomeRecords) {
   Grade grade = GradeWithTexts("a fact");
   grading::Run& run = grade.results.tests[0].runs[0];

@@ -157,7 +157,9 @@ TEST_F(RegradeTest, AReviewOutlastsARewordingAndAMovedRow) {
 TEST_F(RegradeTest, AStudentSeesTheRuleOfAHiddenTestAndNothingElse) {
   catalog_.tests[1].hidden = true;
   StoredResult& result = OnTime("ada", 60);
-  result.findings = {{.kind = "unusual", .text = "It prints much (first in Raft2A.Y)"}};
+  result.findings = {{.kind = "unusual",
+                      .text = "It prints much (first in Raft2A.Y)",
+                      .mentions = {{.offset = 25, .length = 8}}}};
   grading::Run& run = result.runs.tests[1].runs[0];
   run.rule = {.id = "one-leader", .sentence = "A term has at most one leader."};
   run.message = "the secret scenario";

@@ -92,9 +92,11 @@ has legal "document.title=\\'owned\\'&lt;/script&gt;"
 has legal '&lt;b&gt;partition&lt;/b&gt;'
 
 linearize 1 'is not linearizable' "$work/illegal" --html "$work/illegal.html"
-ask_page "$work/illegal.html" 'document.body.dataset.witness = run.witness; goTo(run.operations[run.culprit].returned);'
+ask_page "$work/illegal.html" 'document.body.dataset.witness = run.witness;
+  document.body.dataset.operands = run.operations.map((it) => `${it.key}=${it.value ?? ""}`); goTo(run.operations[run.culprit].returned);'
 safe illegal 'illegal: ' 3
 has illegal 'data-witness="0,1"'
+has illegal 'data-operands="x=1 7;,x=,x='
 has illegal 'no order of the operations explains this result'
 
 ask_page "$work/jepsen.html" 'goTo(run.lines.length - 1);'
