@@ -48,7 +48,7 @@ grep -q "1B: 1 seed .*$(printf %s "$key" | sha256sum | cut -c 1-64)" "$grades/gr
 # ---- A stored build that failed on a full disk is tried again. A second command waits for the first. ----
 
 for result in "$grades"/received/*/1A-*/grade.json; do
-  jq '.build = {ok: false, output: "Fatal error: No space left on device", cpu_seconds: 1}' "$result" >"$work/full"
+  jq '.build += {ok: false, output: "Fatal error: No space left on device", cpu_seconds: 1}' "$result" >"$work/full"
   jq -e '.origins[0].arrivals[0].history == []' "$result" >"$work/said" && mv "$work/full" "$result"
 done
 exec {lock}<"$grades" && flock "$lock"

@@ -28,7 +28,7 @@ class LearnerTest(InstalledCase):
         return self.run_in(self.folder, "./lab", *words, **expected)
 
     def test_from_the_skeleton_to_the_next_stage(self):
-        self.lab("test", "--seeds", "1", code=1, says="1A: No step works yet. Next: step 1")
+        self.lab("test", "--seeds", "1", code=1, says="1A: Next: step 1")
         self.lab("replay", code=1, says="seed 1")
         self.lab("explain", code=1, says="Kv1A.")
         self.assertRegex(self.lab("status"), r"1A .* 0\.0")

@@ -83,7 +83,7 @@ TEST(ScreenTest, ARaceOfAnotherRunGetsALine) {
   sim::SetWarnings({{sim::Warning::Kind::kRace, "raft/raft.cc:7", "in any words"}},
                    &racing.runs.front());
   EXPECT_THAT(ScreenOf({BrokenBy("Raft2A.One", "2A", Verdict::kSafety, "first"), racing}),
-              HasSubstr("Warning: a data race at raft/raft.cc:7."));
+              HasSubstr("in some runs: a data race at raft/raft.cc:7 "));
 }
 
 TEST(ScreenTest, ASingleMistakeNeedsNoList) {

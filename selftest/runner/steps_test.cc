@@ -52,6 +52,15 @@ TEST(StepsTest, NamesTheStepWithoutVouchingForEarlierOnes) {
             "2A: Next: step 4, leading. Its instructions: ./lab read 2A\n");
 }
 
+TEST(StepsTest, ACrashInMostTestsIsNoMissingStep) {
+  const auto find = [](Verdict verdict) {
+    return FindMissingStep("2A", {{.title = "one"}},
+                           MakeResults({MakeResult("Raft2A.One", "2A", {verdict})}), {});
+  };
+  EXPECT_TRUE(find(Verdict::kLiveness).has_value());
+  EXPECT_FALSE(find(Verdict::kCrash).has_value());
+}
+
 TEST(StepsTest, AMistakeInASeenStepBlamesNoLaterStep) {
   const std::vector<PageStep> steps = {{.title = "one", .passes = {"Raft2A.One"}},
                                        {.title = "two", .passes = {"Raft2A.Two"}}};

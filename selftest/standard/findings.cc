@@ -90,7 +90,7 @@ PROGRAM(ConstantsLikePatterns, "") {
 // ---- The place of a finding in the report. ----
 
 PROGRAM(HarmlessFindingsComeLast,
-        BEGINS_WITH "wrong result.*not the cause: data race: no lock orders " IN_FINDINGS
+        BEGINS_WITH "wrong result.*separate mistake: data race: no lock orders " IN_FINDINGS
                     " and " IN_FINDINGS " .*the field PartlyUsed::client") {
   VectorOfBools();
   CopyWithUnusedFields();
@@ -175,7 +175,8 @@ PROGRAM(UncheckedStatusOr,
 }
 
 PROGRAM(OwnCheckFails,
-        "^crash: .*called abort... The last line printed was: CHECK failed.*" IN_FINDINGS) {
+        "^crash: .*called abort... The last line that any server printed was: CHECK "
+        "failed.*" IN_FINDINGS) {
   std::fputs("booted\nCHECK failed\n", stderr);
   std::abort();
 }

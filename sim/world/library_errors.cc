@@ -86,7 +86,7 @@ std::string DescribeAbort(const std::string& printed) {
                         "). Check ok() first");
   }
   if (text.empty()) return "called abort()";
-  return absl::StrCat("called abort(). The last line printed was: ",
+  return absl::StrCat("called abort(). The last line that any server printed was: ",
                       text.substr(text.rfind('\n') + 1));  // npos + 1 is 0
 }
 

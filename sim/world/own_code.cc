@@ -132,9 +132,7 @@ Warning WarningOfMisuse(const std::vector<Origin>& misuse) {
 }
 
 Warning WarningOfHarmlessField(const Origin& origin) {
-  return {.kind = Warning::Kind::kUninitialisedField,
-          .place = PlaceOfOrigin(origin),
-          .text = DescribeHarmlessField(origin)};
+  return {.kind = Warning::Kind::kUninitialisedField, .text = DescribeHarmlessField(origin)};
 }
 
 }  // namespace sim

@@ -182,6 +182,7 @@ Inspection InspectRepeat(RunOptions options, const RunBody& body, std::optional<
 }
 
 void NoteBadIndex(std::optional<BadIndex> access) { g_bad_index = access; }
+bool HasBadIndex() { return g_bad_index.has_value(); }
 
 void BeginRun(const RunOptions& options) {
   if (!HasQuery()) return;

@@ -52,6 +52,7 @@ Inspection InspectRepeat(RunOptions options, const RunBody& body, std::optional<
 
 // Call this before the run fails for that access.
 void NoteBadIndex(std::optional<BadIndex> access);
+bool HasBadIndex();
 
 // The run's own process calls these two, around the run.
 void BeginRun(const RunOptions& options);

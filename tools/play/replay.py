@@ -49,7 +49,7 @@ class Engine(NamedTuple):
             run = TestRun(scenarios.test_name(path), seed, strategy)
             picture, report = self.repeat(run, scenarios.environment(self.lab, [path]))
         # The file is gone, so the report's command would replay nothing.
-        return Replay(picture, re.sub(r"(?m)^  replay: .*\n", "", report.replace(f"{folder}/", "")))
+        return Replay(picture, re.sub(r"(?m)^  (replay|each write): .*\n", "", report.replace(f"{folder}/", "")))
 
     def repeat(self, run: TestRun, environment: Mapping[str, str] | None = None) -> Replay:
         program = self.build / "tests" / scenarios.target(self.lab)

@@ -58,7 +58,8 @@ absl::StatusOr<int> ReportCommand(const std::string& typed_number, const Site& s
   ListedMistake& mistake = mistakes[number - 1];
   // The launcher builds the lab only if it still has the code that was tested.
   const bool has_same_code = site.labs.contains(mistake.lab);
-  if (has_same_code && number > 1) RETURN_IF_ERROR(CompleteStoredReport(site, &mistake.run));
+  const bool is_complete = number == 1 && !mistake.run.sections.empty();
+  if (has_same_code && !is_complete) RETURN_IF_ERROR(CompleteStoredReport(site, &mistake.run));
 
   const std::string title =
       absl::StrCat("==== Mistake ", number, " of ", mistakes.size(), ": ", mistake.title, " ====");

@@ -284,7 +284,8 @@ absl::StatusOr<std::optional<int>> RunAndReport(const CampaignOptions& options, 
                    .causes = causes,
                    .progress = remarks,
                    .rows = is_short ? TerminalRows() - kRowsAfterScreen : kRowsAfterTable,
-                   .colour = UseColour()};
+                   .colour = UseColour(),
+                   .has_step = missing.has_value()};
   if (NeedsSanitizer(results, shown)) screen.rows -= kSanitizerRows;
   if (flood.has_flood()) screen.progress += kFloodText;
   if (!WasCutShort(campaign, results)) screen.progress += StoppedTestsText(results);

@@ -7,6 +7,7 @@
 
 #include "absl/strings/str_format.h"
 #include "absl/strings/str_join.h"
+#include "sim/world/recorded_variables.h"
 #include "tests/oracles/diagnosis/scene.h"
 #include "tests/oracles/rules.h"
 
@@ -161,6 +162,15 @@ bool IsStuck(const sim::Failure& failure) {
   return failure.verdict == sim::Verdict::kDeadlock || failure.verdict == sim::Verdict::kHang;
 }
 
+// The hints about a crash assume a wrong index, which a null pointer or an abort() need not involve.
+Found FindCauseOfStop(const Scene& scene, NodeId node) {
+  Found found = StepBeforeStop(scene, node);
+  const bool has_hint = found.has_value() && !found->step.empty();
+  if (has_hint && !sim::variables::HasBadIndex())
+    found->step += " This applies only if the failing line uses the log or an index.";
+  return found;
+}
+
 Found FindCause(const Scene& scene, const sim::Failure& failure, std::optional<NodeId> in_step) {
   const sim::Rule* const rule = failure.rule;
   const bool is_elsewhere =
@@ -168,7 +178,7 @@ Found FindCause(const Scene& scene, const sim::Failure& failure, std::optional<N
   if (IsAmong(rule, {&sim::run_rules::kRealTime})) return FindFlood(scene);
   const bool has_stopped = !failure.backtrace.empty() && failure.verdict != sim::Verdict::kBudget;
   if (has_stopped && in_step.has_value() && !is_elsewhere && !scene.has_service) {
-    return IsStuck(failure) ? std::nullopt : StepBeforeStop(scene, *in_step);
+    return IsStuck(failure) ? std::nullopt : FindCauseOfStop(scene, *in_step);
   }
   const Found of_rule =
       rule == nullptr || is_elsewhere ? std::nullopt : StepOfRule(scene, *rule, in_step);

@@ -28,6 +28,8 @@ struct Concern {
   std::vector<Variable> causes;  // a wrong value of these can violate the rules
   std::vector<Variable> shown;   // otherwise, the report has their last writes
   bool spans_servers = false;    // the wrong value may be on another server than the accused one
+  // If nothing happens, the last writes are no evidence. The report only offers to trace these.
+  std::vector<Variable> traced = {};
 };
 
 Concern ConcernOf(const Incident& incident) {
@@ -49,10 +51,12 @@ Concern ConcernOf(const Incident& incident) {
        {kLog},
        {kLog}},
       {{&kSameEntry, &kLogMatching, &kLeaderCompleteness, &kStartIndex, &kGivenCommands,
-        &kSnapshotContent, &kAgreement, &kCatchUp},
+        &kSnapshotContent},
        {kLog},
        {},
-       true}};
+       true},
+      {{&kAgreement, &kCatchUp}, {kLog}, {}, true, {kMatch, kCommit, kApplied}},
+      {{&kElection, &kLeaderStays}, {}, {}, false, {kRole, kTally}}};
   for (const Concern& concern : concerns) {
     if (std::ranges::count(concern.rules, sim::WithoutCase(incident.rule), &sim::Rule::id) > 0)
       return concern;
@@ -164,6 +168,16 @@ class EvidenceChooser {
       if (variable != Variable::kMatch || !match.has_value()) Add(last_.Of(variable));
     }
     EndSection("your last relevant writes", incident_.accused);
+    if (lines_.empty()) OfferTrace();
+  }
+
+  void OfferTrace() {
+    for (const Variable variable : concern_.traced) {
+      if (const std::optional<ShownWrite> last = last_.Of(variable))
+        paths_.push_back(last->write->path);
+    }
+    if (!paths_.empty())
+      result_.evidence.options = sim::variables::TraceOptions(paths_, incident_.accused);
   }
 
   // If the last removal cannot explain the access, the origin of the index says more, and comes first.

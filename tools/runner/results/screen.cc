@@ -64,8 +64,8 @@ std::string WarningRow(const Results& results, const Sections& report) {
   for (const auto& [kind, name] : kSerious) {
     const sim::Warning* const warning = FirstWarning(results, kind);
     if (warning == nullptr || (kind == Kind::kMisuse && shows_misuse)) continue;
-    return absl::StrCat("Warning: ", name, warning->place.empty() ? "" : " at ", warning->place,
-                        ". Add --rows to see all warnings.\n");
+    return absl::StrCat("Warning in some runs: ", name, warning->place.empty() ? "" : " at ",
+                        warning->place, " (--rows shows all).\n");
   }
   return "";
 }
@@ -126,8 +126,10 @@ std::vector<Cause> OrderedCauses(const Results& results, const ScoreSheet& sheet
   Sort(causes, {}, [&prices](const Cause& cause) {
     return std::pair(-prices[cause.key], cause.tests.front().test);
   });
-  const auto first = std::ranges::find_if(causes, [symptom](const Cause& cause) {
-    return symptom == nullptr || cause.key == CauseOf(*symptom);
+  const auto first = std::ranges::find_if(causes, [&](const Cause& cause) {
+    if (symptom != nullptr) return cause.key == CauseOf(*symptom);
+    // After Ctrl-C, no run can be repeated for a missing report.
+    return results.interrupted_by == 0 || !cause.first().sections.empty();
   });
   if (first != causes.end()) std::rotate(causes.begin(), first, first + 1);
   if (symptom != nullptr) {  // the step's own test gives the simplest report
@@ -166,9 +168,12 @@ std::string StageRows(const ScoreSheet& sheet) {
 
 std::string SubsetRow(const Results& results, bool is_rerun) {
   const auto passed = std::ranges::count(results.tests, Verdict::kPass, &TestResult::Summary);
-  const std::string tests = Plural(results.tests.size(), is_rerun ? "failing test" : "test");
-  return absl::StrCat(passed, " of ", tests, is_rerun ? " now" : "",
-                      results.tests.size() == 1 ? " passes" : " pass", ".\n");
+  const auto not_run = std::ranges::count_if(
+      results.tests, [](const TestResult& test) { return test.runs.empty(); });
+  const int64_t ran = std::ssize(results.tests) - not_run;
+  if (!is_rerun) return absl::StrCat(Plural(ran, "test"), " ran, and ", passed, " passed.\n");
+  return absl::StrCat(passed, " of ", Plural(ran, "failing test"),
+                      ran == 1 ? " now passes.\n" : " now pass.\n");
 }
 
 std::string StoppedTestsText(const Results& results) {
@@ -215,7 +220,9 @@ std::string ScreenText(const Screen& screen) {
   const Sections report = EvidenceOf(cause);
   const std::string above = Fitted(PlainText(screen.progress + WarningRow(screen.results, report)));
   const std::string title = Fitted(PlainText(absl::StrCat(
-      "==== Fix this first: ", MistakeTitle(screen.results, screen.sheet, cause), " ====")));
+      screen.has_step ? "==== If you have already written this step: " : "==== Fix this first: ",
+      screen.has_step ? cause.name() : MistakeTitle(screen.results, screen.sheet, cause),
+      " ====")));
   const std::string below = Fitted(
       PlainText(OtherMistakesRow(screen.causes) + CommandsRow(screen.causes.size()) + screen.next));
   const int64_t room = screen.rows - sim::RowsOfText(absl::StrCat(above, title, "\n", below));

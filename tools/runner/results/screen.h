@@ -44,6 +44,7 @@ struct Screen {
   std::string next = {};             // the rows below it, which say what to do
   int64_t rows = 0;                  // for the whole text
   bool colour = false;
+  bool has_step = false;  // `progress` names a step, whose absence would explain the failure
 };
 
 // Shows as much of the first mistake's report as fits, and only names the other mistakes.
