@@ -317,6 +317,15 @@ TEST_F(Logs, AFollowerCrashesWithEntriesToApply) {
   EXPECT_FALSE(DiagnosisOf(scene(), crash, 1).has_value());
 }
 
+TEST_F(Logs, ANewLeaderCrashesBeforeItsFirstRequest) {
+  const sim::Failure crash{.verdict = sim::Verdict::kCrash, .backtrace = {{}}};
+  Stand(0, 1, false);
+  EXPECT_FALSE(DiagnosisOf(scene(), crash, 0).has_value());
+  Stand(0, 2, true);
+  EXPECT_THAT(DiagnosisOf(scene(), crash, 0).value_or(Diagnosis()).step,
+              HasSubstr("every nextIndex must be reset"));
+}
+
 TEST_F(Logs, ALeaderCrashesAtTheHeartbeatAfterARefusal) {
   CommitWithoutN2();
   Append(2, {.previous = 5, .reply = {.term = 1}});

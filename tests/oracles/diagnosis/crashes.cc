@@ -107,6 +107,30 @@ Found FindCrashWithBacklog(const Scene& scene, NodeId node) {
           "it only at a conflict, and a late request must remove nothing."};
 }
 
+// A new leader may crash before its first request leaves.
+Found FindCrashOfWinner(const Scene& scene, NodeId node) {
+  for (const Round& round : Backwards(scene.digest.rounds())) {
+    if (round.candidate != node || round.rpc == Rpc::kPreVote) continue;
+    std::set<NodeId> votes = {node};
+    Nanos last_vote = kNotYet;
+    for (const auto& [voter, call] : round.asked) {
+      if (!call.reply.yes || call.returned == kNotYet) continue;
+      votes.insert(voter);
+      last_vote = std::max(last_vote, call.returned);
+    }
+    const bool has_just_won = scene.IsMajority(votes) && scene.now - last_vote <= kMilli;
+    if (!has_just_won || round.led != kNotYet) break;
+    return Diagnosis{
+        .seen = {StrFormat(
+            "n%d had just received a majority of votes for term %d, with a log that ends at %s.",
+            node, round.term, InWords(round.log_end))},
+        .step =
+            "Check what a new leader sets up: every nextIndex must be reset to its last index + 1, "
+            "and prevLogTerm must also work for an empty log."};
+  }
+  return std::nullopt;
+}
+
 // A leader computes nextIndex from a reply, but may use it only at its next heartbeat.
 Found FindCrashOfLeader(const Scene& scene, NodeId node) {
   const Life& life = scene.digest[node];
@@ -152,6 +176,7 @@ Found StepBeforeStop(const Scene& scene, NodeId node) {
     }
     found = append;
   }
+  if (!found.has_value()) found = FindCrashOfWinner(scene, node);
   if (!found.has_value()) found = FindCrashOfLeader(scene, node);
   if (!found.has_value() && SnapshotEndOf(life) == 0) found = FindCrashWithBacklog(scene, node);
   if (const int64_t snapshot = SnapshotEndOf(life); snapshot > 0) {
