@@ -5,6 +5,7 @@
 #include <gmock/gmock.h>
 #include <gtest/gtest.h>
 
+#include "sim/world/findings.h"
 #include "sim/world/unstable_field.h"
 
 namespace sim {
@@ -42,6 +43,14 @@ TEST(UnstableField, OnlyGarbageInTheFirstDifferenceIsBlamed) {
   for (const char* other : {"0.1s n0 SEND Args{term: 2, hint: 32767}",
                             "0.2s n0 SEND Args{term: 32767}", "", log.c_str()})
     EXPECT_EQ(DescribeUnstableField(log, other), "") << other;
+}
+
+TEST(UnstableField, TheServersRunWithAndWithoutTheirLog) {
+  const RunBody body = [](World& world) {
+    world.trace().Line(0, 0, Topic::kSend,
+                       world.host_options().logging ? "Args{hint: 32767}" : "Args{hint: 0}");
+  };
+  EXPECT_THAT(FindUnstableField({}, body), testing::HasSubstr("`hint` is 0 in one run, and 32767"));
 }
 
 }  // namespace

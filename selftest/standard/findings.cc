@@ -133,6 +133,12 @@ PROGRAM(UnusedFieldOfReply, BEGINS_WITH "wrong result.*the field Refusal::hint")
   WANT(labrpc::ClientEnd(0).Call<Refusal>("Log.Refuse", 1)->term == 2);
 }
 
+PROGRAM(FieldBecomesIndex, BEGINS_WITH "fix this first.*the field Refusal::hint") {
+  Refusal sent;
+  const auto echo = labrpc::ClientEnd(sim::kJudge).Call<Refusal>("Echo", sent);
+  Nap(std::vector<int>().at(echo->hint));
+}
+
 #ifndef __clang__
 PROGRAM(OneOfManySuspectsMatters,
         BEGINS_WITH "this may be the cause: [^/]*uninitialised[^/]*" IN_FINDINGS

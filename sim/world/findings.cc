@@ -14,6 +14,7 @@
 #include <vector>
 
 #include "sim/races/uninitialised.h"
+#include "sim/world/impossible_values.h"
 #include "sim/world/marks.h"
 #include "sim/world/own_code.h"
 #include "sim/world/result_records.h"
@@ -53,7 +54,7 @@ class RefillTrials {
     const auto course = [](const RunResult& run) {
       return std::tie(run.verdict, run.rule.id, run.events, run.virtual_time);
     };
-    return course(repeat) != course(original_);
+    return course(repeat) != course(original_) || CrashesWithOtherValue(repeat);
   }
 
   // Finds a suspect that changes the run, by bisection. A value is often copied before it is used, so
@@ -70,6 +71,13 @@ class RefillTrials {
   }
 
  private:
+  // With any bytes, an uninitialised index may be out of range at the same event. Only its value changes.
+  bool CrashesWithOtherValue(const RunResult& repeat) const {
+    // Such a message may also quote a value from the log, which a repeat does not have.
+    if (original_.verdict != Verdict::kCrash || original_.may_be_memory_error) return false;
+    return ExplainImpossibleValue(repeat.message) != ExplainImpossibleValue(original_.message);
+  }
+
   RunOptions options_;
   const RunBody& body_;
   const RunResult& original_;
@@ -158,7 +166,8 @@ void AddCauseOfMisuse(const RunOptions& options, const RunBody& body, RunResult*
   PutMisuseFirst(result);
 }
 
-// The judge's lines about messages and saves. `options` only decide whether the servers log, too.
+}  // namespace
+
 std::string LogOfMessages(const RunOptions& options, const RunBody& body) {
   const int file = memfd_create("raftlab-messages", MFD_CLOEXEC);
   if (file < 0) return "";
@@ -177,8 +186,6 @@ std::string LogOfMessages(const RunOptions& options, const RunBody& body) {
   close(file);
   return log;
 }
-
-}  // namespace
 
 std::string FindUnstableField(const RunOptions& options, const RunBody& body) {
   RunOptions repeat = QuietRepeatOf(options);

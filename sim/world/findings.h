@@ -19,6 +19,10 @@ namespace sim {
 // cost two repeats without a log, and a run without findings costs none. The verdict never changes.
 void ExamineFindings(const RunOptions& options, const RunBody& body, RunResult* result);
 
+// Returns the judge's lines about a run's messages and saves. Unlike in a replay, the servers run as `options`
+// say, because their log would leave other bytes on their stacks.
+std::string LogOfMessages(const RunOptions& options, const RunBody& body);
+
 // For a seed that has run differently twice. Repeats it with and without the servers' log, and returns
 // DescribeUnstableField() of the two runs (unstable_field.h).
 std::string FindUnstableField(const RunOptions& options, const RunBody& body);

@@ -18,6 +18,7 @@
 #include "absl/strings/str_split.h"
 #include "labgob/json.h"
 #include "sim/warning.h"
+#include "sim/world/findings.h"
 #include "sim/world/overtime.h"
 #include "sim/world/own_code.h"
 #include "sim/world/recorded_variables.h"
@@ -55,6 +56,7 @@ struct Request {
   bool check_determinism = false;
   bool explain = false;
   bool lists_shared_variables = false;  // for tools/runner/grader_check.h
+  bool lists_messages = false;          // likewise
   bool finds_wrong_write = false;
   bool prints_evidence = false;  // for tools/runner/report_additions.h
   std::optional<uint64_t> expected_hash;
@@ -203,6 +205,10 @@ Complaint ReadRequest(const std::vector<std::string>& arguments, Request* reques
       request->check_determinism = true;
     } else if (arguments[i] == "--shared-variables") {
       request->lists_shared_variables = true;
+    } else if (arguments[i] == "--messages") {
+      request->lists_messages = true;
+    } else if (arguments[i] == "--messages-with-detector") {
+      request->lists_messages = request->options.finds_races = true;
     } else if (arguments[i] == "--wrong-write") {
       request->finds_wrong_write = true;
     } else if (arguments[i] == "--evidence") {
@@ -251,6 +257,11 @@ int CheckDeterminism(const Request& request) {
   std::cout << "nondeterministic: " << request.test->about.name << ", seed " << request.options.seed
             << "\n  " << *difference;
   return 1;
+}
+
+int ListMessages(const Request& request) {
+  std::cout << sim::LogOfMessages(request.options, BodyOf(*request.test));
+  return 0;
 }
 
 int ListSharedVariables(const Request& request) {
@@ -356,6 +367,7 @@ int Replay(const std::vector<std::string>& arguments) {
     return 2;
   }
   if (request.check_determinism) return CheckDeterminism(request);
+  if (request.lists_messages) return ListMessages(request);
   if (request.lists_shared_variables) return ListSharedVariables(request);
   if (request.finds_wrong_write || request.prints_evidence) return PrintInspection(request);
   if (request.explain) return ExplainRun(request);

@@ -12,7 +12,6 @@
 #include "runner/own_tests.h"
 #include "runner/pool.h"
 #include "runner/results/terminal.h"
-#include "runner/solution/tool_runs.h"
 #include "runner/system/plain_text.h"
 #include "runner/system/process.h"
 #include "runner/system/sort.h"
@@ -80,6 +79,11 @@ std::vector<std::string> WarningsOf(const Run& run, sim::Warning::Kind kind) {
     if (warning.kind == kind) found.push_back(warning.text);
   }
   return found;
+}
+
+Job IsolatedJobFor(Job job) {
+  if (!job.race_is_rule) job.finds_races = false;  // the detector changes no run
+  return job;
 }
 
 std::vector<std::string> CommandToRepeat(const Launch& launch, const Job& job,
@@ -205,8 +209,7 @@ absl::Status GraderCheck::RepeatIn(const std::string& program,
   for (const HomeRun* home : chosen) {
     if (home->test->program != program) continue;
     homes.push_back(home);
-    jobs.push_back(home->job);
-    if (!home->job.race_is_rule) jobs.back().finds_races = false;  // the detector changes no run
+    jobs.push_back(IsolatedJobFor(home->job));
   }
   if (jobs.empty()) return absl::OkStatus();
   RETURN_IF_ERROR(Isolate(program));
@@ -255,14 +258,14 @@ void GraderCheck::Compare(const HomeRun& home, const Run& isolated) {
 }
 
 std::string GraderCheck::UnstableFieldOf(const HomeRun& home) const {
-  const auto log_of = [&home](const Launch& launch) {
-    return RunTool(CommandToRepeat(launch, home.job, "--log=SEND,RPLY,DISK"))
-        .value_or(ToolRun())
-        .output;
+  const auto log_of = [](const Launch& launch, const Job& job) {
+    const char* const option = job.finds_races ? "--messages-with-detector" : "--messages";
+    return OutputOf(CommandToRepeat(launch, job, option), absl::Minutes(1)).value_or("");
   };
   const std::string& program = home.test->program;
-  return sim::DescribeUnstableField(log_of({.path = site_.ProgramPath(program)}),
-                                    log_of(JudgeOf(site_, program, isolations_.at(program))));
+  const Launch judge = JudgeOf(site_, program, isolations_.at(program));
+  return sim::DescribeUnstableField(log_of({.path = site_.ProgramPath(program)}, home.job),
+                                    log_of(judge, IsolatedJobFor(home.job)));
 }
 
 GraderCheck::Explanation GraderCheck::Explain(const HomeRun& home, const Run& isolated) const {
