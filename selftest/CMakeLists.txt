@@ -16,7 +16,7 @@ endforeach()
 # Subjects that several checks are ABOUT (declarations.cmake).
 set(manual README.md ARCHITECTURE.md CONTRIBUTING.md docs)
 list(TRANSFORM raftlab_labs PREPEND tests/ OUTPUT_VARIABLE graded_tests)
-set(the_launcher lab tools/launcher)
+set(the_launcher lab tools/launcher cmake/machine_faults.ini)
 set(class_reports grading/reports selftest/grading/testdata)
 set(run_reports tools/runner/results/report_* tools/runner/results/causes.* tools/runner/results/*_report.*)
 set(terminal tools/runner/results/screen.* tools/runner/results/terminal.* tools/runner/results/points_text.*)

@@ -18,7 +18,8 @@ unset MAMBA_EXE CONDA_EXE LAB_CONDA LAB_PRESET LAB_NO_INSTALL CMAKE_BUILD_PARALL
 # ---- The simulated system. ----
 
 mkdir -p "$bin" "$root" && (cd "$1" && cp --parents CMake{Lists.txt,Presets.json} lab tools/__init__.py tools/launcher/*.{py,ini} environment.yml \
-  cmake/conda.sh {raft,kvraft}/lab.json handout/*.py handout/course/*.py tests/raft/known_bugs/E02_* tools/serve/labs/{kv,}raft.cc "$root/")
+  cmake/{conda.sh,machine_faults.ini} \
+  {raft,kvraft}/lab.json handout/*.py handout/course/*.py tests/raft/known_bugs/E02_* tools/serve/labs/{kv,}raft.cc "$root/")
 ln -s "$(python3 -c 'import sys; print(sys.executable)')" "$bin/python3"
 for program in bash cat chmod cmp cp cut dirname dpkg env flock grep mkdir readlink rm sed sh sort tail touch true uname; do
   ln -s "$(type -P "$program")" "$bin/"
@@ -136,7 +137,7 @@ system "$all libboost-fiber-dev=1.99" "jq=1.6"
 grep -qs 'install .* jq$' "$work/apt" || fail "the quick checks did not get jq"
 
 NINJA_ERROR="unknown target 'x'" lab build
-expect 3 $? "ninja: error: unknown target 'x'" 'the first error above'
+expect 3 $? "ninja: error: unknown target 'x'" 'fix the first error'
 
 system "" "${all//cmake=99/cmake=3.18.4-2} libboost-fiber-dev=1.99"
 lab test 2A

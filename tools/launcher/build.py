@@ -22,7 +22,7 @@ _STEP = re.compile(r"\[\d+/\d+\] ")
 _NOISE = re.compile(r"\[\d+/\d+\] Re-(checking|running CMake)|-- |ninja: (?!error: )")
 _DIAGNOSTIC = re.compile(r"(\S.*?: )??(fatal error|error|warning|note):(?= )")
 _COLOURS = {"fatal error": 31, "error": 31, "warning": 35, "note": 36}  # red, magenta and cyan, as in g++
-# By the sections of machine_faults.ini.
+# By the sections of cmake/machine_faults.ini.
 _TROUBLES = {"killed": "has too little memory", "memory": "has too little memory", "disk": "has too little disk space"}
 
 # Gets the finished build folder while it is still locked, and returns the folder that the command uses (snapshot.py).
@@ -98,7 +98,7 @@ def _run_ninja(folder: Path, targets: Sequence[str], lock: Lock, own_files: Sequ
 def _trouble_of_machine(messages: Sequence[str]) -> str:
     """Returns words such as "has too little memory", or none."""
     table = configparser.ConfigParser(allow_no_value=True, delimiters=["="])
-    table.read_string(Path(__file__).with_name("machine_faults.ini").read_text("utf-8"))
+    table.read_string((Path(__file__).parents[2] / "cmake/machine_faults.ini").read_text("utf-8"))
     said = "\n".join(line for line in messages if not line.startswith(" ")).lower()  # as are configparser's keys
     for cause in table.sections():
         for complaint in table[cause]:

@@ -18,7 +18,7 @@ target_compile_definitions(campaign PRIVATE RAFTLAB_SOURCE_DIR="${PROJECT_SOURCE
                            RAFTLAB_BINARY_DIR="${PROJECT_BINARY_DIR}" RAFTLAB_VERSION="${PROJECT_VERSION}")
 # The library solution builds a student's files. Each lab's build runs it as a program (cmake/solution.cmake).
 raftlab_library(solution INTO campaign SOURCES ${solution})
-raftlab_embed(campaign solution/released_skeletons.txt ../launcher/machine_faults.ini)
+raftlab_embed(campaign solution/released_skeletons.txt ../../cmake/machine_faults.ini)
 raftlab_program(raftlab_solution solution/main.cc solution)
 raftlab_library(runner SOURCES ${commands} DEPS solution PkgConfig::SECCOMP)
 # Each version of g++ needs its own gcov.

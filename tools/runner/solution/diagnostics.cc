@@ -10,9 +10,9 @@
 #include "absl/strings/str_join.h"
 #include "absl/strings/str_replace.h"
 #include "absl/strings/str_split.h"
+#include "cmake/machine_faults.ini.h"
 #include "runner/solution/tokens.h"
 #include "runner/system/sort.h"
-#include "tools/launcher/machine_faults.ini.h"
 
 namespace grading {
 namespace {

@@ -23,7 +23,7 @@ namespace grading {
 std::string ForStudent(const std::string& output, const std::string& unit_file,
                        const std::string& framework);
 
-// The sections of tools/launcher/machine_faults.ini.
+// The sections of cmake/machine_faults.ini.
 enum class MachineTrouble { kKilled, kMemory, kDisk, kSystem };
 
 // Does the output of a tool report one of these troubles?
