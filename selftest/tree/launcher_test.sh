@@ -19,7 +19,7 @@ unset MAMBA_EXE CONDA_EXE LAB_CONDA LAB_PRESET LAB_NO_INSTALL CMAKE_BUILD_PARALL
 
 mkdir -p "$bin" "$root" && (cd "$1" && cp --parents CMake{Lists.txt,Presets.json} lab tools/__init__.py tools/launcher/*.{py,ini} environment.yml \
   cmake/{conda.sh,machine_faults.ini} \
-  {raft,kvraft}/lab.json handout/*.py handout/course/*.py tests/raft/known_bugs/E02_* tools/serve/labs/{kv,}raft.cc "$root/")
+  {raft,kvraft}/lab.json handout/*.py handout/{course,manual}/*.py tests/raft/known_bugs/E02_* tools/serve/labs/{kv,}raft.cc "$root/")
 ln -s "$(python3 -c 'import sys; print(sys.executable)')" "$bin/python3"
 for program in bash cat chmod cmp cp cut dirname dpkg env flock grep mkdir readlink rm sed sh sort tail touch true uname; do
   ln -s "$(type -P "$program")" "$bin/"

@@ -54,6 +54,8 @@ inline constexpr std::pair<Kind, int64_t> kPriorities[] = {
     {Kind::kDetail, 3},
     {Kind::kCompiler, 3},
     {Kind::kHint, 2},
+    {Kind::kMessage, 8},
+    {Kind::kDetail, 6},
     {Kind::kCode, 7},
     {Kind::kFibers, 3},
     {Kind::kFacts, 11},

@@ -116,7 +116,10 @@ Action PrepareExplain(Arguments& line) {
   ReplayOptions options = ReadNamedRun(line);
   options.explain = true;
   NameLastFailure(line, &options);
-  return [options](const Site& site) { return ReplayCommand(options, site); };
+  return [options](const Site& site) {
+    TellWidth();
+    return ReplayCommand(options, site);
+  };
 }
 
 Action PrepareSearch(Arguments& line) {

@@ -169,12 +169,11 @@ ScoreSheet OnlyStages(const std::vector<Stage>& stages, ScoreSheet sheet) {
   return sheet;
 }
 
-std::string RetestRow(const ScoreSheet& sheet, const Cause& cause, bool has_step) {
+std::string RetestRow(const Catalog& catalog, const Cause& cause, bool has_step) {
   const std::string task = has_step ? "Next: write or fix that step" : "Next: fix the mistake";
   if (std::getenv("RAFTLAB_WATCHING") != nullptr) return task + " and save.\n";
   const Test& test = cause.tests.front().test->test;
-  const bool is_scored = std::ranges::any_of(
-      sheet.stages, [&test](const StageScore& it) { return it.stage.name == test.stage; });
+  const bool is_scored = std::ranges::count(catalog.stages, test.stage, &Stage::name) > 0;
   return absl::StrCat(task, ", then run ", tests::LabCommand(), " test ",
                       is_scored ? test.stage : test.name,
                       cause.first().isolated ? " --isolated" : "", has_step ? "\n" : " --failed\n");
@@ -292,7 +291,8 @@ absl::StatusOr<std::optional<int>> RunAndReport(const CampaignOptions& options, 
   screen.progress +=
       whole.empty() ? SubsetRow(results, !options.failed.empty()) : StageRows(scores);
   screen.progress += step;
-  if (shown != nullptr) screen.next = RetestRow(sheet, causes.front(), missing.has_value()) + ties;
+  if (shown != nullptr)
+    screen.next = RetestRow(catalog, causes.front(), missing.has_value()) + ties;
   if (is_short && shown != nullptr && results.fault.empty()) {
     if (!has_points) Print(SummaryText(results));
     Print(ScreenText(screen));
