@@ -26,7 +26,7 @@ from pathlib import Path
 
 sys.path.insert(0, str(Path(__file__).resolve().parents[1]))
 
-from bench.first_report import NEXT_BUILD, cpu_seconds  # noqa: E402
+from first_report import NEXT_BUILD, cpu_seconds  # noqa: E402
 from handout.labs import ROOT  # noqa: E402
 
 ROWS, COLUMNS = 35, 100
