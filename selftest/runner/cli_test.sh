@@ -92,7 +92,7 @@ ends_on_failure
 FAKE_RULES='Raft2A.ReElection:*:safety;Raft2B.Backup:1:hang' expect 1 'Raft2B.Backup: hang' test 2
 says 'replay it: ./lab replay Raft2B.Backup --seed 1'
 ends_on_failure
-[[ $(grep -c 'Rule broken' "$work/said") == 1 ]] || fail "there is not exactly one full report"
+[[ $(sed '/Fix this first/q' "$work/said" | grep -c 'wanted 1') == 1 ]] || fail "there is not exactly one full report"
 
 # The reports of the last test, by their numbers.
 expect 0 'Mistake 1 of 2: safety' report

@@ -22,7 +22,7 @@ def overview_of(table: Table, launcher: str) -> str:
         if rows:
             listing += f"{heading}\n{_two_columns(rows, indent=15 + len(launcher))}"
     usage = _prose(table.overview["tree" if launcher == "./lab" else "package"])
-    return "\n".join([usage, listing, _prose(table.overview["end"], launcher)])
+    return "\n".join([usage + listing, _prose(table.overview["end"], launcher)])
 
 
 def help_of(command: Command, launcher: str) -> str:
