@@ -44,7 +44,7 @@ class SnapshotTest(unittest.TestCase):
     def setUp(self) -> None:
         self.root = Path(self.enterContext(tempfile.TemporaryDirectory()))
         for pattern in ("lab", "CMake*.*", "tools/*.py", "tools/launcher/*.*", "handout/*.py", "handout/course/*.py",
-                        "cmake/conda.sh", "raft/lab.json"):
+                        "cmake/conda.sh", "cmake/*.ini", "raft/lab.json"):
             self.write({str(path.relative_to(ROOT)): path.read_text() for path in ROOT.glob(pattern)})
         scripts = {"bin/ninja": NINJA, "build/release/runner/raftlab": TOOL}
         self.write(scripts | {"raft/raft.cc": "old\n", "build/release/build.ninja": ""})
