@@ -54,8 +54,9 @@ std::string_view AfterMessage(std::string_view report, std::string_view message)
   for (const char c : message) {  // the report has other spaces and marks between sentences
     if (!is_letter(c)) continue;
     while (i < report.size() && !is_letter(report[i])) ++i;
-    if (i >= report.size() || absl::ascii_tolower(report[i++]) != absl::ascii_tolower(c))
+    if (i >= report.size() || absl::ascii_tolower(report[i]) != absl::ascii_tolower(c))
       return report;
+    ++i;
   }
   const size_t next = report.find('\n', i);
   return next == report.npos ? "" : report.substr(next + 1);

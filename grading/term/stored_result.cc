@@ -3,11 +3,12 @@
 #include "grading/term/stored_result.h"
 
 #include <algorithm>
-#include <cstdio>
 #include <map>
 #include <set>
 #include <tuple>
 
+#include "absl/strings/numbers.h"
+#include "absl/strings/str_split.h"
 #include "grading/reports/grade_view.h"
 #include "grading/students/owners.h"
 #include "runner/system/sort.h"
@@ -130,9 +131,12 @@ bool HaveSameTests(const StoredResult& a, const StoredResult& b) {
 }
 
 bool IsReleaseSince(const std::string& framework, int major, int minor) {
+  const std::vector<std::string> fields = absl::StrSplit(framework, '.');
+  if (fields.size() < 2) return false;
   std::pair<int, int> version;
-  const int fields = std::sscanf(framework.c_str(), "%3d.%3d.", &version.first, &version.second);
-  return fields == 2 && version >= std::pair(major, minor);
+  const bool is_version =
+      absl::SimpleAtoi(fields[0], &version.first) && absl::SimpleAtoi(fields[1], &version.second);
+  return is_version && version >= std::pair(major, minor);
 }
 
 }  // namespace grading
