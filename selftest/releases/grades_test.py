@@ -132,6 +132,14 @@ class GradesTest(SampleCase):
             runs = [run for test in grades_in(folder)["bob"]["results"]["tests"] for run in test["runs"]]
             self.assertEqual({record["kind"] for run in runs for record in run["warning_records"]}, {"race"})
 
+    def test_a_folder_of_format_10_keeps_its_grades_and_settings(self):
+        folder = self.unpack("grades-10") / "grades"
+        stored, before = grades_in(folder), files_of(folder)
+        self.assertNotIn("Changed grades", self.expect(0, STAFF_TOOL, "export", "all", folder))
+        self.assert_kept(stored, folder)
+        for path in ("grades.csv", "canvas.csv", "received/settings.json"):
+            self.assertEqual((folder / path).read_bytes(), before[path], path)
+
     def test_a_mark_of_format_9_still_belongs_to_its_files(self):
         sample = self.unpack("grades-9")
         folder = sample / "grades"
