@@ -21,7 +21,7 @@ from pathlib import Path
 sys.path.insert(0, str(Path(__file__).resolve().parents[1]))
 from handout.labs import Files  # noqa: E402
 from selftest.shortcuts.shortcut import finished  # noqa: E402
-from selftest.student_folder import CORE, StudentFolder, bugs_of_first_seed, named_step  # noqa: E402
+from selftest.student_folder import CORE, StudentFolder, bugs_of_first_seed  # noqa: E402
 
 FIRST_REPORT_SECONDS = 5
 TIMES_THE_REFERENCE = 2
@@ -33,7 +33,6 @@ NEXT_BUILD = b"AddressSanitizer now looks"  # follows the results, and is not me
 class Timing:
     first_report: float | None
     whole: float
-    output: str
 
 
 def cpu_seconds(pid: int) -> float:
@@ -65,7 +64,7 @@ def measure(folder: StudentFolder, files: Files) -> Timing:
                     first_report = cpu_seconds(command.pid)
         whole = cpu_seconds(command.pid)  # an ended process keeps its figures until somebody waits for it
         os.killpg(command.pid, signal.SIGTERM)
-    return Timing(first_report, whole, output.decode(errors="replace"))
+    return Timing(first_report, whole)
 
 
 def main() -> None:
@@ -77,7 +76,7 @@ def main() -> None:
     bugs = {(stage, name): files for stage in options.stages for name, files in bugs_of_first_seed(stage).items()}
     sample = random.Random(options.seed).sample(sorted(bugs), min(options.bugs, len(bugs)))
     prompt = cheap = 0
-    print(f"{'bug':52} {'first':>6} {'whole':>6} {'ratio':>6}  named step")
+    print(f"{'bug':52} {'first':>6} {'whole':>6} {'ratio':>6}")
     with tempfile.TemporaryDirectory() as work:
         folder = StudentFolder(Path(work))
         for stage in sorted({stage for stage, _ in sample}):
@@ -89,8 +88,7 @@ def main() -> None:
                 first = float("inf") if timing.first_report is None else timing.first_report
                 prompt += first <= FIRST_REPORT_SECONDS
                 cheap += timing.whole <= TIMES_THE_REFERENCE * reference
-                print(f"{stage} {name:49} {first:6.1f} {timing.whole:6.1f} {timing.whole / reference:6.2f} ",
-                      named_step(timing.output) or "", flush=True)
+                print(f"{stage} {name:49} {first:6.1f} {timing.whole:6.1f} {timing.whole / reference:6.2f}", flush=True)
     print(f"Of {len(sample)} bugs, {prompt} have their first report within {FIRST_REPORT_SECONDS} s, "
           f"and {cheap} cost at most {TIMES_THE_REFERENCE} times as much as the reference.")
 

@@ -101,8 +101,13 @@ def _shown(limit: str, place: str) -> str:
     return f"{seconds * 1000:g} ms" if seconds < 1 else f"{seconds:g} s"
 
 
+def folded(summary: str, table: str) -> str:
+    """Hides a table until the reader clicks on the summary. GitHub needs the empty lines around the table."""
+    return f"\n<details>\n<summary>{summary}</summary>\n\n{table.strip()}\n\n</details>\n"
+
+
 def _table(rules: list[Rule]) -> str:
-    return "\n| id | rule | verdict | kind | source |\n|---|---|---|---|---|\n" + "".join(rule.row() for rule in rules)
+    return "| id | rule | verdict | kind | source |\n|---|---|---|---|---|\n" + "".join(rule.row() for rule in rules)
 
 
 def section(tables: Tables, lab: Lab, stage: str) -> str:
@@ -120,9 +125,9 @@ def section(tables: Tables, lab: Lab, stage: str) -> str:
         text += " When a test runs code from an earlier lab, that lab's rules also apply."
     text += "\n"
     if rules := tables.of_stage(stage):
-        text += _table(rules)
+        text += folded(f"The rules of {stage}", _table(rules))
     if is_first:
-        text += "\nThese rules apply to every lab:\n" + _table(tables.of_stage("all"))
+        text += folded("The rules that apply to every lab", _table(tables.of_stage("all")))
     return text
 
 

@@ -42,8 +42,7 @@ class StudentFolder:
         write_files({name: text for name, text in files.items() if not (self.path / name).exists()}, self.path)
 
     def forget_runs(self) -> None:
-        for name in ("last.json", "seen_steps.txt"):
-            (self.path / ".raftlab" / name).unlink(missing_ok=True)
+        (self.path / ".raftlab/last.json").unlink(missing_ok=True)
 
     def lab(self, *arguments: str) -> subprocess.CompletedProcess[str]:
         """Types a command. Its tests may fail, but the code must compile."""
@@ -51,11 +50,6 @@ class StudentFolder:
                               stdin=subprocess.DEVNULL, stdout=subprocess.PIPE, stderr=subprocess.STDOUT)
         assert done.returncode in (0, 1), done.stdout[-4000:]
         return done
-
-
-def named_step(output: str) -> int | None:
-    found = re.search(r"Next: step (\d+)", output)
-    return int(found[1]) if found else None
 
 
 def _names_in(files: Files) -> set[str]:

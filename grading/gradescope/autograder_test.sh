@@ -81,7 +81,7 @@ if [[ -z $build ]]; then
   hidden=1
   mv "$repository/tests/raft/raft_2a_directed_votes_test.cc" "$repository/tests/raft/raft_2a_votes_hidden_test.cc"
 fi
-tests_2a=$((hidden + $(find "$repository/tests/raft" -name 'raft_2a*_test.cc' ! -name '*_hidden_test.cc' -exec cat {} + | grep -c '^LAB_TEST(')))
+tests_2a=$((hidden + $(find "$repository/tests/raft" -name 'raft_2a*_test.cc' ! -name '*_hidden_test.cc' -exec cat {} + | grep -c '^LAB_TEST(Raft')))
 git -C "$repository" init -q && git -C "$repository" add -A &&
   git -C "$repository" -c user.name=T -c user.email=t@example.com commit -qm tree || exit 2
 zip=$out/autograder.zip key=$out/key

@@ -1,5 +1,5 @@
 # Part of Raftlab, under the MIT License (see LICENSE).
-"""Takes the tests that a course has dropped out of the tables of a lab page."""
+"""Takes the tests that a course has dropped out of the tables and steps of a lab page."""
 
 import re
 
@@ -11,4 +11,9 @@ def without_dropped(dropped: list[str], text: str) -> str:
         names = ", ".join(f"`{test}`" for test in gone)
         return "".join(kept) + (f"\nYour course does not use {names}.\n" if gone else "")
 
+    def checks(line: re.Match[str]) -> str:
+        kept = [name for name in line["names"].split(", ") if name.strip("`") not in dropped]
+        return line["label"] + (", ".join(kept) or "no test in your course")
+
+    text = re.sub(r"(?P<label>\*\*Checked by:\*\* )(?P<names>`.*`)", checks, text)
     return re.sub(r"(^\| `\w+\.\w+` \|.*\n)+", table, text, flags=re.MULTILINE)

@@ -12,7 +12,7 @@ from handout.course.record import Points, read_record
 from handout.course.scenarios import sources_of_scenarios
 from handout.course.settings import FILE, Settings, read_settings
 from handout.course.taken_names import alias_of, with_aliases
-from handout.course.tests import Test, declared_tests, stage_of
+from handout.course.tests import STEP_CHECKS, Test, declared_tests, stage_of
 from handout.files import Files, read_text
 from handout.labs import ROOT, Lab, lab_of, load_labs, stages_of
 from handout.problem import Problem
@@ -77,7 +77,8 @@ def _join_tests(folder: Path, root: Path, labs: list[Lab], files: Files,
                 record: Points | None) -> tuple[Files, list[Test], list[str], list[str]]:
     """Returns the fields `files`, `declared`, `replaced` and `remarks` of the course."""
     sources = {path.relative_to(root).as_posix(): read_text(path)
-               for lab in labs for path in sorted((root / "tests" / lab.folder).glob("*_test.cc"))}
+               for lab in labs for path in sorted((root / "tests" / lab.folder).glob("*_test.cc"))
+               if not path.name.endswith(STEP_CHECKS)}
     ours = {test.name: test for path in sources for test in declared_tests(path, sources)}
     # The course had a name first if its record lacks our test. A replaced test never enters the record.
     reserved = [test for test in ours.values() if test.name in (record or {})]

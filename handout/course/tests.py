@@ -9,6 +9,7 @@ from handout.files import Files
 from handout.problem import Problem
 
 HIDDEN = "_hidden_test.cc"
+STEP_CHECKS = "_steps_test.cc"  # our sources with this ending have no graded test
 HIDDEN_SCENARIO = "_hidden_test.play"
 # A source that tests may call, as in tests/CMakeLists.txt.
 SUPPORT = re.compile(r"tests/[^/]*/((diagnosis|situations)/)?[^/]*(?<!_test)\.cc")

@@ -14,7 +14,8 @@ from handout.course.tests import stage_of
 from handout.labs import ROOT, Lab, lab_of
 from handout.problem import Problem
 
-MARKED = re.compile(r"<!-- (figure|moments|report|log|lines|tests|steps)(?: ([\w+]+))?(?:: (.*?))? -->(.*?)<!-- end -->", re.S)
+MARKED = re.compile(r"<!-- (figure|moments|report|log|lines|tests|steps|step|task)"
+                    r"(?: ([\w+]+))?(?:: (.*?))? -->(.*?)<!-- end -->", re.S)
 COMMAND = re.compile(r"\./lab (replay|explain) (\S+) --seed (\d+)([^`\n]*)")
 # The data of the pictures of ./lab explain, by their figures. Another machine would find another story.
 STORIES = ROOT / "handout/pages/stories"

@@ -1,7 +1,6 @@
 # Part of Raftlab, under the MIT License (see LICENSE).
 """The generated parts of the pages. In the manual, such a part lies between <!-- table: NAME --> and <!-- end -->."""
 
-import json
 import re
 from collections.abc import Callable
 from functools import cache
@@ -13,9 +12,20 @@ from handout.labs import ROOT, Lab, lab_of, load_labs
 from handout.manual.commands import commands_text
 from handout.manual.contents import CONTENTS
 from handout.manual.runs import MARKED, public_tests
+from handout.manual.steps import heading_of_step, list_of_steps, task_of_step
 from handout.problem import Problem
+from handout.rules import folded
 
 _TABLE = re.compile(r"(<!-- table: (\w+) -->).*?(<!-- end -->)", re.DOTALL)
+# A course may begin with any lab, so each lab's first page has this text.
+_LOCK_ANNOTATIONS = """
+*Lock annotations* in a header say who locks the mutex. clang checks them, but g++ ignores them, and they never lock
+anything themselves.
+
+- `ABSL_GUARDED_BY(mu_)` on a field: hold `mu_` whenever you read or write the field.
+- `ABSL_LOCKS_EXCLUDED(mu_)` on a function: the caller must not hold `mu_`, so lock it in the function.
+- `ABSL_EXCLUSIVE_LOCKS_REQUIRED(mu_)` on a function: the caller must hold `mu_`, so locking it again is a deadlock.
+"""
 
 
 class Tables:
@@ -24,14 +34,17 @@ class Tables:
         self._labs = load_labs()
         self._tests_of_lab = cache(lambda stage: public_tests(build, lab_of(stage, self._labs)))
         self.lines_of = cache(self._lines_of)
-        self.parts_of_stage: dict[str, Callable[[str], str]] = {"lines": self.lines_of, "tests": self.tests_of, "steps": _steps_of}
+        self.parts_of_stage: dict[str, Callable[[str], str]] = {
+            "lines": self.lines_of, "tests": self.tests_of,
+            "steps": list_of_steps, "step": heading_of_step, "task": task_of_step}
 
     def filled(self, text: str) -> str:
         """Returns the page with all parts that need no run."""
         return MARKED.sub(self._part_of_lab_page, _TABLE.sub(self._table, text))
 
     def tests_of(self, stage: str) -> str:
-        return _table("test | subject", [f"`{name}` | {title}" for name, title in self._tests(stage).items()])
+        rows = [f"`{name}` | {title}" for name, title in self._tests(stage).items()]
+        return folded(f"The tests of {stage}", _table("test | subject", rows))
 
     def _lines_of(self, stage: str) -> str:
         return str(round(lines_to_write(lab_of(stage, self._labs), stage), -1))  # a hint, and no target
@@ -47,7 +60,8 @@ class Tables:
 
     def _table(self, found: re.Match[str]) -> str:
         makers = {"commands": lambda: commands_text(ROOT), "labs": self._lab_rows, "pages": _page_rows,
-                  "stages": self._stage_rows, "bugs": _number_of_bugs, "report": _short_report, "test": _sample_test}
+                  "stages": self._stage_rows, "bugs": _number_of_bugs, "report": _short_report, "test": _sample_test,
+                  "annotations": lambda: _LOCK_ANNOTATIONS}
         if found[2] not in makers:
             raise Problem(f"unknown table {found[2]}; the tables are {', '.join(makers)}.")
         return found[1] + makers[found[2]]() + found[3]
@@ -69,13 +83,6 @@ class Tables:
 
 def _table(head: str, rows: list[str]) -> str:
     return f"\n| {head} |\n{'|---' * (head.count('|') + 1)}|\n" + "".join(f"| {row} |\n" for row in rows)
-
-
-def _steps_of(stage: str) -> str:
-    """Makes a numbered list of the table that ./lab test reads (tools/runner/steps.h)."""
-    steps = json.loads(read_text(ROOT / f"handout/pages/steps/{stage}.json"))
-    return "\n" + "".join(f"{number}. **{step['title'].capitalize()}.**\n" + "".join(f"   {line}\n" for line in step["text"])
-                          for number, step in enumerate(steps, 1))
 
 
 def _in_sentence(title: str) -> str:

@@ -19,7 +19,7 @@ def generate(site: Site, work: Path) -> Path:
     """Returns a folder in `work` with the finished site."""
     if not shutil.which("mkdocs"):
         raise Problem("the site needs MkDocs and its theme: install the packages mkdocs and mkdocs-material.")
-    write_files(work / "pages", {path: _with_deep_indents(text) if path.endswith(".md") else text
+    write_files(work / "pages", {path: _with_markdown_in_folds(_with_deep_indents(text)) if path.endswith(".md") else text
                                  for path, text in site.files.items()})
     # JSON is YAML, and its strings need no further care.
     write_files(work, {"mkdocs.yml": json.dumps(_settings_of(site), ensure_ascii=False)})
@@ -47,13 +47,19 @@ def _settings_of(site: Site) -> dict[str, object]:
         "nav": _navigation_of(site.menu),
         "theme": {"name": "material", "custom_dir": str(_THEME), "font": False, "palette": palettes},
         "markdown_extensions": ["sane_lists", "pymdownx.superfences", {"pymdownx.highlight": {"guess_lang": False}},
-                                {"toc": {"permalink": True}}],
+                                {"toc": {"permalink": True}}, "md_in_html"],
         "extra_css": ["assets/site.css"],
     }
 
 
 def _navigation_of(menu: Menu) -> list[object]:
     return [{html.escape(title): entry if isinstance(entry, str) else _navigation_of(entry)} for title, entry in menu]
+
+
+def _with_markdown_in_folds(text: str) -> str:
+    """GitHub renders the Markdown inside <details>. MkDocs does so only if the tag asks for it."""
+    return re.sub(r"(?ms)^```.*?^```|^(<details(?: open)?)>",
+                  lambda found: f'{found[1]} markdown="1">' if found[1] else found[0], text)
 
 
 def _with_deep_indents(text: str) -> str:

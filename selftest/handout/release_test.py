@@ -113,7 +113,7 @@ class ReleaseTest(RepositoryCase):
         self.assert_formatted()
         update = self.released("--update", "--previous", "bare.tar.gz", "4C")
         self.assertEqual(json.loads(update[".update/4C.json"])["kind"], "bare")
-        self.assertNotIn("## Hints", update["handout/pages/2B.md"])
+        self.assertNotRegex(update["handout/pages/2B.md"], "Hints|## Step")
 
     def test_an_update_has_no_path_that_students_edit(self):
         files = self.released("--update", "3A")

@@ -209,12 +209,11 @@ class OddMachinesTest(InstalledCase):
     def test_the_points_survive_the_cache_and_a_move(self):
         folder = self.start("1A")
         shutil.copy(self.built_folder() / ".raftlab/last.json", folder / "build")  # where 0.13.1 kept them
-        (folder / "build/seen_steps.txt").write_text("1A a step\n")
         self.raftlab(folder, "status", says="100.0 of 100.0")
         shutil.rmtree((folder / "given").resolve())
         moved = folder.rename(self.work / "moved")
         self.run_in(moved, "env", "PATH=/usr/bin:/bin", "./lab", "status", says="100.0 of 100.0")
-        self.assertEqual((moved / "given/.raftlab/seen_steps.txt").read_text(), "1A a step\n")
+        self.assertTrue((moved / "given/.raftlab/last.json").is_file())
         self.run_in(moved, "git", "init", "-q")
         self.assertNotIn(".raftlab", self.run_in(moved, "git", "status", "--short", says="raftlab.json"))
 

@@ -3,6 +3,8 @@ set(python ${CMAKE_COMMAND} -E env PYTHONPATH=${PROJECT_SOURCE_DIR} RAFTLAB_BUIL
 set(here ${CMAKE_CURRENT_SOURCE_DIR})
 raftlab_check(manual_pages COMMAND ${python} ${here}/pages_test.py)
 raftlab_check(core_pages NEEDS cmark-gfm COMMAND ${python} ${here}/core_pages_test.py)
+raftlab_check(page_api ABOUT handout/pages/?A.md handout/skeletons *.h
+              COMMAND ${python} ${here}/page_api_test.py ${CMAKE_CXX_COMPILER})
 raftlab_check(help_texts ABOUT ${the_launcher} *.cc *.py COMMAND ${python} ${here}/options_test.py)
 
 # These checks type ./lab, which uses this build. clang refuses some known bugs that the figures show.
@@ -14,7 +16,7 @@ if(LAB_SOLUTION AND PROJECT_BINARY_DIR STREQUAL "${PROJECT_SOURCE_DIR}/build/rel
   raftlab_check(manual_grading LONG COMMAND ${python} ${here}/walk_test.py Grading)
   raftlab_check(manual_writing LONG RANK 5 NEEDS bwrap COMMAND ${python} ${here}/walk_test.py Writing)
   raftlab_check(site ABOUT ${manual} handout/pages handout/site handout/manual tools/publish ${pictures}
-                NEEDS mkdocs COMMAND ${python} ${here}/site_test.py Folder StartPage Students.test_a_secret_on_a_page_stops_the_site)
+                NEEDS mkdocs COMMAND ${python} ${here}/site_test.py Folder Folds StartPage Students.test_a_secret_on_a_page_stops_the_site)
   raftlab_check(students_site LONG NEEDS mkdocs COMMAND ${python} ${here}/site_test.py Students)
   raftlab_check(whole_site LONG NEEDS mkdocs chromium COMMAND ${python} ${here}/site_test.py Project)
 endif()

@@ -1,22 +1,27 @@
 #!/usr/bin/env python3
 # Part of Raftlab, under the MIT License (see LICENSE).
-"""The pages of the core teach in one order, and `./lab read` lists their sections."""
+"""The pages of the core teach in one order, follow their steps, and fold their long tables."""
 
 import re
 import shutil
 import unittest
 from unittest import mock
 
-from handout.labs import ROOT, load_labs
+from handout.course.dropped import without_dropped
+from handout.labs import ROOT, load_labs, stages_of
 from handout.leaks import solution_lines
-from handout.manual.links import anchors_of
+from handout.manual.links import anchors_of, links_in, without_markers
+from handout.manual.steps import steps_of, task_of_step
 from handout.marks import without_marked
+from handout.problem import Problem
 from tools.launcher.read import as_html
 
 LABS = load_labs()
 PAGES = {stage: (ROOT / f"handout/pages/{stage}.md").read_text() for lab in LABS for stage in lab.core}
 ORDER = ["The ideas", "Try it", "What to write", "A typical trap", "The commands", "Hand in",
-         "What you may choose", "The tests", "Rules of the tests", "Three questions"]
+         "The tests", "Rules of the tests", "Three questions"]
+STEP_BY_STEP = ["2A", "2B", "2C", "2D"]  # these pages explain each idea in the section of its step
+FOLD = r"(?s)<details>.*?</details>"
 
 
 def sections_of(stage: str) -> dict[str, str]:
@@ -29,13 +34,15 @@ class CorePagesTest(unittest.TestCase):
     def setUp(self) -> None:
         self.assertGreaterEqual(len(PAGES), 10)
 
-    def test_the_ideas_come_before_the_steps_and_the_tables_last(self) -> None:
+    def test_the_demands_come_before_the_submission_and_the_tables_last(self) -> None:
         for stage, page in PAGES.items():
             with self.subTest(stage):
                 self.assertRegex(page, r"\A# .*\n\n\*\*The problem\.\*\*")
                 headings = list(sections_of(stage))
-                self.assertEqual([heading for heading in headings if heading in ORDER], ORDER)
-                self.assertEqual((headings[0], headings[-1]), (ORDER[0], ORDER[-1]))
+                order = ORDER[ORDER.index("What to write"):] if stage in STEP_BY_STEP else ORDER
+                self.assertEqual([heading for heading in headings if heading in order], order)
+                self.assertEqual((headings[0], headings[-1]), (order[0], order[-1]))
+                self.assertLess(headings.index("What you may choose"), headings.index("Hand in"))
 
     def test_each_page_invites_to_a_run(self) -> None:
         for stage in PAGES:
@@ -65,6 +72,62 @@ class CorePagesTest(unittest.TestCase):
                 title, *sections = re.findall(r'<h\d id="(.*?)"', shown)
                 self.assertEqual(re.findall(r'href="#(.*?)"', contents), sections)
                 self.assertEqual({title, *sections}, anchors_of(page))
+
+
+class StepsTest(unittest.TestCase):
+    def test_each_step_has_a_section_with_an_idea_and_then_its_task(self) -> None:
+        for stage in STEP_BY_STEP:
+            sections = re.findall(r"(?ms)^## (Step [^\n]*)(.*?)(?=^## )", PAGES[stage])
+            steps = steps_of(stage)
+            self.assertEqual([title for title, _ in sections], [f"Step {it.number}: {it.title}" for it in steps])
+            for step, (_, text) in zip(steps, sections):
+                self.assertIn(step.task, text)
+                self.assertLess(text.index("### "), text.index("### Task"), step.title)
+
+    def test_the_first_task_comes_within_500_words(self) -> None:
+        for stage in STEP_BY_STEP:
+            page = without_markers(PAGES[stage])
+            self.assertLessEqual(len(page[:page.index("### Task 1")].split()), 500, stage)
+
+    def test_a_bare_page_has_no_steps_but_all_ideas_figures_and_choices(self) -> None:
+        kept = r"(?m)^### (?!Task).*|^!\[.*|^- \*\*.*"
+        for stage in STEP_BY_STEP:
+            bare = without_marked("LAB_GUIDE", stage, PAGES[stage])
+            self.assertNotRegex(bare, r"(?i)(step|task) \d|Hints")
+            self.assertEqual(re.findall(kept, bare), re.findall(kept, PAGES[stage]))
+            self.assertLessEqual({anchor for path, anchor in links_in(stage, bare) if path == stage}, anchors_of(bare))
+
+    def test_a_step_names_no_check_that_the_course_has_dropped(self) -> None:
+        task = steps_of("2B")[-1].task
+        first, *others = re.findall(r"\w+2B\.\w+", task)
+        self.assertEqual(re.findall(r"\w+2B\.\w+", without_dropped([first], task)), others)
+        self.assertIn("no test in your course", without_dropped([first, *others], task))
+
+    def test_a_marker_for_an_unknown_step_gets_a_sentence(self) -> None:
+        self.assertRaisesRegex(Problem, '"2A 99", which is not in', task_of_step, "2A 99")
+
+
+class FoldsTest(unittest.TestCase):
+    def test_each_page_folds_its_tests_and_rules_after_the_submission(self) -> None:
+        for stage in stages_of(LABS):
+            body, _, end = (ROOT / f"handout/pages/{stage}.md").read_text().partition("## Hand in\n")
+            for head in ("| test | subject |", "| id | rule |"):
+                self.assertIn(f"</summary>\n\n{head}", end, stage)
+                self.assertNotIn(head, body + re.sub(FOLD, "", end), stage)
+
+    def test_read_folds_with_and_without_a_renderer(self) -> None:
+        page = without_dropped(["Raft2B.Rejoin"], PAGES["2B"])
+        for renderer in (shutil.which("cmark-gfm"), None):
+            with self.subTest(renderer), mock.patch("shutil.which", return_value=renderer):
+                tests, rules = re.findall(FOLD, as_html(page))
+                self.assertRegex(tests, r"(?s)<summary>The tests of 2B</summary>.*BasicAgree.*does not use")
+                self.assertIn("<td>raft.agreement</td>" if renderer else "| raft.agreement |", rules)
+
+    def test_read_lets_no_other_html_through_and_leaves_code_alone(self) -> None:
+        shown = as_html("# Ours\n\n<details open><summary>A <script>b</script></summary>\n\n## Inside\n</details>\n\n"
+                        "```\n</details>\n```\n")
+        self.assertRegex(shown, r'(?s)<details open>.*<h2 id="inside">.*</details>.*<code>&lt;/details&gt;')
+        self.assertNotIn("<script", shown)
 
 
 if __name__ == "__main__":

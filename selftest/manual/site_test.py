@@ -22,8 +22,9 @@ from handout.manual.contents import STUDENT_PAGES, TITLES
 from handout.manual.runs import MARKED
 from handout.problem import Problem
 from handout.site.folder import LIST, replace_site
+from handout.site.generator import generate
 from handout.site.leaks import secrets_in, unpacked
-from handout.site.pages import site_of_course, site_of_stage
+from handout.site.pages import Site, site_of_course, site_of_stage
 from selftest.counted import at_least
 
 NAME = 'Systèmes <b>& "more": #1'
@@ -103,6 +104,14 @@ class Folder(Case):
         self.assertIn("nowhere", self.site("--course", "nowhere", code=2))
         self.out.write_text("mine")
         self.assertIn("not a folder", self.site(code=2))
+
+
+class Folds(Case):
+    def test_a_folded_table_is_rendered(self):
+        site = Site("Folds", [], [], {"README.md": read_text(ROOT / "handout/pages/1A.md")}, is_for_students=True)
+        site.remove_markers_and_dead_links()
+        page = read_text(generate(site, self.work) / "index.html")
+        self.assertEqual(len(re.findall(r"<details>\s*<summary>.*</summary>\s*<table>", page)), 3)
 
 
 class Students(Case):

@@ -1,6 +1,7 @@
 # Part of Raftlab, under the MIT License (see LICENSE).
 """A student's folder from this clone, and the commands of the daily loop."""
 
+import json
 import contextlib
 import os
 import re
@@ -27,8 +28,25 @@ class LearnerTest(InstalledCase):
     def lab(self, *words, **expected):
         return self.run_in(self.folder, "./lab", *words, **expected)
 
+    def test_upgrade_adds_an_editor_task_that_locates_a_compile_error(self):
+        tasks = self.folder / ".vscode/tasks.json"
+        tasks.write_text("my own tasks")
+        self.lab("upgrade")
+        self.assertEqual(tasks.read_text(), "my own tasks")
+        tasks.unlink()
+        self.lab("upgrade")
+        task = json.loads(tasks.read_text())["tasks"][0]
+        (self.folder / "kvserver/server.cc").write_text("\nint broken = unknown;\n")
+        screen = self.run_in_terminal(self.folder, task["command"], *task["args"], code=3)
+        pattern = task["problemMatcher"]["pattern"]
+        matches = filter(None, (re.match(pattern["regexp"], line) for line in screen.splitlines()))
+        self.assertEqual({found.group(pattern["file"], pattern["line"]) for found in matches},
+                         {("kvserver/server.cc", "2")})
+
     def test_from_the_skeleton_to_the_next_stage(self):
-        self.lab("test", "--seeds", "1", code=1, says="1A: Next: step 1")
+        self.assertIn("1A: Next: step 1 of", self.run_in_terminal(self.folder, "./lab", "test", code=1))
+        self.lab("status", says="at step 1 of")
+        self.lab("test", "--seeds", "1", code=1, says="1A: 0.0 of 100.0")
         self.lab("replay", code=1, says="seed 1")
         self.lab("explain", code=1, says="Kv1A.")
         self.assertRegex(self.lab("status"), r"1A .* 0\.0")

@@ -192,12 +192,11 @@ class PackagesTest(InstalledCase):
 
     def test_a_guided_folder_of_an_earlier_release_remembers_its_failed_test(self):
         folder = self.unpack("failed-test-47b1ae58")
-        steps = set((folder / ".raftlab/seen_steps.txt").read_text().splitlines())
         self.raftlab(folder, "upgrade")
         self.raftlab(folder, "status", says="65.0 of 100.0 with 2 seeds")
         self.raftlab(folder, "replay", code=1, says="Raft2A.ManyElections")
         self.raftlab(folder, "test", "--failed", code=1, says="raft.one-leader")
-        self.assertLessEqual(steps, set((folder / ".raftlab/seen_steps.txt").read_text().splitlines()))
+        self.assertRegex(self.run_in_terminal(folder, "raftlab", "test", code=1), r"2A: The checks of step.* pass")
 
     def run_course_tests(self, old):
         folder = old / "folder"

@@ -4,7 +4,7 @@ target_compile_options(fake_tests PRIVATE ${raftlab_quick_to_compile})
 raftlab_unit_test(runner_test
   SOURCES coverage_test.cc deductions_test.cc diagnostics_test.cc
           labs_test.cc linking_test.cc names_test.cc output_file_test.cc plain_text_test.cc points_test.cc
-          pool_test.cc report_text_test.cc sandbox_test.cc screen_test.cc seeds_test.cc steps_test.cc suspects_test.cc
+          pool_test.cc report_text_test.cc sandbox_test.cc screen_test.cc seeds_test.cc suspects_test.cc
   ABOUT selftest/grading/testdata DEPS runner)
 target_compile_definitions(runner_test PRIVATE FAKE_TESTS="$<TARGET_FILE:fake_tests>"
                                                RAFTLAB_GOLDENS="${PROJECT_SOURCE_DIR}/selftest/grading/testdata/reports")
@@ -20,6 +20,8 @@ raftlab_check(read_only_proc ABOUT runner_test COMMAND ${here}/read_only_proc_te
 raftlab_check(lab_command_line ABOUT ${run_reports} ${terminal} selftest/runner/testdata fake_tests
               COMMAND ${here}/cli_test.sh ${tool} $<TARGET_FILE:raftlab_reference>
                                       $<TARGET_FILE:fake_tests> ${here}/testdata)
+raftlab_check(step_by_step ABOUT ${terminal} selftest/runner/testdata fake_tests
+              COMMAND ${here}/step_by_step_test.sh ${tool} $<TARGET_FILE:fake_tests> ${here}/testdata)
 if(CMAKE_CXX_COMPILER_ID STREQUAL GNU AND LAB_SOLUTION)
   # The check lab_page_commands runs --coverage in lab 2.
   add_custom_target(covered_for_selftest ALL DEPENDS kvserver_tests_covered raft_tests_covered)

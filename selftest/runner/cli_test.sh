@@ -106,21 +106,7 @@ expect 2 'there is no mistake 3; the last test found 2 mistakes' report 3
 expect 2 'there is no mistake x' report x
 FAKE_RULES='' expect 0 '1 passed' test Backup
 expect 0 'There is no mistake to report' report
-
-# A step that a run has shown is never missing again.
-mkdir -p "$work/root/handout/pages/steps" && touch "$work/root/MANIFEST.sha256"
-echo '[{"title": "leading", "text": ["Lead."], "passes": ["Raft2A.ReElection"], "reaches": [], "keeps": []}]' \
-  >"$work/root/handout/pages/steps/2A.json"
-expect 1 'Next: step 1, leading.' test 2A
-FAKE_RULES='' expect 0 '1 passed' test ReElection
-expect 1 'wanted 1' test 2A
-grep -q 'Next: step' "$work/said" && fail "a step that has passed is missing"
-# The folder of an earlier release has only its last points.
-FAKE_RULES='' expect 0 '2A: 100.0' test 2A
-rm "$work/root/build/seen_steps.txt"
-expect 1 'wanted 1' test 2A
-grep -q 'Next: step' "$work/said" && fail "a step is missing after full points"
-rm -r "$work/root"/{build,handout,MANIFEST.sha256}
+rm -r "$work/root/build"
 
 # Framework faults.
 with FAKE_RULES='Raft2A.ReElection:3:die'

@@ -9,7 +9,7 @@
 //                verdicts are die (kills the worker), exit (ends it) and mute (no answer). The
 //                verdict junk also prints a line that is no result. The verdicts die-once and
 //                fault-once (a framework fault) fail only the first time. With race, a run passes
-//                and warns of a data race.
+//                and warns of a data race. With conduct, it violates a rule and goes on to its end.
 //   FAKE_STATE   a folder that remembers the runs of die-once and fault-once
 //   FAKE_SLEEP   milliseconds for each run
 
@@ -138,6 +138,10 @@ int Work(size_t jobs) {
     if (!passed) {
       run.sections = {{sim::ReportSection::Kind::kMessage, "", {run.message}},
                       {sim::ReportSection::Kind::kDetail, "", {"wanted 1, got 2 ]]> &"}}};
+    }
+    if (verdict == "conduct") {
+      run.verdict = sim::Verdict::kSafety;
+      run.is_excused = true;
     }
     if (seed == 3) sim::AddWarningOnce({.text = "a mutex is held across Call"}, &run);
     tests::Answer answer = {.id = job->id, .run = run};

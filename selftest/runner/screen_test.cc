@@ -48,7 +48,7 @@ std::string ScreenOf(const std::vector<TestResult>& results) {
   setenv(sim::kColumnsVariable, "100", 1);
   std::string screen = ScreenText({.results = all,
                                    .sheet = sheet,
-                                   .causes = OrderedCauses(all, sheet, nullptr),
+                                   .causes = OrderedCauses(all, sheet, tests),
                                    .progress = StageRows(sheet),
                                    .next = "Next: test again\n",
                                    .rows = kScreenRows});
@@ -56,15 +56,15 @@ std::string ScreenOf(const std::vector<TestResult>& results) {
   return screen;
 }
 
-TEST(ScreenTest, HasOnlyTheReportOfTheMostExpensiveMistake) {
+TEST(ScreenTest, HasOnlyTheReportOfTheSimplestTest) {
   const std::string screen = ScreenOf({BrokenBy("Raft2A.One", "2A", Verdict::kSafety, "first"),
-                                       MakeResult("Raft2A.Fine", "2A", {kPass}),
-                                       BrokenBy("Raft2B.Two", "2B", Verdict::kSafety, "second")});
-  EXPECT_THAT(screen, HasSubstr("the report of Raft2B.Two"));
-  EXPECT_THAT(screen, testing::Not(HasSubstr("the report of Raft2A.One")));
-  EXPECT_THAT(screen, HasSubstr("second (costs 100.0 points in 2B; seen in 1 test)"));
+                                       BrokenBy("Raft2B.Two", "2B", Verdict::kSafety, "second"),
+                                       BrokenBy("Raft2B.Three", "2B", Verdict::kSafety, "second")});
+  EXPECT_THAT(screen, HasSubstr("the report of Raft2A.One"));
+  EXPECT_THAT(screen, testing::Not(HasSubstr("the report of Raft2B")));
+  EXPECT_THAT(screen, HasSubstr("first (costs 100.0 points in 2A; seen in 1 test)"));
   EXPECT_THAT(screen,
-              HasSubstr("Other mistakes: 2. first\nWhole report: ./lab report 1 (up to 2)"));
+              HasSubstr("Other mistakes: 2. second\nWhole report: ./lab report 1 (up to 2)"));
 }
 
 TEST(ScreenTest, ACheapRuleEarlierInTheRunDoesNotComeFirst) {

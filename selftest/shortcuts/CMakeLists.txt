@@ -12,6 +12,6 @@ raftlab_check(ablations_and_bugs SOAK NEEDS python3 bwrap COMMAND ${ablations} $
 
 set(next_step python3 -B ${CMAKE_CURRENT_SOURCE_DIR}/next_step_test.py)
 raftlab_check(unwritten_steps_fit ABOUT selftest/shortcuts handout/pages NEEDS python3 COMMAND ${next_step} --fit)
-if(PROJECT_BINARY_DIR STREQUAL "${PROJECT_SOURCE_DIR}/build/release")  # ./lab start uses that build
+if(PROJECT_BINARY_DIR STREQUAL "${PROJECT_SOURCE_DIR}/build/release")  # tools/practice/programs.py uses that build
   raftlab_check(next_step LONG NEEDS python3 COMMAND ${next_step})
 endif()

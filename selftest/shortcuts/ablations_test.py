@@ -33,8 +33,8 @@ def steps_of(stage):
 def faults_of_collection(ablations):
     for stage in (stage for lab in LABS for stage in lab.stages):
         own = [ablation for ablation in ablations if ablation.stage == stage]
-        if [ablation.step for ablation in own] != steps_of(stage):
-            yield f"stage {stage} needs one ablation for each of the steps {steps_of(stage)}"
+        if {ablation.step for ablation in own} != set(steps_of(stage)):
+            yield f"stage {stage} needs an ablation for each of the steps {steps_of(stage)}"
         if sum(ablation.is_main_task for ablation in own) != 1:
             yield f"stage {stage} needs exactly one ablation of its main task"
     for ablation in ablations:

@@ -1,84 +1,116 @@
 #!/usr/bin/env python3
 # Part of Raftlab, under the MIT License (see LICENSE).
-"""Writes each core stage step by step in a student's folder, and checks which step `./lab test` names.
+"""Runs the checks of each core stage's steps on unfinished solutions, and on correct ones of other designs.
 
-  next_step_test.py [STAGE...] [--bugs N] [--fit]
+  next_step_test.py [STAGE...] [--only steps|designs] [--seeds N] [--draws N] [--fit]
 
-With the steps before k written, it must name step k. With a known bug in the finished stage, it must name none.
-The ablations leave the steps out. If an ablation fakes its step, unwritten/ has an edit that only omits the step.
+A solution that ends with step k must pass the checks through step k, and fail one of step k + 1. Each variant and each
+drawn design must pass them all. The ablations leave the steps out. If an ablation fakes its step, unwritten/ has an
+edit that only omits the step. Build the targets LAB_server and LAB_tests_loaded first.
 """
 
 import argparse
 import json
-import random
+import os
 import sys
-import tempfile
 from pathlib import Path
+from unittest import mock
 
 sys.path.insert(0, str(Path(__file__).resolve().parents[2]))
 from grading.known_bugs.edits import apply_edits  # noqa: E402
-from handout.labs import ROOT  # noqa: E402
-from selftest.shortcuts.shortcut import HERE, all_ablations, finished, read_header_and_edits  # noqa: E402
-from selftest.student_folder import CORE, StudentFolder, bugs_of_first_seed, named_step  # noqa: E402
+from grading.known_bugs.solutions import mutants_of, solution_of  # noqa: E402
+from handout.cut import skeleton_of  # noqa: E402
+from handout.labs import ROOT, lab_of  # noqa: E402
+from selftest.counted import at_least  # noqa: E402
+from selftest.shortcuts.loaded_solution import tester_of  # noqa: E402
+from selftest.shortcuts.shortcut import HERE, LABS, all_ablations, finished, read_header_and_edits  # noqa: E402
+
+STEPS = {path.stem: json.loads(path.read_text(encoding="utf-8"))
+         for path in sorted(ROOT.glob("handout/pages/steps/*.json"))}
 
 
-def unfinished_versions(stage):
-    """Returns the student's files before each step, from the second on."""
-    versions = []
-    files = finished(stage, stage)
-    for ablation in reversed([it for it in all_ablations() if it.stage == stage and it.step > 1]):
-        unwritten = HERE / f"unwritten/{stage}_{ablation.step}.shortcut"
-        files = apply_edits(files, read_header_and_edits(unwritten)[1] if unwritten.exists() else ablation.edits)
-        versions.insert(0, files)
-    return versions
+def before_first_step(stage):
+    lab = lab_of(stage, LABS)
+    if stage == lab.stages[0]:
+        return skeleton_of(lab, stage)
+    previous = lab.stages[lab.stages.index(stage) - 1]
+    # Without a new header, the stage's new stubs would need declarations that the previous solution lacks.
+    has_new_header = any(path.endswith(".h") and first == stage for path, first in lab.edited.items())
+    return finished(previous, stage if has_new_header else previous)
 
 
-def trials_of(stage, bugs):
-    """Yields a name, the new files, the exit code and the step to name, in the order of a student's work."""
-    yield "before step 1", None, 1, 1
-    for step, files in enumerate(unfinished_versions(stage), 2):
-        yield f"before step {step}", files, 1, step
-    yield "finished", finished(stage, stage), 0, None
-    known = bugs_of_first_seed(stage)
-    for name in random.Random(stage).sample(sorted(known), bugs):
-        yield name, known[name], 1, None
+def versions_of(stage):
+    """Returns the student's files after 0, 1, ... and all steps."""
+    ablations = {it.step: it.edits for it in all_ablations() if it.stage == stage}
+    versions = [finished(stage, stage)]
+    for step in range(len(STEPS[stage]), 1, -1):
+        unwritten = HERE / f"unwritten/{stage}_{step}.shortcut"
+        edits = read_header_and_edits(unwritten)[1] if unwritten.exists() else ablations[step]
+        versions.insert(0, apply_edits(versions[0], edits))
+    return [before_first_step(stage), *versions]
 
 
-def count_faults(folder, bugs):
-    steps = json.loads((ROOT / f"handout/pages/steps/{folder.stage}.json").read_text(encoding="utf-8"))
-    faults = 0
-    for name, files, code, step in trials_of(folder.stage, bugs):
-        if files is not None:
-            folder.write(files)
-        if step is not None and steps[step - 1]["passes"]:
-            # One lucky seed would mark the step as seen for ever.
-            folder.lab("test", "--seeds", "10", "--jobs", "1", *steps[step - 1]["passes"])
-        done = folder.lab("test", "--seeds", "1", "--jobs", "1")
-        print(f"{folder.stage}, {name}: exit code {done.returncode}, step {named_step(done.stdout)}", flush=True)
-        if (done.returncode, named_step(done.stdout)) != (code, step):
-            print(f"{done.stdout}\nWRONG: expected exit code {code} and step {step}", flush=True)
-            faults += 1
-    return faults
+def failures_of(tester, check, seeds):
+    """Judges as `./lab test` does on a step: an excused rule or a skip is no failure."""
+    jobs = [{"id": seed, "test": check, "seed": seed, "strategy": "mix", "log": False, "stop_at": "outcome"}
+            for seed in range(1, seeds + 1)]
+    for answer in at_least(seeds, tester.ask("--worker", "--jobs", "1", lines=jobs)):
+        end = [answer["run"], *answer["run"]["behind"]][-1]
+        assert end["verdict"] != "framework-fault", end["message"]
+        if end["verdict"] not in ("pass", "skip") and not end["is_excused"]:
+            yield f"{check}, seed {answer['id']}: {end['message']}"
+
+
+def climb(tester, stage, seeds):
+    """Returns the number of steps that work, and the failure of the next one."""
+    for working, step in enumerate(STEPS[stage]):
+        for check in step["passes"]:
+            if failure := next(failures_of(tester, check, seeds), None):
+                return working, failure
+    return len(STEPS[stage]), ""
+
+
+def stops_after(expected, name, tester, stage, seeds):
+    working, failure = climb(tester, stage, seeds)
+    mark = "" if working == expected else f"WRONG, expected {expected}: "
+    print(f"{mark}{stage}, {name}: {working} of {len(STEPS[stage])} steps work. {failure}", flush=True)
+    return working == expected
+
+
+def try_steps(stage, seeds):
+    for written, files in enumerate(versions_of(stage)):
+        yield stops_after(written, f"{written} written", tester_of(lab_of(stage, LABS), stage, files), stage, seeds)
+
+
+def try_designs(stage, seeds, draws):
+    lab = lab_of(stage, LABS)
+    for variant in at_least(1, [path for path in mutants_of(lab) if path.parent.name == "variants"]):
+        tester = tester_of(lab, lab.stages[-1], solution_of(variant, lab, lab.reference()).files)
+        is_seeded = (variant / "freedoms.h").exists()
+        for draw in range(draws + 1 if is_seeded else 1):
+            name = f"{variant.stem}, draw {draw}" if is_seeded else variant.stem
+            with mock.patch.dict(os.environ, RAFTLAB_DRAW=str(draw)):
+                yield stops_after(len(STEPS[stage]), name, tester, stage, seeds)
 
 
 def main():
     parser = argparse.ArgumentParser()
-    parser.add_argument("stages", nargs="*", default=CORE)
-    parser.add_argument("--bugs", type=int, default=1, help="for each stage")
+    parser.add_argument("stages", nargs="*", default=list(STEPS))
+    parser.add_argument("--only", choices=["steps", "designs"])
+    parser.add_argument("--seeds", type=int, default=2, help="for each check; `./lab test` uses 2")
+    parser.add_argument("--draws", type=int, default=10, help="of each seeded solution, besides its default")
     parser.add_argument("--fit", action="store_true", help="only check that the edits fit")
     options = parser.parse_args()
-    assert options.stages, "no stage has steps"
-    if options.fit:
-        for stage in options.stages:
-            unfinished_versions(stage)  # raises an exception if an edit does not fit
-        return 0
-    faults = 0
-    with tempfile.TemporaryDirectory() as work:
-        folder = StudentFolder(Path(work))
-        for stage in sorted(options.stages):
-            folder.advance_to(stage)
-            faults += count_faults(folder, options.bugs)
-    return 1 if faults else 0
+    results = []
+    for stage in at_least(1, options.stages):
+        if options.fit:
+            versions_of(stage)  # raises an exception if an edit does not fit
+            continue
+        if options.only != "designs":
+            results += try_steps(stage, options.seeds)
+        if options.only != "steps":
+            results += try_designs(stage, options.seeds, options.draws)
+    return 0 if all(results) else 1
 
 
 if __name__ == "__main__":

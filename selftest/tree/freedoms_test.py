@@ -15,8 +15,9 @@ from handout.labs import ROOT, load_labs  # noqa: E402
 
 def items_of(stage):
     page = (ROOT / "handout" / "pages" / f"{stage}.md").read_text()
-    section = re.search(r"^## What you may choose\n(.*?)^## ", page, re.MULTILINE | re.DOTALL)
-    return {(stage, title) for title in re.findall(r"^- \*\*(.*?)\.?\*\*", section[1], re.MULTILINE)} if section else set()
+    section = re.findall(r"(?ms)^## What you may choose\n(.*?)^## ", page)
+    beside_steps = re.findall(r"(?ms)^What you may choose here:\n\n(.*?\n)\n", page)
+    return {(stage, title) for title in re.findall(r"(?m)^- \*\*(.*?)\.?\*\*", "".join(section + beside_steps))}
 
 
 class FreedomsTest(unittest.TestCase):

@@ -120,7 +120,7 @@ class GeneratorTest(unittest.TestCase):
         self.add('"a.b", kBudget, "2C", "a book", "{2}, {1} " "and {0}.", {absl::Seconds(5), absl::Microseconds(33\'333), 1\'234\'567}')
         (page, text), = stale_pages(self.root).items()
         self.assertEqual(page.name, "2C.md")
-        self.assertIn("| a.b | 1,234,567, 33.333 ms and 5 s. | budget | outcome | a book |\n\n" + QUESTIONS, text)
+        self.assertIn("| a.b | 1,234,567, 33.333 ms and 5 s. | budget | outcome | a book |\n\n</details>\n\n" + QUESTIONS, text)
 
     def test_an_edited_list_is_mended_and_other_text_stays(self):
         page = self.root / "handout/pages/2B.md"

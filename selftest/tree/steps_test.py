@@ -16,41 +16,28 @@ sys.path.insert(0, str(Path(__file__).resolve().parents[2]))
 
 from handout.cut import skeleton_of  # noqa: E402
 from handout.labs import ROOT, lab_of, load_labs  # noqa: E402
-from handout.rules import load_tables  # noqa: E402
 
 PROGRAMS = Path(sys.argv.pop(1))
 LABS = load_labs()
 STEPS = {path.stem: json.loads(path.read_text()) for path in sorted(ROOT.glob("handout/pages/steps/*.json"))}
 
 
-def rows_of(stage, option):
+def rows_of(stage, *options):
     program = PROGRAMS / f"{lab_of(stage, LABS).folder}_tests"
-    return [json.loads(line) for line in subprocess.check_output([program, option], text=True).splitlines()]
+    return [json.loads(line) for line in subprocess.check_output([program, *options], text=True).splitlines()]
 
 
 class StepsTest(unittest.TestCase):
     def test_each_core_stage_has_steps(self):
         self.assertEqual(list(STEPS), "1A 1B 2A 2B 2C 2D 3A 3B 4A 4B".split())
 
-    def test_each_step_has_signs_that_exist(self):
-        tables = load_tables()
+    def test_each_step_has_checks_that_exist_and_each_step_check_is_used(self):
         for stage, steps in STEPS.items():
-            so_far = ["all", *(each for each in lab_of(stage, LABS).stages if each <= stage)]
-            rules = [rule for each in so_far for rule in tables.of_stage(each)]
-            known = {"passes": {test["name"] for test in rows_of(stage, "--list") if test["stage"] == stage and not test["hidden"]},
-                     "reaches": {situation["id"] for situation in rows_of(stage, "--list-situations")},
-                     "keeps": {rule.id for rule in rules}}
-            for step in steps:
-                with self.subTest(stage=stage, step=step["title"]):
-                    self.assertTrue(step["keeps"], "each failure would look like this missing step")
-                    self.assertEqual([name for kind in known for name in step[kind] if name not in known[kind]], [])
-
-    def test_each_step_can_be_seen(self):
-        """A step without a sign of its own is seen with the next step (tools/runner/steps.h)."""
-        for stage, steps in STEPS.items():
-            has_sign = [bool(step["passes"] or step["reaches"]) for step in steps]
-            for place, step in enumerate(steps):
-                self.assertTrue(any(has_sign[place:place + 2]), f"no run can show {stage}'s step {step['title']}")
+            graded = {test["name"] for test in rows_of(stage, "--list") if test["stage"] == stage and not test["hidden"]}
+            ungraded = {test["name"] for test in rows_of(stage, "--list", "--step-checks")
+                        if test["name"].startswith(f"Step{stage}.")}
+            self.assertTrue(all(step["passes"] for step in steps), stage)
+            self.assertEqual({name for step in steps for name in step["passes"]} - graded, ungraded)
 
     def test_each_step_names_files_of_the_skeleton(self):
         for stage, steps in STEPS.items():

@@ -354,6 +354,21 @@ std::vector<std::string> SplitAtEqualsSigns(std::span<char* const> words) {
   return arguments;
 }
 
+// Such a test checks one step of a lab page, and is not graded (tools/runner/ladder.h).
+bool IsStepCheck(const LabTest& test) {
+  const bool has_step_suite = test.about.name.starts_with("Step" + test.about.stage + ".");
+  return has_step_suite && test.about.points == 0 && test.file.ends_with("_steps_test.cc");
+}
+
+// Scripts take the list for the graded tests. So step checks appear only on request, as the stage "step".
+int ListForCaller(bool with_step_checks) {
+  if (!with_step_checks) std::erase_if(AllTests(), IsStepCheck);
+  for (LabTest& test : AllTests()) {
+    if (IsStepCheck(test)) test.about.stage = "step";
+  }
+  return ListTests();
+}
+
 }  // namespace
 
 int Main(int argc, char** argv) {
@@ -367,7 +382,7 @@ int Main(int argc, char** argv) {
     return 0;
   }
   if (has("--list") || has("--worker") || has("--replay") || has("--explain")) AddPlainTests();
-  if (has("--list")) return ListTests();
+  if (has("--list")) return ListForCaller(has("--step-checks"));
   if (has("--list-situations")) return ListSituations();
   WatchRealFiles("your lab's, such as raft::Persister");  // a host may name another disk
   if (const std::string complaint = PrepareHosts(&arguments); !complaint.empty()) {

@@ -41,6 +41,7 @@ namespace {
 struct Reported {
   std::set<std::string> keys;             // --reported
   std::map<std::string, uint64_t> seeds;  // --reported-at
+  bool is_all = false;  // --no-reports: the caller itself repeats the failure that it shows
 };
 
 // A job whose first run is under way.
@@ -264,7 +265,8 @@ void FinishEnded(const std::string& reached, std::map<pid_t, StartedJob>* runnin
     } else {
       whole.suspects.clear();  // the repeat for the report examines them
     }
-    started.needs_report = !IsReported(started.job, whole, started.reported->keys);
+    started.needs_report =
+        !started.reported->is_all && !IsReported(started.job, whole, started.reported->keys);
     const ConfirmedRun run = ConfirmFirst(started, whole);
     if (!reached.empty()) {
       std::ofstream(reached, std::ios::app)
@@ -348,6 +350,7 @@ int ServeJobs(const std::vector<std::string>& arguments) {
   const auto file = std::find(arguments.begin(), arguments.end(), "--reached");
   const std::string reached = arguments.end() - file > 1 ? *(file + 1) : "";
   Reported reported;
+  reported.is_all = std::ranges::count(arguments, "--no-reports") > 0;
   for (size_t i = 1; i < arguments.size(); ++i) {
     if (arguments[i - 1] == "--reported") reported.keys.insert(arguments[i]);
     if (arguments[i - 1] != "--reported-at") continue;

@@ -116,7 +116,7 @@ ShardCluster::ShardCluster(sim::World& world, const Options& options)
 }
 
 ShardCluster::~ShardCluster() {
-  Audit();
+  if (options_.has_audit) Audit();
   EndHistory();
 }
 

@@ -46,6 +46,7 @@ class ShardCluster : public KvClients {
     bool reliable = true;
     int64_t max_raft_state = 0;                          // of the groups, in bytes; 0: no snapshots
     absl::Duration slowest_save = absl::ZeroDuration();  // how long a group's disk may take
+    bool has_audit = true;  // the destructor checks all configurations, and their balance
   };
 
   // Boots all machines. No group has joined yet.

@@ -45,7 +45,7 @@ def open_in_browser(address: str) -> None:
                          start_new_session=True)
 
 
-def show_page(sentence: str, page: Path, folder: Path | None = None) -> None:
+def show_page(sentence: str, page: Path, folder: Path | None = None, anchor: str = "") -> None:
     """Prints the sentence and the page's place, and opens the page. It may link to the other files below `folder`.
 
     Without a terminal, a script reads the output. It gets only the file, and no server stays behind.
@@ -56,7 +56,7 @@ def show_page(sentence: str, page: Path, folder: Path | None = None) -> None:
     from tools.launcher.page_server import address_of  # http.server takes long to load
 
     try:
-        address = address_of(page, folder)
+        address = address_of(page, folder) + (f"#{anchor}" if anchor else "")
     except OSError:  # no cache, or no network at all
         print(f"{sentence}\n  {page}", flush=True)
         open_in_browser(str(page))

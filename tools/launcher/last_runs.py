@@ -6,7 +6,7 @@ from typing import Any
 from handout.assignments import printable
 from tools.launcher.assignments import schedule_of, schedule_text
 from tools.launcher.call import Call
-from tools.launcher.needed_labs import read_last_runs
+from tools.launcher.needed_labs import read_last_rungs, read_last_runs
 from tools.launcher.own_code import digest_of_code
 
 
@@ -16,16 +16,26 @@ def show_status(call: Call) -> None:
     labs = {stage: lab for lab in workspace.labs for stage in lab.stages}
     titles = {stage: printable(labs[stage].title(stage)) for stage in schedule.stages}
     tested = {stage["name"]: stage for stage in read_last_runs(workspace.root).get("stages", [])}
+    reached = read_last_rungs(workspace.root)
     width = max(map(len, titles.values()), default=0)
     for stage, title in titles.items():
-        state = "not tested"
-        if stage in tested:
-            state = _state_of(tested[stage], digest_of_code(workspace, labs[stage].folder))
-        print(f"{stage}  {title:{width}}  {state}")
+        states = []
+        for records, describe in ((tested, _score_of), (reached, _step_of)):
+            if stage in records:
+                is_current = records[stage]["code"] == digest_of_code(workspace, labs[stage].folder)
+                states.append(describe(records[stage]) + ("" if is_current else "; the code has changed"))
+        label = f"{stage}  {title:{width}}  "
+        print(label + ("\n" + " " * len(label)).join(states or ["not tested"]))
     print(schedule_text(schedule), end="")
 
 
-def _state_of(tested: dict[str, Any], code: str) -> str:
+def _step_of(reached: dict[str, Any]) -> str:
+    rung = reached["rung"]
+    if rung["number"] > rung["steps"]:
+        return "past the last step, but a test fails"
+    return f"at step {rung['number']} of {rung['steps']}, {printable(rung['title'])}"
+
+
+def _score_of(tested: dict[str, Any]) -> str:
     seeds = f"{tested['seeds']:,} seed{'' if tested['seeds'] == 1 else 's'}"
-    change = "" if tested["code"] == code else "; the code has changed"
-    return f"{tested['points']:.1f} of {tested['possible']:.1f} with {seeds}{change}"
+    return f"{tested['points']:.1f} of {tested['possible']:.1f} with {seeds}"

@@ -18,6 +18,7 @@ _SERVED_BY_DEFAULT = "3"  # as in tools/serve/command/options.h
 # The part of last.json that the launcher reads.
 _LAST_RUNS = {"failed": [str], "reported": {"test": str, "strategy": str},
               "stages": [{"name": str, "points": (int, float), "possible": (int, float), "seeds": int, "code": str}]}
+_RUNGS = [{"rung": {"stage": str, "number": int, "steps": int, "title": str}, "code": str}]  # missing up to 0.18.0
 _LAST_MISTAKES = [{"lab": str, "code": str}]  # tools/runner/last_mistakes.h
 
 
@@ -78,6 +79,12 @@ def of_service(workspace: Workspace, line: CommandLine) -> list[str]:
 def read_last_runs(root: Path) -> dict[str, Any]:
     """tools/runner/last_runs.h explains the file. If it cannot be read, nothing has run yet."""
     return _read_json(progress_folder(root) / "last.json", _LAST_RUNS) or {}
+
+
+def read_last_rungs(root: Path) -> dict[str, dict[str, Any]]:
+    """Returns where the last climb stopped, for each unfinished stage (tools/runner/ladder.h)."""
+    rungs = read_last_runs(root).get("rungs", [])
+    return {reached["rung"]["stage"]: reached for reached in rungs} if _has_shape(rungs, _RUNGS) else {}
 
 
 def _read_json(path: Path, shape: Any) -> Any:

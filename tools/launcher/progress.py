@@ -1,7 +1,7 @@
 # Part of Raftlab, under the MIT License (see LICENSE).
 """The student's recorded points and steps. They are in .raftlab/ beside the code, so they survive each rebuild.
 
-The tool writes them (tools/runner/last_runs.h and guide.h).
+The tool writes them (tools/runner/last_runs.h).
 """
 
 import contextlib
@@ -10,7 +10,6 @@ from pathlib import Path
 from handout.files import write_files, write_whole
 
 PROGRESS = ".raftlab"
-_FILES = ("last.json", "seen_steps.txt")
 
 
 def progress_folder(root: Path) -> Path:
@@ -24,8 +23,7 @@ def keep_progress(work: Path, root: Path) -> None:
     with contextlib.suppress(OSError):
         if not (folder / ".gitignore").exists():
             write_files(folder, {".gitignore": "*\n"})  # the student's own .gitignore may be older than this folder
-        for name in _FILES:
-            old = root / "build" / name
-            if old.is_file() and not (folder / name).exists():
-                write_whole(folder / name, old.read_bytes())
-                old.unlink()
+        old, new = root / "build/last.json", folder / "last.json"
+        if old.is_file() and not new.exists():
+            write_whole(new, old.read_bytes())
+            old.unlink()

@@ -10,15 +10,23 @@ from pathlib import Path
 from handout.problem import Fault, Problem, say
 from tools.launcher.browser import show_page
 from tools.launcher.call import Call
+from tools.launcher.needed_labs import read_last_rungs
 from tools.launcher.table import STAFF
 
 _HEADING = re.compile(r"<(h[1-6])>(.*?)</\1>")
+_CODE_OR_FOLD = re.compile(r"(?ms)^```.*?^```|^(?P<end></details>)|"
+                           r"^<details(?P<open> open)?>\s*<summary>(?P<summary>[^\n]*?)</summary>")
+# The renderer omits all HTML, so that a page cannot run scripts. A fold passes through it as these noncharacters.
+_BEGIN, _BEGIN_OPEN, _BODY, _END = "\ufdd0", "\ufdd1", "\ufdd2", "\ufdd3"
+_FOLD_TAGS = {_BEGIN: "<details><summary>", _BEGIN_OPEN: "<details open><summary>", _BODY: "</summary>",
+              _END: "</details>"}
 _HEAD = """<!doctype html><meta charset="utf-8"><meta name="viewport" content="width=device-width"><title>{title}</title>
 <style>
 body {{ font: 17px/1.55 system-ui, sans-serif; max-width: 52em; margin: 2em auto; padding: 0 1em; color: #1d2330; }}
 img {{ max-width: 100%; }} pre {{ overflow-x: auto; padding: .8em; background: #f3f4f7; }} code {{ font-size: .88em; }}
 table {{ border-collapse: collapse; display: block; overflow-x: auto; }}
 td, th {{ border: 1px solid #d5d9e2; padding: .3em .6em; text-align: left; }}
+details {{ margin: 1em 0; }} summary {{ padding: .4em .8em; background: #f3f4f7; cursor: pointer; }}
 nav {{ font-size: .88em; padding: .6em 1em; background: #f3f4f7; }} nav a {{ display: block; text-decoration: none; }}
 nav div {{ columns: 16em; }} nav .h3 {{ padding-left: 1.2em; }}
 @media (min-width: 94em) {{
@@ -32,11 +40,26 @@ nav div {{ columns: 16em; }} nav .h3 {{ padding-left: 1.2em; }}
 def as_html(markdown: str) -> str:
     markdown = re.sub(r"<!--.*?-->", "", re.sub(r"^<!--[^>\n]*-->\n", "", markdown, flags=re.MULTILINE))
     head = _HEAD.format(title=html.escape(markdown.partition("\n")[0].lstrip("# ")))
+    markdown = _CODE_OR_FOLD.sub(_encode_fold, markdown)
     if not shutil.which("cmark-gfm"):
-        return f'{head}<div class="plain">{_with_contents(_as_plain_text(markdown))}</div>'
+        return f'{head}<div class="plain">{_with_contents(_decode_folds(_as_plain_text(markdown)))}</div>'
     body = subprocess.run(["cmark-gfm", "--extension", "table"], input=markdown, stdout=subprocess.PIPE, encoding="utf-8",
                           check=True).stdout
-    return head + _with_contents(re.sub(r'(href="[\w./-]+)\.md', r"\1.html", body))
+    return head + _with_contents(re.sub(r'(href="[\w./-]+)\.md', r"\1.html", _decode_folds(body)))
+
+
+def _encode_fold(found: re.Match[str]) -> str:
+    if found["end"]:
+        return f"\n{_END}\n"
+    if found["summary"] is None:  # a block of code
+        return found[0]
+    return f"\n{_BEGIN_OPEN if found['open'] else _BEGIN}{found['summary']}{_BODY}\n"
+
+
+def _decode_folds(body: str) -> str:
+    for character, tags in _FOLD_TAGS.items():
+        body = re.sub(f"(<p>)?{character}(</p>)?", tags, body)
+    return body
 
 
 def _as_plain_text(markdown: str) -> str:
@@ -101,4 +124,13 @@ def open_page(call: Call) -> None:
         raise Fault(f"cannot write the pages: {error}.") from error
     if not shutil.which("cmark-gfm"):
         say("the page shows plain Markdown, because the program cmark-gfm is missing: apt-get install cmark-gfm.")
-    show_page("Open this page in your browser:", out / page.relative_to(root).with_suffix(".html"), out)
+    show_page("Open this page in your browser:", out / page.relative_to(root).with_suffix(".html"), out,
+              _anchor_of_current_step(root, page.stem))
+
+
+def _anchor_of_current_step(root: Path, stage: str) -> str:
+    """Empty at the first step, whose reader needs the introduction too."""
+    rung = read_last_rungs(root).get(stage, {}).get("rung")
+    if rung is None or not 1 < rung["number"] <= rung["steps"]:
+        return ""
+    return _anchor_of(f"Step {rung['number']}: {rung['title']}")

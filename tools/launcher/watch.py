@@ -11,7 +11,7 @@ import time
 from handout.manifest import Manifest
 from handout.problem import FAILED, INTERRUPTED, USAGE
 from tools.launcher.call import Call
-from tools.launcher.needed_labs import read_last_runs
+from tools.launcher.needed_labs import read_last_rungs, read_last_runs
 from tools.launcher.own_code import Versions, read_code, read_own_tests
 from tools.launcher.workspace import Workspace
 
@@ -60,7 +60,10 @@ class Watch:
         with contextlib.suppress(KeyError):
             last = read_last_runs(self._workspace.root)
             failure = last["reported"]
-            if failure["test"] in last["failed"]:
+            # A climb soon reaches the failure anyway. The suite of a test ends in its stage.
+            stage = failure["test"].partition(".")[0][-2:]
+            is_climbing = sys.stdout.isatty() and stage in read_last_rungs(self._workspace.root)
+            if failure["test"] in last["failed"] and not is_climbing:
                 isolated = ["--isolated"] if failure.get("isolated") else []
                 return [failure["test"], "--seed", str(failure["seed"]), "--strategy", failure["strategy"], *isolated]
         return []

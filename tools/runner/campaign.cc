@@ -33,17 +33,28 @@ namespace {
 constexpr char kEarlyNotice[] =
     "A test has failed. Wait for the report, or press Ctrl-C to get it now.\n";
 
+const std::vector<uint64_t>& PlannedSeeds(const Campaign& campaign, const std::string& test) {
+  const auto own = campaign.own_seeds.find(test);
+  return own == campaign.own_seeds.end() ? campaign.seeds : own->second;
+}
+
+int PlannedRuns(const Campaign& campaign) {
+  size_t runs = 0;
+  for (const Test& test : campaign.tests) runs += PlannedSeeds(campaign, test.name).size();
+  return static_cast<int>(runs);
+}
+
 // Collects the runs and shows them as they arrive. A test's row appears when all its seeds are
 // done. The rows keep the order of the tests.
 class LiveTable {
  public:
   explicit LiveTable(const Campaign& campaign)
-      : seeds_(campaign.seeds.size()),
+      : campaign_(campaign),
         strategy_(campaign.strategy),
         prints_table_(campaign.prints_table),
         may_print_(campaign.may_print),
         table_(campaign.tests, UseColour()),
-        bar_(static_cast<int>(campaign.tests.size() * seeds_)) {
+        bar_(PlannedRuns(campaign)) {
     for (const Test& test : campaign.tests) {
       index_[test.name] = results_.size();
       results_.push_back({.test = test, .runs = {}});
@@ -63,7 +74,8 @@ class LiveTable {
   // The test gets no more runs.
   void Stop(const std::string& test) {
     if (!stopped_.insert(test).second) return;
-    done_ += static_cast<int>(seeds_ - results_[index_.at(test)].runs.size());
+    done_ += static_cast<int>(PlannedSeeds(campaign_, test).size() -
+                              results_[index_.at(test)].runs.size());
   }
 
   bool is_stopped(const Test& test) const { return stopped_.contains(test.name); }
@@ -98,7 +110,8 @@ class LiveTable {
   }
 
   bool IsComplete(const TestResult& result) const {
-    return result.runs.size() == seeds_ || is_stopped(result.test);
+    return result.runs.size() == PlannedSeeds(campaign_, result.test.name).size() ||
+           is_stopped(result.test);
   }
 
   void PrintNext() {
@@ -109,7 +122,7 @@ class LiveTable {
     Print(table_.Row(result));
   }
 
-  const size_t seeds_;
+  const Campaign& campaign_;
   const std::string strategy_;
   const bool prints_table_;
   const std::function<bool()> may_print_;
@@ -127,6 +140,8 @@ class LiveTable {
 // The jobs of one program, test by test, so that the first rows appear early.
 std::vector<Job> JobsOf(const Campaign& campaign, const std::string& program) {
   const auto finds_races = [&campaign](size_t place) {
+    // A repeated seed may have failed by a race, at another place among the seeds.
+    if (campaign.race_is_rule && !campaign.own_seeds.empty()) return true;
     return tests::FindsRaces(place, std::max(campaign.all_seeds, campaign.seeds.size())) &&
            (place <= 1 || !campaign.is_for_class || campaign.race_is_rule);
   };
@@ -135,7 +150,7 @@ std::vector<Job> JobsOf(const Campaign& campaign, const std::string& program) {
     if (test.program != program) continue;
     const bool is_strict = WayOf(campaign.countings, test.stage) == Way::kStrict;
     size_t place = campaign.first_place;
-    for (const uint64_t seed : campaign.seeds) {
+    for (const uint64_t seed : PlannedSeeds(campaign, test.name)) {
       jobs.push_back({.test = test.name,
                       .seed = seed,
                       .strategy = campaign.strategy,
@@ -156,8 +171,13 @@ absl::Status RunRound(const Campaign& campaign, const Site& site, size_t begin, 
   std::erase_if(round.tests, [live](const Test& test) { return live->is_stopped(test); });
   round.first_place = begin;
   round.all_seeds = campaign.seeds.size();
-  round.seeds = {campaign.seeds.begin() + static_cast<ptrdiff_t>(begin),
-                 campaign.seeds.begin() + static_cast<ptrdiff_t>(end)};
+  const auto narrow = [begin, end](std::vector<uint64_t>& seeds) {
+    seeds.resize(std::min(end, seeds.size()));
+    seeds.erase(seeds.begin(),
+                seeds.begin() + static_cast<ptrdiff_t>(std::min(begin, seeds.size())));
+  };
+  narrow(round.seeds);
+  for (auto& [test, seeds] : round.own_seeds) narrow(seeds);
   if (campaign.stops_at_failure) round.go_on = [live] { return !live->has_failure(); };
   if (!campaign.needs_all_reports)
     NameReportedFailures(live->results(), KnownFailures::kAccept, site, &round);
@@ -237,6 +257,19 @@ absl::StatusOr<std::vector<Test>> SelectAll(const std::vector<Test>& tests,
     return std::ranges::find(wanted, test) != wanted.end();
   });
   return ordered;
+}
+
+absl::StatusOr<std::vector<Test>> SelectInCatalog(const Catalog& catalog,
+                                                  const std::vector<std::string>& names) {
+  if (names.empty()) return catalog.RunnableTests();
+  std::set<std::string> wanted;
+  for (const std::string& name : names) {
+    ASSIGN_OR_RETURN(const auto found, SelectTests(catalog.CandidatesFor(name), name));
+    for (const Test& test : found) wanted.insert(test.name);
+  }
+  std::vector<Test> tests = catalog.TestsAndStepChecks();
+  std::erase_if(tests, [&wanted](const Test& test) { return !wanted.contains(test.name); });
+  return tests;
 }
 
 std::vector<std::string> ProgramsOf(const std::vector<Test>& tests) {

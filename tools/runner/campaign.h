@@ -26,9 +26,8 @@ namespace grading {
 
 // The options as typed. Empty means not given.
 struct CampaignOptions {
-  std::vector<std::string> names;   // stages, tests, patterns; empty means all
-  std::vector<std::string> failed;  // with --failed: only these of the named tests
-  std::string seeds;                // "200", "100..200"
+  std::vector<std::string> names;  // stages, tests, patterns; empty means all
+  std::string seeds;               // "200", "100..200"
   std::string seed;
   std::string jobs;
   std::string strategy;
@@ -36,6 +35,8 @@ struct CampaignOptions {
   bool coverage = false;
   bool rows = false;
   bool fail_fast = false;
+  bool failed = false;
+  bool all = false;
   std::string json;
   std::string junit;
 };
@@ -79,6 +80,8 @@ struct Campaign {
   // If set, is called before the first output. If it returns false, the campaign prints nothing.
   std::function<bool()> may_print;
   bool prints_table = true;  // a row for each test
+  // The tests that run only some of `seeds`, by name.
+  std::map<std::string, std::vector<uint64_t>> own_seeds = {};
 
   // Counts as the course does.
   void Follow(const Course& course) {
@@ -94,6 +97,10 @@ absl::StatusOr<Campaign> MakeCampaign(const std::string& command, const Campaign
 // The tests that `names` select, each once, in the catalog's order.
 absl::StatusOr<std::vector<Test>> SelectAll(const std::vector<Test>& tests,
                                             const std::vector<std::string>& names);
+
+// As SelectAll(), with the student's own tests, and with the step checks that a name asks for.
+absl::StatusOr<std::vector<Test>> SelectInCatalog(const Catalog& catalog,
+                                                  const std::vector<std::string>& names);
 
 absl::StatusOr<std::string> ParseStrategy(const std::string& text);
 

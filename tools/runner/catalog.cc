@@ -43,12 +43,26 @@ absl::StatusOr<std::vector<Test>> ListTests(const Site& site, const std::string&
                                             "; build it: cmake --build ", site.build, " --target ",
                                             program, "."));
   }
-  const absl::StatusOr<std::string> output = OutputOf({path, "--list"}, kListTimeout);
+  const absl::StatusOr<std::string> output =
+      OutputOf({path, "--list", "--step-checks"}, kListTimeout);
   if (!output.ok()) {
     return absl::InternalError(
         absl::StrCat("`", path, " --list` ", std::string(output.status().message()), "."));
   }
   return ParseTestList(*output, program);
+}
+
+// Moves the step checks out of `tests`, and keeps those of the given stages.
+void TakeStepChecks(const std::vector<Stage>& stages, std::vector<Test>* tests,
+                    std::vector<Test>* checks) {
+  const auto is_check = [](const Test& test) { return test.stage == "step"; };
+  for (const Stage& stage : stages) {
+    for (const Test& test : *tests) {
+      if (is_check(test) && test.name.starts_with("Step" + stage.name))
+        checks->emplace_back(test).stage = stage.name;
+    }
+  }
+  std::erase_if(*tests, is_check);
 }
 
 }  // namespace
@@ -86,6 +100,16 @@ std::vector<Test> Catalog::RunnableTests() const {
   return all;
 }
 
+std::vector<Test> Catalog::TestsAndStepChecks() const {
+  std::vector<Test> all = RunnableTests();
+  all.insert(all.end(), step_checks.begin(), step_checks.end());
+  return all;
+}
+
+std::vector<Test> Catalog::CandidatesFor(const std::string& name) const {
+  return SelectTests(RunnableTests(), name).ok() ? RunnableTests() : TestsAndStepChecks();
+}
+
 absl::StatusOr<Catalog> LoadCatalog(const Site& site) {
   ASSIGN_OR_RETURN(auto labs, LoadLabs(site.root));
   ASSIGN_OR_RETURN(auto course, ReadCourse(site.root));
@@ -101,10 +125,12 @@ absl::StatusOr<Catalog> LoadCatalog(const Site& site) {
       programs.push_back(stage.program);
     }
   }
+  Catalog catalog;
   std::vector<Test> own_tests;
   std::vector<Test> listed;
   for (const std::string& program : programs) {
     ASSIGN_OR_RETURN(auto tests, ListTests(site, program));
+    TakeStepChecks(stages, &tests, &catalog.step_checks);
     ASSIGN_OR_RETURN(const auto own, TakeOwnTests(LabOf(labs, program), site.IsStudents(), &tests));
     own_tests.insert(own_tests.end(), own.begin(), own.end());
     listed.insert(listed.end(), tests.begin(), tests.end());
@@ -114,7 +140,6 @@ absl::StatusOr<Catalog> LoadCatalog(const Site& site) {
     return course.exists() && course.FindStage(test.stage) == nullptr &&
            std::ranges::count(all_stages, test.stage, &Stage::name) > 0;
   });
-  Catalog catalog;
   catalog.course = std::move(course);
   catalog.labs = std::move(labs);
   catalog.stages = stages;

@@ -45,12 +45,16 @@ std::string FolderOf(const std::string& program);
 struct Catalog {
   // `tests`, and then the student's own tests.
   std::vector<Test> RunnableTests() const;
+  std::vector<Test> TestsAndStepChecks() const;
+  // The tests among which to look for a name. Step checks are included only if nothing else matches.
+  std::vector<Test> CandidatesFor(const std::string& name) const;
 
   std::vector<Test> own_tests;  // own_tests.h explains them
   std::vector<Lab> labs;
   std::vector<Stage> stages;
-  std::vector<Test> tests;  // stage by stage, in the programs' order
-  Course course;            // `stages` and `tests` follow it already
+  std::vector<Test> tests;             // stage by stage, in the programs' order
+  Course course;                       // `stages` and `tests` follow it already
+  std::vector<Test> step_checks = {};  // ladder.h explains them
 };
 
 // The user can repair an InvalidArgument or NotFound error. Any other error is a fault of the

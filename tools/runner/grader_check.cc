@@ -130,6 +130,10 @@ void GraderCheck::CheckEarly() {
   if (!is_slow) Repeat(&*failure);
 }
 
+void GraderCheck::ForgetPassingRuns() {
+  std::erase_if(runs_, [](const HomeRun& it) { return HasPassed(it.run); });
+}
+
 void GraderCheck::Check(const Run* reported) {
   const auto failure = std::ranges::find_if(runs_, [reported](const HomeRun& it) {
     return reported != nullptr && it.job.test == reported->test && it.job.seed == reported->seed;

@@ -35,6 +35,9 @@ class GraderCheck {
   void CheckEarly();
   void Check(const Run* reported);
 
+  // Limits the check to failures, for a command that shows no points.
+  void ForgetPassingRuns();
+
   bool differs() const { return differs_; }
 
  private:

@@ -12,8 +12,10 @@
 
 #include <boost/describe.hpp>
 
+#include "runner/campaign.h"
 #include "runner/catalog.h"
 #include "runner/results/points.h"
+#include "runner/steps.h"
 
 namespace grading {
 
@@ -37,18 +39,36 @@ struct TestedStage {
 };
 BOOST_DESCRIBE_STRUCT(TestedStage, (), (name, points, possible, seeds, code))
 
+// The seeds on which a test has failed. A seed stays here until it runs again without a failure.
+struct FailedSeeds {
+  std::string test;
+  std::string strategy;
+  std::vector<uint64_t> seeds;  // ascending
+};
+BOOST_DESCRIBE_STRUCT(FailedSeeds, (), (test, strategy, seeds))
+
+// Where the last climb of a stage stopped. No test result depends on it.
+struct ReachedRung {
+  Rung rung;
+  std::string code;  // DigestOfCode() at that time
+};
+BOOST_DESCRIBE_STRUCT(ReachedRung, (), (rung, code))
+
 struct LastRuns {
   // Takes the results of a command. `shown` is the failure that it has reported, or null.
   void Add(const Results& results, const Run* shown);
 
-  std::vector<std::string> failed;  // tests that have failed when they last ran
-  std::string seeds;  // of the last command with a failure, as in "1..50"; empty for the default
+  // Narrows the campaign to its failed tests, with their seeds and strategy unless `options` name others.
+  absl::Status SelectFailed(const CampaignOptions& options, Campaign* campaign) const;
+
+  std::vector<FailedSeeds> failures;  // oldest first; the file also lists their tests as `failed`
   ReportedFailure reported;
   std::vector<TestedStage> stages;
+  std::vector<ReachedRung> rungs;
 };
-BOOST_DESCRIBE_STRUCT(LastRuns, (), (failed, seeds, reported, stages))
+BOOST_DESCRIBE_STRUCT(LastRuns, (), (failures, reported, stages, rungs))
 
-// The folder of last.json and of the student's other progress. The launcher makes .raftlab/, which
+// The folder of last.json. The launcher makes .raftlab/, which
 // no rebuild deletes (tools/launcher/progress.py). Until then, and in a read-only tree, it is build/.
 std::string ProgressFolder(const Site& site);
 

@@ -202,7 +202,7 @@ absl::StatusOr<std::vector<std::string>> ReplayArguments(const ReplayOptions& op
 
 absl::StatusOr<int> ReplayCommand(const ReplayOptions& options, const Site& site) {
   ASSIGN_OR_RETURN(const Catalog catalog, LoadCatalog(site));
-  ASSIGN_OR_RETURN(const auto test, FindTest(catalog.RunnableTests(), options.test));
+  ASSIGN_OR_RETURN(const auto test, FindTest(catalog.CandidatesFor(options.test), options.test));
   ASSIGN_OR_RETURN(const auto arguments, ReplayArguments(options, test));
   if (!options.submission.empty()) {
     ASSIGN_OR_RETURN(const auto isolation, isolate_submission(options.submission, test, site));

@@ -30,7 +30,7 @@ absl::StatusOr<int> SearchCommand(const SearchOptions& options, const Site& site
   std::string program;
   std::vector<std::string> names;
   for (const std::string& word : options.names) {
-    ASSIGN_OR_RETURN(const auto tests, SelectTests(catalog.RunnableTests(), word));
+    ASSIGN_OR_RETURN(const auto tests, SelectTests(catalog.CandidatesFor(word), word));
     for (const Test& test : tests) {
       if (!program.empty() && program != test.program) {
         return absl::InvalidArgumentError(

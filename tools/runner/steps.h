@@ -1,62 +1,46 @@
 // Part of Raftlab, under the MIT License (see LICENSE).
 //
 // The steps of a stage's page, for a guided skeleton. handout/pages/steps/STAGE.json is their table.
-// Steps give no points, and change no verdict and no report.
 
 #ifndef RAFTLAB_RUNNER_STEPS_H_
 #define RAFTLAB_RUNNER_STEPS_H_
 
-#include <cstddef>
-#include <optional>
-#include <set>
+#include <cstdint>
 #include <string>
 #include <vector>
 
 #include <boost/describe.hpp>
 
 #include "absl/status/statusor.h"
-#include "runner/results/results.h"
 
 namespace grading {
 
 struct PageStep {
   std::string title;              // "voting"
   std::vector<std::string> text;  // the lines of its item on the page
-  // The step is seen as soon as one run passes one of these tests, or reaches one of these situations.
-  // Each test fails without the step, and needs no later step. A step without tests is also seen with
-  // the next step, because some designs never reach its situations.
+  // The tests that check the step, simplest first. They fail without it, and need no later step.
   std::vector<std::string> passes;
-  std::vector<std::string> reaches;
-  // Code without the step breaks one of these rules, in the step's tests if it has any. Other failures
-  // are mistakes in written code. If the list is empty, each failure counts.
-  std::vector<std::string> keeps;
 };
-BOOST_DESCRIBE_STRUCT(PageStep, (), (title, text, passes, reaches, keeps))
-
-struct MissingStep {
-  std::string stage;
-  size_t number = 0;  // from 1 on; all earlier steps work
-  PageStep step;
-  const Run* failure = nullptr;  // shows that the step is missing; points into the results
-};
+BOOST_DESCRIBE_STRUCT(PageStep, (), (title, text, passes))
 
 // Empty if the tree has no steps for the stage.
 absl::StatusOr<std::vector<PageStep>> ReadSteps(const std::string& root, const std::string& stage);
 
-// The titles of the steps whose behaviour these runs have shown. `reached` has the ids of their situations.
-std::set<std::string> SeenSteps(const std::vector<PageStep>& steps, const Results& results,
-                                const std::set<std::string>& reached);
+// A place on the ladder of a stage (ladder.h).
+struct Rung {
+  bool is_whole_stage() const { return number > steps; }
 
-// The first step that is not in `seen`, and whose absence explains a failure. There is none if a test of
-// an earlier step fails, because that mistake may hide all later steps.
-// REQUIRES: all tests of the stage have run.
-std::optional<MissingStep> FindMissingStep(const std::string& stage,
-                                           const std::vector<PageStep>& steps,
-                                           const Results& results,
-                                           const std::set<std::string>& seen);
+  std::string stage;
+  int64_t number = 0;   // of the step, from 1 on
+  int64_t steps = 0;    // of the stage
+  int64_t checked = 0;  // the last earlier step that has checks, or 0
+  std::string title;
+};
+BOOST_DESCRIBE_STRUCT(Rung, (), (stage, number, steps, checked, title))
 
-// One row that names the step, and points to its text.
-std::string StepText(const MissingStep& missing);
+// The progress of a solution that fails on this rung. It never says that a step works, because a few
+// checks cannot show that.
+std::string RungRow(const Rung& rung);
 
 }  // namespace grading
 

@@ -21,15 +21,6 @@ void Give(const std::string& value, std::string* option) {
   if (option->empty()) *option = value;
 }
 
-void NameFailedTests(Arguments& line, CampaignOptions* options) {
-  const LastRuns last = ReadLastRuns(Site::Find());
-  if (last.failed.empty()) return line.Refuse("--failed: no test has failed in its last run");
-  options->failed = last.failed;
-  if (options->names.empty()) options->names = last.failed;
-  if (options->seed.empty()) Give(last.seeds, &options->seeds);
-  Give(last.reported.strategy, &options->strategy);
-}
-
 void NameLastFailure(Arguments& line, ReplayOptions* options) {
   if (!options->test.empty()) return;
   const ReportedFailure last = ReadLastRuns(Site::Find()).reported;
@@ -54,9 +45,11 @@ Action PrepareTest(Arguments& line) {
   line.Read("--rows", &options.rows);
   line.Read("--fail-fast", &options.fail_fast);
   ReadCampaignOptions(line, &options);
-  bool is_only_failed = false;
-  line.Read("--failed", &is_only_failed);
-  if (is_only_failed) NameFailedTests(line, &options);
+  line.Read("--all", &options.all);
+  line.Read("--failed", &options.failed);
+  line.Exclude("--all", {"--failed"});
+  if (options.failed && ReadLastRuns(Site::Find()).failures.empty())
+    line.Refuse("--failed: no test has failed in its last run");
   return [options](const Site& site) {
     TellWidth();
     return TestCommand(options, site);

@@ -32,10 +32,12 @@ from tools.launcher.workspace import PAGES
 
 _MOST_NAMES = 20  # of files in one sentence
 _CONTAINER = ".devcontainer.json"
+_TASKS = ".vscode/tasks.json"
 _SEARCH_IN_PATH = "command -v raftlab"  # a line of files/lab begins so
 # The files of files/, by their paths in a student's folder.
 _FILES = {"README.md": "README.md", "lab": "lab", ".gitignore": "gitignore", ".gitattributes": "gitattributes",
-          ".vscode/settings.json": "settings.json", ".clangd": "clangd", _CONTAINER: "devcontainer.json"}
+          ".vscode/settings.json": "settings.json", _TASKS: "tasks.json",
+          ".clangd": "clangd", _CONTAINER: "devcontainer.json"}
 
 
 def list_stages(followed: Followed | None) -> None:
@@ -115,6 +117,8 @@ def upgrade(folder: Path, named: Followed | None) -> None:
             changed = _merge(record.labs, folder, view, record)
         has_new_image = _rename_image(folder, old, record.version)
         write_files(folder, _with_git_settings(folder, ".gitattributes") | _with_way_to_launcher(folder))
+        if not (folder / _TASKS).exists():
+            write_files(folder, {_TASKS: read_text(HERE / "files" / _FILES[_TASKS])})
     _tell(news_between(old_course, new_course), end="")
     _tell(f"This folder is for Raftlab {record.version}" + (" already. " if old == record.version else f"; it was for {old}. ")
           + (f"New code is in {', '.join(changed)}." if changed else "Your code has not changed."))

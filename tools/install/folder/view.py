@@ -57,6 +57,8 @@ def refresh(view: Path, folder: Path, record: Record) -> None:
         from tools.install.folder import course_view  # a folder without a course must not wait for it
 
         entries |= course_view.entries_of(course, view, _pages_of(record))
+        if record.skeleton == "bare":  # the steps are those of the guided skeleton
+            entries = {path: it for path, it in entries.items() if not path.startswith("course/handout/pages/steps/")}
         variables |= course_view.variables_for_cmake(course, record, labs)
     entries["folder.cmake"] = "".join(f"set({name}{''.join(f' [=[{word}]=]' for word in words)})\n"
                                       for name, words in variables.items())

@@ -2,10 +2,15 @@
 
 #include "runner/results/costs.h"
 
+#include <limits>
+#include <map>
+#include <utility>
+
 #include "absl/status/status.h"
 #include "absl/strings/numbers.h"
 #include "absl/strings/str_cat.h"
 #include "runner/system/csv.h"
+#include "runner/system/sort.h"
 #include "runner/system/status_macros.h"
 
 namespace grading {
@@ -24,6 +29,21 @@ absl::StatusOr<std::vector<UsualCost>> ParseCosts(std::string_view csv, const st
     costs.push_back(cost);
   }
   return costs;
+}
+
+std::vector<Test> SimplestFirst(std::vector<Test> tests, const std::vector<UsualCost>& usual) {
+  std::map<std::string, double> rpcs;
+  for (const UsualCost& cost : usual) rpcs[cost.test] = cost.rpcs;
+  std::map<std::string, size_t> stage_numbers;
+  for (const Test& test : tests) {
+    const bool is_first = stage_numbers.try_emplace(test.stage, stage_numbers.size()).second;
+    if (is_first) rpcs[test.name] = -1;
+    rpcs.try_emplace(test.name, std::numeric_limits<double>::max());
+  }
+  Sort(tests, {}, [&](const Test& test) {
+    return std::pair(stage_numbers.at(test.stage), rpcs.at(test.name));
+  });
+  return tests;
 }
 
 }  // namespace grading

@@ -8,6 +8,7 @@
 #include <vector>
 
 #include "absl/status/statusor.h"
+#include "runner/results/results.h"
 
 namespace grading {
 
@@ -22,6 +23,10 @@ struct UsualCost {
 
 // `path` is for the errors.
 absl::StatusOr<std::vector<UsualCost>> ParseCosts(std::string_view csv, const std::string& path);
+
+// Sorts the tests of each stage. Its first test is the basic one and stays in front. The others follow
+// by their usual number of RPCs, and tests that nobody has measured come last.
+std::vector<Test> SimplestFirst(std::vector<Test> tests, const std::vector<UsualCost>& usual);
 
 }  // namespace grading
 

@@ -262,7 +262,8 @@ std::string SummaryText(const Results& results) {
   // The confidence needs every seed of every test, without a failure, a skip or a fault.
   const bool clean =
       complete && results.failed_tests() + skipped == 0 && results.faulty_tests() == 0;
-  if (clean && results.seeds.size() > 1) {
+  const bool has_all_seeds = runs == tests * std::ssize(results.seeds);
+  if (clean && has_all_seeds && results.seeds.size() > 1) {
     text += ConfidenceText(static_cast<int64_t>(results.seeds.size())) + "\n";
   }
   return text;

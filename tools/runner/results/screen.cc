@@ -5,6 +5,7 @@
 #include <algorithm>
 #include <map>
 #include <set>
+#include <tuple>
 #include <utility>
 #include <vector>
 
@@ -96,6 +97,18 @@ Sections EvidenceOf(const Cause& cause) {
   return report;
 }
 
+bool IsCrash(const Cause& cause) { return cause.first().verdict == Verdict::kCrash; }
+
+// Locates a crash whose report is not on the screen.
+std::string CrashRow(const std::vector<Cause>& causes) {
+  const auto crash = std::ranges::find_if(causes, IsCrash);
+  if (crash == causes.begin() || crash == causes.end()) return "";
+  const Run& run = crash->first();
+  return absl::StrCat("Your code also crashes",
+                      run.places.empty() ? "" : " at " + run.places.front(), " in ", run.test, ": ",
+                      tests::LabCommand(), " report ", crash - causes.begin() + 1, "\n");
+}
+
 std::string OtherMistakesRow(const std::vector<Cause>& causes) {
   constexpr size_t kLastNamed = 3;
   std::vector<std::string> items;
@@ -116,27 +129,22 @@ std::string CommandsRow(size_t mistakes) {
 }  // namespace
 
 std::vector<Cause> OrderedCauses(const Results& results, const ScoreSheet& sheet,
-                                 const Run* symptom) {
+                                 const std::vector<Test>& simplest_first) {
   std::vector<Cause> causes = FindCauses(results);
   std::map<std::string, double> prices;
   for (const StageScore& score : sheet.stages) {
     for (const auto& [key, price] : ShownPrices(causes, score)) prices[key] += price;
   }
-  // At equal prices, the earlier test decides.
-  Sort(causes, {}, [&prices](const Cause& cause) {
-    return std::pair(-prices[cause.key], cause.tests.front().test);
+  std::map<std::string, size_t> ranks;
+  for (const Test& test : simplest_first) ranks.try_emplace(test.name, ranks.size());
+  for (Cause& cause : causes)
+    Sort(cause.tests, {}, [&ranks](const Cause::In& in) { return ranks[in.test->test.name]; });
+  const int failed_tests = results.failed_tests();
+  Sort(causes, {}, [&](const Cause& cause) {
+    const Run& run = cause.first();
+    const bool hides_others = IsCrash(cause) && 2 * std::ssize(cause.tests) > failed_tests;
+    return std::tuple(!hides_others, ranks[run.test], run.is_excused, -prices[cause.key]);
   });
-  const auto first = std::ranges::find_if(causes, [&](const Cause& cause) {
-    if (symptom != nullptr) return cause.key == CauseOf(*symptom);
-    // After Ctrl-C, no run can be repeated for a missing report.
-    return results.interrupted_by == 0 || !cause.first().sections.empty();
-  });
-  if (first != causes.end()) std::rotate(causes.begin(), first, first + 1);
-  if (symptom != nullptr) {  // the step's own test gives the simplest report
-    std::ranges::stable_partition(causes.front().tests, [symptom](const Cause::In& in) {
-      return in.first->test == symptom->test;
-    });
-  }
   return causes;
 }
 
@@ -219,12 +227,13 @@ std::string ScreenText(const Screen& screen) {
   const Cause& cause = screen.causes.front();
   const Sections report = EvidenceOf(cause);
   const std::string above = Fitted(PlainText(screen.progress + WarningRow(screen.results, report)));
-  const std::string title = Fitted(PlainText(absl::StrCat(
-      screen.has_step ? "==== If you have already written this step: " : "==== Fix this first: ",
-      screen.has_step ? cause.name() : MistakeTitle(screen.results, screen.sheet, cause),
-      " ====")));
-  const std::string below = Fitted(
-      PlainText(OtherMistakesRow(screen.causes) + CommandsRow(screen.causes.size()) + screen.next));
+  const std::string heading =
+      screen.title.empty() ? "Fix this first: " + MistakeTitle(screen.results, screen.sheet, cause)
+                           : screen.title;
+  const std::string title = Fitted(PlainText(absl::StrCat("==== ", heading, " ====")));
+  const std::string below =
+      Fitted(PlainText(CrashRow(screen.causes) + OtherMistakesRow(screen.causes) +
+                       CommandsRow(screen.causes.size()) + screen.next));
   const int64_t room = screen.rows - sim::RowsOfText(absl::StrCat(above, title, "\n", below));
   // Abbreviating a line may split a UTF-8 sequence, which PlainText() repairs.
   return absl::StrCat(above, Paint(cause.first().verdict, title, screen.colour), "\n",

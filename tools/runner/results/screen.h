@@ -15,10 +15,10 @@
 
 namespace grading {
 
-// The mistakes in the order in which to fix them: the most expensive first. If `symptom` is not null,
-// it shows that a step of the page is missing (runner/steps.h), and its cause comes before all others.
+// The mistakes in the order in which to fix them: by the simplest test that shows each, and within one
+// test by price. A crash in most failing tests comes first, because it hides their other results.
 std::vector<Cause> OrderedCauses(const Results& results, const ScoreSheet& sheet,
-                                 const Run* symptom);
+                                 const std::vector<Test>& simplest_first);
 
 // The points and the number of passing tests, in a row for each stage.
 std::string StageRows(const ScoreSheet& sheet);
@@ -44,7 +44,7 @@ struct Screen {
   std::string next = {};             // the rows below it, which say what to do
   int64_t rows = 0;                  // for the whole text
   bool colour = false;
-  bool has_step = false;  // `progress` names a step, whose absence would explain the failure
+  std::string title = {};  // replaces "Fix this first" and the mistake's price
 };
 
 // Shows as much of the first mistake's report as fits, and only names the other mistakes.

@@ -1,0 +1,65 @@
+# Part of Raftlab, under the MIT License (see LICENSE).
+"""The steps on a lab page. They come from handout/pages/steps/STAGE.json, the table that `./lab test` follows.
+
+A page either lists all steps in one place, or has a section for each step, with a generated heading and task.
+"""
+
+import json
+import textwrap
+from dataclasses import dataclass
+
+from handout.files import read_text
+from handout.labs import ROOT
+from handout.problem import Problem
+
+
+@dataclass(frozen=True)
+class Step:
+    number: int
+    title: str
+    task: str  # Markdown; its last line names the checks, in the form that course/dropped.py expects
+
+
+def steps_of(stage: str) -> list[Step]:
+    steps = []
+    for number, row in enumerate(json.loads(read_text(ROOT / f"handout/pages/steps/{stage}.json")), 1):
+        lines = _with_hanging_indents(row["text"])
+        if row.get("passes"):
+            lines += ["", "**Checked by:** " + ", ".join(f"`{name}`" for name in row["passes"])]
+        steps.append(Step(number, row["title"], "\n".join(lines) + "\n"))
+    return steps
+
+
+def list_of_steps(stage: str) -> str:
+    return "".join(f"\n{step.number}. **{step.title.capitalize()}.**\n\n{textwrap.indent(step.task, '   ')}"
+                   for step in steps_of(stage))
+
+
+def heading_of_step(name: str) -> str:
+    step = _step_called(name)
+    return f"\n## Step {step.number}: {step.title}\n"
+
+
+def task_of_step(name: str) -> str:
+    step = _step_called(name)
+    return f"\n### Task {step.number}\n\n{step.task}"
+
+
+def _step_called(name: str) -> Step:
+    """A marker names a step by its stage and number, as in "2A 1"."""
+    stage, _, number = name.partition(" ")
+    for step in steps_of(stage):
+        if str(step.number) == number:
+            return step
+    raise Problem(f'a page has a marker for the step "{name}", which is not in handout/pages/steps/{stage}.json.')
+
+
+def _with_hanging_indents(lines: list[str]) -> list[str]:
+    """Indents the lines that continue a list item."""
+    indented, is_in_item = [], False
+    for line in lines:
+        begins_item = line.startswith("- ")
+        if begins_item or not line:
+            is_in_item = begins_item
+        indented.append(f"  {line.lstrip()}" if is_in_item and not begins_item else line)
+    return indented

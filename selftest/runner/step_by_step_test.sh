@@ -1,0 +1,107 @@
+#!/usr/bin/env bash
+# Part of Raftlab, under the MIT License (see LICENSE).
+#
+# Tests how `test` guides a student in a terminal: the ladder, the order of failures, subsets and --failed.
+# Arguments: the tool, fake_tests, testdata.
+set -uo pipefail
+tool=$1 fake=$2 testdata=$3
+# shellcheck source=selftest/checks.sh
+. "$(dirname "$0")/../checks.sh"
+root=$work/root steps=$work/root/handout/pages/steps last=$work/root/build/last.json
+mkdir -p "$work/build/tests" "$root"/{build,raft,tests/raft} "$steps"
+ln -s "$fake" "$work/build/tests/raft_tests"
+cp "$testdata/lab.json" "$root/raft/"
+touch "$root/MANIFEST.sha256"
+printf '%s\n' test,virtual_seconds,rpcs,bytes Raft2B.Backup,1,2000,1 Raft2B.Count,1,50,1 >"$root/tests/raft/costs.csv"
+echo '[{"title": "the log", "text": [], "passes": ["Step2B.Appends", "Raft2B.BasicAgree"]},
+       {"title": "repairs", "text": [], "passes": ["Raft2B.Rejoin"], "reaches": ["old"], "keeps": []}]' >"$steps/2B.json"
+export RAFTLAB_ROOT=$root RAFTLAB_BUILD=$work/build RAFTLAB_GRADER_CHECK=never NO_COLOR=1 FAKE_RULES=''
+export FAKE_LIST='{"name":"Step2B.Appends","stage":"step","title":"","points":0,"hidden":false,"program":""}
+{"name":"Mine.X","stage":"own","title":"","points":0,"hidden":false,"program":""}'
+
+# expect EXIT_CODE TEXT ARGUMENT...: in a terminal, the tool exits with this code and prints the text.
+expect() {
+  exits "$1" timeout 60 python3 -c 'import pty, sys; sys.exit(pty.spawn(sys.argv[1:]) >> 8)' "$tool" "${@:3}" </dev/null
+  says "$2"
+}
+omits() { ! grep -qE -- "$1" "$work/said" || fail "the output has $1"; }
+shows_no_score() { omits '[0-9]\.[0-9] (of|points)'; }
+
+# The climb stops at the first failing step, whatever has passed before.
+expect 0 '2B: 100.0 of 100.0' test 2B
+says './lab submit 2B'
+FAKE_RULES='*:*:liveness'
+expect 1 '2B: Next: step 1 of 2, the log.' test 2B own
+says 'liveness: Step2B.Appends, seed 1'
+says './lab read 2B'
+shows_no_score
+expect 1 '--replay Step2B.Appends --seed 1' replay
+expect 1 '0 of 1 failing test now passes' test 2B --failed
+FAKE_RULES='Step2B.Appends:*:conduct;Raft2B.BasicAgree:*:skip;Raft2B.Rejoin:2:safety'
+expect 1 'The checks of step 1 pass. Next: step 2 of 2, repairs.' test 2b
+says 'safety: Raft2B.Rejoin, seed 2'
+
+# Everything else runs the whole stage, without the step checks.
+FAKE_RULES='Step2B.Appends:*:safety'
+for option in --all --rows --seeds=2 --seed=1 "--json=$work/results.json"; do
+  expect 0 '10 tests, ' test 2B "$option"
+done
+exits 0 "$tool" test 2B
+omits Step2B
+exits 0 "$tool" list
+omits Step2B
+expect 1 'safety: Step2B.Appends' test Step2B
+
+# A crash is always shown.
+FAKE_RULES='Step2B.Appends:*:liveness;*:*:crash' expect 1 'crash: Raft2B.BasicAgree' test 2B
+FAKE_RULES='Raft2B.BasicAgree:*:liveness;*:*:crash' expect 1 'Fix this first: crash' test 2B --all
+FAKE_RULES='Raft2B.Count:*:safety;Raft2B.Backup:*:crash' expect 1 'also crashes in Raft2B.Backup' test 2B --all
+says 'safety: Raft2B.Count'
+
+# The last rung stops at the simplest failure, also one of conduct. An own test does not hide the score.
+FAKE_RULES='Raft2B.Count:10:conduct;Raft2B.Backup:2:safety'
+for jobs in 1 8; do
+  expect 1 'The checks of steps 1 and 2 pass. Next: the whole stage' test 2B --jobs $jobs
+  says 'Raft2B.Count, seed 10'
+  omits 'Other mistakes'
+  shows_no_score
+done
+FAKE_RULES='Mine.X:*:safety' expect 1 '100.0 of 100.0' test 2B own
+says 'safety: Mine.X'
+
+# Each failed test keeps its own seeds and strategy.
+rm "$last"
+FAKE_RULES='Raft2B.Backup:37:safety;Raft2B.Count:3:safety'
+expect 1 '1 test ran, and 0 passed' test Backup --seeds 40
+expect 0 'Other runs failed earlier' test Backup
+expect 1 'seed 3' test Count --seed 3
+expect 1 '2 tests, 2 runs: 0 passed' test --failed --rows
+shows_no_score
+FAKE_RULES='Raft2B.Backup:37:safety' expect 1 '1 of 2 failing tests now pass' test --failed
+expect 1 'seed 3' test Count --strategy fifo
+FAKE_RULES=''
+expect 0 'Other runs failed earlier' test --failed
+expect 0 'Next: run ./lab test 2B' test --failed
+shows_no_score
+expect 2 'no test has failed' test --failed
+exits 0 "$tool" test Backup
+says '2B: 14.0 of 14.0, for 1 of its 10 tests'
+
+# The file of release 0.17.0.
+echo '{"failed": ["Raft2B.Count"], "seeds": "5..7",
+  "reported": {"test": "Raft2B.Count", "seed": 6, "strategy": "pct", "stop_at": "", "isolated": false},
+  "stages": [{"name": "2A", "points": 65.5, "possible": 100, "seeds": 2, "code": ""}]}' >"$last"
+FAKE_RULES='*:6:safety' expect 1 '1 test, 3 runs' test --failed --rows
+says '--seed 6 --strategy pct'
+grep -q 65.5 "$last" || fail "the old score is lost"
+
+# A course's own table, as an editor on Windows saves it.
+printf '\xef\xbb\xbf%s\r\n' '[{"title": "one", "text": [], "passes": ["Raft2D.Gone"]},
+  {"title": "two", "text": [], "passes": ["Raft2D.SnapshotInit"]}]' >"$steps/2D.json"
+FAKE_RULES='Raft2D.SnapshotInit:*:safety' expect 1 '2D: Not checked: step 1. Next: step 2 of 2, two.' test
+says 'checked without Raft2D.Gone'
+echo '[{"title": 3}]' >"$steps/2D.json"
+expect 2 'steps/2D.json' test 2D
+expect 0 '2D: 100.0' test 2D --all
+
+finish

@@ -1,0 +1,167 @@
+// Part of Raftlab, under the MIT License (see LICENSE).
+//
+// Lab 2B: checks of the page's steps. They give no points, and need none of the later steps. They keep
+// their first leader, because an election is unsafe until voters compare logs.
+
+#include <cstdint>
+#include <optional>
+
+#include "absl/strings/str_format.h"
+#include "tests/harness/registry.h"
+#include "tests/oracles/rules.h"
+#include "tests/raft/cluster.h"
+#include "tests/raft/directed.h"
+#include "tests/raft/step_failure.h"
+
+namespace tests {
+namespace {
+
+using labrpc::Call;
+
+int AwaitLastingLeader(Cluster& cluster) {
+  cluster.AwaitOneLeader();
+  SleepMillis(1000);  // a late candidate may still disturb the first election
+  return cluster.AwaitOneLeader();
+}
+
+// Gives the leader a command, which it must accept.
+Director::Taken AppendAt(Cluster& cluster, Director& director, int leader) {
+  const std::optional<Director::Taken> entry = director.Give(leader);
+  if (entry.has_value()) return *entry;
+  if (!cluster.Leads(leader)) {
+    cluster.Fail(raft_rules::kLeaderStays,
+                 absl::StrFormat("n%d no longer leads, though a majority hears it", leader));
+  }
+  FailStep(
+      cluster, raft_rules::kStartAppends,
+      absl::StrFormat("n%d says that it leads, but its Start() returned is_leader = false", leader),
+      "Check that Start() returns the result of Append() on a leader: is_leader, the new entry's "
+      "index, and the current term.");
+}
+
+// Waits until the follower has accepted the entry, and returns the last request that carried it.
+Call AwaitAccepted(Cluster& cluster, Director& director, int leader, int follower,
+                   const Director::Taken& entry) {
+  const sim::Rule& rule = raft_rules::kAgreement;
+  const bool is_accepted = director.TryAwaitAcknowledged(follower, leader, entry, rule.time(1));
+  const Call* const request = director.LastSent([&](const Call& call) {
+    if (!IsRequest(call, kAppendEntries) || !IsBetween(call, leader, follower)) return false;
+    const AppendRequest args = ReadAppendRequest(call);
+    return args.prev_log_index < entry.index && entry.index <= args.last_index();
+  });
+  if (request == nullptr) {
+    FailStep(cluster, rule,
+             absl::StrFormat("n%d accepted a command at index %d, but no AppendEntries has carried "
+                             "that index to n%d",
+                             leader, entry.index, follower),
+             "Check that ReplicateTo() sends the entries from nextIndex through the last index, "
+             "with prevLogIndex = nextIndex - 1, and that a success moves nextIndex only to the "
+             "end of its request.");
+  }
+  if (is_accepted) return *request;
+  FailStep(cluster, rule,
+           absl::StrFormat("n%d sent index %d to n%d, which has not accepted it in %s", leader,
+                           entry.index, follower, rule.Shown(1)),
+           "Check prevLogIndex and prevLogTerm in ReplicateTo(), and that AppendEntries() replies "
+           "with success if they match. Index 0 always matches.");
+}
+
+LAB_TEST(Step2B, StartAppends, 0, "Only a leader accepts commands, at consecutive indices") {
+  Cluster cluster(world, {.servers = 3});
+  Director director(cluster);
+  const int leader = AwaitLastingLeader(cluster);
+  const int64_t first = AppendAt(cluster, director, leader).index;
+  const int64_t second = AppendAt(cluster, director, leader).index;
+  if (first < 1 || second != first + 1) {
+    FailStep(
+        cluster, raft_rules::kStartAppends,
+        absl::StrFormat("Start() on n%d returned the indices %d and %d for its first two commands",
+                        leader, first, second),
+        "Check that Append() adds one entry and returns its index. Indices start at 1.");
+  }
+  cluster.Start(cluster.After(leader), cluster.NewCommand());  // fails if the follower accepts it
+}
+
+LAB_TEST(Step2B, SendsEntries, 0, "A leader sends a new entry to each follower") {
+  Cluster cluster(world, {.servers = 3});
+  Director director(cluster);
+  const int leader = AwaitLastingLeader(cluster);
+  const Director::Taken entry = AppendAt(cluster, director, leader);
+  AwaitAccepted(cluster, director, leader, cluster.After(leader), entry);
+  AwaitAccepted(cluster, director, leader, cluster.After(leader, 2), entry);
+}
+
+LAB_TEST(Step2B, AdvancesNextIndex, 0, "A leader stops sending an entry that a follower has") {
+  Cluster cluster(world, {.servers = 3});
+  Director director(cluster);
+  const int leader = AwaitLastingLeader(cluster);
+  const int follower = cluster.After(leader);
+  for (int i = 0; i < raft_rules::kBytes.count(1); ++i) {
+    const Director::Taken entry = AppendAt(cluster, director, leader);
+    const Call request = AwaitAccepted(cluster, director, leader, follower, entry);
+    const bool omits_old_entries = i > 0 && ReadAppendRequest(request).prev_log_index > 0;
+    if (omits_old_entries) return;
+    SleepMillis(50);
+  }
+  FailStep(cluster, raft_rules::kUsesNextIndex,
+           absl::StrFormat(
+               "n%d has accepted %d commands one by one, but n%d sent its whole log each time",
+               follower, raft_rules::kBytes.count(1), leader),
+           "Check that HandleAppendReply() advances nextIndex after a success, and that "
+           "ReplicateTo() starts there.");
+}
+
+LAB_TEST(Step2B, LateReplies, 0, "Several replies for the same entry count once") {
+  Cluster cluster(world, {.servers = 3});
+  Director director(cluster);
+  const int leader = AwaitLastingLeader(cluster);
+  const int follower = cluster.After(leader);
+  const auto is_its_reply = [=](const Call& call) {
+    return IsReply(call, kAppendEntries) && call.to == follower;
+  };
+  director.SetRule(
+      [=](const Call& call) { return is_its_reply(call) ? Fate::kHold : Fate::kDeliver; });
+  const int64_t term = AppendAt(cluster, director, leader).term;
+  SleepMillis(500);  // the leader sends the entry again
+  director.SetRule({});
+  while (const std::optional<Call> reply = director.FindHeld(is_its_reply))
+    director.Deliver(*reply);
+  SleepMillis(500);
+  if (cluster.GetState(follower)->term != term) Skip("a new term began while replies were held");
+  AwaitAccepted(cluster, director, leader, follower, AppendAt(cluster, director, leader));
+}
+
+LAB_TEST(Step2B, LeaderApplies, 0, "A leader commits and applies its entries") {
+  Cluster cluster(world, {.servers = 3});
+  for (int i = 0; i < 3; ++i) cluster.AwaitAgreement(cluster.NewCommand(), {.expected = 1});
+}
+
+LAB_TEST(Step2B, NeedsMajority, 0, "Three of five servers commit an entry, and two do not") {
+  Cluster cluster(world, {.servers = 5});
+  Director director(cluster);
+  const int leader = AwaitLastingLeader(cluster);
+  // Unlike a disconnected server, a paused server begins no election.
+  cluster.Pause(cluster.After(leader));
+  cluster.Pause(cluster.After(leader, 2));
+  cluster.AwaitAgreement(cluster.NewCommand(), {.expected = 1});
+  cluster.Pause(cluster.After(leader, 3));
+  const int64_t index = AppendAt(cluster, director, leader).index;
+  SleepMillis(300);
+  cluster.CheckNothingAppliedFrom(index, "only two of five servers can have that entry");
+}
+
+LAB_TEST(Step2B, LateRequest, 0, "A copy of an old request changes nothing") {
+  Cluster cluster(world, {.servers = 3});
+  Director director(cluster);
+  const int leader = AwaitLastingLeader(cluster);
+  const Director::Taken first = AppendAt(cluster, director, leader);
+  const Call request = AwaitAccepted(cluster, director, leader, cluster.After(leader), first);
+  cluster.AwaitAgreement(cluster.NewCommand(), {.expected = 3});
+  cluster.network().Repeat(request);
+  SleepMillis(20);
+  // The oracles notice if the follower has lost the second entry, or has the first one twice.
+  cluster.AwaitAgreement(cluster.NewCommand(), {.expected = 3});
+}
+
+}  // namespace
+}  // namespace tests

@@ -1,0 +1,186 @@
+// Part of Raftlab, under the MIT License (see LICENSE).
+
+#include "runner/ladder.h"
+
+#include <algorithm>
+#include <functional>
+#include <tuple>
+#include <utility>
+
+#include "absl/strings/match.h"
+#include "absl/strings/str_cat.h"
+#include "runner/own_tests.h"
+#include "runner/results/terminal.h"
+#include "runner/system/plain_text.h"
+#include "runner/system/status_macros.h"
+
+namespace grading {
+namespace {
+
+using RunFilter = std::function<bool(const Run&)>;
+
+bool EndsInFailure(const Run& run) { return IsFailure(run.LastVerdict()); }
+bool EndsInCrash(const Run& run) { return run.LastVerdict() == Verdict::kCrash; }
+
+// Drops the runs that began after the first one that `stops`, because they exist only with several jobs.
+StoppedRuns CutAtFirst(Results results, const RunFilter& stops) {
+  // A campaign starts the first seed of all tests, and then the other seeds test by test.
+  using Start = std::tuple<bool, size_t, uint64_t>;
+  const auto start_of = [&results](size_t test, const Run& run) {
+    return Start(run.seed != results.seeds.front(), test, run.seed);
+  };
+  std::vector<Start> stopping;
+  for (size_t i = 0; i < results.tests.size(); ++i) {
+    for (const Run& run : results.tests[i].runs) {
+      if (stops(run)) stopping.push_back(start_of(i, run));
+    }
+  }
+  if (stopping.empty()) return {std::move(results), std::nullopt};
+
+  const Start first = std::ranges::min(stopping);
+  const Test stopped_by = results.tests[std::get<1>(first)].test;
+  for (size_t i = 0; i < results.tests.size(); ++i)
+    std::erase_if(results.tests[i].runs, [&](const Run& run) { return start_of(i, run) > first; });
+  std::erase_if(results.tests,
+                [](const TestResult& it) { return it.runs.empty() || it.test.stage == kOwnStage; });
+  return {std::move(results), stopped_by};
+}
+
+StoppedRuns RunUntil(const Campaign& campaign, const Site& site, const RunFilter& stops) {
+  bool has_stopped = false;
+  Campaign quiet = campaign;
+  quiet.stops_at_failure = false;
+  quiet.may_print = [] { return false; };
+  quiet.go_on = [&has_stopped] { return !has_stopped; };
+  quiet.on_answer = [&](const Job& job, const tests::Answer& answer) {
+    if (campaign.on_answer) campaign.on_answer(job, answer);
+    if (stops(answer.run)) has_stopped = true;
+  };
+  return CutAtFirst(RunCampaign(quiet, site), stops);
+}
+
+// Leaves out the course's scoring policy, since a strict one would demand the later steps.
+Campaign CampaignOfChecks(const Campaign& base, std::vector<Test> checks) {
+  return {.command = base.command,
+          .tests = std::move(checks),
+          .seeds = {1, 2},
+          .strategy = base.strategy,
+          .jobs = base.jobs,
+          .launches = base.launches,
+          .may_print = [] { return false; },
+          .prints_table = false};
+}
+
+// A report costs several times as much as its run, and only one is shown.
+Campaign WithoutReports(Campaign campaign, const Site& site) {
+  for (const std::string& program : ProgramsOf(campaign.tests)) {
+    Launch launch = LaunchOf(campaign, site, program);
+    launch.arguments.insert(launch.arguments.begin(), "--no-reports");
+    campaign.launches[program] = std::move(launch);
+  }
+  return campaign;
+}
+
+const Run& LastRunOf(const Results& results, const Test& test) {
+  return std::ranges::find(results.tests, test, &TestResult::test)->runs.back();
+}
+
+// Returns a later check of the step that crashes with the same seed, or else the failed one.
+Test PreferCrash(Campaign checks, const Site& site, const Test& failed, const Run& failure) {
+  const bool is_slow =
+      failure.LastVerdict() == Verdict::kHang;  // each further run would take seconds
+  if (EndsInCrash(failure) || is_slow) return failed;
+  checks.tests.erase(checks.tests.begin(), std::ranges::find(checks.tests, failed) + 1);
+  for (const Test& test : checks.tests) checks.own_seeds[test.name] = {failure.seed};
+  return RunUntil(checks, site, EndsInCrash).stopped_by.value_or(failed);
+}
+
+// Empty if a name is something else, such as a test. A folder's default names include the own tests.
+std::vector<std::string> NamedStages(const Catalog& catalog, std::vector<std::string> names) {
+  const bool wants_all = names.empty();
+  std::erase(names, kOwnStage);
+  std::vector<std::string> stages;
+  for (const Stage& stage : catalog.stages) {
+    const auto is_its_name = [&stage](const std::string& name) {
+      return absl::EqualsIgnoreCase(name, stage.name);
+    };
+    if (std::erase_if(names, is_its_name) > 0 || wants_all) stages.push_back(stage.name);
+  }
+  if (!names.empty()) stages.clear();
+  return stages;
+}
+
+std::vector<Test> ChecksOf(const PageStep& step, const Catalog& catalog) {
+  const std::vector<Test> known = catalog.TestsAndStepChecks();
+  std::vector<Test> checks;
+  for (const std::string& name : step.passes) {
+    const bool is_dropped = std::ranges::count(catalog.course.dropped, name) > 0;
+    if (is_dropped || std::ranges::count(checks, name, &Test::name) > 0) continue;
+    const auto test = std::ranges::find(known, name, &Test::name);
+    if (test != known.end() && test->stage != kOwnStage) {
+      checks.push_back(*test);
+      continue;
+    }
+    Print(
+        Fitted(PlainText(absl::StrCat("warning: the step \"", step.title, "\" is checked without ",
+                                      name, ", because there is no such test here.\n"))));
+  }
+  return checks;
+}
+
+}  // namespace
+
+absl::StatusOr<std::optional<Ladder>> Ladder::Find(const Site& site, const Catalog& catalog,
+                                                   const std::vector<std::string>& names) {
+  Ladder ladder;
+  for (const std::string& stage : NamedStages(catalog, names)) {
+    ASSIGN_OR_RETURN(const auto steps, ReadSteps(site.root, stage));
+    ladder.AddStage(catalog, stage, steps);
+  }
+  if (ladder.last_rungs_.empty() || ladder.last_rungs_.back().steps == 0) return std::nullopt;
+  return ladder;
+}
+
+void Ladder::AddStage(const Catalog& catalog, const std::string& stage,
+                      const std::vector<PageStep>& steps) {
+  Rung rung = {.stage = stage, .number = 1, .steps = std::ssize(steps)};
+  for (const PageStep& step : steps) {
+    rung.title = step.title;
+    if (std::vector<Test> checks = ChecksOf(step, catalog); !checks.empty()) {
+      steps_.push_back({rung, std::move(checks)});
+      rung.checked = rung.number;
+    }
+    ++rung.number;
+  }
+  rung.title.clear();
+  last_rungs_.push_back(rung);
+}
+
+std::optional<FailingStep> Ladder::ClimbSteps(const Campaign& base, const Site& site) const {
+  for (const CheckedStep& step : steps_) {
+    const Campaign checks = WithoutReports(CampaignOfChecks(base, step.checks), site);
+    const StoppedRuns runs = RunUntil(checks, site, EndsInFailure);
+    if (runs.results.interrupted_by != 0 || !runs.results.fault.empty()) break;
+    if (!runs.stopped_by.has_value()) continue;
+
+    const Run& failure = LastRunOf(runs.results, *runs.stopped_by);
+    const Test shown = PreferCrash(checks, site, *runs.stopped_by, failure);
+    Campaign repeat = CampaignOfChecks(base, {shown});
+    repeat.own_seeds[shown.name] = {failure.seed};
+    return FailingStep{step.rung, std::move(repeat)};
+  }
+  return std::nullopt;
+}
+
+const Rung& Ladder::LastRungOf(const std::string& stage) const {
+  return *std::ranges::find(last_rungs_, stage, &Rung::stage);
+}
+
+StoppedRuns ClimbWholeStages(const Campaign& campaign, const Site& site) {
+  return RunUntil(campaign, site, [&campaign](const Run& run) {
+    return IsFailure(run.verdict) &&
+           std::ranges::find(campaign.tests, run.test, &Test::name)->stage != kOwnStage;
+  });
+}
+
+}  // namespace grading

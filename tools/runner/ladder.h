@@ -1,0 +1,68 @@
+// Part of Raftlab, under the MIT License (see LICENSE).
+//
+// The ladder of a stage has a rung for each step of its page (steps.h), and the whole stage as its last
+// rung. `./lab test` climbs it until the first failure. That failure depends only on the student's
+// files, and neither on earlier commands nor on the number of jobs.
+//
+// A step is checked by graded tests, or by *step checks*: tests of a suite such as Step2A, with 0 points,
+// in a file *_steps_test.cc. They can be run and replayed by name, but are in no stage's list of tests.
+//
+// Internal: this header may change in any release.
+
+#ifndef RAFTLAB_RUNNER_LADDER_H_
+#define RAFTLAB_RUNNER_LADDER_H_
+
+#include <optional>
+#include <string>
+#include <vector>
+
+#include "absl/status/statusor.h"
+#include "runner/campaign.h"
+#include "runner/catalog.h"
+#include "runner/steps.h"
+
+namespace grading {
+
+struct FailingStep {
+  Rung rung;
+  Campaign repeat;  // has only the failed run, and obtains its report
+};
+
+class Ladder {
+ public:
+  // Returns nothing unless `names` are stages, of which the last has steps. No name means all stages.
+  static absl::StatusOr<std::optional<Ladder>> Find(const Site& site, const Catalog& catalog,
+                                                    const std::vector<std::string>& names);
+
+  // Runs the checks step by step, with the jobs, strategy and launches of `base`. A violation that does
+  // not end its run is tolerated, because a later step may repair it. Of a step's failures, a crash
+  // is preferred. Also returns nothing after an interrupt or a fault of the framework.
+  std::optional<FailingStep> ClimbSteps(const Campaign& base, const Site& site) const;
+
+  // REQUIRES: the stage is one of the ladder's.
+  const Rung& LastRungOf(const std::string& stage) const;
+
+ private:
+  struct CheckedStep {
+    Rung rung;
+    std::vector<Test> checks;
+  };
+
+  void AddStage(const Catalog& catalog, const std::string& stage,
+                const std::vector<PageStep>& steps);
+
+  std::vector<CheckedStep> steps_;
+  std::vector<Rung> last_rungs_;
+};
+
+struct StoppedRuns {
+  Results results;
+  std::optional<Test> stopped_by;  // if set, the results end with a failed run of this test
+};
+
+// Runs the last rung until a graded test fails. A student's own test does not hold back the score.
+StoppedRuns ClimbWholeStages(const Campaign& campaign, const Site& site);
+
+}  // namespace grading
+
+#endif  // RAFTLAB_RUNNER_LADDER_H_

@@ -1,0 +1,229 @@
+// Part of Raftlab, under the MIT License (see LICENSE).
+
+#include "runner/test_output.h"
+
+#include <algorithm>
+#include <cstdlib>
+#include <set>
+#include <unistd.h>
+
+#include "absl/strings/str_cat.h"
+#include "absl/strings/str_join.h"
+#include "runner/coverage/comparison.h"
+#include "runner/own_tests.h"
+#include "runner/report_additions.h"
+#include "runner/results/points_text.h"
+#include "runner/results/report_text.h"
+#include "runner/results/screen.h"
+#include "runner/results/terminal.h"
+#include "runner/sanitizer_request.h"
+#include "runner/solution/home_build.h"
+#include "runner/system/plain_text.h"
+#include "sim/world/wrap.h"
+
+namespace grading {
+namespace {
+
+// The prompt and a line of the launcher follow the last screen.
+constexpr int64_t kRowsAfterScreen = 2;
+// The output with the table has the whole report further up.
+constexpr int64_t kRowsAfterTable = 26;
+constexpr char kFloodText[] =
+    "Stopped early, because your code floods the network. To run every test anyway, add --seeds "
+    "10.\n";
+
+// Names the manually graded parts and the documents of the assignments that were tested.
+std::string MarkingsText(const Course& course, const std::vector<Test>& tests) {
+  std::string text;
+  for (const Marking& marking : course.markings) {
+    const bool is_tested = std::ranges::any_of(
+        tests, [&](const Test& it) { return std::ranges::count(marking.stages, it.stage) > 0; });
+    if (!is_tested) continue;
+    std::vector<std::string> items = marking.documents;
+    for (const MarkedPart& part : marking.parts) {
+      items.push_back(absl::StrCat(part.name, " (", part.points, " of its 100 points)"));
+    }
+    absl::StrAppend(&text, "Not tested here, but part of ", marking.assignment, ": ",
+                    absl::StrJoin(items, ", "), "\n");
+  }
+  return PlainText(text);
+}
+
+// The results may come from a backup of the student's source, so this warning must not scroll away.
+std::string TiesText(const Campaign& campaign, const Site& site) {
+  std::string text;
+  std::set<std::string> printed;
+  for (const std::string& program : ProgramsOf(campaign.tests)) {
+    for (const std::string& tie : TiesAtHome({.build = site.build, .lab = FolderOf(program)})) {
+      if (printed.insert(tie).second) text += sim::Wrapped("warning: " + tie, "");
+    }
+  }
+  return text;
+}
+
+std::map<std::string, double> HiddenPointsOf(const Course& course) {
+  std::map<std::string, double> hidden;
+  for (const CourseStage& stage : course.stages) hidden[stage.name] = stage.hidden_points;
+  return hidden;
+}
+
+Results WithoutStepChecks(Results results, const Catalog& catalog) {
+  std::erase_if(results.tests, [&catalog](const TestResult& it) {
+    return std::ranges::count(catalog.step_checks, it.test) > 0;
+  });
+  return results;
+}
+
+// An unwritten step fails its check, too, and that is no mistake.
+std::string TitleOnRung(const Rung& rung, const Cause& cause) {
+  if (rung.is_whole_stage()) return "Fix this first: " + cause.name();
+  if (cause.first().verdict == Verdict::kCrash)
+    return absl::StrCat("Your code crashes in a check of step ", rung.number);
+  return absl::StrCat("If you have already written step ", rung.number,
+                      ", fix this: ", cause.name());
+}
+
+std::string AllPassText(const Site& site, const std::vector<Stage>& whole) {
+  // The launcher compares the folder's tests with its course (tools/install/folder/course_view.py).
+  if (const char* const lacking = std::getenv("RAFTLAB_LACKING_TESTS")) {
+    return absl::StrCat("\n", lacking, "\n");
+  }
+  // The launcher knows the stages that a student's folder has not received yet.
+  const char* const electives = std::getenv("RAFTLAB_ELECTIVES");
+  return absl::StrCat("\nAll tests pass. Next: `./lab submit ", whole.back().name,
+                      "` packs your work",
+                      site.IsFolder() ? ", and `./lab next` adds the next stage" : "", ".\n",
+                      electives == nullptr ? "" : absl::StrCat(electives, "\n"));
+}
+
+}  // namespace
+
+bool HasShortOutput(const CampaignOptions& options) {
+  return !options.rows && isatty(STDOUT_FILENO) == 1;
+}
+
+ScoreSheet ScoresOf(const std::vector<Stage>& whole, const Catalog& catalog,
+                    const Results& results) {
+  return OwnScoreSheet(whole, catalog.tests, WithoutStepChecks(results, catalog),
+                       HiddenPointsOf(catalog.course), catalog.course.countings());
+}
+
+// Such as a file that would not reach the grader. Labs on one Raft have the same remarks about it.
+std::string RemarksOfBuild(const Campaign& campaign, const Site& site) {
+  constexpr size_t kMostRemarks = 6;
+  std::vector<std::string> remarks;
+  for (const std::string& program : ProgramsOf(campaign.tests)) {
+    for (std::string& remark : RemarksAtHome({.build = site.build, .lab = FolderOf(program)})) {
+      if (std::ranges::count(remarks, remark) == 0) remarks.push_back(std::move(remark));
+    }
+  }
+  std::string text;
+  for (size_t i = 0; i < std::min(remarks.size(), kMostRemarks); ++i)
+    text += sim::Wrapped("warning: " + remarks[i], "");
+  if (remarks.size() <= kMostRemarks) return text;
+  return absl::StrCat(text, "`./lab submit` shows ", remarks.size() - kMostRemarks,
+                      " more about your files.\n");
+}
+
+void TestOutput::PrintResults() const {
+  const Results& results = outcome.results;
+  const bool has_failure = outcome.shown() != nullptr;
+  if (HasShortOutput(options) && has_failure && results.fault.empty()) {
+    if (results.interrupted_by != 0) Print(SummaryText(results));
+    Print(LastScreen());
+    return;
+  }
+  Print(Fitted(LongText()));
+  if (has_failure && !options.coverage) Print("\n" + LastScreen());
+}
+
+void TestOutput::PrintEnd() const {
+  if (outcome.shown() == nullptr) {
+    Print(TiesText(campaign, site));
+  } else if (options.coverage) {
+    Print("\n" + LastScreen());
+  }
+}
+
+std::string TestOutput::LastScreen() const {
+  int64_t rows = HasShortOutput(options) ? TerminalRows() - kRowsAfterScreen : kRowsAfterTable;
+  if (NeedsSanitizer(outcome.results, outcome.shown())) rows -= kSanitizerRows;
+  return ScreenText({.results = outcome.results,
+                     .sheet = outcome.scores,
+                     .causes = outcome.causes,
+                     .progress = ProgressRows(),
+                     .next = RetestRows() + TiesText(campaign, site),
+                     .rows = rows,
+                     .colour = UseColour(),
+                     .title = outcome.rung.has_value()
+                                  ? TitleOnRung(*outcome.rung, outcome.causes.front())
+                                  : ""});
+}
+
+std::string TestOutput::ProgressRows() const {
+  if (outcome.rung.has_value()) return RungRow(*outcome.rung);
+  std::string rows = MarkingsText(catalog.course, campaign.tests);
+  if (outcome.has_flood) rows += kFloodText;
+  if (!outcome.was_cut_short && campaign.own_seeds.empty())
+    rows += StoppedTestsText(outcome.results);
+  return rows + (outcome.whole.empty() ? SubsetRow(outcome.results, options.failed)
+                                       : StageRows(outcome.scores));
+}
+
+std::string TestOutput::RetestRows() const {
+  const Cause& cause = outcome.causes.front();
+  const Test& test = cause.tests.front().test->test;
+  const std::string lab = tests::LabCommand();
+  std::string name = test.stage == kOwnStage ? test.name : test.stage;
+  std::string task = "fix the mistake";
+  std::string rows;
+  if (outcome.rung.has_value()) {
+    const Rung& rung = *outcome.rung;
+    name = rung.stage;
+    if (!rung.is_whole_stage()) {
+      task = absl::StrCat("write or fix step ", rung.number);
+      rows = absl::StrCat("The step's instructions: ./lab read ", name, "    ");
+    }
+    absl::StrAppend(&rows, "All tests, with points: ", lab, " test ", name, " --all\n");
+  }
+  if (std::getenv("RAFTLAB_WATCHING") != nullptr)
+    return absl::StrCat(rows, "Next: ", task, " and save.\n");
+  return absl::StrCat(rows, "Next: ", task, ", then run ", lab, " test ", name,
+                      cause.first().isolated ? " --isolated" : "",
+                      outcome.rung.has_value() ? "\n" : " --failed\n");
+}
+
+std::string TestOutput::LongText() const {
+  const Results& results = outcome.results;
+  const bool has_failure = outcome.shown() != nullptr;
+  std::string text = CausesText(results, outcome.causes, UseColour()) +
+                     WarningsText(results, /*all_notes=*/options.rows) + SummaryText(results);
+  if (!has_failure) text += CompilerWarningsText(campaign, site);
+  if (!options.coverage && !options.isolated && CanBeCompared(results))
+    text += "To see which lines correlate with the failures, add --coverage to this command.\n";
+  if (!has_failure || options.rows) text += CostsText(results, costs);
+  // A reader would take the points of a subset for the stage's score, but scripts depend on that line.
+  const std::vector<Stage>& scored = isatty(STDOUT_FILENO) == 1 ? outcome.whole : catalog.stages;
+  text += PointsText(scored, catalog.tests, WithoutStepChecks(results, catalog),
+                     HiddenPointsOf(catalog.course), campaign.countings);
+  if (has_failure || outcome.was_cut_short) return text;
+
+  text += MarkingsText(catalog.course, campaign.tests);
+  if (outcome.whole.empty()) text += "\n" + SubsetRow(results, options.failed);
+  return text + NextCommandText();
+}
+
+std::string TestOutput::NextCommandText() const {
+  if (ExitCodeOf(outcome.results) != kPassed) return "";
+  const std::string test = tests::LabCommand() + " test";
+  const std::string earlier =
+      outcome.has_other_failures
+          ? absl::StrCat("Other runs failed earlier. To repeat them: ", test, " --failed\n")
+          : "";
+  if (!outcome.whole.empty())
+    return site.IsStudents() ? earlier + AllPassText(site, outcome.whole) : "";
+  const std::string& stage = campaign.tests.front().stage;
+  return absl::StrCat(earlier, "Next: run ", test, stage == kOwnStage ? "" : " " + stage, "\n");
+}
+
+}  // namespace grading

@@ -1,0 +1,66 @@
+// Part of Raftlab, under the MIT License (see LICENSE).
+//
+// What `./lab test` prints around its runs.
+//
+// Internal: this header may change in any release.
+
+#ifndef RAFTLAB_RUNNER_TEST_OUTPUT_H_
+#define RAFTLAB_RUNNER_TEST_OUTPUT_H_
+
+#include <map>
+#include <optional>
+#include <string>
+#include <vector>
+
+#include "runner/campaign.h"
+#include "runner/steps.h"
+
+namespace grading {
+
+// `causes` point into `results`, so a copy is valid only as long as the original.
+struct TestOutcome {
+  // The failure whose report is shown, or null.
+  const Run* shown() const { return causes.empty() ? nullptr : &causes.front().first(); }
+
+  Results results;
+  std::optional<Rung> rung;  // where a climb has stopped
+  bool was_cut_short = false;
+  bool has_flood = false;
+  std::vector<Stage> whole;         // the stages of which all tests have run to their end
+  ScoreSheet scores;                // of the whole stages
+  std::vector<Cause> causes;        // from OrderedCauses()
+  bool has_other_failures = false;  // of earlier commands, which --failed would repeat
+};
+
+// Whether a failure gets only one screen, without the table of tests.
+bool HasShortOutput(const CampaignOptions& options);
+
+// The points of the stages in `whole`, as far as public tests give them.
+ScoreSheet ScoresOf(const std::vector<Stage>& whole, const Catalog& catalog,
+                    const Results& results);
+
+std::string RemarksOfBuild(const Campaign& campaign, const Site& site);
+
+struct TestOutput {
+  void PrintResults() const;
+  // Prints what must stay visible after the coverage and the late checks.
+  void PrintEnd() const;
+
+  const CampaignOptions& options;
+  const Site& site;
+  const Catalog& catalog;
+  const std::vector<UsualCost>& costs;
+  const Campaign& campaign;
+  const TestOutcome& outcome;
+
+ private:
+  std::string LastScreen() const;
+  std::string ProgressRows() const;
+  std::string RetestRows() const;
+  std::string LongText() const;
+  std::string NextCommandText() const;
+};
+
+}  // namespace grading
+
+#endif  // RAFTLAB_RUNNER_TEST_OUTPUT_H_
