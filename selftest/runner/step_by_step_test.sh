@@ -36,7 +36,7 @@ says 'liveness: Step2B.Appends, seed 1'
 says './lab read 2B'
 shows_no_score
 expect 1 '--replay Step2B.Appends --seed 1' replay
-expect 1 '0 of 1 failing test now passes' test 2B --failed
+expect 1 'The test still fails' test 2B --failed
 FAKE_RULES='Step2B.Appends:*:conduct;Raft2B.BasicAgree:*:skip;Raft2B.Rejoin:2:safety'
 expect 1 'The checks of step 1 pass. Next: step 2 of 2, repairs.' test 2b
 says 'safety: Raft2B.Rejoin, seed 2'
@@ -100,6 +100,8 @@ printf '\xef\xbb\xbf%s\r\n' '[{"title": "one", "text": [], "passes": ["Raft2D.Go
   {"title": "two", "text": [], "passes": ["Raft2D.SnapshotInit"]}]' >"$steps/2D.json"
 FAKE_RULES='Raft2D.SnapshotInit:*:safety' expect 1 '2D: Not checked: step 1. Next: step 2 of 2, two.' test
 says 'checked without Raft2D.Gone'
+# If the very first check fails, an earlier stage may be unfinished.
+FAKE_RULES='Raft2D.SnapshotInit:*:safety;Raft2B.Rejoin:*:safety' expect 1 'Step 2 of 2B fails too' test 2D
 echo '[{"title": 3}]' >"$steps/2D.json"
 expect 2 'steps/2D.json' test 2D
 expect 0 '2D: 100.0' test 2D --all

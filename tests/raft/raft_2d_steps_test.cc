@@ -15,9 +15,11 @@
 namespace tests {
 namespace {
 
-// Every server applies each command before the next one comes, so no follower needs InstallSnapshot.
+// In a cluster of two, both servers have every committed entry, so neither needs InstallSnapshot.
+const Cluster::Options kPairWithSnapshots = {.servers = 2, .snapshots = true};
+
 // The commands exceed the budget of the saved state, so even a Raft that keeps old entries must compact.
-void OutgrowLogInLockstep(Cluster& cluster) {
+void OutgrowLog(Cluster& cluster) {
   constexpr int64_t kLeastEntryBytes = 9;
   for (int64_t bytes = 0; bytes < raft_rules::kLogSize.count(); bytes += kLeastEntryBytes) {
     cluster.AwaitAgreement(cluster.NewCommand(), {.expected = cluster.size(), .retry = true});
@@ -26,8 +28,8 @@ void OutgrowLogInLockstep(Cluster& cluster) {
 
 LAB_TEST(Step2D, CompactsLog, 0, "A snapshot replaces the beginning of the log") {
   const sim::Rule& rule = raft_rules::kLogSize;
-  Cluster cluster(world, {.servers = 3, .snapshots = true});
-  OutgrowLogInLockstep(cluster);
+  Cluster cluster(world, kPairWithSnapshots);
+  OutgrowLog(cluster);
   const auto is_compacted = [&] {
     return cluster.HasSavedSnapshot() && cluster.LogSize() < rule.count();
   };
@@ -44,9 +46,9 @@ LAB_TEST(Step2D, CompactsLog, 0, "A snapshot replaces the beginning of the log")
 }
 
 LAB_TEST(Step2D, RequestBeforeSnapshot, 0, "A late request carries entries that were dropped") {
-  Cluster cluster(world, {.servers = 3, .snapshots = true});
+  Cluster cluster(world, kPairWithSnapshots);
   Director director(cluster);
-  const Cluster::Agreement everywhere = {.expected = 3, .retry = true};
+  const Cluster::Agreement everywhere = {.expected = 2, .retry = true};
   for (int i = 0; i < 3; ++i) cluster.AwaitAgreement(cluster.NewCommand(), everywhere);
   const std::vector<labrpc::Call> early = director.sent();
   cluster.AwaitSavedSnapshot();
@@ -55,6 +57,17 @@ LAB_TEST(Step2D, RequestBeforeSnapshot, 0, "A late request carries entries that 
   }
   SleepMillis(20);
   cluster.AwaitAgreement(cluster.NewCommand(), everywhere);
+}
+
+LAB_TEST(Step2D, BootsFromSnapshot, 0, "Restarted servers continue after their snapshots") {
+  Cluster cluster(world, kPairWithSnapshots);
+  cluster.AwaitSavedSnapshot();
+  // The second restart reads a state that was saved after the snapshot.
+  for (int restart = 0; restart < 2; ++restart) {
+    for (const int server : {0, 1}) cluster.Crash(server);
+    cluster.HealAll();
+    cluster.AwaitAgreement(cluster.NewCommand(), {.expected = 2, .retry = true});
+  }
 }
 
 LAB_TEST(Step2D, SendsSnapshot, 0, "A leader sends its snapshot to a follower that is far behind") {

@@ -176,6 +176,18 @@ const Rung& Ladder::LastRungOf(const std::string& stage) const {
   return *std::ranges::find(last_rungs_, stage, &Rung::stage);
 }
 
+std::optional<Rung> FindEarlierFailure(const std::string& stage, const Campaign& base,
+                                       const Site& site, const Catalog& catalog) {
+  const auto current = std::ranges::find(catalog.stages, stage, &Stage::name);
+  for (auto earlier = catalog.stages.begin(); earlier != current; ++earlier) {
+    if (earlier->program != current->program) continue;
+    const auto ladder = Ladder::Find(site, catalog, {earlier->name}).value_or(std::nullopt);
+    if (!ladder.has_value()) continue;
+    if (const auto step = ladder->ClimbSteps(base, site)) return step->rung;
+  }
+  return std::nullopt;
+}
+
 StoppedRuns ClimbWholeStages(const Campaign& campaign, const Site& site) {
   return RunUntil(campaign, site, [&campaign](const Run& run) {
     return IsFailure(run.verdict) &&

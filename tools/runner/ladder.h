@@ -55,6 +55,10 @@ class Ladder {
   std::vector<Rung> last_rungs_;
 };
 
+// Climbs the stages of the same lab that come before this one, and returns their first failing step.
+std::optional<Rung> FindEarlierFailure(const std::string& stage, const Campaign& base,
+                                       const Site& site, const Catalog& catalog);
+
 struct StoppedRuns {
   Results results;
   std::optional<Test> stopped_by;  // if set, the results end with a failed run of this test

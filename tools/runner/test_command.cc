@@ -213,6 +213,10 @@ class TestPass {
     campaign_ = std::move(step->repeat);
     check_.Note(answered.first, answered.second);
     outcome_.rung = step->rung;
+    // A crash names its own line, so it needs no further lead.
+    const bool has_crashed = outcome_.results.tests.front().Count(Verdict::kCrash) > 0;
+    if (step->rung.checked == 0 && !has_crashed)
+      outcome_.earlier_rung = FindEarlierFailure(step->rung.stage, campaign_, site_, catalog_);
     return true;
   }
 

@@ -83,6 +83,13 @@ std::string TitleOnRung(const Rung& rung, const Cause& cause) {
                       ", fix this: ", cause.name());
 }
 
+std::string EarlierRungRow(const std::optional<Rung>& rung) {
+  if (!rung.has_value()) return "";
+  return absl::StrCat("Step ", rung->number, " of ", rung->stage,
+                      " fails too, and may be the cause: ", tests::LabCommand(), " test ",
+                      rung->stage, "\n");
+}
+
 std::string AllPassText(const Site& site, const std::vector<Stage>& whole) {
   // The launcher compares the folder's tests with its course (tools/install/folder/course_view.py).
   if (const char* const lacking = std::getenv("RAFTLAB_LACKING_TESTS")) {
@@ -161,7 +168,8 @@ std::string TestOutput::LastScreen() const {
 }
 
 std::string TestOutput::ProgressRows() const {
-  if (outcome.rung.has_value()) return RungRow(*outcome.rung);
+  if (outcome.rung.has_value())
+    return RungRow(*outcome.rung) + EarlierRungRow(outcome.earlier_rung);
   std::string rows = MarkingsText(catalog.course, campaign.tests);
   if (outcome.has_flood) rows += kFloodText;
   if (!outcome.was_cut_short && campaign.own_seeds.empty())

@@ -23,7 +23,8 @@ struct TestOutcome {
   const Run* shown() const { return causes.empty() ? nullptr : &causes.front().first(); }
 
   Results results;
-  std::optional<Rung> rung;  // where a climb has stopped
+  std::optional<Rung> rung;          // where a climb has stopped
+  std::optional<Rung> earlier_rung;  // a step of an earlier stage that fails, too
   bool was_cut_short = false;
   bool has_flood = false;
   std::vector<Stage> whole;         // the stages of which all tests have run to their end

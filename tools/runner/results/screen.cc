@@ -180,8 +180,8 @@ std::string SubsetRow(const Results& results, bool is_rerun) {
       results.tests, [](const TestResult& test) { return test.runs.empty(); });
   const int64_t ran = std::ssize(results.tests) - not_run;
   if (!is_rerun) return absl::StrCat(Plural(ran, "test"), " ran, and ", passed, " passed.\n");
-  return absl::StrCat(passed, " of ", Plural(ran, "failing test"),
-                      ran == 1 ? " now passes.\n" : " now pass.\n");
+  if (ran == 1) return passed == 1 ? "The failing test now passes.\n" : "The test still fails.\n";
+  return absl::StrCat(passed, " of ", ran, " failing tests now pass.\n");
 }
 
 std::string StoppedTestsText(const Results& results) {
