@@ -226,6 +226,7 @@ void Machine::Emit(Output output) {
   constexpr size_t kUsualOutputs = 4;  // of a step
   const races::Unwatched unwatched;
   output.at = clock_;
+  variables::NoteOutput(output);
   if (logging_ && id_ != kJudge && CurrentFiber() != nullptr) AddOrigin(&output);
   large_bytes_ -= LargeBytesOf(output.bytes) + LargeBytesOf(output.extra);
   if (output.kind == Output::Kind::kPersist && KeepsOnlyLastSaves())

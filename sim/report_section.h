@@ -61,10 +61,14 @@ BOOST_DESCRIBE_STRUCT(ReportSection, (), (kind, title, lines, pinned))
 // What a repeat of the run has learnt from the student's variables.
 struct VariableEvidence {
   std::vector<ReportSection> sections = {};
-  std::string options =
-      {};  // of a replay that shows more, as in "--var log --node 1"; may be empty
+  // Of replays that show more, as in "--var log --node 1" and "--state 3.2 --node 1". Both may be empty.
+  std::string options = {};
+  std::string state_options = {};
+  // The machine and the time at which a picture opens. With -1, it opens at the failure.
+  int node = -1;
+  int64_t at_ns = 0;
 };
-BOOST_DESCRIBE_STRUCT(VariableEvidence, (), (sections, options))
+BOOST_DESCRIBE_STRUCT(VariableEvidence, (), (sections, options, state_options, node, at_ns))
 
 }  // namespace sim
 

@@ -60,12 +60,15 @@ void RunOutsideOfRecorder(void (*action)()) {
 }
 
 void RecordTurn(const Fiber* fiber) {
-  if (fiber == nullptr) return RecorderCall()->BeginTurn({});
+  const Fiber* const last = CurrentFiber();
+  const bool is_delayed = last != nullptr && last->waits != WaitKind::kCall && IsOnlyDelayed(*last);
+  if (fiber == nullptr) return RecorderCall()->BeginTurn({.is_last_fiber_delayed = is_delayed});
   RecorderCall()->BeginTurn({.fiber = fiber,
                              .node = fiber->machine->id(),
                              .name = fiber->name,
                              .stack = fiber->stack,
-                             .stack_bytes = StackBytes()});
+                             .stack_bytes = StackBytes(),
+                             .is_last_fiber_delayed = is_delayed});
 }
 
 void RecordWake(const Fiber& fiber) {

@@ -58,6 +58,11 @@ inline void NotePowerOff(NodeId node) {
   if (g_recorder != nullptr) RecorderCall()->PowerOff(node);
 }
 
+inline void NoteOutput(const Output& output) {
+  if (g_recorder != nullptr && output.kind == Output::Kind::kEvent)
+    RecorderCall()->NoteOutput(output.method, output.bytes);
+}
+
 inline void NoteDelivery(const Delivery& delivery) {
   if (g_recorder != nullptr) RecorderCall()->Deliver(delivery);
 }

@@ -12,6 +12,7 @@
 
 #include <cstddef>
 #include <cstdint>
+#include <optional>
 #include <set>
 #include <span>
 #include <string>
@@ -40,6 +41,8 @@ struct Answer {
 struct Moment {
   Nanos at = 0;       // on the world's clock, as in the log
   int64_t line = -1;  // the last line of the run's log so far
+  Nanos step_at =
+      0;  // the beginning of the machine's step, which is the time that the judge gives its outputs
 };
 
 struct Type;
@@ -70,6 +73,38 @@ struct Write {
   std::string_view cause;
 };
 
+// A *leaf* is a value without parts, at any depth: `shards_[3].values["k"]`. These events list the changes of
+// all leaves, in their exact order with a machine's other work. Equal strings have the same address.
+struct LeafEvent {
+  enum class Kind : uint8_t {
+    kInitial,  // the constructor has left this value
+    kWrite,
+    kRemoval,
+    kOutput,  // the machine reports an event to the test: `path` is its name, and `bytes` its content
+    kIdle,    // a step has ended, and no fiber is preempted or waits for a lock
+    kPowerOff,
+  };
+  enum class Form : uint8_t {
+    kNumber,
+    kFlag,  // a bool, an enum, or a member of a set
+    kString,
+    kItem,  // of a map, if it has leaves of its own
+    kOther,
+  };
+
+  Kind kind = Kind::kWrite;
+  NodeId node = 0;
+  Moment moment = {};
+  std::string_view fiber = {};
+  std::string_view place = {};
+  std::string_view path = {};
+  Form form = Form::kOther;
+  std::string_view text = {};   // abbreviated
+  std::string_view bytes = {};  // the whole string
+  std::optional<std::string_view> key =
+      {};  // of the innermost map around it that has strings as keys
+};
+
 // A fiber that begins to run. The default stands for the end of a step.
 struct Turn {
   const void* fiber = nullptr;
@@ -77,6 +112,7 @@ struct Turn {
   std::string_view name = {};
   const char* stack = nullptr;  // its lowest byte
   size_t stack_bytes = 0;
+  bool is_last_fiber_delayed = false;  // the fiber before it is preempted, or waits for a lock
 };
 
 // A message that the network hands to a machine.
@@ -127,6 +163,13 @@ class Recorder {
   // All changes in their order, or none if the first ones are lost. They stay valid until the process
   // ends. REQUIRES: Finish() was called, and the query is of the kind kPicture or kWrites.
   virtual std::span<const Write> Writes() = 0;
+
+  // Records LeafEvents in place of Writes, and does not look into classes with these names.
+  // REQUIRES: there is no root yet.
+  virtual void TraceLeaves(std::span<const std::string_view> opaque_classes) = 0;
+  virtual void NoteOutput(std::string_view name, std::string_view bytes) = 0;
+  // Valid until the process ends. REQUIRES: Finish() was called.
+  virtual std::span<const LeafEvent> Leaves() = 0;
 
  protected:
   ~Recorder() = default;  // a recorder lives as long as the run's process

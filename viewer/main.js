@@ -108,9 +108,24 @@ function stepBy(by) {
   goTo(i);
 }
 function showWhole() { ui.zoom = 0; ui.x = 0; clampView(); }
+// A service often goes wrong long before its test notices, and in one of several groups.
+const hasEvidence = () => run.about.evidence_node >= 0;
+function showEvidence() {
+  const { evidence_node: node, evidence_at_ns: nanos } = run.about;
+  ui.cursor = Math.max(0, run.lines.findLastIndex((line) => line.machine === node && line.time <= nanos / 1e9));
+  ui.zoom = 1;
+  ui.x = ui.places[ui.cursor] - room() * 0.6;
+  clampView();
+}
+function lanesInOrder() {
+  if (!hasEvidence()) return run.machines;
+  const { group } = run.machines[run.about.evidence_node];
+  return [...run.machines].sort((a, b) => (b.group === group) - (a.group === group));
+}
 function showFailure() {
   const { fail, offence } = run;
   if (run.about.is_live) return showEnd();
+  if (hasEvidence() && !ui.fold) return showEvidence();
   if (fail < 0) {
     ui.cursor = ui.list[0] ?? 0; ui.zoom = 1; ui.x = -20;
   } else {
@@ -312,7 +327,7 @@ function takeRun(rows) { useRun(readRun(rows)); }
 function useRun(next) {
   run = next;
   run.flags = findFlags();
-  ui.lanes = run.machines;
+  ui.lanes = lanesInOrder();
   ui.list = run.told.map((it) => it.line);
   if (run.fail >= 0 && !run.marks.length) ui.list = [...new Set([...ui.list, run.offence, run.fail])].sort((a, b) => a - b);
 }
@@ -326,7 +341,7 @@ async function begin() {
   takeRun(rows);
   takeTexts(texts);
   ui.theme = asked.get("theme") ?? (matchMedia("(prefers-color-scheme: dark)").matches ? "dark" : "light");
-  const scale = asked.get("scale") ?? (run.fail >= 0 ? "fold" : "");
+  const scale = asked.get("scale") ?? (run.fail >= 0 && !hasEvidence() ? "fold" : "");
   if (scale) choose({ [scale]: true });
   dress(); showHead(); showHelp(); makeRoom();
   ui.places = measure(ui);

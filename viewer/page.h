@@ -58,10 +58,14 @@ struct About {
   std::vector<CurvePoint> curve;     // if somebody has measured it
   int64_t likely = -1;               // the line that made the failure likely
   bool is_live = false;              // a real cluster, which still runs
+  // What the student's variables show. If it names a machine, the page opens there and then.
+  std::vector<std::string> evidence = {};
+  int evidence_node = -1;
+  int64_t evidence_at_ns = 0;
 };
 BOOST_DESCRIBE_STRUCT(About, (),
                       (test, seed, verdict, headline, ending, seen, step, index, details, places,
-                       replay, curve, likely, is_live))
+                       replay, curve, likely, is_live, evidence, evidence_node, evidence_at_ns))
 
 // The run as the page reads it: `about` as JSON in the first line, then the recording, with a row or
 // text in each line.

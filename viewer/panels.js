@@ -199,5 +199,9 @@ function showHead() {
   $("evidence").textContent = [more.replace(/\w$/, "$&."), ...about.seen ?? []].join(" ").trim();
   const write = wrongWriteTexts().join("; "), guess = about.step ? `<b>Where to look:</b> ${escapeHtml(about.step)}` : "";
   $("step").innerHTML = write ? `<b>The first write that went wrong:</b> ${escapeHtml(write)}<br>${guess}` : guess;
+  if (hasEvidence()) {
+    const lines = about.evidence.map((line) => (line.startsWith(" ") ? " &mdash;" : "<br>") + escapeHtml(line));
+    $("step").innerHTML = `${guess}<br><b>Your variables:</b><small>${lines.join("")}</small>`;
+  }
   document.querySelector('[data-key="c"]').hidden = fail < 0;
 }

@@ -64,7 +64,7 @@ TEST(ScreenTest, HasOnlyTheReportOfTheSimplestTest) {
   EXPECT_THAT(screen, testing::Not(HasSubstr("the report of Raft2B")));
   EXPECT_THAT(screen, HasSubstr("first (costs 100.0 points in 2A; seen in 1 test)"));
   EXPECT_THAT(screen,
-              HasSubstr("Other mistakes: 2. second\nWhole report: ./lab report 1 (up to 2)"));
+              HasSubstr("Other failures: 2. second\nWhole report: ./lab report 1 (up to 2)"));
 }
 
 TEST(ScreenTest, ACheapRuleEarlierInTheRunDoesNotComeFirst) {
@@ -88,7 +88,7 @@ TEST(ScreenTest, ARaceOfAnotherRunGetsALine) {
 
 TEST(ScreenTest, ASingleMistakeNeedsNoList) {
   EXPECT_THAT(ScreenOf({BrokenBy("Raft2A.One", "2A", Verdict::kSafety, "first")}),
-              testing::Not(HasSubstr("Other mistakes")));
+              testing::Not(HasSubstr("Other failures")));
 }
 
 // Has thirty lines of each kind of evidence, such as "facts 0".

@@ -63,7 +63,7 @@ FAKE_RULES='Raft2B.Count:10:conduct;Raft2B.Backup:2:safety'
 for jobs in 1 8; do
   expect 1 'The checks of steps 1 and 2 pass. Next: the whole stage' test 2B --jobs $jobs
   says 'Raft2B.Count, seed 10'
-  omits 'Other mistakes'
+  omits 'Other failures'
   shows_no_score
 done
 FAKE_RULES='Mine.X:*:safety' expect 1 '100.0 of 100.0' test 2B own

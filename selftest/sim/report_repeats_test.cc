@@ -14,10 +14,11 @@ TEST(FoldedEvents, ACycleStandsOnceWithItsNumber) {
                     "   1.001s n1  SEND  #8 Vote -> n0", "      ...  (0.30 s)",
                     "   1.300s n1  RECV  #12 Beat <- n2", "   1.301s n1  SEND  #13 Vote -> n0",
                     "   1.400s n1  RECV  #14 Beat <- n0"}),
-      testing::ElementsAre(
-          "   0.900s n1  TERM  term=2", "      ...  (the next 2 lines: 2 times since 1.000s)",
-          "   1.300s n1  RECV  #12 Beat <- n2", "   1.301s n1  SEND  #13 Vote -> n0",
-          "   1.400s n1  RECV  #14 Beat <- n0"));
+      testing::ElementsAre("   0.900s n1  TERM  term=2",
+                           "      ...  (the next 2 lines: at least 2 times since 1.000s)",
+                           "   1.300s n1  RECV  #12 Beat <- n2",
+                           "   1.301s n1  SEND  #13 Vote -> n0",
+                           "   1.400s n1  RECV  #14 Beat <- n0"));
 }
 
 TEST(FoldedEvents, EventsWithOtherValuesStay) {

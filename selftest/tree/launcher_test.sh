@@ -268,7 +268,7 @@ lab status
 expect 0 $? '2A  Leader election' 'not tested'
 builds raftlab replay
 echo '{"failed": ["Kv3A.Basic"], "reported": {"test": "Raft2B.Backup", "strategy": "mix"}, "stages": []}' >"$root/.raftlab/last.json"
-builds 'raftlab kvraft_tests kvraft_judge kvraft_server node_host' test --failed
+builds 'raftlab kvraft_tests kvraft_judge kvraft_server node_host raftlab_variables' test --failed
 builds 'raftlab raft_tests raftlab_variables' replay
 builds 'raftlab raft_tests raftlab_variables' replay --state 3.2
 builds 'raftlab kvraft_tests raftlab_variables' replay --state Kv3A.Basic --seed 1

@@ -12,12 +12,6 @@ constexpr size_t kDetailChars = 120;
 constexpr size_t kItemChars = 600;
 constexpr size_t kMostDetails = 200;  // of one statement in one field
 
-// Looks through pointers, optionals and variants.
-const Value* ContentOf(const Value* value) {
-  if (value == nullptr || value->is_leaf()) return value;
-  return value->type->is_holder() ? ContentOf(value->parts.front().get()) : value;
-}
-
 // Each returns the content, or null if the content is of another kind.
 const Value* StructIn(const Value* value) {
   value = ContentOf(value);
@@ -29,26 +23,6 @@ const Value* ContainerIn(const Value* value) {
   value = ContentOf(value);
   if (value == nullptr || value->is_leaf()) return nullptr;
   return value->type->is_container() ? value : nullptr;
-}
-
-// The items between the equal beginnings and the equal ends of two containers.
-struct DifferentItems {
-  size_t begin = 0;
-  size_t old_end = 0;
-  size_t new_end = 0;
-};
-
-DifferentItems FindDifferentItems(const Value* old, const Value* now) {
-  size_t begin = 0;
-  size_t old_end = old != nullptr ? old->parts.size() : 0;
-  size_t new_end = now != nullptr ? now->parts.size() : 0;
-  const auto both_have_more = [&] { return begin < std::min(old_end, new_end); };
-  while (both_have_more() && old->parts[begin]->hash == now->parts[begin]->hash) ++begin;
-  while (both_have_more() && old->parts[old_end - 1]->hash == now->parts[new_end - 1]->hash) {
-    --old_end;
-    --new_end;
-  }
-  return {begin, old_end, new_end};
 }
 
 // ---- Details. ----

@@ -17,6 +17,7 @@
 #include "sim/variables/causes.h"
 #include "sim/variables/containers.h"
 #include "sim/variables/history.h"
+#include "sim/variables/leaf_log.h"
 #include "sim/variables/statements.h"
 #include "sim/variables/value_reader.h"
 
@@ -48,6 +49,7 @@ class SnapshotRecorder final : public Recorder {
     for (Root& root : roots_[node])
       Replace(root, nullptr, {node, run_.Now(), "", "by a power cut"});
     roots_.erase(node);
+    if (leaves_.has_value()) leaves_->PowerOff(node);
   }
 
   void BeginTurn(const Turn& turn) override {
@@ -57,6 +59,7 @@ class SnapshotRecorder final : public Recorder {
       const bool ends_step = turn.fiber == nullptr;
       if (ends_step && FindUnseenWrites(kMostItems))
         RecordChanges({turn_.node, run_.Now(), PlaceOf({}), "in one of its fibers"});
+      if (leaves_.has_value()) leaves_->EndTurn(turn_, turn);
     }
     turn_ = turn;
     turn_.name = fiber_name_ = turn.name;  // a thread may rename itself during its turn
@@ -67,6 +70,8 @@ class SnapshotRecorder final : public Recorder {
     const auto address = reinterpret_cast<Address>(pointer);
     // The new items of the open statement are in no snapshot yet, so any write to the heap may hit one.
     const bool is_local = address - reinterpret_cast<Address>(turn_.stack) < turn_.stack_bytes;
+    if (leaves_.has_value() && !is_local && leaves_->IsBooting(turn_.node))
+      leaves_->NoteBootWrite(turn_.node, address, statements_.Find(frame, turn_, /*is_boot=*/true));
     const bool may_hit_new_item = open_.has_value() && !is_local;
     if (!may_hit_new_item && index_.Overlapping(address, bytes).empty()) return;
 
@@ -86,7 +91,7 @@ class SnapshotRecorder final : public Recorder {
   void WakeByRunningFiber(const void* fiber) override { causes_.WakeBy(turn_, fiber); }
 
   Answer Finish(NodeId accused) override {
-    BeginTurn({});  // a crash ends the run in the middle of a turn
+    BeginTurn({.is_last_fiber_delayed = true});  // a crash ends the run in the middle of a turn
     answer_ = Refusal();
     if (!answer_.empty()) return {answer_, /*is_refusal=*/true};
     switch (query_.kind) {
@@ -106,6 +111,22 @@ class SnapshotRecorder final : public Recorder {
   }
 
   std::span<const Write> Writes() override { return writes_ = WritesIn(history_); }
+
+  void TraceLeaves(std::span<const std::string_view> opaque_classes) override {
+    if (!leaves_.has_value()) leaves_.emplace(run_);
+    for (const std::string_view name : opaque_classes) reader_.MakeOpaque(name);
+  }
+
+  void NoteOutput(std::string_view name, std::string_view bytes) override {
+    if (!leaves_.has_value() || turn_.node == kJudge) return;
+    CloseStatement();
+    if (FindUnseenWrites(kMostItems)) RecordChanges(ContextOf({}));
+    leaves_->AddOutput(turn_, name, bytes);
+  }
+
+  std::span<const LeafEvent> Leaves() override {
+    return leaves_.has_value() ? leaves_->events() : std::span<const LeafEvent>();
+  }
 
  private:
   struct Root {
@@ -147,8 +168,17 @@ class SnapshotRecorder final : public Recorder {
   }
 
   void Replace(Root& root, ValuePtr snapshot, const Context& context) {
-    for (FieldChange& change : CompareSnapshots(root.name, root.snapshot.get(), snapshot.get()))
-      history_.Add({context, std::move(change)});
+    if (!leaves_.has_value()) {
+      for (FieldChange& change : CompareSnapshots(root.name, root.snapshot.get(), snapshot.get()))
+        history_.Add({context, std::move(change)});
+    } else if (snapshot != nullptr) {
+      const LeafEvent origin = {.node = context.node,
+                                .moment = context.moment,
+                                .fiber = turn_.name,
+                                .place = context.place,
+                                .path = root.name.path};
+      leaves_->Compare(origin, root.snapshot.get(), *snapshot);
+    }
     root.snapshot = std::move(snapshot);
   }
 
@@ -158,6 +188,7 @@ class SnapshotRecorder final : public Recorder {
       return "Variables need debug information, and this program has none. Compile it with -g, as "
              "./lab --preset debug does.\n";
     }
+    if (leaves_.has_value()) return "";
     return "This run has no variables: no server has reached its call of sim::ShowVariables, which "
            "follows its constructor, or its object has no fields.\n";
   }
@@ -171,6 +202,7 @@ class SnapshotRecorder final : public Recorder {
   ValueReader reader_{types_, index_, run_};
   Causes causes_;
   History history_{query_};
+  std::optional<LeafLog> leaves_;  // replaces the history
 
   std::map<NodeId, std::vector<Root>> roots_;
   bool lacks_debug_info_ = false;

@@ -26,7 +26,7 @@ std::string WithoutCaller(const std::string& place) {
   return place.substr(0, place.find(kCalledFrom));
 }
 
-const Statement& StatementFinder::Find(const void* frame, const Turn& turn) {
+const Statement& StatementFinder::Find(const void* frame, const Turn& turn, bool is_boot) {
   constexpr int kMostFrames = 64;
   found_.clear();
   bool is_special_member_called = false;
@@ -41,7 +41,7 @@ const Statement& StatementFinder::Find(const void* frame, const Turn& turn) {
       // these functions belongs to the statement that has called them.
       if (is_special_member_called) found_.clear();
       found_.push_back(own.line);
-      is_special_member_called = own.is_special_member;
+      is_special_member_called = own.is_special_member && (!is_boot || found_.size() == 1);
     }
     lowest = record + 1;
     frame = record->caller;

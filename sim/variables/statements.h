@@ -31,7 +31,8 @@ class StatementFinder {
   StatementFinder(DebugInfo& debug_info, RunFacts& run) : debug_info_(debug_info), run_(run) {}
 
   // Follows the frame pointers from `frame` on. The result is valid until the next call.
-  const Statement& Find(const void* frame, const Turn& turn);
+  // During a boot, the functions that a constructor calls have statements of their own.
+  const Statement& Find(const void* frame, const Turn& turn, bool is_boot = false);
 
  private:
   struct OwnFrame {

@@ -82,6 +82,24 @@ void Audit(Value& value, size_t most_items) {
   for (const ValuePtr& part : value.parts) Audit(*part, most_items);
 }
 
+const Value* ContentOf(const Value* value) {
+  if (value == nullptr || value->is_leaf()) return value;
+  return value->type->is_holder() ? ContentOf(value->parts.front().get()) : value;
+}
+
+DifferentItems FindDifferentItems(const Value* old, const Value* now) {
+  size_t begin = 0;
+  size_t old_end = old != nullptr ? old->parts.size() : 0;
+  size_t new_end = now != nullptr ? now->parts.size() : 0;
+  const auto both_have_more = [&] { return begin < std::min(old_end, new_end); };
+  while (both_have_more() && old->parts[begin]->hash == now->parts[begin]->hash) ++begin;
+  while (both_have_more() && old->parts[old_end - 1]->hash == now->parts[new_end - 1]->hash) {
+    --old_end;
+    --new_end;
+  }
+  return {begin, old_end, new_end};
+}
+
 std::string TextOf(const Value& value, size_t most_chars) {
   if (value.is_leaf()) return value.text;
   const Type& type = *value.type;

@@ -71,6 +71,19 @@ class ValueIndex {
 // code without hooks. It skips the items of containers with more than `most_items`.
 void Audit(Value& value, size_t most_items);
 
+// Looks through pointers, optionals and variants.
+const Value* ContentOf(const Value* value);
+
+// The items between the equal beginnings and the equal ends of two containers.
+struct DifferentItems {
+  size_t begin = 0;
+  size_t old_end = 0;
+  size_t new_end = 0;
+};
+
+// Null stands for an empty container.
+DifferentItems FindDifferentItems(const Value* old, const Value* now);
+
 // One line, such as `{term: 1, command: "x"}`. Parts that begin after `most_chars` are only counted.
 std::string TextOf(const Value& value, size_t most_chars);
 // The same for some parts of a struct or a container, without brackets.

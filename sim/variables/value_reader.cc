@@ -97,7 +97,8 @@ ValuePtr ValueReader::Read(const Member& member, Address owner, const ValuePtr& 
 void ValueReader::ReadContent(const Member& member, const Value* old, Value* value) {
   const Type& type = *value->type;
   if (type.is_container()) return ReadItems(old, value);
-  switch (type.kind) {
+  const bool is_opaque = type.kind == Kind::kStruct && opaque_classes_.contains(type.name);
+  switch (is_opaque ? Kind::kHidden : type.kind) {
     case Kind::kHidden:
     case Kind::kUnknown:
       value->text = '<' + type.name + '>';

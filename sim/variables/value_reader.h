@@ -7,6 +7,7 @@
 #ifndef RAFTLAB_SIM_VARIABLES_VALUE_READER_H_
 #define RAFTLAB_SIM_VARIABLES_VALUE_READER_H_
 
+#include <set>
 #include <string>
 #include <unordered_map>
 #include <vector>
@@ -37,6 +38,9 @@ class ValueReader {
   ValuePtr Snapshot(Object object, const ValuePtr& old, std::vector<Object> roots,
                     Occasion occasion);
 
+  // An object of this class becomes a leaf, whose writes cost nothing.
+  void MakeOpaque(std::string_view name) { opaque_classes_.emplace(name); }
+
  private:
   // In all these functions, `old` is the earlier value at the same place, or null.
   ValuePtr Read(const Member& member, Address owner, const ValuePtr& old);
@@ -57,6 +61,7 @@ class ValueReader {
   ValueIndex& index_;
   RunFacts& run_;
   CheckedMemory memory_;
+  std::set<std::string> opaque_classes_;
   std::unordered_map<uint64_t, std::string> decoded_;  // by the hash of the bytes
 
   // The state of the current snapshot.

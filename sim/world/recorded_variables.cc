@@ -5,11 +5,13 @@
 #include <cerrno>
 #include <dlfcn.h>
 #include <string>
+#include <sys/resource.h>
 #include <unistd.h>
 #include <utility>
 
 #include "absl/cleanup/cleanup.h"
 #include "absl/strings/str_cat.h"
+#include "absl/strings/str_format.h"
 #include "labgob/labgob.h"
 #include "labgob/wire.h"
 #include "sim/limits.h"
@@ -25,17 +27,20 @@ namespace {
 constexpr char kPluginFile[] = "libraftlab_variables.so";
 constexpr size_t kDecodedChars = 200;
 constexpr int64_t kInspectionCpuSeconds = 1;
-constexpr char kHasInspector[] = "has inspector";  // a key in a run's statistics
+constexpr int64_t kLeafInspectionCpuSeconds = 10;
+// Keys in a run's statistics.
+constexpr char kHasInspector[] = "has inspector";
+constexpr char kHasLeafInspector[] = "has leaf inspector";
 
 class FactsOfThisRun final : public RunFacts {
  public:
   Moment Now() override {
     World& world = World::Current();
     const Machine* const machine = Machine::Current();
-    if (machine == nullptr) return {world.now(), world.trace().last_line()};
+    if (machine == nullptr) return {world.now(), world.trace().last_line(), world.now()};
     const bool may_lag = g_scripted_run.clock_lag && machine->id() != kJudge;
     const Nanos lag = may_lag ? g_scripted_run.clock_lag(machine->id()) : 0;
-    return {machine->clock() + lag, world.trace().last_line()};
+    return {machine->clock() + lag, world.trace().last_line(), world.now()};
   }
 
   Nanos MachineTimeAt(NodeId node, Nanos at) override {
@@ -104,6 +109,15 @@ Inspector& InspectorOfRun() {
   return *inspector;
 }
 
+LeafInspector& LeafInspectorOfRun() {
+  static auto* const inspector = new LeafInspector;
+  return *inspector;
+}
+
+ReportSection NoteOnGivingUp(const std::string& reason) {
+  return {ReportSection::Kind::kWrites, "your variables", {"The recorder gave up: " + reason}};
+}
+
 NodeId AccusedIn(const RunResult& result) {
   if (result.verdict == Verdict::kPass) return kJudge;
   if (const NodeId node = NodeInStep::node().value_or(kJudge); node != kJudge) return node;
@@ -134,6 +148,16 @@ void InspectWrites(std::span<const Write> writes, World& world, RunResult* resul
     result->detail = {found.culprit, found.finding, found.fields};
 }
 
+void InspectLeaves(std::span<const LeafEvent> events, RunResult* result) {
+  const Inspection found = LeafInspectorOfRun().inspect(events, IncidentOf(*result));
+  result->evidence = found.evidence;
+  result->detail = {found.culprit, found.finding, found.fields};
+  if (!result->by_real_clock) return;
+  result->evidence.sections.push_back(NoteOnGivingUp(
+      absl::StrFormat("it ran out of CPU time at %.3f s of this run, so later evidence is missing.",
+                      static_cast<double>(result->virtual_time) / 1e9)));
+}
+
 Answer FinishRecorder(Recorder* recorder, NodeId accused) {
   if (!g_setup->plugin.problem.empty()) return {g_setup->plugin.problem, /*is_refusal=*/true};
   if (recorder != nullptr) return recorder->Finish(accused);
@@ -155,10 +179,21 @@ bool HasQuery() { return g_setup != nullptr && g_setup->query.has_value(); }
 
 void SetInspector(Inspector inspector) { InspectorOfRun() = std::move(inspector); }
 
+void SetLeafInspector(LeafInspector inspector) {
+  LeafInspectorOfRun() = std::move(inspector);
+  if (g_recorder == nullptr || g_setup->query->kind != Query::Kind::kWrites) return;
+  RecorderCall()->TraceLeaves(LeafInspectorOfRun().opaque_classes);
+  rlimit limit{};
+  getrlimit(RLIMIT_CPU, &limit);
+  limit.rlim_cur = std::min<rlim_t>(kLeafInspectionCpuSeconds, limit.rlim_max);
+  setrlimit(RLIMIT_CPU, &limit);
+}
+
 bool IsRunRecorded() { return HasQuery() && g_setup->is_run_recorded; }
 
 bool CanBeInspected(const RunResult& result) {
-  return result.has_root_objects && result.stats.contains(kHasInspector);
+  return result.has_root_objects &&
+         (result.stats.contains(kHasInspector) || result.stats.contains(kHasLeafInspector));
 }
 
 Inspection InspectRepeat(RunOptions options, const RunBody& body, std::optional<uint64_t> hash) {
@@ -174,7 +209,12 @@ Inspection InspectRepeat(RunOptions options, const RunBody& body, std::optional<
   g_limits.cpu_seconds = usual_seconds;
   const bool is_same_run = repeat.by_real_clock || hash.value_or(repeat.hash) == repeat.hash;
   const bool is_inspected = CanBeInspected(repeat) && repeat.why_no_variables.empty();
-  if (!is_same_run || !is_inspected) return {};
+  if (!is_same_run || !is_inspected) {
+    if (!repeat.stats.contains(kHasLeafInspector)) return {};
+    return {.evidence = {.sections = {NoteOnGivingUp(
+                             is_same_run ? "it could not read the servers' fields."
+                                         : "the recorded run took a different course.")}}};
+  }
   return {.evidence = repeat.evidence,
           .culprit = repeat.detail.at(0),
           .finding = repeat.detail.at(1),
@@ -195,6 +235,7 @@ void BeginRun(const RunOptions& options) {
 void FinishRun(World& world, RunResult* result) {
   result->has_root_objects = g_has_root_objects;
   if (InspectorOfRun().explains_failures) result->stats[kHasInspector] = 1;
+  if (LeafInspectorOfRun().inspect) result->stats[kHasLeafInspector] = 1;
   if (!IsRunRecorded()) return;
   Recorder* const recorder = std::exchange(g_recorder, nullptr);
   const Answer answer = FinishRecorder(recorder, AccusedIn(*result));
@@ -206,9 +247,11 @@ void FinishRun(World& world, RunResult* result) {
   } else if (!answer.is_refusal) {
     result->variables = answer.text;
   }
+  if (answer.is_refusal) return;
+  if (kind == Query::Kind::kWrites && LeafInspectorOfRun().inspect)
+    return InspectLeaves(recorder->Leaves(), result);
   const bool has_all_fields = kind == Query::Kind::kPicture || kind == Query::Kind::kWrites;
-  if (has_all_fields && !answer.is_refusal && InspectorOfRun().inspect)
-    InspectWrites(recorder->Writes(), world, result);
+  if (has_all_fields && InspectorOfRun().inspect) InspectWrites(recorder->Writes(), world, result);
 }
 
 }  // namespace sim::variables

@@ -40,13 +40,21 @@ struct Inspector {
   bool explains_failures = false;  // otherwise it only adds to pictures
 };
 
-// A test calls these two during its run.
+// Explains the failures of a service, whose state lies deep inside containers. Its runs are long, so
+// InspectRepeat gives it more time, and records nothing in the classes that it does not need.
+struct LeafInspector {
+  std::function<Inspection(std::span<const LeafEvent>, const Incident&)> inspect;
+  std::vector<std::string_view> opaque_classes;
+};
+
+// A test calls these three during its run, and the setters before any server runs.
 void SetInspector(Inspector inspector);
+void SetLeafInspector(LeafInspector inspector);
 bool IsRunRecorded();
 
 // Has the run set an inspector that explains failures?
 bool CanBeInspected(const RunResult& result);
-// Repeats a run for its inspector, with at most a second of CPU time. Of a longer run, the inspector sees
+// Repeats a run for its inspector, with a limit on its CPU time. Of a longer run, the inspector sees
 // the beginning. Finds nothing without the plugin, or if the repeat ends with another hash than `hash`.
 Inspection InspectRepeat(RunOptions options, const RunBody& body, std::optional<uint64_t> hash);
 

@@ -139,8 +139,7 @@ ReportSection EventsOf(const RunResult& result) {
   return story;
 }
 
-// Fibers switch only at locks and waits, so a racing access reads and writes whole values, as it would
-// with a lock of its own. A race is therefore no better a lead than the diagnosis.
+// A racing access reads whole values here, but it may act on a stale one. Nothing tells whether it has.
 ReportSection SideFindingsOf(const RunResult& result) {
   constexpr size_t kMostRaces = 2;
   Lines lines;
@@ -151,7 +150,10 @@ ReportSection SideFindingsOf(const RunResult& result) {
   }
   for (const races::Suspect& field : result.suspects)
     lines.push_back(DescribeHarmlessField(field.origin));
-  return {SectionKind::kSideFindings, "also found, possibly a separate mistake", LinesOf(lines)};
+  return {SectionKind::kSideFindings,
+          result.races.empty() ? "also found, possibly a separate mistake"
+                               : "also found, and may be the cause",
+          LinesOf(lines)};
 }
 
 std::pair<std::string, std::string> Split(const std::string& message, bool at_semicolon) {
@@ -215,11 +217,6 @@ std::vector<ReportSection> BuildReport(const RunResult& result, const std::strin
   add({SectionKind::kFibers, "fibers that have waited for long", LinesOf(result.fibers)});
   add({SectionKind::kCode, "your code at these events", DescribeActs(result.acts)});
   add({SectionKind::kBacktrace, "where it happened", LinesOf(Folded(result.backtrace))});
-  // After a grave C++ error, any variable may be wrong, and a hint would lead to correct code.
-  if (!races::IsCertain(result.misuse)) {
-    AddVariableEvidence(result.evidence, replay, &report);
-    add(HintOf(result.diagnosis));
-  }
   add(SideFindingsOf(result));
   add({SectionKind::kStates, "the servers at that moment, as their messages show them",
        LinesOf(result.states)});
@@ -228,8 +225,13 @@ std::vector<ReportSection> BuildReport(const RunResult& result, const std::strin
   add({SectionKind::kOutput, "the program printed",
        LastOf(LinesOf(result.output), kMostPrintedLines)});
   if (result.has_root_objects)
-    add({SectionKind::kCommand, "your variables", {replay + " --state"}});
+    add({SectionKind::kCommand, kStateCommandTitle, {replay + " --state"}});
   add({SectionKind::kCommand, "replay", {replay}});
+  // After a grave C++ error, any variable may be wrong, and a hint would lead to correct code.
+  if (!races::IsCertain(result.misuse)) {
+    add(HintOf(result.diagnosis));
+    AddVariableEvidence(result.evidence, replay, &report);
+  }
   return report;
 }
 

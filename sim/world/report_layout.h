@@ -24,6 +24,8 @@ namespace sim {
 // The length of Run::report, which grades and result files store.
 inline constexpr int64_t kRowsOfStoredReport = 60;
 
+inline constexpr char kStateCommandTitle[] = "your variables";
+
 // Counts the rows that a terminal needs for the text, including those into which it breaks long words.
 inline int64_t RowsOfText(const std::string& text) {
   const size_t columns = TerminalColumns().value_or(text.size());
@@ -54,6 +56,7 @@ inline constexpr std::pair<Kind, int64_t> kPriorities[] = {
     {Kind::kDetail, 3},
     {Kind::kCompiler, 3},
     {Kind::kHint, 2},
+    {Kind::kWrites, 9},
     {Kind::kMessage, 8},
     {Kind::kDetail, 6},
     {Kind::kCode, 7},
@@ -174,9 +177,19 @@ inline void AddSection(ReportSection section, std::vector<ReportSection>* report
   report->insert(place, std::move(section));
 }
 
-// `replay` is the command that repeats the run.
+// `replay` is the command that repeats the run. A hint in the evidence replaces the judge's guess.
 inline void AddVariableEvidence(const VariableEvidence& evidence, const std::string& replay,
                                 std::vector<ReportSection>* report) {
+  const auto is_hint = [](const ReportSection& it) {
+    return it.kind == ReportSection::Kind::kHint;
+  };
+  if (std::ranges::any_of(evidence.sections, is_hint)) std::erase_if(*report, is_hint);
+  for (ReportSection& section : *report) {
+    const bool shows_state =
+        section.kind == ReportSection::Kind::kCommand && section.title == kStateCommandTitle;
+    if (shows_state && !evidence.state_options.empty())
+      section.lines = {absl::StrCat(replay, " ", evidence.state_options)};
+  }
   for (const ReportSection& section : evidence.sections) AddSection(section, report);
   if (evidence.options.empty()) return;
   AddSection({.kind = ReportSection::Kind::kVariablesCommand,

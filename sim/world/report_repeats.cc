@@ -102,7 +102,7 @@ std::vector<std::string> FoldedEvents(const std::vector<std::string>& lines) {
       if (found > 1 && folds_more) std::tie(length, rounds) = std::pair(tried, found);
     }
     if (rounds > 1) {
-      folded.push_back(absl::StrFormat("%9s  (the next %s: %d times since %s)", "...",
+      folded.push_back(absl::StrFormat("%9s  (the next %s: at least %d times since %s)", "...",
                                        length == 1 ? "line" : absl::StrCat(length, " lines"),
                                        rounds, events[next].time));
     }

@@ -5,6 +5,7 @@
 #include <algorithm>
 #include <functional>
 #include <map>
+#include <set>
 #include <utility>
 
 #include "absl/strings/str_cat.h"
@@ -40,22 +41,30 @@ std::vector<Entries> ByMethod(const Entries& calls, size_t most) {
   return groups;
 }
 
-// Tells the last request of one method, and the last answer of each server to that caller.
+std::string ServerNames(const std::set<sim::NodeId>& servers) {
+  return "n" + absl::StrJoin(servers, " n");
+}
+
+// Tells the last request of one method, and the last recent answer of each server to that caller.
 void AddMethod(const CallJournal& journal, const Entries& calls, sim::Diagnosis* diagnosis) {
   constexpr size_t kMostAnswers = 2;
   const labrpc::Call& last = calls.back()->call;
   std::map<sim::NodeId, const Entry*> answers;
+  std::set<sim::NodeId> called;
   size_t count = 0;
   sim::Nanos first = last.sent_at;
   for (const Entry* entry : calls) {
     if (entry->call.from != last.from) continue;
     ++count;
     first = std::min(first, entry->call.sent_at);
+    if (last.sent_at - entry->call.sent_at > kRecent) continue;
+    called.insert(entry->call.to);
     if (entry->is_answered()) answers[entry->call.to] = entry;
   }
   std::string sentence =
-      absl::StrFormat("From %s on, %s called %s %s, last at %s with %s.", shown::Time(first),
+      absl::StrFormat("From %s on, %s called %s %s%s %s, last at %s with %s.", shown::Time(first),
                       NameOf(journal, last.from), shown::Name(last.method), Times(count),
+                      last.sent_at - first > kRecent ? ", lately on" : " on", ServerNames(called),
                       shown::Time(last.sent_at), shown::Fields(last.args));
   diagnosis->acts.push_back(calls.back()->request_act);
   std::map<std::string, std::vector<const Entry*>> by_reply;
@@ -75,7 +84,8 @@ void AddMethod(const CallJournal& journal, const Entries& calls, sim::Diagnosis*
                           shown::Fields(entries.back()->call.reply));
     diagnosis->acts.push_back(entries.back()->reply_act);
   }
-  diagnosis->seen.push_back(alike.empty() ? sentence + " No server answered." : sentence);
+  diagnosis->seen.push_back(alike.empty() ? sentence + " None of these servers answered."
+                                          : sentence);
 }
 
 // The oldest request that a running server has not answered for a long time, or null.
@@ -96,18 +106,15 @@ void AddFinished(const CallJournal& journal, const ClientWork& work, sim::Diagno
   const Entries calls = journal.Find(work.began, [&work](const Entry& entry) {
     return entry.call.from == work.node && entry.call.sent_at <= work.returned;
   });
-  const auto heard = [&work](const Entry* entry) {
-    return entry->heard_at <= work.returned ? entry->heard_at : -1;
-  };
-  const auto last = std::ranges::max_element(calls, {}, heard);
-  if (last == calls.end() || heard(*last) < 0) {
+  const Entry* const last = LastAnswerOf(journal, work);
+  if (last == nullptr) {
     diagnosis->seen.push_back(absl::StrFormat(
         "During %s, the client made %d calls, and got no answer.", work.name, calls.size()));
     return;
   }
-  const labrpc::Call& call = (*last)->call;
+  const labrpc::Call& call = last->call;
   const auto lost = std::ranges::count_if(calls, [&](const Entry* entry) {
-    return entry->answered_at <= work.returned && heard(entry) < 0;
+    return entry->answered_at <= work.returned && entry->heard_at > work.returned;
   });
   diagnosis->seen.push_back(absl::StrFormat(
       "During %s, the client called %s%s. The last answer that it got in this time came from n%d: "
@@ -116,7 +123,7 @@ void AddFinished(const CallJournal& journal, const ClientWork& work, sim::Diagno
       work.name, Times(calls.size()),
       lost > 0 ? absl::StrCat(", and ", lost, " of the answers had not reached it at the end") : "",
       call.to, shown::Fields(call.reply), shown::Fields(call.args)));
-  diagnosis->acts.insert(diagnosis->acts.begin(), {(*last)->reply_act, (*last)->request_act});
+  diagnosis->acts.insert(diagnosis->acts.begin(), {last->reply_act, last->request_act});
   diagnosis->servers.insert(diagnosis->servers.begin(), {call.to, work.node});
 }
 
@@ -149,6 +156,13 @@ void AddCopies(const CallJournal& journal, const std::vector<ClientWork>& work,
 
 }  // namespace
 
+const Entry* LastAnswerOf(const CallJournal& journal, const ClientWork& work) {
+  const Entries heard = journal.Find(work.began, [&work](const Entry& entry) {
+    return entry.call.from == work.node && entry.is_heard() && entry.heard_at <= work.returned;
+  });
+  return heard.empty() ? nullptr : *std::ranges::max_element(heard, {}, &Entry::heard_at);
+}
+
 sim::Diagnosis DescribeWork(const CallJournal& journal, std::vector<ClientWork> work) {
   constexpr size_t kMostOperations = 3;
   std::erase_if(work, [&journal](const ClientWork& it) { return !journal.Covers(it.began); });
@@ -172,8 +186,13 @@ sim::Diagnosis DescribeLateWork(const CallJournal& journal, const ClientWork& la
   const Entries calls =
       journal.Find(since, [&late](const Entry& entry) { return entry.call.from == late.node; });
   sim::Diagnosis diagnosis{.servers = {late.node}};
-  for (const Entries& of_method : ByMethod(calls, kMostMethods))
-    AddMethod(journal, of_method, &diagnosis);
+  // The request itself comes before the client's other calls, such as its questions to a controller.
+  std::vector<Entries> methods = ByMethod(calls, kMostMethods);
+  std::ranges::stable_partition(methods, [&late](const Entries& it) {
+    const std::string key = absl::StrCat("\"", late.key.value_or(""), "\"");
+    return shown::Fields(it.back()->call.args).find(key) != std::string::npos;
+  });
+  for (const Entries& of_method : methods) AddMethod(journal, of_method, &diagnosis);
   const auto calls_helper = [&](const Entry* entry) { return entry->call.to == helper; };
   if (const Entry* const open = FindUnanswered(calls, world)) {
     const sim::NodeId server = open->call.to;

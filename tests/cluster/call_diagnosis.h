@@ -25,7 +25,12 @@ struct ClientWork {
   sim::Nanos began = 0;
   sim::Nanos returned = sim::kNever;
   std::optional<std::string> key = {};
+  std::string written = {};              // the text of a write
+  std::optional<std::string> read = {};  // the result of a read
 };
+
+// The last call of the work whose answer reached the client in time, or null.
+const CallJournal::Entry* LastAnswerOf(const CallJournal& journal, const ClientWork& work);
 
 // Tells the calls of the last few of these operations, which have gone wrong.
 sim::Diagnosis DescribeWork(const CallJournal& journal, std::vector<ClientWork> work);

@@ -116,6 +116,9 @@ class Explainer {
     inspection_ = std::move(of_first);
   }
 
+  // The variables of a service show where it went wrong, which says more than the story.
+  bool HasFocus() const { return inspection_.evidence.node >= 0; }
+
   bool IsShrunk() const { return best_.seed != first_seed_ || !best_.variation.left_out.empty(); }
 
   // Stops when as many seeds again have brought nothing better.
@@ -229,6 +232,12 @@ class Explainer {
     std::cout << sim::Fitted(name + ": " + SentenceOf(first_failed_)) << "\n";
     if (IsShrunk()) TellWhatIsLeft();
     std::cout << "\n";
+    if (HasFocus()) {
+      std::cout << sim::WholeReportText(SectionsWithEvidence()) << "\n";
+      // Without conflicting events, a story only has the elections and faults of arbitrary groups.
+      if (failed_.verdict == sim::Verdict::kLiveness || failed_.verdict == sim::Verdict::kBudget)
+        result.story.clear();
+    }
     std::string marks;
     for (const sim::ToldEvent& told : result.story) {
       const char mark = likely_.has_value() && told.line == likely_->line ? '>'
@@ -253,6 +262,7 @@ class Explainer {
     result.rule = failed_.rule;
     result.diagnosis = told_.diagnosis;
     result.acts = told_.acts;
+    if (sim::variables::HasQuery()) result.evidence = inspection_.evidence;
     result.context = failed_.context;
     WritePicture(page, test_, best_, result,
                  {.points = points_, .line = likely_.has_value() ? likely_->line : -1});
@@ -275,7 +285,7 @@ class Explainer {
     }
     const std::string more = sim::SplitSentences(failed_.message).second;
     if (!more.empty()) absl::StrAppend(&comments, "   ", more, "\n");
-    comments += sim::WholeReportText(SectionsWithEvidence());
+    if (!HasFocus()) comments += sim::WholeReportText(SectionsWithEvidence());
     if (shows_) {
       absl::StrAppendFormat(&comments, " x is the likely consequence, at %.3f s: %s\n",
                             static_cast<double>(symptom_->virtual_time) / 1e9,

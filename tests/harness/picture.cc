@@ -12,6 +12,20 @@
 #include "viewer/page.h"
 
 namespace tests {
+namespace {
+
+void OpenAtEvidence(const sim::VariableEvidence& evidence, viewer::About* about) {
+  if (evidence.node < 0) return;
+  about->evidence_node = evidence.node;
+  about->evidence_at_ns = evidence.at_ns;
+  for (const sim::ReportSection& section : evidence.sections) {
+    if (section.kind == sim::ReportSection::Kind::kHint) about->step = section.lines.front();
+    if (section.kind != sim::ReportSection::Kind::kWrites) continue;
+    about->evidence.insert(about->evidence.end(), section.lines.begin(), section.lines.end());
+  }
+}
+
+}  // namespace
 
 viewer::Headline HeadlineOf(const sim::RunResult& result) {
   auto [event, rest] = sim::SplitMessage(result.message.substr(result.context.size()));
@@ -63,6 +77,7 @@ void WritePicture(const std::string& path, const LabTest& test, const sim::RunOp
   if (!result.misuse.empty()) about.details.push_back(sim::DescribeMisuse(result.misuse));
   for (const sim::Race& race : result.races) about.details.push_back(sim::DescribeRace(race));
   for (const auto& [at, part] : likelihood.points) about.curve.push_back({at, part});
+  OpenAtEvidence(result.evidence, &about);
   WriteFile("the picture", path, viewer::MakePage(about, result.recording));
   std::cout << "the picture of this run: " << path << "\n";
 }

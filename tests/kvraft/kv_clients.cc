@@ -19,6 +19,7 @@
 #include "sim/world/occasions.h"
 #include "sim/world/overtime.h"
 #include "tests/cluster/history_picture.h"
+#include "tests/kvraft/diagnosis/wrong_result.h"
 #include "tests/kvraft/rules.h"
 
 namespace tests {
@@ -233,17 +234,39 @@ void KvClients::FailForValue(const sim::Rule& rule, std::string message) {
 
 ClientWork KvClients::WorkOf(size_t number) const {
   const KvOperation& operation = history_[number];
+  const bool has_read = operation.input.kind == KvInput::Kind::kGet && !operation.is_open();
   return {absl::StrCat("client ", operation.client, "'s ",
                        linearizability::KvModel().Call(operation.input)),
-          NodeOf(static_cast<int>(operation.client)), operation.call_ns,
-          operation.return_ns.value_or(sim::kNever), operation.input.key};
+          NodeOf(static_cast<int>(operation.client)),
+          operation.call_ns,
+          operation.return_ns.value_or(sim::kNever),
+          operation.input.key,
+          operation.input.value,
+          has_read ? std::optional(operation.output.value) : std::nullopt};
+}
+
+std::vector<ClientWork> KvClients::WorkSince(sim::Nanos began) const {
+  std::vector<ClientWork> work;
+  for (size_t operation = 0; operation < history_.size(); ++operation) {
+    if (history_[operation].call_ns >= began) work.push_back(WorkOf(operation));
+  }
+  return work;
 }
 
 void KvClients::FailWith(sim::Failure failure, const std::vector<size_t>& operations) {
   std::vector<ClientWork> work;
-  for (const size_t operation : operations) work.push_back(WorkOf(operation));
-  // Of many operations, only the last one certainly matters. The story tells the suspect ones.
-  if (work.size() > 3) work.erase(work.begin(), work.end() - 1);
+  std::set<size_t> named(operations.begin(), operations.end());
+  if (!operations.empty()) {
+    for (const size_t write :
+         WritesQuotedIn(failure.message, history_, history_[operations.back()].input.key))
+      named.insert(write);
+  }
+  for (const size_t operation : named) work.push_back(WorkOf(operation));
+  // Of many operations, only the conflicting ones or the last one matter. The story has the others.
+  if (work.size() > 3) {
+    const std::optional<service::WrongResult> wrong = service::FindContradiction(work);
+    work = wrong.has_value() ? std::vector{wrong->write, wrong->read} : std::vector{work.back()};
+  }
   failure.diagnosis = DiagnoseResults(work);
   sim::Fail(std::move(failure));
 }

@@ -23,6 +23,7 @@
 #include "kvraft/program.h"
 #include "linearizability/kv_model.h"
 #include "tests/cluster/call_diagnosis.h"
+#include "tests/kvraft/diagnosis/slow_work.h"
 #include "tests/kvraft/rules.h"
 #include "tests/raft/claims.h"
 #include "tests/raft/cluster.h"
@@ -122,6 +123,12 @@ class KvClients {
   // REQUIRES: called after each save of a server.
   void NoteSave(sim::NodeId server) { saved_bytes_ += std::ssize(world().disk(server).state); }
 
+  // REQUIRES: called whenever a server receives an entry.
+  void NoteApply(sim::NodeId server) {
+    if (world().options().verbose) apply_times_[server].push_back(world().now());
+  }
+  const service::ApplyTimes& apply_times() const { return apply_times_; }
+  std::vector<ClientWork> WorkSince(sim::Nanos began) const;
   // Boots all clerks. Called at the end of the constructor.
   void BeginHistory();
   // Checks the history. Called at the beginning of the destructor.
@@ -154,6 +161,7 @@ class KvClients {
   linearizability::KvHistory history_;
   std::vector<int64_t> calls_before_;  // calls of each client's node before its operation
   Claims claims_;
+  service::ApplyTimes apply_times_;
   int64_t texts_made_ = 0;
   int64_t saved_bytes_ =
       0;  // since the last return of an operation, or the begin of AwaitProgress()

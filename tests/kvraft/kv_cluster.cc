@@ -10,6 +10,8 @@
 #include "labgob/labgob.h"
 #include "sim/world/occasions.h"
 #include "tests/cluster/live.h"
+#include "tests/kvraft/diagnosis/inspection.h"
+#include "tests/kvraft/diagnosis/wrong_result.h"
 #include "tests/kvraft/rules.h"
 #include "tests/raft/one_server.h"
 
@@ -37,6 +39,9 @@ KvCluster::KvCluster(sim::World& world, const Options& options)
       machines_(world, options_.servers + options_.clients),
       servers_(machines_, 0, OptionsOfServers()) {
   machines_.SetWatch(std::bind_front(&KvCluster::HandleMessage, this));
+  service::Groups group;
+  for (int server = 0; server < options_.servers; ++server) group[server] = "";
+  service::InspectService(std::move(group));
   BeginHistory();
   g_live<KvCluster> = this;
 }
@@ -99,6 +104,7 @@ void KvCluster::HandleEvent(int server, const std::string& event, const std::str
   if (event != "apply") return;
   absl::StatusOr<raft::ApplyMsg> step = labgob::Decode<raft::ApplyMsg>(bytes);
   if (!step.ok()) return;
+  NoteApply(server);
   situations_.Applies(server, *step);
   if (options_.max_raft_state > 0) compactions_.Applied(server, world().now());
   const auto saved = saved_since_.extract(server);
@@ -110,12 +116,22 @@ void KvCluster::HandleEvent(int server, const std::string& event, const std::str
 sim::Diagnosis KvCluster::DiagnoseLateness(const ClientWork& late, const std::string& /*key*/) {
   sim::Diagnosis diagnosis = DescribeLateWork(calls_, late, servers_.Health().leader);
   servers_.AddFacts(/*is_late=*/true, &diagnosis);
+  service::Inquire({.is_explained = !diagnosis.step.empty()});
   return diagnosis;
 }
 
 sim::Diagnosis KvCluster::DiagnoseResults(const std::vector<ClientWork>& work) {
   sim::Diagnosis diagnosis = DescribeWork(calls_, work);
   servers_.AddFacts(/*is_late=*/false, &diagnosis);
+  if (const auto wrong = service::FindWrongResult(calls_, work, &diagnosis)) {
+    const auto trace = [wrong = *wrong](const service::FieldHistory& fields) {
+      service::Finding finding = service::TraceWrongResult(fields, wrong);
+      if (finding.hint.empty())
+        service::AddLoss(fields, wrong.write, "", wrong.read.returned, &finding);
+      return finding;
+    };
+    service::Inquire({trace, diagnosis.until});
+  }
   return diagnosis;
 }
 
@@ -131,7 +147,8 @@ void KvCluster::AddSharesOfTime(sim::Diagnosis* diagnosis) const {
   const sim::Nanos in_clerk = std::max<sim::Nanos>(0, calls_.world().now() - since - in_servers);
   const double to_millis = 1e-6 / static_cast<double>(history().size() - 1);
   diagnosis->seen.push_back(absl::StrFormat(
-      "An operation spent %.1f ms in the clerk and its messages, %.1f ms in the service, and %.1f "
+      "On average, an operation spent %.1f ms in the clerk and its messages, %.1f ms in the "
+      "service, and %.1f "
       "ms "
       "in Raft: from the leader's save of the entry until it was applied.",
       static_cast<double>(in_clerk) * to_millis, static_cast<double>(in_service) * to_millis,
@@ -140,14 +157,16 @@ void KvCluster::AddSharesOfTime(sim::Diagnosis* diagnosis) const {
     diagnosis->step =
         "Raft, and not the service. Start() must wake the sending of AppendEntries, and a commit "
         "must wake the applier. Neither may wait for a heartbeat or a poll.";
-  } else if (in_service > in_clerk) {
+  } else if (in_service > in_clerk && diagnosis->step.empty()) {
     diagnosis->step = "The service: the wake-up of the waiting request, when its entry is applied.";
   }
 }
 
 void KvCluster::FailForSpeed(const sim::Rule& rule, std::string message) {
   sim::Failure failure = sim::FailureOf(rule, std::move(message));
-  failure.diagnosis = DescribeSpeed(calls_, history().size());
+  if (history().size() > 1)
+    failure.diagnosis =
+        service::DescribeSlowest(calls_, WorkSince(history()[1].call_ns), apply_times());
   if (calls_.Covers(0)) AddSharesOfTime(&failure.diagnosis);
   sim::Fail(std::move(failure));
 }
@@ -198,6 +217,12 @@ void KvCluster::CheckSnapshotSizes(int64_t most) {
   for (int server = 0; server < servers_.size(); ++server) {
     const size_t size = servers_.world().disk(server).snapshot.size();
     if (static_cast<int64_t>(size) <= most) continue;
+    if (options_.max_raft_state > 0) {
+      const auto find = [server](const service::FieldHistory& fields) {
+        return service::FindLargestContainer(fields, server);
+      };
+      service::Inquire({.find = find, .is_explained = true});
+    }
     servers_.FailUnlessExcused(
         options_.max_raft_state == 0 ? kvraft_rules::kNoSnapshots : kvraft_rules::kSnapshotSize,
         options_.max_raft_state == 0

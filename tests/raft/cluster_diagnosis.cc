@@ -189,7 +189,9 @@ void Cluster::AddFacts(bool is_late, sim::Diagnosis* diagnosis) const {
         !health.blocked.has_value()) {
       absl::StrAppend(&facts, " Entry ", last->index, " is ", shown::Fields(last->data), ".");
     }
-    diagnosis->seen.insert(diagnosis->seen.begin(), facts);
+    // A healthy Raft says less than the client's calls.
+    const bool is_stalled = health.blocked.has_value() || health.needs_own_entry;
+    diagnosis->seen.insert(is_stalled ? diagnosis->seen.begin() : diagnosis->seen.end(), facts);
     if (!diagnosis->step.empty()) return;
   }
   for (int server = 0; server < size(); ++server) {

@@ -45,7 +45,8 @@ void OwnerOracle::Returns(int client, const std::string& key, sim::Nanos at) {
                       .returned_at = at});
 }
 
-std::optional<std::string> OwnerOracle::FindWrongOwner(const std::vector<Config>& configs) const {
+std::optional<std::string> OwnerOracle::FindWrongOwner(const std::vector<Config>& configs,
+                                                       Answer* wrong) const {
   const size_t shards = configs.front().shards.size();
   std::vector<std::vector<Answer>> by_shard(shards);
   for (const Answer& answer : answers_) {
@@ -53,7 +54,7 @@ std::optional<std::string> OwnerOracle::FindWrongOwner(const std::vector<Config>
   }
   for (size_t shard = 0; shard < shards; ++shard) {
     std::ranges::stable_sort(by_shard[shard], {}, &Answer::asked_at);
-    if (auto wrong = FindWrongOwnerOf(shard, by_shard[shard], configs)) return wrong;
+    if (auto text = FindWrongOwnerOf(shard, by_shard[shard], configs, wrong)) return text;
   }
   return std::nullopt;
 }
@@ -63,7 +64,8 @@ std::optional<std::string> OwnerOracle::FindWrongOwner(const std::vector<Config>
 // configuration that fits, because it leaves the most choices for later answers.
 std::optional<std::string> OwnerOracle::FindWrongOwnerOf(size_t shard,
                                                          const std::vector<Answer>& answers,
-                                                         const std::vector<Config>& configs) const {
+                                                         const std::vector<Config>& configs,
+                                                         Answer* wrong) const {
   std::vector<size_t> number(answers.size());  // by answer: the earliest configuration that fits
   std::vector<size_t> by_return(answers.size());
   std::iota(by_return.begin(), by_return.end(), size_t{0});
@@ -85,6 +87,7 @@ std::optional<std::string> OwnerOracle::FindWrongOwnerOf(size_t shard,
     at = has_witness ? number[witness] : 0;
     while (may_be(at) && configs[at].shards[shard] != answer.gid) ++at;
     if (may_be(at)) continue;
+    if (wrong != nullptr) *wrong = answer;
     const std::string what = absl::StrFormat(
         "group %d answered client %d, which asked for key \"%s\" at %.6f s and got it at %.6f s",
         answer.gid, answer.client, answer.key, static_cast<double>(answer.asked_at) / 1e9,

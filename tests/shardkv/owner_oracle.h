@@ -37,8 +37,17 @@ class OwnerOracle {
   // A message between a client and a server of a group leaves or arrives.
   void Moved(int client, shardkv::Gid gid, const labrpc::Call& call);
 
-  // Describes an answer from a wrong owner. `configs` has all configurations, by number.
-  std::optional<std::string> FindWrongOwner(const std::vector<shardkv::Config>& configs) const;
+  // The group has carried out the operation at some moment between the two times.
+  struct Answer {
+    int client = 0;
+    std::string key;
+    shardkv::Gid gid = shardkv::kNobody;
+    sim::Nanos asked_at = 0;
+    sim::Nanos returned_at = 0;
+  };
+  // Describes an answer from a wrong owner, and copies it to `wrong`. `configs` has all configurations, by number.
+  std::optional<std::string> FindWrongOwner(const std::vector<shardkv::Config>& configs,
+                                            Answer* wrong = nullptr) const;
 
  private:
   // The messages for a client's current operation.
@@ -48,17 +57,10 @@ class OwnerOracle {
     shardkv::Gid answer = shardkv::kNobody;  // the group that sent the last reply
     bool at_once = false;  // the clerk asks several servers at once, so AnswerOf cannot tell
   };
-  // The group has carried out the operation at some moment between the two times.
-  struct Answer {
-    int client = 0;
-    std::string key;
-    shardkv::Gid gid = shardkv::kNobody;
-    sim::Nanos asked_at = 0;
-    sim::Nanos returned_at = 0;
-  };
   // Checks the answers for one shard, which are in the order of `asked_at`.
   std::optional<std::string> FindWrongOwnerOf(size_t shard, const std::vector<Answer>& answers,
-                                              const std::vector<shardkv::Config>& configs) const;
+                                              const std::vector<shardkv::Config>& configs,
+                                              Answer* wrong) const;
 
   std::vector<sim::Nanos> changes_;
   std::map<int, Asking> asking_;

@@ -91,14 +91,12 @@ LAB_TEST(Shard4A, SingleServer, 2, "A controller of one server") {
   cluster.RestartAndRepeatRequests(cluster.controller());
   CheckNumber(cluster, kCalls, "with copies of their requests after a restart");
   if (cluster.controller().size() > 1 || each < shardkv_rules::kSingleController.time()) return;
-  cluster.Fail(
-      shardkv_rules::kSingleController,
+  cluster.FailForSpeed(
+      shardkv_rules::kSingleController, began, began + kCalls * each,
       absl::StrFormat(
           "a Join takes %.1f ms on average on a single server, which commits it at once; wanted "
           "less than %s",
-          absl::ToDoubleMilliseconds(each), shardkv_rules::kSingleController.Shown()),
-      {.step = "the step that wakes a request when its own entry is applied; or the start of that "
-               "wait, since the entry may be applied first; or a pause in the clerk's loop"});
+          absl::ToDoubleMilliseconds(each), shardkv_rules::kSingleController.Shown()));
 }
 
 // A copy of an old call arrives after newer calls of the same client have been carried out.

@@ -206,8 +206,8 @@ LAB_TEST(Shard4B, ServedMeanwhile, 2, "A group serves its shards while it waits 
   }
   const absl::Duration took = sim::Now() - began;
   if (took > shardkv_rules::kServedMeanwhile.time()) {
-    cluster.group(1).Fail(
-        shardkv_rules::kServedMeanwhile,
+    cluster.FailForSpeed(
+        shardkv_rules::kServedMeanwhile, began, sim::Now(),
         absl::StrFormat("%d operations on a shard that does not move took %s, while group 101 "
                         "waited for a shard from group 100, which is down; wanted less than %s. "
                         "Such requests must not wait for another group",

@@ -211,7 +211,8 @@ LAB_TEST(Shard4B, NobodysShards, 1, "All groups leave, and one joins") {
               "client 1's Get(\"%s\") has returned, though no group has been in the configuration "
               "for more than %s: a group does not serve shards that it no longer has",
               KeyOf(round), shardkv_rules::kOwnShards.Shown()),
-          cluster.DiagnoseResults({{"the operation", cluster.NodeOf(1), began}}));
+          cluster.DiagnoseResults(
+              {{"the operation", cluster.NodeOf(1), began, world.now(), KeyOf(round)}}));
     }
     if (cluster.chance().Chance(1, 2, "restart")) {
       cluster.CrashGroup(last);
@@ -272,7 +273,10 @@ LAB_TEST(Shard4B, Rejection, 1, "Clients that ask another controller") {
                         "\"%s\", of shard %d; wanted the opposite. Group 100 serves the shards "
                         "that the controller gives it, and refuses the rest",
                         asked[i]->done ? "got an answer" : "got no answer", KeyOf(key),
-                        ShardOf(KeyOf(key))));
+                        ShardOf(KeyOf(key))),
+        cluster.DiagnoseResults(
+            {{"that operation", cluster.NodeOf(1 + key + (i % 2 == 0 ? 0 : kKeys)), 0, sim::kNever,
+              KeyOf(key)}}));
   }
   keys.CheckAndAppend();
   cluster.Leave({1});

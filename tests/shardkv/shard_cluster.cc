@@ -14,6 +14,7 @@
 #include "tests/raft/one_server.h"
 #include "tests/raft/wire.h"
 #include "tests/shardkv/control_picture.h"
+#include "tests/shardkv/diagnosis/moves.h"
 #include "tests/shardkv/rules.h"
 
 namespace tests {
@@ -112,12 +113,14 @@ ShardCluster::ShardCluster(sim::World& world, const Options& options)
     BootControl(ControlNode(control));
   }
   machines_.SetWatch([this](const labrpc::Call& call) { HandleMessage(call); });
+  PrepareReports();
   BeginHistory();
 }
 
 ShardCluster::~ShardCluster() {
   if (options_.has_audit) Audit();
   EndHistory();
+  machines_.world().evidence().RemoveStates(this);
 }
 
 std::unique_ptr<Cluster> ShardCluster::MakeController(const std::string& name, sim::NodeId first) {
@@ -379,6 +382,7 @@ void ShardCluster::HandleEvent(sim::NodeId node, const std::string& event,
     if (!world.disk(node).state.empty()) past_.Add({kind, node, world.now()});
   }
   if (event == "save") NoteSave(node);
+  if (event == "apply") NoteApply(node);
   if (event == "apply" && MayBeNews(node)) {
     auto msg = labgob::Decode<raft::ApplyMsg>(bytes);
     if (msg.ok() && msg->kind == raft::ApplyMsg::Kind::kSnapshot) configs_.LoadedSnapshot(node);
@@ -459,12 +463,7 @@ bool ShardCluster::HasSeenMove() const {
 }
 
 int64_t ShardCluster::LastAdopted(int group) const {
-  int64_t last = 0;
-  for (const GroupHistory::Event& event : past_.events()) {
-    const bool is_adoption = event.kind == GroupHistory::Event::Kind::kAdoption;
-    if (is_adoption && GroupOf(event.node) == group) last = std::max(last, event.number);
-  }
-  return last;
+  return service::AdoptedBy(past_, GidOf(group));
 }
 
 // The group that answered comes first. Another group may have committed the write, if the shard has
@@ -506,8 +505,12 @@ void ShardCluster::Audit() {
   std::vector<Config> configs = {FirstConfig(options_.shards)};
   for (int64_t number = 1; number <= newest.number; ++number) configs.push_back(query(number));
   configs_.CheckAll(configs);
-  if (auto wrong = owners_.FindWrongOwner(configs))
-    Fail(shardkv_rules::kOneOwner, *std::move(wrong));
+  OwnerOracle::Answer answer;
+  if (auto wrong = owners_.FindWrongOwner(configs, &answer)) {
+    Fail(shardkv_rules::kOneOwner, *std::move(wrong),
+         DiagnoseResults({{"that operation", NodeOf(answer.client), answer.asked_at,
+                           answer.returned_at, answer.key}}));
+  }
   situations_.End(configs);
 }
 

@@ -149,6 +149,9 @@ class ShardCluster : public KvClients {
   [[noreturn]] void Fail(const sim::Rule& rule, std::string message, sim::Diagnosis diagnosis);
   // The same for the oldest open call to the controller.
   [[noreturn]] void FailForLateControl(const sim::Rule& rule, std::string message);
+  // The same for operations or calls to the controller in this period, which have taken too long.
+  [[noreturn]] void FailForSpeed(const sim::Rule& rule, absl::Time began, absl::Time end,
+                                 std::string message);
   sim::Diagnosis DiagnoseLateness(const ClientWork& late, const std::string& key) override;
   sim::Diagnosis DiagnoseResults(const std::vector<ClientWork>& work) override;
   // For instructors' tests of release 0.7 (diagnosis.h).
@@ -204,17 +207,16 @@ class ShardCluster : public KvClients {
   void Begins(int client) override;
   void Returns(int client, const std::string& key) override;
   std::vector<const Cluster*> CarriedOutBy(int client) override;
-  // Tells the life of the key's shard (shard_life.h). The table of servers then begins with the move.
-  void AddShard(const std::string& key, const std::optional<ShardMove>& move, sim::Nanos until,
-                sim::Diagnosis* diagnosis);
-  // Points to the adoption of configurations if some group is behind the controller.
-  void BlameAdoption(const std::optional<ShardMove>& move, sim::Diagnosis* diagnosis) const;
-  std::vector<const Cluster*> GroupsOf(const std::optional<ShardMove>& move) const;
+  // Replaces the tables of the groups' Raft servers with DescribeGroups(), and sets up the inspection of variables.
+  void PrepareReports();
+  std::vector<std::string> DescribeGroups() const;
+  // These add a guess to the facts about a stuck client, and return true if they have one.
+  bool BlameClerk(const ClientWork& late, int owner, sim::Diagnosis* diagnosis) const;
+  bool BlameRaft(sim::Diagnosis* diagnosis) const;
+  void AddGroupBehind(sim::Diagnosis* diagnosis) const;
   // Fails the run if the last Move has certainly made this configuration, and has not moved its shard.
   void CheckLastMove(const Config& config);
-  // Tells the configurations of the groups. AddGroups also tells their calls.
-  void AddAdoptions(sim::Diagnosis* diagnosis) const;
-  void AddGroups(sim::Diagnosis* diagnosis) const;
+  std::string DescribeAdoptions() const;
   // Fails the run if some of the configurations cannot be in the controller's log.
   void CheckLogged(const Config& newest);
   // Reads all configurations, and uses them to check the run.

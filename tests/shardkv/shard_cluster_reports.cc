@@ -4,117 +4,250 @@
 
 #include <algorithm>
 #include <map>
+#include <tuple>
 #include <utility>
 
+#include "absl/strings/str_cat.h"
 #include "absl/strings/str_format.h"
+#include "absl/strings/str_join.h"
 #include "tests/cluster/shown.h"
 #include "tests/harness/plural.h"
+#include "tests/kvraft/diagnosis/inspection.h"
 #include "tests/shardkv/control_picture.h"
+#include "tests/shardkv/diagnosis/shard_evidence.h"
 #include "tests/shardkv/rules.h"
 #include "tests/shardkv/shard_cluster.h"
-#include "tests/shardkv/shard_life.h"
 
 namespace tests {
+namespace {
 
-void ShardCluster::AddAdoptions(sim::Diagnosis* diagnosis) const {
-  std::map<Party, GroupHistory::Event> newest;
-  for (const GroupHistory::Event& event : past_.events()) {
-    GroupHistory::Event& known = newest[past_.PartyOf(event.node)];
-    if (event.number > known.number) known = event;
-  }
-  std::string sentence =
-      absl::StrFormat("The test has asked for %s.", Counted(changes_.size(), "change"));
-  for (const auto& [group, event] : newest) {
-    if (event.number == 0) continue;
-    absl::StrAppendFormat(&sentence, " Group %d (from n%d on) has reported configuration %d at %s.",
-                          group, FirstNodeOf(GroupOf(event.node)), event.number,
-                          shown::Time(event.at));
-  }
-  diagnosis->seen.push_back(sentence);
+using service::FieldHistory;
+using service::ShardEvidence;
+
+// A working clerk or group makes several rounds of calls in this time.
+constexpr sim::Nanos kLately = 5'000'000'000;
+
+// Shows the code on both sides of the move's first call.
+void AddCallsOfMove(const GroupHistory& past, const ShardMove& move, sim::Diagnosis* diagnosis) {
+  const sim::Nanos began = std::min(service::AdoptionOf(past, move.from, move.number),
+                                    service::AdoptionOf(past, move.to, move.number));
+  const CallJournal::Entries calls = service::CallsSince(past, began, move.from, move.to);
+  if (calls.empty()) return;
+  const auto answered = std::ranges::find_if(calls, [&calls](const CallJournal::Entry* it) {
+    const labrpc::Call& first = calls.front()->call;
+    return it->is_answered() &&
+           std::tie(it->call.from, it->call.method) == std::tie(first.from, first.method);
+  });
+  diagnosis->acts = {calls.front()->request_act};
+  if (answered != calls.end()) diagnosis->acts.push_back((*answered)->reply_act);
+  absl::StrAppend(&diagnosis->step, " The move began with a call of ",
+                  shown::Name(calls.front()->call.method), ".");
 }
 
-void ShardCluster::AddGroups(sim::Diagnosis* diagnosis) const {
-  AddAdoptions(diagnosis);
-  if (groups() > 0) AddRecentCalls(past_.calls(), FirstNodeOf(0), ControlNode(0) - 1, diagnosis);
+}  // namespace
+
+void ShardCluster::PrepareReports() {
+  service::Groups names;
+  for (const int node : Controllers()) names[node] = controller_->name();
+  for (int number = 0; number < groups(); ++number) {
+    for (const int node : NodesOf(number)) names[node] = group(number).name();
+  }
+  service::InspectService(std::move(names));
+  if (groups() == 0) return;
+
+  sim::Evidence& evidence = machines_.world().evidence();
+  const auto remove_table = [&evidence](const BasicCluster* servers) {
+    evidence.RemoveStates(servers);
+  };
+  remove_table(controller_.get());
+  remove_table(other_controller_.get());
+  for (const auto& servers : groups_) remove_table(servers.get());
+  evidence.AddStates(this, [this] { return DescribeGroups(); });
+}
+
+std::vector<std::string> ShardCluster::DescribeGroups() const {
+  constexpr char kRow[] = "%-5s  %-19s  %-6s  %7s  %-20s  %s";
+  std::vector<std::string> rows = {absl::StrFormat(kRow, "group", "running servers", "leader",
+                                                   "applied", "configuration", "its shards")};
+  for (const auto& servers : groups_) {
+    const Gid gid = past_.PartyOf(servers->NodeOf(0));
+    std::vector<std::string> running;
+    for (int server = 0; server < servers->size(); ++server) {
+      if (servers->up(server)) running.push_back(absl::StrCat("n", servers->NodeOf(server)));
+    }
+    const int64_t number = service::AdoptedBy(past_, gid);
+    std::vector<size_t> shards;
+    for (size_t shard = 0; shard < past_.shards() && past_.configs().contains(number); ++shard) {
+      if (past_.configs().at(number).shards[shard] == gid) shards.push_back(shard);
+    }
+    const std::optional<sim::NodeId> leader = servers->Health().leader;
+    const std::string adopted =
+        number == 0
+            ? "none reported"
+            : absl::StrCat(number, " since ", shown::Time(service::AdoptionOf(past_, gid, number)));
+    rows.push_back(absl::StrFormat(kRow, absl::StrCat(gid),
+                                   running.empty() ? "none" : absl::StrJoin(running, " "),
+                                   leader.has_value() ? absl::StrCat("n", *leader) : "-",
+                                   absl::StrCat(servers->last_committed()), adopted,
+                                   shards.empty() ? "-" : absl::StrJoin(shards, " ")));
+  }
+  return rows;
+}
+
+std::string ShardCluster::DescribeAdoptions() const {
+  std::vector<std::string> numbers;
+  for (int group = 0; group < groups(); ++group) {
+    const bool is_down = !groups_[static_cast<size_t>(group)]->Health().has_majority;
+    numbers.push_back(
+        absl::StrCat(LastAdopted(group), " in group ", GidOf(group), is_down ? " (down)" : ""));
+  }
+  return absl::StrFormat("After %s, the reported configuration is %s.",
+                         Counted(changes_.size(), "change"), absl::StrJoin(numbers, ", "));
+}
+
+bool ShardCluster::BlameClerk(const ClientWork& late, int owner, sim::Diagnosis* diagnosis) const {
+  const sim::Nanos since = std::max(late.began, controller_->world().now() - 2 * kLately);
+  const auto has_called = [&](Party party) {
+    const auto is_its_call = [&](const CallJournal::Entry& it) {
+      return it.call.from == late.node && past_.PartyOf(it.call.to) == party;
+    };
+    return !past_.calls().Find(since, is_its_call).empty();
+  };
+  const bool calls_elsewhere = std::ranges::any_of(
+      groups_, [&](const auto& servers) { return has_called(past_.PartyOf(servers->NodeOf(0))); });
+  if (owner < 0 || !calls_elsewhere) return false;
+  if (has_called(kControllers) || has_called(kOtherControllers) || has_called(GidOf(owner)))
+    return false;
+  diagnosis->step = absl::StrFormat(
+      "The clerk (shardkv/shard_clerk.cc) has called neither group %d nor the controller since %s. "
+      "Check that it asks for the newest "
+      "configuration after kWrongGroup, and also if nobody in a group answers.",
+      GidOf(owner), shown::Time(since));
+  return true;
+}
+
+bool ShardCluster::BlameRaft(sim::Diagnosis* diagnosis) const {
+  for (const auto& servers : groups_) {
+    const RaftHealth health = servers->Health();
+    if (!health.needs_own_entry && !health.blocked.has_value()) continue;
+    servers->AddFacts(/*is_late=*/true, diagnosis);
+    return true;
+  }
+  return false;
+}
+
+// All other groups may be waiting for the one with the oldest configuration.
+void ShardCluster::AddGroupBehind(sim::Diagnosis* diagnosis) const {
+  int behind = -1;
+  for (int group = 0; group < groups(); ++group) {
+    if (!groups_[static_cast<size_t>(group)]->Health().has_majority) continue;
+    if (behind < 0 || LastAdopted(group) < LastAdopted(behind)) behind = group;
+  }
+  if (behind < 0 || LastAdopted(behind) >= std::ssize(changes_)) return;
+  const sim::Nanos since = controller_->world().now() - kLately;
+  const CallJournal::Entries queries =
+      service::CallsSince(past_, since, GidOf(behind), kControllers);
+  if (queries.empty())
+    diagnosis->seen.push_back(absl::StrFormat("Group %d has not called the controller since %s.",
+                                              GidOf(behind), shown::Time(since)));
+  AddCalls(past_.calls(), queries, diagnosis);
+  diagnosis->step = absl::StrFormat(
+      "Check why group %d does not go on to configuration %d: its leader must keep asking for that "
+      "number and proposing it, as soon as its moves have ended.",
+      GidOf(behind), LastAdopted(behind) + 1);
 }
 
 sim::Diagnosis ShardCluster::DiagnoseLateness(const ClientWork& late, const std::string& key) {
-  const std::vector<Gid>& owners = past_.newest().shards;
+  const Config& newest = past_.newest();
   const size_t shard = shardkv::ShardOf(key, past_.shards());
-  const int64_t owner = shard < owners.size() ? owners[shard] - GidOf(0) : -1;
-  const bool has_owner = owner >= 0 && owner < groups();
-  const Cluster& servers = has_owner ? group(static_cast<int>(owner)) : *controller_;
-  sim::Diagnosis diagnosis =
-      DescribeLateWork(past_.calls(), late, has_owner ? servers.Health().leader : std::nullopt);
-  const std::optional<ShardMove> move = AwaitedMoveOf(past_, key);
-  move.has_value() ? AddAdoptions(&diagnosis) : AddGroups(&diagnosis);
-  AddShard(key, move, sim::kNever, &diagnosis);
-  BlameAdoption(move, &diagnosis);
-  // The other group of the move may be the blocked one.
-  const Cluster* blocked = &servers;
-  for (const Cluster* other : GroupsOf(move)) {
-    const RaftHealth health = other->Health();
-    if (health.needs_own_entry || health.blocked.has_value()) blocked = other;
+  const bool knows_owner = shard < newest.shards.size() && newest.shards[shard] >= GidOf(0) &&
+                           newest.shards[shard] < GidOf(groups());
+  const int owner = knows_owner ? static_cast<int>(newest.shards[shard] - GidOf(0)) : -1;
+  // The test may have made a configuration that only the clerk has seen.
+  const bool is_current = knows_owner && newest.number == std::ssize(changes_);
+  sim::Diagnosis diagnosis = DescribeLateWork(
+      past_.calls(), late, is_current ? group(owner).Health().leader : std::nullopt);
+  const std::string owned = knows_owner
+                                ? absl::StrFormat(", which configuration %d gives to group %d",
+                                                  newest.number, GidOf(owner))
+                                : "";
+  diagnosis.seen.insert(
+      diagnosis.seen.begin() + (diagnosis.seen.empty() ? 0 : 1),
+      absl::StrFormat("The key is in shard %d%s. %s", shard, owned, DescribeAdoptions()));
+
+  const CallJournal::Entries refusals =
+      past_.calls().Find(late.began, [&](const CallJournal::Entry& it) {
+        return it.call.from == late.node && GroupOf(it.call.to) >= 0 && it.is_answered();
+      });
+  const bool has_guess =
+      BlameClerk(late, owner, &diagnosis) || BlameRaft(&diagnosis) || !diagnosis.step.empty();
+  if (has_guess || refusals.empty()) {
+    if (!has_guess) controller_->AddFacts(/*is_late=*/true, &diagnosis);
+    service::Inquire({.is_explained = true});
+    return diagnosis;
   }
-  blocked->AddFacts(/*is_late=*/true, &diagnosis);
+  // The clerk and the handler do their part, so their lines would only distract.
+  diagnosis.acts.clear();
+  diagnosis.step =
+      "Check why the server refuses: the state that it keeps for this shard, the code that set it, "
+      "and the condition for serving.";
+  const auto of_clerk = std::ssize(diagnosis.seen);
+  AddGroupBehind(&diagnosis);
+  // After the refusal and the shard's owner, that group matters more than the clerk's other calls.
+  const auto facts = diagnosis.seen.begin();
+  std::rotate(facts + std::min<ptrdiff_t>(of_clerk, 2), facts + of_clerk, diagnosis.seen.end());
+  const sim::NodeId last = refusals.back()->call.to;
+  const sim::NodeId server = group(GroupOf(last)).Health().leader.value_or(last);
+  diagnosis.servers = {server, late.node};
+  service::Inquire({[this, server, shard](const FieldHistory& fields) {
+    return ShardEvidence(fields, past_).OfRefusal(server, shard);
+  }});
   return diagnosis;
-}
-
-void ShardCluster::BlameAdoption(const std::optional<ShardMove>& move,
-                                 sim::Diagnosis* diagnosis) const {
-  int64_t oldest = std::ssize(changes_);
-  int64_t newest = 0;
-  for (int group = 0; group < groups(); ++group) {
-    oldest = std::min(oldest, LastAdopted(group));
-    newest = std::max(newest, LastAdopted(group));
-  }
-  if (oldest == std::ssize(changes_)) return;
-  // A design that goes through the configurations shard by shard reports no adoption at all.
-  if (newest == 0 && move.has_value()) return;
-  const std::string adoption =
-      "The adoption of configurations: a leader asks the controller for the one after its own, "
-      "also if there are newer ones, and proposes it.";
-  // A group adopts nothing during a move, so a move that all groups know of is the likelier cause.
-  const bool may_wait_for_move = move.has_value() && move->number <= oldest;
-  if (diagnosis->step.empty()) {
-    diagnosis->step = adoption;
-  } else if (may_wait_for_move) {
-    diagnosis->step += " Then: " + adoption;
-  } else {
-    diagnosis->step = adoption + " Then: " + diagnosis->step;
-  }
-}
-
-std::vector<const Cluster*> ShardCluster::GroupsOf(const std::optional<ShardMove>& move) const {
-  std::vector<const Cluster*> found;
-  if (!move.has_value()) return found;
-  for (const Gid gid : {move->from, move->to}) {
-    if (gid >= GidOf(0) && gid < GidOf(groups()))
-      found.push_back(groups_[static_cast<size_t>(gid - GidOf(0))].get());
-  }
-  return found;
-}
-
-void ShardCluster::AddShard(const std::string& key, const std::optional<ShardMove>& move,
-                            sim::Nanos until, sim::Diagnosis* diagnosis) {
-  AddLifeOfShard(past_, key, move, until, diagnosis);
-  for (const Cluster* servers : GroupsOf(move))
-    world().evidence().PutStatesFirst(static_cast<const BasicCluster*>(servers));
 }
 
 sim::Diagnosis ShardCluster::DiagnoseResults(const std::vector<ClientWork>& work) {
   sim::Diagnosis diagnosis = DescribeWork(past_.calls(), work);
   controller_->AddFacts(/*is_late=*/false, &diagnosis);
   for (const auto& servers : groups_) servers->AddFacts(/*is_late=*/false, &diagnosis);
-  const auto last = std::ranges::max_element(work, {}, &ClientWork::returned);
-  if (last != work.end() && last->key.has_value()) {
-    const std::optional<ShardMove> move = LastMoveOf(past_, *last->key, last->returned);
-    if (move.has_value())
+  if (work.empty() || !work.back().key.has_value()) return diagnosis;
+
+  if (const auto wrong = service::FindWrongResult(past_.calls(), work, &diagnosis)) {
+    const std::optional<ShardMove> move = service::FindMoveWithout(past_, *wrong);
+    if (move.has_value()) {
+      diagnosis.seen.insert(
+          diagnosis.seen.begin(),
+          absl::StrFormat("The %s is the first that did not bring %s.", service::NameOf(*move),
+                          linearizability::Quoted(wrong->write.written)));
       diagnosis.step =
-          "The execution of a command, with its checks of the owner and for duplicates.";
-    AddShard(*last->key, move, last->returned, &diagnosis);
+          "Check where the data of that move came from. It must be the old owner's whole shard, "
+          "taken after that group has adopted this very configuration.";
+      AddCallsOfMove(past_, *move, &diagnosis);
+    }
+    const auto find = [this, wrong = *wrong, move](const FieldHistory& fields) {
+      return ShardEvidence(fields, past_).OfWrongResult(wrong, move);
+    };
+    service::Inquire({find, diagnosis.until});
+  } else if (const CallJournal::Entry* const answer = LastAnswerOf(past_.calls(), work.back());
+             answer != nullptr && diagnosis.step.empty()) {
+    const size_t shard = shardkv::ShardOf(work.back().key.value_or(""), past_.shards());
+    const auto find = [this, answer, shard](const FieldHistory& fields) {
+      return ShardEvidence(fields, past_).OfShard(answer->call.to, shard, answer->answered_at);
+    };
+    service::Inquire({find, diagnosis.until});
   }
   return diagnosis;
+}
+
+void ShardCluster::FailForSpeed(const sim::Rule& rule, absl::Time began, absl::Time end,
+                                std::string message) {
+  const auto on_world_clock = [this](absl::Time time) {
+    return world().now() - absl::ToInt64Nanoseconds(sim::Now() - time);
+  };
+  std::vector<ClientWork> work = groups() > 0 ? WorkSince(0) : controls_;
+  std::erase_if(work, [&](const ClientWork& it) {
+    return it.began < on_world_clock(began) || it.returned > on_world_clock(end);
+  });
+  Fail(rule, std::move(message), service::DescribeSlowest(past_.calls(), work, apply_times()));
 }
 
 void ShardCluster::Fail(const sim::Rule& rule, std::string message) {
@@ -122,8 +255,14 @@ void ShardCluster::Fail(const sim::Rule& rule, std::string message) {
   if (rule.stage == shardkv_rules::kQuery.stage) {
     diagnosis = DiagnoseResults(controls_);
     if (rule.verdict == sim::Verdict::kLinearizability) SuspectLastControls(world(), controls_);
-  } else {
-    AddGroups(&diagnosis);
+  } else if (&rule == &shardkv_rules::kDeleteEverywhere || &rule == &shardkv_rules::kDeleteMoved) {
+    diagnosis.seen = {DescribeAdoptions()};
+    service::Inquire({[this](const FieldHistory& fields) {
+      return ShardEvidence(fields, past_).OfLeftovers(WorkSince(0));
+    }});
+  } else if (groups() > 0) {
+    diagnosis.seen = {DescribeAdoptions()};
+    AddRecentCalls(past_.calls(), FirstNodeOf(0), ControlNode(0) - 1, &diagnosis);
   }
   Fail(rule, std::move(message), std::move(diagnosis));
 }

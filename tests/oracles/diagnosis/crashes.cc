@@ -88,7 +88,7 @@ Found FindCrashAfterAppend(const Scene& scene, NodeId node) {
                        entries, entries == 1 ? "entry" : "entries", call->commit);
   }
   Diagnosis found{
-      .seen = {StrFormat("n%d had not yet answered an AppendEntries%s.", node, fields)}};
+      .seen = {StrFormat("n%d still owed its reply to an AppendEntries%s.", node, fields)}};
   // Before the first command, the solution may have no log at all.
   if (scene.digest.commands() > 0) found.step = HintForAppend(scene, node, call);
   return found;

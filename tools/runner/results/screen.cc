@@ -116,7 +116,7 @@ std::string OtherMistakesRow(const std::vector<Cause>& causes) {
     items.push_back(absl::StrCat(i + 1, ". ", causes[i].name()));
   if (causes.size() > kLastNamed)
     items.push_back(absl::StrCat("and ", causes.size() - kLastNamed, " more"));
-  return items.empty() ? "" : absl::StrCat("Other mistakes: ", absl::StrJoin(items, ", "), "\n");
+  return items.empty() ? "" : absl::StrCat("Other failures: ", absl::StrJoin(items, ", "), "\n");
 }
 
 std::string CommandsRow(size_t mistakes) {

@@ -1,0 +1,117 @@
+// Part of Raftlab, under the MIT License (see LICENSE).
+
+#include "tests/kvraft/diagnosis/inspection.h"
+
+#include <algorithm>
+
+#include "absl/strings/str_format.h"
+#include "absl/strings/str_join.h"
+#include "sim/world/recorded_variables.h"
+#include "sim/world/warning_key.h"
+#include "sim/world/world.h"
+#include "tests/harness/plural.h"
+#include "tests/kvraft/diagnosis/replicas.h"
+
+namespace tests::service {
+namespace {
+
+using sim::ReportSection;
+using sim::variables::Incident;
+using sim::variables::Inspection;
+
+// By their time. Each run is a process of its own.
+std::map<Nanos, Inquiry>& Inquiries() {
+  static auto* const inquiries = new std::map<Nanos, Inquiry>;
+  return *inquiries;
+}
+
+// The outer container's own name keeps a command short, and needs no quotes in a shell.
+std::string NameForVar(std::string_view path) {
+  path = path.substr(0, path.find('['));
+  const size_t last_dot = path.rfind('.');
+  return std::string(path.substr(path.rfind('.', last_dot - 1) + 1));
+}
+
+void Lead(const Finding& finding, Inspection* result) {
+  sim::VariableEvidence& evidence = result->evidence;
+  if (!finding.hint.empty())
+    evidence.sections.push_back(
+        {ReportSection::Kind::kHint, sim::kGuessTitle, {"Our guess: " + finding.hint}});
+  const auto [node, at, path] = finding.focus;
+  if (node == sim::kJudge) return;
+  evidence.node = node;
+  evidence.at_ns = at;
+  evidence.options = absl::StrFormat("--var %s --node %d", NameForVar(path), node);
+  // The machine's step takes a little time of its own.
+  evidence.state_options =
+      absl::StrFormat("--state %.4f %s", static_cast<double>(at) / 1e9 + 1e-4, evidence.options);
+  result->culprit = FieldOf(path);
+}
+
+Inspection Inspect(const FieldHistory& history, const Incident& incident) {
+  const Inquiry inquiry =
+      incident.rule.empty() ? Inquiry() : Inquiries()[sim::World::Current().now()];
+  const Finding difference = CompareReplicas(history, inquiry.until);
+  const Finding found = inquiry.find ? inquiry.find(history) : Finding();
+  const bool has_other_cause =
+      inquiry.is_explained || incident.has_stopped || incident.rule.starts_with("raft.");
+  const bool is_cause = !difference.lines.empty() && !has_other_cause;
+
+  Inspection result;
+  std::vector<ReportSection>& sections = result.evidence.sections;
+  if (is_cause) {
+    sections.push_back({ReportSection::Kind::kWrites, difference.title, difference.lines});
+  } else if (!difference.lines.empty()) {
+    sections.push_back({ReportSection::Kind::kSeparateMistake,
+                        "possibly a separate mistake: " + difference.title, difference.lines});
+  }
+  // Once replicas differ, correct code produces wrong values, so the other finding takes second place.
+  if (!found.lines.empty()) {
+    sections.push_back(is_cause
+                           ? ReportSection{ReportSection::Kind::kSeparateMistake,
+                                           "later, possibly as a consequence", found.lines}
+                           : ReportSection{ReportSection::Kind::kWrites, found.title, found.lines});
+  }
+  Lead(is_cause ? difference : found, &result);
+  return result;
+}
+
+}  // namespace
+
+void InspectService(Groups groups) {
+  // A test may use several clusters in a row, on the same machines.
+  const int64_t first_line = sim::World::Current().trace().last_line();
+  const auto inspect = [groups = std::move(groups), first_line](std::span<const LeafEvent> events,
+                                                                const Incident& incident) {
+    while (!events.empty() && events.front().moment.line < first_line) events = events.subspan(1);
+    return Inspect(FieldHistory(events, groups), incident);
+  };
+  sim::variables::SetLeafInspector({inspect, {"Raft", "Persister", "ApplyChannel"}});
+}
+
+void Inquire(Inquiry inquiry) { Inquiries()[sim::World::Current().now()] = std::move(inquiry); }
+
+Finding FindLargestContainer(const FieldHistory& history, NodeId server) {
+  struct Size {
+    size_t bytes = 0;
+    size_t values = 0;
+    const Change* newest = nullptr;
+  };
+  std::map<std::string, Size> sizes;
+  for (const auto& [path, change] : history.StateAt(server, sim::kNever)) {
+    if (change->text.empty()) continue;
+    Size& size = sizes[FieldOf(path)];
+    size.bytes += std::max(change->bytes.size(), sizeof(int64_t));
+    ++size.values;
+    if (size.newest == nullptr || change->at() > size.newest->at()) size.newest = change;
+  }
+  if (sizes.empty()) return {};
+  const auto& [field, size] =
+      *std::ranges::max_element(sizes, {}, [](const auto& it) { return it.second.bytes; });
+  const std::string sentence =
+      absl::StrFormat("The largest field of n%d is %s, with %s. Its last write was at", server,
+                      ShortPath(field), Counted(size.values, "value"));
+  return {.lines = history.Describe(sentence, *size.newest), .focus = Focus::On(*size.newest)};
+}
+
+}  // namespace tests::service

@@ -1,0 +1,301 @@
+// Part of Raftlab, under the MIT License (see LICENSE).
+
+#include "tests/kvraft/diagnosis/replicas.h"
+
+#include <algorithm>
+#include <functional>
+#include <unordered_map>
+
+#include "absl/strings/str_cat.h"
+#include "absl/strings/str_format.h"
+#include "absl/strings/str_join.h"
+#include "tests/cluster/shown.h"
+
+namespace tests::service {
+namespace {
+
+// Reading `map[key]` inserts an empty value, so such a value equals an absent one.
+std::string_view ContentOf(const Change* change) {
+  if (change == nullptr) return "";
+  switch (change->form) {
+    case LeafEvent::Form::kString:
+      return change->bytes;
+    case LeafEvent::Form::kNumber:
+    case LeafEvent::Form::kFlag:
+      return change->text == "0" || change->text == "false" ? "" : change->text;
+    default:
+      return "";  // such as a time, which each server takes from its own clock
+  }
+}
+
+bool IsInContainer(std::string_view path) { return path.find('[') != path.npos; }
+std::string OuterContainerOf(const std::string& field) { return field.substr(0, field.find('[')); }
+
+// Without its caller.
+std::string_view StatementOf(const Change& change) {
+  return change.place.substr(0, change.place.find(','));
+}
+
+// Tells the fields of the state machine from those that belong to one server.
+class ReplicatedFields {
+ public:
+  explicit ReplicatedFields(const FieldHistory& history) {
+    for (const Change* change : history.changes()) {
+      if (history.IsApplied(*change)) NoteApplied(*change);
+    }
+    for (const Change* change : history.changes()) {
+      const bool is_initial = change->kind == LeafEvent::Kind::kInitial;
+      if (!is_initial && !history.IsApplied(*change)) NoteOtherWriter(*change);
+    }
+    ExcludeIdentities(history);
+  }
+
+  bool Contains(const Change& change) {
+    const Field& field = FieldAt(change.path);
+    return !field.statements.empty() && !field.is_local && field.has_other_keys;
+  }
+
+ private:
+  struct Field {
+    std::string name;
+    std::set<std::string_view> statements;  // that write it while they execute an entry
+    bool has_other_keys =
+        false;  // than the entry's index, under which results wait for their handlers
+    bool is_local = false;
+  };
+
+  Field& FieldAt(std::string_view path) {
+    Field*& field = by_path_[path.data()];
+    if (field == nullptr) {
+      const std::string name = FieldOf(path);
+      field = &fields_.try_emplace(name, Field{name}).first->second;
+    }
+    return *field;
+  }
+
+  void NoteApplied(const Change& change) {
+    if (change.step->kind != Step::Kind::kEntry) return;
+    Field& field = FieldAt(change.path);
+    field.statements.insert(StatementOf(change));
+    if (change.key.has_value() && !change.bytes.empty())
+      tables_.insert(OuterContainerOf(field.name));
+    if (!field.has_other_keys && !change.text.empty())
+      field.has_other_keys =
+          change.path.find(absl::StrCat("[", change.step->index, "]")) == change.path.npos;
+  }
+
+  void NoteOtherWriter(const Change& change) {
+    Field& field = FieldAt(change.path);
+    if (field.is_local || ContentOf(&change) == ContentOf(change.before)) return;
+    // The clients' data is replicated whoever writes it, and so is what the state machine's own code keeps beside it.
+    const bool acts_as_applier =
+        change.form == LeafEvent::Form::kString || field.statements.contains(StatementOf(change));
+    if (acts_as_applier && tables_.contains(OuterContainerOf(field.name))) return;
+    field.is_local = true;
+    const bool keeps_item =
+        change.before != nullptr && !change.before->text.empty() && !change.text.empty();
+    if (keeps_item || !IsInContainer(field.name)) return;
+    const std::string container = field.name.substr(0, field.name.rfind('[') + 1);
+    for (auto& [name, other] : fields_) {
+      if (name.starts_with(container)) other.is_local = true;
+    }
+  }
+
+  // Such as a random seed, which differs before any entry.
+  void ExcludeIdentities(const FieldHistory& history) {
+    std::map<std::string, State> first_states;  // by group
+    std::set<NodeId> booted;
+    for (const Step& step : history.steps()) {
+      if (!booted.insert(step.node).second) continue;
+      for (const Change& change : step.changes) {
+        if (change.kind != LeafEvent::Kind::kInitial) continue;
+        const Change* const first = first_states[history.GroupOf(step.node)]
+                                        .try_emplace(change.path, &change)
+                                        .first->second;
+        if (first->text != change.text) FieldAt(change.path).is_local = true;
+      }
+    }
+  }
+
+  std::map<std::string, Field> fields_;
+  std::unordered_map<const char*, Field*> by_path_;
+  std::set<std::string> tables_;
+};
+
+class ReplicaComparison {
+ public:
+  explicit ReplicaComparison(const FieldHistory& history) : history_(history), fields_(history) {
+    has_relay_ = std::ranges::any_of(history.changes(), [this](const Change* change) {
+      const Step& step = *change->step;
+      const bool is_relayed = step.kind == Step::Kind::kEntry && change->fiber != step.begin->fiber;
+      return is_relayed && history_.IsApplied(*change) && fields_.Contains(*change);
+    });
+  }
+
+  // Equal states have equal sums, so only few states have to be built.
+  Finding FindFirst(Nanos until) {
+    int tries_left = 50;
+    std::map<NodeId, uint64_t> sums;
+    std::map<std::pair<std::string, int64_t>, std::pair<const Step*, uint64_t>>
+        first_at;  // by group and index
+    for (const Step& step : history_.steps()) {
+      if (step.at > until || tries_left == 0) break;
+      uint64_t& sum = sums[step.node];
+      sum = (step.kind == Step::Kind::kBoot ? 0 : sum) + ChangeOfSum(step);
+      if (!IsComplete(step)) continue;
+      const auto [first, its_sum] =
+          first_at.try_emplace({history_.GroupOf(step.node), step.index}, &step, sum).first->second;
+      if (sum == its_sum) continue;
+      --tries_left;
+      const Paths paths = LastingDifferences(*first, step);
+      if (std::ranges::any_of(paths, IsInContainer)) return Describe(*first, step, paths);
+    }
+    return {};
+  }
+
+ private:
+  using Paths = std::vector<std::string_view>;
+
+  bool IsComplete(const Step& step) const {
+    const bool has_moved_on = step.next != nullptr && !has_relay_;
+    return step.index >= 0 && (step.was_idle || has_moved_on);
+  }
+
+  // Leaves out single numbers, which are often local, such as the index of the last snapshot.
+  uint64_t ChangeOfSum(const Step& step) {
+    const auto hash_of = [](const Change* change) -> uint64_t {
+      constexpr std::hash<std::string_view> kHash;
+      return ContentOf(change).empty() ? 0 : (kHash(change->path) | 1) * kHash(ContentOf(change));
+    };
+    uint64_t sum = 0;
+    for (const Change& change : step.changes) {
+      if (IsInContainer(change.path) && fields_.Contains(change))
+        sum += hash_of(&change) - hash_of(change.before);
+    }
+    return sum;
+  }
+
+  Paths Differences(const Step& one, const Step& other) {
+    const State ones = StateAfter(one), others = StateAfter(other);
+    State both = ones;
+    both.insert(others.begin(), others.end());
+    Paths paths;
+    for (const auto& [path, change] : both) {
+      if (fields_.Contains(*change) &&
+          ContentOf(Lookup(ones, path)) != ContentOf(Lookup(others, path)))
+        paths.push_back(path);
+    }
+    return paths;
+  }
+
+  // The differences at the next index that both servers complete.
+  Paths LaterDifferences(const Step* one, const Step* other) {
+    for (one = one->next, other = other->next; one != nullptr && other != nullptr;) {
+      if (one->index < other->index || !IsComplete(*one)) {
+        one = one->next;
+      } else if (other->index < one->index || !IsComplete(*other)) {
+        other = other->next;
+      } else {
+        return Differences(*one, *other);
+      }
+    }
+    return {};
+  }
+
+  // A number such as lastApplied may be 0 until the first entry after a restart, and a relay may lag behind.
+  Paths LastingDifferences(const Step& one, const Step& other) {
+    const Paths later = LaterDifferences(&one, &other);
+    Paths paths = Differences(one, other);
+    std::erase_if(paths, [&](std::string_view path) {
+      return (has_relay_ || !IsInContainer(path)) && !std::ranges::binary_search(later, path);
+    });
+    std::ranges::stable_sort(paths, {}, [](std::string_view path) {
+      return std::pair(!IsInContainer(path), SubscriptsOf(path).size());
+    });
+    return paths;
+  }
+
+  // A write of the function that has loaded the snapshot, or null.
+  const Change* LoadIn(const Step& step) {
+    std::set<std::string_view> of_every_boot;
+    for (const Change& change :
+         std::ranges::find(history_.steps(), step.node, &Step::node)->changes)
+      of_every_boot.insert(change.place);
+    for (const Change& change : step.changes) {
+      if (fields_.Contains(change) && !of_every_boot.contains(change.place)) return &change;
+    }
+    return nullptr;
+  }
+
+  Lines DescribeSide(const Step& step, std::string_view path) {
+    const Change* const change = Lookup(StateAfter(step), path);
+    const bool has_value = change != nullptr && !change->text.empty();
+    const std::string has =
+        absl::StrFormat("n%d had %s", step.node, has_value ? change->text : "no value");
+    if (step.kind == Step::Kind::kEntry) {
+      return change != nullptr ? history_.Describe(has + " since", *change)
+                               : Lines{has + ", and had not written it since its boot."};
+    }
+    const std::string after = absl::StrCat(
+        has, " after ", step.kind == Step::Kind::kBoot ? "its boot" : "the leader's snapshot",
+        " at ", shown::Time(step.at));
+    const Change* const load = LoadIn(step);
+    if (load == nullptr) return {after + ", which restored nothing."};
+    const bool is_written = change != nullptr && change->step == &step;
+    const Change& shown = is_written ? *change : *load;
+    Lines lines = {after + (is_written ? ", from" : ". This code loaded other values:"),
+                   absl::StrFormat("  %s", shown.place)};
+    const auto function_of = [](const Change& it) {
+      return it.place.substr(0, it.place.find('('));
+    };
+    if (function_of(shown) != function_of(*load))
+      lines.push_back(absl::StrFormat("  and not from %s", StatementOf(*load)));
+    return lines;
+  }
+
+  std::string HintFor(const Step& step) {
+    if (step.kind == Step::Kind::kEntry) {
+      return "Check that only executing an entry changes this field, and that the result depends "
+             "on nothing but the entries: not on the role, the time or a waiting request.";
+    }
+    if (LoadIn(step) != nullptr)
+      return "Check that a snapshot saves this field as of its own index, and that loading one "
+             "replaces the whole field.";
+    return step.kind == Step::Kind::kBoot
+               ? "Check that the service's constructor loads the persister's snapshot."
+               : "Check that an ApplyMsg of the kind kSnapshot replaces the service's state.";
+  }
+
+  Finding Describe(const Step& first, const Step& second, const Paths& paths) {
+    const std::string_view path = paths.front();
+    const std::string& group = history_.GroupOf(first.node);
+    std::set<std::string> others;
+    for (const std::string_view other : paths) {
+      const std::string field = FieldOf(other);
+      if (field != FieldOf(path) && others.size() < 3)
+        others.insert(field.substr(field.rfind('.') + 1));
+    }
+    Finding finding = {.title = absl::StrCat("replicas", group.empty() ? "" : " of ", group,
+                                             " differ after the same entries"),
+                       .lines = {absl::StrFormat(
+                           "%s at index %d%s:", ShortPath(path), first.index,
+                           others.empty() ? "" : " (also " + absl::StrJoin(others, ", ") + ")")}};
+    finding.Add(DescribeSide(second, path));
+    finding.Add(DescribeSide(first, path));
+    finding.focus = {second.node, second.at, path};
+    finding.hint = HintFor(first.kind == Step::Kind::kEntry ? second : first);
+    return finding;
+  }
+
+  const FieldHistory& history_;
+  ReplicatedFields fields_;
+  bool has_relay_ = false;  // one fiber receives the entries, and another one executes them
+};
+
+}  // namespace
+
+Finding CompareReplicas(const FieldHistory& history, Nanos until) {
+  return ReplicaComparison(history).FindFirst(until);
+}
+
+}  // namespace tests::service

@@ -1,0 +1,101 @@
+// Part of Raftlab, under the MIT License (see LICENSE).
+
+#include "tests/kvraft/diagnosis/slow_work.h"
+
+#include <algorithm>
+#include <string>
+
+#include "absl/strings/str_format.h"
+#include "tests/cluster/shown.h"
+#include "tests/harness/plural.h"
+#include "tests/kvraft/diagnosis/inspection.h"
+
+namespace tests::service {
+namespace {
+
+// A part of an operation.
+struct Wait {
+  Nanos length = 0;
+  sim::Diagnosis diagnosis;
+};
+
+std::string Millis(Nanos time) {
+  return absl::StrFormat("%.1f ms", static_cast<double>(time) / 1e6);
+}
+
+Nanos FirstApplyDuring(const CallJournal::Entry& call, const ApplyTimes& applies) {
+  const auto times = applies.find(call.call.to);
+  if (times == applies.end()) return sim::kNever;
+  const auto first = std::ranges::lower_bound(times->second, call.arrived_at);
+  return first != times->second.end() && *first <= call.answered_at ? *first : sim::kNever;
+}
+
+Wait WaitInServer(const CallJournal::Entry& call, const ApplyTimes& applies) {
+  Wait wait = {call.answered_at - call.arrived_at,
+               {.servers = {call.call.to}, .acts = {call.reply_act}}};
+  const std::string arrival =
+      absl::StrFormat("Its %s reached n%d at %s.", shown::Name(call.call.method), call.call.to,
+                      shown::Time(call.arrived_at));
+  const std::string reply = shown::Fields(call.call.reply);
+  const Nanos applied = FirstApplyDuring(call, applies);
+  if (applied == sim::kNever) {
+    wait.diagnosis.seen = {
+        absl::StrFormat("%s The server applied nothing, and answered %s after %s.", arrival, reply,
+                        Millis(wait.length))};
+    return wait;
+  }
+  wait.diagnosis.seen = {absl::StrFormat(
+      "%s The service received an entry %s later, %s before it answered %s.", arrival,
+      Millis(applied - call.arrived_at), Millis(call.answered_at - applied), reply)};
+  if (call.answered_at - applied > applied - call.arrived_at) {
+    wait.diagnosis.step =
+        "Check that executing an entry wakes its handler at once, and that the handler cannot miss "
+        "the result: the entry may be applied right after Start(), before the wait begins.";
+  }
+  return wait;
+}
+
+Wait WaitInClerk(const CallJournal::Entry& next, Nanos since) {
+  const Nanos length = next.call.sent_at - since;
+  return {length,
+          {.seen = {absl::StrFormat("Its clerk waited %s before it called n%d at %s.",
+                                    Millis(length), next.call.to, shown::Time(next.call.sent_at))},
+           .step = "Check the clerk's pauses and timeouts, and that it begins with the server that "
+                   "answered last.",
+           .servers = {next.call.from},
+           .acts = {next.request_act}}};
+}
+
+}  // namespace
+
+sim::Diagnosis DescribeSlowest(const CallJournal& journal, std::vector<ClientWork> work,
+                               const ApplyTimes& applies) {
+  Inquire({.is_explained = true});
+  std::erase_if(work, [&](const ClientWork& it) {
+    return it.returned == sim::kNever || !journal.Covers(it.began);
+  });
+  if (work.empty()) return {};
+  const auto length_of = [](const ClientWork& it) { return it.returned - it.began; };
+  std::ranges::stable_sort(work, {}, length_of);
+  const ClientWork& slowest = work.back();
+  const CallJournal::Entries calls = journal.Find(slowest.began, [&](const CallJournal::Entry& it) {
+    return it.call.from == slowest.node && it.call.sent_at < slowest.returned;
+  });
+
+  std::vector<Wait> waits(1);
+  Nanos since = slowest.began;
+  for (const CallJournal::Entry* call : calls) {
+    waits.push_back(WaitInClerk(*call, since));
+    if (call->is_answered()) waits.push_back(WaitInServer(*call, applies));
+    since = call->is_heard() ? call->heard_at : call->call.sent_at;
+  }
+  sim::Diagnosis diagnosis = std::ranges::max_element(waits, {}, &Wait::length)->diagnosis;
+  diagnosis.seen.insert(
+      diagnosis.seen.begin(),
+      absl::StrFormat("The slowest operation, %s, took %s and %s. The median is %s.", slowest.name,
+                      Millis(length_of(slowest)), Counted(calls.size(), "call"),
+                      Millis(length_of(work[work.size() / 2]))));
+  return diagnosis;
+}
+
+}  // namespace tests::service

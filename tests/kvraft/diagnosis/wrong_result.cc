@@ -1,0 +1,317 @@
+// Part of Raftlab, under the MIT License (see LICENSE).
+
+#include "tests/kvraft/diagnosis/wrong_result.h"
+
+#include <algorithm>
+#include <tuple>
+
+#include "absl/strings/match.h"
+#include "absl/strings/str_cat.h"
+#include "absl/strings/str_format.h"
+#include "labgob/labgob.h"
+#include "labgob/wire.h"
+#include "linearizability/kv_model.h"
+#include "tests/cluster/shown.h"
+#include "tests/kvraft/diagnosis/inspection.h"
+
+namespace tests::service {
+namespace {
+
+// Knows only the given errors. One that a student has added, such as kNoKey, may be a success.
+bool IsRefusal(const std::string& reply) {
+  const std::string fields = shown::Fields(reply);
+  return absl::StrContains(fields, ": kWrongLeader") || absl::StrContains(fields, ": kWrongGroup");
+}
+
+int CountIn(std::string_view value, std::string_view text) {
+  int count = 0;
+  for (size_t at = value.find(text); at != value.npos && !text.empty();
+       at = value.find(text, at + text.size()))
+    ++count;
+  return count;
+}
+
+// How many more times the leaf has the text after this change.
+int GainOf(const Change& change, const std::string& text) {
+  return CountIn(change.bytes, text) -
+         (change.before != nullptr ? CountIn(change.before->bytes, text) : 0);
+}
+
+bool Stores(const Change& change, const ClientWork& write) {
+  return change.step->kind == Step::Kind::kEntry && change.key.has_value() &&
+         GainOf(change, write.written) > 0;
+}
+
+// The key's value in the table that clients' writes go to, or null.
+const Change* ValueOfKey(const State& state, const std::string& key, const Change* execution) {
+  for (const auto& [path, change] : state) {
+    if (change->text.empty() || change->key != key || change->form != LeafEvent::Form::kString)
+      continue;
+    if (execution == nullptr || FieldOf(path) == FieldOf(execution->path)) return change;
+  }
+  return nullptr;
+}
+
+// The length of the path's longest subscript that is a value in the command, such as a client's id.
+size_t KeyLengthIn(const std::string& described_command, std::string_view path) {
+  size_t length = 0;
+  for (const std::string_view subscript : SubscriptsOf(path)) {
+    if (HasValue(described_command, subscript)) length = std::max(length, subscript.size());
+  }
+  return length;
+}
+
+// The number or flag that a server keeps about the entry's sender, or null.
+const Change* RecordOfSender(const Step& entry, const State& state) {
+  constexpr size_t kWholeCommand = 1 << 16;
+  const std::string command = labgob::Describe(entry.command, kWholeCommand).value_or("");
+  const Change* best = nullptr;
+  size_t best_length = 2;  // a shorter subscript matches by accident
+  for (const auto& [path, change] : state) {
+    const bool is_record =
+        change->form == LeafEvent::Form::kNumber || change->form == LeafEvent::Form::kFlag;
+    const size_t length = is_record ? KeyLengthIn(command, path) : 0;
+    if (length <= best_length) continue;
+    best = change;
+    best_length = length;
+  }
+  return best;
+}
+
+// Shows what the check for duplicates had to work with.
+Finding DescribeRepeat(const FieldHistory& history, const ClientWork& write, const Change& first,
+                       const Change& second) {
+  Finding finding = {
+      .lines = {absl::StrFormat("%s was executed twice: by %s at %s, and by %s at %s.",
+                                linearizability::Quoted(write.written), history.NameOf(first.node),
+                                history.OccasionOf(first), history.NameOf(second.node),
+                                history.OccasionOf(second))},
+      .hint =
+          "Check the detection of duplicates: it must run when an entry is executed, and a retry "
+          "must keep its client id and number.",
+      .focus = Focus::On(second)};
+  if (first.step->command != second.step->command) {
+    finding.Add({"The first command: " + shown::Fields(first.step->command),
+                 "The second: " + shown::Fields(second.step->command)});
+    finding.hint =
+        "The two commands differ. Check that the clerk keeps its id and number in each retry, and "
+        "that the handler copies both into the command.";
+  }
+  const Change* const record = RecordOfSender(*first.step, StateAfter(*first.step));
+  if (record == nullptr) return finding;
+  finding.Add({absl::StrCat("After the first time, ", ValueText(*record), ".")});
+  const Change* const later = Lookup(StateAfter(*second.step->previous), record->path);
+  finding.focus.path = record->path;
+  if (later == nullptr) {
+    finding.Add({absl::StrFormat("Before the second time, n%d had no such value.", second.node)});
+  } else {
+    const std::string_view value = later->text.empty() ? "absent" : later->text;
+    finding.Add(history.Describe(absl::StrFormat("Before the second time, it was %s, since", value),
+                                 history.OriginOf(*later)));
+  }
+  const bool has_moved = history.GroupOf(first.node) != history.GroupOf(second.node);
+  if (has_moved && first.step->command == second.step->command)
+    finding.hint =
+        "Check that this field moves with its shard, and that installing a shard loses none of its "
+        "values.";
+  return finding;
+}
+
+// Entries that install a shard store the text too, but with another statement.
+std::optional<Finding> FindRepeat(const FieldHistory& history, const ClientWork& write,
+                                  Nanos until) {
+  const Change* const first = FirstExecutionOf(history, write);
+  if (first == nullptr || !history.IsApplied(*first)) return std::nullopt;
+  for (const Change* change : history.changes()) {
+    if (change->at() > until) break;
+    if (change->place != first->place || !Stores(*change, write)) continue;
+    const bool is_same_entry = change->step->index == first->step->index &&
+                               history.GroupOf(change->node) == history.GroupOf(first->node);
+    // With a relay between two fibers, a change may be counted among those of a later entry.
+    const bool are_its_entries = absl::StrContains(change->step->command, write.written) &&
+                                 absl::StrContains(first->step->command, write.written);
+    if (!is_same_entry && are_its_entries) return DescribeRepeat(history, write, *first, *change);
+  }
+  return std::nullopt;
+}
+
+void AddMissingExecution(const FieldHistory& history, const ClientWork& write, Finding* finding) {
+  const Step* entry = nullptr;
+  for (const Step& step : history.steps()) {
+    if (step.at <= write.returned && absl::StrContains(step.command, write.written)) entry = &step;
+  }
+  if (entry == nullptr) return;
+  finding->Add({absl::StrFormat("%s received it at %s, but no server stored it. Entry %d/%d is %s",
+                                history.NameOf(entry->node), shown::Time(entry->at), entry->term,
+                                entry->index, shown::Fields(entry->command))});
+  finding->hint =
+      "Check each condition under which executing a write has no effect, and what the client is "
+      "told then. Was it taken for a duplicate?";
+  if (const Change* const record = RecordOfSender(*entry, StateAfter(*entry->previous))) {
+    finding->Add(history.Describe(absl::StrCat("Before that entry, ", ValueText(*record), " since"),
+                                  history.OriginOf(*record)));
+    finding->focus = Focus::On(*record);
+  }
+}
+
+Finding DescribeAnsweringServer(const FieldHistory& history, const WrongResult& wrong,
+                                const Change* execution) {
+  const CallJournal::Entry& answer = *wrong.answer;
+  const NodeId server = answer.call.to;
+  const std::string text = linearizability::Quoted(wrong.write.written);
+  const auto value_at = [&](Nanos at) {
+    return ValueOfKey(history.StateAt(server, at), wrong.read.key.value_or(""), execution);
+  };
+  const auto is_right = [&](const Change* value) {
+    return value != nullptr && CountIn(value->bytes, wrong.write.written) == 1;
+  };
+  const Change* const value = value_at(answer.answered_at);
+  const std::string held = value != nullptr ? ValueText(*value) : "no value for the key";
+  const std::string answered =
+      absl::StrFormat("%s answered at %s", history.NameOf(server), shown::Time(answer.answered_at));
+
+  Finding finding;
+  if (execution != nullptr) finding.focus = {server, answer.answered_at, execution->path};
+  const bool is_result_wrong = CountIn(wrong.read.read.value_or(""), wrong.write.written) != 1;
+  if (!is_result_wrong) {
+    finding.lines = {absl::StrFormat("%s, and held %s.", answered, held)};
+  } else if (!is_right(value_at(answer.arrived_at - 1))) {
+    finding.lines = {
+        is_right(value)
+            ? absl::StrFormat("%s, and had got %s only during the call.", answered, text)
+            : absl::StrFormat("%s, and did not hold the right value: it had %s.", answered, held)};
+  } else {
+    finding.lines = {
+        is_right(value)
+            ? absl::StrFormat("%s, and held the right value: %s.", answered, held)
+            : absl::StrFormat("%s. It had %s when the request arrived, but then it had %s.",
+                              answered, text, held)};
+    finding.hint = absl::StrFormat(
+        "Check where the handler of %s gets its result: it must be the value at the moment when "
+        "its own entry is executed.",
+        shown::Name(answer.call.method));
+  }
+  return finding;
+}
+
+// A read without an entry may be correct (ReadIndex), but not on a server that lags behind the write.
+void AddStaleRead(const FieldHistory& history, const CallJournal::Entry& answer,
+                  const Change& execution, Finding* finding) {
+  const Step* const last = history.StepAt(answer.call.to, answer.answered_at);
+  if (last == nullptr || last->at >= answer.arrived_at) return;
+  const bool is_same_group = history.GroupOf(last->node) == history.GroupOf(execution.node);
+  const bool has_seen_write =
+      is_same_group ? last->index >= execution.step->index : last->at > execution.at();
+  if (has_seen_write) return;
+  finding->Add({absl::StrFormat(
+      "It applied no entry during the call, and none since %s. %s had executed the write at %s.",
+      shown::Time(last->at), history.NameOf(execution.node), history.OccasionOf(execution))});
+  finding->hint = absl::StrFormat(
+      "Check that the handler of %s answers a read only through the log. Even a server that "
+      "believes it leads may be behind.",
+      shown::Name(answer.call.method));
+}
+
+}  // namespace
+
+std::optional<WrongResult> FindContradiction(const std::vector<ClientWork>& work) {
+  std::vector<ClientWork> writes = work;
+  std::erase_if(writes, [](const ClientWork& it) { return it.written.empty(); });
+  const auto rank = [](const WrongResult& it) {
+    const int count = CountIn(it.read.read.value_or(""), it.write.written);
+    return std::tuple(count > 1, count == 0, it.write.returned < it.read.began, it.read.began,
+                      it.write.began);
+  };
+  std::vector<WrongResult> pairs;
+  for (const ClientWork& read : work) {
+    for (const ClientWork& write : writes) {
+      if (read.read.has_value() && write.began < read.returned) pairs.push_back({read, write});
+    }
+  }
+  if (pairs.empty()) return std::nullopt;
+  WrongResult wrong = *std::ranges::max_element(pairs, {}, rank);
+  wrong.all_writes = std::move(writes);
+  return wrong;
+}
+
+std::optional<WrongResult> FindWrongResult(const CallJournal& calls,
+                                           const std::vector<ClientWork>& work,
+                                           sim::Diagnosis* diagnosis) {
+  Inquire({.until = diagnosis->until});
+  for (const ClientWork& operation : work) {
+    if (operation.returned == sim::kNever || !calls.Covers(operation.began)) continue;
+    const CallJournal::Entries successes =
+        calls.Find(operation.began, [&](const CallJournal::Entry& it) {
+          const bool is_its_answer =
+              it.call.from == operation.node && it.heard_at <= operation.returned;
+          return is_its_answer && !IsRefusal(it.call.reply);
+        });
+    if (!successes.empty()) continue;
+    diagnosis->step =
+        absl::StrCat("The clerk: it returned from ", operation.name,
+                     " although no server had answered kOk. Check that it retries until one does.");
+  }
+  std::optional<WrongResult> wrong = FindContradiction(work);
+  if (!wrong.has_value()) return std::nullopt;
+  wrong->answer = LastAnswerOf(calls, wrong->read);
+  if (wrong->answer == nullptr || !diagnosis->step.empty()) return std::nullopt;
+  return wrong;
+}
+
+const Change* FirstExecutionOf(const FieldHistory& history, const ClientWork& write) {
+  const auto first = std::ranges::find_if(history.changes(), [&](const Change* it) {
+    return it->at() >= write.began && Stores(*it, write);
+  });
+  return first != history.changes().end() ? *first : nullptr;
+}
+
+Finding TraceWrongResult(const FieldHistory& history, const WrongResult& wrong) {
+  // The values may be in a form that the recorder cannot read, and then their absence means nothing.
+  const bool sees_table = std::ranges::any_of(history.changes(), [](const Change* it) {
+    return it->key.has_value() && !it->bytes.empty();
+  });
+  if (!sees_table || !history.groups().contains(wrong.answer->call.to)) return {};
+  const Change* const execution = FirstExecutionOf(history, wrong.write);
+  Finding finding = DescribeAnsweringServer(history, wrong, execution);
+  for (const ClientWork& write : wrong.all_writes) {
+    if (std::optional<Finding> repeat = FindRepeat(history, write, wrong.read.returned)) {
+      repeat->Add(finding.lines);
+      return *repeat;
+    }
+  }
+  if (execution == nullptr) {
+    AddMissingExecution(history, wrong.write, &finding);
+  } else if (finding.hint.empty()) {
+    AddStaleRead(history, *wrong.answer, *execution, &finding);
+  }
+  return finding;
+}
+
+void AddLoss(const FieldHistory& history, const ClientWork& write, const std::string& group,
+             Nanos until, Finding* finding) {
+  const Change* loss = nullptr;
+  int64_t index = 0;
+  for (const Step& step : history.steps()) {
+    const bool is_new_entry = step.kind == Step::Kind::kEntry && step.index > index;
+    if (!is_new_entry || step.at > until || history.GroupOf(step.node) != group) continue;
+    index = step.index;
+    for (const Change& change : step.changes) {
+      const bool was_in_table = change.before != nullptr && change.before->key.has_value();
+      if (was_in_table && GainOf(change, write.written) < 0) loss = &change;
+    }
+    if (std::ranges::any_of(step.changes, [&](const Change& it) { return Stores(it, write); }))
+      loss = nullptr;
+  }
+  if (loss == nullptr) return;
+  finding->Add({absl::StrFormat("%s had %s in %s until %s.", history.NameOf(loss->node),
+                                linearizability::Quoted(write.written), ShortPath(loss->path),
+                                history.OccasionOf(*loss))});
+  if (history.IsApplied(*loss))
+    finding->Add({"That entry is " + shown::Fields(loss->step->command)});
+  finding->hint =
+      "Check why that step ran at this moment, and which check should have stopped it: it may be "
+      "early, late or a duplicate.";
+  finding->focus = Focus::On(*loss);
+}
+
+}  // namespace tests::service

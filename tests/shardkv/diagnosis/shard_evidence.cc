@@ -1,0 +1,333 @@
+// Part of Raftlab, under the MIT License (see LICENSE).
+
+#include "tests/shardkv/diagnosis/shard_evidence.h"
+
+#include <algorithm>
+#include <set>
+
+#include "absl/strings/str_cat.h"
+#include "absl/strings/str_format.h"
+#include "absl/strings/str_join.h"
+#include "labgob/labgob.h"
+#include "linearizability/kv_model.h"
+#include "tests/cluster/shown.h"
+#include "tests/harness/plural.h"
+
+namespace tests::service {
+namespace {
+
+// No usual pause or retry of a move takes this long.
+constexpr Nanos kStalled = 2'000'000'000;
+
+Party OtherSideOf(const ShardMove& move, Party group) {
+  return move.to == group ? move.from : move.to;
+}
+
+// The last answered call between the move's groups, before either went on. One with the shard's number is preferred.
+Lines LastCallOf(const GroupHistory& past, const ShardMove& move) {
+  const auto first_adoption = [&](int64_t number) {
+    return std::min(AdoptionOf(past, move.from, number), AdoptionOf(past, move.to, number));
+  };
+  const Nanos end = first_adoption(move.number + 1);
+  CallJournal::Entries calls = CallsSince(past, first_adoption(move.number), move.from, move.to);
+  std::erase_if(calls, [end](const CallJournal::Entry* it) { return it->answered_at >= end; });
+  if (calls.empty()) return {};
+  const auto of_shard =
+      std::find_if(calls.rbegin(), calls.rend(), [&move](const CallJournal::Entry* it) {
+        return HasValue(shown::Fields(it->call.args), absl::StrCat(move.shard));
+      });
+  const CallJournal::Entry& last = of_shard != calls.rend() ? **of_shard : *calls.back();
+  return {absl::StrFormat("At %s, n%d answered %s with %s for %s.", shown::Time(last.answered_at),
+                          last.call.to, shown::Name(last.call.method),
+                          shown::Fields(last.call.reply), shown::Fields(last.call.args))};
+}
+
+constexpr char kServingHint[] =
+    "Check that the group serves a shard only while it owns it and has its data, and that it "
+    "decides so when it executes the entry.";
+
+}  // namespace
+
+ShardEvidence::ShardEvidence(const FieldHistory& history, const GroupHistory& past)
+    : history_(history), past_(past), fields_(history, past.shards()) {
+  // Nothing moves between groups before configuration 2, so its predecessor shows how settled shards look.
+  for (const auto& [server, name] : history.groups()) {
+    const Nanos second = AdoptionOf(past, past.PartyOf(server), 2);
+    const State before = history.StateAt(server, second - 1);
+    for (size_t shard = 0; shard < past.shards(); ++shard)
+      settled_.insert(fields_.SignatureOf(before, shard));
+  }
+}
+
+NodeId ShardEvidence::ForemostServerOf(Party group) const {
+  const Step* foremost = nullptr;
+  for (const Step& step : history_.steps()) {
+    if (past_.PartyOf(step.node) != group) continue;
+    if (foremost == nullptr || step.index > foremost->index) foremost = &step;
+  }
+  return foremost != nullptr ? foremost->node : sim::kJudge;
+}
+
+// A local flag that keeps changing, such as one for a running call, says nothing about a stall.
+std::vector<const Change*> ShardEvidence::LeavesOf(NodeId server, size_t shard, Nanos at) const {
+  constexpr size_t kMostLeaves = 2;
+  const Nanos now = std::min(at, past_.calls().world().now());
+  std::vector<const Change*> leaves = fields_.Of(history_.StateAt(server, at), shard);
+  std::erase_if(leaves, [&](const Change* it) {
+    return it != leaves.front() && !history_.IsApplied(*it) && now - it->at() < kStalled;
+  });
+  leaves.resize(std::min(leaves.size(), kMostLeaves));
+  return leaves;
+}
+
+void ShardEvidence::AddState(NodeId server, size_t shard, Nanos at, Finding* finding) const {
+  for (const Change* leaf : LeavesOf(server, shard, at)) {
+    const Change& origin = history_.OriginOf(*leaf);
+    const Lines lines = history_.Describe(
+        absl::StrCat(history_.NameOf(server), ": ", ValueText(*leaf), " since"), origin);
+    if (std::ranges::count(finding->lines, lines.front()) == 0) finding->Add(lines);
+    if (finding->focus.node == sim::kJudge) finding->focus = Focus::On(origin);
+  }
+}
+
+Finding ShardEvidence::OfShard(NodeId server, size_t shard, Nanos at) const {
+  Finding finding;
+  AddState(server, shard, at, &finding);
+  return finding;
+}
+
+const Change* ShardEvidence::FirstStepOf(Party group, const ShardMove& move) const {
+  const Step* const adoption = AdoptingStepOf(group, move.number);
+  if (adoption == nullptr) return nullptr;
+  for (const Change* change : history_.changes()) {
+    if (past_.PartyOf(change->node) != group || fields_.ShardOf(*change) != move.shard) continue;
+    const Step& step = *change->step;
+    const bool is_later_entry = step.kind == Step::Kind::kEntry && step.index > adoption->index;
+    if (is_later_entry && history_.IsApplied(*change) && step.output == nullptr) return change;
+  }
+  return nullptr;
+}
+
+const Step* ShardEvidence::AdoptingStepOf(Party group, int64_t number) const {
+  for (const Step& step : history_.steps()) {
+    if (step.output == nullptr || past_.PartyOf(step.node) != group) continue;
+    if (labgob::Decode<shardkv::Config>(step.output->bytes).value_or(shardkv::Config()).number ==
+        number)
+      return &step;
+  }
+  return nullptr;
+}
+
+std::optional<ShardMove> ShardEvidence::UnfinishedMoveOf(Party group,
+                                                         size_t preferred_shard) const {
+  const State state = history_.StateAt(ForemostServerOf(group), sim::kNever);
+  const int64_t number = AdoptedBy(past_, group);
+  std::optional<ShardMove> found;
+  for (const ShardMove& move : MovesOf(past_.configs(), past_.shards())) {
+    const bool takes_part = move.from == group || move.to == group;
+    if (!takes_part || move.from == shardkv::kNobody || move.number > number) continue;
+    if (settled_.contains(fields_.SignatureOf(state, move.shard))) continue;
+    if (!found.has_value() || found->shard != preferred_shard || move.shard == preferred_shard)
+      found = move;
+  }
+  return found;
+}
+
+void ShardEvidence::AddStalledMove(Party group, const ShardMove& move, Finding* finding) const {
+  const Party other = OtherSideOf(move, group);
+  finding->Add({absl::StrFormat("Group %d has not finished the %s.", group, NameOf(move))});
+  finding->focus = {};
+  AddState(ForemostServerOf(group), move.shard, sim::kNever, finding);
+  if (AdoptedBy(past_, other) >= move.number) finding->Add(LastCallOf(past_, move));
+  AddState(ForemostServerOf(other), move.shard, sim::kNever, finding);
+  if (AdoptedBy(past_, other) < move.number)
+    return;  // the judge has named the group that is behind
+
+  const CallJournal::Entries calls =
+      CallsSince(past_, past_.calls().world().now() - kStalled, group, other);
+  const bool has_moved_on = AdoptedBy(past_, other) > move.number;
+  finding->hint = absl::StrFormat(
+      "Check the step that must end this state in group %d. %s%s", group,
+      calls.empty() ? "The two groups no longer call each other, but each step must be retried "
+                      "until it is in the log."
+                    : "Each step must be proposed again until it is in the log.",
+      has_moved_on ? absl::StrFormat(" Why did group %d consider the move finished?", other) : "");
+}
+
+bool ShardEvidence::AddEarlyAdoption(Party group, const ShardMove& move, Finding* finding) const {
+  const Step* const next = AdoptingStepOf(group, move.number + 1);
+  if (next == nullptr || next->previous == nullptr) return false;
+  const State before = StateAfter(*next->previous);
+  const std::vector<const Change*> leaves = fields_.Of(before, move.shard);
+  if (leaves.empty() || settled_.contains(fields_.SignatureOf(before, move.shard))) return false;
+  const char* const unfinished =
+      group == move.to && !ArrivesInTime(move) ? "arrived" : "finished moving";
+  finding->lines.insert(
+      finding->lines.begin(),
+      absl::StrFormat("Group %d adopted configuration %d at %s, before shard %d had %s: %s.", group,
+                      move.number + 1, shown::Time(next->at), move.shard, unfinished,
+                      ValueText(*leaves.front())));
+  finding->hint =
+      "Check the condition for adopting the next configuration: can this move still finish "
+      "afterwards? Test it when the entry is executed, and not only when it is proposed.";
+  finding->focus = {next->node, next->at, leaves.front()->path};
+  return true;
+}
+
+bool ShardEvidence::ArrivesInTime(const ShardMove& move) const {
+  const Step* const next = AdoptingStepOf(move.to, move.number + 1);
+  if (move.from == shardkv::kNobody || next == nullptr) return true;
+  const Change* const arrival = FirstStepOf(move.to, move);
+  return arrival != nullptr && arrival->step->index <= next->index;
+}
+
+Finding ShardEvidence::OfRefusal(NodeId server, size_t shard) const {
+  Finding finding = OfShard(server, shard, sim::kNever);
+  Party group = past_.PartyOf(server);
+  std::optional<ShardMove> move = UnfinishedMoveOf(group, shard);
+  // The other group of a move may itself be stuck in an earlier configuration.
+  while (move.has_value() && AdoptedBy(past_, OtherSideOf(*move, group)) < move->number) {
+    const Party behind = OtherSideOf(*move, group);
+    const std::optional<ShardMove> earlier = UnfinishedMoveOf(behind, shard);
+    if (!earlier.has_value()) break;
+    group = behind;
+    move = earlier;
+  }
+  if (!move.has_value()) return finding;
+  AddStalledMove(group, *move, &finding);
+  for (const ShardMove& earlier : MovesOfShard(past_, move->shard)) {
+    if (!ArrivesInTime(earlier) && AddEarlyAdoption(earlier.to, earlier, &finding)) return finding;
+  }
+  if (!AddEarlyAdoption(move->to, *move, &finding)) AddEarlyAdoption(move->from, *move, &finding);
+  return finding;
+}
+
+void ShardEvidence::AddArrival(const WrongResult& wrong, const ShardMove& move,
+                               Finding* finding) const {
+  const Nanos answered_at = wrong.answer->answered_at;
+  const Change* const arrival = FirstStepOf(move.to, move);
+  if (arrival == nullptr || arrival->at() > answered_at) {
+    finding->focus = {};
+    AddState(wrong.answer->call.to, move.shard, answered_at, finding);
+    finding->hint = kServingHint;
+    return;
+  }
+  const std::string text = linearizability::Quoted(wrong.write.written);
+  finding->Add(history_.Describe(
+      absl::StrFormat("Group %d installed shard %d without %s at", move.to, move.shard, text),
+      *arrival));
+  finding->focus = Focus::On(*arrival);
+  const Nanos handed_over = AdoptionOf(past_, move.from, move.number);
+  if (handed_over > arrival->at()) {
+    finding->Add({absl::StrFormat("Group %d had not adopted configuration %d by then.", move.from,
+                                  move.number)});
+  }
+  finding->Add({"That entry is " + shown::Fields(arrival->step->command)});
+  AddLoss(history_, wrong.write, absl::StrCat("group ", move.from), arrival->at(), finding);
+}
+
+Finding ShardEvidence::OfWrongResult(const WrongResult& wrong,
+                                     const std::optional<ShardMove>& move) const {
+  Finding finding = TraceWrongResult(history_, wrong);
+  const Change* const execution = FirstExecutionOf(history_, wrong.write);
+  if (!finding.hint.empty() || finding.lines.empty() || execution == nullptr) return finding;
+
+  const size_t shard = shardkv::ShardOf(wrong.read.key.value_or(""), past_.shards());
+  const NodeId reader = wrong.answer->call.to;
+  const Nanos answered_at = wrong.answer->answered_at;
+  for (const auto& [server, at] :
+       {std::pair(execution->node, execution->at()), std::pair(reader, answered_at)}) {
+    const std::string reason = WhyNotServed(past_.PartyOf(server), shard, at);
+    if (reason.empty()) continue;
+    finding.Add({absl::StrFormat("n%d served the key at %s, although %s.", server, shown::Time(at),
+                                 reason)});
+    if (at == execution->at()) finding.Add({absl::StrFormat("  %s", execution->place)});
+    finding.focus = {};
+    AddState(server, shard, at, &finding);
+    finding.hint = kServingHint;
+    return finding;
+  }
+  if (move.has_value()) {
+    AddArrival(wrong, *move, &finding);
+    if (!ArrivesInTime(*move)) AddEarlyAdoption(move->to, *move, &finding);
+    return finding;
+  }
+  AddLoss(history_, wrong.write, history_.GroupOf(reader), answered_at, &finding);
+  if (finding.hint.empty()) {
+    AddState(reader, shard, answered_at, &finding);
+  } else {
+    finding.Add(
+        {absl::StrFormat("When the write was executed, at %s:", shown::Time(execution->at()))});
+    AddState(execution->node, shard, execution->at(), &finding);
+  }
+  return finding;
+}
+
+std::string ShardEvidence::WhyNotServed(Party group, size_t shard, Nanos at) const {
+  const int64_t number = AdoptedBy(past_, group, at);
+  // The order of two events of the same moment is unknown.
+  const bool is_known =
+      number == AdoptedBy(past_, group, at - 1) && past_.configs().contains(number);
+  if (number == 0 || !is_known) return "";
+  if (past_.configs().at(number).shards[shard] != group)
+    return absl::StrFormat("its group does not own shard %d in configuration %d", shard, number);
+  for (const ShardMove& move : MovesOfShard(past_, shard)) {
+    if (move.number != number || move.from == shardkv::kNobody) continue;
+    const Change* const arrival = FirstStepOf(group, move);
+    const bool comes_later = arrival != nullptr && arrival->at() > at;
+    if (comes_later && ArrivesInTime(move))
+      return absl::StrFormat("shard %d arrived only at %s", shard, shown::Time(arrival->at()));
+  }
+  return "";
+}
+
+Finding ShardEvidence::OfLeftovers(const std::vector<ClientWork>& writes) const {
+  constexpr size_t kMostGroups = 2;
+  Finding finding;
+  std::set<Party> named;
+  for (const auto& [server, name] : history_.groups()) {
+    const Party group = past_.PartyOf(server);
+    if (named.contains(group) || named.size() == kMostGroups) continue;
+    const std::map<size_t, const Change*> leftovers = LeftoversOn(server, writes);
+    if (leftovers.empty()) continue;
+    named.insert(group);
+    const auto& [shard, value] = *leftovers.begin();
+    std::string sentence = history_.NameOf(server) +
+                           (leftovers.size() > 1 ? " still holds shards" : " still holds shard");
+    for (const auto& [held, its_value] : leftovers) absl::StrAppend(&sentence, " ", held);
+    absl::StrAppendFormat(&sentence, ", such as %s in %s, since",
+                          Counted(value->bytes.size(), "byte"), ShortPath(value->path));
+    finding.Add({absl::StrCat(sentence, " ", history_.OccasionOf(history_.OriginOf(*value)), ".")});
+    const size_t lines = finding.lines.size();
+    AddState(server, shard, sim::kNever, &finding);
+    if (finding.lines.size() == lines)
+      finding.Add({absl::StrFormat("  %s", history_.OriginOf(*value).place)});
+    finding.hint =
+        "Check that the last step of a move reaches the old owner, and that executing its entry "
+        "erases this data on every server.";
+  }
+  if (!named.empty()) return finding;
+  return {.lines = {"No server's fields hold a value of another group's shard."},
+          .hint =
+              "Check what else a snapshot contains, and that a server takes a new snapshot after a "
+              "deletion."};
+}
+
+std::map<size_t, const Change*> ShardEvidence::LeftoversOn(
+    NodeId server, const std::vector<ClientWork>& writes) const {
+  std::map<size_t, const Change*> largest;
+  const std::vector<Party>& owners = past_.newest().shards;
+  const State state = history_.StateAt(server, sim::kNever);
+  for (const ClientWork& write : writes) {
+    const size_t shard = shardkv::ShardOf(write.key.value_or(""), past_.shards());
+    if (write.written.empty() || owners.empty() || owners[shard] == past_.PartyOf(server)) continue;
+    for (const auto& [path, leaf] : state) {
+      if (leaf->bytes.find(write.written) == std::string_view::npos) continue;
+      const Change*& known = largest[shard];
+      if (known == nullptr || leaf->bytes.size() > known->bytes.size()) known = leaf;
+    }
+  }
+  return largest;
+}
+
+}  // namespace tests::service
