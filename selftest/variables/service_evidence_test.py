@@ -49,7 +49,7 @@ class Everyday(Case):
 
     def test_a_lost_write_names_the_first_move_without_it_and_a_short_state(self):
         report = self.report("M23")
-        shard, group, text = re.search(r"move of shard (\d) from .*? to group (\d+) .*? did not bring (\S+)\.",
+        shard, group, text = re.search(r"move of shard (\d) from .*? to group (\d+) .*? had not brought (\S+)",
                                        report).groups()
         self.assertIn(f"Group {group} installed shard {shard} without {text}", report)
         self.assertIn("did not hold the right value", report)

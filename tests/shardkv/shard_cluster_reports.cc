@@ -27,6 +27,10 @@ using service::ShardEvidence;
 // A working clerk or group makes several rounds of calls in this time.
 constexpr sim::Nanos kLately = 5'000'000'000;
 
+bool HasAdoptions(const GroupHistory& past) {
+  return std::ranges::count(past.events(), GroupHistory::Event::Kind::kAdoption, &GroupHistory::Event::kind) > 0;
+}
+
 // Shows the code on both sides of the move's first call.
 void AddCallsOfMove(const GroupHistory& past, const ShardMove& move, sim::Diagnosis* diagnosis) {
   const sim::Nanos began = std::min(service::AdoptionOf(past, move.from, move.number),
@@ -95,6 +99,7 @@ std::vector<std::string> ShardCluster::DescribeGroups() const {
 }
 
 std::string ShardCluster::DescribeAdoptions() const {
+  if (!HasAdoptions(past_)) return "No server has reported a configuration with ReportAdopted().";
   std::vector<std::string> numbers;
   for (int group = 0; group < groups(); ++group) {
     const bool is_down = !groups_[static_cast<size_t>(group)]->Health().has_majority;
@@ -144,6 +149,7 @@ void ShardCluster::AddGroupBehind(sim::Diagnosis* diagnosis) const {
     if (behind < 0 || LastAdopted(group) < LastAdopted(behind)) behind = group;
   }
   if (behind < 0 || LastAdopted(behind) >= std::ssize(changes_)) return;
+  if (!HasAdoptions(past_)) return;
   const sim::Nanos since = controller_->world().now() - kLately;
   const CallJournal::Entries queries =
       service::CallsSince(past_, since, GidOf(behind), kControllers);
@@ -177,11 +183,13 @@ sim::Diagnosis ShardCluster::DiagnoseLateness(const ClientWork& late, const std:
 
   const CallJournal::Entries refusals =
       past_.calls().Find(late.began, [&](const CallJournal::Entry& it) {
-        return it.call.from == late.node && GroupOf(it.call.to) >= 0 && it.is_answered();
+        const bool is_its_answer = it.call.from == late.node && GroupOf(it.call.to) >= 0 && it.is_answered();
+ return is_its_answer && !service::HasValue(shown::Fields(it.call.reply), "kWrongLeader");
       });
   const bool has_guess =
       BlameClerk(late, owner, &diagnosis) || BlameRaft(&diagnosis) || !diagnosis.step.empty();
-  if (has_guess || refusals.empty()) {
+  // A transaction has no single key, and may as well be waiting for a lock.
+  if (has_guess || refusals.empty() || !late.key.has_value()) {
     if (!has_guess) controller_->AddFacts(/*is_late=*/true, &diagnosis);
     service::Inquire({.is_explained = true});
     return diagnosis;
@@ -216,11 +224,10 @@ sim::Diagnosis ShardCluster::DiagnoseResults(const std::vector<ClientWork>& work
     if (move.has_value()) {
       diagnosis.seen.insert(
           diagnosis.seen.begin(),
-          absl::StrFormat("The %s is the first that did not bring %s.", service::NameOf(*move),
+          absl::StrFormat("The %s is the first that had not brought %s by then.", service::NameOf(*move),
                           linearizability::Quoted(wrong->write.written)));
       diagnosis.step =
-          "Check where the data of that move came from. It must be the old owner's whole shard, "
-          "taken after that group has adopted this very configuration.";
+          "Check that the new owner waits for that move's data, and where the data came from: it must be the old owner's whole shard, taken after it has adopted this configuration.";
       AddCallsOfMove(past_, *move, &diagnosis);
     }
     const auto find = [this, wrong = *wrong, move](const FieldHistory& fields) {

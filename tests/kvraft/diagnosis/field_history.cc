@@ -56,6 +56,7 @@ FieldHistory::FieldHistory(std::span<const LeafEvent> events, Groups groups)
     }
   }
   FindApplyingFibers();
+  FindOtherDuties();
 }
 
 void FieldHistory::BeginStep(const LeafEvent& event, Step*& current) {
@@ -103,6 +104,21 @@ void FieldHistory::FindApplyingFibers() {
   }
 }
 
+// In an event loop, the applying fiber also starts the clients' requests, usually between two entries.
+void FieldHistory::FindOtherDuties() {
+  constexpr int kPromptPerLate = 2;  // a leader's applier may be late because it waits for a lock
+  std::map<std::string_view, int> balances;
+  for (const Change* change : changes_) {
+    if (!IsApplied(*change)) continue;
+    const bool is_prompt = change->at() == change->step->at;
+    if (!is_prompt && change->step->index == 0) other_duties_.insert(change->place);
+    balances[change->place] += is_prompt ? 1 : -kPromptPerLate;
+  }
+  for (const auto& [place, balance] : balances) {
+    if (balance < 0) other_duties_.insert(place);
+  }
+}
+
 const Step* FieldHistory::StepAt(NodeId server, Nanos at) const {
   const Step* last = nullptr;
   for (const Step& step : steps_) {
@@ -117,7 +133,7 @@ State FieldHistory::StateAt(NodeId server, Nanos at) const {
 }
 
 bool FieldHistory::IsApplied(const Change& change) const {
-  return change.kind != LeafEvent::Kind::kInitial && applying_fibers_.contains(change.fiber);
+  return change.kind != LeafEvent::Kind::kInitial && applying_fibers_.contains(change.fiber) && !other_duties_.contains(change.place);
 }
 
 const Change& FieldHistory::OriginOf(const Change& change) const {

@@ -101,11 +101,13 @@ class FieldHistory {
  private:
   void BeginStep(const LeafEvent& event, Step*& current);
   void FindApplyingFibers();
+  void FindOtherDuties();
 
   const Groups groups_;
   std::deque<Step> steps_;
   std::vector<const Change*> changes_;
   std::set<std::string_view> applying_fibers_;
+  std::set<std::string_view> other_duties_;  // statements of those fibers
 };
 
 // `shards_[].values[]` for `shards_[3].values["k"]`.

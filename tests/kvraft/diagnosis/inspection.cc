@@ -25,11 +25,13 @@ std::map<Nanos, Inquiry>& Inquiries() {
   return *inquiries;
 }
 
-// The outer container's own name keeps a command short, and needs no quotes in a shell.
+// The outer container's own name keeps a command short. A small subscript, such as a shard's number, keeps its output short.
 std::string NameForVar(std::string_view path) {
+  const std::vector<std::string_view> subscripts = SubscriptsOf(path);
   path = path.substr(0, path.find('['));
-  const size_t last_dot = path.rfind('.');
-  return std::string(path.substr(path.rfind('.', last_dot - 1) + 1));
+  const std::string name(path.substr(path.rfind('.', path.rfind('.') - 1) + 1));
+  const bool has_small_number = !subscripts.empty() && subscripts[0].size() <= 2 && subscripts[0].find_first_not_of("0123456789") == path.npos;
+  return has_small_number ? absl::StrFormat("'%s[%s]'", name, subscripts[0]) : name;
 }
 
 void Lead(const Finding& finding, Inspection* result) {

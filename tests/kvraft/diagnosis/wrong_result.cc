@@ -94,8 +94,7 @@ Finding DescribeRepeat(const FieldHistory& history, const ClientWork& write, con
     finding.Add({"The first command: " + shown::Fields(first.step->command),
                  "The second: " + shown::Fields(second.step->command)});
     finding.hint =
-        "The two commands differ. Check that the clerk keeps its id and number in each retry, and "
-        "that the handler copies both into the command.";
+        "Compare the client's id and number in the two commands. If they differ, check that the clerk and the handler keep them in each retry. If not, check the detection of duplicates.";
   }
   const Change* const record = RecordOfSender(*first.step, StateAfter(*first.step));
   if (record == nullptr) return finding;
@@ -110,7 +109,7 @@ Finding DescribeRepeat(const FieldHistory& history, const ClientWork& write, con
                                  history.OriginOf(*later)));
   }
   const bool has_moved = history.GroupOf(first.node) != history.GroupOf(second.node);
-  if (has_moved && first.step->command == second.step->command)
+  if (has_moved && (later == nullptr || first.step->command == second.step->command))
     finding.hint =
         "Check that this field moves with its shard, and that installing a shard loses none of its "
         "values.";
@@ -141,8 +140,8 @@ void AddMissingExecution(const FieldHistory& history, const ClientWork& write, F
     if (step.at <= write.returned && absl::StrContains(step.command, write.written)) entry = &step;
   }
   if (entry == nullptr) return;
-  finding->Add({absl::StrFormat("%s received it at %s, but no server stored it. Entry %d/%d is %s",
-                                history.NameOf(entry->node), shown::Time(entry->at), entry->term,
+  finding->Add({absl::StrFormat("%s received %s at %s, but no server stored it. Entry %d/%d is %s",
+                                history.NameOf(entry->node), linearizability::Quoted(write.written), shown::Time(entry->at), entry->term,
                                 entry->index, shown::Fields(entry->command))});
   finding->hint =
       "Check each condition under which executing a write has no effect, and what the client is "

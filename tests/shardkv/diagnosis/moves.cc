@@ -82,7 +82,8 @@ std::optional<ShardMove> FindMoveWithout(const GroupHistory& past, const WrongRe
     if (move.number <= written_in) continue;
     if (move.from != holder) break;  // the write went to a group that did not own the shard
     since = ArrivalOf(past, move.to, *write, text, since);
-    if (since > until) return move;
+    if (since == sim::kNever) return move;
+    if (since > until) break;  // the move was correct, and the read came too early
     holder = move.to;
   }
   return std::nullopt;

@@ -12,6 +12,7 @@
 #include "linearizability/kv_model.h"
 #include "tests/cluster/shown.h"
 #include "tests/harness/plural.h"
+#include ""absl/strings/match.h""
 
 namespace tests::service {
 namespace {
@@ -118,15 +119,44 @@ const Step* ShardEvidence::AdoptingStepOf(Party group, int64_t number) const {
   return nullptr;
 }
 
+bool ShardEvidence::ShowsArrivals() const {
+  return std::ranges::any_of(MovesOf(past_.configs(), past_.shards()), [this](const ShardMove& move) { return FirstStepOf(move.to, move) != nullptr; });
+}
+
+bool ShardEvidence::HasSettled(Party group, const ShardMove& move) const {
+  const auto is_of_shard = [&](const Change& it) { return fields_.ShardOf(it) == move.shard; };
+  const Step* const adoption = AdoptingStepOf(group, move.number);
+  if (adoption == nullptr) return false;
+  for (const Step* step = adoption->next; step != nullptr; step = step->next) {
+    if (std::ranges::none_of(step->changes, is_of_shard)) continue;
+    if (step->output != nullptr) break;  // the shard's next move begins
+    if (settled_.contains(fields_.SignatureOf(StateAfter(*step), move.shard))) return true;
+  }
+  return false;
+}
+
+bool ShardEvidence::SettlesAgain(bool is_new_owner) const {
+  constexpr size_t kSampledMoves = 30;
+  std::vector<ShardMove> moves = MovesOf(past_.configs(), past_.shards());
+  moves.resize(std::min(moves.size(), kSampledMoves));
+  return std::ranges::any_of(moves, [&](const ShardMove& move) { return HasSettled(is_new_owner ? move.to : move.from, move); });
+}
+
 std::optional<ShardMove> ShardEvidence::UnfinishedMoveOf(Party group,
                                                          size_t preferred_shard) const {
   const State state = history_.StateAt(ForemostServerOf(group), sim::kNever);
   const int64_t number = AdoptedBy(past_, group);
+  const bool settles_as_old_owner = SettlesAgain(false);
+  const bool settles_as_new_owner = SettlesAgain(true);
   std::optional<ShardMove> found;
   for (const ShardMove& move : MovesOf(past_.configs(), past_.shards())) {
     const bool takes_part = move.from == group || move.to == group;
     if (!takes_part || move.from == shardkv::kNobody || move.number > number) continue;
     if (settled_.contains(fields_.SignatureOf(state, move.shard))) continue;
+    const bool awaits_data = move.to == group && FirstStepOf(group, move) == nullptr;
+    const bool holds_group_up = move.number == number && number < past_.newest().number;
+    const bool should_settle = move.to == group ? settles_as_new_owner : settles_as_old_owner;
+    if (!(awaits_data || holds_group_up || should_settle) || HasSettled(group, move)) continue;
     if (!found.has_value() || found->shard != preferred_shard || move.shard == preferred_shard)
       found = move;
   }
@@ -160,8 +190,9 @@ bool ShardEvidence::AddEarlyAdoption(Party group, const ShardMove& move, Finding
   const State before = StateAfter(*next->previous);
   const std::vector<const Change*> leaves = fields_.Of(before, move.shard);
   if (leaves.empty() || settled_.contains(fields_.SignatureOf(before, move.shard))) return false;
-  const char* const unfinished =
-      group == move.to && !ArrivesInTime(move) ? "arrived" : "finished moving";
+  const bool lacks_data = group == move.to && !ArrivesInTime(move);
+  if (!lacks_data && !SettlesAgain(group == move.to)) return false;
+  const char* const unfinished = lacks_data ? "arrived" : "finished moving";
   finding->lines.insert(
       finding->lines.begin(),
       absl::StrFormat("Group %d adopted configuration %d at %s, before shard %d had %s: %s.", group,
@@ -209,7 +240,7 @@ void ShardEvidence::AddArrival(const WrongResult& wrong, const ShardMove& move,
   if (arrival == nullptr || arrival->at() > answered_at) {
     finding->focus = {};
     AddState(wrong.answer->call.to, move.shard, answered_at, finding);
-    finding->hint = kServingHint;
+    if (ShowsArrivals()) finding->hint = kServingHint;
     return;
   }
   const std::string text = linearizability::Quoted(wrong.write.written);
@@ -252,7 +283,10 @@ Finding ShardEvidence::OfWrongResult(const WrongResult& wrong,
     if (!ArrivesInTime(*move)) AddEarlyAdoption(move->to, *move, &finding);
     return finding;
   }
-  AddLoss(history_, wrong.write, history_.GroupOf(reader), answered_at, &finding);
+  // Without reported adoptions, the loss may be the correct deletion of a shard that has moved.
+  const bool is_missing = !absl::StrContains(wrong.read.read.value_or(""), wrong.write.written);
+  if (is_missing && AdoptedBy(past_, past_.PartyOf(reader)) > 0)
+    AddLoss(history_, wrong.write, history_.GroupOf(reader), answered_at, &finding);
   if (finding.hint.empty()) {
     AddState(reader, shard, answered_at, &finding);
   } else {
@@ -295,7 +329,7 @@ Finding ShardEvidence::OfLeftovers(const std::vector<ClientWork>& writes) const 
     std::string sentence = history_.NameOf(server) +
                            (leftovers.size() > 1 ? " still holds shards" : " still holds shard");
     for (const auto& [held, its_value] : leftovers) absl::StrAppend(&sentence, " ", held);
-    absl::StrAppendFormat(&sentence, ", such as %s in %s, since",
+    absl::StrAppendFormat(&sentence, ", such as %s in %s, stored since",
                           Counted(value->bytes.size(), "byte"), ShortPath(value->path));
     finding.Add({absl::StrCat(sentence, " ", history_.OccasionOf(history_.OriginOf(*value)), ".")});
     const size_t lines = finding.lines.size();

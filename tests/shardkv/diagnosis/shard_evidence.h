@@ -49,6 +49,12 @@ class ShardEvidence {
   const Step* AdoptingStepOf(Party group, int64_t number) const;
   // The group's first step in the move after adopting its configuration, or null.
   const Change* FirstStepOf(Party group, const ShardMove& move) const;
+  // False if the design's fields show no arrival of any shard, so a missing one means nothing.
+  bool ShowsArrivals() const;
+  // True if the group's shard has looked settled again at some point after the move began.
+  bool HasSettled(Party group, const ShardMove& move) const;
+  // False if a finished move may leave a lasting mark on this side, such as its number.
+  bool SettlesAgain(bool is_new_owner) const;
   // A move of the group whose shard is in a state that no settled shard has.
   std::optional<ShardMove> UnfinishedMoveOf(Party group, size_t preferred_shard) const;
   void AddStalledMove(Party group, const ShardMove& move, Finding* finding) const;
