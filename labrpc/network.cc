@@ -205,9 +205,11 @@ void Network::ArriveRequest(uint64_t id) {
   Observe(call);
   sim::variables::NoteDelivery(
       {.node = call.to, .peer = call.from, .input = id, .message = id, .method = call.method});
+  // A label in brackets is only for the judge.
+  std::string method = call.method.substr(0, call.method.find('['));
   world_.Deliver(
       call.to,
-      {.kind = Input::Kind::kRequest, .id = id, .method = call.method, .bytes = call.args});
+      {.kind = Input::Kind::kRequest, .id = id, .method = std::move(method), .bytes = call.args});
 }
 
 std::optional<NodeId> Network::TakeReply(NodeId from, Output& output) {

@@ -87,7 +87,8 @@ BOOST_DESCRIBE_STRUCT(ReplaceArgs, (), (voters))
 
 // "Judge.LargeBytes" takes an unused bool, and returns sim::Machine::LargeBytes().
 
-// "Judge.Snapshot": the snapshot that the service waits for.
+// "Judge.Snapshot": the snapshot that the service waits for. "Judge.SnapshotNow": one that goes to
+// Raft at once, on the handler's fiber.
 struct SnapshotArgs {
   int64_t index = 0;
   std::string snapshot;

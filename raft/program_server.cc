@@ -41,6 +41,10 @@ void ServerBase::ServeJudge() {
     snapshot_came_.WakeAll();
     return SnapshotReply{};
   });
+  judge.Handle<SnapshotArgs>("SnapshotNow", [this](const SnapshotArgs& args) {
+    Snapshot(args);
+    return SnapshotReply{};
+  });
   labrpc::Serve(judge);
 }
 

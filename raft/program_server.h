@@ -38,6 +38,7 @@ class ServerBase {
   virtual StartReply Change(const ChangeArgs& args) = 0;
   virtual StartReply Replace(const ReplaceArgs& args) = 0;
   virtual bool Read(const std::string& id) = 0;
+  virtual void Snapshot(SnapshotArgs args) = 0;
 
   SnapshotArgs AwaitSnapshot();
 

@@ -95,9 +95,7 @@ class Server final : public program_internal::ServerBase {
       const bool snapshot_due = config_.snapshot_interval > 0 &&
                                 applied->kind != ApplyMsg::Kind::kSnapshot &&
                                 (applied->index + 1) % config_.snapshot_interval == 0;
-      if (!snapshot_due) continue;
-      SnapshotArgs snapshot = AwaitSnapshot();
-      raft_.Snapshot(snapshot.index, std::move(snapshot.snapshot));
+      if (snapshot_due) Snapshot(AwaitSnapshot());
     }
   }
 
@@ -113,6 +111,9 @@ class Server final : public program_internal::ServerBase {
   StartReply Change(const ChangeArgs& args) override { return ChangeMembers(raft_, args); }
   StartReply Replace(const ReplaceArgs& args) override { return ReplaceVoters(raft_, args); }
   bool Read(const std::string& id) override { return StartRead(raft_, id); }
+  void Snapshot(SnapshotArgs args) override {
+    raft_.Snapshot(args.index, std::move(args.snapshot));
+  }
 
   AnyRaft raft_;
 };

@@ -28,7 +28,7 @@ function findCuts({ machines }, links) {
 
 // A leader may step down without a message that shows it. So it counts as a leader only while it makes a leader's calls.
 const SILENCE = 1;  // seconds
-const isOfLeader = (method) => method.startsWith("Raft.") && !["Raft.RequestVote", "Raft.PreVote"].includes(method);
+const isOfLeader = (method) => method.startsWith("Raft.") && !/^Raft\.(RequestVote|PreVote)\b/.test(method);
 
 // The stretches of lines in which the machine has made no such call for so long, by its own clock: [from, to].
 function findSilences(run, machine, calls) {

@@ -12,6 +12,7 @@ from pathlib import Path
 from grading.known_bugs.solutions import write_files
 from handout.cut import given_of
 from handout.labs import ROOT, Files, Lab
+from selftest.shortcuts.shortcut import LABS
 from tools.practice.programs import Programs, Tester
 
 
@@ -29,12 +30,14 @@ def tester_of(lab: Lab, stage: str, solution: Files) -> Tester:
     return Tester(str(programs.build / f"grading/{lab.folder}_tests_loaded"), ["--server", str(library)])
 
 
-def _reusable_objects(programs: Programs) -> dict[str, str]:
-    """Returns the reference's objects that do not depend on the lab's solution, by source."""
+def _reusable_objects(programs: Programs, files: Files) -> dict[str, str]:
+    """Returns the reference's objects that depend on no solution among the files, by source."""
     lab = programs.lab
     listing = (programs.build / lab.folder / "server_objects.txt").read_text(encoding="utf-8")
     objects = dict(line.split("\t") for line in listing.splitlines())
-    outdated = {objects[path] for path in objects if lab.is_solution(path) or path == f"{lab.folder}/program.cc"}
+    replaced = [it for it in LABS if any(map(it.is_solution, files))]  # a service may bring its Raft
+    outdated = {objects[path] for path in objects
+                if any(it.is_solution(path) for it in replaced) or path == f"{lab.folder}/program.cc"}
     return {source: built for source, built in objects.items() if built not in outdated}
 
 
@@ -43,7 +46,7 @@ def _build(programs: Programs, files: Files, work: Path) -> Path:
         command = [*programs.compiler(), "-w", "-iquote.", f"-ffile-prefix-map={work}={ROOT}", *arguments]
         return subprocess.run(command, cwd=work, check=False, capture_output=True, text=True)
 
-    reused = _reusable_objects(programs)
+    reused = _reusable_objects(programs, files)
     sources = [path for path in files if path.endswith(".cc") and path not in reused]
     write_files(files | {"all.cc": "".join(f'#include "{path}"\n' for path in sources)}, work)
     # One unit is fastest, but the private names of two sources may clash in it.

@@ -9,6 +9,7 @@
 #include "sim/failure.h"
 #include "sim/rules.h"
 #include "sim/world/overtime.h"
+#include "tests/harness/call_label.h"
 #include "tests/harness/host.h"
 #include "tests/harness/host_layer.h"
 
@@ -57,6 +58,7 @@ void Machines::HandleOutput(sim::NodeId node, sim::Output& output) {
                                 node, output.method, output.to));
     }
     receiver = output.to;
+    if (g_label_of_call != nullptr) output.method += g_label_of_call(output.method, output.bytes);
     network_.TakeSend(node, output);
   }
   if (output.kind == sim::Output::Kind::kReply) receiver = network_.TakeReply(node, output);

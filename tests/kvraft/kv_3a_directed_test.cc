@@ -67,15 +67,14 @@ LAB_TEST(Kv3A, SingleServer, 3, "A cluster of one answers at once") {
     wanted += cluster.NewText();
     cluster.Append(0, "k", wanted.substr(wanted.rfind('x')));
   }
-  cluster.CheckValue(1, "k", wanted);
   const absl::Duration each = (sim::Now() - began) / kAppends;
-  const bool is_too_slow =
-      cluster.servers().size() == 1 && each >= kvraft_rules::kSingleServer.time();
-  if (!is_too_slow) return cluster.RestartAndReadOnSomeSeeds();
+  const bool is_fast = cluster.raft_timer().AreSharesWithinBudgets(each, kAppends);
+  cluster.CheckValue(1, "k", wanted);
+  if (is_fast || cluster.servers().size() > 1) return cluster.RestartAndReadOnSomeSeeds();
   cluster.FailForSpeed(
       kvraft_rules::kSingleServer,
       absl::StrFormat("an operation takes %.1f ms on average on a single server, which commits it "
-                      "at once; wanted less than %s",
+                      "at once; wanted less than %s besides Raft's permitted delay",
                       absl::ToDoubleMilliseconds(each), kvraft_rules::kSingleServer.Shown()));
 }
 

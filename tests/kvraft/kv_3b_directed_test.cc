@@ -12,6 +12,7 @@
 #include "tests/cluster/calls.h"
 #include "tests/harness/registry.h"
 #include "tests/kvraft/kv_cluster.h"
+#include "tests/kvraft/kv_sweep.h"
 #include "tests/kvraft/kv_workload.h"
 #include "tests/kvraft/rules.h"
 #include "tests/raft/crossings.h"
@@ -178,6 +179,25 @@ LAB_TEST(Kv3B, SnapshotOverRequest, 3, "Requests wait at a server that gets a sn
   });
   cluster.Get(0, "k");
   cluster.RestartAndReadOnSomeSeeds();
+}
+
+void RestartFromEachSave(sim::World& world, int servers) {
+  KvCluster cluster(world, {.servers = servers,
+                            .clients = 6,
+                            .max_raft_state = kLimit,
+                            .slowest_save = absl::Milliseconds(4)});
+  cluster.Put(0, "k", cluster.NewText());
+  RestartAfterEachSave(cluster.servers(),
+                       BurstsOfAppends(cluster, cluster.servers(), "k", "filler"));
+  cluster.CheckMakesSnapshots();
+}
+
+LAB_TEST(Kv3B, EachSavedState, 2, "A server in each role restarts from each state that it saves") {
+  RestartFromEachSave(world, 3);
+}
+
+LAB_TEST(Kv3B, EachSavedStateAlone, 2, "A single server restarts from each state that it saves") {
+  RestartFromEachSave(world, 1);
 }
 
 }  // namespace

@@ -106,7 +106,9 @@ LAB_TEST(Kv3B, SnapshotSize, 10, "A snapshot does not grow with the number of op
   sim::Enforce(kvraft_rules::kSnapshotSize);
   constexpr int64_t kLargestSnapshot = kvraft_rules::kSnapshotSize.count();
   KvCluster cluster(world, {.servers = 3, .clients = 2, .max_raft_state = kMaxRaftState});
-  for (int i = 0; i < 400; ++i) {
+  // Slowness is the subject of Kv3B.Speed.
+  const absl::Time end = sim::Now() + absl::Seconds(60);
+  for (int i = 0; i < 400 && sim::Now() < end; ++i) {
     const std::string text = cluster.NewText();
     cluster.Put(0, "x", text);
     cluster.CheckValue(1, "x", text);
@@ -179,7 +181,7 @@ LAB_TEST(Kv3B, Windows, 3, "An input arrives between two critical sections") {
 
 LAB_TEST(Kv3B, Crossings, 2, "Inputs arrive at bad moments, and old requests come again") {
   KvCluster cluster(world, {.servers = 1, .clients = 2, .max_raft_state = kMaxRaftState});
-  CrossOnKey(cluster, cluster.servers(), /*text_size=*/kMaxRaftState, /*plays=*/16);
+  CrossOnKey(cluster, cluster.servers(), /*text_size=*/kLongestWriteWithSnapshots, /*plays=*/16);
   cluster.CheckLogSizes();
 }
 

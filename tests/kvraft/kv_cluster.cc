@@ -74,7 +74,7 @@ void KvCluster::BootClerk(int client) {
 }
 
 void KvCluster::Begins(int client) {
-  if (history().size() == 2) in_raft_ = 0;
+  if (history().size() == 2) raft_timer_.Reset();
   pauses_.Begin(NodeOf(client));
   situations_.Begins(NodeOf(client), history().back().input);
 }
@@ -98,7 +98,7 @@ void KvCluster::HandleEvent(int server, const std::string& event, const std::str
     NoteSave(server);
     situations_.Saves(server);
     compactions_.Saved(server, std::ssize(world().disk(server).state));
-    saved_since_.emplace(server, world().now());
+    raft_timer_.Saved(server, world().now());
     if (saved_) saved_(server);
   }
   if (event != "apply") return;
@@ -107,10 +107,7 @@ void KvCluster::HandleEvent(int server, const std::string& event, const std::str
   NoteApply(server);
   situations_.Applies(server, *step);
   if (options_.max_raft_state > 0) compactions_.Applied(server, world().now());
-  const auto saved = saved_since_.extract(server);
-  if (step->index <= last_applied_) return;
-  last_applied_ = step->index;
-  if (!saved.empty()) in_raft_ += world().now() - saved.mapped();
+  raft_timer_.Applied(server, step->index, world().now());
 }
 
 sim::Diagnosis KvCluster::DiagnoseLateness(const ClientWork& late, const std::string& /*key*/) {
@@ -142,7 +139,7 @@ void KvCluster::AddSharesOfTime(sim::Diagnosis* diagnosis) const {
   sim::Nanos in_servers = 0;
   for (const CallJournal::Entry* call : calls_.Find(since, &CallJournal::Entry::is_answered))
     in_servers += call->answered_at - call->arrived_at;
-  const sim::Nanos in_raft = std::min(in_raft_, in_servers);
+  const sim::Nanos in_raft = std::min(raft_timer_.total(), in_servers);
   const sim::Nanos in_service = in_servers - in_raft;
   const sim::Nanos in_clerk = std::max<sim::Nanos>(0, calls_.world().now() - since - in_servers);
   const double to_millis = 1e-6 / static_cast<double>(history().size() - 1);
@@ -156,7 +153,8 @@ void KvCluster::AddSharesOfTime(sim::Diagnosis* diagnosis) const {
   if (in_raft > std::max(in_clerk, in_service)) {
     diagnosis->step =
         "Raft, and not the service. Start() must wake the sending of AppendEntries, and a commit "
-        "must wake the applier. Neither may wait for a heartbeat or a poll.";
+        "must wake the applier. Lab 2 lets entries wait for a heartbeat, but that is too slow "
+        "here.";
   } else if (in_service > in_clerk && diagnosis->step.empty()) {
     diagnosis->step = "The service: the wake-up of the waiting request, when its entry is applied.";
   }
@@ -196,16 +194,16 @@ void KvCluster::AwaitSnapshots() {
 }
 
 void KvCluster::CheckMakesSnapshots() {
-  // These writes are twice as large as the largest allowed state.
-  constexpr int kWrites = 2 * raft_rules::kServiceCompacts.count();
   const int64_t limit = options_.max_raft_state;
   if (limit == 0) return;
-  for (int write = 0; write < kWrites && !servers_.HasSavedSnapshot(); ++write) {
-    Put(0, "filler", NewText(static_cast<size_t>(limit)));
+  const int64_t most = raft_rules::kServiceCompacts.count() * limit;
+  const int64_t each = std::min(limit, kLongestWriteWithSnapshots);
+  for (int64_t written = 0; written < 2 * most && !servers_.HasSavedSnapshot(); written += each) {
+    Put(0, "filler", NewText(static_cast<size_t>(each)));
   }
   if (servers_.AwaitCompaction([this] { return servers_.HasSavedSnapshot(); })) return;
   const int64_t size = servers_.LogSize();
-  if (size <= raft_rules::kServiceCompacts.count() * limit) return;
+  if (size <= most) return;
   sim::CountOccasion(kvraft_rules::kMakesSnapshots, /*is_done=*/false);
   servers_.Fail(kvraft_rules::kMakesSnapshots,
                 absl::StrFormat("the test has seen no snapshot. The limit is %d bytes, and writes "

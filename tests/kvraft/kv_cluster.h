@@ -16,11 +16,15 @@
 #include "tests/cluster/pause_budget.h"
 #include "tests/harness/machines.h"
 #include "tests/kvraft/kv_clients.h"
+#include "tests/kvraft/raft_timer.h"
 #include "tests/kvraft/rules.h"
 #include "tests/kvraft/situations/kv_watch.h"
 #include "tests/raft/cluster.h"
 
 namespace tests {
+
+// In bytes, as page 3B states.
+inline constexpr int64_t kLongestWriteWithSnapshots = 500;
 
 class KvCluster : public KvClients {
  public:
@@ -62,6 +66,8 @@ class KvCluster : public KvClients {
 
   // Ends a test. On some seeds, all servers restart, and a new clerk of client 0 reads all keys.
   void RestartAndReadOnSomeSeeds();
+  // It covers the operations from the second one on.
+  const RaftTimer& raft_timer() const { return raft_timer_; }
   // Fails the run because the operations from the second one on were too slow.
   [[noreturn]] void FailForSpeed(const sim::Rule& rule, std::string message);
   // Checks that no saved Raft state exceeds eight times `max_raft_state`. If that is 0, checks that
@@ -93,14 +99,12 @@ class KvCluster : public KvClients {
   std::function<void(int)> saved_;
   CallJournal calls_;
   PauseBudget pauses_{kvraft_rules::kClerkPauses};
+  RaftTimer raft_timer_;
   KvWatch situations_;
   CompactionWatch compactions_{kvraft_rules::kMakesSnapshots,
                                raft_rules::kServiceCompacts.count() * options_.max_raft_state};
   Machines machines_;
   Cluster servers_;
-  std::map<int, sim::Nanos> saved_since_;  // each server's first save after its last applied entry
-  int64_t last_applied_ = 0;
-  sim::Nanos in_raft_ = 0;  // the sum of the times from a leader's save of an entry to its delivery
 };
 
 }  // namespace tests

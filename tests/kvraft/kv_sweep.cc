@@ -3,6 +3,8 @@
 #include "tests/kvraft/kv_sweep.h"
 
 #include <memory>
+#include <set>
+#include <utility>
 #include <vector>
 
 #include "tests/kvraft/rules.h"
@@ -58,6 +60,46 @@ void CrossOnKey(KvClients& clients, Cluster& server, size_t text_size, int plays
   Crossings(server, WorkOnKey(clients, server, text_size),
             {.crashes = true, .snapshots = text_size > 0})
       .Run(plays);
+}
+
+BusyWork BurstsOfAppends(KvClients& clients, Cluster& servers, const std::string& key,
+                         const std::string& filler) {
+  constexpr size_t kTextBytes = 100;
+  const auto pending = std::make_shared<std::vector<std::shared_ptr<const KvClients::Pending>>>();
+  const auto begin = [=, &clients, &servers](int server) {
+    // The requests arrive together, however long each clerk has searched for the server.
+    labrpc::Network& network = servers.network();
+    std::set<sim::NodeId> arrived;
+    network.Hold([&](const labrpc::Call& call) {
+      return call.from > clients.NodeOf(0) && call.to == servers.NodeOf(server) &&
+             arrived.insert(call.from).second;
+    });
+    for (int client = 1; client < clients.clients(); ++client) {
+      pending->push_back(
+          clients.Begin(client, OperationKind::kAppend, key, clients.NewText(kTextBytes)));
+    }
+    for (int look = 0; look < 20 && arrived.size() < pending->size(); ++look) SleepMillis(4);
+    network.Hold({});
+    for (const labrpc::Call& call : network.Held()) network.Release(call.id);
+  };
+  const auto put = [=, &clients, &servers](int count, size_t bytes,
+                                           const std::vector<int>& majority) {
+    servers.ConnectClient(clients.NodeOf(0), majority);
+    for (int i = 0; i < count; ++i) clients.Put(0, filler, clients.NewText(bytes));
+    servers.ConnectClientToAll(clients.NodeOf(0));
+  };
+  const auto check = [=, &clients] {
+    for (const auto& append : std::exchange(*pending, {})) {
+      clients.AwaitDone(*append, kvraft_rules::kProgress, "a majority is up and connected");
+    }
+    clients.Get(0, key);
+    clients.CheckHistory();
+    clients.Put(0, key, clients.NewText());  // keeps the snapshots small
+  };
+  return {.begin = begin,
+          .write = std::bind_front(put, 1, size_t{0}),
+          .fill = std::bind_front(put, 4, 4 * kTextBytes),
+          .check = check};
 }
 
 }  // namespace tests

@@ -53,12 +53,14 @@ inline constexpr Rule kAfterPartition{"kv.after-partition", kLiveness, "3A", "th
     "return within {0}.", {absl::Seconds(3), absl::Seconds(1)}, {},
     "The server's wait for an entry: it must also end if the entry is lost. Then the clerk's loop."};
 inline constexpr Conduct kSpeed{"kv.speed", kBudget, "3A", "this lab",
-    "An operation takes at most {0} on average while nothing fails.",
+    "An operation takes at most {0} on average while nothing fails. The limit of kv.single-server "
+    "applies instead if it is higher.",
     {absl::Microseconds(33'333)}, {},
     "The clerk's pauses, and the server that it tries first. Then the wake-up of the waiting "
     "request."};
 inline constexpr Conduct kSingleServer{"kv.single-server", kBudget, "3A", "this lab",
-    "An operation on a single server takes less than {0} on average.", {absl::Milliseconds(20)}, {},
+    "An operation on a single server takes less than {0} on average, not counting a delay in Raft "
+    "of up to {1}.", {absl::Milliseconds(20), raft_rules::kApplySoon.time()}, {},
     "The wake-up of the waiting request: its entry may be applied before the handler waits."};
 inline constexpr Conduct kClerkPauses{"kv.clerk-pauses", kBudget, "3A", "this lab",
     "In one operation, a clerk calls a server at most {0} times within {1} if it makes no pause "

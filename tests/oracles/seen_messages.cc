@@ -13,6 +13,7 @@
 #include "labgob/labgob.h"
 #include "sim/failure.h"
 #include "sim/world/excuses.h"
+#include "tests/oracles/added_fields.h"
 #include "tests/oracles/rules.h"
 
 namespace tests {
@@ -116,7 +117,7 @@ constexpr sim::Rule kNoRule;
 
 sim::Failure ContradictionOf(const sim::Rule& rule, std::initializer_list<Moment> earlier,
                              std::string message) {
-  sim::Failure failure = sim::FailureOf(rule, std::move(message));
+  sim::Failure failure = sim::FailureOf(rule, std::move(message) + CaveatOnAddedField(rule));
   for (const Moment& moment : earlier) failure.lines.push_back(moment.line);
   failure.lines.push_back(MomentNow(sim::World::Current(), 0).line);
   return failure;
@@ -177,10 +178,11 @@ Message MessageReader::Read(Kind& kind, std::string_view bytes) {
                           kind.name, absl::StrJoin(changes->missing, ", ")));
     }
     if (changes.ok() && !changes->added.empty() && !kind.may_have_more) {
+      for (const std::string& field : changes->added) NoteAddedField(kind.name, field);
       const std::string added = absl::StrJoin(changes->added, ", ");
       const std::string text = absl::StrFormat(
           "%s has a field that the paper does not have, %s; each such "
-          "message still counts as one of the paper's",
+          "message still counts as one of the paper's, unless it is marked as a pre-vote",
           kind.name, added);
       world_.Remark({.kind = sim::Warning::Kind::kExtraField,
                      .text = text,
@@ -281,7 +283,8 @@ int64_t MessageReader::TermOfReply(std::string_view method, std::string_view rep
 }
 
 void MessageReader::Other(const std::string& method) {
-  if (!absl::StartsWith(method, "Raft.")) return;
+  const bool has_label = method.ends_with(']');
+  if (!absl::StartsWith(method, "Raft.") || has_label) return;
   const std::string text = absl::StrFormat(
       "%s is none of the paper's RPCs; the tests assume that it carries no information", method);
   world_.Remark({.kind = sim::Warning::Kind::kUnknownRpc, .text = text, .subject = method});

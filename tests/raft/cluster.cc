@@ -11,6 +11,8 @@
 #include "absl/strings/str_format.h"
 #include "absl/strings/str_join.h"
 #include "labgob/labgob.h"
+#include "tests/harness/call_label.h"
+#include "tests/oracles/added_fields.h"
 #include "tests/oracles/diagnosis/digest.h"
 #include "tests/oracles/diagnosis/inspector.h"
 #include "tests/oracles/rules.h"
@@ -55,6 +57,7 @@ void Cluster::Begin() {
   digest_ = std::make_unique<diagnosis::Digest>(servers_, options_.steady);
   situations_ = std::make_unique<SituationWatch>(servers_, options_.steady, options_.founders);
   if (runs_raft()) {
+    g_label_of_call = LabelOfRaftCall;
     diagnosis::writes::InspectVariables({.has_service = options_.service_config.has_value(),
                                          .changes_members = options_.founders.has_value()});
   }
@@ -192,6 +195,21 @@ void Cluster::HandleApplied(int server, const std::string& bytes) {
   };
   if (stalls_at_snapshot_ != server) return make_snapshot();
   end_stall_ = make_snapshot;
+}
+
+void Cluster::OfferSnapshot(int server, int64_t age) {
+  const NodeId node = NodeOf(server);
+  const int64_t index = last_entries_[Index(server)] - age;
+  if (!up(server) || index < 1) return;
+  messages_.Offered(node, index);
+  if (index > (*digest_)[node].compacted)
+    messages_.Compacted(node, index, applies_.At(node, index)->term);
+  digest_->Compacted(node, index);
+  situations_->Compacted(node, index);
+  sim::Log(sim::Topic::kTest, "the service of %s calls Snapshot(%d)", NameOf(server), index);
+  network().Tell(
+      node, "Judge.SnapshotNow",
+      labgob::Encode(raft::SnapshotArgs{.index = index, .snapshot = applies_.SnapshotAt(index)}));
 }
 
 void Cluster::EndStall() {

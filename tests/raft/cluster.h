@@ -114,6 +114,9 @@ class Cluster : public BasicCluster {
   void StallAtSnapshot(int server) { stalls_at_snapshot_ = server; }
   bool has_stalled() const { return end_stall_ != nullptr; }
   void EndStall();
+  // The service calls Snapshot() on a new fiber, for the index that is `age` before its last applied entry. Does nothing
+  // if it has applied no entry since its boot.
+  void OfferSnapshot(int server, int64_t age);
   // Cuts off the leader with as many others as fit into a minority. Returns that minority, and
   // stores the other servers in `*majority`.
   std::vector<int> CutOffLeader(std::vector<int>* majority);

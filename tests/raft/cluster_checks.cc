@@ -12,6 +12,7 @@
 #include "absl/strings/str_cat.h"
 #include "absl/strings/str_format.h"
 #include "absl/strings/str_replace.h"
+#include "sim/world/excuses.h"
 #include "sim/world/occasions.h"
 #include "tests/harness/plural.h"
 #include "tests/oracles/diagnosis/scene.h"
@@ -395,15 +396,26 @@ void Cluster::CheckCompacts(int64_t max_raft_state) {
       "the log must be compacted to at most %d within %s",
       NamesOf(too_large), LogSize(), max_raft_state, most, raft_rules::kServiceCompacts.Shown(1));
   const std::optional<sim::NodeId> leader = Health().leader;
-  if (leader.has_value() && std::ranges::count(compacted, *leader - NodeOf(0)) > 0) {
+  const bool only_followers =
+      leader.has_value() && std::ranges::count(compacted, *leader - NodeOf(0)) > 0;
+  if (only_followers) {
     absl::StrAppendFormat(&message,
                           ". The leader n%d is within that size, so only followers exceed it: "
                           "every server must make its own snapshots",
                           *leader);
   }
-  FailUnlessExcused(
-      HasSavedSnapshot() ? raft_rules::kServiceCompacts : raft_rules::kServiceSnapshots,
-      std::move(message));
+  const sim::Rule& rule =
+      HasSavedSnapshot() ? raft_rules::kServiceCompacts : raft_rules::kServiceSnapshots;
+  if (only_followers || !HasSavedSnapshot() || !runs_raft())
+    return FailUnlessExcused(rule, std::move(message));
+  sim::Failure failure = sim::FailureOf(rule, std::move(message));
+  failure.diagnosis = {.seen = {"A snapshot is saved, so the service does call Snapshot()."},
+                       .step =
+                           "Check Raft's Snapshot() first: it may keep old entries or ignore a "
+                           "snapshot only up to a bound in bytes. Then check that the service "
+                           "looks at state_size() after every kind of entry."};
+  const sim::FailureContext context(Context());
+  sim::FailUnlessExcused(std::move(failure));
 }
 
 }  // namespace tests

@@ -102,6 +102,7 @@ constexpr Row kTable[] = {
 
 // A caller may stop waiting for a reply after 60 ms (page 2B, "Retries"), and then never sees it.
 constexpr absl::Duration kPromptReply = absl::Milliseconds(50);
+constexpr int64_t kStepDownMillis = 20;
 constexpr absl::Duration kReaction = raft_rules::kNewestTerm.time();
 
 bool IsConsent(const Call& reply) {
@@ -109,17 +110,31 @@ bool IsConsent(const Call& reply) {
   return reply.method == kAppendEntries && ReadAppendReply(reply).success;
 }
 
+// What a server must be able to do without the message, before the message can be blamed.
+enum class Premise { kWinsWithVote, kKeepsLeading };
+
 // Delivers the message of one scene, and checks the server's reaction. The oracles check the term and
 // the verdict of each reply, second votes, and leaders without a majority.
 class Trial {
  public:
   Trial(Cluster& cluster, Director& director, Arranger& arranger, const Encounter& encounter,
-        const Scene& scene)
+        const Scene& scene, bool is_premise_checked)
       : cluster_(cluster),
         director_(director),
         arranger_(arranger),
         encounter_(encounter),
-        scene_(scene) {}
+        scene_(scene),
+        is_premise_checked_(is_premise_checked) {}
+
+  // Set if the check has found a fault that it can report only after a control.
+  std::optional<Premise> open_premise() const { return open_premise_; }
+
+  // The control: the same scene without its message.
+  bool Holds(Premise premise) {
+    if (premise == Premise::kWinsWithVote) return scene_.vote.has_value() && WinsWithVote();
+    SleepMillis(2 * kStepDownMillis);
+    return State().is_leader;
+  }
 
   void CheckReaction() {
     const std::optional<Call> reply = Deliver();
@@ -293,18 +308,28 @@ class Trial {
                            raft_rules::kTimerRuns.Shown()));
   }
 
+  bool MayBlameMessage(Premise premise) {
+    if (!is_premise_checked_) open_premise_ = premise;
+    return is_premise_checked_;
+  }
+
+  bool WinsWithVote() {
+    director_.Deliver(*scene_.vote);
+    return AwaitState([](const raft::GetStateReply& state) { return state.is_leader; });
+  }
+
   void CheckStillLeads() {
-    SleepMillis(20);
+    SleepMillis(kStepDownMillis);
     if (State().is_leader || cluster_.GetState(scene_.partner)->term > scene_.term) return;
+    if (!MayBlameMessage(Premise::kKeepsLeading)) return;
     Report(raft_rules::kLeaderStays, "It stepped down, but only a newer term deposes a leader");
   }
 
   void CheckStillWins() {
     const size_t from = director_.sent().size();
     if (absl::Nanoseconds(cluster_.world().now() - scene_.vote->sent_at) > kPromptReply) return;
-    director_.Deliver(*scene_.vote);
-    if (AwaitState([](const raft::GetStateReply& state) { return state.is_leader; })) return;
-    if (director_.StandsAfter(from, server_, scene_.term)) return;
+    if (WinsWithVote() || director_.StandsAfter(from, server_, scene_.term)) return;
+    if (!MayBlameMessage(Premise::kWinsWithVote)) return;
     // Giving up within the term only delays the election, which no rule forbids.
     if (term_ == scene_.term) {
       return cluster_.world().Warn(
@@ -340,6 +365,8 @@ class Trial {
   Arranger& arranger_;
   const Encounter encounter_;
   const Scene scene_;
+  const bool is_premise_checked_;
+  std::optional<Premise> open_premise_;
   const int server_ = scene_.server;
   const Call& message_ = scene_.message;
   const int64_t term_ = TermOf(message_);
@@ -368,6 +395,28 @@ std::vector<Cell> CellsOf(std::string_view stage) {
   return cells;
 }
 
+// The trial is repeated after its controls, so that a report ends with the message and its effect.
+void CheckCell(Cluster& cluster, Director& director, Arranger& arranger, const Cell& cell) {
+  constexpr int kControls = 3;  // a faulty server may meet the premise by chance
+  const auto arrange = [&](bool is_premise_checked) -> std::optional<Trial> {
+    const std::optional<Scene> scene =
+        arranger.HasTime() ? arranger.Arrange(cell.encounter) : std::nullopt;
+    if (!scene.has_value()) return std::nullopt;
+    return std::make_optional<Trial>(cluster, director, arranger, cell.encounter, *scene,
+                                     is_premise_checked);
+  };
+  std::optional<Trial> first = arrange(false);
+  if (!first.has_value()) return;
+  std::invoke(cell.check, *first);
+  const std::optional<Premise> premise = first->open_premise();
+  if (!premise.has_value()) return;
+  for (int i = 0; i < kControls; ++i) {
+    std::optional<Trial> control = arrange(false);
+    if (!control.has_value() || !control->Holds(*premise)) return;
+  }
+  if (std::optional<Trial> second = arrange(true)) std::invoke(cell.check, *second);
+}
+
 void CheckCells(Cluster& cluster, std::vector<Cell> cells, int64_t lag) {
   Director director(cluster, "each kind of message reaches a server in each role");
   Arranger arranger(cluster, director, lag);
@@ -379,11 +428,7 @@ void CheckCells(Cluster& cluster, std::vector<Cell> cells, int64_t lag) {
   });
   for (; !cells.empty() && arranger.HasTime(); cells.pop_back()) {
     std::swap(cells.back(), cells[cluster.chance().Choose(cells.size(), "duty")]);
-    const auto& [encounter, check] = cells.back();
-    const std::optional<Scene> scene = arranger.Arrange(encounter);
-    if (!scene.has_value()) continue;
-    Trial trial(cluster, director, arranger, encounter, *scene);
-    (trial.*check)();
+    CheckCell(cluster, director, arranger, cells.back());
   }
 }
 

@@ -12,6 +12,7 @@
 #include "tests/oracles/rules.h"
 #include "tests/raft/cluster.h"
 #include "tests/raft/directed.h"
+#include "tests/raft/later_labs.h"
 #include "tests/raft/recovery.h"
 #include "tests/raft/workload.h"
 
@@ -97,6 +98,7 @@ LAB_TEST(Raft2B, AppliesSoon, 3, "Committed entries are applied at once") {
                        server, static_cast<double>(mean) / 1e6, kCommands,
                        absl::ToInt64Milliseconds(kLongest)));
     }
+    WarnOfSlowCommands(cluster);
     return true;
   });
 }

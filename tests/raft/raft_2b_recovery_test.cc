@@ -25,6 +25,12 @@ LAB_TEST(Raft2B, TrafficAfterFaults, 1, "RPCs and bytes return to their budgets 
   cluster.CheckUsesNextIndex();
 }
 
+LAB_TEST(Raft2B, TrafficAfterLateReplies, 1, "A late reply causes no lasting traffic") {
+  Cluster cluster(world, {.servers = 3});
+  CheckTrafficAfterLateReplies(cluster);
+  cluster.CheckUsesNextIndex();
+}
+
 // All logs begin with the same large commands. Counts the copies of them that follow a refusal.
 class LogRepairs {
  public:

@@ -10,6 +10,7 @@
 #include "tests/harness/registry.h"
 #include "tests/oracles/rules.h"
 #include "tests/raft/cluster.h"
+#include "tests/raft/later_labs.h"
 
 namespace tests {
 namespace {
@@ -48,6 +49,7 @@ LAB_TEST(Raft2D, FreesMemory, 1, "Compacted entries take no memory") {
                         "its entries (section 7). No log, queue or waiting fiber may keep them",
                         server, kMostGrowth / 1000, kCommands, kLargeCommandBytes / 1000));
   }
+  WarnOfKeptEntries(cluster, kLargeCommandBytes);
 }
 
 }  // namespace

@@ -9,6 +9,8 @@
 #include "tests/oracles/rules.h"
 #include "tests/raft/cluster.h"
 #include "tests/raft/recovery.h"
+#include "tests/raft/snapshot_lag.h"
+#include "tests/raft/traffic.h"
 
 namespace tests {
 namespace {
@@ -36,6 +38,13 @@ LAB_TEST(Raft2D, InstallsAfterFaults, 1, "A follower that has caught up gets no 
   };
   CheckRecovery(cluster,
                 {.restarts = true, .most_faults = 3, .operate = pass_snapshot, .measure = measure});
+  cluster.CheckInstallation();
+}
+
+LAB_TEST(Raft2D, InstallsAfterLateReplies, 1,
+         "A late reply causes no lasting stream of snapshots") {
+  Cluster cluster(world, {.servers = 3, .snapshots = true});
+  CheckTrafficAfterLateReplies(cluster, MeasureLag(cluster));
   cluster.CheckInstallation();
 }
 

@@ -7,6 +7,8 @@
 
 #include "absl/strings/str_format.h"
 #include "tests/oracles/rules.h"
+#include "tests/raft/directed.h"
+#include "tests/raft/wire.h"
 
 namespace tests {
 namespace {
@@ -52,6 +54,58 @@ std::optional<Overrun> MeasureCommandBytes(Cluster& cluster) {
                              bytes, rule.count(1), rule.count(2), rule.count())};
 }
 
+std::optional<Overrun> MeasureIdleTraffic(Cluster& cluster) {
+  constexpr int kSeconds = 3;
+  const int64_t bytes_before = cluster.network().bytes();
+  const int64_t installs_before = cluster.installs();
+  SleepMillis(int64_t{1000} * (kSeconds - 1));
+  if (auto overrun = MeasureIdleRpcs(cluster)) return overrun;
+  if (const int64_t installs = cluster.installs() - installs_before; installs > 0) {
+    return Overrun{&raft_rules::kFewInstalls,
+                   absl::StrFormat("%d InstallSnapshots were sent in %d s without a command",
+                                   installs, kSeconds)};
+  }
+  const int64_t bytes = cluster.network().bytes() - bytes_before;
+  if (bytes <= raft_rules::kBytes.count()) return std::nullopt;
+  return Overrun{&raft_rules::kBytes,
+                 absl::StrFormat("%d bytes were sent in %d s without a command", bytes, kSeconds)};
+}
+
+// Holds the follower's first refusal, or its first success, until it has caught up.
+void RepairWithLateReply(Cluster& cluster, int64_t lag, bool is_refusal) {
+  const auto agree = [&cluster](size_t bytes, int servers) {
+    cluster.AwaitAgreement(cluster.NewCommand().append(bytes, 'x'),
+                           {.expected = servers, .retry = true});
+  };
+  const int follower = cluster.After(cluster.AwaitOneLeader());
+  cluster.Disconnect(follower);
+  for (int i = 0; i < raft_rules::kBytes.count(1); ++i) agree(raft_rules::kBytes.count(2), 2);
+  const int leader = cluster.AwaitOneLeader();
+  for (int64_t i = 0; i < lag; ++i) cluster.Start(leader, cluster.NewCommand());
+  agree(0, 2);
+
+  labrpc::Network& network = cluster.network();
+  std::optional<uint64_t> held;
+  network.Hold([&](const labrpc::Call& call) {
+    const bool is_append = IsReply(call, kAppendEntries);
+    if (held.has_value() || call.to != follower || !(is_append || IsReply(call, kInstallSnapshot)))
+      return false;
+    if (is_refusal != (is_append && !ReadAppendReply(call).success)) return false;
+    held = call.id;
+    // No later than the unreliable network delivers a reply, for a leader that waits for it.
+    constexpr sim::Nanos kLatest = 2'000'000'000;
+    cluster.world().At(cluster.world().now() + kLatest,
+                       [&network, id = call.id] { network.Release(id); });
+    return true;
+  });
+  cluster.Disconnect(leader);
+  cluster.Connect(follower);
+  for (int i = 0; i < (is_refusal ? 1 : 4); ++i) agree(raft_rules::kBytes.count(2), 2);
+  network.Hold({});
+  if (held.has_value()) network.Release(*held);
+  cluster.Connect(leader);
+}
+
 }  // namespace
 
 Measurement ReplicationTraffic(Cluster& cluster) {
@@ -60,6 +114,30 @@ Measurement ReplicationTraffic(Cluster& cluster) {
     if (auto overrun = MeasureCommandRpcs(cluster)) return overrun;
     return MeasureCommandBytes(cluster);
   };
+}
+
+void CheckTrafficAfterLateReplies(Cluster& cluster, int64_t lag) {
+  constexpr int kMeasurements = 3;  // the repair itself may still fall into the first ones
+  cluster.network().SetLongDelays(false);
+  const size_t bytes = 4 * raft_rules::kBytes.count(2);
+  cluster.AwaitAgreement(cluster.NewCommand().append(bytes, 'x'), {.expected = 3, .retry = true});
+  if (MeasureIdleTraffic(cluster).has_value()) return;  // the tests without a fault report that
+  for (const bool is_refusal : {true, false}) {
+    RepairWithLateReply(cluster, lag, is_refusal);
+    int overruns = 0;
+    while (const std::optional<Overrun> overrun = MeasureIdleTraffic(cluster)) {
+      if (++overruns < kMeasurements) continue;
+      sim::Failure failure = sim::FailureOf(
+          *overrun->rule,
+          absl::StrFormat("%s. A follower's %s arrived late, after that follower had caught up, "
+                          "and nothing has failed since",
+                          overrun->message, is_refusal ? "refusal" : "successful reply"));
+      failure.diagnosis.step =
+          "Check that a late reply cannot move nextIndex back to matchIndex or below, or that the "
+          "next success moves it forward again.";
+      cluster.Fail(std::move(failure));
+    }
+  }
 }
 
 }  // namespace tests

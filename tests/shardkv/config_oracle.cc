@@ -164,7 +164,7 @@ void ConfigOracle::CheckAll(const std::vector<Config>& configs) {
   for (size_t number = 1; number < configs.size(); ++number) {
     const Config& config = configs[number];
     if (config.number != static_cast<int64_t>(number)) {
-      sim::Fail(shardkv_rules::kConfigurations,
+      sim::Fail(shardkv_rules::kQuery,
                 absl::StrFormat("Query(%d) returned %s", number, Shown(config)));
     }
     Compare(config, "a Query");

@@ -47,7 +47,8 @@ inline constexpr Rule kSameConfiguration{"shard.same-configuration", kSafety, "4
 inline constexpr Rule kChangeOnce{"shard.change-once", kLinearizability, "4A", "Raft paper, 8",
     "A change that has returned was carried out exactly once. Any other change happens at most "
     "once.", {}, {},
-    "The controller's check for duplicates, and the identity and number that the clerk sends."};
+    "Check the controller's detection of duplicates, the identity and number that the clerk sends, "
+    "and that each kind of change adds one configuration."};
 inline constexpr Rule kQuery{"shard.query", kLinearizability, "4A", "this lab",
     "A Query returns the configuration with its number. For -1 or a number that is too large, it "
     "returns the newest configuration.", {}, {},
@@ -66,7 +67,8 @@ inline constexpr Rule kControlProgressSoon{
     {absl::Seconds(10)}, {},
     "The controller's wait for an entry: it must also end if the entry is lost."};
 inline constexpr Conduct kSingleController{"shard.single-controller", kBudget, "4A", "this lab",
-    "A Join on a single server takes less than {0} on average.", {absl::Milliseconds(20)}, {},
+    "A Join on a single server takes less than {0} on average, not counting a delay in Raft of up "
+    "to {1}.", {kvraft_rules::kSingleServer.time(), raft_rules::kApplySoon.time()}, {},
     "The wake-up of the waiting request, and the clerk's pauses."};
 
 inline constexpr Rule kAdoptInOrder{"shard.adopt-in-order", kSafety, "4B", "this lab",

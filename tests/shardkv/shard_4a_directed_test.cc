@@ -83,19 +83,21 @@ LAB_TEST(Shard4A, SingleServer, 2, "A controller of one server") {
   constexpr int kCalls = 20;
   ShardCluster cluster(world, {.groups = 0, .clients = 0, .controllers = 1});
   cluster.Query();
+  cluster.controller_timer().Reset();
   const absl::Time began = sim::Now();
   for (Gid gid = 1; gid <= kCalls; ++gid) cluster.JoinGids({{gid, {1}}});
   const absl::Duration each = (sim::Now() - began) / kCalls;
+  const bool is_fast = cluster.controller_timer().AreSharesWithinBudgets(each, kCalls);
   CheckNumber(cluster, kCalls, "on a single server");
   // This server leads again after its restart, so it takes every old request.
   cluster.RestartAndRepeatRequests(cluster.controller());
   CheckNumber(cluster, kCalls, "with copies of their requests after a restart");
-  if (cluster.controller().size() > 1 || each < shardkv_rules::kSingleController.time()) return;
+  if (cluster.controller().size() > 1 || is_fast) return;
   cluster.FailForSpeed(
       shardkv_rules::kSingleController, began, began + kCalls * each,
       absl::StrFormat(
           "a Join takes %.1f ms on average on a single server, which commits it at once; wanted "
-          "less than %s",
+          "less than %s besides Raft's permitted delay",
           absl::ToDoubleMilliseconds(each), shardkv_rules::kSingleController.Shown()));
 }
 

@@ -61,7 +61,7 @@ void CheckMoves(ShardCluster& cluster, const Config& before, const Config& after
 void CheckGroups(ShardCluster& cluster, const Groups& wanted) {
   const Config config = cluster.Query();
   if (config.groups != wanted) {
-    cluster.Fail(shardkv_rules::kConfigurations,
+    cluster.Fail(cluster.RuleOfWrongNewest(config),
                  absl::StrFormat("the newest configuration does not have the groups that joined "
                                  "and did not leave, %s, with their servers; %s",
                                  absl::StrJoin(wanted, " ",
@@ -103,7 +103,7 @@ LAB_TEST(Shard4A, Basic, 7, "Groups join and leave") {
   const Config last = cluster.Query();
   if (last.number != 4) {
     cluster.Fail(
-        shardkv_rules::kConfigurations,
+        shardkv_rules::kChangeOnce,
         absl::StrFormat("after two Joins and two Leaves the newest configuration is %d; each "
                         "makes one",
                         last.number));
@@ -150,13 +150,16 @@ LAB_TEST(Shard4A, Move, 6, "A Move gives a shard to the named group") {
     cluster.Move(shard, owner);
     const Config after = cluster.Query();
     if (after.number <= before.number) {
-      cluster.Fail(shardkv_rules::kConfigurations,
+      cluster.Fail(shardkv_rules::kChangeOnce,
                    absl::StrFormat("a Move made no configuration of its own; %s", Shown(after)));
     }
   }
   const Config last = cluster.Query();
   wanted.number = last.number;
-  CheckSame(cluster, wanted, last, "told by Move");
+  if (last != wanted) {
+    cluster.Fail(shardkv_rules::kConfigurations,
+                 absl::StrFormat("the Moves have made %s; wanted %s", Shown(last), Shown(wanted)));
+  }
   cluster.LeaveGids({503});
   cluster.LeaveGids({504});
   CheckGroups(cluster, {});
@@ -234,10 +237,6 @@ void JoinAndLeaveAtOnce(ShardCluster& cluster, const std::function<void(int)>& c
   Config before = FirstConfig(10);
   for (int64_t number = 1; number <= last.number; ++number) {
     const Config after = cluster.Query(number);
-    if (after.number != number) {
-      cluster.Fail(shardkv_rules::kQuery,
-                   absl::StrFormat("Query(%d) returned %s", number, Shown(after)));
-    }
     CheckMoves(cluster, before, after);
     before = after;
   }

@@ -9,6 +9,7 @@
 
 #include "absl/strings/str_format.h"
 #include "tests/harness/registry.h"
+#include "tests/kvraft/kv_sweep.h"
 #include "tests/kvraft/rules.h"
 #include "tests/raft/crossings.h"
 #include "tests/shardkv/group_mail.h"
@@ -202,6 +203,44 @@ LAB_TEST(Shard4B, LostProposal, 2, "A leader loses a step of a move, and leads a
   MoveKey(cluster, key, 0);
   AwaitMove(cluster, 0, key);
   CheckShardsMove(cluster);
+}
+
+// During each burst of writes, another shard enters or leaves the group.
+void RestartFromEachSave(sim::World& world, int servers) {
+  ShardCluster cluster(world, {.groups = 2,
+                               .sizes = {servers, 1},
+                               .clients = 5,
+                               .controllers = 1,
+                               .max_raft_state = 1000,
+                               .slowest_save = absl::Milliseconds(4)});
+  cluster.Join({0, 1});
+  const std::string moving = KeyOf(2);
+  for (const int key : {0, 1, 2}) MoveKey(cluster, KeyOf(key), 0);
+  cluster.Put(kMain, moving, cluster.NewText());
+  BusyWork work = BurstsOfAppends(cluster, cluster.group(0), KeyOf(0), KeyOf(1));
+  int owner = 0;
+  work.begin = [&, append = work.begin](int server) {
+    append(server);
+    owner = 1 - owner;
+    MoveKey(cluster, moving, owner);
+  };
+  work.check = [&, check = work.check] {
+    cluster.Append(kMain, moving, cluster.NewText());
+    cluster.Get(kMain, moving);
+    check();
+  };
+  RestartAfterEachSave(cluster.group(0), work);
+  CheckShardsMove(cluster);
+}
+
+LAB_TEST(Shard4B, EachSavedState, 1,
+         "A server in each role restarts from each state that it saves") {
+  RestartFromEachSave(world, 3);
+}
+
+LAB_TEST(Shard4B, EachSavedStateAlone, 1,
+         "A single server restarts from each state that it saves") {
+  RestartFromEachSave(world, 1);
 }
 
 }  // namespace

@@ -281,5 +281,28 @@ LAB_TEST(Shard4B, DeletedEverywhere, 2, "Each server deletes moved shards") {
   CheckShardsMove(cluster);
 }
 
+// Clerks still reach the stale server, which does not know that its group has gained the shard.
+LAB_TEST(Shard4B, StaleServer, 2, "A cut-off server with an old configuration blocks no client") {
+  ShardCluster cluster(world, {.groups = 2, .sizes = {1, 3}, .clients = 2, .controllers = 1});
+  Cluster& servers = cluster.group(1);
+  cluster.Join({0, 1});
+  const std::string key = KeysOf(cluster, 0).front();
+  const std::string staying_key = KeysOf(cluster, 1).front();
+  const int first_leader = cluster.AwaitLeaderOf(1);
+  for (int steps = 0; steps < servers.size(); ++steps) {
+    cluster.Append(kMain, key, cluster.NewText());
+    cluster.Get(kMain, staying_key);  // this clerk may remember the leader
+    SleepMillis(500);                 // until all servers know that the shard is elsewhere
+    servers.Partition({servers.After(first_leader, steps)});
+    MoveKey(cluster, key, 1);
+    SleepMillis(500);  // until the old owner has stopped serving it
+    cluster.NewClerk(1);
+    for (const int client : {kMain, 1}) cluster.Get(client, key);
+    servers.HealAll();
+    MoveKey(cluster, key, 0);
+  }
+  CheckShardsMove(cluster);
+}
+
 }  // namespace
 }  // namespace tests

@@ -21,6 +21,7 @@
 #include "tests/cluster/pause_budget.h"
 #include "tests/harness/machines.h"
 #include "tests/kvraft/kv_clients.h"
+#include "tests/kvraft/raft_timer.h"
 #include "tests/raft/cluster.h"
 #include "tests/shardkv/config_oracle.h"
 #include "tests/shardkv/owner_oracle.h"
@@ -63,6 +64,7 @@ class ShardCluster : public KvClients {
   int groups() const { return options_.groups; }
   labrpc::Network& network() override { return machines_.network(); }
   sim::Choices& chance() { return controller_->chance(); }
+  RaftTimer& controller_timer() { return controller_timer_; }
   StuckClerks& stuck_clerks() { return stuck_clerks_; }
 
   // The group's id in configurations: 100, 101, ...
@@ -143,6 +145,8 @@ class ShardCluster : public KvClients {
 
   // --- Reports. ---
 
+  // The rule for a newest configuration with wrong contents: a change was either lost or executed wrongly.
+  const sim::Rule& RuleOfWrongNewest(const Config& config) const;
   // Fails the run. Without a diagnosis, the report tells the last calls.
   using KvClients::Fail;
   [[noreturn]] void Fail(const sim::Rule& rule, std::string message);
@@ -191,11 +195,14 @@ class ShardCluster : public KvClients {
                                 absl::Duration limit);
   std::optional<Config> AskClerk(sim::NodeId node, const shardkv::ControlArgs& args,
                                  absl::Duration limit);
+  // Like AskClerk, and checks the answer before any test can take it for the result of a change.
+  std::optional<Config> AskForConfig(sim::NodeId node, int64_t number, absl::Duration limit);
+  void CheckShardCount(sim::NodeId node, const Config& config);
+  int64_t ReturnedChanges() const;
   // Fails the run if a configuration with this number cannot exist yet.
   void CheckNumber(const Config& config);
-  // Each fails the run if the call takes too long.
+  // Fails the run if the call takes too long.
   Config ControlNow(int control, const shardkv::ControlArgs& args);
-  Config AskClerkNow(sim::NodeId node, const shardkv::ControlArgs& args);
   [[noreturn]] void FailForLateness(shardkv::ControlKind kind);
   void BootControl(sim::NodeId node);
   void SetLinks(const std::vector<int>& nodes, const std::vector<int>& others, bool up);
@@ -235,6 +242,7 @@ class ShardCluster : public KvClients {
   std::vector<ClientWork> controls_;  // also the Queries
   ShardWatch situations_;
   StuckClerks stuck_clerks_;
+  RaftTimer controller_timer_;
   std::vector<Elsewhere> writes_;
   std::map<sim::NodeId, int> first_groups_;  // of each clerk since BeginSteps()
   Machines machines_;

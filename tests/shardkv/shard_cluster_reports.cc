@@ -28,7 +28,8 @@ using service::ShardEvidence;
 constexpr sim::Nanos kLately = 5'000'000'000;
 
 bool HasAdoptions(const GroupHistory& past) {
-  return std::ranges::count(past.events(), GroupHistory::Event::Kind::kAdoption, &GroupHistory::Event::kind) > 0;
+  return std::ranges::count(past.events(), GroupHistory::Event::Kind::kAdoption,
+                            &GroupHistory::Event::kind) > 0;
 }
 
 // Shows the code on both sides of the move's first call.
@@ -183,8 +184,9 @@ sim::Diagnosis ShardCluster::DiagnoseLateness(const ClientWork& late, const std:
 
   const CallJournal::Entries refusals =
       past_.calls().Find(late.began, [&](const CallJournal::Entry& it) {
-        const bool is_its_answer = it.call.from == late.node && GroupOf(it.call.to) >= 0 && it.is_answered();
- return is_its_answer && !service::HasValue(shown::Fields(it.call.reply), "kWrongLeader");
+        const bool is_its_answer =
+            it.call.from == late.node && GroupOf(it.call.to) >= 0 && it.is_answered();
+        return is_its_answer && !service::HasValue(shown::Fields(it.call.reply), "kWrongLeader");
       });
   const bool has_guess =
       BlameClerk(late, owner, &diagnosis) || BlameRaft(&diagnosis) || !diagnosis.step.empty();
@@ -224,10 +226,11 @@ sim::Diagnosis ShardCluster::DiagnoseResults(const std::vector<ClientWork>& work
     if (move.has_value()) {
       diagnosis.seen.insert(
           diagnosis.seen.begin(),
-          absl::StrFormat("The %s is the first that had not brought %s by then.", service::NameOf(*move),
-                          linearizability::Quoted(wrong->write.written)));
+          absl::StrFormat("The %s is the first that had not brought %s by then.",
+                          service::NameOf(*move), linearizability::Quoted(wrong->write.written)));
       diagnosis.step =
-          "Check that the new owner waits for that move's data, and where the data came from: it must be the old owner's whole shard, taken after it has adopted this configuration.";
+          "Check that the new owner waits for that move's data, and where the data came from: it "
+          "must be the old owner's whole shard, taken after it has adopted this configuration.";
       AddCallsOfMove(past_, *move, &diagnosis);
     }
     const auto find = [this, wrong = *wrong, move](const FieldHistory& fields) {
@@ -254,7 +257,12 @@ void ShardCluster::FailForSpeed(const sim::Rule& rule, absl::Time began, absl::T
   std::erase_if(work, [&](const ClientWork& it) {
     return it.began < on_world_clock(began) || it.returned > on_world_clock(end);
   });
-  Fail(rule, std::move(message), service::DescribeSlowest(past_.calls(), work, apply_times()));
+  sim::Diagnosis diagnosis = service::DescribeSlowest(past_.calls(), work, apply_times());
+  if (groups() == 0 && 2 * absl::Nanoseconds(controller_timer_.total()) > end - began) {
+    diagnosis.step =
+        "Check Raft first: most of the time passed between the save of an entry and its delivery.";
+  }
+  Fail(rule, std::move(message), std::move(diagnosis));
 }
 
 void ShardCluster::Fail(const sim::Rule& rule, std::string message) {

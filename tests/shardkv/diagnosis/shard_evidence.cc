@@ -5,6 +5,7 @@
 #include <algorithm>
 #include <set>
 
+#include "absl/strings/match.h"
 #include "absl/strings/str_cat.h"
 #include "absl/strings/str_format.h"
 #include "absl/strings/str_join.h"
@@ -12,7 +13,6 @@
 #include "linearizability/kv_model.h"
 #include "tests/cluster/shown.h"
 #include "tests/harness/plural.h"
-#include ""absl/strings/match.h""
 
 namespace tests::service {
 namespace {
@@ -120,7 +120,9 @@ const Step* ShardEvidence::AdoptingStepOf(Party group, int64_t number) const {
 }
 
 bool ShardEvidence::ShowsArrivals() const {
-  return std::ranges::any_of(MovesOf(past_.configs(), past_.shards()), [this](const ShardMove& move) { return FirstStepOf(move.to, move) != nullptr; });
+  return std::ranges::any_of(
+      MovesOf(past_.configs(), past_.shards()),
+      [this](const ShardMove& move) { return FirstStepOf(move.to, move) != nullptr; });
 }
 
 bool ShardEvidence::HasSettled(Party group, const ShardMove& move) const {
@@ -139,7 +141,9 @@ bool ShardEvidence::SettlesAgain(bool is_new_owner) const {
   constexpr size_t kSampledMoves = 30;
   std::vector<ShardMove> moves = MovesOf(past_.configs(), past_.shards());
   moves.resize(std::min(moves.size(), kSampledMoves));
-  return std::ranges::any_of(moves, [&](const ShardMove& move) { return HasSettled(is_new_owner ? move.to : move.from, move); });
+  return std::ranges::any_of(moves, [&](const ShardMove& move) {
+    return HasSettled(is_new_owner ? move.to : move.from, move);
+  });
 }
 
 std::optional<ShardMove> ShardEvidence::UnfinishedMoveOf(Party group,

@@ -43,11 +43,19 @@ void Journal::RemoveFrom(int64_t index) {
   members_.erase(members_.lower_bound(index), members_.end());
 }
 
+bool Journal::AreSmall(int64_t after, int64_t last) const {
+  constexpr size_t kMostBytes = 400;
+  size_t bytes = 0;
+  for (int64_t index = after + 1; index <= last; ++index) bytes += At(index).command.size();
+  return bytes <= kMostBytes;
+}
+
 void Journal::Rebase(Position covered, std::string snapshot, int64_t old_entries) {
   Members members = MembersIn(snapshot).value_or(MembersAt(covered.index));
   Position base = covered;
   if (Agrees(covered)) {
     base = PositionAt(std::max(base_.index, covered.index - old_entries));
+    while (!AreSmall(base.index, covered.index)) base = PositionAt(base.index + 1);
     entries_.erase(entries_.begin(), entries_.begin() + (base.index - base_.index));
   } else {
     RemoveFrom(base_.index + 1);

@@ -52,6 +52,9 @@ class Journal {
   int64_t members_index() const { return members_.rbegin()->first; }
   const Members& MembersAt(int64_t index) const;
 
+  // True if the entries after `after`, through `last`, are small enough to stay in the log beside a snapshot.
+  bool AreSmall(int64_t after, int64_t last) const;
+
   void Append(LogEntry entry);
   void RemoveFrom(int64_t index);
   // If the log agrees with `covered`, it keeps the later entries, and up to `old_entries` earlier ones.

@@ -44,7 +44,9 @@ Raft::StartResult Raft::Start(std::string command) {
 void Raft::Snapshot(int64_t index, std::string snapshot) {
   sim::MutexLock lock(&node_.mutex);
   Journal& journal = node_.state.journal;
-  if (index <= journal.covered().index + node_.design.uncompacted_entries) return;
+  const int64_t covered = journal.covered().index;
+  if (index <= covered + node_.design.uncompacted_entries && journal.AreSmall(covered, index))
+    return;
   if (node_.has_founders) snapshot.insert(0, ToBytes(journal.MembersAt(index)));
   journal.Rebase(journal.PositionAt(index), std::move(snapshot), node_.design.old_entries);
   node_.disk.NoteLogChange();
