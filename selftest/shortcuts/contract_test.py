@@ -44,7 +44,7 @@ def warnings_in(runs):
 
 class Everyday(unittest.TestCase):
     def test_3a_passes_on_a_drawn_raft_with_a_slow_applier(self):
-        self.assertEqual(failures_in(runs_of(["3A"], draw=0)), {})
+        self.assertEqual(failures_in(runs_of(["3A"], draw=3)), {})
 
 
 class Long(unittest.TestCase):

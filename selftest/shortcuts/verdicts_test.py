@@ -102,7 +102,7 @@ class Everyday(unittest.TestCase):
         files = raft_with_pre_votes("isPreVote", WAITS_FOR_HEARTBEAT + OLD_ENTRIES_BY_COUNT)
         runs = runs_of(RAFT, files, "Raft2A", "Raft2B", "Raft2C", "Raft2D")
         self.assertEqual(failures_in(runs), {})
-        self.assertIn("speed tests of lab 3 will fail", warnings_in(runs))
+        self.assertIn("speed tests of lab 3 allow only", warnings_in(runs))
         self.assertIn("Bound old entries in bytes", warnings_in(runs))
 
 

@@ -6,6 +6,7 @@ import json
 import os
 import random
 import re
+import shlex
 import subprocess
 import unittest
 from pathlib import Path
@@ -54,7 +55,7 @@ class Everyday(Case):
         self.assertIn(f"Group {group} installed shard {shard} without {text}", report)
         self.assertIn("did not hold the right value", report)
         self.assertIn("leader applied configuration its shards", report)
-        state = output_of(*self.replay, *re.search(r"--state .*? --node \d+", report)[0].split())
+        state = output_of(*self.replay, *shlex.split(re.search(r"--state .*? --node \d+", report)[0]))
         self.assertIn(f"[{shard}] {{phase: kUnconfirmed", state)
         self.assertLess(len(state.splitlines()), 35)
 

@@ -6,6 +6,7 @@
 #include <dlfcn.h>
 #include <string>
 #include <sys/resource.h>
+#include <sys/time.h>
 #include <unistd.h>
 #include <utility>
 
@@ -149,6 +150,8 @@ void InspectWrites(std::span<const Write> writes, World& world, RunResult* resul
 }
 
 void InspectLeaves(std::span<const LeafEvent> events, RunResult* result) {
+  const itimerval never = {};
+  setitimer(ITIMER_VIRTUAL, &never, nullptr);  // a long inspection is no endless loop of a server
   const Inspection found = LeafInspectorOfRun().inspect(events, IncidentOf(*result));
   result->evidence = found.evidence;
   result->detail = {found.culprit, found.finding, found.fields};
@@ -210,7 +213,8 @@ Inspection InspectRepeat(RunOptions options, const RunBody& body, std::optional<
   const bool is_same_run = repeat.by_real_clock || hash.value_or(repeat.hash) == repeat.hash;
   const bool is_inspected = CanBeInspected(repeat) && repeat.why_no_variables.empty();
   if (!is_same_run || !is_inspected) {
-    if (!repeat.stats.contains(kHasLeafInspector)) return {};
+    const bool has_died = !is_same_run && repeat.stats.empty();
+    if (!repeat.stats.contains(kHasLeafInspector) && !has_died) return {};
     return {.evidence = {.sections = {NoteOnGivingUp(
                              is_same_run ? "it could not read the servers' fields."
                                          : "the recorded run took a different course.")}}};

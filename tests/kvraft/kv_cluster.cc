@@ -88,6 +88,7 @@ void KvCluster::Returns(int client, const std::string& /*key*/) {
 void KvCluster::HandleMessage(const labrpc::Call& call) {
   situations_.Observe(call);
   if (call.from < options_.servers) return;
+  if (call.state == labrpc::Call::State::kHandling) raft_timer_.RequestArrived(world().now());
   calls_.Observe(call);
   pauses_.Check(call, world().now());
 }
@@ -98,7 +99,7 @@ void KvCluster::HandleEvent(int server, const std::string& event, const std::str
     NoteSave(server);
     situations_.Saves(server);
     compactions_.Saved(server, std::ssize(world().disk(server).state));
-    raft_timer_.Saved(server, world().now());
+    raft_timer_.Saved(world().now());
     if (saved_) saved_(server);
   }
   if (event != "apply") return;
@@ -107,7 +108,7 @@ void KvCluster::HandleEvent(int server, const std::string& event, const std::str
   NoteApply(server);
   situations_.Applies(server, *step);
   if (options_.max_raft_state > 0) compactions_.Applied(server, world().now());
-  raft_timer_.Applied(server, step->index, world().now());
+  raft_timer_.Applied(step->index, world().now());
 }
 
 sim::Diagnosis KvCluster::DiagnoseLateness(const ClientWork& late, const std::string& /*key*/) {

@@ -8,7 +8,7 @@
 #define RAFTLAB_TESTS_KVRAFT_RAFT_TIMER_H_
 
 #include <cstdint>
-#include <map>
+#include <optional>
 
 #include "absl/time/time.h"
 #include "sim/border.h"
@@ -16,31 +16,41 @@
 
 namespace tests {
 
-// Sums the times from a leader's save of an entry to its delivery. REQUIRES: one operation at a time.
+// The judge cannot see Start(), which lies between a request's arrival and the save of its entry. So it measures both bounds.
+// REQUIRES: one operation at a time.
 class RaftTimer {
  public:
-  void Saved(int server, sim::Nanos now) { saved_since_.emplace(server, now); }
-  void Applied(int server, int64_t index, sim::Nanos now) {
-    const auto saved = saved_since_.extract(server);
+  void RequestArrived(sim::Nanos now) {
+    arrived_ = now;
+    saved_.reset();
+  }
+  void Saved(sim::Nanos now) { saved_ = saved_.value_or(now); }
+  void Applied(int64_t index, sim::Nanos now) {
     if (index <= last_index_) return;
     last_index_ = index;
-    if (!saved.empty()) total_ += now - saved.mapped();
+    if (!arrived_.has_value()) return;
+    since_saves_ += now - saved_.value_or(now);
+    since_arrivals_ += now - *arrived_;
+    arrived_.reset();
   }
-  void Reset() { total_ = 0; }
+  void Reset() { since_saves_ = since_arrivals_ = 0; }
 
-  sim::Nanos total() const { return total_; }
+  // The time that was certainly Raft's.
+  sim::Nanos total() const { return since_saves_; }
 
-  // True if Raft and the service have each kept to their own budget, for operations that took `each` on average.
+  // True if Raft and the service may each have kept to their own budget, for operations that took `each` on average.
   bool AreSharesWithinBudgets(absl::Duration each, int64_t operations) const {
-    const absl::Duration in_raft = absl::Nanoseconds(total_) / operations;
-    return in_raft <= raft_rules::kApplySoon.time() &&
-           each - in_raft < kvraft_rules::kSingleServer.time();
+    const sim::Rule& rule = kvraft_rules::kSingleServer;
+    const absl::Duration in_raft = absl::Nanoseconds(since_arrivals_) / operations;
+    return in_raft <= rule.time(1) && each - in_raft < rule.time();
   }
 
  private:
-  std::map<int, sim::Nanos> saved_since_;  // each server's first save after its last applied entry
+  std::optional<sim::Nanos> arrived_;
+  std::optional<sim::Nanos> saved_;
   int64_t last_index_ = 0;
-  sim::Nanos total_ = 0;
+  sim::Nanos since_saves_ = 0;
+  sim::Nanos since_arrivals_ = 0;
 };
 
 }  // namespace tests

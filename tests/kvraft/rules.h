@@ -59,8 +59,9 @@ inline constexpr Conduct kSpeed{"kv.speed", kBudget, "3A", "this lab",
     "The clerk's pauses, and the server that it tries first. Then the wake-up of the waiting "
     "request."};
 inline constexpr Conduct kSingleServer{"kv.single-server", kBudget, "3A", "this lab",
-    "An operation on a single server takes less than {0} on average, not counting a delay in Raft "
-    "of up to {1}.", {absl::Milliseconds(20), raft_rules::kApplySoon.time()}, {},
+    "An operation on a single server takes less than {0} on average, not counting up to {1} from "
+    "the request's arrival until Raft delivers its entry.",
+    {absl::Milliseconds(20), absl::Milliseconds(35)}, {},
     "The wake-up of the waiting request: its entry may be applied before the handler waits."};
 inline constexpr Conduct kClerkPauses{"kv.clerk-pauses", kBudget, "3A", "this lab",
     "In one operation, a clerk calls a server at most {0} times within {1} if it makes no pause "

@@ -9,6 +9,7 @@
 #include "absl/strings/str_format.h"
 #include "absl/strings/str_split.h"
 #include "labgob/labgob.h"
+#include "tests/oracles/rules.h"
 
 namespace tests {
 namespace {
@@ -47,7 +48,8 @@ void NoteAddedField(std::string_view message, const std::string& field) {
 }
 
 std::string CaveatOnAddedField(const sim::Rule& rule) {
-  const bool is_about_votes = rule.stage == "2A" || rule.stage == "2C";
+  const bool is_about_votes =
+      rule.stage == "2A" || &rule == &raft_rules::kSaveTerm || &rule == &raft_rules::kSaveVote;
   const auto found = UnknownFields().find(is_about_votes ? "RequestVoteArgs" : "AppendEntriesArgs");
   if (found == UnknownFields().end() || !(is_about_votes || rule.stage == "2B")) return "";
   return absl::StrFormat(". The tests ignore your field `%s` of %s, which could explain this. %s",

@@ -9,8 +9,8 @@ namespace tests {
 
 void WarnOfSlowCommands(Cluster& cluster) {
   constexpr int kCommands = 8;
-  // A service's tests excuse raft.apply-soon's time, less a margin for a different measurement.
-  const absl::Duration most = raft_rules::kApplySoon.time() - absl::Milliseconds(2);
+  // kv.single-server excuses 35 ms. A service may use 5 of them, and 2 are a margin.
+  const absl::Duration most = absl::Milliseconds(28);
   const int leader = cluster.AwaitOneLeader();
   const absl::Time end = sim::Now() + kCommands * most;
   for (int i = 0; i < kCommands && sim::Now() <= end; ++i) {
@@ -19,11 +19,12 @@ void WarnOfSlowCommands(Cluster& cluster) {
     while (!cluster.HasApplied(leader, started->index) && sim::Now() <= end) SleepMillis(1);
   }
   if (sim::Now() <= end || !cluster.Leads(leader)) return;
-  cluster.world().Warn(sim::kJudge,
-                       "a command takes more than " + absl::FormatDuration(most) +
-                           " from Start() until the leader applies it. That costs no points in lab "
-                           "2, but the speed tests of lab 3 will fail. Send new entries at once, "
-                           "not with the next heartbeat, and wake the applier when they commit");
+  cluster.world().Warn(
+      sim::kJudge,
+      "a command takes more than " + absl::FormatDuration(most) +
+          " from Start() until the leader applies it. That costs no points in lab 2, but the speed "
+          "tests of lab 3 allow only 33 ms for a whole operation. Send new entries at once, not "
+          "with the next heartbeat, and wake the applier when they commit");
 }
 
 void WarnOfKeptEntries(Cluster& cluster, int64_t command_bytes) {
@@ -41,7 +42,7 @@ void WarnOfKeptEntries(Cluster& cluster, int64_t command_bytes) {
         sim::kJudge,
         "Raft's saved state keeps large entries that the service's snapshot covers. Bound old "
         "entries in bytes, not by their number. That costs no points in 2D, but 3B and 4B have "
-        "larger entries, and will fail on the size of the log");
+        "larger entries, and limit the size of the log");
   }
 }
 

@@ -29,15 +29,21 @@ class Restart {
     CrashDuringBurst(follower_);
   }
 
-  // The leader sends it entries or a snapshot that it already has.
+  // It has saved the entries, and learns of their commit all at once.
+  void AsApplyingFollower() {
+    SpreadUncommittedEntries();
+    PlanCrash(follower_);
+    AwaitCrash();
+  }
+
+  // The leader sends it entries that it already has, or a snapshot that its log covers.
   void AsUnheardFollower() {
-    {
-      const MessageLoss loss(servers_, [this](const labrpc::Call& call) {
-        return IsReply(call) && !IsOfService(call) && call.to == servers_.NodeOf(follower_);
-      });
-      work_.fill({leader_, third_});
-    }
-    CrashDuringBurst(follower_);
+    SpreadUncommittedEntries();
+    servers_.Disconnect(follower_);
+    work_.write({leader_, third_});
+    PlanCrash(follower_);
+    servers_.Connect(follower_);
+    AwaitCrash();
   }
 
   // Entries replace the end of its log, or a snapshot that ends beyond its log or inside it.
@@ -71,6 +77,14 @@ class Restart {
   void PlanCrash(int server) {
     victim_ = server;
     servers_.CrashAfter(server, Cluster::CrashPoint::kSave, save_);
+  }
+
+  void SpreadUncommittedEntries() {
+    const MessageLoss loss(servers_, [this](const labrpc::Call& call) {
+      return IsReply(call) && !IsOfService(call) && call.from == servers_.NodeOf(leader_);
+    });
+    work_.begin(leader_);
+    SleepMillis(60);
   }
 
   void CrashDuringBurst(int server) {
@@ -119,6 +133,18 @@ constexpr std::array kConditions = {
     Condition{"a candidate or voter", &Restart::AsCandidateOrVoter},
 };
 
+// This leaves the slowest permitted timers enough time for the last play.
+constexpr sim::Nanos kLastPlay = 60'000'000'000;
+
+void SweepSaves(Cluster& servers, const BusyWork& work, const Condition& condition) {
+  for (int save = 1; servers.world().now() < kLastPlay; ++save) {
+    Restart restart(servers, work, save);
+    sim::Log(sim::Topic::kTest, "%s restarts after its save number %d", condition.name, save);
+    (restart.*condition.play)();
+    if (!restart.Recover()) return;
+  }
+}
+
 }  // namespace
 
 BusyWork BurstsOfCommands(Cluster& cluster, int64_t lag) {
@@ -150,23 +176,19 @@ BusyWork BurstsOfCommands(Cluster& cluster, int64_t lag) {
 }
 
 void RestartAfterEachSave(Cluster& servers, const BusyWork& work) {
-  // This leaves the slowest permitted timers enough time for the last play.
-  constexpr sim::Nanos kLastPlay = 60'000'000'000;
+  constexpr int kRoundsOfSnapshots = 3;
+  constexpr uint64_t kStride = 3;  // neighbouring seeds play different conditions
   sim::World& world = servers.world();
   servers.network().SetLongDelays(false);
-  const bool is_expensive = servers.has_service() && servers.size() > 1;
-  const sim::Nanos last_condition = is_expensive ? kLastPlay / 3 : kLastPlay;
-  uint64_t turn = world.options().seed;
-  do {
-    const Condition& condition =
-        kConditions.at(servers.size() == 1 ? 0 : turn++ % kConditions.size());
-    for (int save = 1; world.now() < kLastPlay; ++save) {
-      Restart restart(servers, work, save);
-      sim::Log(sim::Topic::kTest, "%s restarts after its save number %d", condition.name, save);
-      (restart.*condition.play)();
-      if (!restart.Recover()) break;
-    }
-  } while (world.now() < last_condition);
+  const bool is_alone = servers.size() == 1;
+  // Only the schedule of fibers decides whether a service's snapshot is torn, so that part repeats.
+  const bool repeats_snapshots = servers.has_service() && !is_alone;
+  for (int i = 0; repeats_snapshots && i < kRoundsOfSnapshots && world.now() < kLastPlay / 3; ++i) {
+    SweepSaves(servers, work, {"a follower that applies a batch", &Restart::AsApplyingFollower});
+  }
+  for (uint64_t turn = kStride * world.options().seed; world.now() < kLastPlay; ++turn) {
+    SweepSaves(servers, work, kConditions.at(is_alone ? 0 : turn % kConditions.size()));
+  }
 }
 
 }  // namespace tests

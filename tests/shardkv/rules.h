@@ -67,8 +67,9 @@ inline constexpr Rule kControlProgressSoon{
     {absl::Seconds(10)}, {},
     "The controller's wait for an entry: it must also end if the entry is lost."};
 inline constexpr Conduct kSingleController{"shard.single-controller", kBudget, "4A", "this lab",
-    "A Join on a single server takes less than {0} on average, not counting a delay in Raft of up "
-    "to {1}.", {kvraft_rules::kSingleServer.time(), raft_rules::kApplySoon.time()}, {},
+    "A Join on a single server takes less than {0} on average, not counting up to {1} from the "
+    "request's arrival until Raft delivers its entry.",
+    {kvraft_rules::kSingleServer.time(), kvraft_rules::kSingleServer.time(1)}, {},
     "The wake-up of the waiting request, and the clerk's pauses."};
 
 inline constexpr Rule kAdoptInOrder{"shard.adopt-in-order", kSafety, "4B", "this lab",

@@ -67,7 +67,7 @@ class ControlClient {
     const int64_t wanted = args.number < 0 ? INT64_MAX : args.number;
     if (config.number > wanted || config.number < std::min(wanted, exists)) {
       cluster_.Fail(
-          shardkv_rules::kQuery,
+          shardkv_rules::kChangeOnce,  // the cluster has ruled out a wrong answer
           absl::StrFormat("Query(%d) began after %d changes had returned, and returned %s",
                           args.number, exists, Shown(config)));
     }

@@ -98,9 +98,9 @@ std::unique_ptr<Cluster> ShardCluster::MakeController(const std::string& name, s
   for (const int node : config.peers) past_.SetParty(node, party);
   situations_.AddServers(party, first, options_.controllers);
   auto events = [this, first](int server, const std::string& event, const std::string& bytes) {
-    if (first == 0 && event == "save") controller_timer_.Saved(server, world().now());
+    if (first == 0 && event == "save") controller_timer_.Saved(world().now());
     if (first == 0 && event == "apply")
-      controller_timer_.Applied(server, controller_->last_committed(), world().now());
+      controller_timer_.Applied(controller_->last_committed(), world().now());
     if (event != "adopt") HandleEvent(first + server, event, bytes);
   };
   return std::make_unique<Cluster>(machines_, first,
@@ -214,6 +214,7 @@ void ShardCluster::HandleMessage(const labrpc::Call& call) {
   if (IsOfService(call)) past_.Observe(call);
   situations_.Observe(call);
   if (call.from < ControlNode(0)) return;
+  if (call.state == labrpc::Call::State::kHandling) controller_timer_.RequestArrived(world().now());
   pauses_.Check(call, world().now());
   if (call.state == labrpc::Call::State::kRequestSent) stuck_clerks_.Calls(call.from);
   const int client = call.from - NodeOf(0);

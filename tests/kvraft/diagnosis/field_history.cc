@@ -89,10 +89,11 @@ void FieldHistory::FindApplyingFibers() {
     double all = 0;
     double prompt = 0;
   };
+  std::set<std::string_view> applying;
   std::map<std::string_view, Writes> by_fiber;
   for (const Step& step : steps_) {
     if (step.kind == Step::Kind::kBoot) continue;
-    applying_fibers_.insert(step.begin->fiber);
+    applying.insert(step.begin->fiber);
     for (const Change& change : step.changes) {
       Writes& writes = by_fiber[change.fiber];
       ++writes.all;
@@ -100,22 +101,32 @@ void FieldHistory::FindApplyingFibers() {
     }
   }
   for (const auto& [fiber, writes] : by_fiber) {
-    if (writes.prompt >= kNearlyAll * writes.all) applying_fibers_.insert(fiber);
+    if (writes.prompt >= kNearlyAll * writes.all) applying.insert(fiber);
+  }
+  for (Step& step : steps_) {
+    for (Change& change : step.changes)
+      change.is_applied =
+          change.kind != LeafEvent::Kind::kInitial && applying.contains(change.fiber);
   }
 }
 
 // In an event loop, the applying fiber also starts the clients' requests, usually between two entries.
 void FieldHistory::FindOtherDuties() {
   constexpr int kPromptPerLate = 2;  // a leader's applier may be late because it waits for a lock
+  std::set<std::string_view> duties;
   std::map<std::string_view, int> balances;
   for (const Change* change : changes_) {
-    if (!IsApplied(*change)) continue;
+    if (!change->is_applied) continue;
     const bool is_prompt = change->at() == change->step->at;
-    if (!is_prompt && change->step->index == 0) other_duties_.insert(change->place);
+    if (!is_prompt && change->step->index == 0) duties.insert(change->place);
     balances[change->place] += is_prompt ? 1 : -kPromptPerLate;
   }
   for (const auto& [place, balance] : balances) {
-    if (balance < 0) other_duties_.insert(place);
+    if (balance < 0) duties.insert(place);
+  }
+  for (Step& step : steps_) {
+    for (Change& change : step.changes)
+      change.is_applied = change.is_applied && !duties.contains(change.place);
   }
 }
 
@@ -132,18 +143,14 @@ State FieldHistory::StateAt(NodeId server, Nanos at) const {
   return step != nullptr ? StateAfter(*step, at) : State();
 }
 
-bool FieldHistory::IsApplied(const Change& change) const {
-  return change.kind != LeafEvent::Kind::kInitial && applying_fibers_.contains(change.fiber) && !other_duties_.contains(change.place);
-}
-
 const Change& FieldHistory::OriginOf(const Change& change) const {
-  if (change.step->kind == Step::Kind::kEntry && !IsApplied(change)) return change;
+  if (change.step->kind == Step::Kind::kEntry && !change.is_applied) return change;
   const Change* origin = nullptr;
   for (const Change* earlier : changes_) {
     if (earlier == &change) break;
     const Step& step = *earlier->step;
     if (earlier->path != change.path || GroupOf(step.node) != GroupOf(change.node)) continue;
-    if (step.kind != Step::Kind::kEntry || !IsApplied(*earlier)) continue;
+    if (step.kind != Step::Kind::kEntry || !earlier->is_applied) continue;
     if (change.step->index >= 0 && step.index > change.step->index) continue;
     const bool is_newer = origin == nullptr || step.index > origin->step->index;
     if (is_newer || &step == origin->step) origin = earlier;
@@ -160,7 +167,7 @@ std::string FieldHistory::OccasionOf(const Change& change) const {
   const Step& step = *change.step;
   const std::string time = shown::Time(change.at());
   if (change.kind == LeafEvent::Kind::kInitial) return time + " (at boot)";
-  if (!IsApplied(change) || step.kind == Step::Kind::kBoot)
+  if (!change.is_applied || step.kind == Step::Kind::kBoot)
     return absl::StrFormat("%s (fiber \"%s\")", time, shown::Name(change.fiber));
   if (step.kind == Step::Kind::kSnapshot) return time + " (the leader's snapshot)";
   return absl::StrFormat("%s (entry %d/%d)", time, step.term, step.index);

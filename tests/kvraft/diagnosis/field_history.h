@@ -39,6 +39,7 @@ struct Change : LeafEvent {
 
   const Step* step = nullptr;
   const Change* before = nullptr;  // of the same leaf, since the server's boot
+  bool is_applied = false;         // made while executing an entry, or by the fiber that does so
 };
 
 // All that a machine does from its boot, or from receiving an ApplyMsg, until it receives the next one.
@@ -85,9 +86,6 @@ class FieldHistory {
   const Step* StepAt(NodeId server, Nanos at) const;
   State StateAt(NodeId server, Nanos at) const;
 
-  // True if a fiber that executes entries has made the change.
-  bool IsApplied(const Change& change) const;
-
   // A snapshot or a replayed entry only repeats a value. This finds the group's first write of it.
   const Change& OriginOf(const Change& change) const;
 
@@ -106,8 +104,6 @@ class FieldHistory {
   const Groups groups_;
   std::deque<Step> steps_;
   std::vector<const Change*> changes_;
-  std::set<std::string_view> applying_fibers_;
-  std::set<std::string_view> other_duties_;  // statements of those fibers
 };
 
 // `shards_[].values[]` for `shards_[3].values["k"]`.

@@ -41,11 +41,11 @@ class ReplicatedFields {
  public:
   explicit ReplicatedFields(const FieldHistory& history) {
     for (const Change* change : history.changes()) {
-      if (history.IsApplied(*change)) NoteApplied(*change);
+      if (change->is_applied) NoteApplied(*change);
     }
     for (const Change* change : history.changes()) {
       const bool is_initial = change->kind == LeafEvent::Kind::kInitial;
-      if (!is_initial && !history.IsApplied(*change)) NoteOtherWriter(*change);
+      if (!is_initial && !change->is_applied) NoteOtherWriter(*change);
     }
     ExcludeIdentities(history);
   }
@@ -128,7 +128,7 @@ class ReplicaComparison {
     has_relay_ = std::ranges::any_of(history.changes(), [this](const Change* change) {
       const Step& step = *change->step;
       const bool is_relayed = step.kind == Step::Kind::kEntry && change->fiber != step.begin->fiber;
-      return is_relayed && history_.IsApplied(*change) && fields_.Contains(*change);
+      return is_relayed && change->is_applied && fields_.Contains(*change);
     });
   }
 

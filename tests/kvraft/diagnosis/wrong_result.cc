@@ -94,7 +94,8 @@ Finding DescribeRepeat(const FieldHistory& history, const ClientWork& write, con
     finding.Add({"The first command: " + shown::Fields(first.step->command),
                  "The second: " + shown::Fields(second.step->command)});
     finding.hint =
-        "Compare the client's id and number in the two commands. If they differ, check that the clerk and the handler keep them in each retry. If not, check the detection of duplicates.";
+        "Compare the client's id and number in the two commands. If they differ, check that the "
+        "clerk and the handler keep them in each retry. If not, check the detection of duplicates.";
   }
   const Change* const record = RecordOfSender(*first.step, StateAfter(*first.step));
   if (record == nullptr) return finding;
@@ -120,7 +121,7 @@ Finding DescribeRepeat(const FieldHistory& history, const ClientWork& write, con
 std::optional<Finding> FindRepeat(const FieldHistory& history, const ClientWork& write,
                                   Nanos until) {
   const Change* const first = FirstExecutionOf(history, write);
-  if (first == nullptr || !history.IsApplied(*first)) return std::nullopt;
+  if (first == nullptr || !first->is_applied) return std::nullopt;
   for (const Change* change : history.changes()) {
     if (change->at() > until) break;
     if (change->place != first->place || !Stores(*change, write)) continue;
@@ -141,8 +142,9 @@ void AddMissingExecution(const FieldHistory& history, const ClientWork& write, F
   }
   if (entry == nullptr) return;
   finding->Add({absl::StrFormat("%s received %s at %s, but no server stored it. Entry %d/%d is %s",
-                                history.NameOf(entry->node), linearizability::Quoted(write.written), shown::Time(entry->at), entry->term,
-                                entry->index, shown::Fields(entry->command))});
+                                history.NameOf(entry->node), linearizability::Quoted(write.written),
+                                shown::Time(entry->at), entry->term, entry->index,
+                                shown::Fields(entry->command))});
   finding->hint =
       "Check each condition under which executing a write has no effect, and what the client is "
       "told then. Was it taken for a duplicate?";
@@ -305,8 +307,7 @@ void AddLoss(const FieldHistory& history, const ClientWork& write, const std::st
   finding->Add({absl::StrFormat("%s had %s in %s until %s.", history.NameOf(loss->node),
                                 linearizability::Quoted(write.written), ShortPath(loss->path),
                                 history.OccasionOf(*loss))});
-  if (history.IsApplied(*loss))
-    finding->Add({"That entry is " + shown::Fields(loss->step->command)});
+  if (loss->is_applied) finding->Add({"That entry is " + shown::Fields(loss->step->command)});
   finding->hint =
       "Check why that step ran at this moment, and which check should have stopped it: it may be "
       "early, late or a duplicate.";

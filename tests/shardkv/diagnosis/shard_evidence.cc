@@ -75,7 +75,7 @@ std::vector<const Change*> ShardEvidence::LeavesOf(NodeId server, size_t shard, 
   const Nanos now = std::min(at, past_.calls().world().now());
   std::vector<const Change*> leaves = fields_.Of(history_.StateAt(server, at), shard);
   std::erase_if(leaves, [&](const Change* it) {
-    return it != leaves.front() && !history_.IsApplied(*it) && now - it->at() < kStalled;
+    return it != leaves.front() && !it->is_applied && now - it->at() < kStalled;
   });
   leaves.resize(std::min(leaves.size(), kMostLeaves));
   return leaves;
@@ -104,7 +104,7 @@ const Change* ShardEvidence::FirstStepOf(Party group, const ShardMove& move) con
     if (past_.PartyOf(change->node) != group || fields_.ShardOf(*change) != move.shard) continue;
     const Step& step = *change->step;
     const bool is_later_entry = step.kind == Step::Kind::kEntry && step.index > adoption->index;
-    if (is_later_entry && history_.IsApplied(*change) && step.output == nullptr) return change;
+    if (is_later_entry && change->is_applied && step.output == nullptr) return change;
   }
   return nullptr;
 }
@@ -126,7 +126,9 @@ bool ShardEvidence::ShowsArrivals() const {
 }
 
 bool ShardEvidence::HasSettled(Party group, const ShardMove& move) const {
-  const auto is_of_shard = [&](const Change& it) { return fields_.ShardOf(it) == move.shard; };
+  const auto is_of_shard = [&](const Change& it) {
+    return it.is_applied && fields_.ShardOf(it) == move.shard;
+  };
   const Step* const adoption = AdoptingStepOf(group, move.number);
   if (adoption == nullptr) return false;
   for (const Step* step = adoption->next; step != nullptr; step = step->next) {

@@ -37,7 +37,7 @@ std::map<std::string, Dimension> InnermostDimensions(const FieldHistory& history
       dimension->numbers[change->path.data()] = number;
       dimension->all.insert(number);
     }
-    if (history.IsApplied(*change)) dimension->is_applied = true;
+    if (change->is_applied) dimension->is_applied = true;
   }
   return dimensions;
 }
