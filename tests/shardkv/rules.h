@@ -69,7 +69,7 @@ inline constexpr Rule kControlProgressSoon{
 inline constexpr Conduct kSingleController{"shard.single-controller", kBudget, "4A", "this lab",
     "A Join on a single server takes less than {0} on average, not counting up to {1} from the "
     "request's arrival until Raft delivers its entry.",
-    {kvraft_rules::kSingleServer.time(), kvraft_rules::kSingleServer.time(1)}, {},
+    {absl::Milliseconds(20), absl::Milliseconds(35)}, {},
     "The wake-up of the waiting request, and the clerk's pauses."};
 
 inline constexpr Rule kAdoptInOrder{"shard.adopt-in-order", kSafety, "4B", "this lab",
