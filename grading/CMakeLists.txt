@@ -11,7 +11,8 @@ file(GLOB sources CONFIGURE_DEPENDS students/*.cc)
 raftlab_library(students SOURCES ${sources} DEPS tables)
 
 file(GLOB sources CONFIGURE_DEPENDS reports/*.cc)
-raftlab_library(reports SOURCES ${sources} DEPS students)
+find_library(RAFTLAB_CMARK_EXTENSIONS NAMES libcmark-gfm-extensions.a cmark-gfm-extensions REQUIRED)
+raftlab_library(reports SOURCES ${sources} DEPS ${RAFTLAB_CMARK_EXTENSIONS} students cmark_gfm)
 raftlab_embed(reports reports/page.html reports/page.css reports/page.js reports/class.js reports/student.js reports/source.js)
 # Prism colours the sources in the reader's browser. conda-forge does not have it, so the reports also work without it.
 find_path(RAFTLAB_PRISM components/prism-cpp.min.js PATHS /usr/share/nodejs/prismjs NO_DEFAULT_PATH)

@@ -23,11 +23,11 @@ class PresentJudges {
   // False if the judge is not built. That happens only in a lab without tests of the course.
   bool DiffersFrom(const StoredResult& result, const std::string& program) {
     const bool has_reference_below = result.raft == "reference";
-    const auto [entry, is_new] = versions_.try_emplace({program, has_reference_below});
+    const auto [entry, is_new] = versions_.try_emplace({result.stage(), has_reference_below});
     if (is_new) {
       const Lab& lab = LabOf(catalog_.labs, program);
       const Sdk sdk = SdkOf(catalog_.labs, lab, has_reference_below, site_.root);
-      entry->second = JudgeVersion(site_, program, sdk).value_or("");
+      entry->second = JudgeVersion(site_, program, sdk, result.stage()).value_or("");
     }
     return !entry->second.empty() && entry->second != result.judge;
   }
@@ -52,7 +52,7 @@ Remarks RemarkOnChangedTests(const Site& site, const Catalog& catalog, const Sto
   }
   if (changed.empty()) return {};
   return {absl::StrCat("The tests have changed since the grading of ", absl::StrJoin(changed, ", "),
-                       ", either in that stage or in another stage of its lab, so these points "
+                       ", so these points "
                        "come from the old tests. To use the new tests, grade ",
                        ReceivedFolder(out_dir), " with --stages ", absl::StrJoin(changed, ","),
                        " and the same options as before.")};

@@ -20,6 +20,7 @@
 #include "grading/course_grading.h"
 #include "grading/export_folder.h"
 #include "grading/export_marks.h"
+#include "grading/export_subject.h"
 #include "grading/reports/balance.h"
 #include "grading/reports/class_junit.h"
 #include "grading/reports/export.h"
@@ -56,6 +57,7 @@ struct Format {
 absl::StatusOr<std::string> Mail(const ExportOptions& options, const ClassGrades& grades,
                                  const Skeletons& skeletons, Remarks* remarks) {
   MailOptions mail = {.from = options.from, .domain = options.domain, .date = absl::Now()};
+  mail.secret_seeds = options.secret_seeds;
   mail.source_of = [&](const Grade& grade) {
     return ReadGradedSource(grade, options.out_dir, skeletons);
   };
@@ -69,30 +71,6 @@ absl::StatusOr<std::string> Mail(const ExportOptions& options, const ClassGrades
     remarks->push_back(absl::StrCat("The sender is ", mail.from, "; use --from to change it."));
   }
   return mailbox;
-}
-
-// The stage or the assignment that was asked for, or the only assignment that has points.
-absl::StatusOr<Assignment> ChooseSubject(const ExportOptions& options, const ClassGrades& grades) {
-  if (std::ranges::count(grades.stages, options.stage) > 0) {
-    // An assignment of only this stage also has its marks.
-    const auto whole =
-        std::ranges::find(grades.assignments, std::vector{options.stage}, &Assignment::stages);
-    const bool has_work =
-        whole != grades.assignments.end() &&
-        std::ranges::count(grades.markings, whole->name, &Marking::assignment) > 0;
-    return has_work ? *whole : LoneStage(options.stage);
-  }
-  std::vector<Assignment> begun = grades.assignments;
-  std::erase_if(begun, [&](const Assignment& it) { return !HasBegun(grades, it); });
-  if (options.stage.empty() && begun.size() == 1) return begun.front();
-  std::vector<std::string> names = grades.stages;
-  for (const Assignment& assignment : begun) {
-    if (IsCalled(assignment, options.stage)) return assignment;
-    if (std::ranges::count(names, assignment.name) == 0) names.push_back(assignment.name);
-  }
-  return absl::InvalidArgumentError(
-      absl::StrCat(options.format, " exports one stage or assignment: select it with --stage; ",
-                   options.out_dir, " has ", absl::StrJoin(names, ", "), "."));
 }
 
 absl::StatusOr<std::string> Worksheet(const ExportOptions& options, const ClassGrades& grades,
@@ -124,9 +102,10 @@ std::map<std::string, Format> Formats(const ExportOptions& options, const Column
                      ReadGradedSource(grade, options.out_dir, skeletons));
     return StudentHtml(grade, source);
   };
-  const auto gradebook = [&wishes, remarks](auto write) {
-    return [&wishes, remarks, write](const ClassGrades& grades) -> absl::StatusOr<std::string> {
-      ASSIGN_OR_RETURN(const auto columns, ChooseColumns(grades, wishes, remarks));
+  const auto gradebook = [&options, &wishes, remarks](auto write) {
+    return [&options, &wishes, remarks,
+            write](const ClassGrades& grades) -> absl::StatusOr<std::string> {
+      ASSIGN_OR_RETURN(const auto columns, ColumnsOfSubject(options, grades, wishes, remarks));
       return write(grades, columns, remarks);
     };
   };
@@ -240,7 +219,6 @@ void PrintRemarks(const Term& term, const Remarks& more) {
   for (const std::string& remark : remarks) {
     std::fprintf(stderr, "lab: %s\n", PlainText(remark).c_str());
   }
-  std::fputs(ChangesText(term).c_str(), stderr);
 }
 
 absl::StatusOr<Store> ReadGradedStore(const std::string& out_dir) {
@@ -305,8 +283,8 @@ absl::StatusOr<int> ExportCommand(const ExportOptions& options, const Site& site
     file.emplace(std::move(opened));
   }
   const bool changes_folder = options.format == "all" || options.format == "marks";
-  const FolderLock lock(options.out_dir,
-                        changes_folder ? FolderLock::Use::kAlone : FolderLock::Use::kShared);
+  FolderLock lock(options.out_dir,
+                  changes_folder ? FolderLock::Use::kAlone : FolderLock::Use::kShared);
   RETURN_IF_ERROR(lock.status());
   ASSIGN_OR_RETURN(const Store store, ReadGradedStore(options.out_dir));
   ASSIGN_OR_RETURN(Catalog catalog, LoadCatalog(site));
@@ -317,10 +295,23 @@ absl::StatusOr<int> ExportCommand(const ExportOptions& options, const Site& site
     std::fprintf(stderr, "lab: %s\n", PlainText(remark).c_str());
   }
   if (catalog.tests.empty()) catalog.tests = TestsAsGraded(store, catalog.course);
+  if (!options.anonymous) lock.KeepFile();
   Term term = CountTerm(catalog, tables, store);
+  // The output for one submission may reach that student. The changes come first, because `all` erases their traces.
+  const bool is_for_staff = is_folder || (format->second.of_class && options.submission.empty());
+  if (is_for_staff) std::fputs(ChangesText(term).c_str(), stderr);
+  for (const std::string& notice : NoticesOnUnusedOptions(options))
+    std::fprintf(stderr, "lab: %s\n", notice.c_str());
+  if (ShowsOnlyItsSubject(options)) {
+    ASSIGN_OR_RETURN(const Assignment subject, ChooseSubject(options, term.grades));
+    term.grades = CountSubject(catalog, tables, store, subject);
+    if (options.format == "mail" || options.format == "html") HideSemester(&term.grades);
+    term.changes.clear();
+  }
+  RemarkOnOpenDeadlines(options, term.grades, absl::Now(), &remarks);
   if (is_folder) {
     RETURN_IF_ERROR(options.format == "marks"
-                        ? ExportMarks(options, term.grades, tables.marks)
+                        ? ExportMarks(options, term, tables.marks)
                         : ExportFolder(options, site, catalog.course, store, wishes, &term));
     PrintRemarks(term, remarks);
     return kPassed;
@@ -329,8 +320,7 @@ absl::StatusOr<int> ExportCommand(const ExportOptions& options, const Site& site
     ASSIGN_OR_RETURN(skeletons, ReadSkeletons(site, catalog.course, term.grades, options.out_dir));
   }
   ASSIGN_OR_RETURN(const std::string text, MakeText(options, format->second, term));
-  // The remarks name other students, and a platform may show them to this one.
-  if (format->second.of_class && options.submission.empty()) PrintRemarks(term, remarks);
+  if (is_for_staff) PrintRemarks(term, remarks);
   if (file) {
     RETURN_IF_ERROR(file->Write(text));
   } else {

@@ -30,8 +30,8 @@ struct WorkToMark {
   std::string who;  // for the column "submission"
   std::vector<const Grade*> students;
   const MarkedWork* work = nullptr;
-  std::set<std::string> parts;   // that need a row
-  std::set<std::string> sheets;  // that have rows for it already
+  std::map<std::string, std::set<std::string>> parts;  // that need a row, by MarkedWork::files
+  std::set<std::string> sheets;                        // that have rows for it already
 };
 
 // Is the row about this work, whatever files it was written for?
@@ -49,24 +49,34 @@ void LookAtRows(const std::vector<MarkRow>& rows, WorkToMark* it) {
   for (const MarkRow& row : rows) {
     if (!IsRowOf(row, *it)) continue;
     it->sheets.insert(row.sheet);
-    if (row.rule.files.empty() || !it->work->files.starts_with(row.rule.files.front())) continue;
-    std::erase_if(it->parts,
-                  [&](const std::string& part) { return KeyOf(part) == KeyOf(row.part); });
+    for (auto& [files, parts] : it->parts) {
+      if (row.rule.files.empty() || !files.starts_with(row.rule.files.front())) continue;
+      std::erase_if(parts, [&](const std::string& part) { return KeyOf(part) == KeyOf(row.part); });
+    }
+  }
+  std::erase_if(it->parts, [](const auto& of_version) { return of_version.second.empty(); });
+}
+
+void AddOpenParts(const MarkedWork& version, WorkToMark* it) {
+  for (const HandMark& mark : version.marks) {
+    if (mark.rows.empty() || mark.is_of_other_files) it->parts[version.files].insert(mark.part);
   }
 }
 
 // In the order of the students' names.
-std::vector<WorkToMark> FindWorkToMark(const ClassGrades& grades, const std::string& assignment,
+std::vector<WorkToMark> FindWorkToMark(const Term& term, const std::string& assignment,
                                        const std::vector<MarkRow>& rows) {
   std::map<std::string, WorkToMark> by_who;
-  for (const Grade& grade : grades.grades) {
+  for (const Grade& grade : term.grades.grades) {
     const MarkedWork* const work = WorkOf(grade, assignment);
     if (work == nullptr) continue;
     const std::string who = work->team.empty() ? grade.identifier : "all of " + work->team;
     WorkToMark& it = by_who.try_emplace(who, WorkToMark{.who = who, .work = work}).first->second;
     it.students.push_back(&grade);
-    for (const HandMark& mark : work->marks) {
-      if (mark.rows.empty() || mark.is_of_other_files) it.parts.insert(mark.part);
+    if (it.work->marks.empty()) it.work = work;  // an adjustment has replaced a member's marks
+    AddOpenParts(*work, &it);
+    for (const WorkVersion& rival : term.rivals.at(grade.submission)) {
+      if (rival.work.assignment == assignment) AddOpenParts(rival.work, &it);
     }
   }
   std::vector<WorkToMark> all;
@@ -78,17 +88,17 @@ std::vector<WorkToMark> FindWorkToMark(const ClassGrades& grades, const std::str
   return all;
 }
 
-std::string SheetRows(const WorkToMark& it) {
+std::string SheetRows(const WorkToMark& it, const std::string& files) {
   std::vector<std::string> names;
   for (const Grade* student : it.students) names.push_back(NameOf(*student));
   std::string text;
   for (const HandMark& mark : it.work->marks) {
-    if (!it.parts.contains(mark.part)) continue;
+    if (!it.parts.at(files).contains(mark.part)) continue;
     CsvRow row;
     row.Text(it.who)
         .Text(absl::StrJoin(names, " + "))
         .Text(it.work->assignment)
-        .Text(VersionWord(*it.work));
+        .Text(VersionWord({.files = files}));
     text += row.Text(mark.part).Points(mark.possible).Text("").Text("").Text("").Text("").str();
   }
   return text;
@@ -137,7 +147,12 @@ absl::Status WriteSheet(const std::string& folder, const std::string& stem,
   // Without the byte order mark, Excel would not read the names as UTF-8.
   std::string text = "\uFEFF" + CsvHeader({"submission", "student", "assignment", "files", "part",
                                            "maximum", "points", "deductions", "line", "comment"});
-  for (const WorkToMark& it : pile) text += SheetRows(it);
+  for (const WorkToMark& it : pile) {
+    if (it.parts.contains(it.work->files)) text += SheetRows(it, it.work->files);
+    for (const auto& [files, parts] : it.parts) {
+      if (files != it.work->files) text += SheetRows(it, files);
+    }
+  }
   const std::string path = absl::StrCat(folder, "/", name);
   RETURN_IF_ERROR(WriteReport(path, text));
   Print(PlainText(
@@ -197,12 +212,12 @@ absl::StatusOr<std::vector<Marking>> ChooseMarkings(const ExportOptions& options
 
 }  // namespace
 
-absl::Status ExportMarks(const ExportOptions& options, const ClassGrades& grades,
+absl::Status ExportMarks(const ExportOptions& options, const Term& term,
                          const std::vector<MarkRow>& rows) {
   RETURN_IF_ERROR(CheckMarksOptions(options));
-  ASSIGN_OR_RETURN(const auto markings, ChooseMarkings(options, grades));
+  ASSIGN_OR_RETURN(const auto markings, ChooseMarkings(options, term.grades));
   for (const Marking& marking : markings) {
-    const std::vector<WorkToMark> all = FindWorkToMark(grades, marking.assignment, rows);
+    const std::vector<WorkToMark> all = FindWorkToMark(term, marking.assignment, rows);
     if (all.empty()) {
       Print(PlainText(absl::StrCat(marking.assignment,
                                    " needs no new sheet: every submission already has its rows in ",
@@ -212,6 +227,9 @@ absl::Status ExportMarks(const ExportOptions& options, const ClassGrades& grades
     for (const auto& [stem, pile] : Divide(all, marking.assignment, options.graders)) {
       if (pile.empty()) continue;
       RETURN_IF_ERROR(WriteSheet(MarksFolder(options.out_dir), stem, pile));
+    }
+    if (std::ranges::any_of(all, [](const WorkToMark& it) { return it.parts.size() > 1; })) {
+      Print("Some students have several versions that can count. Their reports show each one.\n");
     }
     Print(RubricText(marking));
   }

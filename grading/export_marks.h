@@ -13,12 +13,13 @@
 #include "absl/status/status.h"
 #include "grading/commands.h"
 #include "grading/term/mark_sheets.h"
+#include "grading/term/term.h"
 #include "runner/results/grade.h"
 
 namespace grading {
 
 // `rows` are those of the sheets that are there.
-absl::Status ExportMarks(const ExportOptions& options, const ClassGrades& grades,
+absl::Status ExportMarks(const ExportOptions& options, const Term& term,
                          const std::vector<MarkRow>& rows);
 
 }  // namespace grading

@@ -15,6 +15,7 @@
 #include "absl/strings/str_cat.h"
 #include "absl/strings/str_format.h"
 #include "absl/strings/str_join.h"
+#include "absl/strings/str_replace.h"
 #include "absl/time/clock.h"
 #include "grading/arrivals.h"
 #include "grading/commands.h"
@@ -239,6 +240,7 @@ absl::StatusOr<Term> Finish(const Prepared& prepared, const Site& site, bool is_
   Term term = CountTerm(prepared.catalog, prepared.tables, store);
   const Course& course = prepared.catalog.course;
   ASSIGN_OR_RETURN(const Skeletons skeletons, ReadSkeletons(site, course, term.grades, out));
+  Print(ChangesText(term));  // before the writes, after which no command could find them again
   RETURN_IF_ERROR(WriteTerm(&term, store, out, {}, skeletons));
   RETURN_IF_ERROR(KeepSkeletons(skeletons, course, out));
   return term;
@@ -248,18 +250,27 @@ void PrintBalance(const Term& term) {
   const ClassGrades& grades = term.grades;
   std::string text = "\n";
   for (const std::string& remark : grades.remarks) absl::StrAppend(&text, PlainText(remark), "\n");
-  Print(absl::StrCat(text, BalanceText(grades), "\n", ChangesText(term),
-                     term.changes.empty() ? "" : "\n"));
+  Print(absl::StrCat(text, BalanceText(grades), "\n"));
+}
+
+std::string ForShell(const std::string& word) {
+  if (word.find_first_of(" \t\n'\"\\$`&|;<>()*?[]{}#!~") == word.npos) return word;
+  return "'" + absl::StrReplaceAll(word, {{"'", R"('\'')"}}) + "'";
 }
 
 absl::StatusOr<int> SavePlan(const GradeOptions& options, const GradingPlan& plan,
                              const std::vector<SubmissionPath>& submissions) {
   RETURN_IF_ERROR(WriteParts(options, plan, submissions));
-  Print(absl::StrCat(
-      Plural(std::ssize(submissions), "part"), ". Grade with one of these commands:\n",
-      "  grading/cluster/slurm.sh ", options.out, "\n", "  grading/cluster/parallel.sh ",
-      options.out, "\n", "  ./lab grade --part K --out ", options.out, "    for each K from 1 to ",
-      submissions.size(), ", and then ./lab grade --merge --out ", options.out, "\n"));
+  const std::string out = ForShell(options.out);
+  const auto command = [&](const char* script) {
+    return absl::StrCat("  ", ForShell(Site::Find().root + "/grading/cluster/" + script), " ", out,
+                        "\n");
+  };
+  Print(absl::StrCat(Plural(std::ssize(submissions), "part"),
+                     ". Grade with one of these commands:\n", command("slurm.sh"),
+                     command("parallel.sh"), "  ./lab grade --part K --out ", out,
+                     "    for each K from 1 to ", submissions.size(),
+                     ", and then ./lab grade --merge --out ", out, "\n"));
   return kPassed;
 }
 
@@ -424,6 +435,15 @@ absl::StatusOr<int> GradeInFolder(const GradeOptions& given, const Site& site) {
   return GradeAndReport(prepared, submissions, site, found.sandbox);
 }
 
+absl::StatusOr<int> GradeUnderLock(const GradeOptions& options, const Site& site) {
+  FolderLock lock(options.out,
+                  options.part > 0 ? FolderLock::Use::kShared : FolderLock::Use::kAlone);
+  RETURN_IF_ERROR(lock.status());
+  absl::StatusOr<int> code = GradeInFolder(options, site);
+  if (code.ok()) lock.KeepFile();
+  return code;
+}
+
 }  // namespace
 
 absl::StatusOr<int> GradeCommand(const GradeOptions& options, const Site& site) {
@@ -431,9 +451,7 @@ absl::StatusOr<int> GradeCommand(const GradeOptions& options, const Site& site) 
   const absl::StatusOr<bool> existed = PathExists(options.out);
   if (!options.out.empty()) RETURN_IF_ERROR(MakeFolder("--out", options.out));
   RETURN_IF_ERROR(existed.status());
-  const FolderLock lock(options.out,
-                        options.part > 0 ? FolderLock::Use::kShared : FolderLock::Use::kAlone);
-  absl::StatusOr<int> code = lock.status().ok() ? GradeInFolder(options, site) : lock.status();
+  absl::StatusOr<int> code = GradeUnderLock(options, site);
   std::error_code is_not_empty;
   if (!*existed) std::filesystem::remove(options.out, is_not_empty);
   return code;

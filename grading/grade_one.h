@@ -40,7 +40,7 @@ struct GradingPlan {
   int seed_count = 0;
   std::string key_file;  // seeds are derived from this key (crypto.h); empty: use `seeds`
   std::set<std::string> early_stages;         // these began before each stage had its own key
-  std::map<std::string, std::string> judges;  // JudgeVersion() of each program
+  std::map<std::string, std::string> judges;  // JudgeVersion() of each stage
   std::string framework;                      // the project's version and commit
   std::string compiler;
   std::string shared_folder;  // as in StudentBuildRequest

@@ -52,9 +52,15 @@ std::string WhatJudges(std::string_view program) {
 }  // namespace
 
 absl::StatusOr<std::string> JudgeVersion(const Site& site, const std::string& program,
-                                         const Sdk& sdk) {
+                                         const Sdk& sdk, const std::string& stage) {
+  std::string judge = site.JudgePath(program);
   std::string parts;
-  for (const std::string& path : {site.NodeHostPath(), site.JudgePath(program)}) {
+  if (const auto of_course = ReadTextFile(site.build + "/judged_by/" + stage); of_course.ok()) {
+    const size_t newline = of_course->find('\n');
+    judge = of_course->substr(0, newline);
+    parts = of_course->substr(newline + 1);
+  }
+  for (const std::string& path : {site.NodeHostPath(), judge}) {
     ASSIGN_OR_RETURN(const auto text, ReadTextFile(path));
     const std::string judges = WhatJudges(text);
     if (judges.empty()) {

@@ -63,10 +63,11 @@ absl::Status MakePlan(const GradeOptions& options, const Site& site, const Catal
   ASSIGN_OR_RETURN(plan->our_solutions, OurSolutions::Read(plan->catalog.stages));
   plan->framework = absl::StrCat(Version(), ", commit ", CommitOfFramework());
   plan->compiler = CompilerVersion();
-  for (const std::string& program : ProgramsOf(plan->catalog.tests)) {
+  for (const Stage& stage : plan->catalog.stages) {
+    const std::string& program = stage.program;
     const std::vector<Lab>& labs = plan->catalog.labs;
     const Sdk sdk = SdkOf(labs, LabOf(labs, program), plan->reference_raft, site.root);
-    ASSIGN_OR_RETURN(plan->judges[program], JudgeVersion(site, program, sdk));
+    ASSIGN_OR_RETURN(plan->judges[stage.name], JudgeVersion(site, program, sdk, stage.name));
   }
   const bool runs_tests = !options.plan && !options.merge;
   return runs_tests ? TryMachine(site) : absl::OkStatus();
@@ -104,7 +105,7 @@ absl::Status ReadKey(const GradeOptions& options, GradingPlan* plan, Store* stor
 
 std::string VersionOf(const GradingPlan& plan) {
   std::string text = absl::StrCat(plan.compiler, "\n", CompilerOptions(), "\n");
-  for (const auto& [program, judge] : plan.judges) absl::StrAppend(&text, judge, "\n");
+  for (const auto& [stage, judge] : plan.judges) absl::StrAppend(&text, judge, "\n");
   return Sha256Hex(text);
 }
 

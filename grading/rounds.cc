@@ -36,17 +36,34 @@ Rounds::Rounds(Campaign campaign, Seeds seeds, TimeBudget budget, const Site& si
   }
 }
 
+bool Rounds::StageTime::is_slow() const { return servers_ms > kSlowServers * judge_ms; }
+
 absl::Status Rounds::Run() {
-  const std::vector<uint64_t>& seeds = seeds_.begin()->second;
-  size_t begun = 0;
-  while (begun < seeds.size() && HasTimeFor(begun)) {
-    if (campaign_.tests.empty()) break;  // all are hopeless
-    const size_t until = EndOfRound(begun);
-    left_ = static_cast<int>(campaign_.tests.size() * (seeds.size() - begun));
-    RETURN_IF_ERROR(RunRound(std::exchange(begun, until), until));
-    DropHopeless(begun == 1 && seeds.size() > 1 ? StuckTests(results_) : std::set<std::string>());
+  for (const auto& [stage, seeds] : seeds_) stages_[stage] = {};
+  RETURN_IF_ERROR(TakeTurns());
+  postpones_slow_stages_ = false;
+  RETURN_IF_ERROR(TakeTurns());
+  CountMissing(seeds_.begin()->second.size());
+  return absl::OkStatus();
+}
+
+bool Rounds::MustWait(const std::string& stage) const {
+  constexpr double kNoticeableMs = 1000;
+  const StageTime& time = stages_.at(stage);
+  return postpones_slow_stages_ && time.is_slow() && time.servers_ms > kNoticeableMs;
+}
+
+absl::Status Rounds::TakeTurns() {
+  for (bool has_run = true; std::exchange(has_run, false);) {
+    for (const auto& [stage, seeds] : seeds_) {
+      const size_t place = stages_.at(stage).next_place;
+      const bool has_work =
+          place < seeds.size() && std::ranges::count(campaign_.tests, stage, &Test::stage) > 0;
+      if (!has_work || !HasTimeFor(place) || MustWait(stage)) continue;
+      RETURN_IF_ERROR(RunRound(stage));
+      has_run = true;
+    }
   }
-  CountMissing(seeds.size());
   return absl::OkStatus();
 }
 
@@ -65,36 +82,56 @@ size_t Rounds::EndOfRound(size_t begin) const {
   return std::min(end, begin + 1 + kRunsPerJob * jobs * seeds_.size() / campaign_.tests.size());
 }
 
-absl::Status Rounds::RunRound(size_t begin, size_t end) {
-  for (const auto& [stage, seeds] : seeds_) {
-    Campaign part = campaign_;
-    std::erase_if(part.tests, [&name = stage](const Test& test) { return test.stage != name; });
-    if (part.tests.empty()) continue;
-    part.first_place = begin;
-    part.all_seeds = seeds.size();
-    part.seeds = {seeds.begin() + static_cast<ptrdiff_t>(begin),
-                  seeds.begin() + static_cast<ptrdiff_t>(end)};
-    part.go_on = [this, begin] { return HasTimeFor(begin); };
-    // A result keeps only the reports of a test's lowest failing seeds (BoundTexts).
-    NameReportedFailures(results_, KnownFailures::kConfirm, site_, &part);
-    RETURN_IF_ERROR(RunPools(
-        part, site_, [this](grading::Run run) { Take(std::move(run)); }, [] {}));
+absl::Status Rounds::RunRound(const std::string& stage) {
+  const std::vector<uint64_t>& seeds = seeds_.at(stage);
+  const size_t begin = stages_.at(stage).next_place;
+  const size_t end = EndOfRound(begin);
+  left_ = 0;
+  for (const Test& test : campaign_.tests)
+    left_ += static_cast<int>(seeds.size() - stages_.at(test.stage).next_place);
+
+  Campaign part = campaign_;
+  std::erase_if(part.tests, [&](const Test& test) { return test.stage != stage; });
+  part.first_place = begin;
+  part.all_seeds = seeds.size();
+  part.seeds = {seeds.begin() + static_cast<ptrdiff_t>(begin),
+                seeds.begin() + static_cast<ptrdiff_t>(end)};
+  bool was_postponed = false;
+  part.go_on = [&] {
+    was_postponed = was_postponed || MustWait(stage);
+    return HasTimeFor(begin) && !was_postponed;
+  };
+  // A postponed round begins again.
+  for (const Test& test : part.tests) {
+    std::erase_if(results_[index_.at(test.name)].runs, [&](const grading::Run& run) {
+      return std::ranges::count(part.seeds, run.seed) > 0;
+    });
   }
+  // A result keeps only the reports of a test's lowest failing seeds (BoundTexts).
+  NameReportedFailures(results_, KnownFailures::kConfirm, site_, &part);
+  RETURN_IF_ERROR(RunPools(
+      part, site_, [this](grading::Run run) { Take(std::move(run)); }, [] {}));
+  if (was_postponed) return absl::OkStatus();
+  stages_.at(stage).next_place = end;
+  DropHopeless(stage,
+               end == 1 && seeds.size() > 1 ? StuckTests(results_) : std::set<std::string>());
   return absl::OkStatus();
 }
 
 void Rounds::Take(grading::Run run) {
-  judge_ms_ += run.cpu_ms;
-  servers_ms_ += run.waited_ms;
+  StageTime& time = stages_.at(results_[index_.at(run.test)].test.stage);
+  time.judge_ms += run.cpu_ms;
+  time.servers_ms += run.waited_ms;
   std::vector<grading::Run>& runs = results_[index_.at(run.test)].runs;
   const auto place = std::ranges::upper_bound(runs, run.seed, {}, &grading::Run::seed);
   runs.insert(place, std::move(run));
   on_run_(++done_, --left_);
 }
 
-void Rounds::DropHopeless(const std::set<std::string>& stuck) {
+void Rounds::DropHopeless(const std::string& stage, const std::set<std::string>& stuck) {
   std::erase_if(campaign_.tests, [&](const Test& test) {
     const TestResult& result = results_[index_.at(test.name)];
+    if (test.stage != stage) return false;
     if (result.runs.empty()) return false;  // the budget has ended
     const bool hopeless = KeepsFailing(result) || stuck.contains(test.name);
     if (hopeless) dropped_.push_back(test.name);
@@ -103,23 +140,24 @@ void Rounds::DropHopeless(const std::set<std::string>& stuck) {
 }
 
 void Rounds::CountMissing(size_t seeds) {
-  const bool is_slow = servers_ms_ > kSlowServers * judge_ms_;
   for (const Test& test : campaign_.tests) {
     TestResult& result = results_[index_.at(test.name)];
     const auto runs = result.runs.size();
     if (runs >= seeds) continue;
+    StageTime& time = stages_.at(test.stage);
+    const bool is_slow = time.is_slow();
     if (is_slow) {
       result.lost = static_cast<int>(seeds - runs);
     } else {
       result.missing =
           static_cast<int>(std::min(seeds, kLeastSeeds) - std::min({seeds, kLeastSeeds, runs}));
     }
-    out_of_time_ =
+    time.out_of_time =
         is_slow
             ? absl::StrFormat(
                   "The submission reached its time limit before all seeds were run. Its servers "
                   "took %.0f times as long as the judge, so the other seeds count as failed.",
-                  servers_ms_ / std::max(judge_ms_, 1.0))
+                  time.servers_ms / std::max(time.judge_ms, 1.0))
             : "The submission reached its time limit before all seeds were run; the points are "
               "based on the completed seeds.";
   }

@@ -36,18 +36,33 @@ class Rounds {
   std::vector<TestResult> TakeResults() { return std::move(results_); }
   // The tests that stopped because they never passed.
   const std::vector<std::string>& dropped() const { return dropped_; }
-  // A sentence about the seeds that did not run because the time was over, or empty.
-  const std::string& out_of_time() const { return out_of_time_; }
+  // A sentence about the stage's seeds that did not run because the time was over, or empty.
+  const std::string& out_of_time(const std::string& stage) const {
+    return stages_.at(stage).out_of_time;
+  }
 
  private:
+  // Each stage answers only for the time of its own runs.
+  struct StageTime {
+    bool is_slow() const;
+
+    double judge_ms = 0;
+    double servers_ms = 0;
+    size_t next_place = 0;  // of the first seed whose round is not complete
+    std::string out_of_time;
+  };
+
+  // Under a budget, a slow stage waits until the others have finished.
+  bool MustWait(const std::string& stage) const;
+  // Gives the stages a round each in turn, until none can run.
+  absl::Status TakeTurns();
   // Whether the budget allows a run of the seed at this place of its list.
   bool HasTimeFor(size_t place) const;
   // The end of the round that starts at this place of the seeds.
   size_t EndOfRound(size_t begin) const;
-  // Runs the seeds at these places of each stage's list.
-  absl::Status RunRound(size_t begin, size_t end);
+  absl::Status RunRound(const std::string& stage);
   void Take(grading::Run run);
-  void DropHopeless(const std::set<std::string>& stuck);
+  void DropHopeless(const std::string& stage, const std::set<std::string>& stuck);
   // Counts the missing seeds of the tests that were unfinished when the time was over.
   void CountMissing(size_t seeds);
 
@@ -59,9 +74,8 @@ class Rounds {
   std::vector<TestResult> results_;
   std::map<std::string, size_t> index_;  // of a test's result, by name
   std::vector<std::string> dropped_;
-  std::string out_of_time_;
-  double judge_ms_ = 0;  // of all runs so far
-  double servers_ms_ = 0;
+  std::map<std::string, StageTime> stages_;
+  bool postpones_slow_stages_ = budget_.is_limited() && seeds_.size() > 1;
   int done_ = 0;
   int left_ = 0;
 };

@@ -49,8 +49,9 @@ void AddRuns(const Results& all, const Rounds& rounds, StoredResult* result) {
     }
     result->findings.push_back(std::move(note));
   }
-  if (!rounds.out_of_time().empty()) {
-    result->findings.push_back({Finding::Severity::kWarning, kOutOfTime, rounds.out_of_time()});
+  if (!rounds.out_of_time(stage).empty()) {
+    result->findings.push_back(
+        {Finding::Severity::kWarning, kOutOfTime, rounds.out_of_time(stage)});
   }
   AddRemarks(results, &result->findings);
   BoundTexts(&results);
@@ -165,7 +166,7 @@ absl::Status RepeatWithoutAssertions(const GradingPlan& plan, const LabBuild& bu
 }  // namespace
 
 void BeginResult(const GradingPlan& plan, const Stage& stage, StoredResult* result) {
-  result->judge = plan.judges.at(stage.program);
+  result->judge = plan.judges.at(stage.name);
   result->graded = absl::ToUnixSeconds(absl::Now());
   result->framework = plan.framework;
   result->compiler = plan.compiler;

@@ -237,9 +237,10 @@ absl::StatusOr<std::vector<ChosenColumn>> ChooseColumns(const ClassGrades& grade
 
 void RemarkOnIncompleteCells(const ClassGrades& grades, const Assignment& subject,
                              Remarks* remarks) {
-  std::vector<std::string> students, unmarked;
+  std::vector<std::string> students, unmarked, missing;
   for (const Grade& grade : grades.grades) {
     const AssignmentCell cell = CellFor(grade, subject);
+    if (cell.standing == Standing::kMissing) missing.push_back(grade.submission);
     if (cell.standing == Standing::kPoints) continue;
     if (std::ranges::count(cell.parts, Standing::kPoints, &CellPart::standing) == 0) continue;
     (cell.standing == Standing::kNotMarked ? unmarked : students).push_back(grade.submission);
@@ -250,6 +251,7 @@ void RemarkOnIncompleteCells(const ClassGrades& grades, const Assignment& subjec
                                     SomeOf(names, 5), ", because ", why));
   };
   add(students, "one of its stages is not graded yet, or not yet due.");
+  add(missing, "the work is missing. It counts as 0 in the total of grades.csv.");
   add(unmarked, "one of its parts is not marked yet.");
 }
 

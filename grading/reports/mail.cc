@@ -14,6 +14,7 @@
 #include "grading/reports/html_reports.h"
 #include "grading/reports/lost_points.h"
 #include "grading/reports/marks_view.h"
+#include "grading/reports/platforms.h"
 #include "grading/tables/patterns.h"
 #include "runner/system/plain_text.h"
 #include "runner/system/sort.h"
@@ -108,7 +109,11 @@ std::string AttachedPage(const Grade& grade, GradedSource source) {
 }
 
 // `headers` are those about the sender and the receiver.
-std::string MessageFor(const Grade& grade, const GradedSource& source, const std::string& headers) {
+std::string MessageFor(const Grade& grade, const GradedSource& source, const std::string& headers,
+                       bool secret_seeds) {
+  const auto body = [&](const std::string& text) {
+    return Body(secret_seeds ? WithoutSeeds(grade, text) : text);
+  };
   const Grade shown = ForStudents(grade);
   std::vector<std::string> stages = ExcusedStages(grade);
   for (const StageScore& stage : shown.sheet.stages) stages.push_back(stage.stage.name);
@@ -120,10 +125,10 @@ std::string MessageFor(const Grade& grade, const GradedSource& source, const std
       headers, "Subject: ", HeaderText("Grades of " + absl::StrJoin(stages, " ")),
       "\nMIME-Version: 1.0\nContent-Type: multipart/mixed; boundary=\"", kBoundary, "\"\n\n--",
       kBoundary, "\nContent-Type: text/plain; charset=utf-8\nContent-Transfer-Encoding: base64\n\n",
-      Body(text), "\n--", kBoundary,
+      body(text), "\n--", kBoundary,
       "\nContent-Type: text/html; charset=utf-8\nContent-Transfer-Encoding: base64\n"
       "Content-Disposition: attachment; filename=\"grades.html\"\n\n",
-      Body(AttachedPage(grade, source)), "\n--", kBoundary, "--\n");
+      body(AttachedPage(grade, source)), "\n--", kBoundary, "--\n");
 }
 
 }  // namespace
@@ -161,7 +166,7 @@ absl::StatusOr<std::string> Mailbox(const ClassGrades& grades, const MailOptions
         "\nDate: ", date("%a, %d %b %Y %H:%M:%S %z"), "\nMessage-ID: <raftlab.",
         absl::ToUnixMicros(options.date), ".", ++number, sender.substr(sender.find('@')), ">\n");
     absl::StrAppend(&mailbox, "From raftlab ", date("%a %b %e %H:%M:%S %Y"), "\n",
-                    MessageFor(grade, source, headers), "\n");
+                    MessageFor(grade, source, headers, options.secret_seeds), "\n");
   }
   const std::string cure =
       "Add a column \"email\" to the roster, or make addresses from logins with --domain "

@@ -21,6 +21,7 @@ struct MailOptions {
   std::string domain;  // makes the address LOGIN@DOMAIN for a student without one
   absl::Time date;
   std::function<absl::StatusOr<GradedSource>(const Grade&)> source_of = {};  // for the reports
+  bool secret_seeds = false;
 };
 
 // The messages (RFC 5322) in the format mbox. Students who get none are in the remarks. An error

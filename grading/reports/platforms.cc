@@ -96,22 +96,25 @@ std::string Hint(const TestView& test) {
   return CutText(absl::StrCat(test.verdict, ": ", message), kMostOfAHint);
 }
 
-// The sum of the stages, 100 points each. No value if the submission could not be graded.
-std::optional<double> SumOfStages(const Grade& grade) {
-  std::optional<double> sum;
+// Each stage adds 100 points to the maximum, and the percentage is the gradebook's. No value if the submission could not be graded.
+std::optional<double> GradescopeScore(const Grade& grade) {
+  double sum = 0, weights = 0, plain_sum = 0;
+  int stages = 0;
   for (const StageScore& stage : grade.sheet.stages) {
-    if (const auto percent = StagePercent(stage)) sum = sum.value_or(0) + *percent;
+    const std::optional<double> percent = StagePercent(stage);
+    if (!percent) continue;
+    ++stages;
+    plain_sum += *percent;
+    for (const CellPart& part : CellFor(grade, LoneStage(stage.stage.name)).parts) {
+      sum += *percent * part.weight;
+      weights += part.weight;
+    }
   }
-  return sum;
-}
-
-// Seeds from a course key are long numbers, so no other number in a report is replaced.
-void HideSeeds(const std::vector<uint64_t>& seeds, std::string* text) {
-  std::vector<std::pair<std::string, std::string>> numbers;
-  for (const uint64_t seed : seeds) {
-    numbers.emplace_back(absl::StrCat(seed), "(secret until the deadline)");
-  }
-  absl::StrReplaceAll(numbers, text);
+  if (stages == 0) return std::nullopt;
+  // Without a course, the gradebook has a column for each stage, unless a deadline joins them.
+  const bool has_weights = std::ranges::count(grade.sheet.labs, kWholeCourse, &LabScore::lab) > 0 ||
+                           grade.cells.size() == 1;
+  return has_weights && weights > 0 && stages > 1 ? stages * sum / weights : plain_sum;
 }
 
 bool HasEveryPoint(const Grade& grade) {
@@ -254,7 +257,7 @@ std::string GradescopeResults(const Grade& whole, const GradescopeOptions& optio
     }
   }
   Json json = Json::object();
-  if (const auto score = SumOfStages(grade)) json["score"] = *score;
+  if (const auto score = GradescopeScore(grade)) json["score"] = *score;
   json.update(
       {{"execution_time", grade.results.real_seconds},
        {"output", Summary(grade, visible_points)},
@@ -278,11 +281,21 @@ std::string GradescopeResults(const Grade& whole, const GradescopeOptions& optio
         {{"name", "RPCs"}, {"value", SumOfMedians(grade, &Run::rpcs)}, {"order", "asc"}},
         {{"name", "bytes"}, {"value", SumOfMedians(grade, &Run::bytes)}, {"order", "asc"}}};
   }
-  std::string text = Dump(json, 1) + "\n";
-  if (!options.secret_seeds) return text;
-  HideSeeds(grade.results.seeds, &text);
-  for (const Origin& origin : grade.origins) HideSeeds(origin.seeds, &text);
-  return text;
+  const std::string text = Dump(json, 1) + "\n";
+  return options.secret_seeds ? WithoutSeeds(grade, text) : text;
+}
+
+std::string WithoutSeeds(const Grade& grade, const std::string& text) {
+  constexpr uint64_t kSmallestSecret = 1'000'000;
+  std::vector<uint64_t> seeds = grade.results.seeds;
+  for (const Origin& origin : grade.origins)
+    seeds.insert(seeds.end(), origin.seeds.begin(), origin.seeds.end());
+  std::vector<std::pair<std::string, std::string>> numbers;
+  for (const uint64_t seed : seeds) {
+    if (seed >= kSmallestSecret)
+      numbers.emplace_back(absl::StrCat(seed), "(secret until the deadline)");
+  }
+  return absl::StrReplaceAll(text, numbers);
 }
 
 std::string GithubClassroomOutputs(const Grade& whole) {

@@ -51,6 +51,9 @@ std::string AutolabOutput(const Grade& grade);
 // A submission that does not build is not gradable, and costs the student no attempt.
 std::string PrairieLearnResults(const Grade& grade);
 
+// Hides the seeds that come from a course key. Small, fixed seeds are no secret, and would match other numbers.
+std::string WithoutSeeds(const Grade& grade, const std::string& text);
+
 }  // namespace grading
 
 #endif  // RAFTLAB_GRADING_REPORTS_PLATFORMS_H_

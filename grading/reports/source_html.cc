@@ -11,6 +11,7 @@
 #include "absl/strings/str_cat.h"
 #include "absl/strings/str_join.h"
 #include "grading/reports/html_page.h"
+#include "grading/reports/markdown.h"
 #include "grading/reports/prism.js.h"
 #include "grading/reports/source.js.h"
 #include "runner/document_pictures.h"
@@ -56,16 +57,6 @@ std::string NotesHtml(const std::vector<LineNote>& notes) {
   for (const LineNote& note : notes) {
     html += Element("a", absl::StrCat("class=\"note ", note.kind, "\" href=\"#", note.anchor, "\""),
                     note.text);
-  }
-  return html;
-}
-
-// In an <img>, a browser runs no script of an SVG, and loads nothing that the SVG refers to.
-std::string PicturesHtml(const std::vector<std::string>& pictures) {
-  std::string html;
-  for (const std::string& bytes : pictures) {
-    absl::StrAppend(&html, "<img alt=\"The picture of the line above\" src=\"data:",
-                    MediaTypeOfPicture(bytes), ";base64,", absl::Base64Escape(bytes), "\">");
   }
   return html;
 }

@@ -372,7 +372,7 @@ std::string Provenance(const Grade& grade) {
 std::string StudentHtml(const Grade& whole, const GradedSource& source) {
   const Grade grade = ForStudents(whole);  // so no hidden test marks a line
   Listings listings(grade, source);
-  std::string body = Head(grade, listings) + "<main>\n";
+  std::string body = Head(grade, listings) + "<main>\n" + source.marking_aid;
   if (!grade.build.ok && HasHandedIn(grade)) body += BuildSection(grade, &listings);
   body += MarksHtml(grade, &listings);
   body += Mistakes(grade, &listings);

@@ -7,6 +7,7 @@
 
 #include "absl/strings/str_cat.h"
 #include "grading/reports/grade_view.h"
+#include "grading/term/cell_points.h"
 
 namespace grading {
 namespace {
@@ -90,54 +91,8 @@ bool CheckBasis(const Rule& rule, const StudentFacts& facts, StageGrade* stage, 
   return fits;
 }
 
-// ---- The points. ----
-
-// The stage that an adjustment changes. A student who has not handed it in gets one without tests.
-// Null if the adjustment has no effect.
-StageGrade* AdjustedStage(const Rule& rule, StudentGrade* grade, ClassCount* count) {
-  const auto not_used = [&](const std::string& why) {
-    count->remarks.insert(rule.NotUsed(why));
-    return nullptr;
-  };
-  StageGrade* const stage = grade->Find(rule.stage);
-  const bool is_graded = count->graded.contains(rule.stage);
-  if (rule.who.empty()) {  // only for those who have handed in the stage
-    if (!is_graded) return not_used(rule.stage + " is not graded yet");
-    const bool has_points = stage != nullptr && stage->version && !stage->result()->is_fault();
-    return has_points ? stage : nullptr;
-  }
-  if (stage != nullptr) {
-    return stage->score.possible > 0 ? stage : not_used("the framework could not grade that stage");
-  }
-  if (!is_graded && rule.kind != Kind::kSet) return not_used(rule.stage + " is not graded yet");
-  if (rule.kind == Kind::kAddPercent || rule.kind == Kind::kAccept) {
-    return not_used(absl::StrCat(rule.who, " has handed in nothing for ", rule.stage));
-  }
-  const Stage& about = *std::ranges::find(count->catalog.stages, rule.stage, &Stage::name);
-  return &grade->stages.emplace_back(StageGrade{.score = {.stage = about, .possible = 100}});
-}
-
-// REQUIRES: `score->points` are still those of the tests.
-void AddChange(const Rule& rule, StageScore* score) {
-  if (rule.kind == Kind::kAccept) return;
-  double points = rule.number;
-  if (rule.kind == Kind::kAddPercent) points *= score->points / 100;
-  if (rule.kind == Kind::kSet) {
-    for (const Change& change : score->changes) points -= change.points;
-    points -= score->points;
-  }
-  score->changes.push_back({rule.comment, points});
-}
-
-double WithChanges(const StageScore& score) {
-  double points = score.points;
-  for (const Change& change : score.changes) points += change.points;
-  return std::max(0.0, points);
-}
-
-void AddUp(StageGrade* stage) {
-  StageScore& score = stage->score;
-  score.points = WithChanges(score);
+void QuestionHighPoints(StageGrade* stage) {
+  const StageScore& score = stage->score;
   if (score.points <= kImplausiblePoints) return;
   stage->notices.push_back({Finding::Severity::kWarning, kImplausible, Number(score.points),
                             absl::StrCat(stage->name(), " has ", Number(score.points),
@@ -180,11 +135,15 @@ void CheckWrittenTimes(const std::vector<Choice>& choices, const LateTerms& term
   }
 }
 
-void Adjust(const StudentFacts& facts, StudentGrade* grade, ClassCount* count) {
+void CheckAdjustments(const StudentFacts& facts, StudentGrade* grade, ClassCount* count) {
   for (const Rule* rule : facts.rules) {
-    StageGrade* const stage = rule->is_adjustment() ? AdjustedStage(*rule, grade, count) : nullptr;
-    if (stage == nullptr) continue;
-    AddChange(*rule, &stage->score);
+    if (!rule->is_adjustment()) continue;
+    StageGrade* const stage = grade->Find(rule->stage);
+    const std::optional<std::string> why =
+        WhyAdjustmentIsUnused(*rule, stage == nullptr ? nullptr : stage->result(), stage != nullptr,
+                              count->graded.contains(rule->stage));
+    if (why && !why->empty()) count->remarks.insert(rule->NotUsed(*why));
+    if (why || stage == nullptr) continue;
     // A row that is older than the stage's first grading waits for the files.
     if (count->graded.contains(rule->stage)) {
       if (!CheckFiles(*rule, stage, &count->ledger)) continue;
@@ -192,16 +151,7 @@ void Adjust(const StudentFacts& facts, StudentGrade* grade, ClassCount* count) {
     }
     if (rule->is_review()) stage->reviews.push_back(rule);
   }
-  for (StageGrade& stage : grade->stages) AddUp(&stage);
-}
-
-double AdjustedPoints(const Choice& choice, const std::vector<const Rule*>& rules) {
-  StageScore score = {.points = choice.earned};
-  if (choice.penalty) score.changes.push_back(*choice.penalty);
-  for (const Rule* rule : rules) {
-    if (rule->is_adjustment() && rule->stage == choice.result->stage()) AddChange(*rule, &score);
-  }
-  return WithChanges(score);
+  for (StageGrade& stage : grade->stages) QuestionHighPoints(&stage);
 }
 
 void Settle(StudentGrade* grade, Ledger* ledger) {

@@ -1,6 +1,6 @@
 // Part of Raftlab, under the MIT License (see LICENSE).
 //
-// Applies the rows that people have written about a grade, and checks that each row still fits what
+// Checks that each row that people have written about a grade still fits what
 // it was written for (decisions.h).
 //
 // Internal: this header may change in any release.
@@ -20,12 +20,8 @@ namespace grading {
 void CheckWrittenTimes(const std::vector<Choice>& choices, const LateTerms& terms,
                        StudentGrade* grade, ClassCount* count);
 
-// Applies the student's adjustments from top to bottom, and adds up the points of each stage. A row
-// that no longer fits still changes the points, but the grade needs a look.
-void Adjust(const StudentFacts& facts, StudentGrade* grade, ClassCount* count);
-
-// The points that Adjust() will give the stage if this version counts.
-double AdjustedPoints(const Choice& choice, const std::vector<const Rule*>& rules);
+// The cells have applied the adjustments (cell_points.h). A row that no longer fits still changes the points, but the grade needs review.
+void CheckAdjustments(const StudentFacts& facts, StudentGrade* grade, ClassCount* count);
 
 // Settles each stage whose doubts are all covered by one review.
 // REQUIRES: the grade has all its notices, also those about the whole class.

@@ -4,14 +4,15 @@
 
 #include <algorithm>
 #include <cmath>
+#include <list>
+#include <map>
+#include <set>
 #include <utility>
 
 #include "grading/reports/grade_view.h"
-#include "grading/reports/gradebook.h"
-#include "grading/term/adjustments.h"
+#include "grading/term/cell_points.h"
 #include "grading/term/choice_findings.h"
 #include "grading/term/hand_marks.h"
-#include "grading/term/marked_works.h"
 #include "runner/system/sort.h"
 
 namespace grading {
@@ -47,64 +48,117 @@ void BreakTie(bool is_marked, std::vector<Choice>* ranking) {
   }
 }
 
-// A version that ranks lower can give a better cell only if it is less late.
+// A version that ranks lower can give a better cell only if it is less late, or through its own marks.
 bool Outdoes(const Choice& higher, const Choice& lower) {
   if (!higher.is_graded && lower.is_graded) return false;
   return higher.late_since() <= lower.late_since() && higher.late_percent <= lower.late_percent;
 }
 
-std::vector<Choice> Contenders(std::vector<Choice> ranking) {
-  std::vector<Choice> kept;
+struct Contender {
+  Choice choice;
+  bool is_outdone = false;
+};
+
+std::vector<Contender> Contenders(const StageResults& stage, const CellFacts& facts,
+                                  const LateTerms& terms) {
+  std::vector<Choice> ranking = RankVersions(stage.results, terms);
+  BreakTie(facts.marking != nullptr, &ranking);
+  const bool has_marks = facts.marking != nullptr && !facts.student->marks.empty();
+  std::vector<Contender> kept;
   for (Choice& choice : ranking) {
-    const auto outdoes_it = [&](const Choice& it) { return Outdoes(it, choice); };
-    if (std::ranges::none_of(kept, outdoes_it)) kept.push_back(std::move(choice));
+    const auto better =
+        std::ranges::find_if(kept, [&](const Contender& it) { return Outdoes(it.choice, choice); });
+    const bool is_outdone = better != kept.end();
+    if (is_outdone &&
+        !(has_marks && choice.is_graded && choice.late_since() > better->choice.late_since()))
+      continue;
+    kept.push_back({std::move(choice), is_outdone});
   }
-  const auto is_on_time = [](const Choice& it) { return it.is_graded && !it.penalty; };
-  if (std::ranges::none_of(kept, is_on_time)) {
-    kept.push_back(Ignored(*std::ranges::find_if(kept, &Choice::is_graded)));
-  }
+  const auto is_graded = [](const Contender& it) { return it.choice.is_graded; };
+  const auto is_on_time = [&](const Contender& it) { return is_graded(it) && !it.choice.penalty; };
+  if (std::ranges::none_of(kept, is_on_time))
+    kept.push_back({Ignored(std::ranges::find_if(kept, is_graded)->choice)});
   return kept;
 }
 
-// Fills in everything that follows from the cell's choices.
-void Evaluate(const CellFacts& facts, const LateTerms& terms, PossibleCell* cell) {
-  std::vector<CellPart> parts;
-  std::vector<const Choice*> counted;
-  auto next = cell->choices.begin();
-  for (const StageResults& stage : facts.stages) {
-    parts.push_back({.weight = stage.weight, .standing = Standing::kPoints});
-    if (stage.results.empty()) continue;
-    const Choice& choice = *next++;
-    if (choice.is_ignored) continue;
-    parts.back().points = AdjustedPoints(choice, facts.student->rules);
-    counted.insert(counted.begin(), &choice);
-    cell->free_days = std::max(cell->free_days, choice.free_days);
-    cell->first_late_days = std::max(cell->first_late_days, choice.first_late_days);
-    cell->late_since = std::max(cell->late_since, choice.late_since());
+// One version for each of an assignment's last stages.
+struct Combination {
+  // All that free days and marks depend on, except for the files of the earlier stages.
+  struct Class {
+    const Contender* last_counted = nullptr;
+    UnixTime late_since = 0;
+    double first_late_days = 0;
+    double free_days = 0;
+    bool is_graded = true;
+    bool is_outdone = false;
+
+    auto operator<=>(const Class&) const = default;
+  };
+
+  void Prepend(const Contender& version, double its_points) {
+    const Choice& choice = version.choice;
+    versions.insert(versions.begin(), &version);
+    points += its_points;
+    if (choice.is_ignored) return;
+    digests.insert(choice.result->digest);
+    if (of.last_counted == nullptr) of.last_counted = &version;
+    of.late_since = std::max(of.late_since, choice.late_since());
+    of.first_late_days = std::max(of.first_late_days, choice.first_late_days);
+    of.free_days = std::max(of.free_days, choice.free_days);
+    of.is_graded = of.is_graded && choice.is_graded;
+    of.is_outdone = of.is_outdone || version.is_outdone;
   }
-  cell->work = WorkToMark(facts, counted, *terms.assignments);
-  MarkedWork marked = cell->work;
-  if (!counted.empty()) FillMarks(facts.student->marks, &marked);
-  const Summand summand = SummandOf({.parts = std::move(parts)}, &marked);
-  cell->worth = summand.points * summand.weight;
+
+  std::vector<const Contender*> versions;  // within a stage, addresses follow the ranking
+  Class of;
+  std::set<std::string> digests;
+  double points = 0;  // weighted
+  bool is_best_of_class = true;
+};
+
+// Between equal points, the rankings of the stages decide, and no rounding error does.
+double Descending(double points) { return -std::round(points * 1e6); }
+
+// The others of a class matter only if graders have marked exactly their files, so a few of them are enough.
+void KeepBestOfEachClass(size_t most, std::vector<Combination>* all) {
+  Sort(*all, {},
+       [](const Combination& it) { return std::pair(Descending(it.points), it.versions); });
+  std::map<Combination::Class, std::set<std::set<std::string>>> seen;
+  for (Combination& it : std::exchange(*all, {})) {
+    auto& of_class = seen[it.of];
+    it.is_best_of_class = of_class.empty();
+    if (of_class.size() < most && of_class.insert(it.digests).second) all->push_back(std::move(it));
+  }
 }
 
 }  // namespace
 
 std::vector<PossibleCell> ComputeCells(const CellFacts& facts, const LateTerms& terms) {
-  std::vector<PossibleCell> cells(1);
-  for (const StageResults& stage : facts.stages) {
-    if (stage.results.empty()) continue;
-    std::vector<Choice> ranking = RankVersions(stage.results, terms);
-    BreakTie(facts.marking != nullptr, &ranking);
-    const std::vector<Choice> choices = Contenders(std::move(ranking));
-    for (const PossibleCell& begun : std::exchange(cells, {})) {
-      for (const Choice& choice : choices) cells.emplace_back(begun).choices.push_back(choice);
+  constexpr size_t kMostMarkedOfClass = 16;
+  const bool has_marks = facts.marking != nullptr && !facts.student->marks.empty();
+  std::list<std::vector<Contender>> contenders;
+  std::vector<Combination> combinations(1);
+  for (auto stage = facts.stages.rbegin(); stage != facts.stages.rend(); ++stage) {
+    if (stage->results.empty()) continue;
+    const std::vector<Combination> begun = std::exchange(combinations, {});
+    for (const Contender& version : contenders.emplace_back(Contenders(*stage, facts, terms))) {
+      const double points = stage->weight * AdjustedPoints(version.choice, facts.student->rules);
+      for (const Combination& it : begun) combinations.emplace_back(it).Prepend(version, points);
     }
+    KeepBestOfEachClass(has_marks ? kMostMarkedOfClass : 1, &combinations);
   }
-  for (PossibleCell& cell : cells) Evaluate(facts, terms, &cell);
-  // Between equal cells, the rankings of the stages decide, and no rounding error does.
-  Sort(cells, {}, [](const PossibleCell& it) { return -std::round(it.worth * 1e6); });
+
+  Sort(combinations, {}, &Combination::versions);
+  std::vector<PossibleCell> cells;
+  for (const Combination& it : combinations) {
+    PossibleCell cell;
+    for (const Contender* version : it.versions) cell.choices.push_back(version->choice);
+    Evaluate(facts, *terms.assignments, &cell);
+    // No sheet lists the other combinations, so they must not win with borrowed marks.
+    const bool is_listed = it.is_best_of_class && !it.of.is_outdone;
+    if (is_listed || HasOwnMarks(cell.work)) cells.push_back(std::move(cell));
+  }
+  Sort(cells, {}, [](const PossibleCell& it) { return Descending(it.worth); });
   return cells;
 }
 

@@ -16,6 +16,7 @@
 namespace grading {
 
 struct StageResults {
+  std::string name;
   std::vector<StoredResult> results;  // empty if the student has not submitted the stage
   double weight = 0;                  // in the total
   double weight_among_submitted = 0;  // the same, if missing stages did not count for their labs
@@ -30,16 +31,18 @@ struct CellFacts {
 
 struct PossibleCell {
   std::vector<Choice> choices;  // one for each submitted stage; they refer to the CellFacts
-  MarkedWork work;              // what the graders read, without their marks
-  double worth = 0;             // its points in the gradebook, times its weight in the total
+  // The points and the changes of each stage that is submitted or adjusted. The gradebook stores these and the marks of `work`.
+  std::map<std::string, StageScore> scores;
+  MarkedWork work;
+  double worth = 0;  // its points in the gradebook, times its weight in the total
   // The maxima of the choices.
   double free_days = 0;
   double first_late_days = 0;
   UnixTime late_since = 0;
 };
 
-// Returns the cell for each combination of versions, the best one first, with up to `terms.free_days`
-// free days. At least one cell has only graded versions and counts no late one. Has no side effects.
+// Returns the cells that may count, the best one first, with up to `terms.free_days` free days.
+// At least one cell has only graded versions and counts no late one. Has no side effects.
 std::vector<PossibleCell> ComputeCells(const CellFacts& facts, const LateTerms& terms);
 
 }  // namespace grading

@@ -183,6 +183,28 @@ std::optional<Notice> ExplainRebase(const std::vector<Attempt>& all, const Rated
                              ", as by a rebase, and counts with this later date.")};
 }
 
+// The last day does not move with an extension, which the staff may not have intended.
+std::optional<Notice> QuestionLastDay(const Rated& closed, const Rated& chosen, const Due& due,
+                                      const LateTerms& terms) {
+  const std::string& stage = closed.result->stage();
+  const auto has_stage = [&](const Assignment& it) {
+    return std::ranges::count(it.stages, stage) > 0;
+  };
+  const auto usual = std::ranges::find_if(terms.assignments->all(), has_stage);
+  if (!closed.is_closed || closed.is_for_later || closed.earned() <= chosen.points())
+    return std::nullopt;
+  if (usual == terms.assignments->all().end() || usual->due == 0 || due.last_day != usual->last_day)
+    return std::nullopt;
+  const UnixTime moved = usual->last_day + due.deadline.value_or(usual->due) - usual->due;
+  if (closed.time.value_or(0) - due.grace_seconds > moved) return std::nullopt;
+  return Notice{kWarning, kImplausible, absl::StrCat("last day ", moved),
+                absl::StrCat("A submission of ", stage,
+                             " earns nothing, because the last day has not moved with the "
+                             "extension. To accept it, add the row \"last day ",
+                             stage, ",", closed.result->submission, ",", TimeText(moved),
+                             "\" to deadlines.csv.")};
+}
+
 // With all points on time, other files could not earn more. So they need no look.
 void DismissOtherFiles(std::vector<Notice>* notices) {
   const std::set<std::string> kinds = {kOtherBranch, kUncommitted, kUnbuiltCommit};
@@ -206,6 +228,10 @@ std::vector<Notice> ExplainChoice(const std::vector<Attempt>& all, const std::ve
     notices.push_back({kNote, "extension", "",
                        absl::StrCat("The platform has extended the deadline of ", stage, " to ",
                                     TimeText(*due.deadline), ".")});
+  }
+  for (const Rated& attempt : graded) {
+    if (const auto notice = QuestionLastDay(attempt, chosen, due, terms))
+      notices.push_back(*notice);
   }
   if (terms.early_last_days.contains(stage)) {
     notices.push_back({kWarning, kImplausible, absl::StrCat(terms.last_days.at(stage)),

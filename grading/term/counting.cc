@@ -12,6 +12,7 @@
 #include "grading/term/free_days.h"
 #include "grading/term/late_terms.h"
 #include "grading/term/unclear_rows.h"
+#include "grading/term/work_versions.h"
 #include "runner/system/sort.h"
 
 namespace grading {
@@ -102,7 +103,7 @@ std::vector<CellFacts> ByAssignment(const StudentFacts& facts, const std::vector
     for (const std::string& name : assignment.stages) {
       if (!stages.contains(name)) continue;
       const Stage& stage = stages[name];
-      StageResults& added = cell.stages.emplace_back();
+      StageResults& added = cell.stages.emplace_back(StageResults{.name = name});
       added.weight = WeightOf(stage, course, percents[stage.lab]);
       if (!results.contains(name)) continue;
       added.results = std::move(results[name]);
@@ -120,7 +121,6 @@ StageGrade GradeOf(const Choice& choice) {
       .score = result.score,
       .version = {{result, choice.receipt, choice.time, choice.late_days, choice.free_days}},
       .deadline = choice.deadline};
-  if (choice.penalty) grade.score.changes.push_back(*choice.penalty);
   // A result's findings follow from its files, so a number tells those of one kind apart.
   std::map<std::string, int> numbers;
   for (const Finding& it : result.findings) {
@@ -128,6 +128,19 @@ StageGrade GradeOf(const Choice& choice) {
   }
   grade.notices.insert(grade.notices.end(), choice.notices.begin(), choice.notices.end());
   return grade;
+}
+
+// A stage that has only adjustments gets a score without tests.
+void StorePoints(const PossibleCell& cell, const Catalog& catalog, StudentGrade* grade) {
+  for (const auto& [name, score] : cell.scores) {
+    if (grade->Find(name) == nullptr) {
+      const Stage& about = *std::ranges::find(catalog.stages, name, &Stage::name);
+      grade->stages.push_back({.score = {.stage = about, .possible = 100}});
+    }
+    StageScore& stored = grade->Find(name)->score;
+    stored.points = score.points;
+    stored.changes = score.changes;
+  }
 }
 
 // Takes the excused stages out of the facts, so that they earn nothing and use no free days.
@@ -139,7 +152,10 @@ std::vector<Excuse> TakeExcuses(StudentFacts* facts, ClassCount* count) {
   std::erase_if(facts->results, [&](const StoredResult& it) { return rows.contains(it.stage()); });
   std::erase_if(facts->rules, [&](const Rule* rule) {
     if (rule->is_late_term() || !rows.contains(rule->stage)) return false;
-    if (rule->is_decision()) {
+    const auto is_excused = [&](const std::string& stage) { return rows.contains(stage); };
+    const bool has_other_stages =
+        rule->is_total && !std::ranges::all_of(rule->stages_of_row, is_excused);
+    if (rule->is_decision() && !has_other_stages) {
       const Rule& excuse = *rows.at(rule->stage);
       count->remarks.insert(rule->NotUsed(
           absl::StrCat(excuse.place, " excuses ", excuse.who, " from ", rule->stage)));
@@ -232,7 +248,8 @@ StudentGrade CountStudent(StudentFacts facts, ClassCount* count) {
   }
 
   CheckWrittenTimes(choices, terms, &grade, count);
-  Adjust(facts, &grade, count);
+  for (const PossibleCell& it : cells) StorePoints(it, count->catalog, &grade);
+  CheckAdjustments(facts, &grade, count);
   QuestionRows(all_rules, &grade, &count->remarks);
   for (const std::vector<RivalRows>& all : {terms.rivals, RivalTimes(terms, choices)}) {
     for (const RivalRows& it : all) QuestionRivalDates(it, facts, cells, &grade, count);
@@ -244,6 +261,7 @@ StudentGrade CountStudent(StudentFacts facts, ClassCount* count) {
   }
   grade.free_days = terms.free_days;
   AddWorks(cells, count->assignments, &grade);
+  grade.versions = FindWorkVersions(assignments, cells, terms);
   // Reports list the stages as the labs do. Scripts rely on that, and it says nothing about time.
   Sort(grade.stages, {}, &StageGrade::name);
   return grade;

@@ -4,7 +4,7 @@
 //
 //   1. Count the points of each result with today's weights of the tests.
 //   2. Choose the versions that give the best cell of each assignment (cell.h, free_days.h).
-//   3. Apply the rows that people have written (adjustments.h), and question those that may not
+//   3. Check the rows that people have written (adjustments.h), and question those that may not
 //      mean what their authors thought (unclear_rows.h).
 
 #ifndef RAFTLAB_GRADING_TERM_COUNTING_H_

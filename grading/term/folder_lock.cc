@@ -6,6 +6,7 @@
 #include <cstdio>
 #include <fcntl.h>
 #include <sys/file.h>
+#include <sys/stat.h>
 #include <unistd.h>
 
 #include "runner/system/output_file.h"
@@ -13,20 +14,46 @@
 
 namespace grading {
 
-FolderLock::FolderLock(const std::string& folder, Use use)
-    : file_(open(folder.c_str(), O_RDONLY | O_DIRECTORY | O_CLOEXEC)) {
-  const bool is_absent = file_ < 0 && (errno == ENOENT || errno == ENOTDIR);
-  if (file_ < 0 && !is_absent) status_ = OutputError("open", folder, errno);
-  const int operation = use == Use::kShared ? LOCK_SH : LOCK_EX;
-  if (file_ < 0 || flock(file_, operation | LOCK_NB) == 0 || errno != EWOULDBLOCK) return;
+namespace {
+
+void AwaitLock(int file, int operation, const std::string& folder) {
+  if (flock(file, operation | LOCK_NB) == 0 || errno != EWOULDBLOCK) return;
   std::fprintf(stderr, "lab: another command is using %s; waiting for it.\n",
                PlainText(folder).c_str());
-  while (flock(file_, operation) != 0 && errno == EINTR) {
+  while (flock(file, operation) != 0 && errno == EINTR) {
+  }
+}
+
+}  // namespace
+
+FolderLock::FolderLock(const std::string& folder, Use use) {
+  const auto lock = [&](const std::string& path, int flags) {
+    int file = open(path.c_str(), flags | O_CLOEXEC, 0666);
+    // Another grader's file may be read-only. A local disk locks it all the same.
+    if (file < 0 && (errno == EACCES || errno == EROFS))
+      file = open(path.c_str(), O_RDONLY | O_CLOEXEC);
+    if (file >= 0) {
+      files_.push_back(file);
+      AwaitLock(file, use == Use::kShared ? LOCK_SH : LOCK_EX, folder);
+    } else if (errno != ENOENT && errno != ENOTDIR) {
+      status_.Update(OutputError("open", path, errno));
+    }
+  };
+  lock(folder, O_RDONLY | O_DIRECTORY);  // releases up to 0.18 lock only this
+  const std::string path = folder + "/.lock";
+  // The previous holder may have removed the file during the wait.
+  for (bool needs_lock = !files_.empty(); needs_lock;) {
+    const size_t held = files_.size();
+    created_ = use == Use::kAlone && access(path.c_str(), F_OK) != 0 && errno == ENOENT ? path : "";
+    lock(path, use == Use::kShared ? O_RDONLY : O_RDWR | O_CREAT);
+    struct stat file = {};
+    needs_lock = files_.size() > held && fstat(files_.back(), &file) == 0 && file.st_nlink == 0;
   }
 }
 
 FolderLock::~FolderLock() {
-  if (file_ >= 0) close(file_);
+  if (!created_.empty()) unlink(created_.c_str());
+  for (const int file : files_) close(file);
 }
 
 }  // namespace grading

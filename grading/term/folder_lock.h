@@ -6,6 +6,7 @@
 #define RAFTLAB_GRADING_TERM_FOLDER_LOCK_H_
 
 #include <string>
+#include <vector>
 
 #include "absl/status/status.h"
 
@@ -27,9 +28,14 @@ class FolderLock {
   // An error if the folder is there, but cannot be opened.
   const absl::Status& status() const { return status_; }
 
+  // NFS shares only the locks of regular files among machines, so a writer creates .lock in the folder. Without this call it is
+  // removed again, so that a refused command changes nothing.
+  void KeepFile() { created_.clear(); }
+
  private:
+  std::string created_;
   absl::Status status_;
-  int file_ = -1;
+  std::vector<int> files_;
 };
 
 }  // namespace grading

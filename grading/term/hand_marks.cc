@@ -29,7 +29,12 @@ bool AreOneMark(const MarkRows& rows) {
     return it->deductions && it->sheet == rows.front()->sheet;
   };
   const auto has_no_line = [](const MarkRow* it) { return it->line.empty(); };
-  return rows.size() == 1 ||
+  // A copy of a row may add a further comment.
+  const auto is_copy = [&](const MarkRow* it) {
+    const MarkRow& first = *rows.front();
+    return it->points && it->points == first.points && it->sheet == first.sheet;
+  };
+  return rows.size() == 1 || std::ranges::all_of(rows, is_copy) ||
          (std::ranges::all_of(rows, adds_up) && std::ranges::count_if(rows, has_no_line) <= 1);
 }
 
@@ -108,8 +113,11 @@ std::string FindWrittenFile(const std::string& written, const std::vector<std::s
 // Marks the work of one student in one assignment.
 class WorkMarker {
  public:
-  WorkMarker(MarkedWork* work, StageGrade* stage, ClassCount* count)
-      : work_(*work), stage_(*stage), count_(*count) {}
+  WorkMarker(MarkedWork* work, StudentGrade* grade, ClassCount* count)
+      : work_(*work),
+        versions_(grade->versions[work->assignment]),
+        stage_(*grade->Find(work->stage)),
+        count_(*count) {}
 
   void Apply(MarkRows rows) {
     for (const MarkRow* row : rows) {
@@ -122,13 +130,19 @@ class WorkMarker {
     for (HandMark& mark : work_.marks) {
       const MarkRows chosen = ChooseRows(rows, work_, mark);
       if (chosen.empty()) continue;
-      Give(chosen, &mark);
+      CheckMark(chosen, &mark);
       const std::string why = chosen.front()->rule.place + " has the mark that counts now";
-      // The comment of a mark goes with it.
+      // The comment of a mark goes with it, unless its file is unchanged.
       std::erase_if(rows, [&](const MarkRow* it) {
         if (!it->is_mark() || it->part != mark.part) return false;
         if (std::ranges::count(chosen, it) > 0) return !mark.is_marked;
-        if (!FitsTheFiles(*it, work_)) count_.remarks.insert(it->rule.NotUsed(why));
+        if (FitsTheFiles(*it, work_)) return true;
+        if (VersionOf(*it) == nullptr) count_.remarks.insert(it->rule.NotUsed(why));
+        if (IsAboutUnchangedFile(*it)) {
+          MarkRow comment = *it;
+          comment.deductions.reset();
+          AddComment(comment);
+        }
         return true;
       });
     }
@@ -140,9 +154,27 @@ class WorkMarker {
     stage_.notices.push_back({Finding::Severity::kWarning, kind, facts, text});
   }
 
-  void Give(const MarkRows& rows, HandMark* mark) {
-    for (const MarkRow* row : rows) mark->rows.push_back(row->rule.place);
-    mark->is_of_other_files = !FitsTheFiles(*rows.front(), work_);
+  // The version that the row was written for, or null if it is not stored.
+  const WorkVersion* VersionOf(const MarkRow& row) const {
+    const auto found = std::ranges::find_if(
+        versions_, [&](const WorkVersion& it) { return FitsTheFiles(row, it.work); });
+    return found == versions_.end() ? nullptr : &*found;
+  }
+
+  // True if the file that the row's line names is the same in the work that counts.
+  bool IsAboutUnchangedFile(const MarkRow& row) const {
+    const WorkVersion* const then = VersionOf(row);
+    const auto now = std::ranges::find(versions_, work_.files,
+                                       [](const WorkVersion& it) { return it.work.files; });
+    if (then == nullptr || now == versions_.end() || row.line.empty()) return false;
+    std::vector<std::string> names;
+    for (const auto& [name, digest] : then->digests) names.push_back(name);
+    const std::string file =
+        FindWrittenFile(Trimmed(row.line.substr(0, row.line.find(':'))), names);
+    return now->digests.contains(file) && now->digests.at(file) == then->digests.at(file);
+  }
+
+  void CheckMark(const MarkRows& rows, const HandMark* mark) {
     const std::string places = absl::StrJoin(mark->rows, " and ");
     const std::string facts = absl::StrCat(work_.assignment, " ", mark->part, " ", work_.files);
     if (!AreOneMark(rows)) {
@@ -152,7 +184,6 @@ class WorkMarker {
       count_.remarks.insert(text);
       return AskForALook(kUnclearRow, facts, text);
     }
-    CountMark(rows, mark);
     for (const MarkRow* row : rows) CheckMaximum(*row, *mark);
     if (!mark->is_of_other_files) return;
     AskForALook(
@@ -183,12 +214,13 @@ class WorkMarker {
     if (sentences.empty()) return;
     GraderComment comment = {
         .part = row.part, .text = absl::StrJoin(sentences, " "), .place = row.line};
-    if (!FitsTheFiles(row, work_)) {  // other files have other lines
+    if (!FitsTheFiles(row, work_) && !IsAboutUnchangedFile(row)) {  // other files have other lines
       comment.place = row.line.empty() ? "about other files" : row.line + " of other files";
     } else if (!row.line.empty()) {
       Locate(row, &comment);
     }
-    work_.comments.push_back(std::move(comment));
+    if (std::ranges::count(work_.comments, comment) == 0)
+      work_.comments.push_back(std::move(comment));
   }
 
   // Reads "raft.cc", "raft.cc:71", "raft.cc:71-75" and "raft/raft.cc:71:5".
@@ -215,6 +247,7 @@ class WorkMarker {
   }
 
   MarkedWork& work_;
+  const std::vector<WorkVersion>& versions_;
   StageGrade& stage_;
   ClassCount& count_;
 };
@@ -280,7 +313,17 @@ void RecallMaxima(const std::vector<MarkRow>& rows, const Grade& last_report, Le
 
 void FillMarks(const std::vector<MarkRow>& rows, MarkedWork* work) {
   const MarkRows own = RowsOfWork(rows, *work);
-  for (HandMark& mark : work->marks) CountMark(ChooseRows(own, *work, mark), &mark);
+  for (HandMark& mark : work->marks) {
+    const MarkRows chosen = ChooseRows(own, *work, mark);
+    for (const MarkRow* row : chosen) mark.rows.push_back(row->rule.place);
+    mark.is_of_other_files = !chosen.empty() && !FitsTheFiles(*chosen.front(), *work);
+    CountMark(chosen, &mark);
+  }
+}
+
+bool HasOwnMarks(const MarkedWork& work) {
+  const auto is_own = [](const HandMark& it) { return it.is_marked && !it.is_of_other_files; };
+  return !work.marks.empty() && std::ranges::all_of(work.marks, is_own);
 }
 
 void MarkByHand(const std::vector<std::vector<MarkRow>>& of_people, const People& people,
@@ -291,7 +334,7 @@ void MarkByHand(const std::vector<std::vector<MarkRow>>& of_people, const People
     for (MarkedWork& work : grade.works) {
       const MarkRows own = RowsOfWork(of_people[grade.person], work);
       for (const MarkRow* row : own) used.insert(row->rule.place);
-      WorkMarker(&work, grade.Find(work.stage), count).Apply(own);
+      WorkMarker(&work, &grade, count).Apply(own);
     }
     std::erase_if(grade.works, [](const MarkedWork& it) {
       return it.documents.empty() && it.marks.empty() && it.comments.empty();

@@ -26,10 +26,13 @@ std::vector<std::vector<MarkRow>> MarksOfPeople(const std::vector<MarkRow>& rows
 // Up to 0.15.0, only the student's report kept the maximum of a row that states none.
 void RecallMaxima(const std::vector<MarkRow>& rows, const Grade& last_report, Ledger* ledger);
 
-// Gives the work the marks that MarkByHand() would, and records nothing. `rows` are one student's.
+// True if the work has parts, and each has a mark for exactly its files.
+bool HasOwnMarks(const MarkedWork& work);
+
+// Gives the work its marks, and records nothing. `rows` are one student's.
 void FillMarks(const std::vector<MarkRow>& rows, MarkedWork* work);
 
-// Gives the grades their marks, their comments, and the notices about them. Afterwards a grade has
+// Gives the grades their comments, and the notices about their marks. Afterwards a grade has
 // only the works that have documents, parts or comments.
 void MarkByHand(const std::vector<std::vector<MarkRow>>& of_people, const People& people,
                 std::vector<StudentGrade>* grades, ClassCount* count);

@@ -68,12 +68,14 @@ class DocumentChooser {
     return Has(receipt.assignment);
   }
 
-  // The last usable file that was handed in for this assignment.
-  std::optional<Delivery> LastOwn(const std::string& name) const {
+  // The last usable file that was handed in for this assignment, up to that receipt if there is one.
+  std::optional<Delivery> LastOwn(const std::string& name, const Receipt* until = nullptr) const {
+    const auto moment = [](const Receipt& it) { return std::tie(it.time, it.number); };
     std::optional<Delivery> last;
     for (const StoredResult& result : results_) {
       if (!Has(result.stage())) continue;
       for (const Receipt& receipt : result.receipts) {
+        if (until != nullptr && moment(receipt) > moment(*until)) continue;
         const std::optional<Delivery> it = DeliveryIn(result, receipt, name);
         if (it && !it->document.is_missing() && IsOwn(receipt)) last = std::max(last, it);
       }
@@ -90,7 +92,12 @@ class DocumentChooser {
       if (has_own && !is_own(version)) continue;
       if (auto it = DeliveryIn(*version->result, version->receipt, name)) return it;
     }
-    return std::nullopt;
+    // An upload without the document does not remove it.
+    std::optional<Delivery> earlier;
+    for (const Choice* version : counted_) {
+      if (is_own(version)) earlier = std::max(earlier, LastOwn(name, &version->receipt));
+    }
+    return earlier;
   }
 
   const Assignment& assignment_;
@@ -98,6 +105,8 @@ class DocumentChooser {
   const std::vector<StoredResult>& results_;
   const Assignments& assignments_;
 };
+
+}  // namespace
 
 // Stages with the same files give one digest, so a mark stays when a further stage of the same upload is graded.
 std::string DigestOfWork(const std::vector<const Choice*>& counted,
@@ -109,8 +118,6 @@ std::string DigestOfWork(const std::vector<const Choice*>& counted,
   if (digests.empty()) return "none";
   return digests.size() == 1 ? *digests.begin() : Sha256Hex(absl::StrJoin(digests, " "));
 }
-
-}  // namespace
 
 MarkedWork WorkToMark(const CellFacts& facts, const std::vector<const Choice*>& counted,
                       const Assignments& assignments) {

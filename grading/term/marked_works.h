@@ -18,6 +18,10 @@ namespace grading {
 MarkedWork WorkToMark(const CellFacts& facts, const std::vector<const Choice*>& counted,
                       const Assignments& assignments);
 
+// The value of MarkedWork::files.
+std::string DigestOfWork(const std::vector<const Choice*>& counted,
+                         const std::vector<HandedDocument>& documents);
+
 }  // namespace grading
 
 #endif  // RAFTLAB_GRADING_TERM_MARKED_WORKS_H_

@@ -124,6 +124,24 @@ absl::Status ParseFiles(const Table& table, const TableRow& row, Rule* rule) {
   return absl::OkStatus();
 }
 
+// The rest of "total of Raft". An assignment whose own name begins so keeps that name.
+std::optional<std::string> SubjectOfTotal(const Catalog& catalog, const std::string& cell) {
+  const std::vector<std::string> words = absl::StrSplit(cell, ' ', absl::SkipEmpty());
+  if (words.size() < 3 || KeyOf(words[0] + words[1]) != "totalof") return std::nullopt;
+  if (ParseStages(catalog, cell).ok()) return std::nullopt;
+  return absl::StrJoin(words.begin() + 2, words.end(), " ");
+}
+
+void QuestionNameOfAssignment(const Course& course, const Rule& rule, const std::string& cell,
+                              Remarks* remarks) {
+  for (const Marking& it : course.markings) {
+    if (!rule.changes_points() || it.parts.empty() || KeyOf(it.assignment) != KeyOf(cell)) continue;
+    remarks->push_back(absl::StrCat(rule.place, " changes only the tests of ", it.assignment,
+                                    ". To include its marks, write \"total of ", it.assignment,
+                                    "\"."));
+  }
+}
+
 absl::Status ReadAdjustments(const Catalog& catalog, const std::string& out_dir,
                              std::vector<Rule>* rules, Remarks* remarks) {
   const Titles comments = {"comment", "comments", "reason"};
@@ -134,12 +152,14 @@ absl::Status ReadAdjustments(const Catalog& catalog, const std::string& out_dir,
   const ColumnNumber who = table.Find(form.columns[0]), stage = table.Find(form.columns[1]);
   const ColumnNumber points = table.Find(form.columns[2]), comment = table.Find(comments);
   for (const TableRow& row : table.rows) {
-    const auto names = ParseStages(catalog, row[stage]);
+    const std::optional<std::string> total = SubjectOfTotal(catalog, row[stage]);
+    const auto names = ParseStages(catalog, total.value_or(row[stage]));
     if (!names.ok()) return WrongRow(table, row, std::string(names.status().message()));
     Rule rule = {.place = table.PlaceOf(row),
                  .who = row[who],
                  .stages_of_row = *names,
-                 .comment = row[comment]};
+                 .comment = row[comment],
+                 .is_total = total.has_value()};
     if (!ParsePoints(row[points], &rule)) {
       return WrongRow(table, row,
                       "write the points as in -10 (or +10), -20% (of the earned points), set 80, "
@@ -148,9 +168,12 @@ absl::Status ReadAdjustments(const Catalog& catalog, const std::string& out_dir,
     if (rule.kind == Rule::Kind::kExcuse && rule.who.empty()) {
       return WrongRow(table, row, "name the student who is excused");
     }
-    if (rule.changes_points() && names->size() > 1) {
-      return WrongRow(table, row, "points belong to one stage, so write a row for each stage");
+    if (rule.changes_points() && names->size() > 1 && !rule.is_total) {
+      return WrongRow(table, row,
+                      absl::StrCat("points belong to one stage, so write a row for each stage, or ",
+                                   Quoted("total of " + row[stage])));
     }
+    QuestionNameOfAssignment(catalog.course, rule, row[stage], remarks);
     if (IsSplitNumber(table, rule.comment)) {
       return WrongRow(table, row, "a decimal comma has split the points; write them as in 2.5");
     }
@@ -292,6 +315,14 @@ absl::Status CheckAssignments(const CourseGrading& course, const std::vector<Rul
         rule.place, ": ", rule.stage, " is in the assignments ", absl::StrJoin(first, "+"), " and ",
         absl::StrJoin(rule.stages_of_row, "+"), ", but a stage can be in only one."));
   }
+  for (const Rule& rule : rules) {
+    const std::vector<std::string> whole =
+        joined.contains(rule.stage) ? joined.at(rule.stage) : std::vector{rule.stage};
+    if (!rule.is_total || std::ranges::is_permutation(whole, rule.stages_of_row)) continue;
+    return absl::InvalidArgumentError(
+        absl::StrCat(rule.place, ": \"total of\" needs one whole assignment, such as ",
+                     absl::StrJoin(whole, "+"), "."));
+  }
   return absl::OkStatus();
 }
 
@@ -347,8 +378,8 @@ bool Rule::IsAbout(const StoredResult* result) const {
 }
 
 std::string Rule::Key() const {
-  return absl::StrCat(static_cast<int>(kind), " ", stage, " ", Folded(who), " ", number, " ", time,
-                      " ", copies, " ", comment);
+  return absl::StrCat(static_cast<int>(kind), is_total ? " total of " : " ", stage, " ",
+                      Folded(who), " ", number, " ", time, " ", copies, " ", comment);
 }
 
 std::string Rule::NotUsed(const std::string& why) const {

@@ -66,6 +66,7 @@ struct Rule {
   std::vector<std::string> files;
   int copies = 0;  // of this row before it; a row that is written again is a new decision
   bool is_of_course = false;  // it comes from course.toml
+  bool is_total = false;      // "total of Raft": it adjusts the whole assignment, with its marks
   std::vector<Unclear> unclear;
   // RulesOfPeople() sets these.
   Scope scope = Scope::kClass;

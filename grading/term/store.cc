@@ -5,6 +5,7 @@
 #include <algorithm>
 #include <cerrno>
 #include <cstdio>
+#include <fcntl.h>
 #include <filesystem>
 #include <set>
 #include <unistd.h>
@@ -40,6 +41,31 @@ struct StoredRemarks {
 BOOST_DESCRIBE_STRUCT(StoredRemarks, (), (downloads))
 
 constexpr char kDecisionsFile[] = "received/decisions.json";
+
+// Some file systems cannot sync a folder.
+absl::Status SyncPath(const std::string& path) {
+  const int file = open(path.c_str(), O_RDONLY | O_CLOEXEC);
+  if (file < 0) return FileError("open", path, errno);
+  const int error = fsync(file) == 0 || errno == EINVAL ? 0 : errno;
+  close(file);
+  return error == 0 ? absl::OkStatus() : FileError("write", path, error);
+}
+
+// Reports can be written again, but received work must survive a power cut. REQUIRES: `path` begins with `out_dir`.
+absl::Status WriteDurably(const std::string& out_dir, const fs::path& path, std::string_view text) {
+  const std::string unsynced = absl::StrCat(path.string(), ".", getpid(), ".tmp");
+  RETURN_IF_ERROR(MakeFolder("--out", path.parent_path()));
+  RETURN_IF_ERROR(WriteReport(unsynced, text));
+  absl::Status status = SyncPath(unsynced);
+  if (status.ok() && std::rename(unsynced.c_str(), path.c_str()) != 0)
+    status = FileError("write", path, errno);
+  if (!status.ok()) unlink(unsynced.c_str());
+  for (fs::path below = path; status.ok() && below.native().size() > out_dir.size();
+       below = below.parent_path()) {
+    status = SyncPath(below.parent_path());
+  }
+  return status;
+}
 
 // REQUIRES: the store has its students.
 absl::Status ReadDecisions(const std::string& out_dir, Store* store) {
@@ -222,11 +248,11 @@ absl::StatusOr<std::vector<StoredResult>> ReadResults(const std::string& out_dir
 absl::Status WriteResult(const std::string& out_dir, const StoredResult& result,
                          const std::string& files) {
   const fs::path home = FolderOf(out_dir, result);
-  RETURN_IF_ERROR(MakeFolder("--out", home));
   for (const TakenFile& file : files.empty() ? std::vector<TakenFile>() : result.files) {
-    RETURN_IF_ERROR(CopyWholeFile(fs::path(files) / file.path, home / "files" / file.path));
+    ASSIGN_OR_RETURN(const std::string text, ReadTextFile(fs::path(files) / file.path));
+    RETURN_IF_ERROR(WriteDurably(out_dir, home / "files" / file.path, text));
   }
-  return WriteReport(home / "grade.json", GradeJson(DocumentOf(result)));
+  return WriteDurably(out_dir, home / "grade.json", GradeJson(DocumentOf(result)));
 }
 
 absl::Status RemoveResult(const std::string& out_dir, const StoredResult& result) {
@@ -241,14 +267,12 @@ absl::Status WriteDocuments(const std::string& out_dir, const std::string& submi
   for (const auto& [file, chosen, stages] : documents) {
     if (file.sha256.empty()) continue;
     const fs::path path = fs::path(out_dir) / PathOfDocument(submission, file);
-    RETURN_IF_ERROR(MakeFolder("--out", path.parent_path()));
-    RETURN_IF_ERROR(WriteReport(path, chosen.content));
+    RETURN_IF_ERROR(WriteDurably(out_dir, path, chosen.content));
     // reports/graded_source.cc reads the pictures from DOCUMENT.pictures/POSITION-LINE.
     const std::string folder = path.string() + ".pictures";
-    if (!chosen.pictures.empty()) RETURN_IF_ERROR(MakeFolder("--out", folder));
     for (int position = 0; const ChosenPicture& it : chosen.pictures) {
       const std::string name = absl::StrCat(absl::Dec(++position, absl::kZeroPad2), "-", it.line);
-      RETURN_IF_ERROR(WriteReport(fs::path(folder) / name, it.content));
+      RETURN_IF_ERROR(WriteDurably(out_dir, fs::path(folder) / name, it.content));
     }
   }
   return absl::OkStatus();
@@ -267,8 +291,8 @@ absl::Status WriteRemarks(const std::string& out_dir, const std::string& downloa
 
 absl::Status WriteDecisions(const std::string& out_dir, const Decisions& decisions) {
   if (decisions.empty()) return absl::OkStatus();
-  RETURN_IF_ERROR(MakeFolder("--out", ReceivedFolder(out_dir)));
-  return WriteReport(absl::StrCat(out_dir, "/", kDecisionsFile), DecisionsJson(decisions));
+  return WriteDurably(out_dir, absl::StrCat(out_dir, "/", kDecisionsFile),
+                      DecisionsJson(decisions));
 }
 
 absl::Status LinkFiles(const std::string& from, const std::string& to) {

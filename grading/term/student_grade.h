@@ -62,6 +62,15 @@ struct Excuse {
   std::vector<Notice> notices;  // about that row
 };
 
+// A state of an assignment's files that graders may have read, or may have to.
+struct WorkVersion {
+  MarkedWork work;
+  std::map<std::string, std::string> digests;  // by the path of a source or the name of a document
+  Origin sources;                              // of its last stage
+  bool can_still_count = false;  // another version counts so far, but a mark may change that
+};
+using WorkVersions = std::map<std::string, std::vector<WorkVersion>>;  // by assignment
+
 struct StudentGrade {
   std::string name;  // of the student's folder
   std::string identifier;
@@ -75,6 +84,7 @@ struct StudentGrade {
   std::map<std::string, UnixTime> deadlines;  // by stage, without the grace
   double free_days = 0;                       // for the whole semester
   std::vector<MarkedWork> works;
+  WorkVersions versions;
 
   // Null if the student has no points in the stage.
   StageGrade* Find(const std::string& stage) {

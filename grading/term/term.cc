@@ -32,6 +32,7 @@
 #include "grading/term/gradebook_changes.h"
 #include "grading/term/hand_marks.h"
 #include "grading/term/late_terms.h"
+#include "grading/term/marking_aid.h"
 #include "grading/term/names.h"
 #include "grading/term/report.h"
 #include "grading/term/rule_owners.h"
@@ -141,6 +142,9 @@ std::vector<Assignment> AssignmentsOfGradebook(const ClassCount& count, const Cl
 void AddReports(const std::vector<StudentGrade>& grades, const std::vector<NamedPerson>& named,
                 const Course& course, absl::Time now, Term* term) {
   for (const StudentGrade& grade : grades) {
+    std::vector<WorkVersion>& rivals = term->rivals[grade.name];
+    for (const auto& [assignment, versions] : grade.versions)
+      std::ranges::copy_if(versions, std::back_inserter(rivals), &WorkVersion::can_still_count);
     Grade report = ReportOf(grade);
     TimeLeft time_left;
     for (const auto& [stage, end] : grade.ends) time_left[stage] = end - absl::ToUnixSeconds(now);
@@ -168,8 +172,8 @@ Remarks QuestionTimeZone(const std::vector<Rule>& rules, const std::string& zone
 }
 
 // Gives the student's folder the files that count, for `./lab replay --submission`.
-absl::Status WriteStudent(const Grade& grade, const Store& store, const std::string& out_dir,
-                          const Skeletons& skeletons) {
+absl::Status WriteStudent(const Grade& grade, const Term& term, const Store& store,
+                          const std::string& out_dir, const Skeletons& skeletons) {
   const auto found = store.students.find(grade.submission);
   const std::vector<Origin> none;
   const std::vector<Origin>& before = found == store.students.end() ? none : found->second.origins;
@@ -187,6 +191,7 @@ absl::Status WriteStudent(const Grade& grade, const Store& store, const std::str
     RETURN_IF_ERROR(LinkFiles(FolderOf(out_dir, origin) + "/files", files / origin.stage));
   }
   ASSIGN_OR_RETURN(GradedSource source, ReadGradedSource(grade, out_dir, skeletons));
+  ASSIGN_OR_RETURN(source.marking_aid, MarkingAidHtml(grade, term, out_dir));
   return WriteGrade(grade, out_dir, source);
 }
 
@@ -199,7 +204,8 @@ absl::Status WriteStudents(const Term& term, const Store& store, const std::stri
   std::atomic<size_t> next = 0;
   const auto work = [&] {
     for (size_t i = next++; i < written.size(); i = next++) {
-      if (HasReport(grades[i])) written[i] = WriteStudent(grades[i], store, out_dir, skeletons);
+      if (HasReport(grades[i]))
+        written[i] = WriteStudent(grades[i], term, store, out_dir, skeletons);
     }
   };
   std::vector<std::jthread> workers(std::max(1U, std::thread::hardware_concurrency()));
@@ -217,8 +223,31 @@ absl::Status WriteStudents(const Term& term, const Store& store, const std::stri
   return MakeNewLinks(store.team_links, term.team_links, out_dir);
 }
 
+// Other assignments have had their say by now, as through free days.
+void KeepOnly(const Assignment& subject, std::vector<StudentGrade>* grades,
+              std::vector<NamedPerson>* named, ClassGrades* reports) {
+  const auto is_other = [&](const std::string& stage) {
+    return std::ranges::count(subject.stages, stage) == 0;
+  };
+  std::erase_if(reports->assignments,
+                [&](const Assignment& it) { return it.stages != subject.stages; });
+  if (reports->assignments.empty()) reports->assignments = {subject};
+  const auto is_of_other = [&](const auto& it) {
+    return it.assignment != reports->assignments.front().name;
+  };
+  const auto is_in_other = [&](const auto& it) { return is_other(it.stage); };
+  std::erase_if(reports->stages, is_other);
+  std::erase_if(reports->markings, is_of_other);
+  for (NamedPerson& person : *named) std::erase_if(person.history, is_in_other);
+  for (StudentGrade& grade : *grades) {
+    std::erase_if(grade.stages, [&](const StageGrade& it) { return is_other(it.name()); });
+    std::erase_if(grade.excuses, is_in_other);
+    std::erase_if(grade.works, is_of_other);
+  }
+}
+
 Term CountInOrder(FreeDaysOrder kept, const Catalog& catalog, const TermTables& tables,
-                  const Store& store, absl::Time now) {
+                  const Store& store, absl::Time now, const Assignment* subject = nullptr) {
   Term term = {.grades = store.settings};
   ClassGrades& reports = term.grades;
   reports.remarks = store.remarks;
@@ -243,7 +272,7 @@ Term CountInOrder(FreeDaysOrder kept, const Catalog& catalog, const TermTables& 
                       .ledger = Ledger(store.decisions)};
   reports.roster = WithKnownTeams(tables, store.settings.roster, &reports.remarks);
   const People people(reports.roster.students, tables.other_rows, submissions);
-  const std::vector<NamedPerson> named = NamePeople(people, store.students);
+  std::vector<NamedPerson> named = NamePeople(people, store.students);
   std::vector<Rule> rows = count.ledger.WithTheirFiles(tables.rules);
   const auto rules = RulesOfPeople(people, named, &rows, &reports.remarks);
   const auto marks = MarksOfPeople(tables.marks, people, named, &count);
@@ -273,6 +302,7 @@ Term CountInOrder(FreeDaysOrder kept, const Catalog& catalog, const TermTables& 
   reports.time_zone = ZoneText();
   reports.assignments = AssignmentsOfGradebook(count, reports, grades);
   reports.markings = catalog.course.markings;
+  if (subject != nullptr) KeepOnly(*subject, &grades, &named, &reports);
   AddReports(grades, named, catalog.course, now, &term);
   RemarkOnCourse(catalog, &reports);
   RemarkOnMixedCounting(&reports);
@@ -341,6 +371,13 @@ Term CountTerm(const Catalog& catalog, const TermTables& tables, const Store& st
                      FreeDaysOrderName(kept), "\" to deadlines.csv."));
   }
   return term;
+}
+
+ClassGrades CountSubject(const Catalog& catalog, const TermTables& tables, const Store& store,
+                         const Assignment& subject) {
+  return CountInOrder(KeptOrder(catalog, tables, store), catalog, tables, store, absl::Now(),
+                      &subject)
+      .grades;
 }
 
 std::vector<std::string> ChangeLines(const Term& term) {

@@ -20,6 +20,7 @@
 #include "grading/term/mark_sheets.h"
 #include "grading/term/rules.h"
 #include "grading/term/store.h"
+#include "grading/term/student_grade.h"
 #include "grading/term/team_links.h"
 #include "runner/catalog.h"
 #include "runner/results/grade.h"
@@ -48,6 +49,8 @@ struct Term {
   // A line for each grade that differs from the one that was last written, by the student's name.
   std::map<std::string, std::vector<std::string>> changes;
   TeamLinks team_links;
+  // By student, the versions that need marks because they can still count.
+  std::map<std::string, std::vector<WorkVersion>> rivals;
   FreeDaysOrder free_days_order = kDefaultFreeDaysOrder;  // that these grades were counted in
 };
 
@@ -62,6 +65,10 @@ FreeDaysOrder KeptOrder(const Catalog& catalog, const TermTables& tables, const 
 // `now` decides whether absent work is missing or not yet due. The points of a stage never depend on it.
 Term CountTerm(const Catalog& catalog, const TermTables& tables, const Store& store,
                absl::Time now = absl::Now());
+
+// The same students in the same order, with reports that have only this assignment or stage.
+ClassGrades CountSubject(const Catalog& catalog, const TermTables& tables, const Store& store,
+                         const Assignment& subject);
 
 // Writes the files of each student and of the class. Removes the folders in submissions/ that are no
 // longer any student's. If the columns of the gradebook are unclear, the grades get a remark.

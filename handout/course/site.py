@@ -17,6 +17,7 @@ from contextlib import contextmanager, suppress
 from dataclasses import dataclass
 from pathlib import Path
 
+from handout.course.judged_by import judged_by
 from handout.course.linking import Archives, Linker
 from handout.course.model import Course
 from handout.course.published import PUBLISHED
@@ -49,6 +50,7 @@ def make_site(course: Course, build: Path, wanted: list[str], with_programs: boo
         place = _place_of(course, courses, for_students)
         site = Site(place / "root", place / build.name, labs)
         _mirror(sources, site.root)
+        _mirror(judged_by(course, build), site.build / "judged_by")
         if not with_programs:
             return site
         # Another command may be using the programs of the labs that this one does not build.

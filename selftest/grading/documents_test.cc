@@ -123,9 +123,11 @@ TEST_F(DocumentsTest, OurUnchangedReadmeIsNotTheStudentsWork) {
 TEST_F(DocumentsTest, APictureIsFoundInEachNotation) {
   Write("ada/img/a (1).svg", "<svg/>");
   Write("ada/raft/b.svg", "<svg/>");
+  Write("ada/img/a\u0308_&.svg", "<svg/>");
   for (const std::string text :
-       {"![x](../img/a%20(1).svg \"Title\")", "![x](<../IMG/a (1).svg>)",
-        "![x][1]\r\n[1]: b.svg\r\n", "<img width=9 src='./b.svg'>",
+       {"![[a (1).svg]]", "![](../img/\u00E4\\_&amp;.svg)",
+        "~~~\n![](c.png)\n~~~\n<!-- ![](d.png) -->\n\nb.svg", "![x](../img/a%20(1).svg \"Title\")",
+        "![x](<../IMG/a (1).svg>)", "![x][1]\r\n[1]: b.svg\r\n", "<img width=9 src='./b.svg'>",
         "[code](raft.cc) ![](lost/b.svg?raw=true)", "![[b.svg|90]]", "<img src=b.svg width=9>",
         "![](ada's/b.svg)", "```\n![](c.png)\n```\nSee b.svg."}) {
     Write("ada/raft/DESIGN.md", text);

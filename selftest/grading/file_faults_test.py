@@ -7,6 +7,7 @@ from failing_files.cc.
 """
 
 import csv
+import fcntl
 import json
 import os
 import re
@@ -125,6 +126,24 @@ class Everyday(FaultCase):
     def test_an_export_of_all(self):
         self.write("grades/adjustments.csv", "submission,stage,points\nada,1A,-20\n")
         self.assertEqual(self.sweep(["export", "all", "grades"], 50)["ada"], ("graded", "80"))
+
+    def test_a_failed_export_has_printed_its_changes(self):
+        self.write("grades/adjustments.csv", "submission,stage,points\nada,1A,-20\n")
+        (self.work / "grades/grades.csv").unlink()
+        self.write("grades/grades.csv/busy", "")
+        done = self.tool(["export", "all", "grades", "--secret-seeds"])
+        self.assertNotEqual(done.returncode, 0)
+        self.assertIn("ada 1A: from 90 to 80", done.stderr)
+        self.assertIn("--secret-seeds has no effect", done.stderr)
+
+    def test_a_command_waits_for_the_lock_of_a_regular_file(self):
+        with open(self.work / "grades/.lock", "w") as lock:
+            fcntl.flock(lock, fcntl.LOCK_EX)
+            with subprocess.Popen([TOOL, "export", "all", "grades"], cwd=self.work, stderr=subprocess.PIPE, text=True,
+                                  env=os.environ | {"RAFTLAB_LABS": "kvserver"}) as command:
+                said = command.stderr.readline()
+                command.kill()
+        self.assertIn("another command is using grades", said)
 
     def test_lost_output_is_an_error(self):
         with open("/dev/full", "w") as full:

@@ -103,5 +103,22 @@ TEST_F(FakeGrading, AnUnfinishedTrialGivesNoAnswer) {
   EXPECT_TRUE(absl::IsDeadlineExceeded(TryWith("*:2:mute", result).status()));
 }
 
+TEST_F(FakeGrading, ASlowStageRunsLastAndAloneLosesSeeds) {
+  setenv("FAKE_SLOW", "Raft2A.Slow", 1);
+  const std::vector<uint64_t> seeds = {1, 2, 3, 4, 5, 6, 7, 8, 9, 10};
+  std::vector<std::string> order;
+  campaign_.on_answer = [&](const Job& job, const auto&) { order.push_back(job.test); };
+  campaign_.tests = {{.name = "Raft2A.Slow", .stage = "2A", .program = "fake"},
+                     {.name = "Raft2B.X", .stage = "2B", .program = "fake"}};
+  const absl::Duration length = absl::Hours(1000);
+  Rounds rounds(campaign_, {{"2A", seeds}, {"2B", seeds}}, {length, absl::Now() - 1.1 * length},
+                site_, [](int, int) {});
+  ASSERT_TRUE(rounds.Run().ok());
+  const std::vector<TestResult> results = rounds.TakeResults();
+  EXPECT_EQ(results.at(0).lost, 5);
+  EXPECT_EQ(results.at(1).lost, 0);
+  EXPECT_EQ(std::count(order.begin(), order.begin() + 6, "Raft2B.X"), 5);
+}
+
 }  // namespace
 }  // namespace grading

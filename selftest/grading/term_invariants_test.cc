@@ -9,7 +9,11 @@
 
 #include "absl/strings/str_format.h"
 #include "absl/strings/str_join.h"
+#include "grading/reports/grade_json.h"
+#include "grading/reports/gradebook.h"
 #include "grading/reports/marks_view.h"
+#include "grading/reports/platforms.h"
+#include "grading/term/hand_marks.h"
 #include "selftest/grading/term_fixture.h"
 
 namespace grading {
@@ -18,6 +22,8 @@ namespace {
 
 constexpr int64_t kOneDay = int64_t{24} * 60 * 60;
 constexpr int64_t kFirstDue = 1'790'899'199;  // 2026-10-01 23:59:59 UTC
+
+constexpr int kNoCode = -1;
 
 struct Upload {
   int team = 0;                       // 0 has two members, and 1 uses git
@@ -89,7 +95,7 @@ class InvariantsTest : public TermFixture {
       StoredResult result = {.submission = absl::StrCat("team", upload.team),
                              .owners = {absl::StrCat("email s", upload.team, "@example.edu")},
                              .receipts = {receipt},
-                             .digest = Digest(upload.code),
+                             .digest = upload.code == kNoCode ? "" : Digest(upload.code),
                              .judge = "judge",
                              .graded = ++clock_,
                              .score = {.stage = stage, .possible = 100, .way = Way::kStrict}};
@@ -102,7 +108,8 @@ class InvariantsTest : public TermFixture {
                                       .weight = 10});
       }
       const auto same = std::ranges::find_if(store_.results, [&](const StoredResult& it) {
-        return it.digest == result.digest && it.stage() == stage.name;
+        return it.submission == result.submission && it.digest == result.digest &&
+               it.stage() == stage.name;
       });
       if (same == store_.results.end()) {
         store_.results.push_back(std::move(result));
@@ -154,6 +161,33 @@ class InvariantsTest : public TermFixture {
     }
     std::ranges::sort(uploads, {}, &Upload::time);
     return uploads;
+  }
+
+  // The real order: all uploads, some without a document or without code, and then one sheet with a mark for each listed version.
+  void PlaySemester(unsigned seed) {
+    for (Upload upload : DrawSemester(seed)) {
+      const int omitted = Draw(6);
+      if (omitted < 2) upload.document = 0;
+      if (omitted == 2) {
+        upload.code = kNoCode;
+        for (auto& [stage, points] : upload.points) points = 0;
+      }
+      Submit(upload);
+    }
+    const Term term = Count();
+    for (const Grade& grade : term.grades.grades) {
+      std::vector<MarkedWork> listed = grade.marked;
+      for (const WorkVersion& it : term.rivals.at(grade.submission)) listed.push_back(it.work);
+      for (const MarkedWork& work : listed) {
+        sheet_.push_back(absl::StrCat(grade.student.email, ",", work.assignment, ",",
+                                      VersionWord(work), ",design,", Draw(31), "\n"));
+      }
+    }
+    SaveSheet();
+  }
+
+  void Adjust(const std::string& rows) {
+    Write("adjustments.csv", "submission,stage,points\n" + rows);
   }
 
   void EditCourse() {
@@ -320,6 +354,144 @@ TEST_F(InvariantsTest, ALastDayBeforeTheDeadlineNeedsReview) {
   EXPECT_TRUE(NeedsALook(GradeOf("team2")));
   Write("deadlines.csv", "what,submission,value\nlast day 1A,,2026-10-05\n1A,team2,2026-10-09\n");
   EXPECT_FALSE(NeedsALook(GradeOf("team2"))) << "an extension may pass the last day";
+}
+
+TEST_F(InvariantsTest, WorkJustAfterAnExtensionNeedsReviewAndNamesTheRow) {
+  Begin(2);
+  Submit({2, {{"1A", 100}}, kFirstDue + 7 * kOneDay + 60, 1});
+  const std::string rows = "what,submission,value\nlast day 1A,,2026-10-08\n1A,team2,2026-10-08\n";
+  const std::string cure = "last day 1A,team2,2026-10-15 23:59";
+  Write("deadlines.csv", rows);
+  EXPECT_THAT(PointsOf("team2"), testing::ElementsAre(0));
+  EXPECT_THAT(ReasonsToLook(GradeOf("team2")), testing::ElementsAre(testing::HasSubstr(cure)));
+  Write("deadlines.csv", rows + cure);
+  EXPECT_THAT(PointsOf("team2"), testing::ElementsAre(100));
+  EXPECT_FALSE(NeedsALook(GradeOf("team2")));
+}
+
+TEST_F(InvariantsTest, AnUploadWithoutTheDocumentKeepsIt) {
+  Begin(0);
+  Submit({2, {{"1A", 50}}, kFirstDue, 1, 3});
+  Submit({2, {{"1A", 100}}, kFirstDue + kOneDay, 2});
+  const std::vector<HandedDocument> documents = GradeOf("team2").marked.at(0).documents;
+  ASSERT_EQ(documents.size(), 1);
+  EXPECT_EQ(documents[0].file.sha256, Digest(3));
+}
+
+TEST_F(InvariantsTest, ASubjectHasItsOwnPointsAndNothingElse) {
+  for (const Upload& upload : DrawSemester(1)) Submit(upload);
+  Mark(Class(), 20);
+  const ClassGrades all = Class();
+  const ClassGrades one = CountSubject(catalog_, ReadTables(catalog_, folder_, "").value(), store_,
+                                       all.assignments.at(1));
+  ASSERT_EQ(one.grades.size(), all.grades.size());
+  for (size_t i = 0; i < all.grades.size(); ++i) {
+    EXPECT_EQ(one.grades[i].cells.at(0).points, all.grades[i].cells.at(1).points);
+    EXPECT_THAT(GradeJson(one.grades[i]),
+                testing::Not(testing::ContainsRegex("Task[13]|\"[13][AB]\"")));
+  }
+}
+
+TEST_F(InvariantsTest, GradescopeHasTheGradebooksPercentage) {
+  Begin(0);
+  catalog_.course.stages[1].share = 4;
+  Submit({2, {{"1A", 100}, {"1B", 50}}, kFirstDue, 1, 3});
+  Mark(Class(), 30);
+  EXPECT_NEAR(Cell(0), 72, 1e-9);
+  const ClassGrades one = CountSubject(catalog_, ReadTables(catalog_, folder_, "").value(), store_,
+                                       Class().assignments.at(0));
+  EXPECT_THAT(GradescopeResults(one.grades.at(0), {}), testing::HasSubstr("\"score\": 144"));
+}
+
+TEST_F(InvariantsTest, OneRoundOfMarkingSettlesEachGrade) {
+  for (unsigned seed = 1; seed <= 100 && !HasFailure(); ++seed) {
+    PlaySemester(seed);
+    const Term term = Count();
+    for (const Grade& grade : term.grades.grades) {
+      EXPECT_THAT(term.rivals.at(grade.submission), testing::IsEmpty()) << "seed " << seed;
+      for (const MarkedWork& work : grade.marked) EXPECT_TRUE(HasOwnMarks(work)) << "seed " << seed;
+    }
+  }
+}
+
+// Free days may move to another assignment, so these semesters have none.
+TEST_F(InvariantsTest, RaisingAScoreNeverLowersACell) {
+  for (unsigned seed = 1; seed <= 30 && !HasFailure(); ++seed) {
+    Adjust("");
+    PlaySemester(seed);
+    catalog_.course.grading.late = {{"percent a day", 10}};
+    int by_hand = 0;
+    const auto adjust = [&] {
+      Adjust(absl::StrCat("team1,1B,set ", by_hand, "\nteam1,2A,", by_hand / 2 - 70,
+                          "%\nteam1,total of Task3,", by_hand / 10 - 20, "\n"));
+    };
+    adjust();
+    ClassGrades before = Class();
+    for (int step = 0; step < 12; ++step) {
+      std::string& row = sheet_[Draw(static_cast<int>(sheet_.size()))];
+      if (step % 3 == 0) row = row.substr(0, row.rfind(',')) + ",30\n";
+      if (step % 3 == 1) by_hand += Draw(30);
+      for (TestScore& test :
+           store_.results[Draw(static_cast<int>(store_.results.size()))].score.tests) {
+        if (step % 3 == 2 && Draw(2) == 0) test.tally = {.passed = 1};
+      }
+      SaveSheet();
+      adjust();
+      const Values old = AllValues(std::exchange(before, Class()));
+      for (const auto& [name, points] : AllValues(before)) {
+        if (name.find("assignment") == name.npos) continue;
+        EXPECT_GE(points, old.at(name) - 1e-6) << name << ", seed " << seed << ", step " << step;
+      }
+    }
+  }
+}
+
+TEST_F(InvariantsTest, ATotalIncludesMarksAndMissingStages) {
+  Begin(0);
+  Submit({2, {{"1A", 100}}, kFirstDue, 1, 3});
+  Mark(Class(), 25);
+  const std::map<std::string, double> cells = {{"ok", 60},   {"set 0", 0}, {"set 80", 80},
+                                               {"+7", 67},   {"-50", 10},  {"-70", 0},
+                                               {"-50%", 30}, {"+10%", 66}};
+  for (const auto& [points, cell] : cells) {
+    Adjust("team2,total of Task1," + points + "\nteam2,Total of Task2,set 0\n");
+    EXPECT_NEAR(Cell(0), cell, 1e-9) << points;
+    EXPECT_EQ(PointsOfCell(GradeOf("team2").cells.at(1)), 0);
+  }
+  Adjust("team2,total of 1A,set 0\n");
+  EXPECT_THAT(WhyNot(), testing::HasSubstr("such as 1A+1B"));
+}
+
+TEST_F(InvariantsTest, OnlyAnUnchangedDocumentKeepsItsComment) {
+  for (const int document : {3, 4}) {
+    Write("marks/ben.csv", "");
+    Begin(0);
+    Submit({2, {{"1A", 50}}, kFirstDue - 1, 1, 3});
+    Write("marks/ben.csv", "submission,assignment,files,part,points,line,comment\nteam2,Task1," +
+                               VersionWord(GradeOf("team2").marked.at(0)) +
+                               ",design,12,DESIGN.md:1,Why?\n");
+    Submit({2, {{"1A", 100}}, kFirstDue, 2, document});
+    Mark(Class(), 12);
+    EXPECT_EQ(GradeOf("team2").marked.at(0).comments.size(), document == 3 ? 1 : 0);
+    EXPECT_THAT(Class().remarks,
+                testing::Not(testing::Contains(testing::HasSubstr("is not used"))));
+  }
+}
+
+// There are 2^40 combinations of its versions.
+TEST_F(InvariantsTest, AnAssignmentMayHaveManyLateStages) {
+  Begin(0);
+  Upload upload = {2, {{"1A", 100}, {"1B", 100}}, kFirstDue + kOneDay, 1, 3};
+  for (int i = 10; i < 48; ++i) {
+    const std::string stage = absl::StrCat("1X", i);
+    catalog_.stages.push_back({.name = stage, .lab = "1", .percent = 1});
+    catalog_.course.stages.push_back({.name = stage, .share = 1});
+    assignments()[0].stages.push_back(stage);
+    upload.points[stage] = 100;
+  }
+  Submit(upload);
+  Mark(Class(), 30);
+  EXPECT_NEAR(Cell(0), 90, 1e-9);
 }
 
 }  // namespace

@@ -300,12 +300,12 @@ TEST_F(MarksTest, AMarkBelongsToItsFiles) {
   EXPECT_EQ(Vote("ada"), "95 look") << "only the document is new";
   const MarkedWork work = GradeOf("ada").marked[0];
   EXPECT_THAT(work.comments,
-              ElementsAre(GraderComment{"design", "Old.", "raft.cc:3 of other files"}));
+              ElementsAre(GraderComment{"design", "Old.", "raft/raft.cc:3", "raft/raft.cc", 3}));
   const std::string word = VersionWord(work);
   Write("marks/new.csv", absl::StrCat("submission,files,part,points\nada,", word, ",design,9\nada,",
                                       word, ",style,10\n"));
   EXPECT_EQ(Vote("ada"), "99");
-  EXPECT_THAT(Class().remarks, Contains(HasSubstr("anna.csv, row 2 is not used")));
+  EXPECT_EQ(GradeOf("ada").marked[0].comments, work.comments) << "raft.cc is unchanged";
   store_.results[0].receipts.push_back(ReceiptWith('3', "2026-10-01 14:00"));
   Write("marks/third.csv",
         "submission,files,part,points\nada,vabcdef,design,10\nada,vabcdef,style,1\n");

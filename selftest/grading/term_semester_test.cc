@@ -198,7 +198,8 @@ class SemesterTest : public TermFixture {
   }
 
   // The points of each stage that counts. A missing stage has 0.
-  std::map<std::string, double> ExpectedPoints(const Learner& learner) const {
+  std::map<std::string, double> ExpectedPoints(const Learner& learner,
+                                               const Grade* moved = nullptr) const {
     std::map<std::string, double> points;
     int64_t free_days = free_days_;
     for (const Task& task : tasks_) {
@@ -208,6 +209,13 @@ class SemesterTest : public TermFixture {
         const int64_t paid = std::clamp<int64_t>(days(it) - free, 0, 10);
         return it.points * static_cast<double>(10 - paid) / 10;
       };
+      // If free days have moved, each task gets those that its report shows, while any are left.
+      int64_t granted = moved == nullptr ? free_days : 0;
+      for (const std::string& stage : task.stages) {
+        const Origin* const origin = moved == nullptr ? nullptr : OriginOf(*moved, stage);
+        if (origin != nullptr)
+          granted = std::clamp<int64_t>(std::llround(origin->free_days), granted, free_days);
+      }
       int64_t used = 0;
       for (const std::string& stage : task.stages) {
         if (learner.excused.contains(stage)) continue;
@@ -215,8 +223,8 @@ class SemesterTest : public TermFixture {
           if (graded_.contains(stage) && absl::ToUnixSeconds(now_) > end) points[stage] = 0;
           continue;
         }
-        used = std::clamp<int64_t>(days(learner.work.at(stage)), used, free_days);
-        double best = worth(learner.work.at(stage), free_days);
+        used = std::clamp<int64_t>(days(learner.work.at(stage)), used, granted);
+        double best = worth(learner.work.at(stage), granted);
         // Without a time, work that comes with the next assignment does not count.
         if (has_times_ && learner.again.contains(stage)) {
           best = std::max(best, worth(learner.again.at(stage), 0));
@@ -271,8 +279,8 @@ class SemesterTest : public TermFixture {
 
   // ---- The comparison. ----
 
-  void CheckCell(const AssignmentCell& cell, const Task& task, const Learner& learner) {
-    const std::map<std::string, double> points = ExpectedPoints(learner);
+  void CheckCell(const AssignmentCell& cell, const Task& task, const Learner& learner,
+                 const std::map<std::string, double>& points) {
     bool is_whole = true, has_work = false;
     for (const std::string& stage : task.stages) {
       is_whole &= points.contains(stage) || learner.excused.contains(stage);
@@ -296,14 +304,16 @@ class SemesterTest : public TermFixture {
     // protect-total leaves the order of the deadlines only if that order would punish more work.
     const double least = BestTotalWithLessWork(learner);
     const bool may_move = store_.free_days_order == FreeDaysOrder::kProtectTotal;
-    if (may_move && least > ExpectedTotal(ExpectedPoints(learner)) + 1e-9) {
+    std::map<std::string, double> points = ExpectedPoints(learner);
+    if (may_move && least > ExpectedTotal(points) + 1e-9) {
       EXPECT_GE(TotalPercent(grade).value_or(0), least - 1e-9);
-      return;
+      points = ExpectedPoints(learner, &grade);
     }
     ASSERT_EQ(grade.cells.size(), tasks_.size());
-    for (size_t i = 0; i < tasks_.size(); ++i) CheckCell(grade.cells[i], tasks_[i], learner);
+    for (size_t i = 0; i < tasks_.size(); ++i)
+      CheckCell(grade.cells[i], tasks_[i], learner, points);
     if (const std::optional<double> total = TotalPercent(grade)) {
-      EXPECT_NEAR(*total, ExpectedTotal(ExpectedPoints(learner)), 1e-9);
+      EXPECT_NEAR(*total, ExpectedTotal(points), 1e-9);
     } else {
       EXPECT_THAT(StagesThatAre(Standing::kPoints, grade), testing::IsEmpty());
     }

@@ -11,6 +11,7 @@
 //                fault-once (a framework fault) fail only the first time. With race, a run passes
 //                and warns of a data race. With conduct, it violates a rule and goes on to its end.
 //   FAKE_STATE   a folder that remembers the runs of die-once and fault-once
+//   FAKE_SLOW    a test whose runs report slow servers
 //   FAKE_SLEEP   milliseconds for each run
 
 #include <csignal>
@@ -135,6 +136,7 @@ int Work(size_t jobs) {
         .rpcs = 1000 + static_cast<int64_t>(seed),
         .bytes = 1234567,
         .commits = 11};
+    if (test == Environment("FAKE_SLOW")) run.waited_ms = 2000;
     if (!passed) {
       run.sections = {{sim::ReportSection::Kind::kMessage, "", {run.message}},
                       {sim::ReportSection::Kind::kDetail, "", {"wanted 1, got 2 ]]> &"}}};

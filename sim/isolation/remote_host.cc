@@ -346,7 +346,10 @@ Failure RemoteHost::End(NodeId node) {
             "n%d's process could not be locked down, and ended with status %d; its output says why",
             node, WEXITSTATUS(status))};
   }
-  if (WTERMSIG(status) == SIGKILL) return Killed(node);
+  // The filter also keeps a server from sending signals, and no fault raises these.
+  for (const int from_outside : {SIGKILL, SIGTERM, SIGHUP, SIGINT, SIGQUIT}) {
+    if (WTERMSIG(status) == from_outside) return Killed(node);
+  }
   return FailureOf(
       run_rules::kNoCrash,
       absl::StrFormat(

@@ -1,5 +1,11 @@
 # The tool behind ./lab, as students have it. Staff have one with more subcommands (grading/).
 find_package(pugixml REQUIRED GLOBAL)
+# Each release of cmark-gfm has its own soname, so the static libraries are preferred.
+find_path(RAFTLAB_CMARK_HEADERS cmark-gfm.h REQUIRED)
+find_library(RAFTLAB_CMARK NAMES libcmark-gfm.a cmark-gfm REQUIRED)
+add_library(cmark_gfm INTERFACE)
+target_include_directories(cmark_gfm SYSTEM INTERFACE ${RAFTLAB_CMARK_HEADERS})
+target_link_libraries(cmark_gfm INTERFACE ${RAFTLAB_CMARK})
 
 # The library campaign runs tests and counts points. README's first command waits for no other part of the tool.
 file(GLOB commands RELATIVE ${CMAKE_CURRENT_SOURCE_DIR} CONFIGURE_DEPENDS *_command.cc coverage/*.cc)
@@ -20,7 +26,7 @@ target_compile_definitions(campaign PRIVATE RAFTLAB_SOURCE_DIR="${PROJECT_SOURCE
 raftlab_library(solution INTO campaign SOURCES ${solution})
 raftlab_embed(campaign solution/released_skeletons.txt ../../cmake/machine_faults.ini)
 raftlab_program(raftlab_solution solution/main.cc solution)
-raftlab_library(runner SOURCES ${commands} DEPS solution PkgConfig::SECCOMP)
+raftlab_library(runner SOURCES ${commands} DEPS solution cmark_gfm PkgConfig::SECCOMP)
 # Each version of g++ needs its own gcov.
 string(REGEX MATCH "^[0-9]+" major "${CMAKE_CXX_COMPILER_VERSION}")
 find_program(RAFTLAB_GCOV NAMES gcov-${major} gcov)

@@ -3,6 +3,8 @@
 #include "runner/document_pictures.h"
 
 #include <algorithm>
+#include <cmark-gfm.h>
+#include <memory>
 
 #include "absl/strings/ascii.h"
 #include "absl/strings/match.h"
@@ -59,22 +61,44 @@ std::vector<std::string> TargetsIn(const std::string& line) {
   return targets;
 }
 
+// Text and raw HTML may have notations that CommonMark lacks.
+std::vector<PictureReference> ReferencesOf(cmark_node* node) {
+  int line = std::max(1, cmark_node_get_start_line(node));
+  if (const char* const url = cmark_node_get_url(node)) {
+    const std::string target = TargetAt(std::string(url).substr(0, kLongestTarget));
+    const bool is_picture = cmark_node_get_type(node) == CMARK_NODE_IMAGE || IsPictureName(target);
+    return is_picture ? std::vector<PictureReference>{{target, line}}
+                      : std::vector<PictureReference>();
+  }
+  const char* const text = cmark_node_get_literal(node);
+  const bool is_label = cmark_node_get_url(cmark_node_parent(node)) != nullptr;
+  if (text == nullptr || is_label || absl::StartsWith(text, "<!--")) return {};
+  // A plain text may indent anything, so only fenced code is skipped.
+  int length = 0, offset = 0;
+  char fence = 0;
+  if (cmark_node_get_fenced(node, &length, &offset, &fence) != 0) return {};
+  std::vector<PictureReference> references;
+  for (const absl::string_view part : absl::StrSplit(text, '\n')) {
+    for (const std::string& target : TargetsIn(std::string(part)))
+      references.push_back({target, line});
+    ++line;
+  }
+  return references;
+}
+
 }  // namespace
 
 std::vector<PictureReference> FindPictureReferences(std::string text, size_t most) {
   std::erase(text, '\0');  // makes the ASCII characters of UTF-16 readable
+  const std::unique_ptr<cmark_node, decltype(&cmark_node_free)> root(
+      cmark_parse_document(text.data(), text.size(), CMARK_OPT_SOURCEPOS), cmark_node_free);
+  const std::unique_ptr<cmark_iter, decltype(&cmark_iter_free)> walk(cmark_iter_new(root.get()),
+                                                                     cmark_iter_free);
   std::vector<PictureReference> references;
-  int number = 0;
-  bool is_code = false;
-  for (absl::string_view line : absl::StrSplit(text, '\n')) {
-    ++number;
-    line = absl::StripAsciiWhitespace(line);
-    if (absl::StartsWith(line, "```") && !absl::StrContains(line.substr(3), "```"))
-      is_code = !is_code;
-    if (is_code) continue;
-    for (const std::string& target : TargetsIn(std::string(line))) {
-      const bool is_new = std::ranges::count(references, target, &PictureReference::target) == 0;
-      if (is_new && !target.empty()) references.push_back({target, number});
+  while (cmark_iter_next(walk.get()) != CMARK_EVENT_DONE) {
+    for (const PictureReference& it : ReferencesOf(cmark_iter_get_node(walk.get()))) {
+      const bool is_new = std::ranges::count(references, it.target, &PictureReference::target) == 0;
+      if (is_new && !it.target.empty()) references.push_back(it);
       if (references.size() == most) return references;
     }
   }

@@ -185,17 +185,37 @@ void NameRivals(const DocumentFile& taken, std::vector<DocumentFile> rivals,
       absl::StrCat(taken.path, " was taken, and not ", absl::StrJoin(names, ", "), "."));
 }
 
-// The student's disk may ignore letter case, and an upload of single files loses their folders.
+// A Mac stores an accented Latin letter as two characters. Both forms become '?', which needs no tables of Unicode.
+std::string WithoutAccentedLetters(const std::string& name) {
+  std::string plain;
+  for (size_t i = 0; i < name.size(); ++i) {
+    const auto byte = static_cast<unsigned char>(name[i]);
+    const bool is_accent = byte == 0xCC && !plain.empty();
+    const bool is_accented = byte >= 0xC3 && byte <= 0xC8;
+    if (is_accent) plain.pop_back();
+    plain += is_accent || is_accented ? '?' : absl::ascii_tolower(byte);
+    if (is_accent || is_accented) ++i;
+  }
+  return plain;
+}
+
+// The student's disk may ignore letter case, an upload of single files loses their folders, and Obsidian finds a bare name in any folder.
 std::vector<std::string> FilesForTarget(const fs::path& folder, const fs::path& target,
                                         const OfferedFiles& files) {
   const std::string exact = (folder / target.relative_path()).lexically_normal();
   const std::string beside = folder / target.filename();
+  const auto are_alike = [](const std::string& a, const std::string& b) {
+    return WithoutAccentedLetters(a) == WithoutAccentedLetters(b);
+  };
   std::vector<std::string> found;
   for (const std::string& path : files.paths) {
-    if (absl::EqualsIgnoreCase(path, exact) || path == beside) found.push_back(path);
+    if (are_alike(path, exact) || are_alike(path, beside) ||
+        are_alike(fs::path(path).filename(), target))
+      found.push_back(path);
   }
-  return BestMatches(found,
-                     [&](const std::string& it) { return std::tuple(it != exact, it == beside); });
+  return BestMatches(found, [&](const std::string& it) {
+    return std::tuple(it != exact, !are_alike(it, exact), it != beside);
+  });
 }
 
 // Returns why the picture is left out, as WhyUnusable() does.

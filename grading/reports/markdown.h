@@ -1,0 +1,25 @@
+// Part of Raftlab, under the MIT License (see LICENSE).
+//
+// Renders a student's document with cmark-gfm, in its safe mode.
+//
+// Internal: this header may change in any release.
+
+#ifndef RAFTLAB_GRADING_REPORTS_MARKDOWN_H_
+#define RAFTLAB_GRADING_REPORTS_MARKDOWN_H_
+
+#include <string>
+#include <vector>
+
+#include "grading/reports/graded_source.h"
+
+namespace grading {
+
+// Raw HTML and unsafe links are left out. Only the stored pictures appear, so the page loads nothing.
+std::string MarkdownHtml(const ShownFile& document);
+
+// In an <img>, a browser runs no script of an SVG, and loads nothing that the SVG refers to.
+std::string PicturesHtml(const std::vector<std::string>& pictures);
+
+}  // namespace grading
+
+#endif  // RAFTLAB_GRADING_REPORTS_MARKDOWN_H_

@@ -1,0 +1,160 @@
+// Part of Raftlab, under the MIT License (see LICENSE).
+
+#include "grading/term/cell_points.h"
+
+#include <algorithm>
+#include <set>
+
+#include "absl/strings/str_cat.h"
+#include "grading/reports/gradebook.h"
+#include "grading/reports/marks_view.h"
+#include "grading/term/hand_marks.h"
+#include "grading/term/marked_works.h"
+
+namespace grading {
+namespace {
+
+// REQUIRES: `score->points` are still those of the tests.
+void AddChange(const Rule& rule, StageScore* score) {
+  double points = rule.number;
+  if (rule.kind == Rule::Kind::kAddPercent) points *= score->points / 100;
+  if (rule.kind == Rule::Kind::kSet) {
+    for (const Change& change : score->changes) points -= change.points;
+    points -= score->points;
+  }
+  score->changes.push_back({rule.comment, points});
+}
+
+double WithChanges(const StageScore& score) {
+  double points = score.points;
+  for (const Change& change : score.changes) points += change.points;
+  return std::max(0.0, points);
+}
+
+StageScore ScoreOfChoice(const Choice& choice) {
+  StageScore score = {.points = choice.earned};
+  if (choice.penalty) score.changes.push_back(*choice.penalty);
+  return score;
+}
+
+Summand SummandOfCell(const CellFacts& facts, const PossibleCell& cell) {
+  std::vector<CellPart> parts;
+  for (const StageResults& stage : facts.stages) {
+    const double points = cell.scores.contains(stage.name) ? cell.scores.at(stage.name).points : 0;
+    parts.push_back({.weight = stage.weight, .standing = Standing::kPoints, .points = points});
+  }
+  return SummandOf({.parts = std::move(parts)}, &cell.work);
+}
+
+bool AppliesToCell(const Rule& rule, const CellFacts& facts, const PossibleCell& cell) {
+  if (!rule.changes_points() || std::ranges::count(facts.assignment->stages, rule.stage) == 0)
+    return false;
+  const auto choice = std::ranges::find(cell.choices, rule.stage,
+                                        [](const Choice& it) { return it.result->stage(); });
+  const bool is_graded = std::ranges::count(facts.stages, rule.stage, &StageResults::name) > 0;
+  // A total also covers the missing stages of work that was submitted in part.
+  if (rule.is_total && choice == cell.choices.end() && is_graded && !cell.choices.empty())
+    return true;
+  return !WhyAdjustmentIsUnused(rule, choice == cell.choices.end() ? nullptr : choice->result,
+                                cell.scores.contains(rule.stage), is_graded);
+}
+
+// The row is spread over the stages and the marks, so that platforms which know only stages get the same total. A bonus goes to the
+// stages. A deduction takes the same fraction of every score, so that none falls below 0.
+void AdjustTotal(const Rule& rule, const std::vector<std::string>& stages, const CellFacts& facts,
+                 PossibleCell* cell) {
+  const std::string why = absl::StrCat(rule.comment, " (total of ", facts.assignment->name, ")");
+  const auto change_stages = [&](double factor, double addend) {
+    for (const std::string& stage : stages) {
+      StageScore& score = cell->scores[stage];
+      const double points = std::max(0.0, factor * score.points + addend);
+      score.changes.push_back({why, points - std::exchange(score.points, points)});
+    }
+  };
+  if (rule.kind == Rule::Kind::kSet) {
+    cell->work.marks.clear();
+    return change_stages(0, rule.number);
+  }
+  const double total = SummandOfCell(facts, *cell).points;
+  const double change = rule.kind == Rule::Kind::kAdd ? rule.number : total * rule.number / 100;
+  if (change >= 0) return change_stages(1, 100 * change / PointsOfTests(cell->work));
+  const double lost = total > -change ? -change / total : 1;
+  change_stages(1 - lost, 0);
+  for (HandMark& mark : cell->work.marks) {
+    if (mark.points > 0) mark.deductions.push_back({.points = lost * mark.points, .text = why});
+    mark.points *= 1 - lost;
+  }
+}
+
+void ApplyAdjustments(const CellFacts& facts, PossibleCell* cell) {
+  const std::vector<const Rule*>& rules = facts.student->rules;
+  for (const Rule* rule : rules) {
+    if (!rule->is_total && AppliesToCell(*rule, facts, *cell))
+      AddChange(*rule, &cell->scores[rule->stage]);
+  }
+  for (auto& [stage, score] : cell->scores) score.points = WithChanges(score);
+  // A row has one rule for each of its stages.
+  std::set<std::string> done;
+  for (const Rule* row : rules) {
+    if (!row->is_total || !AppliesToCell(*row, facts, *cell) || !done.insert(row->place).second)
+      continue;
+    std::vector<std::string> stages;
+    for (const Rule* rule : rules) {
+      if (rule->place == row->place && AppliesToCell(*rule, facts, *cell))
+        stages.push_back(rule->stage);
+    }
+    AdjustTotal(*row, stages, facts, cell);
+  }
+}
+
+}  // namespace
+
+std::optional<std::string> WhyAdjustmentIsUnused(const Rule& rule, const StoredResult* result,
+                                                 bool has_points, bool is_graded) {
+  const bool is_fault = result != nullptr && result->is_fault();
+  if (rule.who.empty()) {  // only for those who have handed in the stage
+    if (!is_graded) return rule.stage + " is not graded yet";
+    return result == nullptr || is_fault ? std::optional("") : std::nullopt;
+  }
+  if (is_fault) return "the framework could not grade that stage";
+  if (has_points || rule.kind == Rule::Kind::kSet) return std::nullopt;
+  if (!is_graded) return rule.stage + " is not graded yet";
+  if (rule.kind == Rule::Kind::kAdd) return std::nullopt;
+  return absl::StrCat(rule.who, " has handed in nothing for ", rule.stage);
+}
+
+double AdjustedPoints(const Choice& choice, const std::vector<const Rule*>& rules) {
+  StageScore score = ScoreOfChoice(choice);
+  for (const Rule* rule : rules) {
+    if (rule->changes_points() && !rule->is_total && rule->stage == choice.result->stage())
+      AddChange(*rule, &score);
+  }
+  return WithChanges(score);
+}
+
+void Evaluate(const CellFacts& facts, const Assignments& assignments, PossibleCell* cell,
+              std::optional<double> unknown_share) {
+  std::vector<const Choice*> counted;
+  cell->scores.clear();
+  for (const Choice& choice : cell->choices) {
+    cell->scores[choice.result->stage()] = ScoreOfChoice(choice);
+    if (choice.is_ignored) continue;
+    counted.insert(counted.begin(), &choice);
+    cell->free_days = std::max(cell->free_days, choice.free_days);
+    cell->first_late_days = std::max(cell->first_late_days, choice.first_late_days);
+    cell->late_since = std::max(cell->late_since, choice.late_since());
+  }
+  cell->work = WorkToMark(facts, counted, assignments);
+  if (counted.empty() && !cell->choices.empty()) cell->work.late_percent = 100;
+  FillMarks(facts.student->marks, &cell->work);
+  for (HandMark& mark : cell->work.marks) {
+    if (!unknown_share || (mark.is_marked && !mark.is_of_other_files)) continue;
+    mark.is_marked = true;
+    mark.points = *unknown_share * mark.possible;
+  }
+  ApplyAdjustments(facts, cell);
+  const Summand summand = SummandOfCell(facts, *cell);
+  cell->worth = summand.points * summand.weight;
+}
+
+}  // namespace grading

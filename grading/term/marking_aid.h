@@ -1,0 +1,23 @@
+// Part of Raftlab, under the MIT License (see LICENSE).
+//
+// The part of a report in the grades folder that only its grader needs. No export has it, and it disappears once the work is marked.
+//
+// Internal: this header may change in any release.
+
+#ifndef RAFTLAB_GRADING_TERM_MARKING_AID_H_
+#define RAFTLAB_GRADING_TERM_MARKING_AID_H_
+
+#include <string>
+
+#include "absl/status/statusor.h"
+#include "grading/term/term.h"
+
+namespace grading {
+
+// The rubric, each version that needs marks with its rendered documents, and a link to the next student.
+absl::StatusOr<std::string> MarkingAidHtml(const Grade& grade, const Term& term,
+                                           const std::string& out_dir);
+
+}  // namespace grading
+
+#endif  // RAFTLAB_GRADING_TERM_MARKING_AID_H_
