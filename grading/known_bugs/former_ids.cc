@@ -40,7 +40,12 @@ constexpr FormerId kFormerIds[] = {
     {"raft.timer-reset", "raft.leader-stays", "2"},
     {"run.no-crash", "run.interface", "2A"},
     {"run.real-time", "kv.progress", "4B"},
-    {"shard.configurations", "shard.query", "4A"},
+    {"shard.change-once", "shard.query", "4"},
+    {"shard.configurations", "shard.change-once", "4A"},
+    {"shard.configurations", "shard.query", "4"},
+    {"shard.query", "shard.change-once", "4A"},
+    {"shard.query", "shard.configurations", "4A"},
+    {"shard.same-configuration", "shard.query", "4"},
     // Threads, mutexes and busy waits were once refused, and now run until they do harm.
     {"run.interface", "run.at-once", ""},
     {"run.interface", "run.no-crash", ""},
