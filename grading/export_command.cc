@@ -84,6 +84,13 @@ absl::StatusOr<std::string> Worksheet(const ExportOptions& options, const ClassG
   return MoodleWorksheet(grades, options.roster, subject, remarks);
 }
 
+absl::StatusOr<std::string> HideSeeds(const ExportOptions& options, const ClassGrades& grades,
+                                      absl::StatusOr<std::string> table) {
+  if (!table.ok() || !options.secret_seeds) return table;
+  for (const Grade& grade : grades.grades) table = WithoutSeeds(grade, *table);
+  return table;
+}
+
 absl::StatusOr<std::string> ForClassroom50(const Grade& grade) {
   constexpr int64_t kLargestResult = 10 << 20;
   const std::string path = grade.source + "/result.json";
@@ -106,7 +113,7 @@ std::map<std::string, Format> Formats(const ExportOptions& options, const Column
     return [&options, &wishes, remarks,
             write](const ClassGrades& grades) -> absl::StatusOr<std::string> {
       ASSIGN_OR_RETURN(const auto columns, ColumnsOfSubject(options, grades, wishes, remarks));
-      return write(grades, columns, remarks);
+      return HideSeeds(options, grades, write(grades, columns, remarks));
     };
   };
   return {
@@ -118,7 +125,7 @@ std::map<std::string, Format> Formats(const ExportOptions& options, const Column
       {"moodle", {gradebook(MoodleCsv), nullptr}},
       {"worksheet",
        {[&options, remarks](const ClassGrades& grades) {
-          return Worksheet(options, grades, remarks);
+          return HideSeeds(options, grades, Worksheet(options, grades, remarks));
         },
         nullptr}},
       {"mail",

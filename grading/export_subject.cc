@@ -105,10 +105,11 @@ void RemarkOnOpenDeadlines(const ExportOptions& options, const ClassGrades& grad
         names.push_back(grade.submission);
     }
     if (names.empty() || !HasBegun(grades, assignment)) continue;
-    const bool shows_seeds = options.format == "mail" && !options.secret_seeds;
+    const bool shows_seeds =
+        HasFormat(options, {"mail", "moodle", "worksheet"}) && !options.secret_seeds;
     remarks->push_back(absl::StrCat(
         "The deadline of ", assignment.name, " is still open for ", SomeOf(names, kMostNames), ".",
-        shows_seeds ? " Add --secret-seeds to keep the seeds out of the mail." : ""));
+        shows_seeds ? " Add --secret-seeds to keep the seeds out of the feedback." : ""));
   }
 }
 
@@ -129,7 +130,8 @@ Remarks NoticesOnUnusedOptions(const ExportOptions& options) {
   check("--maximum", !options.maxima.empty(), has_columns);
   check("--from", !options.from.empty(), is_mail);
   check("--domain", !options.domain.empty(), is_mail);
-  check("--secret-seeds", options.secret_seeds, is_mail || is_gradescope);
+  check("--secret-seeds", options.secret_seeds,
+        is_mail || is_gradescope || HasFormat(options, {"moodle", "worksheet"}));
   check("--visibility", !options.visibility.empty(), is_gradescope);
   check("--leaderboard", options.leaderboard, is_gradescope);
   return notices;

@@ -54,25 +54,38 @@ bool Outdoes(const Choice& higher, const Choice& lower) {
   return higher.late_since() <= lower.late_since() && higher.late_percent <= lower.late_percent;
 }
 
+// An outdone version counts only with marks of its own. Graders are asked for them if it brings a new document.
+enum class Prospect { kOpen, kNewDocument, kOutdone };
+
+Prospect ProspectBehind(const Choice& higher, const Choice& lower) {
+  const auto is_new = [&](const TakenDocument& it) {
+    return !it.sha256.empty() &&
+           std::ranges::count(higher.receipt.documents, it.sha256, &TakenDocument::sha256) == 0;
+  };
+  return std::ranges::any_of(lower.receipt.documents, is_new) ? Prospect::kNewDocument
+                                                              : Prospect::kOutdone;
+}
+
 struct Contender {
   Choice choice;
-  bool is_outdone = false;
+  Prospect prospect = Prospect::kOpen;
 };
 
 std::vector<Contender> Contenders(const StageResults& stage, const CellFacts& facts,
                                   const LateTerms& terms) {
   std::vector<Choice> ranking = RankVersions(stage.results, terms);
   BreakTie(facts.marking != nullptr, &ranking);
-  const bool has_marks = facts.marking != nullptr && !facts.student->marks.empty();
   std::vector<Contender> kept;
   for (Choice& choice : ranking) {
     const auto better =
         std::ranges::find_if(kept, [&](const Contender& it) { return Outdoes(it.choice, choice); });
-    const bool is_outdone = better != kept.end();
-    if (is_outdone &&
-        !(has_marks && choice.is_graded && choice.late_since() > better->choice.late_since()))
-      continue;
-    kept.push_back({std::move(choice), is_outdone});
+    if (better == kept.end()) {
+      kept.push_back({std::move(choice)});
+    } else if (facts.marking != nullptr && choice.is_graded &&
+               choice.late_since() > better->choice.late_since()) {
+      const Prospect prospect = ProspectBehind(better->choice, choice);
+      kept.push_back({std::move(choice), prospect});
+    }
   }
   const auto is_graded = [](const Contender& it) { return it.choice.is_graded; };
   const auto is_on_time = [&](const Contender& it) { return is_graded(it) && !it.choice.penalty; };
@@ -90,7 +103,7 @@ struct Combination {
     double first_late_days = 0;
     double free_days = 0;
     bool is_graded = true;
-    bool is_outdone = false;
+    Prospect prospect = Prospect::kOpen;
 
     auto operator<=>(const Class&) const = default;
   };
@@ -106,7 +119,7 @@ struct Combination {
     of.first_late_days = std::max(of.first_late_days, choice.first_late_days);
     of.free_days = std::max(of.free_days, choice.free_days);
     of.is_graded = of.is_graded && choice.is_graded;
-    of.is_outdone = of.is_outdone || version.is_outdone;
+    of.prospect = std::max(of.prospect, version.prospect);
   }
 
   std::vector<const Contender*> versions;  // within a stage, addresses follow the ranking
@@ -131,9 +144,8 @@ void KeepBestOfEachClass(size_t most, std::vector<Combination>* all) {
   }
 }
 
-}  // namespace
-
-std::vector<PossibleCell> ComputeCells(const CellFacts& facts, const LateTerms& terms) {
+std::vector<PossibleCell> CellsUpTo(Prospect worst, const CellFacts& facts,
+                                    const LateTerms& terms) {
   constexpr size_t kMostMarkedOfClass = 16;
   const bool has_marks = facts.marking != nullptr && !facts.student->marks.empty();
   std::list<std::vector<Contender>> contenders;
@@ -154,12 +166,24 @@ std::vector<PossibleCell> ComputeCells(const CellFacts& facts, const LateTerms& 
     PossibleCell cell;
     for (const Contender* version : it.versions) cell.choices.push_back(version->choice);
     Evaluate(facts, *terms.assignments, &cell);
-    // No sheet lists the other combinations, so they must not win with borrowed marks.
-    const bool is_listed = it.is_best_of_class && !it.of.is_outdone;
+    // The other combinations must not win with borrowed marks.
+    const bool is_listed = it.is_best_of_class && it.of.prospect <= worst;
     if (is_listed || HasOwnMarks(cell.work)) cells.push_back(std::move(cell));
   }
-  Sort(cells, {}, [](const PossibleCell& it) { return Descending(it.worth); });
+  Sort(cells, {}, [](const PossibleCell& it) {
+    return std::pair(Descending(it.worth), Descending(it.points_before_totals));
+  });
   return cells;
+}
+
+}  // namespace
+
+std::vector<PossibleCell> ComputeCells(const CellFacts& facts, const LateTerms& terms) {
+  return CellsUpTo(Prospect::kOpen, facts, terms);
+}
+
+std::vector<PossibleCell> ComputeCellsToMark(const CellFacts& facts, const LateTerms& terms) {
+  return CellsUpTo(Prospect::kNewDocument, facts, terms);
 }
 
 }  // namespace grading

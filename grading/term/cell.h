@@ -34,7 +34,8 @@ struct PossibleCell {
   // The points and the changes of each stage that is submitted or adjusted. The gradebook stores these and the marks of `work`.
   std::map<std::string, StageScore> scores;
   MarkedWork work;
-  double worth = 0;  // its points in the gradebook, times its weight in the total
+  double worth = 0;                 // its points in the gradebook, times its weight in the total
+  double points_before_totals = 0;  // breaks the tie that a row "total of ..., set" makes
   // The maxima of the choices.
   double free_days = 0;
   double first_late_days = 0;
@@ -44,6 +45,9 @@ struct PossibleCell {
 // Returns the cells that may count, the best one first, with up to `terms.free_days` free days.
 // At least one cell has only graded versions and counts no late one. Has no side effects.
 std::vector<PossibleCell> ComputeCells(const CellFacts& facts, const LateTerms& terms);
+
+// The same cells, and those of later uploads that only the marks for a new document could let win.
+std::vector<PossibleCell> ComputeCellsToMark(const CellFacts& facts, const LateTerms& terms);
 
 }  // namespace grading
 

@@ -71,10 +71,8 @@ void AdjustTotal(const Rule& rule, const std::vector<std::string>& stages, const
       score.changes.push_back({why, points - std::exchange(score.points, points)});
     }
   };
-  if (rule.kind == Rule::Kind::kSet) {
-    cell->work.marks.clear();
-    return change_stages(0, rule.number);
-  }
+  if (rule.kind == Rule::Kind::kSet || cell->choices.empty()) cell->work.marks.clear();
+  if (rule.kind == Rule::Kind::kSet) return change_stages(0, rule.number);
   const double total = SummandOfCell(facts, *cell).points;
   const double change = rule.kind == Rule::Kind::kAdd ? rule.number : total * rule.number / 100;
   if (change >= 0) return change_stages(1, 100 * change / PointsOfTests(cell->work));
@@ -98,6 +96,7 @@ void ApplyAdjustments(const CellFacts& facts, PossibleCell* cell) {
   for (const Rule* row : rules) {
     if (!row->is_total || !AppliesToCell(*row, facts, *cell) || !done.insert(row->place).second)
       continue;
+    if (done.size() == 1) cell->points_before_totals = SummandOfCell(facts, *cell).points;
     std::vector<std::string> stages;
     for (const Rule* rule : rules) {
       if (rule->place == row->place && AppliesToCell(*rule, facts, *cell))

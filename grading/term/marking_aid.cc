@@ -30,6 +30,10 @@ std::vector<WorkVersion> VersionsToMark(const Grade& grade, const std::string& a
   return versions;
 }
 
+int64_t MissingDocuments(const MarkedWork& work) {
+  return std::ranges::count_if(work.documents, &HandedDocument::is_missing);
+}
+
 std::string LinkHtml(const std::string& address, const std::string& label) {
   return Element("a", absl::StrCat("href=\"", XmlEscape(address), "\""), label);
 }
@@ -111,6 +115,29 @@ absl::StatusOr<std::string> MarkingAidHtml(const Grade& grade, const Term& term,
     html += SectionHtml("For the grader of " + marking.assignment, body);
   }
   return html;
+}
+
+Remarks RemarksOnMarkedWork(const Store& store, const Term& term) {
+  Remarks remarks;
+  for (const Grade& grade : term.grades.grades) {
+    const auto last = store.students.find(grade.submission);
+    for (const MarkedWork& work : grade.marked) {
+      if (!HasOwnMarks(work)) continue;
+      const std::string whose = absl::StrCat(grade.submission, ", ", work.assignment, ": ");
+      for (const WorkVersion& it : VersionsToMark(grade, work.assignment, term)) {
+        remarks.push_back(absl::StrCat(whose, "the files ", VersionWord(it.work),
+                                       " are not marked yet, and could give a higher grade."));
+      }
+      const MarkedWork* const before =
+          last == store.students.end() ? nullptr : WorkOf(last->second, work.assignment);
+      if (before != nullptr && before->files == work.files &&
+          MissingDocuments(work) < MissingDocuments(*before)) {
+        remarks.push_back(whose +
+                          "a document that was shown as missing counts now. Check the marks.");
+      }
+    }
+  }
+  return remarks;
 }
 
 }  // namespace grading

@@ -18,6 +18,9 @@ namespace grading {
 absl::StatusOr<std::string> MarkingAidHtml(const Grade& grade, const Term& term,
                                            const std::string& out_dir);
 
+// Names marked work that its grader must still return to: a version that could win has no marks, or a document counts that was missing before.
+Remarks RemarksOnMarkedWork(const Store& store, const Term& term);
+
 }  // namespace grading
 
 #endif  // RAFTLAB_GRADING_TERM_MARKING_AID_H_

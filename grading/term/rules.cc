@@ -132,10 +132,21 @@ std::optional<std::string> SubjectOfTotal(const Catalog& catalog, const std::str
   return absl::StrJoin(words.begin() + 2, words.end(), " ");
 }
 
-void QuestionNameOfAssignment(const Course& course, const Rule& rule, const std::string& cell,
-                              Remarks* remarks) {
-  for (const Marking& it : course.markings) {
-    if (!rule.changes_points() || it.parts.empty() || KeyOf(it.assignment) != KeyOf(cell)) continue;
+// Whoever names an assignment, or takes all points of its last stage, probably means its marks too.
+bool SeemsMeantForTotal(const Catalog& catalog, const Rule& rule, const std::string& cell,
+                        const std::string& assignment) {
+  if (!rule.changes_points() || rule.is_total) return false;
+  if (KeyOf(assignment) == KeyOf(cell)) return true;
+  const bool takes_all = rule.number == (rule.kind == Rule::Kind::kSet ? 0 : -100);
+  const auto stages = ParseStages(catalog, assignment);
+  return takes_all && stages.ok() && !stages->empty() &&
+         rule.stages_of_row == std::vector{stages->back()};
+}
+
+void SuggestTotal(const Catalog& catalog, const Rule& rule, const std::string& cell,
+                  Remarks* remarks) {
+  for (const Marking& it : catalog.course.markings) {
+    if (it.parts.empty() || !SeemsMeantForTotal(catalog, rule, cell, it.assignment)) continue;
     remarks->push_back(absl::StrCat(rule.place, " changes only the tests of ", it.assignment,
                                     ". To include its marks, write \"total of ", it.assignment,
                                     "\"."));
@@ -173,7 +184,7 @@ absl::Status ReadAdjustments(const Catalog& catalog, const std::string& out_dir,
                       absl::StrCat("points belong to one stage, so write a row for each stage, or ",
                                    Quoted("total of " + row[stage])));
     }
-    QuestionNameOfAssignment(catalog.course, rule, row[stage], remarks);
+    SuggestTotal(catalog, rule, row[stage], remarks);
     if (IsSplitNumber(table, rule.comment)) {
       return WrongRow(table, row, "a decimal comma has split the points; write them as in 2.5");
     }

@@ -304,6 +304,7 @@ Term CountInOrder(FreeDaysOrder kept, const Catalog& catalog, const TermTables& 
   reports.markings = catalog.course.markings;
   if (subject != nullptr) KeepOnly(*subject, &grades, &named, &reports);
   AddReports(grades, named, catalog.course, now, &term);
+  add_remarks(RemarksOnMarkedWork(store, term));
   RemarkOnCourse(catalog, &reports);
   RemarkOnMixedCounting(&reports);
   term.changes = ChangesOfGradebook(store, term);

@@ -2,6 +2,8 @@
 
 #include "grading/term/unclear_rows.h"
 
+#include <utility>
+
 #include "absl/strings/str_cat.h"
 #include "grading/reports/grade_view.h"
 
@@ -49,6 +51,18 @@ void RemarkOnPair(const Rule& earlier, const Rule& later, std::set<std::string>*
                                " for the same student, and both count."));
 }
 
+// A row for a total applies after those for stages, wherever it stands, and skips excused stages.
+void QuestionPair(const Rule* earlier, const Rule* later, StudentGrade* grade,
+                  std::set<std::string>* remarks) {
+  if (earlier->is_total && !later->is_total) std::swap(earlier, later);
+  const bool is_partly_excused = earlier->kind == Rule::Kind::kExcuse &&
+                                 earlier->stages_of_row.size() < later->stages_of_row.size();
+  if (later->is_total && is_partly_excused) return;
+  if (AreContradictory(*earlier, *later))
+    return QuestionRivals({earlier, later}, later->stage, grade, remarks);
+  RemarkOnPair(*earlier, *later, remarks);
+}
+
 }  // namespace
 
 void QuestionRows(const std::vector<const Rule*>& rules, StudentGrade* grade,
@@ -61,12 +75,7 @@ void QuestionRows(const std::vector<const Rule*>& rules, StudentGrade* grade,
     }
     if (!rule->changes_points() && rule->kind != Rule::Kind::kExcuse) continue;
     for (const Rule* earlier : before) {
-      if (earlier->stage != rule->stage) continue;
-      if (AreContradictory(*earlier, *rule)) {
-        QuestionRivals({earlier, rule}, rule->stage, grade, remarks);
-      } else {
-        RemarkOnPair(*earlier, *rule, remarks);
-      }
+      if (earlier->stage == rule->stage) QuestionPair(earlier, rule, grade, remarks);
     }
     before.push_back(rule);
   }

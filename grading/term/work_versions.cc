@@ -41,7 +41,7 @@ void AddVersion(const PossibleCell& cell, bool can_still_count,
 double AddRivals(const CellFacts& facts, const LateTerms& terms,
                  std::vector<WorkVersion>* versions) {
   constexpr double kRoundingError = 1e-6;
-  std::vector<PossibleCell> cells = ComputeCells(facts, terms);
+  std::vector<PossibleCell> cells = ComputeCellsToMark(facts, terms);
   std::erase_if(cells, [](const PossibleCell& it) {
     return !std::ranges::all_of(it.choices, &Choice::is_graded);
   });
@@ -87,7 +87,8 @@ void AddUploads(const CellFacts& facts, const Assignments& assignments,
 
 double MostFreeDaysOf(const CellFacts& facts, const LateTerms& terms) {
   double days = 0;
-  for (const PossibleCell& it : ComputeCells(facts, terms)) days = std::max(days, it.free_days);
+  for (const PossibleCell& it : ComputeCellsToMark(facts, terms))
+    days = std::max(days, it.free_days);
   return days;
 }
 

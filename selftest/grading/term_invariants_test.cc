@@ -462,6 +462,15 @@ TEST_F(InvariantsTest, ATotalIncludesMarksAndMissingStages) {
   EXPECT_THAT(WhyNot(), testing::HasSubstr("such as 1A+1B"));
 }
 
+TEST_F(InvariantsTest, ALateDocumentWithEqualCodeIsListedAndNamedUntilItIsMarked) {
+  Begin(0);
+  Submit({2, {{"1A", 90}, {"1B", 90}}, kFirstDue, 1, 3});
+  Submit({2, {{"1A", 90}, {"1B", 90}}, kFirstDue + kOneDay, 2, 4});
+  EXPECT_THAT(Count().rivals.at("team2"), testing::SizeIs(1));
+  Mark(Class(), 0);
+  EXPECT_THAT(Class().remarks, testing::Contains(testing::HasSubstr("could give a higher grade")));
+}
+
 TEST_F(InvariantsTest, OnlyAnUnchangedDocumentKeepsItsComment) {
   for (const int document : {3, 4}) {
     Write("marks/ben.csv", "");
