@@ -59,9 +59,10 @@ class Tables:
         return f"<!-- {found[1]}: {found[3]} -->{self.parts_of_stage[found[1]](found[3])}<!-- end -->"
 
     def _table(self, found: re.Match[str]) -> str:
-        makers = {"commands": lambda: commands_text(ROOT), "labs": self._lab_rows, "pages": _page_rows,
-                  "stages": self._stage_rows, "bugs": _number_of_bugs, "report": _short_report, "test": _sample_test,
-                  "annotations": lambda: _LOCK_ANNOTATIONS}
+        makers: dict[str, Callable[[], str]] = {
+            "commands": lambda: commands_text(ROOT), "labs": self._lab_rows, "pages": _page_rows,
+            "stages": self._stage_rows, "bugs": _number_of_bugs, "report": _short_report, "test": _sample_test,
+            "annotations": lambda: _LOCK_ANNOTATIONS}
         if found[2] not in makers:
             raise Problem(f"unknown table {found[2]}; the tables are {', '.join(makers)}.")
         return found[1] + makers[found[2]]() + found[3]

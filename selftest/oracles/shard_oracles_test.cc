@@ -127,7 +127,7 @@ TEST(ConfigOracle, AllOfThemAreSeenAtTheEnd) {
   EXPECT_THAT(Verdict([](ConfigOracle& oracle) {
                 oracle.CheckAll({kNone, kTwo});
               }),
-              StartsWith("contract: Query(1) returned configuration 2"));
+              StartsWith("linearizability: Query(1) returned configuration 2"));
   EXPECT_THAT(Verdict([](ConfigOracle& oracle) {
                 oracle.CheckAll({kNone, kOne, Make(2, {2, 2}, {1, 2})});
               }),

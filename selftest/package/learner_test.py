@@ -1,8 +1,8 @@
 # Part of Raftlab, under the MIT License (see LICENSE).
 """A student's folder from this clone, and the commands of the daily loop."""
 
-import json
 import contextlib
+import json
 import os
 import re
 import signal
@@ -40,8 +40,8 @@ class LearnerTest(InstalledCase):
         screen = self.run_in_terminal(self.folder, task["command"], *task["args"], code=3)
         pattern = task["problemMatcher"]["pattern"]
         matches = filter(None, (re.match(pattern["regexp"], line) for line in screen.splitlines()))
-        self.assertEqual({found.group(pattern["file"], pattern["line"]) for found in matches},
-                         {("kvserver/server.cc", "2")})
+        self.assertEqual({(self.folder / found[pattern["file"]], found[pattern["line"]]) for found in matches},
+                         {(self.folder / "kvserver/server.cc", "2")})
 
     def test_from_the_skeleton_to_the_next_stage(self):
         self.assertIn("1A: Next: step 1 of", self.run_in_terminal(self.folder, "./lab", "test", code=1))

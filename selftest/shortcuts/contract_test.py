@@ -13,7 +13,7 @@ from unittest import mock
 from grading.known_bugs.solutions import solution_of
 from handout.labs import ROOT, lab_of
 from selftest.counted import at_least
-from selftest.shortcuts.loaded_solution import tester_of
+from selftest.loaded_solution import tester_of
 from selftest.shortcuts.shortcut import LABS
 
 RAFT = lab_of("2A", LABS)

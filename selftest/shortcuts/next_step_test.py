@@ -22,7 +22,7 @@ from grading.known_bugs.solutions import mutants_of, solution_of  # noqa: E402
 from handout.cut import skeleton_of  # noqa: E402
 from handout.labs import ROOT, lab_of  # noqa: E402
 from selftest.counted import at_least  # noqa: E402
-from selftest.shortcuts.loaded_solution import tester_of  # noqa: E402
+from selftest.loaded_solution import tester_of  # noqa: E402
 from selftest.shortcuts.shortcut import HERE, LABS, all_ablations, finished, read_header_and_edits  # noqa: E402
 
 STEPS = {path.stem: json.loads(path.read_text(encoding="utf-8"))

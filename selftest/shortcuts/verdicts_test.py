@@ -8,8 +8,8 @@ from grading.known_bugs.edits import apply_edits, parse_edits
 from grading.known_bugs.solutions import solution_of
 from handout.labs import ROOT
 from selftest.counted import at_least
+from selftest.loaded_solution import tester_of
 from selftest.shortcuts.contract_test import RAFT, failures_in, warnings_in
-from selftest.shortcuts.loaded_solution import tester_of
 from selftest.shortcuts.shortcut import LABS
 
 [SHARDKV] = [lab for lab in LABS if lab.folder == "shardkv"]

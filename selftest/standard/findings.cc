@@ -90,7 +90,7 @@ PROGRAM(ConstantsLikePatterns, "") {
 // ---- The place of a finding in the report. ----
 
 PROGRAM(HarmlessFindingsComeLast,
-        BEGINS_WITH "wrong result.*separate mistake: data race: no lock orders " IN_FINDINGS
+        BEGINS_WITH "wrong result.*may be the cause: data race: no lock orders " IN_FINDINGS
                     " and " IN_FINDINGS " .*the field PartlyUsed::client") {
   VectorOfBools();
   CopyWithUnusedFields();

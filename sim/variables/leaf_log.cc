@@ -41,8 +41,8 @@ const Value* PartOf(const Value* value, size_t index) {
   return index < CountParts(value) ? value->parts[index].get() : nullptr;
 }
 
-const Value& KeyOf(const Value& item, bool is_map) {
-  return is_map && !item.is_leaf() ? *item.parts.front() : item;
+const Value& KeyOf(const Value* item, bool is_map) {
+  return is_map && !item->is_leaf() ? *item->parts.front() : *item;
 }
 
 }  // namespace
@@ -130,9 +130,9 @@ void LeafLog::CompareKeyed(const LeafEvent& whole, const std::string& path, cons
   const DifferentItems items = FindDifferentItems(old, now);
   std::map<uint64_t, const Value*> unmatched;  // by the hash of the key
   for (size_t i = items.begin; i < items.old_end; ++i)
-    unmatched[KeyOf(*PartOf(old, i), is_map).hash] = PartOf(old, i);
+    unmatched[KeyOf(PartOf(old, i), is_map).hash] = PartOf(old, i);
   for (size_t i = items.begin; i < items.new_end; ++i) {
-    const auto match = unmatched.extract(KeyOf(*PartOf(now, i), is_map).hash);
+    const auto match = unmatched.extract(KeyOf(PartOf(now, i), is_map).hash);
     CompareItem(whole, path, is_map, match ? match.mapped() : nullptr, PartOf(now, i));
   }
   for (const auto& [hash, item] : unmatched) CompareItem(whole, path, is_map, item, nullptr);
@@ -142,7 +142,7 @@ void LeafLog::CompareItem(LeafEvent whole, const std::string& path, bool is_map,
                           const Value* now) {
   const Value& item = now != nullptr ? *now : *old;
   if (old == now || (is_map && item.is_leaf())) return;
-  const Value& key = KeyOf(item, is_map);
+  const Value& key = KeyOf(&item, is_map);
   const std::string inner = path + '[' + TextOf(key, kKeyChars) + ']';
   if (now != nullptr && key.type->kind == Kind::kString) whole.key = BytesOf(key);
   const bool comes_or_goes = old == nullptr || now == nullptr;

@@ -39,8 +39,8 @@ class RaftTimer {
   sim::Nanos total() const { return since_saves_; }
 
   // True if Raft and the service may each have kept to their own budget, for operations that took `each` on average.
-  bool AreSharesWithinBudgets(absl::Duration each, int64_t operations) const {
-    const sim::Rule& rule = kvraft_rules::kSingleServer;
+  bool AreSharesWithinBudgets(absl::Duration each, int64_t operations,
+                              const sim::Rule& rule = kvraft_rules::kSingleServer) const {
     const absl::Duration in_raft = absl::Nanoseconds(since_arrivals_) / operations;
     return in_raft <= rule.time(1) && each - in_raft < rule.time();
   }

@@ -87,7 +87,8 @@ LAB_TEST(Shard4A, SingleServer, 2, "A controller of one server") {
   const absl::Time began = sim::Now();
   for (Gid gid = 1; gid <= kCalls; ++gid) cluster.JoinGids({{gid, {1}}});
   const absl::Duration each = (sim::Now() - began) / kCalls;
-  const bool is_fast = cluster.controller_timer().AreSharesWithinBudgets(each, kCalls);
+  const sim::Rule& rule = shardkv_rules::kSingleController;
+  const bool is_fast = cluster.controller_timer().AreSharesWithinBudgets(each, kCalls, rule);
   CheckNumber(cluster, kCalls, "on a single server");
   // This server leads again after its restart, so it takes every old request.
   cluster.RestartAndRepeatRequests(cluster.controller());
@@ -98,7 +99,7 @@ LAB_TEST(Shard4A, SingleServer, 2, "A controller of one server") {
       absl::StrFormat(
           "a Join takes %.1f ms on average on a single server, which commits it at once; wanted "
           "less than %s besides Raft's permitted delay",
-          absl::ToDoubleMilliseconds(each), shardkv_rules::kSingleController.Shown()));
+          absl::ToDoubleMilliseconds(each), rule.Shown()));
 }
 
 // A copy of an old call arrives after newer calls of the same client have been carried out.

@@ -143,19 +143,19 @@ State FieldHistory::StateAt(NodeId server, Nanos at) const {
   return step != nullptr ? StateAfter(*step, at) : State();
 }
 
-const Change& FieldHistory::OriginOf(const Change& change) const {
-  if (change.step->kind == Step::Kind::kEntry && !change.is_applied) return change;
+const Change& FieldHistory::OriginOf(const Change* change) const {
+  if (change->step->kind == Step::Kind::kEntry && !change->is_applied) return *change;
   const Change* origin = nullptr;
   for (const Change* earlier : changes_) {
-    if (earlier == &change) break;
+    if (earlier == change) break;
     const Step& step = *earlier->step;
-    if (earlier->path != change.path || GroupOf(step.node) != GroupOf(change.node)) continue;
+    if (earlier->path != change->path || GroupOf(step.node) != GroupOf(change->node)) continue;
     if (step.kind != Step::Kind::kEntry || !earlier->is_applied) continue;
-    if (change.step->index >= 0 && step.index > change.step->index) continue;
+    if (change->step->index >= 0 && step.index > change->step->index) continue;
     const bool is_newer = origin == nullptr || step.index > origin->step->index;
     if (is_newer || &step == origin->step) origin = earlier;
   }
-  return origin != nullptr && origin->text == change.text ? *origin : change;
+  return origin != nullptr && origin->text == change->text ? *origin : *change;
 }
 
 std::string FieldHistory::NameOf(NodeId server) const {

@@ -87,7 +87,7 @@ class FieldHistory {
   State StateAt(NodeId server, Nanos at) const;
 
   // A snapshot or a replayed entry only repeats a value. This finds the group's first write of it.
-  const Change& OriginOf(const Change& change) const;
+  const Change& OriginOf(const Change* change) const;
 
   // "n7 (group 101)"
   std::string NameOf(NodeId server) const;

@@ -107,7 +107,7 @@ Finding DescribeRepeat(const FieldHistory& history, const ClientWork& write, con
   } else {
     const std::string_view value = later->text.empty() ? "absent" : later->text;
     finding.Add(history.Describe(absl::StrFormat("Before the second time, it was %s, since", value),
-                                 history.OriginOf(*later)));
+                                 history.OriginOf(later)));
   }
   const bool has_moved = history.GroupOf(first.node) != history.GroupOf(second.node);
   if (has_moved && (later == nullptr || first.step->command == second.step->command))
@@ -150,7 +150,7 @@ void AddMissingExecution(const FieldHistory& history, const ClientWork& write, F
       "told then. Was it taken for a duplicate?";
   if (const Change* const record = RecordOfSender(*entry, StateAfter(*entry->previous))) {
     finding->Add(history.Describe(absl::StrCat("Before that entry, ", ValueText(*record), " since"),
-                                  history.OriginOf(*record)));
+                                  history.OriginOf(record)));
     finding->focus = Focus::On(*record);
   }
 }

@@ -83,7 +83,7 @@ std::vector<const Change*> ShardEvidence::LeavesOf(NodeId server, size_t shard, 
 
 void ShardEvidence::AddState(NodeId server, size_t shard, Nanos at, Finding* finding) const {
   for (const Change* leaf : LeavesOf(server, shard, at)) {
-    const Change& origin = history_.OriginOf(*leaf);
+    const Change& origin = history_.OriginOf(leaf);
     const Lines lines = history_.Describe(
         absl::StrCat(history_.NameOf(server), ": ", ValueText(*leaf), " since"), origin);
     if (std::ranges::count(finding->lines, lines.front()) == 0) finding->Add(lines);
@@ -337,11 +337,11 @@ Finding ShardEvidence::OfLeftovers(const std::vector<ClientWork>& writes) const 
     for (const auto& [held, its_value] : leftovers) absl::StrAppend(&sentence, " ", held);
     absl::StrAppendFormat(&sentence, ", such as %s in %s, stored since",
                           Counted(value->bytes.size(), "byte"), ShortPath(value->path));
-    finding.Add({absl::StrCat(sentence, " ", history_.OccasionOf(history_.OriginOf(*value)), ".")});
+    finding.Add({absl::StrCat(sentence, " ", history_.OccasionOf(history_.OriginOf(value)), ".")});
     const size_t lines = finding.lines.size();
     AddState(server, shard, sim::kNever, &finding);
     if (finding.lines.size() == lines)
-      finding.Add({absl::StrFormat("  %s", history_.OriginOf(*value).place)});
+      finding.Add({absl::StrFormat("  %s", history_.OriginOf(value).place)});
     finding.hint =
         "Check that the last step of a move reaches the old owner, and that executing its entry "
         "erases this data on every server.";
