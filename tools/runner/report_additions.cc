@@ -50,7 +50,9 @@ sim::VariableEvidence EvidenceOfVariables(const std::string& program, const Run&
   auto json =
       labgob::ParseJson(OutputOf(command, timeout, /*is_interruptible=*/!is_hurried).value_or(""));
   if (!json.ok() && !is_hurried) {
-    return {.sections = {{sim::ReportSection::Kind::kWrites, "your variables", {"The recorder gave up: its repeat of this run did not finish."}}}};
+    return {.sections = {{sim::ReportSection::Kind::kWrites,
+                          "your variables",
+                          {"The recorder gave up: its repeat of this run did not finish."}}}};
   }
   if (!json.ok()) return {};
   return labgob::FromJson<sim::VariableEvidence>(*std::move(json))

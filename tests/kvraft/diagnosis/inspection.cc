@@ -30,7 +30,8 @@ std::string NameForVar(std::string_view path) {
   const std::vector<std::string_view> subscripts = SubscriptsOf(path);
   path = path.substr(0, path.find('['));
   const std::string name(path.substr(path.rfind('.', path.rfind('.') - 1) + 1));
-  const bool has_small_number = !subscripts.empty() && subscripts[0].size() <= 2 && subscripts[0].find_first_not_of("0123456789") == path.npos;
+  const bool has_small_number = !subscripts.empty() && subscripts[0].size() <= 2 &&
+                                subscripts[0].find_first_not_of("0123456789") == path.npos;
   return has_small_number ? absl::StrFormat("'%s[%s]'", name, subscripts[0]) : name;
 }
 
