@@ -60,6 +60,14 @@ def _rounds_up(difference: Difference) -> bool:
     return _has_marks(difference) and _gain(difference.old, difference.new) == 0.01
 
 
+def _flags_zero_past_extension(difference: Difference) -> bool:
+    if not isinstance(difference.case, Semester) or difference.field not in ("look", "status", "warnings"):
+        return False
+    old, new = difference.earlier[difference.output].values, difference.later[difference.output].values
+    before, after = (set(values.get((difference.subject, "look"), "").split()) for values in (old, new))
+    return before < after and all(new.get((difference.subject, stage)) == "0" for stage in after - before)
+
+
 # ---- Rosters. ----
 
 def _export_of(difference: Difference) -> Export | None:
@@ -152,6 +160,7 @@ CORRECTIONS = [
     Correction((0, 17, 0), _publishes_needed_source, "A helper that a public test needs was withheld."),
     Correction((0, 17, 0), _delivers_attachment, "A page's attachment was left out, or its line ends were converted."),
     Correction((0, 17, 0), _accepts_attachments, "A handout was refused because of a binary attachment."),
+    Correction((0, 18, 0), _flags_zero_past_extension, "Work just past an extension earned 0 without a review."),
 ]
 
 
