@@ -99,7 +99,9 @@ expect 0 'Mistake 1 of 2: safety' report
 expect 0 'hang: Raft2B.Backup, seed 1' report 2
 says 'wanted 1, got 2'
 says 'Your code has changed'  # the launcher has named no lab
-jq -c '(.. | .sections? | arrays) = []' "$work/root/build/mistakes.json" >"$work/emptied"
+python3 -c 'import json, sys
+mistakes = json.load(sys.stdin, object_hook=lambda it: it | {"sections": []} if "sections" in it else it)
+print(json.dumps(mistakes, separators=(",", ":")))' <"$work/root/build/mistakes.json" >"$work/emptied"
 mv "$work/emptied" "$work/root/build/mistakes.json"
 grep -q '"kind":"detail"' "$work/root/build/mistakes.json" && fail "the stored reports were not removed"
 RAFTLAB_LABS=raft FAKE_RULES='*:*:hang' expect 0 'wanted 1, got 2' report 2  # repeats the run
