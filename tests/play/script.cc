@@ -4,7 +4,6 @@
 
 #include <algorithm>
 #include <fstream>
-#include <iconv.h>
 #include <iomanip>
 #include <sstream>
 #include <utility>
@@ -18,29 +17,13 @@
 #include "absl/strings/str_split.h"
 #include "sim/rules.h"
 #include "tests/harness/nearest.h"
+#include "tests/harness/utf16.h"
 
 namespace tests::play {
 namespace {
 
 using absl::AsciiStrToLower;
 using absl::InvalidArgumentError;
-
-// iconv takes the byte order from the mark at the beginning.
-absl::StatusOr<std::string> FromUtf16(std::string bytes) {
-  std::string text(2 * bytes.size(), '\0');
-  char* in = bytes.data();
-  char* out = text.data();
-  size_t in_left = bytes.size();
-  size_t out_left = text.size();
-  iconv_t converter = iconv_open("UTF-8", "UTF-16");
-  if (reinterpret_cast<intptr_t>(converter) != -1) {
-    iconv(converter, &in, &in_left, &out, &out_left);
-    iconv_close(converter);
-  }
-  if (in_left > 0) return InvalidArgumentError("its UTF-16 cannot be decoded; save it as UTF-8");
-  text.resize(text.size() - out_left);
-  return text;
-}
 
 // Returns the text with plain line ends and spaces, however an editor has saved it.
 absl::StatusOr<std::string> ReadText(const std::string& path) {
@@ -53,9 +36,8 @@ absl::StatusOr<std::string> ReadText(const std::string& path) {
     return InvalidArgumentError(
         absl::StrCat("a scenario has at most ", kMostFileBytes >> 10, " KiB"));
   }
-  const bool is_utf16 = bytes.starts_with("\xFF\xFE") || bytes.starts_with("\xFE\xFF");
-  absl::StatusOr<std::string> text = is_utf16 ? FromUtf16(bytes) : bytes;
-  if (!text.ok()) return text;
+  const std::optional<std::string> text = HasUtf16Mark(bytes) ? FromUtf16(bytes) : bytes;
+  if (!text) return InvalidArgumentError("its UTF-16 cannot be decoded; save it as UTF-8");
   return absl::StrReplaceAll(
       *text, {{"\uFEFF", ""}, {"\r\n", "\n"}, {"\r", "\n"}, {"\t", " "}, {"\u00A0", " "}});
 }

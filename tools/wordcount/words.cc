@@ -4,7 +4,6 @@
 
 #include <algorithm>
 #include <cstdint>
-#include <iconv.h>
 #include <string_view>
 #include <utility>
 
@@ -12,6 +11,7 @@
 #include "absl/strings/str_cat.h"
 #include "absl/strings/str_format.h"
 #include "absl/strings/str_split.h"
+#include "tests/harness/utf16.h"
 
 namespace wordcount {
 namespace {
@@ -19,29 +19,12 @@ namespace {
 constexpr char kWhiteSpace[] = " \t\n\v\f\r";
 constexpr size_t kInputBytes = 1 << 20;
 
-absl::StatusOr<std::string> FromUtf16(std::string text, const std::string& path) {
-  std::string converted(2 * text.size(), '\0');
-  char* in = text.data();
-  char* out = converted.data();
-  size_t in_left = text.size();
-  size_t out_left = converted.size();
-  iconv_t converter = iconv_open("UTF-8", "UTF-16");
-  if (reinterpret_cast<intptr_t>(converter) != -1) {
-    iconv(converter, &in, &in_left, &out, &out_left);
-    iconv_close(converter);
-  }
-  if (in_left > 0) {
-    return absl::InvalidArgumentError(path + " begins like UTF-16, but cannot be read as UTF-16");
-  }
-  converted.resize(converted.size() - out_left);
-  return converted;
-}
-
 absl::StatusOr<std::string> ReadText(const std::string& path) {
   absl::StatusOr<std::string> text = ReadWholeFile(path);
   if (!text.ok()) return text;
-  if (text->starts_with("\xFF\xFE") || text->starts_with("\xFE\xFF")) {
-    return FromUtf16(*std::move(text), path);
+  if (tests::HasUtf16Mark(*text)) {
+    if (auto decoded = tests::FromUtf16(*text)) return *std::move(decoded);
+    return absl::InvalidArgumentError(path + " begins like UTF-16, but cannot be read as UTF-16");
   }
   if (text->starts_with("\xEF\xBB\xBF")) text->erase(0, 3);
   return text;
