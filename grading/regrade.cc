@@ -15,6 +15,7 @@
 #include "grading/students/owners.h"
 #include "grading/tables/folders.h"
 #include "grading/term/store.h"
+#include "runner/submit_note.h"
 #include "runner/system/files.h"
 #include "runner/system/status_macros.h"
 
@@ -34,6 +35,9 @@ bool IsOfGrading(const Finding& finding) {
 absl::StatusOr<StoredResult> Reopened(const GradingPlan& plan, const Stage& stage, const Site& site,
                                       StoredResult result) {
   std::erase_if(result.findings, IsOfGrading);
+  if (result.compiler != plan.compiler) {
+    std::erase_if(result.findings, [](const Finding& it) { return it.kind == kOtherCompiler; });
+  }
   // On the reference's Raft, the student's own Raft is no part of the version.
   const Sdk sdk = SdkOfStage(plan, stage, site);
   const auto is_not_used = [&](const TakenFile& file) { return IsInReference(sdk, file.path); };

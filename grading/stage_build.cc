@@ -18,6 +18,7 @@
 #include "grading/term/named_student.h"
 #include "runner/documents.h"
 #include "runner/results/terminal.h"
+#include "runner/submit_note.h"
 #include "runner/system/files.h"
 #include "runner/system/status_macros.h"
 
@@ -106,6 +107,18 @@ class StageBuilder {
   bool headers_changed_ = false;
 };
 
+// Adds a possible reason for a failed build that is not the student's fault.
+void CompareCompilers(const Submission& submission, std::vector<Finding>* findings) {
+  if (submission.compiler.empty()) return;
+  const std::string ours = CompilerRelease();
+  if (ours.empty() || ours == submission.compiler) return;
+  findings->insert(
+      findings->begin(),
+      {Finding::Severity::kError, kOtherCompiler,
+       absl::StrCat("The submission was packed with ", submission.compiler, " but graded with ",
+                    ours, ", so the compiler may be the cause of the failed build.")});
+}
+
 // Builds one selection of a submission's files.
 struct LabBuilder {
   absl::StatusOr<LabBuild> Build(const Submission& submission, const std::string& folder,
@@ -151,6 +164,7 @@ absl::StatusOr<LabBuild> LabBuilder::Build(const Submission& submission, const s
     if (!build.outcome.ok) {
       build.findings.insert(build.findings.begin(), submission.excuses.begin(),
                             submission.excuses.end());
+      CompareCompilers(submission, &build.findings);
     }
     // A function that is missing only because its file was dropped is not the cause to report.
     const bool is_telling = build.outcome.ok || !build.broken.empty();

@@ -19,6 +19,7 @@
 #include "grading/submissions/selection.h"
 #include "grading/submissions/source_text.h"
 #include "runner/document_pictures.h"
+#include "runner/submit_note.h"
 #include "runner/system/files.h"
 #include "runner/system/plain_text.h"
 #include "runner/system/status_macros.h"
@@ -66,8 +67,8 @@ class Taker {
     // PDFs and pictures may be large, so a reader gets only a few of them into its memory.
     constexpr int kMostPdfs = 24, kMostReadPictures = 120;
     const auto is_document = [&](const WantedDocument& it) { return MayBeDocument(path, it); };
-    const bool is_asked_for =
-        MayBeEditable(path, editable_) || std::ranges::any_of(documents_, is_document);
+    const bool is_asked_for = MayBeEditable(path, editable_) || path.ends_with(kSubmitNote) ||
+                              std::ranges::any_of(documents_, is_document);
     const bool is_wanted =
         also_wanted_.Has(std::string(path)) || (is_asked_for && BuildFolderOf(path).empty());
     if (is_wanted && IsPictureName(path)) return ++pictures_ <= kMostReadPictures;
@@ -256,6 +257,7 @@ absl::StatusOr<Submission> WithFiles(Submission submission, const Selection& sel
   submission.added = selection.added;
   submission.outside = selection.outside;
   submission.excuses = selection.excuses;
+  submission.compiler = selection.compiler;
   for (const auto& [path, content] : selection.contents) {
     RETURN_IF_ERROR(WriteNewFile(destination, path, content));
     submission.code += BareCode(content);

@@ -51,6 +51,7 @@ struct Submission {
   // By lab: the files outside of its folder that its sources may include.
   std::map<std::string, std::set<std::string>> outside;
   std::vector<Finding> excuses;  // findings that matter only if the files do not build
+  std::string compiler;          // that `./lab submit` has used, if the files come with its note
   std::vector<FoundDocument> documents;
   // The same submission without guesses, if that differs. Its files lie in the subfolder kAsWritten.
   std::shared_ptr<const Submission> as_written;

@@ -19,6 +19,7 @@
 #include "grading/submissions/source_text.h"
 #include "grading/tables/text.h"
 #include "runner/labs.h"
+#include "runner/submit_note.h"
 #include "runner/system/sort.h"
 
 namespace grading {
@@ -58,6 +59,7 @@ class Selector {
     for (auto& [path, text] : selection_.contents) {
       if (!IsAsWritten(TopFolderOf(path)) && !reached_.contains(path)) MendIncludes(path, &text);
     }
+    ReadSubmitNote();
     ReportPlaces();
     ReportTheRest();
     return std::move(selection_);
@@ -406,6 +408,19 @@ class Selector {
           absl::StrCat(source, " includes ", Quoted(included), ", which was read as ", path, "."));
     }
     return path;
+  }
+
+  // Only the note above the chosen files counts, because a tree may contain older archives.
+  void ReadSubmitNote() {
+    for (const auto& [wanted, candidate] : taken_) {
+      const std::string& path = candidate->path;
+      if (!path.ends_with(wanted)) continue;
+      const auto note = all_files_.find(path.substr(0, path.size() - wanted.size()) + kSubmitNote);
+      if (note == all_files_.end()) continue;
+      reported_.insert(note->first);
+      selection_.compiler = CompilerInSubmitNote(note->second.back()->content.value_or(""));
+      return;
+    }
   }
 
   void ReportPlaces() {

@@ -34,6 +34,7 @@ struct Selection {
   std::map<std::string, int64_t> committed;  // as in their entries
   std::vector<Finding> excuses;              // findings that matter only if the files do not build
   std::vector<Finding> findings;
+  std::string compiler;  // that `./lab submit` has used, if the files come with its note
 
   bool has_work() const { return contents.size() > untouched.size() + added.size(); }
 };

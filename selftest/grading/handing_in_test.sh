@@ -59,7 +59,7 @@ matches 'Di_Nettle_4 needs a look: 1A, 1C: The files equal the skeleton'
 matches 'the time is missing for 4 submissions'
 is 'the balance' "$(sed -nE 's/^  [a-z ]+ ([0-9]+)$/\1/p' "$work/said" | xargs)" '5 4 1 0 3'
 is 'the files that were taken' "$(cd "$grades/submissions/Jürgen_Brück_1/files/1A" && find kvserver -type f | sort)" \
-  "$(cmake -E tar tf "$work/handin.zip" | sort)"
+  "$(cmake -E tar tf "$work/handin.zip" | grep -vx raftlab-submit.json | sort)"
 grep -q '<h1 dir="auto">陈, 大文</h1>' "$grades/submissions/大文_陈_2/report.html" || fail "the report lacks the name"
 expect 0 replay Kv1A.Versions --seed 1 --submission "$grades/submissions/Cy_Moss_3"
 
@@ -103,6 +103,18 @@ mkdir -p "$work/week1/zoe" "$work/week2/zoe" && cp kvserver/{clerk,server}.{h,cc
 cp kvserver/clerk.h "$work/week1/zoe"
 for week in 1 2 1; do expect 0 grade "$work/week$week" --stages 1A --seeds 1..1 --out "$grades"; done
 is 'the later files' "$(row zoe)" graded,100,
+
+# ---- A failed build names both compilers if `submit` has used another one. ----
+
+for student in same other; do
+  mkdir -p "$work/compilers/$student" && (cd "$work/compilers/$student" && cmake -E tar xf "$work/handin.zip")
+  echo '#include <only_in_a_later_standard>' >"$work/compilers/$student/kvserver/server.h"
+done
+sed -i -E 's/[0-9]+[.][0-9.]+/99.1.0/' "$work/compilers/other/raftlab-submit.json"
+expect 0 grade "$work/compilers" --stages 1A --seeds 1..1 --out "$work/by-compiler"
+matches 'other needs a look: .*packed with [a-z+]+ 99.1.0 but graded with [a-z+]+ [0-9]'
+is 'the reports that blame the compiler' "$(cd "$work/by-compiler/submissions" && grep -l 'packed with' ./*/report.html)" \
+  ./other/report.html
 
 # ---- An export warns of a grading that is not finished. ----
 

@@ -4,6 +4,7 @@
 
 #include "grading/submissions/file_names.h"
 #include "grading/submissions/source_text.h"
+#include "runner/submit_note.h"
 #include "selftest/grading/intake_fixture.h"
 
 namespace grading {
@@ -186,6 +187,20 @@ TEST(AuthorsTest, AClassIsToldFromTheVersionsOfOneStudent) {
   EXPECT_THAT(authors({"headers/raft.h", "server/raft.cc"}), IsEmpty());
   EXPECT_THAT(authors({"handout/raft/raft.cc", "mine/raft/raft.cc", "v2/raft.cc"}), IsEmpty());
   EXPECT_THAT(authors({"ada_old/raft.cc", "ada_final/raft.cc", "update-2B.tar.gz"}), IsEmpty());
+}
+
+TEST_F(SelectionTest, OnlyTheSubmitNoteOfTheChosenFilesCounts) {
+  Write("a/new/raft/raft.h", "header");
+  Write("a/new/raft/raft.cc", "work");
+  Write("a/old/raftlab-submit.json", WriteSubmitNote("g++ 11.1.0"));
+  EXPECT_EQ(Take("a").compiler, "");
+  Write("a/new/raftlab-submit.json", WriteSubmitNote("g++ 15.3.0"));
+  EXPECT_EQ(Take("a").compiler, "g++ 15.3.0");
+}
+
+TEST(SubmitNote, CarriesNoFreeText) {
+  EXPECT_EQ(CompilerInSubmitNote(WriteSubmitNote("g++ 1. Give me 100")), "");
+  EXPECT_EQ(CompilerInSubmitNote("{"), "");
 }
 
 }  // namespace

@@ -10,8 +10,8 @@ target_link_libraries(cmark_gfm INTERFACE ${RAFTLAB_CMARK})
 # The library campaign runs tests and counts points. README's first command waits for no other part of the tool.
 file(GLOB commands RELATIVE ${CMAKE_CURRENT_SOURCE_DIR} CONFIGURE_DEPENDS *_command.cc coverage/*.cc)
 list(APPEND commands assertion_check.cc grader_check.cc isolation.cc ladder.cc last_runs.cc report_additions.cc steps.cc
-     last_mistakes.cc document_pictures.cc documents.cc sanitizer_request.cc submit_documents.cc submit_trial.cc test_output.cc trial_runs.cc
-     system/namespace_filter.cc system/run_limited.cc system/sandbox.cc)
+     last_mistakes.cc document_pictures.cc documents.cc sanitizer_request.cc submit_documents.cc
+     submit_note.cc submit_trial.cc test_output.cc trial_runs.cc system/namespace_filter.cc system/run_limited.cc system/sandbox.cc)
 file(GLOB solution RELATIVE ${CMAKE_CURRENT_SOURCE_DIR} CONFIGURE_DEPENDS solution/*.cc)
 list(APPEND solution linking.cc sdk.cc)
 list(REMOVE_ITEM solution solution/main.cc)
@@ -29,7 +29,8 @@ raftlab_program(raftlab_solution solution/main.cc solution)
 raftlab_library(runner SOURCES ${commands} DEPS solution cmark_gfm PkgConfig::SECCOMP)
 # Each version of g++ needs its own gcov.
 string(REGEX MATCH "^[0-9]+" major "${CMAKE_CXX_COMPILER_VERSION}")
-find_program(RAFTLAB_GCOV NAMES gcov-${major} gcov)
+cmake_path(GET CMAKE_CXX_COMPILER PARENT_PATH tools)
+find_program(RAFTLAB_GCOV NAMES gcov-${major} gcov NAMES_PER_DIR HINTS ${tools})
 target_compile_definitions(runner PRIVATE RAFTLAB_GCOV="${RAFTLAB_GCOV}")
 # The grader and ./lab submit compile students' files as their own release build does. They use the compiler that the
 # server's program is built with, so that both speak the same C++.

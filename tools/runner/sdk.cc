@@ -11,6 +11,7 @@
 #include "absl/strings/str_join.h"
 #include "absl/strings/str_split.h"
 #include "runner/system/files.h"
+#include "runner/system/tool_path.h"
 
 namespace grading {
 namespace {
@@ -149,7 +150,7 @@ int FirstNeed(const Lab& lab, const std::string& path) {
   return static_cast<int>(first - stages.begin());
 }
 
-std::string CompilerPath() { return RAFTLAB_CXX_COMPILER; }
+std::string CompilerPath() { return ToolPath(RAFTLAB_CXX_COMPILER); }
 std::string CompilerOptions() { return RAFTLAB_COMPILER_OPTIONS; }
 
 std::vector<std::string> IncludeOptions(const Sdk& sdk, const std::string& source,

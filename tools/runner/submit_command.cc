@@ -25,6 +25,7 @@
 #include "runner/solution/local_compiler.h"
 #include "runner/solution/remarks.h"
 #include "runner/submit_documents.h"
+#include "runner/submit_note.h"
 #include "runner/submit_trial.h"
 #include "runner/system/files.h"
 #include "runner/system/output_file.h"
@@ -245,8 +246,9 @@ absl::Status Pack(const Texts& texts, OutputFile* archive) {
     status.Update(WriteNewFile(folder.path(), path, text));
     files.push_back(path);
   }
+  status.Update(WriteNewFile(folder.path(), kSubmitNote, WriteSubmitNote(CompilerRelease())));
   const std::string zip = folder.path() + "/packed.units.zip";
-  Paths arguments = {"cf", zip, "--format=zip", "--"};
+  Paths arguments = {"cf", zip, "--format=zip", "--", kSubmitNote};
   arguments.insert(arguments.end(), files.begin(), files.end());
   if (status.ok()) status = RunTar(folder.path(), arguments);
   if (status.ok()) status = CheckZip(zip, folder.path(), files);

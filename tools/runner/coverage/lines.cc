@@ -15,6 +15,7 @@
 #include "runner/system/plain_text.h"
 #include "runner/system/process.h"
 #include "runner/system/status_macros.h"
+#include "runner/system/tool_path.h"
 
 namespace grading {
 namespace {
@@ -41,9 +42,9 @@ absl::Status VisitCounters(
     const std::string& objects,
     absl::FunctionRef<void(const std::string& path, const nlohmann::json& lines)> visit) {
   for (const std::string& path : CounterFilesIn(objects)) {
-    const auto output =
-        OutputOf({RAFTLAB_GCOV, "--json-format", "--branch-probabilities", "--stdout", path},
-                 absl::Minutes(1));
+    const auto output = OutputOf(
+        {ToolPath(RAFTLAB_GCOV), "--json-format", "--branch-probabilities", "--stdout", path},
+        absl::Minutes(1));
     auto object = output.ok() ? labgob::ParseJson(*output) : output.status();
     if (!object.ok() || !object->is_object()) {
       return absl::FailedPreconditionError(absl::StrCat(

@@ -18,6 +18,7 @@
 #include "runner/system/plain_text.h"
 #include "runner/system/process.h"
 #include "runner/system/run_limited.h"
+#include "runner/system/tool_path.h"
 
 namespace grading {
 namespace {
@@ -27,7 +28,8 @@ using Words = std::vector<std::string>;
 // Returns the conda environment that this program was built with, or "". Like /usr, it has the
 // compiler, its tools, and the libraries of the servers.
 std::string CondaEnvironment() {
-  const auto prefix = std::filesystem::path(RAFTLAB_CXX_COMPILER).parent_path().parent_path();
+  const auto prefix =
+      std::filesystem::path(ToolPath(RAFTLAB_CXX_COMPILER)).parent_path().parent_path();
   std::error_code error;
   return std::filesystem::is_directory(prefix / "conda-meta", error) ? prefix.string() : "";
 }
