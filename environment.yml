@@ -4,7 +4,7 @@ channels:
   - conda-forge
   - nodefaults
 dependencies:
-  - gxx=15
+  - gxx=15.3.0  # exact, so that students, graders and autograders accept the same code
   - sysroot_linux-64=2.28  # the programs then run on all systems with this glibc or a later one
   - binutils
   - cmake=4
@@ -32,4 +32,6 @@ dependencies:
   - openssl
   - yaml-cpp
   - patch
+  - patchelf  # this package and the next are for the portable archive
+  - micromamba=2
   # LAB_STAFF end

@@ -1,7 +1,7 @@
 # Part of Raftlab, under the MIT License (see LICENSE).
 #
 # Compiler and libraries from conda-forge, for a system where apt cannot install them. ./lab sources this file, and
-# gives it `root` and `say`. A tree that has used conda-forge once keeps it: build/.conda names the environment.
+# gives it `root`, `say` and `show_steps`. A tree that has used conda-forge once keeps it: build/.conda names the environment.
 #
 #   LAB_CONDA=1      uses conda-forge even if apt would work
 #   LAB_CONDA_DIR    the folder for environments and their downloads; all trees with the same environment.yml share one
@@ -32,24 +32,77 @@ conda_prefix() {
   echo "$(realpath -m -- "${LAB_CONDA_DIR:-$folder}")/conda-$(conda_packages | sha256sum | cut -c 1-8)"
 }
 
-# conda_create PREFIX: makes the environment, unless another command has just made it. Replaces an unfinished one.
-conda_create() (
-  local prefix=$1 tool packages
-  if [[ $prefix == *[^[:alnum:]/._+@-]* ]]; then
-    say "conda-forge's compiler does not work in $prefix: set LAB_CONDA_DIR to a path without spaces and special signs."
+# conda_free_megabytes FOLDER and conda_used_megabytes FOLDER print nothing if they cannot tell.
+conda_free_megabytes() { df --block-size=MB --output=avail "$1" 2>/dev/null | tr -dc 0-9; }
+conda_used_megabytes() { du --block-size=MB --summarize "$1" 2>/dev/null | cut -d M -f 1; }
+
+# conda_progress LOG: copies its input to the log, and prints the progress every three seconds. The tools draw their
+# own progress bars only in a terminal, amid a hundred lines of other output.
+conda_progress() {
+  local line linked=0 began=$SECONDS shown=$SECONDS fetched
+  while :; do
+    if IFS= read -r -t 1 line; then line+=$'\n'; elif (($? <= 128)); then break; fi  # above 128 is the timeout
+    printf %s "$line" 2>/dev/null >>"$1"
+    [[ $line != Linking* ]] || ((++linked))
+    ((SECONDS >= shown + 3)) || continue
+    shown=$SECONDS
+    if ((linked > 0)); then
+      echo "lab: installing package $linked, $((SECONDS - began)) s"
+    else
+      fetched=$(conda_downloads -printf '%s+')
+      echo "lab: downloading and unpacking${fetched:+, $(((${fetched}0) / 1000000)) MB}, $((SECONDS - began)) s"
+    fi
+  done
+}
+
+# conda_downloads ACTION...: applies find's action to the downloaded packages, if Raftlab has chosen their folder.
+conda_downloads() {
+  find "${CONDA_PKGS_DIRS-}" -maxdepth 5 -type f \( -name '*.conda' -o -name '*.tar.bz2' \) "$@" 2>/dev/null
+}
+
+# conda_explain TOOL PREFIX: names the cause of a failed installation.
+conda_explain() {
+  local folder=${2%/*} log=$2.log free
+  free=$(conda_free_megabytes "$folder")
+  # On a full disk, the log may lack the error.
+  if ((${free:-100} < 100)) || grep -qiE 'no space left|quota exceeded|fail(ed|ure) writing|write failed' "$log"; then
+    say "the disk or quota of $folder is full; free some space or set LAB_CONDA_DIR to another folder, and rerun the command."
+  elif grep -qiE 'certificate (problem|verify)|peer certificate|no CA cert|SSL CA cert' "$log"; then
+    say "cannot verify conda-forge's certificate; check the clock and the system's CA certificates, and rerun the command (see $log)."
+  elif grep -qiE 'download error|incorrect download|failed to download|transfer finalized|HTTPError' "$log"; then
+    say "the download from conda-forge failed; check your network, and rerun the command (see $log)."
+  else
+    tail -n 15 "$log" >&2
+    say "${1##*/} could not make the environment; see its message above, and $log. It needs the network, and space in $folder."
+  fi
+}
+
+# conda_check_folder FOLDER: creates the folder for environments, or says why it is unfit.
+conda_check_folder() {
+  if [[ $1 == *[^[:alnum:]/._+@-]* ]]; then
+    say "conda-forge's compiler does not work in $1: set LAB_CONDA_DIR to a path without spaces and special signs."
     return 1
   fi
+  (umask 022 && mkdir -p "$1" 2>/dev/null) && [[ -w $1 ]] && return 0
+  say "cannot write to $1: set LAB_CONDA_DIR to another folder."
+  return 1
+}
+
+# conda_create PREFIX SIZE PACKAGE...: makes the environment, unless another command has just made it. Replaces an
+# unfinished one. SIZE is a phrase for the user.
+conda_create() (
+  local prefix=$1 size=$2 tool
+  shift 2
+  trap 'exit 130' INT
+  conda_check_folder "${prefix%/*}" || return 1
   tool=$(conda_tool) || { say "the environment $prefix is missing, and there is no micromamba, mamba or conda."; return 1; }
   umask 022
-  if ! { mkdir -p "${prefix%/*}" && exec 9>"$prefix.lock"; } 2>/dev/null; then
-    say "cannot write to ${prefix%/*}: set LAB_CONDA_DIR to another folder."
-    return 1
-  fi
+  exec 9>"$prefix.lock" || return 1
   flock -n 9 || { say "waiting for another command, which makes $prefix"; flock 9; }
   [[ ! -f $prefix/.complete ]] || return 0
-  say "installing compiler and libraries from conda-forge in $prefix (once; about 2 GB)"
+  say "installing compiler and libraries from conda-forge in $prefix (once; $size)"
   rm -rf "$prefix"
-  mapfile -t packages < <(conda_packages)
+  : >"$prefix.log"
   # A home may be small or read-only. So outside of it, the downloads and the tool's own files go beside the environment.
   if [[ $prefix != "${HOME-}"/* ]]; then
     export CONDA_PKGS_DIRS=${CONDA_PKGS_DIRS:-${prefix%/*}/packages} XDG_CACHE_HOME=${prefix%/*}/cache
@@ -61,12 +114,22 @@ conda_create() (
     export HOME=${prefix%/*}
   fi
   # With --quiet, micromamba would hide its errors too.
-  "$tool" create --yes --prefix "$prefix" --override-channels --channel conda-forge "${packages[@]}" >"$prefix.log" 2>&1 &&
-    touch "$prefix/.complete" && return 0
-  tail -n 15 "$prefix.log" >&2
-  say "${tool##*/} could not make the environment; see its message above, and $prefix.log. It needs the network, and space in ${prefix%/*}."
+  "$tool" create --yes --prefix "$prefix" --override-channels --channel conda-forge "$@" 2>&1 |
+    conda_progress "$prefix.log" | show_steps ^
+  ((PIPESTATUS[0] == 0)) && touch "$prefix/.complete" && return 0
+  conda_explain "$tool" "$prefix"
+  rm -rf "$prefix"
   return 1
 )
+
+# conda_ensure PREFIX: makes the environment of environment.yml if it is missing.
+conda_ensure() {
+  local specs
+  [[ ! -f $1/.complete ]] || return 0
+  [[ -z ${LAB_NO_INSTALL-} ]] || { say "the environment $1 is missing, and LAB_NO_INSTALL is set."; return 1; }
+  mapfile -t specs < <(conda_packages)
+  conda_create "$1" 'about 2 GB' "${specs[@]}"
+}
 
 # conda_activate PREFIX: later commands use the environment's programs, and no settings of another compiler.
 conda_activate() {
@@ -82,10 +145,7 @@ conda_use() {
   [[ ! -f $root/build/.conda ]] || used=$(<"$root/build/.conda")
   # LAB_CONDA_DIR is needed only once.
   [[ -n ${LAB_CONDA_DIR-} || -z $used || ! -d ${used%/*} ]] || prefix=${used%/*}/${prefix##*/}
-  if [[ ! -f $prefix/.complete ]]; then
-    [[ -z ${LAB_NO_INSTALL-} ]] || { say "the environment $prefix is missing, and LAB_NO_INSTALL is set."; return 1; }
-    conda_create "$prefix" || return 1
-  fi
+  conda_ensure "$prefix" || return 1
   if [[ $used != "$prefix" ]]; then
     for cache in "$root"/build/*/CMakeCache.txt; do
       rm -rf "$cache" "${cache%/*}/build.ninja" "${cache%/*}/CMakeFiles"

@@ -54,6 +54,10 @@ jobs:
             objects-
       - if: ${{ !matrix.long }}
         run: .ci/run
+      - if: ${{ matrix.long }}  # for the checks with conda-forge
+        uses: mamba-org/setup-micromamba@v2
+        with:
+          init-shell: none
       - if: ${{ matrix.long }}
         run: ./lab selftest --long
       - if: ${{ always() }}

@@ -1,5 +1,5 @@
-# The Debian packages and the students' image, for both processors (docs/install.md). Nothing is published: the package
-# raftlab-staff has the solutions.
+# The portable archive, the Debian packages and the students' image, for both processors (docs/install.md). Nothing is
+# published: the package raftlab-staff has the solutions.
 name: release
 
 on:
@@ -11,6 +11,34 @@ permissions:
   contents: read
 
 jobs:
+  portable:
+    strategy:
+      fail-fast: false
+      matrix:
+        runner: [ubuntu-24.04, ubuntu-24.04-arm]
+    runs-on: ${{ matrix.runner }}
+    timeout-minutes: 90
+    steps:
+      - uses: actions/checkout@v6
+        with:
+          persist-credentials: false
+      - uses: mamba-org/setup-micromamba@v2
+        with:
+          init-shell: none
+      - run: ./lab package --portable
+      - name: Use the archive without the environment that built it
+        run: |
+          rm -rf ~/.cache/raftlab
+          tar -C ~ -xzf build/packages/raftlab-linux-*.tar.gz
+          ~/raftlab-portable/bin/raftlab start 2A ~/my-labs
+          python3 -B -m handout solution 2A ~/my-labs
+          ~/my-labs/lab test
+      - uses: actions/upload-artifact@v6
+        with:
+          name: portable-${{ runner.arch }}
+          path: build/packages/raftlab-linux-*.tar.gz
+          if-no-files-found: error
+
   packages:
     strategy:
       fail-fast: false

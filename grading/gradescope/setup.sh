@@ -2,8 +2,8 @@
 # Part of Raftlab, under the MIT License (see LICENSE).
 #
 # Gradescope runs this script once, as root, to make the image of an autograder. The script installs Raftlab's packages
-# and builds Raftlab, so that a later run compiles only the student's files. The packages of Ubuntu 22.04 are too old,
-# so ./lab takes them from conda-forge, with the micromamba of the archive.
+# and builds Raftlab, so that a later run compiles only the student's files. The archive's micromamba takes them from
+# conda-forge, whatever the base image is, so that the compiler is that of the students' portable archive.
 set -uo pipefail
 
 # Tests use another folder.
@@ -22,6 +22,7 @@ export CONDA_PKGS_DIRS=$downloads PATH=$source/bin:$PATH
 
 if [[ -f $source/bin/micromamba ]]; then
   chmod +x "$source/bin/micromamba"
+  [[ -n ${LAB_NO_INSTALL-} ]] || export LAB_CONDA=1
   if [[ -z ${LAB_NO_INSTALL-} && ! -e /etc/ssl/certs/ca-certificates.crt ]] && command -v apt-get >/dev/null; then
     apt-get -qq update
     apt-get -qq install -y ca-certificates

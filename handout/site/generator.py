@@ -27,6 +27,8 @@ def generate(site: Site, work: Path) -> Path:
     if done.returncode != 0:
         raise Problem(f"MkDocs failed:\n{done.stderr.strip()}")
     made = work / "site"
+    for installer in site.installers:
+        shutil.copyfile(installer.path, made / "downloads" / installer.name)
     _add_search_from_disk(made)
     # A sitemap needs the site's address. The others are large, and no page loads them.
     for pattern in ("sitemap.xml*", "assets/**/*.map"):

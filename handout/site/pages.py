@@ -25,6 +25,9 @@ from handout.manual.links import links_in, without_dead_links, without_markers
 from handout.marks import with_marked, without_marked
 from handout.problem import say
 from handout.release import unpack_command
+from handout.site.first_day import (checksums_of, commands_with_archive, download_link, section_for_mac,
+                                    section_of_downloads)
+from handout.site.installers import CHECKSUMS, Installer, installers_in
 
 PAGES = "handout/pages/"
 HOME = "README.md"
@@ -49,6 +52,11 @@ class Site:
     problems: list[str] = field(default_factory=list)  # of the file for the package
     course: Course | None = None
     published: Files = field(default_factory=dict)  # the contents of the file for the package, if the site offers it
+    installers: list[Installer] = field(default_factory=list)  # they are large, so their `files` are empty
+
+    @property
+    def portable_archives(self) -> list[Installer]:
+        return [installer for installer in self.installers if installer.processor]
 
     @property
     def menu(self) -> Menu:
@@ -96,8 +104,11 @@ def site_of_course(folder: Path) -> Site:
             if path.startswith("tests/") and is_attachment(path, text)}  # a page may link to these
     site = Site(course.name, course.labs, course.released, pages | data, True, course.secret_names, course.shares,
                 own_stages=[stage for lab in course.own_labs for stage in lab.stages], course=course)
+    site.installers = installers_in(course.folder, course.labs)
     if course.released:
         _add_downloads(site, course)
+    if site.installers:
+        site.downloads |= {it.name: "" for it in site.installers} | {CHECKSUMS: checksums_of(site.installers)}
     return _for_students(site, course.skeleton, own=[path for path in course.files if path in pages])
 
 
@@ -112,7 +123,7 @@ def _add_downloads(site: Site, course: Course) -> None:
     for stage in (stage for stage in uncovered if stage in site.own_stages):
         say(f"WARNING: students cannot begin {stage} without its handout. Type `./lab release {stage} --course FOLDER "
             f"--out FOLDER/handout-{stage}.tar.gz`, and write the site again.")
-    if set(uncovered) - set(site.own_stages):
+    if set(site.stages if site.installers else uncovered) - set(site.own_stages):
         site.downloads[PUBLISHED], site.problems = publication.text, publication.problems
         site.published = publication.files
         for sentence in publication.obstacles:
@@ -154,7 +165,9 @@ def _home_of(site: Site) -> str:
         "They run on simulated machines, on a network that loses, delays and reorders messages.",
         "A failed test names the rule that your code violated. You can repeat that run exactly, and draw it:", "",
         *(picture if _PICTURE in site.files else []),
-        *([*_first_steps(site), "", "## Stages", "", *_stage_rows(site)] if site.stages else ["No stage is released yet."]), "",
+        *(_first_steps(site) if site.stages else ["No stage is released yet."]), "",
+        *(section_of_downloads(site.installers) if site.installers else []),
+        *(["## Stages", "", *_stage_rows(site), ""] if site.stages else []),
         *_assignment_rows(site),
         "## Read next", "", *others,
         "- [The simulated world](docs/world.md): fibers, locks, time and remote calls",
@@ -164,20 +177,25 @@ def _home_of(site: Site) -> str:
 
 def _first_steps(site: Site) -> list[str]:
     first = site.stages[0] if site.shares else site.stages[-1]
+    task = f"The tests fail until you write your part. [The page of {first}]({PAGES}{first}.md) explains the task."
+    if site.portable_archives and first not in site.own_stages:
+        return ["## Begin", "", *commands_with_archive(first, site.portable_archives), task, "",
+                *section_for_mac(site.portable_archives)]
     lines = ["## Begin", "", "You need Linux. On Windows or a Mac, [prepare your laptop](docs/other-systems.md) first.", ""]
     handout = f"handout-{first}.tar.gz"
     with_handout = ["```sh", unpack_command(handout), f"./lab test {first}", "```", ""]
     if PUBLISHED in site.downloads and first not in site.own_stages:
-        lines += [f"[Install Raftlab](docs/install.md). `--course` takes the address of {_download(PUBLISHED)}, "
+        how = "Download a [package](#downloads) and [install it](docs/install.md#debian-packages)." if site.installers \
+            else "This site has no download of Raftlab, so ask your course for it and [install it](docs/install.md)."
+        lines += [f"{how} `--course` takes the address of {download_link(PUBLISHED)}, "
                   "or the downloaded file:", "", "```sh",
                   f"raftlab start {first} my-labs --course {PUBLISHED} && cd my-labs", "raftlab test", "```", ""]
         if handout in site.downloads:
-            lines += [f"Without the package, download {_download(handout)}, and type:", "", *with_handout]
+            lines += [f"Without the package, download {download_link(handout)}, and type:", "", *with_handout]
     else:
-        how = f"Download {_download(handout)}" if handout in site.downloads else "Get the handout from your course"
+        how = f"Download {download_link(handout)}" if handout in site.downloads else "Get the handout from your course"
         lines += [f"{how}, and type:", "", *with_handout]
-    return [*lines, "The tests fail until you write your part. "
-                    f"[The page of {first}]({PAGES}{first}.md) explains the task."]
+    return [*lines, task]
 
 
 def _stage_rows(site: Site) -> list[str]:
@@ -191,11 +209,16 @@ def _stage_rows(site: Site) -> list[str]:
 
 
 def _ways_to_begin(site: Site, stage: str) -> str:
-    ways = [_download(name) for name in site.downloads if name.endswith(f"-{stage}.tar.gz")]
+    ways = [download_link(name) for name in site.downloads if name.endswith(f"-{stage}.tar.gz")]
     if PUBLISHED in site.downloads and stage not in site.own_stages:
         with_package = [name for name in site.stages if name not in site.own_stages]
         is_first = stage == with_package[0]
-        ways.append(f"`raftlab start {stage} my-labs --course {PUBLISHED}`" if is_first else f"`raftlab next {stage}`")
+        if not is_first:
+            ways.append(f"`{'./lab' if site.portable_archives else 'raftlab'} next {stage}`")
+        elif site.portable_archives and stage == site.stages[0]:
+            ways.append("[the commands above](#begin)")
+        else:
+            ways.append(f"`raftlab start {stage} my-labs --course {PUBLISHED}`")
     return " or ".join(ways) or f"handout-{stage}.tar.gz, from your course"
 
 
@@ -215,10 +238,6 @@ def _table_of(columns: dict[str, list[str]]) -> list[str]:
     """Leaves out the empty columns."""
     rows = zip(*([title, "---", *cells] for title, cells in columns.items() if any(cells)))
     return [f"| {' | '.join(row)} |" for row in rows]
-
-
-def _download(name: str) -> str:
-    return f"[{name}](downloads/{name})"
 
 
 def _read(paths: list[str]) -> Files:

@@ -9,7 +9,7 @@ set -uo pipefail
 . "$(dirname "$0")/../checks.sh"
 bin=$work/bin root="$work/my tree"
 mkdir "$bin" "$root" && (cd "${1:?the folder of the repository}" && cp --parents lab environment.yml cmake/conda.sh "$root/")
-for program in bash cat cut dirname dpkg env flock grep id mkdir readlink realpath rm sed sha256sum sort tail touch uname; do
+for program in bash cat cut df dirname dpkg env find flock grep id mkdir readlink realpath rm sed sha256sum sort tail touch tr uname; do
   ln -s "$(command -v "$program")" "$bin/"
 done
 unset LAB_PRESET LAB_NO_INSTALL LAB_CONDA MAMBA_EXE CONDA_EXE CONDA_PKGS_DIRS
@@ -55,7 +55,7 @@ expect 3 1 'micromamba could not make the environment'
 says 'the channel is out of reach'
 is 'the place of the downloads' "$(<"$work/downloads")" "$LAB_CONDA_DIR/packages"
 rm "$work/offline"
-expect 0 1 '--override-channels --channel conda-forge gxx=15 '
+expect 0 1 '--override-channels --channel conda-forge gxx=15.3.0 '
 
 # An update with other packages gets another environment, and a new configuration. Windows has saved this file.
 mkdir "$root/build/release" && touch "$root"/build/release/{CMakeCache.txt,build.ninja}

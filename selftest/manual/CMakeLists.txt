@@ -16,7 +16,8 @@ if(LAB_SOLUTION AND PROJECT_BINARY_DIR STREQUAL "${PROJECT_SOURCE_DIR}/build/rel
   raftlab_check(manual_grading LONG COMMAND ${python} ${here}/walk_test.py Grading)
   raftlab_check(manual_writing LONG RANK 5 NEEDS bwrap COMMAND ${python} ${here}/walk_test.py Writing)
   raftlab_check(site ABOUT ${manual} handout/pages handout/site handout/manual tools/publish ${pictures}
-                NEEDS mkdocs COMMAND ${python} ${here}/site_test.py Folder Folds StartPage Students.test_a_secret_on_a_page_stops_the_site)
+                NEEDS mkdocs COMMAND ${python} ${here}/site_test.py Folder Folds StartPage Installers
+                                     Students.test_a_secret_on_a_page_stops_the_site)
   raftlab_check(students_site LONG NEEDS mkdocs COMMAND ${python} ${here}/site_test.py Students)
   raftlab_check(whole_site LONG NEEDS mkdocs chromium COMMAND ${python} ${here}/site_test.py Project)
 endif()

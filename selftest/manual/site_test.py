@@ -4,6 +4,7 @@
 
 import base64
 import gzip
+import hashlib
 import html
 import os
 import re
@@ -187,6 +188,52 @@ class StartPage(Case):
         self.assertRegex(files["README.md"], r"\| \[2B\].*`raftlab next 2B` \|")
         self.assertIn("| &lt;Raft&gt; | 2A, 2B | Fri 2027-10-01 23:59 UTC | "
                       "tests 80, &lt;design&gt; 20 points; students submit DESIGN.md |", files["README.md"])
+
+
+class Installers(Case):
+    ARCHIVE = "raftlab-linux-x86_64.tar.gz"
+
+    def provide(self, name, files=(), processor="x86_64"):
+        top = Path(tempfile.mkdtemp(dir=self.work)) / "raftlab-portable"
+        write_files(self.work / "course", COURSE)
+        write_files(top, {"share/raftlab/VERSION": "0.1.0\n", "libexec/raftlab/facts.sh": f"processor={processor}\n",
+                          "DEBIAN/control": "Package: raftlab\nVersion: 1\nArchitecture: all\n"} | dict(files))
+        path = self.work / "course" / name
+        command = ["dpkg-deb", "-b", top, path] if name.endswith(".deb") else ["tar", "-czf", path, top.name]
+        subprocess.run(command, cwd=top.parent, check=True, capture_output=True)
+        return path
+
+    def test_the_site_has_them_with_checksums(self):
+        archive = self.provide("raftlab-linux-x86_64 (1).tar.gz")
+        self.provide("raftlab-linux-aarch64.tar.gz", processor="aarch64")
+        self.provide("raftlab_1 [bookworm].deb")
+        said = self.site("--course", "course", "--no-runs")
+        self.assertIn("is Raftlab 0.1.0", said)
+        self.assertNotIn("nothing to download", said)
+        files = texts_of(self.out)
+        self.assert_closed(files)
+        self.assertIn(f"{hashlib.sha256(archive.read_bytes()).hexdigest()}  {self.ARCHIVE}", files["index.html"])
+        self.assertIn("raftlab-linux-$(uname -m).tar.gz", re.sub("<[^>]*>", "", files["index.html"]))
+        verified = subprocess.check_output(["sha256sum", "-c", "SHA256SUMS"], cwd=self.out / "downloads")
+        self.assertEqual(len(verified.splitlines()), 3)
+
+    def test_solutions_are_refused_under_any_name(self):
+        for name, secret in ((self.ARCHIVE, {"notes.txt": read_text(ROOT / "raft/election.cc")}),
+                             ("raftlab_1.deb", {"usr/lib/raftlab-staff/digest": ""})):
+            path = self.provide(name, secret)
+            self.assertRaisesRegex(Problem, "contains solutions", site_of_course, path.parent)
+            path.unlink()
+
+    def test_a_cut_off_file_is_refused(self):
+        for name in (self.ARCHIVE, "raftlab_1.deb"):
+            path = self.provide(name)
+            path.write_bytes(path.read_bytes()[:-6])
+            self.assertRaisesRegex(Problem, "damaged or incomplete", site_of_course, path.parent)
+            path.unlink()
+
+    def test_a_site_without_any_says_so(self):
+        write_files(self.work / "course", COURSE)
+        self.assertIn("nothing to download", self.site("--course", "course", "--no-runs"))
 
 
 class Project(Case):

@@ -16,7 +16,6 @@ from installed import BUILD, InstalledCase
 from handout.files import write_files
 from handout.labs import ROOT
 
-ADDRESS = "https://example.edu/course.json"
 TEST = "tests/kvserver/kv_1a_first_test.cc"
 FIRST_PUT = """#include "tests/harness/registry.h"
 #include "tests/kvserver/kv_service.h"
@@ -40,7 +39,7 @@ class CourseWalk(InstalledCase):
 
     def setUp(self):
         self.environment |= {"CCACHE_DISABLE": "1"}
-        self.server = CourseServer(self.work / "my-course")
+        self.server = CourseServer(self.work / "site/downloads")
         self.addCleanup(self.server.stop)
 
     def type(self, folder, block):
@@ -48,23 +47,24 @@ class CourseWalk(InstalledCase):
         said = ""
         for line in block.splitlines():
             before = cpu_seconds()
-            said += self.run_in(folder, "bash", "-ec", line.replace(ADDRESS, self.server.address))
+            said += self.run_in(folder, "bash", "-ec", line)
             print(f"{cpu_seconds() - before:6.1f} CPU seconds: {line.partition('  #')[0]}", flush=True)
         return said
 
     def test_the_first_way_of_the_manual(self):
         page = (ROOT / "docs/planning.md").read_text()
-        begin, start, correct, hand_in, grade = re.findall(r"<!-- run: course -->\n```sh\n(.*?)```", page, re.DOTALL)
+        begin, publish, correct, hand_in, grade = re.findall(r"(?s)<!-- run: course -->\n```sh\n(.*?)```", page)
         course, folder = self.work / "my-course", self.work / "my-labs"
         self.type(self.work, begin)
-        self.type(self.work, start)
+        self.type(self.work, publish)
+        self.raftlab(self.work, "start", "1A", folder, "--course", self.server.address)
         self.solve(folder, "1A")
         self.assertIn("hidden tests give", self.type(folder, "raftlab test"))
 
         # The instructor publishes a wrong test, and corrects it.
         write_files(course, {TEST: FIRST_PUT % "kNoKey"})
         self.raftlab(self.work, "course", "--fair", course, "FirstPut", code=1, says="reference fails")
-        self.type(self.work, begin.splitlines()[-1])
+        self.type(self.work, publish)
         self.raftlab(folder, "next", says="The test Kv1A.FirstPut is new")
         self.assertNotIn("All tests pass", self.raftlab(folder, "test", code=1, says="Kv1A.FirstPut"))
         write_files(course, {TEST: FIRST_PUT % "kOk"})

@@ -24,7 +24,7 @@ def provide_packages(workspace: Workspace, command: Command) -> None:
     lists = ["compiler"] if command.needs_compiler else []
     lists += [*command.packages, *(f"?{packages}" for packages in command.optional_packages)]
     if lists or (tree / "build/.conda").exists():
-        _provide(tree, f"./lab {command.name}", lists)
+        _provide(tree, "--provide", f"./lab {command.name}", *lists)
     if uses_apt(workspace):
         leave_conda()
 
@@ -35,8 +35,13 @@ def uses_apt(workspace: Workspace) -> bool:
     return tree is not None and (tree / "build/.installed-build").exists() and not (tree / "build/.conda").exists()
 
 
-def _provide(tree: Path, why: str, lists: list[str]) -> None:
-    done = subprocess.run(["bash", tree / "lab", "--provide", why, *lists], stdout=subprocess.PIPE, check=False)
+def enter_conda(tree: Path) -> None:
+    """Gives this process the environment of conda-forge, without switching the tree's other builds to it."""
+    _provide(tree, "--conda-variables")
+
+
+def _provide(tree: Path, *words: str) -> None:
+    done = subprocess.run(["bash", tree / "lab", *words], stdout=subprocess.PIPE, check=False)
     if done.returncode != 0:
         raise Fault()  # `lab` has said why
     if done.stdout:  # it has activated conda-forge

@@ -10,6 +10,7 @@ from pathlib import Path
 sys.dont_write_bytecode = True
 sys.path[0] = str(Path(__file__).resolve().parents[2])
 
+from handout.course.published import PUBLISHED  # noqa: E402
 from handout.course.students_build import try_published  # noqa: E402
 from handout.labs import ROOT  # noqa: E402
 from handout.problem import FAILED, FAULT, USAGE, Problem, Progress, exit_on_problem, say  # noqa: E402
@@ -70,6 +71,12 @@ def write_site(site: Site, out: Path, build: Path | None) -> None:
         replace_site(out, generate(site, Path(work)))
     pages = sum(path.endswith(".md") for path in site.files)
     say(f"wrote {pages} pages for {'students' if site.is_for_students else 'the staff'}: open {out / 'index.html'}")
+    # A site offers course.json for the stages that have no handout.
+    needs_raftlab = PUBLISHED in site.downloads or not site.downloads
+    if site.is_for_students and needs_raftlab and not site.installers:
+        place = f"into {site.course.folder}" if site.course else "into a course's folder, for `site --course`"
+        say("WARNING: students have nothing to download and install. Run `./lab package --portable` in a clone, "
+            f"and copy the archive {place}.")
 
 
 def main() -> None:

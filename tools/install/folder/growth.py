@@ -15,7 +15,8 @@ from pathlib import Path
 from tools.install.folder.course_news import advice_on, news_between
 from tools.install.folder.course_source import Followed, is_address, old_and_new, stored_in, taking, write_course
 from tools.install.folder.electives import note_on_electives
-from tools.install.folder.record import CLONE, RAFTLAB, RECORD, Record, check_version, installed_version, read_record
+from tools.install.folder.record import (CLONE, RAFTLAB, RAFTLAB_OUTSIDE, RECORD, Record,
+                                         check_version, installed_version, read_record)
 from tools.install.folder.view import COURSE, HERE, refresh, view_of
 from handout.assignments import assignments_in, printable
 from handout.course.published import Published
@@ -49,7 +50,7 @@ def list_stages(followed: Followed | None) -> None:
         for stage in stages:
             _tell(f"  {stage}  {lab.title(stage)}{'' if course or stage in lab.core else ' (elective)'}")
     first, option = (followed.course.stages[0], f" --course {shlex.quote(followed.source)}") if followed else ("2A", "")
-    _tell(f"\nBegin with a stage and a new folder, as in: {RAFTLAB} start {first} my-work{option}")
+    _tell(f"\nBegin with a stage and a new folder, as in: {RAFTLAB_OUTSIDE} start {first} my-work{option}")
 
 
 def start(stage: str, folder: Path, skeleton: str | None, followed: Followed | None, earlier: Path | None) -> None:
@@ -63,7 +64,7 @@ def start(stage: str, folder: Path, skeleton: str | None, followed: Followed | N
         raise Problem(f"your course uses the {course.skeleton} skeleton, so leave out --skeleton.")
     record = Record(installed_version(), stage, skeleton or (course.skeleton if course else "guided"))
     files = take_over(earlier, lab, stage, record) if earlier else {}
-    _check_labs_below(lab, stage, record, f"{RAFTLAB} start {stage} {shlex.quote(str(folder))}", course)
+    _check_labs_below(lab, stage, record, f"{RAFTLAB_OUTSIDE} start {stage} {shlex.quote(str(folder))}", course)
     is_fresh = lab.folder not in record.labs
     if is_fresh:
         files |= skeleton_of(lab, stage, record.skeleton == "bare")

@@ -4,6 +4,7 @@
 from __future__ import annotations
 
 import json
+import shlex
 from pathlib import Path
 
 from handout.files import read_text, write_files
@@ -14,7 +15,10 @@ RECORD = "raftlab.json"
 SCHEMA = "raftlab-folder-1"
 CLONE = (ROOT / ".clone").resolve() if (ROOT / ".clone").exists() else None  # see ../clone/__main__.py
 PROGRAMS = ROOT.parent.parent / "lib/raftlab/programs"
-RAFTLAB = "./lab" if CLONE else "raftlab"  # the command in messages
+IS_PORTABLE = (ROOT.parent.parent / "libexec/raftlab").is_dir()  # see ../portable/
+# The command in messages, inside a student's folder and outside of it. The portable archive is usually not in PATH.
+RAFTLAB = "./lab" if CLONE or IS_PORTABLE else "raftlab"
+RAFTLAB_OUTSIDE = shlex.quote(str(ROOT.parent.parent / "bin/raftlab")) if IS_PORTABLE else RAFTLAB
 
 
 class Record:

@@ -14,7 +14,8 @@ from handout.labs import ROOT, lab_of, load_labs
 from handout.own_tests import OwnTests
 from handout.problem import Fault, Problem
 from tools.install.folder.electives import note_on_electives
-from tools.install.folder.record import CLONE, PROGRAMS, RAFTLAB, RECORD, Record, check_version, read_record
+from tools.install.folder.record import (CLONE, PROGRAMS, RAFTLAB, RAFTLAB_OUTSIDE, RECORD, Record,
+                                         check_version, read_record)
 from tools.install.folder.view import course_in, refresh, view_of, warn_of_unused_files
 from tools.launcher import scenarios
 from tools.launcher.call import Call
@@ -46,7 +47,7 @@ def folder_of(workspace: Workspace, line: CommandLine) -> Path:
     """Raises a Problem outside of a student's folder."""
     if workspace.work is not None:
         return workspace.work
-    sentences = [f"this is not a Raftlab folder. Go to yours, or make one: {RAFTLAB} start 2A my-raft"]
+    sentences = [f"this is not a Raftlab folder. Go to yours, or make one: {RAFTLAB_OUTSIDE} start 2A my-raft"]
     if not CLONE and (Path(MANIFEST).exists() or Path("CMakePresets.json").exists()):
         sentences.append(" ".join(["in a handout or a checkout, type ./lab", line.row.name, *line.words]))
     raise Problem(*sentences)

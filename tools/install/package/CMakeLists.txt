@@ -108,6 +108,8 @@ install_archive(remote_host_archive $<TARGET_OBJECTS:remote_host>)
 install_archive(sim_isolation)
 install_archive(test_oracles)
 set(facts "set(compiler \"${CMAKE_CXX_COMPILER}\")\nset(options ${raftlab_unwatched_options})\nset(all_labs ${raftlab_labs})\n")
+list(JOIN raftlab_students_options " " options)
+string(APPEND facts "set(precompiled_options ${options})\n")  # for ../portable/first_use.sh
 foreach(lab ${raftlab_labs})
   install_programs(staff ${lab}_tests ${lab}_judge ${lab}_server)
   install_archive(${lab}_public_tests "$<FILTER:$<TARGET_OBJECTS:${lab}_test_objects>,EXCLUDE,_hidden_test[.]cc[.]o$>")

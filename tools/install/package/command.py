@@ -1,17 +1,22 @@
 # Part of Raftlab, under the MIT License (see LICENSE).
-"""`./lab package`: installs Raftlab into a folder, or packs it for Debian. CMakeLists.txt has the components."""
+"""`./lab package`: installs Raftlab into a folder, or packs it. CMakeLists.txt has the components."""
 
 import os
 import re
 import shlex
 import shutil
 import subprocess
+import tempfile
 from pathlib import Path
 
 from handout.files import read_text
 from handout.labs import version_of
 from handout.problem import Fault, Problem, say
+from tools.install.portable.archive import pack_archive
 from tools.launcher.call import Call
+from tools.launcher.packages import enter_conda, provide_packages
+from tools.launcher.stale_builds import configured
+from tools.launcher.workspace import RELEASE
 
 # The students' build needs the headers of these libraries, and their tool needs these programs.
 _FOR_STUDENTS = re.compile(r"g\+\+|cmake|ninja|python3|binutils|bubblewrap|lib(boost|absl|gtest|gmock)|nlohmann|zlib")
@@ -20,6 +25,9 @@ _FOR_COURSES = ["ca-certificates", "tzdata"]  # for the https address of a cours
 
 
 def make_packages(call: Call) -> None:
+    if "--portable" in call.line.values:
+        _make_portable(call)
+        return
     has_staff = "--without-staff" not in call.line.values
     prefix = _prefix_of(call.line.value("--prefix")) if "--prefix" in call.line.values else None
     if prefix is None and not shutil.which("dpkg-query"):
@@ -31,6 +39,30 @@ def make_packages(call: Call) -> None:
         _pack(call.workspace.root, build, components)
     else:
         _install(build, components, prefix)
+        print(f"Installed {prefix}/bin/raftlab.")
+        if f"{prefix}/bin" not in os.environ.get("PATH", "").split(os.pathsep):
+            print(f"Add its folder to your PATH: export PATH={shlex.quote(f'{prefix}/bin')}:$PATH")
+
+
+def _make_portable(call: Call) -> None:
+    if "--prefix" in call.line.values:
+        raise Problem("--portable builds an archive and --prefix installs here; give only one of them.")
+    root = call.workspace.root
+    if (root / "build/.conda").exists() or os.environ.get("LAB_CONDA") == "1":
+        preset = RELEASE
+        provide_packages(call.workspace, call.line.row)
+    else:
+        preset = "portable"
+        enter_conda(root)
+    compiler, build = os.environ["CXX"], root / "build" / preset
+    if configured(build).get("CMAKE_CXX_COMPILER", compiler) != compiler:  # environment.yml has changed
+        shutil.rmtree(build)
+    call.workspace._replace(chosen_preset=preset).provide(["raftlab_student_package"])
+    with tempfile.TemporaryDirectory(dir=build / "package") as prefix:
+        _install(build, ["raftlab", "student"], Path(prefix))
+        archive = pack_archive(Path(prefix), Path(compiler).parents[1], root / "build/packages")
+    print(f"{archive.stat().st_size / 2**20:.0f}M\t{archive}")
+    say("copy it next to your course.toml, and `./lab site --course DIR` offers it to your students.")
 
 
 def _prefix_of(typed: str) -> Path:
@@ -47,9 +79,6 @@ def _install(build: Path, components: list[str], prefix: Path) -> None:
     for component in components:
         _run(["cmake", "--install", str(build), "--prefix", str(prefix), "--component", component], build,
              "the installation failed.")
-    print(f"Installed {prefix}/bin/raftlab.")
-    if f"{prefix}/bin" not in os.environ.get("PATH", "").split(os.pathsep):
-        print(f"Add its folder to your PATH: export PATH={shlex.quote(f'{prefix}/bin')}:$PATH")
 
 
 def _pack(root: Path, build: Path, components: list[str]) -> None:

@@ -59,6 +59,8 @@ def _describe(workspace: Workspace) -> str:
         if release.is_file() else []
     kernel = os.uname()
     kind = "the installed package" if workspace.work is None and workspace.installer is None else workspace.kind.value
+    if "RAFTLAB_TOOLCHAIN" in os.environ:
+        kind = kind.replace("installed package", "portable archive")
     return f"{version}, {kind}\n{', '.join([*names, f'{kernel.sysname} {kernel.release}', kernel.machine])}"
 
 

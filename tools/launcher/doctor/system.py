@@ -56,6 +56,8 @@ def try_isolation(workspace: Workspace) -> list[Finding]:
         isolation = Finding("isolation", "a server's process starts" if built else "seccomp filters work")
     if not trial["no_sandbox"]:
         return [isolation, Finding("sandbox", "bubblewrap works")]
+    if "RAFTLAB_TOOLCHAIN" in os.environ:  # the portable archive cannot grade, and its user may not have root
+        return [isolation, Finding("sandbox", "not available, but only graders need it")]
     return [isolation, Finding("sandbox", trial["no_sandbox"].rstrip("."), "Only grading needs it. `./lab grade` "
                                "refuses to start.", trial["cure_of_sandbox"])]
 

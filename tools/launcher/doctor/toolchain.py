@@ -99,6 +99,8 @@ def _try_libdw(workspace: Workspace, build: Outcome) -> Finding:
 
 
 def _how_to_install(workspace: Workspace, packages: str) -> str:
+    if tools := os.environ.get("RAFTLAB_TOOLCHAIN"):  # the portable archive
+        return f"Delete the folder {Path(tools).parent}, and type `./lab install` to download it again."
     if workspace.installer is None:
         return f"Type `sudo apt-get install {packages}`."
     launcher = "./lab" if workspace.installer == workspace.root else shlex.quote(f"{workspace.installer}/lab")

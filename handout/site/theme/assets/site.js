@@ -29,9 +29,12 @@ addEventListener("click", (event) => {
 addEventListener("DOMContentLoaded", () => {
   const file = document.querySelector("a[href$='downloads/course.json']");
   if (!file || !(file.protocol === "https:" || file.hostname === "127.0.0.1")) return;
-  const quoted = `'${file.href.replaceAll("'", "%27")}'`;
+  const folder = new URL(".", file.href).href.replace(/['$!`]/g, (sign) => `%${sign.charCodeAt(0).toString(16)}`);
   for (const code of document.querySelectorAll("pre > code")) {
     if (!code.textContent.includes("--course course.json")) continue;
-    code.textContent = code.textContent.replace("--course course.json", () => `--course ${quoted}`);
+    code.textContent = code.textContent
+      .replace("--course course.json", `--course '${folder}course.json'`)
+      .replace(/^tar -C ~ -xzf (.*)/, `curl -fL "${folder}$1" | tar -C ~ -xz`);  // the name may call uname
   }
+  for (const note of document.querySelectorAll(".without-address")) note.remove();
 });

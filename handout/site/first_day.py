@@ -1,0 +1,67 @@
+# Part of Raftlab, under the MIT License (see LICENSE).
+"""The part of a course's home page that takes a student from an empty machine to the first test.
+
+The commands name downloaded files, because only the browser knows the site's address. theme/assets/site.js puts it in.
+"""
+
+from handout.course.published import PUBLISHED
+from handout.site.installers import ARCHIVE_FOLDER, CHECKSUMS, Installer, archive_name
+
+_PROCESSORS = {"x86_64": "Intel or AMD", "aarch64": "Arm"}
+
+
+def download_link(name: str) -> str:
+    return f"[{name}](downloads/{name})"
+
+
+def commands_with_archive(stage: str, archives: list[Installer]) -> list[str]:
+    name = archives[0].name if len(archives) == 1 else archive_name("$(uname -m)")
+    return [
+        "Run these commands on Linux. On Windows, [set up WSL](docs/other-systems.md#windows) first; "
+        "on a Mac, [start a container](#on-a-mac).",
+        f'<span class="without-address">Download [the archive](#downloads) and {download_link(PUBLISHED)} '
+        "into the current folder beforehand.</span>", "",
+        "```sh",
+        f"tar -C ~ -xzf {name}",
+        f"~/{ARCHIVE_FOLDER}/bin/raftlab start {stage} ~/my-labs --course {PUBLISHED}",
+        "cd ~/my-labs",
+        "./lab test",
+        "```", "",
+        "The second command downloads a compiler, once, and needs no root. [Installing](docs/install.md) explains "
+        "what to do if your home folder is small, `curl` is missing, or this site needs a login.", ""]
+
+
+def section_for_mac(archives: list[Installer]) -> list[str]:
+    has_arm = any(archive.processor == "aarch64" for archive in archives)
+    emulation = [] if has_arm else [
+        "This course has no archive for Arm, so a Mac with Apple silicon runs the container in an emulator, "
+        "which is slower and cannot run the debugger or `--isolated`.", ""]
+    return [
+        "### On a Mac", "",
+        "Install Docker, start Linux with this command, and run the commands above in it:", "",
+        "```sh",
+        f"docker run -it --name raftlab{'' if has_arm else ' --platform linux/amd64'} "
+        "--security-opt seccomp=unconfined \\",
+        "  -v ~/my-labs:/root/my-labs buildpack-deps:bookworm-curl",
+        "```", "",
+        "Edit your code in `~/my-labs` on the Mac. `docker start -ai raftlab` returns to the container. For "
+        '`./lab play`, use "Attach to Running Container" in VS Code, which forwards the page to your browser.', "",
+        *emulation]
+
+
+def section_of_downloads(installers: list[Installer]) -> list[str]:
+    rows = [f"| {download_link(it.name)} | {_system_of(it)} | {it.version} | {it.path.stat().st_size / 10**6:.0f} MB |"
+            for it in installers]
+    return ["### Downloads", "", "| file | for | version | size |", "|---|---|---|---|", *rows, "",
+            f"To verify a download, save {download_link(CHECKSUMS)} next to it and run "
+            f"`sha256sum --ignore-missing -c {CHECKSUMS}`.", "", "```text", checksums_of(installers) + "```", ""]
+
+
+def checksums_of(installers: list[Installer]) -> str:
+    return "".join(f"{it.sha256}  {it.name}\n" for it in installers)
+
+
+def _system_of(installer: Installer) -> str:
+    if installer.processor:
+        return f"any Linux on {_PROCESSORS.get(installer.processor, installer.processor)}"
+    return "[one Debian or Ubuntu release](docs/install.md#debian-packages)"

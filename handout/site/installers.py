@@ -1,0 +1,112 @@
+# Part of Raftlab, under the MIT License (see LICENSE).
+"""The portable archives and Debian packages that an instructor keeps beside course.toml, for the site to offer."""
+
+import gzip
+import hashlib
+import re
+import shutil
+import subprocess
+import tarfile
+import zlib
+from collections.abc import Iterator
+from pathlib import Path
+from typing import IO, NamedTuple
+
+from handout.files import read_text, text_of
+from handout.labs import ROOT, Lab, version_of
+from handout.leaks import is_given_code, solution_lines
+from handout.problem import Problem, Progress, say
+
+ARCHIVE_FOLDER = "raftlab-portable"  # the top folder of every version, so that a newer archive upgrades in place
+CHECKSUMS = "SHA256SUMS"
+# Compiled solutions, the staff's sources, and inner archives, of which a student's installation has none.
+_FOR_STAFF = re.compile(r"(^|/)(raftlab-staff|known_bugs|variants|releases|\.git)/|_hidden_test|_server\.so$"
+                        r"|_reference\.a$|\.(tar(\.\w+)?|tgz|zip|deb)$")
+# Another version's given code may share a few lines with today's solutions.
+_FEWEST_LINES_OF_A_COPY = 3
+
+
+class Installer(NamedTuple):
+    path: Path
+    name: str  # on the site
+    version: str
+    processor: str  # of a portable archive, as `uname -m` prints it; empty for a Debian package
+    sha256: str
+
+
+def archive_name(processor: str) -> str:
+    return f"raftlab-linux-{processor}.tar.gz"
+
+
+def installers_in(folder: Path, labs: list[Lab]) -> list[Installer]:
+    """Raises a Problem if one of them is damaged or contains solutions."""
+    paths = sorted(folder.glob("raftlab*linux*.tar*gz")) + sorted(folder.glob("raftlab*.deb"))
+    for other in sorted(set(folder.glob("raftlab*.t*[rz]")) - set(paths)):
+        say(f"{other} is not offered, because a portable archive has a name such as {archive_name('x86_64')}.")
+    secret_lines = _secret_lines(labs) if paths else set()
+    by_name: dict[str, Installer] = {}
+    for path in paths:
+        with Progress(f"checking {path.name}"):
+            installer = _inspect(path, secret_lines)
+        if installer.name in by_name:
+            raise Problem(f"{by_name[installer.name].path} and {path} are for the same system; remove one of them.")
+        if installer.version != version_of(ROOT):
+            say(f"WARNING: {path} is Raftlab {installer.version}, but the course is published with "
+                f"{version_of(ROOT)}, so students may get different tests.")
+        by_name[installer.name] = installer
+    return list(by_name.values())
+
+
+def _secret_lines(labs: list[Lab]) -> set[str]:
+    sources = (path for top in ROOT.iterdir() if (top / "CMakeLists.txt").exists() or (top / "lab.json").exists()
+               for path in top.rglob("*") if is_given_code(str(path.relative_to(ROOT)), labs))
+    given = [*sources, *ROOT.glob("tools/**/*.cc")]
+    return solution_lines(labs).keys() - {line for path in given for line in _lines_of(read_text(path))}
+
+
+def _lines_of(text: str) -> set[str]:
+    return {" ".join(line.split()) for line in text.split("\n")}
+
+
+def _inspect(path: Path, secret_lines: set[str]) -> Installer:
+    is_debian = path.suffix == ".deb"
+    version, processor = "", ""
+    try:
+        for name, data in _files_of_package(path) if is_debian else _files_of_archive(path):
+            text = "" if b"\0" in data else text_of(data)
+            if _FOR_STAFF.search(name) or len(_lines_of(text) & secret_lines) >= _FEWEST_LINES_OF_A_COPY:
+                raise Problem(f"{path} contains solutions or other files for the staff, such as {name}; "
+                              "move it out of the course's folder.")
+            if name.endswith("/share/raftlab/VERSION"):
+                version = "".join(re.findall(r"[\d.]", text))
+            elif name == f"{ARCHIVE_FOLDER}/libexec/raftlab/facts.sh":
+                processor = "".join(re.findall(r"^processor=(\w+)$", text, re.MULTILINE))
+    except (tarfile.TarError, gzip.BadGzipFile, EOFError, zlib.error) as error:
+        raise Problem(f"{path} is damaged or incomplete; copy it again.") from error
+    if not version or not (is_debian or processor):
+        raise Problem(f"{path} was not made by `./lab package{'' if is_debian else ' --portable'}`; replace it.")
+    name = re.sub(r"[^\w.-]+", "-", path.name, flags=re.ASCII) if is_debian else archive_name(processor)
+    return Installer(path, name, version, processor, hashlib.sha256(path.read_bytes()).hexdigest())
+
+
+def _files_of_archive(path: Path) -> Iterator[tuple[str, bytes]]:
+    with gzip.open(path) as stream:
+        yield from _files_in(stream)
+
+
+def _files_of_package(path: Path) -> Iterator[tuple[str, bytes]]:
+    if not shutil.which("dpkg-deb"):
+        raise Problem(f"{path} cannot be checked for solutions without dpkg-deb; install dpkg, or remove the file.")
+    with subprocess.Popen(["dpkg-deb", "--fsys-tarfile", path.absolute()], stdout=subprocess.PIPE,
+                          stderr=subprocess.DEVNULL) as reader:
+        yield from _files_in(reader.stdout)
+    if reader.returncode != 0:
+        raise EOFError
+
+
+def _files_in(stream: IO[bytes] | gzip.GzipFile | None) -> Iterator[tuple[str, bytes]]:
+    # With ignore_zeros, the stream is read to its end, where gzip has its checksum.
+    with tarfile.open(fileobj=stream, mode="r|", ignore_zeros=True) as archive:
+        for entry in archive:
+            if entry.isfile() and (file := archive.extractfile(entry)):
+                yield entry.name.removeprefix("./"), file.read()

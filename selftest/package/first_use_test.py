@@ -1,0 +1,112 @@
+# Part of Raftlab, under the MIT License (see LICENSE).
+"""The first use of a portable archive. Scripts stand in for micromamba and the tools, so nothing is downloaded."""
+
+import os
+import platform
+import shutil
+import subprocess
+import tempfile
+import unittest
+from pathlib import Path
+
+from handout.files import read_text, write_files
+from handout.labs import ROOT
+from tools.install.portable.archive import packed
+
+OWN = "libexec/raftlab"
+MICROMAMBA = """#!/bin/bash
+echo "$4" >>~/created
+mkdir -p "$4/bin" "$CONDA_PKGS_DIRS/half" && touch "$CONDA_PKGS_DIRS/half.conda"
+eval "$FAULT"
+ln -s /bin/true "$4/bin/g++"
+printf '#!/bin/sh\\necho "launched with $CXX"\\n' >"$4/bin/python3" && chmod +x "$4/bin/python3"
+"""
+
+
+class FirstUse(unittest.TestCase):
+    def setUp(self):
+        self.work = Path(self.enterContext(tempfile.TemporaryDirectory()))
+        self.top, self.home = self.work / "raftlab-portable", self.work / "home"
+        write_files(self.home, {"created": ""})
+        self.unpack()
+
+    def unpack(self, pins="first", extra="old.txt", processor=platform.machine(), megabytes=1):
+        prefix = Path(tempfile.mkdtemp(dir=self.work))
+        write_files(prefix, {
+            f"{OWN}/micromamba": MICROMAMBA, f"{OWN}/packages.txt": pins, "share/raftlab/VERSION": "1.0.0", extra: "x",
+            f"{OWN}/facts.sh": f"processor={processor} download_megabytes=3 disk_megabytes={megabytes} "
+                               "header_megabytes=1",
+            "lib/raftlab/programs/package.cmake": 'set(compiler "/builder/g++")\n'})
+        (prefix / OWN / "micromamba").chmod(0o755)
+        shutil.copy(ROOT / "lab", prefix / "share/raftlab")
+        for script in ("cmake/conda.sh", "tools/install/portable/first_use.sh"):
+            shutil.copy(ROOT / script, prefix / OWN)
+        (prefix / "bin").mkdir()
+        (prefix / "bin/raftlab").symlink_to("../share/raftlab/lab")
+        subprocess.run(["tar", "-xz"], input=packed(prefix), cwd=self.work, check=True)
+
+    def raftlab(self, command="test", code=0, **variables):
+        done = subprocess.run(["env", "--default-signal=INT", self.top / "bin/raftlab", command], text=True,
+                              env={"PATH": os.defpath, "HOME": self.home, **variables}, start_new_session=True,
+                              stdout=subprocess.PIPE, stderr=subprocess.STDOUT, check=False)
+        self.assertEqual(done.returncode, code, done.stdout)
+        return [line for line in done.stdout.splitlines() if "downloading and unpacking" not in line]
+
+    def created(self):
+        return [Path(line) for line in read_text(self.home / "created").splitlines()]
+
+    def test_it_states_the_sizes_and_installs_once(self):
+        self.assertIn("a download of 3 MB, then 2 MB on disk", self.raftlab()[0])
+        said = self.raftlab()
+        [environment] = self.created()
+        self.assertEqual(said, [f"launched with {environment}/bin/g++"])
+        self.assertIn(str(environment), read_text(self.top / "lib/raftlab/programs/package.cmake"))
+        self.assertEqual(list(self.top.glob("environments/*")), [environment])
+
+    def test_each_failure_gets_one_sentence_and_keeps_the_downloads(self):
+        for fault, code, words in (("echo 'Download error (6) Could not resolve'; exit 1", 3, "check your network"),
+                                   ("echo 'Disk quota exceeded'; exit 1", 3, "is full"),
+                                   ("kill -INT 0", 130, "interrupted")):
+            _, sentence = self.raftlab(code=code, FAULT=fault)
+            self.assertIn(words, sentence)
+            self.assertTrue(any(self.top.glob("environments/*.downloads/half.conda")))
+        self.assertIn("launched", self.raftlab()[-1])
+
+    def test_obstacles_are_found_before_the_download(self):
+        self.assertIn("bin/raftlab install", self.raftlab("doctor", code=3)[0])
+        self.assertIn("LAB_NO_INSTALL", self.raftlab(code=3, LAB_NO_INSTALL="1")[0])
+        self.assertIn("without spaces", self.raftlab(code=3, LAB_CONDA_DIR=self.work / "a b")[0])
+        self.unpack(megabytes=10**12)
+        self.assertIn("MB free", self.raftlab(code=3)[0])
+        self.unpack(processor="vax")
+        self.assertIn("is for vax", self.raftlab(code=3)[0])
+        self.unpack()
+        write_files(self.top, {"old.txt": ""})
+        self.assertIn("incomplete", self.raftlab(code=3)[0])
+        self.assertEqual(self.created(), [])
+
+    def test_an_upgrade_removes_only_what_the_old_archive_brought(self):
+        elsewhere = self.work / "scratch"
+        write_files(self.work, {"scratch/mine": "", "raftlab-portable/notes.txt": ""})
+        self.raftlab(LAB_CONDA_DIR=elsewhere)
+        self.unpack(pins="second", extra="new.txt")
+        self.raftlab()
+        self.assertEqual(sorted(elsewhere.iterdir()), [elsewhere / "mine", self.created()[1]])
+        self.assertEqual(sorted(path.name for path in self.top.glob("*.txt")), ["new.txt", "notes.txt"])
+
+    def test_the_same_packages_are_not_downloaded_again(self):
+        self.raftlab()
+        self.unpack()
+        self.raftlab()
+        self.assertEqual(len(self.created()), 1)
+        self.assertNotIn("builder", read_text(self.top / "lib/raftlab/programs/package.cmake"))
+
+    def test_a_moved_installation_gets_a_new_environment(self):
+        self.raftlab()
+        self.top = self.top.rename(self.work / "moved")
+        self.raftlab()
+        self.assertEqual(list(self.top.glob("environments/*")), [self.created()[1]])
+
+
+if __name__ == "__main__":
+    unittest.main()
