@@ -37,7 +37,7 @@ conda_free_megabytes() { df --block-size=MB --output=avail "$1" 2>/dev/null | tr
 conda_used_megabytes() { du --block-size=MB --summarize "$1" 2>/dev/null | cut -d M -f 1; }
 
 # conda_progress LOG: copies its input to the log, and prints the progress every three seconds. The tools draw their
-# own progress bars only in a terminal, amid a hundred lines of other output.
+# own progress bars only in a terminal, amid a hundred lines of other output. A caller may set conda_package_count.
 conda_progress() {
   local line linked=0 began=$SECONDS shown=$SECONDS fetched
   while :; do
@@ -47,7 +47,7 @@ conda_progress() {
     ((SECONDS >= shown + 3)) || continue
     shown=$SECONDS
     if ((linked > 0)); then
-      echo "lab: installing package $linked, $((SECONDS - began)) s"
+      echo "lab: installing package $linked${conda_package_count:+ of $conda_package_count}, $((SECONDS - began)) s"
     else
       fetched=$(conda_downloads -printf '%s+')
       echo "lab: downloading and unpacking${fetched:+, $(((${fetched}0) / 1000000)) MB}, $((SECONDS - began)) s"

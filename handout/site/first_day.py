@@ -27,8 +27,9 @@ def commands_with_archive(stage: str, archives: list[Installer]) -> list[str]:
         "cd ~/my-labs",
         "./lab test",
         "```", "",
-        "The second command downloads a compiler, once, and needs no root. [Installing](docs/install.md) explains "
-        "what to do if your home folder is small, `curl` is missing, or this site needs a login.", ""]
+        "The second command downloads a compiler, once, and needs no root. [Installing](docs/install.md) gives the "
+        "sizes, and says what to do if your home folder is small, "
+        "`curl` is missing, or this site needs a login.", ""]
 
 
 def section_for_mac(archives: list[Installer]) -> list[str]:
@@ -42,7 +43,8 @@ def section_for_mac(archives: list[Installer]) -> list[str]:
         "```sh",
         f"docker run -it --name raftlab{'' if has_arm else ' --platform linux/amd64'} "
         "--security-opt seccomp=unconfined \\",
-        "  -v ~/my-labs:/root/my-labs buildpack-deps:bookworm-curl",
+        "  -v ~/my-labs:/root/my-labs -v ~/Downloads:/downloads:ro -w /downloads \\",
+        "  buildpack-deps:bookworm-curl",
         "```", "",
         "Edit your code in `~/my-labs` on the Mac. `docker start -ai raftlab` returns to the container. For "
         '`./lab play`, use "Attach to Running Container" in VS Code, which forwards the page to your browser.', "",

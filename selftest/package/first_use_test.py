@@ -36,6 +36,7 @@ class FirstUse(unittest.TestCase):
             f"{OWN}/micromamba": MICROMAMBA, f"{OWN}/packages.txt": pins, "share/raftlab/VERSION": "1.0.0", extra: "x",
             f"{OWN}/facts.sh": f"processor={processor} download_megabytes=3 disk_megabytes={megabytes} "
                                "header_megabytes=1",
+            "share/raftlab/tools/launcher/commands.ini": read_text(ROOT / "tools/launcher/commands.ini"),
             "lib/raftlab/programs/package.cmake": 'set(compiler "/builder/g++")\n'})
         (prefix / OWN / "micromamba").chmod(0o755)
         shutil.copy(ROOT / "lab", prefix / "share/raftlab")
@@ -56,7 +57,7 @@ class FirstUse(unittest.TestCase):
         return [Path(line) for line in read_text(self.home / "created").splitlines()]
 
     def test_it_states_the_sizes_and_installs_once(self):
-        self.assertIn("a download of 3 MB, then 2 MB on disk", self.raftlab()[0])
+        self.assertIn("a download of 3 MB; 2 MB on disk", self.raftlab()[0])
         said = self.raftlab()
         [environment] = self.created()
         self.assertEqual(said, [f"launched with {environment}/bin/g++"])
@@ -74,6 +75,7 @@ class FirstUse(unittest.TestCase):
 
     def test_obstacles_are_found_before_the_download(self):
         self.assertIn("bin/raftlab install", self.raftlab("doctor", code=3)[0])
+        self.assertIn("no command strat", self.raftlab("strat", code=2)[0])
         self.assertIn("LAB_NO_INSTALL", self.raftlab(code=3, LAB_NO_INSTALL="1")[0])
         self.assertIn("without spaces", self.raftlab(code=3, LAB_CONDA_DIR=self.work / "a b")[0])
         self.unpack(megabytes=10**12)

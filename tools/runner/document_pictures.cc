@@ -67,8 +67,8 @@ std::vector<PictureReference> ReferencesOf(cmark_node* node) {
   if (const char* const url = cmark_node_get_url(node)) {
     const std::string target = TargetAt(std::string(url).substr(0, kLongestTarget));
     const bool is_picture = cmark_node_get_type(node) == CMARK_NODE_IMAGE || IsPictureName(target);
-    return is_picture ? std::vector<PictureReference>{{target, line}}
-                      : std::vector<PictureReference>();
+    if (!is_picture) return {};
+    return {{target, line}};
   }
   const char* const text = cmark_node_get_literal(node);
   const bool is_label = cmark_node_get_url(cmark_node_parent(node)) != nullptr;

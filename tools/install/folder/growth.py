@@ -15,7 +15,7 @@ from pathlib import Path
 from tools.install.folder.course_news import advice_on, news_between
 from tools.install.folder.course_source import Followed, is_address, old_and_new, stored_in, taking, write_course
 from tools.install.folder.electives import note_on_electives
-from tools.install.folder.record import (CLONE, RAFTLAB, RAFTLAB_OUTSIDE, RECORD, Record,
+from tools.install.folder.record import (CLONE, IS_PORTABLE, RAFTLAB, RAFTLAB_OUTSIDE, RECORD, Record,
                                          check_version, installed_version, read_record)
 from tools.install.folder.view import COURSE, HERE, refresh, view_of
 from handout.assignments import assignments_in, printable
@@ -290,6 +290,8 @@ def _create(folder: Path, files: Files) -> None:
     _refuse_to_overwrite(folder, files)
     texts = {path: read_text(HERE / "files" / name).replace("@VERSION@", installed_version())
              for path, name in _FILES.items()}
+    if IS_PORTABLE:  # its users do not have our image
+        del texts[_CONTAINER]
     files = files | {path: text for path, text in texts.items() if not (folder / path).exists()}
     write_files(folder, files | _with_git_settings(folder, ".gitignore") | _with_git_settings(folder, ".gitattributes"))
     os.chmod(folder / "lab", 0o755)

@@ -190,13 +190,24 @@ def _commands_for_editors(folder: Path, record: Record, labs: list[Lab]) -> str:
     compiler = compiler_of_package(PROGRAMS) or "c++"
     # g++ rejects -Wthread-safety, so that option is in .clangd.
     warnings = ["-Wall", "-Wextra", "-Wshadow", "-Wno-missing-field-initializers", "-Wno-unused-parameter"]
+    headers = _headers_of_conda(Path(compiler).parent.parent)
     return json.dumps([
         {"directory": str(folder), "file": str(path),
-         "arguments": [compiler, "-std=c++20", *warnings, f"-I{ROOT}", f"-I{folder}",
+         "arguments": [compiler, "-std=c++20", *warnings, *headers, f"-I{ROOT}", f"-I{folder}",
                        f"-iquote{ROOT / lab.folder}", f"-idirafter{folder / lab.folder}",
                        "-include", str(ROOT / "cmake/precompiled.h"), "-c", str(path)]}
         for lab in labs if lab.folder in record.labs
         for path in _sources_of(folder, lab)], indent=1) + "\n"
+
+
+def _headers_of_conda(environment: Path) -> list[str]:
+    """conda-forge's g++ knows these folders by itself, but clangd does not ask it."""
+    if not (environment / "conda-meta").is_dir():
+        return []
+    standard = "lib/gcc/*/*/include/c++"
+    folders = [*environment.glob(standard), *environment.glob(f"{standard}/*-linux-*"), environment / "include"]
+    return [*(f"--sysroot={path}" for path in environment.glob("*-conda-linux-*/sysroot")),
+            *(f"-isystem{path}" for path in folders)]
 
 
 def _sources_of(folder: Path, lab: Lab) -> list[Path]:

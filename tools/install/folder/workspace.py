@@ -14,7 +14,7 @@ from handout.labs import ROOT, lab_of, load_labs
 from handout.own_tests import OwnTests
 from handout.problem import Fault, Problem
 from tools.install.folder.electives import note_on_electives
-from tools.install.folder.record import (CLONE, PROGRAMS, RAFTLAB, RAFTLAB_OUTSIDE, RECORD, Record,
+from tools.install.folder.record import (CLONE, IS_PORTABLE, PROGRAMS, RAFTLAB, RAFTLAB_OUTSIDE, RECORD, Record,
                                          check_version, read_record)
 from tools.install.folder.view import course_in, refresh, view_of, warn_of_unused_files
 from tools.launcher import scenarios
@@ -94,6 +94,8 @@ def _enter(workspace: Workspace, line: CommandLine) -> tuple[Workspace, CommandL
     if workspace.has_sanitizer and any(target.endswith("_server") for target in command.targets):
         raise Problem("the installed Raftlab has sanitizers only for servers in the test's own process, "
                       "so not for serve, wordcount or --isolated.")
+    if IS_PORTABLE and workspace.preset == "clang":
+        raise Problem("the portable archive has only g++, so leave out --preset clang.")
     if command.records_progress:
         _leave_notes_for_test(folder, record)
     return workspace, _with_defaults(line, folder, record)

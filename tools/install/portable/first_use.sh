@@ -28,8 +28,10 @@ portable_check_system() {
     say "this archive is for $processor, but this machine is $(uname -m); get raftlab-linux-$(uname -m).tar.gz from your course."
   elif ! glibc=$(getconf GNU_LIBC_VERSION 2>/dev/null) || ! printf '%s\n' 'glibc 2.28' "$glibc" | sort -CV; then
     say "this archive needs glibc 2.28 or later, but this system has ${glibc:-another C library}."
+  elif [[ ! -w $own ]] && portable_is_ready; then
+    say "Raftlab is ready to use, and only the owner of $top can move its compiler."
   elif [[ ! -w $own ]]; then
-    say "the compiler of $top is missing or unreadable; ask its owner to run \`$top/bin/raftlab install\`."
+    say "the installation in $top is unfinished or unreadable; ask its owner to run \`$top/bin/raftlab install\`."
   else
     return 0
   fi
@@ -56,7 +58,7 @@ portable_default_folder() {
 
 # portable_create PREFIX: installs the pinned packages. Finished downloads survive a failure, so a rerun resumes.
 portable_create() {
-  local folder=${1%/*} free kept needed
+  local folder=${1%/*} free kept needed size
   local -x CONDA_PKGS_DIRS=$1.downloads MAMBA_ROOT_PREFIX=$1.downloads MAMBA_REGISTER_ENVS=false
   portable_discard_unfinished "$1"
   free=$(conda_free_megabytes "$folder") kept=$(conda_used_megabytes "$CONDA_PKGS_DIRS")
@@ -66,8 +68,8 @@ portable_create() {
     say "the installation needs $needed MB in $folder, which has $free MB free; free some space or set LAB_CONDA_DIR to another folder."
     return 1
   fi
-  conda_create "$1" "a download of $download_megabytes MB, then $((disk_megabytes + header_megabytes)) MB on disk" \
-    --file "$own/packages.txt" && return 0
+  size="a download of $download_megabytes MB; $((disk_megabytes + header_megabytes)) MB on disk, and $needed MB meanwhile"
+  conda_package_count=$(grep -c ^https "$own/packages.txt") conda_create "$1" "$size" --file "$own/packages.txt" && return 0
   portable_discard_unfinished "$1"
   return 1
 }
@@ -126,11 +128,16 @@ portable_install() (
 
 # portable_use COMMAND: activates the environment, after installing it if the command needs it.
 portable_use() {
+  local table=$root/tools/launcher/commands.ini
   if ! portable_is_ready || [[ $1 == install && -n ${LAB_CONDA_DIR-} ]]; then
     [[ $1 != help && $1 != completion ]] || return 0
+    if [[ -f $table ]] && ! grep -qxF -- "[commands.$1]" "$table"; then
+      say "there is no command $1. \`$top/bin/raftlab --help\` shows all."
+      exit 2
+    fi
     portable_check_system || return 1
     if [[ $1 == doctor || -n ${LAB_NO_INSTALL-} ]]; then
-      say "the compiler is not installed yet; ${LAB_NO_INSTALL:+unset LAB_NO_INSTALL and }run \`$top/bin/raftlab install\`."
+      say "this archive is not set up yet; ${LAB_NO_INSTALL:+unset LAB_NO_INSTALL and }run \`$top/bin/raftlab install\`."
       return 1
     fi
     trap '[[ ! -t 2 ]] || echo >&2; say "the installation was interrupted; rerun the command to resume."; exit 130' INT TERM
