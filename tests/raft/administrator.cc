@@ -33,10 +33,9 @@ Reign Administrator::AwaitCalm() {
     if (!before.has_value() || !after.has_value() || !after->is_leader) continue;
     if (before->term == after->term) return {.leader = leader_, .term = after->term};
   }
-  cluster_.Fail(
-      raft_rules::kLeaderStays,
-      "nothing failed, but five times no leader stayed for a second. Servers that are not "
-      "members do not stand for election, and the rules of stage 2E are in force");
+  cluster_.Fail(raft_rules::kLeaderStays,
+                "nothing failed, but in 5 tries no leader kept its term for 1 s. Servers that are "
+                "not members must not start elections, and the rules of stage 2E still apply");
 }
 
 void Administrator::AwaitAgreement(std::optional<int> servers) {
@@ -69,11 +68,10 @@ void Administrator::Insist(const std::function<bool()>& ask, const std::function
     if (sim::Now() > end) {
       const sim::Rule& rule = RuleOfLateChange(cluster_, replaces);
       sim::CountOccasion(rule, /*is_done=*/false);
-      cluster_.Fail(
-          rule, absl::StrFormat("the test has tried for %s to %s, but the committed members are "
-                                "still %s",
-                                raft_rules::kChangeEnds.Shown(), what,
-                                raft::ToString(cluster_.CommittedMembers())));
+      cluster_.Fail(rule, absl::StrFormat(
+                              "the test tried for %s to %s, but the committed members are still %s",
+                              raft_rules::kChangeEnds.Shown(), what,
+                              raft::ToString(cluster_.CommittedMembers())));
     }
     ask();
     has_asked = true;
@@ -94,8 +92,8 @@ raft::StartReply Administrator::Begin(int leader, const Question& question,
   cluster_.HealAll();
   insist();
   Skip(
-      absl::StrFormat("the test needs a situation in which a change of the members has begun and "
-                      "is not committed. It did not happen that n%d began the change when asked",
+      absl::StrFormat("the test needs a situation in which a membership change has begun and is "
+                      "not committed. This step did not happen: n%d began the change when asked",
                       leader));
 }
 
@@ -144,10 +142,11 @@ void Administrator::RemoveVoter(int voter) {
 void Administrator::CheckLearners(const std::set<int>& learners, const std::string& change) const {
   const raft::Members members = cluster_.CommittedMembers();
   if (members.learners == learners) return;
-  cluster_.Fail(raft_rules::kOnlyTheChange,
-                absl::StrFormat("the test has asked to %s. Now the committed members are %s, but "
-                                "the learners should be {%s}",
-                                change, raft::ToString(members), absl::StrJoin(learners, " ")));
+  cluster_.Fail(
+      raft_rules::kOnlyTheChange,
+      absl::StrFormat(
+          "the test asked to %s. Now the committed members are %s, but the learners should be {%s}",
+          change, raft::ToString(members), absl::StrJoin(learners, " ")));
 }
 
 // ---- All voters at once. ----
@@ -169,7 +168,7 @@ raft::StartReply Administrator::BeginReplacingAt(int leader, const std::set<int>
 
 void Administrator::Replace(const std::set<int>& voters) {
   Insist([&] { return AskToReplace(voters); }, [&] { return AreAlone(voters); },
-         absl::StrFormat("replace all voters by {%s}", absl::StrJoin(voters, " ")),
+         absl::StrFormat("replace all voters with {%s}", absl::StrJoin(voters, " ")),
          /*replaces=*/true);
 }
 
@@ -180,12 +179,11 @@ void Administrator::AwaitVoters(const std::set<int>& voters) {
   }
   cluster_.Fail(
       raft_rules::kJointPhaseEnds,
-      absl::StrFormat("a joint phase has begun, and majorities of the old and of the new "
-                      "voters are connected. But %s later the committed members are %s. "
-                      "A leader that finds a joint phase in its log ends it without being "
-                      "asked (section 4.3 of the dissertation)",
-                      raft_rules::kJointPhaseEnds.Shown(),
-                      raft::ToString(cluster_.CommittedMembers())));
+      absl::StrFormat(
+          "a joint phase began, and majorities of the old and of the new voters are connected. But "
+          "%s later the committed members are %s. A leader that finds a joint phase in its log "
+          "must end it without being asked (section 4.3 of the dissertation)",
+          raft_rules::kJointPhaseEnds.Shown(), raft::ToString(cluster_.CommittedMembers())));
 }
 
 // ---- Majorities. ----
@@ -222,11 +220,10 @@ void Administrator::CheckStaysLearner(int server, const std::function<bool()>& a
     if (ask()) {
       cluster_.Fail(
           raft_rules::kLearnerFirst,
-          absl::StrFormat(
-              "n%d is down. It lacks committed entries, or has not answered in the last %s. But a "
-              "leader has begun to make it a voter. A learner is ready only if "
-              "it answers and has caught up (section 4.2.1 of the dissertation)",
-              server, raft_rules::kLearnerFirst.Shown()));
+          absl::StrFormat("n%d is down. It lacks committed entries, or has not replied in the last "
+                          "%s. But a leader began to promote it to voter. A learner is ready only "
+                          "if it replies and has caught up (section 4.2.1 of the dissertation)",
+                          server, raft_rules::kLearnerFirst.Shown()));
     }
     SleepMillis(100);
   }
@@ -257,11 +254,10 @@ void SweepChangeTwice(Cluster& cluster, const std::function<void()>& prepare,
     --open;
     if (reply.has_value() && reply->is_leader && reply->index > 0) begun.insert(reply->index);
     if (begun.size() < 2) return;
-    cluster.Fail(
-        raft_rules::kOneChange,
-        absl::StrFormat("n%d was asked for a change twice at the same moment, and has begun both, "
-                        "at the indices %d and %d",
-                        leader, *begun.begin(), *begun.rbegin()));
+    cluster.Fail(raft_rules::kOneChange,
+                 absl::StrFormat("n%d was asked twice at the same moment for a membership change, "
+                                 "and accepted both, at indices %d and %d",
+                                 leader, *begun.begin(), *begun.rbegin()));
   };
   const auto agree = [&] {
     cluster.AwaitAgreement(cluster.NewCommand(), {.expected = 3, .retry = true});

@@ -225,8 +225,8 @@ int64_t Cluster::CheckSnapshotOnDisk(int server) {
   const std::optional<int64_t> index = applies_.SnapshotIndex(raft::WithoutMembers(snapshot));
   if (index.has_value()) return *index;
   Fail(raft_rules::kSnapshotContent,
-       absl::StrFormat("n%d restarts with a snapshot on its disk that no service ever made (%d "
-                       "bytes); Raft saves the service's bytes unchanged",
+       absl::StrFormat("n%d restarted with a snapshot on its disk that no service ever made (%d "
+                       "bytes); Raft must save the service's bytes unchanged",
                        NodeOf(server), snapshot.size()));
 }
 
@@ -320,7 +320,7 @@ std::optional<raft::StartReply> Cluster::ChangeMembers(int server, raft::Change 
 }
 
 std::optional<raft::StartReply> Cluster::ReplaceVoters(int server, const std::set<int>& voters) {
-  sim::Log(sim::Topic::kTest, "ask %s to replace all voters by {%s}", NameOf(server),
+  sim::Log(sim::Topic::kTest, "ask %s to replace all voters with {%s}", NameOf(server),
            absl::StrJoin(voters, " "));
   const auto reply =
       AskForChange(server, "ReplaceVoters", labgob::Encode(raft::ReplaceArgs{.voters = voters}),
@@ -337,7 +337,7 @@ std::optional<raft::StartReply> Cluster::AskForChange(int server, const std::str
   if (!answer.has_value()) return std::nullopt;
   const auto reply = labgob::Decode<raft::StartReply>(*answer);
   if (!reply.ok())
-    FailForBytes(server, absl::StrCat("its answer to ", method, "()"), reply.status());
+    FailForBytes(server, absl::StrCat("its reply to ", method, "()"), reply.status());
   const sim::FailureContext context(Context());
   digest_->Changed(NodeOf(server), *reply, world().now());
   situations_->Changed(NodeOf(server), *reply);
@@ -368,8 +368,8 @@ void Cluster::CheckElected(int server, int64_t term) {
 void Cluster::CheckTermAlone(int64_t term) {
   if (size() > 1 || !runs_raft() || term >= 1) return;
   FailUnlessExcused(raft_rules::kLeadOwnTerm,
-                    absl::StrFormat("%s says that it leads term %d. A single server, too, begins a "
-                                    "new term when it stands for election (section 5.2)",
+                    absl::StrFormat("%s claims to lead term %d. Even a single server begins a new "
+                                    "term when it starts an election (section 5.2)",
                                     NameOf(0), term));
 }
 
@@ -383,10 +383,9 @@ std::optional<raft::GetStateReply> Cluster::AskState(int server) {
   if (reply->term < newest_before) {
     FailUnlessExcused(
         raft_rules::kNewestTerm,
-        absl::StrFormat(
-            "n%d was in term %d and is now in term %d; currentTerm only grows (Figure 2: "
-            "latest term server has seen, increases monotonically)",
-            NodeOf(server), newest_before, reply->term));
+        absl::StrFormat("n%d was in term %d and is now in term %d; currentTerm must never decrease "
+                        "(Figure 2: latest term server has seen, increases monotonically)",
+                        NodeOf(server), newest_before, reply->term));
   }
   if (reply->is_leader) CheckTermAlone(reply->term);
   digest_->Says(NodeOf(server), reply->term, reply->is_leader, world().now());

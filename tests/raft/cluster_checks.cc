@@ -58,7 +58,7 @@ std::string DescribeAppliers(const std::vector<sim::NodeId>& have,
   const std::string names = diagnosis::Names(have);
   if (std::ssize(have) >= expected) return names + " applied it, but too late or at another index";
   if (lack.empty())
-    return absl::StrFormat("only %s applied it, and %d servers must", names, expected);
+    return absl::StrFormat("only %s applied it; expected %d servers", names, expected);
   return absl::StrFormat("only %s applied it, while %s did not", names, diagnosis::Names(lack));
 }
 
@@ -75,16 +75,20 @@ int Cluster::AwaitOneLeader() {
     }
     for (const auto& [term, servers] : leaders) {
       if (servers.size() > 1) {
-        FailForLeaders(
-            raft_rules::kOneLeader, servers,
-            absl::StrFormat("%s %s say that they lead term %d. Election Safety (Figure 3): at most "
-                            "one leader can be elected in a given term",
-                            absl::StrReplaceAll(NamesOf(servers), {{" ", " and "}}),
-                            servers.size() == 2 ? "both" : "all", term));
+        FailForLeaders(raft_rules::kOneLeader, servers,
+                       absl::StrFormat("%s %s claim to lead term %d. Election Safety (Figure 3): "
+                                       "at most one leader can be elected in a given term",
+                                       absl::StrReplaceAll(NamesOf(servers), {{" ", " and "}}),
+                                       servers.size() == 2 ? "both" : "all", term));
       }
     }
     for (const auto& [term, servers] : leaders) CheckElected(servers.front(), term);
     if (!leaders.empty()) return leaders.rbegin()->second.front();
+  }
+  if (size() == 1) {
+    Fail(raft_rules::kElection,
+         absl::StrFormat("no leader in %s, though the only server's own vote is a majority",
+                         raft_rules::kElection.Shown()));
   }
   Fail(raft_rules::kElection,
        absl::StrFormat("no leader in %s, though a majority of the servers is up and connected",
@@ -119,8 +123,8 @@ void Cluster::CheckNoLeader() {
     if (!state.has_value() || !state->is_leader) continue;
     FailForLeaders(
         raft_rules::kMajorityVote, {server},
-        absl::StrFormat("n%d says that it leads term %d, but no majority can reach it: a candidate "
-                        "needs votes of a majority of all %d servers (section 5.2)",
+        absl::StrFormat("n%d claims to lead term %d, but no majority can reach it: a candidate "
+                        "needs votes from a majority of all %d servers (section 5.2)",
                         NodeOf(server), state->term, size()));
   }
 }
@@ -130,7 +134,7 @@ void Cluster::CheckReplyTerms() {
   sim::Failure failure = sim::FailureOf(raft_rules::kNewestTerm, messages_.old_reply());
   failure.diagnosis.step =
       "Check that each handler sets the reply's term to currentTerm after it has adopted a newer "
-      "term, on every return.";
+      "term, on every return path.";
   Fail(std::move(failure));
 }
 
@@ -141,7 +145,7 @@ void Cluster::CheckIdle(std::string_view advice) {
   const int64_t idle = TotalReceivedRpcs() - before;
   if (idle <= most) return;
   Fail(raft_rules::kIdleRpcs,
-       absl::StrFormat("%d RPCs in 1 s without a command; wanted at most %d%s%s", idle, most,
+       absl::StrFormat("%d RPCs in 1 s without a command; expected at most %d%s%s", idle, most,
                        advice.empty() ? "" : ". ", advice));
 }
 
@@ -149,8 +153,8 @@ void Cluster::CheckNothingAppliedFrom(int64_t index, std::string_view why, const
   if (last_committed() < index) return;
   std::string command;
   const int count = CountApplied(index, &command);
-  Fail(rule, absl::StrFormat("%d server(s) applied %s at index %d; nobody may, because %s", count,
-                             Shown(command), index, why));
+  Fail(rule, absl::StrFormat("%d server(s) applied %s at index %d; that is not allowed, because %s",
+                             count, Shown(command), index, why));
 }
 
 std::optional<raft::StartReply> Cluster::Offer(int server, const std::string& command) {
@@ -285,7 +289,7 @@ std::optional<std::string> Cluster::AwaitApplied(int64_t index, int servers, int
   const int count = CountApplied(index, &command);
   if (count < servers) {
     Fail(raft_rules::kCatchUp,
-         absl::StrFormat("only %s had applied index %d after %s; wanted %d",
+         absl::StrFormat("only %s had applied index %d after %s; expected %d",
                          Counted(count, "server"), index, raft_rules::kCatchUp.Shown(), servers));
   }
   return command;
@@ -330,8 +334,8 @@ void Cluster::CheckCatchUpInSilence() {
     if (!behind.has_value()) return;
     if (!is_late) continue;
     Fail(rule, absl::StrFormat("%s has applied only up to index %d, and its leader %s up to %d. No "
-                               "command has come for %s, and they are connected. A follower must "
-                               "catch up without a new command",
+                               "command has arrived for %s, and they are connected. A follower "
+                               "must catch up without a new command",
                                NameOf(*behind), applies_.last_applied(NodeOf(*behind)),
                                NameOf(*leader), index, rule.Shown()));
   }
@@ -347,11 +351,10 @@ void Cluster::CheckRpcBudget() {
                           rule.count(1) * size() * starts_ + rule.count(2);
   if (network().rpcs() <= allowed) return;
   FailUnlessExcused(
-      rule,
-      absl::StrFormat(
-          "%d RPCs in %.1f s of virtual time for %s; more than %d means that "
-          "something calls in a loop without a pause (the lab asks for tens of RPCs a second)",
-          network().rpcs(), Seconds(world().now()), Counted(starts_, "command"), allowed));
+      rule, absl::StrFormat(
+                "%d RPCs in %.1f s of virtual time for %s; more than %d means that something sends "
+                "RPCs in a loop without a pause (the lab asks for tens of RPCs per second)",
+                network().rpcs(), Seconds(world().now()), Counted(starts_, "command"), allowed));
 }
 
 bool Cluster::HasSavedSnapshot() {
@@ -370,8 +373,8 @@ void Cluster::CheckSnapshotIsSaved() {
   };
   if (AwaitCompaction(is_fine)) return;
   Fail(raft_rules::kSavesSnapshots,
-       absl::StrFormat("the services have made a snapshot every %d entries, up to index %d, but no "
-                       "server has saved one. So the saved state grows without a limit",
+       absl::StrFormat("the services took a snapshot every %d entries, up to index %d, but no "
+                       "server has saved one. So the saved state grows without bound",
                        raft_rules::kLogSize.count(1), last_committed()));
 }
 
@@ -401,7 +404,7 @@ void Cluster::CheckCompacts(int64_t max_raft_state) {
   if (only_followers) {
     absl::StrAppendFormat(&message,
                           ". The leader n%d is within that size, so only followers exceed it: "
-                          "every server must make its own snapshots",
+                          "every server must take its own snapshots",
                           *leader);
   }
   const sim::Rule& rule =
@@ -413,7 +416,7 @@ void Cluster::CheckCompacts(int64_t max_raft_state) {
                        .step =
                            "Check Raft's Snapshot() first: it may keep old entries or ignore a "
                            "snapshot only up to a bound in bytes. Then check that the service "
-                           "looks at state_size() after every kind of entry."};
+                           "checks state_size() after every kind of entry."};
   const sim::FailureContext context(Context());
   sim::FailUnlessExcused(std::move(failure));
 }

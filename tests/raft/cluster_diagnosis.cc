@@ -80,24 +80,24 @@ diagnosis::Found FindBusiestCaller(const labrpc::Network& network, int nodes) {
   if (network.sent(busiest) < kManyCalls) return std::nullopt;
   const bool is_server = network.received(busiest) > 0;  // perhaps of another cluster
   return sim::Diagnosis{
-      .seen = {absl::StrFormat("n%d has made %d of all %d calls.", busiest, network.sent(busiest),
+      .seen = {absl::StrFormat("n%d made %d of the %d calls.", busiest, network.sent(busiest),
                                all)},
       .step = absl::StrFormat(
-          "The loop that makes the calls of n%d, and the wait in it.%s", busiest,
-          is_server ? " If the calls bring ever new entries, look for the loop that asks for them. "
-                      "It may be in a handler that proposes its request again. Or it is in a "
-                      "clerk, such as the loop of its keep-alives."
-                    : " For a client, this is a loop of its clerk, or one that uses the clerk, as "
-                      "the Acquire() of a lock does."),
+          "Check that the loop that makes n%d's calls waits between them.%s", busiest,
+          is_server ? " If the calls keep carrying new entries, find the loop that submits them. "
+                      "It may be a handler that proposes its request again, or a loop in a clerk, "
+                      "such as its keep-alive loop."
+                    : " On a client, look in the clerk, or in code that calls the clerk, such as a "
+                      "lock's Acquire()."),
       .servers = {busiest}};
 }
 
 std::string DescribeRecovery(const std::string& server, const diagnosis::Recovery& recovery) {
   if (recovery.installed > 0) {
-    return absl::StrFormat("%s has answered an InstallSnapshot through index %d at %s.", server,
+    return absl::StrFormat("%s replied to an InstallSnapshot through index %d at %s.", server,
                            recovery.installed, shown::Time(recovery.at));
   }
-  return absl::StrFormat("%s has restarted at %s, %s a snapshot.", server, shown::Time(recovery.at),
+  return absl::StrFormat("%s restarted at %s, %s a snapshot.", server, shown::Time(recovery.at),
                          recovery.from_snapshot ? "from" : "without");
 }
 
@@ -174,8 +174,8 @@ void Cluster::AddFacts(bool is_late, sim::Diagnosis* diagnosis) const {
     if (health.blocked.has_value()) *diagnosis = *health.blocked;
     if (health.needs_own_entry && !health.blocked.has_value()) {
       diagnosis->step = absl::StrFormat(
-          "The service on n%d, when it begins to lead. Raft commits older entries only with an "
-          "entry of the leader's term, so the service must start a command.",
+          "Check that the service on n%d starts a command when it becomes leader. Raft commits "
+          "older entries only together with an entry from the leader's own term.",
           *health.leader);
     }
     // Without a step, the report uses the guess of the service's rule, which is not known here.

@@ -71,8 +71,8 @@ void Cluster::CheckUsesNextIndex() {
   if (messages_.has_seen_previous_entry()) return;
   sim::CountOccasion(raft_rules::kUsesNextIndex, /*is_done=*/false);
   Fail(raft_rules::kUsesNextIndex,
-       absl::StrFormat("the test has seen no use of nextIndex. Two leaders have committed %d "
-                       "entries, and each of their requests had prevLogIndex 0",
+       absl::StrFormat("the test saw no use of nextIndex. Two leaders committed %d entries, and "
+                       "each of their requests had prevLogIndex 0",
                        last_committed()));
 }
 
@@ -80,8 +80,9 @@ void Cluster::CheckSomethingIsSaved() {
   if (LogSize() > 0 || HasSavedSnapshot()) return;
   sim::CountOccasion(raft_rules::kSavesState, /*is_done=*/false);
   Fail(raft_rules::kSavesState,
-       absl::StrFormat("the test has seen no save. Index %d is committed, and all disks are empty",
-                       last_committed()));
+       absl::StrFormat(
+           "the test saw no state being saved. Index %d is committed, but all disks are empty",
+           last_committed()));
 }
 
 void Cluster::EndFaultsAndSchedule() {
@@ -116,12 +117,11 @@ void Cluster::CheckCompaction() {
   if (static_cast<int64_t>(smallest) < raft_rules::kLogSize.count()) return;
   sim::CountOccasion(raft_rules::kCompacts, /*is_done=*/false);
   // Compaction is the main task of stage 2D, but not of another protocol that runs these tests.
-  Fail(
-      runs_raft() ? raft_rules::kCompacts : raft_rules::kSavesSnapshots,
-      absl::StrFormat("the test has seen no compaction. The services have made a snapshot every %d "
-                      "entries, up to index %d, but no snapshot has made a saved log shorter: the "
-                      "smallest saved state has %d bytes",
-                      raft_rules::kLogSize.count(1), last_committed(), smallest));
+  Fail(runs_raft() ? raft_rules::kCompacts : raft_rules::kSavesSnapshots,
+       absl::StrFormat(
+           "the test saw no compaction. The services took a snapshot every %d entries, up to index "
+           "%d, but no snapshot shortened a saved log: the smallest saved state is %d bytes",
+           raft_rules::kLogSize.count(1), last_committed(), smallest));
 }
 
 void Cluster::CheckInstallation() {
@@ -142,8 +142,8 @@ void Cluster::CheckInstallation() {
   if (is_sent()) return;
   Fail(
       raft_rules::kSendsSnapshot,
-      absl::StrFormat("the test has seen no InstallSnapshot. %s has missed %d entries, which "
-                      "snapshots have replaced, and has been connected again for %s",
+      absl::StrFormat("the test saw no InstallSnapshot. %s missed %d entries, which snapshots have "
+                      "replaced, and has been reconnected for %s",
                       NameOf(follower), last_committed() - before, raft_rules::kAgreement.Shown()));
 }
 

@@ -152,14 +152,14 @@ bool Director::TryAwait(const std::function<bool()>& happened, absl::Duration li
 
 bool Director::TryAwaitApplied(int64_t index, int servers, absl::Duration limit) {
   return TryAwait([&] { return cluster_.CountApplied(index) >= servers; }, limit,
-                  servers == cluster_.size() ? "all servers applied the entries of the leader"
-                                             : "a majority applied the entries of its leader");
+                  servers == cluster_.size() ? "all servers applied the leader's entries"
+                                             : "a majority applied its leader's entries");
 }
 
 bool Director::TryAwaitAcknowledged(int follower, int leader, const Taken& entry,
                                     absl::Duration limit) {
   return TryAwait([&] { return HasAcknowledged(follower, leader, entry.term, entry.index); }, limit,
-                  "a follower acknowledged the entries of its leader");
+                  "a follower acknowledged its leader's entries");
 }
 
 void Director::AwaitNews() {
@@ -254,7 +254,7 @@ Call Director::DeliverAndAwaitReply(const Call& held) {
         }
         return reply != nullptr;
       },
-      absl::StrFormat("n%d answered %s of n%d", held.to, held.method, held.from));
+      absl::StrFormat("n%d replied to %s from n%d", held.to, held.method, held.from));
   return *reply;
 }
 
@@ -270,7 +270,7 @@ void Director::Retry(const std::function<bool()>& schedule) {
   int tries = 0;
   for (; tries < kTries && cluster_.world().now() < kLatest; ++tries) {
     most_tries_ = std::max(most_tries_, tries + 1);
-    missed_ = "the schedule came to its end";
+    missed_ = "the schedule ran to completion";
     if (schedule()) return;
     ++misses[missed_];
     Heal();
@@ -312,7 +312,7 @@ std::optional<Director::Taken> Director::Give(int leader) {
   const std::string command = cluster_.NewCommand();
   const auto started = cluster_.Start(leader, command);
   if (!started.has_value() || !started->is_leader) {
-    TryAgain("the leader took each command");
+    TryAgain("the leader accepted each command");
     return std::nullopt;
   }
   return Taken{.command = command, .index = started->index, .term = started->term};

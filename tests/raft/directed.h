@@ -85,7 +85,7 @@ class Director {
   // The first held message that matches.
   std::optional<labrpc::Call> FindHeld(const Filter& filter) const;
 
-  // --- Waits. `what` is a step, and completes "it did not happen that". ---
+  // --- Waits. `what` is a step, and follows "This step did not happen:". ---
 
   // Returns false after `limit`, or when the run gets too long. Then it notes `what` for Retry().
   bool TryAwait(const std::function<bool()>& happened, absl::Duration limit = absl::Seconds(30),

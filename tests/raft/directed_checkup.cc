@@ -33,7 +33,7 @@ void CheckNewLeaderRepairs(Cluster& cluster) {
       cluster.AwaitAgreement(cluster.NewCommand(), {.expected = cluster.size() - 1, .retry = true});
   cluster.Disconnect(cluster.AwaitOneLeader());
   cluster.Connect(behind);
-  AwaitElected(cluster, "The last leader is cut off, and all other servers are connected");
+  AwaitElected(cluster, "The previous leader is disconnected, and all other servers are connected");
   const absl::Time end = sim::Now() + raft_rules::kAgreement.time();
   while (!cluster.HasApplied(behind, index) && sim::Now() < end) SleepMillis(20);
   if (cluster.HasApplied(behind, index)) return cluster.HealAll();
@@ -54,11 +54,10 @@ void CheckLeaderStays(Cluster& cluster) {
   SleepMillis(5000);
   const auto state = cluster.GetState(leader);
   if (state->is_leader && state->term == term) return;
-  cluster.Fail(
-      raft_rules::kLeaderStays,
-      absl::StrFormat(
-          "n%d led term %d, nothing failed, and 5 s later it does not lead that term (section 5.6)",
-          leader, term));
+  cluster.Fail(raft_rules::kLeaderStays,
+               absl::StrFormat("n%d was the leader of term %d. 5 s later it no longer is, though "
+                               "nothing failed (section 5.6)",
+                               leader, term));
 }
 
 }  // namespace
@@ -67,8 +66,8 @@ void Director::GiveUp(std::string_view what) {
   const std::string why = absl::StrCat(
       situation_.empty() ? "the situation of the test did not arise"
                          : absl::StrCat("the test needs a situation in which ", situation_),
-      ". It did not happen that ", std::string(what));
-  sim::Log(sim::Topic::kTest, "%s. A checkup looks for the cause", why);
+      ". This step did not happen: ", std::string(what));
+  sim::Log(sim::Topic::kTest, "%s. Running basic checks to find the cause", why);
   // The checkup must not break the rule about the length of a run.
   sim::World& world = cluster_.world();
   world.At(std::max(world.now(), world.options().limit - 1), [why] { Skip(why); });
@@ -132,8 +131,8 @@ void Director::CheckTimers() {
   const int server = waiting.begin()->first;
   sim::Failure failure = sim::FailureOf(
       rule,
-      absl::StrFormat("n%d has got no message for %s, but sent no request for a new election. Each "
-                      "follower and candidate needs a running timer, however it got this "
+      absl::StrFormat("n%d received no message for %s, but sent no request for a new election. "
+                      "Each follower and candidate needs a running timer, however it entered that "
                       "role (Figure 2, Rules for Followers and Rules for Candidates)",
                       server, rule.Shown()));
   // The rule's own guess is about refused requests, but this server has got none.

@@ -68,7 +68,7 @@ VoteRequest Director::AwaitVoteRequest(int candidate) {
         }
         return request.has_value();
       },
-      absl::StrFormat("n%d, which hears nothing, asked for votes", candidate));
+      absl::StrFormat("n%d, which receives nothing, asked for votes", candidate));
   return *request;
 }
 
@@ -86,9 +86,9 @@ void Director::Follow(int leader, const std::vector<int>& followers, const Excep
 
 int64_t Director::Elect(int leader, const std::vector<int>& voters, const Exception& except) {
   const std::string what =
-      absl::StrFormat("n%d, which is heard by n%s alone, was elected by them and kept its term",
-                      leader, absl::StrJoin(voters, ", n"));
-  sim::Log(sim::Topic::kTest, "n%d is to be elected by n%s", leader, absl::StrJoin(voters, ", n"));
+      absl::StrFormat("n%d, which can reach only n%s, won their votes and kept its term", leader,
+                      absl::StrJoin(voters, ", n"));
+  sim::Log(sim::Topic::kTest, "goal: n%d is elected by n%s", leader, absl::StrJoin(voters, ", n"));
   Follow(leader, voters, except);
   const size_t from = sent_.size();
   int64_t term = 0;
@@ -118,7 +118,7 @@ int64_t Director::Elect(int leader, const std::vector<int>& voters, const Except
 }
 
 void Director::Depose(int leader, int by) {
-  sim::Log(sim::Topic::kTest, "n%d is to depose n%d", by, leader);
+  sim::Log(sim::Topic::kTest, "goal: n%d deposes n%d", by, leader);
   int64_t term = 0;  // the newest term in which `by` was a candidate
   if (early_request_.has_value() && early_request_->from == by) {
     term = ReadVoteRequest(*early_request_).term;
@@ -150,8 +150,9 @@ void Director::Depose(int leader, int by) {
         AwaitNews();
         return false;
       },
-      absl::StrFormat("n%d, cut off from its leader n%d, asked it for its vote in a newer term", by,
-                      leader));
+      absl::StrFormat(
+          "n%d, disconnected from its leader n%d, requested that leader's vote in a newer term", by,
+          leader));
 }
 
 bool Director::LetOvertake(int follower, int leader) {
@@ -161,7 +162,8 @@ bool Director::LetOvertake(int follower, int leader) {
     SleepMillis(9);
     return cluster_.GetState(follower)->term > cluster_.GetState(leader)->term;
   };
-  return TryAwait(is_ahead, absl::Seconds(5), "a follower that heard nothing began a newer term");
+  return TryAwait(is_ahead, absl::Seconds(5),
+                  "a follower that received nothing began a newer term");
 }
 
 bool Director::CheckRefusalDeposes(int leader, int follower, const char* method) {
@@ -182,7 +184,7 @@ bool Director::CheckRefusalDeposes(int leader, int follower, const char* method)
     return refusal.has_value();
   };
   if (!TryAwait(is_refused, absl::Seconds(3)))
-    return TryAgain("a follower in a newer term refused a request of the old leader");
+    return TryAgain("a follower in a newer term rejected a request from the old leader");
   CheckAdopts(*refusal);
   return true;
 }
@@ -193,12 +195,13 @@ void Director::CheckAdopts(const Call& refusal) {
   sim::SleepFor(raft_rules::kNewestTerm.time());
   const int64_t term = cluster_.GetState(refusal.from)->term;
   if (term >= told) return;
-  cluster_.Fail(raft_rules::kNewestTerm,
-                absl::StrFormat("n%d learned of term %d at %.3f s, when n%d refused its %s, but is "
-                                "still in term %d. A newer term counts in replies, too (Figure 2, "
-                                "Rules for All Servers, rule 2)",
-                                refusal.from, told, told_at, refusal.to,
-                                absl::StripPrefix(refusal.method, "Raft."), term));
+  cluster_.Fail(
+      raft_rules::kNewestTerm,
+      absl::StrFormat(
+          "n%d learned of term %d at %.3f s, when n%d rejected its %s, but is still in term %d. "
+          "Adopt a newer term from replies, too (Figure 2, Rules for All Servers, rule 2)",
+          refusal.from, told, told_at, refusal.to, absl::StripPrefix(refusal.method, "Raft."),
+          term));
 }
 
 int64_t Director::ShareTerms(int one, int other) {
@@ -219,7 +222,7 @@ int64_t Director::ShareTerms(int one, int other) {
         SleepMillis(9);
         return false;
       },
-      absl::StrFormat("n%d and n%d, which hear of each other's terms, were in the same", one,
+      absl::StrFormat("n%d and n%d, which see each other's terms, reached the same term", one,
                       other));
   return term;
 }
@@ -247,7 +250,7 @@ Call Director::SplitVote() {
              ReadVoteRequest(*request).term == ReadVoteRequest(*rival).term;
     };
     return TryAwait(is_split, absl::Seconds(5),
-                    "two servers that heard nothing stood in the same term");
+                    "two isolated servers became candidates in the same term");
   });
   return *request;
 }
@@ -284,12 +287,13 @@ std::vector<Call> Director::HoldRivalRequests(int voter, int64_t after, absl::Du
 }
 
 Director::Ballot Director::AwaitBallot(int candidate, int voter) {
-  sim::Log(sim::Topic::kTest, "n%d is to ask n%d for its vote", candidate, voter);
+  sim::Log(sim::Topic::kTest, "goal: n%d asks n%d for its vote", candidate, voter);
   Follow(candidate, {voter});
   const size_t from = sent_.size();
   if (early_request_.has_value()) {
     LimitPreVotes([](const Call&) { return false; });
-    Await([&] { return HasCalled(voter, from); }, absl::StrFormat("n%d missed its leader", voter));
+    Await([&] { return HasCalled(voter, from); },
+          absl::StrFormat("n%d timed out without a leader", voter));
     Deliver(*std::exchange(early_request_, std::nullopt));
     pre_vote_rule_ = {};
   }
@@ -320,9 +324,10 @@ Director::Ballot Director::AwaitBallot(int candidate, int voter) {
     }
     return ballot.has_value();
   };
-  AwaitVotes(candidate, {voter}, has_answered,
-             absl::StrFormat("n%d asked n%d for its vote in a term in which that had not voted yet",
-                             candidate, voter));
+  AwaitVotes(
+      candidate, {voter}, has_answered,
+      absl::StrFormat("n%d asked n%d for its vote in a term in which that vote was still unused",
+                      candidate, voter));
   return *ballot;
 }
 
@@ -346,7 +351,7 @@ std::optional<Director::Overwritten> Director::OverwriteTail() {
   const auto acknowledged = [&] {
     return HasAcknowledged(follower, leader, entry->term, entry->index);
   };
-  if (!TryAwait(acknowledged, absl::Seconds(5), "the old leader took a conflicting entry"))
+  if (!TryAwait(acknowledged, absl::Seconds(5), "the old leader accepted a conflicting entry"))
     return std::nullopt;
   return Overwritten{leader, follower, own->index, *entry};
 }
@@ -374,7 +379,7 @@ bool Director::CheckAppliedTerms(int entries) {
   for (int i = 0; i < entries; ++i) last = Give(leader);
   if (!last.has_value()) return false;
   if (!TryAwait([&] { return cluster_.CountApplied(last->index) == 2; }, absl::Seconds(5))) {
-    return TryAgain("a majority applied the entries of its leader");
+    return TryAgain("a majority applied its leader's entries");
   }
   Depose(leader, third);
   Heal();
@@ -435,7 +440,8 @@ std::map<int64_t, Call> Director::LetStandEarly(int candidate, int leader, size_
     if (!IsBetween(call, candidate, voter) || !IsRequest(call, kRequestVote)) return Fate::kLose;
     return requests.emplace(ReadVoteRequest(call).term, call).second ? Fate::kHold : Fate::kLose;
   });
-  const std::string what = absl::StrFormat("n%d got pre-votes and stood for election", candidate);
+  const std::string what =
+      absl::StrFormat("n%d received pre-votes and started an election", candidate);
   Await([&] { return requests.size() >= terms; }, what);
   if (!cluster_.Leads(leader))
     Await([&] { return requests.size() >= terms + kTermsForElection; }, what);

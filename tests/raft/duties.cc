@@ -165,7 +165,7 @@ class Trial {
     const int64_t restored = State().term;
     if (restored >= TermOf(*spoken)) return;
     Report(raft_rules::kSaveTerm,
-           absl::StrFormat("It then answered a request in term %d, but restarted in term %d",
+           absl::StrFormat("It then replied to a request in term %d, but restarted in term %d",
                            TermOf(*spoken), restored));
   }
 
@@ -214,8 +214,8 @@ class Trial {
         encounter_.role != Role::kCandidate || arranger_.may_be_sticky();
     if (IsRequest(message_, kRequestVote) && may_protect_leader) return;
     const std::string what = absl::StrFormat(
-        "%s later it is still in term %d. A newer term counts in every role ("
-        "Figure 2, Rules for All Servers, rule 2)",
+        "%s later it is still in term %d. A server in any role must adopt a newer term (Figure 2, "
+        "Rules for All Servers, rule 2)",
         raft_rules::kNewestTerm.Shown(), State().term);
     // The pages let a server discard a reply once it has left the role or the term of the request.
     const Role caller = message_.method == kRequestVote ? Role::kCandidate : Role::kLeader;
@@ -243,8 +243,8 @@ class Trial {
     const sim::Rule& of_leader =
         reply.method == kAppendEntries ? raft_rules::kTimerReset : raft_rules::kInstallResetsTimer;
     Report(is_vote ? raft_rules::kVoteResetsTimer : of_leader,
-           absl::StrFormat("It %s, but began an election within %s",
-                           is_vote ? "granted the vote" : "answered this leader",
+           absl::StrFormat("It %s, but started an election within %s",
+                           is_vote ? "granted the vote" : "replied to this leader",
                            raft_rules::kVoteResetsTimer.Shown()));
   }
 
@@ -268,8 +268,8 @@ class Trial {
     const sim::Rule& rule = raft_rules::kTimerRuns;
     const std::optional<Call> request = arranger_.AwaitSent(from, stands, rule.time());
     if (request.has_value()) return *request;
-    Report(rule,
-           absl::StrFormat("It then heard nothing for %s, but began no election", rule.Shown()));
+    Report(rule, absl::StrFormat("It then received nothing for %s, but did not start an election",
+                                 rule.Shown()));
   }
 
   // The server's own candidacy shows its log, and so whether the log was a reason to refuse.
@@ -285,11 +285,10 @@ class Trial {
     };
     if (log_end(ballot) < log_end(candidacy) || director_.LastSent(is_own_vote) != nullptr) return;
     if (arranger_.may_be_sticky()) return;
-    Report(
-        raft_rules::kNewestTerm,
-        absl::StrFormat("It adopted that term, but refused n%d its vote in it, though it had not "
-                        "voted and n%d's log was up to date. A new term clears votedFor",
-                        ballot.from, ballot.from));
+    Report(raft_rules::kNewestTerm,
+           absl::StrFormat("It adopted that term, but denied n%d its vote, though it had not voted "
+                           "and n%d's log was up to date. A new term clears votedFor",
+                           ballot.from, ballot.from));
   }
 
   void CheckNothingChanges(const std::optional<Call>& reply) {
@@ -304,8 +303,9 @@ class Trial {
     State();  // fails if the term has fallen
     if (IsReply(message_) || director_.StandsDespite(message_)) return;
     Report(raft_rules::kTimerRuns,
-           absl::StrFormat("It then got only copies of this request for %s, and began no election",
-                           raft_rules::kTimerRuns.Shown()));
+           absl::StrFormat(
+               "It then received only copies of this request for %s, and did not start an election",
+               raft_rules::kTimerRuns.Shown()));
   }
 
   bool MayBlameMessage(Premise premise) {
@@ -334,14 +334,13 @@ class Trial {
     if (term_ == scene_.term) {
       return cluster_.world().Warn(
           sim::kJudge,
-          "a candidate gave up after a rival's request or refusal of its own term. "
-          "Only a newer term, a leader of its term or a timeout ends a candidacy (Raft paper, "
-          "5.2)");
+          "a candidate gave up after a rival's request or rejection in its own term. Only a newer "
+          "term, a leader of its term or a timeout ends a candidacy (Raft paper, 5.2)");
     }
     Report(
         raft_rules::kOldTerm,
-        absl::StrFormat("It then got the deciding vote from n%d, but did not become leader. Only "
-                        "a newer term, a leader of its term or a timeout ends a candidacy",
+        absl::StrFormat("It then received the deciding vote from n%d, but did not become leader. "
+                        "Only a newer term, a leader of its term or a timeout ends a candidacy",
                         scene_.partner));
   }
 
@@ -424,7 +423,7 @@ void CheckCells(Cluster& cluster, std::vector<Cell> cells, int64_t lag) {
   director.Retry([&] {
     return arranger.ProbeStickiness() ||
            director.TryAgain(
-               "a leader was elected, and a follower that heard nothing began a newer term");
+               "a leader was elected, and a follower that received nothing began a newer term");
   });
   for (; !cells.empty() && arranger.HasTime(); cells.pop_back()) {
     std::swap(cells.back(), cells[cluster.chance().Choose(cells.size(), "duty")]);

@@ -17,7 +17,7 @@ bool BlameOrTryAgain(Cluster& cluster, Director& director, const EarlyElection& 
     return call.from == election.follower && IsRequest(call, kRequestVote) &&
            ReadVoteRequest(call).term > election.term;
   });
-  SIM_CHECK(stood != director.sent().end(), "the follower has not stood for election");
+  SIM_CHECK(stood != director.sent().end(), "the follower has not started an election");
   sim::Nanos heard = 0;  // when the last request that reached the follower was sent
   sim::Nanos led = 0;    // when the leader last called any server
   int unanswered = 0;
@@ -35,7 +35,7 @@ bool BlameOrTryAgain(Cluster& cluster, Director& director, const EarlyElection& 
   const absl::Duration silence = absl::Nanoseconds(stood->sent_at - heard);
   if (silence <= interval) {
     cluster.Fail(raft_rules::kTimerReset,
-                 absl::StrFormat("n%d stood for election only %.1f ms after an AppendEntries from "
+                 absl::StrFormat("n%d started an election only %.1f ms after an AppendEntries from "
                                  "n%d, the leader of term %d. %s",
                                  election.follower, absl::ToDoubleMilliseconds(silence),
                                  election.leader, election.term, election.advice));
@@ -47,9 +47,9 @@ bool BlameOrTryAgain(Cluster& cluster, Director& director, const EarlyElection& 
   const bool still_leads = absl::Nanoseconds(stood->sent_at - led) <= interval;
   sim::Failure failure = sim::FailureOf(
       still_leads ? rate : raft_rules::kLeaderStays,
-      absl::StrFormat("n%d, the leader of term %d, left n%d without a heartbeat for %d ms, from "
-                      "%.3f s until n%d stood for election. A leader must send each follower %d "
-                      "heartbeats a second, even while its calls fail",
+      absl::StrFormat("n%d, the leader of term %d, sent n%d no heartbeat for %d ms, from %.3f s "
+                      "until n%d started an election. A leader must send each follower %d "
+                      "heartbeats per second, even while its calls fail",
                       election.leader, election.term, election.follower,
                       absl::ToInt64Milliseconds(silence), Seconds(heard), election.follower,
                       rate.count()));

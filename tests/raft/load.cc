@@ -49,13 +49,13 @@ class LoadedLeader {
       : cluster_(cluster), leader_(leader), term_(cluster.CheckTerms()), load_(load) {}
 
   void Run() {
-    sim::Log(sim::Topic::kTest, "n%d gets %s", leader_, load_.InWords());
+    sim::Log(sim::Topic::kTest, "n%d receives %s", leader_, load_.InWords());
     const absl::Duration interval = absl::Milliseconds(load_.interval_millis);
     GiveAfter(interval);
     const int64_t first_index = last_index_;
     for (int64_t i = 1; i < load_.commands; ++i) GiveAfter(interval);
     if (load_.interval_millis > 0) KeepUpUntilProgress(interval, first_index);
-    sim::Log(sim::Topic::kTest, "no more commands come");
+    sim::Log(sim::Topic::kTest, "no more commands follow");
     AwaitAppliedInSilence();
     if (!cluster_.AwaitApplied(last_index_, cluster_.size(), term_).has_value()) FailForLostTerm();
   }
@@ -92,9 +92,9 @@ class LoadedLeader {
     if (cluster_.CheckTerms() != term_) FailForLostTerm();
     cluster_.Fail(
         raft_rules::kAgreement,
-        absl::StrFormat("n%d got %s up to index %d. %s later, a majority has acknowledged index "
-                        "%d, and no server has applied more than %d. The last commands must be "
-                        "applied without a further one",
+        absl::StrFormat("n%d received %s up to index %d. %s later, a majority has acknowledged "
+                        "index %d, and no server has applied more than %d. The last commands must "
+                        "be applied without waiting for another command",
                         leader_, load_.InWords(), last_index_, raft_rules::kAgreement.Shown(),
                         cluster_.MayBeCommittedThrough(), cluster_.last_committed()));
   }
@@ -102,8 +102,8 @@ class LoadedLeader {
   [[noreturn]] void FailForStarvation(const char* step, int64_t index) {
     sim::Failure failure = sim::FailureOf(
         raft_rules::kAgreement,
-        absl::StrFormat("n%d gets %s, and no majority has %s index %d after %s. Commands "
-                        "must be replicated and applied while more of them come",
+        absl::StrFormat("n%d is receiving %s, but no majority has %s index %d after %s. Commands "
+                        "must be replicated and applied while more keep arriving",
                         leader_, load_.InWords(), step, index, raft_rules::kAgreement.Shown(1)));
     failure.diagnosis.step =
         "Check that a new command delays neither the next AppendEntries nor the applier, and that "
@@ -116,18 +116,18 @@ class LoadedLeader {
     if (!state.has_value() || !state->is_leader || state->term != term_) FailForLostTerm();
     cluster_.Fail(
         raft_rules::kStartAppends,
-        absl::StrFormat("n%d got %s and still says that it leads term %d, but its Start() %s",
+        absl::StrFormat("n%d received %s and still claims to lead term %d, but its Start() %s",
                         leader_, load_.InWords(), term_,
                         reply.is_leader ? absl::StrFormat("returned term %d", reply.term)
-                                        : "refused a command"));
+                                        : "rejected a command"));
   }
 
   [[noreturn]] void FailForLostTerm() {
     sim::Failure failure = sim::FailureOf(
         raft_rules::kLeaderStays,
-        absl::StrFormat("n%d led term %d, got %s, and lost that term, though nothing failed. Under "
-                        "any load, each follower must hear its leader within each election "
-                        "timeout (section 5.6)",
+        absl::StrFormat("n%d led term %d, received %s, and lost its leadership, though nothing "
+                        "failed. Under any load, each follower must hear from its leader within "
+                        "each election timeout (section 5.6)",
                         leader_, term_, load_.InWords()));
     failure.diagnosis.step =
         "Check that a new command does not delay the next AppendEntries, and that each "

@@ -58,8 +58,8 @@ bool MayUseOneServer() {
   const std::string stage(rule->stage);
   sim::Failure failure = sim::FailureOf(
       *rule, absl::StrFormat("your Raft does not work in a cluster of one server, which stage %s "
-                             "teaches. A trial before this test worked with three servers, but not "
-                             "with one. The tests of %s show the failure",
+                             "teaches. A check before this test passed with three servers, but not "
+                             "with one. Run the %s tests to see the failure",
                              stage, stage));
   failure.diagnosis.step = rule->where;
   sim::FailUnlessExcused(std::move(failure));
@@ -97,7 +97,7 @@ const sim::Rule* TryOneRaft(bool steady) {
       const int64_t term = cluster.CheckTerms();
       sim::SleepFor(raft_rules::kStepDown.time());
       const bool still_leads = cluster.Leads(0) && cluster.CheckTerms() == term;
-      if (!still_leads) cluster.Fail(raft_rules::kElection, "the only server has stepped down");
+      if (!still_leads) cluster.Fail(raft_rules::kElection, "the only server stepped down");
     }
     EndOneServerTrial(cluster, [&](int leader) { cluster.Start(leader, cluster.NewCommand()); });
   });

@@ -39,9 +39,9 @@ bool OwnHeartbeats::Stops(const labrpc::Call& call) {
   method_ = call.method;
   cluster_.FailUnlessExcused(
       raft_rules::kNoOwnHeartbeat,
-      absl::StrFormat("the leader n%d uses %s in place of AppendEntries: n%d has got only this RPC "
-                      "for %s, and began no election. In this lab, each heartbeat is an "
-                      "AppendEntries, because the tests cannot read an RPC of your own",
+      absl::StrFormat("the leader n%d uses %s in place of AppendEntries: n%d received only this "
+                      "RPC for %s, and did not start an election. In this lab, each heartbeat is "
+                      "an AppendEntries, because the tests cannot read an RPC of your own",
                       call.from, method_, call.to, raft_rules::kTimerRuns.Shown()));
   return false;
 }

@@ -69,10 +69,10 @@ LAB_TEST(Raft2A, DeposedLeaderHeartbeats, 4, "Old heartbeats do not prevent an e
             : absl::StrFormat("They last asked for a vote at %.3f s", Seconds(vote->sent_at));
     cluster.Fail(
         raft_rules::kHardElection,
-        absl::StrFormat("no leader in %s after n%d was cut off, though three of five servers can "
-                        "reach each other. %s. The deposed leader n%d can still send to them: an "
-                        "AppendEntries of an older term must be refused, and must not reset the "
-                        "election timer (section 5.1; Figure 2, AppendEntries, rule 1)",
+        absl::StrFormat("no leader in %s after n%d was disconnected, though three of five servers "
+                        "can reach each other. %s. The deposed leader n%d can still send to them: "
+                        "an AppendEntries from an older term must be rejected, and must not reset "
+                        "the election timer (section 5.1; Figure 2, AppendEntries, rule 1)",
                         raft_rules::kHardElection.Shown(), leader, elections, deposed));
   }
 }
@@ -87,7 +87,7 @@ void SurpriseWithNewerTerm(Cluster& cluster, Director& director, int server, int
   const Call request = director.AwaitHeldOf(
       rival,
       [&](const Call& call) { return call.from == rival && ReadVoteRequest(call).term >= term; },
-      absl::StrFormat("n%d, which hears nothing, campaigned in term %d or later", rival, term));
+      absl::StrFormat("n%d, which receives nothing, campaigned in term %d or later", rival, term));
   director.Deliver(request);
   cluster.world().Resume(server);
   SleepMillis(20);
@@ -99,11 +99,11 @@ std::optional<Fate> HoldVoteRequests(const Call& call, int from, int to) {
 }
 
 // Figure 2, Rules for Candidates: the arguments of a RequestVote are for one election only.
-LAB_TEST(Raft2A, OverruledCandidate, 4, "A candidate that hears of a newer term") {
+LAB_TEST(Raft2A, OverruledCandidate, 4, "A candidate learns of a newer term") {
   sim::Enforce(raft_rules::kNewestTerm);
   sim::Enforce(raft_rules::kOneVote);
   Cluster cluster(world, {.servers = 5});
-  Director director(cluster, "a candidate hears of a newer term as its timer expires");
+  Director director(cluster, "a candidate learns of a newer term as its timer expires");
   const int candidate = cluster.After(cluster.AwaitOneLeader());
   const int rival = cluster.After(candidate);
   director.SetRule([candidate, rival](const Call& call) {
@@ -134,10 +134,10 @@ void ShareNoop(Director& director, int leader, const std::vector<int>& followers
 }
 
 // Figure 2, Rules for Leaders: a leader leads only the term in which it was elected.
-LAB_TEST(Raft2A, OverruledLeader, 4, "A leader that hears of a newer term") {
+LAB_TEST(Raft2A, OverruledLeader, 4, "A leader learns of a newer term") {
   sim::Enforce(raft_rules::kNewestTerm);
   Cluster cluster(world, {.servers = 5});
-  Director director(cluster, "a leader hears of a newer term as a heartbeat is due");
+  Director director(cluster, "a leader learns of a newer term as a heartbeat is due");
   const int leader = cluster.AwaitOneLeader();
   const int rival = cluster.After(leader);
   for (int round = 0; round < kRounds && director.HasTimeForRound(); ++round) {
@@ -157,10 +157,10 @@ LAB_TEST(Raft2A, OverruledLeader, 4, "A leader that hears of a newer term") {
       if (sent <= term) continue;
       cluster.Fail(
           raft_rules::kLeadOwnTerm,
-          absl::StrFormat("n%d was elected in term %d, heard of a newer term from n%d, and then "
-                          "sent n%d an AppendEntries of term %d, though it was not elected in that "
-                          "term. Check that this server leads and build the request under the same "
-                          "lock, before the fiber starts (section 5.1)",
+          absl::StrFormat("n%d was elected in term %d, learned of a newer term from n%d, and then "
+                          "sent n%d an AppendEntries in term %d, though it was not elected in that "
+                          "term. Check that this server is the leader and build the request under "
+                          "the same lock, before the fiber starts (section 5.1)",
                           leader, term, rival, call.to, sent));
     }
   }
@@ -186,11 +186,11 @@ LAB_TEST(Raft2A, ReplyInNewTerm, 2, "A reply carries the newest term") {
   }
 }
 
-LAB_TEST(Raft2A, RefusalTeachesTerm, 3, "A server adopts a newer term in a reply") {
+LAB_TEST(Raft2A, RefusalTeachesTerm, 3, "A server adopts a newer term from a reply") {
   sim::Enforce(raft_rules::kNewestTerm);
   constexpr int64_t kAhead = 5;
   Cluster cluster(world, {.servers = 3});
-  Director director(cluster, "a candidate hears of a newer term only in a refusal");
+  Director director(cluster, "a candidate learns of a newer term only in a rejection");
   const int third = director.AwaitSettledLeader();
   const int behind = cluster.After(third);
   const int ahead = cluster.After(behind);
@@ -207,7 +207,7 @@ LAB_TEST(Raft2A, RefusalTeachesTerm, 3, "A server adopts a newer term in a reply
             [&](const Call& call) { return call.from == ahead && IsRequest(call, kRequestVote); });
         return last != nullptr && ReadVoteRequest(*last).term > state->term + kAhead;
       },
-      absl::StrFormat("n%d, which hears nothing, began %d terms", ahead, kAhead));
+      absl::StrFormat("n%d, which receives nothing, began %d terms", ahead, kAhead));
 
   // Now the paused server resumes, and hears only refusals.
   director.SetRule([=](const Call& call) {
@@ -241,19 +241,19 @@ LAB_TEST(Raft2A, RefusalTeachesTerm, 3, "A server adopts a newer term in a reply
         }
         return stands_in != 0;
       },
-      absl::StrFormat("n%d stood for election again", behind));
+      absl::StrFormat("n%d started an election again", behind));
   if (stands_in > told) return;
   cluster.Fail(raft_rules::kNewestTerm,
-               absl::StrFormat("n%d learned of term %d at %.3f s, when n%d refused to vote for it, "
-                               "but then stood for election in term %d. A newer term counts in "
-                               "replies, too (Figure 2, Rules for All Servers, rule 2)",
+               absl::StrFormat("n%d learned of term %d at %.3f s, when n%d rejected its vote "
+                               "request, but then started an election in term %d. Adopt a newer "
+                               "term from replies, too (Figure 2, Rules for All Servers, rule 2)",
                                behind, told, told_at, ahead, stands_in));
 }
 
-LAB_TEST(Raft2A, RefusalDeposesLeader, 2, "A leader adopts a newer term in a reply") {
+LAB_TEST(Raft2A, RefusalDeposesLeader, 2, "A leader adopts a newer term from a reply") {
   sim::Enforce(raft_rules::kNewestTerm);
   Cluster cluster(world, {.servers = 3});
-  Director director(cluster, "a leader hears of a newer term only in a refusal");
+  Director director(cluster, "a leader learns of a newer term only in a rejection");
   director.Retry([&] {
     const int leader = cluster.AwaitOneLeader();
     const int follower = cluster.After(leader);
@@ -276,7 +276,7 @@ Call HoldDecidingVote(Director& director, int candidate, int voter, int rival) {
   });
   director.AwaitVotes(
       candidate, {voter}, [&] { return director.FindHeld(is_vote).has_value(); },
-      absl::StrFormat("n%d got the vote of n%d", candidate, voter));
+      absl::StrFormat("n%d received a vote from n%d", candidate, voter));
   return *director.FindHeld(is_vote);
 }
 
@@ -287,7 +287,7 @@ bool IsBeyond(Cluster& cluster, Director& director, int server, int64_t term) {
 
 // A paused candidate gets two replies at the same moment: the deciding vote, and a refusal with a
 // newer term. It may lead its own term for a moment, but never the newer one.
-LAB_TEST(Raft2A, VoteMeetsNewerTerm, 2, "The deciding vote and a newer term come at once") {
+LAB_TEST(Raft2A, VoteMeetsNewerTerm, 2, "The deciding vote races with a newer term") {
   sim::Enforce(raft_rules::kLeadOwnTerm);
   Cluster cluster(world, {.servers = 3});
   Director director(cluster, "the deciding vote and a newer term arrive together");
@@ -304,7 +304,7 @@ LAB_TEST(Raft2A, VoteMeetsNewerTerm, 2, "The deciding vote and a newer term come
     if (!director.has_pre_votes()) cluster.Pause(voter);
     director.AwaitVotes(
         rival, {}, [&] { return IsBeyond(cluster, director, rival, term); },
-        absl::StrFormat("n%d, which hears nothing, began a newer term", rival));
+        absl::StrFormat("n%d, which receives nothing, began a newer term", rival));
     const std::optional<Call> request = director.FindHeld(
         [&](const Call& call) { return call.to == rival && ReadVoteRequest(call).term == term; });
     director.Deliver(vote);

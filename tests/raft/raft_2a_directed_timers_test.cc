@@ -32,14 +32,14 @@ void CheckLateRivalDeposesNobody(Cluster& cluster, const Director& director, int
   cluster.Fail(
       raft_rules::kLeaderStays,
       absl::StrFormat(
-          "n%d led term %d, and stepped down after a late RequestVote of n%d for the same term. "
+          "n%d led term %d, and stepped down after a late RequestVote from n%d for the same term. "
           "Only a newer term deposes a leader (Figure 2, Rules for All Servers, rule 2)",
           leader, before->term, rival));
 }
 
 LAB_TEST(Raft2A, CandidateFollowsLeader, 4, "A candidate follows the leader of its term") {
   Cluster cluster(world, {.servers = 3});
-  Director director(cluster, "a candidate hears the winner of its term");
+  Director director(cluster, "a candidate hears from the winner of its term");
   director.Retry([&] {
     // Two servers that hear nothing stand for election in the same term. The third server, the
     // previous leader, hears only the first of them.
@@ -73,9 +73,9 @@ LAB_TEST(Raft2A, CandidateFollowsLeader, 4, "A candidate follows the leader of i
     };
     const auto has_stood = [&] { return director.LastSent(stands) != nullptr; };
     if (!director.TryAwait(has_stood, raft_rules::kTimerRuns.time()))
-      return director.TryAgain("a second server stood for election");
+      return director.TryAgain("a second server started an election");
     if (ReadVoteRequest(*director.LastSent(stands)).term != term)
-      return director.TryAgain("two servers that heard nothing stood in the same term");
+      return director.TryAgain("two isolated servers became candidates in the same term");
 
     // From now on the candidate hears the leader, and no server hears the candidate.
     director.SetRule([=](const Call& call) {
@@ -87,21 +87,22 @@ LAB_TEST(Raft2A, CandidateFollowsLeader, 4, "A candidate follows the leader of i
              ReadAppendRequest(call).term == term;
     };
     director.Await([&] { return director.LastSent(heard) != nullptr; },
-                   absl::StrFormat("n%d answered an AppendEntries of n%d", candidate, leader));
+                   absl::StrFormat("n%d replied to an AppendEntries from n%d", candidate, leader));
     if (ReadVoteRequest(*director.LastSent(stands)).term != term)
-      return director.TryAgain("the loser heard the winner before its next election");
+      return director.TryAgain("the loser heard from the winner before its next election");
     const auto again = [&] { return ReadVoteRequest(*director.LastSent(stands)).term != term; };
     if (!director.TryAwait(again, absl::Seconds(3))) {
       CheckLateRivalDeposesNobody(cluster, director, candidate, leader);
       return true;
     }
-    return BlameOrTryAgain(cluster, director,
-                           {.leader = leader,
-                            .follower = candidate,
-                            .term = term,
-                            .advice = "It had been a candidate in that term. A candidate that gets "
-                                      "an AppendEntries of its own term converts to follower "
-                                      "(Figure 2, Rules for Candidates, rule 3; section 5.2)"});
+    return BlameOrTryAgain(
+        cluster, director,
+        {.leader = leader,
+         .follower = candidate,
+         .term = term,
+         .advice = "It had been a candidate in that term. A candidate that receives an "
+                   "AppendEntries in its own term converts to follower (Figure 2, Rules for "
+                   "Candidates, rule 3; section 5.2)"});
   });
 }
 
@@ -114,13 +115,13 @@ Call HoldOldRequest(Director& director, int leader, int follower, int stale) {
   });
   const Call request = director.AwaitHeldOf(
       stale, [](const Call& call) { return IsRequest(call, kRequestVote); },
-      absl::StrFormat("n%d, which hears nothing, asked n%d for its vote", stale, follower));
+      absl::StrFormat("n%d, which receives nothing, asked n%d for its vote", stale, follower));
   director.Await(
       [&] {
         director.Depose(leader, follower);
         return director.Elect(leader, {follower}) > ReadVoteRequest(request).term;
       },
-      absl::StrFormat("n%d led a newer term than that of n%d", leader, stale));
+      absl::StrFormat("n%d led a newer term than n%d's", leader, stale));
   return request;
 }
 
@@ -132,16 +133,16 @@ void CheckStandsDespite(Cluster& cluster, Director& director, const Call& reques
   cluster.Fail(
       raft_rules::kTimerRuns,
       absl::StrFormat(
-          "n%d has heard of no leader for %s, but did not stand for election. It only refused "
-          "vote requests of n%d for term %d, %s. A vote request resets the election timer only "
+          "n%d has not heard from a leader for %s, but did not start an election. It only rejected "
+          "vote requests from n%d for term %d, %s. A vote request resets the election timer only "
           "if the vote is granted (Figure 2, Rules for Followers, rule 2)%s",
           request.to, raft_rules::kTimerRuns.Shown(), request.from, ReadVoteRequest(request).term,
           about_term, advice));
 }
 
-LAB_TEST(Raft2A, RefusedVotesDelayNobody, 3, "A refused vote does not reset the timer") {
+LAB_TEST(Raft2A, RefusedVotesDelayNobody, 3, "A rejected vote request does not reset the timer") {
   Cluster cluster(world, {.servers = 3});
-  Director director(cluster, "a follower hears only a candidate of an old term");
+  Director director(cluster, "a follower hears only from a candidate of an old term");
   const int leader = cluster.AwaitOneLeader();
   const int follower = cluster.After(leader);
   const int stale = cluster.After(leader, 2);
@@ -149,9 +150,9 @@ LAB_TEST(Raft2A, RefusedVotesDelayNobody, 3, "A refused vote does not reset the 
   CheckStandsDespite(cluster, director, request, raft_rules::kOldTerm, "which is over");
 }
 
-LAB_TEST(Raft2A, RivalsDelayNobody, 1, "A rival of the same term does not reset the timer") {
+LAB_TEST(Raft2A, RivalsDelayNobody, 1, "A rival in the same term does not reset the timer") {
   Cluster cluster(world, {.servers = 3});
-  Director director(cluster, "a candidate hears only a rival of its term");
+  Director director(cluster, "a candidate hears only from a rival of its term");
   CheckStandsDespite(cluster, director, director.SplitVote(), raft_rules::kOneVote,
                      "in which it voted for itself",
                      ". A candidate tries again after each timeout (Rules for Candidates, rule 4)");
@@ -185,12 +186,12 @@ LAB_TEST(Raft2A, GrantedVoteResetsTimer, 1, "A granted vote resets the timer") {
     const size_t from = director.sent().size();
     sim::SleepFor(kGap);
     if (!director.StandsAfter(from, voter, term) || ++elections <= kMostElections) continue;
-    cluster.Fail(raft_rules::kVoteResetsTimer,
-                 absl::StrFormat("n%d voted for n%d in term %d, and began its own election at most "
-                                 "%d ms later. A granted vote resets the election timer, so that "
-                                 "the candidate has time to win (Figure 2, Rules for Followers, "
-                                 "rule 2)",
-                                 voter, request.from, term, absl::ToInt64Milliseconds(kGap)));
+    cluster.Fail(
+        raft_rules::kVoteResetsTimer,
+        absl::StrFormat("n%d voted for n%d in term %d, and started its own election at most %d ms "
+                        "later. A granted vote resets the election timer, so that the candidate "
+                        "has time to win (Figure 2, Rules for Followers, rule 2)",
+                        voter, request.from, term, absl::ToInt64Milliseconds(kGap)));
   }
   if (votes == 0)
     director.GiveUp(absl::StrFormat("n%d granted one of %d votes", voter, requests.size()));

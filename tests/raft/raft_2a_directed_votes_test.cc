@@ -64,17 +64,18 @@ bool SecondCandidateIsRefused(Cluster& cluster, Director& director) {
   };
   const auto has_asked = [&] { return director.FindHeld(asks).has_value(); };
   if (!director.TryAwait(has_asked, raft_rules::kTimerRuns.time()))
-    return director.TryAgain("a second server stood for election");
+    return director.TryAgain("a second server started an election");
   const Call request = *director.FindHeld(asks);
   if (ReadVoteRequest(request).term != term)
-    return director.TryAgain("two servers that heard nothing stood in the same term");
+    return director.TryAgain("two isolated servers became candidates in the same term");
   const VoteReply reply = ReadVoteReply(director.DeliverAndAwaitReply(request));
   if (reply.vote_granted) {
-    cluster.Fail(raft_rules::kOneVote,
-                 absl::StrFormat("n%d granted its vote in term %d to n%d, then got a heartbeat of "
-                                 "that leader, and also voted for n%d. A heartbeat of the current "
-                                 "term must not clear votedFor. One vote per term (section 5.2)",
-                                 voter, term, winner, request.from));
+    cluster.Fail(
+        raft_rules::kOneVote,
+        absl::StrFormat("n%d granted its vote in term %d to n%d, then received a heartbeat from "
+                        "that leader, and also voted for n%d. A heartbeat in the current term must "
+                        "not clear votedFor. One vote per term (section 5.2)",
+                        voter, term, winner, request.from));
   }
   // A voter may refuse every candidate while it hears its leader (section 6). So the request comes
   // again and again, until the voter misses its leader. The oracles check the replies.
@@ -116,7 +117,8 @@ LAB_TEST(Raft2A, TwoCandidatesAtOnce, 2, "Two candidates ask one voter at the sa
     }
     cluster.Pause(voter);
     const std::vector<Call> requests = director.HoldRivalRequests(voter, 0, absl::Seconds(30));
-    if (requests.empty()) director.GiveUp("two servers that heard nothing stood in the same term");
+    if (requests.empty())
+      director.GiveUp("two isolated servers became candidates in the same term");
     for (const Call& request : requests) director.Deliver(request);
     cluster.Resume(voter);
     SleepMillis(20);  // the oracles check votes in every run
@@ -137,7 +139,7 @@ LAB_TEST(Raft2A, SplitVote, 2, "Two candidates that voted for themselves try aga
 }
 
 // Figure 2, Rules for Candidates, rule 4. With pre-votes, an election rarely fails by chance.
-LAB_TEST(Raft2A, LostElections, 2, "A candidate without answers tries again") {
+LAB_TEST(Raft2A, LostElections, 2, "A candidate that gets no replies tries again") {
   Cluster cluster(world, {.servers = 3});
   Director director(cluster);
   director.LoseAll();
@@ -163,7 +165,7 @@ LAB_TEST(Raft2A, LateVote, 4, "A late vote does not count in a newer term") {
   });
   director.AwaitVotes(
       candidate, {voter}, [&] { return granted > 0; },
-      absl::StrFormat("n%d, which hears of no leader, got the vote of n%d", candidate, voter));
+      absl::StrFormat("n%d, which has no leader, received a vote from n%d", candidate, voter));
   const Call vote =
       *director.FindHeld([](const Call& call) { return IsReply(call, kRequestVote); });
   const auto asks_again = [&](const Call& call) {
@@ -172,7 +174,7 @@ LAB_TEST(Raft2A, LateVote, 4, "A late vote does not count in a newer term") {
   };
   director.AwaitVotes(
       candidate, {}, [&] { return director.LastSent(asks_again) != nullptr; },
-      absl::StrFormat("n%d began a second election", candidate));
+      absl::StrFormat("n%d started a second election", candidate));
 
   director.Deliver(vote);
   for (int look = 0; look < 5; ++look) {
@@ -181,7 +183,7 @@ LAB_TEST(Raft2A, LateVote, 4, "A late vote does not count in a newer term") {
       cluster.Fail(
           raft_rules::kMajorityVote,
           absl::StrFormat("n%d leads term %d with only its own vote: n%d voted for it in term %d, "
-                          "and that reply came after the next election had begun. A vote counts "
+                          "and that reply arrived after the next election had begun. A vote counts "
                           "only in its own election: when a reply arrives, compare the term of its "
                           "request with the current term (section 5.2)",
                           candidate, state->term, voter, granted));
@@ -213,15 +215,15 @@ LAB_TEST(Raft2A, DistinctVoters, 4, "One voter is not a majority") {
         if (state.has_value() && state->is_leader) {
           cluster.Fail(
               raft_rules::kMajorityVote,
-              absl::StrFormat("n%d leads term %d of five servers, but only n%d has ever voted for "
-                              "it (%s in all). A majority is a number of servers, not of "
+              absl::StrFormat("n%d leads term %d in a cluster of five, but only n%d has ever voted "
+                              "for it (%s in all). A majority is a number of servers, not of "
                               "replies: count each voter once in each term (section 5.2)",
                               candidate, state->term, voter, Times(votes)));
         }
         SleepMillis(9);
         return votes >= kVotes;
       },
-      absl::StrFormat("n%d got %d votes of n%d", candidate, kVotes, voter));
+      absl::StrFormat("n%d received %d votes from n%d", candidate, kVotes, voter));
 }
 
 // Lets `candidate` get the vote of `voter` in a term after `after`, and loses all other messages.
@@ -240,7 +242,7 @@ int64_t FetchOneVote(Director& director, int candidate, int voter, int64_t after
 }
 
 // A candidate among five servers gets one vote in each of two elections. It hears of no other term.
-LAB_TEST(Raft2A, VotesOfTwoTerms, 2, "Each election counts its votes from the beginning") {
+LAB_TEST(Raft2A, VotesOfTwoTerms, 2, "Each election counts its votes from scratch") {
   Cluster cluster(world, {.servers = 5});
   Director director(cluster, "a candidate gets one vote in each of two terms");
   director.Retry([&] {
@@ -267,10 +269,10 @@ LAB_TEST(Raft2A, VotesOfTwoTerms, 2, "Each election counts its votes from the be
 
 // A server hears of a new term only from its leader, so it has given no vote in that term. Then the
 // lost requests of earlier elections arrive. The oracles check the reply.
-LAB_TEST(Raft2A, OldTermGetsNoVote, 1, "A request of an older term gets no vote") {
+LAB_TEST(Raft2A, OldTermGetsNoVote, 1, "A request from an older term gets no vote") {
   sim::Enforce(raft_rules::kOldTerm);
   Cluster cluster(world, {.servers = 3});
-  Director director(cluster, "a server without a vote gets a request of an old term");
+  Director director(cluster, "a server that has not voted gets a request from an old term");
   director.Retry([&] {
     const int leader = cluster.AwaitOneLeader();
     const int voter = cluster.After(leader), third = cluster.After(leader, 2);

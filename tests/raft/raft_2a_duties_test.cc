@@ -10,7 +10,7 @@
 namespace tests {
 namespace {
 
-LAB_TEST(Raft2A, EachRole, 1, "Each role handles each request and reply by its term") {
+LAB_TEST(Raft2A, EachRole, 1, "Each role checks the term of each request and reply") {
   sim::Enforce(raft_rules::kNewestTerm);
   sim::Enforce(raft_rules::kOldTerm);
   Cluster cluster(world, {.servers = 3});

@@ -39,14 +39,14 @@ void AwaitTimeoutOf(Cluster& cluster, Director& director, int server, const char
     return cluster.GetState(server)->term > term || director.HasCalled(server, from);
   };
   if (director.TryAwait(stands, raft_rules::kTimerRuns.time())) return;
-  FailStep(
-      cluster, raft_rules::kTimerRuns,
-      absl::StrFormat("n%d has heard no leader for %s, but GetState() reports no term after %d",
-                      server, raft_rules::kTimerRuns.Shown(), term),
-      advice);
+  FailStep(cluster, raft_rules::kTimerRuns,
+           absl::StrFormat(
+               "n%d has not heard from a leader for %s, but GetState() reports no term after %d",
+               server, raft_rules::kTimerRuns.Shown(), term),
+           advice);
 }
 
-LAB_TEST(Step2A, TimerExpires, 0, "A server without a leader begins one election after another") {
+LAB_TEST(Step2A, TimerExpires, 0, "A server without a leader keeps starting elections") {
   Cluster cluster(world, {.servers = 3});
   Director director(cluster);
   cluster.Disconnect(0);
@@ -68,10 +68,10 @@ LAB_TEST(Step2A, CandidateWaits, 0, "A candidate waits for a whole timeout") {
     if (term <= kMostTerms) continue;
     FailStep(
         cluster, raft_rules::kVoteResetsTimer,
-        absl::StrFormat(
-            "n0 has heard no other server, but is in term %d after only %.1f s. A candidate votes "
-            "for itself, and then waits a whole timeout for the other votes (section 5.2)",
-            term, Seconds(world.now())),
+        absl::StrFormat("n0 has not heard from any other server, but is in term %d after only %.1f "
+                        "s. A candidate votes for itself, and then waits a whole timeout for the "
+                        "other votes (section 5.2)",
+                        term, Seconds(world.now())),
         "Check that BecomeCandidate() calls ResetElectionTimer(), that a timeout lasts hundreds of "
         "milliseconds, and that the term starts at 0.");
   }
@@ -85,7 +85,7 @@ LAB_TEST(Step2A, AsksForVotes, 0, "A candidate asks every other server for its v
   const auto asks = [](const Call& call) { return IsRequest(call, kRequestVote); };
   if (!LeavesWithin(director, rule.time(), asks)) {
     FailStep(
-        cluster, rule, absl::StrFormat("no server has sent a RequestVote in %s", rule.Shown()),
+        cluster, rule, absl::StrFormat("no server sent a RequestVote in %s", rule.Shown()),
         "Check that StartElection() starts a fiber with AskForVote() for each server in Others().");
   }
   const int candidate = director.LastSent(asks)->from;
@@ -102,7 +102,7 @@ LAB_TEST(Step2A, AsksForVotes, 0, "A candidate asks every other server for its v
     };
     if (LeavesWithin(director, rule.time(), asks_voter)) continue;
     FailStep(cluster, rule,
-             absl::StrFormat("n%d stood for election, but has not asked n%d for its vote in %s",
+             absl::StrFormat("n%d started an election, but did not ask n%d for its vote in %s",
                              candidate, voter, rule.Shown()),
              "Check that Others() returns all servers but this one, and that each fiber captures "
              "its peer by value.");
@@ -117,9 +117,9 @@ LAB_TEST(Step2A, AdoptsTerm, 0, "A voter adopts the candidate's term") {
   if (!LeavesWithin(director, raft_rules::kElection.time(), answers)) {
     FailStep(
         cluster, raft_rules::kElection,
-        absl::StrFormat("no server has answered a RequestVote in %s",
-                        raft_rules::kElection.Shown()),
-        "Check that RequestVote() can get the lock: no fiber may sleep or call with mu_ held.");
+        absl::StrFormat("no server replied to a RequestVote in %s", raft_rules::kElection.Shown()),
+        "Check that RequestVote() can acquire the lock: no fiber may sleep or send an RPC with mu_ "
+        "held.");
   }
   cluster.CheckReplyTerms();
 }
@@ -132,7 +132,7 @@ LAB_TEST(Step2A, GrantsVote, 0, "A voter grants its vote") {
   };
   if (LeavesWithin(director, raft_rules::kElection.time(), grants)) return;
   FailStep(cluster, raft_rules::kElection,
-           absl::StrFormat("no server has granted a vote in %s", raft_rules::kElection.Shown()),
+           absl::StrFormat("no server granted a vote in %s", raft_rules::kElection.Shown()),
            "Check that RequestVote() sets vote_granted, that a new term clears the vote, and that "
            "timeouts are random, so that the servers do not all vote for themselves.");
 }
@@ -144,12 +144,12 @@ LAB_TEST(Step2A, WinsElection, 0, "Two of three servers elect a leader") {
        SleepMillis(50)) {
     if (cluster.Leads(0) || cluster.Leads(1)) return;
   }
-  FailStep(cluster, raft_rules::kElection,
-           absl::StrFormat(
-               "n0 and n1 are a majority of three servers, but neither has become leader in %s",
-               raft_rules::kElection.Shown()),
-           "Check that a candidate counts its own vote, that HandleVoteReply() calls "
-           "BecomeLeader() at two votes of three, and that GetState() reports the role.");
+  FailStep(
+      cluster, raft_rules::kElection,
+      absl::StrFormat("n0 and n1 are a majority of three servers, but neither became leader in %s",
+                      raft_rules::kElection.Shown()),
+      "Check that a candidate counts its own vote, that HandleVoteReply() calls "
+      "BecomeLeader() at two votes of three, and that GetState() reports the role.");
 }
 
 LAB_TEST(Step2A, SendsHeartbeats, 0, "A leader sends a heartbeat to each follower") {
@@ -166,7 +166,7 @@ LAB_TEST(Step2A, SendsHeartbeats, 0, "A leader sends a heartbeat to each followe
     if (LeavesWithin(director, absl::Seconds(1), is_heartbeat)) continue;
     FailStep(
         cluster, rule,
-        absl::StrFormat("n%d became leader, but has sent n%d no AppendEntries", leader, follower),
+        absl::StrFormat("n%d became leader, but sent n%d no AppendEntries", leader, follower),
         "Check that BecomeLeader() starts a fiber with Lead(), which calls ReplicateTo() for each "
         "server in Others().");
   }

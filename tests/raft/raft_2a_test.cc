@@ -16,7 +16,7 @@
 namespace tests {
 namespace {
 
-LAB_TEST(Raft2A, InitialElection, 9, "One leader is elected and stays") {
+LAB_TEST(Raft2A, InitialElection, 9, "One leader is elected and remains leader") {
   Cluster cluster(world, {.servers = 3});
   cluster.AwaitOneLeader();
 
@@ -34,7 +34,7 @@ LAB_TEST(Raft2A, InitialElection, 9, "One leader is elected and stays") {
   cluster.AwaitOneLeader();
 }
 
-LAB_TEST(Raft2A, LeaderStays, 4, "A leader stays while nothing fails") {
+LAB_TEST(Raft2A, LeaderStays, 4, "The leader does not change while nothing fails") {
   Cluster cluster(world, {.servers = 5});
   cluster.AwaitOneLeader();
   SleepMillis(1000);  // a late candidate may still disturb the first election
@@ -96,8 +96,8 @@ LAB_TEST(Raft2A, SingleServer, 1, "A cluster of one") {
   const int64_t later = cluster.CheckTerms();
   if (later == term && cluster.Leads(0)) return;
   cluster.Fail(raft_rules::kLeaderStays,
-               absl::StrFormat("n0 led term %d alone, and %s later it does not lead that term. A "
-                               "leader does not stand for election, also if it hears nobody",
+               absl::StrFormat("n0 led term %d alone, and %s later it no longer leads that term. A "
+                               "leader must not start an election, even if it receives no messages",
                                term, raft_rules::kTimerRuns.Shown()));
 }
 
@@ -133,7 +133,7 @@ LAB_TEST(Raft2A, Windows, 3, "An input arrives between two critical sections") {
   cluster.AwaitOneLeader();
 }
 
-LAB_TEST(Raft2A, Crossings, 2, "Inputs arrive at bad moments, and old requests come again") {
+LAB_TEST(Raft2A, Crossings, 2, "Badly timed inputs and duplicates of old requests") {
   Cluster cluster(world, {.servers = 3});
   Crossings(cluster, Questions(cluster), {}).Run(4);
   cluster.AwaitOneLeader();

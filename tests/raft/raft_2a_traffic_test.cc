@@ -37,7 +37,7 @@ std::optional<Overrun> MeasureHeartbeats(Cluster& cluster, int leader) {
     // A heartbeat may just miss each end of the period.
     if (requests[follower] + 2 >= rule.count() * kSeconds) continue;
     const std::string message = absl::StrFormat(
-        "the leader n%d sent n%d %d heartbeat(s) in %d s; wanted at least %d a second", leader,
+        "the leader n%d sent n%d %d heartbeat(s) in %d s; expected at least %d per second", leader,
         follower, requests[follower], kSeconds, rule.count());
     if (requests[follower] < rule.count(1) * kSeconds) return Overrun{&rule, message};
     cluster.world().Warn(sim::kJudge, {.text = message, .subject = std::string(rule.id)});

@@ -59,7 +59,7 @@ class ApplyDelays {
           }
           return cluster_.CountApplied(index_) == cluster_.size();
         },
-        absl::Seconds(2), "all servers applied the entries of the leader");
+        absl::Seconds(2), "all servers applied the leader's entries");
   }
 
   Nanos MeanOf(int server) { return count_[server] > 0 ? total_[server] / count_[server] : 0; }
@@ -77,7 +77,7 @@ LAB_TEST(Raft2B, AppliesSoon, 3, "Committed entries are applied at once") {
   constexpr int kCommands = 20;
   constexpr absl::Duration kLongest = raft_rules::kApplySoon.time();
   Cluster cluster(world, {.servers = 3});
-  Director director(cluster, "one leader commits many commands, one after the other");
+  Director director(cluster, "one leader commits many commands, one after another");
   director.Retry([&] {
     cluster.AwaitAgreement(cluster.NewCommand(), {.expected = 3, .retry = true});
     const int leader = cluster.AwaitOneLeader();
@@ -90,20 +90,21 @@ LAB_TEST(Raft2B, AppliesSoon, 3, "Committed entries are applied at once") {
     for (int server = 0; server < cluster.size(); ++server) {
       const Nanos mean = delays.MeanOf(server);
       if (absl::Nanoseconds(mean) <= kLongest) continue;
-      cluster.Fail(raft_rules::kApplySoon,
-                   absl::StrFormat(
-                       "n%d applied entries %.0f ms after it knew that they were committed, on "
-                       "average over %d; wanted less than %d. Wake the fiber that applies entries "
-                       "whenever the commit index moves (Figure 2, Rules for All Servers, rule 1)",
-                       server, static_cast<double>(mean) / 1e6, kCommands,
-                       absl::ToInt64Milliseconds(kLongest)));
+      cluster.Fail(
+          raft_rules::kApplySoon,
+          absl::StrFormat(
+              "n%d applied entries %.0f ms after it knew that they were committed, on average over "
+              "%d; expected less than %d. Wake the fiber that applies entries whenever the commit "
+              "index advances (Figure 2, Rules for All Servers, rule 1)",
+              server, static_cast<double>(mean) / 1e6, kCommands,
+              absl::ToInt64Milliseconds(kLongest)));
     }
     WarnOfSlowCommands(cluster);
     return true;
   });
 }
 
-LAB_TEST(Raft2B, AppliesSoonAfterFaults, 1, "Entries are applied at once after a fault, too") {
+LAB_TEST(Raft2B, AppliesSoonAfterFaults, 1, "Entries are still applied at once after a fault") {
   constexpr int kFewest = 3;  // commands; a slow server gets more, which evens out single delays
   constexpr int kMost = 20;
   const sim::Rule& rule = raft_rules::kApplySoon;
@@ -121,10 +122,9 @@ LAB_TEST(Raft2B, AppliesSoonAfterFaults, 1, "Entries are applied at once after a
       if (done >= kFewest && slowest <= rule.time()) return std::nullopt;
       SleepMillis(static_cast<int64_t>(cluster.chance().Choose(100, "gap")));
     }
-    return Overrun{&rule,
-                   absl::StrFormat("a server applies entries %.0f ms after it knows of their "
-                                   "commit, on average; wanted at most %s",
-                                   absl::ToDoubleMilliseconds(slowest), rule.Shown())};
+    return Overrun{&rule, absl::StrFormat("a server applies entries %.0f ms after it learns that "
+                                          "they are committed, on average; expected at most %s",
+                                          absl::ToDoubleMilliseconds(slowest), rule.Shown())};
   };
   CheckRecovery(cluster,
                 {.most_faults = 3, .operate = CommitOneCommand(cluster), .measure = measure});
@@ -178,13 +178,13 @@ LAB_TEST(Raft2B, NoLostWakeUp, 2, "A commit during the delivery of another entry
         const auto state = cluster.GetState(leader);
         if (!state->is_leader || state->term != term)
           return director.TryAgain("the leader kept its term");
-        cluster.Fail(raft_rules::kApplyEach,
-                     absl::StrFormat(
-                         "n%d knew at %.3f s that index %d is committed, but has not applied it. "
-                         "Before each wait, the fiber that applies entries "
-                         "must look at the commit index again, under the same lock. lastApplied "
-                         "must not jump over entries (Figure 2, Rules for All Servers, rule 1)",
-                         server, known_at, index));
+        cluster.Fail(
+            raft_rules::kApplyEach,
+            absl::StrFormat("n%d knew at %.3f s that index %d is committed, but has not applied "
+                            "it. Before each wait, the fiber that applies entries must check the "
+                            "commit index again, under the same lock. lastApplied must not skip "
+                            "entries (Figure 2, Rules for All Servers, rule 1)",
+                            server, known_at, index));
       }
     }
     return true;
@@ -212,14 +212,14 @@ void CheckEqualCommands(Cluster& cluster) {
   const int64_t again = cluster.AwaitAgreement(command, {.expected = 3, .retry = true});
   if (again > before) return;
   cluster.Fail(raft_rules::kStartAppends,
-               absl::StrFormat("Start() got the same command twice, and returned the index %d "
-                               "after %d. Each call appends a new entry: Raft does not look "
+               absl::StrFormat("Start() received the same command twice, and returned index %d "
+                               "after %d. Each call must append a new entry: Raft does not look "
                                "inside a command (Figure 2, Rules for Leaders, rule 2)",
                                again, before));
 }
 
 // A service may give the same command twice, and a command may have any size and any bytes.
-LAB_TEST(Raft2B, AnyCommands, 2, "Equal commands, and commands with any bytes") {
+LAB_TEST(Raft2B, AnyCommands, 2, "Identical commands, and commands with arbitrary bytes") {
   constexpr int64_t kMostBytes = raft_rules::kAnyCommand.count();
   Cluster cluster(world, {.servers = 3});
   CheckEqualCommands(cluster);

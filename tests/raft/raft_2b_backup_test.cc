@@ -42,8 +42,7 @@ class Backup {
     };
     return last.has_value() &&
            director_.TryAwait([&] { return std::ranges::all_of(followers, has_them); },
-                              absl::Seconds(5),
-                              "a follower acknowledged the entries of its leader");
+                              absl::Seconds(5), "a follower acknowledged its leader's entries");
   }
 
   // The leader gets many entries that the follower lacks, and must then repair the follower's log.
@@ -65,8 +64,8 @@ class Backup {
     const int refusals = CountRefusals(from, *last);
     if (refusals <= kMostRefusals) return has_caught_up;
     cluster_.Fail(raft_rules::kFastBackup,
-                  absl::StrFormat("n%d refused n%d %d times, each time with an earlier "
-                                  "prevLogIndex; wanted at most %d. %s (section 5.3)",
+                  absl::StrFormat("n%d rejected n%d's requests %d times, each time with an earlier "
+                                  "prevLogIndex; expected at most %d. %s (section 5.3)",
                                   follower, leader, refusals, kMostRefusals, advice));
   }
 
@@ -111,7 +110,7 @@ LAB_TEST(Raft2B, BackupOverShortLog, 1, "Fast backup to the end of a short log")
   director.Retry([&] {
     return Backup(cluster, director)
         .CheckIsFast(
-            "The follower's log is too short to have that index. A refusal can tell the leader "
+            "The follower's log is too short to have that index. A rejection can tell the leader "
             "where the log ends");
   });
 }
@@ -125,7 +124,8 @@ LAB_TEST(Raft2B, BackupWithinTerm, 2, "Fast backup over a term that both logs ha
     return backup.GiveMany(backup.first_leader, {backup.follower}) &&
            backup.CheckIsFast(
                "Both logs have entries of the conflicting term, but the follower has many more. "
-               "The leader can go back to the last entry of that term in its own log at once");
+               "The leader can skip back to the last entry of that term in its own log in one "
+               "step");
   });
 }
 
@@ -146,7 +146,7 @@ LAB_TEST(Raft2B, BackupOverLostTerm, 1, "Fast backup over a term that the leader
                         absl::StrFormat("n%d was elected", backup.follower));
     return backup.GiveMany(backup.follower, {}) &&
            backup.CheckIsFast(
-               "The follower has many entries of a term that the leader's log lacks. A refusal "
+               "The follower has many entries of a term that the leader's log lacks. A rejection "
                "can tell the leader where that term begins");
   });
 }

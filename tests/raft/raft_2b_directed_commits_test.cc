@@ -109,9 +109,9 @@ LAB_TEST(Raft2B, Figure8StepByStep, 3, "Figure 8 step by step") {
   });
 }
 
-LAB_TEST(Raft2B, ReplyForWhatWasSent, 3, "A reply counts for its request only") {
+LAB_TEST(Raft2B, ReplyForWhatWasSent, 3, "A reply acknowledges only its own request") {
   Cluster cluster(world, {.servers = 3});
-  Director director(cluster, "a success arrives after the leader's log has grown");
+  Director director(cluster, "a successful reply arrives after the leader's log has grown");
   director.Retry([&] {
     const int64_t before =
         cluster.AwaitAgreement(cluster.NewCommand(), {.expected = 3, .retry = true});
@@ -139,11 +139,11 @@ LAB_TEST(Raft2B, ReplyForWhatWasSent, 3, "A reply counts for its request only") 
     director.Deliver(reply);
     SleepMillis(500);
     cluster.CheckNothingAppliedFrom(
-        first + 1,
-        absl::StrFormat("only n%d has it: the only reply that n%d got is to a request that ended "
-                        "at index %d. matchIndex is prevLogIndex plus the number of entries in "
-                        "*that* request, not the last index when the reply arrives (section 5.3)",
-                        leader, leader, first));
+        first + 1, absl::StrFormat(
+                       "only n%d has it: the only reply that n%d received was to a request that "
+                       "ended at index %d. matchIndex is prevLogIndex plus the number of entries "
+                       "in *that* request, not the last index when the reply arrives (section 5.3)",
+                       leader, leader, first));
     return true;
   });
 }
@@ -170,7 +170,7 @@ bool OldReplicaDoesNotCount(Cluster& cluster, Director& director, bool is_late,
   last = director.Give(leader);
   if (!last.has_value()) return false;
   if (!director.TryAwait([&] { return director.LastSent(has_all) != nullptr; }, absl::Seconds(5))) {
-    return director.TryAgain("a follower acknowledged the entries of its leader");
+    return director.TryAgain("a follower acknowledged its leader's entries");
   }
   const std::optional<Call> late = director.FindHeld(has_all);
 
@@ -196,7 +196,7 @@ bool OldReplicaDoesNotCount(Cluster& cluster, Director& director, bool is_late,
   return true;
 }
 
-LAB_TEST(Raft2B, MatchIndexOfEarlierTerm, 3, "A new leader counts replicas again") {
+LAB_TEST(Raft2B, MatchIndexOfEarlierTerm, 3, "A new leader counts replicas from scratch") {
   Cluster cluster(world, {.servers = 5});
   Director director(cluster, "a leader is elected again after its entries were overwritten");
   director.Retry([&] {
@@ -208,17 +208,17 @@ LAB_TEST(Raft2B, MatchIndexOfEarlierTerm, 3, "A new leader counts replicas again
 
 LAB_TEST(Raft2B, ReplyOfEarlierTerm, 3, "A leader ignores replies from its earlier terms") {
   Cluster cluster(world, {.servers = 5});
-  Director director(cluster, "a success arrives in its leader's next term");
+  Director director(cluster, "a successful reply arrives in its leader's next term");
   director.Retry([&] {
     return OldReplicaDoesNotCount(cluster, director, /*is_late=*/true,
-                                  "Its reply has arrived only now. Compare the term of its "
+                                  "That follower's reply arrived only now. Compare the term of its "
                                   "request with the current term (section 5.1)");
   });
 }
 
 // Figure 2, AppendEntries, rule 5. A request may end before the follower's conflicting entries: it is
 // an empty heartbeat, or the leader has gone back too far and sends only a part of its log.
-LAB_TEST(Raft2B, CommitAfterShortBatch, 2, "A follower commits no further than a batch") {
+LAB_TEST(Raft2B, CommitAfterShortBatch, 2, "A follower does not commit past a batch's end") {
   sim::Enforce(raft_rules::kFollowerCommit);
   constexpr int kCommonEntries = 300;  // more than a usual batch
   Cluster cluster(world, {.servers = 3});
@@ -236,14 +236,13 @@ LAB_TEST(Raft2B, CommitAfterShortBatch, 2, "A follower commits no further than a
     for (int i = 0; i < kCommonEntries; ++i) common = director.Give(stale);
     director.Heal();
     if (!applied_by(3, common))
-      return director.TryAgain("all servers applied the entries of the leader");
+      return director.TryAgain("all servers applied the leader's entries");
     director.LoseAll();
     if (!director.Give(stale).has_value()) return false;
     // The others commit another entry at that index. The next leader begins behind that entry.
     director.Elect(third, {leader});
     const auto rival = director.Give(third);
-    if (!applied_by(2, rival))
-      return director.TryAgain("a majority applied the entries of its leader");
+    if (!applied_by(2, rival)) return director.TryAgain("a majority applied its leader's entries");
     director.Depose(third, leader);
     director.Elect(leader, {third});
     director.Heal();  // the oracles check each entry that the first leader applies

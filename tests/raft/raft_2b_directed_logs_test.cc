@@ -41,10 +41,10 @@ bool RefusesWhatItLacks(Cluster& cluster, const Director& director, int leader, 
     if (!ReadAppendReply(call).success) return true;
     cluster.Fail(
         raft_rules::kPreviousEntry,
-        absl::StrFormat("n%d answered success to an AppendEntries of n%d with prevLogIndex %d and "
-                        "%d entries, but its log ends before index %d. Without the entry at "
-                        "prevLogIndex it must refuse, even a heartbeat (Figure 2, AppendEntries, "
-                        "rule 2): the leader counts a success as a replica",
+        absl::StrFormat("n%d accepted an AppendEntries from n%d with prevLogIndex %d and %d "
+                        "entries, but its log ends before index %d. Without the entry at "
+                        "prevLogIndex it must reject the request, even a heartbeat (Figure 2, "
+                        "AppendEntries, rule 2): the leader counts a success as a replica",
                         follower, leader, previous, request.entries.size(), first));
   }
   return false;
@@ -54,7 +54,7 @@ LAB_TEST(Raft2B, HeartbeatBeyondTheLog, 2, "Heartbeats are checked against the l
   sim::Enforce(raft_rules::kPreviousEntry);
   sim::Enforce(raft_rules::kFollowerCommit);
   Cluster cluster(world, {.servers = 3});
-  Director director(cluster, "a request begins behind the end of a follower's log");
+  Director director(cluster, "a request begins after the end of a follower's log");
   director.Retry([&] {
     cluster.AwaitAgreement(cluster.NewCommand(), {.expected = 3, .retry = true});
     cluster.CheckUsesNextIndex();
@@ -72,8 +72,8 @@ LAB_TEST(Raft2B, HeartbeatBeyondTheLog, 2, "Heartbeats are checked against the l
     director.Elect(leader, {follower});
     director.Await(
         [&] { return RefusesWhatItLacks(cluster, director, leader, follower, from, first->index); },
-        absl::StrFormat("n%d, newly elected, sent n%d a prevLogIndex from %d on", leader, follower,
-                        first->index));
+        absl::StrFormat("the new leader n%d sent n%d a prevLogIndex of %d or higher", leader,
+                        follower, first->index));
     cluster.Disconnect(before);
     director.Heal();
     cluster.AwaitAgreement(cluster.NewCommand(), {.expected = 2, .retry = true});
@@ -150,10 +150,10 @@ LAB_TEST(Raft2B, OldAppendEntries, 3, "A late AppendEntries removes nothing") {
       cluster.Fail(
           raft_rules::kKeepEntries,
           absl::StrFormat("n%d acknowledged entries through index %d to n%d, which committed them. "
-                          "Then an older AppendEntries of the same leader came, with entries from "
-                          "%d through %d, and now n%d's log ends at index %d. Keep existing "
-                          "entries, and those that follow: delete only where an entry of the same "
-                          "index has another term (Figure 2, AppendEntries, rule 3)",
+                          "Then an older AppendEntries from the same leader arrived, with entries "
+                          "from %d through %d, and now n%d's log ends at index %d. Keep existing "
+                          "entries, and those that follow: delete only where an entry at the same "
+                          "index has a different term (Figure 2, AppendEntries, rule 3)",
                           follower, last->index, leader, ReadAppendRequest(late).prev_log_index + 1,
                           ReadAppendRequest(late).last_index(), follower, request.last_log_index));
     }
@@ -193,9 +193,8 @@ std::optional<Director::Taken> ShareOneEntry(Director& director, int first, int 
            ReadAppendReply(call).success && ReadAppendRequest(call).last_index() >= shared->index;
   };
   const auto is_shared = [&] { return director.LastSent(has_it) != nullptr; };
-  if (!shared.has_value() ||
-      !director.TryAwait(is_shared, absl::Seconds(3),
-                         "a follower acknowledged the entries of its leader"))
+  if (!shared.has_value() || !director.TryAwait(is_shared, absl::Seconds(3),
+                                                "a follower acknowledged its leader's entries"))
     return std::nullopt;
   director.LoseAll();
   for (int i = 0; i < 8; ++i) director.Give(first);
@@ -238,16 +237,16 @@ LAB_TEST(Raft2B, ConflictKeepsEarlierEntries, 2, "A conflict removes no earlier 
         raft_rules::kKeepEntries,
         absl::StrFormat(
             "n%d asks for votes with a log that ends before entry %d of term %d, which its leader "
-            "n%d has, too. Only later entries of that term were in conflict. Delete nothing before "
+            "n%d also has. Only later entries of that term were in conflict. Delete nothing before "
             "the conflicting entry: it may be committed (Figure 2, AppendEntries, rule 3)",
             follower, shared->index, shared->term, leader));
   });
 }
 
-LAB_TEST(Raft2B, CommitOnlyWhatIsChecked, 2, "A follower commits only checked entries") {
+LAB_TEST(Raft2B, CommitOnlyWhatIsChecked, 2, "A follower commits only verified entries") {
   sim::Enforce(raft_rules::kFollowerCommit);
   Cluster cluster(world, {.servers = 3});
-  Director director(cluster, "a follower with conflicting entries hears of commits");
+  Director director(cluster, "a follower with conflicting entries learns of commits");
   director.Retry([&] {
     cluster.AwaitAgreement(cluster.NewCommand(), {.expected = 3, .retry = true});
     const int follower = cluster.AwaitOneLeader();
@@ -279,9 +278,9 @@ LAB_TEST(Raft2B, CommitOnlyWhatIsChecked, 2, "A follower commits only checked en
       cluster.Fail(
           raft_rules::kFollowerCommit,
           absl::StrFormat(
-              "n%d applied index %d, though no AppendEntries with an entry of the leader's has "
+              "n%d applied index %d, though no AppendEntries with one of the leader's entries has "
               "reached it. commitIndex becomes the smaller of leaderCommit and the last entry that "
-              "the AppendEntries has checked (Figure 2, AppendEntries, rule 5)",
+              "the AppendEntries verified (Figure 2, AppendEntries, rule 5)",
               follower, last->index));
     }
     AgreeAgain(cluster, director);
@@ -303,16 +302,16 @@ bool CopiesKeepFollower(Cluster& cluster, Director& director, const Call request
   if (!director.StandsDespite(request)) return true;
   cluster.Fail(
       raft_rules::kTimerReset,
-      absl::StrFormat(
-          "n%d got a copy of an AppendEntries from n%d, the leader of term %d, every 30 ms, but "
-          "stood for election. It lacks the previous entry, but even a refused AppendEntries of "
-          "the current leader resets the election timer (Figure 2, Rules for Followers, rule 2)",
-          request.to, request.from, term));
+      absl::StrFormat("n%d received a copy of an AppendEntries from n%d, the leader of term %d, "
+                      "every 30 ms, but started an election. It lacks the previous entry, but even "
+                      "a rejected AppendEntries from the current leader resets the election timer "
+                      "(Figure 2, Rules for Followers, rule 2)",
+                      request.to, request.from, term));
 }
 
-LAB_TEST(Raft2B, RefusedEntriesKeepFollower, 3, "A refused AppendEntries resets the timer") {
+LAB_TEST(Raft2B, RefusedEntriesKeepFollower, 3, "Rejected entries still reset the timer") {
   Cluster cluster(world, {.servers = 3});
-  Director director(cluster, "a follower refuses each request of its leader");
+  Director director(cluster, "a follower rejects each request from its leader");
   int tries = 0;
   director.Retry([&] {
     cluster.AwaitAgreement(cluster.NewCommand(), {.expected = 3, .retry = true});
@@ -353,7 +352,7 @@ LAB_TEST(Raft2B, RefusedEntriesKeepFollower, 3, "A refused AppendEntries resets 
       return Fate::kLose;
     });
     if (!director.TryAwait([&] { return refusals > 0; }, absl::Seconds(5)))
-      return director.TryAgain("the follower refused a request of the new leader");
+      return director.TryAgain("the follower rejected a request from the new leader");
     const size_t from = director.sent().size();
     int64_t stands = 0;
     const auto stood = [&] {
@@ -372,8 +371,8 @@ LAB_TEST(Raft2B, RefusedEntriesKeepFollower, 3, "A refused AppendEntries resets 
          .follower = follower,
          .term = term,
          .advice = absl::StrFormat(
-             "It refused %d of them, but even a refused AppendEntries of the current leader resets "
-             "the election timer (Figure 2, Rules for Followers, rule 2)",
+             "It rejected %d such requests, but even a rejected AppendEntries from the current "
+             "leader resets the election timer (Figure 2, Rules for Followers, rule 2)",
              refusals)});
   });
 }

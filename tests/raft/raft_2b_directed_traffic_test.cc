@@ -10,7 +10,7 @@
 namespace tests {
 namespace {
 
-LAB_TEST(Raft2B, CountAfterElections, 1, "A leader's earlier terms cause no heartbeats") {
+LAB_TEST(Raft2B, CountAfterElections, 1, "Heartbeats from earlier terms stop") {
   Cluster cluster(world, {.servers = 3});
   Director director(cluster, "one server is elected several times");
   const int leader = cluster.AwaitOneLeader();
@@ -20,7 +20,7 @@ LAB_TEST(Raft2B, CountAfterElections, 1, "A leader's earlier terms cause no hear
   }
   SleepMillis(1000);
   cluster.CheckIdle(absl::StrFormat(
-      "n%d has led several terms. Each fiber that sends heartbeats must end with its term",
+      "n%d has led several terms. Each fiber that sends heartbeats must exit when its term ends",
       leader));
 }
 

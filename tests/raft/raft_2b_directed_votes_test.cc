@@ -21,7 +21,7 @@ void CheckRefused(Cluster& cluster, const Director::Ballot& ballot, int voter, i
                   const Director::Taken& entry, std::string_view why) {
   if (!ballot.reply.vote_granted) return;
   cluster.Fail(raft_rules::kUpToDate,
-               absl::StrFormat("n%d has acknowledged the committed entry %d of term %d. Then it "
+               absl::StrFormat("n%d acknowledged the committed entry %d of term %d. Then it "
                                "granted its vote in term %d to n%d, but the candidate's log ends "
                                "at index %d of term %d and lacks the entry. %s (section 5.4.1)",
                                voter, entry.index, entry.term, ballot.request.term, candidate,
@@ -58,10 +58,10 @@ std::optional<Committed> CommitWithOne(Cluster& cluster, Director& director, boo
   return Committed{leader, keeper, other, *entry};
 }
 
-LAB_TEST(Raft2B, LongerLogOfOlderTerm, 3, "A longer log of an older term gets no vote") {
+LAB_TEST(Raft2B, LongerLogOfOlderTerm, 3, "No vote for a longer log with an older last term") {
   sim::Enforce(raft_rules::kUpToDate);
   Cluster cluster(world, {.servers = 3});
-  Director director(cluster, "a candidate has a longer log of an older term");
+  Director director(cluster, "a candidate has a longer log with an older last term");
   director.Retry([&] {
     cluster.AwaitAgreement(cluster.NewCommand(), {.expected = 3, .retry = true});
     const int longest = cluster.AwaitOneLeader();
@@ -100,17 +100,17 @@ bool FormerLeaderRefuses(Cluster& cluster, Director& director) {
   if (!ballot.reply.vote_granted || ballot.request.last_log_index >= entry->index) return true;
   cluster.Fail(
       raft_rules::kUpToDate,
-      absl::StrFormat("n%d has appended entry %d of term %d. Then it granted its vote to n%d, but "
-                      "the candidate's log ends at index %d of term %d. If the logs end in the "
-                      "same term, the longer one is more up-to-date (section 5.4.1)",
+      absl::StrFormat("n%d appended entry %d of term %d. Then it granted its vote to n%d, but the "
+                      "candidate's log ends at index %d of term %d. If the logs end in the same "
+                      "term, the longer one is more up-to-date (section 5.4.1)",
                       leader, entry->index, entry->term, candidate, ballot.request.last_log_index,
                       ballot.request.last_log_term));
 }
 
-LAB_TEST(Raft2B, ShorterLogOfSameTerm, 2, "A shorter log of the same term gets no vote") {
+LAB_TEST(Raft2B, ShorterLogOfSameTerm, 2, "No vote for a shorter log of the same last term") {
   sim::Enforce(raft_rules::kUpToDate);
   Cluster cluster(world, {.servers = 3});
-  Director director(cluster, "a candidate has a shorter log of the same term");
+  Director director(cluster, "a candidate has a shorter log with the same last term");
   int tries = 0;
   director.Retry([&] {
     if (++tries % 3 == 0 && director.has_pre_votes()) return FormerLeaderRefuses(cluster, director);
@@ -142,7 +142,7 @@ LAB_TEST(Raft2B, VoteByLogNotByCommit, 3, "Votes depend on the log, not on the c
 
 LAB_TEST(Raft2B, AcknowledgedEntryOutlastsTerm, 2, "A newer term removes no entries") {
   Cluster cluster(world, {.servers = 3});
-  Director director(cluster, "a follower with a new entry hears of a newer term");
+  Director director(cluster, "a follower with a new entry learns of a newer term");
   director.Retry([&] {
     const auto committed = CommitWithOne(cluster, director, true);
     if (!committed.has_value()) return false;
@@ -153,10 +153,10 @@ LAB_TEST(Raft2B, AcknowledgedEntryOutlastsTerm, 2, "A newer term removes no entr
       cluster.Fail(
           raft_rules::kKeepEntries,
           absl::StrFormat(
-              "n%d acknowledged entry %d of term %d to n%d, which committed it. Then it heard of a "
-              "newer term, and now it asks for votes with a log that ends at index %d of term %d. "
-              "A new term removes no entries, not even uncommitted ones: only a conflict with a "
-              "leader's entries does (Figure 2, AppendEntries, rule 3)",
+              "n%d acknowledged entry %d of term %d to n%d, which committed it. Then it learned of "
+              "a newer term, and now it asks for votes with a log that ends at index %d of term "
+              "%d. A new term removes no entries, not even uncommitted ones: only a conflict with "
+              "a leader's entries does (Figure 2, AppendEntries, rule 3)",
               keeper, entry.index, entry.term, leader, request.last_log_index,
               request.last_log_term));
     }
@@ -171,7 +171,7 @@ LAB_TEST(Raft2B, AcknowledgedEntryOutlastsTerm, 2, "A newer term removes no entr
 LAB_TEST(Raft2B, RefusedNewTerms, 2, "A newer term alone does not reset the timer") {
   constexpr size_t kRequests = 15;
   Cluster cluster(world, {.servers = 3});
-  Director director(cluster, "a follower refuses votes in many new terms");
+  Director director(cluster, "a follower rejects vote requests in many new terms");
   director.Retry([&] {
     cluster.AwaitAgreement(cluster.NewCommand(), {.expected = 3, .retry = true});
     const int leader = cluster.AwaitOneLeader();
@@ -189,7 +189,7 @@ LAB_TEST(Raft2B, RefusedNewTerms, 2, "A newer term alone does not reset the time
       return requests.emplace(ReadVoteRequest(call).term, call).second ? Fate::kHold : Fate::kLose;
     });
     director.Await([&] { return requests.size() >= kRequests; },
-                   absl::StrFormat("n%d, which hears nothing, stood for election in %d terms",
+                   absl::StrFormat("n%d, which receives nothing, started an election in %d terms",
                                    behind, kRequests));
     // A granted vote resets the timer, so the vote is the mistake.
     sim::Enforce(raft_rules::kUpToDate);
@@ -203,11 +203,11 @@ LAB_TEST(Raft2B, RefusedNewTerms, 2, "A newer term alone does not reset the time
     }
     cluster.Fail(
         raft_rules::kNewTermTimer,
-        absl::StrFormat(
-            "n%d has heard of no leader for %s, but did not stand for election. It refused to "
-            "vote for n%d, which has an older log, in %d new terms. A vote request resets the "
-            "election timer only if the vote is granted (Figure 2, Rules for Followers, rule 2)",
-            follower, raft_rules::kNewTermTimer.Shown(), behind, kRequests));
+        absl::StrFormat("n%d has not heard from a leader for %s, but did not start an election. It "
+                        "rejected vote requests from n%d, which has an older log, in %d new terms. "
+                        "A vote request resets the election timer only if the vote is granted "
+                        "(Figure 2, Rules for Followers, rule 2)",
+                        follower, raft_rules::kNewTermTimer.Shown(), behind, kRequests));
   });
 }
 

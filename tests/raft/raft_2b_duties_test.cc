@@ -9,7 +9,7 @@
 namespace tests {
 namespace {
 
-LAB_TEST(Raft2B, EachRole, 1, "Each role heeds the term of a request that it refuses") {
+LAB_TEST(Raft2B, EachRole, 1, "Each role checks the term of a request it rejects") {
   Cluster cluster(world, {.servers = 3});
   CheckDuties(cluster, "2B");
 }

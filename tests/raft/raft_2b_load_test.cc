@@ -9,12 +9,12 @@
 namespace tests {
 namespace {
 
-LAB_TEST(Raft2B, AnyLoad, 3, "The leader stays and commands commit under any load") {
+LAB_TEST(Raft2B, AnyLoad, 3, "A stable leader commits commands under any load") {
   Cluster cluster(world, {.servers = 3});
   CheckUnderLoad(cluster);
 }
 
-LAB_TEST(Raft2B, Silence, 2, "A follower catches up while no command comes") {
+LAB_TEST(Raft2B, Silence, 2, "A follower catches up without new commands") {
   Cluster cluster(world, {.servers = 3});
   CheckBacklogsInSilence(cluster, /*crashes=*/false);
 }

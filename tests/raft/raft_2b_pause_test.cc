@@ -38,7 +38,7 @@ void Give(Cluster& cluster, int leader, int commands) {
   }
 }
 
-LAB_TEST(Raft2B, TwoLeadersAtOnce, 2, "Requests of two leaders at once") {
+LAB_TEST(Raft2B, TwoLeadersAtOnce, 2, "Two leaders' requests at once") {
   sim::Enforce(raft_rules::kOldTerm);
   Cluster cluster(world, {.servers = 5});
   cluster.network().SetLongDelays(false);

@@ -85,13 +85,13 @@ class LogRepairs {
     if (bytes <= raft_rules::kBytes.count()) return;
     sim::Failure failure = sim::FailureOf(
         raft_rules::kBytes,
-        absl::StrFormat(
-            "at least %d bytes were sent for %d commands of %d bytes; wanted at most %d. "
-            "All servers had applied them several terms ago, but leaders sent them again "
-            "after refusals: %s",
-            bytes, large_.size(), kCommandBytes, raft_rules::kBytes.count(), last_copy_));
+        absl::StrFormat("at least %d bytes were sent for %d commands of %d bytes; expected at most "
+                        "%d. All servers had applied them several terms ago, but leaders sent them "
+                        "again after rejections: %s",
+                        bytes, large_.size(), kCommandBytes, raft_rules::kBytes.count(),
+                        last_copy_));
     failure.diagnosis.step =
-        "Check that a refusal moves nextIndex back only to where the logs differ, not to the "
+        "Check that a rejection moves nextIndex back only to where the logs differ, not to the "
         "beginning of the log.";
     cluster_.Fail(std::move(failure));
   }
@@ -120,7 +120,7 @@ class LogRepairs {
     if (copies == 0) return;
     copies_ += copies;
     last_copy_ =
-        absl::StrFormat("in term %d, n%d sent n%d the entries %d to %d", request.term, call.from,
+        absl::StrFormat("in term %d, n%d sent n%d entries %d to %d", request.term, call.from,
                         call.to, request.prev_log_index + 1, request.last_index());
   }
 
@@ -131,7 +131,7 @@ class LogRepairs {
   std::string last_copy_;
 };
 
-LAB_TEST(Raft2B, RPCBytesAfterRefusal, 1, "A refusal does not make a leader send its whole log") {
+LAB_TEST(Raft2B, RPCBytesAfterRefusal, 1, "A leader does not send its whole log on a rejection") {
   using enum LogRepairs::Difference;
   constexpr sim::Nanos kLastRepair = 80'000'000'000;
   Cluster cluster(world, {.servers = 3});

@@ -29,12 +29,14 @@ Director::Taken AppendAt(Cluster& cluster, Director& director, int leader) {
   const std::optional<Director::Taken> entry = director.Give(leader);
   if (entry.has_value()) return *entry;
   if (!cluster.Leads(leader)) {
-    cluster.Fail(raft_rules::kLeaderStays,
-                 absl::StrFormat("n%d no longer leads, though a majority hears it", leader));
+    cluster.Fail(
+        raft_rules::kLeaderStays,
+        absl::StrFormat("n%d is no longer the leader, though it can reach a majority", leader));
   }
   FailStep(
       cluster, raft_rules::kStartAppends,
-      absl::StrFormat("n%d says that it leads, but its Start() returned is_leader = false", leader),
+      absl::StrFormat("n%d claims to be leader, but its Start() returned is_leader = false",
+                      leader),
       "Check that Start() returns the result of Append() on a leader: is_leader, the new entry's "
       "index, and the current term.");
 }
@@ -50,17 +52,18 @@ Call AwaitAccepted(Cluster& cluster, Director& director, int leader, int followe
     return args.prev_log_index < entry.index && entry.index <= args.last_index();
   });
   if (request == nullptr) {
-    FailStep(cluster, rule,
-             absl::StrFormat("n%d accepted a command at index %d, but no AppendEntries has carried "
-                             "that index to n%d",
-                             leader, entry.index, follower),
-             "Check that ReplicateTo() sends the entries from nextIndex through the last index, "
-             "with prevLogIndex = nextIndex - 1, and that a success moves nextIndex only to the "
-             "end of its request.");
+    FailStep(
+        cluster, rule,
+        absl::StrFormat(
+            "n%d accepted a command at index %d, but no AppendEntries carried that index to n%d",
+            leader, entry.index, follower),
+        "Check that ReplicateTo() sends the entries from nextIndex through the last index, "
+        "with prevLogIndex = nextIndex - 1, and that a success moves nextIndex only to the "
+        "end of its request.");
   }
   if (is_accepted) return *request;
   FailStep(cluster, rule,
-           absl::StrFormat("n%d sent index %d to n%d, which has not accepted it in %s", leader,
+           absl::StrFormat("n%d sent index %d to n%d, which did not accept it within %s", leader,
                            entry.index, follower, rule.Shown(1)),
            "Check prevLogIndex and prevLogTerm in ReplicateTo(), and that AppendEntries() replies "
            "with success if they match. Index 0 always matches.");
@@ -73,11 +76,10 @@ LAB_TEST(Step2B, StartAppends, 0, "Only a leader accepts commands, at consecutiv
   const int64_t first = AppendAt(cluster, director, leader).index;
   const int64_t second = AppendAt(cluster, director, leader).index;
   if (first < 1 || second != first + 1) {
-    FailStep(
-        cluster, raft_rules::kStartAppends,
-        absl::StrFormat("Start() on n%d returned the indices %d and %d for its first two commands",
-                        leader, first, second),
-        "Check that Append() adds one entry and returns its index. Indices start at 1.");
+    FailStep(cluster, raft_rules::kStartAppends,
+             absl::StrFormat("Start() on n%d returned indices %d and %d for its first two commands",
+                             leader, first, second),
+             "Check that Append() adds one entry and returns its index. Indices start at 1.");
   }
   cluster.Start(cluster.After(leader), cluster.NewCommand());  // fails if the follower accepts it
 }
@@ -103,12 +105,12 @@ LAB_TEST(Step2B, AdvancesNextIndex, 0, "A leader stops sending an entry that a f
     if (omits_old_entries) return;
     SleepMillis(50);
   }
-  FailStep(cluster, raft_rules::kUsesNextIndex,
-           absl::StrFormat(
-               "n%d has accepted %d commands one by one, but n%d sent its whole log each time",
-               follower, raft_rules::kBytes.count(1), leader),
-           "Check that HandleAppendReply() advances nextIndex after a success, and that "
-           "ReplicateTo() starts there.");
+  FailStep(
+      cluster, raft_rules::kUsesNextIndex,
+      absl::StrFormat("n%d accepted %d commands one by one, but n%d sent its whole log each time",
+                      follower, raft_rules::kBytes.count(1), leader),
+      "Check that HandleAppendReply() advances nextIndex after a success, and that "
+      "ReplicateTo() starts there.");
 }
 
 LAB_TEST(Step2B, LateReplies, 0, "Several replies for the same entry count once") {

@@ -29,8 +29,8 @@ raft::StartReply MustStart(Cluster& cluster, int leader, const std::string& comm
   const auto reply = cluster.Start(leader, command);
   if (!reply.has_value() || !reply->is_leader) {
     cluster.Fail(raft_rules::kStartAppends,
-                 absl::StrFormat("n%d says that it leads, but refuses Start(\"%s\"); a leader "
-                                 "accepts commands even if it cannot reach the others",
+                 absl::StrFormat("n%d claims to be leader, but rejected Start(\"%s\"); a leader "
+                                 "must accept commands even if it cannot reach the others",
                                  leader, command));
   }
   return *reply;
@@ -116,7 +116,7 @@ LAB_TEST(Raft2B, FailNoAgree, 4, "No agreement without a quorum") {
   const int64_t index2 = MustStart(cluster, leader2, "30").index;
   if (index2 <= first) {
     cluster.Fail(raft_rules::kStartIndex,
-                 absl::StrFormat("Start() gave the committed index %d again", index2));
+                 absl::StrFormat("Start() returned the committed index %d again", index2));
   }
   cluster.AwaitAgreement("1000", {.expected = 5, .retry = true});
 }
@@ -158,22 +158,22 @@ bool StartsAtOnceAreCommitted(Cluster& cluster) {
     if (std::find(commands.begin(), commands.end(), wanted) == commands.end()) {
       cluster.Fail(raft_rules::kStartIndex,
                    absl::StrFormat("the leader accepted \"%s\" and still leads that term, but the "
-                                   "command is at none of the indices that Start() gave",
+                                   "command is at none of the indices that Start() returned",
                                    wanted));
     }
   }
   return true;
 }
 
-LAB_TEST(Raft2B, ConcurrentStarts, 3, "Concurrent calls of Start") {
+LAB_TEST(Raft2B, ConcurrentStarts, 3, "Concurrent calls to Start") {
   Cluster cluster(world, {.servers = 3});
   for (int tries = 0; tries < 5; ++tries) {
     if (tries > 0) SleepMillis(3000);  // let the cluster settle
     if (StartsAtOnceAreCommitted(cluster)) return;
   }
-  cluster.Fail(raft_rules::kLeaderStays,
-               "in none of 5 tries, on a good network, did one leader keep its term and accept all "
-               "5 commands");
+  cluster.Fail(
+      raft_rules::kLeaderStays,
+      "in 5 tries on a reliable network, no leader kept its term and accepted all 5 commands");
 }
 
 LAB_TEST(Raft2B, Bursts, 2, "Bursts of commands") {
@@ -280,7 +280,7 @@ LAB_TEST(Raft2B, Swarm, 5, "Agreement under changing faults") {
   RunSwarm(world, {.climate = {.stream = "2B"}});
 }
 
-LAB_TEST(Raft2B, AllAtOnce, 4, "Messages and commands that come at the same moment") {
+LAB_TEST(Raft2B, AllAtOnce, 4, "Messages and commands arrive at the same moment") {
   RunRush(world, {});
 }
 
@@ -290,7 +290,7 @@ LAB_TEST(Raft2B, Windows, 3, "An input arrives between two critical sections") {
   Sweep(cluster).Run({scenarios.ReturningLeader(), scenarios.DeposedLeader()}, 12);
 }
 
-LAB_TEST(Raft2B, Crossings, 2, "Inputs arrive at bad moments, and old requests come again") {
+LAB_TEST(Raft2B, Crossings, 2, "Badly timed inputs and duplicates of old requests") {
   Cluster cluster(world, {.servers = 3});
   Crossings(cluster, Commands(cluster), {}).Run(12);
 }

@@ -30,12 +30,11 @@ LAB_TEST(Raft2B, RPCBytes, 3, "Each command is sent to each peer once") {
   const int64_t sent = cluster.network().bytes() - before;
   const int64_t allowed = raft_rules::kBytes.count();
   if (sent > allowed) {
-    cluster.Fail(
-        raft_rules::kBytes,
-        absl::StrFormat("%d bytes were sent for %d commands of %d bytes to 2 followers; wanted at "
-                        "most %d, about one copy per follower. A leader should not send an entry "
-                        "again before a reply can arrive",
-                        sent, kCommands, kSize, allowed));
+    cluster.Fail(raft_rules::kBytes,
+                 absl::StrFormat("%d bytes were sent for %d commands of %d bytes to 2 followers; "
+                                 "expected at most %d, about one copy per follower. A leader "
+                                 "should not send an entry again before a reply can arrive",
+                                 sent, kCommands, kSize, allowed));
   }
 }
 
@@ -65,13 +64,14 @@ LAB_TEST(Raft2B, RPCBytesAfterElection, 2, "A new leader does not send the whole
   constexpr int64_t kAllowed = raft_rules::kBytesAfterElection.count();
   sim::CountOccasion(raft_rules::kUsesNextIndex, /*is_done=*/sends_only_news || sent <= kAllowed);
   if (sent > kAllowed) {
-    cluster.Fail(raft_rules::kBytesAfterElection,
-                 absl::StrFormat(
-                     "two servers sent each other %d bytes to elect a leader and to agree on one "
-                     "short command, though both had the same %d commands of %d bytes before; "
-                     "wanted at most %d. next_index begins one past the new leader's last entry, "
-                     "and moves back only when a follower refuses (Figure 2; section 5.3)",
-                     sent, kCommands, kSize, kAllowed));
+    cluster.Fail(
+        raft_rules::kBytesAfterElection,
+        absl::StrFormat(
+            "two servers sent each other %d bytes to elect a leader and to agree on one short "
+            "command, though both already had the same %d commands of %d bytes; expected at most "
+            "%d. next_index begins one past the new leader's last entry, and moves back only when "
+            "a follower rejects a request (Figure 2; section 5.3)",
+            sent, kCommands, kSize, kAllowed));
   }
 }
 
@@ -91,11 +91,10 @@ bool CommandsAreCheap(Cluster& cluster) {
     const auto reply = cluster.Start(leader, commands.back());
     if (!reply.has_value() || !reply->is_leader || reply->term != first->term) return false;
     if (reply->index != last + 1) {
-      cluster.Fail(
-          raft_rules::kStartAppends,
-          absl::StrFormat("two commands given one after the other to the leader of term %d got "
-                          "the indices %d and %d; wanted consecutive ones",
-                          first->term, last, reply->index));
+      cluster.Fail(raft_rules::kStartAppends,
+                   absl::StrFormat("two commands submitted in a row to the leader of term %d got "
+                                   "indices %d and %d; expected consecutive indices",
+                                   first->term, last, reply->index));
     }
     last = reply->index;
   }
@@ -119,7 +118,7 @@ bool CommandsAreCheap(Cluster& cluster) {
   const int64_t allowed = raft_rules::kCommandRpcs.count();
   if (used > allowed) {
     cluster.Fail(raft_rules::kCommandRpcs,
-                 absl::StrFormat("%d RPCs for %d commands on 3 servers; wanted at most %d", used,
+                 absl::StrFormat("%d RPCs for %d commands on 3 servers; expected at most %d", used,
                                  raft_rules::kCommandRpcs.count(1), allowed));
   }
   return true;
@@ -131,7 +130,7 @@ LAB_TEST(Raft2B, Count, 3, "RPC counts are not too high") {
   const int64_t election = cluster.TotalReceivedRpcs();
   if (election < 1 || election > raft_rules::kElectionRpcs.count()) {
     cluster.Fail(raft_rules::kElectionRpcs,
-                 absl::StrFormat("%d RPCs until the first leader was seen; wanted 1 to %d",
+                 absl::StrFormat("%d RPCs until the first leader was seen; expected 1 to %d",
                                  election, raft_rules::kElectionRpcs.count()));
   }
   bool cheap = false;
@@ -140,9 +139,9 @@ LAB_TEST(Raft2B, Count, 3, "RPC counts are not too high") {
     cheap = CommandsAreCheap(cluster);
   }
   if (!cheap) {
-    cluster.Fail(raft_rules::kLeaderStays,
-                 "in none of 5 tries, on a good network, did one leader keep its term and accept "
-                 "all 10 commands");
+    cluster.Fail(
+        raft_rules::kLeaderStays,
+        "in 5 tries on a reliable network, no leader kept its term and accepted all 10 commands");
   }
   cluster.CheckIdle();
 }

@@ -9,7 +9,7 @@
 namespace tests {
 namespace {
 
-LAB_TEST(Raft2C, RemovedEntriesStayRemoved, 4, "Removed entries stay removed over a restart") {
+LAB_TEST(Raft2C, RemovedEntriesStayRemoved, 4, "Removed entries stay removed after restart") {
   Cluster cluster(world, {.servers = 3});
   Director director(cluster, "a follower restarts after it has removed entries");
   director.Retry([&] {
@@ -19,7 +19,7 @@ LAB_TEST(Raft2C, RemovedEntriesStayRemoved, 4, "Removed entries stay removed ove
     cluster.RestartAndConnect(overwritten->follower);
     director.CheckOverwritten(*overwritten,
                               "; then it restarted. The log is persistent state: save it before "
-                              "the reply leaves, also when it gets shorter");
+                              "replying, even if it gets shorter");
     AgreeAgain(cluster, director);
     return true;
   });

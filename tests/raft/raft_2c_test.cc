@@ -235,7 +235,7 @@ LAB_TEST(Raft2C, UnreliableChurn, 7, "Churn on an unreliable network") {
   RunChurn(cluster, /*long_log=*/600);
 }
 
-LAB_TEST(Raft2C, Swarm, 7, "Faults that change, with crashes and slow disks") {
+LAB_TEST(Raft2C, Swarm, 7, "Changing faults, with crashes and slow disks") {
   RunSwarm(world, {.climate = {.crashes = true, .slow_disks = true}});
 }
 
@@ -243,7 +243,7 @@ LAB_TEST(Raft2C, AllAtOnce, 4, "Many events coincide on servers with slow disks"
   RunRush(world, {.slowest_save = absl::Milliseconds(8)});
 }
 
-LAB_TEST(Raft2C, Crossings, 2, "Inputs arrive at bad moments, and old requests come again") {
+LAB_TEST(Raft2C, Crossings, 2, "Badly timed inputs and duplicates of old requests") {
   Cluster cluster(world, {.servers = 3});
   Crossings(cluster, Commands(cluster), {.crashes = true}).Run(4);
 }

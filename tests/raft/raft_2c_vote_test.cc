@@ -95,7 +95,7 @@ bool AskAgain(Cluster& cluster, Director& director, int64_t term) {
       raft_rules::kSaveVote,
       absl::StrFormat(
           "n%d voted for n%d in term %d, crashed, and now votes for n%d in the same term; votedFor "
-          "is persistent state: restore it before the server answers any request (Figure 2)",
+          "is persistent state: restore it before the server handles any request (Figure 2)",
           kVoter, kFirst, term, kSecond));
   return true;
 }
@@ -107,7 +107,7 @@ bool AskWithCopies(Cluster& cluster, Director& director) {
   const std::vector<labrpc::Call> requests =
       director.HoldRivalRequests(kVoter, 0, absl::Seconds(10));
   if (requests.empty())
-    return director.TryAgain("two servers that heard nothing stood in the same term");
+    return director.TryAgain("two isolated servers became candidates in the same term");
   director.LimitPreVotes([](const labrpc::Call&) { return false; });
   cluster.Resume(kVoter);
   if (!ReadVoteReply(director.DeliverAndAwaitReply(requests[0])).vote_granted)
@@ -151,7 +151,7 @@ void CheckVotesWereSaved(Cluster& cluster, Director& director) {
   cluster.Fail(raft_rules::kSaveVote, breach->message);
 }
 
-LAB_TEST(Raft2C, VoteSurvivesCrash, 4, "A vote outlasts a crash of the voter") {
+LAB_TEST(Raft2C, VoteSurvivesCrash, 4, "A vote survives a crash of the voter") {
   Cluster cluster(world, {.servers = 3});
   Director director(cluster, "a voter restarts between two candidates of one term");
   cluster.AwaitAgreement(cluster.NewCommand(), {.expected = 3, .retry = true});
@@ -171,7 +171,7 @@ LAB_TEST(Raft2C, VoteSurvivesCrash, 4, "A vote outlasts a crash of the voter") {
   director.MaybeRestartAll();
 }
 
-LAB_TEST(Raft2C, OwnVoteSurvivesCrash, 1, "A candidate's vote for itself outlasts a crash") {
+LAB_TEST(Raft2C, OwnVoteSurvivesCrash, 1, "A candidate's vote for itself survives a crash") {
   Cluster cluster(world, {.servers = 3});
   Director director(cluster, "a candidate restarts during a split vote");
   const labrpc::Call request = director.SplitVote();
@@ -245,11 +245,10 @@ LAB_TEST(Raft2C, NewestVoteIsSaved, 2, "Several votes at once, and then a crash"
     if (vote == nullptr || saved >= ReadVoteRequest(*vote).term) continue;
     cluster.Fail(
         raft_rules::kSaveVote,
-        absl::StrFormat(
-            "n%d voted for n%d in term %d, crashed, and is back in term %d. Encode and save under "
-            "the same lock, or a save of older state may come last. currentTerm "
-            "and votedFor are persistent state (Figure 2)",
-            voter, vote->from, ReadVoteRequest(*vote).term, saved));
+        absl::StrFormat("n%d voted for n%d in term %d, crashed, and restarted in term %d. Encode "
+                        "and save under the same lock, or a save of older state may overwrite a "
+                        "newer one. currentTerm and votedFor are persistent state (Figure 2)",
+                        voter, vote->from, ReadVoteRequest(*vote).term, saved));
   }
   if (!has_voted) director.GiveUp(absl::StrFormat("n%d granted one of %d votes", voter, delivered));
   director.MaybeRestartAll();

@@ -113,7 +113,7 @@ LAB_TEST(Raft2D, LateInstallReply, 3, "An old reply to a snapshot is ignored") {
 LAB_TEST(Raft2D, RefusalDeposesLeader, 1, "A leader adopts a newer term in a reply to a snapshot") {
   sim::Enforce(raft_rules::kNewestTerm);
   Cluster cluster(world, {.servers = 3, .snapshots = true});
-  Director director(cluster, "a leader hears of a newer term only in a refusal");
+  Director director(cluster, "a leader learns of a newer term only in a rejection");
   SnapshotRetries retries(cluster, director);
   int tries = 0;
   retries.Retry([&](int64_t lag) {
@@ -137,10 +137,11 @@ LAB_TEST(Raft2D, RefusalDeposesLeader, 1, "A leader adopts a newer term in a rep
   cluster.CheckInstallation();
 }
 
-LAB_TEST(Raft2D, OldSnapshotsDelayNobody, 1, "A snapshot of an old term does not reset the timer") {
+LAB_TEST(Raft2D, OldSnapshotsDelayNobody, 1,
+         "A snapshot from an old term does not reset the timer") {
   sim::Enforce(raft_rules::kOldTerm);
   Cluster cluster(world, {.servers = 3, .snapshots = true});
-  Director director(cluster, "a follower hears only snapshots of an old term");
+  Director director(cluster, "a follower receives only snapshots from an old term");
   SnapshotRetries retries(cluster, director);
   retries.Retry([&](int64_t lag) {
     const int leader = cluster.StartOverWithLeader();
@@ -151,20 +152,20 @@ LAB_TEST(Raft2D, OldSnapshotsDelayNobody, 1, "A snapshot of an old term does not
     const int64_t term = cluster.GetState(follower)->term;
     const bool stands = director.StandsDespite(snapshot);
     if (cluster.HasApplied(follower, ReadInstallRequest(snapshot).last_included_index)) {
-      cluster.Fail(raft_rules::kOldTerm,
-                   absl::StrFormat("n%d was in term %d, but installed a snapshot that n%d sent in "
-                                   "the old term %d. Refuse every request of an older term (Figure "
-                                   "13, rule 1)",
-                                   follower, term, leader, ReadInstallRequest(snapshot).term));
+      cluster.Fail(
+          raft_rules::kOldTerm,
+          absl::StrFormat("n%d was in term %d, but installed a snapshot that n%d sent in the old "
+                          "term %d. Reject every request from an older term (Figure 13, rule 1)",
+                          follower, term, leader, ReadInstallRequest(snapshot).term));
     }
     if (stands) return true;
-    cluster.Fail(raft_rules::kTimerRuns,
-                 absl::StrFormat("n%d has heard of no leader of its term %d for %s, but did not "
-                                 "stand for election. It only got snapshots of n%d in the old term "
-                                 "%d. Refuse them, and do not reset the election timer (Figure 13, "
-                                 "rule 1)",
-                                 follower, term, raft_rules::kTimerRuns.Shown(), leader,
-                                 ReadInstallRequest(snapshot).term));
+    cluster.Fail(
+        raft_rules::kTimerRuns,
+        absl::StrFormat("n%d has not heard from a leader of its term %d for %s, but did not start "
+                        "an election. It only received snapshots from n%d in the old term %d. "
+                        "Reject them, and do not reset the election timer (Figure 13, rule 1)",
+                        follower, term, raft_rules::kTimerRuns.Shown(), leader,
+                        ReadInstallRequest(snapshot).term));
   });
   director.MaybeRestartAll();
   cluster.CheckInstallation();
@@ -172,10 +173,10 @@ LAB_TEST(Raft2D, OldSnapshotsDelayNobody, 1, "A snapshot of an old term does not
 
 // The leader gets no reply to its snapshot, so it sends the snapshot again and again. If it also sends
 // heartbeats, they arrive, too.
-LAB_TEST(Raft2D, SnapshotsKeepFollower, 1, "A snapshot of the leader resets the timer") {
+LAB_TEST(Raft2D, SnapshotsKeepFollower, 1, "A snapshot from the leader resets the timer") {
   const sim::Nanos recently = absl::ToInt64Nanoseconds(raft_rules::kInstallResetsTimer.time());
   Cluster cluster(world, {.servers = 3, .snapshots = true});
-  Director director(cluster, "a follower gets the same snapshot again and again");
+  Director director(cluster, "a follower gets the same snapshot repeatedly");
   SnapshotRetries retries(cluster, director);
   retries.Retry([&](int64_t lag) {
     const int leader = cluster.StartOverWithLeader();
@@ -201,11 +202,11 @@ LAB_TEST(Raft2D, SnapshotsKeepFollower, 1, "A snapshot of the leader resets the 
                  "the leader sent a snapshot to the follower that lacked its entries");
     // The timer may expire in the moment of the first snapshot, or if the leader waits long.
     if (accepted.empty() || now - accepted.front() < recently)
-      return director.TryAgain("the follower took snapshots for some time before it stood");
+      return director.TryAgain("the follower accepted snapshots for a while before it timed out");
     if (now - accepted.back() > recently) return true;
     cluster.Fail(raft_rules::kInstallResetsTimer,
-                 absl::StrFormat("n%d stood for election within %d ms of a snapshot from n%d, the "
-                                 "leader of term %d. Every snapshot of the current leader resets "
+                 absl::StrFormat("n%d started an election within %d ms of a snapshot from n%d, the "
+                                 "leader of term %d. Every snapshot from the current leader resets "
                                  "the election timer, even a duplicate (Figure 13, caption)",
                                  follower, (now - accepted.back()) / 1'000'000 + 1, leader, term));
   });
@@ -225,17 +226,16 @@ void CheckAbsentFollower(Cluster& cluster, bool absent_is_first, int64_t lag) {
   for (int i = 0; i < 25 + lag; ++i) cluster.Start(leader, cluster.NewCommand());
   SleepMillis(5000);
   if (cluster.GetState(present)->term == term && cluster.GetState(leader)->is_leader) return;
-  cluster.Fail(
-      raft_rules::kLeaderStays,
-      absl::StrFormat(
-          "n%d lost its lead of term %d, though it could always reach n%d. Only n%d "
-          "was cut off, and fell behind. Sending it entries or a snapshot must not delay the "
-          "heartbeats to other followers (Figure 2, Rules for Leaders, rule 1)",
-          leader, term, present, absent));
+  cluster.Fail(raft_rules::kLeaderStays,
+               absl::StrFormat(
+                   "n%d lost its leadership of term %d, though it could always reach n%d. Only n%d "
+                   "was disconnected, and fell behind. Sending it entries or a snapshot must not "
+                   "delay the heartbeats to other followers (Figure 2, Rules for Leaders, rule 1)",
+                   leader, term, present, absent));
 }
 
 LAB_TEST(Raft2D, AbsentFollowerDelaysNobody, 2,
-         "A leader stays while a follower needs a snapshot") {
+         "No leader change while a follower needs a snapshot") {
   Cluster cluster(world, {.servers = 3, .snapshots = true});
   CheckAbsentFollower(cluster, /*absent_is_first=*/true, /*lag=*/0);
   const int64_t lag = cluster.installs() > 0 ? 0 : MeasureLag(cluster);
@@ -263,7 +263,7 @@ LAB_TEST(Raft2D, VoteOutlastsSnapshot, 2, "A snapshot does not clear a vote") {
     const std::vector<Call> requests =
         director.HoldRivalRequests(voter, first_term + 1, absl::Seconds(10));
     if (requests.empty())
-      return director.TryAgain("two servers that heard nothing stood in the same term");
+      return director.TryAgain("two isolated servers became candidates in the same term");
     const int winner = requests[0].from;
     const int64_t term = ReadVoteRequest(requests[0]).term;
     // Entries of the new term would make the voter's log better than the other candidate's.
@@ -332,9 +332,9 @@ void OvertakeBusyService(Cluster& cluster, Director& director, int64_t lag) {
 
 // The follower's service has made a snapshot. Its Raft gets this snapshot at the same moment as a
 // newer one from the leader.
-LAB_TEST(Raft2D, SnapshotsMeet, 2, "A snapshot of the service meets a newer one") {
+LAB_TEST(Raft2D, SnapshotsMeet, 2, "The service's snapshot races with a newer one") {
   Cluster cluster(world, {.servers = 3, .snapshots = true});
-  Director director(cluster, "a follower's own snapshot meets a newer one of its leader");
+  Director director(cluster, "a follower's own snapshot races with a newer one from its leader");
   SnapshotRetries retries(cluster, director);
   constexpr int kMostPushes = 4;
   int pushed = 0;  // tries in which the leader's snapshot came before the follower had made its own

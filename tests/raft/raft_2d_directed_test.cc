@@ -149,7 +149,7 @@ bool KeepsWhatFollows(Cluster& cluster, Director& director, const Overlap& overl
     return through > last_snapshot + (common > 0 ? 0 : 1);
   };
   if (!director.TryAwait(acknowledged, absl::Milliseconds(300)))
-    return director.TryAgain("a follower acknowledged the entries of its leader");
+    return director.TryAgain("a follower acknowledged its leader's entries");
   // The third server helps to commit them. Then the leader has only a snapshot for the follower.
   director.SetRule([=](const Call& call) {
     if (call.to == follower && IsRequest(call, kAppendEntries)) {
@@ -168,7 +168,7 @@ bool KeepsWhatFollows(Cluster& cluster, Director& director, const Overlap& overl
   if (!director.TryAwait(installed, absl::Seconds(1)))
     return director.TryAgain("the leader sent a snapshot to the follower that lacked its entries");
   CheckKeeps(cluster, director, follower, through,
-             "an older snapshot came. It must keep the log entries after the snapshot's last "
+             "an older snapshot arrived. It must keep the log entries after the snapshot's last "
              "entry (Figure 13, rule 6): it has acknowledged them");
   AgreeAgain(cluster, director);
   return true;
@@ -176,7 +176,7 @@ bool KeepsWhatFollows(Cluster& cluster, Director& director, const Overlap& overl
 
 LAB_TEST(Raft2D, InstallKeepsWhatFollows, 4, "A snapshot keeps the entries that follow it") {
   Cluster cluster(world, {.servers = 3, .snapshots = true});
-  Director director(cluster, "a snapshot covers only a part of the log of a follower");
+  Director director(cluster, "a snapshot covers only part of a follower's log");
   SnapshotRetries retries(cluster, director);
   int tries = 0;
   retries.Retry([&](int64_t lag) {
@@ -250,26 +250,25 @@ LAB_TEST(Raft2D, InstallReachesService, 2, "A snapshot is applied without later 
     if (!GiveUpTo(director, leader, 12 + lag)) return false;
     const auto compacted = [&] { return cluster.CountApplied(12 + lag) == 2; };
     if (!director.TryAwait(compacted, absl::Seconds(5)))
-      return director.TryAgain("a majority applied the entries of its leader");
+      return director.TryAgain("a majority applied its leader's entries");
     if (!DeliverOnlySnapshot(director, from, leader, follower, /*answers=*/++tries > 1))
       return false;
     const int64_t index = LastInstalled(director, from, leader, follower)->last_included_index;
     const auto applied = [&] { return cluster.HasApplied(follower, index); };
     if (director.TryAwait(applied, raft_rules::kInstallApplies.time())) return true;
     cluster.Fail(raft_rules::kInstallApplies,
-                 absl::StrFormat(
-                     "n%d answered an InstallSnapshot through index %d from n%d, but its service "
-                     "has not got it after %s. The service needs it even if no later entry "
-                     "comes (Figure 13, rule 8)",
-                     follower, index, leader, raft_rules::kInstallApplies.Shown()));
+                 absl::StrFormat("n%d replied to an InstallSnapshot through index %d from n%d, but "
+                                 "its service has not received it after %s. The service needs it "
+                                 "even if no later entry follows (Figure 13, rule 8)",
+                                 follower, index, leader, raft_rules::kInstallApplies.Shown()));
   });
   director.MaybeRestartAll();
   cluster.CheckInstallation();
 }
 
-LAB_TEST(Raft2D, InstallRemovesConflict, 4, "A snapshot removes a log that contradicts it") {
+LAB_TEST(Raft2D, InstallRemovesConflict, 4, "A snapshot replaces a conflicting log") {
   Cluster cluster(world, {.servers = 3, .snapshots = true});
-  Director director(cluster, "a snapshot contradicts a follower's log");
+  Director director(cluster, "a snapshot conflicts with a follower's log");
   SnapshotRetries retries(cluster, director);
   int tries = 0;
   retries.Retry([&](int64_t lag) {
@@ -285,7 +284,7 @@ LAB_TEST(Raft2D, InstallRemovesConflict, 4, "A snapshot removes a log that contr
     if (!GiveUpTo(director, leader, end)) return false;
     const auto compacted = [&] { return cluster.CountApplied(end) == 2; };
     if (!director.TryAwait(compacted, absl::Seconds(5)))
-      return director.TryAgain("a majority applied the entries of its leader");
+      return director.TryAgain("a majority applied its leader's entries");
     if (!DeliverOnlySnapshot(director, from, leader, follower, /*answers=*/++tries > 1))
       return false;
     MaybeRestart(cluster, director, follower);
@@ -300,12 +299,13 @@ LAB_TEST(Raft2D, InstallRemovesConflict, 4, "A snapshot removes a log that contr
         request.last_log_term != snapshot.last_included_term) {
       cluster.Fail(
           raft_rules::kInstallDiscards,
-          absl::StrFormat("n%d had a log of an older term that contradicts the snapshot through "
-                          "index %d of term %d which it got from n%d. Now it asks for votes with a "
-                          "log that ends at index %d of term %d instead of the snapshot's end. It "
-                          "must discard its entire log, on the disk, too (Figure 13, rule 7)",
-                          follower, snapshot.last_included_index, snapshot.last_included_term,
-                          leader, request.last_log_index, request.last_log_term));
+          absl::StrFormat(
+              "n%d had a log from an older term that conflicts with the snapshot through index %d "
+              "of term %d that it received from n%d. Now it asks for votes with a log that ends at "
+              "index %d of term %d instead of the snapshot's end. It must discard its entire log, "
+              "including the copy on disk (Figure 13, rule 7)",
+              follower, snapshot.last_included_index, snapshot.last_included_term, leader,
+              request.last_log_index, request.last_log_term));
     }
     AgreeAgain(cluster, director);
     return true;
@@ -314,7 +314,7 @@ LAB_TEST(Raft2D, InstallRemovesConflict, 4, "A snapshot removes a log that contr
   cluster.CheckInstallation();
 }
 
-LAB_TEST(Raft2D, OldMessagesAfterSnapshot, 4, "Old messages come after a snapshot") {
+LAB_TEST(Raft2D, OldMessagesAfterSnapshot, 4, "Old messages arrive after a snapshot") {
   Cluster cluster(world, {.servers = 3, .snapshots = true});
   Director director(cluster, "old entries and an old snapshot arrive after a newer snapshot");
   SnapshotRetries retries(cluster, director);
@@ -339,7 +339,7 @@ LAB_TEST(Raft2D, OldMessagesAfterSnapshot, 4, "Old messages come after a snapsho
     const Call old_entries = *director.FindHeld(to_follower);
     if (!director.TryAwait([&] { return cluster.last_committed() >= 10 + lag; },
                            absl::Seconds(1))) {
-      return director.TryAgain("a majority applied the entries of its leader");
+      return director.TryAgain("a majority applied its leader's entries");
     }
     const int64_t end = kBeyondTwoSnapshots + 2 * lag;
     bool holds = true;
@@ -353,13 +353,13 @@ LAB_TEST(Raft2D, OldMessagesAfterSnapshot, 4, "Old messages come after a snapsho
     const auto caught_up = [&] { return cluster.CountApplied(end) == 3; };
     const bool in_time = director.TryAwait(caught_up, absl::Seconds(3));
     director.SetRule([](const Call&) { return Fate::kLose; });  // the old rule refers to `holds`
-    if (!in_time) return director.TryAgain("all servers applied the entries of the leader");
+    if (!in_time) return director.TryAgain("all servers applied the leader's entries");
     director.Deliver(old_entries);
     for (const Call& held : cluster.network().Held()) {
       if (IsRequest(held, kInstallSnapshot)) director.Deliver(held);
     }
     CheckKeeps(cluster, director, follower, end,
-               "an old AppendEntries and an old InstallSnapshot came. Applied entries are "
+               "an old AppendEntries and an old InstallSnapshot arrived. Applied entries are "
                "committed: neither message may replace them (section 7)");
     AgreeAgain(cluster, director);
     return true;

@@ -9,7 +9,7 @@
 namespace tests {
 namespace {
 
-LAB_TEST(Raft2D, EachRole, 1, "Each role handles a snapshot and its reply by their terms") {
+LAB_TEST(Raft2D, EachRole, 1, "Each role checks the terms of snapshots and their replies") {
   Cluster cluster(world, {.servers = 3, .snapshots = true});
   CheckDuties(cluster, "2D");
 }

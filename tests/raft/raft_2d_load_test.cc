@@ -9,7 +9,7 @@
 namespace tests {
 namespace {
 
-LAB_TEST(Raft2D, AnyLoad, 2, "Snapshots under any load, and while no command comes") {
+LAB_TEST(Raft2D, AnyLoad, 2, "Snapshots under any load, and while idle") {
   Cluster cluster(world, {.servers = 3, .snapshots = true});
   CheckUnderLoad(cluster);
   CheckBacklogsInSilence(cluster, /*crashes=*/true);

@@ -32,7 +32,7 @@ std::vector<int64_t> MemoryAfter(Cluster& cluster, int commands) {
   return bytes;
 }
 
-LAB_TEST(Raft2D, FreesMemory, 1, "Compacted entries take no memory") {
+LAB_TEST(Raft2D, FreesMemory, 1, "Compaction frees memory") {
   constexpr int kCommands = 150;
   // This leaves room for buffers that grow, and for a few old entries that a Raft may keep.
   constexpr int64_t kMostGrowth =
@@ -44,8 +44,8 @@ LAB_TEST(Raft2D, FreesMemory, 1, "Compacted entries take no memory") {
     if (after[server] - before[server] <= kMostGrowth) continue;
     cluster.Fail(
         raft_rules::kFreeMemory,
-        absl::StrFormat("the memory of n%d has grown by more than %d KB during %d commands "
-                        "of %d KB, though its service has made snapshots of them. A snapshot frees "
+        absl::StrFormat("n%d's memory use grew by more than %d KB during %d commands of %d KB, "
+                        "though its service took snapshots that cover them. A snapshot must free "
                         "its entries (section 7). No log, queue or waiting fiber may keep them",
                         server, kMostGrowth / 1000, kCommands, kLargeCommandBytes / 1000));
   }

@@ -34,15 +34,15 @@ LAB_TEST(Step2D, CompactsLog, 0, "A snapshot replaces the beginning of the log")
     return cluster.HasSavedSnapshot() && cluster.LogSize() < rule.count();
   };
   if (cluster.AwaitCompaction(is_compacted)) return;
-  FailStep(cluster, cluster.HasSavedSnapshot() ? rule : raft_rules::kSavesSnapshots,
-           absl::StrFormat(
-               "the services have called Snapshot() every %d entries, up to index %d, but %s",
-               rule.count(1), cluster.last_committed(),
-               cluster.HasSavedSnapshot()
-                   ? absl::StrFormat("a saved state still has %d bytes", cluster.LogSize())
-                   : "no disk has a snapshot"),
-           "Check that Snapshot() drops the entries through its index, and then passes both the "
-           "state and the snapshot to Save().");
+  FailStep(
+      cluster, cluster.HasSavedSnapshot() ? rule : raft_rules::kSavesSnapshots,
+      absl::StrFormat("the services called Snapshot() every %d entries, up to index %d, but %s",
+                      rule.count(1), cluster.last_committed(),
+                      cluster.HasSavedSnapshot()
+                          ? absl::StrFormat("a saved state is still %d bytes", cluster.LogSize())
+                          : "no disk has a snapshot"),
+      "Check that Snapshot() drops the entries through its index, and then passes both the "
+      "state and the snapshot to Save().");
 }
 
 LAB_TEST(Step2D, RequestBeforeSnapshot, 0, "A late request carries entries that were dropped") {

@@ -29,9 +29,9 @@ void CheckLogSize(Cluster& cluster) {
   if (cluster.AwaitCompaction([&] { return cluster.LogSize() < kLongestLog; })) return;
   cluster.FailUnlessExcused(
       raft_rules::kLogSize,
-      absl::StrFormat("a server's persisted Raft state has %d bytes, though the service "
-                      "snapshots every %d entries; wanted less than %d. Snapshot() drops "
-                      "the log up to its index, and saves the rest",
+      absl::StrFormat("a server's persisted Raft state is %d bytes, though the service snapshots "
+                      "every %d entries; expected less than %d. Snapshot() must drop the log up to "
+                      "its index, and save the rest",
                       cluster.LogSize(), raft_rules::kLogSize.count(1), kLongestLog));
 }
 
@@ -42,8 +42,8 @@ void CheckInstalls(Cluster& cluster) {
   cluster.Fail(raft_rules::kFewInstalls,
                absl::StrFormat(
                    "%d InstallSnapshots were sent for %d entries, though nothing failed and no "
-                   "follower was away; wanted at most %d. A snapshot is for a follower that lacks "
-                   "an entry which the leader's log no longer has (section 7)",
+                   "follower was disconnected; expected at most %d. A snapshot is for a follower "
+                   "that lacks an entry that the leader's log no longer has (section 7)",
                    cluster.installs(), cluster.last_committed(), allowed));
 }
 
@@ -101,7 +101,8 @@ LAB_TEST(Raft2D, SnapshotInstall, 7, "Install snapshots after a disconnection") 
   SnapshotAndInstall(world, Fault::kDisconnect, true);
 }
 
-LAB_TEST(Raft2D, SnapshotInstallUnreliable, 7, "The same on an unreliable network") {
+LAB_TEST(Raft2D, SnapshotInstallUnreliable, 7,
+         "Install snapshots after a disconnection (unreliable)") {
   SnapshotAndInstall(world, Fault::kDisconnect, false);
 }
 
@@ -109,7 +110,7 @@ LAB_TEST(Raft2D, SnapshotInstallCrash, 7, "Install snapshots after a crash") {
   SnapshotAndInstall(world, Fault::kCrash, true);
 }
 
-LAB_TEST(Raft2D, SnapshotInstallUnCrash, 7, "The same on an unreliable network") {
+LAB_TEST(Raft2D, SnapshotInstallUnCrash, 7, "Install snapshots after a crash (unreliable)") {
   SnapshotAndInstall(world, Fault::kCrash, false);
 }
 
@@ -163,7 +164,7 @@ LAB_TEST(Raft2D, Swarm, 8, "Snapshots under changing faults") {
            {.snapshots = true, .climate = {.crashes = true, .slow_disks = true, .stream = "2D"}});
 }
 
-LAB_TEST(Raft2D, AllAtOnce, 3, "Snapshots meet entries and commands") {
+LAB_TEST(Raft2D, AllAtOnce, 3, "Snapshots race with entries and commands") {
   RunRush(world, {.snapshots = true, .slowest_save = absl::Milliseconds(4)});
 }
 
@@ -176,7 +177,7 @@ LAB_TEST(Raft2D, Windows, 3, "An input arrives between two critical sections") {
   cluster.AwaitSavedSnapshot();
 }
 
-LAB_TEST(Raft2D, Crossings, 2, "Inputs arrive at bad moments, and old requests come again") {
+LAB_TEST(Raft2D, Crossings, 2, "Badly timed inputs and duplicates of old requests") {
   Cluster cluster(world, {.servers = 3, .snapshots = true});
   const int lag = static_cast<int>(MeasureLag(cluster));
   Crossings(cluster, Commands(cluster), {.crashes = true, .snapshots = true, .lag = lag}).Run(4);

@@ -43,7 +43,7 @@ void AskBehindSnapshot(Cluster& cluster, Director& director, int leader, int fol
   director.Deliver(*question);
 }
 
-LAB_TEST(Raft2E, OnlyHeartbeatsLost, 3, "A follower hears everything but the heartbeats") {
+LAB_TEST(Raft2E, OnlyHeartbeatsLost, 3, "A follower receives everything except heartbeats") {
   sim::Enforce(raft_rules::kLoyalty);
   Cluster cluster(world, {.servers = 3, .snapshots = true, .steady = true});
   Director director(cluster);
@@ -54,18 +54,17 @@ LAB_TEST(Raft2E, OnlyHeartbeatsLost, 3, "A follower hears everything but the hea
                ? Fate::kLose
                : Fate::kDeliver;
   });
-  CheckStays(
-      cluster, reign, absl::Seconds(10), 2,
-      absl::StrFormat("n%d gets no heartbeat, but n%d does, and so says no to a PreVote. The "
-                      "leader says no as well",
-                      follower, cluster.After(follower)));
+  CheckStays(cluster, reign, absl::Seconds(10), 2,
+             absl::StrFormat("n%d receives no heartbeats, but n%d does, so it must reject a "
+                             "PreVote. So must the leader",
+                             follower, cluster.After(follower)));
   AskBehindSnapshot(cluster, director, reign.leader, follower);
   director.MaybeRestartAll();
 }
 
 // One server was away for three terms, and its own questions are lost, so nobody tells it of them. The
 // only other server must win with its help.
-LAB_TEST(Raft2E, HelpFromTheOldTerm, 4, "A server three terms behind says yes") {
+LAB_TEST(Raft2E, HelpFromTheOldTerm, 4, "A server three terms behind grants a pre-vote") {
   sim::Enforce(raft_rules::kAsksForPreVotes);
   Cluster cluster(world, {.servers = 3, .steady = true});
   Director director(cluster);
@@ -84,15 +83,15 @@ LAB_TEST(Raft2E, HelpFromTheOldTerm, 4, "A server three terms behind says yes") 
     return call.from == away && IsRequest(call, kPreVote) ? Fate::kLose : Fate::kDeliver;
   });
   cluster.Connect(away);
-  AwaitElected(cluster, absl::StrFormat(
-                            "Only n%d can win. n%d's answer to PreVote has an older term, but its "
-                            "yes counts: it would adopt the new term",
-                            reign.leader == first ? other : first, away));
+  AwaitElected(cluster,
+               absl::StrFormat("Only n%d can win. n%d's reply to PreVote has an older term, but "
+                               "its pre-vote counts: it would adopt the new term",
+                               reign.leader == first ? other : first, away));
   cluster.AwaitAgreement(cluster.NewCommand(), {.expected = 2, .retry = true});
   director.MaybeRestartAll();
 }
 
-LAB_TEST(Raft2E, LongLogOldTerm, 4, "One server has the longer log, another one the newer term") {
+LAB_TEST(Raft2E, LongLogOldTerm, 4, "One server has the longer log, another the newer term") {
   sim::Enforce(raft_rules::kAsksForPreVotes);
   sim::Enforce(raft_rules::kUpToDate);
   Cluster cluster(world, {.servers = 3, .steady = true});
@@ -103,17 +102,17 @@ LAB_TEST(Raft2E, LongLogOldTerm, 4, "One server has the longer log, another one 
   cluster.Crash(3 - reign.leader - newer);
   SleepMillis(5000);  // until it has stepped down
   cluster.Connect(reign.leader);
-  AwaitElected(cluster, absl::StrFormat(
-                            "n%d has a log that n%d lacks, and n%d is in a newer term. The refusal "
-                            "of a PreVote tells the newer term, and the asking server adopts it. "
-                            "Then it can ask for the term after that",
-                            reign.leader, newer, newer));
+  AwaitElected(cluster,
+               absl::StrFormat("n%d has entries that n%d lacks, and n%d is in a newer term. A "
+                               "PreVote rejection carries the newer term, which the requester must "
+                               "adopt. It can then request pre-votes for the next term",
+                               reign.leader, newer, newer));
   cluster.AwaitAgreement(cluster.NewCommand(), {.expected = 2, .retry = true});
 }
 
 // A candidate is in a newer term than all others, and nobody knows. The leader's next AppendEntries
 // brings the news. This one disturbance is right: without it, the candidate would stay out for ever.
-LAB_TEST(Raft2E, LostCandidate, 4, "A lost candidate finds its way back") {
+LAB_TEST(Raft2E, LostCandidate, 4, "An isolated candidate rejoins the cluster") {
   Cluster cluster(world, {.servers = 3, .steady = true});
   Director director(cluster, "one candidate is in a newer term than all others");
   const Reign reign = AwaitCalm(cluster);
@@ -124,7 +123,7 @@ LAB_TEST(Raft2E, LostCandidate, 4, "A lost candidate finds its way back") {
     return call.from != reign.leader && IsRequest(call, kRequestVote);
   };
   director.Await([&] { return director.LastSent(stands) != nullptr; },
-                 "a follower that heard nothing began a term");
+                 "a follower that received nothing began a term");
   director.SetRule(DeliverAll);
   for (int look = 0; look < raft_rules::kLostCandidate.time() / absl::Milliseconds(100); ++look) {
     SleepMillis(100);
@@ -141,12 +140,12 @@ LAB_TEST(Raft2E, LostCandidate, 4, "A lost candidate finds its way back") {
     }
   }
   const int candidate = director.LastSent(stands)->from;
-  cluster.Fail(raft_rules::kLostCandidate,
-               absl::StrFormat("n%d began a term of which no other server heard. %s later the "
-                               "servers are still in different terms. It must refuse AppendEntries "
-                               "of the old term with its newer term, and the leader steps down "
-                               "(Figure 2, AppendEntries, rule 1)",
-                               candidate, raft_rules::kLostCandidate.Shown()));
+  cluster.Fail(
+      raft_rules::kLostCandidate,
+      absl::StrFormat("n%d began a term that no other server saw. %s later the servers are still "
+                      "in different terms. It must reject AppendEntries from the old term with its "
+                      "newer term, so that the leader steps down (Figure 2, AppendEntries, rule 1)",
+                      candidate, raft_rules::kLostCandidate.Shown()));
   director.MaybeRestartAll();
 }
 
@@ -160,10 +159,10 @@ std::optional<Call> NewestHeld(Cluster& cluster, int from, int to) {
 }
 
 // With pre-votes, a RequestVote seldom reaches a server that hears a leader. Here it comes late.
-LAB_TEST(Raft2E, LateCampaign, 5, "Old requests for votes reach a cluster with a leader") {
+LAB_TEST(Raft2E, LateCampaign, 5, "Old vote requests reach a cluster with a leader") {
   sim::Enforce(raft_rules::kLoyalty);
   Cluster cluster(world, {.servers = 3, .steady = true});
-  Director director(cluster, "old requests for votes reach servers that hear a leader");
+  Director director(cluster, "old vote requests reach servers that hear from a leader");
   director.Retry([&] {
     cluster.StartOver();
     const Reign before = AwaitCalm(cluster);
@@ -201,13 +200,13 @@ LAB_TEST(Raft2E, LateCampaign, 5, "Old requests for votes reach a cluster with a
              IsReply(last, kAppendEntries);
     };
     if (!director.TryAwait(hears, absl::Seconds(5)))
-      return director.TryAgain("the follower answered a heartbeat");
+      return director.TryAgain("the follower replied to a heartbeat");
     director.Deliver(*to_follower);
     director.Deliver(*to_leader);
     CheckStays(cluster, {.leader = leader, .term = term}, absl::Seconds(3), 2,
-               absl::StrFormat("A RequestVote of n%d, of a newer term, has reached both servers. A "
-                               "server that leads or hears a leader ignores it, and its term "
-                               "(section 6 of the paper, last paragraph)",
+               absl::StrFormat("A RequestVote from n%d with a newer term reached both servers. A "
+                               "server that leads or hears from a leader must ignore the request "
+                               "and its term (section 6 of the paper, last paragraph)",
                                candidate));
     cluster.Resume(candidate);
     AgreeAgain(cluster, director);
@@ -233,13 +232,13 @@ LAB_TEST(Raft2E, VotesAreKept, 4, "A vote holds until the term ends") {
       return NewestHeld(cluster, 0, 2).has_value() && NewestHeld(cluster, 1, 2).has_value();
     };
     if (!director.TryAwait(both_stand, absl::Seconds(5)))
-      return director.TryAgain("two servers with pre-votes stood for election");
+      return director.TryAgain("two servers with pre-votes started an election");
     const Call of_0 = *NewestHeld(cluster, 0, 2);
     const Call to_2 = *NewestHeld(cluster, 1, 2);
     const Call to_0 = *NewestHeld(cluster, 1, 0);
     const int64_t term = ReadVoteRequest(of_0).term;
     if (ReadVoteRequest(to_2).term != term)
-      return director.TryAgain("two servers that heard nothing stood in the same term");
+      return director.TryAgain("two isolated servers became candidates in the same term");
     director.SetRule(DeliverAll);
     director.Deliver(of_0);
     SleepMillis(1000);
@@ -256,7 +255,7 @@ LAB_TEST(Raft2E, VotesAreKept, 4, "A vote holds until the term ends") {
       return ReadVoteRequest(*NewestHeld(cluster, 1, 2)).term > term;
     };
     if (!director.TryAwait(stands_again, absl::Seconds(10)))
-      return director.TryAgain("the second candidate stood again");
+      return director.TryAgain("the second candidate started another election");
     director.Deliver(to_2);
     SleepMillis(4000);  // until n0 has stepped down
     director.Deliver(to_0);
@@ -267,7 +266,7 @@ LAB_TEST(Raft2E, VotesAreKept, 4, "A vote holds until the term ends") {
 }
 
 // A candidate asks for pre-votes again, and then wins by a late vote. A Raft may also ignore that vote.
-LAB_TEST(Raft2E, LateYes, 1, "A yes to a PreVote arrives after the election is won") {
+LAB_TEST(Raft2E, LateYes, 1, "A granted pre-vote arrives after the election is won") {
   sim::Enforce(raft_rules::kAsksForPreVotes);
   Cluster cluster(world, {.servers = 3, .steady = true});
   Director director(cluster);
@@ -294,10 +293,11 @@ LAB_TEST(Raft2E, LateYes, 1, "A yes to a PreVote arrives after the election is w
   if (yes.has_value() && before.has_value() && before->is_leader) {
     director.Deliver(*yes);
     if (cluster.GetState(candidate)->term > before->term) {
-      cluster.Fail(raft_rules::kSteadyLeader,
-                   absl::StrFormat("n%d led term %d, and began another election when a late reply "
-                                   "to its PreVote arrived. A leader ignores such a reply",
-                                   candidate, before->term));
+      cluster.Fail(
+          raft_rules::kSteadyLeader,
+          absl::StrFormat("n%d led term %d, and started another election when a late reply to its "
+                          "PreVote arrived. A leader must ignore such a reply",
+                          candidate, before->term));
     }
   }
   director.Heal();
@@ -307,7 +307,7 @@ LAB_TEST(Raft2E, LateYes, 1, "A yes to a PreVote arrives after the election is w
 LAB_TEST(Raft2E, PreVotesDelayNobody, 3, "A PreVote does not reset an election timer") {
   sim::Enforce(raft_rules::kAsksForPreVotes);
   Cluster cluster(world, {.servers = 3, .steady = true});
-  Director director(cluster, "a follower hears only pre-votes");
+  Director director(cluster, "a follower receives only PreVotes");
   const Reign reign = AwaitCalm(cluster);
   cluster.Crash(reign.leader);
   director.SetRule(
@@ -326,9 +326,9 @@ LAB_TEST(Raft2E, PreVotesDelayNobody, 3, "A PreVote does not reset an election t
   if (director.LastSent(asks) == nullptr) {
     cluster.Fail(
         raft_rules::kPreVoteTimer,
-        absl::StrFormat("n%d has heard from no leader for %s and sends no PreVote. It gets "
-                        "one of n%d every 30 ms. A PreVote changes nothing at its receiver, "
-                        "not even the election timer (section 9.6 of the dissertation)",
+        absl::StrFormat("n%d has heard from no leader for %s but sent no PreVote. It receives one "
+                        "from n%d every 30 ms. A PreVote changes nothing at its receiver, not even "
+                        "the election timer (section 9.6 of the dissertation)",
                         first.to, raft_rules::kPreVoteTimer.Shown(), first.from));
   }
   director.Heal();
@@ -360,7 +360,7 @@ void DelayTimeoutNow(Cluster& cluster, Director& director) {
   SleepMillis(100);
 }
 
-LAB_TEST(Raft2E, NothingBehindTimeoutNow, 4, "A leader that hands over takes no command") {
+LAB_TEST(Raft2E, NothingBehindTimeoutNow, 4, "A leader rejects commands during a transfer") {
   Cluster cluster(world, {.servers = 3, .steady = true});
   Director director(cluster);
   const Reign reign = AwaitCalm(cluster);
@@ -371,13 +371,12 @@ LAB_TEST(Raft2E, NothingBehindTimeoutNow, 4, "A leader that hands over takes no 
   for (int i = 0; i < 10; ++i) {
     const auto started = cluster.Start(reign.leader, cluster.NewCommand());
     if (started.has_value() && started->is_leader) {
-      cluster.Fail(
-          raft_rules::kTransferNoCommand,
-          absl::StrFormat("n%d hands over to n%d, but Start() took a command. The successor "
-                          "would lack it, and lose the election. From the call of "
-                          "TransferLeadership() on, a leader takes no command (section 3.10 "
-                          "of the dissertation)",
-                          reign.leader, successor));
+      cluster.Fail(raft_rules::kTransferNoCommand,
+                   absl::StrFormat(
+                       "n%d is handing over to n%d, but Start() accepted a command. The successor "
+                       "would lack it, and lose the election. Once TransferLeadership() is called, "
+                       "a leader must reject commands (section 3.10 of the dissertation)",
+                       reign.leader, successor));
     }
     SleepMillis(5);
   }
@@ -387,7 +386,7 @@ LAB_TEST(Raft2E, NothingBehindTimeoutNow, 4, "A leader that hands over takes no 
   director.MaybeRestartAll();
 }
 
-LAB_TEST(Raft2E, OldTimeoutNow, 3, "A TimeoutNow of an earlier leader changes nothing") {
+LAB_TEST(Raft2E, OldTimeoutNow, 3, "A TimeoutNow from an earlier leader changes nothing") {
   sim::Enforce(raft_rules::kVoteNow);
   Cluster cluster(world, {.servers = 3, .steady = true});
   Director director(cluster, "a TimeoutNow arrives two terms late");
@@ -400,11 +399,10 @@ LAB_TEST(Raft2E, OldTimeoutNow, 3, "A TimeoutNow of an earlier leader changes no
   const Call copy = *old;
   SleepMillis(1000);
   cluster.network().Repeat(copy);
-  CheckStays(
-      cluster, third, absl::Seconds(4), 3,
-      absl::StrFormat("n%d has got a TimeoutNow of term %d again. A message of an older term "
-                      "is ignored (section 5.1)",
-                      second.leader, first.term));
+  CheckStays(cluster, third, absl::Seconds(4), 3,
+             absl::StrFormat("n%d received a TimeoutNow from term %d again. A message from an "
+                             "older term must be ignored (section 5.1)",
+                             second.leader, first.term));
   director.MaybeRestartAll();
 }
 
@@ -425,7 +423,7 @@ std::optional<Reign> LeaveLeaderAlone(Cluster& cluster) {
 
 // The first round measures when a leader without a majority steps down. In the others, a follower
 // answers a snapshot shortly before that moment.
-LAB_TEST(Raft2E, SnapshotIsHeard, 2, "The answer to a snapshot counts for the leader's majority") {
+LAB_TEST(Raft2E, SnapshotIsHeard, 2, "A snapshot reply counts toward the leader's majority") {
   Cluster cluster(world, {.servers = 3, .snapshots = true, .steady = true});
   labrpc::Network& network = cluster.network();
   network.SetLongDelays(false);
@@ -457,10 +455,10 @@ LAB_TEST(Raft2E, SnapshotIsHeard, 2, "The answer to a snapshot counts for the le
     sim::SleepFor(stay);
     if (leads()) continue;
     cluster.Fail(raft_rules::kSteadyLeader,
-                 absl::StrFormat(
-                     "n%d has answered a snapshot of n%d, so a majority heard it. But less than "
-                     "%d ms later, n%d does not lead any more",
-                     follower, reign->leader, absl::ToInt64Milliseconds(stay) + 2, reign->leader));
+                 absl::StrFormat("n%d replied to a snapshot from n%d, so that leader had reached a "
+                                 "majority. But less than %d ms later, n%d is no longer the leader",
+                                 follower, reign->leader, absl::ToInt64Milliseconds(stay) + 2,
+                                 reign->leader));
   }
 }
 

@@ -28,7 +28,7 @@ std::vector<int> MinorityWithout(const Cluster& cluster, int leader) {
   return minority;
 }
 
-LAB_TEST(Raft2E, QuietReturn, 6, "A server that was away deposes nobody") {
+LAB_TEST(Raft2E, QuietReturn, 6, "A reconnected server does not depose the leader") {
   sim::Enforce(raft_rules::kPreVoteFirst);
   sim::Enforce(raft_rules::kAsksForPreVotes);
   Cluster cluster(world, {.servers = ThreeOrFive(world), .steady = true});
@@ -37,18 +37,18 @@ LAB_TEST(Raft2E, QuietReturn, 6, "A server that was away deposes nobody") {
   const int rest = cluster.size() - static_cast<int>(away.size());
   for (int round = 0; round < 3; ++round) {
     cluster.Partition(away);
-    CheckStays(cluster, reign, absl::Seconds(4), rest, "Only a minority was cut off");
+    CheckStays(cluster, reign, absl::Seconds(4), rest, "Only a minority was disconnected");
     cluster.Partition({});
     CheckStays(cluster, reign, absl::Seconds(4), rest,
-               "A minority came back. It cannot have begun a term, because no majority said yes to "
-               "a PreVote");
+               "A minority reconnected. It must not have begun a new term, because no majority "
+               "granted it a pre-vote");
   }
   cluster.AwaitAgreement(cluster.NewCommand(), {.expected = cluster.size(), .retry = true});
 }
 
 // In November 2020, a broken switch did this to an etcd cluster of Cloudflare. One server called
 // election after election, and the cluster took no more writes.
-LAB_TEST(Raft2E, PartialPartition, 8, "A leader and one follower do not reach each other") {
+LAB_TEST(Raft2E, PartialPartition, 8, "A leader and one follower cannot reach each other") {
   sim::Enforce(raft_rules::kPreVoteKeepsTerm);
   sim::Enforce(raft_rules::kPreVoteFirst);
   sim::Enforce(raft_rules::kAsksForPreVotes);
@@ -57,7 +57,7 @@ LAB_TEST(Raft2E, PartialPartition, 8, "A leader and one follower do not reach ea
   const int apart = cluster.After(reign.leader);
   cluster.CutPair(reign.leader, apart);
   CheckStays(cluster, reign, absl::Seconds(20), 2,
-             absl::StrFormat("n%d does not hear it, but n%d does, and so says no to a PreVote",
+             absl::StrFormat("n%d cannot hear from it, but n%d can, and so must reject a PreVote",
                              apart, cluster.After(apart)));
   cluster.MendPair(reign.leader, apart);
   cluster.AwaitAgreement(cluster.NewCommand(), {.expected = 3, .retry = true});
@@ -93,11 +93,11 @@ LAB_TEST(Raft2E, TwoBridges, 4, "Two of five servers have one link left") {
                      {near, hangs_on_near}});
   CheckStays(
       cluster, reign, absl::Seconds(20), 4,
-      absl::StrFormat("n%d reaches only n%d, which hears the leader and says no to a PreVote",
+      absl::StrFormat("n%d reaches only n%d, which hears from the leader and must reject a PreVote",
                       hangs_on_near, near));
 }
 
-LAB_TEST(Raft2E, HalfHeardLeader, 6, "A leader that reaches one follower gives way") {
+LAB_TEST(Raft2E, HalfHeardLeader, 6, "A leader that reaches only one follower steps down") {
   Cluster cluster(world, {.servers = 5, .steady = true});
   const Reign reign = AwaitCalm(cluster);
   const int first = cluster.After(reign.leader, 1);
@@ -107,7 +107,7 @@ LAB_TEST(Raft2E, HalfHeardLeader, 6, "A leader that reaches one follower gives w
   LinkOnly(cluster, {{reign.leader, first}, {first, second}, {first, third}, {second, third}});
   SleepMillis(10'000);
   CheckGaveWay(cluster, reign, 10);
-  AwaitElected(cluster, absl::StrFormat("n%d, n%d and n%d reach each other, and are a majority",
+  AwaitElected(cluster, absl::StrFormat("n%d, n%d and n%d can reach each other, and are a majority",
                                         first, second, third));
   cluster.AwaitAgreement(cluster.NewCommand(), {.expected = 3, .retry = true});
 }
@@ -123,13 +123,13 @@ LAB_TEST(Raft2E, OneHub, 5, "Only one server reaches a majority, and it leads") 
   CheckGaveWay(cluster, reign, 10);
   AwaitElected(
       cluster,
-      absl::StrFormat("Only n%d reaches a majority, so only n%d can win. It gets a PreVote of "
-                      "all others, again and again, but a PreVote resets no election timer",
+      absl::StrFormat("Only n%d reaches a majority, so only n%d can win. It keeps receiving "
+                      "PreVotes from all others, but a PreVote must not reset the election timer",
                       hub, hub));
   cluster.AwaitAgreement(cluster.NewCommand(), {.expected = 5, .retry = true});
 }
 
-LAB_TEST(Raft2E, LonelyLeader, 6, "A leader that is cut off stops leading, in its own term") {
+LAB_TEST(Raft2E, LonelyLeader, 6, "A disconnected leader steps down and keeps its term") {
   Cluster cluster(world, {.servers = ThreeOrFive(world), .steady = true});
   const Reign reign = AwaitCalm(cluster);
   cluster.Disconnect(reign.leader);
@@ -140,17 +140,17 @@ LAB_TEST(Raft2E, LonelyLeader, 6, "A leader that is cut off stops leading, in it
   const auto state = cluster.GetState(reign.leader);
   if (state.has_value() && state->term != reign.term) {
     cluster.Fail(raft_rules::kNoLonelyTerm,
-                 absl::StrFormat("n%d was cut off in term %d and is in term %d now. A server that "
-                                 "reaches no majority begins no term (section 9.6 of the "
-                                 "dissertation)",
-                                 reign.leader, reign.term, state->term));
+                 absl::StrFormat(
+                     "n%d was disconnected in term %d and is in term %d now. A server that cannot "
+                     "reach a majority must not begin a new term (section 9.6 of the dissertation)",
+                     reign.leader, reign.term, state->term));
   }
   cluster.Connect(reign.leader);
   CheckStays(cluster, other, absl::Seconds(4), cluster.size() / 2 + 1,
-             absl::StrFormat("n%d, an earlier leader, came back", reign.leader));
+             absl::StrFormat("n%d, an earlier leader, reconnected", reign.leader));
 }
 
-LAB_TEST(Raft2E, DeafLeader, 5, "A leader is heard, but hears nobody") {
+LAB_TEST(Raft2E, DeafLeader, 5, "A leader can send but not receive") {
   Cluster cluster(world, {.servers = 3, .steady = true});
   const Reign reign = AwaitCalm(cluster);
   cluster.CutOneWay(cluster.After(reign.leader, 1), reign.leader);
@@ -159,49 +159,50 @@ LAB_TEST(Raft2E, DeafLeader, 5, "A leader is heard, but hears nobody") {
   CheckGaveWay(cluster, reign, 8);
   const int next = cluster.AwaitOneLeader();
   const auto state = cluster.GetState(next);
-  CheckStays(cluster, {.leader = next, .term = state.has_value() ? state->term : 0},
-             absl::Seconds(10), 2,
-             absl::StrFormat("n%d, which hears nobody, may ask, but the others hear a leader",
-                             reign.leader));
+  CheckStays(
+      cluster, {.leader = next, .term = state.has_value() ? state->term : 0}, absl::Seconds(10), 2,
+      absl::StrFormat("n%d receives nothing and may send PreVotes, but the others have a leader",
+                      reign.leader));
 }
 
-LAB_TEST(Raft2E, DeafFollower, 4, "A follower is heard, but hears nobody") {
+LAB_TEST(Raft2E, DeafFollower, 4, "A follower can send but not receive") {
   Cluster cluster(world, {.servers = 3, .steady = true});
   const Reign reign = AwaitCalm(cluster);
   const int deaf = cluster.After(reign.leader);
   cluster.CutOneWay(reign.leader, deaf);
   cluster.CutOneWay(cluster.After(deaf), deaf);
-  CheckStays(cluster, reign, absl::Seconds(20), 2,
-             absl::StrFormat("n%d hears nobody. No answer to its PreVote reaches it, so it begins "
-                             "no term",
-                             deaf));
+  CheckStays(
+      cluster, reign, absl::Seconds(20), 2,
+      absl::StrFormat(
+          "n%d receives nothing, not even replies to its PreVotes, so it must not begin a new term",
+          deaf));
 }
 
-LAB_TEST(Raft2E, MinorityDown, 4, "A leader stays while a majority answers") {
+LAB_TEST(Raft2E, MinorityDown, 4, "The leader is stable while a majority replies") {
   Cluster cluster(world, {.servers = ThreeOrFive(world), .steady = true});
   const Reign reign = AwaitCalm(cluster);
   const std::vector<int> down = MinorityWithout(cluster, reign.leader);
   for (const int server : down) cluster.Crash(server);
   CheckStays(cluster, reign, absl::Seconds(20), cluster.size() - static_cast<int>(down.size()),
-             "Only a minority is down, and a majority answers the leader");
+             "Only a minority is down, and a majority replies to the leader");
   for (const int server : down) cluster.RestartAndConnect(server);
   cluster.AwaitAgreement(cluster.NewCommand(), {.expected = cluster.size(), .retry = true});
 }
 
-LAB_TEST(Raft2E, ManyElections, 5, "A new leader follows each crash") {
+LAB_TEST(Raft2E, ManyElections, 5, "A new leader is elected after each crash") {
   Cluster cluster(world, {.servers = ThreeOrFive(world), .steady = true});
   for (int round = 0; round < 8; ++round) {
     const int leader = cluster.AwaitOneLeader();
     cluster.Crash(leader);
     AwaitElected(cluster,
-                 "The leader has crashed, and the others are a majority. A server believes in its "
-                 "leader only until an election timeout has passed without a message from it");
+                 "The leader crashed, and the others are a majority. A server considers its leader "
+                 "alive only until an election timeout has passed without a message from it");
     cluster.RestartAndConnect(leader);
   }
   cluster.AwaitAgreement(cluster.NewCommand(), {.expected = cluster.size(), .retry = true});
 }
 
-LAB_TEST(Raft2E, AnySize, 4, "Clusters of one to seven servers, and half of them") {
+LAB_TEST(Raft2E, AnySize, 4, "One to seven servers; half of them are not a majority") {
   const int size = SupportedSize(1 + static_cast<int>(world.choices("test").Choose(7, "size")));
   Cluster cluster(world, {.servers = size, .steady = true});
   const Reign reign = AwaitCalm(cluster);

@@ -40,9 +40,10 @@ void CheckFollowerRefuses(Cluster& cluster, int follower, int successor) {
   const auto before = cluster.GetState(follower);
   if (!before.has_value() || before->is_leader || !cluster.Transfer(follower, successor)) return;
   if (cluster.GetState(follower).value_or(*before).is_leader) return;
-  cluster.Fail(raft_rules::kOnlyLeaderTransfers,
-               absl::StrFormat("n%d does not lead, but its TransferLeadership(%d) returned true",
-                               follower, successor));
+  cluster.Fail(
+      raft_rules::kOnlyLeaderTransfers,
+      absl::StrFormat("n%d is not the leader, but its TransferLeadership(%d) returned true",
+                      follower, successor));
 }
 
 // The votes of a transfer arrive when the successor has begun its next election. The oracles check
@@ -107,13 +108,13 @@ LAB_TEST(Raft2E, TransferToLaggard, 5, "The successor lacks hundreds of entries"
   cluster.Fail(
       raft_rules::kTransferToLaggard,
       absl::StrFormat("n%d was asked once a second for %s to hand over to n%d, which lacked %d "
-                      "entries, but n%d does not lead. The leader first brings its "
+                      "entries, but n%d is not the leader. The leader must first bring its "
                       "successor's log up to date (section 3.10 of the dissertation)",
                       reign.leader, raft_rules::kTransferToLaggard.Shown(), successor,
                       raft_rules::kTransferToLaggard.count(1), successor));
 }
 
-LAB_TEST(Raft2E, TransferToNobody, 5, "The successor is down, and the leader goes on") {
+LAB_TEST(Raft2E, TransferToNobody, 5, "The successor is down, and the leader continues") {
   Cluster cluster(world, {.servers = 3, .steady = true});
   const Reign reign = AwaitCalm(cluster);
   const int successor = cluster.After(reign.leader);
@@ -126,15 +127,15 @@ LAB_TEST(Raft2E, TransferToNobody, 5, "The successor is down, and the leader goe
     if (sim::Now() > end) {
       cluster.Fail(
           raft_rules::kTransferEnds,
-          absl::StrFormat("n%d, asked to hand over to n%d, which is down, takes no command %s "
-                          "later. A transfer that does not succeed within an election "
-                          "timeout is given up (section 3.10 of the dissertation)",
+          absl::StrFormat("n%d, asked to hand over to n%d, which is down, still rejects commands "
+                          "%s later. A transfer that does not succeed within an election timeout "
+                          "must be aborted (section 3.10 of the dissertation)",
                           reign.leader, successor, raft_rules::kTransferEnds.Shown()));
     }
     SleepMillis(50);
   }
   CheckStays(cluster, reign, absl::Seconds(4), 2,
-             "Its transfer has failed, and the other server hears it");
+             "Its transfer failed, and it can still reach the other server");
 }
 
 LAB_TEST(Raft2E, DeposedInTransfer, 1, "A leader is deposed during a transfer, and leads again") {
@@ -191,11 +192,10 @@ LAB_TEST(Raft2E, Windows, 3, "An input arrives between two critical sections") {
     if (!cluster.Transfer(leader, successor)) return;
     const auto started = cluster.Start(leader, cluster.NewCommand());
     if (!started.has_value() || !started->is_leader) return;
-    cluster.Fail(
-        raft_rules::kTransferNoCommand,
-        absl::StrFormat("TransferLeadership(%d) of n%d has returned true, and right after that "
-                        "its Start() took a command",
-                        successor, leader));
+    cluster.Fail(raft_rules::kTransferNoCommand,
+                 absl::StrFormat("TransferLeadership(%d) on n%d returned true, and right after "
+                                 "that its Start() accepted a command",
+                                 successor, leader));
   };
   Sweep(cluster).Run({scenarios.AtLeader("a leader hands over", transfer), scenarios.Election()},
                      12);

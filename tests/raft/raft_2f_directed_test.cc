@@ -36,11 +36,11 @@ bool Begins(Cluster& cluster, int leader, raft::Change change, int server) {
 //   second  {second, third, fourth}   needs 2 of 3: itself and `third`
 //
 // So both changes could be committed at the same index.
-LAB_TEST(Raft2F, ChangeOfAnOldSet, 8, "Two leaders change the same members") {
+LAB_TEST(Raft2F, ChangeOfAnOldSet, 8, "Two leaders change the same configuration") {
   sim::Enforce(raft_rules::kOwnTermFirst);
   Cluster cluster(world, {.servers = 4, .steady = true, .founders = std::set{0, 1, 2, 3}});
   Administrator administrator(cluster);
-  Director director(cluster, "two leaders change the same members");
+  Director director(cluster, "two leaders change the same configuration");
   const int first = administrator.AwaitCalm().leader;
   const int second = cluster.After(first, 1);
   const int third = cluster.After(first, 2);
@@ -67,7 +67,7 @@ LAB_TEST(Raft2F, ChangeOfAnOldSet, 8, "Two leaders change the same members") {
   director.MaybeRestartAll();
 }
 
-LAB_TEST(Raft2F, OneAtATime, 6, "A second change is asked for before the first is committed") {
+LAB_TEST(Raft2F, OneAtATime, 6, "A second change is requested before the first is committed") {
   sim::Enforce(raft_rules::kOneChange);
   Cluster cluster(world, {.servers = 5, .steady = true, .founders = std::set{0, 1, 2, 3, 4}});
   Administrator administrator(cluster);
@@ -80,7 +80,7 @@ LAB_TEST(Raft2F, OneAtATime, 6, "A second change is asked for before the first i
   for (int tries = 0; tries < 10; ++tries) {
     if (Begins(cluster, leader, kRemove, other)) {
       cluster.Fail(raft_rules::kOneChange,
-                   absl::StrFormat("n%d has begun to remove n%d, but the removal of n%d is not "
+                   absl::StrFormat("n%d began to remove n%d, but the removal of n%d is not "
                                    "committed: nobody else has received it",
                                    leader, other, one));
     }
@@ -137,7 +137,7 @@ LAB_TEST(Raft2F, StillNeeded, 6, "A server that has removed itself must lead onc
   if (MayUseOneServer()) administrator.AwaitAgreement(1);
 }
 
-LAB_TEST(Raft2F, LearnerVotes, 6, "A voter that takes itself for a learner must vote") {
+LAB_TEST(Raft2F, LearnerVotes, 6, "A voter that believes it is a learner must vote") {
   Cluster cluster(world, {.servers = 3, .steady = true, .founders = std::set{0, 1}});
   Administrator administrator(cluster);
   Director director(cluster, "a voter does not know of its own promotion");
@@ -155,12 +155,11 @@ LAB_TEST(Raft2F, LearnerVotes, 6, "A voter that takes itself for a learner must 
                  "the other voter acknowledged the promotion");
   cluster.Crash(leader);
   director.SetRule({});
-  AwaitElected(
-      cluster,
-      absl::StrFormat("n2's promotion must make n%d and n2 two of three voters, but n2 has not "
-                      "received that entry. A server votes, even if it takes itself for a learner "
-                      "(section 4.1 of the dissertation)",
-                      other));
+  AwaitElected(cluster,
+               absl::StrFormat("n2's promotion must make n%d and n2 two of three voters, but n2 "
+                               "has not received that entry. A server must vote even if it "
+                               "believes that it is a learner (section 4.1 of the dissertation)",
+                               other));
   administrator.AwaitAgreement(2);
   director.MaybeRestartAll();
 }
@@ -174,7 +173,7 @@ LAB_TEST(Raft2F, StrangerWins, 6, "A server votes for a candidate that it does n
   administrator.Add(3);
   administrator.AwaitAgreement(3);
   const int leader = cluster.AwaitOneLeader();
-  if (leader == 3) director.GiveUp("a founder led after n3 had joined");
+  if (leader == 3) director.GiveUp("an initial member led after n3 had joined");
   const int other = 1 - leader;
   director.SetRule([=](const Call& call) {
     return call.to == other && IsRequest(call, kAppendEntries) ? Fate::kLose : Fate::kDeliver;
@@ -188,20 +187,19 @@ LAB_TEST(Raft2F, StrangerWins, 6, "A server votes for a candidate that it does n
   cluster.Crash(leader);
   director.SetRule({});
   cluster.Connect(2);
-  AwaitElected(
-      cluster,
-      "Only n3 has the longest log, and needs the vote of n2. A server votes for candidates "
-      "that are not among its own members, too (section 4.1 of the dissertation)");
+  AwaitElected(cluster,
+               "Only n3 has the longest log, and needs the vote of n2. A server must vote even for "
+               "candidates outside its own configuration (section 4.1 of the dissertation)");
   administrator.AwaitAgreement(3);
   director.MaybeRestartAll();
 }
 
 // Figure 4.7 of the dissertation. The leader has removed a server, and nobody else has received the
 // entry. So the logs do not tell the others to refuse their votes.
-LAB_TEST(Raft2F, AsGoodALog, 5, "A removed server has as good a log as all others") {
+LAB_TEST(Raft2F, AsGoodALog, 5, "A removed server has an up-to-date log") {
   Cluster cluster(world, {.servers = 4, .steady = true, .founders = std::set{0, 1, 2, 3}});
   Administrator administrator(cluster);
-  Director director(cluster, "a removed server has as good a log as the voters");
+  Director director(cluster, "a removed server's log is as up-to-date as the voters' logs");
   const Reign reign = administrator.AwaitCalm();
   const int removed = cluster.After(reign.leader);
   const auto is_heartbeat = [&](const Call& call) {
@@ -228,11 +226,11 @@ LAB_TEST(Raft2F, AsGoodALog, 5, "A removed server has as good a log as all other
   if (state.has_value() && state->term > reign.term) {
     cluster.Fail(
         raft_rules::kSteadyLeader,
-        absl::StrFormat("n%d gets a heartbeat of its leader every 30 ms, but has left the "
-                        "leader's term %d for term %d. n%d was removed and has as good a log, "
-                        "but a server that hears a leader helps no candidate (section 4.2.3 "
-                        "of the dissertation)",
-                        one.to, reign.term, state->term, removed));
+        absl::StrFormat(
+            "n%d receives a heartbeat from its leader every 30 ms, but left the leader's term %d "
+            "for term %d. The removed server n%d has an up-to-date log, but a server that hears "
+            "from a leader must not support a candidate (section 4.2.3 of the dissertation)",
+            one.to, reign.term, state->term, removed));
   }
   director.Heal();
   administrator.Remove(removed);

@@ -71,7 +71,7 @@ LAB_TEST(Raft2F, ShrinkingCluster, 7, "A cluster shrinks from four servers to on
     CheckSize(cluster, administrator);
   }
   if (fewest > 1 || !administrator.Ask(kRemove, 0)) return;
-  cluster.Fail(raft_rules::kOneVoter, "n0 is the only voter, and has begun to remove itself");
+  cluster.Fail(raft_rules::kOneVoter, "n0 is the only voter, but began to remove itself");
 }
 
 LAB_TEST(Raft2F, NewServerUnderLoad, 6, "A new server catches up while commands arrive") {
@@ -101,7 +101,7 @@ LAB_TEST(Raft2F, UnreachableLearner, 5, "A learner that is down does not become 
   administrator.Remove(3);
 }
 
-LAB_TEST(Raft2F, RemovedServer, 6, "A removed server disturbs nobody") {
+LAB_TEST(Raft2F, RemovedServer, 6, "A removed server does not disrupt the cluster") {
   const bool was_away = Maybe(world, "away");
   Cluster cluster(world, {.servers = 4, .steady = true, .founders = std::set{0, 1, 2, 3}});
   Administrator administrator(cluster);
@@ -110,11 +110,10 @@ LAB_TEST(Raft2F, RemovedServer, 6, "A removed server disturbs nobody") {
   if (was_away) cluster.Disconnect(removed);
   administrator.Remove(removed);
   if (was_away) cluster.Connect(removed);
-  CheckStays(
-      cluster, reign, absl::Seconds(10), 3,
-      absl::StrFormat("n%d was removed, and may not know it. It asks for votes, but all others "
-                      "hear a leader",
-                      removed));
+  CheckStays(cluster, reign, absl::Seconds(10), 3,
+             absl::StrFormat("n%d was removed, and may not know it. It asks for votes, but all "
+                             "others hear from a leader",
+                             removed));
 }
 
 LAB_TEST(Raft2F, LeaderRemovesItself, 6, "A leader removes itself") {
@@ -132,13 +131,13 @@ LAB_TEST(Raft2F, LeaderRemovesItself, 6, "A leader removes itself") {
   }
   cluster.Fail(
       raft_rules::kRemovedLeader,
-      absl::StrFormat("n%d led and was removed, but %s later no voter leads. A leader that "
-                      "is not a voter steps down when its removal is committed (section 4.2.2 "
-                      "of the dissertation)",
-                      old, raft_rules::kRemovedLeader.Shown()));
+      absl::StrFormat(
+          "the leader n%d was removed, but %s later no voter leads. A leader that is not a voter "
+          "must step down when its removal is committed (section 4.2.2 of the dissertation)",
+          old, raft_rules::kRemovedLeader.Shown()));
 }
 
-LAB_TEST(Raft2F, DownToOne, 5, "One of two servers fails, and the other goes on alone") {
+LAB_TEST(Raft2F, DownToOne, 5, "One of two servers fails, and the other continues") {
   const int left = MayUseOneServer() ? 1 : 2;
   const std::set<int> founders = left == 1 ? std::set{0, 1} : std::set{0, 1, 2};
   Cluster cluster(world, {.servers = left + 1, .steady = true, .founders = founders});
@@ -163,7 +162,7 @@ void CheckRefuses(Cluster& cluster, int leader, const Nonsense& asked) {
   if (!reply.has_value() || reply->index == 0) return;
   cluster.Fail(
       raft_rules::kSenselessChange,
-      absl::StrFormat("n%d was asked to %s. Its ChangeMembers() returned index %d, and not 0",
+      absl::StrFormat("n%d was asked to %s. Its ChangeMembers() returned index %d; expected 0",
                       leader, absl::StrReplaceAll(asked.what, {{"%d", absl::StrCat(asked.server)}}),
                       reply->index));
 }
@@ -182,10 +181,10 @@ void CheckRefusesNonsense(Cluster& cluster, int leader) {
   if (!cluster.Transfer(leader, 3)) return;
   cluster.Fail(raft_rules::kSuccessorVotes,
                absl::StrFormat(
-                   "n3 is only a learner, but TransferLeadership(3) of n%d returned true", leader));
+                   "n3 is only a learner, but TransferLeadership(3) on n%d returned true", leader));
 }
 
-LAB_TEST(Raft2F, PatientNewcomers, 5, "Newcomers wait, and count in no majority") {
+LAB_TEST(Raft2F, PatientNewcomers, 5, "New servers wait, and do not count toward a majority") {
   Cluster cluster(world, {.servers = 7, .steady = true, .founders = std::set{0, 1, 2}});
   Administrator administrator(cluster);
   const Reign reign = administrator.AwaitCalm();
@@ -193,11 +192,10 @@ LAB_TEST(Raft2F, PatientNewcomers, 5, "Newcomers wait, and count in no majority"
   for (int server = 3; server < 7; ++server) {
     const auto state = cluster.GetState(server);
     if (!state.has_value() || !state->is_leader) continue;
-    cluster.Fail(
-        raft_rules::kMajorityVote,
-        absl::StrFormat("n%d says that it leads term %d, but it is not a member of any cluster. "
-                        "Of no voters, there is no majority",
-                        server, state->term));
+    cluster.Fail(raft_rules::kMajorityVote,
+                 absl::StrFormat("n%d claims to lead term %d, but it is not a member of any "
+                                 "cluster. An empty set of voters has no majority",
+                                 server, state->term));
   }
   // As learners, they keep no leader in its office.
   std::vector<int> side = {reign.leader};
@@ -231,7 +229,7 @@ LAB_TEST(Raft2F, ReplaceAll, 7, "Three new servers replace the first three") {
   administrator.AwaitAgreement(3);
 }
 
-LAB_TEST(Raft2F, RestartAfterGrowth, 6, "Five servers restart, of which three were the first") {
+LAB_TEST(Raft2F, RestartAfterGrowth, 6, "A cluster restarts after growing from three to five") {
   Cluster cluster(world, {.servers = 5,
                           .snapshots = Maybe(world, "snapshots"),
                           .steady = true,
@@ -249,7 +247,7 @@ LAB_TEST(Raft2F, RestartAfterGrowth, 6, "Five servers restart, of which three we
   administrator.AwaitAgreement(3);
 }
 
-LAB_TEST(Raft2F, RestartAfterRemovals, 5, "Five servers restart, of which two were removed") {
+LAB_TEST(Raft2F, RestartAfterRemovals, 5, "Five servers restart after two were removed") {
   Cluster cluster(world, {.servers = 5,
                           .snapshots = Maybe(world, "snapshots"),
                           .steady = true,
@@ -273,7 +271,7 @@ LAB_TEST(Raft2F, RestartAfterRemovals, 5, "Five servers restart, of which two we
   administrator.AwaitAgreement(2);
 }
 
-LAB_TEST(Raft2F, ComesBack, 5, "A removed server joins again, with its old disk") {
+LAB_TEST(Raft2F, ComesBack, 5, "A removed server rejoins with its old disk") {
   Cluster cluster(world, {.servers = 3,
                           .snapshots = Maybe(world, "snapshots"),
                           .steady = true,

@@ -27,7 +27,7 @@ void AddLearners(Administrator& administrator, int first, int end) {
   for (int server = first; server < end; ++server) administrator.Await(kAddLearner, server);
 }
 
-LAB_TEST(Raft2G, AllAtOnce, 7, "Three new servers take the place of the first three") {
+LAB_TEST(Raft2G, AllAtOnce, 7, "Three new servers replace the first three") {
   const bool snapshots = world.choices("test").Chance(1, 2, "snapshots");
   Cluster cluster(
       world, {.servers = 6, .snapshots = snapshots, .steady = true, .founders = std::set{0, 1, 2}});
@@ -55,8 +55,8 @@ LAB_TEST(Raft2G, BothMajorities, 8, "A majority of the old or of the new voters 
   sim::SleepFor(raft_rules::kStepDown.time());
   cluster.CheckNothingAppliedFrom(
       reply.index,
-      absl::StrFormat("the joint phase needs a majority of the old voters {0 1 2} and "
-                      "one of the new voters, and the %s voters are away",
+      absl::StrFormat("the joint phase needs a majority of the old voters {0 1 2} and a majority "
+                      "of the new voters, but the %s voters are unreachable",
                       old_away ? "old" : "new"),
       raft_rules::kJointPhase);
   cluster.CheckNoLeader();
@@ -65,7 +65,7 @@ LAB_TEST(Raft2G, BothMajorities, 8, "A majority of the old or of the new voters 
   administrator.AwaitAgreement(5);
 }
 
-LAB_TEST(Raft2G, NotReady, 5, "A learner that is down replaces nobody") {
+LAB_TEST(Raft2G, NotReady, 5, "A learner that is down cannot replace a voter") {
   Cluster cluster(world, {.servers = 5, .steady = true, .founders = std::set{0, 1, 2}});
   Administrator administrator(cluster);
   const int leader = administrator.AwaitCalm().leader;
@@ -74,18 +74,18 @@ LAB_TEST(Raft2G, NotReady, 5, "A learner that is down replaces nobody") {
     if (!reply.has_value() || reply->index == 0) continue;
     cluster.Fail(raft_rules::kSenselessVoters,
                  absl::StrFormat("the members are {0 1 2}, without learners. ReplaceVoters({%s}) "
-                                 "of n%d returned index %d, and not 0",
+                                 "on n%d returned index %d; expected 0",
                                  absl::StrJoin(voters, " "), leader, reply->index));
   }
   administrator.AddDeadLearner(3);
   administrator.CheckStaysLearner(3, [&] { return administrator.AskToReplace({0, 1, 3}); });
   administrator.Replace({0, 1});
-  administrator.CheckLearners({3}, "replace all voters by {0 1}");
+  administrator.CheckLearners({3}, "replace all voters with {0 1}");
   administrator.AwaitAgreement(2);
 }
 
 // Only one follower receives the joint phase, and then the leader fails for good.
-LAB_TEST(Raft2G, NextLeaderEnds, 7, "Another leader ends what the last one has begun") {
+LAB_TEST(Raft2G, NextLeaderEnds, 7, "A new leader finishes its predecessor's joint phase") {
   Cluster cluster(world, {.servers = 5, .steady = true, .founders = std::set{0, 1, 2}});
   Administrator administrator(cluster);
   Director director(cluster, "a leader fails during a joint phase");
@@ -109,7 +109,7 @@ LAB_TEST(Raft2G, NextLeaderEnds, 7, "Another leader ends what the last one has b
 }
 
 // n0 alone has the entry, so only n0 can win. It needs its own vote, as the old voter.
-LAB_TEST(Raft2G, OneForOne, 6, "A server takes the place of the only one") {
+LAB_TEST(Raft2G, OneForOne, 6, "A new server replaces the only voter") {
   const int voters = MayUseOneServer() ? 1 : 2;
   const std::set<int> founders = voters == 1 ? std::set{0} : std::set{0, 1};
   const std::set<int> successors = voters == 1 ? std::set{1} : std::set{2, 3};

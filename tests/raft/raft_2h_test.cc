@@ -37,12 +37,12 @@ void CheckReadsNeedNoEntries(Reads& reads) {
   if (needs_no_entries) return;
   cluster.FailUnlessExcused(
       raft_rules::kReadNoEntry,
-      absl::StrFormat("%d reads have added %d entries to the log. Only the first read of a "
-                      "term may need an entry (dissertation, section 6.4)",
+      absl::StrFormat("%d reads added %d entries to the log. Only the first read of a term may "
+                      "need an entry (dissertation, section 6.4)",
                       kReads, entries));
 }
 
-LAB_TEST(Raft2H, ReadsSeeWrites, 3, "A read covers the write before it") {
+LAB_TEST(Raft2H, ReadsSeeWrites, 3, "A read sees the preceding write") {
   sim::Enforce(raft_rules::kReadNoEntry);
   Reads reads(world, {.servers = 3});
   for (int i = 0; i < 5; ++i) {
@@ -65,8 +65,8 @@ LAB_TEST(Raft2H, Speed, 1, "A read does not wait for the next heartbeat") {
   if (millis > most) {
     reads.cluster().Fail(
         raft_rules::kReadSpeed,
-        absl::StrFormat("a read takes %d ms on average; wanted at most %d. Heartbeats must leave "
-                        "at once for a read, and their replies must wake the read",
+        absl::StrFormat("a read takes %d ms on average; expected at most %d. Heartbeats must be "
+                        "sent at once for a read, and their replies must wake the read",
                         millis, most));
   }
   CheckReadsNeedNoEntries(reads);
@@ -78,7 +78,7 @@ LAB_TEST(Raft2H, Speed, 1, "A read does not wait for the next heartbeat") {
                  .measure = AverageDuration(raft_rules::kReadSpeed, "a read", read)});
 }
 
-LAB_TEST(Raft2H, OneServer, 1, "A single server reads, also after a restart") {
+LAB_TEST(Raft2H, OneServer, 1, "A single server serves reads, even after a restart") {
   Reads reads(world, {.servers = SupportedSize(1)});
   Write(reads.cluster());
   reads.cluster().RestartAndConnect(0);
@@ -88,7 +88,7 @@ LAB_TEST(Raft2H, OneServer, 1, "A single server reads, also after a restart") {
 
 // The new leader does not know that the last entry is committed. Its only follower lacks that entry.
 // So the first reply is a refusal, which confirms the leader but commits nothing.
-LAB_TEST(Raft2H, FirstRead, 3, "A new leader reads before anybody writes") {
+LAB_TEST(Raft2H, FirstRead, 3, "A new leader serves reads before any write") {
   sim::Enforce(raft_rules::kReadNoEntry);
   Reads reads(world, {.servers = 3});
   Cluster& cluster = reads.cluster();
@@ -111,7 +111,7 @@ LAB_TEST(Raft2H, FirstRead, 3, "A new leader reads before anybody writes") {
   CheckReadsNeedNoEntries(reads);
 }
 
-LAB_TEST(Raft2H, Minority, 2, "A leader with a minority answers no read") {
+LAB_TEST(Raft2H, Minority, 2, "A leader in a minority serves no reads") {
   sim::Enforce(raft_rules::kReadNoEntry);
   Reads reads(world, {.servers = 5});
   Cluster& cluster = reads.cluster();
@@ -124,7 +124,7 @@ LAB_TEST(Raft2H, Minority, 2, "A leader with a minority answers no read") {
   CheckReadsNeedNoEntries(reads);
 }
 
-LAB_TEST(Raft2H, OldReplies, 2, "Replies to earlier requests confirm no read") {
+LAB_TEST(Raft2H, OldReplies, 2, "Replies to earlier requests do not confirm a read") {
   sim::Enforce(raft_rules::kReadNoEntry);
   Reads reads(world, {.servers = 3});
   Director director(reads.cluster());
@@ -195,7 +195,7 @@ void ReadBetweenTwoTerms(Reads& reads, Director& director) {
   SleepMillis(300);
 }
 
-LAB_TEST(Raft2H, PausedLeader, 2, "A leader wakes up after the election of another one") {
+LAB_TEST(Raft2H, PausedLeader, 2, "A paused leader resumes after another is elected") {
   sim::Enforce(raft_rules::kReadNoEntry);
   Reads reads(world,
               {.servers = 3, .slowest_save = absl::Milliseconds(world.options().seed % 2 * 4)});
@@ -215,7 +215,7 @@ LAB_TEST(Raft2H, PausedLeader, 2, "A leader wakes up after the election of anoth
   CheckReadsNeedNoEntries(reads);
 }
 
-LAB_TEST(Raft2H, Learners, 1, "Learners confirm no read") {
+LAB_TEST(Raft2H, Learners, 1, "Learners cannot confirm a read") {
   sim::Enforce(raft_rules::kReadNoEntry);
   Reads reads(world, {.servers = 5, .founders = {{0, 1, 2}}});
   Cluster& cluster = reads.cluster();

@@ -55,7 +55,7 @@ void Reads::AwaitRead() {
     }
   }
   sim::Failure failure = sim::FailureOf(
-      raft_rules::kReadEnds, "no read has ended within " + raft_rules::kReadEnds.Shown() +
+      raft_rules::kReadEnds, "no read completed within " + raft_rules::kReadEnds.Shown() +
                                  ", though a majority is connected");
   const sim::KnownFailure known(failure);
   failure.diagnosis = FindBlockedRead(last);
@@ -81,12 +81,12 @@ void Reads::AwaitManyReads() {
       return;
   }
   if (open.empty()) return;
-  sim::Failure failure = sim::FailureOf(
-      raft_rules::kReadEnds,
-      absl::StrFormat(
-          "n%d began %d reads within a few milliseconds, and has kept its term. After %s "
-          "it has answered %d of them, but not %s",
-          leader, begun, raft_rules::kReadEnds.Shown(), begun - open.size(), open.front()));
+  sim::Failure failure =
+      sim::FailureOf(raft_rules::kReadEnds,
+                     absl::StrFormat("n%d began %d reads within a few milliseconds, and kept its "
+                                     "term. After %s it had completed %d of them, but not %s",
+                                     leader, begun, raft_rules::kReadEnds.Shown(),
+                                     begun - open.size(), open.front()));
   const sim::KnownFailure known(failure);
   failure.diagnosis = FindBlockedRead(&reads_[open.front()]);
   cluster_.Fail(std::move(failure));
@@ -102,27 +102,27 @@ sim::Diagnosis Reads::FindBlockedRead(const Read* last) const {
                           .servers = {*health.leader}};
   };
   if (last == nullptr || last->server != *health.leader) {
-    return found("Its StartRead() has returned false.",
-                 "StartRead(): the conditions under which it refuses a read.");
+    return found("Its StartRead() returned false.",
+                 "Check the conditions under which StartRead() rejects a read.");
   }
   if (last->index.has_value()) {
     return found(absl::StrFormat("It answered a read with index %d, but never applied that index.",
                                  *last->index),
-                 "The leader's choice of the index for a read: it is the commit index.");
+                 "Check that the leader uses its commit index as the index of a read.");
   }
   const std::string began =
       absl::StrFormat("It began a read at %.3f s, and never sent kRead. ", Seconds(last->began));
   if (!health.has_committed_in_term) {
-    return found(began + "It has sent no entry of its own term that is committed.",
-                 "StartRead(): if nobody writes, the leader must append an entry of its term.");
+    return found(
+        began + "No entry that it sent in its own term is committed.",
+        "Check that StartRead() appends an entry in the leader's term if no client writes.");
   }
   return found(
-      began + "It has committed an entry of its term, and a majority answers its requests.",
-      "The wait of a read: its check that a majority has confirmed the leader, and the times that "
-      "each reply notes for this check. Then its checks of the role, the term and the commit "
-      "index. "
-      "If no fiber waits for the read: StartRead(), which must "
-      "begin this wait, and the sending of kRead.");
+      began + "It has committed an entry of its term, and a majority replies to its requests.",
+      "Check how a waiting read decides that a majority has confirmed the leader, and which times "
+      "each reply records for that. Then check its conditions on the role, the term and the commit "
+      "index. If no fiber waits for the read, check that StartRead() starts the wait and that "
+      "kRead is sent.");
 }
 
 bool Reads::AwaitAnswer(const Read& read, absl::Time deadline) {
@@ -139,7 +139,7 @@ void Reads::Answered(int server, const std::string& bytes) {
   if (found == reads_.end() || found->second.server != server) {
     cluster_.Fail(raft_rules::kReadId,
                   absl::StrFormat("n%d answered a read that it was never asked for. The data of "
-                                  "kRead is the id that StartRead() received",
+                                  "kRead must be the id that StartRead() received",
                                   server));
   }
   Read& read = found->second;
@@ -170,9 +170,9 @@ void Reads::CheckConfirmed(const std::string& id, const Read& read) const {
   if (2 * confirmed > voters) return;
   FailSafety(
       raft_rules::kReadConfirmed, {read.began},
-      absl::StrFormat("n%d answered read %s, which began at %.3f s, but only %d of %d voters "
-                      "have confirmed its leadership since then. A majority must answer "
-                      "requests that left after the read began (dissertation, section 6.4)",
+      absl::StrFormat("n%d answered read %s, which began at %.3f s, but only %d of %d voters have "
+                      "confirmed its leadership since then. A majority must reply to requests sent "
+                      "after the read began (dissertation, section 6.4)",
                       read.server, id, Seconds(read.began), confirmed, voters));
 }
 

@@ -32,7 +32,7 @@ class PassingFaults {
                 {"the loss of one reply on each link", [this] { LoseFirst(kReplySent); }},
                 {"a period without replies from a follower", [this] { SilenceFollowers(); }},
                 {"the end of a partition", [this] { PartitionFollowers(); }},
-                {"a change of the leader", [this] { ReplaceLeaderByPartition(cluster_); }}};
+                {"a leader change", [this] { ReplaceLeaderByPartition(cluster_); }}};
     }
     if (recovery_.restarts) {
       faults.push_back({"a restart of the followers", [this] { RestartFollowers(); }});
@@ -143,11 +143,11 @@ void CheckRecovery(Cluster& cluster, const Recovery& recovery) {
       if (++overruns < kMeasurements) continue;
       sim::Failure failure = sim::FailureOf(
           *overrun->rule,
-          absl::StrFormat("%s. This is %.0f s after %s, and nothing has failed since. The budget "
-                          "was met before that fault",
+          absl::StrFormat("%s. This was measured %.0f s after %s, and nothing has failed since. "
+                          "The budget was met before that fault",
                           overrun->message, absl::ToDoubleSeconds(sim::Now() - ended), fault.name));
       failure.diagnosis.step =
-          "Look for state that the fault has changed and that no later success resets, such as a "
+          "Look for state that the fault changed and that no later success resets, such as a "
           "longer pause, a retry mode or an extra fiber.";
       cluster.Fail(std::move(failure));
     }
@@ -172,7 +172,7 @@ Measurement AverageDuration(const sim::Rule& rule, std::string what,
       ++done;
       if (done >= kFewest && sim::Now() - began <= done * rule.time()) return std::nullopt;
     }
-    return Overrun{&rule, absl::StrFormat("%s takes %.1f ms on average; wanted at most %s", what,
+    return Overrun{&rule, absl::StrFormat("%s takes %.1f ms on average; expected at most %s", what,
                                           absl::ToDoubleMilliseconds(sim::Now() - began) / done,
                                           rule.Shown())};
   };

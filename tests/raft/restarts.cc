@@ -139,7 +139,7 @@ constexpr sim::Nanos kLastPlay = 60'000'000'000;
 void SweepSaves(Cluster& servers, const BusyWork& work, const Condition& condition) {
   for (int save = 1; servers.world().now() < kLastPlay; ++save) {
     Restart restart(servers, work, save);
-    sim::Log(sim::Topic::kTest, "%s restarts after its save number %d", condition.name, save);
+    sim::Log(sim::Topic::kTest, "%s restarts after save number %d", condition.name, save);
     (restart.*condition.play)();
     if (!restart.Recover()) return;
   }

@@ -29,7 +29,7 @@ bool NeedsSnapshotAfter(Cluster& cluster, int64_t index) {
 
 int64_t MeasureLag(Cluster& cluster) {
   if (!cluster.runs_raft()) return 0;
-  sim::Log(sim::Topic::kTest, "how many entries must a follower miss until it needs a snapshot?");
+  sim::Log(sim::Topic::kTest, "measuring how many entries a follower must miss to need a snapshot");
   // No log with the last of these numbers of entries is within raft_rules::kLogSize.
   for (const int64_t lag : {0, 10, 20, 40, 80, 150, 280}) {
     if (NeedsSnapshotAfter(cluster, kBehindFirstSnapshot + lag)) return lag;

@@ -20,8 +20,8 @@ bool Leads(Cluster& cluster, const Reign& reign) {
 [[noreturn]] void FailDeposed(Cluster& cluster, const Reign& reign, std::string_view why) {
   const auto state = cluster.GetState(reign.leader);
   cluster.Fail(raft_rules::kSteadyLeader,
-               absl::StrFormat("n%d led term %d and could always reach a majority, but it does "
-                               "not lead that term any more (now it is in term %d). %s",
+               absl::StrFormat("n%d led term %d and could always reach a majority, but it no "
+                               "longer leads that term (now it is in term %d). %s",
                                reign.leader, reign.term, state.has_value() ? state->term : 0, why));
 }
 
@@ -38,8 +38,8 @@ Reign AwaitCalm(Cluster& cluster) {
     if (Leads(cluster, reign) && cluster.CheckTerms() == reign.term) return reign;
   }
   cluster.Fail(raft_rules::kLeaderStays,
-               "nothing failed, but five times no leader stayed for a second. A server that hears "
-               "its leader begins no election (section 5.2)");
+               "nothing failed, but in 5 tries no leader kept its term for 1 s. A server that "
+               "hears from its leader must not start an election (section 5.2)");
 }
 
 void LinkOnly(Cluster& cluster, const std::vector<std::pair<int, int>>& links) {
@@ -66,8 +66,8 @@ void CheckStays(Cluster& cluster, const Reign& reign, absl::Duration time, int s
     const int applied = cluster.CountApplied(started->index);
     if (applied >= servers) continue;
     cluster.Fail(raft_rules::kSteadyLeader,
-                 absl::StrFormat("n%d accepted a command at index %d, and %s later only %s "
-                                 "had applied it; %d servers reach the leader",
+                 absl::StrFormat("n%d accepted a command at index %d, and %s later only %s had "
+                                 "applied it; %d servers can reach the leader",
                                  reign.leader, started->index, raft_rules::kSteadyLeader.Shown(),
                                  Counted(applied, "server"), servers));
   }
@@ -76,12 +76,11 @@ void CheckStays(Cluster& cluster, const Reign& reign, absl::Duration time, int s
 void CheckGaveWay(Cluster& cluster, const Reign& reign, int seconds) {
   const auto state = cluster.GetState(reign.leader);
   if (!state.has_value() || !state->is_leader) return;
-  cluster.Fail(
-      raft_rules::kStepDown,
-      absl::StrFormat("n%d says that it leads term %d, but no majority has answered it for "
-                      "%d s. A leader without a majority steps down after an election "
-                      "timeout (section 6.2 of the dissertation)",
-                      reign.leader, state->term, seconds));
+  cluster.Fail(raft_rules::kStepDown,
+               absl::StrFormat("n%d claims to lead term %d, but no majority has replied to it for "
+                               "%d s. A leader without a majority must step down after an election "
+                               "timeout (section 6.2 of the dissertation)",
+                               reign.leader, state->term, seconds));
 }
 
 void AwaitStepDown(Cluster& cluster, const Reign& reign) {
@@ -113,16 +112,16 @@ Reign AwaitTransfer(Cluster& cluster, const Reign& reign, int successor) {
     const auto state = cluster.GetState(successor);
     if (!state.has_value() || !state->is_leader) continue;
     if (state->term == reign.term + 1) return {.leader = successor, .term = state->term};
-    cluster.Fail(raft_rules::kTransfer,
-                 absl::StrFormat(
-                     "n%d handed over in term %d, and n%d leads term %d. One election is enough: "
-                     "every server gives its vote, also the old leader, because the leader "
-                     "itself has asked for this election (section 4.2.3 of the dissertation)",
-                     reign.leader, reign.term, successor, state->term));
+    cluster.Fail(
+        raft_rules::kTransfer,
+        absl::StrFormat("n%d handed over in term %d, and n%d leads term %d. One election is "
+                        "enough: every server grants its vote, even the old leader, because the "
+                        "leader itself asked for this election (section 4.2.3 of the dissertation)",
+                        reign.leader, reign.term, successor, state->term));
   }
   cluster.Fail(
       raft_rules::kTransfer,
-      absl::StrFormat("n%d has begun to hand over to n%d, but %s later n%d does not lead. The "
+      absl::StrFormat("n%d began to hand over to n%d, but %s later n%d is not the leader. The "
                       "leader brings its successor's log up to date and sends TimeoutNow. The "
                       "successor starts an election at once, without PreVote, and asks for votes "
                       "with RequestVoteNow (section 3.10 of the dissertation)",

@@ -21,7 +21,7 @@ std::optional<Overrun> MeasureIdleRpcs(Cluster& cluster) {
   const int64_t most = rule.count() * cluster.size();
   if (rpcs <= most) return std::nullopt;
   return Overrun{
-      &rule, absl::StrFormat("%d RPCs in 1 s without a command; wanted at most %d", rpcs, most)};
+      &rule, absl::StrFormat("%d RPCs in 1 s without a command; expected at most %d", rpcs, most)};
 }
 
 std::optional<Overrun> MeasureCommandRpcs(Cluster& cluster) {
@@ -32,7 +32,7 @@ std::optional<Overrun> MeasureCommandRpcs(Cluster& cluster) {
   cluster.AwaitAgreement(cluster.NewCommand(), {.expected = 3, .retry = true});
   const int64_t rpcs = cluster.TotalReceivedRpcs() - before;
   if (rpcs <= rule.count()) return std::nullopt;
-  return Overrun{&rule, absl::StrFormat("%d RPCs for %d commands on 3 servers; wanted at most %d",
+  return Overrun{&rule, absl::StrFormat("%d RPCs for %d commands on 3 servers; expected at most %d",
                                         rpcs, rule.count(1), rule.count())};
 }
 
@@ -50,7 +50,7 @@ std::optional<Overrun> MeasureCommandBytes(Cluster& cluster) {
     if (done >= kFewest && bytes <= rule.count() * done / rule.count(1)) return std::nullopt;
   }
   return Overrun{
-      &rule, absl::StrFormat("%d bytes were sent for %d commands of %d bytes; wanted at most %d",
+      &rule, absl::StrFormat("%d bytes were sent for %d commands of %d bytes; expected at most %d",
                              bytes, rule.count(1), rule.count(2), rule.count())};
 }
 
@@ -131,7 +131,7 @@ void CheckTrafficAfterLateReplies(Cluster& cluster, int64_t lag) {
           *overrun->rule,
           absl::StrFormat("%s. A follower's %s arrived late, after that follower had caught up, "
                           "and nothing has failed since",
-                          overrun->message, is_refusal ? "refusal" : "successful reply"));
+                          overrun->message, is_refusal ? "rejection" : "successful reply"));
       failure.diagnosis.step =
           "Check that a late reply cannot move nextIndex back to matchIndex or below, or that the "
           "next success moves it forward again.";

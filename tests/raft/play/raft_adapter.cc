@@ -150,8 +150,8 @@ absl::Status RaftAdapter::Campaign(NodeId candidate, const Nodes& voters,
   const auto has_acted = [&] { return !driver_.Movable(is_with_voter).empty() || is_reached(); };
   for (int round = 1; round <= 2 * kRoundsOfCampaign; ++round) {
     if (!driver_.RunClocks({candidate}, kPatience, has_acted)) {
-      if (voters.empty()) return Misfit(absl::StrFormat("n%d reaches no voter", candidate));
-      return Misfit(absl::StrFormat("n%d has not asked %s for a vote in %s of its own time",
+      if (voters.empty()) return Misfit(absl::StrFormat("n%d cannot reach any voter", candidate));
+      return Misfit(absl::StrFormat("n%d did not ask %s for a vote in %s of its own time",
                                     candidate, driver_.roster().NamesOf(voters),
                                     absl::FormatDuration(kPatience)));
     }
@@ -165,7 +165,7 @@ absl::Status RaftAdapter::Campaign(NodeId candidate, const Nodes& voters,
     }
   }
   const bool are_enough = 2 * (std::ssize(voters) + 1) > cluster_.size();
-  return Misfit(absl::StrFormat("n%d has asked %s %d times, and has not won. %s", candidate,
+  return Misfit(absl::StrFormat("n%d asked %s %d times, but did not win. %s", candidate,
                                 driver_.roster().NamesOf(voters), 2 * kRoundsOfCampaign,
                                 are_enough ? "Is its log as up to date as theirs (section 5.4.1)?"
                                            : "Together they are not a majority"));
@@ -194,7 +194,7 @@ absl::Status RaftAdapter::Submit(const Arguments& step) {
     driver_.WithClock(step.subject, [&] { reply = cluster_.Start(step.subject, command); });
     if (!reply.has_value()) return driver_.CheckRuns(step.subject);
     if (!reply->is_leader)
-      return Misfit("Start() has refused the command: " + DescribeState(step.subject));
+      return Misfit("Start() rejected the command: " + DescribeState(step.subject));
     ExtendLog(step.subject, reply->term, reply->index);
   }
   return absl::OkStatus();
@@ -207,7 +207,7 @@ absl::Status RaftAdapter::Replicate(const Arguments& goal) {
   const raft::GetStateReply state = StateOf(leader);
   if (!state.is_leader) return Misfit(DescribeState(leader));
   if (followers.empty() && cluster_.size() > 1)
-    return Misfit(absl::StrFormat("n%d reaches no follower", leader));
+    return Misfit(absl::StrFormat("n%d cannot reach any follower", leader));
   Leadership& leadership = leaderships_[{leader, state.term}];
   const auto is_with_follower = [&](const Call& it) {
     return it.from == leader && followers.contains(it.to);
@@ -228,7 +228,7 @@ absl::Status RaftAdapter::Replicate(const Arguments& goal) {
     return behind;
   };
   if (const Nodes behind = exchange_after(0); !behind.empty()) {
-    return Misfit(absl::StrFormat("no acknowledgement of index %d has come from %s; %s",
+    return Misfit(absl::StrFormat("no acknowledgement of index %d arrived from %s; %s",
                                   leadership.log_end, driver_.roster().NamesOf(behind),
                                   DescribeState(leader)));
   }
