@@ -118,15 +118,14 @@ class Endpoint {
     for (const auto& [name, handler] : handlers_) known.push_back(name);
     sim::Failure failure = sim::FailureOf(
         sim::run_rules::kInterface,
-        absl::StrFormat("n%d was called as \"%s\", and answers only to: %s. Each method needs a "
-                        "Handle(), and its service a Serve(), when the server is built",
+        absl::StrFormat("n%d received a call to \"%s\", but has handlers only for: %s. Each method "
+                        "needs a Handle(), and its service a Serve(), when the server is built",
                         machine_->id(), method,
                         known.empty() ? "nothing" : absl::StrJoin(known, ", ")));
-    failure.diagnosis = {
-        .step =
-            "The constructor that builds this service: its names, and a Handle() for each "
-            "method before the Serve(). Then the name that the caller uses.",
-        .servers = {machine_->id()}};
+    failure.diagnosis = {.step =
+                             "Check that the service's constructor calls Handle() for each method "
+                             "before Serve(). Then check that the caller uses the same names.",
+                         .servers = {machine_->id()}};
     sim::Fail(std::move(failure));
   }
 

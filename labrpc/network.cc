@@ -41,7 +41,7 @@ constexpr Nanos kMostExcused = 5'000'000'000;  // of the busy time during one qu
 void CheckSize(NodeId from, const std::string& method, std::string_view bytes) {
   if (bytes.size() <= kMostMessageBytes) return;
   sim::Fail(sim::run_rules::kResources,
-            absl::StrFormat("n%d sent %d MiB in one message (%s); the network takes %d MiB", from,
+            absl::StrFormat("n%d sent %d MiB in one message (%s); the limit is %d MiB", from,
                             bytes.size() >> 20, method, kMostMessageBytes >> 20));
 }
 
@@ -158,7 +158,7 @@ void Network::SendRequest(Call call, Nanos at) {
     sent.args = {};  // nobody will read them, and there may be many such calls
     const uint64_t millis =
         long_delays_ ? model_.long_unreachable_millis : model_.unreachable_millis;
-    FailCallAt(id, at + Millis(choices_.Choose(millis, "unreachable")), "nobody there");
+    FailCallAt(id, at + Millis(choices_.Choose(millis, "unreachable")), "unreachable");
     return;
   }
   Nanos when = at + TravelTime("request-delay");
@@ -333,7 +333,7 @@ void Network::LookAtRunningCalls() {
     world_.At(call.handed_over_at + looks * look, [this, id = id] {
       const auto it = calls_.find(id);
       if (it == calls_.end() || it->second.state != Call::State::kHandling) return;
-      if (!Reachable(it->second)) FailCall(id, "cut off while it was handled");
+      if (!Reachable(it->second)) FailCall(id, "disconnected during the call");
     });
   }
 }
@@ -409,9 +409,8 @@ std::optional<std::string> Network::Ask(NodeId node, const std::string& method, 
     const Nanos busy = std::min(sim::BusyTimeOf(node) - busy_before, kMostExcused);
     if (busy == std::exchange(excused, busy)) break;
     world_.Warn(node,
-                "this server answers late because hundreds of fibers keep becoming runnable, and "
-                "each turn or lock costs 1 "
-                "us. Does one WakeAll() wake all waiting handlers?");
+                "this server replies late because hundreds of fibers keep becoming runnable, and "
+                "each turn or lock costs 1 us. Does one WakeAll() wake all waiting handlers?");
   }
   questions_.erase(id);
   return std::move(question.answer);

@@ -32,7 +32,7 @@ void NoteFailedAssert(const char* condition, const char* file, int line) {
   const Warning warning = {.kind = Warning::Kind::kAssertion,
                            .place = place,
                            .text = absl::StrCat("failed assertion: assert(", condition, ") at ",
-                                                place, " was false. The server went on")};
+                                                place, " was false. The server continued")};
   const bool is_on_node = threads::IsOnNode();
   if (!is_on_node || g_breakpoint.stops_at_asserts)
     std::fprintf(stderr, "%s\n", warning.text.c_str());

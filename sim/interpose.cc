@@ -113,11 +113,11 @@ bool HasFiles(int count, const fd_set* reads, const fd_set* writes, const fd_set
 // A wait for no file is a sleep.
 int WaitForFiles(const char* function, bool has_files, absl::Duration timeout) {
   if (has_files) {
-    Failure failure = FailureOf(
-        run_rules::kInterface,
-        std::string("the program called ") + function +
-            " to wait for a file or a socket: a run has none, because they do not follow virtual "
-            "time. Use labrpc for messages");
+    Failure failure =
+        FailureOf(run_rules::kInterface,
+                  std::string("the program called ") + function +
+                      " to wait for a file or a socket: the simulator has neither, because they do "
+                      "not follow virtual time. Use labrpc for messages");
     failure.backtrace = CaptureBacktrace();
     Fail(std::move(failure));
   }

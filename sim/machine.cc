@@ -248,11 +248,11 @@ void Machine::Warn(const Warning& warning) {
 void Machine::Go(std::string name, std::function<void()> body, const void* started_by) {
   const races::Unwatched unwatched;
   if (id_ != kJudge && std::ssize(live_) == run_rules::kResources.count(3)) {
-    Failure failure = FailureOf(
-        run_rules::kResources,
-        absl::StrFormat("n%d has more than %s fibers. Does a loop start fibers without a pause, or "
-                        "fibers that wait for ever?",
-                        id_, run_rules::kResources.Shown(3)));
+    Failure failure =
+        FailureOf(run_rules::kResources,
+                  absl::StrFormat("n%d has more than %s fibers. Does a loop start fibers without a "
+                                  "pause, or fibers that wait forever?",
+                                  id_, run_rules::kResources.Shown(3)));
     failure.backtrace = CaptureBacktrace();
     Fail(std::move(failure));
   }
@@ -311,11 +311,10 @@ void Machine::CountTurn(Place place) {
   if (++self->turns <= kMostTurns || id_ == kJudge) return;
   Failure failure = FailureOf(run_rules::kNoHang);
   failure.message = absl::StrFormat(
-      "\"%s\" on n%d polls without a pause%s: %d looks in %.3f s of virtual time. Let it wait "
-      "for the change, with a condition variable, or sleep. If it already waits there, each wait "
-      "ends "
-      "at once. Look for a deadline that has passed and is never renewed, or for a loop that "
-      "repeats a call or a message",
+      "\"%s\" on n%d polls without a pause%s: %d times in %.3f s of virtual time. Make it sleep or "
+      "wait on a condition variable. If it already does, each wait is ending immediately. Look for "
+      "a deadline that has passed and is never renewed, or for a loop that repeats a call or a "
+      "message",
       self->name, id_, place.line > 0 ? absl::StrCat(" at ", place.ToString()) : "", kMostTurns,
       static_cast<double>(clock_ - self->turns_since) / 1e9);
   failure.detail = DescribeFibers();
@@ -328,8 +327,8 @@ void Machine::CountTimeout(Fiber* fiber) {
   if (++fiber->timeouts != kMostTimeouts + 1) return;
   const std::string place = fiber->waits_at.ToString();
   const std::string text = absl::StrFormat(
-      "\"%s\" polls at %s, more than %d times a second, and this makes every run slow. Let it wait "
-      "for the change, with a condition variable",
+      "\"%s\" polls at %s, more than %d times per second, which slows down every run. Wait on a "
+      "condition variable instead",
       fiber->name, place, kMostTimeouts);
   Warn({.kind = Warning::Kind::kPolling, .place = place, .text = text});
 }
@@ -351,11 +350,11 @@ void Machine::Suspend(WaitKind kind, Place place, const Mutex* mutex) {
   if (kind == WaitKind::kCall && serves_ && !booted_ && self == live_.front()) {
     Failure failure = FailureOf(run_rules::kInterface);
     failure.message = absl::StrFormat(
-        "n%d calls outside its machine while it boots; a server gets messages only after its "
-        "constructors have returned, so this call would wait for ever",
+        "n%d made a remote call while booting; a server receives messages only after its "
+        "constructors have returned, so this call would wait forever",
         id_);
     failure.diagnosis = {
-        .step = "The constructor in the backtrace: make its call later, or on a new fiber.",
+        .step = "Move the call out of the constructor in the backtrace, or make it on a new fiber.",
         .servers = {id_}};
     failure.backtrace = CaptureBacktrace();
     Fail(std::move(failure));
@@ -392,7 +391,7 @@ void Machine::FinishCurrent() {
   Fiber* self = CurrentFiber();
   if (!self->held.empty()) {
     Fail(run_rules::kInterface,
-         absl::StrFormat("\"%s\" on n%d ended and never unlocked the mutex that it locked at %s",
+         absl::StrFormat("\"%s\" on n%d ended without unlocking the mutex that it locked at %s",
                          self->name, id_, self->held.back().place.ToString()));
   }
   live_.back()->live_index = self->live_index;

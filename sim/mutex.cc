@@ -93,7 +93,7 @@ void Mutex::AssertHeld() const {
   const Fiber* self = Self();
   if (holder_ == self) return;
   Failure failure = FailureOf(run_rules::kInterface);
-  failure.message = absl::StrFormat("\"%s\" uses a mutex as if it held it, but %s does", self->name,
+  failure.message = absl::StrFormat("\"%s\" must hold the mutex here, but %s holds it", self->name,
                                     holder_ != nullptr ? "\"" + holder_->name + "\"" : "nobody");
   failure.backtrace = CaptureBacktrace();
   Fail(std::move(failure));

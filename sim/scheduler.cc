@@ -47,7 +47,7 @@ class Algorithm final : public boost::fibers::algo::algorithm {
     if (next == nullptr) {
       Fail(run_rules::kInterface,
            "a fiber waits in Boost.Fiber itself; use sim::SleepFor, sim::Mutex, sim::CondVar and "
-           "sim::Channel, which know the world's clock");
+           "sim::Channel, which follow virtual time");
     }
     return std::exchange(next, nullptr);
   }
@@ -120,10 +120,10 @@ char* AllocateStack() {
     if (more == MAP_FAILED) {
       Failure failure = FailureOf(
           run_rules::kResources,
-          absl::StrFormat("there is no memory for more fibers: each of the %d fibers has a stack "
-                          "of %d KiB. Does a loop start fibers without a pause, or fibers that "
-                          "wait for ever?",
-                          made, StackBytes() >> 10));
+          absl::StrFormat(
+              "there is no memory for more fibers: each of the %d fibers has a stack of %d KiB. "
+              "Does a loop start fibers without a pause, or fibers that wait forever?",
+              made, StackBytes() >> 10));
       failure.backtrace = CaptureBacktrace();
       Fail(std::move(failure));
     }

@@ -29,70 +29,69 @@ std::string KvWitness::Answer(size_t i) const { return Describe(KvModel(), histo
 KeyVerdict KvWitness::UnknownText(size_t get, size_t place) const {
   const std::string_view value = history_[get].output.value;
   return Illegal(history_, {get},
-                 absl::StrCat(Answer(get), ", but no Put or Append wrote the text at byte ", place,
+                 absl::StrCat(Answer(get), ", but no Put or Append wrote the data at byte ", place,
                               ": ", Quoted(value.substr(place)), "."));
 }
 
 KeyVerdict KvWitness::PutIsNotFirst(size_t get, size_t put) const {
   return Illegal(history_, {get, put},
-                 absl::StrCat(Answer(get), ", in which the text of ", Call(put),
+                 absl::StrCat(Answer(get), ", in which the value of ", Call(put),
                               " does not come first, but a Put replaces the whole value."));
 }
 
 KeyVerdict KvWitness::AppendedTwice(size_t get, size_t append) const {
   return Illegal(history_, {get, append},
-                 absl::StrCat(Answer(get), ", in which the text of ", Call(append),
+                 absl::StrCat(Answer(get), ", in which the value of ", Call(append),
                               " occurs twice, but it was appended only once."));
 }
 
 KeyVerdict KvWitness::AppendedToTwoValues(size_t get, size_t other_get, size_t append) const {
   return Illegal(
       history_, {get, other_get, append},
-      absl::StrCat(
-          "The text of ", Call(append),
-          " is in two values that began in different ways, but it was appended only once: ",
-          Answer(get), "; ", Answer(other_get), "."));
+      absl::StrCat("The value of ", Call(append),
+                   " is in two results with different beginnings, but it was appended only once: ",
+                   Answer(get), "; ", Answer(other_get), "."));
 }
 
 KeyVerdict KvWitness::Disagree(size_t get, size_t other_get) const {
   return Illegal(history_, {get, other_get},
                  absl::StrCat(Answer(get), ", and ", Answer(other_get),
-                              ". Both values began in the same way, and after that texts are only "
-                              "appended, so one must begin with the other."));
+                              ". Both results grew from the same value by Appends alone, so one "
+                              "must be a prefix of the other."));
 }
 
 KeyVerdict KvWitness::Skipped(size_t lacks, size_t has, size_t append) const {
-  return Illegal(
-      history_, {lacks, has},
-      absl::StrCat("The text of ", Call(append), " is lost. ", Answer(has), ", which has it. But ",
-                   Answer(lacks), ", which has other texts in its place."));
+  return Illegal(history_, {lacks, has},
+                 absl::StrCat("The value of ", Call(append), " is lost. ", Answer(has),
+                              ", which contains it. But ", Answer(lacks),
+                              ", which has other values in its place."));
 }
 
 KeyVerdict KvWitness::WrongOrder(size_t earlier, size_t later, size_t longest) const {
   if (IsGet(later) && !IsGet(earlier)) {
-    return Illegal(
-        history_, {earlier, later},
-        absl::StrCat(Answer(later), ", which has the text of ", Call(earlier),
-                     " in it, but that operation began only after the Get had returned."));
+    return Illegal(history_, {earlier, later},
+                   absl::StrCat(Answer(later), ", which contains the value of ", Call(earlier),
+                                ", but that operation began only after the Get had returned."));
   }
   if (IsGet(later)) {
     return Illegal(history_, {earlier, later},
                    absl::StrCat(Answer(earlier), ", but before it began, ", Answer(later),
-                                ", so a text has disappeared."));
+                                ", so a value disappeared."));
   }
   if (IsGet(earlier)) {
-    return Illegal(history_, {earlier, later, longest},
-                   absl::StrCat(Answer(earlier), ", but ", Call(later),
-                                " had returned before it began. The text is missing, although "
-                                "another Get shows it: ",
-                                Answer(longest), "."));
+    return Illegal(
+        history_, {earlier, later, longest},
+        absl::StrCat(
+            Answer(earlier), ", but ", Call(later),
+            " had returned before it began. That write is missing, although another Get shows it: ",
+            Answer(longest), "."));
   }
   return Illegal(
       history_, {earlier, later, longest},
       absl::StrCat(
-          Answer(longest), ", in which the text of ", Call(later), " comes after that of ",
+          Answer(longest), ", in which the value of ", Call(later), " comes after that of ",
           Call(earlier),
-          ", but it had returned before the other began. So it took effect too late, or again."));
+          ", but it had returned before the other began. So it took effect too late, or twice."));
 }
 
 std::string KvWitness::Life(const Block& block) const {
@@ -127,10 +126,10 @@ KeyVerdict KvWitness::Crossed(const Block& x, const Block& y) const {
   if (!y.first_return) {
     return Illegal(
         history_, std::move(witness),
-        absl::StrCat("The text of ", x.put ? Call(*x.put) : Call(*x.first_return), " is lost. ",
+        absl::StrCat("The value of ", x.put ? Call(*x.put) : Call(*x.first_return), " is lost. ",
                      Answer(*x.first_return), " before ", Call(y.last_call),
-                     " began. But that operation found a value without the text of any Put: ",
-                     Answer(y.last_call), ".", seen));
+                     " began. But that operation did not see any Put: ", Answer(y.last_call), ".",
+                     seen));
   }
   witness.insert(witness.end(), {*y.first_return, x.last_call});
   ShowMembers(y, *y.first_return, &witness, &seen);

@@ -210,11 +210,11 @@ bool TransactionEffects::BlameUnwritten(const Key& key, const Read& read, size_t
     const TransactionOperation& op = history_[i];
     if (op.is_open() || !op.output.refused_by) continue;
     if (std::ranges::none_of(op.input.steps, wrote_it)) continue;
-    Blame(key, i, read.by, "a read found the text of a refused transaction");
+    Blame(key, i, read.by, "a read found a value from a rejected transaction");
     return false;
   }
   Blame({read.by}, absl::StrCat(Describe(TransactionModel(), history_[read.by]), ": in ",
-                                Quoted(key.name), " it found a text that nobody wrote."));
+                                Quoted(key.name), " it found a value that nobody wrote."));
   return false;
 }
 
@@ -228,12 +228,13 @@ void TransactionEffects::Blame(const Key& key, size_t x, size_t y, const std::st
 }
 
 void TransactionEffects::BlameTorn(const Key& key, size_t writer, size_t reader) {
-  Blame(key, writer, reader, "the reader did not find all appended texts of the writer together");
+  Blame(key, writer, reader,
+        "the reader did not find all of the writer's appended values together");
 }
 
 void TransactionEffects::BlameTwice(const Key& key, const Tokens::Token& token) {
   Blame(key, token.writer, key.longest.by,
-        absl::StrCat("a read found the text ", Quoted(token.text),
+        absl::StrCat("a read found the value ", Quoted(token.text),
                      " twice, but it was appended once"));
 }
 

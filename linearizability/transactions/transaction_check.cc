@@ -70,7 +70,7 @@ class TransactionGraph {
     for (const Read& read : key.reads) {
       if (!key.longest.text.starts_with(read.text)) {
         return effects_.Blame(key, read.by, key.longest.by,
-                              "found texts that contradict each other");
+                              "found values that contradict each other");
       }
       const auto last = std::ranges::lower_bound(pieces, read.text.size(), {}, &Piece::end);
       const bool is_whole = read.text.empty() || last->end == read.text.size();
@@ -101,7 +101,7 @@ class TransactionGraph {
       if (!read.writes) continue;
       const auto [other, is_first] = next.emplace(read.text, read.by);
       if (!is_first)
-        return effects_.Blame(key, other->second, read.by, "both wrote over the same value");
+        return effects_.Blame(key, other->second, read.by, "both overwrote the same value");
     }
     for (const Read& read : key.reads) {
       if (!read.text.empty()) AddSeen(key.put.at(read.text), read.by, number);
@@ -122,7 +122,7 @@ class TransactionGraph {
   void AddSeen(size_t writer, size_t reader, size_t key) {
     if (writer == reader)
       return effects_.Blame(effects_.keys()[key], writer, reader,
-                            "found its own text before it wrote it");
+                            "found its own value before it wrote it");
     Add(writer, reader, Why::kSeen, key);
   }
 
@@ -179,7 +179,7 @@ class TransactionGraph {
                          " is lost:\n  T1: ", Describe(TransactionModel(), history_[i]),
                          "\n  T2: ", Describe(TransactionModel(), history_[last.by]),
                          "\nT1 had returned before T2 began.\nT2 is the last read of the key, but "
-                         "the text of T1 is missing.\n");
+                         "the value of T1 is missing.\n");
         return Report{.verdict = Verdict::kIllegal, .explanation = text, .witness = {i, last.by}};
       }
     }
@@ -202,7 +202,7 @@ class TransactionGraph {
       steps.back().to = edge.to;
     }
     std::string text =
-        absl::StrCat("No order of these ", steps.size(), " transactions explains their answers:\n");
+        absl::StrCat("No order of these ", steps.size(), " transactions explains their results:\n");
     std::vector<size_t> witness;
     for (size_t i = 0; i < steps.size(); ++i) {
       witness.push_back(steps[i].from);
@@ -223,11 +223,11 @@ class TransactionGraph {
           break;
         case Why::kBehind:
           if (!is_direct[i]) {
-            absl::StrAppend(&text, "In ", key, ", a read found the text of ", x,
-                            ", but the text of ", y, " is missing.\n");
+            absl::StrAppend(&text, "In ", key, ", a read found the value of ", x,
+                            ", but the value of ", y, " is missing.\n");
             break;
           }
-          absl::StrAppend(&text, "In ", key, ", the text of ", y, " stands behind that of ", x,
+          absl::StrAppend(&text, "In ", key, ", the value of ", y, " comes after that of ", x,
                           ".\n");
           break;
         case Why::kReturned:

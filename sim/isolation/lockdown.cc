@@ -443,8 +443,8 @@ std::vector<Warning> TakeRefusalWarnings() {
     std::free(name);
     const std::string place = PlaceOf(refusal);
     const std::string text = absl::StrFormat(
-        "a server asked the operating system for \"%s\"%s, and was refused: it has its messages, "
-        "its Persister and its memory, and nothing else",
+        "a server asked the operating system for \"%s\"%s, which is not allowed: a server may use "
+        "only its messages, its Persister and its memory",
         call, place.empty() ? "" : " at " + place);
     warnings.push_back(
         {.kind = Warning::Kind::kRefusal, .place = place, .text = text, .subject = call});

@@ -315,22 +315,21 @@ std::optional<Failure> RemoteHost::Silence(NodeId node, pollfd pipe) {
   if (now > absl::Seconds(kMostRunSeconds)) {
     return FailureOf(
         run_rules::kRealTime,
-        absl::StrFormat("the run has taken %d s of real time, and now waits for n%d's process",
+        absl::StrFormat("the run has taken %d s of real time, and is now waiting for n%d's process",
                         kMostRunSeconds, node));
   }
   if (now - *silent_since_ < absl::Seconds(kSilenceSeconds)) return std::nullopt;
-  return FailureOf(
-      run_rules::kRealTime,
-      absl::StrFormat("n%d has not answered for %d s of real time: its process is blocked, or "
-                      "computes without end",
-                      node, kSilenceSeconds));
+  return FailureOf(run_rules::kRealTime,
+                   absl::StrFormat("n%d has not responded for %d s of real time: its process is "
+                                   "blocked or in an infinite loop",
+                                   node, kSilenceSeconds));
 }
 
 // The node's pipe is closed: the process has ended, or has closed the pipe itself.
 Failure RemoteHost::End(NodeId node) {
   const auto sample = [&] { return ActivityOfHosted(process(node).printed_file); };
   if (!WaitFor(process(node).life, kEndMillis, sample)) {
-    return Forgery(node, "it has closed the descriptor, and goes on");
+    return Forgery(node, "it closed the descriptor and kept running");
   }
   int status = 0;
   if (read(process(node).life, &status, sizeof(status)) != sizeof(status)) {
@@ -361,11 +360,11 @@ Failure RemoteHost::End(NodeId node) {
 // A server can cause this end only by using too much memory.
 Failure RemoteHost::Killed(NodeId node) const {
   if (EndedForMemory() > ended_for_memory_) {
-    Failure failure =
-        FailureOf(run_rules::kResources,
-                  absl::StrFormat("the servers have taken more than %d MiB of memory together; "
-                                  "n%d's process had most of it",
-                                  kMostServersBytes >> 20, node));
+    Failure failure = FailureOf(
+        run_rules::kResources,
+        absl::StrFormat(
+            "the servers used more than %d MiB of memory in total; n%d's process used the most",
+            kMostServersBytes >> 20, node));
     failure.by_real_clock = true;
     return failure;
   }

@@ -146,9 +146,9 @@ Origin CauseAt(const Trail& trail, const char* note) {
 // The function to which a dead variable belonged, as far as the recorded call chains tell.
 Origin LastOwner(const Fiber& stack, const void* address) {
   if (const int owner = OwnerAtStart(stack, address); owner >= 0) {
-    return CauseAt(
-        {CurrentFiber()->history->start.returns[owner]},
-        "Capture a copy, not a reference or pointer. The variable ended with this function");
+    return CauseAt({CurrentFiber()->history->start.returns[owner]},
+                   "Capture a copy, not a reference or pointer. The variable's lifetime ended with "
+                   "this function");
   }
   const StackHistory& history = *stack.history;
   for (size_t age = 1; age <= std::min(history.wait_count, history.waits.size()); ++age) {

@@ -36,7 +36,7 @@ void GiveOurs(absl::Mutex* mutex) {
 void RefuseWaitOfAbseil() {
   const auto* const identity = absl::base_internal::CurrentThreadIdentityIfPresent();
   SIM_REQUIRE(identity == nullptr || identity->per_thread_synch.waitp == nullptr,
-              "a run cannot wait inside of absl::Mutex, as Await, LockWhen, absl::CondVar and "
+              "a run cannot wait inside absl::Mutex, as Await, LockWhen, absl::CondVar and "
               "absl::Notification do. Use std::mutex and std::condition_variable");
 }
 

@@ -55,10 +55,11 @@
 // In a run, an ignored function succeeds without an effect, and a refused one fails the run. Three
 // integer parameters are enough to forward the arguments of each.
 #define SIM_IGNORE(name) SIM_REPLACE(name, (long a, long b, long c), (a, b, c), 0)
-#define SIM_REFUSE(name)                         \
-  SIM_REPLACE(                                   \
-      name, (long a, long b, long c), (a, b, c), \
-      RequireFailed("a run has no " #name "(); docs/world.md lists the limits of threads"), 0)
+#define SIM_REFUSE(name)                                                      \
+  SIM_REPLACE(name, (long a, long b, long c), (a, b, c),                      \
+              RequireFailed("the simulator does not support " #name           \
+                            "(); docs/world.md lists the limits of threads"), \
+              0)
 
 // NOLINTEND(bugprone-macro-parentheses)
 
@@ -99,8 +100,9 @@ int GetAttributes(pthread_t id, pthread_attr_t* attributes) {
 
 // The signal 0 only asks whether the thread exists.
 int SendSignal(int number) {
-  SIM_REQUIRE(number == 0,
-              "a run has no pthread_kill(); docs/world.md lists the limits of threads");
+  SIM_REQUIRE(
+      number == 0,
+      "the simulator does not support pthread_kill(); docs/world.md lists the limits of threads");
   return 0;
 }
 

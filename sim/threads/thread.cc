@@ -68,8 +68,8 @@ Process* BeginProcess(Machine* machine, const void* program) {
   if (machine->id() == kJudge) g_judge = process;
   if (HasEarlyThread()) {
     machine->Warn(
-        "the initialiser of a global variable has started a thread. That thread is in no run, and "
-        "the grader refuses it. Start it in the server's constructor");
+        "the initialiser of a global variable started a thread. That thread runs outside the "
+        "simulator, so the grader rejects it. Start it in the server's constructor");
   }
   return process;
 }

@@ -18,9 +18,9 @@ constexpr size_t kMostShown = 5;
 std::string WordsOf(const Output& output) {
   switch (output.kind) {
     case Output::Kind::kSend:
-      return absl::StrCat("calls ", output.method, " of n", output.to);
+      return absl::StrCat("sends ", output.method, " to n", output.to);
     case Output::Kind::kReply:
-      return absl::StrCat("answers ", output.origins.front().fiber);
+      return absl::StrCat("replies to ", output.origins.front().fiber);
     case Output::Kind::kPersist:
       return "saves";
     default:

@@ -43,10 +43,10 @@ bool Excuse(const Rule& rule, std::string_view message) {
   if (world == nullptr || !IsExcused(rule, world->options().variation)) return false;
   if (!ExcusesOfRun().broken.insert(&rule).second) return true;
   if (IsOfLaterStage(rule)) {
-    world->Remark(absl::StrFormat(
-        "the rule %s is broken. It belongs to stage %s, and costs nothing before that stage. For "
-        "its report, replay the run with --stop-at %s",
-        std::string(rule.id), std::string(rule.stage), std::string(rule.id)));
+    world->Remark(
+        absl::StrFormat("the rule %s was violated. It belongs to stage %s, and costs nothing "
+                        "before that stage. For its report, replay the run with --stop-at %s",
+                        std::string(rule.id), std::string(rule.stage), std::string(rule.id)));
     return true;
   }
   const Slip& slip = ExcusesOfRun().slips.emplace_back(
@@ -55,7 +55,7 @@ bool Excuse(const Rule& rule, std::string_view message) {
            .message = FailureContext::words() + std::string(message),
            .hash = world->trace().hash()});
   world->trace().Line(world->now(), kJudge, Topic::kWarn,
-                      "the run goes on after " + slip.rule.id + ": " + slip.message);
+                      "the run continues after " + slip.rule.id + ": " + slip.message);
   return true;
 }
 

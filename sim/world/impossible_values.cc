@@ -45,8 +45,8 @@ bool IsTooLarge(absl::string_view name, absl::int128 value) {
 const char* OriginOf(absl::string_view name, absl::int128 value) {
   if (std::ranges::any_of(labgob::kFillBytes,
                           [value](uint8_t byte) { return IsNearPattern(value, byte); })) {
-    return "comes from memory that was never set. Does each variable get an initial value? Does a "
-           "fiber capture a variable by reference?";
+    return "comes from uninitialised memory. Does each variable get an initial value? Does a fiber "
+           "capture a variable by reference?";
   }
   if (IsNearPattern(value, kFreedByte)) {
     return "comes from freed memory. Is a reference or an iterator used after its container has "

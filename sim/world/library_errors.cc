@@ -40,8 +40,8 @@ std::string DescribeBadIndex(const std::string& function, size_t index, size_t s
 
 std::string DescribeLibraryAssertion(const std::string& function, const std::string& condition) {
   if (absl::StrContains(condition, "_M_is_engaged")) {
-    return "used the value of an empty std::optional. Check has_value() first, also for the result "
-           "of a call, which may get no reply";
+    return "used the value of an empty std::optional. Check has_value() first, including on the "
+           "result of an RPC, which may get no reply";
   }
   const std::string name = WithoutTemplates(function);
   if (NeedsAnItem(condition))

@@ -128,7 +128,7 @@ ReportSection EventsOf(const RunResult& result) {
     return {SectionKind::kEvents, "the events before it",
             LinesOf(LastOf(FoldedEvents(result.last_news), kMostEvents))};
   }
-  ReportSection story = {SectionKind::kStory, "how it came to this"};
+  ReportSection story = {SectionKind::kStory, "what led to the failure"};
   for (const ToldEvent& told : result.story) {
     // A shortened story must still have the operations that the message names, and their likely cause.
     if (told.is_accused || told.is_before_answer)
@@ -214,12 +214,11 @@ std::vector<ReportSection> BuildReport(const RunResult& result, const std::strin
   add({SectionKind::kRule, absl::StrCat("rule ", rule.id, " (", rule.source, ")"),
        LinesOf(rule.sentence)});
   add(FactsOf(result.diagnosis));
-  add({SectionKind::kFibers, "fibers that have waited for long", LinesOf(result.fibers)});
+  add({SectionKind::kFibers, "blocked fibers", LinesOf(result.fibers)});
   add({SectionKind::kCode, "your code at these events", DescribeActs(result.acts)});
   add({SectionKind::kBacktrace, "where it happened", LinesOf(Folded(result.backtrace))});
   add(SideFindingsOf(result));
-  add({SectionKind::kStates, "the servers at that moment, as their messages show them",
-       LinesOf(result.states)});
+  add({SectionKind::kStates, "server state, inferred from messages", LinesOf(result.states)});
   add(EventsOf(result));
   add(OtherWarningsOf(warnings));
   add({SectionKind::kOutput, "the program printed",

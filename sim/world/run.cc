@@ -242,13 +242,13 @@ void ExplainSilentEnd(RunResult* result, int status) {
     if (WTERMSIG(status) == SIGSEGV) {  // even the handler of the signal has crashed
       result->may_be_memory_error = true;
       absl::StrAppend(&result->message, ". ", kMayBeMemoryError,
-                      ": does a fiber or a handler use an object that is gone, such as a local "
-                      "variable of a constructor?");
+                      ": does a fiber or a handler use an object that was destroyed, such as a "
+                      "local variable of a constructor?");
     }
   } else {
     SetBroken(run_rules::kInterface, result);
     result->message = absl::StrFormat(
-        "the program ended itself with status %d in the middle of the test; a server must not exit",
+        "the program exited with status %d in the middle of the test; a server must not exit",
         WEXITSTATUS(status));
   }
 }

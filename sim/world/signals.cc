@@ -159,7 +159,7 @@ void OnCrash(int number, siginfo_t* info, void* context) {
         run_rules::kInterface,
         absl::StrCat(
             WhoRuns(),
-            " read the processor's cycle counter, as a wait inside of absl::Mutex does: a server's "
+            " read the processor's cycle counter, as a wait inside absl::Mutex does: a server's "
             "only clock is virtual. Use sim::Now(), and wait with std::condition_variable"),
         InstructionOf(context));
   }
@@ -170,8 +170,8 @@ void OnCrash(int number, siginfo_t* info, void* context) {
   bool is_wild = false;  // the address is neither null nor near the stack
   if (number == SIGSEGV && InGuardPage(info->si_addr)) {
     what = absl::StrFormat(
-        "overflowed its stack of %d KiB (does a function have a large local array, or call itself "
-        "for ever?)",
+        "overflowed its stack of %d KiB (does a function have a large local array, or recurse "
+        "forever?)",
         StackBytes() >> 10);
   } else if (info->si_code == SI_KERNEL &&
              number != SIGTRAP) {  // x86 tells 0 for an impossible address
@@ -179,12 +179,12 @@ void OnCrash(int number, siginfo_t* info, void* context) {
     is_wild = true;
   } else if (number == SIGSEGV && address < 4096) {
     what =
-        "used a null pointer. If no pointer there can be null, look for a container that nobody "
-        "has filled. Or look for a pointer to an object that no longer exists, such as a local "
+        "used a null pointer. If no pointer there can be null, look for a container that was never "
+        "filled. Or look for a pointer to an object that no longer exists, such as a local "
         "variable of a function that has returned";
   } else if (number == SIGSEGV || number == SIGBUS) {
-    what = absl::StrFormat("used memory that it does not have, at address %#x. %s", address,
-                           kMayBeMemoryError);
+    what =
+        absl::StrFormat("accessed invalid memory at address %#x. %s", address, kMayBeMemoryError);
     is_wild = true;
   } else if (number == SIGFPE) {
     what = "divided an integer by zero";
@@ -213,8 +213,8 @@ void OnOutputLimit(int) {
                                    lseek(STDERR_FILENO, 0, SEEK_CUR)) >= kOutputLimitBytes;
   if (!is_printed && g_node_waits == nullptr && threads::IsOnNode()) {
     Machine::Current()->Warn(
-        absl::StrFormat("a file of your server has reached %d MiB, so nothing more is written to "
-                        "it. Delete the file",
+        absl::StrFormat("a file that your server writes has reached %d MiB, so nothing more is "
+                        "written to it. Delete the file",
                         kOutputLimitBytes >> 20));
     return;
   }
@@ -225,12 +225,11 @@ void OnOutputLimit(int) {
 }
 
 [[noreturn]] void FailForLoop() {
-  FailHere(
-      run_rules::kNoHang,
-      absl::StrFormat("%s has computed for %d s of real CPU time without a wait: an endless loop? "
-                      "(virtual time cannot move until every fiber waits)",
-                      WhoRuns(), kHangCpuSeconds),
-      g_loop_instruction);
+  FailHere(run_rules::kNoHang,
+           absl::StrFormat("%s ran for %d s of real CPU time without waiting: an endless loop? "
+                           "(virtual time cannot advance until every fiber waits)",
+                           WhoRuns(), kHangCpuSeconds),
+           g_loop_instruction);
 }
 
 void OnCpuTick(int, siginfo_t*, void* context) {
@@ -285,10 +284,9 @@ void OnStillTick(int) {
 // AddressSanitizer has printed its own report, and is about to end the process.
 void OnSanitizerEnd() {
   if (__asan_report_present() == 0) return;
-  FailHere(
-      run_rules::kNoCrash,
-      absl::StrFormat("%s used memory that it does not have. AddressSanitizer calls this error %s",
-                      WhoRuns(), __asan_get_report_description()));
+  FailHere(run_rules::kNoCrash,
+           absl::StrFormat("%s accessed invalid memory. AddressSanitizer calls this error %s",
+                           WhoRuns(), __asan_get_report_description()));
 }
 #endif
 
@@ -307,7 +305,7 @@ bool IsAboutSize(const std::exception& exception) {
     int status = 0;
     char* name = abi::__cxa_demangle(type->name(), nullptr, nullptr, &status);
     what = absl::StrCat("an exception of type ", name != nullptr ? name : type->name(),
-                        " left a fiber");
+                        " escaped from a fiber");
     // Rethrowing is safe, because the exception is handled right here.
     try {
       std::rethrow_exception(std::current_exception());
@@ -390,10 +388,9 @@ void CheckCpuLimit() {
   if (g_has_ticked != 0) CheckMemoryLimit();
   if (g_is_out_of_time == 0) return;
   g_is_out_of_time = 0;
-  Fail(run_rules::kRealTime,
-       absl::StrFormat("the run used %d s of real CPU time. Do the last events show a request that "
-                       "is repeated without end?",
-                       g_limits.cpu_seconds));
+  Fail(run_rules::kRealTime, absl::StrFormat("the run used %d s of real CPU time. Do the last "
+                                             "events show a request that is repeated endlessly?",
+                                             g_limits.cpu_seconds));
 }
 
 void RestCycleCounter() {

@@ -65,7 +65,7 @@ inline const Situation kCrashInStep{
     Situation::kFeature};
 inline const Situation kPause{"fault.pause", "", "A machine is paused for a while.", "",
                               Situation::kFeature};
-inline const Situation kCutLink{"fault.cut-link", "", "A message meets a cut link.", "",
+inline const Situation kCutLink{"fault.cut-link", "", "A message is sent over a cut link.", "",
                                 Situation::kFeature};
 inline const Situation kOneWayLink{"fault.one-way-link", "",
                                    "A request uses a link that works in only one direction.", "",

@@ -198,7 +198,7 @@ bool World::HandleOutput(NodeId id, Output& output) {
       Warn(id, WarningInOutput(output));
       if (++node.warnings > kMostNodeWarnings) {
         Fail(run_rules::kResources,
-             absl::StrFormat("n%d has given more than %d warnings", id, kMostNodeWarnings));
+             absl::StrFormat("n%d caused more than %d warnings", id, kMostNodeWarnings));
       }
       return true;
     case Output::Kind::kSend:
@@ -367,15 +367,15 @@ std::vector<std::string> World::DescribeFibers(NodeId node, Nanos at_least) {
 void World::FailForLength() {
   Fail(run_rules::kLength,
        absl::StrFormat("the test has not ended after %.0f s of virtual time: each of its waits "
-                       "ended, but together they took too long. Do the servers repeat work without "
-                       "need, or does each operation wait for a timeout?",
+                       "ended, but together they took too long. Do the servers repeat work "
+                       "needlessly, or does each operation wait for a timeout?",
                        static_cast<double>(options_.limit) / 1e9));
 }
 
 void World::FailForSilence() {
   Failure failure = FailureOf(run_rules::kNoDeadlock);
   failure.message =
-      "deadlock: nothing can run and no timer is set on any node, but the test still waits";
+      "deadlock: nothing can run and no timer is set on any node, but the test is still waiting";
   for (NodeId id = kJudge; id < node_count(); ++id) {
     if (id != kJudge && !up(id)) continue;
     for (const std::string& line : DescribeFibers(id)) {

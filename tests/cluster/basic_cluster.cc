@@ -90,15 +90,14 @@ std::optional<std::string> BasicCluster::AskAtOnce(int server, const std::string
       pauses_[Index(server)] == pauses) {
     sim::Failure failure = sim::FailureOf(sim::run_rules::kAtOnce);
     failure.message = absl::StrFormat(
-        "%s() on n%d has not returned after %s of virtual time; it must return at once. It must "
-        "not wait for a reply, a commit, or a mutex that another fiber holds while it waits",
+        "%s() on n%d has not returned after %s of virtual time; it must return immediately. It "
+        "must not wait for a reply, a commit, or a mutex that another fiber holds while it waits",
         method, NodeOf(server), absl::FormatDuration(limit));
     if (const sim::Nanos busy = sim::BusyTimeOf(NodeOf(server)) - busy_before; busy > 0) {
-      absl::StrAppendFormat(
-          &failure.message,
-          ". Besides, turns and locks have kept the server busy for %d ms, at 1 us "
-          "each: look for a WakeAll() that wakes hundreds of fibers",
-          busy / 1'000'000);
+      absl::StrAppendFormat(&failure.message,
+                            ". Also, fiber switches and locks kept the server busy for %d ms, at 1 "
+                            "us each: look for a WakeAll() that wakes hundreds of fibers",
+                            busy / 1'000'000);
     }
     failure.detail = world_.DescribeFibers(NodeOf(server));
     for (const std::string& line : failure.detail) {

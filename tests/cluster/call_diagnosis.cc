@@ -62,10 +62,10 @@ void AddMethod(const CallJournal& journal, const Entries& calls, sim::Diagnosis*
     if (entry->is_answered()) answers[entry->call.to] = entry;
   }
   std::string sentence =
-      absl::StrFormat("From %s on, %s called %s %s%s %s, last at %s with %s.", shown::Time(first),
-                      NameOf(journal, last.from), shown::Name(last.method), Times(count),
-                      last.sent_at - first > kRecent ? ", lately on" : " on", ServerNames(called),
-                      shown::Time(last.sent_at), shown::Fields(last.args));
+      absl::StrFormat("Starting at %s, %s called %s %s%s %s, last at %s with %s.",
+                      shown::Time(first), NameOf(journal, last.from), shown::Name(last.method),
+                      Times(count), last.sent_at - first > kRecent ? ", recently on" : " on",
+                      ServerNames(called), shown::Time(last.sent_at), shown::Fields(last.args));
   diagnosis->acts.push_back(calls.back()->request_act);
   std::map<std::string, std::vector<const Entry*>> by_reply;
   for (const auto& [server, entry] : answers) by_reply[entry->call.reply].push_back(entry);
@@ -80,11 +80,11 @@ void AddMethod(const CallJournal& journal, const Entries& calls, sim::Diagnosis*
     const std::string servers = absl::StrJoin(
         entries, " ",
         [](std::string* out, const Entry* entry) { absl::StrAppend(out, "n", entry->call.to); });
-    absl::StrAppendFormat(&sentence, " The last answer of %s was %s.", servers,
+    absl::StrAppendFormat(&sentence, " The last reply from %s was %s.", servers,
                           shown::Fields(entries.back()->call.reply));
     diagnosis->acts.push_back(entries.back()->reply_act);
   }
-  diagnosis->seen.push_back(alike.empty() ? sentence + " None of these servers answered."
+  diagnosis->seen.push_back(alike.empty() ? sentence + " None of these servers replied."
                                           : sentence);
 }
 
@@ -109,7 +109,7 @@ void AddFinished(const CallJournal& journal, const ClientWork& work, sim::Diagno
   const Entry* const last = LastAnswerOf(journal, work);
   if (last == nullptr) {
     diagnosis->seen.push_back(absl::StrFormat(
-        "During %s, the client made %d calls, and got no answer.", work.name, calls.size()));
+        "During %s, the client made %d calls and received no reply.", work.name, calls.size()));
     return;
   }
   const labrpc::Call& call = last->call;
@@ -117,12 +117,10 @@ void AddFinished(const CallJournal& journal, const ClientWork& work, sim::Diagno
     return entry->answered_at <= work.returned && entry->heard_at > work.returned;
   });
   diagnosis->seen.push_back(absl::StrFormat(
-      "During %s, the client called %s%s. The last answer that it got in this time came from n%d: "
-      "%s for "
-      "%s.",
+      "During %s, the client called %s%s. The last reply it received was from n%d: %s for %s.",
       work.name, Times(calls.size()),
-      lost > 0 ? absl::StrCat(", and ", lost, " of the answers had not reached it at the end") : "",
-      call.to, shown::Fields(call.reply), shown::Fields(call.args)));
+      lost > 0 ? absl::StrCat(", and ", lost, " of the replies did not reach it") : "", call.to,
+      shown::Fields(call.reply), shown::Fields(call.args)));
   diagnosis->acts.insert(diagnosis->acts.begin(), {last->reply_act, last->request_act});
   diagnosis->servers.insert(diagnosis->servers.begin(), {call.to, work.node});
 }
@@ -145,7 +143,7 @@ void AddCopies(const CallJournal& journal, const std::vector<ClientWork>& work,
   if (copies.empty()) return;
   const size_t end = own_end > 0 ? own_end : copies.size();
   std::string sentence = absl::StrFormat(
-      "The test has also delivered copies of old requests, %d in all. Among them, in this order:",
+      "The test also delivered duplicates of old requests, %d in total. Among them, in this order:",
       copies.size());
   for (size_t i = end - std::min(end, kMostCopies); i < end; ++i) {
     absl::StrAppendFormat(&sentence, " at %s, %s%s", shown::Time(copies[i]->arrived_at),
@@ -196,12 +194,12 @@ sim::Diagnosis DescribeLateWork(const CallJournal& journal, const ClientWork& la
   const auto calls_helper = [&](const Entry* entry) { return entry->call.to == helper; };
   if (const Entry* const open = FindUnanswered(calls, world)) {
     const sim::NodeId server = open->call.to;
-    diagnosis.seen.push_back(absl::StrFormat("n%d has not answered the %s that arrived at %s.",
+    diagnosis.seen.push_back(absl::StrFormat("n%d has not replied to the %s that arrived at %s.",
                                              server, shown::Name(open->call.method),
                                              shown::Time(open->arrived_at)));
     AddWaits(world, server, &diagnosis, open->call.method);
     diagnosis.step = absl::StrFormat(
-        "The wait of that handler on n%d, and the code that must end this wait.", server);
+        "Check what that handler on n%d is waiting for, and the code that should wake it.", server);
     diagnosis.servers = {server, late.node};
   } else if (calls.empty() || world.now() - calls.back()->call.sent_at >= kLongSilence) {
     if (calls.empty())
@@ -209,14 +207,14 @@ sim::Diagnosis DescribeLateWork(const CallJournal& journal, const ClientWork& la
                                                NameOf(journal, late.node), shown::Time(since)));
     AddWaits(world, late.node, &diagnosis);
     diagnosis.step =
-        "The client's code for this operation: it must call, and call again until it can return.";
+        "Check that the client sends this request, and keeps retrying until it can return.";
   } else if (helper.has_value() && std::ranges::none_of(calls, calls_helper)) {
     diagnosis.seen.push_back(absl::StrFormat("%s has not called n%d since %s.",
                                              NameOf(journal, late.node), *helper,
                                              shown::Time(since)));
     diagnosis.step =
-        "The clerk's choice of the next server, or of the next group: it must try each one that "
-        "can help.";
+        "Check how the clerk picks the next server or group: it must try each one that could serve "
+        "the request.";
   } else if (helper.has_value()) {
     diagnosis.servers.push_back(*helper);
   }
@@ -254,7 +252,7 @@ sim::Diagnosis DescribeOpenRequests(const CallJournal& journal, sim::NodeId node
   });
   if (open.empty()) return {.servers = {node}};
   const labrpc::Call& call = open.back()->call;
-  return {.seen = {absl::StrFormat("At %s, n%d got %s from n%d with %s, and has not answered it.",
+  return {.seen = {absl::StrFormat("At %s, n%d received %s from n%d with %s, and has not replied.",
                                    shown::Time(open.back()->arrived_at), node,
                                    shown::Name(call.method), call.from, shown::Fields(call.args))},
           .servers = {node},
@@ -268,10 +266,11 @@ sim::Diagnosis DescribeSpeed(const CallJournal& journal, size_t operations) {
   for (const Entry* entry : calls)
     in_servers += static_cast<double>(entry->answered_at - entry->arrived_at) / 1e6;
   const auto count = static_cast<double>(operations);
-  return {.seen = {absl::StrFormat("For each operation, the servers answered %.1f calls on "
-                                   "average, and took %.1f ms for them.",
-                                   static_cast<double>(calls.size()) / count, in_servers / count)},
-          .acts = {calls.back()->request_act, calls.back()->reply_act}};
+  return {
+      .seen = {absl::StrFormat(
+          "On average, the servers handled %.1f calls per operation, and spent %.1f ms on them.",
+          static_cast<double>(calls.size()) / count, in_servers / count)},
+      .acts = {calls.back()->request_act, calls.back()->reply_act}};
 }
 
 }  // namespace tests

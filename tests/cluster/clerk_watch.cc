@@ -103,7 +103,7 @@ ClerkBlock ClerkWatch::FindBlock(sim::NodeId client, const std::vector<sim::Node
       return FindAtHelper(helper, calls->second, now);
     }
   }
-  const std::string still = "The clerk still calls " + absl::StrJoin(called, " ");
+  const std::string still = "The clerk is still calling " + absl::StrJoin(called, " ");
   if (helpers.empty()) return {.sentence = still};
   const auto calls = operation.calls.find(helpers.front());
   const std::string when = calls == operation.calls.end()
@@ -122,14 +122,15 @@ ClerkBlock ClerkWatch::FindAtHelper(sim::NodeId server, const Calls& calls, sim:
             .server = server,
             .since = calls.unanswered_since,
             .sentence =
-                absl::StrFormat("The clerk still calls n%d, but n%d has not answered it since %s",
+                absl::StrFormat("The clerk is still calling n%d, but n%d has not replied since %s",
                                 server, server, shown::Time(calls.unanswered_since))};
   }
   if (calls.received == 0) {
-    return {.sentence = absl::StrFormat("The clerk calls n%d, and no answer has arrived", server)};
+    return {.sentence =
+                absl::StrFormat("The clerk is calling n%d, but no reply has arrived", server)};
   }
   const std::string answer =
-      absl::StrFormat("n%d answered %s with %s", server, shown::Name(calls.answered_method),
+      absl::StrFormat("n%d replied to %s with %s", server, shown::Name(calls.answered_method),
                       shown::Fields(calls.answer));
   if (SaysNotOk(calls.answer)) {
     return {.step = ClerkBlock::Step::kRefusal,
@@ -140,12 +141,12 @@ ClerkBlock ClerkWatch::FindAtHelper(sim::NodeId server, const Calls& calls, sim:
   }
   if (!SaysOk(calls.answer) || calls.repeats < kManyRepeats) {
     return {.server = SaysOk(calls.answer) ? sim::kJudge : server,
-            .sentence = "The clerk is still at work: " + answer};
+            .sentence = "The operation is still in progress: " + answer};
   }
-  return {.step = ClerkBlock::Step::kIgnoresAnswer,
-          .server = server,
-          .sentence =
-              absl::StrFormat("The clerk calls again instead of returning, although %s", answer)};
+  return {
+      .step = ClerkBlock::Step::kIgnoresAnswer,
+      .server = server,
+      .sentence = absl::StrFormat("The clerk retries instead of returning, although %s", answer)};
 }
 
 // The clerk has made no call for a long time.
@@ -158,7 +159,7 @@ ClerkBlock ClerkWatch::FindInSilence(const Operation& operation, sim::Nanos now)
         .step = ClerkBlock::Step::kNoAnswer,
         .server = server,
         .since = calls.unanswered_since,
-        .sentence = absl::StrFormat("The clerk's %s reached n%d at %s, and n%d has not answered it",
+        .sentence = absl::StrFormat("The clerk's %s reached n%d at %s, and n%d has not replied",
                                     method, server, shown::Time(calls.unanswered_since), server)};
   }
   if (calls.received_at == sim::kNever || calls.received_at < calls.sent_at) {
@@ -172,7 +173,7 @@ ClerkBlock ClerkWatch::FindInSilence(const Operation& operation, sim::Nanos now)
                                        : ClerkBlock::Step::kStopsCalling,
           .server = server,
           .sentence = absl::StrFormat(
-              "The clerk got %s from n%d at %s. It has neither returned nor called again",
+              "The clerk received %s from n%d at %s. It has neither returned nor called again",
               shown::Fields(calls.answer), server, shown::Time(calls.received_at))};
 }
 
@@ -181,7 +182,7 @@ std::vector<std::string> ClerkWatch::DescribeCalls(sim::NodeId client) const {
   const auto operation = operations_.find(client);
   if (operation == operations_.end()) return lines;
   for (const auto& [server, calls] : operation->second.calls) {
-    std::string line = absl::StrFormat("calls to n%d: %d, the last at %s; answers: %d", server,
+    std::string line = absl::StrFormat("calls to n%d: %d, the last at %s; replies: %d", server,
                                        calls.sent, shown::Time(calls.sent_at), calls.answered);
     if (calls.answered > 0) absl::StrAppend(&line, ", the last ", shown::Fields(calls.answer));
     lines.push_back(std::move(line));

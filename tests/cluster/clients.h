@@ -31,10 +31,10 @@ namespace tests {
 
 inline constexpr sim::Rule kOneCopy{
     "clients.linearizable", sim::Verdict::kLinearizability, "", "Herlihy and Wing, 1990",
-    "The servers behave like a single copy, which does one operation at a time."};
-inline constexpr sim::Rule kClientsProgress{"clients.progress", sim::Verdict::kLiveness, "",
-                                            "the test",
-                                            "An operation returns while the test causes no fault."};
+    "The servers behave like a single server that executes one operation at a time."};
+inline constexpr sim::Rule kClientsProgress{
+    "clients.progress", sim::Verdict::kLiveness, "", "the test",
+    "An operation returns as long as the test injects no faults."};
 
 // The result of one call to one server.
 template <class Output>
@@ -108,7 +108,7 @@ class Clients {
     auto& operation = (*history_)[place];
     if (!last.output.has_value()) {
       if (viewer::Recording* recording = cluster_.world().recording()) {
-        recording->Returned(cluster_.ClientNode(client), Model().Call(input), "has got no answer");
+        recording->Returned(cluster_.ClientNode(client), Model().Call(input), "received no reply");
       }
       return std::nullopt;
     }
@@ -125,7 +125,7 @@ class Clients {
     size_t place = history_->size() - 1;
     while ((*history_)[place].client != client) --place;
     sim::Failure failure =
-        sim::FailureOf(kClientsProgress, WorkOf(place).name + " has got no answer");
+        sim::FailureOf(kClientsProgress, WorkOf(place).name + " received no reply");
     failure.diagnosis = DescribeWork(cluster_.journal(), {WorkOf(place)});
     sim::Fail(std::move(failure));
   }
@@ -181,9 +181,9 @@ class Clients {
     const linearizability::Report report =
         CheckWhatMatters<Model>(*history_, /*wants_order=*/false);
     if (report.verdict == linearizability::Verdict::kLegal) return;
-    SIM_REQUIRE(report.verdict == linearizability::Verdict::kIllegal,
-                "the history is too hard to check, so let fewer writes stay without an answer: " +
-                    report.explanation);
+    SIM_REQUIRE(
+        report.verdict == linearizability::Verdict::kIllegal,
+        "the history is too hard to check, so leave fewer writes pending: " + report.explanation);
     sim::Failure failure =
         sim::FailureOf(rule_, linearizability::Describe(Model(), (*history_)[last]) +
                                   ", which contradicts other operations");

@@ -51,12 +51,12 @@ std::string Deviation::Sentence() const {
     const char* const fate = kind == kLose   ? "is lost"
                              : kind == kHold ? "is held"
                                              : "arrives twice";
-    return absl::StrFormat("the %s %s of n%d in a call of %s %s", Ordinal(count), what, node, name,
-                           fate);
+    return absl::StrFormat("the %s %s from n%d in a call to %s %s", Ordinal(count), what, node,
+                           name, fate);
   }
   const std::string place = what == "start"  ? absl::StrCat("at its start (\"", name, "\")")
                             : what == "lock" ? "before it takes the lock at " + name
-                                             : "after it has released the lock of " + name;
+                                             : "after it releases the lock taken at " + name;
   return absl::StrFormat("a fiber of n%d stops %s, the %s time, until n%d has handled an input",
                          node, place, Ordinal(count), node);
 }

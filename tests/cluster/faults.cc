@@ -67,7 +67,7 @@ void BasicCluster::RestartAndConnect(int server) {
 
 void BasicCluster::CutOneWay(int from, int to) {
   if (!world_.FaultHappens()) return;
-  sim::Log(sim::Topic::kTest, "cut the way from %s to %s", NameOf(from), NameOf(to));
+  sim::Log(sim::Topic::kTest, "cut the link from %s to %s", NameOf(from), NameOf(to));
   cut_one_way_.insert({from, to});
   UpdateLinks();
 }
@@ -94,7 +94,7 @@ void BasicCluster::Partition(const std::vector<int>& side) {
   if (!side.empty()) {
     sim::Log(sim::Topic::kTest, "partition: %s on one side", NamesOf(side));
   } else if (!side_.empty()) {
-    sim::Log(sim::Topic::kTest, "no partition any more");
+    sim::Log(sim::Topic::kTest, "the partition heals");
   }
   side_ = {side.begin(), side.end()};
   UpdateLinks();
@@ -171,7 +171,7 @@ void BasicCluster::CountTowardsCrash(int server, CrashPoint point) {
 }
 
 void BasicCluster::StartOver() {
-  sim::Log(sim::Topic::kTest, "all start over, with empty disks");
+  sim::Log(sim::Topic::kTest, "all servers restart with empty disks");
   CancelCrash();
   for (int server = 0; server < size(); ++server) CutPower(server);
   // The network drops the old servers' messages, except for held ones.
@@ -193,7 +193,7 @@ int BasicCluster::HealMajority() {
     std::swap(servers[i - 1], servers[chance_.Choose(i, "majority")]);
   }
   const size_t majority = servers.size() / 2 + 1;
-  sim::Log(sim::Topic::kTest, "from now on only %s can reach each other, on a good network",
+  sim::Log(sim::Topic::kTest, "from now on only %s can reach each other, on a reliable network",
            NamesOf({servers.begin(), servers.begin() + static_cast<ptrdiff_t>(majority)}));
   HealAll();
   for (size_t i = majority; i < servers.size(); ++i) Disconnect(servers[i]);

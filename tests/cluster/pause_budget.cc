@@ -37,13 +37,13 @@ bool PauseBudget::Spend(const labrpc::Call& call, sim::Nanos now) {
 void PauseBudget::Check(const labrpc::Call& call, sim::Nanos now) {
   if (Spend(call, now)) return;
   sim::Failure failure = sim::FailureOf(
-      rule_,
-      absl::StrFormat("the clerk on n%d has called n%d more than %d times since %s, without "
-                      "a pause. Let it sleep for at least 10 ms after each round through "
-                      "the servers",
-                      call.from, call.to, rule_.count(), shown::Time(bursts_[call.from].began_at)));
-  failure.diagnosis = {.seen = {"Its last call is " + shown::Name(call.method) + "."},
-                       .step = "the clerk's loop around this call: its pause before the next try"};
+      rule_, absl::StrFormat(
+                 "the clerk on n%d has called n%d more than %d times since %s, without a pause. "
+                 "Make it sleep for at least 10 ms after each round through the servers",
+                 call.from, call.to, rule_.count(), shown::Time(bursts_[call.from].began_at)));
+  failure.diagnosis = {
+      .seen = {"Its last call was " + shown::Name(call.method) + "."},
+      .step = "Check that the clerk's loop around this call sleeps before it retries."};
   sim::FailUnlessExcused(std::move(failure));
 }
 

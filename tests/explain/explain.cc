@@ -280,7 +280,7 @@ class Explainer {
     }
     const viewer::Headline headline = HeadlineOf(failed_);
     if (!headline.rule.empty()) {
-      absl::StrAppend(&comments, " ! breaks the rule: ", headline.rule, " (", headline.rule_id,
+      absl::StrAppend(&comments, " ! violates the rule: ", headline.rule, " (", headline.rule_id,
                       "; ", headline.source, ")\n");
     }
     const std::string more = sim::SplitSentences(failed_.message).second;
@@ -312,7 +312,7 @@ class Explainer {
 
   void TellWhatIsLeft() const {
     std::string text = absl::StrFormat(
-        "The same rule is violated in a shorter run: seed %d, %d events in place of %d", best_.seed,
+        "The same rule is violated in a shorter run: seed %d, %d events instead of %d", best_.seed,
         failed_.events, first_failed_.events);
     const size_t left_out = best_.variation.left_out.size();
     if (left_out > 0)

@@ -53,8 +53,8 @@ void Machines::HandleOutput(sim::NodeId node, sim::Output& output) {
     const bool exists = output.to >= 0 && output.to < world_.node_count();
     if (exists && OwnerOf(output.to) == nullptr) {
       sim::Fail(sim::run_rules::kNoCallToClient,
-                absl::StrFormat("n%d called %s of n%d, which is a client. Clients call servers, "
-                                "but nothing calls a client",
+                absl::StrFormat("n%d sent %s to n%d, which is a client. Clients call servers, but "
+                                "nothing calls a client",
                                 node, output.method, output.to));
     }
     receiver = output.to;

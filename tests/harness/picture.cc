@@ -43,13 +43,13 @@ const char* EndingOf(sim::Verdict verdict) {
     case sim::Verdict::kLiveness:
       return "the test gives up";
     case sim::Verdict::kDeadlock:
-      return "nothing moves";
+      return "nothing can run";
     case sim::Verdict::kCrash:
       return "the server crashes";
     case sim::Verdict::kHang:
       return "the server hangs";
     default:
-      return "a rule is broken";
+      return "a rule is violated";
   }
 }
 

@@ -81,11 +81,11 @@ void NoteRead(const char* path, const void* return_address) {
   const std::string file = absl::Utf8SafeCEscape(std::string(path).substr(0, kLongestShownPath));
   const std::string mark = sim::threads::MarkOf(callers, sim::threads::OwnProcess().program) +
                            std::string(sim::threads::kMarkEnd);
-  const std::string text = absl::StrCat(
-      "a server reads the real file \"", file, "\" at ", mark,
-      ". Real files are not simulated and outlive the run, so the same seed may give another run. "
-      "Use the simulated disk: ",
-      g_simulated_disk, ".");
+  const std::string text =
+      absl::StrCat("a server reads the real file \"", file, "\" at ", mark,
+                   ". Real files are not simulated and outlive the run, so the same seed may give "
+                   "a different run. Use the simulated disk: ",
+                   g_simulated_disk, ".");
   // No output of the machine: a crash in this step would lose it, and the file may well be its cause.
   sim::AddWarningOnce({.kind = sim::Warning::Kind::kRealFile, .place = mark, .text = text},
                       &sim::World::Current().evidence());

@@ -308,8 +308,8 @@ void WarnIfRunDiffers(const Request& request, const sim::RunResult& recorded) {
   const sim::RunResult plain = sim::RunInChild(quiet, BodyOf(*request.test));
   if (plain.hash == recorded.hash && plain.verdict == recorded.verdict) return;
   std::cout << absl::StrFormat(
-      "warning: without variables and log, this seed gives another run (%s, hash %016x).\n"
-      "  Does the code depend on addresses (a hash map's order), or on freed or uninitialised "
+      "warning: without variables and log, this seed gives a different run (%s, hash %016x).\n  "
+      "Does the code depend on addresses (a hash map's order), or on freed or uninitialised "
       "memory?\n",
       sim::VerdictName(plain.verdict), plain.hash);
 }

@@ -87,7 +87,7 @@ class AssertionsFailTheRun : public testing::ScopedFakeTestPartResultReporter {
     if (result.skipped())
       sim::Fail(sim::Verdict::kSkip, absl::StrCat(place, ": ", result.summary()));
     sim::Failure failure =
-        sim::FailureOf(kAssertion, "an assertion of the test has failed at " + place);
+        sim::FailureOf(kAssertion, "an assertion of the test failed at " + place);
     failure.detail = absl::StrSplit(result.summary(), '\n', absl::SkipEmpty());
     sim::Fail(std::move(failure));
   }
@@ -268,7 +268,7 @@ void FailAsUnrepeatable(const LabTest& test, sim::RunOptions options, const sim:
     second->suspects.clear();  // the report would call them harmless
     return;
   }
-  second->message = absl::StrCat("the same seed ran differently twice", first_time,
+  second->message = absl::StrCat("two runs with the same seed differed", first_time,
                                  ". Does the code depend on addresses (a hash map's order), on a "
                                  "static variable, or on uninitialized memory?");
   second->may_be_memory_error = true;

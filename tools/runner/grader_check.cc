@@ -70,7 +70,7 @@ std::string DifferenceOf(const Run& home, const Run& isolated) {
     return absl::StrCat(name, " ", OutcomeOf(home),
                         " both locally and in the grader, but the two runs differ.");
   return absl::StrCat(name, " ", OutcomeOf(home), " with all servers in one process, but ",
-                      OutcomeOf(isolated), " at the grader.");
+                      OutcomeOf(isolated), " in the grader.");
 }
 
 std::vector<std::string> WarningsOf(const Run& run, sim::Warning::Kind kind) {
@@ -101,9 +101,8 @@ std::string SharedVariablesText(const std::string& program, const Job& job) {
   const std::string variables = OutputOf(command, absl::Minutes(1)).value_or("");
   if (variables.empty()) return "";
   std::string text = sim::Wrapped(
-      "In one process, all servers share a global or static variable, and it survives a crash. At "
-      "the grader, each "
-      "boot gets a new one. Make it a member of your server:",
+      "In one process, all servers share a global or static variable, and it survives a crash. In "
+      "the grader, each boot gets a new one. Make it a member of your server:",
       "");
   for (const absl::string_view line : absl::StrSplit(variables, '\n', absl::SkipEmpty()))
     absl::StrAppend(&text, "  ", line, "\n");
@@ -247,7 +246,7 @@ void GraderCheck::Compare(const HomeRun& home, const Run& isolated) {
     const Explanation why = Explain(home, isolated);
     const char* const title = why.is_undefined_behaviour
                                   ? "==== A C++ error makes your runs unrepeatable ===="
-                                  : "==== Your servers run differently at the grader ====";
+                                  : "==== Your servers run differently in the grader ====";
     Print(absl::StrCat(
         Paint(Verdict::kContract, title, UseColour()), "\n",
         sim::Wrapped(DifferenceOf(home.run, isolated), ""), PlainText(why.text),
@@ -257,7 +256,7 @@ void GraderCheck::Compare(const HomeRun& home, const Run& isolated) {
   // The refusal has not changed this run, but it may change another one.
   for (const std::string& refusal : WarningsOf(isolated, sim::Warning::Kind::kRefusal)) {
     if (told_refusals_.insert(refusal).second)
-      Print(sim::Wrapped(PlainText("warning: at the grader, " + refusal), "") + "\n");
+      Print(sim::Wrapped(PlainText("warning: in the grader, " + refusal), "") + "\n");
   }
 }
 
@@ -275,7 +274,7 @@ std::string GraderCheck::UnstableFieldOf(const HomeRun& home) const {
 GraderCheck::Explanation GraderCheck::Explain(const HomeRun& home, const Run& isolated) const {
   std::string text;
   for (const std::string& refusal : WarningsOf(isolated, sim::Warning::Kind::kRefusal))
-    text += sim::Wrapped(absl::StrCat("At the grader, ", refusal, "."), "");
+    text += sim::Wrapped(absl::StrCat("In the grader, ", refusal, "."), "");
   // After a refusal, a program may go on in the same way. Then the cause is another one.
   if (!text.empty() && IsFailure(isolated.verdict)) return {text};
   const std::vector<std::string> misuses = WarningsOf(home.run, sim::Warning::Kind::kMisuse);

@@ -58,17 +58,17 @@ bool IsBuildFolder(std::string_view name) {
 std::string WhyNotOwn(const std::string& path, const std::set<std::string>& paths,
                       const std::string& lab, const std::vector<std::string>& given) {
   if (!IsUsablePath(path))
-    return "a grader cannot take its name, so choose a shorter or plainer one";
+    return "a grader cannot accept its name, so choose a shorter or plainer one";
   std::vector<std::string> folders = absl::StrSplit(path, '/');
   const std::string name = folders.back();
   folders.pop_back();
   if (folders.empty()) return "";
   if (std::ssize(folders) > kDeepestSubfolder) {
-    return absl::StrCat("it lies in more than ", kDeepestSubfolder, " subfolders");
+    return absl::StrCat("it is in more than ", kDeepestSubfolder, " subfolders");
   }
   for (const std::string& folder : folders) {
-    if (folder.starts_with('.')) return "it lies in a hidden folder";
-    if (IsBuildFolder(folder)) return "it lies in the folder of a build or of a published solution";
+    if (folder.starts_with('.')) return "it is in a hidden folder";
+    if (IsBuildFolder(folder)) return "it is in the folder of a build or of a published solution";
   }
   // For a source in raft/, a file raft/sim/sim.h would hide the framework's "sim/sim.h".
   if (IsNameAmong(folders[0], {lab}) || IsFrameworkFolder(folders[0])) {

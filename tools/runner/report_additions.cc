@@ -61,7 +61,7 @@ sim::VariableEvidence EvidenceOfVariables(const std::string& program, const Run&
 
 sim::ReportSection CompilerWarnings(const Site& site, const std::string& program) {
   return {.kind = sim::ReportSection::Kind::kCompiler,
-          .title = "the compiler has warned",
+          .title = "compiler warnings",
           .lines = WarningsAtHome({site.build, FolderOf(program)})};
 }
 

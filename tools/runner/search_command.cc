@@ -25,7 +25,7 @@ absl::StatusOr<int> SearchCommand(const SearchOptions& options, const Site& site
        {std::pair("--seconds", options.seconds), std::pair("--deviations", options.deviations)}) {
     if (uint32_t number = 0; absl::SimpleAtoi(text, &number) && number > 0) continue;
     return absl::InvalidArgumentError(
-        absl::StrCat(option, " ", text, ": give a whole number from 1 on."));
+        absl::StrCat(option, " ", text, ": give a positive integer."));
   }
   std::string program;
   std::vector<std::string> names;

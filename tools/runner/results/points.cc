@@ -24,16 +24,16 @@ constexpr Step kSteps[] = {{100, 1.0}, {99, 0.9}, {95, 0.75}, {80, 0.5}, {50, 0.
 constexpr double kWrongAnswerCap = 0.5;
 
 const char* PolicyOf(Way way) {
-  if (way == Way::kStrict) return "only the factors count, and each broken rule fails its test.";
+  if (way == Way::kStrict) return "only the factors count, and each violated rule fails its test.";
   if (way == Way::kByMistake) {
-    return "a wrong answer also caps the stage at 80. A rule of conduct fails only the tests that "
-           "are about it, and costs up to 5 points of the stage, once. A rule of a later stage "
-           "costs nothing.";
+    return "a wrong answer also caps the stage at 80. A conduct rule fails only the tests that are "
+           "about it, and costs up to 5 points of the stage, once. A rule of a later stage costs "
+           "nothing.";
   }
-  return "each broken rule then takes a share of the points that are left: 10% for a wrong answer, "
-         "2.5% for conduct of an earlier stage, and else 5%. The stage's main task takes 50% if it "
-         "is missing at most of its occasions. A rule of conduct fails only the tests that are "
-         "about it. A rule of a later stage costs nothing.";
+  return "each violated rule then deducts a percentage of the remaining points: 10% for a wrong "
+         "answer, 2.5% for conduct of an earlier stage, and 5% otherwise. The stage's main task "
+         "deducts 50% if it is missing most of the times that it is needed. A conduct rule fails "
+         "only the tests that are about it. A rule of a later stage costs nothing.";
 }
 
 // Divides the 100 points of a stage among its tests, whose own points add up to `sum`. Each weight

@@ -42,7 +42,8 @@ std::string StageLine(const StageScore& score, const std::vector<Test>& tests,
     open_tests.push_back(test.test);
   }
   if (!open_tests.empty()) {
-    absl::StrAppendFormat(&line, "; %.1f open (%s)", open_points, absl::StrJoin(open_tests, ", "));
+    absl::StrAppendFormat(&line, "; %.1f inconclusive (%s)", open_points,
+                          absl::StrJoin(open_tests, ", "));
   }
   if (hidden_points > 0) {
     double sum = hidden_points;
@@ -79,7 +80,7 @@ std::string MistakeLines(const StageScore& score, const std::vector<Cause>& caus
     lines.emplace_back(
         price,
         absl::StrFormat(
-            "    %5.1f lost by %s%s: %s\n", price, cause.name(), KindOf(run.rule, score),
+            "    %5.1f lost to %s%s: %s\n", price, cause.name(), KindOf(run.rule, score),
             failed == seen ? "fails " + Plural(failed, "test")
                            : absl::StrCat("seen in ", Plural(seen, "test"), ", fails ", failed)));
   }

@@ -105,7 +105,7 @@ std::string CausesText(const Results& results, const std::vector<Cause>& causes,
           absl::StrCat(in.test->test.name, " (", in.runs, " of ", in.test->runs.size(), ")"));
     }
     absl::StrAppend(&text, "\n", TitleOf(run, colour), "\n", absl::StripSuffix(shown, "\n"), "\n\n",
-                    "also failed with this rule: ", absl::StrJoin(tests, ", "), "\n",
+                    "tests with this failure: ", absl::StrJoin(tests, ", "), "\n",
                     ReplayRow("replay it: ", run, results.strategy));
   }
   for (const TestResult& test : results.tests) {
@@ -142,14 +142,18 @@ std::string TestTable::Row(const TestResult& result) const {
   // Pads before painting, because the padding would count the bytes of the colour.
   const std::string cell = absl::StrFormat(
       "%-*s", kVerdictWidth, is_only_conduct ? "conduct" : std::string(VerdictName(verdict)));
+  // A failed run may end before it stores its counts, so 0 can mean "unknown".
+  const auto count = [&](double median) -> std::string {
+    return median == 0 && tally.failed > 0 ? "-" : Whole(median);
+  };
   return absl::StrFormat(
       "%-*s %s %9s %9.2f %7.1f %7s %7s %11s %7s\n", name_width_, result.test.name,
       Paint(verdict, cell, colour_),
       absl::StrCat(tally.passed, "/",
                    tally.passed + tally.failed + result.Count(Verdict::kFrameworkFault)),
       result.Median(&Run::virtual_seconds), result.Median(&Run::real_ms),
-      Whole(result.Median(&Run::servers)), Whole(result.Median(&Run::rpcs)),
-      Whole(result.Median(&Run::bytes)), Whole(result.Median(&Run::commits)));
+      count(result.Median(&Run::servers)), count(result.Median(&Run::rpcs)),
+      count(result.Median(&Run::bytes)), count(result.Median(&Run::commits)));
 }
 
 std::string FailureText(const TestResult& result, const std::string& strategy, bool colour) {
@@ -242,8 +246,7 @@ std::string SummaryText(const Results& results) {
     outcome.push_back(absl::StrCat(failed, " failed in ", Plural(failed_runs, "run")));
   }
   if (results.failed_tests() > failed) {
-    outcome.push_back(
-        absl::StrCat(results.failed_tests() - failed, " broke a protocol rule (conduct)"));
+    outcome.push_back(absl::StrCat(results.failed_tests() - failed, " violated a conduct rule"));
   }
   if (skipped > 0) outcome.push_back(absl::StrCat(Plural(skipped, "run"), " skipped"));
   if (results.faulty_tests() > 0) {

@@ -251,8 +251,8 @@ void AddCoordCommands(Server* server, Commands* commands) {
       {"WATCH path [path...]", "AWAIT, if it gets one path", [watchers](const RequestPtr& request) {
          if (request->words.size() == 2 && request->words[1].starts_with('/'))
            return Watch(watchers.get(), request);
-         request->Reply(
-             ErrorReply("transactions cannot watch here; AWAIT waits until a node changes"));
+         request->Reply(ErrorReply(
+             "WATCH for transactions is not supported; use AWAIT to wait until a node changes"));
        }});
   commands->Add({"LOCK", "waits until this connection has the lock",
                  [locks](const RequestPtr& request) { locks->Lock(request); }});

@@ -140,7 +140,7 @@ void Node::SendOrders() { process_->SendOrders(); }
 int Node::reports() const { return process_->reports(); }
 
 absl::StatusOr<sim::StepResult> Node::FinishStep() {
-  SIM_CHECK(std::exchange(is_in_step_, false), "a step begins before it ends");
+  SIM_CHECK(std::exchange(is_in_step_, false), "FinishStep() was called with no step in progress");
   return process_->ResultOf(machine_);
 }
 
