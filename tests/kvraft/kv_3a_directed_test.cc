@@ -57,7 +57,7 @@ void CheckServesWithoutLeader(KvCluster& cluster) {
   });
 });
 
-LAB_TEST(Kv3A, SingleServer, 3, "A cluster of one answers at once") {
+LAB_TEST(Kv3A, SingleServer, 3, "A single-server cluster replies without delay") {
   constexpr int kAppends = 50;
   KvCluster cluster(world, {.servers = 1, .clients = 2});
   cluster.Get(0, "k");
@@ -73,13 +73,13 @@ LAB_TEST(Kv3A, SingleServer, 3, "A cluster of one answers at once") {
   if (is_fast || cluster.servers().size() > 1) return cluster.RestartAndReadOnSomeSeeds();
   cluster.FailForSpeed(
       kvraft_rules::kSingleServer,
-      absl::StrFormat("an operation takes %.1f ms on average on a single server, which commits it "
-                      "at once; wanted less than %s besides Raft's permitted delay",
+      absl::StrFormat("an operation took %.1f ms on average on a single server, which can commit "
+                      "immediately; expected less than %s plus the delay allowed for Raft",
                       absl::ToDoubleMilliseconds(each), kvraft_rules::kSingleServer.Shown()));
 }
 
 // A copy of an old request arrives after newer requests of the same client were carried out.
-LAB_TEST(Kv3A, LateDuplicates, 4, "A late copy of an older write") {
+LAB_TEST(Kv3A, LateDuplicates, 4, "A late duplicate of an older write") {
   KvCluster cluster(world, {.servers = 3, .clients = 2});
   cluster.network().SetDuplication(1000);
   std::string wanted;
@@ -101,7 +101,7 @@ LAB_TEST(Kv3A, LateDuplicates, 4, "A late copy of an older write") {
 }
 
 // The service must remember each client's last write, however many others write after it.
-LAB_TEST(Kv3A, ManyClients, 3, "A late copy of a write among those of many clients") {
+LAB_TEST(Kv3A, ManyClients, 3, "A late duplicate after writes by many other clients") {
   KvCluster cluster(world, {.servers = 3, .clients = kManyClients});
   RunManyClients(cluster, cluster.network());
   cluster.RestartAndReadOnSomeSeeds();
@@ -111,7 +111,7 @@ LAB_TEST(Kv3A, RepeatedAfterRestart, 2, "Old requests arrive after a restart") {
   RunRepeatedAfterRestart(world, 0);
 }
 
-LAB_TEST(Kv3A, AnyValues, 2, "Empty values, equal values, and values with any bytes") {
+LAB_TEST(Kv3A, AnyValues, 2, "Empty, repeated and binary values") {
   KvCluster cluster(world, {.servers = 3, .clients = 2});
   RunAnyValues(cluster);
   const std::string text = cluster.NewText(kLongestText);
@@ -133,8 +133,8 @@ LAB_TEST(Kv3A, LongOutage, 2, "Half a minute without a majority") {
   for (const auto& operation : {append, get}) {
     if (!operation->done) continue;
     cluster.FailForReturn(*operation,
-                          "two of three servers were down. A clerk retries until its operation is "
-                          "done, however long that takes");
+                          "two of three servers were down. A clerk must retry until its operation "
+                          "succeeds, however long that takes");
   }
   EndOutage(cluster.servers());
   cluster.AwaitDone(*append, kvraft_rules::kProgress, "all servers are up and connected");
@@ -144,7 +144,7 @@ LAB_TEST(Kv3A, LongOutage, 2, "Half a minute without a majority") {
 }
 
 // No later operation follows that could help these to return.
-LAB_TEST(Kv3A, LastOperationReturns, 3, "An operation ends without a later one") {
+LAB_TEST(Kv3A, LastOperationReturns, 3, "An operation returns even if no other follows it") {
   KvCluster cluster(world, {.servers = 3, .clients = 4});
   std::vector<std::shared_ptr<const KvCluster::Pending>> pending;
   for (int round = 0; round < 3; ++round) {
@@ -195,7 +195,7 @@ LAB_TEST(Kv3A, ReadAfterLeaderChange, 5, "A new leader's first read") {
     const std::string last = cluster.NewText();
     const auto append = cluster.Begin(0, OperationKind::kAppend, "k", last);
     if (!director.TryAwait([&] { return append->done; }, absl::Seconds(3)))
-      return director.TryAgain("a write returned while one follower heard the leader");
+      return director.TryAgain("a write returned while the leader could reach one follower");
 
     // Only the keeper can be elected, since the other log is shorter. The old leader is down, so no
     // server can tell the keeper what is committed.
@@ -209,17 +209,17 @@ LAB_TEST(Kv3A, ReadAfterLeaderChange, 5, "A new leader's first read") {
       cluster.AwaitDone(*get, kvraft_rules::kProgressSoon, "all servers are up and connected");
     if (get->value.ends_with(last)) return true;
     cluster.CheckHistory();
-    return director.TryAgain("the read showed the last write");
+    return director.TryAgain("the read returned the last write");
   });
   cluster.RestartAndReadOnSomeSeeds();
 }
 
 // A deposed leader may learn that its old entry is committed. This does not prove that it still
 // leads, so it must not answer a read that came after the entry.
-LAB_TEST(Kv3A, ReadBehindAnOldEntry, 3, "A deposed leader's read") {
+LAB_TEST(Kv3A, ReadBehindAnOldEntry, 3, "A deposed leader serves no stale read") {
   KvCluster cluster(world, {.servers = 3, .clients = 3});
   Cluster& servers = cluster.servers();
-  Director director(servers, "a deposed leader gets a read, and then commits an old entry");
+  Director director(servers, "a deposed leader receives a read, and then commits an old entry");
   director.SetCheckup([&] { CheckServesWithoutLeader(cluster); });
   director.Retry([&] {
     RenewClerks(cluster);
@@ -270,7 +270,7 @@ LAB_TEST(Kv3A, ReadBehindAnOldEntry, 3, "A deposed leader's read") {
 
 // The Students' Guide calls this re-appearing indices: another leader's entry replaces an entry at
 // the same index. The request that waits there must not take the new entry for its own.
-LAB_TEST(Kv3A, IndexComesAgain, 4, "A request is answered by its own entry only") {
+LAB_TEST(Kv3A, IndexComesAgain, 4, "Another entry takes the index of a pending request") {
   KvCluster cluster(world, {.servers = 3, .clients = 2});
   Cluster& servers = cluster.servers();
   Director director(servers, "another leader's entry replaces that of a waiting request");
@@ -296,10 +296,9 @@ LAB_TEST(Kv3A, IndexComesAgain, 4, "A request is answered by its own entry only"
     if (!director.TryAwait([&] { return other_put->done; }, absl::Seconds(3)))
       return director.TryAgain("a write returned at the new leader");
     if (put->done) {
-      cluster.FailForReturn(
-          *put,
-          "only one server can have its entry. A server replies only after the entry "
-          "is committed (section 8)");
+      cluster.FailForReturn(*put,
+                            "only one server can have its entry. A server may reply only after the "
+                            "entry is committed (section 8)");
     }
     // The old leader gets that entry. Client 0 can still reach only the old leader.
     director.Follow(leader, {other, old_leader}, clerks);

@@ -44,23 +44,22 @@ void CheckSearchesLeader(KvCluster& cluster, int client, OperationKind kind) {
 
   if (operation->done) {
     cluster.FailForReturn(*operation,
-                          "the servers have no leader. A server must refuse the request then, and "
-                          "the clerk must retry until its operation is done");
+                          "there is no leader. The servers must reject the request, and the clerk "
+                          "must retry until its operation succeeds");
   }
   if (has_called_all()) return;
   sim::Failure failure = sim::FailureOf(
       kvraft_rules::kProgress,
-      absl::StrFormat(
-          "client %d's clerk has called %d of the %d servers in %s, and its %s is "
-          "still open. Any server may become the leader, so the clerk must try them all",
-          client, called.size(), servers, kvraft_rules::kProgress.Shown(),
-          is_read ? "Get" : "write"));
+      absl::StrFormat("client %d's clerk called %d of the %d servers in %s, and its %s is still "
+                      "pending. Any server may become the leader, so the clerk must try them all",
+                      client, called.size(), servers, kvraft_rules::kProgress.Shown(),
+                      is_read ? "Get" : "write"));
   failure.diagnosis.step =
-      "The clerk's loop: after no reply or kWrongLeader, it must call the next server.";
+      "Make the clerk try the next server if it gets kWrongLeader or no reply.";
   sim::Fail(failure);
 }
 
-LAB_TEST(Step3A, RefusedCalls, 0, "The clerk tries each server, and pauses, while all refuse") {
+LAB_TEST(Step3A, RefusedCalls, 0, "A rejected clerk tries every server, with pauses") {
   sim::Enforce(kvraft_rules::kClerkPauses);
   KvCluster cluster(world, {.servers = 3, .clients = 2});
   PreventElections(cluster);
@@ -68,7 +67,7 @@ LAB_TEST(Step3A, RefusedCalls, 0, "The clerk tries each server, and pauses, whil
   CheckSearchesLeader(cluster, 1, OperationKind::kPut);
 }
 
-LAB_TEST(Step3A, LostReplies, 0, "The clerk tries each server while none replies") {
+LAB_TEST(Step3A, LostReplies, 0, "The clerk tries every server if none replies") {
   KvCluster cluster(world, {.servers = 3, .clients = 2});
   PreventElections(cluster);
   for (int server = 0; server < cluster.servers().size(); ++server) {

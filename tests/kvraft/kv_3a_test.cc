@@ -23,9 +23,11 @@ LAB_TEST(Kv3A, Basic, 3, "One client reads its own writes") {
   RunKvWorkload(world, {.clients = 1});
 }
 
-LAB_TEST(Kv3A, Speed, 4, "An operation takes far less than a heartbeat") { RunKvSpeed(world, 0); }
+LAB_TEST(Kv3A, Speed, 4, "Operations take far less than a heartbeat interval") {
+  RunKvSpeed(world, 0);
+}
 
-LAB_TEST(Kv3A, Concurrent, 5, "Many clients at once") { RunKvWorkload(world, {.clients = 5}); }
+LAB_TEST(Kv3A, Concurrent, 5, "Many concurrent clients") { RunKvWorkload(world, {.clients = 5}); }
 
 LAB_TEST(Kv3A, Unreliable, 5, "Many clients on an unreliable network") {
   RunKvWorkload(world, {.clients = 5, .unreliable = true});
@@ -33,7 +35,7 @@ LAB_TEST(Kv3A, Unreliable, 5, "Many clients on an unreliable network") {
 
 // Checks that each client's appends are all in the value, once and in order. The check of the
 // history would find a fault, too, but the failure here is clearer.
-LAB_TEST(Kv3A, UnreliableOneKey, 5, "Appends of many clients to one key") {
+LAB_TEST(Kv3A, UnreliableOneKey, 5, "Many clients append to one key") {
   constexpr int kClients = 5;
   constexpr int kAppends = 10;
   KvCluster cluster(world, {.servers = 3, .clients = kClients + 1, .reliable = false});
@@ -64,7 +66,7 @@ LAB_TEST(Kv3A, UnreliableOneKey, 5, "Appends of many clients to one key") {
           kvraft_rules::kLinearizable,
           absl::StrFormat("client %d's Append(\"k\", \"%s\") is %s in the value %s", client, text,
                           at == value.npos ? "missing"
-                          : at < last      ? "before one that it made earlier"
+                          : at < last      ? "ahead of an earlier Append"
                                            : "twice",
                           linearizability::Quoted(value)));
     }
@@ -94,8 +96,8 @@ LAB_TEST(Kv3A, OnePartition, 7, "The majority continues, the minority waits") {
   for (const auto& pending : {put, get}) {
     if (!pending->done) continue;
     cluster.FailForReturn(*pending,
-                          "its servers are a minority. An operation ends only when its entry is "
-                          "committed, and a read must not be stale (section 8)");
+                          "it can reach only a minority. An operation may return only after its "
+                          "entry is committed, and a read must not be stale (section 8)");
   }
   cluster.CheckValue(0, "1", b);
   cluster.Put(0, "1", d);
@@ -163,12 +165,12 @@ LAB_TEST(Kv3A, Windows, 3, "An input arrives between two critical sections") {
   cluster.RestartAndReadOnSomeSeeds();
 }
 
-LAB_TEST(Kv3A, Crossings, 2, "Inputs arrive at bad moments, and old requests come again") {
+LAB_TEST(Kv3A, Crossings, 2, "Badly timed inputs and duplicates of old requests") {
   KvCluster cluster(world, {.servers = 1, .clients = 2});
   CrossOnKey(cluster, cluster.servers(), /*text_size=*/0, /*plays=*/8);
 }
 
-LAB_TEST(Kv3A, LostProposal, 2, "A leader loses the entry of a write, and leads again") {
+LAB_TEST(Kv3A, LostProposal, 2, "A leader loses a write's entry and is re-elected") {
   KvCluster cluster(world, {.servers = 3, .clients = 2});
   for (const int client : {0, 1}) cluster.Append(client, "k", cluster.NewText());
   std::shared_ptr<const KvClients::Pending> append;
@@ -184,11 +186,11 @@ LAB_TEST(Kv3A, LostProposal, 2, "A leader loses the entry of a write, and leads 
   });
   cluster.ConnectClientToAll(1);
   cluster.AwaitDone(*append, kvraft_rules::kProgress,
-                    "the server that has lost its entry has a majority again");
+                    "the server that lost its entry can reach a majority again");
   cluster.Get(0, "k");
 }
 
-LAB_TEST(Kv3A, LeadsAgain, 2, "A waiting request loses its index, and its server leads again") {
+LAB_TEST(Kv3A, LeadsAgain, 2, "A leader is re-elected after its entries are overwritten") {
   KvCluster cluster(world, {.servers = 3, .clients = 3});
   OverwriteRequestsOnKey(cluster, cluster.servers());
 }

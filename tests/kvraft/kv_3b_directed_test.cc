@@ -105,7 +105,7 @@ LAB_TEST(Kv3B, RepeatedAfterRestart, 3, "Old requests arrive after a restart fro
 }
 
 // n2 misses some writes, and gets a snapshot in their place. Then it must lead.
-LAB_TEST(Kv3B, AnyValues, 3, "Empty values and any bytes in the snapshot of another server") {
+LAB_TEST(Kv3B, AnyValues, 3, "Empty and binary values survive InstallSnapshot") {
   KvCluster cluster(world, {.servers = 3, .clients = 2, .max_raft_state = kLimit});
   cluster.Put(0, "emptied", cluster.NewText());
   SleepMillis(300);  // until all servers have applied it
@@ -123,7 +123,7 @@ LAB_TEST(Kv3B, AnyValues, 3, "Empty values and any bytes in the snapshot of anot
 }
 
 // The follower knows the client, but learns of its last write only from the snapshot.
-LAB_TEST(Kv3B, RepeatedAfterInstall, 2, "An old request arrives after a follower got a snapshot") {
+LAB_TEST(Kv3B, RepeatedAfterInstall, 2, "An old request arrives after InstallSnapshot") {
   KvCluster cluster(world, {.servers = 3, .clients = 2, .max_raft_state = kLimit});
   Cluster& servers = cluster.servers();
   cluster.Append(1, "k", cluster.NewText());
@@ -153,7 +153,7 @@ LAB_TEST(Kv3B, RepeatedAfterInstall, 2, "An old request arrives after a follower
 }
 
 // The snapshot covers the indices of the deposed leader's entries, but it has other commands.
-LAB_TEST(Kv3B, SnapshotOverRequest, 3, "Requests wait at a server that gets a snapshot") {
+LAB_TEST(Kv3B, SnapshotOverRequest, 3, "A server installs a snapshot while requests are pending") {
   KvCluster cluster(world, {.servers = 3, .clients = 3, .max_raft_state = kLimit});
   Cluster& servers = cluster.servers();
   for (const int client : {1, 2}) cluster.Append(client, "k", cluster.NewText());
@@ -192,11 +192,11 @@ void RestartFromEachSave(sim::World& world, int servers) {
   cluster.CheckMakesSnapshots();
 }
 
-LAB_TEST(Kv3B, EachSavedState, 2, "A server in each role restarts from each state that it saves") {
+LAB_TEST(Kv3B, EachSavedState, 2, "A server in each role restarts from every saved state") {
   RestartFromEachSave(world, 3);
 }
 
-LAB_TEST(Kv3B, EachSavedStateAlone, 2, "A single server restarts from each state that it saves") {
+LAB_TEST(Kv3B, EachSavedStateAlone, 2, "A single server restarts from every saved state") {
   RestartFromEachSave(world, 1);
 }
 

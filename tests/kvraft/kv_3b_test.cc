@@ -22,7 +22,7 @@ namespace {
 
 constexpr int64_t kMaxRaftState = 1000;
 
-LAB_TEST(Kv3B, SnapshotRPC, 12, "A server that was away gets a snapshot") {
+LAB_TEST(Kv3B, SnapshotRPC, 12, "A partitioned server catches up from a snapshot") {
   sim::Enforce(raft_rules::kServiceCompacts);
   KvCluster cluster(world, {.servers = 3, .clients = 2, .max_raft_state = kMaxRaftState});
   Cluster& servers = cluster.servers();
@@ -128,7 +128,7 @@ LAB_TEST(Kv3B, OnlyReads, 3, "The log stays small while clients only read") {
   cluster.CheckLogSizes();
 }
 
-LAB_TEST(Kv3B, Speed, 6, "Snapshots do not make operations slow") {
+LAB_TEST(Kv3B, Speed, 6, "Snapshots do not slow operations down") {
   RunKvSpeed(world, kMaxRaftState);
 }
 
@@ -179,7 +179,7 @@ LAB_TEST(Kv3B, Windows, 3, "An input arrives between two critical sections") {
   cluster.RestartAndReadOnSomeSeeds();
 }
 
-LAB_TEST(Kv3B, Crossings, 2, "Inputs arrive at bad moments, and old requests come again") {
+LAB_TEST(Kv3B, Crossings, 2, "Badly timed inputs and duplicates of old requests") {
   KvCluster cluster(world, {.servers = 1, .clients = 2, .max_raft_state = kMaxRaftState});
   CrossOnKey(cluster, cluster.servers(), /*text_size=*/kLongestWriteWithSnapshots, /*plays=*/16);
   cluster.CheckLogSizes();

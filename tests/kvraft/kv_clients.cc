@@ -86,7 +86,7 @@ void KvClients::BeginHistory() {
 }
 
 KvClients::~KvClients() {
-  SIM_CHECK(history_ended_, "a test of clients ends without a check of their history");
+  SIM_CHECK(history_ended_, "the test ended without checking its clients' history");
 }
 
 void KvClients::EndHistory() {
@@ -168,13 +168,12 @@ void KvClients::CheckClerkCalls(size_t operation) {
   const KvOperation& done = history_[operation];
   const int client = static_cast<int>(done.client);
   if (network().sent(NodeOf(client)) > calls_before_[static_cast<size_t>(client)]) return;
-  std::string message = absl::StrFormat(
-      "client %d's %s has returned, but its clerk has not called a single server for it", client,
-      linearizability::KvModel().Call(done.input));
+  std::string message = absl::StrFormat("client %d's %s returned, but its clerk sent no RPC for it",
+                                        client, linearizability::KvModel().Call(done.input));
   if (network().sent(NodeOf(client)) == 0) {
     absl::StrAppendFormat(&message,
-                          ". Write the clerk first (%s): it calls one server after the other "
-                          "until one reports success. Then write the service (%s)",
+                          ". Write the clerk first (%s): it tries each server in turn until one "
+                          "reports success. Then write the service (%s)",
                           words_.clerk, words_.server);
   }
   Fail(kvraft_rules::kClerkCalls, std::move(message));
@@ -195,13 +194,11 @@ void KvClients::FailForLostWrite(size_t operation) {
   const bool uses_log =
       std::ranges::any_of(CarriedOutBy(static_cast<int>(done.client)),
                           [](const Cluster* servers) { return servers->last_committed() > 0; });
-  FailFor(
-      uses_log ? kvraft_rules::kWriteCommitted : kvraft_rules::kUsesLog, operation,
-      absl::StrFormat(
-          "client %d's %s returned at %.3f s, but no committed entry of the servers' log held its "
-          "text: a crash would lose it",
-          done.client, linearizability::KvModel().Call(done.input),
-          static_cast<double>(done.return_ns.value_or(0)) / 1e9));
+  FailFor(uses_log ? kvraft_rules::kWriteCommitted : kvraft_rules::kUsesLog, operation,
+          absl::StrFormat("client %d's %s returned at %.3f s, but no committed log entry contained "
+                          "its value: a crash would lose it",
+                          done.client, linearizability::KvModel().Call(done.input),
+                          static_cast<double>(done.return_ns.value_or(0)) / 1e9));
 }
 
 void KvClients::FailForReturn(const Pending& pending, std::string_view though) {
@@ -274,9 +271,9 @@ void KvClients::FailWith(sim::Failure failure, const std::vector<size_t>& operat
 void KvClients::FailForLateness(const sim::Rule& rule, size_t operation, std::string_view because) {
   const KvOperation& late = history_[operation];
   const auto waited = absl::Nanoseconds(world().now() - late.call_ns);
-  std::string message = absl::StrFormat(
-      "client %d's %s has not returned after %s; it should, because %s", late.client,
-      linearizability::KvModel().Call(late.input), absl::FormatDuration(waited), because);
+  std::string message = absl::StrFormat("client %d's %s did not return within %s, although %s",
+                                        late.client, linearizability::KvModel().Call(late.input),
+                                        absl::FormatDuration(waited), because);
   sim::Failure failure = sim::FailureOf(rule, std::move(message));
   const sim::KnownFailure known(failure);
   failure.diagnosis = DiagnoseLateness(WorkOf(operation), late.input.key);
@@ -326,7 +323,7 @@ bool KvClients::AwaitProgress(absl::Duration limit, const std::function<bool()>&
   while (!is_done() && sim::Now() < end) {
     if (saved_bytes_ > kMostBytes) {
       world().notes().push_back(absl::StrFormat(
-          "The test has stopped waiting, because the servers have saved %s MiB in vain.",
+          "The test stopped waiting: the servers saved %s MiB, and no operation returned.",
           kvraft_rules::kProgress.Shown(1)));
       return false;
     }
@@ -343,7 +340,7 @@ void KvClients::FailForOpen(std::string_view because, const sim::Rule& rule) {
   for (const auto& [client, i] : last) {
     if (history_[i].is_open()) oldest = std::min(oldest, i);
   }
-  SIM_CHECK(oldest < history_.size(), "no operation is open");
+  SIM_CHECK(oldest < history_.size(), "no operation is pending");
   FailForLateness(rule, oldest, because);
 }
 
@@ -365,7 +362,7 @@ void KvClients::CheckValue(int client, const std::string& key, const std::string
   sim::Watch([&] {
     CheckHistory();  // explains an illegal history better
     FailForValue(kvraft_rules::kLinearizable,
-                 absl::StrFormat("client %d's Get(%s) returned %s; wanted %s", client,
+                 absl::StrFormat("client %d's Get(%s) returned %s; expected %s", client,
                                  linearizability::Quoted(key), linearizability::Quoted(got),
                                  linearizability::Quoted(wanted)));
   });
@@ -405,17 +402,15 @@ void KvClients::CheckHistory() {
     case linearizability::Verdict::kIllegal:
       if (viewer::Recording* recording = world().recording())
         AccuseBeyondWitness(report, history_, *recording);
-      FailWith(
-          sim::FailureOf(
-              kvraft_rules::kLinearizable,
-              absl::StrFormat("%s So the history is not linearizable: one table that executes one "
-                              "operation at a time cannot explain it.%s",
-                              report.explanation, DescribeEntries(report.witness))),
-          report.witness);
+      FailWith(sim::FailureOf(kvraft_rules::kLinearizable,
+                              absl::StrFormat("%s So the history is not linearizable: no "
+                                              "sequential order of the operations explains it.%s",
+                                              report.explanation, DescribeEntries(report.witness))),
+               report.witness);
     case linearizability::Verdict::kUnknown:
       Fail(Verdict::kFrameworkFault,
            absl::StrFormat("it is unknown whether the history is linearizable: %s; the check "
-                           "always decides if tests write only texts of NewText()",
+                           "always decides if tests write only values from NewText()",
                            report.explanation));
   }
 }

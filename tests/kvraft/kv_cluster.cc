@@ -153,11 +153,11 @@ void KvCluster::AddSharesOfTime(sim::Diagnosis* diagnosis) const {
       static_cast<double>(in_raft) * to_millis));
   if (in_raft > std::max(in_clerk, in_service)) {
     diagnosis->step =
-        "Raft, and not the service. Start() must wake the sending of AppendEntries, and a commit "
-        "must wake the applier. Lab 2 lets entries wait for a heartbeat, but that is too slow "
-        "here.";
+        "Check Raft, not the service: Start() must trigger AppendEntries, and a commit must wake "
+        "the applier. Lab 2 lets entries wait for a heartbeat, but that is too slow here.";
   } else if (in_service > in_clerk && diagnosis->step.empty()) {
-    diagnosis->step = "The service: the wake-up of the waiting request, when its entry is applied.";
+    diagnosis->step =
+        "Check that the service wakes the waiting handler as soon as its entry is applied.";
   }
 }
 
@@ -207,8 +207,8 @@ void KvCluster::CheckMakesSnapshots() {
   if (size <= most) return;
   sim::CountOccasion(kvraft_rules::kMakesSnapshots, /*is_done=*/false);
   servers_.Fail(kvraft_rules::kMakesSnapshots,
-                absl::StrFormat("the test has seen no snapshot. The limit is %d bytes, and writes "
-                                "have made a server's Raft save %d bytes",
+                absl::StrFormat("the test has seen no snapshot. The limit is %d bytes, but a "
+                                "server's Raft state grew to %d bytes",
                                 limit, size));
 }
 
@@ -225,12 +225,12 @@ void KvCluster::CheckSnapshotSizes(int64_t most) {
     servers_.FailUnlessExcused(
         options_.max_raft_state == 0 ? kvraft_rules::kNoSnapshots : kvraft_rules::kSnapshotSize,
         options_.max_raft_state == 0
-            ? absl::StrFormat("n%d has a snapshot of %d bytes, though it was told to make none",
+            ? absl::StrFormat("n%d has a snapshot of %d bytes, although snapshots are disabled",
                               server, size)
-            : absl::StrFormat("n%d has a snapshot of %d bytes, more than %d: a snapshot holds the "
-                              "table and the data to detect duplicates, but nothing that grows "
-                              "with the number of operations",
-                              server, size, most));
+            : absl::StrFormat(
+                  "n%d has a snapshot of %d bytes; expected at most %d. Save the key/value data "
+                  "and the duplicate table, but nothing that grows with the number of operations",
+                  server, size, most));
   }
 }
 

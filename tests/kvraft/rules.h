@@ -18,75 +18,75 @@ using enum sim::Verdict;
 
 // clang-format off
 inline constexpr Rule kLinearizable{"kv.linearizable", kLinearizability, "3A", "Raft paper, 8",
-    "All answers fit one table that executes each operation once, between its call and its "
-    "return.", {}, {},
-    "The execution of a command, with its check for duplicates. Then the way from an applied entry "
-    "to the waiting request, and the clerk's numbers. After a restart or a snapshot, also the "
-    "code that saves and restores the data and the duplicate table."};
+    "The history is linearizable: each operation appears to take effect once, between its call "
+    "and its return.", {}, {},
+    "Check how commands are executed and duplicates detected. Then check how a result reaches "
+    "its handler, and the clerk's sequence numbers. After a restart or snapshot, also check how "
+    "the data and the duplicate table are saved and restored."};
 inline constexpr Rule kClerkCalls{"kv.clerk-calls", kContract, "3A", "this lab",
-    "A clerk calls a server for each operation.", {}, {},
-    "The clerk's function for this operation, before its first call."};
+    "A clerk sends at least one RPC for each operation.", {}, {},
+    "Check why the clerk returns from this operation before sending an RPC."};
 inline constexpr Rule kWriteCommitted{"kv.write-committed", kSafety, "3A", "Raft paper, 8",
-    "A write returns only after an entry with its unchanged text is committed.", {}, {},
-    "The server's wait for its entry: another command may be at that index. Then the command that "
-    "it builds, and the clerk's check of a reply."};
+    "A write returns only after an entry that contains its value verbatim is committed.", {}, {},
+    "Check how the handler waits for its entry: another command may take that index. Then check "
+    "the command it builds, and how the clerk handles replies."};
 inline constexpr MainTask kUsesLog{"kv.write-committed.never", kSafety, "3A", "Raft paper, 8",
-    "The service uses Raft's log: no write returns before any entry at all is committed.", {}, {},
-    "The server's handler of a write: it must give a command to Raft::Start(), and wait until that "
-    "entry is applied."};
+    "The service uses Raft's log: no write returns before the first entry is committed.", {}, {},
+    "Make the write handler pass a command to Raft::Start() and wait until that entry is applied."};
 inline constexpr Rule kNeedsMajority{"kv.needs-majority", kSafety, "3A", "Raft paper, 8",
     "No operation returns or takes effect while its servers lack a majority. The clerk retries "
-    "without a limit.", {}, {},
-    "The server's wait for its entry, and its answer if that wait fails. Then the clerk's check of "
-    "a reply."};
+    "indefinitely.", {}, {},
+    "Check how the handler waits for its entry, and what it replies if the wait fails. Then "
+    "check how the clerk handles replies."};
 inline constexpr Rule kProgress{"kv.progress", kLiveness, "3A", "this lab",
-    "An operation returns within {0} while a majority is up and connected. The tests stop waiting "
-    "if the servers save {1} MiB meanwhile, and no operation returns.", {absl::Seconds(20), 4'000}, {},
-    "The way from an applied entry to the waiting request, and the handler's check of "
-    "Raft::Start(). Then the clerk's check of a reply."};
+    "An operation returns within {0} while a majority is up and connected. The test fails early "
+    "if the servers write over {1} MiB to disk without any operation returning.",
+    {absl::Seconds(20), 4'000}, {},
+    "Check how a result reaches the waiting handler, and how the handler uses Raft::Start()'s "
+    "result. Then check how the clerk handles replies."};
 inline constexpr Rule kProgressSoon{"kv.progress-soon", kLiveness, "3A", "this lab",
-    "In tests with a single fault or none, a waiting operation returns within {0} after all "
-    "servers are connected.", {absl::Seconds(10)}, {},
-    "The server's wait for an entry: it must also end if the entry is lost. Then the clerk's loop."};
+    "In tests with at most one fault, a pending operation returns within {0} once all servers "
+    "are connected.", {absl::Seconds(10)}, {},
+    "Check that the handler stops waiting if its entry is lost. Then check the clerk's retry "
+    "loop."};
 inline constexpr Rule kAfterPartition{"kv.after-partition", kLiveness, "3A", "this lab",
-    "When a partition ends, the test waits {1}. Then the waiting operations of the minority "
-    "return within {0}.", {absl::Seconds(3), absl::Seconds(1)}, {},
-    "The server's wait for an entry: it must also end if the entry is lost. Then the clerk's loop."};
+    "After a partition heals, the test waits {1}. Operations that were pending in the minority "
+    "then return within {0}.", {absl::Seconds(3), absl::Seconds(1)}, {},
+    "Check that the handler stops waiting if its entry is lost. Then check the clerk's retry "
+    "loop."};
 inline constexpr Conduct kSpeed{"kv.speed", kBudget, "3A", "this lab",
-    "An operation takes at most {0} on average while nothing fails. The limit of kv.single-server "
+    "Without faults, an operation takes at most {0} on average. The limit of kv.single-server "
     "applies instead if it is higher.",
     {absl::Microseconds(33'333)}, {},
-    "The clerk's pauses, and the server that it tries first. Then the wake-up of the waiting "
-    "request."};
+    "Check the clerk's sleeps and which server it tries first. Then check how the waiting "
+    "handler is woken."};
 inline constexpr Conduct kSingleServer{"kv.single-server", kBudget, "3A", "this lab",
     "An operation on a single server takes less than {0} on average, not counting up to {1} from "
     "the request's arrival until Raft delivers its entry.",
     {absl::Milliseconds(20), absl::Milliseconds(35)}, {},
-    "The wake-up of the waiting request: its entry may be applied before the handler waits."};
+    "Check how the handler is woken: its entry may be applied before it starts waiting."};
 inline constexpr Conduct kClerkPauses{"kv.clerk-pauses", kBudget, "3A", "this lab",
-    "In one operation, a clerk calls a server at most {0} times within {1} if it makes no pause "
-    "of {2} or more.", {150, absl::Seconds(1), absl::Milliseconds(1)}, {},
-    "The clerk's loop over the servers: it needs a pause after each round."};
+    "During one operation, a clerk calls a server at most {0} times within {1} without pausing "
+    "for at least {2}.", {150, absl::Seconds(1), absl::Milliseconds(1)}, {},
+    "Make the clerk sleep after each pass over the servers."};
 inline constexpr Conduct kNoSnapshots{"kv.no-snapshots", kBudget, "3A", "this lab",
-    "A service makes no snapshot if it has no limit for Raft's state.", {}, {},
-    "The service's condition for Raft::Snapshot(): a limit of 0 means never."};
+    "A service takes no snapshots if the size of Raft's state is unlimited.", {}, {},
+    "Check when the service calls Raft::Snapshot(): a limit of 0 disables snapshots."};
 
 inline constexpr Conduct kSnapshotSize{"kv.snapshot-size", kBudget, "3B", "this lab",
     "A snapshot does not grow with the number of operations. With one short key and two clients, "
-    "it has at most {0} bytes.", {500}, {},
-    "The state that the service gives to Raft::Snapshot(), and the data that each command adds to "
-    "it."};
+    "it is at most {0} bytes.", {500}, {},
+    "Check what the service passes to Raft::Snapshot(), and what each command adds to that state."};
 inline constexpr MainTask kDropsHistory{"kv.snapshot-size.history", kBudget, "3B", "Raft paper, 7",
     "A snapshot holds the state, not a copy of the log: it does not keep all overwritten "
     "values.", {}, {},
-    "The state that the service gives to Raft::Snapshot(): the current values and the data to "
-    "detect duplicates, but no list of commands."};
+    "Pass only the current values and the duplicate table to Raft::Snapshot(), not a list of "
+    "commands."};
 inline constexpr MainTask kMakesSnapshots{
     "raft.service-compacts.on-writes", kBudget, "3B", "Raft paper, 7",
-    "The service makes snapshots again and again: a log that is far beyond its limit does not just "
-    "keep growing.", {}, {},
-    "The service's step that applies an entry: it must call Snapshot() when state_size() nears the "
-    "limit."};
+    "The service keeps taking snapshots: a log that is far over its size limit does not continue "
+    "to grow.", {}, {},
+    "After applying an entry, call Snapshot() if state_size() is near the limit."};
 // clang-format on
 
 inline constexpr sim::SharedRule kShared[] = {

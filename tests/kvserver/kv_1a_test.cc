@@ -56,7 +56,7 @@ LAB_TEST(Kv1A, Versions, 10, "A Put writes only if its version matches") {
   service.CheckPut(0, "other", service.NewText(), 0, Outcome::kOk);
 }
 
-LAB_TEST(Kv1A, ManyClients, 10, "Of several Puts with one version, one writes") {
+LAB_TEST(Kv1A, ManyClients, 10, "Only one Put per version succeeds") {
   constexpr int kRounds = 20;
   KvService service(world,
                     {.clients = 3 + static_cast<int>(world.choices("test").Choose(4, "clients"))});
@@ -68,8 +68,8 @@ LAB_TEST(Kv1A, ManyClients, 10, "Of several Puts with one version, one writes") 
   sim::CountOccasion(kvserver_rules::kChecksVersions, /*is_done=*/checks_versions);
   if (!checks_versions) {
     service.Fail(kvserver_rules::kChecksVersions,
-                 "the test has seen no check of versions. After a key's first Put, a Put with "
-                 "version 0 and a Put with version 7 both returned kOk");
+                 "the test has seen no version check. After a key's first Put, a Put with version "
+                 "0 and a Put with version 7 both returned kOk");
   }
   service.LetRequestsArriveTogether();
   for (uint64_t version = 0; version < kRounds; ++version) {
@@ -80,14 +80,14 @@ LAB_TEST(Kv1A, ManyClients, 10, "Of several Puts with one version, one writes") 
     });
     if (written == 1) continue;
     service.Fail(kvserver_rules::kOneWriter,
-                 absl::StrFormat("%d clients put a value at version %d at the same time, and %d of "
-                                 "them got kOk; exactly one can write",
+                 absl::StrFormat("%d clients called Put with version %d concurrently, and %d of "
+                                 "them got kOk; expected exactly one",
                                  service.clients(), version, written));
   }
   service.CheckHistory();
 }
 
-LAB_TEST(Kv1A, Counter, 10, "Clients share a counter and lose no step") {
+LAB_TEST(Kv1A, Counter, 10, "A shared counter loses no increments") {
   const int clients = 2 + static_cast<int>(world.choices("test").Choose(4, "clients"));
   const int steps = 36 / clients;
   KvService service(world, {.clients = clients});
@@ -104,7 +104,7 @@ LAB_TEST(Kv1A, Counter, 10, "Clients share a counter and lose no step") {
   if (version != wanted) {
     service.Fail(
         kvserver_rules::kOneWriter,
-        absl::StrFormat("%d Puts returned kOk, and the key has version %d", wanted, version));
+        absl::StrFormat("%d Puts returned kOk, but the key has version %d", wanted, version));
   }
   service.CheckHistory();
 }
@@ -121,9 +121,9 @@ LAB_TEST(Kv1A, Speed, 5, "An operation takes one round trip to the server") {
   if (each <= kLongest) return;
   service.Fail(
       kvserver_rules::kSpeed,
-      absl::StrFormat("a Put takes %.1f ms on average; wanted at most %.1f ms. A message needs at "
-                      "most 0.5 ms",
-                      absl::ToDoubleMilliseconds(each), absl::ToDoubleMilliseconds(kLongest)));
+      absl::StrFormat(
+          "a Put took %.1f ms on average; expected at most %.1f ms. A message takes at most 0.5 ms",
+          absl::ToDoubleMilliseconds(each), absl::ToDoubleMilliseconds(kLongest)));
 }
 
 LAB_TEST(Kv1A, Windows, 3, "An input arrives between two critical sections") {

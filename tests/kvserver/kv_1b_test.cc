@@ -42,7 +42,7 @@ void PutUnusual(KvService& service, sim::Choices& chance, int client, const std:
   }
 }
 
-LAB_TEST(Kv1B, LostRequest, 8, "A request is sent again until it arrives") {
+LAB_TEST(Kv1B, LostRequest, 8, "The clerk resends a request until it arrives") {
   KvService service(world, {});
   const std::string text = service.NewText();
   service.LoseNextPut(0, Message::kRequestSent);
@@ -80,8 +80,8 @@ void CheckSpeedAfterLosses(KvService& service, int client) {
   if (!was_fast || each <= kvserver_rules::kSpeed.time()) return;
   sim::FailUnlessExcused(
       kvserver_rules::kSpeed,
-      absl::StrFormat("a Put takes %.1f ms on average, although the network is good again; "
-                      "wanted at most %s, as before the losses",
+      absl::StrFormat("a Put took %.1f ms on average, although the network is reliable again; "
+                      "expected at most %s, as before the losses",
                       absl::ToDoubleMilliseconds(each), kvserver_rules::kSpeed.Shown()));
 }
 
@@ -95,13 +95,13 @@ LAB_TEST(Kv1B, LostReply, 10, "A Put with a lost reply writes once and may retur
   if (outcome != Outcome::kMaybe && outcome != Outcome::kOk) {
     service.Fail(
         kvserver_rules::kMaybe,
-        "a Put has written, but its reply was lost. The clerk made another call, and returned an "
-        "error, as if the Put has not written. The clerk cannot know that: return kMaybe");
+        "a Put took effect, but its reply was lost. The clerk retried, and then returned an error "
+        "that means nothing was written. The clerk cannot know that: return kMaybe");
   }
   service.CheckGet(1, "k", {.outcome = Outcome::kOk, .value = text, .version = 2});
 }
 
-LAB_TEST(Kv1B, OnlyTrueDoubt, 7, "A Put says kMaybe only if there is doubt") {
+LAB_TEST(Kv1B, OnlyTrueDoubt, 7, "A Put returns kMaybe only if its outcome is unknown") {
   KvService service(world, {.clients = 3});
   service.LoseNextPut(0, Message::kReplySent);
   service.Put(0, "k", service.NewText(), 0);
@@ -114,7 +114,7 @@ LAB_TEST(Kv1B, OnlyTrueDoubt, 7, "A Put says kMaybe only if there is doubt") {
   CheckSpeedAfterLosses(service, 2);
 }
 
-LAB_TEST(Kv1B, LateCopy, 5, "An old request that arrives again changes nothing") {
+LAB_TEST(Kv1B, LateCopy, 5, "A late duplicate of a request changes nothing") {
   KvService service(world, {.clients = 2});
   service.CheckPut(0, "k", service.NewText(), 0, Outcome::kOk);
   const labrpc::Call old = service.LastPut(0);
@@ -135,9 +135,10 @@ LAB_TEST(Kv1B, OneClient, 8, "One client on an unreliable network") {
     if (outcome != Outcome::kOk && outcome != Outcome::kMaybe) {
       service.Fail(
           kvserver_rules::kMaybe,
-          absl::StrFormat("a Put at the key's version %d returned an error, as if it has not "
-                          "written. No other client writes, so it has written, or it will",
-                          version));
+          absl::StrFormat(
+              "a Put with the key's current version, %d, returned an error that means nothing was "
+              "written. No other client writes, so the Put took effect or still will",
+              version));
     }
     service.CheckGet(0, "k", {.outcome = Outcome::kOk, .value = text, .version = ++version});
   }

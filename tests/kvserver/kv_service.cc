@@ -40,6 +40,25 @@ bool IsPutOf(int client, const labrpc::Call& call) {
   return call.from == KvService::NodeOf(client) && absl::EndsWith(call.method, ".Put");
 }
 
+const char* ErrorName(KvService::Outcome outcome) {
+  switch (outcome) {
+    case KvService::Outcome::kOk:
+      return "kOk";
+    case KvService::Outcome::kNoKey:
+      return "kNoKey";
+    case KvService::Outcome::kVersion:
+      return "kVersion";
+    case KvService::Outcome::kMaybe:
+      return "kMaybe";
+  }
+  return "an unknown error";
+}
+
+std::string DescribeGet(const KvService::Result& result) {
+  if (result.outcome != KvService::Outcome::kOk) return ErrorName(result.outcome);
+  return absl::StrCat(Quoted(result.value), ", version ", result.version);
+}
+
 static_assert(static_cast<int>(kvserver::Error::kMaybe) ==
               static_cast<int>(KvService::Outcome::kMaybe));
 
@@ -91,7 +110,7 @@ void KvService::EachClient(const std::function<void(int client)>& work) {
   while (working > 0 && sim::Now() < end) sim::SleepFor(absl::Milliseconds(1));
   if (working == 0) return;
   sim::Fail(kvserver_rules::kProgress,
-            absl::StrFormat("%d of %d clients still work after %s", working, clients_,
+            absl::StrFormat("%d of %d clients had not finished after %s", working, clients_,
                             absl::FormatDuration(kLongestWork)));
 }
 
@@ -114,7 +133,7 @@ kvserver::OperateReply KvService::Operate(int client, const kvserver::OperateArg
       network().Ask(NodeOf(client), "Judge.Operate", labgob::Encode(args), kLongestOperation);
   if (!bytes.has_value()) {
     Fail(kvserver_rules::kProgress,
-         absl::StrFormat("client %d's %s has not returned after %s", client, name,
+         absl::StrFormat("client %d's %s did not return within %s", client, name,
                          absl::FormatDuration(kLongestOperation)),
          DescribeLateWork(log_, work_[number], kServer));
   }
@@ -135,8 +154,7 @@ kvserver::OperateReply KvService::Operate(int client, const kvserver::OperateArg
     const bool gave_up_at_once = puts == 1 && !sim::IsOfLaterStage(kvserver_rules::kCallsAgain);
     if (gave_up_at_once) sim::CountOccasion(kvserver_rules::kCallsAgain, /*is_done=*/false);
     Fail(gave_up_at_once ? kvserver_rules::kCallsAgain : kvserver_rules::kAsksServer,
-         absl::StrFormat("client %d's %s has returned without an answer from the server", client,
-                         name),
+         absl::StrFormat("client %d's %s returned without a reply from the server", client, name),
          DescribeWork(log_, {work_[number]}));
   }
   return *reply;
@@ -201,8 +219,8 @@ void KvService::CheckGet(int client, const std::string& key, const Result& wante
   const VersionedKvInput input{.kind = VersionedKvInput::Kind::kGet, .key = key};
   sim::Watch([&] {
     Fail(RuleOfWrongAnswer(),
-         absl::StrFormat("client %d's %s %s. Right: it %s", client, model.Call(input),
-                         model.Result(input, got), model.Result(input, wanted)));
+         absl::StrFormat("client %d's %s returned %s; expected %s", client, model.Call(input),
+                         DescribeGet(got), DescribeGet(wanted)));
   });
 }
 
@@ -216,9 +234,8 @@ void KvService::CheckPut(int client, const std::string& key, const std::string& 
   sim::Watch([&] {
     const bool is_doubt = got == Outcome::kMaybe && !sim::IsOfLaterStage(kvserver_rules::kMaybe);
     Fail(is_doubt ? kvserver_rules::kMaybe : RuleOfWrongAnswer(),
-         absl::StrFormat("client %d's %s %s. Right: it %s", client, model.Call(input),
-                         model.Result(input, {.outcome = got}),
-                         model.Result(input, {.outcome = wanted})));
+         absl::StrFormat("client %d's %s returned %s; expected %s", client, model.Call(input),
+                         ErrorName(got), ErrorName(wanted)));
   });
 }
 
@@ -258,8 +275,9 @@ void KvService::CheckHistory() {
     }));
   }
   Fail(RuleOfWrongHistory(),
-       absl::StrFormat("no single table can give these answers, one operation after the other: %s",
-                       report.explanation),
+       absl::StrFormat(
+           "the history is not linearizable; no sequential order explains these results: %s",
+           report.explanation),
        DescribeWork(log_, witness));
 }
 
@@ -275,7 +293,7 @@ void KvService::Acquire(int client, const std::string& lock) {
   if (is_occasion) sim::CountOccasion(kvserver_rules::kWaitsForLock, /*is_done=*/!never_waits);
   if (is_free) return;
   Fail(never_waits ? kvserver_rules::kWaitsForLock : kvserver_rules::kOneHolder,
-       absl::StrFormat("client %d's %s has returned, but client %d holds the lock", client, name,
+       absl::StrFormat("client %d's %s returned while client %d held the lock", client, name,
                        holder->second),
        DescribeWork(log_, {LastWorkOf(holder->second), LastWorkOf(client)}));
 }
@@ -350,9 +368,8 @@ uint64_t KvService::AwaitHeldPut(Message message) {
     sim::SleepFor(absl::Microseconds(100));
   }
   Fail(kvserver_rules::kLockIsAKey,
-       absl::StrFormat("a client uses the lock, and has not called the "
-                       "server's Put for %s. A lock is a key on the "
-                       "server (kvserver/lock.h)",
+       absl::StrFormat("a client is using the lock, but sent no Put to the server for %s. Store "
+                       "the lock in a key on the server (kvserver/lock.h)",
                        kvserver_rules::kLockIsAKey.Shown()));
 }
 

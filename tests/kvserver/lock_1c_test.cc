@@ -43,7 +43,7 @@ void TakeTurns(KvService& service, sim::Choices& chance, const Turns& turns) {
   service.CheckHistory();
 }
 
-LAB_TEST(Lock1C, OneClient, 6, "A client takes a lock again and again") {
+LAB_TEST(Lock1C, OneClient, 6, "A client acquires and releases locks repeatedly") {
   KvService service(world, {});
   for (int turn = 0; turn < 5; ++turn) {
     service.Acquire(0, "lock");
@@ -60,7 +60,7 @@ LAB_TEST(Lock1C, ManyClients, 10, "Only one client at a time holds a lock") {
   TakeTurns(service, chance, {.turns = 36 / clients, .locks = 1 + chance.Choose(2, "locks")});
 }
 
-LAB_TEST(Lock1C, WaitsInPeace, 5, "Clients that wait for a lock make few calls") {
+LAB_TEST(Lock1C, WaitsInPeace, 5, "A client that waits for a lock sends few RPCs") {
   // Long enough to see that no client takes the lock from a slow holder.
   constexpr int64_t kSeconds = 8;
   constexpr int64_t kMostCalls = kvserver_rules::kWaitInPeace.count() * kSeconds;
@@ -76,27 +76,26 @@ LAB_TEST(Lock1C, WaitsInPeace, 5, "Clients that wait for a lock make few calls")
   if (calls > kMostCalls) {
     service.Fail(
         kvserver_rules::kWaitInPeace,
-        absl::StrFormat("a client waited %d s for a lock and called the server %d times; at "
-                        "most %d are allowed. Sleep for at least 10 ms between two looks at "
-                        "the lock",
+        absl::StrFormat("a client waited %d s for a lock and called the server %d times; at most "
+                        "%d are allowed. Sleep for at least 10 ms between polls of the lock",
                         kSeconds, calls, kMostCalls),
-        {.step = "Acquire(): its pause while another client holds the lock"});
+        {.step = "Check how long Acquire() sleeps while another client holds the lock."});
   }
   service.Release(0, "lock");
   const absl::Time released = sim::Now();
   while (!has_returned) sim::SleepFor(absl::Milliseconds(1));
   if (sim::Now() - released > kvserver_rules::kTakesFreeLock.time()) {
-    service.Fail(
-        kvserver_rules::kTakesFreeLock,
-        absl::StrFormat(
-            "the lock was free for %.1f s until the waiting client got it; at most %s are allowed",
-            absl::ToDoubleSeconds(sim::Now() - released), kvserver_rules::kTakesFreeLock.Shown()),
-        {.step = "Acquire(): its pause while another client holds the lock"});
+    service.Fail(kvserver_rules::kTakesFreeLock,
+                 absl::StrFormat("the lock was free for %.1f s before the waiting client acquired "
+                                 "it; expected at most %s",
+                                 absl::ToDoubleSeconds(sim::Now() - released),
+                                 kvserver_rules::kTakesFreeLock.Shown()),
+                 {.step = "Check how long Acquire() sleeps while another client holds the lock."});
   }
   service.Release(1, "lock");
 }
 
-LAB_TEST(Lock1C, AcquireInDoubt, 9, "Acquire ends if its Put has written and the reply was lost") {
+LAB_TEST(Lock1C, AcquireInDoubt, 9, "Acquire returns even if the reply to its Put is lost") {
   KvService service(world, {.clients = 2});
   service.LoseNextPut(0, Message::kReplySent);
   service.Acquire(0, "lock");
@@ -104,8 +103,7 @@ LAB_TEST(Lock1C, AcquireInDoubt, 9, "Acquire ends if its Put has written and the
   service.Acquire(1, "lock");
 }
 
-LAB_TEST(Lock1C, AcquireTooLate, 8,
-         "Acquire waits if another client was faster than its last call") {
+LAB_TEST(Lock1C, AcquireTooLate, 8, "Acquire waits if another client wins before its retry") {
   KvService service(world, {.clients = 2});
   service.HoldPuts(0);
   bool has_returned = false;
@@ -123,7 +121,7 @@ LAB_TEST(Lock1C, AcquireTooLate, 8,
   while (!has_returned) sim::SleepFor(absl::Milliseconds(1));
 }
 
-LAB_TEST(Lock1C, ReleaseTooLate, 8, "Release leaves the lock alone if another client has it") {
+LAB_TEST(Lock1C, ReleaseTooLate, 8, "A retried Release does not free another client's lock") {
   KvService service(world, {.clients = 3});
   service.Acquire(0, "lock");
   service.HoldPuts(0);

@@ -18,59 +18,60 @@ using enum sim::Verdict;
 // clang-format off
 inline constexpr Rule kAnswers{"kvserver.answers", kSafety, "1A", "this lab",
     "A Get returns the key's value and version, or kNoKey. A Put writes only if its version "
-    "matches, and then adds one to the version.", {}, {},
-    "If the server's answer is wrong, its handlers of Put and Get. If the answer is right, the "
-    "clerk's request and its result."};
+    "matches the key's, and then increments the version.", {}, {},
+    "If the server's reply is wrong, check its Put and Get handlers. Otherwise, check what the "
+    "clerk sends and what it returns."};
 inline constexpr Rule kOneWriter{"kvserver.one-writer", kSafety, "1A", "this lab",
     "Of several Puts with the same version, exactly one writes and returns kOk.", {}, {},
-    "The server's handler of Put: it must compare the version and write under one lock."};
+    "Check that the server's Put handler compares the version and writes in one critical section."};
 inline constexpr MainTask kChecksVersions{"kvserver.one-writer.never", kSafety, "1A", "this lab",
     "The server checks versions: it does not accept both an old version and a future one.", {}, {},
-    "The server's handler of Put: it must compare the request's version with the key's."};
+    "Make the server's Put handler compare the request's version with the key's."};
 inline constexpr Rule kLinearizable{"kvserver.linearizable", kLinearizability, "1A", "this lab",
-    "All answers fit one table that executes one operation at a time.", {}, {},
-    "The server's handler of Put. Then the clerk's result after a retry, which may have written "
-    "already."};
+    "The history is linearizable: operations appear to execute one at a time.", {}, {},
+    "Check the server's Put handler. Then check what the clerk returns after a retry: an earlier "
+    "attempt may have succeeded."};
 inline constexpr Rule kAsksServer{"kvserver.asks-server", kContract, "1A", "this lab",
-    "An operation returns only after an answer from the server.", {}, {},
-    "The loop of this operation: it must call until a reply comes."};
+    "An operation returns only after a reply from the server arrives.", {}, {},
+    "Make the clerk retry this operation until it receives a reply."};
 inline constexpr Rule kProgress{"kvserver.progress", kLiveness, "1A", "this lab",
     "An operation returns within {0}. All clients of a test finish their work within {1}.",
     {absl::Seconds(30), absl::Seconds(100)}, {},
-    "The condition that ends the loop of this operation. For a lock, also the values that "
-    "Acquire() and Release() write."};
+    "Check the exit condition of this operation's retry loop. For a lock, also check the values "
+    "that Acquire() and Release() write."};
 inline constexpr Conduct kSpeed{"kvserver.speed", kBudget, "1A", "this lab",
-    "A Put takes at most {0} on average on a good network.", {absl::Milliseconds(3)}, {},
-    "Each pause in the clerk's Put() and in the server's handler."};
+    "A Put takes at most {0} on average on a reliable network.", {absl::Milliseconds(3)}, {},
+    "Look for sleeps in the clerk's Put() and in the server's handler."};
 
 inline constexpr Rule kMaybe{"kvserver.maybe", kSafety, "1B", "this lab",
-    "A Put that may have written returns kOk or kMaybe. It returns kMaybe only if the clerk "
+    "A Put that may have taken effect returns kOk or kMaybe. It returns kMaybe only if the clerk "
     "cannot know the outcome.", {}, {},
-    "The clerk's Put(): its result after a lost message. Only kVersion for a retry leaves a doubt."};
+    "Check what Put() returns after a lost message. The outcome is unknown only if a retry gets "
+    "kVersion."};
 inline constexpr MainTask kCallsAgain{"kvserver.asks-server.again", kContract, "1B", "this lab",
-    "A Put calls again if its first call gets no reply.", {}, {},
-    "The clerk's Put(): it must call until a reply comes."};
+    "The clerk retries a Put if the first attempt gets no reply.", {}, {},
+    "Make the clerk's Put() retry until it receives a reply."};
 
 inline constexpr Rule kOneHolder{"kvserver.one-holder", kSafety, "1C", "this lab",
-    "At most one client holds a lock.", {}, {},
-    "Acquire(): only its own write means that it holds the lock. Then the name of each client, and "
-    "the value that Release() writes."};
+    "At most one client holds a lock at a time.", {}, {},
+    "Check that Acquire() returns only if its own Put took effect. Then check that client names "
+    "are unique, and what Release() writes."};
 inline constexpr MainTask kWaitsForLock{"kvserver.one-holder.never", kSafety, "1C", "this lab",
-    "Acquire() waits: on a good network, a second client does not get a lock at once while its "
-    "first holder still has it.", {}, {},
-    "Acquire(): it must read the key, and write only if the lock is free. Then the name of each "
-    "client."};
+    "Acquire() blocks: on a reliable network, it does not return immediately while the first "
+    "holder still has the lock.", {}, {},
+    "Make Acquire() read the key and write only if the lock is free. Then check that client "
+    "names are unique."};
 inline constexpr Rule kLockIsAKey{"kvserver.lock-is-a-key", kLiveness, "1C", "kvserver/lock.h",
-    "A client takes and releases a lock with a Put on the server, within {0}.",
+    "To acquire or release a lock, a client sends a Put to the server within {0}.",
     {absl::Seconds(30)}, {},
-    "Acquire() and Release(): the condition under which each calls Put."};
+    "Check the conditions under which Acquire() and Release() call Put."};
 inline constexpr Conduct kWaitInPeace{"kvserver.wait-in-peace", kBudget, "1C", "this lab",
-    "A client that waits for a lock makes at most {0} calls a second.", {400}, {},
-    "The pause in the loop of Acquire()."};
+    "A client that is waiting for a lock sends at most {0} RPCs per second.", {400}, {},
+    "Sleep between attempts in Acquire()."};
 inline constexpr Rule kTakesFreeLock{"kvserver.takes-free-lock", kLiveness, "1C", "this lab",
-    "On a good network, a single waiting client gets the lock within {0} after its release.",
+    "On a reliable network, a single waiting client acquires the lock within {0} of its release.",
     {absl::Seconds(2)}, {},
-    "The pause in the loop of Acquire(), and the value that it takes for a free lock."};
+    "Check how long Acquire() sleeps between attempts, and which value it treats as a free lock."};
 // clang-format on
 
 }  // namespace tests::kvserver_rules

@@ -15,19 +15,19 @@ using sim::Situation;
 inline const Situation kMissingKey{"kvserver.missing-key", "1A",
     "A Get asks for a key that does not exist.", "Kv1A.Versions"};
 inline const Situation kPutWithoutKey{"kvserver.put-without-key", "1A",
-    "A Put names a version of a key that does not exist.", "Kv1A.Versions", Situation::kFeature};
+    "A Put specifies a version of a key that does not exist.", "Kv1A.Versions", Situation::kFeature};
 inline const Situation kCreatesAgain{"kvserver.creates-again", "1A",
     "A Put with version 0 finds that its key exists.", "Kv1A.Versions"};
 inline const Situation kOldVersion{"kvserver.old-version", "1A",
-    "A Put names a version that another Put has replaced.", "Kv1A.Versions"};
+    "A Put specifies a version that another Put has replaced.", "Kv1A.Versions"};
 inline const Situation kFutureVersion{"kvserver.future-version", "1A",
-    "A Put names a version that its key has not reached.", "Kv1A.Versions", Situation::kFeature};
+    "A Put specifies a version that its key has not reached.", "Kv1A.Versions", Situation::kFeature};
 inline const Situation kHugeVersion{"kvserver.huge-version", "1A",
-    "A Put names a version that needs more than 32 bits.", "Kv1A.Versions"};
+    "A Put specifies a version that needs more than 32 bits.", "Kv1A.Versions"};
 inline const Situation kSecondKey{"kvserver.second-key", "1A",
     "Two keys exist.", "Kv1A.Versions"};
 inline const Situation kEmptyValue{"kvserver.empty-value", "1A",
-    "A Put writes the empty text.", "Kv1A.PutAndGet", Situation::kFeature};
+    "A Put writes an empty value.", "Kv1A.PutAndGet", Situation::kFeature};
 inline const Situation kSameValue{"kvserver.same-value", "1A",
     "A Put writes the value that its key already has.", "Kv1A.PutAndGet"};
 inline const Situation kAnyBytes{"kvserver.any-bytes", "1A",
@@ -37,33 +37,33 @@ inline const Situation kLongValue{"kvserver.long-value", "1A",
 inline const Situation kReadsOther{"kvserver.reads-other", "1A",
     "A client reads a key that another client has written.", "Kv1A.Versions"};
 inline const Situation kReadDuringPut{"kvserver.read-during-put", "1A",
-    "A Get and a Put of its key are open at the same time.", "Kv1A.Counter"};
+    "A Get and a Put on the same key run concurrently.", "Kv1A.Counter"};
 inline const Situation kRivalPuts{"kvserver.rival-puts", "1A",
-    "Two open Puts name the same key and version.", "Kv1A.ManyClients", Situation::kFeature};
+    "Two concurrent Puts have the same key and version.", "Kv1A.ManyClients", Situation::kFeature};
 inline const Situation kRivalEqualPuts{"kvserver.rival-equal-puts", "1A",
-    "Two open Puts have the same key, version and value.", "Kv1A.Counter"};
+    "Two concurrent Puts have the same key, version and value.", "Kv1A.Counter"};
 inline const Situation kRequestsTogether{"kvserver.requests-together", "1A",
     "Two requests reach the server at the same moment.", "Kv1A.ManyClients"};
 
 inline const Situation kGetRetried{"kvserver.get-retried", "1B",
-    "A message of a Get is lost, and the clerk calls again.", "Kv1B.LostRequest"};
+    "A Get's request or reply is lost, and the clerk retries.", "Kv1B.LostRequest"};
 inline const Situation kLostRequest{"kvserver.lost-request", "1B",
-    "The request of a Put is lost, and the clerk calls again.", "Kv1B.LostRequest"};
+    "The request of a Put is lost, and the clerk retries.", "Kv1B.LostRequest"};
 inline const Situation kLostReply{"kvserver.lost-reply", "1B",
-    "The reply to a Put is lost, and the clerk calls again.", "Kv1B.LostReply",
+    "The reply to a Put is lost, and the clerk retries.", "Kv1B.LostReply",
     Situation::kFeature};
 inline const Situation kManyLosses{"kvserver.many-losses", "1B",
-    "Ten calls of one operation get no reply.", "Kv1B.LostRequest"};
+    "Ten attempts at one operation get no reply.", "Kv1B.LostRequest"};
 inline const Situation kOvertakenRetry{"kvserver.overtaken-retry", "1B",
-    "A Put has lost a message, and another client writes its key before it returns.",
+    "A Put's request or reply is lost, and another client writes its key before it returns.",
     "Kv1B.ManyClients"};
 inline const Situation kRetryWithoutKey{"kvserver.retry-without-key", "1B",
-    "A Put has lost a message, and its key does not exist.", "Kv1B.OnlyTrueDoubt"};
+    "A Put's request or reply is lost, and its key does not exist.", "Kv1B.OnlyTrueDoubt"};
 inline const Situation kRefusalAfterDoubt{"kvserver.refusal-after-doubt", "1B",
-    "A Put without a loss is refused, and the same clerk has lost a message before.",
+    "A Put is rejected without any message loss, but the same clerk lost a message earlier.",
     "Kv1B.OnlyTrueDoubt"};
 inline const Situation kLateCopy{"kvserver.late-copy", "1B",
-    "A copy of a Put arrives when the Put has returned.", "Kv1B.LateCopy"};
+    "A duplicate of a Put arrives after the Put has returned.", "Kv1B.LateCopy"};
 
 inline const Situation kTakesAgain{"kvserver.takes-again", "1C",
     "A client asks for a lock that it has held before.", "Lock1C.OneClient"};
@@ -77,14 +77,14 @@ inline const Situation kRivalAcquires{"kvserver.rival-acquires", "1C",
 inline const Situation kLongWait{"kvserver.long-wait", "1C",
     "A client waits for a lock for 5 s or more.", "Lock1C.WaitsInPeace"};
 inline const Situation kAcquireInDoubt{"kvserver.acquire-in-doubt", "1C",
-    "The reply to a Put of Acquire() is lost.", "Lock1C.AcquireInDoubt"};
+    "The reply to a Put from Acquire() is lost.", "Lock1C.AcquireInDoubt"};
 inline const Situation kAcquireOvertaken{"kvserver.acquire-overtaken", "1C",
-    "A Put of Acquire() has lost a message, and another client gets the lock first.",
+    "A Put from Acquire() loses a message, and another client gets the lock first.",
     "Lock1C.AcquireTooLate"};
 inline const Situation kReleaseInDoubt{"kvserver.release-in-doubt", "1C",
-    "The reply to a Put of Release() is lost.", "Lock1C.ReleaseTooLate"};
+    "The reply to a Put from Release() is lost.", "Lock1C.ReleaseTooLate"};
 inline const Situation kReleaseOvertaken{"kvserver.release-overtaken", "1C",
-    "A Put of Release() has lost a message, and another client gets the lock before it returns.",
+    "A Put from Release() loses a message, and another client gets the lock before it returns.",
     "Lock1C.ReleaseTooLate"};
 // clang-format on
 

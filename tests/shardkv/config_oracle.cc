@@ -85,8 +85,9 @@ std::string Shown(const Config& config) {
 
 std::optional<std::string> FindImbalance(const Config& config) {
   if (const std::optional<Gid> gid = FindUnknownOwner(config)) {
-    return absl::StrFormat("a shard is at %d, which is not a group in this configuration; %s", *gid,
-                           Shown(config));
+    return absl::StrFormat(
+        "a shard is assigned to %d, which is not a group in this configuration; %s", *gid,
+        Shown(config));
   }
   std::map<Gid, int> counts;
   for (const auto& [gid, servers] : config.groups) counts[gid] = 0;
@@ -106,8 +107,9 @@ std::optional<std::string> FindWrongMoves(const Config& before, const Config& af
   const int moved = CountMoves(before, after);
   const int fewest = FewestMoves(before, after.groups);
   if (moved <= fewest) return std::nullopt;
-  return absl::StrFormat("%s moved, and %d would do: move as few shards as possible; from %s to %s",
-                         Counted(moved, "shard"), fewest, Shown(before), Shown(after));
+  return absl::StrFormat(
+      "%s moved, but %d would suffice: move as few shards as possible; from %s to %s",
+      Counted(moved, "shard"), fewest, Shown(before), Shown(after));
 }
 
 const sim::Rule& RuleOfWrongDivision(const Config& config) {
@@ -126,13 +128,12 @@ void ConfigOracle::Compare(const Config& config, const std::string& from) {
   if (it->second.config == config) return;
   sim::Failure failure = sim::FailureOf(
       shardkv_rules::kSameConfiguration,
-      absl::StrFormat("%s has %s; %s has %s: a configuration is the same wherever it is "
-                      "seen, and never changes",
-                      from, Shown(config), it->second.from, Shown(it->second.config)));
+      absl::StrFormat(
+          "%s has %s; %s has %s: a configuration must be identical everywhere and never change",
+          from, Shown(config), it->second.from, Shown(it->second.config)));
   failure.diagnosis.step =
-      "The code that builds a new configuration: it gets the next number, and all servers must "
-      "divide the shards in the same way. Then the answer to a Query. Also "
-      "check that each server executes each entry.";
+      "Check that a new configuration gets the next number, and that all servers assign the shards "
+      "identically. Then check the reply to a Query, and that every server executes every entry.";
   sim::Fail(std::move(failure));
 }
 
@@ -147,13 +148,13 @@ void ConfigOracle::Adopted(sim::NodeId server, const Config& config) {
   if (!state.goes_on_anywhere && config.number != state.last + 1) {
     sim::Failure failure = sim::FailureOf(
         shardkv_rules::kAdoptInOrder,
-        absl::StrFormat("n%d adopts configuration %d after configuration %d: every server "
-                        "adopts 1, 2, 3 and so on, each once, in the order of its log",
+        absl::StrFormat("n%d adopted configuration %d after configuration %d: every server must "
+                        "adopt 1, 2, 3 and so on, once each, in log order",
                         server, config.number, state.last));
     failure.diagnosis.step =
-        "The execution of the entry with a configuration: it must accept only the next number, "
-        "store the configuration, and then report it. Then the number that the leader asks the "
-        "controller for.";
+        "Check that executing a configuration entry accepts only the next number, stores the "
+        "configuration, and then reports it. Then check which number the leader requests from the "
+        "controller.";
     sim::Fail(std::move(failure));
   }
   state = {.last = config.number};
@@ -174,12 +175,12 @@ void ConfigOracle::CheckAll(const std::vector<Config>& configs) {
     std::optional<std::string> wrong = FindWrongMoves(before, config);
     if (!wrong.has_value()) continue;
     sim::Failure failure = sim::FailureOf(RuleOfWrongDivision(config), *std::move(wrong));
-    failure.diagnosis.step = "The division of the shards after a Join or Leave.";
+    failure.diagnosis.step = "Check how a Join or Leave rebalances the shards.";
     if (has_same_groups) {
       failure.diagnosis.seen = {"The groups have not changed, so the call may have been a Move."};
       failure.diagnosis.step =
-          "The execution of a Move: it moves only its own shard, and does not divide the shards "
-          "anew. Then the division after a Join or Leave.";
+          "Check that a Move reassigns only the given shard and does not rebalance. Then check how "
+          "a Join or Leave rebalances.";
     }
     sim::FailUnlessExcused(std::move(failure));
   }

@@ -89,17 +89,19 @@ std::optional<std::string> OwnerOracle::FindWrongOwnerOf(size_t shard,
     if (may_be(at)) continue;
     if (wrong != nullptr) *wrong = answer;
     const std::string what = absl::StrFormat(
-        "group %d answered client %d, which asked for key \"%s\" at %.6f s and got it at %.6f s",
+        "group %d served client %d, which requested key \"%s\" at %.6f s and got the reply at %.6f "
+        "s",
         answer.gid, answer.client, answer.key, static_cast<double>(answer.asked_at) / 1e9,
         static_cast<double>(answer.returned_at) / 1e9);
     if (!has_witness) {
-      return absl::StrFormat("%s; no configuration until then gives it the key's shard, %d", what,
-                             shard);
+      return absl::StrFormat(
+          "%s; no configuration up to then assigns the key's shard, %d, to that group", what,
+          shard);
     }
     return absl::StrFormat(
-        "%s. But group %d, which has the key's shard, %d, from configuration %d on, had already "
-        "answered client %d at %.6f s. No configuration in between gives the shard to group %d: at "
-        "most one group at a time serves a shard",
+        "%s. But group %d, which owns the key's shard, %d, as of configuration %d, had already "
+        "served client %d at %.6f s. No configuration in between assigns the shard to group %d: "
+        "only one group at a time may serve a shard",
         what, answers[witness].gid, shard, number[witness], answers[witness].client,
         static_cast<double>(answers[witness].returned_at) / 1e9, answer.gid);
   }

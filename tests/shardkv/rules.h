@@ -19,158 +19,165 @@ using enum sim::Verdict;
 
 // clang-format off
 inline constexpr Rule kConfigurations{"shard.configurations", kContract, "4A", "this lab",
-    "Each Join, Leave and Move makes one configuration with the next number. It has all shards, "
-    "and exactly the groups that have joined and not left.", {}, {},
-    "The controller's execution of a Join, Leave or Move, and the arguments that the clerk sends."};
+    "Each Join, Leave and Move creates one configuration with the next number. It lists all "
+    "shards, and exactly the groups that have joined and not left.", {}, {},
+    "Check how the controller executes a Join, Leave or Move, and which arguments the clerk "
+    "sends."};
 inline constexpr Conduct kBalance{"shard.balance", kContract, "4A", "this lab",
-    "After a Join or Leave, the groups' numbers of shards differ by at most one.", {}, {},
-    "The division of the shards after a Join or Leave."};
+    "After a Join or Leave, the shard counts of any two groups differ by at most one.", {}, {},
+    "Check how a Join or Leave rebalances the shards."};
 inline constexpr Rule kHasOwner{"shard.balance.no-owner", kContract, "4A", "this lab",
-    "Each shard is at one of the groups. Without groups, it is at kNobody.", {}, {},
-    "The division of the shards after a Join or Leave: the shards of a group that has left."};
+    "Each shard is assigned to a current group, or to kNobody if there are no groups.", {}, {},
+    "Check that a Join or Leave assigns every shard, including those of a group that left."};
 inline constexpr MainTask kDividesShards{"shard.balance.never", kContract, "4A", "this lab",
-    "The controller divides the shards: a Join or Leave goes at least half of the way to an even "
-    "division.", {}, {},
-    "The division of the shards after a Join: a new group must get shards of the others."};
+    "The controller balances shards: a Join or Leave at least halves the number of shard moves "
+    "needed for an even distribution.", {}, {},
+    "Check that a Join moves shards from the existing groups to the new group."};
 inline constexpr Conduct kFewestMoves{"shard.fewest-moves", kContract, "4A", "this lab",
     "A Join or Leave moves as few shards as possible.", {}, {},
-    "The division of the shards: which groups keep one shard more than the others."};
+    "Check which groups keep an extra shard when the shards do not divide evenly."};
 inline constexpr MainTask kKeepsOwners{"shard.fewest-moves.never", kContract, "4A", "this lab",
-    "The controller rebalances, and does not divide from scratch: most shards that need not move "
-    "in a Join stay where they are.", {}, {},
-    "The division of the shards: it must begin with the owners of the last configuration."};
+    "The controller does not reassign shards from scratch: in a Join, most shards that need not "
+    "move keep their owner.", {}, {},
+    "Start rebalancing from the previous configuration's shard assignment."};
 inline constexpr Rule kSameConfiguration{"shard.same-configuration", kSafety, "4A", "this lab",
-    "A configuration is the same wherever it is seen. It never changes, and is never undone.",
+    "A configuration with a given number is identical everywhere. It never changes and is never "
+    "undone.",
     {}, {},
-    "The code that builds a configuration: it must copy the last one, and give the same result on each "
-    "server."};
+    "Check that a new configuration starts as a copy of the previous one, and that every server "
+    "computes the same result."};
 inline constexpr Rule kChangeOnce{"shard.change-once", kLinearizability, "4A", "Raft paper, 8",
-    "A change that has returned was carried out exactly once. Any other change happens at most "
-    "once.", {}, {},
-    "Check the controller's detection of duplicates, the identity and number that the clerk sends, "
-    "and that each kind of change adds one configuration."};
-inline constexpr Rule kQuery{"shard.query", kLinearizability, "4A", "this lab",
-    "A Query returns the configuration with its number. For -1 or a number that is too large, it "
-    "returns the newest configuration.", {}, {},
-    "The controller's execution of a Query, and the number that the clerk sends."};
-inline constexpr Rule kChangeCommitted{"shard.change-committed", kSafety, "4A", "Raft paper, 8",
-    "A change returns only after its entry is committed. The clerk retries without a limit.",
+    "A Join, Leave or Move takes effect exactly once if it returns, and at most once otherwise.",
     {}, {},
-    "The controller's wait for its entry. Then the clerk's check of a reply."};
+    "Check the controller's duplicate detection, the client id and sequence number that the "
+    "clerk sends, and that each kind of change adds one configuration."};
+inline constexpr Rule kQuery{"shard.query", kLinearizability, "4A", "this lab",
+    "A Query returns the configuration with the requested number. For -1 or a number that is too "
+    "large, it returns the newest configuration.", {}, {},
+    "Check how the controller executes a Query, and which number the clerk sends."};
+inline constexpr Rule kChangeCommitted{"shard.change-committed", kSafety, "4A", "Raft paper, 8",
+    "A Join, Leave or Move returns only after its entry is committed. The clerk retries "
+    "indefinitely.",
+    {}, {},
+    "Check how the controller waits for its entry, and how the clerk handles replies."};
 inline constexpr Rule kControlProgress{"shard.control-progress", kLiveness, "4A", "this lab",
     "A call to the controller returns within {0} while a majority of its servers is up and "
     "connected.", {absl::Seconds(20)}, {},
-    "The controller's way from an applied entry to the waiting request. Then the clerk's loop."};
+    "Check how a result reaches the controller's waiting handler. Then check the clerk's retry "
+    "loop."};
 inline constexpr Rule kControlProgressSoon{
     "shard.control-progress-soon", kLiveness, "4A", "this lab",
-    "A Join that has waited for a majority returns within {0} after all servers are connected.",
+    "A Join that was waiting for a majority returns within {0} once all servers are connected.",
     {absl::Seconds(10)}, {},
-    "The controller's wait for an entry: it must also end if the entry is lost."};
+    "Check that the controller's handler stops waiting if its entry is lost."};
 inline constexpr Conduct kSingleController{"shard.single-controller", kBudget, "4A", "this lab",
     "A Join on a single server takes less than {0} on average, not counting up to {1} from the "
     "request's arrival until Raft delivers its entry.",
     {absl::Milliseconds(20), absl::Milliseconds(35)}, {},
-    "The wake-up of the waiting request, and the clerk's pauses."};
+    "Check how the waiting handler is woken, and the clerk's sleeps."};
 
 inline constexpr Rule kAdoptInOrder{"shard.adopt-in-order", kSafety, "4B", "this lab",
-    "Every server adopts the configurations in their order, each once.", {}, {},
-    "The execution of the entry that adopts a configuration: its check of the number. Then the "
-    "configuration in a snapshot."};
+    "Every server adopts the configurations in order, once each.", {}, {},
+    "Check that executing a configuration entry accepts only the next number. Then check that "
+    "snapshots include the configuration."};
 inline constexpr Rule kOneOwner{"shard.one-owner", kSafety, "4B", "this lab",
-    "At most one group at a time serves a shard, in the order of the configurations.", {}, {},
-    "The check whether the group serves a shard, when it executes an operation. Then the state "
-    "that a new configuration gives to each shard."};
+    "At most one group serves a shard at a time, and ownership passes in configuration order.",
+    {}, {},
+    "Check that the group tests whether it serves the shard when it executes an operation. Then "
+    "check how a new configuration sets each shard's state."};
 inline constexpr Rule kOwnShards{"shard.own-shards", kContract, "4B", "this lab",
-    "A group serves its own shards, and refuses all others. It stops within {0} after it has "
-    "left. Of several waiting operations that it can serve, one returns every {1}.",
+    "A group serves its own shards and rejects requests for others. It stops serving within {0} "
+    "of leaving. While operations on its shards are pending, at least one returns every {1}.",
     {absl::Seconds(8), absl::Seconds(2)}, {},
-    "The check whether the group serves a shard, when it executes an operation. Then the state "
-    "that a new configuration gives to each shard."};
+    "Check that the group tests whether it serves the shard when it executes an operation. Then "
+    "check how a new configuration sets each shard's state."};
 inline constexpr Rule kMoveEnds{"shard.move-ends", kLiveness, "4B", "this lab",
-    "A move ends within {0}, also if no client works. After that, the old owner may be gone for "
-    "ever.", {absl::Seconds(10)}, {},
-    "The loop that moves shards, the handler that it calls, and the entries that record each step "
-    "of a move."};
+    "A shard finishes moving within {0}, even if all clients are idle. After that, the old owner "
+    "may shut down permanently.", {absl::Seconds(10)}, {},
+    "Check the loop that moves shards, the handler that it calls, and the entries that record "
+    "each step of a move."};
 inline constexpr MainTask kMovesShards{"shard.move-ends.never", kLiveness, "4B", "this lab",
-    "Shards move: a group serves the keys of groups that have left and are switched off.", {}, {},
-    "The loop that asks for the next configuration, and the loop that moves shards. Then the "
-    "clerk, which must ask for the newest configuration."};
+    "Shards move: a remaining group serves the keys of groups that have left and shut down.",
+    {}, {},
+    "Check the loops that poll for the next configuration and move shards. Then check that the "
+    "clerk fetches the newest configuration."};
 inline constexpr Rule kCatchUp{"shard.catch-up", kLiveness, "4B", "this lab",
-    "After many changes in a row or random faults, all operations return within {0}.",
+    "After a burst of configuration changes or random faults, all operations return within {0}.",
     {absl::Seconds(60)}, {},
-    "The loop that asks for the next configuration, and its condition. Then the steps of a move "
-    "after a restart or a duplicate."};
+    "Check when the group polls for the next configuration. Then check how a move continues "
+    "after a restart or a duplicate request."};
 inline constexpr Conduct kServedMeanwhile{"shard.served-meanwhile", kBudget, "4B", "this lab",
-    "A group serves its shards while it waits for another group. Then {1} operations with short "
-    "pauses take at most {0}.", {absl::Seconds(12), 40}, {},
-    "The loop that moves shards: one move must not wait for another. Then the check whether the "
-    "group serves a shard."};
+    "A group keeps serving its shards while it waits for another group: {1} operations with "
+    "short pauses between them take at most {0}.", {absl::Seconds(12), 40}, {},
+    "Check that one shard's move never waits for another's. Then check how the group decides "
+    "whether it serves a shard."};
 inline constexpr Conduct kDeleteEverywhere{"shard.delete-everywhere", kBudget, "4B", "this lab",
-    "Each server of the old owner deletes a moved shard within {0}. With short values left, its "
-    "disk has at most {1} bytes.", {absl::Seconds(12), 15'000}, {},
-    "The entry that deletes a moved shard, and the state that a snapshot holds."};
+    "Each server of the old owner deletes a moved shard within {0}. If only short values remain, "
+    "it stores at most {1} bytes on disk.", {absl::Seconds(12), 15'000}, {},
+    "Check the entry that deletes a moved shard, and what a snapshot contains."};
 inline constexpr Conduct kDeleteMoved{"shard.delete-moved", kBudget, "4B", "this lab",
-    "After many moves of {1} values of {2} bytes each, nine servers have at most {0} bytes on "
-    "their disks.", {117'000, 30, 1'000}, {},
-    "The last step of a move, which lets the old owner delete the shard."};
+    "After {1} values of {2} bytes each have moved many times, the nine servers store at most "
+    "{0} bytes on disk in total.", {117'000, 30, 1'000}, {},
+    "Check the last step of a move, which lets the old owner delete the shard."};
 
 inline constexpr Rule kOutcome{"shard.outcome", kContract, "4C", "this lab",
-    "A transaction returns one text for each kGet. If a kCheck does not hold, it returns that "
-    "step and the key's text.", {}, {},
-    "The joining of the groups' answers to one outcome, and the execution of a kCheck."};
+    "A transaction returns one value for each kGet. If a kCheck fails, the transaction returns "
+    "that step and the key's value.", {}, {},
+    "Check how the groups' replies are merged into one outcome, and how a kCheck is executed."};
 inline constexpr Rule kSerializable{"shard.serializable", kLinearizability, "4C", "this lab",
-    "All answers fit one table that executes each transaction once and at one moment, between "
-    "its call and its return.", {}, {},
-    "The prepare step, with its locks and its reads. Then the decision, and the step that finishes "
-    "a transaction in each group. Each must ignore a duplicate."};
+    "The history is strictly serializable: each transaction appears to take effect once, "
+    "atomically, between its call and its return.", {}, {},
+    "Check the locks and reads of the prepare step. Then check the decision, and how each group "
+    "finishes a transaction. Every step must ignore duplicates."};
 inline constexpr MainTask kCommitsAtomically{
     "shard.serializable.never", kLinearizability, "4C", "this lab",
-    "Groups decide together: without any fault or rival, a transaction that one group refuses "
-    "changes nothing in another group.", {}, {},
-    "The prepare step: it may write nothing before the decision. Then the coordinator, which "
-    "needs a yes of every group."};
+    "Commit is atomic: without faults or concurrent transactions, a transaction that one group "
+    "rejects changes nothing in any other group.", {}, {},
+    "Check that the prepare step applies no writes before the decision, and that the coordinator "
+    "commits only if every group votes yes."};
 inline constexpr Rule kTransactionProgress{
     "shard.transaction-progress", kLiveness, "4C", "this lab",
     "A transaction returns within {0} while the groups that it needs are up and connected.",
     {absl::Seconds(20)}, {},
-    "The coordinator's loop over the groups, and the step that frees the keys of a finished "
-    "transaction."};
+    "Check the coordinator's loop over the groups, and that a finished transaction releases its "
+    "locks."};
 inline constexpr Rule kTransactionsEnd{"shard.transactions-end", kLiveness, "4C", "this lab",
-    "In tests with few faults, all open transactions return within {0} when no new ones begin.",
+    "In tests with few faults, all pending transactions return within {0} once no new ones start.",
     {absl::Seconds(10)}, {},
-    "The rule for two transactions that need the same key, and the step that frees keys after an "
-    "abort."};
+    "Check how a conflict between two transactions on one key is resolved, and that an abort "
+    "releases the locks."};
 inline constexpr Rule kTransactionsRecover{
     "shard.transactions-recover", kLiveness, "4C", "this lab",
-    "After random faults, all open transactions return within {0}.", {absl::Seconds(30)}, {},
-    "The recovery of a prepared transaction after a restart, or after its coordinator has gone."};
+    "After random faults, all pending transactions return within {0}.", {absl::Seconds(30)}, {},
+    "Check how a prepared transaction recovers after a restart, or after its coordinator fails."};
 inline constexpr Conduct kForgetTransactions{"shard.forget-transactions", kBudget, "4C", "this lab",
-    "The disks of two groups grow by at most {0} bytes during some hundred transactions on the "
-    "same keys.", {20'000}, {},
-    "The step that finishes a transaction: it must remove the transaction's records."};
+    "The disk usage of two groups grows by at most {0} bytes over a few hundred transactions on "
+    "the same keys.", {20'000}, {},
+    "Delete a transaction's records when it finishes."};
 inline constexpr Conduct kTransactionSpeed{"shard.transaction-speed", kBudget, "4C", "this lab",
-    "A transaction on two groups takes at most {0} on average while no other client works.",
+    "A transaction on two groups takes at most {0} on average while all other clients are idle.",
     {absl::Milliseconds(40)}, {},
-    "Each pause and each poll between the steps of a transaction."};
+    "Look for sleeps and polling between the steps of a transaction."};
 
 inline constexpr Rule kLeaveUnderLoad{"shard.leave-under-load", kLiveness, "4D", "this lab",
-    "A group that leaves gives its shards away within {1}, even if clients never pause. After "
-    "that, all open transactions return within {0}.", {absl::Seconds(10), absl::Seconds(3)}, {},
-    "The prepare step: it must refuse new transactions while a configuration waits."};
+    "A group that leaves hands off its shards within {1}, even if clients never pause. After "
+    "that, all pending transactions return within {0}.", {absl::Seconds(10), absl::Seconds(3)}, {},
+    "Make the prepare step reject new transactions while a configuration change is pending."};
 inline constexpr MainTask kMovesWithTransactions{
     "shard.leave-under-load.never", kLiveness, "4D", "this lab",
-    "Shards still move in a service with transactions. Otherwise no transaction ever meets a move.",
+    "Shards still move in a service with transactions. Otherwise, transactions cannot be tested "
+    "during a move.",
     {}, {},
-    "The condition for adopting the next configuration. Then the loop that moves shards."};
+    "Check the condition for adopting the next configuration, then the loop that moves shards."};
 inline constexpr Rule kNoStarvation{"shard.no-starvation", kLiveness, "4D", "this lab",
-    "A transaction returns within {0}, even if younger transactions need its keys all the time.",
+    "A transaction returns within {0}, even if younger transactions keep competing for its keys.",
     {absl::Seconds(20)}, {},
-    "The age of a transaction, which a retry must keep, and the rule that lets the older one go "
-    "first."};
+    "Check that a retried transaction keeps its age, and that the older transaction wins a "
+    "conflict."};
 inline constexpr Rule kOtherKeys{"shard.other-keys", kLiveness, "4D", "this lab",
-    "A transaction that waits for a key holds up no transaction on other shards. That one returns "
-    "within {0}.", {absl::Seconds(20)}, {},
-    "The wait for a locked key: it must not block the applier or other transactions."};
+    "A transaction that is waiting for a key does not block transactions on other shards: they "
+    "return within {0}.", {absl::Seconds(20)}, {},
+    "Check that waiting for a locked key blocks neither the applier nor other transactions."};
 // clang-format on
 
 inline constexpr sim::SharedRule kShared[] = {

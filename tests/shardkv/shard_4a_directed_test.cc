@@ -49,8 +49,8 @@ class PendingJoin {
     if (done_) return;
     cluster.FailForLateControl(
         shardkv_rules::kControlProgressSoon,
-        absl::StrFormat("the Join of group %d has not returned after %s, though all "
-                        "servers of the controller are connected again",
+        absl::StrFormat("the Join of group %d did not return within %s, though all servers of the "
+                        "controller are connected again",
                         gid_, shardkv_rules::kControlProgressSoon.Shown()));
   }
 
@@ -63,8 +63,8 @@ void CheckNumber(ShardCluster& cluster, int64_t calls, std::string_view how) {
   const Config last = cluster.Query();
   if (last.number == calls) return;
   cluster.Fail(shardkv_rules::kChangeOnce,
-               absl::StrFormat("a Query gave configuration %d as the newest after %d calls, %s: "
-                               "each must be carried out once; %s",
+               absl::StrFormat("a Query returned configuration %d as the newest after %d calls, "
+                               "%s: each must take effect exactly once; %s",
                                last.number, calls, how, Shown(last)));
 }
 
@@ -79,7 +79,7 @@ void CheckNumber(ShardCluster& cluster, int64_t calls, std::string_view how) {
   });
 });
 
-LAB_TEST(Shard4A, SingleServer, 2, "A controller of one server") {
+LAB_TEST(Shard4A, SingleServer, 2, "A single-server controller") {
   constexpr int kCalls = 20;
   ShardCluster cluster(world, {.groups = 0, .clients = 0, .controllers = 1});
   cluster.Query();
@@ -92,18 +92,17 @@ LAB_TEST(Shard4A, SingleServer, 2, "A controller of one server") {
   CheckNumber(cluster, kCalls, "on a single server");
   // This server leads again after its restart, so it takes every old request.
   cluster.RestartAndRepeatRequests(cluster.controller());
-  CheckNumber(cluster, kCalls, "with copies of their requests after a restart");
+  CheckNumber(cluster, kCalls, "with duplicates of their requests after a restart");
   if (cluster.controller().size() > 1 || is_fast) return;
   cluster.FailForSpeed(
       shardkv_rules::kSingleController, began, began + kCalls * each,
-      absl::StrFormat(
-          "a Join takes %.1f ms on average on a single server, which commits it at once; wanted "
-          "less than %s besides Raft's permitted delay",
-          absl::ToDoubleMilliseconds(each), rule.Shown()));
+      absl::StrFormat("a Join took %.1f ms on average on a single server, which can commit "
+                      "immediately; expected less than %s plus the delay allowed for Raft",
+                      absl::ToDoubleMilliseconds(each), rule.Shown()));
 }
 
 // A copy of an old call arrives after newer calls of the same client have been carried out.
-LAB_TEST(Shard4A, LateDuplicates, 4, "Late copies of older calls") {
+LAB_TEST(Shard4A, LateDuplicates, 4, "Late duplicates of older calls") {
   ShardCluster cluster(world, {.groups = 0, .clients = 0});
   cluster.network().SetDuplication(1000);
   cluster.JoinGids({{1, {1}}, {2, {2}}});
@@ -121,7 +120,7 @@ LAB_TEST(Shard4A, LateDuplicates, 4, "Late copies of older calls") {
   cluster.RestartOnSomeSeeds();
 }
 
-LAB_TEST(Shard4A, ManyClients, 2, "A late copy of a call among those of many clients") {
+LAB_TEST(Shard4A, ManyClients, 2, "A late duplicate after calls by many other clients") {
   ShardCluster cluster(world, {.groups = 0, .clients = 0, .controls = kManyClients});
   cluster.JoinGids({{1, {1}}});
   for (int control = 0; control < kCopiedClients; ++control) cluster.Query(-1, control);
@@ -143,7 +142,7 @@ LAB_TEST(Shard4A, ManyClients, 2, "A late copy of a call among those of many cli
   }
   SleepMillis(1100);  // until the copies have arrived
   CheckNumber(cluster, 1 + kCopiedClients + kWavesOfClerks * (kManyClients - kCopiedClients),
-              "with late copies of some calls among the calls of many clients");
+              "with late duplicates of some calls among the calls of many clients");
   cluster.RestartOnSomeSeeds();
 }
 
@@ -156,8 +155,8 @@ LAB_TEST(Shard4A, LongOutage, 2, "Half a minute without a majority") {
   SleepMillis(30'000);
   if (join.done()) {
     cluster.Fail(shardkv_rules::kChangeCommitted,
-                 "a Join returned while two of three servers were down: a clerk retries until its "
-                 "call is done, however long that takes");
+                 "a Join returned while two of three servers were down: a clerk must retry until "
+                 "its call succeeds, however long that takes");
   }
   EndOutage(cluster.controller());
   join.AwaitDone(cluster);
@@ -167,7 +166,7 @@ LAB_TEST(Shard4A, LongOutage, 2, "Half a minute without a majority") {
 
 // The Students' Guide calls this "re-appearing indices". Another leader replaces the entry that a
 // call waits for. The call must not take the new entry at this index for its own.
-LAB_TEST(Shard4A, IndexComesAgain, 4, "A call is answered by its own entry") {
+LAB_TEST(Shard4A, IndexComesAgain, 4, "Another entry takes the index of a pending call") {
   ShardCluster cluster(world, {.groups = 0, .clients = 0, .controls = 2});
   Cluster& servers = cluster.controller();
   Director director(servers);
@@ -200,7 +199,7 @@ LAB_TEST(Shard4A, IndexComesAgain, 4, "A call is answered by its own entry") {
       cluster.Fail(shardkv_rules::kChangeOnce,
                    absl::StrFormat("client 0's Join of group %d returned, but no configuration has "
                                    "that group: only n%d ever had its entry, and another leader's "
-                                   "entry replaced it. An entry is named by index and term",
+                                   "entry replaced it. Identify an entry by both index and term",
                                    gid, old_leader));
     }
     lost.AwaitDone(cluster);
@@ -210,7 +209,7 @@ LAB_TEST(Shard4A, IndexComesAgain, 4, "A call is answered by its own entry") {
 
 // A clerk repeats its call, and the leader accepts it each time. In the end all of these
 // entries are committed.
-LAB_TEST(Shard4A, RepeatedCalls, 4, "A call that waited for a majority is carried out once") {
+LAB_TEST(Shard4A, RepeatedCalls, 4, "A call that waited for a majority takes effect once") {
   ShardCluster cluster(world, {.groups = 0, .clients = 0});
   Cluster& servers = cluster.controller();
   Director director(servers);

@@ -81,7 +81,7 @@ class ControlClient {
     if (own == joined_) return;
     cluster_.Fail(shardkv_rules::kConfigurations,
                   absl::StrFormat("the newest configuration does not have exactly the groups that "
-                                  "client %d has let join and not leave, with their servers; %s",
+                                  "client %d added and did not remove, with their servers; %s",
                                   control_, Shown(newest)));
   }
 
@@ -92,7 +92,7 @@ class ControlClient {
   shardkv::Groups joined_;
 };
 
-LAB_TEST(Shard4A, Swarm, 4, "Any calls under changing faults") {
+LAB_TEST(Shard4A, Swarm, 4, "Random calls under faults") {
   const Forecast forecast = DrawForecast(world, {.crashes = true});
   const int controls = 1 + static_cast<int>(world.choices("test").Choose(6, "clients"));
   std::optional<Weather> weather;  // outlives the cluster's last wait
@@ -117,7 +117,7 @@ LAB_TEST(Shard4A, Swarm, 4, "Any calls under changing faults") {
   while (working > 0 && sim::Now() < end + shardkv_rules::kControlProgress.time()) SleepMillis(10);
   if (working > 0) {
     cluster.FailForLateControl(shardkv_rules::kControlProgress,
-                               "a call has not returned after " +
+                               "a call did not return within " +
                                    shardkv_rules::kControlProgress.Shown() +
                                    ", though all of the controller's servers are up and connected");
   }

@@ -21,15 +21,15 @@ Config CheckNewestAfter(ShardCluster& cluster, std::string_view change, int64_t 
   Config newest = cluster.Query();
   if (newest.number == number && newest.groups == groups) return newest;
   cluster.Fail(shardkv_rules::kConfigurations,
-               absl::StrFormat("after %s, Query(-1) returned %s; wanted configuration %d, with the "
-                               "groups that joined and did not leave, and their servers",
+               absl::StrFormat("after %s, Query(-1) returned %s; expected configuration %d, with "
+                               "the groups that joined and did not leave, and their servers",
                                change, Shown(newest), number));
 }
 
 void CheckQueryReturns(ShardCluster& cluster, int64_t number, const Config& wanted) {
   const Config got = cluster.Query(number);
   if (got == wanted) return;
-  cluster.Fail(shardkv_rules::kQuery, absl::StrFormat("Query(%d) returned %s; wanted %s", number,
+  cluster.Fail(shardkv_rules::kQuery, absl::StrFormat("Query(%d) returned %s; expected %s", number,
                                                       Shown(got), Shown(wanted)));
 }
 
@@ -56,19 +56,19 @@ Config CheckJoinMoveAndLeave(ShardCluster& cluster) {
   return CheckNewestAfter(cluster, "the Leave of 1", 3, groups);
 }
 
-LAB_TEST(Step4A, FirstConfiguration, 0, "A Query returns configuration 0 at first") {
+LAB_TEST(Step4A, FirstConfiguration, 0, "A Query initially returns configuration 0") {
   ShardCluster cluster(world, {.groups = 0, .clients = 0, .shards = 10});
   CheckQueryReturns(cluster, -1, FirstConfig(10));
   CheckQueryReturns(cluster, 0, FirstConfig(10));
 }
 
-LAB_TEST(Step4A, Changes, 0, "Each Join, Move and Leave makes the next configuration") {
+LAB_TEST(Step4A, Changes, 0, "Each Join, Move and Leave adds one configuration") {
   ShardCluster cluster(world, {.groups = 0, .clients = 0, .has_audit = false});
   const Config newest = CheckJoinMoveAndLeave(cluster);
   CheckQueryReturns(cluster, newest.number + 1, newest);
 }
 
-LAB_TEST(Step4A, Duplicates, 0, "A duplicate of a call makes no configuration") {
+LAB_TEST(Step4A, Duplicates, 0, "A duplicate call adds no configuration") {
   ShardCluster cluster(world, {.groups = 0, .clients = 0, .has_audit = false});
   cluster.network().SetDuplication(1000);
   const Config newest = CheckJoinMoveAndLeave(cluster);

@@ -76,8 +76,9 @@ void CheckGroups(ShardCluster& cluster, const Groups& wanted) {
 void CheckSame(ShardCluster& cluster, const Config& wanted, const Config& got,
                std::string_view when) {
   if (got == wanted) return;
-  cluster.Fail(shardkv_rules::kQuery, absl::StrFormat("Query returned %s; wanted %s, as it was %s",
-                                                      Shown(got), Shown(wanted), when));
+  cluster.Fail(shardkv_rules::kQuery,
+               absl::StrFormat("Query returned %s; expected %s, as it was %s", Shown(got),
+                               Shown(wanted), when));
 }
 
 constexpr char kNewest[] = "the newest one, and the Query asked for a larger number";
@@ -104,8 +105,7 @@ LAB_TEST(Shard4A, Basic, 7, "Groups join and leave") {
   if (last.number != 4) {
     cluster.Fail(
         shardkv_rules::kChangeOnce,
-        absl::StrFormat("after two Joins and two Leaves the newest configuration is %d; each "
-                        "makes one",
+        absl::StrFormat("after two Joins and two Leaves the newest configuration is %d; expected 4",
                         last.number));
   }
   CheckSame(cluster, last, cluster.Query(last.number + 1), kNewest);
@@ -138,7 +138,7 @@ LAB_TEST(Shard4A, HistoricalQueries, 8, "Old configurations survive crashes") {
   }
 }
 
-LAB_TEST(Shard4A, Move, 6, "A Move gives a shard to the named group") {
+LAB_TEST(Shard4A, Move, 6, "A Move assigns a shard to the given group") {
   ShardCluster cluster(world, kController);
   cluster.JoinGids({{503, {31, 32, 33}}});
   cluster.JoinGids({{504, {41, 42, 43}}});
@@ -151,14 +151,14 @@ LAB_TEST(Shard4A, Move, 6, "A Move gives a shard to the named group") {
     const Config after = cluster.Query();
     if (after.number <= before.number) {
       cluster.Fail(shardkv_rules::kChangeOnce,
-                   absl::StrFormat("a Move made no configuration of its own; %s", Shown(after)));
+                   absl::StrFormat("a Move did not create a new configuration; %s", Shown(after)));
     }
   }
   const Config last = cluster.Query();
   wanted.number = last.number;
   if (last != wanted) {
     cluster.Fail(shardkv_rules::kConfigurations,
-                 absl::StrFormat("the Moves have made %s; wanted %s", Shown(last), Shown(wanted)));
+                 absl::StrFormat("the Moves produced %s; expected %s", Shown(last), Shown(wanted)));
   }
   cluster.LeaveGids({503});
   cluster.LeaveGids({504});
@@ -207,7 +207,7 @@ void CheckLooksAtOwners(ShardCluster& cluster) {
                       absl::StrJoin(after_first.shards, " ")));
 }
 
-LAB_TEST(Shard4A, BalanceAfterMoves, 2, "The next Join or Leave balances moved shards") {
+LAB_TEST(Shard4A, BalanceAfterMoves, 2, "A Join or Leave rebalances after Moves") {
   sim::Enforce(shardkv_rules::kBalance);
   ShardCluster cluster(world, kController);
   const auto move_all = [&] {
@@ -242,7 +242,7 @@ void JoinAndLeaveAtOnce(ShardCluster& cluster, const std::function<void(int)>& c
   }
 }
 
-LAB_TEST(Shard4A, ConcurrentLeaveJoin, 6, "Ten clients join and leave at once") {
+LAB_TEST(Shard4A, ConcurrentLeaveJoin, 6, "Ten clients call Join and Leave concurrently") {
   ShardCluster cluster(world, {.groups = 0, .clients = 0, .controls = 10});
   Groups wanted;
   for (int i = 0; i < 10; ++i) wanted[100 + 10 * i] = {i};
@@ -275,7 +275,7 @@ LAB_TEST(Shard4A, MinimalTransfers, 8, "As few shards move as possible") {
   }
 }
 
-LAB_TEST(Shard4A, Multi, 8, "Several groups at a time") {
+LAB_TEST(Shard4A, Multi, 8, "Several groups join or leave in one call") {
   sim::Enforce(shardkv_rules::kBalance);
   ShardCluster cluster(world, kController);
   cluster.JoinGids(kBoth);
@@ -290,7 +290,7 @@ LAB_TEST(Shard4A, Multi, 8, "Several groups at a time") {
   CheckGroups(cluster, {});
 }
 
-LAB_TEST(Shard4A, ConcurrentMulti, 6, "Ten clients and several groups at once") {
+LAB_TEST(Shard4A, ConcurrentMulti, 6, "Concurrent Joins and Leaves of several groups") {
   ShardCluster cluster(world, {.groups = 0, .clients = 0, .controls = 10});
   Groups wanted;
   for (int i = 0; i < 10; ++i) wanted[1000 + i] = {i};
@@ -343,7 +343,7 @@ LAB_TEST(Shard4A, SameConfigOnServers, 8, "Every server has the same configurati
   }
 }
 
-LAB_TEST(Shard4A, Unreliable, 7, "Each call is carried out once, even if messages are lost") {
+LAB_TEST(Shard4A, Unreliable, 7, "Each call takes effect once, even if messages are lost") {
   ShardCluster cluster(world, {.groups = 0, .clients = 0, .reliable = false});
   constexpr int kCalls = 15;
   for (Gid gid = 1; gid <= kCalls; ++gid) cluster.JoinGids({{gid, {1}}});
@@ -352,12 +352,12 @@ LAB_TEST(Shard4A, Unreliable, 7, "Each call is carried out once, even if message
   if (last.number == 2 * kCalls) return;
   cluster.Fail(
       shardkv_rules::kChangeOnce,
-      absl::StrFormat("after %d Joins and %d Leaves, a Query gave configuration %d as the newest: "
-                      "each call makes exactly one, even if its request is repeated",
+      absl::StrFormat("after %d Joins and %d Leaves, a Query returned configuration %d as the "
+                      "newest: each call must create exactly one, even if it is retried",
                       kCalls, kCalls, last.number));
 }
 
-LAB_TEST(Shard4A, StaleLeader, 8, "A deposed leader answers no Query") {
+LAB_TEST(Shard4A, StaleLeader, 8, "A deposed leader serves no stale Query") {
   ShardCluster cluster(world, {.groups = 0, .clients = 0, .controls = 2});
   Cluster& servers = cluster.controller();
   cluster.JoinGids(kOne);
@@ -402,7 +402,7 @@ LAB_TEST(Shard4A, Windows, 3, "An input arrives between two critical sections") 
                 [](Cluster& servers, const Work& work) { SweepService(servers, work, 12); });
 }
 
-LAB_TEST(Shard4A, LeadsAgain, 2, "A waiting request loses its index, and its server leads again") {
+LAB_TEST(Shard4A, LeadsAgain, 2, "A leader is re-elected after its entries are overwritten") {
   PlayWithJoins(world, 3, OverwriteWaitingRequests);
 }
 
@@ -410,7 +410,7 @@ LAB_TEST(Shard4A, ResultAtTimeout, 1, "A result arrives just as its request time
   PlayWithJoins(world, 2, DelayResultsUntilTimeout);
 }
 
-LAB_TEST(Shard4A, LostProposal, 2, "A leader loses the entry of a Join, and leads again") {
+LAB_TEST(Shard4A, LostProposal, 2, "A leader loses a Join's entry and is re-elected") {
   ShardCluster cluster(world, {.groups = 0, .clients = 0, .controls = 2});
   Groups wanted = kBoth;
   cluster.JoinGids(kOne, 1);
@@ -436,8 +436,8 @@ LAB_TEST(Shard4A, LostProposal, 2, "A leader loses the entry of a Join, and lead
   if (!has_joined) {
     cluster.FailForLateControl(
         shardkv_rules::kControlProgress,
-        "a Join has not returned after " + shardkv_rules::kControlProgress.Shown() +
-            ", though the server that has lost its entry has a majority again");
+        "a Join did not return within " + shardkv_rules::kControlProgress.Shown() +
+            ", though the server that lost its entry can reach a majority again");
   }
   CheckGroups(cluster, wanted);
 }

@@ -66,18 +66,17 @@ void SweepMoves(sim::World& world, bool old_owner_crashes) {
   CheckShardsMove(cluster);
 }
 
-LAB_TEST(Shard4B, CrashSweepOldOwner, 2, "The leader that gives a shard crashes") {
+LAB_TEST(Shard4B, CrashSweepOldOwner, 2, "The old owner's leader crashes during a move") {
   SweepMoves(world, true);
 }
 
-LAB_TEST(Shard4B, CrashSweepNewOwner, 2, "The leader that gets a shard crashes") {
+LAB_TEST(Shard4B, CrashSweepNewOwner, 2, "The new owner's leader crashes during a move") {
   SweepMoves(world, false);
 }
 
 // The leader waits in vain for its entry with the next configuration, and proposes it again. In the
 // end all these entries are committed.
-LAB_TEST(Shard4B, StalledLog, 1,
-         "A group adopts a configuration once, though it was proposed twice") {
+LAB_TEST(Shard4B, StalledLog, 1, "A configuration that is proposed twice is adopted once") {
   ShardCluster cluster(world, {.groups = 1, .controllers = 1, .max_raft_state = SomeLimit(world)});
   Cluster& servers = cluster.group(0);
   cluster.Join({0});
@@ -163,8 +162,8 @@ void AwaitMove(ShardCluster& cluster, int group, const std::string& key) {
   while (!get->done && sim::Now() < end) SleepMillis(20);
   if (get->done) return;
   std::string because = absl::StrFormat(
-      "group %d has a majority. Its leader has lost an entry in an earlier term, and must "
-      "propose it again",
+      "group %d has a majority. Its leader lost an entry in an earlier term, and must propose it "
+      "again",
       ShardCluster::GidOf(group));
   const int64_t adopted = cluster.LastAdopted(group);
   if (adopted > 0 && adopted < config.number) {
@@ -177,7 +176,7 @@ void AwaitMove(ShardCluster& cluster, int group, const std::string& key) {
 }
 
 // The lost entry is the next configuration, then the arrival of a shard, and then its deletion.
-LAB_TEST(Shard4B, LostProposal, 2, "A leader loses a step of a move, and leads again") {
+LAB_TEST(Shard4B, LostProposal, 2, "A leader loses a move's entry and is re-elected") {
   ShardCluster cluster(world, {.groups = 2, .clients = 2, .controllers = 1});
   cluster.Join({0, 1});
   const std::string key = KeysOf(cluster, 0).front();
@@ -233,13 +232,11 @@ void RestartFromEachSave(sim::World& world, int servers) {
   CheckShardsMove(cluster);
 }
 
-LAB_TEST(Shard4B, EachSavedState, 1,
-         "A server in each role restarts from each state that it saves") {
+LAB_TEST(Shard4B, EachSavedState, 1, "A server in each role restarts from every saved state") {
   RestartFromEachSave(world, 3);
 }
 
-LAB_TEST(Shard4B, EachSavedStateAlone, 1,
-         "A single server restarts from each state that it saves") {
+LAB_TEST(Shard4B, EachSavedStateAlone, 1, "A single server restarts from every saved state") {
   RestartFromEachSave(world, 1);
 }
 

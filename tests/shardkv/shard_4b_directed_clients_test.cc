@@ -28,11 +28,12 @@ void AwaitText(ShardCluster& cluster, const std::string& key, const std::string&
     if (cluster.Get(kMain, key).find(text) != std::string::npos) return;
   }
   cluster.SetHears(1, group, true);
-  cluster.AwaitDone(append, kvraft_rules::kProgress, "it hears the group that has the shard");
+  cluster.AwaitDone(append, kvraft_rules::kProgress,
+                    "replies from the shard's owner can reach the client");
 }
 
 // A write is done, but its client gets no reply until the shard has moved, perhaps several times.
-LAB_TEST(Shard4B, OnceAcrossMoves, 2, "A write is done once, even across moves") {
+LAB_TEST(Shard4B, OnceAcrossMoves, 2, "A write takes effect once, even across moves") {
   ShardCluster cluster(world, {.groups = 2, .clients = 2, .max_raft_state = SomeLimit(world)});
   cluster.Join({0, 1});
   Keys keys(cluster, kKeys);
@@ -56,7 +57,8 @@ LAB_TEST(Shard4B, OnceAcrossMoves, 2, "A write is done once, even across moves")
       keys.Append(key);
     }
     cluster.SetHears(1, owner, true);
-    cluster.AwaitDone(*append, kvraft_rules::kProgress, "it hears of the group that has the shard");
+    cluster.AwaitDone(*append, kvraft_rules::kProgress,
+                      "replies from the shard's owner can reach the client");
     cluster.SetHears(1, 1 - owner, true);
     keys.Check(key);
   }
@@ -66,7 +68,7 @@ LAB_TEST(Shard4B, OnceAcrossMoves, 2, "A write is done once, even across moves")
 
 // A group remembers the latest writes of each client. When a shard moves in, it brings older
 // records of the same client, which must not replace the newer ones.
-LAB_TEST(Shard4B, OnceWhileOthersCome, 1, "A new shard does not erase newer records") {
+LAB_TEST(Shard4B, OnceWhileOthersCome, 1, "An incoming shard does not erase newer client records") {
   ShardCluster cluster(world, {.groups = 2, .clients = 2, .max_raft_state = SomeLimit(world)});
   cluster.Join({0, 1});
   Keys keys(cluster, kKeys);
@@ -101,7 +103,7 @@ LAB_TEST(Shard4B, OnceWhileOthersCome, 1, "A new shard does not erase newer reco
 // ---- The controller. ----
 
 // A group needs no controller to serve its shards. (Clients can reach the controller all the time.)
-LAB_TEST(Shard4B, WithoutController, 1, "Groups without the controller") {
+LAB_TEST(Shard4B, WithoutController, 1, "Groups keep serving without the controller") {
   ShardCluster cluster(world, {.groups = 2, .clients = 2, .max_raft_state = SomeLimit(world)});
   cluster.Join({0, 1});
   Keys keys(cluster, kKeys);
@@ -126,7 +128,7 @@ LAB_TEST(Shard4B, WithoutController, 1, "Groups without the controller") {
 
 // Several clients change the configuration at once. Some of them restart meanwhile, and the
 // controller's servers crash.
-LAB_TEST(Shard4B, RivalMoves, 1, "One shard is moved to different groups at once") {
+LAB_TEST(Shard4B, RivalMoves, 1, "Concurrent Moves send one shard to different groups") {
   constexpr int kControls = 4;
   ShardCluster cluster(
       world, {.clients = 1 + kKeys, .controls = 1 + kControls, .max_raft_state = SomeLimit(world)});
@@ -166,7 +168,7 @@ LAB_TEST(Shard4B, RivalMoves, 1, "One shard is moved to different groups at once
     SleepMillis(50);
   if (working > 0) {
     cluster.FailForLateControl(shardkv_rules::kControlProgress,
-                               "a Move has not returned after " +
+                               "a Move did not return within " +
                                    shardkv_rules::kControlProgress.Shown() +
                                    ", though all of the controller's "
                                    "servers are up and connected");
@@ -176,7 +178,7 @@ LAB_TEST(Shard4B, RivalMoves, 1, "One shard is moved to different groups at once
     cluster.Fail(
         shardkv_rules::kChangeOnce,
         absl::StrFormat("%d Moves began, %d of them returned, and there are %d new configurations. "
-                        "Each returned Move makes exactly one, and any other Move at most one",
+                        "A Move that returns creates exactly one, and any other Move at most one",
                         begun, returned, made));
   }
   workers.Stop(shardkv_rules::kCatchUp);
@@ -209,7 +211,7 @@ LAB_TEST(Shard4B, ServedMeanwhile, 2, "A group serves its shards while it waits 
     cluster.FailForSpeed(
         shardkv_rules::kServedMeanwhile, began, sim::Now(),
         absl::StrFormat("%d operations on a shard that does not move took %s, while group 101 "
-                        "waited for a shard from group 100, which is down; wanted less than %s. "
+                        "waited for a shard from group 100, which is down; expected less than %s. "
                         "Such requests must not wait for another group",
                         kOperations, absl::FormatDuration(took),
                         shardkv_rules::kServedMeanwhile.Shown()));
@@ -269,12 +271,11 @@ LAB_TEST(Shard4B, DeletedEverywhere, 2, "Each server deletes moved shards") {
     if (largest() <= kMost) continue;
     cluster.Fail(
         shardkv_rules::kDeleteEverywhere,
-        absl::StrFormat(
-            "servers of group %d have up to %d bytes on their disks, %s after %d shards of %d "
-            "bytes have moved away; wanted less than %d. All servers of the old owner "
-            "must delete a shard, through the log, like every change of the state",
-            ShardCluster::GidOf(old_owner), largest(), shardkv_rules::kDeleteEverywhere.Shown(),
-            large.size(), kLarge, kMost));
+        absl::StrFormat("servers of group %d still store up to %d bytes on disk %s after %d shards "
+                        "of %d bytes moved away; expected at most %d. Delete a moved shard through "
+                        "the log, so that every server of the old owner deletes it",
+                        ShardCluster::GidOf(old_owner), largest(),
+                        shardkv_rules::kDeleteEverywhere.Shown(), large.size(), kLarge, kMost));
   }
   check();
   cluster.RestartAndReadOnSomeSeeds(kMain);
@@ -282,7 +283,7 @@ LAB_TEST(Shard4B, DeletedEverywhere, 2, "Each server deletes moved shards") {
 }
 
 // Clerks still reach the stale server, which does not know that its group has gained the shard.
-LAB_TEST(Shard4B, StaleServer, 2, "A cut-off server with an old configuration blocks no client") {
+LAB_TEST(Shard4B, StaleServer, 2, "A stale, partitioned server blocks no client") {
   ShardCluster cluster(world, {.groups = 2, .sizes = {1, 3}, .clients = 2, .controllers = 1});
   Cluster& servers = cluster.group(1);
   cluster.Join({0, 1});

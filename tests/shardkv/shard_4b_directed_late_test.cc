@@ -22,7 +22,7 @@ using labrpc::Call;
 
 // A shard moves back and forth between two groups. Meanwhile copies of all earlier requests between
 // the groups arrive again and again.
-LAB_TEST(Shard4B, ComesBack, 2, "A shard that comes back") {
+LAB_TEST(Shard4B, ComesBack, 2, "A shard returns to an earlier owner") {
   constexpr int kRounds = 8;
   ShardCluster cluster(world, {.groups = 2, .max_raft_state = SomeLimit(world)});
   GroupMail mail(cluster);
@@ -99,7 +99,7 @@ bool MoveUntilHeld(ShardCluster& cluster, GroupMail& mail, const std::string& ke
   mail.StopHolding();
   cluster.CrashGroup(owner);
   cluster.AwaitDone(*cluster.Begin(kMain, OperationKind::kGet, key), kvraft_rules::kProgress,
-                    "the move of its shard has had " + shardkv_rules::kMoveEnds.Shown());
+                    "the test let its shard move for " + shardkv_rules::kMoveEnds.Shown());
   return false;
 }
 
@@ -134,7 +134,7 @@ void TryToElect(ShardCluster& cluster, int group, int wanted) {
 // A leader calls the other group, is deposed while it waits, and leads again when the request or
 // the reply arrives. Meanwhile another leader has finished the move, and clients have written. In the
 // second round, the shard has also gone back, and is on the same way once more.
-LAB_TEST(Shard4B, LateAnswer, 2, "A leader that leads again") {
+LAB_TEST(Shard4B, LateAnswer, 2, "A re-elected leader gets late messages") {
   ShardCluster cluster(world, {.groups = 2, .max_raft_state = SomeLimit(world)});
   GroupMail mail(cluster);
   cluster.Join({0, 1});
@@ -229,7 +229,7 @@ LAB_TEST(Shard4B, GetAcrossMove, 2, "A Get during the move of its shard") {
 
 // A group that sends requests during a change loses power. Its requests arrive several changes
 // later. Clients are idle all the time.
-LAB_TEST(Shard4B, LateQuestions, 1, "Requests that come much later") {
+LAB_TEST(Shard4B, LateQuestions, 1, "Requests arrive several changes late") {
   ShardCluster cluster(world, {.groups = 2, .max_raft_state = SomeLimit(world)});
   GroupMail mail(cluster);
   cluster.Join({0, 1});
@@ -261,7 +261,7 @@ LAB_TEST(Shard4B, LateQuestions, 1, "Requests that come much later") {
 
 // Half of the messages between the groups are late by different times, while shards move. They
 // arrive in any order, and some of them after the next change.
-LAB_TEST(Shard4B, LateAnyway, 1, "Messages between groups in any order") {
+LAB_TEST(Shard4B, LateAnyway, 1, "Messages between groups are reordered") {
   ShardCluster cluster(world, {.groups = 2, .max_raft_state = SomeLimit(world)});
   GroupMail mail(cluster);
   cluster.Join({0, 1});

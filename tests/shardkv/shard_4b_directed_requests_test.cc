@@ -14,7 +14,7 @@
 namespace tests {
 namespace {
 
-LAB_TEST(Shard4B, ManyClients, 1, "A late copy of a write among those of many clients") {
+LAB_TEST(Shard4B, ManyClients, 1, "A late duplicate after writes by many other clients") {
   ShardCluster cluster(world, {.groups = 1, .clients = kManyClients, .controllers = 1});
   cluster.Join({0});
   RunManyClients(cluster, cluster.network());
@@ -22,7 +22,7 @@ LAB_TEST(Shard4B, ManyClients, 1, "A late copy of a write among those of many cl
 }
 
 // The shard returns to its first group, which has seen its older values.
-LAB_TEST(Shard4B, AnyValues, 1, "Empty values, equal values, and values with any bytes") {
+LAB_TEST(Shard4B, AnyValues, 1, "Empty, repeated and binary values") {
   ShardCluster cluster(world, {.groups = 2, .clients = 2, .max_raft_state = SomeLimit(world)});
   cluster.Join({0, 1});
   const std::string key = std::string("a").append(kUnusualBytes).append("b");
@@ -76,7 +76,7 @@ LAB_TEST(Shard4B, RepeatedAfterRestart, 2, "Old requests arrive after moves and 
   CheckShardsMove(cluster);
 }
 
-LAB_TEST(Shard4B, DeposedLeader, 1, "A deposed leader answers no Get") {
+LAB_TEST(Shard4B, DeposedLeader, 1, "A deposed leader serves no stale Get") {
   ShardCluster cluster(world, {.groups = 1, .clients = 2, .max_raft_state = SomeLimit(world)});
   cluster.Join({0});
   cluster.Put(1, KeyOf(0), cluster.NewText());
@@ -90,7 +90,7 @@ LAB_TEST(Shard4B, DeposedLeader, 1, "A deposed leader answers no Get") {
   cluster.RestartAndReadOnSomeSeeds(kMain);
 }
 
-LAB_TEST(Shard4B, LongOutage, 1, "Half a minute without the group of a key") {
+LAB_TEST(Shard4B, LongOutage, 1, "A key's group is down for half a minute") {
   ShardCluster cluster(
       world, {.groups = 1, .clients = 2, .controllers = 1, .max_raft_state = SomeLimit(world)});
   cluster.Join({0});

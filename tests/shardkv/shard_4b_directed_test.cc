@@ -19,7 +19,7 @@ namespace {
 
 // After a restart, a group has a leader but gets no requests from clients. The leader must still
 // continue the moves, with an entry of its own (section 8).
-LAB_TEST(Shard4B, IdleClients, 2, "Moves go on with no client at work") {
+LAB_TEST(Shard4B, IdleClients, 2, "Moves finish while clients are idle") {
   ShardCluster cluster(world, {.groups = 2, .controllers = 1, .max_raft_state = SomeLimit(world)});
   cluster.Join({0});
   Keys keys(cluster, kKeys);
@@ -69,7 +69,8 @@ LAB_TEST(Shard4B, RestartInTheMiddle, 2, "Both groups restart in the middle of a
     keys.Append(key);
     keys.Check(key);
     for (const auto& read : reads) {
-      cluster.AwaitDone(*read, kvraft_rules::kProgress, "all groups are up and reach each other");
+      cluster.AwaitDone(*read, kvraft_rules::kProgress,
+                        "all groups are up and can reach each other");
     }
   }
   keys.Check();
@@ -95,7 +96,7 @@ LAB_TEST(Shard4B, SlowOldOwner, 1, "Late writes to the old owner move, too") {
     SleepMillis(500);
     cluster.SetControllerLinks(owner, true);
     cluster.AwaitDone(*append, kvraft_rules::kProgress,
-                      "all groups are up and reach the controller");
+                      "all groups are up and can reach the controller");
     keys.Appended(key, text);
     keys.Check(key);
     owner = 1 - owner;
@@ -105,7 +106,7 @@ LAB_TEST(Shard4B, SlowOldOwner, 1, "Late writes to the old owner move, too") {
 }
 
 // Shards move in both directions, and change faster than they can move.
-LAB_TEST(Shard4B, BackAndForth, 1, "Two groups give each other shards") {
+LAB_TEST(Shard4B, BackAndForth, 1, "Two groups exchange shards") {
   ShardCluster cluster(world,
                        {.groups = 2, .clients = 1 + kKeys, .max_raft_state = SomeLimit(world)});
   cluster.Join({0, 1});
@@ -127,7 +128,7 @@ LAB_TEST(Shard4B, BackAndForth, 1, "Two groups give each other shards") {
 
 // A group is down while several changes give it shards and take them away again. The other groups
 // wait for it where they must.
-LAB_TEST(Shard4B, AwayForLong, 1, "A group that was away for several configurations") {
+LAB_TEST(Shard4B, AwayForLong, 1, "A group is down for several configurations") {
   ShardCluster cluster(world, {.clients = 1 + kKeys, .max_raft_state = SomeLimit(world)});
   cluster.Join({0, 1, 2});
   Keys keys(cluster, 2 * kKeys);
@@ -207,10 +208,9 @@ LAB_TEST(Shard4B, NobodysShards, 1, "All groups leave, and one joins") {
     if (get->done) {
       cluster.Fail(
           shardkv_rules::kOwnShards,
-          absl::StrFormat(
-              "client 1's Get(\"%s\") has returned, though no group has been in the configuration "
-              "for more than %s: a group does not serve shards that it no longer has",
-              KeyOf(round), shardkv_rules::kOwnShards.Shown()),
+          absl::StrFormat("client 1's Get(\"%s\") returned, although all groups left more than %s "
+                          "ago: a group must not serve shards that it no longer owns",
+                          KeyOf(round), shardkv_rules::kOwnShards.Shown()),
           cluster.DiagnoseResults(
               {{"the operation", cluster.NodeOf(1), began, world.now(), KeyOf(round)}}));
     }
@@ -238,7 +238,7 @@ LAB_TEST(Shard4B, NobodysShards, 1, "All groups leave, and one joins") {
 // ---- Misled clients. ----
 
 // From MIT's labs of 2024. Another controller claims that group 0 has all shards.
-LAB_TEST(Shard4B, Rejection, 1, "Clients that ask another controller") {
+LAB_TEST(Shard4B, Rejection, 1, "A group rejects keys that it does not own") {
   ShardCluster cluster(world, {.groups = 2,
                                .clients = 1 + 2 * kKeys,
                                .misled = 2 * kKeys,
@@ -269,10 +269,10 @@ LAB_TEST(Shard4B, Rejection, 1, "Clients that ask another controller") {
     if (asked[i]->done == is_there) continue;
     cluster.Fail(
         shardkv_rules::kOwnShards,
-        absl::StrFormat("a client that takes group 100 for the owner of all shards %s for the key "
-                        "\"%s\", of shard %d; wanted the opposite. Group 100 serves the shards "
-                        "that the controller gives it, and refuses the rest",
-                        asked[i]->done ? "got an answer" : "got no answer", KeyOf(key),
+        absl::StrFormat("a client that believes group 100 owns all shards %s for the key \"%s\" in "
+                        "shard %d; expected the opposite. Group 100 must serve the shards that the "
+                        "controller assigns to it, and reject requests for the rest",
+                        asked[i]->done ? "got a result" : "got no result", KeyOf(key),
                         ShardOf(KeyOf(key))),
         cluster.DiagnoseResults(
             {{"that operation", cluster.NodeOf(1 + key + (i % 2 == 0 ? 0 : kKeys)), 0, sim::kNever,
@@ -281,7 +281,7 @@ LAB_TEST(Shard4B, Rejection, 1, "Clients that ask another controller") {
   keys.CheckAndAppend();
   cluster.Leave({1});
   for (const auto& one : asked) {
-    cluster.AwaitDone(*one, kvraft_rules::kProgress, "group 100 has all shards now");
+    cluster.AwaitDone(*one, kvraft_rules::kProgress, "group 100 now owns all shards");
   }
   keys.Check();
   cluster.RestartAndReadOnSomeSeeds(kMain);

@@ -101,8 +101,8 @@ class Run {
       world.notes().push_back(
           absl::StrFormat("%s every %.1f s", what, absl::ToDoubleSeconds(period)));
     };
-    note(faults.power_cuts, "a group without power");
-    note(faults.cuts, "groups that cannot reach each other, or the controller,");
+    note(faults.power_cuts, "a whole group crashes");
+    note(faults.cuts, "a partition between groups, or from the controller,");
     note(faults.new_clients, "a new client");
     return faults;
   }
@@ -201,7 +201,7 @@ class Run {
     while (working_ > 0 && sim::Now() < end) SleepMillis(5);
     if (working_ > 0) {
       cluster_.FailForLateControl(shardkv_rules::kControlProgress,
-                                  "a change of the configuration has not returned after " +
+                                  "a configuration change did not return within " +
                                       shardkv_rules::kControlProgress.Shown() +
                                       ", though a majority of the "
                                       "controller's servers is up and connected");
@@ -250,12 +250,12 @@ LAB_TEST(Shard4B, Swarm, 3, "All faults, while groups join and leave") {
   Run(world, {.length = absl::Seconds(10)}).Go();  // without snapshots, each save is long
 }
 
-LAB_TEST(Shard4B, SwarmSnapshots, 3, "The same with snapshots") {
+LAB_TEST(Shard4B, SwarmSnapshots, 3, "All faults, with snapshots") {
   const int64_t limit = world.choices("test").Chance(1, 2, "always") ? 1 : 500;
   Run(world, {.max_raft_state = limit}).Go();
 }
 
-LAB_TEST(Shard4B, SwarmSizes, 3, "The same with groups of different sizes") {
+LAB_TEST(Shard4B, SwarmSizes, 3, "All faults, with different group sizes") {
   const int64_t limit = DrawOneOf<int64_t>(world.choices("test"), "limit", {1, 200, 5000});
   Run(world, {.sizes = {5, 1, 3}, .max_raft_state = limit, .length = absl::Seconds(10)}).Go();
 }

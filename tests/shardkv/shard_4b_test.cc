@@ -42,7 +42,7 @@ LAB_TEST(Shard4B, StaticShards, 3, "Each group serves its shards, and no others"
   if (count() != 5) {
     cluster.Fail(
         shardkv_rules::kOwnShards,
-        absl::StrFormat("%d of 10 reads returned while one of two groups was down; wanted 5, "
+        absl::StrFormat("%d of 10 reads returned while one of two groups was down; expected 5, "
                         "since each group has half of the shards and serves no others",
                         count()));
   }
@@ -90,7 +90,7 @@ LAB_TEST(Shard4B, Snapshot, 5, "Groups restart from snapshots, with their shards
   CheckShardsMove(cluster);
 }
 
-LAB_TEST(Shard4B, MissChange, 5, "Servers that were down for several configurations") {
+LAB_TEST(Shard4B, MissChange, 5, "Servers miss several configuration changes") {
   ShardCluster cluster(world, {.max_raft_state = 1000});
   cluster.Join({0});
   Keys keys(cluster, kKeys);
@@ -151,7 +151,7 @@ LAB_TEST(Shard4B, Concurrent1, 5, "Clients write while shards move and groups cr
   CheckShardsMove(cluster);
 }
 
-LAB_TEST(Shard4B, Concurrent2, 5, "All shards move again and again") {
+LAB_TEST(Shard4B, Concurrent2, 5, "All shards move repeatedly") {
   ShardCluster cluster(world, {.clients = 1 + kKeys});
   cluster.Join({1});
   cluster.Join({0});
@@ -248,7 +248,7 @@ LAB_TEST(Shard4B, Unreliable2, 5, "Clients write while messages are lost") {
   RunUnreliable(world, false);
 }
 
-LAB_TEST(Shard4B, Unreliable3, 5, "The same on keys that clients share") {
+LAB_TEST(Shard4B, Unreliable3, 5, "Clients write shared keys while messages are lost") {
   RunUnreliable(world, true);
 }
 
@@ -281,7 +281,7 @@ LAB_TEST(Shard4B, Challenge1Delete, 5, "The old owner deletes a moved shard") {
   const int64_t stored = cluster.StoredBytes();
   if (stored > kMost) {
     cluster.Fail(shardkv_rules::kDeleteMoved,
-                 absl::StrFormat("the nine servers have %d bytes on their disks, and %d would do",
+                 absl::StrFormat("the nine servers store %d bytes on disk; expected at most %d",
                                  stored, kMost));
   }
   keys.Check();
@@ -299,7 +299,7 @@ void UseKeysOf(ShardCluster& cluster, const Config& config, int group) {
   }
 }
 
-LAB_TEST(Shard4B, Challenge2Unaffected, 4, "Shards that do not move are served all the time") {
+LAB_TEST(Shard4B, Challenge2Unaffected, 4, "Shards that do not move stay available") {
   ShardCluster cluster(world, {.reliable = false, .max_raft_state = 100});
   cluster.Join({0});
   Keys keys(cluster, kKeys);
@@ -313,7 +313,7 @@ LAB_TEST(Shard4B, Challenge2Unaffected, 4, "Shards that do not move are served a
   CheckShardsMove(cluster);
 }
 
-LAB_TEST(Shard4B, Challenge2Partial, 4, "A shard that has arrived is served at once") {
+LAB_TEST(Shard4B, Challenge2Partial, 4, "A shard is served as soon as it arrives") {
   ShardCluster cluster(world, {.reliable = false, .max_raft_state = 100});
   cluster.Join({0, 1, 2});
   SleepMillis(1000);
@@ -338,7 +338,7 @@ LAB_TEST(Shard4B, Windows, 2, "An input arrives between two critical sections") 
   CheckShardsMove(cluster);
 }
 
-LAB_TEST(Shard4B, LeadsAgain, 1, "A waiting request loses its index, and its server leads again") {
+LAB_TEST(Shard4B, LeadsAgain, 1, "A leader is re-elected after its entries are overwritten") {
   ShardCluster cluster(world, {.groups = 2, .sizes = {3, 1}, .clients = 3, .controllers = 1});
   cluster.Join({0});
   OverwriteRequestsOnKey(cluster, cluster.group(0));
@@ -352,7 +352,7 @@ LAB_TEST(Shard4B, ResultAtTimeout, 1, "A result arrives just as its request time
   CheckShardsMove(cluster);
 }
 
-LAB_TEST(Shard4B, Crossings, 1, "Inputs arrive at bad moments, and old requests come again") {
+LAB_TEST(Shard4B, Crossings, 1, "Badly timed inputs and duplicates of old requests") {
   ShardCluster cluster(
       world, {.groups = 2, .sizes = {1, 1}, .clients = 2, .controllers = 1, .max_raft_state = 1});
   cluster.Join({0});

@@ -60,7 +60,7 @@ void StopTransaction(TransactionService& service, GroupMail& mail, uint64_t pass
   if (chance.Chance(1, 3, "copies")) mail.DeliverCopies(30);
 }
 
-LAB_TEST(Shard4C, StopAtEachStep, 3, "A transaction stops after any of its messages") {
+LAB_TEST(Shard4C, StopAtEachStep, 3, "A transaction is interrupted after each message") {
   constexpr uint64_t kRounds = 12;
   const int64_t limit = world.choices("test").Chance(1, 2, "long-log") ? 8000 : 1;
   TransactionService service(
@@ -75,14 +75,13 @@ LAB_TEST(Shard4C, StopAtEachStep, 3, "A transaction stops after any of its messa
   service.transactions.CheckAll(0);
 }
 
-LAB_TEST(Shard4C, HeldReadLock, 2,
-         "Neither another reader nor a restart frees a key that was read") {
+LAB_TEST(Shard4C, HeldReadLock, 2, "A read lock survives other readers and restarts") {
   using enum WithReadLock;
   RunHeldReadLocks(world,
                    {kOtherReader, kRestart, kRefusedReader, kOtherReader, kRestart, kRestart});
 }
 
-LAB_TEST(Shard4C, RefusalIsFinal, 2, "A refused transaction arrives again when its check holds") {
+LAB_TEST(Shard4C, RefusalIsFinal, 2, "A rejected transaction is resent when its check would pass") {
   TransactionService service(world, {.groups = 2,
                                      .sizes = {1, 1},
                                      .clients = 3,
@@ -108,7 +107,7 @@ LAB_TEST(Shard4C, RefusalIsFinal, 2, "A refused transaction arrives again when i
 }
 
 // Nobody tells the group that the attempt is over, and no server restarts.
-LAB_TEST(Shard4C, LostAbort, 2, "A group's yes is lost, and so is the end of the attempt") {
+LAB_TEST(Shard4C, LostAbort, 2, "A group's yes vote and the abort are both lost") {
   TransactionService service(
       world,
       {.groups = 2, .sizes = {1, 1}, .clients = 3, .controllers = 1, .max_raft_state = 1000});
@@ -137,7 +136,7 @@ LAB_TEST(Shard4C, LostAbort, 2, "A group's yes is lost, and so is the end of the
   service.transactions.CheckAll(0);
 }
 
-LAB_TEST(Shard4C, DeposedLeader, 2, "A deposed leader answers no transaction that only reads") {
+LAB_TEST(Shard4C, DeposedLeader, 2, "A deposed leader serves no stale read-only transaction") {
   TransactionService service(world, {.groups = 2, .clients = 3, .max_raft_state = 1000});
   const std::string& key = service.keys[0];
   for (const int client : {1, 2}) service.transactions.Run(client, service.Work({0}));
@@ -152,7 +151,7 @@ LAB_TEST(Shard4C, DeposedLeader, 2, "A deposed leader answers no transaction tha
   service.transactions.CheckAll(0);
 }
 
-LAB_TEST(Shard4C, LongOutage, 1, "Half a minute without the group of a transaction") {
+LAB_TEST(Shard4C, LongOutage, 1, "A transaction's group is down for half a minute") {
   TransactionService service(world,
                              {.groups = 1, .clients = 2, .controllers = 1, .max_raft_state = 1000});
   service.transactions.Run(1, service.Work({0}));

@@ -26,7 +26,7 @@ using enum Cluster::CrashPoint;
 // In bytes. With this limit, a server that restarts applies several transactions again.
 constexpr int64_t kLongLog = 15'000;
 
-LAB_TEST(Shard4C, DeadGroup, 2, "A group without power holds up only those who need it") {
+LAB_TEST(Shard4C, DeadGroup, 2, "A crashed group blocks only transactions that need it") {
   TransactionService service(world,
                              {.groups = 3, .clients = 3, .controllers = 1, .max_raft_state = 1000});
   service.cluster.CrashGroup(2);
@@ -39,7 +39,7 @@ LAB_TEST(Shard4C, DeadGroup, 2, "A group without power holds up only those who n
   service.transactions.CheckAll(0);
 }
 
-LAB_TEST(Shard4C, DeadCoordinator, 2, "The group that was asked first loses power") {
+LAB_TEST(Shard4C, DeadCoordinator, 2, "The coordinator group crashes") {
   TransactionService service(world,
                              {.groups = 3, .clients = 3, .controllers = 1, .max_raft_state = 1000});
   for (int round = 0; round < 3; ++round) {
@@ -91,11 +91,11 @@ void SweepTransactions(sim::World& world, int group) {
   service.transactions.CheckAll(0);
 }
 
-LAB_TEST(Shard4C, CrashSweepCoordinator, 2, "The leader that coordinates crashes") {
+LAB_TEST(Shard4C, CrashSweepCoordinator, 2, "The coordinator's leader crashes") {
   SweepTransactions(world, 0);
 }
 
-LAB_TEST(Shard4C, CrashSweepGroup, 2, "The leader of another group crashes") {
+LAB_TEST(Shard4C, CrashSweepGroup, 2, "A participant's leader crashes") {
   SweepTransactions(world, 1);
 }
 
@@ -113,7 +113,7 @@ LAB_TEST(Shard4C, ClientGone, 2, "The client crashes during its transaction") {
   service.transactions.CheckAll(0);
 }
 
-LAB_TEST(Shard4C, UnheardAnswer, 2, "The client does not hear that its transaction is done") {
+LAB_TEST(Shard4C, UnheardAnswer, 2, "The reply to a finished transaction is lost") {
   TransactionService service(world,
                              {.groups = 3, .clients = 3, .controllers = 1, .max_raft_state = 0});
   for (int round = 0; round < 3; ++round) {
@@ -122,7 +122,7 @@ LAB_TEST(Shard4C, UnheardAnswer, 2, "The client does not hear that its transacti
     SleepUpTo(service.cluster, 400);
     service.transactions.Run(2, service.Work({0, 1}));
     for (int group = 0; group < 3; ++group) service.cluster.SetHears(1, group, true);
-    service.transactions.AwaitClient(1, "it hears all servers again");
+    service.transactions.AwaitClient(1, "replies can reach the client again");
   }
   service.transactions.CheckAll(0);
 }
@@ -144,7 +144,7 @@ LAB_TEST(Shard4C, LateMessages, 2, "Messages between groups arrive again, much l
 }
 
 // The client loses its call and tries again, while the votes of its first try are still on their way.
-LAB_TEST(Shard4C, LateVotes, 2, "Votes arrive when the next attempt has begun") {
+LAB_TEST(Shard4C, LateVotes, 2, "Votes arrive after the next attempt has started") {
   TransactionService service(world,
                              {.groups = 2, .clients = 2, .controllers = 1, .max_raft_state = 1000});
   GroupMail mail(service.cluster, GroupMail::Senders::kGroupsAndClerks);
@@ -171,7 +171,7 @@ LAB_TEST(Shard4C, LateVotes, 2, "Votes arrive when the next attempt has begun") 
   service.transactions.CheckAll(0);
 }
 
-LAB_TEST(Shard4C, LateDecision, 2, "A group misses the decision, and the client goes on") {
+LAB_TEST(Shard4C, LateDecision, 2, "A group misses the decision, and the client continues") {
   TransactionService service(world,
                              {.groups = 2, .clients = 2, .controllers = 1, .max_raft_state = 1000});
   GroupMail mail(service.cluster, GroupMail::Senders::kGroupsAndClerks);
@@ -264,7 +264,7 @@ LAB_TEST(Shard4C, InDoubt, 2, "Two groups cannot reach each other, and leaders c
   service.transactions.CheckAll(0);
 }
 
-LAB_TEST(Shard4C, Restart, 2, "All servers lose power during transactions") {
+LAB_TEST(Shard4C, Restart, 2, "All servers crash during transactions") {
   TransactionService service(world,
                              {.groups = 3, .clients = 5, .controllers = 1, .max_raft_state = 1});
   service.BeginWork(4, 100);
@@ -295,11 +295,11 @@ LAB_TEST(Shard4C, RepeatedAfterRestart, 2, "Old requests arrive after a restart"
     service.cluster.RestartAndRepeatRequests(service.cluster.group(group));
   }
   for (int group = 0; group < 2; ++group) service.cluster.SetHears(2, group, true);
-  service.transactions.AwaitClient(2, "it hears all servers again");
+  service.transactions.AwaitClient(2, "replies can reach the client again");
   service.transactions.CheckAll(0);
 }
 
-LAB_TEST(Shard4C, Forgets, 1, "Old transactions take no room on the disks") {
+LAB_TEST(Shard4C, Forgets, 1, "Finished transactions use no disk space") {
   TransactionService service(world,
                              {.groups = 2, .clients = 1, .controllers = 1, .max_raft_state = 1000});
   std::string x, y;
@@ -320,15 +320,15 @@ LAB_TEST(Shard4C, Forgets, 1, "Old transactions take no room on the disks") {
   if (after > before + kMoreBytes) {
     service.transactions.Fail(
         shardkv_rules::kForgetTransactions,
-        absl::StrFormat("after 30 transactions, the groups had %d bytes on their disks, and after "
-                        "300 they have %d, though the keys have the same short texts. A group must "
-                        "forget a finished transaction",
-                        before, after));
+        absl::StrFormat(
+            "the groups stored %d bytes on disk after 30 transactions and %d after 300, although "
+            "the keys hold the same short values. Delete the records of finished transactions",
+            before, after));
   }
   service.transactions.CheckAll(0);
 }
 
-LAB_TEST(Shard4C, Speed, 1, "Transactions are fast while nobody disturbs them") {
+LAB_TEST(Shard4C, Speed, 1, "Uncontended transactions are fast") {
   constexpr int kCount = 30;
   TransactionService service(world,
                              {.groups = 2, .clients = 1, .controllers = 1, .max_raft_state = 1000});
@@ -339,9 +339,9 @@ LAB_TEST(Shard4C, Speed, 1, "Transactions are fast while nobody disturbs them") 
   if (millis > absl::ToDoubleMilliseconds(shardkv_rules::kTransactionSpeed.time())) {
     service.transactions.Fail(
         shardkv_rules::kTransactionSpeed,
-        absl::StrFormat("a transaction took %.0f ms in the mean, though no other client was there. "
-                        "A few messages and saves need less than 10 ms; %s are allowed. No step of "
-                        "a transaction may wait for a timer",
+        absl::StrFormat("a transaction took %.0f ms on average with no other client running. A few "
+                        "messages and saves take less than 10 ms; the limit is %s. No step of a "
+                        "transaction may wait for a timer",
                         millis, shardkv_rules::kTransactionSpeed.Shown()));
   }
   const auto transact = [&] { service.transactions.Run(0, service.Work({0, 1})); };
@@ -359,7 +359,7 @@ LAB_TEST(Shard4C, Swarm, 3, "All faults at once") {
   RunTransactionSwarm(world, {.max_raft_state = kLongLog});
 }
 
-LAB_TEST(Shard4C, SwarmSnapshots, 3, "The same with many snapshots") {
+LAB_TEST(Shard4C, SwarmSnapshots, 3, "All faults, with frequent snapshots") {
   RunTransactionSwarm(world, {.max_raft_state = 500});
 }
 

@@ -43,7 +43,7 @@ struct Two {
   std::string y;
 };
 
-LAB_TEST(Shard4C, TwoGroups, 1, "One transaction writes at two groups, and another one reads") {
+LAB_TEST(Shard4C, TwoGroups, 1, "One transaction writes to two groups, and another reads") {
   Two two(world, 1);
   const std::string text = two.cluster.NewText();
   two.transactions.Run(0, {Append(two.x, text), Append(two.y, text), Get(two.x)});
@@ -65,13 +65,13 @@ LAB_TEST(Shard4C, TwoGroups, 1, "One transaction writes at two groups, and anoth
   if (is_refused) sim::CountOccasion(shardkv_rules::kCommitsAtomically, /*is_done=*/!is_half_done);
   if (is_half_done) {
     two.transactions.Fail(shardkv_rules::kCommitsAtomically,
-                          "the test has seen no common decision of two groups. Group 101 has "
-                          "refused a transaction, but group 100 has carried out its Put");
+                          "the test has seen no atomic commit across two groups. Group 101 "
+                          "rejected a transaction, but group 100 executed its Put");
   }
   two.transactions.CheckHistory();
 }
 
-LAB_TEST(Shard4C, AllOrNothing, 2, "Nobody sees one half of a transaction") {
+LAB_TEST(Shard4C, AllOrNothing, 2, "No client sees a partial transaction") {
   Two two(world, 3);
   two.AwaitService();
   two.transactions.Begin(1, 2, [&](int client) {
@@ -126,7 +126,7 @@ void RunSkew(Two& two, GroupMail& mail, int round) {
   }
 }
 
-LAB_TEST(Shard4C, UnwrittenKeys, 2, "Keys that are only read or checked, also missing ones") {
+LAB_TEST(Shard4C, UnwrittenKeys, 2, "Keys that are only read or checked, even missing ones") {
   Two two(world, 3);
   GroupMail mail(two.cluster, GroupMail::Senders::kGroupsAndClerks);
   for (const int client : {1, 2}) two.transactions.Run(client, {Get(two.x), Get(two.y)});
@@ -165,7 +165,7 @@ Steps AnySteps(ShardCluster& cluster, const std::vector<std::string>& keys, uint
   return steps;
 }
 
-LAB_TEST(Shard4C, AnySteps, 2, "One client: any steps, empty texts and missing keys") {
+LAB_TEST(Shard4C, AnySteps, 2, "One client: random steps, empty values and missing keys") {
   Two two(world, 1);
   Table table;
   for (int i = 0; i < 15; ++i) {
@@ -184,7 +184,7 @@ LAB_TEST(Shard4C, AnySteps, 2, "One client: any steps, empty texts and missing k
   for (const auto& [key, value] : table) two.transactions.RunAlone(0, {Get(key)});
 }
 
-LAB_TEST(Shard4C, Refused, 2, "A check that does not hold") {
+LAB_TEST(Shard4C, Refused, 2, "A failed check rejects the transaction") {
   Two two(world, 1);
   const std::string before = two.cluster.NewText();
   two.transactions.Run(0, {Check(two.y, ""), Put(two.y, before)});
@@ -193,11 +193,10 @@ LAB_TEST(Shard4C, Refused, 2, "A check that does not hold") {
     const shardkv::Outcome outcome =
         two.transactions.Run(0, {Append(two.x, text), Get(two.y), Check(two.y, text)});
     if (outcome.refused_by == 2) continue;
-    two.transactions.Fail(
-        shardkv_rules::kOutcome,
-        absl::StrFormat(
-            "a transaction checks that key %s is %s, but it is %s; the third step must refuse it",
-            two.y, text, before));
+    two.transactions.Fail(shardkv_rules::kOutcome,
+                          absl::StrFormat("a transaction checks that key %s is %s, but it is %s; "
+                                          "the third step must reject the transaction",
+                                          two.y, text, before));
   }
   two.transactions.CheckAll(0);
 }
@@ -250,7 +249,7 @@ int64_t AmountOf(const std::string& value) {
   return absl::SimpleAtoi(value.substr(0, value.find(' ')), &amount) ? amount : 0;
 }
 
-LAB_TEST(Shard4C, Transfers, 2, "Money moves between accounts, and none gets lost") {
+LAB_TEST(Shard4C, Transfers, 2, "Transfers between accounts preserve the total") {
   Two two(world, 5);
   const auto value = [&](int64_t amount) {
     return absl::StrCat(amount, " ", two.cluster.NewText());

@@ -113,7 +113,7 @@ LAB_TEST(Shard4D, MoveAtEachStep, 5, "The configuration changes at any moment of
   test.CheckAll();
 }
 
-LAB_TEST(Shard4D, HeldReadLock, 4, "A move does not free a key that was read") {
+LAB_TEST(Shard4D, HeldReadLock, 4, "A read lock survives a shard move") {
   RunHeldReadLocks(world, std::vector(3, WithReadLock::kMove));
 }
 

@@ -72,7 +72,7 @@ struct Moving {
   Transactions transactions;
 };
 
-LAB_TEST(Shard4D, Moves, 2, "Shards move while clients work") {
+LAB_TEST(Shard4D, Moves, 2, "Shards move during transactions") {
   Moving moving(world, 5);
   moving.BeginMixedWork(4, 25);
   for (int i = 0; i < 7; ++i) {
@@ -84,7 +84,7 @@ LAB_TEST(Shard4D, Moves, 2, "Shards move while clients work") {
   CheckShardsMove(moving.cluster, shardkv_rules::kMovesWithTransactions);
 }
 
-LAB_TEST(Shard4D, GroupLeaves, 2, "A group leaves and loses power, and clients never pause") {
+LAB_TEST(Shard4D, GroupLeaves, 2, "A group leaves and shuts down under constant load") {
   Moving moving(world, 5, kSlowSave);
   // This client does not hear that the group leaves.
   moving.transactions.Run(0, moving.Work(kKeys, kKeys));
@@ -95,12 +95,12 @@ LAB_TEST(Shard4D, GroupLeaves, 2, "A group leaves and loses power, and clients n
   moving.cluster.CrashGroup(0);
   moving.transactions.End(
       shardkv_rules::kLeaveUnderLoad,
-      "group 100 has left, " + shardkv_rules::kLeaveUnderLoad.Shown(1) + " before it lost power");
+      "group 100 left " + shardkv_rules::kLeaveUnderLoad.Shown(1) + " before it shut down");
   moving.transactions.CheckAll(0);
   moving.cluster.RestartGroup(0);
 }
 
-LAB_TEST(Shard4D, DeadGroup, 2, "A shard leaves a group that waits for a dead one") {
+LAB_TEST(Shard4D, DeadGroup, 2, "A shard leaves a group that waits for a crashed group") {
   Moving moving(world, 8, absl::ZeroDuration(), 3);
   const std::vector<std::string> keys = KeysOf(moving.cluster, 0);
   const std::string dead = KeysOf(moving.cluster, 2).front();
@@ -113,14 +113,14 @@ LAB_TEST(Shard4D, DeadGroup, 2, "A shard leaves a group that waits for a dead on
   MoveKey(moving.cluster, keys[1], 1);
   moving.transactions.Start(7, {Append(keys[1], moving.cluster.NewText())});
   moving.transactions.AwaitClient(
-      7, "the key has moved to group 101, and the transactions that need group 102 must give up");
+      7, "the key has moved to group 101, and the transactions that need group 102 must abort");
   moving.cluster.RestartGroup(2);
   moving.transactions.End(shardkv_rules::kTransactionsEnd, kNoMoreMoves);
   moving.transactions.CheckAll(0);
   CheckShardsMove(moving.cluster, shardkv_rules::kMovesWithTransactions);
 }
 
-LAB_TEST(Shard4D, UnheardAnswer, 4, "The coordinator loses its shards before the client hears it") {
+LAB_TEST(Shard4D, UnheardAnswer, 4, "The coordinator loses its shards before its reply arrives") {
   Moving moving(world, 3, kSlowSave);
   for (int key = 0; key < 4; ++key) MoveKey(moving.cluster, KeyOf(key), 0);
   for (int round = 0; round < 6; ++round) {
@@ -135,13 +135,13 @@ LAB_TEST(Shard4D, UnheardAnswer, 4, "The coordinator loses its shards before the
     SleepUpTo(moving.cluster, 500);
     moving.transactions.Run(2, moving.Work(2, 4));
     for (int group = 0; group < 2; ++group) moving.cluster.SetHears(1, group, true);
-    moving.transactions.AwaitClient(1, "it hears all servers again");
+    moving.transactions.AwaitClient(1, "replies can reach the client again");
   }
   moving.transactions.CheckAll(0);
   CheckShardsMove(moving.cluster, shardkv_rules::kMovesWithTransactions);
 }
 
-LAB_TEST(Shard4D, LateMessages, 2, "Messages arrive again when the shards have moved") {
+LAB_TEST(Shard4D, LateMessages, 2, "Duplicate messages arrive after shards have moved") {
   Moving moving(world, 4);
   GroupMail mail(moving.cluster, GroupMail::Senders::kGroupsAndClerks);
   {
@@ -160,7 +160,7 @@ LAB_TEST(Shard4D, LateMessages, 2, "Messages arrive again when the shards have m
   CheckShardsMove(moving.cluster, shardkv_rules::kMovesWithTransactions);
 }
 
-LAB_TEST(Shard4D, Elder, 5, "One client needs all keys, and others need few") {
+LAB_TEST(Shard4D, Elder, 5, "Small transactions do not starve a large one") {
   Moving moving(world, 12, kSlowSave);
   const std::vector<std::string> left = KeysOf(moving.cluster, 0);
   const std::vector<std::string> right = KeysOf(moving.cluster, 1);
@@ -174,7 +174,7 @@ LAB_TEST(Shard4D, Elder, 5, "One client needs all keys, and others need few") {
   for (const int64_t millis : {200, 600}) {
     SleepMillis(millis);
     moving.transactions.Start(11, moving.Work(kKeys, kKeys));
-    moving.transactions.AwaitClient(11, "each of the others began its transaction much later",
+    moving.transactions.AwaitClient(11, "all competing transactions started much later",
                                     shardkv_rules::kNoStarvation);
   }
   moving.transactions.End(shardkv_rules::kTransactionsEnd, "no new transactions begin");
@@ -183,7 +183,7 @@ LAB_TEST(Shard4D, Elder, 5, "One client needs all keys, and others need few") {
 
 // Client 1 leaves a key of group 101 locked, and group 100 loses power before the decision. Client 2
 // asks for that key again and again. It is older than client 3, but does not need its keys.
-LAB_TEST(Shard4D, OtherKeys, 2, "A transaction that waits holds up only its own keys") {
+LAB_TEST(Shard4D, OtherKeys, 2, "A waiting transaction blocks only its own keys") {
   Moving moving(world, 4);
   GroupMail mail(moving.cluster, GroupMail::Senders::kGroupsAndClerks);
   std::vector<std::string> others = KeysOf(moving.cluster, 1);
@@ -211,7 +211,7 @@ LAB_TEST(Shard4D, OtherKeys, 2, "A transaction that waits holds up only its own 
   moving.transactions.CheckAll(0);
 }
 
-LAB_TEST(Shard4D, ClientGone, 2, "Clients that wait for locked keys go away") {
+LAB_TEST(Shard4D, ClientGone, 2, "Clients crash while waiting for locked keys") {
   Moving moving(world, 5);
   moving.BeginWork(1, 3, 1);
   for (int i = 0; i < 8; ++i) {
@@ -220,7 +220,7 @@ LAB_TEST(Shard4D, ClientGone, 2, "Clients that wait for locked keys go away") {
     moving.cluster.NewClerk(4);
   }
   moving.transactions.End(shardkv_rules::kTransactionsEnd,
-                          "the client that needed all keys has gone");
+                          "the client that needed all keys has crashed");
   moving.transactions.CheckAll(0);
 }
 

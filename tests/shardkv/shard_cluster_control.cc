@@ -24,7 +24,7 @@ using shardkv::ControlKind;
 constexpr absl::Duration kLongestControl = shardkv_rules::kControlProgress.time();
 
 constexpr char kQueryHint[] =
-    "Check how the controller answers this Query. A retried Query needs a real result too, and "
+    "Check how the controller handles this Query. A retried Query needs a real result too, and "
     "only the log can tell which configuration is the newest.";
 
 const char* NameOf(ControlKind kind) {
@@ -75,7 +75,7 @@ std::optional<Config> ShardCluster::AskClerk(sim::NodeId node, const ControlArgs
   auto reply = labgob::Decode<shardkv::ControlReply>(*answer);
   if (!reply.ok()) {
     Fail(sim::run_rules::kGivenReports,
-         absl::StrFormat("a report of a controller's clerk cannot be decoded (%s); only the given "
+         absl::StrFormat("a report from a controller clerk cannot be decoded (%s); only the given "
                          "shardkv/program.cc may send reports to the tests",
                          reply.status().message()));
   }
@@ -189,19 +189,18 @@ void ShardCluster::CheckLastMove(const Config& config) {
   };
   if (std::any_of(changes_.begin(), changes_.end() - 1, overlaps)) return;
   sim::Diagnosis diagnosis = DescribeWork(past_.calls(), {changes_.back()});
-  diagnosis.step =
-      "The controller's execution of a Move: it moves one shard, and balances nothing.";
-  Fail(
-      shardkv_rules::kConfigurations,
-      absl::StrFormat("%s has not moved that shard there; %s", changes_.back().name, Shown(config)),
-      std::move(diagnosis));
+  diagnosis.step = "Check that a Move reassigns one shard and does not rebalance.";
+  Fail(shardkv_rules::kConfigurations,
+       absl::StrFormat("%s did not assign that shard to that group; %s", changes_.back().name,
+                       Shown(config)),
+       std::move(diagnosis));
 }
 
 void ShardCluster::CheckNumber(const Config& config) {
   if (config.number >= 0 && config.number <= owners_.changes()) return;
   Fail(shardkv_rules::kChangeOnce,
-       absl::StrFormat("a Query returned configuration %d, but the test asked for %s: each "
-                       "change makes one configuration; %s",
+       absl::StrFormat("a Query returned configuration %d, but the test asked for %s: each change "
+                       "creates one configuration; %s",
                        config.number, Counted(owners_.changes(), "change"), Shown(config)));
 }
 
@@ -216,11 +215,10 @@ Config ShardCluster::ControlNow(int control, const ControlArgs& args) {
 }
 
 void ShardCluster::FailForLateness(ControlKind kind) {
-  FailForLateControl(
-      shardkv_rules::kControlProgress,
-      absl::StrFormat("a %s has not returned after %s, though a majority of the controller's "
-                      "servers is up and connected",
-                      NameOf(kind), absl::FormatDuration(kLongestControl)));
+  FailForLateControl(shardkv_rules::kControlProgress,
+                     absl::StrFormat("a %s did not return within %s, though a majority of the "
+                                     "controller's servers is up and connected",
+                                     NameOf(kind), absl::FormatDuration(kLongestControl)));
 }
 
 void ShardCluster::NewControl(int control) {
@@ -275,10 +273,9 @@ void ShardCluster::CheckLogged(const Config& newest) {
   controller_->Fail(
       shardkv_rules::kChangeCommitted,
       absl::StrFormat(
-          "there are %d configurations, and %d of the %d calls that asked for changes returned "
-          "before any entry was committed: a crash of the controller's servers would lose the "
-          "change. A server gives each Join, Leave and Move to Raft::Start(), and replies when the "
-          "entry is applied (shardkv/ctrl_server.cc)",
+          "there are %d configurations, and %d of the %d changes returned before any entry was "
+          "committed: a controller crash would lose them. Pass each Join, Leave and Move to "
+          "Raft::Start(), and reply only after the entry is applied (shardkv/ctrl_server.cc)",
           newest.number, unlogged_changes_, owners_.changes()));
 }
 

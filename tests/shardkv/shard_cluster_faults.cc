@@ -153,7 +153,7 @@ void ShardCluster::CheckLogSizes() {
       if (size == 0) continue;
       servers.FailUnlessExcused(
           kvraft_rules::kNoSnapshots,
-          absl::StrFormat("n%d has a snapshot of %d bytes, though it was told to make none",
+          absl::StrFormat("n%d has a snapshot of %d bytes, although snapshots are disabled",
                           servers.NodeOf(server), size));
     }
   }

@@ -45,7 +45,7 @@ void AddCallsOfMove(const GroupHistory& past, const ShardMove& move, sim::Diagno
   });
   diagnosis->acts = {calls.front()->request_act};
   if (answered != calls.end()) diagnosis->acts.push_back((*answered)->reply_act);
-  absl::StrAppend(&diagnosis->step, " The move began with a call of ",
+  absl::StrAppend(&diagnosis->step, " The move began with a call to ",
                   shown::Name(calls.front()->call.method), ".");
 }
 
@@ -126,8 +126,8 @@ bool ShardCluster::BlameClerk(const ClientWork& late, int owner, sim::Diagnosis*
     return false;
   diagnosis->step = absl::StrFormat(
       "The clerk (shardkv/shard_clerk.cc) has called neither group %d nor the controller since %s. "
-      "Check that it asks for the newest "
-      "configuration after kWrongGroup, and also if nobody in a group answers.",
+      "Check that it asks for the newest configuration after kWrongGroup, and also if no server in "
+      "a group replies.",
       GidOf(owner), shown::Time(since));
   return true;
 }
@@ -159,8 +159,8 @@ void ShardCluster::AddGroupBehind(sim::Diagnosis* diagnosis) const {
                                               GidOf(behind), shown::Time(since)));
   AddCalls(past_.calls(), queries, diagnosis);
   diagnosis->step = absl::StrFormat(
-      "Check why group %d does not go on to configuration %d: its leader must keep asking for that "
-      "number and proposing it, as soon as its moves have ended.",
+      "Check why group %d does not advance to configuration %d: once its moves have finished, its "
+      "leader must keep requesting and proposing that configuration.",
       GidOf(behind), LastAdopted(behind) + 1);
 }
 
@@ -199,7 +199,7 @@ sim::Diagnosis ShardCluster::DiagnoseLateness(const ClientWork& late, const std:
   // The clerk and the handler do their part, so their lines would only distract.
   diagnosis.acts.clear();
   diagnosis.step =
-      "Check why the server refuses: the state that it keeps for this shard, the code that set it, "
+      "Check why the server rejects the request: its state for this shard, the code that set it, "
       "and the condition for serving.";
   const auto of_clerk = std::ssize(diagnosis.seen);
   AddGroupBehind(&diagnosis);
@@ -226,7 +226,7 @@ sim::Diagnosis ShardCluster::DiagnoseResults(const std::vector<ClientWork>& work
     if (move.has_value()) {
       diagnosis.seen.insert(
           diagnosis.seen.begin(),
-          absl::StrFormat("The %s is the first that had not brought %s by then.",
+          absl::StrFormat("The %s is the first that had not transferred %s by then.",
                           service::NameOf(*move), linearizability::Quoted(wrong->write.written)));
       diagnosis.step =
           "Check that the new owner waits for that move's data, and where the data came from: it "

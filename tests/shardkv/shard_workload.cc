@@ -76,8 +76,8 @@ int OwnerOf(ShardCluster& cluster, const std::string& key) {
     if (gid == ShardCluster::GidOf(group)) return group;
   }
   cluster.Fail(shardkv_rules::kHasOwner,
-               absl::StrFormat("shard %d is at %d, and no such group has joined; %s", ShardOf(key),
-                               gid, Shown(config)));
+               absl::StrFormat("shard %d is assigned to %d, but no such group has joined; %s",
+                               ShardOf(key), gid, Shown(config)));
 }
 
 std::vector<std::string> KeysOf(ShardCluster& cluster, int group) {
@@ -134,9 +134,9 @@ void CheckShardsMove(ShardCluster& cluster, const sim::Rule& rule) {
   }
   sim::CountOccasion(rule, /*is_done=*/false);
   cluster.Fail(
-      rule, absl::StrFormat("the test has seen no shard move. All groups but %d have left "
-                            "the configuration more than %s ago. But it does not serve the key "
-                            "\"%s\" while it can reach neither those groups nor the controller",
+      rule, absl::StrFormat("the test has seen no shard move. All groups except %d left more than "
+                            "%s ago, but that group does not serve the key \"%s\" while "
+                            "disconnected from them and from the controller",
                             ShardCluster::GidOf(heir),
                             absl::FormatDuration(kTries * shardkv_rules::kMoveEnds.time()), key));
 }
@@ -206,7 +206,7 @@ Workers::Workers(ShardCluster& cluster, const Options& options)
 void Workers::Stop(absl::Duration limit, const sim::Rule& rule) {
   stopped_ = true;
   if (!cluster_.AwaitProgress(limit, [this] { return working_ == 0; })) {
-    cluster_.FailForOpen("all groups that have shards are up and connected", rule);
+    cluster_.FailForOpen("all groups that own shards are up and connected", rule);
   }
   cluster_.ReadAllKeys(kMain);
 }

@@ -114,8 +114,8 @@ std::optional<Outcome> Transactions::Await(size_t number, absl::Duration limit) 
   }
   if (cluster_.network().sent(cluster_.NodeOf(client)) == before) {
     Fail(kvraft_rules::kClerkCalls,
-         absl::StrFormat("client %d's transaction has returned, but its clerk has not called a "
-                         "single server for it (ShardClerk::Transact)",
+         absl::StrFormat("client %d's transaction returned, but its clerk sent no RPC for it "
+                         "(ShardClerk::Transact)",
                          client));
   }
   CheckShape(number, *outcome);
@@ -137,14 +137,14 @@ void Transactions::CheckShape(size_t number, const Outcome& outcome) {
                           steps[static_cast<size_t>(place)].kind == TransactionStep::Kind::kCheck;
     if (is_check && outcome.seen.size() == 1) return;
     fail(
-        absl::StrFormat("client %d's transaction %s was refused by step %d with %s; it must "
-                        "name a kCheck, and the one value that the key has",
+        absl::StrFormat("client %d's transaction %s was rejected by step %d with %s; expected a "
+                        "kCheck step and exactly one value, that of its key",
                         operation.client, call, place, Counted(outcome.seen.size(), "value")));
   }
   const auto gets = std::ranges::count(steps, TransactionStep::Kind::kGet, &TransactionStep::kind);
   if (std::ssize(outcome.seen) == gets) return;
   fail(absl::StrFormat(
-      "client %d's transaction %s has returned %s, but it has %s; each kGet sees one value",
+      "client %d's transaction %s returned %s, but it has %s; expected one value per kGet",
       operation.client, call, Counted(outcome.seen.size(), "value"), Counted(gets, "kGet")));
 }
 
@@ -178,10 +178,11 @@ void Transactions::RunAlone(int client, const Steps& steps) {
   sim::Watch([&] {
     if (viewer::Recording* recording = world_.recording())
       recording->Accuse(std::ssize(*history_) - 1, {history_->size() - 1});
-    cluster_.Fail(shardkv_rules::kSerializable,
-                  absl::StrCat(linearizability::Describe(model, done),
-                               ". That is wrong: before it, ", absl::StrJoin(texts, ", ")),
-                  cluster_.DiagnoseResults({WorkOf(history_->size() - 1)}));
+    cluster_.Fail(
+        shardkv_rules::kSerializable,
+        absl::StrCat(linearizability::Describe(model, done),
+                     ". That is wrong: before the transaction, ", absl::StrJoin(texts, ", ")),
+        cluster_.DiagnoseResults({WorkOf(history_->size() - 1)}));
   });
 }
 
@@ -201,7 +202,7 @@ void Transactions::Operate(int client, const Step& step) {
 void Transactions::FailForLateness(const sim::Rule& rule, size_t number, std::string_view because) {
   const ClientWork late = WorkOf(number);
   const std::string message =
-      absl::StrFormat("%s has not returned after %s; it should, because %s", late.name,
+      absl::StrFormat("%s did not return within %s, although %s", late.name,
                       absl::FormatDuration(absl::Nanoseconds(world_.now() - late.began)), because);
   const std::vector<TransactionStep>& steps = (*history_)[number].input.steps;
   cluster_.Fail(rule, message,
@@ -291,7 +292,7 @@ void Transactions::CheckHistory() {
   if (report.verdict == linearizability::Verdict::kLegal) return;
   if (report.verdict == linearizability::Verdict::kUnknown) {
     Fail(Verdict::kFrameworkFault,
-         "the history of the transactions is not decided: " + report.explanation);
+         "it is unknown whether the history is serializable: " + report.explanation);
   }
   // The check for the picture has a smaller budget, and might find another witness.
   if (viewer::Recording* recording = world_.recording())

@@ -234,7 +234,7 @@ class ReplicaComparison {
         absl::StrFormat("n%d had %s", step.node, has_value ? change->text : "no value");
     if (step.kind == Step::Kind::kEntry) {
       return change != nullptr ? history_.Describe(has + " since", *change)
-                               : Lines{has + ", and had not written it since its boot."};
+                               : Lines{has + ", and had not written it since it booted."};
     }
     const std::string after = absl::StrCat(
         has, " after ", step.kind == Step::Kind::kBoot ? "its boot" : "the leader's snapshot",
@@ -263,7 +263,7 @@ class ReplicaComparison {
              "replaces the whole field.";
     return step.kind == Step::Kind::kBoot
                ? "Check that the service's constructor loads the persister's snapshot."
-               : "Check that an ApplyMsg of the kind kSnapshot replaces the service's state.";
+               : "Check that a kSnapshot ApplyMsg replaces the service's state.";
   }
 
   Finding Describe(const Step& first, const Step& second, const Paths& paths) {

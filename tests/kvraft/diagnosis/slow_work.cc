@@ -40,12 +40,12 @@ Wait WaitInServer(const CallJournal::Entry& call, const ApplyTimes& applies) {
   const Nanos applied = FirstApplyDuring(call, applies);
   if (applied == sim::kNever) {
     wait.diagnosis.seen = {
-        absl::StrFormat("%s The server applied nothing, and answered %s after %s.", arrival, reply,
+        absl::StrFormat("%s The server applied nothing, and replied %s after %s.", arrival, reply,
                         Millis(wait.length))};
     return wait;
   }
   wait.diagnosis.seen = {absl::StrFormat(
-      "%s The service received an entry %s later, %s before it answered %s.", arrival,
+      "%s The service received an entry %s later, %s before it replied %s.", arrival,
       Millis(applied - call.arrived_at), Millis(call.answered_at - applied), reply)};
   if (call.answered_at - applied > applied - call.arrived_at) {
     wait.diagnosis.step =
@@ -60,8 +60,8 @@ Wait WaitInClerk(const CallJournal::Entry& next, Nanos since) {
   return {length,
           {.seen = {absl::StrFormat("Its clerk waited %s before it called n%d at %s.",
                                     Millis(length), next.call.to, shown::Time(next.call.sent_at))},
-           .step = "Check the clerk's pauses and timeouts, and that it begins with the server that "
-                   "answered last.",
+           .step = "Check the clerk's sleeps and timeouts, and that it first tries the server that "
+                   "replied last.",
            .servers = {next.call.from},
            .acts = {next.request_act}}};
 }

@@ -87,15 +87,15 @@ Finding DescribeRepeat(const FieldHistory& history, const ClientWork& write, con
                                 history.OccasionOf(first), history.NameOf(second.node),
                                 history.OccasionOf(second))},
       .hint =
-          "Check the detection of duplicates: it must run when an entry is executed, and a retry "
-          "must keep its client id and number.",
+          "Check duplicate detection: it must run when an entry is executed, and a retry must keep "
+          "its client id and sequence number.",
       .focus = Focus::On(second)};
   if (first.step->command != second.step->command) {
     finding.Add({"The first command: " + shown::Fields(first.step->command),
                  "The second: " + shown::Fields(second.step->command)});
     finding.hint =
-        "Compare the client's id and number in the two commands. If they differ, check that the "
-        "clerk and the handler keep them in each retry. If not, check the detection of duplicates.";
+        "Compare the client id and sequence number in the two commands. If they differ, check that "
+        "the clerk and the handler preserve them on a retry. If not, check duplicate detection.";
   }
   const Change* const record = RecordOfSender(*first.step, StateAfter(*first.step));
   if (record == nullptr) return finding;
@@ -147,7 +147,7 @@ void AddMissingExecution(const FieldHistory& history, const ClientWork& write, F
                                 shown::Fields(entry->command))});
   finding->hint =
       "Check each condition under which executing a write has no effect, and what the client is "
-      "told then. Was it taken for a duplicate?";
+      "told then. Was it mistaken for a duplicate?";
   if (const Change* const record = RecordOfSender(*entry, StateAfter(*entry->previous))) {
     finding->Add(history.Describe(absl::StrCat("Before that entry, ", ValueText(*record), " since"),
                                   history.OriginOf(record)));
@@ -169,7 +169,7 @@ Finding DescribeAnsweringServer(const FieldHistory& history, const WrongResult& 
   const Change* const value = value_at(answer.answered_at);
   const std::string held = value != nullptr ? ValueText(*value) : "no value for the key";
   const std::string answered =
-      absl::StrFormat("%s answered at %s", history.NameOf(server), shown::Time(answer.answered_at));
+      absl::StrFormat("%s replied at %s", history.NameOf(server), shown::Time(answer.answered_at));
 
   Finding finding;
   if (execution != nullptr) finding.focus = {server, answer.answered_at, execution->path};
@@ -179,7 +179,7 @@ Finding DescribeAnsweringServer(const FieldHistory& history, const WrongResult& 
   } else if (!is_right(value_at(answer.arrived_at - 1))) {
     finding.lines = {
         is_right(value)
-            ? absl::StrFormat("%s, and had got %s only during the call.", answered, text)
+            ? absl::StrFormat("%s, and received %s only during the call.", answered, text)
             : absl::StrFormat("%s, and did not hold the right value: it had %s.", answered, held)};
   } else {
     finding.lines = {
@@ -208,8 +208,8 @@ void AddStaleRead(const FieldHistory& history, const CallJournal::Entry& answer,
       "It applied no entry during the call, and none since %s. %s had executed the write at %s.",
       shown::Time(last->at), history.NameOf(execution.node), history.OccasionOf(execution))});
   finding->hint = absl::StrFormat(
-      "Check that the handler of %s answers a read only through the log. Even a server that "
-      "believes it leads may be behind.",
+      "Check that the %s handler serves reads only through the log. Even a server that believes it "
+      "is the leader may be stale.",
       shown::Name(answer.call.method));
 }
 
@@ -249,8 +249,8 @@ std::optional<WrongResult> FindWrongResult(const CallJournal& calls,
         });
     if (!successes.empty()) continue;
     diagnosis->step =
-        absl::StrCat("The clerk: it returned from ", operation.name,
-                     " although no server had answered kOk. Check that it retries until one does.");
+        absl::StrCat("The clerk returned from ", operation.name,
+                     " although no server had replied kOk. Check that it retries until one does.");
   }
   std::optional<WrongResult> wrong = FindContradiction(work);
   if (!wrong.has_value()) return std::nullopt;

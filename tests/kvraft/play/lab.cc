@@ -43,7 +43,7 @@ class KvAdapter : public Adapter {
         {"append CLIENT KEY WORD", "begins an Append", begin(OperationKind::kAppend)});
     vocabulary->steps.push_back({"get CLIENT KEY", "begins a Get", begin(OperationKind::kGet)});
     vocabulary->goals.push_back({"serve CLIENT at SERVER",
-                                 "the server answers the client; the reply stays pending",
+                                 "the server replies to the client; the reply stays pending",
                                  own(&KvAdapter::Serve)});
     vocabulary->goals.push_back(
         {"finish CLIENT", "everything runs until its operation returns", own(&KvAdapter::Finish)});
@@ -76,7 +76,7 @@ class KvAdapter : public Adapter {
     const NodeId client = goal.subject;
     const NodeId server = *goal.nodes.begin();
     if (absl::Status status = driver_.CheckReaches(client, {server}); !status.ok()) return status;
-    if (!IsBusy(client)) return Misfit(NameOf(client) + " has no open operation");
+    if (!IsBusy(client)) return Misfit(NameOf(client) + " has no pending operation");
     const auto is_answer = [&](const Call& it) {
       return IsBetween(it, client, server) && IsReply(it);
     };
@@ -88,23 +88,25 @@ class KvAdapter : public Adapter {
         .is_reached = [&] { return !driver_.Movable(is_answer).empty(); },
     });
     if (has_answered) return absl::OkStatus();
-    return Misfit(absl::StrFormat("n%d has not answered %s in %s", server, NameOf(client),
+    return Misfit(absl::StrFormat("n%d did not reply to %s within %s", server, NameOf(client),
                                   absl::FormatDuration(kPatience)));
   }
 
   absl::Status Finish(const Arguments& goal) {
     const NodeId client = goal.subject;
-    if (!operations_.contains(client)) return Misfit(NameOf(client) + " has begun no operation");
+    if (!operations_.contains(client))
+      return Misfit(NameOf(client) + " has not started an operation");
     const sim::Rule& progress = kvraft_rules::kProgress;
     if (driver_.Flow(progress.time(), [&] { return !IsBusy(client); })) return absl::OkStatus();
     return Misfit(absl::StrFormat(
-        "the operation of %s has not returned in %s. Does the client reach a majority?",
+        "the operation of %s did not return within %s. Can the client reach a majority?",
         NameOf(client), progress.Shown()));
   }
 
   Finding CheckReturned(const Arguments& condition) {
     const NodeId client = condition.subject;
-    if (!operations_.contains(client)) return {false, NameOf(client) + " has begun no operation"};
+    if (!operations_.contains(client))
+      return {false, NameOf(client) + " has not started an operation"};
     const std::string operation = "the operation of " + NameOf(client);
     if (!driver_.RunClocks({client}, kReactionTime, [&] { return !IsBusy(client); })) {
       return {false, operation + " has not returned"};

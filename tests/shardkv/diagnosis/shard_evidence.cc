@@ -38,14 +38,14 @@ Lines LastCallOf(const GroupHistory& past, const ShardMove& move) {
         return HasValue(shown::Fields(it->call.args), absl::StrCat(move.shard));
       });
   const CallJournal::Entry& last = of_shard != calls.rend() ? **of_shard : *calls.back();
-  return {absl::StrFormat("At %s, n%d answered %s with %s for %s.", shown::Time(last.answered_at),
+  return {absl::StrFormat("At %s, n%d replied to %s with %s for %s.", shown::Time(last.answered_at),
                           last.call.to, shown::Name(last.call.method),
                           shown::Fields(last.call.reply), shown::Fields(last.call.args))};
 }
 
 constexpr char kServingHint[] =
-    "Check that the group serves a shard only while it owns it and has its data, and that it "
-    "decides so when it executes the entry.";
+    "Check that the group serves a shard only while it owns it and has its data, and that it tests "
+    "this when it executes the entry.";
 
 }  // namespace
 
@@ -183,7 +183,7 @@ void ShardEvidence::AddStalledMove(Party group, const ShardMove& move, Finding* 
       CallsSince(past_, past_.calls().world().now() - kStalled, group, other);
   const bool has_moved_on = AdoptedBy(past_, other) > move.number;
   finding->hint = absl::StrFormat(
-      "Check the step that must end this state in group %d. %s%s", group,
+      "Check the step that takes group %d out of this state. %s%s", group,
       calls.empty() ? "The two groups no longer call each other, but each step must be retried "
                       "until it is in the log."
                     : "Each step must be proposed again until it is in the log.",
@@ -347,7 +347,7 @@ Finding ShardEvidence::OfLeftovers(const std::vector<ClientWork>& writes) const 
         "erases this data on every server.";
   }
   if (!named.empty()) return finding;
-  return {.lines = {"No server's fields hold a value of another group's shard."},
+  return {.lines = {"No server's fields hold data from another group's shard."},
           .hint =
               "Check what else a snapshot contains, and that a server takes a new snapshot after a "
               "deletion."};
