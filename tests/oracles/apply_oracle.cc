@@ -79,14 +79,14 @@ void ApplyOracle::CheckPlace(const ApplyMsg& msg, const Place& place) const {
           "n%d returned index %d and term %d for %s. But the entry with this "
           "index and term was applied as %s",
           place.by, msg.index, msg.term,
-          is_change ? "a change of the members" : "Start() of " + Shown({.data = *place.command}),
+          is_change ? "a membership change" : "Start() of " + Shown({.data = *place.command}),
           Shown(msg)));
   failure.index = msg.index;
   failure.lines = {MomentNow(sim::World::Current(), 0).line};
   if (is_change) {
     failure.diagnosis.step =
-        "The index that ChangeMembers() or ReplaceVoters() returns. Then the code that builds an "
-        "ApplyMsg: a members entry is applied as kNoop.";
+        "Check the index that ChangeMembers() or ReplaceVoters() returns. Then check that the "
+        "ApplyMsg for a members entry has kind kNoop.";
   }
   sim::Fail(std::move(failure));
 }
@@ -141,8 +141,8 @@ bool ApplyOracle::AppliedSnapshot(NodeId node, const ApplyMsg& msg) {
     sim::FailUnlessExcused(
         is_repeat ? raft_rules::kSnapshotRepeat : raft_rules::kSnapshotOrder,
         absl::StrFormat(
-            "n%d delivered a snapshot through index %d to its service, which has applied "
-            "index %d already: a snapshot must bring the service forward (section 7)",
+            "n%d delivered a snapshot through index %d to its service, which has already applied "
+            "index %d: a snapshot must move the service forward (section 7)",
             node, msg.index, server.last));
     if (!is_repeat || msg.index == 0) return false;
   }
@@ -151,19 +151,19 @@ bool ApplyOracle::AppliedSnapshot(NodeId node, const ApplyMsg& msg) {
     ReportBreach(
         raft_rules::kSnapshotContent, {},
         absl::StrFormat("n%d delivered a snapshot through index %d, but no server has applied "
-                        "more than index %d: a snapshot covers only applied entries (section 7)",
+                        "beyond index %d: a snapshot covers only applied entries (section 7)",
                         node, msg.index, last_committed()));
     return false;
   }
   const std::optional<int64_t> index = own_service_ ? msg.index : SnapshotIndex(msg.data);
   if (index != msg.index) {
-    ReportBreach(
-        raft_rules::kSnapshotContent, {},
-        absl::StrFormat("n%d delivered a snapshot as one through index %d, but its bytes are %s",
-                        node, msg.index,
-                        index ? absl::StrFormat("the snapshot through index %d", *index)
-                              : absl::StrFormat("no snapshot that a service ever made (%d bytes)",
-                                                msg.data.size())));
+    ReportBreach(raft_rules::kSnapshotContent, {},
+                 absl::StrFormat(
+                     "n%d delivered a snapshot labelled with index %d, but its bytes are %s", node,
+                     msg.index,
+                     index ? absl::StrFormat("the snapshot through index %d", *index)
+                           : absl::StrFormat("not a snapshot that any service created (%d bytes)",
+                                             msg.data.size())));
     return false;
   }
   server.last = msg.index;
@@ -177,11 +177,11 @@ bool ApplyOracle::AppliedEntry(NodeId node, const ApplyMsg& msg) {
   if (msg.index != server.last + 1 && !may_begin) {
     sim::Failure failure = sim::FailureOf(
         raft_rules::kApplyOrder,
-        absl::StrFormat("n%d applied index %d %s; entries are applied in order of the log, "
-                        "each once (Figure 2, Rules for All Servers, rule 1)",
+        absl::StrFormat("n%d applied index %d %s; entries are applied in log order, each exactly "
+                        "once (Figure 2, Rules for All Servers, rule 1)",
                         node, msg.index,
                         server.last > 0 ? absl::StrFormat("after index %d", server.last)
-                                        : "as its first entry since boot"));
+                                        : "as its first entry since startup"));
     if (SnapshotIndex(msg.data).has_value()) failure.diagnosis = BlameKindOfSnapshot(node, msg);
     sim::FailUnlessExcused(std::move(failure));
     return false;
@@ -223,17 +223,18 @@ void ApplyOracle::CheckGiven(NodeId node, const ApplyMsg& msg) {
     return ReportBreach(
         raft_rules::kGivenCommands, {},
         absl::StrFormat("n%d applied %s (ApplyMsg::term %d) at index %d as a command, but it was "
-                        "never given to Start(). %s",
+                        "never passed to Start(). %s",
                         node, Shown(msg), msg.term, msg.index,
-                        is_cut ? "The command was cut at a zero byte. Is it used as a C string?"
-                               : "Deliver an entry of Raft's own, such as a new leader's no-op, as "
-                                 "ApplyMsg::Kind::kNoop"));
+                        is_cut
+                            ? "The command was truncated at a zero byte. Is it used as a C string?"
+                            : "Deliver an entry that Raft adds itself, such as a new leader's "
+                              "no-op, as ApplyMsg::Kind::kNoop"));
   }
   Command& command = known->second;
   if (++command.committed <= command.given) return;
   ReportBreach(raft_rules::kGivenCommands, {},
-               absl::StrFormat("n%d applied %s (ApplyMsg::term %d) at index %d: the log up to "
-                               "there has it %s, but it was given to Start() only %s. A leader "
+               absl::StrFormat("n%d applied %s (ApplyMsg::term %d) at index %d: the log so far "
+                               "contains it %s, but it was passed to Start() only %s. A leader "
                                "appends a command once (Figure 2, Rules for Leaders, rule 2)",
                                node, Shown(msg), msg.term, msg.index, Times(command.committed),
                                Times(command.given)));

@@ -15,8 +15,8 @@ namespace tests {
 namespace {
 
 constexpr char kOwnTermRule[] =
-    "A leader counts replicas only for entries of its own term; older ones are committed with them "
-    "(section 5.4.2, Figure 8)";
+    "A leader counts replicas only for entries from its own term; older ones are committed with "
+    "them (section 5.4.2, Figure 8)";
 
 }  // namespace
 
@@ -70,8 +70,8 @@ void CommitOracle::ReplyArrived(NodeId follower, uint64_t call) {
   sim::FailUnlessExcused(
       raft_rules::kNextIndex,
       absl::StrFormat(
-          "n%d refused AppendEntries of n%d with prevLogIndex %d, %d times in a "
-          "row. Either the follower should accept it, or the leader should try another index",
+          "n%d rejected AppendEntries from n%d with prevLogIndex %d, %d times in a row. Either the "
+          "follower should accept it, or the leader should try another index",
           follower, last.leader, last.previous, last.times));
 }
 
@@ -156,8 +156,8 @@ std::string CommitOracle::DescribeReplies(int64_t leader_term, int64_t index) co
     const Refusal& refusal = refusals_[node];
     if (refusal.term != leader_term || refusal.through < index) continue;
     if (has_acknowledged(node)) continue;  // a retry has succeeded, so the refusal explains nothing
-    known += absl::StrFormat(", and the reply of n%d to call #%d at %.3f s was a refusal", node,
-                             refusal.call, Seconds(refusal.at));
+    known += absl::StrFormat(", and n%d rejected call #%d at %.3f s", node, refusal.call,
+                             Seconds(refusal.at));
   }
   return known;
 }
@@ -191,9 +191,9 @@ void CommitOracle::FailCommitted(const std::string& claim, int64_t index, int64_
   const char* const rule =
       is_old
           ? kOwnTermRule
-          : "A leader commits an entry of its own term that a majority stores, and all entries "
-            "before it. A success counts only for the entries and the term of its request, and a "
-            "refusal never counts (Figure 2, Rules for Leaders, rules 3 and 4)";
+          : "A leader commits an entry from its own term that a majority stores, and all entries "
+            "before it. A successful reply counts only for the entries and the term of its "
+            "request, and a rejection never counts (Figure 2, Rules for Leaders, rules 3 and 4)";
   FailWithHint(
       is_called_old ? raft_rules::kCommitOwnTerm : raft_rules::kCommitMajority, {},
       absl::StrFormat("%s, but no leader can have committed it: %s. %s", claim, known, rule),
@@ -247,7 +247,7 @@ void CommitOracle::CheckMayApply(NodeId node, int64_t index, Moment now) const {
     return FailForMessage(
         raft_rules::kCommitOwnTerm, {},
         absl::StrFormat("n%d applied index %d at %.3f s as leader of term %d, before a majority "
-                        "had acknowledged an entry of that term at or after this index. %s",
+                        "had acknowledged an entry from that term at or after this index. %s",
                         node, index, Seconds(now), follower.led_term, kOwnTermRule));
   }
   const std::string last =

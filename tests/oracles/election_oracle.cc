@@ -37,7 +37,7 @@ Moment ElectionOracle::Granted(NodeId voter, NodeId candidate, int64_t term, Mom
       absl::StrFormat(
           "n%d granted n%d its vote in term %d at %.3f s, and has saved nothing since it was asked "
           "at %.3f s: after a crash it could vote again in that term. votedFor and currentTerm are "
-          "persistent state, saved before the reply leaves (Figure 2; section 5.1)",
+          "persistent state, saved before replying (Figure 2; section 5.1)",
           voter, candidate, term, Seconds(now), Seconds(asked->second)));
   return asked->second;
 }
@@ -54,8 +54,8 @@ void ElectionOracle::CheckVotesOnce(int64_t term, NodeId voter, NodeId candidate
     return FailForMessage(
         raft_rules::kOldTerm, {first.at},
         absl::StrFormat(
-            "n%d voted for n%d in term %d at %.3f s. Now, at %.3f s, it is in a later "
-            "term, and grants n%d a vote in that old term (Figure 2, RequestVote, rule 1)",
+            "n%d voted for n%d in term %d at %.3f s. Now, at %.3f s, it is in a later term, but "
+            "grants n%d a vote in that old term (Figure 2, RequestVote, rule 1)",
             voter, first.candidate, term, Seconds(first.at), Seconds(now), candidate));
   }
   const bool restarted = first.life != life;
@@ -69,7 +69,7 @@ void ElectionOracle::CheckVotesOnce(int64_t term, NodeId voter, NodeId candidate
           "server votes for at most one candidate in a given term (section 5.2)%s",
           voter, term, first.candidate, Seconds(first.at), restarted ? "after a restart " : "",
           Seconds(now), candidate,
-          restarted ? "; votedFor is persistent state, saved before the reply leaves (Figure 2)"
+          restarted ? "; votedFor is persistent state, saved before replying (Figure 2)"
                     : "; votedFor is reset only in a new term"));
 }
 
@@ -82,17 +82,16 @@ bool ElectionOracle::Led(const labrpc::Call& call, int64_t term, Moment now) {
     if (ballot != ballots_.end() && ballot->second.candidate == leader) {
       FailForMessage(
           raft_rules::kSaveTerm, {ballot->second.at},
-          absl::StrFormat("n%d stood for election in term %d at %.3f s, and leads the same term "
+          absl::StrFormat("n%d started an election in term %d at %.3f s, and leads the same term "
                           "after its restart, at %.3f s. A server restarts as a follower, with the "
-                          "currentTerm that it has saved (Figure 2, persistent state)",
+                          "currentTerm that it saved (Figure 2, persistent state)",
                           leader, term, Seconds(ballot->second.at), Seconds(now)));
     } else if (!further_votes_.contains({leader, term, leader})) {
       FailForMessage(
           raft_rules::kLeadOwnTerm, {news_[leader].term == term ? news_[leader].at : Moment()},
-          absl::StrFormat(
-              "n%d sent %s #%d as leader of term %d at %.3f s, but it has asked for no vote in "
-              "that term%s (section 5.1)",
-              leader, call.method, call.id, term, Seconds(now), HeardOf(leader, term)));
+          absl::StrFormat("n%d sent %s #%d as leader of term %d at %.3f s, but it never requested "
+                          "votes in that term%s (section 5.1)",
+                          leader, call.method, call.id, term, Seconds(now), HeardOf(leader, term)));
     }
   }
   if (first != leader) {
@@ -103,7 +102,7 @@ bool ElectionOracle::Led(const labrpc::Call& call, int64_t term, Moment now) {
             "(Figure 3): at most one leader can be elected in a given term",
             term, first, Seconds(since), Seconds(now), leader));
   }
-  if (inserted) CheckElected(term, leader, "acts as if it leads", now);
+  if (inserted) CheckElected(term, leader, "acts as leader of", now);
   return inserted;
 }
 
@@ -128,12 +127,12 @@ void ElectionOracle::CheckElected(int64_t term, NodeId node, const char* what, M
   if (share.is_majority()) return;
   // Without any election, no test can go on to its own subject.
   sim::Enforce(raft_rules::kHoldsElections);
-  FailForMessage(ballots_.empty() ? raft_rules::kHoldsElections : raft_rules::kMajorityVote, {},
-                 absl::StrFormat(
-                     "n%d %s term %d, but at most %d of the %d %s, itself included, had given it "
-                     "a vote in that term by %.3f s%s; a candidate becomes leader with the votes "
-                     "of a majority (section 5.2)",
-                     node, what, term, share.present, share.all, share.noun, Seconds(now), others));
+  FailForMessage(
+      ballots_.empty() ? raft_rules::kHoldsElections : raft_rules::kMajorityVote, {},
+      absl::StrFormat(
+          "n%d %s term %d, but at most %d of the %d %s, itself included, had voted for it in that "
+          "term by %.3f s%s; a candidate becomes leader with the votes of a majority (section 5.2)",
+          node, what, term, share.present, share.all, share.noun, Seconds(now), others));
 }
 
 void ElectionOracle::Heard(const labrpc::Call& call, int64_t term, const char* what, Moment now) {
@@ -144,8 +143,8 @@ void ElectionOracle::Heard(const labrpc::Call& call, int64_t term, const char* w
 std::string ElectionOracle::HeardOf(NodeId node, int64_t term) const {
   const News& news = news_[node];
   if (news.term != term) return "";
-  return absl::StrFormat(": it heard of that term in n%d's %s #%d at %.3f s", news.from, news.what,
-                         news.call, Seconds(news.at));
+  return absl::StrFormat(": it learned of that term from n%d's %s #%d at %.3f s", news.from,
+                         news.what, news.call, Seconds(news.at));
 }
 
 bool ElectionOracle::MayHaveWon(int64_t term, NodeId node) const {

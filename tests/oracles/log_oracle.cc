@@ -74,9 +74,10 @@ void LogOracle::Sent(NodeId leader, const std::shared_ptr<const SeenAppend>& app
   if (previous_term > append->term) {
     FailForMessage(
         raft_rules::kLogMatching, {},
-        absl::StrFormat("n%d, as leader of term %d, sent entry %d of term %d at %.3f s: no log "
-                        "holds entries of a later term than its server's currentTerm (section 5.3)",
-                        leader, append->term, index, previous_term, Seconds(now)));
+        absl::StrFormat(
+            "n%d, as leader of term %d, sent entry %d of term %d at %.3f s: no log holds entries "
+            "from a later term than its server's currentTerm (section 5.3)",
+            leader, append->term, index, previous_term, Seconds(now)));
   }
   log.last = append;
 }
@@ -157,7 +158,7 @@ void LogOracle::FailAppendOnly(NodeId leader, int64_t leader_term, const KnownTe
   if (known.source.rpc == kInVoteRequest) {
     hint =
         "Check that lastLogIndex and lastLogTerm in RequestVote are those of the log's last entry, "
-        "also after a truncation or a snapshot. If they are, check the later request.";
+        "even after a truncation or a snapshot. If they are, check the later request.";
   }
   FailWithHint(raft_rules::kAppendOnly, {known.source.at},
                absl::StrFormat(

@@ -169,7 +169,7 @@ void MembersOracle::CheckChange(int64_t term, const Reign& reign, const Change& 
     ++last;
   }
   const std::string what = absl::StrFormat(
-      "n%d, as leader of term %d, has changed the members from %s to %s at index %d (%.3f s)",
+      "n%d, as leader of term %d, changed the members from %s to %s at index %d (%.3f s)",
       reign.leader, term, raft::ToString(before), raft::ToString(members), index, Seconds(now));
   const Kind kind = KindOf(before, members);
   if (kind == Kind::kForbidden) {
@@ -178,14 +178,12 @@ void MembersOracle::CheckChange(int64_t term, const Reign& reign, const Change& 
         (IsJoint(before) || IsJoint(members)) && !sim::IsOfLaterStage(raft_rules::kJointPhase);
     return FailForMessage(
         is_joint ? raft_rules::kJointPhase : raft_rules::kOneVoter, {},
-        absl::StrFormat(
-            "%s. %s", what,
-            is_joint
-                ? "A joint phase has the voters from before it and the new ones. It ends with the "
-                  "new ones alone (section 6 of the paper)"
-                : "An entry adds or removes one voter, and the last one stays. Only then do the "
-                  "majorities before and after the change have a server in common (section 4.1 of "
-                  "the dissertation)"));
+        absl::StrFormat("%s. %s", what,
+                        is_joint ? "A joint phase includes the previous voters and the new ones, "
+                                   "and ends with only the new ones (section 6 of the paper)"
+                                 : "An entry adds or removes one voter, but never the last one. "
+                                   "Only then do the majorities before and after the change have a "
+                                   "server in common (section 4.1 of the dissertation)"));
   }
   if (kind == Kind::kJointEnds) {
     if (MayHaveCommitted(before, index)) return;
@@ -200,9 +198,8 @@ void MembersOracle::CheckChange(int64_t term, const Reign& reign, const Change& 
     return FailForMessage(
         raft_rules::kOneChange, {last->at},
         absl::StrFormat(
-            "%s, but the change before it, at index %d, cannot be committed yet. A "
-            "leader begins a change only when the last one is committed (section 4.1 of "
-            "the dissertation)",
+            "%s, but the previous change, at index %d, cannot be committed yet. A leader starts a "
+            "change only after the previous one is committed (section 4.1 of the dissertation)",
             what, last->index));
   }
   const int64_t begin = reign.begin > 0 && reign.begin < index ? reign.begin : index - 1;
@@ -211,9 +208,9 @@ void MembersOracle::CheckChange(int64_t term, const Reign& reign, const Change& 
   FailForMessage(
       raft_rules::kOwnTermFirst, {},
       absl::StrFormat(
-          "%s, but cannot have committed an entry of its own term yet. Another leader may have "
-          "begun a change that this one does not know, and the majorities of both changes need "
-          "not have a server in common. So a leader first commits an entry of its term",
+          "%s, but cannot have committed an entry from its own term yet. Another leader may have "
+          "begun a change that this one does not know about, and the majorities of both changes "
+          "need not overlap. So a leader first commits an entry from its term",
           what));
 }
 
@@ -234,8 +231,8 @@ void MembersOracle::Sent(NodeId leader, const SeenSnapshot& snapshot,
       MembersAt({snapshot.last_included_index, snapshot.last_included_term});
   if (!right.has_value() || *right == *members) return;
   FailForMessage(raft_rules::kSnapshotMembers, {},
-                 absl::StrFormat("%s with the members %s, but as of this index they are %s. "
-                                 "Later ones may not be committed (section 7 of the paper)",
+                 absl::StrFormat("%s with the members %s, but as of this index they are %s. Later "
+                                 "changes may not be committed (section 7 of the paper)",
                                  what, raft::ToString(*members), raft::ToString(*right)));
 }
 

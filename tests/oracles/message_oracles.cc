@@ -308,9 +308,8 @@ void MessageOracles::AppendReplyLeft(const Call& call, const Request& request, M
     FailForMessage(
         raft_rules::kOldTerm, {request.term.at},
         absl::StrFormat(
-            "n%d answered AppendEntries of n%d, of term %d, with success at %.3f s, but %s term "
-            "%d at %.3f s; a server refuses a leader of an older term (Figure 2, AppendEntries, "
-            "rule 1)",
+            "n%d accepted AppendEntries from n%d for term %d at %.3f s, but %s term %d at %.3f s; "
+            "a server rejects a leader from an older term (Figure 2, AppendEntries, rule 1)",
             call.to, call.from, append.term, Seconds(now), request.term.how, request.term.term,
             Seconds(request.term.at)));
   }
@@ -355,7 +354,7 @@ void MessageOracles::SnapshotRequestLeft(const Call& call, Moment now) {
         raft_rules::kSnapshotContent, {},
         absl::StrFormat(
             "n%d sent n%d a snapshot through index %d in term %d at %.3f s, but no server has "
-            "applied more than index %d yet: a snapshot covers only applied entries (section 7)",
+            "applied beyond index %d yet: a snapshot covers only applied entries (section 7)",
             call.from, call.to, snapshot.last_included_index, snapshot.term, Seconds(now),
             last_applied_));
   }
@@ -429,7 +428,7 @@ void MessageOracles::CheckElected(int64_t term, NodeId node) {
   servers_[node].led_at = world_.now();
   Watch([&] {
     if (other_ != nullptr) return other_->CheckElected(term, node);
-    elections_.CheckElected(term, node, "says that it leads", Now());
+    elections_.CheckElected(term, node, "claims to lead", Now());
   });
 }
 

@@ -14,8 +14,8 @@ void FailForOwnCall(sim::NodeId leader, const std::string& method, const std::st
   sim::FailUnlessExcused(
       raft_rules::kNoOwnHeartbeat,
       absl::StrFormat("the leader n%d uses %s in place of AppendEntries: %s. In this lab, "
-                      "heartbeats, entries and the commit index travel in AppendEntries "
-                      "(Figure 2), because the tests cannot read an RPC of your own",
+                      "heartbeats, entries and the commit index must be sent in AppendEntries "
+                      "(Figure 2), because the tests cannot read a custom RPC",
                       leader, method, evidence));
 }
 
@@ -47,7 +47,7 @@ bool OwnCalls::CheckCommit(sim::NodeId follower, int64_t term, int64_t index) co
   const std::optional<Calls>& calls = received_[follower];
   if (!calls.has_value() || calls->term < term) return false;
   FailForOwnCall(calls->leader, calls->method,
-                 absl::StrFormat("n%d has applied index %d, which no AppendEntries has committed",
+                 absl::StrFormat("n%d applied index %d, which no AppendEntries has committed",
                                  follower, index));
   return true;
 }

@@ -132,7 +132,7 @@ void PromiseOracle::Campaigned(NodeId candidate, const SeenVote& vote, Moment no
           raft_rules::kKeepEntries, {promise->at},
           absl::StrFormat(
               "n%d %s, and now, at %.3f s, asks for votes in term %d with a log that ends at index "
-              "%d of term %d. Either the request is wrong, or it has not stored and kept these "
+              "%d of term %d. Either the request is wrong, or it lost or never stored these "
               "entries. Only a conflict with a leader's entry removes entries (Figure 2, "
               "AppendEntries, rule 3), and entries are persistent",
               candidate, Describe(*promise), Seconds(now), vote.term, end.index, end.term));
@@ -180,10 +180,10 @@ void PromiseOracle::WouldVote(NodeId voter, NodeId candidate, const SeenVote& qu
   }
   FailForMessage(
       raft_rules::kUpToDate, {promise->at},
-      absl::StrFormat("n%d answered PreVote of n%d, for term %d, with yes at %.3f s, though the "
+      absl::StrFormat("n%d granted a PreVote from n%d for term %d at %.3f s, though the "
                       "candidate's %s, and the voter must have an entry of term %d (index %d). The "
-                      "voter %s. The answer is yes only if the server would really vote for the "
-                      "candidate, so the logs count, too (section 5.4.1)",
+                      "voter %s. Grant a PreVote only if the server would really vote for the "
+                      "candidate, so compare the logs here too (section 5.4.1)",
                       voter, candidate, question.term, Seconds(now), DescribeLogEnd(question),
                       promise->end.term, promise->end.index, Describe(*promise)));
 }
@@ -218,10 +218,10 @@ bool PromiseOracle::Acknowledged(NodeId node, NodeId leader, const SeenAppend& a
     FailForMessage(
         raft_rules::kPreviousEntry, {},
         absl::StrFormat(
-            "n%d answered AppendEntries of n%d, with prevLogIndex %d and prevLogTerm %d, with "
-            "success in term %d at %.3f s, but cannot hold entry %d of term %d: no AppendEntries "
-            "brought it, and no snapshot covers it. A follower refuses unless its log has an entry "
-            "at prevLogIndex with the term prevLogTerm (Figure 2, AppendEntries, rule 2)",
+            "n%d accepted AppendEntries from n%d, with prevLogIndex %d and prevLogTerm %d, in term "
+            "%d at %.3f s, but cannot hold entry %d of term %d: no AppendEntries delivered it, and "
+            "no snapshot covers it. A follower rejects the request unless its log has an entry at "
+            "prevLogIndex with the term prevLogTerm (Figure 2, AppendEntries, rule 2)",
             node, leader, previous.index, previous.term, append.term, Seconds(now), previous.index,
             previous.term));
   }
@@ -233,7 +233,7 @@ bool PromiseOracle::Acknowledged(NodeId node, NodeId leader, const SeenAppend& a
         absl::StrFormat("n%d acknowledged entries through index %d of term %d to n%d in term %d at "
                         "%.3f s, and has saved nothing since that entry first reached it at %.3f "
                         "s: a crash now would lose entries that the leader counts. The log is "
-                        "persistent state, saved before the reply leaves (Figure 2)",
+                        "persistent state, saved before replying (Figure 2)",
                         node, end.index, end.term, leader, append.term, Seconds(now),
                         Seconds(*since)));
   }
@@ -261,14 +261,12 @@ void PromiseOracle::Refused(NodeId node, NodeId leader, const SeenAppend& append
   if (index > 0 && logs_.TermAt(index, promise.end) != append.prev_log_term) return;
   FailForMessage(
       raft_rules::kKeepEntries, {promise.at},
-      absl::StrFormat(
-          "n%d %s, and now, at %.3f s, refuses prevLogIndex %d (term %d) of n%d in term %d. Either "
-          "its check of this entry is wrong, or it has not stored and kept the entry. Only a "
-          "conflict "
-          "with a leader's entry removes entries (Figure 2, AppendEntries, rule 3), and entries "
-          "are "
-          "persistent",
-          node, Describe(promise), Seconds(now), index, append.prev_log_term, leader, append.term));
+      absl::StrFormat("n%d %s, and now, at %.3f s, rejects prevLogIndex %d (term %d) from n%d in "
+                      "term %d. Either its check of this entry is wrong, or it lost or never "
+                      "stored the entry. Only a conflict with a leader's entry removes entries "
+                      "(Figure 2, AppendEntries, rule 3), and entries are persistent",
+                      node, Describe(promise), Seconds(now), index, append.prev_log_term, leader,
+                      append.term));
 }
 
 }  // namespace tests

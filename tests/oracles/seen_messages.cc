@@ -181,8 +181,8 @@ Message MessageReader::Read(Kind& kind, std::string_view bytes) {
       for (const std::string& field : changes->added) NoteAddedField(kind.name, field);
       const std::string added = absl::StrJoin(changes->added, ", ");
       const std::string text = absl::StrFormat(
-          "%s has a field that the paper does not have, %s; each such "
-          "message still counts as one of the paper's, unless it is marked as a pre-vote",
+          "%s has a field that the paper does not have, %s; each such message still counts as a "
+          "standard Raft message, unless it is marked as a pre-vote",
           kind.name, added);
       world_.Remark({.kind = sim::Warning::Kind::kExtraField,
                      .text = text,
@@ -219,10 +219,10 @@ std::shared_ptr<const SeenAppend> MessageReader::Append(std::string_view args) {
   for (const seen::LogEntry& sent : read.entries) {
     if (sent.term < 1) {
       sim::Fail(raft_rules::kMessageFields,
-                absl::StrFormat("AppendEntriesArgs carries an entry of term %d; an entry has the "
-                                "term in which a leader took it, and the first election begins "
-                                "term 1 (Figure 2)",
-                                sent.term));
+                absl::StrFormat(
+                    "AppendEntriesArgs carries an entry of term %d; an entry has the term in which "
+                    "a leader accepted it, and the first election is for term 1 (Figure 2)",
+                    sent.term));
     }
     append->entries.push_back({.term = sent.term,
                                .command = std::hash<std::string>()(sent.command),
@@ -286,7 +286,7 @@ void MessageReader::Other(const std::string& method) {
   const bool has_label = method.ends_with(']');
   if (!absl::StartsWith(method, "Raft.") || has_label) return;
   const std::string text = absl::StrFormat(
-      "%s is none of the paper's RPCs; the tests assume that it carries no information", method);
+      "%s is not one of the paper's RPCs; the tests assume that it carries no information", method);
   world_.Remark({.kind = sim::Warning::Kind::kUnknownRpc, .text = text, .subject = method});
 }
 

@@ -19,20 +19,20 @@ inline const Situation kSplitVote{"raft.split-vote", "2A",
     "Two candidates ask for votes in the same term.",
     "Raft2A.SplitVote Raft2A.TwoCandidatesAtOnce"};
 inline const Situation kStandsAgain{"raft.stands-again", "2A",
-    "A candidate begins another election, and has heard no leader in between.",
+    "A candidate starts another election without having heard from a leader.",
     "Raft2A.LostElections"};
 inline const Situation kTooFewVotes{"raft.too-few-votes", "2A",
     "A candidate has received a vote, but does not act as leader of that term.",
     "Raft2A.DistinctVoters Raft2A.VotesOfTwoTerms"};
 inline const Situation kVoterWaitsInVain{"raft.voter-waits-in-vain", "2A",
-    "A server grants a vote, hears no leader, and begins an election.",
+    "A server grants a vote, hears from no leader, and starts an election.",
     "Raft2A.GrantedVoteResetsTimer"};
 inline const Situation kSecondCandidate{"raft.second-candidate", "2A",
-    "A server has voted in its term, and another candidate of this term asks for the vote.",
+    "A server has voted in its term, and another candidate requests its vote in that term.",
     "Raft2A.VoteOutlastsHeartbeat Raft2A.RivalsDelayNobody Raft2D.VoteOutlastsSnapshot "
     "Raft2E.VotesAreKept"};
 inline const Situation kOldCandidate{"raft.old-candidate", "2A",
-    "A request for a vote arrives from an older term.",
+    "A vote request arrives from an older term.",
     "Raft2A.OldTermGetsNoVote Raft2A.RefusedVotesDelayNobody"};
 inline const Situation kLateVote{"raft.late-vote", "2A",
     "A vote reaches its candidate in a later term.",
@@ -41,13 +41,13 @@ inline const Situation kOldLeader{"raft.old-leader", "2A",
     "An AppendEntries arrives from an older term.",
     "Raft2A.DeposedLeaderHeartbeats"};
 inline const Situation kCandidateHearsLeader{"raft.candidate-hears-leader", "2A",
-    "A candidate hears the leader of its own term.",
+    "A candidate hears from the leader of its own term.",
     "Raft2A.CandidateFollowsLeader"};
 inline const Situation kNewerTermInRequest{"raft.newer-term-in-request", "2A",
-    "A leader or a candidate receives a request of a newer term.",
+    "A leader or a candidate receives a request with a newer term.",
     "Raft2A.OverruledLeader Raft2A.OverruledCandidate Raft2A.ReplyInNewTerm"};
 inline const Situation kNewerTermInReply{"raft.newer-term-in-reply", "2A",
-    "A server receives a reply of a newer term.",
+    "A server receives a reply with a newer term.",
     "Raft2A.RefusalTeachesTerm Raft2A.RefusalDeposesLeader Raft2A.VoteMeetsNewerTerm "
     "Raft2D.RefusalDeposesLeader Raft2E.LostCandidate"};
 
@@ -55,10 +55,10 @@ inline const Situation kBeyondTheLog{"raft.beyond-the-log", "2B",
     "The previous entry of an AppendEntries is beyond the end of the follower's log.",
     "Raft2B.HeartbeatBeyondTheLog Raft2B.RefusedEntriesKeepFollower Raft2B.BackupOverShortLog"};
 inline const Situation kOtherPreviousEntry{"raft.other-previous-entry", "2B",
-    "The follower has an entry of another term at the previous index of an AppendEntries.",
+    "The follower has an entry with a different term at the previous index of an AppendEntries.",
     "Raft2B.ConflictKeepsEarlierEntries Raft2B.BackupOverLostTerm"};
 inline const Situation kConflict{"raft.conflict", "2B",
-    "New entries take the place of entries in a follower's log.",
+    "New entries replace entries in a follower's log.",
     "Raft2B.ConflictRemovesTheRest", Situation::kFeature};
 inline const Situation kShortRequest{"raft.short-request", "2B",
     "An AppendEntries ends before entries that the follower has from the same leader.",
@@ -66,21 +66,22 @@ inline const Situation kShortRequest{"raft.short-request", "2B",
 inline const Situation kCommitBeyondRequest{"raft.commit-beyond-request", "2B",
     "The commit index in an AppendEntries is beyond its last entry, and the follower accepts it."};
 inline const Situation kCommitCoversConflict{"raft.commit-covers-conflict", "2B",
-    "The commit index in an AppendEntries covers indices at which the follower has other entries.",
+    "The commit index in an AppendEntries covers indices at which the follower has conflicting "
+    "entries.",
     "Raft2B.CommitOnlyWhatIsChecked Raft2B.CommitAfterShortBatch"};
 inline const Situation kOldEntryIsCopied{"raft.old-entry-is-copied", "2B",
-    "A leader learns that a follower has an uncommitted entry of an earlier term (Figure 8).",
+    "A leader learns that a follower has an uncommitted entry from an earlier term (Figure 8).",
     "Raft2B.Figure8StepByStep"};
 inline const Situation kLogGrewMeanwhile{"raft.log-grew-meanwhile", "2B",
-    "A leader's log has grown between a request and its success.",
+    "A leader's log grows between a request and its successful reply.",
     "Raft2B.ReplyForWhatWasSent"};
 inline const Situation kRepliesOvertake{"raft.replies-overtake", "2B",
-    "A success reaches the leader after a success for more entries."};
+    "A successful reply reaches the leader after one that acknowledged more entries."};
 inline const Situation kReplyOfEarlierTerm{"raft.reply-of-earlier-term", "2B",
-    "A success reaches a leader that has sent the request in an earlier term.",
+    "A successful reply reaches a leader that sent the request in an earlier term.",
     "Raft2B.ReplyOfEarlierTerm"};
 inline const Situation kLeadsWithOtherLog{"raft.leads-with-other-log", "2B",
-    "A server leads again, after it has lost entries of its earlier term.",
+    "A server becomes leader again after losing entries from its earlier term.",
     "Raft2B.MatchIndexOfEarlierTerm"};
 inline const Situation kLongerButOlder{"raft.longer-but-older", "2B",
     "A candidate's log is longer than the voter's, but ends in an older term.",
@@ -91,7 +92,7 @@ inline const Situation kCandidateLacksEntries{"raft.candidate-lacks-entries", "2
     "Raft2B.AcknowledgedEntryOutlastsTerm Raft2B.RefusedNewTerms"};
 
 inline const Situation kAskedAfterRestart{"raft.asked-after-restart", "2C",
-    "A server votes and restarts. Then another candidate of this term asks for the vote.",
+    "A server votes and restarts. Then another candidate requests its vote in that term.",
     "Raft2C.VoteSurvivesCrash Raft2C.OwnVoteSurvivesCrash Raft2C.VoteAndTermTogether"};
 inline const Situation kRestartAfterConflict{"raft.restart-after-conflict", "2C",
     "A server restarts right after it has removed entries.",
@@ -108,7 +109,7 @@ inline const Situation kSnapshotWithinLog{"raft.snapshot-within-log", "2D",
     "A snapshot arrives, and the follower has its last entry and later ones.",
     "Raft2D.InstallKeepsWhatFollows"};
 inline const Situation kSnapshotMeetsConflict{"raft.snapshot-meets-conflict", "2D",
-    "A snapshot arrives, and the follower has entries that contradict it.",
+    "A snapshot arrives, and the follower has entries that conflict with it.",
     "Raft2D.InstallRemovesConflict"};
 inline const Situation kNeedlessSnapshot{"raft.needless-snapshot", "2D",
     "A snapshot arrives, and the follower has that one or a newer one.",
@@ -117,34 +118,34 @@ inline const Situation kSnapshotOfOldTerm{"raft.snapshot-of-old-term", "2D",
     "A snapshot arrives from an older term.",
     "Raft2D.OldSnapshotsDelayNobody"};
 inline const Situation kLateSnapshotReply{"raft.late-snapshot-reply", "2D",
-    "The reply to a snapshot reaches its sender in a later term.",
+    "The reply to a snapshot reaches the snapshot's sender in a later term.",
     "Raft2D.LateInstallReply"};
 inline const Situation kEntriesInSnapshot{"raft.entries-in-snapshot", "2D",
     "An AppendEntries begins before the follower's snapshot ends.",
     "Raft2D.EntriesBeforeTheSnapshot"};
 inline const Situation kCompactsWhileSending{"raft.compacts-while-sending", "2D",
-    "A leader gets a newer snapshot from its service while an older one travels.",
+    "A leader gets a newer snapshot from its service while an older one is in flight.",
     "Raft2D.SnapshotWhileSending Raft2D.TwoSnapshotsAtOnce"};
 inline const Situation kStandsWithEmptyLog{"raft.stands-with-empty-log", "2D",
-    "A server begins an election while its whole log is in its snapshot.",
+    "A server starts an election while its whole log is in its snapshot.",
     "Raft2D.ElectionAfterCompaction"};
 inline const Situation kRestartAfterSnapshot{"raft.restart-after-snapshot", "2D",
-    "A server restarts right after a snapshot has removed contradicting entries."};
+    "A server restarts right after a snapshot has removed conflicting entries."};
 
 inline const Situation kPreVoteRefused{"raft.pre-vote-refused", "2E",
-    "A server answers a PreVote with no.",
+    "A server rejects a PreVote.",
     "Raft2E.OnlyHeartbeatsLost", Situation::kFeature};
 inline const Situation kPreVoteAcrossTerms{"raft.pre-vote-across-terms", "2E",
-    "A PreVote arrives, and its sender is in another term than its receiver.",
+    "A PreVote arrives from a server in a different term.",
     "Raft2E.HelpFromTheOldTerm Raft2E.LongLogOldTerm"};
 inline const Situation kAsksAfterAnswering{"raft.asks-after-answering", "2E",
-    "A server answers a PreVote, hears no leader, and sends its own PreVote.",
+    "A server replies to a PreVote, hears from no leader, and sends its own PreVote.",
     "Raft2E.PreVotesDelayNobody"};
 inline const Situation kLateYes{"raft.late-yes", "2E",
-    "A yes to a PreVote reaches a server that leads by now.",
+    "A granted pre-vote reaches a server that has since become leader.",
     "Raft2E.LateYes"};
 inline const Situation kCandidateIgnored{"raft.candidate-ignored", "2E",
-    "A server that has a leader ignores a request for a vote in a newer term.",
+    "A server that has a leader ignores a vote request in a newer term.",
     "Raft2E.LateCampaign"};
 inline const Situation kGivesUp{"raft.gives-up", "2E",
     "A leader steps down in its own term.",
@@ -156,27 +157,27 @@ inline const Situation kOldTimeoutNow{"raft.old-timeout-now", "2E",
     "A TimeoutNow arrives from an older term.",
     "Raft2E.OldTimeoutNow"};
 inline const Situation kCommandDuringTransfer{"raft.command-during-transfer", "2E",
-    "A leader refuses a command, because it hands over.",
+    "A leader rejects a command during a leadership transfer.",
     "Raft2E.NothingBehindTimeoutNow"};
 
 inline const Situation kLearner{"raft.learner", "2F",
     "The cluster has a learner.",
     "Raft2F.CrashSweepAdd", Situation::kFeature};
 inline const Situation kChangeDuringChange{"raft.change-during-change", "2F",
-    "A leader is asked for a change while the last change is not applied.",
+    "A leader is asked for a change before the previous one is applied.",
     "Raft2F.OneAtATime"};
 inline const Situation kChangeTakenBack{"raft.change-taken-back", "2F",
-    "A conflict removes a change of the members from a log.",
+    "A conflict removes a membership change from a log.",
     "Raft2F.TakenBack Raft2F.ChangeOfAnOldSet"};
 inline const Situation kLeaderIsNoVoter{"raft.leader-is-no-voter", "2F",
     "A leader is not a voter among the latest members in its log.",
     "Raft2F.StillNeeded Raft2F.LeaderRemovesItself"};
 inline const Situation kStrangersVote{"raft.strangers-vote", "2F",
-    "A request for a vote arrives, and the receiver's log does not call both servers voters.",
+    "A vote request arrives, and the receiver's log does not list both servers as voters.",
     "Raft2F.LearnerVotes Raft2F.StrangerWins Raft2F.AsGoodALog Raft2F.NewMajority "
     "Raft2F.CrashSweepRemove"};
 inline const Situation kMembersInSnapshot{"raft.members-in-snapshot", "2F",
-    "A server learns of a change of the members from a snapshot."};
+    "A server learns of a membership change from a snapshot."};
 
 inline const Situation kJointPhase{"raft.joint-phase", "2G",
     "A leader begins a joint phase.",
@@ -191,7 +192,7 @@ inline const Situation kRead{"raft.read", "2H",
     "A leader begins a read.",
     "", Situation::kFeature};
 inline const Situation kReadAtNewLeader{"raft.read-at-new-leader", "2H",
-    "A leader begins a read before an entry of its term is applied.",
+    "A leader begins a read before an entry from its term is applied.",
     "Raft2H.FirstRead"};
 inline const Situation kReadAtOldLeader{"raft.read-at-old-leader", "2H",
     "A leader begins a read, but a newer term has a leader, too.",

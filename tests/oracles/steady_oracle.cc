@@ -104,22 +104,21 @@ void SteadyOracle::PreVoteAnswered(const Call& call, Moment now) {
   if (reply.term > heard_of_[call.to] && !members_.MayBeAlone(call.to)) {
     FailForMessage(
         raft_rules::kPreVoteKeepsTerm, {},
-        absl::StrFormat("n%d answered PreVote of n%d, for term %d, in term %d at %.3f s. No other "
-                        "message has told it of that term, and it cannot have begun the term "
-                        "itself. A PreVote does not change the receiver's term (section 9.6 of "
-                        "the dissertation)",
-                        call.to, call.from, question.term, reply.term, Seconds(now)));
+        absl::StrFormat(
+            "n%d replied to a PreVote from n%d for term %d with term %d at %.3f s. No other "
+            "message has told it of that term, and it cannot have started the term itself. A "
+            "PreVote does not change the receiver's term (section 9.6 of the dissertation)",
+            call.to, call.from, question.term, reply.term, Seconds(now)));
   }
   if (arrived.empty() || !reply.yes) return;
   if (reply.term == server.leader_term && MustBeLoyal(server, arrived.mapped(), now)) {
     FailForMessage(
         raft_rules::kLoyalty, {server.leader_answered},
-        absl::StrFormat(
-            "n%d answered PreVote of n%d, for term %d, with yes at %.3f s, but had heard from its "
-            "leader n%d only %.0f ms before. A server that hears a leader would vote for nobody "
-            "(section 9.6 of the dissertation)",
-            call.to, call.from, question.term, Seconds(now), server.leader,
-            MillisBetween(server.leader_answered, now)));
+        absl::StrFormat("n%d granted a PreVote from n%d for term %d at %.3f s, but had heard from "
+                        "its leader n%d only %.0f ms before. A server that hears from a leader "
+                        "rejects every PreVote (section 9.6 of the dissertation)",
+                        call.to, call.from, question.term, Seconds(now), server.leader,
+                        MillisBetween(server.leader_answered, now)));
   }
   promises_.WouldVote(call.to, call.from, question, arrived.mapped(), now);
 }
@@ -154,8 +153,8 @@ void SteadyOracle::Campaigned(NodeId candidate, int64_t term, bool now_rpc, Mome
     return FailForMessage(
         raft_rules::kVoteNow, {},
         absl::StrFormat("n%d sent RequestVoteNow in term %d at %.3f s, but no leader of term %d "
-                        "had sent it a TimeoutNow. Only that gives a server the right to "
-                        "disturb a leader (sections 3.10 and 4.2.3 of the dissertation)",
+                        "had sent it a TimeoutNow. Only that allows a server to disrupt a leader "
+                        "(sections 3.10 and 4.2.3 of the dissertation)",
                         candidate, term, Seconds(now), term - 1));
   }
   const MembersOracle::Share yes = PreVotesOf(candidate, term);
@@ -166,18 +165,17 @@ void SteadyOracle::Campaigned(NodeId candidate, int64_t term, bool now_rpc, Mome
     return FailForMessage(
         raft_rules::kVoteNow, {},
         absl::StrFormat("n%d sent RequestVote in term %d at %.3f s, after a TimeoutNow. Servers "
-                        "that hear the leader ignore it. In this election, send RequestVoteNow "
-                        "(section 4.2.3 of the dissertation)",
+                        "that hear from the leader ignore it. In this election, send "
+                        "RequestVoteNow (section 4.2.3 of the dissertation)",
                         candidate, term, Seconds(now)));
   }
   FailForMessage(
       has_seen_pre_vote_ ? raft_rules::kPreVoteFirst : raft_rules::kAsksForPreVotes, {},
-      absl::StrFormat(
-          "n%d began term %d and asked for votes at %.3f s, but only %d of the %d %s, "
-          "itself included, had given it a yes for that term that still counts. A server first "
-          "asks with PreVote, and needs a yes of a majority. A yes counts only until the term "
-          "changes or a leader is heard (section 9.6 of the dissertation)",
-          candidate, term, Seconds(now), yes.present, yes.all, yes.noun));
+      absl::StrFormat("n%d started term %d and asked for votes at %.3f s, but only %d of the %d "
+                      "%s, itself included, had granted it a pre-vote for that term that is still "
+                      "valid. A server first needs pre-votes from a majority. They expire when it "
+                      "changes term or hears from a leader (section 9.6 of the dissertation)",
+                      candidate, term, Seconds(now), yes.present, yes.all, yes.noun));
 }
 
 void SteadyOracle::AnsweredVote(NodeId voter, NodeId candidate, int64_t asked,
@@ -187,9 +185,9 @@ void SteadyOracle::AnsweredVote(NodeId voter, NodeId candidate, int64_t asked,
   FailForMessage(
       raft_rules::kLoyalty, {server.leader_answered},
       absl::StrFormat(
-          "n%d answered RequestVote of n%d, of term %d, with %s at %.3f s, but had heard from its "
-          "leader n%d, of term %d, only %.0f ms before. A server that hears a leader ignores a "
-          "RequestVote and its term (section 6 of the paper, last paragraph)",
+          "n%d replied to RequestVote from n%d for term %d with %s at %.3f s, but had heard from "
+          "its leader n%d (term %d) only %.0f ms before. A server that hears from a leader ignores "
+          "a RequestVote and its term (section 6 of the paper, last paragraph)",
           voter, candidate, asked, reply.yes ? "a vote" : "the new term", Seconds(now),
           server.leader, server.leader_term, MillisBetween(server.leader_answered, now)));
 }
@@ -222,9 +220,9 @@ void SteadyOracle::TimeoutNowLeft(const Call& call, Moment now) {
   FailForMessage(
       raft_rules::kTransferLogFirst, {},
       absl::StrFormat(
-          "n%d sent n%d a TimeoutNow in term %d at %.3f s, and Start() had returned index %d. "
-          "But the requests of this term have brought the successor only to index %d. A leader "
-          "first brings its successor's log up to date (section 3.10 of the dissertation)",
+          "n%d sent n%d a TimeoutNow in term %d at %.3f s, and Start() had returned index %d. But "
+          "in this term, the successor has received entries only through index %d. A leader first "
+          "brings its successor's log up to date (section 3.10 of the dissertation)",
           call.from, call.to, term, Seconds(now), last.index, has));
 }
 

@@ -54,19 +54,18 @@ void TermOracle::Answered(const Answer& answer, Moment now) {
   if (answer.answered < answer.before.term) {
     FailForMessage(
         raft_rules::kNewestTerm, {answer.before.at},
-        absl::StrFormat(
-            "n%d answered %s of n%d with term %d at %.3f s, but %s term %d at %.3f s; a server "
-            "that "
-            "sees a newer term adopts it, and never goes back (Figure 2, Rules for All Servers, "
-            "rule 2)",
-            answer.node, answer.method, answer.asker, answer.answered, Seconds(now),
-            answer.before.how, answer.before.term, Seconds(answer.before.at)));
+        absl::StrFormat("n%d replied to %s from n%d with term %d at %.3f s, but %s term %d at %.3f "
+                        "s; a server that sees a newer term adopts it, and its term never "
+                        "decreases (Figure 2, Rules for All Servers, rule 2)",
+                        answer.node, answer.method, answer.asker, answer.answered, Seconds(now),
+                        answer.before.how, answer.before.term, Seconds(answer.before.at)));
   }
   if (answer.answered < answer.asked && !answer.may_disregard) {
     if (old_reply_.empty()) {
       old_reply_ = absl::StrFormat(
-          "n%d answered %s of n%d, of term %d, with the older term %d at %.3f s; a server adopts a "
-          "newer term first, and then replies with it (Figure 2, Rules for All Servers, rule 2)",
+          "n%d replied to %s from n%d for term %d with the older term %d at %.3f s; a server "
+          "adopts a newer term first, and then replies with it (Figure 2, Rules for All Servers, "
+          "rule 2)",
           answer.node, answer.method, answer.asker, answer.asked, answer.answered, Seconds(now));
       world_.Warn(sim::kJudge, {.text = old_reply_,
                                 .subject = absl::StrFormat("old term in %s", answer.method)});
@@ -77,7 +76,7 @@ void TermOracle::Answered(const Answer& answer, Moment now) {
     }
     return;  // the term in this reply is wrong, so it proves nothing about saves
   }
-  CheckSurvives(answer.node, answer.answered, "answered", now);
+  CheckSurvives(answer.node, answer.answered, "replied", now);
   Note(server, answer.answered, now);
   // The server made the reply after the request had arrived. So at that moment it was in the
   // reply's term or in an older one.
@@ -87,7 +86,7 @@ void TermOracle::Answered(const Answer& answer, Moment now) {
     }
     server.was_older = true;
   } else {
-    CheckSaved(answer.node, answer.answered, "answered", now);
+    CheckSaved(answer.node, answer.answered, "replied", now);
     if (!server.was_there || answer.arrived.event > server.there.event) {
       server.there = answer.arrived;
     }
@@ -101,12 +100,11 @@ void TermOracle::CheckSaved(NodeId node, int64_t term, const char* what, Moment 
   if (!saves_.NothingSince(node, server.older.event)) return;
   FailForMessage(
       raft_rules::kSaveTerm, {server.older},
-      absl::StrFormat(
-          "n%d %s in term %d at %.3f s, but was still in an older term at %.3f s and has saved "
-          "nothing since: after a crash now it would be in the old term again. currentTerm is "
-          "persistent state, saved before any message of the new term leaves (Figure 2; section "
-          "5.1)",
-          node, what, term, Seconds(now), Seconds(server.older)));
+      absl::StrFormat("n%d %s in term %d at %.3f s, but was still in an older term at %.3f s and "
+                      "has saved nothing since: after a crash now it would be in the old term "
+                      "again. currentTerm is persistent state, saved before sending any message in "
+                      "the new term (Figure 2; section 5.1)",
+                      node, what, term, Seconds(now), Seconds(server.older)));
 }
 
 void TermOracle::CheckSurvives(NodeId node, int64_t term, const char* what, Moment now) {
@@ -116,7 +114,7 @@ void TermOracle::CheckSurvives(NodeId node, int64_t term, const char* what, Mome
       raft_rules::kSaveTerm, {server.newest_before_at},
       absl::StrFormat("n%d %s in term %d at %.3f s, after its restart, but had already sent a "
                       "message with term %d at %.3f s: currentTerm is persistent state, saved "
-                      "before any message of the new term leaves (Figure 2)",
+                      "before sending any message in the new term (Figure 2)",
                       node, what, term, Seconds(now), server.newest_before,
                       Seconds(server.newest_before_at)));
 }

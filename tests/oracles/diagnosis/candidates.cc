@@ -50,7 +50,7 @@ Found FindEndlessElection(const Scene& scene) {
     if (scene.digest[round.candidate].term > round.term) continue;
     return Diagnosis{
         .seen = {StrFormat(
-            "n%d has asked for votes in term %d from %s to %s, and has not begun a newer term.",
+            "n%d kept asking for votes in term %d from %s to %s, without starting a newer term.",
             round.candidate, round.term, At(round.began), At(last))},
         .step = StrFormat("Check that each election timeout of n%d increments currentTerm.",
                           round.candidate),
@@ -97,25 +97,25 @@ void AddPastOfSleeper(const Scene& scene, NodeId node, Diagnosis* found) {
     found->step = StrFormat("Check that starting an election sends %s to all other servers.",
                             FirstRequest(scene));
   } else if (IsAsked(scene, node)) {
-    found->seen.push_back(StrFormat("Requests of other candidates kept arriving at n%d.", node));
+    found->seen.push_back(StrFormat("Requests from other candidates kept arriving at n%d.", node));
     found->step = StrFormat(
         "Check that the RequestVote handler of n%d resets the election timer only when it grants a "
         "vote.",
         node);
   } else if (life.heard_old_leader > scene.now - kOverdue) {
     found->seen.push_back(
-        StrFormat("Requests of a leader of an older term kept arriving at n%d.", node));
+        StrFormat("n%d kept receiving requests from the leader of an older term.", node));
     found->step = StrFormat(
-        "Check that an AppendEntries or InstallSnapshot of an older term does not reset the "
+        "Check that an AppendEntries or InstallSnapshot from an older term does not reset the "
         "election timer of n%d.",
         node);
   } else if (IsCandidate(scene, node)) {
     found->seen.push_back(
-        StrFormat("n%d was a candidate in term %d, and sent nothing as its leader. A candidate "
-                  "must time out, too.",
+        StrFormat("n%d was a candidate in term %d, and sent nothing as leader. A candidate must "
+                  "time out, too.",
                   node, life.term));
   } else if (life.office.since != kNotYet) {
-    found->seen.push_back(StrFormat("n%d has led term %d before.", node, life.office.term));
+    found->seen.push_back(StrFormat("n%d previously led term %d.", node, life.office.term));
   }
 }
 
@@ -132,15 +132,16 @@ Found FindMissingCandidate(const Scene& scene) {
     idle = std::min(idle, own);
   }
   if (sleepers.empty()) return std::nullopt;
-  Diagnosis found{.seen = {StrFormat("For %s, %s heard no leader, granted no vote, and sent no %s.",
-                                     For(idle), Names(sleepers), FirstRequest(scene))},
-                  .step = StrFormat(
-                      "Check that the election timer of n%d expires, and then starts an election.",
-                      sleepers.front()),
-                  .servers = sleepers};
+  Diagnosis found{
+      .seen = {StrFormat("For %s, %s heard from no leader, granted no vote, and sent no %s.",
+                         For(idle), Names(sleepers), FirstRequest(scene))},
+      .step =
+          StrFormat("Check that the election timer of n%d expires, and then starts an election.",
+                    sleepers.front()),
+      .servers = sleepers};
   if (scene.members.has_value() && scene.IsMajority({sleepers.front()})) {
     found.seen.push_back(StrFormat("n%d is the only voter.", sleepers.front()));
-    found.step += " Its own vote is enough, also in a round of PreVote, and no reply will come.";
+    found.step += " Its own vote is enough, even in a PreVote round, and no reply will come.";
   } else if (scene.members.has_value() && IsAsked(scene, sleepers.front())) {
     return std::nullopt;  // the server may not know that it is a voter, so another one must win
   } else {

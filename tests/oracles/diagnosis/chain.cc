@@ -60,7 +60,7 @@ Found FindBlockedStep(const Scene& scene, const RaftHealth& health) {
 }
 
 std::string DescribeLeadership(const RaftHealth& health) {
-  if (!health.has_majority) return "No majority of the servers runs and is connected";
+  if (!health.has_majority) return "No majority of the servers is up and connected";
   if (health.leader.has_value()) return StrFormat("n%d leads term %d", *health.leader, health.term);
   if (health.term == 0) return "No message shows a leader or a term";
   return StrFormat("No server acts as leader, and the newest term seen is %d", health.term);
@@ -75,7 +75,7 @@ std::string SummaryOf(const Scene& scene, const RaftHealth& health) {
   }
   const std::string office = DescribeLeadership(health);
   if (health.committed == 0)
-    return office + ". No server has shown a committed entry since its start.";
+    return office + ". No server has shown a committed entry since it started.";
   return StrFormat("%s. Index %d is committed%s%s.", office, health.committed,
                    applied.empty() ? "" : ", and the last applied index is ",
                    absl::StrJoin(applied, ", "));
@@ -96,12 +96,12 @@ Found FindForgottenPeer(const Scene& scene) {
   const Office& office = scene.digest[*leader].office;
   for (const NodeId peer : scene.PeersOf(*leader)) {
     if (office.lanes.empty() || office.lanes.contains(peer)) continue;
-    return Diagnosis{
-        .seen = {StrFormat("As leader of term %d, n%d has called other servers, but never n%d.",
-                           office.term, *leader, peer)},
-        .step =
-            StrFormat("Check that the heartbeat loop of n%d covers all other servers.", *leader),
-        .servers = {*leader, peer}};
+    return Diagnosis{.seen = {StrFormat(
+                         "As leader of term %d, n%d sent RPCs to other servers, but never to n%d.",
+                         office.term, *leader, peer)},
+                     .step = StrFormat(
+                         "Check that the heartbeat loop of n%d covers all other servers.", *leader),
+                     .servers = {*leader, peer}};
   }
   return std::nullopt;
 }
@@ -121,17 +121,16 @@ Found FindSlowFollower(const Scene& scene) {
       continue;
     const SeenCall& first = lane.calls.front();
     const SeenCall& last = lane.calls.back();
-    return Diagnosis{
-        .seen = {StrFormat("n%d has acknowledged index %d of %d. In %s, the last %d requests of "
-                           "n%d have gone only from index %d to %d.",
-                           follower, lane.stored.value(), office.log_end.value(),
-                           For(last.sent - first.sent), lane.calls.size(), *leader,
-                           first.position.index, last.through)},
-        .step = StrFormat("Check that n%d sends all entries from nextIndex on, or sends the next "
-                          "batch right after each success.",
-                          *leader),
-        .servers = {*leader, follower},
-        .acts = {last.request_act}};
+    return Diagnosis{.seen = {StrFormat("n%d has acknowledged index %d of %d. In %s, the last %d "
+                                        "requests from n%d advanced only from index %d to %d.",
+                                        follower, lane.stored.value(), office.log_end.value(),
+                                        For(last.sent - first.sent), lane.calls.size(), *leader,
+                                        first.position.index, last.through)},
+                     .step = StrFormat("Check that n%d sends all entries starting at nextIndex, or "
+                                       "sends the next batch right after each successful reply.",
+                                       *leader),
+                     .servers = {*leader, follower},
+                     .acts = {last.request_act}};
   }
   return std::nullopt;
 }
@@ -205,9 +204,8 @@ Found FindSilentHandler(const Scene& scene) {
         continue;
       const char* const name = NameOf(static_cast<Rpc>(rpc));
       return Diagnosis{
-          .seen = {StrFormat(
-              "n%d has answered no %s since %s. %d of them have arrived in that time.", node, name,
-              At(waiting.first), waiting.times)},
+          .seen = {StrFormat("n%d has not replied to any %s since %s, although %d arrived.", node,
+                             name, At(waiting.first), waiting.times)},
           .step =
               StrFormat("Check which lock or event the %s handler of n%d waits for.", name, node),
           .servers = {node}};
@@ -244,7 +242,7 @@ RaftHealth HealthOf(const Scene& scene) {
   }
   health.summary = SummaryOf(scene, health);
   if (health.needs_own_entry)
-    health.summary += " The leader has uncommitted entries, and none of its own term.";
+    health.summary += " The leader has uncommitted entries, but none from its own term.";
   health.blocked = FindBlockedStep(scene, health);
   return health;
 }

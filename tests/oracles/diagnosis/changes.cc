@@ -20,15 +20,14 @@ Found ExplainSuccessor(const Scene& scene, const SeenCall& order) {
   const auto round = std::ranges::find_if(rounds, [&](const Round& one) {
     return one.candidate == successor && one.term > order.term && one.rpc == Rpc::kVoteNow;
   });
-  const std::string got =
-      StrFormat("n%d got a TimeoutNow of term %d at %s.", successor, order.term, At(order.arrived));
+  const std::string got = StrFormat("n%d received a TimeoutNow for term %d at %s.", successor,
+                                    order.term, At(order.arrived));
   if (round == rounds.end()) {
     if (scene.digest.rounds_since() > order.arrived) return std::nullopt;
     return Diagnosis{
         .seen = {got, "It sent no RequestVoteNow for a later term."},
         .step = StrFormat(
-            "The handler of TimeoutNow on n%d, and the election that it must start at once.",
-            successor),
+            "Check that the TimeoutNow handler on n%d starts an election immediately.", successor),
         .servers = {order.from, successor}};
   }
   if (Found found = FindUncountedVotes(scene, *round)) return found;
@@ -37,17 +36,16 @@ Found ExplainSuccessor(const Scene& scene, const SeenCall& order) {
     if (call.replied == kNotYet || call.reply.yes || call.reply.term > call.term) continue;
     return Diagnosis{
         .seen = {got,
-                 StrFormat("n%d refused its RequestVoteNow for term %d, with a reply of term %d.",
+                 StrFormat("n%d rejected its RequestVoteNow for term %d, replying with term %d.",
                            voter, call.term, call.reply.term)},
-        .step =
-            call.reply.term < call.term
-                ? StrFormat("The handler of RequestVoteNow on n%d: it must adopt the term and "
-                            "vote, even if it hears a leader. Then the constructor, which binds "
-                            "this RPC to a function.",
-                            voter)
-                : StrFormat("The adoption of a new term on n%d: it clears votedFor, and the old "
-                            "leader counts no more. Then the decision about the vote.",
-                            voter),
+        .step = call.reply.term < call.term
+                    ? StrFormat("Check that the RequestVoteNow handler on n%d adopts the term and "
+                                "votes, even if it hears from a leader. Then check that the "
+                                "constructor registers this RPC.",
+                                voter)
+                    : StrFormat("Check that adopting a new term on n%d clears votedFor and forgets "
+                                "the old leader. Then check how it decides to vote.",
+                                voter),
         .servers = {successor, voter}};
   }
   return std::nullopt;
@@ -60,8 +58,8 @@ Found ExplainTransfer(const Scene& scene, NodeId leader, const Transfer& transfe
   if (office.term != transfer.term || lane == office.lanes.end()) return std::nullopt;
   if (!transfer.has_begun) {
     return Diagnosis{
-        .step = StrFormat("TransferLeadership() on n%d: the conditions under which it refuses. "
-                          "Then the start as leader: a transfer of an earlier term must be over.",
+        .step = StrFormat("Check when TransferLeadership() on n%d rejects a request. Then check "
+                          "that a new leader clears any transfer from an earlier term.",
                           leader),
         .servers = {leader}};
   }
@@ -71,14 +69,14 @@ Found ExplainTransfer(const Scene& scene, NodeId leader, const Transfer& transfe
   const int64_t stored = lane->second.stored.value();
   if (stored < office.log_end.value()) return FindStuckFollower(scene, leader, successor);
   return Diagnosis{
-      .seen = {StrFormat("n%d began to hand over to n%d at %s. n%d has acknowledged "
-                         "the whole log, through index %d, since %s.",
+      .seen = {StrFormat("n%d started a transfer to n%d at %s. n%d has acknowledged the whole log, "
+                         "through index %d, since %s.",
                          leader, successor, At(transfer.at), successor, stored,
                          At(lane->second.stored.at())),
-               StrFormat("But n%d has sent it no TimeoutNow of term %d.", leader, office.term)},
-      .step = StrFormat("The step of n%d that sends TimeoutNow: its condition and its term. It "
-                        "must run when the transfer begins, and after each success of the "
-                        "successor. Then TransferLeadership(), which must note the transfer.",
+               StrFormat("But n%d sent it no TimeoutNow for term %d.", leader, office.term)},
+      .step = StrFormat("Check when n%d sends TimeoutNow, and with which term. Test the condition "
+                        "when the transfer starts, and after each successful reply from the "
+                        "successor. Then check that TransferLeadership() records the transfer.",
                         leader),
       .servers = {leader, successor}};
 }
@@ -88,26 +86,26 @@ Found FindOpenJointPhase(const Scene& scene, NodeId leader, const raft::Members&
   const std::string members = raft::ToString(latest);
   if (latest == scene.members) {
     return Diagnosis{.seen = {StrFormat("The entry of the joint phase %s is committed. But the "
-                                        "leader n%d, of term %d, has sent no entry that ends it.",
+                                        "leader n%d (term %d) has sent no entry that ends it.",
                                         members, leader, office.term)},
                      .step = office.first_own == 0
-                                 ? StrFormat("The moment at which n%d becomes leader: it must take "
-                                             "up a joint phase that is in its log.",
+                                 ? StrFormat("Check that when n%d becomes leader, it resumes a "
+                                             "joint phase that is in its log.",
                                              leader)
-                                 : StrFormat("The step of n%d that ends a joint phase. It must run "
-                                             "after each new commit index.",
+                                 : StrFormat("Check that n%d tries to end a joint phase whenever "
+                                             "its commit index advances.",
                                              leader),
                      .servers = {leader}};
   }
   if (office.first_own != 0) return std::nullopt;
   return Diagnosis{
-      .seen = {StrFormat("An earlier leader has sent the entry of the joint phase %s, which is not "
-                         "committed. The leader n%d has "
-                         "sent no entry of its term %d, so it cannot commit that entry.",
-                         members, leader, office.term)},
-      .step = StrFormat("The moment at which n%d becomes leader: with a joint phase in its log, it "
-                        "must append an entry.",
-                        leader),
+      .seen = {StrFormat(
+          "An earlier leader sent the entry of the joint phase %s, which is not committed. The "
+          "leader n%d has sent no entry from its term %d, so it cannot commit that entry.",
+          members, leader, office.term)},
+      .step = StrFormat(
+          "Check that n%d appends an entry when it becomes leader with a joint phase in its log.",
+          leader),
       .servers = {leader}};
 }
 
@@ -117,15 +115,16 @@ Found FindInheritedChange(const Scene& scene, NodeId leader, const raft::Members
   if (office.first_own != 0) return std::nullopt;
   Diagnosis found{
       .seen = {StrFormat("The entry with the members %s is not committed. The leader n%d has sent "
-                         "no entry of its term %d, so it cannot commit that entry.",
+                         "no entry from its term %d, so it cannot commit that entry.",
                          raft::ToString(latest), leader, office.term)},
-      .step = StrFormat("The moment at which n%d becomes leader, and its refusal of a change: it "
-                        "needs an entry of its own term.",
+      .step = StrFormat("Check that n%d appends an entry in its own term when it becomes leader or "
+                        "rejects a change.",
                         leader),
       .servers = {leader}};
   if (!latest.voters.contains(leader - scene.servers.first)) {
     found.step +=
-        " Then the end of the earlier term: a leader must lead until its removal is committed.";
+        " Then check how the earlier term ended: a leader must lead until its removal is "
+        "committed.";
   }
   return found;
 }
@@ -133,16 +132,16 @@ Found FindInheritedChange(const Scene& scene, NodeId leader, const raft::Members
 Diagnosis ExplainRefusedChanges(const Scene& scene, NodeId leader) {
   const Life& life = scene.digest[leader];
   Diagnosis found{
-      .seen = {StrFormat("The leader n%d has refused the last %s for a change, since %s.", leader,
+      .seen = {StrFormat("The leader n%d rejected the last %s for a change, since %s.", leader,
                          Counted(life.refused_changes.times, "request"),
                          At(life.refused_changes.first)),
-               StrFormat("It has committed index %d%s, and no change is under way.",
+               StrFormat("It has committed index %d%s, and no change is in progress.",
                          std::max(life.office.commit.value(), life.applied.value()),
                          life.office.first_own > 0 && life.applied.value() >= life.office.first_own
-                             ? ", with an entry of its own term"
+                             ? ", with an entry from its own term"
                              : "")},
-      .step = StrFormat("ChangeMembers() or ReplaceVoters() on n%d: its check whether a change may "
-                        "begin, and its new members",
+      .step = StrFormat("Check when ChangeMembers() or ReplaceVoters() on n%d accepts a change, "
+                        "and which members it builds",
                         leader),
       .servers = {leader}};
   const std::set<int> learners = scene.members.value_or(raft::Members()).learners;
@@ -152,7 +151,9 @@ Diagnosis ExplainRefusedChanges(const Scene& scene, NodeId leader) {
         StrFormat("The learner n%d has acknowledged index %d.", follower, lane.stored.value()));
   }
   found.step +=
-      learners.empty() ? "." : ". For a new voter, also the check that the learner has caught up.";
+      learners.empty()
+          ? "."
+          : ". For a new voter, also check how it decides that the learner has caught up.";
   return found;
 }
 
@@ -182,11 +183,11 @@ Found FindBlockedChange(const Scene& scene) {
       life.office.first_own > 0) {
     return Diagnosis{
         .seen = {StrFormat("The entry at index %d has the members %s, and is applied. But the "
-                           "service did not get these members.",
+                           "service did not receive these members.",
                            sent.rbegin()->first, raft::ToString(sent.rbegin()->second))},
         .step =
-            "The code that builds an ApplyMsg: a members entry is applied as kNoop, with its "
-            "command as the data."};
+            "Check that the ApplyMsg for a members entry has kind kNoop, with the entry's command "
+            "as its data."};
   }
   if (!latest->old_voters.empty()) return FindOpenJointPhase(scene, *leader, *latest);
   if (latest != scene.members) return FindInheritedChange(scene, *leader, *latest);
@@ -195,8 +196,8 @@ Found FindBlockedChange(const Scene& scene) {
         .seen = {StrFormat(
             "The committed members are %s. n%d is not a voter, but still leads term %d.",
             raft::ToString(*latest), *leader, life.term)},
-        .step = StrFormat("The step of n%d after each new commit index: it must "
-                          "notice that its removal is committed, and step down.",
+        .step = StrFormat("Check that each time the commit index advances, n%d steps down if its "
+                          "own removal is committed.",
                           *leader),
         .servers = {*leader}};
   }
@@ -204,12 +205,11 @@ Found FindBlockedChange(const Scene& scene) {
     return ExplainRefusedChanges(scene, *leader);
   if (life.changes_begun < 3) return std::nullopt;
   return Diagnosis{
-      .seen = {StrFormat(
-          "The leader n%d has begun %s, and its log is committed. The members are %s.", *leader,
-          Counted(life.changes_begun, "change"), raft::ToString(*latest))},
-      .step = StrFormat(
-          "ChangeMembers() or ReplaceVoters() on n%d: the new members that it puts into the entry.",
-          *leader),
+      .seen = {StrFormat("The leader n%d started %s, and its log is committed. The members are %s.",
+                         *leader, Counted(life.changes_begun, "change"), raft::ToString(*latest))},
+      .step = StrFormat("Check the new members that ChangeMembers() or ReplaceVoters() on n%d puts "
+                        "into the entry.",
+                        *leader),
       .servers = {*leader}};
 }
 

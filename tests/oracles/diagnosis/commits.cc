@@ -92,8 +92,8 @@ Found FindBlockedCommit(const Scene& scene, NodeId leader) {
   });
   if (!shows_commit) return std::nullopt;
   const std::string has = StrFormat(
-      "%s acknowledged index %d to the leader n%d. The entry is of its term %d, and a majority has "
-      "it.",
+      "%s acknowledged index %d to the leader n%d. The entry is from its term %d, and a majority "
+      "has it.",
       Names(stored.followers), stored.index, leader, office.term);
   const SeenCall& last = office.lanes.at(stored.followers.front()).calls.back();
   if (has_applied) {
@@ -133,8 +133,8 @@ Found FindBlockedCommit(const Scene& scene, NodeId leader) {
         leader);
   } else {
     found.step = StrFormat(
-        "Check that each success sets matchIndex on n%d and then advances commitIndex. The search "
-        "for N must include the last index, and count the leader.",
+        "Check that each successful reply sets matchIndex on n%d and then advances commitIndex. "
+        "The search for N must include the last index, and count the leader.",
         leader);
   }
   return found;
@@ -149,16 +149,16 @@ Found FindBlockedApply(const Scene& scene, NodeId node) {
   const Nanos then = scene.now - kOverdue;
   Diagnosis found{.servers = {node}};
   if (life.installed.Before(then) > applied) {
-    found.seen = {StrFormat("n%d has answered an InstallSnapshot through index %d.", node,
+    found.seen = {StrFormat("n%d replied to an InstallSnapshot through index %d.", node,
                             life.installed.Before(then))};
     found.step = WayToService(
         scene, node, "the InstallSnapshot handler stores the snapshot, advances commitIndex");
   } else if (life.office.commit.Before(then) > applied) {
-    found.seen = {StrFormat("As leader, n%d has told others that index %d is committed.", node,
+    found.seen = {StrFormat("As leader, n%d told others that index %d is committed.", node,
                             life.office.commit.Before(then))};
     found.step = WayToService(scene, node, "the leader advances commitIndex");
   } else if (life.told.Before(then) > applied) {
-    found.seen = {StrFormat("n%d has accepted an AppendEntries that commits index %d.", node,
+    found.seen = {StrFormat("n%d accepted an AppendEntries that commits index %d.", node,
                             life.told.Before(then))};
     found.step =
         WayToService(scene, node, "the AppendEntries handler advances commitIndex to leaderCommit");

@@ -49,7 +49,7 @@ Found FindCrashAfterSnapshot(const Scene& scene, NodeId node) {
   if (!has_answered && !IsHandling(life, Rpc::kSnapshot)) return std::nullopt;
   return Diagnosis{
       .seen = {StrFormat("n%d had %s an InstallSnapshot.", node,
-                         has_answered ? "just answered" : "not yet answered")},
+                         has_answered ? "just replied to" : "not yet replied to")},
       .step =
           "Check that the InstallSnapshot handler copes with any lastIncludedIndex, and that the "
           "applier then delivers the snapshot and moves lastApplied past the discarded entries."};
@@ -70,7 +70,7 @@ const char* HintForAppend(const Scene& scene, NodeId node, const SeenCall* call)
            "entry inside the snapshot, neither at prevLogIndex nor in a loop.";
   }
   if (call != nullptr && call->position.index > life.log_end.index) {
-    return "Check that the AppendEntries handler refuses a prevLogIndex beyond its log, before it "
+    return "Check that the AppendEntries handler rejects a prevLogIndex beyond its log, before it "
            "reads that entry or changes commitIndex.";
   }
   return "Check that the AppendEntries handler reads only indices that the log has, truncates it "
@@ -88,7 +88,7 @@ Found FindCrashAfterAppend(const Scene& scene, NodeId node) {
                        entries, entries == 1 ? "entry" : "entries", call->commit);
   }
   Diagnosis found{
-      .seen = {StrFormat("n%d still owed its reply to an AppendEntries%s.", node, fields)}};
+      .seen = {StrFormat("n%d had not yet replied to an AppendEntries%s.", node, fields)}};
   // Before the first command, the solution may have no log at all.
   if (scene.digest.commands() > 0) found.step = HintForAppend(scene, node, call);
   return found;
@@ -139,16 +139,16 @@ Found FindCrashOfLeader(const Scene& scene, NodeId node) {
   Diagnosis found{
       .seen = {StrFormat("n%d was the leader of term %d.", node, life.term)},
       .step =
-          "If the crash involves nextIndex, check that a success sets it to prevLogIndex + the "
-          "number of entries sent + 1: two replies may acknowledge the same entries."};
+          "If the crash involves nextIndex, check that a successful reply sets it to prevLogIndex "
+          "+ the number of entries sent + 1: two replies may acknowledge the same entries."};
   for (const auto& [follower, lane] : life.office.lanes) {
     const auto last = std::ranges::max_element(lane.calls, {}, &SeenCall::returned);
     const bool is_unused = last->returned >= lane.calls.back().sent;
     if (!is_unused || last->refusal.empty()) continue;
-    found.seen.push_back(StrFormat("At %s, it learned that n%d had refused prevLogIndex %d.",
+    found.seen.push_back(StrFormat("At %s, it learned that n%d had rejected prevLogIndex %d.",
                                    At(last->returned), follower, last->position.index));
     found.step =
-        "Check that nextIndex stays between 1 and the last index + 1 after a refusal, whatever "
+        "Check that nextIndex stays between 1 and the last index + 1 after a rejection, whatever "
         "hint the follower returns.";
     break;
   }
@@ -188,7 +188,7 @@ Found StepBeforeStop(const Scene& scene, NodeId node) {
     found->seen.push_back(StrFormat("n%d has a snapshot through index %d.", node, snapshot));
     const bool has_applied_nothing = !life.is_first && !life.last_applied_kind.has_value();
     if (has_applied_nothing)
-      found->step += " At boot, lastApplied must begin at the snapshot's index.";
+      found->step += " At startup, lastApplied must begin at the snapshot's index.";
   }
   if (found.has_value()) found->servers = {node};
   return found;

@@ -48,7 +48,7 @@ Found FindUnaskedVoter(const Scene& scene, const Rounds& rounds) {
                           "call on its own fiber.%s",
                           candidate,
                           scene.members.has_value()
-                              ? " The latest members in its log count, committed or not."
+                              ? " Use the latest members in its log, committed or not."
                               : ""),
         .servers = {candidate},
         .acts = {last_act}};
@@ -75,7 +75,7 @@ Found FindSplitVotes(const Rounds& rounds) {
                          "of each other. Each had voted for itself, so the votes were split.",
                          split.size(), *split.begin(), *split.rbegin(), For(kTogether))},
       .step =
-          "Check that each reset of the election timer draws a new random timeout, and that the "
+          "Check that each reset of the election timer picks a new random timeout, and that the "
           "timer's fiber wakes at that time."};
 }
 
@@ -92,16 +92,15 @@ Found FindDeafCandidate(const Scene& scene, const Rounds& rounds) {
       if (!knew || call.returned - call.sent > kPrompt || call.reply.term < next.term) continue;
       if (next.rpc == Rpc::kPreVote && next.term <= scene.digest[next.candidate].term) {
         return Diagnosis{
-            .seen = {StrFormat("At %s, n%d sent PreVote for term %d, which it has reached already.",
+            .seen = {StrFormat("At %s, n%d sent PreVote for term %d, which it had already reached.",
                                At(next.began), next.candidate, next.term)},
-            .step = StrFormat("The start of a round of PreVote on n%d: it must ask for the term "
-                              "after its own.",
+            .step = StrFormat("Check that a PreVote round on n%d asks for currentTerm + 1.",
                               next.candidate),
             .servers = {next.candidate}};
       }
       return Diagnosis{
-          .seen = {StrFormat("n%d got a reply of term %d from n%d at %s. But at %s it sent %s for "
-                             "term %d, which is not newer.",
+          .seen = {StrFormat("n%d received a reply with term %d from n%d at %s. But at %s it sent "
+                             "%s for term %d, which is not newer.",
                              next.candidate, call.reply.term, voter, At(call.returned),
                              At(next.began), NameOf(next.rpc), next.term)},
           .step = StrFormat("Check that a %s reply with a newer term sets currentTerm on n%d.",
@@ -121,7 +120,7 @@ Found FindUncountedRounds(const Scene& scene, const Rounds& rounds) {
   }
   if (times > 1)
     newest->seen.push_back(
-        StrFormat("This has happened %d times since %s.", times, At(rounds.back()->began)));
+        StrFormat("This happened %d times since %s.", times, At(rounds.back()->began)));
   return times > 1 || rounds.size() <= 2 ? newest : std::nullopt;
 }
 
@@ -170,24 +169,23 @@ Found FindUncountedVotes(const Scene& scene, const Round& round) {
     found.seen.push_back("But it sent no RequestVote for that term.");
     found.step = count + ".";
   } else if (round.claimed > won) {
-    found.seen.push_back("Its GetState() said that it leads, but it sent no AppendEntries.");
+    found.seen.push_back("Its GetState() claimed leadership, but it sent no AppendEntries.");
     found.step = StrFormat(
         "Check that n%d starts its heartbeat loop when it becomes leader, and that the loop sends "
         "AppendEntries to all others.",
         node);
   } else if (SkipsEachOtherTerm(scene)) {
-    found.seen.push_back(
-        "But it sent no AppendEntries. The elections leave out every second term.");
+    found.seen.push_back("But it sent no AppendEntries. The elections skip every other term.");
     found.step = StrFormat(
         "Check that n%d increments currentTerm once for each election, and sends exactly that term "
         "in RequestVote.",
         node);
   } else if (scene.steady && round.rpc == Rpc::kVote && round.own_term > 0) {
     found.seen.push_back(StrFormat(
-        "But it sent no AppendEntries in that term. It has led term %d before.", round.own_term));
+        "But it sent no AppendEntries in that term. It previously led term %d.", round.own_term));
     found.step = StrFormat(
-        "The moment at which n%d becomes leader again: it must reset the times of the last "
-        "answers, or it steps down at once. Then its count of the votes%s.",
+        "Check that n%d resets the times of the last replies when it becomes leader again, or it "
+        "will step down immediately. Then check how it counts the votes%s.",
         node, scene.members.has_value() ? " among the latest voters" : "");
   } else if (round.denied > won + 10 * kMilli) {
     found.seen.push_back(
@@ -198,8 +196,7 @@ Found FindUncountedVotes(const Scene& scene, const Round& round) {
   } else {
     found.seen.push_back("But it sent no AppendEntries in that term.");
     found.step = count + ", and that it then becomes leader and sends heartbeats.";
-    if (scene.steady)
-      found.step += " Its check that a majority answers must not end the term at once.";
+    if (scene.steady) found.step += " Its quorum check must not end the term immediately.";
   }
   return found;
 }
@@ -214,7 +211,7 @@ Found DescribeLastElection(const Scene& scene) {
   for (const auto& [voter, call] : round.asked) {
     if (call.replied == kNotYet) continue;
     found.seen.push_back(StrFormat("n%d %s its vote, in term %d.", voter,
-                                   call.reply.yes ? "granted" : "refused", call.reply.term));
+                                   call.reply.yes ? "granted" : "withheld", call.reply.term));
   }
   return found;
 }

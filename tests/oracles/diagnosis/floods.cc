@@ -18,7 +18,7 @@ Found FindOwnEntries(const Scene& scene) {
   const int64_t applied = scene.LastApplied();
   if (scene.has_service || applied - scene.digest.commands() < kManyEntries) return std::nullopt;
   return Diagnosis{
-      .seen = {StrFormat("The log has %d entries, but leaders have taken only %d from the test.",
+      .seen = {StrFormat("The log has %d entries, but leaders accepted only %d from the test.",
                          applied, scene.digest.commands())},
       .step =
           "Check each place where a leader appends an entry of its own to the log, such as after a "
@@ -55,16 +55,17 @@ Diagnosis MostFrequentRpc(const Scene& scene) {
   const auto* const most = std::ranges::max_element(calls);
   const auto rpc = static_cast<Rpc>(most - calls.begin());
   if (*most == 0) return {};
-  return {.seen = {StrFormat("The most frequent RPC of the run is %s, with %d calls.", NameOf(rpc),
-                             *most)},
-          .step = rpc == Rpc::kAppend ? "Check the pause in the heartbeat loop, and that a reply "
-                                        "to AppendEntries does not always cause another request."
-                  : rpc <= Rpc::kVoteNow
-                      ? StrFormat("Check that starting an election resets the election timer, and "
-                                  "that no loop repeats %s without a pause.",
-                                  NameOf(rpc))
-                      : StrFormat("Check when %s is sent, and that its reply ends the need for it.",
-                                  NameOf(rpc))};
+  return {
+      .seen = {StrFormat("The most frequent RPC of the run is %s, with %d calls.", NameOf(rpc),
+                         *most)},
+      .step = rpc == Rpc::kAppend ? "Check the heartbeat interval, and that not every reply to "
+                                    "AppendEntries triggers another request."
+              : rpc <= Rpc::kVoteNow
+                  ? StrFormat("Check that starting an election resets the election timer, and "
+                              "that no loop repeats %s without a pause.",
+                              NameOf(rpc))
+                  : StrFormat("Check when %s is sent, and that it is not sent again after a reply.",
+                              NameOf(rpc))};
 }
 
 // A leader that sends all its last requests to a follower in equal pairs.

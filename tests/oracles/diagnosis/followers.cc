@@ -53,7 +53,7 @@ std::string Story(const Tries& tries) {
     parts.push_back(call->rpc == Rpc::kSnapshot
                         ? absl::StrCat("a snapshot through ", call->through)
                         : absl::StrCat("prevLogIndex ", call->position.index,
-                                       call->reply.yes ? " accepted" : " refused"));
+                                       call->reply.yes ? " accepted" : " rejected"));
   }
   return absl::StrCat("The last requests, oldest first: ", absl::StrJoin(parts, "; "), ".");
 }
@@ -111,9 +111,9 @@ class StuckLane {
 
   Found NewerTerm() const {
     return Says(
-        {StrFormat("n%d answers each %s of n%d with term %d. But n%d goes on as leader of term %d.",
-                   follower_, NameOf(last().rpc), leader_, last().reply.term, leader_,
-                   last().term)},
+        {StrFormat(
+            "n%d replies to each %s from n%d with term %d. But n%d continues as leader of term %d.",
+            follower_, NameOf(last().rpc), leader_, last().reply.term, leader_, last().term)},
         StrFormat("Check that an %s reply with a newer term makes n%d step down.",
                   NameOf(last().rpc), leader_));
   }
@@ -128,19 +128,18 @@ class StuckLane {
     if (!All([](const SeenCall& call) { return call.through == call.position.index; })) {
       return Says(
           {lacks,
-           StrFormat(
-               "It accepts each request, but gets the entries after index %d again and again.",
-               last().position.index)},
+           StrFormat("It accepts each request, but keeps receiving the entries after index %d.",
+                     last().position.index)},
           StrFormat(
               "Check that a successful AppendEntries moves nextIndex on n%d past the sent entries.",
               leader_));
     }
     const std::string beats = StrFormat(
-        "It gets only heartbeats without entries, with prevLogIndex %d, and accepts them.",
+        "It receives only heartbeats without entries, with prevLogIndex %d, and accepts them.",
         last().position.index);
     if (life_.compacted <= lane_.stored.value()) {
       return BlamesRequest(last(), {lacks, beats},
-                           StrFormat("Check that each AppendEntries of n%d carries the entries "
+                           StrFormat("Check that each AppendEntries from n%d carries the entries "
                                      "from nextIndex through the last index.",
                                      leader_));
     }
@@ -153,7 +152,7 @@ class StuckLane {
          beats,
          is_lost ? StrFormat("The InstallSnapshot at %s got no reply, and was never sent again.",
                              At(snapshot->sent))
-                 : "No InstallSnapshot is on its way."},
+                 : "No InstallSnapshot is in flight."},
         is_lost
             ? StrFormat("Check that n%d sends InstallSnapshot again after a call without a reply.",
                         leader_)
@@ -167,7 +166,7 @@ class StuckLane {
     const int64_t previous = call.position.index;
     const std::optional<SeenCall>& snapshot = lane_.last_snapshot;
     const std::string refuses = StrFormat(
-        "n%d refuses AppendEntries of its leader n%d with prevLogIndex %d and prevLogTerm %d.",
+        "n%d rejects AppendEntries from its leader n%d with prevLogIndex %d and prevLogTerm %d.",
         follower_, leader_, previous, call.position.term);
     if (call.reply.term > call.term) return std::nullopt;
     if (previous < follower_life_.compacted) {
@@ -176,13 +175,13 @@ class StuckLane {
           {refuses, StrFormat("The snapshot of n%d covers that index: it reaches index %d.",
                               follower_, follower_life_.compacted)},
           StrFormat("Check that the AppendEntries handler of n%d accepts a prevLogIndex inside its "
-                    "snapshot, or that its refusal moves nextIndex forward.",
+                    "snapshot, or that its rejection moves nextIndex forward.",
                     follower_));
     }
     if (snapshot.has_value() && snapshot->returned != kNotYet &&
         snapshot->position == call.position) {
       return BlamesRefusal(
-          call, {refuses, "It has answered an InstallSnapshot that ends with exactly this entry."},
+          call, {refuses, "It replied to an InstallSnapshot that ends with exactly this entry."},
           StrFormat("Check that the InstallSnapshot handler of n%d keeps lastIncludedIndex and "
                     "lastIncludedTerm, and that AppendEntries compares prevLogTerm with them.",
                     follower_));
@@ -191,8 +190,7 @@ class StuckLane {
         call.position.term != lane_.stored_term) {
       return BlamesRequest(
           call,
-          {refuses,
-           StrFormat("But the leader has sent that entry with term %d.", lane_.stored_term)},
+          {refuses, StrFormat("But the leader sent that entry with term %d.", lane_.stored_term)},
           StrFormat("Check that n%d sets prev_log_term to the term of the entry at prevLogIndex.%s",
                     leader_,
                     previous == life_.compacted
@@ -202,8 +200,8 @@ class StuckLane {
     if (previous != 0 && previous != lane_.stored.Before(call.sent)) return std::nullopt;
     return BlamesRefusal(
         call,
-        {refuses, previous == 0 ? "Each log matches at index 0."
-                                : "It has acknowledged this entry to the same leader before."},
+        {refuses, previous == 0 ? "All logs match at index 0."
+                                : "It previously acknowledged this entry to the same leader."},
         StrFormat("Check that the AppendEntries handler of n%d returns success if prevLogIndex and "
                   "prevLogTerm match%s.",
                   follower_,
@@ -218,28 +216,28 @@ class StuckLane {
                                return later->position.index >= earlier->position.index;
                              }) == tries_.end();
     const std::string reply = absl::StrCat(
-        "The last refusal is ", labgob::Describe(call.refusal).value_or("unreadable"), ".");
+        "The last rejection is ", labgob::Describe(call.refusal).value_or("unreadable"), ".");
     const std::optional<int64_t> hint = ConflictIndexOf(call);
     const std::string handling =
-        StrFormat("Check that a refused AppendEntries lowers nextIndex on n%d", leader_);
+        StrFormat("Check that a rejected AppendEntries decreases nextIndex on n%d", leader_);
 
     if (goes_back) {
       return Says(
-          {StrFormat("n%d still looks for the place where the log of n%d matches its own.", leader_,
-                     follower_),
+          {StrFormat("n%d is still searching for the index where the log of n%d matches its own.",
+                     leader_, follower_),
            Story(tries_), reply},
-          handling + " by a whole term, using a hint in the refusal, and that it retries at once.");
+          handling +
+              " by a whole term, using a hint in the rejection, and that it retries immediately.");
     }
     const std::string stuck =
-        is_same
-            ? StrFormat(
-                  "n%d refuses prevLogIndex %d of its leader n%d again and again. The leader gets "
-                  "each refusal, and sends the same prevLogIndex.",
-                  follower_, previous, leader_)
-            : StrFormat("The requests of the leader n%d to n%d go round in a circle. %s", leader_,
-                        follower_, Story(tries_));
+        is_same ? StrFormat(
+                      "n%d keeps rejecting prevLogIndex %d from its leader n%d. The leader "
+                      "receives each rejection, but resends the same prevLogIndex.",
+                      follower_, previous, leader_)
+                : StrFormat("The requests from the leader n%d to n%d repeat in a cycle. %s",
+                            leader_, follower_, Story(tries_));
     if (hint.has_value() && *hint > previous) {
-      return BlamesRefusal(call, {stuck, reply, "Its conflict_index does not lead back."},
+      return BlamesRefusal(call, {stuck, reply, "Its conflict_index is past prevLogIndex."},
                            StrFormat("Check that the AppendEntries handler of n%d returns a "
                                      "conflict_index of at most prevLogIndex.",
                                      follower_));
@@ -254,7 +252,7 @@ class StuckLane {
     }
     if (previous < lane_.stored.value()) {
       return Says({stuck, reply,
-                   StrFormat("n%d has acknowledged index %d to this leader before.", follower_,
+                   StrFormat("n%d previously acknowledged index %d to this leader.", follower_,
                              lane_.stored.value())},
                   StrFormat("Check how the AppendEntries handler of n%d compares prevLogIndex and "
                             "prevLogTerm with its log.",
@@ -263,8 +261,9 @@ class StuckLane {
     if (!is_same) return Says({stuck, reply}, handling + ".");
     if (lane_.stored.value() > 0 && previous > lane_.stored.value())
       return PastSuccess(stuck, reply);
-    return Says({stuck, reply},
-                handling + ". An old matchIndex or a wrong hint in the refusal can prevent that.");
+    return Says(
+        {stuck, reply},
+        handling + ". An old matchIndex or a wrong hint in the rejection can prevent that.");
   }
 
   // The leader's nextIndex stays beyond the follower's last success.
@@ -277,7 +276,7 @@ class StuckLane {
                  StrFormat("n%d has acknowledged only index %d to this leader, in reply to an %s.",
                            follower_, stored, rpc)},
                 StrFormat("Check that a successful %s sets matchIndex on n%d to the end of that "
-                          "request, and that a refusal lowers nextIndex.",
+                          "request, and that a rejection decreases nextIndex.",
                           rpc, leader_));
   }
 

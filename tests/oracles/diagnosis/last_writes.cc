@@ -64,9 +64,9 @@ std::optional<ShownWrite> LastWrites::OfUnbackedMatch(std::span<const Event> eve
            ParseSmallNumber(detail.value) > answers.acknowledged;
   });
   if (found.has_value()) {
-    absl::StrAppendFormat(&found->what,
-                          ", but the successes received from n%d in term %d reach only index %d",
-                          follower, *term, followers[follower].acknowledged);
+    absl::StrAppendFormat(
+        &found->what, ", but the acknowledgements received from n%d in term %d reach only index %d",
+        follower, *term, followers[follower].acknowledged);
   }
   return found;
 }

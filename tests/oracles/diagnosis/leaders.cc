@@ -25,7 +25,7 @@ Found FindRefusedCommands(const Scene& scene, NodeId leader) {
   if (refused.times < 2 || until - since < (may_hand_over ? kLongOverdue : kOverdue))
     return std::nullopt;
   Diagnosis found{
-      .seen = {StrFormat("n%d leads term %d and sends heartbeats. But its Start() has refused %d "
+      .seen = {StrFormat("n%d leads term %d and sends heartbeats. But its Start() has rejected %d "
                          "commands in a row, since %s.",
                          leader, life.term, refused.times, At(refused.first))},
       .step = StrFormat("Check that Start() on n%d returns is_leader = true whenever it leads.",
@@ -33,12 +33,12 @@ Found FindRefusedCommands(const Scene& scene, NodeId leader) {
       .servers = {leader}};
   if (has_handed_over) {
     found.seen.push_back(
-        StrFormat("At %s, in term %d, it began to hand over to n%d. A leader takes no "
-                  "command while it hands over.",
+        StrFormat("At %s, in term %d, it started a leadership transfer to n%d. A leader accepts no "
+                  "commands during a transfer.",
                   At(life.transfer->at), life.transfer->term, life.transfer->successor));
     found.step = StrFormat(
-        "The end of a transfer on n%d, and the check for a transfer in Start(). A "
-        "transfer ends after an election timeout, and with the leader's term.",
+        "Check when a transfer ends on n%d, and how Start() tests for one. A transfer ends after "
+        "an election timeout, or when the leader's term ends.",
         leader);
   }
   return found;
@@ -48,19 +48,19 @@ Found FindRefusedCommands(const Scene& scene, NodeId leader) {
 std::string StepsDown(const Scene& scene, NodeId leader) {
   if (scene.digest[leader].office.lanes.contains(leader)) {
     return StrFormat(
-        "Check that the heartbeat loop of n%d skips its own id: it has sent requests to itself.",
+        "Check that the heartbeat loop of n%d skips its own id: it sent requests to itself.",
         leader);
   }
   return StrFormat("Check that n%d steps down only %sfor a term above currentTerm%s.", leader,
-                   scene.steady ? "when no majority has answered it recently, or " : "",
+                   scene.steady ? "when no majority has replied recently, or " : "",
                    scene.members.has_value() ? ", or after its removal" : "");
 }
 
 // A leader that has not called for a while, though it has not left its term.
 Diagnosis ExplainSilence(const Scene& scene, NodeId leader, NodeId follower, Nanos from,
                          Nanos until) {
-  Diagnosis found{.seen = {StrFormat("The leader n%d sent n%d nothing for %s, from %s on.", leader,
-                                     follower, For(until - from), At(from))},
+  Diagnosis found{.seen = {StrFormat("The leader n%d sent n%d nothing for %s, starting at %s.",
+                                     leader, follower, For(until - from), At(from))},
                   .step = StrFormat("Check that the heartbeat loop of n%d keeps sending to every "
                                     "follower, without waiting for replies.",
                                     leader),
@@ -91,10 +91,10 @@ Diagnosis ExplainSilence(const Scene& scene, NodeId leader, NodeId follower, Nan
     }
   }
   if (office.last_call > from + kOverdue && scene.members.has_value()) {
-    found.seen.emplace_back("In that time, it has sent requests to other servers.");
+    found.seen.emplace_back("In that time, it sent requests to other servers.");
     found.step = StrFormat(
-        "The choice of the servers that n%d sends to: learners and old voters count, too. Then "
-        "the search for the latest members in the log.",
+        "Check that n%d also sends to learners and old voters. Then check how it finds the latest "
+        "members in the log.",
         leader);
   }
   return found;
@@ -124,8 +124,8 @@ Found FindAbdication(const Scene& scene, NodeId leader) {
   if (!scene.IsMajority(with_leader)) return std::nullopt;
   return Diagnosis{
       .seen = {StrFormat(
-          "n%d led term %d for %s, and %s answered its last requests. Then it stopped. At "
-          "%s it was still in that term, and said that it does not lead.",
+          "n%d led term %d for %s, and %s replied to its last requests. Then it stopped. At %s it "
+          "was still in that term, but said that it was not the leader.",
           leader, office.term, For(office.last_call - office.since), Names(answered),
           At(election->denied))},
       .step = StepsDown(scene, leader),
@@ -138,8 +138,8 @@ Found ExplainChallenge(const Scene& scene, const Round& round) {
   const Nanos silence = round.began - heard.at;
   const Nanos pace = heard.times > 1 ? (heard.at - heard.first) / (heard.times - 1) : 0;
   const std::string stood = StrFormat(
-      "n%d sent %s for term %d at %s. The last %s of n%d, the leader of "
-      "term %d, had reached it %s before.",
+      "n%d sent %s for term %d at %s. The last %s from n%d, the leader of term %d, had reached it "
+      "%s earlier.",
       round.candidate, NameOf(round.rpc), round.term, At(round.began), NameOf(heard.rpc),
       heard.leader, heard.term, For(silence));
   if (silence < kShortestTimeout) {
@@ -179,10 +179,9 @@ Found FindIdleLeader(const Scene& scene, NodeId leader) {
   const Nanos last_call = has_office ? life.office.last_call : kNotYet;
   if (life.denials.times >= 2 && last_call - life.denials.first > kOverdue) {
     return Diagnosis{
-        .seen = {StrFormat(
-            "n%d sends AppendEntries as leader of term %d. But since %s, its GetState() has "
-            "said %s that it does not lead.",
-            leader, life.term, At(life.denials.first), Times(life.denials.times))},
+        .seen = {StrFormat("n%d sends AppendEntries as leader of term %d. But since %s, its "
+                           "GetState() has said %s that it is not the leader.",
+                           leader, life.term, At(life.denials.first), Times(life.denials.times))},
         .step = StrFormat("Check that GetState() on n%d reports its role, and that the heartbeat "
                           "loop ends when n%d steps down.",
                           leader, leader),
@@ -191,7 +190,7 @@ Found FindIdleLeader(const Scene& scene, NodeId leader) {
   if (Found found = FindRefusedCommands(scene, leader)) return found;
   if (life.has_taken_command && has_office && life.office.log_end.value() == 0) {
     return Diagnosis{
-        .seen = {StrFormat("Start() on n%d has taken a command, but has returned index 0, and the "
+        .seen = {StrFormat("Start() on n%d accepted a command, but returned index 0, and the "
                            "leader has sent no entry. The first index is 1.",
                            leader)},
         .step = StrFormat(

@@ -62,19 +62,19 @@ Diagnosis ExplainRefusal(const Scene& scene, const SeenCall& call, Position own)
   const bool is_pre_vote = call.rpc == Rpc::kPreVote;
   Diagnosis found{.servers = {call.from, call.to}, .acts = {call.reply_act}};
   found.seen = {
-      StrFormat("n%d refused the %s of n%d for term %d at %s. It was in term %d, %s.", call.to,
+      StrFormat("n%d rejected the %s from n%d for term %d at %s. It was in term %d, %s.", call.to,
                 NameOf(call.rpc), call.from, call.term, At(call.replied), call.reply.term,
-                is_pre_vote ? "and had heard no leader for seconds"
+                is_pre_vote ? "and had heard from no leader for seconds"
                             : "and no message shows that it voted for another server in that term"),
       own == call.position
-          ? StrFormat("By their requests, both logs end at %s. Equal logs are up-to-date.",
+          ? StrFormat("Judging by their requests, both logs end at %s. Equal logs are up-to-date.",
                       InWords(own))
-          : StrFormat("By their requests, the candidate's log ends at %s, and the voter's at %s. "
-                      "So the candidate's log is more up-to-date.",
+          : StrFormat("Judging by their requests, the candidate's log ends at %s, and the voter's "
+                      "at %s. So the candidate's log is more up-to-date.",
                       InWords(call.position), InWords(own))};
   found.step = StrFormat("Check that the %s handler of n%d ", NameOf(call.rpc), call.to);
   if (!is_pre_vote && call.reply.term < call.term) {
-    found.step += scene.steady ? "adopts a newer term unless it has recently heard a leader."
+    found.step += scene.steady ? "adopts a newer term unless it has recently heard from a leader."
                                : "adopts a newer term before it decides.";
     return found;
   }
@@ -85,13 +85,14 @@ Diagnosis ExplainRefusal(const Scene& scene, const SeenCall& call, Position own)
     found.step += "compares lastLogTerm first, and lastLogIndex only if the terms are equal.";
   } else if (is_pre_vote) {
     found.step +=
-        "agrees if the term is newer, it hears no leader, and the candidate's log is up-to-date.";
+        "grants it if the term is newer, it hears from no leader, and the candidate's log is "
+        "up-to-date.";
   } else {
     found.step +=
-        "grants its vote if votedFor is free and the candidate's log is up-to-date. Each new term "
+        "grants its vote if votedFor is unset and the candidate's log is up-to-date. Each new term "
         "must clear votedFor.";
   }
-  if (scene.members.has_value()) found.step += " The answer must not depend on the members.";
+  if (scene.members.has_value()) found.step += " The decision must not depend on the members.";
   // The judge knows both logs only from these fields.
   if (own.index > 0)
     found.step += " If it does, check the lastLogIndex and lastLogTerm that candidates send.";
@@ -111,7 +112,7 @@ std::string DoubtAboutLogEnd(const Scene& scene, const Round& round, bool trusts
     return "";
   const int64_t stored = lane->second.stored.Before(round.began);
   if (end.term > office.term || end.index >= stored) return "";
-  return StrFormat("But it has acknowledged index %d to n%d before.", stored, leader);
+  return StrFormat("But it previously acknowledged index %d to n%d.", stored, leader);
 }
 
 }  // namespace
@@ -121,12 +122,13 @@ Found FindFalseLogEnd(const Scene& scene, bool trusts_storing) {
     const std::string doubt = DoubtAboutLogEnd(scene, round, trusts_storing);
     if (doubt.empty()) continue;
     return Diagnosis{
-        .seen = {StrFormat("At %s, the %s of n%d said that its log ends at index %d with term %d.",
-                           At(round.began), NameOf(round.rpc), round.candidate, round.log_end.index,
-                           round.log_end.term),
+        .seen = {StrFormat(
+                     "At %s, the %s from n%d said that its log ends at index %d with term %d.",
+                     At(round.began), NameOf(round.rpc), round.candidate, round.log_end.index,
+                     round.log_end.term),
                  doubt},
-        .step = StrFormat("Check lastLogIndex and lastLogTerm in the %s of n%d. If they fit its "
-                          "log, check that %s.",
+        .step = StrFormat("Check lastLogIndex and lastLogTerm in the %s from n%d. If they match "
+                          "its log, check that %s.",
                           NameOf(round.rpc), round.candidate,
                           scene.digest[round.candidate].compacted > 0
                               ? "it keeps the index and term of its snapshot"
@@ -150,7 +152,7 @@ Found FindWrongRefusal(const Scene& scene, const std::vector<const Round*>& roun
   if (times < 2) return std::nullopt;
   if (Found found = FindFalseLogEnd(scene, /*trusts_storing=*/true)) return found;
   best->seen.push_back(StrFormat("The messages show no reason for %s since %s.",
-                                 Counted(times, "refusal"), At(rounds.back()->began)));
+                                 Counted(times, "rejection"), At(rounds.back()->began)));
   return best;
 }
 

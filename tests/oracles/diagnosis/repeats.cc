@@ -21,7 +21,7 @@ constexpr int kManyRepeats = 6;
 // "every 10 ms", on average.
 std::string PaceOf(const Streak& streak) {
   const Nanos gap = (streak.last - streak.first) / (streak.times - 1);
-  if (gap < kMilli) return "more than once in a millisecond";
+  if (gap < kMilli) return "more than once per millisecond";
   return "every " + For(gap + kMilli / 2);
 }
 
@@ -86,11 +86,10 @@ Found FindRepeatedSnapshot(const Scene& scene, NodeId leader) {
         !lane.same_append.call.reply.yes && lane.same_append.answers.last > answers.first;
     if (is_refused) continue;
     return Diagnosis{
-        .seen = {StrFormat(
-            "n%d sends n%d the same snapshot again and again, %s. It ends with index %d, "
-            "and n%d has acknowledged it %d times since %s.",
-            leader, follower, PaceOf(answers), call.through, follower, answers.times,
-            At(answers.first))},
+        .seen = {StrFormat("n%d keeps sending n%d the same snapshot, %s. It ends with index %d, "
+                           "and n%d has acknowledged it %d times since %s.",
+                           leader, follower, PaceOf(answers), call.through, follower, answers.times,
+                           At(answers.first))},
         .step = StrFormat("Check that a reply to InstallSnapshot sets nextIndex on n%d to %d, and "
                           "that it then sends entries again.",
                           leader, call.through + 1),
@@ -103,8 +102,8 @@ Found FindRepeatedSnapshot(const Scene& scene, NodeId leader) {
 std::string DescribeRepeatedAppend(const Lane& lane) {
   const auto& [call, answers] = lane.same_append;
   if (answers.times < kManyRepeats) return "";
-  return StrFormat("The same request has been %s at least %d times since %s, %s.",
-                   call.reply.yes ? "accepted" : "refused", answers.times, At(answers.first),
+  return StrFormat("The same request was %s at least %d times since %s, %s.",
+                   call.reply.yes ? "accepted" : "rejected", answers.times, At(answers.first),
                    PaceOf(answers));
 }
 

@@ -118,7 +118,7 @@ void Digest::NoteLogInReply(const SeenCall& call) {
   // An entry of another term may be in conflict, and a follower may refuse an index inside its snapshot.
   const bool had_entry = call.position.term == before.term && call.position.index <= before.index;
   if (had_entry && call.position.index >= life.compacted) {
-    NoteLoss(call.to, "refused an AppendEntries whose previous entry is", call.position);
+    NoteLoss(call.to, "rejected an AppendEntries whose previous entry is", call.position);
   }
 }
 

@@ -42,8 +42,7 @@ Found FindRepeatedTerm(const Scene& scene) {
       Diagnosis found;
       found.seen = {
           StrFormat("n%d was already in term %d before its restart at %s. After the restart, it "
-                    "has led term %d, "
-                    "although each election needs a new term.",
+                    "led term %d, although each election needs a new term.",
                     node, round.term, At(life.booted), life.office.term)};
       found.step =
           "Check that each change of currentTerm is saved, and that the constructor restores it "
@@ -59,7 +58,7 @@ Found FindElectionInTermZero(const Scene& scene) {
   for (const Round& round : scene.digest.rounds()) {
     if (round.term != 0 || round.led == kNotYet) continue;
     return Diagnosis{
-        .seen = {StrFormat("n%d has asked for votes in term 0.", round.candidate)},
+        .seen = {StrFormat("n%d asked for votes in term 0.", round.candidate)},
         .step = StrFormat("Check that n%d increments currentTerm when it starts an election.",
                           round.candidate),
         .servers = {round.candidate}};
@@ -73,9 +72,11 @@ Found FindReadOfFollower(const Scene& scene) {
     const Nanos at = scene.digest[node].read_as_follower;
     if (at == kNotYet) continue;
     return Diagnosis{
-        .seen = {StrFormat("At %s, StartRead() on n%d returned true, though another server led.",
-                           At(at), node)},
-        .step = StrFormat("StartRead() on n%d: its check that this server is the leader.", node),
+        .seen = {StrFormat(
+            "At %s, StartRead() on n%d returned true, though another server was the leader.",
+            At(at), node)},
+        .step = StrFormat("Check that StartRead() on n%d tests whether this server is the leader.",
+                          node),
         .servers = {node}};
   }
   return std::nullopt;
@@ -90,7 +91,7 @@ Found FindLateRequest(const sim::Rule& rule, const Act& act, const Life& life) {
   }
   return Diagnosis{
       .seen = {StrFormat(
-          "An %s of term %d reached n%d at %s. After that, n%d has sent this %s of an older term.",
+          "An %s for term %d reached n%d at %s. After that, n%d sent this %s with an older term.",
           NameOf(life.heard.rpc), life.heard.term, act.node, At(life.heard.at), act.node,
           NameOf(act.rpc))},
       .step =
@@ -103,7 +104,7 @@ std::string StepOfApply(const sim::Rule& rule, NodeId node, const Life& life) {
   const bool is_first_after_boot = !life.is_first && !life.last_applied_kind.has_value();
   if ((rule.id == kApplyOrder.id || sim::WithoutCase(rule.id) == kSnapshotOrder.id) &&
       is_first_after_boot && life.installed.value() == 0) {
-    return StrFormat("Check that n%d sets lastApplied to its snapshot's index at boot.%s", node,
+    return StrFormat("Check that n%d sets lastApplied to its snapshot's index at startup.%s", node,
                      life.compacted > 0
                          ? ""
                          : " Its disk had no snapshot: a shortened log must be saved with one.");
@@ -212,8 +213,8 @@ Found StepOfRule(const Scene& scene, const sim::Rule& rule, std::optional<NodeId
       return late;
     if (rule.id == kNewestTerm.id && act.has_value() && act->is_reply) {
       found.step = StrFormat(
-          "Check that every return of the %s handler on n%d puts currentTerm into the reply, and "
-          "that currentTerm never falls.",
+          "Check that every return path of the %s handler on n%d puts currentTerm into the reply, "
+          "and that currentTerm never decreases.",
           NameOf(act->rpc), *in_step);
     }
     AddPreviousApply(rule, *in_step, life, &found);
@@ -225,11 +226,11 @@ Found StepOfRule(const Scene& scene, const sim::Rule& rule, std::optional<NodeId
   if (found.step.empty() && scene.members.has_value() &&
       (rule.id == kPreVoteFirst.id || sim::WithoutCase(rule.id) == kMajorityVote.id)) {
     found.seen = {
-        "The members can change in this test. The judge counts the latest voters in the "
-        "candidate's log."};
+        "The members can change in this test. The tests count the latest voters in the candidate's "
+        "log."};
     found.step =
-        "The search for the latest members in the log and the snapshot, and the majority among "
-        "their voters. Then the count of the replies.";
+        "Check how you find the latest members in the log and the snapshot, and what makes a "
+        "majority of their voters. Then check how replies are counted.";
   }
   if (rule.id == kApplyOrder.id && scene.has_service && !found.step.empty()) {
     found.step += " If the service itself sends to the apply channel, look there first.";

@@ -40,20 +40,20 @@ Found ExplainSecondVote(const Scene& scene, const Act& act) {
         "the same lock.",
         node);
   } else if (life.office.term == life.term) {
-    found.seen = {StrFormat("n%d has led this term.", node)};
+    found.seen = {StrFormat("n%d was the leader of this term.", node)};
     found.step = StrFormat(
         "Check that n%d keeps votedFor when it becomes leader or steps down: only a newer term may "
         "clear it.",
         node);
   } else if (life.heard.at != kNotYet && life.heard.term == life.term) {
     found.seen = {
-        StrFormat("n%d has heard the leader of this term, at %s.", node, At(life.heard.at))};
+        StrFormat("n%d heard from the leader of this term at %s.", node, At(life.heard.at))};
     found.step = StrFormat(
-        "Check that an AppendEntries of the same term does not clear votedFor on n%d, and that the "
-        "RequestVote handler tests and sets it.",
+        "Check that an AppendEntries from the same term does not clear votedFor on n%d, and that "
+        "the RequestVote handler tests and sets it.",
         node);
   } else if (HasStood(scene, node, life.term)) {
-    found.seen = {StrFormat("n%d has asked for votes in this term itself.", node)};
+    found.seen = {StrFormat("n%d was itself a candidate in this term.", node)};
     found.step = StrFormat(
         "Check that n%d sets votedFor to itself as a candidate, and that the RequestVote handler "
         "compares it with the right candidateId.",
@@ -86,8 +86,8 @@ Found ExplainOldVotes(const Scene& scene, NodeId node, bool is_pre_vote) {
   votes.insert(node);
   if (last == nullptr || scene.IsMajority(votes)) return std::nullopt;
   const char* const rpc = NameOf(last->rpc);
-  Diagnosis found{.seen = {StrFormat("n%d sent %s for term %d at %s, and has received %s. With its "
-                                     "own vote, that is not a majority.",
+  Diagnosis found{.seen = {StrFormat("n%d sent %s for term %d at %s, and received %s. With its own "
+                                     "vote, that is not a majority.",
                                      node, rpc, last->term, At(last->began),
                                      fresh.empty() ? "no vote" : "a vote from " + Names(fresh))},
                   .servers = {node}};
@@ -99,9 +99,8 @@ Found ExplainOldVotes(const Scene& scene, NodeId node, bool is_pre_vote) {
         rpc, node);
     return found;
   }
-  found.seen.push_back(
-      StrFormat("Since then, a late vote from an earlier round has arrived from %s.",
-                Names({late.begin(), late.end()})));
+  found.seen.push_back(StrFormat("Since then, a late vote from an earlier round arrived from %s.",
+                                 Names({late.begin(), late.end()})));
   const bool has_two_rpcs = scene.steady && last->rpc == Rpc::kVote;
   found.step = StrFormat(
       "Check that a reply to %s counts only if n%d is still in that round: compare the request's "
@@ -123,7 +122,7 @@ Found ExplainMereClaim(const Scene& scene) {
     }
     return Diagnosis{
         .seen = {StrFormat("No other server's vote for term %d has reached n%d. It has sent "
-                           "nothing as a leader, but its GetState() says that it leads.",
+                           "nothing as a leader, but its GetState() claims leadership.",
                            life.term, node)},
         .step = StrFormat("Check that GetState() on n%d does not report a candidate as leader, and "
                           "that it becomes leader only with a majority of votes.",
@@ -142,7 +141,7 @@ Found ExplainFalseLeader(const Scene& scene) {
     if (!acts || (!rounds.empty() && life.term < rounds.front().term)) continue;
     if (HasStood(scene, node, life.term) || scene.IsMajority({node})) continue;
     Diagnosis found{
-        .seen = {StrFormat("n%d acts as leader of term %d, but has asked for no vote in that term.",
+        .seen = {StrFormat("n%d acts as leader of term %d, but never requested votes in that term.",
                            node, life.term)},
         .servers = {node}};
     const bool has_won = std::ranges::any_of(scene.digest.rounds(), [&](const Round& round) {
@@ -155,35 +154,35 @@ Found ExplainFalseLeader(const Scene& scene) {
           "request's term is currentTerm.",
           node);
     } else if (life.ordered != kNotYet && scene.now - life.ordered < kOverdue) {
-      found.seen.push_back(StrFormat("It got a TimeoutNow at %s.", At(life.ordered)));
+      found.seen.push_back(StrFormat("It received a TimeoutNow at %s.", At(life.ordered)));
       found.step =
-          StrFormat("The handler of TimeoutNow on n%d, and the election that it starts.", node);
+          StrFormat("Check the TimeoutNow handler on n%d, and the election that it starts.", node);
     } else if (has_won && (life.office.term != life.term || life.office.last_call == kNotYet)) {
       const char* const function = life.office.term == life.term ? "Start()" : "GetState()";
-      found.seen.push_back(StrFormat(
-          "It has led an earlier term. In this term, it has sent nothing as a leader, but its %s "
-          "has said that it leads.",
-          function));
+      found.seen.push_back(
+          StrFormat("It led an earlier term. In this term, it has sent nothing as a leader, but "
+                    "its %s claimed leadership.",
+                    function));
       found.step = StrFormat(
           "Check that %s on n%d reads the role and currentTerm under one lock, and that a newer "
           "term makes it a follower.",
           function, node);
     } else if (has_won && scene.now - life.answered <= kMilli) {
-      found.seen.emplace_back("A reply to a request of its earlier term has just reached it.");
+      found.seen.emplace_back("A reply to a request from its earlier term has just reached it.");
       found.step = StrFormat(
           "Check that n%d ignores a reply unless it still leads the request's term, and that a "
           "newer term makes it a follower.",
           node);
     } else if (has_won && life.heard.term == life.term && life.heard.at != kNotYet &&
                scene.now - life.heard.first > kOverdue / 2) {
-      found.seen.push_back(StrFormat("It has led an earlier term, and has followed n%d since %s.",
+      found.seen.push_back(StrFormat("It led an earlier term, and has followed n%d since %s.",
                                      life.heard.leader, At(life.heard.first)));
       found.step = StrFormat(
           "Check that n%d increments currentTerm and clears its votes before it looks for a "
           "majority, and that a newer term makes it a follower.",
           node);
     } else if (has_won) {
-      found.seen.push_back("It has led an earlier term.");
+      found.seen.push_back("It led an earlier term.");
       found.step = StrFormat(
           "Check that a newer term makes n%d a follower, and that its heartbeat loop tests the "
           "role and builds each request under one lock.",

@@ -331,7 +331,7 @@ class Rules {
     const std::string name = bound_.base_term.empty()
                                  ? StrFormat("the term of the first item of %s", bound_.log)
                                  : std::string(bound_.base_term);
-    return StrFormat("%s is %d, but the snapshot ends with index %d of term %d", name,
+    return StrFormat("%s is %d, but the snapshot ends at index %d of term %d", name,
                      log.base_term.value_or(0), log.base, right_term);
   }
 
