@@ -337,9 +337,9 @@ void MultiPaxosOracle::Applied(NodeId node, const raft::ApplyMsg& msg) {
   if (unsaved != nullptr && !is_saved) {
     FailForMessage(
         paxos_rules::kSaveFirst, {},
-        absl::StrFormat("n%d applied %s from slot %d. Its majority needs the leader n%d, which has "
-                        "saved nothing since phase 1 ended at %.3f s. A leader counts its own "
-                        "acceptance only after a save (section 2.5)",
+        absl::StrFormat("n%d applied %s from slot %d. The slot has a majority only by counting the "
+                        "leader n%d, which has saved nothing since phase 1 ended at %.3f s. A "
+                        "leader counts its own acceptance only after a save (section 2.5)",
                         node, ShownCommand(chosen.command), msg.index, unsaved->proposer,
                         Seconds(unsaved->won_at)));
   }

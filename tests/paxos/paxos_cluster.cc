@@ -214,10 +214,11 @@ void PaxosCluster::AwaitFirstDecision(int64_t slot) {
 void PaxosCluster::CheckOpen(int64_t slot, std::string_view why) {
   for (int server = 0; server < size(); ++server) {
     if (!HasDecided(server, slot)) continue;
-    servers_.Fail(paxos_rules::kChosenByMajority,
-                  absl::StrFormat("n%d's service heard that %s is chosen for slot %d; nobody may, "
-                                  "because %s",
-                                  server, ShownValue(*DecisionOf(server, slot)), slot, why));
+    servers_.Fail(
+        paxos_rules::kChosenByMajority,
+        absl::StrFormat(
+            "n%d's service heard that %s is chosen for slot %d; expected no decision, because %s",
+            server, ShownValue(*DecisionOf(server, slot)), slot, why));
   }
 }
 

@@ -14,7 +14,7 @@ namespace {
 
 using labrpc::Call;
 
-LAB_TEST(PaxosPA, HighestBallotWins, 6, "The highest ballot counts, not the most votes") {
+LAB_TEST(PaxosPA, HighestBallotWins, 6, "The highest ballot wins, not the most votes") {
   sim::Enforce(paxos_rules::kHighestBallot);
   PaxosCluster cluster(world, {.servers = 7});
   cluster.AwaitFirstDecision(kSlot + 1);
@@ -27,7 +27,7 @@ LAB_TEST(PaxosPA, HighestBallotWins, 6, "The highest ballot counts, not the most
   Finish(cluster, director);
 }
 
-LAB_TEST(PaxosPA, LatePromise, 5, "A promise counts for its own ballot only") {
+LAB_TEST(PaxosPA, LatePromise, 5, "A promise counts only for its own ballot") {
   sim::Enforce(paxos_rules::kPromisesFirst);
   PaxosCluster cluster(world, {});
   cluster.AwaitFirstDecision(kSlot + 1);
@@ -55,7 +55,7 @@ LAB_TEST(PaxosPA, LatePromise, 5, "A promise counts for its own ballot only") {
   Finish(cluster, director);
 }
 
-LAB_TEST(PaxosPA, AcceptIsAPromise, 5, "An acceptor refuses ballots below an accepted one") {
+LAB_TEST(PaxosPA, AcceptIsAPromise, 5, "An acceptor rejects ballots below an accepted one") {
   sim::Enforce(paxos_rules::kKeepPromise);
   PaxosCluster cluster(world, {.servers = 5});
   cluster.AwaitFirstDecision(kSlot + 1);
@@ -92,7 +92,7 @@ LAB_TEST(PaxosPA, AcksOfOneBallot, 5, "Acceptances of different ballots do not a
   Finish(cluster, director);
 }
 
-LAB_TEST(PaxosPA, OwnPromise, 5, "A proposer's own acceptor keeps its promises, too") {
+LAB_TEST(PaxosPA, OwnPromise, 5, "A proposer's own acceptor also keeps its promises") {
   sim::Enforce(paxos_rules::kKeepPromise);
   PaxosCluster cluster(world, {});
   cluster.AwaitFirstDecision(kSlot + 1);
@@ -123,7 +123,7 @@ LAB_TEST(PaxosPA, OwnPromise, 5, "A proposer's own acceptor keeps its promises, 
   Finish(cluster, director);
 }
 
-LAB_TEST(PaxosPA, LearnsBallot, 5, "A refused proposer learns the higher ballot") {
+LAB_TEST(PaxosPA, LearnsBallot, 5, "A rejected proposer learns the higher ballot") {
   PaxosCluster cluster(world, {.servers = 5});
   cluster.AwaitFirstDecision(kSlot + 1);
   Director director(cluster.servers());
@@ -142,7 +142,7 @@ LAB_TEST(PaxosPA, LearnsBallot, 5, "A refused proposer learns the higher ballot"
   cluster.AwaitDecision(kSlot, {1, 2, 3, 4}, paxos_rules::kLearnBallot);
 }
 
-LAB_TEST(PaxosPA, Duel, 6, "Rivals pause after a refusal, longer each time") {
+LAB_TEST(PaxosPA, Duel, 6, "Proposers back off longer after each rejection") {
   constexpr absl::Duration kLength = paxos_rules::kDuel.time(1);
   constexpr int64_t kMostCalls = paxos_rules::kDuel.count();
   PaxosCluster cluster(world, {});

@@ -54,7 +54,7 @@ LAB_TEST(PaxosPA, AnySize, 4, "One to seven servers") {
   AwaitSlots(cluster, 3);
 }
 
-LAB_TEST(PaxosPA, Minority, 6, "A minority chooses nothing") {
+LAB_TEST(PaxosPA, Minority, 6, "A minority cannot choose a value") {
   const int servers = world.choices("test").Chance(1, 2, "five") ? 5 : 4;
   PaxosCluster cluster(world, {.servers = servers});
   cluster.servers().Partition({0, 1});
@@ -96,7 +96,7 @@ LAB_TEST(PaxosPA, Latecomer, 6, "A later proposer finds the chosen value") {
   cluster.CheckDecision(4, 1, value, "three of five servers had accepted this value before");
 }
 
-LAB_TEST(PaxosPA, LongAbsence, 3, "Pauses stay short while a server is away for long") {
+LAB_TEST(PaxosPA, LongAbsence, 3, "Retry delays stay short during a long disconnection") {
   PaxosCluster cluster(world, {});
   cluster.servers().Disconnect(2);
   cluster.Start(0, 1);
@@ -127,7 +127,7 @@ void ProposeInTurn(PaxosCluster& cluster, int64_t first,
   }
 }
 
-LAB_TEST(PaxosPA, UnusualValues, 3, "Values that are empty, large, equal, or have any bytes") {
+LAB_TEST(PaxosPA, UnusualValues, 3, "Empty, large, duplicate and binary values") {
   PaxosCluster cluster(world, {});
   ProposeInTurn(cluster, 1,
                 {{"", "late"},
@@ -139,7 +139,7 @@ LAB_TEST(PaxosPA, UnusualValues, 3, "Values that are empty, large, equal, or hav
   ProposeInTurn(cluster, 6, {{std::string(paxos_rules::kGivenValue.count(), 'x'), "late"}});
 }
 
-LAB_TEST(PaxosPA, RpcCount, 5, "A proposer without rivals needs few messages") {
+LAB_TEST(PaxosPA, RpcCount, 5, "An uncontested proposer needs few messages") {
   constexpr int kSlots = 10;
   PaxosCluster cluster(world, {});
   const absl::Time began = sim::Now();

@@ -124,7 +124,7 @@ LAB_TEST(PaxosPB, CrashSweepAcceptor, 14, "An acceptor crashes after each messag
   SweepCrashes(cluster, 1, cluster.chance().Chance(1, 2, "save") ? Point::kSave : Point::kMessage);
 }
 
-LAB_TEST(PaxosPB, SlowDisks, 5, "Requests of rivals arrive while an acceptor saves") {
+LAB_TEST(PaxosPB, SlowDisks, 5, "Competing requests arrive while an acceptor is saving") {
   PaxosCluster cluster(
       world, {.slowest_save = absl::Milliseconds(5), .unusual_values = DrawUnusual(world)});
   constexpr int64_t kSlots = 12;
@@ -158,7 +158,7 @@ LAB_TEST(PaxosPB, Forget, 10, "A slot is forgotten when no service needs it") {
   MayRestartAndCheck(cluster, 8, 9);
 }
 
-LAB_TEST(PaxosPB, ForgetOneAway, 12, "A server that is away still needs its slots") {
+LAB_TEST(PaxosPB, ForgetOneAway, 12, "A disconnected server still needs its slots") {
   PaxosCluster cluster(world, {});
   cluster.servers().Disconnect(2);
   constexpr int64_t kSlots = 20;
@@ -169,7 +169,7 @@ LAB_TEST(PaxosPB, ForgetOneAway, 12, "A server that is away still needs its slot
     SleepMillis(100);
   }
   for (const int server : {0, 1}) {
-    cluster.CheckKept(server, 1, "n2 is away, and its service has not heard of this slot");
+    cluster.CheckKept(server, 1, "n2 is disconnected, and its service has not heard of this slot");
   }
   cluster.servers().HealAll();
   for (int64_t slot = 1; slot <= kSlots; ++slot) cluster.Start(2, slot);
@@ -177,7 +177,7 @@ LAB_TEST(PaxosPB, ForgetOneAway, 12, "A server that is away still needs its slot
   MayRestartAndCheck(cluster, 1, 3);
 }
 
-LAB_TEST(PaxosPB, Memory, 8, "Forgotten slots take no room on the disks") {
+LAB_TEST(PaxosPB, Memory, 8, "Forgotten slots use no disk space") {
   PaxosCluster cluster(world, {});
   constexpr int64_t kSlots = 10;
   for (int64_t slot = 1; slot <= kSlots; ++slot) {

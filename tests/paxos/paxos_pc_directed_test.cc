@@ -79,7 +79,7 @@ LAB_TEST(PaxosPC, LostProposer, 4, "A promise does not stop the timer") {
   cluster.AwaitAgreement(cluster.NewCommand(), {.expected = 2, .retry = true});
 }
 
-LAB_TEST(PaxosPC, OldProposal, 8, "A follower does not apply the proposal of an old leader") {
+LAB_TEST(PaxosPC, OldProposal, 8, "A follower does not apply an old leader's proposal") {
   Cluster cluster(world, {.servers = 5});
   cluster.AwaitAgreement(cluster.NewCommand(), {.expected = 5, .retry = true});
   Director director(cluster, "only one follower has a proposal of the old leader");
@@ -111,7 +111,7 @@ LAB_TEST(PaxosPC, OldProposal, 8, "A follower does not apply the proposal of an 
   MayRestartAndAgree(cluster);
 }
 
-LAB_TEST(PaxosPC, ForgottenIsNoHole, 8, "A new leader puts no no-op into a forgotten slot") {
+LAB_TEST(PaxosPC, ForgottenIsNoHole, 8, "A new leader never fills a forgotten slot with a no-op") {
   sim::Enforce(paxos_rules::kPromiseNames);
   Cluster cluster(world, {.servers = 3, .snapshots = true});
   cluster.AwaitAgreement(cluster.NewCommand(), {.expected = 3, .retry = true});

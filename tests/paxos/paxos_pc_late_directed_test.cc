@@ -126,7 +126,7 @@ void ProposeTwice(Cluster& cluster, Director& director, Fate reply) {
   SleepMillis(20);
 }
 
-LAB_TEST(PaxosPC, EarlierBallot, 4, "A server that leads again counts no earlier acceptance") {
+LAB_TEST(PaxosPC, EarlierBallot, 4, "A re-elected leader ignores earlier acceptances") {
   Cluster cluster(world, {.servers = 5});
   Director director(cluster);
   AgreeAgain(cluster, director);

@@ -44,7 +44,7 @@ void PromiseAndRestart(Cluster& cluster, Director& director, int old_leader, int
   cluster.RestartAndConnect(old_leader);
 }
 
-LAB_TEST(PaxosPC, HighestProposal, 4, "The highest ballot gives the command of a slot") {
+LAB_TEST(PaxosPC, HighestProposal, 4, "The highest ballot determines a slot's command") {
   sim::Enforce(paxos_rules::kHighestBallot);
   Cluster cluster(world, {.servers = 5});
   Director director(cluster);
@@ -70,7 +70,7 @@ LAB_TEST(PaxosPC, HighestProposal, 4, "The highest ballot gives the command of a
   AgreeAgain(cluster, director);
 }
 
-LAB_TEST(PaxosPC, LeaderSaves, 3, "A leader that counts itself has saved the command") {
+LAB_TEST(PaxosPC, LeaderSaves, 3, "A leader saves a command before counting itself") {
   sim::Enforce(paxos_rules::kSaveFirst);
   Cluster cluster(world, {.servers = 3});
   Director director(cluster);

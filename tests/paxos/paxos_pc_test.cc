@@ -32,11 +32,10 @@ void CheckIdleLeaderStays(Cluster& cluster) {
           "n%d led, and nothing failed. After 5 s without a command, it no longer leads "
           "with that ballot",
           leader));
-  failure.diagnosis = {
-      .step =
-          "The leader's loop of heartbeats, and its start after phase 1. Then the handler of "
-          "Accept: each heartbeat must restart the timer.",
-      .servers = {leader}};
+  failure.diagnosis = {.step =
+                           "Check the leader's heartbeat loop, and that it starts after phase 1. "
+                           "Then check that the Accept handler resets the timer on each heartbeat.",
+                       .servers = {leader}};
   sim::Fail(std::move(failure));
 }
 
@@ -85,7 +84,7 @@ LAB_TEST(PaxosPC, Alone, 1, "A single server is its own majority") {
   cluster.AwaitAgreement(cluster.NewCommand(), {.expected = 1, .retry = true});
 }
 
-LAB_TEST(PaxosPC, TwoLeaders, 10, "An old leader wakes up and follows") {
+LAB_TEST(PaxosPC, TwoLeaders, 10, "An old leader wakes up and steps down") {
   Cluster cluster(world, {.servers = 5});
   for (int round = 0; round < 5; ++round) {
     cluster.AwaitAgreement(cluster.NewCommand(), {.expected = 5, .retry = true});
@@ -101,7 +100,7 @@ LAB_TEST(PaxosPC, TwoLeaders, 10, "An old leader wakes up and follows") {
   cluster.AwaitAgreement(cluster.NewCommand(), {.expected = 5, .retry = true});
 }
 
-LAB_TEST(PaxosPC, DeafLeader, 8, "The heartbeats of an old leader keep nobody quiet") {
+LAB_TEST(PaxosPC, DeafLeader, 8, "An old leader's heartbeats do not block elections") {
   Cluster cluster(world, {.servers = 5});
   cluster.AwaitAgreement(cluster.NewCommand(), {.expected = 5, .retry = true});
   const int deaf = cluster.AwaitOneLeader();

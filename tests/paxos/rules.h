@@ -18,168 +18,177 @@ using enum sim::Verdict;
 
 // clang-format off
 inline constexpr Rule kMessageFields{"paxos.message-fields", kContract, "PA", "paxos/messages.h",
-    "Messages keep the names and types of the given fields. The first round of a ballot is 1.",
+    "Messages keep the names and types of the given fields. Ballot rounds start at 1.",
     {}, {},
-    "The structs of the messages, and the first ballot."};
+    "Check the message structs and the round of the first ballot."};
 inline constexpr Conduct kOwnBallot{"paxos.own-ballot", kSafety, "PA", "Paxos Made Simple, 2.5",
     "Two proposers never use the same ballot.", {}, {},
-    "The code that builds a new ballot: it must have the proposer's number."};
+    "Check that each new ballot includes the proposer's server number."};
 inline constexpr Conduct kOneProposal{"paxos.one-proposal", kSafety, "PA", "Paxos Made Simple, 2.5",
-    "A ballot has one value for a slot, also after a crash.", {}, {},
-    "The code that builds a new ballot, which must be saved and be higher than the last one. Then the "
-    "value of each Accept."};
+    "A ballot is used for only one value per slot, even after a crash.", {}, {},
+    "Check that each new ballot is saved and is higher than the previous one. Then check the "
+    "value in each Accept."};
 inline constexpr Conduct kPromisesFirst{
     "paxos.promises-first", kSafety, "PA", "Paxos Made Simple, 2.2",
     "A proposer begins phase 2 only after a majority has promised its ballot.", {}, {},
-    "The proposer's count of the promises: which replies it counts, and how many make a majority."};
+    "Check which replies the proposer counts as promises, and how many it needs for a majority."};
 inline constexpr MainTask kRunsPhase1{
     "paxos.promises-first.never", kSafety, "PA", "Paxos Made Simple, 2.2",
-    "Proposers run phase 1: a ballot with a rival does not propose before any promise has come.",
+    "Proposers run phase 1: when ballots compete, a proposer does not propose before receiving "
+    "any promise.",
     {}, {},
-    "The proposer's loop: it must ask for promises before it proposes a value."};
+    "Check that the proposer asks for promises before it proposes a value."};
 inline constexpr Conduct kHighestBallot{
     "paxos.highest-ballot", kSafety, "PA", "Paxos Made Simple, 2.2",
-    "Of all proposals that the promises name, the one with the highest ballot gives the value. "
-    "The proposer's own acceptor counts, too.", {}, {},
-    "The proposer's choice of the value after phase 1. Then the proposal that a promise names."};
+    "The proposal with the highest ballot among the promises determines the value to propose. "
+    "The proposer's own acceptor also counts.", {}, {},
+    "Check how the proposer picks its value after phase 1. Then check which proposal a promise "
+    "reports."};
 inline constexpr Conduct kKeepPromise{"paxos.keep-promise", kSafety, "PA", "Paxos Made Simple, 2.2",
-    "An acceptor refuses all ballots below one that it has promised or accepted.", {}, {},
-    "The handlers of Prepare and Accept: their comparison of the ballots, and the promise that "
-    "each notes."};
+    "An acceptor rejects all ballots lower than one that it has promised or accepted.", {}, {},
+    "Check how the Prepare and Accept handlers compare ballots, and that both record the "
+    "promise."};
 inline constexpr Conduct kPromiseNames{"paxos.promise-names", kSafety, "PA", "Paxos Made Simple, 2.2",
-    "A promise names the accepted proposal with the highest ballot, and no proposal that the "
-    "acceptor never got.", {}, {},
-    "The handler of Prepare: the proposal in its reply. Then the handler of Accept, which stores "
-    "that proposal."};
+    "A promise reports the accepted proposal with the highest ballot, and never a proposal that "
+    "the acceptor did not receive.", {}, {},
+    "Check which proposal the Prepare handler returns. Then check how the Accept handler stores "
+    "it."};
 inline constexpr Rule kGivenValue{"paxos.given-value", kSafety, "PA", "Paxos Made Simple, 2.1",
-    "Only a value that was given to Start() for a slot is proposed or chosen there. A value has "
-    "any bytes, from none to {0}.", {100'000}, {},
-    "The path of a value from Start() through Accept to the decision, and the slot in each message."};
+    "Only a value passed to Start() for a slot is proposed or chosen for that slot. A value "
+    "consists of 0 to {0} arbitrary bytes.", {100'000}, {},
+    "Trace the value from Start() through Accept to the decision, and check the slot in each "
+    "message."};
 inline constexpr Rule kChosenByMajority{
     "paxos.chosen-by-majority", kSafety, "PA", "Paxos Made Simple, 2.2",
     "A value is chosen only when a majority has accepted it with the same ballot.", {}, {},
-    "The proposer's count of the replies to Accept, and the slots that it calls chosen. Then the "
-    "learner's step."};
+    "Check how the proposer counts Accept replies, and which slots it treats as chosen. Then "
+    "check the learner."};
 inline constexpr Rule kOneValue{"paxos.one-value", kSafety, "PA", "Paxos Made Simple, 2.1",
     "A slot has a single chosen value. Every higher ballot proposes that value.", {}, {},
-    "The proposer's choice of the value after phase 1, and the value that it tells the learners."};
+    "Check how the proposer picks its value after phase 1, and which value it sends to the "
+    "learners."};
 inline constexpr Rule kDecision{"paxos.decision", kLiveness, "PA", "Paxos Made Simple, 2.3, 2.4",
-    "With a connected majority, each connected service hears of a started slot's value within "
-    "{0}.", {absl::Seconds(30)}, {},
-    "The proposer's loop: its next ballot, its counts of both phases, and its telling of the "
-    "others. Then the delivery to the service."};
+    "If a majority is connected, every connected service learns the value of a started slot "
+    "within {0}.", {absl::Seconds(30)}, {},
+    "Check how the proposer picks its next ballot, counts replies in both phases, and announces "
+    "the decision. Then check delivery to the service."};
 inline constexpr Rule kDecisionAlone{"paxos.decision-alone", kLiveness, "PA", "this lab",
-    "With a single proposer and no faults, all services hear of the value within {0}.",
+    "With a single proposer and no faults, all services learn the value within {0}.",
     {absl::Seconds(1)}, {},
-    "Each pause of the proposer, and its telling of the other servers."};
+    "Check where the proposer waits, and how it announces the decision."};
 inline constexpr Rule kLearnBallot{"paxos.learn-ballot", kLiveness, "PA", "Paxos Made Simple, 2.2",
-    "A proposer gets past a far higher ballot of an absent rival within {0}.",
+    "A proposer overtakes a much higher ballot left by a disconnected proposer within {0}.",
     {absl::Seconds(5)}, {},
-    "The proposer's handling of a refusal: its next ballot must be above the one in the refusal."};
+    "Check that a rejected proposer picks its next ballot above the one reported in the "
+    "rejection."};
 inline constexpr Conduct kDuel{"paxos.duel", kBudget, "PA", "Paxos Made Simple, 2.4",
-    "Two proposers that refuse each other for {1} make at most {0} calls.",
+    "Two proposers that keep preempting each other for {1} make at most {0} RPCs.",
     {3'000, absl::Seconds(10)}, {},
-    "The proposer's pause after a refusal: it must be random."};
+    "Check that a rejected proposer waits for a random time."};
 inline constexpr Conduct kSlotCalls{"paxos.slot-calls", kBudget, "PA", "this lab",
-    "Three servers with a single proposer make at most {0} calls for each slot. They may add {1} "
-    "calls a second, and {2} more.", {15, 10, 10}, {},
-    "The proposer's loop, and the condition that ends its telling of the others."};
+    "Three servers with a single proposer make at most {0} RPCs per slot in total, plus {1} per "
+    "second, plus a fixed allowance of {2}.", {15, 10, 10}, {},
+    "Check the proposer's loop, and when it stops announcing the decision."};
 
 inline constexpr Conduct kSaveFirst{"paxos.save-first", kSafety, "PB", "Paxos Made Simple, 2.5",
-    "An acceptor saves its promises and accepted proposals before it answers. A proposer counts "
-    "its own acceptor only after the save.",
+    "An acceptor saves its promises and accepted proposals before it replies. A proposer counts "
+    "its own acceptor only after that save.",
     {}, Rule::kAboutSaves,
-    "The handlers of Prepare and Accept: each must save before it returns. Then the saved state, "
-    "and its reading at boot."};
+    "Check that the Prepare and Accept handlers save before returning. Then check what is saved, "
+    "and how it is restored at boot."};
 inline constexpr MainTask kSavesPromises{
     "paxos.save-first.never", kSafety, "PB", "Paxos Made Simple, 2.5",
-    "Acceptors save their state: when a value is chosen, some server has called Save().",
+    "Acceptors save their state: by the time a value is chosen, some server has called Save().",
     {}, Rule::kAboutSaves,
-    "The handlers of Prepare and Accept: each must save before it returns."};
+    "Check that the Prepare and Accept handlers save before returning."};
 inline constexpr Rule kKeepSlots{"paxos.keep-slots", kSafety, "PB", "this lab",
     "A server forgets a slot only after all services have called Done() for it.", {}, {},
-    "The computation of Min(): it is the lowest of all servers' marks. Then Done(), and the marks "
-    "in the messages."};
+    "Check that Min() uses the lowest Done() number among all servers. Then check Done(), and "
+    "the numbers sent in messages."};
 inline constexpr Conduct kRefuseForgotten{"paxos.refuse-forgotten", kSafety, "PB", "this lab",
-    "A server refuses each Prepare and Accept for a slot below its Min(). After {0}, it also "
-    "begins no new ballot for such a slot.", {absl::Seconds(1)}, {},
-    "The check for a forgotten slot in both handlers, and in the proposer's loop."};
+    "A server rejects every Prepare and Accept for a slot below its Min(). After a grace period "
+    "of {0}, it also starts no new ballot for that slot.", {absl::Seconds(1)}, {},
+    "Check for forgotten slots in both handlers and in the proposer's loop."};
 inline constexpr Rule kForgetSlots{"paxos.forget-slots", kLiveness, "PB", "this lab",
-    "While new slots begin, each server forgets the slots that all services are done with, "
-    "within {0}.", {absl::Seconds(12)}, {},
-    "The marks of Done() in the messages, their noting by the receiver, and the computation of "
+    "As long as new slots are being started, every server forgets a slot within {0} after all "
+    "services are done with it.", {absl::Seconds(12)}, {},
+    "Check that messages carry the Done() numbers and that receivers record them. Then check "
     "Min()."};
 inline constexpr Conduct kFreeDisk{"paxos.free-disk", kBudget, "PB", "this lab",
-    "After its large slots are forgotten, a disk has at most {0} percent of its size.", {50}, {},
-    "The step that forgets slots: it must remove them from the saved state."};
+    "Once slots with large values are forgotten, the saved state is at most {0} percent of its "
+    "previous size.", {50}, {},
+    "Check that forgotten slots are removed from the saved state."};
 
 inline constexpr Rule kFillHoles{"paxos.fill-holes", kLiveness, "PC", "Paxos Made Simple, 3",
-    "A new leader fills each hole. While new commands come, the hole is applied within {0}.",
+    "A new leader fills every hole. As long as new commands arrive, the missing slot is applied "
+    "within {0}.",
     {absl::Seconds(10)}, {},
-    "The new leader's step after phase 1: it must propose something for each open slot."};
+    "Check that after phase 1 a new leader proposes a value for every unfinished slot."};
 inline constexpr Conduct kPrepareOnce{"paxos.prepare-once", kBudget, "PC", "Paxos Made Simple, 3",
-    "A leader sends no further Prepare while nothing fails.", {}, {},
-    "The leader's timer, and each place that ends its role."};
+    "A leader sends no further Prepare as long as nothing fails.", {}, {},
+    "Check the leader's timer, and every place where it steps down."};
 inline constexpr MainTask kKeepsBallot{
     "paxos.prepare-once.never", kBudget, "PC", "Paxos Made Simple, 3",
     "A leader keeps its ballot: it does not send a Prepare for each command.", {}, {},
-    "Start(): a leader proposes a command with phase 2 alone."};
+    "Check that Start() proposes a command using only phase 2."};
 inline constexpr Conduct kCommandCalls{"paxos.command-calls", kBudget, "PC", "this lab",
-    "A leader makes at most {0} calls to each other server for a command, and {1} more each "
-    "second.", {2, 30}, {},
-    "Each place that sends an Accept."};
+    "For each other server, a leader makes at most {0} RPCs per command, plus {1} per second.",
+    {2, 30}, {},
+    "Check every place that sends an Accept."};
 
 inline constexpr sim::SharedRule kShared[] = {
     {"PC", raft_rules::kElection,
-     "The timer that starts phase 1, the next ballot, and the count of the promises."},
+     "Check the timer that starts phase 1, the next ballot, and how promises are counted."},
     {"PC", raft_rules::kOneLeader,
-     "The count of the promises, and the term that GetState() returns."},
+     "Check how promises are counted, and which term GetState() returns."},
     {"PC", raft_rules::kLeaderStays,
-     "The leader's heartbeats, and the handler of Accept, which must restart the timer."},
+     "Check the leader's heartbeats, and that the Accept handler resets the timer."},
     {"PC", raft_rules::kRpcBudget,
-     "The pause in the leader's loop, and each reply that causes another Accept at once."},
+     "Check the delay in the leader's loop, and any reply that immediately triggers another "
+     "Accept."},
     {"PC", raft_rules::kAgreement,
-     "The path of a command: Start(), the code that builds an Accept, its handler, the count of its "
-     "replies, and the applier."},
+     "Trace a command through Start(), the Accept request, its handler, the counting of replies, "
+     "and the applier."},
     {"PC", raft_rules::kCatchUp,
-     "The slots that the leader sends to a server that is behind, and that server's learning of "
-     "chosen slots."},
+     "Check which slots the leader sends to a lagging server, and how that server learns that "
+     "they are chosen."},
     {"PC", raft_rules::kStartAppends,
-     "Start(), and the slot that it takes."},
+     "Check which slot Start() assigns."},
     {"PC", raft_rules::kStartIndex,
-     "The slot that Start() returns, and the first free slot of a new leader."},
+     "Check which slot Start() returns, and a new leader's first free slot."},
     {"PC", raft_rules::kApplyOrder,
-     "The applier: its choice of the next slot. Then its position after a snapshot or a restart."},
+     "Check how the applier picks the next slot, and where it resumes after a snapshot or a "
+     "restart."},
     {"PC", raft_rules::kSameEntry,
-     "The new leader's choice of values after phase 1, and a learner's check that its command is "
-     "the chosen one."},
+     "Check how a new leader picks values after phase 1, and how a learner verifies that its "
+     "command is the chosen one."},
     {"PC", raft_rules::kGivenCommands,
-     "The code that builds an ApplyMsg, and the commands with which a leader fills holes."},
+     "Check how each ApplyMsg is built, and what a leader fills holes with."},
     {"PC", raft_rules::kCommitMajority,
-     "The leader's count of the replies to Accept."},
+     "Check how the leader counts Accept replies."},
     {"PC", raft_rules::kBytes,
-     "The leader's choice of the slots in an Accept."},
+     "Check which slots the leader puts in an Accept."},
     {"PC", raft_rules::kBytesAfterElection,
-     "The slots that a promise names, and those that a new leader sends again."},
+     "Check which slots a promise reports, and which ones a new leader resends."},
     {"PC", raft_rules::kElectionRpcs,
-     "The timer that starts phase 1, and the pause between heartbeats."},
+     "Check the timer that starts phase 1, and the heartbeat interval."},
     {"PC", raft_rules::kCommandRpcs,
-     "Each place that sends an Accept."},
+     "Check every place that sends an Accept."},
     {"PC", raft_rules::kIdleRpcs,
-     "The pause in the leader's loop of heartbeats."},
+     "Check the delay in the leader's heartbeat loop."},
     {"PC", raft_rules::kSnapshotOrder,
-     "The taking of a snapshot from a message: it must ignore an old one. Then the applier."},
+     "Check that a server ignores a stale snapshot in a message. Then check the applier."},
     {"PC", raft_rules::kSnapshotRepeat,
-     "The taking of a snapshot from a message, and the boot. Then the applier."},
+     "Check how a snapshot is installed from a message and at boot. Then check the applier."},
     {"PC", raft_rules::kSavesSnapshots,
-     "Snapshot(): it must save the snapshot, and forget the slots that it covers."},
+     "Check that Snapshot() saves the snapshot and forgets the slots that it covers."},
     {"PC", raft_rules::kSnapshotContent,
-     "The path of a snapshot: Snapshot(), its saving, its sending, and its delivery. Slot and bytes "
-     "must stay together."},
+     "Trace a snapshot from Snapshot() as it is saved, sent and delivered. Keep its slot and its "
+     "bytes together."},
     {"PC", raft_rules::kLogSize,
-     "Snapshot(): it must remove the covered slots, and save."},
+     "Check that Snapshot() removes the covered slots and then saves."},
     {"PC", raft_rules::kFewInstalls,
-     "The leader's choice between a snapshot and commands."},
+     "Check when the leader sends a snapshot instead of commands."},
 };
 // clang-format on
 

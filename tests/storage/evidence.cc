@@ -38,46 +38,46 @@ std::string StepOfInterruption(const Evidence& evidence) {
   for (const auto& [function, operation] : evidence.interrupted) {
     if (operation.empty()) continue;
     step = absl::StrFormat(
-        "the order of operations and syncs in %s: the crash came after %s. Old data may go only "
-        "when its replacement is durable",
+        "Check the order of operations and syncs in %s: the crash came after %s. Remove old data "
+        "only once its replacement is durable",
         FunctionOf(function), operation);
   }
   if (step.empty() || !evidence.losses.empty()) return step;
   return step +
-         ". No byte is lost, so also the bytes that this call writes, the changes that they come "
-         "from, and the way in which Open() reads them";
+         ". No bytes were lost, so also check what this call writes, which changes it writes, and "
+         "how Open() reads them";
 }
 
 std::string StepOfLostChange(const LogModel::Change& change, const Evidence& evidence) {
   const LogModel::Promise& promise = change.promise;
   const std::string function = FunctionOf(promise.function);
   if (!promise.error.empty()) {
-    return absl::StrFormat("the result of %s: it was an error, but %s has succeeded after it",
+    return absl::StrFormat("Check the result of %s: it was an error, but %s still succeeded",
                            promise.error, function);
   }
   if (const Loss* const loss = LossBefore(promise, evidence)) {
     if (loss->oldest_kind == Loss::Kind::kDropped) {
-      return "Open(): a sync of an earlier process had failed. Its sectors reach the disk only if "
-             "they are written again";
+      return "Check Open(): a sync failed in an earlier process. Its sectors reach the disk only "
+             "if they are written again";
     }
     return function + (loss->oldest_kind == Loss::Kind::kName
-                           ? ": it has returned before a SyncFolder() made the names durable. "
-                             "Open() may need that call, too"
-                           : ": it has returned before a Sync() made the bytes durable");
+                           ? " returned before a SyncFolder() made the names durable. Check "
+                             "whether Open() also needs that call"
+                           : " returned before a Sync() made the bytes durable. Sync first");
   }
   if (std::string step = StepOfInterruption(evidence); !step.empty()) return step;
   if (evidence.was_torn) {
-    return "the Open() before this one, which came after a power cut: new records must begin "
-           "right behind the last whole record. Then the records and files that " +
+    return "Check the previous Open(), which followed a power cut: new records must start right "
+           "after the last complete record. Then check the records and files that " +
            function + " writes";
   }
   if (promise.function == storage::LogCall::Kind::kOpen) {
-    return "the earlier Open(): the bytes that it writes or cuts. Then the place at which the next "
-           "Flush() writes. Then the way in which Open() reads the records";
+    return "Check what the earlier Open() writes or truncates. Then check where the next Flush() "
+           "writes, and how Open() reads the records";
   }
   return absl::StrFormat(
-      "the bytes that Flush() writes, and the way in which Open() reads them. Then the state that "
-      "Flush() starts from: %s and the earlier Open() must tell it what to write, and where",
+      "Check what Flush() writes, and how Open() reads it. Then check the state that Flush() "
+      "starts from: %s and the earlier Open() must tell it what to write, and where",
       FunctionOf(change.call.kind));
 }
 
@@ -88,44 +88,43 @@ std::string StepOfWrongField(const storage::Contents& contents, const LogModel& 
   };
   const bool has_snapshot = model.newest().snapshot_index > 0;
   if (!has_pair(model.promised()) && !has_pair(model.newest())) {
-    return has_snapshot
-               ? "the term and the vote in the records that Flush() writes, also beside a "
-                 "snapshot. Then the way in which Open() reads them. Then SaveTermAndVote()"
-               : "the change that SaveTermAndVote() makes and notes. Then the term and the vote in "
-                 "the records that Flush() writes, and Open() reads";
+    return has_snapshot ? "Check the term and vote in the records that Flush() writes, including "
+                          "with a snapshot. Then check how Open() reads them, and SaveTermAndVote()"
+                        : "Check the change that SaveTermAndVote() makes and records. Then check "
+                          "how Flush() writes the term and vote, and how Open() reads them";
   }
-  const std::string of_open = ". Then Open(): its reading, and the state that it leaves";
+  const std::string of_open = ". Finally, check what Open() reads and the state that it leaves";
   if (!has_snapshot && contents.last_index() <= model.newest().last_index()) {
-    return "the records that Flush() writes, and their place. Then the change that Append() or "
-           "TruncateFrom() makes and notes" +
+    return "Check which records Flush() writes, and where. Then check the change that Append() or "
+           "TruncateFrom() makes and records" +
            of_open;
   }
-  return absl::StrCat("the change that ",
+  return absl::StrCat("Check the change that ",
                       has_snapshot ? "SaveSnapshot() or TruncateFrom()" : "TruncateFrom()",
-                      " makes and notes. Then the records and files that Flush() writes", of_open);
+                      " makes and records. Then check the records and files that Flush() writes",
+                      of_open);
 }
 
 std::string StepOf(const Mistake& mistake, const Evidence& evidence, const std::string& of_field) {
   if (!evidence.damage.empty()) {
-    return "Open(): each byte needs a checksum, and a bad record with flushed data behind it is "
-           "not a torn "
-           "write";
+    return "Check Open(): a checksum must cover every byte, and an invalid record followed by "
+           "flushed data is not a torn write";
   }
   if (mistake.lost != nullptr) return StepOfLostChange(*mistake.lost, evidence);
   if (mistake.kind == Mistake::Kind::kReturned) {
-    return "the earlier Open(): it must remove all bytes behind the last whole record, and sync "
-           "this";
+    return "Check that the earlier Open() removes all bytes after the last complete record, and "
+           "then syncs";
   }
   const std::string of_interruption = StepOfInterruption(evidence);
   if (evidence.losses.empty()) {
     return of_interruption.empty()
                ? of_field
-               : of_field + ". Also the order of operations in the crashed call";
+               : of_field + ". Also check the order of operations in the crashed call";
   }
   if (!of_interruption.empty()) return of_interruption;
-  return "Open() and the checksums: any unsynced sector may be missing, also before one that has "
-         "arrived. Nothing behind the first bad record counts. Then the records that Flush() "
-         "writes";
+  return "Check the checksums in Open(): any unsynced sector may be lost, even if a later one "
+         "survives. Ignore everything after the first invalid record. Then check the records that "
+         "Flush() writes";
 }
 
 const sim::Rule& RuleOf(const Mistake& mistake, const Evidence& evidence) {
@@ -165,20 +164,20 @@ void FailForRefusal(const Evidence& evidence, const std::string& error) {
       absl::StrFormat("Open() on n%d has failed, though nothing is damaged. It returned %s",
                       evidence.node, ErrorInWords(error)));
   std::string& step = failure.diagnosis.step;
-  step = "the place in Open() that returns this error";
+  step = "Find where Open() returns this error";
   if (const Loss* const loss = OldestLoss(evidence)) {
     step += loss->oldest_kind == Loss::Kind::kDropped
-                ? ": a failed sync has dropped these sectors, and they were not written again"
+                ? ": a failed sync dropped these sectors, and they were not written again"
                 : ": a power cut may leave any part of the unsynced changes";
   } else if (!evidence.errors.empty()) {
     step += ": a failed operation may leave the files half changed";
   }
   if (const std::string other = StepOfInterruption(evidence); !other.empty()) {
-    step += ". If that error is right, look at " + other;
+    step += ". The error may be justified. " + other;
   } else {
     step +=
-        ". If that error is right, look at the bytes that Flush() writes, and at their place. "
-        "Then at each step that removes, cuts or renames a file, also in an earlier Open()";
+        ". If the error is justified, check what Flush() writes, and where. Then check each step "
+        "that removes, truncates or renames a file, including in an earlier Open()";
   }
   FailWithEvidence(std::move(failure), evidence);
 }

@@ -45,10 +45,10 @@ std::string LineOf(const Operation& operation, bool fails) {
 // The log has crashed in this call, or has stopped itself.
 std::string StepOfStop(LogCall::Kind kind) {
   if (kind == LogCall::Kind::kOpen)
-    return "the code that has crashed. If the disk has records, also the Flush() that has written "
-           "them, and the indexes that earlier calls have left for it";
-  return "the code that has crashed, and the log's earlier calls: one of them, also Open() or "
-         "Flush(), may have left an index that does not fit the entries";
+    return "Check the code that crashed. If the disk has records, also check the Flush() that "
+           "wrote them, and the indexes that earlier calls left for it";
+  return "Check the code that crashed. Then check whether an earlier call, including Open() or "
+         "Flush(), left an index that does not match the entries";
 }
 
 [[noreturn]] void FailForOperation(sim::NodeId node) {
@@ -206,7 +206,7 @@ void LogWatch::Flushed(const LogAnswer& answer) {
     Fail(storage_rules::kFlushes,
          "Flush() has failed, though the disk has reported no error. It returned " +
              ErrorInWords(answer.error),
-         "Flush(), or the call that has made this error");
+         "Check Flush(), or the call that caused this error");
   }
   model_.Keep({LogCall::Kind::kFlush, disk_.operations(), life_.error});
   if (std::exchange(life_.has_appended, false)) old_before_ = life_.synced;
@@ -218,9 +218,9 @@ void LogWatch::Flushed(const LogAnswer& answer) {
                         life_.written, life_.allowed);
     if (sim::Excuse(storage_rules::kFewBytes, message)) return;
     Fail(storage_rules::kFewBytes, message,
-         "the calls of Write(): a change adds a record, and old records stay where they are. "
-         "Then the log's note of the changes that it has already written: Flush() and Open() must "
-         "set it");
+         "Check the calls to Write(): each change should add a record and leave old records in "
+         "place. Then check that Flush() and Open() keep track of which changes are already "
+         "written");
   }
 }
 

@@ -21,64 +21,67 @@ using enum sim::Verdict;
 
 // clang-format off
 inline constexpr Rule kDurable{"storage.durable", kSafety, "SA", "this lab",
-    "Open() returns the effect of each call before the last successful Flush().",
+    "The result of Open() reflects every call made before the last successful Flush().",
     {}, Rule::kAboutSaves,
-    "The syncs in Flush(), and the way in which Open() reads the records."};
+    "Check the syncs in Flush(), and how Open() reads the records."};
 inline constexpr Rule kPrefix{"storage.prefix", kSafety, "SA", "this lab",
-    "Open() returns the log as it was after some call. It has no hole, and no invented entry.",
+    "Open() returns the log as it was after some call, with no holes and no invented entries.",
     {}, Rule::kAboutSaves,
-    "The checksums, and the place at which Open() stops reading."};
+    "Check the checksums, and where Open() stops reading."};
 inline constexpr Rule kStable{"storage.stable", kSafety, "SA", "this lab",
-    "The result of Open() is final. A later crash removes nothing from it, and brings no lost "
-    "entry back.", {}, Rule::kAboutSaves,
-    "Open(): it must remove the bytes behind the last whole record, and sync this."};
+    "The result of Open() is final: a later crash neither removes anything from it nor brings "
+    "back a lost entry.", {}, Rule::kAboutSaves,
+    "Check that Open() removes the bytes after the last complete record, and then syncs."};
 inline constexpr Rule kStarts{"storage.starts", kLiveness, "SA", "this lab",
-    "Open() succeeds after any crashes. It may fail only if one of its own operations gets an "
-    "error from the disk, or if synced bytes are damaged.", {}, Rule::kAboutSaves,
-    "The place in Open() that returns the error."};
+    "Open() succeeds after any sequence of crashes. It may fail only if one of its own disk "
+    "operations fails, or if synced bytes are damaged.", {}, Rule::kAboutSaves,
+    "Find where Open() returns this error."};
 inline constexpr Rule kFlushes{"storage.flushes", kLiveness, "SA", "this lab",
-    "Flush() succeeds, unless the disk has reported an error since the start.",
+    "Flush() succeeds unless the disk has reported an error since the process started.",
     {}, Rule::kAboutSaves,
-    "The place in Flush() that returns the error."};
+    "Find where Flush() returns this error."};
 inline constexpr MainTask kFewBytes{"storage.few-bytes", kBudget, "SA", "this lab",
-    "After Open(), a log writes at most {0} times the bytes that it gets. It may add {1} bytes for "
-    "each call, and {2} bytes once.", {4, 512, 16'384}, Rule::kAboutSaves,
-    "The bytes that Flush() writes: only the new ones."};
+    "After Open(), the log writes at most {0} times as many bytes as it is given, plus {1} bytes "
+    "per call, plus a fixed {2} bytes.", {4, 512, 16'384}, Rule::kAboutSaves,
+    "Check that Flush() writes only the new data."};
 inline constexpr Conduct kFewSyncs{"storage.few-syncs", kBudget, "SA", "this lab",
-    "{0} short entries and one Flush() need at most {1} syncs on average.",
+    "Appending {0} short entries and calling Flush() once takes at most {1} syncs on average.",
     {40, 6}, Rule::kAboutSaves,
-    "The syncs in Append() and Flush()."};
+    "Check the syncs in Append() and Flush()."};
 
 inline constexpr Rule kTogether{"storage.together", kSafety, "SB", "Raft paper, Figure 2 and section 7",
-    "Term and vote change together. A snapshot and its index change together, and the entries "
-    "begin right behind it.", {}, Rule::kAboutSaves,
-    "The records for the term, the vote and the snapshot, and the order of their writes."};
+    "The term and vote change together, as do a snapshot and its index. The entries start "
+    "immediately after that index.", {}, Rule::kAboutSaves,
+    "Check the records for the term, vote and snapshot, and the order in which they are written."};
 inline constexpr MainTask kKeepsVotes{"storage.durable.no-vote", kSafety, "SB", "Raft paper, Figure 2",
-    "The log stores term and vote at all: Open() does not return all flushed entries without any "
-    "term.", {}, Rule::kAboutSaves,
-    "SaveTermAndVote(), the record that Flush() writes for it, and its reading in Open()."};
-inline constexpr MainTask kWritesChanges{"storage.few-bytes.rewrite", kBudget, "SB", "this lab",
-    "The log stays a log when it has a vote: a Flush() writes the changes, and not most of the "
-    "contents again.", {}, Rule::kAboutSaves,
-    "The bytes that Flush() writes for an entry, a vote and a truncation: one record for each."};
-inline constexpr Rule kAfterError{"storage.after-error", kSafety, "SB", "this lab",
-    "After an error of the disk, Flush() and Open() succeed only if their result is durable.",
+    "The log stores the term and vote: Open() does not return all flushed entries but no term.",
     {}, Rule::kAboutSaves,
-    "Each operation of the disk whose result is not checked."};
+    "Check SaveTermAndVote(), the record that Flush() writes for it, and how Open() reads that "
+    "record."};
+inline constexpr MainTask kWritesChanges{"storage.few-bytes.rewrite", kBudget, "SB", "this lab",
+    "Even after a term and vote are saved, Flush() writes the changes instead of rewriting most "
+    "of the log.", {}, Rule::kAboutSaves,
+    "Check that Flush() writes just one record for each entry, vote or truncation."};
+inline constexpr Rule kAfterError{"storage.after-error", kSafety, "SB", "this lab",
+    "After a disk error, Flush() and Open() succeed only if their result is durable.",
+    {}, Rule::kAboutSaves,
+    "Check the result of every disk operation."};
 inline constexpr Conduct kFreesSpace{"storage.frees-space", kBudget, "SB", "this lab",
-    "After a snapshot and a Flush(), the files have at most {0} times the bytes of the snapshot and "
-    "the remaining entries, and {1} bytes more.", {3, 16'384}, Rule::kAboutSaves,
-    "The removal of old files or bytes after a snapshot."};
+    "After a snapshot and a Flush(), the files total at most {0} times the size of the snapshot "
+    "and the remaining entries, plus {1} bytes.", {3, 16'384}, Rule::kAboutSaves,
+    "Check that old files or bytes are removed after a snapshot."};
 
 inline constexpr Rule kHonest{"storage.honest", kSafety, "SC", "Protocol-Aware Recovery (FAST 2018)",
-    "After damage to synced bytes, Open() returns the right contents or an error.",
+    "After damage to synced bytes, Open() returns either the correct contents or an error.",
     {}, Rule::kAboutSaves,
-    "Open(): a bad record with flushed data behind it is not a torn write."};
+    "Check Open(): an invalid record followed by flushed data is not a torn write."};
 inline constexpr MainTask kNoticesDamage{"storage.honest.never", kSafety, "SC",
     "Protocol-Aware Recovery (FAST 2018)",
-    "The log detects damage at all: Open() reports or repairs it in the middle of a log.",
+    "The log detects damage: Open() reports or repairs a damaged sector in the middle of the "
+    "log.",
     {}, Rule::kAboutSaves,
-    "Open(): it must tell a damaged record from a torn write, and return an error for damage."};
+    "Check that Open() distinguishes a damaged record from a torn write, and returns an error "
+    "for damage."};
 // clang-format on
 
 #if __has_include("tests/oracles/rules.h")

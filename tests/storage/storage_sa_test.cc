@@ -21,7 +21,7 @@ void AddBatch(LogBench& log, int entries, int64_t bytes) {
   log.Flush();
 }
 
-LAB_TEST(LogSA, Reopen, 4, "Flushed entries are there after a restart") {
+LAB_TEST(LogSA, Reopen, 4, "Flushed entries survive a restart") {
   LogBench log(world);
   for (int round = 0; round < 4; ++round) {
     log.Open();
@@ -33,7 +33,7 @@ LAB_TEST(LogSA, Reopen, 4, "Flushed entries are there after a restart") {
   log.Open();
 }
 
-LAB_TEST(LogSA, AnyBytes, 8, "An entry may have any bytes, or none") {
+LAB_TEST(LogSA, AnyBytes, 8, "Entries may be empty or contain arbitrary bytes") {
   LogBench log(world);
   log.Open();
   AddBatch(log, 2, 20);
@@ -82,7 +82,7 @@ LAB_TEST(LogSA, EveryOperation, 18, "The power fails after each operation") {
   log.CheckCost();
 }
 
-LAB_TEST(LogSA, EveryCombination, 16, "Unsynced sectors survive in each combination") {
+LAB_TEST(LogSA, EveryCombination, 16, "Unsynced sectors survive in every combination") {
   LogBench log(world);
   log.Open();
   AddBatch(log, 1, log.Between(8, 72));
@@ -93,7 +93,7 @@ LAB_TEST(LogSA, EveryCombination, 16, "Unsynced sectors survive in each combinat
 }
 
 // A leader sends lost entries again. If the last one differs, its old version must stay lost.
-LAB_TEST(LogSA, OldRecords, 12, "The rest of a torn write never comes back") {
+LAB_TEST(LogSA, OldRecords, 12, "The remains of a torn write never reappear") {
   LogBench log(world);
   log.Open();
   AddBatch(log, 1, log.Between(8, 72));
@@ -130,7 +130,7 @@ LAB_TEST(LogSA, KilledProcess, 12, "A process dies, and the power fails after th
   log.CheckCost();
 }
 
-LAB_TEST(LogSA, ManyCuts, 12, "One log lives through many power cuts") {
+LAB_TEST(LogSA, ManyCuts, 12, "One log survives many power cuts") {
   LogBench log(world);
   for (int life = 0; life < 40; ++life) {
     log.Open();
@@ -167,7 +167,7 @@ LAB_TEST(LogSA, FewSyncs, 6, "Many entries share the syncs of one Flush()") {
     log.now().Fail(storage_rules::kFewSyncs,
                    absl::StrFormat("%d calls of Flush() and their entries have needed %d syncs",
                                    kBatches, syncs),
-                   "Append(): an entry need not be durable before the next Flush()");
+                   "Check Append(): an entry need not be durable before the next Flush()");
   }
   log.CutPower();
   log.Open();

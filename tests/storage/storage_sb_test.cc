@@ -120,7 +120,7 @@ LAB_TEST(LogSB, LostRename, 3, "The power fails just before a snapshot is durabl
   log.CheckCost();
 }
 
-LAB_TEST(LogSB, Snapshots, 12, "A snapshot replaces its entries in one step") {
+LAB_TEST(LogSB, Snapshots, 12, "A snapshot replaces its entries atomically") {
   LogBench log(world);
   Fill(log, 4, log.Between(20, 150));
   const auto moments = log.Record([&] {
@@ -161,7 +161,7 @@ LAB_TEST(LogSB, LongLog, 6, "A snapshot replaces a long log") {
   log.CheckCost();
 }
 
-LAB_TEST(LogSB, Order, 9, "Changes of different kinds survive in their order") {
+LAB_TEST(LogSB, Order, 9, "Different kinds of changes survive in order") {
   LogBench log(world);
   Fill(log, 2, 60);
   const auto moments = log.Record([&] {
@@ -203,7 +203,7 @@ LAB_TEST(LogSB, CutInRecovery, 9, "The power fails again, after each operation o
   log.CheckCost();
 }
 
-LAB_TEST(LogSB, FreesSpace, 6, "A snapshot frees the space of its entries") {
+LAB_TEST(LogSB, FreesSpace, 6, "A snapshot frees the space used by its entries") {
   constexpr int64_t kSnapshotBytes = 4000;
   constexpr int64_t kEntryBytes = 500;
   constexpr int64_t kMost = storage_rules::kFreesSpace.count(0) * (kSnapshotBytes + kEntryBytes) +
@@ -223,16 +223,16 @@ LAB_TEST(LogSB, FreesSpace, 6, "A snapshot frees the space of its entries") {
     int64_t bytes = 0;
     for (const auto& [name, file] : log.now().disk().Files()) bytes += std::ssize(file);
     if (bytes <= kMost) continue;
-    log.now().Fail(
-        storage_rules::kFreesSpace,
-        absl::StrFormat("the files have %d bytes after a snapshot; wanted at most %d", bytes,
-                        kMost),
-        "SaveSnapshot() and Flush(): old entries, old snapshots and half-made files must go");
+    log.now().Fail(storage_rules::kFreesSpace,
+                   absl::StrFormat("the files have %d bytes after a snapshot; wanted at most %d",
+                                   bytes, kMost),
+                   "Check that SaveSnapshot() and Flush() remove old entries, old snapshots and "
+                   "partly written files");
   }
   log.CheckCost();
 }
 
-LAB_TEST(LogSB, Everything, 9, "Random calls meet crashes and errors") {
+LAB_TEST(LogSB, Everything, 9, "Random calls with crashes and disk errors") {
   LogBench log(world);
   for (int life = 0; life < 60; ++life) {
     const bool has_error = log.Between(0, 3) == 0;
@@ -251,7 +251,7 @@ LAB_TEST(LogSB, Everything, 9, "Random calls meet crashes and errors") {
   log.CheckCost();
 }
 
-LAB_TEST(LogSB, FewBytes, 3, "Votes and truncations are cheap, also after a snapshot") {
+LAB_TEST(LogSB, FewBytes, 3, "Votes and truncations are cheap, even after a snapshot") {
   LogBench log(world);
   Fill(log, 10, 1000);
   log.SaveSnapshot(1, log.NewBytes(10'000));
@@ -292,14 +292,14 @@ void CutPowerAndRecover(LogBench& log) {
   log.ForEachPowerCut({log.now()}, {.outcomes = 3}, [&] { log.CheckRecovery(); });
 }
 
-LAB_TEST(ErrorSB, EveryOperation, 8, "Each operation fails once, and then the power") {
+LAB_TEST(ErrorSB, EveryOperation, 8, "Each operation fails once, followed by a power cut") {
   LogBench log(world);
   ForEachError(
       log, /*is_full=*/false, [&] { ChangeEverything(log); }, [&] { CutPowerAndRecover(log); });
   log.CheckCost();
 }
 
-LAB_TEST(ErrorSB, FullDisk, 4, "The disk is full, and has room again after a restart") {
+LAB_TEST(ErrorSB, FullDisk, 4, "The disk fills up, then has space after a restart") {
   LogBench log(world);
   Fill(log, 1, 100);
   log.KillProcess();

@@ -42,16 +42,16 @@ void SurvivePowerCuts(sim::World& world, const Cluster::Options& options) {
   AgreeSeveralTimes(cluster, cluster.size(), 1);
 }
 
-LAB_TEST(PowerSC, AllServers, 5, "All servers lose power in the middle of their saves") {
+LAB_TEST(PowerSC, AllServers, 5, "All servers lose power while saving") {
   SurvivePowerCuts(world, {.servers = 5});
 }
 
-LAB_TEST(PowerSC, WithSnapshots, 5, "The same with snapshots") {
+LAB_TEST(PowerSC, WithSnapshots, 5, "All servers lose power while saving, with snapshots") {
   SurvivePowerCuts(world, {.servers = 3, .snapshots = true});
 }
 
 // If the damaged server forgot its entries, it could elect a leader that lacks them.
-LAB_TEST(PowerSC, DamagedServer, 20, "A damaged server stays out, and the majority goes on") {
+LAB_TEST(PowerSC, DamagedServer, 20, "A damaged server stays down; the majority continues") {
   LoggedServers::Install(world);
   Cluster cluster(world, {.servers = 3});
   AgreeSeveralTimes(cluster, 3, 1);

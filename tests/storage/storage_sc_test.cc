@@ -95,7 +95,7 @@ LAB_TEST(DamageSC, Entries, 35, "Each old sector of a log is damaged") {
   log.CheckCost();
 }
 
-LAB_TEST(DamageSC, Votes, 25, "Damage brings back no old vote and no removed entry") {
+LAB_TEST(DamageSC, Votes, 25, "Damage never revives an old vote or a removed entry") {
   LogBench log(world);
   log.Open();
   log.SaveTermAndVote(1, 0);
