@@ -42,7 +42,7 @@ LAB_TEST(Coord5A, Basic, 6, "Two clients share a tree") {
   cluster.Do(0, {Sync(), Get("/jobs/a"), Exists("/jobs/b"), Children("/jobs")});
 }
 
-LAB_TEST(Coord5A, OneClient, 6, "Many calls of one client") {
+LAB_TEST(Coord5A, OneClient, 6, "One client makes many calls") {
   CoordCluster cluster(world, {.servers = 3});
   // Elsewhere, each write would take a heartbeat.
   cluster.ConnectClient(0, {cluster.servers().AwaitOneLeader()});
@@ -61,12 +61,12 @@ LAB_TEST(Coord5A, OneClient, 6, "Many calls of one client") {
                [](const auto&) {
                  return sim::Diagnosis{
                      .step =
-                         "applying an entry: it wakes all waiting handlers; or the handler's wait; "
-                         "or a pause on the way from the clerk to Raft::Start()"};
+                         "Check that applying an entry wakes all waiting handlers, and how they "
+                         "wait. Then look for a pause between the clerk and Raft::Start()"};
                });
 }
 
-LAB_TEST(Coord5A, Counter, 6, "Many clients replace the text of one node") {
+LAB_TEST(Coord5A, Counter, 6, "Many clients update the same node") {
   constexpr int kClients = 10;
   CoordCluster cluster(world, {.clients = kClients});
   cluster.Do(0, Create("/count", cluster.NewText()));
@@ -80,7 +80,7 @@ LAB_TEST(Coord5A, Counter, 6, "Many clients replace the text of one node") {
   SleepMillis(1200);
 }
 
-LAB_TEST(Coord5A, Names, 6, "A number is never given twice") {
+LAB_TEST(Coord5A, Names, 6, "Sequence numbers are never reused") {
   constexpr int kClients = 10;
   CoordCluster cluster(world, {.clients = kClients, .max_raft_state = kSmallRaftState});
   cluster.Do(0, Create("/q", cluster.NewText()));
@@ -95,7 +95,7 @@ LAB_TEST(Coord5A, Names, 6, "A number is never given twice") {
   for (int server = 0; server < 5; ++server) cluster.servers().Crash(server);
 }
 
-LAB_TEST(Coord5A, OnceOnly, 7, "A write whose answer is lost happens once") {
+LAB_TEST(Coord5A, OnceOnly, 7, "A write whose reply is lost takes effect once") {
   const bool has_snapshots = world.choices("test").Chance(2, 3, "snapshots");
   CoordCluster cluster(world,
                        {.servers = 3, .max_raft_state = has_snapshots ? kSmallRaftState : 0});
@@ -112,7 +112,7 @@ LAB_TEST(Coord5A, OnceOnly, 7, "A write whose answer is lost happens once") {
   }
 }
 
-LAB_TEST(Coord5A, OldRequests, 3, "Copies of old requests arrive after a restart") {
+LAB_TEST(Coord5A, OldRequests, 3, "Duplicates of old requests arrive after a restart") {
   const bool has_snapshots = world.choices("test").Chance(2, 3, "snapshots");
   CoordCluster cluster(world,
                        {.servers = 3, .max_raft_state = has_snapshots ? kSmallRaftState : 0});
@@ -141,7 +141,7 @@ void ShowChange(CoordCluster& cluster, const Operation& change, uint64_t way) {
   for (int i = 0; i < 20 && cluster.Do(0, Get("/a")).zxid < zxid; ++i) SleepMillis(50);
 }
 
-LAB_TEST(Coord5A, NeverBack, 7, "A client that changes the server sees no older state") {
+LAB_TEST(Coord5A, NeverBack, 7, "A client that switches servers never sees older state") {
   CoordCluster cluster(world, {.clients = 2});
   cluster.Do(1, Create("/a", cluster.NewText()));
   const std::vector<Operation> changes = {Set("/a", cluster.NewText()), Delete("/a"),
@@ -161,7 +161,7 @@ LAB_TEST(Coord5A, NeverBack, 7, "A client that changes the server sees no older 
   }
 }
 
-LAB_TEST(Coord5A, NoLeader, 2, "Clerks and servers pause while nobody leads") {
+LAB_TEST(Coord5A, NoLeader, 2, "Clerks and servers pause while there is no leader") {
   CoordCluster cluster(world, {.servers = 3});
   labrpc::Network& network = cluster.servers().network();
   // All calls of the service get their answers at once, but no election ends.
@@ -173,14 +173,14 @@ LAB_TEST(Coord5A, NoLeader, 2, "Clerks and servers pause while nobody leads") {
 }
 
 // No copy is as new as the client until the new leader commits an entry (section 8 of the Raft paper).
-LAB_TEST(Coord5A, OnlyReads, 2, "All servers restart, and then nobody writes") {
+LAB_TEST(Coord5A, OnlyReads, 2, "All servers restart, and then clients only read") {
   CoordCluster cluster(world, {.clients = 1});
   cluster.Do(0, Create("/a", cluster.NewText()));
   for (const int server : cluster.servers().Shuffled()) cluster.servers().RestartAndConnect(server);
   cluster.Do(0, Get("/a"));
 }
 
-LAB_TEST(Coord5A, Minority, 6, "A minority answers no write") {
+LAB_TEST(Coord5A, Minority, 6, "A minority cannot complete a write") {
   CoordCluster cluster(world, {.clients = 4});
   cluster.Do(0, Create("/a", cluster.NewText()));
   std::vector<int> majority;
@@ -195,7 +195,7 @@ LAB_TEST(Coord5A, Minority, 6, "A minority answers no write") {
   cluster.Do(3, Get("/a"));
 }
 
-LAB_TEST(Coord5A, LocalReads, 5, "Reads cost no messages between servers") {
+LAB_TEST(Coord5A, LocalReads, 5, "Reads need no messages between servers") {
   constexpr int kReads = 400;
   CoordCluster cluster(world, {.servers = 3});
   cluster.Do(0, Create("/a", cluster.NewText()));
@@ -210,18 +210,19 @@ LAB_TEST(Coord5A, LocalReads, 5, "Reads cost no messages between servers") {
   const bool are_local = calls < kReads / coord_rules::kLocalReads.count();
   sim::CountOccasion(coord_rules::kLocalReads, /*is_done=*/are_local);
   if (are_local) return;
-  cluster.Fail(coord_rules::kLocalReads,
-               absl::StrFormat("during %d reads of one client, the servers called each other %d "
-                               "times. A server answers a read from its own copy of the tree",
-                               kReads, calls),
-               [](const auto&) {
-                 return sim::Diagnosis{.step =
-                                           "the decision that a request only reads: in the clerk, "
-                                           "and in the server's handler"};
-               });
+  cluster.Fail(
+      coord_rules::kLocalReads,
+      absl::StrFormat("during %d reads of one client, the servers called each other %d "
+                      "times. A server answers a read from its own copy of the tree",
+                      kReads, calls),
+      [](const auto&) {
+        return sim::Diagnosis{
+            .step =
+                "Check how the clerk and the server's handler decide that a request is read-only"};
+      });
 }
 
-LAB_TEST(Coord5A, Sync, 6, "A leader that was deposed answers no Sync") {
+LAB_TEST(Coord5A, Sync, 6, "A deposed leader cannot complete a Sync") {
   CoordCluster cluster(world, {.clients = 2});
   cluster.Do(0, Create("/a", cluster.NewText()));
   const int leader = cluster.servers().AwaitOneLeader();
@@ -235,7 +236,7 @@ LAB_TEST(Coord5A, Sync, 6, "A leader that was deposed answers no Sync") {
   SleepMillis(1500);
 }
 
-LAB_TEST(Coord5A, Order, 7, "Operations happen in the order of their list") {
+LAB_TEST(Coord5A, Order, 7, "Operations take effect in list order") {
   CoordCluster cluster(world, {.reliable = false});
   cluster.Do(0, Create("/a", cluster.NewText()));
   for (int round = 0; round < 8; ++round) {
@@ -257,9 +258,7 @@ LAB_TEST(Coord5A, Unreliable, 6, "An unreliable network") {
 
 LAB_TEST(Coord5A, Partitions, 6, "Partitions") { RunTreeWorkload(world, {.partitions = true}); }
 
-LAB_TEST(Coord5A, Restarts, 6, "Servers lose their power") {
-  RunTreeWorkload(world, {.crashes = true});
-}
+LAB_TEST(Coord5A, Restarts, 6, "Servers lose power") { RunTreeWorkload(world, {.crashes = true}); }
 
 LAB_TEST(Coord5A, Snapshots, 6, "All faults together, with snapshots") {
   RunTreeWorkload(
@@ -269,7 +268,7 @@ LAB_TEST(Coord5A, Snapshots, 6, "All faults together, with snapshots") {
 
 LAB_TEST(Coord5A, Swarm, 4, "Operations under changing faults") { RunTreeSwarm(world, 0); }
 
-LAB_TEST(Coord5A, SwarmSnapshots, 4, "The same with snapshots") {
+LAB_TEST(Coord5A, SwarmSnapshots, 4, "Operations under changing faults, with snapshots") {
   RunTreeSwarm(world, kSmallRaftState);
 }
 
@@ -281,7 +280,7 @@ LAB_TEST(Coord5A, Windows, 3, "An input arrives between two critical sections") 
   });
 }
 
-LAB_TEST(Coord5A, LeadsAgain, 2, "A waiting request loses its index, and its server leads again") {
+LAB_TEST(Coord5A, LeadsAgain, 2, "A pending entry is overwritten, and its server is re-elected") {
   CoordCluster cluster(world, {.servers = 3, .clients = 3});
   cluster.Do(0, Create("/a", cluster.NewText()));
   const auto begin = [&](int client, int server) {

@@ -21,7 +21,7 @@ constexpr absl::Duration kShortTimeout = coord_rules::kSessionLives.time();
 // It leaves time for an election and a slow retry.
 constexpr absl::Duration kLongTimeout = absl::Seconds(5);
 
-LAB_TEST(Coord5B, CutOffServer, 4, "A clerk leaves a server that is cut off from the others") {
+LAB_TEST(Coord5B, CutOffServer, 4, "A clerk switches away from a partitioned server") {
   CoordCluster cluster(world, {.servers = 3, .session_timeout = kLongTimeout});
   Cluster& servers = cluster.servers();
   const int leader = servers.AwaitOneLeader();
@@ -52,7 +52,7 @@ void LetLead(Cluster& servers, int server) {
   for (const labrpc::Call& call : network.Held()) network.Lose(call.id);
 }
 
-LAB_TEST(Coord5B, LeadsAgain, 4, "A server that leads again has no old news") {
+LAB_TEST(Coord5B, LeadsAgain, 4, "A re-elected leader discards its old session deadlines") {
   CoordCluster cluster(world, {.servers = 3, .session_timeout = kLongTimeout});
   Cluster& servers = cluster.servers();
   MoveIn(cluster, 0);
@@ -101,18 +101,17 @@ void CheckQuietLog(CoordCluster& cluster) {
   SleepMillis(1000);
   const int64_t entries = cluster.servers().last_committed() - before;
   if (entries <= coord_rules::kQuietLog.count()) return;
-  cluster.Fail(
-      coord_rules::kQuietLog,
-      absl::StrFormat("the log has grown by %d entries in a second, but no client calls "
-                      "anything, and all silent sessions have ended",
-                      entries),
-      [](const auto&) {
-        return sim::Diagnosis{
-            .step = "the leader's search for silent sessions: it skips those that have ended"};
-      });
+  cluster.Fail(coord_rules::kQuietLog,
+               absl::StrFormat("the log has grown by %d entries in a second, but no client calls "
+                               "anything, and all silent sessions have ended",
+                               entries),
+               [](const auto&) {
+                 return sim::Diagnosis{
+                     .step = "Make the leader skip ended sessions when it looks for silent ones"};
+               });
 }
 
-LAB_TEST(Coord5B, ManyEnds, 4, "Each session has its own timeout, and its own end") {
+LAB_TEST(Coord5B, ManyEnds, 4, "Each session expires after its own timeout") {
   constexpr int kLost = 4;
   constexpr int kPatient = kLost;
   constexpr int kReader = kLost + 1;
@@ -141,14 +140,13 @@ LAB_TEST(Coord5B, ManyEnds, 4, "Each session has its own timeout, and its own en
                       "is 60 s. Other clients have shorter timeouts",
                       kPatient),
       [](const auto&) {
-        return sim::Diagnosis{
-            .step =
-                "the leader's search for silent sessions: each has its own timeout and its own "
-                "time; or the timeout's way from the clerk into the session"};
+        return sim::Diagnosis{.step =
+                                  "Check that the leader keeps a separate timeout and deadline per "
+                                  "session, and that the clerk's timeout is stored in its session"};
       });
 }
 
-LAB_TEST(Coord5B, InDoubt, 4, "A write is carried out, and its session ends before the answer") {
+LAB_TEST(Coord5B, InDoubt, 4, "A write is executed, but its session ends before the reply") {
   CoordCluster cluster(world, {.servers = 3,
                                .clients = 2,
                                .max_raft_state = kSmallRaftState,

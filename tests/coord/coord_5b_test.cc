@@ -29,7 +29,7 @@ using coord::Get;
 using coord::Set;
 using coord::Sync;
 
-LAB_TEST(Coord5B, Ephemeral, 8, "What an ephemeral node can do") {
+LAB_TEST(Coord5B, Ephemeral, 8, "Operations on ephemeral nodes") {
   CoordCluster cluster(world, {.servers = 3, .clients = 2});
   cluster.Do(0, Ephemeral(Create("/e", cluster.NewText())));
   cluster.Do(1, {Sync(), Get("/e"), Create("/e/a", cluster.NewText()),
@@ -37,7 +37,7 @@ LAB_TEST(Coord5B, Ephemeral, 8, "What an ephemeral node can do") {
   cluster.Do(1, {Numbered(Ephemeral(Create("/n", cluster.NewText()))), Delete("/e")});
 }
 
-LAB_TEST(Coord5B, Alive, 12, "A client that is heard keeps its session") {
+LAB_TEST(Coord5B, Alive, 12, "A connected client keeps its session") {
   CoordCluster cluster(world, {.clients = 4, .session_timeout = absl::Seconds(2)});
   for (int client = 0; client < 4; ++client) MoveIn(cluster, client);
   // Client 1 only reads, at a single server. Client 2 changes the server. Client 3 is silent.
@@ -56,7 +56,7 @@ LAB_TEST(Coord5B, Alive, 12, "A client that is heard keeps its session") {
   }
 }
 
-LAB_TEST(Coord5B, NewLeader, 12, "A new leader gives each client its full time") {
+LAB_TEST(Coord5B, NewLeader, 12, "A new leader gives each client its full timeout") {
   CoordCluster cluster(world, {.clients = 3, .session_timeout = absl::Seconds(4)});
   for (int client = 0; client < 3; ++client) MoveIn(cluster, client);
   for (int round = 0; round < 2; ++round) {
@@ -77,7 +77,7 @@ LAB_TEST(Coord5B, NewLeader, 12, "A new leader gives each client its full time")
   }
 }
 
-LAB_TEST(Coord5B, Gone, 14, "The nodes of a lost client go together") {
+LAB_TEST(Coord5B, Gone, 14, "A lost client's nodes are deleted together") {
   constexpr absl::Duration kTimeout = absl::Milliseconds(2900);  // no whole number of seconds
   CoordCluster cluster(world, {.clients = 2, .session_timeout = kTimeout});
   MoveIn(cluster, 0, 10);
@@ -151,7 +151,7 @@ LAB_TEST(Coord5B, ComesBack, 12, "A client learns that its session has ended") {
   CheckRefused(cluster, 0, Create("/b", cluster.NewText()));
 }
 
-LAB_TEST(Coord5B, LateCreate, 12, "A request that comes after the end of its session") {
+LAB_TEST(Coord5B, LateCreate, 12, "A request arrives after its session has ended") {
   CoordCluster cluster(world, {.clients = 2, .session_timeout = absl::Seconds(1)});
   MoveIn(cluster, 0);
   cluster.MayEnd(0);
@@ -173,7 +173,7 @@ LAB_TEST(Coord5B, LateCreate, 12, "A request that comes after the end of its ses
   SleepMillis(500);
 }
 
-LAB_TEST(Coord5B, MadeAgain, 8, "A node that another client has made again stays") {
+LAB_TEST(Coord5B, MadeAgain, 8, "A node recreated by another client survives") {
   CoordCluster cluster(world, {.clients = 3, .session_timeout = absl::Seconds(2)});
   MoveIn(cluster, 0);
   cluster.Do(0, Ephemeral(Create("/x", cluster.NewText())));
@@ -235,7 +235,7 @@ LAB_TEST(Coord5B, Windows, 3, "An input arrives between two critical sections") 
   cluster.Close(2);
 }
 
-LAB_TEST(Coord5B, LostProposal, 3, "A leader loses the end of a session, and leads again") {
+LAB_TEST(Coord5B, LostProposal, 3, "A leader's expiry entry is lost before re-election") {
   // The other leaders are gone before their own timeout for the session.
   constexpr absl::Duration kTimeout = absl::Seconds(5);
   CoordCluster cluster(world, {.servers = 3,

@@ -67,7 +67,7 @@ void DoPart(CoordCluster& cluster, int client, const std::vector<WatchCase>& cas
   if (!list.empty()) cluster.Do(client, list);
 }
 
-LAB_TEST(Coord5C, Away, 8, "A client that was away hears of each kind of change") {
+LAB_TEST(Coord5C, Away, 8, "A reconnected client learns of every kind of change") {
   CoordCluster cluster(world, {.servers = 3, .clients = 2, .max_raft_state = kSmallRaftState});
   std::vector<WatchCase> cases;
   for (int copy = cluster.chance().Chance(1, 2, "many watches") ? 6 : 1; copy > 0; --copy) {
@@ -89,7 +89,7 @@ LAB_TEST(Coord5C, Away, 8, "A client that was away hears of each kind of change"
   }
   cluster.ConnectClient(0, {cluster.servers().After(server), cluster.servers().After(server, 2)});
   for (const WatchCase& one : cases) {
-    AwaitEvent(cluster, 0, one.path, "its node has changed while it was away");
+    AwaitEvent(cluster, 0, one.path, "its node changed while it was disconnected");
   }
   cluster.Do(0, coord::Sync());
   DoPart(cluster, 1, cases, &WatchCase::later);

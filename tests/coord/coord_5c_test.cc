@@ -66,7 +66,7 @@ LAB_TEST(Coord5C, Events, 20, "Which change causes which event") {
   }
 }
 
-LAB_TEST(Coord5C, NoGap, 15, "No change between a read and its watch") {
+LAB_TEST(Coord5C, NoGap, 15, "No gap between a read and its watch") {
   CoordCluster cluster(world, {.clients = 4});
   cluster.Do(0, Create("/a", cluster.NewText()));
   for (const int client : {1, 2}) {
@@ -85,7 +85,7 @@ LAB_TEST(Coord5C, NoGap, 15, "No change between a read and its watch") {
   SleepMillis(1500);
 }
 
-LAB_TEST(Coord5C, Silent, 15, "A client that calls nobody hears of changes") {
+LAB_TEST(Coord5C, Silent, 15, "An idle client is notified of changes") {
   CoordCluster cluster(world, {.clients = 2});
   cluster.Do(0, Create("/a", cluster.NewText()));
   for (int round = 0; round < 3; ++round) {
@@ -94,14 +94,14 @@ LAB_TEST(Coord5C, Silent, 15, "A client that calls nobody hears of changes") {
     AwaitEvent(cluster, 0, "/a", "the text of its node was replaced");
   }
   cluster.Do(1, Create("/b", cluster.NewText()));
-  AwaitEvent(cluster, 0, "/b", "the node for which it waits was made");
+  AwaitEvent(cluster, 0, "/b", "the node that it is waiting for was created");
   cluster.Do(0, {Watched(Get("/b")), Set("/b", cluster.NewText())});
-  AwaitEvent(cluster, 0, "/b", "the same list has replaced the text after the read");
+  AwaitEvent(cluster, 0, "/b", "a later operation in the same call changed the value");
   cluster.Do(0, Watched(Get("/a")));
   CheckQuiet(cluster, 0);
 }
 
-LAB_TEST(Coord5C, OtherServer, 20, "Watches survive the server") {
+LAB_TEST(Coord5C, OtherServer, 20, "Watches survive a server crash") {
   constexpr int kRounds = 4;
   CoordCluster cluster(world, {.clients = 2});
   Cluster& servers = cluster.servers();
@@ -129,7 +129,7 @@ LAB_TEST(Coord5C, OtherServer, 20, "Watches survive the server") {
   }
 }
 
-LAB_TEST(Coord5C, SessionEnds, 15, "The end of a session is a change, too") {
+LAB_TEST(Coord5C, SessionEnds, 15, "Ending a session triggers watches") {
   CoordCluster cluster(world, {.clients = 3, .session_timeout = absl::Seconds(1)});
   const std::string path = cluster.NewPath(0);
   cluster.Do(0, {Create(CoordCluster::HomeOf(0), cluster.NewText()),
@@ -138,7 +138,7 @@ LAB_TEST(Coord5C, SessionEnds, 15, "The end of a session is a change, too") {
   cluster.Crash(0);
   SleepMillis(1000);
   AwaitEmptyHome(cluster, 2, 0, /*timeout=*/absl::Seconds(1));
-  AwaitEvent(cluster, 1, path, "the node has gone with the session of client 0");
+  AwaitEvent(cluster, 1, path, "the node was deleted when client 0's session ended");
 }
 
 LAB_TEST(Coord5C, Swarm, 15, "Watches under changing faults") {

@@ -21,7 +21,7 @@ using coord::Get;
 using coord::Set;
 using coord::Sync;
 
-LAB_TEST(Coord5D, Observers, 8, "Observers answer reads, and pass on writes") {
+LAB_TEST(Coord5D, Observers, 8, "Observers serve reads and forward writes") {
   constexpr int kClients = 4;
   constexpr int kReads = 300;
   CoordCluster cluster(world, {.servers = 3, .observers = 2, .clients = kClients + 1});
@@ -49,8 +49,7 @@ LAB_TEST(Coord5D, Observers, 8, "Observers answer reads, and pass on writes") {
                                kReads, calls));
 }
 
-LAB_TEST(Coord5D, ObserverKeeps, 3,
-         "A silent client of an observer keeps its session and its watch") {
+LAB_TEST(Coord5D, ObserverKeeps, 3, "An observer's idle client keeps its session and its watch") {
   constexpr absl::Duration kTimeout = absl::Seconds(3);
   CoordCluster cluster(world,
                        {.servers = 3, .observers = 1, .clients = 2, .session_timeout = kTimeout});
@@ -63,7 +62,7 @@ LAB_TEST(Coord5D, ObserverKeeps, 3,
   CheckLives(cluster, 0, coord_rules::kSessionLives, "it could reach an observer all the time");
 }
 
-LAB_TEST(Coord5D, NoVotes, 6, "Observers do not count for a majority") {
+LAB_TEST(Coord5D, NoVotes, 6, "Observers do not count toward a majority") {
   CoordCluster cluster(world, {.servers = 3, .observers = 3, .clients = 3});
   cluster.Do(0, Create("/a", cluster.NewText()));
   for (int client = 0; client < 3; ++client) cluster.ConnectClient(client, {3, 4, 5});
@@ -76,7 +75,7 @@ LAB_TEST(Coord5D, NoVotes, 6, "Observers do not count for a majority") {
   SleepMillis(2000);
 }
 
-LAB_TEST(Coord5D, CatchesUp, 8, "An observer that was away misses nothing") {
+LAB_TEST(Coord5D, CatchesUp, 8, "An observer catches up on everything it missed") {
   CoordCluster cluster(
       world, {.servers = 3, .observers = 1, .clients = 2, .max_raft_state = kSmallRaftState});
   cluster.ConnectClient(0, {3});

@@ -75,7 +75,7 @@ void CheckQuietWaiter(CoordCluster& cluster, int client) {
                                      client, calls, absl::FormatDuration(rule.time(1))));
 }
 
-LAB_TEST(Coord5D, Keeps, 6, "A client keeps the lock until it gives it back") {
+LAB_TEST(Coord5D, Keeps, 6, "A client keeps the lock until it releases it") {
   CoordCluster cluster(
       world, {.servers = 3, .clients = 3, .session_timeout = kLockTimeout, .only_locks = true});
   LockClients locks(cluster, 3);
@@ -165,7 +165,7 @@ void LoseHolders(sim::World& world,
   }
 }
 
-LAB_TEST(Coord5D, Crash, 6, "The lock of a crashed client goes to the next one") {
+LAB_TEST(Coord5D, Crash, 6, "A crashed client's lock passes to the next client") {
   LoseHolders(world, [](CoordCluster& cluster, LockClients& locks, int holder) {
     locks.Restart(holder);
     // Its next session must not take the lock for its own.
@@ -177,13 +177,13 @@ LAB_TEST(Coord5D, Crash, 6, "The lock of a crashed client goes to the next one")
   });
 }
 
-LAB_TEST(Coord5D, CutOff, 8, "A client that is cut off stops in time") {
+LAB_TEST(Coord5D, CutOff, 8, "A disconnected client gives up the lock in time") {
   LoseHolders(world, [](CoordCluster& cluster, LockClients&, int holder) {
     cluster.ConnectClient(holder, {});
   });
 }
 
-LAB_TEST(Coord5D, StandsStill, 8, "A client that stood still knows that its time is over") {
+LAB_TEST(Coord5D, StandsStill, 8, "A paused client notices that its lock has expired") {
   LoseHolders(world, [](CoordCluster& cluster, LockClients& locks, int holder) {
     locks.Pause(holder);
     SleepMillis(1000 + RandomMillis(cluster, 4000));
@@ -192,7 +192,7 @@ LAB_TEST(Coord5D, StandsStill, 8, "A client that stood still knows that its time
   });
 }
 
-LAB_TEST(Coord5D, OldLeader, 8, "An old leader cannot keep a session") {
+LAB_TEST(Coord5D, OldLeader, 8, "A deposed leader cannot keep a session alive") {
   LoseHolders(world, [](CoordCluster& cluster, LockClients& locks, int holder) {
     cluster.servers().HealAll();
     std::vector<int> majority;
@@ -211,7 +211,7 @@ LAB_TEST(Coord5D, OldLeader, 8, "An old leader cannot keep a session") {
   });
 }
 
-LAB_TEST(Coord5D, LastMoment, 4, "A client comes back when its session is about to end") {
+LAB_TEST(Coord5D, LastMoment, 4, "A client reconnects just before its session expires") {
   CoordCluster cluster(world, {.servers = 3,
                                .clients = 2,
                                .slowest_save = absl::Milliseconds(20),
@@ -260,7 +260,7 @@ LAB_TEST(Coord5D, WaiterDies, 6, "Two clients in the queue lose their sessions")
   locks.AwaitRefusal(cut_off);
 }
 
-LAB_TEST(Coord5D, Election, 6, "All clients can ask who leads") {
+LAB_TEST(Coord5D, Election, 6, "Any client can ask who the leader is") {
   constexpr int kClients = 4;
   CoordCluster cluster(
       world, {.clients = kClients + 1, .session_timeout = kLockTimeout, .only_locks = true});

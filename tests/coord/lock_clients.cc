@@ -77,8 +77,8 @@ void LockClients::FailForLateness(int client) {
                                   client, absl::FormatDuration(kLongestTurn)),
                   [](const auto&) {
                     return sim::Diagnosis{.step =
-                                              "Holder(): it does not wait for a release, and "
-                                              "it returns as soon as it has read the name"};
+                                              "Make Holder() return as soon as it has read the "
+                                              "name, without waiting for a release"};
                   });
   }
   FailForStuckLock(
@@ -228,8 +228,8 @@ void LockClients::Release(int client) {
         absl::StrFormat("client %d's Release() has returned, and Holds() is still true", client),
         [](const auto&) {
           return sim::Diagnosis{.step =
-                                    "Release(): its note that the client has no lock; or Holds(), "
-                                    "which reads that note"};
+                                    "Check that Release() records that the lock is no longer held, "
+                                    "and that Holds() reads this"};
         });
   }
 }
@@ -268,11 +268,12 @@ void LockClients::CheckAlone(int client) {
     if (other == client || !Holds(other) || !Holds(client)) continue;
     const bool never_waits = turns_ == 2 && !may_end_ && !has_faults_;
     if (never_waits) sim::CountOccasion(coord_rules::kQueuesClients, /*is_done=*/false);
-    cluster_.Fail(never_waits ? coord_rules::kQueuesClients : coord_rules::kOneHolder,
-                  absl::StrFormat("client %d has got the lock while client %d held it: for "
-                                  "both, Holds() was true",
-                                  client, other),
-                  OfLock({client, other}));
+    cluster_.Fail(
+        never_waits ? coord_rules::kQueuesClients : coord_rules::kOneHolder,
+        absl::StrFormat(
+            "client %d acquired the lock while client %d held it: Holds() was true for both",
+            client, other),
+        OfLock({client, other}));
   }
 }
 
@@ -355,8 +356,8 @@ void LockClients::Close(int client) {
         absl::StrFormat("client %d's Close() has returned, and Holds() is still true", client),
         [](const auto&) {
           return sim::Diagnosis{.step =
-                                    "the clerk's answer to Holds() on how long the session lasts; "
-                                    "or Close(): its note of the end; or Holds() itself"};
+                                    "Check that Close() records the end of the session, and how "
+                                    "Holds() learns from the clerk how long the session lasts"};
         });
   }
   Release(client);

@@ -18,154 +18,156 @@ using enum sim::Verdict;
 
 // clang-format off
 inline constexpr Rule kAnswers{"coord.answers", kLinearizability, "5A", "coord/tree.h",
-    "Each answer is the answer of the given tree, after all changes up to the answer's zxid. A text "
-    "has 0 to {0} bytes of any kind.", {20'000}, {},
-    "The execution of an operation, and the code that builds its answer. After a restart or a snapshot, "
-    "also the state that a snapshot holds. If the clerk has repeated the call, the check for "
-    "duplicates."};
+    "Every result matches what the given tree returns after all changes up to the result's zxid. "
+    "A value consists of 0 to {0} arbitrary bytes.", {20'000}, {},
+    "Check how an operation is applied and its result is built. After a restart or snapshot, "
+    "check what the snapshot contains. If the clerk retried, check duplicate detection."};
 inline constexpr Rule kOneZxid{"coord.one-zxid", kLinearizability, "5A", "this lab",
-    "Each change has its own zxid, and each write is carried out once.", {}, {},
-    "The check for duplicates when a write is executed, and the numbers that the clerk sends."};
+    "Every change has a unique zxid, and every write is executed once.", {}, {},
+    "Check duplicate detection when a write is applied, and the clerk's request numbers."};
 inline constexpr Rule kClientOrder{"coord.client-order", kLinearizability, "5A", "this lab",
-    "The answers to one client never go back in time.", {}, {},
-    "The zxid that the clerk remembers and sends, and the server's check of it before a read."};
+    "The results that one client sees never go back in time.", {}, {},
+    "Check the zxid that the clerk remembers and sends, and how the server uses it before a read."};
 inline constexpr Rule kWriteOrder{"coord.write-order", kLinearizability, "5A", "this lab",
-    "A write or Sync knows all writes that had returned before it began. A change comes after "
-    "every answer that had returned before it began.", {}, {},
-    "The path of a write or a Sync through the log: the answer must wait for its entry."};
+    "A write or Sync sees all writes that returned before it began. A change is ordered after "
+    "every operation that returned before it began.", {}, {},
+    "Send every write and Sync through the log, and wait for its entry before replying."};
 inline constexpr Rule kClerkCalls{"coord.clerk-calls", kContract, "5A", "this lab",
-    "A clerk returns one answer for each operation. It calls a server, unless it knows the "
-    "answer.", {}, {},
-    "The clerk's Do(): its split of the operations into requests, and the joining of the answers."};
+    "A clerk returns one result per operation. It calls a server unless it already knows the "
+    "result.", {}, {},
+    "Check how the clerk's Do() splits the operations into requests and combines the results."};
 inline constexpr Rule kWriteCommitted{"coord.write-committed", kSafety, "5A", "this lab",
-    "A write returns only after an entry with its unchanged text is committed.", {}, {},
-    "The server's wait for its entry, and the command that it builds."};
+    "A write returns only after an entry containing its unmodified value is committed.", {}, {},
+    "Check how the server builds the command and waits for its entry."};
 inline constexpr Rule kProgress{"coord.progress", kLiveness, "5A", "this lab",
     "A call returns within {0} while a majority is up and connected.", {absl::Seconds(20)}, {},
-    "The handler of this request: its way to the leader, and its wait for the entry or the zxid. "
-    "Then the clerk's check of a reply."};
+    "Check how the handler forwards this request and waits for the entry or zxid. Then check how "
+    "the clerk handles the reply."};
 inline constexpr MainTask kLocalReads{"coord.local-reads", kBudget, "5A", "this lab",
-    "Reads are answered from the local copy. The servers make less than one call for every {0} "
-    "reads.", {2}, {},
-    "The handler's choice between the local copy and the log."};
+    "Reads are served from the local copy: the servers make fewer than one call per {0} reads.",
+    {2}, {},
+    "Check how the handler chooses between the local copy and the log."};
 inline constexpr Conduct kPauses{"coord.pauses", kBudget, "5A", "this lab",
-    "While one client waits and no server leads, a clerk or server calls a server at most {0} times "
-    "within {1} if it makes no pause of {2} or more. Raft's calls do not count.",
+    "While one client is waiting and there is no leader, a clerk or server calls a server at most "
+    "{0} times within {1} without pausing for at least {2}. Raft's calls do not count.",
     {150, absl::Seconds(1), absl::Milliseconds(1)}, {},
-    "The loop over the servers: it needs a pause after each round."};
+    "Pause each time the retry loop has tried all the servers."};
 inline constexpr Conduct kQuickWrites{"coord.quick-writes", kBudget, "5A", "this lab",
-    "Without faults, a write at the leader takes at most {0} on average.",
+    "Without faults, a write sent to the leader takes at most {0} on average.",
     {absl::Milliseconds(300)}, {},
-    "The wake-up of the waiting request, and the clerk's pauses."};
+    "Check how the waiting handler is woken, and where the clerk sleeps."};
 inline constexpr Conduct kNoSnapshots{"coord.no-snapshots", kBudget, "5A", "coord/coord_server.h",
-    "A server makes no snapshot if it has no limit for Raft's state.", {}, {},
-    "The condition for a snapshot, after an applied entry."};
+    "A server takes no snapshots if the size of Raft's state is unlimited.", {}, {},
+    "Check the condition for taking a snapshot after applying an entry."};
 
 inline constexpr Rule kSessionLives{"coord.session-lives", kLinearizability, "5B", "this lab",
-    "A session does not end while its clerk reaches a working server. Timeouts are {0} or longer.",
+    "A session does not expire while its clerk can reach a working server. Timeouts are at least "
+    "{0}.",
     {absl::Seconds(1)}, {},
-    "The clerk's keep-alives, and their way to the leader. Then the leader's deadline for each "
-    "session, which a new leader must reset."};
+    "Check that the clerk's keep-alives reach the leader. Then check that a new leader resets "
+    "every session's deadline."};
 inline constexpr Rule kSessionTimeout{"coord.session-timeout", kSafety, "5B", "this lab",
-    "Ephemeral nodes stay for at least the session's timeout after the client's last write. "
-    "A new leader gives each client its full timeout.", {}, {},
-    "The leader's deadline for each session: each keep-alive and each new term must renew it."};
+    "Ephemeral nodes remain for at least the session timeout after the client's last write. A new "
+    "leader gives each client its full timeout.", {}, {},
+    "Renew a session's deadline on the leader with every keep-alive and every new term."};
 inline constexpr Rule kSessionEnds{"coord.session-ends", kLiveness, "5B", "this lab",
-    "The ephemeral nodes of a silent client are gone after {0} times the session's timeout, plus "
-    "{1}.", {2, absl::Seconds(5)}, {},
-    "The leader's loop that looks for silent sessions, and the execution of the entry that ends "
-    "one."};
+    "A silent client's ephemeral nodes are deleted within {0} times the session timeout plus {1}.",
+    {2, absl::Seconds(5)}, {},
+    "Check how the leader finds silent sessions, and how the entry that ends a session is "
+    "applied."};
 inline constexpr MainTask kEndsSessions{"coord.session-ends.never", kLiveness, "5B", "this lab",
-    "Silent sessions end at all: without a fault of a server, the nodes of a crashed client are "
-    "gone at most {0} later than they should be.", {absl::Seconds(30)}, {},
-    "The leader's loop that looks for silent sessions, and the execution of the entry that ends "
-    "one."};
+    "Session expiry is implemented: if no server fails, a crashed client's ephemeral nodes are "
+    "deleted at most {0} after the deadline in coord.session-ends.", {absl::Seconds(30)}, {},
+    "Check how the leader finds silent sessions, and how the entry that ends a session is "
+    "applied."};
 inline constexpr Rule kClose{"coord.close", kSafety, "5B", "this lab",
-    "A client's ephemeral nodes are gone when its Close() returns. All later answers are "
-    "kSessionEnded.", {}, {},
-    "The clerk's Close(), and the execution of the entry that ends a session."};
+    "A client's ephemeral nodes are gone by the time its Close() returns. All its later "
+    "operations return kSessionEnded.", {}, {},
+    "Check the clerk's Close(), and how the entry that ends a session is applied."};
 inline constexpr Rule kToldOfEnd{"coord.told-of-end", kSafety, "5B", "this lab",
-    "A client that comes back after the end of its session gets kSessionEnded for writes and "
+    "A client that reconnects after its session has ended gets kSessionEnded for writes and "
     "Syncs.", {}, {},
-    "The check for an ended session when a write is executed, and the record of such sessions in a "
-    "snapshot."};
+    "Check for an ended session when applying a write, and record ended sessions in snapshots."};
 inline constexpr Rule kSessionStaysEnded{
     "coord.session-stays-ended", kLinearizability, "5B", "this lab",
-    "After the answer kSessionEnded, no operation of that client is carried out.", {}, {},
-    "The clerk's note that its session has ended, and the server's check for an ended session."};
+    "Once a client has received kSessionEnded, none of its operations is executed.", {}, {},
+    "Check that the clerk remembers that its session ended, and that servers reject ended "
+    "sessions."};
 inline constexpr Conduct kQuietClerk{"coord.quiet-clerk", kBudget, "5B", "this lab",
-    "A clerk makes at most {0} calls a second while its client calls nothing and has at most one "
+    "A clerk makes at most {0} calls per second while its client is idle and has at most one "
     "watch.", {150}, {},
-    "The loops of the clerk's own fibers: their pauses and their ends. Then the handler that they "
+    "Check when the clerk's background loops pause and exit. Then check the handler that they "
     "call."};
 inline constexpr Conduct kQuietLog{"coord.quiet-log", kBudget, "5B", "this lab",
-    "Ended sessions cause no work. While clients call nothing, and only sessions with long "
-    "timeouts are left, the log grows by at most {0} entries a second.", {25}, {},
-    "The leader's loop that looks for silent sessions: it must forget an ended one."};
+    "Ended sessions cause no work: while clients are idle and only sessions with long timeouts "
+    "remain, the log grows by at most {0} entries per second.", {25}, {},
+    "Make the leader skip ended sessions when it looks for silent ones."};
 
 inline constexpr Rule kEventHasWatch{"coord.event-has-watch", kLinearizability, "5C", "this lab",
-    "A client hears only of changes that end one of its watches.", {}, {},
-    "The setting of a watch, the choice of the watches that a change ends, and their removal."};
+    "A client receives events only for changes that trigger one of its watches.", {}, {},
+    "Check how watches are set, which ones a change triggers, and that those are then removed."};
 inline constexpr Rule kEventFirst{"coord.event-first", kLinearizability, "5C", "this lab",
-    "A client hears of a watched change before any answer that shows the change.", {}, {},
-    "The clerk's handling of a reply: it must deliver the events before the answers. Then the "
-    "server's search for events."};
+    "A client receives the event for a watched change before any result that reflects the change.",
+    {}, {},
+    "Check that the clerk delivers a reply's events before its results. Then check how the server "
+    "finds events."};
 inline constexpr MainTask kSendsEvents{"coord.event-first.never", kLinearizability, "5C", "this lab",
-    "Watches cause events at all: without a fault, a client that watches a new node and its "
-    "parent hears of at least one of them.", {}, {},
-    "The setting of a watch, the server's search for events, and the clerk's call of the client."};
+    "Watches are implemented: without faults, a client that watches a new node and its parent "
+    "receives an event for at least one of them.", {}, {},
+    "Check how a watch is set, how the server finds events, and that the clerk invokes the "
+    "callback."};
 inline constexpr Rule kEventSoon{"coord.event-soon", kLiveness, "5C", "this lab",
-    "A client hears of a watched change within {0}, also if it calls nobody or its server has "
+    "A client is notified of a watched change within {0}, even if it is idle or its server has "
     "crashed.", {absl::Seconds(5)}, {},
-    "The clerk's loop that asks for events, and the server's search for the changes since a watch "
-    "was set."};
+    "Check the clerk's loop that fetches events, and how the server finds changes made since a "
+    "watch was set."};
 
 inline constexpr Rule kOneHolder{"coord.one-holder", kSafety, "5D", "this lab",
-    "Holds() is true for at most one client. A client stops before its session can end.", {}, {},
-    "Acquire(): its check that the client's node is the first. Then Holds(), and the time until "
-    "which the clerk trusts its session."};
+    "Holds() is true for at most one client at a time. It becomes false before the client's "
+    "session can expire.", {}, {},
+    "Check that Acquire() waits until the client's node is first. Then check Holds(), and how "
+    "long the clerk trusts its session."};
 inline constexpr MainTask kQueuesClients{"coord.one-holder.never", kSafety, "5D", "this lab",
-    "Acquire() waits: without a fault, the second client does not get the lock while the first one "
+    "Acquire() blocks: without faults, a second client does not get the lock while the first "
     "holds it.", {}, {},
-    "Acquire(): it must make a node, and wait until that node is the first."};
+    "In Acquire(), create a node and wait until it is first in the queue."};
 inline constexpr Rule kHolderName{"coord.holder-name", kSafety, "5D", "this lab",
-    "Holder() returns the name of the client that has held the lock during the whole call. It "
-    "returns the empty name if no client has the lock or waits for it.", {}, {},
-    "Holder(): its choice of the first node, and the name in that node."};
+    "If one client holds the lock throughout the call, Holder() returns its name. If no client "
+    "holds or is waiting for the lock, it returns an empty name.", {}, {},
+    "Check how Holder() picks the first node, and the name stored in it."};
 inline constexpr Rule kLockResults{"coord.lock-results", kContract, "5D", "coord/lock.h",
-    "Acquire() returns false if the session has ended, and only then. After Release() or Close(), "
+    "Acquire() returns false if and only if the session has ended. After Release() or Close(), "
     "Holds() is false.", {}, {},
-    "The results of Acquire(), and the note that Release() and Close() leave for Holds()."};
+    "Check what Acquire() returns, and that Release() and Close() update what Holds() reads."};
 inline constexpr Rule kWaiterEnds{"coord.waiter-ends", kLiveness, "5D", "this lab",
-    "If the session of a waiting client has ended, its Acquire() returns within {0} once the "
-    "client reaches the servers and the lock is free.", {absl::Seconds(10)}, {},
-    "The wait in Acquire(): it must also end with the session."};
+    "If a waiting client's session has ended, its Acquire() returns within {0} once the client "
+    "can reach the servers and the lock is free.", {absl::Seconds(10)}, {},
+    "Make Acquire() stop waiting when the session ends."};
 inline constexpr Rule kHoldsAtOnce{"coord.holds-at-once", kContract, "5D", "coord/lock.h",
-    "Holds() returns within {0}, and calls no server.", {absl::Milliseconds(100)}, {},
-    "Holds(), and each mutex that another fiber holds during a call."};
+    "Holds() returns within {0} and does not call a server.", {absl::Milliseconds(100)}, {},
+    "Check Holds(), and any mutex that another fiber holds during an RPC."};
 inline constexpr Rule kLockStays{"coord.lock-stays", kLiveness, "5D", "this lab",
-    "A client that reaches all servers keeps the lock until it releases the lock.", {}, {},
-    "Holds(), and the time until which the clerk trusts its session: each keep-alive must renew "
-    "it."};
+    "A client that can reach all servers keeps the lock until it releases it.", {}, {},
+    "Check Holds(), and that every keep-alive extends how long the clerk trusts its session."};
 inline constexpr Rule kLockPasses{"coord.lock-passes", kLiveness, "5D", "this lab",
-    "A waiting client gets the lock within {0} after the holder has released it. If a holder or "
-    "waiter has crashed or is cut off, the time of coord.session-ends is added.",
+    "A waiting client gets the lock within {0} of its release. If a holder or waiter has crashed "
+    "or is disconnected, the time allowed by coord.session-ends is added.",
     {absl::Seconds(10)}, {},
-    "The wait in Acquire(): the node that it watches, and the event that wakes it. Then Release(), "
-    "which must delete the node."};
+    "Check which node Acquire() watches and which event wakes it. Then check that Release() "
+    "deletes the node."};
 inline constexpr Rule kLockProgress{"coord.lock-progress", kLiveness, "5D", "this lab",
-    "Each function of a free lock returns within {0} while all servers are connected. So does "
+    "While all servers are connected, every call on a free lock returns within {0}. So does "
     "Holder() while a client holds the lock.",
     {absl::Seconds(20)}, {},
-    "The loop of that function, and the condition that ends it."};
+    "Check the exit condition of that function's loop."};
 inline constexpr Conduct kQuietWaiter{"coord.quiet-waiter", kBudget, "5D", "this lab",
-    "While another client keeps the lock, a waiting client makes at most {0} calls in {1}.",
+    "While another client holds the lock, a waiting client makes at most {0} calls in {1}.",
     {100, absl::Milliseconds(200)}, {},
-    "The wait in Acquire(): it must wait for an event, and not poll."};
+    "In Acquire(), wait for an event or pause between polls."};
 inline constexpr Conduct kNoHerd{"coord.no-herd", kBudget, "5D", "this lab",
-    "A release wakes one client. On average, the other waiting clients make at most one more "
-    "call for every {0} releases than in an equally long time without a release.", {2}, {},
-    "Acquire(): the choice of the node that a waiter watches."};
+    "A release wakes one client. On average, each other waiting client makes at most one extra "
+    "call per {0} releases, compared with an equally long period without releases.", {2}, {},
+    "Check which node a waiting client watches in Acquire()."};
 // clang-format on
 
 inline constexpr sim::SharedRule kShared[] = {

@@ -56,14 +56,14 @@ void CheckQuiet(CoordCluster& cluster, int client) {
   if (calls <= coord_rules::kQuietClerk.count()) return;
   cluster.Fail(
       coord_rules::kQuietClerk,
-      absl::StrFormat("client %d has called nothing for a second, and has at most one watch. "
-                      "But its clerk has made %d calls",
-                      client, calls),
+      absl::StrFormat(
+          "client %d was idle for a second with at most one watch, but its clerk made %d calls",
+          client, calls),
       [](const auto&) {
-        return sim::Diagnosis{.step =
-                                  "the loops of the clerk's own fibers: their pauses, and their "
-                                  "ends; or the handler that they call, if it answers without its "
-                                  "wait; or the Handle() that binds this method"};
+        return sim::Diagnosis{
+            .step =
+                "Check when the clerk's background loops pause and exit. Then check whether the "
+                "handler that they call replies without waiting, and the Handle() that binds it"};
       });
 }
 

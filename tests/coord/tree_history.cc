@@ -109,8 +109,8 @@ std::optional<TreeReport> CheckTimes(const std::vector<Step>& steps) {
     } else if (!is_read && logged != nullptr && step->zxid() < logged->zxid()) {
       return Illegal(
           coord_rules::kWriteOrder, {*logged, *step},
-          absl::StrFormat("%s has zxid %d, so it does not know %s with zxid %d, which had returned "
-                          "before it began. Writes and Syncs go through the log",
+          absl::StrFormat("%s has zxid %d, so it missed %s with zxid %d, which had returned before "
+                          "it began. Writes and Syncs go through the log",
                           NameOf(*step), step->zxid(), NameOf(*logged), logged->zxid()));
     }
   }

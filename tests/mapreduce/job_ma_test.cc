@@ -21,7 +21,7 @@ LAB_TEST(JobMA, OneWorker, 8, "One worker runs a small job") {
   cluster.AwaitEnd();
 }
 
-LAB_TEST(JobMA, Wc, 12, "A word count equals the sequential one") {
+LAB_TEST(JobMA, Wc, 12, "A word count matches the sequential result") {
   JobCluster cluster(world, {.workers = 3});
   cluster.Begin(Workload(world, {.maps = 8, .reduces = 10, .keys = 40}));
   cluster.AwaitEnd();
@@ -75,7 +75,7 @@ LAB_TEST(JobMA, UnevenTasks, 8, "One slow map task delays only the reduce tasks"
   }
 }
 
-LAB_TEST(JobMA, EarlyExit, 10, "No machine ends before the output is complete") {
+LAB_TEST(JobMA, EarlyExit, 10, "No machine finishes before the output is complete") {
   JobCluster cluster(world, {.workers = 4});
   for (int slow = 0; slow < 3; ++slow) {
     Workload workload(world, {.maps = 3, .reduces = 3});

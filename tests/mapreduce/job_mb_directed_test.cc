@@ -125,7 +125,7 @@ LAB_TEST(JobMB, CrashAfterEachMessage, 8, "A worker crashes after each of its me
   cluster.CheckParallelWork();
 }
 
-LAB_TEST(JobMB, LateWorker, 10, "A worker pauses after each of its writes, and comes back late") {
+LAB_TEST(JobMB, LateWorker, 10, "A worker pauses after each of its writes and resumes late") {
   JobCluster cluster(world, {.workers = 2, .checks_final_files = true});
   const Workload workload(world, {.timeout = kShortTimeout});
   ForEach(RunWithoutFault(cluster, workload).writes, cluster, workload, [&](int k) {

@@ -191,7 +191,7 @@ void CheckWaitsForTimeouts(JobCluster& cluster) {
   cluster.Fail(mapreduce_rules::kReassignsTasks, "the test has seen no timeout. " + hasty.back());
 }
 
-LAB_TEST(JobMB, SlowTasks, 4, "A slow task is not given away before its timeout") {
+LAB_TEST(JobMB, SlowTasks, 4, "A slow task is not reassigned before its timeout") {
   JobCluster cluster(world, {.workers = 2, .checks_final_files = true});
   CheckWaitsForTimeouts(cluster);
   sim::Enforce(mapreduce_rules::kKeepWork);  // earlier, it would end the run before the count
@@ -217,7 +217,7 @@ LAB_TEST(JobMB, TakeOver, 12, "An idle worker takes over the task of a crashed w
   cluster.CheckParallelWork();
 }
 
-LAB_TEST(JobMB, OneWayCut, 4, "A worker hears the coordinator, and its own messages are lost") {
+LAB_TEST(JobMB, OneWayCut, 4, "A worker receives messages, but those it sends are lost") {
   JobCluster cluster(world, {.workers = 1, .checks_final_files = true, .has_good_network = false});
   // A coordinator may call n1 again and again. The worker must not keep a task for each call.
   const absl::Duration time = absl::Milliseconds(1500);
@@ -228,7 +228,7 @@ LAB_TEST(JobMB, OneWayCut, 4, "A worker hears the coordinator, and its own messa
   cluster.AwaitEnd();
 }
 
-LAB_TEST(JobMB, CrashWorker, 10, "Workers crash or pause in a third of their tasks each") {
+LAB_TEST(JobMB, CrashWorker, 10, "Workers crash in a third of tasks and pause in another third") {
   JobCluster cluster(world, {.workers = 3, .checks_final_files = true});
   const auto on_step = [&](const JobStep& step) {
     if (step.kind != JobStep::kBegin) return;
@@ -241,7 +241,7 @@ LAB_TEST(JobMB, CrashWorker, 10, "Workers crash or pause in a third of their tas
   cluster.CheckParallelWork();
 }
 
-LAB_TEST(JobMB, Unreliable, 8, "Messages are lost, delayed and repeated") {
+LAB_TEST(JobMB, Unreliable, 8, "Messages are lost, delayed and duplicated") {
   JobCluster cluster(world, {.workers = 3, .checks_final_files = true, .has_good_network = false});
   RunWithTrouble(cluster, [&] { SpoilNetwork(cluster); });
   cluster.CheckParallelWork();

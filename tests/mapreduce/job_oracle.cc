@@ -92,12 +92,11 @@ Task CheckReduce(const JobState& job, sim::NodeId node, const mapreduce::Request
   std::vector<std::string> right;
   for (const auto& [value, map] : key->second.values) right.push_back(value);
   if (!std::ranges::is_permutation(request.values, right)) {
-    Break(
-        mapreduce_rules::kAllValues,
-        absl::StrFormat("n%d calls Reduce for the key %s with wrong values. It has %d, and the map "
-                        "tasks make %d",
-                        node, InQuotes(request.name), request.values.size(), right.size()),
-        DiagnoseValues(job, node, request));
+    Break(mapreduce_rules::kAllValues,
+          absl::StrFormat("n%d calls Reduce for the key %s with wrong values. It passed %d, and "
+                          "the map tasks produce %d",
+                          node, InQuotes(request.name), request.values.size(), right.size()),
+          DiagnoseValues(job, node, request));
   }
   for (const auto& [value, map] : key->second.values) {
     if (job.mapped.contains(map)) continue;
@@ -132,9 +131,9 @@ bool IsFinalFileRight(const JobState& job, int partition) {
 
 void CheckOpenCalls(const JobState& job, sim::NodeId node) {
   if (job.machines[node].open_calls <= mapreduce_rules::kOpenCalls.count()) return;
-  Break(mapreduce_rules::kOpenCalls, absl::StrFormat("n%d has %d open calls of the files, Map and "
-                                                     "Reduce",
-                                                     node, job.machines[node].open_calls));
+  Break(mapreduce_rules::kOpenCalls,
+        absl::StrFormat("n%d has %d file, Map and Reduce calls in progress", node,
+                        job.machines[node].open_calls));
 }
 
 void CheckBeforeChange(const JobState& job, sim::NodeId node, const mapreduce::Request& request) {
@@ -163,7 +162,7 @@ void CheckBeforeChange(const JobState& job, sim::NodeId node, const mapreduce::R
 
 void CheckAfterChange(const JobState& job, sim::NodeId node, const mapreduce::Request& request) {
   if (std::ssize(job.files) > mapreduce_rules::kFileLimits.count()) {
-    Break(mapreduce_rules::kFileLimits, absl::StrFormat("n%d makes file number %d: %s", node,
+    Break(mapreduce_rules::kFileLimits, absl::StrFormat("n%d raised the file count to %d: %s", node,
                                                         job.files.size(), InQuotes(request.name)));
   }
   const SharedFile* const file = job.Find(request.name);

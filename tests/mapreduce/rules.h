@@ -17,75 +17,76 @@ using enum sim::Verdict;
 
 // clang-format off
 inline constexpr Rule kOutput{"mapreduce.output", kSafety, "MA", "mapreduce/job.h",
-    "Each partition has a final file. It has one line for each of its keys, in ascending order: "
-    "the key, a space, and the result of Reduce.", {}, Rule::kAboutSaves,
-    "The reduce task: its grouping of the keys, and the lines that it writes."};
+    "Every partition has a final file with one line per key, in ascending key order: the key, a "
+    "space, and the result of Reduce.", {}, Rule::kAboutSaves,
+    "Check how the reduce task groups the keys, and the lines that it writes."};
 inline constexpr Rule kMapInput{"mapreduce.map-input", kContract, "MA", "mapreduce/functions.h",
-    "Map gets the name and the whole contents of an input file.", {}, Rule::kAboutSaves,
-    "The map task: the file that it reads, and the arguments of Map."};
+    "Map is called with the name and the entire contents of an input file.", {}, Rule::kAboutSaves,
+    "Check which file the map task reads, and what it passes to Map."};
 inline constexpr Rule kAllValues{"mapreduce.all-values", kSafety, "MA", "MapReduce paper, 3.1",
-    "Reduce gets a key with exactly the values that one run of each map task has made for it.", {},
+    "Reduce is called with a key and exactly the values that one run of each map task produced "
+    "for it.", {},
     Rule::kAboutSaves,
-    "The files that a map task writes, and those that a reduce task reads."};
+    "Compare the files that map tasks write with those that reduce tasks read."};
 inline constexpr Rule kWork{"mapreduce.work", kContract, "MA", "this lab",
     "The workers call Map for each input file, and Reduce for each key. The coordinator calls "
     "neither.", {}, {},
-    "The worker's two kinds of task."};
+    "Check how the worker runs map tasks and reduce tasks."};
 inline constexpr Conduct kOnce{"mapreduce.once", kBudget, "MA", "this lab",
-    "Without a fault, Map runs once for each input file, and Reduce once for each key.", {}, {},
-    "The coordinator's note that a task has begun, and its timeout."};
+    "Without faults, Map runs once per input file and Reduce runs once per key.", {}, {},
+    "Check how the coordinator marks a task as running, and its timeout."};
 inline constexpr MainTask kSharesTasks{"mapreduce.once.never", kBudget, "MA", "MapReduce paper, 3.1",
-    "The workers share the tasks: without a fault, they do not all run the same map task.", {}, {},
-    "The coordinator's choice of the next task, and its note that a task has begun."};
+    "Tasks are divided among the workers: without faults, they do not all run the same map task.",
+    {}, {},
+    "Check how the coordinator picks the next task and marks it as running."};
 inline constexpr Rule kParallel{"mapreduce.parallel", kLiveness, "MA", "MapReduce paper, 3.1",
-    "Without a fault, no worker is idle for {0} while a task could begin. A reduce task could "
-    "begin when all calls of Map have returned.", {absl::Seconds(3)}, {},
-    "The coordinator's choice of the next task, and the worker's pause."};
+    "Without faults, no worker is idle for {0} while a task is ready to start. Reduce tasks are "
+    "ready once all calls to Map have returned.", {absl::Seconds(3)}, {},
+    "Check how the coordinator picks the next task, and how long workers sleep."};
 inline constexpr Rule kNoEarlyEnd{"mapreduce.no-early-end", kSafety, "MA", "this lab",
-    "Run() returns only when all final files are complete, on the coordinator and on each worker. "
-    "These files do not change afterwards.", {}, {},
-    "The condition under which the coordinator calls the job finished."};
+    "On the coordinator and on every worker, Run() returns only once all final files are "
+    "complete. These files do not change afterwards.", {}, {},
+    "Check how the coordinator decides that the job is finished."};
 inline constexpr Conduct kEnd{"mapreduce.end", kLiveness, "MA", "this lab",
-    "Without a fault, Run() returns on all machines within {0} after the last final file is "
+    "Without faults, Run() returns on all machines within {0} after the last final file is "
     "complete.", {absl::Seconds(5)}, {},
-    "The coordinator's answer to a worker after the last task."};
+    "Check the coordinator's reply to a worker after the last task."};
 inline constexpr Rule kProgress{"mapreduce.progress", kLiveness, "MA", "this lab",
-    "A job ends within {0} after its start or its last fault, if a worker runs. Then Run() has "
-    "returned on the coordinator and on each running worker.", {absl::Seconds(45)}, {},
-    "The coordinator's handling of a finished task, and its timeout for a silent worker."};
+    "If a worker is running, a job ends within {0} of its start or last fault. By then, Run() has "
+    "returned on the coordinator and on every running worker.", {absl::Seconds(45)}, {},
+    "Check how the coordinator handles a finished task, and its timeout for a silent worker."};
 inline constexpr Conduct kWaitInPeace{"mapreduce.wait-in-peace", kBudget, "MA", "this lab",
-    "On a good network, a machine makes at most {0} remote calls and reads of files in a second.",
+    "On a reliable network, a machine's RPCs and file reads total at most {0} per second.",
     {1'000}, {},
-    "The loop in which this machine waits: it needs a pause."};
+    "Add a pause to this machine's polling loop."};
 inline constexpr Rule kInputsStay{"mapreduce.inputs-stay", kContract, "MA", "mapreduce/files.h",
-    "Nobody changes, renames or removes an input file.", {}, Rule::kAboutSaves,
-    "The names of the files that the tasks write."};
+    "Input files are never modified, renamed or removed.", {}, Rule::kAboutSaves,
+    "Check the names of the files that the tasks write."};
 inline constexpr Rule kFileLimits{"mapreduce.file-limits", kBudget, "MA", "this lab",
-    "A test's job has at most {0} files. A file has at most {1} KiB, and its name has 1 to {2} "
-    "bytes.", {1'000, 64, 100}, Rule::kAboutSaves,
-    "The names and the sizes of the files that the tasks write."};
+    "A job in a test has at most {0} files. Each file is at most {1} KiB, and its name is 1 to "
+    "{2} bytes long.", {1'000, 64, 100}, Rule::kAboutSaves,
+    "Check the names and sizes of the files that the tasks write."};
 inline constexpr Rule kOpenCalls{"mapreduce.open-calls", kBudget, "MA", "this lab",
-    "A machine has at most {0} open calls of the files, Map and Reduce.", {500}, {},
-    "The loop that starts these calls."};
+    "A machine has at most {0} file, Map and Reduce calls in progress at once.", {500}, {},
+    "Check the loop that starts these calls."};
 
 inline constexpr Conduct kFinal{"mapreduce.final", kSafety, "MB", "MapReduce paper, 3.3",
-    "A final file is complete from its first moment, and never changes or disappears. Rename may "
-    "replace it by a file with the same bytes.", {}, Rule::kAboutSaves,
-    "The reduce task: it must write a draft, and then rename it."};
+    "A final file is complete as soon as it exists, and never changes or disappears. Rename may "
+    "replace it with an identical file.", {}, Rule::kAboutSaves,
+    "In the reduce task, write a temporary file and then rename it."};
 inline constexpr Rule kTakeOver{"mapreduce.take-over", kLiveness, "MB", "MapReduce paper, 3.3",
-    "If a worker crashes in a task on a good network, an idle worker begins this task within the "
-    "job's timeout plus {0}.", {absl::Seconds(5)}, {},
-    "The coordinator's timeout for a task."};
+    "On a reliable network, if a worker crashes during a task, an idle worker starts that task "
+    "within the job's timeout plus {0}.", {absl::Seconds(5)}, {},
+    "Check the coordinator's task timeout."};
 inline constexpr Conduct kKeepWork{"mapreduce.keep-work", kBudget, "MB", "this lab",
-    "On a good network, the workers that have never crashed or paused run each task at most once, "
-    "all together.", {}, {},
-    "The coordinator's timeout for a task, and its handling of a late report."};
+    "On a reliable network, each task runs at most once, not counting runs on workers that have "
+    "ever crashed or paused.", {}, {},
+    "Check the coordinator's task timeout, and how it handles a late report."};
 inline constexpr MainTask kReassignsTasks{
     "mapreduce.keep-work.never", kBudget, "MB", "MapReduce paper, 3.3",
-    "Tasks have an owner and a timeout. Without a fault, the workers do not all run every map "
-    "task, and no task is given away within the first {0} percent of its timeout.", {10}, {},
-    "The coordinator's choice of the next task: it must give each task to one worker, and give it "
-    "away only after its timeout."};
+    "Tasks have an owner and a timeout: without faults, the workers do not all run every map "
+    "task, and no task is reassigned within the first {0} percent of its timeout.", {10}, {},
+    "Make the coordinator assign each task to one worker, and reassign it only after its timeout."};
 // clang-format on
 
 }  // namespace tests::mapreduce_rules
