@@ -28,10 +28,12 @@ CONTENTS = {
     },
     "Instructors": {
         "docs/planning.md": "Teaching a course",
+        "docs/from-mit.md": "Coming from MIT",
         "docs/course.md": "The course folder",
         "docs/handouts.md": "Handouts",
         "docs/site.md": "The website",
         "docs/practice.md": "Practice and interviews",
+        "grading/review-answers.md": "Review answers",
     },
     "Authors of tests and labs": {
         "docs/writing-tests.md": "Graded tests",
