@@ -16,7 +16,7 @@ from dataclasses import dataclass
 from pathlib import Path
 
 ROOT = Path(__file__).resolve().parents[1]
-GRADED = ("1A", "2A", "2B", "2C", "2D", "3A", "3B", "4A", "4B")
+GRADED = ("1A", "1B", "2A", "2B", "2C", "2D", "3A", "3B", "4A", "4B")
 
 
 @dataclass(frozen=True)

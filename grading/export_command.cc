@@ -21,6 +21,7 @@
 #include "grading/export_folder.h"
 #include "grading/export_marks.h"
 #include "grading/export_subject.h"
+#include "grading/reference_copies.h"
 #include "grading/reports/balance.h"
 #include "grading/reports/class_junit.h"
 #include "grading/reports/export.h"
@@ -103,7 +104,8 @@ absl::StatusOr<std::string> ForClassroom50(const Grade& grade) {
 
 std::map<std::string, Format> Formats(const ExportOptions& options, const ColumnWishes& wishes,
                                       const GradescopeOptions& gradescope,
-                                      const Skeletons& skeletons, Remarks* remarks) {
+                                      const Skeletons& skeletons, const ReferenceCopies& copies,
+                                      Remarks* remarks) {
   const auto report = [&options, &skeletons](const Grade& grade) -> absl::StatusOr<std::string> {
     ASSIGN_OR_RETURN(const GradedSource source,
                      ReadGradedSource(grade, options.out_dir, skeletons));
@@ -117,7 +119,8 @@ std::map<std::string, Format> Formats(const ExportOptions& options, const Column
     };
   };
   return {
-      {"html", {ClassHtml, report}},
+      {"html",
+       {[&copies](const ClassGrades& grades) { return ClassHtml(grades, copies); }, report}},
       {"json", {ClassJson, GradeJson}},
       {"junit", {ClassJunit, GradeJunit}},
       {"csv", {PlainCsv, nullptr}},
@@ -222,6 +225,7 @@ void PrintRemarks(const Term& term, const Remarks& more) {
                                    " review; see grades.html for the reasons."));
   }
   for (const OpenMarking& open : OpenMarkings(grades)) remarks.push_back(open.Text() + ".");
+  for (const std::string& note : CopyNotes(term.copies)) remarks.push_back(note);
   remarks.insert(remarks.end(), more.begin(), more.end());
   for (const std::string& remark : remarks) {
     std::fprintf(stderr, "lab: %s\n", PlainText(remark).c_str());
@@ -259,9 +263,10 @@ absl::StatusOr<int> ExportCommand(const ExportOptions& options, const Site& site
   ASSIGN_OR_RETURN(const GradescopeOptions gradescope, ParseGradescope(options));
   ASSIGN_OR_RETURN(const ColumnWishes wishes, ReadWishes(options));
   Remarks remarks;
-  Skeletons skeletons;  // for the formats with reports, once the class is known
+  Skeletons skeletons;     // for the formats with reports, once the class is known
+  ReferenceCopies copies;  // the same for the class page
   const std::map<std::string, Format> formats =
-      Formats(options, wishes, gradescope, skeletons, &remarks);
+      Formats(options, wishes, gradescope, skeletons, copies, &remarks);
   const auto format = formats.find(options.format);
   const bool is_folder = IsFolderFormat(options.format);
   if (format == formats.end() && !is_folder) {
@@ -325,6 +330,9 @@ absl::StatusOr<int> ExportCommand(const ExportOptions& options, const Site& site
   }
   if (options.format == "mail" || (options.format == "html" && !options.submission.empty())) {
     ASSIGN_OR_RETURN(skeletons, ReadSkeletons(site, catalog.course, term.grades, options.out_dir));
+  }
+  if (options.format == "html" && is_for_staff) {
+    ASSIGN_OR_RETURN(copies, FindReferenceCopies(term.grades, store, options.out_dir));
   }
   ASSIGN_OR_RETURN(const std::string text, MakeText(options, format->second, term));
   if (is_for_staff) PrintRemarks(term, remarks);

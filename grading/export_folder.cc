@@ -8,6 +8,8 @@
 #include "absl/strings/str_cat.h"
 #include "absl/strings/str_join.h"
 #include "grading/course_site.h"
+#include "grading/our_solutions.h"
+#include "grading/reference_copies.h"
 #include "grading/reports/anonymous.h"
 #include "grading/reports/export.h"
 #include "grading/reports/grade_view.h"
@@ -45,8 +47,12 @@ absl::Status ExportFiles(const ExportOptions& options, const Site& site,
                      options.format, "/."));
   }
   ASSIGN_OR_RETURN(const auto stage, ChooseStage(options, grades));
-  const SimilarityRequest request = {
-      .out_dir = options.out_dir, .stage = stage, .tree = site.root, .to = options.out};
+  ASSIGN_OR_RETURN(const OurSolutions ours, OurSolutions::Read({Stage{.name = stage}}));
+  const SimilarityRequest request = {.out_dir = options.out_dir,
+                                     .stage = stage,
+                                     .tree = site.root,
+                                     .to = options.out,
+                                     .reference = ours.FilesOf(stage)};
   const auto next =
       options.format == "jplag" ? WriteForJplag(grades, request) : WriteForDolos(grades, request);
   if (next.ok()) Print(absl::StrCat("Wrote the files of ", stage, ". Now run:\n  ", *next, "\n"));
@@ -95,6 +101,7 @@ absl::Status ExportFolder(const ExportOptions& options, const Site& site, const 
                    ReadSkeletons(site, course, term->grades, options.out_dir));
   RETURN_IF_ERROR(RememberCourse(site, options.out_dir));
   RETURN_IF_ERROR(ConvertStore(options.out_dir, store));
+  ASSIGN_OR_RETURN(term->copies, FindReferenceCopies(term->grades, store, options.out_dir));
   RETURN_IF_ERROR(WriteTerm(term, store, options.out_dir, wishes, skeletons));
   return KeepSkeletons(skeletons, course, options.out_dir);
 }

@@ -24,6 +24,7 @@
 #include "grading/grade_class.h"
 #include "grading/make_plan.h"
 #include "grading/parts.h"
+#include "grading/reference_copies.h"
 #include "grading/regrade.h"
 #include "grading/reports/balance.h"
 #include "grading/reports/grade_view.h"
@@ -80,7 +81,7 @@ std::string LineOf(const Grade& grade, bool kept, int width) {
     if (!late.empty()) absl::StrAppend(&line, "  ", stage.stage.name, " ", late);
   }
   if (NeedsALook(grade)) {
-    line += "  needs a look in " + absl::StrJoin(StagesToLookAt(grade), ", ");
+    line += "  needs review in " + absl::StrJoin(StagesToLookAt(grade), ", ");
   } else if (const auto warnings = std::ranges::count(grade.findings, Finding::Severity::kWarning,
                                                       &Finding::severity)) {
     absl::StrAppend(&line, "  ", Plural(warnings, "finding"));
@@ -240,6 +241,7 @@ absl::StatusOr<Term> Finish(const Prepared& prepared, const Site& site, bool is_
   Term term = CountTerm(prepared.catalog, prepared.tables, store);
   const Course& course = prepared.catalog.course;
   ASSIGN_OR_RETURN(const Skeletons skeletons, ReadSkeletons(site, course, term.grades, out));
+  ASSIGN_OR_RETURN(term.copies, FindReferenceCopies(term.grades, store, out));
   Print(ChangesText(term));  // before the writes, after which no command could find them again
   RETURN_IF_ERROR(WriteTerm(&term, store, out, {}, skeletons));
   RETURN_IF_ERROR(KeepSkeletons(skeletons, course, out));
@@ -250,6 +252,7 @@ void PrintBalance(const Term& term) {
   const ClassGrades& grades = term.grades;
   std::string text = "\n";
   for (const std::string& remark : grades.remarks) absl::StrAppend(&text, PlainText(remark), "\n");
+  for (const std::string& note : CopyNotes(term.copies)) absl::StrAppend(&text, note, "\n");
   Print(absl::StrCat(text, BalanceText(grades), "\n"));
 }
 

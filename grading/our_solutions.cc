@@ -25,6 +25,11 @@ std::vector<std::string> NewPieces(const std::string& solution, const std::strin
   return pieces;
 }
 
+std::vector<std::string> PiecesIn(const std::string& code, std::vector<std::string> pieces) {
+  std::erase_if(pieces, [&](const std::string& piece) { return !absl::StrContains(code, piece); });
+  return pieces;
+}
+
 }  // namespace
 
 absl::StatusOr<OurSolutions> OurSolutions::Read(const std::vector<Stage>& stages) {
@@ -39,19 +44,38 @@ absl::StatusOr<OurSolutions> OurSolutions::Read(const std::vector<Stage>& stages
   }
   OurSolutions ours;
   for (const auto& [stage, texts] : code->items()) {
-    ours.pieces_[stage] =
+    Solution& solution = ours.by_stage_[stage];
+    texts.at("files").get_to(solution.files);
+    solution.pieces =
         NewPieces(BareCode(texts.value("solution", "")), BareCode(texts.value("given", "")));
+    solution.lasting = PiecesIn(BareCode(texts.value("all_stages", "")), solution.pieces);
   }
   return ours;
 }
 
 bool OurSolutions::IsMostlyIn(const std::string& stage, const std::string& code) const {
-  const auto pieces = pieces_.find(stage);
-  if (pieces == pieces_.end()) return false;
-  const auto is_there = [&code](const std::string& piece) {
-    return absl::StrContains(code, piece);
-  };
-  return 2 * std::ranges::count_if(pieces->second, is_there) > std::ssize(pieces->second);
+  const std::vector<std::string>& pieces = Of(stage).pieces;
+  return 2 * PiecesIn(code, pieces).size() > pieces.size();
+}
+
+int OurSolutions::PercentIn(const std::string& stage, const std::string& code) const {
+  const std::vector<std::string>& pieces = Of(stage).lasting;
+  return pieces.empty() ? 0 : static_cast<int>(100 * PiecesIn(code, pieces).size() / pieces.size());
+}
+
+bool OurSolutions::IsShort(const std::string& stage) const {
+  constexpr size_t kFewestPieces = 140;
+  return Of(stage).pieces.size() < kFewestPieces;
+}
+
+std::map<std::string, std::string> OurSolutions::FilesOf(const std::string& stage) const {
+  return Of(stage).files;
+}
+
+const OurSolutions::Solution& OurSolutions::Of(const std::string& stage) const {
+  static const auto* const none = new Solution();
+  const auto found = by_stage_.find(stage);
+  return found == by_stage_.end() ? *none : found->second;
 }
 
 }  // namespace grading

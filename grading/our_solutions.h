@@ -22,8 +22,26 @@ class OurSolutions {
   // `code` is BareCode() of all files (submissions/source_text.h).
   bool IsMostlyIn(const std::string& stage, const std::string& code) const;
 
+  // The percentage of the stage's code that is in `code`. A copy of the repository's files gets 100,
+  // as does a copy of the published solution.
+  int PercentIn(const std::string& stage, const std::string& code) const;
+
+  // In a stage of about 20 lines or fewer, independent authors may write the same code.
+  bool IsShort(const std::string& stage) const;
+
+  // The published solution of the stage's lab, by path. Empty if this tree has none.
+  std::map<std::string, std::string> FilesOf(const std::string& stage) const;
+
  private:
-  std::map<std::string, std::vector<std::string>> pieces_;  // of bare code, by stage
+  struct Solution {
+    std::map<std::string, std::string> files;
+    std::vector<std::string> pieces;   // of bare code
+    std::vector<std::string> lasting;  // the pieces that no later stage changes
+  };
+
+  const Solution& Of(const std::string& stage) const;
+
+  std::map<std::string, Solution> by_stage_;
 };
 
 }  // namespace grading

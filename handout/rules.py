@@ -114,11 +114,11 @@ def section(tables: Tables, lab: Lab, stage: str) -> str:
     """Returns the generated end of a stage's page. It has no rule of a later stage."""
     is_first = stage == lab.stages[0]
     text = HEADING + "\nA failure report gives the violated rule's id and its *verdict*, the type of failure. The"
-    text += " rule's *kind* decides the cost: violating an *outcome* rule fails the test, while violating a *conduct*"
-    text += " rule fails only the tests for that rule. Each violated rule also deducts 2.5% to 10% of your stage score."
+    text += " rule's *kind* is *outcome* if it is about your servers' results, and *conduct* if it is about how they"
+    text += " follow the protocol."
     if any(rule.kind == "main task" for rule in tables.of_stage(stage)):
-        text += " A *main task* is a central feature of the stage. You lose half the points if your code skips it"
-        text += " more than half of the times it is needed."
+        text += " A *main task* is a central feature of the stage."
+    text += " What a violation costs depends on [your course's scoring policy](../../docs/points.md)."
     if not is_first:
         text += " Rules from this lab's earlier stages still apply."
     elif lab.builds_on_in(stage):

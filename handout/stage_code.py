@@ -10,10 +10,11 @@ from handout.labs import Lab, lab_of, load_labs
 from handout.problem import Problem
 
 
-def code_of(lab: Lab, stage: str) -> dict[str, str]:
+def code_of(lab: Lab, stage: str) -> dict[str, object]:
     place = lab.stages.index(stage)
     earlier = solution_of(lab, lab.stages[place - 1]) if place > 0 else {}
-    return {"solution": "\n".join(solution_of(lab, stage).values()),
+    files = solution_of(lab, stage)
+    return {"files": files, "solution": "\n".join(files.values()), "all_stages": "\n".join(lab.reference().values()),
             "given": "\n".join([*skeleton_of(lab, stage).values(), *earlier.values()])}
 
 

@@ -172,7 +172,7 @@ function listHtml() {
   const { about, fail } = run;
   const places = about.places.length ? `<h2>Where it happened</h2>${about.places.map((place) => `<p><code>${escapeHtml(place)}</code></p>`).join("")}` : "";
   const details = about.details.length ? `<h2>More</h2>${about.details.map((line) => `<p><small>${escapeHtml(line)}</small></p>`).join("")}` : "";
-  return `<h2>${fail >= 0 ? "How it came to this" : "What happened"}${variablesHintHtml()}</h2><ol>${ui.list.map((i) =>
+  return `<h2>${fail >= 0 ? "What led to the failure" : "What happened"}${variablesHintHtml()}</h2><ol>${ui.list.map((i) =>
     `<li data-line="${i}" class="${run.marks.includes(i) || i === fail || i === run.offence ? "mark" : i === about.likely ? "likely" : ""} ${i === ui.cursor ? "at" : ""}"><time>${timeOf(i)}</time><span>${escapeHtml(i === fail ? about.headline.event : sentenceOf(i))}</span></li>`).join("")}</ol>
     ${places}${details}${about.replay && `<h2>This run again</h2><p><code>${escapeHtml(about.replay)}</code></p><p><small>In the debugger, from the cursor on:</small><br><code>${escapeHtml(about.replay)} --gdb --from ${run.lines[ui.cursor].time.toFixed(6)}</code></p>`}`;
 }

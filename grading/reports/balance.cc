@@ -19,7 +19,7 @@ std::vector<std::pair<std::string, int>> Balance::Rows() const {
           {"graded", graded},
           {"nothing handed in", absent},
           {"submissions without a student", static_cast<int>(strangers.size())},
-          {"grades that need a look", looks}};
+          {"grades that need review", looks}};
 }
 
 Balance BalanceOf(const ClassGrades& grades) {
@@ -83,6 +83,16 @@ std::vector<OpenMarking> OpenMarkings(const ClassGrades& grades) {
   return all;
 }
 
+std::vector<std::string> CopyNotes(const ReferenceCopies& copies) {
+  std::vector<std::string> notes;
+  notes.reserve(copies.size());
+  for (const auto& [student, matches] : copies) {
+    notes.push_back(absl::StrCat(student, " matches the reference solution (", matches,
+                                 "). This notice changes no points."));
+  }
+  return notes;
+}
+
 std::string BalanceText(const ClassGrades& grades) {
   const Balance balance = BalanceOf(grades);
   std::string text;
@@ -90,7 +100,7 @@ std::string BalanceText(const ClassGrades& grades) {
     const std::vector<std::string> reasons = ReasonsToLook(grade);
     if (reasons.empty()) continue;
     absl::StrAppend(&text, grade.submission,
-                    " needs a look: ", PlainText(absl::StrJoin(reasons, " ")), "\n");
+                    " needs review: ", PlainText(absl::StrJoin(reasons, " ")), "\n");
   }
   if (balance.looks > 0) {
     text +=

@@ -6,6 +6,7 @@
 #ifndef RAFTLAB_GRADING_REPORTS_BALANCE_H_
 #define RAFTLAB_GRADING_REPORTS_BALANCE_H_
 
+#include <map>
 #include <string>
 #include <utility>
 #include <vector>
@@ -38,6 +39,12 @@ struct OpenMarking {
   std::string Text() const;
 };
 std::vector<OpenMarking> OpenMarkings(const ClassGrades& grades);
+
+// By student, how much of our reference solution the submission contains: "100% of 2A, 87% of 2B".
+using ReferenceCopies = std::map<std::string, std::string>;
+
+// One sentence for each of these students.
+std::vector<std::string> CopyNotes(const ReferenceCopies& copies);
 
 // For the terminal: the reason for each look, and the balance.
 std::string BalanceText(const ClassGrades& grades);

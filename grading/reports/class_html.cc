@@ -394,12 +394,12 @@ std::string HowItWasGraded(const ClassGrades& grades) {
 
 }  // namespace
 
-std::string ClassHtml(const ClassGrades& grades) {
+std::string ClassHtml(const ClassGrades& grades, const ReferenceCopies& copies) {
   const std::string title = "Grades: " + absl::StrJoin(grades.stages, ", ");
   std::string body =
       absl::StrCat("<header>\n", Element("h1", "", title), "\n</header>\n<main>\n",
-                   TasksHtml(grades), GradesTable(grades), BalanceSection(grades), Mistakes(grades),
-                   "<p><a href=\"tests.html\">Which tests fail most</a></p>\n");
+                   TasksHtml(grades, copies), GradesTable(grades), BalanceSection(grades),
+                   Mistakes(grades), "<p><a href=\"tests.html\">Which tests fail most</a></p>\n");
   absl::StrAppend(&body, Distribution(grades), Copies(grades), AllFindings(grades),
                   HowItWasGraded(grades), "<section>\n<h2>How points are computed</h2>\n",
                   Element("p", "", PointsPolicy(grades.countings)), "\n</section>\n</main>\n");

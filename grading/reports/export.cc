@@ -73,10 +73,10 @@ absl::Status RemoveGrade(const std::string& folder) {
 }
 
 absl::Status WriteClassReports(const ClassGrades& grades, const std::string& out_dir,
-                               const ColumnWishes& wishes) {
+                               const ColumnWishes& wishes, const ReferenceCopies& copies) {
   RETURN_IF_ERROR(MakeFolder("--out", out_dir));
   absl::Status status = WriteReport(out_dir + "/grades.json", ClassJson(grades));
-  status.Update(WriteReport(out_dir + "/grades.html", ClassHtml(grades)));
+  status.Update(WriteReport(out_dir + "/grades.html", ClassHtml(grades, copies)));
   status.Update(WriteReport(out_dir + "/tests.html", TestsHtml(grades)));
   status.Update(WriteReport(out_dir + "/grades.csv", PlainCsv(grades)));
   Remarks choices;

@@ -20,6 +20,7 @@
 
 #include "absl/status/status.h"
 #include "absl/status/statusor.h"
+#include "grading/reports/balance.h"
 #include "grading/reports/columns.h"
 #include "grading/reports/graded_source.h"
 #include "runner/results/grade.h"
@@ -40,7 +41,7 @@ absl::Status RemoveGrade(const std::string& folder);
 // Writes the files of the whole class. The grades may be abridged. If the columns of the gradebook
 // are unclear, removes canvas.csv and moodle.csv.
 absl::Status WriteClassReports(const ClassGrades& grades, const std::string& out_dir,
-                               const ColumnWishes& wishes);
+                               const ColumnWishes& wishes, const ReferenceCopies& copies = {});
 
 // Reads grades.json. The grades are abridged.
 absl::StatusOr<ClassGrades> ReadClass(const std::string& out_dir);

@@ -331,7 +331,7 @@ std::string StatusOf(const Grade& grade) {
   const std::string outcome = OutcomeOf(grade);
   if (outcome == "graded" && !UnmarkedParts(grade).empty()) return "not marked yet";
   const bool is_unbuilt = outcome == "build failed" || outcome == "nothing to grade";
-  return is_unbuilt && NeedsALook(grade) ? "needs a look" : outcome;
+  return is_unbuilt && NeedsALook(grade) ? "needs review" : outcome;
 }
 
 std::string OutcomeOf(const Grade& grade) {
@@ -339,7 +339,7 @@ std::string OutcomeOf(const Grade& grade) {
   if (!grade.results.fault.empty()) return "framework fault";
   if (grade.results.interrupted_by != 0) return "interrupted";
   if (!grade.build.ok) return grade.files.empty() ? "nothing to grade" : "build failed";
-  return NeedsALook(grade) ? "needs a look" : "graded";
+  return NeedsALook(grade) ? "needs review" : "graded";
 }
 
 std::string Number(double number) {

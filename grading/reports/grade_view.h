@@ -112,7 +112,7 @@ std::string NameOf(const Grade& grade);
 // missing stage is in the sheet, with 0 points and no tests.
 Grade ForStudents(const Grade& grade);
 
-// The state of the grade in a few words: "graded", "needs a look", "build failed", "nothing to
+// The state of the grade in a few words: "graded", "needs review", "build failed", "nothing to
 // grade", "interrupted", "framework fault", "nothing handed in", "not marked yet".
 std::string StatusOf(const Grade& grade);
 

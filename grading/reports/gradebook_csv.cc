@@ -121,7 +121,9 @@ std::string PlainCsv(const ClassGrades& grades) {
   std::string text = CsvHeader(header);
   for (const Grade& grade : grades.grades) {
     CsvRow row;
-    row.Text(grade.submission).Text(StatusOf(grade));
+    // Scripts compare this column with its released values.
+    const std::string status = StatusOf(grade);
+    row.Text(grade.submission).Text(status == "needs review" ? "needs a look" : status);
     for (const std::string& stage : grades.stages) {
       AddPlainCell(CellFor(grade, LoneStage(stage)), &row);
     }

@@ -54,7 +54,7 @@ std::string Badge(std::string_view word) {
   std::string colour = "fail";
   if (is_one_of({"pass", "built", "graded"})) colour = "pass";
   if (is_one_of({"note", "skip", "not run", "hidden", "nothing handed in"})) colour = "none";
-  if (is_one_of({"needs a look", "warning", "framework-fault", "framework fault", "interrupted",
+  if (is_one_of({"needs review", "warning", "framework-fault", "framework fault", "interrupted",
                  "not marked yet"}))
     colour = "part";
   return Element("span", absl::StrCat("class=\"badge ", colour, "\""), word);

@@ -7,6 +7,7 @@
 
 #include <string>
 
+#include "grading/reports/balance.h"
 #include "grading/reports/graded_source.h"
 #include "runner/results/grade.h"
 
@@ -21,7 +22,7 @@ std::string StudentHtml(const Grade& grade, const GradedSource& source = {});
 // spread of the points, the tests that fail most, and all findings. The table sorts and filters.
 // The address keeps both settings, as in grades.html#sort=2B&dir=desc&filter=safety.
 // The page links to each student's report as submissions/NAME/report.html.
-std::string ClassHtml(const ClassGrades& grades);
+std::string ClassHtml(const ClassGrades& grades, const ReferenceCopies& copies = {});
 
 // How many fail each test. It is for those who write tests.
 std::string TestsHtml(const ClassGrades& grades);

@@ -2,7 +2,7 @@
 
 #include "grading/reports/markdown.h"
 
-#include <cmark-gfm-core-extensions.h>
+#include <cmark-gfm-extension_api.h>
 #include <cmark-gfm.h>
 #include <cstdlib>
 #include <memory>
@@ -12,6 +12,10 @@
 #include "absl/strings/str_cat.h"
 #include "grading/reports/html_page.h"
 #include "runner/document_pictures.h"
+
+// From <cmark-gfm-core-extensions.h>, which in conda-forge includes a header that the package lacks.
+extern "C" void
+cmark_gfm_core_extensions_ensure_registered();  // NOLINT(readability-identifier-naming)
 
 namespace grading {
 namespace {

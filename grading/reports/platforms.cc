@@ -81,7 +81,7 @@ std::string TestText(const TestView& test, size_t most) {
   if (test.score->hidden) {
     const std::string& rules = test.score->title;
     return absl::StrCat(CutText(rules, most), rules.empty() ? "" : "\n",
-                        "These tests are published after the course.\n");
+                        "These tests are hidden, so their details are not shown.\n");
   }
   if (test.passed()) return absl::StrCat("passed with ", Plural(test.runs, "seed"), "\n");
   return absl::StrCat(test.verdict, "\n");

@@ -23,6 +23,7 @@ namespace {
 namespace fs = std::filesystem;
 
 constexpr char kSkeletonFolder[] = "skeleton";
+constexpr char kReferenceName[] = "raftlab+reference";  // SafeName() gives no student a "+"
 
 // Writes the whole skeleton of each lab in `folders`, because students may move its code to any file.
 absl::Status WriteSkeletons(const std::set<std::string>& folders, const std::string& tree,
@@ -69,6 +70,11 @@ absl::Status WriteFolders(const ClassGrades& grades, const SimilarityRequest& re
   if (folders.empty()) {
     return absl::InvalidArgumentError(
         absl::StrCat(request.out_dir, " has no submission with files of ", request.stage, "."));
+  }
+  for (const auto& [path, text] : request.reference) {
+    const fs::path file = to / "submissions" / kReferenceName / path;
+    RETURN_IF_ERROR(MakeFolder("--out", file.parent_path()));
+    RETURN_IF_ERROR(WriteReport(file, text));
   }
   return WriteSkeletons(folders, request.tree, to / kSkeletonFolder);
 }

@@ -6,6 +6,7 @@
 #ifndef RAFTLAB_GRADING_REPORTS_SIMILARITY_H_
 #define RAFTLAB_GRADING_REPORTS_SIMILARITY_H_
 
+#include <map>
 #include <string>
 
 #include "absl/status/statusor.h"
@@ -18,6 +19,8 @@ struct SimilarityRequest {
   std::string stage;
   std::string tree;  // the project's sources
   std::string to;    // the new folder
+  std::map<std::string, std::string>
+      reference;  // our files by path; they become one more submission
 };
 
 // For JPlag: submissions/NAME/raft/raft.cc, ..., and skeleton/raft/raft.cc, ... Returns the command

@@ -63,6 +63,22 @@ std::string StrangersTask(const ClassGrades& grades) {
                   {XmlEscape(absl::StrJoin(strangers, ", "))}, 1);
 }
 
+std::string ReferenceSection(const ClassGrades& grades, const ReferenceCopies& copies) {
+  std::vector<std::string> items;
+  for (const Grade& grade : grades.grades) {
+    const auto copy = copies.find(grade.submission);
+    if (copy == copies.end()) continue;
+    items.push_back(
+        absl::StrCat(LinkToReport(grade), ": ", Element("span", "dir=\"ltr\"", copy->second)));
+  }
+  if (items.empty()) return "";
+  return absl::StrCat(
+      "<section id=\"reference\">\n<h2>Matches with the reference solution</h2>\n",
+      TaskHtml(Plural(std::ssize(items), "student"),
+               "This notice changes no points, and students do not see it.", items, items.size()),
+      "</section>\n");
+}
+
 // Remarks are not tasks: many stay for the whole semester, and no decision removes them.
 std::string RemarksSection(const ClassGrades& grades) {
   if (grades.remarks.empty()) return "";
@@ -77,13 +93,13 @@ std::string RemarksSection(const ClassGrades& grades) {
 
 }  // namespace
 
-std::string TasksHtml(const ClassGrades& grades) {
+std::string TasksHtml(const ClassGrades& grades, const ReferenceCopies& copies) {
   const std::string tasks =
       absl::StrCat(LooksTask(grades), MarkingTasks(grades), StrangersTask(grades));
   return absl::StrCat(
       "<section id=\"tasks\">\n<h2>To do</h2>\n",
       tasks.empty() ? "<p>Nothing: no grade needs review or manual grading.</p>\n" : tasks,
-      "</section>\n", RemarksSection(grades));
+      "</section>\n", ReferenceSection(grades, copies), RemarksSection(grades));
 }
 
 std::string LinkToReport(const Grade& grade) {

@@ -9,11 +9,12 @@
 
 #include <string>
 
+#include "grading/reports/balance.h"
 #include "runner/results/grade.h"
 
 namespace grading {
 
-std::string TasksHtml(const ClassGrades& grades);
+std::string TasksHtml(const ClassGrades& grades, const ReferenceCopies& copies);
 
 // The student's name as markup, which is a link from the class's page if there is a report.
 std::string LinkToReport(const Grade& grade);

@@ -150,7 +150,7 @@ void AddNewLooks(const Grade& before, const Grade& now, std::vector<std::string>
       if (!is_known && AsksForALook(finding)) reasons.push_back(finding.text);
     }
     if (reasons.empty()) continue;
-    lines->push_back(absl::StrCat(now.submission, " ", stage, ": needs a look now (",
+    lines->push_back(absl::StrCat(now.submission, " ", stage, ": needs review now (",
                                   absl::StrJoin(reasons, " "), ")"));
   }
 }

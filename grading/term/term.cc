@@ -414,7 +414,7 @@ absl::Status WriteTerm(Term* term, const Store& store, const std::string& out_di
                                            columns.status().message(),
                                            " That is an option of ./lab export."));
   }
-  return WriteClassReports(*grades, out_dir, wishes);
+  return WriteClassReports(*grades, out_dir, wishes, term->copies);
 }
 
 }  // namespace grading

@@ -14,6 +14,7 @@
 #include "absl/status/status.h"
 #include "absl/status/statusor.h"
 #include "absl/time/clock.h"
+#include "grading/reports/balance.h"
 #include "grading/reports/columns.h"
 #include "grading/reports/graded_source.h"
 #include "grading/term/choice.h"
@@ -52,6 +53,7 @@ struct Term {
   // By student, the versions that need marks because they can still count.
   std::map<std::string, std::vector<WorkVersion>> rivals;
   FreeDaysOrder free_days_order = kDefaultFreeDaysOrder;  // that these grades were counted in
+  ReferenceCopies copies;  // a command adds them (../reference_copies.h)
 };
 
 // The lines of all students.

@@ -168,7 +168,7 @@ def _home_of(site: Site) -> str:
         *(_first_steps(site) if site.stages else ["No stage is released yet."]), "",
         *(section_of_downloads(site.installers) if site.installers else []),
         *(["## Stages", "", *_stage_rows(site), ""] if site.stages else []),
-        *_assignment_rows(site),
+        *_assignment_rows(site), *_scoring_policy(site),
         "## Read next", "", *others,
         "- [The simulated world](docs/world.md): fibers, locks, time and remote calls",
         f"- [When a test fails]({PAGES}when-a-test-fails.md): from a report to the bug",
@@ -232,6 +232,12 @@ def _assignment_rows(site: Site) -> list[str]:
                "grading": [_plain(it.marking) for it in site.assignments]}
     late = [f"Late work: {site.late_policy}.", ""] if site.late_policy else []
     return ["## Assignments", "", *_table_of(columns), "", *late]
+
+
+def _scoring_policy(site: Site) -> list[str]:
+    if site.course is None or not site.course.counting:
+        return []
+    return [f"This course's [scoring policy](docs/points.md#scoring-policies) is `{site.course.counting}`.", ""]
 
 
 def _table_of(columns: dict[str, list[str]]) -> list[str]:

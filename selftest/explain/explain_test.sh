@@ -25,8 +25,8 @@ explain() {
 # A server that saves nothing votes twice, before and after a power cut.
 explain P18_nothing_saved Raft2C.Figure8 1
 tells '^ ! .* gives n. its vote in term 1$'
-tells '^ ! breaks the rule: A server saves its vote before .*raft.save-vote; '
-tells 'in a shorter run: seed [0-9]+, [0-9]+ events in place of [0-9]+'
+tells '^ ! violates the rule: A server saves its vote before .*raft.save-vote; '
+tells 'in a shorter run: seed [0-9]+, [0-9]+ events instead of [0-9]+'
 
 # The replay of the shorter run breaks the same rule.
 read -ra replay < <(sed -n 's/^a picture of this run: .\/lab replay \(.*\) --html .*/\1/p' "$work/said")
@@ -53,7 +53,7 @@ tells 'seed 1 passes: there is nothing to explain'
 name=K01_no_duplicate_detection
 "$build/grading/kvraft_tests_loaded" --server "$("$staff" mutants --build-only "$name")" --seeds 1 \
   --gtest_filter=Kv3A.UnreliableOneKey >"$work/said"
-tells 'how it came to this:'
+tells 'what led to the failure:'
 tells "client [0-9]+'s KvServer.PutAppend to n[0-9]: reply lost"
 tells 'client [0-9]+ is done: Get'
 

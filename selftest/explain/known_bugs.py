@@ -99,7 +99,7 @@ def explain(program, bug, test, seed, has_probes):
     clients = {client: node for node, client in re.findall(r" (n\d+) +CMND +(client \d+):", log)}
     in_function = any((round(1000 * float(at)) + step, clients.get(who, who)) in changed
                       for _, at, who in told for step in (-1, 0, 1)) if has_probes else None
-    events = re.search(r"(\d+) events in place of (\d+)", said)
+    events = re.search(r"(\d+) events instead of (\d+)", said)
     return Story(bug=bug, test=test, seed=seed, told=len(told), before=int(events.group(2)) if events else 0,
                  after=int(events.group(1)) if events else 0, in_function=in_function,
                  likely=" > made" in said, seconds=after.children_user + after.children_system - before.children_user - before.children_system)

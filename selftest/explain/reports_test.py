@@ -73,7 +73,7 @@ class Reports(unittest.TestCase):
                 self.assertEqual({each["rule"]["id"] for each in (run, *run["behind"])}, {rule})
 
     def test_an_early_election_is_blamed_by_the_measured_silence(self) -> None:
-        for bug, rule, words in (("AF1_heartbeats_back_off", "raft.heartbeat-rate", r"a heartbeat for \d{3} ms"),
+        for bug, rule, words in (("AF1_heartbeats_back_off", "raft.heartbeat-rate", r"no heartbeat for \d{3} ms"),
                                  ("E21_only_success_resets_timer", "raft.timer-reset", r"only [\d.]+ ms after")):
             with self.subTest(bug):
                 [run] = runs_of(program_for(built(bug)[0]), ["Raft2B.RefusedEntriesKeepFollower"])
@@ -88,7 +88,7 @@ class Reports(unittest.TestCase):
         program = self.witness_of("kvraft", "K01_no_duplicate")[0]
         for seed in range(1, 5):
             [run] = runs_of(program, ["Kv3A.UnreliableOneKey"], seed)
-            story = re.findall(r"(?m)^ +\d+\.\d{3}s (.*)", run["report"].partition("how it came to this:")[2])
+            story = re.findall(r"(?m)^ +\d+\.\d{3}s (.*)", run["report"].partition("what led to the failure:")[2])
             writes = [set(re.findall(r"Append\(.*?\)", text)) for text in (run["message"], " ".join(story))]
             self.assertEqual(len(writes[0]), 1, run["report"])
             self.assertEqual(*writes, run["report"])
@@ -98,7 +98,7 @@ class Reports(unittest.TestCase):
         program = self.witness_of("kvraft", "K07_duplicates")[0]
         [run] = runs_of(program, ["Kv3B.SnapshotUnreliableRecoverConcurrentPartition"])
         read = float(re.findall(r"([\d.]+)s client \d+ is done: Get", run["report"])[-1])
-        restarts = re.findall(r"has restarted at ([\d.]+) s, from a snapshot", run["report"])
+        restarts = re.findall(r"restarted at ([\d.]+) s, from a snapshot", run["report"])
         self.assertTrue(restarts, run["report"])
         self.assertLess(max(map(float, restarts)), read, run["report"])
 

@@ -53,6 +53,8 @@ raftlab_check(same_files ABOUT selftest/grading/intake_list.cc COMMAND ${CMAKE_C
 raftlab_check(counting LONG NEEDS python3 COMMAND ${here}/counting_test.py ${tool})
 raftlab_check(same_points LONG COMMAND ${here}/same_points_test.sh ${tool})
 raftlab_check(opaque_raft NEEDS python3 COMMAND ${here}/opaque_test.py)
+raftlab_check(reference_copies ABOUT raftlab_staff handout/stage_code.py tools/practice/repair.py NEEDS bwrap
+              COMMAND env PYTHONPATH=${PROJECT_SOURCE_DIR} python3 -B ${here}/reference_copies_test.py ${tool})
 raftlab_check(term LONG COMMAND ${here}/term_test.sh ${tool})
 raftlab_check(small_term LONG COMMAND ${here}/whole_term_test.sh ${tool} 20)
 raftlab_check(whole_term SOAK COMMAND ${here}/whole_term_test.sh ${tool})

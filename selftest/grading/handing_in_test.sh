@@ -54,8 +54,8 @@ is 'the packed solution' "$(row Jürgen_Brück_1)" graded,100,100
 is 'no lock' "$(row 大文_陈_2)" 'needs a look,100,0'
 is 'a broken lock' "$(row Cy_Moss_3)" 'needs a look,100,0'
 is 'the skeleton' "$(row Di_Nettle_4)" 'needs a look,0,0'
-matches 'Cy_Moss_3 needs a look: .*lock.cc:[0-9]+:1: error'
-matches 'Di_Nettle_4 needs a look: 1A, 1C: The files equal the skeleton'
+matches 'Cy_Moss_3 needs review: .*lock.cc:[0-9]+:1: error'
+matches 'Di_Nettle_4 needs review: 1A, 1C: The files equal the skeleton'
 matches 'the time is missing for 4 submissions'
 is 'the balance' "$(sed -nE 's/^  [a-z ]+ ([0-9]+)$/\1/p' "$work/said" | xargs)" '5 4 1 0 3'
 is 'the files that were taken' "$(cd "$grades/submissions/Jürgen_Brück_1/files/1A" && find kvserver -type f | sort)" \
@@ -72,8 +72,8 @@ Teilnehmer/in2,"大文 陈",chen@example.edu,,"20,00","Donnerstag, 1. Oktober 20
 Teilnehmer/in5,"Eli Orr",eli@example.edu,,"20,00",-
 END
 grade "$work/worksheet.csv"
-matches '^Jürgen_Brück_1  1A  80.0  1C 100.0  1A 2 days late  needs a look in 1A$'
-says 'Jürgen_Brück_1 needs a look: 1A: The files are late, and have most of our solution.'
+matches '^Jürgen_Brück_1  1A  80.0  1C 100.0  1A 2 days late  needs review in 1A$'
+says 'Jürgen_Brück_1 needs review: 1A: The files are late, and have most of our solution.'
 matches '^  Jürgen_Brück_1 1A: from 100 to 80 \(2 days late'
 grep -q '>2 days late</small>' "$grades/grades.html" || fail "the class's page does not show the lateness"
 expect 0 export worksheet "$grades" --stage 1A --roster "$work/worksheet.csv" --out "$work/filled.csv"
@@ -82,7 +82,7 @@ is 'the filled grades' "$(tail -n +2 "$work/filled.csv" | cut -d, -f 4 | paste -
 # The same files, saved again, keep their first time.
 sed -i 's/3. Oktober/4. Oktober/' "$work/worksheet.csv"
 grade "$work/worksheet.csv"
-matches '^Jürgen_Brück_1  1A  80.0  1C 100.0  1A 2 days late  needs a look in 1A  \(as before\)'
+matches '^Jürgen_Brück_1  1A  80.0  1C 100.0  1A 2 days late  needs review in 1A  \(as before\)'
 
 # ---- A later commit does not make a stage late, and its time never counts against the platform. ----
 
@@ -112,7 +112,7 @@ for student in same other; do
 done
 sed -i -E 's/[0-9]+[.][0-9.]+/99.1.0/' "$work/compilers/other/raftlab-submit.json"
 expect 0 grade "$work/compilers" --stages 1A --seeds 1..1 --out "$work/by-compiler"
-matches 'other needs a look: .*packed with [a-z+]+ 99.1.0 but graded with [a-z+]+ [0-9]'
+matches 'other needs review: .*packed with [a-z+]+ 99.1.0 but graded with [a-z+]+ [0-9]'
 is 'the reports that blame the compiler' "$(cd "$work/by-compiler/submissions" && grep -l 'packed with' ./*/report.html)" \
   ./other/report.html
 

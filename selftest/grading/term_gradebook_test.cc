@@ -99,7 +99,7 @@ TEST_F(CellsTest, EachCorrectionOfAnOldFolderIsPrinted) {
     CountLabs(&report.sheet);
   }
   WriteAdjustments("ada,2A,0,\n");
-  EXPECT_THAT(ChangeLines(Count()), ElementsAre(HasSubstr("ada 2A: needs a look now"),
+  EXPECT_THAT(ChangeLines(Count()), ElementsAre(HasSubstr("ada 2A: needs review now"),
                                                 "bob lab 2: from 100 to 50 (2B is missing)",
                                                 "bob total: from 100 to 50 (2B is missing)"));
 }

@@ -60,8 +60,8 @@ grep -q 'no report (-30)' "$grades/submissions/bob/report.html" || fail "bob's r
 TZ=UTC grade "$work/class" --stages 1A
 says 'bob  1A  70.0  (as before)'
 says 'names bod, who has no grade; the nearest is bob.'
-says 'ada  1A  90.0  1B 100.0  1A 1 day late  needs a look in 1A  (as before)'
-says 'ada needs a look: 1A: The files are late, and have most of our solution.'
+says 'ada  1A  90.0  1B 100.0  1A 1 day late  needs review in 1A  (as before)'
+says 'ada needs review: 1A: The files are late, and have most of our solution.'
 says 'the time is missing for 1 submission: bob'
 
 # The platform's gradebook names the students, and what the assignments are worth.
@@ -86,7 +86,7 @@ exits 0 "$tool" export jplag "$grades" --stage 1A --out "$work/jplag"
 cmp kvserver/server.cc "$work/jplag/submissions/bob/kvserver/server.cc" || fail "bob's file is another one"
 cmp -s {handout/skeletons,"$work/jplag/skeleton"}/kvserver/server.cc || fail "the skeleton has the solution"
 exits 0 "$tool" export dolos "$grades" --stage 1A --out "$work/dolos"
-is 'the files for Dolos' "$(cut -d, -f 1 "$work/dolos/info.csv" | xargs)" 'filename skeleton.cc submissions/ada.cc submissions/bob.cc'
+is 'the files for Dolos' "$(cut -d, -f 1 "$work/dolos/info.csv" | xargs)" 'filename skeleton.cc submissions/ada.cc submissions/bob.cc submissions/raftlab+reference.cc'
 
 # On several machines: the parts together give what one machine gives.
 parts=$work/parts

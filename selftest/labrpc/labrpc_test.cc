@@ -70,10 +70,11 @@ TEST(Call, CallerAndHandlerShareNoMemory) {
 TEST(Contract, AnUnknownMethodListsTheKnownOnes) {
   const RunResult result = RunClient([] { ClientEnd(1).Call<int64_t>("Echo.Thrice", int64_t{1}); });
   EXPECT_EQ(sim::VerdictName(result.verdict), "contract");
-  EXPECT_THAT(result.message,
-              HasSubstr("n1 was called as \"Echo.Thrice\", and answers only to: Echo.Length, "
-                        "Echo.Slow, Echo.Text, Echo.Twice, Echo.Zeros"));
-  EXPECT_THAT(result.diagnosis.step, HasSubstr("The constructor that builds this service"));
+  EXPECT_THAT(
+      result.message,
+      HasSubstr("n1 received a call to \"Echo.Thrice\", but has handlers only for: Echo.Length, "
+                "Echo.Slow, Echo.Text, Echo.Twice, Echo.Zeros"));
+  EXPECT_THAT(result.diagnosis.step, HasSubstr("Check that the service's constructor"));
 }
 
 TEST(Contract, ArgumentsOfAnotherTypeAreNamed) {

@@ -160,7 +160,7 @@ class Probes(ProbeCase):
         self.assertNotIn("race", output)
 
     def test_nothing_passes_in_silence(self) -> None:
-        for test, cause in (("Expectation", r"assertion of the test has failed at probes\.cc:\d+"),
+        for test, cause in (("Expectation", r"assertion of the test failed at probes\.cc:\d+"),
                             ("NoSuchClient", "n7, which is not a client"), ("PollForFile", r"called poll\(\)"),
                             ("StaleReadAmongManyOpenWrites", r"Write\(2\) by client 0 returned Read\(\) by client 0 returned 1")):
             report = self.probe(f"Fails.{test}", code=1)
@@ -168,7 +168,7 @@ class Probes(ProbeCase):
             self.assertNotRegex(report, r"course|clerk|runner\.cc:\d+: Failure")
 
     def test_the_story_has_the_last_messages_and_the_last_changes_of_the_answering_server(self) -> None:
-        story = self.probe("Fails.OldMessage", code=1).split("how it came to this")[1]
+        story = self.probe("Fails.OldMessage", code=1).split("what led to the failure")[1]
         self.assertRegex(story, r"n1 receives Probe.Set from n0: 42 .*n1 saves 42 .*n1 receives Probe.Set from n0: 41 "
                                 r".*n1 saves 41 .*n1 receives Probe.Get from n0: 139 .*n1 answers client 0 with 41")
 

@@ -74,28 +74,29 @@ TEST(Kv, OpenOperationsMayOrMayNotHaveHappened) {
   ExpectLegal({Get(0, "nonsense", 0, kOpen)});
   ExpectIllegal({Append(0, "a;", 0, kOpen), Get(1, "a;", 1, 2), Get(2, "", 3, 4)}, {1, 2},
                 "Get(\"x\") by client 2 returned \"\", but before it began, Get(\"x\") by client 1 "
-                "returned \"a;\", so a text has disappeared.");
+                "returned \"a;\", so a value disappeared.");
 }
 
 TEST(Kv, AValueThatNobodyWrote) {
   ExpectIllegal({Put(0, "a;", 0, 1), Get(1, "a;zz", 2, 3)}, {1},
-                "Get(\"x\") by client 1 returned \"a;zz\", but no Put or Append wrote the text at "
+                "Get(\"x\") by client 1 returned \"a;zz\", but no Put or Append wrote the data at "
                 "byte 2: \"zz\".");
   // The value ends in the middle of a text. A longer value has the full text.
   ExpectIllegal({Put(0, "a1;", 0, 1), Get(1, "a1", 2, 3), Get(1, "a1;", 4, 5)}, {1},
-                "Get(\"x\") by client 1 returned \"a1\", but no Put or Append wrote the text at "
+                "Get(\"x\") by client 1 returned \"a1\", but no Put or Append wrote the data at "
                 "byte 0: \"a1\".");
   ExpectIllegal(
       {Put(0, "a;", 0, 1), Append(0, "b1;", 2, 3), Get(1, "a;b1;", 4, 5), Get(1, "a;b1", 6, 7)},
       {3},
-      "Get(\"x\") by client 1 returned \"a;b1\", but no Put or Append wrote the text at byte 2: "
+      "Get(\"x\") by client 1 returned \"a;b1\", but no Put or Append wrote the data at byte 2: "
       "\"b1\".");
 }
 
 TEST(Kv, AReadOfTheFuture) {
-  ExpectIllegal({Get(3, "a;", 0, 1), Put(1, "a;", 2, 3)}, {0, 1},
-                "Get(\"x\") by client 3 returned \"a;\", which has the text of Put(\"x\", \"a;\") "
-                "by client 1 in it, but that operation began only after the Get had returned.");
+  ExpectIllegal(
+      {Get(3, "a;", 0, 1), Put(1, "a;", 2, 3)}, {0, 1},
+      "Get(\"x\") by client 3 returned \"a;\", which contains the value of Put(\"x\", \"a;\") "
+      "by client 1, but that operation began only after the Get had returned.");
 }
 
 TEST(Kv, AStaleRead) {
@@ -113,49 +114,51 @@ TEST(Kv, ALostAppend) {
   ExpectIllegal({Append(1, "c;", 0, 1), Get(3, "", 2, 3)}, {0, 1},
                 "Append(\"x\", \"c;\") by client 1 is lost. It had returned before Get(\"x\") by "
                 "client 3 began, but Get(\"x\") by client 3 returned \"\".");
-  ExpectIllegal(
-      {Append(1, "c;", 0, 1), Get(3, "", 2, 3), Get(3, "c;", 4, 5)}, {0, 1, 2},
-      "Get(\"x\") by client 3 returned \"\", but Append(\"x\", \"c;\") by client 1 had "
-      "returned before it began. The text is missing, although another Get shows it: Get(\"x\") by "
-      "client 3 returned \"c;\".");
+  ExpectIllegal({Append(1, "c;", 0, 1), Get(3, "", 2, 3), Get(3, "c;", 4, 5)}, {0, 1, 2},
+                "Get(\"x\") by client 3 returned \"\", but Append(\"x\", \"c;\") by client 1 had "
+                "returned before it began. That write is missing, although another Get shows it: "
+                "Get(\"x\") by "
+                "client 3 returned \"c;\".");
 }
 
 TEST(Kv, AnAppendThatIsLostAmongOthers) {
   ExpectIllegal(
       {Append(1, "a;", 0, 1), Get(3, "a;", 2, 3), Append(1, "bb;", 4, 5), Get(3, "bb;", 6, 7)},
       {1, 3},
-      "The text of Append(\"x\", \"a;\") by client 1 is lost. Get(\"x\") by client 3 returned "
-      "\"a;\", which has it. But Get(\"x\") by client 3 returned \"bb;\", which has other texts in "
+      "The value of Append(\"x\", \"a;\") by client 1 is lost. Get(\"x\") by client 3 returned "
+      "\"a;\", which contains it. But Get(\"x\") by client 3 returned \"bb;\", which has other "
+      "values in "
       "its place.");
 }
 
 TEST(Kv, ADoubledAppend) {
   ExpectIllegal({Append(1, "c;", 0, 1), Get(3, "c;c;", 2, 3)}, {0, 1},
-                "Get(\"x\") by client 3 returned \"c;c;\", in which the text of Append(\"x\", "
+                "Get(\"x\") by client 3 returned \"c;c;\", in which the value of Append(\"x\", "
                 "\"c;\") by client 1 occurs twice, but it was appended only once.");
   EXPECT_THAT(
       CheckKv({Append(1, "c;", 0, 1), Get(3, "c;", 2, 3), Put(1, "a;", 4, 5), Get(3, "a;c;", 6, 7)})
           .explanation,
-      HasSubstr("is in two values that began in different ways"));
+      HasSubstr("is in two results with different beginnings"));
 }
 
 TEST(Kv, ReorderedAppends) {
   ExpectIllegal({Append(1, "a;", 0, 1), Append(2, "b;", 2, 3), Get(3, "b;a;", 4, 5)}, {0, 1, 2},
-                "Get(\"x\") by client 3 returned \"b;a;\", in which the text of Append(\"x\", "
+                "Get(\"x\") by client 3 returned \"b;a;\", in which the value of Append(\"x\", "
                 "\"a;\") by client 1 comes after that of Append(\"x\", \"b;\") by client 2, but it "
-                "had returned before the other began. So it took effect too late, or again.");
+                "had returned before the other began. So it took effect too late, or twice.");
   ExpectIllegal({Append(1, "a;", 0, 9), Append(2, "b;", 0, 9), Get(3, "b;a;", 10, 11),
                  Get(4, "a;b;", 10, 11)},
                 {2, 3},
                 "Get(\"x\") by client 4 returned \"a;b;\", and Get(\"x\") by client 3 returned "
-                "\"b;a;\". Both values began in the same way, and after that texts are only "
-                "appended, so one must begin with the other.");
+                "\"b;a;\". Both results grew from the same value by Appends alone, so one must be "
+                "a prefix of the other.");
 }
 
 TEST(Kv, APutThatKeepsWhatWasThere) {
-  ExpectIllegal({Put(1, "a;", 0, 1), Put(2, "b;", 2, 3), Get(3, "a;b;", 4, 5)}, {1, 2},
-                "Get(\"x\") by client 3 returned \"a;b;\", in which the text of Put(\"x\", \"b;\") "
-                "by client 2 does not come first, but a Put replaces the whole value.");
+  ExpectIllegal(
+      {Put(1, "a;", 0, 1), Put(2, "b;", 2, 3), Get(3, "a;b;", 4, 5)}, {1, 2},
+      "Get(\"x\") by client 3 returned \"a;b;\", in which the value of Put(\"x\", \"b;\") "
+      "by client 2 does not come first, but a Put replaces the whole value.");
 }
 
 TEST(Kv, AValueThatComesBack) {

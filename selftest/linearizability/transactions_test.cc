@@ -63,7 +63,7 @@ TEST(Transactions, RealTimeCounts) {
 TEST(Transactions, ALostWriteIsCalledMissing) {
   const TransactionHistory history = {Done(1, {Append("x", "1;")}), Done(20, {Append("x", "2;")}),
                                       Done(25, {Get("x")}, {"2;"})};
-  EXPECT_THAT(CheckTransactions(history).explanation, HasSubstr("but the text of T1 is missing"));
+  EXPECT_THAT(CheckTransactions(history).explanation, HasSubstr("but the value of T1 is missing"));
 }
 
 // The reads contradict each other, and the second text has the place of the first one.
@@ -83,7 +83,7 @@ TEST(Transactions, AWriteThatComesLateIsNotCalledLost) {
 
 TEST(Transactions, ARepeatedWriteIsCalledThat) {
   const TransactionHistory history = {Done(1, {Append("x", "1;")}), Done(20, {Get("x")}, {"1;1;"})};
-  EXPECT_THAT(CheckTransactions(history).explanation, HasSubstr("found the text \"1;\" twice"));
+  EXPECT_THAT(CheckTransactions(history).explanation, HasSubstr("found the value \"1;\" twice"));
 }
 
 TEST(Transactions, TheWriteOfARefusedTransactionIsNamedAmongOtherTexts) {
@@ -97,7 +97,7 @@ TEST(Transactions, TheWriteOfARefusedTransactionIsNamedAmongOtherTexts) {
            {Done(1, {Check("x", ""), Put("x", "1;")}), refused(Append("x", "2;")),
             Done(60, {Get("x")}, {"1;2;"})}}) {
     EXPECT_THAT(CheckTransactions(history).explanation,
-                HasSubstr("the text of a refused transaction"));
+                HasSubstr("a value from a rejected transaction"));
   }
 }
 
@@ -106,7 +106,7 @@ TEST(Transactions, TheWriteOfARefusedTransactionIsNamed) {
     TransactionOperation refused = Done(1, {write, Check("y", "other")}, {""});
     refused.output.refused_by = 1;
     const Report report = CheckTransactions({refused, Done(20, {Get("x")}, {"1;"})});
-    EXPECT_THAT(report.explanation, HasSubstr("the text of a refused transaction"));
+    EXPECT_THAT(report.explanation, HasSubstr("a value from a rejected transaction"));
     EXPECT_THAT(report.witness, ElementsAre(0, 1));
   }
 }
@@ -114,7 +114,7 @@ TEST(Transactions, TheWriteOfARefusedTransactionIsNamed) {
 TEST(Transactions, LostUpdate) {
   const TransactionHistory history = {Done(1, {Check("x", ""), Put("x", "1")}),
                                       Done(2, {Check("x", ""), Put("x", "2")})};
-  EXPECT_THAT(CheckTransactions(history).explanation, HasSubstr("both wrote over the same value"));
+  EXPECT_THAT(CheckTransactions(history).explanation, HasSubstr("both overwrote the same value"));
 }
 
 // Transactions on two or three keys, with answers of a right execution, of which some are replaced.

@@ -105,7 +105,7 @@ class PagesTest(unittest.TestCase):
         self.assertEqual(unknown, [])
 
     def test_readme_has_no_figure_of_its_own(self):
-        section = re.search(r"(?s)## Figures\n(.*?)\n## ", MANUAL["README.md"])[1]
+        section = re.search(r"(?s)## Speed\n(.*?)\n## ", MANUAL["README.md"])[1]
         figures = re.findall(r"(?<![\w-])\d[\d.,]*\b(?:%| s\b)?", section)
         self.assertTrue(figures)
         self.assertEqual([figure for figure in figures if f" {figure}" not in MANUAL["docs/measurements.md"]], [])

@@ -178,6 +178,13 @@ class StartPage(Case):
         self.assertIn("raftlab start 2A my-labs --course course.json", files["README.md"])
         self.assertNotRegex(files["downloads/course.json"], "2B|SecretBallot")
 
+    def test_a_strict_course_names_its_policy_and_no_deduction(self):
+        write_files(self.work / "course", {"course.toml": 'name = "C"\ncounting = "strict"\n[stages]\n2A = 100\n'})
+        files = site_of_course(self.work / "course").files
+        self.assertIn("is `strict`", files["README.md"])
+        self.assertIn("docs/points.md", files["handout/pages/2A.md"])
+        self.assertNotRegex(files["handout/pages/2A.md"], r"2\.5%|half the points")
+
     def test_a_released_stage_without_an_archive_begins_with_the_package(self):
         write_files(self.work / "course", {"handout-2A.tar.gz": "", "course.toml": (
             'name = "C"\ntime_zone = "UTC"\n[stages]\n2A = 50\n2B = 50\n'

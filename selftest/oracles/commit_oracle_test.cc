@@ -46,7 +46,7 @@ TEST(CommitOracle, NamesTheRefusalThatWasCounted) {
                 run.Append(0, 2, 2, {.prev_index = 2, .prev_term = 2, .commit = 2});
               }),
               AllOf(HasSubstr("no server has acknowledged an entry of term 2"),
-                    HasSubstr("the reply of n1 to call #")));
+                    HasSubstr("n1 rejected call #")));
 }
 
 TEST(CommitOracle, EndsARunInWhichALeaderLearnsNothingFromRefusals) {
@@ -62,7 +62,7 @@ TEST(CommitOracle, EndsARunInWhichALeaderLearnsNothingFromRefusals) {
     }
   };
   EXPECT_THAT(Verdict([&](OracleScript& run) { refuse_again_and_again(run, true); }),
-              StartsWith("liveness: n1 refused AppendEntries of n0 with prevLogIndex 1"));
+              StartsWith("liveness: n1 rejected AppendEntries from n0 with prevLogIndex 1"));
   EXPECT_THAT(Verdict([&](OracleScript& run) { refuse_again_and_again(run, false); }), IsEmpty());
   EXPECT_THAT(Verdict([&](OracleScript& run) { refuse_again_and_again(run, true, true); }),
               IsEmpty());

@@ -38,7 +38,7 @@ TEST_F(Elections, AReplyLacksItsTerm) {
   Stand(0, 1, true);
   Append(1, {.reply = {}}, labrpc::Call::State::kReplySent);
   EXPECT_THAT(Told(raft_rules::kNewestTerm, 1),
-              HasSubstr("every return of the AppendEntries handler on n1"));
+              HasSubstr("every return path of the AppendEntries handler on n1"));
 }
 
 TEST_F(Elections, AMinorityIsNotBlamed) {
@@ -84,7 +84,7 @@ TEST_F(Elections, OnlyARefusalOfANewerLogIsWrong) {
     Stand(1, term + 1, false, {.index = 4, .term = 1});
   }
   EXPECT_THAT(Told(kElection),
-              AllOf(HasSubstr("n1 refused the RequestVote of n0"),
+              AllOf(HasSubstr("n1 rejected the RequestVote from n0"),
                     HasSubstr("the RequestVote handler of n1 compares lastLogTerm first")));
 }
 
@@ -93,7 +93,7 @@ TEST_F(Elections, SplitVotes) {
     Wait(400);
     for (const NodeId node : {0, 1, 2}) Stand(node, term, false);
   }
-  EXPECT_THAT(Told(kElection), HasSubstr("draws a new random timeout"));
+  EXPECT_THAT(Told(kElection), HasSubstr("picks a new random timeout"));
 }
 
 TEST_F(Elections, ACandidateStaysInItsTerm) {
@@ -124,7 +124,7 @@ TEST_F(Elections, APreVoteAsksForTheOwnTerm) {
     }
   }
   Wait(200);
-  EXPECT_THAT(Told(kElection), HasSubstr("it must ask for the term after its own"));
+  EXPECT_THAT(Told(kElection), HasSubstr("asks for currentTerm + 1"));
 }
 
 TEST_F(Elections, ALeaderHasTwoLoops) {
@@ -205,7 +205,7 @@ TEST_F(Elections, ALeaderStepsDownThoughAllAnswer) {
   Wait(400);
   digest_.Says(0, 1, /*leads=*/false, now_);
   EXPECT_THAT(Told(raft_rules::kSteadyLeader),
-              HasSubstr("n0 steps down only when no majority has answered"));
+              HasSubstr("n0 steps down only when no majority has replied"));
 }
 
 TEST_F(Elections, ALeaderGoesOnInANewerTerm) {
@@ -220,7 +220,7 @@ TEST_F(Elections, ALeaderWithoutAMajorityIsNotToldThatItCountsEarlierRounds) {
   Wait(400);
   Stand(0, 2, false);
   EXPECT_THAT(Told(raft_rules::kMajorityVote, 0),
-              AllOf(HasSubstr("for term 2 at 0.401 s, and has received no vote"),
+              AllOf(HasSubstr("for term 2 at 0.401 s, and received no vote"),
                     testing::Not(HasSubstr("earlier round")),
                     HasSubstr("each round of RequestVote on n0 clears the votes")));
 }
@@ -260,7 +260,7 @@ TEST_F(Elections, ARestartedServerLeadsItsOldTermAgain) {
   Stand(0, 1, true);
   Beat({}, {}, 1);
   EXPECT_THAT(Told(raft_rules::kLogMatching, 0),
-              AllOf(HasSubstr("it has led term 1"), HasSubstr("the constructor restores it")));
+              AllOf(HasSubstr("it led term 1"), HasSubstr("the constructor restores it")));
 }
 
 TEST_F(Elections, TheFirstLeaderAsksForNoVote) {

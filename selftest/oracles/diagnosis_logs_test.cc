@@ -57,7 +57,7 @@ TEST_F(Logs, ALeaderRefusesCommands) {
   EXPECT_THAT(Told(), HasSubstr("=> Check that Start() on n0"));
   digest_.Transferred(0, {.successor = 1, .term = 1, .at = 0, .has_begun = true});
   digest_.Transferred(0, {.successor = 2, .term = 2, .at = now_, .has_begun = false});
-  EXPECT_THAT(Told(), HasSubstr("=> The end of a transfer on n0"));
+  EXPECT_THAT(Told(), HasSubstr("=> Check when a transfer ends on n0"));
 }
 
 TEST_F(Logs, AFollowerGetsNothing) {
@@ -72,7 +72,7 @@ TEST_F(Logs, AFollowerGetsNothing) {
 TEST_F(Logs, AFollowerGetsNoEntriesOrNoSnapshot) {
   CommitWithoutN2();
   Beat(calm_, {});
-  EXPECT_THAT(Told(), HasSubstr("each AppendEntries of n0 carries the entries"));
+  EXPECT_THAT(Told(), HasSubstr("each AppendEntries from n0 carries the entries"));
   digest_.Compacted(0, 4);
   EXPECT_THAT(Told(), HasSubstr("n0 sends InstallSnapshot when nextIndex"));
   Install(2, 4, labrpc::Call::State::kRequestSent);
@@ -90,14 +90,13 @@ TEST_F(Logs, AFollowerGetsTheSameEntries) {
 TEST_F(Logs, TheHintOfARefusalShowsWhichSideIsStuck) {
   CommitWithoutN2();
   Beat(calm_, {.previous = 5, .reply = {.term = 1, .conflict_index = 1}});
-  EXPECT_THAT(Told(), HasSubstr("a refused AppendEntries lowers nextIndex on n0"));
+  EXPECT_THAT(Told(), HasSubstr("a rejected AppendEntries decreases nextIndex on n0"));
   Beat(calm_, {.previous = 5, .reply = {.term = 1, .conflict_index = 6}});
   EXPECT_THAT(Told(), HasSubstr("the AppendEntries handler of n2 returns a conflict_index"));
   Beat(calm_, {.reply = {.term = 1}});
   EXPECT_THAT(
       Told(),
-      AllOf(HasSubstr(
-                "Each log matches at index 0. The same request has been refused at least 40 times"),
+      AllOf(HasSubstr("All logs match at index 0. The same request was rejected at least 40 times"),
             HasSubstr("the AppendEntries handler of n2 returns success")));
   Beat(calm_, {.reply = {.term = 2}});
   EXPECT_THAT(Told(), HasSubstr("a newer term makes n0 step down"));
@@ -118,7 +117,7 @@ TEST_F(Logs, ARepeatedSnapshotIsCountedAndShowsNoCommitIndex) {
     Wait(20);
     for (const NodeId follower : {1, 2}) Install(follower, 5);
   }
-  EXPECT_THAT(Told(), AllOf(HasSubstr("the same snapshot again and again, every 21 ms"),
+  EXPECT_THAT(Told(), AllOf(HasSubstr("keeps sending n1 the same snapshot, every 21 ms"),
                             HasSubstr("acknowledged it 200 times"),
                             testing::Not(HasSubstr("leaderCommit"))));
 }
@@ -210,11 +209,11 @@ TEST_F(Logs, NoCommitAndNoApply) {
 TEST_F(Logs, EachStepOfATransfer) {
   CommitOnAll();
   digest_.Transferred(0, {.successor = 1, .term = 1, .at = now_, .has_begun = true});
-  EXPECT_THAT(Told(raft_rules::kTransfer), HasSubstr("=> The step of n0 that sends TimeoutNow"));
+  EXPECT_THAT(Told(raft_rules::kTransfer), HasSubstr("=> Check when n0 sends TimeoutNow"));
   Call(0, 1, Rpc::kTimeoutNow, raft::TimeoutNowArgs{1, 0}, raft::TimeoutNowReply{1});
-  EXPECT_THAT(Told(raft_rules::kTransfer), HasSubstr("=> The handler of TimeoutNow on n1"));
+  EXPECT_THAT(Told(raft_rules::kTransfer), HasSubstr("=> Check that the TimeoutNow handler on n1"));
   Stand(1, 2, false, {.index = 5, .term = 1}, Rpc::kVoteNow);
-  EXPECT_THAT(Told(raft_rules::kTransfer), HasSubstr("=> The adoption of a new term on n0"));
+  EXPECT_THAT(Told(raft_rules::kTransfer), HasSubstr("=> Check that adopting a new term on n0"));
 }
 
 TEST_F(Logs, EachStepOfAChange) {
@@ -224,11 +223,11 @@ TEST_F(Logs, EachStepOfAChange) {
     digest_.Changed(0, {.is_leader = true}, now_);
     Beat(calm_, calm_, 1);
   }
-  EXPECT_THAT(Told(raft_rules::kChangeEnds), HasSubstr("its check whether a change may begin"));
+  EXPECT_THAT(Told(raft_rules::kChangeEnds), HasSubstr("ReplaceVoters() on n0 accepts a change"));
   members_ = raft::Members{.voters = {1, 2}};
-  EXPECT_THAT(Told(raft_rules::kRemovedLeader), HasSubstr("its removal is committed"));
+  EXPECT_THAT(Told(raft_rules::kRemovedLeader), HasSubstr("its own removal is committed"));
   members_ = raft::Members{.voters = {0, 1}, .old_voters = {0, 1, 2}};
-  EXPECT_THAT(Told(raft_rules::kJointPhaseEnds), HasSubstr("n0 that ends a joint phase"));
+  EXPECT_THAT(Told(raft_rules::kJointPhaseEnds), HasSubstr("n0 tries to end a joint phase"));
 }
 
 TEST_F(Logs, HostileNumbersDoNoHarm) {
@@ -332,7 +331,7 @@ TEST_F(Logs, ALeaderCrashesAtTheHeartbeatAfterARefusal) {
   Wait(100);
   const sim::Failure crash{.verdict = sim::Verdict::kCrash, .backtrace = {{}}};
   EXPECT_THAT(DiagnosisOf(scene(), crash, 0).value_or(Diagnosis()).seen,
-              testing::Contains(HasSubstr("n2 had refused prevLogIndex 5")));
+              testing::Contains(HasSubstr("n2 had rejected prevLogIndex 5")));
 }
 
 TEST_F(Logs, AWrongRefusalShowsTheCodeOfThatReply) {

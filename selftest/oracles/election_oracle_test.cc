@@ -79,7 +79,7 @@ TEST(ElectionOracle, ALeaderHasAMajority) {
   };
   EXPECT_THAT(
       Verdict([&](OracleScript& run) { lead(run, 2); }),
-      AllOf(StartsWith("safety: n0 acts as if it leads term 2"), HasSubstr("at most 1 of the 3")));
+      AllOf(StartsWith("safety: n0 acts as leader of term 2"), HasSubstr("at most 1 of the 3")));
   EXPECT_THAT(Verdict([&](OracleScript& run) { lead(run, 1); }), IsEmpty());
 }
 
@@ -106,7 +106,7 @@ TEST(ElectionOracle, ALeaderThatNeverStood) {
         run.Append(0, 1, 2, {});  // the arguments were made too late, in the new term
       }),
       AllOf(StartsWith("safety: n0 sent Raft.AppendEntries #"), HasSubstr("as leader of term 2"),
-            HasSubstr("heard of that term in n2's RequestVote")));
+            HasSubstr("learned of that term from n2's RequestVote")));
 }
 
 TEST(ElectionOracle, AVoteForAPastTerm) {
@@ -157,7 +157,7 @@ TEST(ElectionOracle, AFieldMoreChangesNoRule) {
               }),
               StartsWith("safety: n2 voted twice in term 1"));
   EXPECT_THAT(Verdict([](OracleScript& run) { run.Send(0, 1, "PreVote", PreVoteArgs{}); }),
-              StartsWith("remark: Raft.PreVote is none of the paper's RPCs"));
+              StartsWith("remark: Raft.PreVote is not one of the paper's RPCs"));
 }
 
 // n2 hears the leader, saves a vote for it, and then gets the leader's late RequestVote.

@@ -53,7 +53,7 @@ TEST(MembersOracle, ALeaderFirstCommitsAnEntryOfItsTerm) {
                             run.Elect(0, 1, {1, 2});
                             run.AppendMembers(0, 1, 1, 0, 0, {{0, 1, 2, 3}, {}});
                           }),
-              HasSubstr("cannot have committed an entry of its own term"));
+              HasSubstr("cannot have committed an entry from its own term"));
   // A learner changes no majority.
   EXPECT_THAT(VerdictWith({0, 1, 2},
                           [](OracleScript& run) {
@@ -89,7 +89,7 @@ TEST(MembersOracle, OneChangeAtATime) {
   };
   EXPECT_THAT(VerdictWith({0, 1, 2}, change(true)), IsEmpty());
   EXPECT_THAT(VerdictWith({0, 1, 2}, change(false)),
-              HasSubstr("the change before it, at index 2, cannot be committed yet"));
+              HasSubstr("the previous change, at index 2, cannot be committed yet"));
 }
 
 // Entry 2 makes n3 a voter, so three servers must have it.
@@ -155,8 +155,10 @@ TEST(MembersOracle, AJointPhaseHasOneWayOut) {
     };
   };
   EXPECT_THAT(VerdictWith({0, 1, 2}, follow(kJoint)), IsEmpty());
-  EXPECT_THAT(VerdictWith({0, 1, 2}, follow({{0, 1, 2}, {}})), HasSubstr("ends with the new ones"));
-  EXPECT_THAT(VerdictWith({0, 1, 2}, follow({{0, 3}, {}})), HasSubstr("ends with the new ones"));
+  EXPECT_THAT(VerdictWith({0, 1, 2}, follow({{0, 1, 2}, {}})),
+              HasSubstr("ends with only the new ones"));
+  EXPECT_THAT(VerdictWith({0, 1, 2}, follow({{0, 3}, {}})),
+              HasSubstr("ends with only the new ones"));
 }
 
 // n1 leads term 2. Its log ends in the joint phase.

@@ -22,7 +22,7 @@ TEST(PromiseOracle, NobodyAcknowledgesWhatNeverCame) {
                 run.Elect(0, 2, {1}, 1, 1);
                 run.Accept(run.Append(0, 1, 2, {.prev_index = 1, .prev_term = 1, .terms = {2}}), 2);
               }),
-              StartsWith("safety: n1 answered AppendEntries of n0, with prevLogIndex 1"));
+              StartsWith("safety: n1 accepted AppendEntries from n0, with prevLogIndex 1"));
   // An entry may come in a request that was handled late or in a snapshot, or be the server's own.
   EXPECT_THAT(Verdict([](OracleScript& run) {
                 run.Elect(0, 1, {1});
@@ -135,7 +135,7 @@ TEST(PromiseOracle, AcknowledgedEntriesAreNotRefused) {
   EXPECT_THAT(
       Verdict([&](OracleScript& run) { refuse(run, 3, 1); }),
       AllOf(StartsWith("safety: n1 acknowledged entries through index 3 of term 1 to n0 in term 1"),
-            HasSubstr("refuses prevLogIndex 3")));
+            HasSubstr("rejects prevLogIndex 3")));
   EXPECT_THAT(Verdict([&](OracleScript& run) { refuse(run, 4, 1); }), IsEmpty());
   // The rule holds in another leader's term, too.
   EXPECT_THAT(Verdict([](OracleScript& run) {
@@ -146,7 +146,7 @@ TEST(PromiseOracle, AcknowledgedEntriesAreNotRefused) {
                 run.Save(1);
                 run.Reply(append, 2, false);
               }),
-              HasSubstr("refuses prevLogIndex 3 (term 1) of n2 in term 2"));
+              HasSubstr("rejects prevLogIndex 3 (term 1) from n2 in term 2"));
   // The refusal may have been made before the acknowledgement.
   EXPECT_THAT(Verdict([](OracleScript& run) {
                 run.Elect(0, 1, {1, 2});

@@ -37,15 +37,15 @@ TEST(FindImbalance, GroupsDifferByOne) {
   EXPECT_THAT(FindImbalance(Make(1, {1, 1}, {1, 2})),
               Optional(HasSubstr("group 1 has 2 shards and group 2 has 0")));
   EXPECT_THAT(FindImbalance(Make(1, {1, 3}, {1, 2})),
-              Optional(HasSubstr("a shard is at 3, which is not a group")));
-  EXPECT_THAT(FindImbalance(Make(1, {1, 0}, {1})), Optional(HasSubstr("a shard is at 0")));
+              Optional(HasSubstr("a shard is assigned to 3, which is not a group")));
+  EXPECT_THAT(FindImbalance(Make(1, {1, 0}, {1})), Optional(HasSubstr("a shard is assigned to 0")));
 }
 
 TEST(FindWrongMoves, NoShardMovesThatNeedNot) {
   const Config before = Make(1, {1, 1, 2, 2}, {1, 2});
   EXPECT_EQ(FindWrongMoves(before, Make(2, {1, 3, 2, 2}, {1, 2, 3})), std::nullopt);
   EXPECT_THAT(FindWrongMoves(before, Make(2, {1, 3, 2, 1}, {1, 2, 3})),
-              Optional(HasSubstr("2 shards moved, and 1 would do")));
+              Optional(HasSubstr("2 shards moved, but 1 would suffice")));
   EXPECT_EQ(FindWrongMoves(before, Make(2, {2, 2, 2, 2}, {2})), std::nullopt);
   // After a Move, a Join may move more shards to restore the balance.
   EXPECT_EQ(FindWrongMoves(Make(1, {1, 1, 1, 1}, {1, 2}), Make(2, {1, 1, 2, 3}, {1, 2, 3})),
@@ -89,13 +89,13 @@ TEST(ConfigOracle, ServersAdoptOneAfterTheOther) {
     oracle.Adopted(4, kThree);
   };
   EXPECT_THAT(Verdict(adopt_first_and_third),
-              StartsWith("safety: n4 adopts configuration 3 after configuration 1"));
+              StartsWith("safety: n4 adopted configuration 3 after configuration 1"));
   EXPECT_THAT(Verdict([](ConfigOracle& oracle) {
                 oracle.Booted(4, false);
                 oracle.Adopted(4, kOne);
                 oracle.Adopted(4, kOne);
               }),
-              StartsWith("safety: n4 adopts configuration 1 after configuration 1"));
+              StartsWith("safety: n4 adopted configuration 1 after configuration 1"));
 }
 
 TEST(ConfigOracle, SnapshotsAndRestartsSkipSome) {
@@ -116,7 +116,7 @@ TEST(ConfigOracle, SnapshotsAndRestartsSkipSome) {
                 oracle.Adopted(4, kOne);
                 oracle.Adopted(4, kThree);
               }),
-              StartsWith("safety: n4 adopts"));
+              StartsWith("safety: n4 adopted"));
 }
 
 TEST(ConfigOracle, AllOfThemAreSeenAtTheEnd) {
@@ -197,10 +197,11 @@ TEST(OwnerOracle, OneAfterTheOther) {
   run.Do(0, 1, 5, 6);
   EXPECT_EQ(run.oracle.FindWrongOwner(kThereAndBack), std::nullopt);
   run.Do(1, 2, 7, 8);
-  EXPECT_THAT(run.oracle.FindWrongOwner(kThereAndBack),
-              Optional(AllOf(StartsWith("group 2 answered client 1"),
-                             HasSubstr("group 1, which has the key's shard, 0, from configuration "
-                                       "3 on, had already answered client 0 at 6.000000 s"))));
+  EXPECT_THAT(
+      run.oracle.FindWrongOwner(kThereAndBack),
+      Optional(AllOf(StartsWith("group 2 served client 1"),
+                     HasSubstr("group 1, which owns the key's shard, 0, as of configuration 3, had "
+                               "already served client 0 at 6.000000 s"))));
 }
 
 TEST(OwnerOracle, AnswersThatOverlapSayNothing) {
@@ -211,7 +212,7 @@ TEST(OwnerOracle, AnswersThatOverlapSayNothing) {
   run.Do(0, 1, 3.5, 6);
   EXPECT_EQ(run.oracle.FindWrongOwner(there), std::nullopt);
   run.Do(0, 1, 4.5, 5);
-  EXPECT_THAT(run.oracle.FindWrongOwner(there), Optional(HasSubstr("at most one group")));
+  EXPECT_THAT(run.oracle.FindWrongOwner(there), Optional(HasSubstr("only one group")));
 }
 
 TEST(OwnerOracle, AnAnswerAtTheSecondTryMayBeOfTheFirst) {
@@ -233,8 +234,9 @@ TEST(OwnerOracle, NobodyServesAheadOfItsTime) {
   run.Change(0.5);
   run.Do(1, 2, 1, 2);
   run.Change(3);
-  EXPECT_THAT(run.oracle.FindWrongOwner(kThereAndBack),
-              Optional(HasSubstr("no configuration until then gives it the key's shard, 0")));
+  EXPECT_THAT(
+      run.oracle.FindWrongOwner(kThereAndBack),
+      Optional(HasSubstr("no configuration up to then assigns the key's shard, 0, to that group")));
 }
 
 TEST(OwnerOracle, AClerkThatAsksManyAtOnceIsNotJudged) {

@@ -37,7 +37,7 @@ void Elect0(OracleScript& run) {
 TEST(SteadyOracle, ATermBeginsWithPreVotes) {
   EXPECT_THAT(SteadyVerdict(Elect0), IsEmpty());
   EXPECT_THAT(SteadyVerdict([](OracleScript& run) { run.Elect(0, 1, {1}); }),
-              StartsWith("safety: n0 began term 1 and asked for votes at"));
+              StartsWith("safety: n0 started term 1 and asked for votes at"));
   // An answer that has not arrived does not count, nor does a yes for another term.
   EXPECT_THAT(SteadyVerdict([](OracleScript& run) {
                 const auto question = run.AskPreVote(0, 1, 1);
@@ -45,12 +45,12 @@ TEST(SteadyOracle, ATermBeginsWithPreVotes) {
                 run.WouldVote(question, 0);
                 run.Elect(0, 1, {1});
               }),
-              HasSubstr("but only 1 of the 3 servers, itself included, had given it a yes"));
+              HasSubstr("but only 1 of the 3 servers, itself included, had granted it a pre-vote"));
   EXPECT_THAT(SteadyVerdict([](OracleScript& run) {
                 PreVote(run, 0, 1, 1);
                 run.Elect(0, 2, {1});
               }),
-              HasSubstr("n0 began term 2"));
+              HasSubstr("n0 started term 2"));
 }
 
 TEST(SteadyOracle, ALateYesDoesNotHideANewerOne) {
@@ -102,7 +102,7 @@ TEST(SteadyOracle, AYesEndsWhenALeaderIsHeard) {
                 run.Receive(question);
                 run.Elect(2, 2, {1});
               }),
-              HasSubstr("n2 began term 2"));
+              HasSubstr("n2 started term 2"));
 }
 
 TEST(SteadyOracle, AServerThatHearsALeaderIsLoyal) {
@@ -114,7 +114,7 @@ TEST(SteadyOracle, AServerThatHearsALeaderIsLoyal) {
                 hears(run);
                 PreVote(run, 2, 1, 2);
               }),
-              HasSubstr("with yes at"));
+              HasSubstr("n1 granted a PreVote from n2 for term 2 at"));
   EXPECT_THAT(SteadyVerdict([&](OracleScript& run) {
                 Elect0(run);
                 PreVote(run, 2, 1, 2);
@@ -145,7 +145,7 @@ TEST(SteadyOracle, APreVoteChangesNoTerm) {
                 run.Arrive(question);
                 run.WouldVote(question, 4, false);
               }),
-              HasSubstr("n1 answered PreVote of n0, for term 4, in term 4"));
+              HasSubstr("n1 replied to a PreVote from n0 for term 4 with term 4"));
 }
 
 TEST(SteadyOracle, APreVoteComparesTheLogs) {
@@ -210,7 +210,7 @@ TEST(SteadyOracle, ASuccessorHasTheWholeLog) {
               }),
               IsEmpty());
   EXPECT_THAT(SteadyVerdict([&](OracleScript& run) { transfer(run, 1); }),
-              HasSubstr("have brought the successor only to index 1"));
+              HasSubstr("the successor has received entries only through index 1"));
 }
 
 }  // namespace

@@ -28,10 +28,10 @@ TEST(TermOracle, AReplyIsNotOlderThanItsRequest) {
     }
   };
   EXPECT_THAT(Verdict([&](OracleScript& run) { answer_old(run, 1); }),
-              AllOf(StartsWith("warning: n2 answered Raft.AppendEntries of n0, of term 3"),
+              AllOf(StartsWith("warning: n2 replied to Raft.AppendEntries from n0 for term 3"),
                     HasSubstr("with the older term 2 at")));
   EXPECT_THAT(Verdict([&](OracleScript& run) { answer_old(run, 2); }),
-              AllOf(StartsWith("safety: n2 answered Raft.AppendEntries of n0 with term 2"),
+              AllOf(StartsWith("safety: n2 replied to Raft.AppendEntries from n0 with term 2"),
                     HasSubstr("had already received a request with term 3")));
 }
 
@@ -47,7 +47,7 @@ TEST(TermOracle, ARequestForAVoteMayBeDisregardedForALeader) {
   };
   EXPECT_THAT(Verdict([&](OracleScript& run) { disregard(run, 1); }), IsEmpty());
   EXPECT_THAT(Verdict([&](OracleScript& run) { disregard(run, 6); }),
-              StartsWith("warning: n2 answered Raft.RequestVote of n1, of term 4"));
+              StartsWith("warning: n2 replied to Raft.RequestVote from n1 for term 4"));
 }
 
 TEST(TermOracle, ALeaderMayDisregardRequestsForVotesAlways) {
@@ -66,7 +66,7 @@ TEST(TermOracle, ALeaderMayDisregardRequestsForVotesAlways) {
                 run.AskVote(0, 2, 3);
                 disregard(run, 0, {});
               }),
-              StartsWith("warning: n0 answered Raft.RequestVote of n1, of term 4"));
+              StartsWith("warning: n0 replied to Raft.RequestVote from n1 for term 4"));
 }
 
 TEST(TermOracle, ACandidateDisregardsNobody) {
@@ -78,7 +78,7 @@ TEST(TermOracle, ACandidateDisregardsNobody) {
                 run.Arrive(vote);
                 run.Vote(vote, 2, false);
               }),
-              StartsWith("warning: n1 answered Raft.RequestVote of n2, of term 3"));
+              StartsWith("warning: n1 replied to Raft.RequestVote from n2 for term 3"));
 }
 
 TEST(TermOracle, TermsOnlyGrow) {
@@ -92,7 +92,7 @@ TEST(TermOracle, TermsOnlyGrow) {
     run.Reply(append, 3, true);
   };
   EXPECT_THAT(Verdict([&](OracleScript& run) { answer_old(run, false); }),
-              AllOf(StartsWith("safety: n2 answered Raft.AppendEntries of n0 with term 3"),
+              AllOf(StartsWith("safety: n2 replied to Raft.AppendEntries from n0 with term 3"),
                     HasSubstr("had already sent a message with term 4 at")));
   // The server may have made the reply before it began term 4.
   EXPECT_THAT(Verdict([&](OracleScript& run) { answer_old(run, true); }), IsEmpty());
@@ -124,7 +124,7 @@ TEST(TermOracle, ATermIsSavedBeforeItIsSpokenOf) {
     run.Reply(second, 4);
   };
   EXPECT_THAT(Verdict([&](OracleScript& run) { adopt(run, false); }),
-              AllOf(StartsWith("safety: n2 answered in term 4 at"), HasSubstr("was still in")));
+              AllOf(StartsWith("safety: n2 replied in term 4 at"), HasSubstr("was still in")));
   EXPECT_THAT(Verdict([&](OracleScript& run) { adopt(run, true); }), IsEmpty());
 }
 
@@ -177,7 +177,7 @@ TEST(TermOracle, InstallSnapshotIsAnsweredInItsTerm) {
     run.Installed(snapshot, answered);
   };
   EXPECT_THAT(Verdict([&](OracleScript& run) { install(run, 1); }),
-              StartsWith("warning: n2 answered Raft.InstallSnapshot of n0, of term 2"));
+              StartsWith("warning: n2 replied to Raft.InstallSnapshot from n0 for term 2"));
   EXPECT_THAT(Verdict([&](OracleScript& run) { install(run, 2); }), IsEmpty());
 }
 
@@ -192,7 +192,7 @@ TEST(TermOracle, AReplyWithoutATermAccusesNoSave) {
                 run.Arrive(second);
                 run.Reply(second, 2);
               }),
-              StartsWith("warning: n1 answered"));
+              StartsWith("warning: n1 replied to"));
 }
 
 }  // namespace

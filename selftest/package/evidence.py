@@ -10,7 +10,7 @@ from handout.labs import ROOT
 
 RUN = ("Raft2A.VoteOutlastsHeartbeat", "--seed", "1")
 TITLES = ("what the judge saw", "your code at these events", "the first write that went wrong",
-          "the compiler has warned", "where to look")
+          "compiler warnings", "where to look")
 
 
 def evidence_in(output: str) -> dict[str, str]:
@@ -35,7 +35,7 @@ class EvidenceInFolder(InstalledCase):
         expected = evidence_in(self.raftlab(bare, "test", *RUN, code=1))
         self.assertEqual(set(expected), set(TITLES))
         self.assertIn(f"StepDown (raft/raft.cc:{line})", expected["the first write that went wrong"])
-        self.assertIn(f"raft/raft.cc:{line}: unused variable", expected["the compiler has warned"])
+        self.assertIn(f"raft/raft.cc:{line}: unused variable", expected["compiler warnings"])
 
         # The checkout's own Raft must stay correct, so its runner borrows the programs of the bare folder.
         # Their path has a symbolic link, which must not cost the source lines.

@@ -39,11 +39,11 @@ tool=$lab expect 0 'docs/points.md' grade --help
 
 # Failures.
 with FAKE_RULES='Raft2B.Backup:4:safety;Raft2B.Backup:7:liveness;Raft2B.Count:2:skip'
-expect 1 'also failed with this rule: Raft2B.Backup (1 of 10)' test 2B
+expect 1 'tests with this failure: Raft2B.Backup (1 of 10)' test 2B
 expect 1 'replay it: ./lab replay Raft2B.Backup --seed 4 --strategy fifo' test 2B --strategy fifo
 expect 0 '9/9' test Count
 expect 0 'It counts neither for nor against you' test Count
-expect 1 'open (Raft2B.Count)' test Count --seeds 2..2
+expect 1 'inconclusive (Raft2B.Count)' test Count --seeds 2..2
 with FAKE_RULES='Raft2B.Backup:1:contract' # with invalid UTF-8 and an escape in its report
 expect 1 'contract' test Backup --junit "$work/junit.xml" --json "$work/results.json"
 grep -q $'\x1b' "$work/said" && fail "an escape reached the terminal"

@@ -136,8 +136,8 @@ TEST_F(DeductionsTest, TheTerminalAddsUpByMistake) {
   EXPECT_THAT(
       PointsText({stage_}, tests_, MakeResults(results_)),
       testing::EndsWith("  2C: 81.2 of 100.0\n"
-                        "      9.5 lost by agreement: fails 1 test\n"
-                        "      9.3 lost by save-term (conduct): seen in 2 tests, fails 1\n"));
+                        "      9.5 lost to agreement: fails 1 test\n"
+                        "      9.3 lost to save-term (conduct): seen in 2 tests, fails 1\n"));
 }
 
 TEST_F(DeductionsTest, EachRuleTakesItsShareOfWhatIsLeft) {
@@ -146,8 +146,8 @@ TEST_F(DeductionsTest, EachRuleTakesItsShareOfWhatIsLeft) {
   BreakInBoth(0, {&kSaveTerm, &kOneVote, &kWork, &kEarlierWork}, &kSameEntry);
   EXPECT_NEAR(Score().points, 95 * 0.95 * 0.975 * 0.5 * 0.975 * 0.9, 1e-9);
   const std::string text = PointsText({stage_}, tests_, MakeResults(results_));
-  EXPECT_THAT(text, testing::HasSubstr("by work (main task):"));
-  EXPECT_THAT(text, testing::HasSubstr("by earlier-work (conduct):"));
+  EXPECT_THAT(text, testing::HasSubstr("lost to work (main task):"));
+  EXPECT_THAT(text, testing::HasSubstr("lost to earlier-work (conduct):"));
 }
 
 constexpr sim::Conduct kBounded{"raft.bounded", Verdict::kBudget, "2C", "", ""};
@@ -168,7 +168,7 @@ TEST_F(MainTaskTest, OneEventDoesNotProveTheTask) {
   EXPECT_EQ(Score().points, 47.5);
   EXPECT_THAT(Score().deductions.back().why, testing::EndsWith("done at 1 of 40 occasions"));
   EXPECT_THAT(PointsText({stage_}, tests_, MakeResults(results_)),
-              testing::EndsWith("52.5 lost by raft.bounded (conduct): seen in 1 test, fails 0\n"
+              testing::EndsWith("52.5 lost to raft.bounded (conduct): seen in 1 test, fails 0\n"
                                 "          the main task (raft.bounded.never) was done at 1 of 40 "
                                 "occasions\n"));
 }
@@ -245,7 +245,7 @@ class FormulaTest : public DeductionsTest {
   }
 
   double SumOfPrintedPointsAndCosts() const {
-    static const std::regex number(R"(([0-9.]+) (of 100|lost by))");
+    static const std::regex number(R"(([0-9.]+) (of 100|lost to))");
     const std::string text = PointsText({stage_}, tests_, MakeResults(results_));
     double sum = 0;
     for (std::sregex_iterator it(text.begin(), text.end(), number), end; it != end; ++it)

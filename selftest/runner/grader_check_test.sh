@@ -12,7 +12,7 @@ mkdir -p "$work/root/build" "$work/root/tests"
 ln -s "$here/../../kvserver" "$work/root/"
 ln -s "$here/../../tests/kvserver" "$work/root/tests/"
 export RAFTLAB_ROOT=$work/root RAFTLAB_BUILD=$work/build RAFTLAB_LABS=kvserver
-differs='Your servers run differently at the grader'
+differs='Your servers run differently in the grader'
 
 # use FOLDER: the next commands have the test program and the servers of this build folder.
 use() {

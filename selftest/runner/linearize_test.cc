@@ -37,7 +37,7 @@ TEST(Linearize, AnIllegalHistoryIsExplained) {
             "illegal: some.txt (5 operations by 3 clients, model kv) is not linearizable\n"
             "\n"
             "Get(\"x\") by client 3 returned \"\", but Append(\"x\", \"1 7;\") by client 1 had "
-            "returned before it began. The text is missing, although another Get shows it: "
+            "returned before it began. That write is missing, although another Get shows it: "
             "Get(\"x\") by client 3 returned \"1 7;\".\n"
             "\n"
             "The witness:\n"

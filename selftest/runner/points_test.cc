@@ -31,7 +31,7 @@ TEST(PointsTest, TheTextNamesLostAndOpenPoints) {
   for (const char* name : {"A.a", "A.b", "A.c", "A.d"}) tests.push_back(MakeTest(name, "2A"));
   Results results = MakeResults({MakeResult("A.a", "2A", {kPass, kPass}),
                                  MakeResult("A.b", "2A", {kPass, Verdict::kLiveness})});
-  const std::string loss = " lost by liveness: fails 1 test\n";
+  const std::string loss = " lost to liveness: fails 1 test\n";
   EXPECT_THAT(
       PointsText(stages, tests, results),
       testing::AllOf(testing::EndsWith("2A: 29.6 of 50.0, for 2 of its 4 tests\n     20.4" + loss),
@@ -39,10 +39,10 @@ TEST(PointsTest, TheTextNamesLostAndOpenPoints) {
 
   results.tests.push_back(MakeResult("A.c", "2A", {Verdict::kSkip, Verdict::kSkip}));
   results.tests.push_back(MakeResult("A.d", "2A", {kPass, Verdict::kSkip}));
-  EXPECT_THAT(
-      PointsText(stages, tests, results),
-      testing::AllOf(testing::EndsWith("2A: 53.4 of 100.0; 25.0 open (A.c)\n     21.6" + loss),
-                     testing::HasSubstr("A skipped run")));
+  EXPECT_THAT(PointsText(stages, tests, results),
+              testing::AllOf(
+                  testing::EndsWith("2A: 53.4 of 100.0; 25.0 inconclusive (A.c)\n     21.6" + loss),
+                  testing::HasSubstr("A skipped run")));
 
   results.interrupted_by = 2;
   EXPECT_EQ(PointsText(stages, tests, results), "");

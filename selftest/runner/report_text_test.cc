@@ -65,7 +65,7 @@ TEST(ReportTextTest, OneCauseIsOneReport) {
   results.tests[2].runs[0].message = "n2 voted for n1 in term 7, too. One vote a term";
   const std::string text = CausesText(results, FindCauses(results), /*colour=*/false);
   EXPECT_THAT(text, HasSubstr("==== Raft2A.X: safety, seed 2 ===="));
-  EXPECT_THAT(text, HasSubstr("also failed with this rule: Raft2A.X (1 of 2), Raft2B.Z (1 of 2)\n"
+  EXPECT_THAT(text, HasSubstr("tests with this failure: Raft2A.X (1 of 2), Raft2B.Z (1 of 2)\n"
                               "replay it: ./lab replay Raft2A.X --seed 2\n"));
   EXPECT_THAT(text, Not(HasSubstr("Raft2B.Z: safety")));
   EXPECT_THAT(text, HasSubstr("==== Raft2B.Z: hang, seed 2 ===="));

@@ -132,7 +132,7 @@ class Lab5(LabTest):
     def test_watchers_have_a_limit_and_leave_no_clerk(self):
         self.assertEqual(self.cluster.ask(1, "CREATE", "/watched", 1), text("/watched"))
         for keys in (["watched"], ["/watched", "/other"]):
-            self.assertIn(b"AWAIT waits until", self.cluster.ask(1, "WATCH", *keys))
+            self.assertIn(b"use AWAIT to wait until", self.cluster.ask(1, "WATCH", *keys))
         before = self.cluster.clerks(1)
         watchers = [self.connect(1) for _ in range(65)]
         for number, watcher in enumerate(watchers):

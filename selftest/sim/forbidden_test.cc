@@ -46,7 +46,7 @@ TEST(Exits, EveryWayOutIsNamed) {
 TEST(Exits, ASystemCallIsNoPassEither) {
   const RunResult result = RunStudent([] { syscall(SYS_exit_group, 0); });
   EXPECT_EQ(VerdictName(result.verdict), "contract");
-  EXPECT_THAT(result.message, HasSubstr("the program ended itself with status 0"));
+  EXPECT_THAT(result.message, HasSubstr("the program exited with status 0"));
 }
 
 TEST(Exits, PrintingAGigabyteIsStopped) {

@@ -15,7 +15,7 @@ using ::testing::HasSubstr;
 
 TEST(ImpossibleValues, AreFoundInEveryIntegerType) {
   for (const char* text : {"term 6510615555426900571 at 0.3 s", "Args{index: 1515870810}"}) {
-    EXPECT_THAT(ExplainImpossibleValue(text), HasSubstr("never set")) << text;
+    EXPECT_THAT(ExplainImpossibleValue(text), HasSubstr("comes from uninitialised memory")) << text;
   }
   for (const char* text : {"term=-6510615555426900571", "log ends at 11936128518282651045/4",
                            "node -1515870811; no", "[1, 2779096484]"}) {

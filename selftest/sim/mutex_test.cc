@@ -122,20 +122,20 @@ TEST(Mutex, AssertHeldNamesTheHolder) {
   });
   EXPECT_EQ(VerdictName(result.verdict), "contract");
   EXPECT_THAT(result.message,
-              HasSubstr("\"liar\" uses a mutex as if it held it, but \"holder\" does"));
+              HasSubstr("\"liar\" must hold the mutex here, but \"holder\" holds it"));
 }
 
 TEST(Mutex, UnlockingWhatOneDoesNotHoldIsNamed) {
   const RunResult result = RunProgram([](Shared* shared) { shared->mu.Unlock(); });
   EXPECT_EQ(VerdictName(result.verdict), "contract");
-  EXPECT_THAT(result.message, HasSubstr("as if it held it, but nobody does"));
+  EXPECT_THAT(result.message, HasSubstr("must hold the mutex here, but nobody holds it"));
 }
 
 TEST(Mutex, AFiberThatEndsMustHaveUnlocked) {
   const RunResult result =
       RunProgram([](Shared* shared) { Go("leaver", [shared] { shared->mu.Lock(); }); });
   EXPECT_EQ(VerdictName(result.verdict), "contract");
-  EXPECT_THAT(result.message, AllOf(HasSubstr("\"leaver\" on n0 ended and never unlocked"),
+  EXPECT_THAT(result.message, AllOf(HasSubstr("\"leaver\" on n0 ended without unlocking"),
                                     HasSubstr("selftest/sim/mutex_test.cc:")));
 }
 

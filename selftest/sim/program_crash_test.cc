@@ -42,7 +42,7 @@ TEST(Crashes, ANullPointer) {
 }
 
 TEST(Crashes, AWildPointer) {
-  ExpectCrash("used memory that it does not have, at address 0x123456789000", [] {
+  ExpectCrash("accessed invalid memory at address 0x123456789000", [] {
     int* volatile pointer = reinterpret_cast<int*>(0x123456789000);
     *pointer = 1;
   });
@@ -112,7 +112,7 @@ TEST(Crashes, Abort) {
 }
 
 TEST(Crashes, ADeathWithoutAReportMayBeAMemoryError) {
-  const RunResult result = ExpectCrash("an object that is gone", [] {
+  const RunResult result = ExpectCrash("an object that was destroyed", [] {
     std::signal(SIGSEGV, SIG_DFL);
     std::raise(SIGSEGV);
   });
@@ -137,7 +137,7 @@ TEST(Crashes, AnExceptionThatLeavesAFiber) {
 }
 
 TEST(Crashes, AnExceptionOfNoStandardType) {
-  ExpectCrash("an exception of type int left a fiber", [] { throw 42; });
+  ExpectCrash("an exception of type int escaped from a fiber", [] { throw 42; });
 }
 
 TEST(Crashes, AnExceptionThatIsCaughtIsFine) {

@@ -97,7 +97,8 @@ TEST_F(RemoteNodes, AWaitMayEndInThePast) {
 
 TEST_F(RemoteNodes, CrashesAreTheNodes) {
   ExpectEnd("null", Verdict::kCrash, "\"main\" on n0 used a null pointer");
-  ExpectEnd("throw", Verdict::kCrash, "an exception of type std::runtime_error left a fiber: from");
+  ExpectEnd("throw", Verdict::kCrash,
+            "an exception of type std::runtime_error escaped from a fiber: from");
   ExpectEnd("overflow", Verdict::kCrash, "overflowed its stack");
   ExpectEnd("abort", Verdict::kCrash, "abort()");
 }
@@ -111,13 +112,13 @@ TEST_F(RemoteNodes, NobodyExits) {
 }
 
 TEST_F(RemoteNodes, HangsEnd) {
-  ExpectEnd("loop", Verdict::kHang, "has computed for 2 s of real CPU time");
+  ExpectEnd("loop", Verdict::kHang, "ran for 2 s of real CPU time");
   ExpectEnd("block", Verdict::kHang, "is blocked in the operating system");
 }
 
 TEST_F(RemoteNodes, TheJudgeOutlivesANodeWithoutWatchdogs) {
-  ExpectEnd("block, unguarded", Verdict::kHang, "n0 has not answered for 25 s");
-  ExpectEnd("yield, unguarded", Verdict::kHang, "n0 has not answered for 25 s");
+  ExpectEnd("block, unguarded", Verdict::kHang, "n0 has not responded for 25 s");
+  ExpectEnd("yield, unguarded", Verdict::kHang, "n0 has not responded for 25 s");
 }
 
 // Each process computes until the kernel has charged it 50 ms, so the sum holds at any speed.
@@ -150,7 +151,7 @@ TEST_F(RemoteNodes, TheirMemoryIsBoundedTogether) {
     sim::SleepFor(absl::Seconds(1));
   });
   EXPECT_EQ(VerdictName(result.verdict), "budget") << result.message;
-  EXPECT_THAT(result.message, HasSubstr("more than 768 MiB of memory together"));
+  EXPECT_THAT(result.message, HasSubstr("more than 768 MiB of memory in total"));
 }
 
 std::vector<pid_t> ChildrenOf(pid_t process) {
@@ -258,7 +259,7 @@ TEST_F(RemoteNodes, NoVerdictOfANodesSavesIt) {
 }
 
 TEST_F(RemoteNodes, NoSilenceHoldsTheJudge) {
-  ExpectEnd("deaf", Verdict::kContract, "it has closed the descriptor, and goes on");
+  ExpectEnd("deaf", Verdict::kContract, "it closed the descriptor and kept running");
   ExpectEnd("false promise", Verdict::kCrash, "killed by signal 31");
 }
 

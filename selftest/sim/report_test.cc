@@ -44,7 +44,7 @@ TEST(Report, SaysWhatHappenedWhereAndHowToSeeItAgain) {
   EXPECT_THAT(report,
               HasSubstr("crash: Raft2A.InitialElection, seed 17, fifo schedule, at 0.250 s of "
                         "virtual time\n  \"main\" on n0 used a null pointer.\n"));
-  EXPECT_THAT(report, HasSubstr("  rule run.no-crash (Raftlab):\n    A server or client"));
+  EXPECT_THAT(report, HasSubstr("  rule run.no-crash (Raftlab):\n    Servers and clients"));
   EXPECT_THAT(report, HasSubstr("where it happened:\n    selftest/sim/report_test.cc:"));
   EXPECT_THAT(report, HasSubstr("n0  ROLE  follower -> candidate term=1"));
   EXPECT_THAT(report, HasSubstr("hello from the program"));

@@ -232,7 +232,7 @@ ASSUMPTION(AbseilMutexNames, "",
 }
 
 ASSUMPTION(
-    AbseilWaiter, "wait inside of absl::Mutex.*" IN_ASSUMPTIONS,
+    AbseilWaiter, "wait inside absl::Mutex.*" IN_ASSUMPTIONS,
     "Abseil sets per_thread_synch.waitp, and then asks for its priority or waits on a futex") {
   absl::Mutex mutex;
   const absl::MutexLock lock(&mutex);

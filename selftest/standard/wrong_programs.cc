@@ -74,7 +74,7 @@ PROGRAM(JoinUnderLock, "deadlock.*waits to join a thread at " HERE) {
   std::thread([&] { const std::lock_guard inner(mutex); }).join();
 }
 
-PROGRAM(Cancel, "no pthread_cancel.*" HERE) { pthread_cancel(pthread_self()); }
+PROGRAM(Cancel, "does not support pthread_cancel.*" HERE) { pthread_cancel(pthread_self()); }
 
 // ---- Memory. ----
 
@@ -154,7 +154,7 @@ PROGRAM(WrongReplyType, "expects the type Count, but the other side sends Vote.*
 }
 
 PROGRAM(WildPointer,
-        "n[0-9] (followed a pointer with an impossible value|used memory that it does not have)") {
+        "n[0-9] (followed a pointer with an impossible value|accessed invalid memory)") {
   Nap(*reinterpret_cast<volatile int*>(uintptr_t{1} << 55));
 }
 

@@ -31,7 +31,7 @@ class LabsTest(unittest.TestCase):
     def output(self, *command, code=0):
         done = subprocess.run(command, text=True, stdout=subprocess.PIPE, stderr=subprocess.STDOUT, check=False)
         self.assertEqual(done.returncode, code, done.stdout[-1000:])
-        self.assertNotIn("gives another run", done.stdout[-1000:])
+        self.assertNotIn("gives a different run", done.stdout[-1000:])
         return done.stdout
 
     def replay(self, test, *words):

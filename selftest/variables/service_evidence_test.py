@@ -46,11 +46,11 @@ class Everyday(Case):
                                              r"after its boot at [\d.]+ s, from Restore \(kvraft/kv_server.cc")
 
     def test_a_slow_service_shows_its_slowest_operation(self):
-        self.assertRegex(self.report("K18"), r"The slowest operation.* 500\.\d ms before it answered \S+ kWrongLeader")
+        self.assertRegex(self.report("K18"), r"The slowest operation.* 500\.\d ms before it replied \S+ kWrongLeader")
 
     def test_a_lost_write_names_the_first_move_without_it_and_a_short_state(self):
         report = self.report("M23")
-        shard, group, text = re.search(r"move of shard (\d) from .*? to group (\d+) .*? had not brought (\S+)",
+        shard, group, text = re.search(r"move of shard (\d) from .*? to group (\d+) .*? had not transferred (\S+)",
                                        report).groups()
         self.assertIn(f"Group {group} installed shard {shard} without {text}", report)
         self.assertIn("did not hold the right value", report)
@@ -61,9 +61,10 @@ class Everyday(Case):
 
     def test_a_stuck_client_has_its_calls_first_and_then_the_unfinished_move(self):
         report = self.report("M45")
-        self.assertRegex(report, r"what the judge saw: From [\d.]+ s on, client 0 called ShardServer.Do .*kWrongGroup")
+        self.assertRegex(report,
+                         r"what the judge saw: Starting at [\d.]+ s, client 0 called ShardServer.Do .*kWrongGroup")
         self.assertRegex(report, r"phase = kLeaving since [\d.]+ s \(entry \S+ Adopt .* has not finished the move")
-        self.assertIn("answered ShardServer.Drop with DropReply{done: true}", report)
+        self.assertIn("replied to ShardServer.Drop with DropReply{done: true}", report)
 
     def test_the_replicas_of_the_reference_agree(self):
         self.assert_silent([BUILD / "tests/kvraft_tests"], "Kv3B.Windows")

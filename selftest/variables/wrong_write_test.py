@@ -20,7 +20,7 @@ BUGS = {"E11": r"role_ goes from kCandidate to kLeader .* with the votes of only
         "P05": r"is missing after the restart.\nNo save followed the write in Append \(raft/replication.cc",
         "R48": r"acknowledges index \d+ of term \d+, but \S+ has nothing there\n  MergeEntries",
         "S09": r"though no current request conflicts with it\n.* InstallSnapshot",
-        "S23": r"snapshot_term is \d+, but the snapshot ends with index"}
+        "S23": r"snapshot_term is \d+, but the snapshot ends at index"}
 
 
 def replay(tester, test, seed, *words, draw=0):

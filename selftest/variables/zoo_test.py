@@ -21,7 +21,7 @@ class ZooTest(unittest.TestCase):
         done = subprocess.run([program, "--replay", f"Zoo.{test}", "--seed", str(seed), *words], text=True,
                               stdout=subprocess.PIPE, stderr=subprocess.STDOUT, check=False)
         self.assertEqual(done.returncode, code, done.stdout[-2000:])
-        self.assertEqual("gives another run" in done.stdout, test == "Differ", done.stdout[-2000:])
+        self.assertEqual("gives a different run" in done.stdout, test == "Differ", done.stdout[-2000:])
         return done.stdout
 
     def changes(self, *words):

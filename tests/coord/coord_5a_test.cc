@@ -272,7 +272,7 @@ LAB_TEST(Coord5A, SwarmSnapshots, 4, "Operations under changing faults, with sna
   RunTreeSwarm(world, kSmallRaftState);
 }
 
-LAB_TEST(Coord5A, Windows, 3, "An input arrives between two critical sections") {
+LAB_TEST(Coord5A, Windows, 3, "A message arrives while a lock is released") {
   CoordCluster cluster(world, {.servers = 3, .clients = 2});
   cluster.Do(0, Create("/a", cluster.NewText()));
   SweepWork(cluster, [&](int client) {

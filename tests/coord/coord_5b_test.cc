@@ -226,7 +226,7 @@ LAB_TEST(Coord5B, Swarm, 6, "Sessions under changing faults") {
   cluster.EndWork();
 }
 
-LAB_TEST(Coord5B, Windows, 3, "An input arrives between two critical sections") {
+LAB_TEST(Coord5B, Windows, 3, "A message arrives while a lock is released") {
   CoordCluster cluster(world, {.servers = 3, .clients = 3});
   MoveIn(cluster, 2);
   SweepWork(cluster, [&](int client) {

@@ -42,7 +42,7 @@ LAB_TEST(Coord5C, Events, 20, "Which change causes which event") {
   sim::CountOccasion(coord_rules::kSendsEvents, /*is_done=*/has_event);
   if (!has_event) {
     cluster.Fail(coord_rules::kSendsEvents,
-                 "the test has seen no event. Client 0 watches \"/first\" and the children of "
+                 "the test saw no event. Client 0 watches \"/first\" and the children of "
                  "\"/\". Client 1 has made that node, and client 0's Sync has returned since",
                  coord_diagnosis::OfClients({0}));
   }
@@ -157,7 +157,7 @@ LAB_TEST(Coord5C, Swarm, 15, "Watches under changing faults") {
   cluster.EndWork();
 }
 
-LAB_TEST(Coord5C, Windows, 3, "An input arrives between two critical sections") {
+LAB_TEST(Coord5C, Windows, 3, "A message arrives while a lock is released") {
   CoordCluster cluster(world, {.servers = 3, .clients = 2});
   cluster.Do(0, Create("/a", cluster.NewText()));
   SweepWork(cluster, [&](int client) {

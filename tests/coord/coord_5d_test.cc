@@ -307,7 +307,7 @@ LAB_TEST(Coord5D, LockSwarm, 6, "The lock under changing faults") {
   weather.End();
 }
 
-LAB_TEST(Coord5D, Windows, 3, "An input arrives between two critical sections") {
+LAB_TEST(Coord5D, Windows, 3, "A message arrives while a lock is released") {
   CoordCluster cluster(world, {.servers = 3, .clients = 2, .only_locks = true});
   LockClients locks(cluster, 2);
   locks.AllowFaults();

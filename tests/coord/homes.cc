@@ -19,12 +19,11 @@ void CheckEndsAtAll(CoordCluster& cluster, int reader, int client) {
     return sim::CountOccasion(coord_rules::kEndsSessions, /*is_done=*/true);
   }
   sim::CountOccasion(coord_rules::kEndsSessions, /*is_done=*/false);
-  cluster.Fail(
-      coord_rules::kEndsSessions,
-      absl::StrFormat("the test has seen no session end. The ephemeral nodes of the silent "
-                      "client %d should have gone %s ago, and are still there",
-                      client, coord_rules::kEndsSessions.Shown()),
-      coord_diagnosis::OfClients({client}));
+  cluster.Fail(coord_rules::kEndsSessions,
+               absl::StrFormat("the test saw no session end. The ephemeral nodes of the silent "
+                               "client %d should have gone %s ago, and are still there",
+                               client, coord_rules::kEndsSessions.Shown()),
+               coord_diagnosis::OfClients({client}));
 }
 
 }  // namespace

@@ -159,13 +159,13 @@ LAB_TEST(Kv3A, PersistPartitionUnreliableLinearizable, 5, "All faults together, 
 
 LAB_TEST(Kv3A, Swarm, 5, "Operations under changing faults") { RunKvSwarm(world, 0); }
 
-LAB_TEST(Kv3A, Windows, 3, "An input arrives between two critical sections") {
+LAB_TEST(Kv3A, Windows, 3, "A message arrives while a lock is released") {
   KvCluster cluster(world, {.servers = 3, .clients = 2});
   SweepKey(cluster, cluster.servers(), 16);
   cluster.RestartAndReadOnSomeSeeds();
 }
 
-LAB_TEST(Kv3A, Crossings, 2, "Badly timed inputs and duplicates of old requests") {
+LAB_TEST(Kv3A, Crossings, 2, "Badly timed messages, and duplicates of old ones") {
   KvCluster cluster(world, {.servers = 1, .clients = 2});
   CrossOnKey(cluster, cluster.servers(), /*text_size=*/0, /*plays=*/8);
 }

@@ -95,11 +95,10 @@ void CheckDropsOldValues(KvCluster& cluster) {
   if (drops_them) return;
   cluster.servers().Fail(
       kvraft_rules::kDropsHistory,
-      absl::StrFormat(
-          "the test has seen no compaction of the service's history. It wrote %d values "
-          "of %d bytes to one key and overwrote them all, but the snapshot grew by %d "
-          "bytes",
-          kWrites, kValueBytes, growth));
+      absl::StrFormat("the test saw no compaction of the service's history. It wrote %d values "
+                      "of %d bytes to one key and overwrote them all, but the snapshot grew by %d "
+                      "bytes",
+                      kWrites, kValueBytes, growth));
 }
 
 LAB_TEST(Kv3B, SnapshotSize, 10, "A snapshot does not grow with the number of operations") {
@@ -171,7 +170,7 @@ LAB_TEST(Kv3B, SnapshotUnreliableRecoverConcurrentPartitionLinearizable, 12,
 
 LAB_TEST(Kv3B, Swarm, 12, "Snapshots under changing faults") { RunKvSwarm(world, kMaxRaftState); }
 
-LAB_TEST(Kv3B, Windows, 3, "An input arrives between two critical sections") {
+LAB_TEST(Kv3B, Windows, 3, "A message arrives while a lock is released") {
   KvCluster cluster(world, {.servers = 3, .clients = 2, .max_raft_state = kMaxRaftState});
   SweepKey(cluster, cluster.servers(), 12);
   cluster.CheckMakesSnapshots();
@@ -179,7 +178,7 @@ LAB_TEST(Kv3B, Windows, 3, "An input arrives between two critical sections") {
   cluster.RestartAndReadOnSomeSeeds();
 }
 
-LAB_TEST(Kv3B, Crossings, 2, "Badly timed inputs and duplicates of old requests") {
+LAB_TEST(Kv3B, Crossings, 2, "Badly timed messages, and duplicates of old ones") {
   KvCluster cluster(world, {.servers = 1, .clients = 2, .max_raft_state = kMaxRaftState});
   CrossOnKey(cluster, cluster.servers(), /*text_size=*/kLongestWriteWithSnapshots, /*plays=*/16);
   cluster.CheckLogSizes();

@@ -207,7 +207,7 @@ void KvCluster::CheckMakesSnapshots() {
   if (size <= most) return;
   sim::CountOccasion(kvraft_rules::kMakesSnapshots, /*is_done=*/false);
   servers_.Fail(kvraft_rules::kMakesSnapshots,
-                absl::StrFormat("the test has seen no snapshot. The limit is %d bytes, but a "
+                absl::StrFormat("the test saw no snapshot. The limit is %d bytes, but a "
                                 "server's Raft state grew to %d bytes",
                                 limit, size));
 }

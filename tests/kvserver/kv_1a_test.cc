@@ -68,7 +68,7 @@ LAB_TEST(Kv1A, ManyClients, 10, "Only one Put per version succeeds") {
   sim::CountOccasion(kvserver_rules::kChecksVersions, /*is_done=*/checks_versions);
   if (!checks_versions) {
     service.Fail(kvserver_rules::kChecksVersions,
-                 "the test has seen no version check. After a key's first Put, a Put with version "
+                 "the test saw no version check. After a key's first Put, a Put with version "
                  "0 and a Put with version 7 both returned kOk");
   }
   service.LetRequestsArriveTogether();
@@ -126,7 +126,7 @@ LAB_TEST(Kv1A, Speed, 5, "An operation takes one round trip to the server") {
           absl::ToDoubleMilliseconds(each), absl::ToDoubleMilliseconds(kLongest)));
 }
 
-LAB_TEST(Kv1A, Windows, 3, "An input arrives between two critical sections") {
+LAB_TEST(Kv1A, Windows, 3, "A message arrives while a lock is released") {
   KvService service(world, {.clients = 2});
   uint64_t version = 0;
   const auto play = [&] {

@@ -113,7 +113,7 @@ LAB_TEST(JobMA, ManyTasks, 8, "Many short tasks, and requests that arrive togeth
   cluster.AwaitEnd();
 }
 
-LAB_TEST(JobMA, Windows, 3, "An input arrives between two critical sections") {
+LAB_TEST(JobMA, Windows, 3, "A message arrives while a lock is released") {
   JobCluster cluster(world, {.workers = 3});
   // Tasks of equal length end together, so the requests of the workers meet.
   const auto begin = [&] {

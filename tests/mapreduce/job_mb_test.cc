@@ -188,7 +188,7 @@ void CheckWaitsForTimeouts(JobCluster& cluster) {
   sim::CountOccasion(mapreduce_rules::kReassignsTasks, /*is_done=*/has_timeout);
   if (hasty.empty()) return;
   if (has_timeout) cluster.Fail(mapreduce_rules::kKeepWork, hasty.back());
-  cluster.Fail(mapreduce_rules::kReassignsTasks, "the test has seen no timeout. " + hasty.back());
+  cluster.Fail(mapreduce_rules::kReassignsTasks, "the test saw no timeout. " + hasty.back());
 }
 
 LAB_TEST(JobMB, SlowTasks, 4, "A slow task is not reassigned before its timeout") {

@@ -32,8 +32,7 @@ inline constexpr Rule kElection{"raft.election", kLiveness, "2A", "Raft paper, 5
     "Check that the election timer starts an election, and that a majority of votes makes the "
     "candidate a leader."};
 inline constexpr Conduct kElectsAlone{"raft.election.alone", kLiveness, "2A", "Raft paper, 5.2",
-    "A single-server cluster elects its only server. If yours does not, the tests of later stages "
-    "use more servers.",
+    "A single-server cluster elects its only server. Only later stages report this rule, and they then test with more servers where possible.",
     {}, {},
     "Check for a majority as soon as Raft starts an election: the candidate's own vote may be "
     "enough."};
@@ -128,8 +127,7 @@ inline constexpr Rule kAgreement{"raft.agreement", kLiveness, "2B", "Raft paper,
     "Follow the entry from Start() through the follower's log, matchIndex and commitIndex to "
     "lastApplied, and check where it stops."};
 inline constexpr Conduct kCommitsAlone{"raft.agreement.alone", kLiveness, "2B", "Raft paper, 5.3",
-    "A single-server cluster commits its commands. If yours does not, the tests of later stages "
-    "use more servers.", {}, {},
+    "A single-server cluster commits its commands. Only later stages report this rule, and they then test with more servers where possible.", {}, {},
     "Check that Raft's Start() tries to advance commitIndex: a single server gets no replies."};
 inline constexpr MainTask kSendsEntries{"raft.agreement.never", kLiveness, "2B", "Raft paper, 5.3",
     "Log replication is implemented: a leader sends its log entries to its followers.", {}, {},
@@ -253,8 +251,7 @@ inline constexpr Conduct kBytesAfterElection{"raft.bytes-after-election", kBudge
     "before that index."};
 inline constexpr MainTask kUsesNextIndex{
     "raft.bytes-after-election.whole-log", kBudget, "2B", "Raft paper, 5.3",
-    "Leaders use nextIndex instead of always sending the whole log. This rule is violated only if "
-    "they resend the log both for new commands and after an election.", {}, {},
+    "Leaders use nextIndex instead of always sending the whole log. Graded tests report this only if they resend the log both for new commands and after an election.", {}, {},
     "Check that prevLogIndex is the follower's nextIndex - 1, and that the entries begin at "
     "nextIndex."};
 inline constexpr Conduct kElectionRpcs{"raft.election-rpcs", kBudget, "2B", "this lab",
@@ -370,8 +367,7 @@ inline constexpr MainTask kAsksForPreVotes{
     "Check that the election timer starts a PreVote round, not an election."};
 inline constexpr Conduct kPreVotesAlone{
     "raft.election.alone-with-pre-vote", kLiveness, "2E", "dissertation, 9.6",
-    "A single-server cluster still works with PreVote and CheckQuorum. If yours does not, the "
-    "tests of later stages use more servers.", {}, {},
+    "A single-server cluster still works with PreVote and CheckQuorum. Only later stages report this rule, and they then test with more servers where possible.", {}, {},
     "Check that a single server counts as a majority, both when a PreVote round starts and in the "
     "leader's quorum check."};
 inline constexpr Conduct kPreVoteKeepsTerm{

@@ -192,8 +192,8 @@ void MultiPaxosOracle::CheckElected(int64_t /*term*/, NodeId node) {
   });
   if (may_lead || majority() == 1) return;
   FailForMessage(paxos_rules::kPromisesFirst, {},
-                 absl::StrFormat("n%d says that it leads, but no majority has ever promised it "
-                                 "a ballot. A leader begins with phase 1 (section 3)",
+                 absl::StrFormat("n%d claims to lead, but no majority has ever promised it a "
+                                 "ballot. A leader begins with phase 1 (section 3)",
                                  node));
 }
 

@@ -177,7 +177,7 @@ LAB_TEST(PaxosPA, Unreliable, 8, "Many slots on an unreliable network") {
 
 LAB_TEST(PaxosPA, Swarm, 12, "Many slots under changing faults") { RunSlotSwarm(world, {}); }
 
-LAB_TEST(PaxosPA, Windows, 3, "An input arrives between two critical sections") {
+LAB_TEST(PaxosPA, Windows, 3, "A message arrives while a lock is released") {
   SweepSlots(world, NoCrashes);
 }
 

@@ -32,7 +32,7 @@ void CheckSomethingIsSaved(PaxosCluster& cluster) {
   sim::CountOccasion(paxos_rules::kSavesPromises, /*is_done=*/is_saved);
   if (is_saved) return;
   cluster.servers().Fail(paxos_rules::kSavesPromises,
-                         "the test has seen no save. A value is chosen, and all disks are empty");
+                         "the test saw no save. A value is chosen, and all disks are empty");
 }
 
 // Keeps a copy of each request, until the next Network::Hold.
@@ -228,7 +228,7 @@ LAB_TEST(PaxosPB, Swarm, 16, "Many slots under changing faults, with crashes and
                /*forgets=*/true);
 }
 
-LAB_TEST(PaxosPB, Windows, 3, "An input arrives between two critical sections") {
+LAB_TEST(PaxosPB, Windows, 3, "A message arrives while a lock is released") {
   SweepSlots(world, AllKinds);
 }
 

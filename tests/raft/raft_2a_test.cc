@@ -122,18 +122,18 @@ LAB_TEST(Raft2A, Swarm, 8, "Elections under changing faults") {
   RunSwarm(world, {.commands = false});
 }
 
-LAB_TEST(Raft2A, AllAtOnce, 3, "Elections when many events coincide") {
+LAB_TEST(Raft2A, AllAtOnce, 3, "Election messages arrive at the same moment") {
   RunRush(world, {.commands = false});
 }
 
-LAB_TEST(Raft2A, Windows, 3, "An input arrives between two critical sections") {
+LAB_TEST(Raft2A, Windows, 3, "A message arrives while a lock is released") {
   Cluster cluster(world, {.servers = 3});
   Scenarios scenarios(cluster, Questions(cluster), /*crashes=*/false);
   Sweep(cluster).Run({scenarios.DeposedLeader(), scenarios.LateFollower(0)}, 8);
   cluster.AwaitOneLeader();
 }
 
-LAB_TEST(Raft2A, Crossings, 2, "Badly timed inputs and duplicates of old requests") {
+LAB_TEST(Raft2A, Crossings, 2, "Badly timed messages, and duplicates of old ones") {
   Cluster cluster(world, {.servers = 3});
   Crossings(cluster, Questions(cluster), {}).Run(4);
   cluster.AwaitOneLeader();

@@ -284,13 +284,13 @@ LAB_TEST(Raft2B, AllAtOnce, 4, "Messages and commands arrive at the same moment"
   RunRush(world, {});
 }
 
-LAB_TEST(Raft2B, Windows, 3, "An input arrives between two critical sections") {
+LAB_TEST(Raft2B, Windows, 3, "A message arrives while a lock is released") {
   Cluster cluster(world, {.servers = 3});
   Scenarios scenarios(cluster, Commands(cluster), /*crashes=*/false);
   Sweep(cluster).Run({scenarios.ReturningLeader(), scenarios.DeposedLeader()}, 12);
 }
 
-LAB_TEST(Raft2B, Crossings, 2, "Badly timed inputs and duplicates of old requests") {
+LAB_TEST(Raft2B, Crossings, 2, "Badly timed messages, and duplicates of old ones") {
   Cluster cluster(world, {.servers = 3});
   Crossings(cluster, Commands(cluster), {}).Run(12);
 }

@@ -239,11 +239,11 @@ LAB_TEST(Raft2C, Swarm, 7, "Changing faults, with crashes and slow disks") {
   RunSwarm(world, {.climate = {.crashes = true, .slow_disks = true}});
 }
 
-LAB_TEST(Raft2C, AllAtOnce, 4, "Many events coincide on servers with slow disks") {
+LAB_TEST(Raft2C, AllAtOnce, 4, "Simultaneous messages and commands, with slow disks") {
   RunRush(world, {.slowest_save = absl::Milliseconds(8)});
 }
 
-LAB_TEST(Raft2C, Crossings, 2, "Badly timed inputs and duplicates of old requests") {
+LAB_TEST(Raft2C, Crossings, 2, "Badly timed messages, and duplicates of old ones") {
   Cluster cluster(world, {.servers = 3});
   Crossings(cluster, Commands(cluster), {.crashes = true}).Run(4);
 }

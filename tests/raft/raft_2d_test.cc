@@ -168,7 +168,7 @@ LAB_TEST(Raft2D, AllAtOnce, 3, "Snapshots race with entries and commands") {
   RunRush(world, {.snapshots = true, .slowest_save = absl::Milliseconds(4)});
 }
 
-LAB_TEST(Raft2D, Windows, 3, "An input arrives between two critical sections") {
+LAB_TEST(Raft2D, Windows, 3, "A message arrives while a lock is released") {
   Cluster cluster(world, {.servers = 3, .snapshots = true});
   const int lag = static_cast<int>(MeasureLag(cluster));
   Scenarios scenarios(cluster, Commands(cluster), /*crashes=*/true);
@@ -177,7 +177,7 @@ LAB_TEST(Raft2D, Windows, 3, "An input arrives between two critical sections") {
   cluster.AwaitSavedSnapshot();
 }
 
-LAB_TEST(Raft2D, Crossings, 2, "Badly timed inputs and duplicates of old requests") {
+LAB_TEST(Raft2D, Crossings, 2, "Badly timed messages, and duplicates of old ones") {
   Cluster cluster(world, {.servers = 3, .snapshots = true});
   const int lag = static_cast<int>(MeasureLag(cluster));
   Crossings(cluster, Commands(cluster), {.crashes = true, .snapshots = true, .lag = lag}).Run(4);

@@ -184,7 +184,7 @@ LAB_TEST(Raft2E, CrashSweepTransfer, 6, "Servers crash in the middle of a transf
                  {.before = before, .scenario = scenario, .most = 12});
 }
 
-LAB_TEST(Raft2E, Windows, 3, "An input arrives between two critical sections") {
+LAB_TEST(Raft2E, Windows, 3, "A message arrives while a lock is released") {
   Cluster cluster(world, {.servers = 3, .steady = true});
   Scenarios scenarios(cluster, Commands(cluster), /*crashes=*/true);
   const auto transfer = [&](int leader) {

@@ -319,7 +319,7 @@ LAB_TEST(Raft2F, Swarm, 8, "Random changes under changing faults") {
   administrator.AwaitAgreement(majority);
 }
 
-LAB_TEST(Raft2F, Windows, 3, "An input arrives between two critical sections") {
+LAB_TEST(Raft2F, Windows, 3, "A message arrives while a lock is released") {
   Cluster cluster(world, {.servers = 4, .steady = true, .founders = std::set{0, 1, 2}});
   SweepChangeTwice(
       cluster, [] {},

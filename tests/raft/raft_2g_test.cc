@@ -174,7 +174,7 @@ LAB_TEST(Raft2G, Swarm, 8, "Random voters replace the others under changing faul
   administrator.AwaitAgreement(4);
 }
 
-LAB_TEST(Raft2G, Windows, 3, "An input arrives between two critical sections") {
+LAB_TEST(Raft2G, Windows, 3, "A message arrives while a lock is released") {
   Cluster cluster(world, {.servers = 5, .steady = true, .founders = std::set{0, 1, 2}});
   Administrator administrator(cluster);
   const std::set<int> voters = {2, 3, 4};

@@ -251,7 +251,7 @@ LAB_TEST(Raft2H, Swarm, 4, "Reads and writes under changing faults") {
   CheckReadsNeedNoEntries(reads);
 }
 
-LAB_TEST(Raft2H, Windows, 3, "An input arrives between two critical sections") {
+LAB_TEST(Raft2H, Windows, 3, "A message arrives while a lock is released") {
   Reads reads(world, {.servers = 3, .steady = true});
   Cluster& cluster = reads.cluster();
   const auto read = [&](int /*client*/, int server) { reads.Start(server); };

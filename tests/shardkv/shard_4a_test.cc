@@ -199,12 +199,11 @@ void CheckLooksAtOwners(ShardCluster& cluster) {
   const int kept = CountKept(first, after_first) + CountKept(second, after_second);
   sim::CountOccasion(shardkv_rules::kKeepsOwners, /*is_done=*/kept >= kFewestKept);
   if (after_second.shards != after_first.shards) return;
-  cluster.Fail(
-      shardkv_rules::kKeepsOwners,
-      absl::StrFormat("the test has seen no rebalancing. Group 3 joined with the shards at "
-                      "%s, and later with the shards at %s. Both times, the result was %s",
-                      absl::StrJoin(first.shards, " "), absl::StrJoin(swapped, " "),
-                      absl::StrJoin(after_first.shards, " ")));
+  cluster.Fail(shardkv_rules::kKeepsOwners,
+               absl::StrFormat("the test saw no rebalancing. Group 3 joined with the shards at "
+                               "%s, and later with the shards at %s. Both times, the result was %s",
+                               absl::StrJoin(first.shards, " "), absl::StrJoin(swapped, " "),
+                               absl::StrJoin(after_first.shards, " ")));
 }
 
 LAB_TEST(Shard4A, BalanceAfterMoves, 2, "A Join or Leave rebalances after Moves") {
@@ -397,7 +396,7 @@ void PlayWithJoins(sim::World& world, int clients,
   CheckGroups(cluster, wanted);
 }
 
-LAB_TEST(Shard4A, Windows, 3, "An input arrives between two critical sections") {
+LAB_TEST(Shard4A, Windows, 3, "A message arrives while a lock is released") {
   PlayWithJoins(world, 2,
                 [](Cluster& servers, const Work& work) { SweepService(servers, work, 12); });
 }

@@ -211,7 +211,7 @@ LAB_TEST(Shard4B, ServedMeanwhile, 2, "A group serves its shards while it waits 
     cluster.FailForSpeed(
         shardkv_rules::kServedMeanwhile, began, sim::Now(),
         absl::StrFormat("%d operations on a shard that does not move took %s, while group 101 "
-                        "waited for a shard from group 100, which is down; expected less than %s. "
+                        "waited for a shard from group 100, which is down; expected at most %s. "
                         "Such requests must not wait for another group",
                         kOperations, absl::FormatDuration(took),
                         shardkv_rules::kServedMeanwhile.Shown()));

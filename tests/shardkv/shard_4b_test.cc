@@ -328,7 +328,7 @@ LAB_TEST(Shard4B, Challenge2Partial, 4, "A shard is served as soon as it arrives
   CheckShardsMove(cluster);
 }
 
-LAB_TEST(Shard4B, Windows, 2, "An input arrives between two critical sections") {
+LAB_TEST(Shard4B, Windows, 2, "A message arrives while a lock is released") {
   ShardCluster cluster(world, {.groups = 2, .sizes = {3, 1}, .clients = 2, .controllers = 1});
   cluster.Join({0});
   SweepKey(cluster, cluster.group(0), 12);
@@ -352,7 +352,7 @@ LAB_TEST(Shard4B, ResultAtTimeout, 1, "A result arrives just as its request time
   CheckShardsMove(cluster);
 }
 
-LAB_TEST(Shard4B, Crossings, 1, "Badly timed inputs and duplicates of old requests") {
+LAB_TEST(Shard4B, Crossings, 1, "Badly timed messages, and duplicates of old ones") {
   ShardCluster cluster(
       world, {.groups = 2, .sizes = {1, 1}, .clients = 2, .controllers = 1, .max_raft_state = 1});
   cluster.Join({0});

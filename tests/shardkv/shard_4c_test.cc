@@ -65,7 +65,7 @@ LAB_TEST(Shard4C, TwoGroups, 1, "One transaction writes to two groups, and anoth
   if (is_refused) sim::CountOccasion(shardkv_rules::kCommitsAtomically, /*is_done=*/!is_half_done);
   if (is_half_done) {
     two.transactions.Fail(shardkv_rules::kCommitsAtomically,
-                          "the test has seen no atomic commit across two groups. Group 101 "
+                          "the test saw no atomic commit across two groups. Group 101 "
                           "rejected a transaction, but group 100 executed its Put");
   }
   two.transactions.CheckHistory();
@@ -285,7 +285,7 @@ LAB_TEST(Shard4C, CrossingLocks, 2, "Ten clients lock four keys in any order") {
   two.transactions.CheckAll(0);
 }
 
-LAB_TEST(Shard4C, Windows, 1, "An input arrives between two critical sections") {
+LAB_TEST(Shard4C, Windows, 1, "A message arrives while a lock is released") {
   Two two(world, 2);
   Cluster& servers = two.cluster.group(0);
   two.AwaitService();

@@ -230,7 +230,7 @@ LAB_TEST(Shard4D, Swarm, 3, "All faults at once, and shards move") {
       {.groups = 2, .clients = 5, .seconds = 8, .max_raft_state = 1000, .moves_shards = true});
 }
 
-LAB_TEST(Shard4D, Windows, 3, "An input arrives between two critical sections") {
+LAB_TEST(Shard4D, Windows, 3, "A message arrives while a lock is released") {
   Moving moving(world, 2);
   ShardCluster& cluster = moving.cluster;
   moving.transactions.Run(0, moving.Work(2, 2));

@@ -134,7 +134,7 @@ void CheckShardsMove(ShardCluster& cluster, const sim::Rule& rule) {
   }
   sim::CountOccasion(rule, /*is_done=*/false);
   cluster.Fail(
-      rule, absl::StrFormat("the test has seen no shard move. All groups except %d left more than "
+      rule, absl::StrFormat("the test saw no shard move. All groups except %d left more than "
                             "%s ago, but that group does not serve the key \"%s\" while "
                             "disconnected from them and from the controller",
                             ShardCluster::GidOf(heir),

@@ -208,7 +208,8 @@ void AddStaleRead(const FieldHistory& history, const CallJournal::Entry& answer,
       "It applied no entry during the call, and none since %s. %s had executed the write at %s.",
       shown::Time(last->at), history.NameOf(execution.node), history.OccasionOf(execution))});
   finding->hint = absl::StrFormat(
-      "Check that the %s handler serves reads only through the log. Even a server that believes it "
+      "Check that the %s handler serves reads through the log or ReadIndex. Even a server that "
+      "believes it "
       "is the leader may be stale.",
       shown::Name(answer.call.method));
 }
