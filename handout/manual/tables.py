@@ -102,7 +102,7 @@ def _number_of_bugs() -> str:
 def _short_report() -> str:
     """Takes these lines from the report of page 2A: the event, the rule, one source line for each act, and the replay."""
     report = next(text for _, bug, _, text in MARKED.findall(read_text(ROOT / "handout/pages/2A.md")) if bug.startswith("E02_"))
-    parts = re.findall(r"^(?:```.*|safety: .*\n.*|  rule .*\n.*|  your code .*| +[\d.]+s n\d (?:calls|answers) .*\n.*|  replay: .*)\n",
+    parts = re.findall(r"^(?:```.*|safety: .*\n.*|  rule .*\n.*|  your code .*| +[\d.]+s n\d (?:sends|replies) .*\n.*|  replay: .*)\n",
                        report, re.MULTILINE)
     return "\n" + re.sub(r", \w+ schedule", "", "".join(parts))
 

@@ -203,7 +203,8 @@ class Installers(Case):
     def provide(self, name, files=(), processor="x86_64"):
         top = Path(tempfile.mkdtemp(dir=self.work)) / "raftlab-portable"
         write_files(self.work / "course", COURSE)
-        write_files(top, {"share/raftlab/VERSION": "0.1.0\n", "libexec/raftlab/facts.sh": f"processor={processor}\n",
+        share = "usr/share" if name.endswith(".deb") else "share"
+        write_files(top, {f"{share}/raftlab/VERSION": "0.1.0\n", "libexec/raftlab/facts.sh": f"processor={processor}\n",
                           "DEBIAN/control": "Package: raftlab\nVersion: 1\nArchitecture: all\n"} | dict(files))
         path = self.work / "course" / name
         command = ["dpkg-deb", "-b", top, path] if name.endswith(".deb") else ["tar", "-czf", path, top.name]

@@ -72,7 +72,7 @@ class Administrator {
   // Asks the connected servers in turn. True if a leader has begun a change.
   using Question = std::function<std::optional<raft::StartReply>(int server)>;
   bool AskAnyone(const Question& question);
-  // Asks again until `is_done`. Fails after 20 s; `what` completes "the test has tried for 20 s to".
+  // Asks again until `is_done`. Fails after 20 s; `what` completes "the test tried for 20 s to".
   // `replaces` says that `ask` calls ReplaceVoters().
   void Insist(const std::function<bool()>& ask, const std::function<bool()>& is_done,
               const std::string& what, bool replaces = false);
