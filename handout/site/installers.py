@@ -10,7 +10,7 @@ import tarfile
 import zlib
 from collections.abc import Iterator
 from pathlib import Path
-from typing import IO, NamedTuple
+from typing import IO, NamedTuple, cast
 
 from handout.files import read_text, text_of
 from handout.labs import ROOT, Lab, version_of
@@ -91,7 +91,7 @@ def _inspect(path: Path, secret_lines: set[str]) -> Installer:
 
 def _files_of_archive(path: Path) -> Iterator[tuple[str, bytes]]:
     with gzip.open(path) as stream:
-        yield from _files_in(stream)
+        yield from _files_in(cast(IO[bytes], stream))
 
 
 def _files_of_package(path: Path) -> Iterator[tuple[str, bytes]]:
@@ -104,7 +104,7 @@ def _files_of_package(path: Path) -> Iterator[tuple[str, bytes]]:
         raise EOFError
 
 
-def _files_in(stream: IO[bytes] | gzip.GzipFile | None) -> Iterator[tuple[str, bytes]]:
+def _files_in(stream: IO[bytes] | None) -> Iterator[tuple[str, bytes]]:
     # With ignore_zeros, the stream is read to its end, where gzip has its checksum.
     with tarfile.open(fileobj=stream, mode="r|", ignore_zeros=True) as archive:
         for entry in archive:
