@@ -81,6 +81,8 @@ class CourseWalk(InstalledCase):
         self.assertEqual(list(self.work.glob("cache/raftlab/courses/*/workshop")), [])  # no framework was compiled
         for place in (self.work, folder):
             self.raftlab(place, "read", "planning", says="docs/planning.html")
+            self.raftlab(place, "read", "review-answers", says="grading/review-answers.html")
+        self.assertEqual(list(folder.rglob("review-answers*")), [])
 
     def test_a_folder_plays_a_scenario_names_a_lacking_test_and_packs_two_labs(self):
         course = self.work / "two-labs"

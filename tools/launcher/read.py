@@ -88,13 +88,18 @@ def _anchor_of(title: str) -> str:
     return re.sub(r"<.*?>|&#?\w+;|[^\w -]", "", title.lower()).replace(" ", "-")
 
 
+def _pages_in(root: Path) -> list[Path]:
+    patterns = ("handout/pages/*.md", "docs/*.md", "grading/review-answers.md")  # only the staff have the answers
+    return [page for pattern in patterns for page in sorted(root.glob(pattern))]
+
+
 def write_pages(root: Path, out: Path) -> None:
-    for folder in ("handout/pages", "docs"):
-        (out / folder).mkdir(parents=True, exist_ok=True)
-        for page in (root / folder).glob("*.md"):
-            text = page.read_text("utf-8-sig", "replace")
-            (out / folder / f"{page.stem}.html").write_text(as_html(text), "utf-8")
-            _copy_attachments(text, page.parent, out / folder)
+    for page in _pages_in(root):
+        folder = out / page.parent.relative_to(root)
+        folder.mkdir(parents=True, exist_ok=True)
+        text = page.read_text("utf-8-sig", "replace")
+        (folder / f"{page.stem}.html").write_text(as_html(text), "utf-8")
+        _copy_attachments(text, page.parent, folder)
     shutil.copytree(root / "handout/pages/figures", out / "handout/pages/figures", dirs_exist_ok=True,
                     copy_function=shutil.copyfile)
 
@@ -111,7 +116,7 @@ def _copy_attachments(markdown: str, folder: Path, out: Path) -> None:
 def open_page(call: Call) -> None:
     wanted = call.line.value("PAGE").lower().removesuffix(".md")
     root = call.workspace.root
-    pages = [page for folder in ("handout/pages", "docs") for page in sorted((root / folder).glob("*.md"))]
+    pages = _pages_in(root)
     page = next((page for page in pages if page.stem.lower() == wanted), None)
     if page is None and STAFF in call.workspace.audiences and STAFF in call.workspace.delegates:
         call.workspace.delegates[STAFF](call.workspace, call.line)  # the staff's package has the whole manual
