@@ -27,6 +27,8 @@
 #include "grading/reference_copies.h"
 #include "grading/regrade.h"
 #include "grading/reports/balance.h"
+#include "grading/reports/class_junit.h"
+#include "grading/reports/grade_json.h"
 #include "grading/reports/grade_view.h"
 #include "grading/skeletons.h"
 #include "grading/students/owners.h"
@@ -232,6 +234,18 @@ absl::StatusOr<GradedClass> GradeAll(const Prepared& prepared,
   }
 }
 
+absl::Status WriteRequestedFiles(const GradeOptions& options, const ClassGrades& grades) {
+  if (!options.campaign.json.empty()) {
+    ASSIGN_OR_RETURN(auto file, OutputFile::Open("--json", options.campaign.json));
+    RETURN_IF_ERROR(file.Write(ClassJson(grades)));
+  }
+  if (!options.campaign.junit.empty()) {
+    ASSIGN_OR_RETURN(auto file, OutputFile::Open("--junit", options.campaign.junit));
+    RETURN_IF_ERROR(file.Write(ClassJunit(grades)));
+  }
+  return absl::OkStatus();
+}
+
 // Counts all grades of the folder, and writes the reports.
 absl::StatusOr<Term> Finish(const Prepared& prepared, const Site& site, bool is_unfinished) {
   const std::string& out = prepared.options.out;
@@ -245,6 +259,7 @@ absl::StatusOr<Term> Finish(const Prepared& prepared, const Site& site, bool is_
   Print(ChangesText(term));  // before the writes, after which no command could find them again
   RETURN_IF_ERROR(WriteTerm(&term, store, out, {}, skeletons));
   RETURN_IF_ERROR(KeepSkeletons(skeletons, course, out));
+  RETURN_IF_ERROR(WriteRequestedFiles(prepared.options, term.grades));
   return term;
 }
 

@@ -46,9 +46,11 @@ absl::StatusOr<OurSolutions> OurSolutions::Read(const std::vector<Stage>& stages
   for (const auto& [stage, texts] : code->items()) {
     Solution& solution = ours.by_stage_[stage];
     texts.at("files").get_to(solution.files);
-    solution.pieces =
-        NewPieces(BareCode(texts.value("solution", "")), BareCode(texts.value("given", "")));
-    solution.lasting = PiecesIn(BareCode(texts.value("all_stages", "")), solution.pieces);
+    const std::string published = BareCode(texts.value("solution", ""));
+    const std::string all_stages = BareCode(texts.value("all_stages", ""));
+    solution.pieces = NewPieces(published, BareCode(texts.value("given", "")));
+    solution.lasting = PiecesIn(all_stages, solution.pieces);
+    absl::StrAppend(&ours.all_code_, published, all_stages);
   }
   return ours;
 }
@@ -61,6 +63,10 @@ bool OurSolutions::IsMostlyIn(const std::string& stage, const std::string& code)
 int OurSolutions::PercentIn(const std::string& stage, const std::string& code) const {
   const std::vector<std::string>& pieces = Of(stage).lasting;
   return pieces.empty() ? 0 : static_cast<int>(100 * PiecesIn(code, pieces).size() / pieces.size());
+}
+
+bool OurSolutions::Contains(const std::string& code) const {
+  return absl::StrContains(all_code_, code);
 }
 
 bool OurSolutions::IsShort(const std::string& stage) const {

@@ -26,6 +26,9 @@ class OurSolutions {
   // as does a copy of the published solution.
   int PercentIn(const std::string& stage, const std::string& code) const;
 
+  // Tells whether all of this code is in one of the solutions, or in the repository's files.
+  bool Contains(const std::string& code) const;
+
   // In a stage of about 20 lines or fewer, independent authors may write the same code.
   bool IsShort(const std::string& stage) const;
 
@@ -42,6 +45,7 @@ class OurSolutions {
   const Solution& Of(const std::string& stage) const;
 
   std::map<std::string, Solution> by_stage_;
+  std::string all_code_;
 };
 
 }  // namespace grading

@@ -8,7 +8,7 @@ import tempfile
 import unittest
 from pathlib import Path
 
-from handout.cut import solution_of
+from handout.cut import skeleton_of, solution_of
 from handout.files import read_text, write_files
 from handout.labs import ROOT, lab_in
 from tools.practice.repair import MARK
@@ -24,9 +24,9 @@ class ReferenceCopies(unittest.TestCase):
     def tool(self, *words):
         return subprocess.check_output([TOOL, *words], cwd=self.work, text=True)
 
-    def notices(self, stages, *options, **students):
+    def notices(self, stages, *options, prefix="#include <none>\n", **students):
         for name, files in students.items():
-            write_files(self.work / "class" / name, {path: f"#include <none>\n{text}" for path, text in files.items()})
+            write_files(self.work / "class" / name, {path: prefix + text for path, text in files.items()})
         said = self.tool("grade", "class", "--stages", stages, *options, "--out", "grades")
         return dict(re.findall(r"(\w+) matches the reference solution \((.*)\)", said))
 
@@ -45,6 +45,19 @@ class ReferenceCopies(unittest.TestCase):
     def test_nothing_is_published_before_its_deadline(self):
         write_files(self.work, {"grades/deadlines.csv": "what,submission,value\n2A,,2026-10-02\n2B,,2026-10-09\n"})
         self.assertIn("ada", self.notices("2A,2B", "--collected", "2026-10-01 12:00", ada=solution_of(RAFT, "2A")))
+
+    def test_a_copy_without_any_other_code_builds_on_nothing(self):
+        files = solution_of(RAFT, "2A") | {"raft/messages.h": ""}
+        self.assertIn("ada", self.notices("2A,2B", prefix="", ada=files))
+
+    def test_regrading_the_published_stage_alone_gives_no_notice(self):
+        self.assertEqual(self.notices("2A,2B", ada=skeleton_of(RAFT, "2B") | solution_of(RAFT, "2A")), {})
+        self.assertEqual(self.notices("2A"), {})
+
+    def test_the_result_files_are_those_of_the_folder(self):
+        self.notices("2A", "--json", "grades.json", "--junit", "junit.xml", ada=RAFT.reference())
+        for name in ("grades.json", "junit.xml"):
+            self.assertEqual(read_text(self.work / name), read_text(self.work / "grades" / name))
 
     def test_a_short_stage_gets_no_notice_but_the_export_has_the_reference(self):
         files = solution_of(lab_in("kvserver"), "1B")

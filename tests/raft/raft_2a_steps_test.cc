@@ -41,7 +41,7 @@ void AwaitTimeoutOf(Cluster& cluster, Director& director, int server, const char
   if (director.TryAwait(stands, raft_rules::kTimerRuns.time())) return;
   FailStep(cluster, raft_rules::kTimerRuns,
            absl::StrFormat(
-               "n%d has not heard from a leader for %s, but GetState() reports no term after %d",
+               "n%d has not heard from a leader for %s, but GetState() reports no term above %d",
                server, raft_rules::kTimerRuns.Shown(), term),
            advice);
 }
