@@ -17,6 +17,7 @@ from outcome import Output, differences  # noqa: E402
 from publishing import CONTENTS, INTACT, NORMALISED, Publishing  # noqa: E402
 from rosters import Export, Rosters  # noqa: E402
 from semesters import Semester  # noqa: E402
+from submissions import Upload  # noqa: E402
 
 COURSE = Publishing("course", {"fill.cc": "zzPublic", "exam.md": "zzSecret", "talk.pdf": "zzPublic"}, with_build=False)
 
@@ -67,6 +68,16 @@ class Everyday(unittest.TestCase):
         self.assertTrue(is_permitted(case, posted, moved, "grades.csv"))
         self.assertFalse(is_permitted(case, posted, moved, "grades.csv", is_upgrade=True))
         self.assertFalse(is_permitted(case, moved, posted, "grades.csv"))
+
+    def test_a_review_may_end_only_if_a_new_sheet_has_another_version(self):
+        case = Semester(1)
+        upload = Upload("ada", "", ["1A"], None)
+        flagged, settled = row({"look": "1A"}), row({"look": ""})
+        case.uploads = [upload]
+        self.assertFalse(is_permitted(case, flagged, settled, "grades.csv"))
+        case.uploads = [upload, upload]
+        self.assertTrue(is_permitted(case, flagged, settled, "grades.csv"))
+        self.assertFalse(is_permitted(case, flagged, settled, "grades.csv", is_upgrade=True))
 
 
 class Long(unittest.TestCase):

@@ -15,6 +15,8 @@ from semesters import Semester
 
 from handout.files import CXX_SUFFIXES
 
+_REVIEW_FIELDS = ("look", "status", "warnings")
+
 
 def _exit_changes(difference: Difference, old: int, new: int) -> bool:
     return (difference.field, difference.old, difference.new) == (EXIT_CODE, str(old), str(new))
@@ -60,12 +62,29 @@ def _rounds_up(difference: Difference) -> bool:
     return _has_marks(difference) and _gain(difference.old, difference.new) == 0.01
 
 
+def _stages_to_review(difference: Difference) -> list[set[str]]:
+    """Returns the student's stages in the earlier release, and in the later one."""
+    return [set(outcome[difference.output].values.get((difference.subject, "look"), "").split())
+            for outcome in (difference.earlier, difference.later)]
+
+
 def _flags_zero_past_extension(difference: Difference) -> bool:
-    if not isinstance(difference.case, Semester) or difference.field not in ("look", "status", "warnings"):
+    if not isinstance(difference.case, Semester) or difference.field not in _REVIEW_FIELDS:
         return False
-    old, new = difference.earlier[difference.output].values, difference.later[difference.output].values
-    before, after = (set(values.get((difference.subject, "look"), "").split()) for values in (old, new))
+    before, after = _stages_to_review(difference)
+    new = difference.later[difference.output].values
     return before < after and all(new.get((difference.subject, stage)) == "0" for stage in after - before)
+
+
+def _marks_both_versions(difference: Difference) -> bool:
+    case = difference.case
+    if not isinstance(case, Semester) or not case.has_marks or difference.is_upgrade:
+        return False
+    if difference.field not in _REVIEW_FIELDS or any(_gains_of_student(difference).values()):
+        return False
+    before, after = _stages_to_review(difference)
+    uploaded = [stage for upload in case.uploads if upload.submission == difference.subject for stage in upload.stages]
+    return after < before and all(uploaded.count(stage) > 1 for stage in before - after)
 
 
 # ---- Rosters. ----
@@ -161,6 +180,8 @@ CORRECTIONS = [
     Correction((0, 17, 0), _delivers_attachment, "A page's attachment was left out, or its line ends were converted."),
     Correction((0, 17, 0), _accepts_attachments, "A handout was refused because of a binary attachment."),
     Correction((0, 18, 0), _flags_zero_past_extension, "Work just past an extension earned 0 without a review."),
+    Correction((0, 18, 0), _marks_both_versions,
+               "A marking sheet omitted a version that its marks made the best, so the grade needed review."),
 ]
 
 
