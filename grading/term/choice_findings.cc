@@ -133,9 +133,9 @@ void ExplainVersions(const std::vector<Rated>& all, const Rated& chosen,
     }
   }
   if (chosen.is_ours) {
-    notices->push_back({kWarning, kOurSolution, "",
-                        "The files are late, and have most of our solution. The course may have "
-                        "published it by then, so the staff review this grade."});
+    notices->push_back(
+        {kWarning, kOurSolution, "",
+         "The files are late, and have most of our solution. Was it published by then?"});
   }
   if (is_draft) {
     notices->push_back({kWarning, kDraft, "",
