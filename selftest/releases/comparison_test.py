@@ -72,7 +72,7 @@ class Everyday(unittest.TestCase):
     def test_a_review_may_end_only_if_a_new_sheet_has_another_version(self):
         case = Semester(1)
         upload = Upload("ada", "", ["1A"], None)
-        flagged, settled = row({"look": "1A"}), row({"look": ""})
+        flagged, settled = row({"look": "1A", "warnings": "1"}), row({"look": "", "warnings": "0"})
         case.uploads = [upload]
         self.assertFalse(is_permitted(case, flagged, settled, "grades.csv"))
         case.uploads = [upload, upload]

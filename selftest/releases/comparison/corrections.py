@@ -80,7 +80,8 @@ def _marks_both_versions(difference: Difference) -> bool:
     case = difference.case
     if not isinstance(case, Semester) or not case.has_marks or difference.is_upgrade:
         return False
-    if difference.field not in _REVIEW_FIELDS or any(_gains_of_student(difference).values()):
+    gains = _gains_of_student(difference).items()
+    if difference.field not in _REVIEW_FIELDS or any(gain for column, gain in gains if column not in _REVIEW_FIELDS):
         return False
     before, after = _stages_to_review(difference)
     uploaded = [stage for upload in case.uploads if upload.submission == difference.subject for stage in upload.stages]
