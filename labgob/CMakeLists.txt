@@ -5,3 +5,4 @@ raftlab_library(labgob QUICK SOURCES ${sources}
                 DEPS absl::status absl::statusor absl::strings absl::str_format Boost::headers)
 raftlab_library(labgob_json SOURCES json.cc
                 DEPS absl::status absl::statusor absl::strings Boost::headers nlohmann_json::nlohmann_json ZLIB::ZLIB)
+target_compile_options(${raftlab_prefix}labgob_json PRIVATE ${raftlab_quick_to_compile})
