@@ -184,14 +184,19 @@ class PackagesTest(InstalledCase):
         self.go_on_with("folder-976fb4c4", "0.13.1")
         self.go_on_with("folder-fc0ba328", "0.15.0")
         self.go_on_with("folder-47b1ae58", "0.17.0")
+        self.go_on_with("folder-772a2dc6", "0.20.0")
 
     def test_the_last_failure_and_the_course_tests_of_an_earlier_release_run(self):
-        for sample in ("course-fc0ba328", "course-47b1ae58"):
+        for sample in ("course-fc0ba328", "course-47b1ae58", "course-772a2dc6"):
             with self.subTest(sample):
                 self.run_course_tests(self.unpack(sample))
 
     def test_a_guided_folder_of_an_earlier_release_remembers_its_failed_test(self):
-        folder = self.unpack("failed-test-47b1ae58")
+        for sample in ("failed-test-47b1ae58", "failed-test-772a2dc6"):
+            with self.subTest(sample):
+                self.repeat_failed_test(self.unpack(sample))
+
+    def repeat_failed_test(self, folder):
         self.raftlab(folder, "upgrade")
         self.raftlab(folder, "status", says="65.0 of 100.0 with 2 seeds")
         self.raftlab(folder, "replay", code=1, says="Raft2A.ManyElections")

@@ -135,7 +135,17 @@ class GradesTest(SampleCase):
             self.assertEqual({record["kind"] for run in runs for record in run["warning_records"]}, {"race"})
 
     def test_a_folder_of_format_10_keeps_its_grades_and_settings(self):
-        folder = self.unpack("grades-10") / "grades"
+        for sample in ("grades-10", "grades-772a2dc6"):
+            with self.subTest(sample):
+                self.assert_format_10_is_kept(self.unpack(sample) / "grades")
+
+    def test_a_zip_from_submit_of_772a2dc6_is_graded(self):
+        sample = self.unpack("grades-772a2dc6")
+        self.expect(0, STAFF_TOOL, "grade", sample / "class/ada.zip", "--stages", "1A", "--seeds", "1..2", "--out", "new")
+        [today] = grades_in(self.work / "new").values()
+        self.assertEqual(points_of(today)["1A"], 100)
+
+    def assert_format_10_is_kept(self, folder):
         stored, before = grades_in(folder), files_of(folder)
         self.assertNotIn("Changed grades", self.expect(0, STAFF_TOOL, "export", "all", folder))
         self.assert_kept(stored, folder)
