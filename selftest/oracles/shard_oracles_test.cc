@@ -119,6 +119,21 @@ TEST(ConfigOracle, SnapshotsAndRestartsSkipSome) {
               StartsWith("safety: n4 adopted"));
 }
 
+TEST(ConfigOracle, AQueuedSnapshotExplainsALaterGap) {
+  const auto adopt_from_queue = [](ConfigOracle& oracle) {
+    oracle.Booted(4, false);
+    oracle.LoadedSnapshot(4);
+    oracle.Adopted(4, kOne);  // this entry was queued ahead of the snapshot
+    oracle.Adopted(4, kThree);
+  };
+  EXPECT_THAT(Verdict(adopt_from_queue), IsEmpty());
+  EXPECT_THAT(Verdict([&](ConfigOracle& oracle) {
+                adopt_from_queue(oracle);
+                oracle.Adopted(4, kThree);
+              }),
+              StartsWith("safety: n4 adopted configuration 3 after configuration 3"));
+}
+
 TEST(ConfigOracle, AllOfThemAreSeenAtTheEnd) {
   EXPECT_THAT(Verdict([](ConfigOracle& oracle) {
                 oracle.CheckAll({kNone, kOne, kTwo, kThree});
@@ -226,6 +241,19 @@ TEST(OwnerOracle, AnAnswerAtTheSecondTryMayBeOfTheFirst) {
   run.Ask(0, 1, 5);
   run.Answer(0, 1);
   run.Return(0, 6);
+  EXPECT_EQ(run.oracle.FindWrongOwner(there), std::nullopt);
+}
+
+TEST(OwnerOracle, ASecondGroupMayOnlyAcknowledgeADuplicate) {
+  OwnerScript run;
+  for (const double at : {0.5, 1.5}) run.Change(at);
+  const std::vector<Config> there(kThereAndBack.begin(), kThereAndBack.begin() + 3);
+  run.Begin(0);
+  run.Ask(0, 1, 1);  // carried out, but the reply is lost
+  run.Ask(0, 2, 3);
+  run.Answer(0, 2);
+  run.Return(0, 4);
+  run.Do(1, 1, 5, 6);  // group 1 has not adopted configuration 2 yet
   EXPECT_EQ(run.oracle.FindWrongOwner(there), std::nullopt);
 }
 

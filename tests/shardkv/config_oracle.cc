@@ -143,9 +143,19 @@ void ConfigOracle::Booted(sim::NodeId server, bool has_snapshot) {
   servers_[server] = {.last = 0, .goes_on_anywhere = has_snapshot};
 }
 
+void ConfigOracle::LoadedSnapshot(sim::NodeId server) {
+  Server& state = servers_[server];
+  state.goes_on_anywhere = true;
+  state.has_received_snapshot = true;
+}
+
 void ConfigOracle::Adopted(sim::NodeId server, const Config& config) {
   Server& state = servers_[server];
-  if (!state.goes_on_anywhere && config.number != state.last + 1) {
+  // A service may queue what Raft delivers. It then executes older entries after it has received a
+  // snapshot, so the snapshot can explain a later gap, too.
+  const bool moves_forward =
+      state.has_received_snapshot ? config.number > state.last : config.number == state.last + 1;
+  if (!state.goes_on_anywhere && !moves_forward) {
     sim::Failure failure = sim::FailureOf(
         shardkv_rules::kAdoptInOrder,
         absl::StrFormat("n%d adopted configuration %d after configuration %d: every server must "
@@ -157,7 +167,8 @@ void ConfigOracle::Adopted(sim::NodeId server, const Config& config) {
         "controller.";
     sim::Fail(std::move(failure));
   }
-  state = {.last = config.number};
+  state.last = config.number;
+  state.goes_on_anywhere = false;
   Compare(config, absl::StrCat("n", server));
 }
 

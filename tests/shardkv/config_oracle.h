@@ -44,7 +44,7 @@ class ConfigOracle {
   // A group's server boots, loads a snapshot that it was sent, or reports that it adopts a
   // configuration (shardkv::ReportAdopted).
   void Booted(sim::NodeId server, bool has_snapshot);
-  void LoadedSnapshot(sim::NodeId server) { servers_[server].goes_on_anywhere = true; }
+  void LoadedSnapshot(sim::NodeId server);
   void Adopted(sim::NodeId server, const shardkv::Config& config);
   // Checks all configurations, sorted by number, at the end of the run.
   void CheckAll(const std::vector<shardkv::Config>& configs);
@@ -52,7 +52,8 @@ class ConfigOracle {
  private:
   struct Server {
     int64_t last = 0;
-    bool goes_on_anywhere = false;  // only the student can read where its snapshot ends
+    bool goes_on_anywhere = false;       // only the student can read where its snapshot ends
+    bool has_received_snapshot = false;  // since its boot
   };
   struct Known {
     shardkv::Config config;

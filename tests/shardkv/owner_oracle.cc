@@ -38,6 +38,9 @@ std::optional<Gid> OwnerOracle::AnswerOf(int client) const {
 void OwnerOracle::Returns(int client, const std::string& key, sim::Nanos at) {
   const std::optional<Gid> gid = AnswerOf(client);
   if (!gid.has_value()) return;
+  // Another group may have executed the operation, and this one has only acknowledged a duplicate.
+  // It can do so without serving the shard: from a stale state, or from a table for the whole group.
+  if (asking_[client].since.size() > 1) return;
   answers_.push_back({.client = client,
                       .key = key,
                       .gid = *gid,

@@ -3,7 +3,7 @@
 // Checks that each shard has one owner at a time. After a group has answered for a shard, its
 // earlier owners must not answer, unless a later configuration returns it to them. Students design
 // the messages of clerks, so the oracle cannot read them. Instead, the last reply before an
-// operation returns shows which group carried it out.
+// operation returns shows which group carried it out, provided that the clerk asked no other group.
 
 #ifndef RAFTLAB_TESTS_SHARDKV_OWNER_ORACLE_H_
 #define RAFTLAB_TESTS_SHARDKV_OWNER_ORACLE_H_
