@@ -69,6 +69,7 @@ LAB_TEST(Coord5B, LeadsAgain, 4, "A re-elected leader discards its old session d
   SleepMillis(300);
   servers.Crash(second);
   for (int server = 0; server < 3; ++server) servers.Disconnect(server);
+  SleepMillis(10);  // a vote that is in flight still arrives, and may elect a leader
   const bool is_in_time = sim::Now() < heard + kLongTimeout && !servers.Leads(0) &&
                           !servers.Leads(1) && !servers.Leads(2);
   if (!is_in_time) return cluster.MayEnd(0);  // a leader may have ended the session rightly
