@@ -254,6 +254,9 @@ void SweepChangeTwice(Cluster& cluster, const std::function<void()>& prepare,
     --open;
     if (reply.has_value() && reply->is_leader && reply->index > 0) begun.insert(reply->index);
     if (begun.size() < 2) return;
+    // A stalled call may go on after a whole joint phase has ended, and may then begin another one
+    // with the same voters. The oracles judge such changes, which have an entry between them.
+    if (*begun.rbegin() > *begun.begin() + 1) return;
     cluster.Fail(raft_rules::kOneChange,
                  absl::StrFormat("n%d was asked twice at the same moment for a membership change, "
                                  "and accepted both, at indices %d and %d",
