@@ -228,8 +228,10 @@ LAB_TEST(Raft2E, VotesAreKept, 4, "A vote holds until the term ends") {
       if (IsRequest(call, kRequestVote)) return Fate::kHold;
       return IsRequest(call, kPreVote) && call.to != 2 ? Fate::kLose : Fate::kDeliver;
     });
+    // A candidate's requests need not leave at the same moment.
     const auto both_stand = [&] {
-      return NewestHeld(cluster, 0, 2).has_value() && NewestHeld(cluster, 1, 2).has_value();
+      return NewestHeld(cluster, 0, 2).has_value() && NewestHeld(cluster, 1, 2).has_value() &&
+             NewestHeld(cluster, 1, 0).has_value();
     };
     if (!director.TryAwait(both_stand, absl::Seconds(5)))
       return director.TryAgain("two servers with pre-votes started an election");
