@@ -26,7 +26,7 @@ void Campaign::Begin(Node& node, Kind kind) {
   node.leader_heard = absl::InfinitePast();
   sim::Log(sim::Topic::kRole, "candidate term=%d", state.term);
   node.disk.NoteBallotChange();
-  if (node.design.hasty_candidates) {
+  if (node.design.hasty_candidates.Make()) {
     node.timeout =
         sim::Now() + sim::Random::Duration(absl::Milliseconds(150), absl::Milliseconds(300));
   }
@@ -39,7 +39,7 @@ void Campaign::Act() {
     if (kind_ == Kind::kPreVote) return Begin(node_, Kind::kElection);
     return node_.Begin(std::make_shared<Leader>(node_));
   }
-  if (kind_ == Kind::kPreVote && node_.design.counts_refusals && HasMajorityFor(false)) {
+  if (kind_ == Kind::kPreVote && HasMajorityFor(false) && node_.design.counts_refusals.Make()) {
     return node_.Begin(nullptr);
   }
   if (!has_asked_ || sim::Now() >= next_requests_) AskAll();
@@ -53,8 +53,7 @@ bool Campaign::HasMajorityFor(bool answer) const {
 
 void Campaign::AskAll() {
   has_asked_ = true;
-  if (node_.design.repeats_vote_requests)
-    next_requests_ = sim::Now() + node_.design.heartbeat_interval;
+  if (repeats_requests_) next_requests_ = sim::Now() + node_.design.heartbeat_interval.Make();
   for (int peer = 0; peer < std::ssize(node_.peers); ++peer) {
     if (IsVoter(node_.state.journal.members(), peer) && !answers_.contains(peer)) Ask(peer);
   }
@@ -64,7 +63,7 @@ void Campaign::Ask(int peer) {
   const Position end = node_.state.journal.end();
   if (kind_ == Kind::kPreVote) {
     node_.Call<PreVoteReply, PreVoteArgs>(
-        peer, node_.design.own_pre_vote_rpc ? "Raft.Poll" : "Raft.PreVote",
+        peer, node_.design.own_pre_vote_rpc.Make() ? "Raft.Poll" : "Raft.PreVote",
         {.next_term = node_.state.term + 1,
          .candidate_id = node_.me,
          .last_log_index = end.index,

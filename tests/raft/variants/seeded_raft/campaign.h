@@ -30,6 +30,7 @@ class Campaign : public Task {
 
   Node& node_;
   const Kind kind_;
+  const bool repeats_requests_ = node_.design.repeats_vote_requests.Make();
   bool has_asked_ = false;
   absl::Time next_requests_ = absl::InfiniteFuture();
   std::map<int, bool> answers_;

@@ -14,7 +14,7 @@ void Courier::Run() {
 
 void Courier::AnswerRead(std::string id, int64_t index) {
   ApplyMsg answer{.kind = ApplyMsg::Kind::kRead, .index = index, .data = std::move(id)};
-  if (node_.design.answers_after_entries) {
+  if (node_.design.answers_after_entries.Make()) {
     answers_.push_back(std::move(answer));
     node_.deliverable.WakeAll();
   } else {
@@ -27,12 +27,12 @@ std::vector<ApplyMsg> Courier::TakeMessages() {
   const auto has_steps = [this] { return node_.delivered < node_.state.commit; };
   if (!has_steps() && answers_.empty()) {
     node_.deliverable.Wait(&node_.mutex, [&] { return has_steps() || !answers_.empty(); });
-    const absl::Duration delay = node_.design.apply_delay;
+    const absl::Duration delay = node_.design.apply_delay.Make();
     if (delay > absl::ZeroDuration()) sim::CondVar().WaitFor(&node_.mutex, delay);
   }
   std::vector<ApplyMsg> messages;
-  while (has_steps() && std::ssize(messages) < node_.design.most_applied)
-    messages.push_back(TakeStep());
+  const int64_t most = node_.design.most_applied.Make();
+  while (has_steps() && std::ssize(messages) < most) messages.push_back(TakeStep());
   for (ApplyMsg& answer : std::exchange(answers_, {})) messages.push_back(std::move(answer));
   node_.disk.AwaitAll();
   return messages;

@@ -3,6 +3,9 @@
 #include "design.h"
 
 #include <algorithm>
+#include <initializer_list>
+#include <string>
+#include <string_view>
 
 #include "freedoms.h"
 
@@ -11,99 +14,158 @@ namespace raft {
 namespace {
 
 using absl::Milliseconds;
+using tests::Freedom;
 
-void DrawElections(const Options& options, Design& design) {
+// Turns an item of a page into a Choice.
+class Chooser {
+ public:
+  explicit Chooser(const int64_t* term) : term_(term) {}
+
+  template <typename T>
+  Choice<T> OneOf(const Freedom& freedom, std::string_view name,
+                  std::initializer_list<T> options) const {
+    return Lasting(freedom, name, freedom.OneOf(name, options), options);
+  }
+
+  Choice<bool> Flag(const Freedom& freedom, std::string_view name) const {
+    return OneOf(freedom, name, {false, true});
+  }
+
+  Choice<absl::Duration> Millis(const Freedom& freedom, std::string_view name, int64_t low,
+                                int64_t high) const {
+    const absl::Duration drawn = Milliseconds(freedom.Between(name, low, high));
+    return Lasting(freedom, name, drawn, {Milliseconds(low), drawn, Milliseconds(high)});
+  }
+
+ private:
+  template <typename T>
+  Choice<T> Lasting(const Freedom& freedom, std::string_view name, T drawn,
+                    std::initializer_list<T> options) const {
+    using enum Scope;
+    if (!varies_) return Choice<T>(drawn);
+    const Scope scope =
+        freedom.OneOf(std::string(name) + " lasts", {kDraw, kDraw, kServer, kTerm, kOccasion});
+    return scope == kDraw ? Choice<T>(drawn) : Choice<T>(options, scope, term_);
+  }
+
+  const int64_t* const term_;
+  // Other draws keep all their choices, because a server that always takes the slowest or the
+  // rarest option is a hard case, too.
+  const bool varies_ = kStructure.Below("varies", 3) != 0;
+};
+
+void DrawElections(const Options& options, const Chooser& choose, Design& design) {
+  const absl::Duration never = absl::ZeroDuration();
+  design.tick = choose.OneOf(kStructure, "tick", {never, never, never, Milliseconds(10)});
   // A fiber that looks at the clock is up to one tick late.
-  const int64_t tick = kStructure.OneOf("tick", {0, 0, 0, 10});
+  const int64_t tick = absl::ToInt64Milliseconds(std::ranges::max(design.tick.options()));
   const int64_t heartbeat = kTimers.Between("heartbeat", 50, 200 - tick);
   const int64_t shortest =
       kTimers.Between("shortest", 3 * (heartbeat + tick), (2000 - tick) * 2 / 3);
   const int64_t longest = kTimers.Between("longest", shortest * 3 / 2, 2000 - tick);
-  design.tick = Milliseconds(tick);
-  design.heartbeat_interval = Milliseconds(heartbeat);
+  const absl::Duration slowest = Milliseconds(heartbeat);
+  design.heartbeat_interval =
+      choose.OneOf(kTimers, "interval", {slowest, slowest, slowest, Milliseconds(50)});
   design.shortest_timeout = Milliseconds(shortest);
   design.longest_timeout = Milliseconds(longest);
-  design.first_silence = Milliseconds(kFirstHeartbeat.Between("silence", 0, heartbeat));
-  design.hasty_candidates = kTimers.Below("candidates", 4) == 0;
-  design.repeats_vote_requests = kLostRequests.Flag("repeats");
-  design.asks_for_pre_votes = options.steady || kSteadyLeaders.Flag("pre-votes");
-  design.own_pre_vote_rpc = !options.steady && kMoreRpcs.Flag("pre-votes");
-  design.loyal = options.steady || kSteadyLeaders.Flag("loyal");
-  design.checks_quorum = options.steady || kSteadyLeaders.Flag("check-quorum");
+  design.first_silence = choose.Millis(
+      kFirstHeartbeat, "silence", 0,
+      absl::ToInt64Milliseconds(std::ranges::max(design.heartbeat_interval.options())));
+  design.hasty_candidates = choose.OneOf(kTimers, "candidates", {true, false, false, false});
+  design.repeats_vote_requests = choose.Flag(kLostRequests, "repeats");
+  if (options.steady) {
+    design.asks_for_pre_votes = design.loyal = design.checks_quorum = Choice(true);
+    return;
+  }
+  design.asks_for_pre_votes = choose.Flag(kSteadyLeaders, "pre-votes");
+  design.own_pre_vote_rpc = choose.Flag(kMoreRpcs, "pre-votes");
+  design.loyal = choose.Flag(kSteadyLeaders, "loyal");
+  design.checks_quorum = choose.Flag(kSteadyLeaders, "check-quorum");
 }
 
-void DrawReplication(Design& design) {
+void DrawReplication(const Chooser& choose, Design& design) {
   using enum Design::Heartbeat;
   using enum Design::Backup;
-  design.gathering = kNewCommands.OneOf("wait", {absl::ZeroDuration(), absl::ZeroDuration(),
-                                                 Milliseconds(5), absl::InfiniteDuration()});
-  design.most_entries = kBatches.OneOf("entries", {1, 8, 32, 128, 1'000'000});
-  design.most_bytes = kBatches.OneOf("bytes", {16 << 10, 1 << 20});
-  design.window =
-      std::max<int64_t>(kPipelining.OneOf("requests", {1, 1, 4, 64}), 128 / design.most_entries);
-  design.patience = Milliseconds(kRetries.Between("patience", 60, 200));
-  design.keeps_early_requests = design.most_entries < 32 || kEarlyRequests.Flag("keeps");
+  using enum Design::Noop;
+  const absl::Duration at_once = absl::ZeroDuration();
+  design.gathering = choose.OneOf(kNewCommands, "wait",
+                                  {at_once, at_once, Milliseconds(5), absl::InfiniteDuration()});
+  design.most_entries = choose.OneOf<int64_t>(kBatches, "entries", {1, 8, 32, 128, 1'000'000});
+  design.most_bytes = choose.OneOf<int64_t>(kBatches, "bytes", {16 << 10, 1 << 20});
+  design.window = choose.OneOf<int64_t>(kPipelining, "requests", {1, 1, 4, 64});
+  design.optimistic = choose.OneOf(kOptimisticPipelining, "streams", {false, false, true});
+  design.patience = choose.Millis(kRetries, "patience", 60, 200);
+  const bool has_small_batches = std::ranges::min(design.most_entries.options()) < 32;
+  design.keeps_early_requests =
+      has_small_batches ? Choice(true) : choose.Flag(kEarlyRequests, "keeps");
   design.heartbeat =
-      kHeartbeats.OneOf("form", {kWithEntries, kAfterSentEntries, kAfterKnownEntries});
-  design.entries_delay_heartbeat = kHeartbeats.Flag("delayed");
-  design.tells_commits = kCommits.Flag("at once");
-  design.most_applied = kApplying.OneOf("entries", {1, 16, 1'000'000});
-  design.apply_delay = Milliseconds(kApplying.OneOf("delay", {0, 0, 1, 20}));
-  design.backup = kBackingUp.OneOf("fields", {kStartOfTerm, kEndOfCommonTerm, kCommitIndex});
-  design.noop_has_field = kNoop.Flag("mark");
+      choose.OneOf(kHeartbeats, "form", {kWithEntries, kAfterSentEntries, kAfterKnownEntries});
+  design.entries_delay_heartbeat = choose.Flag(kHeartbeats, "delayed");
+  design.tells_commits = choose.Flag(kCommits, "at once");
+  design.most_applied = choose.OneOf<int64_t>(kApplying, "entries", {1, 16, 1'000'000});
+  design.apply_delay =
+      choose.OneOf(kApplying, "delay", {at_once, at_once, Milliseconds(1), Milliseconds(20)});
+  design.backup =
+      choose.OneOf(kBackingUp, "fields", {kStartOfTerm, kEndOfCommonTerm, kCommitIndex});
+  design.noop =
+      choose.OneOf(kNoop, "when", {kNever, kNever, kAtElection, kIfUncommitted, kAfterHeartbeat});
+  design.noop_has_field = choose.Flag(kNoop, "mark");
 }
 
-void DrawStorage(Design& design) {
+void DrawStorage(const Chooser& choose, Design& design) {
   using enum Design::Saves;
-  design.saves_commit_index = kFormat.Flag("commit index");
-  design.saves = kNumberOfSaves.OneOf("when", {kEachChange, kEachEvent, kInBackground});
-  design.sends_unsaved_entries = kOwnEntries.Flag("at once");
+  design.saves_commit_index = choose.Flag(kFormat, "commit index");
+  design.saves = choose.OneOf(kNumberOfSaves, "when", {kEachChange, kEachEvent, kInBackground});
+  design.sends_unsaved_entries = choose.Flag(kOwnEntries, "at once");
+  design.old_entries = choose.OneOf<int64_t>(kOldEntries, "kept", {0, 0, 0, 5, 20, 30});
   // Both together would exceed the budget of the saved state.
-  design.old_entries = kOldEntries.OneOf("kept", {0, 0, 0, 5, 20, 30});
-  if (design.old_entries == 0)
-    design.uncompacted_entries = kOldEntries.OneOf("ignored", {0, 0, 25});
-  design.snapshot_patience = Milliseconds(kRepeatingSnapshot.Between("patience", 0, 1000));
-  design.holds_snapshot_back = kSilentFollower.Flag("holds back");
-  design.commits_covered_snapshot = kCoveredSnapshot.Flag("commits");
-  design.answers_snapshot_early = kSnapshotReply.Flag("early");
+  if (std::ranges::max(design.old_entries.options()) == 0) {
+    design.uncompacted_entries = choose.OneOf<int64_t>(kOldEntries, "ignored", {0, 0, 25});
+  }
+  design.snapshot_patience = choose.Millis(kRepeatingSnapshot, "patience", 0, 1000);
+  design.holds_snapshot_back = choose.Flag(kSilentFollower, "holds back");
+  design.commits_covered_snapshot = choose.Flag(kCoveredSnapshot, "commits");
+  design.answers_snapshot_early = choose.Flag(kSnapshotReply, "early");
 }
 
-void DrawLeadership(Design& design) {
+void DrawLeadership(const Chooser& choose, Design& design) {
   design.quorum_timeout =
-      kGivingWay.OneOf("after", {design.shortest_timeout, design.longest_timeout});
-  design.looks_once_a_timeout = kGivingWay.Flag("looks once");
-  design.counts_refusals = kLostPreVote.Flag("stops");
+      choose.OneOf(kGivingWay, "after", {design.shortest_timeout, design.longest_timeout});
+  design.looks_once_a_timeout = choose.Flag(kGivingWay, "looks once");
+  design.counts_refusals = choose.Flag(kLostPreVote, "stops");
   design.transfer_timeout =
-      kLengthOfTransfer.OneOf("timeout", {design.shortest_timeout, design.longest_timeout});
-  design.replaces_transfer = kSecondTransfer.Flag("replaces");
-  design.repeats_timeout_now = kRepeatingTimeoutNow.Flag("repeats");
+      choose.OneOf(kLengthOfTransfer, "timeout", {design.shortest_timeout, design.longest_timeout});
+  design.replaces_transfer = choose.Flag(kSecondTransfer, "replaces");
+  design.repeats_timeout_now = choose.Flag(kRepeatingTimeoutNow, "repeats");
 }
 
-void DrawMembersAndReads(const Options& options, Design& design) {
+void DrawMembersAndReads(const Options& options, const Chooser& choose, Design& design) {
   using enum Design::ReadIndex;
-  design.noop_at_election = kNoop.Flag("at election") ||
-                            (options.founders.has_value() && kFirstEntry.Flag("at election"));
-  design.noop_for_change = kNewLeader.Flag("no-op");
-  design.any_change_waits = kNewLeader.Flag("any change");
-  design.feeds_all_machines = kOtherMachines.Flag("all");
-  design.hands_over_when_removed = kRemovedLeader.Flag("hands over");
-  design.always_joint = kChangesOfOneVoter.Flag("joint");
-  design.repeats_joint_members = kLeaderInJointPhase.Flag("members");
-  design.reads_during_transfer = kReadsDuringTransfer.Flag("accepts");
-  design.shares_rounds = kRounds.Flag("shared");
-  design.read_index = kReadIndex.OneOf("index", {kCommitAtStart, kCommitAtEnd, kEndOfLog});
-  design.answers_after_entries = kOrderOfAnswers.Flag("after entries");
+  design.noop_for_change = choose.Flag(kNewLeader, "no-op");
+  design.any_change_waits = choose.Flag(kNewLeader, "any change");
+  design.feeds_all_machines = choose.Flag(kOtherMachines, "all");
+  design.hands_over_when_removed = choose.Flag(kRemovedLeader, "hands over");
+  design.always_joint = choose.Flag(kChangesOfOneVoter, "joint");
+  design.repeats_joint_members = choose.Flag(kLeaderInJointPhase, "members");
+  if (options.founders.has_value()) {
+    design.noop_before_reads = choose.Flag(kFirstEntry, "at election");
+  }
+  design.reads_during_transfer = choose.Flag(kReadsDuringTransfer, "accepts");
+  design.shares_rounds = choose.Flag(kRounds, "shared");
+  design.read_index = choose.OneOf(kReadIndex, "index", {kCommitAtStart, kCommitAtEnd, kEndOfLog});
+  design.answers_after_entries = choose.Flag(kOrderOfAnswers, "after entries");
 }
 
 }  // namespace
 
-Design DrawDesign(const Options& options) {
+Design DrawDesign(const Options& options, const int64_t* term) {
+  const Chooser choose(term);
   Design design;
-  DrawElections(options, design);
-  DrawReplication(design);
-  DrawStorage(design);
-  DrawLeadership(design);
-  DrawMembersAndReads(options, design);
+  DrawElections(options, choose, design);
+  DrawReplication(choose, design);
+  DrawStorage(choose, design);
+  DrawLeadership(choose, design);
+  DrawMembersAndReads(options, choose, design);
   return design;
 }
 

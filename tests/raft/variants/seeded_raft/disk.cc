@@ -48,7 +48,7 @@ void Disk::NoteLogChange() { ++changes_; }
 
 void Disk::NoteBallotChange() {
   ballot_change_ = ++changes_;
-  if (design_.saves == Design::Saves::kEachChange) Save();
+  if (saves_ == Design::Saves::kEachChange) Save();
 }
 
 int64_t Disk::saved_index() const {
@@ -85,7 +85,7 @@ void Disk::Save() ABSL_NO_THREAD_SAFETY_ANALYSIS {
   std::string bytes =
       labgob::Encode(DiskImage{.term = state_.term,
                                .vote = state_.vote,
-                               .commit = design_.saves_commit_index ? state_.commit : 0,
+                               .commit = design_.saves_commit_index.Make() ? state_.commit : 0,
                                .base = journal.base(),
                                .covered = journal.covered(),
                                .entries = journal.entries()});

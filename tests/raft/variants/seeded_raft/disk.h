@@ -31,6 +31,7 @@ class Disk {
   void NoteLogChange();
   void NoteBallotChange();  // of the term or the vote
 
+  bool in_background() const { return saves_ == Design::Saves::kInBackground; }
   bool has_ballot() const { return saved_ >= ballot_change_; }
   // The log is on the disk through this index.
   int64_t saved_index() const;
@@ -46,10 +47,10 @@ class Disk {
  private:
   void Await(int64_t change);
   void Save();
-  bool in_background() const { return design_.saves == Design::Saves::kInBackground; }
 
   const Durable& state_;
   const Design& design_;
+  const Design::Saves saves_ = design_.saves.Make();  // it decides whether the disk has a fiber
   Persister& persister_;
   sim::Mutex& mutex_;
   sim::CondVar changed_;

@@ -13,7 +13,7 @@ Feed::Feed(Node& node, int peer)
       design_(node.design),
       journal_(node.state.journal),
       peer_(peer),
-      begin_(sim::Now() + design_.first_silence),
+      begin_(sim::Now() + design_.first_silence.Make()),
       resume_(journal_.end().index + 1),
       next_(resume_),
       released_(resume_ - 1) {}
@@ -21,38 +21,46 @@ Feed::Feed(Node& node, int peer)
 void Feed::Act(int64_t round, bool hurry) {
   if (sim::Now() < begin_) return;
   const bool beats = sim::Now() >= heartbeat_due_;
+  if (beats) Reconsider();
   const bool is_new_round = std::exchange(round_, round) != round;
   ReleaseEntries(beats || hurry);
   const bool beat_repeats =
-      !installing_ && (searching_ || design_.heartbeat == Design::Heartbeat::kWithEntries);
+      !installing_ && (searching_ || heartbeat_ == Design::Heartbeat::kWithEntries);
   if (beats ? beat_repeats || IsStalled() : IsStalled() && !IsSilent() && !installing_) GoBack();
 
   bool has_sent = FillWindow();
-  const bool tells = design_.tells_commits && !searching_ && unacknowledged_.empty() &&
-                     told_commit_ < std::min(match_, node_.state.commit);
+  const bool is_idle = !searching_ && unacknowledged_.empty();
+  const bool has_news = told_commit_ < std::min(match_, node_.state.commit);
+  const bool tells = is_idle && has_news && design_.tells_commits.Make();
   if (!has_sent && (beats || is_new_round || tells)) {
-    SendHeartbeat(!beats || design_.heartbeat == Design::Heartbeat::kAfterKnownEntries);
+    SendHeartbeat(!beats || heartbeat_ == Design::Heartbeat::kAfterKnownEntries);
     has_sent = true;
   }
-  if (beats || (has_sent && design_.entries_delay_heartbeat)) {
-    heartbeat_due_ = sim::Now() + design_.heartbeat_interval;
+  if (beats || (has_sent && design_.entries_delay_heartbeat.Make())) {
+    heartbeat_due_ = sim::Now() + design_.heartbeat_interval.Make();
   }
 }
 
 absl::Time Feed::NextDue() const {
   if (sim::Now() < begin_) return begin_;
-  const bool retries = !unacknowledged_.empty() && !IsSilent() && !installing_;
+  const bool retries = AwaitsProgress() && !IsSilent() && !installing_;
   return std::min({heartbeat_due_, release_due_, retries ? retry_due_ : absl::InfiniteFuture()});
 }
 
 // A silent follower gets one request with each heartbeat.
 bool Feed::IsSilent() const { return sim::Now() - answered_ > absl::Milliseconds(500); }
 
+void Feed::Reconsider() {
+  is_optimistic_ = design_.optimistic.Make();
+  // Only a heartbeat that follows the sent entries can reveal that they were lost.
+  heartbeat_ = is_optimistic_ ? Design::Heartbeat::kAfterSentEntries : design_.heartbeat.Make();
+}
+
 void Feed::ReleaseEntries(bool now) {
   const int64_t last =
-      design_.sends_unsaved_entries ? journal_.end().index : node_.disk.saved_index();
+      design_.sends_unsaved_entries.Make() ? journal_.end().index : node_.disk.saved_index();
   if (last <= released_) return;
-  release_due_ = std::min(release_due_, sim::Now() + design_.gathering);
+  release_due_ = std::min(release_due_, sim::Now() + design_.gathering.Make());
   if (!now && sim::Now() < release_due_) return;
   released_ = last;
   release_due_ = absl::InfiniteFuture();
@@ -69,26 +77,35 @@ void Feed::GoBack() {
 // Returns true if it has sent a request.
 bool Feed::FillWindow() {
   if (next_ <= journal_.base().index) {
-    if (!unacknowledged_.empty() || (design_.holds_snapshot_back && IsSilent())) return false;
+    if (!unacknowledged_.empty()) return false;
+    if (IsSilent() && design_.holds_snapshot_back.Make()) return false;
     SendSnapshot();
     return true;
   }
-  const int64_t window = searching_ || installing_ || IsSilent() ? 1 : design_.window;
+  if (!searching_ && next_ > released_) return false;
+  constexpr int64_t kEntriesInFlight = 128;  // page 2B, "Pipelining"
+  const int64_t most_entries = design_.most_entries.Make();
+  const bool is_careful = searching_ || installing_ || IsSilent();
+  const int64_t window =
+      is_careful ? 1 : std::max(design_.window.Make(), kEntriesInFlight / most_entries);
   const int64_t before = std::ssize(unacknowledged_);
-  while (std::ssize(unacknowledged_) < window && (searching_ || next_ <= released_)) SendBatch();
+  while (std::ssize(unacknowledged_) < window && (searching_ || next_ <= released_)) {
+    SendBatch(most_entries);
+  }
   return std::ssize(unacknowledged_) > before;
 }
 
-void Feed::SendBatch() {
+void Feed::SendBatch(int64_t most_entries) {
   const Position previous = journal_.PositionAt(next_ - 1);
   std::vector<LogEntry> entries;
+  const int64_t most_bytes = design_.most_bytes.Make();
   int64_t bytes = 0;
-  for (; next_ <= released_ && std::ssize(entries) < design_.most_entries; ++next_) {
+  for (; next_ <= released_ && std::ssize(entries) < most_entries; ++next_) {
     bytes += std::ssize(journal_.At(next_).command);
-    if (bytes > design_.most_bytes && !entries.empty()) break;
+    if (bytes > most_bytes && !entries.empty()) break;
     entries.push_back(journal_.At(next_));
   }
-  if (unacknowledged_.empty()) retry_due_ = sim::Now() + design_.patience;
+  if (unacknowledged_.empty()) retry_due_ = sim::Now() + design_.patience.Make();
   unacknowledged_.push_back(next_ - 1);
   ++unanswered_;
   Send(previous, std::move(entries), /*is_batch=*/true);
@@ -117,8 +134,10 @@ void Feed::Send(Position previous, std::vector<LogEntry> entries, bool is_batch)
         NoteAnswer(round);
         if (reply.success) Acknowledge(last);
         if (!reply.success && searching_) return BackUp(args, reply);
-        // Requests overtake each other, so a refusal counts only when all replies are there.
-        if (is_batch && attempt == attempt_ && --unanswered_ == 0 && !installing_) GoBack();
+        if (attempt != attempt_) return;
+        // Batches overtake each other, so their refusals count only when all replies are there.
+        if (is_batch && --unanswered_ == 0 && !installing_) GoBack();
+        if (!is_batch && !reply.success && IsStreaming()) GoBack();
       });
 }
 
@@ -127,7 +146,7 @@ void Feed::SendSnapshot() {
   installing_ = true;
   next_ = base.index + 1;
   unacknowledged_.push_back(base.index);
-  retry_due_ = sim::Now() + design_.snapshot_patience;
+  retry_due_ = sim::Now() + design_.snapshot_patience.Make();
   node_.Call<InstallSnapshotReply, InstallSnapshotArgs>(
       peer_, "Raft.InstallSnapshot",
       {.term = node_.state.term,
@@ -135,9 +154,9 @@ void Feed::SendSnapshot() {
        .last_included_index = base.index,
        .last_included_term = base.term,
        .data = journal_.snapshot()},
-      [this, base, round = round_](const auto&, const auto&) {
+      [this, base, round = round_](const auto&, const auto& reply) {
         NoteAnswer(round);
-        if (!design_.answers_snapshot_early) return Acknowledge(base.index);
+        if (reply.is_saved) return Acknowledge(base.index);
         // The follower may still lose the snapshot, so its reply is only a hint.
         if (base.index < resume_) return;
         resume_ = base.index + 1;
@@ -160,7 +179,7 @@ void Feed::Acknowledge(int64_t index) {
   while (!unacknowledged_.empty() && unacknowledged_.front() <= match_) {
     unacknowledged_.pop_front();
     installing_ = false;
-    retry_due_ = sim::Now() + design_.patience;
+    retry_due_ = sim::Now() + design_.patience.Make();
   }
 }
 

@@ -2,6 +2,7 @@
 //
 // A leader's traffic to one follower. A feed first searches the place where both logs agree, with
 // one request at a time. Then it fills its window. Without progress it goes back, and sends again.
+// An optimistic feed goes back only when the follower refuses.
 
 #ifndef RAFTLAB_TESTS_RAFT_VARIANTS_SEEDED_RAFT_FEED_H_
 #define RAFTLAB_TESTS_RAFT_VARIANTS_SEEDED_RAFT_FEED_H_
@@ -28,11 +29,15 @@ class Feed {
 
  private:
   bool IsSilent() const;
-  bool IsStalled() const { return !unacknowledged_.empty() && sim::Now() >= retry_due_; }
+  bool IsStreaming() const { return is_optimistic_ && !searching_ && !installing_; }
+  bool AwaitsProgress() const { return !unacknowledged_.empty() && !IsStreaming(); }
+  bool IsStalled() const { return AwaitsProgress() && sim::Now() >= retry_due_; }
+  // Makes the choices that last until the next heartbeat.
+  void Reconsider();
   void ReleaseEntries(bool now);
   void GoBack();
   bool FillWindow();
-  void SendBatch();
+  void SendBatch(int64_t most_entries);
   void SendHeartbeat(bool after_known_entries);
   void SendSnapshot();
   void Send(Position previous, std::vector<LogEntry> entries, bool is_batch);
@@ -45,6 +50,9 @@ class Feed {
   const Journal& journal_;
   const int peer_;
   const absl::Time begin_;  // no request leaves earlier
+
+  bool is_optimistic_ = false;
+  Design::Heartbeat heartbeat_ = Design::Heartbeat::kWithEntries;
 
   int64_t match_ = 0;
   int64_t resume_;    // GoBack() goes to this index

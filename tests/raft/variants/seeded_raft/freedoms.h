@@ -19,6 +19,7 @@ inline constexpr tests::Freedom kMoreRpcs{"2A", "More fields and RPCs"};
 inline constexpr tests::Freedom kNewCommands{"2B", "New commands"};
 inline constexpr tests::Freedom kBatches{"2B", "Batches"};
 inline constexpr tests::Freedom kPipelining{"2B", "Pipelining"};
+inline constexpr tests::Freedom kOptimisticPipelining{"2B", "Optimistic pipelining"};
 inline constexpr tests::Freedom kRetries{"2B", "Retries"};
 inline constexpr tests::Freedom kEarlyRequests{"2B", "Early requests"};
 inline constexpr tests::Freedom kHeartbeats{"2B", "Heartbeats"};

@@ -9,24 +9,24 @@
 
 namespace raft {
 
-Leader::Leader(Node& node)
-    : node_(node),
-      design_(node.design),
-      state_(node.state),
-      reads_(node),
-      next_quorum_check_(sim::Now() + design_.quorum_timeout) {
+Leader::Leader(Node& node) : node_(node), design_(node.design), state_(node.state), reads_(node) {
   sim::Log(sim::Topic::kRole, "leader term=%d", state_.term);
   for (int peer = 0; peer < std::ssize(node.peers); ++peer) {
     if (peer != node.me) feeds_.try_emplace(peer, node, peer);
   }
   const Members& members = state_.journal.members();
   const bool is_joint = !members.old_voters.empty();
-  if (is_joint && design_.repeats_joint_members) Append(ToBytes(members));
-  if (is_joint || design_.noop_at_election) AppendNoopIfFirst();
+  if (is_joint && design_.repeats_joint_members.Make()) Append(ToBytes(members));
+  if (is_joint || design_.noop_before_reads.Make()) AppendNoopIfFirst();
+  PlanNoop();
 }
 
 void Leader::Act() {
-  if (design_.checks_quorum && HasLostQuorum()) return node_.Begin(nullptr);
+  if (checks_quorum_ && HasLostQuorum()) return node_.Begin(nullptr);
+  if (sim::Now() >= noop_due_) {
+    noop_due_ = absl::InfiniteFuture();
+    AppendNoopIfFirst();
+  }
   Commit();
   if (state_.commit >= state_.journal.members_index()) {
     const Members& members = state_.journal.members();
@@ -44,7 +44,7 @@ void Leader::Act() {
 }
 
 absl::Time Leader::NextDue() const {
-  absl::Time due = absl::InfiniteFuture();
+  absl::Time due = noop_due_;
   for (const auto& [peer, feed] : feeds_) {
     if (Feeds(peer)) due = std::min(due, feed.NextDue());
   }
@@ -53,9 +53,9 @@ absl::Time Leader::NextDue() const {
 
 bool Leader::HandOver(int successor) {
   if (successor == node_.me || !state_.journal.members().voters.contains(successor)) return false;
-  if (is_handing_over() && !design_.replaces_transfer) return false;
+  if (is_handing_over() && !design_.replaces_transfer.Make()) return false;
   successor_ = successor;
-  transfer_ends_ = sim::Now() + design_.transfer_timeout;
+  transfer_ends_ = sim::Now() + design_.transfer_timeout.Make();
   timeout_now_due_ = sim::Now();
   return true;
 }
@@ -66,7 +66,7 @@ void Leader::Read(Reads::Answer answer) {
 }
 
 int64_t Leader::Append(std::string command) {
-  const bool has_mark = command == kNothing && design_.noop_has_field;
+  const bool has_mark = command == kNothing && design_.noop_has_field.Make();
   if (has_mark) command.clear();
   state_.journal.Append({.term = state_.term, .command = std::move(command), .is_noop = has_mark});
   node_.disk.NoteLogChange();
@@ -78,8 +78,8 @@ int64_t Leader::ChangeMembers(Change change, int server) {
   const Members& before = state_.journal.members();
   std::optional<Members> after =
       AfterChange(before, change, server, [this](int learner) { return IsReady(learner); });
-  if (after.has_value() && design_.always_joint && after->voters != before.voters &&
-      before.voters.size() > 2) {
+  const bool changes_voters = after.has_value() && after->voters != before.voters;
+  if (changes_voters && before.voters.size() > 2 && design_.always_joint.Make()) {
     after->old_voters = before.voters;
   }
   return Propose(std::move(after));
@@ -92,7 +92,7 @@ int64_t Leader::ReplaceVoters(const std::set<int>& voters) {
 
 bool Leader::Feeds(int peer) const {
   const Members& members = state_.journal.members();
-  return design_.feeds_all_machines || IsVoter(members, peer) || members.learners.contains(peer);
+  return feeds_all_machines_ || IsVoter(members, peer) || members.learners.contains(peer);
 }
 
 bool Leader::HasMajority(const std::function<bool(const Feed&)>& counts, bool counts_itself) const {
@@ -102,15 +102,29 @@ bool Leader::HasMajority(const std::function<bool(const Feed&)>& counts, bool co
 
 bool Leader::HasLostQuorum() {
   if (sim::Now() < next_quorum_check_) return false;
-  if (design_.looks_once_a_timeout) next_quorum_check_ = sim::Now() + design_.quorum_timeout;
-  const absl::Time since = sim::Now() - design_.quorum_timeout;
+  if (design_.looks_once_a_timeout.Make()) next_quorum_check_ = sim::Now() + quorum_timeout_;
+  const absl::Time since = sim::Now() - quorum_timeout_;
   return !HasMajority([since](const Feed& feed) { return feed.answered() >= since; });
 }
 
 bool Leader::IsReady(int learner) const {
   if (learner == node_.me) return true;
   const Feed& feed = feeds_.at(learner);
-  return feed.match() >= state_.commit && sim::Now() - feed.answered() < design_.quorum_timeout;
+  return feed.match() >= state_.commit && sim::Now() - feed.answered() < quorum_timeout_;
+}
+
+void Leader::PlanNoop() {
+  switch (design_.noop.Make()) {
+    case Design::Noop::kNever:
+      return;
+    case Design::Noop::kIfUncommitted:
+      if (state_.commit < state_.journal.end().index) AppendNoopIfFirst();
+      return;
+    case Design::Noop::kAtElection:
+      return AppendNoopIfFirst();
+    case Design::Noop::kAfterHeartbeat:
+      noop_due_ = sim::Now() + design_.heartbeat_interval.Make();
+  }
 }
 
 void Leader::AppendNoopIfFirst() {
@@ -119,13 +133,13 @@ void Leader::AppendNoopIfFirst() {
 
 int64_t Leader::Propose(std::optional<Members> members) {
   if (!node_.has_founders || is_handing_over()) return 0;
-  if (design_.noop_for_change) AppendNoopIfFirst();
+  if (design_.noop_for_change.Make()) AppendNoopIfFirst();
   const Members& before = state_.journal.members();
   if (!members.has_value() || !before.old_voters.empty()) return 0;
   if (state_.commit < state_.journal.members_index()) return 0;
   const bool needs_old_majority = !members->old_voters.empty() || members->voters == before.voters;
   const bool has_committed = state_.journal.PositionAt(state_.commit).term == state_.term;
-  if (!has_committed && (design_.any_change_waits || !needs_old_majority)) return 0;
+  if (!has_committed && (design_.any_change_waits.Make() || !needs_old_majority)) return 0;
   sim::Log(sim::Topic::kRole, "the members are now %s", ToString(*members));
   return Append(ToBytes(*members));
 }
@@ -147,15 +161,18 @@ void Leader::Leave() {
   const std::set<int>& voters = state_.journal.members().voters;
   const auto successor = std::ranges::find_if(
       voters, [this](int voter) { return feeds_.at(voter).match() == state_.journal.end().index; });
-  if (design_.hands_over_when_removed && successor != voters.end()) SendTimeoutNow(*successor);
+  if (successor != voters.end() && design_.hands_over_when_removed.Make()) {
+    SendTimeoutNow(*successor);
+  }
   node_.Begin(nullptr);
 }
 
 void Leader::ContinueTransfer() {
   if (feeds_.at(successor_).match() < state_.journal.end().index || sim::Now() < timeout_now_due_)
     return;
-  timeout_now_due_ = design_.repeats_timeout_now ? sim::Now() + design_.heartbeat_interval
-                                                 : absl::InfiniteFuture();
+  timeout_now_due_ = design_.repeats_timeout_now.Make()
+                         ? sim::Now() + design_.heartbeat_interval.Make()
+                         : absl::InfiniteFuture();
   SendTimeoutNow(successor_);
 }
 

@@ -38,6 +38,7 @@ class Leader : public Task {
   bool HasMajority(const std::function<bool(const Feed&)>& counts, bool counts_itself = true) const;
   bool HasLostQuorum();
   bool IsReady(int learner) const;
+  void PlanNoop();
   void AppendNoopIfFirst();
   int64_t Propose(std::optional<Members> members);
   void Commit();
@@ -50,7 +51,11 @@ class Leader : public Task {
   Durable& state_;
   std::map<int, Feed> feeds_;  // of all other machines
   Reads reads_;
-  absl::Time next_quorum_check_;
+  const bool checks_quorum_ = design_.checks_quorum.Make();
+  const absl::Duration quorum_timeout_ = design_.quorum_timeout.Make();
+  const bool feeds_all_machines_ = design_.feeds_all_machines.Make();
+  absl::Time next_quorum_check_ = sim::Now() + quorum_timeout_;
+  absl::Time noop_due_ = absl::InfiniteFuture();
   int successor_ = -1;
   absl::Time transfer_ends_ = absl::InfinitePast();
   absl::Time timeout_now_due_;

@@ -1,6 +1,6 @@
 // Part of Raftlab, under the MIT License (see LICENSE).
 //
-// The given messages, with a mark for no-ops and with hints in a refusal.
+// The given messages, with marks for no-ops and saved snapshots, and with hints in a refusal.
 
 #ifndef RAFTLAB_TESTS_RAFT_VARIANTS_SEEDED_RAFT_MESSAGES_H_
 #define RAFTLAB_TESTS_RAFT_VARIANTS_SEEDED_RAFT_MESSAGES_H_
@@ -65,8 +65,9 @@ BOOST_DESCRIBE_STRUCT(InstallSnapshotArgs, (),
 
 struct InstallSnapshotReply {
   int64_t term = 0;
+  bool is_saved = false;
 };
-BOOST_DESCRIBE_STRUCT(InstallSnapshotReply, (), (term))
+BOOST_DESCRIBE_STRUCT(InstallSnapshotReply, (), (term, is_saved))
 
 struct PreVoteArgs {
   int64_t next_term = 0;

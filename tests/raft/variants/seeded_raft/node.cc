@@ -24,7 +24,7 @@ Node::Node(std::vector<labrpc::ClientEnd> ends, int id, Persister& persister,
     : peers(std::move(ends)),
       me(id),
       has_founders(options.founders.has_value()),
-      design(DrawDesign(options)),
+      design(DrawDesign(options, &state.term)),
       state(ReadDurable(persister, FirstMembers(std::ssize(peers), options))),
       disk(state, design, persister, mutex),
       delivered(state.journal.covered().index) {
@@ -80,8 +80,8 @@ void Node::RunClock(const std::function<void()>& on_timeout) {
   while (true) {
     if (leader() == nullptr && sim::Now() >= timeout) on_timeout();
     Drive();
-    if (design.tick > absl::ZeroDuration()) {
-      sim::CondVar().WaitFor(&mutex, design.tick);
+    if (const absl::Duration tick = design.tick.Make(); tick > absl::ZeroDuration()) {
+      sim::CondVar().WaitFor(&mutex, tick);
     } else {
       alarm_ = NextDue();
       alarm_moved_.WaitFor(&mutex, alarm_ - sim::Now());

@@ -17,10 +17,11 @@ Raft::Raft(std::vector<labrpc::ClientEnd> peers, int me, Persister* persister,
   sim::Go("courier", [this] { courier_.Run(); });
   sim::Go("clock", [this] {
     using enum Campaign::Kind;
-    node_.RunClock(
-        [this] { Campaign::Begin(node_, node_.design.asks_for_pre_votes ? kPreVote : kElection); });
+    node_.RunClock([this] {
+      Campaign::Begin(node_, node_.design.asks_for_pre_votes.Make() ? kPreVote : kElection);
+    });
   });
-  if (node_.design.saves != Design::Saves::kInBackground) return;
+  if (!node_.disk.in_background()) return;
   sim::Go("disk", [this] {
     sim::MutexLock lock(&node_.mutex);
     while (true) {
@@ -45,10 +46,10 @@ void Raft::Snapshot(int64_t index, std::string snapshot) {
   sim::MutexLock lock(&node_.mutex);
   Journal& journal = node_.state.journal;
   const int64_t covered = journal.covered().index;
-  if (index <= covered + node_.design.uncompacted_entries && journal.AreSmall(covered, index))
-    return;
+  const bool covers_few = index <= covered + node_.design.uncompacted_entries.Make();
+  if (covers_few && journal.AreSmall(covered, index)) return;
   if (node_.has_founders) snapshot.insert(0, ToBytes(journal.MembersAt(index)));
-  journal.Rebase(journal.PositionAt(index), std::move(snapshot), node_.design.old_entries);
+  journal.Rebase(journal.PositionAt(index), std::move(snapshot), node_.design.old_entries.Make());
   node_.disk.NoteLogChange();
   node_.Drive();
 }
@@ -71,7 +72,7 @@ Raft::StartResult Raft::ReplaceVoters(const std::set<int>& voters) {
 bool Raft::StartRead(std::string id) {
   sim::MutexLock lock(&node_.mutex);
   if (node_.leader() == nullptr) return false;
-  if (node_.leader()->is_handing_over() && !node_.design.reads_during_transfer) return false;
+  if (node_.leader()->is_handing_over() && !node_.design.reads_during_transfer.Make()) return false;
   node_.leader()->Read(
       [this, id = std::move(id)](int64_t index) { courier_.AnswerRead(id, index); });
   node_.Drive();

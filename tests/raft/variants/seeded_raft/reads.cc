@@ -10,7 +10,7 @@ void Reads::Add(Answer answer) {
 
 void Reads::Act(const std::function<bool(int64_t round)>& is_confirmed) {
   if (waiting_.empty()) return;
-  if (!node_.design.shares_rounds || is_confirmed(round_)) round_ = waiting_.back().round;
+  if (!node_.design.shares_rounds.Make() || is_confirmed(round_)) round_ = waiting_.back().round;
   const Durable& state = node_.state;
   if (state.journal.PositionAt(state.commit).term != state.term) return;
   for (Read& read : waiting_) read.commit = read.commit.value_or(state.commit);
@@ -21,8 +21,9 @@ void Reads::Act(const std::function<bool(int64_t round)>& is_confirmed) {
 }
 
 int64_t Reads::IndexOf(const Read& read) const {
-  if (node_.design.read_index == Design::ReadIndex::kCommitAtStart) return *read.commit;
-  if (node_.design.read_index == Design::ReadIndex::kCommitAtEnd) return node_.state.commit;
+  const Design::ReadIndex index = node_.design.read_index.Make();
+  if (index == Design::ReadIndex::kCommitAtStart) return *read.commit;
+  if (index == Design::ReadIndex::kCommitAtEnd) return node_.state.commit;
   return node_.state.journal.end().index;
 }
 

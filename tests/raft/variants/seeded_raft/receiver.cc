@@ -24,7 +24,8 @@ Receiver::Receiver(Node& node) : node_(node), state_(node.state) {
   Handle<PreVoteArgs>(service, "PreVote", &Receiver::PreVote);
   Handle<PreVoteArgs>(service, "Poll", &Receiver::PreVote);
   Handle<RequestVoteArgs>(service, "RequestVote", [this](Receiver*, const RequestVoteArgs& args) {
-    return node_.design.loyal && HearsLeader() ? RequestVoteReply{.term = state_.term} : Vote(args);
+    const bool ignores = HearsLeader() && node_.design.loyal.Make();
+    return ignores ? RequestVoteReply{.term = state_.term} : Vote(args);
   });
   Handle<RequestVoteArgs>(service, "RequestVoteNow", &Receiver::Vote);
   Handle<AppendEntriesArgs>(service, "AppendEntries", &Receiver::AppendEntries);
@@ -71,7 +72,7 @@ AppendEntriesReply Receiver::AppendEntries(const AppendEntriesArgs& args) {
   if (!Follow(args.term)) return {.term = state_.term};
   if (!state_.journal.Agrees({.term = args.prev_log_term, .index = args.prev_log_index})) {
     const bool is_early = args.prev_log_index > state_.journal.end().index && !args.entries.empty();
-    if (is_early && node_.design.keeps_early_requests) early_[args.prev_log_index] = args;
+    if (is_early && node_.design.keeps_early_requests.Make()) early_[args.prev_log_index] = args;
     return Refusal(args.prev_log_index);
   }
   Merge(args);
@@ -83,7 +84,7 @@ AppendEntriesReply Receiver::AppendEntries(const AppendEntriesArgs& args) {
 
 AppendEntriesReply Receiver::Refusal(int64_t index) const {
   const Journal& journal = state_.journal;
-  const Design::Backup backup = node_.design.backup;
+  const Design::Backup backup = node_.design.backup.Make();
   if (index > journal.end().index)
     return {.term = state_.term, .try_index = journal.end().index + 1};
   if (backup == Design::Backup::kCommitIndex)
@@ -116,8 +117,9 @@ void Receiver::MergeEarlyRequests() {
 InstallSnapshotReply Receiver::InstallSnapshot(const InstallSnapshotArgs& args) {
   sim::MutexLock lock(&node_.mutex);
   if (Follow(args.term)) Install(args);
-  const InstallSnapshotReply reply{.term = state_.term};
-  if (node_.design.answers_snapshot_early) {
+  const bool is_early = node_.design.answers_snapshot_early.Make();
+  const InstallSnapshotReply reply{.term = state_.term, .is_saved = !is_early};
+  if (is_early) {
     sim::Go("installer", [this] {
       sim::MutexLock later_lock(&node_.mutex);
       node_.Drive();
@@ -134,9 +136,9 @@ void Receiver::Install(const InstallSnapshotArgs& args) {
   const Position base{.term = args.last_included_term, .index = args.last_included_index};
   if (base.index <= state_.commit) return;
   state_.commit = base.index;
-  if (node_.design.commits_covered_snapshot && state_.journal.Agrees(base)) return;
+  if (node_.design.commits_covered_snapshot.Make() && state_.journal.Agrees(base)) return;
   sim::Log(sim::Topic::kSnap, "installed %d/%d", base.term, base.index);
-  state_.journal.Rebase(base, args.data, node_.design.old_entries);
+  state_.journal.Rebase(base, args.data, node_.design.old_entries.Make());
   node_.disk.NoteLogChange();
 }
 
