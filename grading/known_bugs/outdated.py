@@ -62,12 +62,12 @@ def _is_declared(words: list[str], at: int) -> bool:
 
 
 def _is_in_list_of_new_names(words: list[str], at: int) -> bool:
-    """As in `auto [key, value]`, `[copy = value]` and `enum class Kind { kOne, kTwo }`."""
+    """As in `auto [key, value]`, `[copy = value]` and `enum class Kind : uint8_t { kOne, kTwo }`."""
     if words[at - 1] in ("[", ",") and words[at + 1] == "=":
         return True
     while words[at - 1] == ",":
         at -= 2
-    head = words[max(at - 5, 0):at]
+    head = words[max(at - 6, 0):at]
     return (head[-1] == "[" and "auto" in head[-3:]) or (head[-1] == "{" and "enum" in head)
 
 

@@ -1,7 +1,7 @@
 // Part of Raftlab, under the MIT License (see LICENSE).
 //
-// Lab 3A: a fault-tolerant key/value service without snapshots. All tests but Swarm are MIT's. At
-// the end of each test, the whole history must be linearizable.
+// Lab 3A: a fault-tolerant key/value service without snapshots. Many tests are named after MIT's.
+// At the end of each test, the whole history must be linearizable.
 
 #include <string>
 #include <vector>
@@ -14,6 +14,7 @@
 #include "tests/kvraft/kv_sweep.h"
 #include "tests/kvraft/kv_workload.h"
 #include "tests/kvraft/rules.h"
+#include "tests/raft/client_links.h"
 #include "tests/raft/crossings.h"
 
 namespace tests {
@@ -74,7 +75,8 @@ LAB_TEST(Kv3A, UnreliableOneKey, 5, "Many clients append to one key") {
 }
 
 LAB_TEST(Kv3A, OnePartition, 7, "The majority continues, the minority waits") {
-  KvCluster cluster(world, {.servers = 5, .clients = 3});
+  const bool reliable = world.options().seed % 2 == 1;
+  KvCluster cluster(world, {.servers = 5, .clients = 3, .reliable = reliable});
   constexpr int kMinor = 1, kOtherMinor = 2;
   const std::string a = cluster.NewText(), b = cluster.NewText(), c = cluster.NewText(),
                     d = cluster.NewText();
@@ -118,6 +120,11 @@ LAB_TEST(Kv3A, OnePartition, 7, "The majority continues, the minority waits") {
             kMinor, c, d));
   }
   cluster.CheckValue(0, "1", c);
+}
+
+LAB_TEST(Kv3A, ClientLinks, 3, "Clients reach different sides of a lasting partition") {
+  KvCluster cluster(world, {.servers = kServersOfLinkedClients, .clients = kLinkedClients});
+  VaryLinksOnKey(cluster, cluster.servers());
 }
 
 LAB_TEST(Kv3A, ManyPartitionsOneClient, 5, "Partitions and one client") {

@@ -2,12 +2,15 @@
 
 #include "tests/kvraft/kv_sweep.h"
 
+#include <map>
 #include <memory>
 #include <set>
+#include <string_view>
 #include <utility>
 #include <vector>
 
 #include "tests/kvraft/rules.h"
+#include "tests/raft/client_links.h"
 #include "tests/raft/crossings.h"
 #include "tests/raft/late_results.h"
 #include "tests/raft/scenarios.h"
@@ -60,6 +63,22 @@ void CrossOnKey(KvClients& clients, Cluster& server, size_t text_size, int plays
   Crossings(server, WorkOnKey(clients, server, text_size),
             {.crashes = true, .snapshots = text_size > 0})
       .Run(plays);
+}
+
+void VaryLinksOnKey(KvClients& clients, Cluster& servers) {
+  std::map<int, std::shared_ptr<const KvClients::Pending>> pending;
+  const auto connect = [&](int client, const std::vector<int>& reached) {
+    servers.ConnectClient(clients.NodeOf(client), reached);
+  };
+  const auto begin = [&](int client, bool reads) {
+    pending[client] = reads ? clients.Begin(client, OperationKind::kGet, "k")
+                            : clients.Begin(client, OperationKind::kAppend, "k", clients.NewText());
+  };
+  const auto await = [&](int client, std::string_view because) {
+    clients.AwaitDone(*pending[client], kvraft_rules::kProgress, because);
+  };
+  VaryClientLinks(servers, {connect, begin, await});
+  clients.Get(0, "k");
 }
 
 BusyWork BurstsOfAppends(KvClients& clients, Cluster& servers, const std::string& key,

@@ -22,6 +22,9 @@ void OverwriteRequestsOnKey(KvClients& clients, Cluster& servers);
 // The same for tests/raft/late_results.h. Client 1 reads, so that another request's result shows.
 void DelayResultsOnKey(KvClients& clients, Cluster& servers);
 
+// The same for tests/raft/client_links.h.
+void VaryLinksOnKey(KvClients& clients, Cluster& servers);
+
 // The work for tests/raft/restarts.h. All clients but the first append to `key` at once, and client 0 also overwrites `filler`.
 // The limit of Raft's state should be at most 1000 bytes.
 BusyWork BurstsOfAppends(KvClients& clients, Cluster& servers, const std::string& key,

@@ -6,8 +6,10 @@
 
 #include "absl/strings/str_cat.h"
 #include "tests/harness/registry.h"
+#include "tests/kvraft/kv_sweep.h"
 #include "tests/kvraft/kv_workload.h"
 #include "tests/kvraft/rules.h"
+#include "tests/raft/client_links.h"
 #include "tests/shardkv/shard_cluster.h"
 #include "tests/shardkv/shard_workload.h"
 
@@ -88,6 +90,16 @@ LAB_TEST(Shard4B, DeposedLeader, 1, "A deposed leader serves no stale Get") {
   cluster.ConnectGroup(0);
   cluster.AwaitDone(*get, kvraft_rules::kProgress, "all servers are connected again");
   cluster.RestartAndReadOnSomeSeeds(kMain);
+}
+
+LAB_TEST(Shard4B, ClientLinks, 2, "Clients reach different sides of a partitioned group") {
+  ShardCluster cluster(world, {.groups = 1,
+                               .sizes = {kServersOfLinkedClients},
+                               .clients = kLinkedClients,
+                               .controllers = 1,
+                               .max_raft_state = SomeLimit(world)});
+  cluster.Join({0});
+  VaryLinksOnKey(cluster, cluster.group(0));
 }
 
 LAB_TEST(Shard4B, LongOutage, 1, "A key's group is down for half a minute") {

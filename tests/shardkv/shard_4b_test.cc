@@ -68,6 +68,30 @@ LAB_TEST(Shard4B, JoinLeave, 5, "Shards move with their keys") {
   keys.Check();
 }
 
+// When one group is alone at the end, it has received shards from seven others in one change. Most
+// groups have a single server, which keeps the run cheap.
+LAB_TEST(Shard4B, ManyGroups, 2, "Shards move among eight groups") {
+  constexpr int kGroups = 8;
+  ShardCluster cluster(world, {.groups = kGroups,
+                               .sizes = {3, 1, 1, 1, 1, 1, 1, 1},
+                               .controllers = 1,
+                               .reliable = world.options().seed % 2 == 1,
+                               .max_raft_state = SomeLimit(world)});
+  cluster.Join({0});
+  Keys keys(cluster, kKeys);
+  for (const std::vector<int>& joining : {std::vector{1, 2, 3, 4, 5}, {6}, {7}}) {
+    cluster.Join(joining);
+    keys.CheckAndAppend();
+  }
+  const int last = static_cast<int>(cluster.chance().Choose(kGroups, "last-group"));
+  std::vector<int> leaving;
+  for (int steps = 1; steps < kGroups; ++steps) leaving.push_back((last + steps) % kGroups);
+  cluster.Leave(leaving);
+  keys.CheckAndAppend();
+  keys.Check();
+  CheckShardsMove(cluster);
+}
+
 LAB_TEST(Shard4B, Snapshot, 5, "Groups restart from snapshots, with their shards") {
   ShardCluster cluster(world, {.max_raft_state = 1000});
   cluster.Join({0});
