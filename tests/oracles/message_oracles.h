@@ -120,6 +120,9 @@ class MessageOracles {
 
   // No server can have committed an entry after this index.
   int64_t MayBeCommittedThrough() const { return commits_.MayBeCommittedThrough(); }
+  bool MayHaveWon(int64_t term, sim::NodeId node) const {
+    return elections_.MayHaveWon(term, node);
+  }
   // True if some AppendEntries has carried an entry.
   bool has_seen_entry() const { return logs_.has_seen_entry(); }
   // True if some AppendEntries has had a prevLogIndex above 0.

@@ -177,7 +177,8 @@ class Cluster : public BasicCluster {
   int AwaitOneLeader();
   // Checks that all connected servers are in the same term, and returns that term.
   int64_t CheckTerms();
-  // Checks that no connected server believes that it leads.
+  // Checks that no connected server believes that it leads. In a plain Raft, which need not step down,
+  // this excuses a leader that a majority has elected.
   void CheckNoLeader();
   // Checks that no reply so far carried an older term than its request.
   void CheckReplyTerms();

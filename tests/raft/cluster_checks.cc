@@ -121,6 +121,10 @@ void Cluster::CheckNoLeader() {
     if (!connected(server)) continue;
     const auto state = AskState(server);
     if (!state.has_value() || !state->is_leader) continue;
+    // The votes may have been in flight when the links were cut. Before stage 2E, such a leader need
+    // not step down.
+    const bool may_stay = runs_raft() && !is_steady() && !has_founders();
+    if (may_stay && messages_.MayHaveWon(state->term, NodeOf(server))) continue;
     FailForLeaders(
         raft_rules::kMajorityVote, {server},
         absl::StrFormat("n%d claims to lead term %d, but no majority can reach it: a candidate "

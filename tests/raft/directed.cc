@@ -18,11 +18,12 @@ using labrpc::Call;
 constexpr absl::Duration kArrival = absl::Milliseconds(5);
 // The sender of a lost message learns of the loss after this time.
 constexpr sim::Nanos kLossNanos = 50'000'000;
-// A server that has its pre-votes asks for votes within this time.
-constexpr sim::Nanos kPreVoteToVoteNanos = 100'000'000;
 // Every wait ends by this time, so that the run ends before the world's limit.
 constexpr sim::Nanos kLatest = 90'000'000'000;
 constexpr int kLooksToSignOfLife = 120;  // a wait looks once a millisecond
+
+// Unwinds a schedule from one of its waits to Retry(). The waits of released tests return no status.
+struct AbandonedTry {};
 
 // True for an RPC that a Raft defines itself, such as a pre-vote before stage 2E.
 bool IsOwnRpcOfRaft(std::string_view method, bool is_steady) {
@@ -59,12 +60,8 @@ Director::Director(Cluster& cluster, std::string situation)
 
 Fate Director::Decide(const Call& call) {
   if (call.from == call.to) return Fate::kDeliver;  // as if the server had called a function
-  const sim::Nanos now = cluster_.world().now();
   const bool is_own = IsOwnRpcOfRaft(call.method, cluster_.is_steady());
-  if (is_own && IsReply(call)) own_reply_at_ = now;
-  if (!has_pre_votes_.has_value() && IsRequest(call, kRequestVote)) {
-    has_pre_votes_ = own_reply_at_.has_value() && now - *own_reply_at_ < kPreVoteToVoteNanos;
-  }
+  pre_votes_.Observe(call, is_own, cluster_.world().now());
   if (is_own && own_heartbeats_.Stops(call) && rule_) return Fate::kLose;
   const Rule& rule = is_own ? pre_vote_rule_ : rule_;
   const Fate fate = rule ? rule(call) : Fate::kDeliver;
@@ -173,7 +170,8 @@ void Director::AwaitNews() {
 bool Director::HasTimeForRound() const { return cluster_.world().now() < kLatest / 2; }
 
 void Director::Await(const std::function<bool()>& happened, std::string_view what) {
-  if (!TryAwait(happened)) GiveUp(what);
+  if (TryAwait(happened, absl::Seconds(10))) return;
+  if (MayAbandonTry() || !TryAwait(happened, absl::Seconds(20))) GiveUp(what);
 }
 
 void Director::AwaitVotes(int candidate, const std::vector<int>& voters,
@@ -196,6 +194,7 @@ void Director::AwaitVotes(int candidate, const std::vector<int>& voters,
   const bool can_help = !voters.empty() && !cluster_.is_steady();
   for (int i = 0; can_help && i < kHeadStarts; ++i) {
     if (TryAwait(happened, absl::Seconds(needs_head_starts_ ? 2 : 12))) return;
+    if (MayAbandonTry()) AbandonTry(what);
     needs_head_starts_ = true;
     GiveHeadStart(candidate, voters);
   }
@@ -271,15 +270,44 @@ void Director::Retry(const std::function<bool()>& schedule) {
   for (; tries < kTries && cluster_.world().now() < kLatest; ++tries) {
     most_tries_ = std::max(most_tries_, tries + 1);
     missed_ = "the schedule ran to completion";
-    if (schedule()) return;
+    if (Try(schedule)) return;
     ++misses[missed_];
     Heal();
+    if (MixesPreVotes()) {
+      cluster_.EndStall();
+      cluster_.HealAll();
+      cluster_.StartOver();
+      pre_votes_.Expect(/*pre_votes=*/tries % 2 == 0);
+    }
     Forget();
   }
   if (tries == 0) GiveUp("the earlier steps left time for a try");
   const auto& [step, times] =
       *std::ranges::max_element(misses, {}, [](const auto& miss) { return miss.second; });
   GiveUp(absl::StrFormat("%s (in %d of %d tries)", step, times, tries));
+}
+
+bool Director::Try(const std::function<bool()>& schedule) {
+  const sim::Fiber* const outer = std::exchange(retrying_, sim::CurrentFiber());
+  bool has_ended = false;
+  try {
+    has_ended = schedule();
+  } catch (const AbandonedTry&) {
+    sim::Log(sim::Topic::kTest, "this step did not happen: %s", missed_);
+  }
+  retrying_ = outer;
+  return has_ended;
+}
+
+// The servers of a service cannot start over, because its clients remember their results.
+bool Director::MixesPreVotes() const { return pre_votes_.is_mixed() && !cluster_.has_service(); }
+
+bool Director::MayAbandonTry() const { return MixesPreVotes() && retrying_ == sim::CurrentFiber(); }
+
+void Director::AbandonTry(std::string_view what) {
+  missed_ = what;
+  rule_ = pre_vote_rule_ = nullptr;  // they may refer to variables of the schedule
+  throw AbandonedTry();
 }
 
 bool Director::TryAgain(std::string_view what) {

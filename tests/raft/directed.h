@@ -32,8 +32,10 @@
 
 #include "absl/time/time.h"
 #include "labrpc/network.h"
+#include "sim/fiber.h"
 #include "tests/raft/cluster.h"
 #include "tests/raft/own_heartbeats.h"
+#include "tests/raft/pre_vote_watch.h"
 #include "tests/raft/wire.h"
 
 namespace tests {
@@ -45,6 +47,12 @@ enum class Fate {
   kHold,     // waits for the test
   kLose,     // the caller learns after 50 ms that no reply will come
 };
+
+// A caller may stop waiting for a reply after 60 ms (page 2B, "Retries"), and then never sees it.
+inline constexpr absl::Duration kPromptReply = absl::Milliseconds(50);
+
+// Warns that a server has ignored the newer term in a reply that it may no longer have awaited.
+void WarnOfIgnoredTerm(Cluster& cluster, const labrpc::Call& reply);
 
 class Director {
  public:
@@ -97,7 +105,7 @@ class Director {
   void AwaitNews();
   // Servers with slow timers need long for each round of a test, and so they play fewer rounds.
   bool HasTimeForRound() const;
-  // Gives up after 30 s.
+  // Gives up after 30 s, or ends the current try of Retry().
   void Await(const std::function<bool()>& happened, std::string_view what);
   // The same for an event that needs a vote of `voters` for `candidate`. Voters with shorter timeouts
   // may always stand first. If the wait takes long, they are paused until the candidate is ahead.
@@ -112,6 +120,9 @@ class Director {
 
   // Runs a schedule until it returns true, twelve times at most or until the run gets too long, and
   // then gives up. A retry begins without a rule, without held messages, and with an empty sent().
+  //
+  // A Raft that uses pre-votes in only some elections can defeat any single plan. For such a Raft, a
+  // wait that fails ends only this try, and the next try begins with new servers.
   void Retry(const std::function<bool()>& schedule);
   // Notes the missing step of this try. Returns false, for the schedule to return.
   bool TryAgain(std::string_view what);
@@ -158,7 +169,8 @@ class Director {
   // Lets `leader` hear of the newer term of `follower` only in refusals of `method`, and checks that
   // it adopts the term. Returns false if no such refusal comes. REQUIRES: three servers.
   bool CheckRefusalDeposes(int leader, int follower, const char* method);
-  // Checks that the caller adopts the term of this refusal, which it has just received.
+  // Checks that the caller adopts the term of this refusal, which it has just received. If it may have
+  // stopped waiting for the reply, that is only a warning.
   void CheckAdopts(const labrpc::Call& refusal);
   // Delivers requests for votes between the two until they are in the same term, and nothing else.
   // Returns that term.
@@ -205,6 +217,9 @@ class Director {
   // True if `follower` has acknowledged entries of `leader` in `term` through `index` or later, and
   // the rule let the reply travel.
   bool HasAcknowledged(int follower, int leader, int64_t term, int64_t index) const;
+  // True if the candidate's log ends with an entry after `index` that some leader has sent to it. It
+  // may have a later no-op, or entries that it had refused and buffered.
+  bool EndsWithSentEntry(int candidate, const VoteRequest& request, int64_t index) const;
 
   // --- Rafts with pre-votes. ---
   //
@@ -212,8 +227,9 @@ class Director {
   // cannot read its pre-votes, and steers them by sender and receiver, until Heal(). For all other
   // Rafts, only HoldBack() does anything. REQUIRES: three servers.
 
-  // True if the run's first candidate had just received a reply to an RPC of its own design.
-  bool has_pre_votes() const { return has_pre_votes_.value_or(false); }
+  // True once some candidate had just received a reply to an RPC of its own design. Another election
+  // may still begin without pre-votes.
+  bool has_pre_votes() const { return pre_votes_.expects_pre_votes(); }
   // Loses the pre-votes that do not match.
   void LimitPreVotes(const Filter& travels);
   // Keeps `server` in its term: loses its pre-votes, or pauses it if the Raft has none. Others may
@@ -228,6 +244,11 @@ class Director {
 
  private:
   Fate Decide(const labrpc::Call& call);
+  // Runs one try of Retry().
+  bool Try(const std::function<bool()>& schedule);
+  bool MixesPreVotes() const;
+  bool MayAbandonTry() const;
+  [[noreturn]] void AbandonTry(std::string_view what);
   // True for the retry of a RequestVote whose reply the current rule has lost.
   bool IsVainRetry(const labrpc::Call& call, Fate fate);
   void GiveHeadStart(int candidate, const std::vector<int>& voters);
@@ -245,8 +266,8 @@ class Director {
   OwnHeartbeats own_heartbeats_{cluster_};
   Rule rule_;
   Rule pre_vote_rule_;
-  std::optional<bool> has_pre_votes_;          // unknown before the first election
-  std::optional<sim::Nanos> own_reply_at_;     // the last reply to an RPC that the Raft defines
+  PreVoteWatch pre_votes_;
+  const sim::Fiber* retrying_ = nullptr;       // the fiber that is within Retry()
   std::optional<labrpc::Call> early_request_;  // held by LetStandEarly()
   std::vector<labrpc::Call> sent_;
   std::vector<Fate> fates_;           // by index in sent_

@@ -63,6 +63,7 @@ void CheckLeaderStays(Cluster& cluster) {
 }  // namespace
 
 void Director::GiveUp(std::string_view what) {
+  if (MayAbandonTry()) AbandonTry(what);
   const std::string why = absl::StrCat(
       situation_.empty() ? "the situation of the test did not arise"
                          : absl::StrCat("the test needs a situation in which ", situation_),
@@ -85,7 +86,7 @@ void Director::GiveUp(std::string_view what) {
   for (int server = 0; server < cluster_.size(); ++server) world.Resume(cluster_.NodeOf(server));
   // Below a service, only a RequestVote shows that the servers run Raft.
   const bool is_plain_raft = cluster_.runs_raft() && !cluster_.has_founders() &&
-                             (!cluster_.has_service() || has_pre_votes_.has_value());
+                             (!cluster_.has_service() || pre_votes_.has_seen_election());
   // The second round finds a candidate that waits for its replies, or stays in its term.
   for (int round = 0; round < 2 && is_plain_raft; ++round) CheckTimers();
   Heal();

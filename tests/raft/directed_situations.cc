@@ -189,12 +189,24 @@ bool Director::CheckRefusalDeposes(int leader, int follower, const char* method)
   return true;
 }
 
+void WarnOfIgnoredTerm(Cluster& cluster, const Call& reply) {
+  cluster.world().Warn(
+      sim::kJudge,
+      absl::StrFormat(
+          "a server ignored the newer term in a late reply to %s. That is safe, but Figure 2 "
+          "adopts a newer term from every reply (Rules for All Servers, rule 2)",
+          absl::StripPrefix(reply.method, "Raft.")));
+}
+
 void Director::CheckAdopts(const Call& refusal) {
+  const bool is_prompt =
+      absl::Nanoseconds(cluster_.world().now() - refusal.sent_at) <= kPromptReply;
   const int64_t told = ReadReplyTerm(refusal);
   const double told_at = Seconds(cluster_.world().now());
   sim::SleepFor(raft_rules::kNewestTerm.time());
   const int64_t term = cluster_.GetState(refusal.from)->term;
   if (term >= told) return;
+  if (!is_prompt) return WarnOfIgnoredTerm(cluster_, refusal);
   cluster_.Fail(
       raft_rules::kNewestTerm,
       absl::StrFormat(
@@ -360,6 +372,7 @@ void Director::CheckOverwritten(const Overwritten& overwritten, std::string_view
   const auto& [leader, follower, end, entry] = overwritten;
   const VoteRequest request = AwaitVoteRequest(follower);
   if (request.last_log_index == entry.index && request.last_log_term == entry.term) return;
+  if (EndsWithSentEntry(follower, request, entry.index)) return;
   cluster_.Fail(
       raft_rules::kConflict,
       absl::StrFormat("n%d's log ended at index %d when it acknowledged entry %d of term %d from "
@@ -397,6 +410,18 @@ bool Director::HasAcknowledged(int follower, int leader, int64_t term, int64_t i
     if (request.term == term && request.last_index() >= index) return true;
   }
   return false;
+}
+
+bool Director::EndsWithSentEntry(int candidate, const VoteRequest& request, int64_t index) const {
+  const int64_t last = request.last_log_index;
+  const auto carries_last = [&](const Call& call) {
+    if (call.to != candidate || !IsRequest(call, kAppendEntries)) return false;
+    const AppendRequest append = ReadAppendRequest(call);
+    if (last <= append.prev_log_index || last > append.last_index()) return false;
+    const auto position = static_cast<size_t>(last - append.prev_log_index - 1);
+    return append.entries[position].term == request.last_log_term;
+  };
+  return last > index && LastSent(carries_last) != nullptr;
 }
 
 // ---- Rafts with pre-votes. ----
@@ -442,7 +467,7 @@ std::map<int64_t, Call> Director::LetStandEarly(int candidate, int leader, size_
   });
   const std::string what =
       absl::StrFormat("n%d received pre-votes and started an election", candidate);
-  Await([&] { return requests.size() >= terms; }, what);
+  for (size_t term = 1; term <= terms; ++term) Await([&] { return requests.size() >= term; }, what);
   if (!cluster_.Leads(leader))
     Await([&] { return requests.size() >= terms + kTermsForElection; }, what);
   early_request_ = requests.rbegin()->second;

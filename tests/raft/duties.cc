@@ -100,8 +100,6 @@ constexpr Row kTable[] = {
 };
 // clang-format on
 
-// A caller may stop waiting for a reply after 60 ms (page 2B, "Retries"), and then never sees it.
-constexpr absl::Duration kPromptReply = absl::Milliseconds(50);
 constexpr int64_t kStepDownMillis = 20;
 constexpr absl::Duration kReaction = raft_rules::kNewestTerm.time();
 
@@ -222,12 +220,7 @@ class Trial {
     const bool is_prompt = absl::Nanoseconds(at_ - message_.sent_at) <= kPromptReply;
     const bool is_awaited = encounter_.role == caller && is_prompt;
     if (IsRequest(message_) || is_awaited) Report(raft_rules::kNewestTerm, what);
-    cluster_.world().Warn(
-        sim::kJudge,
-        absl::StrFormat(
-            "a server ignored the newer term in a late reply to %s. That is safe, but Figure 2 "
-            "adopts a newer term from every reply (Rules for All Servers, rule 2)",
-            absl::StripPrefix(message_.method, "Raft.")));
+    WarnOfIgnoredTerm(cluster_, message_);
   }
 
   void CheckTimerIsReset(const Call& reply) {

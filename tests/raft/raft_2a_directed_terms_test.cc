@@ -104,26 +104,29 @@ LAB_TEST(Raft2A, OverruledCandidate, 4, "A candidate learns of a newer term") {
   sim::Enforce(raft_rules::kOneVote);
   Cluster cluster(world, {.servers = 5});
   Director director(cluster, "a candidate learns of a newer term as its timer expires");
-  const int candidate = cluster.After(cluster.AwaitOneLeader());
-  const int rival = cluster.After(candidate);
-  director.SetRule([candidate, rival](const Call& call) {
-    if (const auto fate = HoldVoteRequests(call, rival, candidate)) return *fate;
-    const bool in_election = call.method == kRequestVote || call.method == kAppendEntries;
-    return in_election ? Fate::kLose : Fate::kDeliver;
-  });
-  for (int round = 0; round < kRounds && director.HasTimeForRound(); ++round) {
-    const auto state = cluster.GetState(candidate);
-    const Call* last = director.LastSent(
-        [&](const Call& call) { return call.from == rival && IsRequest(call, kRequestVote); });
-    // The request comes so late that the candidate's election timer has run out, too.
-    const int64_t rivals = last != nullptr ? ReadVoteRequest(*last).term : 0;
-    const int64_t term = std::max(state.has_value() ? state->term : 0, rivals) + 2;
-    if (director.has_pre_votes()) {  // then the replies begin an election, and not the timer
-      const size_t from = director.sent().size();
-      director.TryAwait([&] { return director.HasCalled(candidate, from); });
+  director.Retry([&] {
+    const int candidate = cluster.After(cluster.AwaitOneLeader());
+    const int rival = cluster.After(candidate);
+    director.SetRule([candidate, rival](const Call& call) {
+      if (const auto fate = HoldVoteRequests(call, rival, candidate)) return *fate;
+      const bool in_election = call.method == kRequestVote || call.method == kAppendEntries;
+      return in_election ? Fate::kLose : Fate::kDeliver;
+    });
+    for (int round = 0; round < kRounds && director.HasTimeForRound(); ++round) {
+      const auto state = cluster.GetState(candidate);
+      const Call* last = director.LastSent(
+          [&](const Call& call) { return call.from == rival && IsRequest(call, kRequestVote); });
+      // The request comes so late that the candidate's election timer has run out, too.
+      const int64_t rivals = last != nullptr ? ReadVoteRequest(*last).term : 0;
+      const int64_t term = std::max(state.has_value() ? state->term : 0, rivals) + 2;
+      if (director.has_pre_votes()) {  // then the replies begin an election, and not the timer
+        const size_t from = director.sent().size();
+        director.TryAwait([&] { return director.HasCalled(candidate, from); });
+      }
+      SurpriseWithNewerTerm(cluster, director, candidate, rival, term);
     }
-    SurpriseWithNewerTerm(cluster, director, candidate, rival, term);
-  }
+    return true;
+  });
 }
 
 // A server gets pre-votes only with a good log. So it must receive the no-op of a new leader.
@@ -138,32 +141,38 @@ LAB_TEST(Raft2A, OverruledLeader, 4, "A leader learns of a newer term") {
   sim::Enforce(raft_rules::kNewestTerm);
   Cluster cluster(world, {.servers = 5});
   Director director(cluster, "a leader learns of a newer term as a heartbeat is due");
-  const int leader = cluster.AwaitOneLeader();
-  const int rival = cluster.After(leader);
-  for (int round = 0; round < kRounds && director.HasTimeForRound(); ++round) {
-    ShareNoop(director, leader, {rival, cluster.After(leader, 2), cluster.After(leader, 3)});
-    const int64_t term =
-        director.Elect(leader, {cluster.After(leader, 2), cluster.After(leader, 3)});
-    director.SetRule([=](const Call& call) {
-      return HoldVoteRequests(call, rival, leader).value_or(Fate::kLose);
-    });
-    const size_t from = director.sent().size();
-    SurpriseWithNewerTerm(cluster, director, leader, rival, term + 1);
-    cluster.GetState(leader);  // fails if the server leads a term without votes
-    for (size_t i = from; i < director.sent().size(); ++i) {
-      const Call& call = director.sent()[i];
-      if (call.from != leader || !IsRequest(call, kAppendEntries)) continue;
-      const int64_t sent = ReadAppendRequest(call).term;
-      if (sent <= term) continue;
-      cluster.Fail(
-          raft_rules::kLeadOwnTerm,
-          absl::StrFormat("n%d was elected in term %d, learned of a newer term from n%d, and then "
-                          "sent n%d an AppendEntries in term %d, though it was not elected in that "
-                          "term. Check that this server is the leader and build the request under "
-                          "the same lock, before the fiber starts (section 5.1)",
-                          leader, term, rival, call.to, sent));
+  director.Retry([&] {
+    const int leader = cluster.AwaitOneLeader();
+    const int rival = cluster.After(leader);
+    for (int round = 0; round < kRounds && director.HasTimeForRound(); ++round) {
+      const int one = cluster.After(leader, 2), other = cluster.After(leader, 3);
+      ShareNoop(director, leader, {rival, one, other});
+      int64_t term = director.Elect(leader, {one, other});
+      // A voter with short timeouts may have begun far more terms than the rival could catch up on.
+      if (cluster.GetState(rival)->term + 2 < term)
+        term = director.Elect(leader, {rival, one, other});
+      director.SetRule([=](const Call& call) {
+        return HoldVoteRequests(call, rival, leader).value_or(Fate::kLose);
+      });
+      const size_t from = director.sent().size();
+      SurpriseWithNewerTerm(cluster, director, leader, rival, term + 1);
+      cluster.GetState(leader);  // fails if the server leads a term without votes
+      for (size_t i = from; i < director.sent().size(); ++i) {
+        const Call& call = director.sent()[i];
+        if (call.from != leader || !IsRequest(call, kAppendEntries)) continue;
+        const int64_t sent = ReadAppendRequest(call).term;
+        if (sent <= term) continue;
+        cluster.Fail(raft_rules::kLeadOwnTerm,
+                     absl::StrFormat(
+                         "n%d was elected in term %d, learned of a newer term from n%d, and then "
+                         "sent n%d an AppendEntries in term %d, though it was not elected in that "
+                         "term. Check that this server is the leader and build the request under "
+                         "the same lock, before the fiber starts (section 5.1)",
+                         leader, term, rival, call.to, sent));
+      }
     }
-  }
+    return true;
+  });
 }
 
 // Figure 2, Rules for All Servers, rule 2: a server adopts the newer term before it replies.
@@ -191,63 +200,66 @@ LAB_TEST(Raft2A, RefusalTeachesTerm, 3, "A server adopts a newer term from a rep
   constexpr int64_t kAhead = 5;
   Cluster cluster(world, {.servers = 3});
   Director director(cluster, "a candidate learns of a newer term only in a rejection");
-  const int third = director.AwaitSettledLeader();
-  const int behind = cluster.After(third);
-  const int ahead = cluster.After(behind);
-  // Only the third server gives pre-votes, because its replies do not tell of the new terms.
-  if (director.has_pre_votes()) director.Depose(third, ahead);
-  director.LimitPreVotes([=](const Call& call) { return call.to == third; });
-  const auto state = cluster.GetState(behind);
-  // One server is paused while another one stands for election again and again.
-  cluster.Pause(behind);
-  director.LoseAll();
-  director.Await(
-      [&] {
-        const Call* last = director.LastSent(
-            [&](const Call& call) { return call.from == ahead && IsRequest(call, kRequestVote); });
-        return last != nullptr && ReadVoteRequest(*last).term > state->term + kAhead;
-      },
-      absl::StrFormat("n%d, which receives nothing, began %d terms", ahead, kAhead));
+  director.Retry([&] {
+    const int third = director.AwaitSettledLeader();
+    const int behind = cluster.After(third);
+    const int ahead = cluster.After(behind);
+    // Only the third server gives pre-votes, because its replies do not tell of the new terms.
+    if (director.has_pre_votes()) director.Depose(third, ahead);
+    director.LimitPreVotes([=](const Call& call) { return call.to == third; });
+    const auto state = cluster.GetState(behind);
+    // One server is paused while another one stands for election again and again.
+    cluster.Pause(behind);
+    director.LoseAll();
+    director.Await(
+        [&] {
+          const Call* last = director.LastSent([&](const Call& call) {
+            return call.from == ahead && IsRequest(call, kRequestVote);
+          });
+          return last != nullptr && ReadVoteRequest(*last).term > state->term + kAhead;
+        },
+        absl::StrFormat("n%d, which receives nothing, began %d terms", ahead, kAhead));
 
-  // Now the paused server resumes, and hears only refusals.
-  director.SetRule([=](const Call& call) {
-    return IsBetween(call, behind, ahead) ? Fate::kDeliver : Fate::kLose;
+    // Now the paused server resumes, and hears only refusals.
+    director.SetRule([=](const Call& call) {
+      return IsBetween(call, behind, ahead) ? Fate::kDeliver : Fate::kLose;
+    });
+    cluster.Resume(behind);
+    const auto refused = [&](const Call& call) {
+      return IsBetween(call, behind, ahead) && IsReply(call, kRequestVote) &&
+             !ReadVoteReply(call).vote_granted;
+    };
+    director.Await([&] { return director.LastSent(refused) != nullptr; },
+                   absl::StrFormat("n%d asked n%d for its vote", behind, ahead));
+    const int64_t asked = ReadVoteRequest(*director.LastSent(refused)).term;
+    const int64_t told = ReadVoteReply(*director.LastSent(refused)).term;
+    const double told_at = Seconds(world.now());
+    SleepMillis(20);
+    // A server may stand again at once, and win. Then no later election follows.
+    const auto has_learned = [&](const Call& call) {
+      return call.from == behind && IsRequest(call, kRequestVote) &&
+             ReadVoteRequest(call).term > told;
+    };
+    if (director.LastSent(has_learned) != nullptr) return true;
+    const size_t from = director.sent().size();
+    int64_t stands_in = 0;
+    director.Await(
+        [&] {
+          for (size_t i = from; i < director.sent().size() && stands_in == 0; ++i) {
+            const Call& call = director.sent()[i];
+            if (call.from != behind || !IsRequest(call, kRequestVote)) continue;
+            if (ReadVoteRequest(call).term != asked) stands_in = ReadVoteRequest(call).term;
+          }
+          return stands_in != 0;
+        },
+        absl::StrFormat("n%d started an election again", behind));
+    if (stands_in > told) return true;
+    cluster.Fail(raft_rules::kNewestTerm,
+                 absl::StrFormat("n%d learned of term %d at %.3f s, when n%d rejected its vote "
+                                 "request, but then started an election in term %d. Adopt a newer "
+                                 "term from replies, too (Figure 2, Rules for All Servers, rule 2)",
+                                 behind, told, told_at, ahead, stands_in));
   });
-  cluster.Resume(behind);
-  const auto refused = [&](const Call& call) {
-    return IsBetween(call, behind, ahead) && IsReply(call, kRequestVote) &&
-           !ReadVoteReply(call).vote_granted;
-  };
-  director.Await([&] { return director.LastSent(refused) != nullptr; },
-                 absl::StrFormat("n%d asked n%d for its vote", behind, ahead));
-  const int64_t asked = ReadVoteRequest(*director.LastSent(refused)).term;
-  const int64_t told = ReadVoteReply(*director.LastSent(refused)).term;
-  const double told_at = Seconds(world.now());
-  SleepMillis(20);
-  // A server may stand again at once, and win. Then no later election follows.
-  const auto has_learned = [&](const Call& call) {
-    return call.from == behind && IsRequest(call, kRequestVote) &&
-           ReadVoteRequest(call).term > told;
-  };
-  if (director.LastSent(has_learned) != nullptr) return;
-  const size_t from = director.sent().size();
-  int64_t stands_in = 0;
-  director.Await(
-      [&] {
-        for (size_t i = from; i < director.sent().size() && stands_in == 0; ++i) {
-          const Call& call = director.sent()[i];
-          if (call.from != behind || !IsRequest(call, kRequestVote)) continue;
-          if (ReadVoteRequest(call).term != asked) stands_in = ReadVoteRequest(call).term;
-        }
-        return stands_in != 0;
-      },
-      absl::StrFormat("n%d started an election again", behind));
-  if (stands_in > told) return;
-  cluster.Fail(raft_rules::kNewestTerm,
-               absl::StrFormat("n%d learned of term %d at %.3f s, when n%d rejected its vote "
-                               "request, but then started an election in term %d. Adopt a newer "
-                               "term from replies, too (Figure 2, Rules for All Servers, rule 2)",
-                               behind, told, told_at, ahead, stands_in));
 }
 
 LAB_TEST(Raft2A, RefusalDeposesLeader, 2, "A leader adopts a newer term from a reply") {
@@ -291,29 +303,32 @@ LAB_TEST(Raft2A, VoteMeetsNewerTerm, 2, "The deciding vote races with a newer te
   sim::Enforce(raft_rules::kLeadOwnTerm);
   Cluster cluster(world, {.servers = 3});
   Director director(cluster, "the deciding vote and a newer term arrive together");
-  const int candidate = cluster.AwaitOneLeader();
-  const int voter = cluster.After(candidate);
-  const int rival = cluster.After(candidate, 2);
-  for (int round = 0; round < 3 * kRounds && director.HasTimeForRound(); ++round) {
-    ShareNoop(director, candidate, {voter, rival});
-    director.Depose(candidate, rival);
-    const Call vote = HoldDecidingVote(director, candidate, voter, rival);
-    const int64_t term = ReadVoteRequest(vote).term;
-    cluster.Pause(candidate);
-    // The voter's own elections would disturb the candidate, but the rival may need its pre-vote.
-    if (!director.has_pre_votes()) cluster.Pause(voter);
-    director.AwaitVotes(
-        rival, {}, [&] { return IsBeyond(cluster, director, rival, term); },
-        absl::StrFormat("n%d, which receives nothing, began a newer term", rival));
-    const std::optional<Call> request = director.FindHeld(
-        [&](const Call& call) { return call.to == rival && ReadVoteRequest(call).term == term; });
-    director.Deliver(vote);
-    if (request.has_value()) director.DeliverAndAwaitReply(*request);
-    cluster.Resume(candidate);
-    SleepMillis(20);
-    cluster.GetState(candidate);  // fails if the server leads a term without votes
-    if (cluster.paused(voter)) cluster.Resume(voter);
-  }
+  director.Retry([&] {
+    const int candidate = cluster.AwaitOneLeader();
+    const int voter = cluster.After(candidate);
+    const int rival = cluster.After(candidate, 2);
+    for (int round = 0; round < 3 * kRounds && director.HasTimeForRound(); ++round) {
+      ShareNoop(director, candidate, {voter, rival});
+      director.Depose(candidate, rival);
+      const Call vote = HoldDecidingVote(director, candidate, voter, rival);
+      const int64_t term = ReadVoteRequest(vote).term;
+      cluster.Pause(candidate);
+      // The voter's own elections would disturb the candidate, but the rival may need its pre-vote.
+      if (!director.has_pre_votes()) cluster.Pause(voter);
+      director.AwaitVotes(
+          rival, {}, [&] { return IsBeyond(cluster, director, rival, term); },
+          absl::StrFormat("n%d, which receives nothing, began a newer term", rival));
+      const std::optional<Call> request = director.FindHeld(
+          [&](const Call& call) { return call.to == rival && ReadVoteRequest(call).term == term; });
+      director.Deliver(vote);
+      if (request.has_value()) director.DeliverAndAwaitReply(*request);
+      cluster.Resume(candidate);
+      SleepMillis(20);
+      cluster.GetState(candidate);  // fails if the server leads a term without votes
+      if (cluster.paused(voter)) cluster.Resume(voter);
+    }
+    return true;
+  });
 }
 
 }  // namespace

@@ -143,11 +143,14 @@ void CheckStandsDespite(Cluster& cluster, Director& director, const Call& reques
 LAB_TEST(Raft2A, RefusedVotesDelayNobody, 3, "A rejected vote request does not reset the timer") {
   Cluster cluster(world, {.servers = 3});
   Director director(cluster, "a follower hears only from a candidate of an old term");
-  const int leader = cluster.AwaitOneLeader();
-  const int follower = cluster.After(leader);
-  const int stale = cluster.After(leader, 2);
-  const Call request = HoldOldRequest(director, leader, follower, stale);
-  CheckStandsDespite(cluster, director, request, raft_rules::kOldTerm, "which is over");
+  director.Retry([&] {
+    const int leader = cluster.AwaitOneLeader();
+    const int follower = cluster.After(leader);
+    const int stale = cluster.After(leader, 2);
+    const Call request = HoldOldRequest(director, leader, follower, stale);
+    CheckStandsDespite(cluster, director, request, raft_rules::kOldTerm, "which is over");
+    return true;
+  });
 }
 
 LAB_TEST(Raft2A, RivalsDelayNobody, 1, "A rival in the same term does not reset the timer") {
@@ -164,37 +167,41 @@ LAB_TEST(Raft2A, GrantedVoteResetsTimer, 1, "A granted vote resets the timer") {
   constexpr absl::Duration kGap = raft_rules::kVoteResetsTimer.time();
   Cluster cluster(world, {.servers = 3});
   Director director(cluster, "a server grants votes in many terms");
-  const int voter = director.AwaitSettledLeader();
-  const auto is_vote = [=](const Call& call) {
-    return call.to == voter && IsReply(call, kRequestVote) && ReadVoteReply(call).vote_granted;
-  };
-  director.Depose(voter, cluster.After(voter));  // a leader may disregard all requests (section 6)
-  const std::map<int64_t, Call> requests = director.GatherRequests(voter);
-  director.LimitPreVotes([](const Call&) { return false; });  // they would tell the newest term
-  cluster.Resume(voter);
-  int votes = 0;
-  int elections = 0;
-  for (const auto& [term, request] : requests) {
-    director.Forget();
-    cluster.network().Repeat(request);
-    if (!director.TryAwait([&] { return director.LastSent(is_vote) != nullptr; }, kGap)) continue;
-    // The voter lost its pre-votes when it resumed. It may retry them for some time.
-    if (++votes <= 20 && director.has_pre_votes()) {
+  director.Retry([&] {
+    const int voter = director.AwaitSettledLeader();
+    const auto is_vote = [=](const Call& call) {
+      return call.to == voter && IsReply(call, kRequestVote) && ReadVoteReply(call).vote_granted;
+    };
+    director.Depose(voter,
+                    cluster.After(voter));  // a leader may disregard all requests (section 6)
+    const std::map<int64_t, Call> requests = director.GatherRequests(voter);
+    director.LimitPreVotes([](const Call&) { return false; });  // they would tell the newest term
+    cluster.Resume(voter);
+    int votes = 0;
+    int elections = 0;
+    for (const auto& [term, request] : requests) {
+      director.Forget();
+      cluster.network().Repeat(request);
+      if (!director.TryAwait([&] { return director.LastSent(is_vote) != nullptr; }, kGap)) continue;
+      // The voter lost its pre-votes when it resumed. It may retry them for some time.
+      if (++votes <= 20 && director.has_pre_votes()) {
+        sim::SleepFor(kGap);
+        continue;
+      }
+      const size_t from = director.sent().size();
       sim::SleepFor(kGap);
-      continue;
+      if (!director.StandsAfter(from, voter, term) || ++elections <= kMostElections) continue;
+      cluster.Fail(raft_rules::kVoteResetsTimer,
+                   absl::StrFormat(
+                       "n%d voted for n%d in term %d, and started its own election at most %d ms "
+                       "later. A granted vote resets the election timer, so that the candidate "
+                       "has time to win (Figure 2, Rules for Followers, rule 2)",
+                       voter, request.from, term, absl::ToInt64Milliseconds(kGap)));
     }
-    const size_t from = director.sent().size();
-    sim::SleepFor(kGap);
-    if (!director.StandsAfter(from, voter, term) || ++elections <= kMostElections) continue;
-    cluster.Fail(
-        raft_rules::kVoteResetsTimer,
-        absl::StrFormat("n%d voted for n%d in term %d, and started its own election at most %d ms "
-                        "later. A granted vote resets the election timer, so that the candidate "
-                        "has time to win (Figure 2, Rules for Followers, rule 2)",
-                        voter, request.from, term, absl::ToInt64Milliseconds(kGap)));
-  }
-  if (votes == 0)
-    director.GiveUp(absl::StrFormat("n%d granted one of %d votes", voter, requests.size()));
+    if (votes == 0)
+      director.GiveUp(absl::StrFormat("n%d granted one of %d votes", voter, requests.size()));
+    return true;
+  });
 }
 
 }  // namespace

@@ -109,19 +109,21 @@ LAB_TEST(Raft2A, TwoCandidatesAtOnce, 2, "Two candidates ask one voter at the sa
   // With pre-votes, two candidates seldom meet in other tests. So this one plays more rounds.
   const auto rounds = [&] { return director.has_pre_votes() ? 30 : 10; };
   for (int round = 0; round < rounds() && director.HasTimeForRound(); ++round) {
-    const int voter = director.AwaitSettledLeader();
-    // A leader may disregard both candidates (section 6).
-    if (round % 2 == 1 || round >= 10) {
-      director.Depose(voter, cluster.After(voter));
-      director.ShareTerms(cluster.After(voter), cluster.After(voter, 2));
-    }
-    cluster.Pause(voter);
-    const std::vector<Call> requests = director.HoldRivalRequests(voter, 0, absl::Seconds(30));
-    if (requests.empty())
-      director.GiveUp("two isolated servers became candidates in the same term");
-    for (const Call& request : requests) director.Deliver(request);
-    cluster.Resume(voter);
-    SleepMillis(20);  // the oracles check votes in every run
+    director.Retry([&] {
+      const int voter = director.AwaitSettledLeader();
+      // A leader may disregard both candidates (section 6).
+      if (round % 2 == 1 || round >= 10) {
+        director.Depose(voter, cluster.After(voter));
+        director.ShareTerms(cluster.After(voter), cluster.After(voter, 2));
+      }
+      cluster.Pause(voter);
+      const std::vector<Call> requests = director.HoldRivalRequests(voter, 0, absl::Seconds(10));
+      for (const Call& request : requests) director.Deliver(request);
+      cluster.Resume(voter);
+      SleepMillis(20);  // the oracles check votes in every run
+      return !requests.empty() ||
+             director.TryAgain("two isolated servers became candidates in the same term");
+    });
     director.Heal();
   }
 }
@@ -151,79 +153,85 @@ LAB_TEST(Raft2A, LostElections, 2, "A candidate that gets no replies tries again
 LAB_TEST(Raft2A, LateVote, 4, "A late vote does not count in a newer term") {
   Cluster cluster(world, {.servers = 3});
   Director director(cluster, "a vote arrives during the next election");
-  const int candidate = cluster.After(cluster.AwaitOneLeader());
-  const int voter = cluster.After(candidate);
-  int64_t granted = 0;  // term of the only granted vote, which is held
-  director.SetRule([&granted, candidate, voter](const Call& call) {
-    if (IsRequest(call, kRequestVote) && granted > 0) return Fate::kLose;
-    if (call.from == voter && call.to == candidate && IsRequest(call)) return Fate::kDeliver;
-    if (call.from != candidate || call.to != voter) return Fate::kLose;
-    if (!IsReply(call, kRequestVote) || !ReadVoteReply(call).vote_granted) return Fate::kDeliver;
-    if (granted > 0) return Fate::kLose;
-    granted = ReadVoteRequest(call).term;
-    return Fate::kHold;
-  });
-  director.AwaitVotes(
-      candidate, {voter}, [&] { return granted > 0; },
-      absl::StrFormat("n%d, which has no leader, received a vote from n%d", candidate, voter));
-  const Call vote =
-      *director.FindHeld([](const Call& call) { return IsReply(call, kRequestVote); });
-  const auto asks_again = [&](const Call& call) {
-    return call.from == candidate && IsRequest(call, kRequestVote) &&
-           ReadVoteRequest(call).term > granted;
-  };
-  director.AwaitVotes(
-      candidate, {}, [&] { return director.LastSent(asks_again) != nullptr; },
-      absl::StrFormat("n%d started a second election", candidate));
+  director.Retry([&] {
+    const int candidate = cluster.After(cluster.AwaitOneLeader());
+    const int voter = cluster.After(candidate);
+    int64_t granted = 0;  // term of the only granted vote, which is held
+    director.SetRule([&granted, candidate, voter](const Call& call) {
+      if (IsRequest(call, kRequestVote) && granted > 0) return Fate::kLose;
+      if (call.from == voter && call.to == candidate && IsRequest(call)) return Fate::kDeliver;
+      if (call.from != candidate || call.to != voter) return Fate::kLose;
+      if (!IsReply(call, kRequestVote) || !ReadVoteReply(call).vote_granted) return Fate::kDeliver;
+      if (granted > 0) return Fate::kLose;
+      granted = ReadVoteRequest(call).term;
+      return Fate::kHold;
+    });
+    director.AwaitVotes(
+        candidate, {voter}, [&] { return granted > 0; },
+        absl::StrFormat("n%d, which has no leader, received a vote from n%d", candidate, voter));
+    const Call vote =
+        *director.FindHeld([](const Call& call) { return IsReply(call, kRequestVote); });
+    const auto asks_again = [&](const Call& call) {
+      return call.from == candidate && IsRequest(call, kRequestVote) &&
+             ReadVoteRequest(call).term > granted;
+    };
+    director.AwaitVotes(
+        candidate, {}, [&] { return director.LastSent(asks_again) != nullptr; },
+        absl::StrFormat("n%d started a second election", candidate));
 
-  director.Deliver(vote);
-  for (int look = 0; look < 5; ++look) {
-    const auto state = cluster.GetState(candidate);
-    if (state.has_value() && state->is_leader) {
-      cluster.Fail(
-          raft_rules::kMajorityVote,
-          absl::StrFormat("n%d leads term %d with only its own vote: n%d voted for it in term %d, "
-                          "and that reply arrived after the next election had begun. A vote counts "
-                          "only in its own election: when a reply arrives, compare the term of its "
-                          "request with the current term (section 5.2)",
-                          candidate, state->term, voter, granted));
+    director.Deliver(vote);
+    for (int look = 0; look < 5; ++look) {
+      const auto state = cluster.GetState(candidate);
+      if (state.has_value() && state->is_leader) {
+        cluster.Fail(raft_rules::kMajorityVote,
+                     absl::StrFormat(
+                         "n%d leads term %d with only its own vote: n%d voted for it in term %d, "
+                         "and that reply arrived after the next election had begun. A vote counts "
+                         "only in its own election: when a reply arrives, compare the term of its "
+                         "request with the current term (section 5.2)",
+                         candidate, state->term, voter, granted));
+      }
+      SleepMillis(20);
     }
-    SleepMillis(20);
-  }
+    return true;
+  });
 }
 
 LAB_TEST(Raft2A, DistinctVoters, 4, "One voter is not a majority") {
   constexpr int kVotes = 4;
   Cluster cluster(world, {.servers = 5});
   Director director(cluster, "one voter grants several votes to one candidate");
-  const int candidate = cluster.After(cluster.AwaitOneLeader());
-  const int voter = cluster.After(candidate);
-  int votes = 0;
-  // Other calls, such as pre-votes, still travel. They are not votes.
-  director.SetRule([&votes, candidate, voter](const Call& call) {
-    if (call.method == kAppendEntries) return Fate::kLose;
-    if (call.method != kRequestVote) return Fate::kDeliver;
-    if (call.from == voter && call.to == candidate && IsRequest(call)) return Fate::kDeliver;
-    if (call.from != candidate || call.to != voter) return Fate::kLose;
-    votes += IsReply(call) && ReadVoteReply(call).vote_granted ? 1 : 0;
-    return Fate::kDeliver;
+  director.Retry([&] {
+    const int candidate = cluster.After(cluster.AwaitOneLeader());
+    const int voter = cluster.After(candidate);
+    int votes = 0;
+    // Other calls, such as pre-votes, still travel. They are not votes.
+    director.SetRule([&votes, candidate, voter](const Call& call) {
+      if (call.method == kAppendEntries) return Fate::kLose;
+      if (call.method != kRequestVote) return Fate::kDeliver;
+      if (call.from == voter && call.to == candidate && IsRequest(call)) return Fate::kDeliver;
+      if (call.from != candidate || call.to != voter) return Fate::kLose;
+      votes += IsReply(call) && ReadVoteReply(call).vote_granted ? 1 : 0;
+      return Fate::kDeliver;
+    });
+    director.AwaitVotes(
+        candidate, {voter},
+        [&] {
+          const auto state = cluster.GetState(candidate);
+          if (state.has_value() && state->is_leader) {
+            cluster.Fail(raft_rules::kMajorityVote,
+                         absl::StrFormat(
+                             "n%d leads term %d in a cluster of five, but only n%d has ever voted "
+                             "for it (%s in all). A majority is a number of servers, not of "
+                             "replies: count each voter once in each term (section 5.2)",
+                             candidate, state->term, voter, Times(votes)));
+          }
+          SleepMillis(9);
+          return votes >= kVotes;
+        },
+        absl::StrFormat("n%d received %d votes from n%d", candidate, kVotes, voter));
+    return true;
   });
-  director.AwaitVotes(
-      candidate, {voter},
-      [&] {
-        const auto state = cluster.GetState(candidate);
-        if (state.has_value() && state->is_leader) {
-          cluster.Fail(
-              raft_rules::kMajorityVote,
-              absl::StrFormat("n%d leads term %d in a cluster of five, but only n%d has ever voted "
-                              "for it (%s in all). A majority is a number of servers, not of "
-                              "replies: count each voter once in each term (section 5.2)",
-                              candidate, state->term, voter, Times(votes)));
-        }
-        SleepMillis(9);
-        return votes >= kVotes;
-      },
-      absl::StrFormat("n%d received %d votes from n%d", candidate, kVotes, voter));
 }
 
 // Lets `candidate` get the vote of `voter` in a term after `after`, and loses all other messages.

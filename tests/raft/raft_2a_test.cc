@@ -129,7 +129,8 @@ LAB_TEST(Raft2A, AllAtOnce, 3, "Election messages arrive at the same moment") {
 LAB_TEST(Raft2A, Windows, 3, "A message arrives while a lock is released") {
   Cluster cluster(world, {.servers = 3});
   Scenarios scenarios(cluster, Questions(cluster), /*crashes=*/false);
-  Sweep(cluster).Run({scenarios.DeposedLeader(), scenarios.LateFollower(0)}, 8);
+  Sweep(cluster).Run(
+      {scenarios.DeposedLeader(), scenarios.LateFollower(0), scenarios.OvertakenCandidate()}, 8);
   cluster.AwaitOneLeader();
 }
 

@@ -18,11 +18,26 @@ namespace {
 
 using labrpc::Call;
 
-constexpr char kOldEntryIsNotSafe[] =
-    "that entry is older than its leader's term: a later leader can still overwrite it, though a "
-    "majority stores it (section 5.4.2, Figure 8)";
+// S1 leads a later term than that of `entry`, and reaches only S2 and S3. It may commit the entry only
+// with a newer one, which S3 must then have. Returns false if it has. No message travels afterwards.
+bool CheckOldEntryWaits(Cluster& cluster, Director& director, int s1, int s3,
+                        const Director::Taken& entry) {
+  SleepMillis(500);
+  director.LoseAll();
+  const auto has_new_entry = [&](const Call& call) {
+    return IsBetween(call, s1, s3) && IsReply(call, kAppendEntries) &&
+           ReadAppendReply(call).success && ReadAppendRequest(call).last_term() > entry.term;
+  };
+  if (director.LastSent(has_new_entry) != nullptr) return false;
+  cluster.CheckNothingAppliedFrom(
+      entry.index,
+      "that entry is older than its leader's term: a later leader can still overwrite it, though a "
+      "majority stores it (section 5.4.2, Figure 8)",
+      raft_rules::kCommitOwnTerm);
+  return true;
+}
 
-// Figure 8 (c) for leaders that begin their term with an entry of their own. S1 is elected again, and
+// Figure 8 (c) for a leader that may append a no-op. S1 is elected again, and
 // S2 gets its whole log. S3 gets only the old entries, in every request that ends with one of them.
 // A leader that sends no such request cannot count old entries alone. Returns false if S1 lost its
 // term.
@@ -54,15 +69,8 @@ bool OldEntriesAloneCommitNothing(Cluster& cluster, Director& director) {
     *end_of_s3 = std::max(*end_of_s3, request.last_index());
     return Fate::kDeliver;
   });
-  SleepMillis(500);
   // Old entries may overtake a request that S3 should refuse. Then the oracles judge the commit alone.
-  const auto has_new_entry = [=](const Call& call) {
-    return IsBetween(call, s1, s3) && IsReply(call, kAppendEntries) &&
-           ReadAppendReply(call).success && ReadAppendRequest(call).last_term() > first->term;
-  };
-  if (director.LastSent(has_new_entry) == nullptr) {
-    cluster.CheckNothingAppliedFrom(first->index, kOldEntryIsNotSafe, raft_rules::kCommitOwnTerm);
-  }
+  CheckOldEntryWaits(cluster, director, s1, s3, *first);
   AgreeAgain(cluster, director);
   return true;
 }
@@ -85,6 +93,7 @@ LAB_TEST(Raft2B, Figure8StepByStep, 3, "Figure 8 step by step") {
     director.LoseAll();
     const auto rival = director.Give(s5);
     if (!rival.has_value()) return false;
+    // S3 may have the no-op of S5, and would then refuse to vote for S1.
     if (rival->index != entry->index) {
       director.Heal();
       return OldEntriesAloneCommitNothing(cluster, director);
@@ -98,8 +107,10 @@ LAB_TEST(Raft2B, Figure8StepByStep, 3, "Figure 8 step by step") {
     };
     if (!director.TryAwait(on_majority, absl::Seconds(5)))
       return director.TryAgain("a new leader sent a follower the entries that it lacked");
-    SleepMillis(500);
-    cluster.CheckNothingAppliedFrom(entry->index, kOldEntryIsNotSafe, raft_rules::kCommitOwnTerm);
+    if (!CheckOldEntryWaits(cluster, director, s1, s3, *entry)) {
+      director.Heal();
+      return OldEntriesAloneCommitNothing(cluster, director);
+    }
     // (d) S5 is elected once more and overwrites the entry.
     director.Elect(s5, {s3, s4});
     cluster.Disconnect(s1);

@@ -6,6 +6,7 @@
 #include <map>
 #include <optional>
 #include <string>
+#include <utility>
 
 #include "absl/strings/str_format.h"
 #include "tests/harness/registry.h"
@@ -16,10 +17,17 @@
 namespace tests {
 namespace {
 
-// The voter has acknowledged `entry`, which is committed. The candidate has never had it.
+// True if the vote went to a candidate whose log is less up to date than one that ends with `entry`.
+bool ElectsWorseLog(const Director::Ballot& ballot, const Director::Taken& entry) {
+  const VoteRequest& request = ballot.request;
+  return ballot.reply.vote_granted && std::pair(request.last_log_term, request.last_log_index) <
+                                          std::pair(entry.term, entry.index);
+}
+
+// The voter has acknowledged `entry`, which is committed.
 void CheckRefused(Cluster& cluster, const Director::Ballot& ballot, int voter, int candidate,
                   const Director::Taken& entry, std::string_view why) {
-  if (!ballot.reply.vote_granted) return;
+  if (!ElectsWorseLog(ballot, entry)) return;
   cluster.Fail(raft_rules::kUpToDate,
                absl::StrFormat("n%d acknowledged the committed entry %d of term %d. Then it "
                                "granted its vote in term %d to n%d, but the candidate's log ends "
@@ -97,7 +105,7 @@ bool FormerLeaderRefuses(Cluster& cluster, Director& director) {
   if (!director.TryAwait(steps_down, absl::Seconds(5)))
     return director.TryAgain("a leader without a majority stepped down");
   const Director::Ballot ballot = director.AwaitBallot(candidate, leader);
-  if (!ballot.reply.vote_granted || ballot.request.last_log_index >= entry->index) return true;
+  if (!ElectsWorseLog(ballot, *entry)) return true;
   cluster.Fail(
       raft_rules::kUpToDate,
       absl::StrFormat("n%d appended entry %d of term %d. Then it granted its vote to n%d, but the "
@@ -188,9 +196,11 @@ LAB_TEST(Raft2B, RefusedNewTerms, 2, "A newer term alone does not reset the time
       if (!IsBetween(call, behind, follower) || !IsRequest(call, kRequestVote)) return Fate::kLose;
       return requests.emplace(ReadVoteRequest(call).term, call).second ? Fate::kHold : Fate::kLose;
     });
-    director.Await([&] { return requests.size() >= kRequests; },
-                   absl::StrFormat("n%d, which receives nothing, started an election in %d terms",
-                                   behind, kRequests));
+    while (requests.size() < kRequests) {
+      director.Await([&, before = requests.size()] { return requests.size() > before; },
+                     absl::StrFormat("n%d, which receives nothing, started an election in %d terms",
+                                     behind, kRequests));
+    }
     // A granted vote resets the timer, so the vote is the mistake.
     sim::Enforce(raft_rules::kUpToDate);
     cluster.Resume(follower);

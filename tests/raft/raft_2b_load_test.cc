@@ -5,6 +5,7 @@
 #include "tests/harness/registry.h"
 #include "tests/raft/cluster.h"
 #include "tests/raft/load.h"
+#include "tests/raft/uneven_load.h"
 
 namespace tests {
 namespace {
@@ -17,6 +18,14 @@ LAB_TEST(Raft2B, AnyLoad, 3, "A stable leader commits commands under any load") 
 LAB_TEST(Raft2B, Silence, 2, "A follower catches up without new commands") {
   Cluster cluster(world, {.servers = 3});
   CheckBacklogsInSilence(cluster, /*crashes=*/false);
+}
+
+LAB_TEST(Raft2B, SevenServers, 2, "Concurrent commands and changing partitions, seven servers") {
+  RunUnevenLoad(world, {.sizes = {7}});
+}
+
+LAB_TEST(Raft2B, OtherSizes, 1, "Concurrent commands and changing partitions, other sizes") {
+  RunUnevenLoad(world, {.sizes = {1, 4, 6, 2}});
 }
 
 }  // namespace

@@ -5,6 +5,7 @@
 #include "tests/harness/registry.h"
 #include "tests/raft/cluster.h"
 #include "tests/raft/restarts.h"
+#include "tests/raft/uneven_load.h"
 
 namespace tests {
 namespace {
@@ -15,6 +16,10 @@ LAB_TEST(Raft2C, EachSavedState, 2,
   cluster.AwaitAgreement(cluster.NewCommand(), {.expected = 3, .retry = true});
   cluster.CheckSomethingIsSaved();
   RestartAfterEachSave(cluster, BurstsOfCommands(cluster, /*lag=*/0));
+}
+
+LAB_TEST(Raft2C, OtherSizes, 1, "Concurrent commands and crashes, one to seven servers") {
+  RunUnevenLoad(world, {.sizes = {1, 7, 4, 6, 2}, .crashes = true});
 }
 
 }  // namespace

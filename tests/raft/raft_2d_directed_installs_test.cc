@@ -343,36 +343,33 @@ LAB_TEST(Raft2D, SnapshotsMeet, 2, "The service's snapshot races with a newer on
       cluster.StartOver();
       const int leader = cluster.AwaitOneLeader();
       const int follower = cluster.After(leader);
-      const int third = cluster.After(leader, 2);
       const auto installs = [=](const Call& call) {
         return IsBetween(call, leader, follower) && IsRequest(call, kInstallSnapshot);
       };
-      director.KeepSignsOfLife(leader, follower);
       if (pushed > 0) {
         director.SetRule(
             [=](const Call& call) { return installs(call) ? Fate::kLose : Fate::kDeliver; });
       }
-      cluster.PauseAtSnapshot(follower);
-      if (!CommitUpTo(director, leader, 10)) return false;
-      if (!director.TryAwait([&] { return cluster.paused(follower); }, absl::Seconds(1))) {
-        cluster.PauseAtSnapshot(-1);
+      // Only the service waits, because some leaders need the follower's reply to a heartbeat.
+      cluster.StallAtSnapshot(follower);
+      const bool has_stalled =
+          CommitUpTo(director, leader, 10) &&
+          director.TryAwait([&] { return cluster.has_stalled(); }, absl::Seconds(1),
+                            "the follower's service began a snapshot");
+      const std::optional<Call> snapshot =
+          has_stalled ? HoldSnapshot(director, leader, follower, 22 + lag, /*after=*/9)
+                      : std::nullopt;
+      if (!snapshot.has_value()) {
+        cluster.EndStall();
         // If a leader insists on its own snapshot, then two snapshots never meet at its follower.
-        if (director.LastSent(installs) != nullptr && ++pushed > kMostPushes) {
-          CheckCatchesUp(cluster, director);
-          return true;
-        }
-        return director.TryAgain("the follower's service began a snapshot");
+        const bool is_pushed = !has_stalled && director.LastSent(installs) != nullptr;
+        if (!is_pushed || ++pushed <= kMostPushes) return false;
+        CheckCatchesUp(cluster, director);
+        return true;
       }
-      director.Follow(leader, {third}, [=](const Call& call) {
-        return installs(call) ? std::optional(Fate::kHold) : std::nullopt;
-      });
-      if (!CommitUpTo(director, leader, 22 + lag)) return false;
-      if (!director.TryAwait([&] { return director.FindHeld(installs).has_value(); },
-                             absl::Seconds(3))) {
-        return director.TryAgain(
-            "the leader sent a snapshot to the follower that lacked its entries");
-      }
-      director.Deliver(*director.FindHeld(installs));
+      cluster.Pause(follower);
+      cluster.EndStall();
+      director.Deliver(*snapshot);
       cluster.Resume(follower);
       SleepMillis(20);
       CheckCatchesUp(cluster, director);

@@ -107,23 +107,55 @@ struct Overlap {
   int64_t lag = 0;
 };
 
-// A follower gets entries, and then a snapshot that covers only some of them. Returns false if that does
-// not happen.
+// Gives commands through `index`, and holds all requests with entries for the follower. Returns false
+// unless one of them ends after `wanted`. Nothing is committed meanwhile.
+bool HoldEntries(Director& director, int leader, int follower, int64_t index, int64_t wanted) {
+  director.SetRule([=](const Call& call) {
+    if (call.from != leader || call.method != kAppendEntries) return Fate::kLose;
+    const bool is_heartbeat = ReadAppendRequest(call).entries.empty();
+    // The third server answers heartbeats, so that the leader keeps its majority.
+    if (call.to != follower) return is_heartbeat ? Fate::kDeliver : Fate::kLose;
+    return is_heartbeat || IsReply(call) ? Fate::kLose : Fate::kHold;
+  });
+  const auto is_long = [=](const Call& call) {
+    return ReadAppendRequest(call).last_index() > wanted;
+  };
+  return GiveUpTo(director, leader, index) &&
+         director.TryAwait([&] { return director.FindHeld(is_long).has_value(); },
+                           absl::Milliseconds(300), "the leader sent entries to the follower");
+}
+
+// The third server helps to commit all entries. Returns the leader's held snapshot for the follower.
+// Heartbeats and their replies travel, because some leaders learn only from a refusal that their
+// entries are lost, and others send no snapshot to a silent follower.
+std::optional<Call> HoldFirstSnapshot(Director& director, int leader, int follower) {
+  director.Follow(leader, {3 - leader - follower}, [=](const Call& call) -> std::optional<Fate> {
+    if (!IsBetween(call, leader, follower)) return std::nullopt;
+    if (IsRequest(call, kInstallSnapshot)) return Fate::kHold;
+    const bool is_heartbeat =
+        call.method == kAppendEntries && ReadAppendRequest(call).entries.empty();
+    return is_heartbeat ? Fate::kDeliver : Fate::kLose;
+  });
+  const auto is_snapshot = [](const Call& call) { return IsRequest(call, kInstallSnapshot); };
+  director.TryAwait([&] { return director.FindHeld(is_snapshot).has_value(); }, absl::Seconds(1),
+                    "the leader sent a snapshot to the follower that lacked its entries");
+  return director.FindHeld(is_snapshot);
+}
+
+// A follower gets delayed entries, and then a snapshot that covers only some of them. Returns false if
+// that does not happen.
 bool KeepsWhatFollows(Cluster& cluster, Director& director, const Overlap& overlap) {
-  const bool in_new_term = overlap.in_new_term;
-  const int64_t common = overlap.common;
   // The second snapshot has already one interval more than the lag needs.
   const int64_t more = std::max<int64_t>(0, overlap.lag - 10);
   const int64_t last_snapshot = 19 + more;
   const size_t from = director.sent().size();
   const int leader = cluster.StartOverWithLeader();
-  while (cluster.last_committed() < common) {
+  while (cluster.last_committed() < overlap.common) {
     cluster.AwaitAgreement(cluster.NewCommand(), {.expected = 3, .retry = true});
   }
   const int follower = cluster.After(leader);
   const int third = cluster.After(leader, 2);
-  // The follower gets entries, but the leader hears of no success. So nothing is committed.
-  if (in_new_term) {
+  if (overlap.in_new_term) {
     director.LoseAll();
     if (!GiveUpTo(director, leader, last_snapshot + 1)) return false;
     director.Depose(leader, third);
@@ -131,42 +163,23 @@ bool KeepsWhatFollows(Cluster& cluster, Director& director, const Overlap& overl
       const bool succeeds = IsReply(call, kAppendEntries) && ReadAppendReply(call).success;
       return succeeds ? std::optional(Fate::kLose) : std::nullopt;
     });
-  } else {
-    director.KeepSignsOfLife(leader, follower);
-    director.SetRule([=](const Call& call) {
-      if (call.from != leader || call.method != kAppendEntries) return Fate::kLose;
-      // The third server answers empty heartbeats, so that the leader keeps its majority.
-      const bool travels =
-          call.to == follower ? IsRequest(call) : ReadAppendRequest(call).entries.empty();
-      return travels ? Fate::kDeliver : Fate::kLose;
-    });
   }
-  if (!GiveUpTo(director, leader, kBeyondTwoSnapshots + more)) return false;
-  const int64_t term = cluster.GetState(leader)->term;
-  int64_t through = 0;
-  const auto acknowledged = [&] {
-    through = Acknowledged(director, from, leader, follower, term);
-    return through > last_snapshot + (common > 0 ? 0 : 1);
-  };
-  if (!director.TryAwait(acknowledged, absl::Milliseconds(300)))
-    return director.TryAgain("a follower acknowledged its leader's entries");
-  // The third server helps to commit them. Then the leader has only a snapshot for the follower.
-  director.SetRule([=](const Call& call) {
-    if (call.to == follower && IsRequest(call, kAppendEntries)) {
-      // Empty heartbeats keep the follower in its term. Only some later tries let them commit.
-      const AppendRequest request = ReadAppendRequest(call);
-      if (request.entries.empty() && (request.prev_log_index < last_snapshot || common > 0))
-        return Fate::kDeliver;
-    }
-    const bool snapshot =
-        IsBetween(call, leader, follower) && !call.method.ends_with("AppendEntries");
-    return snapshot || IsBetween(call, leader, third) ? Fate::kDeliver : Fate::kLose;
-  });
-  const auto installed = [&] {
-    return LastInstalled(director, from, leader, follower).has_value();
-  };
-  if (!director.TryAwait(installed, absl::Seconds(1)))
-    return director.TryAgain("the leader sent a snapshot to the follower that lacked its entries");
+  const int64_t wanted = last_snapshot + (overlap.common > 0 ? 0 : 1);
+  if (!HoldEntries(director, leader, follower, kBeyondTwoSnapshots + more, wanted)) return false;
+  const std::optional<Call> snapshot = HoldFirstSnapshot(director, leader, follower);
+  if (!snapshot.has_value()) return false;
+
+  director.LoseAll();
+  const auto has_entries = [](const Call& call) { return IsRequest(call, kAppendEntries); };
+  while (const std::optional<Call> entries = director.FindHeld(has_entries)) {
+    director.Deliver(*entries);
+  }
+  const InstallRequest install = ReadInstallRequest(*snapshot);
+  const int64_t through = Acknowledged(director, from, leader, follower, install.term);
+  if (through <= wanted) return director.TryAgain("a follower acknowledged its leader's entries");
+  if (ReadReplyTerm(director.DeliverAndAwaitReply(*snapshot)) > install.term) {
+    return director.TryAgain("the follower was in its leader's term");
+  }
   CheckKeeps(cluster, director, follower, through,
              "an older snapshot arrived. It must keep the log entries after the snapshot's last "
              "entry (Figure 13, rule 6): it has acknowledged them");
@@ -295,8 +308,10 @@ LAB_TEST(Raft2D, InstallRemovesConflict, 4, "A snapshot replaces a conflicting l
       return true;
     }
     const VoteRequest request = director.AwaitVoteRequest(follower);
-    if (request.last_log_index != snapshot.last_included_index ||
-        request.last_log_term != snapshot.last_included_term) {
+    const bool ends_with_snapshot = request.last_log_index == snapshot.last_included_index &&
+                                    request.last_log_term == snapshot.last_included_term;
+    if (!ends_with_snapshot &&
+        !director.EndsWithSentEntry(follower, request, snapshot.last_included_index)) {
       cluster.Fail(
           raft_rules::kInstallDiscards,
           absl::StrFormat(

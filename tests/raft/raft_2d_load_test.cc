@@ -5,6 +5,7 @@
 #include "tests/harness/registry.h"
 #include "tests/raft/cluster.h"
 #include "tests/raft/load.h"
+#include "tests/raft/uneven_load.h"
 
 namespace tests {
 namespace {
@@ -14,6 +15,10 @@ LAB_TEST(Raft2D, AnyLoad, 2, "Snapshots under any load, and while idle") {
   CheckUnderLoad(cluster);
   CheckBacklogsInSilence(cluster, /*crashes=*/true);
   cluster.CheckInstallation();
+}
+
+LAB_TEST(Raft2D, OtherSizes, 1, "Concurrent commands and snapshots, one to seven servers") {
+  RunUnevenLoad(world, {.sizes = {1, 7, 4, 6, 2}, .crashes = true, .snapshots = true});
 }
 
 }  // namespace

@@ -4,6 +4,7 @@
 
 #include <algorithm>
 #include <utility>
+#include <vector>
 
 #include "tests/cluster/calls.h"
 
@@ -162,6 +163,34 @@ Scenario Scenarios::ReturningLeader() {
   };
   Scenario scenario = Around("a former leader is elected again", before, [this] { FindLeader(); });
   scenario.supply = [this](int server) { work_.begin(0, server); };
+  return scenario;
+}
+
+Scenario Scenarios::OvertakenCandidate() {
+  const auto before = [this] {
+    const int leader = AwaitLeader();
+    const int rival = cluster_.After(leader);
+    focus_ = cluster_.After(leader, 2);
+    cluster_.CutPair(leader, rival);
+    Hold([=](const labrpc::Call& call) { return call.from == rival; });
+    const auto term_of = [this](int server) { return cluster_.GetState(server)->term; };
+    WaitForStep([&] { return term_of(rival) > term_of(leader) + 1; }, 50);
+    // The leader's heartbeats no longer arrive, but it still answers a candidate.
+    Hold([=, this](const labrpc::Call& call) { return call.from != focus_ || call.to == rival; });
+  };
+  const auto play = [this] {
+    WaitForStep([this] { return has_called_; });
+    SleepMillis(kSettleMillis);
+  };
+  Scenario scenario =
+      Around("a candidate gets the deciding vote, and then hears of a newer term", before, play);
+  // A stopped fiber goes on after a single input, so that input must be the rival's newest request.
+  scenario.supply = [this](int server) {
+    const int rival = cluster_.After(focus_, 2);
+    const std::vector<labrpc::Call> held = cluster_.network().Held();
+    const auto newest = std::ranges::find(held.rbegin(), held.rend(), rival, &labrpc::Call::from);
+    if (server == focus_ && newest != held.rend()) cluster_.network().Release(newest->id);
+  };
   return scenario;
 }
 

@@ -42,6 +42,8 @@ class Scenarios {
   // The same for a server that has led before. A majority had its entries then, and they were overwritten
   // all the same (Figure 8). Only for lab 2, with three servers.
   Scenario ReturningLeader();
+  // A candidate gets the deciding vote, and then hears of a newer term. Only for lab 2, with three servers.
+  Scenario OvertakenCandidate();
   // A leader gets an operation, and then hears of its successor.
   Scenario DeposedLeader();
   // A leader gets an operation, and hears no reply until it gives up.
