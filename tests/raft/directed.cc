@@ -62,6 +62,10 @@ Fate Director::Decide(const Call& call) {
   if (call.from == call.to) return Fate::kDeliver;  // as if the server had called a function
   const bool is_own = IsOwnRpcOfRaft(call.method, cluster_.is_steady());
   pre_votes_.Observe(call, is_own, cluster_.world().now());
+  // A server that needs no pre-votes for this election cannot be held back, so its rival goes now.
+  if (held_pre_vote_.has_value() && held_pre_vote_->to == call.from &&
+      IsRequest(call, kRequestVote))
+    ReleasePreVote();
   if (is_own && own_heartbeats_.Stops(call) && rule_) return Fate::kLose;
   const Rule& rule = is_own ? pre_vote_rule_ : rule_;
   const Fate fate = rule ? rule(call) : Fate::kDeliver;
@@ -86,6 +90,7 @@ void Director::SetRule(Rule rule) {
 void Director::Heal() {
   rule_ = {};
   pre_vote_rule_ = {};
+  held_pre_vote_.reset();
   early_request_.reset();
   signs_of_life_.clear();
   LoseHeld();
@@ -277,7 +282,8 @@ void Director::Retry(const std::function<bool()>& schedule) {
       cluster_.EndStall();
       cluster_.HealAll();
       cluster_.StartOver();
-      pre_votes_.Expect(/*pre_votes=*/tries % 2 == 0);
+      // Some schedules alternate between two plans, and each plan needs both expectations.
+      pre_votes_.Expect(/*pre_votes=*/tries / 2 % 2 == 0);
     }
     Forget();
   }

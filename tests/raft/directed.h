@@ -246,6 +246,7 @@ class Director {
   Fate Decide(const labrpc::Call& call);
   // Runs one try of Retry().
   bool Try(const std::function<bool()>& schedule);
+  void ReleasePreVote();
   bool MixesPreVotes() const;
   bool MayAbandonTry() const;
   [[noreturn]] void AbandonTry(std::string_view what);
@@ -266,6 +267,8 @@ class Director {
   OwnHeartbeats own_heartbeats_{cluster_};
   Rule rule_;
   Rule pre_vote_rule_;
+  std::optional<labrpc::Call>
+      held_pre_vote_;  // a reply that LetStandTogether keeps from its candidate
   PreVoteWatch pre_votes_;
   const sim::Fiber* retrying_ = nullptr;       // the fiber that is within Retry()
   std::optional<labrpc::Call> early_request_;  // held by LetStandEarly()

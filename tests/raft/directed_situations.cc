@@ -440,18 +440,22 @@ void Director::HoldBack(int server) {
 
 void Director::LetStandTogether(int one, int other) {
   if (!has_pre_votes()) return;
-  pre_vote_rule_ = [=, this, first = std::optional<Call>()](const Call& call) mutable {
+  pre_vote_rule_ = [=, this](const Call& call) {
     if (!IsBetween(call, one, other) && !IsBetween(call, other, one)) return Fate::kLose;
     if (IsRequest(call)) return Fate::kDeliver;
-    if (!first.has_value() || first->from == call.from) {
-      first = call;
+    if (!held_pre_vote_.has_value() || held_pre_vote_->from == call.from) {
+      held_pre_vote_ = call;
       return Fate::kHold;
     }
-    sim::World& world = cluster_.world();
-    world.At(world.now(), [this, id = first->id] { cluster_.network().Release(id); });
-    first.reset();
+    ReleasePreVote();
     return Fate::kDeliver;
   };
+}
+
+void Director::ReleasePreVote() {
+  sim::World& world = cluster_.world();
+  world.At(world.now(), [this, id = held_pre_vote_->id] { cluster_.network().Release(id); });
+  held_pre_vote_.reset();
 }
 
 std::map<int64_t, Call> Director::LetStandEarly(int candidate, int leader, size_t terms) {
