@@ -74,6 +74,13 @@ class Shrinker {
       }
       if (chunk == 1) break;
     }
+    if constexpr (HasContradictions<M>) {
+      const auto contradicts = [&](size_t i) {
+        return model_.Contradict(history_[culprit], history_[i]);
+      };
+      const auto nearest = std::find_if(part_.begin() + 1, part_.end(), contradicts);
+      if (kept_.size() > 2 && nearest != part_.end()) kept_ = {culprit, *nearest};
+    }
     std::sort(kept_.begin(), kept_.end(), [&](size_t x, size_t y) {
       return std::pair(history_[x].call_ns, x) < std::pair(history_[y].call_ns, y);
     });

@@ -28,6 +28,8 @@ namespace linearizability {
 //   Hash(state)                 Equal for equal states, and almost never for different states.
 // Optional, for an object made of independent parts (locality, Herlihy and Wing, section 3.2):
 //   Part(input)                 The name of the part: the key. No operation uses two parts.
+// Optional, for an object with so many states that the search finds no small witness (explain.h):
+//   Contradict(one, other)      True only if no history has these two operations of one part.
 template <typename M>
 concept Model = requires(const M model, const typename M::State state,
                          const typename M::Input input, const typename M::Output output) {
@@ -50,6 +52,11 @@ concept HasParts = requires(const M model, const typename M::Input input) {
 
 template <typename M>
 using OperationOf = Operation<typename M::Input, typename M::Output>;
+
+template <typename M>
+concept HasContradictions = requires(const M model, const OperationOf<M> operation) {
+  { model.Contradict(operation, operation) } -> std::same_as<bool>;
+};
 
 template <typename M>
 using History = HistoryOf<OperationOf<M>>;

@@ -3,6 +3,7 @@
 #include "linearizability/versioned_kv_model.h"
 
 #include <string_view>
+#include <tuple>
 
 #include "absl/strings/str_cat.h"
 #include "linearizability/kv_model.h"
@@ -15,7 +16,36 @@ using Outcome = VersionedKvOutput::Outcome;
 // The answer of a Put that finds this version and does not write.
 Outcome RefusalOf(uint64_t found) { return found == 0 ? Outcome::kNoKey : Outcome::kVersion; }
 
+// What an answer proves about the key at the moment when its operation took effect.
+struct Proof {
+  uint64_t before = 0;  // versions
+  uint64_t after = 0;
+  std::string_view value;  // afterwards
+};
+
+std::optional<Proof> ProofOf(const OperationOf<VersionedKvModel>& operation) {
+  const auto& [input, output] = std::tie(operation.input, operation.output);
+  if (!operation.return_ns.has_value()) return std::nullopt;
+  if (output.outcome == Outcome::kNoKey) return Proof();
+  if (output.outcome != Outcome::kOk) return std::nullopt;
+  if (input.kind == VersionedKvInput::Kind::kGet)
+    return Proof{output.version, output.version, output.value};
+  return Proof{input.version, input.version + 1, input.value};
+}
+
 }  // namespace
+
+// A version never decreases, and has one writer and one value.
+bool VersionedKvModel::Contradict(const Operation<Input, Output>& one,
+                                  const Operation<Input, Output>& other) const {
+  const std::optional<Proof> ones = ProofOf(one);
+  const std::optional<Proof> others = ProofOf(other);
+  if (!ones.has_value() || !others.has_value()) return false;
+  if (one.return_ns < other.call_ns && ones->after > others->before) return true;
+  if (other.return_ns < one.call_ns && others->after > ones->before) return true;
+  const bool have_both_written = ones->before != ones->after && others->before != others->after;
+  return ones->after == others->after && (have_both_written || ones->value != others->value);
+}
 
 std::optional<VersionedKvModel::State> VersionedKvModel::Step(const State& state,
                                                               const Input& input,

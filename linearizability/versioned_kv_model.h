@@ -53,6 +53,7 @@ class VersionedKvModel {
   bool IsReadOnly(const Input& input, const Output* output) const;
   Fingerprint Hash(const State& state) const;
   std::string Part(const Input& input) const { return input.key; }
+  bool Contradict(const Operation<Input, Output>& one, const Operation<Input, Output>& other) const;
   std::string Call(const Input& input) const;
   std::string Result(const Input& input, const Output& output) const;
 };

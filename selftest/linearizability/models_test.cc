@@ -122,6 +122,37 @@ TEST(Models, Lock) {
       "TryAcquire(2) by client 2 found the lock taken, which no other operations can explain.");
 }
 
+// Ten clients race for each of 300 versions, and then one more operation gets a wrong answer.
+TEST(Models, AVersionedWitnessIsSmallHoweverManyClientsRace) {
+  using Kind = VersionedKvInput::Kind;
+  using Outcome = VersionedKvOutput::Outcome;
+  History<VersionedKvModel> races;
+  for (int64_t version = 0; version < 300; ++version) {
+    for (int client = 0; client < 10; ++client) {
+      races.push_back({.client = client,
+                       .input = {Kind::kPut, "x", absl::StrCat(client, "/", version + 1),
+                                 static_cast<uint64_t>(version)},
+                       .output = {client == 0 ? Outcome::kOk : Outcome::kVersion},
+                       .call_ns = 10 * version,
+                       .return_ns = 10 * version + 5});
+    }
+  }
+  const VersionedKvInput get{.key = "x"};
+  const std::pair<VersionedKvInput, VersionedKvOutput> wrong_answers[] = {
+      {get, {.value = "0/289", .version = 289}},
+      {get, {.value = "7/300", .version = 300}},
+      {get, {.outcome = Outcome::kNoKey}},
+      {{Kind::kPut, "x", "again", 299}, {}}};
+  for (const auto& [input, output] : wrong_answers) {
+    History<VersionedKvModel> history = races;
+    history.push_back(
+        {.client = 0, .input = input, .output = output, .call_ns = 5000, .return_ns = 5005});
+    const Report report = Check(VersionedKvModel(), history);
+    EXPECT_EQ(report.verdict, Verdict::kIllegal);
+    EXPECT_THAT(report.witness, testing::ElementsAre(testing::_, races.size()));
+  }
+}
+
 TEST(Models, VersionedKeyValue) {
   using Kind = VersionedKvInput::Kind;
   using Outcome = VersionedKvOutput::Outcome;
