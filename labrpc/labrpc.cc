@@ -122,10 +122,7 @@ class Endpoint {
                         "needs a Handle(), and its service a Serve(), when the server is built",
                         machine_->id(), method,
                         known.empty() ? "nothing" : absl::StrJoin(known, ", ")));
-    failure.diagnosis = {.step =
-                             "Check that the service's constructor calls Handle() for each method "
-                             "before Serve(). Then check that the caller uses the same names.",
-                         .servers = {machine_->id()}};
+    failure.diagnosis = {.servers = {machine_->id()}, .is_complete = true};
     sim::Fail(std::move(failure));
   }
 

@@ -18,15 +18,23 @@
 
 namespace sim {
 
+// A key, slot or similar part of the servers' state. A report shows its history (world/object_history.h).
+struct StateObject {
+  std::string kind = {};       // "slot"
+  std::string subscript = {};  // as in the servers' containers: `3`, or `"k"` with its quotes
+};
+
 // The facts about a failure, and a guess at its cause.
 struct Diagnosis {
   std::vector<std::string> seen = {};  // whole sentences that are certainly true
-  std::string step = {};               // the guess; if it is empty, the rule's `where` is used
-  std::vector<int> servers = {};       // a report shows the events of these nodes; empty: of all
-  std::vector<int64_t> acts = {};      // a report shows the code behind these (world/acts.h)
-  Nanos until = kNever;  // the wrong result existed by then, so no later event is its cause
+  std::string step = {};           // the guess (world/guess.h); if it is empty, that of the rule
+  std::vector<int> servers = {};   // whose steps and events a report shows; the main one first
+  std::vector<int64_t> acts = {};  // a report shows the code behind these (world/acts.h)
+  Nanos until = kNever;      // the wrong result existed by then, so no later event is its cause
+  StateObject object = {};   // that is wrong or stuck, if any
+  bool is_complete = false;  // no Diagnoser may add to it
 
-  bool empty() const { return seen.empty() && step.empty(); }
+  bool empty() const { return seen.empty() && step.empty() && !is_complete; }
 };
 
 struct Failure {

@@ -351,11 +351,9 @@ void Machine::Suspend(WaitKind kind, Place place, const Mutex* mutex) {
     Failure failure = FailureOf(run_rules::kInterface);
     failure.message = absl::StrFormat(
         "n%d made a remote call while booting; a server receives messages only after its "
-        "constructors have returned, so this call would wait forever",
+        "constructors have returned, so this call would wait forever. Make the call on a new fiber",
         id_);
-    failure.diagnosis = {
-        .step = "Move the call out of the constructor in the backtrace, or make it on a new fiber.",
-        .servers = {id_}};
+    failure.diagnosis = {.servers = {id_}, .is_complete = true};
     failure.backtrace = CaptureBacktrace();
     Fail(std::move(failure));
   }

@@ -14,54 +14,40 @@ using enum Verdict;
 // clang-format off
 inline constexpr Rule kNoCrash{"run.no-crash", kCrash, "all", "Raftlab",
     "Servers and clients do not crash or throw uncaught exceptions. Each fiber has a stack of {0} "
-    "KiB.", {256}, {},
-    "Check the values that the crashing code reads, and the code that last set them."};
+    "KiB.", {256}};
 inline constexpr Rule kNoHang{"run.no-hang", kHang, "all", "Raftlab",
     "A fiber computes for less than {0} s of CPU time between waits. It locks or waits at most "
-    "{1} times per virtual second.", {2, 100'000}, {},
-    "Check that the running loop can end, or that it waits in each iteration."};
+    "{1} times per virtual second.", {2, 100'000}};
 inline constexpr Rule kRealTime{"run.real-time", kHang, "all", "Raftlab",
     "A run takes less than {0} s of CPU time. In the grader it also takes less than {1} s of real "
     "time, and no server blocks the simulator for {2} s. Waiting for a CPU does not count.",
-    {40, 30, 25}, {},
-    "Look for a loop that repeats a call without a pause, or for state that grows without bound."};
+    {40, 30, 25}};
 inline constexpr Rule kNoDeadlock{"run.no-deadlock", kDeadlock, "all", "Raftlab",
     "Fibers do not wait for each other in a cycle, and no fiber locks a mutex that it already "
-    "holds.", {}, {},
-    "Check that no function locks a mutex that its caller holds, and that no fiber holds a mutex "
-    "while it waits for another fiber."};
+    "holds."};
 inline constexpr Conduct kNoRace{"run.no-race", kContract, "all", "the C++ standard",
     "Two fibers do not access the same memory without a lock if either one writes. A data race is "
-    "only a warning, unless your course enforces this rule.", {}, {},
-    "Check that both accesses hold the same mutex."};
+    "only a warning, unless your course enforces this rule."};
 inline constexpr Rule kRepeatable{"run.repeatable", kNondeterministic, "all", "Raftlab",
-    "The same seed gives the same run.", {}, {},
-    "Look for an uninitialised variable, a global variable, or a loop over a hash map."};
+    "The same seed gives the same run."};
 inline constexpr Rule kInterface{"run.interface", kContract, "all", "Raftlab",
     "A program uses the network only through labrpc/. It uses locks, threads and sim/ as their "
     "headers specify. Every SIM_REQUIRE condition holds. Servers do not share memory or exit. A "
-    "run prints at most {0} MiB.", {16}, {},
-    "Check that the failing call meets the requirements in that function's header."};
+    "run prints at most {0} MiB.", {16}};
 inline constexpr Rule kLoads{"run.loads", kContract, "all", "Raftlab",
-    "The grader can load the program and initialise its global variables.", {}, {},
-    "Check the initialisers of global variables, and the libraries that the code calls."};
+    "The grader can load the program and initialise its global variables."};
 inline constexpr Rule kResources{"run.resources", kBudget, "all", "Raftlab",
     "A message is at most {0} MiB. All servers together use at most {1} MiB of memory. A server "
-    "causes at most {2} warnings, and has at most {3} fibers.", {4, 768, 1'000, 10'000}, {},
-    "Look for a loop that keeps starting fibers or adding data."};
+    "causes at most {2} warnings, and has at most {3} fibers.", {4, 768, 1'000, 10'000}};
 inline constexpr Rule kLength{"run.length", kLiveness, "all", "Raftlab",
-    "A test ends within {0} s of virtual time.", {120}, {},
-    "Look for a wait that ends only by timing out, or for work that is repeated needlessly."};
+    "A test ends within {0} s of virtual time.", {120}};
 inline constexpr Rule kAtOnce{"run.at-once", kContract, "all", "Raftlab",
     "A function that must return immediately takes at most {0}. If the test slows the disk, the "
-    "limit grows by the time of {1} saves.", {absl::Milliseconds(100), 100}, {},
-    "Check that no fiber holds the mutex while it sleeps, calls a server or sends to a channel."};
+    "limit grows by the time of {1} saves.", {absl::Milliseconds(100), 100}};
 inline constexpr Rule kGivenReports{"run.given-reports", kContract, "all", "Raftlab",
-    "The given files report events to the tests. Your own code does not send such reports.", {}, {},
-    "Check that the given files are unchanged."};
+    "The given files report events to the tests. Your own code does not send such reports."};
 inline constexpr Rule kNoCallToClient{"run.no-call-to-client", kContract, "all", "Raftlab",
-    "Clients call servers. Nothing calls a client.", {}, {},
-    "Check the list of servers from which the caller takes its ClientEnd."};
+    "Clients call servers. Nothing calls a client."};
 // clang-format on
 
 }  // namespace sim::run_rules

@@ -2,6 +2,8 @@
 
 #include "sim/variable_hooks.h"
 
+#include <algorithm>
+#include <array>
 #include <atomic>
 #include <string_view>
 #include <utility>
@@ -21,6 +23,14 @@ namespace {
 // Signal handlers use both variables.
 std::atomic<bool> g_is_in_recorder = false;
 std::atomic<void (*)()> g_action_after_recorder = nullptr;
+
+// A ring of the addresses that the running fiber has read in its turn.
+struct Reads {
+  std::array<const void*, 1024> addresses = {};
+  size_t count = 0;
+  bool is_kept = false;
+};
+Reads g_reads;
 
 // After a wait for a lock or for the disk, and after a preemption, a fiber continues its earlier work.
 bool IsOnlyDelayed(const Fiber& fiber) {
@@ -59,7 +69,22 @@ void RunOutsideOfRecorder(void (*action)()) {
   RecorderCall()->BeforeWrite(address, bytes, frame);
 }
 
+[[gnu::noinline]] void RecordRead(const void* address) {
+  if (!g_reads.is_kept) g_reads.addresses[g_reads.count++ % g_reads.addresses.size()] = address;
+}
+
+void KeepLastReads() { g_reads.is_kept = true; }
+
+std::vector<const void*> LastReads() {
+  const size_t ring = g_reads.addresses.size();
+  std::vector<const void*> latest_first;
+  for (size_t age = 1; age <= std::min(g_reads.count, ring); ++age)
+    latest_first.push_back(g_reads.addresses[(g_reads.count - age) % ring]);
+  return latest_first;
+}
+
 void RecordTurn(const Fiber* fiber) {
+  if (!g_reads.is_kept) g_reads.count = 0;
   const Fiber* const last = CurrentFiber();
   const bool is_delayed = last != nullptr && last->waits != WaitKind::kCall && IsOnlyDelayed(*last);
   if (fiber == nullptr) return RecorderCall()->BeginTurn({.is_last_fiber_delayed = is_delayed});

@@ -9,6 +9,7 @@
 #define RAFTLAB_SIM_VARIABLE_HOOKS_H_
 
 #include <cstddef>
+#include <vector>
 
 #include "sim/fiber.h"
 #include "sim/variable_recorder.h"
@@ -48,6 +49,18 @@ void RecordTurn(const Fiber* fiber);
     RecordWrite(address, bytes, __builtin_frame_address(0));
   }
 }
+
+void RecordRead(const void* address);
+// Call this before the bytes are read.
+[[gnu::always_inline]] inline void NoteRead(const void* address) {
+  if (g_recorder != nullptr) [[unlikely]] {
+    RecordRead(address);
+  }
+}
+// A failure calls this. The code that handles it may pass hooks, too.
+void KeepLastReads();
+// The last addresses that the turn had read by then, latest first.
+std::vector<const void*> LastReads();
 
 // `fiber` runs next. It is null at the end of a step.
 inline void NoteTurn(const Fiber* fiber) {

@@ -55,6 +55,14 @@ struct Detail {
   std::string value = {};  // the new one, if it has replaced another as a whole
 };
 
+// The message that a fiber works on.
+struct Trigger {
+  Input::Kind kind = Input::Kind::kRequest;
+  uint64_t message = 0;  // its number in the log; 0 for a timer, or for a call of the test
+};
+
+inline constexpr char kPlaceOfConstructor[] = "(the constructor)";
+
 // One change of one field (variables/changes.h). A constructor writes all fields.
 struct Write {
   NodeId node = 0;
@@ -71,6 +79,13 @@ struct Write {
   std::span<const Detail> details;
   std::string_view place;  // the student's statement; empty for a power cut
   std::string_view cause;
+  Trigger trigger;
+};
+
+// A number, flag or string of a root object, at any depth.
+struct Leaf {
+  std::string_view path;  // empty if there is none
+  std::string_view text;
 };
 
 // A *leaf* is a value without parts, at any depth: `shards_[3].values["k"]`. These events list the changes of
@@ -164,9 +179,14 @@ class Recorder {
   // ends. REQUIRES: Finish() was called, and the query is of the kind kPicture or kWrites.
   virtual std::span<const Write> Writes() = 0;
 
-  // Records LeafEvents in place of Writes, and does not look into classes with these names.
-  // REQUIRES: there is no root yet.
-  virtual void TraceLeaves(std::span<const std::string_view> opaque_classes) = 0;
+  // These two have the same requirement. The first has no change, only the context of the last turn.
+  virtual Write LastTurn() = 0;
+  virtual Leaf LeafAt(NodeId node, const void* address) = 0;
+
+  // Does not look into classes with this name. REQUIRES: there is no root yet.
+  virtual void MakeOpaque(std::string_view class_name) = 0;
+  // Also records LeafEvents. REQUIRES: there is no root yet.
+  virtual void TraceLeaves() = 0;
   virtual void NoteOutput(std::string_view name, std::string_view bytes) = 0;
   // Valid until the process ends. REQUIRES: Finish() was called.
   virtual std::span<const LeafEvent> Leaves() = 0;

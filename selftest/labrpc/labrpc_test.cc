@@ -74,7 +74,7 @@ TEST(Contract, AnUnknownMethodListsTheKnownOnes) {
       result.message,
       HasSubstr("n1 received a call to \"Echo.Thrice\", but has handlers only for: Echo.Length, "
                 "Echo.Slow, Echo.Text, Echo.Twice, Echo.Zeros"));
-  EXPECT_THAT(result.diagnosis.step, HasSubstr("Check that the service's constructor"));
+  EXPECT_THAT(result.message, HasSubstr("needs a Handle()"));
 }
 
 TEST(Contract, ArgumentsOfAnotherTypeAreNamed) {

@@ -19,6 +19,9 @@
 #include "sim/mutex.h"
 #include "sim/sim.h"
 #include "sim/world/diagnoser.h"
+#include "sim/world/fiber_lists.h"
+#include "sim/world/guess.h"
+#include "sim/world/message_log.h"
 
 namespace sim {
 namespace {
@@ -41,9 +44,8 @@ TEST(Report, SaysWhatHappenedWhereAndHowToSeeItAgain) {
   const std::string report =
       FormatReport(RunScenario(scenario), "Raft2A.InitialElection", scenario.options,
                    "./lab replay Raft2A.InitialElection --seed 17");
-  EXPECT_THAT(report,
-              HasSubstr("crash: Raft2A.InitialElection, seed 17, fifo schedule, at 0.250 s of "
-                        "virtual time\n  \"main\" on n0 used a null pointer.\n"));
+  EXPECT_THAT(report, HasSubstr("crash: Raft2A.InitialElection, seed 17, at 0.250 s of "
+                                "virtual time\n  \"main\" on n0 used a null pointer.\n"));
   EXPECT_THAT(report, HasSubstr("  rule run.no-crash (Raftlab):\n    Servers and clients"));
   EXPECT_THAT(report, HasSubstr("where it happened:\n    selftest/sim/report_test.cc:"));
   EXPECT_THAT(report, HasSubstr("n0  ROLE  follower -> candidate term=1"));
@@ -178,6 +180,43 @@ TEST(Report, HasAtMostSixtyLinesAndKeepsTheReplay) {
   EXPECT_LE(std::ranges::count(report, '\n'), 60) << report;
   EXPECT_THAT(report, HasSubstr("detail 0 (and 999 like it)"));
   EXPECT_THAT(report, testing::EndsWith("  replay: again\n"));
+}
+
+TEST(Report, AGuessComesFromTheRuleOrFromATable) {
+  static constexpr Rule kPlain{"lab.plain", Verdict::kSafety, "", "here", "It holds."};
+  static constexpr Rule kOwn{"lab.own", Verdict::kSafety, "", "here", "It holds.", {},
+                             {},        "Its own hint."};
+  static constexpr RuleGuess kTable[] = {{kPlain, {{"the timer", "the handler"}, "Both reset it."}},
+                                         {kOwn, {{"the timer"}}}};
+  const auto guess_for = [](const Rule& rule, bool has_table) {
+    const auto body = [&](World&) {
+      if (has_table) AddGuesses(kTable);
+      Fail(rule, "broken");
+    };
+    return RunInChild({}, body).diagnosis.step;
+  };
+  EXPECT_EQ(guess_for(kPlain, false), "");
+  EXPECT_EQ(guess_for(kPlain, true), "the timer, or the handler. Both reset it.");
+  EXPECT_EQ(guess_for(kOwn, true), "Its own hint.");
+}
+
+TEST(Report, ADeadlockShowsEachWaitOnce) {
+  const std::string holder = "; \"a\" has held it since x.cc:1, and waits to send at x.cc:2";
+  const std::string waiter = "\"b\" waits for a mutex, at x.cc:9, for 1.000 s" + holder;
+  const std::string sender = "\"a\" waits to send, at x.cc:2, for 2.000 s";
+  const std::string other = "\"c\" waits for a mutex, at x.cc:90, for 0.500 s";
+  EXPECT_THAT(DistinctWaits({sender, waiter, waiter, other + holder, other + holder},
+                            "deadlock: " + waiter),
+              testing::ElementsAre(sender, other));
+}
+
+TEST(Report, TheFieldsOfALongMessageKeepTheirNumbers) {
+  const char* const message =
+      R"(Args{term: 2, entries: [E{text: "a, b"}, E{text: "}"}, ... 5 more], data: "0123456789012345678", commit: 7})";
+  EXPECT_EQ(variables::FieldsWithin(message, 64),
+            R"(term=2 entries=[7 items] data="0123456789012345678" commit=7)");
+  EXPECT_EQ(variables::FieldsWithin(message, 52),
+            R"(term=2 entries=[7 items] data="012345678... commit=7)");
 }
 
 [[gnu::noinline]] void Refuse(const std::vector<std::string>& words) {

@@ -1,23 +1,38 @@
 #!/usr/bin/env python3
 # Part of Raftlab, under the MIT License (see LICENSE).
-"""In a Raft with several bugs, each failure gets its own evidence (tests/oracles/diagnosis/inspector.h)."""
+"""In a Raft with several bugs, each failure gets its own evidence, whatever the names of its fields and functions."""
 
+import codecs
 import json
 import os
 import re
 import subprocess
+import tempfile
 import unittest
 from pathlib import Path
 
+from grading.known_bugs.solutions import solution_of
+from handout.cxx import declarations_of
+from handout.labs import lab_in
+
 BUILD = Path(os.environ["RAFTLAB_BUILD"])
+ZOO = Path(__file__).parent / "unfinished"
+
+
+def built(zoo):
+    build = [BUILD / "grading/raftlab_staff", "mutants", "--build-only", "--zoo", zoo]
+    return subprocess.check_output(build, text=True).splitlines()[-1]
+
+
+def with_other_names(text, names):
+    """The cipher is its own inverse, and keeps the length of each name."""
+    return re.sub(r"\w+", lambda word: codecs.encode(word[0], "rot13") if word[0] in names else word[0], text)
 
 
 class EvidenceTest(unittest.TestCase):
     @classmethod
     def setUpClass(cls):
-        build = [BUILD / "grading/raftlab_staff", "mutants", "--build-only", "--zoo",
-                 Path(__file__).parent / "unfinished"]
-        cls.library = subprocess.check_output(build, text=True).splitlines()[-1]
+        cls.library = built(ZOO)
 
     def output(self, test, seed, *words, verb="--replay", **variables):
         command = [BUILD / "grading/raft_tests_loaded", "--server", self.library,
@@ -25,9 +40,31 @@ class EvidenceTest(unittest.TestCase):
         return subprocess.run(command, env=os.environ | variables, capture_output=True, text=True, check=False).stdout
 
     def evidence(self, test, seed):
-        """Returns the text of each section by its kind, and the options."""
+        """Returns the text of all sections of each kind, and the options."""
         found = json.loads(self.output(test, seed, "--evidence"))
-        return {section["kind"]: "\n".join(section["lines"]) for section in found["sections"]}, found["options"]
+        texts = {}
+        for section in found["sections"]:
+            texts[section["kind"]] = texts.get(section["kind"], "") + "".join(line + "\n" for line in section["lines"])
+        return texts, found["options"]
+
+    def test_other_names_get_the_same_evidence(self):
+        lab = lab_in("raft")
+        files = solution_of(next(ZOO.rglob("*.bug")), lab, lab.reference()).files
+        declarations = [it for text in files.values() for it in declarations_of(text)]
+        names = {it.short_name for it in declarations if it.access == "private" and it.name.startswith("Raft::")}
+        names |= {"current_term", "voted_for", "next_index", "match_index", "TruncateFrom", "CompactThrough"}
+        names -= set(re.findall(r"\w+", " ".join(lab.given_files().values())))
+        self.assertLessEqual({"commit_index_", "last_applied_", "votes_", "next_index", "HandleAppendReply"}, names)
+        runs = [("Raft2A.ManyElections", 1), ("Raft2B.Swarm", 1), ("Raft2B.Swarm", 5), ("Raft2D.Swarm", 7)]
+        expected = [with_other_names(self.evidence(*run)[0]["writes"], names) for run in runs]
+        with tempfile.TemporaryDirectory() as zoo:
+            folder = Path(zoo, "raft/variants/renamed")
+            folder.mkdir(parents=True)
+            (folder / "about.txt").write_text("The same Raft with other names.\n")
+            for path, text in files.items():
+                (folder / Path(path).name).write_text(with_other_names(text, names))
+            self.library = built(zoo)
+        self.assertEqual([self.evidence(*run)[0]["writes"] for run in runs], expected)
 
     def test_a_forgotten_vote_is_the_cause_of_a_second_vote(self):
         sections, options = self.evidence("Raft2A.ManyElections", 1)

@@ -52,6 +52,7 @@ bool HoldsFillPattern(const void* at) {
 template <size_t kBytes>
 [[gnu::always_inline]] inline void NoteRead(void* at) {
   if (g_checked == nullptr) return;
+  variables::NoteRead(at);
   g_has_just_read_pattern = false;
   if (HoldsFillPattern<kBytes>(at)) return TouchPattern(at, kBytes, __builtin_return_address(0));
   Note(at, kBytes, /*is_write=*/false);

@@ -203,7 +203,8 @@ std::vector<Write> WritesIn(const History& history) {
                       .container = field.container,
                       .details = field.details,
                       .place = context.place,
-                      .cause = context.cause});
+                      .cause = context.cause,
+                      .trigger = context.trigger});
   }
   return writes;
 }

@@ -16,13 +16,14 @@ void Causes::Deliver(const Delivery& delivery) {
   if (delivery.kind == Input::Kind::kReply) event = "the reply to " + event;
   if (delivery.kind == Input::Kind::kLost) event = "the failure of " + event;
   event += delivery.kind == Input::Kind::kLost ? " to n" : " from n";
-  waiting_[{delivery.node, delivery.kind, delivery.input}] = event + std::to_string(delivery.peer);
+  waiting_[{delivery.node, delivery.kind, delivery.input}] = {event + std::to_string(delivery.peer),
+                                                              {delivery.kind, delivery.message}};
 }
 
 // The test's own line passes no network. A reply on that line, such as a disk's, is no new cause.
 void Causes::TakeInput(const Turn& turn, Input::Kind kind, uint64_t id, std::string_view method) {
   if (const auto delivered = waiting_.extract({turn.node, kind, id})) {
-    of_fiber_[turn.fiber] = {delivered.mapped()};
+    of_fiber_[turn.fiber] = delivered.mapped();
   } else if (kind == Input::Kind::kRequest) {
     of_fiber_[turn.fiber] = {WithoutService(method) + " from the test"};
   }
@@ -31,7 +32,9 @@ void Causes::TakeInput(const Turn& turn, Input::Kind kind, uint64_t id, std::str
 void Causes::WakeByTimer(const void* fiber) { of_fiber_[fiber] = {.is_own_timer = true}; }
 
 void Causes::WakeBy(const Turn& waker, const void* fiber) {
-  of_fiber_[fiber] = {.event = waker.node != kJudge ? EventOf(waker) : "", .is_inherited = true};
+  Cause cause = waker.node != kJudge ? Cause{EventOf(waker), TriggerOf(waker)} : Cause();
+  cause.is_inherited = true;
+  of_fiber_[fiber] = std::move(cause);
 }
 
 std::string Causes::EventOf(const Turn& turn) {

@@ -26,18 +26,19 @@ class Causes {
 
   // "on AppendEntries #11 from n1", or `in "applier", after AppendEntries #11 from n1`.
   std::string Describe(const Turn& turn);
+  Trigger TriggerOf(const Turn& turn) { return of_fiber_[turn.fiber].trigger; }
 
  private:
   struct Cause {
     std::string event;  // empty since the boot
+    Trigger trigger;
     bool is_own_timer = false;
     bool is_inherited = false;
   };
 
   std::string EventOf(const Turn& turn);
 
-  std::map<std::tuple<NodeId, Input::Kind, uint64_t>, std::string>
-      waiting_;  // events, by their input
+  std::map<std::tuple<NodeId, Input::Kind, uint64_t>, Cause> waiting_;  // by their input
   std::map<const void*, Cause> of_fiber_;
 };
 

@@ -184,6 +184,21 @@ void CompareFields(const FieldName& name, const Value* old, const Value* now,
 
 }  // namespace
 
+std::string PathOf(const Value& value, const std::string& root) {
+  if (value.parent == nullptr) return root;
+  const Value& whole = *value.parent;
+  const std::string path = PathOf(whole, root);
+  const bool is_half_of_item = whole.parent != nullptr && whole.parent->type->is_map;
+  if (whole.type->is_holder() || is_half_of_item) return path;
+  if (whole.type->is_map && !value.is_leaf())
+    return path + '[' + TextOf(*value.parts.front(), kDetailChars) + ']';
+  const auto position = static_cast<size_t>(std::ranges::find(whole.parts, &value, &ValuePtr::get) -
+                                            whole.parts.begin());
+  if (whole.type->is_container()) return path + '[' + std::to_string(position) + ']';
+  return position < whole.type->members.size() ? JoinPath(path, whole.type->members[position].name)
+                                               : path;
+}
+
 std::string JoinPath(const std::string& path, const std::string& member) {
   return path.empty() || member.empty() ? path + member : path + '.' + member;
 }

@@ -48,6 +48,9 @@ struct FieldChange {
 std::vector<FieldChange> CompareSnapshots(const FieldName& root, const Value* old,
                                           const Value* now);
 
+// The path of a value in a snapshot, as a detail would have it. `root` is the name of the snapshot.
+std::string PathOf(const Value& value, const std::string& root);
+
 // "a.b", or one of the two if the other is empty.
 std::string JoinPath(const std::string& path, const std::string& member);
 

@@ -27,6 +27,7 @@ struct Context {
   Moment moment;
   std::string place;
   std::string cause;
+  Trigger trigger;
 };
 
 struct Change {

@@ -42,7 +42,7 @@ class SnapshotRecorder final : public Recorder {
     std::vector<Root>& roots = roots_[turn_.node];
     roots.push_back({.name = {std::string(name), {roots.size()}},
                      .object = {type, reinterpret_cast<Address>(object)}});
-    RecordChanges({turn_.node, run_.Now(), "(the constructor)", "at its start"});
+    RecordChanges({turn_.node, run_.Now(), kPlaceOfConstructor, "at its start"});
   }
 
   void PowerOff(NodeId node) override {
@@ -91,6 +91,7 @@ class SnapshotRecorder final : public Recorder {
   void WakeByRunningFiber(const void* fiber) override { causes_.WakeBy(turn_, fiber); }
 
   Answer Finish(NodeId accused) override {
+    last_turn_ = ContextOf({});
     BeginTurn({.is_last_fiber_delayed = true});  // a crash ends the run in the middle of a turn
     answer_ = Refusal();
     if (!answer_.empty()) return {answer_, /*is_refusal=*/true};
@@ -112,9 +113,27 @@ class SnapshotRecorder final : public Recorder {
 
   std::span<const Write> Writes() override { return writes_ = WritesIn(history_); }
 
-  void TraceLeaves(std::span<const std::string_view> opaque_classes) override {
+  Write LastTurn() override {
+    return {.node = last_turn_.node,
+            .moment = last_turn_.moment,
+            .cause = last_turn_.cause,
+            .trigger = last_turn_.trigger};
+  }
+
+  Leaf LeafAt(NodeId node, const void* address) override {
+    for (const Value* value : index_.Overlapping(reinterpret_cast<Address>(address), 1)) {
+      const Root* const root = RootOf(node, value);
+      if (root == nullptr || !value->is_leaf() || value->type->is_holder()) continue;
+      answer_ = PathOf(*value, root->name.path);
+      return {answer_, value->text};
+    }
+    return {};
+  }
+
+  void MakeOpaque(std::string_view class_name) override { reader_.MakeOpaque(class_name); }
+
+  void TraceLeaves() override {
     if (!leaves_.has_value()) leaves_.emplace(run_);
-    for (const std::string_view name : opaque_classes) reader_.MakeOpaque(name);
   }
 
   void NoteOutput(std::string_view name, std::string_view bytes) override {
@@ -141,7 +160,17 @@ class SnapshotRecorder final : public Recorder {
   };
 
   Context ContextOf(const Statement& statement) {
-    return {turn_.node, run_.Now(), PlaceOf(statement), causes_.Describe(turn_)};
+    return {turn_.node, run_.Now(), PlaceOf(statement), causes_.Describe(turn_),
+            causes_.TriggerOf(turn_)};
+  }
+
+  // Null if the value belongs to another machine.
+  const Root* RootOf(NodeId node, const Value* value) {
+    while (value->parent != nullptr) value = value->parent;
+    for (const Root& root : roots_[node]) {
+      if (root.snapshot.get() == value) return &root;
+    }
+    return nullptr;
   }
 
   void CloseStatement() {
@@ -168,10 +197,9 @@ class SnapshotRecorder final : public Recorder {
   }
 
   void Replace(Root& root, ValuePtr snapshot, const Context& context) {
-    if (!leaves_.has_value()) {
-      for (FieldChange& change : CompareSnapshots(root.name, root.snapshot.get(), snapshot.get()))
-        history_.Add({context, std::move(change)});
-    } else if (snapshot != nullptr) {
+    for (FieldChange& change : CompareSnapshots(root.name, root.snapshot.get(), snapshot.get()))
+      history_.Add({context, std::move(change)});
+    if (leaves_.has_value() && snapshot != nullptr) {
       const LeafEvent origin = {.node = context.node,
                                 .moment = context.moment,
                                 .fiber = turn_.name,
@@ -202,12 +230,13 @@ class SnapshotRecorder final : public Recorder {
   ValueReader reader_{types_, index_, run_};
   Causes causes_;
   History history_{query_};
-  std::optional<LeafLog> leaves_;  // replaces the history
+  std::optional<LeafLog> leaves_;
 
   std::map<NodeId, std::vector<Root>> roots_;
   bool lacks_debug_info_ = false;
   Turn turn_;
   std::string fiber_name_;
+  Context last_turn_;
   std::optional<OpenStatement> open_;
   std::string answer_;
   std::vector<Write> writes_;

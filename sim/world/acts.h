@@ -10,6 +10,7 @@
 #include <cstdint>
 #include <map>
 #include <string>
+#include <utility>
 #include <vector>
 
 #include "sim/border.h"
@@ -42,6 +43,9 @@ class Acts {
   // The number of the act that the judge is looking at, or kNone.
   int64_t current() const { return is_open_ ? std::ssize(all_) - 1 : kNone; }
 
+  // Gives the current act the words of a lab, such as "calls Reduce()". Only the last such words are kept.
+  void Reword(std::string what) { reworded_ = {current(), std::move(what)}; }
+
   // The acts that contradict each other in this failure, or that its diagnosis names, in the order of
   // time. Code that merely ran last is usually correct, so there may be none.
   std::vector<Act> Behind(const Failure& failure) const;
@@ -61,6 +65,7 @@ class Acts {
   std::vector<Kept> all_;
   std::map<uint64_t, Act> shared_;  // by a hash
   bool is_open_ = false;
+  std::pair<int64_t, std::string> reworded_ = {kNone, ""};
 };
 
 }  // namespace sim

@@ -9,6 +9,7 @@
 #include <functional>
 #include <map>
 #include <string>
+#include <string_view>
 #include <utility>
 #include <vector>
 
@@ -36,6 +37,8 @@ class Evidence {
   EqualTimeouts equal_timeouts;  // only in a run with a log
   std::vector<Warning> warning_records;
   std::vector<Warning> remark_records;
+  // True for a line of the log that says nothing about this failure, such as Raft's below a service.
+  std::function<bool(const Failure&, std::string_view line)> is_background;
 
   // Each of these also writes a line of the trace. A repeated sentence or race is kept once.
   void AddWarning(Trace& trace, Nanos at, NodeId node, const std::string& sentence);

@@ -2,10 +2,12 @@
 
 #include "sim/world/excuses.h"
 
+#include <algorithm>
 #include <set>
 #include <utility>
 
 #include "absl/strings/str_format.h"
+#include "sim/world/diagnoser.h"
 #include "sim/world/scripted_run.h"
 #include "sim/world/world.h"
 
@@ -53,7 +55,9 @@ bool Excuse(const Rule& rule, std::string_view message) {
       Slip{.verdict = rule.verdict,
            .rule = rule.Broken(),
            .message = FailureContext::words() + std::string(message),
-           .hash = world->trace().hash()});
+           .hash = world->trace().hash(),
+           .server = NodeInStep::node().value_or(kJudge),
+           .at = world->now()});
   world->trace().Line(world->now(), kJudge, Topic::kWarn,
                       "the run continues after " + slip.rule.id + ": " + slip.message);
   return true;
@@ -74,5 +78,11 @@ bool IsOfThisStage(const Rule& rule) { return rule.stage == ExcusesOfRun().stage
 bool IsOfLaterStage(const Rule& rule) { return IsLaterStage(rule.stage, ExcusesOfRun().stage); }
 
 const std::vector<Slip>& Slips() { return ExcusesOfRun().slips; }
+
+const Slip* FirstSlipOfSafety() {
+  const auto first =
+      std::ranges::find_if(Slips(), [](const Slip& it) { return it.verdict == Verdict::kSafety; });
+  return first != Slips().end() ? &*first : nullptr;
+}
 
 }  // namespace sim

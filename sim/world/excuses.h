@@ -28,7 +28,9 @@ struct Slip {
   Verdict verdict = Verdict::kSafety;
   BrokenRule rule;
   std::string message;
-  uint64_t hash = 0;  // of the run until then
+  uint64_t hash = 0;       // of the run until then
+  NodeId server = kJudge;  // whose step has broken the rule, if any
+  Nanos at = 0;
 };
 
 // Says that the test is about this rule of conduct. So the rule has no excuse in this run.
@@ -48,6 +50,8 @@ bool IsOfLaterStage(const Rule& rule);
 
 // One for each rule, in the order of the run.
 const std::vector<Slip>& Slips();
+// Null if there is none. Any later failure of the run may be a mere consequence of this slip.
+const Slip* FirstSlipOfSafety();
 
 }  // namespace sim
 

@@ -50,6 +50,21 @@ std::vector<std::string> LongLockWaits(World& world) {
   return lines;
 }
 
+std::vector<std::string> DistinctWaits(const std::vector<std::string>& fibers, std::string told) {
+  std::vector<std::string> lines;
+  for (const std::string& fiber : fibers) {
+    const size_t place = fiber.find(", at ");
+    if (place == fiber.npos) continue;  // it can run
+    const std::string untimed = fiber.substr(0, fiber.find(", for ", place));
+    if (WaitsInGivenFile(untimed) || absl::StrContains(told, untimed.substr(place) + ",")) continue;
+    const size_t holder = std::min(fiber.find("; ", place), fiber.size());
+    lines.push_back(absl::StrContains(told, fiber.substr(holder)) ? fiber.substr(0, holder)
+                                                                  : fiber);
+    told += fiber;
+  }
+  return lines;
+}
+
 std::vector<std::string> FibersToBlame(World& world, const Diagnosis& diagnosis) {
   constexpr size_t kMostPlaces = 5;
   const std::string told = absl::StrJoin(diagnosis.seen, " ");

@@ -11,15 +11,20 @@
 #include <utility>
 
 #include "absl/cleanup/cleanup.h"
+#include "absl/strings/match.h"
+#include "absl/strings/numbers.h"
 #include "absl/strings/str_cat.h"
 #include "absl/strings/str_format.h"
+#include "absl/strings/str_split.h"
 #include "labgob/labgob.h"
 #include "labgob/wire.h"
 #include "sim/limits.h"
 #include "sim/races/lifetimes.h"
 #include "sim/variable_hooks.h"
 #include "sim/world/diagnoser.h"
+#include "sim/world/message_log.h"
 #include "sim/world/scripted_run.h"
+#include "sim/world/source_quote.h"
 #include "sim/world/symbolize.h"
 
 namespace sim::variables {
@@ -27,10 +32,9 @@ namespace {
 
 constexpr char kPluginFile[] = "libraftlab_variables.so";
 constexpr size_t kDecodedChars = 200;
-constexpr int64_t kInspectionCpuSeconds = 1;
-constexpr int64_t kLeafInspectionCpuSeconds = 10;
-// Keys in a run's statistics.
-constexpr char kHasInspector[] = "has inspector";
+constexpr int64_t kInspectionCpuSeconds = 2;
+constexpr int64_t kServiceInspectionCpuSeconds = 10;
+// A key in a run's statistics.
 constexpr char kHasLeafInspector[] = "has leaf inspector";
 
 class FactsOfThisRun final : public RunFacts {
@@ -119,11 +123,20 @@ ReportSection NoteOnGivingUp(const std::string& reason) {
   return {ReportSection::Kind::kWrites, "your variables", {"The recorder gave up: " + reason}};
 }
 
+// As in "n2 has voted twice". kJudge if the sentence names none.
+NodeId FirstNodeIn(const std::string& sentence) {
+  for (const absl::string_view word : absl::StrSplit(sentence, absl::ByAnyChar(" ,.:'"))) {
+    NodeId node = kJudge;
+    if (absl::StartsWith(word, "n") && absl::SimpleAtoi(word.substr(1), &node)) return node;
+  }
+  return kJudge;
+}
+
 NodeId AccusedIn(const RunResult& result) {
   if (result.verdict == Verdict::kPass) return kJudge;
   if (const NodeId node = NodeInStep::node().value_or(kJudge); node != kJudge) return node;
   if (!result.diagnosis.servers.empty()) return result.diagnosis.servers.front();
-  return result.acts.empty() ? kJudge : result.acts.back().node;
+  return result.acts.empty() ? FirstNodeIn(result.message) : result.acts.back().node;
 }
 
 Incident IncidentOf(const RunResult& result) {
@@ -131,31 +144,41 @@ Incident IncidentOf(const RunResult& result) {
   return {.rule = result.rule.id,
           .accused = AccusedIn(result),
           .has_stopped = !result.frames.empty(),
-          .bad_index = g_bad_index};
+          .bad_index = g_bad_index,
+          .verdict = result.verdict,
+          .diagnosis = result.diagnosis};
 }
 
-void InspectWrites(std::span<const Write> writes, World& world, RunResult* result) {
+bool IsInspecting() {
+  return g_recorder != nullptr && g_setup->query->kind == Query::Kind::kWrites;
+}
+
+Inspection InspectWrites(std::span<const Write> writes, World& world, const RunResult& result) {
+  if (!InspectorOfRun()) return {};
   // The real clock ends a run at any instruction, so the writes of its last step may be half done.
-  if (result->by_real_clock && !writes.empty()) {
+  if (result.by_real_clock && !writes.empty()) {
     const int64_t last_line = writes.back().moment.line;
     while (!writes.empty() && writes.back().moment.line == last_line)
       writes = writes.first(writes.size() - 1);
   }
-  const Inspection found =
-      InspectorOfRun().inspect(writes, IncidentOf(*result), world.trace().whole_recording());
-  result->evidence = found.evidence;
-  // Such a result goes only to InspectRepeat.
-  if (g_setup->query->kind == Query::Kind::kWrites)
-    result->detail = {found.culprit, found.finding, found.fields};
+  return InspectorOfRun()(writes, IncidentOf(result), world.trace().whole_recording());
 }
 
-void InspectLeaves(std::span<const LeafEvent> events, RunResult* result) {
+// The result goes only to InspectRepeat.
+void Inspect(Recorder& recorder, World& world, RunResult* result) {
   const itimerval never = {};
   setitimer(ITIMER_VIRTUAL, &never, nullptr);  // a long inspection is no endless loop of a server
-  const Inspection found = LeafInspectorOfRun().inspect(events, IncidentOf(*result));
+  const Incident incident = IncidentOf(*result);
+  Inspection found = LeafInspectorOfRun() ? LeafInspectorOfRun()(recorder.Leaves(), incident)
+                                          : InspectWrites(recorder.Writes(), world, *result);
+  const bool has_failed = incident.verdict != Verdict::kPass && incident.verdict != Verdict::kSkip;
+  if (has_failed && !found.is_conclusive) {
+    const std::string origin = AddEvidenceOfWrites(recorder, incident, &found.evidence);
+    if (found.decisive_place.empty()) found.decisive_place = origin;
+  }
   result->evidence = found.evidence;
-  result->detail = {found.culprit, found.finding, found.fields};
-  if (!result->by_real_clock) return;
+  result->detail = {found.culprit, found.finding, found.fields, found.decisive_place};
+  if (!result->by_real_clock || !LeafInspectorOfRun()) return;
   result->evidence.sections.push_back(NoteOnGivingUp(
       absl::StrFormat("it ran out of CPU time at %.3f s of this run, so later evidence is missing.",
                       static_cast<double>(result->virtual_time) / 1e9)));
@@ -184,20 +207,21 @@ void SetInspector(Inspector inspector) { InspectorOfRun() = std::move(inspector)
 
 void SetLeafInspector(LeafInspector inspector) {
   LeafInspectorOfRun() = std::move(inspector);
-  if (g_recorder == nullptr || g_setup->query->kind != Query::Kind::kWrites) return;
-  RecorderCall()->TraceLeaves(LeafInspectorOfRun().opaque_classes);
+  if (IsInspecting()) RecorderCall()->TraceLeaves();
+}
+
+void InspectOnlyAbove(const std::vector<std::string_view>& classes) {
+  if (!IsInspecting()) return;
+  for (const std::string_view name : classes) RecorderCall()->MakeOpaque(name);
   rlimit limit{};
   getrlimit(RLIMIT_CPU, &limit);
-  limit.rlim_cur = std::min<rlim_t>(kLeafInspectionCpuSeconds, limit.rlim_max);
+  limit.rlim_cur = std::min<rlim_t>(kServiceInspectionCpuSeconds, limit.rlim_max);
   setrlimit(RLIMIT_CPU, &limit);
 }
 
 bool IsRunRecorded() { return HasQuery() && g_setup->is_run_recorded; }
 
-bool CanBeInspected(const RunResult& result) {
-  return result.has_root_objects &&
-         (result.stats.contains(kHasInspector) || result.stats.contains(kHasLeafInspector));
-}
+bool CanBeInspected(const RunResult& result) { return result.has_root_objects; }
 
 Inspection InspectRepeat(RunOptions options, const RunBody& body, std::optional<uint64_t> hash) {
   const absl::Cleanup restore = [query = HasQuery() ? g_setup->query : std::nullopt] {
@@ -208,7 +232,7 @@ Inspection InspectRepeat(RunOptions options, const RunBody& body, std::optional<
   options.verbose = options.finds_races = true;  // as in the run of a report
   options.print_lines = options.record_run = options.record_tape = false;
   const int64_t usual_seconds = std::exchange(g_limits.cpu_seconds, kInspectionCpuSeconds);
-  const RunResult repeat = ChildRun::Start(options, body).Collect();
+  RunResult repeat = ChildRun::Start(options, body).Collect();
   g_limits.cpu_seconds = usual_seconds;
   const bool is_same_run = repeat.by_real_clock || hash.value_or(repeat.hash) == repeat.hash;
   const bool is_inspected = CanBeInspected(repeat) && repeat.why_no_variables.empty();
@@ -219,6 +243,7 @@ Inspection InspectRepeat(RunOptions options, const RunBody& body, std::optional<
                              is_same_run ? "it could not read the servers' fields."
                                          : "the recorded run took a different course.")}}};
   }
+  QuoteSource(repeat.detail.at(3), &repeat.evidence);
   return {.evidence = repeat.evidence,
           .culprit = repeat.detail.at(0),
           .finding = repeat.detail.at(1),
@@ -226,7 +251,6 @@ Inspection InspectRepeat(RunOptions options, const RunBody& body, std::optional<
 }
 
 void NoteBadIndex(std::optional<BadIndex> access) { g_bad_index = access; }
-bool HasBadIndex() { return g_bad_index.has_value(); }
 
 void BeginRun(const RunOptions& options) {
   if (!HasQuery()) return;
@@ -234,12 +258,12 @@ void BeginRun(const RunOptions& options) {
   g_setup->is_run_recorded = is_for_picture ? options.record_run : options.verbose;
   if (g_setup->is_run_recorded && g_setup->plugin.make_recorder != nullptr)
     g_recorder = g_setup->plugin.make_recorder(*g_setup->query, g_setup->facts);
+  if (IsInspecting()) MessageLog::Begin();
 }
 
 void FinishRun(World& world, RunResult* result) {
   result->has_root_objects = g_has_root_objects;
-  if (InspectorOfRun().explains_failures) result->stats[kHasInspector] = 1;
-  if (LeafInspectorOfRun().inspect) result->stats[kHasLeafInspector] = 1;
+  if (LeafInspectorOfRun()) result->stats[kHasLeafInspector] = 1;
   if (!IsRunRecorded()) return;
   Recorder* const recorder = std::exchange(g_recorder, nullptr);
   const Answer answer = FinishRecorder(recorder, AccusedIn(*result));
@@ -252,10 +276,9 @@ void FinishRun(World& world, RunResult* result) {
     result->variables = answer.text;
   }
   if (answer.is_refusal) return;
-  if (kind == Query::Kind::kWrites && LeafInspectorOfRun().inspect)
-    return InspectLeaves(recorder->Leaves(), result);
-  const bool has_all_fields = kind == Query::Kind::kPicture || kind == Query::Kind::kWrites;
-  if (has_all_fields && InspectorOfRun().inspect) InspectWrites(recorder->Writes(), world, result);
+  if (kind == Query::Kind::kWrites) Inspect(*recorder, world, result);
+  if (kind == Query::Kind::kPicture)
+    result->evidence = InspectWrites(recorder->Writes(), world, *result).evidence;
 }
 
 }  // namespace sim::variables

@@ -25,42 +25,39 @@ namespace sim::variables {
 void SetQuery(Query query);
 bool HasQuery();
 
-// --- Evidence for a report. Only a lab knows which values are wrong, and which ones matter. ---
+// --- Evidence for a report. Each lab gets that of write_evidence.h. A lab that can tell which values are
+// wrong adds an inspector. ---
 
 struct Inspection {
   VariableEvidence evidence = {};
-  std::string culprit = {};  // the statement that the evidence blames, if any
-  std::string finding = {};  // lines about the run's first wrong write, even if the run passes
-  std::string fields = {};   // which field holds which variable of the protocol
+  std::string culprit = {};    // the statement that the evidence blames, if any
+  std::string finding = {};    // lines about the run's first wrong write, even if the run passes
+  std::string fields = {};     // which field holds which variable of the protocol
+  bool is_conclusive = false;  // the evidence shows the mistake, so a report needs no more
+  std::string decisive_place = {};  // the statement whose source the report quotes, if any
 };
 
-struct Inspector {
-  // Reads the changes when a recorded run has ended. It may add rows to the recording, if there is one.
-  std::function<Inspection(std::span<const Write>, const Incident&, viewer::Recording*)> inspect;
-  bool explains_failures = false;  // otherwise it only adds to pictures
-};
+// Reads the changes when a recorded run has ended. It may add rows to the recording, if there is one.
+using Inspector =
+    std::function<Inspection(std::span<const Write>, const Incident&, viewer::Recording*)>;
 
-// Explains the failures of a service, whose state lies deep inside containers. Its runs are long, so
-// InspectRepeat gives it more time, and records nothing in the classes that it does not need.
-struct LeafInspector {
-  std::function<Inspection(std::span<const LeafEvent>, const Incident&)> inspect;
-  std::vector<std::string_view> opaque_classes;
-};
+// Explains the failures of a service, whose state lies deep inside containers.
+using LeafInspector = std::function<Inspection(std::span<const LeafEvent>, const Incident&)>;
 
-// A test calls these three during its run, and the setters before any server runs.
+// A test calls these four during its run, and the first three before any server runs.
 void SetInspector(Inspector inspector);
 void SetLeafInspector(LeafInspector inspector);
+// The runs of a service are long. So InspectRepeat gets more time, and skips the classes below the service.
+void InspectOnlyAbove(const std::vector<std::string_view>& classes);
 bool IsRunRecorded();
 
-// Has the run set an inspector that explains failures?
 bool CanBeInspected(const RunResult& result);
-// Repeats a run for its inspector, with a limit on its CPU time. Of a longer run, the inspector sees
+// Repeats a run for its evidence, with a limit on its CPU time. Of a longer run, only an inspector sees
 // the beginning. Finds nothing without the plugin, or if the repeat ends with another hash than `hash`.
 Inspection InspectRepeat(RunOptions options, const RunBody& body, std::optional<uint64_t> hash);
 
 // Call this before the run fails for that access.
 void NoteBadIndex(std::optional<BadIndex> access);
-bool HasBadIndex();
 
 // The run's own process calls these two, around the run.
 void BeginRun(const RunOptions& options);

@@ -80,7 +80,7 @@ ReportSection FactsOf(const Diagnosis& diagnosis) {
 
 ReportSection HintOf(const Diagnosis& diagnosis) {
   return {SectionKind::kHint, kGuessTitle,
-          LinesOf(diagnosis.step.empty() ? "" : "Our guess: " + diagnosis.step)};
+          LinesOf(diagnosis.step.empty() ? "" : kGuessPrefix + diagnosis.step)};
 }
 
 ReportSection MessageOf(const RunResult& result) {
@@ -195,9 +195,8 @@ std::string FormatWarnings(const std::vector<std::string>& warnings) {
 
 std::vector<ReportSection> BuildReport(const RunResult& result, const std::string& name,
                                        const RunOptions& options, const std::string& replay) {
-  const std::string headline = absl::StrFormat(
-      "%s: %s, seed %d, %s schedule, %s", VerdictName(result.verdict), name, options.seed,
-      StrategyName(ResolveStrategy(options.strategy, options.seed)), MomentOfEnd(result));
+  const std::string headline = absl::StrFormat("%s: %s, seed %d, %s", VerdictName(result.verdict),
+                                               name, options.seed, MomentOfEnd(result));
   const BrokenRule& rule = result.rule;
   const std::vector<Warning> warnings = RecordsOfWarnings(result.warnings, result.warning_records);
 

@@ -32,8 +32,9 @@ BOOST_DESCRIBE_STRUCT(Suspect, (), (kind, origin))
 }
 BOOST_DESCRIBE_STRUCT(Act, (), (at, node, what, origins, is_reply, name))
 BOOST_DESCRIBE_STRUCT(Race, (), (key, act))
-BOOST_DESCRIBE_STRUCT(Slip, (), (verdict, rule, message, hash))
-BOOST_DESCRIBE_STRUCT(Diagnosis, (), (seen, step, servers, acts, until))
+BOOST_DESCRIBE_STRUCT(Slip, (), (verdict, rule, message, hash, server, at))
+BOOST_DESCRIBE_STRUCT(StateObject, (), (kind, subscript))
+BOOST_DESCRIBE_STRUCT(Diagnosis, (), (seen, step, servers, acts, until, object, is_complete))
 BOOST_DESCRIBE_STRUCT(ToldEvent, (), (line, at, is_mark, sentence, is_accused, is_before_answer))
 BOOST_DESCRIBE_STRUCT(RunResult, (),
                       (verdict, message, rule, slips, diagnosis, may_be_memory_error,
@@ -59,6 +60,8 @@ int64_t QueuedMicros() {
 }
 
 void AddEvidence(World& world, const Failure& failure, RunResult* result) {
+  if (failure.verdict == Verdict::kDeadlock)
+    result->detail = DistinctWaits(failure.detail, failure.message);
   result->detail.insert(result->detail.end(), world.notes().begin(), world.notes().end());
   result->states = world.DescribeStates();
   if (failure.verdict != Verdict::kDeadlock)
@@ -79,6 +82,10 @@ void AddEvidence(World& world, const Failure& failure, RunResult* result) {
   // Before a crash, the calls of a log (lab S) matter.
   const bool with_disk = !failure.backtrace.empty() || result->is_about_saves;
   result->last_news = world.trace().LastNews(failure.diagnosis.servers, with_disk);
+  if (const auto& is_background = world.evidence().is_background) {
+    std::erase_if(result->last_news,
+                  [&](const std::string& line) { return is_background(failure, line); });
+  }
 }
 
 bool IsOfAccused(const viewer::Recording& recording, int64_t line) {

@@ -29,8 +29,10 @@
 #include "sim/memory.h"
 #include "sim/rules.h"
 #include "sim/scheduler.h"
+#include "sim/variable_hooks.h"
 #include "sim/world/diagnoser.h"
 #include "sim/world/findings.h"
+#include "sim/world/guess.h"
 #include "sim/world/known_failure.h"
 #include "sim/world/marks.h"
 #include "sim/world/overtime.h"
@@ -109,6 +111,7 @@ class Child {
     SetFailureHandler([this](const Failure& failure) {
       if (stops_at_failure_ && failure.verdict != Verdict::kSkip) std::raise(SIGTRAP);
       TryOvertime(failure);
+      variables::KeepLastReads();
       DiagnoseAndFinish(KnownFailure::InPlaceOf(failure));
     });
     World world(world_options);
@@ -146,9 +149,9 @@ class Child {
     });
     CountAsSwitch();  // the search gets its own time
     failure.diagnosis = Diagnoser::Of(failure);
-    if (failure.diagnosis.step.empty() && failure.rule != nullptr) {
-      failure.diagnosis.step = failure.rule->where;
-    }
+    if (failure.diagnosis.step.empty() && failure.rule != nullptr)
+      failure.diagnosis.step = GuessFor(*failure.rule);
+    if (FirstSlipOfSafety() != nullptr) failure.diagnosis.step.clear();
     Finish(failure);
   }
 

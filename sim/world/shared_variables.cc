@@ -62,13 +62,12 @@ std::string PlaceOfUse(const races::SharedWord& word) {
                        : lines.front().substr(0, lines.front().find(' ', lines.front().find(':')));
 }
 
-std::vector<std::string> DescribeSharedWords(const std::map<uint64_t, std::string>& symbols,
-                                             bool are_written) {
+std::vector<std::string> DescribeWrittenWords(const std::map<uint64_t, std::string>& symbols) {
   std::vector<std::string> lines;
   std::set<uint64_t> seen;
   for (const races::SharedWord& word : races::SharedWords()) {
     Dl_info program;
-    if (word.is_written != are_written || dladdr(word.address, &program) == 0) continue;
+    if (!word.is_written || dladdr(word.address, &program) == 0) continue;
     const auto after = symbols.upper_bound(reinterpret_cast<uintptr_t>(word.address) -
                                            reinterpret_cast<uintptr_t>(program.dli_fbase));
     if (after == symbols.begin()) continue;
@@ -80,7 +79,7 @@ std::vector<std::string> DescribeSharedWords(const std::map<uint64_t, std::strin
         absl::StrReplaceAll(symbol, {{"(anonymous namespace)::", ""}, {"[abi:cxx11]", ""}});
     if (name.size() > kLongestVariableName)
       name.replace(0, name.size() - kLongestVariableName, "...");
-    lines.push_back(absl::StrCat(name, are_written ? ", changed at " : ", used at ", place));
+    lines.push_back(absl::StrCat(name, ", changed at ", place));
     if (lines.size() == kMostVariables) break;
   }
   return lines;
@@ -92,10 +91,7 @@ std::vector<std::string> FindSharedVariables(RunOptions options, const RunBody& 
   options.verbose = options.finds_races = true;
   races::RecordSharedWords();
   RunInChild(options, body);
-  const std::map<uint64_t, std::string> symbols = SymbolsOfProgram();
-  const std::vector<std::string> changed = DescribeSharedWords(symbols, /*are_written=*/true);
-  // A variable that is only read may point to shared memory, or hold a random initial value.
-  return changed.empty() ? DescribeSharedWords(symbols, /*are_written=*/false) : changed;
+  return DescribeWrittenWords(SymbolsOfProgram());
 }
 
 }  // namespace sim

@@ -14,9 +14,9 @@
 
 namespace sim {
 
-// Makes the run, and returns a line for each of the first variables that its servers share:
-// "raft::Raft::Draw()::generator, changed at raft/election.cc:36". If the servers change any of them,
-// those that they only read stay out. Needs binutils' nm. REQUIRES: the servers are part of this program.
+// Makes the run, and returns a line for each of the first variables that its servers share and change:
+// "raft::Raft::Draw()::generator, changed at raft/election.cc:36". Needs binutils' nm.
+// REQUIRES: the servers are part of this program.
 std::vector<std::string> FindSharedVariables(RunOptions options, const RunBody& body);
 
 }  // namespace sim

@@ -15,8 +15,9 @@ namespace sim {
 // How the texts of these warnings begin. To recognise a warning, use its kind.
 inline constexpr char kMisuseWarning[] = "C++ error: ";
 inline constexpr char kRaceWarning[] = "data race: ";
-// The title of a report's section with the guess.
+// The title of a report's section with the guess, and its first words.
 inline constexpr char kGuessTitle[] = "where to look";
+inline constexpr char kGuessPrefix[] = "Our guess: ";
 
 // The text without its servers, terms and times. Line numbers stay: they follow a colon.
 inline std::string KeyOfWarning(const std::string& text) {

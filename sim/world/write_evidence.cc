@@ -3,66 +3,127 @@
 #include "sim/world/write_evidence.h"
 
 #include <algorithm>
-#include <set>
 
+#include "absl/strings/str_cat.h"
 #include "absl/strings/str_format.h"
 #include "absl/strings/str_join.h"
+#include "sim/variable_hooks.h"
+#include "sim/world/diagnoser.h"
+#include "sim/world/excuses.h"
+#include "sim/world/last_steps.h"
+#include "sim/world/object_history.h"
 
 namespace sim::variables {
 namespace {
 
-size_t SizeBefore(const Write& write) { return write.size + write.removed - write.added.size(); }
+constexpr auto kWrites = ReportSection::Kind::kWrites;
 
-// Assigning to a single item is neither.
-bool ShrinksOrReplaces(const Write& write) {
-  return write.removed > write.added.size() || write.removed > 1;
+// The rows that a screen of 35 has for this evidence.
+constexpr size_t kRows = 12;
+constexpr size_t kFewestRows = 5;
+
+int64_t g_first_line = -1;
+
+size_t RowsLeftBy(const VariableEvidence& evidence) {
+  size_t used = 0;
+  for (const ReportSection& section : evidence.sections) {
+    if (section.kind == kWrites) used += 1 + section.lines.size();
+  }
+  return kRows - std::min(used, kRows);
 }
 
-// The latest write of the only field that fits the access, or null.
-const Write* OnlyFieldAt(const BadIndex& access, const std::vector<const Write*>& latest) {
-  const auto address = reinterpret_cast<uintptr_t>(access.container);
-  std::set<std::string_view> seen;
-  std::vector<const Write*> fitting;
-  for (const Write* write : latest) {
-    if (!seen.insert(write->path).second || !write->is_sequence) continue;
-    const bool is_elsewhere = address != 0 && address != write->container;
-    if (write->size == access.size && !is_elsewhere) fitting.push_back(write);
+std::vector<ReadField> FieldsReadBy(NodeId node, Recorder& recorder) {
+  std::vector<ReadField> fields;
+  for (const void* const address : LastReads()) {
+    const Leaf leaf = recorder.LeafAt(node, address);
+    if (!leaf.path.empty() && std::ranges::count(fields, leaf.path, &ReadField::path) == 0)
+      fields.push_back({std::string(leaf.path), std::string(leaf.text)});
   }
-  // Several fields are often empty. One that has just become so is the likeliest.
-  if (fitting.size() > 1)
-    std::erase_if(fitting, [](const Write* write) { return write->size >= SizeBefore(*write); });
-  return fitting.size() == 1 ? fitting.front() : nullptr;
+  return fields;
+}
+
+void AddOrigins(const Write& last_turn, const std::vector<Step>& origins,
+                VariableEvidence* evidence) {
+  if (last_turn.trigger.message != 0 && last_turn.cause.starts_with("on ")) {
+    evidence->sections.push_back(
+        {kWrites, "the step that stopped", LinesOfStep({&last_turn}, /*in_full=*/origins.empty())});
+  }
+  if (origins.empty()) return;
+  Lines lines;
+  std::vector<std::string_view> paths;
+  for (const Step& origin : origins) {
+    std::ranges::move(LinesOfStep(origin, /*in_full=*/lines.empty()), std::back_inserter(lines));
+    paths.push_back(origin.first->path);
+  }
+  evidence->sections.push_back({kWrites, "the last writes of the values that it was using", lines});
+  evidence->options = TraceOptions(paths, last_turn.node);
+}
+
+bool AddHistory(std::span<const Write> writes, const Diagnosis& diagnosis,
+                VariableEvidence* evidence) {
+  const StateObject& object = diagnosis.object;
+  if (object.subscript.empty()) return false;
+  const Lines lines = HistoryOf(object, writes, diagnosis.until, RowsLeftBy(*evidence));
+  if (lines.empty()) return false;
+  evidence->sections.push_back(
+      {kWrites, absl::StrCat("the history of ", object.kind, " ", object.subscript), lines});
+  return true;
+}
+
+// Unless one machine is caught in the act, the mistake may be on either side of a conversation.
+std::vector<NodeId> MachinesOf(const Incident& incident, std::span<const Write> writes) {
+  std::vector<NodeId> nodes = incident.diagnosis.servers;
+  if (nodes.empty() && incident.accused != kJudge) nodes = {incident.accused};
+  const bool is_about_one = incident.verdict == Verdict::kSafety ||
+                            (!nodes.empty() && nodes.front() == NodeInStep::node());
+  nodes.resize(std::min<size_t>(nodes.size(), is_about_one ? 1 : 2));
+  if (!nodes.empty()) return nodes;
+  for (const Write& write : writes) {
+    if (std::ranges::count(nodes, write.node) == 0) nodes.push_back(write.node);
+  }
+  return nodes;
+}
+
+void AddLastSteps(std::span<const Write> writes, const Incident& incident,
+                  const std::vector<Step>& origins, VariableEvidence* evidence) {
+  const bool is_about_time =
+      incident.verdict == Verdict::kLiveness || incident.verdict == Verdict::kBudget;
+  StepsWanted wanted = {.nodes = MachinesOf(incident, writes),
+                        .until = incident.diagnosis.until,
+                        .with_timers = is_about_time,
+                        .rows = RowsLeftBy(*evidence)};
+  std::string title = "the last distinct steps";
+  if (const Slip* const slip = FirstSlipOfSafety(); slip != nullptr && slip->server != kJudge) {
+    wanted = {.nodes = {slip->server}, .until = slip->at, .rows = wanted.rows};
+    title += " before " + slip->rule.id + " was violated";
+  }
+  for (const Step& origin : origins) wanted.shown_elsewhere.insert(origin.first->place);
+  const Lines lines = LastDistinctSteps(writes, wanted);
+  if (!lines.empty()) evidence->sections.push_back({kWrites, title + ", latest first", lines});
 }
 
 }  // namespace
 
-std::vector<const Write*> LatestWritesOf(NodeId node, std::span<const Write> writes) {
-  std::vector<const Write*> latest;
-  for (auto write = writes.rbegin(); write != writes.rend(); ++write) {
-    if (write->node != node) continue;
-    if (write->place.empty()) break;  // a power cut
-    latest.push_back(&*write);
+std::string AddEvidenceOfWrites(Recorder& recorder, const Incident& incident,
+                                VariableEvidence* evidence) {
+  std::span<const Write> writes = recorder.Writes();
+  while (!writes.empty() && writes.front().moment.line < g_first_line) writes = writes.subspan(1);
+  std::vector<Step> origins;
+  const bool has_crashed =
+      incident.verdict == Verdict::kCrash || incident.verdict == Verdict::kContract;
+  if (incident.has_stopped && has_crashed && recorder.LastTurn().node == incident.accused) {
+    origins = FindOrigins(incident.accused, FieldsReadBy(incident.accused, recorder),
+                          incident.bad_index, writes);
+    AddOrigins(recorder.LastTurn(), origins, evidence);
   }
-  return latest;
+  if (RowsLeftBy(*evidence) >= kFewestRows && !AddHistory(writes, incident.diagnosis, evidence))
+    AddLastSteps(writes, incident, origins, evidence);
+  return origins.empty() ? "" : std::string(origins.front().first->place);
 }
 
-std::string ChangeText(const Write& write) {
-  constexpr size_t kShortDetail = 48;  // a longer one lists whole items
-  const bool has_short_detail =
-      write.details.size() == 1 && write.details.front().words.size() <= kShortDetail;
-  const bool is_resized = write.removed != write.added.size();
-  if (is_resized && !has_short_detail) {
-    return absl::StrFormat("%s %s from size %d to %d", write.path,
-                           write.size < SizeBefore(write) ? "shrank" : "grew", SizeBefore(write),
-                           write.size);
-  }
-  if (write.details.empty()) return absl::StrFormat("%s changed", write.path);
-  const Detail& first = write.details.front();
-  return absl::StrFormat("%s: %s%s", first.path, first.words,
-                         write.details.size() > 1 ? ", and more" : "");
-}
+void ForgetEarlierWrites(int64_t line) { g_first_line = line; }
 
-std::vector<std::string> WriteLines(const Write& write, const std::string& what) {
+Lines WriteLines(const Write& write, const std::string& what) {
   return {absl::StrFormat("n%d at %.3f s, %s: %s", write.node,
                           static_cast<double>(write.moment.at) / 1e9, write.cause, what),
           absl::StrFormat("  %s", write.place)};
@@ -75,31 +136,6 @@ std::string TraceOptions(const std::vector<std::string_view>& paths, NodeId node
   }
   return names.empty() ? ""
                        : absl::StrFormat("--var %s --node %d", absl::StrJoin(names, ","), node);
-}
-
-std::optional<IndexedContainer> FindContainer(const BadIndex& access,
-                                              const std::vector<const Write*>& latest) {
-  const Write* const field = OnlyFieldAt(access, latest);
-  if (field == nullptr) return std::nullopt;
-  // Without an address, the container may also be a local variable or a part of a message.
-  const std::string which =
-      access.container != nullptr
-          ? absl::StrFormat("The container is %s.", field->path)
-          : absl::StrFormat("The container may be %s, which has that size.", field->path);
-  const auto last = std::ranges::find_if(latest, [field](const Write* write) {
-    return write->path == field->path && ShrinksOrReplaces(*write);
-  });
-  if (last == latest.end()) {
-    return IndexedContainer{
-        field->path,
-        {absl::StrFormat("%s It has %s since n%d started.", which,
-                         access.size == 0 ? "been empty" : "not shrunk", field->node)}};
-  }
-  const Write& write = **last;
-  IndexedContainer found{field->path, WriteLines(write, ChangeText(write))};
-  found.lines.insert(found.lines.begin(), which + " This write last shrank or replaced it:");
-  if (static_cast<size_t>(access.index) < SizeBefore(write)) found.removal = &write;
-  return found;
 }
 
 }  // namespace sim::variables

@@ -1,57 +1,49 @@
 // Part of Raftlab, under the MIT License (see LICENSE).
 //
-// The parts of an inspector (recorded_variables.h) that know no protocol.
+// Chooses the evidence that every lab gets from the recorded variables: the origin of a value after a
+// crash (value_origin.h), the history of an object (object_history.h), or the last distinct steps
+// (last_steps.h). A lab only names the servers and the object, in its sim::Diagnosis.
 //
 // Internal: this header may change in any release.
 
 #ifndef RAFTLAB_SIM_WORLD_WRITE_EVIDENCE_H_
 #define RAFTLAB_SIM_WORLD_WRITE_EVIDENCE_H_
 
-#include <cstdint>
 #include <optional>
-#include <span>
 #include <string>
 #include <string_view>
 #include <vector>
 
+#include "sim/failure.h"
+#include "sim/report_section.h"
 #include "sim/variable_recorder.h"
+#include "sim/world/value_origin.h"
 
 namespace sim::variables {
 
-// An access outside a container. Only operator[] reveals the container's address.
-struct BadIndex {
-  int64_t index = 0;
-  size_t size = 0;
-  const void* container = nullptr;
-};
-
-// The failure that an inspector collects evidence for. The default stands for none.
+// The failure that evidence is collected for. The default stands for none.
 struct Incident {
   std::string_view rule = {};  // its id
   NodeId accused = kJudge;     // kJudge if no machine is
   bool has_stopped = false;    // the accused machine has not finished its last step
   std::optional<BadIndex> bad_index = {};
+  Verdict verdict = Verdict::kPass;
+  Diagnosis diagnosis = {};
 };
 
-// The writes of the machine since it last started, latest first. Empty if it is off.
-std::vector<const Write*> LatestWritesOf(NodeId node, std::span<const Write> writes);
+// Adds to the sections that the lab's own inspector has found. Returns the place of the write that has
+// supplied a bad value, or "". REQUIRES: the recorder has finished.
+std::string AddEvidenceOfWrites(Recorder& recorder, const Incident& incident,
+                                VariableEvidence* evidence);
 
-// "matchIndex[2]: 3 -> 4", or "log shrank from size 9 to 2".
-std::string ChangeText(const Write& write);
+// A test that starts over with empty disks calls this with the last line of its log.
+void ForgetEarlierWrites(int64_t line);
+
 // Two lines of a report: the machine, the time, the cause and `what`; then the student's statement.
-std::vector<std::string> WriteLines(const Write& write, const std::string& what);
+Lines WriteLines(const Write& write, const std::string& what);
+
 // "--var log,term --node 1"
 std::string TraceOptions(const std::vector<std::string_view>& paths, NodeId node);
-
-struct IndexedContainer {
-  std::string_view path;
-  std::vector<std::string> lines;  // about the last write that shrank or replaced it
-  const Write* removal = nullptr;  // that write, if the index was valid before it
-};
-
-// `latest` comes from LatestWritesOf. Returns nothing if the container is not a field, or in doubt.
-std::optional<IndexedContainer> FindContainer(const BadIndex& access,
-                                              const std::vector<const Write*>& latest);
 
 }  // namespace sim::variables
 

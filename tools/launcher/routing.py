@@ -22,7 +22,7 @@ from tools.launcher.packages import provide_packages
 from tools.launcher.processes import python_module
 from tools.launcher.progress import keep_progress
 from tools.launcher.snapshot import Snapshot
-from tools.launcher.table import INSPECTED_LABS, Command, Table, read_table
+from tools.launcher.table import Command, Table, read_table
 from tools.launcher.updates import complete_update
 from tools.launcher.workspace import RELEASE, Kind, Workspace
 
@@ -154,7 +154,7 @@ def _provide_program(workspace: Workspace, line: CommandLine, labs: list[str], s
     """Builds the targets, sets the variables that programs read (tools/runner/catalog.h), and returns the command."""
     command = line.command
     patterns = dict.fromkeys([*command.targets, *([] if workspace.has_sanitizer else command.unsanitized_targets),
-                              *(command.inspection_targets if INSPECTED_LABS.intersection(labs) else [])])
+                              *(command.inspection_targets if labs else [])])
     targets = [pattern.format(lab=lab) for pattern in patterns for lab in (labs if "{lab}" in pattern else [""])]
     targets = [scenarios.twin_of(target) for target in targets]
     path, *words = command.program.format(command=command.name).split() or [""]

@@ -18,7 +18,6 @@ TABLE = "tools/launcher/commands.ini"
 STUDENT, LEARNER, STAFF, DEVELOPER = AUDIENCES = ("student", "learner", "staff", "developer")
 
 Row = Mapping[str, Any]
-INSPECTED_LABS = frozenset({"raft", "kvraft", "shardkv"})  # their reports show variables (report_additions.cc)
 
 
 class Argument(NamedTuple):
@@ -105,7 +104,7 @@ class Command(NamedTuple):
     packages: Sequence[str] = ()  # lists of Debian's packages
     optional_packages: Sequence[str] = ()  # the command goes on without these
     targets: Sequence[str] = ()  # of CMake; {lab} stands for each lab that the command is about
-    inspection_targets: Sequence[str] = ()  # only for INSPECTED_LABS
+    inspection_targets: Sequence[str] = ()  # for the evidence in reports, if the command is about a lab
     unsanitized_targets: Sequence[str] = ()  # it goes on without these if the preset has a sanitizer
     # The argument whose values name these labs, or "module:function" for a function of the workspace and the command
     # line. The default is all labs.

@@ -13,7 +13,6 @@ from handout.problem import FAILED, INTERRUPTED, USAGE
 from tools.launcher.call import Call
 from tools.launcher.needed_labs import read_last_rungs, read_last_runs
 from tools.launcher.own_code import Versions, read_code, read_own_tests
-from tools.launcher.table import INSPECTED_LABS
 from tools.launcher.workspace import Workspace
 
 _PAUSE = 0.2  # seconds between two checks of the files
@@ -89,8 +88,7 @@ class Watch:
 def watch(call: Call) -> int:
     workspace = call.workspace
     if workspace.supply is not None:  # a save must not interrupt the first build of the framework
-        plugins = ["raftlab_variables"] if INSPECTED_LABS.intersection(call.labs) else []
-        workspace.supply(workspace, ["node_host", *plugins, *(f"{lab}_tests" for lab in call.labs)], "raftlab")
+        workspace.supply(workspace, ["node_host", "raftlab_variables", *(f"{lab}_tests" for lab in call.labs)], "raftlab")
     for number in (signal.SIGTERM, signal.SIGHUP):
         signal.signal(number, signal.default_int_handler)
     watcher = Watch(workspace)

@@ -16,9 +16,6 @@
 namespace grading {
 namespace {
 
-// tools/launcher/table.py has the same list.
-constexpr std::string_view kInspectedLabs[] = {"raft", "kvraft", "shardkv"};
-
 // A report costs a run, so a worker makes none for a rule that a run violates along the way, or for
 // a failure that it has reported before. Returns nothing if the repeat fails differently.
 std::vector<sim::ReportSection> SectionsOfRepeat(const Launch& launch, const Run& run, Way way) {
@@ -79,9 +76,7 @@ void CompleteReport(const Campaign& campaign, const Site& site, Run* run) {
   // program that counts lines has no hooks.
   const bool has_misuse = std::ranges::count(run->sections, sim::ReportSection::Kind::kGraveMisuse,
                                              &sim::ReportSection::kind) > 0;
-  const bool shows_variables = std::ranges::count(kInspectedLabs, FolderOf(test.program)) > 0 &&
-                               launch.kind == Launch::Kind::kPlain;
-  if (shows_variables && !has_misuse) {
+  if (launch.kind == Launch::Kind::kPlain && !has_misuse) {
     sim::AddVariableEvidence(EvidenceOfVariables(launch.path, *run),
                              ReplayLine(*run, run->strategy), &run->sections);
   }

@@ -126,10 +126,7 @@ foreach(lab ${raftlab_labs})
   install_staff_archive(${lab}_reference ${PROJECT_BINARY_DIR}/${lab}/joined.o)
   add_dependencies(${lab}_reference ${lab}_server)
   # All that the link of a course's tests needs from a checkout (handout/course/linking.py).
-  add_custom_target(${lab}_for_course DEPENDS raftlab_archives ${lab}_for_folder ${lab}_hidden_tests ${lab}_reference)
-  if(lab MATCHES "^(raft|kvraft|shardkv)$")  # their reports show variables
-    add_dependencies(${lab}_for_course raftlab_variables)
-  endif()
+  add_custom_target(${lab}_for_course DEPENDS raftlab_archives ${lab}_for_folder ${lab}_hidden_tests ${lab}_reference raftlab_variables)
   if(TARGET ${lab}_play)
     install_archive(${lab}_play_archive $<TARGET_OBJECTS:test_play> $<TARGET_OBJECTS:${lab}_play>)
   endif()

@@ -77,9 +77,14 @@ sim::ReportSection EarlierViolation(const Cause& cause) {
   const TestResult& test = *std::ranges::find(cause.tests, &shown, &Cause::In::first)->test;
   const Run& first = *std::ranges::find(test.runs, shown.seed, &Run::seed);
   if (first.rule == shown.rule) return {};
-  return {.kind = SectionKind::kSeparateMistake,
-          .title = "earlier in this run, possibly a separate mistake",
-          .lines = {PlainText(FirstSentence(first.message).first)}};
+  const std::string sentence = PlainText(FirstSentence(first.message).first);
+  if (first.verdict == Verdict::kSafety)
+    return {SectionKind::kEarlierWarnings,
+            "this came before the failure, and may be its cause",
+            {sentence}};
+  return {SectionKind::kSeparateMistake,
+          "earlier in this run, possibly a separate mistake",
+          {sentence}};
 }
 
 // Leaves the context of the failure to `./lab report`, unless there is no better evidence.

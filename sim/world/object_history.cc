@@ -1,0 +1,154 @@
+// Part of Raftlab, under the MIT License (see LICENSE).
+
+#include "sim/world/object_history.h"
+
+#include <algorithm>
+#include <cstdlib>
+#include <map>
+#include <set>
+
+#include "absl/strings/match.h"
+#include "absl/strings/str_cat.h"
+#include "absl/strings/str_format.h"
+#include "sim/world/message_log.h"
+
+namespace sim::variables {
+namespace {
+
+using Events = std::multimap<Nanos, Lines>;
+
+// Decides which changes belong to the object.
+class ObjectFinder {
+ public:
+  ObjectFinder(const StateObject& object, std::span<const Write> writes)
+      : subscript_('[' + object.subscript + ']'),
+        is_number_(!object.subscript.starts_with('"')),
+        number_(std::strtoull(object.subscript.c_str(), nullptr, 10)) {
+    if (is_number_) container_ = LikeliestContainer(writes);
+  }
+
+  bool Contains(const Write& write, const Detail& detail) const {
+    if (!is_number_) return absl::StrContains(detail.path, subscript_);
+    return write.path == container_ && HasNumber(write, detail);
+  }
+
+ private:
+  bool HasNumber(const Write& write, const Detail& detail) const {
+    if (detail.path != write.path)
+      return detail.path.compare(write.path.size(), subscript_.size(), subscript_) == 0;
+    const size_t end = write.begin + std::max(write.removed, write.added.size());
+    return write.is_sequence && write.begin <= number_ && number_ < end;
+  }
+
+  // A small number may also be the subscript of a peer, or of a request that waits for its entry. Those
+  // containers are smaller. Among equally large ones, that of the objects changes most.
+  std::string_view LikeliestContainer(std::span<const Write> writes) const {
+    std::map<std::string_view, std::pair<size_t, int>> ranks;  // the largest size, and the changes
+    for (const Write& write : writes) {
+      if (write.container == 0 || IsOfConstructor(write)) continue;
+      auto& [largest, changes] = ranks[write.path];
+      largest = std::max(largest, write.size);
+      for (const Detail& detail : write.details) changes += HasNumber(write, detail) ? 1 : 0;
+    }
+    std::erase_if(ranks, [](const auto& it) { return it.second.second == 0; });
+    const auto rank = [](const auto& it) { return it.second; };
+    return ranks.empty() ? "" : std::ranges::max_element(ranks, {}, rank)->first;
+  }
+
+  const std::string subscript_;
+  const bool is_number_;
+  const size_t number_;
+  std::string_view container_;
+};
+
+// A call is about the object if it names its key, or if an equal request has led to one of the steps.
+std::vector<const LoggedCall*> CallsAbout(const StateObject& object,
+                                          const std::vector<Step>& steps) {
+  const MessageLog& log = *MessageLog::OfRun();
+  std::set<const std::string*> requests;
+  for (const Step& step : steps) {
+    const LoggedCall* const call = log.Find(step.first->trigger.message);
+    if (call != nullptr && step.first->cause.starts_with("on ")) requests.insert(call->request);
+  }
+  const bool has_key = object.subscript.starts_with('"');
+  std::vector<const LoggedCall*> calls;
+  for (const auto& [number, call] : log.calls()) {
+    const bool names_key =
+        has_key && absl::StrContains(FieldsWithin(*call.request, call.request->size() + 3),
+                                     "=" + object.subscript);
+    if (names_key || requests.contains(call.request)) calls.push_back(&call);
+  }
+  return calls;
+}
+
+// Keeps the last fault of each kind. A retry makes up for a lost request. After a lost reply or a duplicate, a request arrives twice.
+void AddNetworkFaults(const std::vector<const LoggedCall*>& calls, Nanos since, Nanos until,
+                      Events* events) {
+  constexpr size_t kMostFaults = 2;
+  constexpr size_t kFieldColumns = 92;
+  std::set<std::pair<const std::string*, NodeId>> sent_later;  // requests, with their receivers
+  std::set<std::string> kinds;
+  for (auto later = calls.rbegin(); later != calls.rend() && kinds.size() < kMostFaults; ++later) {
+    const LoggedCall& call = **later;
+    const bool is_last = sent_later.emplace(call.request, call.to).second;
+    const bool has_arrived = call.arrived_at != kNever;
+    const Nanos at = has_arrived ? call.arrived_at : call.failed_at;
+    const bool is_duplicate = call.is_duplicate && has_arrived;
+    const bool has_failed =
+        !call.is_duplicate && call.failed_at != kNever && (has_arrived || is_last);
+    if (at < since || at > until || !(is_duplicate || has_failed)) continue;
+    const std::string fate = is_duplicate
+                                 ? "arrived again, as a duplicate"
+                                 : absl::StrCat("failed (", call.failure, ")",
+                                                is_last ? ", and was never sent again" : "");
+    if (!kinds.insert(call.method + fate).second) continue;
+    events->emplace(at, Lines{absl::StrFormat("%s %s from n%d to n%d %s", ShortTime(at),
+                                              call.method, call.from, call.to, fate),
+                              "  " + FieldsWithin(*call.request, kFieldColumns)});
+  }
+}
+
+// The last restart of each machine that had the object before. Restarts at one moment share a line.
+void AddRestarts(const std::vector<Step>& steps, std::span<const Write> writes, Events* events) {
+  std::map<NodeId, Nanos> first_changes;
+  for (const Step& step : steps) first_changes.try_emplace(step.first->node, step.first->moment.at);
+  std::map<NodeId, Nanos> boots;
+  for (const Write& write : writes) {
+    const auto first = first_changes.find(write.node);
+    if (IsOfConstructor(write) && first != first_changes.end() && first->second < write.moment.at)
+      boots[write.node] = write.moment.step_at;
+  }
+  std::map<Nanos, std::string> names;
+  for (const auto& [node, at] : boots) absl::StrAppend(&names[at], " n", node);
+  for (const auto& [at, nodes] : names)
+    events->emplace(at, Lines{ShortTime(at) + nodes + " restarted"});
+}
+
+}  // namespace
+
+Lines HistoryOf(const StateObject& object, std::span<const Write> writes, Nanos until,
+                size_t rows) {
+  writes = WritesUntil(writes, until);
+  const ObjectFinder finder(object, writes);
+  const std::vector<Step> steps =
+      StepsOf(writes, [&finder](const Write& write, const Detail& detail) {
+        return finder.Contains(write, detail) && !IsPointInTime(detail);
+      });
+  if (steps.empty()) return {};
+
+  Events events;
+  for (const Step& step : DistinctSteps(steps))
+    events.emplace(step.first->moment.at, LinesOfStep(step, /*in_full=*/false));
+  // Much older faults belong to steps that are folded away.
+  constexpr Nanos kLongBefore = 1'000'000'000;
+  AddNetworkFaults(CallsAbout(object, steps), events.begin()->first - kLongBefore, until, &events);
+  AddRestarts(steps, writes, &events);
+  Lines lines;
+  for (auto event = events.rbegin(); event != events.rend(); ++event) {
+    if (!lines.empty() && lines.size() + event->second.size() > rows) break;
+    lines.insert(lines.begin(), event->second.begin(), event->second.end());
+  }
+  return lines;
+}
+
+}  // namespace sim::variables

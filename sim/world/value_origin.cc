@@ -1,0 +1,115 @@
+// Part of Raftlab, under the MIT License (see LICENSE).
+
+#include "sim/world/value_origin.h"
+
+#include <algorithm>
+#include <cstdlib>
+
+#include "absl/strings/numbers.h"
+
+namespace sim::variables {
+namespace {
+
+// Latest first, back to the end of the constructor.
+std::vector<const Write*> WritesSinceBoot(NodeId node, std::span<const Write> writes) {
+  std::vector<const Write*> latest;
+  for (auto write = writes.rbegin(); write != writes.rend(); ++write) {
+    if (write->node != node) continue;
+    if (IsOfConstructor(*write)) break;
+    latest.push_back(&*write);
+  }
+  return latest;
+}
+
+// True if the change has written the field, or the struct or item that contains it.
+bool HasWritten(const Write& write, const Detail& detail, std::string_view path) {
+  if (!path.starts_with(detail.path)) return false;
+  const std::string_view rest = path.substr(detail.path.size());
+  if (rest.empty() || rest.starts_with('.')) return true;
+  if (!rest.starts_with('[')) return false;
+  if (!write.is_sequence || detail.path != write.path) return true;
+  const size_t position = std::strtoull(&rest[1], nullptr, 10);
+  return position >= write.begin && position < write.begin + write.added.size();
+}
+
+std::optional<Step> LastWriteOf(std::string_view path, const std::vector<const Write*>& latest) {
+  for (const Write* write : latest) {
+    for (const Detail& detail : write->details) {
+      if (HasWritten(*write, detail, path)) return Step{write, {{write, &detail}}};
+    }
+  }
+  return std::nullopt;
+}
+
+std::optional<int64_t> NumberIn(const ReadField& field) {
+  int32_t number = 0;  // so that differences cannot overflow
+  return absl::SimpleAtoi(field.text, &number) ? std::optional<int64_t>(number) : std::nullopt;
+}
+
+// Code often subtracts 1 or 2 from a field. It may also subtract another field, such as the index of a
+// snapshot. Many fields fit in that way by chance, so they count only if none fits directly.
+std::vector<ReadField> PossibleSources(int64_t index, const std::vector<ReadField>& reads) {
+  const auto fits = [index](const ReadField& field, int64_t offset) {
+    const std::optional<int64_t> value = NumberIn(field);
+    return value.has_value() && *value - offset >= index - 1 && *value - offset - 2 <= index;
+  };
+  std::vector<ReadField> direct;
+  std::vector<ReadField> with_offset;
+  for (const ReadField& field : reads) {
+    const auto is_offset = [&](const ReadField& other) {
+      return &other != &field && fits(field, NumberIn(other).value_or(0));
+    };
+    if (fits(field, 0)) {
+      direct.push_back(field);
+    } else if (std::ranges::any_of(reads, is_offset)) {
+      with_offset.push_back(field);
+    }
+  }
+  return direct.empty() ? with_offset : direct;
+}
+
+size_t SizeBefore(const Write& write) { return write.size + write.removed - write.added.size(); }
+
+// The last write that shrank the container, if the index was valid before it.
+std::optional<Step> FindRemoval(const BadIndex& access, const std::vector<const Write*>& latest) {
+  const auto address = reinterpret_cast<uintptr_t>(access.container);
+  for (const Write* write : latest) {
+    const bool may_be_container =
+        address != 0 ? write->container == address : write->size == access.size;
+    if (!write->is_sequence || !may_be_container || write->size >= SizeBefore(*write)) continue;
+    if (static_cast<size_t>(access.index) >= SizeBefore(*write) || write->details.empty()) break;
+    return Step{write, {{write, &write->details.front()}}};
+  }
+  return std::nullopt;
+}
+
+}  // namespace
+
+std::vector<Step> FindOrigins(NodeId node, const std::vector<ReadField>& reads,
+                              const std::optional<BadIndex>& access,
+                              std::span<const Write> writes) {
+  constexpr size_t kMostFields = 2;
+  const std::vector<const Write*> latest = WritesSinceBoot(node, writes);
+  std::vector<Step> origins;
+  // A field that only the constructor has written has no origin to show.
+  std::vector<ReadField> written = reads;
+  std::erase_if(written, [&latest](const ReadField& it) {
+    return !LastWriteOf(it.path, latest).has_value();
+  });
+  for (const ReadField& field :
+       access.has_value() ? PossibleSources(access->index, written) : written) {
+    const std::optional<Step> origin = LastWriteOf(field.path, latest);
+    const bool is_new =
+        origin.has_value() && std::ranges::count(origins, origin->first, &Step::first) == 0;
+    if (is_new && origins.size() < kMostFields) origins.push_back(*origin);
+  }
+  if (access.has_value()) {
+    if (const std::optional<Step> removal = FindRemoval(*access, latest))
+      origins.push_back(*removal);
+  }
+  // The code has worked with the older values before, so the newest one is the likeliest culprit.
+  std::ranges::sort(origins, std::greater(), &Step::first);
+  return origins;
+}
+
+}  // namespace sim::variables

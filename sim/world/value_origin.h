@@ -1,0 +1,39 @@
+// Part of Raftlab, under the MIT License (see LICENSE).
+//
+// Follows a value that has crashed a machine back to the field that supplied it, to the last write of
+// that field, and to the message behind the write.
+//
+// Internal: this header may change in any release.
+
+#ifndef RAFTLAB_SIM_WORLD_VALUE_ORIGIN_H_
+#define RAFTLAB_SIM_WORLD_VALUE_ORIGIN_H_
+
+#include <cstdint>
+#include <optional>
+#include <span>
+#include <vector>
+
+#include "sim/world/steps.h"
+
+namespace sim::variables {
+
+// An access outside a container. Only operator[] reveals the container's address.
+struct BadIndex {
+  int64_t index = 0;
+  size_t size = 0;
+  const void* container = nullptr;
+};
+
+struct ReadField {
+  std::string path;
+  std::string text;
+};
+
+// Each step has one change: the last write of a field that the machine had just read, or the write that
+// took the accessed item out of its container. `reads` begins with the latest.
+std::vector<Step> FindOrigins(NodeId node, const std::vector<ReadField>& reads,
+                              const std::optional<BadIndex>& access, std::span<const Write> writes);
+
+}  // namespace sim::variables
+
+#endif  // RAFTLAB_SIM_WORLD_VALUE_ORIGIN_H_
