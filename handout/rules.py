@@ -37,7 +37,6 @@ class Rule:
     limits: list[str]  # as the page shows them
     is_about_saves: bool = False
     kind: str = "outcome"
-    has_hint: bool = False
 
     def row(self) -> str:
         return f"| {self.id} | {self.sentence.format(*self.limits)} | {self.verdict} | {self.kind} | {self.source} |\n"
@@ -85,8 +84,7 @@ def _rule_of(row: re.Match[str], namespace: str, place: str) -> Rule:
     if set(re.findall(r"\{.?\}?|\}", sentence)) != {f"{{{i}}}" for i in range(len(limits))}:
         raise Problem(f"{place}: the sentence must name each limit as {{0}}, {{1}} or {{2}}, and has no other braces.")
     return Rule(f"{namespace}::{row['name']}", id_, row["verdict"].lower(), stage, source, sentence, limits,
-                (row["subject"] or "").endswith("kAboutSaves"), _KINDS[row["type"]],
-                row["where"] is not None)
+                (row["subject"] or "").endswith("kAboutSaves"), _KINDS[row["type"]])
 
 
 def _shown(limit: str, place: str) -> str:

@@ -16,10 +16,9 @@ TEST_F(Elections, OnlyASilentRunHasWrittenNothingYet) {
   Call(0, 1, Rpc::kVote, raft::RequestVoteArgs{.term = 21}, raft::RequestVoteReply{},
        labrpc::Call::State::kRequestSent);
   Wait(5000);
-  EXPECT_THAT(
-      Told(kElection),
-      AllOf(HasSubstr("A candidate must time out, too. => Check that the election timer of n0"),
-            testing::Not(HasSubstr("written nothing"))));
+  EXPECT_THAT(Told(kElection),
+              AllOf(HasSubstr("A candidate must time out, too."), Guesses(guesses::kNoCandidate),
+                    testing::Not(HasSubstr("written nothing"))));
 }
 
 TEST_F(Elections, AnUnknownTermIsNotZero) {
@@ -34,11 +33,13 @@ TEST_F(Elections, AnUnknownTermIsNotZero) {
   EXPECT_THAT(seen(), testing::ElementsAre(HasSubstr("last reported term 30")));
 }
 
-TEST_F(Elections, AReplyLacksItsTerm) {
+TEST_F(Elections, AReplyThatShowsItsOwnCodeNeedsNoGuess) {
   Stand(0, 1, true);
   Append(1, {.reply = {}}, labrpc::Call::State::kReplySent);
-  EXPECT_THAT(Told(raft_rules::kNewestTerm, 1),
-              HasSubstr("every return path of the AppendEntries handler on n1"));
+  const Diagnosis found =
+      DiagnosisOf(scene(), sim::FailureOf(raft_rules::kNewestTerm), 1).value_or(Diagnosis());
+  EXPECT_EQ(found.step, "");
+  EXPECT_THAT(found.servers, testing::ElementsAre(1, 0));
 }
 
 TEST_F(Elections, AMinorityIsNotBlamed) {
@@ -53,15 +54,15 @@ TEST_F(Elections, VotesAreNotCounted) {
   Stand(0, 1, true);
   Wait(300);
   digest_.Says(0, 1, /*leads=*/false, now_);
-  EXPECT_THAT(Told(kElection), HasSubstr("=> Check that n0 counts each granted RequestVote"));
+  EXPECT_THAT(Told(kElection), Guesses(guesses::kUncountedVotes));
 }
 
 TEST_F(Elections, TheOwnVoteIsSuspectedIfTheMajorityNeedsIt) {
   Wait(2000);
   Call(0, 1, Rpc::kVote, raft::RequestVoteArgs{.term = 1}, raft::RequestVoteReply{1, true});
   Wait(300);
-  EXPECT_THAT(Told(kElection), AllOf(HasSubstr("n1 voted for it"),
-                                     HasSubstr("=> Check that n0 counts its own vote")));
+  EXPECT_THAT(Told(kElection),
+              AllOf(HasSubstr("n1 voted for it"), Guesses(guesses::kUncountedVotes)));
 }
 
 TEST_F(Elections, PreVotesAreNotCounted) {
@@ -70,7 +71,7 @@ TEST_F(Elections, PreVotesAreNotCounted) {
     Wait(500);
   }
   EXPECT_THAT(Told(kElection),
-              HasSubstr("4 times since 0.000 s. => Check that n0 counts each granted PreVote"));
+              AllOf(HasSubstr("4 times since 0.000 s."), Guesses(guesses::kUncountedVotes)));
 }
 
 TEST_F(Elections, OnlyARefusalOfANewerLogIsWrong) {
@@ -83,9 +84,8 @@ TEST_F(Elections, OnlyARefusalOfANewerLogIsWrong) {
     Wait(400);
     Stand(1, term + 1, false, {.index = 4, .term = 1});
   }
-  EXPECT_THAT(Told(kElection),
-              AllOf(HasSubstr("n1 rejected the RequestVote from n0"),
-                    HasSubstr("the RequestVote handler of n1 compares lastLogTerm first")));
+  EXPECT_THAT(Told(kElection), AllOf(HasSubstr("n1 rejected the RequestVote from n0"),
+                                     Guesses(guesses::kWrongComparison)));
 }
 
 TEST_F(Elections, SplitVotes) {
@@ -93,7 +93,7 @@ TEST_F(Elections, SplitVotes) {
     Wait(400);
     for (const NodeId node : {0, 1, 2}) Stand(node, term, false);
   }
-  EXPECT_THAT(Told(kElection), HasSubstr("picks a new random timeout"));
+  EXPECT_THAT(Told(kElection), Guesses(guesses::kSplitVotes));
 }
 
 TEST_F(Elections, ACandidateStaysInItsTerm) {
@@ -101,7 +101,7 @@ TEST_F(Elections, ACandidateStaysInItsTerm) {
     Wait(400);
     for (const NodeId node : {0, 1, 2}) Stand(node, 1, false);
   }
-  EXPECT_THAT(Told(kElection), HasSubstr("each election timeout of n0 increments currentTerm"));
+  EXPECT_THAT(Told(kElection), Guesses(guesses::kEndlessElection));
 }
 
 TEST_F(Elections, ACandidateAsksOneServerAndIgnoresItsTerm) {
@@ -112,7 +112,7 @@ TEST_F(Elections, ACandidateAsksOneServerAndIgnoresItsTerm) {
   EXPECT_THAT(Told(kElection), HasSubstr("never asked n2 for a vote"));
   Call(0, 2, Rpc::kVote, raft::RequestVoteArgs{.term = 4}, raft::RequestVoteReply{.term = 9});
   Wait(200);
-  EXPECT_THAT(Told(kElection), HasSubstr("reply with a newer term sets currentTerm on n0"));
+  EXPECT_THAT(Told(kElection), Guesses(guesses::kDeafCandidate));
 }
 
 TEST_F(Elections, APreVoteAsksForTheOwnTerm) {
@@ -130,26 +130,27 @@ TEST_F(Elections, APreVoteAsksForTheOwnTerm) {
 TEST_F(Elections, ALeaderHasTwoLoops) {
   Stand(0, 1, true);
   Beat({}, {});
-  EXPECT_THAT(Told(raft_rules::kBytes), testing::Not(HasSubstr("late vote")));
+  EXPECT_THAT(Told(raft_rules::kBytes), testing::Not(Guesses(guesses::kTwoLoops)));
   for (int beat = 0; beat < kBeats; ++beat) {
     Wait(100);
     Append(1, {});
     Append(1, {});  // a retry after the reply
   }
-  EXPECT_THAT(Told(raft_rules::kBytes), testing::Not(HasSubstr("late vote")));
+  EXPECT_THAT(Told(raft_rules::kBytes), testing::Not(Guesses(guesses::kTwoLoops)));
   for (int beat = 0; beat < kBeats; ++beat) {
     Wait(100);
     Append(1, {}, labrpc::Call::State::kRequestSent);
     Append(1, {});
   }
-  EXPECT_THAT(Told(raft_rules::kBytes), HasSubstr("a late vote must not make it leader again"));
+  EXPECT_THAT(Told(raft_rules::kBytes), Guesses(guesses::kTwoLoops));
 }
 
 TEST_F(Elections, AHandlerDoesNotReturn) {
   Call(0, 1, Rpc::kVote, raft::RequestVoteArgs{.term = 1}, raft::RequestVoteReply{},
        labrpc::Call::State::kHandling);
   Wait(5000);
-  EXPECT_THAT(Told(kElection), HasSubstr("which lock or event the RequestVote handler of n1"));
+  EXPECT_THAT(Told(kElection),
+              AllOf(HasSubstr("n1 has not replied to any RequestVote"), HasNoGuess()));
 }
 
 TEST_F(Elections, AFollowerStandsThoughItHearsItsLeader) {
@@ -157,8 +158,7 @@ TEST_F(Elections, AFollowerStandsThoughItHearsItsLeader) {
   Beat({}, {}, 4);
   Wait(30);
   Stand(1, 2, true);
-  EXPECT_THAT(Told(raft_rules::kLeaderStays),
-              HasSubstr("the AppendEntries handler makes n1 a follower"));
+  EXPECT_THAT(Told(raft_rules::kLeaderStays), Guesses(guesses::kUnheardLeader));
 }
 
 TEST_F(Elections, HeartbeatsStop) {
@@ -166,7 +166,7 @@ TEST_F(Elections, HeartbeatsStop) {
   Beat({}, {}, 4);
   Wait(400);
   Stand(1, 2, true);
-  EXPECT_THAT(Told(raft_rules::kLeaderStays), HasSubstr("=> Check that the heartbeat loop of n0"));
+  EXPECT_THAT(Told(raft_rules::kLeaderStays), Guesses(guesses::kSilentLeader));
 }
 
 TEST_F(Elections, ALeaderSendsNoHeartbeat) {
@@ -176,8 +176,7 @@ TEST_F(Elections, ALeaderSendsNoHeartbeat) {
   digest_.Says(0, 1, /*leads=*/true, now_);
   Wait(200);
   Stand(1, 2, true);
-  EXPECT_THAT(Told(raft_rules::kLeaderStays),
-              HasSubstr("=> Check that n0 starts its heartbeat loop"));
+  EXPECT_THAT(Told(raft_rules::kLeaderStays), Guesses(guesses::kNoHeartbeats));
 }
 
 TEST_F(Elections, ALostHeartbeatIsNotTheFaultOfItsLeader) {
@@ -188,14 +187,14 @@ TEST_F(Elections, ALostHeartbeatIsNotTheFaultOfItsLeader) {
        labrpc::Call::State::kRequestSent);
   Wait(300);
   Stand(1, 2, true);
-  EXPECT_THAT(Told(raft_rules::kLeaderStays), testing::Not(HasSubstr("heartbeat")));
+  EXPECT_THAT(Told(raft_rules::kLeaderStays), testing::Not(Guesses(guesses::kSilentLeader)));
 }
 
 TEST_F(Elections, ALeaderStands) {
   Stand(0, 1, true);
   Beat({}, {}, 4);
   Stand(0, 2, true);
-  EXPECT_THAT(Told(raft_rules::kLeaderStays), HasSubstr("a leader must ignore its timeout"));
+  EXPECT_THAT(Told(raft_rules::kLeaderStays), Guesses(guesses::kLeaderStands));
 }
 
 TEST_F(Elections, ALeaderStepsDownThoughAllAnswer) {
@@ -204,15 +203,14 @@ TEST_F(Elections, ALeaderStepsDownThoughAllAnswer) {
   Beat({}, {}, 4);
   Wait(400);
   digest_.Says(0, 1, /*leads=*/false, now_);
-  EXPECT_THAT(Told(raft_rules::kSteadyLeader),
-              HasSubstr("n0 steps down only when no majority has replied"));
+  EXPECT_THAT(Told(raft_rules::kSteadyLeader), Guesses(guesses::kAbdication));
 }
 
 TEST_F(Elections, ALeaderGoesOnInANewerTerm) {
   Stand(0, 1, true);
   Beat({}, {}, 1);
   digest_.Says(0, 2, /*leads=*/true, now_);
-  EXPECT_THAT(Told(raft_rules::kOneLeader), HasSubstr("=> Check that GetState() on n0"));
+  EXPECT_THAT(Told(raft_rules::kOneLeader), HasSubstr("its GetState() claimed leadership"));
 }
 
 TEST_F(Elections, ALeaderWithoutAMajorityIsNotToldThatItCountsEarlierRounds) {
@@ -221,8 +219,7 @@ TEST_F(Elections, ALeaderWithoutAMajorityIsNotToldThatItCountsEarlierRounds) {
   Stand(0, 2, false);
   EXPECT_THAT(Told(raft_rules::kMajorityVote, 0),
               AllOf(HasSubstr("for term 2 at 0.401 s, and received no vote"),
-                    testing::Not(HasSubstr("earlier round")),
-                    HasSubstr("each round of RequestVote on n0 clears the votes")));
+                    testing::Not(HasSubstr("earlier round")), Guesses(guesses::kMiscount)));
 }
 
 TEST_F(Elections, HastyElectionsAreNamedByTheirPace) {
@@ -231,7 +228,7 @@ TEST_F(Elections, HastyElectionsAreNamedByTheirPace) {
     Stand(0, term, false);
   }
   EXPECT_THAT(Told(kElection), AllOf(HasSubstr("n0 starts an election every 11 ms"),
-                                     HasSubstr("=> Check that n0 resets its election timer")));
+                                     Guesses(guesses::kHastyElections)));
 }
 
 // The digest keeps 64 rounds. So its oldest term has lost the round of n0, who refuses the others.
@@ -249,7 +246,7 @@ TEST_F(Elections, StartClaimsATermWithoutAnElection) {
   Stand(0, 1, true);
   Beat({}, {}, 1);
   digest_.Started(0, {.is_leader = true, .index = 1, .term = 2}, now_);
-  EXPECT_THAT(Told(raft_rules::kMajorityVote), HasSubstr("=> Check that Start() on n0"));
+  EXPECT_THAT(Told(raft_rules::kMajorityVote), HasSubstr("its Start() claimed leadership"));
 }
 
 TEST_F(Elections, ARestartedServerLeadsItsOldTermAgain) {
@@ -260,12 +257,12 @@ TEST_F(Elections, ARestartedServerLeadsItsOldTermAgain) {
   Stand(0, 1, true);
   Beat({}, {}, 1);
   EXPECT_THAT(Told(raft_rules::kLogMatching, 0),
-              AllOf(HasSubstr("it led term 1"), HasSubstr("the constructor restores it")));
+              AllOf(HasSubstr("it led term 1"), Guesses(guesses::kLostState)));
 }
 
 TEST_F(Elections, TheFirstLeaderAsksForNoVote) {
   Append(1, {});
-  EXPECT_THAT(Told(raft_rules::kLeadOwnTerm), HasSubstr("n0 leads only after a majority of votes"));
+  EXPECT_THAT(Told(raft_rules::kLeadOwnTerm), HasSubstr("never requested votes"));
 }
 
 }  // namespace

@@ -54,10 +54,10 @@ TEST_F(Logs, ALeaderRefusesCommands) {
     digest_.Started(0, {}, now_);
     Beat(calm_, calm_, 1);
   }
-  EXPECT_THAT(Told(), HasSubstr("=> Check that Start() on n0"));
+  EXPECT_THAT(Told(), Guesses(guesses::kWrongStart));
   digest_.Transferred(0, {.successor = 1, .term = 1, .at = 0, .has_begun = true});
   digest_.Transferred(0, {.successor = 2, .term = 2, .at = now_, .has_begun = false});
-  EXPECT_THAT(Told(), HasSubstr("=> Check when a transfer ends on n0"));
+  EXPECT_THAT(Told(), Guesses(guesses::kEndlessTransfer));
 }
 
 TEST_F(Logs, AFollowerGetsNothing) {
@@ -72,34 +72,33 @@ TEST_F(Logs, AFollowerGetsNothing) {
 TEST_F(Logs, AFollowerGetsNoEntriesOrNoSnapshot) {
   CommitWithoutN2();
   Beat(calm_, {});
-  EXPECT_THAT(Told(), HasSubstr("each AppendEntries from n0 carries the entries"));
+  EXPECT_THAT(Told(), Guesses(guesses::kNoEntries));
   digest_.Compacted(0, 4);
-  EXPECT_THAT(Told(), HasSubstr("n0 sends InstallSnapshot when nextIndex"));
+  EXPECT_THAT(Told(), Guesses(guesses::kNoSnapshotSent));
   Install(2, 4, labrpc::Call::State::kRequestSent);
   Beat(calm_, {}, 100);
-  EXPECT_THAT(Told(), AllOf(HasSubstr("was never sent again."),
-                            HasSubstr("n0 sends InstallSnapshot again")));
+  EXPECT_THAT(Told(), AllOf(HasSubstr("was never sent again."), Guesses(guesses::kNoSnapshotSent)));
 }
 
 TEST_F(Logs, AFollowerGetsTheSameEntries) {
   CommitWithoutN2();
   Beat(calm_, {.entries = 2});
-  EXPECT_THAT(Told(), HasSubstr("a successful AppendEntries moves nextIndex on n0"));
+  EXPECT_THAT(Told(), Guesses(guesses::kIgnoredSuccess));
 }
 
 TEST_F(Logs, TheHintOfARefusalShowsWhichSideIsStuck) {
   CommitWithoutN2();
   Beat(calm_, {.previous = 5, .reply = {.term = 1, .conflict_index = 1}});
-  EXPECT_THAT(Told(), HasSubstr("a rejected AppendEntries decreases nextIndex on n0"));
+  EXPECT_THAT(Told(), Guesses(guesses::kStuckNextIndex));
   Beat(calm_, {.previous = 5, .reply = {.term = 1, .conflict_index = 6}});
-  EXPECT_THAT(Told(), HasSubstr("the AppendEntries handler of n2 returns a conflict_index"));
+  EXPECT_THAT(Told(), Guesses(guesses::kWrongRejection));
   Beat(calm_, {.reply = {.term = 1}});
   EXPECT_THAT(
       Told(),
       AllOf(HasSubstr("All logs match at index 0. The same request was rejected at least 40 times"),
-            HasSubstr("the AppendEntries handler of n2 returns success")));
+            Guesses(guesses::kWrongRejection)));
   Beat(calm_, {.reply = {.term = 2}});
-  EXPECT_THAT(Told(), HasSubstr("a newer term makes n0 step down"));
+  EXPECT_THAT(Told(), Guesses(guesses::kIgnoredTerm));
 }
 
 TEST_F(Logs, ALeaderSendsAWrongPreviousTerm) {
@@ -108,7 +107,7 @@ TEST_F(Logs, ALeaderSendsAWrongPreviousTerm) {
     Call(0, 2, Rpc::kAppend, raft::AppendEntriesArgs{.term = 1, .prev_log_index = 5},
          raft::AppendEntriesReply{.term = 1});
   }
-  EXPECT_THAT(Told(), HasSubstr("n0 sets prev_log_term"));
+  EXPECT_THAT(Told(), Guesses(guesses::kWrongPreviousTerm));
 }
 
 TEST_F(Logs, ARepeatedSnapshotIsCountedAndShowsNoCommitIndex) {
@@ -129,9 +128,9 @@ TEST_F(Logs, ASnapshotDoesNotHelp) {
     Append(1, calm_);
     Install(2, 4);
   }
-  EXPECT_THAT(Told(), HasSubstr("a reply to InstallSnapshot sets nextIndex on n0 to 5"));
+  EXPECT_THAT(Told(), Guesses(guesses::kSameSnapshot));
   Beat(calm_, {.previous = 4, .reply = {.term = 1}});
-  EXPECT_THAT(Told(), HasSubstr("=> Check that the InstallSnapshot handler of n2"));
+  EXPECT_THAT(Told(), Guesses(guesses::kRejectionAfterInstall));
 }
 
 TEST_F(Logs, AFollowerLosesItsLogAtBoot) {
@@ -139,14 +138,13 @@ TEST_F(Logs, AFollowerLosesItsLogAtBoot) {
   digest_.Booted(2, 5, now_);
   Install(2, 5);
   Beat(calm_, {.previous = 5, .reply = {.term = 1}});
-  EXPECT_THAT(Told(),
-              AllOf(HasSubstr("n2 restarted at"), HasSubstr("=> Check that every save on n2")));
+  EXPECT_THAT(Told(), AllOf(HasSubstr("n2 restarted at"), Guesses(guesses::kLostState)));
 }
 
 TEST_F(Logs, ARestartMattersOnlyUntilTheServerHasItsLogAgain) {
   CommitOnAll();
   digest_.Booted(2, 0, now_);
-  EXPECT_THAT(Told(raft_rules::kKeepEntries, 2), HasSubstr("the constructor restores them"));
+  EXPECT_THAT(Told(raft_rules::kKeepEntries, 2), HasSubstr("n2 restarted at"));
   EXPECT_THAT(Told(raft_rules::kKeepEntries, 1), testing::Not(HasSubstr("restart")));
   Append(2, calm_);
   EXPECT_THAT(Told(raft_rules::kKeepEntries, 2), testing::Not(HasSubstr("restart")));
@@ -156,8 +154,7 @@ TEST_F(Logs, AVoterThatLostItsLogElectsAnIncompleteLeader) {
   CommitWithoutN2();
   digest_.Booted(1, 0, now_);
   Stand(2, 2, true);
-  EXPECT_THAT(Told(raft_rules::kLeaderCompleteness, 2),
-              HasSubstr("=> Check that every save on n1"));
+  EXPECT_THAT(Told(raft_rules::kLeaderCompleteness, 2), Guesses(guesses::kLostState));
 }
 
 TEST_F(Logs, AWrongSnapshotComesFromARestartedLeader) {
@@ -193,15 +190,15 @@ TEST_F(Logs, NoCommitAndNoApply) {
   Stand(0, 1, true);
   Take(5);
   Beat({.entries = 5}, {.entries = 5});
-  EXPECT_THAT(Told(), HasSubstr("advances matchIndex and nextIndex"));
+  EXPECT_THAT(Told(), Guesses(guesses::kIgnoredSuccess));
   Beat({.previous = 5}, {.previous = 5});
-  EXPECT_THAT(Told(), HasSubstr("on n0 and then advances commitIndex"));
+  EXPECT_THAT(Told(), Guesses(guesses::kNoCommit));
   Beat(calm_, calm_);
-  EXPECT_THAT(Told(), HasSubstr("=> Check that the applier of n0"));
+  EXPECT_THAT(Told(), Guesses(guesses::kIdleApplier));
   // The report lists the fibers of this server.
   EXPECT_THAT(HealthOf(scene()).blocked.value_or(Diagnosis()).servers, testing::ElementsAre(0));
   Apply({0}, 5);
-  EXPECT_THAT(Told(), HasSubstr("handler advances commitIndex to leaderCommit"));
+  EXPECT_THAT(Told(), Guesses(guesses::kFollowerAppliesNothing));
   Apply({1, 2}, 5);
   EXPECT_EQ(Told(), "");
 }
@@ -209,11 +206,11 @@ TEST_F(Logs, NoCommitAndNoApply) {
 TEST_F(Logs, EachStepOfATransfer) {
   CommitOnAll();
   digest_.Transferred(0, {.successor = 1, .term = 1, .at = now_, .has_begun = true});
-  EXPECT_THAT(Told(raft_rules::kTransfer), HasSubstr("=> Check when n0 sends TimeoutNow"));
+  EXPECT_THAT(Told(raft_rules::kTransfer), Guesses(guesses::kStuckTransfer));
   Call(0, 1, Rpc::kTimeoutNow, raft::TimeoutNowArgs{1, 0}, raft::TimeoutNowReply{1});
-  EXPECT_THAT(Told(raft_rules::kTransfer), HasSubstr("=> Check that the TimeoutNow handler on n1"));
+  EXPECT_THAT(Told(raft_rules::kTransfer), Guesses(guesses::kIdleSuccessor));
   Stand(1, 2, false, {.index = 5, .term = 1}, Rpc::kVoteNow);
-  EXPECT_THAT(Told(raft_rules::kTransfer), HasSubstr("=> Check that adopting a new term on n0"));
+  EXPECT_THAT(Told(raft_rules::kTransfer), Guesses(guesses::kRefusedSuccessor));
 }
 
 TEST_F(Logs, EachStepOfAChange) {
@@ -223,11 +220,11 @@ TEST_F(Logs, EachStepOfAChange) {
     digest_.Changed(0, {.is_leader = true}, now_);
     Beat(calm_, calm_, 1);
   }
-  EXPECT_THAT(Told(raft_rules::kChangeEnds), HasSubstr("ReplaceVoters() on n0 accepts a change"));
+  EXPECT_THAT(Told(raft_rules::kChangeEnds), Guesses(guesses::kWrongChange));
   members_ = raft::Members{.voters = {1, 2}};
-  EXPECT_THAT(Told(raft_rules::kRemovedLeader), HasSubstr("its own removal is committed"));
+  EXPECT_THAT(Told(raft_rules::kRemovedLeader), HasSubstr("is not a voter, but still leads"));
   members_ = raft::Members{.voters = {0, 1}, .old_voters = {0, 1, 2}};
-  EXPECT_THAT(Told(raft_rules::kJointPhaseEnds), HasSubstr("n0 tries to end a joint phase"));
+  EXPECT_THAT(Told(raft_rules::kJointPhaseEnds), Guesses(guesses::kOpenChange));
 }
 
 TEST_F(Logs, HostileNumbersDoNoHarm) {
@@ -263,7 +260,7 @@ TEST_F(Logs, TheLeaderDoesNotCountItself) {
   Take(2);
   Append(1, {.previous = 1, .entries = 1, .commit = 1});
   Beat({.previous = 2, .commit = 1}, {.previous = 1, .commit = 1});
-  EXPECT_THAT(Told(), HasSubstr("=> Check that n0 counts itself"));
+  EXPECT_THAT(Told(), HasSubstr("a majority of followers had without the leader"));
 }
 
 TEST_F(Logs, AFollowerThatNeedsASnapshotGetsNothing) {
@@ -274,55 +271,47 @@ TEST_F(Logs, AFollowerThatNeedsASnapshotGetsNothing) {
     Wait(100);
     Append(1, {.previous = 5, .commit = 5});
   }
-  EXPECT_THAT(Told(), HasSubstr("n0 sends InstallSnapshot when nextIndex"));
+  EXPECT_THAT(Told(), Guesses(guesses::kNoSnapshotSent));
 }
 
-TEST_F(Logs, ACrashFollowsASnapshot) {
+TEST_F(Logs, ACrashShowsTheOpenRequestAndTheSnapshot) {
   const sim::Failure crash{.verdict = sim::Verdict::kCrash, .backtrace = {{}}};
-  Install(1, 5, labrpc::Call::State::kHandling);
-  EXPECT_THAT(DiagnosisOf(scene(), crash, 1).value_or(Diagnosis()).step,
-              HasSubstr("the InstallSnapshot handler"));
-  EXPECT_FALSE(DiagnosisOf(scene(), crash, 2).has_value());
-  Wait(50);
-  EXPECT_TRUE(DiagnosisOf(scene(), crash, 1).has_value()) << "the request is still open";
-  Install(1, 5);
-  Wait(50);
-  EXPECT_THAT(DiagnosisOf(scene(), crash, 1).value_or(Diagnosis()).seen,
-              testing::ElementsAre("n1 has a snapshot through index 5."));
-}
-
-TEST_F(Logs, ACrashIsExplainedByTheOpenRequest) {
-  const sim::Failure crash{.verdict = sim::Verdict::kCrash, .backtrace = {{}}};
-  const auto crash_at = [&](int64_t previous) {
-    Append(1, {.previous = previous}, labrpc::Call::State::kHandling);
-    return DiagnosisOf(scene(), crash, 1).value_or(Diagnosis());
-  };
   CommitWithoutN2();
-  EXPECT_THAT(crash_at(7).seen, testing::ElementsAre(HasSubstr("prevLogIndex 7, 0 entries")));
-  EXPECT_THAT(crash_at(7).step, HasSubstr("a prevLogIndex beyond its log"));
-  digest_.Compacted(1, 4);
-  EXPECT_THAT(crash_at(3).step, HasSubstr("inside the snapshot, such as this prevLogIndex"));
-  EXPECT_THAT(crash_at(4).step, HasSubstr("nor in a loop"));
+  Install(1, 5);
+  Append(1, {.previous = 7}, labrpc::Call::State::kHandling);
+  const Diagnosis found = DiagnosisOf(scene(), crash, 1).value_or(Diagnosis());
+  EXPECT_THAT(found.seen, testing::ElementsAre(HasSubstr("an AppendEntries with prevLogIndex 7"),
+                                               "n1 has a snapshot through index 5."));
+  EXPECT_EQ(found.step, "");
+  EXPECT_FALSE(DiagnosisOf(scene(), crash, 2).has_value());
   const sim::Failure deadlock{.verdict = sim::Verdict::kDeadlock, .backtrace = {{}}};
   EXPECT_FALSE(DiagnosisOf(scene(), deadlock, 1).has_value());
 }
 
-TEST_F(Logs, AFollowerCrashesWithEntriesToApply) {
+TEST_F(Logs, ATermAtIndexZeroIsTheMistakeOfTheSender) {
   CommitWithoutN2();
-  Append(2, {.entries = 5, .commit = 5});
-  const sim::Failure crash{.verdict = sim::Verdict::kCrash, .backtrace = {{}}};
-  EXPECT_THAT(DiagnosisOf(scene(), crash, 2).value_or(Diagnosis()).step,
-              HasSubstr("the log always reaches commitIndex"));
-  EXPECT_FALSE(DiagnosisOf(scene(), crash, 1).has_value());
+  Beat(calm_, {.reply = {.term = 1}, .term_at_zero = 1});
+  EXPECT_THAT(Told(), AllOf(HasSubstr("prevLogIndex 0 and prevLogTerm 1"),
+                            Guesses(guesses::kWrongPreviousTerm)));
 }
 
-TEST_F(Logs, ANewLeaderCrashesBeforeItsFirstRequest) {
-  const sim::Failure crash{.verdict = sim::Verdict::kCrash, .backtrace = {{}}};
-  Stand(0, 1, false);
-  EXPECT_FALSE(DiagnosisOf(scene(), crash, 0).has_value());
-  Stand(0, 2, true);
-  EXPECT_THAT(DiagnosisOf(scene(), crash, 0).value_or(Diagnosis()).step,
-              HasSubstr("every nextIndex must be reset"));
+TEST_F(Logs, ARestartWithoutItsSnapshotSuspectsTheSave) {
+  CommitWithoutN2();
+  Install(2, 4, labrpc::Call::State::kHandling);
+  digest_.Booted(2, 0, now_);
+  Install(2, 4);
+  EXPECT_THAT(Told(raft_rules::kApplyOrder, 2),
+              AllOf(HasSubstr("restarted without one"), Guesses(guesses::kSplitSave)));
+}
+
+TEST_F(Logs, TheRaftBelowAServiceIsNoSuspect) {
+  CommitWithoutN2();
+  Beat(calm_, {});
+  Scene below = scene();
+  below.has_service = true;
+  const Diagnosis found = HealthOf(below).blocked.value_or(Diagnosis());
+  EXPECT_THAT(found.seen, testing::Not(testing::IsEmpty()));
+  EXPECT_EQ(found.step, "");
 }
 
 TEST_F(Logs, ALeaderCrashesAtTheHeartbeatAfterARefusal) {
@@ -346,7 +335,7 @@ TEST_F(Logs, StartAppendsNothing) {
   Stand(0, 1, true);
   Take(0);
   Beat({}, {});
-  EXPECT_THAT(Told(), HasSubstr("Start() on n0 appends"));
+  EXPECT_THAT(Told(), Guesses(guesses::kWrongStart));
 }
 
 }  // namespace

@@ -25,6 +25,9 @@ namespace tests::diagnosis {
 using ::testing::AllOf;
 using ::testing::HasSubstr;
 
+inline auto Guesses(const sim::Guess& guess) { return testing::EndsWith(guess.Text()); }
+inline auto HasNoGuess() { return testing::EndsWith(" => "); }
+
 class Script : public ::testing::Test {
  protected:
   static constexpr Servers kServers{.count = 3};
@@ -74,11 +77,17 @@ class Script : public ::testing::Test {
     int64_t commit = 0;
     raft::AppendEntriesReply reply = {.term = 1, .success = true};
     std::string command = "x";
+    int64_t term_at_zero = 0;  // prevLogTerm, if `previous` is 0
   };
   void Append(NodeId to, const Request& request,
               labrpc::Call::State last = labrpc::Call::State::kReplied) {
-    const raft::AppendEntriesArgs args{
-        1, 0, request.previous, 1, {request.entries, {1, request.command}}, request.commit};
+    const int64_t previous_term = request.previous > 0 ? 1 : request.term_at_zero;
+    const raft::AppendEntriesArgs args{1,
+                                       0,
+                                       request.previous,
+                                       previous_term,
+                                       {request.entries, {1, request.command}},
+                                       request.commit};
     Call(0, to, Rpc::kAppend, args, request.reply, last);
   }
   void Beat(const Request& to_n1, const Request& to_n2, int times = kBeats) {
@@ -115,11 +124,11 @@ class Script : public ::testing::Test {
             .runs = [](NodeId) { return true; },
             .link = [this](NodeId, NodeId) { return is_linked_; }};
   }
-  // The evidence, "=>", and the step. Empty without a diagnosis.
+  // The facts, "=>", and the guess. Empty without a diagnosis.
   std::string Told(const sim::Rule& rule = raft_rules::kAgreement,
                    std::optional<NodeId> in_step = std::nullopt) const {
     const Found found = DiagnosisOf(scene(), sim::FailureOf(rule), in_step);
-    if (!found.has_value() || (found->seen.empty() && found->step == rule.where)) return "";
+    if (!found.has_value() || found->empty()) return "";
     return absl::StrJoin(found->seen, " ") + " => " + found->step;
   }
 

@@ -1,6 +1,7 @@
 raftlab_check(layers ABOUT ARCHITECTURE.md *.h *.cc *.py
               NEEDS python3 COMMAND python3 -B ${CMAKE_CURRENT_SOURCE_DIR}/layers_test.py)
 raftlab_check(rules NEEDS python3 COMMAND python3 -B ${CMAKE_CURRENT_SOURCE_DIR}/rules_test.py)
+raftlab_check(guesses NEEDS python3 COMMAND python3 -B ${CMAKE_CURRENT_SOURCE_DIR}/guesses_test.py)
 
 raftlab_check(steps COMMAND python3 -B ${CMAKE_CURRENT_SOURCE_DIR}/steps_test.py $<TARGET_FILE_DIR:raft_tests>)
 

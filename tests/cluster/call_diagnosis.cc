@@ -11,6 +11,7 @@
 #include "absl/strings/str_cat.h"
 #include "absl/strings/str_format.h"
 #include "absl/strings/str_join.h"
+#include "tests/cluster/guesses.h"
 #include "tests/cluster/shown.h"
 #include "tests/cluster/waits.h"
 #include "tests/harness/plural.h"
@@ -62,10 +63,11 @@ void AddMethod(const CallJournal& journal, const Entries& calls, sim::Diagnosis*
     if (entry->is_answered()) answers[entry->call.to] = entry;
   }
   std::string sentence =
-      absl::StrFormat("Starting at %s, %s called %s %s%s %s, last at %s with %s.",
-                      shown::Time(first), NameOf(journal, last.from), shown::Name(last.method),
-                      Times(count), last.sent_at - first > kRecent ? ", recently on" : " on",
-                      ServerNames(called), shown::Time(last.sent_at), shown::Fields(last.args));
+      absl::StrFormat("In the last %s, %s called %s %s%s %s, last at %s with %s.",
+                      shown::Duration(absl::Nanoseconds(journal.world().now() - first)),
+                      NameOf(journal, last.from), shown::Name(last.method), Times(count),
+                      last.sent_at - first > kRecent ? ", recently on" : " on", ServerNames(called),
+                      shown::Time(last.sent_at), shown::Fields(last.args));
   diagnosis->acts.push_back(calls.back()->request_act);
   std::map<std::string, std::vector<const Entry*>> by_reply;
   for (const auto& [server, entry] : answers) by_reply[entry->call.reply].push_back(entry);
@@ -108,14 +110,15 @@ void AddFinished(const CallJournal& journal, const ClientWork& work, sim::Diagno
   });
   const Entry* const last = LastAnswerOf(journal, work);
   if (last == nullptr) {
-    diagnosis->seen.push_back(absl::StrFormat(
-        "During %s, the client made %d calls and received no reply.", work.name, calls.size()));
+    diagnosis->seen.push_back(
+        absl::StrFormat("During %s, the client made %s and received no reply.", work.name,
+                        Counted(calls.size(), "call")));
+    if (!calls.empty()) diagnosis->acts.push_back(calls.back()->request_act);
+    diagnosis->servers.insert(diagnosis->servers.begin(), work.node);
     return;
   }
   const labrpc::Call& call = last->call;
-  const auto lost = std::ranges::count_if(calls, [&](const Entry* entry) {
-    return entry->answered_at <= work.returned && entry->heard_at > work.returned;
-  });
+  const size_t lost = CountLostReplies(journal, work);
   diagnosis->seen.push_back(absl::StrFormat(
       "During %s, the client called %s%s. The last reply it received was from n%d: %s for %s.",
       work.name, Times(calls.size()),
@@ -142,9 +145,10 @@ void AddCopies(const CallJournal& journal, const std::vector<ClientWork>& work,
   }
   if (copies.empty()) return;
   const size_t end = own_end > 0 ? own_end : copies.size();
+  const bool shows_all = end == copies.size() && end <= kMostCopies;
   std::string sentence = absl::StrFormat(
-      "The test also delivered duplicates of old requests, %d in total. Among them, in this order:",
-      copies.size());
+      "The test also delivered %s of old requests%s:", Counted(copies.size(), "duplicate"),
+      shows_all ? "" : ", including");
   for (size_t i = end - std::min(end, kMostCopies); i < end; ++i) {
     absl::StrAppendFormat(&sentence, " at %s, %s%s", shown::Time(copies[i]->arrived_at),
                           shown::Fields(copies[i]->call.args), i + 1 < end ? ";" : ".");
@@ -161,6 +165,14 @@ const Entry* LastAnswerOf(const CallJournal& journal, const ClientWork& work) {
   return heard.empty() ? nullptr : *std::ranges::max_element(heard, {}, &Entry::heard_at);
 }
 
+size_t CountLostReplies(const CallJournal& journal, const ClientWork& work) {
+  const auto is_lost = [&work](const Entry& entry) {
+    return entry.call.from == work.node && entry.answered_at <= work.returned &&
+           entry.heard_at > work.returned;
+  };
+  return journal.Find(work.began, is_lost).size();
+}
+
 sim::Diagnosis DescribeWork(const CallJournal& journal, std::vector<ClientWork> work) {
   constexpr size_t kMostOperations = 3;
   std::erase_if(work, [&journal](const ClientWork& it) { return !journal.Covers(it.began); });
@@ -171,6 +183,8 @@ sim::Diagnosis DescribeWork(const CallJournal& journal, std::vector<ClientWork> 
   }
   if (work.empty()) return diagnosis;
   AddCopies(journal, work, &diagnosis);
+  if (const std::optional<std::string>& key = work.back().key)
+    diagnosis.object = {"key", absl::StrCat("\"", *key, "\"")};
   diagnosis.until = std::ranges::max_element(work, {}, &ClientWork::returned)->returned;
   return diagnosis;
 }
@@ -191,6 +205,7 @@ sim::Diagnosis DescribeLateWork(const CallJournal& journal, const ClientWork& la
     return shown::Fields(it.back()->call.args).find(key) != std::string::npos;
   });
   for (const Entries& of_method : methods) AddMethod(journal, of_method, &diagnosis);
+  const std::string period = shown::Duration(absl::Nanoseconds(world.now() - since));
   const auto calls_helper = [&](const Entry* entry) { return entry->call.to == helper; };
   if (const Entry* const open = FindUnanswered(calls, world)) {
     const sim::NodeId server = open->call.to;
@@ -198,23 +213,18 @@ sim::Diagnosis DescribeLateWork(const CallJournal& journal, const ClientWork& la
                                              server, shown::Name(open->call.method),
                                              shown::Time(open->arrived_at)));
     AddWaits(world, server, &diagnosis, open->call.method);
-    diagnosis.step = absl::StrFormat(
-        "Check what that handler on n%d is waiting for, and the code that should wake it.", server);
+    diagnosis.step = clerk_guesses::kSilentHandler.Text();
     diagnosis.servers = {server, late.node};
   } else if (calls.empty() || world.now() - calls.back()->call.sent_at >= kLongSilence) {
     if (calls.empty())
-      diagnosis.seen.push_back(absl::StrFormat("%s has made no call since %s.",
-                                               NameOf(journal, late.node), shown::Time(since)));
+      diagnosis.seen.push_back(absl::StrFormat("%s has made no call in the last %s.",
+                                               NameOf(journal, late.node), period));
     AddWaits(world, late.node, &diagnosis);
-    diagnosis.step =
-        "Check that the client sends this request, and keeps retrying until it can return.";
+    diagnosis.step = clerk_guesses::kSilentClerk.Text();
   } else if (helper.has_value() && std::ranges::none_of(calls, calls_helper)) {
-    diagnosis.seen.push_back(absl::StrFormat("%s has not called n%d since %s.",
-                                             NameOf(journal, late.node), *helper,
-                                             shown::Time(since)));
-    diagnosis.step =
-        "Check how the clerk picks the next server or group: it must try each one that could serve "
-        "the request.";
+    diagnosis.seen.push_back(absl::StrFormat("%s has not called n%d in the last %s.",
+                                             NameOf(journal, late.node), *helper, period));
+    diagnosis.step = clerk_guesses::kSkippedServer.Text();
   } else if (helper.has_value()) {
     diagnosis.servers.push_back(*helper);
   }

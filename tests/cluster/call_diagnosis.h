@@ -1,7 +1,7 @@
 // Part of Raftlab, under the MIT License (see LICENSE).
 //
 // The facts of a failure, from the journal of calls. The sentences only retell messages, and never
-// interpret a field. So they are true for each design. The guess comes from the broken rule, unless a
+// interpret a field. So they are true for each design. They have a guess only if a
 // link of this chain is missing:
 //
 //   the client calls -> it calls each server -> the server answers -> the client calls again or returns
@@ -32,6 +32,8 @@ struct ClientWork {
 // The last call of the work whose answer reached the client in time, or null.
 const CallJournal::Entry* LastAnswerOf(const CallJournal& journal, const ClientWork& work);
 
+// The replies to the work's calls that had not reached the client when it returned.
+size_t CountLostReplies(const CallJournal& journal, const ClientWork& work);
 // Tells the calls of the last few of these operations, which have gone wrong.
 sim::Diagnosis DescribeWork(const CallJournal& journal, std::vector<ClientWork> work);
 

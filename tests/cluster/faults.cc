@@ -10,7 +10,9 @@
 #include "absl/strings/str_cat.h"
 #include "sim/check.h"
 #include "sim/world/situation.h"
+#include "sim/world/write_evidence.h"
 #include "tests/cluster/basic_cluster.h"
+#include "tests/cluster/start_over.h"
 
 namespace tests {
 
@@ -171,9 +173,10 @@ void BasicCluster::CountTowardsCrash(int server, CrashPoint point) {
 }
 
 void BasicCluster::StartOver() {
-  sim::Log(sim::Topic::kTest, "all servers restart with empty disks");
+  sim::Log(sim::Topic::kTest, kStartOverLine);
   CancelCrash();
   for (int server = 0; server < size(); ++server) CutPower(server);
+  sim::variables::ForgetEarlierWrites(world_.trace().last_line());
   // The network drops the old servers' messages, except for held ones.
   for (const labrpc::Call& call : network_.Held()) network_.Lose(call.id);
   ResetOracles();

@@ -41,9 +41,7 @@ void PauseBudget::Check(const labrpc::Call& call, sim::Nanos now) {
                  "the clerk on n%d has called n%d more than %d times since %s, without a pause. "
                  "Make it sleep for at least 10 ms after each round through the servers",
                  call.from, call.to, rule_.count(), shown::Time(bursts_[call.from].began_at)));
-  failure.diagnosis = {
-      .seen = {"Its last call was " + shown::Name(call.method) + "."},
-      .step = "Check that the clerk's loop around this call sleeps before it retries."};
+  failure.diagnosis = {.seen = {"Its last call was " + shown::Name(call.method) + "."}};
   sim::FailUnlessExcused(std::move(failure));
 }
 

@@ -54,6 +54,11 @@ std::string Time(sim::Nanos moment) {
   return absl::StrFormat("%.3f s", static_cast<double>(moment) / 1e9);
 }
 
+std::string Duration(absl::Duration measured) {
+  constexpr absl::Duration kUnit = absl::Milliseconds(1);
+  return absl::FormatDuration(absl::Trunc(measured + kUnit / 2, kUnit));
+}
+
 std::string Name(std::string_view name) {
   std::string text(name.substr(0, kMostChars));
   std::ranges::replace_if(

@@ -8,6 +8,7 @@
 
 #include "absl/strings/str_format.h"
 #include "sim/world/occasions.h"
+#include "tests/cluster/shown.h"
 #include "tests/coord/coord_cluster.h"
 #include "tests/coord/rules.h"
 #include "tests/coord/steps.h"
@@ -57,13 +58,8 @@ LAB_TEST(Coord5A, OneClient, 6, "One client makes many calls") {
   cluster.Fail(coord_rules::kQuickWrites,
                absl::StrFormat("a write at the leader takes %s on average, without any fault. Wake "
                                "the waiting request as soon as its entry is executed",
-                               absl::FormatDuration(mean)),
-               [](const auto&) {
-                 return sim::Diagnosis{
-                     .step =
-                         "Check that applying an entry wakes all waiting handlers, and how they "
-                         "wait. Then look for a pause between the clerk and Raft::Start()"};
-               });
+                               shown::Duration(mean)),
+               coord_diagnosis::OfMessageAlone());
 }
 
 LAB_TEST(Coord5A, Counter, 6, "Many clients update the same node") {
@@ -210,16 +206,11 @@ LAB_TEST(Coord5A, LocalReads, 5, "Reads need no messages between servers") {
   const bool are_local = calls < kReads / coord_rules::kLocalReads.count();
   sim::CountOccasion(coord_rules::kLocalReads, /*is_done=*/are_local);
   if (are_local) return;
-  cluster.Fail(
-      coord_rules::kLocalReads,
-      absl::StrFormat("during %d reads of one client, the servers called each other %d "
-                      "times. A server answers a read from its own copy of the tree",
-                      kReads, calls),
-      [](const auto&) {
-        return sim::Diagnosis{
-            .step =
-                "Check how the clerk and the server's handler decide that a request is read-only"};
-      });
+  cluster.Fail(coord_rules::kLocalReads,
+               absl::StrFormat("during %d reads of one client, the servers called each other %d "
+                               "times. A server answers a read from its own copy of the tree",
+                               kReads, calls),
+               coord_diagnosis::OfMessageAlone());
 }
 
 LAB_TEST(Coord5A, Sync, 6, "A deposed leader cannot complete a Sync") {

@@ -106,10 +106,7 @@ void CheckQuietLog(CoordCluster& cluster) {
                absl::StrFormat("the log has grown by %d entries in a second, but no client calls "
                                "anything, and all silent sessions have ended",
                                entries),
-               [](const auto&) {
-                 return sim::Diagnosis{
-                     .step = "Make the leader skip ended sessions when it looks for silent ones"};
-               });
+               coord_diagnosis::OfMessageAlone());
 }
 
 LAB_TEST(Coord5B, ManyEnds, 4, "Each session expires after its own timeout") {
@@ -140,11 +137,7 @@ LAB_TEST(Coord5B, ManyEnds, 4, "Each session expires after its own timeout") {
       absl::StrFormat("client %d's session has ended after a short silence, but its timeout "
                       "is 60 s. Other clients have shorter timeouts",
                       kPatient),
-      [](const auto&) {
-        return sim::Diagnosis{.step =
-                                  "Check that the leader keeps a separate timeout and deadline per "
-                                  "session, and that the clerk's timeout is stored in its session"};
-      });
+      coord_diagnosis::OfMessageAlone());
 }
 
 LAB_TEST(Coord5B, InDoubt, 4, "A write is executed, but its session ends before the reply") {

@@ -7,6 +7,7 @@
 #include <utility>
 
 #include "absl/strings/str_format.h"
+#include "tests/cluster/shown.h"
 #include "tests/cluster/weather.h"
 #include "tests/coord/coord_cluster.h"
 #include "tests/coord/diagnosis.h"
@@ -86,12 +87,11 @@ LAB_TEST(Coord5B, Gone, 14, "A lost client's nodes are deleted together") {
   cluster.Crash(0);
   AwaitEmptyHome(cluster, 1, 0, kTimeout, /*has_no_faults=*/true);
   if (sim::Now() - heard > kTimeout) return;
-  cluster.Fail(
-      coord_rules::kSessionTimeout,
-      absl::StrFormat("client 0's ephemeral nodes were gone %s after its last write. Its "
-                      "session has a timeout of %s",
-                      absl::FormatDuration(sim::Now() - heard), absl::FormatDuration(kTimeout)),
-      coord_diagnosis::OfClients({0}));
+  cluster.Fail(coord_rules::kSessionTimeout,
+               absl::StrFormat("client 0's ephemeral nodes were gone %s after its last write. Its "
+                               "session has a timeout of %s",
+                               shown::Duration(sim::Now() - heard), absl::FormatDuration(kTimeout)),
+               coord_diagnosis::OfClients({0}));
 }
 
 LAB_TEST(Coord5B, Close, 8, "A closed session ends at once") {

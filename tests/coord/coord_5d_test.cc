@@ -141,9 +141,7 @@ LAB_TEST(Coord5D, NoHerd, 8, "A release wakes one client") {
         absl::StrFormat("%d clients waited while the lock was released %d times. They made "
                         "%d calls more than in the same time without a release",
                         waiting, kReleases, more),
-        [](const auto&) {
-          return sim::Diagnosis{.step = "Acquire(): the choice of the node that a waiter watches"};
-        });
+        coord_diagnosis::OfMessageAlone());
   }
 }
 

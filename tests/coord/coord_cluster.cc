@@ -11,6 +11,7 @@
 #include "coord/program.h"
 #include "labgob/labgob.h"
 #include "tests/coord/diagnosis.h"
+#include "tests/coord/guesses.h"
 #include "tests/coord/rules.h"
 #include "tests/coord/situations/history_watch.h"
 #include "tests/coord/tree_picture.h"
@@ -52,6 +53,7 @@ CoordCluster::CoordCluster(sim::World& world, const Options& options)
       machines_(world, all_servers() + options.clients + 1),
       situations_(world, &servers_, all_servers(), options.session_timeout),
       servers_(machines_, 0, OptionsOfServers()) {
+  sim::AddGuesses(coord_guesses::kOfRules);
   machines_.SetWatch([this](const labrpc::Call& call) {
     situations_.Observe(call);
     CheckPause(call);

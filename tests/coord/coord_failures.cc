@@ -66,7 +66,7 @@ void CoordCluster::FailForLateness(const TreeCall& call) {
   Fail(coord_rules::kProgress,
        absl::StrFormat("client %d's %s has not returned after %s, though a majority of the servers "
                        "is up and connected",
-                       call.client, CallsText(call.operations), absl::FormatDuration(waited)),
+                       call.client, CallsText(call.operations), shown::Duration(waited)),
        [&](const auto& run) { return DescribeLateWork(journal_, run.WorkOf(call), std::nullopt); });
 }
 

@@ -43,6 +43,10 @@ inline auto OfCall(size_t call) {
 inline auto OfClients(const std::vector<int>& clients) {
   return [clients](const Evidence& run) { return run.OfClients(clients); };
 }
+// The failure's message says it all.
+inline auto OfMessageAlone() {
+  return [](const Evidence&) { return sim::Diagnosis{.is_complete = true}; };
+}
 
 // For instructors' tests of release 0.7.
 inline sim::Diagnosis EarlyEnd(const Evidence& run, int client) { return run.OfClients({client}); }

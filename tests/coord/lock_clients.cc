@@ -75,11 +75,7 @@ void LockClients::FailForLateness(int client) {
                   absl::StrFormat("client %d's Holder() has not returned after %s, though all "
                                   "servers are up and connected",
                                   client, absl::FormatDuration(kLongestTurn)),
-                  [](const auto&) {
-                    return sim::Diagnosis{.step =
-                                              "Make Holder() return as soon as it has read the "
-                                              "name, without waiting for a release"};
-                  });
+                  coord_diagnosis::OfMessageAlone());
   }
   FailForStuckLock(
       coord_rules::kLockProgress,
@@ -226,11 +222,7 @@ void LockClients::Release(int client) {
     cluster_.Fail(
         coord_rules::kLockResults,
         absl::StrFormat("client %d's Release() has returned, and Holds() is still true", client),
-        [](const auto&) {
-          return sim::Diagnosis{.step =
-                                    "Check that Release() records that the lock is no longer held, "
-                                    "and that Holds() reads this"};
-        });
+        coord_diagnosis::OfMessageAlone());
   }
 }
 
@@ -354,11 +346,7 @@ void LockClients::Close(int client) {
     cluster_.Fail(
         coord_rules::kLockResults,
         absl::StrFormat("client %d's Close() has returned, and Holds() is still true", client),
-        [](const auto&) {
-          return sim::Diagnosis{.step =
-                                    "Check that Close() records the end of the session, and how "
-                                    "Holds() learns from the clerk how long the session lasts"};
-        });
+        coord_diagnosis::OfMessageAlone());
   }
   Release(client);
   Acquire(client, kLongestTurn);

@@ -19,155 +19,107 @@ using enum sim::Verdict;
 // clang-format off
 inline constexpr Rule kAnswers{"coord.answers", kLinearizability, "5A", "coord/tree.h",
     "Every result matches what the given tree returns after all changes up to the result's zxid. "
-    "A value consists of 0 to {0} arbitrary bytes.", {20'000}, {},
-    "Check how an operation is applied and its result is built. After a restart or snapshot, "
-    "check what the snapshot contains. If the clerk retried, check duplicate detection."};
+    "A value consists of 0 to {0} arbitrary bytes.", {20'000}};
 inline constexpr Rule kOneZxid{"coord.one-zxid", kLinearizability, "5A", "this lab",
-    "Every change has a unique zxid, and every write is executed once.", {}, {},
-    "Check duplicate detection when a write is applied, and the clerk's request numbers."};
+    "Every change has a unique zxid, and every write is executed once."};
 inline constexpr Rule kClientOrder{"coord.client-order", kLinearizability, "5A", "this lab",
-    "The results that one client sees never go back in time.", {}, {},
-    "Check the zxid that the clerk remembers and sends, and how the server uses it before a read."};
+    "The results that one client sees never go back in time."};
 inline constexpr Rule kWriteOrder{"coord.write-order", kLinearizability, "5A", "this lab",
     "A write or Sync sees all writes that returned before it began. A change is ordered after "
-    "every operation that returned before it began.", {}, {},
-    "Send every write and Sync through the log, and wait for its entry before replying."};
+    "every operation that returned before it began."};
 inline constexpr Rule kClerkCalls{"coord.clerk-calls", kContract, "5A", "this lab",
     "A clerk returns one result per operation. It calls a server unless it already knows the "
-    "result.", {}, {},
-    "Check how the clerk's Do() splits the operations into requests and combines the results."};
+    "result."};
 inline constexpr Rule kWriteCommitted{"coord.write-committed", kSafety, "5A", "this lab",
-    "A write returns only after an entry containing its unmodified value is committed.", {}, {},
-    "Check how the server builds the command and waits for its entry."};
+    "A write returns only after an entry containing its unmodified value is committed."};
 inline constexpr Rule kProgress{"coord.progress", kLiveness, "5A", "this lab",
-    "A call returns within {0} while a majority is up and connected.", {absl::Seconds(20)}, {},
-    "Check how the handler forwards this request and waits for the entry or zxid. Then check how "
-    "the clerk handles the reply."};
+    "A call returns within {0} while a majority is up and connected.", {absl::Seconds(20)}};
 inline constexpr MainTask kLocalReads{"coord.local-reads", kBudget, "5A", "this lab",
     "Reads are served from the local copy: the servers make fewer than one call per {0} reads.",
-    {2}, {},
-    "Check how the handler chooses between the local copy and the log."};
+    {2}};
 inline constexpr Conduct kPauses{"coord.pauses", kBudget, "5A", "this lab",
     "While one client is waiting and there is no leader, a clerk or server calls a server at most "
     "{0} times within {1} without pausing for at least {2}. Raft's calls do not count.",
-    {150, absl::Seconds(1), absl::Milliseconds(1)}, {},
-    "Pause each time the retry loop has tried all the servers."};
+    {150, absl::Seconds(1), absl::Milliseconds(1)}};
 inline constexpr Conduct kQuickWrites{"coord.quick-writes", kBudget, "5A", "this lab",
     "Without faults, a write sent to the leader takes at most {0} on average.",
-    {absl::Milliseconds(300)}, {},
-    "Check how the waiting handler is woken, and where the clerk sleeps."};
+    {absl::Milliseconds(300)}};
 inline constexpr Conduct kNoSnapshots{"coord.no-snapshots", kBudget, "5A", "coord/coord_server.h",
-    "A server takes no snapshots if the size of Raft's state is unlimited.", {}, {},
-    "Check the condition for taking a snapshot after applying an entry."};
+    "A server takes no snapshots if the size of Raft's state is unlimited."};
 
 inline constexpr Rule kSessionLives{"coord.session-lives", kLinearizability, "5B", "this lab",
     "A session does not expire while its clerk can reach a working server. Timeouts are at least "
     "{0}.",
-    {absl::Seconds(1)}, {},
-    "Check that the clerk's keep-alives reach the leader. Then check that a new leader resets "
-    "every session's deadline."};
+    {absl::Seconds(1)}};
 inline constexpr Rule kSessionTimeout{"coord.session-timeout", kSafety, "5B", "this lab",
     "Ephemeral nodes remain for at least the session timeout after the client's last write. A new "
-    "leader gives each client its full timeout.", {}, {},
-    "Renew a session's deadline on the leader with every keep-alive and every new term."};
+    "leader gives each client its full timeout."};
 inline constexpr Rule kSessionEnds{"coord.session-ends", kLiveness, "5B", "this lab",
     "A silent client's ephemeral nodes are deleted within {0} times the session timeout plus {1}.",
-    {2, absl::Seconds(5)}, {},
-    "Check how the leader finds silent sessions, and how the entry that ends a session is "
-    "applied."};
+    {2, absl::Seconds(5)}};
 inline constexpr MainTask kEndsSessions{"coord.session-ends.never", kLiveness, "5B", "this lab",
     "Session expiry is implemented: if no server fails, a crashed client's ephemeral nodes are "
-    "deleted at most {0} after the deadline in coord.session-ends.", {absl::Seconds(30)}, {},
-    "Check how the leader finds silent sessions, and how the entry that ends a session is "
-    "applied."};
+    "deleted at most {0} after the deadline in coord.session-ends.", {absl::Seconds(30)}};
 inline constexpr Rule kClose{"coord.close", kSafety, "5B", "this lab",
     "A client's ephemeral nodes are gone by the time its Close() returns. All its later "
-    "operations return kSessionEnded.", {}, {},
-    "Check the clerk's Close(), and how the entry that ends a session is applied."};
+    "operations return kSessionEnded."};
 inline constexpr Rule kToldOfEnd{"coord.told-of-end", kSafety, "5B", "this lab",
     "A client that reconnects after its session has ended gets kSessionEnded for writes and "
-    "Syncs.", {}, {},
-    "Check for an ended session when applying a write, and record ended sessions in snapshots."};
+    "Syncs."};
 inline constexpr Rule kSessionStaysEnded{
     "coord.session-stays-ended", kLinearizability, "5B", "this lab",
-    "Once a client has received kSessionEnded, none of its operations is executed.", {}, {},
-    "Check that the clerk remembers that its session ended, and that servers reject ended "
-    "sessions."};
+    "Once a client has received kSessionEnded, none of its operations is executed."};
 inline constexpr Conduct kQuietClerk{"coord.quiet-clerk", kBudget, "5B", "this lab",
     "A clerk makes at most {0} calls per second while its client is idle and has at most one "
-    "watch.", {150}, {},
-    "Check when the clerk's background loops pause and exit. Then check the handler that they "
-    "call."};
+    "watch.", {150}};
 inline constexpr Conduct kQuietLog{"coord.quiet-log", kBudget, "5B", "this lab",
     "Ended sessions cause no work: while clients are idle and only sessions with long timeouts "
-    "remain, the log grows by at most {0} entries per second.", {25}, {},
-    "Make the leader skip ended sessions when it looks for silent ones."};
+    "remain, the log grows by at most {0} entries per second.", {25}};
 
 inline constexpr Rule kEventHasWatch{"coord.event-has-watch", kLinearizability, "5C", "this lab",
-    "A client receives events only for changes that trigger one of its watches.", {}, {},
-    "Check how watches are set, which ones a change triggers, and that those are then removed."};
+    "A client receives events only for changes that trigger one of its watches."};
 inline constexpr Rule kEventFirst{"coord.event-first", kLinearizability, "5C", "this lab",
-    "A client receives the event for a watched change before any result that reflects the change.",
-    {}, {},
-    "Check that the clerk delivers a reply's events before its results. Then check how the server "
-    "finds events."};
+    "A client receives the event for a watched change before any result that reflects the change."};
 inline constexpr MainTask kSendsEvents{"coord.event-first.never", kLinearizability, "5C", "this lab",
     "Watches are implemented: without faults, a client that watches a new node and its parent "
-    "receives an event for at least one of them.", {}, {},
-    "Check how a watch is set, how the server finds events, and that the clerk invokes the "
-    "callback."};
+    "receives an event for at least one of them."};
 inline constexpr Rule kEventSoon{"coord.event-soon", kLiveness, "5C", "this lab",
     "A client is notified of a watched change within {0}, even if it is idle or its server has "
-    "crashed.", {absl::Seconds(5)}, {},
-    "Check the clerk's loop that fetches events, and how the server finds changes made since a "
-    "watch was set."};
+    "crashed.", {absl::Seconds(5)}};
 
 inline constexpr Rule kOneHolder{"coord.one-holder", kSafety, "5D", "this lab",
     "Holds() is true for at most one client at a time. It becomes false before the client's "
-    "session can expire.", {}, {},
-    "Check that Acquire() waits until the client's node is first. Then check Holds(), and how "
-    "long the clerk trusts its session."};
+    "session can expire."};
 inline constexpr MainTask kQueuesClients{"coord.one-holder.never", kSafety, "5D", "this lab",
     "Acquire() blocks: without faults, a second client does not get the lock while the first "
-    "holds it.", {}, {},
-    "In Acquire(), create a node and wait until it is first in the queue."};
+    "holds it."};
 inline constexpr Rule kHolderName{"coord.holder-name", kSafety, "5D", "this lab",
     "If one client holds the lock throughout the call, Holder() returns its name. If no client "
-    "holds or is waiting for the lock, it returns an empty name.", {}, {},
-    "Check how Holder() picks the first node, and the name stored in it."};
+    "holds or is waiting for the lock, it returns an empty name."};
 inline constexpr Rule kLockResults{"coord.lock-results", kContract, "5D", "coord/lock.h",
     "Acquire() returns false if and only if the session has ended. After Release() or Close(), "
-    "Holds() is false.", {}, {},
-    "Check what Acquire() returns, and that Release() and Close() update what Holds() reads."};
+    "Holds() is false."};
 inline constexpr Rule kWaiterEnds{"coord.waiter-ends", kLiveness, "5D", "this lab",
     "If a waiting client's session has ended, its Acquire() returns within {0} once the client "
-    "can reach the servers and the lock is free.", {absl::Seconds(10)}, {},
-    "Make Acquire() stop waiting when the session ends."};
+    "can reach the servers and the lock is free.", {absl::Seconds(10)}};
 inline constexpr Rule kHoldsAtOnce{"coord.holds-at-once", kContract, "5D", "coord/lock.h",
-    "Holds() returns within {0} and does not call a server.", {absl::Milliseconds(100)}, {},
-    "Check Holds(), and any mutex that another fiber holds during an RPC."};
+    "Holds() returns within {0} and does not call a server.", {absl::Milliseconds(100)}};
 inline constexpr Rule kLockStays{"coord.lock-stays", kLiveness, "5D", "this lab",
-    "A client that can reach all servers keeps the lock until it releases it.", {}, {},
-    "Check Holds(), and that every keep-alive extends how long the clerk trusts its session."};
+    "A client that can reach all servers keeps the lock until it releases it."};
 inline constexpr Rule kLockPasses{"coord.lock-passes", kLiveness, "5D", "this lab",
     "A waiting client gets the lock within {0} of its release. If a holder or waiter has crashed "
     "or is disconnected, the time allowed by coord.session-ends is added.",
-    {absl::Seconds(10)}, {},
-    "Check which node Acquire() watches and which event wakes it. Then check that Release() "
-    "deletes the node."};
+    {absl::Seconds(10)}};
 inline constexpr Rule kLockProgress{"coord.lock-progress", kLiveness, "5D", "this lab",
     "While all servers are connected, every call on a free lock returns within {0}. So does "
     "Holder() while a client holds the lock.",
-    {absl::Seconds(20)}, {},
-    "Check the exit condition of that function's loop."};
+    {absl::Seconds(20)}};
 inline constexpr Conduct kQuietWaiter{"coord.quiet-waiter", kBudget, "5D", "this lab",
     "While another client holds the lock, a waiting client makes at most {0} calls in {1}.",
-    {100, absl::Milliseconds(200)}, {},
-    "In Acquire(), wait for an event or pause between polls."};
+    {100, absl::Milliseconds(200)}};
 inline constexpr Conduct kNoHerd{"coord.no-herd", kBudget, "5D", "this lab",
     "A release wakes one client. On average, each other waiting client makes at most one extra "
-    "call per {0} releases, compared with an equally long period without releases.", {2}, {},
-    "Check which node a waiting client watches in Acquire()."};
+    "call per {0} releases, compared with an equally long period without releases.", {2}};
 // clang-format on
 
 inline constexpr sim::SharedRule kShared[] = {

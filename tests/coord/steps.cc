@@ -59,12 +59,7 @@ void CheckQuiet(CoordCluster& cluster, int client) {
       absl::StrFormat(
           "client %d was idle for a second with at most one watch, but its clerk made %d calls",
           client, calls),
-      [](const auto&) {
-        return sim::Diagnosis{
-            .step =
-                "Check when the clerk's background loops pause and exit. Then check whether the "
-                "handler that they call replies without waiting, and the Handle() that binds it"};
-      });
+      coord_diagnosis::OfMessageAlone());
 }
 
 void AwaitEvent(CoordCluster& cluster, int client, const std::string& path, std::string_view why) {

@@ -19,6 +19,7 @@
 #include "sim/world/report.h"
 #include "sim/world/report_layout.h"
 #include "sim/world/wrap.h"
+#include "tests/cluster/start_over.h"
 #include "tests/explain/curve.h"
 #include "tests/explain/laboratory.h"
 #include "tests/harness/picture.h"
@@ -193,7 +194,11 @@ class Explainer {
     run.look_from = step->from;
     run.look_until = step->until;
     const sim::RunResult result = laboratory_.Run(run);
-    if (result.seen.empty()) return;
+    // A new part of the test has a failure rate of its own, but its beginning causes nothing.
+    const auto starts_over = [](const sim::ToldEvent& it) {
+      return it.sentence.ends_with(kStartOverLine);
+    };
+    if (result.seen.empty() || std::ranges::any_of(result.seen, starts_over)) return;
     // Timeouts and delays are drawn all the time. An event counts only if the run needs it to fail.
     run = best_;
     run.variation.only_symptoms = true;

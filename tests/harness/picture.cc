@@ -6,6 +6,7 @@
 #include <iostream>
 #include <utility>
 
+#include "absl/strings/str_join.h"
 #include "sim/world/own_code.h"
 #include "sim/world/report.h"
 #include "tests/harness/runner.h"
@@ -19,7 +20,8 @@ void OpenAtEvidence(const sim::VariableEvidence& evidence, viewer::About* about)
   about->evidence_node = evidence.node;
   about->evidence_at_ns = evidence.at_ns;
   for (const sim::ReportSection& section : evidence.sections) {
-    if (section.kind == sim::ReportSection::Kind::kHint) about->step = section.lines.front();
+    if (section.kind == sim::ReportSection::Kind::kHint)
+      about->step = absl::StrJoin(section.lines, " ");
     if (section.kind != sim::ReportSection::Kind::kWrites) continue;
     about->evidence.insert(about->evidence.end(), section.lines.begin(), section.lines.end());
   }

@@ -281,13 +281,13 @@ int PrintInspection(const Request& request) {
   return 0;
 }
 
-// A picture without variables may be for the public. With them, a run of Raft has its evidence already.
+// A picture without variables may be for the public.
 void AddEvidenceOfVariables(const Request& request, sim::RunResult* result) {
   const bool has_failed =
       result->verdict != sim::Verdict::kPass && result->verdict != sim::Verdict::kSkip;
   if (!has_failed || !sim::variables::CanBeInspected(*result)) return;
   const bool is_for_public = request.options.record_run && !sim::variables::HasQuery();
-  if (is_for_public || !result->evidence.sections.empty()) return;
+  if (is_for_public) return;
   result->evidence =
       sim::variables::InspectRepeat(request.options, BodyOf(*request.test), result->hash).evidence;
 }

@@ -10,6 +10,7 @@
 #include "absl/strings/str_format.h"
 #include "sim/world/excuses.h"
 #include "tests/cluster/calls.h"
+#include "tests/cluster/guesses.h"
 #include "tests/harness/registry.h"
 #include "tests/kvraft/kv_cluster.h"
 #include "tests/kvraft/rules.h"
@@ -54,8 +55,7 @@ void CheckSearchesLeader(KvCluster& cluster, int client, OperationKind kind) {
                       "pending. Any server may become the leader, so the clerk must try them all",
                       client, called.size(), servers, kvraft_rules::kProgress.Shown(),
                       is_read ? "Get" : "write"));
-  failure.diagnosis.step =
-      "Make the clerk try the next server if it gets kWrongLeader or no reply.";
+  failure.diagnosis.step = clerk_guesses::kSkippedServer.Text();
   sim::Fail(failure);
 }
 

@@ -19,6 +19,7 @@
 #include "sim/world/occasions.h"
 #include "sim/world/overtime.h"
 #include "tests/cluster/history_picture.h"
+#include "tests/cluster/shown.h"
 #include "tests/kvraft/diagnosis/wrong_result.h"
 #include "tests/kvraft/rules.h"
 
@@ -273,7 +274,7 @@ void KvClients::FailForLateness(const sim::Rule& rule, size_t operation, std::st
   const auto waited = absl::Nanoseconds(world().now() - late.call_ns);
   std::string message = absl::StrFormat("client %d's %s did not return within %s, although %s",
                                         late.client, linearizability::KvModel().Call(late.input),
-                                        absl::FormatDuration(waited), because);
+                                        shown::Duration(waited), because);
   sim::Failure failure = sim::FailureOf(rule, std::move(message));
   const sim::KnownFailure known(failure);
   failure.diagnosis = DiagnoseLateness(WorkOf(operation), late.input.key);

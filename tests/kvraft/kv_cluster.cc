@@ -12,6 +12,7 @@
 #include "tests/cluster/live.h"
 #include "tests/kvraft/diagnosis/inspection.h"
 #include "tests/kvraft/diagnosis/wrong_result.h"
+#include "tests/kvraft/guesses.h"
 #include "tests/kvraft/rules.h"
 #include "tests/raft/one_server.h"
 
@@ -114,7 +115,8 @@ void KvCluster::HandleEvent(int server, const std::string& event, const std::str
 sim::Diagnosis KvCluster::DiagnoseLateness(const ClientWork& late, const std::string& /*key*/) {
   sim::Diagnosis diagnosis = DescribeLateWork(calls_, late, servers_.Health().leader);
   servers_.AddFacts(/*is_late=*/true, &diagnosis);
-  service::Inquire({.is_explained = !diagnosis.step.empty()});
+  service::Inquire(
+      {.is_explained = !diagnosis.step.empty() || servers_.Health().blocked.has_value()});
   return diagnosis;
 }
 
@@ -124,7 +126,7 @@ sim::Diagnosis KvCluster::DiagnoseResults(const std::vector<ClientWork>& work) {
   if (const auto wrong = service::FindWrongResult(calls_, work, &diagnosis)) {
     const auto trace = [wrong = *wrong](const service::FieldHistory& fields) {
       service::Finding finding = service::TraceWrongResult(fields, wrong);
-      if (finding.hint.empty())
+      if (!finding.is_explanation)
         service::AddLoss(fields, wrong.write, "", wrong.read.returned, &finding);
       return finding;
     };
@@ -136,14 +138,23 @@ sim::Diagnosis KvCluster::DiagnoseResults(const std::vector<ClientWork>& work) {
 // REQUIRES: one operation at a time. The first one has waited for an election, and does not count.
 void KvCluster::AddSharesOfTime(sim::Diagnosis* diagnosis) const {
   if (history().size() < 2) return;
-  const sim::Nanos since = history()[1].call_ns;
+  // Another client may have checked the result afterwards.
+  std::vector<ClientWork> measured = WorkSince(history()[1].call_ns);
+  const auto all = std::ssize(measured);
+  std::erase_if(measured, [node = measured.front().node](const ClientWork& it) {
+    return it.node != node || it.returned == sim::kNever;
+  });
+  if (measured.empty()) return;
+  const sim::Nanos since = measured.front().began;
+  const sim::Nanos until = measured.back().returned;
   sim::Nanos in_servers = 0;
-  for (const CallJournal::Entry* call : calls_.Find(since, &CallJournal::Entry::is_answered))
-    in_servers += call->answered_at - call->arrived_at;
-  const sim::Nanos in_raft = std::min(raft_timer_.total(), in_servers);
+  for (const CallJournal::Entry* call : calls_.Find(since, &CallJournal::Entry::is_answered)) {
+    if (call->answered_at <= until) in_servers += call->answered_at - call->arrived_at;
+  }
+  const sim::Nanos in_raft = std::min(raft_timer_.total() / all * std::ssize(measured), in_servers);
   const sim::Nanos in_service = in_servers - in_raft;
-  const sim::Nanos in_clerk = std::max<sim::Nanos>(0, calls_.world().now() - since - in_servers);
-  const double to_millis = 1e-6 / static_cast<double>(history().size() - 1);
+  const sim::Nanos in_clerk = std::max<sim::Nanos>(0, until - since - in_servers);
+  const double to_millis = 1e-6 / static_cast<double>(measured.size());
   diagnosis->seen.push_back(absl::StrFormat(
       "On average, an operation spent %.1f ms in the clerk and its messages, %.1f ms in the "
       "service, and %.1f "
@@ -152,12 +163,9 @@ void KvCluster::AddSharesOfTime(sim::Diagnosis* diagnosis) const {
       static_cast<double>(in_clerk) * to_millis, static_cast<double>(in_service) * to_millis,
       static_cast<double>(in_raft) * to_millis));
   if (in_raft > std::max(in_clerk, in_service)) {
-    diagnosis->step =
-        "Check Raft, not the service: Start() must trigger AppendEntries, and a commit must wake "
-        "the applier. Lab 2 lets entries wait for a heartbeat, but that is too slow here.";
+    diagnosis->step = kvraft_guesses::kSlowRaft.Text();
   } else if (in_service > in_clerk && diagnosis->step.empty()) {
-    diagnosis->step =
-        "Check that the service wakes the waiting handler as soon as its entry is applied.";
+    diagnosis->step = clerk_guesses::kSlowHandler.Text();
   }
 }
 

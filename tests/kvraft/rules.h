@@ -19,74 +19,50 @@ using enum sim::Verdict;
 // clang-format off
 inline constexpr Rule kLinearizable{"kv.linearizable", kLinearizability, "3A", "Raft paper, 8",
     "The history is linearizable: each operation appears to take effect once, between its call "
-    "and its return.", {}, {},
-    "Check how commands are executed and duplicates detected. Then check how a result reaches "
-    "its handler, and the clerk's sequence numbers. After a restart or snapshot, also check how "
-    "the data and the duplicate table are saved and restored."};
+    "and its return."};
 inline constexpr Rule kClerkCalls{"kv.clerk-calls", kContract, "3A", "this lab",
-    "A clerk sends at least one RPC for each operation.", {}, {},
-    "Check why the clerk returns from this operation before sending an RPC."};
+    "A clerk sends at least one RPC for each operation."};
 inline constexpr Rule kWriteCommitted{"kv.write-committed", kSafety, "3A", "Raft paper, 8",
-    "A write returns only after an entry that contains its value verbatim is committed.", {}, {},
-    "Check how the handler waits for its entry: another command may take that index. Then check "
-    "the command it builds, and how the clerk handles replies."};
+    "A write returns only after an entry that contains its value verbatim is committed."};
 inline constexpr MainTask kUsesLog{"kv.write-committed.never", kSafety, "3A", "Raft paper, 8",
-    "The service uses Raft's log: no write returns before the first entry is committed.", {}, {},
-    "Make the write handler pass a command to Raft::Start() and wait until that entry is applied."};
+    "The service uses Raft's log: no write returns before the first entry is committed."};
 inline constexpr Rule kNeedsMajority{"kv.needs-majority", kSafety, "3A", "Raft paper, 8",
     "No operation returns or takes effect while its servers lack a majority. The clerk retries "
-    "indefinitely.", {}, {},
-    "Check how the handler waits for its entry, and what it replies if the wait fails. Then "
-    "check how the clerk handles replies."};
+    "indefinitely."};
 inline constexpr Rule kProgress{"kv.progress", kLiveness, "3A", "this lab",
     "An operation returns within {0} while a majority is up and connected. The test fails early "
     "if the servers write over {1} MiB to disk without any operation returning.",
-    {absl::Seconds(20), 4'000}, {},
-    "Check how a result reaches the waiting handler, and how the handler uses Raft::Start()'s "
-    "result. Then check how the clerk handles replies."};
+    {absl::Seconds(20), 4'000}};
 inline constexpr Rule kProgressSoon{"kv.progress-soon", kLiveness, "3A", "this lab",
     "In tests with at most one fault, a pending operation returns within {0} once all servers "
-    "are connected.", {absl::Seconds(10)}, {},
-    "Check that the handler stops waiting if its entry is lost. Then check the clerk's retry "
-    "loop."};
+    "are connected.", {absl::Seconds(10)}};
 inline constexpr Rule kAfterPartition{"kv.after-partition", kLiveness, "3A", "this lab",
     "After a partition heals, the test waits {1}. Operations that were pending in the minority "
-    "then return within {0}.", {absl::Seconds(3), absl::Seconds(1)}, {},
-    "Check that the handler stops waiting if its entry is lost. Then check the clerk's retry "
-    "loop."};
+    "then return within {0}.", {absl::Seconds(3), absl::Seconds(1)}};
 inline constexpr Conduct kSpeed{"kv.speed", kBudget, "3A", "this lab",
     "Without faults, an operation takes at most {0} on average. The limit of kv.single-server "
     "applies instead if it is higher.",
-    {absl::Microseconds(33'333)}, {},
-    "Check the clerk's sleeps and which server it tries first. Then check how the waiting "
-    "handler is woken."};
+    {absl::Microseconds(33'333)}};
 inline constexpr Conduct kSingleServer{"kv.single-server", kBudget, "3A", "this lab",
     "An operation on a single server takes less than {0} on average, not counting up to {1} from "
     "the request's arrival until Raft delivers its entry.",
-    {absl::Milliseconds(20), absl::Milliseconds(35)}, {},
-    "Check how the handler is woken: its entry may be applied before it starts waiting."};
+    {absl::Milliseconds(20), absl::Milliseconds(35)}};
 inline constexpr Conduct kClerkPauses{"kv.clerk-pauses", kBudget, "3A", "this lab",
     "During one operation, a clerk calls a server at most {0} times within {1} without pausing "
-    "for at least {2}.", {150, absl::Seconds(1), absl::Milliseconds(1)}, {},
-    "Make the clerk sleep after each pass over the servers."};
+    "for at least {2}.", {150, absl::Seconds(1), absl::Milliseconds(1)}};
 inline constexpr Conduct kNoSnapshots{"kv.no-snapshots", kBudget, "3A", "this lab",
-    "A service takes no snapshots if the size of Raft's state is unlimited.", {}, {},
-    "Check when the service calls Raft::Snapshot(): a limit of 0 disables snapshots."};
+    "A service takes no snapshots if the size of Raft's state is unlimited."};
 
 inline constexpr Conduct kSnapshotSize{"kv.snapshot-size", kBudget, "3B", "this lab",
     "A snapshot does not grow with the number of operations. With one short key and two clients, "
-    "it is at most {0} bytes.", {500}, {},
-    "Check what the service passes to Raft::Snapshot(), and what each command adds to that state."};
+    "it is at most {0} bytes.", {500}};
 inline constexpr MainTask kDropsHistory{"kv.snapshot-size.history", kBudget, "3B", "Raft paper, 7",
     "A snapshot holds the state, not a copy of the log: it does not keep all overwritten "
-    "values.", {}, {},
-    "Pass only the current values and the duplicate table to Raft::Snapshot(), not a list of "
-    "commands."};
+    "values."};
 inline constexpr MainTask kMakesSnapshots{
     "raft.service-compacts.on-writes", kBudget, "3B", "Raft paper, 7",
     "The service keeps taking snapshots: a log that is far over its size limit does not continue "
-    "to grow.", {}, {},
-    "After applying an entry, call Snapshot() if state_size() is near the limit."};
+    "to grow."};
 // clang-format on
 
 inline constexpr sim::SharedRule kShared[] = {

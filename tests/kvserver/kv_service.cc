@@ -18,6 +18,7 @@
 #include "sim/world/occasions.h"
 #include "sim/world/overtime.h"
 #include "tests/harness/registry.h"
+#include "tests/kvserver/guesses.h"
 #include "tests/kvserver/rules.h"
 
 namespace tests {
@@ -73,6 +74,7 @@ KvService::KvService(sim::World& world, const Options& options)
       answers_(Index(options.clients)),
       puts_sent_(Index(options.clients)),
       last_puts_(Index(options.clients)) {
+  sim::AddGuesses(kvserver_guesses::kOfRules);
   machines_.Add({.first = kServer, .count = 1});
   machines_.SetWatch([this](const labrpc::Call& call) {
     const int client = call.from - NodeOf(0);

@@ -18,60 +18,40 @@ using enum sim::Verdict;
 // clang-format off
 inline constexpr Rule kAnswers{"kvserver.answers", kSafety, "1A", "this lab",
     "A Get returns the key's value and version, or kNoKey. A Put writes only if its version "
-    "matches the key's, and then increments the version.", {}, {},
-    "If the server's reply is wrong, check its Put and Get handlers. Otherwise, check what the "
-    "clerk sends and what it returns."};
+    "matches the key's, and then increments the version."};
 inline constexpr Rule kOneWriter{"kvserver.one-writer", kSafety, "1A", "this lab",
-    "Of several Puts with the same version, exactly one writes and returns kOk.", {}, {},
-    "Check that the server's Put handler compares the version and writes in one critical section."};
+    "Of several Puts with the same version, exactly one writes and returns kOk."};
 inline constexpr MainTask kChecksVersions{"kvserver.one-writer.never", kSafety, "1A", "this lab",
-    "The server checks versions: it does not accept both an old version and a future one.", {}, {},
-    "Make the server's Put handler compare the request's version with the key's."};
+    "The server checks versions: it does not accept both an old version and a future one."};
 inline constexpr Rule kLinearizable{"kvserver.linearizable", kLinearizability, "1A", "this lab",
-    "The history is linearizable: operations appear to execute one at a time.", {}, {},
-    "Check the server's Put handler. Then check what the clerk returns after a retry: an earlier "
-    "attempt may have succeeded."};
+    "The history is linearizable: operations appear to execute one at a time."};
 inline constexpr Rule kAsksServer{"kvserver.asks-server", kContract, "1A", "this lab",
-    "An operation returns only after a reply from the server arrives.", {}, {},
-    "Make the clerk retry this operation until it receives a reply."};
+    "An operation returns only after a reply from the server arrives."};
 inline constexpr Rule kProgress{"kvserver.progress", kLiveness, "1A", "this lab",
     "An operation returns within {0}. All clients of a test finish their work within {1}.",
-    {absl::Seconds(30), absl::Seconds(100)}, {},
-    "Check the exit condition of this operation's retry loop. For a lock, also check the values "
-    "that Acquire() and Release() write."};
+    {absl::Seconds(30), absl::Seconds(100)}};
 inline constexpr Conduct kSpeed{"kvserver.speed", kBudget, "1A", "this lab",
-    "A Put takes at most {0} on average on a reliable network.", {absl::Milliseconds(3)}, {},
-    "Look for sleeps in the clerk's Put() and in the server's handler."};
+    "A Put takes at most {0} on average on a reliable network.", {absl::Milliseconds(3)}};
 
 inline constexpr Rule kMaybe{"kvserver.maybe", kSafety, "1B", "this lab",
     "A Put that may have taken effect returns kOk or kMaybe. It returns kMaybe only if the clerk "
-    "cannot know the outcome.", {}, {},
-    "Check what Put() returns after a lost message. The outcome is unknown only if a retry gets "
-    "kVersion."};
+    "cannot know the outcome."};
 inline constexpr MainTask kCallsAgain{"kvserver.asks-server.again", kContract, "1B", "this lab",
-    "The clerk retries a Put if the first attempt gets no reply.", {}, {},
-    "Make the clerk's Put() retry until it receives a reply."};
+    "The clerk retries a Put if the first attempt gets no reply."};
 
 inline constexpr Rule kOneHolder{"kvserver.one-holder", kSafety, "1C", "this lab",
-    "At most one client holds a lock at a time.", {}, {},
-    "Check that Acquire() returns only if its own Put took effect. Then check that client names "
-    "are unique, and what Release() writes."};
+    "At most one client holds a lock at a time."};
 inline constexpr MainTask kWaitsForLock{"kvserver.one-holder.never", kSafety, "1C", "this lab",
     "Acquire() blocks: on a reliable network, it does not return immediately while the first "
-    "holder still has the lock.", {}, {},
-    "Make Acquire() read the key and write only if the lock is free. Then check that client "
-    "names are unique."};
+    "holder still has the lock."};
 inline constexpr Rule kLockIsAKey{"kvserver.lock-is-a-key", kLiveness, "1C", "kvserver/lock.h",
     "To acquire or release a lock, a client sends a Put to the server within {0}.",
-    {absl::Seconds(30)}, {},
-    "Check the conditions under which Acquire() and Release() call Put."};
+    {absl::Seconds(30)}};
 inline constexpr Conduct kWaitInPeace{"kvserver.wait-in-peace", kBudget, "1C", "this lab",
-    "A client that is waiting for a lock sends at most {0} RPCs per second.", {400}, {},
-    "Sleep between attempts in Acquire()."};
+    "A client that is waiting for a lock sends at most {0} RPCs per second.", {400}};
 inline constexpr Rule kTakesFreeLock{"kvserver.takes-free-lock", kLiveness, "1C", "this lab",
     "On a reliable network, a single waiting client acquires the lock within {0} of its release.",
-    {absl::Seconds(2)}, {},
-    "Check how long Acquire() sleeps between attempts, and which value it treats as a free lock."};
+    {absl::Seconds(2)}};
 // clang-format on
 
 }  // namespace tests::kvserver_rules

@@ -10,7 +10,7 @@
 
 namespace tests {
 
-// Always returns an empty diagnosis, so the report takes the hint of the rule.
+// Always returns an empty diagnosis, so the report takes the guess of the rule.
 inline sim::Diagnosis DiagnoseSlowPuts(const CallJournal& /*log*/, absl::Duration /*each*/) {
   return {};
 }

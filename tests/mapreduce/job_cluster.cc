@@ -203,7 +203,7 @@ void JobCluster::CheckPolling() {
     sim::Failure failure =
         sim::FailureOf(mapreduce_rules::kWaitInPeace,
                        absl::StrFormat("n%d has made %d calls and reads in a second", node, rate));
-    failure.diagnosis = {.step = "the loop in which this machine waits: it needs a pause"};
+    failure.diagnosis.servers = {node};
     AddLastCall(*job_, node, &failure.diagnosis);
     sim::FailUnlessExcused(std::move(failure));
   }

@@ -14,6 +14,7 @@
 #include "tests/mapreduce/diagnosis/blocked_step.h"
 #include "tests/mapreduce/diagnosis/wrong_data.h"
 #include "tests/mapreduce/diagnosis/wrong_time.h"
+#include "tests/mapreduce/guesses.h"
 #include "tests/mapreduce/rules.h"
 
 namespace tests {
@@ -76,9 +77,7 @@ Task CheckMap(const JobState& job, sim::NodeId node, const mapreduce::Request& r
         absl::StrFormat(
             "n%d calls Map(%s, %s), but %s", node, InQuotes(request.name), InQuotes(request.text),
             map.has_value() ? "this file has other contents" : "that is not an input file"),
-        {.step = "the worker's map task: it must read the input file, and pass on its name and all "
-                 "its bytes. Then its reading of a file, and the input that the coordinator puts "
-                 "into a task"});
+        {.step = mapreduce_guesses::kWrongInput.Text()});
 }
 
 Task CheckReduce(const JobState& job, sim::NodeId node, const mapreduce::Request& request) {
@@ -137,11 +136,11 @@ void CheckOpenCalls(const JobState& job, sim::NodeId node) {
 }
 
 void CheckBeforeChange(const JobState& job, sim::NodeId node, const mapreduce::Request& request) {
+  sim::World::Current().evidence().acts.Reword("changes a file");
   for (const std::string& name : {request.name, TargetOf(request)}) {
     if (job.workload.MapOf(name).has_value()) {
       Break(mapreduce_rules::kInputsStay,
-            absl::StrFormat("n%d changes the input file %s", node, InQuotes(name)),
-            {.step = "the names of the files that this machine writes, renames or removes"});
+            absl::StrFormat("n%d changes the input file %s", node, InQuotes(name)));
     }
     if (name.empty() || std::ssize(name) > mapreduce_rules::kFileLimits.count(2)) {
       Break(mapreduce_rules::kFileLimits,
@@ -177,6 +176,8 @@ void CheckAfterChange(const JobState& job, sim::NodeId node, const mapreduce::Re
 }
 
 Task CheckCall(const JobState& job, sim::NodeId node, const mapreduce::Request& request) {
+  sim::World::Current().evidence().acts.Reword(request.action == Action::kMap ? "calls Map()"
+                                                                              : "calls Reduce()");
   if (node == mapreduce::kCoordinatorNode) {
     Break(mapreduce_rules::kWork, "the coordinator calls Map or Reduce");
   }
@@ -221,8 +222,7 @@ void CheckReturn(const JobState& job, sim::NodeId node) {
     if (job.mapped.contains(map)) continue;
     Break(mapreduce_rules::kWork,
           absl::StrFormat("Run() has returned on n%d, but Map has not returned for the file %s",
-                          node, job.workload.inputs()[map].name),
-          {.step = "the map tasks: an empty file needs its call of Map, too"});
+                          node, job.workload.inputs()[map].name));
   }
 }
 

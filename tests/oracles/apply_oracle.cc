@@ -14,6 +14,7 @@
 #include "sim/failure.h"
 #include "sim/world/excuses.h"
 #include "tests/harness/plural.h"
+#include "tests/oracles/guesses.h"
 #include "tests/oracles/rules.h"
 
 namespace tests {
@@ -34,7 +35,7 @@ using sim::NodeId;
 sim::Diagnosis BlameKindOfSnapshot(NodeId node, const ApplyMsg& msg) {
   const char* const kind = msg.kind == ApplyMsg::Kind::kNoop ? "kNoop" : "kCommand";
   return {.seen = {absl::StrFormat("This ApplyMsg holds a snapshot, but its kind is %s.", kind)},
-          .step = "Check that the applier sets ApplyMsg::kind to kSnapshot for a snapshot.",
+          .step = raft_guesses::kKindOfSnapshot.Text(),
           .servers = {node}};
 }
 
@@ -83,11 +84,6 @@ void ApplyOracle::CheckPlace(const ApplyMsg& msg, const Place& place) const {
           Shown(msg)));
   failure.index = msg.index;
   failure.lines = {MomentNow(sim::World::Current(), 0).line};
-  if (is_change) {
-    failure.diagnosis.step =
-        "Check the index that ChangeMembers() or ReplaceVoters() returns. Then check that the "
-        "ApplyMsg for a members entry has kind kNoop.";
-  }
   sim::Fail(std::move(failure));
 }
 

@@ -9,6 +9,7 @@
 #include "absl/strings/str_join.h"
 #include "sim/failure.h"
 #include "sim/world/excuses.h"
+#include "sim/world/guess.h"
 #include "tests/oracles/rules.h"
 
 namespace tests {
@@ -197,7 +198,7 @@ void CommitOracle::FailCommitted(const std::string& claim, int64_t index, int64_
   FailWithHint(
       is_called_old ? raft_rules::kCommitOwnTerm : raft_rules::kCommitMajority, {},
       absl::StrFormat("%s, but no leader can have committed it: %s. %s", claim, known, rule),
-      is_old == is_called_old ? "" : raft_rules::kCommitOwnTerm.where);
+      is_old == is_called_old ? "" : sim::GuessFor(raft_rules::kCommitOwnTerm));
 }
 
 // ---- Followers. ----

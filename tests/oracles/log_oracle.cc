@@ -5,6 +5,7 @@
 #include <iterator>
 
 #include "absl/strings/str_format.h"
+#include "tests/oracles/guesses.h"
 #include "tests/oracles/rules.h"
 
 namespace tests {
@@ -154,18 +155,12 @@ void LogOracle::FailAppendOnly(NodeId leader, int64_t leader_term, const KnownTe
   if (known.source.entry.index != claim.entry.index) {
     earlier += ", an entry that comes after " + InWords({claim.entry.index, known.term});
   }
-  std::string_view hint;
-  if (known.source.rpc == kInVoteRequest) {
-    hint =
-        "Check that lastLogIndex and lastLogTerm in RequestVote are those of the log's last entry, "
-        "even after a truncation or a snapshot. If they are, check the later request.";
-  }
   FailWithHint(raft_rules::kAppendOnly, {known.source.at},
                absl::StrFormat(
                    "n%d, the leader of term %d, contradicts itself: %s, but %s. Leader Append-Only "
                    "(Figure 3): a leader never overwrites or deletes entries in its log",
                    leader, leader_term, earlier, Describe(claim)),
-               hint);
+               known.source.rpc == kInVoteRequest ? raft_guesses::kFalseLogEnd.Text() : "");
 }
 
 void LogOracle::FailCompleteness(NodeId leader, int64_t leader_term, int64_t index,

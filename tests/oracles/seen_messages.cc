@@ -214,6 +214,7 @@ std::shared_ptr<const SeenAppend> MessageReader::Append(std::string_view args) {
   append->term = read.term;
   append->prev_log_index = read.prev_log_index;
   append->prev_log_term = read.prev_log_index == 0 ? 0 : read.prev_log_term;
+  append->sent_prev_log_term = read.prev_log_term;
   append->leader_commit = read.leader_commit;
   append->entries.reserve(read.entries.size());
   for (const seen::LogEntry& sent : read.entries) {

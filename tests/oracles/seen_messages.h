@@ -42,7 +42,7 @@ void ReportBreach(const sim::Rule& rule, std::initializer_list<Moment> earlier, 
 // ReportBreach for a rule about messages. Throws SilentFailure if the run looks only for symptoms.
 void FailForMessage(const sim::Rule& rule, std::initializer_list<Moment> earlier,
                     std::string message);
-// The same for an oracle that knows the likely cause better than the rule's own hint does.
+// The same for an oracle that knows the likely cause better than the rule's guess does.
 void FailWithHint(const sim::Rule& rule, std::initializer_list<Moment> earlier, std::string message,
                   std::string_view hint);
 // FailSafety and FailForMessage for oracles without a table of rules.
@@ -74,6 +74,7 @@ struct SeenAppend {
   int64_t prev_log_term = 0;  // 0 before the first entry
   std::vector<SeenEntry> entries;
   int64_t leader_commit = 0;
+  int64_t sent_prev_log_term = 0;  // as in the message, even before the first entry
 
   // Index of the last entry, or prev_log_index if there is none. REQUIRES: HasSaneIndices().
   int64_t through() const { return prev_log_index + static_cast<int64_t>(entries.size()); }

@@ -367,13 +367,6 @@ size_t MultiPaxosOracle::CountAcceptors(const Campaign& campaign, int64_t slot) 
 
 // ---- Reports. ----
 
-std::string_view MultiPaxosOracle::WhereToLook(const sim::Rule& rule) const {
-  for (const sim::SharedRule& shared : paxos_rules::kShared) {
-    if (shared.rule.id == rule.id) return shared.where;
-  }
-  return {};
-}
-
 const char* MultiPaxosOracle::RoleIn(const Campaign& campaign) const {
   if (!campaign.led_at.has_value()) return "candidate";
   const auto denied = denied_.find(campaign.proposer);

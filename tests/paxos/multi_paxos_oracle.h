@@ -47,7 +47,6 @@ class MultiPaxosOracle : public OtherRules {
   void CheckElected(int64_t term, sim::NodeId node) override;
   void SaysItFollows(sim::NodeId node) override { denied_[node] = world_.now(); }
   Standing StandingOf(sim::NodeId node, int64_t seen) const override;
-  std::string_view WhereToLook(const sim::Rule& rule) const override;
 
  private:
   using Ballot = paxos::Ballot;

@@ -12,6 +12,7 @@
 #include "paxos/program.h"
 #include "sim/rules.h"
 #include "tests/cluster/live.h"
+#include "tests/paxos/guesses.h"
 #include "tests/paxos/rules.h"
 
 namespace tests {
@@ -34,6 +35,7 @@ PaxosCluster::PaxosCluster(sim::World& world, const Options& options)
                                    const std::string& bytes) { HandleEvent(server, event, bytes); },
            .service_states = [this] { return DescribeServers(); },
            .service_message = [this](const labrpc::Call& call) { HandleMessage(call); }}) {
+  sim::AddGuesses(paxos_guesses::kOfRules);
   g_live<PaxosCluster> = this;
 }
 

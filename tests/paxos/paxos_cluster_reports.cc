@@ -6,6 +6,8 @@
 
 #include "absl/strings/str_cat.h"
 #include "absl/strings/str_format.h"
+#include "tests/cluster/shown.h"
+#include "tests/paxos/guesses.h"
 #include "tests/paxos/paxos_cluster.h"
 
 namespace tests {
@@ -15,7 +17,16 @@ void PaxosCluster::FailForSilence(const sim::Rule& rule, int server, int64_t slo
   sim::Failure failure = sim::FailureOf(
       rule, absl::StrFormat("n%d's service has not heard of a chosen value for slot %d in %s, "
                             "though a majority of the servers is up and connected",
-                            server, slot, absl::FormatDuration(waited)));
+                            server, slot, shown::Duration(waited)));
+  failure.diagnosis = {
+      .servers = {server}, .object = {"slot", absl::StrCat(slot)}, .is_complete = true};
+  for (int other = 0; other < size() && failure.diagnosis.seen.empty(); ++other) {
+    if (!HasDecided(other, slot)) continue;
+    failure.diagnosis.seen = {absl::StrFormat(
+        "A value is chosen for slot %d, and n%d's service has received it.", slot, other)};
+    failure.diagnosis.step = paxos_guesses::kUntoldDecision.Text();
+  }
+  if (failure.diagnosis.seen.empty()) failure.diagnosis.servers.clear();
   oracle_.set_last_slot(slot);
   servers_.Fail(std::move(failure));
 }

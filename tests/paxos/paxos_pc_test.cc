@@ -32,10 +32,7 @@ void CheckIdleLeaderStays(Cluster& cluster) {
           "n%d led, and nothing failed. After 5 s without a command, it no longer leads "
           "with that ballot",
           leader));
-  failure.diagnosis = {.step =
-                           "Check the leader's heartbeat loop, and that it starts after phase 1. "
-                           "Then check that the Accept handler resets the timer on each heartbeat.",
-                       .servers = {leader}};
+  failure.diagnosis = {.servers = {leader}};
   sim::Fail(std::move(failure));
 }
 

@@ -37,10 +37,10 @@ constexpr sim::Rule kExpect{"play.expect", kContract, "", kManual,
 // Reports round their times to milliseconds. With this gap between steps, such a time names one step.
 constexpr sim::Nanos kGap = 1'000'000;
 
-// The guess is filled in, because the lab's diagnosis would take standing clocks for silent servers.
+// The lab's diagnosis would take standing clocks for silent servers.
 [[noreturn]] void FailScenario(const sim::Rule& rule, std::string message) {
   sim::Failure failure = sim::FailureOf(rule, std::move(message));
-  failure.diagnosis.step = rule.where;
+  failure.diagnosis.is_complete = true;
   sim::Fail(std::move(failure));
 }
 

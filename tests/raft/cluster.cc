@@ -11,10 +11,12 @@
 #include "absl/strings/str_format.h"
 #include "absl/strings/str_join.h"
 #include "labgob/labgob.h"
+#include "sim/world/recorded_variables.h"
 #include "tests/harness/call_label.h"
 #include "tests/oracles/added_fields.h"
 #include "tests/oracles/diagnosis/digest.h"
 #include "tests/oracles/diagnosis/inspector.h"
+#include "tests/oracles/guesses.h"
 #include "tests/oracles/rules.h"
 #include "tests/oracles/situations/watch.h"
 #include "tests/raft/wire.h"
@@ -53,14 +55,31 @@ Cluster::Cluster(Machines& machines, int first_node, const Options& options)
   Begin();
 }
 
+namespace {
+
+// The evidence for a failure of a service has neither the fields nor the messages of its Raft.
+void KeepRaftInBackground(sim::World& world) {
+  sim::variables::InspectOnlyAbove({"Raft", "Persister", "ApplyChannel"});
+  world.evidence().is_background = [](const sim::Failure& failure, std::string_view line) {
+    const bool is_of_raft = failure.rule == nullptr || failure.rule->id.starts_with("raft.");
+    const auto is_in_line = [line](std::string_view text) { return line.find(text) != line.npos; };
+    constexpr std::string_view kOfRaft[] = {" Raft.", " TERM  ", " VOTE  ", " ROLE  ", " COMT  "};
+    return !is_of_raft && std::ranges::any_of(kOfRaft, is_in_line);
+  };
+}
+
+}  // namespace
+
 void Cluster::Begin() {
   digest_ = std::make_unique<diagnosis::Digest>(servers_, options_.steady);
   situations_ = std::make_unique<SituationWatch>(servers_, options_.steady, options_.founders);
   if (runs_raft()) {
     g_label_of_call = LabelOfRaftCall;
+    sim::AddGuesses(raft_guesses::kOfRules);
     diagnosis::writes::InspectVariables({.has_service = options_.service_config.has_value(),
                                          .changes_members = options_.founders.has_value()});
   }
+  if (options_.service_config.has_value()) KeepRaftInBackground(world());
   network().SetLongDelays(!options_.service_config.has_value());  // clerks try all servers in turn
   SwitchOn();
 }

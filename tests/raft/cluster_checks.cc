@@ -16,6 +16,7 @@
 #include "sim/world/occasions.h"
 #include "tests/harness/plural.h"
 #include "tests/oracles/diagnosis/scene.h"
+#include "tests/oracles/guesses.h"
 #include "tests/oracles/rules.h"
 #include "tests/raft/cluster.h"
 
@@ -136,9 +137,7 @@ void Cluster::CheckNoLeader() {
 void Cluster::CheckReplyTerms() {
   if (messages_.old_reply().empty()) return;
   sim::Failure failure = sim::FailureOf(raft_rules::kNewestTerm, messages_.old_reply());
-  failure.diagnosis.step =
-      "Check that each handler sets the reply's term to currentTerm after it has adopted a newer "
-      "term, on every return path.";
+  failure.diagnosis.is_complete = true;  // the reply may be long past
   Fail(std::move(failure));
 }
 
@@ -262,16 +261,12 @@ void Cluster::FailAgreement(const std::string& command, const Agreement& agreeme
         .seen = {absl::StrFormat(
             "The command was applied at index %d, which Start() never returned for it.",
             IndexOf(command))},
-        .step =
-            "Check that Start() returns the index of its new entry, and that ApplyMsg::index is "
-            "the same."};
+        .step = raft_guesses::kWrongIndex.Text()};
   }
   if (has_sent_none && !never_replicates) {
     failure.diagnosis = {
         .seen = {"No request carried an entry until the test gave the leader more commands."},
-        .step =
-            "Check that AppendEntries carries the entries from nextIndex through the last index, "
-            "even a single one."};
+        .step = raft_guesses::kNoEntries.Text()};
   }
   Fail(std::move(failure));
 }
@@ -416,11 +411,7 @@ void Cluster::CheckCompacts(int64_t max_raft_state) {
   if (only_followers || !HasSavedSnapshot() || !runs_raft())
     return FailUnlessExcused(rule, std::move(message));
   sim::Failure failure = sim::FailureOf(rule, std::move(message));
-  failure.diagnosis = {.seen = {"A snapshot is saved, so the service does call Snapshot()."},
-                       .step =
-                           "Check Raft's Snapshot() first: it may keep old entries or ignore a "
-                           "snapshot only up to a bound in bytes. Then check that the service "
-                           "checks state_size() after every kind of entry."};
+  failure.diagnosis = {.seen = {"A snapshot is saved, so the service does call Snapshot()."}};
   const sim::FailureContext context(Context());
   sim::FailUnlessExcused(std::move(failure));
 }

@@ -78,18 +78,9 @@ diagnosis::Found FindBusiestCaller(const labrpc::Network& network, int nodes) {
     if (network.sent(node) > network.sent(busiest)) busiest = node;
   }
   if (network.sent(busiest) < kManyCalls) return std::nullopt;
-  const bool is_server = network.received(busiest) > 0;  // perhaps of another cluster
-  return sim::Diagnosis{
-      .seen = {absl::StrFormat("n%d made %d of the %d calls.", busiest, network.sent(busiest),
-                               all)},
-      .step = absl::StrFormat(
-          "Check that the loop that makes n%d's calls waits between them.%s", busiest,
-          is_server ? " If the calls keep carrying new entries, find the loop that submits them. "
-                      "It may be a handler that proposes its request again, or a loop in a clerk, "
-                      "such as its keep-alive loop."
-                    : " On a client, look in the clerk, or in code that calls the clerk, such as a "
-                      "lock's Acquire()."),
-      .servers = {busiest}};
+  return sim::Diagnosis{.seen = {absl::StrFormat("n%d made %d of the %d calls.", busiest,
+                                                 network.sent(busiest), all)},
+                        .servers = {busiest}};
 }
 
 std::string DescribeRecovery(const std::string& server, const diagnosis::Recovery& recovery) {
@@ -143,9 +134,10 @@ std::vector<std::string> Cluster::DescribeServers() const {
     }
     const int64_t applied = applies_.last_applied(NodeOf(server));
     const diagnosis::Life* const life = digest_ != nullptr ? &(*digest_)[NodeOf(server)] : nullptr;
-    // In its first life, a server with peers leaves term 0 only with a message.
-    const bool is_term_known =
-        life != nullptr && (life->has_shown_term || (life->is_first && size() > 1));
+    const bool is_term_known = life != nullptr && life->has_shown_term;
+    // A server may have been a candidate all along, without sending anything.
+    if (life != nullptr && !is_term_known && standing.term == 0 && !has_ballots)
+      standing.role = "unknown";
     const bool is_applied_known = applied > 0 || life == nullptr || life->is_applied_known();
     lines.push_back(
         absl::StrFormat("%-6s %-10s %-10s %s %8s%s", NameOf(server), DescribeLinks(server),
@@ -172,14 +164,9 @@ void Cluster::AddFacts(bool is_late, sim::Diagnosis* diagnosis) const {
   if (is_late) {
     const RaftHealth health = Health();
     if (health.blocked.has_value()) *diagnosis = *health.blocked;
-    if (health.needs_own_entry && !health.blocked.has_value()) {
-      diagnosis->step = absl::StrFormat(
-          "Check that the service on n%d starts a command when it becomes leader. Raft commits "
-          "older entries only together with an entry from the leader's own term.",
-          *health.leader);
-    }
-    // Without a step, the report uses the guess of the service's rule, which is not known here.
-    if (!diagnosis->step.empty())
+    if (health.needs_own_entry && !health.blocked.has_value())
+      diagnosis->step = raft_guesses::kNoEntryOfOwnTerm.Text();
+    if (health.blocked.has_value())
       diagnosis::AddRestart(SceneNow(), &raft_rules::kAgreement, diagnosis);
     std::string facts = context + health.summary;
     const raft::ApplyMsg* last = nullptr;
@@ -192,7 +179,7 @@ void Cluster::AddFacts(bool is_late, sim::Diagnosis* diagnosis) const {
     // A healthy Raft says less than the client's calls.
     const bool is_stalled = health.blocked.has_value() || health.needs_own_entry;
     diagnosis->seen.insert(is_stalled ? diagnosis->seen.begin() : diagnosis->seen.end(), facts);
-    if (!diagnosis->step.empty()) return;
+    if (is_stalled) return;
   }
   for (int server = 0; server < size(); ++server) {
     if (std::ranges::count(diagnosis->servers, NodeOf(server)) == 0) continue;

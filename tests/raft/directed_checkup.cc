@@ -11,6 +11,7 @@
 #include "absl/strings/str_cat.h"
 #include "absl/strings/str_format.h"
 #include "sim/sim.h"
+#include "tests/oracles/guesses.h"
 #include "tests/oracles/rules.h"
 #include "tests/raft/directed.h"
 #include "tests/raft/load.h"
@@ -137,9 +138,7 @@ void Director::CheckTimers() {
                       "role (Figure 2, Rules for Followers and Rules for Candidates)",
                       server, rule.Shown()));
   // The rule's own guess is about refused requests, but this server has got none.
-  failure.diagnosis = {.step =
-                           "Check that the election timer's loop keeps running in every role, and "
-                           "never waits for replies.",
+  failure.diagnosis = {.step = raft_guesses::kNoCandidate.Text(),
                        .servers = {cluster_.NodeOf(server)}};
   cluster_.Fail(std::move(failure));
 }

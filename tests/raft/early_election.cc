@@ -8,6 +8,7 @@
 
 #include "absl/strings/str_format.h"
 #include "sim/check.h"
+#include "tests/oracles/guesses.h"
 #include "tests/oracles/rules.h"
 
 namespace tests {
@@ -53,10 +54,8 @@ bool BlameOrTryAgain(Cluster& cluster, Director& director, const EarlyElection& 
                       election.leader, election.term, election.follower,
                       absl::ToInt64Milliseconds(silence), Seconds(heard), election.follower,
                       rate.count()));
-  failure.diagnosis = {.step = std::string(rate.where),
+  failure.diagnosis = {.step = raft_guesses::kSilentLeader.Text(),
                        .servers = {election.leader, election.follower}};
-  if (!still_leads)
-    failure.diagnosis.step += " Also check that only a newer term makes a leader step down.";
   cluster.Fail(std::move(failure));
 }
 

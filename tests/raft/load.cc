@@ -9,6 +9,7 @@
 #include <vector>
 
 #include "absl/strings/str_format.h"
+#include "tests/oracles/guesses.h"
 #include "tests/oracles/rules.h"
 
 namespace tests {
@@ -105,9 +106,7 @@ class LoadedLeader {
         absl::StrFormat("n%d is receiving %s, but no majority has %s index %d after %s. Commands "
                         "must be replicated and applied while more keep arriving",
                         leader_, load_.InWords(), step, index, raft_rules::kAgreement.Shown(1)));
-    failure.diagnosis.step =
-        "Check that a new command delays neither the next AppendEntries nor the applier, and that "
-        "a reply advances matchIndex even if the log has grown.";
+    failure.diagnosis.step = raft_guesses::kStarvation.Text();
     cluster_.Fail(std::move(failure));
   }
 
@@ -129,9 +128,7 @@ class LoadedLeader {
                         "failed. Under any load, each follower must hear from its leader within "
                         "each election timeout (section 5.6)",
                         leader_, term_, load_.InWords()));
-    failure.diagnosis.step =
-        "Check that a new command does not delay the next AppendEntries, and that each "
-        "AppendEntries resets the follower's election timer.";
+    failure.diagnosis.step = raft_guesses::kSilentUnderLoad.Text();
     cluster_.Fail(std::move(failure));
   }
 

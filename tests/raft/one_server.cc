@@ -61,7 +61,7 @@ bool MayUseOneServer() {
                              "teaches. A check before this test passed with three servers, but not "
                              "with one. Run the %s tests to see the failure",
                              stage, stage));
-  failure.diagnosis.step = rule->where;
+  failure.diagnosis.is_complete = true;
   sim::FailUnlessExcused(std::move(failure));
   return false;
 }

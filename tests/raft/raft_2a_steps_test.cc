@@ -30,7 +30,7 @@ bool LeavesWithin(Director& director, absl::Duration limit, const Director::Filt
 }
 
 // Waits until the election timer of a disconnected server expires.
-void AwaitTimeoutOf(Cluster& cluster, Director& director, int server, const char* advice) {
+void AwaitTimeoutOf(Cluster& cluster, Director& director, int server) {
   const int64_t term = cluster.GetState(server)->term;
   const size_t from = director.sent().size();
   const auto stands = [&] {
@@ -43,19 +43,15 @@ void AwaitTimeoutOf(Cluster& cluster, Director& director, int server, const char
            absl::StrFormat(
                "n%d has not heard from a leader for %s, but GetState() reports no term above %d",
                server, raft_rules::kTimerRuns.Shown(), term),
-           advice);
+           raft_guesses::kStepTimer.Text());
 }
 
 LAB_TEST(Step2A, TimerExpires, 0, "A server without a leader keeps starting elections") {
   Cluster cluster(world, {.servers = 3});
   Director director(cluster);
   cluster.Disconnect(0);
-  AwaitTimeoutOf(cluster, director, 0,
-                 "Check that RunElectionTimer() calls StartElection(), that BecomeCandidate() "
-                 "increments the term, and that GetState() returns it.");
-  AwaitTimeoutOf(
-      cluster, director, 0,
-      "Check that RunElectionTimer() keeps looping, and that a candidate times out, too.");
+  AwaitTimeoutOf(cluster, director, 0);
+  AwaitTimeoutOf(cluster, director, 0);
 }
 
 LAB_TEST(Step2A, CandidateWaits, 0, "A candidate waits for a whole timeout") {
@@ -72,8 +68,7 @@ LAB_TEST(Step2A, CandidateWaits, 0, "A candidate waits for a whole timeout") {
                         "s. A candidate votes for itself, and then waits a whole timeout for the "
                         "other votes (section 5.2)",
                         term, Seconds(world.now())),
-        "Check that BecomeCandidate() calls ResetElectionTimer(), that a timeout lasts hundreds of "
-        "milliseconds, and that the term starts at 0.");
+        raft_guesses::kStepReset.Text());
   }
 }
 
@@ -84,9 +79,8 @@ LAB_TEST(Step2A, AsksForVotes, 0, "A candidate asks every other server for its v
   director.LoseAll();
   const auto asks = [](const Call& call) { return IsRequest(call, kRequestVote); };
   if (!LeavesWithin(director, rule.time(), asks)) {
-    FailStep(
-        cluster, rule, absl::StrFormat("no server sent a RequestVote in %s", rule.Shown()),
-        "Check that StartElection() starts a fiber with AskForVote() for each server in Others().");
+    FailStep(cluster, rule, absl::StrFormat("no server sent a RequestVote in %s", rule.Shown()),
+             raft_guesses::kStepAsk.Text());
   }
   const int candidate = director.LastSent(asks)->from;
   const int64_t term = ReadVoteRequest(*director.LastSent(asks)).term;
@@ -94,7 +88,7 @@ LAB_TEST(Step2A, AsksForVotes, 0, "A candidate asks every other server for its v
     FailStep(cluster, raft_rules::kLeadOwnTerm,
              absl::StrFormat("n%d asked for votes in term %d, but the first election begins term 1",
                              candidate, term),
-             "Check that VoteRequest() fills in the term, and runs after BecomeCandidate().");
+             raft_guesses::kStepRequest.Text());
   }
   for (const int voter : {cluster.After(candidate), cluster.After(candidate, 2)}) {
     const auto asks_voter = [&](const Call& call) {
@@ -104,8 +98,7 @@ LAB_TEST(Step2A, AsksForVotes, 0, "A candidate asks every other server for its v
     FailStep(cluster, rule,
              absl::StrFormat("n%d started an election, but did not ask n%d for its vote in %s",
                              candidate, voter, rule.Shown()),
-             "Check that Others() returns all servers but this one, and that each fiber captures "
-             "its peer by value.");
+             raft_guesses::kStepAsk.Text());
   }
 }
 
@@ -118,8 +111,7 @@ LAB_TEST(Step2A, AdoptsTerm, 0, "A voter adopts the candidate's term") {
     FailStep(
         cluster, raft_rules::kElection,
         absl::StrFormat("no server replied to a RequestVote in %s", raft_rules::kElection.Shown()),
-        "Check that RequestVote() can acquire the lock: no fiber may sleep or send an RPC with mu_ "
-        "held.");
+        "");
   }
   cluster.CheckReplyTerms();
 }
@@ -133,8 +125,7 @@ LAB_TEST(Step2A, GrantsVote, 0, "A voter grants its vote") {
   if (LeavesWithin(director, raft_rules::kElection.time(), grants)) return;
   FailStep(cluster, raft_rules::kElection,
            absl::StrFormat("no server granted a vote in %s", raft_rules::kElection.Shown()),
-           "Check that RequestVote() sets vote_granted, that a new term clears the vote, and that "
-           "timeouts are random, so that the servers do not all vote for themselves.");
+           raft_guesses::kStepGrant.Text());
 }
 
 LAB_TEST(Step2A, WinsElection, 0, "Two of three servers elect a leader") {
@@ -148,8 +139,7 @@ LAB_TEST(Step2A, WinsElection, 0, "Two of three servers elect a leader") {
       cluster, raft_rules::kElection,
       absl::StrFormat("n0 and n1 are a majority of three servers, but neither became leader in %s",
                       raft_rules::kElection.Shown()),
-      "Check that a candidate counts its own vote, that HandleVoteReply() calls "
-      "BecomeLeader() at two votes of three, and that GetState() reports the role.");
+      raft_guesses::kStepCount.Text());
 }
 
 LAB_TEST(Step2A, SendsHeartbeats, 0, "A leader sends a heartbeat to each follower") {
@@ -164,11 +154,9 @@ LAB_TEST(Step2A, SendsHeartbeats, 0, "A leader sends a heartbeat to each followe
       return IsRequest(call, kAppendEntries) && IsBetween(call, leader, follower);
     };
     if (LeavesWithin(director, absl::Seconds(1), is_heartbeat)) continue;
-    FailStep(
-        cluster, rule,
-        absl::StrFormat("n%d became leader, but sent n%d no AppendEntries", leader, follower),
-        "Check that BecomeLeader() starts a fiber with Lead(), which calls ReplicateTo() for each "
-        "server in Others().");
+    FailStep(cluster, rule,
+             absl::StrFormat("n%d became leader, but sent n%d no AppendEntries", leader, follower),
+             raft_guesses::kStepLead.Text());
   }
 }
 

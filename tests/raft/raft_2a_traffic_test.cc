@@ -57,8 +57,7 @@ void CheckHeartbeatsToUnreachable(Cluster& cluster) {
         sim::FailureOf(raft_rules::kHeartbeatRate,
                        absl::StrFormat("%s. n%d is unreachable, but may return at any moment",
                                        overrun->message, away));
-    failure.diagnosis = {.step = std::string(raft_rules::kHeartbeatRate.where),
-                         .servers = {leader}};
+    failure.diagnosis = {.servers = {leader}, .is_complete = true};
     cluster.Fail(failure);
   }
 }

@@ -9,6 +9,7 @@
 
 #include "absl/strings/str_format.h"
 #include "tests/harness/registry.h"
+#include "tests/oracles/guesses.h"
 #include "tests/oracles/rules.h"
 #include "tests/raft/cluster.h"
 #include "tests/raft/recovery.h"
@@ -90,9 +91,7 @@ class LogRepairs {
                         "again after rejections: %s",
                         bytes, large_.size(), kCommandBytes, raft_rules::kBytes.count(),
                         last_copy_));
-    failure.diagnosis.step =
-        "Check that a rejection moves nextIndex back only to where the logs differ, not to the "
-        "beginning of the log.";
+    failure.diagnosis.step = raft_guesses::kTooFarBack.Text();
     cluster_.Fail(std::move(failure));
   }
 

@@ -33,12 +33,10 @@ Director::Taken AppendAt(Cluster& cluster, Director& director, int leader) {
         raft_rules::kLeaderStays,
         absl::StrFormat("n%d is no longer the leader, though it can reach a majority", leader));
   }
-  FailStep(
-      cluster, raft_rules::kStartAppends,
-      absl::StrFormat("n%d claims to be leader, but its Start() returned is_leader = false",
-                      leader),
-      "Check that Start() returns the result of Append() on a leader: is_leader, the new entry's "
-      "index, and the current term.");
+  FailStep(cluster, raft_rules::kStartAppends,
+           absl::StrFormat("n%d claims to be leader, but its Start() returned is_leader = false",
+                           leader),
+           raft_guesses::kStepStart.Text());
 }
 
 // Waits until the follower has accepted the entry, and returns the last request that carried it.
@@ -57,16 +55,13 @@ Call AwaitAccepted(Cluster& cluster, Director& director, int leader, int followe
         absl::StrFormat(
             "n%d accepted a command at index %d, but no AppendEntries carried that index to n%d",
             leader, entry.index, follower),
-        "Check that ReplicateTo() sends the entries from nextIndex through the last index, "
-        "with prevLogIndex = nextIndex - 1, and that a success moves nextIndex only to the "
-        "end of its request.");
+        raft_guesses::kStepSend.Text());
   }
   if (is_accepted) return *request;
   FailStep(cluster, rule,
            absl::StrFormat("n%d sent index %d to n%d, which did not accept it within %s", leader,
                            entry.index, follower, rule.Shown(1)),
-           "Check prevLogIndex and prevLogTerm in ReplicateTo(), and that AppendEntries() replies "
-           "with success if they match. Index 0 always matches.");
+           raft_guesses::kStepAccept.Text());
 }
 
 LAB_TEST(Step2B, StartAppends, 0, "Only a leader accepts commands, at consecutive indices") {
@@ -79,7 +74,7 @@ LAB_TEST(Step2B, StartAppends, 0, "Only a leader accepts commands, at consecutiv
     FailStep(cluster, raft_rules::kStartAppends,
              absl::StrFormat("Start() on n%d returned indices %d and %d for its first two commands",
                              leader, first, second),
-             "Check that Append() adds one entry and returns its index. Indices start at 1.");
+             raft_guesses::kStepStart.Text());
   }
   cluster.Start(cluster.After(leader), cluster.NewCommand());  // fails if the follower accepts it
 }
@@ -109,8 +104,7 @@ LAB_TEST(Step2B, AdvancesNextIndex, 0, "A leader stops sending an entry that a f
       cluster, raft_rules::kUsesNextIndex,
       absl::StrFormat("n%d accepted %d commands one by one, but n%d sent its whole log each time",
                       follower, raft_rules::kBytes.count(1), leader),
-      "Check that HandleAppendReply() advances nextIndex after a success, and that "
-      "ReplicateTo() starts there.");
+      raft_guesses::kStepSend.Text());
 }
 
 LAB_TEST(Step2B, LateReplies, 0, "Several replies for the same entry count once") {

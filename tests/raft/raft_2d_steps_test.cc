@@ -41,8 +41,7 @@ LAB_TEST(Step2D, CompactsLog, 0, "A snapshot replaces the beginning of the log")
                       cluster.HasSavedSnapshot()
                           ? absl::StrFormat("a saved state is still %d bytes", cluster.LogSize())
                           : "no disk has a snapshot"),
-      "Check that Snapshot() drops the entries through its index, and then passes both the "
-      "state and the snapshot to Save().");
+      raft_guesses::kStepSnapshot.Text());
 }
 
 LAB_TEST(Step2D, RequestBeforeSnapshot, 0, "A late request carries entries that were dropped") {

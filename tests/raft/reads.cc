@@ -9,6 +9,7 @@
 #include "absl/strings/str_format.h"
 #include "labgob/labgob.h"
 #include "sim/world/known_failure.h"
+#include "tests/oracles/guesses.h"
 #include "tests/oracles/rules.h"
 
 namespace tests {
@@ -96,33 +97,25 @@ sim::Diagnosis Reads::FindBlockedRead(const Read* last) const {
   const RaftHealth health = cluster_.Health();
   if (health.blocked.has_value()) return *health.blocked;
   if (!health.leader.has_value()) return {.seen = {health.summary}};
-  const auto found = [&](std::string seen, std::string step) {
+  const auto found = [&](std::string seen) {
     return sim::Diagnosis{.seen = {health.summary, std::move(seen)},
-                          .step = std::move(step),
+                          .step = raft_guesses::kStuckRead.Text(),
                           .servers = {*health.leader}};
   };
   if (last == nullptr || last->server != *health.leader) {
-    return found("Its StartRead() returned false.",
-                 "Check the conditions under which StartRead() rejects a read.");
+    return found("Its StartRead() returned false.");
   }
   if (last->index.has_value()) {
     return found(absl::StrFormat("It answered a read with index %d, but never applied that index.",
-                                 *last->index),
-                 "Check that the leader uses its commit index as the index of a read.");
+                                 *last->index));
   }
   const std::string began =
       absl::StrFormat("It began a read at %.3f s, and never sent kRead. ", Seconds(last->began));
   if (!health.has_committed_in_term) {
-    return found(
-        began + "No entry that it sent in its own term is committed.",
-        "Check that StartRead() appends an entry in the leader's term if no client writes.");
+    return found(began + "No entry that it sent in its own term is committed.");
   }
-  return found(
-      began + "It has committed an entry of its term, and a majority replies to its requests.",
-      "Check how a waiting read decides that a majority has confirmed the leader, and which times "
-      "each reply records for that. Then check its conditions on the role, the term and the commit "
-      "index. If no fiber waits for the read, check that StartRead() starts the wait and that "
-      "kRead is sent.");
+  return found(began +
+               "It has committed an entry of its term, and a majority replies to its requests.");
 }
 
 bool Reads::AwaitAnswer(const Read& read, absl::Time deadline) {

@@ -146,9 +146,7 @@ void CheckRecovery(Cluster& cluster, const Recovery& recovery) {
           absl::StrFormat("%s. This was measured %.0f s after %s, and nothing has failed since. "
                           "The budget was met before that fault",
                           overrun->message, absl::ToDoubleSeconds(sim::Now() - ended), fault.name));
-      failure.diagnosis.step =
-          "Look for state that the fault changed and that no later success resets, such as a "
-          "longer pause, a retry mode or an extra fiber.";
+      failure.diagnosis.is_complete = true;
       cluster.Fail(std::move(failure));
     }
   }

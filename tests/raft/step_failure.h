@@ -11,15 +11,17 @@
 #include <utility>
 
 #include "sim/failure.h"
+#include "tests/oracles/guesses.h"
 #include "tests/raft/cluster.h"
 
 namespace tests {
 
-// `advice` replaces the usual diagnosis, which assumes a finished stage and could blame a later step.
+// `advice` is the guess, if any. It replaces the usual diagnosis, which assumes a finished stage and could
+// blame a later step.
 [[noreturn]] inline void FailStep(Cluster& cluster, const sim::Rule& rule, std::string message,
                                   std::string advice) {
   sim::Failure failure = sim::FailureOf(rule, std::move(message));
-  failure.diagnosis.step = std::move(advice);
+  failure.diagnosis = {.step = std::move(advice), .is_complete = true};
   cluster.Fail(std::move(failure));
 }
 

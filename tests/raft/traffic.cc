@@ -6,6 +6,7 @@
 #include <string>
 
 #include "absl/strings/str_format.h"
+#include "tests/oracles/guesses.h"
 #include "tests/oracles/rules.h"
 #include "tests/raft/directed.h"
 #include "tests/raft/wire.h"
@@ -132,9 +133,7 @@ void CheckTrafficAfterLateReplies(Cluster& cluster, int64_t lag) {
           absl::StrFormat("%s. A follower's %s arrived late, after that follower had caught up, "
                           "and nothing has failed since",
                           overrun->message, is_refusal ? "rejection" : "successful reply"));
-      failure.diagnosis.step =
-          "Check that a late reply cannot move nextIndex back to matchIndex or below, or that the "
-          "next success moves it forward again.";
+      failure.diagnosis.step = raft_guesses::kTooFarBack.Text();
       cluster.Fail(std::move(failure));
     }
   }

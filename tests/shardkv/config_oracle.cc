@@ -12,6 +12,7 @@
 #include "sim/world/excuses.h"
 #include "sim/world/occasions.h"
 #include "tests/harness/plural.h"
+#include "tests/shardkv/guesses.h"
 #include "tests/shardkv/rules.h"
 
 namespace tests {
@@ -131,9 +132,8 @@ void ConfigOracle::Compare(const Config& config, const std::string& from) {
       absl::StrFormat(
           "%s has %s; %s has %s: a configuration must be identical everywhere and never change",
           from, Shown(config), it->second.from, Shown(it->second.config)));
-  failure.diagnosis.step =
-      "Check that a new configuration gets the next number, and that all servers assign the shards "
-      "identically. Then check the reply to a Query, and that every server executes every entry.";
+  failure.diagnosis = {.object = {"configuration", absl::StrCat(config.number)},
+                       .is_complete = true};
   sim::Fail(std::move(failure));
 }
 
@@ -161,10 +161,6 @@ void ConfigOracle::Adopted(sim::NodeId server, const Config& config) {
         absl::StrFormat("n%d adopted configuration %d after configuration %d: every server must "
                         "adopt 1, 2, 3 and so on, once each, in log order",
                         server, config.number, state.last));
-    failure.diagnosis.step =
-        "Check that executing a configuration entry accepts only the next number, stores the "
-        "configuration, and then reports it. Then check which number the leader requests from the "
-        "controller.";
     sim::Fail(std::move(failure));
   }
   state.last = config.number;
@@ -186,12 +182,10 @@ void ConfigOracle::CheckAll(const std::vector<Config>& configs) {
     std::optional<std::string> wrong = FindWrongMoves(before, config);
     if (!wrong.has_value()) continue;
     sim::Failure failure = sim::FailureOf(RuleOfWrongDivision(config), *std::move(wrong));
-    failure.diagnosis.step = "Check how a Join or Leave rebalances the shards.";
+    failure.diagnosis = {.object = {"configuration", absl::StrCat(number)}, .is_complete = true};
     if (has_same_groups) {
       failure.diagnosis.seen = {"The groups have not changed, so the call may have been a Move."};
-      failure.diagnosis.step =
-          "Check that a Move reassigns only the given shard and does not rebalance. Then check how "
-          "a Join or Leave rebalances.";
+      failure.diagnosis.step = shardkv_guesses::kMoveRebalances.Text();
     }
     sim::FailUnlessExcused(std::move(failure));
   }

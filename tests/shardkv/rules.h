@@ -20,164 +20,108 @@ using enum sim::Verdict;
 // clang-format off
 inline constexpr Rule kConfigurations{"shard.configurations", kContract, "4A", "this lab",
     "Each Join, Leave and Move creates one configuration with the next number. It lists all "
-    "shards, and exactly the groups that have joined and not left.", {}, {},
-    "Check how the controller executes a Join, Leave or Move, and which arguments the clerk "
-    "sends."};
+    "shards, and exactly the groups that have joined and not left."};
 inline constexpr Conduct kBalance{"shard.balance", kContract, "4A", "this lab",
-    "After a Join or Leave, the shard counts of any two groups differ by at most one.", {}, {},
-    "Check how a Join or Leave rebalances the shards."};
+    "After a Join or Leave, the shard counts of any two groups differ by at most one."};
 inline constexpr Rule kHasOwner{"shard.balance.no-owner", kContract, "4A", "this lab",
-    "Each shard is assigned to a current group, or to kNobody if there are no groups.", {}, {},
-    "Check that a Join or Leave assigns every shard, including those of a group that left."};
+    "Each shard is assigned to a current group, or to kNobody if there are no groups."};
 inline constexpr MainTask kDividesShards{"shard.balance.never", kContract, "4A", "this lab",
     "The controller balances shards: a Join or Leave at least halves the number of shard moves "
-    "needed for an even distribution.", {}, {},
-    "Check that a Join moves shards from the existing groups to the new group."};
+    "needed for an even distribution."};
 inline constexpr Conduct kFewestMoves{"shard.fewest-moves", kContract, "4A", "this lab",
-    "A Join or Leave moves as few shards as possible.", {}, {},
-    "Check which groups keep an extra shard when the shards do not divide evenly."};
+    "A Join or Leave moves as few shards as possible."};
 inline constexpr MainTask kKeepsOwners{"shard.fewest-moves.never", kContract, "4A", "this lab",
     "The controller does not reassign shards from scratch: in a Join, most shards that need not "
-    "move keep their owner.", {}, {},
-    "Start rebalancing from the previous configuration's shard assignment."};
+    "move keep their owner."};
 inline constexpr Rule kSameConfiguration{"shard.same-configuration", kSafety, "4A", "this lab",
     "A configuration with a given number is identical everywhere. It never changes and is never "
-    "undone.",
-    {}, {},
-    "Check that a new configuration starts as a copy of the previous one, and that every server "
-    "computes the same result."};
+    "undone."};
 inline constexpr Rule kChangeOnce{"shard.change-once", kLinearizability, "4A", "Raft paper, 8",
-    "A Join, Leave or Move takes effect exactly once if it returns, and at most once otherwise.",
-    {}, {},
-    "Check the controller's duplicate detection, the client id and sequence number that the "
-    "clerk sends, and that each kind of change adds one configuration."};
+    "A Join, Leave or Move takes effect exactly once if it returns, and at most once otherwise."};
 inline constexpr Rule kQuery{"shard.query", kLinearizability, "4A", "this lab",
     "A Query returns the configuration with the requested number. For -1 or a number that is too "
-    "large, it returns the newest configuration.", {}, {},
-    "Check how the controller executes a Query, and which number the clerk sends."};
+    "large, it returns the newest configuration."};
 inline constexpr Rule kChangeCommitted{"shard.change-committed", kSafety, "4A", "Raft paper, 8",
     "A Join, Leave or Move returns only after its entry is committed. The clerk retries "
-    "indefinitely.",
-    {}, {},
-    "Check how the controller waits for its entry, and how the clerk handles replies."};
+    "indefinitely."};
 inline constexpr Rule kControlProgress{"shard.control-progress", kLiveness, "4A", "this lab",
     "A call to the controller returns within {0} while a majority of its servers is up and "
-    "connected.", {absl::Seconds(20)}, {},
-    "Check how a result reaches the controller's waiting handler. Then check the clerk's retry "
-    "loop."};
+    "connected.", {absl::Seconds(20)}};
 inline constexpr Rule kControlProgressSoon{
     "shard.control-progress-soon", kLiveness, "4A", "this lab",
     "A Join that was waiting for a majority returns within {0} once all servers are connected.",
-    {absl::Seconds(10)}, {},
-    "Check that the controller's handler stops waiting if its entry is lost."};
+    {absl::Seconds(10)}};
 inline constexpr Conduct kSingleController{"shard.single-controller", kBudget, "4A", "this lab",
     "A Join on a single server takes less than {0} on average, not counting up to {1} from the "
     "request's arrival until Raft delivers its entry.",
-    {absl::Milliseconds(20), absl::Milliseconds(35)}, {},
-    "Check how the waiting handler is woken, and the clerk's sleeps."};
+    {absl::Milliseconds(20), absl::Milliseconds(35)}};
 
 inline constexpr Rule kAdoptInOrder{"shard.adopt-in-order", kSafety, "4B", "this lab",
-    "Every server adopts the configurations in order, once each.", {}, {},
-    "Check that executing a configuration entry accepts only the next number. Then check that "
-    "snapshots include the configuration."};
+    "Every server adopts the configurations in order, once each."};
 inline constexpr Rule kOneOwner{"shard.one-owner", kSafety, "4B", "this lab",
-    "At most one group serves a shard at a time, and ownership passes in configuration order.",
-    {}, {},
-    "Check that the group tests whether it serves the shard when it executes an operation. Then "
-    "check how a new configuration sets each shard's state."};
+    "At most one group serves a shard at a time, and ownership passes in configuration order."};
 inline constexpr Rule kOwnShards{"shard.own-shards", kContract, "4B", "this lab",
     "A group serves its own shards and rejects requests for others. It stops serving within {0} "
     "of leaving. While operations on its shards are pending, at least one returns every {1}.",
-    {absl::Seconds(8), absl::Seconds(2)}, {},
-    "Check that the group tests whether it serves the shard when it executes an operation. Then "
-    "check how a new configuration sets each shard's state."};
+    {absl::Seconds(8), absl::Seconds(2)}};
 inline constexpr Rule kMoveEnds{"shard.move-ends", kLiveness, "4B", "this lab",
     "A shard finishes moving within {0}, even if all clients are idle. After that, the old owner "
-    "may shut down permanently.", {absl::Seconds(10)}, {},
-    "Check the loop that moves shards, the handler that it calls, and the entries that record "
-    "each step of a move."};
+    "may shut down permanently.", {absl::Seconds(10)}};
 inline constexpr MainTask kMovesShards{"shard.move-ends.never", kLiveness, "4B", "this lab",
-    "Shards move: a remaining group serves the keys of groups that have left and shut down.",
-    {}, {},
-    "Check the loops that poll for the next configuration and move shards. Then check that the "
-    "clerk fetches the newest configuration."};
+    "Shards move: a remaining group serves the keys of groups that have left and shut down."};
 inline constexpr Rule kCatchUp{"shard.catch-up", kLiveness, "4B", "this lab",
     "After a burst of configuration changes or random faults, all operations return within {0}.",
-    {absl::Seconds(60)}, {},
-    "Check when the group polls for the next configuration. Then check how a move continues "
-    "after a restart or a duplicate request."};
+    {absl::Seconds(60)}};
 inline constexpr Conduct kServedMeanwhile{"shard.served-meanwhile", kBudget, "4B", "this lab",
     "A group keeps serving its shards while it waits for another group: {1} operations with "
-    "short pauses between them take at most {0}.", {absl::Seconds(12), 40}, {},
-    "Check that one shard's move never waits for another's. Then check how the group decides "
-    "whether it serves a shard."};
+    "short pauses between them take at most {0}.", {absl::Seconds(12), 40}};
 inline constexpr Conduct kDeleteEverywhere{"shard.delete-everywhere", kBudget, "4B", "this lab",
     "Each server of the old owner deletes a moved shard within {0}. If only short values remain, "
-    "it stores at most {1} bytes on disk.", {absl::Seconds(12), 15'000}, {},
-    "Check the entry that deletes a moved shard, and what a snapshot contains."};
+    "it stores at most {1} bytes on disk.", {absl::Seconds(12), 15'000}};
 inline constexpr Conduct kDeleteMoved{"shard.delete-moved", kBudget, "4B", "this lab",
     "After {1} values of {2} bytes each have moved many times, the nine servers store at most "
-    "{0} bytes on disk in total.", {117'000, 30, 1'000}, {},
-    "Check the last step of a move, which lets the old owner delete the shard."};
+    "{0} bytes on disk in total.", {117'000, 30, 1'000}};
 
 inline constexpr Rule kOutcome{"shard.outcome", kContract, "4C", "this lab",
     "A transaction returns one value for each kGet. If a kCheck fails, the transaction returns "
-    "that step and the key's value.", {}, {},
-    "Check how the groups' replies are merged into one outcome, and how a kCheck is executed."};
+    "that step and the key's value."};
 inline constexpr Rule kSerializable{"shard.serializable", kLinearizability, "4C", "this lab",
     "The history is strictly serializable: each transaction appears to take effect once, "
-    "atomically, between its call and its return.", {}, {},
-    "Check the locks and reads of the prepare step. Then check the decision, and how each group "
-    "finishes a transaction. Every step must ignore duplicates."};
+    "atomically, between its call and its return."};
 inline constexpr MainTask kCommitsAtomically{
     "shard.serializable.never", kLinearizability, "4C", "this lab",
     "Commit is atomic: without faults or concurrent transactions, a transaction that one group "
-    "rejects changes nothing in any other group.", {}, {},
-    "Check that the prepare step applies no writes before the decision, and that the coordinator "
-    "commits only if every group votes yes."};
+    "rejects changes nothing in any other group."};
 inline constexpr Rule kTransactionProgress{
     "shard.transaction-progress", kLiveness, "4C", "this lab",
     "A transaction returns within {0} while the groups that it needs are up and connected.",
-    {absl::Seconds(20)}, {},
-    "Check the coordinator's loop over the groups, and that a finished transaction releases its "
-    "locks."};
+    {absl::Seconds(20)}};
 inline constexpr Rule kTransactionsEnd{"shard.transactions-end", kLiveness, "4C", "this lab",
     "In tests with few faults, all pending transactions return within {0} once no new ones start.",
-    {absl::Seconds(10)}, {},
-    "Check how a conflict between two transactions on one key is resolved, and that an abort "
-    "releases the locks."};
+    {absl::Seconds(10)}};
 inline constexpr Rule kTransactionsRecover{
     "shard.transactions-recover", kLiveness, "4C", "this lab",
-    "After random faults, all pending transactions return within {0}.", {absl::Seconds(30)}, {},
-    "Check how a prepared transaction recovers after a restart, or after its coordinator fails."};
+    "After random faults, all pending transactions return within {0}.", {absl::Seconds(30)}};
 inline constexpr Conduct kForgetTransactions{"shard.forget-transactions", kBudget, "4C", "this lab",
     "The disk usage of two groups grows by at most {0} bytes over a few hundred transactions on "
-    "the same keys.", {20'000}, {},
-    "Delete a transaction's records when it finishes."};
+    "the same keys.", {20'000}};
 inline constexpr Conduct kTransactionSpeed{"shard.transaction-speed", kBudget, "4C", "this lab",
     "A transaction on two groups takes at most {0} on average while all other clients are idle.",
-    {absl::Milliseconds(40)}, {},
-    "Look for sleeps and polling between the steps of a transaction."};
+    {absl::Milliseconds(40)}};
 
 inline constexpr Rule kLeaveUnderLoad{"shard.leave-under-load", kLiveness, "4D", "this lab",
     "A group that leaves hands off its shards within {1}, even if clients never pause. After "
-    "that, all pending transactions return within {0}.", {absl::Seconds(10), absl::Seconds(3)}, {},
-    "Make the prepare step reject new transactions while a configuration change is pending."};
+    "that, all pending transactions return within {0}.", {absl::Seconds(10), absl::Seconds(3)}};
 inline constexpr MainTask kMovesWithTransactions{
     "shard.leave-under-load.never", kLiveness, "4D", "this lab",
     "Shards still move in a service with transactions. Otherwise, transactions cannot be tested "
-    "during a move.",
-    {}, {},
-    "Check the condition for adopting the next configuration, then the loop that moves shards."};
+    "during a move."};
 inline constexpr Rule kNoStarvation{"shard.no-starvation", kLiveness, "4D", "this lab",
     "A transaction returns within {0}, even if younger transactions keep competing for its keys.",
-    {absl::Seconds(20)}, {},
-    "Check that a retried transaction keeps its age, and that the older transaction wins a "
-    "conflict."};
+    {absl::Seconds(20)}};
 inline constexpr Rule kOtherKeys{"shard.other-keys", kLiveness, "4D", "this lab",
     "A transaction that is waiting for a key does not block transactions on other shards: they "
-    "return within {0}.", {absl::Seconds(20)}, {},
-    "Check that waiting for a locked key blocks neither the applier nor other transactions."};
+    "return within {0}.", {absl::Seconds(20)}};
 // clang-format on
 
 inline constexpr sim::SharedRule kShared[] = {

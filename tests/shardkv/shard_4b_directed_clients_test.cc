@@ -8,6 +8,7 @@
 #include <vector>
 
 #include "absl/strings/str_format.h"
+#include "tests/cluster/shown.h"
 #include "tests/harness/registry.h"
 #include "tests/kvraft/rules.h"
 #include "tests/raft/wire.h"
@@ -213,7 +214,7 @@ LAB_TEST(Shard4B, ServedMeanwhile, 2, "A group serves its shards while it waits 
         absl::StrFormat("%d operations on a shard that does not move took %s, while group 101 "
                         "waited for a shard from group 100, which is down; expected at most %s. "
                         "Such requests must not wait for another group",
-                        kOperations, absl::FormatDuration(took),
+                        kOperations, shown::Duration(took),
                         shardkv_rules::kServedMeanwhile.Shown()));
   }
   cluster.network().SetLongDelays(false);

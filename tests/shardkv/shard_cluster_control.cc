@@ -11,6 +11,7 @@
 #include "sim/rules.h"
 #include "tests/harness/plural.h"
 #include "tests/shardkv/control_picture.h"
+#include "tests/shardkv/guesses.h"
 #include "tests/shardkv/rules.h"
 #include "tests/shardkv/shard_cluster.h"
 
@@ -22,10 +23,6 @@ using shardkv::ControlKind;
 
 // The deadline for a call to the controller while its servers are up and connected.
 constexpr absl::Duration kLongestControl = shardkv_rules::kControlProgress.time();
-
-constexpr char kQueryHint[] =
-    "Check how the controller handles this Query. A retried Query needs a real result too, and "
-    "only the log can tell which configuration is the newest.";
 
 const char* NameOf(ControlKind kind) {
   switch (kind) {
@@ -141,7 +138,7 @@ std::optional<Config> ShardCluster::AskForConfig(sim::NodeId node, int64_t numbe
             ? absl::StrFormat(", though configuration %d existed before the call", capped(existed))
             : "";
     sim::Diagnosis diagnosis = DiagnoseResults({controls_[query]});
-    if (diagnosis.step.empty()) diagnosis.step = kQueryHint;
+    if (number >= 0) diagnosis.object = {"configuration", absl::StrCat(number)};
     SuspectLastControls(world(), controls_);
     Fail(shardkv_rules::kQuery,
          absl::StrFormat("Query(%d) returned configuration %d%s", number, config->number, though),
@@ -189,7 +186,7 @@ void ShardCluster::CheckLastMove(const Config& config) {
   };
   if (std::any_of(changes_.begin(), changes_.end() - 1, overlaps)) return;
   sim::Diagnosis diagnosis = DescribeWork(past_.calls(), {changes_.back()});
-  diagnosis.step = "Check that a Move reassigns one shard and does not rebalance.";
+  diagnosis.step = shardkv_guesses::kMoveRebalances.Text();
   Fail(shardkv_rules::kConfigurations,
        absl::StrFormat("%s did not assign that shard to that group; %s", changes_.back().name,
                        Shown(config)),

@@ -15,6 +15,7 @@
 #include "tests/kvraft/diagnosis/inspection.h"
 #include "tests/shardkv/control_picture.h"
 #include "tests/shardkv/diagnosis/shard_evidence.h"
+#include "tests/shardkv/guesses.h"
 #include "tests/shardkv/rules.h"
 #include "tests/shardkv/shard_cluster.h"
 
@@ -45,8 +46,6 @@ void AddCallsOfMove(const GroupHistory& past, const ShardMove& move, sim::Diagno
   });
   diagnosis->acts = {calls.front()->request_act};
   if (answered != calls.end()) diagnosis->acts.push_back((*answered)->reply_act);
-  absl::StrAppend(&diagnosis->step, " The move began with a call to ",
-                  shown::Name(calls.front()->call.method), ".");
 }
 
 }  // namespace
@@ -58,6 +57,7 @@ void ShardCluster::PrepareReports() {
     for (const int node : NodesOf(number)) names[node] = group(number).name();
   }
   service::InspectService(std::move(names));
+  sim::AddGuesses(shardkv_guesses::kOfRules);
   if (groups() == 0) return;
 
   sim::Evidence& evidence = machines_.world().evidence();
@@ -124,11 +124,10 @@ bool ShardCluster::BlameClerk(const ClientWork& late, int owner, sim::Diagnosis*
   if (owner < 0 || !calls_elsewhere) return false;
   if (has_called(kControllers) || has_called(kOtherControllers) || has_called(GidOf(owner)))
     return false;
-  diagnosis->step = absl::StrFormat(
-      "The clerk (shardkv/shard_clerk.cc) has called neither group %d nor the controller since %s. "
-      "Check that it asks for the newest configuration after kWrongGroup, and also if no server in "
-      "a group replies.",
-      GidOf(owner), shown::Time(since));
+  diagnosis->seen.push_back(absl::StrFormat(
+      "The clerk has called neither group %d nor the controller in the last %s.", GidOf(owner),
+      shown::Duration(absl::Nanoseconds(controller_->world().now() - since))));
+  diagnosis->step = shardkv_guesses::kStaleClerk.Text();
   return true;
 }
 
@@ -155,13 +154,10 @@ void ShardCluster::AddGroupBehind(sim::Diagnosis* diagnosis) const {
   const CallJournal::Entries queries =
       service::CallsSince(past_, since, GidOf(behind), kControllers);
   if (queries.empty())
-    diagnosis->seen.push_back(absl::StrFormat("Group %d has not called the controller since %s.",
-                                              GidOf(behind), shown::Time(since)));
+    diagnosis->seen.push_back(
+        absl::StrFormat("Group %d has not called the controller in the last %s.", GidOf(behind),
+                        shown::Duration(absl::Nanoseconds(kLately))));
   AddCalls(past_.calls(), queries, diagnosis);
-  diagnosis->step = absl::StrFormat(
-      "Check why group %d does not advance to configuration %d: once its moves have finished, its "
-      "leader must keep requesting and proposing that configuration.",
-      GidOf(behind), LastAdopted(behind) + 1);
 }
 
 sim::Diagnosis ShardCluster::DiagnoseLateness(const ClientWork& late, const std::string& key) {
@@ -198,9 +194,6 @@ sim::Diagnosis ShardCluster::DiagnoseLateness(const ClientWork& late, const std:
   }
   // The clerk and the handler do their part, so their lines would only distract.
   diagnosis.acts.clear();
-  diagnosis.step =
-      "Check why the server rejects the request: its state for this shard, the code that set it, "
-      "and the condition for serving.";
   const auto of_clerk = std::ssize(diagnosis.seen);
   AddGroupBehind(&diagnosis);
   // After the refusal and the shard's owner, that group matters more than the clerk's other calls.
@@ -209,6 +202,7 @@ sim::Diagnosis ShardCluster::DiagnoseLateness(const ClientWork& late, const std:
   const sim::NodeId last = refusals.back()->call.to;
   const sim::NodeId server = group(GroupOf(last)).Health().leader.value_or(last);
   diagnosis.servers = {server, late.node};
+  diagnosis.object = {"shard", absl::StrCat(shard)};
   service::Inquire({[this, server, shard](const FieldHistory& fields) {
     return ShardEvidence(fields, past_).OfRefusal(server, shard);
   }});
@@ -217,6 +211,12 @@ sim::Diagnosis ShardCluster::DiagnoseLateness(const ClientWork& late, const std:
 
 sim::Diagnosis ShardCluster::DiagnoseResults(const std::vector<ClientWork>& work) {
   sim::Diagnosis diagnosis = DescribeWork(past_.calls(), work);
+  // The failure's message has the controller's answer. The calls add something only after a lost reply.
+  const auto has_lost_reply = [this](const ClientWork& it) {
+    return CountLostReplies(past_.calls(), it) > 0;
+  };
+  if (groups() == 0 && past_.calls().copies().empty() && std::ranges::none_of(work, has_lost_reply))
+    diagnosis = {.servers = diagnosis.servers, .until = diagnosis.until, .is_complete = true};
   controller_->AddFacts(/*is_late=*/false, &diagnosis);
   for (const auto& servers : groups_) servers->AddFacts(/*is_late=*/false, &diagnosis);
   if (work.empty() || !work.back().key.has_value()) return diagnosis;
@@ -226,11 +226,9 @@ sim::Diagnosis ShardCluster::DiagnoseResults(const std::vector<ClientWork>& work
     if (move.has_value()) {
       diagnosis.seen.insert(
           diagnosis.seen.begin(),
-          absl::StrFormat("The %s is the first that had not transferred %s by then.",
-                          service::NameOf(*move), linearizability::Quoted(wrong->write.written)));
-      diagnosis.step =
-          "Check that the new owner waits for that move's data, and where the data came from: it "
-          "must be the old owner's whole shard, taken after it has adopted this configuration.";
+          absl::StrFormat(
+              "The %s had not transferred %s by then. Group %d may have lost it earlier.",
+              service::NameOf(*move), linearizability::Quoted(wrong->write.written), move->from));
       AddCallsOfMove(past_, *move, &diagnosis);
     }
     const auto find = [this, wrong = *wrong, move](const FieldHistory& fields) {
@@ -259,8 +257,7 @@ void ShardCluster::FailForSpeed(const sim::Rule& rule, absl::Time began, absl::T
   });
   sim::Diagnosis diagnosis = service::DescribeSlowest(past_.calls(), work, apply_times());
   if (groups() == 0 && 2 * absl::Nanoseconds(controller_timer_.total()) > end - began) {
-    diagnosis.step =
-        "Check Raft first: most of the time passed between the save of an entry and its delivery.";
+    diagnosis.step = kvraft_guesses::kSlowRaft.Text();
   }
   Fail(rule, std::move(message), std::move(diagnosis));
 }

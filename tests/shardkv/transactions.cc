@@ -16,6 +16,7 @@
 #include "sim/rules.h"
 #include "sim/world/overtime.h"
 #include "tests/cluster/history_picture.h"
+#include "tests/cluster/shown.h"
 #include "tests/harness/plural.h"
 #include "tests/kvraft/rules.h"
 #include "tests/shardkv/rules.h"
@@ -203,7 +204,7 @@ void Transactions::FailForLateness(const sim::Rule& rule, size_t number, std::st
   const ClientWork late = WorkOf(number);
   const std::string message =
       absl::StrFormat("%s did not return within %s, although %s", late.name,
-                      absl::FormatDuration(absl::Nanoseconds(world_.now() - late.began)), because);
+                      shown::Duration(absl::Nanoseconds(world_.now() - late.began)), because);
   const std::vector<TransactionStep>& steps = (*history_)[number].input.steps;
   cluster_.Fail(rule, message,
                 cluster_.DiagnoseLateness(late, steps.empty() ? "" : steps.front().key));

@@ -12,6 +12,7 @@
 #include "sim/world/occasions.h"
 #include "tests/storage/diagnosis/sector_picture.h"
 #include "tests/storage/diagnosis/words.h"
+#include "tests/storage/guesses.h"
 #include "tests/storage/rules.h"
 
 namespace tests {
@@ -32,99 +33,23 @@ const Loss* LossBefore(const LogModel::Promise& promise, const Evidence& evidenc
   return loss != nullptr && loss->oldest < promise.operations ? loss : nullptr;
 }
 
-// Blames the last crashed call that has replaced bytes or names. Empty if there is none.
-std::string StepOfInterruption(const Evidence& evidence) {
-  std::string step;
-  for (const auto& [function, operation] : evidence.interrupted) {
-    if (operation.empty()) continue;
-    step = absl::StrFormat(
-        "Check the order of operations and syncs in %s: the crash came after %s. Remove old data "
-        "only once its replacement is durable",
-        FunctionOf(function), operation);
-  }
-  if (step.empty() || !evidence.losses.empty()) return step;
-  return step +
-         ". No bytes were lost, so also check what this call writes, which changes it writes, and "
-         "how Open() reads them";
+const sim::Guess* GuessForLostChange(const LogModel::Promise& promise, const Evidence& evidence) {
+  using namespace storage_guesses;
+  if (!promise.error.empty()) return &kIgnoredError;
+  const Loss* const loss = LossBefore(promise, evidence);
+  if (loss == nullptr)
+    return evidence.was_torn && evidence.interrupted.empty() ? &kTornTail : nullptr;
+  if (loss->oldest_kind == Loss::Kind::kDropped) return &kNoRewrite;
+  return loss->oldest_kind == Loss::Kind::kName ? &kNoSyncFolder : &kNoSync;
 }
 
-std::string StepOfLostChange(const LogModel::Change& change, const Evidence& evidence) {
-  const LogModel::Promise& promise = change.promise;
-  const std::string function = FunctionOf(promise.function);
-  if (!promise.error.empty()) {
-    return absl::StrFormat("Check the result of %s: it was an error, but %s still succeeded",
-                           promise.error, function);
-  }
-  if (const Loss* const loss = LossBefore(promise, evidence)) {
-    if (loss->oldest_kind == Loss::Kind::kDropped) {
-      return "Check Open(): a sync failed in an earlier process. Its sectors reach the disk only "
-             "if they are written again";
-    }
-    return function + (loss->oldest_kind == Loss::Kind::kName
-                           ? " returned before a SyncFolder() made the names durable. Check "
-                             "whether Open() also needs that call"
-                           : " returned before a Sync() made the bytes durable. Sync first");
-  }
-  if (std::string step = StepOfInterruption(evidence); !step.empty()) return step;
-  if (evidence.was_torn) {
-    return "Check the previous Open(), which followed a power cut: new records must start right "
-           "after the last complete record. Then check the records and files that " +
-           function + " writes";
-  }
-  if (promise.function == storage::LogCall::Kind::kOpen) {
-    return "Check what the earlier Open() writes or truncates. Then check where the next Flush() "
-           "writes, and how Open() reads the records";
-  }
-  return absl::StrFormat(
-      "Check what Flush() writes, and how Open() reads it. Then check the state that Flush() "
-      "starts from: %s and the earlier Open() must tell it what to write, and where",
-      FunctionOf(change.call.kind));
-}
-
-// Blames the way of the wrong field, from its call through the file.
-std::string StepOfWrongField(const storage::Contents& contents, const LogModel& model) {
-  const auto has_pair = [&](const storage::Contents& other) {
-    return other.term == contents.term && other.voted_for == contents.voted_for;
-  };
-  const bool has_snapshot = model.newest().snapshot_index > 0;
-  if (!has_pair(model.promised()) && !has_pair(model.newest())) {
-    return has_snapshot ? "Check the term and vote in the records that Flush() writes, including "
-                          "with a snapshot. Then check how Open() reads them, and SaveTermAndVote()"
-                        : "Check the change that SaveTermAndVote() makes and records. Then check "
-                          "how Flush() writes the term and vote, and how Open() reads them";
-  }
-  const std::string of_open = ". Finally, check what Open() reads and the state that it leaves";
-  if (!has_snapshot && contents.last_index() <= model.newest().last_index()) {
-    return "Check which records Flush() writes, and where. Then check the change that Append() or "
-           "TruncateFrom() makes and records" +
-           of_open;
-  }
-  return absl::StrCat("Check the change that ",
-                      has_snapshot ? "SaveSnapshot() or TruncateFrom()" : "TruncateFrom()",
-                      " makes and records. Then check the records and files that Flush() writes",
-                      of_open);
-}
-
-std::string StepOf(const Mistake& mistake, const Evidence& evidence, const std::string& of_field) {
-  if (!evidence.damage.empty()) {
-    return "Check Open(): a checksum must cover every byte, and an invalid record followed by "
-           "flushed data is not a torn write";
-  }
-  if (mistake.lost != nullptr) return StepOfLostChange(*mistake.lost, evidence);
-  if (mistake.kind == Mistake::Kind::kReturned) {
-    return "Check that the earlier Open() removes all bytes after the last complete record, and "
-           "then syncs";
-  }
-  const std::string of_interruption = StepOfInterruption(evidence);
-  if (evidence.losses.empty()) {
-    return of_interruption.empty()
-               ? of_field
-               : of_field + ". Also check the order of operations in the crashed call";
-  }
-  if (!of_interruption.empty()) return of_interruption;
-  return "Check the checksums in Open(): any unsynced sector may be lost, even if a later one "
-         "survives. Ignore everything after the first invalid record. Then check the records that "
-         "Flush() writes";
+// Null unless a fault of the disk explains the mistake.
+const sim::Guess* GuessFor(const Mistake& mistake, const Evidence& evidence) {
+  using namespace storage_guesses;
+  if (!evidence.damage.empty()) return &kUnnoticedDamage;
+  if (mistake.lost != nullptr) return GuessForLostChange(mistake.lost->promise, evidence);
+  if (mistake.kind == Mistake::Kind::kReturned) return &kTornTail;
+  return evidence.losses.empty() || !evidence.interrupted.empty() ? nullptr : &kNoChecksum;
 }
 
 const sim::Rule& RuleOf(const Mistake& mistake, const Evidence& evidence) {
@@ -163,22 +88,7 @@ void FailForRefusal(const Evidence& evidence, const std::string& error) {
       storage_rules::kStarts,
       absl::StrFormat("Open() on n%d has failed, though nothing is damaged. It returned %s",
                       evidence.node, ErrorInWords(error)));
-  std::string& step = failure.diagnosis.step;
-  step = "Find where Open() returns this error";
-  if (const Loss* const loss = OldestLoss(evidence)) {
-    step += loss->oldest_kind == Loss::Kind::kDropped
-                ? ": a failed sync dropped these sectors, and they were not written again"
-                : ": a power cut may leave any part of the unsynced changes";
-  } else if (!evidence.errors.empty()) {
-    step += ": a failed operation may leave the files half changed";
-  }
-  if (const std::string other = StepOfInterruption(evidence); !other.empty()) {
-    step += ". The error may be justified. " + other;
-  } else {
-    step +=
-        ". If the error is justified, check what Flush() writes, and where. Then check each step "
-        "that removes, truncates or renames a file, including in an earlier Open()";
-  }
+  failure.diagnosis.is_complete = true;
   FailWithEvidence(std::move(failure), evidence);
 }
 
@@ -196,8 +106,17 @@ void FailForContents(const Evidence& evidence, const LogModel& model,
       sim::FailureOf(stores_no_vote ? storage_rules::kKeepsVotes : RuleOf(mistake, evidence),
                      absl::StrFormat("Open() on n%d has %s", evidence.node, mistake.words));
   failure.diagnosis = {.seen = {"Open() returned " + InWords(contents) + ".",
-                                "The log had promised " + InWords(model.promised()) + "."},
-                       .step = StepOf(mistake, evidence, StepOfWrongField(contents, model))};
+                                "The log had promised " + InWords(model.promised()) + "."}};
+  if (const sim::Guess* const guess = GuessFor(mistake, evidence))
+    failure.diagnosis.step = guess->Text();
+  if (const LogModel::Change* const lost = mistake.lost) {
+    failure.diagnosis.seen.push_back(
+        absl::StrFormat("The lost change is %s.", InWords(lost->call)));
+    if (!lost->promise.error.empty())
+      failure.diagnosis.seen.push_back(absl::StrFormat("%s had failed, but %s still succeeded.",
+                                                       lost->promise.error,
+                                                       FunctionOf(lost->promise.function)));
+  }
   if (model.newest() != model.promised()) {
     failure.diagnosis.seen.push_back("After all calls, it had " + InWords(model.newest()) + ".");
   }

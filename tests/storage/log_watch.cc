@@ -42,15 +42,6 @@ std::string LineOf(const Operation& operation, bool fails) {
                       is_write ? absl::StrCat(" after ", operation.bytes.size(), " bytes") : "");
 }
 
-// The log has crashed in this call, or has stopped itself.
-std::string StepOfStop(LogCall::Kind kind) {
-  if (kind == LogCall::Kind::kOpen)
-    return "Check the code that crashed. If the disk has records, also check the Flush() that "
-           "wrote them, and the indexes that earlier calls left for it";
-  return "Check the code that crashed. Then check whether an earlier call, including Open() or "
-         "Flush(), left an index that does not match the entries";
-}
-
 [[noreturn]] void FailForOperation(sim::NodeId node) {
   sim::Fail(sim::run_rules::kGivenReports,
             absl::StrFormat("n%d has reported an operation that its Folder cannot make", node));
@@ -85,7 +76,7 @@ LogAnswer CallLog(sim::Host& host, sim::NodeId node, LogCall call, sim::StepResu
   const sim::Diagnoser diagnoser([&](const sim::Failure& failure,
                                      std::optional<sim::NodeId>) -> std::optional<sim::Diagnosis> {
     if (failure.backtrace.empty()) return std::nullopt;
-    return sim::Diagnosis{.step = StepOfStop(call.kind), .servers = {node}};
+    return sim::Diagnosis{.servers = {node}};
   });
   std::optional<std::string> bytes;
   std::vector<Operation> asked;
@@ -205,8 +196,7 @@ void LogWatch::Flushed(const LogAnswer& answer) {
     if (!life_.error.empty()) return;
     Fail(storage_rules::kFlushes,
          "Flush() has failed, though the disk has reported no error. It returned " +
-             ErrorInWords(answer.error),
-         "Check Flush(), or the call that caused this error");
+             ErrorInWords(answer.error));
   }
   model_.Keep({LogCall::Kind::kFlush, disk_.operations(), life_.error});
   if (std::exchange(life_.has_appended, false)) old_before_ = life_.synced;
@@ -217,10 +207,7 @@ void LogWatch::Flushed(const LogAnswer& answer) {
         absl::StrFormat("the log has written %d bytes since Open(), and its calls allow %d",
                         life_.written, life_.allowed);
     if (sim::Excuse(storage_rules::kFewBytes, message)) return;
-    Fail(storage_rules::kFewBytes, message,
-         "Check the calls to Write(): each change should add a record and leave old records in "
-         "place. Then check that Flush() and Open() keep track of which changes are already "
-         "written");
+    Fail(storage_rules::kFewBytes, message);
   }
 }
 
@@ -315,7 +302,7 @@ void LogWatch::Retell() const {
 void LogWatch::Fail(const sim::Rule& rule, std::string message, std::string step) const {
   sim::Failure failure = sim::FailureOf(rule, std::move(message));
   failure.detail = DrawSectors("the sectors now", disk_.Marks());
-  failure.diagnosis = {.step = std::move(step), .servers = {node_}};
+  failure.diagnosis = {.step = std::move(step), .servers = {node_}, .is_complete = true};
   sim::Fail(std::move(failure));
 }
 

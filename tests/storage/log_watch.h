@@ -60,8 +60,8 @@ class LogWatch {
 
   // Prints the last lines before this moment again.
   void Retell() const;
-  // Fails the run, and shows the sectors.
-  [[noreturn]] void Fail(const sim::Rule& rule, std::string message, std::string step) const;
+  // Fails the run, and shows the sectors. `step` is the guess, if any.
+  [[noreturn]] void Fail(const sim::Rule& rule, std::string message, std::string step = "") const;
 
   const SimulatedDisk& disk() const { return disk_; }
   const LogModel& model() const { return model_; }

@@ -22,66 +22,50 @@ using enum sim::Verdict;
 // clang-format off
 inline constexpr Rule kDurable{"storage.durable", kSafety, "SA", "this lab",
     "The result of Open() reflects every call made before the last successful Flush().",
-    {}, Rule::kAboutSaves,
-    "Check the syncs in Flush(), and how Open() reads the records."};
+    {}, Rule::kAboutSaves};
 inline constexpr Rule kPrefix{"storage.prefix", kSafety, "SA", "this lab",
     "Open() returns the log as it was after some call, with no holes and no invented entries.",
-    {}, Rule::kAboutSaves,
-    "Check the checksums, and where Open() stops reading."};
+    {}, Rule::kAboutSaves};
 inline constexpr Rule kStable{"storage.stable", kSafety, "SA", "this lab",
     "The result of Open() is final: a later crash neither removes anything from it nor brings "
-    "back a lost entry.", {}, Rule::kAboutSaves,
-    "Check that Open() removes the bytes after the last complete record, and then syncs."};
+    "back a lost entry.", {}, Rule::kAboutSaves};
 inline constexpr Rule kStarts{"storage.starts", kLiveness, "SA", "this lab",
     "Open() succeeds after any sequence of crashes. It may fail only if one of its own disk "
-    "operations fails, or if synced bytes are damaged.", {}, Rule::kAboutSaves,
-    "Find where Open() returns this error."};
+    "operations fails, or if synced bytes are damaged.", {}, Rule::kAboutSaves};
 inline constexpr Rule kFlushes{"storage.flushes", kLiveness, "SA", "this lab",
     "Flush() succeeds unless the disk has reported an error since the process started.",
-    {}, Rule::kAboutSaves,
-    "Find where Flush() returns this error."};
+    {}, Rule::kAboutSaves};
 inline constexpr MainTask kFewBytes{"storage.few-bytes", kBudget, "SA", "this lab",
     "After Open(), the log writes at most {0} times as many bytes as it is given, plus {1} bytes "
-    "per call, plus a fixed {2} bytes.", {4, 512, 16'384}, Rule::kAboutSaves,
-    "Check that Flush() writes only the new data."};
+    "per call, plus a fixed {2} bytes.", {4, 512, 16'384}, Rule::kAboutSaves};
 inline constexpr Conduct kFewSyncs{"storage.few-syncs", kBudget, "SA", "this lab",
     "Appending {0} short entries and calling Flush() once takes at most {1} syncs on average.",
-    {40, 6}, Rule::kAboutSaves,
-    "Check the syncs in Append() and Flush()."};
+    {40, 6}, Rule::kAboutSaves};
 
 inline constexpr Rule kTogether{"storage.together", kSafety, "SB", "Raft paper, Figure 2 and section 7",
     "The term and vote change together, as do a snapshot and its index. The entries start "
-    "immediately after that index.", {}, Rule::kAboutSaves,
-    "Check the records for the term, vote and snapshot, and the order in which they are written."};
+    "immediately after that index.", {}, Rule::kAboutSaves};
 inline constexpr MainTask kKeepsVotes{"storage.durable.no-vote", kSafety, "SB", "Raft paper, Figure 2",
     "The log stores the term and vote: Open() does not return all flushed entries but no term.",
-    {}, Rule::kAboutSaves,
-    "Check SaveTermAndVote(), the record that Flush() writes for it, and how Open() reads that "
-    "record."};
+    {}, Rule::kAboutSaves};
 inline constexpr MainTask kWritesChanges{"storage.few-bytes.rewrite", kBudget, "SB", "this lab",
     "Even after a term and vote are saved, Flush() writes the changes instead of rewriting most "
-    "of the log.", {}, Rule::kAboutSaves,
-    "Check that Flush() writes just one record for each entry, vote or truncation."};
+    "of the log.", {}, Rule::kAboutSaves};
 inline constexpr Rule kAfterError{"storage.after-error", kSafety, "SB", "this lab",
     "After a disk error, Flush() and Open() succeed only if their result is durable.",
-    {}, Rule::kAboutSaves,
-    "Check the result of every disk operation."};
+    {}, Rule::kAboutSaves};
 inline constexpr Conduct kFreesSpace{"storage.frees-space", kBudget, "SB", "this lab",
     "After a snapshot and a Flush(), the files total at most {0} times the size of the snapshot "
-    "and the remaining entries, plus {1} bytes.", {3, 16'384}, Rule::kAboutSaves,
-    "Check that old files or bytes are removed after a snapshot."};
+    "and the remaining entries, plus {1} bytes.", {3, 16'384}, Rule::kAboutSaves};
 
 inline constexpr Rule kHonest{"storage.honest", kSafety, "SC", "Protocol-Aware Recovery (FAST 2018)",
     "After damage to synced bytes, Open() returns either the correct contents or an error.",
-    {}, Rule::kAboutSaves,
-    "Check Open(): an invalid record followed by flushed data is not a torn write."};
+    {}, Rule::kAboutSaves};
 inline constexpr MainTask kNoticesDamage{"storage.honest.never", kSafety, "SC",
     "Protocol-Aware Recovery (FAST 2018)",
     "The log detects damage: Open() reports or repairs a damaged sector in the middle of the "
     "log.",
-    {}, Rule::kAboutSaves,
-    "Check that Open() distinguishes a damaged record from a torn write, and returns an error "
-    "for damage."};
+    {}, Rule::kAboutSaves};
 // clang-format on
 
 #if __has_include("tests/oracles/rules.h")

@@ -166,8 +166,7 @@ LAB_TEST(LogSA, FewSyncs, 6, "Many entries share the syncs of one Flush()") {
   if (syncs > kBatches * storage_rules::kFewSyncs.count(1)) {
     log.now().Fail(storage_rules::kFewSyncs,
                    absl::StrFormat("%d calls of Flush() and their entries have needed %d syncs",
-                                   kBatches, syncs),
-                   "Check Append(): an entry need not be durable before the next Flush()");
+                                   kBatches, syncs));
   }
   log.CutPower();
   log.Open();

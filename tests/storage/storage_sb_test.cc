@@ -225,9 +225,7 @@ LAB_TEST(LogSB, FreesSpace, 6, "A snapshot frees the space used by its entries")
     if (bytes <= kMost) continue;
     log.now().Fail(storage_rules::kFreesSpace,
                    absl::StrFormat("the files have %d bytes after a snapshot; expected at most %d",
-                                   bytes, kMost),
-                   "Check that SaveSnapshot() and Flush() remove old entries, old snapshots and "
-                   "partly written files");
+                                   bytes, kMost));
   }
   log.CheckCost();
 }

@@ -51,7 +51,7 @@ FieldHistory::FieldHistory(std::span<const LeafEvent> events, Groups groups)
     } else if (event.path.starts_with(
                    "server.")) {  // the given programs call the service's root so
       const Change*& last = latest[event.path.data()];
-      last = &step->changes.emplace_back(Change{event, step, last});
+      last = &step->changes.emplace_back(Change{event, step, last, !step->was_idle});
       changes_.push_back(last);
     }
   }
@@ -117,7 +117,7 @@ void FieldHistory::FindOtherDuties() {
   std::map<std::string_view, int> balances;
   for (const Change* change : changes_) {
     if (!change->is_applied) continue;
-    const bool is_prompt = change->at() == change->step->at;
+    const bool is_prompt = change->at() == change->step->at || change->is_before_idle;
     if (!is_prompt && change->step->index == 0) duties.insert(change->place);
     balances[change->place] += is_prompt ? 1 : -kPromptPerLate;
   }

@@ -39,7 +39,9 @@ struct Change : LeafEvent {
 
   const Step* step = nullptr;
   const Change* before = nullptr;  // of the same leaf, since the server's boot
-  bool is_applied = false;         // made while executing an entry, or by the fiber that does so
+  bool is_before_idle =
+      false;                // since its step began, the server has waited only for locks and saves
+  bool is_applied = false;  // made while executing an entry, or by the fiber that does so
 };
 
 // All that a machine does from its boot, or from receiving an ApplyMsg, until it receives the next one.
@@ -135,6 +137,7 @@ struct Finding {
   Lines lines = {};
   std::string hint = {};  // if it is empty, the judge's guess stands
   Focus focus = {};
+  bool is_explanation = false;  // of the wrong result, so no further search is needed
 };
 
 }  // namespace tests::service

@@ -11,6 +11,7 @@
 #include "sim/world/world.h"
 #include "tests/harness/plural.h"
 #include "tests/kvraft/diagnosis/replicas.h"
+#include "tests/kvraft/guesses.h"
 
 namespace tests::service {
 namespace {
@@ -39,7 +40,7 @@ void Lead(const Finding& finding, Inspection* result) {
   sim::VariableEvidence& evidence = result->evidence;
   if (!finding.hint.empty())
     evidence.sections.push_back(
-        {ReportSection::Kind::kHint, sim::kGuessTitle, {"Our guess: " + finding.hint}});
+        {ReportSection::Kind::kHint, sim::kGuessTitle, {sim::kGuessPrefix + finding.hint}});
   const auto [node, at, path] = finding.focus;
   if (node == sim::kJudge) return;
   evidence.node = node;
@@ -89,7 +90,8 @@ void InspectService(Groups groups) {
     while (!events.empty() && events.front().moment.line < first_line) events = events.subspan(1);
     return Inspect(FieldHistory(events, groups), incident);
   };
-  sim::variables::SetLeafInspector({inspect, {"Raft", "Persister", "ApplyChannel"}});
+  sim::variables::SetLeafInspector(inspect);
+  sim::AddGuesses(kvraft_guesses::kOfRules);
 }
 
 void Inquire(Inquiry inquiry) { Inquiries()[sim::World::Current().now()] = std::move(inquiry); }

@@ -10,6 +10,7 @@
 #include "absl/strings/str_format.h"
 #include "absl/strings/str_join.h"
 #include "tests/cluster/shown.h"
+#include "tests/kvraft/guesses.h"
 
 namespace tests::service {
 namespace {
@@ -253,19 +254,6 @@ class ReplicaComparison {
     return lines;
   }
 
-  std::string HintFor(const Step& step) {
-    if (step.kind == Step::Kind::kEntry) {
-      return "Check that only executing an entry changes this field, and that the result depends "
-             "on nothing but the entries: not on the role, the time or a waiting request.";
-    }
-    if (LoadIn(step) != nullptr)
-      return "Check that a snapshot saves this field as of its own index, and that loading one "
-             "replaces the whole field.";
-    return step.kind == Step::Kind::kBoot
-               ? "Check that the service's constructor loads the persister's snapshot."
-               : "Check that a kSnapshot ApplyMsg replaces the service's state.";
-  }
-
   Finding Describe(const Step& first, const Step& second, const Paths& paths) {
     const std::string_view path = paths.front();
     const std::string& group = history_.GroupOf(first.node);
@@ -280,10 +268,15 @@ class ReplicaComparison {
                        .lines = {absl::StrFormat(
                            "%s at index %d%s:", ShortPath(path), first.index,
                            others.empty() ? "" : " (also " + absl::StrJoin(others, ", ") + ")")}};
+    if (first.node == second.node)
+      finding.title = "a restart has changed the state at the same index";
     finding.Add(DescribeSide(second, path));
     finding.Add(DescribeSide(first, path));
     finding.focus = {second.node, second.at, path};
-    finding.hint = HintFor(first.kind == Step::Kind::kEntry ? second : first);
+    const bool is_after_entries =
+        first.kind == Step::Kind::kEntry && second.kind == Step::Kind::kEntry;
+    finding.hint =
+        (is_after_entries ? kvraft_guesses::kLocalEffect : kvraft_guesses::kWrongSnapshot).Text();
     return finding;
   }
 

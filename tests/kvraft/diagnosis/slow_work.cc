@@ -6,6 +6,7 @@
 #include <string>
 
 #include "absl/strings/str_format.h"
+#include "tests/cluster/guesses.h"
 #include "tests/cluster/shown.h"
 #include "tests/harness/plural.h"
 #include "tests/kvraft/diagnosis/inspection.h"
@@ -48,9 +49,7 @@ Wait WaitInServer(const CallJournal::Entry& call, const ApplyTimes& applies) {
       "%s The service received an entry %s later, %s before it replied %s.", arrival,
       Millis(applied - call.arrived_at), Millis(call.answered_at - applied), reply)};
   if (call.answered_at - applied > applied - call.arrived_at) {
-    wait.diagnosis.step =
-        "Check that executing an entry wakes its handler at once, and that the handler cannot miss "
-        "the result: the entry may be applied right after Start(), before the wait begins.";
+    wait.diagnosis.step = clerk_guesses::kSlowHandler.Text();
   }
   return wait;
 }
@@ -60,8 +59,7 @@ Wait WaitInClerk(const CallJournal::Entry& next, Nanos since) {
   return {length,
           {.seen = {absl::StrFormat("Its clerk waited %s before it called n%d at %s.",
                                     Millis(length), next.call.to, shown::Time(next.call.sent_at))},
-           .step = "Check the clerk's sleeps and timeouts, and that it first tries the server that "
-                   "replied last.",
+           .step = clerk_guesses::kSlowClerk.Text(),
            .servers = {next.call.from},
            .acts = {next.request_act}}};
 }

@@ -13,6 +13,7 @@
 #include "linearizability/kv_model.h"
 #include "tests/cluster/shown.h"
 #include "tests/kvraft/diagnosis/inspection.h"
+#include "tests/kvraft/guesses.h"
 
 namespace tests::service {
 namespace {
@@ -86,16 +87,12 @@ Finding DescribeRepeat(const FieldHistory& history, const ClientWork& write, con
                                 linearizability::Quoted(write.written), history.NameOf(first.node),
                                 history.OccasionOf(first), history.NameOf(second.node),
                                 history.OccasionOf(second))},
-      .hint =
-          "Check duplicate detection: it must run when an entry is executed, and a retry must keep "
-          "its client id and sequence number.",
-      .focus = Focus::On(second)};
+      .hint = kvraft_guesses::kExecutedTwice.Text(),
+      .focus = Focus::On(second),
+      .is_explanation = true};
   if (first.step->command != second.step->command) {
     finding.Add({"The first command: " + shown::Fields(first.step->command),
                  "The second: " + shown::Fields(second.step->command)});
-    finding.hint =
-        "Compare the client id and sequence number in the two commands. If they differ, check that "
-        "the clerk and the handler preserve them on a retry. If not, check duplicate detection.";
   }
   const Change* const record = RecordOfSender(*first.step, StateAfter(*first.step));
   if (record == nullptr) return finding;
@@ -109,11 +106,8 @@ Finding DescribeRepeat(const FieldHistory& history, const ClientWork& write, con
     finding.Add(history.Describe(absl::StrFormat("Before the second time, it was %s, since", value),
                                  history.OriginOf(later)));
   }
-  const bool has_moved = history.GroupOf(first.node) != history.GroupOf(second.node);
-  if (has_moved && (later == nullptr || first.step->command == second.step->command))
-    finding.hint =
-        "Check that this field moves with its shard, and that installing a shard loses none of its "
-        "values.";
+  // The record may be missing because of a snapshot or of a shard's move.
+  if (later == nullptr) finding.hint.clear();
   return finding;
 }
 
@@ -145,9 +139,8 @@ void AddMissingExecution(const FieldHistory& history, const ClientWork& write, F
                                 history.NameOf(entry->node), linearizability::Quoted(write.written),
                                 shown::Time(entry->at), entry->term, entry->index,
                                 shown::Fields(entry->command))});
-  finding->hint =
-      "Check each condition under which executing a write has no effect, and what the client is "
-      "told then. Was it mistaken for a duplicate?";
+  finding->is_explanation = true;
+  finding->hint = kvraft_guesses::kNotExecuted.Text();
   if (const Change* const record = RecordOfSender(*entry, StateAfter(*entry->previous))) {
     finding->Add(history.Describe(absl::StrCat("Before that entry, ", ValueText(*record), " since"),
                                   history.OriginOf(record)));
@@ -187,10 +180,8 @@ Finding DescribeAnsweringServer(const FieldHistory& history, const WrongResult& 
             ? absl::StrFormat("%s, and held the right value: %s.", answered, held)
             : absl::StrFormat("%s. It had %s when the request arrived, but then it had %s.",
                               answered, text, held)};
-    finding.hint = absl::StrFormat(
-        "Check where the handler of %s gets its result: it must be the value at the moment when "
-        "its own entry is executed.",
-        shown::Name(answer.call.method));
+    finding.is_explanation = true;
+    finding.hint = kvraft_guesses::kValueOfOtherMoment.Text();
   }
   return finding;
 }
@@ -207,11 +198,8 @@ void AddStaleRead(const FieldHistory& history, const CallJournal::Entry& answer,
   finding->Add({absl::StrFormat(
       "It applied no entry during the call, and none since %s. %s had executed the write at %s.",
       shown::Time(last->at), history.NameOf(execution.node), history.OccasionOf(execution))});
-  finding->hint = absl::StrFormat(
-      "Check that the %s handler serves reads through the log or ReadIndex. Even a server that "
-      "believes it "
-      "is the leader may be stale.",
-      shown::Name(answer.call.method));
+  finding->is_explanation = true;
+  finding->hint = kvraft_guesses::kStaleRead.Text();
 }
 
 }  // namespace
@@ -249,9 +237,9 @@ std::optional<WrongResult> FindWrongResult(const CallJournal& calls,
           return is_its_answer && !IsRefusal(it.call.reply);
         });
     if (!successes.empty()) continue;
-    diagnosis->step =
-        absl::StrCat("The clerk returned from ", operation.name,
-                     " although no server had replied kOk. Check that it retries until one does.");
+    diagnosis->seen.push_back(
+        absl::StrCat(operation.name, " returned although no server had replied kOk."));
+    diagnosis->step = clerk_guesses::kEarlyReturn.Text();
   }
   std::optional<WrongResult> wrong = FindContradiction(work);
   if (!wrong.has_value()) return std::nullopt;
@@ -283,7 +271,7 @@ Finding TraceWrongResult(const FieldHistory& history, const WrongResult& wrong) 
   }
   if (execution == nullptr) {
     AddMissingExecution(history, wrong.write, &finding);
-  } else if (finding.hint.empty()) {
+  } else if (!finding.is_explanation) {
     AddStaleRead(history, *wrong.answer, *execution, &finding);
   }
   return finding;
@@ -309,10 +297,8 @@ void AddLoss(const FieldHistory& history, const ClientWork& write, const std::st
                                 linearizability::Quoted(write.written), ShortPath(loss->path),
                                 history.OccasionOf(*loss))});
   if (loss->is_applied) finding->Add({"That entry is " + shown::Fields(loss->step->command)});
-  finding->hint =
-      "Check why that step ran at this moment, and which check should have stopped it: it may be "
-      "early, late or a duplicate.";
   finding->focus = Focus::On(*loss);
+  finding->is_explanation = true;
 }
 
 }  // namespace tests::service

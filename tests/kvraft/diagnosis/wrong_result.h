@@ -37,7 +37,7 @@ std::optional<WrongResult> FindWrongResult(const CallJournal& calls,
 // The first change that stores the write's text in a table, or null.
 const Change* FirstExecutionOf(const FieldHistory& history, const ClientWork& write);
 
-// Says whether the answering server held the right value. It has a hint only if it explains the result:
+// Says whether the answering server held the right value. It may explain the result:
 // by a write that was executed twice or never, or by a read that ignored the log or the table.
 Finding TraceWrongResult(const FieldHistory& history, const WrongResult& wrong);
 

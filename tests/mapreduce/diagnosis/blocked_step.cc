@@ -11,6 +11,7 @@
 #include "tests/cluster/waits.h"
 #include "tests/mapreduce/diagnosis/evidence.h"
 #include "tests/mapreduce/diagnosis/wrong_data.h"
+#include "tests/mapreduce/guesses.h"
 
 namespace tests {
 namespace {
@@ -46,34 +47,13 @@ std::optional<sim::NodeId> FindRunningWorker(const JobState& job) {
   return std::nullopt;
 }
 
-std::string StepOfUnbegunTask(const JobState& job, Task task) {
-  if (job.attempts.empty() && !job.HasFault()) {
-    return "the path of the first task to a worker: the worker's Run(), the coordinator's choice "
-           "of a task, and the list of tasks that its constructor makes";
-  }
-  if (task.kind == Task::kReduce && !HasBegun(job, Task::kReduce)) {
-    return "the coordinator's change from the maps to the reduces: it must notice that the last "
-           "map task is finished, and make the reduce tasks. Then the worker's report of a map "
-           "task, and the record of it";
-  }
-  if (!job.HasFault()) {
-    return "the coordinator's choice of a task: each idle worker must get any free task. Then its "
-           "list of tasks for this phase. Then the worker's Run(): a busy worker must not take "
-           "another task";
-  }
-  return "the coordinator's timeout: a task may be given out and never reach a worker that runs";
-}
-
-std::string StepOfBegunTask(const JobState& job, const Attempt& last) {
+std::string GuessForTask(const JobState& job, Task task) {
+  const std::vector<const Attempt*> attempts = job.AttemptsAt(task);
+  if (job.attempts.empty() && !job.HasFault()) return mapreduce_guesses::kNothingYet.Text();
+  if (attempts.empty()) return "";
+  const Attempt& last = *attempts.back();
   const bool is_running = job.machines[last.worker].power == JobMachine::Power::kRunning;
-  if (!job.IsAlive(last) || !is_running) {
-    return "the coordinator's timeout: another worker must get the task of a silent worker";
-  }
-  if (!last.has_result()) return "the worker's reduce task: it must call Reduce for each key";
-  if (last.is_heard) {
-    return "the worker's reduce task: it must store its lines under the name OutputName(partition)";
-  }
-  return "the worker's report of a finished task";
+  return job.IsAlive(last) && is_running ? "" : mapreduce_guesses::kNoTakeOver.Text();
 }
 
 // A task that healthy workers finish again and again.
@@ -104,15 +84,10 @@ sim::Diagnosis DiagnoseMissingEnd(const JobState& job, sim::World& world) {
   const sim::NodeId node = job.FindLingering().value_or(kCoordinatorNode);
   sim::Diagnosis diagnosis{.seen = {"All final files are complete."}};
   if (node == kCoordinatorNode) {
-    diagnosis.step =
-        "the coordinator's record of finished reduce tasks, and the wait in its Run(); "
-        "or the step that ends the job and wakes Run()";
     if (const auto worker = FindRunningWorker(job)) AddLastCall(job, *worker, &diagnosis);
     AddWaits(world, node, &diagnosis);
   } else {
     diagnosis.seen.push_back("The coordinator's Run() has returned.");
-    diagnosis.step =
-        "the way in which a worker learns that the job is over, and the loop of its Run()";
     AddWorker(job, world, node, &diagnosis);
   }
   return diagnosis;
@@ -120,10 +95,7 @@ sim::Diagnosis DiagnoseMissingEnd(const JobState& job, sim::World& world) {
 
 sim::Diagnosis DiagnoseEndlessTask(const JobState& job, Task task) {
   sim::Diagnosis diagnosis;
-  diagnosis.step =
-      "the worker's report, and the coordinator's handling of it: a finished task must stay "
-      "finished. Then the coordinator's choice "
-      "of a task, and the number that it hands out";
+  diagnosis.step = mapreduce_guesses::kFinishedAgain.Text();
   AddAttempts(job, task, &diagnosis);
   return diagnosis;
 }
@@ -136,9 +108,6 @@ void AddHandlersWithoutCaller(const JobState& job, sim::Diagnosis* diagnosis) {
       diagnosis->seen.begin(),
       absl::StrFormat("n%d has got %d requests, and has not replied while their callers waited.",
                       busiest - job.machines.begin(), busiest->unanswered));
-  diagnosis->step =
-      "the handlers that have lost their callers: they must not pile up. If they do not: " +
-      diagnosis->step;
 }
 
 }  // namespace
@@ -160,8 +129,7 @@ sim::Diagnosis DiagnoseBlockedTask(const JobState& job, sim::World& world, Task 
   }
   const std::vector<const Attempt*> attempts = job.AttemptsAt(task);
   sim::Diagnosis diagnosis{.seen = {"The first blocked task is " + task.Name() + "."},
-                           .step = attempts.empty() ? StepOfUnbegunTask(job, task)
-                                                    : StepOfBegunTask(job, *attempts.back())};
+                           .step = GuessForTask(job, task)};
   AddAttempts(job, task, &diagnosis);
   const std::optional<sim::NodeId> worker = FindRunningWorker(job);
   if (!worker.has_value()) return diagnosis;
@@ -171,7 +139,7 @@ sim::Diagnosis DiagnoseBlockedTask(const JobState& job, sim::World& world, Task 
   if (!job.has_good_network && IsSilent(job, *worker, world.now()) && call.has_value() &&
       call->from == *worker && call->state != labrpc::Call::State::kReplied &&
       call->state != labrpc::Call::State::kHandling) {
-    diagnosis.step = "the worker's handling of a call without a reply: it must call again";
+    diagnosis.step = mapreduce_guesses::kNoRetry.Text();
   }
   return diagnosis;
 }
@@ -183,14 +151,9 @@ sim::Diagnosis DiagnoseIdleWorker(const JobState& job, sim::World& world, sim::N
   if (task.kind == Task::kReduce && first.has_value() && first->kind == Task::kMap) {
     return DiagnoseBlockedTask(job, world, *first);
   }
-  sim::Diagnosis diagnosis{.step = StepOfUnbegunTask(job, task)};
+  sim::Diagnosis diagnosis{.step = GuessForTask(job, task)};
   AddAttempts(job, task, &diagnosis);
   AddWorker(job, world, worker, &diagnosis);
-  const std::optional<labrpc::Call>& call = job.machines[worker].last_call;
-  if (IsSilent(job, worker, world.now()) && call.has_value() && call->from == worker &&
-      call->state == labrpc::Call::State::kReplied) {
-    diagnosis.step = "the worker's wait for its next task: it has been silent since this reply";
-  }
   return diagnosis;
 }
 

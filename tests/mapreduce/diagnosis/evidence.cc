@@ -3,6 +3,7 @@
 #include "tests/mapreduce/diagnosis/evidence.h"
 
 #include <algorithm>
+#include <numeric>
 #include <vector>
 
 #include "absl/strings/str_format.h"
@@ -16,7 +17,7 @@ std::string FateOf(const JobState& job, const Attempt& attempt) {
   const std::string work =
       !attempt.has_result() ? "It had no result yet"
       : attempt.writes == 0
-          ? "It got its result, and changed no file"
+          ? "It got its result, and had changed no file before this moment"
           : absl::StrFormat("It got its result, and changed files %s", Times(attempt.writes));
   if (attempt.is_heard) return work + ". Then the coordinator heard from this worker.";
   if (!job.IsAlive(attempt)) return work + ". Then the worker crashed.";
@@ -61,6 +62,12 @@ void AddLastCall(const JobState& job, sim::NodeId node, sim::Diagnosis* diagnosi
   diagnosis->seen.push_back(absl::StrFormat(
       "The last call of n%d to n%d, at %s: %s with %s. %s", call->from, call->to,
       shown::Time(call->sent_at), shown::Name(call->method), shown::Fields(call->args), end));
+}
+
+std::vector<sim::NodeId> CoordinatorFirst(const JobState& job) {
+  std::vector<sim::NodeId> nodes(job.machines.size());
+  std::iota(nodes.begin(), nodes.end(), mapreduce::kCoordinatorNode);
+  return nodes;
 }
 
 bool MayBeReported(const JobState& job, Task task) {

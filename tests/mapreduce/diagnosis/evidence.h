@@ -19,6 +19,8 @@ void AddLastCall(const JobState& job, sim::NodeId node, sim::Diagnosis* diagnosi
 
 // True if an attempt at the task has its result, and the coordinator has heard from its worker since.
 bool MayBeReported(const JobState& job, Task task);
+// All machines. A report then shows the coordinator's steps, and everybody's events.
+std::vector<sim::NodeId> CoordinatorFirst(const JobState& job);
 
 }  // namespace tests
 

@@ -268,13 +268,6 @@ std::optional<Variable> Binding::VariableAt(Path path) const {
   // A very wrong server may fit too few facts.
   if (term.empty() && IsNameOfTerm(path)) return kTerm;
   if (vote.empty() && IsNameOfVote(path)) return kVote;
-  if (path.ends_with(']')) path = path.substr(0, path.rfind('['));
-  if (NameIs(path, {"commit", "committed"}) || NameHas(path, {"commiti", "committedi"}))
-    return kCommit;
-  if (NameHas(path, {"applied"})) return kApplied;
-  if (NameIs(path, {"next"}) || NameHas(path, {"nextind", "nextidx"})) return kNext;
-  if (NameHas(path, {"match"})) return kMatch;
-  if (NameHas(path, {"votes", "votecount", "granted"})) return kTally;
   return std::nullopt;
 }
 

@@ -19,18 +19,8 @@
 
 namespace tests::diagnosis::writes {
 
-// The variables of Figure 2, and a candidate's count of its votes. The snapshot belongs to the log.
-enum class Variable : uint8_t {
-  kTerm,
-  kVote,
-  kLog,
-  kRole,
-  kTally,
-  kCommit,
-  kApplied,
-  kNext,
-  kMatch
-};
+// The variables of Figure 2 that messages show. The snapshot belongs to the log.
+enum class Variable : uint8_t { kTerm, kVote, kLog, kRole };
 
 // A path is empty if its variable is unbound.
 struct Binding {
@@ -45,8 +35,7 @@ struct Binding {
   Path base_term = {};
   std::vector<Path> with_base = {};  // all other fields that change only together with `base`
 
-  // No message shows the volatile indices or the tally, so only their names can identify them. `path` may
-  // lead into a container.
+  // `path` may lead into a container.
   std::optional<Variable> VariableAt(Path path) const;
   // "term=current_term_ vote=voted_for_"
   std::string ToString() const;

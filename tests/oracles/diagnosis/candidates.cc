@@ -52,8 +52,7 @@ Found FindEndlessElection(const Scene& scene) {
         .seen = {StrFormat(
             "n%d kept asking for votes in term %d from %s to %s, without starting a newer term.",
             round.candidate, round.term, At(round.began), At(last))},
-        .step = StrFormat("Check that each election timeout of n%d increments currentTerm.",
-                          round.candidate),
+        .step = guesses::kEndlessElection.Text(),
         .servers = {round.candidate}};
   }
   return std::nullopt;
@@ -75,13 +74,8 @@ void AddPastOfSleeper(const Scene& scene, NodeId node, Diagnosis* found) {
             : StrFormat(
                   "n%d is a majority by itself. It sends no messages, so its term is unknown.",
                   node)};
-    found->step = StrFormat(
-        "Check that n%d looks for a majority as soon as it starts an election: its own vote is "
-        "enough, and no reply will come.",
-        node);
-    if (life.term == 0) found->step += " Also check that its election timer runs.";
-    if (scene.has_service)
-      found->step += " If it does lead, Start() must commit without a reply, too.";
+    const bool has_not_stood = life.has_shown_term && life.term == 0;
+    if (!has_not_stood) found->step = guesses::kOwnVoteIsEnough.Text();
   } else if (!scene.digest.has_seen_call() && life.term == 0) {
     const bool are_terms_zero = std::ranges::all_of(scene.Running(), [&](NodeId other) {
       return scene.digest[other].has_shown_term && scene.digest[other].term == 0;
@@ -89,26 +83,18 @@ void AddPastOfSleeper(const Scene& scene, NodeId node, Diagnosis* found) {
     found->seen = {are_terms_zero ? "No server has sent any message, and all terms are 0."
                                   : "No server has sent any message."};
     if (scene.steady || scene.has_service || life.booted > 0) return;
-    found->step +=
-        " If you have written nothing yet, begin with this timer, RequestVote() and GetState().";
+    found->step = guesses::kNothingYet.Text();
   } else if (!scene.digest.has_seen_call()) {
     found->seen = {
         StrFormat("No server has sent any message, but n%d has reached term %d.", node, life.term)};
-    found->step = StrFormat("Check that starting an election sends %s to all other servers.",
-                            FirstRequest(scene));
+    found->step = guesses::kUnaskedVoter.Text();
   } else if (IsAsked(scene, node)) {
     found->seen.push_back(StrFormat("Requests from other candidates kept arriving at n%d.", node));
-    found->step = StrFormat(
-        "Check that the RequestVote handler of n%d resets the election timer only when it grants a "
-        "vote.",
-        node);
+    found->step = guesses::kResetByRefusal.Text();
   } else if (life.heard_old_leader > scene.now - kOverdue) {
     found->seen.push_back(
         StrFormat("n%d kept receiving requests from the leader of an older term.", node));
-    found->step = StrFormat(
-        "Check that an AppendEntries or InstallSnapshot from an older term does not reset the "
-        "election timer of n%d.",
-        node);
+    found->step = guesses::kResetByOldLeader.Text();
   } else if (IsCandidate(scene, node)) {
     found->seen.push_back(
         StrFormat("n%d was a candidate in term %d, and sent nothing as leader. A candidate must "
@@ -135,20 +121,16 @@ Found FindMissingCandidate(const Scene& scene) {
   Diagnosis found{
       .seen = {StrFormat("For %s, %s heard from no leader, granted no vote, and sent no %s.",
                          For(idle), Names(sleepers), FirstRequest(scene))},
-      .step =
-          StrFormat("Check that the election timer of n%d expires, and then starts an election.",
-                    sleepers.front()),
+      .step = guesses::kNoCandidate.Text(),
       .servers = sleepers};
   if (scene.members.has_value() && scene.IsMajority({sleepers.front()})) {
     found.seen.push_back(StrFormat("n%d is the only voter.", sleepers.front()));
-    found.step += " Its own vote is enough, even in a PreVote round, and no reply will come.";
+    found.step = guesses::kOwnVoteIsEnough.Text();
   } else if (scene.members.has_value() && IsAsked(scene, sleepers.front())) {
     return std::nullopt;  // the server may not know that it is a voter, so another one must win
   } else {
     AddPastOfSleeper(scene, sleepers.front(), &found);
   }
-  if (scene.members.has_value())
-    found.step += " Also check how it decides whether it is still a member.";
   return found;
 }
 

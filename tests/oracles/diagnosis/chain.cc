@@ -7,7 +7,6 @@
 
 #include "absl/strings/str_format.h"
 #include "absl/strings/str_join.h"
-#include "sim/world/recorded_variables.h"
 #include "tests/oracles/diagnosis/scene.h"
 #include "tests/oracles/rules.h"
 
@@ -99,8 +98,7 @@ Found FindForgottenPeer(const Scene& scene) {
     return Diagnosis{.seen = {StrFormat(
                          "As leader of term %d, n%d sent RPCs to other servers, but never to n%d.",
                          office.term, *leader, peer)},
-                     .step = StrFormat(
-                         "Check that the heartbeat loop of n%d covers all other servers.", *leader),
+                     .step = guesses::kSilentLeader.Text(),
                      .servers = {*leader, peer}};
   }
   return std::nullopt;
@@ -126,9 +124,7 @@ Found FindSlowFollower(const Scene& scene) {
                                         follower, lane.stored.value(), office.log_end.value(),
                                         For(last.sent - first.sent), lane.calls.size(), *leader,
                                         first.position.index, last.through)},
-                     .step = StrFormat("Check that n%d sends all entries starting at nextIndex, or "
-                                       "sends the next batch right after each successful reply.",
-                                       *leader),
+                     .step = guesses::kNoEntries.Text(),
                      .servers = {*leader, follower},
                      .acts = {last.request_act}};
   }
@@ -161,15 +157,6 @@ bool IsStuck(const sim::Failure& failure) {
   return failure.verdict == sim::Verdict::kDeadlock || failure.verdict == sim::Verdict::kHang;
 }
 
-// The hints about a crash assume a wrong index, which a null pointer or an abort() need not involve.
-Found FindCauseOfStop(const Scene& scene, NodeId node) {
-  Found found = StepBeforeStop(scene, node);
-  const bool has_hint = found.has_value() && !found->step.empty();
-  if (has_hint && !sim::variables::HasBadIndex())
-    found->step += " This applies only if the failing line uses the log or an index.";
-  return found;
-}
-
 Found FindCause(const Scene& scene, const sim::Failure& failure, std::optional<NodeId> in_step) {
   const sim::Rule* const rule = failure.rule;
   const bool is_elsewhere =
@@ -177,7 +164,7 @@ Found FindCause(const Scene& scene, const sim::Failure& failure, std::optional<N
   if (IsAmong(rule, {&sim::run_rules::kRealTime})) return FindFlood(scene);
   const bool has_stopped = !failure.backtrace.empty() && failure.verdict != sim::Verdict::kBudget;
   if (has_stopped && in_step.has_value() && !is_elsewhere && !scene.has_service) {
-    return IsStuck(failure) ? std::nullopt : FindCauseOfStop(scene, *in_step);
+    return IsStuck(failure) ? std::nullopt : StepBeforeStop(scene, *in_step);
   }
   const Found of_rule =
       rule == nullptr || is_elsewhere ? std::nullopt : StepOfRule(scene, *rule, in_step);
@@ -206,8 +193,6 @@ Found FindSilentHandler(const Scene& scene) {
       return Diagnosis{
           .seen = {StrFormat("n%d has not replied to any %s since %s, although %d arrived.", node,
                              name, At(waiting.first), waiting.times)},
-          .step =
-              StrFormat("Check which lock or event the %s handler of n%d waits for.", name, node),
           .servers = {node}};
     }
   }
@@ -244,6 +229,10 @@ RaftHealth HealthOf(const Scene& scene) {
   if (health.needs_own_entry)
     health.summary += " The leader has uncommitted entries, but none from its own term.";
   health.blocked = FindBlockedStep(scene, health);
+  // The Raft below a service may be one that Raftlab has supplied.
+  if (scene.has_service && health.blocked.has_value() &&
+      health.blocked->step != guesses::kServiceStopsReceiving.Text())
+    health.blocked->step.clear();
   return health;
 }
 

@@ -24,11 +24,9 @@ Found ExplainSuccessor(const Scene& scene, const SeenCall& order) {
                                     order.term, At(order.arrived));
   if (round == rounds.end()) {
     if (scene.digest.rounds_since() > order.arrived) return std::nullopt;
-    return Diagnosis{
-        .seen = {got, "It sent no RequestVoteNow for a later term."},
-        .step = StrFormat(
-            "Check that the TimeoutNow handler on n%d starts an election immediately.", successor),
-        .servers = {order.from, successor}};
+    return Diagnosis{.seen = {got, "It sent no RequestVoteNow for a later term."},
+                     .step = guesses::kIdleSuccessor.Text(),
+                     .servers = {order.from, successor}};
   }
   if (Found found = FindUncountedVotes(scene, *round)) return found;
   if (round->led != kNotYet) return std::nullopt;
@@ -38,14 +36,7 @@ Found ExplainSuccessor(const Scene& scene, const SeenCall& order) {
         .seen = {got,
                  StrFormat("n%d rejected its RequestVoteNow for term %d, replying with term %d.",
                            voter, call.term, call.reply.term)},
-        .step = call.reply.term < call.term
-                    ? StrFormat("Check that the RequestVoteNow handler on n%d adopts the term and "
-                                "votes, even if it hears from a leader. Then check that the "
-                                "constructor registers this RPC.",
-                                voter)
-                    : StrFormat("Check that adopting a new term on n%d clears votedFor and forgets "
-                                "the old leader. Then check how it decides to vote.",
-                                voter),
+        .step = guesses::kRefusedSuccessor.Text(),
         .servers = {successor, voter}};
   }
   return std::nullopt;
@@ -57,11 +48,7 @@ Found ExplainTransfer(const Scene& scene, NodeId leader, const Transfer& transfe
   const auto lane = office.lanes.find(successor);
   if (office.term != transfer.term || lane == office.lanes.end()) return std::nullopt;
   if (!transfer.has_begun) {
-    return Diagnosis{
-        .step = StrFormat("Check when TransferLeadership() on n%d rejects a request. Then check "
-                          "that a new leader clears any transfer from an earlier term.",
-                          leader),
-        .servers = {leader}};
+    return Diagnosis{.step = guesses::kStuckTransfer.Text(), .servers = {leader}};
   }
   const std::optional<SeenCall>& order = lane->second.last_timeout_now;
   if (order.has_value() && order->arrived != kNotYet) return ExplainSuccessor(scene, *order);
@@ -74,10 +61,7 @@ Found ExplainTransfer(const Scene& scene, NodeId leader, const Transfer& transfe
                          leader, successor, At(transfer.at), successor, stored,
                          At(lane->second.stored.at())),
                StrFormat("But n%d sent it no TimeoutNow for term %d.", leader, office.term)},
-      .step = StrFormat("Check when n%d sends TimeoutNow, and with which term. Test the condition "
-                        "when the transfer starts, and after each successful reply from the "
-                        "successor. Then check that TransferLeadership() records the transfer.",
-                        leader),
+      .step = guesses::kStuckTransfer.Text(),
       .servers = {leader, successor}};
 }
 
@@ -88,13 +72,7 @@ Found FindOpenJointPhase(const Scene& scene, NodeId leader, const raft::Members&
     return Diagnosis{.seen = {StrFormat("The entry of the joint phase %s is committed. But the "
                                         "leader n%d (term %d) has sent no entry that ends it.",
                                         members, leader, office.term)},
-                     .step = office.first_own == 0
-                                 ? StrFormat("Check that when n%d becomes leader, it resumes a "
-                                             "joint phase that is in its log.",
-                                             leader)
-                                 : StrFormat("Check that n%d tries to end a joint phase whenever "
-                                             "its commit index advances.",
-                                             leader),
+                     .step = guesses::kOpenChange.Text(),
                      .servers = {leader}};
   }
   if (office.first_own != 0) return std::nullopt;
@@ -103,9 +81,7 @@ Found FindOpenJointPhase(const Scene& scene, NodeId leader, const raft::Members&
           "An earlier leader sent the entry of the joint phase %s, which is not committed. The "
           "leader n%d has sent no entry from its term %d, so it cannot commit that entry.",
           members, leader, office.term)},
-      .step = StrFormat(
-          "Check that n%d appends an entry when it becomes leader with a joint phase in its log.",
-          leader),
+      .step = guesses::kOpenChange.Text(),
       .servers = {leader}};
 }
 
@@ -113,20 +89,11 @@ Found FindOpenJointPhase(const Scene& scene, NodeId leader, const raft::Members&
 Found FindInheritedChange(const Scene& scene, NodeId leader, const raft::Members& latest) {
   const Office& office = scene.digest[leader].office;
   if (office.first_own != 0) return std::nullopt;
-  Diagnosis found{
+  return Diagnosis{
       .seen = {StrFormat("The entry with the members %s is not committed. The leader n%d has sent "
                          "no entry from its term %d, so it cannot commit that entry.",
                          raft::ToString(latest), leader, office.term)},
-      .step = StrFormat("Check that n%d appends an entry in its own term when it becomes leader or "
-                        "rejects a change.",
-                        leader),
       .servers = {leader}};
-  if (!latest.voters.contains(leader - scene.servers.first)) {
-    found.step +=
-        " Then check how the earlier term ended: a leader must lead until its removal is "
-        "committed.";
-  }
-  return found;
 }
 
 Diagnosis ExplainRefusedChanges(const Scene& scene, NodeId leader) {
@@ -140,9 +107,7 @@ Diagnosis ExplainRefusedChanges(const Scene& scene, NodeId leader) {
                          life.office.first_own > 0 && life.applied.value() >= life.office.first_own
                              ? ", with an entry from its own term"
                              : "")},
-      .step = StrFormat("Check when ChangeMembers() or ReplaceVoters() on n%d accepts a change, "
-                        "and which members it builds",
-                        leader),
+      .step = guesses::kWrongChange.Text(),
       .servers = {leader}};
   const std::set<int> learners = scene.members.value_or(raft::Members()).learners;
   for (const auto& [follower, lane] : life.office.lanes) {
@@ -150,10 +115,6 @@ Diagnosis ExplainRefusedChanges(const Scene& scene, NodeId leader) {
     found.seen.push_back(
         StrFormat("The learner n%d has acknowledged index %d.", follower, lane.stored.value()));
   }
-  found.step +=
-      learners.empty()
-          ? "."
-          : ". For a new voter, also check how it decides that the learner has caught up.";
   return found;
 }
 
@@ -184,10 +145,7 @@ Found FindBlockedChange(const Scene& scene) {
     return Diagnosis{
         .seen = {StrFormat("The entry at index %d has the members %s, and is applied. But the "
                            "service did not receive these members.",
-                           sent.rbegin()->first, raft::ToString(sent.rbegin()->second))},
-        .step =
-            "Check that the ApplyMsg for a members entry has kind kNoop, with the entry's command "
-            "as its data."};
+                           sent.rbegin()->first, raft::ToString(sent.rbegin()->second))}};
   }
   if (!latest->old_voters.empty()) return FindOpenJointPhase(scene, *leader, *latest);
   if (latest != scene.members) return FindInheritedChange(scene, *leader, *latest);
@@ -196,9 +154,7 @@ Found FindBlockedChange(const Scene& scene) {
         .seen = {StrFormat(
             "The committed members are %s. n%d is not a voter, but still leads term %d.",
             raft::ToString(*latest), *leader, life.term)},
-        .step = StrFormat("Check that each time the commit index advances, n%d steps down if its "
-                          "own removal is committed.",
-                          *leader),
+        .step = guesses::kOpenChange.Text(),
         .servers = {*leader}};
   }
   if (life.refused_changes.last - life.refused_changes.first > kOverdue)
@@ -207,9 +163,7 @@ Found FindBlockedChange(const Scene& scene) {
   return Diagnosis{
       .seen = {StrFormat("The leader n%d started %s, and its log is committed. The members are %s.",
                          *leader, Counted(life.changes_begun, "change"), raft::ToString(*latest))},
-      .step = StrFormat("Check the new members that ChangeMembers() or ReplaceVoters() on n%d puts "
-                        "into the entry.",
-                        *leader),
+      .step = guesses::kWrongChange.Text(),
       .servers = {*leader}};
 }
 

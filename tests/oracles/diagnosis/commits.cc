@@ -46,22 +46,13 @@ bool HadMajorityOfFollowers(const Scene& scene, const Office& office) {
   return scene.IsMajority(holders);
 }
 
-// The step for a server that knows of a commit. `setter` is the step that moves its commit index.
-std::string WayToService(const Scene& scene, NodeId node, const std::string& setter) {
-  if (scene.has_service) {
-    return StrFormat(
-        "Check that the service on n%d keeps receiving from the apply channel. If it does, check "
-        "Raft's applier.",
-        node);
-  }
+// `of_setter` suspects the handler that moves the server's commit index, too.
+std::string WayToService(const Scene& scene, NodeId node, const sim::Guess& of_setter) {
+  if (scene.has_service) return guesses::kServiceStopsReceiving.Text();
   const bool others_apply = std::ranges::any_of(scene.Running(), [&](NodeId other) {
     return scene.digest[other].applied.value() > scene.digest[node].applied.value();
   });
-  if (others_apply) return StrFormat("Check that %s and wakes the applier of n%d.", setter, node);
-  return StrFormat(
-      "Check that the applier of n%d is started, wakes at each change of commitIndex, and runs "
-      "until lastApplied reaches it.",
-      node);
+  return (others_apply ? of_setter : guesses::kIdleApplier).Text();
 }
 
 }  // namespace
@@ -79,9 +70,7 @@ Found FindBlockedCommit(const Scene& scene, NodeId leader) {
         .seen = {StrFormat(
             "n%d is a majority by itself. It has accepted index %d, but has applied only index %d.",
             leader, stored.index, life.applied.value())},
-        .step = StrFormat("Check that Start() on n%d counts its own entry and advances "
-                          "commitIndex: no reply will come.",
-                          leader),
+        .step = guesses::kNoCommitAlone.Text(),
         .servers = {leader}};
   }
   // Only a recent AppendEntries shows the leader's commit index. A snapshot has no such field.
@@ -103,8 +92,7 @@ Found FindBlockedCommit(const Scene& scene, NodeId leader) {
              StrFormat(
                  "The leader has applied that index, but its requests still say leaderCommit %d.",
                  office.commit.value())},
-        .step = StrFormat(
-            "Check that n%d sets leader_commit to its commitIndex in each AppendEntries.", leader),
+        .step = guesses::kNoLeaderCommit.Text(),
         .servers = {leader},
         .acts = {last.request_act}};
   }
@@ -112,6 +100,7 @@ Found FindBlockedCommit(const Scene& scene, NodeId leader) {
       .seen = {has, StrFormat("More than %s later, the leader has applied only index %d, and its "
                               "requests say leaderCommit %d.",
                               For(kOverdue), life.applied.value(), office.commit.value())},
+      .step = guesses::kNoCommit.Text(),
       .servers = {leader}};
 
   if (last.rpc == Rpc::kAppend && last.position.index < stored.index &&
@@ -119,23 +108,13 @@ Found FindBlockedCommit(const Scene& scene, NodeId leader) {
     found.seen.push_back(
         StrFormat("It still sends n%d the acknowledged entries, after prevLogIndex %d.", last.to,
                   last.position.index));
-    found.step = StrFormat(
-        "Check that a successful AppendEntries advances matchIndex and nextIndex on n%d.", leader);
+    found.step = guesses::kIgnoredSuccess.Text();
   } else if (office.first_own > 0 && office.commit.value() >= office.first_own &&
              !scene.IsMajority({stored.followers.begin(), stored.followers.end()}) &&
              HadMajorityOfFollowers(scene, office)) {
     found.seen.push_back(StrFormat(
         "It has committed index %d, which a majority of followers had without the leader.",
         office.commit.value()));
-    found.step = StrFormat(
-        "Check that n%d counts itself in the majority for commitIndex, for example through its own "
-        "matchIndex.",
-        leader);
-  } else {
-    found.step = StrFormat(
-        "Check that each successful reply sets matchIndex on n%d and then advances commitIndex. "
-        "The search for N must include the last index, and count the leader.",
-        leader);
   }
   return found;
 }
@@ -151,17 +130,15 @@ Found FindBlockedApply(const Scene& scene, NodeId node) {
   if (life.installed.Before(then) > applied) {
     found.seen = {StrFormat("n%d replied to an InstallSnapshot through index %d.", node,
                             life.installed.Before(then))};
-    found.step = WayToService(
-        scene, node, "the InstallSnapshot handler stores the snapshot, advances commitIndex");
+    found.step = WayToService(scene, node, guesses::kUndeliveredSnapshot);
   } else if (life.office.commit.Before(then) > applied) {
     found.seen = {StrFormat("As leader, n%d told others that index %d is committed.", node,
                             life.office.commit.Before(then))};
-    found.step = WayToService(scene, node, "the leader advances commitIndex");
+    found.step = WayToService(scene, node, guesses::kIdleApplier);
   } else if (life.told.Before(then) > applied) {
     found.seen = {StrFormat("n%d accepted an AppendEntries that commits index %d.", node,
                             life.told.Before(then))};
-    found.step =
-        WayToService(scene, node, "the AppendEntries handler advances commitIndex to leaderCommit");
+    found.step = WayToService(scene, node, guesses::kFollowerAppliesNothing);
   } else {
     return std::nullopt;
   }

@@ -40,6 +40,7 @@ void Digest::Booted(NodeId node, int64_t snapshot_index, Nanos now, bool has_sna
   Restart restart{.term = std::max(life.term, life.restart.term),
                   .log_end = life.log_end,
                   .snapshot = snapshot_index};
+  restart.was_compacting = life.compacted > 0 || life.heard.rpc == Rpc::kSnapshot;
   if (has_snapshot && snapshot_index == 0) restart.snapshot.reset();
   life = Life();
   life.log_end = restart.log_end;

@@ -77,6 +77,9 @@ struct SeenCall {
   std::string refusal = {};  // the bytes of a reply that refuses entries
   int64_t request_act = sim::Acts::kNone;
   int64_t reply_act = sim::Acts::kNone;
+  int64_t sent_prev_log_term = 0;  // as in SeenAppend
+
+  bool has_term_at_index_zero() const { return position.index == 0 && sent_prev_log_term > 0; }
 };
 
 // A number that only grows, with some of its earlier values.
@@ -197,7 +200,8 @@ struct Restart {
   Position log_end = {};
   // The last index of the snapshot on its disk, or 0. With a service, only the first applied entry shows it.
   std::optional<int64_t> snapshot = 0;
-  bool has_log_again = false;  // it has accepted an AppendEntries that reaches `log_end`
+  bool was_compacting = false;  // it had a snapshot, or was handling an InstallSnapshot
+  bool has_log_again = false;   // it has accepted an AppendEntries that reaches `log_end`
   std::string sign_of_loss =
       {};  // the first one, as in "asked for votes with a log that ends at index 0"
 };

@@ -171,6 +171,7 @@ void Digest::AppendLeft(SeenCall call, const SeenAppend& append) {
   if (!append.HasSaneIndices()) return;
   call.term = append.term;
   call.position = {.index = append.prev_log_index, .term = append.prev_log_term};
+  call.sent_prev_log_term = append.sent_prev_log_term;
   call.through = append.through();
   call.last_term = append.last_term();
   call.commit = append.leader_commit;

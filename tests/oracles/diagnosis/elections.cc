@@ -44,12 +44,7 @@ Found FindUnaskedVoter(const Scene& scene, const Rounds& rounds) {
     return Diagnosis{
         .seen = {StrFormat("Since %s, n%d started an election %s, but never asked %s for a vote.",
                            At(rounds.back()->began), candidate, Times(times), Names(missed))},
-        .step = StrFormat("Check that n%d asks all other servers for their votes at once, each "
-                          "call on its own fiber.%s",
-                          candidate,
-                          scene.members.has_value()
-                              ? " Use the latest members in its log, committed or not."
-                              : ""),
+        .step = guesses::kUnaskedVoter.Text(),
         .servers = {candidate},
         .acts = {last_act}};
   }
@@ -74,9 +69,7 @@ Found FindSplitVotes(const Rounds& rounds) {
       .seen = {StrFormat("In %d terms from %d to %d, several servers became candidates within %s "
                          "of each other. Each had voted for itself, so the votes were split.",
                          split.size(), *split.begin(), *split.rbegin(), For(kTogether))},
-      .step =
-          "Check that each reset of the election timer picks a new random timeout, and that the "
-          "timer's fiber wakes at that time."};
+      .step = guesses::kSplitVotes.Text()};
 }
 
 // A candidate whose term stays behind those of its voters.
@@ -94,8 +87,7 @@ Found FindDeafCandidate(const Scene& scene, const Rounds& rounds) {
         return Diagnosis{
             .seen = {StrFormat("At %s, n%d sent PreVote for term %d, which it had already reached.",
                                At(next.began), next.candidate, next.term)},
-            .step = StrFormat("Check that a PreVote round on n%d asks for currentTerm + 1.",
-                              next.candidate),
+            .step = guesses::kTermOfPreVote.Text(),
             .servers = {next.candidate}};
       }
       return Diagnosis{
@@ -103,8 +95,7 @@ Found FindDeafCandidate(const Scene& scene, const Rounds& rounds) {
                              "%s for term %d, which is not newer.",
                              next.candidate, call.reply.term, voter, At(call.returned),
                              At(next.began), NameOf(next.rpc), next.term)},
-          .step = StrFormat("Check that a %s reply with a newer term sets currentTerm on n%d.",
-                            NameOf(call.rpc), next.candidate),
+          .step = guesses::kDeafCandidate.Text(),
           .servers = {next.candidate, voter}};
     }
   }
@@ -160,43 +151,26 @@ Found FindUncountedVotes(const Scene& scene, const Round& round) {
                                      "own vote, that is a majority.",
                                      node, NameOf(round.rpc), round.term, Names(voters), At(won))},
                   .servers = {node}};
-  const bool needs_own_vote = !scene.IsMajority({voters.begin(), voters.end()});
-  const std::string count =
-      StrFormat("Check that n%d counts %seach granted %s towards a majority%s", node,
-                needs_own_vote ? "its own vote and " : "", NameOf(round.rpc),
-                scene.members.has_value() ? " of the latest voters" : "");
+  found.step = guesses::kUncountedVotes.Text();
   if (is_pre_vote) {
     found.seen.push_back("But it sent no RequestVote for that term.");
-    found.step = count + ".";
   } else if (round.claimed > won) {
     found.seen.push_back("Its GetState() claimed leadership, but it sent no AppendEntries.");
-    found.step = StrFormat(
-        "Check that n%d starts its heartbeat loop when it becomes leader, and that the loop sends "
-        "AppendEntries to all others.",
-        node);
+    found.step = guesses::kNoHeartbeats.Text();
   } else if (SkipsEachOtherTerm(scene)) {
     found.seen.push_back("But it sent no AppendEntries. The elections skip every other term.");
-    found.step = StrFormat(
-        "Check that n%d increments currentTerm once for each election, and sends exactly that term "
-        "in RequestVote.",
-        node);
+    found.step = guesses::kSkippedTerms.Text();
   } else if (scene.steady && round.rpc == Rpc::kVote && round.own_term > 0) {
     found.seen.push_back(StrFormat(
         "But it sent no AppendEntries in that term. It previously led term %d.", round.own_term));
-    found.step = StrFormat(
-        "Check that n%d resets the times of the last replies when it becomes leader again, or it "
-        "will step down immediately. Then check how it counts the votes%s.",
-        node, scene.members.has_value() ? " among the latest voters" : "");
+    found.step = guesses::kAbdication.Text();
   } else if (round.denied > won + 10 * kMilli) {
     found.seen.push_back(
         StrFormat("But it sent no AppendEntries, and at %s its GetState() said that "
                   "it does not lead that term.",
                   At(round.denied)));
-    found.step = count + ", and that its role changes to candidate and then to leader.";
   } else {
     found.seen.push_back("But it sent no AppendEntries in that term.");
-    found.step = count + ", and that it then becomes leader and sends heartbeats.";
-    if (scene.steady) found.step += " Its quorum check must not end the term immediately.";
   }
   return found;
 }

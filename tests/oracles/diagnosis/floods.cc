@@ -19,10 +19,7 @@ Found FindOwnEntries(const Scene& scene) {
   if (scene.has_service || applied - scene.digest.commands() < kManyEntries) return std::nullopt;
   return Diagnosis{
       .seen = {StrFormat("The log has %d entries, but leaders accepted only %d from the test.",
-                         applied, scene.digest.commands())},
-      .step =
-          "Check each place where a leader appends an entry of its own to the log, such as after a "
-          "commit."};
+                         applied, scene.digest.commands())}};
 }
 
 // A leader that goes on sending entries after the follower's yes.
@@ -40,9 +37,7 @@ Found FindResentEntries(const Scene& scene) {
                          "n%d has acknowledged index %d. But n%d still sends it the entries after "
                          "index %d.",
                          follower, stored.value(), *leader, lane.calls.back().position.index)},
-                     .step = StrFormat("Check that a successful AppendEntries advances nextIndex "
-                                       "on n%d, and that requests begin at nextIndex.",
-                                       *leader),
+                     .step = guesses::kIgnoredSuccess.Text(),
                      .servers = {*leader, follower}};
   }
   return std::nullopt;
@@ -55,17 +50,8 @@ Diagnosis MostFrequentRpc(const Scene& scene) {
   const auto* const most = std::ranges::max_element(calls);
   const auto rpc = static_cast<Rpc>(most - calls.begin());
   if (*most == 0) return {};
-  return {
-      .seen = {StrFormat("The most frequent RPC of the run is %s, with %d calls.", NameOf(rpc),
-                         *most)},
-      .step = rpc == Rpc::kAppend ? "Check the heartbeat interval, and that not every reply to "
-                                    "AppendEntries triggers another request."
-              : rpc <= Rpc::kVoteNow
-                  ? StrFormat("Check that starting an election resets the election timer, and "
-                              "that no loop repeats %s without a pause.",
-                              NameOf(rpc))
-                  : StrFormat("Check when %s is sent, and that it is not sent again after a reply.",
-                              NameOf(rpc))};
+  return {.seen = {StrFormat("The most frequent RPC of the run is %s, with %d calls.", NameOf(rpc),
+                             *most)}};
 }
 
 // A leader that sends all its last requests to a follower in equal pairs.
@@ -89,9 +75,7 @@ Found FindDoubledRequests(const Scene& scene) {
       return Diagnosis{
           .seen = {StrFormat("n%d sends each request to n%d more than once, at the same moment.",
                              node, follower)},
-          .step = StrFormat("Check that n%d counts votes only as a candidate: a late vote must not "
-                            "make it leader again, with a second heartbeat loop.",
-                            node),
+          .step = guesses::kTwoLoops.Text(),
           .servers = {node, follower}};
     }
   }

@@ -58,7 +58,7 @@ std::string Story(const Tries& tries) {
   return absl::StrCat("The last requests, oldest first: ", absl::StrJoin(parts, "; "), ".");
 }
 
-// The evidence and the step, for each way in which a lane can be stuck.
+// The facts and the guess, for each way in which a lane can be stuck.
 class StuckLane {
  public:
   StuckLane(const Scene& scene, NodeId leader, NodeId follower, const Lane& lane)
@@ -91,20 +91,20 @@ class StuckLane {
     return std::ranges::all_of(tries_, [&](const SeenCall* call) { return test(*call); });
   }
   const SeenCall& last() const { return *tries_.front(); }
-  Diagnosis Says(std::vector<std::string> seen, std::string step) const {
-    return {.seen = std::move(seen), .step = std::move(step), .servers = {leader_, follower_}};
+  Diagnosis Says(std::vector<std::string> seen, const sim::Guess& guess) const {
+    return {.seen = std::move(seen), .step = guess.Text(), .servers = {leader_, follower_}};
   }
 
   Diagnosis BlamesRequest(const SeenCall& call, std::vector<std::string> seen,
-                          std::string step) const {
-    Diagnosis found = Says(std::move(seen), std::move(step));
+                          const sim::Guess& guess) const {
+    Diagnosis found = Says(std::move(seen), guess);
     found.acts = {call.request_act};
     return found;
   }
   Diagnosis BlamesRefusal(const SeenCall& call, std::vector<std::string> seen,
-                          std::string step) const {
+                          const sim::Guess& guess) const {
     return {.seen = std::move(seen),
-            .step = std::move(step),
+            .step = guess.Text(),
             .servers = {follower_, leader_},
             .acts = {call.reply_act}};
   }
@@ -114,8 +114,7 @@ class StuckLane {
         {StrFormat(
             "n%d replies to each %s from n%d with term %d. But n%d continues as leader of term %d.",
             follower_, NameOf(last().rpc), leader_, last().reply.term, leader_, last().term)},
-        StrFormat("Check that an %s reply with a newer term makes n%d step down.",
-                  NameOf(last().rpc), leader_));
+        guesses::kIgnoredTerm);
   }
 
   Found Successes() const {
@@ -130,18 +129,13 @@ class StuckLane {
           {lacks,
            StrFormat("It accepts each request, but keeps receiving the entries after index %d.",
                      last().position.index)},
-          StrFormat(
-              "Check that a successful AppendEntries moves nextIndex on n%d past the sent entries.",
-              leader_));
+          guesses::kIgnoredSuccess);
     }
     const std::string beats = StrFormat(
         "It receives only heartbeats without entries, with prevLogIndex %d, and accepts them.",
         last().position.index);
     if (life_.compacted <= lane_.stored.value()) {
-      return BlamesRequest(last(), {lacks, beats},
-                           StrFormat("Check that each AppendEntries from n%d carries the entries "
-                                     "from nextIndex through the last index.",
-                                     leader_));
+      return BlamesRequest(last(), {lacks, beats}, guesses::kNoEntries);
     }
     const std::optional<SeenCall>& snapshot = lane_.last_snapshot;
     const bool is_lost = snapshot.has_value() && snapshot->returned == kNotYet;
@@ -153,12 +147,7 @@ class StuckLane {
          is_lost ? StrFormat("The InstallSnapshot at %s got no reply, and was never sent again.",
                              At(snapshot->sent))
                  : "No InstallSnapshot is in flight."},
-        is_lost
-            ? StrFormat("Check that n%d sends InstallSnapshot again after a call without a reply.",
-                        leader_)
-            : StrFormat(
-                  "Check that n%d sends InstallSnapshot when nextIndex lies inside its snapshot.",
-                  leader_));
+        guesses::kNoSnapshotSent);
   }
 
   // The follower refuses a request that it must accept.
@@ -167,45 +156,37 @@ class StuckLane {
     const std::optional<SeenCall>& snapshot = lane_.last_snapshot;
     const std::string refuses = StrFormat(
         "n%d rejects AppendEntries from its leader n%d with prevLogIndex %d and prevLogTerm %d.",
-        follower_, leader_, previous, call.position.term);
+        follower_, leader_, previous, call.sent_prev_log_term);
     if (call.reply.term > call.term) return std::nullopt;
+    if (call.has_term_at_index_zero())
+      return BlamesRequest(call, {refuses, "No log has a term at index 0."},
+                           guesses::kWrongPreviousTerm);
     if (previous < follower_life_.compacted) {
       return BlamesRefusal(
           call,
           {refuses, StrFormat("The snapshot of n%d covers that index: it reaches index %d.",
                               follower_, follower_life_.compacted)},
-          StrFormat("Check that the AppendEntries handler of n%d accepts a prevLogIndex inside its "
-                    "snapshot, or that its rejection moves nextIndex forward.",
-                    follower_));
+          guesses::kWrongRejection);
     }
     if (snapshot.has_value() && snapshot->returned != kNotYet &&
         snapshot->position == call.position) {
       return BlamesRefusal(
           call, {refuses, "It replied to an InstallSnapshot that ends with exactly this entry."},
-          StrFormat("Check that the InstallSnapshot handler of n%d keeps lastIncludedIndex and "
-                    "lastIncludedTerm, and that AppendEntries compares prevLogTerm with them.",
-                    follower_));
+          guesses::kRejectionAfterInstall);
     }
     if (previous > 0 && previous == lane_.stored.value() &&
         call.position.term != lane_.stored_term) {
       return BlamesRequest(
           call,
           {refuses, StrFormat("But the leader sent that entry with term %d.", lane_.stored_term)},
-          StrFormat("Check that n%d sets prev_log_term to the term of the entry at prevLogIndex.%s",
-                    leader_,
-                    previous == life_.compacted
-                        ? " Its snapshot ends there, so Snapshot() must keep that term."
-                        : ""));
+          guesses::kWrongPreviousTerm);
     }
     if (previous != 0 && previous != lane_.stored.Before(call.sent)) return std::nullopt;
     return BlamesRefusal(
         call,
         {refuses, previous == 0 ? "All logs match at index 0."
                                 : "It previously acknowledged this entry to the same leader."},
-        StrFormat("Check that the AppendEntries handler of n%d returns success if prevLogIndex and "
-                  "prevLogTerm match%s.",
-                  follower_,
-                  previous == 0 ? "" : ", and that it keeps acknowledged entries in its log"));
+        guesses::kWrongRejection);
   }
 
   Found Refusals(const SeenCall& call, bool has_only_refusals) const {
@@ -218,16 +199,12 @@ class StuckLane {
     const std::string reply = absl::StrCat(
         "The last rejection is ", labgob::Describe(call.refusal).value_or("unreadable"), ".");
     const std::optional<int64_t> hint = ConflictIndexOf(call);
-    const std::string handling =
-        StrFormat("Check that a rejected AppendEntries decreases nextIndex on n%d", leader_);
-
     if (goes_back) {
       return Says(
           {StrFormat("n%d is still searching for the index where the log of n%d matches its own.",
                      leader_, follower_),
            Story(tries_), reply},
-          handling +
-              " by a whole term, using a hint in the rejection, and that it retries immediately.");
+          guesses::kStuckNextIndex);
     }
     const std::string stuck =
         is_same ? StrFormat(
@@ -238,32 +215,23 @@ class StuckLane {
                             leader_, follower_, Story(tries_));
     if (hint.has_value() && *hint > previous) {
       return BlamesRefusal(call, {stuck, reply, "Its conflict_index is past prevLogIndex."},
-                           StrFormat("Check that the AppendEntries handler of n%d returns a "
-                                     "conflict_index of at most prevLogIndex.",
-                                     follower_));
+                           guesses::kWrongRejection);
     }
     if (previous <= life_.compacted && is_same) {
-      return Says(
-          {stuck, reply,
-           StrFormat("The leader's log begins after index %d, so n%d needs a snapshot.",
-                     life_.compacted, follower_)},
-          handling +
-              ", and that it sends InstallSnapshot when nextIndex lies inside its snapshot.");
+      return Says({stuck, reply,
+                   StrFormat("The leader's log begins after index %d, so n%d needs a snapshot.",
+                             life_.compacted, follower_)},
+                  guesses::kNoSnapshotSent);
     }
     if (previous < lane_.stored.value()) {
       return Says({stuck, reply,
                    StrFormat("n%d previously acknowledged index %d to this leader.", follower_,
                              lane_.stored.value())},
-                  StrFormat("Check how the AppendEntries handler of n%d compares prevLogIndex and "
-                            "prevLogTerm with its log.",
-                            follower_));
+                  guesses::kWrongRejection);
     }
-    if (!is_same) return Says({stuck, reply}, handling + ".");
-    if (lane_.stored.value() > 0 && previous > lane_.stored.value())
+    if (is_same && lane_.stored.value() > 0 && previous > lane_.stored.value())
       return PastSuccess(stuck, reply);
-    return Says(
-        {stuck, reply},
-        handling + ". An old matchIndex or a wrong hint in the rejection can prevent that.");
+    return Says({stuck, reply}, guesses::kStuckNextIndex);
   }
 
   // The leader's nextIndex stays beyond the follower's last success.
@@ -275,9 +243,7 @@ class StuckLane {
     return Says({stuck, reply,
                  StrFormat("n%d has acknowledged only index %d to this leader, in reply to an %s.",
                            follower_, stored, rpc)},
-                StrFormat("Check that a successful %s sets matchIndex on n%d to the end of that "
-                          "request, and that a rejection decreases nextIndex.",
-                          rpc, leader_));
+                is_snapshot ? guesses::kSameSnapshot : guesses::kIgnoredSuccess);
   }
 
   const Life& life_;  // the leader's

@@ -11,7 +11,7 @@
 #include "absl/strings/str_format.h"
 #include "absl/strings/str_join.h"
 #include "sim/world/recorded_variables.h"
-#include "tests/oracles/diagnosis/last_writes.h"
+#include "sim/world/warning_key.h"
 #include "tests/oracles/diagnosis/scene.h"
 #include "tests/oracles/rules.h"
 
@@ -26,10 +26,7 @@ using sim::variables::Inspection;
 struct Concern {
   std::vector<const sim::Rule*> rules;
   std::vector<Variable> causes;  // a wrong value of these can violate the rules
-  std::vector<Variable> shown;   // otherwise, the report has their last writes
   bool spans_servers = false;    // the wrong value may be on another server than the accused one
-  // If nothing happens, the last writes are no evidence. The report only offers to trace these.
-  std::vector<Variable> traced = {};
 };
 
 Concern ConcernOf(const Incident& incident) {
@@ -37,26 +34,19 @@ Concern ConcernOf(const Incident& incident) {
   using enum Variable;
   if (incident.has_stopped) return {.causes = {kLog}};
   const Concern concerns[] = {
-      {{&kOneLeader}, {kRole, kVote, kTerm}, {kRole, kTerm}, true},
-      {{&kMajorityVote}, {kRole}, {kRole, kTally}},
-      {{&kLeadOwnTerm}, {kRole, kTerm}, {kTerm, kRole}},
-      {{&kOneVote, &kSaveVote}, {kVote, kTerm}, {kVote}},
-      {{&kNewestTerm, &kOldTerm, &kSaveTerm}, {kTerm}, {kTerm}},
-      {{&kCommitMajority}, {}, {kCommit, kMatch}},
-      {{&kCommitOwnTerm, &kFollowerCommit}, {kLog}, {kCommit}},
-      {{&kApplyOrder, &kSnapshotOrder}, {kLog}, {kApplied}},
-      {{&kNextIndex, &kFastBackup}, {kLog}, {kNext}, true},
-      {{&kPreviousEntry, &kApplyTerm, &kUpToDate}, {kLog}, {}},
-      {{&kAppendOnly, &kKeepEntries, &kConflict, &kSaveEntries, &kInstallDiscards, &kInstallKeeps},
-       {kLog},
+      {{&kOneLeader}, {kRole, kVote, kTerm}, true},
+      {{&kMajorityVote}, {kRole}},
+      {{&kLeadOwnTerm}, {kRole, kTerm}},
+      {{&kOneVote, &kSaveVote}, {kVote, kTerm}},
+      {{&kNewestTerm, &kOldTerm, &kSaveTerm}, {kTerm}},
+      {{&kCommitOwnTerm, &kFollowerCommit, &kApplyOrder, &kSnapshotOrder, &kPreviousEntry,
+        &kApplyTerm, &kUpToDate, &kAppendOnly, &kKeepEntries, &kConflict, &kSaveEntries,
+        &kInstallDiscards, &kInstallKeeps},
        {kLog}},
-      {{&kSameEntry, &kLogMatching, &kLeaderCompleteness, &kStartIndex, &kGivenCommands,
-        &kSnapshotContent},
+      {{&kNextIndex, &kFastBackup, &kSameEntry, &kLogMatching, &kLeaderCompleteness, &kStartIndex,
+        &kGivenCommands, &kSnapshotContent, &kAgreement, &kCatchUp},
        {kLog},
-       {},
-       true},
-      {{&kAgreement, &kCatchUp}, {kLog}, {}, true, {kMatch, kCommit, kApplied}},
-      {{&kElection, &kLeaderStays}, {}, {}, false, {kRole, kTally}}};
+       true}};
   for (const Concern& concern : concerns) {
     if (std::ranges::count(concern.rules, sim::WithoutCase(incident.rule), &sim::Rule::id) > 0)
       return concern;
@@ -67,9 +57,10 @@ Concern ConcernOf(const Incident& incident) {
 std::vector<std::string> FindingLines(const WrongWrite& wrong) {
   if (wrong.kind == WrongWrite::Kind::kWrite)
     return sim::variables::WriteLines(wrong.write, wrong.sentence);
-  return {absl::StrFormat("n%d at %s: %s.", wrong.write.node, At(wrong.write.moment.at),
-                          wrong.sentence),
-          wrong.advice};
+  std::vector<std::string> lines = {absl::StrFormat("n%d at %s: %s.", wrong.write.node,
+                                                    At(wrong.write.moment.at), wrong.sentence)};
+  if (!wrong.context.empty()) lines.push_back(wrong.context);
+  return lines;
 }
 
 // Equal for the findings of one bug, also in different runs.
@@ -80,21 +71,13 @@ std::string CulpritOf(const WrongWrite& wrong) {
 
 class EvidenceChooser {
  public:
-  EvidenceChooser(std::span<const Write> writes, const Binding& bound, const Incident& incident)
-      : bound_(bound),
-        incident_(incident),
-        concern_(ConcernOf(incident)),
-        last_(incident.accused, writes, bound) {
-    if (incident.bad_index.has_value())
-      container_ = sim::variables::FindContainer(*incident.bad_index, last_.latest());
-  }
+  EvidenceChooser(const Binding& bound, const Incident& incident)
+      : bound_(bound), incident_(incident), concern_(ConcernOf(incident)) {}
 
   Inspection Choose(const std::vector<WrongWrite>& findings, viewer::Recording* recording) {
     const WrongWrite* const cause = CauseAmong(findings);
     if (cause != nullptr) {
       ShowCause(*cause);
-    } else {
-      ShowLastWrites();
     }
     const WrongWrite* const other = OtherMistakeAmong(findings);
     if (other != nullptr) {
@@ -121,7 +104,6 @@ class EvidenceChooser {
 
   bool MayBeCause(const WrongWrite& wrong) const {
     if (wrong.is_over || IsUnfinished(wrong)) return false;
-    if (container_.has_value() && container_->path != bound_.log) return false;
     return std::ranges::any_of(wrong.paths, [this](Path path) {
       return std::ranges::count(concern_.causes, bound_.VariableAt(path)) > 0;
     });
@@ -148,85 +130,29 @@ class EvidenceChooser {
     constexpr const char* kTitles[] = {"the first write that went wrong", "a write that is missing",
                                        "what a restart has lost"};
     result_.culprit = CulpritOf(wrong);
-    Add(FindingLines(wrong), wrong.paths);
-    const bool has_miscounted =
-        wrong.paths.front() == bound_.role && wrong.write.node == incident_.accused;
-    if (has_miscounted) Add(last_.Of(Variable::kTally));
-    const bool has_other_removal = container_.has_value() && container_->removal != nullptr &&
-                                   container_->removal->place != wrong.write.place;
-    if (has_other_removal) Add(container_->lines, {container_->path});
-    EndSection(kTitles[static_cast<size_t>(wrong.kind)], wrong.write.node);
-  }
-
-  void ShowLastWrites() {
-    if (container_.has_value()) AddBadIndex(*container_);
-    const bool reads_match = std::ranges::count(concern_.shown, Variable::kMatch) > 0;
-    const std::optional<ShownWrite> match =
-        reads_match ? last_.OfUnbackedMatch(EventsOfRun()) : std::nullopt;
-    Add(match);
-    for (const Variable variable : concern_.shown) {
-      if (variable != Variable::kMatch || !match.has_value()) Add(last_.Of(variable));
-    }
-    EndSection("your last relevant writes", incident_.accused);
-    if (lines_.empty()) OfferTrace();
-  }
-
-  void OfferTrace() {
-    for (const Variable variable : concern_.traced) {
-      if (const std::optional<ShownWrite> last = last_.Of(variable))
-        paths_.push_back(last->write->path);
-    }
-    if (!paths_.empty())
-      result_.evidence.options = sim::variables::TraceOptions(paths_, incident_.accused);
-  }
-
-  // If the last removal cannot explain the access, the origin of the index says more, and comes first.
-  void AddBadIndex(const sim::variables::IndexedContainer& container) {
-    const std::optional<ShownWrite> index =
-        container.path == bound_.log && incident_.bad_index.has_value()
-            ? last_.OfIndexLeadingTo(incident_.bad_index->index)
-            : std::nullopt;
-    const bool is_index_newer =
-        index.has_value() && container.removal != nullptr && index->write > container.removal;
-    if (container.removal == nullptr || is_index_newer) {
-      Add(index);
-      return Add(container.lines, {container.path});
-    }
-    result_.culprit = container.removal->place;
-    Add(container.lines, {container.path});
-    Add(index);
-  }
-
-  void Add(const std::vector<std::string>& lines, const std::vector<Path>& paths) {
-    lines_.insert(lines_.end(), lines.begin(), lines.end());
-    paths_.insert(paths_.end(), paths.begin(), paths.end());
-  }
-
-  void Add(const std::optional<ShownWrite>& shown) {
-    if (shown.has_value())
-      Add(sim::variables::WriteLines(*shown->write, shown->what), {shown->write->path});
-  }
-
-  void EndSection(const char* title, NodeId node) {
-    if (lines_.empty()) return;
-    result_.evidence.sections.push_back({ReportSection::Kind::kWrites, title, lines_});
-    result_.evidence.options = sim::variables::TraceOptions(paths_, node);
+    // After a restart, the steps before the crash show which write was not saved.
+    result_.is_conclusive = wrong.kind == WrongWrite::Kind::kWrite;
+    if (result_.is_conclusive) result_.decisive_place = wrong.write.place;
+    const bool is_restart = wrong.kind == WrongWrite::Kind::kRestart;
+    std::vector<std::string> guess;  // if it is empty, the report has none
+    if (is_restart) guess = {sim::kGuessPrefix + guesses::kLostState.Text()};
+    result_.evidence.sections = {{ReportSection::Kind::kWrites,
+                                  kTitles[static_cast<size_t>(wrong.kind)], FindingLines(wrong)},
+                                 {ReportSection::Kind::kHint, sim::kGuessTitle, guess}};
+    result_.evidence.options = sim::variables::TraceOptions(wrong.paths, wrong.write.node);
   }
 
   static void Draw(const WrongWrite& wrong, const char* label, viewer::Recording* recording) {
     const Write& write = wrong.write;
     recording->Add(
         "wrong_write", write.node, write.moment.at, write.moment.line, wrong.sentence + label,
-        wrong.advice.empty() ? absl::StrFormat("%s, %s", write.place, write.cause) : wrong.advice);
+        wrong.kind == WrongWrite::Kind::kWrite ? absl::StrFormat("%s, %s", write.place, write.cause)
+                                               : wrong.context);
   }
 
   const Binding& bound_;
   const Incident& incident_;
   const Concern concern_;
-  const LastWrites last_;
-  std::optional<sim::variables::IndexedContainer> container_;
-  std::vector<std::string> lines_;
-  std::vector<Path> paths_;
   Inspection result_;
 };
 
@@ -239,13 +165,13 @@ void InspectVariables(ClusterKind kind) {
     const Binding bound = Bind(walk, kind.has_service);
     const std::vector<WrongWrite> findings = FindWrongWrites(walk, bound, kind, recording);
     if (kind.has_service) return Inspection{.fields = bound.ToString()};
-    Inspection found = EvidenceChooser(writes, bound, incident).Choose(findings, recording);
+    Inspection found = EvidenceChooser(bound, incident).Choose(findings, recording);
     found.fields = bound.ToString();
     if (!findings.empty())
       found.finding = absl::StrJoin(FindingLines(findings.front()), "\n") + "\n";
     return found;
   };
-  sim::variables::SetInspector({.inspect = inspect, .explains_failures = !kind.has_service});
+  sim::variables::SetInspector(inspect);
 }
 
 }  // namespace tests::diagnosis::writes

@@ -28,32 +28,16 @@ Found FindRefusedCommands(const Scene& scene, NodeId leader) {
       .seen = {StrFormat("n%d leads term %d and sends heartbeats. But its Start() has rejected %d "
                          "commands in a row, since %s.",
                          leader, life.term, refused.times, At(refused.first))},
-      .step = StrFormat("Check that Start() on n%d returns is_leader = true whenever it leads.",
-                        leader),
+      .step = guesses::kWrongStart.Text(),
       .servers = {leader}};
   if (has_handed_over) {
     found.seen.push_back(
         StrFormat("At %s, in term %d, it started a leadership transfer to n%d. A leader accepts no "
                   "commands during a transfer.",
                   At(life.transfer->at), life.transfer->term, life.transfer->successor));
-    found.step = StrFormat(
-        "Check when a transfer ends on n%d, and how Start() tests for one. A transfer ends after "
-        "an election timeout, or when the leader's term ends.",
-        leader);
+    found.step = guesses::kEndlessTransfer.Text();
   }
   return found;
-}
-
-// The steps that end the time of a leader.
-std::string StepsDown(const Scene& scene, NodeId leader) {
-  if (scene.digest[leader].office.lanes.contains(leader)) {
-    return StrFormat(
-        "Check that the heartbeat loop of n%d skips its own id: it sent requests to itself.",
-        leader);
-  }
-  return StrFormat("Check that n%d steps down only %sfor a term above currentTerm%s.", leader,
-                   scene.steady ? "when no majority has replied recently, or " : "",
-                   scene.members.has_value() ? ", or after its removal" : "");
 }
 
 // A leader that has not called for a while, though it has not left its term.
@@ -61,9 +45,7 @@ Diagnosis ExplainSilence(const Scene& scene, NodeId leader, NodeId follower, Nan
                          Nanos until) {
   Diagnosis found{.seen = {StrFormat("The leader n%d sent n%d nothing for %s, starting at %s.",
                                      leader, follower, For(until - from), At(from))},
-                  .step = StrFormat("Check that the heartbeat loop of n%d keeps sending to every "
-                                    "follower, without waiting for replies.",
-                                    leader),
+                  .step = guesses::kSilentLeader.Text(),
                   .servers = {leader, follower}};
   const Office& office = scene.digest[leader].office;
   const auto own = office.lanes.find(follower);
@@ -75,8 +57,7 @@ Diagnosis ExplainSilence(const Scene& scene, NodeId leader, NodeId follower, Nan
         "The leader's log begins after index %d, and n%d has not acknowledged that index. So it "
         "needs a snapshot.",
         compacted, follower));
-    found.step = StrFormat(
-        "Check that n%d sends InstallSnapshot when nextIndex lies inside its snapshot.", leader);
+    found.step = guesses::kNoSnapshotSent.Text();
     return found;
   }
   for (const auto& [other, lane] : office.lanes) {
@@ -92,10 +73,6 @@ Diagnosis ExplainSilence(const Scene& scene, NodeId leader, NodeId follower, Nan
   }
   if (office.last_call > from + kOverdue && scene.members.has_value()) {
     found.seen.emplace_back("In that time, it sent requests to other servers.");
-    found.step = StrFormat(
-        "Check that n%d also sends to learners and old voters. Then check how it finds the latest "
-        "members in the log.",
-        leader);
   }
   return found;
 }
@@ -128,7 +105,7 @@ Found FindAbdication(const Scene& scene, NodeId leader) {
           "was still in that term, but said that it was not the leader.",
           leader, office.term, For(office.last_call - office.since), Names(answered),
           At(election->denied))},
-      .step = StepsDown(scene, leader),
+      .step = scene.steady ? guesses::kAbdication.Text() : "",
       .servers = {leader}};
 }
 
@@ -143,30 +120,21 @@ Found ExplainChallenge(const Scene& scene, const Round& round) {
       round.candidate, NameOf(round.rpc), round.term, At(round.began), NameOf(heard.rpc),
       heard.leader, heard.term, For(silence));
   if (silence < kShortestTimeout) {
-    return Diagnosis{
-        .seen = {stood, StrFormat("It had received %s from that leader since %s.",
-                                  Counted(heard.times, "request"), At(heard.first))},
-        .step = StrFormat("Check that the %s handler makes n%d a follower and resets its election "
-                          "timer, and that the timeout lasts several heartbeats.",
-                          NameOf(heard.rpc), round.candidate),
-        .servers = {round.candidate, heard.leader}};
+    return Diagnosis{.seen = {stood, StrFormat("It had received %s from that leader since %s.",
+                                               Counted(heard.times, "request"), At(heard.first))},
+                     .step = guesses::kUnheardLeader.Text(),
+                     .servers = {round.candidate, heard.leader}};
   }
   // The leader is not to blame for a request that got lost.
   if (round.leader_called == kNotYet || round.leader_called > heard.at) return std::nullopt;
-  const Office& office = scene.digest[heard.leader].office;
   Diagnosis found = ExplainSilence(scene, heard.leader, round.candidate, heard.at, round.began);
   found.seen.insert(found.seen.begin(), stood);
   if (pace > kShortestTimeout) {
     found.seen.push_back(StrFormat(
         "Its requests came every %s. Several must come within one election timeout.", For(pace)));
-    found.step =
-        "Check that the heartbeat interval is several times shorter than the election timeout.";
-    return found;
-  }
-  if (office.lanes.contains(heard.leader)) {
-    found.step = StepsDown(scene, heard.leader);
-  } else if (office.term == heard.term && office.last_call < round.began) {
-    found.step += " " + StepsDown(scene, heard.leader);
+    found.step = guesses::kRareHeartbeats.Text();
+  } else if (scene.digest[heard.leader].office.lanes.contains(heard.leader)) {
+    found.seen.push_back(StrFormat("n%d has also sent requests to itself.", heard.leader));
   }
   return found;
 }
@@ -182,9 +150,7 @@ Found FindIdleLeader(const Scene& scene, NodeId leader) {
         .seen = {StrFormat("n%d sends AppendEntries as leader of term %d. But since %s, its "
                            "GetState() has said %s that it is not the leader.",
                            leader, life.term, At(life.denials.first), Times(life.denials.times))},
-        .step = StrFormat("Check that GetState() on n%d reports its role, and that the heartbeat "
-                          "loop ends when n%d steps down.",
-                          leader, leader),
+        .step = guesses::kWrongRole.Text(),
         .servers = {leader}};
   }
   if (Found found = FindRefusedCommands(scene, leader)) return found;
@@ -193,9 +159,7 @@ Found FindIdleLeader(const Scene& scene, NodeId leader) {
         .seen = {StrFormat("Start() on n%d accepted a command, but returned index 0, and the "
                            "leader has sent no entry. The first index is 1.",
                            leader)},
-        .step = StrFormat(
-            "Check that Start() on n%d appends the command to the log, and returns its index.",
-            leader),
+        .step = guesses::kWrongStart.Text(),
         .servers = {leader}};
   }
   if (!has_office || life.own_call > life.office.since) return std::nullopt;
@@ -228,9 +192,7 @@ Found FindDeposedLeader(const Scene& scene) {
                                           "after its last request as the leader of term %d.",
                                           round.candidate, At(round.began),
                                           For(round.began - round.own_last_call), round.own_term)},
-                       .step = StrFormat("Check that the election timer of n%d tests the role: a "
-                                         "leader must ignore its timeout.",
-                                         round.candidate),
+                       .step = guesses::kLeaderStands.Text(),
                        .servers = {round.candidate},
                        .acts = {round.act}};
     }

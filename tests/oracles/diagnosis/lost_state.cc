@@ -61,7 +61,7 @@ std::optional<WrongWrite> RestartWatch::FindLoss(const Step& boot, const Fields&
                   entry->after != nullptr ? EntryText(entry->after) : "missing", &loss);
   }
   if (loss.paths.empty()) return std::nullopt;
-  loss.advice = lost.empty() ? Advice(*entry) : Advice(LastWrite(lost));
+  loss.context = lost.empty() ? FateOf(*entry) : FateOf(LastWrite(lost));
   for (const Path path : {bound_.term, bound_.vote, bound_.base, bound_.base_term}) compare(path);
   for (const Path path : bound_.with_base) compare(path);
   shown_term_ = 0;
@@ -96,28 +96,24 @@ Path RestartWatch::BrokenPromise(const Fields& after) const {
 }
 
 // The order of a write and a save within one step is unknown.
-std::string RestartWatch::Advice(const Write* write) const {
+std::string RestartWatch::FateOf(const Write* write) const {
   const bool may_be_unsaved = write != nullptr && write->moment.line > boot_step_ &&
                               write->moment.line >= step_before_save_;
-  if (!may_be_unsaved)
-    return "Check that every save includes this, and that the constructor restores it.";
+  if (!may_be_unsaved) return "";
   if (write->moment.line > step_before_save_)
     return absl::StrFormat("No save followed the write in %s.", write->place);
-  return absl::StrFormat(
-      "Check that the constructor restores this, and that a save includes it after the write in "
-      "%s.",
-      write->place);
+  return absl::StrFormat("The last save came in the same step as the write in %s.", write->place);
 }
 
-std::string RestartWatch::Advice(const LostEntry& entry) const {
+std::string RestartWatch::FateOf(const LostEntry& entry) const {
   // Only a command without escapes has the same bytes in the recorder's text and on the disk.
   const std::string_view quoted = entry.before->command;
   const bool is_plain = quoted.size() > 2 && quoted.find_first_of("\\\"", 1) == quoted.size() - 1;
   const bool is_unsaved = entry.write != nullptr && entry.write->moment.line > step_before_save_;
-  if (!is_plain || is_unsaved || boot_ == nullptr) return Advice(entry.write);
+  if (!is_plain || is_unsaved || boot_ == nullptr) return FateOf(entry.write);
   if (boot_->saved_state.find(quoted.substr(1, quoted.size() - 2)) == std::string::npos)
-    return Advice(entry.write);
-  return "The saved state has this command, so check how the constructor restores the log.";
+    return FateOf(entry.write);
+  return "The saved state has this command, so the constructor has dropped it.";
 }
 
 }  // namespace tests::diagnosis::writes

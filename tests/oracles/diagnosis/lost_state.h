@@ -41,8 +41,8 @@ class RestartWatch {
   bool Has(Path path, int64_t value) const;
   bool HasLostBase(const Fields& after) const;
   Path BrokenPromise(const Fields& after) const;
-  std::string Advice(const Write* write) const;
-  std::string Advice(const LostEntry& entry) const;
+  std::string FateOf(const Write* write) const;
+  std::string FateOf(const LostEntry& entry) const;
 
   const Binding& bound_;
   std::map<Path, const Write*> last_writes_;

@@ -72,30 +72,13 @@ Diagnosis ExplainRefusal(const Scene& scene, const SeenCall& call, Position own)
           : StrFormat("Judging by their requests, the candidate's log ends at %s, and the voter's "
                       "at %s. So the candidate's log is more up-to-date.",
                       InWords(call.position), InWords(own))};
-  found.step = StrFormat("Check that the %s handler of n%d ", NameOf(call.rpc), call.to);
-  if (!is_pre_vote && call.reply.term < call.term) {
-    found.step += scene.steady ? "adopts a newer term unless it has recently heard from a leader."
-                               : "adopts a newer term before it decides.";
-    return found;
-  }
-  const bool has_granted = HasGrantedAny(scene, call.rpc);
-  if (!has_granted)
+  found.step = (is_pre_vote ? guesses::kWrongPreVoteRefusal : guesses::kWrongRefusal).Text();
+  if (!is_pre_vote && call.reply.term < call.term) return found;
+  if (!HasGrantedAny(scene, call.rpc)) {
     found.seen.push_back(StrFormat("No server has granted any recent %s.", NameOf(call.rpc)));
-  if (has_granted && own != call.position && own.index > call.position.index) {
-    found.step += "compares lastLogTerm first, and lastLogIndex only if the terms are equal.";
-  } else if (is_pre_vote) {
-    found.step +=
-        "grants it if the term is newer, it hears from no leader, and the candidate's log is "
-        "up-to-date.";
-  } else {
-    found.step +=
-        "grants its vote if votedFor is unset and the candidate's log is up-to-date. Each new term "
-        "must clear votedFor.";
+  } else if (own != call.position && own.index > call.position.index) {
+    found.step = guesses::kWrongComparison.Text();
   }
-  if (scene.members.has_value()) found.step += " The decision must not depend on the members.";
-  // The judge knows both logs only from these fields.
-  if (own.index > 0)
-    found.step += " If it does, check the lastLogIndex and lastLogTerm that candidates send.";
   return found;
 }
 
@@ -127,12 +110,7 @@ Found FindFalseLogEnd(const Scene& scene, bool trusts_storing) {
                      At(round.began), NameOf(round.rpc), round.candidate, round.log_end.index,
                      round.log_end.term),
                  doubt},
-        .step = StrFormat("Check lastLogIndex and lastLogTerm in the %s from n%d. If they match "
-                          "its log, check that %s.",
-                          NameOf(round.rpc), round.candidate,
-                          scene.digest[round.candidate].compacted > 0
-                              ? "it keeps the index and term of its snapshot"
-                              : "it stores and keeps acknowledged entries"),
+        .step = guesses::kFalseLogEnd.Text(),
         .servers = {round.candidate},
         .acts = {round.act}};
   }

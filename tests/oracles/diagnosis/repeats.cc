@@ -65,13 +65,10 @@ Found FindHastyElections(const Scene& scene) {
   if (!most.has_value() || scene.now - most->rounds.last > kOverdue) return std::nullopt;
   const Streak& rounds = most->rounds;
   if (rounds.last - rounds.first >= kHasty * (rounds.times - 1)) return std::nullopt;
-  return Diagnosis{
-      .seen = {DescribeRepeatedElections(scene)},
-      .step = StrFormat("Check that n%d resets its election timer when it becomes a candidate. If "
-                        "it does, check the length and unit of the timeout.",
-                        most->candidate),
-      .servers = {most->candidate},
-      .acts = {most->last_act}};
+  return Diagnosis{.seen = {DescribeRepeatedElections(scene)},
+                   .step = guesses::kHastyElections.Text(),
+                   .servers = {most->candidate},
+                   .acts = {most->last_act}};
 }
 
 Found FindRepeatedSnapshot(const Scene& scene, NodeId leader) {
@@ -90,9 +87,7 @@ Found FindRepeatedSnapshot(const Scene& scene, NodeId leader) {
                            "and n%d has acknowledged it %d times since %s.",
                            leader, follower, PaceOf(answers), call.through, follower, answers.times,
                            At(answers.first))},
-        .step = StrFormat("Check that a reply to InstallSnapshot sets nextIndex on n%d to %d, and "
-                          "that it then sends entries again.",
-                          leader, call.through + 1),
+        .step = guesses::kSameSnapshot.Text(),
         .servers = {leader, follower}};
   }
   return std::nullopt;

@@ -82,12 +82,6 @@ std::string DescribeRestart(NodeId node, const Life& life) {
   return text + ".";
 }
 
-const char* StateToSave(const Life& life, Needs needs) {
-  if (needs == Needs::kTermAndVote) return "currentTerm and votedFor";
-  return life.restart.snapshot != 0 ? "the log and the snapshot's index and term"
-                                    : "all log entries";
-}
-
 }  // namespace
 
 void Digest::Holds(NodeId node, Position entry) {
@@ -151,17 +145,10 @@ void AddRestart(const Scene& scene, const sim::Rule* rule, Diagnosis* found) {
     std::ranges::stable_partition(found->servers,
                                   [&](NodeId node) { return node == named.front(); });
 
-  const std::string duty =
-      absl::StrFormat("every save on %s includes %s, and that the constructor restores them.",
-                      Names(named), StateToSave(scene.digest[named.front()], needs));
-  if (found->step.empty() && rule != nullptr) found->step = rule->where;
   // One server's loss does not excuse the crash of another.
   const bool is_crash_of_another = rule == nullptr && named.front() != suspects.front();
-  if (found->step.empty() || (is_lost && !is_crash_of_another)) {
-    found->step = "Check that " + duty;
-  } else {
-    absl::StrAppend(&found->step, " Also check that ", duty);
-  }
+  if (is_lost && !is_crash_of_another && !scene.has_service)
+    found->step = guesses::kLostState.Text();
 }
 
 }  // namespace tests::diagnosis

@@ -4,8 +4,7 @@
 //
 // Each search returns a diagnosis only if the digest shows that a step is overdue. It returns nothing
 // for a busy cluster, for messages that the test holds back, and for a design that it cannot read.
-// Its hint is a short instruction that names a handler or a variable of Figure 2, because students name
-// their functions as they like. It must make sense alone: a screen may omit the rest of the report.
+// It takes its guess, if the facts allow one, from tests/oracles/guesses.h.
 
 #ifndef RAFTLAB_TESTS_ORACLES_DIAGNOSIS_SCENE_H_
 #define RAFTLAB_TESTS_ORACLES_DIAGNOSIS_SCENE_H_
@@ -22,9 +21,11 @@
 #include "sim/failure.h"
 #include "tests/oracles/diagnosis/digest.h"
 #include "tests/oracles/diagnosis/health.h"
+#include "tests/oracles/guesses.h"
 
 namespace tests::diagnosis {
 
+namespace guesses = raft_guesses;
 using sim::Diagnosis;
 using Found = std::optional<Diagnosis>;
 
@@ -100,7 +101,7 @@ Found FindBlockedApply(const Scene& scene, NodeId node);
 Found FindBlockedTransfer(const Scene& scene);
 Found FindBlockedChange(const Scene& scene);
 
-// The step behind a second vote in this act, or behind a leader without an election (votes.cc).
+// The facts behind a second vote in this act, or behind a leader without an election (votes.cc).
 Found ExplainSecondVote(const Scene& scene, const Act& act);
 Found ExplainFalseLeader(const Scene& scene);
 // A candidate without votes says that it leads, but sends nothing as a leader.
@@ -120,7 +121,7 @@ Found FindDoubledRequests(const Scene& scene);
 sim::Diagnosis MostFrequentRpc(const Scene& scene);
 
 // If a suspect has restarted since it last had the state that the rule is about, adds that restart to the
-// evidence, and saving and restoring to the guess (restarts.cc). The rule is null for a crash.
+// evidence. If its messages show a loss, that becomes the guess (restarts.cc). The rule is null for a crash.
 void AddRestart(const Scene& scene, const sim::Rule* rule, Diagnosis* found);
 
 // Walks the chain (chain.cc).
@@ -129,7 +130,7 @@ RaftHealth HealthOf(const Scene& scene);
 Found DiagnosisOf(const Scene& scene, const sim::Failure& failure, std::optional<NodeId> in_step);
 // What the server was handling when it stopped, as in a crash (crashes.cc).
 Found StepBeforeStop(const Scene& scene, NodeId node);
-// The rule's own guess, narrowed by the failing server's past (steps.cc).
+// The facts behind a broken rule, from the failing server's past (steps.cc).
 Found StepOfRule(const Scene& scene, const sim::Rule& rule, std::optional<NodeId> in_step);
 
 }  // namespace tests::diagnosis

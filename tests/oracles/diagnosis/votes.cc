@@ -1,7 +1,6 @@
 // Part of Raftlab, under the MIT License (see LICENSE).
 //
-// The step behind a second vote, or behind a leader that was not elected. Several steps can break
-// these rules, and the server's part in the election tells them apart.
+// A server's part in the election in which it has voted twice, or has led without being elected.
 
 #include <algorithm>
 
@@ -34,35 +33,12 @@ Found ExplainSecondVote(const Scene& scene, const Act& act) {
   const NodeId node = act.node;
   const Life& life = scene.digest[node];
   Diagnosis found{.servers = {node, act.other}};
-  if (!act.is_reply) {
-    found.step = StrFormat(
-        "Check that n%d increments currentTerm for each election, and builds its RequestVote under "
-        "the same lock.",
-        node);
-  } else if (life.office.term == life.term) {
+  if (!act.is_reply) return found;
+  if (life.office.term == life.term) {
     found.seen = {StrFormat("n%d was the leader of this term.", node)};
-    found.step = StrFormat(
-        "Check that n%d keeps votedFor when it becomes leader or steps down: only a newer term may "
-        "clear it.",
-        node);
   } else if (life.heard.at != kNotYet && life.heard.term == life.term) {
     found.seen = {
         StrFormat("n%d heard from the leader of this term at %s.", node, At(life.heard.at))};
-    found.step = StrFormat(
-        "Check that an AppendEntries from the same term does not clear votedFor on n%d, and that "
-        "the RequestVote handler tests and sets it.",
-        node);
-  } else if (HasStood(scene, node, life.term)) {
-    found.seen = {StrFormat("n%d was itself a candidate in this term.", node)};
-    found.step = StrFormat(
-        "Check that n%d sets votedFor to itself as a candidate, and that the RequestVote handler "
-        "compares it with the right candidateId.",
-        node);
-  } else {
-    found.step = StrFormat(
-        "Check that the RequestVote handler of n%d tests and sets votedFor, and that candidates "
-        "send their candidateId.",
-        node);
   }
   return found;
 }
@@ -93,19 +69,12 @@ Found ExplainOldVotes(const Scene& scene, NodeId node, bool is_pre_vote) {
                   .servers = {node}};
   votes.insert(late.begin(), late.end());
   if (!scene.IsMajority(votes)) {
-    found.step = StrFormat(
-        "Check that each round of %s on n%d clears the votes, that only granted votes count, and "
-        "that a majority is more than half of all servers.",
-        rpc, node);
+    found.step = guesses::kMiscount.Text();
     return found;
   }
   found.seen.push_back(StrFormat("Since then, a late vote from an earlier round arrived from %s.",
                                  Names({late.begin(), late.end()})));
-  const bool has_two_rpcs = scene.steady && last->rpc == Rpc::kVote;
-  found.step = StrFormat(
-      "Check that a reply to %s counts only if n%d is still in that round: compare the request's "
-      "term with currentTerm.",
-      has_two_rpcs ? "RequestVote and RequestVoteNow" : rpc, node);
+  found.step = guesses::kLateVote.Text();
   return found;
 }
 
@@ -124,9 +93,7 @@ Found ExplainMereClaim(const Scene& scene) {
         .seen = {StrFormat("No other server's vote for term %d has reached n%d. It has sent "
                            "nothing as a leader, but its GetState() claims leadership.",
                            life.term, node)},
-        .step = StrFormat("Check that GetState() on n%d does not report a candidate as leader, and "
-                          "that it becomes leader only with a majority of votes.",
-                          node),
+        .step = guesses::kWrongRole.Text(),
         .servers = {node}};
   }
   return std::nullopt;
@@ -149,49 +116,23 @@ Found ExplainFalseLeader(const Scene& scene) {
     });
     if (HasLateVote(scene, node)) {
       found.seen.emplace_back("A vote for an earlier term has just reached it.");
-      found.step = StrFormat(
-          "Check that n%d counts a RequestVote reply only if it is still a candidate, and the "
-          "request's term is currentTerm.",
-          node);
+      found.step = guesses::kLateVote.Text();
     } else if (life.ordered != kNotYet && scene.now - life.ordered < kOverdue) {
       found.seen.push_back(StrFormat("It received a TimeoutNow at %s.", At(life.ordered)));
-      found.step =
-          StrFormat("Check the TimeoutNow handler on n%d, and the election that it starts.", node);
     } else if (has_won && (life.office.term != life.term || life.office.last_call == kNotYet)) {
       const char* const function = life.office.term == life.term ? "Start()" : "GetState()";
       found.seen.push_back(
           StrFormat("It led an earlier term. In this term, it has sent nothing as a leader, but "
                     "its %s claimed leadership.",
                     function));
-      found.step = StrFormat(
-          "Check that %s on n%d reads the role and currentTerm under one lock, and that a newer "
-          "term makes it a follower.",
-          function, node);
     } else if (has_won && scene.now - life.answered <= kMilli) {
       found.seen.emplace_back("A reply to a request from its earlier term has just reached it.");
-      found.step = StrFormat(
-          "Check that n%d ignores a reply unless it still leads the request's term, and that a "
-          "newer term makes it a follower.",
-          node);
     } else if (has_won && life.heard.term == life.term && life.heard.at != kNotYet &&
                scene.now - life.heard.first > kOverdue / 2) {
       found.seen.push_back(StrFormat("It led an earlier term, and has followed n%d since %s.",
                                      life.heard.leader, At(life.heard.first)));
-      found.step = StrFormat(
-          "Check that n%d increments currentTerm and clears its votes before it looks for a "
-          "majority, and that a newer term makes it a follower.",
-          node);
     } else if (has_won) {
       found.seen.push_back("It led an earlier term.");
-      found.step = StrFormat(
-          "Check that a newer term makes n%d a follower, and that its heartbeat loop tests the "
-          "role and builds each request under one lock.",
-          node);
-    } else {
-      found.step = StrFormat(
-          "Check that n%d leads only after a majority of votes, and that the heartbeat loop, "
-          "GetState() and Start() test the role.",
-          node);
     }
     return found;
   }

@@ -364,7 +364,7 @@ class Rules {
             .write = {.node = answer.node, .moment = {answer.at, answer.line}},
             .paths = {bound_.log},
             .sentence = sentence,
-            .advice =
+            .context =
                 StrFormat("Your handler accepted AppendEntries #%d from n%d without changing %s.",
                           answer.id, request.from, bound_.log),
             .entry = entry});
@@ -391,12 +391,10 @@ class Rules {
     if (auto loss = restarts_.at(boot.node).FindLoss(boot, fields, entry, has_wrong_term))
       return Report(*std::move(loss));
     if (!has_wrong_term || !bound_.base_term.empty()) return;
-    Report(
-        {.kind = WrongWrite::Kind::kRestart,
-         .write = boot.writes.front(),
-         .paths = {bound_.log},
-         .sentence = "after the restart, " + BaseTermText(now, term->second),
-         .advice = "Check the code that saves this item, and the constructor that restores it."});
+    Report({.kind = WrongWrite::Kind::kRestart,
+            .write = boot.writes.front(),
+            .paths = {bound_.log},
+            .sentence = "after the restart, " + BaseTermText(now, term->second)});
   }
 
   // --- The picture. ---

@@ -43,9 +43,9 @@ struct WrongWrite {
   Write write;              // of the other kinds, only the machine and the moment count
   std::vector<Path> paths;  // the fields that are wrong
   std::string sentence;
-  std::string advice = {};  // in place of the statement, unless the kind is kWrite
-  Position entry = {};      // the last one that the log lacks, if any
-  bool is_over = false;     // the server has got that entry, left that term, or lost the same again
+  std::string context = {};  // a fact in place of the statement, unless the kind is kWrite
+  Position entry = {};       // the last one that the log lacks, if any
+  bool is_over = false;  // the server has got that entry, left that term, or lost the same again
 };
 
 // In the order of time. `recording` may be null.

@@ -13,6 +13,7 @@
 #include "linearizability/kv_model.h"
 #include "tests/cluster/shown.h"
 #include "tests/harness/plural.h"
+#include "tests/shardkv/guesses.h"
 
 namespace tests::service {
 namespace {
@@ -25,27 +26,29 @@ Party OtherSideOf(const ShardMove& move, Party group) {
 }
 
 // The last answered call between the move's groups, before either went on. One with the shard's number is preferred.
-Lines LastCallOf(const GroupHistory& past, const ShardMove& move) {
+void AddLastCall(const GroupHistory& past, const ShardMove& move, Finding* finding) {
   const auto first_adoption = [&](int64_t number) {
     return std::min(AdoptionOf(past, move.from, number), AdoptionOf(past, move.to, number));
   };
   const Nanos end = first_adoption(move.number + 1);
   CallJournal::Entries calls = CallsSince(past, first_adoption(move.number), move.from, move.to);
   std::erase_if(calls, [end](const CallJournal::Entry* it) { return it->answered_at >= end; });
-  if (calls.empty()) return {};
+  if (calls.empty()) return;
   const auto of_shard =
       std::find_if(calls.rbegin(), calls.rend(), [&move](const CallJournal::Entry* it) {
         return HasValue(shown::Fields(it->call.args), absl::StrCat(move.shard));
       });
   const CallJournal::Entry& last = of_shard != calls.rend() ? **of_shard : *calls.back();
-  return {absl::StrFormat("At %s, n%d replied to %s with %s for %s.", shown::Time(last.answered_at),
-                          last.call.to, shown::Name(last.call.method),
-                          shown::Fields(last.call.reply), shown::Fields(last.call.args))};
+  finding->Add(
+      {absl::StrFormat("At %s, n%d replied to %s with %s for %s.", shown::Time(last.answered_at),
+                       last.call.to, shown::Name(last.call.method), shown::Fields(last.call.reply),
+                       shown::Fields(last.call.args))});
+  const Party answering = past.PartyOf(last.call.to);
+  if (AdoptionOf(past, answering, move.number) <= last.answered_at) return;
+  finding->Add({absl::StrFormat("That was before group %d had adopted configuration %d.", answering,
+                                move.number)});
+  finding->hint = shardkv_guesses::kEarlyReply.Text();
 }
-
-constexpr char kServingHint[] =
-    "Check that the group serves a shard only while it owns it and has its data, and that it tests "
-    "this when it executes the entry.";
 
 }  // namespace
 
@@ -174,20 +177,8 @@ void ShardEvidence::AddStalledMove(Party group, const ShardMove& move, Finding* 
   finding->Add({absl::StrFormat("Group %d has not finished the %s.", group, NameOf(move))});
   finding->focus = {};
   AddState(ForemostServerOf(group), move.shard, sim::kNever, finding);
-  if (AdoptedBy(past_, other) >= move.number) finding->Add(LastCallOf(past_, move));
+  if (AdoptedBy(past_, other) >= move.number) AddLastCall(past_, move, finding);
   AddState(ForemostServerOf(other), move.shard, sim::kNever, finding);
-  if (AdoptedBy(past_, other) < move.number)
-    return;  // the judge has named the group that is behind
-
-  const CallJournal::Entries calls =
-      CallsSince(past_, past_.calls().world().now() - kStalled, group, other);
-  const bool has_moved_on = AdoptedBy(past_, other) > move.number;
-  finding->hint = absl::StrFormat(
-      "Check the step that takes group %d out of this state. %s%s", group,
-      calls.empty() ? "The two groups no longer call each other, but each step must be retried "
-                      "until it is in the log."
-                    : "Each step must be proposed again until it is in the log.",
-      has_moved_on ? absl::StrFormat(" Why did group %d consider the move finished?", other) : "");
 }
 
 bool ShardEvidence::AddEarlyAdoption(Party group, const ShardMove& move, Finding* finding) const {
@@ -204,9 +195,7 @@ bool ShardEvidence::AddEarlyAdoption(Party group, const ShardMove& move, Finding
       absl::StrFormat("Group %d adopted configuration %d at %s, before shard %d had %s: %s.", group,
                       move.number + 1, shown::Time(next->at), move.shard, unfinished,
                       ValueText(*leaves.front())));
-  finding->hint =
-      "Check the condition for adopting the next configuration: can this move still finish "
-      "afterwards? Test it when the entry is executed, and not only when it is proposed.";
+  finding->hint = shardkv_guesses::kEarlyAdoption.Text();
   finding->focus = {next->node, next->at, leaves.front()->path};
   return true;
 }
@@ -246,28 +235,28 @@ void ShardEvidence::AddArrival(const WrongResult& wrong, const ShardMove& move,
   if (arrival == nullptr || arrival->at() > answered_at) {
     finding->focus = {};
     AddState(wrong.answer->call.to, move.shard, answered_at, finding);
-    if (ShowsArrivals()) finding->hint = kServingHint;
+    if (ShowsArrivals()) finding->hint = shardkv_guesses::kServedTooEarly.Text();
     return;
   }
+  AddLoss(history_, wrong.write, absl::StrCat("group ", move.from), arrival->at(), finding);
   const std::string text = linearizability::Quoted(wrong.write.written);
   finding->Add(history_.Describe(
       absl::StrFormat("Group %d installed shard %d without %s at", move.to, move.shard, text),
       *arrival));
-  finding->focus = Focus::On(*arrival);
+  if (!finding->is_explanation) finding->focus = Focus::On(*arrival);
   const Nanos handed_over = AdoptionOf(past_, move.from, move.number);
   if (handed_over > arrival->at()) {
     finding->Add({absl::StrFormat("Group %d had not adopted configuration %d by then.", move.from,
                                   move.number)});
   }
   finding->Add({"That entry is " + shown::Fields(arrival->step->command)});
-  AddLoss(history_, wrong.write, absl::StrCat("group ", move.from), arrival->at(), finding);
 }
 
 Finding ShardEvidence::OfWrongResult(const WrongResult& wrong,
                                      const std::optional<ShardMove>& move) const {
   Finding finding = TraceWrongResult(history_, wrong);
   const Change* const execution = FirstExecutionOf(history_, wrong.write);
-  if (!finding.hint.empty() || finding.lines.empty() || execution == nullptr) return finding;
+  if (finding.is_explanation || finding.lines.empty() || execution == nullptr) return finding;
 
   const size_t shard = shardkv::ShardOf(wrong.read.key.value_or(""), past_.shards());
   const NodeId reader = wrong.answer->call.to;
@@ -281,7 +270,7 @@ Finding ShardEvidence::OfWrongResult(const WrongResult& wrong,
     if (at == execution->at()) finding.Add({absl::StrFormat("  %s", execution->place)});
     finding.focus = {};
     AddState(server, shard, at, &finding);
-    finding.hint = kServingHint;
+    finding.hint = shardkv_guesses::kServedTooEarly.Text();
     return finding;
   }
   if (move.has_value()) {
@@ -293,7 +282,7 @@ Finding ShardEvidence::OfWrongResult(const WrongResult& wrong,
   const bool is_missing = !absl::StrContains(wrong.read.read.value_or(""), wrong.write.written);
   if (is_missing && AdoptedBy(past_, past_.PartyOf(reader)) > 0)
     AddLoss(history_, wrong.write, history_.GroupOf(reader), answered_at, &finding);
-  if (finding.hint.empty()) {
+  if (!finding.is_explanation) {
     AddState(reader, shard, answered_at, &finding);
   } else {
     finding.Add(
@@ -342,15 +331,10 @@ Finding ShardEvidence::OfLeftovers(const std::vector<ClientWork>& writes) const 
     AddState(server, shard, sim::kNever, &finding);
     if (finding.lines.size() == lines)
       finding.Add({absl::StrFormat("  %s", history_.OriginOf(value).place)});
-    finding.hint =
-        "Check that the last step of a move reaches the old owner, and that executing its entry "
-        "erases this data on every server.";
+    finding.hint = shardkv_guesses::kLeftovers.Text();
   }
   if (!named.empty()) return finding;
-  return {.lines = {"No server's fields hold data from another group's shard."},
-          .hint =
-              "Check what else a snapshot contains, and that a server takes a new snapshot after a "
-              "deletion."};
+  return {.lines = {"No server's fields hold data from another group's shard."}};
 }
 
 std::map<size_t, const Change*> ShardEvidence::LeftoversOn(

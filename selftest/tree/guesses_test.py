@@ -1,0 +1,43 @@
+#!/usr/bin/env python3
+# Part of Raftlab, under the MIT License (see LICENSE).
+"""Every guess stands in its lab's guesses.h, is used, and has suspects that bench/evidence.py can judge."""
+
+import re
+import sys
+import unittest
+from pathlib import Path
+
+sys.path.insert(0, str(Path(__file__).resolve().parents[2]))
+
+from bench.suspects import is_suspected  # noqa: E402
+from handout.labs import ROOT  # noqa: E402
+from selftest.counted import at_least  # noqa: E402
+
+TABLES = {path: path.read_text() for path in ROOT.glob("tests/*/guesses.h")}
+SOURCES = {path: path.read_text(errors="replace") for folder in ("tests", "sim", "labrpc")
+           for path in ROOT.glob(f"{folder}/**/*") if path.suffix in (".h", ".cc") and "variants" not in path.parts}
+
+
+class Guesses(unittest.TestCase):
+    def test_no_other_file_words_a_guess(self):
+        for path in at_least(300, SOURCES.keys() - TABLES.keys()):
+            worded = re.findall(r'(?:\.|->)(?:step|hint) \+?=\s*(?:absl::Str\w+\(\s*)?"[^"]+', SOURCES[path])
+            self.assertEqual(worded, [], path)
+
+    def test_every_guess_and_suspect_is_used(self):
+        words = re.findall(r"\bk[A-Z]\w+", " ".join(SOURCES.values()))
+        for table in at_least(8, TABLES.values()):
+            for name in re.findall(r"constexpr (?:Guess|char) (k\w+)", table):
+                self.assertGreater(words.count(name), 1, name)
+
+    def test_the_benchmark_knows_every_suspect(self):
+        for path, table in TABLES.items():
+            lab = "raft" if path.parent.name == "oracles" else path.parent.name
+            for suspect in re.findall(r'(?:\[\] =\s*|\{\{|\{\{\w+, )"([^"]+)"', table):
+                with self.subTest(suspect):
+                    is_of_service = "service" in suspect
+                    self.assertFalse(is_suspected("kvraft" if is_of_service else lab, suspect, "Nobody::Nothing"))
+
+
+if __name__ == "__main__":
+    unittest.main()

@@ -1,0 +1,16 @@
+// Part of Raftlab, under the MIT License (see LICENSE).
+//
+// The line of the log with which BasicCluster::StartOver() separates two parts of a test.
+//
+// Internal: this header may change in any release.
+
+#ifndef RAFTLAB_TESTS_CLUSTER_START_OVER_H_
+#define RAFTLAB_TESTS_CLUSTER_START_OVER_H_
+
+namespace tests {
+
+inline constexpr char kStartOverLine[] = "all servers restart with empty disks";
+
+}  // namespace tests
+
+#endif  // RAFTLAB_TESTS_CLUSTER_START_OVER_H_
