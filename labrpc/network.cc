@@ -40,6 +40,7 @@ void AddToLog(Topic topic, const Call& call, Nanos now, const char* what, Messag
   sim::variables::LoggedCall& logged =
       log->Add(call.id, call.from, call.to, call.method, call.args);
   logged.is_duplicate = call.duplicate;
+  logged.sent_at = call.sent_at;
   if (topic == Topic::kRecv) logged.arrived_at = now;
   if (topic == Topic::kRply) logged.reply = log->TextOf(call.reply);
   if (topic != Topic::kDrop) return;

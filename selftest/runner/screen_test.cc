@@ -74,8 +74,10 @@ TEST(ScreenTest, ACheapRuleEarlierInTheRunDoesNotComeFirst) {
   result.runs.front().behind.front().test = "Raft2B.Cause";
   const std::string screen = ScreenOf({result});
   EXPECT_THAT(screen, HasSubstr("Fix this first: logs ("));
-  EXPECT_THAT(screen, HasSubstr("earlier in this run, possibly a separate mistake"));
+  EXPECT_THAT(screen, HasSubstr("this came before the failure, and may be its cause"));
   EXPECT_THAT(screen, HasSubstr("the report of Raft2B.Effect"));
+  result.runs.front().verdict = Verdict::kBudget;
+  EXPECT_THAT(ScreenOf({result}), HasSubstr("earlier in this run, possibly a separate mistake"));
 }
 
 TEST(ScreenTest, ARaceOfAnotherRunGetsALine) {

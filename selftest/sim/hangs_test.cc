@@ -72,7 +72,7 @@ TEST(Deadlock, SendingWhileHoldingWhatTheReceiverNeeds) {
   }});
   EXPECT_EQ(VerdictName(result.verdict), "deadlock");
   EXPECT_THAT(result.message, HasSubstr("deadlock on n0: no fiber can run"));
-  EXPECT_THAT(absl::StrJoin(result.detail, "\n"),
+  EXPECT_THAT(result.message + absl::StrJoin(result.detail, "\n"),
               AllOf(HasSubstr("\"applier\" waits for room in a channel"),
                     HasSubstr("\"service\" waits for a mutex"),
                     HasSubstr("\"applier\" has held it since")));

@@ -21,7 +21,11 @@ std::vector<std::string> PartsInBrackets(std::string_view text) {
   bool is_quoted = false;
   for (size_t i = text.find_first_of("{[") + 1; i < text.size(); ++i) {
     const char c = text[i];
-    if (c == '"' && text[i - 1] != '\\') is_quoted = !is_quoted;
+    if (is_quoted && c == '\\') {
+      parts.back() += text.substr(i++, 2);
+      continue;
+    }
+    if (c == '"') is_quoted = !is_quoted;
     if (!is_quoted && (c == '{' || c == '[')) ++depth;
     if (!is_quoted && (c == '}' || c == ']') && --depth < 0) break;
     if (!is_quoted && depth == 0 && c == ',') {

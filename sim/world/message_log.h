@@ -25,6 +25,7 @@ struct LoggedCall {
   const std::string* request = nullptr;
   const std::string* reply = nullptr;  // null until the caller has it
   bool is_duplicate = false;
+  Nanos sent_at = 0;
   Nanos arrived_at = kNever;
   Nanos failed_at = kNever;
   std::string failure = {};  // such as "reply lost"

@@ -11,11 +11,14 @@
 #include "absl/strings/str_cat.h"
 #include "absl/strings/str_format.h"
 #include "sim/world/message_log.h"
+#include "sim/world/world.h"
 
 namespace sim::variables {
 namespace {
 
 using Events = std::multimap<Nanos, Lines>;
+
+constexpr Nanos kLongPause = 1'000'000'000;
 
 // Decides which changes belong to the object.
 class ObjectFinder {
@@ -41,18 +44,26 @@ class ObjectFinder {
   }
 
   // A small number may also be the subscript of a peer, or of a request that waits for its entry. Those
-  // containers are smaller. Among equally large ones, that of the objects changes most.
+  // containers are smaller. Among equally large ones, that of the objects has the most writers.
   std::string_view LikeliestContainer(std::span<const Write> writes) const {
-    std::map<std::string_view, std::pair<size_t, int>> ranks;  // the largest size, and the changes
+    struct Container {
+      size_t largest_size = 0;
+      std::set<std::string_view> statements;
+    };
+    std::map<std::string_view, Container> containers;
     for (const Write& write : writes) {
       if (write.container == 0 || IsOfConstructor(write)) continue;
-      auto& [largest, changes] = ranks[write.path];
-      largest = std::max(largest, write.size);
-      for (const Detail& detail : write.details) changes += HasNumber(write, detail) ? 1 : 0;
+      Container& container = containers[write.path];
+      container.largest_size = std::max(container.largest_size, write.size);
+      for (const Detail& detail : write.details) {
+        if (HasNumber(write, detail)) container.statements.insert(write.place);
+      }
     }
-    std::erase_if(ranks, [](const auto& it) { return it.second.second == 0; });
-    const auto rank = [](const auto& it) { return it.second; };
-    return ranks.empty() ? "" : std::ranges::max_element(ranks, {}, rank)->first;
+    std::erase_if(containers, [](const auto& it) { return it.second.statements.empty(); });
+    const auto rank = [](const auto& it) {
+      return std::pair(it.second.largest_size, it.second.statements.size());
+    };
+    return containers.empty() ? "" : std::ranges::max_element(containers, {}, rank)->first;
   }
 
   const std::string subscript_;
@@ -81,27 +92,38 @@ std::vector<const LoggedCall*> CallsAbout(const StateObject& object,
   return calls;
 }
 
-// Keeps the last fault of each kind. A retry makes up for a lost request. After a lost reply or a duplicate, a request arrives twice.
-void AddNetworkFaults(const std::vector<const LoggedCall*>& calls, Nanos since, Nanos until,
+// A broadcast sends equal requests at one moment, so only a later one is a retry.
+bool IsAbandoned(const LoggedCall& call, const std::vector<const LoggedCall*>& calls, Nanos end) {
+  constexpr Nanos kOneMoment = 1'000'000;
+  const auto is_retry = [&call](const LoggedCall* it) {
+    return it->request == call.request && it->from == call.from &&
+           it->sent_at > call.sent_at + kOneMoment;
+  };
+  return end - call.failed_at > kLongPause && std::ranges::none_of(calls, is_retry);
+}
+
+// Empty if the network has done no harm: a retry makes up for a lost request.
+std::string FateOf(const LoggedCall& call, const std::vector<const LoggedCall*>& calls, Nanos end) {
+  const bool has_arrived = call.arrived_at != kNever;
+  if (call.is_duplicate) return has_arrived ? "arrived again, as a duplicate" : "";
+  if (call.failed_at == kNever) return "";
+  if (has_arrived) return absl::StrCat("arrived, but the call failed (", call.failure, ")");
+  return IsAbandoned(call, calls, end)
+             ? absl::StrCat("failed (", call.failure, "), and was never sent again")
+             : "";
+}
+
+// Keeps the last fault of each kind.
+void AddNetworkFaults(const std::vector<const LoggedCall*>& calls, Nanos since, Nanos end,
                       Events* events) {
   constexpr size_t kMostFaults = 2;
   constexpr size_t kFieldColumns = 92;
-  std::set<std::pair<const std::string*, NodeId>> sent_later;  // requests, with their receivers
   std::set<std::string> kinds;
   for (auto later = calls.rbegin(); later != calls.rend() && kinds.size() < kMostFaults; ++later) {
     const LoggedCall& call = **later;
-    const bool is_last = sent_later.emplace(call.request, call.to).second;
-    const bool has_arrived = call.arrived_at != kNever;
-    const Nanos at = has_arrived ? call.arrived_at : call.failed_at;
-    const bool is_duplicate = call.is_duplicate && has_arrived;
-    const bool has_failed =
-        !call.is_duplicate && call.failed_at != kNever && (has_arrived || is_last);
-    if (at < since || at > until || !(is_duplicate || has_failed)) continue;
-    const std::string fate = is_duplicate
-                                 ? "arrived again, as a duplicate"
-                                 : absl::StrCat("failed (", call.failure, ")",
-                                                is_last ? ", and was never sent again" : "");
-    if (!kinds.insert(call.method + fate).second) continue;
+    const Nanos at = std::min(call.arrived_at, call.failed_at);
+    const std::string fate = at < since || at > end ? "" : FateOf(call, calls, end);
+    if (fate.empty() || !kinds.insert(call.method + fate).second) continue;
     events->emplace(at, Lines{absl::StrFormat("%s %s from n%d to n%d %s", ShortTime(at),
                                               call.method, call.from, call.to, fate),
                               "  " + FieldsWithin(*call.request, kFieldColumns)});
@@ -140,8 +162,8 @@ Lines HistoryOf(const StateObject& object, std::span<const Write> writes, Nanos 
   for (const Step& step : DistinctSteps(steps))
     events.emplace(step.first->moment.at, LinesOfStep(step, /*in_full=*/false));
   // Much older faults belong to steps that are folded away.
-  constexpr Nanos kLongBefore = 1'000'000'000;
-  AddNetworkFaults(CallsAbout(object, steps), events.begin()->first - kLongBefore, until, &events);
+  const Nanos end = std::min(until, World::Current().now());
+  AddNetworkFaults(CallsAbout(object, steps), events.begin()->first - kLongPause, end, &events);
   AddRestarts(steps, writes, &events);
   Lines lines;
   for (auto event = events.rbegin(); event != events.rend(); ++event) {

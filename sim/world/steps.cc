@@ -9,6 +9,7 @@
 #include "absl/strings/str_cat.h"
 #include "absl/strings/str_format.h"
 #include "absl/strings/str_join.h"
+#include "absl/strings/str_replace.h"
 #include "sim/world/message_log.h"
 #include "sim/world/warning_key.h"
 
@@ -40,21 +41,16 @@ std::string Cut(std::string text, size_t width) {
 
 // ---- The cause. ----
 
-std::string WithoutMessageNumber(std::string cause) {
-  const size_t number = cause.find(" #");
-  return number == cause.npos ? cause : cause.erase(number, cause.find(' ', number + 1) - number);
-}
-
+// The other steps have run the same statements, but may have had other values and machines.
 std::string HeadingOf(const Step& step) {
   const Write& first = *step.first;
-  std::string heading = absl::StrCat(ShortTime(first.moment.at), " n", first.node, " ",
-                                     WithoutMessageNumber(std::string(first.cause)));
+  const std::string number = absl::StrCat(" #", first.trigger.message, " ");
+  std::string heading =
+      absl::StrCat(ShortTime(first.moment.at), " n", first.node, " ",
+                   absl::StrReplaceAll(std::string(first.cause), {{number, " "}}));
   if (IsOfDuplicate(step)) heading += ", a duplicate";
-  if (step.times == 1) return heading;
-  absl::StrAppend(&heading, " (", step.times, " times");
-  if (!step.replicas.empty())
-    absl::StrAppend(&heading, ", also n", absl::StrJoin(step.replicas, " n"));
-  return heading + ")";
+  if (step.times > 1) absl::StrAppend(&heading, " (last of ", step.times, " such steps)");
+  return heading;
 }
 
 // A fiber that was woken by a handler works on the state, and not on the handler's message.
@@ -76,32 +72,40 @@ void AddMessage(const Step& step, bool in_full, Lines* lines) {
 
 // ---- The changes. ----
 
-// The changes that one function has made in a row.
+// The changes that one function has made in a step.
 struct Group {
-  std::string_view place;  // of the first change, without its caller
-  std::string_view caller;
+  std::string_view function;  // with its file: "Put (kv.cc"
+  std::string_view caller;    // of the first change
+  std::vector<std::string> line_numbers = {};
   std::vector<Step::Change> changes = {};
 };
 
-std::string_view FunctionIn(std::string_view place) { return place.substr(0, place.find(" (")); }
+std::string_view FunctionIn(std::string_view place) { return place.substr(0, place.rfind(':')); }
 
 std::vector<Group> GroupsOf(const Step& step) {
   std::vector<Group> groups;
   for (const Step::Change& change : step.changes) {
-    const std::string_view place = change.write->place;
-    const size_t end = std::min(place.find(kCalledFrom), place.size());
-    const auto is_its_function = [place](const Group& it) {
-      return FunctionIn(it.place) == FunctionIn(place);
-    };
-    auto group = std::ranges::find_if(groups, is_its_function);
+    const std::string_view whole = change.write->place;
+    const std::string_view place = whole.substr(0, whole.find(kCalledFrom));
+    auto group = std::ranges::find(groups, FunctionIn(place), &Group::function);
     if (group == groups.end()) {
-      const std::string_view caller =
-          place.substr(std::min(end + kCalledFrom.size(), place.size()));
-      group = groups.insert(group, {place.substr(0, end), caller});
+      const size_t caller = std::min(place.size() + kCalledFrom.size(), whole.size());
+      group = groups.insert(group, {FunctionIn(place), whole.substr(caller)});
     }
     group->changes.push_back(change);
+    if (group->function == place) continue;  // the line is unknown
+    const std::string number(
+        place.substr(group->function.size() + 1, place.size() - group->function.size() - 2));
+    if (std::ranges::count(group->line_numbers, number) == 0) group->line_numbers.push_back(number);
   }
   return groups;
+}
+
+// "Put (kv.cc:12,15)"
+std::string PlaceOf(const Group& group) {
+  const std::string function(group.function);
+  if (group.line_numbers.empty()) return function;
+  return absl::StrCat(function, ":", absl::StrJoin(group.line_numbers, ","), ")");
 }
 
 // `first` and `last` have the same path, and a loop may have written it in between.
@@ -151,13 +155,13 @@ std::string CallerText(std::string_view caller) {
 void AddChanges(const Step& step, bool in_full, Lines* lines) {
   const std::vector<Group> groups = GroupsOf(step);
   std::set<std::string_view> named = {""};
-  for (const Group& group : groups) named.insert(FunctionIn(group.place));
+  for (const Group& group : groups) named.insert(group.function);
   for (const Group& group : groups) {
     const std::string changes = "  " + JoinedWithin(ChangesOf(group), kColumns - 2);
     const auto fits = [&changes](const std::string& place) {
       return changes.size() + 2 + place.size() <= kColumns;
     };
-    std::string place(group.place);
+    std::string place = PlaceOf(group);
     const std::string with_caller = place + CallerText(group.caller);
     const bool has_room = in_full || fits(with_caller) || !fits(place);
     if (has_room && named.insert(FunctionIn(group.caller)).second) place = with_caller;
@@ -210,11 +214,7 @@ std::vector<Step> DistinctSteps(const std::vector<Step>& steps) {
     const std::set<std::string_view> places = PlacesOf(*step);
     const Kind kind(KeyOfWarning(std::string(step->first->cause)), places, IsOfDuplicate(*step));
     if (const auto known = positions.find(kind); known != positions.end()) {
-      Step& latest = distinct[known->second];
-      ++latest.times;
-      const NodeId node = step->first->node;
-      if (node != latest.first->node && std::ranges::count(latest.replicas, node) == 0)
-        latest.replicas.insert(std::ranges::upper_bound(latest.replicas, node), node);
+      ++distinct[known->second].times;
     } else if (IsOfDuplicate(*step) || !std::ranges::includes(shown, places)) {
       positions[kind] = distinct.size();
       distinct.push_back(*step);

@@ -33,8 +33,7 @@ struct Step {
 
   const Write* first = nullptr;  // has the machine, the time and the cause
   std::vector<Change> changes = {};
-  int times = 1;                      // with the earlier steps that are folded into it
-  std::vector<NodeId> replicas = {};  // other machines among those steps
+  int times = 1;  // with the earlier steps that are folded into it
 };
 
 bool IsOfSameStep(const Write& one, const Write& other);

@@ -4,6 +4,7 @@
 
 #include <algorithm>
 #include <cstdlib>
+#include <set>
 
 #include "absl/strings/numbers.h"
 
@@ -70,13 +71,24 @@ std::vector<ReadField> PossibleSources(int64_t index, const std::vector<ReadFiel
 
 size_t SizeBefore(const Write& write) { return write.size + write.removed - write.added.size(); }
 
+// Empty if it is no field. Without its address, the container must be the only one of its size.
+std::string_view ContainerOf(const BadIndex& access, const std::vector<const Write*>& latest) {
+  const auto address = reinterpret_cast<uintptr_t>(access.container);
+  std::set<std::string_view> seen;
+  std::vector<std::string_view> fitting;
+  for (const Write* write : latest) {
+    const bool is_elsewhere = address != 0 && address != write->container;
+    if (!seen.insert(write->path).second || !write->is_sequence || is_elsewhere) continue;
+    if (write->size == access.size) fitting.push_back(write->path);
+  }
+  return fitting.size() == 1 ? fitting.front() : "";
+}
+
 // The last write that shrank the container, if the index was valid before it.
 std::optional<Step> FindRemoval(const BadIndex& access, const std::vector<const Write*>& latest) {
-  const auto address = reinterpret_cast<uintptr_t>(access.container);
+  const std::string_view container = ContainerOf(access, latest);
   for (const Write* write : latest) {
-    const bool may_be_container =
-        address != 0 ? write->container == address : write->size == access.size;
-    if (!write->is_sequence || !may_be_container || write->size >= SizeBefore(*write)) continue;
+    if (write->path != container || write->size >= SizeBefore(*write)) continue;
     if (static_cast<size_t>(access.index) >= SizeBefore(*write) || write->details.empty()) break;
     return Step{write, {{write, &write->details.front()}}};
   }

@@ -114,6 +114,10 @@ std::string AddEvidenceOfWrites(Recorder& recorder, const Incident& incident,
   if (incident.has_stopped && has_crashed && recorder.LastTurn().node == incident.accused) {
     origins = FindOrigins(incident.accused, FieldsReadBy(incident.accused, recorder),
                           incident.bad_index, writes);
+    // The step that has crashed may only have passed the value on, as a loop over indices does.
+    std::ranges::stable_partition(origins, [last = recorder.LastTurn()](const Step& it) {
+      return !IsOfSameStep(*it.first, last);
+    });
     AddOrigins(recorder.LastTurn(), origins, evidence);
   }
   if (RowsLeftBy(*evidence) >= kFewestRows && !AddHistory(writes, incident.diagnosis, evidence))

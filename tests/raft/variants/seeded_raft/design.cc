@@ -88,8 +88,11 @@ void DrawReplication(const Chooser& choose, Design& design) {
   using enum Design::Backup;
   using enum Design::Noop;
   const absl::Duration at_once = absl::ZeroDuration();
-  design.gathering = choose.OneOf(kNewCommands, "wait",
-                                  {at_once, at_once, Milliseconds(5), absl::InfiniteDuration()});
+  // Waiting for the next heartbeat is too slow for lab 3. Lab 2 can warn only about a lasting habit.
+  const bool waits_for_heartbeat = kNewCommands.OneOf("wait", {false, false, false, true});
+  design.gathering = waits_for_heartbeat ? Choice(absl::InfiniteDuration())
+                                         : choose.OneOf(kNewCommands, "gathers",
+                                                        {at_once, at_once, Milliseconds(5)});
   design.most_entries = choose.OneOf<int64_t>(kBatches, "entries", {1, 8, 32, 128, 1'000'000});
   design.most_bytes = choose.OneOf<int64_t>(kBatches, "bytes", {16 << 10, 1 << 20});
   design.window = choose.OneOf<int64_t>(kPipelining, "requests", {1, 1, 4, 64});
