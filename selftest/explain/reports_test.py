@@ -56,7 +56,7 @@ class Reports(unittest.TestCase):
     def test_two_votes_show_the_lines_of_the_voter(self):
         report = self.witness_of("raft", "E02_votes")[-1]
         self.assertRegex(report, r"(?s)your code at these events:.*raft/election.cc:\d+ raft::Raft::RequestVote\(\)")
-        self.assertIn("Our guess:", report)
+        self.assertNotIn("Our guess:", report)
 
     def test_a_stalled_run_shows_only_the_code_that_its_diagnosis_names(self):
         report = self.witness_of("raft", "E34_leader")[-1]

@@ -10,7 +10,7 @@ from handout.labs import ROOT
 
 RUN = ("Raft2A.VoteOutlastsHeartbeat", "--seed", "1")
 TITLES = ("what the judge saw", "your code at these events", "the first write that went wrong",
-          "compiler warnings", "where to look")
+          "compiler warnings")
 
 
 def evidence_in(output: str) -> dict[str, str]:
@@ -35,6 +35,7 @@ class EvidenceInFolder(InstalledCase):
         expected = evidence_in(self.raftlab(bare, "test", *RUN, code=1))
         self.assertEqual(set(expected), set(TITLES))
         self.assertIn(f"StepDown (raft/raft.cc:{line})", expected["the first write that went wrong"])
+        self.assertIn("| int spare; persistent_.voted_for = -1;", expected["the first write that went wrong"])
         self.assertIn(f"raft/raft.cc:{line}: unused variable", expected["compiler warnings"])
 
         # The checkout's own Raft must stay correct, so its runner borrows the programs of the bare folder.

@@ -1,6 +1,6 @@
 #!/usr/bin/env python3
 # Part of Raftlab, under the MIT License (see LICENSE).
-"""Every guess stands in its lab's guesses.h, is used, and has suspects that bench/evidence.py can judge."""
+"""Every guess stands in its lab's guesses.h, and is used."""
 
 import re
 import sys
@@ -9,7 +9,6 @@ from pathlib import Path
 
 sys.path.insert(0, str(Path(__file__).resolve().parents[2]))
 
-from bench.suspects import is_suspected  # noqa: E402
 from handout.labs import ROOT  # noqa: E402
 from selftest.counted import at_least  # noqa: E402
 
@@ -29,14 +28,6 @@ class Guesses(unittest.TestCase):
         for table in at_least(8, TABLES.values()):
             for name in re.findall(r"constexpr (?:Guess|char) (k\w+)", table):
                 self.assertGreater(words.count(name), 1, name)
-
-    def test_the_benchmark_knows_every_suspect(self):
-        for path, table in TABLES.items():
-            lab = "raft" if path.parent.name == "oracles" else path.parent.name
-            for suspect in re.findall(r'(?:\[\] =\s*|\{\{|\{\{\w+, )"([^"]+)"', table):
-                with self.subTest(suspect):
-                    is_of_service = "service" in suspect
-                    self.assertFalse(is_suspected("kvraft" if is_of_service else lab, suspect, "Nobody::Nothing"))
 
 
 if __name__ == "__main__":

@@ -68,21 +68,29 @@ class EvidenceTest(unittest.TestCase):
 
     def test_a_forgotten_vote_is_the_cause_of_a_second_vote(self):
         sections, options = self.evidence("Raft2A.ManyElections", 1)
-        self.assertEqual(set(sections), {"writes"})
+        self.assertEqual(set(sections), {"writes", "hint"})
+        self.assertEqual(sections["hint"], "")  # it replaces the guess
+        self.assertIn("| persistent_.voted_for = -1;", sections["writes"])
         self.assertRegex(sections["writes"], r"^n3 .*voted_for goes from 4 to -1 within term 4\n  StepDown ")
         self.assertIn("voted_for: 4 -> -1", self.output("Raft2A.ManyElections", 1, *options.split()))
 
     def test_a_forgotten_vote_is_not_the_cause_of_an_early_commit(self):
         sections, _ = self.evidence("Raft2B.Swarm", 1)
-        self.assertRegex(sections["writes"], r"^n1 .*\[3\].match_index: 1 -> 3, .* only index 2\n  HandleAppendReply ")
+        self.assertRegex(sections["writes"], r"n1 on the reply to AppendEntries .*\n.* success=true .*\n"
+                                             r"  for .* prev_log_index=\d .*\n.*match_index: 2 -> 7\n +HandleAppendReply ")
         self.assertNotIn("voted_for", sections["writes"])
         self.assertIn("voted_for", sections["separate-mistake"])
 
-    def test_a_bad_index_names_its_origin_and_the_last_removal(self):
-        self.assertRegex(self.evidence("Raft2B.Swarm", 5)[0]["writes"],
-                         r"next_index: 10 -> 12\n  HandleAppendReply .*\n"
-                         r"The container is \S+entries. It has not shrunk")
-        self.assertRegex(self.evidence("Raft2D.Swarm", 7)[0]["writes"], r"shrank from size 13 to 4\n  CompactThrough ")
+    def test_a_bad_index_names_its_field_its_last_write_and_the_message_behind_it(self):
+        sections, options = self.evidence("Raft2D.Swarm", 7)
+        self.assertRegex(sections["writes"], r"^\S+ n1 on the reply to AppendEntries from n0\n.*\n  for .*\[4 items\].*\n"
+                                             r".*\[0\].next_index: 22 -> 26\n +HandleAppendReply .*\n +\| follower.next_index \+=")
+        self.assertEqual(options, "--var progress_ --node 1")
+
+    def test_no_line_is_quoted_if_two_fields_may_have_supplied_the_index(self):
+        writes = self.evidence("Raft2B.Swarm", 5)[0]["writes"]
+        self.assertRegex(writes, r"(?s)\[2\].match_index: 9 -> 11 .*\[1\].match_index: 9 -> 10")
+        self.assertNotIn("|", writes)
 
     def test_an_acknowledged_entry_names_its_removal(self):
         self.assertRegex(self.evidence("Raft2D.Swarm", 1)[0]["writes"],
@@ -91,7 +99,7 @@ class EvidenceTest(unittest.TestCase):
     def test_a_restart_names_the_lost_fields_and_no_volatile_one(self):
         sections, options = self.evidence("Raft2D.SnapshotInit", 1)
         self.assertIn("snapshot_index was 9 before the crash, and is 0 after the restart", sections["writes"])
-        self.assertNotIn("raft/replication.cc", sections["writes"])
+        self.assertNotIn("commit_index_", sections["writes"].splitlines()[0])
         self.assertEqual(options, "--var persistent_.log.snapshot_index,persistent_.log.snapshot_term --node 2")
 
     def test_the_state_ends_with_the_accused_server(self):
@@ -108,7 +116,7 @@ class EvidenceTest(unittest.TestCase):
         [backtrace] = re.findall(r"where it happened:\n(?:    .*\n)+", self.output("Raft2B.Swarm", 5))
         story = self.output("Raft2B.Swarm", 5, verb="--explain", RAFTLAB_COLUMNS="100", RAFTLAB_EXPLAIN_SECONDS="3")
         self.assertIn(backtrace, story)
-        self.assertIn("next_index", story)
+        self.assertIn("match_index", story)
         self.assertLessEqual(max(map(len, story.splitlines())), 100)
 
 

@@ -37,12 +37,12 @@ class Case(unittest.TestCase):
     def assert_silent(self, program, test, **variables):
         with self.subTest(program=str(program[-1]), test=test, **variables):
             found = json.loads(output_of(*program, "--replay", test, "--seed", "1", "--evidence", **variables))
-            self.assertEqual([it for it in found["sections"] if "replicas" in it["title"]], [])
+            self.assertEqual([it for it in found["sections"] if re.search("replicas|restart", it["title"])], [])
 
 
 class Everyday(Case):
-    def test_replicas_that_differ_name_the_field_and_the_load_at_boot(self):
-        self.assertRegex(self.report("K68"), r"replicas differ after the same entries: table_\.\w+\[.*"
+    def test_a_restart_that_changes_the_state_names_the_field_and_the_load_at_boot(self):
+        self.assertRegex(self.report("K68"), r"a restart has changed the state at the same index: table_\.\w+\[.*"
                                              r"after its boot at [\d.]+ s, from Restore \(kvraft/kv_server.cc")
 
     def test_a_slow_service_shows_its_slowest_operation(self):
@@ -62,9 +62,13 @@ class Everyday(Case):
     def test_a_stuck_client_has_its_calls_first_and_then_the_unfinished_move(self):
         report = self.report("M45")
         self.assertRegex(report,
-                         r"what the judge saw: Starting at [\d.]+ s, client 0 called ShardServer.Do .*kWrongGroup")
+                         r"what the judge saw: In the last [\d.]+s, client 0 called ShardServer.Do .*kWrongGroup")
         self.assertRegex(report, r"phase = kLeaving since [\d.]+ s \(entry \S+ Adopt .* has not finished the move")
         self.assertIn("replied to ShardServer.Drop with DropReply{done: true}", report)
+
+    def test_a_slot_that_a_server_never_learns_shows_the_lost_message(self):
+        self.assertRegex(self.report("Y21"),
+                         r"the history of slot \d+: .* Learn from n\d to n\d failed \(.*?\), and was never sent again")
 
     def test_the_replicas_of_the_reference_agree(self):
         self.assert_silent([BUILD / "tests/kvraft_tests"], "Kv3B.Windows")
@@ -74,7 +78,7 @@ class Everyday(Case):
 class Long(Case):
     def test_a_stuck_clerk_blames_no_move(self):
         report = self.report("M48")
-        self.assertIn("Our guess: The clerk (shardkv/shard_clerk.cc)", report)
+        self.assertIn("Our guess: the clerk's retry loop", report)
         self.assertNotIn("move of shard", report)
 
     def test_too_much_data_names_the_group_the_shards_and_the_line(self):

@@ -78,8 +78,9 @@ Lines LastDistinctSteps(std::span<const Write> writes, const StepsWanted& wanted
   };
   std::map<const Write*, Lines, std::greater<>> all;  // a write's address gives its order
   const std::vector<Step> steps = steps_of(/*are_timers=*/false);
-  for (const Step& step : steps)
-    all[step.first] = LinesOfStep(step, /*in_full=*/&step == &steps.front());
+  const auto of_message = std::ranges::find_if(steps, HandlesMessage);
+  for (auto step = steps.begin(); step != steps.end(); ++step)
+    all[step->first] = LinesOfStep(*step, /*in_full=*/step == steps.begin() || step == of_message);
   for (const NodeId node : wanted.nodes) {
     const Restart restart = LastRestartOf(node, writes);
     if (restart.boot != nullptr) all[restart.boot] = LinesOfRestart(restart);

@@ -79,7 +79,7 @@ std::vector<const LoggedCall*> CallsAbout(const StateObject& object,
   std::set<const std::string*> requests;
   for (const Step& step : steps) {
     const LoggedCall* const call = log.Find(step.first->trigger.message);
-    if (call != nullptr && step.first->cause.starts_with("on ")) requests.insert(call->request);
+    if (call != nullptr && HandlesMessage(step)) requests.insert(call->request);
   }
   const bool has_key = object.subscript.starts_with('"');
   std::vector<const LoggedCall*> calls;

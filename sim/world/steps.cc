@@ -53,10 +53,9 @@ std::string HeadingOf(const Step& step) {
   return heading;
 }
 
-// A fiber that was woken by a handler works on the state, and not on the handler's message.
 void AddMessage(const Step& step, bool in_full, Lines* lines) {
   const LoggedCall* const call = CallOf(step);
-  if (call == nullptr || !step.first->cause.starts_with("on ")) return;
+  if (call == nullptr || !HandlesMessage(step)) return;
   const bool is_request = step.first->trigger.kind == Input::Kind::kRequest;
   if (const std::string* const text = is_request ? call->request : call->reply) {
     const std::string fields = FieldsWithin(*text, kColumns - 2);
@@ -178,6 +177,10 @@ void AddChanges(const Step& step, bool in_full, Lines* lines) {
 bool IsOfSameStep(const Write& one, const Write& other) {
   return one.node == other.node && one.moment.step_at == other.moment.step_at &&
          one.cause == other.cause;
+}
+
+bool HandlesMessage(const Step& step) {
+  return step.first->trigger.message != 0 && step.first->cause.starts_with("on ");
 }
 
 bool IsPowerCut(const Write& write) { return write.place.empty(); }

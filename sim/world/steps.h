@@ -37,6 +37,8 @@ struct Step {
 };
 
 bool IsOfSameStep(const Write& one, const Write& other);
+// A fiber that a handler has woken works on the state, and not on the handler's message.
+bool HandlesMessage(const Step& step);
 bool IsPowerCut(const Write& write);
 bool IsOfConstructor(const Write& write);
 // Such a change resets a timer, or notes the moment of an event.

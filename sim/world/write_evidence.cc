@@ -44,7 +44,7 @@ std::vector<ReadField> FieldsReadBy(NodeId node, Recorder& recorder) {
 
 void AddOrigins(const Write& last_turn, const std::vector<Step>& origins,
                 VariableEvidence* evidence) {
-  if (last_turn.trigger.message != 0 && last_turn.cause.starts_with("on ")) {
+  if (HandlesMessage({&last_turn})) {
     evidence->sections.push_back(
         {kWrites, "the step that stopped", LinesOfStep({&last_turn}, /*in_full=*/origins.empty())});
   }
@@ -114,15 +114,11 @@ std::string AddEvidenceOfWrites(Recorder& recorder, const Incident& incident,
   if (incident.has_stopped && has_crashed && recorder.LastTurn().node == incident.accused) {
     origins = FindOrigins(incident.accused, FieldsReadBy(incident.accused, recorder),
                           incident.bad_index, writes);
-    // The step that has crashed may only have passed the value on, as a loop over indices does.
-    std::ranges::stable_partition(origins, [last = recorder.LastTurn()](const Step& it) {
-      return !IsOfSameStep(*it.first, last);
-    });
     AddOrigins(recorder.LastTurn(), origins, evidence);
   }
   if (RowsLeftBy(*evidence) >= kFewestRows && !AddHistory(writes, incident.diagnosis, evidence))
     AddLastSteps(writes, incident, origins, evidence);
-  return origins.empty() ? "" : std::string(origins.front().first->place);
+  return origins.size() == 1 ? std::string(origins.front().first->place) : "";
 }
 
 void ForgetEarlierWrites(int64_t line) { g_first_line = line; }

@@ -32,7 +32,7 @@ struct Incident {
 };
 
 // Adds to the sections that the lab's own inspector has found. Returns the place of the write that has
-// supplied a bad value, or "". REQUIRES: the recorder has finished.
+// supplied a bad value, or "" in doubt. REQUIRES: the recorder has finished.
 std::string AddEvidenceOfWrites(Recorder& recorder, const Incident& incident,
                                 VariableEvidence* evidence);
 

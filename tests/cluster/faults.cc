@@ -12,7 +12,7 @@
 #include "sim/world/situation.h"
 #include "sim/world/write_evidence.h"
 #include "tests/cluster/basic_cluster.h"
-#include "tests/cluster/start_over.h"
+#include "tests/harness/start_over.h"
 
 namespace tests {
 

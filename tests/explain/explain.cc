@@ -19,12 +19,12 @@
 #include "sim/world/report.h"
 #include "sim/world/report_layout.h"
 #include "sim/world/wrap.h"
-#include "tests/cluster/start_over.h"
 #include "tests/explain/curve.h"
 #include "tests/explain/laboratory.h"
 #include "tests/harness/picture.h"
 #include "tests/harness/replay.h"
 #include "tests/harness/runner.h"
+#include "tests/harness/start_over.h"
 
 namespace tests {
 namespace {

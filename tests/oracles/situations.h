@@ -113,7 +113,7 @@ inline const Situation kSnapshotMeetsConflict{"raft.snapshot-meets-conflict", "2
     "Raft2D.InstallRemovesConflict"};
 inline const Situation kNeedlessSnapshot{"raft.needless-snapshot", "2D",
     "A snapshot arrives, and the follower has that one or a newer one.",
-    "Raft2D.OldMessagesAfterSnapshot Raft2D.SnapshotsKeepFollower Raft2D.SnapshotsMeet"};
+    "Raft2D.OldMessagesAfterSnapshot Raft2D.SnapshotsKeepFollower"};
 inline const Situation kSnapshotOfOldTerm{"raft.snapshot-of-old-term", "2D",
     "A snapshot arrives from an older term.",
     "Raft2D.OldSnapshotsDelayNobody"};

@@ -1,11 +1,11 @@
 // Part of Raftlab, under the MIT License (see LICENSE).
 //
-// The line of the log with which BasicCluster::StartOver() separates two parts of a test.
+// The line of the log with which a cluster separates two parts of a test.
 //
 // Internal: this header may change in any release.
 
-#ifndef RAFTLAB_TESTS_CLUSTER_START_OVER_H_
-#define RAFTLAB_TESTS_CLUSTER_START_OVER_H_
+#ifndef RAFTLAB_TESTS_HARNESS_START_OVER_H_
+#define RAFTLAB_TESTS_HARNESS_START_OVER_H_
 
 namespace tests {
 
@@ -13,4 +13,4 @@ inline constexpr char kStartOverLine[] = "all servers restart with empty disks";
 
 }  // namespace tests
 
-#endif  // RAFTLAB_TESTS_CLUSTER_START_OVER_H_
+#endif  // RAFTLAB_TESTS_HARNESS_START_OVER_H_
