@@ -89,7 +89,7 @@ class EvidenceTest(unittest.TestCase):
 
     def test_no_line_is_quoted_if_two_fields_may_have_supplied_the_index(self):
         writes = self.evidence("Raft2B.Swarm", 5)[0]["writes"]
-        self.assertRegex(writes, r"(?s)\[2\].match_index: 9 -> 11 .*\[1\].match_index: 9 -> 10")
+        self.assertRegex(writes, r"(?s)\[2\].match_index: 9 -> 11\n.*\[1\].match_index: 9 -> 10")
         self.assertNotIn("|", writes)
 
     def test_an_acknowledged_entry_names_its_removal(self):

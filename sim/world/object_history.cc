@@ -27,12 +27,12 @@ class ObjectFinder {
       : subscript_('[' + object.subscript + ']'),
         is_number_(!object.subscript.starts_with('"')),
         number_(std::strtoull(object.subscript.c_str(), nullptr, 10)) {
-    if (is_number_) container_ = LikeliestContainer(writes);
+    if (is_number_) containers_ = LikeliestContainers(writes);
   }
 
   bool Contains(const Write& write, const Detail& detail) const {
     if (!is_number_) return absl::StrContains(detail.path, subscript_);
-    return write.path == container_ && HasNumber(write, detail);
+    return containers_.contains(write.path) && HasNumber(write, detail);
   }
 
  private:
@@ -44,16 +44,19 @@ class ObjectFinder {
   }
 
   // A small number may also be the subscript of a peer, or of a request that waits for its entry. Those
-  // containers are smaller. Among equally large ones, that of the objects has the most writers.
-  std::string_view LikeliestContainer(std::span<const Write> writes) const {
+  // containers are smaller. Among equally large ones, that of the objects has the most writers. Other
+  // containers that grow along with it hold further parts of the same objects.
+  std::set<std::string_view> LikeliestContainers(std::span<const Write> writes) const {
     struct Container {
+      size_t first_size = 0;
       size_t largest_size = 0;
-      std::set<std::string_view> statements;
+      std::set<std::string_view> statements = {};
     };
     std::map<std::string_view, Container> containers;
     for (const Write& write : writes) {
       if (write.container == 0 || IsOfConstructor(write)) continue;
-      Container& container = containers[write.path];
+      Container& container =
+          containers.try_emplace(write.path, Container{write.size}).first->second;
       container.largest_size = std::max(container.largest_size, write.size);
       for (const Detail& detail : write.details) {
         if (HasNumber(write, detail)) container.statements.insert(write.place);
@@ -63,13 +66,20 @@ class ObjectFinder {
     const auto rank = [](const auto& it) {
       return std::pair(it.second.largest_size, it.second.statements.size());
     };
-    return containers.empty() ? "" : std::ranges::max_element(containers, {}, rank)->first;
+    if (containers.empty()) return {};
+    const auto& [likeliest, largest] = *std::ranges::max_element(containers, {}, rank);
+    std::set<std::string_view> chosen = {likeliest};
+    for (const auto& [path, container] : containers) {
+      if (2 * (container.largest_size - container.first_size) > largest.largest_size)
+        chosen.insert(path);
+    }
+    return chosen;
   }
 
   const std::string subscript_;
   const bool is_number_;
   const size_t number_;
-  std::string_view container_;
+  std::set<std::string_view> containers_;
 };
 
 // A call is about the object if it names its key, or if an equal request has led to one of the steps.

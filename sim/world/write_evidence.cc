@@ -44,7 +44,10 @@ std::vector<ReadField> FieldsReadBy(NodeId node, Recorder& recorder) {
 
 void AddOrigins(const Write& last_turn, const std::vector<Step>& origins,
                 VariableEvidence* evidence) {
-  if (HandlesMessage({&last_turn})) {
+  const auto is_last_step = [&last_turn](const Step& it) {
+    return IsOfSameStep(*it.first, last_turn);
+  };
+  if (HandlesMessage({&last_turn}) && std::ranges::none_of(origins, is_last_step)) {
     evidence->sections.push_back(
         {kWrites, "the step that stopped", LinesOfStep({&last_turn}, /*in_full=*/origins.empty())});
   }
