@@ -19,6 +19,10 @@ def evidence_in(output: str) -> dict[str, str]:
     return {title: " ".join(text.split()) for title, text in reversed(sections) if title in TITLES}
 
 
+def without_quotes(output: str) -> str:
+    return re.sub(r"^ +\| .*\n", "", output, flags=re.MULTILINE)
+
+
 class EvidenceInFolder(InstalledCase):
     def write_wrong_raft(self, folder: Path) -> int:
         """StepDown() forgets the vote within a term, and has an unused variable. Returns the line of both."""
@@ -32,24 +36,27 @@ class EvidenceInFolder(InstalledCase):
         guided, bare = self.start("2A", name="guided"), self.start("2A", "--skeleton", "bare", name="bare")
         line = self.write_wrong_raft(guided)
         self.write_wrong_raft(bare)
-        expected = evidence_in(self.raftlab(bare, "test", *RUN, code=1))
+        output = self.raftlab(bare, "test", *RUN, code=1)
+        expected = evidence_in(output)
         self.assertEqual(set(expected), set(TITLES))
         self.assertIn(f"StepDown (raft/raft.cc:{line})", expected["the first write that went wrong"])
         self.assertIn("| int spare; persistent_.voted_for = -1;", expected["the first write that went wrong"])
         self.assertIn(f"raft/raft.cc:{line}: unused variable", expected["compiler warnings"])
 
         # The checkout's own Raft must stay correct, so its runner borrows the programs of the bare folder.
-        # Their path has a symbolic link, which must not cost the source lines.
+        # Their path has a symbolic link, which must not cost the source lines. It has other code to quote.
         in_checkout = ["env", f"RAFTLAB_ROOT={ROOT}", f"RAFTLAB_BUILD={bare}/build/release", "RAFTLAB_LABS=raft",
                        f"{BUILD}/runner/raftlab"]
         for place, launcher in ((guided, ["raftlab"]), (bare, ["raftlab"]), (ROOT, in_checkout)):
             command = [*launcher, "test", *RUN]
+            compared = without_quotes if place == ROOT else str
+            wanted = evidence_in(compared(output))
             with self.subTest("in a pipe", place=place.name):
-                self.assertEqual(evidence_in(self.run_in(place, *command, code=1)), expected)
+                self.assertEqual(evidence_in(compared(self.run_in(place, *command, code=1))), wanted)
             with self.subTest("in a terminal", place=place.name):
-                on_screen = evidence_in(self.run_in_terminal(place, *command, code=1))
+                on_screen = evidence_in(compared(self.run_in_terminal(place, *command, code=1)))
                 for title in set(TITLES) - {"your code at these events"}:  # which gets only the spare rows
-                    self.assertEqual(on_screen[title], expected[title])
+                    self.assertEqual(on_screen[title], wanted[title])
 
         with self.subTest("the whole report, also after an edit that does not compile"):
             self.assertEqual(evidence_in(self.raftlab(bare, "report")), expected)

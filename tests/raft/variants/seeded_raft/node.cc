@@ -24,8 +24,8 @@ Node::Node(std::vector<labrpc::ClientEnd> ends, int id, Persister& persister,
     : peers(std::move(ends)),
       me(id),
       has_founders(options.founders.has_value()),
-      design(DrawDesign(options, &state.term)),
       state(ReadDurable(persister, FirstMembers(std::ssize(peers), options))),
+      design(DrawDesign(options, &state.term)),
       disk(state, design, persister, mutex),
       delivered(state.journal.covered().index) {
   ResetTimer();

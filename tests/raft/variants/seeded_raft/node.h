@@ -67,9 +67,9 @@ class Node {
   const std::vector<labrpc::ClientEnd> peers;
   const int me;
   const bool has_founders;
-  const Design design;
   sim::Mutex mutex;
   Durable state;
+  const Design design;
   Disk disk;
   absl::Time timeout;  // of the election timer
   absl::Time leader_heard = absl::InfinitePast();
