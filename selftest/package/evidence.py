@@ -2,6 +2,7 @@
 """A part of folder_test.py: a report has the same evidence wherever a student works."""
 
 import re
+from collections.abc import Callable
 from pathlib import Path
 
 from installed import BUILD, InstalledCase
@@ -49,7 +50,7 @@ class EvidenceInFolder(InstalledCase):
                        f"{BUILD}/runner/raftlab"]
         for place, launcher in ((guided, ["raftlab"]), (bare, ["raftlab"]), (ROOT, in_checkout)):
             command = [*launcher, "test", *RUN]
-            compared = without_quotes if place == ROOT else str
+            compared: Callable[[str], str] = without_quotes if place == ROOT else str
             wanted = evidence_in(compared(output))
             with self.subTest("in a pipe", place=place.name):
                 self.assertEqual(evidence_in(compared(self.run_in(place, *command, code=1))), wanted)
