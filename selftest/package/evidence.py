@@ -2,7 +2,6 @@
 """A part of folder_test.py: a report has the same evidence wherever a student works."""
 
 import re
-from collections.abc import Callable
 from pathlib import Path
 
 from installed import BUILD, InstalledCase
@@ -14,14 +13,12 @@ TITLES = ("what the judge saw", "your code at these events", "the first write th
           "compiler warnings")
 
 
-def evidence_in(output: str) -> dict[str, str]:
+def evidence_in(output: str, with_quotes: bool = True) -> dict[str, str]:
     """Returns the report's sections by title, without their line breaks. Ignores a later excerpt."""
+    if not with_quotes:
+        output = re.sub(r"^ +\| .*\n", "", output, flags=re.MULTILINE)
     sections = re.findall(r"^  (\w.*):\n((?:    .*\n)+)", output, re.MULTILINE)
     return {title: " ".join(text.split()) for title, text in reversed(sections) if title in TITLES}
-
-
-def without_quotes(output: str) -> str:
-    return re.sub(r"^ +\| .*\n", "", output, flags=re.MULTILINE)
 
 
 class EvidenceInFolder(InstalledCase):
@@ -50,12 +47,12 @@ class EvidenceInFolder(InstalledCase):
                        f"{BUILD}/runner/raftlab"]
         for place, launcher in ((guided, ["raftlab"]), (bare, ["raftlab"]), (ROOT, in_checkout)):
             command = [*launcher, "test", *RUN]
-            compared: Callable[[str], str] = without_quotes if place == ROOT else str
-            wanted = evidence_in(compared(output))
+            with_quotes = place != ROOT
+            wanted = evidence_in(output, with_quotes)
             with self.subTest("in a pipe", place=place.name):
-                self.assertEqual(evidence_in(compared(self.run_in(place, *command, code=1))), wanted)
+                self.assertEqual(evidence_in(self.run_in(place, *command, code=1), with_quotes), wanted)
             with self.subTest("in a terminal", place=place.name):
-                on_screen = evidence_in(compared(self.run_in_terminal(place, *command, code=1)))
+                on_screen = evidence_in(self.run_in_terminal(place, *command, code=1), with_quotes)
                 for title in set(TITLES) - {"your code at these events"}:  # which gets only the spare rows
                     self.assertEqual(on_screen[title], wanted[title])
 
