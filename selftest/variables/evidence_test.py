@@ -76,15 +76,17 @@ class EvidenceTest(unittest.TestCase):
 
     def test_a_forgotten_vote_is_not_the_cause_of_an_early_commit(self):
         sections, _ = self.evidence("Raft2B.Swarm", 1)
-        self.assertRegex(sections["writes"], r"n1 on the reply to AppendEntries .*\n.* success=true .*\n"
-                                             r"  for .* prev_log_index=\d .*\n.*match_index: 2 -> 7\n +HandleAppendReply ")
+        self.assertRegex(sections["writes"],
+                         r"n1 on the reply to AppendEntries .*\n.* success=true .*\n"
+                         r"  for .* prev_log_index=\d .*\n.*match_index: 2 -> 7\n +HandleAppendReply ")
         self.assertNotIn("voted_for", sections["writes"])
         self.assertIn("voted_for", sections["separate-mistake"])
 
     def test_a_bad_index_names_its_field_its_last_write_and_the_message_behind_it(self):
         sections, options = self.evidence("Raft2D.Swarm", 7)
-        self.assertRegex(sections["writes"], r"^\S+ n1 on the reply to AppendEntries from n0\n.*\n  for .*\[4 items\].*\n"
-                                             r".*\[0\].next_index: 22 -> 26\n +HandleAppendReply .*\n +\| follower.next_index \+=")
+        self.assertRegex(sections["writes"],
+                         r"^\S+ n1 on the reply to AppendEntries from n0\n.*\n  for .*\[4 items\].*\n"
+                         r".*\[0\].next_index: 22 -> 26\n +HandleAppendReply .*\n +\| follower.next_index \+=")
         self.assertEqual(options, "--var progress_ --node 1")
 
     def test_no_line_is_quoted_if_two_fields_may_have_supplied_the_index(self):

@@ -66,9 +66,11 @@ class Everyday(Case):
         self.assertRegex(report, r"phase = kLeaving since [\d.]+ s \(entry \S+ Adopt .* has not finished the move")
         self.assertIn("replied to ShardServer.Drop with DropReply{done: true}", report)
 
-    def test_a_slot_that_a_server_never_learns_shows_its_history(self):
+    def test_a_slot_that_a_server_never_learns_shows_the_lost_message(self):
         report = self.report("Y21")
         self.assertRegex(report, r"A value is chosen for slot (\d+).* the history of slot \1: .* on Accept")
+        self.assertRegex(report, r"the history of slot \d+: .* Learn from n\d to n\d failed \(.*?\), "
+                                 "and was never sent again")
         self.assertIn("the code that tells the others a decision", report)
 
     def test_the_replicas_of_the_reference_agree(self):

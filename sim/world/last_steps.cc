@@ -54,7 +54,9 @@ Lines LinesOfRestart(const Restart& restart) {
     const std::string old = StateAfter(*before->second);
     const std::string now = StateAfter(*after);
     const bool is_plain = !old.empty() && std::max(old.size(), now.size()) <= kLongestValue;
-    if (old != now && is_plain && !old.starts_with('@') && !now.starts_with('@'))
+    const bool is_time = old.starts_with('@') || now.starts_with('@');
+    if (old == now || is_time) continue;
+    if (is_plain)
       differences.push_back(
           absl::StrCat(std::string(ShortPath(after->path)), ": ", old, " -> ", now));
   }

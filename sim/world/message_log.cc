@@ -26,9 +26,11 @@ std::vector<std::string> PartsInBrackets(std::string_view text) {
       continue;
     }
     if (c == '"') is_quoted = !is_quoted;
-    if (!is_quoted && (c == '{' || c == '[')) ++depth;
-    if (!is_quoted && (c == '}' || c == ']') && --depth < 0) break;
-    if (!is_quoted && depth == 0 && c == ',') {
+    const char syntax = is_quoted ? '"' : c;
+    if (syntax == '{' || syntax == '[') ++depth;
+    if (syntax == '}' || syntax == ']') --depth;
+    if (depth < 0) break;
+    if (depth == 0 && syntax == ',') {
       parts.emplace_back();
     } else if (c != ' ' || !parts.back().empty()) {
       parts.back() += c;
@@ -81,15 +83,21 @@ const LoggedCall* MessageLog::Find(uint64_t number) const {
   return call != calls_.end() ? &call->second : nullptr;
 }
 
-std::string FieldsWithin(std::string_view description, size_t width) {
+std::vector<std::string> FieldsOf(std::string_view description) {
   std::vector<std::string> fields = description.find('{') != description.npos
                                         ? PartsInBrackets(description)
                                         : std::vector{std::string(description)};
-  std::vector<std::string*> longest_first;
   for (std::string& field : fields) {
     if (const size_t colon = field.find(": "); colon != field.npos) field.replace(colon, 2, "=");
-    longest_first.push_back(&field);
   }
+  return fields;
+}
+
+std::string FieldsWithin(std::string_view description, size_t width) {
+  std::vector<std::string> fields = FieldsOf(description);
+  std::vector<std::string*> longest_first;
+  longest_first.reserve(fields.size());
+  for (std::string& field : fields) longest_first.push_back(&field);
   std::ranges::stable_sort(longest_first, std::greater(), &std::string::size);
   std::string text = absl::StrJoin(fields, " ");
   for (std::string* field : longest_first) {

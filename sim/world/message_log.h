@@ -12,6 +12,7 @@
 #include <string>
 #include <string_view>
 #include <unordered_map>
+#include <vector>
 
 #include "sim/border.h"
 
@@ -53,8 +54,11 @@ class MessageLog {
   std::unordered_map<uint64_t, std::string> texts_;  // by the hash of the bytes; never iterated
 };
 
-// Turns `Args{term: 1, entries: [...]}` into `term=1 entries=[2 items]`. To fit into `width`, the
-// longest values are shortened first, so that the numbers stay.
+// Splits `Args{term: 1, entries: [...]}` into `term=1` and `entries=[...]`.
+std::vector<std::string> FieldsOf(std::string_view description);
+
+// The same in one line: `term=1 entries=[2 items]`. To fit into `width`, the longest values are
+// shortened first, so that the numbers stay.
 std::string FieldsWithin(std::string_view description, size_t width);
 
 }  // namespace sim::variables

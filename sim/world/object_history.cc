@@ -82,32 +82,48 @@ class ObjectFinder {
   std::set<std::string_view> containers_;
 };
 
-// A call is about the object if it names its key, or if an equal request has led to one of the steps.
+// The fields of a request whose value is the object's key or number, each as "slot=3".
+std::set<std::string> FieldsNaming(const StateObject& object, const LoggedCall& call) {
+  std::set<std::string> naming;
+  for (std::string& field : FieldsOf(*call.request)) {
+    if (field.ends_with("=" + object.subscript)) naming.insert(std::move(field));
+  }
+  return naming;
+}
+
+// A call is about the object if an equal request has led to one of the steps, or if it names the object.
+// Any field may hold the same number by chance, so a number counts only in a field that holds it in
+// all of those requests.
 std::vector<const LoggedCall*> CallsAbout(const StateObject& object,
                                           const std::vector<Step>& steps) {
   const MessageLog& log = *MessageLog::OfRun();
   std::set<const std::string*> requests;
+  std::map<std::string, size_t> uses;  // of a field, by these requests
   for (const Step& step : steps) {
     const LoggedCall* const call = log.Find(step.first->trigger.message);
-    if (call != nullptr && HandlesMessage(step)) requests.insert(call->request);
+    if (call == nullptr || !HandlesMessage(step)) continue;
+    if (!requests.insert(call->request).second) continue;
+    for (const std::string& field : FieldsNaming(object, *call)) ++uses[field];
   }
   const bool has_key = object.subscript.starts_with('"');
+  const auto names_object = [&](const std::string& field) {
+    return has_key || (uses.contains(field) && uses[field] == requests.size());
+  };
   std::vector<const LoggedCall*> calls;
   for (const auto& [number, call] : log.calls()) {
-    const bool names_key =
-        has_key && absl::StrContains(FieldsWithin(*call.request, call.request->size() + 3),
-                                     "=" + object.subscript);
-    if (names_key || requests.contains(call.request)) calls.push_back(&call);
+    const bool is_equal = requests.contains(call.request);
+    if (is_equal || std::ranges::any_of(FieldsNaming(object, call), names_object))
+      calls.push_back(&call);
   }
   return calls;
 }
 
-// A broadcast sends equal requests at one moment, so only a later one is a retry.
+// A retry may carry newer values in its other fields. A broadcast leaves at one moment, and is no retry.
 bool IsAbandoned(const LoggedCall& call, const std::vector<const LoggedCall*>& calls, Nanos end) {
   constexpr Nanos kOneMoment = 1'000'000;
   const auto is_retry = [&call](const LoggedCall* it) {
-    return it->request == call.request && it->from == call.from &&
-           it->sent_at > call.sent_at + kOneMoment;
+    const bool is_alike = it->method == call.method && it->from == call.from;
+    return is_alike && it->sent_at > call.sent_at + kOneMoment;
   };
   return end - call.failed_at > kLongPause && std::ranges::none_of(calls, is_retry);
 }

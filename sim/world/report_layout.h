@@ -177,7 +177,8 @@ inline void AddSection(ReportSection section, std::vector<ReportSection>* report
   report->insert(place, std::move(section));
 }
 
-// `replay` is the command that repeats the run. A hint in the evidence replaces the judge's guess, even if it is empty.
+// `replay` is the command that repeats the run. A hint in the evidence replaces the judge's guess,
+// even if it is empty.
 inline void AddVariableEvidence(const VariableEvidence& evidence, const std::string& replay,
                                 std::vector<ReportSection>* report) {
   const auto is_hint = [](const ReportSection& it) {

@@ -271,8 +271,8 @@ void FailAsUnrepeatable(const LabTest& test, sim::RunOptions options, const sim:
   second->message = absl::StrCat("two runs with the same seed differed", first_time,
                                  ". Does the code depend on addresses (a hash map's order), on a "
                                  "static variable, or on uninitialized memory?");
-  second->may_be_memory_error =
-      false;  // AddressSanitizer finds none of these, and takes minutes to build
+  // AddressSanitizer finds none of these causes, and takes minutes to build.
+  second->may_be_memory_error = false;
   options.finds_races = true;
   if (auto difference = sim::FindDivergence(options, BodyOf(test)))
     second->detail.push_back(*difference);

@@ -27,7 +27,8 @@ inline constexpr Rule kElection{"raft.election", kLiveness, "2A", "Raft paper, 5
     "If a majority of the servers is up and connected, it elects a leader within {0}.",
     {absl::Seconds(5)}};
 inline constexpr Conduct kElectsAlone{"raft.election.alone", kLiveness, "2A", "Raft paper, 5.2",
-    "A single-server cluster elects its only server. Only later stages report this rule, and they then test with more servers where possible."};
+    "A single-server cluster elects its only server. Only later stages report this rule, and "
+    "they then test with more servers where possible."};
 inline constexpr Rule kHardElection{"raft.hard-election", kLiveness, "2A", "Raft paper, 5.2",
     "After a split vote, a crash or a partial partition, a connected majority elects a leader "
     "within {0}, even if a deposed leader keeps sending heartbeats.", {absl::Seconds(10)}};
@@ -86,7 +87,8 @@ inline constexpr Rule kAgreement{"raft.agreement", kLiveness, "2B", "Raft paper,
     "new election. On an unreliable network, time without a leader extends the first limit to at "
     "most {2}.", {absl::Seconds(10), absl::Seconds(2), absl::Seconds(30)}};
 inline constexpr Conduct kCommitsAlone{"raft.agreement.alone", kLiveness, "2B", "Raft paper, 5.3",
-    "A single-server cluster commits its commands. Only later stages report this rule, and they then test with more servers where possible."};
+    "A single-server cluster commits its commands. Only later stages report this rule, and "
+    "they then test with more servers where possible."};
 inline constexpr MainTask kSendsEntries{"raft.agreement.never", kLiveness, "2B", "Raft paper, 5.3",
     "Log replication is implemented: a leader sends its log entries to its followers."};
 inline constexpr Rule kCatchUp{"raft.catch-up", kLiveness, "2B", "Raft paper, 5.3",
@@ -161,7 +163,8 @@ inline constexpr Conduct kBytesAfterElection{"raft.bytes-after-election", kBudge
     "command.", {50'000}};
 inline constexpr MainTask kUsesNextIndex{
     "raft.bytes-after-election.whole-log", kBudget, "2B", "Raft paper, 5.3",
-    "Leaders use nextIndex instead of always sending the whole log. Graded tests report this only if they resend the log both for new commands and after an election."};
+    "Leaders use nextIndex instead of always sending the whole log. Graded tests report this "
+    "only if they resend the log both for new commands and after an election."};
 inline constexpr Conduct kElectionRpcs{"raft.election-rpcs", kBudget, "2B", "this lab",
     "Three servers send at most {0} RPCs in total before the test finds their first leader.",
     {30}};
@@ -235,7 +238,8 @@ inline constexpr MainTask kAsksForPreVotes{
     "term."};
 inline constexpr Conduct kPreVotesAlone{
     "raft.election.alone-with-pre-vote", kLiveness, "2E", "dissertation, 9.6",
-    "A single-server cluster still works with PreVote and CheckQuorum. Only later stages report this rule, and they then test with more servers where possible."};
+    "A single-server cluster still works with PreVote and CheckQuorum. Only later stages report "
+    "this rule, and they then test with more servers where possible."};
 inline constexpr Conduct kPreVoteKeepsTerm{
     "raft.pre-vote-keeps-term", kSafety, "2E", "dissertation, 9.6",
     "A PreVote does not change the receiver's term."};

@@ -104,7 +104,8 @@ inline const Situation kAllRestart{"raft.all-restart", "2C",
 
 inline const Situation kSnapshot{"raft.snapshot", "2D",
     "A leader sends a snapshot.",
-    "Raft2D.InstallReachesService Raft2D.AppliedTerms Raft2D.AbsentFollowerDelaysNobody Raft2D.SnapshotsMeet Raft2E.SnapshotIsHeard", Situation::kFeature};
+    "Raft2D.InstallReachesService Raft2D.AppliedTerms Raft2D.AbsentFollowerDelaysNobody "
+    "Raft2D.SnapshotsMeet Raft2E.SnapshotIsHeard", Situation::kFeature};
 inline const Situation kSnapshotWithinLog{"raft.snapshot-within-log", "2D",
     "A snapshot arrives, and the follower has its last entry and later ones.",
     "Raft2D.InstallKeepsWhatFollows"};

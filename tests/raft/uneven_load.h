@@ -1,8 +1,8 @@
 // Part of Raftlab, under the MIT License (see LICENSE).
 //
-// Concurrent commands while messages are delayed and the partition changes every few milliseconds, so that the followers'
-// logs all have different lengths. The swarms (swarm.h) have three or five servers, and this covers
-// the other sizes, which later labs also use.
+// Concurrent commands while messages are delayed and the partition changes every few milliseconds, so
+// that the followers' logs all have different lengths. The swarms (swarm.h) have three or five
+// servers, and this covers the other sizes, which later labs also use.
 //
 // Internal: this header may change in any release.
 

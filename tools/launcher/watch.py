@@ -88,7 +88,8 @@ class Watch:
 def watch(call: Call) -> int:
     workspace = call.workspace
     if workspace.supply is not None:  # a save must not interrupt the first build of the framework
-        workspace.supply(workspace, ["node_host", "raftlab_variables", *(f"{lab}_tests" for lab in call.labs)], "raftlab")
+        targets = ["node_host", "raftlab_variables", *(f"{lab}_tests" for lab in call.labs)]
+        workspace.supply(workspace, targets, "raftlab")
     for number in (signal.SIGTERM, signal.SIGHUP):
         signal.signal(number, signal.default_int_handler)
     watcher = Watch(workspace)
