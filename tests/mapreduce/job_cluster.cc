@@ -59,6 +59,7 @@ void JobCluster::Begin(const Workload& workload, int workers) {
                           .began = world().now(),
                           .has_good_network = options_.has_good_network,
                           .checks_final_files = options_.checks_final_files,
+                          .may_end_early = options_.may_end_early,
                           .machines = std::vector<JobMachine>(Index(size()))});
   for (const Workload::Input& input : workload.inputs())
     job_->files[input.name].text = input.contents;

@@ -33,6 +33,7 @@ class JobCluster : public BasicCluster {
     bool checks_final_files = false;  // at every moment, as in MB
     // REQUIRES: false if the test loses, delays or repeats a message, or cuts a link.
     bool has_good_network = true;
+    bool may_end_early = false;  // see JobState
   };
   JobCluster(sim::World& world, const Options& options);
 

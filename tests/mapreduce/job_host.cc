@@ -224,6 +224,9 @@ Attempt* JobHost::NewAttempt(const Open& open, Task task) {
 
 void JobHost::Return(const Open& open) {
   Log(open, sim::Topic::kCmnd, [] { return "Run() returns"; });
+  const JobState& job = *open.job;
+  const bool is_up_to_last_step = open.node == mapreduce::kCoordinatorNode || job.IsMapped();
+  if (job.may_end_early && is_up_to_last_step && !job.IsComplete()) return;
   CheckReturn(*open.job, open.node);
   open.machine().has_returned = true;
   observer_({.kind = JobStep::kReturn, .machine = open.node, .request = open.request});

@@ -35,13 +35,6 @@ void BreakUnlessExcused(const sim::Rule& rule, std::string message,
   if (!sim::Excuse(rule, message)) Break(rule, std::move(message), diagnose());
 }
 
-[[noreturn]] void FailForOutput(const JobState& job, int partition) {
-  Break(mapreduce_rules::kOutput,
-        absl::StrFormat("the final file %s differs from the output of a sequential run",
-                        OutputName(partition)),
-        DiagnoseOutput(job, partition));
-}
-
 // A program that knows the seed could know the right output, too.
 void CheckWorkFor(const JobState& job, int partition) {
   for (const std::string& key : job.workload.KeysOf(partition)) {
@@ -126,6 +119,15 @@ std::optional<std::pair<Task, sim::Nanos>> FindWaitingTask(const JobState& job) 
 bool IsFinalFileRight(const JobState& job, int partition) {
   const SharedFile* const file = job.Find(OutputName(partition));
   return file != nullptr && file->text == job.workload.Output(partition);
+}
+
+void FailForOutput(const JobState& job, int partition) {
+  const std::string name = OutputName(partition);
+  if (job.Find(name) == nullptr)
+    Break(mapreduce_rules::kOutput, absl::StrFormat("the final file %s does not exist", name));
+  Break(mapreduce_rules::kOutput,
+        absl::StrFormat("the final file %s differs from the output of a sequential run", name),
+        DiagnoseOutput(job, partition));
 }
 
 void CheckOpenCalls(const JobState& job, sim::NodeId node) {

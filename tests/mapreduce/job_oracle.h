@@ -15,6 +15,8 @@ namespace tests {
 
 // True if the final file exists, and equals that of a sequential run.
 bool IsFinalFileRight(const JobState& job, int partition);
+// REQUIRES: it is not.
+[[noreturn]] void FailForOutput(const JobState& job, int partition);
 
 void CheckOpenCalls(const JobState& job, sim::NodeId node);
 // For each request that changes the files.

@@ -73,6 +73,9 @@ struct JobState {
   sim::Nanos began = 0;
   bool has_good_network = true;
   bool checks_final_files = false;  // at every moment; otherwise only when Run() returns
+  // For the checks of early steps. The coordinator's Run() may return at any time, as the skeleton's does,
+  // and a worker's may return after the map tasks.
+  bool may_end_early = false;
 
   std::vector<JobMachine> machines;
   std::map<std::string, SharedFile> files;

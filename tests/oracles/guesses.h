@@ -203,6 +203,10 @@ inline constexpr Guess kStepSend{{"ReplicateTo()", "HandleAppendReply()"},
 inline constexpr Guess kStepAccept{
     {"ReplicateTo()", "AppendEntries()"},
     "A follower accepts a request whose prevLogIndex and prevLogTerm match. Index 0 always does."};
+inline constexpr Guess kStepNewLeader{{"BecomeLeader()"},
+                                      "Each nextIndex begins behind the leader's last entry."};
+inline constexpr Guess kStepSave{{kSaving},
+                                 "Each change needs a save, and the struct needs the field."};
 inline constexpr Guess kStepSnapshot{{kSnapshot},
                                      "It drops the entries through its index, and passes both the "
                                      "state and the snapshot to Save()."};

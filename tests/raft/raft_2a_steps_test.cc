@@ -2,8 +2,12 @@
 //
 // Lab 2A: checks of the page's steps. They give no points, and need none of the later steps.
 
+#include <algorithm>
 #include <cstddef>
 #include <cstdint>
+#include <set>
+#include <utility>
+#include <vector>
 
 #include "absl/strings/str_format.h"
 #include "sim/world/excuses.h"
@@ -17,17 +21,6 @@ namespace tests {
 namespace {
 
 using labrpc::Call;
-
-// True if a matching message has left, or leaves within `limit`.
-bool LeavesWithin(Director& director, absl::Duration limit, const Director::Filter& filter) {
-  const auto has_left = [&, next = size_t{0}]() mutable {
-    while (next < director.sent().size()) {
-      if (filter(director.sent()[next++])) return true;
-    }
-    return false;
-  };
-  return director.TryAwait(has_left, limit);
-}
 
 // Waits until the election timer of a disconnected server expires.
 void AwaitTimeoutOf(Cluster& cluster, Director& director, int server) {
@@ -72,6 +65,29 @@ LAB_TEST(Step2A, CandidateWaits, 0, "A candidate waits for a whole timeout") {
   }
 }
 
+LAB_TEST(Step2A, TimeoutsDiffer, 0, "The servers time out at different moments") {
+  Cluster cluster(world, {.servers = 3});
+  for (int server = 0; server < cluster.size(); ++server) cluster.Disconnect(server);
+  const auto are_apart = [&cluster] {
+    std::set<std::pair<int64_t, int64_t>> terms_and_calls;  // with PreVote, only the calls change
+    for (int server = 0; server < cluster.size(); ++server)
+      terms_and_calls.emplace(cluster.GetState(server)->term, cluster.network().sent(server));
+    return terms_and_calls.size() > 1;
+  };
+  // Equal timers may expire between two questions, so one difference proves nothing.
+  bool were_apart = false;
+  for (const absl::Time end = sim::Now() + raft_rules::kElection.time(); sim::Now() < end;
+       SleepMillis(5)) {
+    const bool is_second_look = std::exchange(were_apart, are_apart());
+    if (is_second_look && were_apart) return;
+  }
+  FailStep(cluster, raft_rules::kElection,
+           absl::StrFormat("all three servers have timed out at the same moments for %s, so each "
+                           "would always vote for itself (section 5.2)",
+                           raft_rules::kElection.Shown()),
+           raft_guesses::kSplitVotes.Text());
+}
+
 LAB_TEST(Step2A, AsksForVotes, 0, "A candidate asks every other server for its vote") {
   const sim::Rule& rule = raft_rules::kElection;
   Cluster cluster(world, {.servers = 3});
@@ -102,23 +118,59 @@ LAB_TEST(Step2A, AsksForVotes, 0, "A candidate asks every other server for its v
   }
 }
 
+// n1 gets several terms ahead of n0, and then only the calls of `caller` to the other one travel. Both
+// have timed out, so neither may disregard a request for the sake of a leader.
+void LetOneGetAhead(Cluster& cluster, Director& director, int caller) {
+  director.LoseAll();
+  AwaitTimeoutOf(cluster, director, 0);
+  cluster.Pause(0);
+  for (int term = 0; term < 5; ++term) AwaitTimeoutOf(cluster, director, 1);
+  director.SetRule([caller](const Call& call) {
+    return IsBetween(call, caller, 1 - caller) ? Fate::kDeliver : Fate::kLose;
+  });
+  cluster.Resume(0);
+}
+
 LAB_TEST(Step2A, AdoptsTerm, 0, "A voter adopts the candidate's term") {
   sim::Enforce(raft_rules::kNewestTerm);
   Cluster cluster(world, {.servers = 3});
   Director director(cluster);
+  LetOneGetAhead(cluster, director, /*caller=*/1);
   const auto answers = [](const Call& call) { return IsReply(call, kRequestVote); };
   if (!LeavesWithin(director, raft_rules::kElection.time(), answers)) {
-    FailStep(
-        cluster, raft_rules::kElection,
-        absl::StrFormat("no server replied to a RequestVote in %s", raft_rules::kElection.Shown()),
-        "");
+    FailStep(cluster, raft_rules::kElection,
+             absl::StrFormat("n0 replied to no RequestVote in %s", raft_rules::kElection.Shown()),
+             "");
   }
-  cluster.CheckReplyTerms();
+  const Call& call = *director.LastSent(answers);
+  if (ReadVoteReply(call).term >= ReadVoteRequest(call).term) return;
+  FailStep(
+      cluster, raft_rules::kNewestTerm,
+      absl::StrFormat("n0 replied to a RequestVote for term %d with the older term %d. Adopt a "
+                      "newer term first, and then reply with it (Figure 2, Rules for All "
+                      "Servers, rule 2)",
+                      ReadVoteRequest(call).term, ReadVoteReply(call).term),
+      "");
 }
 
-LAB_TEST(Step2A, GrantsVote, 0, "A voter grants its vote") {
+LAB_TEST(Step2A, LearnsFromReply, 0, "A candidate adopts the newer term in a reply") {
   Cluster cluster(world, {.servers = 3});
   Director director(cluster);
+  LetOneGetAhead(cluster, director, /*caller=*/0);
+  const auto has_newer_term = [](const Call& call) {
+    return IsReply(call, kRequestVote) && ReadVoteReply(call).term > ReadVoteRequest(call).term;
+  };
+  // With PreVote, n1 has stayed in its first term.
+  if (LeavesWithin(director, raft_rules::kTimerRuns.time(), has_newer_term))
+    director.CheckAdopts(Call(*director.LastSent(has_newer_term)));
+}
+
+LAB_TEST(Step2A, GrantsVote, 0, "A former candidate grants its vote in a new term") {
+  Cluster cluster(world, {.servers = 3});
+  Director director(cluster);
+  director.LoseAll();
+  for (int server = 0; server < cluster.size(); ++server) AwaitTimeoutOf(cluster, director, server);
+  director.Heal();
   const auto grants = [](const Call& call) {
     return IsReply(call, kRequestVote) && ReadVoteReply(call).vote_granted;
   };
@@ -126,6 +178,29 @@ LAB_TEST(Step2A, GrantsVote, 0, "A voter grants its vote") {
   FailStep(cluster, raft_rules::kElection,
            absl::StrFormat("no server granted a vote in %s", raft_rules::kElection.Shown()),
            raft_guesses::kStepGrant.Text());
+}
+
+// Nobody wins, because all votes are lost. The oracle checks each of them.
+LAB_TEST(Step2A, OneVote, 0, "A server votes once in a term, for itself or for another") {
+  sim::Enforce(raft_rules::kOneVote);
+  sim::Enforce(raft_rules::kOldTerm);
+  Cluster cluster(world, {.servers = 3});
+  Director director(cluster);
+  director.SetRule([](const Call& call) {
+    if (IsReply(call, kRequestVote)) return Fate::kLose;
+    return IsRequest(call, kRequestVote) ? Fate::kHold : Fate::kDeliver;
+  });
+  for (int round = 0; round < 2 * cluster.size(); ++round) {
+    // The others begin the same terms as each other, and the paused server is still free to vote in them.
+    const int voter = round % cluster.size();
+    cluster.Pause(voter);
+    SleepMillis(2000);
+    cluster.Resume(voter);
+    std::vector<Call> requests = cluster.network().Held();
+    std::erase_if(requests, [](const Call& call) { return !IsRequest(call, kRequestVote); });
+    if (round >= cluster.size()) std::ranges::reverse(requests);  // the old terms come last
+    for (const Call& request : requests) director.Deliver(request);
+  }
 }
 
 LAB_TEST(Step2A, WinsElection, 0, "Two of three servers elect a leader") {
@@ -140,6 +215,15 @@ LAB_TEST(Step2A, WinsElection, 0, "Two of three servers elect a leader") {
       absl::StrFormat("n0 and n1 are a majority of three servers, but neither became leader in %s",
                       raft_rules::kElection.Shown()),
       raft_guesses::kStepCount.Text());
+}
+
+// Without heartbeats, one leader follows another. The oracle checks each claim of leadership.
+LAB_TEST(Step2A, LeaderStepsDown, 0, "A leader that adopts a newer term becomes a follower") {
+  Cluster cluster(world, {.servers = 3});
+  for (const absl::Time end = sim::Now() + raft_rules::kElection.time(); sim::Now() < end;
+       SleepMillis(20)) {
+    for (int server = 0; server < cluster.size(); ++server) cluster.GetState(server);
+  }
 }
 
 LAB_TEST(Step2A, SendsHeartbeats, 0, "A leader sends a heartbeat to each follower") {

@@ -1,12 +1,13 @@
 // Part of Raftlab, under the MIT License (see LICENSE).
 //
-// Lab 2B: checks of the page's steps. They give no points, and need none of the later steps. They keep
-// their first leader, because an election is unsafe until voters compare logs.
+// Lab 2B: checks of the page's steps. They give no points, and need none of the later steps. A free
+// election is unsafe until voters compare logs, so they keep their first leader or choose the next one.
 
 #include <cstdint>
 #include <optional>
 
 #include "absl/strings/str_format.h"
+#include "sim/world/excuses.h"
 #include "tests/harness/registry.h"
 #include "tests/oracles/rules.h"
 #include "tests/raft/cluster.h"
@@ -128,8 +129,21 @@ LAB_TEST(Step2B, LateReplies, 0, "Several replies for the same entry count once"
 }
 
 LAB_TEST(Step2B, LeaderApplies, 0, "A leader commits and applies its entries") {
+  sim::Enforce(raft_rules::kApplyTerm);
   Cluster cluster(world, {.servers = 3});
   for (int i = 0; i < 3; ++i) cluster.AwaitAgreement(cluster.NewCommand(), {.expected = 1});
+  const int64_t term = cluster.GetState(cluster.AwaitOneLeader())->term;
+  const int64_t index = cluster.AwaitAgreement(cluster.NewCommand(), {.expected = 1});
+  if (cluster.CheckTerms() == term) cluster.CheckAppliedTerms(index, term);
+}
+
+LAB_TEST(Step2B, SendsWithoutLock, 0, "The service calls Raft while the applier waits for it") {
+  Cluster cluster(world, {.servers = 3, .service_asks = true});
+  Director director(cluster);
+  const int leader = AwaitLastingLeader(cluster);
+  int64_t last = 0;
+  for (int i = 0; i < 25; ++i) last = AppendAt(cluster, director, leader).index;
+  cluster.AwaitApplied(last, /*servers=*/1);
 }
 
 LAB_TEST(Step2B, NeedsMajority, 0, "Three of five servers commit an entry, and two do not") {
@@ -146,6 +160,21 @@ LAB_TEST(Step2B, NeedsMajority, 0, "Three of five servers commit an entry, and t
   cluster.CheckNothingAppliedFrom(index, "only two of five servers can have that entry");
 }
 
+LAB_TEST(Step2B, ReplyForItsRequest, 0, "A reply commits no entry that its request lacked") {
+  Cluster cluster(world, {.servers = 3});
+  Director director(cluster);
+  const int leader = AwaitLastingLeader(cluster);
+  const auto is_reply = [](const Call& call) { return IsReply(call, kAppendEntries); };
+  director.SetRule([=](const Call& call) { return is_reply(call) ? Fate::kHold : Fate::kDeliver; });
+  AppendAt(cluster, director, leader);
+  director.TryAwait([&] { return director.FindHeld(is_reply).has_value(); }, absl::Seconds(1));
+  director.SetRule([](const Call& /*call*/) { return Fate::kLose; });
+  const int64_t unsent = AppendAt(cluster, director, leader).index;
+  while (const std::optional<Call> reply = director.FindHeld(is_reply)) director.Deliver(*reply);
+  SleepMillis(50);
+  cluster.CheckNothingAppliedFrom(unsent, "no follower has received that entry");
+}
+
 LAB_TEST(Step2B, LateRequest, 0, "A copy of an old request changes nothing") {
   Cluster cluster(world, {.servers = 3});
   Director director(cluster);
@@ -157,6 +186,50 @@ LAB_TEST(Step2B, LateRequest, 0, "A copy of an old request changes nothing") {
   SleepMillis(20);
   // The oracles notice if the follower has lost the second entry, or has the first one twice.
   cluster.AwaitAgreement(cluster.NewCommand(), {.expected = 3});
+}
+
+// The first leader keeps `stale` entries to itself, and two later leaders commit `missed` others in their
+// place. The second of them must find out where the logs part. Each leader has all committed entries.
+void CheckRepair(sim::World& world, int stale, int missed) {
+  sim::Enforce(raft_rules::kPreviousEntry);
+  Cluster cluster(world, {.servers = 3});
+  Director director(cluster, "a follower's log conflicts with that of a new leader");
+  const int first = AwaitLastingLeader(cluster);
+  const int second = cluster.After(first);
+  const int third = cluster.After(first, 2);
+  cluster.AwaitAgreement(cluster.NewCommand(), {.expected = 3});
+  director.LoseAll();
+  for (int i = 0; i < stale; ++i) director.Give(first);
+
+  director.Elect(second, {third});
+  Director::Taken entry;
+  for (int i = 0; i < missed; ++i) entry = AppendAt(cluster, director, second);
+  AwaitAccepted(cluster, director, second, third, entry);
+  cluster.Disconnect(first);
+  const int64_t term = director.Elect(third, {second});
+  const Call* const request = director.LastSent([&](const Call& call) {
+    const bool is_for_first = IsRequest(call, kAppendEntries) && IsBetween(call, third, first);
+    return is_for_first && ReadAppendRequest(call).term == term;
+  });
+  if (request != nullptr && ReadAppendRequest(*request).prev_log_index == 0) {
+    FailStep(cluster, raft_rules::kUsesNextIndex,
+             absl::StrFormat("the new leader n%d has %d entries, and sends them to n%d from the "
+                             "first one on, without any rejection",
+                             third, entry.index, first),
+             raft_guesses::kStepNewLeader.Text());
+  }
+
+  cluster.Connect(first);
+  director.Elect(third, {first, second});
+  cluster.AwaitApplied(AppendAt(cluster, director, third).index, /*servers=*/3);
+}
+
+LAB_TEST(Step2B, RepairsShortLog, 0, "A follower lacks entries, and has a conflicting one") {
+  CheckRepair(world, /*stale=*/1, /*missed=*/4);
+}
+
+LAB_TEST(Step2B, RepairsLongLog, 0, "A follower has many conflicting entries") {
+  CheckRepair(world, /*stale=*/6, /*missed=*/2);
 }
 
 }  // namespace

@@ -1,20 +1,33 @@
 // Part of Raftlab, under the MIT License (see LICENSE).
 //
-// The failure of a step's check.
+// What the checks of steps share: a wait that never gives up on the test, and their kind of failure.
 //
 // Internal: this header may change in any release.
 
 #ifndef RAFTLAB_TESTS_RAFT_STEP_FAILURE_H_
 #define RAFTLAB_TESTS_RAFT_STEP_FAILURE_H_
 
+#include <cstddef>
 #include <string>
 #include <utility>
 
 #include "sim/failure.h"
 #include "tests/oracles/guesses.h"
 #include "tests/raft/cluster.h"
+#include "tests/raft/directed.h"
 
 namespace tests {
+
+// True if a matching message has left, or leaves within `limit`.
+inline bool LeavesWithin(Director& director, absl::Duration limit, const Director::Filter& filter) {
+  const auto has_left = [&, next = size_t{0}]() mutable {
+    while (next < director.sent().size()) {
+      if (filter(director.sent()[next++])) return true;
+    }
+    return false;
+  };
+  return director.TryAwait(has_left, limit);
+}
 
 // `advice` is the guess, if any. It replaces the usual diagnosis, which assumes a finished stage and could
 // blame a later step.

@@ -1,13 +1,15 @@
 // Part of Raftlab, under the MIT License (see LICENSE).
 //
-// Checks for the first step of 4A: a controller that keeps configurations, but does not divide the
-// shards yet.
+// Lab 4A: checks of the page's steps. They give no points, and need none of the later steps.
 
 #include <cstdint>
+#include <memory>
 #include <string_view>
 
 #include "absl/strings/str_format.h"
+#include "sim/world/excuses.h"
 #include "tests/harness/registry.h"
+#include "tests/kvraft/clerk_steps.h"
 #include "tests/shardkv/config_oracle.h"
 #include "tests/shardkv/rules.h"
 #include "tests/shardkv/shard_cluster.h"
@@ -56,10 +58,58 @@ Config CheckJoinMoveAndLeave(ShardCluster& cluster) {
   return CheckNewestAfter(cluster, "the Leave of 1", 3, groups);
 }
 
+// Makes the call while the servers cannot reach each other, and returns a flag for its return.
+std::shared_ptr<const bool> BeginWithoutMajority(ShardCluster& cluster,
+                                                 const shardkv::ControlArgs& args) {
+  PreventElections(cluster.controller());
+  const auto has_returned = std::make_shared<bool>(false);
+  sim::Go("control",
+          [&cluster, args, has_returned] { *has_returned = cluster.Control(0, args).has_value(); });
+  return has_returned;
+}
+
+// The clerk must try all servers, and must not give up.
+void CheckSearchesController(ShardCluster& cluster, bool hears_replies) {
+  Cluster& servers = cluster.controller();
+  const sim::NodeId clerk = servers.NodeOf(servers.size());  // the test has no groups
+  for (int server = 0; server < servers.size(); ++server)
+    cluster.network().SetLink(server, clerk, hears_replies);
+  const auto has_returned =
+      BeginWithoutMajority(cluster, {.kind = shardkv::ControlKind::kJoin, .groups = {{1, {101}}}});
+  CheckCallsEachServer(servers, clerk, shardkv_rules::kControlProgress,
+                       [&] { return *has_returned; });
+  if (!*has_returned) return;
+  cluster.Fail(shardkv_rules::kChangeCommitted,
+               "a Join returned, although there is no leader. The servers must reject the request, "
+               "and the clerk must retry until its call succeeds");
+}
+
+LAB_TEST(Step4A, RefusedCalls, 0, "A rejected clerk tries every server, with pauses") {
+  sim::Enforce(kvraft_rules::kClerkPauses);
+  ShardCluster cluster(world, {.groups = 0, .clients = 0, .has_audit = false});
+  CheckSearchesController(cluster, /*hears_replies=*/true);
+}
+
+LAB_TEST(Step4A, LostReplies, 0, "The clerk tries every server if none replies") {
+  ShardCluster cluster(world, {.groups = 0, .clients = 0, .has_audit = false});
+  CheckSearchesController(cluster, /*hears_replies=*/false);
+}
+
 LAB_TEST(Step4A, FirstConfiguration, 0, "A Query initially returns configuration 0") {
   ShardCluster cluster(world, {.groups = 0, .clients = 0, .shards = 10});
   CheckQueryReturns(cluster, -1, FirstConfig(10));
   CheckQueryReturns(cluster, 0, FirstConfig(10));
+}
+
+LAB_TEST(Step4A, QueryNeedsMajority, 0, "A leader without a majority answers no Query") {
+  ShardCluster cluster(world, {.groups = 0, .clients = 0, .has_audit = false});
+  cluster.Query();
+  const auto has_returned = BeginWithoutMajority(cluster, {.kind = shardkv::ControlKind::kQuery});
+  SleepMillis(1000);
+  if (!*has_returned) return;
+  cluster.Fail(shardkv_rules::kQuery,
+               "a Query returned, although no server can reach another one. It must go through "
+               "the log, because a deposed leader does not know the newest configuration");
 }
 
 LAB_TEST(Step4A, Changes, 0, "Each Join, Move and Leave adds one configuration") {

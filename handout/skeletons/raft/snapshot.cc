@@ -22,7 +22,7 @@ void Raft::CallInstallSnapshot(int peer, const InstallSnapshotArgs& args) {
 // LAB_GUIDE end
 InstallSnapshotReply Raft::InstallSnapshot(const InstallSnapshotArgs& args) {
   // Your code here (2D).
-  return {};
+  return {.term = args.term};
 }
 
 // LAB_GUIDE begin
