@@ -67,8 +67,10 @@ struct VariableEvidence {
   // The machine and the time at which a picture opens. With -1, it opens at the failure.
   int node = -1;
   int64_t at_ns = 0;
+  // The decisive write and its caller, each as "raft/raft.cc:120". Empty if no write is known to be that.
+  std::vector<std::string> places = {};
 };
-BOOST_DESCRIBE_STRUCT(VariableEvidence, (), (sections, options, state_options, node, at_ns))
+BOOST_DESCRIBE_STRUCT(VariableEvidence, (), (sections, options, state_options, node, at_ns, places))
 
 }  // namespace sim
 

@@ -4,7 +4,8 @@ target_compile_options(fake_tests PRIVATE ${raftlab_quick_to_compile})
 raftlab_unit_test(runner_test
   SOURCES coverage_test.cc deductions_test.cc diagnostics_test.cc
           labs_test.cc linking_test.cc names_test.cc output_file_test.cc plain_text_test.cc points_test.cc
-          pool_test.cc report_text_test.cc sandbox_test.cc screen_test.cc seeds_test.cc suspects_test.cc
+          pool_test.cc report_text_test.cc sandbox_test.cc screen_test.cc seeds_test.cc step_code_test.cc
+          suspects_test.cc
   ABOUT selftest/grading/testdata DEPS runner)
 target_compile_definitions(runner_test PRIVATE FAKE_TESTS="$<TARGET_FILE:fake_tests>"
                                                RAFTLAB_GOLDENS="${PROJECT_SOURCE_DIR}/selftest/grading/testdata/reports")

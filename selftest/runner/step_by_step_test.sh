@@ -41,6 +41,37 @@ FAKE_RULES='Step2B.Appends:*:conduct;Raft2B.BasicAgree:*:skip;Raft2B.Rejoin:2:sa
 expect 1 'The checks of step 1 pass. Next: step 2 of 2, repairs.' test 2b
 says 'safety: Raft2B.Rejoin, seed 2'
 
+# An untouched step shows its task, unless its check crashes. The report stays available.
+echo '[{"title": "the log", "text": ["- Write", "Start()."], "passes": ["Step2B.Appends"], "introduces": ["Raft::Start"]}]' \
+  >"$work/table" && cp "$steps/2B.json" "$work/old_table" && cp "$work/table" "$steps/2B.json"
+echo '{"raft/raft.cc": "int Raft::Start() { return {}; }"}' >"$root/handout/.skeletons.json"
+echo 'int Raft::Start() { return {}; }  // soon' >"$root/raft/raft.cc"
+FAKE_RULES='*:*:liveness'
+expect 1 '  - Write Start().' test 2B
+says 'Next: write step 1'
+omits 'liveness: '
+expect 0 'liveness: Step2B.Appends' report
+FAKE_RULES='*:*:crash' expect 1 'crash: Step2B.Appends' test 2B
+echo 'int Raft::Start() { return 1; }' >"$root/raft/raft.cc"
+expect 1 'liveness: Step2B.Appends' test 2B
+cp "$work/old_table" "$steps/2B.json"
+
+# Ctrl-C during the steps keeps the last report.
+FAKE_SLEEP=600000 exits 130 python3 - "$tool" <<'END'
+import os, pty, sys
+child, terminal = pty.fork()
+if child == 0:
+    os.execv(sys.argv[1], [sys.argv[1], "test", "2B"])
+while b" runs" not in os.read(terminal, 4096):
+    pass
+os.write(terminal, b"\x03")
+code = os.waitstatus_to_exitcode(os.waitpid(child, 0)[1])
+print(os.read(terminal, 4096).decode())
+sys.exit(code)
+END
+says 'interrupted before it had a result'
+expect 0 'liveness: Step2B.Appends' report
+
 # Everything else runs the whole stage, without the step checks.
 FAKE_RULES='Step2B.Appends:*:safety'
 for option in --all --rows --seeds=2 --seed=1 "--json=$work/results.json"; do

@@ -18,6 +18,7 @@ namespace {
 struct Excuses {
   std::string stage;
   std::set<const Rule*> enforced;
+  std::set<const Rule*> overlooked;
   std::set<const Rule*> broken;
   std::vector<Slip> slips;
 };
@@ -37,7 +38,10 @@ bool IsExcused(const Rule& rule, const World::Variation& variation) {
 
 void Enforce(const Rule& rule) { ExcusesOfRun().enforced.insert(&rule); }
 
+void Overlook(const Rule& rule) { ExcusesOfRun().overlooked.insert(&rule); }
+
 bool Excuse(const Rule& rule, std::string_view message) {
+  if (ExcusesOfRun().overlooked.contains(&rule)) return true;
   if (g_scripted_run.overlooks) {
     if (const std::optional<bool> goes_on = g_scripted_run.overlooks(rule)) return *goes_on;
   }

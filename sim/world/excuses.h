@@ -36,6 +36,9 @@ struct Slip {
 // Says that the test is about this rule of conduct. So the rule has no excuse in this run.
 void Enforce(const Rule& rule);
 
+// For the check of a step: only a later step makes a solution follow this rule, so the run ignores it.
+void Overlook(const Rule& rule);
+
 // Reports a broken rule. Returns true if the run may go on. Otherwise the caller must fail.
 [[nodiscard]] bool Excuse(const Rule& rule, std::string_view message);
 

@@ -177,7 +177,8 @@ void Inspect(Recorder& recorder, World& world, RunResult* result) {
     if (found.decisive_place.empty()) found.decisive_place = origin;
   }
   result->evidence = found.evidence;
-  result->detail = {found.culprit, found.finding, found.fields, found.decisive_place};
+  result->evidence.places = PlacesIn(found.decisive_place);
+  result->detail = {found.culprit, found.finding, found.fields};
   if (!result->by_real_clock || !LeafInspectorOfRun()) return;
   result->evidence.sections.push_back(NoteOnGivingUp(
       absl::StrFormat("it ran out of CPU time at %.3f s of this run, so later evidence is missing.",
@@ -243,7 +244,7 @@ Inspection InspectRepeat(RunOptions options, const RunBody& body, std::optional<
                              is_same_run ? "it could not read the servers' fields."
                                          : "the recorded run took a different course.")}}};
   }
-  QuoteSource(repeat.detail.at(3), &repeat.evidence);
+  QuoteSource(&repeat.evidence);
   return {.evidence = repeat.evidence,
           .culprit = repeat.detail.at(0),
           .finding = repeat.detail.at(1),

@@ -37,19 +37,27 @@ std::string TextOfLine(const std::string& path, int number) {
 
 }  // namespace
 
-void QuoteSource(const std::string& place, VariableEvidence* evidence) {
+std::vector<std::string> PlacesIn(const std::string& statement) {
+  std::vector<std::string> places;
+  for (size_t at = statement.find(" ("); at != statement.npos; at = statement.find(" (", at + 1)) {
+    const size_t begin = at + 2;
+    places.push_back(statement.substr(begin, statement.find(')', begin) - begin));
+  }
+  return places;
+}
+
+void QuoteSource(VariableEvidence* evidence) {
   constexpr size_t kLongestQuote = 90;
-  const size_t begin = place.find(" (");
-  const size_t colon = place.find(':', begin);
-  const size_t end = place.find(')', colon);
+  if (evidence->places.empty()) return;
+  const std::string& place = evidence->places.front();
+  const size_t colon = place.rfind(':');
   int number = 0;
-  if (end == place.npos || !absl::SimpleAtoi(place.substr(colon + 1, end - colon - 1), &number))
-    return;
-  const std::string text = TextOfLine(place.substr(begin + 2, colon - begin - 2), number);
+  if (!absl::SimpleAtoi(place.substr(colon + 1), &number)) return;
+  const std::string text = TextOfLine(place.substr(0, colon), number);
   std::string quote(absl::StripAsciiWhitespace(text).substr(0, kLongestQuote));
   if (quote.empty()) return;
   std::ranges::replace_if(quote, std::not_fn(absl::ascii_isprint), '?');
-  const auto names_it = [statement = place.substr(0, end + 1)](const std::string& line) {
+  const auto names_it = [statement = "(" + place + ")"](const std::string& line) {
     return absl::StrContains(line, statement);
   };
   for (ReportSection& section : evidence->sections) {

@@ -8,14 +8,18 @@
 #define RAFTLAB_SIM_WORLD_SOURCE_QUOTE_H_
 
 #include <string>
+#include <vector>
 
 #include "sim/report_section.h"
 
 namespace sim {
 
-// Adds the source text below the first line of the evidence that names the statement. `place` begins
-// as in "Put (kvserver/server.cc:12)". Does nothing if the file is missing, or is newer than the program.
-void QuoteSource(const std::string& place, VariableEvidence* evidence);
+// Returns "raft/log.cc:12" and "raft/raft.cc:7" for "Cut (raft/log.cc:12), called from Raft (raft/raft.cc:7)".
+std::vector<std::string> PlacesIn(const std::string& statement);
+
+// Adds the source text of the evidence's first place, below the first line that names it. Does nothing
+// if the file is missing, or is newer than the program.
+void QuoteSource(VariableEvidence* evidence);
 
 }  // namespace sim
 

@@ -147,7 +147,7 @@ void Ladder::AddStage(const Catalog& catalog, const std::string& stage,
   for (const PageStep& step : steps) {
     rung.title = step.title;
     if (std::vector<Test> checks = ChecksOf(step, catalog); !checks.empty()) {
-      steps_.push_back({rung, std::move(checks)});
+      steps_.push_back({rung, step, std::move(checks)});
       rung.checked = rung.number;
     }
     ++rung.number;
@@ -167,7 +167,7 @@ std::optional<FailingStep> Ladder::ClimbSteps(const Campaign& base, const Site& 
     const Test shown = PreferCrash(checks, site, *runs.stopped_by, failure);
     Campaign repeat = CampaignOfChecks(base, {shown});
     repeat.own_seeds[shown.name] = {failure.seed};
-    return FailingStep{step.rung, std::move(repeat)};
+    return FailingStep{step.rung, step.step, std::move(repeat)};
   }
   return std::nullopt;
 }

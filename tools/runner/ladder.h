@@ -25,6 +25,7 @@ namespace grading {
 
 struct FailingStep {
   Rung rung;
+  PageStep step;
   Campaign repeat;  // has only the failed run, and obtains its report
 };
 
@@ -45,6 +46,7 @@ class Ladder {
  private:
   struct CheckedStep {
     Rung rung;
+    PageStep step;
     std::vector<Test> checks;
   };
 

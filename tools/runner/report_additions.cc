@@ -64,24 +64,25 @@ sim::ReportSection CompilerWarnings(const Site& site, const std::string& program
 
 }  // namespace
 
-void CompleteReport(const Campaign& campaign, const Site& site, Run* run) {
+std::vector<std::string> CompleteReport(const Campaign& campaign, const Site& site, Run* run) {
   const Test& test = *std::ranges::find(campaign.tests, run->test, &Test::name);
   const Launch launch = LaunchOf(campaign, site, test.program);
   // A repeat would add to the counts of lines.
   if (run->sections.empty() && launch.kind != Launch::Kind::kCovered)
     run->sections = SectionsOfRepeat(launch, *run, WayOf(campaign.countings, test.stage));
-  if (run->sections.empty()) return;
+  if (run->sections.empty()) return {};
 
   // After a grave C++ error, any variable may be wrong. Isolated servers show no variables, and a
   // program that counts lines has no hooks.
   const bool has_misuse = std::ranges::count(run->sections, sim::ReportSection::Kind::kGraveMisuse,
                                              &sim::ReportSection::kind) > 0;
-  if (launch.kind == Launch::Kind::kPlain && !has_misuse) {
-    sim::AddVariableEvidence(EvidenceOfVariables(launch.path, *run),
-                             ReplayLine(*run, run->strategy), &run->sections);
-  }
+  sim::VariableEvidence evidence;
+  if (launch.kind == Launch::Kind::kPlain && !has_misuse)
+    evidence = EvidenceOfVariables(launch.path, *run);
+  sim::AddVariableEvidence(evidence, ReplayLine(*run, run->strategy), &run->sections);
   sim::AddSection(CompilerWarnings(site, test.program), &run->sections);
   run->report = sim::ShortReportText(run->sections, sim::kRowsOfStoredReport);
+  return evidence.places;
 }
 
 std::string CompilerWarningsText(const Campaign& campaign, const Site& site) {

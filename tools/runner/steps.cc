@@ -7,16 +7,18 @@
 #include "absl/strings/str_cat.h"
 #include "labgob/json.h"
 #include "runner/system/files.h"
+#include "sim/world/wrap.h"
 
 namespace grading {
 namespace {
 
-// A course's table from release 0.18.0 or earlier has these keys.
-void DropRetiredKeys(nlohmann::json* steps) {
+// Only `./lab solution` reads "ours". The other two are keys of a course's table from release 0.18.0.
+void KeepKeysOfLadder(nlohmann::json* steps) {
   for (nlohmann::json& step : *steps) {
     if (!step.is_object()) continue;
-    step.erase("reaches");
-    step.erase("keeps");
+    for (const char* const unused : {"ours", "reaches", "keeps"}) step.erase(unused);
+    for (const char* const optional : {"introduces", "changes"})
+      step.emplace(optional, nlohmann::json::array());
   }
 }
 
@@ -33,7 +35,7 @@ absl::StatusOr<std::vector<PageStep>> ReadSteps(const std::string& root, const s
   if (absl::IsNotFound(text.status())) return std::vector<PageStep>();
   if (!text.ok()) return text.status();
   auto json = labgob::ParseJson(*text);
-  if (json.ok()) DropRetiredKeys(&*json);
+  if (json.ok()) KeepKeysOfLadder(&*json);
   auto steps =
       json.ok() ? labgob::FromJson<std::vector<PageStep>>(*std::move(json)) : json.status();
   if (steps.ok()) return steps;
@@ -49,6 +51,23 @@ std::string RungRow(const Rung& rung) {
     absl::StrAppend(&row, "Not checked: ", StepRange(rung.checked + 1, rung.number - 1), ". ");
   if (rung.is_whole_stage()) return row + "Next: the whole stage, one failure at a time.\n";
   return absl::StrCat(row, "Next: step ", rung.number, " of ", rung.steps, ", ", rung.title, ".\n");
+}
+
+std::string TaskText(const PageStep& step) {
+  // The table's lines are wrapped for the page, so they are joined into list items and paragraphs.
+  std::vector<std::string> paragraphs;
+  for (const std::string& line : step.text) {
+    const bool begins_paragraph = line.empty() || line.starts_with("- ");
+    if (begins_paragraph || paragraphs.empty()) paragraphs.emplace_back();
+    absl::StrAppend(&paragraphs.back(), line, " ");
+  }
+  std::string text;
+  for (const std::string& paragraph : paragraphs) {
+    text += paragraph.starts_with("- ")
+                ? sim::Wrapped(paragraph.substr(2), "    ").replace(0, 4, "  - ")
+                : sim::Wrapped(paragraph, "  ");
+  }
+  return text;
 }
 
 }  // namespace grading

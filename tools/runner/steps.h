@@ -20,8 +20,12 @@ struct PageStep {
   std::vector<std::string> text;  // the lines of its item on the page
   // The tests that check the step, simplest first. They fail without it, and need no later step.
   std::vector<std::string> passes;
+  // The code that the task is about: functions such as "Raft::Lead", or files such as "raft/commit.cc".
+  // A table may leave both lists out.
+  std::vector<std::string> introduces = {};  // as the skeleton has left it, until this step
+  std::vector<std::string> changes = {};
 };
-BOOST_DESCRIBE_STRUCT(PageStep, (), (title, text, passes))
+BOOST_DESCRIBE_STRUCT(PageStep, (), (title, text, passes, introduces, changes))
 
 // Empty if the tree has no steps for the stage.
 absl::StatusOr<std::vector<PageStep>> ReadSteps(const std::string& root, const std::string& stage);
@@ -41,6 +45,9 @@ BOOST_DESCRIBE_STRUCT(Rung, (), (stage, number, steps, checked, title))
 // The progress of a solution that fails on this rung. It never says that a step works, because a few
 // checks cannot show that.
 std::string RungRow(const Rung& rung);
+
+// The step's text for a terminal.
+std::string TaskText(const PageStep& step);
 
 }  // namespace grading
 

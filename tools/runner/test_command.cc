@@ -106,12 +106,16 @@ class TestPass {
     } else {
       RunSelectedTests();
     }
+    if (ladder_.has_value() && was_interrupted_early()) {
+      Print("The test was interrupted before it had a result.\n");
+      return ExitCodeOf(outcome_.results);
+    }
     Evaluate();
     CheckAt(CheckTime::kBeforeResults);
     if (must_repeat()) return std::nullopt;
 
     RememberRuns();
-    RememberMistakes();
+    if (!was_interrupted_early()) RememberMistakes();
     const TestOutput output = {options_, site_, catalog_, costs_, campaign_, outcome_};
     output.PrintResults();
     CheckAt(CheckTime::kAfterResults);
@@ -132,6 +136,11 @@ class TestPass {
  private:
   bool checks_grader() const { return check_time_ != CheckTime::kNever && !options_.isolated; }
   bool must_repeat() const { return check_.differs() || has_dropped_assertions_; }
+
+  // Such a pass has nothing that could replace the last report.
+  bool was_interrupted_early() const {
+    return outcome_.results.interrupted_by != 0 && outcome_.results.failed_tests() == 0;
+  }
 
   absl::Status Plan() {
     ASSIGN_OR_RETURN(campaign_, MakeCampaign("test", options_, kDefaultSeeds));
@@ -213,6 +222,7 @@ class TestPass {
     campaign_ = std::move(step->repeat);
     check_.Note(answered.first, answered.second);
     outcome_.rung = step->rung;
+    failing_step_ = step->step;
     // A crash names its own line, so it needs no further lead.
     const bool has_crashed = outcome_.results.tests.front().Count(Verdict::kCrash) > 0;
     if (step->rung.checked == 0 && !has_crashed)
@@ -227,8 +237,11 @@ class TestPass {
     std::vector<Test> order = SimplestFirst(catalog_.RunnableTests(), costs_);
     order.insert(order.begin(), catalog_.step_checks.begin(), catalog_.step_checks.end());
     outcome_.causes = OrderedCauses(outcome_.results, outcome_.scores, order);
-    if (const Run* const shown = outcome_.shown())
-      CompleteReport(campaign_, site_, const_cast<Run*>(shown));  // it is in our results
+    Run* const shown = const_cast<Run*>(outcome_.shown());  // it is in our results
+    if (shown == nullptr) return;
+    const std::vector<std::string> wrong_write = CompleteReport(campaign_, site_, shown);
+    if (failing_step_.has_value())
+      outcome_.advice = AdviceFor(*failing_step_, *shown, wrong_write, site_, catalog_);
   }
 
   // A failing rung shows no points, so it only needs to know that the grader sees its failure, too.
@@ -298,6 +311,7 @@ class TestPass {
   std::vector<UsualCost> costs_;
   Campaign campaign_;
   std::optional<Ladder> ladder_;
+  std::optional<PageStep> failing_step_;
   std::map<std::string, Isolation> isolations_;  // by program
   GraderCheck check_;
   bool has_dropped_assertions_ = false;

@@ -74,13 +74,19 @@ Results WithoutStepChecks(Results results, const Catalog& catalog) {
   return results;
 }
 
-// An unwritten step fails its check, too, and that is no mistake.
+// An unfinished step fails its check, too, and that is no mistake.
 std::string TitleOnRung(const Rung& rung, const Cause& cause) {
   if (rung.is_whole_stage()) return "Fix this first: " + cause.name();
   if (cause.first().verdict == Verdict::kCrash)
     return absl::StrCat("Your code crashes in a check of step ", rung.number);
-  return absl::StrCat("If you have already written step ", rung.number,
-                      ", fix this: ", cause.name());
+  return absl::StrCat("A check of step ", rung.number, " fails: ", cause.name());
+}
+
+// Without evidence in a line of code, the mistake may be in this step or in any other.
+std::string TaskOnStep(const Rung& rung, const StepAdvice& advice) {
+  if (!advice.task.empty()) return absl::StrCat("write step ", rung.number);
+  if (!advice.other_code.empty()) return "look at " + advice.other_code;
+  return absl::StrCat("finish step ", rung.number, " or fix the failure");
 }
 
 std::string EarlierRungRow(const std::optional<Rung>& rung) {
@@ -153,6 +159,7 @@ void TestOutput::PrintEnd() const {
 }
 
 std::string TestOutput::LastScreen() const {
+  if (!outcome.advice.task.empty()) return TaskScreen();
   int64_t rows = HasShortOutput(options) ? TerminalRows() - kRowsAfterScreen : kRowsAfterTable;
   if (NeedsSanitizer(outcome.results, outcome.shown())) rows -= kSanitizerRows;
   return ScreenText({.results = outcome.results,
@@ -165,6 +172,16 @@ std::string TestOutput::LastScreen() const {
                      .title = outcome.rung.has_value()
                                   ? TitleOnRung(*outcome.rung, outcome.causes.front())
                                   : ""});
+}
+
+std::string TestOutput::TaskScreen() const {
+  const Run& run = *outcome.shown();
+  const std::string failure =
+      absl::StrCat("Not written yet, so ", run.test, " fails: ", FirstSentence(run.message).first);
+  return Fitted(PlainText(absl::StrCat(ProgressRows(), "==== Your task: step ",
+                                       outcome.rung->number, " ====\n", outcome.advice.task, "\n",
+                                       failure, "\nWhole report: ", tests::LabCommand(),
+                                       " report\n", RetestRows(), TiesText(campaign, site))));
 }
 
 std::string TestOutput::ProgressRows() const {
@@ -189,7 +206,7 @@ std::string TestOutput::RetestRows() const {
     const Rung& rung = *outcome.rung;
     name = rung.stage;
     if (!rung.is_whole_stage()) {
-      task = absl::StrCat("write or fix step ", rung.number);
+      task = TaskOnStep(rung, outcome.advice);
       rows = absl::StrCat("The step's instructions: ./lab read ", name, "    ");
     }
     absl::StrAppend(&rows, "All tests, with points: ", lab, " test ", name, " --all\n");

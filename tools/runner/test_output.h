@@ -13,6 +13,7 @@
 #include <vector>
 
 #include "runner/campaign.h"
+#include "runner/step_advice.h"
 #include "runner/steps.h"
 
 namespace grading {
@@ -25,6 +26,7 @@ struct TestOutcome {
   Results results;
   std::optional<Rung> rung;          // where a climb has stopped
   std::optional<Rung> earlier_rung;  // a step of an earlier stage that fails, too
+  StepAdvice advice;                 // if `rung` is a step
   bool was_cut_short = false;
   bool has_flood = false;
   std::vector<Stage> whole;         // the stages of which all tests have run to their end
@@ -56,6 +58,7 @@ struct TestOutput {
 
  private:
   std::string LastScreen() const;
+  std::string TaskScreen() const;
   std::string ProgressRows() const;
   std::string RetestRows() const;
   std::string LongText() const;

@@ -39,25 +39,6 @@ size_t BehindToken(std::string_view text, size_t from) {
   return Behind(text, absl::StrCat(")", fence.substr(0, fence.find('(')), "\""), end);
 }
 
-struct NumberedToken {
-  std::string_view text;
-  int line = 0;
-};
-
-// Unlike TokensOf(), this keeps the tokens of a preprocessor line apart.
-std::vector<NumberedToken> NumberedTokensOf(std::string_view text) {
-  std::vector<NumberedToken> tokens;
-  int line = 1;
-  for (size_t at = 0, end = 0; at < text.size(); at = end) {
-    end = BehindToken(text, at);
-    const std::string_view token = text.substr(at, end - at);
-    const bool is_comment = token.starts_with("//") || token.starts_with("/*");
-    if (!is_comment && !absl::ascii_isspace(token[0])) tokens.push_back({token, line});
-    line += static_cast<int>(std::ranges::count(token, '\n'));
-  }
-  return tokens;
-}
-
 // The assertions of Abseil and Boost follow NDEBUG, too.
 bool IsAssertionMacro(std::string_view word) {
   return word == "assert" || word.starts_with("DCHECK") || word.starts_with("ABSL_DCHECK") ||
@@ -87,6 +68,19 @@ int EndOfBlock(const std::vector<NumberedToken>& tokens, size_t at) {
 }
 
 }  // namespace
+
+std::vector<NumberedToken> NumberedTokensOf(std::string_view text) {
+  std::vector<NumberedToken> tokens;
+  int line = 1;
+  for (size_t at = 0, end = 0; at < text.size(); at = end) {
+    end = BehindToken(text, at);
+    const std::string_view token = text.substr(at, end - at);
+    const bool is_comment = token.starts_with("//") || token.starts_with("/*");
+    if (!is_comment && !absl::ascii_isspace(token[0])) tokens.push_back({token, line});
+    line += static_cast<int>(std::ranges::count(token, '\n'));
+  }
+  return tokens;
+}
 
 std::string BareCode(std::string_view text) {
   if (text.starts_with("\uFEFF")) text.remove_prefix(3);

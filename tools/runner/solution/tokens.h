@@ -22,6 +22,14 @@ std::string BareCode(std::string_view text);
 std::vector<std::string> TokensOf(std::string_view text);
 bool IsWordLetter(char c);
 
+struct NumberedToken {
+  std::string_view text;
+  int line = 0;
+};
+
+// Unlike TokensOf(), this keeps the tokens of a preprocessor line apart. They point into `text`.
+std::vector<NumberedToken> NumberedTokensOf(std::string_view text);
+
 // Line numbers begin at 1, and both ends are included.
 struct LineRange {
   int first = 0;

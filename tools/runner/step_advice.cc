@@ -1,0 +1,52 @@
+// Part of Raftlab, under the MIT License (see LICENSE).
+
+#include "runner/step_advice.h"
+
+#include <algorithm>
+
+#include "runner/step_code.h"
+#include "runner/system/files.h"
+
+namespace grading {
+namespace {
+
+Texts CurrentFiles(const Site& site, const Catalog& catalog) {
+  Texts files;
+  for (const Lab& lab : catalog.labs) {
+    for (const std::string& path : lab.SolutionPaths(site.root))
+      files[path] = ReadTextFile(site.root + "/" + path).value_or("");
+  }
+  return files;
+}
+
+// A broken table of another stage only costs its part of the advice.
+std::vector<PageStep> StepsOfAllStages(const Site& site, const Catalog& catalog) {
+  std::vector<PageStep> all;
+  for (const Stage& stage : StagesOf(catalog.labs)) {
+    const auto steps = ReadSteps(site.root, stage.name).value_or(std::vector<PageStep>());
+    all.insert(all.end(), steps.begin(), steps.end());
+  }
+  return all;
+}
+
+// No stub crashes, spins or deadlocks, so the student's own code has done that.
+bool HasStopped(const Run& run) {
+  const bool has_misuse = std::ranges::count(run.sections, sim::ReportSection::Kind::kGraveMisuse,
+                                             &sim::ReportSection::kind) > 0;
+  const std::vector stops = {Verdict::kCrash, Verdict::kHang, Verdict::kDeadlock};
+  return has_misuse || !run.places.empty() || std::ranges::count(stops, run.verdict) > 0;
+}
+
+}  // namespace
+
+StepAdvice AdviceFor(const PageStep& step, const Run& failure,
+                     const std::vector<std::string>& wrong_write, const Site& site,
+                     const Catalog& catalog) {
+  const Texts files = CurrentFiles(site, catalog);
+  if (!HasStopped(failure) && IsUntouched(step, files, ReceivedSkeletons(site.root)))
+    return {.task = TaskText(step)};
+  const std::vector<std::string>& evidence = wrong_write.empty() ? failure.places : wrong_write;
+  return {.other_code = CodeOfOtherStep(evidence, step, StepsOfAllStages(site, catalog), files)};
+}
+
+}  // namespace grading

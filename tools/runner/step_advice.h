@@ -1,0 +1,33 @@
+// Part of Raftlab, under the MIT License (see LICENSE).
+//
+// What the last screen tells a student whose climb has stopped at a step.
+//
+// Internal: this header may change in any release.
+
+#ifndef RAFTLAB_RUNNER_STEP_ADVICE_H_
+#define RAFTLAB_RUNNER_STEP_ADVICE_H_
+
+#include <string>
+#include <vector>
+
+#include "runner/catalog.h"
+#include "runner/results/results.h"
+#include "runner/steps.h"
+
+namespace grading {
+
+struct StepAdvice {
+  // Set if the student has not begun the step. It then takes the place of the report.
+  std::string task;
+  // Set if the evidence lies in the code of another step: "Raft::Lead()".
+  std::string other_code;
+};
+
+// `failure` has its complete report. `wrong_write` are the places of the write that caused it, if known.
+StepAdvice AdviceFor(const PageStep& step, const Run& failure,
+                     const std::vector<std::string>& wrong_write, const Site& site,
+                     const Catalog& catalog);
+
+}  // namespace grading
+
+#endif  // RAFTLAB_RUNNER_STEP_ADVICE_H_

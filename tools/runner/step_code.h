@@ -1,0 +1,31 @@
+// Part of Raftlab, under the MIT License (see LICENSE).
+//
+// What the student's current files say about a step: whether they have begun it, and which step a line
+// of code belongs to.
+//
+// Internal: this header may change in any release.
+
+#ifndef RAFTLAB_RUNNER_STEP_CODE_H_
+#define RAFTLAB_RUNNER_STEP_CODE_H_
+
+#include <string>
+#include <vector>
+
+#include "runner/solution/source_tree.h"
+#include "runner/steps.h"
+
+namespace grading {
+
+// True if the step introduces code, and all of that is still the skeleton's. A function that the
+// student has renamed or removed counts as begun.
+bool IsUntouched(const PageStep& step, const Texts& files, const Texts& skeleton);
+
+// `places` are lines such as "raft/log.cc:12", innermost first. The first one that belongs to any of
+// `all_steps` decides, because a helper belongs to its caller. Returns "Raft::Lead()", or the place itself
+// if a step names only its file. Returns "" if that code is part of `step`, too, or if there is none.
+std::string CodeOfOtherStep(const std::vector<std::string>& places, const PageStep& step,
+                            const std::vector<PageStep>& all_steps, const Texts& files);
+
+}  // namespace grading
+
+#endif  // RAFTLAB_RUNNER_STEP_CODE_H_
