@@ -5,6 +5,7 @@ import itertools
 import re
 from collections.abc import Collection
 
+from handout.cxx import words_of
 from handout.files import HEADER_SUFFIXES, Files
 from handout.pieces import Piece, digest_of, pieces_of
 
@@ -23,6 +24,7 @@ class Merge:
         # The skeleton's names come first, so a backup such as raft_old.cc receives nothing.
         self.files = dict(sorted(mine.items(), key=lambda item: item[0] not in skeleton))
         self.notes: list[str] = []
+        self._before = mine
         self._skeleton, self._received, self._only = skeleton, received, only
         self._may_replace = may_replace and only is None
         self._pieces = [piece for path, text in skeleton.items() for piece in pieces_of(path, text)]
@@ -37,6 +39,27 @@ class Merge:
         for header, path in itertools.product(skeleton.keys() - self.files.keys(), self.files):
             if f'#include "{header}"' not in mine.get(path, ""):
                 self.files[path] = re.sub(f'#include "{re.escape(header)}".*\n', "", self.files[path])
+
+    def fits_surely(self) -> bool:
+        """True if the result compiles whenever the student's files do. Otherwise only a compiler can tell.
+
+        The new code compiles with the skeleton. So it fits if the student uses none of its names, and still has the
+        declarations that it uses, unchanged and in their order.
+        """
+        if all(words_of(text) == words_of(self._before.get(path, "")) for path, text in self.files.items()):
+            return True
+        declarations = [piece for piece in self._pieces if piece.found]
+        new = [piece for piece in self._pieces if piece.key not in self._received]
+        their_words = {word for text in self._before.values() for word in words_of(text)}
+        is_taken = any(_short_name(piece) in their_words for piece in new if piece.found and not _is_field(piece))
+        has_changed = any(self._received[piece.key].split()[1] != piece.digest().split()[1]
+                          for piece in declarations if piece.key in self._received)
+        if self.notes or is_taken or has_changed:
+            return False
+        used = {word for piece in new for word in piece.words}
+        needed = [piece for piece in declarations if _is_header(piece.path) and _short_name(piece) in used]
+        theirs = iter([_signature(piece) for path in self._skeleton for piece in pieces_of(path, self.files.get(path, ""))])
+        return all(_signature(piece) in theirs for piece in needed)  # `in` advances the iterator
 
     # ---- The student's side. ----
 
@@ -248,6 +271,18 @@ def _has_all(twin: Piece, piece: Piece) -> bool:
     members = {child.name for child in twin.children}
     return twin.types() == piece.types() and all(child.name in members for child in piece.children
                                                  if child.place()[0] == "public")
+
+
+def _short_name(piece: Piece) -> str:
+    return piece.name.split("::")[-1]
+
+
+def _is_field(piece: Piece) -> bool:
+    return piece.parent is not None and piece.kind == "declaration" and not (piece.found and piece.found.is_function)
+
+
+def _signature(piece: Piece) -> tuple[str, str, str]:
+    return piece.path, piece.name, piece.digest().split()[1]
 
 
 def _is_header(path: str) -> bool:

@@ -32,6 +32,12 @@ def has_tags(text: str) -> bool:
     return any(_TAG.match(comment.text) for comment in cxx.comments_of(text))
 
 
+def without_tags(text: str) -> str:
+    """Keeps the rest of each tag's comment."""
+    text = re.sub(r"^ *// \[\w+\]\n| +// \[\w+\]$", "", text, flags=re.MULTILINE)
+    return re.sub(r"(// (?:-{3,} )?)\[\w+\] ", r"\1", text)
+
+
 def is_mark(line: str) -> bool:
     return bool(_MARK.match(line))
 

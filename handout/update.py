@@ -174,7 +174,10 @@ def _merge_lab(root: Path, framework: Path, lab: str, mine: Files, plan: Plan,
         if path.endswith(CXX_SUFFIXES) and not cxx.is_balanced(text) and not compiles(mine):
             raise Problem(f"the update to {plan.stages[-1]} waits until the brackets in {path} match.")
     first = Merge(mine, skeleton, received, may_replace)
-    if first.files == mine or compiles(first.files) or not compiles(mine):
+    if first.files == mine or first.fits_surely():
+        return first.files, first.notes
+    say(f"compiling your files in {lab}/, to check that the new code fits them.")
+    if compiles(first.files) or not compiles(mine):
         return first.files, first.notes
     # Some code does not fit the student's design. Perhaps the empty stubs do, or at least the interface.
     required = set(digests_of(interface))

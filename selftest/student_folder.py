@@ -13,7 +13,7 @@ from handout.cxx import words_of
 from handout.labs import ROOT, Files, lab_of
 from selftest.shortcuts.shortcut import LABS, finished, read_header_and_edits
 
-CORE = sorted(path.stem for path in ROOT.glob("handout/pages/steps/*.json"))
+CORE = [stage for lab in LABS for stage in lab.core]
 
 
 class StudentFolder:

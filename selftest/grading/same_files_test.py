@@ -22,7 +22,7 @@ from handout.cut import skeleton_of
 from handout.files import HEADER_SUFFIXES, SOURCE_SUFFIXES, write_files
 from handout.labs import lab_in
 from handout.own_files import files_below
-from tools.install.folder.growth import take_over
+from tools.install.folder.earlier_work import take_over
 from tools.install.folder.record import Record
 
 INTAKE_LIST = sys.argv.pop(1)

@@ -136,6 +136,11 @@ class MergeTest(unittest.TestCase):
         self.assertEqual(merge.notes, ['Paste this into Toy::Toy in toy/toy.cc. The skeleton has it after '
                                        '`Handle("Vote", &Toy::Vote);`:\n\n  Handle("Save", &Toy::Save);\n'])
 
+    def test_only_a_changed_design_needs_a_compiler(self):
+        self.assertTrue(self.merge(edited(OLD, "  int mu_;\n", "  int mu_;\n  int votes_;\n")).fits_surely())
+        for change in (("int mu_;", "int lock_;"), ("int mu_;", "long mu_;"), ("return 0; }\n\n}", "return Guide(); }\n\n}")):
+            self.assertFalse(self.merge(edited(OLD, *change)).fits_surely(), change)
+
     def test_a_namesake_is_reported(self):
         merge = self.merge(edited(OLD, "  Toy();\n", "  Toy();\n  void Save();\n"))
         self.assertIn("toy/toy.h has your own Toy::Save", merge.notes[0])

@@ -78,6 +78,20 @@ class FolderTest(course_in_folder.CourseInFolder, evidence.EvidenceInFolder):
         self.assertEqual(contents_of(folder / "raft"), contents_of(self.work / "solution-2D/raft"))
         self.assertEqual(json.loads((folder / "raftlab.json").read_text())["labs"], {"raft": "2D", "kvraft": "3A"})
 
+    def test_a_published_solution_gets_the_same_skeleton_as_a_copy_by_hand(self):
+        self.solve(self.work / "solution-2A", "2A")
+        by_hand = self.start("2A")
+        self.solve(by_hand, "2A")
+        self.assertNotIn("compiling", self.raftlab(by_hand, "next"))
+        folder = self.start("2B", "--from", "solution-2A")
+        self.assertIn("AdvanceCommitIndex", (folder / "raft/commit.cc").read_text())
+        self.assertEqual(contents_of(folder / "raft"), contents_of(by_hand / "raft"))
+
+    def test_the_students_package_has_no_solution_to_show(self):
+        self.raftlab(self.start("2A"), "solution", code=2, says="this installation has no solutions")
+        self.raftlab(self.work, "start", "2B", "ours", "--our-solutions", code=2, says="has no solutions")
+        self.assertFalse((self.work / "ours").exists())
+
     def test_from_keeps_subfolders_and_names_what_it_leaves(self):
         first = self.start("2A")
         mine = {"raft/util/quorum.hh": "int Quorum();\n", "raft/util/quorum.cxx": "int Quorum() { return 2; }\n",
@@ -150,6 +164,10 @@ class FolderTest(course_in_folder.CourseInFolder, evidence.EvidenceInFolder):
         course["stages"].append(course["stages"][0] | {"name": "PA"})
         (self.work / "course.json").write_text(json.dumps(course))
         self.raftlab(folder, "next", "--course", "../course.json", says="The current stage is PA")
+        self.raftlab(folder, "solution", code=2, says="follows a course")
+        course["stages"] += [course["stages"][0] | {"name": name} for name in ("PB", "MA")]
+        (self.work / "course.json").write_text(json.dumps(course))
+        self.raftlab(folder, "next", "MA", "--course", "../course.json", says="passes over your course's PB")
 
     def test_a_stage_that_the_folder_lacks_is_named(self):
         folder = self.start("2A")

@@ -10,7 +10,7 @@ import subprocess
 import unittest
 from pathlib import Path
 
-from installed import InstalledCase
+from installed import InstalledCase, contents_of
 
 from handout.labs import ROOT
 
@@ -44,7 +44,8 @@ class LearnerTest(InstalledCase):
                          {(self.folder / "kvserver/server.cc", "2")})
 
     def test_from_the_skeleton_to_the_next_stage(self):
-        self.assertIn("1A: Next: step 1 of", self.run_in_terminal(self.folder, "./lab", "test", code=1))
+        self.assertRegex(self.run_in_terminal(self.folder, "./lab", "test", code=1),
+                         r"(?s)1A: Next: step 1 of.*add a table.*Next: write step 1")
         self.lab("status", says="at step 1 of")
         self.lab("test", "--seeds", "1", code=1, says="1A: 0.0 of 100.0")
         self.lab("replay", code=1, says="seed 1")
@@ -105,6 +106,30 @@ class LearnerTest(InstalledCase):
         self.assertIn(line, (ROOT / "kvserver/server.cc").read_text())
         self.assertEqual(self.run_in(self.folder, "sh", "-c", f"grep -RIlsF --exclude-dir=.folder '{line}' . | cat"), "")
         self.assertIn("given/sim/sim.h", self.run_in(self.folder, "sh", "-c", "grep -RIlsF --exclude-dir=.folder SleepFor . | cat"))
+
+    def test_a_crash_in_the_code_of_another_step_names_its_function(self):
+        self.solve(self.folder, "1A")
+        self.lab("next")
+        server = self.folder / "kvserver/server.cc"
+        server.write_text(re.sub(r"(Server::Put\(.*\{)", r"\1 std::string().at(1);", server.read_text()))
+        screen = self.run_in_terminal(self.folder, "./lab", "test", code=1)
+        self.assertIn("Next: look at Server::Put(), then run ./lab test 1B", screen)
+
+    def test_solution_shows_one_step_and_changes_nothing(self):
+        before = contents_of(self.folder)
+        self.assertIn("Clerk::Get", self.lab("solution", says="1A, step 1 of 2"))
+        self.assertNotIn("Clerk::Get", self.lab("solution", "2", says="entries_[args.key] ="))
+        self.assertNotIn("RetryPut", self.lab("solution", "1a", says="Clerk::Put"))
+        self.lab("solution", "1A", "3", code=2, says="it has steps 1 to 2")
+        self.assertEqual(contents_of(self.folder), before)
+
+    def test_a_learner_goes_on_from_our_earlier_stages(self):
+        folder = self.work / "from ours"
+        said = self.run_in(self.work, ROOT / "lab", "start", "2B", folder, "--our-solutions")
+        self.assertNotIn("compiling", said)
+        self.assertIn("voted_for = me_", (folder / "raft/election.cc").read_text())
+        self.assertIn("Your code here (2B)", (folder / "raft/commit.cc").read_text())
+        self.run_in(self.work, ROOT / "lab", "start", "2B", "from the clone", "--from", ROOT, says="--our-solutions")
 
     def test_the_page_has_its_figures(self):
         self.environment["BROWSER"] = "true"

@@ -27,8 +27,11 @@ def start(call: Call) -> None:
         growth.list_stages(_course_of(call))
         return
     folder = Path(call.line.value("FOLDER") or f"my-{stage}")
+    takes_ours = "--our-solutions" in call.line.values
+    if takes_ours and "--from" in call.line.values:
+        raise Problem("--from and --our-solutions both supply the earlier stages, so give only one of them.")
     _make_resumable()
-    growth.start(stage, folder, skeleton or None, _course_of(call), call.line.path("--from"))
+    growth.start(stage, folder, skeleton or None, _course_of(call), call.line.path("--from"), takes_ours)
     if CLONE and all(stream.isatty() for stream in (sys.stdin, sys.stdout, sys.stderr)):
         _begin_first_build(CLONE, folder.resolve())
 

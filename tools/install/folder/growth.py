@@ -14,24 +14,22 @@ from pathlib import Path
 
 from tools.install.folder.course_news import advice_on, news_between
 from tools.install.folder.course_source import Followed, is_address, old_and_new, stored_in, taking, write_course
+from tools.install.folder.earlier_work import MOST_NAMES, labs_below, take_ours, take_over
 from tools.install.folder.electives import note_on_electives
 from tools.install.folder.record import (CLONE, IS_PORTABLE, RAFTLAB, RAFTLAB_OUTSIDE, RECORD, Record,
                                          check_version, installed_version, read_record)
+from tools.install.folder.solutions import IN_A_COURSE
 from tools.install.folder.view import COURSE, HERE, refresh, view_of
 from handout.assignments import assignments_in, printable
 from handout.course.published import Published
 from handout.cut import skeleton_of
-from handout.files import MANIFEST, Files, is_folder_guide, read_text, write_files
-from handout.labs import Lab, lab_of, labs_until, load_labs, stages_of
-from handout.own_files import files_below
-from handout.own_tests import OwnTests
-from handout.pieces import digests_of
+from handout.files import Files, read_text, write_files
+from handout.labs import Lab, lab_of, load_labs, stages_of
 from handout.problem import Problem, fitted, say
-from handout.update import RECEIPT, Plan, Receipt, merge_skeletons
+from handout.update import Plan, Receipt, merge_skeletons
 from tools.launcher.progress import PROGRESS
 from tools.launcher.workspace import PAGES
 
-_MOST_NAMES = 20  # of files in one sentence
 _CONTAINER = ".devcontainer.json"
 _TASKS = ".vscode/tasks.json"
 _SEARCH_IN_PATH = "command -v raftlab"  # a line of files/lab begins so
@@ -53,7 +51,8 @@ def list_stages(followed: Followed | None) -> None:
     _tell(f"\nBegin with a stage and a new folder, as in: {RAFTLAB_OUTSIDE} start {first} my-work{option}")
 
 
-def start(stage: str, folder: Path, skeleton: str | None, followed: Followed | None, earlier: Path | None) -> None:
+def start(stage: str, folder: Path, skeleton: str | None, followed: Followed | None, earlier: Path | None,
+          takes_ours: bool = False) -> None:
     if (folder / RECORD).exists():
         raise Problem(f"{folder} is already a Raftlab folder. There, `{RAFTLAB} next` adds the next stage.")
     if earlier and followed is None:
@@ -63,7 +62,9 @@ def start(stage: str, folder: Path, skeleton: str | None, followed: Followed | N
     if course and skeleton and skeleton != course.skeleton:
         raise Problem(f"your course uses the {course.skeleton} skeleton, so leave out --skeleton.")
     record = Record(installed_version(), stage, skeleton or (course.skeleton if course else "guided"))
-    files = take_over(earlier, lab, stage, record) if earlier else {}
+    if takes_ours and (course or stored_in(folder)):
+        raise Problem(IN_A_COURSE)
+    files = take_over(earlier, lab, stage, record) if earlier else take_ours(lab, stage, record) if takes_ours else {}
     _check_labs_below(lab, stage, record, f"{RAFTLAB_OUTSIDE} start {stage} {shlex.quote(str(folder))}", course)
     is_fresh = lab.folder not in record.labs
     if is_fresh:
@@ -94,6 +95,7 @@ def add_next(folder: Path, stage: str | None, named: Followed | None, earlier: P
         stage = stage or _stage_after(record.stage, course)
         if stage is None and not (news and earlier is None):
             raise Problem(_no_next_stage(record.stage, new))
+        skipped = _skipped_on_the_way(stage, record, course) if stage else []
         with _following(folder, view, record, new):
             changed = _add_stage(stage, folder, view, record, course, earlier) if stage else []
     _tell(news, end="")
@@ -102,6 +104,8 @@ def add_next(folder: Path, stage: str | None, named: Followed | None, earlier: P
         return
     _tell(f"The current stage is {stage}. " + (f"It has added code to {', '.join(changed)}." if changed else
                                                "None of your files has changed."))
+    if skipped:
+        _tell(f"This passes over your course's {', '.join(skipped)}. `{RAFTLAB} next {skipped[0]}` goes back to it.")
     _tell(f"{_about_assignment(stage, course)}\n{_first_steps(stage)}")
 
 
@@ -150,7 +154,7 @@ def _add_stage(stage: str, folder: Path, view: Path, record: Record, course: Pub
 
 def _about_course(course: Published) -> str:
     pages = [Path(path).stem for path in course.files if re.fullmatch(r"handout/pages/[^/]*\.md", path)]
-    hint = f" `{RAFTLAB} read PAGE` opens its pages: {' '.join(pages[:_MOST_NAMES])}." if pages else ""
+    hint = f" `{RAFTLAB} read PAGE` opens its pages: {' '.join(pages[:MOST_NAMES])}." if pages else ""
     if any(path.startswith("tests/") for path in course.files):
         hint += "\nThe course's own tests are code that runs on your machine, so follow only a course that you trust."
     return f"It follows the course {printable(course.name)}.{hint}\n{advice_on(course)}"
@@ -186,6 +190,16 @@ def _stage_after(stage: str, course: Published | None) -> str | None:
     return next(iter(stages[stages.index(stage) + 1:]), None)
 
 
+def _skipped_on_the_way(stage: str, record: Record, course: Published | None) -> list[str]:
+    """Returns the course's stages between the current one and this one, unless the folder has received them."""
+    if course is None or not {record.stage, stage} <= set(course.stages):
+        return []
+    between = course.stages[course.stages.index(record.stage) + 1:course.stages.index(stage)]
+    received = [name for lab in load_labs() if lab.folder in record.labs
+                for name in lab.stages[:lab.stages.index(record.labs[lab.folder]) + 1]]
+    return [name for name in between if name not in received]
+
+
 def _no_next_stage(stage: str, followed: Followed | None) -> str:
     if followed is None:
         return f"{stage} is the last stage."
@@ -195,15 +209,9 @@ def _no_next_stage(stage: str, followed: Followed | None) -> str:
             f"`{RAFTLAB} next --course NEW_FILE`.")
 
 
-def _labs_below(lab: Lab, stage: str) -> list[Lab]:
-    """Returns the labs whose solutions the stage needs."""
-    needed = set(lab.builds_on) - set(lab.given_only)
-    return [below for below, _ in labs_until(stage, load_labs()) if below.folder in needed]
-
-
 def _check_labs_below(lab: Lab, stage: str, record: Record, command: str, course: Published | None) -> None:
     stages = lab.stages[:lab.stages.index(stage) + 1]
-    for below in _labs_below(lab, stage):
+    for below in labs_below(lab, stage):
         needs = [name for name in below.stages if any(name in lab.needs.get(each, []) for each in stages)]
         needed, title = (needs or below.stages[:1])[-1], below.title()
         if below.folder not in record.labs:
@@ -222,61 +230,6 @@ def _with_our_solution(command: str) -> str:
     if CLONE:
         return f"{command} --from {shlex.quote(str(CLONE))}"
     return f'with the package raftlab-staff, {command} --from "$(raftlab source)"'
-
-
-def take_over(earlier: Path, lab: Lab, stage: str, record: Record) -> Files:
-    """Returns the files of the needed labs in another folder, and notes their stages in the record."""
-    if not earlier.is_dir():
-        raise Problem(f"--from {earlier} is not a folder. If it is an archive, unpack it first.")
-    is_checkout = (earlier / "handout/skeletons").is_dir()  # its solution of the lab itself would spoil the task
-    wanted = [each for each in [*_labs_below(lab, stage), lab]
-              if each.folder not in record.labs and not (is_checkout and each == lab)]
-    files: Files = {}
-    for each in wanted:
-        is_the_lab = earlier.resolve().name == each.folder and not (earlier / each.folder).is_dir()
-        top = earlier.resolve().parent if is_the_lab else earlier
-        found = {path: read_text(top / path) for path in each.own_files(top)}
-        if found:
-            _note_received(earlier, each, found, record)
-            files |= found | _own_tests_in(earlier, each)
-            own = [path.removeprefix(f"{each.folder}/") for path in found]
-            _name_the_rest(top / each.folder, [*own, *each.given, "lab.json"])
-    if not files:
-        say(f"--from {earlier} has no code that {stage} needs, so nothing was copied.")
-    return files
-
-
-def _own_tests_in(earlier: Path, lab: Lab) -> Files:
-    """Returns the student's files in tests/, except those in the folders of other labs."""
-    if not (earlier / RECORD).exists() and not (earlier / MANIFEST).exists():
-        return {}
-    others = [earlier / "tests" / other.folder for other in load_labs() if other.folder != lab.folder]
-    return {str(path.relative_to(earlier)): read_text(path) for path in OwnTests(earlier).all_files()
-            if not any(map(path.is_relative_to, others))}
-
-
-def _name_the_rest(place: Path, copied: list[str]) -> None:
-    rest = sorted(path for path in files_below(place) if path not in copied and not is_folder_guide(place / path))
-    if rest:
-        names = ", ".join(rest[:_MOST_NAMES])
-        more = f" and {len(rest) - _MOST_NAMES} more" if len(rest) > _MOST_NAMES else ""
-        say(f"these files of {place} are not part of a solution, and were not copied: {names}{more}.")
-
-
-def _note_received(earlier: Path, lab: Lab, files: Files, record: Record) -> None:
-    """Code without a record counts as a solution of the last stage that has brought one of its files."""
-    stage = max((lab.edited[path] for path in files if path in lab.edited), key=lab.stages.index, default=lab.stages[0])
-    receipt = Receipt(digests=digests_of(skeleton_of(lab, stage, bare=True)))
-    if (earlier / RECORD).exists() and lab.folder in (other := read_record(earlier)).labs:
-        check_version(other, may_be_older=True)
-        stage, receipt = other.labs[lab.folder], Receipt(kinds=other.kinds, digests=other.digests)
-    elif (earlier / RECEIPT).exists():
-        receipt = Receipt.read(earlier)
-        stage = receipt.stage if receipt.stage in lab.stages else lab.stages[-1]
-    record.labs[lab.folder] = stage
-    record.digests |= receipt.digests
-    if lab.folder in receipt.kinds:
-        record.kinds[lab.folder] = receipt.kinds[lab.folder]
 
 
 def _create(folder: Path, files: Files) -> None:

@@ -15,6 +15,7 @@ RECORD = "raftlab.json"
 SCHEMA = "raftlab-folder-1"
 CLONE = (ROOT / ".clone").resolve() if (ROOT / ".clone").exists() else None  # see ../clone/__main__.py
 PROGRAMS = ROOT.parent.parent / "lib/raftlab/programs"
+STAFF_PACKAGE = ROOT.parent.parent / "lib/raftlab-staff"  # parents[1] fails for a clone in /
 IS_PORTABLE = (ROOT.parent.parent / "libexec/raftlab").is_dir()  # see ../portable/
 # The command in messages, inside a student's folder and outside of it. The portable archive is usually not in PATH.
 RAFTLAB = "./lab" if CLONE or IS_PORTABLE else "raftlab"

@@ -24,7 +24,7 @@ _LONG_AGO = "946684800 +0000"
 
 
 def run_in_source(staff: Path, workspace: Workspace, line: CommandLine) -> NoReturn:
-    source = _source_of(staff)
+    source = source_of(staff)
     # A package without exercises was made with LAB_NO_PRACTICE, so its releases have none either.
     if not (staff / "practice").is_dir():
         os.environ["LAB_NO_PRACTICE"] = "1"
@@ -32,7 +32,7 @@ def run_in_source(staff: Path, workspace: Workspace, line: CommandLine) -> NoRet
     become(["bash", source / "lab", *typed_words(workspace, line)])
 
 
-def _source_of(staff: Path) -> Path:
+def source_of(staff: Path) -> Path:
     """Each installation has its own copy."""
     name = hashlib.sha256(bytes(staff) + b"\n" + (staff / "digest").read_bytes()).hexdigest()[:8]
     source = user_cache() / f"source-{installed_version()}-{name}"

@@ -14,8 +14,8 @@ from handout.labs import ROOT, lab_of, load_labs
 from handout.own_tests import OwnTests
 from handout.problem import Fault, Problem
 from tools.install.folder.electives import note_on_electives
-from tools.install.folder.record import (CLONE, IS_PORTABLE, PROGRAMS, RAFTLAB, RAFTLAB_OUTSIDE, RECORD, Record,
-                                         check_version, read_record)
+from tools.install.folder.record import (CLONE, IS_PORTABLE, PROGRAMS, RAFTLAB, RAFTLAB_OUTSIDE, RECORD,
+                                         STAFF_PACKAGE, Record, check_version, read_record)
 from tools.install.folder.view import course_in, refresh, view_of, warn_of_unused_files
 from tools.launcher import scenarios
 from tools.launcher.call import Call
@@ -27,8 +27,6 @@ from tools.launcher.processes import run_in_foreground
 from tools.launcher.table import DEVELOPER, LEARNER, STAFF, STUDENT
 from tools.launcher.workspace import RELEASE, Kind, Workspace
 
-_STAFF_PACKAGE = ROOT.parent.parent / "lib/raftlab-staff"  # parents[1] fails for a clone in /
-
 
 def open_package() -> Workspace:
     """Until a command enters a folder, the package's own files are the root."""
@@ -36,7 +34,7 @@ def open_package() -> Workspace:
         os.environ["PATH"] = f"{(ROOT / '.tools').resolve()}{os.pathsep}{os.environ.get('PATH', '')}"
     elif CLONE is None:
         leave_conda()
-    audiences = [LEARNER, STUDENT, *([STAFF] if _STAFF_PACKAGE.is_dir() else [])]
+    audiences = [LEARNER, STUDENT, *([STAFF] if STAFF_PACKAGE.is_dir() else [])]
     return Workspace(Kind.CLONE if CLONE else Kind.PACKAGE, framework=ROOT, root=ROOT, work=_find_folder(),
                      audiences=audiences, delegates={STAFF: _to_staff, DEVELOPER: _refuse_development},
                      launcher=RAFTLAB, installer=CLONE, ready=PROGRAMS, installation=_installation(), enter=_enter,
@@ -167,7 +165,7 @@ def _to_staff(workspace: Workspace, line: CommandLine) -> NoReturn:
                       f"it comes with {home}.")
     from tools.install.folder.staff import run_in_source  # no student's command needs this module
 
-    run_in_source(_STAFF_PACKAGE, workspace, line)
+    run_in_source(STAFF_PACKAGE, workspace, line)
 
 
 def _refuse_development(workspace: Workspace, line: CommandLine) -> NoReturn:
