@@ -1,17 +1,19 @@
 #!/usr/bin/env python3
 # Part of Raftlab, under the MIT License (see LICENSE).
-"""Runs the checks of each core stage's steps on unfinished solutions, and on correct ones of other designs.
+"""Runs the checks of each stage's steps on unfinished solutions, and on correct ones of other designs.
 
-  next_step_test.py [STAGE...] [--only steps|designs] [--seeds N] [--draws N] [--fit]
+  next_step_test.py [STAGE...] [--only steps|omissions|designs] [--seeds N] [--draws N] [--fit]
 
-A solution that ends with step k must pass the checks through step k, and fail one of step k + 1. Each variant and each
-drawn design must pass them all. The ablations leave the steps out. If an ablation fakes its step, unwritten/ has an
-edit that only omits the step. Build the targets LAB_server and LAB_tests_loaded first.
+A solution that ends with step k must pass the checks through step k, and fail one of step k + 1. The ablations leave the
+steps out. If an ablation fakes its step, unwritten/ has an edit that only omits the step. If that solution also omits
+one demand of step k (omissions/), it must stop at step k. Each variant and each drawn design must pass all checks.
+Build the targets LAB_server and LAB_tests_loaded first.
 """
 
 import argparse
 import json
 import os
+import re
 import sys
 from pathlib import Path
 from unittest import mock
@@ -23,7 +25,8 @@ from handout.cut import skeleton_of  # noqa: E402
 from handout.labs import ROOT, lab_of  # noqa: E402
 from selftest.counted import at_least  # noqa: E402
 from selftest.loaded_solution import tester_of  # noqa: E402
-from selftest.shortcuts.shortcut import HERE, LABS, all_ablations, finished, read_header_and_edits  # noqa: E402
+from selftest.shortcuts.shortcut import (HERE, LABS, all_ablations, finished, header_and_edits,  # noqa: E402
+                                         read_header_and_edits)
 
 STEPS = {path.stem: json.loads(path.read_text(encoding="utf-8"))
          for path in sorted(ROOT.glob("handout/pages/steps/*.json"))}
@@ -50,6 +53,17 @@ def versions_of(stage):
     return [before_first_step(stage), *versions]
 
 
+def omissions_of(stage):
+    """Yields the step, the name and the files of each omission."""
+    versions = versions_of(stage)
+    for text in re.split(r"\n(?=Step: )", (HERE / f"omissions/{stage}.txt").read_text()):
+        step = int(text.split()[1])
+        numbers = re.search(r"(?m)^Known bugs: (.*)", text)
+        bugs = [next(ROOT.glob(f"tests/*/known_bugs/{number}_*.bug")) for number in numbers[1].split()] if numbers else []
+        for header, edits in map(header_and_edits, [bug.read_text() for bug in bugs] or [text]):
+            yield step, f"{header.get('Number', 'without')} ({header['Title']})", apply_edits(versions[step], edits)
+
+
 def failures_of(tester, check, seeds):
     """Judges as `./lab test` does on a step: an excused rule or a skip is no failure."""
     jobs = [{"id": seed, "test": check, "seed": seed, "strategy": "mix", "log": False, "stop_at": "outcome"}
@@ -59,6 +73,14 @@ def failures_of(tester, check, seeds):
         assert end["verdict"] != "framework-fault", end["message"]
         if end["verdict"] not in ("pass", "skip") and not end["is_excused"]:
             yield f"{check}, seed {answer['id']}: {end['message']}"
+
+
+def side_findings_of(tester, check):
+    """Returns what `./lab test CHECK` would report although the check passes."""
+    job = {"id": 1, "test": check, "seed": 1, "strategy": "mix", "log": False, "stop_at": "outcome", "finds_races": True}
+    [answer] = tester.ask("--worker", "--jobs", "1", lines=[job])
+    runs = [answer["run"], *answer["run"]["behind"]]
+    return [f"{run['rule']['id']}: {run['message']}" for run in runs if run["is_excused"]] + runs[0]["warnings"]
 
 
 def climb(tester, stage, seeds):
@@ -79,7 +101,19 @@ def stops_after(expected, name, tester, stage, seeds):
 
 def try_steps(stage, seeds):
     for written, files in enumerate(versions_of(stage)):
-        yield stops_after(written, f"{written} written", tester_of(lab_of(stage, LABS), stage, files), stage, seeds)
+        tester = tester_of(lab_of(stage, LABS), stage, files)
+        yield stops_after(written, f"{written} written", tester, stage, seeds)
+        # A graded test also judges the rules of later steps.
+        own_checks = [name for step in STEPS[stage][:written] for name in step["passes"] if name.startswith("Step")]
+        for check in own_checks:
+            for finding in side_findings_of(tester, check):
+                print(f"WRONG, an unwritten step causes a finding in {check}: {finding}", flush=True)
+                yield False
+
+
+def try_omissions(stage, seeds):
+    for step, name, files in at_least(1, omissions_of(stage)):
+        yield stops_after(step - 1, name, tester_of(lab_of(stage, LABS), stage, files), stage, seeds)
 
 
 def try_designs(stage, seeds, draws):
@@ -96,7 +130,7 @@ def try_designs(stage, seeds, draws):
 def main():
     parser = argparse.ArgumentParser()
     parser.add_argument("stages", nargs="*", default=list(STEPS))
-    parser.add_argument("--only", choices=["steps", "designs"])
+    parser.add_argument("--only", choices=["steps", "omissions", "designs"])
     parser.add_argument("--seeds", type=int, default=2, help="for each check; `./lab test` uses 2")
     parser.add_argument("--draws", type=int, default=10, help="of each seeded solution, besides its default")
     parser.add_argument("--fit", action="store_true", help="only check that the edits fit")
@@ -104,11 +138,13 @@ def main():
     results = []
     for stage in at_least(1, options.stages):
         if options.fit:
-            versions_of(stage)  # raises an exception if an edit does not fit
+            at_least(1, omissions_of(stage))  # raises an exception if an edit does not fit
             continue
-        if options.only != "designs":
+        if options.only in (None, "steps"):
             results += try_steps(stage, options.seeds)
-        if options.only != "steps":
+        if options.only in (None, "omissions"):
+            results += try_omissions(stage, options.seeds)
+        if options.only in (None, "designs"):
             results += try_designs(stage, options.seeds, options.draws)
     return 0 if all(results) else 1
 

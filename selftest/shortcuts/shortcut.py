@@ -24,7 +24,7 @@ class Ablation:
 
     name: str
     stage: str
-    step: int | None  # counts from 1, as on the page; an elective has no steps
+    step: int | None  # counts from 1, as on the page, if the stage has steps
     is_main_task: bool
     edits: list[Edit]
 
@@ -46,12 +46,15 @@ def finished(stage: str, handed_in_for: str) -> Files:
     return skeleton_of(lab, handed_in_for) | solution_of(lab, stage)
 
 
-def read_header_and_edits(path: Path) -> tuple[dict[str, str], list[Edit]]:
-    text = path.read_text(encoding="utf-8")
+def header_and_edits(text: str) -> tuple[dict[str, str], list[Edit]]:
     first_edit = FIRST_LINE.search(text)
-    assert first_edit, f"{path.name} has no edit"
+    assert first_edit, f"there is no edit in:\n{text}"
     header = dict(re.findall(r"^([A-Z][a-z ]+): (.*)$", text[:first_edit.start()], re.MULTILINE))
     return header, parse_edits(text[first_edit.start():])
+
+
+def read_header_and_edits(path: Path) -> tuple[dict[str, str], list[Edit]]:
+    return header_and_edits(path.read_text(encoding="utf-8"))
 
 
 def all_ablations() -> list[Ablation]:
