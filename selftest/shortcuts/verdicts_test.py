@@ -105,6 +105,11 @@ class Everyday(unittest.TestCase):
         self.assertIn("speed tests of lab 3 allow only", warnings_in(runs))
         self.assertIn("Bound old entries in bytes", warnings_in(runs))
 
+    def test_a_single_server_that_rejects_each_request_is_reported_with_its_reply(self):
+        edits = parse_edits("In: KvServer::Get\n+ if (!args.key.empty()) return {.error = Error::kWrongLeader};\n")
+        [run] = runs_of(KVRAFT, apply_edits(KVRAFT.reference(), edits), "Kv3A.SingleServer")
+        self.assertRegex(" ".join(run["report"].split()), "The last reply from n0 was .*kWrongLeader")
+
 
 class Long(unittest.TestCase):
     def test_an_unknown_field_is_named_in_the_report(self):

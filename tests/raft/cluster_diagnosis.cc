@@ -162,7 +162,11 @@ RaftHealth Cluster::Health() const {
 void Cluster::AddFacts(bool is_late, sim::Diagnosis* diagnosis) const {
   const std::string context = name().empty() ? "" : absl::StrCat("In ", name(), ": ");
   if (is_late) {
-    const RaftHealth health = Health();
+    RaftHealth health = Health();
+    // A single server sends no messages, so without a guess its log may only seem to be blocked.
+    const bool may_be_idle =
+        size() == 1 && health.blocked.has_value() && health.blocked->step.empty();
+    if (may_be_idle) health.blocked.reset();
     if (health.blocked.has_value()) *diagnosis = *health.blocked;
     if (health.needs_own_entry && !health.blocked.has_value())
       diagnosis->step = raft_guesses::kNoEntryOfOwnTerm.Text();
