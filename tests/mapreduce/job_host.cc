@@ -224,6 +224,7 @@ Attempt* JobHost::NewAttempt(const Open& open, Task task) {
 
 void JobHost::Return(const Open& open) {
   Log(open, sim::Topic::kCmnd, [] { return "Run() returns"; });
+  open.machine().has_left_run = true;
   const JobState& job = *open.job;
   const bool is_up_to_last_step = open.node == mapreduce::kCoordinatorNode || job.IsMapped();
   if (job.may_end_early && is_up_to_last_step && !job.IsComplete()) return;

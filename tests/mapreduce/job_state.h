@@ -56,6 +56,7 @@ struct JobMachine {
   sim::Nanos booted_at = 0;
   bool has_failed = false;  // it has crashed or paused in this job
   bool has_returned = false;
+  bool has_left_run = false;  // also if a step's check has ignored an early return
   bool is_too_late = false;   // it has booted after the last final file, and need not return
   sim::Nanos busy_until = 0;  // the time of its boot, or the end of its calls of Map and Reduce
   int open_calls = 0;

@@ -31,13 +31,22 @@ bool IsSilent(const JobState& job, sim::NodeId node, sim::Nanos now) {
   return now - std::max(last, machine.busy_until) > kLongSilence;
 }
 
+// After its return, the fiber of Run() waits for the test, which says nothing about the solution.
+void AddOwnWaits(const JobState& job, sim::World& world, sim::NodeId node,
+                 sim::Diagnosis* diagnosis) {
+  AddWaits(world, node, diagnosis);
+  if (!job.machines[node].has_left_run) return;
+  const std::string of_run = absl::StrFormat("On n%d, \"Run\"", node);
+  std::erase_if(diagnosis->seen, [&](const std::string& it) { return it.starts_with(of_run); });
+}
+
 // Tells what the worker does in place of a task.
 void AddWorker(const JobState& job, sim::World& world, sim::NodeId worker,
                sim::Diagnosis* diagnosis) {
   AddLastCall(job, worker, diagnosis);
   if (!IsSilent(job, worker, world.now())) return;
-  AddWaits(world, worker, diagnosis);
-  AddWaits(world, kCoordinatorNode, diagnosis);
+  AddOwnWaits(job, world, worker, diagnosis);
+  AddOwnWaits(job, world, kCoordinatorNode, diagnosis);
 }
 
 std::optional<sim::NodeId> FindRunningWorker(const JobState& job) {
