@@ -12,6 +12,10 @@ from handout.labs import Lab
 from handout.pieces import Piece, pieces_of
 from handout.stages import without_tags
 
+# By stage and step, the functions and types of our solution that the skeleton lacks. Students get the steps' tables,
+# but nothing of this folder.
+OUR_NAMES = "grading/step_solutions.json"
+
 
 class Step(NamedTuple):
     title: str
@@ -20,7 +24,8 @@ class Step(NamedTuple):
 
 def steps_of(lab: Lab, stage: str) -> list[Step]:
     table = lab.root / f"handout/pages/steps/{stage}.json"
-    return [Step(row["title"], [name for key in ("introduces", "changes", "ours") for name in row.get(key, [])])
+    ours = json.loads(read_text(lab.root / OUR_NAMES)).get(stage, {})
+    return [Step(row["title"], row.get("introduces", []) + row.get("changes", []) + ours.get(row["title"], []))
             for row in (json.loads(read_text(table)) if table.exists() else [])]
 
 
@@ -32,8 +37,10 @@ def pieces_of_stage(lab: Lab, stage: str) -> list[Piece]:
     """Returns what the stage adds to the solution or changes in it, unless its skeleton brings that."""
     skeleton, at = skeleton_of(lab, stage), lab.stages.index(stage)
     before = [skeleton, *([solution_of(lab, lab.stages[at - 1])] if at > 0 else [])]
-    known = [(piece.name, piece.words) for files in before for piece in _pieces_in(files, skeleton)]
-    return [piece for piece in _pieces_in(untagged_solution_of(lab, stage), skeleton)
+    classes = {piece.name for files in before for path, text in files.items() for piece in pieces_of(path, text)
+               if piece.kind == "type"}
+    known = [(piece.name, piece.words) for files in before for piece in _pieces_in(files, classes)]
+    return [piece for piece in _pieces_in(untagged_solution_of(lab, stage), classes)
             if (piece.name, piece.words) not in known]
 
 
@@ -67,15 +74,20 @@ def listing_of(pieces: list[Piece]) -> str:
     return "\n".join(sections)
 
 
-def _pieces_in(files: Files, skeleton: Files) -> list[Piece]:
-    """A class that the skeleton has is taken apart into its fields, because the student has the rest of it."""
-    given = {piece.name for path, text in skeleton.items() for piece in pieces_of(path, text) if piece.kind == "type"}
+def _pieces_in(files: Files, classes: set[str]) -> list[Piece]:
+    """The `classes` are taken apart into their fields, because the student has the rest of them."""
     found = []
     for path in sorted(files, key=lambda path: (not path.endswith(".h"), path)):
         for piece in (it for it in pieces_of(path, files[path]) if it.parent is None and it.kind != "include"):
-            is_given_class = piece.kind == "type" and piece.name in given and piece.children
+            is_given_class = piece.kind == "type" and piece.name in classes and piece.children
             found += piece.children if is_given_class else [piece]
-    return [piece for piece in found if not (piece.kind == "declaration" and piece.found and piece.found.is_function)]
+    return [piece for piece in found if not _repeats_its_definition(piece)]
+
+
+def _repeats_its_definition(piece: Piece) -> bool:
+    """A function's declaration adds nothing to its definition, unless it has a default argument."""
+    is_function = piece.kind == "declaration" and piece.found is not None and piece.found.is_function
+    return is_function and "=" not in piece.words[:-3]  # the last words may be "= delete ;"
 
 
 def _belongs_to(piece: Piece, step: Step) -> bool:

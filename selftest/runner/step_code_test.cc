@@ -43,6 +43,12 @@ TEST(StepCode, AnyCodeOfTheStudentIsABeginning) {
   EXPECT_FALSE(IsUntouched({.changes = {"Toy::Save"}}, kStubs, kStubs));
 }
 
+TEST(StepCode, AHeaderIsUntouchedUntilItDeclaresSomething) {
+  EXPECT_TRUE(
+      IsUntouchedIn("toy/extra.h", {{"toy/extra.h", "#include <map>\nnamespace toy {}  // a; b"}}));
+  EXPECT_FALSE(IsUntouchedIn("toy/extra.h", {{"toy/extra.h", "namespace toy { int Extra(); }"}}));
+}
+
 TEST(StepCode, TheInnermostCodeOfAnyStepDecides) {
   const Texts files = {{"toy/toy.cc",
                         "int Helper() { return 1; }\n"

@@ -17,7 +17,7 @@ sys.path.insert(0, str(Path(__file__).resolve().parents[2]))
 from handout.cut import skeleton_of, solution_of  # noqa: E402
 from handout.labs import ROOT, lab_of, load_labs  # noqa: E402
 from handout.pieces import pieces_of  # noqa: E402
-from handout.step_solution import listing_of, pieces_by_step, pieces_of_stage  # noqa: E402
+from handout.step_solution import OUR_NAMES, listing_of, pieces_by_step, pieces_of_stage  # noqa: E402
 
 PROGRAMS = Path(sys.argv.pop(1))
 LABS = load_labs()
@@ -66,11 +66,18 @@ class StepsTest(unittest.TestCase):
                      if piece.kind == "definition"}
             stubs = [name for name, piece in given.items() if re.search(rf"Your code here \([^)]*{stage}", piece.text)]
             introduced = [name for step in steps for name in step.get("introduces", []) if name not in skeleton]
-            self.assertCountEqual(introduced, stubs, stage)
+            # A constructor may stay empty in a finished step, so it cannot show that a step is untouched.
+            changed = {name for step in steps for name in step.get("changes", [])}
+            optional = {name for name in changed - set(introduced) if len(set(name.split("::"))) == 1}
+            self.assertCountEqual(introduced, [name for name in stubs if name not in optional], stage)
+            for name in (name for step in steps for name in step.get("introduces", []) if name.endswith(".h")):
+                self.assertNotIn(";", re.sub("//.*", "", skeleton[name]), "an untouched header declares nothing")
             ours = {piece.name for path, text in solution_of(lab, stage).items() for piece in pieces_of(path, text)}
             for step in steps:
                 self.assertLessEqual(set(step.get("changes", [])), given.keys() | skeleton.keys(), step["title"])
-                self.assertLessEqual(set(step.get("ours", [])), ours, step["title"])
+            our_names = json.loads((ROOT / OUR_NAMES).read_text()).get(stage, {})
+            self.assertLessEqual(our_names.keys(), {step["title"] for step in steps}, stage)
+            self.assertLessEqual({name for names in our_names.values() for name in names}, ours, stage)
 
     def test_the_steps_of_our_solution_add_up_to_its_stage(self):
         for stage in STEPS:

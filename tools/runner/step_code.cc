@@ -87,8 +87,11 @@ std::optional<std::set<std::string>> StatementsOf(const std::string& function, c
 // The skeleton may be that of all stages, so the student's code need only be a part of it.
 bool IsSkeletons(const std::string& code, const Texts& files, const Texts& skeleton) {
   if (NamesFile(code)) {
-    if (!files.contains(code) || !skeleton.contains(code)) return false;
-    return IsPartOf(files.at(code), skeleton.at(code));
+    if (!files.contains(code)) return false;
+    if (skeleton.contains(code)) return IsPartOf(files.at(code), skeleton.at(code));
+    // A tree keeps only the skeleton's sources. A header that a step introduces declares nothing at first.
+    return code.ends_with(".h") &&
+           std::ranges::count(NumberedTokensOf(files.at(code)), ";", &NumberedToken::text) == 0;
   }
   const auto written = StatementsOf(code, files);
   const auto given = StatementsOf(code, skeleton);

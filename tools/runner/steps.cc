@@ -12,11 +12,11 @@
 namespace grading {
 namespace {
 
-// Only `./lab solution` reads "ours". The other two are keys of a course's table from release 0.18.0.
+// A course's table from release 0.18.0 has two keys that are no longer used.
 void KeepKeysOfLadder(nlohmann::json* steps) {
   for (nlohmann::json& step : *steps) {
     if (!step.is_object()) continue;
-    for (const char* const unused : {"ours", "reaches", "keeps"}) step.erase(unused);
+    for (const char* const unused : {"reaches", "keeps"}) step.erase(unused);
     for (const char* const optional : {"introduces", "changes"})
       step.emplace(optional, nlohmann::json::array());
   }

@@ -177,7 +177,7 @@ std::string TestOutput::LastScreen() const {
 std::string TestOutput::TaskScreen() const {
   const Run& run = *outcome.shown();
   const std::string failure =
-      absl::StrCat("Not written yet, so ", run.test, " fails: ", FirstSentence(run.message).first);
+      absl::StrCat("Until then, ", run.test, " fails: ", FirstSentence(run.message).first);
   return Fitted(PlainText(absl::StrCat(ProgressRows(), "==== Your task: step ",
                                        outcome.rung->number, " ====\n", outcome.advice.task, "\n",
                                        failure, "\nWhole report: ", tests::LabCommand(),

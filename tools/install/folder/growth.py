@@ -77,8 +77,8 @@ def start(stage: str, folder: Path, skeleton: str | None, followed: Followed | N
         _add(stage, lab, folder.resolve(), view, record)
     _tell(f"{folder} has stage {stage}. Write your code in its folder {lab.folder}/.")
     if stage != lab.stages[0] and is_fresh:
-        _tell(f"{stage} needs the stages of lab {lab.name} before it, so you write those first. "
-              "--from copies them from an earlier folder.")
+        _tell(f"{stage} needs the stages of lab {lab.name} before it, so you write those first."
+              + ("" if earlier else " --from copies them from an earlier folder."))
     if course:
         _tell(_about_course(course) + _about_assignment(stage, course), end="")
     _tell(f"\n  cd {shlex.quote(str(folder))}\n{_first_steps(stage)}")
@@ -227,6 +227,8 @@ def _check_labs_below(lab: Lab, stage: str, record: Record, command: str, course
 
 
 def _with_our_solution(command: str) -> str:
+    if command.split()[1] == "start":
+        return f"{'' if CLONE else 'with the package raftlab-staff, '}{command} --our-solutions"
     if CLONE:
         return f"{command} --from {shlex.quote(str(CLONE))}"
     return f'with the package raftlab-staff, {command} --from "$(raftlab source)"'
