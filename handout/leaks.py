@@ -8,8 +8,8 @@ from pathlib import Path
 
 from handout.commit import Commit
 from handout.course.contents import is_attachment, is_binary, searchable
-from handout.files import CXX_SUFFIXES, Files
-from handout.labs import Lab
+from handout.files import CXX_SUFFIXES, Files, read_text
+from handout.labs import ROOT, Lab
 from handout.manual.links import DESTINATION
 from handout.tree import tests_in
 
@@ -17,6 +17,7 @@ from handout.tree import tests_in
 _MARK = r"(?m)LAB_(STAFF|GUIDE)|^[\s/*]*#\s*(el)?if.*LAB_SOLUTION|-DLAB_SOLUTION|[(:{](NOT )?LAB_SOLUTION"
 _OTHER_CXX_SUFFIXES = (".c", ".cp", ".ixx", ".txx")
 _SHORTEST_LINE = 16  # shorter lines, such as "while (true) {", are too common to count
+_FEWEST_LINES_OF_A_COPY = 3  # another version's given code may share a few lines with today's solutions
 
 
 def problems_in(commit: Commit, tree: Files) -> Iterator[str]:
@@ -66,6 +67,19 @@ def solution_lines(labs: list[Lab]) -> dict[str, str]:
             if len(line) >= _SHORTEST_LINE and not line.startswith("#") and line not in skeletons}
 
 
+def secret_lines_of(labs: list[Lab]) -> set[str]:
+    """Returns the lines of the solutions that no given code has, for is_copy_of_solution()."""
+    sources = (path for top in ROOT.iterdir() if (top / "CMakeLists.txt").exists() or (top / "lab.json").exists()
+               for path in top.rglob("*") if is_given_code(str(path.relative_to(ROOT)), labs))
+    given = [*sources, *ROOT.glob("tools/**/*.cc")]
+    return solution_lines(labs).keys() - {line for path in given for line in _lines_of(read_text(path))}
+
+
+def is_copy_of_solution(text: str, secret_lines: set[str]) -> bool:
+    """Judges a file of an archive that any version of Raftlab may have written."""
+    return len(_lines_of(text) & secret_lines) >= _FEWEST_LINES_OF_A_COPY
+
+
 def secret_strings(commit: Commit, tree: Files) -> list[str]:
     """Returns the strings that would give away a solution or a hidden test, if a binary had them."""
     sources = re.sub(r'"\n *"', "", "\n".join(tree.values()))
@@ -111,6 +125,10 @@ def _lines_with(tree: Files, pattern: str, why: str, show: Callable[[str], str] 
         for number, line in enumerate(tree[path].split("\n"), 1):
             if re.search(pattern, line):
                 yield f"{path}:{number} {why}: {show(line)[:160]}"
+
+
+def _lines_of(text: str) -> set[str]:
+    return {" ".join(line.split()) for line in text.split("\n")}
 
 
 def _squeezed(text: str) -> str:

@@ -12,9 +12,9 @@ from collections.abc import Iterator
 from pathlib import Path
 from typing import IO, NamedTuple, cast
 
-from handout.files import read_text, text_of
+from handout.files import text_of
 from handout.labs import ROOT, Lab, version_of
-from handout.leaks import is_given_code, solution_lines
+from handout.leaks import is_copy_of_solution, secret_lines_of
 from handout.problem import Problem, Progress, say
 
 ARCHIVE_FOLDER = "raftlab-portable"  # the top folder of every version, so that a newer archive upgrades in place
@@ -22,8 +22,6 @@ CHECKSUMS = "SHA256SUMS"
 # Compiled solutions, the staff's sources, and inner archives, of which a student's installation has none.
 _FOR_STAFF = re.compile(r"(^|/)(raftlab-staff|known_bugs|variants|releases|\.git)/|_hidden_test|_server\.so$"
                         r"|_reference\.a$|\.(tar(\.\w+)?|tgz|zip|deb)$")
-# Another version's given code may share a few lines with today's solutions.
-_FEWEST_LINES_OF_A_COPY = 3
 
 
 class Installer(NamedTuple):
@@ -43,7 +41,7 @@ def installers_in(folder: Path, labs: list[Lab]) -> list[Installer]:
     paths = sorted(folder.glob("raftlab*linux*.tar*gz")) + sorted(folder.glob("raftlab*.deb"))
     for other in sorted(set(folder.glob("raftlab*.t*[rz]")) - set(paths)):
         say(f"{other} is not offered, because a portable archive has a name such as {archive_name('x86_64')}.")
-    secret_lines = _secret_lines(labs) if paths else set()
+    secret_lines = secret_lines_of(labs) if paths else set()
     by_name: dict[str, Installer] = {}
     for path in paths:
         with Progress(f"checking {path.name}"):
@@ -57,24 +55,13 @@ def installers_in(folder: Path, labs: list[Lab]) -> list[Installer]:
     return list(by_name.values())
 
 
-def _secret_lines(labs: list[Lab]) -> set[str]:
-    sources = (path for top in ROOT.iterdir() if (top / "CMakeLists.txt").exists() or (top / "lab.json").exists()
-               for path in top.rglob("*") if is_given_code(str(path.relative_to(ROOT)), labs))
-    given = [*sources, *ROOT.glob("tools/**/*.cc")]
-    return solution_lines(labs).keys() - {line for path in given for line in _lines_of(read_text(path))}
-
-
-def _lines_of(text: str) -> set[str]:
-    return {" ".join(line.split()) for line in text.split("\n")}
-
-
 def _inspect(path: Path, secret_lines: set[str]) -> Installer:
     is_debian = path.suffix == ".deb"
     version, processor = "", ""
     try:
         for name, data in _files_of_package(path) if is_debian else _files_of_archive(path):
             text = "" if b"\0" in data else text_of(data)
-            if _FOR_STAFF.search(name) or len(_lines_of(text) & secret_lines) >= _FEWEST_LINES_OF_A_COPY:
+            if _FOR_STAFF.search(name) or is_copy_of_solution(text, secret_lines):
                 raise Problem(f"{path} contains solutions or other files for the staff, such as {name}; "
                               "move it out of the course's folder.")
             if name.endswith("/share/raftlab/VERSION"):

@@ -25,6 +25,7 @@ from handout.manual.links import links_in, without_dead_links, without_markers
 from handout.marks import with_marked, without_marked
 from handout.problem import say
 from handout.release import unpack_command
+from handout.site.archives import released_archives
 from handout.site.first_day import (checksums_of, commands_with_archive, download_link, section_for_mac,
                                     section_of_downloads)
 from handout.site.installers import CHECKSUMS, Installer, installers_in
@@ -114,8 +115,7 @@ def site_of_course(folder: Path) -> Site:
 
 def _add_downloads(site: Site, course: Course) -> None:
     """Adds the released archives that lie in the course's folder. A stage without an archive needs the package."""
-    paths = [course.folder / f"{kind}-{stage}.tar.gz" for stage in course.released for kind in ("handout", "update")]
-    site.downloads = {path.name: read_text(path) for path in paths if path.is_file()}
+    site.downloads = released_archives(course)
     publication = publication_of(course)
     fields = json.loads(publication.text)
     site.assignments, site.late_policy = assignments_in(fields), course.schedule.explained(late_policy_in(fields))

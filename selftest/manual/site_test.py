@@ -10,6 +10,7 @@ import os
 import re
 import shutil
 import subprocess
+import tarfile
 import tempfile
 import unittest
 from pathlib import Path
@@ -172,6 +173,20 @@ class StartPage(Case):
                          {"downloads/handout-2A.tar.gz": "\x1f\udc8b\r\n"})
         self.assertRegex(files["README.md"], r"(?s)!\[.*\(downloads/handout-2A.tar.gz\).*mkdir my-labs.*\./lab test 2A")
         self.assertNotIn("raftlab start", files["README.md"])
+
+    def test_an_archive_is_judged_by_its_contents(self):
+        solution = (ROOT / "raft/election.cc").read_text()
+        wrong = {"solutions": {"solution-2A/README.md": ""}, "such as mine/vote.cc": {"mine/vote.cc": solution},
+                 "names a hidden test": {"notes.md": "Raft2A.SecretBallot"},
+                 "page of 2B": {"handout/pages/2B.md": ""}, "it is the update of 2A": {".update/2A.json": "{}"},
+                 "it is the handout of 1B": {"handout/received.json": '{"stage": "1B"}'}}
+        write_files(self.work / "course", COURSE)
+        for number, (why, files) in enumerate(wrong.items()):
+            write_files(self.work / f"packed{number}", files)
+            with tarfile.open(self.work / "course/handout-2A.tar.gz", "w:gz") as archive:
+                archive.add(self.work / f"packed{number}", ".")
+            with self.subTest(why), self.assertRaisesRegex(Problem, why):
+                site_of_course(self.work / "course")
 
     def test_without_archives_it_offers_the_file_for_the_package(self):
         files = self.course()
