@@ -62,7 +62,7 @@ absl::Status AddPath(const std::string& path, const GradeOptions& options,
     }
   }
   remarks->insert(remarks->end(), found.remarks.begin(), found.remarks.end());
-  for (std::string& remark : *remarks) remark = absl::StrCat(path, ": ", remark);
+  for (Remark& remark : *remarks) remark.text = absl::StrCat(path, ": ", remark.text);
   return absl::OkStatus();
 }
 
@@ -90,7 +90,8 @@ absl::Status CheckAccess(const SubmissionPath& from, const std::vector<std::stri
 }  // namespace
 
 absl::StatusOr<std::vector<SubmissionPath>> FindArrivals(const GradeOptions& options,
-                                                         const std::vector<Lab>& labs) {
+                                                         const std::vector<Lab>& labs,
+                                                         Remarks* all_remarks) {
   std::vector<std::string> editable;
   for (const Lab& lab : labs) std::ranges::copy(lab.EditedPaths(), std::back_inserter(editable));
   const absl::StatusOr<TimeSpan> collected =
@@ -120,7 +121,8 @@ absl::StatusOr<std::vector<SubmissionPath>> FindArrivals(const GradeOptions& opt
   for (const SubmissionPath& one : submissions) RETURN_IF_ERROR(CheckAccess(one, editable));
   for (const auto& [path, of_path] : remarks) {
     ASSIGN_OR_RETURN(const std::string key, KeyOfPaths({path}, options));
-    RETURN_IF_ERROR(WriteRemarks(options.out, key, of_path));
+    RETURN_IF_ERROR(WriteRemarks(options.out, key, options.withdraw ? Remarks() : of_path));
+    if (!options.withdraw) all_remarks->insert(all_remarks->end(), of_path.begin(), of_path.end());
   }
   return submissions;
 }
@@ -134,8 +136,7 @@ absl::Status MarkUnfinished(const GradeOptions& options, bool is_unfinished) {
                    " is not finished, so grades may be missing or old: ",
                    has_parts ? "grade its parts, and merge them." : "run the same command again.");
   ASSIGN_OR_RETURN(const std::string key, has_parts ? std::string() : KeyOfPaths(paths, options));
-  return WriteRemarks(options.out, "unfinished " + key,
-                      is_unfinished ? Remarks{remark} : Remarks());
+  return WriteRemarks(options.out, kUnfinished + key, is_unfinished ? Remarks{remark} : Remarks());
 }
 
 }  // namespace grading

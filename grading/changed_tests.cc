@@ -51,11 +51,13 @@ Remarks RemarkOnChangedTests(const Site& site, const Catalog& catalog, const Sto
     if (judges.DiffersFrom(*result, test->program)) changed.insert(result->stage());
   }
   if (changed.empty()) return {};
-  return {absl::StrCat("The tests have changed since the grading of ", absl::StrJoin(changed, ", "),
-                       ", so these points "
-                       "come from the old tests. To use the new tests, grade ",
-                       ReceivedFolder(out_dir), " with --stages ", absl::StrJoin(changed, ","),
-                       " and the same options as before.")};
+  return {Remark(
+      absl::StrCat("The tests have changed since the grading of ", absl::StrJoin(changed, ", "),
+                   ", so these points "
+                   "come from the old tests. To use the new tests, grade ",
+                   ReceivedFolder(out_dir), " with --stages ", absl::StrJoin(changed, ","),
+                   " and the same options as before."),
+      {changed.begin(), changed.end()})};
 }
 
 }  // namespace grading

@@ -31,6 +31,7 @@ struct GradeOptions {
   std::string tag;
   std::string collected;    // the time of the submissions that have none from a platform
   bool no_sandbox = false;  // grade even without a sandbox
+  bool withdraw = false;    // take back the grading that these options have made
   // On several machines (parts.h):
   bool plan = false;
   int part = 0;

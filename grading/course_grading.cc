@@ -28,12 +28,12 @@ Remarks QuestionSeedsOfAutograder(const Course& course, const std::string& seeds
   const bool has_both = own.seeds > 0 && !own.key.empty();
   const bool has_own_key = key == own.key || AreSameFile(key, own.key).value_or(false);
   if (has_both && has_own_key && seeds == absl::StrCat(own.seeds)) return {};
-  return {
+  return {PrintedOnce(
       absl::StrCat("Students may see points on Gradescope that differ from those of ./lab grade, "
                    "unless both use the same key and the same number of seeds. ",
                    has_both ? "The options of this command differ from course.toml: leave them out."
                             : "Set `seeds` and `key` in course.toml (docs/course.md), or give both "
-                              "commands the same --seeds and the same key file.")};
+                              "commands the same --seeds and the same key file."))};
 }
 
 }  // namespace grading

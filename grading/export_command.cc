@@ -32,6 +32,7 @@
 #include "grading/reports/html_reports.h"
 #include "grading/reports/mail.h"
 #include "grading/reports/platforms.h"
+#include "grading/reports/subject.h"
 #include "grading/skeletons.h"
 #include "grading/tables/numbers.h"
 #include "grading/term/folder_lock.h"
@@ -55,12 +56,19 @@ struct Format {
   std::function<absl::StatusOr<std::string>(const Grade&)> of_grade;
 };
 
+// What the exporters need from the class. It is filled only after the format has been checked.
+struct ClassFacts {
+  ViewOptions view;
+  Skeletons skeletons;     // for the formats with reports
+  ReferenceCopies copies;  // for the class page
+};
+
 absl::StatusOr<std::string> Mail(const ExportOptions& options, const ClassGrades& grades,
-                                 const Skeletons& skeletons, Remarks* remarks) {
+                                 const ClassFacts& facts, Remarks* remarks) {
   MailOptions mail = {.from = options.from, .domain = options.domain, .date = absl::Now()};
-  mail.secret_seeds = options.secret_seeds;
+  mail.view = facts.view;
   mail.source_of = [&](const Grade& grade) {
-    return ReadGradedSource(grade, options.out_dir, skeletons);
+    return ReadGradedSource(grade, options.out_dir, facts.skeletons);
   };
   if (mail.from.empty()) {
     const auto known = OutputOf({"/usr/bin/env", "git", "config", "user.email"}, absl::Seconds(10));
@@ -82,72 +90,86 @@ absl::StatusOr<std::string> Worksheet(const ExportOptions& options, const ClassG
         "worksheet fills in the grading worksheet of a Moodle assignment: specify the worksheet "
         "with --roster.");
   }
-  return MoodleWorksheet(grades, options.roster, subject, remarks);
+  return MoodleWorksheet(grades, options.roster, subject, remarks, options.secret_seeds);
 }
 
-absl::StatusOr<std::string> HideSeeds(const ExportOptions& options, const ClassGrades& grades,
-                                      absl::StatusOr<std::string> table) {
-  if (!table.ok() || !options.secret_seeds) return table;
-  for (const Grade& grade : grades.grades) table = WithoutSeeds(grade, *table);
-  return table;
-}
-
-absl::StatusOr<std::string> ForClassroom50(const Grade& grade) {
+absl::StatusOr<std::string> ForClassroom50(const StudentView& view) {
   constexpr int64_t kLargestResult = 10 << 20;
-  const std::string path = grade.source + "/result.json";
+  const std::string path = view.grade().source + "/result.json";
   // The student may have put anything in the place of that file, and may have handed in an archive.
   const std::set<int> errors_of_absence = {ENOENT, ENOTDIR, ELOOP, EINVAL, EFBIG};
   const std::optional<std::string> earlier = ReadRegularFile(AT_FDCWD, path, kLargestResult);
   if (!earlier && !errors_of_absence.contains(errno)) return FileError("read", path, errno);
-  return Classroom50Result(grade, earlier.value_or(""));
+  return Classroom50Result(view, earlier.value_or(""));
 }
 
 std::map<std::string, Format> Formats(const ExportOptions& options, const ColumnWishes& wishes,
-                                      const GradescopeOptions& gradescope,
-                                      const Skeletons& skeletons, const ReferenceCopies& copies,
+                                      const GradescopeOptions& gradescope, const ClassFacts& facts,
                                       Remarks* remarks) {
-  const auto report = [&options, &skeletons](const Grade& grade) -> absl::StatusOr<std::string> {
-    ASSIGN_OR_RETURN(const GradedSource source,
-                     ReadGradedSource(grade, options.out_dir, skeletons));
-    return StudentHtml(grade, source);
+  // The staff's formats narrow the grades to the subject, and all others get them through the student's view.
+  const auto narrowed = [&facts](auto write) {
+    return [&facts, write](const auto& whole) -> absl::StatusOr<std::string> {
+      if (facts.view.stages.empty()) return write(whole);
+      return write(OnlyStages(whole, facts.view.stages));
+    };
+  };
+  const auto for_student = [&facts](auto write) {
+    return [&facts, write](const Grade& grade) -> absl::StatusOr<std::string> {
+      return write(StudentView(grade, facts.view));
+    };
   };
   const auto gradebook = [&options, &wishes, remarks](auto write) {
     return [&options, &wishes, remarks,
             write](const ClassGrades& grades) -> absl::StatusOr<std::string> {
       ASSIGN_OR_RETURN(const auto columns, ColumnsOfSubject(options, grades, wishes, remarks));
-      return HideSeeds(options, grades, write(grades, columns, remarks));
+      return write(grades, columns, remarks);
     };
   };
+  const auto class_page = [&facts](ClassGrades grades) {
+    for (Grade& grade : grades.grades) {
+      if (!facts.view.stages.empty())
+        grade.sheet.labs.clear();  // they would pass for the semester's totals
+    }
+    return ClassHtml(grades, facts.copies);
+  };
+  const auto report = [&options, &facts](const StudentView& view) -> absl::StatusOr<std::string> {
+    ASSIGN_OR_RETURN(const GradedSource source,
+                     ReadGradedSource(view.grade(), options.out_dir, facts.skeletons));
+    return StudentHtml(view, source);
+  };
+  const auto moodle = [&options](const ClassGrades& grades, const auto& columns, Remarks* more) {
+    return MoodleCsv(grades, columns, more, options.secret_seeds);
+  };
+  const auto for_gradescope = [&gradescope](const StudentView& view) {
+    return GradescopeResults(view, gradescope);
+  };
   return {
-      {"html",
-       {[&copies](const ClassGrades& grades) { return ClassHtml(grades, copies); }, report}},
-      {"json", {ClassJson, GradeJson}},
-      {"junit", {ClassJunit, GradeJunit}},
-      {"csv", {PlainCsv, nullptr}},
+      {"html", {narrowed(class_page), for_student(report)}},
+      {"json", {narrowed(ClassJson), narrowed(GradeJson)}},
+      {"junit", {narrowed(ClassJunit), narrowed(GradeJunit)}},
+      {"csv", {narrowed(PlainCsv), nullptr}},
       {"canvas", {gradebook(CanvasCsv), nullptr}},
-      {"moodle", {gradebook(MoodleCsv), nullptr}},
+      {"moodle", {gradebook(moodle), nullptr}},
       {"worksheet",
        {[&options, remarks](const ClassGrades& grades) {
-          return HideSeeds(options, grades, Worksheet(options, grades, remarks));
+          return Worksheet(options, grades, remarks);
         },
         nullptr}},
       {"mail",
-       {[&options, &skeletons, remarks](const ClassGrades& grades) {
-          return Mail(options, grades, skeletons, remarks);
+       {[&options, &facts, remarks](const ClassGrades& grades) {
+          return Mail(options, grades, facts, remarks);
         },
         nullptr}},
-      {"classroom50", {nullptr, ForClassroom50}},
-      {"github", {nullptr, GithubClassroomOutputs}},
-      {"gradescope",
-       {nullptr, [&](const Grade& grade) { return GradescopeResults(grade, gradescope); }}},
-      {"autolab", {nullptr, AutolabOutput}},
-      {"prairielearn", {nullptr, PrairieLearnResults}},
+      {"classroom50", {nullptr, for_student(ForClassroom50)}},
+      {"github", {nullptr, for_student(GithubClassroomOutputs)}},
+      {"gradescope", {nullptr, for_student(for_gradescope)}},
+      {"autolab", {nullptr, for_student(AutolabOutput)}},
+      {"prairielearn", {nullptr, for_student(PrairieLearnResults)}},
   };
 }
 
 absl::StatusOr<GradescopeOptions> ParseGradescope(const ExportOptions& options) {
   GradescopeOptions gradescope;
-  gradescope.secret_seeds = options.secret_seeds;
   gradescope.not_public = {options.not_public.begin(), options.not_public.end()};
   gradescope.leaderboard = options.leaderboard;
   if (!options.visibility.empty()) gradescope.visibility = options.visibility;
@@ -206,30 +228,39 @@ absl::StatusOr<std::string> MakeText(const ExportOptions& options, const Format&
         absl::StrCat(options.format, " exports the whole class: leave out --submission."));
   }
   ASSIGN_OR_RETURN(const auto grade, ChooseGrade(options, term));
-  // A platform may show the output to this student, so it has nobody else's changes.
+  // A platform may show the output to this student, so it has nobody else's changes, and with --stage none.
   Term own = {.changes = term.changes};
   std::erase_if(own.changes, [&](const auto& it) { return it.first != grade->submission; });
-  std::fputs(ChangesText(own).c_str(), stderr);
+  if (options.stage.empty()) std::fputs(ChangesText(own).c_str(), stderr);
   return format.of_grade(*grade);
 }
 
-// Standard output may be the exported file, so the remarks go to standard error.
-void PrintRemarks(const Term& term, const Remarks& more) {
-  const ClassGrades& grades = term.grades;
-  Remarks remarks = grades.remarks;
+// Standard output may be the exported file, so the notices go to standard error.
+void PrintNotices(const std::vector<std::string>& notices) {
+  for (const std::string& notice : notices)
+    std::fprintf(stderr, "lab: %s\n", PlainText(notice).c_str());
+}
+
+// What the staff must act on before the grades of these stages are final. Empty `stages` stand for all.
+std::vector<std::string> TasksOf(const ExportOptions& options, const Term& term,
+                                 const std::vector<std::string>& stages) {
+  const ClassGrades grades = stages.empty() ? term.grades : OnlyStages(term.grades, stages);
+  std::vector<std::string> tasks = NoticesOf(term, stages);
   const Balance balance = BalanceOf(grades);
-  if (!balance.strangers.empty()) remarks.push_back(BalanceNotes(balance).front());
+  if (!balance.strangers.empty()) tasks.push_back(StrangersNote(balance));
   if (balance.looks > 0) {
-    remarks.push_back(absl::StrCat(Plural(balance.looks, "grade"),
-                                   balance.looks == 1 ? " needs" : " need",
-                                   " review; see grades.html for the reasons."));
+    tasks.push_back(
+        absl::StrCat(Plural(balance.looks, "grade"), balance.looks == 1 ? " needs" : " need",
+                     " review; grades.html has the reasons, and the rows that settle them."));
   }
-  for (const OpenMarking& open : OpenMarkings(grades)) remarks.push_back(open.Text() + ".");
-  for (const std::string& note : CopyNotes(term.copies)) remarks.push_back(note);
-  remarks.insert(remarks.end(), more.begin(), more.end());
-  for (const std::string& remark : remarks) {
-    std::fprintf(stderr, "lab: %s\n", PlainText(remark).c_str());
+  // A gradebook names the cells that it leaves unchanged, and `marks` has just written the sheets.
+  const std::set<std::string> know_marks = {"canvas", "moodle", "worksheet", "marks"};
+  for (const OpenMarking& open : OpenMarkings(grades)) {
+    if (!know_marks.contains(options.format))
+      tasks.push_back(open.Text() + "; `./lab export marks` writes the sheets.");
   }
+  for (const std::string& note : CopyNotes(grades, term.copies)) tasks.push_back(note);
+  return tasks;
 }
 
 absl::StatusOr<Store> ReadGradedStore(const std::string& out_dir) {
@@ -263,10 +294,9 @@ absl::StatusOr<int> ExportCommand(const ExportOptions& options, const Site& site
   ASSIGN_OR_RETURN(const GradescopeOptions gradescope, ParseGradescope(options));
   ASSIGN_OR_RETURN(const ColumnWishes wishes, ReadWishes(options));
   Remarks remarks;
-  Skeletons skeletons;     // for the formats with reports, once the class is known
-  ReferenceCopies copies;  // the same for the class page
+  ClassFacts facts = {.view = {.secret_seeds = options.secret_seeds}};
   const std::map<std::string, Format> formats =
-      Formats(options, wishes, gradescope, skeletons, copies, &remarks);
+      Formats(options, wishes, gradescope, facts, &remarks);
   const auto format = formats.find(options.format);
   const bool is_folder = IsFolderFormat(options.format);
   if (format == formats.end() && !is_folder) {
@@ -303,39 +333,38 @@ absl::StatusOr<int> ExportCommand(const ExportOptions& options, const Site& site
   RETURN_IF_ERROR(AddUnbuiltStages(site, &catalog));
   UseTimeZoneOf(catalog.course);
   ASSIGN_OR_RETURN(const auto tables, ReadTables(catalog, options.out_dir, options.roster));
-  for (const std::string& remark : RemarkOnChangedTests(site, catalog, store, options.out_dir)) {
-    std::fprintf(stderr, "lab: %s\n", PlainText(remark).c_str());
-  }
+  const Remarks changed_tests = RemarkOnChangedTests(site, catalog, store, options.out_dir);
   if (catalog.tests.empty()) catalog.tests = TestsAsGraded(store, catalog.course);
   if (!options.anonymous) lock.KeepFile();
   Term term = CountTerm(catalog, tables, store);
   // The output for one submission may reach that student. The changes come first, because `all` erases their traces.
   const bool is_for_staff = is_folder || (format->second.of_class && options.submission.empty());
   if (is_for_staff) std::fputs(ChangesText(term).c_str(), stderr);
-  for (const std::string& notice : NoticesOnUnusedOptions(options))
-    std::fprintf(stderr, "lab: %s\n", notice.c_str());
-  if (ShowsOnlyItsSubject(options)) {
-    ASSIGN_OR_RETURN(const Assignment subject, ChooseSubject(options, term.grades));
-    term.grades = CountSubject(catalog, tables, store, subject);
-    if (options.format == "mail" || options.format == "html") HideSemester(&term.grades);
-    term.changes.clear();
-  }
+  PrintNotices(TextsOf(NoticesOnOptions(options)));
+  ASSIGN_OR_RETURN(facts.view.stages, StagesOfExport(options, term.grades));
+  const std::vector<std::string>& stages = facts.view.stages;
+  PrintNotices(NoticesOf({.remarks = changed_tests}, stages));
   RemarkOnOpenDeadlines(options, term.grades, absl::Now(), &remarks);
   if (is_folder) {
+    if (options.anonymous && !stages.empty()) term.grades = OnlyStages(term.grades, stages);
     RETURN_IF_ERROR(options.format == "marks"
                         ? ExportMarks(options, term, tables.marks)
                         : ExportFolder(options, site, catalog.course, store, wishes, &term));
-    PrintRemarks(term, remarks);
+    PrintNotices(TasksOf(options, term, stages));
     return kPassed;
   }
   if (options.format == "mail" || (options.format == "html" && !options.submission.empty())) {
-    ASSIGN_OR_RETURN(skeletons, ReadSkeletons(site, catalog.course, term.grades, options.out_dir));
+    ASSIGN_OR_RETURN(facts.skeletons,
+                     ReadSkeletons(site, catalog.course, term.grades, options.out_dir));
   }
   if (options.format == "html" && is_for_staff) {
-    ASSIGN_OR_RETURN(copies, FindReferenceCopies(term.grades, store, options.out_dir));
+    ASSIGN_OR_RETURN(facts.copies, FindReferenceCopies(term.grades, store, options.out_dir));
   }
   ASSIGN_OR_RETURN(const std::string text, MakeText(options, format->second, term));
-  if (is_for_staff) PrintRemarks(term, remarks);
+  if (is_for_staff) {
+    PrintNotices(TasksOf(options, term, stages));
+    PrintNotices(TextsOf(remarks));
+  }
   if (file) {
     RETURN_IF_ERROR(file->Write(text));
   } else {

@@ -229,7 +229,9 @@ absl::Status ExportMarks(const ExportOptions& options, const Term& term,
       RETURN_IF_ERROR(WriteSheet(MarksFolder(options.out_dir), stem, pile));
     }
     if (std::ranges::any_of(all, [](const WorkToMark& it) { return it.parts.size() > 1; })) {
-      Print("Some students have several versions that can count. Their reports show each one.\n");
+      Print(
+          "Some students have several versions that can count. Their grader.html shows each "
+          "one.\n");
     }
     Print(RubricText(marking));
   }

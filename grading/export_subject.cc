@@ -50,17 +50,15 @@ absl::StatusOr<Assignment> ChooseSubject(const ExportOptions& options, const Cla
                    options.out_dir, " has ", absl::StrJoin(names, ", "), "."));
 }
 
-bool ShowsOnlyItsSubject(const ExportOptions& options) {
-  if (options.stage.empty()) return false;
-  return options.anonymous ||
-         !HasFormat(options, {"all", "canvas", "moodle", "worksheet", "marks", "jplag", "dolos"});
-}
-
-void HideSemester(ClassGrades* grades) {
-  for (Grade& grade : grades->grades) {
-    grade.sheet.labs.clear();
-    grade.free_days = 0;
-  }
+absl::StatusOr<std::vector<std::string>> StagesOfExport(const ExportOptions& options,
+                                                        const ClassGrades& grades) {
+  const bool rewrites_all = options.format == "all" && !options.anonymous;
+  if (options.stage.empty() || rewrites_all) return std::vector<std::string>();
+  const absl::StatusOr<Assignment> subject = ChooseSubject(options, grades);
+  if (subject.ok()) return subject->stages;
+  // These formats say themselves what is wrong with --stage.
+  if (HasFormat(options, {"marks", "jplag", "dolos"})) return std::vector<std::string>();
+  return subject.status();
 }
 
 absl::StatusOr<std::vector<ChosenColumn>> ColumnsOfSubject(const ExportOptions& options,
@@ -113,7 +111,7 @@ void RemarkOnOpenDeadlines(const ExportOptions& options, const ClassGrades& grad
   }
 }
 
-Remarks NoticesOnUnusedOptions(const ExportOptions& options) {
+Remarks NoticesOnOptions(const ExportOptions& options) {
   Remarks notices;
   const auto check = [&](const char* option, bool is_given, bool is_used) {
     if (is_given && !is_used)
@@ -123,6 +121,7 @@ Remarks NoticesOnUnusedOptions(const ExportOptions& options) {
   const bool has_columns = is_plain_all || HasFormat(options, {"canvas", "moodle"});
   const bool is_mail = options.format == "mail";
   const bool is_gradescope = options.format == "gradescope";
+  const bool is_report = options.format == "html" && !options.submission.empty();
   check("--stage", !options.stage.empty(), !is_plain_all);
   check("--submission", !options.submission.empty(),
         !options.anonymous && !HasFormat(options, {"jplag", "dolos"}));
@@ -131,9 +130,13 @@ Remarks NoticesOnUnusedOptions(const ExportOptions& options) {
   check("--from", !options.from.empty(), is_mail);
   check("--domain", !options.domain.empty(), is_mail);
   check("--secret-seeds", options.secret_seeds,
-        is_mail || is_gradescope || HasFormat(options, {"moodle", "worksheet"}));
+        is_mail || is_gradescope || is_report || HasFormat(options, {"moodle", "worksheet"}));
   check("--visibility", !options.visibility.empty(), is_gradescope);
   check("--leaderboard", options.leaderboard, is_gradescope);
+  if (options.format == "csv" && !options.stage.empty()) {
+    notices.push_back(absl::StrCat("The total and the labs count only ", options.stage,
+                                   ". For those of the semester, leave out --stage."));
+  }
   return notices;
 }
 

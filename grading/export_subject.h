@@ -19,11 +19,9 @@ namespace grading {
 // Without --stage, the only assignment that has points.
 absl::StatusOr<Assignment> ChooseSubject(const ExportOptions& options, const ClassGrades& grades);
 
-// True if the format needs reports that have nothing but the subject. The other formats select it themselves.
-bool ShowsOnlyItsSubject(const ExportOptions& options);
-
-// Removes the totals and the balance of free days, which a page about one assignment would misstate.
-void HideSemester(ClassGrades* grades);
+// The stages that the export is about. Empty for the whole semester.
+absl::StatusOr<std::vector<std::string>> StagesOfExport(const ExportOptions& options,
+                                                        const ClassGrades& grades);
 
 // Without --stage, the columns of all graded work.
 absl::StatusOr<std::vector<ChosenColumn>> ColumnsOfSubject(const ExportOptions& options,
@@ -35,8 +33,8 @@ absl::StatusOr<std::vector<ChosenColumn>> ColumnsOfSubject(const ExportOptions& 
 void RemarkOnOpenDeadlines(const ExportOptions& options, const ClassGrades& grades, absl::Time now,
                            Remarks* remarks);
 
-// Earlier releases accepted these options with any format, so they are no errors.
-Remarks NoticesOnUnusedOptions(const ExportOptions& options);
+// About options that do less than they seem to. Earlier releases accepted these options with any format, so they are no errors.
+Remarks NoticesOnOptions(const ExportOptions& options);
 
 }  // namespace grading
 

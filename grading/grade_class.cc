@@ -56,7 +56,7 @@ int GradeHere(GradingPlan plan, const SubmissionPath& from, const std::string& o
   const absl::StatusOr<bool> ran =
       IsStored(from, out) ? RegradeStored(plan, from.name, out, site, sandbox, &remarks)
                           : GradeSubmission(plan, from, out, site, sandbox);
-  for (const std::string& remark : remarks) Tell("remark " + remark);
+  for (const std::string& remark : TextsOf(remarks)) Tell("remark " + remark);
   if (absl::IsDeadlineExceeded(ran.status())) {
     Tell("fault the build took too long, so it needs a larger --budget.");
   } else if (!ran.ok()) {

@@ -22,14 +22,13 @@
 #include "grading/course_grading.h"
 #include "grading/course_site.h"
 #include "grading/grade_class.h"
+#include "grading/grade_outcome.h"
 #include "grading/make_plan.h"
 #include "grading/parts.h"
 #include "grading/reference_copies.h"
 #include "grading/regrade.h"
-#include "grading/reports/balance.h"
 #include "grading/reports/class_junit.h"
 #include "grading/reports/grade_json.h"
-#include "grading/reports/grade_view.h"
 #include "grading/skeletons.h"
 #include "grading/students/owners.h"
 #include "grading/submissions/crypto.h"
@@ -37,6 +36,7 @@
 #include "grading/term/folder_lock.h"
 #include "grading/term/term.h"
 #include "grading/term/way_of_counting.h"
+#include "grading/withdraw.h"
 #include "runner/results/terminal.h"
 #include "runner/seeds.h"
 #include "runner/system/files.h"
@@ -48,8 +48,6 @@
 namespace grading {
 namespace {
 
-using NameSet = std::set<std::string>;
-
 // Everything that is read and checked before the folder of the grades changes.
 struct Prepared {
   GradeOptions options;
@@ -58,60 +56,6 @@ struct Prepared {
   TermTables tables;
   Store store;
 };
-
-// The number of characters, for columns.
-int WidthOf(const std::string& text) {
-  return static_cast<int>(std::ranges::count_if(text, [](char c) { return (c & 0xC0) != 0x80; }));
-}
-
-// As in the reports, but with at least one decimal.
-std::string PointsWithDecimals(double points) {
-  const std::string text = Number(points);
-  return text.find('.') == text.npos ? text + ".0" : text;
-}
-
-std::string LineOf(const Grade& grade, bool kept, int width) {
-  std::string line = grade.submission + std::string(width - WidthOf(grade.submission), ' ');
-  for (const StageScore& stage : grade.sheet.stages) {
-    absl::StrAppendFormat(&line, "  %s %5s", stage.stage.name,
-                          stage.possible > 0 ? PointsWithDecimals(stage.points) : "-");
-  }
-  for (const std::string& stage : ExcusedStages(grade))
-    absl::StrAppend(&line, "  ", stage, " excused");
-  for (const StageScore& stage : grade.sheet.stages) {
-    const std::string late = LatenessOf(grade, stage.stage.name);
-    if (!late.empty()) absl::StrAppend(&line, "  ", stage.stage.name, " ", late);
-  }
-  if (NeedsALook(grade)) {
-    line += "  needs review in " + absl::StrJoin(StagesToLookAt(grade), ", ");
-  } else if (const auto warnings = std::ranges::count(grade.findings, Finding::Severity::kWarning,
-                                                      &Finding::severity)) {
-    absl::StrAppend(&line, "  ", Plural(warnings, "finding"));
-  }
-  return line + (kept ? "  (as before)\n" : "\n");
-}
-
-// The final points of the students whose submissions were named.
-std::string LinesOf(const Term& term, const std::vector<SubmissionPath>& submissions,
-                    const NameSet& kept) {
-  std::map<size_t, bool> students;  // true if nothing was run for the student
-  int width = 0;
-  for (const SubmissionPath& from : submissions) {
-    const auto found = term.students_of.find(from.name);
-    if (found == term.students_of.end()) continue;
-    for (const size_t student : found->second) {
-      students.emplace(student, true).first->second &= kept.contains(from.name);
-      width = std::max(width, WidthOf(term.grades.grades[student].submission));
-    }
-  }
-  std::string text;
-  for (const auto& [student, is_kept] : students) {
-    const Grade& grade = term.grades.grades[student];
-    const bool has_changed = term.changes.contains(grade.submission);
-    text += LineOf(grade, is_kept && !has_changed, width);
-  }
-  return text;
-}
 
 int ExitCodeOf(const ClassGrades& grades) {
   const bool fault = std::ranges::any_of(grades.grades, [](const Grade& grade) {
@@ -180,7 +124,7 @@ absl::StatusOr<std::vector<SubmissionPath>> OtherVersions(
         versions[{student, result.stage()}].push_back(result.submission);
     }
   }
-  NameSet names;
+  std::set<std::string> names;
   for (const auto& [key, of_student] : versions) {
     if (of_student.size() > 1) names.insert(of_student.begin(), of_student.end());
   }
@@ -256,19 +200,12 @@ absl::StatusOr<Term> Finish(const Prepared& prepared, const Site& site, bool is_
   const Course& course = prepared.catalog.course;
   ASSIGN_OR_RETURN(const Skeletons skeletons, ReadSkeletons(site, course, term.grades, out));
   ASSIGN_OR_RETURN(term.copies, FindReferenceCopies(term.grades, store, out));
-  Print(ChangesText(term));  // before the writes, after which no command could find them again
+  // This comes before the writes, after which no command could find the changes again.
+  Print(ChangesText(term, FirstScores::kOmitted));
   RETURN_IF_ERROR(WriteTerm(&term, store, out, {}, skeletons));
   RETURN_IF_ERROR(KeepSkeletons(skeletons, course, out));
   RETURN_IF_ERROR(WriteRequestedFiles(prepared.options, term.grades));
   return term;
-}
-
-void PrintBalance(const Term& term) {
-  const ClassGrades& grades = term.grades;
-  std::string text = "\n";
-  for (const std::string& remark : grades.remarks) absl::StrAppend(&text, PlainText(remark), "\n");
-  for (const std::string& note : CopyNotes(term.copies)) absl::StrAppend(&text, note, "\n");
-  Print(absl::StrCat(text, BalanceText(grades), "\n"));
 }
 
 std::string ForShell(const std::string& word) {
@@ -296,7 +233,7 @@ absl::StatusOr<int> Merge(const Prepared& prepared, const Site& site) {
   const std::string& out = prepared.options.out;
   ASSIGN_OR_RETURN(const std::vector<int> left, PartsLeft(out));
   ASSIGN_OR_RETURN(const Term term, Finish(prepared, site, /*is_unfinished=*/!left.empty()));
-  PrintBalance(term);
+  PrintOutcome(prepared.plan.catalog.stages, term, {}, {});
   if (left.empty()) {
     Print(absl::StrCat("All parts are graded: see ", out, "/grades.html\n"));
     return ExitCodeOf(term.grades);
@@ -380,15 +317,16 @@ absl::Status Prepare(const Site& site, Prepared* prepared) {
   }
   // The plan has checked the folder for its parts.
   ASSIGN_OR_RETURN(prepared->store, options.part > 0 ? Store() : ReadStore(options.out));
-  RETURN_IF_ERROR(ChooseCounting(prepared));
+  if (!options.withdraw) RETURN_IF_ERROR(ChooseCounting(prepared));
   ASSIGN_OR_RETURN(prepared->tables, ReadTables(prepared->catalog, options.out, ""));
-  return CheckKey(prepared);
+  return options.withdraw ? absl::OkStatus() : CheckKey(prepared);
 }
 
-absl::StatusOr<std::vector<SubmissionPath>> FindAll(const Prepared& prepared) {
-  const GradeOptions& options = prepared.options;
+absl::StatusOr<std::vector<SubmissionPath>> FindAll(Prepared* prepared) {
+  const GradeOptions& options = prepared->options;
   if (options.merge) return std::vector<SubmissionPath>();
-  if (options.part == 0) return FindArrivals(options, prepared.catalog.labs);
+  if (options.part == 0)
+    return FindArrivals(options, prepared->catalog.labs, &prepared->tables.remarks);
   ASSIGN_OR_RETURN(auto part, ReadPart(options.out, options.part));
   return std::vector<SubmissionPath>{std::move(part)};
 }
@@ -402,6 +340,16 @@ absl::Status KeepDecisions(const Prepared& prepared) {
                         CountTerm(prepared.catalog, prepared.tables, prepared.store).decisions);
 }
 
+// Stores what must not depend on the results that are about to change.
+absl::Status PrepareFolder(const Prepared& prepared, const Site& site) {
+  const std::string& out = prepared.options.out;
+  RETURN_IF_ERROR(RememberCourse(site, out));
+  const FreeDaysOrder kept = KeptOrder(prepared.catalog, prepared.tables, prepared.store);
+  RETURN_IF_ERROR(WriteFreeDaysOrder(out, kept));
+  RETURN_IF_ERROR(ConvertStore(out, prepared.store));
+  return KeepDecisions(prepared);
+}
+
 absl::StatusOr<int> GradeAndReport(const Prepared& prepared,
                                    const std::vector<SubmissionPath>& submissions, const Site& site,
                                    const Sandbox& sandbox) {
@@ -413,7 +361,7 @@ absl::StatusOr<int> GradeAndReport(const Prepared& prepared,
     return kInterrupted + InterruptSignal();
   }
   if (!graded.ok()) return graded.status();
-  for (const std::string& remark : graded->remarks) Print(PlainText(remark) + "\n");
+  for (const std::string& remark : TextsOf(graded->remarks)) Print(PlainText(remark) + "\n");
   if (options.part > 0) {
     if (graded->has_fault) return kFault;  // the part stays to be done
     Print(absl::StrCat(submissions[0].name, " is graded; --merge counts the points.\n"));
@@ -421,12 +369,24 @@ absl::StatusOr<int> GradeAndReport(const Prepared& prepared,
     return kPassed;
   }
   ASSIGN_OR_RETURN(const Term term, Finish(prepared, site, /*is_unfinished=*/false));
-  Print(LinesOf(term, submissions, graded->kept));
-  PrintBalance(term);
+  PrintOutcome(prepared.plan.catalog.stages, term, submissions, graded->kept);
   Print(absl::StrFormat("%d graded in %.0f s: see %s\n", submissions.size(),
                         absl::ToDoubleSeconds(absl::Now() - start),
                         (std::filesystem::path(options.out) / "grades.html").string()));
   return graded->has_fault ? kFault : ExitCodeOf(term.grades);
+}
+
+absl::StatusOr<int> WithdrawAndReport(const Prepared& prepared,
+                                      const std::vector<SubmissionPath>& submissions,
+                                      const Site& site, const Sandbox& sandbox) {
+  const std::string& out = prepared.options.out;
+  if (!prepared.store.results.empty()) RETURN_IF_ERROR(PrepareFolder(prepared, site));
+  ASSIGN_OR_RETURN(const auto withdrawn, Withdraw(prepared.plan, submissions, out, site, sandbox));
+  RETURN_IF_ERROR(Finish(prepared, site, /*is_unfinished=*/false).status());
+  Print(absl::StrCat(
+      "Withdrew ", Plural(std::ssize(withdrawn), "submission"),
+      ". Nothing was deleted: to restore them, repeat this command without --withdraw.\n"));
+  return kPassed;
 }
 
 absl::StatusOr<int> GradeInFolder(const GradeOptions& given, const Site& site) {
@@ -435,15 +395,12 @@ absl::StatusOr<int> GradeInFolder(const GradeOptions& given, const Site& site) {
   RETURN_IF_ERROR(Prepare(site, &prepared));
   const FoundSandbox found =
       options.merge ? FoundSandbox{Sandbox(Sandbox::Kind::kNone)} : FindSandbox();
-  ASSIGN_OR_RETURN(const std::vector<SubmissionPath> submissions, FindAll(prepared));
+  ASSIGN_OR_RETURN(const std::vector<SubmissionPath> submissions, FindAll(&prepared));
   RETURN_IF_ERROR(CheckSandbox(found, options.no_sandbox));
+  if (options.withdraw) return WithdrawAndReport(prepared, submissions, site, found.sandbox);
   RETURN_IF_ERROR(ReadKey(options, &prepared.plan, &prepared.store));
   if (options.part == 0) {
-    RETURN_IF_ERROR(RememberCourse(site, options.out));
-    const FreeDaysOrder kept = KeptOrder(prepared.catalog, prepared.tables, prepared.store);
-    RETURN_IF_ERROR(WriteFreeDaysOrder(options.out, kept));
-    RETURN_IF_ERROR(ConvertStore(options.out, prepared.store));
-    RETURN_IF_ERROR(KeepDecisions(prepared));
+    RETURN_IF_ERROR(PrepareFolder(prepared, site));
     RETURN_IF_ERROR(MarkUnfinished(options, true));
   }
   QuestionSeeds(submissions, &prepared);

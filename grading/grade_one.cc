@@ -9,6 +9,7 @@
 #include "absl/status/status.h"
 #include "absl/strings/str_cat.h"
 #include "grading/reports/grade_view.h"
+#include "grading/reports/review.h"
 #include "grading/stage_runs.h"
 #include "grading/submissions/crypto.h"
 #include "grading/submissions/machine_faults.h"
@@ -65,6 +66,8 @@ void AddIntake(const GradingPlan& plan, const Stage& stage, const Submission& su
   }
   result->receipts.front().has_our_solution =
       plan.our_solutions.IsMostlyIn(stage.name, submission.code);
+  // A repository serves for several assignments, whatever note it may contain.
+  if (submission.git.commit.empty()) result->receipts.front().packed_for = submission.note.stages;
   for (const auto& [file, chosen, stages] : submission.documents) {
     if (std::ranges::count(stages, stage.name) == 0) continue;
     Receipt& receipt = result->receipts.front();

@@ -154,7 +154,7 @@ absl::StatusOr<int> GradescopeCommand(const AutograderOptions& given, const Site
         "If time runs out before the last seed, the points that students see may differ from their "
         "final points.\n");
   }
-  for (const std::string& remark : QuestionSeedsOfAutograder(course, seeds, key)) {
+  for (const std::string& remark : TextsOf(QuestionSeedsOfAutograder(course, seeds, key))) {
     Print(remark + "\n");
   }
   RETURN_IF_ERROR(CheckStandardOutput());

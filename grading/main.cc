@@ -33,6 +33,8 @@ Action PrepareGrade(Arguments& line) {
   line.Read("--plan", &options.plan);
   line.Read("--part", &options.part, 1);
   line.Read("--merge", &options.merge);
+  line.Read("--withdraw", &options.withdraw);
+  line.Exclude("--withdraw", {"--plan", "--part", "--merge"});
   line.Read("--budget", &options.budget);
   line.Read("--branch", &options.branch);
   line.Read("--tag", &options.tag);

@@ -9,8 +9,6 @@
 #include <vector>
 
 #include "absl/strings/match.h"
-#include "absl/strings/str_cat.h"
-#include "absl/strings/str_join.h"
 #include "grading/our_solutions.h"
 #include "grading/reports/export.h"
 #include "grading/tables/folders.h"
@@ -70,23 +68,22 @@ bool MayBePublished(const Origin& origin, const std::string& last_stage,
   return false;
 }
 
-// Returns "100% of 2A, 87% of 2B", or "".
-std::string NotableMatches(const Grade& grade, Comparison comparison, const OurSolutions& ours,
-                           const ClassGrades& grades) {
+ReferenceMatches NotableMatches(const Grade& grade, Comparison comparison, const OurSolutions& ours,
+                                const ClassGrades& grades) {
   constexpr int kMost = 50, kNearlyAll = 90;
   const auto is_copied = [&](const std::string& stage) {
     return comparison.percent[stage] > (ours.IsShort(stage) ? kNearlyAll : kMost);
   };
-  std::vector<std::string> matches;
+  ReferenceMatches matches;
   for (const Origin& origin : grade.origins) {
     if (ours.IsShort(origin.stage) || !is_copied(origin.stage)) continue;
     // Original work on a later stage may build on a solution that the course has published.
     const std::string last_stage = LastStageOf(origin, grade);
     const bool has_original_work = comparison.has_other_code && !is_copied(last_stage);
     if (has_original_work && MayBePublished(origin, last_stage, grades)) continue;
-    matches.push_back(absl::StrCat(comparison.percent[origin.stage], "% of ", origin.stage));
+    matches[origin.stage] = comparison.percent[origin.stage];
   }
-  return absl::StrJoin(matches, ", ");
+  return matches;
 }
 
 }  // namespace
@@ -111,7 +108,7 @@ absl::StatusOr<ReferenceCopies> FindReferenceCopies(const ClassGrades& grades, c
   for (const Grade& grade : grades.grades) {
     if (std::ranges::none_of(grade.origins, is_candidate)) continue;
     ASSIGN_OR_RETURN(const Comparison comparison, Compare(grade, ours, out_dir));
-    const std::string matches = NotableMatches(grade, comparison, ours, grades);
+    const ReferenceMatches matches = NotableMatches(grade, comparison, ours, grades);
     if (!matches.empty()) copies[grade.submission] = matches;
   }
   return copies;

@@ -109,14 +109,14 @@ class StageBuilder {
 
 // Adds a possible reason for a failed build that is not the student's fault.
 void CompareCompilers(const Submission& submission, std::vector<Finding>* findings) {
-  if (submission.compiler.empty()) return;
+  if (submission.note.compiler.empty()) return;
   const std::string ours = CompilerRelease();
-  if (ours.empty() || ours == submission.compiler) return;
-  findings->insert(
-      findings->begin(),
-      {Finding::Severity::kError, kOtherCompiler,
-       absl::StrCat("The submission was packed with ", submission.compiler, " but graded with ",
-                    ours, ", so the compiler may be the cause of the failed build.")});
+  if (ours.empty() || ours == submission.note.compiler) return;
+  findings->insert(findings->begin(),
+                   {Finding::Severity::kError, kOtherCompiler,
+                    absl::StrCat("The submission was packed with ", submission.note.compiler,
+                                 " but graded with ", ours,
+                                 ", so the compiler may be the cause of the failed build.")});
 }
 
 // Builds one selection of a submission's files.

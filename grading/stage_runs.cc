@@ -11,7 +11,7 @@
 #include "absl/strings/str_join.h"
 #include "absl/time/clock.h"
 #include "grading/assertion_trial.h"
-#include "grading/reports/grade_view.h"
+#include "grading/reports/review.h"
 #include "grading/rounds.h"
 #include "grading/run_findings.h"
 #include "grading/submissions/crypto.h"
@@ -129,9 +129,9 @@ absl::Status RepeatStage(const GradingPlan& plan, const LabBuild& built, const L
   const bool was_cut_short = std::ranges::count(repeat.findings, kOutOfTime, &Finding::kind) > 0 &&
                              repeat.runs.runs() < result->runs.runs();
   if (repeat.score.points >= result->score.points + kSmallestGain) {
-    repeat.findings.push_back(
-        RunWarning(FirstFailures(result->runs.tests), built.stages.at(stage.name).assertions));
-    repeat.findings.back().kind = kWithoutAssertions;
+    const Finding why =
+        RunWarning(FirstFailures(result->runs.tests), built.stages.at(stage.name).assertions);
+    repeat.findings.push_back({why.severity, kWithoutAssertions, why.text, {}, why.mentions});
     *result = std::move(repeat);
   }
   return was_cut_short ? absl::DeadlineExceededError("the budget has ended") : absl::OkStatus();

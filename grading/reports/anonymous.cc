@@ -110,6 +110,7 @@ absl::StatusOr<Anonymizer> Anonymizer::Make(const ClassGrades& grades, const std
 void Anonymizer::Hide(Grade* grade) const {
   const Names& names = by_submission_.at(grade->submission);
   std::vector<std::string*> texts = {&grade->build.output};
+  for (Origin& origin : grade->origins) texts.push_back(&origin.grading.build.output);
   for (Finding& finding : grade->findings) texts.push_back(&finding.text);
   ForEachRun(&grade->results, [&texts](Run& run) { AddTextsOfRun(run, &texts); });
   for (StageScore& stage : grade->sheet.stages) {
@@ -137,6 +138,8 @@ void Anonymizer::Hide(Grade* grade) const {
   for (Origin& origin : grade->origins) {
     origin.submission = names.code;
     origin.commit.clear();
+    origin.grading.source.clear();
+    origin.grading.owners.clear();
   }
   for (Past& past : grade->history) past.submission = names.code;
 }

@@ -11,6 +11,9 @@
 #include "grading/reports/gradebook.h"
 #include "grading/reports/html_page.h"
 #include "grading/reports/marks_view.h"
+#include "grading/reports/review.h"
+#include "grading/reports/subject.h"
+#include "grading/students/owners.h"
 #include "grading/tables/times.h"
 #include "runner/system/plain_text.h"
 
@@ -41,11 +44,23 @@ std::string StandingHtml(Standing standing, double points) {
   return Element("span", look, StandingName(standing));
 }
 
+// Canvas gives no times, but it flags each upload that is late for its own assignment.
+bool IsVouchedForByCanvas(const Grade& grade, const Origin& origin) {
+  const auto has_both = [&](const AssignmentCell& cell) {
+    const std::vector<std::string> stages = StagesOfCell(cell);
+    return std::ranges::count(stages, origin.stage) > 0 &&
+           std::ranges::count(stages, origin.assignment) > 0;
+  };
+  return IsFromCanvas(origin.grading.owners) && std::ranges::any_of(grade.cells, has_both);
+}
+
 std::string HandedInHtml(const Grade& grade, const std::string& stage) {
   const Origin* const origin = OriginOf(grade, stage);
   if (origin == nullptr) return "";
   std::string late = LatenessOf(grade, stage);
   if (origin->free_days > 0) absl::StrAppend(&late, ", ", Number(origin->free_days), " free");
+  if (origin->handed_in == 0 && late.empty() && IsVouchedForByCanvas(grade, *origin))
+    return "on time";
   const std::string time = origin->handed_in == 0 ? "time unknown" : TimeText(origin->handed_in);
   return late.empty() ? time : time + Element("small", "class=\"part\"", late);
 }
@@ -66,6 +81,9 @@ std::string AnchorOfMarks(const Grade& grade, const MarkedWork& work) {
 AssignmentRow RowOfCell(const Grade& grade, const AssignmentCell& cell, const Listings& listings) {
   AssignmentRow row = {.name = XmlEscape(cell.assignment),
                        .points = "<b>" + StandingHtml(cell.standing, cell.points) + "</b>"};
+  const Grade alone = OnlyStages(grade, StagesOfCell(cell));
+  if (const std::string outcome = OutcomeOf(alone); HasHandedIn(alone) && outcome != "graded")
+    absl::StrAppend(&row.points, "<small>", Badge(outcome), "</small>");
   const CellPart& first = cell.parts.front();
   const auto has_same_time = [&](const CellPart& it) {
     return HandedInHtml(grade, it.stage) == HandedInHtml(grade, first.stage);
@@ -217,26 +235,31 @@ std::string MarksOfWork(const MarkedWork& work, const std::string& anchor, Listi
 }  // namespace
 
 std::string AssignmentsHtml(const Grade& grade, const Listings& listings) {
-  if (grade.cells.empty()) return TotalsHtml(grade);
+  if (grade.cells.empty()) return "";
   std::string html = R"(<div class="scroll" tabindex="0"><table id="assignments">
 <thead><tr><th scope="col">Assignment</th><th scope="col">Due</th><th scope="col">Submitted</th>
 <th scope="col" class="n">Points</th><th scope="col" class="n">Weight</th><th scope="col">Files and comments</th></tr></thead>
 <tbody>
 )";
   for (const AssignmentCell& cell : grade.cells) html += RowsOfCell(grade, cell, listings);
-  return absl::StrCat(html, "</tbody>\n</table></div>\n", TotalsHtml(grade), FreeDaysHtml(grade));
+  return html + "</tbody>\n</table></div>\n";
 }
 
-std::string MarksHtml(const Grade& grade, Listings* listings) {
+std::string SemesterHtml(const Grade& grade) { return TotalsHtml(grade) + FreeDaysHtml(grade); }
+
+std::string MarksHtml(const Grade& grade, Audience reader, Listings* listings) {
   std::string html;
   for (const MarkedWork& work : grade.marked) {
     const std::string anchor = AnchorOfMarks(grade, work);
     const std::string marks = MarksOfWork(work, anchor, listings);
     if (marks.empty()) continue;
     absl::StrAppend(&html, "<section id=\"", anchor, "\">\n",
-                    Element("h2", "", "Marks and comments: " + work.assignment), "\n", marks,
-                    "<p class=\"soft\">For the column \"files\" of a grader's sheet: ",
-                    Element("code", "", VersionWord(work)), "</p>\n</section>\n");
+                    Element("h2", "", "Marks and comments: " + work.assignment), "\n", marks);
+    if (reader == Audience::kStaff) {
+      absl::StrAppend(&html, "<p class=\"soft\">For the column \"files\" of your sheet: ",
+                      Element("code", "", VersionWord(work)), "</p>\n");
+    }
+    html += "</section>\n";
   }
   return html;
 }

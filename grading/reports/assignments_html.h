@@ -17,8 +17,11 @@ namespace grading {
 
 std::string AssignmentsHtml(const Grade& grade, const Listings& listings);
 
+// The totals, and the balance of free days.
+std::string SemesterHtml(const Grade& grade);
+
 // The reasons of the marks, and the graders' comments. Pins each comment to its line.
-std::string MarksHtml(const Grade& grade, Listings* listings);
+std::string MarksHtml(const Grade& grade, Audience reader, Listings* listings);
 
 }  // namespace grading
 

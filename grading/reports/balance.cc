@@ -10,6 +10,7 @@
 #include "grading/reports/grade_view.h"
 #include "grading/reports/gradebook.h"
 #include "grading/reports/marks_view.h"
+#include "grading/reports/review.h"
 #include "runner/system/plain_text.h"
 
 namespace grading {
@@ -23,7 +24,8 @@ std::vector<std::pair<std::string, int>> Balance::Rows() const {
 }
 
 Balance BalanceOf(const ClassGrades& grades) {
-  Balance balance = {.in_roster = static_cast<int>(grades.roster.students.size())};
+  Balance balance = {
+      .in_roster = static_cast<int>(std::ranges::count(grades.grades, true, &Grade::in_roster))};
   std::vector<const Grade*> graded;
   for (const Grade& grade : grades.grades) {
     if (NeedsALook(grade)) ++balance.looks;
@@ -52,11 +54,7 @@ std::vector<std::string> BalanceNotes(const Balance& balance) {
     notes.emplace_back(
         "There is no roster.csv with students, so missing submissions cannot be counted.");
   }
-  if (!balance.strangers.empty()) {
-    notes.push_back(absl::StrCat(
-        "These submissions match nobody in the roster: ", absl::StrJoin(balance.strangers, ", "),
-        ". The roster's column \"submission\" can name them."));
-  }
+  if (!balance.strangers.empty()) notes.push_back(StrangersNote(balance));
   for (const auto& [stage, absent] : balance.absent_in_stage) {
     notes.push_back(absl::StrCat(absent, " of the graded students ", absent == 1 ? "has" : "have",
                                  " submitted nothing for ", stage, "."));
@@ -83,34 +81,51 @@ std::vector<OpenMarking> OpenMarkings(const ClassGrades& grades) {
   return all;
 }
 
-std::vector<std::string> CopyNotes(const ReferenceCopies& copies) {
+std::string MatchesText(const ReferenceMatches& matches) {
+  return absl::StrJoin(matches, ", ", [](std::string* text, const auto& match) {
+    absl::StrAppend(text, match.second, "% of ", match.first);
+  });
+}
+
+std::vector<std::string> CopyNotes(const ClassGrades& grades, const ReferenceCopies& copies) {
   std::vector<std::string> notes;
-  notes.reserve(copies.size());
-  for (const auto& [student, matches] : copies) {
-    notes.push_back(absl::StrCat(student, " matches the reference solution (", matches,
-                                 "). This notice changes no points."));
+  for (const Grade& grade : grades.grades) {
+    if (!copies.contains(grade.submission)) continue;
+    ReferenceMatches open = copies.at(grade.submission);
+    std::erase_if(open, [&](const auto& match) {
+      return StageOf(grade, match.first) == nullptr ||
+             std::ranges::count(grade.settled, match.first) > 0;
+    });
+    if (open.empty()) continue;
+    const std::string stages = absl::StrJoin(
+        open, "+", [](std::string* text, const auto& match) { *text += match.first; });
+    notes.push_back(absl::StrCat(grade.submission, " matches the reference solution (",
+                                 MatchesText(open),
+                                 "). This changes no points. To dismiss it, add the row \"",
+                                 grade.identifier, ",", stages, ",ok\" to adjustments.csv."));
   }
   return notes;
+}
+
+std::string StrangersNote(const Balance& balance) {
+  if (balance.strangers.empty()) return "";
+  return absl::StrCat(
+      "These submissions match nobody in the roster: ", absl::StrJoin(balance.strangers, ", "),
+      ". The roster's column \"submission\" can name them.");
 }
 
 std::string BalanceText(const ClassGrades& grades) {
   const Balance balance = BalanceOf(grades);
   std::string text;
   for (const Grade& grade : grades.grades) {
-    const std::vector<std::string> reasons = ReasonsToLook(grade);
-    if (reasons.empty()) continue;
-    absl::StrAppend(&text, grade.submission,
-                    " needs review: ", PlainText(absl::StrJoin(reasons, " ")), "\n");
-  }
-  if (balance.looks > 0) {
-    text +=
-        "To resolve such a grade, add a row to adjustments.csv: \"set 80\", or \"ok\" to accept "
-        "it.\n";
+    const std::string review = ReviewText(grade);
+    if (!review.empty())
+      absl::StrAppend(&text, grade.submission, " needs review: ", PlainText(review), "\n");
   }
   for (const OpenMarking& open : OpenMarkings(grades)) {
     absl::StrAppend(&text, PlainText(open.Text()), "; `./lab export marks` writes the sheets.\n");
   }
-  for (const std::string& note : BalanceNotes(balance)) absl::StrAppend(&text, note, "\n");
+  if (!balance.strangers.empty()) absl::StrAppend(&text, StrangersNote(balance), "\n");
   text += "\n";
   for (const auto& [title, count] : balance.Rows()) {
     absl::StrAppendFormat(&text, "  %-30s %5d\n", title, count);

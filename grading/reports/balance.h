@@ -40,11 +40,18 @@ struct OpenMarking {
 };
 std::vector<OpenMarking> OpenMarkings(const ClassGrades& grades);
 
-// By student, how much of our reference solution the submission contains: "100% of 2A, 87% of 2B".
-using ReferenceCopies = std::map<std::string, std::string>;
+// By stage, the percentage of our reference solution that a submission contains.
+using ReferenceMatches = std::map<std::string, int>;
+using ReferenceCopies = std::map<std::string, ReferenceMatches>;  // by student
 
-// One sentence for each of these students.
-std::vector<std::string> CopyNotes(const ReferenceCopies& copies);
+// "100% of 2A, 87% of 2B"
+std::string MatchesText(const ReferenceMatches& matches);
+
+// One sentence for each student with a match in a stage of these grades that nobody has reviewed.
+std::vector<std::string> CopyNotes(const ClassGrades& grades, const ReferenceCopies& copies);
+
+// Empty if each submission has its student.
+std::string StrangersNote(const Balance& balance);
 
 // For the terminal: the reason for each look, and the balance.
 std::string BalanceText(const ClassGrades& grades);

@@ -50,7 +50,8 @@ function remember() {
 function recall() {
   const state = new URLSearchParams(location.hash.slice(1));
   for (const header of grades.tHead.rows[0].cells) {
-    if (header.dataset.key !== state.get('sort')) continue;
+    const names = [header.dataset.key, ...header.dataset.stages?.split(' ') ?? []];
+    if (!names.includes(state.get('sort'))) continue;
     sort(grades, header, state.get('dir') === 'desc' ? 'descending' : 'ascending');
   }
   box.value = state.get('filter') ?? '';

@@ -18,6 +18,8 @@
 #include "grading/reports/html_page.h"
 #include "grading/reports/html_reports.h"
 #include "grading/reports/marks_view.h"
+#include "grading/reports/review.h"
+#include "grading/reports/subject.h"
 #include "grading/reports/tasks_html.h"
 #include "grading/tables/text.h"
 #include "runner/results/causes.h"
@@ -31,35 +33,21 @@ constexpr size_t kLongestMistake = 400;
 
 enum class Align { kLeft, kRight };
 
-// `first` is the sort order after the first click on the column's header.
+// `first` is the sort order after the first click on the column's header. An address may also name the
+// column by one of its `stages`.
 std::string Header(const std::string& key, Align align, const char* first = "ascending",
-                   const std::string& title = "") {
+                   const std::string& title = "", const std::vector<std::string>& stages = {}) {
+  const std::string aliases = XmlEscape(absl::StrJoin(stages, " "));
   return Element("th",
                  absl::StrCat("scope=\"col\" data-key=\"", XmlEscape(key), "\" data-first=\"",
-                              first, "\"", align == Align::kRight ? " class=\"n\"" : ""),
+                              first, "\"", align == Align::kRight ? " class=\"n\"" : "",
+                              stages.empty() ? "" : " data-stages=\"" + aliases + "\""),
                  title.empty() ? key : title);
 }
 
 std::string Cell(const std::string& sort_by, const std::string& markup, Align align) {
   return absl::StrCat("<td", align == Align::kRight ? " class=\"n\"" : "", " data-v=\"",
                       XmlEscape(sort_by), "\">", markup, "</td>");
-}
-
-// The columns of the table: each stage, and after its stages each assignment that has several,
-// or has marks.
-std::vector<Assignment> ColumnsOfTable(const ClassGrades& grades) {
-  std::vector<Assignment> columns;
-  for (const Assignment& assignment : grades.assignments) {
-    const bool has_marks = !PartsOf(grades.markings, assignment.name).empty();
-    if ((assignment.stages.size() > 1 || has_marks) && HasBegun(grades, assignment)) {
-      for (const std::string& stage : assignment.stages) {
-        columns.push_back(LoneStage(stage));
-        if (stage == assignment.name) columns.back().name += " tests";
-      }
-    }
-    columns.push_back(assignment);
-  }
-  return columns;
 }
 
 // The marks of an assignment in a small line, and its missing documents.
@@ -76,55 +64,80 @@ std::string MarksLine(const MarkedWork* work) {
   return marks.empty() ? "" : Element("small", "class=\"soft\"", absl::StrJoin(marks, ", "));
 }
 
-// The points. Those of one stage get a strip with a coloured mark for each test.
-std::string PointsCell(const Grade& grade, const Assignment& column) {
-  const AssignmentCell cell = CellFor(grade, column);
-  const MarkedWork* const work = column.is_of_course ? WorkOf(grade, column.name) : nullptr;
-  const std::string marks = MarksLine(work);
-  if (cell.standing != Standing::kPoints) {
-    const bool is_missing = cell.standing == Standing::kMissing;
-    const char* const look = is_missing ? "class=\"fail\"" : "class=\"soft\"";
-    return Cell(is_missing ? "0" : "", Element("span", look, StandingName(cell.standing)) + marks,
-                Align::kRight);
+// The test scores of the stages, unless the assignment's points say the same.
+std::string StagesLine(const AssignmentCell& cell, const MarkedWork* work) {
+  if (cell.parts.size() == 1 && (work == nullptr || work->marks.empty())) return "";
+  std::vector<std::string> scores;
+  for (const CellPart& part : cell.parts) {
+    const bool has_points = part.standing == Standing::kPoints;
+    scores.push_back(absl::StrCat(part.stage, " ",
+                                  has_points ? Number(part.points) : StandingName(part.standing)));
   }
-  if (column.stages.size() > 1 || (work != nullptr && !work->marks.empty())) {
-    return Cell(Number(cell.points), Element("b", "", Number(cell.points)) + marks, Align::kRight);
-  }
-  const std::string& name = column.stages.front();
-  const StageScore* stage = StageOf(grade, name);
+  return Element("small", "class=\"soft\"", absl::StrJoin(scores, ", "));
+}
+
+// A coloured mark for each test.
+std::string TestsStrip(const Grade& grade, const StageScore& stage) {
   std::string strip = "<span class=\"strip\" aria-hidden=\"true\">";
-  for (const TestView& test : TestsOf(grade, *stage)) {
+  for (const TestView& test : TestsOf(grade, stage)) {
     absl::StrAppend(&strip, "<i class=\"", ColourOf(test), "\" title=\"",
                     XmlEscape(absl::StrCat(test.score->test, ": ", test.verdict)), "\"></i>");
   }
-  const std::string late = LatenessOf(grade, name);
-  return Cell(Number(cell.points),
-              absl::StrCat(Number(cell.points), strip, "</span>",
-                           late.empty() ? "" : Element("small", "class=\"part\"", late), marks),
-              Align::kRight);
+  return strip + "</span>";
 }
 
-std::string StatusCell(const Grade& grade) {
-  const std::string stages = absl::StrJoin(StagesToLookAt(grade), ", ");
-  const std::string where = stages.empty() ? "" : " " + Soft("in " + stages);
-  return Cell(StatusOf(grade), Badge(StatusOf(grade)) + where, Align::kLeft);
+// `grade` has only the cell's assignment.
+std::string StatusOfCell(const Grade& grade, const AssignmentCell& cell) {
+  if (NeedsALook(grade) && grade.results.fault.empty()) return "needs review";
+  if (cell.standing == Standing::kPoints) return HasHandedIn(grade) ? StatusOf(grade) : "graded";
+  return grade.results.fault.empty() ? StandingName(cell.standing) : StatusOf(grade);
+}
+
+// The points and the status of one assignment. Adds the status to `statuses`.
+std::string AssignmentCellHtml(const Grade& whole, const Assignment& assignment,
+                               std::set<std::string>* statuses) {
+  const Grade grade = OnlyStages(whole, assignment.stages);
+  const AssignmentCell cell = CellFor(grade, assignment);
+  const MarkedWork* const work = WorkOf(grade, assignment.name);
+  const std::string status = StatusOfCell(grade, cell);
+  statuses->insert(status);
+  const std::optional<double> points = cell.standing == Standing::kMissing ? 0 : PointsOfCell(cell);
+  std::string html =
+      absl::StrCat(Element("b", "", PercentText(points)), "<small>", Badge(status), "</small>");
+  if (!grade.sheet.stages.empty()) html += StagesLine(cell, work);
+  html += MarksLine(work);
+  std::set<std::string> lateness;
+  for (const StageScore& stage : grade.sheet.stages) {
+    if (cell.parts.size() == 1) html += TestsStrip(grade, stage);
+    lateness.insert(LatenessOf(grade, stage.stage.name));
+  }
+  lateness.erase("");
+  if (!lateness.empty()) html += Element("small", "class=\"part\"", absl::StrJoin(lateness, ", "));
+  return Cell(points ? Number(*points) : "", html, Align::kRight);
+}
+
+// Notes need no action, so only the student's own page lists them.
+std::vector<Finding> ProblemsOf(const Grade& grade) {
+  std::vector<Finding> problems = grade.findings;
+  std::erase_if(problems,
+                [](const Finding& it) { return it.severity == Finding::Severity::kNote; });
+  return problems;
 }
 
 std::string FindingsCell(const Grade& grade) {
-  int counts[3] = {};
-  for (const Finding& finding : grade.findings) ++counts[static_cast<int>(finding.severity)];
+  const std::vector<Finding> problems = ProblemsOf(grade);
+  const int64_t errors =
+      std::ranges::count(problems, Finding::Severity::kError, &Finding::severity);
+  const int64_t warnings = std::ssize(problems) - errors;
   std::vector<std::string> parts;
-  if (counts[2] > 0) parts.push_back(Plural(counts[2], "error"));
-  if (counts[1] > 0) parts.push_back(Plural(counts[1], "warning"));
-  if (counts[0] > 0) parts.push_back(Plural(counts[0], "note"));
-  return Cell(absl::StrCat(counts[2] * 10000 + counts[1] * 100 + counts[0]),
-              absl::StrJoin(parts, ", "), Align::kLeft);
+  if (errors > 0) parts.push_back(Plural(errors, "error"));
+  if (warnings > 0) parts.push_back(Plural(warnings, "warning"));
+  return Cell(absl::StrCat(errors * 100 + warnings), absl::StrJoin(parts, ", "), Align::kLeft);
 }
 
-// The filter searches this text: name, students, status, failing tests, their verdicts, and
-// findings.
-std::string FilterText(const Grade& grade, const std::string& who) {
-  std::set<std::string> words;
+// The filter searches this text: name, students, failing tests, their verdicts, findings, and
+// the given `words`.
+std::string FilterText(const Grade& grade, const std::string& who, std::set<std::string> words) {
   if (!StagesThatAre(Standing::kMissing, grade).empty()) words.insert("missing");
   if (!UnmarkedParts(grade).empty()) words.insert(StandingName(Standing::kNotMarked));
   for (const StageScore& stage : grade.sheet.stages) {
@@ -139,9 +152,13 @@ std::string FilterText(const Grade& grade, const std::string& who) {
     words.insert(finding.kind);
     words.insert(std::string(SeverityName(finding.severity)));
   }
-  std::string text = absl::StrCat(grade.submission, " ", who, " ", StatusOf(grade), " ",
-                                  absl::StrJoin(words, " "));
-  return Folded(text);
+  return Folded(absl::StrCat(grade.submission, " ", who, " ", absl::StrJoin(words, " ")));
+}
+
+std::string LinkToStudentsReport(const Grade& grade) {
+  if (!HasReport(grade)) return "";
+  return absl::StrCat("<small><a href=\"submissions/", XmlEscape(grade.submission),
+                      "/report.html\">student's view</a></small>");
 }
 
 std::string StudentRow(const std::vector<Assignment>& columns, const Grade& grade) {
@@ -151,15 +168,18 @@ std::string StudentRow(const std::vector<Assignment>& columns, const Grade& grad
   if (facts == NameOf(grade)) facts.clear();
   if (!student.section.empty()) absl::StrAppend(&facts, " (", student.section, ")");
   const std::string who = absl::StrCat(student.student, " ", facts, " ", student.email);
+  std::set<std::string> statuses;
+  std::string cells;
+  for (const Assignment& column : columns) cells += AssignmentCellHtml(grade, column, &statuses);
   std::string row = absl::StrCat(
-      "<tr data-text=\"", XmlEscape(FilterText(grade, who)), "\"><th scope=\"row\" data-v=\"",
-      XmlEscape(NameOf(grade)), "\">", LinkToReport(grade),
-      facts.empty() ? "" : Element("small", "class=\"soft\"", Trimmed(facts)), "</th>");
-  // The total comes first, because the stages of a semester are wider than a screen.
+      "<tr data-text=\"", XmlEscape(FilterText(grade, who, statuses)),
+      "\"><th scope=\"row\" data-v=\"", XmlEscape(NameOf(grade)), "\">", LinkToReport(grade),
+      facts.empty() ? "" : Element("small", "class=\"soft\"", Trimmed(facts)),
+      LinkToStudentsReport(grade), "</th>");
+  // The total comes first, because the assignments of a semester are wider than a screen.
   const std::optional<double> total = TotalPercent(grade);
   row += Cell(total ? Number(*total) : "", "<b>" + PercentText(total) + "</b>", Align::kRight);
-  for (const Assignment& column : columns) row += PointsCell(grade, column);
-  return absl::StrCat(row, StatusCell(grade), FindingsCell(grade), "</tr>\n");
+  return absl::StrCat(row, cells, FindingsCell(grade), "</tr>\n");
 }
 
 // Of the students who have points.
@@ -175,7 +195,7 @@ std::optional<double> MeanOf(const ClassGrades& grades, const Assignment& column
 }
 
 std::string GradesTable(const ClassGrades& grades) {
-  const std::vector<Assignment> columns = ColumnsOfTable(grades);
+  const std::vector<Assignment>& columns = grades.assignments;
   std::string text = absl::StrCat(
       R"(<section>
 <h2>Students</h2>
@@ -186,9 +206,10 @@ std::string GradesTable(const ClassGrades& grades) {
 <thead><tr>)",
       Header("submission", Align::kLeft, "ascending", "student"),
       Header("total", Align::kRight, "descending"));
-  for (const Assignment& column : columns) text += Header(column.name, Align::kRight, "descending");
-  absl::StrAppend(&text, Header("status", Align::kLeft),
-                  Header("findings", Align::kLeft, "descending"), "</tr></thead>\n<tbody>\n");
+  for (const Assignment& column : columns)
+    text += Header(column.name, Align::kRight, "descending", "", column.stages);
+  absl::StrAppend(&text, Header("findings", Align::kLeft, "descending"),
+                  "</tr></thead>\n<tbody>\n");
   std::multimap<std::string, const Grade*> by_name;
   for (const Grade& grade : grades.grades) by_name.emplace(Folded(NameOf(grade)), &grade);
   for (const auto& [name, grade] : by_name) text += StudentRow(columns, *grade);
@@ -196,7 +217,7 @@ std::string GradesTable(const ClassGrades& grades) {
   for (const Assignment& column : columns) {
     absl::StrAppend(&text, "<td class=\"n\">", PercentText(MeanOf(grades, column)), "</td>");
   }
-  return text + "<td colspan=\"2\"></td></tr></tfoot>\n</table></div>\n</section>\n";
+  return text + "<td></td></tr></tfoot>\n</table></div>\n</section>\n";
 }
 
 // `most` is the largest count of all stages, so that one can compare them.
@@ -332,8 +353,9 @@ std::string Distribution(const ClassGrades& grades) {
 std::string AllFindings(const ClassGrades& grades) {
   std::string text;
   for (const Grade& grade : grades.grades) {
-    if (grade.findings.empty()) continue;
-    absl::StrAppend(&text, Element("h3", "", NameOf(grade)), "\n", FindingsHtml(grade.findings));
+    const std::vector<Finding> problems = ProblemsOf(grade);
+    if (problems.empty()) continue;
+    absl::StrAppend(&text, Element("h3", "", NameOf(grade)), "\n", FindingsHtml(problems));
   }
   return SectionHtml("Findings", text);
 }
@@ -392,10 +414,14 @@ std::string HowItWasGraded(const ClassGrades& grades) {
   return SectionHtml("Graded with", text);
 }
 
+std::string NameOfClass(const ClassGrades& grades) {
+  return grades.course.empty() ? absl::StrJoin(grades.stages, ", ") : grades.course;
+}
+
 }  // namespace
 
 std::string ClassHtml(const ClassGrades& grades, const ReferenceCopies& copies) {
-  const std::string title = "Grades: " + absl::StrJoin(grades.stages, ", ");
+  const std::string title = "Grades: " + NameOfClass(grades);
   std::string body =
       absl::StrCat("<header>\n", Element("h1", "", title), "\n</header>\n<main>\n",
                    TasksHtml(grades, copies), GradesTable(grades), BalanceSection(grades),
@@ -407,7 +433,7 @@ std::string ClassHtml(const ClassGrades& grades, const ReferenceCopies& copies) 
 }
 
 std::string TestsHtml(const ClassGrades& grades) {
-  const std::string title = "Tests: " + absl::StrJoin(grades.stages, ", ");
+  const std::string title = "Tests: " + NameOfClass(grades);
   const std::string body = absl::StrCat("<header>\n", Element("h1", "", title),
                                         "\n</header>\n<main>\n", TestsTable(grades), "</main>\n");
   return HtmlPage(title, body, embedded::class_js);

@@ -7,6 +7,7 @@
 #include "grading/reports/gradebook.h"
 #include "grading/reports/lost_points.h"
 #include "grading/reports/marks_view.h"
+#include "grading/reports/review.h"
 #include "runner/results/junit_file.h"
 #include "runner/system/plain_text.h"
 

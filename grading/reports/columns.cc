@@ -89,6 +89,10 @@ absl::Status AskForTitle(const std::string& subject, const Columns& columns) {
 // A word for a command line, which needs no quotes.
 std::string WordFor(const Assignment& subject) { return absl::StrJoin(subject.stages, "+"); }
 
+bool IsWholeAssignment(const ClassGrades& grades, const Assignment& subject) {
+  return std::ranges::count(grades.assignments, subject.stages, &Assignment::stages) > 0;
+}
+
 class ColumnChooser {
  public:
   ColumnChooser(const ClassGrades& grades, const ColumnWishes& wishes, Remarks* remarks)
@@ -189,8 +193,11 @@ class ColumnChooser {
     }
     if (wish.title.empty()) more += QuestionTitle(subject, column.title);
     RETURN_IF_ERROR(CheckIsFree(subject, column.title));
-    remarks_->push_back(absl::StrCat(subject.name, " goes to the column ", Quoted(column.title),
-                                     ", with ", Number(column.possible), " points at most.", more));
+    if (!more.empty()) {
+      remarks_->push_back(absl::StrCat(subject.name, " goes to the column ", Quoted(column.title),
+                                       ", with ", Number(column.possible), " points at most.",
+                                       more));
+    }
     RemarkOnIncompleteCells(grades_, subject, remarks_);
     chosen_.push_back({subject, std::move(column)});
     return absl::OkStatus();
@@ -240,18 +247,22 @@ void RemarkOnIncompleteCells(const ClassGrades& grades, const Assignment& subjec
   std::vector<std::string> students, unmarked, missing;
   for (const Grade& grade : grades.grades) {
     const AssignmentCell cell = CellFor(grade, subject);
-    if (cell.standing == Standing::kMissing) missing.push_back(grade.submission);
+    if (cell.standing == Standing::kMissing) missing.push_back(grade.identifier);
     if (cell.standing == Standing::kPoints) continue;
     if (std::ranges::count(cell.parts, Standing::kPoints, &CellPart::standing) == 0) continue;
     (cell.standing == Standing::kNotMarked ? unmarked : students).push_back(grade.submission);
   }
-  const auto add = [&](const std::vector<std::string>& names, const char* why) {
+  const auto add = [&](const std::vector<std::string>& names, const std::string& why) {
     if (names.empty()) return;
     remarks->push_back(absl::StrCat("The cell of ", subject.name, " stays as it is for ",
                                     SomeOf(names, 5), ", because ", why));
   };
   add(students, "one of its stages is not graded yet, or not yet due.");
-  add(missing, "the work is missing. It counts as 0 in the total of grades.csv.");
+  add(missing, absl::StrCat("the work is missing. It counts as 0 in grades.csv. To export that 0, "
+                            "add a row such as \"",
+                            missing.empty() ? "" : missing.front(), ",",
+                            IsWholeAssignment(grades, subject) ? "total of " : "", WordFor(subject),
+                            ",set 0\" to adjustments.csv."));
   add(unmarked, "one of its parts is not marked yet.");
 }
 

@@ -53,18 +53,19 @@ absl::Status WriteReports(const ClassGrades& grades, const std::string& out_dir,
   return status;
 }
 
-absl::Status WriteGrade(const Grade& grade, const std::string& out_dir,
-                        const GradedSource& source) {
+absl::Status WriteGrade(const Grade& grade, const std::string& out_dir, const GradedSource& source,
+                        const std::string& marking_aid) {
   RETURN_IF_ERROR(CheckName(grade.submission));
   const std::string folder = FolderOf(out_dir, grade.submission);
   RETURN_IF_ERROR(MakeFolder("--out", folder));
-  RETURN_IF_ERROR(WriteReport(folder + "/report.html", StudentHtml(grade, source)));
+  RETURN_IF_ERROR(WriteReport(folder + "/report.html", StudentHtml(StudentView(grade), source)));
+  RETURN_IF_ERROR(WriteReport(folder + "/grader.html", GraderHtml(grade, source, marking_aid)));
   return WriteReport(folder + "/grade.json", GradeJson(grade));
 }
 
 absl::Status RemoveGrade(const std::string& folder) {
   // The document goes last, so that the next command finds the folder again after a failure.
-  for (const char* name : {"/files", "/report.html", "/grade.json"}) {
+  for (const char* name : {"/files", "/report.html", "/grader.html", "/grade.json"}) {
     RETURN_IF_ERROR(RemoveTree(folder + name));
   }
   std::error_code is_not_empty;

@@ -3,8 +3,9 @@
 // The reports in the folder of a graded class:
 //
 //   grades.json, grades.html, tests.html, grades.csv, canvas.csv, moodle.csv, junit.xml
-//   submissions/NAME/grade.json, submissions/NAME/report.html      one folder for each student
-//   submissions/NAME/files/STAGE/raft/raft.cc, ...                 the files that count
+//   submissions/NAME/report.html                       the only file for the student
+//   submissions/NAME/grader.html, grade.json           the whole grade, for the staff
+//   submissions/NAME/files/STAGE/raft/raft.cc, ...     the files that count
 //
 // term/store.h describes the results from which they are made.
 //
@@ -31,9 +32,9 @@ namespace grading {
 absl::Status WriteReports(const ClassGrades& grades, const std::string& out_dir,
                           const ColumnWishes& wishes = {});
 
-// Writes the two files of one student.
+// Writes the pages and the JSON of one student.
 absl::Status WriteGrade(const Grade& grade, const std::string& out_dir,
-                        const GradedSource& source = {});
+                        const GradedSource& source = {}, const std::string& marking_aid = "");
 
 // Removes a student's folder. Other files in it are a person's, and stay.
 absl::Status RemoveGrade(const std::string& folder);

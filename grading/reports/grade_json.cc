@@ -19,9 +19,9 @@ namespace {
 
 using Document = nlohmann::json;
 
-constexpr int kCurrentFormat = 10;
-constexpr char kGradeSchema[] = "raftlab-grade-10";
-constexpr char kClassSchema[] = "raftlab-class-10";
+constexpr int kCurrentFormat = 11;
+constexpr char kGradeSchema[] = "raftlab-grade-11";
+constexpr char kClassSchema[] = "raftlab-class-11";
 
 // Adds the fields of an empty T that the object lacks.
 template <typename T>
@@ -48,6 +48,11 @@ void UpgradeRun(int format, Document& run) {
 
 void UpgradeFinding(int format, Document& finding) {
   if (format < 10) AddNewFields<Finding>({"mentions"}, finding);
+  if (format >= 11 || !finding.contains("kind") || !finding["kind"].is_string()) return;
+  // The text about another branch also had advice for the grader.
+  const std::string kind = finding["kind"];
+  const Audience audience = kind == "other-branch" ? Audience::kStaff : AudienceOfKind(kind);
+  finding["audience"] = std::string(kAudienceNames[static_cast<size_t>(audience)]);
 }
 
 void UpgradeWay(int format, Document& object) {
@@ -67,6 +72,7 @@ void UpgradeArrival(int format, Document& arrival) {
   }
   if (format < 8) AddNewFields<Arrival>({"stages"}, arrival);
   if (format < 9) AddNewFields<Arrival>({"documents"}, arrival);
+  if (format < 11) AddNewFields<Arrival>({"packed_for", "withdrawn"}, arrival);
   for (Document* doubt : ListAt(arrival, "doubts")) UpgradeFinding(format, *doubt);
 }
 
@@ -74,6 +80,7 @@ void UpgradeOrigin(int format, Document& origin) {
   if (format < 4) AddNewFields<Origin>({"submission", "assignment", "late"}, origin);
   if (format < 6) AddNewFields<Origin>({"arrivals", "seeds", "commit", "late_days"}, origin);
   if (format < 9) AddNewFields<Origin>({"free_days"}, origin);
+  if (format < 11) AddNewFields<Origin>({"grading"}, origin);
   for (Document* arrival : ListAt(origin, "arrivals")) UpgradeArrival(format, *arrival);
 }
 
@@ -121,6 +128,7 @@ void UpgradeClass(int format, Document& grades) {
   }
   if (format < 8) AddNewFields<ClassGrades>({"assignments"}, grades);
   if (format < 9) AddNewFields<ClassGrades>({"markings"}, grades);
+  if (format < 11) AddNewFields<ClassGrades>({"course"}, grades);
   for (Document* grade : ListAt(grades, "grades")) UpgradeGrade(format, *grade);
   for (Document* counting : ListAt(grades, "countings")) UpgradeWay(format, *counting);
 }
@@ -210,6 +218,7 @@ Grade WithoutPasses(Grade grade) {
 }
 
 Grade Abridged(Grade grade) {
+  for (Origin& origin : grade.origins) origin.grading.files.clear();
   for (TestResult& result : grade.results.tests) {
     std::erase_if(result.runs, [](const Run& run) { return run.verdict == Verdict::kPass; });
   }

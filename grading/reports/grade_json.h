@@ -4,9 +4,9 @@
 // `./lab export` reads them, and other programs may. Their keys are the fields of the structs in
 // runner/results/ (labgob/json.h); another set of fields is a new schema name.
 //
-//   {"schema": "raftlab-grade-10", ...}   a Grade, without the runs that passed in silence: the
+//   {"schema": "raftlab-grade-11", ...}   a Grade, without the runs that passed in silence: the
 //                                        tallies count them
-//   {"schema": "raftlab-class-10", ...}   ClassGrades, abridged: also without reports
+//   {"schema": "raftlab-class-11", ...}   ClassGrades, abridged: also without reports
 
 #ifndef RAFTLAB_GRADING_REPORTS_GRADE_JSON_H_
 #define RAFTLAB_GRADING_REPORTS_GRADE_JSON_H_

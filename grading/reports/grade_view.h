@@ -27,6 +27,9 @@ struct TestView {
   bool passed() const { return verdict == "pass"; }
 };
 
+// The runs of the test with this name, or nullptr.
+const TestResult* ResultOf(const Grade& grade, const std::string& test);
+
 // The tests of a stage, in the score sheet's order.
 std::vector<TestView> TestsOf(const Grade& grade, const StageScore& stage);
 
@@ -42,6 +45,9 @@ std::string FailureReport(const TestView& test, size_t most);
 
 // The origin of the stage with this name, or nullptr.
 const Origin* OriginOf(const Grade& grade, std::string_view stage);
+
+// The origin of the stage that was graded last, or nullptr.
+const Origin* LastGraded(const Grade& grade);
 
 // The findings that concern the stage, each naming only that stage. A finding without stages
 // concerns all.
@@ -67,38 +73,6 @@ std::optional<double> StagePercent(const StageScore& stage);
 // The course's total, or else the mean over the labs: 0 to 100. Nothing if no stage could be graded.
 std::optional<double> TotalPercent(const Grade& grade);
 
-// The kinds of warnings that ask for a look. Every error does so, too.
-inline constexpr char kAmbiguous[] = "ambiguous";
-inline constexpr char kUncommitted[] = "uncommitted";
-inline constexpr char kSkeleton[] = "skeleton";
-inline constexpr char kLateWithoutTime[] = "late-without-time";
-inline constexpr char kOtherTests[] = "other-tests";
-inline constexpr char kOlderTests[] = "older-tests";
-inline constexpr char kUnequalTests[] = "unequal-tests";
-inline constexpr char kUnclearStudent[] = "unclear-student";
-inline constexpr char kDoubtfulDate[] = "doubtful-date";
-inline constexpr char kOtherBranch[] = "other-branch";
-inline constexpr char kUngradedCommit[] = "ungraded-commit";
-inline constexpr char kDraft[] = "draft";
-inline constexpr char kOldDecision[] = "old-decision";
-inline constexpr char kImplausible[] = "implausible";
-inline constexpr char kOurSolution[] = "our-solution";
-inline constexpr char kUnbuiltCommit[] = "unbuilt-commit";
-inline constexpr char kUnclearRow[] = "unclear-row";
-bool AsksForALook(const Finding& finding);
-
-// The kind of the finding that --budget left no time to repeat a stage without its assertions.
-inline constexpr char kAssertionsUnchecked[] = "assertions-unchecked";
-
-// Has a limit of real time cost points of this test? Then a busy machine may be the cause.
-bool HasLostByTheClock(const TestResult& test);
-
-// A person must decide about points or grade again before the grade is final. Each reason is a
-// sentence that begins with its stages: "2A, 2B: raft/raft.cc is missing."
-std::vector<std::string> ReasonsToLook(const Grade& grade);
-bool NeedsALook(const Grade& grade);
-std::vector<std::string> StagesToLookAt(const Grade& grade);
-
 // "2 days late", or "late" if only the platform says so. Empty for a punctual stage.
 std::string LatenessOf(const Grade& grade, std::string_view stage);
 
@@ -106,18 +80,6 @@ bool HasHandedIn(const Grade& grade);
 
 // The student's name, or that of the submission if nobody knows it.
 std::string NameOf(const Grade& grade);
-
-// The grade as its student may see it. All hidden tests of a stage become one line, and their names
-// appear nowhere. The title of that line has the rules that the submission has broken in them. A
-// missing stage is in the sheet, with 0 points and no tests.
-Grade ForStudents(const Grade& grade);
-
-// The state of the grade in a few words: "graded", "needs review", "build failed", "nothing to
-// grade", "interrupted", "framework fault", "nothing handed in", "not marked yet".
-std::string StatusOf(const Grade& grade);
-
-// The same for a student's own eyes: a failed build is called that, even while it needs a look.
-std::string OutcomeOf(const Grade& grade);
 
 // At most two decimals: "87.5", "100", "-0.25".
 std::string Number(double number);

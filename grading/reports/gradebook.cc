@@ -105,7 +105,9 @@ AssignmentCell JoinWithMarks(const Grade& grade, const Assignment& assignment,
   return cell;
 }
 
-std::vector<LabScore> TotalsOf(const Grade& grade, const Course& course) {
+}  // namespace
+
+std::vector<LabScore> TotalsOf(const Grade& grade, bool has_course) {
   std::map<std::string, WeightedMean> labs;
   WeightedMean whole_course;
   bool has_points = false;
@@ -123,11 +125,9 @@ std::vector<LabScore> TotalsOf(const Grade& grade, const Course& course) {
   std::vector<LabScore> totals;
   totals.reserve(labs.size() + 1);
   for (const auto& [lab, mean] : labs) totals.push_back({lab, mean.value()});
-  if (course.exists()) totals.push_back({kWholeCourse, whole_course.value()});
+  if (has_course) totals.push_back({kWholeCourse, whole_course.value()});
   return totals;
 }
-
-}  // namespace
 
 void FillCells(const ClassGrades& of_class, const Course& course, const TimeLeft& time_left,
                Grade* grade) {
@@ -140,7 +140,7 @@ void FillCells(const ClassGrades& of_class, const Course& course, const TimeLeft
     }
     grade->cells.push_back(JoinWithMarks(*grade, assignment, std::move(parts)));
   }
-  grade->sheet.labs = TotalsOf(*grade, course);
+  grade->sheet.labs = TotalsOf(*grade, course.exists());
 }
 
 AssignmentCell CellFor(const Grade& grade, const Assignment& assignment) {

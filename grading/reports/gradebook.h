@@ -22,6 +22,9 @@ namespace grading {
 // By stage, the seconds that are left until one student's deadline. Negative after the deadline.
 using TimeLeft = std::map<std::string, int64_t>;
 
+// The score of each lab, and of the whole course, from the grade's cells.
+std::vector<LabScore> TotalsOf(const Grade& grade, bool has_course);
+
 // Gives the grade a cell for each assignment of the class, and counts its labs and its total from the
 // cells. A stage without points is missing if the class has points in it, unless it is not yet due.
 // REQUIRES: `of_class` has its `stages`, `all_stages` and `assignments`.

@@ -10,18 +10,17 @@
 #include "absl/strings/str_cat.h"
 #include "absl/strings/str_join.h"
 #include "grading/reports/csv_row.h"
+#include "grading/reports/feedback.h"
 #include "grading/reports/grade_view.h"
 #include "grading/reports/gradebook.h"
 #include "grading/reports/gradebook_cells.h"
-#include "grading/reports/lost_points.h"
 #include "grading/reports/marks_view.h"
+#include "grading/reports/review.h"
 #include "grading/students/owners.h"
 #include "runner/system/plain_text.h"
 
 namespace grading {
 namespace {
-
-constexpr size_t kMostFeedback = 4000;  // of errors, and of tests; the lost points are never cut
 
 void AddPlainCell(const AssignmentCell& cell, CsvRow* row) {
   if (cell.standing == Standing::kExcused) {
@@ -177,7 +176,7 @@ std::string CanvasCsv(const ClassGrades& grades, const std::vector<ChosenColumn>
 }
 
 std::string MoodleCsv(const ClassGrades& grades, const std::vector<ChosenColumn>& columns,
-                      Remarks* remarks) {
+                      Remarks* remarks, bool secret_seeds) {
   std::vector<std::string> header = {"Username", "Email address"};
   for (const auto& [subject, column] : columns) {
     header.insert(header.end(), {column.title, column.title + " feedback"});
@@ -211,50 +210,15 @@ std::string MoodleCsv(const ClassGrades& grades, const std::vector<ChosenColumn>
       } else {
         AddPoints(old, points, column.possible, &row, remarks);
       }
-      AddComment(CellOf(column.comments, grade, subject),
-                 points || is_excused ? std::optional(Feedback(grade, cell)) : std::nullopt,
-                 MoodleImport::kGradebook, &row, remarks);
+      std::optional<std::string> feedback;
+      if (points || is_excused)
+        feedback = Feedback(StudentView(grade, {subject.stages, secret_seeds}));
+      AddComment(CellOf(column.comments, grade, subject), feedback, MoodleImport::kGradebook, &row,
+                 remarks);
     }
     text += row.str();
   }
   return text;
-}
-
-std::string Feedback(const Grade& whole, const std::string& stage) {
-  if (IsExcused(whole, stage)) return stage + ": excused";
-  const Grade grade = ForStudents(whole);
-  std::string text;
-  const std::string status = OutcomeOf(grade);
-  if (status != "graded") absl::StrAppend(&text, "Status: ", status, "\n");
-  for (const Finding& finding : grade.findings) {
-    if (finding.severity != Finding::Severity::kError) continue;
-    absl::StrAppend(&text, "Error: ", finding.text, "\n");
-  }
-  const StageScore* score = StageOf(grade, stage);
-  if (score == nullptr) return text;
-  std::string tests;
-  for (const TestView& test : TestsOf(grade, *score)) {
-    absl::StrAppend(&tests, "\n", test.score->test, ": ", test.verdict, ", ",
-                    PointsText(*test.score));
-    if (!test.replay.empty()) absl::StrAppend(&tests, "; ", test.replay);
-    const bool has_rules = test.score->hidden && !test.score->title.empty();
-    if (has_rules) absl::StrAppend(&tests, "; ", test.score->title);
-  }
-  return CutText(PlainText(text), kMostFeedback) + LostPointsText(grade, *score) +
-         CutText(PlainText(tests), kMostFeedback);
-}
-
-std::string Feedback(const Grade& whole, const AssignmentCell& cell) {
-  std::vector<std::string> texts;
-  const MarkedWork* const work = WorkOf(whole, cell.assignment);
-  const bool has_marks = work != nullptr && !work->marks.empty();
-  if ((cell.parts.size() > 1 || has_marks) && cell.standing == Standing::kPoints) {
-    texts.push_back(absl::StrCat(cell.assignment, ": ", Number(cell.points), " of 100 points"));
-  }
-  const std::string marks = work == nullptr ? "" : Trimmed(MarksText(*work));
-  if (!marks.empty()) texts.push_back(marks);
-  for (const CellPart& part : cell.parts) texts.push_back(Feedback(whole, part.stage));
-  return absl::StrJoin(texts, "\n\n");
 }
 
 }  // namespace grading

@@ -28,17 +28,13 @@ std::string CanvasCsv(const ClassGrades& grades, const std::vector<ChosenColumn>
 
 // For Moodle's import of grades: Username,Email address, then each column and its feedback.
 std::string MoodleCsv(const ClassGrades& grades, const std::vector<ChosenColumn>& columns,
-                      Remarks* remarks);
+                      Remarks* remarks, bool secret_seeds = false);
 
 // Fills in the grading worksheet of a Moodle assignment, for its upload there.
 // REQUIRES: the worksheet is the class's roster.
 absl::StatusOr<std::string> MoodleWorksheet(const ClassGrades& grades, const std::string& path,
-                                            const Assignment& subject, Remarks* remarks);
-
-// Explains the points of a stage to the student, with one line for each test and each change.
-std::string Feedback(const Grade& whole, const std::string& stage);
-// The same for all stages of a cell.
-std::string Feedback(const Grade& whole, const AssignmentCell& cell);
+                                            const Assignment& subject, Remarks* remarks,
+                                            bool secret_seeds = false);
 
 }  // namespace grading
 

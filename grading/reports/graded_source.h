@@ -48,7 +48,6 @@ struct GradedSource {
   std::vector<ShownVersion> versions;          // in the order of the semester
   std::map<std::string, ShownFile> documents;  // those in plain text, by their digests
   std::map<std::string, std::string> pdfs;     // their bytes, by their digests
-  std::string marking_aid;  // HTML, only for the grades folder (term/marking_aid.h)
 };
 
 // Files that the folder has never stored are left out. A file that cannot be read is an error.

@@ -53,7 +53,9 @@ std::string Badge(std::string_view word) {
   };
   std::string colour = "fail";
   if (is_one_of({"pass", "built", "graded"})) colour = "pass";
-  if (is_one_of({"note", "skip", "not run", "hidden", "nothing handed in"})) colour = "none";
+  if (is_one_of({"note", "skip", "not run", "hidden", "nothing handed in", "excused", "not yet due",
+                 "not graded"}))
+    colour = "none";
   if (is_one_of({"needs review", "warning", "framework-fault", "framework fault", "interrupted",
                  "not marked yet"}))
     colour = "part";

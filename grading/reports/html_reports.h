@@ -9,6 +9,7 @@
 
 #include "grading/reports/balance.h"
 #include "grading/reports/graded_source.h"
+#include "grading/reports/student_view.h"
 #include "runner/results/grade.h"
 
 namespace grading {
@@ -16,12 +17,17 @@ namespace grading {
 // The report for the student of a submission: the assignments and their marks, points by stage and
 // test, the reason and a replay line for each lost point, findings, the build, the documents, the graded
 // source, and the versions used for grading.
-std::string StudentHtml(const Grade& grade, const GradedSource& source = {});
+std::string StudentHtml(const StudentView& view, const GradedSource& source = {});
 
-// The class on one page, for graders and instructors. It has their tasks, a table of students and stages, the
+// The same page for the staff, with all findings, the hidden tests, and the commands of a grader.
+// `marking_aid` is HTML (term/marking_aid.h).
+std::string GraderHtml(const Grade& grade, const GradedSource& source = {},
+                       const std::string& marking_aid = "");
+
+// The class on one page, for graders and instructors. It has their tasks, a table of students and assignments, the
 // spread of the points, the tests that fail most, and all findings. The table sorts and filters.
 // The address keeps both settings, as in grades.html#sort=2B&dir=desc&filter=safety.
-// The page links to each student's report as submissions/NAME/report.html.
+// The page links to grader.html and report.html in each student's folder.
 std::string ClassHtml(const ClassGrades& grades, const ReferenceCopies& copies = {});
 
 // How many fail each test. It is for those who write tests.

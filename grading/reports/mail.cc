@@ -7,17 +7,17 @@
 
 #include "absl/strings/ascii.h"
 #include "absl/strings/escaping.h"
+#include "absl/strings/match.h"
 #include "absl/strings/str_cat.h"
 #include "absl/strings/str_join.h"
 #include "absl/strings/strip.h"
 #include "grading/reports/grade_view.h"
+#include "grading/reports/gradebook.h"
 #include "grading/reports/html_reports.h"
 #include "grading/reports/lost_points.h"
 #include "grading/reports/marks_view.h"
-#include "grading/reports/platforms.h"
 #include "grading/tables/patterns.h"
 #include "runner/system/plain_text.h"
-#include "runner/system/sort.h"
 #include "runner/system/status_macros.h"
 
 namespace grading {
@@ -25,10 +25,10 @@ namespace {
 
 constexpr char kBoundary[] = "--raftlab-part--";
 
-// A text in a header: as it is, or encoded (RFC 2047) if it has more than plain letters.
-std::string HeaderText(const std::string& text) {
+// A text in a header: as it is, or encoded (RFC 2047) if it has more than letters, digits and `signs`.
+std::string HeaderText(const std::string& text, absl::string_view signs = " -") {
   const bool is_plain = std::ranges::all_of(
-      text, [](unsigned char c) { return absl::ascii_isalnum(c) || c == ' ' || c == '-'; });
+      text, [&](char c) { return absl::ascii_isalnum(c) || absl::StrContains(signs, c); });
   if (is_plain) return text;
   constexpr size_t kMost = 39;  // bytes in one encoded word, so that a line has at most 76
   std::vector<std::string> words;
@@ -99,36 +99,41 @@ std::string AddressOf(const Grade& grade, const std::string& domain) {
 }
 
 // Mail servers commonly refuse more than 20 MB, and base64 adds a third to the page.
-std::string AttachedPage(const Grade& grade, GradedSource source) {
+std::string AttachedPage(const StudentView& view, GradedSource source) {
   constexpr size_t kLargestPage = 14 << 20;
-  std::string page = StudentHtml(grade, source);
+  std::string page = StudentHtml(view, source);
   if (page.size() <= kLargestPage) return page;
   source.pdfs.clear();
   for (auto& [digest, document] : source.documents) document.pictures.clear();
-  return StudentHtml(grade, source);
+  return StudentHtml(view, source);
+}
+
+// Names the assignments that the message has a result for.
+std::string SubjectOfMessage(const Grade& grade) {
+  const auto has_result = [&](const CellPart& it) {
+    return it.standing == Standing::kExcused || StageOf(grade, it.stage) != nullptr;
+  };
+  std::vector<std::string> names;
+  for (const AssignmentCell& cell : grade.cells) {
+    if (std::ranges::any_of(cell.parts, has_result)) names.push_back(cell.assignment);
+  }
+  return HeaderText(PlainText("Grades of " + absl::StrJoin(names, ", ")), " -,+");
 }
 
 // `headers` are those about the sender and the receiver.
-std::string MessageFor(const Grade& grade, const GradedSource& source, const std::string& headers,
-                       bool secret_seeds) {
-  const auto body = [&](const std::string& text) {
-    return Body(secret_seeds ? WithoutSeeds(grade, text) : text);
-  };
-  const Grade shown = ForStudents(grade);
-  std::vector<std::string> stages = ExcusedStages(grade);
-  for (const StageScore& stage : shown.sheet.stages) stages.push_back(stage.stage.name);
-  Sort(stages);
+std::string MessageFor(const StudentView& view, const GradedSource& source,
+                       const std::string& headers) {
   const std::string text =
-      absl::StrCat("These are your grades:\n\n", PointsOf(shown),
+      absl::StrCat("These are your grades:\n\n", PointsOf(view.grade()),
                    "\nThe attached page explains each lost point. Open it in a browser.\n");
   return absl::StrCat(
-      headers, "Subject: ", HeaderText("Grades of " + absl::StrJoin(stages, " ")),
+      headers, "Subject: ", SubjectOfMessage(view.grade()),
       "\nMIME-Version: 1.0\nContent-Type: multipart/mixed; boundary=\"", kBoundary, "\"\n\n--",
       kBoundary, "\nContent-Type: text/plain; charset=utf-8\nContent-Transfer-Encoding: base64\n\n",
-      body(text), "\n--", kBoundary,
+      Body(text), "\n--", kBoundary,
       "\nContent-Type: text/html; charset=utf-8\nContent-Transfer-Encoding: base64\n"
       "Content-Disposition: attachment; filename=\"grades.html\"\n\n",
-      body(AttachedPage(grade, source)), "\n--", kBoundary, "--\n");
+      Body(AttachedPage(view, source)), "\n--", kBoundary, "--\n");
 }
 
 }  // namespace
@@ -149,10 +154,16 @@ absl::StatusOr<std::string> Mailbox(const ClassGrades& grades, const MailOptions
     return absl::FormatTime(form, options.date, absl::LocalTimeZone());
   };
   std::string mailbox;
-  std::vector<std::string> without_address;
+  std::vector<std::string> without_address, without_work;
   int number = 0;
-  for (const Grade& grade : grades.grades) {
-    if (!HasReport(grade)) continue;
+  for (const Grade& whole : grades.grades) {
+    const StudentView view(whole, options.view);
+    const Grade& grade = view.grade();
+    if (!HasReport(grade)) {
+      if (!StagesThatAre(Standing::kMissing, grade).empty())
+        without_work.push_back(grade.submission);
+      continue;
+    }
     const std::string address = AddressOf(grade, options.domain);
     if (!IsAddress(address)) {
       without_address.push_back(grade.submission);
@@ -166,7 +177,7 @@ absl::StatusOr<std::string> Mailbox(const ClassGrades& grades, const MailOptions
         "\nDate: ", date("%a, %d %b %Y %H:%M:%S %z"), "\nMessage-ID: <raftlab.",
         absl::ToUnixMicros(options.date), ".", ++number, sender.substr(sender.find('@')), ">\n");
     absl::StrAppend(&mailbox, "From raftlab ", date("%a %b %e %H:%M:%S %Y"), "\n",
-                    MessageFor(grade, source, headers, options.secret_seeds), "\n");
+                    MessageFor(view, source, headers), "\n");
   }
   const std::string cure =
       "Add a column \"email\" to the roster, or make addresses from logins with --domain "
@@ -179,6 +190,11 @@ absl::StatusOr<std::string> Mailbox(const ClassGrades& grades, const MailOptions
                                     without_address.size() == 1 ? " has" : " have",
                                     " no address in the roster and will get no message: ",
                                     absl::StrJoin(without_address, ", "), ". ", cure));
+  }
+  if (!without_work.empty()) {
+    remarks->push_back(absl::StrCat(
+        "These students submitted nothing and get no message: ", absl::StrJoin(without_work, ", "),
+        ". To tell them, give each a row with \"set 0\" in adjustments.csv."));
   }
   return mailbox;
 }

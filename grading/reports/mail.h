@@ -11,6 +11,7 @@
 #include "absl/status/statusor.h"
 #include "absl/time/time.h"
 #include "grading/reports/graded_source.h"
+#include "grading/reports/student_view.h"
 #include "grading/tables/text.h"
 #include "runner/results/grade.h"
 
@@ -21,7 +22,7 @@ struct MailOptions {
   std::string domain;  // makes the address LOGIN@DOMAIN for a student without one
   absl::Time date;
   std::function<absl::StatusOr<GradedSource>(const Grade&)> source_of = {};  // for the reports
-  bool secret_seeds = false;
+  ViewOptions view = {};
 };
 
 // The messages (RFC 5322) in the format mbox. Students who get none are in the remarks. An error

@@ -14,7 +14,8 @@
 
 namespace grading {
 
-// Raw HTML and unsafe links are left out. Only the stored pictures appear, so the page loads nothing.
+// Raw HTML appears as text, and unsafe links lead nowhere. Only the stored pictures appear, so the page
+// loads nothing. A document beyond the limits in docs/formats.md appears as plain text.
 std::string MarkdownHtml(const ShownFile& document);
 
 // In an <img>, a browser runs no script of an SVG, and loads nothing that the SVG refers to.

@@ -13,11 +13,11 @@
 
 #include "absl/strings/escaping.h"
 #include "absl/strings/str_cat.h"
-#include "absl/strings/str_replace.h"
 #include "grading/reports/grade_view.h"
 #include "grading/reports/gradebook.h"
 #include "grading/reports/lost_points.h"
 #include "grading/reports/marks_view.h"
+#include "grading/reports/review.h"
 #include "runner/results/causes.h"
 #include "runner/system/plain_text.h"
 
@@ -187,9 +187,6 @@ Json GradescopeTest(const TestView& test, const StageScore& stage, const std::st
   const bool is_hidden = test.score->hidden || options.not_public.contains(test.score->test);
   json["visibility"] = is_hidden ? options.visibility : "visible";
   json["extra_data"] = {{"verdict", test.verdict}, {"replay", test.replay}};
-  if (test.shown != nullptr && !options.secret_seeds) {
-    json["extra_data"]["seed"] = test.shown->seed;
-  }
   return json;
 }
 
@@ -236,8 +233,8 @@ bool IsGradescopeVisibility(const std::string& visibility) {
   return std::ranges::find(kVisibilities, visibility) != kVisibilities.end();
 }
 
-std::string GradescopeResults(const Grade& whole, const GradescopeOptions& options) {
-  const Grade grade = WithMarksInStages(ForStudents(whole));
+std::string GradescopeResults(const StudentView& view, const GradescopeOptions& options) {
+  const Grade grade = WithMarksInStages(view.grade());
   Json tests = Json::array();
   std::string visible_points;
   for (size_t i = 0; i < grade.sheet.stages.size(); ++i) {
@@ -246,6 +243,8 @@ std::string GradescopeResults(const Grade& whole, const GradescopeOptions& optio
     std::optional<size_t> withheld;
     for (size_t k = 0; k < views.size(); ++k) {
       tests.push_back(GradescopeTest(views[k], stage, absl::StrCat(i + 1, ".", k + 1), options));
+      if (views[k].shown != nullptr && !view.has_secret_seeds())
+        tests.back()["extra_data"]["seed"] = views[k].shown->seed;
       if (tests.back()["visibility"] != "visible") withheld = tests.size() - 1;
     }
     // The stage's total would reveal the points of a withheld test, so it appears with that test.
@@ -282,24 +281,11 @@ std::string GradescopeResults(const Grade& whole, const GradescopeOptions& optio
         {{"name", "bytes"}, {"value", SumOfMedians(grade, &Run::bytes)}, {"order", "asc"}}};
   }
   const std::string text = Dump(json, 1) + "\n";
-  return options.secret_seeds ? WithoutSeeds(grade, text) : text;
+  return view.WithoutSecretSeeds(text);
 }
 
-std::string WithoutSeeds(const Grade& grade, const std::string& text) {
-  constexpr uint64_t kSmallestSecret = 1'000'000;
-  std::vector<uint64_t> seeds = grade.results.seeds;
-  for (const Origin& origin : grade.origins)
-    seeds.insert(seeds.end(), origin.seeds.begin(), origin.seeds.end());
-  std::vector<std::pair<std::string, std::string>> numbers;
-  for (const uint64_t seed : seeds) {
-    if (seed >= kSmallestSecret)
-      numbers.emplace_back(absl::StrCat(seed), "(secret until the deadline)");
-  }
-  return absl::StrReplaceAll(text, numbers);
-}
-
-std::string GithubClassroomOutputs(const Grade& whole) {
-  const Grade grade = WithMarksInStages(ForStudents(whole));
+std::string GithubClassroomOutputs(const StudentView& view) {
+  const Grade grade = WithMarksInStages(view.grade());
   std::string text;
   for (const StageScore& stage : grade.sheet.stages) {
     absl::StrAppend(&text, "stage", stage.stage.name, "=",
@@ -308,8 +294,8 @@ std::string GithubClassroomOutputs(const Grade& whole) {
   return text;
 }
 
-absl::StatusOr<std::string> Classroom50Result(const Grade& whole, std::string_view earlier) {
-  const Grade grade = WithMarksInStages(ForStudents(whole));
+absl::StatusOr<std::string> Classroom50Result(const StudentView& view, std::string_view earlier) {
+  const Grade grade = WithMarksInStages(view.grade());
   const Json known = Json::parse(earlier, nullptr, /*allow_exceptions=*/false);
   Json json = {{"schema", "classroom50/result/v1"}};
   for (const char* key : {"classroom", "assignment", "assignment_type", "owner", "submission",
@@ -338,8 +324,8 @@ absl::StatusOr<std::string> Classroom50Result(const Grade& whole, std::string_vi
   return Dump(json, 1) + "\n";
 }
 
-std::string AutolabOutput(const Grade& whole) {
-  const Grade grade = WithMarksInStages(ForStudents(whole));
+std::string AutolabOutput(const StudentView& view) {
+  const Grade grade = WithMarksInStages(view.grade());
   std::string text = Summary(grade, LostPointsText(grade));
   Json scores = Json::object();
   Json board = Json::array();
@@ -365,8 +351,8 @@ std::string AutolabOutput(const Grade& whole) {
   return absl::StrCat(text, "\n", Dump(checks, -1), "\n", Dump(last, -1), "\n");
 }
 
-std::string PrairieLearnResults(const Grade& whole) {
-  const Grade grade = WithMarksInStages(ForStudents(whole));
+std::string PrairieLearnResults(const StudentView& view) {
+  const Grade grade = WithMarksInStages(view.grade());
   Json tests = Json::array();
   for (const StageScore& stage : grade.sheet.stages) {
     for (const TestView& test : TestsOf(grade, stage)) {

@@ -14,8 +14,11 @@
 #include "grading/reports/grade_view.h"
 #include "grading/reports/html_page.h"
 #include "grading/reports/html_reports.h"
+#include "grading/reports/review.h"
 #include "grading/reports/source_html.h"
 #include "grading/reports/student.js.h"
+#include "grading/reports/subject.h"
+#include "grading/tables/text.h"
 #include "grading/tables/times.h"
 #include "runner/results/causes.h"
 #include "runner/results/deductions.h"
@@ -30,18 +33,31 @@ constexpr size_t kMostOfAReport = 60'000;
 constexpr size_t kMostOfTheBuild = 100'000;
 constexpr size_t kMostOfANote = 400;
 
-std::string Head(const Grade& grade, const Listings& listings) {
-  std::string text = absl::StrCat("<header>\n", Element("h1", "dir=\"auto\"", NameOf(grade)),
-                                  "\n<p>", Badge(StatusOf(grade)), "</p>\n");
+std::string Head(const Grade& grade, Audience reader, bool has_totals, const Listings& listings) {
+  std::string text = absl::StrCat("<header>\n", Element("h1", "dir=\"auto\"", NameOf(grade)), "\n");
+  if (reader == Audience::kStaff) {
+    text +=
+        "<p class=\"soft\">This page is for the staff. The student gets "
+        "<a href=\"report.html\">report.html</a>.</p>\n";
+  }
   if (!grade.results.fault.empty()) {
     text +=
         Element("p", "", "The framework gave up, which costs no points: " + grade.results.fault);
   } else if (NeedsALook(grade)) {
-    text += Element("p", "dir=\"ltr\"",
-                    "This grade is not final. " + absl::StrJoin(ReasonsToLook(grade), " ")) +
-            "\n";
+    const std::string why =
+        reader == Audience::kStaff ? ReviewText(grade) : absl::StrJoin(ReasonsToLook(grade), " ");
+    text += Element("p", "dir=\"ltr\"", "This grade is not final. " + why) + "\n";
   }
-  return text + AssignmentsHtml(grade, listings) + "</header>\n";
+  return absl::StrCat(text, AssignmentsHtml(grade, listings), has_totals ? SemesterHtml(grade) : "",
+                      "</header>\n");
+}
+
+// The name of the stage's assignment.
+std::string AssignmentOfStage(const Grade& grade, const std::string& stage) {
+  for (const AssignmentCell& cell : grade.cells) {
+    if (std::ranges::count(cell.parts, stage, &CellPart::stage) > 0) return cell.assignment;
+  }
+  return stage;
 }
 
 std::string TestRow(const TestView& test) {
@@ -161,15 +177,15 @@ std::string Report(const Run& run, const Listings& listings, const std::string& 
                       "</summary>\n", pre(absl::StrJoin(shown, lines.end(), "\n")), "</details>\n");
 }
 
-std::string ReplayLines(const Grade& grade, const Run& run) {
-  const std::string replay = ReplayLine(run, grade.results.strategy);
+// A grader replays the stored files, and a student replays those in the student's own folder.
+std::string ReplayHtml(const Grade& grade, const Run& run, Audience reader) {
+  std::string replay = ReplayLine(run, grade.results.strategy);
+  if (reader == Audience::kStaff) {
+    replay = absl::StrCat(absl::StripSuffix(replay, " --isolated"),
+                          " --submission grades/submissions/", grade.submission);
+  }
   return absl::StrCat("<p class=\"replay\"><span class=\"soft\">replay it:</span> ",
-                      Element("code", "", replay),
-                      "</p>\n<p class=\"replay\"><span class=\"soft\">for graders:</span> ",
-                      Element("code", "",
-                              absl::StrCat(absl::StripSuffix(replay, " --isolated"),
-                                           " --submission grades/submissions/", grade.submission)),
-                      "</p>\n");
+                      Element("code", "", replay), "</p>\n");
 }
 
 const TestScore* ScoreOf(const Grade& grade, const std::string& test) {
@@ -212,8 +228,8 @@ std::string PinFailure(const Run& run, const std::string& stage, const std::stri
                             "</p>\n");
 }
 
-std::string Mistake(const Grade& grade, const Cause& cause, const std::string& anchor,
-                    std::set<std::string>* seen, Listings* listings) {
+std::string Mistake(const Grade& grade, const Cause& cause, Audience reader,
+                    const std::string& anchor, std::set<std::string>* seen, Listings* listings) {
   double cost = 0;
   std::vector<std::string> costs;
   for (const StageScore& stage : grade.sheet.stages) {
@@ -242,19 +258,21 @@ std::string Mistake(const Grade& grade, const Cause& cause, const std::string& a
   const std::string places = PinFailure(run, stage, anchor, listings);
   return absl::StrCat(
       "<article id=\"", anchor, "\">\n",
-      Element("h3", "", CutText(PlainText(event), kMostOfAReport)), "\n<p>",
-      Badge(VerdictName(run.verdict)),
+      Element("h3", "",
+              absl::StrCat(AssignmentOfStage(grade, stage), ": ",
+                           CutText(PlainText(event), kMostOfAReport))),
+      "\n<p>", Badge(VerdictName(run.verdict)),
       run.rule.id.empty() ? "" : " " + Element("code", "", run.rule.id), " in ",
       Plural(std::ssize(cause.tests), "test"),
       cost > 0 ? absl::StrCat("; it costs ", Number(cost), cost == 1 ? " point" : " points") : "",
       costs.size() > 1 ? absl::StrCat(" (", absl::StrJoin(costs, ", "), ")") : "", "</p>\n",
       rule.empty() ? "" : Element("p", "", CutText(PlainText(rule), kMostOfAReport)) + "\n", places,
-      ReplayLines(grade, run), Report(run, *listings, stage), "<details",
+      ReplayHtml(grade, run, reader), Report(run, *listings, stage), "<details",
       cause.tests.size() > 3 ? "" : " open", "><summary>Where it was seen</summary>\n<ul>\n", tests,
       "</ul></details>\n</article>\n");
 }
 
-std::string Mistakes(const Grade& grade, Listings* listings) {
+std::string Mistakes(const Grade& grade, Audience reader, Listings* listings) {
   const std::vector<Cause> causes = FindCauses(grade.results);
   if (causes.empty()) return "";
   std::string text =
@@ -266,7 +284,7 @@ replay command to visualize the run.</p>
 )");
   std::set<std::string> seen;
   for (size_t i = 0; i < causes.size(); ++i) {
-    text += Mistake(grade, causes[i], absl::StrCat("mistake-", i + 1), &seen, listings);
+    text += Mistake(grade, causes[i], reader, absl::StrCat("mistake-", i + 1), &seen, listings);
   }
   return text + "</section>\n";
 }
@@ -311,25 +329,20 @@ std::string FirstError(const std::string& output) {
   return output.substr(begin, end - begin);
 }
 
-// The report has the build of the stage that was graded last (term/report.h).
-std::string StageOfBuild(const Grade& grade) {
-  const Origin* last = nullptr;
-  for (const Origin& origin : grade.origins) {
-    if (last == nullptr || origin.graded >= last->graded) last = &origin;
-  }
-  return last == nullptr ? "" : last->stage;
-}
-
-std::string BuildSection(const Grade& grade, Listings* listings) {
-  const std::string stage = StageOfBuild(grade);
+// A grade has the build of the stage that was graded last (subject.h).
+std::string BuildSection(const Grade& grade, const std::string& assignment,
+                         const std::string& anchor, Listings* listings) {
+  const Origin* const origin = LastGraded(grade);
+  const std::string stage = origin == nullptr ? "" : origin->stage;
+  const std::string title = assignment.empty() ? "Build" : "Build of " + assignment;
   const std::string text = BuildText(grade, kMostOfTheBuild);
-  std::string html = absl::StrCat("<section id=\"build\">\n<h2>Build</h2>\n<p>",
-                                  Badge(grade.build.ok ? "built" : OutcomeOf(grade)), " ",
+  std::string html = absl::StrCat("<section id=\"", anchor, "\">\n", Element("h2", "", title),
+                                  "\n<p>", Badge(grade.build.ok ? "built" : OutcomeOf(grade)), " ",
                                   Number(grade.build.cpu_seconds), " s of CPU</p>\n");
   const std::string error = grade.build.ok ? "" : FirstError(text);
   if (!error.empty()) {
     const std::string first_line = error.substr(0, error.find('\n'));
-    listings->Pin(first_line, stage, {"failure", CutText(first_line, kMostOfANote), "build"});
+    listings->Pin(first_line, stage, {"failure", CutText(first_line, kMostOfANote), anchor});
     absl::StrAppend(&html, "<p>The first error:</p>\n", Pre(error, *listings, stage));
   }
   if (!text.empty()) {
@@ -338,6 +351,22 @@ std::string BuildSection(const Grade& grade, Listings* listings) {
                     "</details>\n");
   }
   return html + "</section>\n";
+}
+
+// Each failed build appears once, even if several assignments have it.
+std::string FailedBuilds(const Grade& grade, Listings* listings) {
+  std::string html;
+  std::vector<BuildOutcome> shown;
+  for (const AssignmentCell& cell : grade.cells) {
+    for (const CellPart& part : cell.parts) {
+      const Grade alone = OnlyStages(grade, {part.stage});
+      if (alone.build.ok || !HasHandedIn(alone)) continue;
+      if (std::ranges::count(shown, alone.build.output, &BuildOutcome::output) > 0) continue;
+      shown.push_back(alone.build);
+      html += BuildSection(alone, cell.assignment, "build-" + SafeName(part.stage), listings);
+    }
+  }
+  return html;
 }
 
 std::string Fact(std::string_view name, std::string_view value) {
@@ -367,24 +396,34 @@ std::string Provenance(const Grade& grade) {
   return text + "</section>\n";
 }
 
-}  // namespace
-
-std::string StudentHtml(const Grade& whole, const GradedSource& source) {
-  const Grade grade = ForStudents(whole);  // so no hidden test marks a line
+std::string ReportPage(const Grade& grade, Audience reader, bool has_totals,
+                       const GradedSource& source, const std::string& marking_aid) {
   Listings listings(grade, source);
-  std::string body = Head(grade, listings) + "<main>\n" + source.marking_aid;
-  if (!grade.build.ok && HasHandedIn(grade)) body += BuildSection(grade, &listings);
-  body += MarksHtml(grade, &listings);
-  body += Mistakes(grade, &listings);
+  std::string body = Head(grade, reader, has_totals, listings) + "<main>\n" + marking_aid;
+  body += FailedBuilds(grade, &listings);
+  body += MarksHtml(grade, reader, &listings);
+  body += Mistakes(grade, reader, &listings);
   body += SectionHtml("Findings", FindingsHtml(grade.findings));
   for (const StageScore& stage : grade.sheet.stages) body += StageSection(grade, stage);
   body += WarningsSection(grade, &listings);
-  if (grade.build.ok) body += BuildSection(grade, &listings);
+  if (grade.build.ok) body += BuildSection(grade, "", "build", &listings);
   absl::StrAppend(&body, listings.Html(), History(grade), Provenance(grade),
                   "<section>\n<h2>How points are computed</h2>\n",
                   Element("p", "", PointsPolicy(CountingsOf(grade))), "\n</section>\n</main>\n");
   const std::string script = embedded::student_js + listings.Script();
   return HtmlPage(absl::StrCat("Grade of ", NameOf(grade)), body, script.c_str());
+}
+
+}  // namespace
+
+std::string StudentHtml(const StudentView& view, const GradedSource& source) {
+  return view.WithoutSecretSeeds(
+      ReportPage(view.grade(), Audience::kStudent, view.is_whole_semester(), source, ""));
+}
+
+std::string GraderHtml(const Grade& grade, const GradedSource& source,
+                       const std::string& marking_aid) {
+  return ReportPage(grade, Audience::kStaff, /*has_totals=*/true, source, marking_aid);
 }
 
 }  // namespace grading

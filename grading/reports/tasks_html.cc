@@ -9,6 +9,7 @@
 #include "grading/reports/balance.h"
 #include "grading/reports/grade_view.h"
 #include "grading/reports/html_page.h"
+#include "grading/reports/review.h"
 #include "grading/tables/text.h"
 #include "runner/system/plain_text.h"
 #include "runner/system/sort.h"
@@ -29,15 +30,14 @@ std::string TaskHtml(const std::string& title, const std::string& advice,
 std::string LooksTask(const ClassGrades& grades) {
   std::vector<std::string> items;
   for (const Grade& grade : grades.grades) {
-    const std::vector<std::string> reasons = ReasonsToLook(grade);
-    if (reasons.empty()) continue;
-    items.push_back(absl::StrCat(LinkToReport(grade), ": ",
-                                 Element("span", "dir=\"ltr\"", absl::StrJoin(reasons, " "))));
+    const std::string review = ReviewText(grade);
+    if (review.empty()) continue;
+    items.push_back(
+        absl::StrCat(LinkToReport(grade), ": ", Element("span", "dir=\"ltr\"", review)));
   }
   return TaskHtml(absl::StrCat(Plural(std::ssize(items), "grade"),
                                items.size() == 1 ? " needs" : " need", " review"),
-                  "Fix the cause, or decide with a row of <code>adjustments.csv</code>.", items,
-                  items.size());
+                  "Fix the cause, or decide.", items, items.size());
 }
 
 std::string MarkingTasks(const ClassGrades& grades) {
@@ -68,8 +68,8 @@ std::string ReferenceSection(const ClassGrades& grades, const ReferenceCopies& c
   for (const Grade& grade : grades.grades) {
     const auto copy = copies.find(grade.submission);
     if (copy == copies.end()) continue;
-    items.push_back(
-        absl::StrCat(LinkToReport(grade), ": ", Element("span", "dir=\"ltr\"", copy->second)));
+    items.push_back(absl::StrCat(LinkToReport(grade), ": ",
+                                 Element("span", "dir=\"ltr\"", MatchesText(copy->second))));
   }
   if (items.empty()) return "";
   return absl::StrCat(
@@ -106,7 +106,7 @@ std::string LinkToReport(const Grade& grade) {
   if (!HasReport(grade)) return Element("bdi", "", NameOf(grade));
   return Element("a",
                  absl::StrCat("href=\"submissions/", XmlEscape(grade.submission),
-                              "/report.html\" dir=\"auto\""),
+                              "/grader.html\" dir=\"auto\""),
                  NameOf(grade));
 }
 

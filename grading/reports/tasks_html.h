@@ -16,7 +16,7 @@ namespace grading {
 
 std::string TasksHtml(const ClassGrades& grades, const ReferenceCopies& copies);
 
-// The student's name as markup, which is a link from the class's page if there is a report.
+// The student's name as markup, which links from the class's page to the grader's page if there is one.
 std::string LinkToReport(const Grade& grade);
 
 }  // namespace grading

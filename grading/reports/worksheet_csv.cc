@@ -6,6 +6,7 @@
 #include "absl/status/status.h"
 #include "absl/strings/str_cat.h"
 #include "grading/reports/csv_row.h"
+#include "grading/reports/feedback.h"
 #include "grading/reports/grade_view.h"
 #include "grading/reports/gradebook.h"
 #include "grading/reports/gradebook_cells.h"
@@ -18,7 +19,8 @@
 namespace grading {
 
 absl::StatusOr<std::string> MoodleWorksheet(const ClassGrades& grades, const std::string& path,
-                                            const Assignment& subject, Remarks* remarks) {
+                                            const Assignment& subject, Remarks* remarks,
+                                            bool secret_seeds) {
   const PlatformTitles& known = KnownTitles();
   ASSIGN_OR_RETURN(Table table, ReadWorksheet(path, known.grade));
   const ColumnNumber ids = table.Find(known.id), points = table.Find(known.grade);
@@ -58,7 +60,8 @@ absl::StatusOr<std::string> MoodleWorksheet(const ClassGrades& grades, const std
       const Grade& grade = *found->second;
       const GradebookCell old = {absl::StrCat(NameOf(grade), " in ", subject.name), row.saved[i]};
       if (i == feedback) {
-        AddComment(old, Feedback(grade, cell), MoodleImport::kWorksheet, &filled, remarks);
+        const StudentView view(grade, {subject.stages, secret_seeds});
+        AddComment(old, Feedback(view), MoodleImport::kWorksheet, &filled, remarks);
       } else if (is_excused) {
         AddExcuseForMoodle(old, &filled, remarks);
       } else {

@@ -7,6 +7,7 @@
 #include <utility>
 
 #include "absl/strings/str_cat.h"
+#include "absl/strings/str_join.h"
 #include "absl/strings/str_replace.h"
 #include "absl/strings/str_split.h"
 #include "grading/students/accounts.h"
@@ -43,7 +44,16 @@ std::string Described(const Student& student) {
 }  // namespace
 
 People::People(const std::vector<Student>& roster, const std::vector<Student>& others,
-               const std::vector<SignedSubmission>& submissions) {
+               const std::vector<SignedSubmission>& submissions,
+               const std::vector<Assignment>& assignments) {
+  for (const Assignment& it : assignments) {
+    stages_by_name_[KeyOf(it.name)] = stages_by_name_[KeyOf(absl::StrJoin(it.stages, "+"))] =
+        it.stages;
+  }
+  // A stage's name selects only that stage, even if its assignment has the same name.
+  for (const Assignment& it : assignments) {
+    for (const std::string& stage : it.stages) stages_by_name_[KeyOf(stage)] = {stage};
+  }
   for (const Student& row : roster) {
     const size_t person = AddPerson(row);
     persons_[person].in_roster = true;
@@ -79,10 +89,11 @@ People::People(const std::vector<Student>& roster, const std::vector<Student>& o
       Give(submissions[i], person);
     }
   }
+  RemarkOnUnusedEntries(submissions);
   if (joined_by_name_.empty()) return;
-  remarks_.push_back(absl::StrCat(
+  remarks_.push_back(PrintedOnce(absl::StrCat(
       "These submissions were matched to the student of an earlier submission by name alone: ",
-      SomeOf(joined_by_name_, 10), ". A roster would show if two students have that name."));
+      SomeOf(joined_by_name_, 10), ". A roster would show if two students have that name.")));
 }
 
 std::vector<size_t> People::SendersOf(const std::string& submission,
@@ -158,8 +169,38 @@ void People::AddOtherRow(const Student& row, std::set<size_t>* taken) {
 void People::List(size_t person, const std::string& submissions) {
   for (const std::string& name :
        std::vector<std::string>(absl::StrSplit(submissions, ';', absl::SkipWhitespace()))) {
-    const std::pair<std::string, std::string> parts = absl::StrSplit(name, ':');
-    AddOnce(person, &listed_[SubmissionKey(parts.first, parts.second)]);
+    const std::pair<std::string, std::string> parts = absl::StrSplit(name, absl::MaxSplits(':', 1));
+    Entry& entry = entries_.emplace_back(Entry{.text = Trimmed(name)});
+    const auto known = stages_by_name_.find(KeyOf(parts.second));
+    if (known != stages_by_name_.end()) entry.stages = known->second;
+    for (const std::string& stage :
+         entry.stages.empty() ? std::vector{parts.second} : entry.stages) {
+      entry.keys.push_back(SubmissionKey(parts.first, stage));
+      AddOnce(person, &listed_[entry.keys.back()]);
+    }
+  }
+}
+
+// An entry for an assignment that nobody has submitted yet is only early.
+void People::RemarkOnUnusedEntries(const std::vector<SignedSubmission>& submissions) {
+  std::map<std::vector<std::string>, std::vector<std::string>> unused;  // by stages
+  for (const Entry& entry : entries_) {
+    const auto is_used = [&](const std::string& key) { return used_keys_.contains(key); };
+    const auto is_of_entry = [&](const SignedSubmission& it) {
+      return entry.stages.empty() || std::ranges::count(entry.stages, it.stage) > 0;
+    };
+    if (std::ranges::any_of(entry.keys, is_used) || std::ranges::none_of(submissions, is_of_entry))
+      continue;
+    std::vector<std::string>& texts = unused[entry.stages];
+    if (std::ranges::count(texts, Quoted(entry.text)) == 0) texts.push_back(Quoted(entry.text));
+  }
+  for (const auto& [stages, texts] : unused) {
+    remarks_.push_back(
+        {absl::StrCat("No submission matches these entries of the roster's column \"submission\": ",
+                      SomeOf(texts, 10),
+                      ". Write the name of a folder in received/, and optionally a colon with a "
+                      "stage or an assignment."),
+         stages});
   }
 }
 
@@ -182,6 +223,7 @@ std::vector<size_t> People::FindSenders(const SignedSubmission& submission) {
       const auto listed = listed_.find(SubmissionKey(name, stage));
       if (name.empty() || listed == listed_.end()) continue;
       for (const size_t person : listed->second) AddOnce(person, &persons);
+      used_keys_.insert(listed->first);
       is_listed = true;
     }
     return is_listed;

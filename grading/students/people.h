@@ -39,14 +39,16 @@ struct Person {
 class People {
  public:
   // `roster` has the students of the course. `others` are the rows of a second roster, which only
-  // add facts.
+  // add facts. An entry of the column "submission" may name one of the `assignments`.
   People(const std::vector<Student>& roster, const std::vector<Student>& others,
-         const std::vector<SignedSubmission>& submissions);
+         const std::vector<SignedSubmission>& submissions,
+         const std::vector<Assignment>& assignments);
 
   // The roster's students in their order, and then all other persons.
   const std::vector<Person>& all() const { return persons_; }
 
-  // About submissions that fit several persons, and about matches that rest on a name alone.
+  // About submissions that fit several persons, matches that rest on a name alone, and entries of the
+  // roster that match no submission.
   const Remarks& remarks() const { return remarks_; }
 
   // The senders of the submission with this name: in this stage, or with "" in any stage.
@@ -62,10 +64,18 @@ class People {
   std::vector<size_t> InSection(const std::string& section) const;
 
  private:
+  // One name in the roster's column "submission".
+  struct Entry {
+    std::string text;
+    std::vector<std::string> stages = {};  // that it selects; empty for all, or for an unknown name
+    std::vector<std::string> keys = {};    // in `listed_`
+  };
+
   size_t AddPerson(const Student& student);
   void AddFacts(size_t person, const Student& facts);
   void AddOtherRow(const Student& row, std::set<size_t>* taken);
   void List(size_t person, const std::string& submissions);
+  void RemarkOnUnusedEntries(const std::vector<SignedSubmission>& submissions);
   std::vector<size_t> FindSenders(const SignedSubmission& submission);
   void Give(const SignedSubmission& submission, size_t person);
   void AddUploader(const SignedSubmission& submission, std::vector<size_t>* persons);
@@ -82,7 +92,10 @@ class People {
   std::map<std::string, size_t> plain_;  // by an account, or by the name of a plain submission
   // By the name of a submission and the facts about one sender.
   std::map<std::vector<std::string>, size_t> matched_;
-  std::map<std::string, std::string> accounts_;  // by the name of a repository
+  std::map<std::string, std::string> accounts_;                     // by the name of a repository
+  std::map<std::string, std::vector<std::string>> stages_by_name_;  // of a stage or an assignment
+  std::vector<Entry> entries_;
+  std::set<std::string> used_keys_;  // of `listed_`
   std::vector<std::string> joined_by_name_;
   Remarks remarks_;
 };

@@ -98,19 +98,22 @@ class RosterReader {
       if (roster_.students.empty() && std::ranges::any_of(row.cells, is_maximum)) {
         RETURN_IF_ERROR(ReadMaxima(row));
       } else if (IsStaff(row)) {
-        LeaveOut(row, absl::StrCat("the role of ", Quoted(student.student), " is ", row[role_]));
+        LeaveOut(row, absl::StrCat("the role of ", Quoted(student.student), " is ", row[role_]),
+                 Remark::Printing::kNever);
       } else if (student != Student{.student = student.student, .section = student.section}) {
         Add(row, std::move(student));
       } else if (!SaysHowCanvasPosts(row)) {
-        LeaveOut(row, absl::StrCat(Quoted(absl::StrJoin(row.cells, ",")),
-                                   " has no id, login or address"));
+        LeaveOut(
+            row,
+            absl::StrCat(Quoted(absl::StrJoin(row.cells, ",")), " has no id, login or address"),
+            Remark::Printing::kOnce);
       }
     }
     const auto has_name = [](const Student& it) { return !(it.student + it.submission).empty(); };
     if (!roster_.students.empty() && std::ranges::none_of(roster_.students, has_name)) {
-      remarks_->push_back(table_.name +
-                          R"( has no columns "First name" and "Last name", so a name )"
-                          "alone does not identify a student.");
+      remarks_->push_back(PrintedOnce(table_.name +
+                                      R"( has no columns "First name" and "Last name", so a name )"
+                                      "alone does not identify a student."));
     }
     return std::move(roster_);
   }
@@ -125,8 +128,9 @@ class RosterReader {
     return roster_.students.empty() && row.cells[0].empty();
   }
 
-  void LeaveOut(const TableRow& row, const std::string& why) {
-    remarks_->push_back(absl::StrCat(table_.PlaceOf(row), " is not used, because ", why, "."));
+  void LeaveOut(const TableRow& row, const std::string& why, Remark::Printing printing) {
+    remarks_->push_back(
+        {absl::StrCat(table_.PlaceOf(row), " is not used, because ", why, "."), {}, printing});
   }
 
   absl::Status ReadMaxima(const TableRow& row) {
@@ -161,7 +165,8 @@ class RosterReader {
     }
     Student& first = roster_.students[known->second];
     if (student.submission.empty() || student.submission == first.submission) {
-      return LeaveOut(row, absl::StrCat(Quoted(student.student), " is listed twice"));
+      return LeaveOut(row, absl::StrCat(Quoted(student.student), " is listed twice"),
+                      Remark::Printing::kNever);
     }
     absl::StrAppend(&first.submission, first.submission.empty() ? "" : ";", student.submission);
   }
@@ -244,6 +249,11 @@ bool StudentColumns::HasAnyId() const {
 absl::StatusOr<Roster> ParseRoster(std::string_view bytes, const std::string& name,
                                    Remarks* remarks) {
   return RosterIn(ParseTable(bytes, name, RosterForm()), remarks);
+}
+
+// Canvas gives it a login, but no number in the institution's records.
+bool IsTestStudent(const Student& student) {
+  return student.student == "Student, Test" && !student.id.empty() && student.sis_user_id.empty();
 }
 
 absl::StatusOr<Roster> ReadRoster(const std::string& path, Remarks* remarks) {

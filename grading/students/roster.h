@@ -21,6 +21,9 @@ absl::StatusOr<Roster> ParseRoster(std::string_view bytes, const std::string& na
                                    Remarks* remarks);
 absl::StatusOr<Roster> ReadRoster(const std::string& path, Remarks* remarks);
 
+// Is this the account with which instructors try Canvas as a student?
+bool IsTestStudent(const Student& student);
+
 // Reads students from the rows of a table.
 class StudentColumns {
  public:

@@ -153,10 +153,8 @@ class History {
   void LookForOtherWork(const std::string& head) {
     const Commit other = LastWork({"--branches", "--remotes", "^" + head});
     if (other.time == 0 || other.time < LastWork({head}).time) return;
-    Doubt("other-branch",
-          absl::StrCat("The branch ", Quoted(other.id), " has newer work, dated ",
-                       TimeText(other.time),
-                       ". It was not graded; use --branch to select another branch."));
+    Doubt("other-branch", absl::StrCat("The branch ", Quoted(other.id), " has newer work, dated ",
+                                       TimeText(other.time), ". It was not graded."));
   }
 
   void Doubt(const std::string& kind, const std::string& text) {

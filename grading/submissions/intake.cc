@@ -257,7 +257,7 @@ absl::StatusOr<Submission> WithFiles(Submission submission, const Selection& sel
   submission.added = selection.added;
   submission.outside = selection.outside;
   submission.excuses = selection.excuses;
-  submission.compiler = selection.compiler;
+  submission.note = selection.note;
   for (const auto& [path, content] : selection.contents) {
     RETURN_IF_ERROR(WriteNewFile(destination, path, content));
     submission.code += BareCode(content);

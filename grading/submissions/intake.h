@@ -15,6 +15,7 @@
 #include "grading/submissions/submissions.h"
 #include "runner/documents.h"
 #include "runner/results/grade.h"
+#include "runner/submit_note.h"
 #include "runner/system/sandbox.h"
 
 namespace grading {
@@ -51,7 +52,7 @@ struct Submission {
   // By lab: the files outside of its folder that its sources may include.
   std::map<std::string, std::set<std::string>> outside;
   std::vector<Finding> excuses;  // findings that matter only if the files do not build
-  std::string compiler;          // that `./lab submit` has used, if the files come with its note
+  SubmitNote note;               // empty unless the files come from `./lab submit`
   std::vector<FoundDocument> documents;
   // The same submission without guesses, if that differs. Its files lie in the subfolder kAsWritten.
   std::shared_ptr<const Submission> as_written;

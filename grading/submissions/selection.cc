@@ -418,7 +418,7 @@ class Selector {
       const auto note = all_files_.find(path.substr(0, path.size() - wanted.size()) + kSubmitNote);
       if (note == all_files_.end()) continue;
       reported_.insert(note->first);
-      selection_.compiler = CompilerInSubmitNote(note->second.back()->content.value_or(""));
+      selection_.note = ParseSubmitNote(note->second.back()->content.value_or(""));
       return;
     }
   }
@@ -431,6 +431,12 @@ class Selector {
       if (IsInSubfolder(wanted) || reached_.contains(wanted)) continue;
       if (flat.empty() && !IsInItsLab(candidate->path, wanted)) flat = ShowPath(candidate->path);
     }
+    // An archive is worth a note only if the files could have come from elsewhere.
+    const auto is_elsewhere = [&](const auto& file) {
+      return !reported_.contains(file.first) &&
+             !archives.contains(ShowPath(file.second.back()->archive));
+    };
+    if (archives.size() == 1 && std::ranges::none_of(all_files_, is_elsewhere)) archives.clear();
     for (const std::string& archive : archives) {
       Add(Severity::kNote, "archive", absl::StrCat("The files were taken from ", archive, "."));
     }

@@ -21,6 +21,7 @@
 #include "grading/submissions/entries.h"
 #include "grading/submissions/entry_tree.h"
 #include "grading/submissions/intake.h"
+#include "runner/submit_note.h"
 
 namespace grading {
 
@@ -34,7 +35,7 @@ struct Selection {
   std::map<std::string, int64_t> committed;  // as in their entries
   std::vector<Finding> excuses;              // findings that matter only if the files do not build
   std::vector<Finding> findings;
-  std::string compiler;  // that `./lab submit` has used, if the files come with its note
+  SubmitNote note;  // empty unless the files come from `./lab submit`
 
   bool has_work() const { return contents.size() > untouched.size() + added.size(); }
 };

@@ -241,7 +241,7 @@ absl::StatusOr<FoundSubmissions> FindSubmissions(const std::string& path,
     return absl::InvalidArgumentError(absl::StrCat(
         "there is no submission in the folder ", PlainText(path),
         ": specify a submission or a folder of submissions.", found->remarks.empty() ? "" : " ",
-        found->remarks.empty() ? "" : found->remarks[0]));
+        found->remarks.empty() ? "" : found->remarks[0].text));
   }
   for (SubmissionPath& one : found->submissions) one.name = NameOf(one);
   return found;

@@ -79,9 +79,9 @@ absl::Status FitToTitles(const CsvRecord& header, bool ends_in_text, Table* tabl
   }
   for (size_t i = width; i < cells.size(); ++i) {
     if (header.cells.size() > width || !row->saved[i].starts_with(' ')) {
-      table->remarks.push_back(absl::StrCat(table->PlaceOf(*row), ": the text after the column ",
-                                            Quoted(table->titles.back()),
-                                            " is not used, because its column has no title."));
+      table->remarks.push_back(PrintedOnce(absl::StrCat(
+          table->PlaceOf(*row), ": the text after the column ", Quoted(table->titles.back()),
+          " is not used, because its column has no title.")));
       break;
     }
     absl::StrAppend(&cells[width - 1], std::string(1, table->separator), " ", cells[i]);
@@ -112,8 +112,9 @@ absl::Status AddRows(const std::vector<CsvRecord>& records, size_t header, bool 
     if (row.cells[0].starts_with('#')) why = "it is a comment";
     if (row.cells == table->titles) why = "it repeats the header";
     if (why != nullptr) {
-      table->remarks.push_back(absl::StrCat(table->PlaceOf(row), " is not used, because ", why,
-                                            ": ", Quoted(absl::StrJoin(row.cells, ",")), "."));
+      table->remarks.push_back(
+          PrintedOnce(absl::StrCat(table->PlaceOf(row), " is not used, because ", why, ": ",
+                                   Quoted(absl::StrJoin(row.cells, ",")), ".")));
       continue;
     }
     RETURN_IF_ERROR(FitToTitles(records[header], ends_in_text, table, &row));
@@ -156,8 +157,9 @@ absl::StatusOr<Table> ParseTable(std::string_view bytes, const std::string& name
         absl::StrCat(name, " begins with ", Quoted(first), "; expected ", form.wanted, "."));
   }
   if (!decoded.guessed.empty()) {
-    table.remarks.push_back(absl::StrCat(name, " is not UTF-8, and was read as ", decoded.guessed,
-                                         ". If names look wrong, save it as UTF-8."));
+    table.remarks.push_back(
+        PrintedOnce(absl::StrCat(name, " is not UTF-8, and was read as ", decoded.guessed,
+                                 ". If names look wrong, save it as UTF-8.")));
   }
   const std::vector<CsvRecord> records = SplitCsv(decoded.text, header.separator);
   table.separator = header.separator;

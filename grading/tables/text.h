@@ -11,10 +11,9 @@
 #include <string_view>
 #include <vector>
 
-namespace grading {
+#include "grading/tables/remarks.h"
 
-// Sentences for the grader about input that was not used, or that was read in a doubtful way.
-using Remarks = std::vector<std::string>;
+namespace grading {
 
 // The text of a file in UTF-16 or UTF-32. Nothing for any other file.
 std::optional<std::string> FromWideText(std::string_view bytes);

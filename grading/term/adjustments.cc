@@ -7,6 +7,7 @@
 
 #include "absl/strings/str_cat.h"
 #include "grading/reports/grade_view.h"
+#include "grading/reports/review.h"
 #include "grading/term/cell_points.h"
 
 namespace grading {
@@ -103,8 +104,8 @@ void QuestionHighPoints(StageGrade* stage) {
 void CheckWrittenTime(const Rule& rule, const Choice& choice, const LateTerms& terms,
                       StageGrade* stage, ClassCount* count) {
   if (!terms.deadlines.contains(rule.stage)) {
-    count->remarks.insert(
-        absl::StrCat(rule.place, " costs nothing, because ", rule.stage, " has no deadline."));
+    count->remarks.insert(rule.RemarkOnIt(
+        absl::StrCat(rule.place, " costs nothing, because ", rule.stage, " has no deadline.")));
   }
   const auto found = choice.written.find(&rule);
   if (found == choice.written.end()) {

@@ -123,6 +123,12 @@ Assignments::Assignments(const Catalog& catalog, const std::vector<Rule>& rules,
   }
 }
 
+Assignment Assignments::Of(const std::string& stage) const {
+  const auto found = positions_.find(stage);
+  if (found == positions_.end()) return {.name = stage, .stages = {stage}};
+  return all_[found->second.assignment];
+}
+
 std::vector<std::string> Assignments::StagesWith(const std::string& stage) const {
   const auto found = positions_.find(stage);
   return found == positions_.end() ? std::vector{stage} : all_[found->second.assignment].stages;

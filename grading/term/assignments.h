@@ -34,7 +34,8 @@ class Assignments {
   // In their order, with the dates of the class.
   const std::vector<Assignment>& all() const { return all_; }
 
-  // The stages of this stage's assignment.
+  // The assignment of this stage, and its stages.
+  Assignment Of(const std::string& stage) const;
   std::vector<std::string> StagesWith(const std::string& stage) const;
   bool AreJoined(const std::string& a, const std::string& b) const {
     return StagesWith(a) == StagesWith(b);

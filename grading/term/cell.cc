@@ -9,7 +9,7 @@
 #include <set>
 #include <utility>
 
-#include "grading/reports/grade_view.h"
+#include "grading/reports/review.h"
 #include "grading/term/cell_points.h"
 #include "grading/term/choice_findings.h"
 #include "grading/term/hand_marks.h"
@@ -42,7 +42,7 @@ void BreakTie(bool is_marked, std::vector<Choice>* ranking) {
       it.kind = is_marked ? kAmbiguous : kNoOrder;
       if (is_marked) it.severity = Finding::Severity::kWarning;
     }
-    if (!is_marked || !is_tied) continue;
+    if (!is_marked || !is_tied || choice.is_for_document) continue;
     if (choice.result->graded > ranking->front().result->graded)
       std::swap(choice, ranking->front());
   }
@@ -57,15 +57,6 @@ bool Outdoes(const Choice& higher, const Choice& lower) {
 // An outdone version counts only with marks of its own. Graders are asked for them if it brings a new document.
 enum class Prospect { kOpen, kNewDocument, kOutdone };
 
-Prospect ProspectBehind(const Choice& higher, const Choice& lower) {
-  const auto is_new = [&](const TakenDocument& it) {
-    return !it.sha256.empty() &&
-           std::ranges::count(higher.receipt.documents, it.sha256, &TakenDocument::sha256) == 0;
-  };
-  return std::ranges::any_of(lower.receipt.documents, is_new) ? Prospect::kNewDocument
-                                                              : Prospect::kOutdone;
-}
-
 struct Contender {
   Choice choice;
   Prospect prospect = Prospect::kOpen;
@@ -74,6 +65,8 @@ struct Contender {
 std::vector<Contender> Contenders(const StageResults& stage, const CellFacts& facts,
                                   const LateTerms& terms) {
   std::vector<Choice> ranking = RankVersions(stage.results, terms);
+  if (facts.marking == nullptr)
+    std::erase_if(ranking, [](const Choice& it) { return it.is_for_document; });
   BreakTie(facts.marking != nullptr, &ranking);
   std::vector<Contender> kept;
   for (Choice& choice : ranking) {
@@ -82,9 +75,10 @@ std::vector<Contender> Contenders(const StageResults& stage, const CellFacts& fa
     if (better == kept.end()) {
       kept.push_back({std::move(choice)});
     } else if (facts.marking != nullptr && choice.is_graded &&
-               choice.late_since() > better->choice.late_since()) {
-      const Prospect prospect = ProspectBehind(better->choice, choice);
-      kept.push_back({std::move(choice), prospect});
+               (choice.is_for_document || choice.late_since() > better->choice.late_since())) {
+      const bool has_new_document = HasNewDocument(choice.receipt, better->choice.receipt);
+      kept.push_back(
+          {std::move(choice), has_new_document ? Prospect::kNewDocument : Prospect::kOutdone});
     }
   }
   const auto is_graded = [](const Contender& it) { return it.choice.is_graded; };

@@ -6,6 +6,7 @@
 #include <set>
 
 #include "absl/strings/str_cat.h"
+#include "grading/reports/grade_view.h"
 #include "grading/reports/gradebook.h"
 #include "grading/reports/marks_view.h"
 #include "grading/term/hand_marks.h"
@@ -63,7 +64,13 @@ bool AppliesToCell(const Rule& rule, const CellFacts& facts, const PossibleCell&
 // stages. A deduction takes the same fraction of every score, so that none falls below 0.
 void AdjustTotal(const Rule& rule, const std::vector<std::string>& stages, const CellFacts& facts,
                  PossibleCell* cell) {
-  const std::string why = absl::StrCat(rule.comment, " (total of ", facts.assignment->name, ")");
+  const std::string share =
+      rule.kind == Rule::Kind::kSet
+          ? ""
+          : absl::StrCat("its share of ", SignedNumber(rule.number),
+                         rule.kind == Rule::Kind::kAdd ? "" : "%", " on the ");
+  const std::string why =
+      absl::StrCat(rule.comment, " (", share, "total of ", facts.assignment->name, ")");
   const auto change_stages = [&](double factor, double addend) {
     for (const std::string& stage : stages) {
       StageScore& score = cell->scores[stage];

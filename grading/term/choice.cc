@@ -187,6 +187,24 @@ Choice ChoiceOf(const Rated& it, const Rated& first, const Due& due) {
   return choice;
 }
 
+// ---- A late document with the same code. The code is on time, unless the document's marks are worth the late days. ----
+
+bool BringsOnlyDocument(const Rated& it, const std::vector<Choice>& better) {
+  if (!it.is_after || it.is_for_later || it.result->digest.empty()) return false;
+  const auto same = std::ranges::find(better, it.result->digest,
+                                      [](const Choice& other) { return other.result->digest; });
+  return same != better.end() && HasNewDocument(it.receipt, same->receipt);
+}
+
+// `late` has the attempt's own cost, and `explained` has all else.
+Choice ForItsDocument(Choice late, const Choice& explained) {
+  late.notices = explained.notices;
+  late.written = explained.written;
+  late.commits = explained.commits;
+  late.is_for_document = true;
+  return late;
+}
+
 }  // namespace
 
 std::vector<Choice> RankVersions(const std::vector<StoredResult>& results, const LateTerms& terms) {
@@ -198,8 +216,9 @@ std::vector<Choice> RankVersions(const std::vector<StoredResult>& results, const
   std::erase_if(attempts, [](const Attempt& it) { return !it.is_graded; });
   const std::vector<Rated> graded = Rate(attempts, due, terms);
 
-  std::vector<Choice> choices;
+  std::vector<Choice> choices, for_documents;
   for (const Rated* chosen : Ranking(graded)) {
+    const bool is_for_document = BringsOnlyDocument(*chosen, choices);
     Choice& choice = choices.emplace_back(ChoiceOf(*chosen, hopes.front(), due));
     choice.notices = ExplainChoice(history, graded, *chosen, due, terms);
     for (const Rated& it : graded) {
@@ -212,6 +231,10 @@ std::vector<Choice> RankVersions(const std::vector<StoredResult>& results, const
     for (const Attempt& it : history) {
       if (it.written != nullptr) choice.written[it.written] = FilesWord(it.result);
     }
+    if (is_for_document) {
+      const Rated late = AtItsOwnTime(*chosen, due, terms);
+      for_documents.push_back(ForItsDocument(ChoiceOf(late, hopes.front(), due), choice));
+    }
   }
   // The ungraded commits take their places among the graded ones.
   auto place = choices.begin();
@@ -223,6 +246,7 @@ std::vector<Choice> RankVersions(const std::vector<StoredResult>& results, const
     }
     if (place != choices.end()) ++place;
   }
+  choices.insert(choices.end(), for_documents.begin(), for_documents.end());
   return choices;
 }
 

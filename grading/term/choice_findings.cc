@@ -11,6 +11,7 @@
 #include "absl/strings/str_cat.h"
 #include "absl/strings/str_join.h"
 #include "grading/reports/grade_view.h"
+#include "grading/reports/review.h"
 #include "grading/submissions/file_names.h"
 #include "grading/tables/text.h"
 #include "grading/tables/times.h"
@@ -93,11 +94,13 @@ Notice PassedOver(const Rated& other, const Rated& chosen, bool is_unordered) {
     return {kWarning, kAmbiguous, facts,
             text +
                 ", and does not count. But its export seems newer: has the student made it active "
-                "again?"};
+                "again?",
+            Audience::kStaff};
   }
   if (MayBeTwoStudents(other, chosen)) {
     return {kWarning, kAmbiguous, facts,
-            text + ", and does not count. Only a name says that both are of one student."};
+            text + ", and does not count. Only a name says that both are of one student.",
+            Audience::kStaff};
   }
   if (is_unordered && other.points() == chosen.points()) {
     return {kNote, kTiedVersions, facts,
@@ -113,8 +116,8 @@ Notice NoticeOfRepository(const Finding& finding) {
   std::vector<std::string> numbers = WordsIn(finding.text);
   std::erase_if(numbers,
                 [](const std::string& word) { return !absl::ascii_isdigit(word.front()); });
-  return {finding.severity, finding.kind, "repository " + absl::StrJoin(numbers, " "),
-          finding.text};
+  return {finding.severity, finding.kind, "repository " + absl::StrJoin(numbers, " "), finding.text,
+          finding.audience};
 }
 
 void ExplainVersions(const std::vector<Rated>& all, const Rated& chosen,
@@ -130,6 +133,11 @@ void ExplainVersions(const std::vector<Rated>& all, const Rated& chosen,
     if (other.result->is_fault()) continue;
     if (seen.insert(other.result->digest).second || has_rival_documents) {
       notices->push_back(PassedOver(other, chosen, is_unordered));
+    } else if (other.is_unclear && !other.is_for_later &&
+               HasNewDocument(other.receipt, chosen.receipt)) {
+      notices->push_back({kWarning, kLateWithoutTime, "document",
+                          "The same code came again with a new document. That upload may be late, "
+                          "and its time is unknown, so it does not count yet."});
     }
   }
   if (chosen.is_ours) {
@@ -146,10 +154,9 @@ void ExplainVersions(const std::vector<Rated>& all, const Rated& chosen,
 std::optional<Notice> ExplainTime(const Rated& chosen, std::optional<UnixTime> deadline) {
   const std::string& stage = chosen.result->stage();
   if (!chosen.time && chosen.receipt.late) {
-    return Notice{kWarning, kLateWithoutTime, "",
-                  absl::StrCat("The platform says that ", stage,
-                               " is late, but not when it was handed in: write the time into "
-                               "deadlines.csv.")};
+    return Notice{
+        kWarning, kLateWithoutTime, "",
+        absl::StrCat("The platform says that ", stage, " is late, but not when it was handed in.")};
   }
   if (!deadline || chosen.result->files.empty()) return std::nullopt;
   if (!chosen.time) {
@@ -209,7 +216,8 @@ std::optional<Notice> QuestionLastDay(const Rated& closed, const Rated& chosen, 
 void DismissOtherFiles(std::vector<Notice>* notices) {
   const std::set<std::string> kinds = {kOtherBranch, kUncommitted, kUnbuiltCommit};
   for (Notice& it : *notices) {
-    if (kinds.contains(it.kind)) it = {.kind = "other-files", .text = it.text};
+    if (kinds.contains(it.kind))
+      it = {.kind = "other-files", .text = it.text, .audience = it.audience};
   }
 }
 

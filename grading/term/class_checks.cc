@@ -11,6 +11,7 @@
 #include "absl/strings/str_join.h"
 #include "grading/reports/grade_view.h"
 #include "grading/reports/old_formats.h"
+#include "grading/reports/review.h"
 #include "grading/students/owners.h"
 #include "grading/submissions/crypto.h"
 #include "grading/tables/times.h"
@@ -113,7 +114,7 @@ void MarkLaterArrivals(const Entrants& entrants, const Assignments& assignments)
       if (notice.kind != kNoTime) continue;
       notice = {Finding::Severity::kWarning, kLateWithoutTime, assignment,
                 absl::StrCat(it.grade->name(), " came only together with ", assignment,
-                             ", so it may be late: write the time into deadlines.csv.")};
+                             ", so it may be late.")};
     }
   }
 }
@@ -122,7 +123,8 @@ bool IsLate(const CountedVersion& version) {
   return version.time ? version.late_days > 0 : version.receipt.late;
 }
 
-void QuestionPoints(const std::string& stage, const Entrants& entrants, Remarks* remarks) {
+void QuestionPoints(const std::string& stage, const Assignment& assignment,
+                    const Entrants& entrants, Remarks* remarks) {
   constexpr size_t kSmallestClass = 3;
   size_t graded = 0, late = 0, zeros = 0;
   std::vector<std::string> above, unordered;
@@ -139,38 +141,41 @@ void QuestionPoints(const std::string& stage, const Entrants& entrants, Remarks*
     zeros += score.points == 0 ? 1 : 0;
   }
   const auto remark = [&](bool holds, const auto&... words) {
-    if (holds) remarks->push_back(absl::StrCat(words...));
+    if (holds) remarks->push_back(PrintedOnce({absl::StrCat(words...), {stage}}));
   };
   remark(!above.empty(), "More than 100 points in ", stage, ": ", SomeOf(above, 5), ".");
-  remark(!unordered.empty(), "No time says which version of ", stage,
+  remark(!unordered.empty(), "No time says which version of ", assignment.name,
          " is the last, so the best one counts for: ", SomeOf(unordered, 5), ".");
   if (graded < kSmallestClass) return;
-  remark(3 * late > 2 * graded, late, " of ", graded, " students are late with ", stage,
+  remark(3 * late > 2 * graded, late, " of ", graded, " students are late with ", assignment.name,
          ". Are its deadline and its time zone right?");
   remark(zeros == graded && late < graded, "Everybody has 0 points in ", stage,
          ". Is it the right download, and the right stage?");
 }
 
-void RemarkOnTimes(const std::string& stage, const Entrants& entrants, Remarks* remarks) {
-  std::vector<std::string> of_canvas, others;
+// Canvas gives no times, but flags late uploads, so its others are on time. The remark replaces the
+// notices, which would put the same note on each grade.
+void RemarkOnTimes(const Assignment& assignment, const Entrants& entrants, Remarks* remarks) {
+  std::vector<std::string> names;
   for (const Entrant& it : entrants) {
-    if (!it.Has(kNoTime)) continue;
-    (IsFromCanvas(it.result().owners) ? of_canvas : others).push_back(it.student->name);
+    if (it.Has(kNoTime) && !IsFromCanvas(it.result().owners))
+      names.push_back(it.student->identifier);
+    std::erase_if(it.grade->notices, [](const Notice& notice) { return notice.kind == kNoTime; });
   }
-  const auto remark = [&](const std::vector<std::string>& names, const std::string& more) {
-    if (names.empty()) return;
-    remarks->push_back(absl::StrCat(stage, " has a deadline, but the time is missing for ",
-                                    Plural(std::ssize(names), "submission"), ": ", SomeOf(names, 5),
-                                    ". Without a time, a submission is on time. ", more));
-  };
-  remark(of_canvas, "Canvas gives no times, and has not marked these as late.");
-  remark(others, absl::StrCat("Grade again and name Moodle's grading worksheet after the download, "
-                              "or write \"handed in ",
-                              stage, "\" into deadlines.csv."));
+  if (names.empty()) return;
+  remarks->push_back(PrintedOnce(
+      {absl::StrCat(
+           assignment.name, " has a deadline, but the time is missing for ",
+           Plural(std::ssize(names), "submission"), ": ", SomeOf(names, 5),
+           ". Without a time, a submission is on time. Grade again with --collected or Moodle's "
+           "worksheet, or add a row such as \"handed in ",
+           absl::StrJoin(assignment.stages, "+"), ",", names.front(),
+           ",YYYY-MM-DD HH:MM\" to deadlines.csv."),
+       assignment.stages}));
 }
 
 // An extension for one member is often meant for the whole team.
-void RemarkOnTeams(const std::string& stage, const Entrants& entrants, Remarks* remarks) {
+void RemarkOnTeams(const Assignment& assignment, const Entrants& entrants, Remarks* remarks) {
   std::map<std::string, Entrants> teams;  // by submission
   for (const Entrant& it : entrants) teams[it.result().submission].push_back(it);
   for (const auto& [team, members] : teams) {
@@ -183,9 +188,11 @@ void RemarkOnTeams(const std::string& stage, const Entrants& entrants, Remarks* 
                                    grade->deadline ? TimeText(*grade->deadline) : "none", ")"));
     }
     if (deadlines.size() == 1) continue;
-    remarks->push_back(absl::StrCat(
-        "The members of ", team, " have different deadlines for ", stage, ": ", SomeOf(names, 5),
-        ". A row of deadlines.csv that names \"all of ", team, "\" holds for all of them."));
+    remarks->push_back(PrintedOnce(
+        {absl::StrCat("The members of ", team, " have different deadlines for ", assignment.name,
+                      ": ", SomeOf(names, 5), ". A row of deadlines.csv that names \"all of ", team,
+                      "\" holds for all of them."),
+         assignment.stages}));
   }
 }
 
@@ -203,9 +210,10 @@ Remarks CheckStage(const std::string& stage, const Assignments& assignments,
   CompareConditions(with_files);
   MarkLaterArrivals(with_files, assignments);
   Remarks remarks;
-  QuestionPoints(stage, all, &remarks);
-  RemarkOnTimes(stage, with_files, &remarks);
-  RemarkOnTeams(stage, with_files, &remarks);
+  const Assignment assignment = assignments.Of(stage);
+  QuestionPoints(stage, assignment, all, &remarks);
+  RemarkOnTimes(assignment, with_files, &remarks);
+  RemarkOnTeams(assignment, with_files, &remarks);
   return remarks;
 }
 

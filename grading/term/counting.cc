@@ -12,6 +12,7 @@
 #include "grading/term/free_days.h"
 #include "grading/term/late_terms.h"
 #include "grading/term/unclear_rows.h"
+#include "grading/term/upload_checks.h"
 #include "grading/term/work_versions.h"
 #include "runner/system/sort.h"
 
@@ -38,9 +39,11 @@ void RemoveTestName(const std::string& test, Finding* finding) {
 // Removes the runs of a test that no longer counts. Its name goes too, because it may be hidden.
 void ForgetTest(const std::string& test, StoredResult* result, ClassCount* count) {
   const bool is_dropped = std::ranges::count(count->catalog.course.dropped, test) > 0;
-  count->remarks.insert(absl::StrCat(
-      "The test ", test, is_dropped ? " is dropped in the course" : " is not in this tree",
-      ", so its stored results do not count. The other tests share its points."));
+  count->remarks.insert(Remark(
+      absl::StrCat("The test ", test,
+                   is_dropped ? " is dropped in the course" : " is not in this tree",
+                   ", so its stored results do not count. The other tests share its points."),
+      {result->stage()}, is_dropped ? Remark::Printing::kNever : Remark::Printing::kOnce));
   std::erase_if(result->runs.tests, [&](const TestResult& it) { return it.test.name == test; });
   for (Finding& finding : result->findings) RemoveTestName(test, &finding);
 }
@@ -124,7 +127,8 @@ StageGrade GradeOf(const Choice& choice) {
   // A result's findings follow from its files, so a number tells those of one kind apart.
   std::map<std::string, int> numbers;
   for (const Finding& it : result.findings) {
-    grade.notices.push_back({it.severity, it.kind, absl::StrCat(++numbers[it.kind]), it.text});
+    grade.notices.push_back(
+        {it.severity, it.kind, absl::StrCat(++numbers[it.kind]), it.text, it.audience});
   }
   grade.notices.insert(grade.notices.end(), choice.notices.begin(), choice.notices.end());
   return grade;
@@ -197,7 +201,7 @@ void QuestionRivalDates(const RivalRows& rivals, const StudentFacts& facts,
                         ClassCount* count) {
   std::vector<const Rule*> rules = facts.rules;
   std::erase_if(rules, [&](const Rule* it) { return it->place == rivals.later->place; });
-  std::set<std::string> made_already;
+  std::set<Remark> made_already;
   const LateTerms terms = TermsOf(rules, count->assignments, &made_already);
   const auto assignments = ByAssignment(facts, grade->excuses, *count, terms);
   for (const PossibleCell& other : ChooseCells(assignments, terms, count->kept_order)) {
@@ -232,6 +236,7 @@ std::map<std::string, UnixTime> EndsOf(const LateTerms& terms) {
 
 StudentGrade CountStudent(StudentFacts facts, ClassCount* count) {
   const std::vector<const Rule*> all_rules = facts.rules;
+  const std::vector<PlatformUpload> submitted = UploadsIn(facts.results, count->assignments);
   StudentGrade grade = {.excuses = TakeExcuses(&facts, count)};
   for (StoredResult& result : facts.results) CountTests(&result, count);
 
@@ -244,6 +249,8 @@ StudentGrade CountStudent(StudentFacts facts, ClassCount* count) {
   }
   for (const Choice& choice : choices) {
     grade.stages.push_back(GradeOf(choice));
+    if (const auto doubt = QuestionAssignment(choice, submitted, count->assignments))
+      grade.stages.back().notices.push_back(*doubt);
     count->commits.insert(choice.commits.begin(), choice.commits.end());
   }
 

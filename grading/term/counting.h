@@ -33,7 +33,7 @@ struct ClassCount {
   const Assignments& assignments;
   FreeDaysOrder kept_order = kDefaultFreeDaysOrder;  // the folder's; a rule overrides it
   Ledger ledger;
-  std::set<std::string> remarks;  // about rules without effect
+  std::set<Remark> remarks;  // about rules without effect
   std::set<NeededCommit> commits;
 };
 

@@ -1,6 +1,6 @@
 // Part of Raftlab, under the MIT License (see LICENSE).
 //
-// A released function. New code calls FillCells() and RemarkOnCourse().
+// A released function. New code calls FillCells() and RemarksOnCourse().
 
 #ifndef RAFTLAB_GRADING_TERM_COURSE_POINTS_H_
 #define RAFTLAB_GRADING_TERM_COURSE_POINTS_H_
@@ -23,7 +23,7 @@ inline void CountCourse(const Catalog& catalog, ClassGrades* grades) {
     for (const std::string& stage : grades->stages) grades->assignments.push_back(LoneStage(stage));
   }
   for (Grade& grade : grades->grades) FillCells(*grades, catalog.course, {}, &grade);
-  RemarkOnCourse(catalog, grades);
+  for (const Remark& it : RemarksOnCourse(catalog, *grades)) grades->remarks.push_back(it.text);
 }
 
 }  // namespace grading

@@ -15,9 +15,10 @@ namespace grading {
 namespace {
 
 // A test may have come into the course after a grading.
-void RemarkOnUnrunTests(const Catalog& catalog, const std::string& stage, ClassGrades* grades) {
+void RemarkOnUnrunTests(const Catalog& catalog, const std::string& stage, const ClassGrades& grades,
+                        Remarks* remarks) {
   std::set<std::string> unrun;
-  for (const Grade& grade : grades->grades) {
+  for (const Grade& grade : grades.grades) {
     const StageScore* score = StageOf(grade, stage);
     if (score == nullptr || score->tests.empty()) continue;
     for (const Test& test : catalog.tests) {
@@ -27,28 +28,26 @@ void RemarkOnUnrunTests(const Catalog& catalog, const std::string& stage, ClassG
     }
   }
   if (unrun.empty()) return;
-  grades->remarks.push_back(
-      absl::StrCat("Some grades of ", stage, " were computed without ",
-                   SomeOf(std::vector<std::string>(unrun.begin(), unrun.end()), 5),
-                   ", and count only the other tests. Grade ", stage,
-                   " again, or drop these tests in course.toml."));
+  remarks->push_back({absl::StrCat("Some grades of ", stage, " were computed without ",
+                                   SomeOf(std::vector<std::string>(unrun.begin(), unrun.end()), 5),
+                                   ", and count only the other tests. Grade ", stage,
+                                   " again, or drop these tests in course.toml."),
+                      {stage}});
 }
 
 }  // namespace
 
-void RemarkOnCourse(const Catalog& catalog, ClassGrades* grades) {
-  const Course& course = catalog.course;
-  if (!course.exists()) return;
-  grades->remarks.insert(
-      grades->remarks.begin(),
-      absl::StrCat("Points and weights come from the course \"", course.name, "\"."));
-  for (const std::string& stage : grades->stages) {
-    RemarkOnUnrunTests(catalog, stage, grades);
-    if (course.FindStage(stage) != nullptr) continue;
-    grades->remarks.push_back(absl::StrCat(stage,
-                                           " is not a stage of the course. Its stored points are "
-                                           "shown, but excluded from all totals."));
+Remarks RemarksOnCourse(const Catalog& catalog, const ClassGrades& grades) {
+  Remarks remarks;
+  if (!catalog.course.exists()) return remarks;
+  for (const std::string& stage : grades.stages) {
+    RemarkOnUnrunTests(catalog, stage, grades, &remarks);
+    if (catalog.course.FindStage(stage) != nullptr) continue;
+    remarks.push_back(PrintedOnce({stage + " is not a stage of the course. Its stored points are "
+                                           "shown, but excluded from all totals.",
+                                   {stage}}));
   }
+  return remarks;
 }
 
 }  // namespace grading

@@ -5,13 +5,14 @@
 #ifndef RAFTLAB_GRADING_TERM_COURSE_REMARKS_H_
 #define RAFTLAB_GRADING_TERM_COURSE_REMARKS_H_
 
+#include "grading/tables/remarks.h"
 #include "runner/catalog.h"
 #include "runner/results/grade.h"
 
 namespace grading {
 
 // Without a course, nothing changes.
-void RemarkOnCourse(const Catalog& catalog, ClassGrades* grades);
+Remarks RemarksOnCourse(const Catalog& catalog, const ClassGrades& grades);
 
 }  // namespace grading
 

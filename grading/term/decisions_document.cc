@@ -7,6 +7,7 @@
 
 #include "absl/strings/str_split.h"
 #include "grading/reports/grade_view.h"
+#include "grading/reports/review.h"
 #include "labgob/json.h"
 #include "runner/system/status_macros.h"
 

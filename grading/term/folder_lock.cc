@@ -16,12 +16,16 @@ namespace grading {
 
 namespace {
 
-void AwaitLock(int file, int operation, const std::string& folder) {
-  if (flock(file, operation | LOCK_NB) == 0 || errno != EWOULDBLOCK) return;
+// Returns false if the file is read-only, and NFS therefore refuses an exclusive lock. A file system
+// without any locks is no error.
+bool AwaitLock(int file, int operation, const std::string& folder) {
+  if (flock(file, operation | LOCK_NB) == 0) return true;
+  if (errno != EWOULDBLOCK) return errno != EBADF;
   std::fprintf(stderr, "lab: another command is using %s; waiting for it.\n",
                PlainText(folder).c_str());
   while (flock(file, operation) != 0 && errno == EINTR) {
   }
+  return true;
 }
 
 }  // namespace
@@ -34,7 +38,8 @@ FolderLock::FolderLock(const std::string& folder, Use use) {
       file = open(path.c_str(), O_RDONLY | O_CLOEXEC);
     if (file >= 0) {
       files_.push_back(file);
-      AwaitLock(file, use == Use::kShared ? LOCK_SH : LOCK_EX, folder);
+      const bool is_locked = AwaitLock(file, use == Use::kShared ? LOCK_SH : LOCK_EX, folder);
+      if (!is_locked && path != folder) status_.Update(OutputError("lock", path, EACCES));
     } else if (errno != ENOENT && errno != ENOTDIR) {
       status_.Update(OutputError("open", path, errno));
     }

@@ -12,6 +12,8 @@
 #include "grading/reports/grade_view.h"
 #include "grading/reports/gradebook.h"
 #include "grading/reports/marks_view.h"
+#include "grading/reports/review.h"
+#include "grading/reports/subject.h"
 
 namespace grading {
 namespace {
@@ -113,14 +115,36 @@ std::string ReasonOfChange(const Grade& before, const Grade& now, const Heading&
     return ReasonsOfTotal(before, now, heading.name, term.grades);
   const MarkedWork* const work = WorkOf(now, heading.name);
   const HandMark* const mark = work == nullptr ? nullptr : MarkOf(*work, heading.part);
-  return mark == nullptr ? "" : absl::StrJoin(mark->rows, " and ");
+  if (mark == nullptr) return "";
+  std::string reason = absl::StrJoin(mark->rows, " and ");
+  for (const RubricItem& it : mark->deductions) {
+    if (it.name.empty()) absl::StrAppend(&reason, "; ", it.text);  // of a row "total of"
+  }
+  return reason;
 }
 
 // Up to format 7, a report had no cells of assignments.
 bool PredatesCells(const Grade& report) { return HasReport(report) && report.cells.empty(); }
 
+// Missing work has counted as 0, so its first score is a change.
+bool IsFirstScore(const Grade& before, const Grade& now, const Heading& heading) {
+  if (heading.kind == Heading::Kind::kMark || PredatesCells(before)) return false;
+  std::vector<std::string> stages = {heading.name};
+  if (heading.kind == Heading::Kind::kAssignment) {
+    const auto cell = std::ranges::find(now.cells, heading.name, &AssignmentCell::assignment);
+    if (cell == now.cells.end()) return false;
+    stages = StagesOfCell(*cell);
+  }
+  return std::ranges::all_of(stages, [&](const std::string& stage) {
+    const std::vector<CellPart> parts = CellFor(before, LoneStage(stage)).parts;
+    const bool has_counted =
+        !parts.empty() && (parts[0].counts() || parts[0].standing == Standing::kExcused);
+    return !has_counted && !IsExcused(now, stage);
+  });
+}
+
 void AddChangedValues(const Grade& before, const Grade& now, const Term& term,
-                      std::vector<std::string>* lines) {
+                      std::vector<GradebookChange>* lines) {
   std::map<Heading, std::pair<std::optional<std::string>, std::optional<std::string>>> row;
   for (const auto& [heading, value] : ValuesOfRow(before)) row[heading].first = value;
   for (const auto& [heading, value] : ValuesOfRow(now)) row[heading].second = value;
@@ -133,14 +157,21 @@ void AddChangedValues(const Grade& before, const Grade& now, const Term& term,
     }
     const char* const none = heading.kind == Heading::Kind::kMark ? "no mark" : "no grade";
     const std::string why = ReasonOfChange(before, now, heading, term);
-    lines->push_back(absl::StrCat(now.submission, " ", heading.title, ": from ",
-                                  values.first.value_or(none), " to ", values.second.value_or(none),
-                                  why.empty() ? "" : " (" + why + ")"));
+    // The totals come last, so they see all other changes of the student.
+    const bool follows_first_scores = why.empty() && !lines->empty() &&
+                                      std::ranges::all_of(*lines, &GradebookChange::is_first_score);
+    const bool is_first = heading.kind == Heading::Kind::kTotal
+                              ? follows_first_scores
+                              : IsFirstScore(before, now, heading);
+    lines->push_back(
+        {absl::StrCat(now.submission, " ", heading.title, ": from ", values.first.value_or(none),
+                      " to ", values.second.value_or(none), why.empty() ? "" : " (" + why + ")"),
+         is_first});
   }
 }
 
 // The conversion of an old folder may question a grade that was final.
-void AddNewLooks(const Grade& before, const Grade& now, std::vector<std::string>* lines) {
+void AddNewLooks(const Grade& before, const Grade& now, std::vector<GradebookChange>* lines) {
   for (const std::string& stage : StagesToLookAt(now)) {
     if (StageOf(before, stage) == nullptr && !IsExcused(before, stage)) continue;
     const std::vector<Finding> known = FindingsOfStage(before.findings, stage);
@@ -150,26 +181,26 @@ void AddNewLooks(const Grade& before, const Grade& now, std::vector<std::string>
       if (!is_known && AsksForALook(finding)) reasons.push_back(finding.text);
     }
     if (reasons.empty()) continue;
-    lines->push_back(absl::StrCat(now.submission, " ", stage, ": needs review now (",
-                                  absl::StrJoin(reasons, " "), ")"));
+    lines->push_back({absl::StrCat(now.submission, " ", stage, ": needs review now (",
+                                   absl::StrJoin(reasons, " "), ")")});
   }
 }
 
 }  // namespace
 
-std::map<std::string, std::vector<std::string>> ChangesOfGradebook(const Store& store,
-                                                                   const Term& term) {
+std::map<std::string, std::vector<GradebookChange>> ChangesOfGradebook(const Store& store,
+                                                                       const Term& term) {
   std::map<std::string, std::pair<const Grade*, const Grade*>> students;  // before, and now
   for (const Grade& grade : store.gradebook) students[grade.submission].first = &grade;
   for (const auto& [name, grade] : store.students) students[name].first = &grade;
   if (students.empty()) return {};
   for (const Grade& grade : term.grades.grades) students[grade.submission].second = &grade;
-  std::map<std::string, std::vector<std::string>> changes;
+  std::map<std::string, std::vector<GradebookChange>> changes;
   for (const auto& [name, grades] : students) {
     const Grade absent = {.submission = name};
     const Grade& before = grades.first == nullptr ? absent : *grades.first;
     const Grade& now = grades.second == nullptr ? absent : *grades.second;
-    std::vector<std::string> lines;
+    std::vector<GradebookChange> lines;
     AddChangedValues(before, now, term, &lines);
     if (PredatesCells(before)) AddNewLooks(before, now, &lines);
     if (!lines.empty()) changes[name] = std::move(lines);

@@ -18,8 +18,8 @@ namespace grading {
 
 // Returns, by student, a line for each stage, mark, assignment, lab and total that differs, such as
 // "bob lab 1: from 100 to 50 (1B is missing)". The first grading of a folder has no changes.
-std::map<std::string, std::vector<std::string>> ChangesOfGradebook(const Store& store,
-                                                                   const Term& term);
+std::map<std::string, std::vector<GradebookChange>> ChangesOfGradebook(const Store& store,
+                                                                       const Term& term);
 
 }  // namespace grading
 

@@ -14,6 +14,7 @@
 #include "absl/strings/str_split.h"
 #include "grading/reports/grade_view.h"
 #include "grading/reports/marks_view.h"
+#include "grading/reports/review.h"
 #include "grading/students/owners.h"
 #include "grading/term/rule_owners.h"
 #include "runner/best_match.h"
@@ -123,7 +124,7 @@ class WorkMarker {
     for (const MarkRow* row : rows) {
       if (row->rule.files.empty()) count_.ledger.RecordFiles(row->rule, work_.files);
       for (const Rule::Unclear& doubt : row->rule.unclear) {
-        count_.remarks.insert(doubt.remark);
+        count_.remarks.insert(PrintedOnce(row->rule.RemarkOnIt(doubt.remark)));
         AskForALook(kUnclearRow, row->rule.Key(), doubt.text);
       }
     }
@@ -181,7 +182,7 @@ class WorkMarker {
       const std::string text = absl::StrCat(places, " give ", rows.size() == 2 ? "two" : "several",
                                             " marks for ", mark->part, " in ", work_.assignment,
                                             ", so it is not marked yet. Keep one.");
-      count_.remarks.insert(text);
+      count_.remarks.insert(rows.front()->rule.RemarkOnIt(text));
       return AskForALook(kUnclearRow, facts, text);
     }
     for (const MarkRow* row : rows) CheckMaximum(*row, *mark);
@@ -237,9 +238,10 @@ class WorkMarker {
     const std::string digits = rest.substr(0, rest.find_first_not_of("0123456789"));
     const std::string file = FindWrittenFile(Trimmed(sides.first), names);
     if (file.empty() || (!rest.empty() && !absl::SimpleAtoi(digits, &comment->line))) {
-      count_.remarks.insert(absl::StrCat(row.rule.place, ": ", Quoted(row.line),
-                                         " is not a line of a submitted file, so the comment is "
-                                         "not attached to a line. Use the form raft/raft.cc:71."));
+      count_.remarks.insert(row.rule.RemarkOnIt(
+          absl::StrCat(row.rule.place, ": ", Quoted(row.line),
+                       " is not a line of a submitted file, so the comment is "
+                       "not attached to a line. Use the form raft/raft.cc:71.")));
       return;
     }
     comment->file = file;

@@ -18,7 +18,7 @@ LateTerms TermsOfClass(const std::vector<Rule>& rules, const Assignments& assign
   for (const Rule& rule : rules) {
     if (rule.who.empty()) for_everybody.push_back(&rule);
   }
-  std::set<std::string> ignored;  // the terms of each student make the same remarks
+  std::set<Remark> ignored;  // the terms of each student make the same remarks
   return TermsOf(for_everybody, assignments, &ignored);
 }
 
@@ -27,11 +27,14 @@ void QuestionEqualDeadlines(const LateTerms& terms, Remarks* remarks) {
   for (const auto& [stage, deadline] : terms.deadlines) by_deadline[deadline].push_back(stage);
   for (const auto& [deadline, stages] : by_deadline) {
     if (terms.assignments->StagesWith(stages.front()).size() == stages.size()) continue;
-    remarks->push_back(absl::StrCat(
-        absl::StrJoin(stages, " and "),
-        " have the same deadline, but a late submission uses free days for each of them. If they "
-        "are one assignment, give them one row \"",
-        absl::StrJoin(stages, "+"), "\" in deadlines.csv, or one entry in course.toml."));
+    remarks->push_back(
+        PrintedOnce({absl::StrCat(absl::StrJoin(stages, " and "),
+                                  " have the same deadline, but a late submission uses free days "
+                                  "for each of them. If they "
+                                  "are one assignment, give them one row \"",
+                                  absl::StrJoin(stages, "+"),
+                                  "\" in deadlines.csv, or one entry in course.toml."),
+                     stages}));
   }
 }
 
@@ -51,7 +54,7 @@ std::optional<UnixTime> LateTerms::DeadlineOf(const std::string& stage) const {
 }
 
 LateTerms TermsOf(const std::vector<const Rule*>& rules, const Assignments& assignments,
-                  std::set<std::string>* remarks) {
+                  std::set<Remark>* remarks) {
   using Kind = Rule::Kind;
   LateTerms terms = {.assignments = &assignments};
   // The student's own rules come last in this map.
@@ -79,7 +82,7 @@ LateTerms TermsOf(const std::vector<const Rule*>& rules, const Assignments& assi
         terms.early_last_days[stage] =
             absl::StrCat("The last day of ", stage, " (", rule->place,
                          ") is before its deadline, so late work earns nothing. Is a date wrong?");
-        remarks->insert(terms.early_last_days[stage]);
+        remarks->insert(rule->RemarkOnIt(terms.early_last_days[stage]));
       }
     }
     if (rule->kind == Kind::kPercentADay) terms.percent_a_day = rule->number;
@@ -91,8 +94,9 @@ LateTerms TermsOf(const std::vector<const Rule*>& rules, const Assignments& assi
     }
     if (rule->kind != Kind::kDeadline) continue;
     if (rule->scope == Rule::Scope::kStudents && rule->time < terms.DeadlineOf(stage)) {
-      remarks->insert(absl::StrCat(rule->place, " gives ", rule->who, " an earlier deadline for ",
-                                   stage, " than the class has. Is it an old extension?"));
+      remarks->insert(PrintedOnce(rule->RemarkOnIt(
+          absl::StrCat(rule->place, " gives ", rule->who, " an earlier deadline for ", stage,
+                       " than the class has. Is it an old extension?"))));
     }
     terms.deadlines[stage] = rule->time;
     terms.zones[stage] = rule->zone;
@@ -107,19 +111,22 @@ Remarks QuestionDeadlines(const std::vector<Rule>& rules, const Assignments& ass
   };
   if (!has(Rule::Kind::kDeadline)) {
     if (!has(Rule::Kind::kPercentADay) && !has(Rule::Kind::kFreeDays)) return {};
-    return {"No stage has a deadline, so the rules for late days are not used."};
+    return {PrintedOnce({"No stage has a deadline, so the rules for late days are not used."})};
   }
   Remarks remarks;
   if (!has(Rule::Kind::kPercentADay)) {
-    remarks.emplace_back(
-        "There are deadlines, but no \"percent a day\", so late days cost nothing.");
+    remarks.push_back(
+        PrintedOnce({"There are deadlines, but no \"percent a day\", so late days cost nothing. "
+                     "Add a row such as \"percent a day,,10\" to deadlines.csv."}));
   }
   const LateTerms terms = TermsOfClass(rules, assignments);
   for (const std::string& stage : graded) {
     if (terms.deadlines.contains(stage) || terms.last_days.contains(stage)) continue;
-    remarks.push_back(absl::StrCat(stage,
-                                   " has no deadline for the class, although other stages do, so ",
-                                   stage, " is never late."));
+    remarks.push_back(PrintedOnce(
+        {absl::StrCat(stage, " has no deadline for the class, although other stages do, so ", stage,
+                      " is never late. Add the row \"", stage,
+                      ",,YYYY-MM-DD HH:MM\" to deadlines.csv."),
+         {stage}}));
   }
   QuestionEqualDeadlines(terms, &remarks);
   return remarks;

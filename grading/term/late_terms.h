@@ -46,7 +46,7 @@ struct LateTerms {
 // replaces that of a wider one, and a later row replaces an earlier one. The terms refer to the rules
 // and to `assignments`.
 LateTerms TermsOf(const std::vector<const Rule*>& rules, const Assignments& assignments,
-                  std::set<std::string>* remarks);
+                  std::set<Remark>* remarks);
 
 // Remarks on rows that seem to be missing. `graded` has the stages that anybody has results for.
 Remarks QuestionDeadlines(const std::vector<Rule>& rules, const Assignments& assignments,

@@ -3,6 +3,7 @@
 #include "grading/term/mark_sheets.h"
 
 #include <algorithm>
+#include <array>
 #include <filesystem>
 #include <set>
 #include <utility>
@@ -140,6 +141,17 @@ class SheetReader {
     for (const Titles& titles : SheetForm().columns) columns_.push_back(table.Find(titles));
   }
 
+  // Is this a sum or a mean that a grader has added in a spreadsheet?
+  bool IsTotalRow(const TableRow& row) const {
+    const std::set<std::string> labels = {"", "total", "totals", "sum", "mean", "average"};
+    using enum SheetColumn;
+    const auto is_label = [&](SheetColumn it) { return labels.contains(KeyOf(Cell(row, it))); };
+    const auto is_empty = [&](SheetColumn it) { return Cell(row, it).empty(); };
+    return std::ranges::all_of(std::array{kWho, kAssignment, kPart, kFiles}, is_label) &&
+           std::ranges::all_of(std::array{kDeductions, kLine, kComment}, is_empty) &&
+           !is_empty(kPoints);
+  }
+
   // An error continues the sentence about the row.
   absl::StatusOr<MarkRow> Read(const TableRow& row) const {
     MarkRow mark = {.rule = {.kind = Rule::Kind::kSet,
@@ -266,7 +278,8 @@ absl::StatusOr<std::vector<std::string>> ListSheets(const std::string& folder, R
   ASSIGN_OR_RETURN(const auto names, ListByKind(folder));
   for (const std::string& name : names.folders) {
     if (name.starts_with('.')) continue;
-    remarks->push_back(absl::StrCat("marks/", name, " is a folder, so its sheets are not read."));
+    remarks->push_back(
+        PrintedOnce(absl::StrCat("marks/", name, " is a folder, so its sheets are not read.")));
   }
   std::set<std::string> files = names.files;
   for (const auto& [name, target] : names.aliases) {
@@ -316,6 +329,11 @@ absl::StatusOr<std::vector<MarkRow>> ReadMarkSheets(const Catalog& catalog,
                      ReadRuleTable(MarksFolder(out_dir) + "/" + name, SheetForm(), 1, remarks));
     const SheetReader reader(table, assignments, catalog.course.markings);
     for (const TableRow& row : table.rows) {
+      if (reader.IsTotalRow(row)) {
+        remarks->push_back(
+            PrintedOnce(table.PlaceOf(row) + " is not used, because it has only a total."));
+        continue;
+      }
       absl::StatusOr<MarkRow> mark = reader.Read(row);
       if (mark.ok()) {
         marks.push_back(*std::move(mark));

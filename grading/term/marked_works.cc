@@ -115,6 +115,8 @@ std::string DigestOfWork(const std::vector<const Choice*>& counted,
   for (const Choice* version : counted) digests.insert(version->result->digest);
   for (const HandedDocument& document : documents) digests.insert(document.file.sha256);
   digests.erase("");
+  // The punctual version's digest also covers a late document, because its report shows that document.
+  if (!counted.empty() && counted.front()->is_for_document) digests.insert("late document");
   if (digests.empty()) return "none";
   return digests.size() == 1 ? *digests.begin() : Sha256Hex(absl::StrJoin(digests, " "));
 }

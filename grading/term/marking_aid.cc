@@ -50,7 +50,7 @@ std::string NextStudentHtml(const Grade& grade, const std::string& assignment, c
   }
   const auto next = waiting.upper_bound({Folded(NameOf(grade)), grade.submission});
   if (next == waiting.end()) return LinkHtml("../../grades.html", "Back to the class");
-  return LinkHtml(absl::StrCat("../", next->second->submission, "/report.html"),
+  return LinkHtml(absl::StrCat("../", next->second->submission, "/grader.html"),
                   "Next student: " + NameOf(*next->second));
 }
 
@@ -125,15 +125,18 @@ Remarks RemarksOnMarkedWork(const Store& store, const Term& term) {
       if (!HasOwnMarks(work)) continue;
       const std::string whose = absl::StrCat(grade.submission, ", ", work.assignment, ": ");
       for (const WorkVersion& it : VersionsToMark(grade, work.assignment, term)) {
-        remarks.push_back(absl::StrCat(whose, "the files ", VersionWord(it.work),
-                                       " are not marked yet, and could give a higher grade."));
+        remarks.push_back({absl::StrCat(whose, "the files ", VersionWord(it.work),
+                                        " are not marked yet, and could give a higher grade. "
+                                        "`./lab export marks` writes their rows."),
+                           {work.stage}});
       }
       const MarkedWork* const before =
           last == store.students.end() ? nullptr : WorkOf(last->second, work.assignment);
       if (before != nullptr && before->files == work.files &&
           MissingDocuments(work) < MissingDocuments(*before)) {
-        remarks.push_back(whose +
-                          "a document that was shown as missing counts now. Check the marks.");
+        remarks.push_back(
+            {whose + "a document that was shown as missing counts now. Check the marks.",
+             {work.stage}});
       }
     }
   }

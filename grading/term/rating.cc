@@ -43,6 +43,19 @@ bool MayBeLate(const Attempt& it, const Due& due, bool follows_late) {
   return follows_late && !it.receipt.number;
 }
 
+void AddCost(const Due& due, const LateTerms& terms, Rated* it) {
+  it->days = due.LateDays(it->time);
+  it->is_closed = due.IsClosed(it->time);
+  if (it->is_closed) {
+    it->percent = 100;
+    return;
+  }
+  it->is_ours = it->days > 0 && it->receipt.has_our_solution;
+  // A small gain for an old stage must not use up the free days of the new one.
+  if (!it->is_for_later) it->free_days = std::min(it->days, terms.free_days);
+  it->percent = std::min(100.0, (it->days - it->free_days) * terms.percent_a_day);
+}
+
 }  // namespace
 
 double Due::LateDays(std::optional<UnixTime> time) const {
@@ -69,6 +82,14 @@ Due DueOf(const std::vector<Attempt>& attempts, const LateTerms& terms, const La
   return due;
 }
 
+Rated AtItsOwnTime(const Rated& rated, const Due& due, const LateTerms& terms) {
+  Rated it = {static_cast<const Attempt&>(rated)};
+  if (it.written == nullptr) it.time = it.receipt.time;
+  it.is_after = rated.is_after;
+  AddCost(due, terms, &it);
+  return it;
+}
+
 std::vector<Rated> Rate(const std::vector<Attempt>& attempts, const Due& due,
                         const LateTerms& terms) {
   std::vector<Rated> rated;
@@ -78,16 +99,7 @@ std::vector<Rated> Rate(const std::vector<Attempt>& attempts, const Due& due,
     it.is_after = due.LateDays(it.time) > 0;
     it.time = FirstTime(attempts, attempt);
     it.is_unclear = !it.time && MayBeLate(it, due, follows_late);
-    it.days = due.LateDays(it.time);
-    it.is_closed = due.IsClosed(it.time);
-    if (it.is_closed) {
-      it.percent = 100;
-    } else {
-      it.is_ours = it.days > 0 && it.receipt.has_our_solution;
-      // A small gain for an old stage must not use up the free days of the new one.
-      if (!it.is_for_later) it.free_days = std::min(it.days, terms.free_days);
-      it.percent = std::min(100.0, (it.days - it.free_days) * terms.percent_a_day);
-    }
+    AddCost(due, terms, &it);
     follows_late |= it.is_after || it.is_unclear;
   }
   return rated;

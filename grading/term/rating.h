@@ -45,6 +45,9 @@ struct Rated : Attempt {
   double most_points() const { return 100 - percent; }
 };
 
+// The same files keep their first time. This returns the attempt as if they had come only at its own time.
+Rated AtItsOwnTime(const Rated& rated, const Due& due, const LateTerms& terms);
+
 std::vector<Rated> Rate(const std::vector<Attempt>& attempts, const Due& due,
                         const LateTerms& terms);
 

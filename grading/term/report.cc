@@ -9,18 +9,37 @@
 #include "absl/strings/str_cat.h"
 #include "absl/strings/str_join.h"
 #include "grading/reports/grade_view.h"
+#include "grading/reports/subject.h"
 
 namespace grading {
 namespace {
 
 // A notice that several stages have is reported once.
 void AddNotice(const Notice& notice, const std::string& stage, Grade* report) {
-  const auto same = std::ranges::find(report->findings, notice.text, &Finding::text);
+  const auto same = std::ranges::find_if(report->findings, [&](const Finding& it) {
+    return it.text == notice.text && it.severity == notice.severity &&
+           it.audience == notice.audience;
+  });
   if (same == report->findings.end()) {
-    report->findings.push_back({notice.severity, notice.kind, notice.text, {stage}});
+    report->findings.push_back(
+        {notice.severity, notice.kind, notice.text, {stage}, {}, notice.audience});
   } else if (same->stages.back() != stage) {
     same->stages.push_back(stage);
   }
+}
+
+StageGrading GradingOf(const StoredResult& result) {
+  StageGrading grading = {.source = result.source,
+                          .owners = result.owners,
+                          .has_namesake = result.has_namesake,
+                          .digest = result.upload_digest,
+                          .compiler = result.compiler,
+                          .raft = result.raft,
+                          .files = result.files,
+                          .build = result.build,
+                          .results = result.runs};
+  grading.results.tests.clear();
+  return grading;
 }
 
 Origin OriginFor(const CountedVersion& version) {
@@ -37,28 +56,8 @@ Origin OriginFor(const CountedVersion& version) {
           .seeds = result.runs.seeds,
           .commit = version.receipt.commit,
           .late_days = version.late_days,
-          .free_days = version.free_days};
-}
-
-// The facts that a report has only once.
-Grade ReportOfLastGrading(const StudentGrade& grade) {
-  const StoredResult* last = nullptr;
-  for (const StageGrade& stage : grade.stages) {
-    if (!stage.version) continue;
-    if (last == nullptr || stage.result()->graded >= last->graded) last = stage.result();
-  }
-  if (last == nullptr) return {};
-  Grade report = {.source = last->source,
-                  .owners = last->owners,
-                  .has_namesake = last->has_namesake,
-                  .digest = last->upload_digest,
-                  .compiler = last->compiler,
-                  .raft = last->raft,
-                  .files = last->files,
-                  .build = last->build,
-                  .results = last->runs};
-  report.results.tests.clear();
-  return report;
+          .free_days = version.free_days,
+          .grading = GradingOf(result)};
 }
 
 // The reason why the points or the files differ from those before.
@@ -80,8 +79,7 @@ std::string Reason(const Past& before, const Past& now) {
 }  // namespace
 
 Grade ReportOf(const StudentGrade& grade) {
-  Grade report = ReportOfLastGrading(grade);
-  report.submission = grade.name;
+  Grade report = {.submission = grade.name};
   report.identifier = grade.identifier;
   report.student = grade.student;
   report.in_roster = grade.roster_row.has_value();
@@ -98,8 +96,8 @@ Grade ReportOf(const StudentGrade& grade) {
     frameworks[stage.name()] = stage.result()->framework;
     const Results& runs = stage.result()->runs;
     report.results.tests.insert(report.results.tests.end(), runs.tests.begin(), runs.tests.end());
-    if (report.results.fault.empty()) report.results.fault = runs.fault;
   }
+  TakeLastGrading(&report);
   report.framework = JoinFrameworks(frameworks);
   for (const auto& [stage, reason, notices] : grade.excuses) {
     const std::string text = absl::StrCat(stage, " is excused, and counts for no total",
@@ -130,7 +128,12 @@ void Remember(absl::Time now, Grade* report) {
     const auto before = std::ranges::find(report->history.rbegin(), report->history.rend(),
                                           past.stage, &Past::stage);
     if (before != report->history.rend()) {
-      if (Number(before->points) == Number(past.points) && before->files == past.files) continue;
+      if (Number(before->points) == Number(past.points) && before->files == past.files) {
+        // Tests that have changed nothing must not become the reason of a later change.
+        before->judge = past.judge;
+        before->plan = past.plan;
+        continue;
+      }
       past.why = Reason(*before, past);
     }
     report->history.push_back(std::move(past));

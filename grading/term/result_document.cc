@@ -36,7 +36,9 @@ Receipt ReceiptIn(const Arrival& arrival) {
                      .history = arrival.history,
                      .doubts = arrival.doubts,
                      .has_our_solution = arrival.has_our_solution,
-                     .documents = arrival.documents};
+                     .documents = arrival.documents,
+                     .packed_for = arrival.packed_for,
+                     .is_withdrawn = arrival.withdrawn};
   if (arrival.converted) {
     receipt.rank = arrival.number;
   } else {
@@ -64,7 +66,9 @@ Arrival ArrivalFor(const Receipt& receipt) {
           .active = receipt.active.value_or(Sighting()),
           .has_our_solution = receipt.has_our_solution,
           .is_of_format_6 = receipt.policy == kPolicyUpToFormat6,
-          .documents = receipt.documents};
+          .documents = receipt.documents,
+          .packed_for = receipt.packed_for,
+          .withdrawn = receipt.is_withdrawn};
 }
 
 std::vector<Receipt> ReceiptsIn(const Origin& origin) {

@@ -66,9 +66,9 @@ class OwnerFinder {
 
   Persons Everybody(const Rule& rule) {
     if (rule.is_adjustment()) {
-      remarks_->push_back(
+      remarks_->push_back(PrintedOnce(rule.RemarkOnIt(
           absl::StrCat(rule.place, " names nobody, so it applies to everybody who has submitted ",
-                       rule.stage, "."));
+                       rule.stage, "."))));
     }
     Persons all(named_.size());
     std::iota(all.begin(), all.end(), 0);
@@ -76,7 +76,7 @@ class OwnerFinder {
   }
 
   Persons Nobody(const Rule& rule, const std::string& why) {
-    remarks_->push_back(absl::StrCat(rule.place, " is not used, because ", why));
+    remarks_->push_back(rule.RemarkOnIt(absl::StrCat(rule.place, " is not used, because ", why)));
     return {};
   }
 

@@ -147,9 +147,9 @@ void SuggestTotal(const Catalog& catalog, const Rule& rule, const std::string& c
                   Remarks* remarks) {
   for (const Marking& it : catalog.course.markings) {
     if (it.parts.empty() || !SeemsMeantForTotal(catalog, rule, cell, it.assignment)) continue;
-    remarks->push_back(absl::StrCat(rule.place, " changes only the tests of ", it.assignment,
-                                    ". To include its marks, write \"total of ", it.assignment,
-                                    "\"."));
+    remarks->push_back(PrintedOnce(rule.RemarkOnIt(
+        absl::StrCat(rule.place, " changes only the tests of ", it.assignment,
+                     ". To include its marks, write \"total of ", it.assignment, "\"."))));
   }
 }
 
@@ -271,12 +271,14 @@ absl::Status ReadDeadlines(const Catalog& catalog, const std::string& out_dir,
     }
     RETURN_IF_ERROR(ParseFiles(table, row, &rule));
     if (rule.kind == Rule::Kind::kPercentADay && rule.number > 0 && rule.number < 1) {
-      remarks->push_back(absl::StrCat(rule.place, ": a late day costs only ", rule.number,
-                                      "% of the points. Write 10 for a tenth of them."));
+      remarks->push_back(PrintedOnce(
+          rule.RemarkOnIt(absl::StrCat(rule.place, ": a late day costs only ", rule.number,
+                                       "% of the points. Write 10 for a tenth of them."))));
     }
     if (rule.kind == Rule::Kind::kDeadline && TimeText(rule.time).ends_with(" 00:00")) {
-      remarks->push_back(absl::StrCat(rule.place, ": the deadline ", TimeText(rule.time),
-                                      " is the beginning of that day. Write 23:59 for its end."));
+      remarks->push_back(PrintedOnce(rule.RemarkOnIt(
+          absl::StrCat(rule.place, ": the deadline ", TimeText(rule.time),
+                       " is the beginning of that day. Write 23:59 for its end."))));
     }
     AddRules(std::move(rule), rules);
   }
@@ -348,7 +350,7 @@ absl::StatusOr<Table> ReadRuleTable(const std::string& path, const TableForm& fo
   ASSIGN_OR_RETURN(Table table, ReadTable(path, form));
   table.name = std::filesystem::path(path).filename();
   if (table.titles.empty()) {
-    remarks->push_back(table.name + " is empty.");
+    remarks->push_back(NeverPrinted(table.name + " is empty."));
     return table;
   }
   for (size_t i = 0; i < needed; ++i) {
@@ -361,8 +363,9 @@ absl::StatusOr<Table> ReadRuleTable(const std::string& path, const TableForm& fo
     if (std::ranges::any_of(form.columns, is_it) || std::ranges::none_of(table.rows, has_text)) {
       continue;
     }
-    remarks->push_back(absl::StrCat(table.name, ": the column ", Quoted(table.titles[i]),
-                                    " is not used; wanted ", form.wanted, "."));
+    remarks->push_back(
+        PrintedOnce(absl::StrCat(table.name, ": the column ", Quoted(table.titles[i]),
+                                 " is not used; wanted ", form.wanted, ".")));
   }
   return table;
 }
@@ -393,8 +396,14 @@ std::string Rule::Key() const {
                       Folded(who), " ", number, " ", time, " ", copies, " ", comment);
 }
 
-std::string Rule::NotUsed(const std::string& why) const {
-  return absl::StrCat(place, " is not used, because ", why, ".");
+Remark Rule::RemarkOnIt(const std::string& text) const {
+  return {text, stages_of_row.empty() && !stage.empty() ? std::vector{stage} : stages_of_row};
+}
+
+Remark Rule::NotUsed(const std::string& why) const {
+  const Remark remark = RemarkOnIt(absl::StrCat(place, " is not used, because ", why, "."));
+  // A table is the place for exceptions from the course, so nothing is left to fix.
+  return is_of_course ? PrintedOnce(remark) : remark;
 }
 
 absl::StatusOr<std::vector<Rule>> ReadRules(const Catalog& catalog, const std::string& out_dir,

@@ -90,8 +90,10 @@ struct Rule {
   bool IsAbout(const StoredResult* result) const;
   // The row's meaning as a text, which does not change with its place or the table's form.
   std::string Key() const;
+  // A remark that concerns the row's stages.
+  Remark RemarkOnIt(const std::string& text) const;
   // The remark about a row without effect.
-  std::string NotUsed(const std::string& why) const;
+  Remark NotUsed(const std::string& why) const;
 };
 
 // The word for the files of a result in Rule::files.

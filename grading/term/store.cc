@@ -130,6 +130,20 @@ absl::Status ReadStudents(const std::string& out_dir, Store* store) {
   return absl::OkStatus();
 }
 
+void LeaveOutWithdrawn(Store* store) {
+  std::map<std::string, std::set<std::string>> submissions;  // by stage
+  for (StoredResult& result : store->results) {
+    if (std::erase_if(result.receipts, [](const Receipt& it) { return it.is_withdrawn; }) > 0)
+      submissions[result.stage()].insert(result.submission);
+  }
+  std::erase_if(store->results, [](const StoredResult& it) { return it.receipts.empty(); });
+  for (const auto& [stage, names] : submissions) {
+    store->remarks.push_back(
+        NeverPrinted(absl::StrCat("Uploads of these submissions are withdrawn from ", stage, ": ",
+                                  SomeOf({names.begin(), names.end()}, 10), ".")));
+  }
+}
+
 // Each command writes grades.json after the reports of all students, so its format stands for theirs.
 absl::StatusOr<bool> HasTodaysFormat(const std::string& out_dir) {
   const auto text = ReadTextFile(out_dir + "/grades.json");
@@ -204,8 +218,11 @@ absl::StatusOr<Store> ReadStore(const std::string& out_dir) {
   ASSIGN_OR_RETURN(store.free_days_order, ReadFreeDaysOrder(out_dir, store));
   ASSIGN_OR_RETURN(const StoredRemarks remarks, ReadRemarks(out_dir));
   for (const DownloadRemarks& about : remarks.downloads) {
-    store.remarks.insert(store.remarks.end(), about.remarks.begin(), about.remarks.end());
+    const bool needs_action = about.download.starts_with(kUnfinished);
+    for (const std::string& text : about.remarks)
+      store.remarks.push_back(needs_action ? text : PrintedOnce(text));
   }
+  LeaveOutWithdrawn(&store);
   return store;
 }
 
@@ -284,7 +301,7 @@ absl::Status WriteRemarks(const std::string& out_dir, const std::string& downloa
   const size_t removed = std::erase_if(
       stored.downloads, [&](const DownloadRemarks& it) { return it.download == download; });
   if (removed == 0 && remarks.empty()) return absl::OkStatus();
-  if (!remarks.empty()) stored.downloads.push_back({download, remarks});
+  if (!remarks.empty()) stored.downloads.push_back({download, TextsOf(remarks)});
   RETURN_IF_ERROR(MakeFolder("--out", ReceivedFolder(out_dir)));
   return WriteReport(RemarksPath(out_dir), labgob::WriteDocument(kRemarksSchema, stored));
 }

@@ -36,8 +36,8 @@
 namespace grading {
 
 struct Store {
-  ClassGrades settings;  // without grades
-  std::vector<StoredResult> results;
+  ClassGrades settings;                   // without grades
+  std::vector<StoredResult> results;      // without their withdrawn receipts
   std::map<std::string, Grade> students;  // their last reports, without the runs
   std::vector<Grade> gradebook;  // as in grades.json, which outlasts a student's deleted folder
   // The targets of the teams' links. It is empty where a copy of the folder has resolved the link.
@@ -64,7 +64,7 @@ absl::Status ConvertStore(const std::string& out_dir, const Store& store);
 // The names of the submissions that have results.
 absl::StatusOr<std::set<std::string>> StoredNames(const std::string& out_dir);
 
-// The results of one submission.
+// The results of one submission, also the withdrawn ones.
 absl::StatusOr<std::vector<StoredResult>> ReadResults(const std::string& out_dir,
                                                       const std::string& submission);
 
@@ -76,6 +76,9 @@ absl::Status RemoveResult(const std::string& out_dir, const StoredResult& result
 // A document is named by its digest, so a new one never replaces an earlier one.
 absl::Status WriteDocuments(const std::string& out_dir, const std::string& submission,
                             const std::vector<FoundDocument>& documents);
+
+// The name of a download begins with this if its remark says that its grading is not finished.
+inline constexpr char kUnfinished[] = "unfinished ";
 
 // Replaces the remarks about the download with this name.
 absl::Status WriteRemarks(const std::string& out_dir, const std::string& download,

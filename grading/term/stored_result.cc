@@ -9,7 +9,7 @@
 
 #include "absl/strings/numbers.h"
 #include "absl/strings/str_split.h"
-#include "grading/reports/grade_view.h"
+#include "grading/reports/review.h"
 #include "grading/students/owners.h"
 #include "runner/system/sort.h"
 
@@ -49,6 +49,13 @@ std::set<std::string> TestNames(const StoredResult& result) {
 }
 
 }  // namespace
+
+bool HasNewDocument(const Receipt& later, const Receipt& earlier) {
+  return std::ranges::any_of(later.documents, [&](const TakenDocument& it) {
+    return !it.sha256.empty() &&
+           std::ranges::count(earlier.documents, it.sha256, &TakenDocument::sha256) == 0;
+  });
+}
 
 Receipt ReceiptOf(const SubmissionPath& from, const Arrival& git,
                   const std::vector<Stage>& graded_together) {
@@ -93,7 +100,7 @@ void KeepReceipts(const StoredResult& stored, StoredResult* result) {
     }
   }
   // A time belongs to the receipts that lacked it: Moodle's worksheet may come after its download.
-  if (std::ranges::any_of(all, [](const Receipt& it) { return it.time.has_value(); })) {
+  if (std::ranges::any_of(all, [](const Receipt& it) { return it.time && !it.is_withdrawn; })) {
     std::erase_if(all, [](const Receipt& it) {
       const bool is_own_upload = it.number || (it.rank && it.late);
       return !it.time && !is_own_upload;

@@ -60,9 +60,14 @@ struct Receipt {
   LatePolicy policy;
   // They belong to the hand-in and not to the result, because the same code may come with new ones.
   std::vector<TakenDocument> documents;
+  std::vector<std::string> packed_for;  // the stages that `./lab submit` has recorded, if any
+  bool is_withdrawn = false;            // it stays stored, but counts for nothing
 
   bool operator==(const Receipt&) const = default;
 };
+
+// Does `later` bring a document, or a version of one, that `earlier` lacks?
+bool HasNewDocument(const Receipt& later, const Receipt& earlier);
 
 struct StoredResult {
   // Who has handed it in, and when.

@@ -27,6 +27,7 @@ struct Notice {
   // other facts need a new review, and another wording of `text` does not.
   std::string facts;
   std::string text;
+  Audience audience = AudienceOfKind(kind);
 };
 
 // Ends the text of each doubt that the stored files can remove.

@@ -73,9 +73,9 @@ Roster WithKnownTeams(const TermTables& tables, const Roster& stored, Remarks* r
     kept.push_back(absl::StrCat(old.student, " (", old.submission, ")"));
   }
   if (kept.empty()) return roster;
-  remarks->push_back(
+  remarks->push_back(PrintedOnce(
       absl::StrCat("The roster names no submissions, so those of an earlier roster still apply: ",
-                   SomeOf(kept, 5), ". A filled column \"submission\" replaces them all."));
+                   SomeOf(kept, 5), ". A filled column \"submission\" replaces them all.")));
   return roster;
 }
 
@@ -99,7 +99,7 @@ std::vector<StudentGrade> CountPeople(const People& people, const std::vector<Na
     const Person& person = people.all()[i];
     StudentGrade grade = CountStudent(facts_of(i), count);
     const bool is_empty = grade.stages.empty() && grade.excuses.empty();
-    if (is_empty && !person.in_roster) continue;
+    if (is_empty && (!person.in_roster || IsTestStudent(person.student))) continue;
     grade.name = named[i].name;
     grade.identifier = named[i].identifier;
     grade.person = i;
@@ -190,9 +190,9 @@ absl::Status WriteStudent(const Grade& grade, const Term& term, const Store& sto
     }
     RETURN_IF_ERROR(LinkFiles(FolderOf(out_dir, origin) + "/files", files / origin.stage));
   }
-  ASSIGN_OR_RETURN(GradedSource source, ReadGradedSource(grade, out_dir, skeletons));
-  ASSIGN_OR_RETURN(source.marking_aid, MarkingAidHtml(grade, term, out_dir));
-  return WriteGrade(grade, out_dir, source);
+  ASSIGN_OR_RETURN(const GradedSource source, ReadGradedSource(grade, out_dir, skeletons));
+  ASSIGN_OR_RETURN(const std::string marking_aid, MarkingAidHtml(grade, term, out_dir));
+  return WriteGrade(grade, out_dir, source, marking_aid);
 }
 
 // Writes the folder of each student who has a report, and removes all others.
@@ -223,36 +223,14 @@ absl::Status WriteStudents(const Term& term, const Store& store, const std::stri
   return MakeNewLinks(store.team_links, term.team_links, out_dir);
 }
 
-// Other assignments have had their say by now, as through free days.
-void KeepOnly(const Assignment& subject, std::vector<StudentGrade>* grades,
-              std::vector<NamedPerson>* named, ClassGrades* reports) {
-  const auto is_other = [&](const std::string& stage) {
-    return std::ranges::count(subject.stages, stage) == 0;
-  };
-  std::erase_if(reports->assignments,
-                [&](const Assignment& it) { return it.stages != subject.stages; });
-  if (reports->assignments.empty()) reports->assignments = {subject};
-  const auto is_of_other = [&](const auto& it) {
-    return it.assignment != reports->assignments.front().name;
-  };
-  const auto is_in_other = [&](const auto& it) { return is_other(it.stage); };
-  std::erase_if(reports->stages, is_other);
-  std::erase_if(reports->markings, is_of_other);
-  for (NamedPerson& person : *named) std::erase_if(person.history, is_in_other);
-  for (StudentGrade& grade : *grades) {
-    std::erase_if(grade.stages, [&](const StageGrade& it) { return is_other(it.name()); });
-    std::erase_if(grade.excuses, is_in_other);
-    std::erase_if(grade.works, is_of_other);
-  }
-}
-
 Term CountInOrder(FreeDaysOrder kept, const Catalog& catalog, const TermTables& tables,
-                  const Store& store, absl::Time now, const Assignment* subject = nullptr) {
+                  const Store& store, absl::Time now) {
   Term term = {.grades = store.settings};
   ClassGrades& reports = term.grades;
-  reports.remarks = store.remarks;
+  term.earlier_remarks = {reports.remarks.begin(), reports.remarks.end()};
+  Remarks remarks = store.remarks;
   const auto add_remarks = [&](const auto& more) {
-    reports.remarks.insert(reports.remarks.end(), more.begin(), more.end());
+    remarks.insert(remarks.end(), more.begin(), more.end());
   };
   add_remarks(tables.remarks);
 
@@ -270,11 +248,11 @@ Term CountInOrder(FreeDaysOrder kept, const Catalog& catalog, const TermTables& 
                       .assignments = assignments,
                       .kept_order = kept,
                       .ledger = Ledger(store.decisions)};
-  reports.roster = WithKnownTeams(tables, store.settings.roster, &reports.remarks);
-  const People people(reports.roster.students, tables.other_rows, submissions);
+  reports.roster = WithKnownTeams(tables, store.settings.roster, &remarks);
+  const People people(reports.roster.students, tables.other_rows, submissions, assignments.all());
   std::vector<NamedPerson> named = NamePeople(people, store.students);
   std::vector<Rule> rows = count.ledger.WithTheirFiles(tables.rules);
-  const auto rules = RulesOfPeople(people, named, &rows, &reports.remarks);
+  const auto rules = RulesOfPeople(people, named, &rows, &remarks);
   const auto marks = MarksOfPeople(tables.marks, people, named, &count);
   const auto facts_of = [&](size_t person) {
     StudentFacts facts = {.rules = rules[person], .marks = marks[person]};
@@ -302,11 +280,12 @@ Term CountInOrder(FreeDaysOrder kept, const Catalog& catalog, const TermTables& 
   reports.time_zone = ZoneText();
   reports.assignments = AssignmentsOfGradebook(count, reports, grades);
   reports.markings = catalog.course.markings;
-  if (subject != nullptr) KeepOnly(*subject, &grades, &named, &reports);
+  reports.course = catalog.course.name;
   AddReports(grades, named, catalog.course, now, &term);
   add_remarks(RemarksOnMarkedWork(store, term));
-  RemarkOnCourse(catalog, &reports);
-  RemarkOnMixedCounting(&reports);
+  add_remarks(RemarksOnCourse(catalog, reports));
+  add_remarks(RemarksOnMixedCounting(reports));
+  AddRemarks(remarks, &term);
   term.changes = ChangesOfGradebook(store, term);
   term.decisions = count.ledger.all();
   term.commits = std::move(count.commits);
@@ -365,33 +344,45 @@ Term CountTerm(const Catalog& catalog, const TermTables& tables, const Store& st
     if (rule.order) term.free_days_order = *rule.order;
   }
   if (term.free_days_order != kept && !store.students.empty()) {
-    term.grades.remarks.push_back(
-        absl::StrCat("The order of free days changes from ", FreeDaysOrderName(kept), " to ",
-                     FreeDaysOrderName(term.free_days_order),
-                     ". To keep the earlier order, add the row \"free days order,,",
-                     FreeDaysOrderName(kept), "\" to deadlines.csv."));
+    AddRemarks({absl::StrCat("The order of free days changes from ", FreeDaysOrderName(kept),
+                             " to ", FreeDaysOrderName(term.free_days_order),
+                             ". To keep the earlier order, add the row \"free days order,,",
+                             FreeDaysOrderName(kept), "\" to deadlines.csv.")},
+               &term);
   }
   return term;
 }
 
-ClassGrades CountSubject(const Catalog& catalog, const TermTables& tables, const Store& store,
-                         const Assignment& subject) {
-  return CountInOrder(KeptOrder(catalog, tables, store), catalog, tables, store, absl::Now(),
-                      &subject)
-      .grades;
+void AddRemarks(const Remarks& more, Term* term) {
+  term->remarks.insert(term->remarks.end(), more.begin(), more.end());
+  term->grades.remarks = TextsOf(term->remarks);
 }
 
-std::vector<std::string> ChangeLines(const Term& term) {
-  std::vector<std::string> all;
-  for (const auto& [student, lines] : term.changes)
-    all.insert(all.end(), lines.begin(), lines.end());
-  return all;
+std::vector<std::string> NoticesOf(const Term& term, const std::vector<std::string>& stages) {
+  Remarks printed = term.remarks;
+  std::erase_if(printed, [&](const Remark& it) {
+    const bool is_at_hand = stages.empty() || it.stages.empty() ||
+                            std::ranges::find_first_of(it.stages, stages) != it.stages.end();
+    if (!is_at_hand || it.printing == Remark::Printing::kNever) return true;
+    return it.printing == Remark::Printing::kOnce && term.earlier_remarks.contains(it.text);
+  });
+  return TextsOf(printed);
 }
 
-std::string ChangesText(const Term& term) {
-  if (term.changes.empty()) return "";
-  return PlainText(
-      absl::StrCat("Changed grades:\n  ", absl::StrJoin(ChangeLines(term), "\n  "), "\n"));
+std::vector<std::string> ChangeLines(const Term& term, FirstScores first_scores) {
+  std::vector<std::string> lines;
+  for (const auto& [student, changes] : term.changes) {
+    for (const GradebookChange& it : changes) {
+      if (!it.is_first_score || first_scores == FirstScores::kListed) lines.push_back(it.line);
+    }
+  }
+  return lines;
+}
+
+std::string ChangesText(const Term& term, FirstScores first_scores) {
+  const std::vector<std::string> lines = ChangeLines(term, first_scores);
+  if (lines.empty()) return "";
+  return PlainText(absl::StrCat("Changed grades:\n  ", absl::StrJoin(lines, "\n  "), "\n"));
 }
 
 absl::Status WriteTerm(Term* term, const Store& store, const std::string& out_dir,
@@ -405,14 +396,17 @@ absl::Status WriteTerm(Term* term, const Store& store, const std::string& out_di
     Remarks replaced;
     CanvasCsv(*grades, *columns, &replaced);
     if (!replaced.empty()) {
-      grades->remarks.push_back(absl::StrCat(
-          "The roster has different grades in ", Plural(std::ssize(replaced), "cell"),
-          " already. Before an import, run ./lab export canvas or moodle to list them."));
+      AddRemarks(
+          {PrintedOnce(absl::StrCat(
+              "The roster has different grades in ", Plural(std::ssize(replaced), "cell"),
+              " already. Before an import, run ./lab export canvas or moodle to list them."))},
+          term);
     }
   } else {
-    grades->remarks.push_back(absl::StrCat("canvas.csv and moodle.csv are not written, because ",
-                                           columns.status().message(),
-                                           " That is an option of ./lab export."));
+    AddRemarks({PrintedOnce(absl::StrCat("canvas.csv and moodle.csv are not written, because ",
+                                         columns.status().message(),
+                                         " That is an option of ./lab export."))},
+               term);
   }
   return WriteClassReports(*grades, out_dir, wishes, term->copies);
 }

@@ -41,14 +41,22 @@ struct TermTables {
 absl::StatusOr<TermTables> ReadTables(const Catalog& catalog, const std::string& out_dir,
                                       const std::string& roster);
 
+// A value that differs from the one that was last written.
+struct GradebookChange {
+  std::string line;
+  bool is_first_score =
+      false;  // of work that counted for nothing so far, or a total that only includes it
+};
+
 struct Term {
   ClassGrades grades;  // complete, with all remarks
   // The positions in `grades.grades` of each submission's students, by the submission's name.
   std::map<std::string, std::vector<size_t>> students_of;
   Decisions decisions;  // those of the store, and the new ones
   std::set<NeededCommit> commits;
-  // A line for each grade that differs from the one that was last written, by the student's name.
-  std::map<std::string, std::vector<std::string>> changes;
+  std::map<std::string, std::vector<GradebookChange>> changes;  // by the student's name
+  Remarks remarks;                                              // `grades` has their texts
+  std::set<std::string> earlier_remarks;  // those on the class page that was last written
   TeamLinks team_links;
   // By student, the versions that need marks because they can still count.
   std::map<std::string, std::vector<WorkVersion>> rivals;
@@ -56,10 +64,19 @@ struct Term {
   ReferenceCopies copies;  // a command adds them (../reference_copies.h)
 };
 
+void AddRemarks(const Remarks& more, Term* term);
+
+// The remarks that a command about these stages prints, each once. Empty `stages` stand for all.
+std::vector<std::string> NoticesOf(const Term& term, const std::vector<std::string>& stages);
+
+// `grade` lists the new scores anyway, so its changes omit them.
+enum class FirstScores { kListed, kOmitted };
+
 // The lines of all students.
-std::vector<std::string> ChangeLines(const Term& term);
+std::vector<std::string> ChangeLines(const Term& term,
+                                     FirstScores first_scores = FirstScores::kListed);
 // The changes under a title, for the terminal. Empty if there are none.
-std::string ChangesText(const Term& term);
+std::string ChangesText(const Term& term, FirstScores first_scores = FirstScores::kListed);
 
 // The order of free days that produced the stored gradebook.
 FreeDaysOrder KeptOrder(const Catalog& catalog, const TermTables& tables, const Store& store);
@@ -67,10 +84,6 @@ FreeDaysOrder KeptOrder(const Catalog& catalog, const TermTables& tables, const 
 // `now` decides whether absent work is missing or not yet due. The points of a stage never depend on it.
 Term CountTerm(const Catalog& catalog, const TermTables& tables, const Store& store,
                absl::Time now = absl::Now());
-
-// The same students in the same order, with reports that have only this assignment or stage.
-ClassGrades CountSubject(const Catalog& catalog, const TermTables& tables, const Store& store,
-                         const Assignment& subject);
 
 // Writes the files of each student and of the class. Removes the folders in submissions/ that are no
 // longer any student's. If the columns of the gradebook are unclear, the grades get a remark.

@@ -5,7 +5,7 @@
 #include <utility>
 
 #include "absl/strings/str_cat.h"
-#include "grading/reports/grade_view.h"
+#include "grading/reports/review.h"
 
 namespace grading {
 namespace {
@@ -37,7 +37,7 @@ bool AreContradictory(const Rule& earlier, const Rule& later) {
 }
 
 // Such pairs do what the manual says, so they get only a remark.
-void RemarkOnPair(const Rule& earlier, const Rule& later, std::set<std::string>* remarks) {
+void RemarkOnPair(const Rule& earlier, const Rule& later, std::set<Remark>* remarks) {
   if (!earlier.changes_points() || !later.changes_points() || earlier.kind == Rule::Kind::kSet)
     return;
   if (later.kind == Rule::Kind::kSet) {
@@ -47,13 +47,13 @@ void RemarkOnPair(const Rule& earlier, const Rule& later, std::set<std::string>*
   }
   const bool is_same = earlier.kind == later.kind && earlier.number == later.number;
   if (!is_same || earlier.comment != later.comment) return;
-  remarks->insert(absl::StrCat(later.place, " repeats ", earlier.place,
-                               " for the same student, and both count."));
+  remarks->insert(PrintedOnce(later.RemarkOnIt(absl::StrCat(
+      later.place, " repeats ", earlier.place, " for the same student, and both count."))));
 }
 
 // A row for a total applies after those for stages, wherever it stands, and skips excused stages.
 void QuestionPair(const Rule* earlier, const Rule* later, StudentGrade* grade,
-                  std::set<std::string>* remarks) {
+                  std::set<Remark>* remarks) {
   if (earlier->is_total && !later->is_total) std::swap(earlier, later);
   const bool is_partly_excused = earlier->kind == Rule::Kind::kExcuse &&
                                  earlier->stages_of_row.size() < later->stages_of_row.size();
@@ -66,11 +66,11 @@ void QuestionPair(const Rule* earlier, const Rule* later, StudentGrade* grade,
 }  // namespace
 
 void QuestionRows(const std::vector<const Rule*>& rules, StudentGrade* grade,
-                  std::set<std::string>* remarks) {
+                  std::set<Remark>* remarks) {
   std::vector<const Rule*> before;  // the rows of adjustments.csv so far
   for (const Rule* rule : rules) {
     for (const Rule::Unclear& doubt : rule->unclear) {
-      remarks->insert(doubt.remark);
+      remarks->insert(PrintedOnce(rule->RemarkOnIt(doubt.remark)));
       AddUnclearRow(rule->stage, rule->Key(), doubt.text, grade);
     }
     if (!rule->changes_points() && rule->kind != Rule::Kind::kExcuse) continue;
@@ -82,13 +82,13 @@ void QuestionRows(const std::vector<const Rule*>& rules, StudentGrade* grade,
 }
 
 void QuestionRivals(const RivalRows& rows, const std::string& stage, StudentGrade* grade,
-                    std::set<std::string>* remarks) {
+                    std::set<Remark>* remarks) {
   const Rule &earlier = *rows.earlier, &later = *rows.later;
   const Rule& holds = earlier.kind == Rule::Kind::kExcuse ? earlier : later;
   const std::string text =
       absl::StrCat(earlier.place, " and ", later.place, " contradict each other, and ", holds.place,
                    " holds. Remove one of the two.");
-  remarks->insert(text);
+  remarks->insert(NeverPrinted(text));  // the review has the same text
   AddUnclearRow(stage, absl::StrCat(earlier.Key(), " ", later.Key()), text, grade);
 }
 

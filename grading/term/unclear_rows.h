@@ -20,11 +20,11 @@ namespace grading {
 // Questions the rules that are unclear by themselves, and the adjustments that contradict each other.
 // `rules` are all that apply to the student.
 void QuestionRows(const std::vector<const Rule*>& rules, StudentGrade* grade,
-                  std::set<std::string>* remarks);
+                  std::set<Remark>* remarks);
 
 // Questions two rows that contradict each other in this stage.
 void QuestionRivals(const RivalRows& rows, const std::string& stage, StudentGrade* grade,
-                    std::set<std::string>* remarks);
+                    std::set<Remark>* remarks);
 
 }  // namespace grading
 

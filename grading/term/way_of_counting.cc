@@ -57,19 +57,23 @@ void RememberCountings(const Countings& countings, ClassGrades* settings) {
   Sort(settings->countings, {}, &Counting::stage);
 }
 
-void RemarkOnMixedCounting(ClassGrades* grades) {
-  for (const Counting& counting : grades->countings) {
+Remarks RemarksOnMixedCounting(const ClassGrades& grades) {
+  Remarks remarks;
+  for (const Counting& counting : grades.countings) {
     std::vector<std::string> others;
-    for (const Grade& grade : grades->grades) {
+    for (const Grade& grade : grades.grades) {
       const StageScore* score = StageOf(grade, counting.stage);
       if (score == nullptr || score->tests.empty() || score->way == counting.way) continue;
       others.push_back(grade.submission);
     }
     if (others.empty()) continue;
-    grades->remarks.push_back(absl::StrCat(
-        counting.stage, " uses the scoring policy ", WayName(counting.way), ", but ",
-        SomeOf(others, 5), " got points under a different one. Grade these submissions again."));
+    remarks.push_back(
+        {absl::StrCat(counting.stage, " uses the scoring policy ", WayName(counting.way), ", but ",
+                      SomeOf(others, 5),
+                      " got points under a different one. Grade these submissions again."),
+         {counting.stage}});
   }
+  return remarks;
 }
 
 }  // namespace grading

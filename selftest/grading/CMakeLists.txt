@@ -2,7 +2,7 @@ raftlab_program(made_up_class made_up_class.cc reports)
 
 raftlab_unit_test(reports_test
   SOURCES exporters_test.cc export_test.cc grade_json_test.cc gradebook_test.cc html_test.cc kill_matrix_test.cc
-          judge_version_test.cc lost_points_test.cc mutant_test.cc platforms_test.cc scheduling_test.cc source_test.cc
+          judge_version_test.cc lost_points_test.cc markdown_test.cc mutant_test.cc platforms_test.cc scheduling_test.cc source_test.cc
           stored_runs_test.cc
   ABOUT selftest/grading/testdata DEPS grading)
 target_compile_definitions(reports_test PRIVATE RAFTLAB_GOLDENS="${CMAKE_CURRENT_SOURCE_DIR}/testdata/reports"
@@ -12,6 +12,7 @@ add_dependencies(reports_test fake_tests)
 raftlab_unit_test(term_test
   SOURCES tables_test.cc term_arrivals_test.cc term_examples_test.cc term_git_test.cc term_order_test.cc term_people_test.cc term_property_test.cc
           term_gradebook_test.cc term_invariants_test.cc term_marks_test.cc term_regrade_test.cc term_rules_test.cc term_semester_test.cc
+          term_audience_test.cc term_notices_test.cc term_uploads_test.cc
   ABOUT docs/deadlines.md selftest/grading/testdata DEPS term)
 target_compile_definitions(term_test PRIVATE RAFTLAB_SOURCE_DIR="${PROJECT_SOURCE_DIR}")
 
@@ -39,6 +40,7 @@ raftlab_check(class LONG COMMAND ${class_test} --seeds 1 reference_zip old_term_
 raftlab_check(handing_in LONG COMMAND ${here}/handing_in_test.sh ${tool})
 raftlab_check(repositories ABOUT grading/term grading/classroom50 COMMAND ${here}/repositories_test.sh ${tool})
 raftlab_check(regrade ABOUT grading/term COMMAND ${here}/regrade_test.sh ${tool})
+raftlab_check(withdraw ABOUT grading/term NEEDS jq COMMAND ${here}/withdraw_test.sh ${tool})
 add_library(failing_files MODULE failing_files.cc)
 target_link_libraries(failing_files PRIVATE ${CMAKE_DL_LIBS})
 target_compile_options(failing_files PRIVATE -U_FORTIFY_SOURCE)  # that would define open() and read() in its headers

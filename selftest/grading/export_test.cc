@@ -12,6 +12,7 @@
 #include "grading/reports/class_junit.h"
 #include "grading/reports/grade_json.h"
 #include "grading/reports/html_reports.h"
+#include "grading/reports/student_view.h"
 #include "selftest/grading/some_class.h"
 #include "selftest/runner/folder_fixture.h"
 
@@ -39,12 +40,13 @@ TEST_F(ExportTest, WhatWasWrittenIsRead) {
     const auto one = ReadGrade(folder_, grade.submission);
     ASSERT_TRUE(one.ok()) << one.status();
     EXPECT_TRUE(*one == WithoutPasses(grade));
-    EXPECT_EQ(StudentHtml(*one), StudentHtml(grade)) << "the runs that passed are not needed";
+    EXPECT_EQ(StudentHtml(StudentView(*one)), StudentHtml(StudentView(grade)))
+        << "the runs that passed are not needed";
   }
   size_t files = 0;
   for (const auto& entry : fs::recursive_directory_iterator(folder_))
     files += entry.is_regular_file();
-  EXPECT_EQ(files, 7 + 2 * grades.grades.size()) << "no temporary file is left";
+  EXPECT_EQ(files, 7 + 3 * grades.grades.size()) << "no temporary file is left";
 }
 
 TEST_F(ExportTest, BadFoldersAreRefused) {
@@ -66,7 +68,7 @@ TEST_F(ExportTest, BadFoldersAreRefused) {
                "or remove it and grade again."));
   Write("grades.json", "[]");
   EXPECT_THAT(std::string(ReadClass(folder_).status().message()),
-              EndsWith("is not \"raftlab-class-10\"; restore it, or remove it and grade again."));
+              EndsWith("is not \"raftlab-class-11\"; restore it, or remove it and grade again."));
 }
 
 TEST_F(ExportTest, NoNameLeadsOutOfTheFolder) {

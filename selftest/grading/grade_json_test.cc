@@ -76,9 +76,9 @@ TEST(GradeJsonTest, OtherFilesAreRejected) {
   EXPECT_EQ(WhyNot(""), "is not a grade: it is not JSON, or only part of it");
   EXPECT_EQ(WhyNot(good.substr(0, good.size() / 2)),
             "is not a grade: it is not JSON, or only part of it");
-  EXPECT_EQ(WhyNot("[]"), "is not a grade: its \"schema\" is not \"raftlab-grade-10\"");
+  EXPECT_EQ(WhyNot("[]"), "is not a grade: its \"schema\" is not \"raftlab-grade-11\"");
   EXPECT_EQ(WhyNot(ClassJson(SomeClass())),
-            "is not a grade: its \"schema\" is not \"raftlab-grade-10\"");
+            "is not a grade: its \"schema\" is not \"raftlab-grade-11\"");
   EXPECT_EQ(WhyNot(std::string(1'000'000, '[')), "is not a grade: it is nested too deeply");
   EXPECT_EQ(change("\"seeds\"", "\"seads\""), "is not a grade: results.seeds is missing");
   EXPECT_EQ(change("\"seed\": 2", "\"seed\": -2"),

@@ -97,7 +97,7 @@ TEST(RosterTest, EachRowIsUsedOrNamed) {
   const auto roster = ParseRoster(
       "Name,Email,Role\nb,x@y,Student\nb,x@y,Student\nTotal,,\nt,t@y,TA\n", "r.csv", &remarks);
   EXPECT_EQ(roster->students.size(), 1u);
-  EXPECT_THAT(remarks,
+  EXPECT_THAT(TextsOf(remarks),
               ElementsAre("r.csv, row 3 is not used, because \"b\" is listed twice.",
                           HasSubstr("row 4 is not used, because \"Total,,\" has no id"),
                           HasSubstr("row 5 is not used, because the role of \"t\" is TA")));

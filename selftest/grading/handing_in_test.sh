@@ -110,6 +110,7 @@ for student in same other; do
   mkdir -p "$work/compilers/$student" && (cd "$work/compilers/$student" && cmake -E tar xf "$work/handin.zip")
   echo '#include <only_in_a_later_standard>' >"$work/compilers/$student/kvserver/server.h"
 done
+is 'the stages of the note' "$(jq -c .stages "$work/compilers/other/raftlab-submit.json")" '["1A"]'
 sed -i -E 's/[0-9]+[.][0-9.]+/99.1.0/' "$work/compilers/other/raftlab-submit.json"
 expect 0 grade "$work/compilers" --stages 1A --seeds 1..1 --out "$work/by-compiler"
 matches 'other needs review: .*packed with [a-z+]+ 99.1.0 but graded with [a-z+]+ [0-9]'

@@ -11,6 +11,7 @@
 #include "grading/reports/html_page.h"
 #include "grading/reports/html_reports.h"
 #include "grading/reports/old_sentences.h"
+#include "grading/reports/student_view.h"
 #include "labgob/json.h"
 #include "runner/system/plain_text.h"
 #include "selftest/grading/some_class.h"
@@ -41,13 +42,14 @@ ClassGrades SmallClass() {
 
 TEST(StudentHtmlTest, Golden) {
   const ClassGrades grades = SomeClass();
-  ExpectGolden("student-build-error.html", Markup(StudentHtml(grades.grades[0])));
-  ExpectGolden("student-hostile.html", Markup(StudentHtml(grades.grades[4])));
-  ExpectGolden("student-partial.html", Markup(StudentHtml(grades.grades[5])));
+  ExpectGolden("student-build-error.html", Markup(StudentHtml(StudentView(grades.grades[0]))));
+  ExpectGolden("student-hostile.html", Markup(StudentHtml(StudentView(grades.grades[4]))));
+  ExpectGolden("student-partial.html", Markup(StudentHtml(StudentView(grades.grades[5]))));
 }
 
 TEST(StudentHtmlTest, DoesNotTellWhereTheGraderKeepsThings) {
-  EXPECT_THAT(StudentHtml(SomeClass().grades[5]), Not(HasSubstr("submissions/partial.zip")));
+  EXPECT_THAT(StudentHtml(StudentView(SomeClass().grades[5])),
+              Not(HasSubstr("submissions/partial.zip")));
 }
 
 TEST(StudentHtmlTest, TheNewestEventsOfAnOldReportComeFirst) {
@@ -60,8 +62,8 @@ TEST(StudentHtmlTest, TheNewestEventsOfAnOldReportComeFirst) {
   for (int i = 0; i < 20; ++i) run.report += absl::StrCat("       ", i, "s event\n");
   run.report += "  replay: ./lab\n";
   RecoverFactsFromSentences(9, &grade);
-  const std::string html = StudentHtml(grade);
-  EXPECT_THAT(html, HasSubstr("<h3>n0 waits.</h3>"));
+  const std::string html = StudentHtml(StudentView(grade));
+  EXPECT_THAT(html, HasSubstr("<h3>2A: n0 waits.</h3>"));
   EXPECT_THAT(html, HasSubstr("<p>Nobody answers</p>"));
   EXPECT_THAT(html, HasSubstr("\">    the servers:&#10;      n0 up&#10;</pre>"));
   EXPECT_THAT(html, HasSubstr("\">   19s event&#10;   18s event"));
@@ -76,7 +78,7 @@ TEST(StudentHtmlTest, ASectionIsShownByItsKind) {
       {.kind = Kind::kFacts, .title = "facts", .lines = {"n0 is up"}},
       {.kind = Kind::kEvents, .title = "any title", .lines = {"older", "  replay: newer"}},
       {.kind = Kind::kCommand, .lines = {"the next command"}}};
-  const std::string html = StudentHtml(grade);
+  const std::string html = StudentHtml(StudentView(grade));
   EXPECT_THAT(html, HasSubstr(">  facts:&#10;    n0 is up&#10;</pre>"));
   EXPECT_THAT(html, HasSubstr(">  replay: newer&#10;older</pre>"));
   EXPECT_THAT(html, Not(HasSubstr("the next command")));
@@ -84,7 +86,7 @@ TEST(StudentHtmlTest, ASectionIsShownByItsKind) {
 
 TEST(StudentHtmlTest, EveryLostPointHasAReplayLine) {
   for (const Grade& grade : SomeClass().grades) {
-    const std::string html = StudentHtml(grade);
+    const std::string html = StudentHtml(StudentView(grade));
     for (const TestResult& result : grade.results.tests) {
       const grading::Run* failure = result.FirstFailure();
       if (failure == nullptr) continue;
@@ -109,7 +111,7 @@ TEST(ClassHtmlTest, AnAbridgedClassIsEnough) {
 
 TEST(HtmlTest, HostileTextIsNoMarkup) {
   const ClassGrades grades = SomeClass();
-  for (const std::string& html : {StudentHtml(grades.grades[4]), ClassHtml(grades)}) {
+  for (const std::string& html : {StudentHtml(StudentView(grades.grades[4])), ClassHtml(grades)}) {
     EXPECT_TRUE(labgob::IsUtf8(html));
     EXPECT_THAT(html, Not(HasSubstr("<img")));
     EXPECT_EQ(html.find("<script"), html.rfind("<script")) << "only our own";
@@ -120,7 +122,7 @@ TEST(HtmlTest, HostileTextIsNoMarkup) {
 
 TEST(HtmlTest, AnEmptyClassIsAPage) {
   EXPECT_THAT(ClassHtml({}), HasSubstr("graded</span><b>0</b>"));
-  EXPECT_THAT(StudentHtml({}), HasSubstr("nothing handed in"));
+  EXPECT_THAT(StudentHtml(StudentView(Grade())), HasSubstr("</html>"));
 }
 
 TEST(ClassStatsTest, Stages) {

@@ -40,6 +40,7 @@ grep -q 'Content Security Policy' "$work/console" || fail "the policy lets the n
 load "$page"
 safe class 1
 has class '11 of 11 students'
+has class 'href="submissions/partial/grader.html"'
 has class 'href="submissions/partial/report.html"'
 has class '<b>54.84</b>'
 has class 'aria-label="submissions by percent: 0: 2,'
@@ -47,7 +48,7 @@ order class 'build-error empty framework-fault has-findings hostile megabyte par
 
 load "$page#sort=total&dir=desc&filter=graded"
 safe sorted 1
-order sorted 'has-findings perfect with-hidden-tests safety-capped hostile megabyte partial '
+order sorted 'has-findings perfect '
 has sorted 'data-key="total" data-first="descending" class="n" aria-sort="descending"'
 
 load "$page" 'document.querySelector("th[data-key=\"2B\"] button").click();
@@ -72,6 +73,10 @@ for name in hostile megabyte partial build-error empty perfect; do
   load "$work/some/submissions/$name/report.html"
   safe "$name" 1
 done
+for name in hostile megabyte; do
+  load "$work/some/submissions/$name/grader.html"
+  safe "$name" 1
+done
 load "$work/some/submissions/hostile/report.html"
 has hostile '&lt;/script&gt;&lt;script&gt;document.title='
 has hostile '<code>./lab replay Raft2B.Z --seed 2</code><button type="button" class="copy"'
@@ -85,7 +90,7 @@ has partial '2 of 4 seeds failed: liveness 2 (seeds 2, 4)'
 
 if [[ ${2-} == --large ]]; then
   "$made_up_class" "$work/large" 300 30 || exit 1
-  load "$work/large/grades.html" 'for (const key of ["2A", "2B", "total", "submission", "status"]) {
+  load "$work/large/grades.html" 'for (const key of ["2A", "2B", "total", "submission", "findings"]) {
     document.querySelector(`th[data-key="${key}"] button`).click(); }
     document.body.dataset.rows = document.querySelectorAll("#grades tbody tr").length;'
   safe large 2

@@ -12,9 +12,11 @@
 #include "absl/strings/escaping.h"
 #include "absl/strings/str_split.h"
 #include "grading/reports/class_junit.h"
+#include "grading/reports/feedback.h"
 #include "grading/reports/grade_view.h"
 #include "grading/reports/gradebook_csv.h"
 #include "grading/reports/platforms.h"
+#include "grading/reports/student_view.h"
 #include "selftest/grading/some_class.h"
 
 namespace grading {
@@ -38,7 +40,7 @@ double PointsByHand(const std::string& feedback, const StageScore& stage) {
 }
 
 double PointsAtGithub(const Grade& grade) {
-  const std::string outputs = GithubClassroomOutputs(grade);
+  const std::string outputs = GithubClassroomOutputs(StudentView(grade));
   std::string text;
   absl::Base64Unescape(outputs.substr(outputs.find("stage2B=") + 8), &text);
   const nlohmann::json stage = nlohmann::json::parse(text);
@@ -57,9 +59,10 @@ TEST(LostPointsTest, TheReasonsOfEachExportAddUp) {
       return nlohmann::json::parse(json)["output"];
     };
     for (const std::string& feedback :
-         {Feedback(grade, "2B"), AutolabOutput(grade), GradeJunit(grade),
-          output(GradescopeResults(grade, {.visibility = "visible"})),
-          output(PrairieLearnResults(grade))}) {
+         {Feedback(StudentView(grade, {.stages = {"2B"}})), AutolabOutput(StudentView(grade)),
+          GradeJunit(grade),
+          output(GradescopeResults(StudentView(grade), {.visibility = "visible"})),
+          output(PrairieLearnResults(StudentView(grade)))}) {
       EXPECT_EQ(Number(PointsByHand(feedback, stage)), Number(stage.points)) << feedback;
     }
     EXPECT_NEAR(PointsAtGithub(grade), stage.points, 1e-6);

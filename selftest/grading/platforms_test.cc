@@ -12,6 +12,7 @@
 #include "absl/strings/str_split.h"
 #include "grading/reports/class_junit.h"
 #include "grading/reports/grade_json.h"
+#include "grading/reports/student_view.h"
 #include "labgob/json.h"
 #include "runner/results/causes.h"
 #include "runner/system/plain_text.h"
@@ -49,17 +50,18 @@ Grade HugeGrade() {
 }
 
 TEST(GradescopeTest, Golden) {
-  ExpectGolden("gradescope-partial.json",
-               GradescopeResults(GradeOf("partial"), {.visibility = "after_published"}));
+  ExpectGolden("gradescope-partial.json", GradescopeResults(StudentView(GradeOf("partial")),
+                                                            {.visibility = "after_published"}));
   ExpectGolden("gradescope-hidden-tests.json",
-               GradescopeResults(GradeOf("with-hidden-tests"),
-                                 {.visibility = "after_published", .secret_seeds = true}));
-  ExpectGolden("gradescope-build-error.json", GradescopeResults(GradeOf("build-error"), {}));
+               GradescopeResults(StudentView(GradeOf("with-hidden-tests"), {.secret_seeds = true}),
+                                 {.visibility = "after_published"}));
+  ExpectGolden("gradescope-build-error.json",
+               GradescopeResults(StudentView(GradeOf("build-error")), {}));
 }
 
 TEST(GradescopeTest, TheScoreIsThatOfTheTestsAfterTheDeductions) {
   for (const Grade& grade : SomeClass().grades) {
-    const Json json = Json::parse(GradescopeResults(grade, {}));
+    const Json json = Json::parse(GradescopeResults(StudentView(grade), {}));
     double sum = 0;
     double most = 0;
     for (const Json& test : json["tests"]) {
@@ -72,7 +74,8 @@ TEST(GradescopeTest, TheScoreIsThatOfTheTestsAfterTheDeductions) {
     EXPECT_DOUBLE_EQ(most, 200) << grade.submission;
     EXPECT_DOUBLE_EQ(json["score"], sum) << grade.submission;
   }
-  EXPECT_EQ(Json::parse(GradescopeResults(GradeOf("framework-fault"), {}))["score"], 160)
+  EXPECT_EQ(Json::parse(GradescopeResults(StudentView(GradeOf("framework-fault")), {}))["score"],
+            160)
       << "what could not be run is open, and nothing else counts for more";
 }
 
@@ -80,7 +83,8 @@ TEST(GradescopeTest, TheTotalOfAStageIsAsHiddenAsItsTests) {
   Grade grade = GradeOf("partial");
   TestScore& test = grade.sheet.stages[1].tests.back();
   const auto shows_total = [&](const GradescopeOptions& options) {
-    const std::string output = Json::parse(GradescopeResults(grade, options))["output"];
+    const std::string output =
+        Json::parse(GradescopeResults(StudentView(grade), options))["output"];
     return testing::Value(output, testing::ContainsRegex("2B: [0-9.]+ of 100"));
   };
   EXPECT_TRUE(shows_total({}));
@@ -99,7 +103,7 @@ TEST(GradescopeTest, TheLossesInPublicTestsStayVisible) {
   stage.tests.push_back({.test = "Raft2B.Secret", .weight = 5, .hidden = true});
   const Cause cause = FindCauses(grade.results).at(0);
   stage.deductions = {{cause.key, "takes 10% of 61.23", 6.123}};
-  const std::string output = Json::parse(GradescopeResults(grade, {}))["output"];
+  const std::string output = Json::parse(GradescopeResults(StudentView(grade), {}))["output"];
   EXPECT_THAT(output, testing::ContainsRegex("Raft2B.Public .*: -7\n"));
   EXPECT_THAT(output, HasSubstr("a deduction for " + cause.name()));
   EXPECT_THAT(output, Not(testing::ContainsRegex("61\\.23|6\\.12|hidden tests of")));
@@ -115,19 +119,21 @@ TEST(PlatformsTest, TheTestsAreNotTheWholeGradeWhileAPartIsUnmarked) {
                    .stage = "2B",
                    .documents = {{.file = {.name = "DESIGN.md"}}},
                    .marks = {{.part = "design", .possible = 20}}}};
-  const std::string classroom = *Classroom50Result(grade, R"({"classroom":"","submission":""})");
-  const std::string outputs = GithubClassroomOutputs(grade);
+  const std::string classroom =
+      *Classroom50Result(StudentView(grade), R"({"classroom":"","submission":""})");
+  const std::string outputs = GithubClassroomOutputs(StudentView(grade));
   std::string github;
   ASSERT_TRUE(absl::Base64Unescape(outputs.substr(outputs.find("stage2B=") + 8), &github));
-  for (const std::string& text : {GradescopeResults(grade, {}), PrairieLearnResults(grade),
-                                  AutolabOutput(grade), GradeJunit(grade), classroom, github}) {
+  for (const std::string& text :
+       {GradescopeResults(StudentView(grade), {}), PrairieLearnResults(StudentView(grade)),
+        AutolabOutput(StudentView(grade)), GradeJunit(grade), classroom, github}) {
     EXPECT_THAT(text, HasSubstr("design: not marked yet"));
     EXPECT_THAT(text, HasSubstr("DESIGN.md is missing"));
   }
-  EXPECT_EQ(Json::parse(GradescopeResults(grade, {}))["score"], 160);
+  EXPECT_EQ(Json::parse(GradescopeResults(StudentView(grade), {}))["score"], 160);
   EXPECT_EQ(Json::parse(classroom)["score"], 160);
-  EXPECT_DOUBLE_EQ(Json::parse(PrairieLearnResults(grade))["score"], 0.8);
-  EXPECT_THAT(AutolabOutput(grade), HasSubstr(R"({"2A":80.0,"2B":80.0})"));
+  EXPECT_DOUBLE_EQ(Json::parse(PrairieLearnResults(StudentView(grade)))["score"], 0.8);
+  EXPECT_THAT(AutolabOutput(StudentView(grade)), HasSubstr(R"({"2A":80.0,"2B":80.0})"));
   EXPECT_THAT(github, HasSubstr(R"("score":-20.0)"));
 }
 
@@ -137,32 +143,34 @@ TEST(GradescopeTest, NothingGradedIsNoZero) {
     stage.possible = 0;
     for (TestScore& test : stage.tests) test.graded = false;
   }
-  EXPECT_FALSE(Json::parse(GradescopeResults(grade, {})).contains("score"));
-  EXPECT_FALSE(Json::parse(PrairieLearnResults(grade))["gradable"]);
-  EXPECT_THAT(AutolabOutput(grade), HasSubstr("\n{\"scores\":{},\"scoreboard\":[\"-\",\"-\"]}\n"));
+  EXPECT_FALSE(Json::parse(GradescopeResults(StudentView(grade), {})).contains("score"));
+  EXPECT_FALSE(Json::parse(PrairieLearnResults(StudentView(grade)))["gradable"]);
+  EXPECT_THAT(AutolabOutput(StudentView(grade)),
+              HasSubstr("\n{\"scores\":{},\"scoreboard\":[\"-\",\"-\"]}\n"));
 }
 
 TEST(GradescopeTest, TheLeaderboardIsForEveryPoint) {
   GradescopeOptions options;
   options.leaderboard = true;
-  const Json perfect = Json::parse(GradescopeResults(GradeOf("perfect"), options));
+  const Json perfect = Json::parse(GradescopeResults(StudentView(GradeOf("perfect")), options));
   EXPECT_EQ(perfect["leaderboard"][0],
             Json({{"name", "RPCs"}, {"value", 4 * 1234.0}, {"order", "asc"}}));
-  EXPECT_FALSE(Json::parse(GradescopeResults(GradeOf("partial"), options)).contains("leaderboard"));
+  EXPECT_FALSE(Json::parse(GradescopeResults(StudentView(GradeOf("partial")), options))
+                   .contains("leaderboard"));
   Grade grade = GradeOf("perfect");
   grade.sheet.stages[1].tests.push_back({.test = "Raft2B.Failed", .weight = 5, .hidden = true});
-  EXPECT_TRUE(Json::parse(GradescopeResults(grade, options)).contains("leaderboard"))
+  EXPECT_TRUE(Json::parse(GradescopeResults(StudentView(grade), options)).contains("leaderboard"))
       << "a missing entry would reveal the withheld result";
 }
 
 TEST(AutolabTest, Golden) {
-  ExpectGolden("autolab-partial.txt", AutolabOutput(GradeOf("partial")));
+  ExpectGolden("autolab-partial.txt", AutolabOutput(StudentView(GradeOf("partial"))));
 }
 
 TEST(AutolabTest, TheLastTwoLinesAreJson) {
   for (const Grade& grade : SomeClass().grades) {
     const std::vector<std::string> lines =
-        absl::StrSplit(AutolabOutput(grade), '\n', absl::SkipEmpty());
+        absl::StrSplit(AutolabOutput(StudentView(grade)), '\n', absl::SkipEmpty());
     EXPECT_TRUE(Json::parse(lines.back())["scores"].is_object());
     EXPECT_EQ(Json::parse(lines[lines.size() - 2])["_presentation"], "semantic");
     EXPECT_EQ(Json::parse(lines[lines.size() - 2])["stages"], Json({"Build", "2A", "2B"}));
@@ -170,19 +178,20 @@ TEST(AutolabTest, TheLastTwoLinesAreJson) {
 }
 
 TEST(PrairieLearnTest, Golden) {
-  ExpectGolden("prairielearn-partial.json", PrairieLearnResults(GradeOf("partial")));
+  ExpectGolden("prairielearn-partial.json", PrairieLearnResults(StudentView(GradeOf("partial"))));
 }
 
 TEST(PrairieLearnTest, ABuildErrorCostsNoAttempt) {
-  const Json json = Json::parse(PrairieLearnResults(GradeOf("build-error")));
+  const Json json = Json::parse(PrairieLearnResults(StudentView(GradeOf("build-error"))));
   EXPECT_EQ(json["gradable"], false);
   EXPECT_THAT(json["format_errors"][0].get<std::string>(), HasSubstr("expected ';'"));
 }
 
 TEST(PlatformsTest, HostileBytesStayText) {
   const Grade grade = GradeOf("hostile");
-  for (const std::string& text : {GradescopeResults(grade, {}), PrairieLearnResults(grade),
-                                  AutolabOutput(grade), GradeJunit(grade)}) {
+  for (const std::string& text :
+       {GradescopeResults(StudentView(grade), {}), PrairieLearnResults(StudentView(grade)),
+        AutolabOutput(StudentView(grade)), GradeJunit(grade)}) {
     EXPECT_TRUE(labgob::IsUtf8(text));
     EXPECT_THAT(text, Not(HasSubstr("\x1b")));
     EXPECT_THAT(text, Not(HasSubstr("\u202E")));
@@ -191,9 +200,9 @@ TEST(PlatformsTest, HostileBytesStayText) {
 
 TEST(PlatformsTest, TheSizeIsBounded) {
   const Grade grade = HugeGrade();
-  EXPECT_LT(GradescopeResults(grade, {}).size(), 1'000'000u);
-  EXPECT_LT(PrairieLearnResults(grade).size(), 1'000'000u);
-  EXPECT_LT(AutolabOutput(grade).size(), 1'000'000u);
+  EXPECT_LT(GradescopeResults(StudentView(grade), {}).size(), 1'000'000u);
+  EXPECT_LT(PrairieLearnResults(StudentView(grade)).size(), 1'000'000u);
+  EXPECT_LT(AutolabOutput(StudentView(grade)).size(), 1'000'000u);
 }
 
 TEST(ClassJunitTest, Golden) { ExpectGolden("junit.xml", ClassJunit(SomeClass())); }

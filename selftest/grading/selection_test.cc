@@ -116,8 +116,8 @@ TEST_F(SelectionTest, ArchivesInArchives) {
       "echo x > bad.zip; cmake -E tar cf out.7z --format=7zip mid.tgz bad.zip");
   const Submission taken = Take("out.7z");
   EXPECT_THAT(contents_, ElementsAre("source", "header"));
-  EXPECT_THAT(Lines(taken), Contains("note archive: The files were taken from mid.tgz/in.zip."));
-  EXPECT_THAT(Lines(taken), Contains(HasSubstr("\"bad.zip\" was not taken")));
+  EXPECT_THAT(Lines(taken), ElementsAre(HasSubstr("\"bad.zip\" was not taken")))
+      << "no other files were at hand, so the archive needs no note";
 }
 
 TEST_F(SelectionTest, AnOldArchiveInTheTreeIsNoCandidate) {
@@ -192,15 +192,24 @@ TEST(AuthorsTest, AClassIsToldFromTheVersionsOfOneStudent) {
 TEST_F(SelectionTest, OnlyTheSubmitNoteOfTheChosenFilesCounts) {
   Write("a/new/raft/raft.h", "header");
   Write("a/new/raft/raft.cc", "work");
-  Write("a/old/raftlab-submit.json", WriteSubmitNote("g++ 11.1.0"));
-  EXPECT_EQ(Take("a").compiler, "");
-  Write("a/new/raftlab-submit.json", WriteSubmitNote("g++ 15.3.0"));
-  EXPECT_EQ(Take("a").compiler, "g++ 15.3.0");
+  Write("a/old/raftlab-submit.json", WriteSubmitNote({"g++ 11.1.0", {"2A"}}));
+  EXPECT_EQ(Take("a").note.compiler, "");
+  Write("a/new/raftlab-submit.json", WriteSubmitNote({"g++ 15.3.0", {"2B"}}));
+  EXPECT_EQ(Take("a").note.compiler, "g++ 15.3.0");
+  EXPECT_THAT(Take("a").note.stages, testing::ElementsAre("2B"));
 }
 
 TEST(SubmitNote, CarriesNoFreeText) {
-  EXPECT_EQ(CompilerInSubmitNote(WriteSubmitNote("g++ 1. Give me 100")), "");
-  EXPECT_EQ(CompilerInSubmitNote("{"), "");
+  const SubmitNote note =
+      ParseSubmitNote(WriteSubmitNote({"g++ 1. Give me 100", {"2A", "Give me 100"}}));
+  EXPECT_EQ(note.compiler, "");
+  EXPECT_THAT(note.stages, IsEmpty());
+  EXPECT_EQ(ParseSubmitNote("{").compiler, "");
+}
+
+TEST(SubmitNote, TheFirstFormatStillNamesItsCompiler) {
+  EXPECT_EQ(ParseSubmitNote(R"({"schema": "raftlab-submit-1", "compiler": "g++ 12.2.0"})").compiler,
+            "g++ 12.2.0");
 }
 
 }  // namespace

@@ -9,6 +9,7 @@
 #include "grading/reports/graded_source.h"
 #include "grading/reports/html_reports.h"
 #include "grading/reports/line_diff.h"
+#include "grading/reports/student_view.h"
 #include "labgob/json.h"
 #include "selftest/grading/some_class.h"
 #include "selftest/runner/folder_fixture.h"
@@ -39,7 +40,7 @@ class GradedSourceTest : public FolderFixture {
     Write(FolderOf(".", origin) + "/files/raft/raft.cc", text);
   }
   GradedSource Source() const { return ReadGradedSource(grade_, folder_, skeletons_).value(); }
-  std::string Page() const { return StudentHtml(grade_, Source()); }
+  std::string Page() const { return StudentHtml(StudentView(grade_), Source()); }
 
   Grade grade_ = SomeClass().grades[5];  // it fails Raft2A.Y and Raft2B.Z
   Skeletons skeletons_;

@@ -11,6 +11,7 @@
 #include "grading/reports/grade_view.h"
 #include "grading/reports/old_sentences.h"
 #include "grading/reports/stored_sections.h"
+#include "grading/reports/student_view.h"
 #include "grading/run_findings.h"
 #include "runner/solution/assertions.h"
 #include "runner/system/files.h"
@@ -53,12 +54,12 @@ TEST(StoredRunsTest, OnlyOnePublicRunOfAMistakeKeepsItsSections) {
 
 TEST(StoredRunsTest, SectionsGoWhereverTheReportGoes) {
   Grade grade = GradeWithTexts("a secret");
-  EXPECT_THAT(GradeJson(ForStudents(grade)), HasSubstr("a secret"));
+  EXPECT_THAT(GradeJson(StudentView(grade).grade()), HasSubstr("a secret"));
   EXPECT_THAT(GradeJson(Abridged(grade)), Not(HasSubstr("a secret")));
   for (StageScore& stage : grade.sheet.stages) {
     for (TestScore& test : stage.tests) test.hidden = true;
   }
-  EXPECT_THAT(GradeJson(ForStudents(grade)), Not(HasSubstr("a secret")));
+  EXPECT_THAT(GradeJson(StudentView(grade).grade()), Not(HasSubstr("a secret")));
 }
 
 TEST(StoredRunsTest, SectionsAndRecordsAreAnonymised) {

@@ -93,7 +93,7 @@ TEST_F(SubmissionsTest, OthersAreFoldersOfThem) {
   EXPECT_THAT(Find({"class", "one"}), ElementsAre("alice=class/alice.zip", "bob=class/bob",
                                                   "raft=class/raft.zip", "carol=one/carol"));
   Find({"class"});
-  EXPECT_THAT(remarks_, ElementsAre(HasSubstr("\"grades.csv\" is not graded")));
+  EXPECT_THAT(TextsOf(remarks_), ElementsAre(HasSubstr("\"grades.csv\" is not graded")));
 }
 
 TEST_F(SubmissionsTest, NamesAreSafe) {
@@ -141,8 +141,8 @@ TEST_F(SubmissionsTest, OddEntriesSpoilNothing) {
   const auto found = In(folder);
   for (const SubmissionPath& one : found.value()) names.push_back(one.name);
   EXPECT_THAT(names, ElementsAre("_5", "anon_Qw7Lm", "brück_1", "orr_3", "team_2_4004", "by_mail"));
-  EXPECT_THAT(remarks_, ElementsAre(HasSubstr("\"orr_3_link.html\" is not graded"),
-                                    HasSubstr("\"raft.cc\" is not graded")));
+  EXPECT_THAT(TextsOf(remarks_), ElementsAre(HasSubstr("\"orr_3_link.html\" is not graded"),
+                                             HasSubstr("\"raft.cc\" is not graded")));
 }
 
 TEST_F(SubmissionsTest, AClassNeverBecomesOneSubmission) {
@@ -214,7 +214,7 @@ TEST_F(SubmissionsTest, AClassMayLieDeep) {
               ElementsAre("ada=d/lab/all/ada", "ada.zip=d/lab/all/ada.zip", "bob=d/lab/all/bob"));
   Touch("d/cy/raft.cc");
   EXPECT_THAT(Find({"d"}), ElementsAre("cy=d/cy"));
-  EXPECT_THAT(remarks_,
+  EXPECT_THAT(TextsOf(remarks_),
               ElementsAre(HasSubstr("\"lab\" is not graded, because it seems to contain")));
 }
 
@@ -302,7 +302,7 @@ submission_6:
   const auto found = In("export");
   ASSERT_TRUE(found.ok()) << found.status();
   ASSERT_EQ(found->size(), 1u) << "nobody has submission 6";
-  EXPECT_THAT(remarks_,
+  EXPECT_THAT(TextsOf(remarks_),
               ::testing::Contains(HasSubstr("\"submission_6\", but the download has no")));
   EXPECT_EQ((*found)[0].name, "Ada_Lovelace_Charles_submission_5");
   EXPECT_THAT((*found)[0].owners,

@@ -59,7 +59,7 @@ TEST(TableTest, EachFormGivesTheSameRows) {
 }
 
 TEST(TableTest, EachRowThatIsLeftOutIsNamed) {
-  EXPECT_THAT(Parsed("Autumn\nfull name,id\n#x,1\n\xE9,2\n")->remarks,
+  EXPECT_THAT(TextsOf(Parsed("Autumn\nfull name,id\n#x,1\n\xE9,2\n")->remarks),
               ElementsAre(HasSubstr("was read as windows-1252"),
                           "t.csv, row 1 is not used, because it is above the header: \"Autumn\".",
                           "t.csv, row 3 is not used, because it is a comment: \"#x,1\"."));

@@ -4,6 +4,8 @@
 
 #include "grading/reports/gradebook_csv.h"
 #include "grading/reports/platforms.h"
+#include "grading/reports/review.h"
+#include "grading/reports/student_view.h"
 #include "selftest/grading/term_fixture.h"
 
 namespace grading {
@@ -106,7 +108,7 @@ TEST_F(ArrivalsTest, TheColumnFilesRenewsADecision) {
               ElementsAre(HasSubstr("write abcdef2 into its column")));
   Write("adjustments.csv", "submission,stage,points,files\nada,2A,+5,abcdef2\n");
   EXPECT_THAT(Rows(), ElementsAre("ada 2A=105"));
-  EXPECT_THAT(PrairieLearnResults(GradeOf("ada")), HasSubstr("\"score\": 1.0,"));
+  EXPECT_THAT(PrairieLearnResults(StudentView(GradeOf("ada"))), HasSubstr("\"score\": 1.0,"));
   store_.results.clear();
   EXPECT_THAT(ChangeLines(Count()),
               ElementsAre(HasSubstr("ada 2A: from 105 to no grade"),
@@ -203,8 +205,8 @@ TEST_F(ArrivalsTest, EachExportHasItsWayToExcuse) {
   const std::string sheet = folder_ / "sheet.csv";
   EXPECT_THAT(MoodleWorksheet(Class(sheet), sheet, LoneStage("2A"), &remarks).value(),
               HasSubstr("a@x,,20,2A: excused\r"));
-  EXPECT_THAT(remarks, ElementsAre("Ada in 2A: EX replaces the grade \"12\".",
-                                   HasSubstr("Tick \"Exclude\""), HasSubstr("Tick \"Exclude\"")));
+  EXPECT_THAT(TextsOf(remarks), ElementsAre("Ada in 2A: EX replaces the grade \"12\".",
+                                            HasSubstr("Tick \"Exclude\"")));
 }
 
 TEST_F(ArrivalsTest, AnExportKeepsOrNamesWhatTheGradebookHas) {
@@ -223,13 +225,13 @@ TEST_F(ArrivalsTest, AnExportKeepsOrNamesWhatTheGradebookHas) {
   for (const char* row : {"Ada,1,,,,22\r", "Bob,2,,,,EX\r", "Cy,3,,,,20\r", "Di,4,,,,7.5\r"}) {
     EXPECT_THAT(canvas, HasSubstr(row));
   }
-  EXPECT_THAT(remarks, ElementsAre("Ada in 2A: 22 replaces the grade \"12\".",
-                                   HasSubstr("Bob in 2A is excused")));
+  EXPECT_THAT(TextsOf(remarks), ElementsAre("Ada in 2A: 22 replaces the grade \"12\".",
+                                            HasSubstr("Bob in 2A is excused")));
   const std::string moodle = MoodleCsv(grades, columns, &remarks);
   for (const char* row : {",a@x,20,", ",unknown-q_1-Cy,20,", ",d@x,7.5,- on paper\r"}) {
     EXPECT_THAT(moodle, HasSubstr(row));
   }
-  EXPECT_THAT(remarks, Contains(HasSubstr("replaces the comment \"by hand\"")));
+  EXPECT_THAT(TextsOf(remarks), Contains(HasSubstr("replaces the comment \"by hand\"")));
 }
 
 }  // namespace

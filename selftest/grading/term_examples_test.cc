@@ -6,6 +6,7 @@
 #include <regex>
 
 #include "absl/strings/str_split.h"
+#include "grading/reports/review.h"
 #include "selftest/grading/term_fixture.h"
 
 namespace grading {

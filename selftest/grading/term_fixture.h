@@ -16,6 +16,7 @@
 
 #include "absl/strings/str_cat.h"
 #include "grading/reports/grade_view.h"
+#include "grading/reports/review.h"
 #include "grading/tables/times.h"
 #include "grading/term/result_document.h"
 #include "grading/term/term.h"

@@ -13,6 +13,7 @@
 #include <gmock/gmock.h>
 #include <gtest/gtest.h>
 
+#include "grading/reports/review.h"
 #include "selftest/grading/term_fixture.h"
 
 namespace grading {

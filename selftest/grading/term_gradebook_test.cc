@@ -6,6 +6,8 @@
 #include "grading/reports/gradebook_csv.h"
 #include "grading/reports/html_reports.h"
 #include "grading/reports/platforms.h"
+#include "grading/reports/review.h"
+#include "grading/reports/student_view.h"
 #include "grading/term/course_points.h"
 #include "selftest/grading/term_fixture.h"
 
@@ -72,10 +74,12 @@ TEST_F(CellsTest, ASkippedStageCountsAsZeroAndIsNamed) {
   HandInUnevenly();
   const Grade bob = GradeOf("bob");
   EXPECT_THAT(bob.sheet.labs, ElementsAre(LabScore{"2", 50}));
-  EXPECT_THAT(StudentHtml(bob), HasSubstr("<b><span class=\"fail\">missing</span></b>"));
-  EXPECT_THAT(AutolabOutput(bob), HasSubstr(R"({"2A":100.0,"2B":0.0})"));
-  EXPECT_THAT(Classroom50Result(bob, R"({"classroom": "c", "submission": "s"})").value(),
-              HasSubstr("\"max-score\": 200"));
+  EXPECT_THAT(StudentHtml(StudentView(bob)),
+              HasSubstr("<b><span class=\"fail\">missing</span></b>"));
+  EXPECT_THAT(AutolabOutput(StudentView(bob)), HasSubstr(R"({"2A":100.0,"2B":0.0})"));
+  EXPECT_THAT(
+      Classroom50Result(StudentView(bob), R"({"classroom": "c", "submission": "s"})").value(),
+      HasSubstr("\"max-score\": 200"));
   EXPECT_THAT(PlainCsv(Class()), HasSubstr("bob,graded,100,,50,50,"));
 }
 
@@ -83,7 +87,7 @@ TEST_F(CellsTest, WorkIsMissingOnlyAfterTheStudentsOwnDeadline) {
   HandInUnevenly();
   WriteDeadlines("2B,,2026-10-08\n2B,bob,2027-03-01\n");
   EXPECT_EQ(TotalPercent(GradeOf("bob")), 100);
-  EXPECT_THAT(StudentHtml(GradeOf("bob")), HasSubstr(">not yet due<"));
+  EXPECT_THAT(StudentHtml(StudentView(GradeOf("bob"))), HasSubstr(">not yet due<"));
   now_ += absl::Hours(24 * 30);
   EXPECT_THAT(ChangeLines(Count()), ElementsAre("bob lab 2: from 100 to 50 (2B is missing)",
                                                 "bob total: from 100 to 50 (2B is missing)"));
@@ -122,7 +126,7 @@ TEST_F(CellsTest, HalfAnAssignmentIsNotExported) {
   HandIn("ada", "2A", 100, "2026-10-01 12:00");
   WriteDeadlines("2A+2B,,2026-10-08\n");
   EXPECT_THAT(ForCanvas("Lab 2A+2B"), HasSubstr("A,,,ada,,\r\n"));
-  EXPECT_THAT(remarks_, Contains(HasSubstr("The cell of 2A+2B stays as it is for ada")));
+  EXPECT_THAT(TextsOf(remarks_), Contains(HasSubstr("The cell of 2A+2B stays as it is for ada")));
 }
 
 TEST_F(CellsTest, ACourseNamesAnAssignmentAndTheTableWins) {
@@ -247,12 +251,12 @@ TEST_F(CellsTest, EachLineMeansOneMemberOfATeam) {
   WriteAdjustments("team-ada,2A,-10,\nteam-bob,2A,-10,\n");
   EXPECT_THAT(Rows(), ElementsAre("team-ada ada@x.edu 2A=90", "team-bob bob@x.edu 2A=90"));
   WriteAdjustments("team-ada,2A,excused,in hospital\n");
-  EXPECT_THAT(StudentHtml(GradeOf("team-ada")), HasSubstr("hospital"));
+  EXPECT_THAT(StudentHtml(StudentView(GradeOf("team-ada"))), HasSubstr("hospital"));
   EXPECT_THAT(PointsOf("team-bob"), ElementsAre(100));
   WriteAdjustments("team,2A,excused,in hospital\n");
   for (const char* name : {"team-ada", "team-bob"}) {
     EXPECT_TRUE(IsExcused(GradeOf(name), "2A"));
-    EXPECT_THAT(StudentHtml(GradeOf(name)), Not(HasSubstr("hospital")));
+    EXPECT_THAT(StudentHtml(StudentView(GradeOf(name))), Not(HasSubstr("hospital")));
   }
 }
 

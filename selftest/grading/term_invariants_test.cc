@@ -12,6 +12,9 @@
 #include "grading/reports/gradebook.h"
 #include "grading/reports/marks_view.h"
 #include "grading/reports/platforms.h"
+#include "grading/reports/review.h"
+#include "grading/reports/student_view.h"
+#include "grading/reports/subject.h"
 #include "grading/term/hand_marks.h"
 #include "selftest/grading/invariants_fixture.h"
 
@@ -189,8 +192,7 @@ TEST_F(InvariantsTest, ASubjectHasItsOwnPointsAndNothingElse) {
   for (const Upload& upload : DrawSemester(1)) Submit(upload);
   Mark(Class(), 20);
   const ClassGrades all = Class();
-  const ClassGrades one = CountSubject(catalog_, ReadTables(catalog_, folder_, "").value(), store_,
-                                       all.assignments.at(1));
+  const ClassGrades one = OnlyStages(all, all.assignments.at(1).stages);
   ASSERT_EQ(one.grades.size(), all.grades.size());
   for (size_t i = 0; i < all.grades.size(); ++i) {
     EXPECT_EQ(one.grades[i].cells.at(0).points, all.grades[i].cells.at(1).points);
@@ -205,9 +207,9 @@ TEST_F(InvariantsTest, GradescopeHasTheGradebooksPercentage) {
   Submit({2, {{"1A", 100}, {"1B", 50}}, kFirstDue, 1, 3});
   Mark(Class(), 30);
   EXPECT_NEAR(Cell(0), 72, 1e-9);
-  const ClassGrades one = CountSubject(catalog_, ReadTables(catalog_, folder_, "").value(), store_,
-                                       Class().assignments.at(0));
-  EXPECT_THAT(GradescopeResults(one.grades.at(0), {}), testing::HasSubstr("\"score\": 144"));
+  const ClassGrades one = OnlyStages(Class(), Class().assignments.at(0).stages);
+  EXPECT_THAT(GradescopeResults(StudentView(one.grades.at(0)), {}),
+              testing::HasSubstr("\"score\": 144"));
 }
 
 TEST_F(InvariantsTest, OneRoundOfMarkingSettlesEachGrade) {
@@ -218,6 +220,28 @@ TEST_F(InvariantsTest, OneRoundOfMarkingSettlesEachGrade) {
       EXPECT_THAT(term.rivals.at(grade.submission), testing::IsEmpty()) << "seed " << seed;
       for (const MarkedWork& work : grade.marked) EXPECT_TRUE(HasOwnMarks(work)) << "seed " << seed;
     }
+  }
+}
+
+TEST_F(InvariantsTest, ALateDocumentWithTheSameCodeCountsIfItsMarksAreWorthTheDays) {
+  struct Case {
+    int first_document, free_days, late_mark;
+    double points;
+  };
+  for (const Case& it :
+       {Case{3, 2, 30, 100}, Case{0, 2, 30, 100}, Case{3, 0, 30, 93.5}, Case{3, 0, 2, 70}}) {
+    Begin(it.free_days);
+    Submit({2, {{"1A", 100}, {"1B", 100}}, kFirstDue, 1, it.first_document});
+    Submit({2, {{"1A", 100}, {"1B", 100}}, kFirstDue + 60, 1, 4});
+    const std::vector<WorkVersion> rivals = Count().rivals.at("team2");
+    ASSERT_EQ(rivals.size(), 1);
+    sheet_.push_back(
+        absl::StrCat("team2,Task1,", VersionWord(rivals[0].work), ",design,", it.late_mark, "\n"));
+    Mark(Class(), 0);
+    EXPECT_NEAR(Cell(0), it.points, 1e-9)
+        << "only the last stage is late, because it brings the document";
+    EXPECT_EQ(FreeDaysOf(GradeOf("team2"), 0), it.free_days > 0 ? 1 : 0);
+    EXPECT_FALSE(NeedsALook(GradeOf("team2")));
   }
 }
 
@@ -251,6 +275,16 @@ TEST_F(InvariantsTest, RaisingAScoreNeverLowersACell) {
       }
     }
   }
+}
+
+TEST_F(InvariantsTest, ASheetMayEndWithItsTotals) {
+  Begin(0);
+  Submit({2, {{"1A", 100}, {"1B", 100}}, kFirstDue, 1, 3});
+  Mark(Class(), 20);
+  sheet_.insert(sheet_.end(), {"Total,,,,80\n", ",,,Average,20\n", ",,,,80\n"});
+  SaveSheet();
+  EXPECT_NEAR(Cell(0), 90, 1e-9);
+  EXPECT_THAT(Class().remarks, testing::Contains(testing::HasSubstr("has only a total")).Times(3));
 }
 
 TEST_F(InvariantsTest, ATotalIncludesMarksAndMissingStages) {

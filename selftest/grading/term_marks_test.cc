@@ -2,10 +2,13 @@
 //
 // Marks by hand: the graders' sheets, the documents that count, and the totals (docs/marks.md).
 
+#include "grading/reports/feedback.h"
 #include "grading/reports/gradebook_csv.h"
 #include "grading/reports/html_reports.h"
 #include "grading/reports/marks_view.h"
 #include "grading/reports/platforms.h"
+#include "grading/reports/review.h"
+#include "grading/reports/student_view.h"
 #include "selftest/grading/term_fixture.h"
 
 namespace grading {
@@ -99,10 +102,10 @@ TEST_F(MarksTest, EachTotalAndExportHasTheMarks) {
               AllOf(HasSubstr("assignment Vote,Vote: design,Vote: style,not marked yet\r\n"),
                     HasSubstr("ada,graded,60,100,85.4,85.4,"), EndsWith(",63.5,8,7.5,\r\n")));
   EXPECT_THAT(ForCanvas(), EndsWith(",63.5,100\r\n"));
-  EXPECT_THAT(Feedback(ada, ada.cells[0]),
+  EXPECT_THAT(Feedback(StudentView(ada, {.stages = {"2A", "2B"}})),
               HasSubstr("design: 8 of 10\n  -2: No figure.\nstyle: 7.5 of 10\n  Long"));
-  EXPECT_THAT(AutolabOutput(ada), HasSubstr(R"({"2A":63.5,"2B":100.0})"));
-  EXPECT_THAT(StudentHtml(ada),
+  EXPECT_THAT(AutolabOutput(StudentView(ada)), HasSubstr(R"({"2A":63.5,"2B":100.0})"));
+  EXPECT_THAT(StudentHtml(StudentView(ada)),
               HasSubstr("<b>85.4</b> = (63.5 \u00D7 40 for Vote + 100 \u00D7 60 for 2B) / 100"));
 }
 
@@ -117,7 +120,7 @@ TEST_F(MarksTest, ARosterWithColumnsOfStagesGetsOneForTheMarks) {
   Write("sheet.csv", "Identifier,Grade,Maximum Grade\nP 1,,20\n");
   Remarks remarks;
   ASSERT_TRUE(MoodleWorksheet(Class(), folder_ / "sheet.csv", LoneStage("2B"), &remarks).ok());
-  EXPECT_THAT(remarks, Contains(HasSubstr("only the tests of 2B")));
+  EXPECT_THAT(TextsOf(remarks), Contains(HasSubstr("only the tests of 2B")));
 }
 
 TEST_F(MarksTest, ANewPriceReachesEverybody) {
@@ -186,7 +189,7 @@ TEST_F(MarksTest, ANoteBesideTheCommentStaysWithTheStaff) {
           absl::StrCat("submission,part,points,comment", padding, "\nada,design,8,Fine.,", note));
     Write("adjustments.csv",
           absl::StrCat("submission,stage,points,comment", padding, "\nada,2A,-5,Untidy,", note));
-    EXPECT_THAT(StudentHtml(GradeOf("ada")),
+    EXPECT_THAT(StudentHtml(StudentView(GradeOf("ada"))),
                 AllOf(HasSubstr("Fine."), HasSubstr("Untidy"), Not(HasSubstr("cribbed"))));
     EXPECT_THAT(Class().remarks, Contains(HasSubstr("its column has no title")).Times(2));
   }
@@ -328,7 +331,7 @@ TEST_F(MarksTest, LateDaysCostTheSameShareOfAMark) {
   Deliver("ada", 100, 'a', '1', "2026-10-04 12:00");
   Sheet("ada,,design,10\nada,,style,5\n");
   EXPECT_EQ(Vote("ada"), "76");
-  EXPECT_THAT(StudentHtml(GradeOf("ada")),
+  EXPECT_THAT(StudentHtml(StudentView(GradeOf("ada"))),
               AllOf(HasSubstr("<td>2026-10-01 23:59</td><td>2026-10-04 12:00<"),
                     HasSubstr("3 days late, 1 free"),
                     HasSubstr("Free days: 0 of 1 left; 1 went to Vote.")));
@@ -361,7 +364,7 @@ TEST_F(MarksTest, ACommentNeedsNoCourse) {
   const std::string table = PlainCsv(Class());
   Sheet("ada,2A,,,,,<b>Well done</b>\n");
   EXPECT_EQ(PlainCsv(Class()), table);
-  EXPECT_THAT(StudentHtml(GradeOf("ada")),
+  EXPECT_THAT(StudentHtml(StudentView(GradeOf("ada"))),
               AllOf(HasSubstr("&lt;b&gt;Well done"), Not(HasSubstr("<b>Well"))));
 }
 

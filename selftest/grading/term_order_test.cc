@@ -7,6 +7,7 @@
 #include <map>
 #include <random>
 
+#include "grading/reports/review.h"
 #include "grading/submissions/downloads.h"
 #include "selftest/grading/term_fixture.h"
 

@@ -103,7 +103,7 @@ class PropertyTest : public TermFixture {
   void GradeDownload(const std::string& stage) {
     const auto found = FindSubmissions(folder_ / stage, {"raft/raft.cc"});
     ASSERT_TRUE(found.ok()) << found.status();
-    EXPECT_THAT(found->remarks, testing::Contains(testing::HasSubstr("notes.txt")));
+    EXPECT_THAT(TextsOf(found->remarks), testing::Contains(testing::HasSubstr("notes.txt")));
     EXPECT_EQ(CheckNames(found->submissions), absl::OkStatus());
     for (const SubmissionPath& one : found->submissions) {
       int points = 0;

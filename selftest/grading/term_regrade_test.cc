@@ -2,9 +2,12 @@
 //
 // Whatever was derived from a result is derived again when the tests change, or needs a look.
 
+#include "grading/reports/feedback.h"
 #include "grading/reports/gradebook_csv.h"
 #include "grading/reports/html_reports.h"
 #include "grading/reports/platforms.h"
+#include "grading/reports/review.h"
+#include "grading/reports/student_view.h"
 #include "grading/term/decisions_document.h"
 #include "selftest/grading/term_fixture.h"
 
@@ -164,22 +167,26 @@ TEST_F(RegradeTest, AStudentSeesTheRuleOfAHiddenTestAndNothingElse) {
   run.rule = {.id = "one-leader", .sentence = "A term has at most one leader."};
   run.message = "the secret scenario";
   const Grade ada = GradeOf("ada");
-  for (const std::string& text : {StudentHtml(ada), Feedback(ada, "2A"), GradescopeResults(ada, {}),
-                                  AutolabOutput(ada), PrairieLearnResults(ada)}) {
+  for (const std::string& text :
+       {StudentHtml(StudentView(ada)), Feedback(StudentView(ada, {.stages = {"2A"}})),
+        GradescopeResults(StudentView(ada), {}), AutolabOutput(StudentView(ada)),
+        PrairieLearnResults(StudentView(ada))}) {
     EXPECT_THAT(text, HasSubstr("A term has at most one leader."));
     EXPECT_THAT(text, Not(HasSubstr("secret scenario")));
     EXPECT_THAT(text, Not(HasSubstr("Raft2A.Y")));
   }
   catalog_.tests[1].hidden = false;
-  EXPECT_THAT(StudentHtml(GradeOf("ada")), HasSubstr("Raft2A.Y")) << "it is published now";
+  EXPECT_THAT(StudentHtml(StudentView(GradeOf("ada"))), HasSubstr("Raft2A.Y"))
+      << "it is published now";
   catalog_.tests.erase(catalog_.tests.begin() + 1);
-  EXPECT_THAT(StudentHtml(GradeOf("ada")), Not(HasSubstr("Raft2A.Y"))) << "it is dropped now";
+  EXPECT_THAT(StudentHtml(StudentView(GradeOf("ada"))), Not(HasSubstr("Raft2A.Y")))
+      << "it is dropped now";
 }
 
 TEST_F(RegradeTest, AReportNamesTheVersionThatGradedEachStage) {
   OnTime("ada", 100).framework = "0.9.0, commit a";
   HandIn("ada", "2B", 100).framework = "0.11.0, commit b";
-  EXPECT_THAT(StudentHtml(GradeOf("ada")),
+  EXPECT_THAT(StudentHtml(StudentView(GradeOf("ada"))),
               testing::ContainsRegex(
                   "Stage 2A.*Raftlab 0.9.0, commit a<.*Stage 2B.*Raftlab 0.11.0, commit b<"));
   EXPECT_THAT(ClassHtml(Class()), HasSubstr(">2A: graded by Raftlab 0.9.0, commit a<"));

@@ -2,6 +2,7 @@
 //
 // Weights, adjustments and late days turn stored results into points.
 
+#include "grading/reports/review.h"
 #include "selftest/grading/term_fixture.h"
 
 namespace grading {

@@ -10,6 +10,7 @@
 
 #include "absl/strings/str_join.h"
 #include "grading/reports/gradebook.h"
+#include "grading/reports/review.h"
 #include "selftest/grading/term_fixture.h"
 
 namespace grading {

@@ -238,7 +238,7 @@ absl::Status CheckZip(const std::string& zip, const std::string& copy, const Pat
   return absl::OkStatus();
 }
 
-absl::Status Pack(const Texts& texts, OutputFile* archive) {
+absl::Status Pack(const Texts& texts, const SubmitNote& note, OutputFile* archive) {
   ASSIGN_OR_RETURN(const auto folder, ScratchFolder::Make());
   absl::Status status;
   Paths files;
@@ -246,7 +246,7 @@ absl::Status Pack(const Texts& texts, OutputFile* archive) {
     status.Update(WriteNewFile(folder.path(), path, text));
     files.push_back(path);
   }
-  status.Update(WriteNewFile(folder.path(), kSubmitNote, WriteSubmitNote(CompilerRelease())));
+  status.Update(WriteNewFile(folder.path(), kSubmitNote, WriteSubmitNote(note)));
   const std::string zip = folder.path() + "/packed.units.zip";
   Paths arguments = {"cf", zip, "--format=zip", "--", kSubmitNote};
   arguments.insert(arguments.end(), files.begin(), files.end());
@@ -362,7 +362,9 @@ absl::Status Submit(const std::string& names, const std::string& out, bool runs_
   ASSIGN_OR_RETURN(const Course course, ReadCourse(site.root));
   RETURN_IF_ERROR(AddDocuments(DocumentsOf(course.markings, stages, StagesOf(labs)),
                                TopOfOwnFiles(site), &files));
-  RETURN_IF_ERROR(Pack(files, &archive));
+  SubmitNote note = {.compiler = CompilerRelease()};
+  for (const Stage& stage : stages) note.stages.push_back(stage.name);
+  RETURN_IF_ERROR(Pack(files, note, &archive));
   Print(absl::StrCat("They build. Submit ", out, runs_tests ? ".\n" : ". No test has run.\n"));
   for (const Stage& stage : stages) {
     if (!runs_tests || InterruptSignal() != 0) break;

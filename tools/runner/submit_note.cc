@@ -2,6 +2,8 @@
 
 #include "runner/submit_note.h"
 
+#include <algorithm>
+
 #include "absl/strings/ascii.h"
 #include "absl/strings/str_cat.h"
 #include "labgob/json.h"
@@ -11,12 +13,24 @@
 namespace grading {
 namespace {
 
-constexpr char kSubmitSchema[] = "raftlab-submit-1";
+constexpr char kSubmitSchema[] = "raftlab-submit-2";
+constexpr char kFirstSubmitSchema[] = "raftlab-submit-1";
 
-struct SubmitNote {
+struct FirstSubmitNote {
   std::string compiler;
 };
-BOOST_DESCRIBE_STRUCT(SubmitNote, (), (compiler))
+BOOST_DESCRIBE_STRUCT(FirstSubmitNote, (), (compiler))
+
+bool IsCompilerRelease(const std::string& text) {
+  constexpr size_t kLongest = 24;
+  const std::string name = text.substr(0, text.find_last_not_of("0123456789.") + 1);
+  return text.size() <= kLongest && (name == "g++ " || name == "clang++ ");
+}
+
+bool IsStageName(const std::string& text) {
+  constexpr size_t kLongest = 8;
+  return !text.empty() && text.size() <= kLongest && std::ranges::all_of(text, absl::ascii_isalnum);
+}
 
 }  // namespace
 
@@ -30,17 +44,19 @@ std::string CompilerRelease() {
   return version.ok() ? absl::StrCat(name, absl::StripAsciiWhitespace(*version)) : "";
 }
 
-std::string WriteSubmitNote(const std::string& compiler) {
-  return labgob::WriteDocument(kSubmitSchema, SubmitNote{compiler});
+std::string WriteSubmitNote(const SubmitNote& note) {
+  return labgob::WriteDocument(kSubmitSchema, note);
 }
 
-std::string CompilerInSubmitNote(std::string_view note) {
-  constexpr size_t kLongest = 24;
-  const auto read = labgob::ReadDocument<SubmitNote>(kSubmitSchema, note);
-  if (!read.ok() || read->compiler.size() > kLongest) return "";
-  const std::string& compiler = read->compiler;
-  const std::string name = compiler.substr(0, compiler.find_last_not_of("0123456789.") + 1);
-  return name == "g++ " || name == "clang++ " ? compiler : "";
+SubmitNote ParseSubmitNote(std::string_view text) {
+  constexpr size_t kMostStages = 64;
+  SubmitNote note = labgob::ReadDocument<SubmitNote>(kSubmitSchema, text).value_or(SubmitNote());
+  const auto first = labgob::ReadDocument<FirstSubmitNote>(kFirstSubmitSchema, text);
+  if (first.ok()) note.compiler = first->compiler;
+  if (!IsCompilerRelease(note.compiler)) note.compiler.clear();
+  if (note.stages.size() > kMostStages || !std::ranges::all_of(note.stages, IsStageName))
+    note.stages.clear();
+  return note;
 }
 
 }  // namespace grading

@@ -1,7 +1,8 @@
 // Part of Raftlab, under the MIT License (see LICENSE).
 //
-// `./lab submit` adds a note to its archive that names the student's compiler. If the files then fail to
-// compile at the grader, the note may explain why.
+// `./lab submit` adds a note to its archive that names the student's compiler and the stages. The first may
+// explain why the files fail to compile at the grader, and the second shows a download that is graded for
+// the wrong assignment.
 //
 // Internal: this header may change in any release.
 
@@ -10,6 +11,9 @@
 
 #include <string>
 #include <string_view>
+#include <vector>
+
+#include <boost/describe.hpp>
 
 namespace grading {
 
@@ -21,10 +25,16 @@ inline constexpr char kOtherCompiler[] = "other-compiler";
 // The name and version of this Raftlab's compiler, as in "g++ 15.3.0". Empty if it cannot be run.
 std::string CompilerRelease();
 
-std::string WriteSubmitNote(const std::string& compiler);
+struct SubmitNote {
+  std::string compiler;
+  std::vector<std::string> stages;  // that the files were packed for; empty in the first format
+};
+BOOST_DESCRIBE_STRUCT(SubmitNote, (), (compiler, stages))
 
-// Empty if the note is damaged. Students can edit it, so only a name with a version is accepted.
-std::string CompilerInSubmitNote(std::string_view note);
+std::string WriteSubmitNote(const SubmitNote& note);
+
+// Students can edit the note, so a field is empty unless it has the form that `./lab submit` writes.
+SubmitNote ParseSubmitNote(std::string_view text);
 
 }  // namespace grading
 

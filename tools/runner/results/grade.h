@@ -13,51 +13,13 @@
 #include <vector>
 
 #include "runner/results/assignment.h"
+#include "runner/results/finding.h"
 #include "runner/results/marked_work.h"
 #include "runner/results/marking.h"
 #include "runner/results/points.h"
 #include "runner/results/results.h"
 
 namespace grading {
-
-// The bytes of a text that are the name of a test.
-struct TestMention {
-  uint64_t offset = 0;
-  uint64_t length = 0;
-
-  bool operator==(const TestMention&) const = default;
-};
-BOOST_DESCRIBE_STRUCT(TestMention, (), (offset, length))
-
-// Something about the submission that a person should read.
-struct Finding {
-  enum class Severity {
-    kNote,     // harmless: a file that was left out
-    kWarning,  // somebody should look: a symbolic link, a forbidden word in the code
-    kError,    // the submission could not be graded, in part or at all: a missing file, no archive
-  };
-  Severity severity = Severity::kNote;
-  std::string kind;  // one word for programs: "missing-file", "symlink", "build", "attack"
-  std::string text;  // one sentence for people
-  std::vector<std::string> stages = {};  // that it concerns
-  // In the order of the text. Only a stored result has them, so that a dropped test's name can be removed.
-  std::vector<TestMention> mentions = {};
-
-  void AppendTestName(const std::string& test) {
-    mentions.push_back({text.size(), test.size()});
-    text += test;
-  }
-
-  bool operator==(const Finding&) const = default;
-};
-
-BOOST_DESCRIBE_STRUCT(Finding, (), (severity, kind, text, stages, mentions))
-
-// In the order of the enum.
-inline constexpr std::string_view kSeverityNames[] = {"note", "warning", "error"};
-constexpr std::string_view SeverityName(Finding::Severity severity) {
-  return kSeverityNames[static_cast<size_t>(severity)];
-}
 
 // A file that was taken from the submission.
 struct TakenFile {
@@ -121,13 +83,32 @@ struct Arrival {
   bool has_our_solution = false;  // the files have most of our code for this stage
   bool is_of_format_6 = false;    // and was not graded again since
   std::vector<TakenDocument> documents;
+  std::vector<std::string> packed_for;  // the stages that `./lab submit` has recorded
+  bool withdrawn = false;               // by `./lab grade --withdraw`
 
   bool operator==(const Arrival&) const = default;
 };
 BOOST_DESCRIBE_STRUCT(Arrival, (),
                       (assignment, stages, time, number, late, draft, chosen, extension, converted,
                        commit, ref, history, doubts, active, has_our_solution, is_of_format_6,
-                       documents))
+                       documents, packed_for, withdrawn))
+
+// The upload, the build and the runs of one stage, with the same fields as in a Grade.
+struct StageGrading {
+  std::string source;
+  std::vector<std::string> owners;
+  bool has_namesake = false;
+  std::string digest;
+  std::string compiler;
+  std::string raft;
+  std::vector<TakenFile> files;
+  BuildOutcome build;
+  Results results;  // without tests
+
+  bool operator==(const StageGrading&) const = default;
+};
+BOOST_DESCRIBE_STRUCT(StageGrading, (),
+                      (source, owners, has_namesake, digest, compiler, raft, files, build, results))
 
 // The submission of a stage, and all that its runs depend on. The stage is run again only if
 // `files`, `judge` or `plan` has changed.
@@ -148,12 +129,13 @@ struct Origin {
   std::string commit;
   double late_days = 0;
   double free_days = 0;  // those of the late days that cost nothing
+  StageGrading grading;
 
   bool operator==(const Origin&) const = default;
 };
 BOOST_DESCRIBE_STRUCT(Origin, (),
                       (stage, files, judge, plan, graded, handed_in, submission, assignment, late,
-                       arrivals, seeds, commit, late_days, free_days))
+                       arrivals, seeds, commit, late_days, free_days, grading))
 
 // The points of a stage, from this time on.
 struct Past {
@@ -316,20 +298,16 @@ struct ClassGrades {
   Countings countings;                  // the way that the folder has begun each stage with
   std::vector<Assignment> assignments;  // of the gradebook, in the order of the semester
   std::vector<Marking> markings;        // as the course states them
+  std::string course;                   // its name; empty without a course
 
   bool operator==(const ClassGrades&) const = default;
 };
 BOOST_DESCRIBE_STRUCT(ClassGrades, (),
                       (stages, strategy, seeds, seed_policy, seed_commitment, seed_proofs,
                        time_zone, all_stages, roster, grades, remarks, countings, assignments,
-                       markings))
+                       markings, course))
 
 }  // namespace grading
-
-template <>
-struct labgob::EnumNames<grading::Finding::Severity> {
-  static constexpr const auto& names = grading::kSeverityNames;
-};
 
 template <>
 struct labgob::EnumNames<grading::Standing> {

@@ -170,6 +170,11 @@ std::string EndInWords(int status) {
 absl::StatusOr<std::string> OutputOf(const std::vector<std::string>& command,
                                      absl::Duration timeout, bool is_interruptible) {
   ASSIGN_OR_RETURN(Child child, Child::Start(command));
+  return OutputOfChild(std::move(child), timeout, is_interruptible);
+}
+
+absl::StatusOr<std::string> OutputOfChild(Child child, absl::Duration timeout,
+                                          bool is_interruptible) {
   child.CloseInput();
   std::string output;
   sim::FairClock clock;

@@ -78,6 +78,8 @@ std::string EndInWords(int status);
 // processor. An error is half a sentence: "ended with exit code 1".
 absl::StatusOr<std::string> OutputOf(const std::vector<std::string>& command,
                                      absl::Duration timeout, bool is_interruptible = true);
+absl::StatusOr<std::string> OutputOfChild(Child child, absl::Duration timeout,
+                                          bool is_interruptible = true);
 
 // Does PATH contain this program?
 bool IsInPath(const std::string& program);

@@ -1,0 +1,27 @@
+// Part of Raftlab, under the MIT License (see LICENSE).
+//
+// The last lines that `./lab grade` prints.
+//
+// Internal: this header may change in any release.
+
+#ifndef RAFTLAB_GRADING_GRADE_OUTCOME_H_
+#define RAFTLAB_GRADING_GRADE_OUTCOME_H_
+
+#include <set>
+#include <string>
+#include <vector>
+
+#include "grading/submissions/submissions.h"
+#include "grading/term/term.h"
+
+namespace grading {
+
+// Prints the scores of the submissions, the notices and the summary, all only about the assignments of the
+// `graded` stages. No test has run for the `kept` submissions.
+void PrintOutcome(const std::vector<Stage>& graded, const Term& term,
+                  const std::vector<SubmissionPath>& submissions,
+                  const std::set<std::string>& kept);
+
+}  // namespace grading
+
+#endif  // RAFTLAB_GRADING_GRADE_OUTCOME_H_

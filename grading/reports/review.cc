@@ -1,0 +1,187 @@
+// Part of Raftlab, under the MIT License (see LICENSE).
+
+#include "grading/reports/review.h"
+
+#include <algorithm>
+#include <set>
+#include <utility>
+
+#include "absl/strings/str_cat.h"
+#include "absl/strings/str_join.h"
+#include "grading/reports/grade_view.h"
+#include "grading/reports/marks_view.h"
+#include "grading/tables/text.h"
+#include "sim/rules.h"
+
+namespace grading {
+namespace {
+
+constexpr size_t kLongestReason = 300;  // bytes
+
+// The compiler's first error as a sentence with a space before it, or "".
+std::string FirstErrorLine(const std::string& output) {
+  const size_t error = output.find("error: ");
+  if (error == output.npos) return "";
+  const size_t begin = output.rfind('\n', error) + 1;  // npos + 1 is 0
+  const size_t length = std::min(kLongestReason, output.find('\n', error) - begin);
+  return absl::StrCat(" ", output.substr(begin, length), ".");
+}
+
+constexpr char kSlow[] = "slow";  // no finding has this kind
+
+// One reason why a grade is not final.
+struct Look {
+  std::vector<std::string> stages;
+  std::string why;
+  std::string kind = {};  // of its finding
+};
+
+bool IsSettled(const Grade& grade, const std::string& stage) {
+  return std::ranges::count(grade.settled, stage) > 0;
+}
+
+const std::string& BuildOutputOf(const Grade& grade, const Look& look) {
+  const Origin* const origin = look.stages.empty() ? nullptr : OriginOf(grade, look.stages.front());
+  const bool has_output = origin != nullptr && !origin->grading.build.output.empty();
+  return has_output ? origin->grading.build.output : grade.build.output;
+}
+
+void AddLooksOfFindings(const Grade& grade, std::vector<Look>* looks) {
+  for (const Finding& finding : grade.findings) {
+    if (!AsksForALook(finding)) continue;
+    Look look = {finding.stages, finding.text.substr(0, kLongestReason), finding.kind};
+    std::erase_if(look.stages, [&](const std::string& stage) { return IsSettled(grade, stage); });
+    if (look.stages.empty() && !finding.stages.empty()) continue;
+    if (finding.kind == "build") look.why += FirstErrorLine(BuildOutputOf(grade, look));
+    looks->push_back(std::move(look));
+  }
+}
+
+void AddLooksOfRuns(const Grade& grade, const StageScore& stage, std::vector<Look>* looks) {
+  std::vector<std::string> open, faulty, slow;
+  const Run* unloaded = nullptr;
+  for (const TestScore& test : stage.tests) {
+    const TestResult* result = ResultOf(grade, test.test);
+    if (!test.graded) open.push_back(test.test);
+    if (result == nullptr) continue;
+    const Run* const loss = result->FirstLoss();
+    if (loss != nullptr && loss->rule.id == sim::run_rules::kLoads.id) unloaded = loss;
+    if (HasLostByTheClock(*result)) slow.push_back(test.test);
+    if (test.graded && result->Count(Verdict::kFrameworkFault) > 0) faulty.push_back(test.test);
+  }
+  const auto add = [&](const std::string& why) { looks->push_back({{stage.stage.name}, why}); };
+  if (unloaded != nullptr) {
+    add("A server could not be loaded: " + unloaded->message.substr(0, kLongestReason));
+  }
+  if (!slow.empty()) {
+    looks->push_back({{stage.stage.name},
+                      "The real-time limit was exceeded in " + SomeOf(slow, 3) + ".",
+                      kSlow});
+  }
+  if (!open.empty())
+    add("The points of " + SomeOf(open, 3) + " are undecided, because the runs were inconclusive.");
+  if (!faulty.empty()) add("The framework failed in " + SomeOf(faulty, 3) + ".");
+}
+
+std::vector<Look> LooksOf(const Grade& grade) {
+  std::vector<Look> looks;
+  AddLooksOfFindings(grade, &looks);
+  if (grade.results.fault.empty()) {
+    for (const StageScore& stage : grade.sheet.stages) {
+      if (!IsSettled(grade, stage.stage.name)) AddLooksOfRuns(grade, stage, &looks);
+    }
+  } else if (looks.empty()) {
+    looks.push_back({.why = "The framework gave up: " + grade.results.fault});
+    for (const StageScore& stage : grade.sheet.stages) {
+      if (stage.possible == 0) looks.back().stages.push_back(stage.stage.name);
+    }
+  }
+  return looks;
+}
+
+// What a grader can do about the cause, unless the reason itself says so.
+std::string CureOf(const Grade& grade, const Look& look) {
+  if (look.kind == kLateWithoutTime) {
+    return absl::StrCat("Add the row \"handed in ", absl::StrJoin(look.stages, "+"), ",",
+                        grade.identifier, ",YYYY-MM-DD HH:MM\" to deadlines.csv.");
+  }
+  if (look.kind == kOtherAssignment || look.kind == kTwoAssignments)
+    return "If you graded a download with the wrong --stages, repeat that command with --withdraw.";
+  if (look.kind == kOtherBranch) return "Use --branch to grade another branch.";
+  if (look.kind == kSlow) return "Check whether the solution is slow or stuck, or grade again.";
+  return "";
+}
+
+}  // namespace
+
+bool AsksForALook(const Finding& finding) {
+  static const auto* const kinds =
+      new std::set<std::string>{kAmbiguous,       kUncommitted,   kSkeleton,
+                                kLateWithoutTime, kOtherTests,    kUnclearStudent,
+                                kDoubtfulDate,    kOtherBranch,   kUngradedCommit,
+                                kDraft,           kOldDecision,   kImplausible,
+                                kOurSolution,     kUnbuiltCommit, kOlderTests,
+                                kUnequalTests,    kUnclearRow,    kAssertionsUnchecked,
+                                kOtherAssignment, kTwoAssignments};
+  return finding.severity == Finding::Severity::kError || kinds->contains(finding.kind);
+}
+
+bool HasLostByTheClock(const TestResult& test) {
+  return test.lost > 0 || std::ranges::any_of(test.runs, [](const Run& run) {
+           const Run& end = run.behind.empty() ? run : run.behind.back();
+           return end.rule.id == sim::run_rules::kRealTime.id;
+         });
+}
+
+std::vector<std::string> ReasonsToLook(const Grade& grade) {
+  std::vector<std::string> reasons;
+  for (const auto& [stages, why, kind] : LooksOf(grade)) {
+    const bool names_its_stage = stages.size() == 1 && why.starts_with(stages.front() + " ");
+    const bool needs_stages = !stages.empty() && !names_its_stage;
+    reasons.push_back(needs_stages ? absl::StrCat(absl::StrJoin(stages, ", "), ": ", why) : why);
+  }
+  return reasons;
+}
+
+bool NeedsALook(const Grade& grade) { return !LooksOf(grade).empty(); }
+
+std::vector<std::string> StagesToLookAt(const Grade& grade) {
+  std::set<std::string> stages;
+  for (const Look& look : LooksOf(grade)) stages.insert(look.stages.begin(), look.stages.end());
+  return {stages.begin(), stages.end()};
+}
+
+std::string ReviewText(const Grade& grade) {
+  std::vector<std::string> sentences = ReasonsToLook(grade);
+  std::set<std::string> acceptable, without_time;
+  for (const Look& look : LooksOf(grade)) {
+    const std::string cure = CureOf(grade, look);
+    if (!cure.empty() && std::ranges::count(sentences, cure) == 0) sentences.push_back(cure);
+    (look.kind == kLateWithoutTime ? without_time : acceptable)
+        .insert(look.stages.begin(), look.stages.end());
+  }
+  // An "ok" for late work without a time would waive its penalty.
+  for (const std::string& stage : without_time) acceptable.erase(stage);
+  if (!acceptable.empty() && grade.results.fault.empty()) {
+    sentences.push_back(absl::StrCat("To accept the score, add the row \"", grade.identifier, ",",
+                                     absl::StrJoin(acceptable, "+"), ",ok\" to adjustments.csv."));
+  }
+  return absl::StrJoin(sentences, " ");
+}
+
+std::string StatusOf(const Grade& grade) {
+  const std::string outcome = OutcomeOf(grade);
+  if (outcome == "graded" && !UnmarkedParts(grade).empty()) return "not marked yet";
+  const bool is_unbuilt = outcome == "build failed" || outcome == "nothing to grade";
+  return is_unbuilt && NeedsALook(grade) ? "needs review" : outcome;
+}
+
+std::string OutcomeOf(const Grade& grade) {
+  if (!HasHandedIn(grade)) return "nothing handed in";
+  if (!grade.results.fault.empty()) return "framework fault";
+  if (grade.results.interrupted_by != 0) return "interrupted";
+  if (!grade.build.ok) return grade.files.empty() ? "nothing to grade" : "build failed";
+  return NeedsALook(grade) ? "needs review" : "graded";
+}
+
+}  // namespace grading

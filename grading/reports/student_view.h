@@ -1,0 +1,47 @@
+// Part of Raftlab, under the MIT License (see LICENSE).
+//
+// A grade as its student may see it. The report, the mail and the feedback of each platform take this
+// type and no Grade, so none of them decides for itself what is private.
+//
+// Internal: this header may change in any release.
+
+#ifndef RAFTLAB_GRADING_REPORTS_STUDENT_VIEW_H_
+#define RAFTLAB_GRADING_REPORTS_STUDENT_VIEW_H_
+
+#include <string>
+#include <vector>
+
+#include "runner/results/grade.h"
+
+namespace grading {
+
+struct ViewOptions {
+  std::vector<std::string> stages;  // only these; empty for the whole semester
+  bool secret_seeds = false;        // other students may still submit
+};
+
+class StudentView {
+ public:
+  explicit StudentView(const Grade& whole, const ViewOptions& options = {});
+
+  // It has only the public findings, so a private doubt does not show in its status either. All hidden
+  // tests of a stage are one line, whose title has the rules that were violated in them. A missing stage
+  // is in the sheet, with 0 points and no tests.
+  const Grade& grade() const { return grade_; }
+
+  // If false, the grade's totals and its balance of free days are not those of the semester.
+  bool is_whole_semester() const { return options_.stages.empty(); }
+
+  bool has_secret_seeds() const { return options_.secret_seeds; }
+
+  // Seeds also occur within reports and commands, so they are removed from the finished text.
+  std::string WithoutSecretSeeds(const std::string& text) const;
+
+ private:
+  ViewOptions options_;
+  Grade grade_;
+};
+
+}  // namespace grading
+
+#endif  // RAFTLAB_GRADING_REPORTS_STUDENT_VIEW_H_

@@ -1,0 +1,51 @@
+#!/usr/bin/env bash
+# Part of Raftlab, under the MIT License (see LICENSE).
+#
+#   withdraw_test.sh TOOL
+#
+# This week's download, graded with last week's --stages, needs review and can be withdrawn without any loss.
+set -uo pipefail
+cd "$(dirname "$0")/../.." || exit 1
+tool=$1
+. selftest/checks.sh
+grades=$work/grades
+
+grade() { exits "$1" "$tool" grade "${@:2}" --seeds 1..1 --out "$grades"; }
+# row LOGIN: prints the scores of 1A and 1B.
+row() {
+  jq -r --arg login "$1" '.grades[] | select(.student.sis_login_id == $login) | [.cells[].points] | join(" ")' \
+    "$grades/grades.json"
+}
+needs_review() { grep -c ',needs a look,' "$grades/grades.csv"; }
+stored_files() { (cd "$grades/received" && find . -mindepth 2 -type f | sort); }
+
+mkdir -p "$grades" "$work/first" "$work/second" "$work/upload"
+printf 'student,login,id\n"Quill, Ada",ada,4001\n"Pike, Gus",gus,4007\n' >"$grades/roster.csv"
+echo '#error unfinished' >"$work/first/quillada_4001_100_server.cc"
+cp -r kvserver "$work/upload"
+echo '{"schema": "raftlab-submit-2", "compiler": "", "stages": ["1B"]}' >"$work/upload/raftlab-submit.json"
+for name in quillada_4001_200 pikegus_4007_201; do tar -C "$work/upload" -czf "$work/second/${name}_handin.tgz" .; done
+printf 'submission,stage,points\nada,1A,+5\n' >"$grades/adjustments.csv"
+
+grade 0 "$work/first" --stages 1A
+grade 2 "$work/second" --stages 1A --withdraw
+says 'nothing is withdrawn'
+grade 0 "$work/second" --stages 1A
+matches 'pikegus_4007 needs review: 1A: The upload was packed for 1B.* --withdraw'
+grade 0 "$work/second" --stages 1B
+grep -q 'needs review' "$work/said" && fail 'the grading of 1B speaks of 1A'
+is 'the grades that need review' "$(needs_review)" 2
+
+before=$(stored_files)
+grade 0 "$work/second" --stages 1A --withdraw
+says 'pikegus_4007 1A: from 100 to no grade'
+is "Gus's scores" "$(row gus)" '0 100'
+is "Ada's scores" "$(row ada)" '5 100'
+is 'the stored files' "$(stored_files)" "$before"
+grade 0 "$grades/received" --stages 1A
+is "Gus's scores after a regrading" "$(row gus)" '0 100'
+
+grade 0 "$work/second" --stages 1A
+is "Gus's restored scores" "$(row gus)" '100 100'
+
+finish
