@@ -108,8 +108,8 @@ class LearnerTest(InstalledCase):
         self.assertIn("given/sim/sim.h", self.run_in(self.folder, "sh", "-c", "grep -RIlsF --exclude-dir=.folder SleepFor . | cat"))
 
     def test_a_crash_in_the_code_of_another_step_names_its_function(self):
-        self.solve(self.folder, "1A")
         self.lab("next")
+        self.solve(self.folder, "1B")
         server = self.folder / "kvserver/server.cc"
         server.write_text(re.sub(r"(Server::Put\(.*\{)", r"\1 std::string().at(1);", server.read_text()))
         screen = self.run_in_terminal(self.folder, "./lab", "test", code=1)

@@ -40,6 +40,7 @@ TRIALS = {
     "report": Trial("", "istake"),  # in the checkout, another check may have left one
     "watch": Trial("1A --seeds 1", "Waiting for your next save", runs_on=True),
     "status": Trial("", "1B  Lost messages"),
+    "solution": Trial("1A 1", "Server::Get("),
     "replay": Trial("Kv1A.PutAndGet --seed 1", "Kv1A.PutAndGet"),
     "play": Trial("stale-read", "Open this page in your browser", stage="3A", runs_on=True),
     "explain": Trial("Kv1A.PutAndGet --seed 1", "passes"),
@@ -71,7 +72,9 @@ def is_slow(command, kind):
 
 
 def belongs(command, kind):
-    """A handout has no commands for folders, and only a folder can grow."""
+    """A handout has no solutions and no commands for folders, and only a folder can grow."""
+    if command.name == "solution":
+        return kind is not Kind.HANDOUT
     if command.audience == LEARNER:
         return kind in FOLDERS or (command.name == "start" and kind is not Kind.HANDOUT)
     return command.audience == STUDENT

@@ -44,6 +44,7 @@ says 'safety: Raft2B.Rejoin, seed 2'
 # An untouched step shows its task, unless its check crashes. The report stays available.
 echo '[{"title": "the log", "text": ["- Write", "Start()."], "passes": ["Step2B.Appends"], "introduces": ["Raft::Start"]}]' \
   >"$work/table" && cp "$steps/2B.json" "$work/old_table" && cp "$work/table" "$steps/2B.json"
+sed -i '/"2A"/s/\[\]/["raft.cc"]/' "$root/raft/lab.json"
 echo '{"raft/raft.cc": "int Raft::Start() { return {}; }"}' >"$root/handout/.skeletons.json"
 echo 'int Raft::Start() { return {}; }  // soon' >"$root/raft/raft.cc"
 FAKE_RULES='*:*:liveness'
@@ -54,6 +55,7 @@ expect 0 'liveness: Step2B.Appends' report
 FAKE_RULES='*:*:crash' expect 1 'crash: Step2B.Appends' test 2B
 echo 'int Raft::Start() { return 1; }' >"$root/raft/raft.cc"
 expect 1 'liveness: Step2B.Appends' test 2B
+cp "$testdata/lab.json" "$root/raft/"
 cp "$work/old_table" "$steps/2B.json"
 
 # Ctrl-C during the steps keeps the last report.

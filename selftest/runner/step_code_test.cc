@@ -27,7 +27,7 @@ TEST(StepCode, CommentsLayoutAndLaterStagesAreNoBeginning) {
                         "\xEF\xBB\xBFToy::Toy(int id)\r\n: me_(me)\r\n{ Serve(\"Vote\"); }\r\n"
                         "Reply Toy :: Vote(const Args&) { /* soon */ return {}; }\r\n"
                         "void Other() { if (Toy::Vote(args)) { Work(); } Toy::Vote(args); }"},
-                       {"toy/extra.cc", "namespace toy {}  // Mine.\n"}};
+                       {"toy/extra.cc", "\xEF\xBB\xBFnamespace toy {}  // Mine.\n"}};
   for (const char* const code : {"Toy::Toy", "Toy::Vote", "toy/extra.cc"})
     EXPECT_TRUE(IsUntouchedIn(code, files)) << code;
 }

@@ -24,6 +24,10 @@ struct FunctionBody {
   std::set<std::string> statements;
 };
 
+std::string_view WithoutByteOrderMark(std::string_view text) {
+  return text.starts_with("\xEF\xBB\xBF") ? text.substr(3) : text;
+}
+
 bool NamesFile(const std::string& code) { return absl::StrContains(code, '/'); }
 
 // Returns the tokens after the parameters, if `tokens` begin with this name and a parameter list.
@@ -62,7 +66,7 @@ std::optional<FunctionBody> BodyIn(TokenSpan tokens) {
 }
 
 std::vector<FunctionBody> BodiesOf(std::string_view function, std::string_view text) {
-  const std::vector<NumberedToken> tokens = NumberedTokensOf(text);
+  const std::vector<NumberedToken> tokens = NumberedTokensOf(WithoutByteOrderMark(text));
   std::vector<FunctionBody> bodies;
   for (size_t at = 0; at < tokens.size(); ++at) {
     const std::optional<TokenSpan> rest = AfterSignature(function, TokenSpan(tokens).subspan(at));
@@ -88,7 +92,8 @@ std::optional<std::set<std::string>> StatementsOf(const std::string& function, c
 bool IsSkeletons(const std::string& code, const Texts& files, const Texts& skeleton) {
   if (NamesFile(code)) {
     if (!files.contains(code)) return false;
-    if (skeleton.contains(code)) return IsPartOf(files.at(code), skeleton.at(code));
+    if (skeleton.contains(code))
+      return IsPartOf(WithoutByteOrderMark(files.at(code)), skeleton.at(code));
     // A tree keeps only the skeleton's sources. A header that a step introduces declares nothing at first.
     return code.ends_with(".h") &&
            std::ranges::count(NumberedTokensOf(files.at(code)), ";", &NumberedToken::text) == 0;

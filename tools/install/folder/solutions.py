@@ -35,7 +35,7 @@ def show(call: Call) -> None:
     if folder and course_in(folder):
         raise Problem(IN_A_COURSE)
     labs = our_labs() if workspace.is_folder else load_labs(ROOT)
-    stage, number = _choice(" ".join(call.line.words).upper(), folder, labs)
+    stage, number = _choice(f"{call.line.value('STAGE')} {call.line.value('STEP')}".strip().upper(), folder, labs)
     lab = lab_of(stage, labs)
     steps = steps_of(lab, stage)
     if number is None:
