@@ -8,6 +8,7 @@
 #include <gtest/gtest.h>
 
 #include "absl/strings/str_split.h"
+#include "runner/document_pictures.h"
 
 namespace grading {
 namespace {
@@ -38,6 +39,19 @@ TEST(MarkdownTest, RawHtmlIsText) {
     EXPECT_THAT(html, HasSubstr(part));
   }
   EXPECT_THAT(html, Not(HasSubstr("<script")));
+}
+
+TEST(MarkdownTest, AFootnoteIsText) {
+  EXPECT_THAT(Formatted("Locks.[^1]\n\n[^1]: mutex"), HasSubstr("[^1]: mutex"));
+}
+
+TEST(MarkdownTest, ThePicturesOfADocumentThatWouldExplodeAreStillFound) {
+  const std::string text =
+      "[a]: /" + Repeated("x", 20'000) + "\n\n" + Repeated("[a] ", 20'000) + "\n![](a.png)";
+  const std::vector<PictureReference> found = FindPictureReferences(text, 5);
+  ASSERT_EQ(found.size(), 1);
+  EXPECT_EQ(found[0].target, "a.png");
+  EXPECT_EQ(found[0].line, 4);
 }
 
 TEST(MarkdownTest, ADocumentThatWouldExplodeIsPlainText) {

@@ -4,11 +4,11 @@
 
 #include <algorithm>
 #include <cmark-gfm.h>
-#include <memory>
 
 #include "absl/strings/ascii.h"
 #include "absl/strings/match.h"
 #include "absl/strings/str_split.h"
+#include "runner/limited_markdown.h"
 
 namespace grading {
 namespace {
@@ -86,22 +86,48 @@ std::vector<PictureReference> ReferencesOf(cmark_node* node) {
   return references;
 }
 
+// Returns false once there are `most` references.
+bool AddReference(const PictureReference& it, size_t most, MarkdownPieces* found) {
+  const bool is_new = std::ranges::count(*found, it.target, &MarkdownPiece::text) == 0;
+  if (is_new && !it.target.empty() && it.target.find('\0') == it.target.npos)
+    found->push_back({it.line, it.target});
+  return found->size() < most;
+}
+
+MarkdownPieces ReferencesInMarkdown(const std::string& text, size_t most, cmark_mem* memory) {
+  cmark_parser* const parser = cmark_parser_new_with_mem(CMARK_OPT_SOURCEPOS, memory);
+  cmark_parser_feed(parser, text.data(), text.size());
+  cmark_iter* const walk = cmark_iter_new(cmark_parser_finish(parser));
+  MarkdownPieces found;
+  while (cmark_iter_next(walk) != CMARK_EVENT_DONE) {
+    for (const PictureReference& it : ReferencesOf(cmark_iter_get_node(walk))) {
+      if (!AddReference(it, most, &found)) return found;
+    }
+  }
+  return found;
+}
+
+MarkdownPieces ReferencesInPlainText(const std::string& text, size_t most) {
+  MarkdownPieces found;
+  int line = 0;
+  for (const absl::string_view part : absl::StrSplit(text, '\n')) {
+    ++line;
+    for (const std::string& target : TargetsIn(std::string(part))) {
+      if (!AddReference({target, line}, most, &found)) return found;
+    }
+  }
+  return found;
+}
+
 }  // namespace
 
 std::vector<PictureReference> FindPictureReferences(std::string text, size_t most) {
   std::erase(text, '\0');  // makes the ASCII characters of UTF-16 readable
-  const std::unique_ptr<cmark_node, decltype(&cmark_node_free)> root(
-      cmark_parse_document(text.data(), text.size(), CMARK_OPT_SOURCEPOS), cmark_node_free);
-  const std::unique_ptr<cmark_iter, decltype(&cmark_iter_free)> walk(cmark_iter_new(root.get()),
-                                                                     cmark_iter_free);
+  const std::optional<MarkdownPieces> parsed = WithinMarkdownLimits(
+      [&](cmark_mem* memory) { return ReferencesInMarkdown(text, most, memory); });
   std::vector<PictureReference> references;
-  while (cmark_iter_next(walk.get()) != CMARK_EVENT_DONE) {
-    for (const PictureReference& it : ReferencesOf(cmark_iter_get_node(walk.get()))) {
-      const bool is_new = std::ranges::count(references, it.target, &PictureReference::target) == 0;
-      if (is_new && !it.target.empty()) references.push_back(it);
-      if (references.size() == most) return references;
-    }
-  }
+  for (const auto& [line, target] : parsed ? *parsed : ReferencesInPlainText(text, most))
+    references.push_back({target, line});
   return references;
 }
 
