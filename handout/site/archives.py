@@ -8,9 +8,9 @@ import re
 import tarfile
 import zipfile
 import zlib
+from io import BytesIO
 from pathlib import Path
 
-from handout.commit import files_in
 from handout.course.model import Course
 from handout.files import Files, read_text, text_of
 from handout.labs import stages_of
@@ -18,7 +18,10 @@ from handout.leaks import is_copy_of_solution, names_of_hidden_tests, secret_lin
 from handout.problem import Problem, say
 from handout.update import RECEIPT, STAGING
 
-_FOR_STAFF = re.compile(r"^solution-\w+/|(^|/)(known_bugs|variants)/|_hidden_test\.")
+_FOR_STAFF = re.compile(r"(^|/)(solution-\w\w|known_bugs|variants)/|_hidden_test\.")
+_ARCHIVE_MARKS = (b"\x1f\x8b", b"PK\x03\x04", b"\xfd7zXZ", b"BZh")  # the first bytes of gzip, zip, xz and bzip2
+_DEEPEST_ARCHIVE = 2
+_DAMAGE = (tarfile.TarError, zipfile.BadZipFile, EOFError, zlib.error, OSError)
 
 
 def released_archives(course: Course) -> Files:
@@ -37,21 +40,36 @@ def released_archives(course: Course) -> Files:
 
 def _contents_of(path: Path) -> Files:
     try:
-        if _is_tar(path):
-            return files_in(path)
-        if zipfile.is_zipfile(path):
-            with zipfile.ZipFile(path) as archive:
-                return {name: text_of(archive.read(name)) for name in archive.namelist()}
-    except (tarfile.TarError, zipfile.BadZipFile, EOFError, zlib.error, OSError) as error:
+        files = _unpacked(path.read_bytes(), _DEEPEST_ARCHIVE)
+    except _DAMAGE as error:
         raise Problem(f"{path} is damaged or incomplete; write it again with `./lab release`.") from error
-    say(f"WARNING: {path} is not an archive, so students cannot unpack it.")
-    return {path.name: read_text(path)}
+    if files is None:
+        say(f"WARNING: {path} is not an archive, so students cannot unpack it.")
+    return files or {path.name: read_text(path)}
 
 
-def _is_tar(path: Path) -> bool:
+def _unpacked(data: bytes, depth: int) -> Files | None:
+    """Also returns the files of inner archives, each below the archive's name. None if `data` is no archive."""
+    if _is_tar(data):
+        with tarfile.open(fileobj=BytesIO(data)) as tar:
+            readers = {entry.name.removeprefix("./"): tar.extractfile(entry) for entry in tar if entry.isfile()}
+            contents = {name: reader.read() for name, reader in readers.items() if reader}
+    elif zipfile.is_zipfile(BytesIO(data)):
+        with zipfile.ZipFile(BytesIO(data)) as archive:
+            contents = {name: archive.read(name) for name in archive.namelist()}
+    else:
+        return None
+    files = {name: text_of(content) for name, content in contents.items()}
+    for name, content in contents.items():
+        if depth > 0 and content.startswith(_ARCHIVE_MARKS):
+            files |= {f"{name}/{inner}": text for inner, text in (_unpacked(content, depth - 1) or {}).items()}
+    return files
+
+
+def _is_tar(data: bytes) -> bool:
     try:
-        return tarfile.is_tarfile(path)
-    except (EOFError, zlib.error):  # it only begins like a compressed file
+        return tarfile.is_tarfile(BytesIO(data))
+    except _DAMAGE:  # it only begins like a compressed file
         return False
 
 

@@ -180,6 +180,9 @@ class StartPage(Case):
                  "names a hidden test": {"notes.md": "Raft2A.SecretBallot"},
                  "page of 2B": {"handout/pages/2B.md": ""}, "it is the update of 2A": {".update/2A.json": "{}"},
                  "it is the handout of 1B": {"handout/received.json": '{"stage": "1B"}'}}
+        write_files(self.work / "inner", {"vote.cc": solution})
+        inner = read_text(Path(shutil.make_archive(str(self.work / "inner"), "zip", self.work / "inner")))
+        wrong["such as extra.zip/vote.cc"] = {"extra.zip": inner}
         write_files(self.work / "course", COURSE)
         for number, (why, files) in enumerate(wrong.items()):
             write_files(self.work / f"packed{number}", files)
