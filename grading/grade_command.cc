@@ -202,6 +202,7 @@ absl::StatusOr<Term> Finish(const Prepared& prepared, const Site& site, bool is_
   ASSIGN_OR_RETURN(term.copies, FindReferenceCopies(term.grades, store, out));
   // This comes before the writes, after which no command could find the changes again.
   Print(ChangesText(term, FirstScores::kOmitted));
+  PostponeOtherNotices(StagesAtHand(prepared.plan.catalog.stages, term.grades), &term);
   RETURN_IF_ERROR(WriteTerm(&term, store, out, {}, skeletons));
   RETURN_IF_ERROR(KeepSkeletons(skeletons, course, out));
   RETURN_IF_ERROR(WriteRequestedFiles(prepared.options, term.grades));
@@ -382,7 +383,8 @@ absl::StatusOr<int> WithdrawAndReport(const Prepared& prepared,
   const std::string& out = prepared.options.out;
   if (!prepared.store.results.empty()) RETURN_IF_ERROR(PrepareFolder(prepared, site));
   ASSIGN_OR_RETURN(const auto withdrawn, Withdraw(prepared.plan, submissions, out, site, sandbox));
-  RETURN_IF_ERROR(Finish(prepared, site, /*is_unfinished=*/false).status());
+  ASSIGN_OR_RETURN(const Term term, Finish(prepared, site, /*is_unfinished=*/false));
+  PrintOutcome(prepared.plan.catalog.stages, term, {}, {});
   Print(absl::StrCat(
       "Withdrew ", Plural(std::ssize(withdrawn), "submission"),
       ". Nothing was deleted: to restore them, repeat this command without --withdraw.\n"));

@@ -97,7 +97,8 @@ std::string LinesOf(const Term& term, const ClassGrades& grades,
   return text;
 }
 
-// The graded stages, with the other stages of their assignments.
+}  // namespace
+
 std::vector<std::string> StagesAtHand(const std::vector<Stage>& graded, const ClassGrades& grades) {
   const auto is_graded = [&](const std::string& stage) {
     return std::ranges::count(graded, stage, &Stage::name) > 0;
@@ -109,8 +110,6 @@ std::vector<std::string> StagesAtHand(const std::vector<Stage>& graded, const Cl
   }
   return stages;
 }
-
-}  // namespace
 
 void PrintOutcome(const std::vector<Stage>& graded, const Term& term,
                   const std::vector<SubmissionPath>& submissions,

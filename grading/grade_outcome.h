@@ -16,6 +16,9 @@
 
 namespace grading {
 
+// The graded stages, with the other stages of their assignments.
+std::vector<std::string> StagesAtHand(const std::vector<Stage>& graded, const ClassGrades& grades);
+
 // Prints the scores of the submissions, the notices and the summary, all only about the assignments of the
 // `graded` stages. No test has run for the `kept` submissions.
 void PrintOutcome(const std::vector<Stage>& graded, const Term& term,

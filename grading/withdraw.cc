@@ -3,6 +3,7 @@
 #include "grading/withdraw.h"
 
 #include <algorithm>
+#include <set>
 
 #include "absl/strings/str_cat.h"
 #include "absl/strings/str_join.h"
@@ -24,12 +25,28 @@ bool HasFilesOf(const Submission& taken, const StoredResult& result) {
   return has_all(taken) || has_all(taken.AsWritten());
 }
 
-// `wanted` is the receipt that a grading would leave today.
-bool IsSameUpload(const Receipt& stored, const Receipt& wanted, bool has_same_files) {
-  if (stored.stages != wanted.stages || stored.ref != wanted.ref) return false;
-  if (!wanted.ref.empty()) return true;  // one grading of a repository may store several commits
-  const bool has_same_time = !wanted.time || stored.time == wanted.time;
-  return has_same_files && has_same_time && stored.number == wanted.number;
+bool IsOfSameCommand(const Receipt& stored, const Receipt& wanted) {
+  return stored.stages == wanted.stages && stored.ref == wanted.ref;
+}
+
+// One grading of a repository may store several commits. Those that an earlier grading has seen stay.
+std::set<std::string> CommitsSeenEarlier(const std::vector<StoredResult>& results,
+                                         const Receipt& wanted) {
+  std::set<std::string> commits;
+  for (const StoredResult& result : results) {
+    for (const Receipt& it : result.receipts) {
+      if (it.is_withdrawn || it.commit == wanted.commit || !IsOfSameCommand(it, wanted)) continue;
+      for (const Commit& commit : it.history) commits.insert(commit.id);
+    }
+  }
+  return commits;
+}
+
+// `wanted` is the receipt that a grading would leave today. Moodle's times come with its worksheet, which
+// the command may lack.
+bool IsSameUpload(const Receipt& stored, const Receipt& wanted, bool has_owners) {
+  const bool has_same_time = stored.time == wanted.time || (has_owners && !wanted.time);
+  return has_same_time && stored.number == wanted.number;
 }
 
 // Returns false if no stored receipt is of this upload.
@@ -41,12 +58,17 @@ absl::StatusOr<bool> WithdrawSubmission(const GradingPlan& plan, const Submissio
   ASSIGN_OR_RETURN(const auto scratch, ScratchFolder::Make());
   ASSIGN_OR_RETURN(const Submission taken, TakeForPlan(plan, from, site, sandbox, scratch.path()));
   const Receipt wanted = ReceiptOf(from, taken.git, plan.catalog.stages);
+  const std::set<std::string> kept_commits = CommitsSeenEarlier(results, wanted);
   bool has_found = false;
   for (StoredResult& result : results) {
     bool is_affected = false;
     for (Receipt& receipt : result.receipts) {
-      if (!IsSameUpload(receipt, wanted, HasFilesOf(taken, result))) continue;
-      receipt.is_withdrawn = is_affected = true;
+      const bool is_of_download =
+          wanted.ref.empty()
+              ? HasFilesOf(taken, result) && IsSameUpload(receipt, wanted, !result.owners.empty())
+              : !kept_commits.contains(receipt.commit);
+      if (is_of_download && IsOfSameCommand(receipt, wanted))
+        receipt.is_withdrawn = is_affected = true;
     }
     if (is_affected) RETURN_IF_ERROR(WriteResult(out_dir, result, ""));
     has_found |= is_affected;

@@ -149,6 +149,7 @@ void Anonymizer::Hide(ClassGrades* grades) const {
   Sort(grades->grades, {}, &Grade::submission);
   grades->roster = {.students = std::vector<Student>(grades->roster.students.size())};
   grades->remarks.clear();
+  grades->unprinted_remarks.clear();
 }
 
 }  // namespace grading

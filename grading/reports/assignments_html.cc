@@ -65,12 +65,13 @@ std::string HandedInHtml(const Grade& grade, const std::string& stage) {
   return late.empty() ? time : time + Element("small", "class=\"part\"", late);
 }
 
-std::string DocumentHtml(const HandedDocument& document, const Listings& listings) {
+std::string DocumentHtml(const HandedDocument& document, bool is_marked, const Listings& listings) {
   if (document.is_missing())
     return Element("span", "class=\"fail\"", document.file.name + " is missing");
   if (document.counts) return listings.LinkTo(document);
   const std::string when = document.time == 0 ? "" : ", dated " + TimeText(document.time);
-  return absl::StrCat(listings.LinkTo(document), " from a submission that does not count", when);
+  return absl::StrCat(listings.LinkTo(document), " from another submission, which ",
+                      is_marked ? "does not count" : "does not count so far", when);
 }
 
 std::string AnchorOfMarks(const Grade& grade, const MarkedWork& work) {
@@ -104,7 +105,8 @@ AssignmentRow RowOfCell(const Grade& grade, const AssignmentCell& cell, const Li
   if (!source.empty()) row.to_read.push_back(absl::StrCat("<a href=\"", source, "\">source</a>"));
   if (const MarkedWork* const work = WorkOf(grade, cell.assignment)) {
     for (const HandedDocument& document : work->documents)
-      row.to_read.push_back(DocumentHtml(document, listings));
+      row.to_read.push_back(
+          DocumentHtml(document, cell.standing != Standing::kNotMarked, listings));
     if (!work->comments.empty()) {
       row.to_read.push_back(Element("a",
                                     absl::StrCat("href=\"#", AnchorOfMarks(grade, *work), "\""),

@@ -128,7 +128,7 @@ void UpgradeClass(int format, Document& grades) {
   }
   if (format < 8) AddNewFields<ClassGrades>({"assignments"}, grades);
   if (format < 9) AddNewFields<ClassGrades>({"markings"}, grades);
-  if (format < 11) AddNewFields<ClassGrades>({"course"}, grades);
+  if (format < 11) AddNewFields<ClassGrades>({"course", "unprinted_remarks"}, grades);
   for (Document* grade : ListAt(grades, "grades")) UpgradeGrade(format, *grade);
   for (Document* counting : ListAt(grades, "countings")) UpgradeWay(format, *counting);
 }

@@ -16,6 +16,7 @@
 #include "grading/reports/html_reports.h"
 #include "grading/reports/lost_points.h"
 #include "grading/reports/marks_view.h"
+#include "grading/reports/subject.h"
 #include "grading/tables/patterns.h"
 #include "runner/system/plain_text.h"
 #include "runner/system/status_macros.h"
@@ -108,6 +109,17 @@ std::string AttachedPage(const StudentView& view, GradedSource source) {
   return StudentHtml(view, source);
 }
 
+// The row that gives 0 for a missing stage, or for its whole assignment if all of that is missing.
+std::string RowForZero(const Grade& grade, const std::string& stage) {
+  std::string subject = stage;
+  for (const AssignmentCell& cell : grade.cells) {
+    const std::vector<std::string> stages = StagesOfCell(cell);
+    if (cell.standing == Standing::kMissing && std::ranges::count(stages, stage) > 0)
+      subject = "total of " + absl::StrJoin(stages, "+");
+  }
+  return absl::StrCat("\"", grade.identifier, ",", subject, ",set 0\"");
+}
+
 // Names the assignments that the message has a result for.
 std::string SubjectOfMessage(const Grade& grade) {
   const auto has_result = [&](const CellPart& it) {
@@ -160,8 +172,8 @@ absl::StatusOr<std::string> Mailbox(const ClassGrades& grades, const MailOptions
     const StudentView view(whole, options.view);
     const Grade& grade = view.grade();
     if (!HasReport(grade)) {
-      if (!StagesThatAre(Standing::kMissing, grade).empty())
-        without_work.push_back(grade.submission);
+      const std::vector<std::string> missing = StagesThatAre(Standing::kMissing, grade);
+      if (!missing.empty()) without_work.push_back(RowForZero(whole, missing.front()));
       continue;
     }
     const std::string address = AddressOf(grade, options.domain);
@@ -192,9 +204,10 @@ absl::StatusOr<std::string> Mailbox(const ClassGrades& grades, const MailOptions
                                     absl::StrJoin(without_address, ", "), ". ", cure));
   }
   if (!without_work.empty()) {
-    remarks->push_back(absl::StrCat(
-        "These students submitted nothing and get no message: ", absl::StrJoin(without_work, ", "),
-        ". To tell them, give each a row with \"set 0\" in adjustments.csv."));
+    remarks->push_back(
+        absl::StrCat("Students who submitted nothing get no message. To tell them, add these rows "
+                     "to adjustments.csv: ",
+                     absl::StrJoin(without_work, ", "), "."));
   }
   return mailbox;
 }

@@ -100,11 +100,7 @@ std::vector<Look> LooksOf(const Grade& grade) {
 }
 
 // What a grader can do about the cause, unless the reason itself says so.
-std::string CureOf(const Grade& grade, const Look& look) {
-  if (look.kind == kLateWithoutTime) {
-    return absl::StrCat("Add the row \"handed in ", absl::StrJoin(look.stages, "+"), ",",
-                        grade.identifier, ",YYYY-MM-DD HH:MM\" to deadlines.csv.");
-  }
+std::string CureOf(const Look& look) {
   if (look.kind == kOtherAssignment || look.kind == kTwoAssignments)
     return "If you graded a download with the wrong --stages, repeat that command with --withdraw.";
   if (look.kind == kOtherBranch) return "Use --branch to grade another branch.";
@@ -155,10 +151,19 @@ std::string ReviewText(const Grade& grade) {
   std::vector<std::string> sentences = ReasonsToLook(grade);
   std::set<std::string> acceptable, without_time;
   for (const Look& look : LooksOf(grade)) {
-    const std::string cure = CureOf(grade, look);
+    const std::string cure = CureOf(look);
     if (!cure.empty() && std::ranges::count(sentences, cure) == 0) sentences.push_back(cure);
     (look.kind == kLateWithoutTime ? without_time : acceptable)
         .insert(look.stages.begin(), look.stages.end());
+  }
+  for (const AssignmentCell& cell : grade.cells) {
+    std::vector<std::string> stages;
+    for (const CellPart& part : cell.parts) {
+      if (without_time.contains(part.stage)) stages.push_back(part.stage);
+    }
+    if (stages.empty()) continue;
+    sentences.push_back(absl::StrCat("Add the row \"handed in ", absl::StrJoin(stages, "+"), ",",
+                                     grade.identifier, ",YYYY-MM-DD HH:MM\" to deadlines.csv."));
   }
   // An "ok" for late work without a time would waive its penalty.
   for (const std::string& stage : without_time) acceptable.erase(stage);

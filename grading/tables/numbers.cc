@@ -6,7 +6,6 @@
 
 #include "absl/strings/numbers.h"
 #include "absl/strings/str_replace.h"
-#include "grading/reports/review.h"
 #include "grading/tables/patterns.h"
 #include "grading/tables/text.h"
 

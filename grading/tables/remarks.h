@@ -18,7 +18,7 @@ namespace grading {
 struct Remark {
   enum class Printing {
     kUntilFixed,
-    kOnce,   // it may be intended, so it is printed only until the class page has it
+    kOnce,   // it may be intended, so only the first command that stores it prints it
     kNever,  // nobody has to act on it
   };
 

@@ -169,6 +169,16 @@ const StoredResult* MeantByNewRow(const std::vector<Attempt>& attempts) {
   return std::ranges::max_element(attempts, {}, likelihood)->result;
 }
 
+// Canvas says that this upload is on time, and the same code came again late, with a new document. A row
+// then dates only the late one.
+bool PrecedesLateDocument(const Attempt& punctual, const std::vector<Attempt>& attempts) {
+  if (!punctual.receipt.number || punctual.receipt.time || punctual.receipt.late) return false;
+  return std::ranges::any_of(attempts, [&](const Attempt& it) {
+    return it.result == punctual.result && it.receipt.late &&
+           HasNewDocument(it.receipt, punctual.receipt);
+  });
+}
+
 // The rows that know their files come first, so that a new row takes a time that is still missing.
 void UseWrittenTimes(const LateTerms& terms, std::vector<Attempt>* attempts) {
   for (const bool is_new : {false, true}) {
@@ -180,7 +190,8 @@ void UseWrittenTimes(const LateTerms& terms, std::vector<Attempt>* attempts) {
             is_new ? it.result->digest == meant->digest : rule->IsAbout(it.result);
         // Of two rows about the same files, the lower one holds. All rules are in one list.
         const bool has_lower_row = it.written != nullptr && it.written > rule;
-        if (!it.is_graded || !is_meant || has_lower_row) continue;
+        if (!it.is_graded || !is_meant || has_lower_row || PrecedesLateDocument(it, *attempts))
+          continue;
         it.time = rule->time;
         it.written = rule;
       }

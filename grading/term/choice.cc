@@ -234,6 +234,7 @@ std::vector<Choice> RankVersions(const std::vector<StoredResult>& results, const
     if (is_for_document) {
       const Rated late = AtItsOwnTime(*chosen, due, terms);
       for_documents.push_back(ForItsDocument(ChoiceOf(late, hopes.front(), due), choice));
+      if (late.time == chosen->time) choices.pop_back();  // it would only repeat that choice
     }
   }
   // The ungraded commits take their places among the graded ones.

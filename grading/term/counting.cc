@@ -236,6 +236,7 @@ std::map<std::string, UnixTime> EndsOf(const LateTerms& terms) {
 
 StudentGrade CountStudent(StudentFacts facts, ClassCount* count) {
   const std::vector<const Rule*> all_rules = facts.rules;
+  for (StoredResult& result : facts.results) DropUndatedReceipts(&result);
   const std::vector<PlatformUpload> submitted = UploadsIn(facts.results, count->assignments);
   StudentGrade grade = {.excuses = TakeExcuses(&facts, count)};
   for (StoredResult& result : facts.results) CountTests(&result, count);

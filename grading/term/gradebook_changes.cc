@@ -103,8 +103,8 @@ std::string ReasonOfStage(const Grade& before, const Grade& now, const std::stri
   const auto heirs = term.students_of.find(origin == nullptr ? "" : origin->submission);
   if (heirs == term.students_of.end()) return "its submission or its row is gone";
   const std::string& heir = term.grades.grades[heirs->second[0]].submission;
-  return heir == now.submission ? "that stage is not graded now"
-                                : "its submission counts for " + heir;
+  if (heir != now.submission) return "its submission counts for " + heir;
+  return absl::StrCat(stage, " is ", StandingName(CellFor(now, LoneStage(stage)).standing), " now");
 }
 
 // Empty if the two reports do not show the reason.

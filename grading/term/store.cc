@@ -135,6 +135,8 @@ void LeaveOutWithdrawn(Store* store) {
   for (StoredResult& result : store->results) {
     if (std::erase_if(result.receipts, [](const Receipt& it) { return it.is_withdrawn; }) > 0)
       submissions[result.stage()].insert(result.submission);
+    if (result.receipts.empty())
+      store->withdrawn.emplace(result.submission, result.stage(), result.digest);
   }
   std::erase_if(store->results, [](const StoredResult& it) { return it.receipts.empty(); });
   for (const auto& [stage, names] : submissions) {

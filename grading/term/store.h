@@ -22,6 +22,7 @@
 #include <optional>
 #include <set>
 #include <string>
+#include <tuple>
 #include <vector>
 
 #include "absl/status/status.h"
@@ -43,6 +44,8 @@ struct Store {
   // The targets of the teams' links. It is empty where a copy of the folder has resolved the link.
   std::map<std::string, std::string> team_links;
   Decisions decisions;
+  // The submission, stage and digest of each result whose receipts are all withdrawn.
+  std::set<std::tuple<std::string, std::string, std::string>> withdrawn;
   Remarks remarks;                       // about all downloads
   std::vector<std::string> unconverted;  // students whose results are still in submissions/
   // Empty if only a recount can tell; see KeptOrder() in term.h.

@@ -99,16 +99,18 @@ void KeepReceipts(const StoredResult& stored, StoredResult* result) {
       KeepFacts(known, &*same);
     }
   }
-  // A time belongs to the receipts that lacked it: Moodle's worksheet may come after its download.
-  if (std::ranges::any_of(all, [](const Receipt& it) { return it.time && !it.is_withdrawn; })) {
-    std::erase_if(all, [](const Receipt& it) {
-      const bool is_own_upload = it.number || (it.rank && it.late);
-      return !it.time && !is_own_upload;
-    });
-  }
   Sort(all, {}, IdentityOf);
   if (HasAddress(stored) && !HasAddress(*result)) result->owners = stored.owners;
   result->has_namesake |= stored.has_namesake;
+}
+
+void DropUndatedReceipts(StoredResult* result) {
+  std::vector<Receipt>& all = result->receipts;
+  if (std::ranges::none_of(all, [](const Receipt& it) { return it.time.has_value(); })) return;
+  std::erase_if(all, [](const Receipt& it) {
+    const bool is_own_upload = it.number || (it.rank && it.late);
+    return !it.time && !is_own_upload;
+  });
 }
 
 std::vector<const StoredResult*> CurrentResults(const std::vector<StoredResult>& all) {

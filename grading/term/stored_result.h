@@ -116,6 +116,10 @@ Receipt ReceiptOf(const SubmissionPath& from, const Arrival& git,
 // Adds the receipts and the senders of `stored`, an earlier result of the same files, to `result`.
 void KeepReceipts(const StoredResult& stored, StoredResult* result);
 
+// A time belongs to the receipts that lacked it, because Moodle's worksheet may come after its download. Only a
+// count drops them, since the receipt with the time may be withdrawn later.
+void DropUndatedReceipts(StoredResult* result);
+
 // The results that still count, by stage and name. A team at Gradescope can change its members, and
 // so the name of its submission. Then only the result that was graded last stays.
 std::vector<const StoredResult*> CurrentResults(const std::vector<StoredResult>& all);

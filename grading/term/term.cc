@@ -223,11 +223,23 @@ absl::Status WriteStudents(const Term& term, const Store& store, const std::stri
   return MakeNewLinks(store.team_links, term.team_links, out_dir);
 }
 
+// A score that a withdrawn upload has earned stays in the history, with its cause.
+void ExplainWithdrawals(const Store& store, std::vector<NamedPerson>* named) {
+  for (NamedPerson& person : *named) {
+    for (Past& past : person.history) {
+      if (store.withdrawn.contains({past.submission, past.stage, past.files}))
+        past.why = "graded by mistake, and withdrawn";
+    }
+  }
+}
+
 Term CountInOrder(FreeDaysOrder kept, const Catalog& catalog, const TermTables& tables,
                   const Store& store, absl::Time now) {
   Term term = {.grades = store.settings};
   ClassGrades& reports = term.grades;
   term.earlier_remarks = {reports.remarks.begin(), reports.remarks.end()};
+  for (const std::string& it : std::exchange(reports.unprinted_remarks, {}))
+    term.earlier_remarks.erase(it);
   Remarks remarks = store.remarks;
   const auto add_remarks = [&](const auto& more) {
     remarks.insert(remarks.end(), more.begin(), more.end());
@@ -251,6 +263,7 @@ Term CountInOrder(FreeDaysOrder kept, const Catalog& catalog, const TermTables& 
   reports.roster = WithKnownTeams(tables, store.settings.roster, &remarks);
   const People people(reports.roster.students, tables.other_rows, submissions, assignments.all());
   std::vector<NamedPerson> named = NamePeople(people, store.students);
+  ExplainWithdrawals(store, &named);
   std::vector<Rule> rows = count.ledger.WithTheirFiles(tables.rules);
   const auto rules = RulesOfPeople(people, named, &rows, &remarks);
   const auto marks = MarksOfPeople(tables.marks, people, named, &count);
@@ -367,6 +380,13 @@ std::vector<std::string> NoticesOf(const Term& term, const std::vector<std::stri
     return it.printing == Remark::Printing::kOnce && term.earlier_remarks.contains(it.text);
   });
   return TextsOf(printed);
+}
+
+void PostponeOtherNotices(const std::vector<std::string>& stages, Term* term) {
+  const std::vector<std::string> printed = NoticesOf(*term, stages);
+  for (const std::string& text : NoticesOf(*term, {})) {
+    if (std::ranges::count(printed, text) == 0) term->grades.unprinted_remarks.push_back(text);
+  }
 }
 
 std::vector<std::string> ChangeLines(const Term& term, FirstScores first_scores) {

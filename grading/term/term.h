@@ -56,7 +56,7 @@ struct Term {
   std::set<NeededCommit> commits;
   std::map<std::string, std::vector<GradebookChange>> changes;  // by the student's name
   Remarks remarks;                                              // `grades` has their texts
-  std::set<std::string> earlier_remarks;  // those on the class page that was last written
+  std::set<std::string> earlier_remarks;  // that an earlier command has printed
   TeamLinks team_links;
   // By student, the versions that need marks because they can still count.
   std::map<std::string, std::vector<WorkVersion>> rivals;
@@ -68,6 +68,9 @@ void AddRemarks(const Remarks& more, Term* term);
 
 // The remarks that a command about these stages prints, each once. Empty `stages` stand for all.
 std::vector<std::string> NoticesOf(const Term& term, const std::vector<std::string>& stages);
+
+// Before a command about these stages writes the grades: the notices about others stay to be printed.
+void PostponeOtherNotices(const std::vector<std::string>& stages, Term* term);
 
 // `grade` lists the new scores anyway, so its changes omit them.
 enum class FirstScores { kListed, kOmitted };

@@ -24,7 +24,8 @@ class GradesTest(CourseCase):
         self.assertIn("no stage 2B", self.tool("grade", "class", "--stages", "2B", "--out", "grades",
                                                "--course", self.folder, code=2))
         self.assertFalse((self.work / "grades").exists())
-        self.assertIn('come from the course "Systems"', self.grade("--course", self.folder))
+        self.grade("--course", self.folder)
+        self.assertIn("<h1>Grades: Systems</h1>", (self.work / "grades/grades.html").read_text())
         report = self.work / "grades/submissions/ada/report.html"
         self.assertNotIn(first, report.read_text())
 
@@ -38,7 +39,8 @@ class GradesTest(CourseCase):
         self.settle(STAGES, top=f'dropped = ["{first}", "{names[-1]}"]', points=f"{second} = 1000000")
         said = self.grade()
         self.assertIn("(as before)", said)
-        self.assertIn(f"{names[-1]} is dropped in the course", said)
+        self.assertNotIn("is dropped", said)  # nobody has to act on it
+        self.assertIn(f"{names[-1]} is dropped in the course", (self.work / "grades/grades.html").read_text())
         self.assertRegex(self.tool("export", "prairielearn", "grades"), r'"max_points": 99\.9')
 
         # A test that comes back has no results yet.

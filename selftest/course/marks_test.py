@@ -105,8 +105,9 @@ class MarkingTest(CourseCase):
             "Student,ID,SIS Login ID,Server (7),submission\nPoints Possible,,,50,\n"
             "Ada,1,ada,,quillada_1\nBo,2,bo,,quillada_1\nCy,3,cy,,\n")
         self.grade({})
-        page = next(self.work.glob("grades/submissions/quillada_1*/report.html")).read_text()
-        self.assertRegex(page, r"(?s)Next student: Cy.*No figure shows it.*<h1>Design</h1>\s*<!-- raw HTML omitted")
+        page = next(self.work.glob("grades/submissions/quillada_1*/grader.html")).read_text()
+        self.assertRegex(page, r"(?s)Next student: Cy.*No figure shows it.*<h1>Design</h1>\s*<pre><code>&lt;")
+        self.assertNotIn("No figure", next(self.work.glob("grades/submissions/quillada_1*/report.html")).read_text())
         self.assertNotIn("No figure", self.tool("export", "html", "grades", "--submission", "bo"))
         self.tool("export", "marks", "grades", "--graders", "anna,ben")
         row = self.fill("Server-anna.csv", deductions="no-figure", line="DESIGN.md:2", comment="<b>Why?</b>")

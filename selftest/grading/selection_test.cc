@@ -116,7 +116,8 @@ TEST_F(SelectionTest, ArchivesInArchives) {
       "echo x > bad.zip; cmake -E tar cf out.7z --format=7zip mid.tgz bad.zip");
   const Submission taken = Take("out.7z");
   EXPECT_THAT(contents_, ElementsAre("source", "header"));
-  EXPECT_THAT(Lines(taken), ElementsAre(HasSubstr("\"bad.zip\" was not taken")))
+  EXPECT_THAT(Lines(taken), Contains(HasSubstr("\"bad.zip\" was not taken")));
+  EXPECT_THAT(Lines(taken), testing::Each(testing::Not(HasSubstr("were taken from"))))
       << "no other files were at hand, so the archive needs no note";
 }
 

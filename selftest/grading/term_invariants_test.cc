@@ -245,6 +245,26 @@ TEST_F(InvariantsTest, ALateDocumentWithTheSameCodeCountsIfItsMarksAreWorthTheDa
   }
 }
 
+TEST_F(InvariantsTest, TheTimeOfALateDocumentAtCanvasLeavesThePunctualCodeOnTime) {
+  Begin(0);
+  Submit({2, {{"1A", 100}, {"1B", 100}}, std::nullopt, 1, 3});
+  for (StoredResult& result : store_.results) {
+    if (result.submission != "team2") continue;
+    result.receipts[0].number = 1;
+    Receipt late = result.receipts[0];
+    late.number = 2;
+    late.late = true;
+    late.documents[0].sha256 = Digest(4);
+    result.receipts.push_back(late);
+  }
+  EXPECT_THAT(ReviewText(GradeOf("team2")), testing::HasSubstr("\"handed in 1A+1B,team2,"));
+  Write("deadlines.csv", "what,submission,value\nhanded in 1A+1B,team2,2026-10-02 10:00\n");
+  Mark(Class(), 20);
+  EXPECT_NEAR(Cell(0), 90, 1e-9);
+  EXPECT_FALSE(NeedsALook(GradeOf("team2")));
+  EXPECT_EQ(Count().rivals.at("team2").size(), 1);
+}
+
 // Free days may move to another assignment, so these semesters have none.
 TEST_F(InvariantsTest, RaisingAScoreNeverLowersACell) {
   for (unsigned seed = 1; seed <= 30 && !HasFailure(); ++seed) {

@@ -36,6 +36,16 @@ TEST_F(NoticesTest, WhatMayBeIntendedIsPrintedOnceAndStaysOnTheClassPage) {
   EXPECT_EQ(second.grades.remarks, first.grades.remarks);
 }
 
+TEST_F(NoticesTest, ACommandAboutAnotherAssignmentUsesUpNoNotice) {
+  HandIn("ada", "2A", 100);
+  Write("adjustments.csv", "submission,stage,points\n,2A,-50\n");
+  Term term = Count();
+  PostponeOtherNotices({"2B"}, &term);
+  store_.settings.remarks = term.grades.remarks;
+  store_.settings.unprinted_remarks = term.grades.unprinted_remarks;
+  EXPECT_THAT(NoticesOf(Count(), {"2A"}), ElementsAre(HasSubstr("applies to everybody")));
+}
+
 TEST_F(NoticesTest, AFirstScoreIsNoChangeUnlessTheWorkWasMissing) {
   HandIn("ada", "2A", 100);
   HandIn("bob", "2A", 100);

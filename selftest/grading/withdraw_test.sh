@@ -48,4 +48,27 @@ is "Gus's scores after a regrading" "$(row gus)" '0 100'
 grade 0 "$work/second" --stages 1A
 is "Gus's restored scores" "$(row gus)" '100 100'
 
+# An earlier grading of the same folder or repository stays. These need no compiler.
+grades=$work/other-grades
+mkdir -p "$grades" "$work/class/"{plain,repository}
+printf 'what,submission,value\n1A,,2026-10-01\n' >"$grades/deadlines.csv"
+commit() {
+  echo "int $1;" >"$work/class/repository/server.cc"
+  git -C "$work/class/repository" add -A
+  GIT_COMMITTER_DATE="$2" git -C "$work/class/repository" -c user.name=a -c user.email=a@example.edu commit -qm "$1" --date "$2"
+}
+origins() { jq -c '[.grades[].origins[] | [.commit, .handed_in]]' "$grades/grades.json"; }
+echo 'int plain;' >"$work/class/plain/server.cc"
+git init -q "$work/class/repository"
+commit first '2026-09-20 12:00 +0000'
+grade 0 "$work/class" --stages 1A
+before=$(origins)
+commit second '2026-09-21 12:00 +0000'
+for option in '' --withdraw; do
+  grade 0 "$work/class/repository" --stages 1A $option
+  grade 0 "$work/class/plain" --stages 1A --collected '2026-10-04 23:00' $option
+  [[ -n $option || $(origins) != "$before" ]] || fail 'the mistaken commands have changed nothing'
+done
+is 'the versions that count' "$(origins)" "$before"
+
 finish

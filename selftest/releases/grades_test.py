@@ -101,8 +101,8 @@ class GradesTest(SampleCase):
         folder = self.unpack("grades-8")
         before = files_of(folder)
         self.assertNotIn("Changed grades", self.expect(0, STAFF_TOOL, "export", "all", folder))
-        # Moodle's feedback is text for people, so it does not use the stored value.
-        before["moodle.csv"] = before["moodle.csv"].replace(b"Status: needs a look", b"Status: needs review")
+        # Students read Moodle's feedback, and the doubts behind this status are the staff's.
+        before["moodle.csv"] = before["moodle.csv"].replace(b"Status: needs a look\n", b"")
         for table in ("grades.csv", "canvas.csv", "moodle.csv", "received/decisions.json"):
             self.assertEqual((folder / table).read_bytes(), before[table], table)
 

@@ -299,13 +299,15 @@ struct ClassGrades {
   std::vector<Assignment> assignments;  // of the gradebook, in the order of the semester
   std::vector<Marking> markings;        // as the course states them
   std::string course;                   // its name; empty without a course
+  std::vector<std::string>
+      unprinted_remarks;  // those of `remarks` that wait for a command about their stages
 
   bool operator==(const ClassGrades&) const = default;
 };
 BOOST_DESCRIBE_STRUCT(ClassGrades, (),
                       (stages, strategy, seeds, seed_policy, seed_commitment, seed_proofs,
                        time_zone, all_stages, roster, grades, remarks, countings, assignments,
-                       markings, course))
+                       markings, course, unprinted_remarks))
 
 }  // namespace grading
 
