@@ -37,8 +37,10 @@ case $1 in
 esac
 END
 stub apt-get <<'END'
+echo "Reading package lists..."
 [[ " $* " == *" install "* ]] || exit 0
 echo "$*" >>"$WORK/apt"
+[[ -z ${APT_ERROR-} ]] || { echo "Waiting for cache lock: held by process 7"; echo "E: $APT_ERROR"; exit 100; }
 for package in "$@"; do grep "^$package " "$WORK/available" >>"$WORK/installed"; done
 exit 0
 END
@@ -66,6 +68,7 @@ END
 # A build waits after its first step while its folder has a pipe "go".
 stub ninja <<'END'
 [[ " $* " != *" -n "* ]] || exit 0
+[[ " $* " != *" -t "* ]] || { for ((i = 0; i < ${SOURCES-0}; ++i)); do echo "c++ -c $i.cc"; done; exit 0; }
 echo "${*:5}" >>"$WORK/built"
 echo "${*:3:2}" >"$WORK/jobs"
 echo "[1/2] Building a.o"
@@ -118,6 +121,21 @@ lab build
 says 'still missing or too old: libboost-fiber-dev>=1.81'
 [[ ! -e $root/build/.installed-build ]] || fail "the stamp says that all is well"
 
+# A first command runs apt once, for its own packages only, and keeps apt's output in a log.
+system "$all" "libboost-fiber-dev=1.99 libdw-dev=0.188 node-prismjs=1.29 gdb=13"
+CMAKE_BUILD_PARALLEL_LEVEL=2 SOURCES=45 lab test 2A
+expect 0 $? 'installing packages for ./lab test: libboost-fiber-dev libdw-dev' 'the first build takes roughly 3 min'
+is "the runs of apt" "$(sed 's/.*recommends //' "$work/apt")" 'libdw-dev libboost-fiber-dev'
+! grep -q 'Reading package' "$work/said" || fail "apt's output is on the screen"
+grep -q 'Reading package' "$root/build/apt.log" || fail "apt's output is not in its log"
+SOURCES=45 lab test 2A
+! grep -q 'first build\|packages' "$work/said" || fail "the second command repeats the set-up"
+
+system "$all" "libboost-fiber-dev=1.99 libdw-dev=0.188 node-prismjs=1.29"
+APT_ERROR='You have held broken packages.' lab grade --reference
+expect 3 $? 'Waiting for cache lock' "(You have held broken packages); its output is in $root/build/apt.log"
+is "the runs of apt" "$(sed 's/.*recommends //' "$work/apt")" libboost-fiber-dev
+
 system "$all" "$all libboost-fiber-dev=1.83.0.2 libboost-fiber1.83-dev=1.83.0 libboost-fiber1.88-dev=1.88.0"
 lab build
 expect 0 $?
@@ -159,7 +177,7 @@ as_student() {
 stub sudo <<<'echo "[sudo] password:" >&2; exit 1'
 system "$all libboost-fiber-dev=1.99 gdb=13 cmark-gfm=0.29 node-prismjs=1.29" "libdw-dev=0.188"
 as_student replay Raft2B.Backup --state
-expect 0 $? 'continuing without them' 'the tool runs: replay'
+expect 0 $? 'continuing without libdw-dev' 'the tool runs: replay'
 head -n 1 "$work/said" | grep -q 'asking for sudo.*: libdw-dev. LAB_NO_INSTALL=1' || fail "sudo came before the names"
 as_student replay Raft2B.Backup --state
 expect 0 $? 'the tool runs: replay'
@@ -198,6 +216,8 @@ done
 [[ ! -e $work/apt ]] || fail "a command that installs nothing has installed Python"
 lab status
 grep -qs 'install .*recommends python3$' "$work/apt" || fail "Python was not installed"
+system "" "$all libboost-fiber-dev=1.99" && lab grade --reference
+[[ $(<"$work/apt") == *cmake*python3* && $(wc -l <"$work/apt") == 1 ]] || fail "Python did not come along with the compiler"
 cp "$launcher" "$root/lab" && mv "$work/python3" "$bin/"
 
 # The user's own conda environment stays out of a build with the packages of apt.

@@ -24,6 +24,7 @@ _DIAGNOSTIC = re.compile(r"(\S.*?: )??(fatal error|error|warning|note):(?= )")
 _COLOURS = {"fatal error": 31, "error": 31, "warning": 35, "note": 36}  # red, magenta and cyan, as in g++
 # By the sections of cmake/machine_faults.ini.
 _TROUBLES = {"killed": "has too little memory", "memory": "has too little memory", "disk": "has too little disk space"}
+_SECONDS_PER_COMPILATION = 8  # the framework's average, from docs/measurements.md
 
 # Gets the finished build folder while it is still locked, and returns the folder that the command uses (snapshot.py).
 Pin = Callable[[Path], Path]
@@ -52,6 +53,8 @@ def build_targets(root: Path, preset: str, targets: Sequence[str], is_handout: b
             touch_changed_files(root, folder)
         if not (folder / "build.ninja").exists():
             _configure(root, preset, folder)
+            if not installation:
+                _announce_first_build(folder, targets)
         record_origin(folder, installation)
         _run_ninja(folder, targets, lock, own_files)
         return pin(folder)
@@ -73,6 +76,13 @@ def _configure(root: Path, preset: str, folder: Path) -> None:
     if done.returncode != 0:
         sys.stderr.write(done.stdout.decode(errors="replace"))
         raise BuildFailed(f"cmake could not configure the build (preset {preset}); see its message above. {SEE_DOCTOR}")
+
+
+def _announce_first_build(folder: Path, targets: Sequence[str]) -> None:
+    commands = subprocess.run(["ninja", "-C", str(folder), "-t", "commands", *targets], capture_output=True, check=False)
+    minutes = round(commands.stdout.count(b" -c ") * _SECONDS_PER_COMPILATION / compiler_jobs() / 60)
+    if minutes > 0:
+        say(f"the first build takes roughly {minutes} min. It happens once: later builds compile only what is new or changed.")
 
 
 def _run_ninja(folder: Path, targets: Sequence[str], lock: Lock, own_files: Sequence[Path]) -> None:
