@@ -29,7 +29,21 @@ conda_packages() {
 conda_prefix() {
   local folder=${XDG_CACHE_HOME:-${HOME-}/.cache}/raftlab
   ((EUID != 0)) || folder=/var/lib/raftlab
-  echo "$(realpath -m -- "${LAB_CONDA_DIR:-$folder}")/conda-$(conda_packages | sha256sum | cut -c 1-8)"
+  echo "$(realpath -m -- "${LAB_CONDA_DIR:-$(conda_usable_folder "$folder")}")/conda-$(conda_packages | sha256sum | cut -c 1-8)"
+}
+
+# conda_usable_folder FOLDER: prints this folder if its path works for the compiler in every locale, and otherwise one that does.
+conda_usable_folder() {
+  local LC_ALL=C
+  if [[ $(realpath -m -- "$1") != *[^[:alnum:]/._+@-]* ]]; then echo "$1"; else conda_spare_folder; fi
+}
+
+# conda_spare_folder: anyone can take a name in /var/tmp, so a folder there counts only if this user has made it.
+conda_spare_folder() {
+  local folder=/var/tmp/raftlab-$EUID
+  ((EUID != 0)) || { echo /var/lib/raftlab && return; }
+  until mkdir -m 755 "$folder" 2>/dev/null || [[ ! -L $folder && (-O $folder || ! -e $folder) ]]; do folder+=+; done
+  echo "$folder"
 }
 
 # conda_free_megabytes FOLDER and conda_used_megabytes FOLDER print nothing if they cannot tell.
@@ -79,8 +93,9 @@ conda_explain() {
 
 # conda_check_folder FOLDER: creates the folder for environments, or says why it is unfit.
 conda_check_folder() {
-  if [[ $1 == *[^[:alnum:]/._+@-]* ]]; then
-    say "conda-forge's compiler does not work in $1: set LAB_CONDA_DIR to a path without spaces and special signs."
+  local LC_ALL=C
+  if [[ ${1//[^[:ascii:]]/} == *[^[:alnum:]/._+@-]* ]]; then
+    say "conda-forge's compiler needs a path without spaces and special signs, unlike $1; unset LAB_CONDA_DIR, and Raftlab chooses one."
     return 1
   fi
   (umask 022 && mkdir -p "$1" 2>/dev/null) && [[ -w $1 ]] && return 0
@@ -89,7 +104,7 @@ conda_check_folder() {
 }
 
 # conda_create PREFIX SIZE PACKAGE...: makes the environment, unless another command has just made it. Replaces an
-# unfinished one. SIZE is a phrase for the user.
+# unfinished one. SIZE is a phrase for the user. A caller may set conda_home, which then gets the tool's own files.
 conda_create() (
   local prefix=$1 size=$2 tool
   shift 2
@@ -108,10 +123,13 @@ conda_create() (
     export CONDA_PKGS_DIRS=${CONDA_PKGS_DIRS:-${prefix%/*}/packages} XDG_CACHE_HOME=${prefix%/*}/cache
     export MAMBA_ROOT_PREFIX=${prefix%/*}/mamba
   fi
-  # micromamba fails unless it can list the environment in ~/.conda. The user's settings, such as a proxy, stay in force.
-  if [[ ! -w ${HOME-} ]]; then
+  # micromamba lists each environment in ~/.conda, and fails if it cannot. The user's settings, such as a proxy, stay in force.
+  if [[ ! -w ${HOME-} || -n ${conda_home-} ]]; then
     [[ ! -f ${HOME-}/.condarc ]] || export CONDARC=${CONDARC:-$HOME/.condarc}
-    export HOME=${prefix%/*}
+    [[ ! -f ${HOME-}/.mambarc ]] || export MAMBARC=${MAMBARC:-$HOME/.mambarc}
+    export HOME=${conda_home:-${prefix%/*}}
+    export XDG_CACHE_HOME=$HOME/cache
+    mkdir -p "$HOME"
   fi
   # With --quiet, micromamba would hide its errors too.
   "$tool" create --yes --prefix "$prefix" --override-channels --channel conda-forge "$@" 2>&1 |

@@ -15,7 +15,8 @@ from tools.install.portable.archive import packed
 
 OWN = "libexec/raftlab"
 MICROMAMBA = """#!/bin/bash
-echo "$4" >>~/created
+echo "$4" >>"$CREATED"
+mkdir -p ~/.conda && echo "$4" >>~/.conda/environments.txt
 mkdir -p "$4/bin" "$CONDA_PKGS_DIRS/half" && touch "$CONDA_PKGS_DIRS/half.conda"
 eval "$FAULT"
 ln -s /bin/true "$4/bin/g++"
@@ -48,8 +49,8 @@ class FirstUse(unittest.TestCase):
 
     def raftlab(self, command="test", code=0, **variables):
         done = subprocess.run(["env", "--default-signal=INT", self.top / "bin/raftlab", command], text=True,
-                              env={"PATH": os.defpath, "HOME": self.home, **variables}, start_new_session=True,
-                              stdout=subprocess.PIPE, stderr=subprocess.STDOUT, check=False)
+                              env={"PATH": os.defpath, "HOME": self.home, "CREATED": self.home / "created", **variables},
+                              start_new_session=True, stdout=subprocess.PIPE, stderr=subprocess.STDOUT, check=False)
         self.assertEqual(done.returncode, code, done.stdout)
         return [line for line in done.stdout.splitlines() if "downloading and unpacking" not in line]
 
@@ -102,6 +103,24 @@ class FirstUse(unittest.TestCase):
         self.raftlab()
         self.assertEqual(len(self.created()), 1)
         self.assertNotIn("builder", read_text(self.top / "lib/raftlab/programs/package.cmake"))
+
+    def test_the_home_stays_untouched(self):
+        self.raftlab()
+        self.assertEqual(list(self.home.iterdir()), [self.home / "created"])
+
+    def test_it_finds_a_folder_for_the_compiler_in_any_locale(self):
+        for name, locale in (("Bo Lee", "C.UTF-8"), ("jos\xe9", "C"), ("zo\xeb", "C.UTF-8")):
+            self.unpack()
+            self.top = (self.work / "raftlab-portable").rename(self.work / name)
+            said = self.raftlab(LC_ALL=locale)
+            self.addCleanup(shutil.rmtree, self.created()[-1])
+            self.assertRegex(said[-1], "^launched with /var/(lib|tmp)/raftlab")
+
+    def test_a_named_folder_may_have_an_accent_in_any_locale(self):
+        for locale in ("C", "C.UTF-8"):
+            folder = self.work / f"jos\xe9-{locale}"
+            self.raftlab("install", LC_ALL=locale, LAB_CONDA_DIR=folder)
+            self.assertEqual(self.created()[-1].parent, folder)
 
     def test_a_moved_installation_gets_a_new_environment(self):
         self.raftlab()

@@ -32,7 +32,8 @@ from tools.launcher.workspace import PAGES
 
 _CONTAINER = ".devcontainer.json"
 _TASKS = ".vscode/tasks.json"
-_SEARCH_IN_PATH = "command -v raftlab"  # a line of files/lab begins so
+# Lines of files/lab that earlier folders lack: a word that only they have, and the start of the line that follows them.
+_NEWER_LINES = {PROGRESS: "command -v raftlab", "moved": 'echo "lab: this folder needs'}
 # The files of files/, by their paths in a student's folder.
 _FILES = {"README.md": "README.md", "lab": "lab", ".gitignore": "gitignore", ".gitattributes": "gitattributes",
           ".vscode/settings.json": "settings.json", _TASKS: "tasks.json",
@@ -262,12 +263,13 @@ def _with_git_settings(folder: Path, path: str) -> Files:
 
 
 def _with_way_to_launcher(folder: Path) -> Files:
-    """Returns the folder's ./lab with the lines that find Raftlab without the cache. Up to 0.13.1, it lacked them."""
-    present = read_text(folder / "lab") if (folder / "lab").is_file() else ""
-    if PROGRESS in present or _SEARCH_IN_PATH not in present:
-        return {}
-    ours = "".join(line for line in read_text(HERE / "files/lab").splitlines(keepends=True) if PROGRESS in line)
-    return {"lab": present.replace(_SEARCH_IN_PATH, ours + _SEARCH_IN_PATH, 1)}
+    """Returns the folder's ./lab with all our ways to find Raftlab, or nothing if it has them."""
+    present = text = read_text(folder / "lab") if (folder / "lab").is_file() else ""
+    ours = read_text(HERE / "files/lab").splitlines(keepends=True)
+    for word, successor in _NEWER_LINES.items():
+        if word not in present:
+            text = text.replace(successor, "".join(line for line in ours if word in line) + successor, 1)
+    return {} if text == present else {"lab": text}
 
 
 def _refuse_to_overwrite(folder: Path, files: Files) -> None:

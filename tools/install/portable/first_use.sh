@@ -11,6 +11,7 @@
 
 top=${root%/share/raftlab}
 own=$top/libexec/raftlab
+printf -v raftlab %q "$top/bin/raftlab"  # for messages
 # shellcheck source=/dev/null
 . "$own/conda.sh"
 # shellcheck source=/dev/null
@@ -31,7 +32,7 @@ portable_check_system() {
   elif [[ ! -w $own ]] && portable_is_ready; then
     say "Raftlab is ready to use, and only the owner of $top can move its compiler."
   elif [[ ! -w $own ]]; then
-    say "the installation in $top is unfinished or unreadable; ask its owner to run \`$top/bin/raftlab install\`."
+    say "the installation in $top is unfinished or unreadable; ask its owner to run \`$raftlab install\`."
   else
     return 0
   fi
@@ -53,13 +54,14 @@ portable_accept_files() (
 
 # portable_default_folder: root's sandbox runs as another user, who cannot read root's home.
 portable_default_folder() {
-  if ((EUID == 0)) && [[ $top == "${HOME:-/root}"/* ]]; then echo /var/lib/raftlab; else echo "$top/environments"; fi
+  if ((EUID == 0)) && [[ $top == "${HOME:-/root}"/* ]]; then echo /var/lib/raftlab; else conda_usable_folder "$top/environments"; fi
 }
 
 # portable_create PREFIX: installs the pinned packages. Finished downloads survive a failure, so a rerun resumes.
 portable_create() {
-  local folder=${1%/*} free kept needed size
-  local -x CONDA_PKGS_DIRS=$1.downloads MAMBA_ROOT_PREFIX=$1.downloads MAMBA_REGISTER_ENVS=false
+  # shellcheck disable=SC2034  # for conda_create
+  local folder=${1%/*} free kept needed size conda_home=$1.downloads/home
+  local -x CONDA_PKGS_DIRS=$1.downloads MAMBA_ROOT_PREFIX=$1.downloads
   portable_discard_unfinished "$1"
   free=$(conda_free_megabytes "$folder") kept=$(conda_used_megabytes "$CONDA_PKGS_DIRS")
   # For a while, the downloads and a second copy of each file that names the environment's path need space too.
@@ -123,7 +125,7 @@ portable_install() (
     say "could not finish the installation in $top, which needs another $header_megabytes MB (${error%%$'\n'*}); fix that, and rerun the command."
     return 1
   fi
-  say "installed. In your folder, ./lab runs it; elsewhere, use $top/bin/raftlab."
+  say "installed. In your folder, ./lab runs it; elsewhere, use $raftlab."
 )
 
 # portable_use COMMAND: activates the environment, after installing it if the command needs it.
@@ -132,12 +134,12 @@ portable_use() {
   if ! portable_is_ready || [[ $1 == install && -n ${LAB_CONDA_DIR-} ]]; then
     [[ $1 != help && $1 != completion ]] || return 0
     if [[ -f $table ]] && ! grep -qxF -- "[commands.$1]" "$table"; then
-      say "there is no command $1. \`$top/bin/raftlab --help\` shows all."
+      say "there is no command $1. \`$raftlab --help\` shows all."
       exit 2
     fi
     portable_check_system || return 1
     if [[ $1 == doctor || -n ${LAB_NO_INSTALL-} ]]; then
-      say "this archive is not set up yet; ${LAB_NO_INSTALL:+unset LAB_NO_INSTALL and }run \`$top/bin/raftlab install\`."
+      say "this archive is not set up yet; ${LAB_NO_INSTALL:+unset LAB_NO_INSTALL and }run \`$raftlab install\`."
       return 1
     fi
     trap '[[ ! -t 2 ]] || echo >&2; say "the installation was interrupted; rerun the command to resume."; exit 130' INT TERM
