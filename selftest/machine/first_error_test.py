@@ -3,7 +3,9 @@
 
 import fcntl
 import io
+import json
 import os
+import re
 import shutil
 import struct
 import subprocess
@@ -12,6 +14,7 @@ import termios
 import unittest
 from pathlib import Path
 
+from handout.labs import ROOT
 from handout.machine import plain_locale
 from handout.problem import fitted
 from tools.launcher.first_error import first_error
@@ -26,6 +29,8 @@ MISTAKES = {"int a = undeclared;": "undeclared",
             "int a = TWICE(1);": "missing",
             '#include "absent.h"': "absent.h",
             "int Gone(); int Use() { return Gone(); }": "undefined reference to .Gone"}
+TASKS = json.loads((ROOT / "tools/install/folder/files/tasks.json").read_text())
+EDITORS_PATTERN = TASKS["tasks"][0]["problemMatcher"]["pattern"]["regexp"]
 
 
 class FirstError(unittest.TestCase):
@@ -52,6 +57,8 @@ class FirstError(unittest.TestCase):
                     self.assertIn("raft/raft.cc:3:", "".join(ending))
                     self.assertIn(f"    3 | {mistake}", ending)
                     self.assertLessEqual(len(ending), 4)
+                    listed = [found[1] for line in ending if (found := re.match(EDITORS_PATTERN, line))]
+                    self.assertIn(str(self.source), listed)
 
     def test_a_long_name_loses_its_middle(self):
         [line] = first_error([f"a.cc:1:1: error: 'List<{'int, ' * 900}>' has no member named 'x'"], [])

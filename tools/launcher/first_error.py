@@ -43,8 +43,8 @@ def _describe(error: re.Match[str], related: Sequence[str], own_files: Sequence[
     if place := _own_place(error["place"] or error["message"], own_files):
         return [f"{place}: error: {message}", *_quote(place)]
     for line in related:
-        if place := _own_place(line, own_files):
-            return [_shortened(error[0]), f"{place}: note: your code leads to this error here", *_quote(place)]
+        if place := _own_place(line, own_files):  # editors list errors, but no notes
+            return [_shortened(error[0]), f"{place}: error: your code leads to this error here", *_quote(place)]
     return [_shortened(error[0])]
 
 
