@@ -15,8 +15,8 @@
 #include "absl/strings/str_cat.h"
 #include "absl/strings/str_format.h"
 #include "absl/strings/str_join.h"
-#include "absl/strings/str_replace.h"
 #include "absl/time/clock.h"
+#include "command_line/shell_word.h"
 #include "grading/arrivals.h"
 #include "grading/commands.h"
 #include "grading/course_grading.h"
@@ -209,14 +209,10 @@ absl::StatusOr<Term> Finish(const Prepared& prepared, const Site& site, bool is_
   return term;
 }
 
-std::string ForShell(const std::string& word) {
-  if (word.find_first_of(" \t\n'\"\\$`&|;<>()*?[]{}#!~") == word.npos) return word;
-  return "'" + absl::StrReplaceAll(word, {{"'", R"('\'')"}}) + "'";
-}
-
 absl::StatusOr<int> SavePlan(const GradeOptions& options, const GradingPlan& plan,
                              const std::vector<SubmissionPath>& submissions) {
   RETURN_IF_ERROR(WriteParts(options, plan, submissions));
+  using command_line::ForShell;
   const std::string out = ForShell(options.out);
   const auto command = [&](const char* script) {
     return absl::StrCat("  ", ForShell(Site::Find().root + "/grading/cluster/" + script), " ", out,

@@ -46,7 +46,8 @@ kill -9 "$process"
 other=$(((leader + 1) % 3))
 [[ $(client "$other" append x 23) == 3 ]] || fail "the others do not go on"
 wait_for "n$leader has ended"
-"$program" --data "$work/disks" --restart "$leader" || fail "the server cannot be brought back"
+hint=$(sed -n 's,.*Bring it back with:  ./lab serve ,,p' "$work/said")
+eval "\"\$program\" $hint" || fail "the server cannot be brought back"
 wait_for "n$leader: comes back from its disk"
 [[ $(client "$leader" get x) == 123 ]] || fail "the server that came back does not know x"
 

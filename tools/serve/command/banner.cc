@@ -83,7 +83,7 @@ bool TellHowToUse(const Options& options, const Lab& lab, const DataFolder& data
   if (const int leader = leaders.back(); processes.contains(leader)) {
     text += Hint(absl::StrCat("kill -9 ", processes.at(leader)),
                  absl::StrCat(ServerName(leader), ", a leader; the others go on"));
-    text += Hint(absl::StrCat("./lab serve --restart ", leader), "it comes back from its disk");
+    text += Hint(options.RestartCommand(leader), "it comes back from its disk");
   }
   if (options.page) {
     text += Hint(absl::StrCat("http://127.0.0.1:", options.port + kPagePort),

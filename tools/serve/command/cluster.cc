@@ -133,7 +133,7 @@ class Cluster {
       EventLog(server, events_[1]).Tell({.kind = Event::Kind::kEnded});
       Say(absl::StrCat(ServerName(server), " has ended",
                        WIFSIGNALED(status) ? ", killed by a signal" : "",
-                       ". Bring it back with:  ./lab serve --restart ", server));
+                       ". Bring it back with:  ", options_.RestartCommand(server)));
     }
     return true;
   }

@@ -10,6 +10,7 @@
 
 #include "absl/strings/str_cat.h"
 #include "command_line/arguments.h"
+#include "command_line/shell_word.h"
 #include "serve/command/cluster.h"
 #include "serve/command/locks.h"
 #include "serve/command/options.h"
@@ -125,10 +126,15 @@ int Main(int argc, char** argv) {
     Say(wrong);
     return kWrongUse;
   }
+  if (options.data != build.parent_path() / "release/serve/disks") {
+    options.same_cluster =
+        " --data " + command_line::ForShell(std::filesystem::absolute(options.data));
+  }
   if (options.restart >= 0) {
     const std::optional<pid_t> cluster = Locks::HolderOf(options.data);
     if (cluster && AskToRestart(*cluster, options.restart)) return 0;
-    Say("no cluster is running: ./lab serve starts one.");
+    Say(absl::StrCat("no cluster is running in ", options.data, ": ./lab serve",
+                     options.same_cluster, " starts one."));
     return kWrongUse;
   }
   Lab lab = Labs().at(options.lab)(options.servers, options.max_raft_state);

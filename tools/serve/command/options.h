@@ -37,8 +37,12 @@ struct Options {
   bool moved = false;
   bool page = false;
   std::string data;
-  std::string build;  // the folder with the labs' shared objects
+  std::string build;         // the folder with the labs' shared objects
+  std::string same_cluster;  // the words with which another `./lab serve` finds this cluster
 
+  std::string RestartCommand(int server) const {
+    return "./lab serve --restart " + std::to_string(server) + same_cluster;
+  }
   // With --hosts, the servers go round the machines.
   bool IsHere(int server) const { return hosts.empty() || server % std::ssize(hosts) == self; }
   std::string HostOf(int server) const {
