@@ -13,13 +13,25 @@ grades=$(realpath "$1")
 shift
 cd "$(dirname "${BASH_SOURCE[0]}")/../.."
 
-left=$(find "$grades/parts" -name '[0-9]*.json' -printf '%f\n' | sed 's/\.json$//' | sort -n | paste -sd,)
-[[ -n $left ]] || { echo "All parts are graded. ./lab grade --merge --out $grades writes the reports."; exit; }
-mkdir -p "$grades/logs"
+mapfile -t left < <(find "$grades/parts" -name '[0-9]*.json' -printf '%f\n' | sed 's/\.json$//' | sort -n)
 printf -v out %q "$grades"
-array=$(sbatch --parsable --job-name=raftlab --array="$left" --requeue --cpus-per-task=2 --mem=4G \
-  --output="$grades/logs/part-%a.log" "$@" \
-  --wrap="./lab grade --part \$SLURM_ARRAY_TASK_ID --jobs \$SLURM_CPUS_PER_TASK --out $out")
+((${#left[@]} > 0)) || { echo "All parts are graded. ./lab grade --merge --out $out writes the reports."; exit; }
+mkdir -p "$grades/logs"
+
+# An index must be below MaxArraySize, so higher parts go into further arrays, each with an offset.
+size=$(scontrol show config 2>/dev/null | sed -n 's/^MaxArraySize *= *//p') || true
+((${size:-0} > 1)) || size=1001
+indices=()
+for part in "${left[@]}"; do indices[part / size * size]+=,$((part % size)); done
+array=
+for offset in "${!indices[@]}"; do
+  name=part-$offset+%a
+  ((offset > 0)) || name=part-%a
+  job=$(sbatch --parsable --job-name=raftlab --array="${indices[offset]#,}" --requeue --cpus-per-task=2 --mem=4G \
+    --output="$grades/logs/$name.log" "$@" \
+    --wrap="./lab grade --part \$((SLURM_ARRAY_TASK_ID + $offset)) --jobs \$SLURM_CPUS_PER_TASK --out $out")
+  array+=${array:+:}${job%%;*}  # with several clusters, the id is followed by the cluster's name
+done
 merge=$(sbatch --parsable --job-name=raftlab-merge --dependency="afterany:$array" --output="$grades/logs/merge.log" "$@" \
   --wrap="./lab grade --merge --out $out")
-echo "Job $array grades the parts, and then job $merge writes the reports. Their output is in $grades/logs/."
+echo "Job ${array//:/, } grades the parts, and then job $merge writes the reports. Their output is in $grades/logs/."

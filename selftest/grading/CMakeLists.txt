@@ -27,6 +27,7 @@ raftlab_unit_test(submissions_test
 target_compile_definitions(submissions_test PRIVATE RAFTLAB_SOURCE_DIR="${PROJECT_SOURCE_DIR}")
 
 set(here ${CMAKE_CURRENT_SOURCE_DIR})
+raftlab_check(slurm ABOUT grading/cluster COMMAND ${here}/slurm_test.sh ${PROJECT_SOURCE_DIR})
 raftlab_check(html_reports ABOUT ${class_reports} made_up_class COMMAND ${here}/html_test.sh $<TARGET_FILE:made_up_class>)
 raftlab_check(large_html_reports LONG COMMAND ${here}/html_test.sh $<TARGET_FILE:made_up_class> --large)
 raftlab_check(export_command ABOUT ${class_reports} grading/term made_up_class
