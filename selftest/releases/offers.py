@@ -2,8 +2,8 @@
 # Part of Raftlab, under the MIT License (see LICENSE).
 """Adds to offered.txt, the list of promises. Run it before each release. It never removes an entry.
 
-Commands, known bugs and the names in a promised header are added by themselves. A new header, target, script or flag of
-the test programs is internal, until --promise names it.
+Commands, known bugs and the names in a promised header are added by themselves, except for names under a comment
+"// Internal." A new header, target, script or flag of the test programs is internal, until --promise names it.
 """
 
 import argparse
@@ -18,7 +18,7 @@ from pathlib import Path
 
 sys.path.insert(0, str(Path(__file__).resolve().parents[2]))
 
-from public_names import names_in, names_through  # noqa: E402
+from public_names import is_internal, names_in, names_through  # noqa: E402
 from tools.launcher.table import LEARNER, read_table  # noqa: E402
 
 Offers = dict[str, set[str]]  # "command test" has "--seeds", and so on
@@ -30,10 +30,16 @@ _ONLY_ON_PURPOSE = ("CMake targets", "scripts", "python3 -m", "flags of test pro
 
 
 def offers_of(root: Path, build: Path, with_included: bool = False) -> Offers:
-    """`build` is a configured build folder of the tree. It needs no compiled program."""
+    """`build` is a configured build folder of the tree. It needs no compiled program.
+
+    `with_included` gives all that a program can use, and not only what a release should promise.
+    """
     offers: Offers = {}
     for header in _headers(root):
-        offers[_HEADER + header] = set(names_through(root / header, root) if with_included else names_in(root / header))
+        if with_included:
+            offers[_HEADER + header] = set(names_through(root / header, root))
+        elif not is_internal(root / header):
+            offers[_HEADER + header] = set(names_in(root / header, with_internal=False))
     for subject, entries in (*_cmake(root, build), *_commands(root), *_scripts(root), *_served(root), *_known_bugs(root)):
         offers.setdefault(subject, set()).update(entries)
     return offers

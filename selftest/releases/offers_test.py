@@ -6,8 +6,9 @@ import re
 import shutil
 import unittest
 
+from public_names import is_internal, names_in
 from sample_case import BUILD, ROOT, SampleCase
-from selftest.releases.offers import gone_from, read_list, with_new_promises
+from selftest.releases.offers import gone_from, offers_of, read_list, with_new_promises
 
 
 class OffersTest(SampleCase):
@@ -18,7 +19,8 @@ class OffersTest(SampleCase):
         self.assertEqual(gone_from(ROOT, BUILD), [], "a release has offered these, so they must stay (docs/upgrading.md)")
 
     def test_each_header_that_the_manual_names_is_promised(self):
-        named = re.findall(r"\b(?:sim|labrpc|labgob|linearizability|viewer|tests)/[\w/]+\.h\b", (ROOT / "docs/library.md").read_text())
+        pages = "".join((ROOT / f"docs/{name}.md").read_text() for name in ("library", "writing-tests", "directed-tests", "own-tests"))
+        named = re.findall(r"\b(?:sim|labrpc|labgob|linearizability|viewer|tests)/[\w/]+\.h\b", pages)
         examples = [path for pattern in ("README.md", "docs/*.md", "handout/pages/*.md", "tools/publish/templates/*")
                     for path in ROOT.glob(pattern)]
         included = [name for path in examples for name in re.findall(r'(?m)^ *#include "(.*)"', path.read_text())]
@@ -36,6 +38,15 @@ class OffersTest(SampleCase):
             "header old.h": {"Old(0)", "New(0)"}, "header a.h": {"A"}, "CMake targets": {"old", "c"}, "command test": {"--new"}})
         with self.assertRaisesRegex(ValueError, "called typo.h"):
             with_new_promises(listed, offers, ["typo.h"])
+
+    def test_a_name_that_is_marked_internal_is_not_promised(self):
+        header = self.work / "a.h"
+        header.write_text("void Kept();\n// Helps.\n// Internal.\nstruct Helper { int field; };\n"
+                          "struct Open {\n  // Internal: only for reports.\n  // It may go.\n  int hidden;\n  int shown;\n};\n")
+        self.assertEqual(names_in(header, with_internal=False), {"Kept(0)", "Open", "Open::shown"})
+        self.assertIn("Helper::field", names_in(header))  # so a mark never hides the loss of a promised name
+        self.assertEqual([subject for subject in offers_of(ROOT, BUILD)
+                          if subject.startswith("header ") and is_internal(ROOT / subject.split()[1])], [])
 
     def test_each_deletion_is_named(self):
         tree = self.copy_of_tree()

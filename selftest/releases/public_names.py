@@ -2,23 +2,33 @@
 """The names that a C++ header offers to its users."""
 
 import re
-from collections.abc import Iterator
+from collections.abc import Container, Iterator
 from functools import cache
 from pathlib import Path
 
 from handout.cxx import Declaration, closer_of, declarations_of
 
+_INTERNAL_COMMENT = re.compile(r"^ *// Internal\b[:.].*\n(?: *//.*\n)* *", re.MULTILINE)
+
+
+def is_internal(header: Path) -> bool:
+    return "\n// Internal: this header" in header.read_text()
+
 
 @cache
-def names_in(header: Path) -> frozenset[str]:
-    """A function has a name for each number of arguments that it takes: sim::Fail(1), sim::Fail(2)."""
+def names_in(header: Path, with_internal: bool = True) -> frozenset[str]:
+    """A function has a name for each number of arguments that it takes: sim::Fail(1), sim::Fail(2).
+
+    A declaration is internal if a line of the comment above it begins with "Internal".
+    """
     text = re.sub(r"\[\[\w.*?\]\]", "", header.read_text())  # an attribute may have arguments, too
     names = {name for name in re.findall(r"^#define (\w+)", text, re.MULTILINE)
              if not name.endswith("_H_") and f"#undef {name}\n" not in text}
+    marked = set() if with_internal else {comment.end() for comment in _INTERNAL_COMMENT.finditer(text)}
     for found in declarations_of(text):
         scope = "".join(f"{namespace}::" for namespace in found.namespaces)
         if not found.is_member and "internal::" not in scope:
-            names |= {scope + name for name in _names_of(found)}
+            names |= {scope + name for name in _names_of(found, marked)}
     return frozenset(names)
 
 
@@ -32,7 +42,10 @@ def names_through(header: Path, root: Path) -> frozenset[str]:
     return frozenset(name for each in headers for name in names_in(each))
 
 
-def _names_of(found: Declaration) -> Iterator[str]:
+def _names_of(found: Declaration, marked: Container[int]) -> Iterator[str]:
+    """Leaves out the declarations that begin at the offsets in `marked`."""
+    if found.begin in marked:
+        return
     words = [token.text for token in found.tokens]
     is_forward = words[0] in ("class", "struct") and not found.body
     if found.access == "private" or found.is_macro or is_forward or not found.short_name.isidentifier():
@@ -50,4 +63,4 @@ def _names_of(found: Declaration) -> Iterator[str]:
     if words[0] == "enum":
         yield from (f"{found.name}::{word}" for before, word in zip(words, words[1:]) if before in "{," and word.isidentifier())
     for member in found.members:
-        yield from _names_of(member)
+        yield from _names_of(member, marked)

@@ -2,8 +2,6 @@
 //
 // A budget of speed or traffic applies again once a fault has ended. This file injects one kind of fault
 // after the other, and repeats a test's measurement after each of them.
-//
-// Internal: this header may change in any release.
 
 #ifndef RAFTLAB_TESTS_RAFT_RECOVERY_H_
 #define RAFTLAB_TESTS_RAFT_RECOVERY_H_

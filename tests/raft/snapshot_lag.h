@@ -4,8 +4,6 @@
 // stays within the budget. Its follower then needs a snapshot only after a longer absence. The *lag* is the
 // number of entries that a test must add for this. It is a multiple of the service's snapshot interval,
 // and 0 for a Raft that compacts at once.
-//
-// Internal: this header may change in any release.
 
 #ifndef RAFTLAB_TESTS_RAFT_SNAPSHOT_LAG_H_
 #define RAFTLAB_TESTS_RAFT_SNAPSHOT_LAG_H_
