@@ -22,9 +22,9 @@ def commands_with_archive(stage: str, archives: list[Installer]) -> list[str]:
         f'<span class="without-address">Download [the archive](#downloads) and {download_link(PUBLISHED)} '
         "into the current folder beforehand.</span>", "",
         "```sh",
-        f"tar -C ~ -xzf {name}",
-        f"~/{ARCHIVE_FOLDER}/bin/raftlab start {stage} ~/my-labs --course {PUBLISHED}",
-        "cd ~/my-labs",
+        f"tar -C ~ -xzf {name} &&",
+        f"~/{ARCHIVE_FOLDER}/bin/raftlab start {stage} ~/my-labs --course {PUBLISHED} &&",
+        "cd ~/my-labs &&",
         "./lab test",
         "```", "",
         "The second command downloads a compiler, once, and needs no root. [Installing](docs/install.md) gives the "
@@ -38,8 +38,8 @@ def section_for_mac(archives: list[Installer]) -> list[str]:
         "This course has no archive for Arm, so a Mac with Apple silicon runs the container in an emulator, "
         "which is slower and cannot run the debugger or `--isolated`.", ""]
     return [
-        "### On a Mac", "",
-        "Install Docker, start Linux with this command, and run the commands above in it:", "",
+        "## On a Mac", "",
+        "Install Docker, start Linux with this command, and run [the first commands](#begin) in it:", "",
         "```sh",
         f"docker run -it --name raftlab{'' if has_arm else ' --platform linux/amd64'} "
         "--security-opt seccomp=unconfined \\",
@@ -54,7 +54,7 @@ def section_for_mac(archives: list[Installer]) -> list[str]:
 def section_of_downloads(installers: list[Installer]) -> list[str]:
     rows = [f"| {download_link(it.name)} | {_system_of(it)} | {it.version} | {it.path.stat().st_size / 10**6:.0f} MB |"
             for it in installers]
-    return ["### Downloads", "", "| file | for | version | size |", "|---|---|---|---|", *rows, "",
+    return ["## Downloads", "", "| file | for | version | size |", "|---|---|---|---|", *rows, "",
             f"To verify a download, save {download_link(CHECKSUMS)} next to it and run "
             f"`sha256sum --ignore-missing -c {CHECKSUMS}`.", "", "```text", checksums_of(installers) + "```", ""]
 

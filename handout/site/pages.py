@@ -166,21 +166,29 @@ def _home_of(site: Site) -> str:
         "A failed test names the rule that your code violated. You can repeat that run exactly, and draw it:", "",
         *(picture if _PICTURE in site.files else []),
         *(_first_steps(site) if site.stages else ["No stage is released yet."]), "",
-        *(section_of_downloads(site.installers) if site.installers else []),
         *(["## Stages", "", *_stage_rows(site), ""] if site.stages else []),
         *_assignment_rows(site), *_scoring_policy(site),
+        *(section_for_mac(site.portable_archives) if _begins_with_archive(site) else []),
+        *(section_of_downloads(site.installers) if site.installers else []),
         "## Read next", "", *others,
         "- [The simulated world](docs/world.md): fibers, locks, time and remote calls",
         f"- [When a test fails]({PAGES}when-a-test-fails.md): from a report to the bug",
         "- [Submitting your work](docs/handing-in.md), and [how runs become points](docs/points.md)", ""])
 
 
+def _first_stage(site: Site) -> str:
+    return site.stages[0] if site.shares else site.stages[-1]
+
+
+def _begins_with_archive(site: Site) -> bool:
+    return bool(site.stages and site.portable_archives) and _first_stage(site) not in site.own_stages
+
+
 def _first_steps(site: Site) -> list[str]:
-    first = site.stages[0] if site.shares else site.stages[-1]
+    first = _first_stage(site)
     task = f"The tests fail until you write your part. [The page of {first}]({PAGES}{first}.md) explains the task."
-    if site.portable_archives and first not in site.own_stages:
-        return ["## Begin", "", *commands_with_archive(first, site.portable_archives), task, "",
-                *section_for_mac(site.portable_archives)]
+    if _begins_with_archive(site):
+        return ["## Begin", "", *commands_with_archive(first, site.portable_archives), task, ""]
     lines = ["## Begin", "", "You need Linux. On Windows or a Mac, [prepare your laptop](docs/other-systems.md) first.", ""]
     handout = f"handout-{first}.tar.gz"
     with_handout = ["```sh", unpack_command(handout), f"./lab test {first}", "```", ""]

@@ -34,7 +34,8 @@ addEventListener("DOMContentLoaded", () => {
     if (!code.textContent.includes("--course course.json")) continue;
     code.textContent = code.textContent
       .replace("--course course.json", `--course '${folder}course.json'`)
-      .replace(/^tar -C ~ -xzf (.*)/, `curl -fL "${folder}$1" | tar -C ~ -xz`);  // the name may call uname
+      // The name may call uname. With a pipe, tar would add its own errors to that of curl.
+      .replace(/^tar -C ~ -xzf (.*) &&/, `curl -fLo ~/raftlab.tar.gz "${folder}$1" && tar -C ~ -xzf ~/raftlab.tar.gz &&`);
   }
   for (const note of document.querySelectorAll(".without-address")) note.remove();
 });
