@@ -1,5 +1,5 @@
 # Part of Raftlab, under the MIT License (see LICENSE).
-"""The stage of each line of a C++ file. A tag such as `// [2C]` states it; docs/handouts.md has the rules."""
+"""The stage of each line of a C++ file. A tag such as `// [2C]` states it; tags.md has the rules."""
 
 import re
 from bisect import bisect_left

@@ -1,4 +1,4 @@
-# The functions that declare the checks of Raftlab itself (docs/checks.md).
+# The functions that declare the checks of Raftlab itself (selftest/checks.md).
 
 # raftlab_unit_test(NAME [QUICK] [SOURCES a_test.cc...] [ALONE b_test.cc...] [LONG Suite.Test...] [ABOUT paths...]
 # DEPS targets...): the framework's own tests, by default all of the current folder. Sources in ALONE share names with

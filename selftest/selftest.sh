@@ -3,7 +3,7 @@
 #
 #   RAFTLAB_BUILD=BUILD selftest/selftest.sh selftest|soak [OPTION...] [CHECK...]
 #
-# Implements `./lab selftest` and `./lab soak` (docs/checks.md). ctest schedules the checks, and step.sh records them.
+# Implements `./lab selftest` and `./lab soak` (selftest/checks.md). ctest schedules the checks, and step.sh records them.
 set -uo pipefail
 here=$(cd "$(dirname "${BASH_SOURCE[0]}")" && pwd)
 

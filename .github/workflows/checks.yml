@@ -1,4 +1,4 @@
-# The self-test and the linters for each push, and the long run each night (docs/checks.md).
+# The self-test and the linters for each push, and the long run each night (selftest/checks.md).
 name: checks
 
 on:

@@ -40,8 +40,8 @@ CONTENTS = {
         "docs/directed-tests.md": "Directed tests",
         "docs/rules.md": "Rules",
         "docs/known-bugs.md": "Known bugs and variants",
-        "docs/situations.md": "Situations",
         "docs/own-lab.md": "Writing a custom lab",
+        "handout/tags.md": "Skeletons and tags",
     },
     "Everybody": {
         "docs/commands.md": "Commands",
@@ -55,7 +55,9 @@ CONTENTS = {
     "Contributors": {
         "CONTRIBUTING.md": "Contributing",
         "ARCHITECTURE.md": "Architecture",
-        "docs/checks.md": "Checks",
+        "selftest/checks.md": "Checks",
+        "selftest/gaps.md": "Gaps in the tests",
+        "selftest/situations.md": "Situations",
     },
 }
 TITLES = {path: title for pages in CONTENTS.values() for path, title in pages.items()}

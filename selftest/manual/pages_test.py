@@ -12,9 +12,11 @@ from handout.manual.contents import STUDENT_PAGES, TITLES
 from handout.manual.links import anchors_of, links_in, without_dead_links
 from handout.marks import without_marked
 from tools.install.package.sources import Sources, students_tree
+from tools.launcher.table import read_table
 
 GUIDES = [f"{folder}/README.md" for folder in
-          ("raft", "kvraft", "shardkv", "labrpc", "labgob", "sim", "tests", "handout", "grading", "tools")]
+          ("raft", "kvraft", "shardkv", "labrpc", "labgob", "sim", "tests", "tests/raft", "handout", "grading", "tools",
+           "tools/install", "tools/practice")]
 MANUAL = {path: (ROOT / path).read_text() for path in ["README.md", *TITLES] if (ROOT / path).exists()}
 PAGES = MANUAL | {str(path.relative_to(ROOT)): path.read_text()
                   for pattern in ("handout/pages/*.md", "examples/*/README.md", *GUIDES) for path in ROOT.glob(pattern)}
@@ -95,8 +97,7 @@ class PagesTest(unittest.TestCase):
         self.assertEqual(received.intersection(GUIDES), set())
 
     def test_commands_and_options_exist(self):
-        sections = re.findall(r"^## (.*)\n((?:(?!## ).*\n)*)", MANUAL["docs/commands.md"], re.MULTILINE)
-        options = {name: {"--help", *re.findall(r"--[\w-]+", text)} for names, text in sections for name in names.split(", ")}
+        options = {it.name: {"--help", *(argument.name for argument in it.arguments)} for it in read_table(ROOT).documented()}
         for name in [name for name in options if " --" in name]:  # as "grade --reference"
             options[name.split()[0]] |= {name.split()[1], *options[name]}
         unknown = [f"{page}: ./lab {name} {word}" for page, text in MANUAL.items() if page != "docs/commands.md"

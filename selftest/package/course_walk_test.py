@@ -47,7 +47,7 @@ class CourseWalk(InstalledCase):
         said = ""
         for line in block.splitlines():
             before = cpu_seconds()
-            said += self.run_in(folder, "bash", "-ec", line)
+            said += self.run_in(folder, "bash", "-ec", line.replace("~/", f"{self.work}/"))
             print(f"{cpu_seconds() - before:6.1f} CPU seconds: {line.partition('  #')[0]}", flush=True)
         return said
 

@@ -1,6 +1,6 @@
 #!/usr/bin/env python3
 # Part of Raftlab, under the MIT License (see LICENSE).
-"""Grades the ablations: solutions without one step of their page, or without their main task (docs/known-bugs.md).
+"""Grades the ablations: solutions without one step of their page, or without their main task (selftest/gaps.md).
 
   ablations_test.py [TOOL [PATTERN...]] [--bugs N]
 

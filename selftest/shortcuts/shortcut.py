@@ -1,5 +1,5 @@
 # Part of Raftlab, under the MIT License (see LICENSE).
-"""Submissions that leave out work, and their points. docs/known-bugs.md has the format of a .shortcut file."""
+"""Submissions that leave out work, and their points. selftest/gaps.md has the format of a .shortcut file."""
 
 import json
 import re

@@ -4,7 +4,7 @@
 
   shortcuts_test.py [TOOL [NAME...]]
 
-Without TOOL, it only checks that the edits fit. A submission is a .shortcut file of this folder (docs/known-bugs.md), or a
+Without TOOL, it only checks that the edits fit. A submission is a .shortcut file of this folder (selftest/gaps.md), or a
 finished stage that is handed in for the next stage, with a name such as SB_for_SC.
 """
 

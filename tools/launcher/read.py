@@ -89,8 +89,8 @@ def _anchor_of(title: str) -> str:
 
 
 def _pages_in(root: Path) -> list[Path]:
-    patterns = ("handout/pages/*.md", "docs/*.md", "grading/review-answers.md")  # only the staff have the answers
-    return [page for pattern in patterns for page in sorted(root.glob(pattern))]
+    for_staff = ("grading/review-answers.md", "handout/tags.md", "selftest/*.md")
+    return [page for pattern in ("handout/pages/*.md", "docs/*.md", *for_staff) for page in sorted(root.glob(pattern))]
 
 
 def write_pages(root: Path, out: Path) -> None:

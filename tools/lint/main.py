@@ -1,6 +1,6 @@
 #!/usr/bin/env python3
 # Part of Raftlab, under the MIT License (see LICENSE).
-"""Runs the linters on all source files that are not in tools/lint/exempt.txt. See docs/checks.md."""
+"""Runs the linters on all source files that are not in tools/lint/exempt.txt. See selftest/checks.md."""
 
 import itertools
 import os

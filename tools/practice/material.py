@@ -39,7 +39,7 @@ class Bug:
 
 @dataclass(frozen=True)
 class Notes:
-    """docs/practice.md explains the fields."""
+    """README.md explains the fields."""
 
     bugs: dict[str, list[str]] | None = None
     legend: dict[str, str] = field(default_factory=dict)

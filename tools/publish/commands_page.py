@@ -6,14 +6,14 @@ from collections import Counter
 from collections.abc import Collection, Iterable
 from pathlib import Path
 
-from tools.launcher.table import FRAMEWORK, Argument, Command, read_table
+from tools.launcher.table import DEVELOPER, FRAMEWORK, Argument, Command, read_table
 
 _SHORT = 4  # words; such a meaning is not worth a link
 _Text = tuple[str, str]  # an argument as the help shows it, and its meaning
 
 
 def commands_text(root: Path) -> str:
-    commands = read_table(root).documented()
+    commands = [command for command in read_table(root).documented() if command.audience != DEVELOPER]
     shared = _shared_options([command for command in commands if not command.arguments_of])
     sections = {command.name: _section(command, shared) for command in commands}
     sections["Shared options"] = _list_of(shared)

@@ -51,11 +51,14 @@ def write_course(call: Call) -> None:
         raise Problem(f"{folder} exists already and is not an empty folder; name a new one.")
     write_files(folder, files_of_plan(plan, first_day, zone))
     launcher = "raftlab" if call.workspace.kind is Kind.SOURCE else "./lab"
-    quoted, published = shlex.quote(str(folder)), shlex.quote(str(folder / "course.json"))
+    quoted = shlex.quote(str(folder))
     dates = f"Its dates are in the zone {zone}." if first_day else "It has no dates, because --first-day was not given."
     print(f"{folder} has a course of {plan} weeks, in which stage 1A is released. {dates}\n"
-          f"Write its name into {folder / 'course.toml'}. {_EXAMPLE} is a hidden test that counts.\n\n"
-          f"  {launcher} course {quoted} --publish {published}    # the one file for your students\n"
+          f"Write its name into {folder / 'course.toml'}. {_EXAMPLE} is a hidden test that counts.\n"
+          "Then build the students' archive in a clone, give them the website, and grade their work:\n\n"
+          "  LAB_CONDA=1 ./lab install\n"
+          f"  ./lab package --portable && cp build/packages/raftlab-linux-*.tar.gz {quoted}/\n"
+          f"  {launcher} site --course {quoted} --out site/\n"
           f"  {launcher} grade submissions/ --stages 1A --course {quoted} --out grades/")
 
 

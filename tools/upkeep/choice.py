@@ -1,5 +1,5 @@
 # Part of Raftlab, under the MIT License (see LICENSE).
-"""Chooses the checks of `./lab selftest --changed`. docs/checks.md has the rules.
+"""Chooses the checks of `./lab selftest --changed`. selftest/checks.md has the rules.
 
 Prints ctest's numbers of the chosen checks, for selftest/selftest.sh. The explanation goes to standard error.
 """

@@ -2,7 +2,7 @@
 # Part of Raftlab, under the MIT License (see LICENSE).
 """Gives the same generated inputs to two releases, and compares cells, exit codes and published files.
 
-Exits with 1 if corrections.py has no reason for a difference. See docs/checks.md.
+Exits with 1 if corrections.py has no reason for a difference. See selftest/checks.md.
 """
 
 import argparse
