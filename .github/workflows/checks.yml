@@ -55,7 +55,7 @@ jobs:
       - if: ${{ !matrix.long }}
         run: .ci/run
       - if: ${{ matrix.long }}  # for the checks with conda-forge
-        uses: mamba-org/setup-micromamba@v2
+        uses: mamba-org/setup-micromamba@v3
         with:
           init-shell: none
       - if: ${{ matrix.long }}
