@@ -39,7 +39,7 @@ class AudienceTest : public InvariantsTest {
  protected:
   // A semester in which each student has reasons for review that only the staff may read.
   void PlayDoubtfulSemester(unsigned seed) {
-    Adjust("");
+    AdjustWithComments("");
     PlaySemester(seed);
     catalog_.course.markings[0].parts[0].rubric = {{"zz-rubric", 1, "zz-rubric"}};
     for (StoredResult& result : store_.results) {
@@ -49,13 +49,13 @@ class AudienceTest : public InvariantsTest {
         result.findings.push_back({Finding::Severity::kError, "a-new-kind", "zz-error"});
       for (Receipt& it : result.receipts) it.has_our_solution = Draw(3) == 0;
     }
-    Adjust("team1,2A,-100%,zz-draft\n");
+    AdjustWithComments("team1,2A,-100%,zz-draft\n");
     Count();
-    Adjust("team1,1A,5\nteam1,3A,ok,zz-accepted\n");
+    AdjustWithComments("team1,1A,5\nteam1,3A,ok,zz-accepted\n");
     Count();
   }
 
-  void Adjust(const std::string& rows) {
+  void AdjustWithComments(const std::string& rows) {
     Write("adjustments.csv", "submission,stage,points,comment\n" + rows);
   }
 
@@ -134,7 +134,7 @@ TEST_F(AudienceTest, AnotherAssignmentChangesNothingInTheOutputsOfASubject) {
       result.findings.push_back({Finding::Severity::kError, "build", "It does not build."});
       for (TestScore& test : result.score.tests) test.tally = {.failed = 1};
     }
-    Adjust("team1,1A,excused,ill\nteam1,total of Task3,set 1,oral exam\n");
+    AdjustWithComments("team1,1A,excused,ill\nteam1,total of Task3,set 1,oral exam\n");
     Count();
     for (const auto& [name, text] : OutputsForStudents(assignments()[1].stages))
       EXPECT_EQ(text, before.at(name)) << name << ", seed " << seed;

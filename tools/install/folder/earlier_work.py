@@ -33,7 +33,8 @@ def take_ours(lab: Lab, stage: str, record: Record) -> Files:
     solved += lab.stages[:lab.stages.index(stage)][-1:]
     if not solved:
         raise Problem(f"{stage} builds on no other stage, so leave out --our-solutions.")
-    labs, files = our_labs(), {}
+    labs = our_labs()
+    files: Files = {}
     for last in solved:
         files |= untagged_solution_of(lab_of(last, labs), last)
         _note_stage(lab_of(last, labs), last, record)
