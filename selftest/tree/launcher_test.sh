@@ -38,8 +38,10 @@ esac
 END
 stub apt-get <<'END'
 echo "Reading package lists..."
+[[ -z ${APT_OFFLINE-} || $* != *update ]] || { echo "E: The repository has no Release file."; exit 100; }
 [[ " $* " == *" install "* ]] || exit 0
 echo "$*" >>"$WORK/apt"
+[[ " $* " != *" ${APT_CONFLICT-none} "* ]] || exit 100
 [[ -z ${APT_ERROR-} ]] || { echo "Waiting for cache lock: held by process 7"; echo "E: $APT_ERROR"; exit 100; }
 for package in "$@"; do grep "^$package " "$WORK/available" >>"$WORK/installed"; done
 exit 0
@@ -132,9 +134,24 @@ SOURCES=45 lab test 2A
 ! grep -q 'first build\|packages' "$work/said" || fail "the second command repeats the set-up"
 
 system "$all" "libboost-fiber-dev=1.99 libdw-dev=0.188 node-prismjs=1.29"
-APT_ERROR='You have held broken packages.' lab grade --reference
+APT_OFFLINE=1 APT_ERROR='You have held broken packages.' lab grade --reference
 expect 3 $? 'Waiting for cache lock' "(You have held broken packages); its output is in $root/build/apt.log"
 is "the runs of apt" "$(sed 's/.*recommends //' "$work/apt")" libboost-fiber-dev
+
+# A conflict costs only that package, and a network failure is no refusal.
+system "$all libboost-fiber-dev=1.99" "jq=1 chromium=1 zip=1"
+APT_CONFLICT=chromium lab --provide x compiler '?jq chromium' '?zip'
+expect 0 $? 'continuing without chromium.'
+system "$all libboost-fiber-dev=1.99" ""
+APT_OFFLINE=1 lab test 2A && echo 'libdw-dev 1' >"$work/available" && lab test 2A
+grep -qs 'install .* libdw-dev$' "$work/apt" || fail "a package was given up after a network failure"
+
+# A missing debugger is no reason for another compiler.
+system "$all libboost-fiber-dev=1.99" "gdb=13" && stub micromamba <<<'echo "conda runs"'
+APT_CONFLICT=gdb lab install
+expect 3 $? 'apt could not install'
+! grep -q conda "$work/said" || fail "the tree has switched to conda-forge"
+rm "$bin/micromamba"
 
 system "$all" "$all libboost-fiber-dev=1.83.0.2 libboost-fiber1.83-dev=1.83.0 libboost-fiber1.88-dev=1.88.0"
 lab build
