@@ -13,7 +13,7 @@ from handout.course.scenarios import sources_of_scenarios
 from handout.course.settings import FILE, Settings, read_settings
 from handout.course.taken_names import alias_of, with_aliases
 from handout.course.tests import STEP_CHECKS, Test, declared_tests, stage_of
-from handout.files import Files, read_text
+from handout.files import Files, is_folder_guide, read_text
 from handout.labs import ROOT, Lab, lab_of, load_labs, stages_of
 from handout.problem import Problem
 
@@ -84,7 +84,8 @@ def _join_tests(folder: Path, root: Path, labs: list[Lab], files: Files,
     reserved = [test for test in ours.values() if test.name in (record or {})]
     own, remarks = own_tests(folder, files, sources, labs, reserved)
     replaced = [test.name for test in own if test.name in ours]
-    taken = [path for path in files if path.startswith("tests/") and (root / path).exists()]
+    taken = [path for path in files if path.startswith("tests/")
+             and (root / path).exists() and not is_folder_guide(root / path)]
     remarks += [f"Raftlab now has a test {name}, too. Yours replaces it; rename yours to use both."
                 for name in replaced]
     remarks += [f"Raftlab has a file {path}, too. Our tests use ours, and your course uses yours, as {alias_of(path)}."

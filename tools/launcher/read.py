@@ -89,8 +89,11 @@ def _anchor_of(title: str) -> str:
 
 
 def _pages_in(root: Path) -> list[Path]:
-    for_staff = ("grading/review-answers.md", "handout/tags.md", "selftest/*.md")
-    return [page for pattern in ("handout/pages/*.md", "docs/*.md", *for_staff) for page in sorted(root.glob(pattern))]
+    patterns = ["handout/pages/*.md", "docs/*.md"]
+    # LAB_STAFF begin
+    patterns += ["grading/review-answers.md", "handout/tags.md", "selftest/*.md"]
+    # LAB_STAFF end
+    return [page for pattern in patterns for page in sorted(root.glob(pattern))]
 
 
 def write_pages(root: Path, out: Path) -> None:
