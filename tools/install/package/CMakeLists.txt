@@ -1,4 +1,4 @@
-# The installed Raftlab, and its Debian packages (docs/install.md). cmake/library.cmake has the first of three components:
+# The installed Raftlab, and its Debian packages (../README.md). cmake/library.cmake has the first of three components:
 #
 #   raftlab   the libraries and their headers
 #   student   the command, the compiled public tests, and the students' tree; with raftlab, it is the package raftlab
