@@ -48,7 +48,8 @@ std::optional<int64_t> NumberIn(const ReadField& field) {
 }
 
 // Code often subtracts 1 or 2 from a field. It may also subtract another field, such as the index of a
-// snapshot. Many fields fit in that way by chance, so they count only if none fits directly.
+// snapshot. Many fields fit in that way by chance, so they count only if none fits directly. If such
+// a difference is negative, the subtracted field is a source too: the other number may be from a message.
 std::vector<ReadField> PossibleSources(int64_t index, const std::vector<ReadField>& reads) {
   const auto fits = [index](const ReadField& field, int64_t offset) {
     const std::optional<int64_t> value = NumberIn(field);
@@ -62,7 +63,8 @@ std::vector<ReadField> PossibleSources(int64_t index, const std::vector<ReadFiel
     };
     if (fits(field, 0)) {
       direct.push_back(field);
-    } else if (std::ranges::any_of(reads, is_offset)) {
+    } else if (const auto offset = std::ranges::find_if(reads, is_offset); offset != reads.end()) {
+      if (index < 0) with_offset.push_back(*offset);
       with_offset.push_back(field);
     }
   }
