@@ -37,7 +37,8 @@ submit 0
 
 folder_of() { echo "$work/download/$1_assignsubmission_file"; }
 for student in 'Jürgen Brück_1' '大文 陈_2' 'Cy Moss_3' 'Di Nettle_4'; do mkdir -p "$(folder_of "$student")"; done
-cp "$work/handin.zip" "$(folder_of 'Jürgen Brück_1')"
+# A zip that was packed for 1A would need review in 1C.
+RAFTLAB_ROOT=$tree expect 0 submit 1C --no-tests --out "$(folder_of 'Jürgen Brück_1')/handin.zip"
 cp kvserver/{clerk,server}.{h,cc} "$(folder_of '大文 陈_2')"
 cp kvserver/{clerk,server,lock}.{h,cc} "$(folder_of 'Cy Moss_3')"
 echo 'not ready' >>"$(folder_of 'Cy Moss_3')/lock.cc"
