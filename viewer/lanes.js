@@ -130,7 +130,7 @@ function drawBand(g, machine, lane, from, to, state) {
     g.fillStyle = theme.paper; g.fillRect(x1, y - half, width, 2 * half);
     hatch(g, x1, y - half, x1 + width, y + half, 8, colour);
     g.strokeStyle = colour; g.lineWidth = 1.8; g.strokeRect(x1, y - half, width, 2 * half);
-    if (width > 44) ui.notes.push([width > 110 ? name : `term ${state.term}`, [[x1 + 1, y - 13]], { colour, font: "550 12px" }]);
+    if (width > 44) ui.notes.push([width > 110 ? name : `term ${state.term}`, [[x1 + 1, y - 13], [x1 + 1, y + 21]], { colour, font: "550 12px" }]);
   } else {
     g.globalAlpha = 0.5; g.fillStyle = colour; g.fillRect(x1, y - half, width, 2 * half); g.globalAlpha = 1;
     const notes = state.role === "silent" ? ui.notes : ui.asides;
@@ -278,7 +278,10 @@ function drawMessage(g, message, isReply) {
   arrow(g, x1, y1, x2, y2, ceases ? 0 : isReply ? 6 : 8);
   g.setLineDash([]);
   g.lineWidth = 1.8;
-  if (ceases) cross(g, x2, y2, 3.5);
+  if (ceases) {
+    cross(g, x2, y2, 3.5);
+    reserve(x2 - 4, y2 - 4, x2 + 4, y2 + 4);
+  }
   if (!isReply && ui.zoom > 0.55) {  // the entries ride on their message, in the colours of their terms
     // They stay near the sender, so that they lie on no other lane.
     const part = Math.min(isLost ? 0.5 : 0.36, 0.35 * ui.laneHeight / Math.abs(y2 - y1));

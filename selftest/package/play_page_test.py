@@ -96,6 +96,7 @@ class Checkout(PageCase):
             deliver = '#chosen [data-step^="deliver"]'
             self.click(".chip", deliver, ".chip.reply", deliver)
             self.assertEqual(self.text(".node.leader"), "n0 leaderterm 1")
+            self.assertEqual(self.count("#grid .cell"), 0)
 
             self.press("1", "s")  # a follower takes no command
             self.assertEqual(self.text("#outcome"), "does not fit")

@@ -102,7 +102,9 @@ function chipPlace(flight, flights) {
   if (!length) return { x: from.x - 90, y: from.y - 30 + 14 * rank, angle: 0 };  // a call to itself
   const angle = Math.atan2(to.y - from.y, to.x - from.x), margin = NODE_RADIUS + 36;
   const gap = Math.min(CHIP_GAP, Math.max(30, length - 2 * margin) / Math.max(1, queue.length - 1));
-  const along = 0.47 * length + ((queue.length - 1) / 2 - rank) * gap;
+  // Opposite servers' links cross in the centre, where their chips would cover each other.
+  const isDiameter = serversOf().length > 2 && 2 * Math.abs(flight.from - flight.to) === serversOf().length;
+  const along = (isDiameter ? 0.34 : 0.47) * length + ((queue.length - 1) / 2 - rank) * gap;
   const aside = isTwoWay ? CHIP_HALF + 2 + 18 * Math.abs(Math.sin(angle)) : 0;  // a chip is wider than high
   return {
     x: from.x + along * Math.cos(angle) - aside * Math.sin(angle),

@@ -1,7 +1,7 @@
 // The ring and the logs. All other parts of the page show the cursor at once; these two follow it, wave by wave.
 
 /* global run, ui, $, escapeHtml, textOf, stateAt, hasBoxes, tablesOf, keyInFocus, boxesHtml, factWordsHtml */
-/* global INFERRED_HELP, chooseColumns, indicesHtml, logHtml, logDifferences */
+/* global INFERRED_HELP, chooseColumns, indicesHtml, logAt, logHtml, logDifferences */
 /* global stepName, flightsAt, findWaves, drawRing, centreOf, translation, serversOf, clientsOf */
 /* exported stage, commandOf */
 
@@ -48,6 +48,9 @@ function logsHtml(line) {
   const columns = chooseColumns(serversOf(), line, count);
   const rowOf = (server) => machineRowHtml(server, line, "log", logHtml(server, line, columns, entryLabelHtml));
   const differs = serversOf().some((server) => logDifferences(server, line).size > 0);
+  const hasEntries = (server) => [line, run.lines.length - 1].some((moment) => logAt(server, moment).length > 0);
+  if (!differs && !serversOf().some(hasEntries))
+    return `<small title="${INFERRED_HELP}">Roles are inferred from messages, which show no log entry.</small>`;
   const heading = differs ? "Inferred from messages. <b>≠: your real log differs here.</b>"
     : "Logs and roles are inferred from messages.";
   const terms = clientsOf().length ? "colour: term" : "a<sub>1</sub>, t1: of term 1";
