@@ -49,7 +49,7 @@ def _settings_of(site: Site) -> dict[str, object]:
         "nav": _navigation_of(site.menu),
         "theme": {"name": "material", "custom_dir": str(_THEME), "font": False, "palette": palettes},
         "markdown_extensions": ["sane_lists", "pymdownx.superfences", {"pymdownx.highlight": {"guess_lang": False}},
-                                {"toc": {"permalink": True}}, "md_in_html"],
+                                {"toc": {"permalink": True, "toc_depth": 2}}, "md_in_html"],
         "extra_css": ["assets/site.css"],
     }
 
