@@ -8,9 +8,9 @@ set -euo pipefail
 given=$1
 
 if ((EUID == 0)); then
-  # A desktop or WSL's Ubuntu has curl, but a bare Debian has no program that downloads.
-  apt-get -qq update && apt-get -qq install -y --no-install-recommends curl >/dev/null
-  useradd --create-home --shell /bin/bash student
+  # A desktop or WSL's Ubuntu has curl, but a bare Debian has no program that downloads. Its clangd is too old.
+  apt-get -qq update && apt-get -qq install -y --no-install-recommends curl clangd >/dev/null
+  useradd --create-home --home-dir '/home/Bo Lée' --shell /bin/bash student
   chmod -R a+rX "$given" && chmod 700 /raftlab
   exec su - student -c "bash $given/first_day.sh $given"
 fi
@@ -32,7 +32,14 @@ time step 1 '2A: 0.0 of 100.0' bash -e "$given/commands.sh"
 sha256sum --check --quiet profiles
 cd my-labs
 tar -xmf "$given/solution.tar"
-step 0 'Tests can run' ./lab doctor
+step 1 'none' bash -c 'ls -d ~/.conda || { echo none; exit 1; }'
+step 0 'is too old for the compiler' ./lab doctor
+step 0 'tell your editor' ./lab install --clangd
+step 0 'ok       clangd' ./lab doctor
+step 0 ' 0 errors' ~/raftlab-portable/bin/clangd --check=raft/election.cc --check-lines=1
+step 0 '2A.html' ./lab read
+step 0 '<table>' bash -c 'cat "$(find ~ -name 2A.html -path "*/pages/*" -print -quit)"'
+step 0 '2A.html' ./lab practice 2A
 step 0 '2A: 100.0 of 100.0' ./lab test
 step 0 'pass' ./lab test InitialElection --isolated
 step 0 'current_term' ./lab replay Raft2A.InitialElection --seed 1 --state
@@ -45,6 +52,9 @@ player=$!
 step 0 'split-vote' curl -fsS "$(grep -m 1 -o 'http://[^ ]*' <&3)"
 kill "$player"
 
+mv ~/raftlab-portable ~/moved
+step 3 'Raftlab has moved' ./lab test
+step 0 '' eval "$(sed 's/.*Type this here: //' ~/said)"
 step 0 '2B' ./lab next
 step 0 'Submit handin-2A.zip' ./lab submit 2A
 echo "zip: $(base64 -w 0 handin-2A.zip)"

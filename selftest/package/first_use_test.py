@@ -48,7 +48,7 @@ class FirstUse(unittest.TestCase):
         subprocess.run(["tar", "-xz"], input=packed(prefix), cwd=self.work, check=True)
 
     def raftlab(self, command="test", code=0, **variables):
-        done = subprocess.run(["env", "--default-signal=INT", self.top / "bin/raftlab", command], text=True,
+        done = subprocess.run(["env", "--default-signal=INT", self.top / "bin/raftlab", *command.split()], text=True,
                               env={"PATH": os.defpath, "HOME": self.home, "CREATED": self.home / "created", **variables},
                               start_new_session=True, stdout=subprocess.PIPE, stderr=subprocess.STDOUT, check=False)
         self.assertEqual(done.returncode, code, done.stdout)
@@ -64,6 +64,13 @@ class FirstUse(unittest.TestCase):
         self.assertEqual(said, [f"launched with {environment}/bin/g++"])
         self.assertIn(str(environment), read_text(self.top / "lib/raftlab/programs/package.cmake"))
         self.assertEqual(list(self.top.glob("environments/*")), [environment])
+
+    def test_clangd_comes_on_request_and_stays_across_an_upgrade(self):
+        self.assertIn(f"use {self.top}/bin/clangd", self.raftlab("install --clangd", FAULT='touch "$4/bin/clangd"')[-1])
+        self.unpack(pins="second")
+        self.raftlab()
+        self.assertTrue((self.top / "bin/clangd").samefile(self.created()[1] / "bin/clangd"))
+        self.assertFalse((self.home / ".conda").exists())
 
     def test_each_failure_gets_one_sentence_and_keeps_the_downloads(self):
         for fault, code, words in (("echo 'Download error (6) Could not resolve'; exit 1", 3, "check your network"),

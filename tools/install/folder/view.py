@@ -26,6 +26,7 @@ from handout.machine import user_cache
 from handout.own_files import code_in
 from handout.own_tests import OwnTests
 from handout.problem import Fault, say
+from tools.launcher.clangd import header_options
 from tools.launcher.progress import PROGRESS, keep_progress
 from tools.launcher.stale_builds import compiler_of_package
 
@@ -190,24 +191,13 @@ def _commands_for_editors(folder: Path, record: Record, labs: list[Lab]) -> str:
     compiler = compiler_of_package(PROGRAMS) or "c++"
     # g++ rejects -Wthread-safety, so that option is in .clangd.
     warnings = ["-Wall", "-Wextra", "-Wshadow", "-Wno-missing-field-initializers", "-Wno-unused-parameter"]
-    headers = _headers_of_conda(Path(compiler).parent.parent)
     return json.dumps([
         {"directory": str(folder), "file": str(path),
-         "arguments": [compiler, "-std=c++20", *warnings, *headers, f"-I{ROOT}", f"-I{folder}",
+         "arguments": [compiler, "-std=c++20", *warnings, *header_options(compiler), f"-I{ROOT}", f"-I{folder}",
                        f"-iquote{ROOT / lab.folder}", f"-idirafter{folder / lab.folder}",
                        "-include", str(ROOT / "cmake/precompiled.h"), "-c", str(path)]}
         for lab in labs if lab.folder in record.labs
         for path in _sources_of(folder, lab)], indent=1) + "\n"
-
-
-def _headers_of_conda(environment: Path) -> list[str]:
-    """conda-forge's g++ knows these folders by itself, but clangd does not ask it."""
-    if not (environment / "conda-meta").is_dir():
-        return []
-    standard = "lib/gcc/*/*/include/c++"
-    folders = [*environment.glob(standard), *environment.glob(f"{standard}/*-linux-*"), environment / "include"]
-    return [*(f"--sysroot={path}" for path in environment.glob("*-conda-linux-*/sysroot")),
-            *(f"-isystem{path}" for path in folders)]
 
 
 def _sources_of(folder: Path, lab: Lab) -> list[Path]:

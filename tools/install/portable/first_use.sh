@@ -128,7 +128,20 @@ portable_install() (
   say "installed. In your folder, ./lab runs it; elsewhere, use $raftlab."
 )
 
-# portable_use COMMAND: activates the environment, after installing it if the command needs it.
+# portable_add_clangd: an editor needs a clangd that understands the compiler's headers. clang-22 has clang's own headers.
+portable_add_clangd() (
+  local environment prefix
+  [[ -w $own ]] || { say "only the owner of $top can add clangd; ask for \`$raftlab install --clangd\`."; return 1; }
+  environment=$(readlink "$root/.tools")
+  prefix=${environment%/*/bin}/clangd-22
+  export CONDA_PKGS_DIRS=$prefix.downloads MAMBA_ROOT_PREFIX=$prefix.downloads
+  conda_home=$prefix.downloads/home conda_contents=clangd conda_create "$prefix" 'about 1 GB' clang-tools=22 clang-22 || return 1
+  rm -rf "$prefix.downloads"
+  ln -sfn "$prefix/bin/clangd" "$top/bin/clangd" || return 1
+  say "tell your editor to use $top/bin/clangd (in VS Code, the setting clangd.path)."
+)
+
+# portable_use COMMAND [WORD...]: activates the environment, after installing it if the command needs it.
 portable_use() {
   local table=$root/tools/launcher/commands.ini
   if ! portable_is_ready || [[ $1 == install && -n ${LAB_CONDA_DIR-} ]]; then
@@ -145,8 +158,9 @@ portable_use() {
     trap '[[ ! -t 2 ]] || echo >&2; say "the installation was interrupted; rerun the command to resume."; exit 130' INT TERM
     portable_install || return 1
     trap - INT TERM
-    [[ $1 != install ]] || exit 0
+    [[ $* != install ]] || exit 0
   fi
+  [[ $* != 'install --clangd' ]] || { portable_add_clangd && exit 0; } || return 1
   RAFTLAB_TOOLCHAIN=$(readlink "$root/.tools")
   export RAFTLAB_TOOLCHAIN
   unset PYTHONHOME PYTHONPATH  # they belong to another Python

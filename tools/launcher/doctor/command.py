@@ -50,6 +50,8 @@ def _trials(workspace: Workspace, environment: Environment) -> Iterator[Finding]
     yield system.try_browser(environment)
     yield toolchain.try_gdb(workspace)
     yield libdw
+    if not build.stops_tests:
+        yield from toolchain.try_clangd(workspace, environment.compiler)
 
 
 def _describe(workspace: Workspace) -> str:

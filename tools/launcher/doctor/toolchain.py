@@ -11,6 +11,7 @@ import sys
 import tempfile
 from pathlib import Path
 
+from tools.launcher.clangd import header_options
 from tools.launcher.doctor.finding import Finding, Outcome, attempt
 from tools.launcher.workspace import Workspace
 
@@ -48,6 +49,27 @@ def try_gdb(workspace: Workspace) -> Finding:
     complaint = "".join(re.findall(r".*(?:ptrace|trace the|[Ee]rror).*", outcome.output)[:1])
     return Finding("gdb", f"it cannot run a program: {complaint or outcome.output.strip().splitlines()[-1]}",
                    consequence, f"{_IN_CONTAINER} An emulator, such as Rosetta, cannot debug at all.")
+
+
+def try_clangd(workspace: Workspace, compiler: str) -> list[Finding]:
+    """conda-forge's compiler may be newer than the system's clangd, so that reads the headers of a solution."""
+    is_portable = "RAFTLAB_TOOLCHAIN" in os.environ
+    ours = shutil.which(workspace.framework.parents[1] / "bin/clangd") if is_portable else None
+    clangd = ours or shutil.which("clangd")
+    headers = header_options(compiler)
+    if clangd is None or not headers:
+        return []
+    with tempfile.TemporaryDirectory() as project:
+        options = ["-std=c++20", *headers, f"-I{workspace.framework}"]
+        Path(project, "compile_flags.txt").write_text("\n".join(options), "utf-8")
+        trial = shutil.copyfile(workspace.framework / "cmake/precompiled.h", f"{project}/trial.cc")
+        outcome = attempt([clangd, f"--check={trial}", "--check-lines=1"])
+    seen = ", ".join([clangd, *re.findall(r"clangd (version [\d.]+)", outcome.output)[:1]])
+    if outcome.is_ok:
+        return [Finding("clangd", seen)]
+    cure = "Type `./lab install --clangd`." if is_portable else "Install a newer clangd, or let your editor download one."
+    return [Finding("clangd", f"{seen}, is too old for the compiler's headers",
+                    "An editor that uses it shows false errors.", cure)]
 
 
 def _build_and_run(workspace: Workspace, compiler: str) -> Outcome:
