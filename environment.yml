@@ -1,5 +1,5 @@
 # Compiler and libraries from conda-forge, for a Linux system without root, without apt, or with old packages.
-# ./lab makes this environment itself (cmake/conda.sh). By hand: micromamba create -n raftlab -f environment.yml
+# ./lab makes this environment itself (cmake/conda.sh). By hand, on x86-64: micromamba create -n raftlab -f environment.yml
 channels:
   - conda-forge
   - nodefaults
@@ -21,7 +21,8 @@ dependencies:
   - libseccomp
   - elfutils
   - bubblewrap
-  - cmark-gfm
+  - cmark-gfm  # [not aarch64] conda-forge has no such build; docs/other-systems.md says what changes without it
+  - markdown-it-py
   - gdb
   - git
   - python=3

@@ -19,10 +19,11 @@ conda_tool() {
 
 conda_is_chosen() { [[ ${LAB_CONDA-} == 1 || -f $root/build/.conda ]]; }
 
-# conda_packages: prints the packages of environment.yml, one per line.
+# conda_packages: prints the packages of environment.yml for this processor, one per line.
 conda_packages() {
-  sed -nE '/^dependencies:/,$ s/^ *- *([^[:space:]#]+).*/\1/p' "$root/environment.yml" |
-    if [[ $(uname -m) == aarch64 ]]; then sed 's/_linux-64/_linux-aarch64/'; else cat; fi
+  local for_arm=''
+  [[ $(uname -m) != aarch64 ]] || for_arm='/\[not aarch64\]/d; s/_linux-64/_linux-aarch64/;'
+  sed -nE "$for_arm"'/^dependencies:/,$ s/^ *- *([^[:space:]#]+).*/\1/p' "$root/environment.yml"
 }
 
 # conda_prefix: prints the environment's folder. Root's sandbox runs as another user, who cannot read root's home.
@@ -104,7 +105,8 @@ conda_check_folder() {
 }
 
 # conda_create PREFIX SIZE PACKAGE...: makes the environment, unless another command has just made it. Replaces an
-# unfinished one. SIZE is a phrase for the user. A caller may set conda_home, which then gets the tool's own files.
+# unfinished one. SIZE is a phrase for the user. A caller may set conda_home, which then gets the tool's own files,
+# and conda_contents, which names the packages to the user.
 conda_create() (
   local prefix=$1 size=$2 tool
   shift 2
@@ -115,7 +117,7 @@ conda_create() (
   exec 9>"$prefix.lock" || return 1
   flock -n 9 || { say "waiting for another command, which makes $prefix"; flock 9; }
   [[ ! -f $prefix/.complete ]] || return 0
-  say "installing compiler and libraries from conda-forge in $prefix (once; $size)"
+  say "installing ${conda_contents:-compiler and libraries} from conda-forge in $prefix (once; $size)"
   rm -rf "$prefix"
   : >"$prefix.log"
   # A home may be small or read-only. So outside of it, the downloads and the tool's own files go beside the environment.

@@ -3,8 +3,6 @@
 #include "grading/reports/markdown.h"
 
 #include <climits>
-#include <cmark-gfm-extension_api.h>
-#include <cmark-gfm.h>
 #include <memory>
 #include <optional>
 
@@ -15,14 +13,21 @@
 #include "runner/document_pictures.h"
 #include "runner/limited_markdown.h"
 
+#ifdef RAFTLAB_HAS_CMARK
+#include <cmark-gfm-extension_api.h>
+#include <cmark-gfm.h>
+
 // From <cmark-gfm-core-extensions.h>, which in conda-forge includes a header that the package lacks.
 extern "C" void
 cmark_gfm_core_extensions_ensure_registered();  // NOLINT(readability-identifier-naming)
+#endif
 
 namespace grading {
 namespace {
 
+#ifdef RAFTLAB_HAS_CMARK
 constexpr size_t kMostSourceBytes = 100'000;
+constexpr char kWhyPlain[] = "This document is too large to format, so it is shown as plain text.";
 
 std::vector<cmark_node*> NodesOfType(cmark_node* root, cmark_node_type type) {
   std::vector<cmark_node*> nodes;
@@ -80,6 +85,17 @@ MarkdownPieces RenderBlocks(std::string text, cmark_mem* memory) {
   return blocks;
 }
 
+std::optional<MarkdownPieces> BlocksOf(const std::string& text) {
+  if (text.size() > kMostSourceBytes) return std::nullopt;
+  return WithinMarkdownLimits([&text](cmark_mem* memory) { return RenderBlocks(text, memory); });
+}
+#else
+constexpr char kWhyPlain[] =
+    "This document is shown as plain text, because the grader was built without cmark-gfm.";
+
+std::optional<MarkdownPieces> BlocksOf(const std::string&) { return std::nullopt; }
+#endif
+
 std::string PlainDocumentHtml(const std::string& text, const ShownFile& document) {
   std::string html = Element("pre", "", text);
   for (const auto& [line, pictures] : document.pictures) html += PicturesHtml(pictures);
@@ -120,13 +136,8 @@ std::string MarkdownHtml(const ShownFile& document) {
           ? SoftParagraph(absl::StrCat("Only the first ", kMostShownLines, " lines are shown."))
           : "";
   if (document.path.ends_with(".txt")) return PlainDocumentHtml(text, document) + end;
-  std::optional<MarkdownPieces> blocks;
-  if (text.size() <= kMostSourceBytes)
-    blocks =
-        WithinMarkdownLimits([&text](cmark_mem* memory) { return RenderBlocks(text, memory); });
-  if (blocks) return FormattedDocumentHtml(*blocks, document) + end;
-  return SoftParagraph("This document is too large to format, so it is shown as plain text.") +
-         PlainDocumentHtml(text, document) + end;
+  if (const auto blocks = BlocksOf(text)) return FormattedDocumentHtml(*blocks, document) + end;
+  return SoftParagraph(kWhyPlain) + PlainDocumentHtml(text, document) + end;
 }
 
 }  // namespace grading

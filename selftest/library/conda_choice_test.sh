@@ -68,6 +68,13 @@ expect 0 1 ' jq'
 start_anew
 LAB_CONDA_DIR="$work/a b" expect 3 0 'a path without spaces'
 
+# conda-forge lacks one package on Arm.
+start_anew && expect 0 1 ' cmark-gfm '
+start_anew && mv "$bin/uname" "$work/" && stub "$bin/uname" 'echo aarch64'
+expect 0 1 ' sysroot_linux-aarch64=2.28 '
+! grep -q cmark-gfm "$work/calls" || fail "cmark-gfm is requested on Arm"
+mv "$work/uname" "$bin/"
+
 # apt comes first, unless its packages are too old or the user says otherwise.
 start_anew && apt_has 99
 expect 0 0 'installing packages'

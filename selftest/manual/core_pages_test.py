@@ -3,7 +3,6 @@
 """The pages of the core teach in one order, follow their steps, and fold their long tables."""
 
 import re
-import shutil
 import unittest
 from unittest import mock
 
@@ -14,7 +13,7 @@ from handout.manual.links import anchors_of, links_in, without_markers
 from handout.manual.steps import steps_of, task_of_step
 from handout.marks import without_marked
 from handout.problem import Problem
-from tools.launcher.read import as_html
+from tools.launcher import read
 
 LABS = load_labs()
 PAGES = {stage: (ROOT / f"handout/pages/{stage}.md").read_text() for lab in LABS for stage in lab.core}
@@ -65,9 +64,9 @@ class CorePagesTest(unittest.TestCase):
 
     def test_the_contents_lead_to_each_section_with_and_without_a_renderer(self) -> None:
         page = PAGES["2B"] + "\n```sh\n## no heading\n```\n"
-        for renderer in (shutil.which("cmark-gfm"), None):
-            with self.subTest(renderer), mock.patch("shutil.which", return_value=renderer):
-                shown = as_html(page)
+        for renderer in (read._renderer(), None):
+            with self.subTest(renderer), mock.patch.object(read, "_renderer", return_value=renderer):
+                shown = read.as_html(page)
                 [contents] = re.findall(r"<nav>.*</nav>", shown)
                 title, *sections = re.findall(r'<h\d id="(.*?)"', shown)
                 self.assertEqual(re.findall(r'href="#(.*?)"', contents), sections)
@@ -117,14 +116,14 @@ class FoldsTest(unittest.TestCase):
 
     def test_read_folds_with_and_without_a_renderer(self) -> None:
         page = without_dropped(["Raft2B.Rejoin"], PAGES["2B"])
-        for renderer in (shutil.which("cmark-gfm"), None):
-            with self.subTest(renderer), mock.patch("shutil.which", return_value=renderer):
-                tests, rules = re.findall(FOLD, as_html(page))
+        for renderer in (read._renderer(), None):
+            with self.subTest(renderer), mock.patch.object(read, "_renderer", return_value=renderer):
+                tests, rules = re.findall(FOLD, read.as_html(page))
                 self.assertRegex(tests, r"(?s)<summary>The tests of 2B</summary>.*BasicAgree.*does not use")
                 self.assertIn("<td>raft.agreement</td>" if renderer else "| raft.agreement |", rules)
 
     def test_read_lets_no_other_html_through_and_leaves_code_alone(self) -> None:
-        shown = as_html("# Ours\n\n<details open><summary>A <script>b</script></summary>\n\n## Inside\n</details>\n\n"
+        shown = read.as_html("# Ours\n\n<details open><summary>A <script>b</script></summary>\n\n## Inside\n</details>\n\n"
                         "```\n</details>\n```\n")
         self.assertRegex(shown, r'(?s)<details open>.*<h2 id="inside">.*</details>.*<code>&lt;/details&gt;')
         self.assertNotIn("<script", shown)

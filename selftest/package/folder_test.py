@@ -127,11 +127,9 @@ class FolderTest(course_in_folder.CourseInFolder, evidence.EvidenceInFolder):
             self.run_in(Path(f"{place} copy"), "./lab", "--version", says="Raftlab ")
 
     def test_a_page_without_its_renderer_says_so(self):
-        folder, programs = self.start("2A"), self.work / "few programs"
-        programs.mkdir()
-        for name in ("bash", "dirname", "readlink", "python3"):
-            (programs / name).symlink_to(sys.executable if name == "python3" else shutil.which(name))
-        self.run_in(folder, "env", f"PATH={programs}", self.prefix / "bin/raftlab", "read", says="cmark-gfm is missing")
+        write_files(self.work, {"hiding/markdown_it.py": "raise ImportError"})
+        self.run_in(self.start("2A"), "env", f"PYTHONPATH={self.work}/hiding", self.prefix / "bin/raftlab", "read",
+                    says="markdown-it-py is missing")
 
     def test_another_version_says_so(self):
         folder = self.start("2A")

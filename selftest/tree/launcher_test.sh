@@ -158,7 +158,7 @@ lab build
 expect 0 $?
 grep -q 'install .* libboost-fiber-dev$' "$work/apt" || fail "the default Boost was not chosen where it will do"
 
-system "$all gdb=13 cmark-gfm=0.29 libdw-dev=0.188 node-prismjs=1.29 libboost-fiber1.88-dev=1.88.0" "$all"
+system "$all gdb=13 python3-markdown-it=2.1 libdw-dev=0.188 node-prismjs=1.29 libboost-fiber1.88-dev=1.88.0" "$all"
 lab install
 expect 0 $?
 [[ ! -f $work/apt ]] || fail "packages were installed, though a newer Boost was there"
@@ -192,7 +192,7 @@ as_student() {
   (cd "$root" && HOME=$work PATH=$bin "${user[@]}" ./lab "$@") >"$work/said" 2>&1
 }
 stub sudo <<<'echo "[sudo] password:" >&2; exit 1'
-system "$all libboost-fiber-dev=1.99 gdb=13 cmark-gfm=0.29 node-prismjs=1.29" "libdw-dev=0.188"
+system "$all libboost-fiber-dev=1.99 gdb=13 python3-markdown-it=2.1 node-prismjs=1.29" "libdw-dev=0.188"
 as_student replay Raft2B.Backup --state
 expect 0 $? 'continuing without libdw-dev' 'the tool runs: replay'
 head -n 1 "$work/said" | grep -q 'asking for sudo.*: libdw-dev. LAB_NO_INSTALL=1' || fail "sudo came before the names"

@@ -1,10 +1,16 @@
 # Part of Raftlab, under the MIT License (see LICENSE).
 """`./lab read`: writes the pages as HTML, and opens one of them."""
 
+from __future__ import annotations
+
+import functools
 import html
+import importlib
 import re
 import shutil
-import subprocess
+import site
+import sys
+from collections.abc import Callable
 from pathlib import Path
 
 from handout.problem import Fault, Problem, say
@@ -16,7 +22,7 @@ from tools.launcher.table import STAFF
 _HEADING = re.compile(r"<(h[1-6])>(.*?)</\1>")
 _CODE_OR_FOLD = re.compile(r"(?ms)^```.*?^```|^(?P<end></details>)|"
                            r"^<details(?P<open> open)?>\s*<summary>(?P<summary>[^\n]*?)</summary>")
-# The renderer omits all HTML, so that a page cannot run scripts. A fold passes through it as these noncharacters.
+# The renderer escapes all HTML, so that a page cannot run scripts. A fold passes through it as these noncharacters.
 _BEGIN, _BEGIN_OPEN, _BODY, _END = "\ufdd0", "\ufdd1", "\ufdd2", "\ufdd3"
 _FOLD_TAGS = {_BEGIN: "<details><summary>", _BEGIN_OPEN: "<details open><summary>", _BODY: "</summary>",
               _END: "</details>"}
@@ -37,15 +43,26 @@ nav div {{ columns: 16em; }} nav .h3 {{ padding-left: 1.2em; }}
 """
 
 
+@functools.cache
+def _renderer() -> Callable[[str], str] | None:
+    """The launcher starts without Python's site packages, and works without this one."""
+    sys.path += site.getsitepackages()
+    try:
+        library = importlib.import_module("markdown_it")
+    except ImportError:
+        return None
+    render: Callable[[str], str] = library.MarkdownIt("commonmark", {"html": False}).enable("table").render
+    return render
+
+
 def as_html(markdown: str) -> str:
     markdown = re.sub(r"<!--.*?-->", "", re.sub(r"^<!--[^>\n]*-->\n", "", markdown, flags=re.MULTILINE))
     head = _HEAD.format(title=html.escape(markdown.partition("\n")[0].lstrip("# ")))
     markdown = _CODE_OR_FOLD.sub(_encode_fold, markdown)
-    if not shutil.which("cmark-gfm"):
+    render = _renderer()
+    if render is None:
         return f'{head}<div class="plain">{_with_contents(_decode_folds(_as_plain_text(markdown)))}</div>'
-    body = subprocess.run(["cmark-gfm", "--extension", "table"], input=markdown, stdout=subprocess.PIPE, encoding="utf-8",
-                          check=True).stdout
-    return head + _with_contents(re.sub(r'(href="[\w./-]+)\.md', r"\1.html", _decode_folds(body)))
+    return head + _with_contents(re.sub(r'(href="[\w./-]+)\.md', r"\1.html", _decode_folds(render(markdown))))
 
 
 def _encode_fold(found: re.Match[str]) -> str:
@@ -130,8 +147,8 @@ def open_page(call: Call) -> None:
         write_pages(root, out)
     except OSError as error:
         raise Fault(f"cannot write the pages: {error}.") from error
-    if not shutil.which("cmark-gfm"):
-        say("the page shows plain Markdown, because the program cmark-gfm is missing: apt-get install cmark-gfm.")
+    if _renderer() is None:
+        say("the page shows plain Markdown, because markdown-it-py is missing: sudo apt-get install python3-markdown-it")
     show_page("Open this page in your browser:", out / page.relative_to(root).with_suffix(".html"), out,
               _anchor_of_current_step(root, page.stem))
 

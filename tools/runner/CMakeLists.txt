@@ -1,17 +1,22 @@
 # The tool behind ./lab, as students have it. Staff have one with more subcommands (grading/).
 find_package(pugixml REQUIRED GLOBAL)
-# Each release of cmark-gfm has its own soname, so the static libraries are preferred.
-find_path(RAFTLAB_CMARK_HEADERS cmark-gfm.h REQUIRED)
-find_library(RAFTLAB_CMARK NAMES libcmark-gfm.a cmark-gfm REQUIRED)
+# Each release of cmark-gfm has its own soname, so the static libraries are preferred. conda-forge lacks it on Arm, where
+# students' documents are therefore read as plain text.
+find_path(RAFTLAB_CMARK_HEADERS cmark-gfm.h)
+find_library(RAFTLAB_CMARK NAMES libcmark-gfm.a cmark-gfm)
 add_library(cmark_gfm INTERFACE)
-target_include_directories(cmark_gfm SYSTEM INTERFACE ${RAFTLAB_CMARK_HEADERS})
-target_link_libraries(cmark_gfm INTERFACE ${RAFTLAB_CMARK})
+if(RAFTLAB_CMARK_HEADERS AND RAFTLAB_CMARK)
+  target_include_directories(cmark_gfm SYSTEM INTERFACE ${RAFTLAB_CMARK_HEADERS})
+  target_link_libraries(cmark_gfm INTERFACE ${RAFTLAB_CMARK})
+  target_compile_definitions(cmark_gfm INTERFACE RAFTLAB_HAS_CMARK)
+endif()
 
 # The library campaign runs tests and counts points. README's first command waits for no other part of the tool.
 file(GLOB commands RELATIVE ${CMAKE_CURRENT_SOURCE_DIR} CONFIGURE_DEPENDS *_command.cc coverage/*.cc)
 list(APPEND commands assertion_check.cc grader_check.cc isolation.cc ladder.cc last_runs.cc report_additions.cc steps.cc
-     step_advice.cc step_code.cc last_mistakes.cc document_pictures.cc documents.cc sanitizer_request.cc submit_documents.cc
-     submit_note.cc submit_trial.cc test_output.cc trial_runs.cc system/namespace_filter.cc system/run_limited.cc system/sandbox.cc)
+     step_advice.cc step_code.cc last_mistakes.cc document_pictures.cc documents.cc limited_markdown.cc sanitizer_request.cc
+     submit_documents.cc submit_note.cc submit_trial.cc test_output.cc trial_runs.cc system/namespace_filter.cc
+     system/run_limited.cc system/sandbox.cc)
 file(GLOB solution RELATIVE ${CMAKE_CURRENT_SOURCE_DIR} CONFIGURE_DEPENDS solution/*.cc)
 list(APPEND solution linking.cc sdk.cc)
 list(REMOVE_ITEM solution solution/main.cc)

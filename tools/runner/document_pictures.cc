@@ -3,12 +3,15 @@
 #include "runner/document_pictures.h"
 
 #include <algorithm>
-#include <cmark-gfm.h>
 
 #include "absl/strings/ascii.h"
 #include "absl/strings/match.h"
 #include "absl/strings/str_split.h"
 #include "runner/limited_markdown.h"
+
+#ifdef RAFTLAB_HAS_CMARK
+#include <cmark-gfm.h>
+#endif
 
 namespace grading {
 namespace {
@@ -61,6 +64,27 @@ std::vector<std::string> TargetsIn(const std::string& line) {
   return targets;
 }
 
+// Returns false once there are `most` references.
+bool AddReference(const PictureReference& it, size_t most, MarkdownPieces* found) {
+  const bool is_new = std::ranges::count(*found, it.target, &MarkdownPiece::text) == 0;
+  if (is_new && !it.target.empty() && it.target.find('\0') == it.target.npos)
+    found->push_back({it.line, it.target});
+  return found->size() < most;
+}
+
+MarkdownPieces ReferencesInPlainText(const std::string& text, size_t most) {
+  MarkdownPieces found;
+  int line = 0;
+  for (const absl::string_view part : absl::StrSplit(text, '\n')) {
+    ++line;
+    for (const std::string& target : TargetsIn(std::string(part))) {
+      if (!AddReference({target, line}, most, &found)) return found;
+    }
+  }
+  return found;
+}
+
+#ifdef RAFTLAB_HAS_CMARK
 // Text and raw HTML may have notations that CommonMark lacks.
 std::vector<PictureReference> ReferencesOf(cmark_node* node) {
   int line = std::max(1, cmark_node_get_start_line(node));
@@ -86,14 +110,6 @@ std::vector<PictureReference> ReferencesOf(cmark_node* node) {
   return references;
 }
 
-// Returns false once there are `most` references.
-bool AddReference(const PictureReference& it, size_t most, MarkdownPieces* found) {
-  const bool is_new = std::ranges::count(*found, it.target, &MarkdownPiece::text) == 0;
-  if (is_new && !it.target.empty() && it.target.find('\0') == it.target.npos)
-    found->push_back({it.line, it.target});
-  return found->size() < most;
-}
-
 MarkdownPieces ReferencesInMarkdown(const std::string& text, size_t most, cmark_mem* memory) {
   cmark_parser* const parser = cmark_parser_new_with_mem(CMARK_OPT_SOURCEPOS, memory);
   cmark_parser_feed(parser, text.data(), text.size());
@@ -107,24 +123,19 @@ MarkdownPieces ReferencesInMarkdown(const std::string& text, size_t most, cmark_
   return found;
 }
 
-MarkdownPieces ReferencesInPlainText(const std::string& text, size_t most) {
-  MarkdownPieces found;
-  int line = 0;
-  for (const absl::string_view part : absl::StrSplit(text, '\n')) {
-    ++line;
-    for (const std::string& target : TargetsIn(std::string(part))) {
-      if (!AddReference({target, line}, most, &found)) return found;
-    }
-  }
-  return found;
+std::optional<MarkdownPieces> ParsedReferences(const std::string& text, size_t most) {
+  return WithinMarkdownLimits(
+      [&](cmark_mem* memory) { return ReferencesInMarkdown(text, most, memory); });
 }
+#else
+std::optional<MarkdownPieces> ParsedReferences(const std::string&, size_t) { return std::nullopt; }
+#endif
 
 }  // namespace
 
 std::vector<PictureReference> FindPictureReferences(std::string text, size_t most) {
   std::erase(text, '\0');  // makes the ASCII characters of UTF-16 readable
-  const std::optional<MarkdownPieces> parsed = WithinMarkdownLimits(
-      [&](cmark_mem* memory) { return ReferencesInMarkdown(text, most, memory); });
+  const std::optional<MarkdownPieces> parsed = ParsedReferences(text, most);
   std::vector<PictureReference> references;
   for (const auto& [line, target] : parsed ? *parsed : ReferencesInPlainText(text, most))
     references.push_back({target, line});

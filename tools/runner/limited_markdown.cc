@@ -2,6 +2,9 @@
 
 #include "runner/limited_markdown.h"
 
+#ifdef RAFTLAB_HAS_CMARK
+
+#include <cmark-gfm.h>
 #include <cstdlib>
 #include <mutex>
 #include <unistd.h>
@@ -67,3 +70,5 @@ std::optional<MarkdownPieces> WithinMarkdownLimits(
 }
 
 }  // namespace grading
+
+#endif  // RAFTLAB_HAS_CMARK

@@ -8,12 +8,13 @@
 #ifndef RAFTLAB_RUNNER_LIMITED_MARKDOWN_H_
 #define RAFTLAB_RUNNER_LIMITED_MARKDOWN_H_
 
-#include <cmark-gfm.h>
 #include <optional>
 #include <string>
 #include <vector>
 
 #include "absl/functional/function_ref.h"
+
+struct cmark_mem;
 
 namespace grading {
 

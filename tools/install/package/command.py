@@ -20,7 +20,7 @@ from tools.launcher.workspace import RELEASE
 
 # The students' build needs the headers of these libraries, and their tool needs these programs.
 _FOR_STUDENTS = re.compile(r"g\+\+|cmake|ninja|python3|binutils|bubblewrap|lib(boost|absl|gtest|gmock)|nlohmann|zlib")
-_PAGE_RENDERER = "cmark-gfm"  # for `raftlab read`; a recipe with --no-install-recommends must get it too
+_PAGE_RENDERER = "python3-markdown-it"  # for `raftlab read`; a recipe with --no-install-recommends must get it too
 _FOR_COURSES = ["ca-certificates", "tzdata"]  # for the https address of a course, and for its dates
 
 

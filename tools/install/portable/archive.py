@@ -19,7 +19,7 @@ from tools.install.portable.pins import Package, Packages, name_in
 
 _OWN = "libexec/raftlab"
 _UNCHECKED = f"{_OWN}/unchecked.sha256"
-_ONLY_FOR_BUILDING = {"cli11", "git", "pkg-config"}
+_ONLY_FOR_BUILDING = {"cli11", "cmark-gfm", "git", "pkg-config"}
 # The archive has micromamba itself, and code of the others inside its programs and libraries.
 _CARRIED = ["micromamba", "cli11", "cmark-gfm", "gtest", "libabseil", "libboost-headers", "nlohmann_json", "pugixml"]
 
@@ -35,7 +35,7 @@ def pack_archive(prefix: Path, environment: Path, out: Path) -> Path:
     for path in (packages.original("micromamba", "bin/micromamba"), ROOT / "cmake/conda.sh",
                  Path(__file__).with_name("first_use.sh")):
         shutil.copy(path, prefix / _OWN)
-    for name in _CARRIED:
+    for name in filter(packages.has, _CARRIED):
         shutil.copytree(packages.original(name, "info/licenses"), prefix / "share/doc/raftlab/licenses" / name)
     archive = out / archive_name(platform.machine())
     with Progress("packing"):

@@ -29,6 +29,9 @@ class Packages:
         records = [json.loads(path.read_bytes()) for path in environment.glob("conda-meta/*.json")]
         self._by_name = {record["name"]: _package_of(record, environment) for record in records}
 
+    def has(self, name: str) -> bool:
+        return name in self._by_name
+
     def with_dependencies(self, names: Iterable[str]) -> list[Package]:
         """Each package follows its dependencies, because an explicit list is installed in its own order."""
         ordered: list[Package] = []
