@@ -134,10 +134,10 @@ class GradesTest(SampleCase):
             runs = [run for test in grades_in(folder)["bob"]["results"]["tests"] for run in test["runs"]]
             self.assertEqual({record["kind"] for run in runs for record in run["warning_records"]}, {"race"})
 
-    def test_a_folder_of_format_10_keeps_its_grades_and_settings(self):
-        for sample in ("grades-10", "grades-772a2dc6"):
+    def test_a_folder_of_format_10_or_11_keeps_its_grades_and_settings(self):
+        for sample in ("grades-10", "grades-772a2dc6", "grades-11"):
             with self.subTest(sample):
-                self.assert_format_10_is_kept(self.unpack(sample) / "grades")
+                self.assert_grades_and_settings_are_kept(self.unpack(sample) / "grades")
 
     def test_a_zip_from_submit_of_772a2dc6_is_graded(self):
         sample = self.unpack("grades-772a2dc6")
@@ -145,7 +145,7 @@ class GradesTest(SampleCase):
         [today] = grades_in(self.work / "new").values()
         self.assertEqual(points_of(today)["1A"], 100)
 
-    def assert_format_10_is_kept(self, folder):
+    def assert_grades_and_settings_are_kept(self, folder):
         stored, before = grades_in(folder), files_of(folder)
         self.assertNotIn("Changed grades", self.expect(0, STAFF_TOOL, "export", "all", folder))
         self.assert_kept(stored, folder)
