@@ -31,8 +31,11 @@ def steps_of(stage: str) -> list[Step]:
 
 
 def list_of_steps(stage: str) -> str:
-    return "".join(f"\n{step.number}. **{step.title.capitalize()}.**\n\n{textwrap.indent(step.task, '   ')}"
-                   for step in steps_of(stage))
+    text = ""
+    for step in steps_of(stage):
+        marker = f"{step.number}. "
+        text += f"\n{marker}**{step.title.capitalize()}.**\n\n{textwrap.indent(step.task, ' ' * len(marker))}"
+    return text
 
 
 def heading_of_step(name: str) -> str:

@@ -4,6 +4,7 @@
 `release --out` takes any name, so an archive's name says nothing about what students would find in it.
 """
 
+import lzma
 import re
 import tarfile
 import zipfile
@@ -21,7 +22,8 @@ from handout.update import RECEIPT, STAGING
 _FOR_STAFF = re.compile(r"(^|/)(solution-\w\w|known_bugs|variants)/|_hidden_test\.")
 _ARCHIVE_MARKS = (b"\x1f\x8b", b"PK\x03\x04", b"\xfd7zXZ", b"BZh")  # the first bytes of gzip, zip, xz and bzip2
 _DEEPEST_ARCHIVE = 2
-_DAMAGE = (tarfile.TarError, zipfile.BadZipFile, EOFError, zlib.error, OSError)
+_DAMAGE = (tarfile.TarError, zipfile.BadZipFile, EOFError, zlib.error, lzma.LZMAError, OSError,
+           RuntimeError)  # zipfile raises the last for a password or an unknown compression
 
 
 def released_archives(course: Course) -> Files:
