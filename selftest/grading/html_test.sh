@@ -48,7 +48,7 @@ order class 'build-error empty framework-fault has-findings hostile megabyte par
 
 load "$page#sort=total&dir=desc&filter=graded"
 safe sorted 1
-order sorted 'has-findings perfect '
+order sorted 'has-findings perfect skipped framework-fault with-hidden-tests safety-capped hostile megabyte partial '
 has sorted 'data-key="total" data-first="descending" class="n" aria-sort="descending"'
 
 load "$page" 'document.querySelector("th[data-key=\"2B\"] button").click();

@@ -131,6 +131,17 @@ class FolderTest(course_in_folder.CourseInFolder, evidence.EvidenceInFolder):
         self.run_in(self.start("2A"), "env", f"PYTHONPATH={self.work}/hiding", self.prefix / "bin/raftlab", "read",
                     says="markdown-it-py is missing")
 
+    def test_an_upgraded_folder_finds_a_moved_archive(self):
+        folder, home = self.start("2A"), self.work / "Bo's home"
+        lines = (folder / "lab").read_text().splitlines(keepends=True)
+        (folder / "lab").write_text("".join(line for line in lines if "moved" not in line))
+        self.raftlab(folder, "upgrade")
+        write_files(home, {"my-labs/lab": (folder / "lab").read_text(), "elsewhere/libexec/raftlab/first_use.sh": "",
+                           "elsewhere/bin/raftlab": 'echo "it runs $1"'})
+        (home / "elsewhere/bin/raftlab").chmod(0o755)
+        said = self.run_in(home, "env", f"HOME={home}", "PATH=/usr/bin:/bin", "sh", "my-labs/lab", "test", code=3)
+        self.run_in(home, "sh", "-c", said.partition("Type this here: ")[2], says="it runs upgrade")
+
     def test_another_version_says_so(self):
         folder = self.start("2A")
         record = json.loads((folder / "raftlab.json").read_text())
