@@ -33,7 +33,8 @@ absl::StatusOr<std::vector<ChosenColumn>> ColumnsOfSubject(const ExportOptions& 
 void RemarkOnOpenDeadlines(const ExportOptions& options, const ClassGrades& grades, absl::Time now,
                            Remarks* remarks);
 
-// About options that do less than they seem to. Earlier releases accepted these options with any format, so they are no errors.
+// About options that do less than they seem to. Earlier releases accepted them with any format,
+// so they are not errors.
 Remarks NoticesOnOptions(const ExportOptions& options);
 
 }  // namespace grading

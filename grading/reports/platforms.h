@@ -1,8 +1,8 @@
 // Part of Raftlab, under the MIT License (see LICENSE).
 //
 // One grade in the formats of course platforms. The output is valid for all bytes in a student's
-// text, and has a bounded size. A stage has 100 points, and
-// includes the marks of its assignment (WithMarksInStages).
+// text, and has a bounded size. A stage has 100 points, and includes the marks
+// of its assignment (WithMarksInStages).
 
 #ifndef RAFTLAB_GRADING_REPORTS_PLATFORMS_H_
 #define RAFTLAB_GRADING_REPORTS_PLATFORMS_H_

@@ -23,8 +23,8 @@ struct Remark {
   };
 
   // Implicit, because most remarks are plain sentences about a whole table.
-  Remark(std::string sentence,
-         std::vector<std::string> about = {},  // NOLINT(google-explicit-constructor)
+  // NOLINTNEXTLINE(google-explicit-constructor)
+  Remark(std::string sentence, std::vector<std::string> about = {},
          Printing when = Printing::kUntilFixed)
       : text(std::move(sentence)), stages(std::move(about)), printing(when) {}
 

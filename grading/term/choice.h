@@ -44,10 +44,10 @@ struct Choice {
   std::vector<NeededCommit> commits;           // the graded ones that compete, or else this one
   bool is_graded = true;    // false for a commit that is rated as if it earned all points
   bool is_ignored = false;  // it earns nothing, and the marks do not pay for its late days
-  bool is_for_document =
-      false;             // it repeats the code of a better choice, with a new and late document
-  double earned = 0;     // from the tests
-  double free_days = 0;  // that it uses
+  // It repeats the code of a better choice, with a new and late document.
+  bool is_for_document = false;
+  double earned = 0;           // from the tests
+  double free_days = 0;        // that it uses
   double first_late_days = 0;  // of the stage's first attempt, if free days can cover them
 
   double points() const { return earned * (100 - late_percent) / 100; }

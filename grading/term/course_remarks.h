@@ -11,7 +11,7 @@
 
 namespace grading {
 
-// Without a course, nothing changes.
+// There are none without a course.
 Remarks RemarksOnCourse(const Catalog& catalog, const ClassGrades& grades);
 
 }  // namespace grading

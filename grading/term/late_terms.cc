@@ -30,8 +30,8 @@ void QuestionEqualDeadlines(const LateTerms& terms, Remarks* remarks) {
     remarks->push_back(
         PrintedOnce({absl::StrCat(absl::StrJoin(stages, " and "),
                                   " have the same deadline, but a late submission uses free days "
-                                  "for each of them. If they "
-                                  "are one assignment, give them one row \"",
+                                  "for each of them. If they are one assignment, give them one "
+                                  "row \"",
                                   absl::StrJoin(stages, "+"),
                                   "\" in deadlines.csv, or one entry in course.toml."),
                      stages}));

@@ -44,8 +44,8 @@ absl::StatusOr<TermTables> ReadTables(const Catalog& catalog, const std::string&
 // A value that differs from the one that was last written.
 struct GradebookChange {
   std::string line;
-  bool is_first_score =
-      false;  // of work that counted for nothing so far, or a total that only includes it
+  // Of work that counted for nothing so far, or of a total that only includes such work.
+  bool is_first_score = false;
 };
 
 struct Term {

@@ -22,7 +22,7 @@ absl::StatusOr<Countings> ChooseCountings(const Catalog& catalog, const std::str
 
 void RememberCountings(const Countings& countings, ClassGrades* settings);
 
-// Adds a remark for each stage that has grades of several ways.
+// Returns a remark for each stage that has grades of several ways.
 Remarks RemarksOnMixedCounting(const ClassGrades& grades);
 
 }  // namespace grading

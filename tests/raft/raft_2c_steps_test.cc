@@ -68,8 +68,8 @@ LAB_TEST(Step2C, SavesTermAndVote, 0, "A save contains the term and the vote") {
   Cluster cluster(world, {.servers = 4});
   Director director(cluster);
   for (const int voter : {2, 3}) cluster.Pause(voter);
-  std::map<std::pair<int, int64_t>, std::string>
-      saves;  // at a request or a vote, by server and term
+  // The save at each request or vote, by server and term.
+  std::map<std::pair<int, int64_t>, std::string> saves;
   director.SetRule([&](const Call& call) {
     if (call.method != kRequestVote) return Fate::kLose;
     const int64_t term = ReadVoteRequest(call).term;

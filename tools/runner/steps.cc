@@ -12,8 +12,8 @@
 namespace grading {
 namespace {
 
-// A course's table from release 0.18.0 has two keys that are no longer used.
-void KeepKeysOfLadder(nlohmann::json* steps) {
+// A course's table from release 0.18.0 has two keys that are no longer used, and lacks two others.
+void NormaliseKeys(nlohmann::json* steps) {
   for (nlohmann::json& step : *steps) {
     if (!step.is_object()) continue;
     for (const char* const unused : {"reaches", "keeps"}) step.erase(unused);
@@ -35,7 +35,7 @@ absl::StatusOr<std::vector<PageStep>> ReadSteps(const std::string& root, const s
   if (absl::IsNotFound(text.status())) return std::vector<PageStep>();
   if (!text.ok()) return text.status();
   auto json = labgob::ParseJson(*text);
-  if (json.ok()) KeepKeysOfLadder(&*json);
+  if (json.ok()) NormaliseKeys(&*json);
   auto steps =
       json.ok() ? labgob::FromJson<std::vector<PageStep>>(*std::move(json)) : json.status();
   if (steps.ok()) return steps;

@@ -299,8 +299,8 @@ struct ClassGrades {
   std::vector<Assignment> assignments;  // of the gradebook, in the order of the semester
   std::vector<Marking> markings;        // as the course states them
   std::string course;                   // its name; empty without a course
-  std::vector<std::string>
-      unprinted_remarks;  // those of `remarks` that wait for a command about their stages
+  // Those of `remarks` that wait for a command about their stages.
+  std::vector<std::string> unprinted_remarks;
 
   bool operator==(const ClassGrades&) const = default;
 };
