@@ -37,7 +37,7 @@ def open_page_of(pages: Path, wanted: list[str], copies: Path | None = None) -> 
     """`pages` is a folder with the files STAGE.html, and `wanted` should name one stage. `copies` gets that page."""
     stages = sorted(page.stem for page in pages.glob("*.html"))
     if not stages:
-        raise Problem("this copy of Raftlab has no exercises.")
+        raise Problem("this copy of Raftlab has no exercises; a course's website links them from each stage's page.")
     if len(wanted) != 1:
         raise Problem(f"name one stage, as in `./lab practice {stages[-1]}`. These have exercises: {' '.join(stages)}.")
     stage = wanted[0].upper()

@@ -67,7 +67,11 @@ absl::StatusOr<std::vector<std::string>> Folder::List(const std::string& prefix)
   std::vector<std::string> names;
   std::error_code error;
   for (const auto& entry : std::filesystem::directory_iterator(path_, error)) {
+    // Debian 12's Abseil lacks the overload that replaces this one.
+#pragma GCC diagnostic push
+#pragma GCC diagnostic ignored "-Wdeprecated-declarations"
     std::string name = absl::HexStringToBytes(entry.path().filename().string().substr(1));
+#pragma GCC diagnostic pop
     if (name.starts_with(prefix)) names.push_back(std::move(name));
   }
   if (error)
