@@ -1,9 +1,14 @@
 # The tool behind ./lab, as students have it. Staff have one with more subcommands (grading/).
 find_package(pugixml REQUIRED GLOBAL)
 # Each release of cmark-gfm has its own soname, so the static libraries are preferred. conda-forge lacks it on Arm, where
-# students' documents are therefore read as plain text.
-find_path(RAFTLAB_CMARK_HEADERS cmark-gfm.h)
-find_library(RAFTLAB_CMARK NAMES libcmark-gfm.a cmark-gfm)
+# students' documents are therefore read as plain text. The system's copy would not fit conda-forge's compiler.
+cmake_path(SET environment NORMALIZE "${CMAKE_CXX_COMPILER}/../..")
+set(where)
+if(IS_DIRECTORY "${environment}/conda-meta")
+  set(where NO_DEFAULT_PATH PATHS "${environment}" PATH_SUFFIXES include lib)
+endif()
+find_path(RAFTLAB_CMARK_HEADERS cmark-gfm.h ${where})
+find_library(RAFTLAB_CMARK NAMES libcmark-gfm.a cmark-gfm ${where})
 add_library(cmark_gfm INTERFACE)
 if(RAFTLAB_CMARK_HEADERS AND RAFTLAB_CMARK)
   target_include_directories(cmark_gfm SYSTEM INTERFACE ${RAFTLAB_CMARK_HEADERS})
