@@ -130,7 +130,8 @@ function drawBand(g, machine, lane, from, to, state) {
     g.fillStyle = theme.paper; g.fillRect(x1, y - half, width, 2 * half);
     hatch(g, x1, y - half, x1 + width, y + half, 8, colour);
     g.strokeStyle = colour; g.lineWidth = 1.8; g.strokeRect(x1, y - half, width, 2 * half);
-    if (width > 44) ui.notes.push([width > 110 ? name : `term ${state.term}`, [[x1 + 1, y - 13], [x1 + 1, y + 21]], { colour, font: "550 12px" }]);
+    const places = [1, 16, 32, 48, 64].filter((offset) => offset < width - 40).map((offset) => [x1 + offset, y - 13]);
+    if (width > 44) ui.notes.push([width > 110 ? name : `term ${state.term}`, places, { colour, font: "550 12px" }]);
   } else {
     g.globalAlpha = 0.5; g.fillStyle = colour; g.fillRect(x1, y - half, width, 2 * half); g.globalAlpha = 1;
     const notes = state.role === "silent" ? ui.notes : ui.asides;
