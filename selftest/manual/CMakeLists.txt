@@ -2,8 +2,7 @@
 set(python ${CMAKE_COMMAND} -E env PYTHONPATH=${PROJECT_SOURCE_DIR} RAFTLAB_BUILD=${PROJECT_BINARY_DIR} LAB_NO_PRACTICE=1 python3 -B)
 set(here ${CMAKE_CURRENT_SOURCE_DIR})
 raftlab_check(manual_pages COMMAND ${python} ${here}/pages_test.py)
-list(TRANSFORM python REPLACE ^python3$ /usr/bin/python3 OUTPUT_VARIABLE debians_python)  # which has markdown-it-py
-raftlab_check(core_pages NEEDS /usr/bin/markdown-it COMMAND ${debians_python} ${here}/core_pages_test.py)
+raftlab_check(core_pages NEEDS markdown-it COMMAND ${python} ${here}/core_pages_test.py)
 raftlab_check(page_api ABOUT handout/pages/?A.md handout/skeletons *.h
               COMMAND ${python} ${here}/page_api_test.py ${CMAKE_CXX_COMPILER})
 raftlab_check(help_texts ABOUT ${the_launcher} *.cc *.py COMMAND ${python} ${here}/options_test.py)

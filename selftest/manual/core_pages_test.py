@@ -68,9 +68,8 @@ class CorePagesTest(unittest.TestCase):
             with self.subTest(renderer), mock.patch.object(read, "_renderer", return_value=renderer):
                 shown = read.as_html(page)
                 [contents] = re.findall(r"<nav>.*</nav>", shown)
-                title, *sections = re.findall(r'<h\d id="(.*?)"', shown)
-                self.assertEqual(re.findall(r'href="#(.*?)"', contents), sections)
-                self.assertEqual({title, *sections}, anchors_of(page))
+                self.assertEqual(re.findall(r'href="#(.*?)"', contents), re.findall(r'<h2 id="(.*?)"', shown))
+                self.assertEqual(set(re.findall(r'<h\d id="(.*?)"', shown)), anchors_of(page))
 
 
 class StepsTest(unittest.TestCase):
@@ -127,6 +126,7 @@ class FoldsTest(unittest.TestCase):
                         "```\n</details>\n```\n")
         self.assertRegex(shown, r'(?s)<details open>.*<h2 id="inside">.*</details>.*<code>&lt;/details&gt;')
         self.assertNotIn("<script", shown)
+        self.assertNotRegex(read.as_html("# Ours\n\n<!--\nFor TAs\n-->\n\nPress <kbd>F</kbd>."), "For TAs|kbd")
 
 
 if __name__ == "__main__":

@@ -8,7 +8,6 @@ import html
 import importlib
 import re
 import shutil
-import site
 import sys
 from collections.abc import Callable
 from pathlib import Path
@@ -22,7 +21,7 @@ from tools.launcher.table import STAFF
 _HEADING = re.compile(r"<(h[1-6])>(.*?)</\1>")
 _CODE_OR_FOLD = re.compile(r"(?ms)^```.*?^```|^(?P<end></details>)|"
                            r"^<details(?P<open> open)?>\s*<summary>(?P<summary>[^\n]*?)</summary>")
-# The renderer escapes all HTML, so that a page cannot run scripts. A fold passes through it as these noncharacters.
+# The renderer omits all HTML, so that a page cannot run scripts. A fold passes through it as these noncharacters.
 _BEGIN, _BEGIN_OPEN, _BODY, _END = "\ufdd0", "\ufdd1", "\ufdd2", "\ufdd3"
 _FOLD_TAGS = {_BEGIN: "<details><summary>", _BEGIN_OPEN: "<details open><summary>", _BODY: "</summary>",
               _END: "</details>"}
@@ -34,7 +33,7 @@ table {{ border-collapse: collapse; display: block; overflow-x: auto; }}
 td, th {{ border: 1px solid #d5d9e2; padding: .3em .6em; text-align: left; }}
 details {{ margin: 1em 0; }} summary {{ padding: .4em .8em; background: #f3f4f7; cursor: pointer; }}
 nav {{ font-size: .88em; padding: .6em 1em; background: #f3f4f7; }} nav a {{ display: block; text-decoration: none; }}
-nav div {{ columns: 16em; }} nav .h3 {{ padding-left: 1.2em; }}
+nav div {{ columns: 16em; }}
 @media (min-width: 94em) {{
   nav {{ position: fixed; top: 1em; left: 1em; width: 16em; max-height: 90vh; overflow-y: auto; }}
 }}
@@ -45,13 +44,16 @@ nav div {{ columns: 16em; }} nav .h3 {{ padding-left: 1.2em; }}
 
 @functools.cache
 def _renderer() -> Callable[[str], str] | None:
-    """The launcher starts without Python's site packages, and works without this one."""
-    sys.path += site.getsitepackages()
+    """markdown-it-py is pure Python, so the launcher can use the system's copy or conda-forge's, beside its command."""
+    command = shutil.which("markdown-it")
+    sys.path += map(str, Path(command).parents[1].glob("lib/python3*/*-packages") if command else [])
     try:
-        library = importlib.import_module("markdown_it")
+        parser = importlib.import_module("markdown_it").MarkdownIt("commonmark").enable("table")
     except ImportError:
         return None
-    render: Callable[[str], str] = library.MarkdownIt("commonmark", {"html": False}).enable("table").render
+    for kind in ("html_block", "html_inline"):
+        parser.add_render_rule(kind, lambda *_: "")
+    render: Callable[[str], str] = parser.render
     return render
 
 
@@ -93,8 +95,8 @@ def _as_plain_text(markdown: str) -> str:
 
 def _with_contents(body: str) -> str:
     """Gives each heading its anchor, and lists the sections below the title."""
-    links = [f'<a class="{tag}" href="#{_anchor_of(title)}">{re.sub("<.*?>", "", title)}</a>'
-             for tag, title in _HEADING.findall(body) if tag in ("h2", "h3")]
+    links = [f'<a href="#{_anchor_of(title)}">{re.sub("<.*?>", "", title)}</a>'
+             for tag, title in _HEADING.findall(body) if tag == "h2"]
     body = _HEADING.sub(lambda found: f'<{found[1]} id="{_anchor_of(found[2])}">{found[2]}</{found[1]}>', body)
     if not links:
         return body
