@@ -72,6 +72,15 @@ class FirstUse(unittest.TestCase):
         self.assertTrue((self.top / "bin/clangd").samefile(self.created()[1] / "bin/clangd"))
         self.assertFalse((self.home / ".conda").exists())
 
+    def test_clangd_follows_the_archive_and_the_compiler(self):
+        self.raftlab("install --clangd", FAULT='touch "$4/bin/clangd"')
+        self.top = self.top.rename(self.work / "moved")
+        self.raftlab()
+        self.assertTrue((self.top / "bin/clangd").exists())
+        self.raftlab("install", LAB_CONDA_DIR=self.work / "scratch")
+        self.assertTrue((self.top / "bin/clangd").resolve(strict=True).is_relative_to(self.work / "scratch"))
+        self.assertEqual(list(self.top.glob("environments/*")), [])
+
     def test_each_failure_gets_one_sentence_and_keeps_the_downloads(self):
         for fault, code, words in (("echo 'Download error (6) Could not resolve'; exit 1", 3, "check your network"),
                                    ("echo 'Disk quota exceeded'; exit 1", 3, "is full"),

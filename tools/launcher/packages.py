@@ -75,7 +75,7 @@ def leave_conda() -> None:
 def install(call: Call) -> None:
     """`./lab install`. The file `lab` does this without Python, because a container's recipe has only that file."""
     if "--clangd" in call.line.values:  # tools/install/portable/first_use.sh answers for the archive
-        raise Problem("--clangd is for the portable archive; here, use your system's clangd.")
+        raise Problem("only the portable archive's `install --clangd`, without further words, adds a clangd.")
     if call.workspace.installer is None:
         say("Raftlab is installed already.")
     else:

@@ -11,6 +11,7 @@
 
 top=${root%/share/raftlab}
 own=$top/libexec/raftlab
+clangd='clangd-22'  # its folder, beside the compiler's
 printf -v raftlab %q "$top/bin/raftlab"  # for messages
 # shellcheck source=/dev/null
 . "$own/conda.sh"
@@ -97,6 +98,16 @@ portable_attach() {
     ln -s "$1/bin" "$root/.tools"
 }
 
+# portable_move_clangd FROM TO: clangd follows the compiler to another folder. Unlike the compiler, it survives a move.
+portable_move_clangd() {
+  local old
+  [[ -L $top/bin/clangd ]] || return 0
+  for old in {"$1","$top/environments"}/"$clangd"; do
+    [[ -e $2/$clangd || ! -e $old ]] || mv "$old" "$2/" || return 1
+  done
+  ln -sfn "$2/$clangd/bin/clangd" "$top/bin/clangd"
+}
+
 portable_install() (
   local earlier folder name prefix error old
   trap 'exit 130' INT
@@ -119,6 +130,7 @@ portable_install() (
   for old in {"$folder","${earlier:-$(portable_default_folder)}"}/"$name"-* "$top"/environments/portable-*; do
     [[ $old -ef $prefix ]] || rm -rf "$old"
   done
+  portable_move_clangd "${earlier:-$(portable_default_folder)}" "$folder" || return 1
   say "precompiling the common headers"
   conda_activate "$prefix"
   if ! error=$(LC_ALL=C portable_attach "$prefix" 2>&1); then
@@ -132,14 +144,21 @@ portable_install() (
 portable_add_clangd() (
   local environment prefix
   [[ -w $own ]] || { say "only the owner of $top can add clangd; ask for \`$raftlab install --clangd\`."; return 1; }
+  [[ -z ${LAB_NO_INSTALL-} ]] || { say "LAB_NO_INSTALL is set, so clangd was not installed."; return 1; }
   environment=$(readlink "$root/.tools")
-  prefix=${environment%/*/bin}/clangd-22
+  prefix=${environment%/*/bin}/$clangd
   export CONDA_PKGS_DIRS=$prefix.downloads MAMBA_ROOT_PREFIX=$prefix.downloads
   conda_home=$prefix.downloads/home conda_contents=clangd conda_create "$prefix" 'about 1 GB' clang-tools=22 clang-22 || return 1
-  rm -rf "$prefix.downloads"
+  rm -rf "$prefix".{downloads,lock,log}
   ln -sfn "$prefix/bin/clangd" "$top/bin/clangd" || return 1
   say "tell your editor to use $top/bin/clangd (in VS Code, the setting clangd.path)."
 )
+
+portable_resumably() {
+  trap '[[ ! -t 2 ]] || echo >&2; say "the installation was interrupted; rerun the command to resume."; exit 130' INT TERM
+  "$1" || return 1
+  trap - INT TERM
+}
 
 # portable_use COMMAND [WORD...]: activates the environment, after installing it if the command needs it.
 portable_use() {
@@ -155,12 +174,10 @@ portable_use() {
       say "this archive is not set up yet; ${LAB_NO_INSTALL:+unset LAB_NO_INSTALL and }run \`$raftlab install\`."
       return 1
     fi
-    trap '[[ ! -t 2 ]] || echo >&2; say "the installation was interrupted; rerun the command to resume."; exit 130' INT TERM
-    portable_install || return 1
-    trap - INT TERM
+    portable_resumably portable_install || return 1
     [[ $* != install ]] || exit 0
   fi
-  [[ $* != 'install --clangd' ]] || { portable_add_clangd && exit 0; } || return 1
+  [[ $* != 'install --clangd' ]] || { portable_resumably portable_add_clangd && exit 0; } || return 1
   RAFTLAB_TOOLCHAIN=$(readlink "$root/.tools")
   export RAFTLAB_TOOLCHAIN
   unset PYTHONHOME PYTHONPATH  # they belong to another Python

@@ -52,7 +52,7 @@ def try_gdb(workspace: Workspace) -> Finding:
 
 
 def try_clangd(workspace: Workspace, compiler: str) -> list[Finding]:
-    """conda-forge's compiler may be newer than the system's clangd, so that reads the headers of a solution."""
+    """Checks that clangd can parse the headers of conda-forge's compiler, which may be newer."""
     is_portable = "RAFTLAB_TOOLCHAIN" in os.environ
     ours = shutil.which(workspace.framework.parents[1] / "bin/clangd") if is_portable else None
     clangd = ours or shutil.which("clangd")
@@ -63,13 +63,13 @@ def try_clangd(workspace: Workspace, compiler: str) -> list[Finding]:
         options = ["-std=c++20", *headers, f"-I{workspace.framework}"]
         Path(project, "compile_flags.txt").write_text("\n".join(options), "utf-8")
         trial = shutil.copyfile(workspace.framework / "cmake/precompiled.h", f"{project}/trial.cc")
-        outcome = attempt([clangd, f"--check={trial}", "--check-lines=1"])
-    seen = ", ".join([clangd, *re.findall(r"clangd (version [\d.]+)", outcome.output)[:1]])
+        outcome = attempt([clangd, f"--check={trial}", "--check-lines=1", "--enable-config=false"])
+    version = re.search(r"clangd (version [\d.]+)", outcome.output)
     if outcome.is_ok:
-        return [Finding("clangd", seen)]
+        return [Finding("clangd", f"{clangd}, {version[1]}" if version else clangd)]
+    seen = f", {version[1]}, is too old for the compiler's headers" if version else f" fails: {outcome.first_line}"
     cure = "Type `./lab install --clangd`." if is_portable else "Install a newer clangd, or let your editor download one."
-    return [Finding("clangd", f"{seen}, is too old for the compiler's headers",
-                    "An editor that uses it shows false errors.", cure)]
+    return [Finding("clangd", clangd + seen, "An editor that uses it shows false errors.", cure)]
 
 
 def _build_and_run(workspace: Workspace, compiler: str) -> Outcome:

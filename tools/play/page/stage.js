@@ -50,7 +50,7 @@ function logsHtml(line) {
   const differs = serversOf().some((server) => logDifferences(server, line).size > 0);
   const hasEntries = (server) => [line, run.lines.length - 1].some((moment) => logAt(server, moment).length > 0);
   if (!differs && !serversOf().some(hasEntries))
-    return `<small title="${INFERRED_HELP}">Roles are inferred from messages, which show no log entry.</small>`;
+    return `<small title="${INFERRED_HELP}">Roles are inferred from messages. None has carried a log entry.</small>`;
   const heading = differs ? "Inferred from messages. <b>≠: your real log differs here.</b>"
     : "Logs and roles are inferred from messages.";
   const terms = clientsOf().length ? "colour: term" : "a<sub>1</sub>, t1: of term 1";
