@@ -38,7 +38,7 @@ step 0 'tell your editor' ./lab install --clangd
 step 0 'ok       clangd' ./lab doctor
 step 0 ' 0 errors' ~/raftlab-portable/bin/clangd --check=raft/election.cc --check-lines=1
 step 0 '2A.html' ./lab read
-step 0 '<table>' bash -c 'cat "$(find ~ -name 2A.html -path "*/pages/*" -print -quit)"'
+step 0 '<table>' find ~ -name 2A.html -path '*/pages/*' -exec cat {} +
 step 0 '2A.html' ./lab practice 2A
 step 0 '2A: 100.0 of 100.0' ./lab test
 step 0 'pass' ./lab test InitialElection --isolated

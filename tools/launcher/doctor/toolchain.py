@@ -54,7 +54,7 @@ def try_gdb(workspace: Workspace) -> Finding:
 def try_clangd(workspace: Workspace, compiler: str) -> list[Finding]:
     """Checks that clangd can parse the headers of conda-forge's compiler, which may be newer."""
     is_portable = "RAFTLAB_TOOLCHAIN" in os.environ
-    ours = shutil.which(workspace.framework.parents[1] / "bin/clangd") if is_portable else None
+    ours = shutil.which(f"{workspace.framework.parents[1]}/bin/clangd") if is_portable else None
     clangd = ours or shutil.which("clangd")
     headers = header_options(compiler)
     if clangd is None or not headers:
