@@ -64,7 +64,7 @@ def try_clangd(workspace: Workspace, compiler: str) -> list[Finding]:
         Path(project, "compile_flags.txt").write_text("\n".join(options), "utf-8")
         trial = shutil.copyfile(workspace.framework / "cmake/precompiled.h", f"{project}/trial.cc")
         outcome = attempt([clangd, f"--check={trial}", "--check-lines=1", "--enable-config=false"])
-    version = re.search(r"clangd (version [\d.]+)", outcome.output)
+    version = re.search(r"clangd (version [\d.]+)", attempt([clangd, "--version"]).output)
     if outcome.is_ok:
         return [Finding("clangd", f"{clangd}, {version[1]}" if version else clangd)]
     seen = f", {version[1]}, is too old for the compiler's headers" if version else f" fails: {outcome.first_line}"
