@@ -192,14 +192,15 @@ class PackagesTest(InstalledCase):
                 self.run_course_tests(self.unpack(sample))
 
     def test_a_guided_folder_of_an_earlier_release_remembers_its_failed_test(self):
-        for sample in ("failed-test-47b1ae58", "failed-test-772a2dc6"):
+        reported = {"failed-test-47b1ae58": "Raft2A.ManyElections", "failed-test-772a2dc6": "Raft2A.VoteOutlastsHeartbeat"}
+        for sample, test in reported.items():
             with self.subTest(sample):
-                self.repeat_failed_test(self.unpack(sample))
+                self.repeat_failed_test(self.unpack(sample), test)
 
-    def repeat_failed_test(self, folder):
+    def repeat_failed_test(self, folder, test):
         self.raftlab(folder, "upgrade")
         self.raftlab(folder, "status", says="65.0 of 100.0 with 2 seeds")
-        self.raftlab(folder, "replay", code=1, says="Raft2A.ManyElections")
+        self.raftlab(folder, "replay", code=1, says=test)
         self.raftlab(folder, "test", "--failed", code=1, says="raft.one-leader")
         self.assertRegex(self.run_in_terminal(folder, "raftlab", "test", code=1), r"2A: The checks of step.* pass")
 
