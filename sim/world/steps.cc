@@ -189,6 +189,8 @@ bool IsOfConstructor(const Write& write) { return write.place == kPlaceOfConstru
 
 bool IsPointInTime(const Detail& detail) { return detail.value.starts_with('@'); }
 
+size_t SizeBefore(const Write& write) { return write.size + write.removed - write.added.size(); }
+
 std::span<const Write> WritesUntil(std::span<const Write> writes, Nanos until) {
   const auto is_later = [until](const Write& write) { return write.moment.step_at > until; };
   return {writes.begin(), std::ranges::find_if(writes, is_later)};

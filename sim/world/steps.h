@@ -43,6 +43,8 @@ bool IsPowerCut(const Write& write);
 bool IsOfConstructor(const Write& write);
 // Such a change resets a timer, or notes the moment of an event.
 bool IsPointInTime(const Detail& detail);
+// Of the container that the write has changed.
+size_t SizeBefore(const Write& write);
 
 // Includes all writes of the steps that begin at `until`.
 std::span<const Write> WritesUntil(std::span<const Write> writes, Nanos until);

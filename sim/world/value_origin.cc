@@ -71,8 +71,6 @@ std::vector<ReadField> PossibleSources(int64_t index, const std::vector<ReadFiel
   return direct.empty() ? with_offset : direct;
 }
 
-size_t SizeBefore(const Write& write) { return write.size + write.removed - write.added.size(); }
-
 // Empty if it is no field. Without its address, the container must be the only one of its size.
 std::string_view ContainerOf(const BadIndex& access, const std::vector<const Write*>& latest) {
   const auto address = reinterpret_cast<uintptr_t>(access.container);
