@@ -16,6 +16,7 @@ from tools.launcher.doctor.finding import Finding, Outcome, attempt
 from tools.launcher.workspace import Workspace
 
 _PLUGIN = "tests/libraftlab_variables.so"
+_OLDEST_CLANGD = 16  # that is known to parse the headers of conda-forge's compiler
 _IN_CONTAINER = "In a container, start it with `--cap-add=SYS_PTRACE --security-opt seccomp=unconfined`."
 
 
@@ -64,10 +65,15 @@ def try_clangd(workspace: Workspace, compiler: str) -> list[Finding]:
         Path(project, "compile_flags.txt").write_text("\n".join(options), "utf-8")
         trial = shutil.copyfile(workspace.framework / "cmake/precompiled.h", f"{project}/trial.cc")
         outcome = attempt([clangd, f"--check={trial}", "--check-lines=1", "--enable-config=false"])
-    version = re.search(r"clangd (version [\d.]+)", attempt([clangd, "--version"]).output)
+    # clangd 11 rejects --check before it prints its version.
+    version = re.search(r"clangd (version (\d+)[\d.]*)", attempt([clangd, "--version"]).output)
     if outcome.is_ok:
         return [Finding("clangd", f"{clangd}, {version[1]}" if version else clangd)]
-    seen = f", {version[1]}, is too old for the compiler's headers" if version else f" fails: {outcome.first_line}"
+    if version and int(version[2]) < _OLDEST_CLANGD:
+        seen = f", {version[1]}, is too old for the compiler's headers"
+    else:
+        error = re.search(r"^E\[[^]]*\] (.*)", outcome.output, re.MULTILINE)
+        seen = f" fails: {error[1] if error else outcome.first_line}"
     cure = "Type `./lab install --clangd`." if is_portable else "Install a newer clangd, or let your editor download one."
     return [Finding("clangd", clangd + seen, "An editor that uses it shows false errors.", cure)]
 
