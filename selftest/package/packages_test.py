@@ -192,7 +192,10 @@ class PackagesTest(InstalledCase):
                 self.run_course_tests(self.unpack(sample))
 
     def test_a_guided_folder_of_an_earlier_release_remembers_its_failed_test(self):
-        reported = {"failed-test-47b1ae58": "Raft2A.ManyElections", "failed-test-772a2dc6": "Raft2A.VoteOutlastsHeartbeat"}
+        reported = {  # as in each sample's .raftlab/last.json
+            "failed-test-47b1ae58": "Raft2A.ManyElections",
+            "failed-test-772a2dc6": "Raft2A.VoteOutlastsHeartbeat",
+        }
         for sample, test in reported.items():
             with self.subTest(sample):
                 self.repeat_failed_test(self.unpack(sample), test)
