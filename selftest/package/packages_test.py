@@ -185,9 +185,10 @@ class PackagesTest(InstalledCase):
         self.go_on_with("folder-fc0ba328", "0.15.0")
         self.go_on_with("folder-47b1ae58", "0.17.0")
         self.go_on_with("folder-772a2dc6", "0.20.0")
+        self.go_on_with("folder-de837617", "0.21.0")
 
     def test_the_last_failure_and_the_course_tests_of_an_earlier_release_run(self):
-        for sample in ("course-fc0ba328", "course-47b1ae58", "course-772a2dc6"):
+        for sample in ("course-fc0ba328", "course-47b1ae58", "course-772a2dc6", "course-de837617"):
             with self.subTest(sample):
                 self.run_course_tests(self.unpack(sample))
 
@@ -195,6 +196,7 @@ class PackagesTest(InstalledCase):
         reported = {  # as in each sample's .raftlab/last.json
             "failed-test-47b1ae58": "Raft2A.ManyElections",
             "failed-test-772a2dc6": "Raft2A.VoteOutlastsHeartbeat",
+            "failed-test-de837617": "Raft2A.VoteOutlastsHeartbeat",
         }
         for sample, test in reported.items():
             with self.subTest(sample):

@@ -139,6 +139,13 @@ class GradesTest(SampleCase):
             with self.subTest(sample):
                 self.assert_grades_and_settings_are_kept(self.unpack(sample) / "grades")
 
+    def test_two_overlapping_downloads_of_de837617_keep_their_grades(self):
+        folder = self.unpack("grades-de837617") / "grades"
+        before = files_of(folder)
+        self.assertNotIn("Changed grades", self.expect(0, STAFF_TOOL, "export", "all", folder))
+        self.assertEqual([points_of(grade)["1A"] for _, grade in sorted(grades_in(folder).items())], [100, 100, 71.25])
+        self.assertEqual((folder / "canvas.csv").read_bytes(), before["canvas.csv"])
+
     def test_a_zip_from_submit_of_772a2dc6_is_graded(self):
         sample = self.unpack("grades-772a2dc6")
         self.expect(0, STAFF_TOOL, "grade", sample / "class/ada.zip", "--stages", "1A", "--seeds", "1..2", "--out", "new")
