@@ -36,7 +36,7 @@ LAB_TEST(Kv1A, PutAndGet, 10, "A client reads its own writes") {
 }
 
 LAB_TEST(Kv1A, Versions, 10, "A Put writes only if its version matches") {
-  KvService service(world, {.clients = 2});
+  KvService service(world, {.clients = 4});
   service.CheckGet(0, "k", {.outcome = Outcome::kNoKey});
   service.CheckPut(0, "k", service.NewText(), 1, Outcome::kNoKey);
   service.CheckGet(0, "k", {.outcome = Outcome::kNoKey});
@@ -54,6 +54,12 @@ LAB_TEST(Kv1A, Versions, 10, "A Put writes only if its version matches") {
   // Each key has versions of its own.
   service.CheckGet(0, "other", {.outcome = Outcome::kNoKey});
   service.CheckPut(0, "other", service.NewText(), 0, Outcome::kOk);
+
+  // An equal Put is no retry, whoever sends it. Clients 2 and 3 are new, so their requests are equal even
+  // if clerks number them.
+  const std::string same = service.NewText();
+  service.CheckPut(2, "k", same, 2, Outcome::kOk);
+  for (const int client : {3, 2}) service.CheckPut(client, "k", same, 2, Outcome::kVersion);
 }
 
 LAB_TEST(Kv1A, ManyClients, 10, "Only one Put per version succeeds") {

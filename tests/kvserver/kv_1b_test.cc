@@ -85,6 +85,53 @@ void CheckSpeedAfterLosses(KvService& service, int client) {
                       absl::ToDoubleMilliseconds(each), kvserver_rules::kSpeed.Shown()));
 }
 
+// What happens between a Put's lost message and its retry.
+enum class BeforeRetry : uint8_t { kOtherPut, kEqualPut, kCopyOfOlderPut };
+
+// Loses the held requests, or the replies to them. The retry is held again.
+void LoseHeldAttempt(KvService& service, Message lost) {
+  labrpc::Network& network = service.network();
+  // A clerk may read the key first, and it may send two copies.
+  sim::SleepFor(absl::Milliseconds(2));
+  if (lost == Message::kReplySent) {
+    for (const labrpc::Call& call : network.Held()) network.Release(call.id);
+    sim::SleepFor(absl::Milliseconds(1));
+  }
+  for (const labrpc::Call& call : network.Held()) network.Lose(call.id);
+}
+
+// Client 0 loses one message of a Put. The history judges its result: whatever the key holds by then,
+// the Put must not deny its own write, or claim that of client 1.
+void RetryAfter(KvService& service, Message lost, BeforeRetry event) {
+  const std::string key = service.NewText();
+  service.CheckPut(0, key, service.NewText(), 0, Outcome::kOk);
+  const labrpc::Call older = service.LastPut(0);
+  sim::SleepFor(absl::Milliseconds(2));  // until the replies to all its copies have left
+  const std::string text = service.NewText();
+  service.HoldPuts(0);
+  bool has_returned = false;
+  sim::Go("client 0", [&] {
+    service.Put(0, key, text, 1);
+    has_returned = true;
+  });
+  LoseHeldAttempt(service, lost);
+  switch (event) {
+    case BeforeRetry::kOtherPut:
+      service.Put(1, key, service.NewText(), lost == Message::kReplySent ? 2 : 1);
+      break;
+    case BeforeRetry::kEqualPut:
+      service.Put(1, key, text, 1);
+      break;
+    case BeforeRetry::kCopyOfOlderPut:
+      service.network().Repeat(older);
+      sim::SleepFor(absl::Milliseconds(2));
+      break;
+  }
+  service.ReleasePuts();
+  while (!has_returned) sim::SleepFor(absl::Milliseconds(1));
+  service.Get(1, key);
+}
+
 LAB_TEST(Kv1B, LostReply, 10, "A Put with a lost reply writes once and may return kMaybe") {
   KvService service(world, {.clients = 2});
   service.CheckPut(0, "k", service.NewText(), 0, Outcome::kOk);
@@ -99,6 +146,10 @@ LAB_TEST(Kv1B, LostReply, 10, "A Put with a lost reply writes once and may retur
         "that means nothing was written. The clerk cannot know that: return kMaybe");
   }
   service.CheckGet(1, "k", {.outcome = Outcome::kOk, .value = text, .version = 2});
+  RetryAfter(service, Message::kReplySent, BeforeRetry::kOtherPut);
+  RetryAfter(service, Message::kReplySent, BeforeRetry::kCopyOfOlderPut);
+  RetryAfter(service, Message::kRequestSent, BeforeRetry::kEqualPut);
+  service.CheckHistory();
 }
 
 LAB_TEST(Kv1B, OnlyTrueDoubt, 7, "A Put returns kMaybe only if its outcome is unknown") {

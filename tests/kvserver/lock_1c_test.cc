@@ -130,8 +130,16 @@ LAB_TEST(Lock1C, ReleaseTooLate, 8, "A retried Release does not free another cli
   service.network().Release(service.AwaitHeldPut(Message::kRequestSent));
   service.network().Lose(service.AwaitHeldPut(Message::kReplySent));
   service.AwaitHeldPut(Message::kRequestSent);
-  service.Acquire(1, "lock");
+  bool has_lock = false;
+  sim::Go("client 1", [&] {
+    service.Acquire(1, "lock");
+    has_lock = true;
+  });
+  // A Release that tries the last version that it saw may need another Put to free the lock.
+  const absl::Time end = sim::Now() + kvserver_rules::kTakesFreeLock.time();
+  while (!has_lock && sim::Now() < end) sim::SleepFor(absl::Milliseconds(1));
   service.ReleasePuts();
+  while (!has_lock) sim::SleepFor(absl::Milliseconds(1));
   bool has_returned = false;
   sim::Go("client 2", [&] {
     service.Acquire(2, "lock");

@@ -56,7 +56,9 @@ void Lock::Write(std::vector<std::string> clients) {
   const std::string value = clients.empty() ? free_value_ : absl::StrJoin(clients, " ");
   const Error error = clerk_->Put(name_, value, known_.version);
   if (error != Error::kOk || kReads.Flag("after a Put")) return Read();
-  known_ = {.clients = std::move(clients), .version = known_.version + 1};
+  // Without the increment, the next Put tries the version of the last Get, and is refused once.
+  const int64_t increment = kReads.Flag("counts its writes") ? 1 : 0;
+  known_ = {.clients = std::move(clients), .version = known_.version + increment};
 }
 
 bool Lock::IsInQueue() const { return std::ranges::count(known_.clients, me_) > 0; }
