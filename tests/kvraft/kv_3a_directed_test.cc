@@ -11,6 +11,7 @@
 #include "absl/strings/str_format.h"
 #include "tests/harness/prerequisite.h"
 #include "tests/harness/registry.h"
+#include "tests/kvraft/key_requests.h"
 #include "tests/kvraft/kv_cluster.h"
 #include "tests/kvraft/kv_mix.h"
 #include "tests/kvraft/kv_workload.h"
@@ -80,7 +81,7 @@ LAB_TEST(Kv3A, SingleServer, 3, "A single-server cluster replies without delay")
 
 // A copy of an old request arrives after newer requests of the same client were carried out.
 LAB_TEST(Kv3A, LateDuplicates, 4, "A late duplicate of an older write") {
-  KvCluster cluster(world, {.servers = 3, .clients = 2});
+  KvCluster cluster(world, {.servers = 3, .clients = ChosenRequests::kClients});
   cluster.network().SetDuplication(1000);
   std::string wanted;
   for (int i = 0; i < 20; ++i) {
@@ -97,6 +98,9 @@ LAB_TEST(Kv3A, LateDuplicates, 4, "A late duplicate of an older write") {
   cluster.Put(1, "k", wanted);
   SleepMillis(1500);
   cluster.CheckValue(1, "k", wanted);
+  cluster.network().SetDuplication(0);
+  KeyRequests requests(cluster);
+  OverlapSimilarRequests(cluster.servers(), requests);
   cluster.RestartAndReadOnSomeSeeds();
 }
 
@@ -215,113 +219,82 @@ LAB_TEST(Kv3A, ReadAfterLeaderChange, 5, "A new leader's first read") {
 }
 
 // A deposed leader may learn that its old entry is committed. This does not prove that it still
-// leads, so it must not answer a read that came after the entry.
+// leads, so it must not answer a read that came after the entry, even if the entry is an equal read.
+// Returns false if the situation has not come.
+bool ReadBehindOldEntry(KvCluster& cluster, Director& director, OperationKind old_kind) {
+  Cluster& servers = cluster.servers();
+  RenewClerks(cluster);
+  cluster.Put(1, "k", cluster.NewText());
+  for (const int client : {0, 2}) cluster.Get(client, "k");  // these clerks may remember the leader
+  const int old_leader = servers.AwaitOneLeader();
+  const int leader = servers.After(old_leader);
+  const int other = servers.After(old_leader, 2);
+  cluster.ConnectClient(0, {old_leader});
+  cluster.ConnectClient(1, {leader, other});
+  cluster.ConnectClient(2, {old_leader});
+  const auto clerks = DeliverClerks(cluster);
+  // Both others get the old leader's entry, but their replies to it are held.
+  director.Follow(old_leader, {leader, other}, [=](const Call& call) -> std::optional<Fate> {
+    if (call.from == old_leader && IsReply(call, kAppendEntries)) return Fate::kHold;
+    return clerks(call);
+  });
+  const bool is_read = old_kind == OperationKind::kGet;
+  const auto old = cluster.Begin(0, old_kind, "k", is_read ? "" : cluster.NewText());
+  const auto acknowledged = [&] {
+    return director.FindHeld([&](const Call& call) {
+      return call.to == leader && IsReply(call, kAppendEntries) &&
+             !ReadAppendRequest(call).entries.empty() && ReadAppendReply(call).success;
+    });
+  };
+  if (!director.TryAwait([&] { return acknowledged().has_value(); }, absl::Seconds(2))) {
+    return director.TryAgain("a follower acknowledged the entry of a write");
+  }
+  const Call held = *acknowledged();
+  // The others elect a new leader and go on.
+  director.Elect(leader, {other}, clerks);
+  const auto newer = cluster.Begin(1, OperationKind::kAppend, "k", cluster.NewText());
+  if (!director.TryAwait([&] { return newer->done; }, absl::Seconds(3)))
+    return director.TryAgain("a write returned at the new leader");
+  // The old leader gets a read, and then the held reply that commits its old entry.
+  SleepMillis(1);  // operations that meet in one moment count as concurrent
+  const sim::Nanos began = servers.world().now();
+  const auto get = cluster.Begin(2, OperationKind::kGet, "k");
+  const auto is_of_get = [&](const Call& call) {
+    return IsBetween(call, cluster.NodeOf(2), old_leader) && call.sent_at >= began;
+  };
+  // A clerk may try the other servers first.
+  director.TryAwait([&] { return director.LastSent(is_of_get) != nullptr; }, absl::Seconds(1));
+  SleepMillis(20);
+  director.Deliver(held);
+  SleepMillis(200);
+  for (int client = 0; client < 3; ++client) cluster.ConnectClientToAll(client);
+  director.Heal();
+  cluster.AwaitDone(*old, kvraft_rules::kProgressSoon, "all servers are connected again");
+  cluster.AwaitDone(*get, kvraft_rules::kProgressSoon, "all servers are connected again");
+  cluster.CheckHistory();
+  return true;
+}
+
 LAB_TEST(Kv3A, ReadBehindAnOldEntry, 3, "A deposed leader serves no stale read") {
   KvCluster cluster(world, {.servers = 3, .clients = 3});
-  Cluster& servers = cluster.servers();
-  Director director(servers, "a deposed leader receives a read, and then commits an old entry");
+  Director director(cluster.servers(),
+                    "a deposed leader receives a read, and then commits an old entry");
   director.SetCheckup([&] { CheckServesWithoutLeader(cluster); });
-  director.Retry([&] {
-    RenewClerks(cluster);
-    cluster.Put(0, "k", cluster.NewText());
-    const int old_leader = servers.AwaitOneLeader();
-    const int leader = servers.After(old_leader);
-    const int other = servers.After(old_leader, 2);
-    cluster.ConnectClient(0, {old_leader});
-    cluster.ConnectClient(1, {leader, other});
-    cluster.ConnectClient(2, {old_leader});
-    const auto clerks = DeliverClerks(cluster);
-    // Both others get the old leader's entry, but their replies to it are held.
-    director.Follow(old_leader, {leader, other}, [=](const Call& call) -> std::optional<Fate> {
-      if (call.from == old_leader && IsReply(call, kAppendEntries)) return Fate::kHold;
-      return clerks(call);
-    });
-    const std::string old_text = cluster.NewText();
-    const auto append = cluster.Begin(0, OperationKind::kAppend, "k", old_text);
-    const auto acknowledged = [&] {
-      return director.FindHeld([&](const Call& call) {
-        return call.to == leader && IsReply(call, kAppendEntries) &&
-               !ReadAppendRequest(call).entries.empty() && ReadAppendReply(call).success;
-      });
-    };
-    if (!director.TryAwait([&] { return acknowledged().has_value(); }, absl::Seconds(2))) {
-      return director.TryAgain("a follower acknowledged the entry of a write");
-    }
-    const Call held = *acknowledged();
-    // The others elect a new leader and go on.
-    director.Elect(leader, {other}, clerks);
-    const auto newer = cluster.Begin(1, OperationKind::kAppend, "k", cluster.NewText());
-    if (!director.TryAwait([&] { return newer->done; }, absl::Seconds(3)))
-      return director.TryAgain("a write returned at the new leader");
-    // The old leader gets a read, and then the held reply that commits its old entry.
-    const auto get = cluster.Begin(2, OperationKind::kGet, "k");
-    SleepMillis(20);
-    director.Deliver(held);
-    SleepMillis(200);
-    for (int client = 0; client < 3; ++client) cluster.ConnectClientToAll(client);
+  director.Retry([&] { return ReadBehindOldEntry(cluster, director, OperationKind::kAppend); });
+  // A read need not have an entry, so this situation may never come.
+  if (!ReadBehindOldEntry(cluster, director, OperationKind::kGet)) {
     director.Heal();
-    cluster.AwaitDone(*append, kvraft_rules::kProgressSoon, "all servers are connected again");
-    cluster.AwaitDone(*get, kvraft_rules::kProgressSoon, "all servers are connected again");
-    cluster.CheckHistory();
-    return true;
-  });
+    RenewClerks(cluster);
+  }
   cluster.RestartAndReadOnSomeSeeds();
 }
 
 // The Students' Guide calls this re-appearing indices: another leader's entry replaces an entry at
 // the same index. The request that waits there must not take the new entry for its own.
 LAB_TEST(Kv3A, IndexComesAgain, 4, "Another entry takes the index of a pending request") {
-  KvCluster cluster(world, {.servers = 3, .clients = 2});
-  Cluster& servers = cluster.servers();
-  Director director(servers, "another leader's entry replaces that of a waiting request");
-  director.SetCheckup([&] { CheckServesWithoutLeader(cluster); });
-  director.Retry([&] {
-    RenewClerks(cluster);
-    const std::string first = cluster.NewText();
-    cluster.Put(0, "k", first);
-    const int old_leader = servers.AwaitOneLeader();
-    const int leader = servers.After(old_leader);
-    const int other = servers.After(old_leader, 2);
-    const auto clerks = DeliverClerks(cluster);
-    // The old leader hears from no server, and takes client 0's entry.
-    director.Elect(leader, {other}, clerks);
-    cluster.ConnectClient(0, {old_leader});
-    const std::string lost = cluster.NewText();
-    const auto put = cluster.Begin(0, OperationKind::kPut, "k", lost);
-    SleepMillis(20);
-    // Then client 1's entry is committed at the same index.
-    cluster.ConnectClient(1, {leader, other});
-    const std::string kept = cluster.NewText();
-    const auto other_put = cluster.Begin(1, OperationKind::kPut, "j", kept);
-    if (!director.TryAwait([&] { return other_put->done; }, absl::Seconds(3)))
-      return director.TryAgain("a write returned at the new leader");
-    if (put->done) {
-      cluster.FailForReturn(*put,
-                            "only one server can have its entry. A server may reply only after the "
-                            "entry is committed (section 8)");
-    }
-    // The old leader gets that entry. Client 0 can still reach only the old leader.
-    director.Follow(leader, {other, old_leader}, clerks);
-    SleepMillis(400);
-    const bool answered = put->done;
-    cluster.ConnectClientToAll(0);
-    cluster.ConnectClientToAll(1);
-    director.Heal();
-    if (answered) {
-      const std::string value = cluster.Get(1, "k");
-      if (value != lost) {
-        cluster.FailForValue(
-            kvraft_rules::kLinearizable,
-            absl::StrFormat("client 0's Put(\"k\", \"%s\") returned, but the value is \"%s\". "
-                            "The Put went to a deposed leader, which must not mistake the new "
-                            "leader's entry at the same index for its own: compare index and term",
-                            lost, value));
-      }
-    }
-    cluster.AwaitDone(*put, kvraft_rules::kProgressSoon, "all servers are connected again");
-    cluster.CheckValue(1, "k", lost);
-    return true;
-  });
+  KvCluster cluster(world, {.servers = 3, .clients = ChosenRequests::kClients});
+  KeyRequests requests(cluster);
+  ReplaceWaitingEntries(cluster.servers(), requests);
   cluster.RestartAndReadOnSomeSeeds();
 }
 

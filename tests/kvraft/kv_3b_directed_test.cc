@@ -161,6 +161,9 @@ LAB_TEST(Kv3B, SnapshotOverRequest, 3, "A server installs a snapshot while reque
   UseOnly(cluster, {servers.After(leader), servers.After(leader, 2)});
   cluster.Append(0, "k", cluster.NewText());
   FillLog(cluster);
+  // The snapshot lacks this write, so the Get must not be answered from the snapshot either.
+  cluster.Append(0, "k", cluster.NewText());
+  SleepMillis(1);  // operations that meet in one moment count as concurrent
   for (const int client : {1, 2}) cluster.ConnectClient(client, {leader});
   const auto append = cluster.Begin(1, OperationKind::kAppend, "k", cluster.NewText());
   const auto get = cluster.Begin(2, OperationKind::kGet, "k");

@@ -9,21 +9,21 @@
 #include <utility>
 #include <vector>
 
+#include "tests/kvraft/key_requests.h"
 #include "tests/kvraft/rules.h"
 #include "tests/raft/client_links.h"
 #include "tests/raft/crossings.h"
 #include "tests/raft/late_results.h"
 #include "tests/raft/scenarios.h"
-#include "tests/raft/second_term.h"
 
 namespace tests {
 namespace {
 
-// The first `count` clients append to one key, except for `reader`. At the end, client 0 reads it.
-Work WorkOnKey(KvClients& clients, Cluster& servers, size_t text_size, int count = 2,
-               int reader = -1) {
+// Clients 0 and 1 append to one key, except for `reader`. At the end, client 0 reads it.
+Work WorkOnKey(KvClients& clients, Cluster& servers, size_t text_size, int reader = -1) {
+  constexpr int kClients = 2;
   const auto pending =
-      std::make_shared<std::vector<std::shared_ptr<const KvClients::Pending>>>(count);
+      std::make_shared<std::vector<std::shared_ptr<const KvClients::Pending>>>(kClients);
   const auto begin = [&clients, &servers, pending, text_size, reader](int client, int server) {
     servers.ConnectClient(clients.NodeOf(client), {server});
     pending->at(static_cast<size_t>(client)) =
@@ -31,8 +31,8 @@ Work WorkOnKey(KvClients& clients, Cluster& servers, size_t text_size, int count
             ? clients.Begin(client, OperationKind::kGet, "k")
             : clients.Begin(client, OperationKind::kAppend, "k", clients.NewText(text_size));
   };
-  const auto finish = [&clients, &servers, pending, count] {
-    for (int client = 0; client < count; ++client)
+  const auto finish = [&clients, &servers, pending] {
+    for (int client = 0; client < kClients; ++client)
       servers.ConnectClientToAll(clients.NodeOf(client));
     for (const auto& operation : *pending) {
       if (operation == nullptr) continue;
@@ -41,7 +41,7 @@ Work WorkOnKey(KvClients& clients, Cluster& servers, size_t text_size, int count
     clients.Get(0, "k");
     clients.CheckHistory();
   };
-  for (int client = 0; client < count; ++client) clients.Get(client, "k");
+  for (int client = 0; client < kClients; ++client) clients.Get(client, "k");
   return {begin, finish};
 }
 
@@ -52,11 +52,12 @@ void SweepKey(KvClients& clients, Cluster& servers, int plays) {
 }
 
 void OverwriteRequestsOnKey(KvClients& clients, Cluster& servers) {
-  OverwriteWaitingRequests(servers, WorkOnKey(clients, servers, 0, /*count=*/3));
+  KeyRequests requests(clients);
+  OverwriteWithEqualRequests(servers, requests);
 }
 
 void DelayResultsOnKey(KvClients& clients, Cluster& servers) {
-  DelayResultsUntilTimeout(servers, WorkOnKey(clients, servers, 0, /*count=*/2, /*reader=*/1));
+  DelayResultsUntilTimeout(servers, WorkOnKey(clients, servers, 0, /*reader=*/1));
 }
 
 void CrossOnKey(KvClients& clients, Cluster& server, size_t text_size, int plays) {

@@ -144,7 +144,7 @@ class SecondTerm {
 
 void OverwriteWaitingRequests(Cluster& servers, const Work& work) {
   // Whether the election ends before the request gives up is a matter of chance.
-  constexpr int kMostPlays = 10;
+  constexpr int kMostPlays = 16;
   constexpr int kEnoughMeetings = 2;
   constexpr sim::Nanos kLastBegin = 60'000'000'000;
   int meetings = 0;
