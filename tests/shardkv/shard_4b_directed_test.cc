@@ -237,7 +237,9 @@ LAB_TEST(Shard4B, NobodysShards, 1, "All groups leave, and one joins") {
 
 // ---- Misled clients. ----
 
-// From MIT's labs of 2024. Another controller claims that group 0 has all shards.
+// From MIT's labs of 2024. Another controller claims that group 0 has all shards. The misled clients
+// need not get any result: a request may carry facts of that controller, such as the number of a
+// configuration, which the group finds wrong.
 LAB_TEST(Shard4B, Rejection, 1, "A group rejects keys that it does not own") {
   ShardCluster cluster(world, {.groups = 2,
                                .clients = 1 + 2 * kKeys,
@@ -266,24 +268,25 @@ LAB_TEST(Shard4B, Rejection, 1, "A group rejects keys that it does not own") {
     const int key = static_cast<int>(i / 2);
     const bool is_there =
         config.shards[static_cast<size_t>(ShardOf(KeyOf(key)))] == ShardCluster::GidOf(0);
-    if (asked[i]->done == is_there) continue;
+    if (is_there || !asked[i]->done) continue;
     cluster.Fail(
         shardkv_rules::kOwnShards,
-        absl::StrFormat("a client that believes group 100 owns all shards %s for the key \"%s\" in "
-                        "shard %d; expected the opposite. Group 100 must serve the shards that the "
-                        "controller assigns to it, and reject requests for the rest",
-                        asked[i]->done ? "got a result" : "got no result", KeyOf(key),
-                        ShardOf(KeyOf(key))),
+        absl::StrFormat("a client that believes group 100 owns all shards got a result for the key "
+                        "\"%s\" in shard %d. Group 100 must reject requests for shards that the "
+                        "controller does not assign to it",
+                        KeyOf(key), ShardOf(KeyOf(key))),
         cluster.DiagnoseResults(
             {{"that operation", cluster.NodeOf(1 + key + (i % 2 == 0 ? 0 : kKeys)), 0, sim::kNever,
               KeyOf(key)}}));
   }
   keys.CheckAndAppend();
+  // Both controllers now have the same configuration, with the same number. Most clerks then get their
+  // results, and the history shows whether a write that was rejected before takes effect.
   cluster.Leave({1});
-  for (const auto& one : asked) {
-    cluster.AwaitDone(*one, kvraft_rules::kProgress, "group 100 now owns all shards");
-  }
-  keys.Check();
+  cluster.Move(0, ShardCluster::GidOf(0), cluster.MisledControl());
+  cluster.AwaitProgress(absl::Seconds(5), [&] { return count() == std::ssize(asked); });
+  for (int client = 1; client < cluster.clients(); ++client) cluster.NewClerk(client);
+  cluster.ReadAllKeys(kMain);
   cluster.RestartAndReadOnSomeSeeds(kMain);
 }
 

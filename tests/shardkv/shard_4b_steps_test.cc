@@ -144,23 +144,23 @@ LAB_TEST(Step4B, NobodyServesMovingShard, 0, "A shard is not served until its da
 LAB_TEST(Step4B, MovesShard, 0, "A shard moves with its last write and its sequence numbers") {
   ShardCluster cluster(world, {.groups = 2, .clients = 2, .controllers = 1});
   const std::string key = JoinTwo(cluster);
-  const std::string text = cluster.NewText();
-  const auto append = AppendUnheard(cluster, key, text);
-  cluster.CheckValue(kMain, key, text);
+  const auto append = AppendUnheard(cluster, key, cluster.NewText());
+  cluster.Get(kMain, key);  // this clerk may remember the old owner
   // The old owner hears of the change late, and executes one more write until then.
   cluster.SetControllerLinks(0, false);
   cluster.SetClientLinks(1, 1, false);
   MoveKey(cluster, key, 1);
   SleepUntilAdopted();
-  const std::string late = cluster.NewText();
-  const auto late_append = cluster.Begin(kMain, OperationKind::kAppend, key, late);
+  const auto late_append = cluster.Begin(kMain, OperationKind::kAppend, key, cluster.NewText());
   SleepMillis(500);
   cluster.SetControllerLinks(0, true);
   SleepUntilAdopted();
   cluster.SetClientLinks(1, 1, true);
   cluster.AwaitDone(*late_append, kvraft_rules::kProgress, "all groups are connected");
   AwaitHeard(cluster, *append);
-  cluster.CheckValue(kMain, key, text + late);
+  // A clerk that needs a reply before it sends a write has appended last, so both orders are right.
+  cluster.Get(kMain, key);
+  cluster.CheckHistory();
 }
 
 LAB_TEST(Step4B, DeletesShard, 0, "Each server of the old owner deletes a moved shard") {

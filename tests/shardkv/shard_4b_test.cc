@@ -302,6 +302,10 @@ LAB_TEST(Shard4B, Challenge1Delete, 5, "The old owner deletes a moved shard") {
     keys.Check(3);
   }
   constexpr int64_t kMost = shardkv_rules::kDeleteMoved.count();
+  // The last moves may take as long as any move, and their deletions as long as any deletion.
+  const absl::Time end =
+      sim::Now() + shardkv_rules::kMoveEnds.time() + shardkv_rules::kDeleteEverywhere.time();
+  for (; cluster.StoredBytes() > kMost && sim::Now() < end; SleepMillis(2000)) keys.Check(kKeys);
   const int64_t stored = cluster.StoredBytes();
   if (stored > kMost) {
     cluster.Fail(shardkv_rules::kDeleteMoved,

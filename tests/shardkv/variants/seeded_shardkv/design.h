@@ -41,6 +41,10 @@ inline const bool kNewOwnerReports = kDeleting.Flag("report");
 inline const bool kWholeSteps = kSteps.Flag("whole");
 inline const bool kOneGroupRpc = kGroupMessages.Flag("one RPC");
 inline const bool kBundlesMoves = kGroupMessages.Flag("bundles");
+// Which requests a group refuses for the number of the sender's configuration.
+enum class Stale : uint8_t { kNone, kBeforeLastMove, kAnyOlder, kAnyOther };
+inline const Stale kStale = kGroupMessages.OneOf(
+    "number", {Stale::kNone, Stale::kBeforeLastMove, Stale::kAnyOlder, Stale::kAnyOther});
 inline const bool kOneClientTable = kDuplicates.Flag("one table");
 inline const bool kFollowersAnswer = kLocalAnswers.Flag("moves");
 inline const bool kRefusesAtOnce = kLocalAnswers.Flag("wrong group");

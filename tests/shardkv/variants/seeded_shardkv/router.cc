@@ -16,7 +16,8 @@ namespace {
 constexpr int kMostHints = 4;
 
 bool IsAnswer(const Result& result) {
-  return result.status != Status::kUnknown && result.status != Status::kElsewhere;
+  return result.status != Status::kUnknown && result.status != Status::kElsewhere &&
+         result.status != Status::kBehind;
 }
 
 }  // namespace
@@ -29,7 +30,11 @@ Result Router::Send(const Command& command, absl::Time deadline) {
   absl::Duration pause = design::kRoundPause;
   while (sim::Now() < deadline) {
     const int64_t number = config().number;
-    Result result = AskOwner({command})[0];
+    Result result = AskOwner({command}, config())[0];
+    // A group that cannot adopt the newest configuration must still serve its shards.
+    if (result.status == Status::kBehind) {
+      result = AskOwner({command}, controller_.Query(Unpack<int64_t>(result.body)))[0];
+    }
     for (int hints = 0; hints < kMostHints && command.verb >= Verb::kDecide; ++hints) {
       if (result.status != Status::kElsewhere) break;
       result = Ask(Unpack<Servers>(result.body), {command})[0];
@@ -53,7 +58,7 @@ std::vector<Result> Router::SendAll(const std::vector<Command>& commands, absl::
     std::vector<Command> bundle;
     for (const size_t place : places) bundle.push_back(commands[place]);
     sim::Go("bundle", [this, inbox, bundle, places = places, deadline] {
-      const auto results = bundle.size() > 1 ? AskOwner(bundle) : std::vector<Result>(1);
+      const auto results = bundle.size() > 1 ? AskOwner(bundle, config()) : std::vector<Result>(1);
       for (size_t i = 0; i < bundle.size(); ++i) {
         inbox->Send({places[i], IsAnswer(results[i]) ? results[i] : Send(bundle[i], deadline)});
       }
@@ -91,8 +96,8 @@ void Router::Refresh() {
   if (newest.number >= config_.number) config_ = std::move(newest);
 }
 
-std::vector<Result> Router::AskOwner(const std::vector<Command>& commands) {
-  Config known = config();
+std::vector<Result> Router::AskOwner(std::vector<Command> commands, Config known) {
+  for (Command& command : commands) command.number = known.number;
   const Gid owner = known.shards[commands[0].shard];
   if (local_ && owner == gid_) {
     Response response = local_({commands});

@@ -34,7 +34,7 @@ class Router {
   void Refresh();
 
  private:
-  std::vector<Result> AskOwner(const std::vector<Command>& commands);
+  std::vector<Result> AskOwner(std::vector<Command> commands, Config known);
 
   const Gid gid_;
   const std::function<Response(const Request&)> local_;

@@ -46,19 +46,21 @@ struct Command {
   Verb verb = Verb::kPlain;
   size_t shard = 0;
   std::string body;
+  int64_t number = 0;  // of the configuration in which the sender has looked up the group
 };
-BOOST_DESCRIBE_STRUCT(Command, (), (verb, shard, body))
+BOOST_DESCRIBE_STRUCT(Command, (), (verb, shard, body, number))
 
 template <class Body>
 Command MakeCommand(Verb verb, size_t shard, const Body& body) {
   return {verb, shard, labgob::Encode(body)};
 }
 
-enum class Status : uint8_t { kUnknown, kDone, kElsewhere, kLocked, kRefused };
+enum class Status : uint8_t { kUnknown, kDone, kElsewhere, kLocked, kRefused, kBehind };
 
 struct Result {
   Status status = Status::kUnknown;
-  std::string body;  // with kElsewhere: the servers that may have the shard
+  // With kElsewhere: the servers that may have the shard. With kBehind: the number of its configuration.
+  std::string body;
 };
 BOOST_DESCRIBE_STRUCT(Result, (), (status, body))
 

@@ -20,7 +20,9 @@ bool IsSettled(const Cell& cell) {
 
 Result GroupState::Execute(const Command& command, int64_t now) {
   const size_t shard = command.shard;
-  if (command.verb <= Verb::kOnePhase && !Serves(shard)) return Elsewhere(shard);
+  if (command.verb <= Verb::kOnePhase) {
+    if (const std::optional<Result> refusal = Refusal(command)) return *refusal;
+  }
   ShardData& data = cells[shard].data;
   switch (command.verb) {
     case Verb::kPlain:
@@ -59,8 +61,8 @@ std::optional<Result> GroupState::AnswerAtOnce(const Command& command) const {
     return HasArrived(shard, Unpack<int64_t>(command.body)) ? Result{Status::kDone} : Result{};
   }
   const bool refuses_at_once = design::kRefusesAtOnce || command.verb == Verb::kCoordinate;
-  if (refuses_at_once && command.verb <= Verb::kCoordinate && !Serves(shard)) {
-    return Elsewhere(shard);
+  if (refuses_at_once && command.verb <= Verb::kCoordinate) {
+    if (std::optional<Result> refusal = Refusal(command)) return refusal;
   }
   if (design::kDuplicatesAtOnce && command.verb == Verb::kPlain && Serves(shard)) {
     const auto part = Unpack<Part>(command.body);
@@ -84,6 +86,19 @@ std::set<int64_t> GroupState::Wanted() const {
 
 bool GroupState::Serves(size_t shard) const {
   return cells[shard].phase == Phase::kHere && cells[shard].has_owner;
+}
+
+std::optional<Result> GroupState::Refusal(const Command& command) const {
+  using design::Stale;
+  const Cell& cell = cells[command.shard];
+  if (!Serves(command.shard)) return Elsewhere(command.shard);
+  if (design::kStale == Stale::kNone) return std::nullopt;
+  const int64_t oldest = design::kStale == Stale::kBeforeLastMove ? cell.moved_in : cell.number;
+  if (command.number < oldest) return Elsewhere(command.shard);
+  if (design::kStale == Stale::kAnyOther && command.number > cell.number) {
+    return Result{Status::kBehind, labgob::Encode(cell.number)};
+  }
+  return std::nullopt;
 }
 
 // Executes the commands that end an attempt. They also reach a shard that is not served.
@@ -150,6 +165,7 @@ void GroupState::StepCell(size_t shard, const Config& config) {
     cell.phase = cell.keeper == kNobody ? Phase::kHere : Phase::kAwaited;
     cell.source = cell.keeper_servers;
   }
+  if (cell.keeper != owner) cell.moved_in = config.number;
   cell.keeper = owner;
   cell.keeper_servers = config.groups.at(owner);
   PackIfFree(shard);

@@ -24,13 +24,15 @@ struct Cell {
   enum class Phase : uint8_t { kAway, kAwaited, kHere, kClosing };
   Phase phase = Phase::kAway;
   int64_t number = 0;
+  int64_t moved_in = 0;  // the configuration that gave the shard to its keeper
   bool has_owner = false;
   Gid keeper = kNobody;  // the last owner
   std::vector<int> keeper_servers;
   std::vector<int> source;  // of an awaited shard
   ShardData data;
 };
-BOOST_DESCRIBE_STRUCT(Cell, (), (phase, number, has_owner, keeper, keeper_servers, source, data))
+BOOST_DESCRIBE_STRUCT(Cell, (),
+                      (phase, number, moved_in, has_owner, keeper, keeper_servers, source, data))
 
 struct Parcel {
   int64_t number = 0;
@@ -56,6 +58,8 @@ struct GroupState {
   bool Serves(size_t shard) const;
 
  private:
+  // The answer to a command for a shard that is not served, or with a number that does not fit.
+  std::optional<Result> Refusal(const Command& command) const;
   Result Settle(const Command& command, int64_t now);
   Result OnePhase(const Plan& plan, int64_t now);
   void Adopt(const Config& config);
