@@ -12,6 +12,7 @@
 #include "tests/kvraft/kv_workload.h"
 #include "tests/raft/directed.h"
 #include "tests/raft/one_server.h"
+#include "tests/shardkv/control_requests.h"
 #include "tests/shardkv/rules.h"
 #include "tests/shardkv/shard_cluster.h"
 
@@ -103,7 +104,7 @@ LAB_TEST(Shard4A, SingleServer, 2, "A single-server controller") {
 
 // A copy of an old call arrives after newer calls of the same client have been carried out.
 LAB_TEST(Shard4A, LateDuplicates, 4, "Late duplicates of older calls") {
-  ShardCluster cluster(world, {.groups = 0, .clients = 0});
+  ShardCluster cluster(world, {.groups = 0, .clients = 0, .controls = ChosenRequests::kClients});
   cluster.network().SetDuplication(1000);
   cluster.JoinGids({{1, {1}}, {2, {2}}});
   int64_t calls = 1;
@@ -117,6 +118,9 @@ LAB_TEST(Shard4A, LateDuplicates, 4, "Late duplicates of older calls") {
   }
   SleepMillis(1500);  // until the last copies have arrived
   CheckNumber(cluster, calls, "on a network that delivers every request twice");
+  cluster.network().SetDuplication(0);
+  ControlRequests requests(cluster);
+  OverlapSimilarRequests(cluster.controller(), requests);
   cluster.RestartOnSomeSeeds();
 }
 
@@ -167,43 +171,9 @@ LAB_TEST(Shard4A, LongOutage, 2, "Half a minute without a majority") {
 // The Students' Guide calls this "re-appearing indices". Another leader replaces the entry that a
 // call waits for. The call must not take the new entry at this index for its own.
 LAB_TEST(Shard4A, IndexComesAgain, 4, "Another entry takes the index of a pending call") {
-  ShardCluster cluster(world, {.groups = 0, .clients = 0, .controls = 2});
-  Cluster& servers = cluster.controller();
-  Director director(servers);
-  const auto controls = DeliverControls(cluster);
-  for (Gid gid = 1; gid <= 8; gid += 2) {
-    cluster.ConnectControl(0, {0, 1, 2});
-    cluster.ConnectControl(1, {0, 1, 2});
-    cluster.Query();
-    const int old_leader = servers.AwaitOneLeader();
-    const int leader = servers.After(old_leader);
-    const int other = servers.After(old_leader, 2);
-    // The old leader, which hears from no other server, accepts client 0's entry.
-    director.Elect(leader, {other}, controls);
-    cluster.ConnectControl(0, {old_leader});
-    const PendingJoin lost(cluster, 0, gid);
-    SleepMillis(20);
-    // Then client 1's entry is committed at the same index.
-    cluster.ConnectControl(1, {leader, other});
-    const PendingJoin kept(cluster, 1, gid + 1);
-    director.TryAwait([&] { return kept.done(); }, absl::Seconds(3));
-    // The old leader learns of that entry. It is still the only server that client 0 can reach.
-    director.Follow(leader, {other, old_leader}, controls);
-    SleepMillis(400);
-    const bool answered = lost.done();
-    cluster.ConnectControl(0, {0, 1, 2});
-    cluster.ConnectControl(1, {0, 1, 2});
-    director.Heal();
-    kept.AwaitDone(cluster);
-    if (answered && !cluster.Query(-1, 1).groups.contains(gid)) {
-      cluster.Fail(shardkv_rules::kChangeOnce,
-                   absl::StrFormat("client 0's Join of group %d returned, but no configuration has "
-                                   "that group: only n%d ever had its entry, and another leader's "
-                                   "entry replaced it. Identify an entry by both index and term",
-                                   gid, old_leader));
-    }
-    lost.AwaitDone(cluster);
-  }
+  ShardCluster cluster(world, {.groups = 0, .clients = 0, .controls = ChosenRequests::kClients});
+  ControlRequests requests(cluster);
+  ReplaceWaitingEntries(cluster.controller(), requests);
   cluster.RestartOnSomeSeeds();
 }
 

@@ -17,8 +17,8 @@
 #include "tests/raft/crossings.h"
 #include "tests/raft/late_results.h"
 #include "tests/raft/scenarios.h"
-#include "tests/raft/second_term.h"
 #include "tests/shardkv/config_oracle.h"
+#include "tests/shardkv/control_requests.h"
 #include "tests/shardkv/rules.h"
 #include "tests/shardkv/shard_cluster.h"
 
@@ -357,25 +357,29 @@ LAB_TEST(Shard4A, Unreliable, 7, "Each call takes effect once, even if messages 
 }
 
 LAB_TEST(Shard4A, StaleLeader, 8, "A deposed leader serves no stale Query") {
-  ShardCluster cluster(world, {.groups = 0, .clients = 0, .controls = 2});
+  // The deposed leader has no configuration with any of these numbers, so it must not answer.
+  const std::vector<int64_t> numbers = {-1, 2, 3};
+  const int readers = static_cast<int>(numbers.size());
+  ShardCluster cluster(world, {.groups = 0, .clients = 0, .controls = 1 + readers});
   Cluster& servers = cluster.controller();
   cluster.JoinGids(kOne);
   const int old_leader = servers.AwaitOneLeader();
-  cluster.Query(-1, 1);  // this clerk may remember the leader
+  // These clerks may remember the leader.
+  for (int reader = 1; reader <= readers; ++reader) cluster.Query(-1, reader);
   servers.Partition({old_leader});
   cluster.JoinGids(kTwo);
   const Config wanted = cluster.Query();
-  for (int i = 0; i < 10; ++i) {
-    CheckSame(cluster, wanted, cluster.Query(-1, i % 2), "before");
+  for (int i = 0; i < 3 * readers; ++i) {
+    const int64_t number = numbers[static_cast<size_t>(i % readers)];
+    CheckSame(cluster, wanted, cluster.Query(number, 1 + i % readers), "before");
   }
   servers.HealAll();
   CheckSame(cluster, wanted, cluster.Query(), "before");
 }
 
-// Calls `play` with the work of `clients` clients, each of which lets new groups join.
-void PlayWithJoins(sim::World& world, int clients,
-                   const std::function<void(Cluster&, const Work&)>& play) {
-  ShardCluster cluster(world, {.groups = 0, .clients = 0, .controls = clients});
+// Calls `play` with the work of two clients, each of which lets new groups join.
+void PlayWithJoins(sim::World& world, const std::function<void(Cluster&, const Work&)>& play) {
+  ShardCluster cluster(world, {.groups = 0, .clients = 0, .controls = 2});
   Groups wanted;
   int joining = 0;
   const auto join = [&](int client, int server) {
@@ -389,7 +393,7 @@ void PlayWithJoins(sim::World& world, int clients,
     });
   };
   const auto finish = [&] {
-    for (int client = 0; client < clients; ++client) cluster.ConnectControl(client, {0, 1, 2});
+    for (const int client : {0, 1}) cluster.ConnectControl(client, {0, 1, 2});
     while (joining > 0) SleepMillis(5);
   };
   play(cluster.controller(), {join, finish});
@@ -397,16 +401,17 @@ void PlayWithJoins(sim::World& world, int clients,
 }
 
 LAB_TEST(Shard4A, Windows, 3, "A message arrives while a lock is released") {
-  PlayWithJoins(world, 2,
-                [](Cluster& servers, const Work& work) { SweepService(servers, work, 12); });
+  PlayWithJoins(world, [](Cluster& servers, const Work& work) { SweepService(servers, work, 12); });
 }
 
 LAB_TEST(Shard4A, LeadsAgain, 2, "A leader is re-elected after its entries are overwritten") {
-  PlayWithJoins(world, 3, OverwriteWaitingRequests);
+  ShardCluster cluster(world, {.groups = 0, .clients = 0, .controls = ChosenRequests::kClients});
+  ControlRequests requests(cluster);
+  OverwriteWithEqualRequests(cluster.controller(), requests);
 }
 
 LAB_TEST(Shard4A, ResultAtTimeout, 1, "A result arrives just as its request times out") {
-  PlayWithJoins(world, 2, DelayResultsUntilTimeout);
+  PlayWithJoins(world, DelayResultsUntilTimeout);
 }
 
 LAB_TEST(Shard4A, LostProposal, 2, "A leader loses a Join's entry and is re-elected") {

@@ -98,6 +98,8 @@ LAB_TEST(Shard4B, DeposedInMove, 2, "A leader is deposed in the middle of a move
   const std::string key = KeyOf(0);
   int owner = OwnerOf(cluster, key);
   for (int round = 0; round < 4; ++round) {
+    // A clerk that asks the previous owner would leave the text in that group's log before the move.
+    cluster.Get(kMain, key);
     const std::string text = cluster.NewText();
     cluster.Append(kMain, key, text);
     SleepMillis(200);  // until the last move has ended

@@ -3,11 +3,16 @@
 // Lab 4B: late and repeated messages between groups. A message has no effect if it belongs to an
 // earlier configuration change or to a completed move.
 
+#include <cstdint>
+#include <functional>
 #include <memory>
 #include <optional>
 #include <string>
+#include <utility>
 #include <vector>
 
+#include "absl/strings/match.h"
+#include "tests/cluster/calls.h"
 #include "tests/harness/registry.h"
 #include "tests/kvraft/rules.h"
 #include "tests/raft/wire.h"
@@ -64,6 +69,7 @@ LAB_TEST(Shard4B, AheadOfTheOwner, 1, "A group is ahead of the shard's old owner
   MoveKey(cluster, other_key, 2);
   const std::string before = cluster.NewText();
   cluster.Put(kMain, key, before);
+  cluster.Get(kMain, other_key);  // its move may need the links that are cut below
   SleepMillis(3000);
 
   // Group 1 and client 1 learn only of the first move.
@@ -103,21 +109,68 @@ bool MoveUntilHeld(ShardCluster& cluster, GroupMail& mail, const std::string& ke
   return false;
 }
 
-// Moves the key's shard, and holds `what` in all calls of the first server that calls the other
-// group. Returns that server's node, or nothing if the test is over.
-std::optional<int> HoldFirstCaller(ShardCluster& cluster, GroupMail& mail, const std::string& key,
-                                   Call::State what) {
-  mail.Hold([](const Call& call) { return call.state == Call::State::kRequestSent; });
-  if (!MoveUntilHeld(cluster, mail, key, OwnerOf(cluster, key))) return std::nullopt;
+// The message of a move that is late in a round of Shard4B.LateAnswer.
+enum class Late : uint8_t { kFirstRequest, kFirstReply, kReplyAfterArrival };
+
+// Appends a new text to the key, by which the test can follow the key's shard.
+std::string MarkShard(ShardCluster& cluster, Keys& keys, const std::string& key) {
+  keys.Check(key);  // a clerk that asks the previous owner would leave the text in that group's log
+  const std::string text = cluster.NewText();
+  cluster.Append(kMain, key, text);
+  keys.Appended(key, text);
+  return text;
+}
+
+// Matches the messages of this kind in the next move of the shard with the text `mark`. A follower's reply
+// usually only says "try another server", so it matches only if it carries the shard.
+labrpc::Network::Filter FilterOf(ShardCluster& cluster, Late late, int new_owner,
+                                 const std::string& mark) {
+  if (late == Late::kFirstRequest) return [](const Call& call) { return IsRequest(call); };
+  std::vector<sim::NodeId> leaders;
+  for (const int group : {0, 1})
+    leaders.push_back(cluster.group(group).NodeOf(cluster.AwaitLeaderOf(group)));
+  return [=, &cluster](const Call& call) {
+    if (!IsReply(call)) return false;
+    const bool is_of_leader = call.to == leaders[0] || call.to == leaders[1];
+    if (late == Late::kFirstReply) return is_of_leader || absl::StrContains(call.reply, mark);
+    return is_of_leader && cluster.group(new_owner).IndexOf(mark) > 0;
+  };
+}
+
+// Moves the key's shard away from `owner`, and holds the late messages in the calls of the first server that
+// has one. Returns that server's node, or nothing if the test is over.
+std::optional<int> HoldFirstCaller(ShardCluster& cluster, GroupMail& mail, Keys& keys,
+                                   const std::string& key, int owner, Late late) {
+  const auto is_of_kind = FilterOf(cluster, late, 1 - owner, MarkShard(cluster, keys, key));
+  if (late == Late::kReplyAfterArrival) {
+    mail.Hold(is_of_kind);
+  } else {
+    mail.Hold([](const Call& call) { return IsRequest(call); });
+  }
+  if (!MoveUntilHeld(cluster, mail, key, owner)) return std::nullopt;
   SleepMillis(300);  // so that the other group knows the move, too, and does not refuse
   const int caller = mail.held().front().from;
-  const auto is_late = [=](const Call& call) { return call.from == caller && call.state == what; };
+  const auto is_late = [=](const Call& call) { return call.from == caller && is_of_kind(call); };
   mail.Hold(is_late);
   for (const Call& call : mail.held()) {
     if (!is_late(call)) cluster.network().Release(call.id);
   }
   SleepMillis(100);
   return caller;
+}
+
+// The shard goes back to `owner`, and leaves again. That move stops at the step that the late reply would end.
+void StopSameMoveAgain(ShardCluster& cluster, GroupMail& mail, Keys& keys, const std::string& key,
+                       int owner, Late late) {
+  MoveKey(cluster, key, owner);
+  SleepMillis(1000);
+  const std::string mark = MarkShard(cluster, keys, key);
+  mail.Hold([=, &cluster](const Call& call) {
+    if (late != Late::kReplyAfterArrival) return true;
+    // An old owner that sends the shard awaits the arrival. A new owner that fetches it awaits the deletion.
+    return absl::StrContains(call.args, mark) || cluster.group(1 - owner).IndexOf(mark) > 0;
+  });
+  MoveKey(cluster, key, 1 - owner);
 }
 
 // Restarts the other leaders of the group until `wanted` leads. It gives up after some tries.
@@ -132,8 +185,8 @@ void TryToElect(ShardCluster& cluster, int group, int wanted) {
 }
 
 // A leader calls the other group, is deposed while it waits, and leads again when the request or
-// the reply arrives. Meanwhile another leader has finished the move, and clients have written. In the
-// second round, the shard has also gone back, and is on the same way once more.
+// the reply arrives. Meanwhile another leader has finished the move, and clients have written. Before a
+// late reply in the later rounds, the shard has also gone back, and is on the same way once more.
 LAB_TEST(Shard4B, LateAnswer, 2, "A re-elected leader gets late messages") {
   ShardCluster cluster(world, {.groups = 2, .max_raft_state = SomeLimit(world)});
   GroupMail mail(cluster);
@@ -141,11 +194,14 @@ LAB_TEST(Shard4B, LateAnswer, 2, "A re-elected leader gets late messages") {
   Keys keys(cluster, kKeys);
   const std::string key = KeyOf(0);
   const int group = OwnerOf(cluster, key);
-  for (const bool moves_again : {false, true}) {
+  constexpr sim::Nanos kLastRound = 60'000'000'000;  // slow servers play fewer rounds
+  for (const auto& [kind, moves_again] : {std::pair(Late::kFirstRequest, false),
+                                          {Late::kFirstReply, false},
+                                          {Late::kFirstReply, true},
+                                          {Late::kReplyAfterArrival, true}}) {
+    if (world.now() > kLastRound) break;
     SleepMillis(500);
-    const bool holds_request = !moves_again && cluster.chance().Chance(1, 2, "request");
-    const std::optional<int> first_caller = HoldFirstCaller(
-        cluster, mail, key, holds_request ? Call::State::kRequestSent : Call::State::kReplySent);
+    const std::optional<int> first_caller = HoldFirstCaller(cluster, mail, keys, key, group, kind);
     if (!first_caller.has_value()) return cluster.CheckHistory();
     const int caller = *first_caller;
     const int old_group = cluster.GroupOf(caller);
@@ -159,13 +215,7 @@ LAB_TEST(Shard4B, LateAnswer, 2, "A re-elected leader gets late messages") {
     keys.Check(key);
     keys.Append(key);
     const std::vector<Call> late = mail.held();
-    if (moves_again) {
-      MoveKey(cluster, key, group);
-      SleepMillis(1000);
-      keys.Append(key);
-      mail.Hold([](const Call&) { return true; });
-      MoveKey(cluster, key, 1 - group);
-    }
+    if (moves_again) StopSameMoveAgain(cluster, mail, keys, key, group, kind);
     servers.Partition({});
     cluster.SetOutsideLinks(old_group, old_leader, true);
     SleepMillis(400);
@@ -177,6 +227,8 @@ LAB_TEST(Shard4B, LateAnswer, 2, "A re-elected leader gets late messages") {
     mail.StopHolding();
     for (const Call& call : late) cluster.network().Release(call.id);
     SleepMillis(100);
+    // A held request of the present move could repair the harm that a late confirmation has done.
+    if (kind == Late::kReplyAfterArrival) mail.Lose();
     mail.Deliver();
     cluster.AwaitDone(*append, kvraft_rules::kProgress, "all servers are up and connected");
     keys.Appended(key, text);
@@ -185,6 +237,7 @@ LAB_TEST(Shard4B, LateAnswer, 2, "A re-elected leader gets late messages") {
     MoveKey(cluster, key, group);
     keys.CheckAndAppend();
   }
+  SleepMillis(500);  // until the shard has left again, so that a group that is stuck shows
   keys.Check();
   cluster.RestartAndReadOnSomeSeeds(kMain);
   CheckShardsMove(cluster);

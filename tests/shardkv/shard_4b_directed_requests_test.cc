@@ -6,6 +6,7 @@
 
 #include "absl/strings/str_cat.h"
 #include "tests/harness/registry.h"
+#include "tests/kvraft/key_requests.h"
 #include "tests/kvraft/kv_sweep.h"
 #include "tests/kvraft/kv_workload.h"
 #include "tests/kvraft/rules.h"
@@ -19,6 +20,8 @@ namespace {
 LAB_TEST(Shard4B, ManyClients, 1, "A late duplicate after writes by many other clients") {
   ShardCluster cluster(world, {.groups = 1, .clients = kManyClients, .controllers = 1});
   cluster.Join({0});
+  KeyRequests requests(cluster);
+  OverlapSimilarRequests(cluster.group(0), requests);
   RunManyClients(cluster, cluster.network());
   cluster.RestartAndReadOnSomeSeeds(kMain);
 }
@@ -78,17 +81,32 @@ LAB_TEST(Shard4B, RepeatedAfterRestart, 2, "Old requests arrive after moves and 
   CheckShardsMove(cluster);
 }
 
-LAB_TEST(Shard4B, DeposedLeader, 1, "A deposed leader serves no stale Get") {
-  ShardCluster cluster(world, {.groups = 1, .clients = 2, .max_raft_state = SomeLimit(world)});
+// The deposed leader first learns of the other log entry by entry, and at the end from a snapshot.
+LAB_TEST(Shard4B, DeposedLeader, 1, "A deposed leader serves no stale Get and loses no write") {
+  constexpr int64_t kLimit = 30'000;  // only the two large values fill the log
+  ShardCluster cluster(world, {.groups = 1,
+                               .clients = ChosenRequests::kClients,
+                               .controllers = 1,
+                               .max_raft_state = kLimit});
   cluster.Join({0});
-  cluster.Put(1, KeyOf(0), cluster.NewText());
-  cluster.IsolateLeader(0, {1});
-  cluster.Put(kMain, KeyOf(0), cluster.NewText());
+  KeyRequests requests(cluster);
+  ReplaceWaitingEntries(cluster.group(0), requests);
+
+  const std::string key = KeyOf(0);
+  for (const int client : {1, 2}) cluster.Append(client, key, cluster.NewText());
+  cluster.IsolateLeader(0, {1, 2});
+  for (int i = 0; i < 2; ++i) cluster.Put(kMain, KeyOf(1), cluster.NewText(kLimit / 2));
+  cluster.Append(kMain, key, cluster.NewText());  // the snapshot lacks this write
   SleepMillis(1);  // operations that meet in one moment count as concurrent
-  const auto get = cluster.Begin(1, OperationKind::kGet, KeyOf(0));
-  SleepMillis(500);
+  const auto get = cluster.Begin(1, OperationKind::kGet, key);
+  const auto append = cluster.Begin(2, OperationKind::kAppend, key, cluster.NewText());
+  SleepMillis(20);
+  cluster.group(0).Partition({});
+  SleepMillis(400);
   cluster.ConnectGroup(0);
-  cluster.AwaitDone(*get, kvraft_rules::kProgress, "all servers are connected again");
+  for (const auto& operation : {get, append})
+    cluster.AwaitDone(*operation, kvraft_rules::kProgress, "all servers are connected again");
+  cluster.Get(kMain, key);
   cluster.RestartAndReadOnSomeSeeds(kMain);
 }
 
