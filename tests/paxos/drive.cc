@@ -3,7 +3,9 @@
 #include "tests/paxos/drive.h"
 
 #include <algorithm>
+#include <set>
 #include <span>
+#include <string>
 #include <utility>
 
 #include "absl/strings/str_format.h"
@@ -65,6 +67,43 @@ paxos::Proposal Drive(PaxosCluster& cluster, Director& director, const Round& ro
       absl::StrFormat("n%d got a proposal accepted by the chosen servers", round.proposer));
   director.LoseAll();
   return proposal;
+}
+
+void DelayFirstReply(PaxosCluster& cluster, Director& director, const LateReply& schedule) {
+  // Enough for a proposer that waits for each silent server in turn, and repeats its requests.
+  constexpr absl::Duration kLongestAttempt = absl::Seconds(5);
+  std::optional<Call> late;
+  bool is_overtaken = false;
+  director.SetRule([&](const Call& call) {
+    if (call.from != 0) return Fate::kLose;
+    if (call.method != schedule.method)
+      return call.method == kPrepare ? Fate::kDeliver : Fate::kLose;
+    if (!late.has_value()) {
+      if (call.to != 1) return Fate::kLose;
+      if (SaysYes(call)) late = call;
+      return late.has_value() ? Fate::kHold : Fate::kDeliver;
+    }
+    const bool completes_majority = call.to != late->to && BallotOf(call) <= BallotOf(*late);
+    if (call.to != schedule.next || completes_majority) return Fate::kLose;
+    is_overtaken = is_overtaken || IsReply(call);
+    return Fate::kDeliver;
+  });
+  cluster.Start(0, schedule.slot);
+  // A proposer may wait for each reply. Then nothing overtakes the late one.
+  director.TryAwait([&] { return is_overtaken; }, kLongestAttempt);
+  if (late.has_value()) director.Deliver(*late);
+  SleepMillis(600);  // a proposer may count only when its wait for the other replies has ended
+  director.Heal();
+  cluster.AwaitDecision(schedule.slot, cluster.All());
+}
+
+void RepeatRequests(Cluster& cluster, const Director& director, int from, int to) {
+  std::set<std::string> repeated;  // many heartbeats are equal
+  for (const Call& call : director.sent()) {
+    if (!IsRequest(call) || !IsBetween(call, from, to)) continue;
+    if (repeated.insert(call.args).second) cluster.network().Repeat(call);
+  }
+  SleepMillis(5);
 }
 
 void Finish(PaxosCluster& cluster, Director& director) {

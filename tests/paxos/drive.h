@@ -38,6 +38,21 @@ struct Round {
 // returns the proposal. The proposer's own acceptor needs no message.
 paxos::Proposal Drive(PaxosCluster& cluster, Director& director, const Round& round);
 
+struct LateReply {
+  int64_t slot = 0;              // a new one
+  const char* method = kAccept;  // the phase that never reaches a majority
+  int next = 1;                  // the server whose reply overtakes that of n1
+};
+
+// n0 proposes, and in one phase reaches only a single other server at a time. The first reply of n1 is
+// delayed until `next` has answered: n1 any request, or another server a later ballot. So n0 is one short
+// of a majority, unless it counts a server twice or mixes ballots. Then all servers must decide the slot.
+// REQUIRES: four or five servers.
+void DelayFirstReply(PaxosCluster& cluster, Director& director, const LateReply& schedule);
+
+// All requests that one server has sent to another arrive again, including the lost ones.
+void RepeatRequests(Cluster& cluster, const Director& director, int from, int to);
+
 // Ends the schedule: all servers start the slot, and must decide the same value.
 void Finish(PaxosCluster& cluster, Director& director);
 

@@ -30,7 +30,10 @@ int64_t LastSlot(const std::map<int64_t, Value>& slots) {
 
 void MultiPaxosOracle::Moved(const Call& call) {
   picture_.Moved(call);
-  if (call.method != kPrepareLog && call.method != kAcceptLog) return;
+  if (call.method != kPrepareLog && call.method != kAcceptLog) {
+    has_own_calls_ = has_own_calls_ || call.method.starts_with("PaxosLog.");
+    return;
+  }
   if (world_.options().verbose && call.method == kAcceptLog &&
       call.state == Call::State::kReplySent &&
       labgob::Decode<AcceptLogReply>(call.reply).value_or(AcceptLogReply{}).ok) {
@@ -152,7 +155,9 @@ void MultiPaxosOracle::CheckCommand(const Ballot& ballot, const Campaign& campai
     if (named == promise.accepted.end() || named->second.ballot >= others) continue;
     if (count_up_to(named->second.ballot) >= majority()) others = named->second.ballot;
   }
-  for (auto later = campaigns_.upper_bound(others); later->first < ballot; ++later) {
+  if (HighestReport(campaign.proposer, slot, command) >= others) return;
+  for (auto later = campaigns_.upper_bound(others);
+       later != campaigns_.end() && later->first < ballot; ++later) {
     const Campaign& earlier = later->second;
     if (earlier.proposer == campaign.proposer) return;
     const auto acceptors = earlier.acceptors.find(slot);
@@ -168,6 +173,17 @@ void MultiPaxosOracle::CheckCommand(const Ballot& ballot, const Campaign& campai
                       ShownCommand(highest->command), Shown(highest->ballot)));
 }
 
+paxos::Ballot MultiPaxosOracle::HighestReport(NodeId node, int64_t slot,
+                                              const Command& command) const {
+  Ballot highest;
+  const auto reports = acceptors_[node].reported.find(slot);
+  if (reports == acceptors_[node].reported.end()) return highest;
+  for (const auto& [ballot, reported] : reports->second) {
+    if (reported == command) highest = ballot;
+  }
+  return highest;
+}
+
 void MultiPaxosOracle::ReplyArrived(const Call& call, Moment now) {
   // A refusal tells the proposer's own acceptor of a higher ballot.
   if (call.method == kAcceptLog) {
@@ -179,6 +195,9 @@ void MultiPaxosOracle::ReplyArrived(const Call& call, Moment now) {
   auto reply = ReadMessage<PrepareLogReply>(call.reply);
   acceptors_[call.from].asked.try_emplace(reply.promised, now);
   if (!reply.ok || call.from == call.to) return;
+  for (const auto& [slot, entry] : reply.accepted) {
+    acceptors_[call.from].reported[slot].try_emplace(entry.ballot, entry.command);
+  }
   const auto prepare = ReadMessage<PrepareLogArgs>(call.args);
   Campaign& campaign = campaigns_[prepare.ballot];
   situations_.PromiseArrived(call, prepare, reply, campaign.commands, campaign.promises);
@@ -224,15 +243,27 @@ void MultiPaxosOracle::RequestArrived(const Call& call, Moment now) {
   }
 }
 
-void MultiPaxosOracle::CheckYes(const Call& call, const Request& request, const Ballot& ballot,
-                                Moment asked) {
+void MultiPaxosOracle::CheckKeepsPromise(const Call& call, const Request& request,
+                                         const Ballot& ballot) {
+  if (ballot >= request.promised) return;
+  FailForMessage(
+      paxos_rules::kKeepPromise, {acceptors_[call.to].promised_at, request.arrived},
+      absl::StrFormat("n%d said yes to ballot %s of n%d, but it had said yes to ballot %s "
+                      "before. From then on it refuses all lower ballots (section 2.2)",
+                      call.to, Shown(ballot), call.from, Shown(request.promised)));
+}
+
+Moment MultiPaxosOracle::FirstHeard(NodeId node, const Ballot& ballot) const {
+  // The oracle cannot read the servers' own RPCs, and any of them may have carried the ballot.
+  return has_own_calls_ ? Moment{} : acceptors_[node].asked.at(ballot);
+}
+
+void MultiPaxosOracle::NotePromise(const Call& call, const Ballot& ballot, Moment asked,
+                                   Moment now) {
   SeenAcceptor& acceptor = acceptors_[call.to];
-  if (ballot < request.promised) {
-    FailForMessage(
-        paxos_rules::kKeepPromise, {acceptor.promised_at, request.arrived},
-        absl::StrFormat("n%d said yes to ballot %s of n%d, but it had said yes to ballot %s "
-                        "before. From then on it refuses all lower ballots (section 2.2)",
-                        call.to, Shown(ballot), call.from, Shown(request.promised)));
+  if (ballot > acceptor.promised) {
+    acceptor.promised = ballot;
+    acceptor.promised_at = now;
   }
   // A server may save its own promise or proposal before it sends the request.
   if (call.from == call.to || !saves_.NothingSince(call.to, asked.event)) return;
@@ -252,8 +283,10 @@ void MultiPaxosOracle::CheckNamed(const Call& call, const Ballot& ballot,
     if (const auto found = campaigns_.find(entry.ballot); found != campaigns_.end()) {
       const Campaign& campaign = found->second;
       const auto proposed = campaign.commands.find(slot);
-      // A leader may have accepted its own proposal, and never sent it.
-      if (proposed == campaign.commands.end() ? campaign.proposer == call.to
+      // A leader may have accepted its own proposal and never sent it. Its promises still spread it.
+      const bool may_have_unsent = campaign.proposer == call.to ||
+                                   HighestReport(call.to, slot, entry.command) >= entry.ballot;
+      if (proposed == campaign.commands.end() ? may_have_unsent
                                               : proposed->second == entry.command) {
         continue;
       }
@@ -272,7 +305,9 @@ void MultiPaxosOracle::PrepareAnswered(const Call& call, const Request& request,
   if (!reply.ok) return;
   const auto message = ReadMessage<PrepareLogArgs>(call.args);
   SeenAcceptor& acceptor = acceptors_[call.to];
-  CheckYes(call, request, message.ballot, acceptor.asked.at(message.ballot));
+  CheckKeepsPromise(call, request, message.ballot);
+  NotePromise(call, message.ballot, FirstHeard(call.to, message.ballot), now);
+  told_through_ = std::max(told_through_, reply.forgotten.through);
   const int64_t first = std::max(message.first, reply.forgotten.through + 1);
   for (auto it = acceptor.accepted.lower_bound(first); it != acceptor.accepted.end(); ++it) {
     const auto& [slot, accepted] = *it;
@@ -288,27 +323,26 @@ void MultiPaxosOracle::PrepareAnswered(const Call& call, const Request& request,
                         Shown(accepted.ballot), Seconds(accepted.at), message.first));
   }
   CheckNamed(call, message.ballot, reply);
-  if (message.ballot <= acceptor.promised) return;
-  acceptor.promised = message.ballot;
-  acceptor.promised_at = now;
 }
 
 void MultiPaxosOracle::AcceptAnswered(const Call& call, const Request& request, Moment now) {
-  if (!replies_.Read(call.reply)->ok) return;
+  const AcceptLogReply& reply = *replies_.Read(call.reply);
+  if (!reply.ok) return;
   const AcceptLogArgs& message = *request.accept;
   SeenAcceptor& acceptor = acceptors_[call.to];
-  Moment asked = acceptor.asked.at(message.ballot);
+  CheckKeepsPromise(call, request, message.ballot);
+  // Only a promise or an accepted proposal binds an acceptor, and a heartbeat need cause neither.
+  bool is_bound = reply.promised >= message.ballot;
+  Moment asked = FirstHeard(call.to, message.ballot);
   for (const auto& [slot, command] : message.commands) {
     const auto offered = acceptor.offered.find(slot);
     if (offered == acceptor.offered.end() || offered->second.ballot != message.ballot) continue;
+    is_bound = true;
     if (offered->second.at.event > asked.event) asked = offered->second.at;
     Accepted& accepted = acceptor.accepted[slot];
     if (message.ballot > accepted.ballot) accepted = {.ballot = message.ballot, .at = now};
   }
-  CheckYes(call, request, message.ballot, asked);
-  if (message.ballot <= acceptor.promised) return;
-  acceptor.promised = message.ballot;
-  acceptor.promised_at = now;
+  if (is_bound) NotePromise(call, message.ballot, asked, now);
 }
 
 // ---- Learners. ----

@@ -6,6 +6,8 @@
 //
 // - It answers yes to proposals for slots that it knows to be chosen, and does not save them again.
 // - It never leaves a hole, or fills a hole with a command.
+// - It answers yes to a heartbeat without promising its ballot. The reply shows that in `promised`.
+// - It stores the proposals of other servers' promises in its own log, and reports them later.
 
 #ifndef RAFTLAB_TESTS_PAXOS_MULTI_PAXOS_ORACLE_H_
 #define RAFTLAB_TESTS_PAXOS_MULTI_PAXOS_ORACLE_H_
@@ -90,6 +92,8 @@ class MultiPaxosOracle : public OtherRules {
     Ballot promised;                       // the highest ballot to which a yes has left
     Moment promised_at;                    // when it left
     std::map<int64_t, Accepted> accepted;  // by slot: the same for proposals
+    // By slot and ballot: the proposals that other servers have reported to it in promises.
+    std::map<int64_t, std::map<Ballot, paxos::Command>> reported;
   };
   // A request that has arrived and has no reply yet.
   struct Request {
@@ -115,13 +119,17 @@ class MultiPaxosOracle : public OtherRules {
   // The promises allow the leader to propose this command for the slot.
   void CheckCommand(const Ballot& ballot, const Campaign& campaign, int64_t slot,
                     const paxos::Command& command) const;
+  // Returns the highest ballot with which a promise has reported this command to the server, or round 0.
+  Ballot HighestReport(sim::NodeId node, int64_t slot, const paxos::Command& command) const;
   // The promise names only proposals that have been made.
   void CheckNamed(const labrpc::Call& call, const Ballot& ballot,
                   const paxos::PrepareLogReply& promise) const;
-  // The acceptor may say yes to this ballot. `asked` is the moment since which it must have saved
-  // something.
-  void CheckYes(const labrpc::Call& call, const Request& request, const Ballot& ballot,
-                Moment asked);
+  // The acceptor has not promised a higher ballot than the one to which it says yes.
+  void CheckKeepsPromise(const labrpc::Call& call, const Request& request, const Ballot& ballot);
+  // The acceptor's yes binds it to this ballot, so it must have saved something since `asked`.
+  void NotePromise(const labrpc::Call& call, const Ballot& ballot, Moment asked, Moment now);
+  // The earliest moment at which the server can have heard of the ballot of a request that it has received.
+  Moment FirstHeard(sim::NodeId node, const Ballot& ballot) const;
 
   // The servers that may have accepted the campaign's proposal for this slot. The proposer's own
   // acceptor needs no message.
@@ -129,7 +137,7 @@ class MultiPaxosOracle : public OtherRules {
 
   // The role of the campaign's proposer, for the table of a report.
   const char* RoleIn(const Campaign& campaign) const;
-  // A leader has told it, or the server has led and counted itself.
+  // A leader or a snapshot has told it, or the server has led and counted itself.
   bool MayKnowAsChosen(sim::NodeId node, int64_t slot) const;
 
   sim::World& world_;
@@ -144,7 +152,8 @@ class MultiPaxosOracle : public OtherRules {
   std::map<uint64_t, Request> requests_;        // by call id
   std::map<sim::NodeId, sim::Nanos> saved_at_;  // the last save
   std::map<int64_t, Chosen> chosen_;            // by slot: what services have applied
-  int64_t told_through_ = 0;                    // some leader has said that these slots are chosen
+  int64_t told_through_ = 0;                    // some server has said that these slots are chosen
+  bool has_own_calls_ = false;  // the servers use RPCs besides those of paxos/log_messages.h
   paxos_situations::LogWatch situations_;
 
   // For reports.

@@ -170,7 +170,7 @@ void PaxosCluster::CheckMin(int server) {
   CheckKept(server, std::ranges::min(done_) + 1, "a service has not called Done() for it");
 }
 
-void PaxosCluster::AwaitForgotten(int64_t slot, int64_t next) {
+int64_t PaxosCluster::AwaitForgotten(int64_t slot, int64_t next) {
   const absl::Time end = sim::Now() + paxos_rules::kForgetSlots.time();
   for (const int server : All()) {
     for (int64_t min = Min(server); min != slot; min = Min(server)) {
@@ -187,6 +187,7 @@ void PaxosCluster::AwaitForgotten(int64_t slot, int64_t next) {
       SleepMillis(300);
     }
   }
+  return next;
 }
 
 // ---- Decisions. ----

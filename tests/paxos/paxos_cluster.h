@@ -64,8 +64,9 @@ class PaxosCluster {
   // The same for the first slot that a service still needs.
   void CheckMin(int server);
   // Waits until Min() returns this slot on all servers. Meanwhile each server starts new slots,
-  // from `next` on, because its messages tell the others what it has heard.
-  void AwaitForgotten(int64_t slot, int64_t next);
+  // from `next` on, because its messages tell the others what it has heard. Returns the first slot
+  // that is still new.
+  int64_t AwaitForgotten(int64_t slot, int64_t next);
 
   // --- Decisions. ---
 

@@ -180,6 +180,10 @@ void PaxosOracle::PromiseArrived(const Call& call, Moment now) {
   const auto args = ReadMessage<paxos::PrepareArgs>(call.args);
   slots_[args.slot].acceptors[call.from].asked.emplace(reply.promised, now);
   if (!reply.ok) return;
+  if (reply.accepted.ballot != kNone) {
+    slots_[args.slot].acceptors[call.from].reported.emplace(reply.accepted.ballot,
+                                                            reply.accepted.value);
+  }
   Round& round = slots_[args.slot].rounds[args.ballot];
   round.promises[call.to] = {.accepted = reply.accepted, .arrived = now};
   const size_t own = round.promises.contains(round.proposer) ? 0 : 1;
@@ -225,12 +229,17 @@ void PaxosOracle::CheckValue(const Slot& slot, const Ballot& ballot, const Round
                         round.promises.size() + asks_itself, servers_));
   }
   if (is_majority_up_to(kNone)) return;  // the proposer is free to choose
+  // The value may come from any promise that the proposer has received, even for an earlier ballot.
+  if (const auto proposer = slot.acceptors.find(round.proposer); proposer != slot.acceptors.end()) {
+    for (const auto& [earlier, reported] : proposer->second.reported) {
+      if (reported == value && is_majority_up_to(earlier)) return;
+    }
+  }
   const Promise* highest = nullptr;
   NodeId voter = -1;
   for (const auto& [node, promise] : round.promises) {
     const paxos::Proposal& accepted = promise.accepted;
     if (accepted.ballot == kNone) continue;
-    if (accepted.value == value && is_majority_up_to(accepted.ballot)) return;
     if (highest == nullptr || accepted.ballot > highest->accepted.ballot) {
       highest = &promise;
       voter = node;
@@ -348,14 +357,16 @@ void PaxosOracle::PrepareAnswered(const Call& call, Moment now) {
   }
   if (named != kNone) {
     const auto round = slot.rounds.find(named);
-    const bool exists = round != slot.rounds.end() &&
-                        (acceptor.offered.contains(named) || round->second.proposer == call.to);
+    const bool was_asked = round != slot.rounds.end() &&
+                           (acceptor.offered.contains(named) || round->second.proposer == call.to);
+    const bool exists =
+        was_asked || (round != slot.rounds.end() && acceptor.reported.contains(named));
     if (!exists || round->second.value.value_or(reply.accepted.value) != reply.accepted.value) {
       FailForMessage(paxos_rules::kPromiseNames, {},
                      absl::StrFormat("%s, and says that it has accepted %s with ballot %s. Nobody "
                                      "has proposed that to n%d (section 2.2, phase 1(b))",
                                      yes, ShownValue(reply.accepted.value), Shown(named), call.to));
-    } else {
+    } else if (was_asked) {
       // A crash may have stopped the reply to the Accept.
       round->second.acceptances.emplace(call.to, now);
     }

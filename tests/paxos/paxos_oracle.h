@@ -21,6 +21,7 @@
 //   its proposer has only heard of in a refusal.
 // - A proposer asks only some servers, or stops at any majority of the promises.
 // - A proposer skips phase 2 if a majority of the promises names the same proposal.
+// - A proposer remembers the proposals that promises have named, even in its own acceptor.
 // - Any server tells others what is chosen.
 
 #ifndef RAFTLAB_TESTS_PAXOS_PAXOS_ORACLE_H_
@@ -119,6 +120,7 @@ class PaxosOracle {
     Moments promised;  // when the first yes to this ballot left
     Moments accepted;  // the same for its proposal
     Moments refused;   // when the first no to this proposal left
+    std::map<Ballot, std::string> reported;  // the proposals that promises have named to it
   };
   struct Chosen {
     std::string value;

@@ -3,6 +3,9 @@
 // Lab PA: schedules in which a single wrong rule leads to a wrong proposal. The oracle
 // (paxos_oracle.h) makes the checks.
 
+#include <algorithm>
+#include <span>
+
 #include "absl/strings/str_format.h"
 #include "sim/failure.h"
 #include "tests/harness/registry.h"
@@ -88,8 +91,16 @@ LAB_TEST(PaxosPA, AcksOfOneBallot, 5, "Acceptances of different ballots do not a
   Drive(cluster, director, {.proposer = 4, .voters = {2, 3}, .acceptors = {3}});
   // n0, n1 and n2 have now accepted the same value, but n1 with another ballot.
   Drive(cluster, director, {.proposer = 0, .voters = {1, 2}, .acceptors = {2}});
+  RepeatRequests(cluster.servers(), director, 0, 2);  // n0's earlier ballots are late, too
+  // The next promises of these three name equal values, but not the same proposal.
+  director.SetRule([](const Call& call) {
+    const bool travels = call.from == 0 && call.to <= 2 && call.method == kPrepare;
+    return travels ? Fate::kDeliver : Fate::kLose;
+  });
+  SleepMillis(700);
   Drive(cluster, director, {.proposer = 4, .voters = {1, 3}, .acceptors = {1, 3}});
   Finish(cluster, director);
+  DelayFirstReply(cluster, director, {.slot = kSlot + 2, .method = kAccept, .next = 2});
 }
 
 LAB_TEST(PaxosPA, OwnPromise, 5, "A proposer's own acceptor also keeps its promises") {
@@ -138,8 +149,22 @@ LAB_TEST(PaxosPA, LearnsBallot, 5, "A rejected proposer learns the higher ballot
   cluster.servers().Disconnect(0);
   director.Heal();
   // n1 has seen none of these ballots. Every majority without n0 has.
+  const size_t before = director.sent().size();
   cluster.StartOnce(1, kSlot);
-  cluster.AwaitDecision(kSlot, {1, 2, 3, 4}, paxos_rules::kLearnBallot);
+  const auto has_overtaken = [&] {
+    return std::ranges::any_of(std::span(director.sent()).subspan(before), [](const Call& call) {
+      return call.from == 1 && (call.to == 2 || call.to == 3) && SaysYes(call);
+    });
+  };
+  const sim::Rule& rule = paxos_rules::kLearnBallot;
+  if (!director.TryAwait(has_overtaken, rule.time()) && !cluster.HasDecided(1, kSlot)) {
+    cluster.servers().Fail(
+        rule, absl::StrFormat("n2 and n3 have promised a high ballot to n0, which is disconnected. "
+                              "n1 has proposed for %s, and neither has promised it a ballot. A "
+                              "rejection reports the ballot that a proposer must exceed",
+                              rule.Shown()));
+  }
+  cluster.AwaitDecision(kSlot, {1, 2, 3, 4});
 }
 
 LAB_TEST(PaxosPA, Duel, 6, "Proposers back off longer after each rejection") {

@@ -12,6 +12,7 @@
 #include "sim/failure.h"
 #include "tests/cluster/sweep.h"
 #include "tests/harness/registry.h"
+#include "tests/paxos/drive.h"
 #include "tests/paxos/paxos_cluster.h"
 #include "tests/paxos/rules.h"
 #include "tests/paxos/slots.h"
@@ -55,18 +56,20 @@ LAB_TEST(PaxosPA, AnySize, 4, "One to seven servers") {
 }
 
 LAB_TEST(PaxosPA, Minority, 6, "A minority cannot choose a value") {
-  const int servers = world.choices("test").Chance(1, 2, "five") ? 5 : 4;
-  PaxosCluster cluster(world, {.servers = servers});
+  // Two of four servers are one short of a majority. ChangesSides has two of five.
+  PaxosCluster cluster(world, {.servers = 4});
   cluster.servers().Partition({0, 1});
-  if (servers == 5) cluster.servers().Disconnect(4);
   for (const int server : cluster.All()) cluster.Start(server, 1);
   SleepMillis(3000);
   cluster.CheckOpen(1, "no server could reach a majority");
   cluster.servers().Partition({0});
-  if (servers == 5) cluster.servers().Connect(4);
   cluster.AwaitDecision(1, {1, 2, 3});
   cluster.servers().HealAll();
   cluster.AwaitDecision(1, cluster.All());
+  // Each phase needs a majority of its own, and two replies of one server count once.
+  Director director(cluster.servers());
+  DelayFirstReply(cluster, director, {.slot = 2, .method = kPrepare});
+  DelayFirstReply(cluster, director, {.slot = 3, .method = kAccept});
 }
 
 LAB_TEST(PaxosPA, ChangesSides, 6, "Two majorities choose the same value") {

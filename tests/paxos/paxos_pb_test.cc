@@ -153,9 +153,12 @@ LAB_TEST(PaxosPB, Forget, 10, "A slot is forgotten when no service needs it") {
     cluster.CheckKept(server, 1, "the service of n4 has not called Done()");
   }
   cluster.Done(4, 9);
-  cluster.Done(4, 3);                     // changes nothing
-  cluster.AwaitForgotten(8, kSlots + 6);  // n3 is done with slot 7
-  MayRestartAndCheck(cluster, 8, 9);
+  cluster.Done(4, 3);                                          // changes nothing
+  const int64_t next = cluster.AwaitForgotten(8, kSlots + 6);  // n3 is done with slot 7
+  // The first server alone can keep a slot, too.
+  for (int server = 1; server < 5; ++server) cluster.Done(server, kSlots + 1);
+  cluster.AwaitForgotten(kSlots + 1, next);
+  MayRestartAndCheck(cluster, kSlots + 1, kSlots + 2);
 }
 
 LAB_TEST(PaxosPB, ForgetOneAway, 12, "A disconnected server still needs its slots") {
@@ -187,7 +190,15 @@ LAB_TEST(PaxosPB, Memory, 8, "Forgotten slots use no disk space") {
   CheckSomethingIsSaved(cluster);
   const int64_t before = cluster.servers().LogSize();
   for (const int server : cluster.All()) cluster.Done(server, kSlots);
-  cluster.AwaitForgotten(kSlots + 1, kSlots + 1);
+  const int64_t next = cluster.AwaitForgotten(kSlots + 1, kSlots + 1);
+  // A server that has saved the Done() numbers may leave the slots on disk until its next save. So each
+  // server has to accept one more value.
+  for (const int away : {1, 2}) {
+    cluster.servers().Disconnect(away);
+    cluster.Start(0, next + away);
+    cluster.AwaitDecision(next + away, {0});
+    cluster.servers().Connect(away);
+  }
   const int64_t after = cluster.servers().LogSize();
   if (100 * after <= paxos_rules::kFreeDisk.count() * before) return;
   cluster.servers().Fail(

@@ -124,10 +124,19 @@ LAB_TEST(PaxosPC, ForgottenIsNoHole, 8, "A new leader never fills a forgotten sl
   Director director(cluster, "a new leader lacks slots that the others have forgotten");
   LetOnlyCall(director, away);
   cluster.Connect(away);
-  director.Await([&] { return Leads(cluster, away); },
-                 "the server that was away became the leader");
-  cluster.AwaitAgreement(cluster.NewCommand(), {.expected = 3, .retry = true});
-  director.Heal();
+  const auto leads = [&] { return Leads(cluster, away); };
+  // Servers with shorter timeouts always have higher ballots, unless they are paused for a while.
+  for (int tries = 0; tries < 3 && !director.TryAwait(leads, kSomeBallots); ++tries) {
+    for (const int steps : {1, 2}) cluster.Pause(cluster.After(away, steps));
+    sim::SleepFor(kSomeBallots);
+    for (const int steps : {1, 2}) cluster.Resume(cluster.After(away, steps));
+  }
+  director.Await(leads, "the server that was away became the leader");
+  // A voter with a higher ballot may depose it at once, so only the healed cluster must make progress.
+  if (const std::optional<Director::Taken> taken = director.Give(away)) {
+    director.TryAwaitApplied(taken->index, 3, absl::Seconds(1));
+  }
+  AgreeAgain(cluster, director);
   MayRestartAndAgree(cluster);
 }
 

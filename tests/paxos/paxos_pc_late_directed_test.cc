@@ -8,11 +8,14 @@
 #include <vector>
 
 #include "paxos/log_messages.h"
+#include "tests/cluster/sweep.h"
 #include "tests/harness/registry.h"
+#include "tests/paxos/drive.h"
 #include "tests/paxos/drive_log.h"
 #include "tests/paxos/paxos_oracle.h"
 #include "tests/raft/cluster.h"
 #include "tests/raft/directed.h"
+#include "tests/raft/scenarios.h"
 
 namespace tests {
 namespace {
@@ -84,6 +87,10 @@ LAB_TEST(PaxosPC, LatePromises, 4, "A promise counts only in its own phase 1") {
   }
   DelayToNextBallot(director, leader, cluster.After(leader), cluster.After(leader, 2));
   AgreeAgain(cluster, director);
+  // The winner's own fibers are late if a higher ballot arrives before they start.
+  Scenarios scenarios(cluster, Commands(cluster), /*crashes=*/false);
+  // The rival's ballot is not always the higher one, so the sweep is repeated.
+  Sweep(cluster).Run(std::vector(3, scenarios.OvertakenCandidate()), 12);
 }
 
 // A leader proposes a command with two ballots. `reply` is the fate of the only yes to the first one.
@@ -123,6 +130,8 @@ void ProposeTwice(Cluster& cluster, Director& director, Fate reply) {
     if (IsReply(held) && IsBetween(held, leader, early)) director.Deliver(held);
   }
   director.LoseAll();
+  // The requests of the earlier ballot are late, too, although they come from the follower's leader.
+  RepeatRequests(cluster, director, leader, late);
   SleepMillis(20);
 }
 

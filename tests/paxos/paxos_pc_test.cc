@@ -81,20 +81,57 @@ LAB_TEST(PaxosPC, Alone, 1, "A single server is its own majority") {
   cluster.AwaitAgreement(cluster.NewCommand(), {.expected = 1, .retry = true});
 }
 
+// Stops holding messages, and loses the held ones.
+void LoseHeld(labrpc::Network& network) {
+  network.Hold({});
+  for (const labrpc::Call& held : network.Held()) network.Lose(held.id);
+}
+
+// Neither half has a majority: the leader's half lacks one acceptance, and the other half one promise.
+// The oracle sees any server that applies a command, or that proposes one without a majority of promises.
+void SplitInHalves(Cluster& cluster) {
+  const int leader = cluster.AwaitOneLeader();
+  cluster.Partition({leader, cluster.After(leader)});
+  const auto give_commands = [&cluster] {
+    for (int round = 0; round < 10; ++round) {  // longer than any timeout
+      for (int server = 0; server < 4; ++server) cluster.Start(server, cluster.NewCommand());
+      SleepMillis(250);
+    }
+  };
+  give_commands();
+
+  // A reply waits until its request is repeated. Then both replies arrive, and must count as one.
+  labrpc::Network& network = cluster.network();
+  network.Hold([&](const labrpc::Call& call) {
+    if (!IsReply(call) || call.from == call.to) return false;
+    for (const labrpc::Call& held : network.Held()) {
+      if (!IsBetween(held, call.from, call.to) || held.args != call.args) continue;
+      cluster.world().At(cluster.world().now(), [&network, id = held.id] { network.Release(id); });
+      return false;
+    }
+    return true;
+  });
+  give_commands();
+  LoseHeld(network);
+  cluster.HealAll();
+}
+
 LAB_TEST(PaxosPC, TwoLeaders, 10, "An old leader wakes up and steps down") {
-  Cluster cluster(world, {.servers = 5});
+  Cluster cluster(world, {.servers = 4});  // most other tests have an odd number
   for (int round = 0; round < 5; ++round) {
-    cluster.AwaitAgreement(cluster.NewCommand(), {.expected = 5, .retry = true});
+    cluster.AwaitAgreement(cluster.NewCommand(), {.expected = 4, .retry = true});
     const int old_leader = cluster.AwaitOneLeader();
     cluster.Start(old_leader, cluster.NewCommand());
     cluster.Pause(old_leader);
     cluster.Disconnect(old_leader);
-    cluster.AwaitAgreement(cluster.NewCommand(), {.expected = 4, .retry = true});
+    cluster.AwaitAgreement(cluster.NewCommand(), {.expected = 3, .retry = true});
     cluster.Connect(old_leader);
     cluster.Resume(old_leader);
     for (int i = 0; i < 3; ++i) cluster.Start(old_leader, cluster.NewCommand());
   }
-  cluster.AwaitAgreement(cluster.NewCommand(), {.expected = 5, .retry = true});
+  cluster.AwaitAgreement(cluster.NewCommand(), {.expected = 4, .retry = true});
+  SplitInHalves(cluster);
+  cluster.AwaitAgreement(cluster.NewCommand(), {.expected = 4, .retry = true});
 }
 
 LAB_TEST(PaxosPC, DeafLeader, 8, "An old leader's heartbeats do not block elections") {
@@ -105,9 +142,15 @@ LAB_TEST(PaxosPC, DeafLeader, 8, "An old leader's heartbeats do not block electi
   cluster.Disconnect(deaf);
   cluster.AwaitAgreement(cluster.NewCommand(), {.expected = 4, .retry = true});
   cluster.Crash(cluster.AwaitOneLeader());
-  // The others hear the old leader, but it does not hear their refusals.
+  // The others hear the old leader's heartbeats, but it does not hear their refusals. If it has stepped
+  // down, its ever higher ballots could block every election, so only its Accepts travel.
+  labrpc::Network& network = cluster.network();
+  network.Hold([deaf](const labrpc::Call& call) {
+    return call.from == deaf && call.method != "PaxosLog.Accept";
+  });
   cluster.Connect(deaf);
   cluster.AwaitAgreement(cluster.NewCommand(), {.expected = 3, .retry = true});
+  LoseHeld(network);
   cluster.HealAll();
   cluster.AwaitAgreement(cluster.NewCommand(), {.expected = 5, .retry = true});
 }

@@ -71,6 +71,7 @@ std::optional<Advocate::Promises> Advocate::CollectPromises(const PrepareArgs& a
               }
               if (!reply.has_value()) return std::nullopt;
               if (reply->ok) (*promises)[acceptor] = reply->accepted;
+              if (reply->ok && choices_.stores_reports) ledger_.Store(args.slot, reply->accepted);
               if (reply->promised > args.ballot) NoteRival(args.slot, reply->promised);
               return reply->ok;
             });

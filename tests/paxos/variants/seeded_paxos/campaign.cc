@@ -34,6 +34,7 @@ void Campaign::TakePromise(int acceptor, const PrepareLogReply& promise) {
   if (promise.forgotten.through > seat_.replica.chosen()) seat_.replica.Forget(promise.forgotten);
   for (const auto& [slot, entry] : promise.accepted) {
     if (entry.ballot > named_[slot].ballot) named_[slot] = entry;
+    if (seat_.choices.stores_reports) seat_.replica.Store(slot, entry);
   }
   if (!IsOpen()) on_victory_(named_);
 }

@@ -38,6 +38,7 @@ struct SlotChoices {
 
   bool accepts_unpromised = kAccepting.Flag("unpromised ballot");
   bool promises_twice = kAccepting.Flag("equal ballot");
+  bool stores_reports = kAccepting.OneOf("stores what promises report", {false, false, true});
 
   bool gives_up_at_once = kRefusals.Flag("gives up");
   bool promises_refusals = kRefusals.Flag("promises the named ballot");
@@ -46,7 +47,8 @@ struct SlotChoices {
   absl::Duration first_pause = DrawMillis(kRefusals, "first pause", 1, 100);
   absl::Duration longest_pause = DrawMillis(kRefusals, "longest pause", 100, 1000);
 
-  bool skips_phase_2 = kShortCuts.Flag("promises show a chosen value");
+  // A stored report is not an acceptance, so it must not count toward a majority.
+  bool skips_phase_2 = kShortCuts.Flag("promises show a chosen value") && !stores_reports;
   bool answers_with_learn = kShortCuts.Flag("acceptor knows the decision");
   bool starts_locally = kShortCuts.Flag("Start of a decided slot");
 
@@ -70,21 +72,29 @@ struct SlotChoices {
   // If the acceptors tell the learners, nobody sends Learn.
   bool done_with_learn = kDoneNews.Flag("with Learn") && learning != Learning::kAcceptorsTell;
   absl::Duration forget_delay = absl::Milliseconds(kForgetting.OneOf("delay", {0, 0, 50, 1000}));
+  bool saves_after_forgetting = kForgetting.Flag("frees the disk at once");
 };
 
 // PC.
 struct LogChoices {
+  enum class Timeouts : uint8_t { kRandom, kFirstIsFastest, kLastIsFastest };
+
   absl::Duration heartbeat = DrawMillis(kTimers, "heartbeat", 50, 200);
   absl::Duration first_silence =
       DrawMillis(kTimers, "silence", 0, absl::ToInt64Milliseconds(heartbeat));
   // A timeout lasts between this time and twice as long.
   absl::Duration timeout =
       DrawMillis(kTimers, "timeout", 3 * absl::ToInt64Milliseconds(heartbeat), 1000);
+  Timeouts timeouts = kTimers.OneOf("order", {Timeouts::kRandom, Timeouts::kRandom,
+                                              Timeouts::kFirstIsFastest, Timeouts::kLastIsFastest});
 
   bool repeats_prepare = kPhase1.Flag("repeats");
   bool promises_twice = kPhase1.Flag("equal ballot") || repeats_prepare;
   bool promises_refusals = kPhase1.Flag("promises the named ballot");
   int64_t round_step = kPhase1.OneOf("step", {1, 1, 2, 1000});
+  bool asks_for_ballots = kPhase1.OneOf("asks for the ballots first", {false, false, false, true});
+  bool promises_heartbeats = kPhase1.Flag("a heartbeat is a promise");
+  bool stores_reports = kPhase1.Flag("stores what promises report");
 
   bool steps_down = kSteadyLeaders.Flag("steps down");
   // Otherwise a leader that hears nobody would prevent all other leaders.

@@ -48,6 +48,13 @@ AcceptReply Ledger::Accept(const AcceptArgs& args) {
   return {.ok = ok, .promised = vote.promised};
 }
 
+void Ledger::Store(int64_t slot, const Proposal& reported) {
+  const Vote vote = VoteOf(slot);
+  if (reported.ballot <= vote.accepted.ballot || reported.ballot >= vote.promised) return;
+  pages_.votes[slot].accepted = reported;
+  disk_.NoteChange();
+}
+
 void Ledger::NoteDecision(int64_t slot, const std::string& value) {
   pages_.decided[slot] = value;
   if (choices_.saves_decisions) disk_.NoteChange();
@@ -80,7 +87,8 @@ void Ledger::Forget() {
   pages_.first_kept = first;
   pages_.votes.erase(pages_.votes.begin(), pages_.votes.lower_bound(first));
   pages_.decided.erase(pages_.decided.begin(), pages_.decided.lower_bound(first));
-  disk_.NoteChange();
+  // The saved Done() numbers are enough to forget these slots again after a restart.
+  if (choices_.saves_after_forgetting) disk_.NoteChange();
 }
 
 void Ledger::Save() {

@@ -39,6 +39,8 @@ class Ledger {
 
   PrepareReply Promise(const PrepareArgs& args);
   AcceptReply Accept(const AcceptArgs& args);
+  // Stores a proposal that another acceptor has reported, if it is higher than this acceptor's own.
+  void Store(int64_t slot, const Proposal& reported);
   void NoteDecision(int64_t slot, const std::string& value);
   void NoteRound(int64_t round);
   void MergeDone(const std::vector<int64_t>& done);

@@ -19,6 +19,7 @@ PaxosLog::PaxosLog(std::vector<labrpc::ClientEnd> peers, int me, raft::Persister
   labrpc::Service service("PaxosLog");
   service.Handle("Prepare", this, &PaxosLog::Prepare);
   service.Handle("Accept", this, &PaxosLog::Accept);
+  service.Handle("Promised", this, &PaxosLog::Promised);
   labrpc::Serve(service);
   monitor_.Go("timer", [this] { WatchLeader(); });
 }
@@ -57,6 +58,10 @@ PrepareLogReply PaxosLog::Prepare(const PrepareLogArgs& args) {
 
 AcceptLogReply PaxosLog::Accept(const AcceptLogArgs& args) {
   sim::MutexLock lock(&monitor_);
+  const bool is_heartbeat = args.commands.empty() && args.forgotten.through == 0;
+  if (is_heartbeat && args.ballot > replica_.promised() && !choices_.promises_heartbeats) {
+    return HearHeartbeat(args.ballot);
+  }
   AcceptLogReply reply;
   if (args.ballot >= replica_.promised()) {
     replica_.Promise(args.ballot);
@@ -76,17 +81,61 @@ AcceptLogReply PaxosLog::Accept(const AcceptLogArgs& args) {
   return reply;
 }
 
+AcceptLogReply PaxosLog::HearHeartbeat(const Ballot& ballot) {
+  highest_round_ = std::max(highest_round_, ballot.round);
+  if (Leads()) reign_->End();
+  leader_heard_ = sim::Now();
+  Postpone();
+  const AcceptLogReply reply{
+      .ok = true, .promised = replica_.promised(), .accepted_through = replica_.chosen()};
+  replica_.AwaitSaved();
+  return reply;
+}
+
+Ballot PaxosLog::Promised(const int& /*asker*/) {
+  sim::MutexLock lock(&monitor_);
+  return replica_.promised();
+}
+
 void PaxosLog::WatchLeader() {
   Postpone();
   while (true) {
     monitor_.SleepUntil(std::min(deadline_, sim::Now() + choices_.timeout));
     if (Leads()) Postpone();
-    if (sim::Now() >= deadline_) Stand();
+    if (sim::Now() < deadline_) continue;
+    if (choices_.asks_for_ballots && peers_.size() > 1) {
+      AskForBallots();
+    } else {
+      Stand();
+    }
   }
 }
 
 void PaxosLog::Postpone() {
-  deadline_ = sim::Now() + sim::Random::Duration(choices_.timeout, 2 * choices_.timeout);
+  absl::Duration extra = sim::Random::Duration(absl::ZeroDuration(), choices_.timeout);
+  if (choices_.timeouts != LogChoices::Timeouts::kRandom) {
+    // Each server has a range of its own, so the timers always fire in the same order.
+    const int servers = std::ssize(peers_);
+    const bool is_rising = choices_.timeouts == LogChoices::Timeouts::kFirstIsFastest;
+    const int rank = is_rising ? seat_.me : servers - 1 - seat_.me;
+    extra = (rank * choices_.timeout + extra / 4) / servers;
+  }
+  deadline_ = sim::Now() + choices_.timeout + extra;
+}
+
+void PaxosLog::AskForBallots() {
+  Postpone();
+  const auto answers = std::make_shared<size_t>(1);
+  for (int peer = 0; peer < std::ssize(peers_); ++peer) {
+    if (peer == seat_.me) continue;
+    monitor_.Go("ballots", [this, peer, answers, deadline = deadline_] {
+      const auto ballot = monitor_.Call<Ballot>(peers_[peer], "PaxosLog.Promised", seat_.me);
+      if (!ballot.has_value()) return;
+      if (*ballot > replica_.promised()) NoteHigherBallot(*ballot);
+      // A leader or a candidate that has been heard meanwhile has moved the deadline.
+      if (deadline_ == deadline && 2 * ++*answers > peers_.size()) Stand();
+    });
+  }
 }
 
 void PaxosLog::Stand() {

@@ -38,10 +38,15 @@ class PaxosLog {
 
   PrepareLogReply Prepare(const PrepareLogArgs& args);
   AcceptLogReply Accept(const AcceptLogArgs& args);
+  // An RPC of this design: returns the promised ballot.
+  Ballot Promised(const int& asker);
 
  private:
+  AcceptLogReply HearHeartbeat(const Ballot& ballot);
   void WatchLeader();
   void Postpone();
+  // Stands once a majority has told its ballots.
+  void AskForBallots();
   void Stand();
   void NoteHigherBallot(const Ballot& ballot);
   bool Leads() const { return reign_ != nullptr && reign_->lasts(); }

@@ -35,6 +35,12 @@ void Replica::Accept(int64_t slot, const Command& command) {
   disk_.NoteChange();
 }
 
+void Replica::Store(int64_t slot, const Entry& reported) {
+  if (slot <= log_.chosen || reported.ballot <= log_.entries[slot].ballot) return;
+  log_.entries[slot] = reported;
+  disk_.NoteChange();
+}
+
 void Replica::Choose(int64_t through) {
   if (through <= log_.chosen) return;
   log_.chosen = through;

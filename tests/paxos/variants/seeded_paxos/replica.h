@@ -36,6 +36,8 @@ class Replica {
   void Promise(const Ballot& ballot);
   // Accepts with the promised ballot.
   void Accept(int64_t slot, const Command& command);
+  // Stores a proposal that another acceptor has reported, if it is higher than this acceptor's own.
+  void Store(int64_t slot, const Entry& reported);
   void Choose(int64_t through);
   // Takes a snapshot of this service or of another one, unless it is old.
   void Forget(const Forgotten& forgotten);
