@@ -59,6 +59,45 @@ TEST(WatchHistory, AWatchAfterAChangeInTheSameListMayGoOn) {
   EXPECT_TRUE(CheckWatches({list, Read(false, 3, 70, 3)}, changes).has_value());
 }
 
+// A client reads "/a" with a watch, hears these events, and then sees all changes.
+bool IsLegal(const coord::Operation& read, coord::Code code,
+             const std::vector<Event::Kind>& changes, const std::vector<Event::Kind>& heard,
+             const EndedSessions& ended = {}) {
+  std::vector<TreeChange> history;
+  for (const Event::Kind kind : changes) history.push_back({std::ssize(history) + 2, "/a", kind});
+  TreeCall last = Read(false, history.back().zxid, 70);
+  for (const Event::Kind kind : heard) last.events.push_back({kind, "/a"});
+  const TreeCall first{
+      .operations = {Watched(read)}, .answers = {{.code = code, .zxid = 1}}, .return_ns = 10};
+  return !CheckWatches({first, last}, history, ended).has_value();
+}
+
+TEST(WatchHistory, AnEventMayDescribeALaterChange) {
+  using enum Event::Kind;
+  using enum coord::Code;
+  const coord::Operation exists = coord::Exists("/a");
+  EXPECT_TRUE(IsLegal(exists, kNoNode, {kCreated, kDataChanged}, {kCreated}));
+  EXPECT_TRUE(IsLegal(exists, kNoNode, {kCreated, kDataChanged}, {kDataChanged}));
+  EXPECT_TRUE(IsLegal(exists, kNoNode, {kCreated, kDeleted}, {kDeleted}));
+  EXPECT_TRUE(IsLegal(exists, kOk, {kDeleted, kCreated}, {kCreated}));
+  EXPECT_FALSE(IsLegal(exists, kNoNode, {kCreated, kDataChanged}, {}));
+  EXPECT_FALSE(IsLegal(exists, kNoNode, {kCreated, kDataChanged}, {kCreated, kDataChanged}));
+}
+
+TEST(WatchHistory, AnEventDescribesAChangeThatHasHappened) {
+  using enum Event::Kind;
+  using enum coord::Code;
+  EXPECT_FALSE(IsLegal(coord::Exists("/a"), kNoNode, {kCreated}, {kDataChanged}));
+  EXPECT_FALSE(IsLegal(coord::Get("/a"), kOk, {kDeleted, kCreated}, {kDataChanged}));
+  EXPECT_FALSE(IsLegal(coord::Children("/a"), kOk, {kDataChanged, kDeleted}, {kDataChanged}));
+}
+
+TEST(WatchHistory, TheWatchesOfAnEndedSessionNeedNotFire) {
+  using enum Event::Kind;
+  EXPECT_TRUE(IsLegal(coord::Get("/a"), coord::Code::kOk, {kDataChanged}, {}, {{0, 2}}));
+  EXPECT_FALSE(IsLegal(coord::Get("/a"), coord::Code::kOk, {kDataChanged}, {}, {{0, 3}}));
+}
+
 TEST(WatchHistory, AnEventThatNobodyHasCausedIsFoundAtOnce) {
   const TreeCall open_write{.client = 1, .operations = {coord::Set("/a", "x1y")}};
   EXPECT_TRUE(FindImpossibleEvent({Read(true, 1, 60, 1)}, 0).has_value());

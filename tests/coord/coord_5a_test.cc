@@ -274,9 +274,11 @@ LAB_TEST(Coord5A, Windows, 3, "A message arrives while a lock is released") {
 LAB_TEST(Coord5A, LeadsAgain, 2, "A pending entry is overwritten, and its server is re-elected") {
   CoordCluster cluster(world, {.servers = 3, .clients = 3});
   cluster.Do(0, Create("/a", cluster.NewText()));
+  // All clients ask for the same write, so only its sender tells whose request an entry holds.
+  const Operation write = Set("/a", cluster.NewText());
   const auto begin = [&](int client, int server) {
     cluster.ConnectClient(client, {server});
-    cluster.Begin(client, {Set("/a", cluster.NewText())});
+    cluster.Begin(client, {write});
   };
   OverwriteWaitingRequests(cluster.servers(), {begin, [&] { cluster.EndWork(); }});
 }

@@ -3,7 +3,9 @@
 // Lab 5D: a lock and an election. Whenever a client gets the lock, no other client may hold it
 // (lock_clients.h).
 
+#include <algorithm>
 #include <functional>
+#include <utility>
 #include <vector>
 
 #include "absl/strings/str_format.h"
@@ -95,6 +97,26 @@ LAB_TEST(Coord5D, Keeps, 6, "A client keeps the lock until it releases it") {
   for (const int client : {0, next}) locks.CheckHolder(client);
 }
 
+struct Traffic {
+  absl::Duration length;
+  std::vector<int64_t> calls;  // by client
+};
+
+// Counts the calls that each client makes during `phase`.
+Traffic CountCalls(CoordCluster& cluster, int clients, const std::function<void()>& phase) {
+  const labrpc::Network& network = cluster.servers().network();
+  const absl::Time start = sim::Now();
+  std::vector<int64_t> calls;
+  for (int client = 0; client < clients; ++client) {
+    calls.push_back(-network.sent(cluster.NodeOf(client)));
+  }
+  phase();
+  for (int client = 0; client < clients; ++client) {
+    calls[static_cast<size_t>(client)] += network.sent(cluster.NodeOf(client));
+  }
+  return {.length = sim::Now() - start, .calls = std::move(calls)};
+}
+
 LAB_TEST(Coord5D, NoHerd, 8, "A release wakes one client") {
   constexpr int kClients = 16;
   constexpr int kReleases = 6;
@@ -104,22 +126,12 @@ LAB_TEST(Coord5D, NoHerd, 8, "A release wakes one client") {
   locks.AcquireFree(0);
   QueueUp(locks, 1, kClients);
 
-  // Returns the calls that each client makes during `phase`.
-  const auto count = [&cluster](const std::function<void()>& phase) {
-    const labrpc::Network& network = cluster.servers().network();
-    std::vector<int64_t> calls(kClients);
-    for (int client = 0; client < kClients; ++client) {
-      calls[static_cast<size_t>(client)] -= network.sent(cluster.NodeOf(client));
-    }
-    phase();
-    for (int client = 0; client < kClients; ++client) {
-      calls[static_cast<size_t>(client)] += network.sent(cluster.NodeOf(client));
-    }
-    return calls;
-  };
   SleepMillis(500);  // the last client takes its place
-  const absl::Time start = sim::Now();
-  const std::vector<int64_t> busy = count([&locks] {
+
+  // Clients that poll make fewer or more calls as the queue shrinks, so the releases lie between two
+  // quiet periods. The busier one is the baseline.
+  const Traffic before = CountCalls(cluster, kClients, [] { sim::SleepFor(kReleases * kPeriod); });
+  const Traffic busy = CountCalls(cluster, kClients, [&locks] {
     for (int holder = 0, i = 0; i < kReleases; ++i) {
       const absl::Time next = sim::Now() + kPeriod;
       locks.Release(holder);
@@ -127,15 +139,23 @@ LAB_TEST(Coord5D, NoHerd, 8, "A release wakes one client") {
       if (sim::Now() < next) sim::SleepUntil(next);
     }
   });
-  const absl::Duration length = sim::Now() - start;
-  const std::vector<int64_t> quiet = count([length] { sim::SleepFor(length); });
-  int64_t waiting = 0, more = 0;
+  const Traffic after = CountCalls(cluster, kClients, [&busy] { sim::SleepFor(busy.length); });
+  int64_t waiting = 0, more_than_before = 0, more_than_after = 0, variance = 0;
   for (size_t client = 0; client < kClients; ++client) {
     if (!locks.IsWaiting(static_cast<int>(client))) continue;
     ++waiting;
-    more += busy[client] - quiet[client];
+    const int64_t calls_before = before.calls[client] * busy.length / before.length;
+    more_than_before += busy.calls[client] - calls_before;
+    more_than_after += busy.calls[client] - after.calls[client];
+    const int64_t difference = after.calls[client] - calls_before;
+    variance += difference * difference;
   }
-  if (more > kReleases * waiting / coord_rules::kNoHerd.count()) {
+  // Random pauses make any two periods differ. The two quiet ones show by how much, and a herd must
+  // exceed the allowance by several standard deviations.
+  constexpr int64_t kDeviations = 5;
+  const int64_t more = std::min(more_than_before, more_than_after);
+  const int64_t excess = more - kReleases * waiting / coord_rules::kNoHerd.count();
+  if (excess > 0 && excess * excess > kDeviations * kDeviations * variance) {
     cluster.Fail(
         coord_rules::kNoHerd,
         absl::StrFormat("%d clients waited while the lock was released %d times. They made "

@@ -3,6 +3,7 @@
 #include "tests/coord/homes.h"
 
 #include <string>
+#include <utility>
 
 #include "absl/strings/str_format.h"
 #include "sim/world/occasions.h"
@@ -50,8 +51,12 @@ size_t NodesAtHome(CoordCluster& cluster, int reader, int client) {
 void AwaitEmptyHome(CoordCluster& cluster, int reader, int client, absl::Duration timeout,
                     bool has_no_faults) {
   const absl::Duration limit = LongestSilence(timeout);
-  const absl::Time end = sim::Now() + limit;
+  absl::Time end = sim::Now() + limit;
+  int64_t term = cluster.servers().Health().term;
   while (true) {
+    // The limit holds only under one leader, because a new one gives each client its full timeout.
+    const int64_t newest_term = cluster.servers().Health().term;
+    if (std::exchange(term, newest_term) != newest_term) end = sim::Now() + limit;
     const bool is_late = sim::Now() > end;  // an earlier question may show an earlier tree
     if (NodesAtHome(cluster, reader, client) == 0) {
       return sim::CountOccasion(coord_rules::kEndsSessions, /*is_done=*/true);

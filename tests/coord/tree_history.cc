@@ -274,7 +274,7 @@ TreeReport CheckTree(const std::vector<TreeCall>& calls, const EndedSessions& en
   // Two different trees break these rules, too. So they come after the first wrong answer.
   if (std::optional<TreeReport> wrong = CheckClients(steps)) return *std::move(wrong);
   if (std::optional<TreeReport> wrong = CheckTimes(steps)) return *std::move(wrong);
-  return CheckWatches(calls, replay.changes()).value_or(report);
+  return CheckWatches(calls, replay.changes(), ended).value_or(report);
 }
 
 }  // namespace tests

@@ -34,7 +34,8 @@ struct Watch {
   bool of_children() const { return read->kind == Operation::Kind::kChildren; }
 };
 
-// The event that the change causes for the watch.
+// The event that describes the change to the watch. The change need not be the first one since the read: a
+// node that was missing can be created and then set, and one that existed can be deleted and then created.
 std::optional<EventKind> EventOf(const Watch& watch, const TreeChange& change) {
   if (change.zxid <= watch.zxid) return std::nullopt;
   if (change.path != watch.read->path) {
@@ -42,9 +43,13 @@ std::optional<EventKind> EventOf(const Watch& watch, const TreeChange& change) {
                           coord::ParentOf(change.path) == watch.read->path;
     return is_child ? std::optional(EventKind::kChildrenChanged) : std::nullopt;
   }
-  if (watch.waits_for_node != (change.kind == EventKind::kCreated)) return std::nullopt;
   if (watch.of_children() && change.kind == EventKind::kDataChanged) return std::nullopt;
   return change.kind;
+}
+
+// True if the first change after the watch's read can be of this kind.
+bool MayComeFirst(const Watch& watch, EventKind kind) {
+  return watch.waits_for_node == (kind == EventKind::kCreated);
 }
 
 // The first change up to `zxid` of which the client must have heard. It may miss a node that was made and
@@ -83,8 +88,12 @@ bool EndWatches(const Event& event, const TreeCall& call, const std::vector<Tree
              return change.earliest_ns <= call.return_ns && EventOf(watch, change) == event.kind;
            });
   };
+  const auto ends = [&](const Watch& watch) {
+    return MayComeFirst(watch, event.kind) && fits(watch);
+  };
+  for (Watch& watch : older) watch.may_have_ended |= fits(watch);
   for (Watch& watch : newer) watch.may_have_ended |= fits(watch);
-  if (const auto watch = std::ranges::find_if(older, fits); watch != older.end()) {
+  if (const auto watch = std::ranges::find_if(older, ends); watch != older.end()) {
     const Watch ended = *watch;
     const auto is_concerned = [&](const Watch& other) {
       return other.read->path == event.path &&
@@ -93,14 +102,23 @@ bool EndWatches(const Event& event, const TreeCall& call, const std::vector<Tree
     // A later read of the same list may have come after the change. Then its watch may go on.
     for (Watch& other : older) other.may_have_ended |= is_concerned(other);
     std::erase_if(older, [&](const Watch& other) {
-      return is_concerned(other) && (other.call != ended.call || other.zxid <= ended.zxid);
+      if (!is_concerned(other) || !MayComeFirst(other, event.kind)) return false;
+      return other.call != ended.call || other.zxid <= ended.zxid;
     });
     return true;
   }
-  const auto watch = std::ranges::find_if(newer, fits);
-  if (watch == newer.end()) return false;
-  newer.erase(watch);
-  return true;
+  if (const auto watch = std::ranges::find_if(newer, ends); watch != newer.end()) {
+    newer.erase(watch);
+    return true;
+  }
+  // The event can only describe a later change. Its kind does not tell which watch it has ended, so all stay.
+  return std::ranges::any_of(older, fits) || std::ranges::any_of(newer, fits);
+}
+
+// True if the client's session has ended with this change or an earlier one.
+bool HasEnded(const EndedSessions& ended, int client, int64_t zxid) {
+  const auto end = ended.find(client);
+  return end != ended.end() && end->second.has_value() && *end->second <= zxid;
 }
 
 TreeReport WrongEvent(const sim::Rule& rule, std::vector<size_t> calls, std::string explanation) {
@@ -152,7 +170,8 @@ std::optional<TreeReport> FindImpossibleEvent(const std::vector<TreeCall>& calls
 }
 
 std::optional<TreeReport> CheckWatches(const std::vector<TreeCall>& calls,
-                                       const std::vector<TreeChange>& changes) {
+                                       const std::vector<TreeChange>& changes,
+                                       const EndedSessions& ended) {
   std::map<int, std::vector<Watch>> open;  // by client
   for (size_t index = 0; index < calls.size(); ++index) {
     const TreeCall& call = calls[index];
@@ -168,6 +187,7 @@ std::optional<TreeReport> CheckWatches(const std::vector<TreeCall>& calls,
     for (size_t i = 0; i < call.answers.size(); ++i) {
       const Answer& answer = call.answers[i];
       if (answer.code == Code::kBadPath || answer.code == Code::kSessionEnded) continue;
+      if (HasEnded(ended, call.client, answer.zxid)) continue;
       for (const Watch& open_watch : watches) {
         const TreeChange* missed = Missed(open_watch, changes, answer.zxid);
         if (missed == nullptr || open_watch.may_have_ended) continue;

@@ -25,10 +25,12 @@ struct TreeChange {
 };
 
 // `changes` are all changes of the tree, by zxid. The client must hear of a change before any answer that
-// shows it, and must hear of nothing else. If several changes come together, it may hear only of the last.
-// An event may come before the call that sets its watch returns.
+// shows it, and must hear of nothing else. If several changes come together, the event may describe any of
+// them. An event may come before the call that sets its watch returns, and need not come once the client's
+// session has ended.
 std::optional<TreeReport> CheckWatches(const std::vector<TreeCall>& calls,
-                                       const std::vector<TreeChange>& changes);
+                                       const std::vector<TreeChange>& changes,
+                                       const EndedSessions& ended = {});
 
 // Finds an event of this call for which no client has begun a change. Other calls may be open.
 std::optional<TreeReport> FindImpossibleEvent(const std::vector<TreeCall>& calls, size_t index);

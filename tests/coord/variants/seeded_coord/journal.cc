@@ -56,11 +56,16 @@ std::optional<Journal::Change> Journal::FirstChange(const Watch& watch) const {
 // The zxid of a deletion is unknown. The node's czxid stands for it.
 std::optional<Journal::Change> Journal::LastChange(const Watch& watch, const Tree& tree) {
   const auto node = tree.nodes.find(watch.path);
-  if (watch.czxid < 0) {
-    if (node == tree.nodes.end()) return std::nullopt;
-    return Change{node->second.stat.czxid, {Kind::kCreated, watch.path}};
+  if (watch.czxid < 0 && node == tree.nodes.end()) return std::nullopt;
+  const bool is_new = node != tree.nodes.end() && node->second.stat.czxid != watch.czxid;
+  const bool tells_latest = kSeveralChanges.Flag("the latest change of a new node");
+  if (is_new && (watch.czxid < 0 || tells_latest)) {
+    const Stat& stat = node->second.stat;
+    const bool tells_set = tells_latest && stat.version > 0 && !watch.of_children;
+    return tells_set ? Change{stat.mzxid, {Kind::kDataChanged, watch.path}}
+                     : Change{stat.czxid, {Kind::kCreated, watch.path}};
   }
-  if (node == tree.nodes.end() || node->second.stat.czxid != watch.czxid) {
+  if (node == tree.nodes.end() || is_new) {
     return Change{watch.czxid, {Kind::kDeleted, watch.path}};
   }
   const int64_t zxid = watch.of_children ? node->second.stat.pzxid : node->second.stat.mzxid;

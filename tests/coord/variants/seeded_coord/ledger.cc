@@ -8,6 +8,14 @@
 #include "coord/freedoms.h"
 
 namespace coord {
+namespace {
+
+// Only a clerk that answers by itself can leave the first read after the end to the tree.
+bool RefusesReadsAfterEnd() {
+  return !kEndedSession.Flag("by itself") || kEndedSession.Flag("the servers refuse reads");
+}
+
+}  // namespace
 
 void Ledger::Execute(const Batch& batch, Journal* journal) {
   ++index;
@@ -86,7 +94,7 @@ std::vector<Answer> Ledger::AnswersTo(const Command& command) {
     return sessions.at(command.session).answers;
   }
   // Nobody waits for the answers of an older write.
-  const bool refuses = is_write || HasEnded(command.session);
+  const bool refuses = is_write || (HasEnded(command.session) && RefusesReadsAfterEnd());
   std::vector<Answer> answers;
   answers.reserve(command.operations.size());
   for (const Operation& read : command.operations) {

@@ -60,6 +60,10 @@ bool Lock::WaitInTheQueue() {
 }
 
 bool Lock::AwaitEnd(const std::string& node) {
+  if (const int64_t longest = kLockNodes.OneOf("polls the queue", {0, 0, 100, 1000}); longest > 0) {
+    sim::SleepFor(sim::Random::Duration(absl::Milliseconds(1), absl::Milliseconds(longest)));
+    return true;
+  }
   {
     sim::MutexLock lock(&mu_);
     awaited_ = node;
