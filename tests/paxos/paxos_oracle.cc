@@ -4,7 +4,6 @@
 
 #include <algorithm>
 
-#include "absl/strings/escaping.h"
 #include "absl/strings/str_format.h"
 #include "sim/failure.h"
 #include "sim/world/occasions.h"
@@ -27,20 +26,6 @@ Ballot Highest(const std::map<Ballot, Value>& ballots) {
 }
 
 }  // namespace
-
-std::string Shown(const Ballot& ballot) {
-  return absl::StrFormat("%d/n%d", ballot.round, ballot.server);
-}
-
-std::string ShownValue(const std::string& value) {
-  if (value.size() <= 30) return "\"" + absl::CHexEscape(value) + "\"";
-  return absl::StrFormat("\"%s...\" (%d bytes)", absl::CHexEscape(value.substr(0, 12)),
-                         value.size());
-}
-
-std::string ShownCommand(const paxos::Command& command) {
-  return command.has_value() ? ShownValue(*command) : "a no-op";
-}
 
 PaxosOracle::PaxosOracle(sim::World& world, int servers)
     : world_(world), servers_(servers), saves_({.first = 0, .count = servers}) {}
