@@ -2,11 +2,15 @@
 //
 // Lab 2A: elections in which the test controls every message. Section 5.2.
 
+#include <algorithm>
 #include <cstdint>
+#include <map>
+#include <optional>
+#include <set>
+#include <utility>
 #include <vector>
 
 #include "absl/strings/str_format.h"
-#include "tests/harness/plural.h"
 #include "tests/harness/registry.h"
 #include "tests/oracles/rules.h"
 #include "tests/raft/cluster.h"
@@ -197,41 +201,46 @@ LAB_TEST(Raft2A, LateVote, 4, "A late vote does not count in a newer term") {
   });
 }
 
-LAB_TEST(Raft2A, DistinctVoters, 4, "One voter is not a majority") {
-  constexpr int kVotes = 4;
-  Cluster cluster(world, {.servers = 5});
-  Director director(cluster, "one voter grants several votes to one candidate");
-  director.Retry([&] {
-    const int candidate = cluster.After(cluster.AwaitOneLeader());
-    const int voter = cluster.After(candidate);
-    int votes = 0;
-    // Other calls, such as pre-votes, still travel. They are not votes.
-    director.SetRule([&votes, candidate, voter](const Call& call) {
-      if (call.method == kAppendEntries) return Fate::kLose;
-      if (call.method != kRequestVote) return Fate::kDeliver;
-      if (call.from == voter && call.to == candidate && IsRequest(call)) return Fate::kDeliver;
-      if (call.from != candidate || call.to != voter) return Fate::kLose;
-      votes += IsReply(call) && ReadVoteReply(call).vote_granted ? 1 : 0;
-      return Fate::kDeliver;
-    });
-    director.AwaitVotes(
-        candidate, {voter},
-        [&] {
-          const auto state = cluster.GetState(candidate);
-          if (state.has_value() && state->is_leader) {
-            cluster.Fail(raft_rules::kMajorityVote,
-                         absl::StrFormat(
-                             "n%d leads term %d in a cluster of five, but only n%d has ever voted "
-                             "for it (%s in all). A majority is a number of servers, not of "
-                             "replies: count each voter once in each term (section 5.2)",
-                             candidate, state->term, voter, Times(votes)));
-          }
-          SleepMillis(9);
-          return votes >= kVotes;
-        },
-        absl::StrFormat("n%d received %d votes from n%d", candidate, kVotes, voter));
-    return true;
+// Votes travel only within each half of the cluster, so a candidate is at least one vote short.
+// Pre-votes travel freely, or they would prevent the elections.
+LAB_TEST(Raft2A, DistinctVoters, 4, "Half of the servers are no majority") {
+  constexpr int kHalf = 3;
+  constexpr int kElections = 3;
+  constexpr sim::Nanos kLongestRetry = 210'000'000;
+  std::map<std::pair<int, int64_t>, std::set<int>> voters;  // by candidate and term
+  std::map<int, int> near_wins;                             // by candidate
+  std::set<int> to_ask;                                     // they have just got a vote
+  Cluster cluster(world, {.servers = 2 * kHalf});
+  Director director(cluster, "a candidate gets the votes of exactly half of the servers");
+  cluster.AwaitOneLeader();
+  director.SetRule([&](const Call& call) {
+    if (call.method != kRequestVote || call.from / kHalf != call.to / kHalf) return Fate::kLose;
+    if (IsRequest(call) || !ReadVoteReply(call).vote_granted) return Fate::kDeliver;
+    const int64_t term = ReadVoteRequest(call).term;
+    std::set<int>& granted = voters[{call.from, term}];
+    const bool is_first = granted.insert(call.to).second;
+    // In some terms, a vote waits until its candidate may have asked again, and so counts twice.
+    if (is_first && term % 3 == 0) return Fate::kHold;
+    if (is_first && std::ssize(granted) == kHalf - 1) ++near_wins[call.from];
+    to_ask.insert(call.from);
+    return Fate::kDeliver;
   });
+  const auto has_nearly_won = [&](int times) {
+    SleepMillis(20);
+    const auto is_due = [&](const Call& vote) {
+      return world.now() - vote.sent_at > kLongestRetry;
+    };
+    while (const std::optional<Call> vote = director.FindHeld(is_due)) {
+      director.Deliver(*vote);
+      to_ask.insert(vote->from);
+    }
+    // GetState() fails if the server leads without a majority.
+    for (const int candidate : std::exchange(to_ask, {})) cluster.GetState(candidate);
+    return std::ranges::any_of(near_wins, [=](const auto& row) { return row.second >= times; });
+  };
+  director.Await([&] { return has_nearly_won(1); }, "two servers voted for the same candidate");
+  director.TryAwait([&] { return has_nearly_won(kElections); }, absl::Seconds(20));
+  has_nearly_won(kElections);  // the last votes may have been in flight
 }
 
 // Lets `candidate` get the vote of `voter` in a term after `after`, and loses all other messages.
@@ -249,9 +258,10 @@ int64_t FetchOneVote(Director& director, int candidate, int voter, int64_t after
   return granted;
 }
 
-// A candidate among five servers gets one vote in each of two elections. It hears of no other term.
+// A candidate among four servers gets one vote in each of two elections, so it is exactly one vote
+// short each time. It hears of no other term.
 LAB_TEST(Raft2A, VotesOfTwoTerms, 2, "Each election counts its votes from scratch") {
-  Cluster cluster(world, {.servers = 5});
+  Cluster cluster(world, {.servers = 4});
   Director director(cluster, "a candidate gets one vote in each of two terms");
   director.Retry([&] {
     const int candidate = cluster.After(cluster.AwaitOneLeader());

@@ -107,14 +107,15 @@ LAB_TEST(Raft2A, AnySize, 8, "Elections among one to seven servers") {
   const int leader = cluster.AwaitOneLeader();
   if (servers == 1) return;
 
+  // One leader after another is lost, until the rest is exactly one short of a majority.
   cluster.Disconnect(leader);
-  if (servers == 2) {  // the other server alone is no majority
-    SleepMillis(2000);
-    cluster.CheckNoLeader();
-  } else {
-    cluster.AwaitOneLeader();
+  for (int rest = servers - 1; 2 * rest > servers; --rest) {
+    cluster.Disconnect(cluster.AwaitOneLeader());
   }
-  cluster.Connect(leader);
+  SleepMillis(2000);
+  cluster.CheckNoLeader();
+
+  cluster.HealAll();
   cluster.AwaitOneLeader();
 }
 

@@ -6,6 +6,8 @@
 #include <algorithm>
 #include <memory>
 #include <optional>
+#include <set>
+#include <vector>
 
 #include "absl/strings/str_format.h"
 #include "tests/harness/registry.h"
@@ -120,48 +122,119 @@ LAB_TEST(Raft2B, Figure8StepByStep, 3, "Figure 8 step by step") {
   });
 }
 
-LAB_TEST(Raft2B, ReplyForWhatWasSent, 3, "A reply acknowledges only its own request") {
-  Cluster cluster(world, {.servers = 3});
-  Director director(cluster, "a successful reply arrives after the leader's log has grown");
-  director.Retry([&] {
-    const int64_t before =
-        cluster.AwaitAgreement(cluster.NewCommand(), {.expected = 3, .retry = true});
-    const int leader = cluster.AwaitOneLeader();
-    const int follower = cluster.After(leader);
-    // The first message with a new entry arrives, and its reply is held. Longer messages are lost.
-    int64_t first = 0;
-    director.Follow(
-        leader, {follower}, [&first, before, leader](const Call& call) -> std::optional<Fate> {
-          if (call.from != leader || call.method != kAppendEntries) return std::nullopt;
-          const int64_t last = ReadAppendRequest(call).last_index();
-          if (last <= before) return std::nullopt;
-          if (first == 0) first = last;
-          if (last > first) return Fate::kLose;
-          return IsReply(call) && ReadAppendReply(call).success ? Fate::kHold : Fate::kDeliver;
-        });
-    if (!director.Give(leader).has_value()) return false;
-    const Call reply = director.AwaitHeld(
-        [](const Call& call) { return IsReply(call, kAppendEntries); },
-        absl::StrFormat("n%d acknowledged a new entry to n%d", follower, leader));
-    director.Give(leader);
-    const auto last = director.Give(leader);
-    if (!last.has_value() || last->term != ReadAppendRequest(reply).term)
-      return director.TryAgain("the leader kept its term");
-    director.Deliver(reply);
-    SleepMillis(500);
-    cluster.CheckNothingAppliedFrom(
-        first + 1, absl::StrFormat(
-                       "only n%d has it: the only reply that n%d received was to a request that "
-                       "ended at index %d. matchIndex is prevLogIndex plus the number of entries "
-                       "in *that* request, not the last index when the reply arrives (section 5.3)",
-                       leader, leader, first));
-    return true;
+// Followers that are exactly one short of a majority together with their leader.
+std::vector<int> AllButOneOfMajority(const Cluster& cluster, int leader, int without) {
+  std::vector<int> helpers;
+  for (int steps = 1; 2 * (std::ssize(helpers) + 2) <= cluster.size(); ++steps) {
+    if (cluster.After(leader, steps) != without) helpers.push_back(cluster.After(leader, steps));
+  }
+  return helpers;
+}
+
+bool IsSuccess(const Call& call) {
+  return IsReply(call, kAppendEntries) && ReadAppendReply(call).success;
+}
+
+// Half of the servers have the leader's last entries, and its helpers acknowledge them more than once.
+// One more follower acknowledges only an earlier entry. Returns false if the leader lost its term.
+bool EarlierEntryIsNoReplica(Cluster& cluster, Director& director) {
+  const int64_t before =
+      cluster.AwaitAgreement(cluster.NewCommand(), {.expected = cluster.size(), .retry = true});
+  const int leader = cluster.AwaitOneLeader();
+  const int follower = cluster.After(leader);
+  const std::vector<int> helpers = AllButOneOfMajority(cluster, leader, follower);
+  const auto first = std::make_shared<int64_t>(0);  // the only new index that the follower gets
+  const auto delayed = std::make_shared<std::set<int>>();
+  director.Follow(leader, helpers, [=](const Call& call) -> std::optional<Fate> {
+    if (call.from != leader || call.method != kAppendEntries) return std::nullopt;
+    const int64_t last = ReadAppendRequest(call).last_index();
+    if (call.to != follower) {
+      // The first success for a later entry waits, so that the leader sends the entry again.
+      const bool is_for_later_entry = IsSuccess(call) && *first > 0 && last > *first;
+      if (is_for_later_entry && delayed->insert(call.to).second) return Fate::kHold;
+      return std::nullopt;
+    }
+    if (last <= before) return Fate::kDeliver;
+    if (*first == 0) *first = last;
+    if (last > *first) return Fate::kLose;
+    return IsSuccess(call) ? Fate::kHold : Fate::kDeliver;
   });
+  if (!director.Give(leader).has_value()) return false;
+  const Call reply =
+      director.AwaitHeld([=](const Call& call) { return call.to == follower; },
+                         absl::StrFormat("n%d acknowledged a new entry to n%d", follower, leader));
+  director.Give(leader);
+  const auto last = director.Give(leader);
+  if (!last.has_value() || last->term != ReadAppendRequest(reply).term)
+    return director.TryAgain("the leader kept its term");
+  director.Deliver(reply);
+  SleepMillis(250);
+  while (const std::optional<Call> late = director.FindHeld(IsSuccess)) director.Deliver(*late);
+  SleepMillis(250);
+  cluster.CheckNothingAppliedFrom(
+      *first + 1,
+      absl::StrFormat("only half of the servers have it. n%d replied only to a request that ended "
+                      "at index %d. matchIndex is prevLogIndex plus the number of entries in "
+                      "*that* request, not the last index when the reply arrives (section 5.3)",
+                      follower, *first));
+  return true;
+}
+
+// A former leader accepts a heartbeat, and its log goes on with entries of its own term. The new
+// leader then appends an entry at one of their indices, which half of the servers get.
+void CheckLongerLogIsNoReplica(Cluster& cluster, Director& director) {
+  director.Heal();
+  cluster.AwaitAgreement(cluster.NewCommand(), {.expected = cluster.size(), .retry = true});
+  const int stale = cluster.AwaitOneLeader();
+  cluster.Disconnect(stale);
+  for (int i = 0; i < 4; ++i) director.Give(stale);
+  cluster.Pause(stale);  // its elections would depose the next leader
+  const int leader = cluster.AwaitOneLeader();
+  director.SetRule([=](const Call& call) {
+    if (call.to != stale) return call.from == stale ? Fate::kLose : Fate::kDeliver;
+    if (call.method != kAppendEntries || !ReadAppendRequest(call).entries.empty())
+      return Fate::kLose;
+    return IsSuccess(call) ? Fate::kHold : Fate::kDeliver;
+  });
+  cluster.Resume(stale);
+  cluster.Connect(stale);
+  // If each request carries a no-op, the follower's entries never outlast a success.
+  const auto has_accepted = [&] { return director.FindHeld(IsSuccess).has_value(); };
+  if (!director.TryAwait(has_accepted, absl::Milliseconds(500))) return;
+  director.Follow(leader, AllButOneOfMajority(cluster, leader, stale));
+  const auto entry = director.Give(leader);
+  if (!entry.has_value()) return;
+  director.Deliver(*director.FindHeld(IsSuccess));
+  SleepMillis(250);
+  cluster.CheckNothingAppliedFrom(
+      entry->index,
+      absl::StrFormat("only half of the servers have it. n%d has an entry of an earlier term at "
+                      "that index, and has accepted only a heartbeat (section 5.3)",
+                      stale));
+}
+
+LAB_TEST(Raft2B, ReplyForWhatWasSent, 3, "A reply acknowledges only its own request") {
+  Cluster cluster(world, {.servers = 6});
+  Director director(cluster, "a successful reply arrives after the leader's log has grown");
+  director.Retry([&] { return EarlierEntryIsNoReplica(cluster, director); });
+  CheckLongerLogIsNoReplica(cluster, director);
+}
+
+// Returns the leader's next request for the follower, which is held. All other messages are lost.
+std::optional<Call> HoldNextRequest(Director& director, int leader, int follower) {
+  const auto is_request = [=](const Call& call) {
+    return IsBetween(call, leader, follower) && IsRequest(call, kAppendEntries);
+  };
+  director.SetRule([=](const Call& call) { return is_request(call) ? Fate::kHold : Fate::kLose; });
+  director.TryAwait([&] { return director.FindHeld(is_request).has_value(); },
+                    absl::Milliseconds(250));
+  return director.FindHeld(is_request);
 }
 
 // Five servers. A follower acknowledges many entries, which another leader then overwrites. The first
 // leader is elected again, and its new entry reaches only one server. If `is_late`, the follower's
-// reply arrives only then. `advice` goes into the failure. Returns false if a leader lost its term.
+// reply arrives only then, and an old request reaches the follower in the leader's new term.
+// `advice` goes into the failure. Returns false if a leader lost its term.
 bool OldReplicaDoesNotCount(Cluster& cluster, Director& director, bool is_late,
                             const char* advice) {
   cluster.AwaitAgreement(cluster.NewCommand(), {.expected = 5, .retry = true});
@@ -171,19 +244,22 @@ bool OldReplicaDoesNotCount(Cluster& cluster, Director& director, bool is_late,
   // No request to the follower is lost, because a leader without a majority may step down soon.
   std::optional<Director::Taken> last;
   const auto has_all = [&last, leader, follower](const Call& call) {
-    return last.has_value() && IsBetween(call, leader, follower) && IsReply(call, kAppendEntries) &&
-           ReadAppendReply(call).success && ReadAppendRequest(call).last_index() >= last->index;
+    return last.has_value() && IsBetween(call, leader, follower) && IsSuccess(call) &&
+           ReadAppendRequest(call).last_index() >= last->index;
   };
   director.Follow(leader, {follower}, [=](const Call& call) {
     return is_late && has_all(call) ? std::optional(Fate::kHold) : std::nullopt;
   });
   for (int i = 0; i < 9; ++i) director.Give(leader);
+  SleepMillis(10);  // so that later requests begin behind these entries
   last = director.Give(leader);
   if (!last.has_value()) return false;
   if (!director.TryAwait([&] { return director.LastSent(has_all) != nullptr; }, absl::Seconds(5))) {
     return director.TryAgain("a follower acknowledged its leader's entries");
   }
   const std::optional<Call> late = director.FindHeld(has_all);
+  const std::optional<Call> late_request =
+      is_late ? HoldNextRequest(director, leader, follower) : std::nullopt;
 
   director.Elect(other, {third, fourth});
   const auto replaced = director.Give(other);
@@ -191,7 +267,13 @@ bool OldReplicaDoesNotCount(Cluster& cluster, Director& director, bool is_late,
   director.Follow(other, {leader, follower, third, fourth});
   if (!director.TryAwaitApplied(replaced->index, 5, absl::Seconds(5))) return false;
 
-  director.Elect(leader, {third, fourth});
+  if (late_request.has_value()) {
+    // The rejection has the leader's current term. Only the term of its request shows that it is old.
+    director.Elect(leader, {third, fourth, follower});
+    director.Deliver(*late_request);
+  } else {
+    director.Elect(leader, {third, fourth});
+  }
   director.Follow(leader, {third});
   const auto entry = director.Give(leader);
   if (!entry.has_value() || entry->index > last->index)
@@ -219,7 +301,7 @@ LAB_TEST(Raft2B, MatchIndexOfEarlierTerm, 3, "A new leader counts replicas from 
 
 LAB_TEST(Raft2B, ReplyOfEarlierTerm, 3, "A leader ignores replies from its earlier terms") {
   Cluster cluster(world, {.servers = 5});
-  Director director(cluster, "a successful reply arrives in its leader's next term");
+  Director director(cluster, "a reply and a request arrive in their leader's next term");
   director.Retry([&] {
     return OldReplicaDoesNotCount(cluster, director, /*is_late=*/true,
                                   "That follower's reply arrived only now. Compare the term of its "

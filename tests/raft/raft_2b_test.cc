@@ -264,6 +264,20 @@ LAB_TEST(Raft2B, Backup, 5, "Fast backup over incorrect follower logs") {
   cluster.AwaitAgreement(cluster.NewCommand(), {.expected = 5, .retry = true});
 }
 
+// REQUIRES: exactly a majority of the servers is connected.
+void CheckOneShortCommitsNothing(Cluster& cluster) {
+  const int leader = cluster.AwaitOneLeader();
+  int follower = cluster.After(leader);
+  while (!cluster.connected(follower)) follower = cluster.After(follower);
+  cluster.Disconnect(follower);
+  const auto started = cluster.Start(leader, cluster.NewCommand());
+  if (!started.has_value() || !started->is_leader) return;
+  SleepMillis(500);
+  cluster.CheckNothingAppliedFrom(started->index,
+                                  absl::StrFormat("only %d of %d servers can have that entry",
+                                                  cluster.size() / 2, cluster.size()));
+}
+
 LAB_TEST(Raft2B, AnySize, 2, "Agreement among one to seven servers") {
   const int servers = SupportedSize(1 + static_cast<int>(world.options().seed % 7));
   Cluster cluster(world, {.servers = servers});
@@ -274,7 +288,8 @@ LAB_TEST(Raft2B, AnySize, 2, "Agreement among one to seven servers") {
   const int leader = cluster.AwaitOneLeader();
   for (int steps = 0; steps < minority; ++steps) cluster.Disconnect(cluster.After(leader, steps));
   cluster.AwaitAgreement("3", {.expected = servers - minority, .retry = true});
-  for (int steps = 0; steps < minority; ++steps) cluster.Connect(cluster.After(leader, steps));
+  if (servers > 1) CheckOneShortCommitsNothing(cluster);
+  cluster.HealAll();
   cluster.AwaitAgreement("4", {.expected = servers, .retry = true});
 }
 
