@@ -199,6 +199,12 @@ class Director {
   // Loses every message, and waits for the next RequestVote of `candidate`. The request shows how
   // the candidate's log ends.
   VoteRequest AwaitVoteRequest(int candidate);
+  // The same, but a pre-vote shows the end of the log, too, if it has the fields `last_log_index` and
+  // `last_log_term`. A server with a bad log loses every pre-vote, and never sends a RequestVote.
+  // Returns nothing if neither comes. The result's term is 0 for a pre-vote.
+  std::optional<VoteRequest> TryAwaitLogEnd(int server);
+  // TryAwaitLogEnd(), and else AwaitVoteRequest(). REQUIRES: a correct server has a log that can win.
+  VoteRequest AwaitLogEnd(int server);
   // Gives a leader entries that no other server receives. It then follows a new leader, and
   // acknowledges an entry that conflicts with them. Returns nothing if a leader lost its term
   // meanwhile. REQUIRES: three servers.
@@ -224,7 +230,7 @@ class Director {
   // --- Rafts with pre-votes. ---
   //
   // Such a Raft begins a term only if it can win, so it needs help to lose an election. The test
-  // cannot read its pre-votes, and steers them by sender and receiver, until Heal(). For all other
+  // need not read its pre-votes, and steers them by sender and receiver, until Heal(). For all other
   // Rafts, only HoldBack() does anything. REQUIRES: three servers.
 
   // True once some candidate had just received a reply to an RPC of its own design. Another election

@@ -54,24 +54,6 @@ bool Director::StandsDespite(const Call& request) {
   return TryAwait(stands, raft_rules::kTimerRuns.time());
 }
 
-VoteRequest Director::AwaitVoteRequest(int candidate) {
-  LoseAll();
-  const size_t from = sent_.size();
-  std::optional<VoteRequest> request;
-  AwaitVotes(
-      candidate, {},
-      [&] {
-        for (size_t i = from; i < sent_.size(); ++i) {
-          const Call& call = sent_[i];
-          if (call.from != candidate || !IsRequest(call, kRequestVote)) continue;
-          request = ReadVoteRequest(call);
-        }
-        return request.has_value();
-      },
-      absl::StrFormat("n%d, which receives nothing, asked for votes", candidate));
-  return *request;
-}
-
 void Director::Follow(int leader, const std::vector<int>& followers, const Exception& except) {
   SetRule([leader, followers, except](const Call& call) {
     if (except) {
@@ -343,46 +325,6 @@ Director::Ballot Director::AwaitBallot(int candidate, int voter) {
   return *ballot;
 }
 
-std::optional<Director::Overwritten> Director::OverwriteTail() {
-  cluster_.AwaitAgreement(cluster_.NewCommand(), {.expected = 3, .retry = true});
-  const int follower = cluster_.AwaitOneLeader();
-  const int leader = cluster_.After(follower);
-  const int other = cluster_.After(follower, 2);
-  LoseAll();
-  std::optional<Taken> own;
-  for (int i = 0; i < 8; ++i) own = Give(follower);
-  if (!own.has_value()) return std::nullopt;
-  Elect(leader, {other});
-  const std::optional<Taken> entry = Give(leader);
-  if (!entry.has_value()) return std::nullopt;
-  if (entry->index >= own->index) {
-    TryAgain("the new leader's log was the shorter one");
-    return std::nullopt;
-  }
-  Follow(leader, {other, follower});
-  const auto acknowledged = [&] {
-    return HasAcknowledged(follower, leader, entry->term, entry->index);
-  };
-  if (!TryAwait(acknowledged, absl::Seconds(5), "the old leader accepted a conflicting entry"))
-    return std::nullopt;
-  return Overwritten{leader, follower, own->index, *entry};
-}
-
-void Director::CheckOverwritten(const Overwritten& overwritten, std::string_view since) {
-  const auto& [leader, follower, end, entry] = overwritten;
-  const VoteRequest request = AwaitVoteRequest(follower);
-  if (request.last_log_index == entry.index && request.last_log_term == entry.term) return;
-  if (EndsWithSentEntry(follower, request, entry.index)) return;
-  cluster_.Fail(
-      raft_rules::kConflict,
-      absl::StrFormat("n%d's log ended at index %d when it acknowledged entry %d of term %d from "
-                      "n%d, which conflicts with its own%s. Now it asks for votes with a log that "
-                      "ends at index %d of term %d instead of index %d of term %d. Delete the "
-                      "conflicting entry and all that follow it (Figure 2, AppendEntries, rule 3)",
-                      follower, end, entry.index, entry.term, leader, since, request.last_log_index,
-                      request.last_log_term, entry.index, entry.term));
-}
-
 bool Director::CheckAppliedTerms(int entries) {
   cluster_.AwaitAgreement(cluster_.NewCommand(), {.expected = 3, .retry = true});
   const int leader = cluster_.AwaitOneLeader();
@@ -410,18 +352,6 @@ bool Director::HasAcknowledged(int follower, int leader, int64_t term, int64_t i
     if (request.term == term && request.last_index() >= index) return true;
   }
   return false;
-}
-
-bool Director::EndsWithSentEntry(int candidate, const VoteRequest& request, int64_t index) const {
-  const int64_t last = request.last_log_index;
-  const auto carries_last = [&](const Call& call) {
-    if (call.to != candidate || !IsRequest(call, kAppendEntries)) return false;
-    const AppendRequest append = ReadAppendRequest(call);
-    if (last <= append.prev_log_index || last > append.last_index()) return false;
-    const auto position = static_cast<size_t>(last - append.prev_log_index - 1);
-    return append.entries[position].term == request.last_log_term;
-  };
-  return last > index && LastSent(carries_last) != nullptr;
 }
 
 // ---- Rafts with pre-votes. ----

@@ -83,12 +83,13 @@ LAB_TEST(Raft2B, HeartbeatBeyondTheLog, 2, "Heartbeats are checked against the l
 
 // A follower catches up with entries of an earlier term, perhaps in several batches. Then all these
 // requests arrive again, the oldest one last. Returns false if the leader lost its term.
-bool CopiesRemoveNothing(Cluster& cluster, Director& director, int entries) {
+bool CopiesRemoveNothing(Cluster& cluster, Director& director) {
+  constexpr int kEntries = 270;  // more than a usual batch
   const int leader = cluster.AwaitOneLeader();
   const int follower = cluster.After(leader);
   director.LoseAll();
   std::optional<Director::Taken> last;
-  for (int i = 0; i < entries; ++i) last = director.Give(leader);
+  for (int i = 0; i < kEntries; ++i) last = director.Give(leader);
   if (!last.has_value()) return false;
   director.Depose(leader, follower);
   director.Forget();
@@ -105,8 +106,15 @@ bool CopiesRemoveNothing(Cluster& cluster, Director& director, int entries) {
     cluster.network().Repeat(*call);
     SleepMillis(1);
   }
-  director.AwaitVoteRequest(follower);  // the oracles check the end of its log
-  return true;
+  const VoteRequest end = director.AwaitLogEnd(follower);
+  if (end.last_log_index >= last->index) return true;
+  cluster.Fail(
+      raft_rules::kKeepEntries,
+      absl::StrFormat("n%d acknowledged entries through index %d to n%d. Then copies of that "
+                      "leader's requests arrived, and now it asks for votes with a log that ends "
+                      "at index %d. Delete only where an entry at the same index has a different "
+                      "term (Figure 2, AppendEntries, rule 3)",
+                      follower, last->index, leader, end.last_log_index));
 }
 
 LAB_TEST(Raft2B, OldAppendEntries, 3, "A late AppendEntries removes nothing") {
@@ -145,7 +153,7 @@ LAB_TEST(Raft2B, OldAppendEntries, 3, "A late AppendEntries removes nothing") {
 
     director.LoseAll();
     director.DeliverAndAwaitReply(late);
-    const VoteRequest request = director.AwaitVoteRequest(follower);
+    const VoteRequest request = director.AwaitLogEnd(follower);
     if (request.last_log_index < last->index) {
       cluster.Fail(
           raft_rules::kKeepEntries,
@@ -164,9 +172,7 @@ LAB_TEST(Raft2B, OldAppendEntries, 3, "A late AppendEntries removes nothing") {
   });
   cluster.HealAll();
   cluster.AwaitAgreement(cluster.NewCommand(), {.expected = 3, .retry = true});
-  constexpr int kEntries[] = {3, 20, 140, 270};  // more than usual batches
-  director.Retry(
-      [&] { return CopiesRemoveNothing(cluster, director, kEntries[world.options().seed % 4]); });
+  director.Retry([&] { return CopiesRemoveNothing(cluster, director); });
 }
 
 LAB_TEST(Raft2B, ConflictRemovesTheRest, 3, "A conflict removes later entries") {
@@ -232,7 +238,7 @@ LAB_TEST(Raft2B, ConflictKeepsEarlierEntries, 2, "A conflict removes no earlier 
     // After its second election, the leader first asks about an entry that conflicts.
     director.Depose(leader, director.has_pre_votes() ? follower : other);
     director.Elect(leader, {other, follower}, no_repairs);
-    if (director.AwaitVoteRequest(follower).last_log_index >= shared->index) return true;
+    if (director.AwaitLogEnd(follower).last_log_index >= shared->index) return true;
     cluster.Fail(
         raft_rules::kKeepEntries,
         absl::StrFormat(

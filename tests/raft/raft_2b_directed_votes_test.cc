@@ -156,7 +156,7 @@ LAB_TEST(Raft2B, AcknowledgedEntryOutlastsTerm, 2, "A newer term removes no entr
     if (!committed.has_value()) return false;
     const auto& [leader, keeper, other, entry] = *committed;
     director.AwaitBallot(other, keeper);  // it brings a newer term; the answer does not matter
-    const VoteRequest request = director.AwaitVoteRequest(keeper);
+    const VoteRequest request = director.AwaitLogEnd(keeper);
     if (request.last_log_index < entry.index) {
       cluster.Fail(
           raft_rules::kKeepEntries,

@@ -38,18 +38,11 @@ void CheckCatchesUp(Cluster& cluster, Director& director) {
 }
 
 // Commits entries up to `index` without the follower, and returns the leader's held snapshot for
-// it, which ends after index `after`. Heartbeats travel, because some leaders send nothing else to a
-// silent follower.
+// it, which ends after index `after`.
 std::optional<Call> HoldSnapshot(Director& director, int leader, int follower, int64_t index,
                                  int64_t after = 0) {
   const size_t from = director.sent().size();
-  director.Follow(leader, {3 - leader - follower}, [=](const Call& call) -> std::optional<Fate> {
-    if (!IsBetween(call, leader, follower)) return std::nullopt;
-    if (call.method == kInstallSnapshot) return IsRequest(call) ? Fate::kHold : Fate::kDeliver;
-    const bool is_heartbeat =
-        call.method == kAppendEntries && ReadAppendRequest(call).entries.empty();
-    return is_heartbeat ? Fate::kDeliver : Fate::kLose;
-  });
+  HoldSnapshots(director, leader, follower);
   if (!CommitUpTo(director, leader, index)) return std::nullopt;
   std::optional<Call> snapshot;
   const auto is_sent = [&] {
@@ -86,7 +79,27 @@ std::optional<Call> HoldOldSnapshot(Cluster& cluster, Director& director, int le
   return director.TryAwait(is_old, raft_rules::kTimerRuns.time(), what) ? snapshot : std::nullopt;
 }
 
-// The late reply is a refusal, because the follower is in a newer term.
+// The follower rejects an old snapshot in its leader's next term. The reply then has the leader's current
+// term, and no field but the term of its request shows that it is no acknowledgement.
+bool LateSnapshotIsNoReplica(Cluster& cluster, Director& director, int64_t lag) {
+  const int leader = cluster.StartOverWithLeader();
+  const int follower = cluster.After(leader), third = cluster.After(leader, 2);
+  const auto snapshot = HoldSnapshot(director, leader, follower, 12 + lag);
+  if (!snapshot.has_value()) return false;
+  director.Depose(leader, third);
+  const int64_t term = director.Elect(leader, {third, follower}, [](const Call& call) {
+    return call.method == kInstallSnapshot ? std::optional(Fate::kLose) : std::nullopt;
+  });
+  director.Follow(leader, {third}, [id = snapshot->id](const Call& call) {
+    return call.id == id ? std::optional(Fate::kDeliver) : std::nullopt;
+  });
+  if (ReadReplyTerm(director.DeliverAndAwaitReply(*snapshot)) > term)
+    return director.TryAgain("the follower was in its leader's term");
+  CheckCatchesUp(cluster, director);
+  return true;
+}
+
+// First the reply is late, and then the request. Each reply is a rejection.
 LAB_TEST(Raft2D, LateInstallReply, 3, "An old reply to a snapshot is ignored") {
   Cluster cluster(world, {.servers = 3, .snapshots = true});
   Director director(cluster, "the reply to a snapshot arrives in its leader's next term");
@@ -106,6 +119,7 @@ LAB_TEST(Raft2D, LateInstallReply, 3, "An old reply to a snapshot is ignored") {
     CheckCatchesUp(cluster, director);
     return true;
   });
+  retries.Retry([&](int64_t lag) { return LateSnapshotIsNoReplica(cluster, director, lag); });
   director.MaybeRestartAll();
   cluster.CheckInstallation();
 }

@@ -63,10 +63,9 @@ int64_t Acknowledged(const Director& director, size_t from, int leader, int foll
   return through;
 }
 
-// On every other seed, the follower restarts as soon as its disk has a snapshot. The checks of its log
-// then show what it has saved. No message travels from now on.
-void MaybeRestart(Cluster& cluster, Director& director, int follower) {
-  if (cluster.world().options().seed % 2 == 1) return;
+// The follower restarts as soon as its disk has a snapshot. The checks of its log then show what it has
+// saved. No message travels from now on.
+void RestartOnceSaved(Cluster& cluster, Director& director, int follower) {
   director.LoseAll();
   const auto has_saved = [&] { return !cluster.world().disk(follower).snapshot.empty(); };
   if (director.TryAwait(has_saved, absl::Milliseconds(100))) cluster.RestartAndConnect(follower);
@@ -75,30 +74,25 @@ void MaybeRestart(Cluster& cluster, Director& director, int follower) {
 // Checks that `follower`, which no longer hears any server, still has the entry at `index`.
 void CheckKeeps(Cluster& cluster, Director& director, int follower, int64_t index,
                 std::string_view since) {
-  MaybeRestart(cluster, director, follower);
-  if (director.has_pre_votes()) {
-    // A short log gets no pre-votes. So the oracles check the reply to a copy of the last request.
-    director.LoseAll();
+  if (cluster.world().options().seed % 2 == 0) RestartOnceSaved(cluster, director, follower);
+  // The follower's log may be too short to win a pre-vote.
+  const std::optional<VoteRequest> end =
+      director.has_pre_votes() ? director.TryAwaitLogEnd(follower) : director.AwaitLogEnd(follower);
+  if (!end.has_value()) {
+    // The oracles check the reply to a copy of the last request. It comes last, as it may repair the log.
     const Call* const last = director.LastSent([=](const Call& call) {
       return call.to == follower && IsReply(call, kAppendEntries) &&
              ReadAppendReply(call).success && ReadAppendRequest(call).last_index() == index;
     });
     if (last != nullptr) cluster.network().RepeatAfterRestart(*last);
-    const size_t from = director.sent().size();
-    const auto asks = [&] {
-      return std::ranges::any_of(std::span(director.sent()).subspan(from), [=](const Call& call) {
-        return call.from == follower && IsRequest(call, kRequestVote);
-      });
-    };
-    if (!director.TryAwait(asks, absl::Seconds(10))) return;
+    return SleepMillis(20);
   }
-  const VoteRequest request = director.AwaitVoteRequest(follower);
-  if (request.last_log_index >= index) return;
+  if (end->last_log_index >= index) return;
   cluster.Fail(
       raft_rules::kInstallKeeps,
       absl::StrFormat("n%d had the log up to index %d when %s. Now it asks for votes with a log "
                       "that ends at index %d of term %d",
-                      follower, index, since, request.last_log_index, request.last_log_term));
+                      follower, index, since, end->last_log_index, end->last_log_term));
 }
 
 struct Overlap {
@@ -126,16 +120,8 @@ bool HoldEntries(Director& director, int leader, int follower, int64_t index, in
 }
 
 // The third server helps to commit all entries. Returns the leader's held snapshot for the follower.
-// Heartbeats and their replies travel, because some leaders learn only from a refusal that their
-// entries are lost, and others send no snapshot to a silent follower.
 std::optional<Call> HoldFirstSnapshot(Director& director, int leader, int follower) {
-  director.Follow(leader, {3 - leader - follower}, [=](const Call& call) -> std::optional<Fate> {
-    if (!IsBetween(call, leader, follower)) return std::nullopt;
-    if (IsRequest(call, kInstallSnapshot)) return Fate::kHold;
-    const bool is_heartbeat =
-        call.method == kAppendEntries && ReadAppendRequest(call).entries.empty();
-    return is_heartbeat ? Fate::kDeliver : Fate::kLose;
-  });
+  HoldSnapshots(director, leader, follower);
   const auto is_snapshot = [](const Call& call) { return IsRequest(call, kInstallSnapshot); };
   director.TryAwait([&] { return director.FindHeld(is_snapshot).has_value(); }, absl::Seconds(1),
                     "the leader sent a snapshot to the follower that lacked its entries");
@@ -279,52 +265,71 @@ LAB_TEST(Raft2D, InstallReachesService, 2, "A snapshot is applied without later 
   cluster.CheckInstallation();
 }
 
+void CheckDiscarded(Cluster& cluster, const Director& director, int follower,
+                    const InstallRequest& snapshot, const VoteRequest& end) {
+  const bool ends_with_snapshot = end.last_log_index == snapshot.last_included_index &&
+                                  end.last_log_term == snapshot.last_included_term;
+  if (ends_with_snapshot || director.EndsWithSentEntry(follower, end, snapshot.last_included_index))
+    return;
+  cluster.Fail(
+      raft_rules::kInstallDiscards,
+      absl::StrFormat(
+          "n%d had a log from an older term that conflicts with the snapshot through index %d of "
+          "term %d that it received from its leader. Now it asks for votes with a log that ends at "
+          "index %d of term %d instead of the snapshot's end. It must discard its entire log, "
+          "including the copy on disk (Figure 13, rule 7)",
+          follower, snapshot.last_included_index, snapshot.last_included_term, end.last_log_index,
+          end.last_log_term));
+}
+
+struct Conflict {
+  int64_t lag = 0;
+  bool answers = false;   // as for DeliverOnlySnapshot()
+  bool restarts = false;  // the follower, before its log is checked
+};
+
+// A former leader gets a snapshot, and its log goes on behind it with entries of an older term. Returns
+// false if that does not happen.
+bool DiscardsConflict(Cluster& cluster, Director& director, const Conflict& how) {
+  director.Forget();  // entries that were sent to the earlier servers must explain nothing
+  const size_t from = director.sent().size();
+  const int follower = cluster.StartOverWithLeader();
+  const int leader = cluster.After(follower);
+  const int third = cluster.After(follower, 2);
+  director.LoseAll();
+  if (!GiveUpTo(director, follower, kBeyondTwoSnapshots + 10 + how.lag)) return false;
+  director.Elect(leader, {third});
+  // The other logs end with a snapshot, so the follower can get pre-votes after it.
+  const int64_t end = 29 + how.lag;
+  if (!GiveUpTo(director, leader, end)) return false;
+  const auto compacted = [&] { return cluster.CountApplied(end) == 2; };
+  if (!director.TryAwait(compacted, absl::Seconds(5)))
+    return director.TryAgain("a majority applied its leader's entries");
+  if (!DeliverOnlySnapshot(director, from, leader, follower, how.answers)) return false;
+  if (how.restarts) RestartOnceSaved(cluster, director, follower);
+  const InstallRequest snapshot = *LastInstalled(director, from, leader, follower);
+  // After an older snapshot than the leader's last one, even a correct log loses each pre-vote.
+  const bool may_stand = snapshot.last_included_index >= end || !director.has_pre_votes();
+  const std::optional<VoteRequest> log_end =
+      may_stand ? director.AwaitLogEnd(follower) : director.TryAwaitLogEnd(follower);
+  if (log_end.has_value()) CheckDiscarded(cluster, director, follower, snapshot, *log_end);
+  AgreeAgain(cluster, director);
+  return true;
+}
+
 LAB_TEST(Raft2D, InstallRemovesConflict, 4, "A snapshot replaces a conflicting log") {
   Cluster cluster(world, {.servers = 3, .snapshots = true});
   Director director(cluster, "a snapshot conflicts with a follower's log");
   SnapshotRetries retries(cluster, director);
-  int tries = 0;
-  retries.Retry([&](int64_t lag) {
-    const size_t from = director.sent().size();
-    const int follower = cluster.StartOverWithLeader();
-    const int leader = cluster.After(follower);
-    const int third = cluster.After(follower, 2);
-    director.LoseAll();
-    if (!GiveUpTo(director, follower, kBeyondTwoSnapshots + 10 + lag)) return false;
-    director.Elect(leader, {third});
-    // The other logs end with a snapshot, so the follower can get pre-votes after it.
-    const int64_t end = 29 + lag;
-    if (!GiveUpTo(director, leader, end)) return false;
-    const auto compacted = [&] { return cluster.CountApplied(end) == 2; };
-    if (!director.TryAwait(compacted, absl::Seconds(5)))
-      return director.TryAgain("a majority applied its leader's entries");
-    if (!DeliverOnlySnapshot(director, from, leader, follower, /*answers=*/++tries > 1))
-      return false;
-    MaybeRestart(cluster, director, follower);
-    const InstallRequest snapshot = *LastInstalled(director, from, leader, follower);
-    if (lag > 0 && snapshot.last_included_index < end && director.has_pre_votes()) {
-      // The leader has sent an older snapshot, so only the oracles can check the follower's log.
-      AgreeAgain(cluster, director);
-      return true;
-    }
-    const VoteRequest request = director.AwaitVoteRequest(follower);
-    const bool ends_with_snapshot = request.last_log_index == snapshot.last_included_index &&
-                                    request.last_log_term == snapshot.last_included_term;
-    if (!ends_with_snapshot &&
-        !director.EndsWithSentEntry(follower, request, snapshot.last_included_index)) {
-      cluster.Fail(
-          raft_rules::kInstallDiscards,
-          absl::StrFormat(
-              "n%d had a log from an older term that conflicts with the snapshot through index %d "
-              "of term %d that it received from n%d. Now it asks for votes with a log that ends at "
-              "index %d of term %d instead of the snapshot's end. It must discard its entire log, "
-              "including the copy on disk (Figure 13, rule 7)",
-              follower, snapshot.last_included_index, snapshot.last_included_term, leader,
-              request.last_log_index, request.last_log_term));
-    }
-    AgreeAgain(cluster, director);
-    return true;
-  });
+  // The log may be wrong only in memory, or only on disk. Slow servers have time for one of the two.
+  bool restarts = world.options().seed % 2 == 0;
+  for (int round = 0; round < 2 && director.HasTimeForRound(); ++round, restarts = !restarts) {
+    int tries = 0;
+    retries.Retry([&](int64_t lag) {
+      return DiscardsConflict(cluster, director,
+                              {.lag = lag, .answers = ++tries > 1, .restarts = restarts});
+    });
+  }
   director.MaybeRestartAll();
   cluster.CheckInstallation();
 }

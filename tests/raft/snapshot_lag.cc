@@ -37,6 +37,17 @@ int64_t MeasureLag(Cluster& cluster) {
   return 0;
 }
 
+void HoldSnapshots(Director& director, int leader, int follower) {
+  const auto except = [=](const labrpc::Call& call) -> std::optional<Fate> {
+    if (!IsBetween(call, leader, follower)) return std::nullopt;
+    if (call.method == kInstallSnapshot) return IsRequest(call) ? Fate::kHold : Fate::kDeliver;
+    const bool is_heartbeat =
+        call.method == kAppendEntries && ReadAppendRequest(call).entries.empty();
+    return is_heartbeat ? Fate::kDeliver : Fate::kLose;
+  };
+  director.Follow(leader, {3 - leader - follower}, except);
+}
+
 void SnapshotRetries::Retry(const std::function<bool(int64_t lag)>& schedule) {
   director_.Retry([&] {
     const int64_t installs_before = cluster_.installs();

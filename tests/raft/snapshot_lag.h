@@ -22,6 +22,12 @@ namespace tests {
 // REQUIRES: three servers, all messages travel, and all services make snapshots.
 int64_t MeasureLag(Cluster& cluster);
 
+// Sets a rule under which every permitted leader sends `follower` a snapshot, once the third server has
+// helped to commit enough entries. Snapshots are held, and entries for the follower are lost.
+// Heartbeats and their replies travel, because some leaders learn only from a rejection that their
+// entries are lost, and others send no snapshot to a silent follower. REQUIRES: three servers.
+void HoldSnapshots(Director& director, int leader, int follower);
+
 // Director::Retry for a schedule that needs an InstallSnapshot, and that begins with new servers.
 class SnapshotRetries {
  public:
