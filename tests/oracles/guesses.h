@@ -63,6 +63,8 @@ inline constexpr Guess kUnaskedVoter{
 inline constexpr Guess kFalseLogEnd{
     {kNewElection},
     "lastLogIndex and lastLogTerm are those of the last entry, or of the snapshot."};
+inline constexpr Guess kEntryOfNoLeader{
+    {kNewLeader, kNewElection}, "A new fiber must check the role and the term before it appends."};
 inline constexpr Guess kResetByRefusal{
     {kVoteHandler, kNewTerm}, "Rejecting a vote request must not reset the election timer."};
 inline constexpr Guess kResetByOldLeader{

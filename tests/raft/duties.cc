@@ -23,6 +23,7 @@
 //               save its vote, stand again    Raft2C.OwnVoteSurvivesCrash, Raft2A.LostElections
 //   leader      move nextIndex, matchIndex    Raft2B.Backup, ReplyForWhatWasSent, ReplyOfEarlierTerm
 //               commit in its own term        Raft2B.Figure8StepByStep
+//               count a snapshot's reply      Raft2D.LateInstallReply
 
 #include "tests/raft/duties.h"
 
@@ -39,6 +40,7 @@
 #include "tests/oracles/rules.h"
 #include "tests/raft/directed.h"
 #include "tests/raft/encounters.h"
+#include "tests/raft/late_fibers.h"
 #include "tests/raft/snapshot_lag.h"
 
 namespace tests::duties {
@@ -409,7 +411,14 @@ void CheckCell(Cluster& cluster, Director& director, Arranger& arranger, const C
   if (std::optional<Trial> second = arrange(true)) std::invoke(cell.check, *second);
 }
 
-void CheckCells(Cluster& cluster, std::vector<Cell> cells, int64_t lag) {
+// The fibers of elections are checked by Raft2A.VoteMeetsNewerTerm, because 2A has the most cells.
+std::vector<Cause> CausesOfFibersIn(std::string_view stage) {
+  if (stage == "2B") return {Cause::kDecidingVote, Cause::kCommand};
+  if (stage == "2D") return {Cause::kLaggard};
+  return {};
+}
+
+void CheckStage(Cluster& cluster, std::string_view stage, int64_t lag) {
   Director director(cluster, "each kind of message reaches a server in each role");
   Arranger arranger(cluster, director, lag);
   // A design may avoid any encounter, but not an election.
@@ -418,10 +427,17 @@ void CheckCells(Cluster& cluster, std::vector<Cell> cells, int64_t lag) {
            director.TryAgain(
                "a leader was elected, and a follower that received nothing began a newer term");
   });
-  for (; !cells.empty() && arranger.HasTime(); cells.pop_back()) {
-    std::swap(cells.back(), cells[cluster.chance().Choose(cells.size(), "duty")]);
-    CheckCell(cluster, director, arranger, cells.back());
+  for (const Cause cause : CausesOfFibersIn(stage)) {
+    CheckLateFibers(cluster, director, arranger, cause);
   }
+  std::vector<Cell> cells = CellsOf(stage);
+  for (size_t left = cells.size(); left > 1; --left) {
+    std::swap(cells[left - 1], cells[cluster.chance().Choose(left, "duty")]);
+  }
+  // Few other tests let a request arrive in its sender's later term, so these cells never miss a run.
+  std::ranges::stable_partition(
+      cells, [](const Cell& cell) { return cell.encounter.age == Age::kSameButLate; });
+  for (const Cell& cell : cells) CheckCell(cluster, director, arranger, cell);
 }
 
 }  // namespace
@@ -435,7 +451,7 @@ void CheckDuties(Cluster& cluster, std::string_view stage) {
   if (stage >= "2B") cluster.AwaitAgreement(cluster.NewCommand(), {.expected = 3, .retry = true});
   if (stage == "2C") cluster.CheckSomethingIsSaved();
   cluster.CheckInstallation();
-  duties::CheckCells(cluster, duties::CellsOf(stage), lag);
+  duties::CheckStage(cluster, stage, lag);
 }
 
 }  // namespace tests

@@ -14,7 +14,7 @@
 
 namespace tests {
 
-// Checks the cells of the table that belong to `stage`, "2A" to "2D". Their order is random, because
+// Checks the cells of the table that belong to `stage`, "2A" to "2D". Their order is mostly random, because
 // servers with slow timers do not get through all of them in one run.
 // REQUIRES: three servers and no Director; in 2D, the services make snapshots.
 void CheckDuties(Cluster& cluster, std::string_view stage);

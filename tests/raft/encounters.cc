@@ -9,6 +9,7 @@
 
 #include "labgob/labgob.h"
 #include "tests/oracles/rules.h"
+#include "tests/raft/snapshot_lag.h"
 
 namespace tests::duties {
 namespace {
@@ -118,6 +119,9 @@ std::optional<Call> Arranger::DelayRequest(const Encounter& encounter) {
 // The server is the first leader, and gets the rival's reply only after the partner has taken over.
 std::optional<Call> Arranger::DelayReply(const Encounter& encounter) {
   const auto& [message, age, role] = encounter;
+  // A rival that needs a snapshot gets no pre-votes, so it stays in its term.
+  const bool rival_is_stuck = message.method == kInstallSnapshot && director_.has_pre_votes();
+  if (rival_is_stuck && age != Age::kOlder) return std::nullopt;
   const std::optional<Call> request = HoldFirstRequest(message.method, server_, partner_, rival_);
   if (!request.has_value()) return std::nullopt;
   if (age == Age::kNewerButLate && !LetRivalAdvance(4)) return std::nullopt;
@@ -146,6 +150,8 @@ std::optional<Call> Arranger::GetRequestOfCandidate(const Encounter& encounter) 
 // The server stays in the first term, while the two others elect each other.
 std::optional<Call> Arranger::GetRequestOfLeader(const Encounter& encounter) {
   const auto& [message, age, role] = encounter;
+  // Nobody gives the server a pre-vote while the two others have a leader.
+  if (role == Role::kCandidate && director_.has_pre_votes()) return std::nullopt;
   if (role == Role::kLeader) {
     if (!ElectFirst(server_, partner_, rival_)) return std::nullopt;
   } else {
@@ -162,9 +168,8 @@ std::optional<Call> Arranger::GetRequestOfLeader(const Encounter& encounter) {
   if (!request.has_value()) return std::nullopt;
   if (role == Role::kLeader) return request;
   cluster_.network().Repeat(*std::exchange(heartbeat_, std::nullopt));
-  if (role == Role::kCandidate) {
-    if (director_.has_pre_votes()) return std::nullopt;
-    if (!AwaitNext(Requests(kRequestVote, server_, partner_))) return std::nullopt;
+  if (role == Role::kCandidate && !AwaitNext(Requests(kRequestVote, server_, partner_))) {
+    return std::nullopt;
   }
   return RunDownTimer() ? request : std::nullopt;
 }
@@ -173,7 +178,7 @@ std::optional<Call> Arranger::GetRequestOfLeader(const Encounter& encounter) {
 std::optional<Call> Arranger::GetPromptRefusal(const Encounter& encounter) {
   const auto& [message, age, role] = encounter;
   if (!ElectFirst(partner_, server_, rival_)) return std::nullopt;
-  if (!LetRivalAdvance(age == Age::kSame ? 1 : 3)) return std::nullopt;
+  if (!(age == Age::kSame ? LetRivalAdvance(1) : LetRivalGetFarAhead())) return std::nullopt;
   const bool is_vote = message.method == kRequestVote;
   if (!TakeRole(is_vote ? Role::kCandidate : Role::kLeader)) return std::nullopt;
   std::optional<Call> request =
@@ -279,6 +284,16 @@ bool Arranger::LetRivalAdvance(int64_t terms) {
   return AwaitCandidacy(rival_, goal);
 }
 
+bool Arranger::LetRivalGetFarAhead() {
+  if (!director_.has_pre_votes()) return LetRivalAdvance(3);
+  // The server needs its partner's pre-vote. A leader gives none, and need not step down by itself.
+  if (!LetRivalAdvance(1)) return false;
+  Link(partner_, rival_);
+  if (!Await([this] { return !cluster_.Leads(partner_); }, LimitOfStep())) return false;
+  const int64_t lead_of_partner = TermOfServer(partner_) - TermOfServer(server_);
+  return LetRivalAdvance(lead_of_partner + 3);
+}
+
 bool Arranger::AwaitCandidacy(int candidate, int64_t term) {
   while (LimitOfStep() > absl::ZeroDuration()) {
     const std::optional<Call> request = AwaitNext(Requests(kRequestVote, candidate, server_));
@@ -303,7 +318,8 @@ std::optional<Call> Arranger::HoldRequest(std::string_view method, int leader, i
   }
   const size_t from = director_.sent().size();
   Link(leader, follower, method);
-  // A leader repeats a snapshot within 1 s, or else sends none to a silent follower.
+  // A leader repeats a snapshot within 1 s. Some leaders send none before the follower has replied in
+  // their term. The follower is then in that term, so these encounters cannot happen to them.
   return AwaitSent(from, Requests(method, leader, to), absl::Milliseconds(1300));
 }
 
@@ -311,8 +327,12 @@ std::optional<Call> Arranger::HoldFirstRequest(std::string_view method, int& lea
                                                int& to) {
   const bool is_vote = method == kRequestVote;
   if (!ElectFirst(leader, second, to, /*holds_request=*/is_vote)) return std::nullopt;
-  return is_vote ? director_.FindHeld(Requests(method, leader, to))
-                 : HoldRequest(method, leader, to);
+  if (is_vote) return director_.FindHeld(Requests(method, leader, to));
+  if (method == kAppendEntries) return HoldRequest(method, leader, to);
+  const size_t from = director_.sent().size();
+  HoldSnapshots(director_, leader, to);
+  for (int64_t i = 0; i < kEntriesForSnapshot + lag_; ++i) director_.Give(leader);
+  return AwaitSent(from, Requests(method, leader, to), LimitOfStep());
 }
 
 std::optional<Call> Arranger::LetPartnerDrawLevel() {

@@ -99,6 +99,8 @@ class Arranger {
   bool TakeRole(Role role);
   // The rival begins this many terms, of which the other servers hear nothing.
   bool LetRivalAdvance(int64_t terms);
+  // The rival stays ahead even after the server's next election. REQUIRES: the partner leads.
+  bool LetRivalGetFarAhead();
   // A rival that needs a snapshot never gets a vote. So the partner stands in the rival's term too, and
   // its request can show that the server has cleared its vote. Returns the next held snapshot.
   std::optional<labrpc::Call> LetPartnerDrawLevel();

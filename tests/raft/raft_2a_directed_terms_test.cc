@@ -10,6 +10,8 @@
 #include "tests/oracles/rules.h"
 #include "tests/raft/cluster.h"
 #include "tests/raft/directed.h"
+#include "tests/raft/encounters.h"
+#include "tests/raft/late_fibers.h"
 
 namespace tests {
 namespace {
@@ -329,6 +331,10 @@ LAB_TEST(Raft2A, VoteMeetsNewerTerm, 2, "The deciding vote races with a newer te
     }
     return true;
   });
+  duties::Arranger arranger(cluster, director, /*lag=*/0);
+  for (const duties::Cause cause : {duties::Cause::kDecidingVote, duties::Cause::kTimeout}) {
+    duties::CheckLateFibers(cluster, director, arranger, cause);
+  }
 }
 
 }  // namespace
