@@ -232,7 +232,7 @@ bool PromiseOracle::Acknowledged(NodeId node, NodeId leader, const SeenAppend& a
         raft_rules::kSaveEntries, {*since},
         absl::StrFormat("n%d acknowledged entries through index %d of term %d to n%d in term %d at "
                         "%.3f s, and has saved nothing since that entry first reached it at %.3f "
-                        "s: a crash now would lose entries that the leader counts. The log is "
+                        "s, but a success promises all entries of its request. The log is "
                         "persistent state, saved before replying (Figure 2)",
                         node, end.index, end.term, leader, append.term, Seconds(now),
                         Seconds(*since)));

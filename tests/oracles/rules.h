@@ -138,8 +138,8 @@ inline constexpr Rule kLeaderCompleteness{
 inline constexpr Conduct kUpToDate{"raft.up-to-date", kSafety, "2B", "Raft paper, 5.4.1",
     "A server votes only for a candidate whose log is at least as up-to-date as its own."};
 inline constexpr Rule kKeepEntries{"raft.keep-entries", kSafety, "2B", "Raft paper, Figure 2",
-    "A server deletes an entry only if that entry, or an earlier one, conflicts with the leader's "
-    "log."};
+    "A successful reply promises all entries of its request. A server deletes an entry only if "
+    "that entry, or an earlier one, conflicts with the leader's log."};
 inline constexpr Rule kConflict{"raft.conflict", kSafety, "2B", "Raft paper, Figure 2",
     "A follower deletes a conflicting entry, and all entries after it."};
 inline constexpr Conduct kNewTermTimer{"raft.new-term-timer", kLiveness, "2B", "Raft paper, Figure 2",

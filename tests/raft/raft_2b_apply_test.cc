@@ -6,9 +6,11 @@
 #include <map>
 #include <optional>
 #include <span>
+#include <utility>
 
 #include "absl/strings/str_format.h"
 #include "tests/harness/registry.h"
+#include "tests/oracles/guesses.h"
 #include "tests/oracles/rules.h"
 #include "tests/raft/cluster.h"
 #include "tests/raft/directed.h"
@@ -146,6 +148,25 @@ int64_t KnownCommit(const Director& director, size_t from, int leader, int serve
   return known;
 }
 
+[[noreturn]] void FailUnapplied(Cluster& cluster, int server, bool leads, int64_t index,
+                                double known_at) {
+  sim::Failure failure = sim::FailureOf(
+      raft_rules::kApplyEach,
+      absl::StrFormat("n%d knew at %.3f s that index %d is committed, but has not applied it. %s"
+                      "Before each wait, the fiber that applies entries must check the commit "
+                      "index again, under the same lock. lastApplied must not skip entries "
+                      "(Figure 2, Rules for All Servers, rule 1)",
+                      server, known_at, index,
+                      leads ? ""
+                            : "It accepted an AppendEntries that commits this index, and a "
+                              "success promises the whole request. "));
+  // A follower's handler may have ignored the commit index.
+  if (!leads) {
+    failure.diagnosis = {.step = raft_guesses::kFollowerAppliesNothing.Text(), .servers = {server}};
+  }
+  cluster.Fail(std::move(failure));
+}
+
 // A paused server gets several messages at once, so its commit index moves while it applies.
 LAB_TEST(Raft2B, NoLostWakeUp, 2, "A commit during the delivery of another entry") {
   constexpr int kRounds = 40;
@@ -178,13 +199,7 @@ LAB_TEST(Raft2B, NoLostWakeUp, 2, "A commit during the delivery of another entry
         const auto state = cluster.GetState(leader);
         if (!state->is_leader || state->term != term)
           return director.TryAgain("the leader kept its term");
-        cluster.Fail(
-            raft_rules::kApplyEach,
-            absl::StrFormat("n%d knew at %.3f s that index %d is committed, but has not applied "
-                            "it. Before each wait, the fiber that applies entries must check the "
-                            "commit index again, under the same lock. lastApplied must not skip "
-                            "entries (Figure 2, Rules for All Servers, rule 1)",
-                            server, known_at, index));
+        FailUnapplied(cluster, server, server == leader, index, known_at);
       }
     }
     return true;
