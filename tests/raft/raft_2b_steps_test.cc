@@ -205,6 +205,7 @@ void CheckRepair(sim::World& world, int stale, int missed) {
   Director::Taken entry;
   for (int i = 0; i < missed; ++i) entry = AppendAt(cluster, director, second);
   AwaitAccepted(cluster, director, second, third, entry);
+  director.Depose(second, third);  // a leader may ignore a RequestVote
   cluster.Disconnect(first);
   const int64_t term = director.Elect(third, {second});
   const Call* const request = director.LastSent([&](const Call& call) {

@@ -60,17 +60,8 @@ void Campaign::AskAll() {
 }
 
 void Campaign::Ask(int peer) {
+  if (kind_ == Kind::kPreVote) return AskForPreVote(peer);
   const Position end = node_.state.journal.end();
-  if (kind_ == Kind::kPreVote) {
-    node_.Call<PreVoteReply, PreVoteArgs>(
-        peer, node_.design.own_pre_vote_rpc.Make() ? "Raft.Poll" : "Raft.PreVote",
-        {.next_term = node_.state.term + 1,
-         .candidate_id = node_.me,
-         .last_log_index = end.index,
-         .last_log_term = end.term},
-        [this, peer](const auto&, const auto& reply) { answers_[peer] |= reply.would_vote; });
-    return;
-  }
   node_.Call<RequestVoteReply, RequestVoteArgs>(
       peer, kind_ == Kind::kElection ? "Raft.RequestVote" : "Raft.RequestVoteNow",
       {.term = node_.state.term,
@@ -78,6 +69,37 @@ void Campaign::Ask(int peer) {
        .last_log_index = end.index,
        .last_log_term = end.term},
       [this, peer](const auto&, const auto& reply) { answers_[peer] |= reply.vote_granted; });
+}
+
+void Campaign::AskForPreVote(int peer) {
+  const Position end = node_.state.journal.end();
+  const int64_t next_term = node_.state.term + 1;
+  const auto count = [this, peer](const auto&, const PreVoteReply& reply) {
+    answers_[peer] |= reply.would_vote;
+  };
+  switch (const Design::PreVoteForm form = node_.design.pre_vote_form.Make()) {
+    case Design::PreVoteForm::kOfStage2E:
+    case Design::PreVoteForm::kOwnRpc:
+      return node_.Call<PreVoteReply, PreVoteArgs>(
+          peer, form == Design::PreVoteForm::kOwnRpc ? "Raft.Poll" : "Raft.PreVote",
+          {.next_term = next_term,
+           .candidate_id = node_.me,
+           .last_log_index = end.index,
+           .last_log_term = end.term},
+          count);
+    case Design::PreVoteForm::kOwnFields:
+      return node_.Call<PreVoteReply, SurveyArgs>(
+          peer, "Raft.Survey", {.round = next_term, .length = end.index, .age = end.term}, count);
+    case Design::PreVoteForm::kMarkedRequestVote:
+      return node_.Call<RequestVoteReply, RequestVoteArgs>(
+          peer, "Raft.RequestVote",
+          {.term = next_term,
+           .candidate_id = node_.me,
+           .last_log_index = end.index,
+           .last_log_term = end.term,
+           .pre_vote = true},
+          [this, peer](const auto&, const auto& reply) { answers_[peer] |= reply.vote_granted; });
+  }
 }
 
 }  // namespace raft

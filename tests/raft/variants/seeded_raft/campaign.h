@@ -27,6 +27,7 @@ class Campaign : public Task {
   bool HasMajorityFor(bool answer) const;
   void AskAll();
   void Ask(int peer);
+  void AskForPreVote(int peer);
 
   Node& node_;
   const Kind kind_;

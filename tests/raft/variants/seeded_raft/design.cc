@@ -78,7 +78,10 @@ void DrawElections(const Options& options, const Chooser& choose, Design& design
     return;
   }
   design.asks_for_pre_votes = choose.Flag(kSteadyLeaders, "pre-votes");
-  design.own_pre_vote_rpc = choose.Flag(kMoreRpcs, "pre-votes");
+  using enum Design::PreVoteForm;
+  design.pre_vote_form =
+      choose.OneOf(kMoreRpcs, "pre-votes", {kOfStage2E, kOwnRpc, kOwnFields, kMarkedRequestVote});
+  design.pre_votes_by_log_alone = choose.OneOf(kSteadyLeaders, "by log", {false, false, true});
   design.loyal = choose.Flag(kSteadyLeaders, "loyal");
   design.checks_quorum = choose.Flag(kSteadyLeaders, "check-quorum");
 }

@@ -15,6 +15,7 @@
 namespace raft {
 
 struct Design {
+  enum class PreVoteForm : uint8_t { kOfStage2E, kOwnRpc, kOwnFields, kMarkedRequestVote };
   enum class Heartbeat : uint8_t { kWithEntries, kAfterSentEntries, kAfterKnownEntries };
   enum class Backup : uint8_t { kStartOfTerm, kEndOfCommonTerm, kCommitIndex };
   enum class Noop : uint8_t { kNever, kAtElection, kIfUncommitted, kAfterHeartbeat };
@@ -30,7 +31,8 @@ struct Design {
   Choice<bool> hasty_candidates;
   Choice<bool> repeats_vote_requests;
   Choice<bool> asks_for_pre_votes;
-  Choice<bool> own_pre_vote_rpc;
+  Choice<PreVoteForm> pre_vote_form;
+  Choice<bool> pre_votes_by_log_alone;  // even while this server hears a leader
   Choice<bool> loyal;
   Choice<bool> checks_quorum;
 

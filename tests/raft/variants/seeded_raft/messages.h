@@ -1,6 +1,6 @@
 // Part of Raftlab, under the MIT License (see LICENSE).
 //
-// The given messages, with marks for no-ops and saved snapshots, and with hints in a refusal.
+// The given messages, with marks for pre-votes, no-ops and saved snapshots, and with hints in a refusal.
 
 #ifndef RAFTLAB_TESTS_RAFT_VARIANTS_SEEDED_RAFT_MESSAGES_H_
 #define RAFTLAB_TESTS_RAFT_VARIANTS_SEEDED_RAFT_MESSAGES_H_
@@ -25,8 +25,10 @@ struct RequestVoteArgs {
   int candidate_id = -1;
   int64_t last_log_index = 0;
   int64_t last_log_term = 0;
+  bool pre_vote = false;
 };
-BOOST_DESCRIBE_STRUCT(RequestVoteArgs, (), (term, candidate_id, last_log_index, last_log_term))
+BOOST_DESCRIBE_STRUCT(RequestVoteArgs, (),
+                      (term, candidate_id, last_log_index, last_log_term, pre_vote))
 
 struct RequestVoteReply {
   int64_t term = 0;
@@ -76,6 +78,14 @@ struct PreVoteArgs {
   int64_t last_log_term = 0;
 };
 BOOST_DESCRIBE_STRUCT(PreVoteArgs, (), (next_term, candidate_id, last_log_index, last_log_term))
+
+// A pre-vote whose fields no test knows.
+struct SurveyArgs {
+  int64_t round = 0;
+  int64_t length = 0;
+  int64_t age = 0;
+};
+BOOST_DESCRIBE_STRUCT(SurveyArgs, (), (round, length, age))
 
 struct PreVoteReply {
   int64_t term = 0;

@@ -23,7 +23,17 @@ Receiver::Receiver(Node& node) : node_(node), state_(node.state) {
   labrpc::Service service("Raft");
   Handle<PreVoteArgs>(service, "PreVote", &Receiver::PreVote);
   Handle<PreVoteArgs>(service, "Poll", &Receiver::PreVote);
+  Handle<SurveyArgs>(service, "Survey", [this](Receiver*, const SurveyArgs& args) {
+    return PreVote(
+        {.next_term = args.round, .last_log_index = args.length, .last_log_term = args.age});
+  });
   Handle<RequestVoteArgs>(service, "RequestVote", [this](Receiver*, const RequestVoteArgs& args) {
+    if (args.pre_vote) {
+      const PreVoteReply reply = PreVote({.next_term = args.term,
+                                          .last_log_index = args.last_log_index,
+                                          .last_log_term = args.last_log_term});
+      return RequestVoteReply{.term = reply.term, .vote_granted = reply.would_vote};
+    }
     const bool ignores = HearsLeader() && node_.design.loyal.Make();
     return ignores ? RequestVoteReply{.term = state_.term} : Vote(args);
   });
@@ -50,9 +60,9 @@ bool Receiver::Follow(int64_t term) {
 
 PreVoteReply Receiver::PreVote(const PreVoteArgs& args) const {
   const Position end{.term = args.last_log_term, .index = args.last_log_index};
-  return {
-      .term = state_.term,
-      .would_vote = args.next_term > state_.term && end >= state_.journal.end() && !HearsLeader()};
+  const bool keeps_leader = HearsLeader() && !node_.design.pre_votes_by_log_alone.Make();
+  const bool may_win = args.next_term > state_.term && end >= state_.journal.end();
+  return {.term = state_.term, .would_vote = may_win && !keeps_leader};
 }
 
 RequestVoteReply Receiver::Vote(const RequestVoteArgs& args) {
