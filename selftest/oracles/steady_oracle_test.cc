@@ -105,6 +105,20 @@ TEST(SteadyOracle, AYesEndsWhenALeaderIsHeard) {
               HasSubstr("n2 started term 2"));
 }
 
+TEST(SteadyOracle, APreVoteIsOnlyForANewerTerm) {
+  const auto grant = [](OracleScript& run, int64_t next_term) {
+    Elect0(run);
+    run.Accept(run.Append(0, 1, 1, {}), 1);
+    run.Wait(1);
+    const auto question = run.AskPreVote(2, 1, next_term);
+    run.Arrive(question);
+    run.WouldVote(question, 1);
+  };
+  EXPECT_THAT(SteadyVerdict([&](OracleScript& run) { grant(run, 2); }), IsEmpty());
+  EXPECT_THAT(SteadyVerdict([&](OracleScript& run) { grant(run, 1); }),
+              HasSubstr("but had already reached term 1"));
+}
+
 TEST(SteadyOracle, AServerThatHearsALeaderIsLoyal) {
   const auto hears = [](OracleScript& run) {
     Elect0(run);
@@ -181,6 +195,16 @@ TEST(SteadyOracle, OnlyATimeoutNowAllowsRequestVoteNow) {
                 run.AskVote(1, 2, 2);
               }),
               HasSubstr("n1 sent RequestVote in term 2"));
+}
+
+TEST(SteadyOracle, ALeaderHandsOverOnlyItsOwnTerm) {
+  const auto tell = [](OracleScript& run, int64_t term) {
+    Elect0(run);
+    run.TellTimeoutNow(0, 1, term);
+  };
+  EXPECT_THAT(SteadyVerdict([&](OracleScript& run) { tell(run, 1); }), IsEmpty());
+  EXPECT_THAT(SteadyVerdict([&](OracleScript& run) { tell(run, 2); }),
+              HasSubstr("but has not asked for votes in that term"));
 }
 
 TEST(SteadyOracle, ASuccessorHasTheWholeLog) {

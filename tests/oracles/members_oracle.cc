@@ -344,14 +344,25 @@ int64_t MembersOracle::CheckCommitted(NodeId node, int64_t index, Moment now) {
 
 void MembersOracle::FailCommitted(const std::string& claim, int64_t index) const {
   std::string known = "no leader has sent an entry yet";
+  bool is_joint = false;
   if (!reigns_.empty()) {
     const auto& [term, reign] = *reigns_.rbegin();
+    is_joint = IsJoint(reign.changes.back().members);
     known = absl::StrFormat("n%d leads term %d with the members %s, and the entry is on n%d",
                             reign.leader, term, raft::ToString(reign.changes.back().members),
                             reign.leader);
     for (const auto& [node, through] : reign.acknowledged) {
       if (through >= index) known += absl::StrFormat(", n%d", node);
     }
+  }
+  // The count of two sets is the work of 2G, and before that stage the rule would be excused.
+  if (is_joint && !sim::IsOfLaterStage(raft_rules::kJointPhase)) {
+    return FailForMessage(
+        raft_rules::kJointPhase, {},
+        absl::StrFormat("%s, but no leader can have committed it: %s. A joint phase needs a "
+                        "majority of the old voters and a majority of the new voters (section 6 "
+                        "of the paper)",
+                        claim, known));
   }
   FailForMessage(
       raft_rules::kVotersCommit, {},

@@ -37,7 +37,7 @@ bool SteadyOracle::Moved(const Call& call, Moment now) {
   if (call.method == "Raft.PreVote") {
     has_seen_pre_vote_ = true;
     if (call.state == Call::State::kRequestSent) reader_.PreVote(call.args);  // checks its form
-    if (call.state == Call::State::kHandling) arrived_[call.id] = now;
+    if (call.state == Call::State::kHandling) arrived_[call.id] = {now, Of(call.to).shown};
     if (call.state == Call::State::kReplySent) PreVoteAnswered(call, now);
     if (call.state == Call::State::kReplied) {
       const SeenReply reply = reader_.PreVoteReply(call.reply);
@@ -76,6 +76,7 @@ void SteadyOracle::OwnCallMoved(const Call& call) {
 void SteadyOracle::HeardLeader(NodeId node, NodeId leader, int64_t term, Moment arrived,
                                Moment now) {
   Server& server = Of(node);
+  server.shown = std::max(server.shown, term);
   if (term < server.leader_term) return;
   server.leader = leader;
   server.leader_term = term;
@@ -99,7 +100,8 @@ bool SteadyOracle::MustBeLoyal(const Server& server, Moment arrived, Moment now)
 void SteadyOracle::PreVoteAnswered(const Call& call, Moment now) {
   const auto arrived = arrived_.extract(call.id);
   const SeenReply reply = reader_.PreVoteReply(call.reply);
-  const Server& server = Of(call.to);
+  Server& server = Of(call.to);
+  server.shown = std::max(server.shown, reply.term);
   const SeenVote question = reader_.PreVote(call.args);
   if (reply.term > heard_of_[call.to] && !members_.MayBeAlone(call.to)) {
     FailForMessage(
@@ -111,7 +113,16 @@ void SteadyOracle::PreVoteAnswered(const Call& call, Moment now) {
             call.to, call.from, question.term, reply.term, Seconds(now)));
   }
   if (arrived.empty() || !reply.yes) return;
-  if (reply.term == server.leader_term && MustBeLoyal(server, arrived.mapped(), now)) {
+  const Arrival& arrival = arrived.mapped();
+  if (question.term <= arrival.shown) {
+    FailForMessage(
+        raft_rules::kOldTerm, {},
+        absl::StrFormat("n%d granted a PreVote from n%d for term %d at %.3f s, but had already "
+                        "reached term %d. A server grants a PreVote only if the proposed term is "
+                        "newer than its own (section 9.6 of the dissertation)",
+                        call.to, call.from, question.term, Seconds(now), arrival.shown));
+  }
+  if (reply.term == server.leader_term && MustBeLoyal(server, arrival.at, now)) {
     FailForMessage(
         raft_rules::kLoyalty, {server.leader_answered},
         absl::StrFormat("n%d granted a PreVote from n%d for term %d at %.3f s, but had heard from "
@@ -120,7 +131,7 @@ void SteadyOracle::PreVoteAnswered(const Call& call, Moment now) {
                         call.to, call.from, question.term, Seconds(now), server.leader,
                         MillisBetween(server.leader_answered, now)));
   }
-  promises_.WouldVote(call.to, call.from, question, arrived.mapped(), now);
+  promises_.WouldVote(call.to, call.from, question, arrival.at, now);
 }
 
 void SteadyOracle::PreVoted(const Call& call, int64_t term) {
@@ -180,7 +191,8 @@ void SteadyOracle::Campaigned(NodeId candidate, int64_t term, bool now_rpc, Mome
 
 void SteadyOracle::AnsweredVote(NodeId voter, NodeId candidate, int64_t asked,
                                 const SeenReply& reply, Moment arrived, Moment now) {
-  const Server& server = Of(voter);
+  Server& server = Of(voter);
+  server.shown = std::max(server.shown, reply.term);
   if (reply.term <= server.leader_term || !MustBeLoyal(server, arrived, now)) return;
   FailForMessage(
       raft_rules::kLoyalty, {server.leader_answered},
@@ -211,6 +223,15 @@ void SteadyOracle::AskedToTransfer(NodeId leader) {
 
 void SteadyOracle::TimeoutNowLeft(const Call& call, Moment now) {
   const int64_t term = reader_.TimeoutNow(call.args);
+  if (term > Of(call.from).campaign && !members_.MayBeAlone(call.from)) {
+    return FailForMessage(
+        raft_rules::kLeadOwnTerm, {},
+        absl::StrFormat(
+            "n%d sent n%d a TimeoutNow in term %d at %.3f s, but has not asked for votes "
+            "in that term. Only the leader of a term hands it over, so build the request "
+            "while you hold the lock and still lead (section 3.10 of the dissertation)",
+            call.from, call.to, term, Seconds(now)));
+  }
   const Entry& last = Of(call.from).to_transfer;
   const Entry& end = received_[call.to];
   // A successor that follows a newer leader has moved on, and this one does not know it yet.

@@ -64,6 +64,10 @@ class SteadyOracle {
     int64_t term = 0;
     int64_t index = 0;
   };
+  struct Arrival {
+    Moment at;
+    int64_t shown = 0;  // by the receiver until then
+  };
   // Reset at each boot.
   struct Server {
     int life = 0;
@@ -73,6 +77,7 @@ class SteadyOracle {
     int64_t campaign = 0;    // the newest term in which it asked for votes
     std::set<int64_t> told;  // terms that a TimeoutNow has asked it to begin
     int64_t newest = 0;      // of all terms that it must have adopted
+    int64_t shown = 0;       // the newest term in its replies that this oracle has seen
     // The last accepted message of a leader.
     sim::NodeId leader = 0;
     int64_t leader_term = 0;
@@ -105,7 +110,7 @@ class SteadyOracle {
   PerServer<int64_t> heard_of_;
   // How far each server has got the log of the leader of that term. A log survives a crash.
   PerServer<Entry> received_;
-  std::map<uint64_t, Moment> arrived_;  // PreVotes without a reply, by call id
+  std::map<uint64_t, Arrival> arrived_;  // PreVotes without a reply, by call id
   bool has_seen_pre_vote_ = false;
 };
 
