@@ -210,7 +210,8 @@ void Administrator::AddDeadLearner(int server) {
   if (death == kAtOnce) return;
   AwaitAgreement(static_cast<int>(voters().size()) + 1);
   cluster_.Crash(server);
-  if (death == kLongAgo) return sim::SleepFor(raft_rules::kLearnerFirst.time());
+  // Its last reply may still be on its way.
+  if (death == kLongAgo) return sim::SleepFor(raft_rules::kLearnerFirst.time() + kPromptReply);
   for (int i = 0; i < 50; ++i) cluster_.Start(leader_, cluster_.NewCommand());
   AwaitAgreement(1);
 }

@@ -6,8 +6,10 @@
 #include <algorithm>
 #include <cstdint>
 #include <optional>
+#include <vector>
 
 #include "absl/strings/str_format.h"
+#include "labgob/labgob.h"
 #include "tests/harness/registry.h"
 #include "tests/oracles/rules.h"
 #include "tests/raft/cluster.h"
@@ -267,8 +269,102 @@ LAB_TEST(Raft2E, VotesAreKept, 4, "A vote holds until the term ends") {
   director.MaybeRestartAll();
 }
 
+// The fields that RequestVote and PreVote have in common.
+struct ClaimedLogEnd {
+  int64_t last_log_index = 0;
+  int64_t last_log_term = 0;
+
+  bool operator==(const ClaimedLogEnd&) const = default;
+};
+BOOST_DESCRIBE_STRUCT(ClaimedLogEnd, (), (last_log_index, last_log_term))
+
+// REQUIRES: the candidate has heard from no leader between the two requests.
+void CheckSameLogEnd(Cluster& cluster, const Call& vote_request, const Call& pre_vote) {
+  const auto real = labgob::Decode<ClaimedLogEnd>(vote_request.args).value_or(ClaimedLogEnd{});
+  const auto claimed = labgob::Decode<ClaimedLogEnd>(pre_vote.args).value_or(real);
+  if (claimed == real) return;
+  cluster.Fail(
+      raft_rules::kUpToDate,
+      absl::StrFormat("n%d asked for votes with a log that ends at index %d of term %d. It has "
+                      "received no entry since, but its PreVote says index %d of term %d. The "
+                      "receiver compares logs as for a vote, so both requests must describe the "
+                      "last entry (section 9.6 of the dissertation)",
+                      pre_vote.from, real.last_log_index, real.last_log_term,
+                      claimed.last_log_index, claimed.last_log_term));
+}
+
+// The voter enters the candidate's term, and then receives the PreVote for that term again. The oracles
+// check that it refuses.
+void RepeatPreVoteBehindVote(Cluster& cluster, const Director& director, Call vote_request,
+                             uint64_t pre_vote_id) {
+  const Call pre_vote = *director.LastSent(
+      [=](const Call& call) { return call.id == pre_vote_id && IsRequest(call); });
+  cluster.network().Repeat(vote_request);
+  SleepMillis(25);
+  cluster.network().Repeat(pre_vote);
+  SleepMillis(25);
+}
+
+// Each granted pre-vote reaches its candidate only when it has expired: two after a request from the
+// leader, and two after the term for which they were granted has begun. One of each pair arrives
+// while the candidate asks for new pre-votes. The oracles check that none of them starts an election.
+void DeliverExpiredPreVotes(Cluster& cluster, Director& director) {
+  const int leader = AwaitCalm(cluster).leader;
+  const int candidate = cluster.After(leader);
+  const auto has_entry = [=](const Call& call) {
+    return IsBetween(call, leader, candidate) && IsRequest(call, kAppendEntries) &&
+           !ReadAppendRequest(call).entries.empty();
+  };
+  director.SetRule([=](const Call& call) {
+    if (has_entry(call)) return Fate::kHold;
+    if (call.from != candidate || call.method != kPreVote) return Fate::kLose;
+    return GrantsPreVote(call) ? Fate::kHold : Fate::kDeliver;
+  });
+  director.Forget();
+  director.Give(leader);
+
+  std::vector<Call> grants;
+  const auto await_grant = [&] {
+    const sim::Nanos since = cluster.world().now();
+    const auto is_new = [=](const Call& call) {
+      return call.sent_at > since && GrantsPreVote(call);
+    };
+    std::optional<Call> grant;
+    const auto has_come = [&] {
+      SleepMillis(10);
+      grant = director.FindHeld(is_new);
+      return grant.has_value();
+    };
+    if (!director.TryAwait(has_come, raft_rules::kTimerRuns.time())) return false;
+    grants.push_back(*grant);
+    return true;
+  };
+  if (!await_grant() || !await_grant()) return;
+  const std::optional<Call> entry = director.FindHeld(has_entry);
+  if (!entry.has_value()) return;
+  director.Deliver(*entry);
+  director.Deliver(grants[0]);
+  if (!await_grant()) return;
+  director.Deliver(grants[1]);
+
+  if (!await_grant() || !await_grant()) return;
+  director.Deliver(grants[4]);  // this one is valid, and starts the next term
+  SleepMillis(25);
+  director.Deliver(grants[2]);
+  if (!await_grant()) return;
+  director.Deliver(grants[3]);
+  SleepMillis(25);
+  const Call* const vote_request = director.LastSent([&](const Call& call) {
+    return IsBetween(call, candidate, grants[4].to) && IsRequest(call, kRequestVote);
+  });
+  if (vote_request == nullptr) return;
+  CheckSameLogEnd(cluster, *vote_request, grants[5]);
+  RepeatPreVoteBehindVote(cluster, director, *vote_request, grants[4].id);
+}
+
 // A candidate asks for pre-votes again, and then wins by a late vote. A Raft may also ignore that vote.
-LAB_TEST(Raft2E, LateYes, 1, "A granted pre-vote arrives after the election is won") {
+LAB_TEST(Raft2E, LateYes, 1, "Granted pre-votes arrive too late") {
+  sim::Enforce(raft_rules::kPreVoteFirst);
   sim::Enforce(raft_rules::kAsksForPreVotes);
   Cluster cluster(world, {.servers = 3, .steady = true});
   Director director(cluster);
@@ -303,7 +399,9 @@ LAB_TEST(Raft2E, LateYes, 1, "A granted pre-vote arrives after the election is w
     }
   }
   director.Heal();
-  cluster.AwaitAgreement(cluster.NewCommand(), {.expected = 2, .retry = true});
+  cluster.Connect(old_leader);
+  DeliverExpiredPreVotes(cluster, director);
+  AgreeAgain(cluster, director);
 }
 
 LAB_TEST(Raft2E, PreVotesDelayNobody, 3, "A PreVote does not reset an election timer") {
@@ -335,76 +433,6 @@ LAB_TEST(Raft2E, PreVotesDelayNobody, 3, "A PreVote does not reset an election t
   }
   director.Heal();
   cluster.AwaitAgreement(cluster.NewCommand(), {.expected = 2, .retry = true});
-  director.MaybeRestartAll();
-}
-
-// The leader gives up a transfer, and commits a command without the successor. Only then does its
-// TimeoutNow arrive. The oracles check that the successor gets no vote with its short log.
-void DelayTimeoutNow(Cluster& cluster, Director& director) {
-  const int leader = AwaitCalm(cluster).leader;
-  const int successor = cluster.After(leader);
-  const auto is_timeout_now = [](const Call& call) { return IsRequest(call, kTimeoutNow); };
-  director.SetRule(
-      [=](const Call& call) { return is_timeout_now(call) ? Fate::kHold : Fate::kDeliver; });
-  cluster.Transfer(leader, successor);
-  SleepMillis(250);
-  const std::optional<Call> late = director.FindHeld(is_timeout_now);
-  if (!late.has_value()) return;
-  director.SetRule(
-      [=](const Call& call) { return call.to == successor ? Fate::kLose : Fate::kDeliver; });
-  const auto takes_command = [&] {
-    SleepMillis(50);
-    return director.Give(leader).has_value();
-  };
-  if (!director.TryAwait(takes_command, raft_rules::kTransferEnds.time())) return;
-  SleepMillis(250);
-  director.Deliver(*late);
-  SleepMillis(100);
-}
-
-LAB_TEST(Raft2E, NothingBehindTimeoutNow, 4, "A leader rejects commands during a transfer") {
-  Cluster cluster(world, {.servers = 3, .steady = true});
-  Director director(cluster);
-  const Reign reign = AwaitCalm(cluster);
-  const int successor = cluster.After(reign.leader);
-  director.SetRule(
-      [](const Call& call) { return IsRequest(call, kTimeoutNow) ? Fate::kHold : Fate::kDeliver; });
-  cluster.Transfer(reign.leader, successor);
-  for (int i = 0; i < 10; ++i) {
-    const auto started = cluster.Start(reign.leader, cluster.NewCommand());
-    if (started.has_value() && started->is_leader) {
-      cluster.Fail(raft_rules::kTransferNoCommand,
-                   absl::StrFormat(
-                       "n%d is handing over to n%d, but Start() accepted a command. The successor "
-                       "would lack it, and lose the election. Once TransferLeadership() is called, "
-                       "a leader must reject commands (section 3.10 of the dissertation)",
-                       reign.leader, successor));
-    }
-    SleepMillis(5);
-  }
-  director.Heal();
-  DelayTimeoutNow(cluster, director);
-  AgreeAgain(cluster, director);
-  director.MaybeRestartAll();
-}
-
-LAB_TEST(Raft2E, OldTimeoutNow, 3, "A TimeoutNow from an earlier leader changes nothing") {
-  sim::Enforce(raft_rules::kVoteNow);
-  Cluster cluster(world, {.servers = 3, .steady = true});
-  Director director(cluster, "a TimeoutNow arrives two terms late");
-  const Reign first = AwaitCalm(cluster);
-  const Reign second = AwaitTransfer(cluster, first, cluster.After(first.leader));
-  const Reign third = AwaitTransfer(cluster, second, cluster.After(second.leader));
-  const Call* const old = director.LastSent(
-      [&](const Call& call) { return IsRequest(call, kTimeoutNow) && call.from == first.leader; });
-  if (old == nullptr) director.GiveUp("the first leader sent a TimeoutNow");
-  const Call copy = *old;
-  SleepMillis(1000);
-  cluster.network().Repeat(copy);
-  CheckStays(cluster, third, absl::Seconds(4), 3,
-             absl::StrFormat("n%d received a TimeoutNow from term %d again. A message from an "
-                             "older term must be ignored (section 5.1)",
-                             second.leader, first.term));
   director.MaybeRestartAll();
 }
 

@@ -10,6 +10,7 @@
 #include "tests/harness/registry.h"
 #include "tests/oracles/rules.h"
 #include "tests/raft/cluster.h"
+#include "tests/raft/directed.h"
 #include "tests/raft/one_server.h"
 #include "tests/raft/steady.h"
 #include "tests/raft/swarm.h"
@@ -105,8 +106,7 @@ LAB_TEST(Raft2E, HalfHeardLeader, 6, "A leader that reaches only one follower st
   const int third = cluster.After(reign.leader, 3);
   cluster.Crash(cluster.After(reign.leader, 4));
   LinkOnly(cluster, {{reign.leader, first}, {first, second}, {first, third}, {second, third}});
-  SleepMillis(10'000);
-  CheckGaveWay(cluster, reign, 10);
+  AwaitStepDown(cluster, reign);
   AwaitElected(cluster, absl::StrFormat("n%d, n%d and n%d can reach each other, and are a majority",
                                         first, second, third));
   cluster.AwaitAgreement(cluster.NewCommand(), {.expected = 3, .retry = true});
@@ -119,14 +119,16 @@ LAB_TEST(Raft2E, OneHub, 5, "Only one server reaches a majority, and it leads") 
   std::vector<std::pair<int, int>> links;
   for (int steps = 1; steps < 5; ++steps) links.emplace_back(hub, cluster.After(hub, steps));
   LinkOnly(cluster, links);
-  SleepMillis(10'000);
-  CheckGaveWay(cluster, reign, 10);
+  AwaitStepDown(cluster, reign);
   AwaitElected(
       cluster,
       absl::StrFormat("Only n%d reaches a majority, so only n%d can win. It keeps receiving "
                       "PreVotes from all others, but a PreVote must not reset the election timer",
                       hub, hub));
   cluster.AwaitAgreement(cluster.NewCommand(), {.expected = 5, .retry = true});
+  cluster.HealAll();
+  Director director(cluster);
+  CheckBoundary(cluster, director, AwaitCalm(cluster), AllServers(cluster));
 }
 
 LAB_TEST(Raft2E, LonelyLeader, 6, "A disconnected leader steps down and keeps its term") {
@@ -178,15 +180,30 @@ LAB_TEST(Raft2E, DeafFollower, 4, "A follower can send but not receive") {
           deaf));
 }
 
+// The successor's RequestVoteNow reaches only the leader, so it gets two of four votes. The oracles judge.
+void HandOverToHalf(Cluster& cluster, Director& director, int leader) {
+  const int successor = cluster.After(leader);
+  director.SetRule([=](const labrpc::Call& call) {
+    const bool is_apart = call.from == successor && call.to != leader;
+    return is_apart ? Fate::kLose : Fate::kDeliver;
+  });
+  cluster.Transfer(leader, successor);
+  SleepMillis(250);
+  cluster.GetState(successor);  // checks a claim to lead, even before the first heartbeat
+  director.Heal();
+}
+
 LAB_TEST(Raft2E, MinorityDown, 4, "The leader is stable while a majority replies") {
-  Cluster cluster(world, {.servers = ThreeOrFive(world), .steady = true});
+  Cluster cluster(world, {.servers = 4, .steady = true});
   const Reign reign = AwaitCalm(cluster);
-  const std::vector<int> down = MinorityWithout(cluster, reign.leader);
-  for (const int server : down) cluster.Crash(server);
-  CheckStays(cluster, reign, absl::Seconds(20), cluster.size() - static_cast<int>(down.size()),
+  const int down = cluster.After(reign.leader);
+  cluster.Crash(down);
+  CheckStays(cluster, reign, absl::Seconds(20), 3,
              "Only a minority is down, and a majority replies to the leader");
-  for (const int server : down) cluster.RestartAndConnect(server);
-  cluster.AwaitAgreement(cluster.NewCommand(), {.expected = cluster.size(), .retry = true});
+  cluster.RestartAndConnect(down);
+  Director director(cluster);
+  HandOverToHalf(cluster, director, AwaitCalm(cluster).leader);
+  CheckBoundary(cluster, director, AwaitCalm(cluster), AllServers(cluster));
 }
 
 LAB_TEST(Raft2E, ManyElections, 5, "A new leader is elected after each crash") {
@@ -207,13 +224,8 @@ LAB_TEST(Raft2E, AnySize, 4, "One to seven servers; half of them are not a major
   Cluster cluster(world, {.servers = size, .steady = true});
   const Reign reign = AwaitCalm(cluster);
   if (size == 1) return;
-  // At most half of the servers stay with the leader.
-  for (int steps = 1; steps <= (size + 1) / 2; ++steps) {
-    cluster.Disconnect(cluster.After(reign.leader, steps));
-  }
-  AwaitStepDown(cluster, reign);
-  cluster.CheckNoLeader();
-  cluster.HealAll();
+  Director director(cluster);
+  CheckBoundary(cluster, director, reign, AllServers(cluster));
   cluster.AwaitAgreement(cluster.NewCommand(), {.expected = size, .retry = true});
 }
 

@@ -184,6 +184,52 @@ LAB_TEST(Raft2E, CrashSweepTransfer, 6, "Servers crash in the middle of a transf
                  {.before = before, .scenario = scenario, .most = 12});
 }
 
+// Holds all messages of `server`, from its next TimeoutNow on. So it campaigns, and nobody knows.
+void HideCampaign(labrpc::Network& network, int server) {
+  network.Hold([server, is_told = false](const labrpc::Call& call) mutable {
+    if (call.from != server && call.to != server) return false;
+    if (is_told) return true;
+    is_told = IsRequest(call, kTimeoutNow);
+    return false;
+  });
+}
+
+// A leader has given up one transfer, and begins another. The first successor's vote request deposes it
+// just before one of its new fibers starts. `leader` outlives the scenario.
+Scenario DeposedBeforeFiberStarts(Cluster& cluster, Scenarios& scenarios, int* leader) {
+  const auto before = [&cluster, &scenarios, leader] {
+    *leader = scenarios.AwaitLeader();
+    HideCampaign(cluster.network(), cluster.After(*leader));
+    cluster.Transfer(*leader, cluster.After(*leader));
+    const auto takes_command = [&] {
+      return cluster.Start(*leader, cluster.NewCommand()).value_or(raft::StartReply{}).is_leader;
+    };
+    WaitForStep(takes_command, /*pause_millis=*/50);
+    SleepMillis(10);
+  };
+  const auto play = [&cluster, leader] {
+    cluster.Transfer(*leader, cluster.After(*leader, 2));
+    SleepMillis(50);
+  };
+  const auto supply = [&cluster](int server) {
+    for (const labrpc::Call& call : cluster.network().Held()) {
+      if (call.to == server && IsRequest(call, kRequestVoteNow)) cluster.network().Release(call.id);
+    }
+  };
+  const auto after = [&cluster] {
+    cluster.network().Hold({});
+    for (const labrpc::Call& call : cluster.network().Held()) cluster.network().Lose(call.id);
+    Commands(cluster).finish();
+  };
+  return {.about = "a leader is deposed while it hands over",
+          .before = before,
+          .play = play,
+          .supply = supply,
+          .after = after,
+          .focus = [leader] { return *leader; },
+          .allows = [](const Deviation& one) { return one.point.starts_with("start@"); }};
+}
+
 LAB_TEST(Raft2E, Windows, 3, "A message arrives while a lock is released") {
   Cluster cluster(world, {.servers = 3, .steady = true});
   Scenarios scenarios(cluster, Commands(cluster), /*crashes=*/true);
@@ -197,7 +243,9 @@ LAB_TEST(Raft2E, Windows, 3, "A message arrives while a lock is released") {
                                  "that its Start() accepted a command",
                                  successor, leader));
   };
-  Sweep(cluster).Run({scenarios.AtLeader("a leader hands over", transfer), scenarios.Election()},
+  int deposed = 0;
+  Sweep(cluster).Run({scenarios.AtLeader("a leader hands over", transfer), scenarios.Election(),
+                      DeposedBeforeFiberStarts(cluster, scenarios, &deposed)},
                      12);
   const Reign reign = AwaitCalm(cluster);
   AwaitTransfer(cluster, reign, cluster.After(reign.leader));

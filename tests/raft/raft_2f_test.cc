@@ -13,6 +13,7 @@
 #include "tests/oracles/rules.h"
 #include "tests/raft/administrator.h"
 #include "tests/raft/cluster.h"
+#include "tests/raft/directed.h"
 #include "tests/raft/one_server.h"
 #include "tests/raft/requests.h"
 #include "tests/raft/steady.h"
@@ -116,9 +117,28 @@ LAB_TEST(Raft2F, RemovedServer, 6, "A removed server does not disrupt the cluste
                              removed));
 }
 
+// The leader removes itself while the remaining voters lack one of their majority, so it must not count
+// itself: neither as a leader, nor as a candidate.
+void RemoveLeaderAtBoundary(Cluster& cluster, Administrator& administrator, Director& director) {
+  const Reign reign = administrator.AwaitCalm();
+  std::set<int> remaining = administrator.voters();
+  remaining.erase(reign.leader);
+  ShortQuorum quorum(cluster, director, reign, remaining);
+  administrator.BeginAt(reign.leader, kRemove, reign.leader);
+  quorum.CheckLeaderGivesUp(raft_rules::kVotersCommit);
+  quorum.LetCampaign(reign.leader);
+  quorum.LeaveBareMajority();
+  administrator.Remove(reign.leader);
+  cluster.Crash(reign.leader);
+  for (const int voter : remaining) cluster.Connect(voter);
+}
+
 LAB_TEST(Raft2F, LeaderRemovesItself, 6, "A leader removes itself") {
-  Cluster cluster(world, {.servers = 3, .steady = true, .founders = std::set{0, 1, 2}});
+  Cluster cluster(world, {.servers = 5, .steady = true, .founders = std::set{0, 1, 2, 3, 4}});
   Administrator administrator(cluster);
+  Director director(cluster);
+  RemoveLeaderAtBoundary(cluster, administrator, director);  // four voters remain
+  RemoveLeaderAtBoundary(cluster, administrator, director);  // three remain
   const int old = administrator.AwaitCalm().leader;
   administrator.Remove(old);
   for (int look = 0; look < raft_rules::kRemovedLeader.time() / absl::Milliseconds(100); ++look) {
@@ -197,21 +217,18 @@ LAB_TEST(Raft2F, PatientNewcomers, 5, "New servers wait, and do not count toward
                                  "cluster. An empty set of voters has no majority",
                                  server, state->term));
   }
-  // As learners, they keep no leader in its office.
-  std::vector<int> side = {reign.leader};
+  // As learners, they count toward no majority, neither of three voters nor of four.
   const int learners = 1 + static_cast<int>(cluster.chance().Choose(3, "learners"));
-  for (int learner = 3; learner < 3 + learners; ++learner) {
+  for (int learner = 3; learner < 3 + learners; ++learner)
     administrator.Await(kAddLearner, learner);
-    side.push_back(learner);
-  }
   CheckRefusesNonsense(cluster, reign.leader);
-  cluster.Partition(side);
-  AwaitStepDown(cluster, reign);
-  // A promoted server is no learner any more.
-  cluster.HealAll();
+  Director director(cluster);
+  CheckBoundary(cluster, director, reign, administrator.voters());
   administrator.Await(kPromote, 3);
-  CheckRefuses(cluster, administrator.AwaitCalm().leader,
-               {kPromote, 3, "promote the new voter n%d again"});
+  const Reign of_four = administrator.AwaitCalm();
+  // A promoted server is no learner any more.
+  CheckRefuses(cluster, of_four.leader, {kPromote, 3, "promote the new voter n%d again"});
+  CheckBoundary(cluster, director, of_four, administrator.voters());
 }
 
 LAB_TEST(Raft2F, ReplaceAll, 7, "Three new servers replace the first three") {

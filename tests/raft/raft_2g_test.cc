@@ -3,7 +3,9 @@
 // Lab 2G: all voters are replaced at once, through a joint phase. Section 6 of the paper, and
 // section 4.3 of Ongaro's dissertation.
 
+#include <cstdint>
 #include <set>
+#include <span>
 
 #include "absl/strings/str_format.h"
 #include "absl/strings/str_join.h"
@@ -15,6 +17,7 @@
 #include "tests/raft/directed.h"
 #include "tests/raft/one_server.h"
 #include "tests/raft/requests.h"
+#include "tests/raft/steady.h"
 #include "tests/raft/weather.h"
 
 namespace tests {
@@ -39,30 +42,72 @@ LAB_TEST(Raft2G, AllAtOnce, 7, "Three new servers replace the first three") {
   administrator.AwaitAgreement(3);
 }
 
-// The leader stays, and four new servers come. Either the other old voters are away, or the new
-// ones. So five or three servers are connected, but a majority of only one set.
-LAB_TEST(Raft2G, BothMajorities, 8, "A majority of the old or of the new voters is not enough") {
-  const bool old_away = world.choices("test").Chance(1, 2, "old voters away");
-  Cluster cluster(world, {.servers = 7, .steady = true, .founders = std::set{0, 1, 2}});
-  Administrator administrator(cluster);
-  AddLearners(administrator, 3, 7);
-  const int leader = administrator.AwaitCalm().leader;
-  for (int server = 0; server < 7; ++server) {
-    if (server != leader && (server < 3) == old_away) cluster.Disconnect(server);
+// A joint phase in which one set lacks exactly one voter of its majority, while the other is complete.
+struct JointBoundary {
+  enum Set : uint8_t { kOld, kNew };
+
+  int newcomers = 0;
+  bool leader_stays = false;
+  Set short_set = kOld;
+};
+
+// Makes learners of this many servers that are not voters, and returns them.
+std::set<int> AddNewcomers(Administrator& administrator, int count) {
+  std::set<int> newcomers;
+  for (int server = 0; std::ssize(newcomers) < count; ++server) {
+    if (administrator.voters().contains(server)) continue;
+    administrator.Await(kAddLearner, server);
+    newcomers.insert(server);
   }
-  const std::set<int> voters = {leader, 3, 4, 5, 6};
-  const raft::StartReply reply = administrator.BeginReplacingAt(leader, voters);
-  sim::SleepFor(raft_rules::kStepDown.time());
-  cluster.CheckNothingAppliedFrom(
-      reply.index,
-      absl::StrFormat("the joint phase needs a majority of the old voters {0 1 2} and a majority "
-                      "of the new voters, but the %s voters are unreachable",
-                      old_away ? "old" : "new"),
-      raft_rules::kJointPhase);
-  cluster.CheckNoLeader();
+  return newcomers;
+}
+
+void ReplaceAtBoundary(Cluster& cluster, Administrator& administrator, Director& director,
+                       const JointBoundary& boundary) {
+  const std::set<int> old_voters = administrator.voters();
+  std::set<int> new_voters = AddNewcomers(administrator, boundary.newcomers);
+  const int newcomer = *new_voters.begin();
+  const Reign reign = administrator.AwaitCalm();
+  if (boundary.leader_stays) new_voters.insert(reign.leader);
+  const bool old_is_short = boundary.short_set == JointBoundary::kOld;
+
+  ShortQuorum quorum(cluster, director, reign, old_is_short ? old_voters : new_voters);
+  administrator.BeginReplacingAt(reign.leader, new_voters);
+  quorum.CheckLeaderGivesUp(raft_rules::kJointPhase);
+  quorum.LetCampaign(reign.leader);
+  if (old_is_short) quorum.LetCampaign(newcomer);  // its own vote is not that of an old voter
+  quorum.LeaveBareMajority();
+  // A bare majority of the other set must be enough, too.
+  const std::set<int>& other_set = old_is_short ? new_voters : old_voters;
+  size_t surplus = (other_set.size() - 1) / 2;
+  for (const int voter : other_set) {
+    if (voter == reign.leader || surplus == 0) continue;
+    cluster.Disconnect(voter);
+    --surplus;
+  }
+  administrator.AwaitVoters(new_voters);
   cluster.HealAll();
-  administrator.Replace(voters);
-  administrator.AwaitAgreement(5);
+}
+
+LAB_TEST(Raft2G, BothMajorities, 8, "A majority of the old or of the new voters is not enough") {
+  using enum JointBoundary::Set;
+  // Each row leaves the number of voters that the next row needs.
+  constexpr JointBoundary kBoundaries[] = {
+      {.newcomers = 3, .leader_stays = true, .short_set = kOld},   // of three old voters
+      {.newcomers = 3, .leader_stays = false, .short_set = kOld},  // of four old voters
+      {.newcomers = 4, .leader_stays = false, .short_set = kNew},  // of four new voters
+      {.newcomers = 2, .leader_stays = true, .short_set = kNew},   // of three new voters
+  };
+  // Every seed plays both rows with four voters, and the seeds take turns with the other two.
+  const size_t first_row = world.options().seed % 2;
+  const std::set<int> founders = first_row == 0 ? std::set{0, 1, 2} : std::set{0, 1, 2, 3};
+  Cluster cluster(world, {.servers = 7, .steady = true, .founders = founders});
+  Administrator administrator(cluster);
+  Director director(cluster);
+  for (const JointBoundary& boundary : std::span(kBoundaries).subspan(first_row, 3)) {
+    if (director.HasTimeForRound()) ReplaceAtBoundary(cluster, administrator, director, boundary);
+  }
+  administrator.AwaitAgreement();
 }
 
 LAB_TEST(Raft2G, NotReady, 5, "A learner that is down cannot replace a voter") {

@@ -111,37 +111,72 @@ LAB_TEST(Raft2H, FirstRead, 3, "A new leader serves reads before any write") {
   CheckReadsNeedNoEntries(reads);
 }
 
-LAB_TEST(Raft2H, Minority, 2, "A leader in a minority serves no reads") {
+// The second read makes the leader ask again, so each reachable server replies twice after the first.
+void StartTwoReads(Reads& reads, int leader) {
+  for (int i = 0; i < 2; ++i) {
+    reads.Start(leader);
+    SleepMillis(15);
+  }
+}
+
+LAB_TEST(Raft2H, Minority, 2, "A leader without a majority serves no reads") {
   sim::Enforce(raft_rules::kReadNoEntry);
-  Reads reads(world, {.servers = 5});
+  Reads reads(world, {.servers = 4});
   Cluster& cluster = reads.cluster();
-  const int leader = AwaitCalm(cluster).leader;
+  Director director(cluster);
+  const Reign reign = AwaitCalm(cluster);
   reads.AwaitRead();
-  cluster.Partition({leader, cluster.After(leader)});
-  reads.Start(leader);
+  ShortQuorum quorum(cluster, director, reign, AllServers(cluster));
+  StartTwoReads(reads, reign.leader);
   SleepMillis(3000);
-  cluster.HealAll();
+  quorum.LeaveBareMajority();
   CheckReadsNeedNoEntries(reads);
+}
+
+// Begins a read, and holds its request to one follower, and the reply of the other.
+void HoldRound(Reads& reads, Director& director, int leader) {
+  const int one = reads.cluster().After(leader);
+  director.SetRule([=](const labrpc::Call& call) {
+    if (call.from != leader) return Fate::kLose;
+    return call.to == one || IsReply(call) ? Fate::kHold : Fate::kDeliver;
+  });
+  reads.Start(leader);
+  SleepMillis(50);
+}
+
+// Begins a read whose own requests are lost, and delivers the held messages of the earlier read.
+void DeliverOldRound(Reads& reads, Director& director, int leader) {
+  director.SetRule(
+      [](const labrpc::Call& call) { return IsReply(call) ? Fate::kDeliver : Fate::kLose; });
+  reads.Start(leader);
+  SleepMillis(20);
+  while (const auto held = director.FindHeld([](const labrpc::Call&) { return true; })) {
+    director.Deliver(*held);
+  }
+  SleepMillis(100);
+  director.Heal();
 }
 
 LAB_TEST(Raft2H, OldReplies, 2, "Replies to earlier requests do not confirm a read") {
   sim::Enforce(raft_rules::kReadNoEntry);
   Reads reads(world, {.servers = 3});
-  Director director(reads.cluster());
-  const int leader = AwaitCalm(reads.cluster()).leader;
-  director.SetRule(
-      [](const labrpc::Call& call) { return IsReply(call) ? Fate::kHold : Fate::kDeliver; });
-  reads.Start(leader);
-  SleepMillis(50);
-  director.LoseAll();
-  reads.Start(leader);  // the held replies are good for the first read only
-  SleepMillis(20);
-  while (const auto reply = director.FindHeld([](const labrpc::Call&) { return true; })) {
-    director.Deliver(*reply);
-  }
-  SleepMillis(100);
-  director.Heal();
+  Cluster& cluster = reads.cluster();
+  Director director(cluster, "a leader gets the replies to its requests of an earlier term");
+  int leader = AwaitCalm(cluster).leader;
+  HoldRound(reads, director, leader);
+  DeliverOldRound(reads, director, leader);
   CheckReadsNeedNoEntries(reads);
+
+  // The same when the leader leads again. After the reads above, the old round has a higher number
+  // than the first round of the new term. The late request gets a reply with the new term.
+  leader = cluster.AwaitOneLeader();
+  HoldRound(reads, director, leader);
+  director.LoseAll();
+  if (!TryAwaitStepDown(cluster, director, leader)) return;  // a mistake of 2E
+  director.Elect(leader, {cluster.After(leader), cluster.After(leader, 2)});
+  Write(cluster);
+  DeliverOldRound(reads, director, leader);
+  reads.AwaitRead();
 }
 
 // A read begins at a deposed leader, after its successor has applied an entry. A moment later the
@@ -215,18 +250,28 @@ LAB_TEST(Raft2H, PausedLeader, 2, "A paused leader resumes after another is elec
   CheckReadsNeedNoEntries(reads);
 }
 
-LAB_TEST(Raft2H, Learners, 1, "Learners cannot confirm a read") {
+// The leader reaches the learner and one other voter. That is one short of a majority of the four
+// voters, and also of the three that remain when the leader has removed itself.
+LAB_TEST(Raft2H, Learners, 1, "Only voters confirm a read") {
   sim::Enforce(raft_rules::kReadNoEntry);
-  Reads reads(world, {.servers = 5, .founders = {{0, 1, 2}}});
+  std::set<int> voters = {0, 1, 2, 3};
+  Reads reads(world, {.servers = 5, .founders = voters});
   Cluster& cluster = reads.cluster();
   reads.AwaitRead();
   Administrator administrator(cluster);
-  for (const int learner : {3, 4}) administrator.Await(raft::Change::kAddLearner, learner);
-  const int leader = AwaitCalm(cluster).leader;
-  cluster.Partition({leader, 3, 4});
-  reads.Start(leader);
+  Director director(cluster);
+  administrator.Await(raft::Change::kAddLearner, 4);
+  const Reign reign = AwaitCalm(cluster);
+  ShortQuorum quorum(cluster, director, reign, voters);
+  StartTwoReads(reads, reign.leader);
+
+  administrator.BeginAt(reign.leader, raft::Change::kRemove, reign.leader);
+  voters.erase(reign.leader);
+  reads.SetVoters(voters);
+  StartTwoReads(reads, reign.leader);
   SleepMillis(1000);
-  cluster.HealAll();
+  quorum.LeaveBareMajority();
+  administrator.Remove(reign.leader);
   CheckReadsNeedNoEntries(reads);
 }
 

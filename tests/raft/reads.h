@@ -28,6 +28,8 @@ class Reads {
 
   // REQUIRES: called before the voters change. From then on, only the first check is made.
   void AllowOtherVoters() { voters_change_ = true; }
+  // From now on, each answer needs a majority of these voters.
+  void SetVoters(const std::set<int>& voters) { voters_ = voters; }
 
   // Calls StartRead(). Returns the id if the server has begun the read.
   std::optional<std::string> Start(int server);
@@ -54,7 +56,7 @@ class Reads {
   void Answered(int server, const std::string& bytes);
   void CheckConfirmed(const std::string& id, const Read& read) const;
 
-  const std::optional<std::set<int>> voters_;  // if not all servers vote
+  std::optional<std::set<int>> voters_;  // if not all servers vote
   bool voters_change_ = false;
   std::map<std::string, Read> reads_;
   // By caller and callee: the time at which the newest answered request left.

@@ -2,15 +2,53 @@
 
 #include "tests/raft/steady.h"
 
+#include <algorithm>
 #include <set>
 #include <string>
 
 #include "absl/strings/str_format.h"
+#include "absl/strings/str_join.h"
+#include "labgob/labgob.h"
 #include "tests/harness/plural.h"
 #include "tests/oracles/rules.h"
 
 namespace tests {
 namespace {
+
+using labrpc::Call;
+
+struct PreVoteAnswer {
+  bool would_vote = false;
+};
+BOOST_DESCRIBE_STRUCT(PreVoteAnswer, (), (would_vote))
+
+// The voters after the leader, in a ring, without whom the others lack one vote.
+std::set<int> MissingVoters(const Cluster& cluster, const std::set<int>& voters, int leader) {
+  const size_t count = voters.size() - voters.size() / 2;
+  std::set<int> missing;
+  for (int steps = 1; missing.size() < count; ++steps) {
+    const int server = cluster.After(leader, steps);
+    if (voters.contains(server)) missing.insert(server);
+  }
+  return missing;
+}
+
+// Waits for the next request of this kind, and a moment for the replies of its round. Returns false
+// if none comes within the time in which an election timer must expire.
+bool TryAwaitRequest(Director& director, int from, int to, const char* method) {
+  size_t next = director.sent().size();
+  const auto has_left = [&] {
+    SleepMillis(10);
+    for (; next < director.sent().size(); ++next) {
+      const Call& call = director.sent()[next];
+      if (IsBetween(call, from, to) && IsRequest(call, method)) return true;
+    }
+    return false;
+  };
+  if (!director.TryAwait(has_left, raft_rules::kTimerRuns.time())) return false;
+  SleepMillis(25);
+  return true;
+}
 
 bool Leads(Cluster& cluster, const Reign& reign) {
   const auto state = cluster.GetState(reign.leader);
@@ -126,6 +164,107 @@ Reign AwaitTransfer(Cluster& cluster, const Reign& reign, int successor) {
                       "successor starts an election at once, without PreVote, and asks for votes "
                       "with RequestVoteNow (section 3.10 of the dissertation)",
                       reign.leader, successor, raft_rules::kTransfer.Shown(), successor));
+}
+
+std::set<int> AllServers(const Cluster& cluster) {
+  std::set<int> servers;
+  for (int server = 0; server < cluster.size(); ++server) servers.insert(server);
+  return servers;
+}
+
+bool GrantsPreVote(const Call& call) {
+  if (!IsReply(call, kPreVote)) return false;
+  return labgob::Decode<PreVoteAnswer>(call.reply).value_or(PreVoteAnswer{}).would_vote;
+}
+
+bool TryAwaitStepDown(Cluster& cluster, Director& director, int server) {
+  const auto has_stepped_down = [&] {
+    SleepMillis(50);
+    return !cluster.Leads(server);
+  };
+  return director.TryAwait(has_stepped_down, raft_rules::kStepDown.time());
+}
+
+// ---- One voter short of a majority. ----
+
+ShortQuorum::ShortQuorum(Cluster& cluster, Director& director, const Reign& reign,
+                         const std::set<int>& voters)
+    : cluster_(cluster),
+      director_(director),
+      reign_(reign),
+      voters_(voters),
+      missing_(MissingVoters(cluster, voters, reign.leader)),
+      committed_before_(cluster.last_committed()) {
+  sim::Log(sim::Topic::kTest, "n%d reaches only %d of the voters {%s}: n%s cannot be reached",
+           reign.leader, voters.size() / 2, absl::StrJoin(voters, " "),
+           absl::StrJoin(missing_, ", n"));
+  director.SetRule([missing = missing_](const Call& call) {
+    return missing.contains(call.from) || missing.contains(call.to) ? Fate::kLose : Fate::kDeliver;
+  });
+}
+
+void ShortQuorum::CheckLeaderGivesUp(const sim::Rule& commit_rule) {
+  cluster_.Start(reign_.leader, cluster_.NewCommand());
+  const bool has_stepped_down = TryAwaitStepDown(cluster_, director_, reign_.leader);
+  cluster_.CheckNothingAppliedFrom(
+      committed_before_ + 1,
+      absl::StrFormat("the entry needs a majority of the voters {%s}, but n%s received nothing",
+                      absl::StrJoin(voters_, " "), absl::StrJoin(missing_, ", n")),
+      commit_rule);
+  if (has_stepped_down) return;
+  CheckGaveWay(cluster_, reign_,
+               static_cast<int>(absl::ToInt64Seconds(raft_rules::kStepDown.time())));
+}
+
+void ShortQuorum::LetCampaign(int candidate) {
+  WithholdPreVotes(candidate);
+  WithholdVotes(candidate);
+}
+
+// The pre-votes of two rounds arrive together, so each of their senders could be counted twice.
+void ShortQuorum::WithholdPreVotes(int candidate) {
+  director_.SetRule([candidate, missing = missing_](const Call& call) {
+    if (call.from != candidate || missing.contains(call.to)) return Fate::kLose;
+    return GrantsPreVote(call) ? Fate::kHold : Fate::kDeliver;
+  });
+  const int asked = *missing_.begin();
+  for (int round = 0; round < 2; ++round) {
+    if (!TryAwaitRequest(director_, candidate, asked, kPreVote)) break;
+  }
+  // The newest come first, because a candidate may stop waiting for a reply.
+  std::vector<Call> held = cluster_.network().Held();
+  std::ranges::reverse(held);
+  for (const Call& call : held) {
+    if (GrantsPreVote(call)) director_.Deliver(call);
+  }
+}
+
+void ShortQuorum::WithholdVotes(int candidate) {
+  director_.SetRule([candidate, missing = missing_](const Call& call) {
+    const bool travels = call.method == kPreVote || !missing.contains(call.to);
+    return call.from == candidate && travels ? Fate::kDeliver : Fate::kLose;
+  });
+  TryAwaitRequest(director_, candidate, *missing_.begin(), kRequestVote);
+  cluster_.GetState(candidate);  // checks a claim to lead, even before the first heartbeat
+}
+
+void ShortQuorum::LeaveBareMajority() {
+  for (const int server : missing_) {
+    if (server != *missing_.begin()) cluster_.Disconnect(server);
+  }
+  director_.Heal();
+}
+
+void CheckBoundary(Cluster& cluster, Director& director, const Reign& reign,
+                   const std::set<int>& voters) {
+  ShortQuorum quorum(cluster, director, reign, voters);
+  quorum.CheckLeaderGivesUp(cluster.has_founders() ? raft_rules::kVotersCommit
+                                                   : raft_rules::kCommitMajority);
+  quorum.LetCampaign(reign.leader);
+  quorum.LeaveBareMajority();
+  const int majority = static_cast<int>(voters.size()) / 2 + 1;
+  cluster.AwaitAgreement(cluster.NewCommand(), {.expected = majority, .retry = true});
+  cluster.HealAll();
 }
 
 }  // namespace tests
