@@ -4,6 +4,7 @@
 
 #include <utility>
 
+#include "mapreduce/mail.h"
 #include "sim/sim.h"
 
 namespace mapreduce {
@@ -22,6 +23,10 @@ Coordinator::Coordinator(Job job, std::vector<labrpc::ClientEnd> workers, Files*
 
 void Coordinator::Run() {
   sim::Go("leases", [this] { WatchLeases(); });
+  if (design_.uses_mail) {
+    const auto hear = [this](const Note& note) { return Hear(note); };
+    sim::Go("mail", [this, hear] { AnswerMail(files_, design_.pause, hear); });
+  }
   for (const labrpc::ClientEnd worker : workers_) {
     if (design_.pushes()) sim::Go("driver", [this, worker] { Drive(worker); });
   }

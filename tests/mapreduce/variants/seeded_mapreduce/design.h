@@ -5,6 +5,7 @@
 #ifndef RAFTLAB_MAPREDUCE_DESIGN_H_
 #define RAFTLAB_MAPREDUCE_DESIGN_H_
 
+#include <algorithm>
 #include <cstdint>
 
 #include "absl/time/time.h"
@@ -22,6 +23,7 @@ struct Design {
   enum Layout : uint8_t { kFileForEachPartition, kNoEmptyFiles, kOneFile };
 
   Flow flow = kPullOrPush.OneOf("flow", {kPoll, kLongPoll, kPushAndWait, kPushAndListen});
+  bool uses_mail = !pushes() && kPullOrPush.Flag("through files");
   absl::Duration pause = absl::Milliseconds(kPauses.OneOf("idle", {10, 50, 300, 1000}));
   absl::Duration longest_wait = absl::Seconds(kPullOrPush.OneOf("wait", {1, 5, 3600}));
   bool run_polls = kPauses.Flag("Run() polls");
@@ -43,6 +45,17 @@ struct Design {
   bool coordinator_renames = kRenaming.Flag("final files");
   bool names_winners = kRenaming.Flag("intermediate files keep their names");
   bool removes_files = kCleaning.Flag("at the end");
+
+  // A call by mail takes up to two pauses. That must neither leave a worker idle for 3 s, nor make an
+  // attempt miss its timeout.
+  Design() {
+    if (!uses_mail) return;
+    if (flow == kPoll) pause = std::min(pause, absl::Milliseconds(300));
+    longest_wait = absl::Hours(1);
+    reports_in_request = true;
+    has_heartbeats = false;
+    grace = std::max(grace, 2 * pause);
+  }
 
   bool pushes() const { return flow == kPushAndWait || flow == kPushAndListen; }
 };

@@ -4,12 +4,13 @@
 
 #include <utility>
 
+#include "mapreduce/mail.h"
 #include "sim/sim.h"
 
 namespace mapreduce {
 
 Worker::Worker(int /*me*/, labrpc::ClientEnd coordinator, Files* files, Functions* functions)
-    : coordinator_(coordinator), bench_(files, functions) {
+    : coordinator_(coordinator), files_(files), bench_(files, functions) {
   labrpc::Service service("Hand");
   service.Handle("Obey", this, &Worker::Obey);
   labrpc::Serve(service);
@@ -75,6 +76,7 @@ void Worker::Report(const std::optional<Receipt>& receipt) {
 }
 
 std::optional<Order> Worker::Send(const Note& note) {
+  if (design_.uses_mail) return AskByMail(files_, design_.pause, note);
   std::optional<Order> order = coordinator_.Call<Order>("Board.Hear", note);
   if (!order.has_value()) sim::SleepFor(design_.retry_pause);
   return order;

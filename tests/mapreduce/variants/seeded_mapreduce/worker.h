@@ -31,6 +31,7 @@ class Worker {
 
   const Design design_;
   const labrpc::ClientEnd coordinator_;
+  Files* const files_;
   Bench bench_;
   std::atomic<int64_t> works_on_ = kNoTicket;  // a serial number
   std::atomic<bool> is_busy_ = false;
