@@ -62,7 +62,8 @@ std::vector<std::string> Segments::Load(int64_t snapshot_index, int64_t mark) {
   next_ = snapshot_index + 1;
   for (auto& [first, segment] : segments_) {
     if (first > next_) store_->ReportDamage(NameOf(first));  // a hole
-    const size_t size = segment.bytes.size();
+    // Zeros at the end are reserved room. If damage has made them, then a later entry is missing.
+    const size_t size = segment.bytes.find_last_not_of('\0') + 1;
     int64_t index = first;
     for (std::string& entry : Parse(first, &segment)) {
       if (index++ == next_) {
@@ -79,12 +80,14 @@ std::vector<std::string> Segments::Load(int64_t snapshot_index, int64_t mark) {
 }
 
 void Segments::Repair() {
+  const int64_t room = kFiles.OneOf<int64_t>("reserved bytes", {0, 0, 2048});
   for (const auto& [first, segment] : segments_) {
     if (kRecovery.Flag("writes new files")) {
       store_->Replace(NameOf(first), segment.bytes);
     } else if (first == segments_.rbegin()->first) {
       store_->Truncate(NameOf(first), std::ssize(segment.bytes));
       store_->Write(NameOf(first), 0, segment.bytes);
+      if (room > 0) store_->Truncate(NameOf(first), std::ssize(segment.bytes) + room);
       store_->Sync(NameOf(first));
     }
     written_ = std::ssize(segment.bytes);
@@ -108,7 +111,7 @@ void Segments::Add(const std::string& entry) {
 
 void Segments::WriteRest() {
   const auto& [first, last] = *segments_.rbegin();
-  const int64_t step = kEarlyWrites.OneOf<int64_t>("bytes at once", {100, 1 << 20, 1 << 20});
+  const int64_t step = kEarlyWrites.OneOf<int64_t>("bytes at once", {24, 100, 1 << 20, 1 << 20});
   for (; written_ < std::ssize(last.bytes); written_ += step) {
     store_->Write(NameOf(first), written_, std::string_view(last.bytes).substr(written_, step));
   }

@@ -72,9 +72,12 @@ std::optional<std::string> Store::Unwrap(std::string_view bytes) {
 
 void Store::Replace(const std::string& name, const std::string& bytes) {
   const std::string draft = name + "~";
-  Create(draft);
-  Write(draft, 0, bytes);
-  Sync(draft);
+  // A failed Sync() has dropped the bytes, so a second try writes them again.
+  Try([&] {
+    absl::Status status = folder_->Create(draft);
+    if (status.ok()) status = folder_->Write(draft, 0, bytes);
+    return status.ok() ? folder_->Sync(draft) : status;
+  });
   Try([&] { return folder_->Rename(draft, name); });
   SyncFolder();
 }
