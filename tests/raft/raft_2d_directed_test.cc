@@ -6,6 +6,7 @@
 #include <optional>
 #include <span>
 #include <string_view>
+#include <vector>
 
 #include "absl/strings/str_format.h"
 #include "tests/harness/registry.h"
@@ -99,17 +100,21 @@ struct Overlap {
   bool in_new_term = false;  // the last entries have a newer term than the snapshot
   int64_t common = 0;        // all servers first agree on the entries through this index
   int64_t lag = 0;
+  bool answers = false;  // the follower answers requests that end before the snapshot's last entry
 };
 
-// Gives commands through `index`, and holds all requests with entries for the follower. Returns false
-// unless one of them ends after `wanted`. Nothing is committed meanwhile.
-bool HoldEntries(Director& director, int leader, int follower, int64_t index, int64_t wanted) {
+// Gives commands through `index`, and holds the requests with entries for the follower. Only requests
+// that end before `first_held` reach it. Returns false unless a held one ends after `wanted`.
+bool HoldEntries(Director& director, int leader, int follower, int64_t first_held, int64_t index,
+                 int64_t wanted) {
   director.SetRule([=](const Call& call) {
     if (call.from != leader || call.method != kAppendEntries) return Fate::kLose;
     const bool is_heartbeat = ReadAppendRequest(call).entries.empty();
     // The third server answers heartbeats, so that the leader keeps its majority.
     if (call.to != follower) return is_heartbeat ? Fate::kDeliver : Fate::kLose;
-    return is_heartbeat || IsReply(call) ? Fate::kLose : Fate::kHold;
+    if (is_heartbeat) return first_held > 0 ? Fate::kDeliver : Fate::kLose;
+    if (ReadAppendRequest(call).last_index() < first_held) return Fate::kDeliver;
+    return IsReply(call) ? Fate::kLose : Fate::kHold;
   });
   const auto is_long = [=](const Call& call) {
     return ReadAppendRequest(call).last_index() > wanted;
@@ -151,14 +156,22 @@ bool KeepsWhatFollows(Cluster& cluster, Director& director, const Overlap& overl
     });
   }
   const int64_t wanted = last_snapshot + (overlap.common > 0 ? 0 : 1);
-  if (!HoldEntries(director, leader, follower, kBeyondTwoSnapshots + more, wanted)) return false;
+  const int64_t first_held = overlap.answers ? last_snapshot : 0;
+  if (!HoldEntries(director, leader, follower, first_held, kBeyondTwoSnapshots + more, wanted))
+    return false;
+  // A leader may wait for these calls before it sends anything else. So they fail, and copies arrive later.
+  std::vector<Call> entries;
+  while (const auto held = director.FindHeld([](const Call& call) { return IsRequest(call); })) {
+    entries.push_back(*held);
+    director.Lose(*held);
+  }
   const std::optional<Call> snapshot = HoldFirstSnapshot(director, leader, follower);
   if (!snapshot.has_value()) return false;
 
   director.LoseAll();
-  const auto has_entries = [](const Call& call) { return IsRequest(call, kAppendEntries); };
-  while (const std::optional<Call> entries = director.FindHeld(has_entries)) {
-    director.Deliver(*entries);
+  for (const Call& request : entries) {
+    cluster.network().Repeat(request);
+    SleepMillis(5);
   }
   const InstallRequest install = ReadInstallRequest(*snapshot);
   const int64_t through = Acknowledged(director, from, leader, follower, install.term);
@@ -190,7 +203,10 @@ LAB_TEST(Raft2D, InstallKeepsWhatFollows, 4, "A snapshot keeps the entries that 
     // Without answers, a leader with small batches gets only a few entries to the follower. So some
     // later tries begin right before the snapshot's last entry.
     const bool begins_late = lag == 0 && tries > 2 && tries % 2 == 1;
-    return KeepsWhatFollows(cluster, director, {.common = begins_late ? 18 : 0, .lag = lag});
+    // A leader that waits for each reply sends its first entry alone. The other later tries answer that.
+    const bool answers = tries > 2 && !begins_late;
+    return KeepsWhatFollows(cluster, director,
+                            {.common = begins_late ? 18 : 0, .lag = lag, .answers = answers});
   });
   // Some correct leaders never send a snapshot in this situation, so one try is enough.
   director.Forget();
