@@ -205,6 +205,8 @@ void CheckRepair(sim::World& world, int stale, int missed) {
   Director::Taken entry;
   for (int i = 0; i < missed; ++i) entry = AppendAt(cluster, director, second);
   AwaitAccepted(cluster, director, second, third, entry);
+  // Until step 5, the next leader would commit these entries itself, by counting replicas.
+  director.TryAwaitApplied(entry.index, /*servers=*/2, raft_rules::kAgreement.time(1));
   director.Depose(second, third);  // a leader may ignore a RequestVote
   cluster.Disconnect(first);
   const int64_t term = director.Elect(third, {second});
