@@ -33,17 +33,9 @@ class Channel {
   // Waits until there is room, or until the value is received if the capacity is 0. Do not hold a
   // mutex during Send: the receiver may need it. Returns false and drops the value if the channel
   // was already closed.
-  bool Send(T value, const char* file = __builtin_FILE(), int line = __builtin_LINE()) {
-    const races::Section section(this);
-    if (closed_) return false;
-    if (values_.size() >= capacity_) WarnOfHeldLocks("a channel's ", "Send", {file, line});
-    const uint64_t ticket = sent_++;
-    values_.push_back(std::move(value));
-    receivers_.WakeOne();
-    while (ticket >= received_ + capacity_ && !closed_) {
-      senders_.Wait(WaitKind::kSend, {file, line});
-    }
-    return true;
+  [[gnu::always_inline]] bool Send(T value, const char* file = __builtin_FILE(),
+                                   int line = __builtin_LINE()) {
+    return MoveIn(value, {file, line});
   }
 
   // Waits for the next value. Returns nullopt if the channel is closed and empty.
@@ -54,14 +46,10 @@ class Channel {
   }
 
   // Like Receive, but waits at most `timeout`. Returns nullopt on timeout.
-  std::optional<T> ReceiveFor(absl::Duration timeout, const char* file = __builtin_FILE(),
-                              int line = __builtin_LINE()) {
-    const races::Section section(this);
-    const Nanos deadline = DeadlineAfter(internal::NowNanos(), timeout);
-    while (values_.empty() && !closed_) {
-      if (!receivers_.WaitUntil(deadline, WaitKind::kReceive, {file, line})) break;
-    }
-    return Take();
+  [[gnu::always_inline]] std::optional<T> ReceiveFor(absl::Duration timeout,
+                                                     const char* file = __builtin_FILE(),
+                                                     int line = __builtin_LINE()) {
+    return TakeWithin(timeout, {file, line});
   }
 
   // Returns the next value if there is one now. Never waits.
@@ -84,6 +72,26 @@ class Channel {
   }
 
  private:
+  bool MoveIn(T& value, Place place) {
+    const races::Section section(this);
+    if (closed_) return false;
+    if (values_.size() >= capacity_) WarnOfHeldLocks("a channel's ", "Send", place);
+    const uint64_t ticket = sent_++;
+    values_.push_back(std::move(value));
+    receivers_.WakeOne();
+    while (ticket >= received_ + capacity_ && !closed_) senders_.Wait(WaitKind::kSend, place);
+    return true;
+  }
+
+  std::optional<T> TakeWithin(const absl::Duration& timeout, Place place) {
+    const races::Section section(this);
+    const Nanos deadline = DeadlineAfter(internal::NowNanos(), timeout);
+    while (values_.empty() && !closed_) {
+      if (!receivers_.WaitUntil(deadline, WaitKind::kReceive, place)) break;
+    }
+    return Take();
+  }
+
   std::optional<T> Take() {
     if (values_.empty()) return std::nullopt;
     std::optional<T> value(std::move(values_.front()));

@@ -141,12 +141,12 @@ void CondVar::Wait(Mutex* mutex, const char* file, int line) {
   mutex->Lock(file, line);
 }
 
-bool CondVar::WaitFor(Mutex* mutex, absl::Duration timeout, const char* file, int line) {
+bool CondVar::WaitAtMost(Mutex* mutex, const absl::Duration& timeout, Place place) {
   const Entry entry;
   const Nanos deadline = DeadlineAfter(Self()->machine->clock(), timeout);
   mutex->Release();
-  const bool woken = waiters_.WaitUntil(deadline, WaitKind::kCondVar, {file, line});
-  mutex->Lock(file, line);
+  const bool woken = waiters_.WaitUntil(deadline, WaitKind::kCondVar, place);
+  mutex->Lock(place.file, place.line);
   return woken;
 }
 

@@ -114,8 +114,12 @@ class CondVar {
   void Wait(Mutex* mutex, const char* file = __builtin_FILE(), int line = __builtin_LINE())
       ABSL_EXCLUSIVE_LOCKS_REQUIRED(mutex);
   // Like Wait, but waits at most `timeout`. Returns false on timeout.
-  bool WaitFor(Mutex* mutex, absl::Duration timeout, const char* file = __builtin_FILE(),
-               int line = __builtin_LINE()) ABSL_EXCLUSIVE_LOCKS_REQUIRED(mutex);
+  [[gnu::always_inline]] bool WaitFor(Mutex* mutex, absl::Duration timeout,
+                                      const char* file = __builtin_FILE(),
+                                      int line = __builtin_LINE())
+      ABSL_EXCLUSIVE_LOCKS_REQUIRED(mutex) {
+    return WaitAtMost(mutex, timeout, {file, line});
+  }
   // Waits until `predicate()`, which is called with the mutex held.
   template <class Predicate>
   requires std::predicate<Predicate&>
@@ -129,6 +133,9 @@ class CondVar {
   void WakeAll();
 
  private:
+  bool WaitAtMost(Mutex* mutex, const absl::Duration& timeout, Place place)
+      ABSL_EXCLUSIVE_LOCKS_REQUIRED(mutex);
+
   WaitQueue waiters_;
 };
 

@@ -6,6 +6,8 @@
 #ifndef RAFTLAB_SIM_RACE_HOOKS_H_
 #define RAFTLAB_SIM_RACE_HOOKS_H_
 
+#include <cstddef>
+
 #include "absl/base/config.h"
 
 namespace sim::races {
@@ -13,6 +15,9 @@ namespace sim::races {
 // The calling fiber's past comes before the future of each fiber that later acquires the object.
 void Release(const void* object);
 void Acquire(const void* object);
+
+// The caller reads the object through code that the detector does not see.
+void Read(const volatile void* object, size_t bytes);
 
 // While this object lives, the detector ignores the memory accesses of the calling fiber.
 class Unwatched {

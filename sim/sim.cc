@@ -37,17 +37,6 @@ void Yield() {
 
 absl::Time Now() { return absl::FromUnixNanos(internal::ReadUnixNanos()); }
 
-void SleepFor(absl::Duration duration, const char* file, int line) {
-  const Entry entry;
-  Machine& machine = Here();
-  machine.SleepUntil(DeadlineAfter(machine.clock(), duration), WaitKind::kSleep, {file, line});
-}
-
-void SleepUntil(absl::Time when, const char* file, int line) {
-  const Entry entry;
-  Here().SleepUntil(absl::ToInt64Nanoseconds(when - WorldEpoch()), WaitKind::kSleep, {file, line});
-}
-
 int64_t Random::Int(int64_t low, int64_t high) {
   SIM_REQUIRE(low <= high, "sim::Random::Int(low, high) needs low <= high");
   const uint64_t width = static_cast<uint64_t>(high) - static_cast<uint64_t>(low) + 1;
@@ -56,17 +45,27 @@ int64_t Random::Int(int64_t low, int64_t high) {
   return static_cast<int64_t>(static_cast<uint64_t>(low) + draw);
 }
 
-absl::Duration Random::Duration(absl::Duration low, absl::Duration high) {
-  SIM_REQUIRE(low < high, "sim::Random::Duration(low, high) needs low < high");
-  return absl::Microseconds(
-      Int(absl::ToInt64Microseconds(low), absl::ToInt64Microseconds(high) - 1));
-}
-
 uint64_t Random::operator()() { return Here().random().Bits("random"); }
 
 std::string_view TopicName(Topic topic) { return kTopicNames[static_cast<size_t>(topic)]; }
 
 namespace internal {
+
+void SleepFor(const absl::Duration& duration, const char* file, int line) {
+  const Entry entry;
+  Machine& machine = Here();
+  machine.SleepUntil(DeadlineAfter(machine.clock(), duration), WaitKind::kSleep, {file, line});
+}
+
+void SleepUntil(const absl::Time& when, const char* file, int line) {
+  const Entry entry;
+  Here().SleepUntil(absl::ToInt64Nanoseconds(when - WorldEpoch()), WaitKind::kSleep, {file, line});
+}
+
+int64_t RandomMicros(const absl::Duration& low, const absl::Duration& high) {
+  SIM_REQUIRE(low < high, "sim::Random::Duration(low, high) needs low < high");
+  return Random::Int(absl::ToInt64Microseconds(low), absl::ToInt64Microseconds(high) - 1);
+}
 
 bool Logging() { return Machine::Current() != nullptr && Machine::Current()->logging(); }
 

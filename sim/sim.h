@@ -20,10 +20,12 @@
 #include <limits>
 #include <string>
 #include <string_view>
+#include <type_traits>
 
 #include "absl/strings/str_format.h"
 #include "absl/time/time.h"
 #include "sim/border.h"
+#include "sim/race_hooks.h"
 
 namespace sim {
 
@@ -34,25 +36,36 @@ void Go(std::string name, std::function<void()> body);
 // Lets other ready fibers run.
 void Yield();
 
+// g++ hides an access from the race detector if it passes a struct to a call or takes one from it,
+// as in `SleepUntil(field)` and `field = Now()`. Inlining turns it into an ordinary copy, which the
+// detector sees. So each function of sim/ that takes a time or a value is always inlined.
 namespace internal {
 int64_t ReadUnixNanos();
-}
+void SleepFor(const absl::Duration& duration, const char* file, int line);
+void SleepUntil(const absl::Time& when, const char* file, int line);
+int64_t RandomMicros(const absl::Duration& low, const absl::Duration& high);
+}  // namespace internal
 
 // Returns virtual time. It is the same for every node, and only differences have a meaning.
 #ifdef __clang__
 absl::Time Now();
 #else
-// g++ hides the write in `field = Now();` from the race detector, unless the call is inlined. With
-// gnu_inline, this body only serves for inlining, and the symbol stays in sim.cc.
+// With gnu_inline, this body only serves for inlining, and the symbol stays in sim.cc.
 [[gnu::gnu_inline]] extern inline absl::Time Now() {
   return absl::FromUnixNanos(internal::ReadUnixNanos());
 }
 #endif
 
 // Waits for `duration` of virtual time. Other fibers run in the meantime.
-void SleepFor(absl::Duration duration, const char* file = __builtin_FILE(),
-              int line = __builtin_LINE());
-void SleepUntil(absl::Time when, const char* file = __builtin_FILE(), int line = __builtin_LINE());
+[[gnu::always_inline]] inline void SleepFor(absl::Duration duration,
+                                            const char* file = __builtin_FILE(),
+                                            int line = __builtin_LINE()) {
+  internal::SleepFor(duration, file, line);
+}
+[[gnu::always_inline]] inline void SleepUntil(absl::Time when, const char* file = __builtin_FILE(),
+                                              int line = __builtin_LINE()) {
+  internal::SleepUntil(when, file, line);
+}
 
 // This machine's random numbers, from the run's seed. Each node has its own numbers. An object
 // of this class has no state: make one where you need it. It is a uniform random bit generator,
@@ -62,7 +75,9 @@ class Random {
   // Uniform in [low, high]. REQUIRES: low <= high.
   static int64_t Int(int64_t low, int64_t high);
   // Uniform in [low, high), in steps of a microsecond. REQUIRES: low < high.
-  static absl::Duration Duration(absl::Duration low, absl::Duration high);
+  [[gnu::always_inline]] static absl::Duration Duration(absl::Duration low, absl::Duration high) {
+    return absl::Microseconds(internal::RandomMicros(low, high));
+  }
 
   using result_type = uint64_t;
   static constexpr uint64_t min() { return 0; }
@@ -105,6 +120,12 @@ void LogLine(Topic topic, std::string line);
 void LogFormatted(Topic topic, const absl::UntypedFormatSpec& format,
                   std::initializer_list<absl::FormatArg> args);
 Nanos NowNanos();
+
+// A real logger reads its arguments in every run, so the race detector must see that read.
+template <class T>
+[[gnu::always_inline]] inline void ReadArgument(const T& argument) {
+  if constexpr (std::is_scalar_v<T> || std::is_class_v<T>) races::Read(&argument, sizeof(T));
+}
 }  // namespace internal
 
 // Writes a line to the run's log: sim::Log(sim::Topic::kVote, "granted to n%d", candidate).
@@ -112,6 +133,9 @@ Nanos NowNanos();
 // If the format does not fit the arguments, the line names the mismatch and its place.
 template <class... Args>
 void Log(Topic topic, const absl::FormatSpec<Args...>& format, const Args&... args) {
+#if SIM_IS_WATCHED
+  (internal::ReadArgument(args), ...);
+#endif
   if (internal::Logging()) internal::LogFormatted(topic, format, {absl::FormatArg(args)...});
 }
 

@@ -100,6 +100,50 @@ PROGRAM(RaceOnATime, "data race.*writes.*" IN_HABITS) {
   const auto last_heard = std::make_unique<absl::Time>();
   Twice([&] { *last_heard = sim::Now(); });
 }
+
+// One fiber passes a field to a function of sim/, and another one writes the field.
+template <class Field, class Use>
+void PassUnguarded(const Field& initial, Use use) {
+  const auto field = std::make_unique<Field>(initial);
+  Together([&] { use(*field); }, [&] { *field = initial; });
+}
+
+#define RACY_READ "data race.*reads.*" IN_HABITS
+constexpr absl::Duration kShort = absl::Milliseconds(1);
+
+PROGRAM(RaceInSleepUntil, RACY_READ) {
+  PassUnguarded(sim::Now(), [](const absl::Time& due) { sim::SleepUntil(due); });
+}
+
+PROGRAM(RaceInSleepFor, RACY_READ) {
+  PassUnguarded(kShort, [](const absl::Duration& pause) { sim::SleepFor(pause); });
+}
+
+PROGRAM(RaceInRandomDuration, RACY_READ) {
+  PassUnguarded(kShort, [](const absl::Duration& high) { sim::Random::Duration({}, high); });
+}
+
+PROGRAM(RaceInWaitFor, RACY_READ) {
+  PassUnguarded(kShort, [](const absl::Duration& timeout) {
+    sim::Mutex mutex;
+    const sim::MutexLock lock(&mutex);
+    sim::CondVar().WaitFor(&mutex, timeout);
+  });
+}
+
+PROGRAM(RaceInReceiveFor, RACY_READ) {
+  PassUnguarded(kShort,
+                [](const absl::Duration& timeout) { sim::Channel<int>().ReceiveFor(timeout); });
+}
+
+PROGRAM(RaceInSend, RACY_READ) {
+  PassUnguarded(kShort,
+                [](const absl::Duration& value) { sim::Channel<absl::Duration>(1).Send(value); });
+}
+
+PROGRAM(RaceInLog, RACY_READ) {
+  PassUnguarded(int64_t{3}, [](const int64_t& term) { sim::Log(sim::Topic::kTerm, "%d", term); });
+}
 #endif
 
 // ---- Threads. ----

@@ -60,6 +60,10 @@ template <size_t kBytes>
 
 }  // namespace
 
+void Read(const volatile void* object, size_t bytes) {
+  Note(const_cast<const void*>(object), bytes, /*is_write=*/false);
+}
+
 // NOLINTBEGIN(bugprone-reserved-identifier,bugprone-macro-parentheses): the compilers choose the names
 #define SIM_ACCESSES(n)                                           \
   void __tsan_read##n(void* at) { NoteRead<n>(at); }              \
