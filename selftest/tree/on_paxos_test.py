@@ -12,8 +12,7 @@ import tempfile
 from pathlib import Path
 
 ROOT = Path(__file__).resolve().parents[2]
-NEED_RAFT = {"Kv3A.ReadAfterLeaderChange", "Kv3A.ReadBehindAnOldEntry", "Kv3A.IndexComesAgain",
-             "Shard4A.IndexComesAgain", "Shard4A.RepeatedCalls"}
+NEED_RAFT = {"Kv3A.ReadAfterLeaderChange", "Kv3A.ReadBehindAnOldEntry", "Shard4A.RepeatedCalls"}
 
 with tempfile.TemporaryDirectory() as folder:
     results = Path(folder, "results.json")
