@@ -121,10 +121,12 @@ void LogFormatted(Topic topic, const absl::UntypedFormatSpec& format,
                   std::initializer_list<absl::FormatArg> args);
 Nanos NowNanos();
 
-// A real logger reads its arguments in every run, so the race detector must see that read.
+// A real logger reads its arguments in every run, so the race detector must see that read. A class
+// that formats itself may read only a part of its object, or take a lock.
 template <class T>
 [[gnu::always_inline]] inline void ReadArgument(const T& argument) {
-  if constexpr (std::is_scalar_v<T> || std::is_class_v<T>) races::Read(&argument, sizeof(T));
+  if constexpr (std::is_scalar_v<T> || std::is_same_v<T, std::string>)
+    races::Read(&argument, sizeof(T));
 }
 }  // namespace internal
 

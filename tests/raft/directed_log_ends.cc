@@ -17,11 +17,23 @@ namespace {
 
 using labrpc::Call;
 
+// The page fixes no names for the fields of a pre-vote, so these are the usual ones.
 struct NamedLogEnd {
-  int64_t last_log_index = -1;  // the message has no such field
-  int64_t last_log_term = -1;
+  int64_t last_log_index = 0;
+  int64_t last_index = 0;
+  int64_t lastLogIndex = 0;
+  int64_t lastIndex = 0;
+  int64_t last_log_term = 0;
+  int64_t last_term = 0;
+  int64_t lastLogTerm = 0;
+  int64_t lastTerm = 0;
+
+  int64_t index() const { return std::max({last_log_index, last_index, lastLogIndex, lastIndex}); }
+  int64_t term() const { return std::max({last_log_term, last_term, lastLogTerm, lastTerm}); }
 };
-BOOST_DESCRIBE_STRUCT(NamedLogEnd, (), (last_log_index, last_log_term))
+BOOST_DESCRIBE_STRUCT(NamedLogEnd, (),
+                      (last_log_index, last_index, lastLogIndex, lastIndex, last_log_term,
+                       last_term, lastLogTerm, lastTerm))
 
 // The best log end in the server's requests. A pre-vote may be a retry from before the log's last
 // change, and such a retry names a worse one.
@@ -30,8 +42,9 @@ std::optional<VoteRequest> BestLogEnd(std::span<const Call> sent, int server) {
   for (const Call& call : sent) {
     if (call.from != server || !IsRequest(call)) continue;
     const NamedLogEnd end = labgob::Decode<NamedLogEnd>(call.args).value_or(NamedLogEnd());
-    if (end.last_log_index < 0 || end.last_log_term < 0) continue;
-    best = std::max(best, std::optional(std::pair(end.last_log_term, end.last_log_index)));
+    // A pre-vote may only ask whether the others still hear a leader, and leave these fields unset.
+    if (end.index() <= 0 || end.term() <= 0) continue;
+    best = std::max(best, std::optional(std::pair(end.term(), end.index())));
   }
   if (!best.has_value()) return std::nullopt;
   return VoteRequest{.last_log_index = best->second, .last_log_term = best->first};
