@@ -167,9 +167,9 @@ Reign AwaitTransfer(Cluster& cluster, const Reign& reign, int successor) {
 }
 
 std::set<int> AllServers(const Cluster& cluster) {
-  std::set<int> servers;
-  for (int server = 0; server < cluster.size(); ++server) servers.insert(server);
-  return servers;
+  std::set<int> all;
+  for (int server = 0; server < cluster.size(); ++server) all.insert(server);
+  return all;
 }
 
 bool GrantsPreVote(const Call& call) {
