@@ -117,79 +117,52 @@ Traffic CountCalls(CoordCluster& cluster, int clients, const std::function<void(
   return {.length = sim::Now() - start, .calls = std::move(calls)};
 }
 
-// What releases add to the calls of the clients that keep waiting, summed over some rounds.
-struct ExtraCalls {
-  // Clients that poll make fewer or more calls as the queue shrinks, so the releases lie between two
-  // quiet periods. The busier one is the baseline.
-  int64_t count() const { return std::min(over_before, over_after); }
-  int64_t excess() const { return count() - wakeable / coord_rules::kNoHerd.count(); }
-  // Random pauses make any two periods differ. The two quiet ones show by how much, and a herd must
-  // exceed the allowance by several standard deviations.
-  bool ShowsHerd() const {
-    constexpr int64_t kDeviations = 5;
-    return excess() > 0 && excess() * excess() > kDeviations * kDeviations * variance;
-  }
-
-  int64_t releases = 0;
-  int64_t wakeable = 0;  // the waiting clients at each release
-  int64_t over_before = 0;
-  int64_t over_after = 0;
-  int64_t variance = 0;
-};
-
-// Queues all other clients, and passes the lock on six times. Returns the new holder.
-int MeasureReleases(CoordCluster& cluster, LockClients& locks, int clients, int holder,
-                    ExtraCalls* extra) {
+LAB_TEST(Coord5D, NoHerd, 8, "A release wakes one client") {
+  constexpr int kClients = 16;
   constexpr int kReleases = 6;
   static constexpr absl::Duration kPeriod = absl::Milliseconds(500);
-  for (int client = 0; client < clients; ++client) {
-    if (client != holder && !locks.IsWaiting(client)) QueueUp(locks, client, client + 1);
-  }
+  CoordCluster cluster(world, {.servers = 3, .clients = kClients, .only_locks = true});
+  LockClients locks(cluster, kClients);
+  locks.AcquireFree(0);
+  QueueUp(locks, 1, kClients);
+
   SleepMillis(500);  // the last client takes its place
 
-  const Traffic before = CountCalls(cluster, clients, [] { sim::SleepFor(kReleases * kPeriod); });
-  const Traffic busy = CountCalls(cluster, clients, [&] {
-    for (int i = 0; i < kReleases; ++i) {
+  // Clients that poll make fewer or more calls as the queue shrinks, so the releases lie between two
+  // quiet periods. The busier one is the baseline.
+  const Traffic before = CountCalls(cluster, kClients, [] { sim::SleepFor(kReleases * kPeriod); });
+  const Traffic busy = CountCalls(cluster, kClients, [&locks] {
+    for (int holder = 0, i = 0; i < kReleases; ++i) {
       const absl::Time next = sim::Now() + kPeriod;
       locks.Release(holder);
       holder = locks.AwaitOther(holder, kLongestGap, "it is free, and many wait");
       if (sim::Now() < next) sim::SleepUntil(next);
     }
   });
-  const Traffic after = CountCalls(cluster, clients, [&busy] { sim::SleepFor(busy.length); });
-  extra->releases += kReleases;
-  for (size_t client = 0; client < busy.calls.size(); ++client) {
+  const Traffic after = CountCalls(cluster, kClients, [&busy] { sim::SleepFor(busy.length); });
+  int64_t waiting = 0, more_than_before = 0, more_than_after = 0, variance = 0;
+  for (size_t client = 0; client < kClients; ++client) {
     if (!locks.IsWaiting(static_cast<int>(client))) continue;
+    ++waiting;
     const int64_t calls_before = before.calls[client] * busy.length / before.length;
+    more_than_before += busy.calls[client] - calls_before;
+    more_than_after += busy.calls[client] - after.calls[client];
     const int64_t difference = after.calls[client] - calls_before;
-    extra->wakeable += kReleases;
-    extra->over_before += busy.calls[client] - calls_before;
-    extra->over_after += busy.calls[client] - after.calls[client];
-    extra->variance += difference * difference;
+    variance += difference * difference;
   }
-  return holder;
-}
-
-LAB_TEST(Coord5D, NoHerd, 8, "A release wakes one client") {
-  constexpr int kClients = 16;
-  constexpr int kMostRounds = 8;
-  CoordCluster cluster(world, {.servers = 3, .clients = kClients, .only_locks = true});
-  LockClients locks(cluster, kClients);
-  int holder = 0;
-  locks.AcquireFree(holder);
-
-  // A herd grows with the number of rounds, and the noise only with its square root.
-  ExtraCalls extra;
-  for (int round = 0; round < kMostRounds; ++round) {
-    holder = MeasureReleases(cluster, locks, kClients, holder, &extra);
-    if (extra.excess() <= 0 || extra.ShowsHerd()) break;
+  // Random pauses make any two periods differ. The two quiet ones show by how much, and a herd must
+  // exceed the allowance by several standard deviations.
+  constexpr int64_t kDeviations = 5;
+  const int64_t more = std::min(more_than_before, more_than_after);
+  const int64_t excess = more - kReleases * waiting / coord_rules::kNoHerd.count();
+  if (excess > 0 && excess * excess > kDeviations * kDeviations * variance) {
+    cluster.Fail(
+        coord_rules::kNoHerd,
+        absl::StrFormat("%d clients waited while the lock was released %d times. They made "
+                        "%d calls more than in the same time without a release",
+                        waiting, kReleases, more),
+        coord_diagnosis::OfMessageAlone());
   }
-  if (!extra.ShowsHerd()) return;
-  cluster.Fail(coord_rules::kNoHerd,
-               absl::StrFormat("%d clients waited while the lock was released %d times. They made "
-                               "%d calls more than in the same time without a release",
-                               extra.wakeable / extra.releases, extra.releases, extra.count()),
-               coord_diagnosis::OfMessageAlone());
 }
 
 // Three times, the holder loses the lock in this way, and the next client gets it.
