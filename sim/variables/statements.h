@@ -8,8 +8,7 @@
 #define RAFTLAB_SIM_VARIABLES_STATEMENTS_H_
 
 #include <cstdint>
-#include <map>
-#include <span>
+#include <set>
 #include <string>
 #include <unordered_map>
 #include <vector>
@@ -19,26 +18,25 @@
 
 namespace sim::variables {
 
-// The student's lines on a stack, innermost first.
-using Statement = std::vector<const SourceLine*>;
+// The student's lines on a stack, innermost first, such as "Erase (store.cc:48)". Equal lines
+// have the same address.
+using Statement = std::vector<const std::string*>;
 
-Site SiteOf(const Statement& statement);
-
-// Follows the frame pointers from `frame` on, and returns the part of `room` that it has filled.
-std::span<const void* const> ReadReturnAddresses(const void* frame, const Turn& turn,
-                                                 std::span<const void*> room);
+// "Erase (store.cc:48), called from Handle (server.cc:151)".
+std::string PlaceOf(const Statement& statement);
+std::string WithoutCaller(const std::string& place);
 
 class StatementFinder {
  public:
   StatementFinder(DebugInfo& debug_info, RunFacts& run) : debug_info_(debug_info), run_(run) {}
 
-  // The result is valid until the next call. During a boot, the functions that a constructor calls have
-  // statements of their own.
-  const Statement& Find(std::span<const void* const> return_addresses, bool is_boot = false);
+  // Follows the frame pointers from `frame` on. The result is valid until the next call.
+  // During a boot, the functions that a constructor calls have statements of their own.
+  const Statement& Find(const void* frame, const Turn& turn, bool is_boot = false);
 
  private:
   struct OwnFrame {
-    const SourceLine* line;
+    const std::string* line;
     bool is_special_member;
   };
 
@@ -47,7 +45,7 @@ class StatementFinder {
 
   DebugInfo& debug_info_;
   RunFacts& run_;
-  std::map<std::string, SourceLine> lines_;  // by their text
+  std::set<std::string> lines_;
   std::unordered_map<uintptr_t, std::vector<OwnFrame>> frames_;
   Statement found_;
 };

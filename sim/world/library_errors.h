@@ -12,7 +12,7 @@
 #include <optional>
 #include <string>
 
-#include "sim/world/value_origin.h"
+#include "sim/world/write_evidence.h"
 
 namespace sim {
 

@@ -54,15 +54,11 @@ inline constexpr sim::RuleGuess kOfRules[] = {
     {shardkv_rules::kBalance, kWrongDivision},
     {shardkv_rules::kHasOwner, kWrongDivision},
     {shardkv_rules::kDividesShards, kWrongDivision},
-    {shardkv_rules::kFewestMoves,
-     {{kChanging},
-      "If the shards do not divide evenly, the groups that have the most keep the spare ones."}},
+    {shardkv_rules::kFewestMoves, kWrongDivision},
     {shardkv_rules::kKeepsOwners, kWrongDivision},
-    {shardkv_rules::kOneOwner, kServedTooEarly},
     {shardkv_rules::kChangeOnce, kvraft_guesses::kExecutedTwice},
     {shardkv_rules::kAdoptInOrder,
-     {{kFollowing, kAdopting},
-      "A group asks for the next number, not the newest, and accepts no other."}},
+     {{kAdopting}, "Executing its entry accepts only the next number."}},
 };
 
 }  // namespace tests::shardkv_guesses

@@ -6,6 +6,8 @@
 #include <cctype>
 #include <charconv>
 
+#include "sim/world/steps.h"
+
 namespace tests::diagnosis::writes {
 namespace {
 
@@ -45,9 +47,8 @@ Item ParseItem(std::string_view text) {
   return item;
 }
 
-bool IsPowerCut(const Write& write) {
-  return write.event->trigger.kind == sim::variables::Trigger::Kind::kPowerCut;
-}
+using sim::variables::IsOfConstructor;
+using sim::variables::IsPowerCut;
 
 // The number of writes that belong to the first one's step. A request may be waiting for a boot, so
 // the constructor is a step of its own.
@@ -55,7 +56,8 @@ size_t LengthOfStep(std::span<const Write> writes) {
   const Write& first = writes.front();
   const auto is_of_step = [&first](const Write& write) {
     return write.node == first.node && write.moment.line == first.moment.line &&
-           IsPowerCut(write) == IsPowerCut(first) && write.is_initial == first.is_initial;
+           IsPowerCut(write) == IsPowerCut(first) &&
+           IsOfConstructor(write) == IsOfConstructor(first);
   };
   return static_cast<size_t>(std::ranges::find_if_not(writes, is_of_step) - writes.begin());
 }
