@@ -213,6 +213,28 @@ absl::StatusOr<std::string> Describe(std::string_view bytes, size_t max_chars) {
   return printer.Take(max_chars);
 }
 
+std::vector<DescribedField> DescribeFields(std::string_view bytes, size_t max_chars) {
+  Reader in(bytes);
+  const absl::StatusOr<Schema> schema = Schema::Parse(in);
+  if (!schema.ok()) return {};
+  const Schema::Node& root = schema->node(schema->root());
+  std::vector<std::pair<std::string_view, int>> types;
+  for (const Schema::Field& field : root.fields) types.emplace_back(field.name, field.type);
+  if (root.kind != Kind::kStruct) types = {{"", schema->root()}};
+
+  std::vector<DescribedField> fields;
+  for (const auto& [name, type] : types) {
+    DescribedField& field = fields.emplace_back(DescribedField{std::string(name)});
+    const Kind kind = schema->node(type).kind;
+    if (kind == Kind::kList || kind == Kind::kSet || kind == Kind::kMap)
+      Reader(in).Count(field.items.emplace());
+    Printer printer(*schema, in);
+    if (!printer.Value(type, 2 * max_chars, 1)) return {};
+    field.text = printer.Take(max_chars);
+  }
+  return fields;
+}
+
 absl::StatusOr<FieldChanges> CompareFieldsWith(const Type& type, std::string_view bytes) {
   Reader in(bytes);
   const absl::StatusOr<Schema> found = Schema::Parse(in);

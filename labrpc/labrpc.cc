@@ -64,7 +64,7 @@ class Endpoint {
                     .bytes = std::move(args),
                     .extra = machine_->logging() ? place.ToString() : ""});
     while (!call.done) call.queue.Wait(sim::WaitKind::kCall, place);
-    sim::variables::NoteInput(call.reply ? Input::Kind::kReply : Input::Kind::kLost, id);
+    sim::variables::NoteInput({call.reply ? Input::Kind::kReply : Input::Kind::kLost, id});
     return std::move(call.reply);
   }
 
@@ -99,7 +99,7 @@ class Endpoint {
     if (it == handlers_.end()) FailForUnknownMethod(request.method);
     std::string name = request.method;  // the lambda moves the request
     auto body = [this, &method = it->second, request = std::move(request)] {
-      sim::variables::NoteInput(request.kind, request.id, request.method);
+      sim::variables::NoteInput(request);
       // A handler comes after the boot. The judge's calls come after its earlier calls, as those of one thread do.
       const bool is_of_judge = request.method.starts_with("Judge.");
       const sim::threads::PooledThread thread;

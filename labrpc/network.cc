@@ -13,7 +13,6 @@
 #include "sim/rules.h"
 #include "sim/variable_hooks.h"
 #include "sim/world/busy_time.h"
-#include "sim/world/message_log.h"
 #include "sim/world/situation.h"
 
 namespace labrpc {
@@ -22,7 +21,6 @@ namespace {
 using sim::Input;
 using sim::Output;
 using sim::Topic;
-using sim::variables::MessageLog;
 namespace faults = sim::faults;
 
 constexpr Nanos kMillisecond = 1'000'000;
@@ -33,19 +31,6 @@ Nanos Millis(uint64_t n) { return static_cast<Nanos>(n) * kMillisecond; }
 std::string Readable(std::string_view bytes) {
   const absl::StatusOr<std::string> text = labgob::Describe(bytes);
   return text.ok() ? *text : absl::StrCat(bytes.size(), " bytes");
-}
-
-// `what` is the reason why a dropped call has failed.
-void AddToLog(Topic topic, const Call& call, Nanos now, const char* what, MessageLog* log) {
-  sim::variables::LoggedCall& logged =
-      log->Add(call.id, call.from, call.to, call.method, call.args);
-  logged.is_duplicate = call.duplicate;
-  logged.sent_at = call.sent_at;
-  if (topic == Topic::kRecv) logged.arrived_at = now;
-  if (topic == Topic::kRply) logged.reply = log->TextOf(call.reply);
-  if (topic != Topic::kDrop) return;
-  logged.failed_at = now;
-  logged.failure = what;
 }
 
 // The tests' commands and snapshots are far smaller. Larger messages would take oracles and reports
@@ -115,7 +100,6 @@ void Network::Record(Topic topic, NodeId node, const Call& call, std::string_vie
         sim::HashBytes(call.reply, sim::HashBytes(call.args, sim::HashBytes(call.method, ends))) +
         call.duplicate);
   }
-  if (MessageLog* const log = MessageLog::OfRun()) AddToLog(topic, call, world_.now(), what, log);
   world_.trace().Record(world_.now(), node, topic,
                         {static_cast<int64_t>(call.id), call.from, call.to}, bytes, [&] {
                           const NodeId other = node == call.from ? call.to : call.from;
@@ -219,8 +203,13 @@ void Network::ArriveRequest(uint64_t id) {
   Record(Topic::kRecv, call.to, call, "", call.duplicate ? "(copy)" : "");
   if (viewer::Recording* recording = world_.recording()) recording->Arrived(id);
   Observe(call);
-  sim::variables::NoteDelivery(
-      {.node = call.to, .peer = call.from, .input = id, .message = id, .method = call.method});
+  sim::variables::NoteDelivery({.node = call.to,
+                                .peer = call.from,
+                                .input = id,
+                                .message = id,
+                                .method = call.method,
+                                .request = call.args,
+                                .is_duplicate = call.duplicate});
   // A label in brackets is only for the judge.
   std::string method = call.method.substr(0, call.method.find('['));
   world_.Deliver(
@@ -322,7 +311,9 @@ void Network::Return(const Call& call, std::optional<std::string> reply) {
                                 .peer = call.to,
                                 .input = call.caller_id,
                                 .message = call.id,
-                                .method = call.method});
+                                .method = call.method,
+                                .request = call.args,
+                                .reply = reply.has_value() ? *reply : std::string_view()});
   world_.Deliver(call.from,
                  {.kind = kind, .id = call.caller_id, .bytes = std::move(reply).value_or("")});
 }

@@ -7,6 +7,7 @@
 
 #include <cstdint>
 #include <functional>
+#include <optional>
 #include <string>
 #include <string_view>
 #include <vector>
@@ -24,6 +25,17 @@ struct StateObject {
   std::string subscript = {};  // as in the servers' containers: `3`, or `"k"` with its quotes
 };
 
+// An event that a report should tell: the last one on this machine that fits all other fields.
+struct EventMark {
+  enum class On : uint8_t { kAnything, kRequest, kReply, kTimer, kRestart };
+
+  NodeId node = 0;
+  On on = On::kAnything;
+  uint64_t call = 0;        // its id, as in labrpc::Call; 0 fits each
+  std::string method = {};  // without the service, as in "AppendEntries"; "" fits each
+  Nanos until = kNever;
+};
+
 // The facts about a failure, and a guess at its cause.
 struct Diagnosis {
   std::vector<std::string> seen = {};  // whole sentences that are certainly true
@@ -33,6 +45,11 @@ struct Diagnosis {
   Nanos until = kNever;      // the wrong result existed by then, so no later event is its cause
   StateObject object = {};   // that is wrong or stuck, if any
   bool is_complete = false;  // no Diagnoser may add to it
+  // Events that the facts are about, the most important one first. They come before those of `acts`.
+  std::vector<EventMark> marks = {};
+  // The screen has room for one fact: this sentence, or by default the first item of `seen`. It is
+  // empty if the facts only retell messages, which the events show better.
+  std::optional<std::string> summary = {};
 
   bool empty() const { return seen.empty() && step.empty() && !is_complete; }
 };

@@ -128,6 +128,7 @@ void Machine::Boot(Program program, BootImage image) {
       this, function != nullptr ? reinterpret_cast<void*>(*function) : nullptr);
   Go("main", [this, program = std::move(program), image = std::move(image)] {
     boot_began_ = clock_;
+    variables::NoteBoot(image);
     program(image);
     booted_ = true;
     races::Release(this);  // for the handlers

@@ -28,15 +28,15 @@ struct ReportSection {
     kGraveMisuse,      // a C++ error after which nothing else can be trusted
     kMisuse,           // a C++ error that has changed the run
     kMessage,
+    kFacts,  // what the judge saw
     kDetail,
+    kWrites,  // the story: events with the student's variables
+    kBacktrace,
+    kHint,
     kRule,
-    kFacts,   // what the judge saw
     kFibers,  // long waits
     kCode,    // the student's lines behind the events that contradict each other
-    kBacktrace,
-    kWrites,  // evidence from the student's variables
     kCompiler,
-    kHint,
     kSeparateMistake,  // a finding that may belong to another bug
     kSideFindings,     // data races and uninitialised fields
     kStates,
@@ -52,25 +52,50 @@ struct ReportSection {
   std::string title = {};
   // Not wrapped. A line that is indented further than the one before it belongs to that line.
   std::vector<std::string> lines = {};
-  std::vector<int> pinned = {};  // the indices of the lines that a shortened story keeps first
+  std::vector<int> pinned = {};  // the indices of the lines that a shortened report keeps first
 
   bool operator==(const ReportSection&) const = default;
 };
 BOOST_DESCRIBE_STRUCT(ReportSection, (), (kind, title, lines, pinned))
 
+// A row of a story: what a piece of the student's code has done.
+struct StoryRow {
+  std::string text;  // empty for the inner frame of a crash, which is only quoted
+  std::string function = {};
+  std::string place = {};   // "raft/raft.cc:120"
+  std::string caller = {};  // "Handle (raft/raft.cc:7)"
+  bool is_quoted = false;
+};
+BOOST_DESCRIBE_STRUCT(StoryRow, (), (text, function, place, caller, is_quoted))
+
+struct StoryEvent {
+  int64_t at_ns = 0;
+  int64_t order = 0;  // in the run
+  std::string heading;
+  std::vector<StoryRow> rows = {};
+  bool has_stopped = false;  // the machine has crashed or hung in this event
+  bool is_marked = true;     // otherwise only the whole report has room for it
+};
+BOOST_DESCRIBE_STRUCT(StoryEvent, (), (at_ns, order, heading, rows, has_stopped, is_marked))
+
 // What a repeat of the run has learnt from the student's variables.
 struct VariableEvidence {
+  // The most important event first. world/story_text.h turns them into sections.
+  std::vector<StoryEvent> events = {};
   std::vector<ReportSection> sections = {};
+  // Long random numbers that stand for a machine, such as a client's id, each followed by its name.
+  std::vector<std::string> aliases = {};
   // Of replays that show more, as in "--var log --node 1" and "--state 3.2 --node 1". Both may be empty.
   std::string options = {};
   std::string state_options = {};
   // The machine and the time at which a picture opens. With -1, it opens at the failure.
   int node = -1;
   int64_t at_ns = 0;
-  // The decisive write and its caller, each as "raft/raft.cc:120". Empty if no write is known to be that.
+  // A statement that is certainly at fault and its callers, each as "raft/raft.cc:120". Usually empty.
   std::vector<std::string> places = {};
 };
-BOOST_DESCRIBE_STRUCT(VariableEvidence, (), (sections, options, state_options, node, at_ns, places))
+BOOST_DESCRIBE_STRUCT(VariableEvidence, (),
+                      (events, sections, aliases, options, state_options, node, at_ns, places))
 
 }  // namespace sim
 
@@ -81,15 +106,15 @@ struct labgob::EnumNames<sim::ReportSection::Kind> {
                                                                  "grave-misuse",
                                                                  "misuse",
                                                                  "message",
-                                                                 "detail",
-                                                                 "rule",
                                                                  "facts",
+                                                                 "detail",
+                                                                 "writes",
+                                                                 "backtrace",
+                                                                 "hint",
+                                                                 "rule",
                                                                  "fibers",
                                                                  "code",
-                                                                 "backtrace",
-                                                                 "writes",
                                                                  "compiler",
-                                                                 "hint",
                                                                  "separate-mistake",
                                                                  "side-findings",
                                                                  "states",

@@ -9,6 +9,7 @@
 #include <utility>
 
 #include "sim/machine.h"
+#include "sim/origin.h"
 #include "sim/scheduler.h"
 #include "sim/show_variables.h"
 
@@ -96,8 +97,17 @@ void RecordTurn(const Fiber* fiber) {
                              .is_last_fiber_delayed = is_delayed});
 }
 
+void RecordOutput(const Output& output) {
+  const Fiber* const fiber = CurrentFiber();
+  if (fiber == nullptr || output.kind > Output::Kind::kEvent) return;
+  // A handler has returned before its reply leaves, so its last lock stands for it.
+  const Trail trail = output.kind == Output::Kind::kReply ? fiber->last_lock : TrailOf(*fiber);
+  RecorderCall()->NoteOutput(output, trail);
+}
+
 void RecordWake(const Fiber& fiber) {
-  if (IsOnlyDelayed(fiber)) return;
+  // The receiver of a channel only lets the sender continue.
+  if (IsOnlyDelayed(fiber) || fiber.waits == WaitKind::kSend) return;
   if (fiber.timed_out) {
     RecorderCall()->WakeByTimer(&fiber);
   } else {

@@ -71,18 +71,23 @@ inline void NotePowerOff(NodeId node) {
   if (g_recorder != nullptr) RecorderCall()->PowerOff(node);
 }
 
+void RecordOutput(const Output& output);
 inline void NoteOutput(const Output& output) {
-  if (g_recorder != nullptr && output.kind == Output::Kind::kEvent)
-    RecorderCall()->NoteOutput(output.method, output.bytes);
+  if (g_recorder != nullptr) RecordOutput(output);
+}
+
+// The running fiber is the first one of its machine.
+inline void NoteBoot(const BootImage& image) {
+  if (g_recorder != nullptr) RecorderCall()->Boot(!image.snapshot.empty());
 }
 
 inline void NoteDelivery(const Delivery& delivery) {
   if (g_recorder != nullptr) RecorderCall()->Deliver(delivery);
 }
 
-// The running fiber begins to work on this input. A request needs its `method`.
-inline void NoteInput(Input::Kind kind, uint64_t id, std::string_view method = {}) {
-  if (g_recorder != nullptr) RecorderCall()->TakeInput(kind, id, method);
+// The running fiber begins to work on this input. Only a request needs its method and its bytes.
+inline void NoteInput(const Input& input) {
+  if (g_recorder != nullptr) RecorderCall()->TakeInput(input);
 }
 
 inline void NoteStart(const Fiber& fiber) {

@@ -42,7 +42,7 @@ KeyVerdict KvWitness::PutIsNotFirst(size_t get, size_t put) const {
 KeyVerdict KvWitness::AppendedTwice(size_t get, size_t append) const {
   return Illegal(history_, {get, append},
                  absl::StrCat(Answer(get), ", in which the value of ", Call(append),
-                              " occurs twice, but it was appended only once."));
+                              " occurs more than once, but it was appended only once."));
 }
 
 KeyVerdict KvWitness::AppendedToTwoValues(size_t get, size_t other_get, size_t append) const {
@@ -108,9 +108,8 @@ KeyVerdict KvWitness::InTheMiddle(size_t inner, const Block& around) const {
                                   Call(around.last_call), " began, but ", Answer(seen), ".");
   if (around.first_return) {
     witness.push_back(*around.first_return);
-    absl::StrAppend(
-        &text, " This is ", Life(around),
-        ". That value was there before the lost write began: ", Answer(*around.first_return), ".");
+    absl::StrAppend(&text, " The lost write cannot have come first, because it began after ",
+                    Answer(*around.first_return), ".");
   }
   return Illegal(history_, std::move(witness), std::move(text));
 }

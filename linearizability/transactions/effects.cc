@@ -235,7 +235,7 @@ void TransactionEffects::BlameTorn(const Key& key, size_t writer, size_t reader)
 void TransactionEffects::BlameTwice(const Key& key, const Tokens::Token& token) {
   Blame(key, token.writer, key.longest.by,
         absl::StrCat("a read found the value ", Quoted(token.text),
-                     " twice, but it was appended once"));
+                     " more than once, but it was appended once"));
 }
 
 }  // namespace linearizability

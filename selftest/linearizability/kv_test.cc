@@ -100,11 +100,11 @@ TEST(Kv, AReadOfTheFuture) {
 }
 
 TEST(Kv, AStaleRead) {
-  ExpectIllegal({Put(0, "a;", 0, 1), Put(1, "b;", 2, 3), Get(2, "a;", 4, 5)}, {0, 1, 2},
-                "Put(\"x\", \"b;\") by client 1 is lost. It had returned before Get(\"x\") by "
-                "client 2 began, but Get(\"x\") by client 2 returned \"a;\". This is the value "
-                "that Put(\"x\", \"a;\") by client 0 began. That value was there before the lost "
-                "write began: Put(\"x\", \"a;\") by client 0 returned.");
+  ExpectIllegal(
+      {Put(0, "a;", 0, 1), Put(1, "b;", 2, 3), Get(2, "a;", 4, 5)}, {0, 1, 2},
+      "Put(\"x\", \"b;\") by client 1 is lost. It had returned before Get(\"x\") by "
+      "client 2 began, but Get(\"x\") by client 2 returned \"a;\". The lost write "
+      "cannot have come first, because it began after Put(\"x\", \"a;\") by client 0 returned.");
   ExpectIllegal({Put(0, "a;", 0, 1), Get(1, "", 2, 3)}, {0, 1},
                 "Put(\"x\", \"a;\") by client 0 is lost. It had returned before Get(\"x\") by "
                 "client 1 began, but Get(\"x\") by client 1 returned \"\".");
@@ -134,7 +134,7 @@ TEST(Kv, AnAppendThatIsLostAmongOthers) {
 TEST(Kv, ADoubledAppend) {
   ExpectIllegal({Append(1, "c;", 0, 1), Get(3, "c;c;", 2, 3)}, {0, 1},
                 "Get(\"x\") by client 3 returned \"c;c;\", in which the value of Append(\"x\", "
-                "\"c;\") by client 1 occurs twice, but it was appended only once.");
+                "\"c;\") by client 1 occurs more than once, but it was appended only once.");
   EXPECT_THAT(
       CheckKv({Append(1, "c;", 0, 1), Get(3, "c;", 2, 3), Put(1, "a;", 4, 5), Get(3, "a;c;", 6, 7)})
           .explanation,

@@ -83,7 +83,8 @@ TEST(Transactions, AWriteThatComesLateIsNotCalledLost) {
 
 TEST(Transactions, ARepeatedWriteIsCalledThat) {
   const TransactionHistory history = {Done(1, {Append("x", "1;")}), Done(20, {Get("x")}, {"1;1;"})};
-  EXPECT_THAT(CheckTransactions(history).explanation, HasSubstr("found the value \"1;\" twice"));
+  EXPECT_THAT(CheckTransactions(history).explanation,
+              HasSubstr("found the value \"1;\" more than once"));
 }
 
 TEST(Transactions, TheWriteOfARefusedTransactionIsNamedAmongOtherTexts) {

@@ -45,7 +45,7 @@ class LearnerTest(InstalledCase):
 
     def test_from_the_skeleton_to_the_next_stage(self):
         self.assertRegex(self.run_in_terminal(self.folder, "./lab", "test", code=1),
-                         r"(?s)1A: Next: step 1 of.*add a table.*Next: write step 1")
+                         r"(?s)1A, step 1 of.*add a table.*Next: write step 1")
         self.lab("status", says="at step 1 of")
         self.lab("test", "--seeds", "1", code=1, says="1A: 0.0 of 100.0")
         self.lab("replay", code=1, says="seed 1")

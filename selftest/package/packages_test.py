@@ -207,7 +207,7 @@ class PackagesTest(InstalledCase):
         self.raftlab(folder, "status", says="65.0 of 100.0 with 2 seeds")
         self.raftlab(folder, "replay", code=1, says=test)
         self.raftlab(folder, "test", "--failed", code=1, says="raft.one-leader")
-        self.assertRegex(self.run_in_terminal(folder, "raftlab", "test", code=1), r"2A: The checks of step.* pass")
+        self.assertRegex(self.run_in_terminal(folder, "raftlab", "test", code=1), r"2A, step [2-9] of")
 
     def run_course_tests(self, old):
         folder = old / "folder"

@@ -1,6 +1,5 @@
 # Programs and stored data of earlier releases still work (docs/upgrading.md).
 raftlab_unit_test(old_formats_test SOURCES old_formats_test.cc DEPS reports)
-raftlab_unit_test(last_writes_test SOURCES last_writes_test.cc DEPS test_oracles)
 
 set(samples ${PROJECT_SOURCE_DIR}/releases/samples)
 if(NOT EXISTS ${samples})  # an autograder has no samples, because they contain solutions

@@ -84,7 +84,7 @@ says 'Interrupted: '
 with FAKE_RULES='Raft2A.ReElection:*:safety'
 exits 0 python3 -c 'import pty, sys; pty.spawn(sys.argv[1:])' "$tool" test 2A --jobs 1 </dev/null
 ends_on_failure() {
-  [[ $(tail -n 30 "$work/said") == *' points '*'Fix this first'*'at index 7'*'./lab test 2A --failed'* ]] ||
+  [[ $(tail -n 30 "$work/said") == *' points '*' fails with seed '*'at index 7'*'./lab test 2A --failed'* ]] ||
     fail "the output does not end on the failure"
 }
 ends_on_failure
@@ -92,7 +92,7 @@ ends_on_failure
 FAKE_RULES='Raft2A.ReElection:*:safety;Raft2B.Backup:1:hang' expect 1 'Raft2B.Backup: hang' test 2
 says 'replay it: ./lab replay Raft2B.Backup --seed 1'
 ends_on_failure
-[[ $(sed '/Fix this first/q' "$work/said" | grep -c 'wanted 1') == 1 ]] || fail "there is not exactly one full report"
+[[ $(sed '/ fails with seed /q' "$work/said" | grep -c 'wanted 1') == 1 ]] || fail "there is not exactly one full report"
 
 # The reports of the last test, by their numbers.
 expect 0 'Mistake 1 of 2: safety' report

@@ -13,6 +13,7 @@
 #include "gmock/gmock.h"
 #include "gtest/gtest.h"
 #include "runner/campaign.h"
+#include "runner/results/story.h"
 #include "selftest/runner/some_results.h"
 #include "sim/world/report_layout.h"
 #include "sim/world/wrap.h"
@@ -26,15 +27,14 @@ using testing::Not;
 using testing::SizeIs;
 using Part = sim::ReportSection::Kind;
 
-constexpr int kScreenRows = 33;
+constexpr int kMostRows = 24;
 
 TestResult BrokenBy(const std::string& name, const std::string& stage, Verdict verdict,
                     const std::string& rule) {
   TestResult result = MakeResult(name, stage, {verdict});
   Run& run = result.runs.front();
   run.rule = {.id = rule, .stage = stage};
-  run.report = "the report of " + name;
-  run.sections = {{Part::kHeadline, "", {run.report}}};
+  run.sections = {{Part::kMessage, "", {"The report of " + name}}};
   return result;
 }
 
@@ -50,8 +50,7 @@ std::string ScreenOf(const std::vector<TestResult>& results) {
                                    .sheet = sheet,
                                    .causes = OrderedCauses(all, sheet, tests),
                                    .progress = StageRows(sheet),
-                                   .next = "Next: test again\n",
-                                   .rows = kScreenRows});
+                                   .next = "Next: test again\n"});
   unsetenv(sim::kColumnsVariable);
   return screen;
 }
@@ -60,11 +59,10 @@ TEST(ScreenTest, HasOnlyTheReportOfTheSimplestTest) {
   const std::string screen = ScreenOf({BrokenBy("Raft2A.One", "2A", Verdict::kSafety, "first"),
                                        BrokenBy("Raft2B.Two", "2B", Verdict::kSafety, "second"),
                                        BrokenBy("Raft2B.Three", "2B", Verdict::kSafety, "second")});
-  EXPECT_THAT(screen, HasSubstr("the report of Raft2A.One"));
-  EXPECT_THAT(screen, testing::Not(HasSubstr("the report of Raft2B")));
-  EXPECT_THAT(screen, HasSubstr("first (costs 100.0 points in 2A; seen in 1 test)"));
-  EXPECT_THAT(screen,
-              HasSubstr("Other failures: 2. second\nWhole report: ./lab report 1 (up to 2)"));
+  EXPECT_THAT(screen, HasSubstr("The report of Raft2A.One"));
+  EXPECT_THAT(screen, testing::Not(HasSubstr("The report of Raft2B")));
+  EXPECT_THAT(screen, HasSubstr("(rule first, costs 100.0 points in 2A)"));
+  EXPECT_THAT(screen, HasSubstr("Also found: 1 other mistake (./lab report 2)."));
 }
 
 TEST(ScreenTest, ACheapRuleEarlierInTheRunDoesNotComeFirst) {
@@ -73,11 +71,11 @@ TEST(ScreenTest, ACheapRuleEarlierInTheRunDoesNotComeFirst) {
   result.runs.front().behind = BrokenBy("Raft2B.Effect", "2B", Verdict::kSafety, "logs").runs;
   result.runs.front().behind.front().test = "Raft2B.Cause";
   const std::string screen = ScreenOf({result});
-  EXPECT_THAT(screen, HasSubstr("Fix this first: logs ("));
-  EXPECT_THAT(screen, HasSubstr("this came before the failure, and may be its cause"));
-  EXPECT_THAT(screen, HasSubstr("the report of Raft2B.Effect"));
+  EXPECT_THAT(screen, HasSubstr("(rule logs"));
+  EXPECT_THAT(screen, HasSubstr("Earlier in this run, and possibly the cause"));
+  EXPECT_THAT(screen, HasSubstr("The report of Raft2B.Effect"));
   result.runs.front().verdict = Verdict::kBudget;
-  EXPECT_THAT(ScreenOf({result}), HasSubstr("earlier in this run, possibly a separate mistake"));
+  EXPECT_THAT(ScreenOf({result}), Not(HasSubstr("Earlier in this run")));
 }
 
 TEST(ScreenTest, ARaceOfAnotherRunGetsALine) {
@@ -85,12 +83,12 @@ TEST(ScreenTest, ARaceOfAnotherRunGetsALine) {
   sim::SetWarnings({{sim::Warning::Kind::kRace, "raft/raft.cc:7", "in any words"}},
                    &racing.runs.front());
   EXPECT_THAT(ScreenOf({BrokenBy("Raft2A.One", "2A", Verdict::kSafety, "first"), racing}),
-              HasSubstr("in some runs: a data race at raft/raft.cc:7 "));
+              HasSubstr("Also found: a data race at raft/raft.cc:7."));
 }
 
 TEST(ScreenTest, ASingleMistakeNeedsNoList) {
   EXPECT_THAT(ScreenOf({BrokenBy("Raft2A.One", "2A", Verdict::kSafety, "first")}),
-              testing::Not(HasSubstr("Other failures")));
+              testing::Not(HasSubstr("Also found")));
 }
 
 // Has thirty lines of each kind of evidence, such as "facts 0".
@@ -109,26 +107,42 @@ std::vector<sim::ReportSection> LongReport(const std::string& message) {
   return report;
 }
 
-TEST(ScreenTest, FortyLongReportsLeaveTheEvidenceOfOneOnTheScreen) {
+TEST(ScreenTest, FortyLongReportsLeaveOneStoryOnTheScreen) {
   const std::string words = absl::StrJoin(std::vector<std::string>(900, "word"), " ");
   for (const std::string& value : {words, std::string(5000, 'x')}) {
     std::vector<TestResult> results;
     for (int i = 0; i < 40; ++i) {
       results.push_back(
           BrokenBy(absl::StrCat("Raft2A.T", i), "2A", Verdict::kSafety, absl::StrCat("rule", i)));
-      results.back().runs.front().sections = LongReport("n0 is wrong: " + value);
+      auto& report = results.back().runs.front().sections = LongReport("n0 is wrong: " + value);
+      std::ranges::find(report, Part::kWrites, &sim::ReportSection::kind)->lines.resize(9);
     }
     const std::string screen = ScreenOf(results);
     size_t rows = 0;
     for (const absl::string_view line : absl::StrSplit(screen, '\n'))
       rows += (line.size() + 99) / 100;
-    EXPECT_LE(rows, kScreenRows);
-    for (const char* text : {"of 100.0 points", "n0 is wrong", "facts 4", "writes 4", "the hint",
-                             "./lab replay --var log", "and 37 more", "Next: test again"})
+    EXPECT_LE(rows, kMostRows);
+    for (const char* text : {"of 100.0 points", "n0 is wrong", "writes 8", "the hint",
+                             "39 other mistakes", "Next: test again"})
       EXPECT_THAT(screen, HasSubstr(text));
-    for (const char* text : {"separate-mistake", "side-findings", "states", "events", "output"})
+    for (const char* text :
+         {"facts", "code", "separate-mistake", "side-findings", "states", "events", "output"})
       EXPECT_THAT(screen, Not(HasSubstr(text)));
   }
+}
+
+TEST(StoryTest, TellsThePinnedFactAndLeavesTheRestToTheReport) {
+  const grading::Run run = {
+      .sections = {{Part::kHeadline, "", {"safety: Raft2A.One, seed 1, at 0.5 s of virtual time"}},
+                   {Part::kMessage, "", {"n0 is wrong.", "It must be right."}},
+                   {Part::kFacts, "seen", {"n1 told it so.", "n2 is down."}, {0}},
+                   {Part::kWrites, "what happened", {"0.4s n0 gets Vote"}}}};
+  const Story story = StoryOf(run);
+  EXPECT_EQ(story.text,
+            "n0 is wrong. n1 told it so. (at 0.5 s of virtual time)\n\n    0.4s n0 gets Vote\n");
+  EXPECT_EQ(sim::WholeReportText(story.rest),
+            "safety: Raft2A.One, seed 1, at 0.5 s of virtual time\n  It must be right.\n  seen:\n  "
+            "  n2 is down.\n");
 }
 
 TEST(ScreenTest, TheLastEventsStandInForMissingEvidence) {

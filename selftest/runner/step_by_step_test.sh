@@ -31,15 +31,15 @@ shows_no_score() { omits '[0-9]\.[0-9] (of|points)'; }
 expect 0 '2B: 100.0 of 100.0' test 2B
 says './lab submit 2B'
 FAKE_RULES='*:*:liveness'
-expect 1 '2B: Next: step 1 of 2, the log.' test 2B own
-says 'liveness: Step2B.Appends, seed 1'
+expect 1 '2B, step 1 of 2 (the log): ' test 2B own
+says 'Step2B.Appends fails with seed 1'
 says './lab read 2B'
 shows_no_score
 expect 1 '--replay Step2B.Appends --seed 1' replay
-expect 1 'The test still fails' test 2B --failed
+expect 1 'Step2B.Appends fails with seed 1' test 2B --failed
 FAKE_RULES='Step2B.Appends:*:conduct;Raft2B.BasicAgree:*:skip;Raft2B.Rejoin:2:safety'
-expect 1 'The checks of step 1 pass. Next: step 2 of 2, repairs.' test 2b
-says 'safety: Raft2B.Rejoin, seed 2'
+expect 1 '2B, step 2 of 2 (repairs): ' test 2b
+says 'Raft2B.Rejoin fails with seed 2'
 
 # An untouched step shows its task, unless its check crashes. The report stays available.
 echo '[{"title": "the log", "text": ["- Write", "Start()."], "passes": ["Step2B.Appends"], "introduces": ["Raft::Start"]}]' \
@@ -50,11 +50,11 @@ echo 'int Raft::Start() { return {}; }  // soon' >"$root/raft/raft.cc"
 FAKE_RULES='*:*:liveness'
 expect 1 '  - Write Start().' test 2B
 says 'Next: write step 1'
-omits 'liveness: '
+omits 'fails with seed'
 expect 0 'liveness: Step2B.Appends' report
-FAKE_RULES='*:*:crash' expect 1 'crash: Step2B.Appends' test 2B
+FAKE_RULES='*:*:crash' expect 1 'Step2B.Appends crashes' test 2B
 echo 'int Raft::Start() { return 1; }' >"$root/raft/raft.cc"
-expect 1 'liveness: Step2B.Appends' test 2B
+expect 1 'Step2B.Appends fails with seed' test 2B
 cp "$testdata/lab.json" "$root/raft/"
 cp "$work/old_table" "$steps/2B.json"
 
@@ -83,29 +83,29 @@ exits 0 "$tool" test 2B
 omits Step2B
 exits 0 "$tool" list
 omits Step2B
-expect 1 'safety: Step2B.Appends' test Step2B
+expect 1 'Step2B.Appends fails with seed' test Step2B
 
 # A crash is always shown.
-FAKE_RULES='Step2B.Appends:*:liveness;*:*:crash' expect 1 'crash: Raft2B.BasicAgree' test 2B
-FAKE_RULES='Raft2B.BasicAgree:*:liveness;*:*:crash' expect 1 'Fix this first: crash' test 2B --all
-FAKE_RULES='Raft2B.Count:*:safety;Raft2B.Backup:*:crash' expect 1 'also crashes in Raft2B.Backup' test 2B --all
-says 'safety: Raft2B.Count'
+FAKE_RULES='Step2B.Appends:*:liveness;*:*:crash' expect 1 'Raft2B.BasicAgree crashes' test 2B
+FAKE_RULES='Raft2B.BasicAgree:*:liveness;*:*:crash' expect 1 ' crashes with seed' test 2B --all
+FAKE_RULES='Raft2B.Count:*:safety;Raft2B.Backup:*:crash' expect 1 'a crash in Raft2B.Backup' test 2B --all
+says 'Raft2B.Count fails with seed'
 
 # The last rung stops at the simplest failure, also one of conduct. An own test does not hide the score.
 FAKE_RULES='Raft2B.Count:10:conduct;Raft2B.Backup:2:safety'
 for jobs in 1 8; do
-  expect 1 'The checks of steps 1 and 2 pass. Next: the whole stage' test 2B --jobs $jobs
-  says 'Raft2B.Count, seed 10'
-  omits 'Other failures'
+  expect 1 '2B, after the last step: ' test 2B --jobs $jobs
+  says 'Raft2B.Count fails with seed 10'
+  omits 'other mistake'
   shows_no_score
 done
 FAKE_RULES='Mine.X:*:safety' expect 1 '100.0 of 100.0' test 2B own
-says 'safety: Mine.X'
+says 'Mine.X fails with seed'
 
 # Each failed test keeps its own seeds and strategy.
 rm "$last"
 FAKE_RULES='Raft2B.Backup:37:safety;Raft2B.Count:3:safety'
-expect 1 '1 test ran, and 0 passed' test Backup --seeds 40
+expect 1 'Raft2B.Backup fails with seed 37' test Backup --seeds 40
 expect 0 'Other runs failed earlier' test Backup
 expect 1 'seed 3' test Count --seed 3
 expect 1 '2 tests, 2 runs: 0 passed' test --failed --rows
@@ -131,7 +131,7 @@ grep -q 65.5 "$last" || fail "the old score is lost"
 # A course's own table, as an editor on Windows saves it.
 printf '\xef\xbb\xbf%s\r\n' '[{"title": "one", "text": [], "passes": ["Raft2D.Gone"]},
   {"title": "two", "text": [], "passes": ["Raft2D.SnapshotInit"]}]' >"$steps/2D.json"
-FAKE_RULES='Raft2D.SnapshotInit:*:safety' expect 1 '2D: Not checked: step 1. Next: step 2 of 2, two.' test
+FAKE_RULES='Raft2D.SnapshotInit:*:safety' expect 1 '2D, step 2 of 2 (two): ' test
 says 'checked without Raft2D.Gone'
 # If the very first check fails, an earlier stage may be unfinished.
 FAKE_RULES='Raft2D.SnapshotInit:*:safety;Raft2B.Rejoin:*:safety' expect 1 'Step 2 of 2B fails too' test 2D

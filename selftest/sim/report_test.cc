@@ -14,6 +14,7 @@
 #include <gmock/gmock.h>
 #include <gtest/gtest.h>
 
+#include "labgob/labgob.h"
 #include "selftest/sim/scenario.h"
 #include "sim/check.h"
 #include "sim/mutex.h"
@@ -21,7 +22,7 @@
 #include "sim/world/diagnoser.h"
 #include "sim/world/fiber_lists.h"
 #include "sim/world/guess.h"
-#include "sim/world/message_log.h"
+#include "sim/world/value_words.h"
 
 namespace sim {
 namespace {
@@ -210,13 +211,20 @@ TEST(Report, ADeadlockShowsEachWaitOnce) {
               testing::ElementsAre(sender, other));
 }
 
+struct LongMessage {
+  int term = 2;
+  std::vector<std::string> entries = std::vector<std::string>(7, "a, b}");
+  std::string data = "0123456789012345678";
+  int commit = 7;
+};
+BOOST_DESCRIBE_STRUCT(LongMessage, (), (term, entries, data, commit))
+
 TEST(Report, TheFieldsOfALongMessageKeepTheirNumbers) {
-  const char* const message =
-      R"(Args{term: 2, entries: [E{text: "a, b"}, E{text: "}"}, ... 5 more], data: "0123456789012345678", commit: 7})";
+  const std::string message = labgob::Encode(LongMessage());
   EXPECT_EQ(variables::FieldsWithin(message, 64),
             R"(term=2 entries=[7 items] data="0123456789012345678" commit=7)");
-  EXPECT_EQ(variables::FieldsWithin(message, 52),
-            R"(term=2 entries=[7 items] data="012345678... commit=7)");
+  EXPECT_EQ(variables::FieldsWithin(message, 53),
+            R"(term=2 entries=[7 items] data="0123456789... commit=7)");
 }
 
 [[gnu::noinline]] void Refuse(const std::vector<std::string>& words) {

@@ -10,14 +10,21 @@ namespace {
 
 // The machine has set `term` to 1 and `offset` to 29, and has read both before its crash.
 std::vector<std::string_view> OriginsOfIndex(int64_t index) {
-  const std::vector<Detail> term = {{.path = "term", .words = "0 -> 1", .type = nullptr}};
-  const std::vector<Detail> offset = {{.path = "offset", .words = "0 -> 29", .type = nullptr}};
-  const std::vector<Write> writes = {{.path = "term", .details = term, .place = "a.cc:1"},
-                                     {.path = "offset", .details = offset, .place = "a.cc:2"}};
+  const std::vector<Detail> term = {
+      {.form = Detail::Form::kNumber, .path = "term", .before = "0", .after = "1"}};
+  const std::vector<Detail> offset = {
+      {.form = Detail::Form::kNumber, .path = "offset", .before = "0", .after = "29"}};
+  const Event event;
+  std::vector<Write> writes(2);
+  for (Write& write : writes) write.event = &event;
+  writes[0].path = "term";
+  writes[0].details = term;
+  writes[1].path = "offset";
+  writes[1].details = offset;
   std::vector<std::string_view> paths;
-  for (const Step& origin :
+  for (const ValueSource& origin :
        FindOrigins(0, {{"offset", "29"}, {"term", "1"}}, BadIndex{index, 1}, writes))
-    paths.push_back(origin.first->path);
+    paths.push_back(origin.write->path);
   return paths;
 }
 

@@ -68,10 +68,11 @@ class EvidenceTest(unittest.TestCase):
 
     def test_a_forgotten_vote_is_the_cause_of_a_second_vote(self):
         sections, options = self.evidence("Raft2A.ManyElections", 1)
-        self.assertEqual(set(sections), {"writes", "hint"})
+        self.assertEqual(set(sections), {"facts", "writes", "events", "hint"})
         self.assertEqual(sections["hint"], "")  # it replaces the guess
         self.assertIn("| persistent_.voted_for = -1;", sections["writes"])
-        self.assertRegex(sections["writes"], r"^n3 .*voted_for goes from 4 to -1 within term 4\n  StepDown ")
+        self.assertRegex(sections["facts"], r"^On n3, .*voted_for goes from 4 to -1 within term 4")
+        self.assertRegex(sections["writes"], r"voted_for: 4 -> -1.* StepDown ")
         self.assertIn("voted_for: 4 -> -1", self.output("Raft2A.ManyElections", 1, *options.split()))
 
     def test_a_forgotten_vote_is_not_the_cause_of_an_early_commit(self):
@@ -85,23 +86,23 @@ class EvidenceTest(unittest.TestCase):
     def test_a_bad_index_names_its_field_its_last_write_and_the_message_behind_it(self):
         sections, options = self.evidence("Raft2D.Swarm", 7)
         self.assertRegex(sections["writes"],
-                         r"^\S+ n1 on the reply to AppendEntries from n0\n.*\n  for .*\[4 items\].*\n"
-                         r".*\[0\].next_index: 22 -> 26\n +HandleAppendReply .*\n +\| follower.next_index \+=")
+                         r"^ +\S+ n1 gets n0's reply to AppendEntries.*\n +its request was: .*\[4 items\].*\n"
+                         r".*\[0\].next_index: 22 -> 26.* HandleAppendReply .*\n +\| follower.next_index \+=")
         self.assertEqual(options, "--var progress_ --node 1")
 
     def test_no_line_is_quoted_if_two_fields_may_have_supplied_the_index(self):
         writes = self.evidence("Raft2B.Swarm", 5)[0]["writes"]
-        self.assertRegex(writes, r"(?s)\[2\].match_index: 9 -> 11\n.*\[1\].match_index: 9 -> 10")
-        self.assertNotIn("|", writes)
+        self.assertRegex(writes, r"(?s)\[1\].match_index: 9 -> 10.*\[2\].match_index: 9 -> 11")
+        self.assertNotIn("|", writes.partition("stops here")[0])
 
     def test_an_acknowledged_entry_names_its_removal(self):
         self.assertRegex(self.evidence("Raft2D.Swarm", 1)[0]["writes"],
-                         r"^n0 .*\n  TruncateFrom \(raft/log.cc:\d+\), called from MergeEntries ")
+                         r"^ +\S+ n0 gets a duplicate AppendEntries .*\n.* 6 -> 0 items +TruncateFrom \(raft/log.cc:")
 
     def test_a_restart_names_the_lost_fields_and_no_volatile_one(self):
         sections, options = self.evidence("Raft2D.SnapshotInit", 1)
-        self.assertIn("snapshot_index was 9 before the crash, and is 0 after the restart", sections["writes"])
-        self.assertNotIn("commit_index_", sections["writes"].splitlines()[0])
+        self.assertIn("log.snapshot_index = 0 (9 before)", sections["writes"])
+        self.assertNotIn("commit_index_", sections["writes"])
         self.assertEqual(options, "--var persistent_.log.snapshot_index,persistent_.log.snapshot_term --node 2")
 
     def test_the_state_ends_with_the_accused_server(self):

@@ -45,9 +45,8 @@ class Everyday(unittest.TestCase):
     def test_a_report_has_the_write_in_place_of_a_guess_and_only_for_its_own_run(self):
         bug, test = PROGRAMS.known_bug("S44"), "Raft2D.VoteOutlastsSnapshot"
         self.assertRegex(" ".join(replay(bug, test, 1, "--from", "999").split()),
-                         r"the first write that went wrong: n\d at [\d.]+ s, on InstallSnapshot #\d+ from n\d: "
-                         r"persistent_.voted_for goes from \d to -1 within term \d+ "
-                         r"InstallSnapshot \(raft/snapshot.cc:\d+\) \| [^|]*voted_for = -1; server state")
+                         r"persistent_.voted_for goes from \d to -1 within term \d+\..* gets InstallSnapshot from .*"
+                         r"InstallSnapshot \(raft/snapshot.cc:\d+\) \| [^|]*voted_for = -1; (?!.*Our guess)")
         self.assertEqual(inspect(bug, test, 1, "--expect-hash", "1"), ({}, ""))
 
 

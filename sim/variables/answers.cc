@@ -7,7 +7,6 @@
 #include <vector>
 
 #include "sim/variables/scalars.h"
-#include "sim/variables/statements.h"
 
 namespace sim::variables {
 namespace {
@@ -38,6 +37,26 @@ std::string WithoutControls(std::string text) {
 std::string TwoColumns(std::string left, const std::string& right) {
   left.resize(std::max(left.size() + 2, kPlaceColumn), ' ');
   return WithoutControls(left + right) + '\n';
+}
+
+// "3 -> 4"
+std::string WordsOf(const Detail& detail) {
+  if (detail.kind == Detail::Kind::kStarted) return "starts as " + detail.after;
+  if (detail.kind == Detail::Kind::kAdded) return "added " + detail.after;
+  if (detail.kind == Detail::Kind::kRemoved) return "removed " + detail.before;
+  if (detail.kind == Detail::Kind::kReplaced) return detail.before + " -> " + detail.after;
+  const std::string position = " at " + std::to_string(detail.position) + ": ";
+  std::string words =
+      "size " + std::to_string(detail.old_size) + " -> " + std::to_string(detail.new_size);
+  if (!detail.before.empty()) words += ", removed" + position + detail.before;
+  if (!detail.after.empty()) words += ", added" + position + detail.after;
+  return words;
+}
+
+std::string PlaceOf(const Context& context, bool with_caller = true) {
+  if (context.is_initial) return "(the constructor)";
+  if (context.event->trigger.kind == Trigger::Kind::kPowerCut) return "";
+  return (with_caller ? context.site : Site{context.site.line}).ToString();
 }
 
 std::string NoteOnCut(const History& history) {
@@ -74,7 +93,7 @@ std::string FieldLines(const Change& last, Nanos machine_time, bool shows_all) {
   const FieldChange field = SeenAt(machine_time, last.field);
   const std::string name = "  " + field.name.path + " = ";
   // With callers, each field would take two rows, and one server would not fit on a screen.
-  const std::string place = shows_all ? last.context.place : WithoutCaller(last.context.place);
+  const std::string place = PlaceOf(last.context, /*with_caller=*/shows_all);
   const std::string origin = Seconds(last.context.moment.at) + ' ' + place;
   if (field.shape == Shape::kPlain) return TwoColumns(name + field.text, origin);
   const std::string items = Joined(field.items.added, ", ");
@@ -102,18 +121,18 @@ std::string JsonList(const std::vector<std::string>& values) {
 
 std::string JsonOf(const Change& change) {
   constexpr const char* kShapes[] = {"absent", "plain", "sequence", "keyed"};
-  const auto& [context, field] = change;
+  const auto& [context, field, event] = change;
   std::vector<std::string> added;
   for (const std::string& item : field.items.added) added.push_back(JsonString(item));
   std::vector<std::string> details;
   for (const Detail& detail : field.details)
-    details.push_back(JsonList({JsonString(detail.path), JsonString(detail.words)}));
+    details.push_back(JsonList({JsonString(detail.path), JsonString(WordsOf(detail))}));
   const std::string splice = JsonList(
       {std::to_string(field.items.begin), std::to_string(field.items.removed), JsonList(added)});
   return JsonList({std::to_string(context.moment.at), std::to_string(context.moment.line),
                    JsonString(kShapes[static_cast<int>(field.shape)]), JsonString(field.text),
-                   splice, JsonList(details), JsonString(context.place),
-                   JsonString(context.cause)});
+                   splice, JsonList(details), JsonString(PlaceOf(context)),
+                   JsonString(context.Cause())});
 }
 
 }  // namespace
@@ -138,15 +157,15 @@ std::string ChangesText(const History& history, RunFacts& run) {
   if (history.recent().empty()) return "These fields do not change in this part of the run.\n";
   std::string text;
   std::string last_heading;
-  for (const auto& [context, field] : history.recent()) {
+  for (const auto& [context, field, event] : history.recent()) {
     const std::string heading =
-        Seconds(context.moment.at) + ' ' + NodeName(context.node) + ' ' + context.cause;
+        Seconds(context.moment.at) + ' ' + NodeName(context.node) + ' ' + context.Cause();
     if (heading != last_heading) text += WithoutControls(heading) + '\n';
     last_heading = heading;
     const Nanos machine_time = run.MachineTimeAt(context.node, context.moment.at);
     for (const Detail& detail : field.details) {
-      const std::string words = WithRelativeTimes(detail.words, machine_time);
-      text += TwoColumns("  " + detail.path + ": " + words, context.place);
+      const std::string words = WithRelativeTimes(WordsOf(detail), machine_time);
+      text += TwoColumns("  " + detail.path + ": " + words, PlaceOf(context));
     }
   }
   // At the end, because the beginning has long left the screen.
@@ -181,30 +200,36 @@ std::string StateText(const Query& query, const History& history, RunFacts& run,
     text += machine.lines;
     if (machine.lines.empty()) {
       text += "  gone since " + Seconds(machine.last_removal->moment.at) + ", " +
-              WithoutControls(machine.last_removal->cause) + '\n';
+              WithoutControls(machine.last_removal->Cause()) + '\n';
     }
   }
   return of_others + of_accused;
 }
 
-std::vector<Write> WritesIn(const History& history) {
+std::vector<Write> WritesIn(History& history, RunFacts& run) {
   std::vector<Write> writes;
   if (history.merged_count() > 0) return writes;
-  for (const auto& [context, field] : history.recent()) {
-    writes.push_back({.node = context.node,
-                      .moment = context.moment,
-                      .path = field.name.path,
-                      .text = field.text,
-                      .is_sequence = field.shape == Shape::kSequence,
-                      .begin = field.items.begin,
-                      .removed = field.items.removed,
-                      .added = field.items.added,
-                      .size = field.size,
-                      .container = field.container,
-                      .details = field.details,
-                      .place = context.place,
-                      .cause = context.cause,
-                      .trigger = context.trigger});
+  writes.reserve(history.recent().size());  // the events point to them
+  for (auto& [context, field, event] : history.recent()) {
+    for (Detail& detail : field.details) {
+      for (std::string* const text : {&detail.before, &detail.after}) {
+        if (text->find('@') != text->npos)
+          *text = WithRelativeTimes(*text, run.MachineTimeAt(context.node, context.moment.at));
+      }
+    }
+    const bool is_container = field.shape == Shape::kSequence || field.shape == Shape::kKeyed;
+    Write& write = writes.emplace_back(Write{context});
+    write.number = writes.size() - 1;
+    write.path = field.name.path;
+    write.text = field.text;
+    write.is_sequence = field.shape == Shape::kSequence;
+    write.begin = field.items.begin;
+    write.removed = field.items.removed;
+    write.added = field.items.added;
+    write.size = field.size;
+    write.container = is_container ? field.address : 0;
+    write.details = field.details;
+    event->writes.push_back(&write);
   }
   return writes;
 }

@@ -22,8 +22,9 @@ std::string ComplaintAbout(const Query& query, const History& history);
 std::string ChangesText(const History& history, RunFacts& run);
 std::string StateText(const Query& query, const History& history, RunFacts& run, NodeId accused);
 
-// See Recorder::Writes. The result points into the history.
-std::vector<Write> WritesIn(const History& history);
+// The writes of Recorder::Events, which point into the history. Also adds each write to its event, and
+// makes the times in its details relative to the write, as in "in 400 ms".
+std::vector<Write> WritesIn(History& history, RunFacts& run);
 
 // For viewer/variables.js:
 //

@@ -11,6 +11,7 @@
 #ifndef RAFTLAB_SIM_VARIABLES_CHANGES_H_
 #define RAFTLAB_SIM_VARIABLES_CHANGES_H_
 
+#include <functional>
 #include <string>
 #include <vector>
 
@@ -38,15 +39,19 @@ struct FieldChange {
   Shape shape = Shape::kAbsent;  // a field is absent while the pointer to its struct is null
   std::string text;              // the new value, unless the field is a container
   const Type* type = nullptr;
-  Address container = 0;  // its address, if the field is one
-  size_t size = 0;        // of that container
+  Address address = 0;
+  size_t size = 0;  // of a container
   Splice items;
   std::vector<Detail> details;
 };
 
-// `old` is null for a new object, and `now` is null for an object that has ended.
-std::vector<FieldChange> CompareSnapshots(const FieldName& root, const Value* old,
-                                          const Value* now);
+// Returns all bytes of a string in the program's memory. They stay valid until the process ends.
+using StringReader = std::function<std::string_view(const Value& string)>;
+
+// `old` is null for a new object, and `now` is null for an object that has ended. With `read_string`,
+// each detail is a leaf (Recorder::CompareByLeaves). REQUIRES: `now` has just been read.
+std::vector<FieldChange> CompareSnapshots(const FieldName& root, const Value* old, const Value* now,
+                                          const StringReader& read_string);
 
 // The path of a value in a snapshot, as a detail would have it. `root` is the name of the snapshot.
 std::string PathOf(const Value& value, const std::string& root);

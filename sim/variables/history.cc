@@ -12,12 +12,11 @@ namespace {
 constexpr size_t kMostRecentBytes = 6 << 20;
 
 size_t BytesOfText(const Change& change) {
-  constexpr size_t kNumbers = 40;
-  size_t bytes = kNumbers + change.context.place.size() + change.context.cause.size() +
-                 change.field.text.size();
+  constexpr size_t kContext = 160;  // its numbers, place and cause
+  size_t bytes = kContext + change.field.text.size();
   for (const std::string& item : change.field.items.added) bytes += item.size();
   for (const Detail& detail : change.field.details)
-    bytes += detail.path.size() + detail.words.size();
+    bytes += detail.path.size() + detail.before.size() + detail.after.size();
   return bytes;
 }
 
@@ -34,7 +33,7 @@ void History::Add(Change change) {
   if (!Select(&change)) return;
   if (query_.kind == Query::Kind::kState) return Merge(std::move(change));
   // For an inspector the first changes matter too, and its run is short.
-  if (query_.kind == Query::Kind::kWrites) return recent_.push_back(std::move(change));
+  if (query_.kind == Query::Kind::kEvents) return recent_.push_back(std::move(change));
   recent_bytes_ += BytesOfText(change);
   recent_.push_back(std::move(change));
   while (recent_bytes_ > kMostRecentBytes && recent_.size() > 1) {

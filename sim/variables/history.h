@@ -10,6 +10,7 @@
 
 #include <deque>
 #include <map>
+#include <memory>
 #include <set>
 #include <string>
 #include <utility>
@@ -21,18 +22,10 @@
 
 namespace sim::variables {
 
-// When, where and why a change happened.
-struct Context {
-  NodeId node = 0;
-  Moment moment;
-  std::string place;
-  std::string cause;
-  Trigger trigger;
-};
-
 struct Change {
   Context context;
   FieldChange field;
+  std::shared_ptr<Event> event;  // keeps that of the context alive
 };
 
 // Fields sort by machine, and then in the order of their declarations.
@@ -58,6 +51,7 @@ class History {
   // state merges all changes up to its time.
   const std::map<FieldKey, Change>& base() const { return base_; }
   const std::deque<Change>& recent() const { return recent_; }
+  std::deque<Change>& recent() { return recent_; }
   // The number of changes before the recent ones.
   size_t merged_count() const { return merged_count_; }
 

@@ -7,44 +7,47 @@
 namespace sim::variables {
 namespace {
 
-constexpr char kCalledFrom[] = ", called from ";
-
 // A frame pointer points to this, on x86-64 and on Arm.
 struct StackFrame {
   const StackFrame* caller;
-  uintptr_t return_address;
+  const void* return_address;
 };
 
 }  // namespace
 
-std::string PlaceOf(const Statement& statement) {
-  if (statement.empty()) return "(line unknown)";
-  return statement.size() == 1 ? *statement[0] : *statement[0] + kCalledFrom + *statement[1];
+Site SiteOf(const Statement& statement) {
+  if (statement.empty()) return {};
+  return {statement[0], statement.size() > 1 ? statement[1] : nullptr, statement.size()};
 }
 
-std::string WithoutCaller(const std::string& place) {
-  return place.substr(0, place.find(kCalledFrom));
-}
-
-const Statement& StatementFinder::Find(const void* frame, const Turn& turn, bool is_boot) {
-  constexpr int kMostFrames = 64;
-  found_.clear();
-  bool is_special_member_called = false;
+std::span<const void* const> ReadReturnAddresses(const void* frame, const Turn& turn,
+                                                 std::span<const void*> room) {
   const void* lowest = turn.stack;
   const void* const highest = turn.stack + turn.stack_bytes - sizeof(StackFrame);
-  for (int i = 0; i < kMostFrames; ++i) {
-    if (frame < lowest || frame > highest) break;
+  size_t count = 0;
+  while (count < room.size() && frame >= lowest && frame <= highest) {
     const auto* const record = static_cast<const StackFrame*>(frame);
+    room[count++] = record->return_address;
+    lowest = record + 1;
+    frame = record->caller;
+  }
+  return room.first(count);
+}
+
+const Statement& StatementFinder::Find(std::span<const void* const> return_addresses,
+                                       bool is_boot) {
+  found_.clear();
+  bool is_special_member_called = false;
+  for (const void* const address : return_addresses) {
+    if (address == nullptr) break;
     // The return address itself may belong to the next line.
-    for (const OwnFrame& own : OwnFramesAt(record->return_address - 1)) {
+    for (const OwnFrame& own : OwnFramesAt(reinterpret_cast<uintptr_t>(address) - 1)) {
       // A container constructs, moves and destroys its items while it is half changed. So the work of
       // these functions belongs to the statement that has called them.
       if (is_special_member_called) found_.clear();
       found_.push_back(own.line);
       is_special_member_called = own.is_special_member && (!is_boot || found_.size() == 1);
     }
-    lowest = record + 1;
-    frame = record->caller;
   }
   return found_;
 }
@@ -55,12 +58,12 @@ const std::vector<StatementFinder::OwnFrame>& StatementFinder::OwnFramesAt(uintp
   if (!is_new) return own;
   RunOnLargeStack([&] {
     for (const SourceFrame& frame : debug_info_.FramesAt(code)) {
-      std::string line(run_.OwnPath(frame.file));
-      if (line.empty()) continue;
-      if (frame.line > 0) line.append(":").append(std::to_string(frame.line));
-      const std::string_view name = frame.function.template_name();
-      line.insert(0, " (").insert(0, name == "operator()" ? "a lambda" : name).append(")");
-      own.push_back({&*lines_.insert(line).first, IsSpecialMember(frame.function)});
+      const std::string file(run_.OwnPath(frame.file));
+      if (file.empty()) continue;
+      const std::string name(frame.function.template_name());
+      const SourceLine line = {name == "operator()" ? "a lambda" : name, file, frame.line};
+      own.push_back({&lines_.try_emplace(line.ToString(), line).first->second,
+                     IsSpecialMember(frame.function)});
     }
   });
   return own;

@@ -8,7 +8,8 @@
 #define RAFTLAB_SIM_VARIABLES_STATEMENTS_H_
 
 #include <cstdint>
-#include <set>
+#include <map>
+#include <span>
 #include <string>
 #include <unordered_map>
 #include <vector>
@@ -18,25 +19,26 @@
 
 namespace sim::variables {
 
-// The student's lines on a stack, innermost first, such as "Erase (store.cc:48)". Equal lines
-// have the same address.
-using Statement = std::vector<const std::string*>;
+// The student's lines on a stack, innermost first.
+using Statement = std::vector<const SourceLine*>;
 
-// "Erase (store.cc:48), called from Handle (server.cc:151)".
-std::string PlaceOf(const Statement& statement);
-std::string WithoutCaller(const std::string& place);
+Site SiteOf(const Statement& statement);
+
+// Follows the frame pointers from `frame` on, and returns the part of `room` that it has filled.
+std::span<const void* const> ReadReturnAddresses(const void* frame, const Turn& turn,
+                                                 std::span<const void*> room);
 
 class StatementFinder {
  public:
   StatementFinder(DebugInfo& debug_info, RunFacts& run) : debug_info_(debug_info), run_(run) {}
 
-  // Follows the frame pointers from `frame` on. The result is valid until the next call.
-  // During a boot, the functions that a constructor calls have statements of their own.
-  const Statement& Find(const void* frame, const Turn& turn, bool is_boot = false);
+  // The result is valid until the next call. During a boot, the functions that a constructor calls have
+  // statements of their own.
+  const Statement& Find(std::span<const void* const> return_addresses, bool is_boot = false);
 
  private:
   struct OwnFrame {
-    const std::string* line;
+    const SourceLine* line;
     bool is_special_member;
   };
 
@@ -45,7 +47,7 @@ class StatementFinder {
 
   DebugInfo& debug_info_;
   RunFacts& run_;
-  std::set<std::string> lines_;
+  std::map<std::string, SourceLine> lines_;  // by their text
   std::unordered_map<uintptr_t, std::vector<OwnFrame>> frames_;
   Statement found_;
 };

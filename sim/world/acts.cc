@@ -68,6 +68,8 @@ std::vector<Act> Acts::Behind(const Failure& failure) const {
     acts.push_back({kept.at, kept.node, kept.shared->what, kept.shared->origins,
                     kept.kind == Output::Kind::kReply});
     acts.back().origins.front().at = kept.in_code_at;
+    acts.back().kind = kept.kind;
+    acts.back().rank = static_cast<int>(std::ranges::find(wanted, number) - wanted.begin());
     if (number == reworded_.first) acts.back().what = reworded_.second;
   }
   return acts;

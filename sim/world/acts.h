@@ -25,6 +25,8 @@ struct Act {
   std::vector<Origin> origins;
   bool is_reply = false;
   std::string name = {};  // of the machine in a report; empty: "n" and its number
+  Output::Kind kind = Output::Kind::kSend;
+  int rank = 0;  // among the acts behind a failure; the most telling one has 0
 };
 
 // Two accesses to the same memory without an order (races/detector.h).

@@ -12,7 +12,7 @@
 #include <optional>
 #include <string>
 
-#include "sim/world/write_evidence.h"
+#include "sim/world/value_origin.h"
 
 namespace sim {
 

@@ -1,23 +1,23 @@
 // Part of Raftlab, under the MIT License (see LICENSE).
 //
-// The history of one key, slot or configuration (sim::StateObject), across machines and boots: the
-// distinct steps that wrote it, and the injected faults that touched it.
+// The history of one key, slot or configuration (sim::StateObject), across machines and restarts.
 //
 // Internal: this header may change in any release.
 
 #ifndef RAFTLAB_SIM_WORLD_OBJECT_HISTORY_H_
 #define RAFTLAB_SIM_WORLD_OBJECT_HISTORY_H_
 
-#include <span>
+#include <vector>
 
 #include "sim/failure.h"
-#include "sim/world/steps.h"
+#include "sim/world/event_choice.h"
 
 namespace sim::variables {
 
-// In the order of time, up to `until`. If there are too many events, the latest ones are kept.
-// Empty if no field has the object.
-Lines HistoryOf(const StateObject& object, std::span<const Write> writes, Nanos until, size_t rows);
+// Marks the object's changes in the last `most` distinct events up to `until`, the latest first. Marks
+// nothing if no field has the object.
+std::vector<Mark> HistoryOf(const StateObject& object, const Stream& stream, Nanos until,
+                            size_t most);
 
 }  // namespace sim::variables
 

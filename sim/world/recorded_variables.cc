@@ -15,6 +15,7 @@
 #include "absl/strings/numbers.h"
 #include "absl/strings/str_cat.h"
 #include "absl/strings/str_format.h"
+#include "absl/strings/str_join.h"
 #include "absl/strings/str_split.h"
 #include "labgob/labgob.h"
 #include "labgob/wire.h"
@@ -22,9 +23,8 @@
 #include "sim/races/lifetimes.h"
 #include "sim/variable_hooks.h"
 #include "sim/world/diagnoser.h"
-#include "sim/world/message_log.h"
 #include "sim/world/scripted_run.h"
-#include "sim/world/source_quote.h"
+#include "sim/world/story_text.h"
 #include "sim/world/symbolize.h"
 
 namespace sim::variables {
@@ -35,7 +35,7 @@ constexpr size_t kDecodedChars = 200;
 constexpr int64_t kInspectionCpuSeconds = 2;
 constexpr int64_t kServiceInspectionCpuSeconds = 10;
 // A key in a run's statistics.
-constexpr char kHasLeafInspector[] = "has leaf inspector";
+constexpr char kHasServiceInspector[] = "has service inspector";
 
 class FactsOfThisRun final : public RunFacts {
  public:
@@ -114,13 +114,13 @@ Inspector& InspectorOfRun() {
   return *inspector;
 }
 
-LeafInspector& LeafInspectorOfRun() {
-  static auto* const inspector = new LeafInspector;
+Inspector& ServiceInspectorOfRun() {
+  static auto* const inspector = new Inspector;
   return *inspector;
 }
 
 ReportSection NoteOnGivingUp(const std::string& reason) {
-  return {ReportSection::Kind::kWrites, "your variables", {"The recorder gave up: " + reason}};
+  return {ReportSection::Kind::kWarnings, "your variables", {"The recorder gave up: " + reason}};
 }
 
 // As in "n2 has voted twice". kJudge if the sentence names none.
@@ -139,47 +139,64 @@ NodeId AccusedIn(const RunResult& result) {
   return result.acts.empty() ? FirstNodeIn(result.message) : result.acts.back().node;
 }
 
-Incident IncidentOf(const RunResult& result) {
+Incident IncidentOf(const Failure& failure, const RunResult& result) {
   if (result.by_real_clock) return {};  // the repeat may have ended before the failure
   return {.rule = result.rule.id,
           .accused = AccusedIn(result),
           .has_stopped = !result.frames.empty(),
+          .is_about_saves = result.is_about_saves,
           .bad_index = g_bad_index,
           .verdict = result.verdict,
-          .diagnosis = result.diagnosis};
+          .diagnosis = result.diagnosis,
+          .acts = result.acts,
+          .lines = failure.lines};
 }
 
 bool IsInspecting() {
-  return g_recorder != nullptr && g_setup->query->kind == Query::Kind::kWrites;
+  return g_recorder != nullptr && g_setup->query->kind == Query::Kind::kEvents;
 }
 
-Inspection InspectWrites(std::span<const Write> writes, World& world, const RunResult& result) {
-  if (!InspectorOfRun()) return {};
+Inspection InspectWith(const Inspector& inspector, Stream stream, const Incident& incident,
+                       World& world) {
+  if (!inspector) return {};
   // The real clock ends a run at any instruction, so the writes of its last step may be half done.
-  if (result.by_real_clock && !writes.empty()) {
+  std::span<const Write>& writes = stream.writes;
+  if (incident.verdict == Verdict::kPass && NodeInStep::node().has_value() && !writes.empty()) {
     const int64_t last_line = writes.back().moment.line;
     while (!writes.empty() && writes.back().moment.line == last_line)
       writes = writes.first(writes.size() - 1);
   }
-  return InspectorOfRun()(writes, IncidentOf(result), world.trace().whole_recording());
+  return inspector(stream, incident, world.trace().whole_recording());
+}
+
+// A crash has no inspector's opinion on where to trace, so the values that it was using serve.
+std::string OptionsOfCrash(const std::vector<Mark>& marks) {
+  std::vector<std::string_view> paths;
+  for (const Mark& mark : marks) {
+    if (mark.write != nullptr) paths.push_back(mark.write->path);
+  }
+  return paths.empty() ? "" : TraceOptions(paths, marks.front().event->node);
 }
 
 // The result goes only to InspectRepeat.
-void Inspect(Recorder& recorder, World& world, RunResult* result) {
+void Inspect(Recorder& recorder, const Incident& incident, World& world, RunResult* result) {
   const itimerval never = {};
   setitimer(ITIMER_VIRTUAL, &never, nullptr);  // a long inspection is no endless loop of a server
-  const Incident incident = IncidentOf(*result);
-  Inspection found = LeafInspectorOfRun() ? LeafInspectorOfRun()(recorder.Leaves(), incident)
-                                          : InspectWrites(recorder.Writes(), world, *result);
+  Inspection found =
+      ServiceInspectorOfRun()
+          ? InspectWith(ServiceInspectorOfRun(), EventsOfThisTry(recorder), incident, world)
+          : InspectWith(InspectorOfRun(), recorder.Events(), incident, world);
   const bool has_failed = incident.verdict != Verdict::kPass && incident.verdict != Verdict::kSkip;
-  if (has_failed && !found.is_conclusive) {
-    const std::string origin = AddEvidenceOfWrites(recorder, incident, &found.evidence);
-    if (found.decisive_place.empty()) found.decisive_place = origin;
+  if (has_failed || !found.marks.empty()) {
+    const ChosenEvents chosen = ChooseEvents(recorder, incident, found.marks, found.is_conclusive);
+    const Event* const stopped = incident.has_stopped ? recorder.LastEvent() : nullptr;
+    PutIntoWords(chosen, recorder.Events(), stopped, incident, found.words, &found.evidence);
+    if (stopped != nullptr && found.evidence.options.empty())
+      found.evidence.options = OptionsOfCrash(chosen.story);
   }
   result->evidence = found.evidence;
-  result->evidence.places = PlacesIn(found.decisive_place);
   result->detail = {found.culprit, found.finding, found.fields};
-  if (!result->by_real_clock || !LeafInspectorOfRun()) return;
+  if (!result->by_real_clock || !ServiceInspectorOfRun()) return;
   result->evidence.sections.push_back(NoteOnGivingUp(
       absl::StrFormat("it ran out of CPU time at %.3f s of this run, so later evidence is missing.",
                       static_cast<double>(result->virtual_time) / 1e9)));
@@ -206,9 +223,11 @@ bool HasQuery() { return g_setup != nullptr && g_setup->query.has_value(); }
 
 void SetInspector(Inspector inspector) { InspectorOfRun() = std::move(inspector); }
 
-void SetLeafInspector(LeafInspector inspector) {
-  LeafInspectorOfRun() = std::move(inspector);
-  if (IsInspecting()) RecorderCall()->TraceLeaves();
+void SetServiceInspector(Inspector inspector, std::string_view receipt) {
+  ServiceInspectorOfRun() = std::move(inspector);
+  if (!IsInspecting()) return;
+  RecorderCall()->CompareByLeaves();
+  RecorderCall()->BeginEventsAt(receipt);
 }
 
 void InspectOnlyAbove(const std::vector<std::string_view>& classes) {
@@ -228,7 +247,7 @@ Inspection InspectRepeat(RunOptions options, const RunBody& body, std::optional<
   const absl::Cleanup restore = [query = HasQuery() ? g_setup->query : std::nullopt] {
     g_setup->query = query;
   };
-  SetQuery({.kind = Query::Kind::kWrites});
+  SetQuery({.kind = Query::Kind::kEvents});
   if (!g_setup->plugin.problem.empty()) return {};
   options.verbose = options.finds_races = true;  // as in the run of a report
   options.print_lines = options.record_run = options.record_tape = false;
@@ -236,19 +255,27 @@ Inspection InspectRepeat(RunOptions options, const RunBody& body, std::optional<
   RunResult repeat = ChildRun::Start(options, body).Collect();
   g_limits.cpu_seconds = usual_seconds;
   const bool is_same_run = repeat.by_real_clock || hash.value_or(repeat.hash) == repeat.hash;
-  const bool is_inspected = CanBeInspected(repeat) && repeat.why_no_variables.empty();
+  const bool is_inspected = repeat.why_no_variables.empty();
   if (!is_same_run || !is_inspected) {
     const bool has_died = !is_same_run && repeat.stats.empty();
-    if (!repeat.stats.contains(kHasLeafInspector) && !has_died) return {};
+    if (!repeat.stats.contains(kHasServiceInspector) && !has_died) return {};
     return {.evidence = {.sections = {NoteOnGivingUp(
                              is_same_run ? "it could not read the servers' fields."
                                          : "the recorded run took a different course.")}}};
   }
-  QuoteSource(&repeat.evidence);
+  LayOutEvents(repeat.backtrace, repeat.places, &repeat.evidence);
   return {.evidence = repeat.evidence,
           .culprit = repeat.detail.at(0),
           .finding = repeat.detail.at(1),
           .fields = repeat.detail.at(2)};
+}
+
+std::string TraceOptions(const std::vector<std::string_view>& paths, NodeId node) {
+  std::vector<std::string> names;
+  for (const std::string_view path : paths) {
+    if (std::ranges::count(names, path) == 0) names.emplace_back(path);
+  }
+  return absl::StrFormat("--var %s --node %d", absl::StrJoin(names, ","), node);
 }
 
 void NoteBadIndex(std::optional<BadIndex> access) { g_bad_index = access; }
@@ -259,12 +286,11 @@ void BeginRun(const RunOptions& options) {
   g_setup->is_run_recorded = is_for_picture ? options.record_run : options.verbose;
   if (g_setup->is_run_recorded && g_setup->plugin.make_recorder != nullptr)
     g_recorder = g_setup->plugin.make_recorder(*g_setup->query, g_setup->facts);
-  if (IsInspecting()) MessageLog::Begin();
 }
 
-void FinishRun(World& world, RunResult* result) {
+void FinishRun(World& world, const Failure& failure, RunResult* result) {
   result->has_root_objects = g_has_root_objects;
-  if (LeafInspectorOfRun()) result->stats[kHasLeafInspector] = 1;
+  if (ServiceInspectorOfRun()) result->stats[kHasServiceInspector] = 1;
   if (!IsRunRecorded()) return;
   Recorder* const recorder = std::exchange(g_recorder, nullptr);
   const Answer answer = FinishRecorder(recorder, AccusedIn(*result));
@@ -277,9 +303,11 @@ void FinishRun(World& world, RunResult* result) {
     result->variables = answer.text;
   }
   if (answer.is_refusal) return;
-  if (kind == Query::Kind::kWrites) Inspect(*recorder, world, result);
+  const Incident incident = IncidentOf(failure, *result);
+  if (kind == Query::Kind::kEvents) Inspect(*recorder, incident, world, result);
+  // The inspector adds the real logs and the first wrong write to the picture.
   if (kind == Query::Kind::kPicture)
-    result->evidence = InspectWrites(recorder->Writes(), world, *result).evidence;
+    InspectWith(InspectorOfRun(), recorder->Events(), incident, world);
 }
 
 }  // namespace sim::variables

@@ -14,8 +14,9 @@
 
 #include "sim/report_section.h"
 #include "sim/variable_recorder.h"
+#include "sim/world/event_choice.h"
+#include "sim/world/event_words.h"
 #include "sim/world/run.h"
-#include "sim/world/write_evidence.h"
 
 namespace sim::variables {
 
@@ -25,28 +26,28 @@ namespace sim::variables {
 void SetQuery(Query query);
 bool HasQuery();
 
-// --- Evidence for a report. Each lab gets that of write_evidence.h. A lab that can tell which values are
-// wrong adds an inspector. ---
+// --- The story of a failure. event_choice.h chooses its events for every lab. A lab that can tell which
+// values are wrong adds an inspector. ---
 
 struct Inspection {
+  std::vector<Mark> marks = {};  // the most important one first
+  bool is_conclusive = false;    // the marked events show the mistake, so the story needs no more
+  ServiceWords words = {};
+  // An inspector adds facts, its own guess, and the options of replays.
   VariableEvidence evidence = {};
-  std::string culprit = {};    // the statement that the evidence blames, if any
-  std::string finding = {};    // lines about the run's first wrong write, even if the run passes
-  std::string fields = {};     // which field holds which variable of the protocol
-  bool is_conclusive = false;  // the evidence shows the mistake, so a report needs no more
-  std::string decisive_place = {};  // the statement whose source the report quotes, if any
+  std::string culprit = {};  // the statement or field that the evidence blames, if any
+  std::string finding = {};  // lines about the run's first wrong write, even if the run passes
+  std::string fields = {};   // which field holds which variable of the protocol
 };
 
-// Reads the changes when a recorded run has ended. It may add rows to the recording, if there is one.
-using Inspector =
-    std::function<Inspection(std::span<const Write>, const Incident&, viewer::Recording*)>;
-
-// Explains the failures of a service, whose state lies deep inside containers.
-using LeafInspector = std::function<Inspection(std::span<const LeafEvent>, const Incident&)>;
+// Reads the events when a recorded run has ended. It may add rows to the recording, if there is one.
+using Inspector = std::function<Inspection(const Stream&, const Incident&, viewer::Recording*)>;
 
 // A test calls these four during its run, and the first three before any server runs.
 void SetInspector(Inspector inspector);
-void SetLeafInspector(LeafInspector inspector);
+// A service's state lies deep inside containers, so its inspector gets a stream by leaves. Each entry that
+// the service receives, as the `receipt` report shows, triggers an event.
+void SetServiceInspector(Inspector inspector, std::string_view receipt);
 // The runs of a service are long. So InspectRepeat gets more time, and skips the classes below the service.
 void InspectOnlyAbove(const std::vector<std::string_view>& classes);
 bool IsRunRecorded();
@@ -56,12 +57,15 @@ bool CanBeInspected(const RunResult& result);
 // the beginning. Finds nothing without the plugin, or if the repeat ends with another hash than `hash`.
 Inspection InspectRepeat(RunOptions options, const RunBody& body, std::optional<uint64_t> hash);
 
+// "--var log,term --node 1"
+std::string TraceOptions(const std::vector<std::string_view>& paths, NodeId node);
+
 // Call this before the run fails for that access.
 void NoteBadIndex(std::optional<BadIndex> access);
 
 // The run's own process calls these two, around the run.
 void BeginRun(const RunOptions& options);
-void FinishRun(World& world, RunResult* result);
+void FinishRun(World& world, const Failure& failure, RunResult* result);
 
 }  // namespace sim::variables
 

@@ -75,7 +75,13 @@ ReportSection WithinByteLimit(ReportSection section) {
 }
 
 ReportSection FactsOf(const Diagnosis& diagnosis) {
-  return {SectionKind::kFacts, "what the judge saw", LinesOf(diagnosis.seen)};
+  ReportSection facts = {SectionKind::kFacts, kFactsTitle, LinesOf(diagnosis.seen)};
+  const std::string summary = diagnosis.summary.value_or(facts.lines.empty() ? "" : facts.lines[0]);
+  if (summary.empty()) return facts;
+  std::erase(facts.lines, summary);
+  facts.lines.insert(facts.lines.begin(), summary);
+  facts.pinned = {0};
+  return facts;
 }
 
 ReportSection HintOf(const Diagnosis& diagnosis) {

@@ -15,6 +15,7 @@
 #include <vector>
 
 #include "absl/strings/str_cat.h"
+#include "absl/strings/str_replace.h"
 #include "absl/strings/str_split.h"
 #include "sim/report_section.h"
 #include "sim/world/wrap.h"
@@ -24,6 +25,7 @@ namespace sim {
 // The length of Run::report, which grades and result files store.
 inline constexpr int64_t kRowsOfStoredReport = 60;
 
+inline constexpr char kFactsTitle[] = "what the judge saw";
 inline constexpr char kStateCommandTitle[] = "your variables";
 
 // Counts the rows that a terminal needs for the text, including those into which it breaks long words.
@@ -39,33 +41,24 @@ namespace layout_internal {
 
 using Kind = ReportSection::Kind;
 
-// A shortened report hands out its rows in this order: what went wrong, the place or the facts, the
-// student's writes, and a hint. A section takes whole lines until it has the number of rows given here.
-// All sections then share the remaining rows equally.
-inline constexpr std::pair<Kind, int64_t> kPriorities[] = {
-    {Kind::kHeadline, 1},
-    {Kind::kCommand, 1},
-    {Kind::kVariablesCommand, 1},
-    {Kind::kMessage, 3},
-    {Kind::kGraveMisuse, 9},
-    {Kind::kMisuse, 5},
-    {Kind::kEarlierWarnings, 3},
-    {Kind::kBacktrace, 4},
-    {Kind::kFacts, 6},
-    {Kind::kWrites, 6},
-    {Kind::kDetail, 3},
-    {Kind::kCompiler, 3},
-    {Kind::kHint, 2},
-    {Kind::kWrites, 9},
-    {Kind::kMessage, 8},
-    {Kind::kDetail, 6},
-    {Kind::kCode, 7},
-    {Kind::kFibers, 3},
-    {Kind::kFacts, 11},
-    {Kind::kWrites, 11},
-    {Kind::kRule, 2},
-    {Kind::kStory, 10},
-};
+// A shortened report hands out its rows in this order: what went wrong, the story and a guess, and then
+// their background. A section takes whole lines until it has the number of rows given here. All sections
+// then share the remaining rows equally.
+inline constexpr std::pair<Kind, int64_t> kPriorities[] = {{Kind::kHeadline, 1},
+                                                           {Kind::kCommand, 1},
+                                                           {Kind::kVariablesCommand, 1},
+                                                           {Kind::kMessage, 8},
+                                                           {Kind::kGraveMisuse, 9},
+                                                           {Kind::kMisuse, 5},
+                                                           {Kind::kEarlierWarnings, 3},
+                                                           {Kind::kWrites, 14},
+                                                           {Kind::kBacktrace, 4},
+                                                           {Kind::kHint, 3},
+                                                           {Kind::kFacts, 9},
+                                                           {Kind::kDetail, 6},
+                                                           {Kind::kRule, 2},
+                                                           {Kind::kCode, 7},
+                                                           {Kind::kStory, 10}};
 
 inline bool IsCommand(Kind kind) {
   return kind == Kind::kCommand || kind == Kind::kVariablesCommand;
@@ -78,7 +71,7 @@ inline bool IsTimeline(Kind kind) {
 
 // Such lines have columns or source paths, which wrapping would tear apart.
 inline bool IsPreformatted(Kind kind, const std::string& line) {
-  const bool is_listing = kind == Kind::kCode || kind == Kind::kBacktrace;
+  const bool is_listing = kind == Kind::kCode || kind == Kind::kBacktrace || kind == Kind::kWrites;
   const bool may_be_table = kind == Kind::kDetail || kind == Kind::kStates;
   if (is_listing || may_be_table) return true;
   return IsTimeline(kind) || line.starts_with(' ');
@@ -178,7 +171,7 @@ inline void AddSection(ReportSection section, std::vector<ReportSection>* report
 }
 
 // `replay` is the command that repeats the run. A hint in the evidence replaces the judge's guess,
-// even if it is empty.
+// even if it is empty, and its facts come before the judge's.
 inline void AddVariableEvidence(const VariableEvidence& evidence, const std::string& replay,
                                 std::vector<ReportSection>* report) {
   const auto is_hint = [](const ReportSection& it) {
@@ -191,7 +184,23 @@ inline void AddVariableEvidence(const VariableEvidence& evidence, const std::str
     if (shows_state && !evidence.state_options.empty())
       section.lines = {absl::StrCat(replay, " ", evidence.state_options)};
   }
-  for (const ReportSection& section : evidence.sections) AddSection(section, report);
+  for (const ReportSection& section : evidence.sections) {
+    const auto known =
+        std::ranges::find(*report, ReportSection::Kind::kFacts, &ReportSection::kind);
+    if (section.kind != ReportSection::Kind::kFacts || known == report->end()) {
+      AddSection(section, report);
+      continue;
+    }
+    known->lines.insert(known->lines.begin(), section.lines.begin(), section.lines.end());
+    known->pinned = section.pinned;
+  }
+  std::vector<std::pair<std::string, std::string>> aliases;
+  for (size_t i = 0; i + 1 < evidence.aliases.size(); i += 2)
+    aliases.emplace_back(evidence.aliases[i], evidence.aliases[i + 1]);
+  for (ReportSection& section : *report) {
+    if (section.kind != ReportSection::Kind::kFacts) continue;
+    for (std::string& line : section.lines) absl::StrReplaceAll(aliases, &line);
+  }
   if (evidence.options.empty()) return;
   AddSection({.kind = ReportSection::Kind::kVariablesCommand,
               .title = "each write",

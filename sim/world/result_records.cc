@@ -30,11 +30,13 @@ BOOST_DESCRIBE_STRUCT(Origin, (), (fiber, note, frames, start, at))
 namespace races {
 BOOST_DESCRIBE_STRUCT(Suspect, (), (kind, origin))
 }
-BOOST_DESCRIBE_STRUCT(Act, (), (at, node, what, origins, is_reply, name))
+BOOST_DESCRIBE_STRUCT(Act, (), (at, node, what, origins, is_reply, name, kind, rank))
 BOOST_DESCRIBE_STRUCT(Race, (), (key, act))
 BOOST_DESCRIBE_STRUCT(Slip, (), (verdict, rule, message, hash, server, at))
 BOOST_DESCRIBE_STRUCT(StateObject, (), (kind, subscript))
-BOOST_DESCRIBE_STRUCT(Diagnosis, (), (seen, step, servers, acts, until, object, is_complete))
+BOOST_DESCRIBE_STRUCT(EventMark, (), (node, on, call, method, until))
+BOOST_DESCRIBE_STRUCT(Diagnosis, (),
+                      (seen, step, servers, acts, until, object, is_complete, marks, summary))
 BOOST_DESCRIBE_STRUCT(ToldEvent, (), (line, at, is_mark, sentence, is_accused, is_before_answer))
 BOOST_DESCRIBE_STRUCT(RunResult, (),
                       (verdict, message, rule, slips, diagnosis, may_be_memory_error,
@@ -76,6 +78,8 @@ void AddEvidence(World& world, const Failure& failure, RunResult* result) {
   result->acts = world.acts().Behind(failure);
   for (Act& act : result->acts) act.name = world.evidence().NameOf(act.node);
   if (!failure.lines.empty()) {
+    // The story shows such a restart as an event.
+    if (result->diagnosis.seen.empty()) result->diagnosis.summary = "";
     std::ranges::move(world.evidence().DescribeTurnsBetween(result->acts),
                       std::back_inserter(result->diagnosis.seen));
   }
@@ -163,11 +167,13 @@ std::vector<std::string*> TextsOf(RunResult* result) {
                       &result->last_news, &result->last_lines}) {
     for (std::string& line : *lines) texts.push_back(&line);
   }
+  if (result->diagnosis.summary.has_value()) texts.push_back(&*result->diagnosis.summary);
   for (Warning& warning : result->warning_records)
     texts.insert(texts.end(), {&warning.place, &warning.text, &warning.subject});
   for (ReportSection& section : result->evidence.sections) {
     for (std::string& line : section.lines) texts.push_back(&line);
   }
+  for (StoryEvent& event : result->evidence.events) texts.push_back(&event.heading);
   for (Slip& slip : result->slips) texts.push_back(&slip.message);
   for (auto* events : {&result->story, &result->seen}) {
     for (ToldEvent& event : *events) texts.push_back(&event.sentence);
@@ -219,7 +225,7 @@ std::string WriteResult(const Failure& failure, const RunOptions& options, const
     result.virtual_time = world->now();
     result.stats = world->stats();
     result.next_deviations = world->next_deviations();
-    variables::FinishRun(*world, &result);
+    variables::FinishRun(*world, failure, &result);
     if (world->trace().whole_recording() != nullptr)
       AddStory(*world, options, failure.lines, &result);
   }

@@ -11,14 +11,15 @@
 namespace sim::variables {
 namespace {
 
-// Latest first, back to the end of the constructor.
+// Latest first. The constructor's writes count only after a restart, where they may come from the disk.
 std::vector<const Write*> WritesSinceBoot(NodeId node, std::span<const Write> writes) {
   std::vector<const Write*> latest;
   for (auto write = writes.rbegin(); write != writes.rend(); ++write) {
     if (write->node != node) continue;
-    if (IsOfConstructor(*write)) break;
+    if (write->event->trigger.kind == Trigger::Kind::kPowerCut) return latest;
     latest.push_back(&*write);
   }
+  std::erase_if(latest, [](const Write* write) { return write->is_initial; });
   return latest;
 }
 
@@ -28,15 +29,16 @@ bool HasWritten(const Write& write, const Detail& detail, std::string_view path)
   const std::string_view rest = path.substr(detail.path.size());
   if (rest.empty() || rest.starts_with('.')) return true;
   if (!rest.starts_with('[')) return false;
-  if (!write.is_sequence || detail.path != write.path) return true;
+  if (detail.kind != Detail::Kind::kResized || detail.path != write.path) return true;
   const size_t position = std::strtoull(&rest[1], nullptr, 10);
   return position >= write.begin && position < write.begin + write.added.size();
 }
 
-std::optional<Step> LastWriteOf(std::string_view path, const std::vector<const Write*>& latest) {
+std::optional<ValueSource> LastWriteOf(std::string_view path,
+                                       const std::vector<const Write*>& latest) {
   for (const Write* write : latest) {
     for (const Detail& detail : write->details) {
-      if (HasWritten(*write, detail, path)) return Step{write, {{write, &detail}}};
+      if (HasWritten(*write, detail, path)) return ValueSource{write, &detail};
     }
   }
   return std::nullopt;
@@ -64,6 +66,8 @@ std::vector<ReadField> PossibleSources(int64_t index, const std::vector<ReadFiel
     if (fits(field, 0)) {
       direct.push_back(field);
     } else if (const auto offset = std::ranges::find_if(reads, is_offset); offset != reads.end()) {
+      const bool may_be_chance = index < 0 && !with_offset.empty();
+      if (may_be_chance) continue;
       if (index < 0) with_offset.push_back(*offset);
       with_offset.push_back(field);
     }
@@ -85,42 +89,43 @@ std::string_view ContainerOf(const BadIndex& access, const std::vector<const Wri
 }
 
 // The last write that shrank the container, if the index was valid before it.
-std::optional<Step> FindRemoval(const BadIndex& access, const std::vector<const Write*>& latest) {
+std::optional<ValueSource> FindRemoval(const BadIndex& access,
+                                       const std::vector<const Write*>& latest) {
   const std::string_view container = ContainerOf(access, latest);
   for (const Write* write : latest) {
-    if (write->path != container || write->size >= SizeBefore(*write)) continue;
-    if (static_cast<size_t>(access.index) >= SizeBefore(*write) || write->details.empty()) break;
-    return Step{write, {{write, &write->details.front()}}};
+    if (write->path != container || write->size >= write->size_before()) continue;
+    if (static_cast<size_t>(access.index) >= write->size_before() || write->details.empty()) break;
+    return ValueSource{write, &write->details.front()};
   }
   return std::nullopt;
 }
 
 }  // namespace
 
-std::vector<Step> FindOrigins(NodeId node, const std::vector<ReadField>& reads,
-                              const std::optional<BadIndex>& access,
-                              std::span<const Write> writes) {
+std::vector<ValueSource> FindOrigins(NodeId node, const std::vector<ReadField>& reads,
+                                     const std::optional<BadIndex>& access,
+                                     std::span<const Write> writes) {
   constexpr size_t kMostFields = 2;
   const std::vector<const Write*> latest = WritesSinceBoot(node, writes);
-  std::vector<Step> origins;
-  // A field that only the constructor has written has no origin to show.
+  std::vector<ValueSource> origins;
+  // A field that only the first constructor has written has no origin to show.
   std::vector<ReadField> written = reads;
   std::erase_if(written, [&latest](const ReadField& it) {
     return !LastWriteOf(it.path, latest).has_value();
   });
   for (const ReadField& field :
        access.has_value() ? PossibleSources(access->index, written) : written) {
-    const std::optional<Step> origin = LastWriteOf(field.path, latest);
+    const std::optional<ValueSource> origin = LastWriteOf(field.path, latest);
     const bool is_new =
-        origin.has_value() && std::ranges::count(origins, origin->first, &Step::first) == 0;
+        origin.has_value() && std::ranges::count(origins, origin->write, &ValueSource::write) == 0;
     if (is_new && origins.size() < kMostFields) origins.push_back(*origin);
   }
   if (access.has_value()) {
-    if (const std::optional<Step> removal = FindRemoval(*access, latest))
+    if (const std::optional<ValueSource> removal = FindRemoval(*access, latest))
       origins.push_back(*removal);
   }
   // The code has worked with the older values before, so the newest one is the likeliest culprit.
-  std::ranges::sort(origins, std::greater(), &Step::first);
+  std::ranges::sort(origins, std::greater(), &ValueSource::write);
   return origins;
 }
 

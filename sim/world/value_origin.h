@@ -13,7 +13,7 @@
 #include <span>
 #include <vector>
 
-#include "sim/world/steps.h"
+#include "sim/variable_events.h"
 
 namespace sim::variables {
 
@@ -29,10 +29,16 @@ struct ReadField {
   std::string text;
 };
 
-// Each step has one change: the last write of a field that the machine had just read, or the write that
-// took the accessed item out of its container. `reads` begins with the latest.
-std::vector<Step> FindOrigins(NodeId node, const std::vector<ReadField>& reads,
-                              const std::optional<BadIndex>& access, std::span<const Write> writes);
+struct ValueSource {
+  const Write* write;
+  const Detail* detail;
+};
+
+// The last writes of fields that the machine had just read, and the write that took the accessed item
+// out of its container. The likeliest culprit comes first. `reads` begins with the latest.
+std::vector<ValueSource> FindOrigins(NodeId node, const std::vector<ReadField>& reads,
+                                     const std::optional<BadIndex>& access,
+                                     std::span<const Write> writes);
 
 }  // namespace sim::variables
 

@@ -2,6 +2,8 @@
 
 #include "tests/cluster/basic_cluster.h"
 
+#include <algorithm>
+
 #include "absl/strings/match.h"
 #include "absl/strings/str_cat.h"
 #include "absl/strings/str_format.h"
@@ -89,19 +91,22 @@ std::optional<std::string> BasicCluster::AskAtOnce(int server, const std::string
   if (!answer.has_value() && up(server) && world_.incarnation(NodeOf(server)) == incarnation &&
       pauses_[Index(server)] == pauses) {
     sim::Failure failure = sim::FailureOf(sim::run_rules::kAtOnce);
-    failure.message = absl::StrFormat(
-        "%s() on n%d has not returned after %s of virtual time; it must return immediately. It "
-        "must not wait for a reply, a commit, or a mutex that another fiber holds while it waits",
-        method, NodeOf(server), absl::FormatDuration(limit));
+    failure.message =
+        absl::StrFormat("%s() on n%d must return immediately, but has not returned after %s",
+                        method, NodeOf(server), absl::FormatDuration(limit));
+    failure.detail = world_.DescribeFibers(NodeOf(server));
+    const std::string fiber = "\"Judge." + method + "\"";
+    const auto wait = std::ranges::find_if(
+        failure.detail, [&fiber](const std::string& it) { return it.starts_with(fiber); });
+    if (wait != failure.detail.end()) {
+      failure.message += ". It" + wait->substr(fiber.size());
+      failure.detail.clear();
+    }
     if (const sim::Nanos busy = sim::BusyTimeOf(NodeOf(server)) - busy_before; busy > 0) {
       absl::StrAppendFormat(&failure.message,
                             ". Also, fiber switches and locks kept the server busy for %d ms, at 1 "
                             "us each: look for a WakeAll() that wakes hundreds of fibers",
                             busy / 1'000'000);
-    }
-    failure.detail = world_.DescribeFibers(NodeOf(server));
-    for (const std::string& line : failure.detail) {
-      if (absl::StartsWith(line, "\"Judge." + method + "\"")) failure.message += ": " + line;
     }
     Fail(std::move(failure));
   }

@@ -177,7 +177,7 @@ sim::Diagnosis DescribeWork(const CallJournal& journal, std::vector<ClientWork> 
   constexpr size_t kMostOperations = 3;
   std::erase_if(work, [&journal](const ClientWork& it) { return !journal.Covers(it.began); });
   std::ranges::stable_sort(work, {}, &ClientWork::began);
-  sim::Diagnosis diagnosis;
+  sim::Diagnosis diagnosis{.summary = ""};
   for (size_t i = work.size() - std::min(work.size(), kMostOperations); i < work.size(); ++i) {
     AddFinished(journal, work[i], &diagnosis);
   }
@@ -197,7 +197,7 @@ sim::Diagnosis DescribeLateWork(const CallJournal& journal, const ClientWork& la
   if (!journal.Covers(since)) return {};
   const Entries calls =
       journal.Find(since, [&late](const Entry& entry) { return entry.call.from == late.node; });
-  sim::Diagnosis diagnosis{.servers = {late.node}};
+  sim::Diagnosis diagnosis{.servers = {late.node}, .summary = ""};
   // The request itself comes before the client's other calls, such as its questions to a controller.
   std::vector<Entries> methods = ByMethod(calls, kMostMethods);
   std::ranges::stable_partition(methods, [&late](const Entries& it) {
@@ -212,7 +212,11 @@ sim::Diagnosis DescribeLateWork(const CallJournal& journal, const ClientWork& la
     diagnosis.seen.push_back(absl::StrFormat("n%d has not replied to the %s that arrived at %s.",
                                              server, shown::Name(open->call.method),
                                              shown::Time(open->arrived_at)));
+    diagnosis.summary = diagnosis.seen.back();
+    const size_t facts = diagnosis.seen.size();
     AddWaits(world, server, &diagnosis, open->call.method);
+    if (diagnosis.seen.size() > facts) *diagnosis.summary += " " + diagnosis.seen[facts];
+    diagnosis.marks = {{server, sim::EventMark::On::kRequest, open->call.id}};
     diagnosis.step = clerk_guesses::kSilentHandler.Text();
     diagnosis.servers = {server, late.node};
   } else if (calls.empty() || world.now() - calls.back()->call.sent_at >= kLongSilence) {
@@ -220,10 +224,13 @@ sim::Diagnosis DescribeLateWork(const CallJournal& journal, const ClientWork& la
       diagnosis.seen.push_back(absl::StrFormat("%s has made no call in the last %s.",
                                                NameOf(journal, late.node), period));
     AddWaits(world, late.node, &diagnosis);
+    if (!diagnosis.seen.empty()) diagnosis.summary = diagnosis.seen.back();
+    diagnosis.marks = {{late.node}};
     diagnosis.step = clerk_guesses::kSilentClerk.Text();
   } else if (helper.has_value() && std::ranges::none_of(calls, calls_helper)) {
     diagnosis.seen.push_back(absl::StrFormat("%s has not called n%d in the last %s.",
                                              NameOf(journal, late.node), *helper, period));
+    diagnosis.summary = diagnosis.seen.back();
     diagnosis.step = clerk_guesses::kSkippedServer.Text();
   } else if (helper.has_value()) {
     diagnosis.servers.push_back(*helper);
@@ -266,7 +273,8 @@ sim::Diagnosis DescribeOpenRequests(const CallJournal& journal, sim::NodeId node
                                    shown::Time(open.back()->arrived_at), node,
                                    shown::Name(call.method), call.from, shown::Fields(call.args))},
           .servers = {node},
-          .acts = {open.back()->request_act}};
+          .acts = {open.back()->request_act},
+          .summary = ""};
 }
 
 sim::Diagnosis DescribeSpeed(const CallJournal& journal, size_t operations) {

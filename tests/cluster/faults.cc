@@ -9,8 +9,8 @@
 
 #include "absl/strings/str_cat.h"
 #include "sim/check.h"
+#include "sim/world/event_choice.h"
 #include "sim/world/situation.h"
-#include "sim/world/write_evidence.h"
 #include "tests/cluster/basic_cluster.h"
 #include "tests/harness/start_over.h"
 
@@ -176,7 +176,7 @@ void BasicCluster::StartOver() {
   sim::Log(sim::Topic::kTest, kStartOverLine);
   CancelCrash();
   for (int server = 0; server < size(); ++server) CutPower(server);
-  sim::variables::ForgetEarlierWrites(world_.trace().last_line());
+  sim::variables::ForgetEarlierEvents(world_.trace().last_line());
   // The network drops the old servers' messages, except for held ones.
   for (const labrpc::Call& call : network_.Held()) network_.Lose(call.id);
   ResetOracles();

@@ -20,8 +20,9 @@ struct Evidence {
   sim::NodeId first_client = 0;
 
   ClientWork WorkOf(const TreeCall& call) const {
-    return {absl::StrCat("client ", call.client, "'s ", CallsText(call.operations)),
-            first_client + call.client, call.call_ns, call.return_ns.value_or(sim::kNever)};
+    const std::string what = call.operations.empty() ? "call" : CallsText(call.operations);
+    return {absl::StrCat("client ", call.client, "'s ", what), first_client + call.client,
+            call.call_ns, call.return_ns.value_or(sim::kNever)};
   }
   // Tells the messages of one call.
   sim::Diagnosis OfCall(size_t call) const { return DescribeWork(journal, {WorkOf(calls[call])}); }

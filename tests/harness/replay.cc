@@ -288,10 +288,8 @@ void AddEvidenceOfVariables(const Request& request, sim::RunResult* result) {
   if (!has_failed || !sim::variables::CanBeInspected(*result)) return;
   const bool is_for_public = request.options.record_run && !sim::variables::HasQuery();
   if (is_for_public) return;
-  // A run that is too long for the repeat keeps the evidence of its picture.
-  sim::VariableEvidence evidence =
+  result->evidence =
       sim::variables::InspectRepeat(request.options, BodyOf(*request.test), result->hash).evidence;
-  if (!evidence.sections.empty()) result->evidence = std::move(evidence);
 }
 
 // Times are printed in whole milliseconds. So such a bound includes all times that are printed as it.

@@ -28,9 +28,11 @@ inline void PreventElections(Cluster& servers) {
 }
 
 // The clerk on this machine has an operation that no server can complete. Fails the run for `progress`
-// unless the clerk calls all servers. Returns early if the operation does.
+// unless the clerk calls all servers. Returns early if the operation does. `of_no_call` explains why a
+// clerk may call none of them.
 inline void CheckCallsEachServer(Cluster& servers, sim::NodeId clerk, const sim::Rule& progress,
-                                 const std::function<bool()>& has_returned) {
+                                 const std::function<bool()>& has_returned,
+                                 const sim::Diagnosis& of_no_call = {}) {
   std::set<sim::NodeId> called;
   servers.network().Hold([&](const labrpc::Call& call) {
     const bool is_for_server =
@@ -46,10 +48,14 @@ inline void CheckCallsEachServer(Cluster& servers, sim::NodeId clerk, const sim:
   if (is_settled()) return;
   sim::Failure failure = sim::FailureOf(
       progress, absl::StrFormat("the clerk on n%d called %d of the %d servers in %s, and its "
-                                "operation is still pending. Any server may become the leader, so "
-                                "the clerk must try them all",
+                                "operation is still pending",
                                 clerk, called.size(), servers.size(), progress.Shown()));
-  failure.diagnosis.step = clerk_guesses::kSkippedServer.Text();
+  if (called.empty() && !of_no_call.empty()) {
+    failure.diagnosis = of_no_call;
+  } else {
+    failure.message += ". Any server may become the leader, so the clerk must try them all";
+    failure.diagnosis.step = clerk_guesses::kSkippedServer.Text();
+  }
   servers.Fail(failure);
 }
 

@@ -68,7 +68,7 @@ LAB_TEST(Kv3A, UnreliableOneKey, 5, "Many clients append to one key") {
           absl::StrFormat("client %d's Append(\"k\", \"%s\") is %s in the value %s", client, text,
                           at == value.npos ? "missing"
                           : at < last      ? "ahead of an earlier Append"
-                                           : "twice",
+                                           : "more than once",
                           linearizability::Quoted(value)));
     }
   }

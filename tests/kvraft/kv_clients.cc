@@ -203,9 +203,14 @@ void KvClients::FailForLostWrite(size_t operation) {
 }
 
 void KvClients::FailForReturn(const Pending& pending, std::string_view though) {
+  FailForReturn(pending, though, kvraft_rules::kNeedsMajority);
+}
+
+void KvClients::FailForReturn(const Pending& pending, std::string_view though,
+                              const sim::Rule& rule) {
   const KvOperation& done = history_[pending.operation];
   const linearizability::KvModel model;
-  FailFor(kvraft_rules::kNeedsMajority, pending.operation,
+  FailFor(rule, pending.operation,
           absl::StrFormat("client %d's %s %s at %.3f s, though %s", done.client,
                           model.Call(done.input), model.Result(done.input, done.output),
                           static_cast<double>(done.return_ns.value_or(0)) / 1e9, though));

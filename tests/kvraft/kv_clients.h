@@ -90,6 +90,8 @@ class KvClients {
                                 const sim::Rule& rule = kvraft_rules::kProgress);
   // Fails the run for an operation that has returned. `though` says why it must not have.
   [[noreturn]] void FailForReturn(const Pending& pending, std::string_view though);
+  [[noreturn]] void FailForReturn(const Pending& pending, std::string_view though,
+                                  const sim::Rule& rule);
 
   // Checks that the history so far is linearizable, and that its writes were committed.
   void CheckHistory();

@@ -51,6 +51,8 @@ inline constexpr Guess kWrongPartition{{kMapTask},
 inline constexpr Guess kWrongFiles{
     {kReduceTask, kMapTask},
     "A reduce task reads its partition from exactly one attempt at each map task."};
+inline constexpr Guess kSharedName{
+    {kMapTask}, "Each pair of a map task and a partition needs a name of its own."};
 inline constexpr Guess kWrongValues{{kReduceTask},
                                     "It must collect all values of a key, including equal ones."};
 inline constexpr Guess kWrongOutput{{kReduceTask}};

@@ -19,15 +19,27 @@ namespace {
 using mapreduce::Action;
 
 // Returns false if a Rename or a Remove finds no file.
+// The worker's `attempt` is about to replace the file with this name.
+void NoteCollision(JobState* job, const std::string& name, const Attempt* attempt) {
+  const SharedFile* const old = job->Find(name);
+  if (job->collision.has_value() || old == nullptr || old->attempt == nullptr || attempt == nullptr)
+    return;
+  const bool are_maps = old->attempt->task.kind == Task::kMap && attempt->task.kind == Task::kMap;
+  if (are_maps && old->attempt->task != attempt->task)
+    job->collision = {name, old->attempt->task, attempt->task};
+}
+
 bool ChangeFiles(JobState* job, sim::NodeId node, const mapreduce::Request& request) {
   if (request.action == Action::kRemove) return job->files.erase(request.name) > 0;
   if (request.action == Action::kRename) {
     auto moved = job->files.extract(request.name);
     if (moved.empty()) return false;
+    NoteCollision(job, request.text, moved.mapped().attempt);
     job->files[request.text] = std::move(moved.mapped());
     return true;
   }
   const Attempt* const attempt = job->machines[node].attempt;
+  if (request.action == Action::kCreate) NoteCollision(job, request.name, attempt);
   const auto [entry, is_new] = job->files.try_emplace(request.name);
   SharedFile& file = entry->second;
   if (request.action == Action::kCreate) {

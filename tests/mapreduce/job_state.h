@@ -80,6 +80,13 @@ struct JobState {
 
   std::vector<JobMachine> machines;
   std::map<std::string, SharedFile> files;
+  // The first file of one task that another task has replaced, for reports.
+  struct Collision {
+    std::string name;
+    Task first;
+    Task second;
+  };
+  std::optional<Collision> collision;
   std::deque<Attempt> attempts;
   std::map<int, sim::Nanos> mapped;  // the first time that Map has returned, by task
   std::set<std::string> reduced;     // keys

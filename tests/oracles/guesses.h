@@ -126,7 +126,9 @@ inline constexpr Guess kTooFarBack{{kAppendReplies},
 inline constexpr Guess kIgnoredTerm{{kAppendReplies},
                                     "A reply with a newer term makes a leader step down."};
 inline constexpr Guess kNoCommit{{kCommit, kAppendReplies},
-                                 "The leader counts towards the majority, too."};
+                                 "The search for a new commitIndex must include the last index."};
+inline constexpr Guess kOwnCopyUncounted{
+    {kCommit, kAppendReplies}, "The leader counts towards the majority, up to its last index."};
 inline constexpr Guess kNoCommitAlone{
     {kStart}, "A single server gets no replies, so Start() must try to advance commitIndex."};
 inline constexpr Guess kNoLeaderCommit{{kSending}, "leaderCommit is the leader's commitIndex."};
@@ -145,9 +147,11 @@ inline constexpr Guess kSplitSave{
     "A shortened log and its snapshot must reach the disk in one save."};
 inline constexpr Guess kAppliedAtBoot{{kConstructor, kApplier},
                                       "lastApplied starts at the index of the saved snapshot."};
+inline constexpr Guess kStateAtBoot{
+    {kConstructor}, "It must restore the snapshot's index and term, and lastApplied starts there."};
 inline constexpr Guess kNoSnapshotSent{
     {kSending, kSendingSnapshots},
-    "A follower needs a snapshot whenever its nextIndex lies inside it."};
+    "A follower needs a snapshot if its nextIndex is at most the snapshot's last index."};
 inline constexpr Guess kSameSnapshot{{kSendingSnapshots},
                                      "The reply moves nextIndex past the snapshot."};
 inline constexpr Guess kRejectionAfterInstall{

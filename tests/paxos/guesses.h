@@ -20,6 +20,7 @@ inline constexpr char kChoosing[] = "the proposer's choice of a value";
 inline constexpr char kProposing[] = "the proposer's loop";
 inline constexpr char kTelling[] = "the code that tells the others a decision";
 inline constexpr char kPrepareHandler[] = "the Prepare handler";
+inline constexpr char kAcceptHandler[] = "the Accept handler";
 inline constexpr char kConstructor[] = "the constructor";
 inline constexpr char kForgetting[] = "the code that forgets slots";
 inline constexpr char kSaving[] = "the code that saves";
@@ -29,6 +30,8 @@ inline constexpr char kSaving[] = "the code that saves";
 inline constexpr Guess kUntoldDecision{
     {kTelling},
     "A message may be lost, so each server must hear of a decision until it confirms it."};
+inline constexpr Guess kStrictAcceptor{{kAcceptHandler},
+                                       "It refuses only a ballot below its promise."};
 
 // ---- Rules that one part of the code is responsible for. ----
 

@@ -26,8 +26,21 @@ void PaxosCluster::FailForSilence(const sim::Rule& rule, int server, int64_t slo
         "A value is chosen for slot %d, and n%d's service has received it.", slot, other)};
     failure.diagnosis.step = paxos_guesses::kUntoldDecision.Text();
   }
-  if (failure.diagnosis.seen.empty()) failure.diagnosis.servers.clear();
   oracle_.set_last_slot(slot);
+  for (int acceptor = 0; acceptor < size() && failure.diagnosis.seen.empty(); ++acceptor) {
+    const auto refusal = oracle_.NeedlessRefusalBy(acceptor);
+    if (!refusal.has_value()) continue;
+    failure.diagnosis = {
+        .seen = {absl::StrFormat(
+            "n%d rejected an Accept with ballot %s, which is the ballot that it had promised.",
+            acceptor, Shown(refusal->ballot))},
+        .step = paxos_guesses::kStrictAcceptor.Text(),
+        .servers = {acceptor},
+        .is_complete = true,
+        .marks = {{acceptor, sim::EventMark::On::kRequest, refusal->call},
+                  {acceptor, sim::EventMark::On::kRequest, 0, "Prepare"}}};
+  }
+  if (failure.diagnosis.seen.empty()) failure.diagnosis.servers.clear();
   servers_.Fail(std::move(failure));
 }
 

@@ -368,6 +368,9 @@ void PaxosOracle::AcceptAnswered(const Call& call, Moment now) {
   SeenAcceptor& acceptor = slot.acceptors[call.to];
   if (!ReadMessage<paxos::AcceptReply>(call.reply).ok) {
     acceptor.refused.emplace(ballot, now);
+    const Ballot named = ReadMessage<paxos::AcceptReply>(call.reply).promised;
+    if (named == ballot && acceptor.promised.contains(ballot))
+      acceptor.needless_refusal = {ballot, call.id};
     return;
   }
   // A proposer may accept and save its own proposal before it sends it.
@@ -480,6 +483,14 @@ Ballot PaxosOracle::PromisedBy(NodeId node) const {
   if (slot == slots_.end()) return kNone;
   const auto acceptor = slot->second.acceptors.find(node);
   return acceptor == slot->second.acceptors.end() ? kNone : Highest(acceptor->second.promised);
+}
+
+std::optional<PaxosOracle::Refusal> PaxosOracle::NeedlessRefusalBy(NodeId node) const {
+  const auto slot = slots_.find(last_slot_);
+  if (slot == slots_.end()) return std::nullopt;
+  const auto acceptor = slot->second.acceptors.find(node);
+  return acceptor == slot->second.acceptors.end() ? std::nullopt
+                                                  : acceptor->second.needless_refusal;
 }
 
 paxos::Proposal PaxosOracle::AcceptedBy(NodeId node) const {

@@ -95,6 +95,12 @@ class PaxosOracle {
   void set_last_slot(int64_t slot) { last_slot_ = slot; }
   Ballot PromisedBy(sim::NodeId node) const;
   paxos::Proposal AcceptedBy(sim::NodeId node) const;
+  // The last Accept that this acceptor has refused in the very ballot that it had promised.
+  struct Refusal {
+    Ballot ballot;
+    uint64_t call = 0;
+  };
+  std::optional<Refusal> NeedlessRefusalBy(sim::NodeId node) const;
 
  private:
   // A promise as its proposer knows it.
@@ -120,6 +126,7 @@ class PaxosOracle {
     Moments promised;  // when the first yes to this ballot left
     Moments accepted;  // the same for its proposal
     Moments refused;   // when the first no to this proposal left
+    std::optional<Refusal> needless_refusal;
     std::map<Ballot, std::string> reported;  // the proposals that promises have named to it
   };
   struct Chosen {

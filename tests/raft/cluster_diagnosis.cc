@@ -180,6 +180,11 @@ void Cluster::AddFacts(bool is_late, sim::Diagnosis* diagnosis) const {
         !health.blocked.has_value()) {
       absl::StrAppend(&facts, " Entry ", last->index, " is ", shown::Fields(last->data), ".");
     }
+    if (health.needs_own_entry && !health.blocked.has_value())
+      diagnosis->summary =
+          context + "The leader has uncommitted entries, but none from its own term.";
+    if (health.blocked.has_value() && !diagnosis->summary.has_value() && !diagnosis->seen.empty())
+      diagnosis->summary = context + diagnosis->seen.front();
     // A healthy Raft says less than the client's calls.
     const bool is_stalled = health.blocked.has_value() || health.needs_own_entry;
     diagnosis->seen.insert(is_stalled ? diagnosis->seen.begin() : diagnosis->seen.end(), facts);

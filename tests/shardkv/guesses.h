@@ -54,11 +54,15 @@ inline constexpr sim::RuleGuess kOfRules[] = {
     {shardkv_rules::kBalance, kWrongDivision},
     {shardkv_rules::kHasOwner, kWrongDivision},
     {shardkv_rules::kDividesShards, kWrongDivision},
-    {shardkv_rules::kFewestMoves, kWrongDivision},
+    {shardkv_rules::kFewestMoves,
+     {{kChanging},
+      "If the shards do not divide evenly, the groups that have the most keep the spare ones."}},
     {shardkv_rules::kKeepsOwners, kWrongDivision},
+    {shardkv_rules::kOneOwner, kServedTooEarly},
     {shardkv_rules::kChangeOnce, kvraft_guesses::kExecutedTwice},
     {shardkv_rules::kAdoptInOrder,
-     {{kAdopting}, "Executing its entry accepts only the next number."}},
+     {{kFollowing, kAdopting},
+      "A group asks for the next number, not the newest, and accepts no other."}},
 };
 
 }  // namespace tests::shardkv_guesses

@@ -11,6 +11,7 @@
 #include "sim/world/excuses.h"
 #include "tests/harness/registry.h"
 #include "tests/kvraft/clerk_steps.h"
+#include "tests/shardkv/guesses.h"
 #include "tests/shardkv/rules.h"
 #include "tests/shardkv/shard_cluster.h"
 #include "tests/shardkv/shard_workload.h"
@@ -58,8 +59,14 @@ LAB_TEST(Step4B, FindsGroup, 0, "The clerk tries every server of the newest owne
   const auto get = cluster.Begin(kMain, OperationKind::kGet, key);
   for (const int owner : {0, 1}) {
     MoveKey(cluster, key, owner);
-    CheckCallsEachServer(cluster.group(owner), cluster.NodeOf(kMain), kvraft_rules::kProgress,
-                         [&] { return get->done; });
+    const sim::Diagnosis of_no_call = {
+        .seen = {absl::StrFormat("A newer configuration has given the key's shard to group %d.",
+                                 ShardCluster::GidOf(owner))},
+        .step = shardkv_guesses::kStaleClerk.Text(),
+        .marks = {{cluster.NodeOf(kMain), sim::EventMark::On::kReply}}};
+    CheckCallsEachServer(
+        cluster.group(owner), cluster.NodeOf(kMain), kvraft_rules::kProgress,
+        [&] { return get->done; }, owner > 0 ? of_no_call : sim::Diagnosis());
   }
   if (!get->done) return;
   cluster.FailForReturn(*get,
@@ -95,7 +102,8 @@ LAB_TEST(Step4B, ServesOwnShards, 0, "A group serves its own shards, and rejects
   if (!get->done) return;
   cluster.FailForReturn(*get,
                         "this client asks only group 100, which does not own the key. The group "
-                        "must reply with kWrongGroup, and the clerk must then retry");
+                        "must reply with kWrongGroup, and the clerk must then retry",
+                        shardkv_rules::kOwnShards);
 }
 
 LAB_TEST(Step4B, ExecutesOnce, 0, "A write whose replies are lost takes effect once") {
@@ -136,7 +144,9 @@ LAB_TEST(Step4B, NobodyServesMovingShard, 0, "A shard is not served until its da
   for (const int client : {1, 2}) {
     const auto get = cluster.Begin(client, OperationKind::kGet, key);
     SleepUntilAdopted();
-    if (get->done) cluster.FailForReturn(*get, "its shard is on the way between two groups");
+    if (get->done)
+      cluster.FailForReturn(*get, "its shard is on the way between two groups",
+                            shardkv_rules::kOneOwner);
   }
   cluster.Put(kMain, KeysOf(cluster, 0).front(), cluster.NewText());  // this shard stays
 }

@@ -127,6 +127,7 @@ bool ShardCluster::BlameClerk(const ClientWork& late, int owner, sim::Diagnosis*
   diagnosis->seen.push_back(absl::StrFormat(
       "The clerk has called neither group %d nor the controller in the last %s.", GidOf(owner),
       shown::Duration(absl::Nanoseconds(controller_->world().now() - since))));
+  diagnosis->summary = diagnosis->seen.back();
   diagnosis->step = shardkv_guesses::kStaleClerk.Text();
   return true;
 }
@@ -202,7 +203,6 @@ sim::Diagnosis ShardCluster::DiagnoseLateness(const ClientWork& late, const std:
   const sim::NodeId last = refusals.back()->call.to;
   const sim::NodeId server = group(GroupOf(last)).Health().leader.value_or(last);
   diagnosis.servers = {server, late.node};
-  diagnosis.object = {"shard", absl::StrCat(shard)};
   service::Inquire({[this, server, shard](const FieldHistory& fields) {
     return ShardEvidence(fields, past_).OfRefusal(server, shard);
   }});

@@ -125,6 +125,8 @@ def _run(workspace: Workspace, line: CommandLine) -> int:
         scenarios.offer(workspace, labs, tests_named(workspace, line))
     provide_packages(workspace, command)
     environment.export(workspace, environment.decide(workspace, command))
+    if command.name == "test" and sys.stdout.isatty():
+        os.environ["RAFTLAB_WARNINGS_LATER"] = "1"  # the last screen mentions those of the compiler
     if command.targets:
         environment.check_needs_of_a_run()
         environment.note_random_addresses(workspace.launcher)

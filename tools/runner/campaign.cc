@@ -29,10 +29,6 @@
 namespace grading {
 namespace {
 
-// It names no failure, because the report may be about another one.
-constexpr char kEarlyNotice[] =
-    "A test has failed. Wait for the report, or press Ctrl-C to get it now.\n";
-
 const std::vector<uint64_t>& PlannedSeeds(const Campaign& campaign, const std::string& test) {
   const auto own = campaign.own_seeds.find(test);
   return own == campaign.own_seeds.end() ? campaign.seeds : own->second;
@@ -83,7 +79,9 @@ class LiveTable {
   bool has_failure() const { return failed_ > 0; }
 
   void Idle() {
-    if (next_ < results_.size()) bar_.Update(done_, failed_, results_[next_].test.name);
+    if (next_ == results_.size()) return;
+    const bool awaits_report = failed_ > 0 && !prints_table_;
+    bar_.Update(done_, failed_, awaits_report ? "Ctrl-C reports now" : results_[next_].test.name);
   }
 
   // Also prints the rows of tests that an interruption left incomplete.
@@ -104,9 +102,9 @@ class LiveTable {
   }
 
   void PrintFirstFailure(const Run& run) {
-    if (!Open()) return;
+    if (!Open() || !prints_table_) return;
     bar_.Clear();
-    Print(Fitted(prints_table_ ? FirstFailureText(run, strategy_, UseColour()) : kEarlyNotice));
+    Print(Fitted(FirstFailureText(run, strategy_, UseColour())));
   }
 
   bool IsComplete(const TestResult& result) const {

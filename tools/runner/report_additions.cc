@@ -47,7 +47,7 @@ sim::VariableEvidence EvidenceOfVariables(const std::string& program, const Run&
   auto json =
       labgob::ParseJson(OutputOf(command, timeout, /*is_interruptible=*/!is_hurried).value_or(""));
   if (!json.ok() && !is_hurried) {
-    return {.sections = {{sim::ReportSection::Kind::kWrites,
+    return {.sections = {{sim::ReportSection::Kind::kWarnings,
                           "your variables",
                           {"The recorder gave up: its repeat of this run did not finish."}}}};
   }

@@ -11,6 +11,7 @@
 #include "runner/last_mistakes.h"
 #include "runner/report_additions.h"
 #include "runner/results/screen.h"
+#include "runner/results/story.h"
 #include "runner/results/terminal.h"
 #include "runner/system/plain_text.h"
 #include "runner/system/status_macros.h"
@@ -64,7 +65,10 @@ absl::StatusOr<int> ReportCommand(const std::string& typed_number, const Site& s
   const std::string title =
       absl::StrCat("==== Mistake ", number, " of ", mistakes.size(), ": ", mistake.title, " ====");
   Print(Paint(mistake.run.verdict, Fitted(PlainText(title)), UseColour()) + "\n");
-  Print(sim::WholeReportText(PrintableReport(mistake.run)));
+  Story story = StoryOf(mistake.run);
+  Print(sim::WholeReportText({story.rest.front()}) + story.text + "\n");
+  story.rest.erase(story.rest.begin());  // the headline
+  Print(sim::WholeReportText(story.rest));
   if (!has_same_code) {
     Print(
         Fitted("Your code has changed since this test. Test again for current line numbers and all "

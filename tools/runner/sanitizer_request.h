@@ -11,9 +11,6 @@
 
 namespace grading {
 
-// The launcher prints this many rows below the report if the sanitizer finds nothing.
-inline constexpr int kSanitizerRows = 3;
-
 // True if the reported run, which may be null, has signs of a memory error whose cause is unknown. Other runs
 // do not count, because their sanitizer report would push this run's report off the screen.
 bool NeedsSanitizer(const Results& results, const Run* reported);

@@ -45,8 +45,8 @@ StepAdvice AdviceFor(const PageStep& step, const Run& failure,
   const Texts files = CurrentFiles(site, catalog);
   if (!HasStopped(failure) && IsUntouched(step, files, ReceivedSkeletons(site.root)))
     return {.task = TaskText(step)};
-  const std::vector<std::string>& evidence = wrong_write.empty() ? failure.places : wrong_write;
-  return {.other_code = CodeOfOtherStep(evidence, step, StepsOfAllStages(site, catalog), files)};
+  // A crash is often in correct code that uses a wrong value, so its place is no advice.
+  return {.other_code = CodeOfOtherStep(wrong_write, step, StepsOfAllStages(site, catalog), files)};
 }
 
 }  // namespace grading

@@ -22,11 +22,6 @@ void NormaliseKeys(nlohmann::json* steps) {
   }
 }
 
-std::string StepRange(int64_t first, int64_t last) {
-  if (first == last) return absl::StrCat("step ", first);
-  return absl::StrCat("steps ", first, last == first + 1 ? " and " : " to ", last);
-}
-
 }  // namespace
 
 absl::StatusOr<std::vector<PageStep>> ReadSteps(const std::string& root, const std::string& stage) {
@@ -43,14 +38,10 @@ absl::StatusOr<std::vector<PageStep>> ReadSteps(const std::string& root, const s
                                                  ". To test without the steps, add --all."));
 }
 
-std::string RungRow(const Rung& rung) {
-  std::string row = rung.stage + ": ";
-  if (rung.checked > 0)
-    absl::StrAppend(&row, "The checks of ", StepRange(1, rung.checked), " pass. ");
-  if (rung.checked + 1 < rung.number)
-    absl::StrAppend(&row, "Not checked: ", StepRange(rung.checked + 1, rung.number - 1), ". ");
-  if (rung.is_whole_stage()) return row + "Next: the whole stage, one failure at a time.\n";
-  return absl::StrCat(row, "Next: step ", rung.number, " of ", rung.steps, ", ", rung.title, ".\n");
+std::string PlaceOf(const Rung& rung) {
+  if (rung.is_whole_stage()) return rung.stage + ", after the last step";
+  return absl::StrCat(rung.stage, ", step ", rung.number, " of ", rung.steps, " (", rung.title,
+                      ")");
 }
 
 std::string TaskText(const PageStep& step) {

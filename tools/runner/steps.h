@@ -42,9 +42,8 @@ struct Rung {
 };
 BOOST_DESCRIBE_STRUCT(Rung, (), (stage, number, steps, checked, title))
 
-// The progress of a solution that fails on this rung. It never says that a step works, because a few
-// checks cannot show that.
-std::string RungRow(const Rung& rung);
+// As in "2B, step 3 of 6 (committing)".
+std::string PlaceOf(const Rung& rung);
 
 // The step's text for a terminal.
 std::string TaskText(const PageStep& step);

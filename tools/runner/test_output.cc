@@ -16,7 +16,6 @@
 #include "runner/results/report_text.h"
 #include "runner/results/screen.h"
 #include "runner/results/terminal.h"
-#include "runner/sanitizer_request.h"
 #include "runner/solution/home_build.h"
 #include "runner/system/plain_text.h"
 #include "sim/world/wrap.h"
@@ -24,10 +23,6 @@
 namespace grading {
 namespace {
 
-// The prompt and a line of the launcher follow the last screen.
-constexpr int64_t kRowsAfterScreen = 2;
-// The output with the table has the whole report further up.
-constexpr int64_t kRowsAfterTable = 26;
 constexpr char kFloodText[] =
     "Stopped early, because your code floods the network. To run every test anyway, add --seeds "
     "10.\n";
@@ -74,19 +69,10 @@ Results WithoutStepChecks(Results results, const Catalog& catalog) {
   return results;
 }
 
-// An unfinished step fails its check, too, and that is no mistake.
-std::string TitleOnRung(const Rung& rung, const Cause& cause) {
-  if (rung.is_whole_stage()) return "Fix this first: " + cause.name();
-  if (cause.first().verdict == Verdict::kCrash)
-    return absl::StrCat("Your code crashes in a check of step ", rung.number);
-  return absl::StrCat("A check of step ", rung.number, " fails: ", cause.name());
-}
-
 // Without evidence in a line of code, the mistake may be in this step or in any other.
 std::string TaskOnStep(const Rung& rung, const StepAdvice& advice) {
   if (!advice.task.empty()) return absl::StrCat("write step ", rung.number);
-  if (!advice.other_code.empty()) return "look at " + advice.other_code;
-  return absl::StrCat("finish step ", rung.number, " or fix the failure");
+  return advice.other_code.empty() ? "fix this" : "look at " + advice.other_code;
 }
 
 std::string EarlierRungRow(const std::optional<Rung>& rung) {
@@ -160,62 +146,57 @@ void TestOutput::PrintEnd() const {
 
 std::string TestOutput::LastScreen() const {
   if (!outcome.advice.task.empty()) return TaskScreen();
-  int64_t rows = HasShortOutput(options) ? TerminalRows() - kRowsAfterScreen : kRowsAfterTable;
-  if (NeedsSanitizer(outcome.results, outcome.shown())) rows -= kSanitizerRows;
+  const std::string& stage = outcome.causes.front().tests.front().test->test.stage;
+  const std::string place = outcome.rung.has_value() ? PlaceOf(*outcome.rung)
+                            : stage == kOwnStage     ? ""
+                                                     : stage;
   return ScreenText({.results = outcome.results,
                      .sheet = outcome.scores,
                      .causes = outcome.causes,
                      .progress = ProgressRows(),
+                     .place = place,
                      .next = RetestRows() + TiesText(campaign, site),
-                     .rows = rows,
-                     .colour = UseColour(),
-                     .title = outcome.rung.has_value()
-                                  ? TitleOnRung(*outcome.rung, outcome.causes.front())
-                                  : ""});
+                     .colour = UseColour()});
 }
 
 std::string TestOutput::TaskScreen() const {
   const Run& run = *outcome.shown();
-  const std::string failure =
-      absl::StrCat("Until then, ", run.test, " fails: ", FirstSentence(run.message).first);
-  return Fitted(PlainText(absl::StrCat(ProgressRows(), "==== Your task: step ",
-                                       outcome.rung->number, " ====\n", outcome.advice.task, "\n",
-                                       failure, "\nWhole report: ", tests::LabCommand(),
-                                       " report\n", RetestRows(), TiesText(campaign, site))));
+  return Fitted(PlainText(absl::StrCat(PlaceOf(*outcome.rung), ": your task is this.\n",
+                                       outcome.advice.task, "\nUntil then, ", run.test,
+                                       " fails: ", FirstSentence(run.message).first, "\n",
+                                       RetestRows(), TiesText(campaign, site))));
 }
 
 std::string TestOutput::ProgressRows() const {
-  if (outcome.rung.has_value())
-    return RungRow(*outcome.rung) + EarlierRungRow(outcome.earlier_rung);
+  if (outcome.rung.has_value()) return "";
   std::string rows = MarkingsText(catalog.course, campaign.tests);
   if (outcome.has_flood) rows += kFloodText;
   if (!outcome.was_cut_short && campaign.own_seeds.empty())
     rows += StoppedTestsText(outcome.results);
-  return rows + (outcome.whole.empty() ? SubsetRow(outcome.results, options.failed)
-                                       : StageRows(outcome.scores));
+  if (!outcome.whole.empty()) return rows + StageRows(outcome.scores);
+  // The story already says that the only test fails.
+  return campaign.tests.size() == 1 ? rows : rows + SubsetRow(outcome.results, options.failed);
 }
 
 std::string TestOutput::RetestRows() const {
   const Cause& cause = outcome.causes.front();
   const Test& test = cause.tests.front().test->test;
+  const std::optional<Rung>& rung = outcome.rung;
   const std::string lab = tests::LabCommand();
-  std::string name = test.stage == kOwnStage ? test.name : test.stage;
-  std::string task = "fix the mistake";
-  std::string rows;
-  if (outcome.rung.has_value()) {
-    const Rung& rung = *outcome.rung;
-    name = rung.stage;
-    if (!rung.is_whole_stage()) {
-      task = TaskOnStep(rung, outcome.advice);
-      rows = absl::StrCat("The step's instructions: ./lab read ", name, "    ");
-    }
-    absl::StrAppend(&rows, "All tests, with points: ", lab, " test ", name, " --all\n");
-  }
-  if (std::getenv("RAFTLAB_WATCHING") != nullptr)
-    return absl::StrCat(rows, "Next: ", task, " and save.\n");
-  return absl::StrCat(rows, "Next: ", task, ", then run ", lab, " test ", name,
-                      cause.first().isolated ? " --isolated" : "",
-                      outcome.rung.has_value() ? "\n" : " --failed\n");
+  const std::string name = rung.has_value()          ? rung->stage
+                           : test.stage == kOwnStage ? test.name
+                                                     : test.stage;
+  const bool is_step = rung.has_value() && !rung->is_whole_stage();
+  const std::string task = is_step ? TaskOnStep(*rung, outcome.advice) : "fix this";
+  const std::string retest = std::getenv("RAFTLAB_WATCHING") != nullptr
+                                 ? " and save"
+                                 : absl::StrCat(", then run ", lab, " test ", name,
+                                                cause.first().isolated ? " --isolated" : "",
+                                                rung.has_value() ? "" : " --failed");
+  std::string more = absl::StrCat("Whole report: ", lab, " report");
+  if (is_step) absl::StrAppend(&more, "    The task: ./lab read ", name);
+  if (rung.has_value()) absl::StrAppend(&more, "    All tests: ", lab, " test ", name, " --all");
+  return absl::StrCat(EarlierRungRow(outcome.earlier_rung), more, "\nNext: ", task, retest, "\n");
 }
 
 std::string TestOutput::LongText() const {

@@ -9,6 +9,7 @@
 #include "absl/strings/str_format.h"
 #include "labgob/labgob.h"
 #include "raft/apply.h"
+#include "sim/world/value_words.h"
 #include "tests/cluster/shown.h"
 
 namespace tests::service {
@@ -28,57 +29,61 @@ const Change* Lookup(const State& state, std::string_view path) {
   return found != state.end() ? found->second : nullptr;
 }
 
-FieldHistory::FieldHistory(std::span<const LeafEvent> events, Groups groups)
-    : groups_(std::move(groups)) {
-  struct Incarnation {
-    Step* step = nullptr;
-    std::unordered_map<const char*, const Change*> latest;  // by the address of the path
-  };
+FieldHistory::FieldHistory(const sim::variables::Stream& stream, Groups groups)
+    : stream_(stream), groups_(std::move(groups)) {
   std::map<NodeId, Incarnation> running;
-  for (const LeafEvent& event : events) {
-    if (event.kind == LeafEvent::Kind::kPowerOff || !groups_.contains(event.node)) {
-      running.erase(event.node);
-      continue;
+  auto write = stream.writes.begin();
+  const auto add_writes_before = [&](size_t number) {
+    for (; write != stream.writes.end() && write->number < number; ++write) {
+      if (running.contains(write->node)) AddChanges(*write, &running[write->node]);
     }
-    auto& [step, latest] = running[event.node];
-    if (step == nullptr)
-      step = &steps_.emplace_back(
-          Step{.begin = &event, .node = event.node, .at = event.moment.step_at});
-    if (event.kind == LeafEvent::Kind::kIdle) {
-      step->was_idle = true;
-    } else if (event.kind == LeafEvent::Kind::kOutput) {
-      BeginStep(event, step);
-    } else if (event.path.starts_with(
-                   "server.")) {  // the given programs call the service's root so
-      const Change*& last = latest[event.path.data()];
-      last = &step->changes.emplace_back(Change{event, step, last, !step->was_idle});
-      changes_.push_back(last);
-    }
+  };
+  for (const sim::variables::Event* const event : stream.events) {
+    using enum sim::variables::Trigger::Kind;
+    const auto kind = event->trigger.kind;
+    if (!groups_.contains(event->node)) continue;
+    add_writes_before(event->writes_before);
+    if (kind == kPowerCut) running.erase(event->node);
+    const bool is_entry = kind == kReceipt && running.contains(event->node);
+    if (kind == kBoot || is_entry) BeginStep(*event, &running[event->node]);
   }
+  add_writes_before(SIZE_MAX);
   FindApplyingFibers();
   FindOtherDuties();
 }
 
-void FieldHistory::BeginStep(const LeafEvent& event, Step*& current) {
-  if (event.path == "read") return;
-  if (event.path != "apply") {
-    current->output = &event;
-    return;
+void FieldHistory::BeginStep(const sim::variables::Event& event, Incarnation* server) {
+  Step step = {
+      .begin = &event, .node = event.node, .at = event.moment.step_at, .previous = server->step};
+  for (const sim::variables::Action& action : event.actions) {
+    const bool is_of_raft = action.name == kReceiptReport || action.name == "read";
+    if (action.kind == sim::Output::Kind::kEvent && !is_of_raft) step.output = &action;
   }
-  absl::StatusOr<raft::ApplyMsg> msg = labgob::Decode<raft::ApplyMsg>(event.bytes);
-  if (!msg.ok() || msg->index < 0) return;
-  const bool is_snapshot = msg->kind == raft::ApplyMsg::Kind::kSnapshot;
-  if (current->kind == Step::Kind::kBoot && !is_snapshot) current->index = msg->index - 1;
-  steps_.push_back({.kind = is_snapshot ? Step::Kind::kSnapshot : Step::Kind::kEntry,
-                    .begin = &event,
-                    .node = event.node,
-                    .at = event.moment.step_at,
-                    .index = msg->index,
-                    .term = msg->term,
-                    .command = is_snapshot ? "" : std::move(msg->data),
-                    .previous = current});
-  current->next = &steps_.back();
-  current = &steps_.back();
+  if (server->step != nullptr) {
+    absl::StatusOr<raft::ApplyMsg> msg = labgob::Decode<raft::ApplyMsg>(event.trigger.request);
+    if (!msg.ok() || msg->index < 0) return;
+    const bool is_snapshot = msg->kind == raft::ApplyMsg::Kind::kSnapshot;
+    if (server->step->kind == Step::Kind::kBoot && !is_snapshot)
+      server->step->index = msg->index - 1;
+    step.kind = is_snapshot ? Step::Kind::kSnapshot : Step::Kind::kEntry;
+    step.index = msg->index;
+    if (!is_snapshot) step.command = std::move(msg->data);
+  }
+  Step* const added = &steps_.emplace_back(std::move(step));
+  if (server->step != nullptr) server->step->next = added;
+  server->step = added;
+}
+
+void FieldHistory::AddChanges(const sim::variables::Write& write, Incarnation* server) {
+  if (!write.path.starts_with("server.")) return;  // the given programs call the service's root so
+  Step& step = *server->step;
+  const bool is_before_idle = write.number < step.begin->writes_before_rest.value_or(SIZE_MAX);
+  for (const sim::variables::Detail& detail : write.details) {
+    const std::string_view path = *paths_.insert(detail.path).first;
+    const Change*& last = server->latest[path.data()];
+    last = &step.changes.emplace_back(Change{&write, &detail, path, &step, last, is_before_idle});
+    changes_.push_back(last);
+  }
 }
 
 // The fiber that calls Receive() may pass its entries on to another one. That one then makes nearly all
@@ -93,9 +98,9 @@ void FieldHistory::FindApplyingFibers() {
   std::map<std::string_view, Writes> by_fiber;
   for (const Step& step : steps_) {
     if (step.kind == Step::Kind::kBoot) continue;
-    applying.insert(step.begin->fiber);
+    applying.insert(step.begin->trigger.name);
     for (const Change& change : step.changes) {
-      Writes& writes = by_fiber[change.fiber];
+      Writes& writes = by_fiber[change.write->fiber];
       ++writes.all;
       if (change.at() == step.at) ++writes.prompt;
     }
@@ -105,28 +110,27 @@ void FieldHistory::FindApplyingFibers() {
   }
   for (Step& step : steps_) {
     for (Change& change : step.changes)
-      change.is_applied =
-          change.kind != LeafEvent::Kind::kInitial && applying.contains(change.fiber);
+      change.is_applied = !change.write->is_initial && applying.contains(change.write->fiber);
   }
 }
 
 // In an event loop, the applying fiber also starts the clients' requests, usually between two entries.
 void FieldHistory::FindOtherDuties() {
   constexpr int kPromptPerLate = 2;  // a leader's applier may be late because it waits for a lock
-  std::set<std::string_view> duties;
-  std::map<std::string_view, int> balances;
+  std::set<sim::variables::Site> duties;
+  std::map<sim::variables::Site, int> balances;
   for (const Change* change : changes_) {
     if (!change->is_applied) continue;
     const bool is_prompt = change->at() == change->step->at || change->is_before_idle;
-    if (!is_prompt && change->step->index == 0) duties.insert(change->place);
-    balances[change->place] += is_prompt ? 1 : -kPromptPerLate;
+    if (!is_prompt && change->step->index == 0) duties.insert(change->write->site);
+    balances[change->write->site] += is_prompt ? 1 : -kPromptPerLate;
   }
   for (const auto& [place, balance] : balances) {
     if (balance < 0) duties.insert(place);
   }
   for (Step& step : steps_) {
     for (Change& change : step.changes)
-      change.is_applied = change.is_applied && !duties.contains(change.place);
+      change.is_applied = change.is_applied && !duties.contains(change.write->site);
   }
 }
 
@@ -149,32 +153,25 @@ const Change& FieldHistory::OriginOf(const Change* change) const {
   for (const Change* earlier : changes_) {
     if (earlier == change) break;
     const Step& step = *earlier->step;
-    if (earlier->path != change->path || GroupOf(step.node) != GroupOf(change->node)) continue;
+    if (earlier->path != change->path || GroupOf(step.node) != GroupOf(change->node())) continue;
     if (step.kind != Step::Kind::kEntry || !earlier->is_applied) continue;
     if (change->step->index >= 0 && step.index > change->step->index) continue;
     const bool is_newer = origin == nullptr || step.index > origin->step->index;
     if (is_newer || &step == origin->step) origin = earlier;
   }
-  return origin != nullptr && origin->text == change->text ? *origin : *change;
+  return origin != nullptr && origin->text() == change->text() ? *origin : *change;
+}
+
+const sim::variables::Event* FieldHistory::ReturnOf(uint64_t call) const {
+  const auto found = std::ranges::find_if(stream_.events, [call](const sim::variables::Event* it) {
+    return it->trigger.kind == sim::variables::Trigger::Kind::kReply && it->trigger.message == call;
+  });
+  return found != stream_.events.end() ? *found : nullptr;
 }
 
 std::string FieldHistory::NameOf(NodeId server) const {
   const std::string& group = GroupOf(server);
   return absl::StrCat("n", server, group.empty() ? "" : " (" + group + ")");
-}
-
-std::string FieldHistory::OccasionOf(const Change& change) const {
-  const Step& step = *change.step;
-  const std::string time = shown::Time(change.at());
-  if (change.kind == LeafEvent::Kind::kInitial) return time + " (at boot)";
-  if (!change.is_applied || step.kind == Step::Kind::kBoot)
-    return absl::StrFormat("%s (fiber \"%s\")", time, shown::Name(change.fiber));
-  if (step.kind == Step::Kind::kSnapshot) return time + " (the leader's snapshot)";
-  return absl::StrFormat("%s (entry %d/%d)", time, step.term, step.index);
-}
-
-Lines FieldHistory::Describe(const std::string& sentence, const Change& change) const {
-  return {absl::StrCat(sentence, " ", OccasionOf(change)), absl::StrFormat("  %s", change.place)};
 }
 
 std::vector<std::string_view> SubscriptsOf(std::string_view path) {
@@ -208,7 +205,7 @@ std::string FieldOf(std::string_view path) {
 }
 
 std::string ShortPath(std::string_view path) {
-  return std::string(path.substr(path.find('.') + 1));
+  return std::string(sim::variables::ShortPath(path));
 }
 
 bool HasValue(std::string_view description, std::string_view value) {
@@ -217,8 +214,8 @@ bool HasValue(std::string_view description, std::string_view value) {
 }
 
 std::string ValueText(const Change& change) {
-  if (change.text.empty()) return ShortPath(change.path) + " is absent";
-  return absl::StrFormat("%s = %s", ShortPath(change.path), change.text);
+  if (change.text().empty()) return ShortPath(change.path) + " is absent";
+  return absl::StrFormat("%s = %s", ShortPath(change.path), change.text());
 }
 
 }  // namespace tests::service

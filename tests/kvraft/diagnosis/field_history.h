@@ -13,30 +13,44 @@
 #include <list>
 #include <map>
 #include <set>
-#include <span>
 #include <string>
 #include <string_view>
+#include <unordered_map>
+#include <unordered_set>
 #include <utility>
 #include <vector>
 
-#include "sim/variable_recorder.h"
+#include "sim/world/event_choice.h"
 
 namespace tests::service {
 
 using sim::Nanos;
 using sim::NodeId;
-using sim::variables::LeafEvent;
+using sim::variables::Mark;
+using Form = sim::variables::Detail::Form;
 using Lines = std::vector<std::string>;
 
 // The name of each server's group, such as "group 100". A single group needs none.
 using Groups = std::map<NodeId, std::string>;
 
+// raft::ApplyChannel reports each entry that a service receives under this name.
+inline constexpr char kReceiptReport[] = "apply";
+
 struct Step;
 
 // A leaf gets a value, or is removed.
-struct Change : LeafEvent {
-  Nanos at() const { return moment.step_at; }
+struct Change {
+  NodeId node() const { return write->node; }
+  Nanos at() const { return write->moment.step_at; }
+  std::string_view text() const { return detail->after; }  // empty for a removal
+  std::string_view bytes() const { return detail->bytes; }
+  Mark AsMark(bool is_decisive = false) const {
+    return {.event = write->event, .write = write, .detail = detail, .is_decisive = is_decisive};
+  }
 
+  const sim::variables::Write* write = nullptr;
+  const sim::variables::Detail* detail = nullptr;
+  std::string_view path;  // equal paths have the same address
   const Step* step = nullptr;
   const Change* before = nullptr;  // of the same leaf, since the server's boot
   bool is_before_idle =
@@ -49,18 +63,19 @@ struct Step {
   enum class Kind : uint8_t { kBoot, kEntry, kSnapshot };
 
   Kind kind = Kind::kBoot;
-  const LeafEvent* begin = nullptr;
+  const sim::variables::Event* begin = nullptr;
   NodeId node = 0;
   Nanos at = 0;
   int64_t index = -1;  // of a boot, it is known only if an entry follows
-  int64_t term = 0;
   std::string command = {};
   std::list<Change> changes = {};
   const Step* previous = nullptr;  // both are of the same incarnation
   const Step* next = nullptr;
-  const LeafEvent* output =
-      nullptr;            // its last other report to the test, which in lab 4 is an adoption
-  bool was_idle = false;  // at some point, so no fiber has stopped halfway through the entry
+  // Its last other report to the test, which in lab 4 is an adoption.
+  const sim::variables::Action* output = nullptr;
+
+  // If so, no fiber has stopped halfway through the entry.
+  bool was_idle() const { return begin->writes_before_rest.has_value(); }
 };
 
 // The last change of each leaf, by its path.
@@ -72,8 +87,8 @@ const Change* Lookup(const State& state, std::string_view path);
 
 class FieldHistory {
  public:
-  // REQUIRES: the events outlive this object.
-  FieldHistory(std::span<const LeafEvent> events, Groups groups);
+  // REQUIRES: the stream outlives this object.
+  FieldHistory(const sim::variables::Stream& stream, Groups groups);
   FieldHistory(const FieldHistory&) = delete;
   FieldHistory& operator=(const FieldHistory&) = delete;
 
@@ -91,19 +106,26 @@ class FieldHistory {
   // A snapshot or a replayed entry only repeats a value. This finds the group's first write of it.
   const Change& OriginOf(const Change* change) const;
 
+  // The event in which the caller has got the reply, or null.
+  const sim::variables::Event* ReturnOf(uint64_t call) const;
+
   // "n7 (group 101)"
   std::string NameOf(NodeId server) const;
-  // "5.627 s (entry 1/6)"
-  std::string OccasionOf(const Change& change) const;
-  // The sentence with the change's occasion, and then its statement in a line of its own.
-  Lines Describe(const std::string& sentence, const Change& change) const;
 
  private:
-  void BeginStep(const LeafEvent& event, Step*& current);
+  struct Incarnation {
+    Step* step = nullptr;
+    std::unordered_map<const char*, const Change*> latest;  // by the address of the path
+  };
+
+  void BeginStep(const sim::variables::Event& event, Incarnation* server);
+  void AddChanges(const sim::variables::Write& write, Incarnation* server);
   void FindApplyingFibers();
   void FindOtherDuties();
 
+  const sim::variables::Stream stream_;
   const Groups groups_;
+  std::unordered_set<std::string_view> paths_;
   std::deque<Step> steps_;
   std::vector<const Change*> changes_;
 };
@@ -112,7 +134,7 @@ class FieldHistory {
 std::string FieldOf(std::string_view path);
 // `3` and `"k"` for that path.
 std::vector<std::string_view> SubscriptsOf(std::string_view path);
-// Without the name of the root.
+// As a report shows it.
 std::string ShortPath(std::string_view path);
 // `shards_[3].phase = kServing`, or `values["k"] is absent`.
 std::string ValueText(const Change& change);
@@ -122,7 +144,7 @@ bool HasValue(std::string_view description, std::string_view value);
 
 // Where the picture and the suggested commands begin.
 struct Focus {
-  static Focus On(const Change& change) { return {change.node, change.at(), change.path}; }
+  static Focus On(const Change& change) { return {change.node(), change.at(), change.path}; }
 
   NodeId node = sim::kJudge;
   Nanos at = 0;
@@ -131,11 +153,13 @@ struct Focus {
 
 // What the fields say about a failure.
 struct Finding {
-  void Add(const Lines& more) { lines.insert(lines.end(), more.begin(), more.end()); }
+  bool empty() const { return facts.empty() && marks.empty(); }
+  // Makes this the fact that the screen shows.
+  void Conclude(std::string fact) { facts.insert(facts.begin(), std::move(fact)); }
 
-  std::string title = "in your variables";
-  Lines lines = {};
-  std::string hint = {};  // if it is empty, the judge's guess stands
+  Lines facts = {};              // whole sentences
+  std::vector<Mark> marks = {};  // the most important one first
+  std::string hint = {};         // if it is empty, the judge's guess stands
   Focus focus = {};
   bool is_explanation = false;  // of the wrong result, so no further search is needed
 };

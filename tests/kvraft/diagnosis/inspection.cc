@@ -4,9 +4,13 @@
 
 #include <algorithm>
 
+#include "absl/strings/str_cat.h"
 #include "absl/strings/str_format.h"
 #include "absl/strings/str_join.h"
+#include "labgob/labgob.h"
+#include "raft/apply.h"
 #include "sim/world/recorded_variables.h"
+#include "sim/world/report_layout.h"
 #include "sim/world/warning_key.h"
 #include "sim/world/world.h"
 #include "tests/harness/plural.h"
@@ -52,6 +56,13 @@ void Lead(const Finding& finding, Inspection* result) {
   result->culprit = FieldOf(path);
 }
 
+sim::variables::ServiceWords::Receipt ReceiptIn(std::string_view bytes) {
+  const raft::ApplyMsg msg = labgob::Decode<raft::ApplyMsg>(bytes).value_or(raft::ApplyMsg());
+  if (msg.kind == raft::ApplyMsg::Kind::kSnapshot)
+    return {absl::StrCat("a snapshot through index ", msg.index), ""};
+  return {absl::StrCat("entry ", msg.index), msg.data};
+}
+
 Inspection Inspect(const FieldHistory& history, const Incident& incident) {
   const Inquiry inquiry =
       incident.rule.empty() ? Inquiry() : Inquiries()[sim::World::Current().now()];
@@ -59,24 +70,26 @@ Inspection Inspect(const FieldHistory& history, const Incident& incident) {
   const Finding found = inquiry.find ? inquiry.find(history) : Finding();
   const bool has_other_cause =
       inquiry.is_explained || incident.has_stopped || incident.rule.starts_with("raft.");
-  const bool is_cause = !difference.lines.empty() && !has_other_cause;
-
-  Inspection result;
-  std::vector<ReportSection>& sections = result.evidence.sections;
-  if (is_cause) {
-    sections.push_back({ReportSection::Kind::kWrites, difference.title, difference.lines});
-  } else if (!difference.lines.empty()) {
-    sections.push_back({ReportSection::Kind::kSeparateMistake,
-                        "possibly a separate mistake: " + difference.title, difference.lines});
-  }
   // Once replicas differ, correct code produces wrong values, so the other finding takes second place.
-  if (!found.lines.empty()) {
-    sections.push_back(is_cause
-                           ? ReportSection{ReportSection::Kind::kSeparateMistake,
-                                           "later, possibly as a consequence", found.lines}
-                           : ReportSection{ReportSection::Kind::kWrites, found.title, found.lines});
+  const bool is_cause = !difference.empty() && !has_other_cause;
+  const Finding& main = is_cause ? difference : found;
+  const Finding& other = is_cause ? found : difference;
+
+  Inspection result = {.marks = main.marks,
+                       .is_conclusive = is_cause || main.is_explanation,
+                       .words = {.groups = history.groups(), .receipt = ReceiptIn}};
+  std::erase_if(result.words.groups,
+                [](const auto& it) { return !it.second.starts_with("group"); });
+  std::vector<ReportSection>& sections = result.evidence.sections;
+  if (!main.facts.empty())
+    sections.push_back({ReportSection::Kind::kFacts, sim::kFactsTitle, main.facts, /*pinned=*/{0}});
+  if (!other.facts.empty()) {
+    sections.push_back(
+        {ReportSection::Kind::kSeparateMistake,
+         is_cause ? "later, possibly as a consequence" : "possibly a separate mistake",
+         other.facts});
   }
-  Lead(is_cause ? difference : found, &result);
+  Lead(main, &result);
   return result;
 }
 
@@ -85,12 +98,14 @@ Inspection Inspect(const FieldHistory& history, const Incident& incident) {
 void InspectService(Groups groups) {
   // A test may use several clusters in a row, on the same machines.
   const int64_t first_line = sim::World::Current().trace().last_line();
-  const auto inspect = [groups = std::move(groups), first_line](std::span<const LeafEvent> events,
-                                                                const Incident& incident) {
-    while (!events.empty() && events.front().moment.line < first_line) events = events.subspan(1);
-    return Inspect(FieldHistory(events, groups), incident);
+  const auto inspect = [groups = std::move(groups), first_line](sim::variables::Stream stream,
+                                                                const Incident& incident,
+                                                                viewer::Recording*) {
+    while (!stream.events.empty() && stream.events.front()->moment.line < first_line)
+      stream.events = stream.events.subspan(1);
+    return Inspect(FieldHistory(stream, groups), incident);
   };
-  sim::variables::SetLeafInspector(inspect);
+  sim::variables::SetServiceInspector(inspect, kReceiptReport);
   sim::AddGuesses(kvraft_guesses::kOfRules);
 }
 
@@ -104,19 +119,19 @@ Finding FindLargestContainer(const FieldHistory& history, NodeId server) {
   };
   std::map<std::string, Size> sizes;
   for (const auto& [path, change] : history.StateAt(server, sim::kNever)) {
-    if (change->text.empty()) continue;
+    if (change->text().empty()) continue;
     Size& size = sizes[FieldOf(path)];
-    size.bytes += std::max(change->bytes.size(), sizeof(int64_t));
+    size.bytes += std::max(change->bytes().size(), sizeof(int64_t));
     ++size.values;
     if (size.newest == nullptr || change->at() > size.newest->at()) size.newest = change;
   }
   if (sizes.empty()) return {};
   const auto& [field, size] =
       *std::ranges::max_element(sizes, {}, [](const auto& it) { return it.second.bytes; });
-  const std::string sentence =
-      absl::StrFormat("The largest field of n%d is %s, with %s. Its last write was at", server,
-                      ShortPath(field), Counted(size.values, "value"));
-  return {.lines = history.Describe(sentence, *size.newest), .focus = Focus::On(*size.newest)};
+  return {.facts = {absl::StrFormat("The largest field of n%d is %s, with %s.", server,
+                                    ShortPath(field), Counted(size.values, "value"))},
+          .marks = {size.newest->AsMark()},
+          .focus = Focus::On(*size.newest)};
 }
 
 }  // namespace tests::service

@@ -18,12 +18,12 @@ namespace {
 // Reading `map[key]` inserts an empty value, so such a value equals an absent one.
 std::string_view ContentOf(const Change* change) {
   if (change == nullptr) return "";
-  switch (change->form) {
-    case LeafEvent::Form::kString:
-      return change->bytes;
-    case LeafEvent::Form::kNumber:
-    case LeafEvent::Form::kFlag:
-      return change->text == "0" || change->text == "false" ? "" : change->text;
+  switch (change->detail->form) {
+    case Form::kString:
+      return change->bytes();
+    case Form::kNumber:
+    case Form::kFlag:
+      return change->text() == "0" || change->text() == "false" ? "" : change->text();
     default:
       return "";  // such as a time, which each server takes from its own clock
   }
@@ -32,9 +32,8 @@ std::string_view ContentOf(const Change* change) {
 bool IsInContainer(std::string_view path) { return path.find('[') != path.npos; }
 std::string OuterContainerOf(const std::string& field) { return field.substr(0, field.find('[')); }
 
-// Without its caller.
-std::string_view StatementOf(const Change& change) {
-  return change.place.substr(0, change.place.find(','));
+const sim::variables::SourceLine* StatementOf(const Change& change) {
+  return change.write->site.line;
 }
 
 // Tells the fields of the state machine from those that belong to one server.
@@ -45,7 +44,7 @@ class ReplicatedFields {
       if (change->is_applied) NoteApplied(*change);
     }
     for (const Change* change : history.changes()) {
-      const bool is_initial = change->kind == LeafEvent::Kind::kInitial;
+      const bool is_initial = change->write->is_initial;
       if (!is_initial && !change->is_applied) NoteOtherWriter(*change);
     }
     ExcludeIdentities(history);
@@ -59,7 +58,8 @@ class ReplicatedFields {
  private:
   struct Field {
     std::string name;
-    std::set<std::string_view> statements;  // that write it while they execute an entry
+    std::set<const sim::variables::SourceLine*>
+        statements;  // that write it while they execute an entry
     bool has_other_keys =
         false;  // than the entry's index, under which results wait for their handlers
     bool is_local = false;
@@ -78,9 +78,9 @@ class ReplicatedFields {
     if (change.step->kind != Step::Kind::kEntry) return;
     Field& field = FieldAt(change.path);
     field.statements.insert(StatementOf(change));
-    if (change.key.has_value() && !change.bytes.empty())
+    if (change.detail->key.has_value() && !change.bytes().empty())
       tables_.insert(OuterContainerOf(field.name));
-    if (!field.has_other_keys && !change.text.empty())
+    if (!field.has_other_keys && !change.text().empty())
       field.has_other_keys =
           change.path.find(absl::StrCat("[", change.step->index, "]")) == change.path.npos;
   }
@@ -90,11 +90,11 @@ class ReplicatedFields {
     if (field.is_local || ContentOf(&change) == ContentOf(change.before)) return;
     // The clients' data is replicated whoever writes it, and so is what the state machine's own code keeps beside it.
     const bool acts_as_applier =
-        change.form == LeafEvent::Form::kString || field.statements.contains(StatementOf(change));
+        change.detail->form == Form::kString || field.statements.contains(StatementOf(change));
     if (acts_as_applier && tables_.contains(OuterContainerOf(field.name))) return;
     field.is_local = true;
     const bool keeps_item =
-        change.before != nullptr && !change.before->text.empty() && !change.text.empty();
+        change.before != nullptr && !change.before->text().empty() && !change.text().empty();
     if (keeps_item || !IsInContainer(field.name)) return;
     const std::string container = field.name.substr(0, field.name.rfind('[') + 1);
     for (auto& [name, other] : fields_) {
@@ -109,11 +109,11 @@ class ReplicatedFields {
     for (const Step& step : history.steps()) {
       if (!booted.insert(step.node).second) continue;
       for (const Change& change : step.changes) {
-        if (change.kind != LeafEvent::Kind::kInitial) continue;
+        if (!change.write->is_initial) continue;
         const Change* const first = first_states[history.GroupOf(step.node)]
                                         .try_emplace(change.path, &change)
                                         .first->second;
-        if (first->text != change.text) FieldAt(change.path).is_local = true;
+        if (first->text() != change.text()) FieldAt(change.path).is_local = true;
       }
     }
   }
@@ -128,7 +128,8 @@ class ReplicaComparison {
   explicit ReplicaComparison(const FieldHistory& history) : history_(history), fields_(history) {
     has_relay_ = std::ranges::any_of(history.changes(), [this](const Change* change) {
       const Step& step = *change->step;
-      const bool is_relayed = step.kind == Step::Kind::kEntry && change->fiber != step.begin->fiber;
+      const bool is_relayed =
+          step.kind == Step::Kind::kEntry && change->write->fiber != step.begin->trigger.name;
       return is_relayed && change->is_applied && fields_.Contains(*change);
     });
   }
@@ -159,7 +160,7 @@ class ReplicaComparison {
 
   bool IsComplete(const Step& step) const {
     const bool has_moved_on = step.next != nullptr && !has_relay_;
-    return step.index >= 0 && (step.was_idle || has_moved_on);
+    return step.index >= 0 && (step.was_idle() || has_moved_on);
   }
 
   // Leaves out single numbers, which are often local, such as the index of the last snapshot.
@@ -216,62 +217,41 @@ class ReplicaComparison {
     return paths;
   }
 
-  // A write of the function that has loaded the snapshot, or null.
-  const Change* LoadIn(const Step& step) {
-    std::set<std::string_view> of_every_boot;
-    for (const Change& change :
-         std::ranges::find(history_.steps(), step.node, &Step::node)->changes)
-      of_every_boot.insert(change.place);
-    for (const Change& change : step.changes) {
-      if (fields_.Contains(change) && !of_every_boot.contains(change.place)) return &change;
+  // Marks the event that has given the leaf its value, or else the one after which the leaf is missing.
+  static Mark MarkOf(const Step& step, std::string_view path) {
+    const Change* const change = Lookup(StateAfter(step), path);
+    if (change != nullptr && (step.kind == Step::Kind::kEntry || change->step == &step))
+      return change->AsMark();
+    // A boot then shows the container that should have had the leaf.
+    for (const sim::variables::Write* const write : step.begin->writes) {
+      if (write->is_initial && path.starts_with(write->path)) return Mark::Of(*write);
     }
-    return nullptr;
+    return {step.begin};
   }
 
-  Lines DescribeSide(const Step& step, std::string_view path) {
+  static std::string DescribeSide(const Step& step, std::string_view path) {
     const Change* const change = Lookup(StateAfter(step), path);
-    const bool has_value = change != nullptr && !change->text.empty();
-    const std::string has =
-        absl::StrFormat("n%d had %s", step.node, has_value ? change->text : "no value");
-    if (step.kind == Step::Kind::kEntry) {
-      return change != nullptr ? history_.Describe(has + " since", *change)
-                               : Lines{has + ", and had not written it since it booted."};
-    }
-    const std::string after = absl::StrCat(
-        has, " after ", step.kind == Step::Kind::kBoot ? "its boot" : "the leader's snapshot",
-        " at ", shown::Time(step.at));
-    const Change* const load = LoadIn(step);
-    if (load == nullptr) return {after + ", which restored nothing."};
-    const bool is_written = change != nullptr && change->step == &step;
-    const Change& shown = is_written ? *change : *load;
-    Lines lines = {after + (is_written ? ", from" : ". This code loaded other values:"),
-                   absl::StrFormat("  %s", shown.place)};
-    const auto function_of = [](const Change& it) {
-      return it.place.substr(0, it.place.find('('));
-    };
-    if (function_of(shown) != function_of(*load))
-      lines.push_back(absl::StrFormat("  and not from %s", StatementOf(*load)));
-    return lines;
+    const bool has_value = change != nullptr && !change->text().empty();
+    const char* const after = step.kind == Step::Kind::kBoot       ? " after its restart"
+                              : step.kind == Step::Kind::kSnapshot ? " after the leader's snapshot"
+                                                                   : "";
+    return absl::StrFormat("%s on n%d%s", has_value ? change->text() : "missing", step.node, after);
   }
 
   Finding Describe(const Step& first, const Step& second, const Paths& paths) {
     const std::string_view path = paths.front();
-    const std::string& group = history_.GroupOf(first.node);
+    Finding finding = {
+        .facts = {absl::StrFormat("At index %d, %s is %s, but %s.", first.index, ShortPath(path),
+                                  DescribeSide(first, path), DescribeSide(second, path))},
+        .marks = {MarkOf(second, path), MarkOf(first, path)}};
     std::set<std::string> others;
     for (const std::string_view other : paths) {
-      const std::string field = FieldOf(other);
-      if (field != FieldOf(path) && others.size() < 3)
-        others.insert(field.substr(field.rfind('.') + 1));
+      if (FieldOf(other) != FieldOf(path) && others.size() < 3)
+        others.insert(ShortPath(FieldOf(other)));
     }
-    Finding finding = {.title = absl::StrCat("replicas", group.empty() ? "" : " of ", group,
-                                             " differ after the same entries"),
-                       .lines = {absl::StrFormat(
-                           "%s at index %d%s:", ShortPath(path), first.index,
-                           others.empty() ? "" : " (also " + absl::StrJoin(others, ", ") + ")")}};
-    if (first.node == second.node)
-      finding.title = "a restart has changed the state at the same index";
-    finding.Add(DescribeSide(second, path));
-    finding.Add(DescribeSide(first, path));
+    if (!others.empty())
+      finding.facts.push_back(
+          absl::StrCat("These differ, too: ", absl::StrJoin(others, ", "), "."));
     finding.focus = {second.node, second.at, path};
     const bool is_after_entries =
         first.kind == Step::Kind::kEntry && second.kind == Step::Kind::kEntry;

@@ -13,7 +13,7 @@
 
 namespace tests::service {
 
-// The first difference up to this time. It has no lines if there is none.
+// The first difference up to this time. It is empty if there is none.
 Finding CompareReplicas(const FieldHistory& history, Nanos until);
 
 }  // namespace tests::service

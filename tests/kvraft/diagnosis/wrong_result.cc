@@ -34,19 +34,20 @@ int CountIn(std::string_view value, std::string_view text) {
 
 // How many more times the leaf has the text after this change.
 int GainOf(const Change& change, const std::string& text) {
-  return CountIn(change.bytes, text) -
-         (change.before != nullptr ? CountIn(change.before->bytes, text) : 0);
+  return CountIn(change.bytes(), text) -
+         (change.before != nullptr ? CountIn(change.before->bytes(), text) : 0);
 }
 
 bool Stores(const Change& change, const ClientWork& write) {
-  return change.step->kind == Step::Kind::kEntry && change.key.has_value() &&
+  return change.step->kind == Step::Kind::kEntry && change.detail->key.has_value() &&
          GainOf(change, write.written) > 0;
 }
 
 // The key's value in the table that clients' writes go to, or null.
 const Change* ValueOfKey(const State& state, const std::string& key, const Change* execution) {
   for (const auto& [path, change] : state) {
-    if (change->text.empty() || change->key != key || change->form != LeafEvent::Form::kString)
+    if (change->text().empty() || change->detail->key != key ||
+        change->detail->form != Form::kString)
       continue;
     if (execution == nullptr || FieldOf(path) == FieldOf(execution->path)) return change;
   }
@@ -70,7 +71,7 @@ const Change* RecordOfSender(const Step& entry, const State& state) {
   size_t best_length = 2;  // a shorter subscript matches by accident
   for (const auto& [path, change] : state) {
     const bool is_record =
-        change->form == LeafEvent::Form::kNumber || change->form == LeafEvent::Form::kFlag;
+        change->detail->form == Form::kNumber || change->detail->form == Form::kFlag;
     const size_t length = is_record ? KeyLengthIn(command, path) : 0;
     if (length <= best_length) continue;
     best = change;
@@ -82,30 +83,21 @@ const Change* RecordOfSender(const Step& entry, const State& state) {
 // Shows what the check for duplicates had to work with.
 Finding DescribeRepeat(const FieldHistory& history, const ClientWork& write, const Change& first,
                        const Change& second) {
-  Finding finding = {
-      .lines = {absl::StrFormat("%s was executed twice: by %s at %s, and by %s at %s.",
-                                linearizability::Quoted(write.written), history.NameOf(first.node),
-                                history.OccasionOf(first), history.NameOf(second.node),
-                                history.OccasionOf(second))},
-      .hint = kvraft_guesses::kExecutedTwice.Text(),
-      .focus = Focus::On(second),
-      .is_explanation = true};
-  if (first.step->command != second.step->command) {
-    finding.Add({"The first command: " + shown::Fields(first.step->command),
-                 "The second: " + shown::Fields(second.step->command)});
-  }
+  const std::string twice = linearizability::Quoted(write.written) + " was executed twice";
+  Finding finding = {.facts = {twice + "."},
+                     .marks = {second.AsMark(/*is_decisive=*/true), first.AsMark()},
+                     .hint = kvraft_guesses::kExecutedTwice.Text(),
+                     .focus = Focus::On(second),
+                     .is_explanation = true};
   const Change* const record = RecordOfSender(*first.step, StateAfter(*first.step));
   if (record == nullptr) return finding;
-  finding.Add({absl::StrCat("After the first time, ", ValueText(*record), ".")});
   const Change* const later = Lookup(StateAfter(*second.step->previous), record->path);
   finding.focus.path = record->path;
-  if (later == nullptr) {
-    finding.Add({absl::StrFormat("Before the second time, n%d had no such value.", second.node)});
-  } else {
-    const std::string_view value = later->text.empty() ? "absent" : later->text;
-    finding.Add(history.Describe(absl::StrFormat("Before the second time, it was %s, since", value),
-                                 history.OriginOf(later)));
-  }
+  finding.facts = {absl::StrFormat(
+      "%s, and before the second time, %s.", twice,
+      later != nullptr ? ValueText(*later) : ShortPath(record->path) + " was absent")};
+  if (record->step == first.step) finding.marks.push_back(record->AsMark());
+  if (later != nullptr) finding.marks.push_back(history.OriginOf(later).AsMark());
   // The record may be missing because of a snapshot or of a shard's move.
   if (later == nullptr) finding.hint.clear();
   return finding;
@@ -118,9 +110,9 @@ std::optional<Finding> FindRepeat(const FieldHistory& history, const ClientWork&
   if (first == nullptr || !first->is_applied) return std::nullopt;
   for (const Change* change : history.changes()) {
     if (change->at() > until) break;
-    if (change->place != first->place || !Stores(*change, write)) continue;
+    if (change->write->site != first->write->site || !Stores(*change, write)) continue;
     const bool is_same_entry = change->step->index == first->step->index &&
-                               history.GroupOf(change->node) == history.GroupOf(first->node);
+                               history.GroupOf(change->node()) == history.GroupOf(first->node());
     // With a relay between two fibers, a change may be counted among those of a later entry.
     const bool are_its_entries = absl::StrContains(change->step->command, write.written) &&
                                  absl::StrContains(first->step->command, write.written);
@@ -135,15 +127,13 @@ void AddMissingExecution(const FieldHistory& history, const ClientWork& write, F
     if (step.at <= write.returned && absl::StrContains(step.command, write.written)) entry = &step;
   }
   if (entry == nullptr) return;
-  finding->Add({absl::StrFormat("%s received %s at %s, but no server stored it. Entry %d/%d is %s",
-                                history.NameOf(entry->node), linearizability::Quoted(write.written),
-                                shown::Time(entry->at), entry->term, entry->index,
-                                shown::Fields(entry->command))});
+  finding->Conclude(absl::StrFormat("%s was in entry %d, but no server stored it.",
+                                    linearizability::Quoted(write.written), entry->index));
+  finding->marks.push_back({.event = entry->begin, .is_decisive = true});
   finding->is_explanation = true;
   finding->hint = kvraft_guesses::kNotExecuted.Text();
   if (const Change* const record = RecordOfSender(*entry, StateAfter(*entry->previous))) {
-    finding->Add(history.Describe(absl::StrCat("Before that entry, ", ValueText(*record), " since"),
-                                  history.OriginOf(record)));
+    finding->marks.push_back(history.OriginOf(record).AsMark());
     finding->focus = Focus::On(*record);
   }
 }
@@ -157,29 +147,29 @@ Finding DescribeAnsweringServer(const FieldHistory& history, const WrongResult& 
     return ValueOfKey(history.StateAt(server, at), wrong.read.key.value_or(""), execution);
   };
   const auto is_right = [&](const Change* value) {
-    return value != nullptr && CountIn(value->bytes, wrong.write.written) == 1;
+    return value != nullptr && CountIn(value->bytes(), wrong.write.written) == 1;
   };
   const Change* const value = value_at(answer.answered_at);
   const std::string held = value != nullptr ? ValueText(*value) : "no value for the key";
-  const std::string answered =
-      absl::StrFormat("%s replied at %s", history.NameOf(server), shown::Time(answer.answered_at));
+  const std::string name = history.NameOf(server);
 
   Finding finding;
   if (execution != nullptr) finding.focus = {server, answer.answered_at, execution->path};
   const bool is_result_wrong = CountIn(wrong.read.read.value_or(""), wrong.write.written) != 1;
   if (!is_result_wrong) {
-    finding.lines = {absl::StrFormat("%s, and held %s.", answered, held)};
+    finding.facts = {absl::StrFormat("%s held %s when it replied.", name, held)};
   } else if (!is_right(value_at(answer.arrived_at - 1))) {
-    finding.lines = {
+    finding.facts = {
         is_right(value)
-            ? absl::StrFormat("%s, and received %s only during the call.", answered, text)
-            : absl::StrFormat("%s, and did not hold the right value: it had %s.", answered, held)};
+            ? absl::StrFormat("%s received %s only during the call.", name, text)
+            : absl::StrFormat("%s did not hold the right value when it replied: it had %s.", name,
+                              held)};
   } else {
-    finding.lines = {
+    finding.facts = {
         is_right(value)
-            ? absl::StrFormat("%s, and held the right value: %s.", answered, held)
-            : absl::StrFormat("%s. It had %s when the request arrived, but then it had %s.",
-                              answered, text, held)};
+            ? absl::StrFormat("%s held the right value when it replied: %s.", name, held)
+            : absl::StrFormat("%s had %s when the request arrived, but then it had %s.", name, text,
+                              held)};
     finding.is_explanation = true;
     finding.hint = kvraft_guesses::kValueOfOtherMoment.Text();
   }
@@ -191,13 +181,13 @@ void AddStaleRead(const FieldHistory& history, const CallJournal::Entry& answer,
                   const Change& execution, Finding* finding) {
   const Step* const last = history.StepAt(answer.call.to, answer.answered_at);
   if (last == nullptr || last->at >= answer.arrived_at) return;
-  const bool is_same_group = history.GroupOf(last->node) == history.GroupOf(execution.node);
+  const bool is_same_group = history.GroupOf(last->node) == history.GroupOf(execution.node());
   const bool has_seen_write =
       is_same_group ? last->index >= execution.step->index : last->at > execution.at();
   if (has_seen_write) return;
-  finding->Add({absl::StrFormat(
-      "It applied no entry during the call, and none since %s. %s had executed the write at %s.",
-      shown::Time(last->at), history.NameOf(execution.node), history.OccasionOf(execution))});
+  finding->Conclude(absl::StrFormat("%s replied without having applied any entry since %s.",
+                                    history.NameOf(last->node), shown::Time(last->at)));
+  finding->marks.push_back(execution.AsMark());
   finding->is_explanation = true;
   finding->hint = kvraft_guesses::kStaleRead.Text();
 }
@@ -239,6 +229,9 @@ std::optional<WrongResult> FindWrongResult(const CallJournal& calls,
     if (!successes.empty()) continue;
     diagnosis->seen.push_back(
         absl::StrCat(operation.name, " returned although no server had replied kOk."));
+    diagnosis->summary = diagnosis->seen.back();
+    diagnosis->marks = {
+        {.node = operation.node, .on = sim::EventMark::On::kReply, .until = operation.returned}};
     diagnosis->step = clerk_guesses::kEarlyReturn.Text();
   }
   std::optional<WrongResult> wrong = FindContradiction(work);
@@ -258,14 +251,14 @@ const Change* FirstExecutionOf(const FieldHistory& history, const ClientWork& wr
 Finding TraceWrongResult(const FieldHistory& history, const WrongResult& wrong) {
   // The values may be in a form that the recorder cannot read, and then their absence means nothing.
   const bool sees_table = std::ranges::any_of(history.changes(), [](const Change* it) {
-    return it->key.has_value() && !it->bytes.empty();
+    return it->detail->key.has_value() && !it->bytes().empty();
   });
   if (!sees_table || !history.groups().contains(wrong.answer->call.to)) return {};
   const Change* const execution = FirstExecutionOf(history, wrong.write);
   Finding finding = DescribeAnsweringServer(history, wrong, execution);
   for (const ClientWork& write : wrong.all_writes) {
     if (std::optional<Finding> repeat = FindRepeat(history, write, wrong.read.returned)) {
-      repeat->Add(finding.lines);
+      repeat->facts.push_back(finding.facts.front());
       return *repeat;
     }
   }
@@ -286,17 +279,19 @@ void AddLoss(const FieldHistory& history, const ClientWork& write, const std::st
     if (!is_new_entry || step.at > until || history.GroupOf(step.node) != group) continue;
     index = step.index;
     for (const Change& change : step.changes) {
-      const bool was_in_table = change.before != nullptr && change.before->key.has_value();
+      const bool was_in_table = change.before != nullptr && change.before->detail->key.has_value();
       if (was_in_table && GainOf(change, write.written) < 0) loss = &change;
     }
     if (std::ranges::any_of(step.changes, [&](const Change& it) { return Stores(it, write); }))
       loss = nullptr;
   }
   if (loss == nullptr) return;
-  finding->Add({absl::StrFormat("%s had %s in %s until %s.", history.NameOf(loss->node),
-                                linearizability::Quoted(write.written), ShortPath(loss->path),
-                                history.OccasionOf(*loss))});
-  if (loss->is_applied) finding->Add({"That entry is " + shown::Fields(loss->step->command)});
+  finding->Conclude(absl::StrFormat("%s had %s, and lost it with entry %d.",
+                                    history.NameOf(loss->node()),
+                                    linearizability::Quoted(write.written), loss->step->index));
+  finding->marks.push_back(loss->AsMark());
+  if (const Change* const execution = FirstExecutionOf(history, write))
+    finding->marks.push_back(execution->AsMark());
   finding->focus = Focus::On(*loss);
   finding->is_explanation = true;
 }

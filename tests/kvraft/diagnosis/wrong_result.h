@@ -1,7 +1,7 @@
 // Part of Raftlab, under the MIT License (see LICENSE).
 //
-// Follows the write behind a wrong read through the servers' fields. It never names the statement that made a text
-// vanish, because that is often a correct Put.
+// Follows the write behind a wrong read through the servers' fields. The statement that made a text
+// vanish is often a correct Put, so its event is shown with the entry that it executed.
 //
 // Internal: this header may change in any release.
 

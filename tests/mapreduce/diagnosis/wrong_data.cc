@@ -186,6 +186,13 @@ bool IsOpen(const JobState& job, int partition) {
 sim::Diagnosis DiagnoseValues(const JobState& job, sim::NodeId worker,
                               const mapreduce::Request& request) {
   if (auto flaw = FindFlawedRead(job, worker)) return *std::move(flaw);
+  if (const auto& collision = job.collision;
+      collision.has_value() && job.machines[worker].read.contains(collision->name)) {
+    return {.seen = {absl::StrFormat("n%d has read %s, which both %s and %s have written.", worker,
+                                     InQuotes(collision->name), collision->first.Name(),
+                                     collision->second.Name())},
+            .step = guesses::kSharedName.Text()};
+  }
   const auto& right = job.workload.keys().at(request.name).values;
   for (const std::string& value : request.values) {
     if (right.contains(value)) continue;

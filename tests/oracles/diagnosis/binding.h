@@ -20,18 +20,7 @@
 namespace tests::diagnosis::writes {
 
 // The variables of Figure 2 that messages show. The snapshot belongs to the log.
-enum class Variable : uint8_t {
-  kTerm,
-  kVote,
-  kLog,
-  kRole,
-  // These are never bound. Only last_writes.h knows them.
-  kTally,
-  kCommit,
-  kApplied,
-  kNext,
-  kMatch
-};
+enum class Variable : uint8_t { kTerm, kVote, kLog, kRole };
 
 // A path is empty if its variable is unbound.
 struct Binding {

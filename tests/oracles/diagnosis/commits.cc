@@ -6,6 +6,7 @@
 
 #include "absl/strings/str_cat.h"
 #include "absl/strings/str_format.h"
+#include "absl/strings/strip.h"
 #include "tests/oracles/diagnosis/scene.h"
 
 namespace tests::diagnosis {
@@ -71,7 +72,8 @@ Found FindBlockedCommit(const Scene& scene, NodeId leader) {
             "n%d is a majority by itself. It has accepted index %d, but has applied only index %d.",
             leader, stored.index, life.applied.value())},
         .step = guesses::kNoCommitAlone.Text(),
-        .servers = {leader}};
+        .servers = {leader},
+        .marks = {{.node = leader, .on = sim::EventMark::On::kRequest, .method = "Start"}}};
   }
   // Only a recent AppendEntries shows the leader's commit index. A snapshot has no such field.
   const bool shows_commit = std::ranges::any_of(office.lanes, [&scene](const auto& lane) {
@@ -94,14 +96,22 @@ Found FindBlockedCommit(const Scene& scene, NodeId leader) {
                  office.commit.value())},
         .step = guesses::kNoLeaderCommit.Text(),
         .servers = {leader},
-        .acts = {last.request_act}};
+        .acts = {last.request_act},
+        .summary =
+            StrFormat("The leader n%d has applied index %d, but still sends leaderCommit %d.",
+                      leader, stored.index, office.commit.value())};
   }
+  const Nanos acknowledged = office.lanes.at(stored.followers.front()).stored_own.at();
+  const bool needs_own_copy = !scene.IsMajority({stored.followers.begin(), stored.followers.end()});
   Diagnosis found{
       .seen = {has, StrFormat("More than %s later, the leader has applied only index %d, and its "
                               "requests say leaderCommit %d.",
                               For(kOverdue), life.applied.value(), office.commit.value())},
-      .step = guesses::kNoCommit.Text(),
-      .servers = {leader}};
+      .step = (needs_own_copy ? guesses::kOwnCopyUncounted : guesses::kNoCommit).Text(),
+      .servers = {leader},
+      .marks = {LastReplyTo(leader, Rpc::kAppend, acknowledged)},
+      .summary = StrFormat("A majority has index %d, but the leader n%d does not commit it.",
+                           stored.index, leader)};
 
   if (last.rpc == Rpc::kAppend && last.position.index < stored.index &&
       last.through >= stored.index) {
@@ -109,8 +119,7 @@ Found FindBlockedCommit(const Scene& scene, NodeId leader) {
         StrFormat("It still sends n%d the acknowledged entries, after prevLogIndex %d.", last.to,
                   last.position.index));
     found.step = guesses::kIgnoredSuccess.Text();
-  } else if (office.first_own > 0 && office.commit.value() >= office.first_own &&
-             !scene.IsMajority({stored.followers.begin(), stored.followers.end()}) &&
+  } else if (office.first_own > 0 && office.commit.value() >= office.first_own && needs_own_copy &&
              HadMajorityOfFollowers(scene, office)) {
     found.seen.push_back(StrFormat(
         "It has committed index %d, which a majority of followers had without the leader.",
@@ -131,6 +140,7 @@ Found FindBlockedApply(const Scene& scene, NodeId node) {
     found.seen = {StrFormat("n%d replied to an InstallSnapshot through index %d.", node,
                             life.installed.Before(then))};
     found.step = WayToService(scene, node, guesses::kUndeliveredSnapshot);
+    found.marks = {LastRequestTo(node, Rpc::kSnapshot, life.installed.at())};
   } else if (life.office.commit.Before(then) > applied) {
     found.seen = {StrFormat("As leader, n%d told others that index %d is committed.", node,
                             life.office.commit.Before(then))};
@@ -139,12 +149,15 @@ Found FindBlockedApply(const Scene& scene, NodeId node) {
     found.seen = {StrFormat("n%d accepted an AppendEntries that commits index %d.", node,
                             life.told.Before(then))};
     found.step = WayToService(scene, node, guesses::kFollowerAppliesNothing);
+    found.marks = {LastRequestTo(node, Rpc::kAppend, life.told.at())};
   } else {
     return std::nullopt;
   }
   found.seen.push_back(
       StrFormat("More than %s later, its service has received entries only through index %d.",
                 For(kOverdue), applied));
+  found.summary = StrFormat("%s, but its service has entries only through index %d.",
+                            absl::StripSuffix(found.seen.front(), "."), applied);
   return found;
 }
 

@@ -47,7 +47,7 @@ const SeenCall* UnusedRejectionOf(const Life& life) {
 
 Found StepBeforeStop(const Scene& scene, NodeId node) {
   const Life& life = scene.digest[node];
-  Diagnosis found{.servers = {node}};
+  Diagnosis found{.servers = {node}, .summary = ""};
   // A crash discards the outputs of its step, so the handler may have returned already.
   if (const SeenCall* const call = OpenRequestOf(scene, node, Rpc::kAppend)) {
     found.seen.push_back(
@@ -67,8 +67,13 @@ Found StepBeforeStop(const Scene& scene, NodeId node) {
       found.step = guesses::kWrongPreviousTerm.Text();
     }
   }
-  if (const int64_t snapshot = std::max(life.compacted, life.installed.value()); snapshot > 0)
+  if (const int64_t snapshot = std::max(life.compacted, life.installed.value()); snapshot > 0) {
     found.seen.push_back(StrFormat("n%d has a snapshot through index %d.", node, snapshot));
+    found.summary = found.seen.back();
+  }
+  const bool has_applied_nothing = !life.last_applied_kind.has_value() && life.heard.at == kNotYet;
+  if (!life.is_first && life.restart.snapshot > 0 && has_applied_nothing)
+    found.step = guesses::kStateAtBoot.Text();
   return found.seen.empty() ? std::nullopt : Found(found);
 }
 

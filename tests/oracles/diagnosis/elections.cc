@@ -96,7 +96,9 @@ Found FindDeafCandidate(const Scene& scene, const Rounds& rounds) {
                              next.candidate, call.reply.term, voter, At(call.returned),
                              At(next.began), NameOf(next.rpc), next.term)},
           .step = guesses::kDeafCandidate.Text(),
-          .servers = {next.candidate, voter}};
+          .servers = {next.candidate, voter},
+          .acts = {next.act},
+          .marks = {ReturnOf(call)}};
     }
   }
   return std::nullopt;
@@ -150,7 +152,12 @@ Found FindUncountedVotes(const Scene& scene, const Round& round) {
   Diagnosis found{.seen = {StrFormat("n%d sent %s for term %d, and %s voted for it by %s. With its "
                                      "own vote, that is a majority.",
                                      node, NameOf(round.rpc), round.term, Names(voters), At(won))},
-                  .servers = {node}};
+                  .servers = {node},
+                  .acts = {round.act},
+                  .marks = {LastReplyTo(node, round.rpc, won)},
+                  .summary = StrFormat(
+                      "n%d got a majority for its %s of term %d, but %s.", node, NameOf(round.rpc),
+                      round.term, is_pre_vote ? "started no election" : "sent no AppendEntries")};
   found.step = guesses::kUncountedVotes.Text();
   if (is_pre_vote) {
     found.seen.push_back("But it sent no RequestVote for that term.");
@@ -181,9 +188,12 @@ Found DescribeLastElection(const Scene& scene) {
   const Round& round = *rounds.front();
   Diagnosis found{.seen = {StrFormat("At %s, n%d sent %s for term %d, with a log that ends at %s.",
                                      At(round.began), round.candidate, NameOf(round.rpc),
-                                     round.term, InWords(round.log_end))}};
+                                     round.term, InWords(round.log_end))},
+                  .acts = {round.act},
+                  .summary = ""};
   for (const auto& [voter, call] : round.asked) {
     if (call.replied == kNotYet) continue;
+    if (!call.reply.yes && found.marks.empty()) found.marks = {HandlingOf(call)};
     found.seen.push_back(StrFormat("n%d %s its vote, in term %d.", voter,
                                    call.reply.yes ? "granted" : "withheld", call.reply.term));
   }

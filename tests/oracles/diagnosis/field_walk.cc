@@ -6,8 +6,6 @@
 #include <cctype>
 #include <charconv>
 
-#include "sim/world/steps.h"
-
 namespace tests::diagnosis::writes {
 namespace {
 
@@ -47,8 +45,9 @@ Item ParseItem(std::string_view text) {
   return item;
 }
 
-using sim::variables::IsOfConstructor;
-using sim::variables::IsPowerCut;
+bool IsPowerCut(const Write& write) {
+  return write.event->trigger.kind == sim::variables::Trigger::Kind::kPowerCut;
+}
 
 // The number of writes that belong to the first one's step. A request may be waiting for a boot, so
 // the constructor is a step of its own.
@@ -56,8 +55,7 @@ size_t LengthOfStep(std::span<const Write> writes) {
   const Write& first = writes.front();
   const auto is_of_step = [&first](const Write& write) {
     return write.node == first.node && write.moment.line == first.moment.line &&
-           IsPowerCut(write) == IsPowerCut(first) &&
-           IsOfConstructor(write) == IsOfConstructor(first);
+           IsPowerCut(write) == IsPowerCut(first) && write.is_initial == first.is_initial;
   };
   return static_cast<size_t>(std::ranges::find_if_not(writes, is_of_step) - writes.begin());
 }

@@ -92,13 +92,17 @@ class StuckLane {
   }
   const SeenCall& last() const { return *tries_.front(); }
   Diagnosis Says(std::vector<std::string> seen, const sim::Guess& guess) const {
-    return {.seen = std::move(seen), .step = guess.Text(), .servers = {leader_, follower_}};
+    return {.seen = std::move(seen),
+            .step = guess.Text(),
+            .servers = {leader_, follower_},
+            .marks = {ReturnOf(last())}};
   }
 
   Diagnosis BlamesRequest(const SeenCall& call, std::vector<std::string> seen,
                           const sim::Guess& guess) const {
     Diagnosis found = Says(std::move(seen), guess);
     found.acts = {call.request_act};
+    found.marks.clear();
     return found;
   }
   Diagnosis BlamesRefusal(const SeenCall& call, std::vector<std::string> seen,
@@ -121,8 +125,8 @@ class StuckLane {
     if (last().through >= life_.office.log_end.Before(last().sent - kOverdue)) return std::nullopt;
     if (!All([](const SeenCall& call) { return call.through < call.log_end; })) return std::nullopt;
     const std::string lacks = StrFormat(
-        "The log of the leader n%d reaches index %d. n%d has acknowledged it only through index "
-        "%d.",
+        "The log of the leader n%d reaches index %d, but n%d has acknowledged it only through "
+        "index %d.",
         leader_, last().log_end, follower_, lane_.stored.value());
     if (!All([](const SeenCall& call) { return call.through == call.position.index; })) {
       return Says(
@@ -208,10 +212,10 @@ class StuckLane {
     }
     const std::string stuck =
         is_same ? StrFormat(
-                      "n%d keeps rejecting prevLogIndex %d from its leader n%d. The leader "
+                      "n%d keeps rejecting prevLogIndex %d from its leader n%d, which "
                       "receives each rejection, but resends the same prevLogIndex.",
                       follower_, previous, leader_)
-                : StrFormat("The requests from the leader n%d to n%d repeat in a cycle. %s",
+                : StrFormat("The requests from the leader n%d to n%d repeat in a cycle.\n%s",
                             leader_, follower_, Story(tries_));
     if (hint.has_value() && *hint > previous) {
       return BlamesRefusal(call, {stuck, reply, "Its conflict_index is past prevLogIndex."},

@@ -11,6 +11,7 @@
 #include "absl/strings/str_format.h"
 #include "absl/strings/str_join.h"
 #include "sim/world/recorded_variables.h"
+#include "sim/world/report_layout.h"
 #include "sim/world/warning_key.h"
 #include "tests/oracles/diagnosis/scene.h"
 #include "tests/oracles/rules.h"
@@ -21,6 +22,7 @@ namespace {
 using sim::ReportSection;
 using sim::variables::Incident;
 using sim::variables::Inspection;
+using sim::variables::Mark;
 
 // The variables that some rules are about.
 struct Concern {
@@ -54,19 +56,46 @@ Concern ConcernOf(const Incident& incident) {
   return {};
 }
 
+// "On n2, voted_for goes from 2 to 0 within term 6."
+std::string SentenceOf(const WrongWrite& wrong) {
+  return absl::StrFormat("On n%d, %s.", wrong.where.node, wrong.sentence);
+}
+
 std::vector<std::string> FindingLines(const WrongWrite& wrong) {
-  if (wrong.kind == WrongWrite::Kind::kWrite)
-    return sim::variables::WriteLines(wrong.write, wrong.sentence);
-  std::vector<std::string> lines = {absl::StrFormat("n%d at %s: %s.", wrong.write.node,
-                                                    At(wrong.write.moment.at), wrong.sentence)};
+  const std::string where =
+      absl::StrFormat("n%d at %s", wrong.where.node, At(wrong.where.moment.at));
+  if (wrong.kind == WrongWrite::Kind::kWrite) {
+    return {absl::StrFormat("%s, %s: %s", where, wrong.where.Cause(), wrong.sentence),
+            "  " + wrong.where.site.ToString()};
+  }
+  std::vector<std::string> lines = {absl::StrFormat("%s: %s.", where, wrong.sentence)};
   if (!wrong.context.empty()) lines.push_back(wrong.context);
   return lines;
 }
 
 // Equal for the findings of one bug, also in different runs.
 std::string CulpritOf(const WrongWrite& wrong) {
-  return std::string(wrong.kind == WrongWrite::Kind::kWrite ? wrong.write.place
-                                                            : wrong.paths.front());
+  return wrong.kind == WrongWrite::Kind::kWrite ? wrong.where.site.ToString()
+                                                : std::string(wrong.paths.front());
+}
+
+// The decisive mark comes first.
+std::vector<Mark> MarksOf(const WrongWrite& wrong, const sim::variables::Stream& stream) {
+  std::vector<Mark> marks;
+  if (wrong.write != nullptr) marks.push_back(Mark::Of(*wrong.write));
+  if (wrong.kind == WrongWrite::Kind::kRestart) {
+    for (const Write* const write : wrong.where.event->writes) {
+      if (write->is_initial && std::ranges::count(wrong.paths, write->path) > 0)
+        marks.push_back(Mark::Of(*write));
+    }
+  }
+  for (const sim::variables::Event* const event : stream.events) {
+    const bool is_its_handler =
+        event->trigger.message == wrong.call && event->node == wrong.where.node;
+    if (wrong.call != 0 && is_its_handler) marks.push_back({event});
+  }
+  if (!marks.empty()) marks.front().is_decisive = true;
+  return marks;
 }
 
 class EvidenceChooser {
@@ -74,11 +103,10 @@ class EvidenceChooser {
   EvidenceChooser(const Binding& bound, const Incident& incident)
       : bound_(bound), incident_(incident), concern_(ConcernOf(incident)) {}
 
-  Inspection Choose(const std::vector<WrongWrite>& findings, viewer::Recording* recording) {
+  Inspection Choose(const std::vector<WrongWrite>& findings, const sim::variables::Stream& stream,
+                    viewer::Recording* recording) {
     const WrongWrite* const cause = CauseAmong(findings);
-    if (cause != nullptr) {
-      ShowCause(*cause);
-    }
+    if (cause != nullptr) ShowCause(*cause, stream);
     const WrongWrite* const other = OtherMistakeAmong(findings);
     if (other != nullptr) {
       result_.evidence.sections.push_back({ReportSection::Kind::kSeparateMistake,
@@ -98,8 +126,8 @@ class EvidenceChooser {
   // A step that has stopped halfway may leave any state.
   bool IsUnfinished(const WrongWrite& wrong) const {
     if (!incident_.has_stopped || wrong.kind != WrongWrite::Kind::kWrite) return false;
-    return wrong.write.node == incident_.accused &&
-           wrong.write.moment.line >= EventsOfRun().back().line;
+    return wrong.where.node == incident_.accused &&
+           wrong.where.moment.line >= EventsOfRun().back().line;
   }
 
   bool MayBeCause(const WrongWrite& wrong) const {
@@ -113,7 +141,7 @@ class EvidenceChooser {
     const WrongWrite* elsewhere = nullptr;
     for (const WrongWrite& wrong : findings) {
       if (!MayBeCause(wrong)) continue;
-      if (wrong.write.node == incident_.accused) return &wrong;
+      if (wrong.where.node == incident_.accused) return &wrong;
       if (elsewhere == nullptr) elsewhere = &wrong;
     }
     return concern_.spans_servers || incident_.accused == sim::kJudge ? elsewhere : nullptr;
@@ -125,29 +153,32 @@ class EvidenceChooser {
     return CulpritOf(findings.front()) != result_.culprit ? &findings.front() : nullptr;
   }
 
-  void ShowCause(const WrongWrite& wrong) {
-    // In the order of WrongWrite::Kind.
-    constexpr const char* kTitles[] = {"the first write that went wrong", "a write that is missing",
-                                       "what a restart has lost"};
+  void ShowCause(const WrongWrite& wrong, const sim::variables::Stream& stream) {
     result_.culprit = CulpritOf(wrong);
-    // After a restart, the steps before the crash show which write was not saved.
-    result_.is_conclusive = wrong.kind == WrongWrite::Kind::kWrite;
-    if (result_.is_conclusive) result_.decisive_place = wrong.write.place;
-    const bool is_restart = wrong.kind == WrongWrite::Kind::kRestart;
+    result_.marks = MarksOf(wrong, stream);
+    result_.is_conclusive = true;
+    std::vector<std::string> facts = {SentenceOf(wrong)};
+    if (!wrong.context.empty()) facts.push_back(wrong.context);
     std::vector<std::string> guess;  // if it is empty, the report has none
-    if (is_restart) guess = {sim::kGuessPrefix + guesses::kLostState.Text()};
-    result_.evidence.sections = {{ReportSection::Kind::kWrites,
-                                  kTitles[static_cast<size_t>(wrong.kind)], FindingLines(wrong)},
-                                 {ReportSection::Kind::kHint, sim::kGuessTitle, guess}};
-    result_.evidence.options = sim::variables::TraceOptions(wrong.paths, wrong.write.node);
+    if (wrong.kind == WrongWrite::Kind::kRestart)
+      guess = {sim::kGuessPrefix + guesses::kLostState.Text()};
+    sim::VariableEvidence& evidence = result_.evidence;
+    evidence.sections = {{ReportSection::Kind::kFacts, sim::kFactsTitle, facts, /*pinned=*/{0}},
+                         {ReportSection::Kind::kHint, sim::kGuessTitle, guess}};
+    evidence.options = sim::variables::TraceOptions(wrong.paths, wrong.where.node);
+    for (const auto* const line : {wrong.where.site.line, wrong.where.site.caller}) {
+      if (line != nullptr && wrong.kind == WrongWrite::Kind::kWrite)
+        evidence.places.push_back(line->Place());
+    }
   }
 
   static void Draw(const WrongWrite& wrong, const char* label, viewer::Recording* recording) {
-    const Write& write = wrong.write;
-    recording->Add(
-        "wrong_write", write.node, write.moment.at, write.moment.line, wrong.sentence + label,
-        wrong.kind == WrongWrite::Kind::kWrite ? absl::StrFormat("%s, %s", write.place, write.cause)
-                                               : wrong.context);
+    const sim::variables::Context& where = wrong.where;
+    recording->Add("wrong_write", where.node, where.moment.at, where.moment.line,
+                   wrong.sentence + label,
+                   wrong.kind == WrongWrite::Kind::kWrite
+                       ? absl::StrFormat("%s, %s", where.site.ToString(), where.Cause())
+                       : wrong.context);
   }
 
   const Binding& bound_;
@@ -159,13 +190,13 @@ class EvidenceChooser {
 }  // namespace
 
 void InspectVariables(ClusterKind kind) {
-  const auto inspect = [kind](std::span<const Write> writes, const Incident& incident,
+  const auto inspect = [kind](const sim::variables::Stream& stream, const Incident& incident,
                               viewer::Recording* recording) {
-    FieldWalk walk(writes, EventsOfRun());
+    FieldWalk walk(stream.writes, EventsOfRun());
     const Binding bound = Bind(walk, kind.has_service);
     const std::vector<WrongWrite> findings = FindWrongWrites(walk, bound, kind, recording);
     if (kind.has_service) return Inspection{.fields = bound.ToString()};
-    Inspection found = EvidenceChooser(bound, incident).Choose(findings, recording);
+    Inspection found = EvidenceChooser(bound, incident).Choose(findings, stream, recording);
     found.fields = bound.ToString();
     if (!findings.empty())
       found.finding = absl::StrJoin(FindingLines(findings.front()), "\n") + "\n";

@@ -58,6 +58,8 @@ Diagnosis ExplainSilence(const Scene& scene, NodeId leader, NodeId follower, Nan
         "needs a snapshot.",
         compacted, follower));
     found.step = guesses::kNoSnapshotSent.Text();
+    if (!own->second.calls.back().refusal.empty())
+      found.marks = {ReturnOf(own->second.calls.back())};
     return found;
   }
   for (const auto& [other, lane] : office.lanes) {
@@ -68,6 +70,7 @@ Diagnosis ExplainSilence(const Scene& scene, NodeId leader, NodeId follower, Nan
           StrFormat("Its %s to n%d at %s got no reply. Such a call may take seconds, "
                     "and no heartbeat may wait for it.",
                     NameOf(call.rpc), other, At(call.sent)));
+      found.acts = {call.request_act};
       return found;
     }
   }
@@ -123,11 +126,17 @@ Found ExplainChallenge(const Scene& scene, const Round& round) {
     return Diagnosis{.seen = {stood, StrFormat("It had received %s from that leader since %s.",
                                                Counted(heard.times, "request"), At(heard.first))},
                      .step = guesses::kUnheardLeader.Text(),
-                     .servers = {round.candidate, heard.leader}};
+                     .servers = {round.candidate, heard.leader},
+                     .acts = {round.act},
+                     .marks = {LastRequestTo(round.candidate, heard.rpc, heard.at)},
+                     .summary = StrFormat(
+                         "n%d started an election only %s after it had heard from its leader n%d.",
+                         round.candidate, For(silence), heard.leader)};
   }
   // The leader is not to blame for a request that got lost.
   if (round.leader_called == kNotYet || round.leader_called > heard.at) return std::nullopt;
   Diagnosis found = ExplainSilence(scene, heard.leader, round.candidate, heard.at, round.began);
+  found.summary = found.seen.front();
   found.seen.insert(found.seen.begin(), stood);
   if (pace > kShortestTimeout) {
     found.seen.push_back(StrFormat(

@@ -47,7 +47,7 @@ std::optional<WrongWrite> RestartWatch::FindLoss(const Step& boot, const Fields&
   Path lost = BrokenPromise(after);
   if (lost.empty() && has_wrong_base_term) lost = bound_.base_term;
   if (lost.empty() && !entry.has_value()) return std::nullopt;
-  WrongWrite loss{.kind = WrongWrite::Kind::kRestart, .write = boot.writes.front()};
+  WrongWrite loss{.kind = WrongWrite::Kind::kRestart, .where = boot.writes.front()};
   const auto compare = [&](Path path) {
     const Write* const before = LastWrite(path);
     if (before != nullptr && after.contains(path))
@@ -61,6 +61,7 @@ std::optional<WrongWrite> RestartWatch::FindLoss(const Step& boot, const Fields&
                   entry->after != nullptr ? EntryText(entry->after) : "missing", &loss);
   }
   if (loss.paths.empty()) return std::nullopt;
+  loss.write = lost.empty() ? entry->write : LastWrite(lost);
   loss.context = lost.empty() ? FateOf(*entry) : FateOf(LastWrite(lost));
   for (const Path path : {bound_.term, bound_.vote, bound_.base, bound_.base_term}) compare(path);
   for (const Path path : bound_.with_base) compare(path);
@@ -101,8 +102,9 @@ std::string RestartWatch::FateOf(const Write* write) const {
                               write->moment.line >= step_before_save_;
   if (!may_be_unsaved) return "";
   if (write->moment.line > step_before_save_)
-    return absl::StrFormat("No save followed the write in %s.", write->place);
-  return absl::StrFormat("The last save came in the same step as the write in %s.", write->place);
+    return absl::StrFormat("No save followed the write in %s.", write->site.ToString());
+  return absl::StrFormat("The last save came in the same event as the write in %s.",
+                         write->site.ToString());
 }
 
 std::string RestartWatch::FateOf(const LostEntry& entry) const {

@@ -72,6 +72,9 @@ Diagnosis ExplainRefusal(const Scene& scene, const SeenCall& call, Position own)
           : StrFormat("Judging by their requests, the candidate's log ends at %s, and the voter's "
                       "at %s. So the candidate's log is more up-to-date.",
                       InWords(call.position), InWords(own))};
+  found.summary = StrFormat(
+      "n%d refuses n%d, although the candidate's log is %s, and no message shows another reason.",
+      call.to, call.from, own == call.position ? "the same as its own" : "more up-to-date");
   found.step = (is_pre_vote ? guesses::kWrongPreVoteRefusal : guesses::kWrongRefusal).Text();
   if (!is_pre_vote && call.reply.term < call.term) return found;
   if (!HasGrantedAny(scene, call.rpc)) {
@@ -112,7 +115,9 @@ Found FindFalseLogEnd(const Scene& scene, bool trusts_storing) {
                  doubt},
         .step = guesses::kFalseLogEnd.Text(),
         .servers = {round.candidate},
-        .acts = {round.act}};
+        .acts = {round.act},
+        .summary = StrFormat("n%d asks for votes with a log that ends at index %d of term %d. %s",
+                             round.candidate, round.log_end.index, round.log_end.term, doubt)};
   }
   return std::nullopt;
 }

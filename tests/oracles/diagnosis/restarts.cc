@@ -137,6 +137,15 @@ void AddRestart(const Scene& scene, const sim::Rule* rule, Diagnosis* found) {
   named.resize(std::min(named.size(), kMostNamed));
   std::vector<std::string> restarts;
   for (const NodeId node : named) restarts.push_back(DescribeRestart(node, scene.digest[node]));
+  // Without a sign of a loss, the restart is only an event of the story.
+  if (!is_lost && found->seen.empty()) found->summary = "";
+  if (is_lost) {
+    found->summary = absl::StrFormat("After its restart, n%d %s.", named.front(),
+                                     scene.digest[named.front()].restart.sign_of_loss);
+  }
+  const bool is_main_suspect = !found->servers.empty() && found->servers.front() == named.front();
+  if (is_lost || is_main_suspect)
+    found->marks.push_back({named.front(), sim::EventMark::On::kRestart});
   found->seen.insert(is_lost ? found->seen.begin() : found->seen.end(), restarts.begin(),
                      restarts.end());
 

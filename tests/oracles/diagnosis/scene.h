@@ -72,6 +72,21 @@ std::string For(Nanos duration);
 // "n1", "n1 and n2", or "n1, n2 and n3".
 std::string Names(const std::vector<NodeId>& nodes);
 
+// The events in which the callee has handled the request, and the caller the reply.
+inline sim::EventMark HandlingOf(const SeenCall& call) {
+  return {call.to, sim::EventMark::On::kRequest, call.id};
+}
+inline sim::EventMark ReturnOf(const SeenCall& call) {
+  return {call.from, sim::EventMark::On::kReply, call.id};
+}
+// The last request of this kind, or the last reply to one, that has reached the server by then.
+inline sim::EventMark LastRequestTo(NodeId node, Rpc rpc, Nanos until = sim::kNever) {
+  return {.node = node, .on = sim::EventMark::On::kRequest, .method = NameOf(rpc), .until = until};
+}
+inline sim::EventMark LastReplyTo(NodeId node, Rpc rpc, Nanos until = sim::kNever) {
+  return {.node = node, .on = sim::EventMark::On::kReply, .method = NameOf(rpc), .until = until};
+}
+
 // --- The links of the chain, in its order. ---
 
 // A handler that does not return.

@@ -46,6 +46,7 @@ Found FindRepeatedTerm(const Scene& scene) {
                     node, round.term, At(life.booted), life.office.term)};
       found.step = guesses::kLostState.Text();
       found.servers = {node};
+      found.marks = {{node, sim::EventMark::On::kRestart}};
       return found;
     }
   }
@@ -88,7 +89,8 @@ Found FindLateRequest(const sim::Rule& rule, const Act& act, const Life& life) {
           "An %s for term %d reached n%d at %s. After that, n%d sent this %s with an older term.",
           NameOf(life.heard.rpc), life.heard.term, act.node, At(life.heard.at), act.node,
           NameOf(act.rpc))},
-      .servers = {act.node, life.heard.leader}};
+      .servers = {act.node, life.heard.leader},
+      .marks = {LastRequestTo(act.node, life.heard.rpc, life.heard.at)}};
 }
 
 // The first delivery after a boot or an installed snapshot is out of order.
@@ -101,6 +103,7 @@ void AddStartOfApplying(NodeId node, const Life& life, Diagnosis* found) {
     found->step = guesses::kSplitSave.Text();
   } else if (life.installed.value() > life.applied.value()) {
     found->step = guesses::kUndeliveredSnapshot.Text();
+    found->marks = {LastRequestTo(node, Rpc::kSnapshot, life.installed.at())};
   } else if (is_first_since_boot) {
     found->step = guesses::kAppliedAtBoot.Text();
   }
@@ -114,6 +117,14 @@ void AddPreviousApply(NodeId node, const Life& life, Diagnosis* found) {
                                   is_snapshot ? "a snapshot through" : "the entry at",
                                   life.applied.value(), At(life.applied.at())));
   found->acts.push_back(life.last_apply_act);
+}
+
+// A service has received wrong bytes for a snapshot that its server has installed.
+void AddInstallation(NodeId node, const Life& life, Diagnosis* found) {
+  if (life.installed.value() <= life.applied.value()) return;
+  found->seen.push_back(StrFormat("n%d received that snapshot in an InstallSnapshot at %s.", node,
+                                  At(life.installed.at())));
+  found->marks = {LastRequestTo(node, Rpc::kSnapshot, life.installed.at())};
 }
 
 // A follower has applied an index that no leader has called committed.
@@ -173,6 +184,7 @@ Found StepOfRule(const Scene& scene, const sim::Rule& rule, std::optional<NodeId
       AddPreviousApply(*in_step, life, &found);
       if (!scene.has_service) AddStartOfApplying(*in_step, life, &found);
     }
+    if (rule.id == kSnapshotContent.id) AddInstallation(*in_step, life, &found);
     if (IsCommitOfFollower(rule, life, act)) found.step = sim::GuessFor(kFollowerCommit);
     found.servers = {*in_step};
     if (act.has_value()) found.servers.push_back(act->other);

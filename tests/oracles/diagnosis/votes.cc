@@ -66,7 +66,8 @@ Found ExplainOldVotes(const Scene& scene, NodeId node, bool is_pre_vote) {
                                      "vote, that is not a majority.",
                                      node, rpc, last->term, At(last->began),
                                      fresh.empty() ? "no vote" : "a vote from " + Names(fresh))},
-                  .servers = {node}};
+                  .servers = {node},
+                  .acts = {last->act}};
   votes.insert(late.begin(), late.end());
   if (!scene.IsMajority(votes)) {
     found.step = guesses::kMiscount.Text();
@@ -74,6 +75,7 @@ Found ExplainOldVotes(const Scene& scene, NodeId node, bool is_pre_vote) {
   }
   found.seen.push_back(StrFormat("Since then, a late vote from an earlier round arrived from %s.",
                                  Names({late.begin(), late.end()})));
+  found.summary = "It has a majority only with a late vote from an earlier round.";
   found.step = guesses::kLateVote.Text();
   return found;
 }

@@ -123,19 +123,22 @@ class Rules {
  private:
   // A field that is wrong already makes correct code look wrong, so only its first finding counts.
   void Report(WrongWrite wrong) {
-    std::vector<size_t>& standing = servers_[wrong.write.node].standing;
+    std::vector<size_t>& standing = servers_[wrong.where.node].standing;
     const auto is_alike = [&](const WrongWrite& other) {
       return bound_.VariableAt(other.paths.front()) == bound_.VariableAt(wrong.paths.front());
     };
-    if (wrong.kind == WrongWrite::Kind::kRestart) EndFindings(wrong.write.node, is_alike);
+    if (wrong.kind == WrongWrite::Kind::kRestart) EndFindings(wrong.where.node, is_alike);
     if (std::ranges::any_of(standing, [&](size_t i) { return is_alike(found_[i]); })) return;
     standing.push_back(found_.size());
     found_.push_back(std::move(wrong));
   }
 
   void Report(const Write& write, std::string sentence, Position entry = {}) {
-    Report(
-        {.write = write, .paths = {write.path}, .sentence = std::move(sentence), .entry = entry});
+    Report({.where = write,
+            .write = &write,
+            .paths = {write.path},
+            .sentence = std::move(sentence),
+            .entry = entry});
   }
 
   void EndFindings(NodeId node, absl::FunctionRef<bool(const WrongWrite&)> is_over) {
@@ -355,13 +358,14 @@ class Rules {
     if (index > request.through() || !life.open.contains(answer.id)) return;
     const Position entry{.index = index, .term = request.TermAt(index)};
     const std::string sentence =
-        StrFormat("its reply to #%d acknowledges index %d of term %d, but %s has %s there",
-                  answer.id, index, entry.term, bound_.log, EntryText(life.log->At(index)));
+        StrFormat("its reply acknowledges index %d of term %d, but %s has %s there", index,
+                  entry.term, bound_.log, EntryText(life.log->At(index)));
     const bool has_written =
         life.log_write != nullptr && life.log_write->moment.line >= life.open.at(answer.id)->line;
     if (has_written) return Report(*life.log_write, sentence, entry);
     Report({.kind = WrongWrite::Kind::kMissingWrite,
-            .write = {.node = answer.node, .moment = {answer.at, answer.line}},
+            .where = {.node = answer.node, .moment = {answer.at, answer.line}},
+            .call = answer.id,
             .paths = {bound_.log},
             .sentence = sentence,
             .context =
@@ -392,7 +396,7 @@ class Rules {
       return Report(*std::move(loss));
     if (!has_wrong_term || !bound_.base_term.empty()) return;
     Report({.kind = WrongWrite::Kind::kRestart,
-            .write = boot.writes.front(),
+            .where = boot.writes.front(),
             .paths = {bound_.log},
             .sentence = "after the restart, " + BaseTermText(now, term->second)});
   }

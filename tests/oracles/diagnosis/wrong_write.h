@@ -40,8 +40,10 @@ struct ClusterKind {
 struct WrongWrite {
   enum class Kind : uint8_t { kWrite, kMissingWrite, kRestart };
   Kind kind = Kind::kWrite;
-  Write write;              // of the other kinds, only the machine and the moment count
-  std::vector<Path> paths;  // the fields that are wrong
+  sim::variables::Context where;  // of a missing write, only the machine and the moment are set
+  const Write* write = nullptr;   // of a restart, the write that it has undone, if that is known
+  uint64_t call = 0;              // whose handler has left out the write
+  std::vector<Path> paths;        // the fields that are wrong
   std::string sentence;
   std::string context = {};  // a fact in place of the statement, unless the kind is kWrite
   Position entry = {};       // the last one that the log lacks, if any

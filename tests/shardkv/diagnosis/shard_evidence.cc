@@ -26,7 +26,8 @@ Party OtherSideOf(const ShardMove& move, Party group) {
 }
 
 // The last answered call between the move's groups, before either went on. One with the shard's number is preferred.
-void AddLastCall(const GroupHistory& past, const ShardMove& move, Finding* finding) {
+void AddLastCall(const FieldHistory& history, const GroupHistory& past, const ShardMove& move,
+                 Finding* finding) {
   const auto first_adoption = [&](int64_t number) {
     return std::min(AdoptionOf(past, move.from, number), AdoptionOf(past, move.to, number));
   };
@@ -39,14 +40,17 @@ void AddLastCall(const GroupHistory& past, const ShardMove& move, Finding* findi
         return HasValue(shown::Fields(it->call.args), absl::StrCat(move.shard));
       });
   const CallJournal::Entry& last = of_shard != calls.rend() ? **of_shard : *calls.back();
-  finding->Add(
-      {absl::StrFormat("At %s, n%d replied to %s with %s for %s.", shown::Time(last.answered_at),
-                       last.call.to, shown::Name(last.call.method), shown::Fields(last.call.reply),
-                       shown::Fields(last.call.args))});
+  finding->facts.push_back(
+      absl::StrFormat("At %s, n%d replied to %s with %s for %s.", shown::Time(last.answered_at),
+                      last.call.to, shown::Name(last.call.method), shown::Fields(last.call.reply),
+                      shown::Fields(last.call.args)));
+  if (const sim::variables::Event* const event = history.ReturnOf(last.call.id))
+    finding->marks.push_back({event});
   const Party answering = past.PartyOf(last.call.to);
   if (AdoptionOf(past, answering, move.number) <= last.answered_at) return;
-  finding->Add({absl::StrFormat("That was before group %d had adopted configuration %d.", answering,
-                                move.number)});
+  finding->Conclude(absl::StrFormat(
+      "Group %d answered a call about the %s before it had adopted that configuration.", answering,
+      NameOf(move)));
   finding->hint = shardkv_guesses::kEarlyReply.Text();
 }
 
@@ -87,9 +91,7 @@ std::vector<const Change*> ShardEvidence::LeavesOf(NodeId server, size_t shard, 
 void ShardEvidence::AddState(NodeId server, size_t shard, Nanos at, Finding* finding) const {
   for (const Change* leaf : LeavesOf(server, shard, at)) {
     const Change& origin = history_.OriginOf(leaf);
-    const Lines lines = history_.Describe(
-        absl::StrCat(history_.NameOf(server), ": ", ValueText(*leaf), " since"), origin);
-    if (std::ranges::count(finding->lines, lines.front()) == 0) finding->Add(lines);
+    finding->marks.push_back(origin.AsMark());
     if (finding->focus.node == sim::kJudge) finding->focus = Focus::On(origin);
   }
 }
@@ -104,7 +106,7 @@ const Change* ShardEvidence::FirstStepOf(Party group, const ShardMove& move) con
   const Step* const adoption = AdoptingStepOf(group, move.number);
   if (adoption == nullptr) return nullptr;
   for (const Change* change : history_.changes()) {
-    if (past_.PartyOf(change->node) != group || fields_.ShardOf(*change) != move.shard) continue;
+    if (past_.PartyOf(change->node()) != group || fields_.ShardOf(*change) != move.shard) continue;
     const Step& step = *change->step;
     const bool is_later_entry = step.kind == Step::Kind::kEntry && step.index > adoption->index;
     if (is_later_entry && change->is_applied && step.output == nullptr) return change;
@@ -174,10 +176,10 @@ std::optional<ShardMove> ShardEvidence::UnfinishedMoveOf(Party group,
 
 void ShardEvidence::AddStalledMove(Party group, const ShardMove& move, Finding* finding) const {
   const Party other = OtherSideOf(move, group);
-  finding->Add({absl::StrFormat("Group %d has not finished the %s.", group, NameOf(move))});
+  finding->Conclude(absl::StrFormat("Group %d has not finished the %s.", group, NameOf(move)));
   finding->focus = {};
   AddState(ForemostServerOf(group), move.shard, sim::kNever, finding);
-  if (AdoptedBy(past_, other) >= move.number) AddLastCall(past_, move, finding);
+  if (AdoptedBy(past_, other) >= move.number) AddLastCall(history_, past_, move, finding);
   AddState(ForemostServerOf(other), move.shard, sim::kNever, finding);
 }
 
@@ -190,11 +192,11 @@ bool ShardEvidence::AddEarlyAdoption(Party group, const ShardMove& move, Finding
   const bool lacks_data = group == move.to && !ArrivesInTime(move);
   if (!lacks_data && !SettlesAgain(group == move.to)) return false;
   const char* const unfinished = lacks_data ? "arrived" : "finished moving";
-  finding->lines.insert(
-      finding->lines.begin(),
-      absl::StrFormat("Group %d adopted configuration %d at %s, before shard %d had %s: %s.", group,
-                      move.number + 1, shown::Time(next->at), move.shard, unfinished,
-                      ValueText(*leaves.front())));
+  finding->Conclude(
+      absl::StrFormat("Group %d adopted configuration %d before shard %d had %s, with %s.", group,
+                      move.number + 1, move.shard, unfinished, ValueText(*leaves.front())));
+  finding->marks.insert(finding->marks.begin(), {{.event = next->begin, .is_decisive = true},
+                                                 history_.OriginOf(leaves.front()).AsMark()});
   finding->hint = shardkv_guesses::kEarlyAdoption.Text();
   finding->focus = {next->node, next->at, leaves.front()->path};
   return true;
@@ -240,34 +242,37 @@ void ShardEvidence::AddArrival(const WrongResult& wrong, const ShardMove& move,
   }
   AddLoss(history_, wrong.write, absl::StrCat("group ", move.from), arrival->at(), finding);
   const std::string text = linearizability::Quoted(wrong.write.written);
-  finding->Add(history_.Describe(
-      absl::StrFormat("Group %d installed shard %d without %s at", move.to, move.shard, text),
-      *arrival));
-  if (!finding->is_explanation) finding->focus = Focus::On(*arrival);
-  const Nanos handed_over = AdoptionOf(past_, move.from, move.number);
-  if (handed_over > arrival->at()) {
-    finding->Add({absl::StrFormat("Group %d had not adopted configuration %d by then.", move.from,
-                                  move.number)});
-  }
-  finding->Add({"That entry is " + shown::Fields(arrival->step->command)});
+  const std::string installed =
+      absl::StrFormat("Group %d installed shard %d without %s", move.to, move.shard, text);
+  const bool is_early = AdoptionOf(past_, move.from, move.number) > arrival->at();
+  const std::string fact =
+      is_early ? absl::StrFormat("%s, before group %d had adopted configuration %d.", installed,
+                                 move.from, move.number)
+               : installed + ".";
+  finding->facts.insert(finding->facts.begin() + (finding->is_explanation ? 1 : 0), fact);
+  finding->marks.push_back(arrival->AsMark());
+  if (finding->is_explanation) return;
+  finding->focus = Focus::On(*arrival);
+  if (const Change* const execution = FirstExecutionOf(history_, wrong.write))
+    finding->marks.push_back(execution->AsMark());
 }
 
 Finding ShardEvidence::OfWrongResult(const WrongResult& wrong,
                                      const std::optional<ShardMove>& move) const {
   Finding finding = TraceWrongResult(history_, wrong);
   const Change* const execution = FirstExecutionOf(history_, wrong.write);
-  if (finding.is_explanation || finding.lines.empty() || execution == nullptr) return finding;
+  if (finding.is_explanation || finding.empty() || execution == nullptr) return finding;
 
   const size_t shard = shardkv::ShardOf(wrong.read.key.value_or(""), past_.shards());
   const NodeId reader = wrong.answer->call.to;
   const Nanos answered_at = wrong.answer->answered_at;
   for (const auto& [server, at] :
-       {std::pair(execution->node, execution->at()), std::pair(reader, answered_at)}) {
+       {std::pair(execution->node(), execution->at()), std::pair(reader, answered_at)}) {
     const std::string reason = WhyNotServed(past_.PartyOf(server), shard, at);
     if (reason.empty()) continue;
-    finding.Add({absl::StrFormat("n%d served the key at %s, although %s.", server, shown::Time(at),
-                                 reason)});
-    if (at == execution->at()) finding.Add({absl::StrFormat("  %s", execution->place)});
+    finding.Conclude(
+        absl::StrFormat("n%d served the key at %s, although %s.", server, shown::Time(at), reason));
+    if (at == execution->at()) finding.marks.push_back(execution->AsMark());
     finding.focus = {};
     AddState(server, shard, at, &finding);
     finding.hint = shardkv_guesses::kServedTooEarly.Text();
@@ -285,9 +290,7 @@ Finding ShardEvidence::OfWrongResult(const WrongResult& wrong,
   if (!finding.is_explanation) {
     AddState(reader, shard, answered_at, &finding);
   } else {
-    finding.Add(
-        {absl::StrFormat("When the write was executed, at %s:", shown::Time(execution->at()))});
-    AddState(execution->node, shard, execution->at(), &finding);
+    AddState(execution->node(), shard, execution->at(), &finding);
   }
   return finding;
 }
@@ -324,17 +327,16 @@ Finding ShardEvidence::OfLeftovers(const std::vector<ClientWork>& writes) const 
     std::string sentence = history_.NameOf(server) +
                            (leftovers.size() > 1 ? " still holds shards" : " still holds shard");
     for (const auto& [held, its_value] : leftovers) absl::StrAppend(&sentence, " ", held);
-    absl::StrAppendFormat(&sentence, ", such as %s in %s, stored since",
-                          Counted(value->bytes.size(), "byte"), ShortPath(value->path));
-    finding.Add({absl::StrCat(sentence, " ", history_.OccasionOf(history_.OriginOf(value)), ".")});
-    const size_t lines = finding.lines.size();
+    finding.facts.push_back(absl::StrFormat("%s, such as %s in %s.", sentence,
+                                            Counted(value->bytes().size(), "byte"),
+                                            ShortPath(value->path)));
+    const size_t marks = finding.marks.size();
     AddState(server, shard, sim::kNever, &finding);
-    if (finding.lines.size() == lines)
-      finding.Add({absl::StrFormat("  %s", history_.OriginOf(value).place)});
+    if (finding.marks.size() == marks) finding.marks.push_back(history_.OriginOf(value).AsMark());
     finding.hint = shardkv_guesses::kLeftovers.Text();
   }
   if (!named.empty()) return finding;
-  return {.lines = {"No server's fields hold data from another group's shard."}};
+  return {.facts = {"No server's fields hold data from another group's shard."}};
 }
 
 std::map<size_t, const Change*> ShardEvidence::LeftoversOn(
@@ -346,9 +348,9 @@ std::map<size_t, const Change*> ShardEvidence::LeftoversOn(
     const size_t shard = shardkv::ShardOf(write.key.value_or(""), past_.shards());
     if (write.written.empty() || owners.empty() || owners[shard] == past_.PartyOf(server)) continue;
     for (const auto& [path, leaf] : state) {
-      if (leaf->bytes.find(write.written) == std::string_view::npos) continue;
+      if (leaf->bytes().find(write.written) == std::string_view::npos) continue;
       const Change*& known = largest[shard];
-      if (known == nullptr || leaf->bytes.size() > known->bytes.size()) known = leaf;
+      if (known == nullptr || leaf->bytes().size() > known->bytes().size()) known = leaf;
     }
   }
   return largest;

@@ -14,7 +14,7 @@ namespace {
 
 // The last subscript of a field, such as the second one of `outbox_[][].is_sent`.
 struct Dimension {
-  LeafEvent::Form form = LeafEvent::Form::kOther;
+  Form form = Form::kOther;
   std::unordered_map<const char*, size_t>
       numbers;  // by the address of the path; SIZE_MAX for any other key
   std::set<size_t> all;
@@ -25,7 +25,7 @@ std::map<std::string, Dimension> InnermostDimensions(const FieldHistory& history
   std::map<std::string, Dimension> dimensions;
   std::unordered_map<const char*, Dimension*> known;
   for (const Change* change : history.changes()) {
-    if (!history.GroupOf(change->node).starts_with("group")) continue;
+    if (!history.GroupOf(change->node()).starts_with("group")) continue;
     Dimension*& dimension = known[change->path.data()];
     if (dimension == nullptr) {
       const std::vector<std::string_view> subscripts = SubscriptsOf(change->path);
@@ -33,7 +33,7 @@ std::map<std::string, Dimension> InnermostDimensions(const FieldHistory& history
       if (!subscripts.empty())
         std::from_chars(subscripts.back().begin(), subscripts.back().end(), number);
       dimension = &dimensions[FieldOf(change->path)];
-      dimension->form = change->form;
+      dimension->form = change->detail->form;
       dimension->numbers[change->path.data()] = number;
       dimension->all.insert(number);
     }
@@ -42,24 +42,23 @@ std::map<std::string, Dimension> InnermostDimensions(const FieldHistory& history
   return dimensions;
 }
 
-bool IsLowered(const Change* change) { return change->text.empty() || change->text == "false"; }
+bool IsLowered(const Change* change) { return change->text().empty() || change->text() == "false"; }
 
 }  // namespace
 
 ShardFields::ShardFields(const FieldHistory& history, size_t shards) {
   const std::map<std::string, Dimension> dimensions = InnermostDimensions(history);
   bool has_replicated_state = false;
-  for (const auto form :
-       {LeafEvent::Form::kFlag, LeafEvent::Form::kItem, LeafEvent::Form::kNumber}) {
+  for (const auto form : {Form::kFlag, Form::kItem, Form::kNumber}) {
     for (const auto& [field, dimension] : dimensions) {
       if (dimension.form != form || *dimension.all.rbegin() >= shards) continue;
       // A short list of numbers may be anything, such as a group's servers.
-      const size_t needed = form == LeafEvent::Form::kNumber ? shards : 1;
+      const size_t needed = form == Form::kNumber ? shards : 1;
       if (dimension.all.size() < needed) continue;
       shards_.insert(dimension.numbers.begin(), dimension.numbers.end());
       if (dimension.is_applied) has_replicated_state = true;
     }
-    if (has_replicated_state && form == LeafEvent::Form::kItem) break;
+    if (has_replicated_state && form == Form::kItem) break;
   }
 }
 
@@ -75,7 +74,7 @@ std::vector<const Change*> ShardFields::Of(const State& state, size_t shard) con
   }
   if (!std::ranges::all_of(leaves, IsLowered)) std::erase_if(leaves, IsLowered);
   std::ranges::stable_partition(leaves, [](const Change* it) {
-    return it->form == LeafEvent::Form::kFlag && it->text != "true";
+    return it->detail->form == Form::kFlag && it->text() != "true";
   });
   return leaves;
 }
@@ -84,7 +83,7 @@ std::string ShardFields::SignatureOf(const State& state, size_t shard) const {
   std::string signature;
   for (const Change* change : Of(state, shard)) {
     if (!IsLowered(change))
-      absl::StrAppendFormat(&signature, "%s=%s;", FieldOf(change->path), change->text);
+      absl::StrAppendFormat(&signature, "%s=%s;", FieldOf(change->path), change->text());
   }
   return signature;
 }

@@ -4,7 +4,6 @@
 
 #include <algorithm>
 #include <map>
-#include <set>
 #include <tuple>
 #include <utility>
 #include <vector>
@@ -13,10 +12,10 @@
 #include "absl/strings/str_format.h"
 #include "absl/strings/str_join.h"
 #include "runner/results/points_text.h"
+#include "runner/results/story.h"
 #include "runner/results/terminal.h"
 #include "runner/system/plain_text.h"
 #include "runner/system/sort.h"
-#include "sim/world/report_layout.h"
 #include "sim/world/wrap.h"
 
 namespace grading {
@@ -26,8 +25,6 @@ using SectionKind = sim::ReportSection::Kind;
 using Sections = std::vector<sim::ReportSection>;
 
 constexpr size_t kMostStageRows = 4;
-// In a small terminal, the rows above the report scroll away before the evidence is cut further.
-constexpr int64_t kFewestReportRows = 16;
 
 bool HasSection(const Sections& report, SectionKind kind) {
   return std::ranges::count(report, kind, &sim::ReportSection::kind) > 0;
@@ -44,8 +41,8 @@ const sim::Warning* FirstWarning(const Results& results, sim::Warning::Kind kind
   return nullptr;
 }
 
-// Names the most serious warning that the report does not show.
-std::string WarningRow(const Results& results, const Sections& report) {
+// Names the most serious warning that the story does not show.
+std::string OtherWarning(const Results& results, const Sections& report) {
   using Kind = sim::Warning::Kind;
   constexpr std::pair<Kind, const char*> kSerious[] = {
       {Kind::kMisuse, "a C++ error"},
@@ -56,79 +53,68 @@ std::string WarningRow(const Results& results, const Sections& report) {
       {Kind::kLogFormat, "a wrong log format"},
       {Kind::kRefusal, "a forbidden system call"},
       {Kind::kRealFile, "a read of a real file"},
-      {Kind::kPolling, "a polling loop"},
-      {Kind::kOther, "unusual behaviour"}};
-  if (results.faulty_tests() > 0)
-    return "Raftlab itself failed in some runs. Add --rows to see them.\n";
+      {Kind::kPolling, "a polling loop"}};
   const bool shows_misuse =
       HasSection(report, SectionKind::kGraveMisuse) || HasSection(report, SectionKind::kMisuse);
   for (const auto& [kind, name] : kSerious) {
     const sim::Warning* const warning = FirstWarning(results, kind);
     if (warning == nullptr || (kind == Kind::kMisuse && shows_misuse)) continue;
-    return absl::StrCat("Warning in some runs: ", name, warning->place.empty() ? "" : " at ",
-                        warning->place, " (--rows shows all).\n");
+    return absl::StrCat(name, warning->place.empty() ? "" : " at ", warning->place);
   }
   return "";
 }
 
 // A run continues after it violates a protocol rule, and that violation may have led to this failure.
-sim::ReportSection EarlierViolation(const Cause& cause) {
+std::string EarlierViolation(const Cause& cause) {
   const Run& shown = cause.first();
   const TestResult& test = *std::ranges::find(cause.tests, &shown, &Cause::In::first)->test;
   const Run& first = *std::ranges::find(test.runs, shown.seed, &Run::seed);
-  if (first.rule == shown.rule) return {};
-  const std::string sentence = PlainText(FirstSentence(first.message).first);
-  if (first.verdict == Verdict::kSafety)
-    return {SectionKind::kEarlierWarnings,
-            "this came before the failure, and may be its cause",
-            {sentence}};
-  return {SectionKind::kSeparateMistake,
-          "earlier in this run, possibly a separate mistake",
-          {sentence}};
+  if (first.rule == shown.rule || first.verdict != Verdict::kSafety) return "";
+  return absl::StrCat(
+      "Earlier in this run, and possibly the cause: ", FirstSentence(first.message).first, "\n");
 }
 
-// Leaves the context of the failure to `./lab report`, unless there is no better evidence.
-Sections EvidenceOf(const Cause& cause) {
-  Sections report = PrintableReport(cause.first());
-  std::set<SectionKind> left_out = {SectionKind::kCommand};
-  for (const SectionKind kind : {SectionKind::kGraveMisuse, SectionKind::kFacts, SectionKind::kCode,
-                                 SectionKind::kBacktrace, SectionKind::kWrites}) {
-    if (HasSection(report, kind))
-      left_out.insert({SectionKind::kStates, SectionKind::kEvents, SectionKind::kOutput});
-  }
-  if (cause.first().verdict == Verdict::kCrash) left_out.insert(SectionKind::kRule);  // obvious
-  std::erase_if(report, [&](const sim::ReportSection& it) { return left_out.contains(it.kind); });
-  sim::AddSection(EarlierViolation(cause), &report);
-  return report;
+std::string GuessRow(const Sections& report) {
+  const auto hint = std::ranges::find(report, SectionKind::kHint, &sim::ReportSection::kind);
+  return hint == report.end() ? "" : absl::StrJoin(hint->lines, " ") + "\n";
 }
 
 bool IsCrash(const Cause& cause) { return cause.first().verdict == Verdict::kCrash; }
 
-// Locates a crash whose report is not on the screen.
-std::string CrashRow(const std::vector<Cause>& causes) {
-  const auto crash = std::ranges::find_if(causes, IsCrash);
-  if (crash == causes.begin() || crash == causes.end()) return "";
-  const Run& run = crash->first();
-  return absl::StrCat("Your code also crashes",
-                      run.places.empty() ? "" : " at " + run.places.front(), " in ", run.test, ": ",
-                      tests::LabCommand(), " report ", crash - causes.begin() + 1, "\n");
-}
-
-std::string OtherMistakesRow(const std::vector<Cause>& causes) {
-  constexpr size_t kLastNamed = 3;
+// Mentions what else the tests have found. A crash and a serious warning get their places.
+std::string AlsoRow(const Screen& screen, const Sections& report) {
+  if (screen.results.faulty_tests() > 0)
+    return "Raftlab itself failed in some runs. Add --rows to see them.\n";
   std::vector<std::string> items;
-  for (size_t i = 1; i < std::min(causes.size(), kLastNamed); ++i)
-    items.push_back(absl::StrCat(i + 1, ". ", causes[i].name()));
-  if (causes.size() > kLastNamed)
-    items.push_back(absl::StrCat("and ", causes.size() - kLastNamed, " more"));
-  return items.empty() ? "" : absl::StrCat("Other failures: ", absl::StrJoin(items, ", "), "\n");
+  const std::vector<Cause>& causes = screen.causes;
+  if (causes.size() > 1) {
+    items.push_back(absl::StrCat(
+        Plural(causes.size() - 1, "other mistake"), " (", tests::LabCommand(), " report 2",
+        causes.size() > 2 ? absl::StrCat(" to ", causes.size()) : "", ")"));
+  }
+  const auto crash = std::ranges::find_if(causes, IsCrash);
+  if (crash != causes.begin() && crash != causes.end()) {
+    const Run& run = crash->first();
+    items.push_back(run.places.empty() ? "a crash in " + run.test
+                                       : "a crash at " + run.places.front());
+  }
+  if (std::string warning = OtherWarning(screen.results, report); !warning.empty())
+    items.push_back(std::move(warning));
+  const auto compiler =
+      std::ranges::find(report, SectionKind::kCompiler, &sim::ReportSection::kind);
+  if (compiler != report.end()) items.push_back(Plural(compiler->lines.size(), "compiler warning"));
+  return items.empty() ? "" : absl::StrCat("Also found: ", absl::StrJoin(items, ", "), ".\n");
 }
 
-std::string CommandsRow(size_t mistakes) {
-  const std::string lab = tests::LabCommand();
-  const std::string number = mistakes > 1 ? absl::StrCat(" 1 (up to ", mistakes, ")") : "";
-  return absl::StrCat("Whole report: ", lab, " report", number, "    Timeline: ", lab,
-                      " replay --html run.html\n");
+// As in "costs 4.0 points in 2A". Empty if no stage has run completely.
+std::string PriceOf(const Results& results, const ScoreSheet& sheet, const Cause& cause) {
+  // Rounding depends on the order of the causes, so this uses the same order as PointsText().
+  std::vector<std::string> prices;
+  for (const StageScore& score : sheet.stages) {
+    const double price = ShownPrices(FindCauses(results), score).at(cause.key);
+    if (price > 0) prices.push_back(absl::StrFormat("%.1f points in %s", price, score.stage.name));
+  }
+  return prices.empty() ? "" : "costs " + absl::StrJoin(prices, ", ");
 }
 
 }  // namespace
@@ -199,51 +185,24 @@ std::string StoppedTestsText(const Results& results) {
 }
 
 std::string MistakeTitle(const Results& results, const ScoreSheet& sheet, const Cause& cause) {
-  // Rounding depends on the order of the causes, so this uses the same order as PointsText().
-  std::vector<std::string> prices;
-  for (const StageScore& score : sheet.stages) {
-    const double price = ShownPrices(FindCauses(results), score).at(cause.key);
-    if (price > 0) prices.push_back(absl::StrFormat("%.1f points in %s", price, score.stage.name));
-  }
-  const std::string cost =
-      prices.empty() ? "" : absl::StrCat("costs ", absl::StrJoin(prices, ", "), "; ");
-  return absl::StrCat(cause.name(), " (", cost, "seen in ", Plural(cause.tests.size(), "test"),
-                      ")");
-}
-
-std::vector<sim::ReportSection> PrintableReport(const Run& run) {
-  Sections report = run.sections;
-  if (!HasSection(report, SectionKind::kHeadline)) {
-    const std::string headline =
-        absl::StrFormat("%s: %s, seed %d", VerdictName(run.verdict), run.test, run.seed);
-    sim::AddSection({SectionKind::kHeadline, "", {headline}}, &report);
-    sim::AddSection({SectionKind::kCommand, "replay", {ReplayLine(run, run.strategy)}}, &report);
-  }
-  if (!HasSection(report, SectionKind::kMessage))
-    sim::AddSection({SectionKind::kMessage, "", {run.message}}, &report);
-  for (sim::ReportSection& section : report) {
-    section.title = PlainText(section.title);
-    for (std::string& line : section.lines) line = PlainText(line);
-  }
-  return report;
+  const std::string price = PriceOf(results, sheet, cause);
+  return absl::StrCat(cause.name(), " (", price, price.empty() ? "" : "; ", "seen in ",
+                      Plural(cause.tests.size(), "test"), ")");
 }
 
 std::string ScreenText(const Screen& screen) {
   const Cause& cause = screen.causes.front();
-  const Sections report = EvidenceOf(cause);
-  const std::string above = Fitted(PlainText(screen.progress + WarningRow(screen.results, report)));
-  const std::string heading =
-      screen.title.empty() ? "Fix this first: " + MistakeTitle(screen.results, screen.sheet, cause)
-                           : screen.title;
-  const std::string title = Fitted(PlainText(absl::StrCat("==== ", heading, " ====")));
+  const Run& run = cause.first();
+  const Sections report = PrintableReport(run);
+  const std::string title =
+      absl::StrCat(screen.place, screen.place.empty() ? "" : ": ", run.test,
+                   IsCrash(cause) ? " crashes" : " fails", " with seed ", run.seed, ".");
+  const std::string story = StoryOf(run, PriceOf(screen.results, screen.sheet, cause)).text;
   const std::string below =
-      Fitted(PlainText(CrashRow(screen.causes) + OtherMistakesRow(screen.causes) +
-                       CommandsRow(screen.causes.size()) + screen.next));
-  const int64_t room = screen.rows - sim::RowsOfText(absl::StrCat(above, title, "\n", below));
-  // Abbreviating a line may split a UTF-8 sequence, which PlainText() repairs.
-  return absl::StrCat(above, Paint(cause.first().verdict, title, screen.colour), "\n",
-                      PlainText(sim::ShortReportText(report, std::max(room, kFewestReportRows))),
-                      below);
+      EarlierViolation(cause) + GuessRow(report) + AlsoRow(screen, report) + screen.next;
+  return absl::StrCat(Fitted(PlainText(screen.progress)),
+                      Paint(run.verdict, Fitted(PlainText(title)), screen.colour), "\n", story,
+                      "\n", Fitted(PlainText(below)));
 }
 
 }  // namespace grading

@@ -1,11 +1,10 @@
 // Part of Raftlab, under the MIT License (see LICENSE).
 //
-// The last screen of ./lab test after a failure: the progress, one report, and the next command.
+// The last screen of ./lab test after a failure: the progress, one story, and the next command.
 
 #ifndef RAFTLAB_RUNNER_RESULTS_SCREEN_H_
 #define RAFTLAB_RUNNER_RESULTS_SCREEN_H_
 
-#include <cstdint>
 #include <string>
 #include <vector>
 
@@ -33,21 +32,17 @@ std::string StoppedTestsText(const Results& results);
 // As in "raft.one-vote (costs 4.0 points in 2A; fails 3 tests)".
 std::string MistakeTitle(const Results& results, const ScoreSheet& sheet, const Cause& cause);
 
-// The sections of the run's report, or only its message if it has no report. Their text is safe to print.
-std::vector<sim::ReportSection> PrintableReport(const Run& run);
-
 struct Screen {
   const Results& results;
   const ScoreSheet& sheet;           // only of stages that have run completely
   const std::vector<Cause>& causes;  // from OrderedCauses(); not empty
-  std::string progress = {};         // the rows above the report
-  std::string next = {};             // the rows below it, which say what to do
-  int64_t rows = 0;                  // for the whole text
+  std::string progress = {};         // the rows above the story
+  std::string place = {};            // as in "2B, step 3 of 6 (committing)"
+  std::string next = {};             // the rows below the story, which say what to do
   bool colour = false;
-  std::string title = {};  // replaces "Fix this first" and the mistake's price
 };
 
-// Shows as much of the first mistake's report as fits, and only names the other mistakes.
+// Tells the story of the first mistake (story.h), and only mentions the other mistakes.
 std::string ScreenText(const Screen& screen);
 
 }  // namespace grading

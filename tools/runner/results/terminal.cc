@@ -58,13 +58,6 @@ void TellWidth() {
   setenv(sim::kColumnsVariable, absl::StrCat(size.ws_col).c_str(), 1);
 }
 
-int64_t TerminalRows() {
-  constexpr int64_t kUsualRows = 35;
-  winsize size = {};
-  if (ioctl(STDOUT_FILENO, TIOCGWINSZ, &size) != 0 || size.ws_row == 0) return kUsualRows;
-  return size.ws_row;
-}
-
 std::string Paint(Verdict verdict, std::string_view text, bool colour) {
   const std::string plain(text);
   if (!colour) return plain;

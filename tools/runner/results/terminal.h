@@ -37,9 +37,6 @@ bool UseColour();
 // Tells the test programs the width of the terminal, if standard output is one.
 void TellWidth();
 
-// The height of the terminal, or a usual height if it is unknown.
-int64_t TerminalRows();
-
 using sim::Fitted;
 
 std::string Paint(Verdict verdict, std::string_view text, bool colour);

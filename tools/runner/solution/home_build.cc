@@ -5,6 +5,7 @@
 #include <algorithm>
 #include <cerrno>
 #include <cstdio>
+#include <cstdlib>
 #include <fcntl.h>
 #include <filesystem>
 #include <iterator>
@@ -206,6 +207,8 @@ class HomeBuild {
   absl::StatusOr<bool> BuildAloud(LocalSettings settings) {
     settings.on_step = PrintStep;
     settings.on_output = PrintNow;
+    // The launcher sets this for a test in a terminal, whose last screen mentions the warnings.
+    settings.shows_warnings = std::getenv("RAFTLAB_WARNINGS_LATER") == nullptr;
     compiler_ = std::make_unique<LocalCompiler>(std::move(settings), input_.texts, tree_);
     const auto dropped = ReadRecord<PlanRecord>(home_.PathOf(kDropped));
     if (dropped.texts == compiler_->fingerprint_of_texts()) {

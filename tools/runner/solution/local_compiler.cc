@@ -240,7 +240,8 @@ absl::Status LocalCompiler::Finish(const Part& part, Assertions assertions, Tool
   ObjectRecord record = stamps_.RecordOf(inputs, labs);
   if (settings_.snapshot != nullptr && !settings_.snapshot->IsIntact(inputs)) return FilesChanged();
   // An error in a header would come again with each source.
-  if (compiled.ok() || (IsPlain(part) && !std::exchange(has_shown_error_, true)))
+  if (compiled.ok() ? settings_.shows_warnings
+                    : IsPlain(part) && !std::exchange(has_shown_error_, true))
     Show(compiled.output);
   return cache.Add(std::move(object), std::move(record));
 }

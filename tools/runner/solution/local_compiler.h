@@ -52,6 +52,7 @@ struct LocalSettings {
   std::function<void(int done, int all, const std::string& sources)> on_step = {};
   // Gets the compiler's warnings and its first errors, as soon as they are known.
   std::function<void(const std::string&)> on_output = {};
+  bool shows_warnings = true;  // otherwise `on_output` gets only errors
 };
 
 // The fingerprints of a library's objects and of its undefined symbols.

@@ -1,0 +1,248 @@
+// Part of Raftlab, under the MIT License (see LICENSE).
+
+#include "sim/world/event_choice.h"
+
+#include <algorithm>
+#include <set>
+#include <utility>
+
+#include "sim/variable_hooks.h"
+#include "sim/world/diagnoser.h"
+#include "sim/world/excuses.h"
+#include "sim/world/object_history.h"
+
+namespace sim::variables {
+namespace {
+
+using Marks = std::vector<Mark>;
+
+// More recent events than these rarely matter, and they hide the one that does.
+constexpr size_t kMostRecent = 3;
+constexpr size_t kMostFurther = 6;
+
+int64_t g_first_line = -1;
+
+void Append(const Marks& more, Marks* marks) {
+  marks->insert(marks->end(), more.begin(), more.end());
+}
+
+template <class Test>
+const Event* LastEventThat(const Stream& stream, Test fits) {
+  const auto last = std::find_if(stream.events.rbegin(), stream.events.rend(),
+                                 [&fits](const Event* event) { return fits(*event); });
+  return last != stream.events.rend() ? *last : nullptr;
+}
+
+// ---- Events that the rule or its diagnosis names. ----
+
+bool IsRestart(const Event& event, const Stream& stream) {
+  if (event.trigger.kind != Trigger::Kind::kBoot) return false;
+  const auto is_boot = [&event](const Event* it) {
+    return it->node == event.node && it->trigger.kind == Trigger::Kind::kBoot;
+  };
+  return *std::ranges::find_if(stream.events, is_boot) != &event;
+}
+
+bool Fits(const Event& event, const EventMark& wanted, const Stream& stream) {
+  using Kind = Trigger::Kind;
+  const Trigger& trigger = event.trigger;
+  if (event.node != wanted.node || event.moment.step_at > wanted.until) return false;
+  if (wanted.call != 0 && trigger.message != wanted.call) return false;
+  if (!wanted.method.empty() && trigger.name != wanted.method) return false;
+  switch (wanted.on) {
+    case EventMark::On::kRequest:
+      return trigger.kind == Kind::kRequest || trigger.kind == Kind::kCallOfTest;
+    case EventMark::On::kReply:
+      return trigger.kind == Kind::kReply || trigger.kind == Kind::kLostCall;
+    case EventMark::On::kTimer:
+      return trigger.kind == Kind::kTimer;
+    case EventMark::On::kRestart:
+      return IsRestart(event, stream);
+    case EventMark::On::kAnything:
+      break;
+  }
+  return trigger.kind != Kind::kCallOfTest || !event.writes.empty();  // not a mere question
+}
+
+void AddNamed(const EventMark& wanted, const Stream& stream, Marks* marks) {
+  const auto fits = [&](const Event& event) { return Fits(event, wanted, stream); };
+  if (const Event* const event = LastEventThat(stream, fits)) marks->push_back({event});
+}
+
+// A machine's clock advances with each turn of a fiber, so the time identifies the output.
+void AddAct(const Act& act, const Stream& stream, Marks* marks) {
+  for (const Event* const event : stream.events) {
+    if (event->node != act.node) continue;
+    for (const Action& action : event->actions) {
+      if (action.at != act.at || action.kind != act.kind) continue;
+      const bool calls_test = action.kind == Output::Kind::kSend && action.peer == kJudge;
+      marks->push_back({.event = event, .action = &action, .words = calls_test ? act.what : ""});
+      return;
+    }
+  }
+}
+
+// The event that handles a request shows its fields, so the sender's event would add little.
+void DropRepeatedRequests(Marks* marks) {
+  const Marks all = *marks;
+  std::erase_if(*marks, [&all](const Mark& sender) {
+    const Action* const sent = sender.action;
+    if (sent == nullptr || sent->kind != Output::Kind::kSend) return false;
+    const auto answers_it = [sent](const Mark& it) {
+      const bool replies = it.action != nullptr && it.action->kind == Output::Kind::kReply;
+      return replies && it.event->node == sent->peer && it.action->name == sent->name;
+    };
+    return sent != all.front().action && std::ranges::any_of(all, answers_it);
+  });
+}
+
+Marks MarksOfFailure(const Incident& incident, const Stream& stream) {
+  Marks marks;
+  // Whatever fails after an excused violation may be a mere consequence.
+  if (const Slip* const slip = FirstSlipOfSafety(); slip != nullptr && slip->server != kJudge)
+    AddNamed({.node = slip->server, .until = slip->at}, stream, &marks);
+  for (const EventMark& wanted : incident.diagnosis.marks) AddNamed(wanted, stream, &marks);
+  std::vector<Act> acts = incident.acts;
+  std::ranges::sort(acts, {}, &Act::rank);
+  for (const Act& act : acts) AddAct(act, stream, &marks);
+  for (const int64_t line : incident.lines) {
+    const auto arrives = [line](const Event& event) { return event.trigger.line == line; };
+    if (const Event* const event = LastEventThat(stream, arrives)) marks.push_back({event});
+  }
+  DropRepeatedRequests(&marks);
+  return marks;
+}
+
+// ---- A crash. ----
+
+std::vector<ReadField> FieldsReadBy(NodeId node, Recorder& recorder) {
+  std::vector<ReadField> fields;
+  for (const void* const address : LastReads()) {
+    const Leaf leaf = recorder.LeafAt(node, address);
+    if (!leaf.path.empty() && std::ranges::count(fields, leaf.path, &ReadField::path) == 0)
+      fields.push_back({std::string(leaf.path), std::string(leaf.text)});
+  }
+  return fields;
+}
+
+Marks MarksOfCrash(Recorder& recorder, const Incident& incident, const Stream& stream) {
+  const Event* const last = recorder.LastEvent();
+  if (!incident.has_stopped || last == nullptr) return {};
+  Marks marks = {{last}};
+  if (incident.verdict != Verdict::kCrash && incident.verdict != Verdict::kContract) return marks;
+  const std::vector<ValueSource> origins = FindOrigins(
+      last->node, FieldsReadBy(last->node, recorder), incident.bad_index, stream.writes);
+  for (const auto& [write, detail] : origins) {
+    marks.push_back(Mark::Of(*write, detail));
+    marks.back().is_decisive = origins.size() == 1 && !write->is_initial;
+  }
+  return marks;
+}
+
+// ---- Context. ----
+
+// A restart between two events of one machine may be the reason why they contradict each other.
+void AddRestartsBetween(const Stream& stream, Marks* marks) {
+  const Marks marked = *marks;
+  for (const Mark& later : marked) {
+    Marks restart;
+    const Event& event = *later.event;
+    AddNamed({.node = event.node, .on = EventMark::On::kRestart, .until = event.moment.step_at},
+             stream, &restart);
+    const auto comes_before = [&](const Mark& it) {
+      return it.event->node == event.node && it.event->moment.at < restart[0].event->moment.at;
+    };
+    if (!restart.empty() && std::ranges::any_of(marked, comes_before)) Append(restart, marks);
+  }
+}
+
+// Unless one machine is caught in the act, the mistake may be on either side of a conversation.
+std::vector<NodeId> MachinesOf(const Incident& incident) {
+  std::vector<NodeId> nodes = incident.diagnosis.servers;
+  if (nodes.empty() && incident.accused != kJudge) nodes = {incident.accused};
+  const bool is_about_one = incident.verdict == Verdict::kSafety ||
+                            (!nodes.empty() && nodes.front() == NodeInStep::node());
+  nodes.resize(std::min<size_t>(nodes.size(), is_about_one ? 1 : 2));
+  return nodes;
+}
+
+Marks RecentEvents(const Incident& incident, const Stream& stream, size_t most) {
+  const std::vector<NodeId> nodes = MachinesOf(incident);
+  const auto is_wanted = [&](const Write& write, const Detail& detail) {
+    const bool is_accused = nodes.empty() || std::ranges::count(nodes, write.node) > 0;
+    return is_accused && (incident.is_about_time() || detail.form != Detail::Form::kTime);
+  };
+  Marks whole_events;
+  for (const Mark& mark : LatestDistinct(stream, incident.diagnosis.until, most, is_wanted)) {
+    if (whole_events.empty() || whole_events.back().event != mark.event)
+      whole_events.push_back({mark.event});
+  }
+  return whole_events;
+}
+
+}  // namespace
+
+ChosenEvents ChooseEvents(Recorder& recorder, const Incident& incident, Marks marks,
+                          bool is_explained) {
+  const Stream stream = EventsOfThisTry(recorder);
+  const bool is_inspected = !marks.empty();
+  Marks of_crash = MarksOfCrash(recorder, incident, stream);
+  if (is_explained) of_crash.resize(std::min<size_t>(of_crash.size(), 1));
+  marks.insert(marks.begin(), of_crash.begin(), of_crash.end());
+
+  ChosenEvents chosen;
+  const Marks of_failure = MarksOfFailure(incident, stream);
+  for (const Mark& mark : of_failure) {
+    const bool is_needed = !is_explained || (of_crash.empty() && &mark == &of_failure.front());
+    (is_needed ? marks : chosen.further).push_back(mark);
+  }
+  const bool has_decisive = std::ranges::any_of(marks, &Mark::is_decisive) || !of_crash.empty();
+  if (!has_decisive && !marks.empty()) marks.front().is_decisive = true;
+
+  const Marks history =
+      HistoryOf(incident.diagnosis.object, stream, incident.diagnosis.until, kMostRecent);
+  Append(history, is_inspected ? &chosen.further : &marks);
+  // The place of a crash alone does not tell how the machine got there.
+  if (marks.size() == of_crash.size() && of_crash.size() <= 1)
+    Append(RecentEvents(incident, stream, marks.empty() ? kMostRecent : 2), &marks);
+  AddRestartsBetween(stream, &marks);
+  chosen.story = std::move(marks);
+  Append(RecentEvents(incident, stream, kMostFurther), &chosen.further);
+  return chosen;
+}
+
+Marks LatestDistinct(const Stream& stream, Nanos until, size_t most,
+                     absl::FunctionRef<bool(const Write&, const Detail&)> is_wanted) {
+  Marks marks;
+  std::set<const SourceLine*> shown;
+  for (auto event = stream.events.rbegin(); event != stream.events.rend() && most > 0; ++event) {
+    if ((*event)->moment.step_at > until) continue;
+    Marks of_event;
+    for (const Write* const write : (*event)->writes) {
+      for (const Detail& detail : write->details) {
+        if (!write->is_initial && is_wanted(*write, detail))
+          of_event.push_back(Mark::Of(*write, &detail));
+      }
+    }
+    // Code that treats a duplicate like a new request runs no new statement.
+    bool is_new = (*event)->trigger.is_duplicate && !of_event.empty();
+    for (const Mark& mark : of_event) is_new |= shown.insert(mark.write->site.line).second;
+    if (!is_new) continue;
+    Append(of_event, &marks);
+    --most;
+  }
+  return marks;
+}
+
+void ForgetEarlierEvents(int64_t line) { g_first_line = line; }
+
+Stream EventsOfThisTry(Recorder& recorder) {
+  Stream stream = recorder.Events();
+  while (!stream.events.empty() && stream.events.front()->moment.line < g_first_line)
+    stream.events = stream.events.subspan(1);
+  while (!stream.writes.empty() && stream.writes.front().moment.line < g_first_line)
+    stream.writes = stream.writes.subspan(1);
+  return stream;
+}
+
+}  // namespace sim::variables

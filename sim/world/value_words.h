@@ -1,0 +1,45 @@
+// Part of Raftlab, under the MIT License (see LICENSE).
+//
+// Writes changed values and the fields of messages as a person would, within a given width.
+//
+// Internal: this header may change in any release.
+
+#ifndef RAFTLAB_SIM_WORLD_VALUE_WORDS_H_
+#define RAFTLAB_SIM_WORLD_VALUE_WORDS_H_
+
+#include <cstddef>
+#include <map>
+#include <string>
+#include <string_view>
+#include <vector>
+
+#include "sim/variable_events.h"
+
+namespace sim::variables {
+
+// `next_index_ = [0, 0, 0]`, or `term: 3 -> 4`. Both details have the same path, and a loop may have
+// written it in between. `old_bytes` is the whole string before the first one, if that is known.
+std::string ChangeWords(const Detail& first, const Detail& last, std::string_view old_bytes = {});
+
+// The value of a field after this write. Of a container, that is only its size: "3 items".
+std::string ValueAfter(const Write& write);
+
+// Drops the outer structs of a long path: `config_.number` for `server.state_.config_.number`.
+std::string_view ShortPath(std::string_view path);
+
+// Long random numbers, such as a client's id, with the name of the machine that has chosen each.
+using Aliases = std::map<std::string, std::string>;
+Aliases FindAliases(const Stream& stream);
+std::string WithAliases(const std::string& text, const Aliases& aliases);
+
+// `term=1 entries=[2 items]`. To fit into `width`, long values shrink first, so that the numbers stay.
+// Leaves out an id that only repeats the message's `sender`.
+std::string FieldsWithin(std::string_view bytes, size_t width, const Aliases& aliases = {},
+                         NodeId sender = kJudge);
+
+// "a, b, 3 more". The first text is always shown. REQUIRES: there is one.
+std::string JoinedWithin(const std::vector<std::string>& texts, size_t width);
+
+}  // namespace sim::variables
+
+#endif  // RAFTLAB_SIM_WORLD_VALUE_WORDS_H_
