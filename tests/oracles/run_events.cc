@@ -53,7 +53,6 @@ void Note(sim::World& world, Event event) {
   event.at = world.now();
   if (event.kind == Event::Kind::kBoot || event.kind == Event::Kind::kSave)
     event.has_snapshot = !world.disk(event.node).snapshot.empty();
-  if (event.kind == Event::Kind::kBoot) event.saved_state = world.disk(event.node).state;
   NotedEvents().push_back(std::move(event));
 }
 

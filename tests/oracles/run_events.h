@@ -66,7 +66,6 @@ struct Event {
 
   // Of a boot or a save.
   bool has_snapshot = false;
-  std::string saved_state = {};  // only of a boot
 };
 
 // Both fill in the line, the time, and what the disk holds.

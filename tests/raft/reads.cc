@@ -97,25 +97,17 @@ sim::Diagnosis Reads::FindBlockedRead(const Read* last) const {
   const RaftHealth health = cluster_.Health();
   if (health.blocked.has_value()) return *health.blocked;
   if (!health.leader.has_value()) return {.seen = {health.summary}};
-  const auto found = [&](std::string seen) {
-    return sim::Diagnosis{.seen = {health.summary, std::move(seen)},
-                          .step = raft_guesses::kStuckRead.Text(),
-                          .servers = {*health.leader}};
-  };
+  std::string fact = "began a read, but never sent kRead, although a majority replies to it";
   if (last == nullptr || last->server != *health.leader) {
-    return found("Its StartRead() returned false.");
+    fact = "returned false from StartRead()";
+  } else if (last->index.has_value()) {
+    fact = absl::StrFormat("answered a read with index %d, but never applied it", *last->index);
+  } else if (!health.has_committed_in_term) {
+    fact = "began a read, but never sent kRead. No entry of its own term is committed";
   }
-  if (last->index.has_value()) {
-    return found(absl::StrFormat("It answered a read with index %d, but never applied that index.",
-                                 *last->index));
-  }
-  const std::string began =
-      absl::StrFormat("It began a read at %.3f s, and never sent kRead. ", Seconds(last->began));
-  if (!health.has_committed_in_term) {
-    return found(began + "No entry that it sent in its own term is committed.");
-  }
-  return found(began +
-               "It has committed an entry of its term, and a majority replies to its requests.");
+  return {.seen = {absl::StrFormat("The leader n%d %s.", *health.leader, fact), health.summary},
+          .step = raft_guesses::kStuckRead.Text(),
+          .servers = {*health.leader}};
 }
 
 bool Reads::AwaitAnswer(const Read& read, absl::Time deadline) {

@@ -8,7 +8,6 @@
 
 #include "absl/strings/str_cat.h"
 #include "absl/strings/str_format.h"
-#include "absl/strings/str_join.h"
 #include "tests/cluster/shown.h"
 #include "tests/kvraft/guesses.h"
 
@@ -244,14 +243,6 @@ class ReplicaComparison {
         .facts = {absl::StrFormat("At index %d, %s is %s, but %s.", first.index, ShortPath(path),
                                   DescribeSide(first, path), DescribeSide(second, path))},
         .marks = {MarkOf(second, path), MarkOf(first, path)}};
-    std::set<std::string> others;
-    for (const std::string_view other : paths) {
-      if (FieldOf(other) != FieldOf(path) && others.size() < 3)
-        others.insert(ShortPath(FieldOf(other)));
-    }
-    if (!others.empty())
-      finding.facts.push_back(
-          absl::StrCat("These differ, too: ", absl::StrJoin(others, ", "), "."));
     finding.focus = {second.node, second.at, path};
     const bool is_after_entries =
         first.kind == Step::Kind::kEntry && second.kind == Step::Kind::kEntry;

@@ -142,7 +142,6 @@ Finding DescribeAnsweringServer(const FieldHistory& history, const WrongResult& 
                                 const Change* execution) {
   const CallJournal::Entry& answer = *wrong.answer;
   const NodeId server = answer.call.to;
-  const std::string text = linearizability::Quoted(wrong.write.written);
   const auto value_at = [&](Nanos at) {
     return ValueOfKey(history.StateAt(server, at), wrong.read.key.value_or(""), execution);
   };
@@ -150,29 +149,15 @@ Finding DescribeAnsweringServer(const FieldHistory& history, const WrongResult& 
     return value != nullptr && CountIn(value->bytes(), wrong.write.written) == 1;
   };
   const Change* const value = value_at(answer.answered_at);
-  const std::string held = value != nullptr ? ValueText(*value) : "no value for the key";
-  const std::string name = history.NameOf(server);
 
   Finding finding;
   if (execution != nullptr) finding.focus = {server, answer.answered_at, execution->path};
   const bool is_result_wrong = CountIn(wrong.read.read.value_or(""), wrong.write.written) != 1;
-  if (!is_result_wrong) {
-    finding.facts = {absl::StrFormat("%s held %s when it replied.", name, held)};
-  } else if (!is_right(value_at(answer.arrived_at - 1))) {
-    finding.facts = {
-        is_right(value)
-            ? absl::StrFormat("%s received %s only during the call.", name, text)
-            : absl::StrFormat("%s did not hold the right value when it replied: it had %s.", name,
-                              held)};
-  } else {
-    finding.facts = {
-        is_right(value)
-            ? absl::StrFormat("%s held the right value when it replied: %s.", name, held)
-            : absl::StrFormat("%s had %s when the request arrived, but then it had %s.", name, text,
-                              held)};
-    finding.is_explanation = true;
-    finding.hint = kvraft_guesses::kValueOfOtherMoment.Text();
-  }
+  finding.facts = {absl::StrFormat("When %s replied, it had %s.", history.NameOf(server),
+                                   value != nullptr ? ValueText(*value) : "no value for the key")};
+  // The server had the right value when the request came, so the reply took it from another moment.
+  finding.is_explanation = is_result_wrong && is_right(value_at(answer.arrived_at - 1));
+  if (finding.is_explanation) finding.hint = kvraft_guesses::kValueOfOtherMoment.Text();
   return finding;
 }
 
@@ -257,10 +242,8 @@ Finding TraceWrongResult(const FieldHistory& history, const WrongResult& wrong) 
   const Change* const execution = FirstExecutionOf(history, wrong.write);
   Finding finding = DescribeAnsweringServer(history, wrong, execution);
   for (const ClientWork& write : wrong.all_writes) {
-    if (std::optional<Finding> repeat = FindRepeat(history, write, wrong.read.returned)) {
-      repeat->facts.push_back(finding.facts.front());
+    if (std::optional<Finding> repeat = FindRepeat(history, write, wrong.read.returned))
       return *repeat;
-    }
   }
   if (execution == nullptr) {
     AddMissingExecution(history, wrong.write, &finding);

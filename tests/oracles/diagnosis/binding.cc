@@ -237,10 +237,6 @@ class Binder {
       if (is_of_snapshot(path) || IsEverWritten(path, has_base)) terms.push_back(path);
     }
     bound->base_term = OnlyOne(Nearest(terms, bound->base), is_of_snapshot);
-    for (const auto& [path, field] : first_boot_) {
-      if (bound->VariableAt(path).has_value() || !IsEverWritten(path, has_base)) continue;
-      if (!IsEverWritten(path, std::not_fn(has_base))) bound->with_base.push_back(path);
-    }
   }
 
   Fields first_boot_;

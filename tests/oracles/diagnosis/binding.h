@@ -33,7 +33,6 @@ struct Binding {
   Path base = {};          // the last index of the snapshot, plus `empty_base`
   int64_t empty_base = 0;  // the value of `base` without a snapshot
   Path base_term = {};
-  std::vector<Path> with_base = {};  // all other fields that change only together with `base`
 
   // `path` may lead into a container.
   std::optional<Variable> VariableAt(Path path) const;

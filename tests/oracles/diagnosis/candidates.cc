@@ -89,19 +89,16 @@ void AddPastOfSleeper(const Scene& scene, NodeId node, Diagnosis* found) {
         StrFormat("No server has sent any message, but n%d has reached term %d.", node, life.term)};
     found->step = guesses::kUnaskedVoter.Text();
   } else if (IsAsked(scene, node)) {
-    found->seen.push_back(StrFormat("Requests from other candidates kept arriving at n%d.", node));
+    found->seen[0] += " Requests from other candidates kept arriving.";
     found->step = guesses::kResetByRefusal.Text();
+    found->marks = {LastRequestTo(node, Rpc::kVote)};
   } else if (life.heard_old_leader > scene.now - kOverdue) {
-    found->seen.push_back(
-        StrFormat("n%d kept receiving requests from the leader of an older term.", node));
+    found->seen[0] += " Requests from the leader of an older term kept arriving.";
     found->step = guesses::kResetByOldLeader.Text();
+    found->marks = {LastRequestTo(node, Rpc::kAppend, life.heard_old_leader)};
   } else if (IsCandidate(scene, node)) {
-    found->seen.push_back(
-        StrFormat("n%d was a candidate in term %d, and sent nothing as leader. A candidate must "
-                  "time out, too.",
-                  node, life.term));
-  } else if (life.office.since != kNotYet) {
-    found->seen.push_back(StrFormat("n%d previously led term %d.", node, life.office.term));
+    absl::StrAppendFormat(&found->seen[0], " n%d is still a candidate of term %d.", node,
+                          life.term);
   }
 }
 
@@ -124,7 +121,7 @@ Found FindMissingCandidate(const Scene& scene) {
       .step = guesses::kNoCandidate.Text(),
       .servers = sleepers};
   if (scene.members.has_value() && scene.IsMajority({sleepers.front()})) {
-    found.seen.push_back(StrFormat("n%d is the only voter.", sleepers.front()));
+    found.seen[0] += " It is the only voter.";
     found.step = guesses::kOwnVoteIsEnough.Text();
   } else if (scene.members.has_value() && IsAsked(scene, sleepers.front())) {
     return std::nullopt;  // the server may not know that it is a voter, so another one must win

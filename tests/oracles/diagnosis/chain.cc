@@ -52,10 +52,7 @@ Found FindBlockedStep(const Scene& scene, const RaftHealth& health) {
                                               : FindBlockedElection(scene)) {
     return found;
   }
-  Found found = scene.is_reliable && IsRestless(scene) ? FindDeposedLeader(scene) : std::nullopt;
-  if (found.has_value())
-    found->seen.emplace_back("The leader keeps changing, although nothing fails.");
-  return found;
+  return scene.is_reliable && IsRestless(scene) ? FindDeposedLeader(scene) : std::nullopt;
 }
 
 std::string DescribeLeadership(const RaftHealth& health) {
@@ -117,13 +114,10 @@ Found FindSlowFollower(const Scene& scene) {
     if (lane.calls.size() < 2 || !std::ranges::all_of(lane.calls, is_short) ||
         scene.now - lane.stored.at() > kOverdue || !lane.has_all_successes())
       continue;
-    const SeenCall& first = lane.calls.front();
     const SeenCall& last = lane.calls.back();
-    return Diagnosis{.seen = {StrFormat("n%d has acknowledged index %d of %d. In %s, the last %d "
-                                        "requests from n%d advanced only from index %d to %d.",
-                                        follower, lane.stored.value(), office.log_end.value(),
-                                        For(last.sent - first.sent), lane.calls.size(), *leader,
-                                        first.position.index, last.through)},
+    return Diagnosis{.seen = {StrFormat("n%d accepts each request from n%d, but they have advanced "
+                                        "only to index %d of %d.",
+                                        follower, *leader, last.through, office.log_end.value())},
                      .step = guesses::kNoEntries.Text(),
                      .servers = {*leader, follower},
                      .acts = {last.request_act}};
@@ -173,11 +167,8 @@ Found FindCause(const Scene& scene, const sim::Failure& failure, std::optional<N
   const RaftHealth health = HealthOf(scene);
   Found found = health.blocked.has_value() ? health.blocked : FindForRule(scene, rule);
   if (!found.has_value()) found = of_rule;
-  if (scene.has_service || health.leader.has_value()) return found;
-  if (!found.has_value()) found = DescribeLastElection(scene);
-  const std::string repeats = FindHastyElections(scene) ? "" : DescribeRepeatedElections(scene);
-  if (found.has_value() && !repeats.empty()) found->seen.push_back(repeats);
-  return found;
+  if (found.has_value() || scene.has_service || health.leader.has_value()) return found;
+  return MarkLastElection(scene);
 }
 
 }  // namespace
@@ -193,7 +184,8 @@ Found FindSilentHandler(const Scene& scene) {
       return Diagnosis{
           .seen = {StrFormat("n%d has not replied to any %s since %s, although %d arrived.", node,
                              name, At(waiting.first), waiting.times)},
-          .servers = {node}};
+          .servers = {node},
+          .marks = {LastRequestTo(node, static_cast<Rpc>(rpc), waiting.first)}};
     }
   }
   return std::nullopt;

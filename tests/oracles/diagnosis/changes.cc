@@ -20,24 +20,23 @@ Found ExplainSuccessor(const Scene& scene, const SeenCall& order) {
   const auto round = std::ranges::find_if(rounds, [&](const Round& one) {
     return one.candidate == successor && one.term > order.term && one.rpc == Rpc::kVoteNow;
   });
-  const std::string got = StrFormat("n%d received a TimeoutNow for term %d at %s.", successor,
-                                    order.term, At(order.arrived));
   if (round == rounds.end()) {
     if (scene.digest.rounds_since() > order.arrived) return std::nullopt;
-    return Diagnosis{.seen = {got, "It sent no RequestVoteNow for a later term."},
-                     .step = guesses::kIdleSuccessor.Text(),
-                     .servers = {order.from, successor}};
+    return Diagnosis{
+        .seen = {StrFormat("n%d got a TimeoutNow, but sent no RequestVoteNow.", successor)},
+        .step = guesses::kIdleSuccessor.Text(),
+        .servers = {successor, order.from},
+        .marks = {HandlingOf(order)}};
   }
   if (Found found = FindUncountedVotes(scene, *round)) return found;
   if (round->led != kNotYet) return std::nullopt;
   for (const auto& [voter, call] : round->asked) {
     if (call.replied == kNotYet || call.reply.yes || call.reply.term > call.term) continue;
-    return Diagnosis{
-        .seen = {got,
-                 StrFormat("n%d rejected its RequestVoteNow for term %d, replying with term %d.",
-                           voter, call.term, call.reply.term)},
-        .step = guesses::kRefusedSuccessor.Text(),
-        .servers = {successor, voter}};
+    return Diagnosis{.seen = {StrFormat("n%d rejected the RequestVoteNow of the successor n%d.",
+                                        voter, successor)},
+                     .step = guesses::kRefusedSuccessor.Text(),
+                     .servers = {voter, successor},
+                     .acts = {call.reply_act}};
   }
   return std::nullopt;
 }
@@ -56,66 +55,24 @@ Found ExplainTransfer(const Scene& scene, NodeId leader, const Transfer& transfe
   const int64_t stored = lane->second.stored.value();
   if (stored < office.log_end.value()) return FindStuckFollower(scene, leader, successor);
   return Diagnosis{
-      .seen = {StrFormat("n%d started a transfer to n%d at %s. n%d has acknowledged the whole log, "
-                         "through index %d, since %s.",
-                         leader, successor, At(transfer.at), successor, stored,
-                         At(lane->second.stored.at())),
-               StrFormat("But n%d sent it no TimeoutNow for term %d.", leader, office.term)},
+      .seen = {StrFormat(
+          "The successor n%d has acknowledged the whole log, but n%d sent it no TimeoutNow.",
+          successor, leader)},
       .step = guesses::kStuckTransfer.Text(),
       .servers = {leader, successor}};
 }
 
-Found FindOpenJointPhase(const Scene& scene, NodeId leader, const raft::Members& latest) {
-  const Office& office = scene.digest[leader].office;
-  const std::string members = raft::ToString(latest);
-  if (latest == scene.members) {
-    return Diagnosis{.seen = {StrFormat("The entry of the joint phase %s is committed. But the "
-                                        "leader n%d (term %d) has sent no entry that ends it.",
-                                        members, leader, office.term)},
-                     .step = guesses::kOpenChange.Text(),
-                     .servers = {leader}};
-  }
-  if (office.first_own != 0) return std::nullopt;
+// The latest members are not committed, or are those of a joint phase.
+Found FindOpenChange(const Scene& scene, NodeId leader, const raft::Members& latest) {
+  const bool is_committed = latest == scene.members;
+  if (!is_committed && scene.digest[leader].office.first_own != 0) return std::nullopt;
   return Diagnosis{
       .seen = {StrFormat(
-          "An earlier leader sent the entry of the joint phase %s, which is not committed. The "
-          "leader n%d has sent no entry from its term %d, so it cannot commit that entry.",
-          members, leader, office.term)},
-      .step = guesses::kOpenChange.Text(),
+          "The entry with the members %s is %s, and the leader n%d has sent no entry %s.",
+          raft::ToString(latest), is_committed ? "committed" : "not committed", leader,
+          is_committed ? "that ends this joint phase" : "from its own term")},
+      .step = latest.old_voters.empty() ? "" : guesses::kOpenChange.Text(),
       .servers = {leader}};
-}
-
-// The latest members are not committed, and are of an earlier term.
-Found FindInheritedChange(const Scene& scene, NodeId leader, const raft::Members& latest) {
-  const Office& office = scene.digest[leader].office;
-  if (office.first_own != 0) return std::nullopt;
-  return Diagnosis{
-      .seen = {StrFormat("The entry with the members %s is not committed. The leader n%d has sent "
-                         "no entry from its term %d, so it cannot commit that entry.",
-                         raft::ToString(latest), leader, office.term)},
-      .servers = {leader}};
-}
-
-Diagnosis ExplainRefusedChanges(const Scene& scene, NodeId leader) {
-  const Life& life = scene.digest[leader];
-  Diagnosis found{
-      .seen = {StrFormat("The leader n%d rejected the last %s for a change, since %s.", leader,
-                         Counted(life.refused_changes.times, "request"),
-                         At(life.refused_changes.first)),
-               StrFormat("It has committed index %d%s, and no change is in progress.",
-                         std::max(life.office.commit.value(), life.applied.value()),
-                         life.office.first_own > 0 && life.applied.value() >= life.office.first_own
-                             ? ", with an entry from its own term"
-                             : "")},
-      .step = guesses::kWrongChange.Text(),
-      .servers = {leader}};
-  const std::set<int> learners = scene.members.value_or(raft::Members()).learners;
-  for (const auto& [follower, lane] : life.office.lanes) {
-    if (!learners.contains(follower - scene.servers.first)) continue;
-    found.seen.push_back(
-        StrFormat("The learner n%d has acknowledged index %d.", follower, lane.stored.value()));
-  }
-  return found;
 }
 
 }  // namespace
@@ -147,8 +104,8 @@ Found FindBlockedChange(const Scene& scene) {
                            "service did not receive these members.",
                            sent.rbegin()->first, raft::ToString(sent.rbegin()->second))}};
   }
-  if (!latest->old_voters.empty()) return FindOpenJointPhase(scene, *leader, *latest);
-  if (latest != scene.members) return FindInheritedChange(scene, *leader, *latest);
+  if (!latest->old_voters.empty() || latest != scene.members)
+    return FindOpenChange(scene, *leader, *latest);
   if (!scene.IsVoter(*leader)) {
     return Diagnosis{
         .seen = {StrFormat(
@@ -157,8 +114,14 @@ Found FindBlockedChange(const Scene& scene) {
         .step = guesses::kOpenChange.Text(),
         .servers = {*leader}};
   }
-  if (life.refused_changes.last - life.refused_changes.first > kOverdue)
-    return ExplainRefusedChanges(scene, *leader);
+  if (life.refused_changes.last - life.refused_changes.first > kOverdue) {
+    return Diagnosis{
+        .seen = {StrFormat(
+            "The leader n%d rejected the last %s for a change, although none is in progress.",
+            *leader, Counted(life.refused_changes.times, "request"))},
+        .step = guesses::kWrongChange.Text(),
+        .servers = {*leader}};
+  }
   if (life.changes_begun < 3) return std::nullopt;
   return Diagnosis{
       .seen = {StrFormat("The leader n%d started %s, and its log is committed. The members are %s.",

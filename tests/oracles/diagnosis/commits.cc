@@ -4,9 +4,7 @@
 
 #include <algorithm>
 
-#include "absl/strings/str_cat.h"
 #include "absl/strings/str_format.h"
-#include "absl/strings/strip.h"
 #include "tests/oracles/diagnosis/scene.h"
 
 namespace tests::diagnosis {
@@ -36,15 +34,6 @@ Stored LastOnMajority(const Scene& scene, NodeId leader) {
     if (one.index > best.index && scene.IsMajority(holders)) best = one;
   }
   return best;
-}
-
-// True if the followers alone have the leader's last committed entry on a majority.
-bool HadMajorityOfFollowers(const Scene& scene, const Office& office) {
-  std::set<NodeId> holders;
-  for (const auto& [follower, lane] : office.lanes) {
-    if (lane.stored.value() >= office.commit.value()) holders.insert(follower);
-  }
-  return scene.IsMajority(holders);
 }
 
 // `of_setter` suspects the handler that moves the server's commit index, too.
@@ -82,50 +71,28 @@ Found FindBlockedCommit(const Scene& scene, NodeId leader) {
     });
   });
   if (!shows_commit) return std::nullopt;
-  const std::string has = StrFormat(
-      "%s acknowledged index %d to the leader n%d. The entry is from its term %d, and a majority "
-      "has it.",
-      Names(stored.followers), stored.index, leader, office.term);
-  const SeenCall& last = office.lanes.at(stored.followers.front()).calls.back();
+  const Lane& lane = office.lanes.at(stored.followers.front());
+  const SeenCall& last = lane.calls.back();
   if (has_applied) {
     return Diagnosis{
-        .seen =
-            {has,
-             StrFormat(
-                 "The leader has applied that index, but its requests still say leaderCommit %d.",
-                 office.commit.value())},
+        .seen = {StrFormat("The leader n%d has applied index %d, but still sends leaderCommit %d.",
+                           leader, stored.index, office.commit.value())},
         .step = guesses::kNoLeaderCommit.Text(),
         .servers = {leader},
-        .acts = {last.request_act},
-        .summary =
-            StrFormat("The leader n%d has applied index %d, but still sends leaderCommit %d.",
-                      leader, stored.index, office.commit.value())};
+        .acts = {last.request_act}};
   }
-  const Nanos acknowledged = office.lanes.at(stored.followers.front()).stored_own.at();
   const bool needs_own_copy = !scene.IsMajority({stored.followers.begin(), stored.followers.end()});
-  Diagnosis found{
-      .seen = {has, StrFormat("More than %s later, the leader has applied only index %d, and its "
-                              "requests say leaderCommit %d.",
-                              For(kOverdue), life.applied.value(), office.commit.value())},
-      .step = (needs_own_copy ? guesses::kOwnCopyUncounted : guesses::kNoCommit).Text(),
+  const bool resends = last.rpc == Rpc::kAppend && last.position.index < stored.index &&
+                       last.through >= stored.index;
+  const sim::Guess& guess = resends          ? guesses::kIgnoredSuccess
+                            : needs_own_copy ? guesses::kOwnCopyUncounted
+                                             : guesses::kNoCommit;
+  return Diagnosis{
+      .seen = {StrFormat("A majority has index %d, but the leader n%d does not commit it%s.",
+                         stored.index, leader, resends ? ", and keeps sending it" : "")},
+      .step = guess.Text(),
       .servers = {leader},
-      .marks = {LastReplyTo(leader, Rpc::kAppend, acknowledged)},
-      .summary = StrFormat("A majority has index %d, but the leader n%d does not commit it.",
-                           stored.index, leader)};
-
-  if (last.rpc == Rpc::kAppend && last.position.index < stored.index &&
-      last.through >= stored.index) {
-    found.seen.push_back(
-        StrFormat("It still sends n%d the acknowledged entries, after prevLogIndex %d.", last.to,
-                  last.position.index));
-    found.step = guesses::kIgnoredSuccess.Text();
-  } else if (office.first_own > 0 && office.commit.value() >= office.first_own && needs_own_copy &&
-             HadMajorityOfFollowers(scene, office)) {
-    found.seen.push_back(StrFormat(
-        "It has committed index %d, which a majority of followers had without the leader.",
-        office.commit.value()));
-  }
-  return found;
+      .marks = {LastReplyTo(leader, Rpc::kAppend, lane.stored_own.at())}};
 }
 
 Found FindBlockedApply(const Scene& scene, NodeId node) {
@@ -136,28 +103,23 @@ Found FindBlockedApply(const Scene& scene, NodeId node) {
   if (scene.has_service && !life.is_first && applied == 0) return std::nullopt;
   const Nanos then = scene.now - kOverdue;
   Diagnosis found{.servers = {node}};
+  std::string knows;
   if (life.installed.Before(then) > applied) {
-    found.seen = {StrFormat("n%d replied to an InstallSnapshot through index %d.", node,
-                            life.installed.Before(then))};
+    knows = StrFormat("accepted a snapshot through index %d", life.installed.Before(then));
     found.step = WayToService(scene, node, guesses::kUndeliveredSnapshot);
     found.marks = {LastRequestTo(node, Rpc::kSnapshot, life.installed.at())};
   } else if (life.office.commit.Before(then) > applied) {
-    found.seen = {StrFormat("As leader, n%d told others that index %d is committed.", node,
-                            life.office.commit.Before(then))};
+    knows = StrFormat("told its followers to commit index %d", life.office.commit.Before(then));
     found.step = WayToService(scene, node, guesses::kIdleApplier);
   } else if (life.told.Before(then) > applied) {
-    found.seen = {StrFormat("n%d accepted an AppendEntries that commits index %d.", node,
-                            life.told.Before(then))};
+    knows = StrFormat("accepted an AppendEntries that commits index %d", life.told.Before(then));
     found.step = WayToService(scene, node, guesses::kFollowerAppliesNothing);
     found.marks = {LastRequestTo(node, Rpc::kAppend, life.told.at())};
   } else {
     return std::nullopt;
   }
-  found.seen.push_back(
-      StrFormat("More than %s later, its service has received entries only through index %d.",
-                For(kOverdue), applied));
-  found.summary = StrFormat("%s, but its service has entries only through index %d.",
-                            absl::StripSuffix(found.seen.front(), "."), applied);
+  found.seen = {StrFormat("n%d %s, but its service has entries only through index %d.", node, knows,
+                          applied)};
   return found;
 }
 

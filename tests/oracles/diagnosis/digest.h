@@ -123,7 +123,7 @@ struct Lane {
   std::optional<SeenCall> last_snapshot;
   std::optional<SeenCall> last_timeout_now;
   Repeat same_snapshot;
-  Repeat same_append;
+  Nanos last_rejection = kNotYet;  // of an AppendEntries, has reached the leader
   Nanos unread_success = kNotYet;  // the last one whose call was no longer in `calls`
 
   // False if `stored` may be too low.
@@ -202,8 +202,8 @@ struct Restart {
   std::optional<int64_t> snapshot = 0;
   bool was_compacting = false;  // it had a snapshot, or was handling an InstallSnapshot
   bool has_log_again = false;   // it has accepted an AppendEntries that reaches `log_end`
-  std::string sign_of_loss =
-      {};  // the first one, as in "asked for votes with a log that ends at index 0"
+  // The first one, as in "asked for votes with a log that ends at index 0".
+  std::string sign_of_loss = {};
 };
 
 // One life of a server.
@@ -216,14 +216,12 @@ struct Life {
   Position log_end = {};  // the newest entry that it has acknowledged or appended, in any life
   Heard heard;
   Nanos heard_old_leader = kNotYet;  // the last request of a leader of an older term
-  Nanos ordered = kNotYet;           // the last TimeoutNow
   Nanos unread = kNotYet;   // the last request that was a duplicate, or too old for the digest
   Nanos granted = kNotYet;  // its last vote for another server
   Office office;
-  Nanos answered = kNotYet;  // the last reply to one of its requests as a leader has arrived
-  Nanos claimed = kNotYet;   // GetState() or Start() has last said that it leads `term`
-  Streak denials;            // of GetState(), in `term`
-  Streak refused_commands;   // in `term`
+  Nanos claimed = kNotYet;  // GetState() or Start() has last said that it leads `term`
+  Streak denials;           // of GetState(), in `term`
+  Streak refused_commands;  // in `term`
   Streak refused_changes;
   int changes_begun = 0;
   bool has_taken_command = false;

@@ -236,8 +236,9 @@ void Digest::Arrived(const labrpc::Call& call, Rpc rpc, Nanos now) {
   exchange->arrived = now;
   if (IsElection(rpc)) return;
   lives_[call.from].office.lanes[call.to].Keep(*exchange);
-  if (rpc == Rpc::kTimeoutNow || exchange->term < life.term) {
-    (rpc == Rpc::kTimeoutNow ? life.ordered : life.heard_old_leader) = now;
+  if (rpc == Rpc::kTimeoutNow) return;
+  if (exchange->term < life.term) {
+    life.heard_old_leader = now;
     return;
   }
   const bool is_same = life.heard.at != kNotYet && life.heard.term == exchange->term;
@@ -276,11 +277,10 @@ void Repeat::Add(const SeenCall& answered) {
 void Digest::Returned(SeenCall& call, Nanos now) {
   call.returned = now;
   if (IsElection(call.rpc)) return;
-  lives_[call.from].answered = now;
   Lane& lane = lives_[call.from].office.lanes[call.to];
   lane.Keep(call);
   if (call.rpc == Rpc::kSnapshot) lane.same_snapshot.Add(call);
-  if (call.rpc == Rpc::kAppend) lane.same_append.Add(call);
+  if (call.rpc == Rpc::kAppend && !call.reply.yes) lane.last_rejection = now;
   if (!call.reply.yes || call.reply.term > call.term) return;
   if (call.through > lane.stored.value())
     lane.stored_term = call.rpc == Rpc::kSnapshot ? call.position.term : call.last_term;

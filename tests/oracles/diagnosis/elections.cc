@@ -66,9 +66,9 @@ Found FindSplitVotes(const Rounds& rounds) {
   }
   if (split.size() < kManyTerms || split.size() + 1 < terms.size()) return std::nullopt;
   return Diagnosis{
-      .seen = {StrFormat("In %d terms from %d to %d, several servers became candidates within %s "
-                         "of each other. Each had voted for itself, so the votes were split.",
-                         split.size(), *split.begin(), *split.rbegin(), For(kTogether))},
+      .seen = {StrFormat("In %d terms, several servers became candidates within %s, so the votes "
+                         "were split.",
+                         split.size(), For(kTogether))},
       .step = guesses::kSplitVotes.Text()};
 }
 
@@ -91,10 +91,8 @@ Found FindDeafCandidate(const Scene& scene, const Rounds& rounds) {
             .servers = {next.candidate}};
       }
       return Diagnosis{
-          .seen = {StrFormat("n%d received a reply with term %d from n%d at %s. But at %s it sent "
-                             "%s for term %d, which is not newer.",
-                             next.candidate, call.reply.term, voter, At(call.returned),
-                             At(next.began), NameOf(next.rpc), next.term)},
+          .seen = {StrFormat("n%d got a reply with term %d, and later asked for votes in term %d.",
+                             next.candidate, call.reply.term, next.term)},
           .step = guesses::kDeafCandidate.Text(),
           .servers = {next.candidate, voter},
           .acts = {next.act},
@@ -111,9 +109,6 @@ Found FindUncountedRounds(const Scene& scene, const Rounds& rounds) {
     Found found = FindUncountedVotes(scene, *round);
     if (found.has_value() && ++times == 1) newest = std::move(found);
   }
-  if (times > 1)
-    newest->seen.push_back(
-        StrFormat("This happened %d times since %s.", times, At(rounds.back()->began)));
   return times > 1 || rounds.size() <= 2 ? newest : std::nullopt;
 }
 
@@ -130,14 +125,12 @@ bool SkipsEachOtherTerm(const Scene& scene) {
 }  // namespace
 
 Found FindUncountedVotes(const Scene& scene, const Round& round) {
-  std::vector<NodeId> voters;
   std::set<NodeId> votes = {round.candidate};
   Nanos won = kNotYet;
   for (const auto& [voter, call] : round.asked) {
     if (call.returned == kNotYet) continue;
     if (call.reply.term > round.term - (round.rpc == Rpc::kPreVote ? 1 : 0)) return std::nullopt;
     if (!call.reply.yes || call.returned - round.began > kPrompt) continue;
-    voters.push_back(voter);
     votes.insert(voter);
     won = std::max(won, call.returned);
   }
@@ -149,53 +142,33 @@ Found FindUncountedVotes(const Scene& scene, const Round& round) {
     if (other.term > round.term || (is_pre_vote && other.term == round.term)) return std::nullopt;
   }
   const NodeId node = round.candidate;
-  Diagnosis found{.seen = {StrFormat("n%d sent %s for term %d, and %s voted for it by %s. With its "
-                                     "own vote, that is a majority.",
-                                     node, NameOf(round.rpc), round.term, Names(voters), At(won))},
-                  .servers = {node},
-                  .acts = {round.act},
-                  .marks = {LastReplyTo(node, round.rpc, won)},
-                  .summary = StrFormat(
-                      "n%d got a majority for its %s of term %d, but %s.", node, NameOf(round.rpc),
-                      round.term, is_pre_vote ? "started no election" : "sent no AppendEntries")};
-  found.step = guesses::kUncountedVotes.Text();
+  const char* omission = "sent no AppendEntries";
+  const sim::Guess* guess = &guesses::kUncountedVotes;
   if (is_pre_vote) {
-    found.seen.push_back("But it sent no RequestVote for that term.");
+    omission = "started no election";
   } else if (round.claimed > won) {
-    found.seen.push_back("Its GetState() claimed leadership, but it sent no AppendEntries.");
-    found.step = guesses::kNoHeartbeats.Text();
+    omission = "sent no AppendEntries, although its GetState() claimed leadership";
+    guess = &guesses::kNoHeartbeats;
   } else if (SkipsEachOtherTerm(scene)) {
-    found.seen.push_back("But it sent no AppendEntries. The elections skip every other term.");
-    found.step = guesses::kSkippedTerms.Text();
+    omission = "sent no AppendEntries. The elections skip every other term";
+    guess = &guesses::kSkippedTerms;
   } else if (scene.steady && round.rpc == Rpc::kVote && round.own_term > 0) {
-    found.seen.push_back(StrFormat(
-        "But it sent no AppendEntries in that term. It previously led term %d.", round.own_term));
-    found.step = guesses::kAbdication.Text();
-  } else if (round.denied > won + 10 * kMilli) {
-    found.seen.push_back(
-        StrFormat("But it sent no AppendEntries, and at %s its GetState() said that "
-                  "it does not lead that term.",
-                  At(round.denied)));
-  } else {
-    found.seen.push_back("But it sent no AppendEntries in that term.");
+    guess = &guesses::kAbdication;
   }
-  return found;
+  return Diagnosis{.seen = {StrFormat("n%d got a majority for its %s of term %d, but %s.", node,
+                                      NameOf(round.rpc), round.term, omission)},
+                   .step = guess->Text(),
+                   .servers = {node},
+                   .acts = {round.act},
+                   .marks = {LastReplyTo(node, round.rpc, won)}};
 }
 
-Found DescribeLastElection(const Scene& scene) {
+Found MarkLastElection(const Scene& scene) {
   const Rounds rounds = RecentRounds(scene);
   if (rounds.empty()) return std::nullopt;
-  const Round& round = *rounds.front();
-  Diagnosis found{.seen = {StrFormat("At %s, n%d sent %s for term %d, with a log that ends at %s.",
-                                     At(round.began), round.candidate, NameOf(round.rpc),
-                                     round.term, InWords(round.log_end))},
-                  .acts = {round.act},
-                  .summary = ""};
-  for (const auto& [voter, call] : round.asked) {
-    if (call.replied == kNotYet) continue;
-    if (!call.reply.yes && found.marks.empty()) found.marks = {HandlingOf(call)};
-    found.seen.push_back(StrFormat("n%d %s its vote, in term %d.", voter,
-                                   call.reply.yes ? "granted" : "withheld", call.reply.term));
+  Diagnosis found{.acts = {rounds.front()->act}};
+  for (const auto& [voter, call] : rounds.front()->asked) {
+    if (call.replied != kNotYet && !call.reply.yes) found.marks = {HandlingOf(call)};
   }
   return found;
 }

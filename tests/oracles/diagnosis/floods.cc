@@ -38,7 +38,8 @@ Found FindResentEntries(const Scene& scene) {
                          "index %d.",
                          follower, stored.value(), *leader, lane.calls.back().position.index)},
                      .step = guesses::kIgnoredSuccess.Text(),
-                     .servers = {*leader, follower}};
+                     .servers = {*leader, follower},
+                     .marks = {LastReplyTo(*leader, Rpc::kAppend, stored.at())}};
   }
   return std::nullopt;
 }

@@ -6,9 +6,7 @@
 
 #include <boost/describe.hpp>
 
-#include "absl/strings/str_cat.h"
 #include "absl/strings/str_format.h"
-#include "absl/strings/str_join.h"
 #include "labgob/labgob.h"
 #include "tests/oracles/diagnosis/scene.h"
 
@@ -47,18 +45,7 @@ std::optional<int64_t> ConflictIndexOf(const SeenCall& call) {
   return hint.ok() ? std::optional(hint->conflict_index) : std::nullopt;
 }
 
-std::string Story(const Tries& tries) {
-  std::vector<std::string> parts;
-  for (const SeenCall* call : Backwards(tries)) {
-    parts.push_back(call->rpc == Rpc::kSnapshot
-                        ? absl::StrCat("a snapshot through ", call->through)
-                        : absl::StrCat("prevLogIndex ", call->position.index,
-                                       call->reply.yes ? " accepted" : " rejected"));
-  }
-  return absl::StrCat("The last requests, oldest first: ", absl::StrJoin(parts, "; "), ".");
-}
-
-// The facts and the guess, for each way in which a lane can be stuck.
+// The fact and the guess, for each way in which a lane can be stuck.
 class StuckLane {
  public:
   StuckLane(const Scene& scene, NodeId leader, NodeId follower, const Lane& lane)
@@ -91,163 +78,112 @@ class StuckLane {
     return std::ranges::all_of(tries_, [&](const SeenCall* call) { return test(*call); });
   }
   const SeenCall& last() const { return *tries_.front(); }
-  Diagnosis Says(std::vector<std::string> seen, const sim::Guess& guess) const {
-    return {.seen = std::move(seen),
+
+  // These three differ in the event that they show: the leader gets its last reply, the leader sends
+  // a request, or the follower rejects one.
+  Diagnosis BlamesReturn(std::string fact, const sim::Guess& guess) const {
+    return {.seen = {std::move(fact)},
             .step = guess.Text(),
             .servers = {leader_, follower_},
             .marks = {ReturnOf(last())}};
   }
-
-  Diagnosis BlamesRequest(const SeenCall& call, std::vector<std::string> seen,
-                          const sim::Guess& guess) const {
-    Diagnosis found = Says(std::move(seen), guess);
-    found.acts = {call.request_act};
-    found.marks.clear();
-    return found;
+  Diagnosis BlamesRequest(const SeenCall& call, std::string fact, const sim::Guess& guess) const {
+    return {{std::move(fact)}, guess.Text(), {leader_, follower_}, {call.request_act}};
   }
-  Diagnosis BlamesRefusal(const SeenCall& call, std::vector<std::string> seen,
-                          const sim::Guess& guess) const {
-    return {.seen = std::move(seen),
-            .step = guess.Text(),
-            .servers = {follower_, leader_},
-            .acts = {call.reply_act}};
+  Diagnosis BlamesRefusal(const SeenCall& call, std::string fact, const sim::Guess& guess) const {
+    return {{std::move(fact)}, guess.Text(), {follower_, leader_}, {call.reply_act}};
   }
 
   Found NewerTerm() const {
-    return Says(
-        {StrFormat(
-            "n%d replies to each %s from n%d with term %d. But n%d continues as leader of term %d.",
-            follower_, NameOf(last().rpc), leader_, last().reply.term, leader_, last().term)},
+    return BlamesReturn(
+        StrFormat("n%d replies with term %d, but n%d continues as leader of term %d.", follower_,
+                  last().reply.term, leader_, last().term),
         guesses::kIgnoredTerm);
   }
 
   Found Successes() const {
     if (last().through >= life_.office.log_end.Before(last().sent - kOverdue)) return std::nullopt;
     if (!All([](const SeenCall& call) { return call.through < call.log_end; })) return std::nullopt;
-    const std::string lacks = StrFormat(
-        "The log of the leader n%d reaches index %d, but n%d has acknowledged it only through "
-        "index %d.",
-        leader_, last().log_end, follower_, lane_.stored.value());
-    if (!All([](const SeenCall& call) { return call.through == call.position.index; })) {
-      return Says(
-          {lacks,
-           StrFormat("It accepts each request, but keeps receiving the entries after index %d.",
-                     last().position.index)},
-          guesses::kIgnoredSuccess);
-    }
-    const std::string beats = StrFormat(
-        "It receives only heartbeats without entries, with prevLogIndex %d, and accepts them.",
-        last().position.index);
-    if (life_.compacted <= lane_.stored.value()) {
-      return BlamesRequest(last(), {lacks, beats}, guesses::kNoEntries);
-    }
-    const std::optional<SeenCall>& snapshot = lane_.last_snapshot;
-    const bool is_lost = snapshot.has_value() && snapshot->returned == kNotYet;
-    return Says(
-        {lacks,
-         StrFormat("It needs a snapshot, because the leader's log begins after index %d.",
-                   life_.compacted),
-         beats,
-         is_lost ? StrFormat("The InstallSnapshot at %s got no reply, and was never sent again.",
-                             At(snapshot->sent))
-                 : "No InstallSnapshot is in flight."},
+    const std::string lacks = StrFormat("n%d has acknowledged only index %d of %d", follower_,
+                                        lane_.stored.value(), last().log_end);
+    if (!All([](const SeenCall& call) { return call.through == call.position.index; }))
+      return BlamesReturn(lacks + ", and keeps getting the same entries.",
+                          guesses::kIgnoredSuccess);
+    if (life_.compacted <= lane_.stored.value())
+      return BlamesRequest(last(), lacks + ", and gets only heartbeats.", guesses::kNoEntries);
+    const bool is_lost =
+        lane_.last_snapshot.has_value() && lane_.last_snapshot->returned == kNotYet;
+    return BlamesReturn(
+        StrFormat("%s. It needs the snapshot through index %d, which %s.", lacks, life_.compacted,
+                  is_lost ? "was lost once and never sent again" : "is not being sent"),
         guesses::kNoSnapshotSent);
   }
 
   // The follower refuses a request that it must accept.
   Found WrongRefusal(const SeenCall& call) const {
+    if (call.reply.term > call.term) return std::nullopt;
     const int64_t previous = call.position.index;
     const std::optional<SeenCall>& snapshot = lane_.last_snapshot;
-    const std::string refuses = StrFormat(
-        "n%d rejects AppendEntries from its leader n%d with prevLogIndex %d and prevLogTerm %d.",
-        follower_, leader_, previous, call.sent_prev_log_term);
-    if (call.reply.term > call.term) return std::nullopt;
+    const std::string refuses = StrFormat("n%d keeps rejecting prevLogIndex %d with prevLogTerm %d",
+                                          follower_, previous, call.sent_prev_log_term);
     if (call.has_term_at_index_zero())
-      return BlamesRequest(call, {refuses, "No log has a term at index 0."},
+      return BlamesRequest(call, refuses + ". No log has a term at index 0.",
                            guesses::kWrongPreviousTerm);
-    if (previous < follower_life_.compacted) {
-      return BlamesRefusal(
-          call,
-          {refuses, StrFormat("The snapshot of n%d covers that index: it reaches index %d.",
-                              follower_, follower_life_.compacted)},
-          guesses::kWrongRejection);
+    if (previous < follower_life_.compacted)
+      return BlamesRefusal(call, refuses + ", which its snapshot covers.",
+                           guesses::kWrongRejection);
+    const bool has_installed = snapshot.has_value() && snapshot->returned != kNotYet;
+    if (has_installed && snapshot->position == call.position) {
+      return BlamesRefusal(call, refuses + ", where the snapshot that it has accepted ends.",
+                           guesses::kRejectionAfterInstall);
     }
-    if (snapshot.has_value() && snapshot->returned != kNotYet &&
-        snapshot->position == call.position) {
-      return BlamesRefusal(
-          call, {refuses, "It replied to an InstallSnapshot that ends with exactly this entry."},
-          guesses::kRejectionAfterInstall);
-    }
-    if (previous > 0 && previous == lane_.stored.value() &&
-        call.position.term != lane_.stored_term) {
+    const bool is_last_stored = previous > 0 && previous == lane_.stored.value();
+    if (is_last_stored && call.position.term != lane_.stored_term) {
       return BlamesRequest(
           call,
-          {refuses, StrFormat("But the leader sent that entry with term %d.", lane_.stored_term)},
+          StrFormat("%s. The leader sent that entry with term %d.", refuses, lane_.stored_term),
           guesses::kWrongPreviousTerm);
     }
     if (previous != 0 && previous != lane_.stored.Before(call.sent)) return std::nullopt;
-    return BlamesRefusal(
-        call,
-        {refuses, previous == 0 ? "All logs match at index 0."
-                                : "It previously acknowledged this entry to the same leader."},
-        guesses::kWrongRejection);
+    const char* const reason =
+        previous == 0 ? ", where all logs match." : ", which it has acknowledged.";
+    return BlamesRefusal(call, refuses + reason, guesses::kWrongRejection);
   }
 
   Found Refusals(const SeenCall& call, bool has_only_refusals) const {
     const int64_t previous = call.position.index;
+    const int64_t stored = lane_.stored.value();
     const bool is_same = All([&](const SeenCall& one) { return one.position.index == previous; });
     const bool goes_back =
         has_only_refusals && std::ranges::adjacent_find(tries_, [](auto* later, auto* earlier) {
                                return later->position.index >= earlier->position.index;
                              }) == tries_.end();
-    const std::string reply = absl::StrCat(
-        "The last rejection is ", labgob::Describe(call.refusal).value_or("unreadable"), ".");
-    const std::optional<int64_t> hint = ConflictIndexOf(call);
     if (goes_back) {
-      return Says(
-          {StrFormat("n%d is still searching for the index where the log of n%d matches its own.",
-                     leader_, follower_),
-           Story(tries_), reply},
+      return BlamesReturn(
+          StrFormat("n%d is still searching for the index where the log of n%d matches.", leader_,
+                    follower_),
           guesses::kStuckNextIndex);
     }
     const std::string stuck =
-        is_same ? StrFormat(
-                      "n%d keeps rejecting prevLogIndex %d from its leader n%d, which "
-                      "receives each rejection, but resends the same prevLogIndex.",
-                      follower_, previous, leader_)
-                : StrFormat("The requests from the leader n%d to n%d repeat in a cycle.\n%s",
-                            leader_, follower_, Story(tries_));
-    if (hint.has_value() && *hint > previous) {
-      return BlamesRefusal(call, {stuck, reply, "Its conflict_index is past prevLogIndex."},
+        StrFormat("n%d rejects prevLogIndex %d, and n%d keeps %s it", follower_, previous, leader_,
+                  is_same ? "sending" : "returning to");
+    if (ConflictIndexOf(call) > previous) {
+      return BlamesRefusal(call, stuck + ". The reply's conflict_index is past that index.",
                            guesses::kWrongRejection);
     }
     if (previous <= life_.compacted && is_same) {
-      return Says({stuck, reply,
-                   StrFormat("The leader's log begins after index %d, so n%d needs a snapshot.",
-                             life_.compacted, follower_)},
-                  guesses::kNoSnapshotSent);
+      return BlamesReturn(
+          StrFormat("%s. The leader's log begins after index %d.", stuck, life_.compacted),
+          guesses::kNoSnapshotSent);
     }
-    if (previous < lane_.stored.value()) {
-      return Says({stuck, reply,
-                   StrFormat("n%d previously acknowledged index %d to this leader.", follower_,
-                             lane_.stored.value())},
-                  guesses::kWrongRejection);
-    }
-    if (is_same && lane_.stored.value() > 0 && previous > lane_.stored.value())
-      return PastSuccess(stuck, reply);
-    return Says({stuck, reply}, guesses::kStuckNextIndex);
-  }
-
-  // The leader's nextIndex stays beyond the follower's last success.
-  Found PastSuccess(const std::string& stuck, const std::string& reply) const {
-    const int64_t stored = lane_.stored.value();
+    const std::string has =
+        StrFormat("%s. n%d has acknowledged index %d.", stuck, follower_, stored);
+    if (previous < stored) return BlamesReturn(has, guesses::kWrongRejection);
+    const bool is_past_success = is_same && stored > 0 && previous > stored;
+    if (!is_past_success) return BlamesReturn(stuck + ".", guesses::kStuckNextIndex);
     const bool is_snapshot =
         lane_.last_snapshot.has_value() && lane_.last_snapshot->through == stored;
-    const char* const rpc = NameOf(is_snapshot ? Rpc::kSnapshot : Rpc::kAppend);
-    return Says({stuck, reply,
-                 StrFormat("n%d has acknowledged only index %d to this leader, in reply to an %s.",
-                           follower_, stored, rpc)},
-                is_snapshot ? guesses::kSameSnapshot : guesses::kIgnoredSuccess);
+    return BlamesReturn(has, is_snapshot ? guesses::kSameSnapshot : guesses::kIgnoredSuccess);
   }
 
   const Life& life_;  // the leader's
@@ -274,10 +210,7 @@ Found FindStuckFollower(const Scene& scene, NodeId leader, NodeId follower) {
       });
   if (!spins && scene.CalmFor(std::max(lane.stored.at(), office.since)) < kOverdue)
     return std::nullopt;
-  Found stuck = StuckLane(scene, leader, follower, lane).Explain();
-  const std::string repeats = DescribeRepeatedAppend(lane);
-  if (stuck.has_value() && !repeats.empty()) stuck->seen.push_back(repeats);
-  return stuck;
+  return StuckLane(scene, leader, follower, lane).Explain();
 }
 
 }  // namespace tests::diagnosis

@@ -56,21 +56,13 @@ Concern ConcernOf(const Incident& incident) {
   return {};
 }
 
-// "On n2, voted_for goes from 2 to 0 within term 6."
-std::string SentenceOf(const WrongWrite& wrong) {
-  return absl::StrFormat("On n%d, %s.", wrong.where.node, wrong.sentence);
-}
-
 std::vector<std::string> FindingLines(const WrongWrite& wrong) {
   const std::string where =
       absl::StrFormat("n%d at %s", wrong.where.node, At(wrong.where.moment.at));
-  if (wrong.kind == WrongWrite::Kind::kWrite) {
-    return {absl::StrFormat("%s, %s: %s", where, wrong.where.Cause(), wrong.sentence),
-            "  " + wrong.where.site.ToString()};
-  }
-  std::vector<std::string> lines = {absl::StrFormat("%s: %s.", where, wrong.sentence)};
-  if (!wrong.context.empty()) lines.push_back(wrong.context);
-  return lines;
+  if (wrong.kind != WrongWrite::Kind::kWrite)
+    return {absl::StrFormat("%s: %s.", where, wrong.sentence)};
+  return {absl::StrFormat("%s, %s: %s", where, wrong.where.Cause(), wrong.sentence),
+          "  " + wrong.where.site.ToString()};
 }
 
 // Equal for the findings of one bug, also in different runs.
@@ -157,13 +149,12 @@ class EvidenceChooser {
     result_.culprit = CulpritOf(wrong);
     result_.marks = MarksOf(wrong, stream);
     result_.is_conclusive = true;
-    std::vector<std::string> facts = {SentenceOf(wrong)};
-    if (!wrong.context.empty()) facts.push_back(wrong.context);
+    const std::string fact = absl::StrFormat("On n%d, %s.", wrong.where.node, wrong.sentence);
     std::vector<std::string> guess;  // if it is empty, the report has none
     if (wrong.kind == WrongWrite::Kind::kRestart)
       guess = {sim::kGuessPrefix + guesses::kLostState.Text()};
     sim::VariableEvidence& evidence = result_.evidence;
-    evidence.sections = {{ReportSection::Kind::kFacts, sim::kFactsTitle, facts, /*pinned=*/{0}},
+    evidence.sections = {{ReportSection::Kind::kFacts, sim::kFactsTitle, {fact}, /*pinned=*/{0}},
                          {ReportSection::Kind::kHint, sim::kGuessTitle, guess}};
     evidence.options = sim::variables::TraceOptions(wrong.paths, wrong.where.node);
     for (const auto* const line : {wrong.where.site.line, wrong.where.site.caller}) {
@@ -178,7 +169,7 @@ class EvidenceChooser {
                    wrong.sentence + label,
                    wrong.kind == WrongWrite::Kind::kWrite
                        ? absl::StrFormat("%s, %s", where.site.ToString(), where.Cause())
-                       : wrong.context);
+                       : "");
   }
 
   const Binding& bound_;

@@ -5,7 +5,6 @@
 #include <algorithm>
 
 #include "absl/strings/str_format.h"
-#include "tests/harness/plural.h"
 #include "tests/oracles/diagnosis/scene.h"
 
 namespace tests::diagnosis {
@@ -24,27 +23,20 @@ Found FindRefusedCommands(const Scene& scene, NodeId leader) {
   const bool may_hand_over = has_handed_over && life.transfer->term == life.term;
   if (refused.times < 2 || until - since < (may_hand_over ? kLongOverdue : kOverdue))
     return std::nullopt;
-  Diagnosis found{
-      .seen = {StrFormat("n%d leads term %d and sends heartbeats. But its Start() has rejected %d "
-                         "commands in a row, since %s.",
-                         leader, life.term, refused.times, At(refused.first))},
-      .step = guesses::kWrongStart.Text(),
-      .servers = {leader}};
-  if (has_handed_over) {
-    found.seen.push_back(
-        StrFormat("At %s, in term %d, it started a leadership transfer to n%d. A leader accepts no "
-                  "commands during a transfer.",
-                  At(life.transfer->at), life.transfer->term, life.transfer->successor));
-    found.step = guesses::kEndlessTransfer.Text();
-  }
-  return found;
+  return Diagnosis{
+      .seen = {StrFormat(
+          "n%d sends heartbeats, but its Start() has rejected %d commands in a row%s.", leader,
+          refused.times, has_handed_over ? " since it began a transfer" : "")},
+      .step = (has_handed_over ? guesses::kEndlessTransfer : guesses::kWrongStart).Text(),
+      .servers = {leader},
+      .marks = {{.node = leader, .on = sim::EventMark::On::kRequest, .method = "Start"}}};
 }
 
 // A leader that has not called for a while, though it has not left its term.
 Diagnosis ExplainSilence(const Scene& scene, NodeId leader, NodeId follower, Nanos from,
                          Nanos until) {
-  Diagnosis found{.seen = {StrFormat("The leader n%d sent n%d nothing for %s, starting at %s.",
-                                     leader, follower, For(until - from), At(from))},
+  Diagnosis found{.seen = {StrFormat("The leader n%d sent n%d nothing for %s.", leader, follower,
+                                     For(until - from))},
                   .step = guesses::kSilentLeader.Text(),
                   .servers = {leader, follower}};
   const Office& office = scene.digest[leader].office;
@@ -53,10 +45,8 @@ Diagnosis ExplainSilence(const Scene& scene, NodeId leader, NodeId follower, Nan
   const bool is_served = own == office.lanes.end() || own->second.stored.value() >= compacted;
   if (!is_served &&
       (office.last_call > from + kPrompt || !own->second.calls.back().refusal.empty())) {
-    found.seen.push_back(StrFormat(
-        "The leader's log begins after index %d, and n%d has not acknowledged that index. So it "
-        "needs a snapshot.",
-        compacted, follower));
+    absl::StrAppendFormat(&found.seen[0], " n%d needs its snapshot through index %d.", follower,
+                          compacted);
     found.step = guesses::kNoSnapshotSent.Text();
     if (!own->second.calls.back().refusal.empty())
       found.marks = {ReturnOf(own->second.calls.back())};
@@ -66,16 +56,11 @@ Diagnosis ExplainSilence(const Scene& scene, NodeId leader, NodeId follower, Nan
     for (const SeenCall& call : lane.calls) {
       if (call.sent < from - kPrompt || call.sent > from + kPrompt || call.replied != kNotYet)
         continue;
-      found.seen.push_back(
-          StrFormat("Its %s to n%d at %s got no reply. Such a call may take seconds, "
-                    "and no heartbeat may wait for it.",
-                    NameOf(call.rpc), other, At(call.sent)));
+      absl::StrAppendFormat(&found.seen[0], " Its last %s to n%d got no reply.", NameOf(call.rpc),
+                            other);
       found.acts = {call.request_act};
       return found;
     }
-  }
-  if (office.last_call > from + kOverdue && scene.members.has_value()) {
-    found.seen.emplace_back("In that time, it sent requests to other servers.");
   }
   return found;
 }
@@ -103,11 +88,8 @@ Found FindAbdication(const Scene& scene, NodeId leader) {
   with_leader.insert(leader);
   if (!scene.IsMajority(with_leader)) return std::nullopt;
   return Diagnosis{
-      .seen = {StrFormat(
-          "n%d led term %d for %s, and %s replied to its last requests. Then it stopped. At %s it "
-          "was still in that term, but said that it was not the leader.",
-          leader, office.term, For(office.last_call - office.since), Names(answered),
-          At(election->denied))},
+      .seen = {StrFormat("n%d stopped leading term %d after %s, although %s still replied.", leader,
+                         office.term, For(office.last_call - office.since), Names(answered))},
       .step = scene.steady ? guesses::kAbdication.Text() : "",
       .servers = {leader}};
 }
@@ -117,33 +99,21 @@ Found ExplainChallenge(const Scene& scene, const Round& round) {
   const Heard& heard = round.heard;
   const Nanos silence = round.began - heard.at;
   const Nanos pace = heard.times > 1 ? (heard.at - heard.first) / (heard.times - 1) : 0;
-  const std::string stood = StrFormat(
-      "n%d sent %s for term %d at %s. The last %s from n%d, the leader of term %d, had reached it "
-      "%s earlier.",
-      round.candidate, NameOf(round.rpc), round.term, At(round.began), NameOf(heard.rpc),
-      heard.leader, heard.term, For(silence));
   if (silence < kShortestTimeout) {
-    return Diagnosis{.seen = {stood, StrFormat("It had received %s from that leader since %s.",
-                                               Counted(heard.times, "request"), At(heard.first))},
+    return Diagnosis{.seen = {StrFormat(
+                         "n%d started an election only %s after it had heard from its leader n%d.",
+                         round.candidate, For(silence), heard.leader)},
                      .step = guesses::kUnheardLeader.Text(),
                      .servers = {round.candidate, heard.leader},
                      .acts = {round.act},
-                     .marks = {LastRequestTo(round.candidate, heard.rpc, heard.at)},
-                     .summary = StrFormat(
-                         "n%d started an election only %s after it had heard from its leader n%d.",
-                         round.candidate, For(silence), heard.leader)};
+                     .marks = {LastRequestTo(round.candidate, heard.rpc, heard.at)}};
   }
   // The leader is not to blame for a request that got lost.
   if (round.leader_called == kNotYet || round.leader_called > heard.at) return std::nullopt;
   Diagnosis found = ExplainSilence(scene, heard.leader, round.candidate, heard.at, round.began);
-  found.summary = found.seen.front();
-  found.seen.insert(found.seen.begin(), stood);
   if (pace > kShortestTimeout) {
-    found.seen.push_back(StrFormat(
-        "Its requests came every %s. Several must come within one election timeout.", For(pace)));
+    absl::StrAppendFormat(&found.seen[0], " Its requests came every %s.", For(pace));
     found.step = guesses::kRareHeartbeats.Text();
-  } else if (scene.digest[heard.leader].office.lanes.contains(heard.leader)) {
-    found.seen.push_back(StrFormat("n%d has also sent requests to itself.", heard.leader));
   }
   return found;
 }
@@ -156,9 +126,8 @@ Found FindIdleLeader(const Scene& scene, NodeId leader) {
   const Nanos last_call = has_office ? life.office.last_call : kNotYet;
   if (life.denials.times >= 2 && last_call - life.denials.first > kOverdue) {
     return Diagnosis{
-        .seen = {StrFormat("n%d sends AppendEntries as leader of term %d. But since %s, its "
-                           "GetState() has said %s that it is not the leader.",
-                           leader, life.term, At(life.denials.first), Times(life.denials.times))},
+        .seen = {StrFormat(
+            "n%d sends AppendEntries as leader, but its GetState() denies that it leads.", leader)},
         .step = guesses::kWrongRole.Text(),
         .servers = {leader}};
   }
@@ -197,13 +166,12 @@ Found FindDeposedLeader(const Scene& scene) {
     if (round.began <= scene.calm_since || std::ranges::any_of(rounds, follows)) continue;
     const bool has_led = round.own_last_call != kNotYet && round.own_term == round.term - 1;
     if (has_led && round.began - round.own_last_call < kShortestTimeout) {
-      return Diagnosis{.seen = {StrFormat("n%d itself started the next election at %s, only %s "
-                                          "after its last request as the leader of term %d.",
-                                          round.candidate, At(round.began),
-                                          For(round.began - round.own_last_call), round.own_term)},
-                       .step = guesses::kLeaderStands.Text(),
-                       .servers = {round.candidate},
-                       .acts = {round.act}};
+      return Diagnosis{
+          .seen = {StrFormat("n%d started an election while it was the leader of term %d.",
+                             round.candidate, round.own_term)},
+          .step = guesses::kLeaderStands.Text(),
+          .servers = {round.candidate},
+          .acts = {round.act}};
     }
     const Heard& heard = round.heard;
     if (heard.at <= scene.calm_since || heard.term != round.term - 1) continue;

@@ -1,6 +1,6 @@
 // Part of Raftlab, under the MIT License (see LICENSE).
 //
-// Compares the persistent fields of one server before a crash and after the restart.
+// Finds the field in which a restart has lost something that other servers count on.
 //
 // Internal: this header may change in any release.
 
@@ -41,18 +41,12 @@ class RestartWatch {
   bool Has(Path path, int64_t value) const;
   bool HasLostBase(const Fields& after) const;
   Path BrokenPromise(const Fields& after) const;
-  std::string FateOf(const Write* write) const;
-  std::string FateOf(const LostEntry& entry) const;
 
   const Binding& bound_;
   std::map<Path, const Write*> last_writes_;
   const Event* boot_ = nullptr;
   int64_t shown_term_ = 0;
   std::map<int64_t, NodeId> shown_votes_;  // by term
-  // Steps are known by their lines.
-  int64_t last_step_ = -1;
-  int64_t boot_step_ = -1;
-  int64_t step_before_save_ = -1;
 };
 
 }  // namespace tests::diagnosis::writes

@@ -4,10 +4,8 @@
 // another server, it hears a leader, or its log is more up-to-date. Its own requests show its log.
 
 #include <algorithm>
-#include <utility>
 
 #include "absl/strings/str_format.h"
-#include "tests/harness/plural.h"
 #include "tests/oracles/diagnosis/scene.h"
 
 namespace tests::diagnosis {
@@ -47,8 +45,7 @@ std::optional<Position> LogIfUnfounded(const Scene& scene, const SeenCall& call)
   if (may_be_loyal && call.arrived - led < 2 * kOverdue) return std::nullopt;
   const std::optional<Position> own = LogOfVoter(scene, call.to, call.arrived);
   if (!own.has_value()) return std::nullopt;
-  const auto rank = [](Position end) { return std::pair(end.term, end.index); };
-  return rank(*own) <= rank(call.position) ? own : std::nullopt;
+  return IsBehind(call.position, *own) ? std::nullopt : own;
 }
 
 bool HasGrantedAny(const Scene& scene, Rpc rpc) {
@@ -60,29 +57,20 @@ bool HasGrantedAny(const Scene& scene, Rpc rpc) {
 
 Diagnosis ExplainRefusal(const Scene& scene, const SeenCall& call, Position own) {
   const bool is_pre_vote = call.rpc == Rpc::kPreVote;
-  Diagnosis found{.servers = {call.from, call.to}, .acts = {call.reply_act}};
-  found.seen = {
-      StrFormat("n%d rejected the %s from n%d for term %d at %s. It was in term %d, %s.", call.to,
-                NameOf(call.rpc), call.from, call.term, At(call.replied), call.reply.term,
-                is_pre_vote ? "and had heard from no leader for seconds"
-                            : "and no message shows that it voted for another server in that term"),
-      own == call.position
-          ? StrFormat("Judging by their requests, both logs end at %s. Equal logs are up-to-date.",
-                      InWords(own))
-          : StrFormat("Judging by their requests, the candidate's log ends at %s, and the voter's "
-                      "at %s. So the candidate's log is more up-to-date.",
-                      InWords(call.position), InWords(own))};
-  found.summary = StrFormat(
-      "n%d refuses n%d, although the candidate's log is %s, and no message shows another reason.",
-      call.to, call.from, own == call.position ? "the same as its own" : "more up-to-date");
-  found.step = (is_pre_vote ? guesses::kWrongPreVoteRefusal : guesses::kWrongRefusal).Text();
-  if (!is_pre_vote && call.reply.term < call.term) return found;
-  if (!HasGrantedAny(scene, call.rpc)) {
-    found.seen.push_back(StrFormat("No server has granted any recent %s.", NameOf(call.rpc)));
-  } else if (own != call.position && own.index > call.position.index) {
-    found.step = guesses::kWrongComparison.Text();
-  }
-  return found;
+  // A voter that has adopted the term and grants other requests probably compares in the wrong order.
+  const bool has_longer_log = own != call.position && own.index > call.position.index;
+  const bool compares = (is_pre_vote || call.reply.term == call.term) && has_longer_log &&
+                        HasGrantedAny(scene, call.rpc);
+  const sim::Guess& guess = compares      ? guesses::kWrongComparison
+                            : is_pre_vote ? guesses::kWrongPreVoteRefusal
+                                          : guesses::kWrongRefusal;
+  return {.seen = {StrFormat("n%d refuses n%d, although the candidate's log is %s, and no message "
+                             "shows another reason.",
+                             call.to, call.from,
+                             own == call.position ? "the same as its own" : "more up-to-date")},
+          .step = guess.Text(),
+          .servers = {call.from, call.to},
+          .acts = {call.reply_act}};
 }
 
 // The evidence against the end of the log that this round names, or an empty text.
@@ -108,16 +96,11 @@ Found FindFalseLogEnd(const Scene& scene, bool trusts_storing) {
     const std::string doubt = DoubtAboutLogEnd(scene, round, trusts_storing);
     if (doubt.empty()) continue;
     return Diagnosis{
-        .seen = {StrFormat(
-                     "At %s, the %s from n%d said that its log ends at index %d with term %d.",
-                     At(round.began), NameOf(round.rpc), round.candidate, round.log_end.index,
-                     round.log_end.term),
-                 doubt},
+        .seen = {StrFormat("n%d asks for votes with a log that ends at index %d of term %d. %s",
+                           round.candidate, round.log_end.index, round.log_end.term, doubt)},
         .step = guesses::kFalseLogEnd.Text(),
         .servers = {round.candidate},
-        .acts = {round.act},
-        .summary = StrFormat("n%d asks for votes with a log that ends at index %d of term %d. %s",
-                             round.candidate, round.log_end.index, round.log_end.term, doubt)};
+        .acts = {round.act}};
   }
   return std::nullopt;
 }
@@ -134,8 +117,6 @@ Found FindWrongRefusal(const Scene& scene, const std::vector<const Round*>& roun
   // A single refusal may follow a vote that a crash has hidden from the judge.
   if (times < 2) return std::nullopt;
   if (Found found = FindFalseLogEnd(scene, /*trusts_storing=*/true)) return found;
-  best->seen.push_back(StrFormat("The messages show no reason for %s since %s.",
-                                 Counted(times, "rejection"), At(rounds.back()->began)));
   return best;
 }
 

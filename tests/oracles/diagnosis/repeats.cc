@@ -51,24 +51,17 @@ std::optional<Elections> MostElections(const Scene& scene) {
 
 }  // namespace
 
-std::string DescribeRepeatedElections(const Scene& scene) {
-  const std::optional<Elections> most = MostElections(scene);
-  if (!most.has_value()) return "";
-  return StrFormat("n%d starts an election %s: %d times from %s to %s.", most->candidate,
-                   PaceOf(most->rounds), most->rounds.times, At(most->rounds.first),
-                   At(most->rounds.last));
-}
-
 Found FindHastyElections(const Scene& scene) {
   constexpr Nanos kHasty = 100 * kMilli;  // the paper's shortest timeout is 150 ms
   const std::optional<Elections> most = MostElections(scene);
   if (!most.has_value() || scene.now - most->rounds.last > kOverdue) return std::nullopt;
   const Streak& rounds = most->rounds;
   if (rounds.last - rounds.first >= kHasty * (rounds.times - 1)) return std::nullopt;
-  return Diagnosis{.seen = {DescribeRepeatedElections(scene)},
-                   .step = guesses::kHastyElections.Text(),
-                   .servers = {most->candidate},
-                   .acts = {most->last_act}};
+  return Diagnosis{
+      .seen = {StrFormat("n%d starts an election %s.", most->candidate, PaceOf(rounds))},
+      .step = guesses::kHastyElections.Text(),
+      .servers = {most->candidate},
+      .acts = {most->last_act}};
 }
 
 Found FindRepeatedSnapshot(const Scene& scene, NodeId leader) {
@@ -79,27 +72,16 @@ Found FindRepeatedSnapshot(const Scene& scene, NodeId leader) {
     const bool goes_on = scene.now - answers.last < kOverdue;
     if (answers.times < kManyRepeats || !call.reply.yes || !goes_on) continue;
     // A follower that refuses the entries after the snapshot gets it again, and rightly so.
-    const bool is_refused =
-        !lane.same_append.call.reply.yes && lane.same_append.answers.last > answers.first;
-    if (is_refused) continue;
+    if (lane.last_rejection > answers.first) continue;
     return Diagnosis{
-        .seen = {StrFormat("n%d keeps sending n%d the same snapshot, %s. It ends with index %d, "
-                           "and n%d has acknowledged it %d times since %s.",
-                           leader, follower, PaceOf(answers), call.through, follower, answers.times,
-                           At(answers.first))},
+        .seen = {StrFormat(
+            "n%d sends n%d the same snapshot %s, and n%d has acknowledged it %d times.", leader,
+            follower, PaceOf(answers), follower, answers.times)},
         .step = guesses::kSameSnapshot.Text(),
-        .servers = {leader, follower}};
+        .servers = {leader, follower},
+        .marks = {LastReplyTo(leader, Rpc::kSnapshot)}};
   }
   return std::nullopt;
-}
-
-// The count lacks the requests that were on their way together, or that the lane has forgotten.
-std::string DescribeRepeatedAppend(const Lane& lane) {
-  const auto& [call, answers] = lane.same_append;
-  if (answers.times < kManyRepeats) return "";
-  return StrFormat("The same request was %s at least %d times since %s, %s.",
-                   call.reply.yes ? "accepted" : "rejected", answers.times, At(answers.first),
-                   PaceOf(answers));
 }
 
 }  // namespace tests::diagnosis

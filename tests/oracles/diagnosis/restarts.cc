@@ -4,7 +4,6 @@
 // diagnosis ends with a look at the restarts of its suspects.
 
 #include <algorithm>
-#include <functional>
 #include <initializer_list>
 #include <iterator>
 
@@ -73,12 +72,7 @@ std::string DescribeRestart(NodeId node, const Life& life) {
   std::string text = absl::StrFormat("n%d restarted at %s", node, At(life.booted));
   if (restart.snapshot != 0) text += ", from a snapshot";
   if (restart.snapshot > 0) absl::StrAppend(&text, " through index ", *restart.snapshot);
-  if (restart.log_end.index > 0) {
-    absl::StrAppend(&text, ". Before that, it had acknowledged or appended ",
-                    InWords(restart.log_end));
-  }
-  if (!restart.sign_of_loss.empty())
-    absl::StrAppend(&text, ". Afterwards it ", restart.sign_of_loss);
+  if (!restart.sign_of_loss.empty()) absl::StrAppend(&text, ", and then ", restart.sign_of_loss);
   return text + ".";
 }
 
@@ -117,47 +111,32 @@ void Digest::NoteLogInReply(const SeenCall& call) {
 }
 
 void AddRestart(const Scene& scene, const sim::Rule* rule, Diagnosis* found) {
-  constexpr size_t kMostNamed = 2;
   const Needs needs = NeedsOf(rule);
   const auto shows_loss = [&](NodeId node) {
     const Restart& restart = scene.digest[node].restart;
     return !restart.sign_of_loss.empty() && !restart.has_log_again;
   };
   std::vector<NodeId> suspects = SuspectsOf(scene, *found);
+  const NodeId main_suspect = found->servers.empty() ? sim::kJudge : found->servers.front();
   // A voter that has lost its log makes another server violate a rule.
   std::ranges::copy_if(scene.Running(), std::back_inserter(suspects), shows_loss);
-  std::vector<NodeId> named;
-  for (const NodeId node : suspects) {
-    if (MayLackState(scene.digest[node], needs) && std::ranges::count(named, node) == 0)
-      named.push_back(node);
+  std::erase_if(suspects, [&](NodeId node) { return !MayLackState(scene.digest[node], needs); });
+  if (suspects.empty()) return;
+  std::ranges::stable_partition(suspects, shows_loss);
+  const NodeId node = suspects.front();
+  const std::string restart = DescribeRestart(node, scene.digest[node]);
+  if (shows_loss(node) || node == main_suspect)
+    found->marks.push_back({node, sim::EventMark::On::kRestart});
+  if (!shows_loss(node)) {
+    if (found->seen.empty()) found->summary = "";  // the restart is only an event of the story
+    return found->seen.push_back(restart);
   }
-  if (named.empty()) return;
-  const bool is_lost = std::ranges::any_of(named, shows_loss);
-  if (is_lost) std::erase_if(named, std::not_fn(shows_loss));
-  named.resize(std::min(named.size(), kMostNamed));
-  std::vector<std::string> restarts;
-  for (const NodeId node : named) restarts.push_back(DescribeRestart(node, scene.digest[node]));
-  // Without a sign of a loss, the restart is only an event of the story.
-  if (!is_lost && found->seen.empty()) found->summary = "";
-  if (is_lost) {
-    found->summary = absl::StrFormat("After its restart, n%d %s.", named.front(),
-                                     scene.digest[named.front()].restart.sign_of_loss);
-  }
-  const bool is_main_suspect = !found->servers.empty() && found->servers.front() == named.front();
-  if (is_lost || is_main_suspect)
-    found->marks.push_back({named.front(), sim::EventMark::On::kRestart});
-  found->seen.insert(is_lost ? found->seen.begin() : found->seen.end(), restarts.begin(),
-                     restarts.end());
-
-  // The first server is the main suspect.
-  if (is_lost)
-    std::ranges::stable_partition(found->servers,
-                                  [&](NodeId node) { return node == named.front(); });
-
+  found->summary.reset();
+  found->seen.insert(found->seen.begin(), restart);
+  std::ranges::stable_partition(found->servers, [node](NodeId it) { return it == node; });
   // One server's loss does not excuse the crash of another.
-  const bool is_crash_of_another = rule == nullptr && named.front() != suspects.front();
-  if (is_lost && !is_crash_of_another && !scene.has_service)
-    found->step = guesses::kLostState.Text();
+  const bool is_crash_of_another = rule == nullptr && node != main_suspect;
+  if (!is_crash_of_another && !scene.has_service) found->step = guesses::kLostState.Text();
 }
 
 }  // namespace tests::diagnosis

@@ -4,7 +4,8 @@
 //
 // Each search returns a diagnosis only if the digest shows that a step is overdue. It returns nothing
 // for a busy cluster, for messages that the test holds back, and for a design that it cannot read.
-// It takes its guess, if the facts allow one, from tests/oracles/guesses.h.
+// A diagnosis states one fact, which the screen shows, and marks the events behind it. It takes its
+// guess, if the fact allows one, from tests/oracles/guesses.h.
 
 #ifndef RAFTLAB_TESTS_ORACLES_DIAGNOSIS_SCENE_H_
 #define RAFTLAB_TESTS_ORACLES_DIAGNOSIS_SCENE_H_
@@ -94,8 +95,8 @@ Found FindSilentHandler(const Scene& scene);
 // No leader: no candidate, votes that are refused, or votes that are not counted (elections.cc).
 Found FindBlockedElection(const Scene& scene);
 Found FindUncountedVotes(const Scene& scene, const Round& round);
-// The answers in the last election, without a step.
-Found DescribeLastElection(const Scene& scene);
+// Only marks the last election and a refusal in it.
+Found MarkLastElection(const Scene& scene);
 // Servers that do not stand for election (candidates.cc).
 Found FindMissingCandidate(const Scene& scene);
 // A vote that was refused without a reason, in these rounds, newest first (refusals.cc).
@@ -116,19 +117,16 @@ Found FindBlockedApply(const Scene& scene, NodeId node);
 Found FindBlockedTransfer(const Scene& scene);
 Found FindBlockedChange(const Scene& scene);
 
-// The facts behind a second vote in this act, or behind a leader without an election (votes.cc).
-Found ExplainSecondVote(const Scene& scene, const Act& act);
+// A leader without an election (votes.cc).
 Found ExplainFalseLeader(const Scene& scene);
 // A candidate without votes says that it leads, but sends nothing as a leader.
 Found ExplainMereClaim(const Scene& scene);
 // The server acts as if it had won, but its last round has no majority.
 Found ExplainOldVotes(const Scene& scene, NodeId node, bool is_pre_vote);
 
-// What repeats in a run without progress (repeats.cc). A description is empty if nothing repeats.
+// What repeats in a run without progress (repeats.cc).
 Found FindHastyElections(const Scene& scene);
 Found FindRepeatedSnapshot(const Scene& scene, NodeId leader);
-std::string DescribeRepeatedElections(const Scene& scene);
-std::string DescribeRepeatedAppend(const Lane& lane);
 
 // The cause of far too many calls, if the calls show it (floods.cc).
 Found FindFlood(const Scene& scene);
@@ -143,7 +141,7 @@ void AddRestart(const Scene& scene, const sim::Rule* rule, Diagnosis* found);
 RaftHealth HealthOf(const Scene& scene);
 // Chooses the searches by the broken rule. `in_step` is as in sim::Diagnoser.
 Found DiagnosisOf(const Scene& scene, const sim::Failure& failure, std::optional<NodeId> in_step);
-// What the server was handling when it stopped, as in a crash (crashes.cc).
+// What may explain the server's crash (crashes.cc).
 Found StepBeforeStop(const Scene& scene, NodeId node);
 // The facts behind a broken rule, from the failing server's past (steps.cc).
 Found StepOfRule(const Scene& scene, const sim::Rule& rule, std::optional<NodeId> in_step);

@@ -39,15 +39,12 @@ Found FindRepeatedTerm(const Scene& scene) {
     if (life.is_first || life.office.term == 0) continue;
     for (const Round& round : scene.digest.rounds()) {
       if (round.term < life.office.term || !HasTakenPart(round, node, life.booted)) continue;
-      Diagnosis found;
-      found.seen = {
-          StrFormat("n%d was already in term %d before its restart at %s. After the restart, it "
-                    "led term %d, although each election needs a new term.",
-                    node, round.term, At(life.booted), life.office.term)};
-      found.step = guesses::kLostState.Text();
-      found.servers = {node};
-      found.marks = {{node, sim::EventMark::On::kRestart}};
-      return found;
+      return Diagnosis{
+          .seen = {StrFormat("n%d was in term %d before its restart, and led term %d after it.",
+                             node, round.term, life.office.term)},
+          .step = guesses::kLostState.Text(),
+          .servers = {node},
+          .marks = {{node, sim::EventMark::On::kRestart}}};
     }
   }
   return std::nullopt;
@@ -97,9 +94,8 @@ Found FindLateRequest(const sim::Rule& rule, const Act& act, const Life& life) {
 void AddStartOfApplying(NodeId node, const Life& life, Diagnosis* found) {
   const bool is_first_since_boot = !life.is_first && !life.last_applied_kind.has_value();
   if (is_first_since_boot && life.restart.was_compacting && life.restart.snapshot == 0) {
-    found->seen.push_back(
-        StrFormat("n%d had taken or received a snapshot, but restarted without one at %s.", node,
-                  At(life.booted)));
+    found->seen = {
+        StrFormat("n%d had taken or received a snapshot, but restarted without one.", node)};
     found->step = guesses::kSplitSave.Text();
   } else if (life.installed.value() > life.applied.value()) {
     found->step = guesses::kUndeliveredSnapshot.Text();
@@ -122,8 +118,7 @@ void AddPreviousApply(NodeId node, const Life& life, Diagnosis* found) {
 // A service has received wrong bytes for a snapshot that its server has installed.
 void AddInstallation(NodeId node, const Life& life, Diagnosis* found) {
   if (life.installed.value() <= life.applied.value()) return;
-  found->seen.push_back(StrFormat("n%d received that snapshot in an InstallSnapshot at %s.", node,
-                                  At(life.installed.at())));
+  found->seen = {StrFormat("n%d received that snapshot in an InstallSnapshot.", node)};
   found->marks = {LastRequestTo(node, Rpc::kSnapshot, life.installed.at())};
 }
 
@@ -176,8 +171,6 @@ Found StepOfRule(const Scene& scene, const sim::Rule& rule, std::optional<NodeId
   if (in_step.has_value()) {
     const Life& life = scene.digest[*in_step];
     const std::optional<Act> act = ActOf(scene, in_step);
-    if (act.has_value() && sim::WithoutCase(rule.id) == kOneVote.id)
-      return ExplainSecondVote(scene, *act);
     if (Found late = act.has_value() ? FindLateRequest(rule, *act, life) : std::nullopt)
       return late;
     if (rule.id == kApplyOrder.id || sim::WithoutCase(rule.id) == kSnapshotOrder.id) {

@@ -368,9 +368,6 @@ class Rules {
             .call = answer.id,
             .paths = {bound_.log},
             .sentence = sentence,
-            .context =
-                StrFormat("Your handler accepted AppendEntries #%d from n%d without changing %s.",
-                          answer.id, request.from, bound_.log),
             .entry = entry});
   }
 

@@ -45,8 +45,7 @@ struct WrongWrite {
   uint64_t call = 0;              // whose handler has left out the write
   std::vector<Path> paths;        // the fields that are wrong
   std::string sentence;
-  std::string context = {};  // a fact in place of the statement, unless the kind is kWrite
-  Position entry = {};       // the last one that the log lacks, if any
+  Position entry = {};   // the last one that the log lacks, if any
   bool is_over = false;  // the server has got that entry, left that term, or lost the same again
 };
 

@@ -40,10 +40,6 @@ void AddLastCall(const FieldHistory& history, const GroupHistory& past, const Sh
         return HasValue(shown::Fields(it->call.args), absl::StrCat(move.shard));
       });
   const CallJournal::Entry& last = of_shard != calls.rend() ? **of_shard : *calls.back();
-  finding->facts.push_back(
-      absl::StrFormat("At %s, n%d replied to %s with %s for %s.", shown::Time(last.answered_at),
-                      last.call.to, shown::Name(last.call.method), shown::Fields(last.call.reply),
-                      shown::Fields(last.call.args)));
   if (const sim::variables::Event* const event = history.ReturnOf(last.call.id))
     finding->marks.push_back({event});
   const Party answering = past.PartyOf(last.call.to);
