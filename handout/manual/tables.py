@@ -100,12 +100,8 @@ def _number_of_bugs() -> str:
 
 
 def _short_report() -> str:
-    """Takes these lines from the report of page 2A: the event, the rule, one source line for each act, the wrong write, and the replay."""
-    report = next(text for _, bug, _, text in MARKED.findall(read_text(ROOT / "handout/pages/2A.md")) if bug.startswith("E02_"))
-    parts = re.findall(r"^(?:```.*|safety: .*\n.*|  rule .*\n.*|  your code .*| +[\d.]+s n\d (?:sends|replies) .*\n.*|"
-                       r"  the first write .*(?:\n    .*)+|  replay: .*)\n",
-                       report, re.MULTILINE)
-    return "\n" + "".join(parts)
+    """Copies the screen of page 2A that shows a second vote."""
+    return next(text for _, bug, _, text in MARKED.findall(read_text(ROOT / "handout/pages/2A.md")) if bug.startswith("E02_"))
 
 
 def _sample_test() -> str:

@@ -13,7 +13,6 @@
 #include "gmock/gmock.h"
 #include "gtest/gtest.h"
 #include "runner/campaign.h"
-#include "runner/results/story.h"
 #include "selftest/runner/some_results.h"
 #include "sim/world/report_layout.h"
 #include "sim/world/wrap.h"
@@ -137,7 +136,7 @@ TEST(StoryTest, TellsThePinnedFactAndLeavesTheRestToTheReport) {
                    {Part::kMessage, "", {"n0 is wrong.", "It must be right."}},
                    {Part::kFacts, "seen", {"n1 told it so.", "n2 is down."}, {0}},
                    {Part::kWrites, "what happened", {"0.4s n0 gets Vote"}}}};
-  const Story story = StoryOf(run);
+  const sim::FailureStory story = StoryOf(run);
   EXPECT_EQ(story.text,
             "n0 is wrong. n1 told it so. (at 0.5 s of virtual time)\n\n    0.4s n0 gets Vote\n");
   EXPECT_EQ(sim::WholeReportText(story.rest),

@@ -70,7 +70,8 @@ std::vector<Act> Acts::Behind(const Failure& failure) const {
     acts.back().origins.front().at = kept.in_code_at;
     acts.back().kind = kept.kind;
     acts.back().rank = static_cast<int>(std::ranges::find(wanted, number) - wanted.begin());
-    if (number == reworded_.first) acts.back().what = reworded_.second;
+    acts.back().is_reworded = reworded_.contains(number);
+    if (acts.back().is_reworded) acts.back().what = reworded_.at(number);
   }
   return acts;
 }

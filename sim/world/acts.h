@@ -26,7 +26,8 @@ struct Act {
   bool is_reply = false;
   std::string name = {};  // of the machine in a report; empty: "n" and its number
   Output::Kind kind = Output::Kind::kSend;
-  int rank = 0;  // among the acts behind a failure; the most telling one has 0
+  bool is_reworded = false;  // `what` has the words of a lab
+  int rank = 0;              // among the acts behind a failure; the most telling one has 0
 };
 
 // Two accesses to the same memory without an order (races/detector.h).
@@ -45,8 +46,10 @@ class Acts {
   // The number of the act that the judge is looking at, or kNone.
   int64_t current() const { return is_open_ ? std::ssize(all_) - 1 : kNone; }
 
-  // Gives the current act the words of a lab, such as "calls Reduce()". Only the last such words are kept.
-  void Reword(std::string what) { reworded_ = {current(), std::move(what)}; }
+  // Gives the current act the words of a lab, such as "calls Reduce()".
+  void Reword(std::string what) {
+    if (is_open_) reworded_[current()] = std::move(what);
+  }
 
   // The acts that contradict each other in this failure, or that its diagnosis names, in the order of
   // time. Code that merely ran last is usually correct, so there may be none.
@@ -67,7 +70,7 @@ class Acts {
   std::vector<Kept> all_;
   std::map<uint64_t, Act> shared_;  // by a hash
   bool is_open_ = false;
-  std::pair<int64_t, std::string> reworded_ = {kNone, ""};
+  std::map<int64_t, std::string> reworded_;
 };
 
 }  // namespace sim

@@ -4,8 +4,10 @@
 
 #include <algorithm>
 #include <set>
+#include <tuple>
 #include <utility>
 
+#include "labgob/labgob.h"
 #include "sim/variable_hooks.h"
 #include "sim/world/diagnoser.h"
 #include "sim/world/excuses.h"
@@ -75,8 +77,8 @@ void AddAct(const Act& act, const Stream& stream, Marks* marks) {
     if (event->node != act.node) continue;
     for (const Action& action : event->actions) {
       if (action.at != act.at || action.kind != act.kind) continue;
-      const bool calls_test = action.kind == Output::Kind::kSend && action.peer == kJudge;
-      marks->push_back({.event = event, .action = &action, .words = calls_test ? act.what : ""});
+      marks->push_back(
+          {.event = event, .action = &action, .words = act.is_reworded ? act.what : ""});
       return;
     }
   }
@@ -115,8 +117,14 @@ Marks MarksOfFailure(const Incident& incident, const Stream& stream) {
 
 // ---- A crash. ----
 
-std::vector<ReadField> FieldsReadBy(NodeId node, Recorder& recorder) {
+// A request's own numbers come first. They have no path, but keep a field from fitting by chance.
+std::vector<ReadField> FieldsReadIn(const Event& event, Recorder& recorder) {
+  const NodeId node = event.node;
   std::vector<ReadField> fields;
+  if (event.trigger.kind != Trigger::Kind::kReply) {
+    for (const labgob::DescribedField& field : labgob::DescribeFields(event.trigger.request, 20))
+      fields.push_back({"", field.text});
+  }
   for (const void* const address : LastReads()) {
     const Leaf leaf = recorder.LeafAt(node, address);
     if (!leaf.path.empty() && std::ranges::count(fields, leaf.path, &ReadField::path) == 0)
@@ -130,8 +138,8 @@ Marks MarksOfCrash(Recorder& recorder, const Incident& incident, const Stream& s
   if (!incident.has_stopped || last == nullptr) return {};
   Marks marks = {{last}};
   if (incident.verdict != Verdict::kCrash && incident.verdict != Verdict::kContract) return marks;
-  const std::vector<ValueSource> origins = FindOrigins(
-      last->node, FieldsReadBy(last->node, recorder), incident.bad_index, stream.writes);
+  const std::vector<ValueSource> origins =
+      FindOrigins(last->node, FieldsReadIn(*last, recorder), incident.bad_index, stream.writes);
   for (const auto& [write, detail] : origins) {
     marks.push_back(Mark::Of(*write, detail));
     marks.back().is_decisive = origins.size() == 1 && !write->is_initial;
@@ -173,9 +181,14 @@ Marks RecentEvents(const Incident& incident, const Stream& stream, size_t most) 
     return is_accused && (incident.is_about_time() || detail.form != Detail::Form::kTime);
   };
   Marks whole_events;
-  for (const Mark& mark : LatestDistinct(stream, incident.diagnosis.until, most, is_wanted)) {
-    if (whole_events.empty() || whole_events.back().event != mark.event)
-      whole_events.push_back({mark.event});
+  // An earlier event of the same kind only runs another branch of the same code.
+  std::set<std::tuple<Trigger::Kind, std::string, bool>> kinds;
+  for (const Mark& mark : LatestDistinct(stream, incident.diagnosis.until, 2 * most, is_wanted)) {
+    const Trigger& trigger = mark.event->trigger;
+    const bool is_entry = trigger.kind == Trigger::Kind::kReceipt;
+    const bool is_new = kinds.emplace(trigger.kind, trigger.name, trigger.is_duplicate).second ||
+                        (is_entry && whole_events.back().event != mark.event);
+    if (is_new && whole_events.size() < most) whole_events.push_back({mark.event});
   }
   return whole_events;
 }
@@ -205,7 +218,7 @@ ChosenEvents ChooseEvents(Recorder& recorder, const Incident& incident, Marks ma
   // The place of a crash alone does not tell how the machine got there.
   if (marks.size() == of_crash.size() && of_crash.size() <= 1)
     Append(RecentEvents(incident, stream, marks.empty() ? kMostRecent : 2), &marks);
-  AddRestartsBetween(stream, &marks);
+  if (!is_inspected) AddRestartsBetween(stream, &marks);
   chosen.story = std::move(marks);
   Append(RecentEvents(incident, stream, kMostFurther), &chosen.further);
   return chosen;

@@ -84,8 +84,7 @@ class EventTeller {
         .heading = Heading(),
         .has_stopped = has_stopped_};
     const Trigger& trigger = event_.trigger;
-    if (trigger.kind == Trigger::Kind::kReply && (is_decisive_ || has_stopped_))
-      AddFieldsRow("its request was", trigger.request, event_.node);
+    if (is_main()) AddTriggerFields();
     if (trigger.kind == Trigger::Kind::kBoot) AddRestoredFields();
     AddChanges();
     if (!has_stopped_) AddActions();
@@ -103,9 +102,22 @@ class EventTeller {
     return fields.empty() ? words : absl::StrCat(words, ": ", fields);
   }
 
-  void AddFieldsRow(const std::string& words, std::string_view bytes, NodeId sender) {
-    std::string text = WithFields(words, bytes, sender, StoryWidths().row);
-    if (text != words) told_.rows.push_back({std::move(text)});
+  bool is_main() const { return is_decisive_ || has_stopped_; }
+
+  // The main event has a row for the request behind a reply, or for fields that its heading cannot hold.
+  void AddTriggerFields() {
+    const Trigger& trigger = event_.trigger;
+    const bool is_reply =
+        trigger.kind == Trigger::Kind::kReply || trigger.kind == Trigger::Kind::kLostCall;
+    if (!is_reply && !told_.heading.ends_with("...")) return;
+    const std::string bytes = trigger.kind == Trigger::Kind::kReceipt
+                                  ? story_.service.receipt(trigger.request).command
+                                  : std::string(trigger.request);
+    const std::string words = is_reply ? "its request was: " : "";
+    const std::string fields = FieldsWithin(bytes, StoryWidths().row - words.size(), story_.aliases,
+                                            is_reply ? event_.node : trigger.peer);
+    if (!is_reply) told_.heading.resize(told_.heading.find(": ") + 1);
+    if (!fields.empty()) told_.rows.push_back({words + fields});
   }
 
   std::string Heading() const {
@@ -261,8 +273,11 @@ class EventTeller {
     return "";
   }
 
-  void AddRow(const Site& site, const Texts& texts) {
-    told_.rows.push_back(RowAt(site, JoinedWithin(texts, WidthBeside(site))));
+  // The place of a quoted row may move to its quote.
+  void AddRow(const Site& site, const Texts& texts, bool is_quoted = false) {
+    const size_t width = is_quoted ? StoryWidths().row : WidthBeside(site);
+    told_.rows.push_back(RowAt(site, JoinedWithin(texts, width)));
+    told_.rows.back().is_quoted = is_quoted;
   }
 
   void AddChanges() {
@@ -279,9 +294,12 @@ class EventTeller {
     const bool may_lack_snapshot = is_decisive_ && story_.has_snapshots &&
                                    !story_.service.receipt && story_.incident.is_about_snapshot();
     const Action* save = story_.is_about_saves || may_lack_snapshot ? LastSave() : nullptr;
+    const bool blames_save = may_lack_snapshot && save != nullptr &&
+                             std::ranges::none_of(marks_, &Mark::write) &&
+                             std::ranges::none_of(event_.actions, &Action::has_snapshot);
     for (auto function = functions.begin(); function != functions.end(); ++function) {
       if (save != nullptr && save->writes_before <= function->shown->number)
-        AddSave(*std::exchange(save, nullptr));
+        AddSave(*std::exchange(save, nullptr), blames_save);
       std::ranges::stable_partition(function->paths, &FunctionChanges::Path::is_marked);
       Texts texts;
       for (const FunctionChanges::Path& path : function->paths) {
@@ -293,10 +311,9 @@ class EventTeller {
         texts.push_back(
             WithAliases(ChangeWords(*path.first, *path.last, OldBytesOf(path)), story_.aliases));
       }
-      AddRow(function->shown->site, texts);
-      told_.rows.back().is_quoted = is_decisive_ && function == quoted;
+      AddRow(function->shown->site, texts, is_decisive_ && function == quoted && !blames_save);
     }
-    if (save != nullptr) AddSave(*save);
+    if (save != nullptr) AddSave(*save, blames_save);
   }
 
   // ---- Saves and messages. ----
@@ -314,8 +331,9 @@ class EventTeller {
   }
 
   // The line that calls the function for all saves says more than that function.
-  void AddSave(const Action& save) {
-    AddRow(save.site.caller != nullptr ? Site{save.site.caller} : save.site, {SaveWords()});
+  void AddSave(const Action& save, bool is_quoted) {
+    AddRow(save.site.caller != nullptr ? Site{save.site.caller} : save.site, {SaveWords()},
+           is_quoted);
   }
 
   // A broadcast counts as one action.
@@ -382,6 +400,7 @@ class EventTeller {
     }
     const auto marked = std::ranges::find(marks_, action, &Mark::action);
     const std::string own_words = marked != marks_.end() ? marked->words : "";
+    if (!own_words.empty()) words.clear();
     words.push_back(ActionWords(*action, own_words));
     // The action's place is needed only if no write has named some code.
     const auto names_code = [](const StoryRow& row) { return !row.place.empty(); };

@@ -20,7 +20,6 @@ namespace {
 // ---- Events. ----
 
 struct ListedEvent {
-  std::string pause;  // the line that stands for the time before the event, if any
   std::string line;
   std::string time;
   std::string key;  // the line without its time, and without the number of its message
@@ -28,18 +27,13 @@ struct ListedEvent {
 
 std::vector<ListedEvent> EventsInLines(const std::vector<std::string>& lines) {
   std::vector<ListedEvent> events;
-  std::string pause;
   for (const std::string& line : lines) {
     const std::string text(absl::StripLeadingAsciiWhitespace(line));
-    if (text.starts_with("...")) {
-      pause = line;
-      continue;
-    }
     const std::string time = text.substr(0, text.find(' '));
     std::string key = text.substr(time.size());
     if (const size_t id = key.find('#'); id != key.npos)
       key.erase(id, key.find_first_not_of("0123456789", id + 1) - id);
-    events.push_back({std::exchange(pause, {}), line, time, key});
+    events.push_back({line, time, key});
   }
   return events;
 }
@@ -93,7 +87,6 @@ std::vector<std::string> FoldedEvents(const std::vector<std::string>& lines) {
   const std::vector<ListedEvent> events = EventsInLines(lines);
   std::vector<std::string> folded;
   for (size_t next = 0; next < events.size();) {
-    if (!events[next].pause.empty()) folded.push_back(events[next].pause);
     size_t length = 1;
     size_t rounds = 1;
     for (size_t tried = 1; tried <= kLongestCycle; ++tried) {

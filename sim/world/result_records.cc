@@ -30,7 +30,7 @@ BOOST_DESCRIBE_STRUCT(Origin, (), (fiber, note, frames, start, at))
 namespace races {
 BOOST_DESCRIBE_STRUCT(Suspect, (), (kind, origin))
 }
-BOOST_DESCRIBE_STRUCT(Act, (), (at, node, what, origins, is_reply, name, kind, rank))
+BOOST_DESCRIBE_STRUCT(Act, (), (at, node, what, origins, is_reply, name, kind, is_reworded, rank))
 BOOST_DESCRIBE_STRUCT(Race, (), (key, act))
 BOOST_DESCRIBE_STRUCT(Slip, (), (verdict, rule, message, hash, server, at))
 BOOST_DESCRIBE_STRUCT(StateObject, (), (kind, subscript))

@@ -81,33 +81,36 @@ void AddCrash(const StoryLines& backtrace, const StoryLines& places, StoryEvent*
   event->rows[first].text = "stops here:";
 }
 
+// The place goes to the right of the first line that has room for it, or else on a line of its own.
 void AddRow(const StoryRow& row, StoryLines* lines) {
   const size_t width = StoryWidths().row;
-  const auto add = [lines](const std::string& text) {
-    lines->push_back(std::string(kRowIndent, ' ') + text);
-  };
+  StoryLines texts = {row.text};
   std::string quote = row.is_quoted ? SourceAt(row.place) : "";
-  if (quote.size() + 2 > width) quote.replace(width - 5, quote.npos, "...");
-  if (!quote.empty()) quote.insert(0, "| ");
-  const std::string text = row.text.empty() ? std::exchange(quote, "") : row.text;
-
-  std::string code = row.place.empty() ? "" : absl::StrCat(row.function, " (", row.place, ")");
-  const auto fits = [&](const std::string& right) {
-    return text.size() + 2 + right.size() <= width;
-  };
-  // A helper may be correct, so the decisive row names its caller if that costs no further row.
-  const std::string with_caller = absl::StrCat(code, " in ", row.caller);
-  const bool has_room = fits(with_caller) || (!fits(code) && with_caller.size() + 2 <= width);
-  if (!row.caller.empty() && row.is_quoted && has_room) code = with_caller;
-  if (code.empty() || text.empty()) {
-    add(text + code);
-  } else if (fits(code)) {
-    add(absl::StrCat(text, std::string(width - text.size() - code.size(), ' '), code));
-  } else {
-    add(text);
-    add(std::string(width - std::min(width, code.size()), ' ') + code);
+  if (quote.size() + 2 > width) {
+    const size_t end = std::min(quote.rfind(' ', width - 2), width - 2);
+    texts.push_back("| " + quote.substr(0, end));
+    quote = "   " + quote.substr(end, width - 5);
   }
-  if (!quote.empty()) add(quote);
+  if (!quote.empty()) texts.push_back("| " + quote);
+  std::erase(texts, "");
+
+  const std::string code =
+      row.place.empty() ? "" : absl::StrCat(row.function, " (", row.place, ")");
+  const auto room_for = [&](const std::string& right) {
+    return std::ranges::find_if(texts,
+                                [&](auto& it) { return it.size() + 2 + right.size() <= width; });
+  };
+  if (!code.empty() && room_for(code) == texts.end()) texts.emplace_back();
+  // A helper may be correct, so a quoted row names its caller if that costs no further line.
+  const std::string with_caller = absl::StrCat(code, " in ", row.caller);
+  const bool names_caller =
+      row.is_quoted && !row.caller.empty() && room_for(with_caller) != texts.end();
+  const std::string& right = names_caller ? with_caller : code;
+  if (!right.empty()) {
+    std::string& left = room_for(right) != texts.end() ? *room_for(right) : texts.back();
+    left += std::string(width - std::min(width, left.size() + right.size()), ' ') + right;
+  }
+  for (const std::string& text : texts) lines->push_back(std::string(kRowIndent, ' ') + text);
 }
 
 StoryLines LinesOfEvent(const StoryEvent& event) {

@@ -81,16 +81,16 @@ bool Trace::IsRepeat(Nanos at, NodeId node, Topic topic, std::string_view text) 
 }
 
 std::vector<std::string> Trace::LastNews(const std::vector<NodeId>& nodes, bool with_disk) const {
-  constexpr size_t kAlwaysShown = 2;  // the failure may be about these lines
-  constexpr Nanos kGap = 100'000'000;
+  constexpr size_t kAlwaysShown = 2;   // the failure may be about these lines
+  constexpr Nanos kSetUp = 1'000'000;  // the test starts its servers until then
   const auto merge = [&](const Lines& kept) {
     std::map<int64_t, const Remembered*> merged;
     for (const auto& [node, lines] : kept) {
       if (node != kJudge && !nodes.empty() && std::ranges::count(nodes, node) == 0) continue;
       for (const Remembered& it : lines) {
-        const bool is_elsewhere = it.topic == Topic::kFail || it.topic == Topic::kWarn ||
-                                  it.topic == Topic::kNetw ||
-                                  (it.topic == Topic::kTest && it.at < kGap / 100);
+        const bool is_elsewhere =
+            it.topic == Topic::kFail || it.topic == Topic::kWarn || it.topic == Topic::kNetw ||
+            (it.at < kSetUp && (it.topic == Topic::kTest || it.topic == Topic::kBoot));
         if (!is_elsewhere && (with_disk || it.topic != Topic::kDisk)) merged[it.order] = &it;
       }
     }
@@ -101,15 +101,8 @@ std::vector<std::string> Trace::LastNews(const std::vector<NodeId>& nodes, bool 
   shown.insert(std::prev(all.end(), static_cast<ptrdiff_t>(std::min(all.size(), kAlwaysShown))),
                all.end());
   std::vector<std::string> lines;
-  Nanos before = kNever;
-  for (const auto& [order, it] : shown) {
-    if (it->at - before > kGap) {
-      lines.push_back(
-          absl::StrFormat("%9s  (%.2f s)", "...", static_cast<double>(it->at - before) / 1e9));
-    }
-    before = it->at;
-    lines.push_back(it->line);
-  }
+  lines.reserve(shown.size());
+  for (const auto& [order, it] : shown) lines.push_back(it->line);
   return lines;
 }
 

@@ -25,7 +25,7 @@ struct BadIndex {
 };
 
 struct ReadField {
-  std::string path;
+  std::string path;  // empty for a field of a message
   std::string text;
 };
 

@@ -204,14 +204,16 @@ std::string FieldsWithin(std::string_view bytes, size_t width, const Aliases& al
   for (const char* const empty : {"\"\"", "{}", "[]", "0"}) {
     if (excess() > 0) std::erase_if(fields, [empty](const Field& it) { return it.text == empty; });
   }
-  while (excess() > 0) {
-    const auto size_of = [](const Field& field) { return field.text.size(); };
-    std::string& longest = std::ranges::max_element(fields, {}, size_of)->text;
-    if (longest.size() <= kShortValue / 2) return Abbreviated(Joined(fields), width);
-    longest = Abbreviated(
-        longest, std::max(longest.size() - std::min(excess(), longest.size()), kShortValue / 2));
+  for (Field& field : fields) {
+    if (excess() > 0 && field.text.starts_with('"'))
+      field.text = Abbreviated(field.text, kShortValue / 2);
   }
-  return Joined(fields);
+  // The first fields mostly say what a message is about.
+  const size_t all = fields.size();
+  while (excess() > 0 && fields.size() > 1 &&
+         excess() + kShortValue / 2 > fields.back().text.size())
+    fields.pop_back();
+  return Abbreviated(Joined(fields) + (fields.size() < all ? " ..." : ""), width);
 }
 
 std::string JoinedWithin(const std::vector<std::string>& texts, size_t width) {

@@ -18,6 +18,7 @@
 #include "absl/strings/str_split.h"
 #include "labgob/json.h"
 #include "sim/warning.h"
+#include "sim/world/failure_story.h"
 #include "sim/world/findings.h"
 #include "sim/world/overtime.h"
 #include "sim/world/own_code.h"
@@ -59,6 +60,7 @@ struct Request {
   bool lists_messages = false;          // likewise
   bool finds_wrong_write = false;
   bool prints_evidence = false;  // for tools/runner/report_additions.h
+  bool prints_story = false;     // in place of the log and the report, for the lab pages
   std::optional<uint64_t> expected_hash;
 
   bool prints_variables() const { return !field_names.empty() || state_at.has_value(); }
@@ -213,6 +215,8 @@ Complaint ReadRequest(const std::vector<std::string>& arguments, Request* reques
       request->finds_wrong_write = true;
     } else if (arguments[i] == "--evidence") {
       request->prints_evidence = true;
+    } else if (arguments[i] == "--story") {
+      request->prints_story = true;
     } else if (arguments[i] == "--overtime") {
       sim::AllowOvertime();
     } else if (i + 1 == arguments.size()) {
@@ -290,6 +294,21 @@ void AddEvidenceOfVariables(const Request& request, sim::RunResult* result) {
   if (is_for_public) return;
   result->evidence =
       sim::variables::InspectRepeat(request.options, BodyOf(*request.test), result->hash).evidence;
+}
+
+// The part of ./lab test's last screen that depends only on this run.
+int PrintStory(const Request& request) {
+  sim::RunOptions options = request.options;
+  options.verbose = options.finds_races = true;
+  sim::RunResult result = sim::RunInChild(options, BodyOf(*request.test));
+  if (result.verdict == sim::Verdict::kPass || result.verdict == sim::Verdict::kSkip) return 0;
+  AddEvidenceOfVariables(request, &result);
+  const std::string& name = request.test->about.name;
+  const sim::FailureStory story =
+      sim::StoryOf(sim::BuildReport(result, name, options, /*replay=*/""),
+                   {name, options.seed, result.verdict == sim::Verdict::kCrash, result.rule.id});
+  std::cout << story.title << "\n" << story.text << "\n" << sim::Fitted(story.guess);
+  return 1;
 }
 
 // Times are printed in whole milliseconds. So such a bound includes all times that are printed as it.
@@ -371,6 +390,7 @@ int Replay(const std::vector<std::string>& arguments) {
   if (request.lists_messages) return ListMessages(request);
   if (request.lists_shared_variables) return ListSharedVariables(request);
   if (request.finds_wrong_write || request.prints_evidence) return PrintInspection(request);
+  if (request.prints_story) return PrintStory(request);
   if (request.explain) return ExplainRun(request);
   if (request.prints_variables()) return PrintVariables(request);
 

@@ -16,6 +16,7 @@
 //   --wrong-write         prints a line with the protocol's fields, and then the first write that went wrong
 //   --evidence            prints what the variables say about the failure, as JSON (sim::VariableEvidence)
 //   --expect-hash HASH    with these two: prints no finding about a run with another hash
+//   --story               prints only the story of the failure, as ./lab test shows it
 //   --no-fork             keeps the run in this process, for a debugger, which then stops at --from
 //   --check-determinism   runs the seed twice, and shows the first difference
 //   --record FILE         writes all choices of the run to a file

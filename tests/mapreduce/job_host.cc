@@ -18,7 +18,8 @@ namespace {
 
 using mapreduce::Action;
 
-// Returns false if a Rename or a Remove finds no file.
+int64_t CurrentAct() { return sim::World::Current().acts().current(); }
+
 // The worker's `attempt` is about to replace the file with this name.
 void NoteCollision(JobState* job, const std::string& name, const Attempt* attempt) {
   const SharedFile* const old = job->Find(name);
@@ -26,15 +27,17 @@ void NoteCollision(JobState* job, const std::string& name, const Attempt* attemp
     return;
   const bool are_maps = old->attempt->task.kind == Task::kMap && attempt->task.kind == Task::kMap;
   if (are_maps && old->attempt->task != attempt->task)
-    job->collision = {name, old->attempt->task, attempt->task};
+    job->collision = {name, old->attempt->task, attempt->task, {CurrentAct(), old->act}};
 }
 
+// Returns false if a Rename or a Remove finds no file.
 bool ChangeFiles(JobState* job, sim::NodeId node, const mapreduce::Request& request) {
   if (request.action == Action::kRemove) return job->files.erase(request.name) > 0;
   if (request.action == Action::kRename) {
     auto moved = job->files.extract(request.name);
     if (moved.empty()) return false;
     NoteCollision(job, request.text, moved.mapped().attempt);
+    moved.mapped().act = CurrentAct();
     job->files[request.text] = std::move(moved.mapped());
     return true;
   }
@@ -43,7 +46,7 @@ bool ChangeFiles(JobState* job, sim::NodeId node, const mapreduce::Request& requ
   const auto [entry, is_new] = job->files.try_emplace(request.name);
   SharedFile& file = entry->second;
   if (request.action == Action::kCreate) {
-    file = {};
+    file = {.act = CurrentAct()};
   } else {
     file.is_mixed |= is_new ? request.action == Action::kExtend : file.attempt != attempt;
     file.text += request.text;

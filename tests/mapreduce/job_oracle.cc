@@ -138,7 +138,9 @@ void CheckOpenCalls(const JobState& job, sim::NodeId node) {
 }
 
 void CheckBeforeChange(const JobState& job, sim::NodeId node, const mapreduce::Request& request) {
-  sim::World::Current().evidence().acts.Reword("changes a file");
+  sim::World::Current().evidence().acts.Reword(request.action == Action::kRename
+                                                   ? "renames a file to " + InQuotes(request.text)
+                                                   : "changes the file " + InQuotes(request.name));
   for (const std::string& name : {request.name, TargetOf(request)}) {
     if (job.workload.MapOf(name).has_value()) {
       Break(mapreduce_rules::kInputsStay,

@@ -41,11 +41,12 @@ struct Attempt {
 };
 
 struct SharedFile {
-  std::string text;
+  std::string text = {};
   sim::NodeId writer = sim::kJudge;  // of the last piece
   const Attempt* attempt = nullptr;  // the writer's, if it has one
   bool is_partial = false;           // a further piece of a Write or an Append is missing
   bool is_mixed = false;             // more than one attempt has written under this name
+  int64_t act = -1;                  // that gave the file its name (sim/world/acts.h)
 };
 
 struct JobMachine {
@@ -85,6 +86,7 @@ struct JobState {
     std::string name;
     Task first;
     Task second;
+    std::vector<int64_t> acts;  // that gave the two files this name
   };
   std::optional<Collision> collision;
   std::deque<Attempt> attempts;

@@ -93,6 +93,7 @@ void PaxosCluster::HandleMessage(const labrpc::Call& call) {
   picture_.Moved(call);
   oracle_.Moved(call);
   situations_.Moved(call);
+  NoteLearn(call);
 }
 
 // ---- Calls of the service. ----

@@ -90,13 +90,23 @@ class PaxosCluster {
   // Checks that the decision of the slot is this value. REQUIRES: the server has decided it.
   void CheckDecision(int server, int64_t slot, const std::string& value, std::string_view why);
 
+  // For reports: an acceptor that has rejected the ballot that it had promised, in the last slot.
+  std::optional<sim::Diagnosis> FindStrictAcceptor() const;
+
  private:
+  struct SentLearn {
+    int64_t act = sim::Acts::kNone;
+    sim::EventMark end;  // its reply or its failure
+  };
+
   void HandleEvent(int server, const std::string& event, const std::string& bytes);
   void HandleMessage(const labrpc::Call& call);
+  void NoteLearn(const labrpc::Call& call);
   [[noreturn]] void FailForSilence(const sim::Rule& rule, int server, int64_t slot,
                                    absl::Duration waited);
   std::vector<std::string> DescribeServers() const;
 
+  std::map<std::pair<int, int64_t>, SentLearn> last_learns_;  // by receiver and slot
   PaxosOracle oracle_;
   PaxosPicture picture_;
   paxos_situations::SlotWatch situations_;

@@ -6,6 +6,7 @@
 
 #include "absl/strings/str_cat.h"
 #include "absl/strings/str_format.h"
+#include "labgob/labgob.h"
 #include "tests/cluster/shown.h"
 #include "tests/paxos/guesses.h"
 #include "tests/paxos/paxos_cluster.h"
@@ -26,11 +27,23 @@ void PaxosCluster::FailForSilence(const sim::Rule& rule, int server, int64_t slo
         "A value is chosen for slot %d, and n%d's service has received it.", slot, other)};
     failure.diagnosis.step = paxos_guesses::kUntoldDecision.Text();
   }
+  if (const auto learn = last_learns_.find({server, slot}); learn != last_learns_.end()) {
+    failure.diagnosis.marks = {learn->second.end};
+    failure.diagnosis.acts = {learn->second.act};
+  }
   oracle_.set_last_slot(slot);
-  for (int acceptor = 0; acceptor < size() && failure.diagnosis.seen.empty(); ++acceptor) {
+  if (failure.diagnosis.seen.empty()) {
+    failure.diagnosis.servers.clear();
+    failure.diagnosis = FindStrictAcceptor().value_or(failure.diagnosis);
+  }
+  servers_.Fail(std::move(failure));
+}
+
+std::optional<sim::Diagnosis> PaxosCluster::FindStrictAcceptor() const {
+  for (int acceptor = 0; acceptor < size(); ++acceptor) {
     const auto refusal = oracle_.NeedlessRefusalBy(acceptor);
     if (!refusal.has_value()) continue;
-    failure.diagnosis = {
+    return sim::Diagnosis{
         .seen = {absl::StrFormat(
             "n%d rejected an Accept with ballot %s, which is the ballot that it had promised.",
             acceptor, Shown(refusal->ballot))},
@@ -40,8 +53,18 @@ void PaxosCluster::FailForSilence(const sim::Rule& rule, int server, int64_t slo
         .marks = {{acceptor, sim::EventMark::On::kRequest, refusal->call},
                   {acceptor, sim::EventMark::On::kRequest, 0, "Prepare"}}};
   }
-  if (failure.diagnosis.seen.empty()) failure.diagnosis.servers.clear();
-  servers_.Fail(std::move(failure));
+  return std::nullopt;
+}
+
+// Only a run with a log becomes a report, so other runs need not decode the message.
+void PaxosCluster::NoteLearn(const labrpc::Call& call) {
+  sim::World& world = servers_.world();
+  const bool leaves = call.state == labrpc::Call::State::kRequestSent;
+  if (!world.options().verbose || !leaves || call.method != "Paxos.Learn") return;
+  const int64_t slot =
+      labgob::Decode<paxos::LearnArgs>(call.args).value_or(paxos::LearnArgs()).slot;
+  last_learns_[{call.to, slot}] = {world.acts().current(),
+                                   {call.from, sim::EventMark::On::kReply, call.id}};
 }
 
 std::vector<std::string> PaxosCluster::DescribeServers() const {

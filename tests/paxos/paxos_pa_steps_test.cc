@@ -32,10 +32,11 @@ void AwaitMessage(PaxosCluster& cluster, Director& director, const Director::Fil
                   const std::string& what) {
   const sim::Rule& rule = paxos_rules::kDecisionAlone;
   if (LeavesWithin(director, rule.time(), filter)) return;
-  FailStep(
-      cluster.servers(), rule,
-      absl::StrFormat("the service of n0 called Start(), but %s within %s", what, rule.Shown()),
-      "");
+  sim::Failure failure = sim::FailureOf(
+      rule,
+      absl::StrFormat("the service of n0 called Start(), but %s within %s", what, rule.Shown()));
+  failure.diagnosis = cluster.FindStrictAcceptor().value_or(sim::Diagnosis{.is_complete = true});
+  cluster.servers().Fail(std::move(failure));
 }
 
 void AwaitYes(PaxosCluster& cluster, Director& director, const char* method) {

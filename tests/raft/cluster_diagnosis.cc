@@ -19,7 +19,7 @@ namespace {
 
 std::string RaftCells(const std::string& term, const std::string& vote, const std::string& end,
                       const std::string& commit) {
-  return absl::StrFormat("%5s %6s %9s %10s", term, vote, end, commit);
+  return absl::StrFormat("%5s %6s %14s %10s", term, vote, end, commit);
 }
 
 std::string PaxosCells(const std::string& ballot, const std::string& accepted) {
@@ -33,7 +33,7 @@ std::string CellsOf(const Standing& standing, int servers, int64_t applied, bool
     return PaxosCells(standing.ballot, end.index > 0 ? absl::StrCat("slot ", end.index) : "-");
   }
   const bool knows_commit = standing.most_commit.has_value() && servers > 1;
-  std::string log = end.index > 0 ? absl::StrCat(end.term, "/", end.index) : "-";
+  std::string log = end.index > 0 ? absl::StrFormat("%d (term %d)", end.index, end.term) : "-";
   // The log has grown since the server's last message about it, as with a snapshot.
   if (end.index > 0 && end.index < applied) log = absl::StrCat(">= ", applied);
   return RaftCells(standing.term > 0 || is_term_known ? absl::StrCat(standing.term) : "-",
@@ -160,35 +160,23 @@ RaftHealth Cluster::Health() const {
 }
 
 void Cluster::AddFacts(bool is_late, sim::Diagnosis* diagnosis) const {
-  const std::string context = name().empty() ? "" : absl::StrCat("In ", name(), ": ");
   if (is_late) {
-    RaftHealth health = Health();
+    const std::string context = name().empty() ? "" : absl::StrCat("In ", name(), ": ");
+    const RaftHealth health = Health();
     // A single server sends no messages, so without a guess its log may only seem to be blocked.
-    const bool may_be_idle =
-        size() == 1 && health.blocked.has_value() && health.blocked->step.empty();
-    if (may_be_idle) health.blocked.reset();
-    if (health.blocked.has_value()) *diagnosis = *health.blocked;
-    if (health.needs_own_entry && !health.blocked.has_value())
-      diagnosis->step = raft_guesses::kNoEntryOfOwnTerm.Text();
-    if (health.blocked.has_value())
+    const bool is_blocked =
+        health.blocked.has_value() && (size() > 1 || !health.blocked->step.empty());
+    if (is_blocked) {
+      *diagnosis = *health.blocked;
       diagnosis::AddRestart(SceneNow(), &raft_rules::kAgreement, diagnosis);
-    std::string facts = context + health.summary;
-    const raft::ApplyMsg* last = nullptr;
-    for (int server = 0; server < size() && last == nullptr; ++server)
-      last = applies_.At(NodeOf(server), last_committed());
-    if (last != nullptr && last->kind == raft::ApplyMsg::Kind::kCommand &&
-        !health.blocked.has_value()) {
-      absl::StrAppend(&facts, " Entry ", last->index, " is ", shown::Fields(last->data), ".");
-    }
-    if (health.needs_own_entry && !health.blocked.has_value())
+      if (!diagnosis->seen.empty()) diagnosis->seen.front().insert(0, context);
+    } else if (health.needs_own_entry) {
+      diagnosis->step = raft_guesses::kNoEntryOfOwnTerm.Text();
       diagnosis->summary =
           context + "The leader has uncommitted entries, but none from its own term.";
-    if (health.blocked.has_value() && !diagnosis->summary.has_value() && !diagnosis->seen.empty())
-      diagnosis->summary = context + diagnosis->seen.front();
-    // A healthy Raft says less than the client's calls.
-    const bool is_stalled = health.blocked.has_value() || health.needs_own_entry;
-    diagnosis->seen.insert(is_stalled ? diagnosis->seen.begin() : diagnosis->seen.end(), facts);
-    if (is_stalled) return;
+    }
+    diagnosis->seen.push_back(context + health.summary);
+    if (is_blocked || health.needs_own_entry) return;
   }
   for (int server = 0; server < size(); ++server) {
     if (std::ranges::count(diagnosis->servers, NodeOf(server)) == 0) continue;

@@ -11,7 +11,6 @@
 #include "runner/last_mistakes.h"
 #include "runner/report_additions.h"
 #include "runner/results/screen.h"
-#include "runner/results/story.h"
 #include "runner/results/terminal.h"
 #include "runner/system/plain_text.h"
 #include "runner/system/status_macros.h"
@@ -65,7 +64,7 @@ absl::StatusOr<int> ReportCommand(const std::string& typed_number, const Site& s
   const std::string title =
       absl::StrCat("==== Mistake ", number, " of ", mistakes.size(), ": ", mistake.title, " ====");
   Print(Paint(mistake.run.verdict, Fitted(PlainText(title)), UseColour()) + "\n");
-  Story story = StoryOf(mistake.run);
+  sim::FailureStory story = StoryOf(mistake.run);
   Print(sim::WholeReportText({story.rest.front()}) + story.text + "\n");
   story.rest.erase(story.rest.begin());  // the headline
   Print(sim::WholeReportText(story.rest));

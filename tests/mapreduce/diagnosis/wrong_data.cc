@@ -191,7 +191,8 @@ sim::Diagnosis DiagnoseValues(const JobState& job, sim::NodeId worker,
     return {.seen = {absl::StrFormat("n%d has read %s, which both %s and %s have written.", worker,
                                      InQuotes(collision->name), collision->first.Name(),
                                      collision->second.Name())},
-            .step = guesses::kSharedName.Text()};
+            .step = guesses::kSharedName.Text(),
+            .acts = collision->acts};
   }
   const auto& right = job.workload.keys().at(request.name).values;
   for (const std::string& value : request.values) {

@@ -218,8 +218,6 @@ RaftHealth HealthOf(const Scene& scene) {
                              life.office.log_end.value() > health.committed;
   }
   health.summary = SummaryOf(scene, health);
-  if (health.needs_own_entry)
-    health.summary += " The leader has uncommitted entries, but none from its own term.";
   health.blocked = FindBlockedStep(scene, health);
   // The Raft below a service may be one that Raftlab has supplied.
   if (scene.has_service && health.blocked.has_value() &&

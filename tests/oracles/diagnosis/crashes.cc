@@ -31,6 +31,7 @@ Found StepBeforeStop(const Scene& scene, NodeId node) {
   if (const int64_t snapshot = std::max(life.compacted, life.installed.value()); snapshot > 0)
     found.seen = {StrFormat("n%d has a snapshot through index %d.", node, snapshot)};
   if (const SeenCall* const call = UnusedRejectionOf(life)) {
+    if (found.seen.empty()) found.summary = "";  // the story has that reply as an event
     found.seen.push_back(StrFormat("n%d had just rejected its prevLogIndex %d with prevLogTerm %d.",
                                    call->to, call->position.index, call->sent_prev_log_term));
     if (call->has_term_at_index_zero()) found.step = guesses::kWrongPreviousTerm.Text();

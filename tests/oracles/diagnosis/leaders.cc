@@ -137,8 +137,8 @@ Found FindIdleLeader(const Scene& scene, NodeId leader) {
         .seen = {StrFormat("Start() on n%d accepted a command, but returned index 0, and the "
                            "leader has sent no entry. The first index is 1.",
                            leader)},
-        .step = guesses::kWrongStart.Text(),
-        .servers = {leader}};
+        .servers = {leader},
+        .marks = {{.node = leader, .on = sim::EventMark::On::kRequest, .method = "Start"}}};
   }
   if (!has_office || life.own_call > life.office.since) return std::nullopt;
   for (const NodeId follower : scene.PeersOf(leader)) {

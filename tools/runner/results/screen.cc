@@ -12,7 +12,6 @@
 #include "absl/strings/str_format.h"
 #include "absl/strings/str_join.h"
 #include "runner/results/points_text.h"
-#include "runner/results/story.h"
 #include "runner/results/terminal.h"
 #include "runner/system/plain_text.h"
 #include "runner/system/sort.h"
@@ -72,11 +71,6 @@ std::string EarlierViolation(const Cause& cause) {
   if (first.rule == shown.rule || first.verdict != Verdict::kSafety) return "";
   return absl::StrCat(
       "Earlier in this run, and possibly the cause: ", FirstSentence(first.message).first, "\n");
-}
-
-std::string GuessRow(const Sections& report) {
-  const auto hint = std::ranges::find(report, SectionKind::kHint, &sim::ReportSection::kind);
-  return hint == report.end() ? "" : absl::StrJoin(hint->lines, " ") + "\n";
 }
 
 bool IsCrash(const Cause& cause) { return cause.first().verdict == Verdict::kCrash; }
@@ -190,18 +184,35 @@ std::string MistakeTitle(const Results& results, const ScoreSheet& sheet, const 
                       Plural(cause.tests.size(), "test"), ")");
 }
 
+sim::FailureStory StoryOf(const Run& run, const std::string& price) {
+  Sections report = run.sections;
+  if (!HasSection(report, SectionKind::kHeadline)) {
+    const std::string headline =
+        absl::StrFormat("%s: %s, seed %d", VerdictName(run.verdict), run.test, run.seed);
+    sim::AddSection({SectionKind::kHeadline, "", {headline}}, &report);
+    sim::AddSection({SectionKind::kCommand, "replay", {ReplayLine(run, run.strategy)}}, &report);
+  }
+  if (!HasSection(report, SectionKind::kMessage))
+    sim::AddSection({SectionKind::kMessage, "", {run.message}}, &report);
+  for (sim::ReportSection& section : report) {
+    section.title = PlainText(section.title);
+    for (std::string& line : section.lines) line = PlainText(line);
+  }
+  sim::FailureStory story = sim::StoryOf(
+      std::move(report), {run.test, run.seed, run.verdict == Verdict::kCrash, run.rule.id, price});
+  story.text = PlainText(story.text);
+  return story;
+}
+
 std::string ScreenText(const Screen& screen) {
   const Cause& cause = screen.causes.front();
   const Run& run = cause.first();
-  const Sections report = PrintableReport(run);
-  const std::string title =
-      absl::StrCat(screen.place, screen.place.empty() ? "" : ": ", run.test,
-                   IsCrash(cause) ? " crashes" : " fails", " with seed ", run.seed, ".");
-  const std::string story = StoryOf(run, PriceOf(screen.results, screen.sheet, cause)).text;
+  const sim::FailureStory story = StoryOf(run, PriceOf(screen.results, screen.sheet, cause));
+  const std::string title = screen.place.empty() ? story.title : screen.place + ": " + story.title;
   const std::string below =
-      EarlierViolation(cause) + GuessRow(report) + AlsoRow(screen, report) + screen.next;
+      EarlierViolation(cause) + story.guess + AlsoRow(screen, run.sections) + screen.next;
   return absl::StrCat(Fitted(PlainText(screen.progress)),
-                      Paint(run.verdict, Fitted(PlainText(title)), screen.colour), "\n", story,
+                      Paint(run.verdict, Fitted(PlainText(title)), screen.colour), "\n", story.text,
                       "\n", Fitted(PlainText(below)));
 }
 

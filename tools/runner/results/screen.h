@@ -11,6 +11,7 @@
 #include "runner/results/causes.h"
 #include "runner/results/points.h"
 #include "runner/results/results.h"
+#include "sim/world/failure_story.h"
 
 namespace grading {
 
@@ -32,6 +33,9 @@ std::string StoppedTestsText(const Results& results);
 // As in "raft.one-vote (costs 4.0 points in 2A; fails 3 tests)".
 std::string MistakeTitle(const Results& results, const ScoreSheet& sheet, const Cause& cause);
 
+// A run without a report gets one from its message. All text is safe to print.
+sim::FailureStory StoryOf(const Run& run, const std::string& price = "");
+
 struct Screen {
   const Results& results;
   const ScoreSheet& sheet;           // only of stages that have run completely
@@ -42,7 +46,7 @@ struct Screen {
   bool colour = false;
 };
 
-// Tells the story of the first mistake (story.h), and only mentions the other mistakes.
+// Tells the story of the first mistake, and only mentions the other mistakes.
 std::string ScreenText(const Screen& screen);
 
 }  // namespace grading

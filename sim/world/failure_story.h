@@ -1,0 +1,150 @@
+// Part of Raftlab, under the MIT License (see LICENSE).
+//
+// The story of a failure, with which its screen and its report begin: what went wrong, and the events
+// that show it. The functions are inline for the same reason as those of report_layout.h.
+//
+// Internal: this header may change in any release.
+
+#ifndef RAFTLAB_SIM_WORLD_FAILURE_STORY_H_
+#define RAFTLAB_SIM_WORLD_FAILURE_STORY_H_
+
+#include <algorithm>
+#include <cstdint>
+#include <string>
+#include <utility>
+#include <vector>
+
+#include "absl/strings/ascii.h"
+#include "absl/strings/str_cat.h"
+#include "absl/strings/str_join.h"
+#include "sim/world/report_layout.h"
+#include "sim/world/wrap.h"
+
+namespace sim {
+namespace story_internal {
+
+using SectionKind = ReportSection::Kind;
+using Sections = std::vector<ReportSection>;
+
+inline constexpr int64_t kMostOpeningRows = 5;
+inline constexpr int64_t kMostSuspectRows = 5;
+inline constexpr int64_t kMostListingRows = 6;
+
+inline ReportSection* Find(Sections& report, SectionKind kind) {
+  const auto section = std::ranges::find(report, kind, &ReportSection::kind);
+  return section == report.end() ? nullptr : &*section;
+}
+
+inline std::string TakeFirstLine(ReportSection* section) {
+  std::string line = std::move(section->lines.front());
+  section->lines.erase(section->lines.begin());
+  return line;
+}
+
+// A name, such as "n0" or "nextIndex", keeps its small letter.
+inline std::string AsSentence(std::string text) {
+  const size_t end = text.find_first_not_of("abcdefghijklmnopqrstuvwxyz");
+  if (end != text.npos && text[end] == ' ') text[0] = absl::ascii_toupper(text[0]);
+  return text.ends_with('.') || text.ends_with('?') ? text : std::move(text) + ".";
+}
+
+// The headline ends with the moment: "safety: Raft2A.Votes, seed 1, at 0.341 s of virtual time".
+inline std::string MomentOf(const ReportSection& headline) {
+  const std::string& line = headline.lines.front();
+  const size_t seed = line.rfind(", seed ");
+  const size_t comma = seed == line.npos ? seed : line.find(", ", seed + 1);
+  return comma == line.npos ? "" : line.substr(comma + 2);
+}
+
+// The message's first sentence, and then the decisive fact or the message's second sentence.
+inline std::string TakeOpening(const std::string& tag, Sections& report) {
+  ReportSection* const message = Find(report, SectionKind::kMessage);
+  ReportSection* const facts = Find(report, SectionKind::kFacts);
+  const auto paragraph = [&tag](const std::string& text) {
+    return Wrapped(absl::StrCat(text, " ", tag), "");
+  };
+  const auto fits = [&](const std::string& text) {
+    return RowsOfText(paragraph(text)) <= kMostOpeningRows;
+  };
+  // A message that quotes a huge value stays in the report.
+  constexpr size_t kMostBytes = 320;
+  const std::string& whole = message->lines.front();
+  std::string text = AsSentence(whole.size() > kMostBytes ? whole.substr(0, kMostBytes) + ".."
+                                                          : TakeFirstLine(message));
+  ReportSection* const second = facts != nullptr && !facts->pinned.empty() ? facts : message;
+  if (!second->lines.empty() && fits(absl::StrCat(text, " ", second->lines.front())))
+    absl::StrAppend(&text, " ", AsSentence(TakeFirstLine(second)));
+  return paragraph(text);
+}
+
+// Leaves the section in the report if only a part of it is told.
+inline std::string TakeExcerpt(ReportSection* section, bool with_title, int64_t rows) {
+  ReportSection told = *section;
+  if (!with_title) told.title.clear();
+  const std::string text = ShortReportText({told}, rows);
+  if (text == WholeReportText({told})) section->lines.clear();
+  return text;
+}
+
+// A C++ error or a failed assertion earlier in the run is more likely the cause than any event.
+inline std::string TakeSuspect(Sections& report) {
+  for (const SectionKind kind :
+       {SectionKind::kGraveMisuse, SectionKind::kMisuse, SectionKind::kEarlierWarnings}) {
+    if (ReportSection* const section = Find(report, kind))
+      return TakeExcerpt(section, /*with_title=*/true, kMostSuspectRows);
+  }
+  return "";
+}
+
+// Only a run whose variables were recorded has marked events. Any other one shows its best listing.
+inline std::string TakeEvents(Sections& report) {
+  if (ReportSection* const events = Find(report, SectionKind::kWrites))
+    return WholeReportText({{events->kind, "", std::exchange(events->lines, {})}});
+  for (const SectionKind kind : {SectionKind::kBacktrace, SectionKind::kDetail, SectionKind::kCode,
+                                 SectionKind::kFibers, SectionKind::kStory, SectionKind::kEvents}) {
+    if (ReportSection* const section = Find(report, kind))
+      return TakeExcerpt(section, /*with_title=*/kind == SectionKind::kFibers, kMostListingRows);
+  }
+  return "";
+}
+
+}  // namespace story_internal
+
+struct FailureStory {
+  std::string title;  // "Raft2A.ReElection fails with seed 3."
+  std::string text;   // wrapped for the terminal; a cut may have split a UTF-8 sequence
+  std::string guess;  // one line, or empty
+  std::vector<ReportSection> rest;  // what the report has besides the text
+};
+
+struct StoryLabels {
+  std::string test;
+  uint64_t seed = 0;
+  bool is_crash = false;
+  std::string rule = {};   // its id
+  std::string price = {};  // such as "costs 4.0 points in 2A"
+};
+
+// REQUIRES: the report has a headline and a message.
+inline FailureStory StoryOf(std::vector<ReportSection> report, const StoryLabels& run) {
+  using namespace story_internal;  // NOLINT(google-build-using-namespace)
+  std::vector<std::string> labels = {run.rule.empty() ? "" : "rule " + run.rule, run.price,
+                                     MomentOf(*Find(report, SectionKind::kHeadline))};
+  std::erase(labels, "");
+  const std::string tag = labels.empty() ? "" : absl::StrCat("(", absl::StrJoin(labels, ", "), ")");
+  std::string text = TakeOpening(tag, report);
+  text += TakeSuspect(report);
+  // After a grave C++ error, the events may show anything.
+  if (Find(report, SectionKind::kGraveMisuse) == nullptr || run.is_crash) {
+    if (const std::string events = TakeEvents(report); !events.empty()) text += "\n" + events;
+  }
+  const ReportSection* const hint = Find(report, SectionKind::kHint);
+  return {
+      absl::StrCat(run.test, run.is_crash ? " crashes" : " fails", " with seed ", run.seed, "."),
+      std::move(text), hint != nullptr ? absl::StrJoin(hint->lines, " ") + "\n" : "",
+      std::move(report)};
+}
+
+}  // namespace sim
+
+#endif  // RAFTLAB_SIM_WORLD_FAILURE_STORY_H_
