@@ -17,8 +17,8 @@ TEST_F(Elections, OnlyASilentRunHasWrittenNothingYet) {
        labrpc::Call::State::kRequestSent);
   Wait(5000);
   EXPECT_THAT(Told(kElection),
-              AllOf(HasSubstr("A candidate must time out, too."), Guesses(guesses::kNoCandidate),
-                    testing::Not(HasSubstr("written nothing"))));
+              AllOf(HasSubstr("n0 is still a candidate of term 21."),
+                    Guesses(guesses::kNoCandidate), testing::Not(HasSubstr("written nothing"))));
 }
 
 TEST_F(Elections, AnUnknownTermIsNotZero) {
@@ -62,7 +62,7 @@ TEST_F(Elections, TheOwnVoteIsSuspectedIfTheMajorityNeedsIt) {
   Call(0, 1, Rpc::kVote, raft::RequestVoteArgs{.term = 1}, raft::RequestVoteReply{1, true});
   Wait(300);
   EXPECT_THAT(Told(kElection),
-              AllOf(HasSubstr("n1 voted for it"), Guesses(guesses::kUncountedVotes)));
+              AllOf(HasSubstr("n0 got a majority"), Guesses(guesses::kUncountedVotes)));
 }
 
 TEST_F(Elections, PreVotesAreNotCounted) {
@@ -71,7 +71,7 @@ TEST_F(Elections, PreVotesAreNotCounted) {
     Wait(500);
   }
   EXPECT_THAT(Told(kElection),
-              AllOf(HasSubstr("4 times since 0.000 s."), Guesses(guesses::kUncountedVotes)));
+              AllOf(HasSubstr("started no election"), Guesses(guesses::kUncountedVotes)));
 }
 
 TEST_F(Elections, OnlyARefusalOfANewerLogIsWrong) {
@@ -84,8 +84,8 @@ TEST_F(Elections, OnlyARefusalOfANewerLogIsWrong) {
     Wait(400);
     Stand(1, term + 1, false, {.index = 4, .term = 1});
   }
-  EXPECT_THAT(Told(kElection), AllOf(HasSubstr("n1 rejected the RequestVote from n0"),
-                                     Guesses(guesses::kWrongComparison)));
+  EXPECT_THAT(Told(kElection),
+              AllOf(HasSubstr("n1 refuses n0"), Guesses(guesses::kWrongComparison)));
 }
 
 TEST_F(Elections, SplitVotes) {
@@ -210,7 +210,7 @@ TEST_F(Elections, ALeaderGoesOnInANewerTerm) {
   Stand(0, 1, true);
   Beat({}, {}, 1);
   digest_.Says(0, 2, /*leads=*/true, now_);
-  EXPECT_THAT(Told(raft_rules::kOneLeader), HasSubstr("its GetState() claimed leadership"));
+  EXPECT_THAT(Told(raft_rules::kOneLeader), HasSubstr("answers GetState() as leader"));
 }
 
 TEST_F(Elections, ALeaderWithoutAMajorityIsNotToldThatItCountsEarlierRounds) {
@@ -218,8 +218,8 @@ TEST_F(Elections, ALeaderWithoutAMajorityIsNotToldThatItCountsEarlierRounds) {
   Wait(400);
   Stand(0, 2, false);
   EXPECT_THAT(Told(raft_rules::kMajorityVote, 0),
-              AllOf(HasSubstr("for term 2 at 0.401 s, and received no vote"),
-                    testing::Not(HasSubstr("earlier round")), Guesses(guesses::kMiscount)));
+              AllOf(HasSubstr("for term 2 got no vote"), testing::Not(HasSubstr("earlier round")),
+                    Guesses(guesses::kMiscount)));
 }
 
 TEST_F(Elections, HastyElectionsAreNamedByTheirPace) {
@@ -237,16 +237,15 @@ TEST_F(Elections, AVoteInAForgottenRoundIsNotDenied) {
     Wait(400);
     for (const NodeId node : {0, 1, 2}) Stand(node, term, false);
   }
-  EXPECT_THAT(Told(kElection),
-              AllOf(HasSubstr("the votes were split"), HasSubstr("an election every 402 ms"),
-                    testing::Not(HasSubstr("no message shows"))));
+  EXPECT_THAT(Told(kElection), AllOf(HasSubstr("the votes were split"),
+                                     testing::Not(HasSubstr("no message shows"))));
 }
 
 TEST_F(Elections, StartClaimsATermWithoutAnElection) {
   Stand(0, 1, true);
   Beat({}, {}, 1);
   digest_.Started(0, {.is_leader = true, .index = 1, .term = 2}, now_);
-  EXPECT_THAT(Told(raft_rules::kMajorityVote), HasSubstr("its Start() claimed leadership"));
+  EXPECT_THAT(Told(raft_rules::kMajorityVote), HasSubstr("answers Start() as leader"));
 }
 
 TEST_F(Elections, ARestartedServerLeadsItsOldTermAgain) {
@@ -257,7 +256,7 @@ TEST_F(Elections, ARestartedServerLeadsItsOldTermAgain) {
   Stand(0, 1, true);
   Beat({}, {}, 1);
   EXPECT_THAT(Told(raft_rules::kLogMatching, 0),
-              AllOf(HasSubstr("it led term 1"), Guesses(guesses::kLostState)));
+              AllOf(HasSubstr("led term 1 after it"), Guesses(guesses::kLostState)));
 }
 
 TEST_F(Elections, TheFirstLeaderAsksForNoVote) {

@@ -77,7 +77,7 @@ TEST_F(Logs, AFollowerGetsNoEntriesOrNoSnapshot) {
   EXPECT_THAT(Told(), Guesses(guesses::kNoSnapshotSent));
   Install(2, 4, labrpc::Call::State::kRequestSent);
   Beat(calm_, {}, 100);
-  EXPECT_THAT(Told(), AllOf(HasSubstr("was never sent again."), Guesses(guesses::kNoSnapshotSent)));
+  EXPECT_THAT(Told(), AllOf(HasSubstr("never sent again."), Guesses(guesses::kNoSnapshotSent)));
 }
 
 TEST_F(Logs, AFollowerGetsTheSameEntries) {
@@ -93,10 +93,8 @@ TEST_F(Logs, TheHintOfARefusalShowsWhichSideIsStuck) {
   Beat(calm_, {.previous = 5, .reply = {.term = 1, .conflict_index = 6}});
   EXPECT_THAT(Told(), Guesses(guesses::kWrongRejection));
   Beat(calm_, {.reply = {.term = 1}});
-  EXPECT_THAT(
-      Told(),
-      AllOf(HasSubstr("All logs match at index 0. The same request was rejected at least 40 times"),
-            Guesses(guesses::kWrongRejection)));
+  EXPECT_THAT(Told(), AllOf(HasSubstr("prevLogIndex 0 with prevLogTerm 0, where all logs match"),
+                            Guesses(guesses::kWrongRejection)));
   Beat(calm_, {.reply = {.term = 2}});
   EXPECT_THAT(Told(), Guesses(guesses::kIgnoredTerm));
 }
@@ -116,7 +114,7 @@ TEST_F(Logs, ARepeatedSnapshotIsCountedAndShowsNoCommitIndex) {
     Wait(20);
     for (const NodeId follower : {1, 2}) Install(follower, 5);
   }
-  EXPECT_THAT(Told(), AllOf(HasSubstr("keeps sending n1 the same snapshot, every 21 ms"),
+  EXPECT_THAT(Told(), AllOf(HasSubstr("sends n1 the same snapshot every 21 ms"),
                             HasSubstr("acknowledged it 200 times"),
                             testing::Not(HasSubstr("leaderCommit"))));
 }
@@ -175,7 +173,7 @@ TEST_F(Logs, AFollowerRefusesAnIndexInsideItsSnapshot) {
   CommitOnAll();
   digest_.Compacted(2, 4);
   Beat(calm_, {.reply = {.term = 1}});
-  EXPECT_THAT(Told(raft_rules::kNextIndex), HasSubstr("The snapshot of n2 covers that index"));
+  EXPECT_THAT(Told(raft_rules::kNextIndex), HasSubstr("which its snapshot covers"));
 }
 
 TEST_F(Logs, AnEntryOutOfOrderShowsTheDeliveryBeforeIt) {
@@ -260,7 +258,7 @@ TEST_F(Logs, TheLeaderDoesNotCountItself) {
   Take(2);
   Append(1, {.previous = 1, .entries = 1, .commit = 1});
   Beat({.previous = 2, .commit = 1}, {.previous = 1, .commit = 1});
-  EXPECT_THAT(Told(), HasSubstr("a majority of followers had without the leader"));
+  EXPECT_THAT(Told(), Guesses(guesses::kOwnCopyUncounted));
 }
 
 TEST_F(Logs, AFollowerThatNeedsASnapshotGetsNothing) {
@@ -274,14 +272,13 @@ TEST_F(Logs, AFollowerThatNeedsASnapshotGetsNothing) {
   EXPECT_THAT(Told(), Guesses(guesses::kNoSnapshotSent));
 }
 
-TEST_F(Logs, ACrashShowsTheOpenRequestAndTheSnapshot) {
+TEST_F(Logs, ACrashShowsTheSnapshot) {
   const sim::Failure crash{.verdict = sim::Verdict::kCrash, .backtrace = {{}}};
   CommitWithoutN2();
   Install(1, 5);
   Append(1, {.previous = 7}, labrpc::Call::State::kHandling);
   const Diagnosis found = DiagnosisOf(scene(), crash, 1).value_or(Diagnosis());
-  EXPECT_THAT(found.seen, testing::ElementsAre(HasSubstr("an AppendEntries with prevLogIndex 7"),
-                                               "n1 has a snapshot through index 5."));
+  EXPECT_THAT(found.seen, testing::ElementsAre("n1 has a snapshot through index 5."));
   EXPECT_EQ(found.step, "");
   EXPECT_FALSE(DiagnosisOf(scene(), crash, 2).has_value());
   const sim::Failure deadlock{.verdict = sim::Verdict::kDeadlock, .backtrace = {{}}};
@@ -291,7 +288,7 @@ TEST_F(Logs, ACrashShowsTheOpenRequestAndTheSnapshot) {
 TEST_F(Logs, ATermAtIndexZeroIsTheMistakeOfTheSender) {
   CommitWithoutN2();
   Beat(calm_, {.reply = {.term = 1}, .term_at_zero = 1});
-  EXPECT_THAT(Told(), AllOf(HasSubstr("prevLogIndex 0 and prevLogTerm 1"),
+  EXPECT_THAT(Told(), AllOf(HasSubstr("prevLogIndex 0 with prevLogTerm 1"),
                             Guesses(guesses::kWrongPreviousTerm)));
 }
 
@@ -320,7 +317,7 @@ TEST_F(Logs, ALeaderCrashesAtTheHeartbeatAfterARefusal) {
   Wait(100);
   const sim::Failure crash{.verdict = sim::Verdict::kCrash, .backtrace = {{}}};
   EXPECT_THAT(DiagnosisOf(scene(), crash, 0).value_or(Diagnosis()).seen,
-              testing::Contains(HasSubstr("n2 had rejected prevLogIndex 5")));
+              testing::Contains(HasSubstr("n2 had just rejected its prevLogIndex 5")));
 }
 
 TEST_F(Logs, AWrongRefusalShowsTheCodeOfThatReply) {
@@ -335,7 +332,8 @@ TEST_F(Logs, StartAppendsNothing) {
   Stand(0, 1, true);
   Take(0);
   Beat({}, {});
-  EXPECT_THAT(Told(), Guesses(guesses::kWrongStart));
+  // A save that moves the log away has the same effect, so only the event can tell.
+  EXPECT_THAT(Told(), AllOf(HasSubstr("returned index 0"), HasNoGuess()));
 }
 
 }  // namespace

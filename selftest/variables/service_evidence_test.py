@@ -27,71 +27,72 @@ def output_of(*command, **variables):
 
 
 class Case(unittest.TestCase):
-    def report(self, number):
-        """Returns the report of the known bug's witness, in one line."""
+    def story(self, number):
+        """Returns the screen of the known bug's witness, in one line."""
         [bug] = ROOT.glob(f"tests/*/known_bugs/{number}_*.bug")
         test, seed = re.search(r"(?m)^Witness: (.*)", bug.read_text())[1].split()
         self.replay = [*program_with(bug.parents[1].name, bug.stem), "--replay", test, "--seed", seed]
-        return " ".join(output_of(*self.replay, "--from", "1e9").split())
+        return " ".join(output_of(*self.replay, "--story").split())
+
+    def finds_difference(self, program, test, **variables):
+        """Only a difference between replicas gives a passing run any facts or events."""
+        found = json.loads(output_of(*program, "--replay", test, "--seed", "1", "--evidence", **variables))
+        return any(it["kind"] in ("facts", "writes", "separate-mistake") for it in found["sections"])
 
     def assert_silent(self, program, test, **variables):
         with self.subTest(program=str(program[-1]), test=test, **variables):
-            found = json.loads(output_of(*program, "--replay", test, "--seed", "1", "--evidence", **variables))
-            self.assertEqual([it for it in found["sections"] if re.search("replicas|restart", it["title"])], [])
+            self.assertFalse(self.finds_difference(program, test, **variables))
 
 
 class Everyday(Case):
-    def test_a_restart_that_changes_the_state_names_the_field_and_the_load_at_boot(self):
-        self.assertRegex(self.report("K68"), r"a restart has changed the state at the same index: table_\.\w+\[.*"
-                                             r"after its boot at [\d.]+ s, from Restore \(kvraft/kv_server.cc")
+    def test_a_restart_that_changes_the_state_shows_both_values(self):
+        self.assertRegex(self.story("K68"), r"At index \d+, last_sequence\[<client \d>\] is \d+ on n0, but \d+ on n0 after "
+                                            r"its restart.* Apply \(.* n0 restarts from a snapshot last_sequence")
 
-    def test_a_slow_service_shows_its_slowest_operation(self):
-        self.assertRegex(self.report("K18"), r"The slowest operation.* 500\.\d ms before it replied \S+ kWrongLeader")
+    def test_a_slow_service_shows_the_wait_of_its_slowest_operation(self):
+        self.assertRegex(self.story("K18"), r"The slowest operation.* Execute \(.* replies to client 0: error=kWrongLeader")
 
     def test_a_lost_write_names_the_first_move_without_it_and_a_short_state(self):
-        report = self.report("M23")
-        shard, group, text = re.search(r"move of shard (\d) from .*? to group (\d+) .*? had not transferred (\S+)",
-                                       report).groups()
-        self.assertIn(f"Group {group} installed shard {shard} without {text}", report)
-        self.assertIn("did not hold the right value", report)
+        shard = re.search(r"is lost. Group \d+ installed shard (\d) without .* kAwaited -> ", self.story("M23"))[1]
+        report = " ".join(output_of(*self.replay, "--from", "1e9").split())
         self.assertIn("leader applied configuration its shards", report)
         state = output_of(*self.replay, *shlex.split(re.search(r"--state .*? --node \d+", report)[0]))
         self.assertIn(f"[{shard}] {{phase: kUnconfirmed", state)
         self.assertLess(len(state.splitlines()), 35)
 
-    def test_a_stuck_client_has_its_calls_first_and_then_the_unfinished_move(self):
-        report = self.report("M45")
-        self.assertRegex(report,
-                         r"what the judge saw: In the last [\d.]+s, client 0 called ShardServer.Do .*kWrongGroup")
-        self.assertRegex(report, r"phase = kLeaving since [\d.]+ s \(entry \S+ Adopt .* has not finished the move")
-        self.assertIn("replied to ShardServer.Drop with DropReply{done: true}", report)
+    def test_a_stuck_client_shows_the_unfinished_move(self):
+        self.assertRegex(self.story("M45"), r"has not finished the move .* -> kLeaving.* Adopt .* reply to Drop: done=true")
 
     def test_a_slot_that_a_server_never_learns_shows_the_lost_message(self):
-        report = self.report("Y21")
-        self.assertRegex(report, r"A value is chosen for slot (\d+).* the history of slot \1: .* on Accept")
-        self.assertRegex(report, r"the history of slot \d+: .* Learn from n\d to n\d failed \(.*?\), "
-                                 "and was never sent again")
-        self.assertIn("the code that tells the others a decision", report)
+        self.assertRegex(self.story("Y21"), r"A value is chosen for slot (\d+).* gets no reply to its Learn to n\d its "
+                                            r"request was: slot=\1 .* the code that tells the others a decision")
 
-    def test_the_replicas_of_the_reference_agree(self):
+    def test_a_list_of_operations_takes_the_place_of_events(self):
+        story = self.story("X05")
+        self.assertRegex(story, r"explains their results\. .* T1 did not see .* T2 did not see")
+        self.assertNotIn(" gets ", story)
+
+    def test_only_a_wrong_service_has_replicas_that_differ(self):
         self.assert_silent([BUILD / "tests/kvraft_tests"], "Kv3B.Windows")
         self.assert_silent([BUILD / "tests/shardkv_tests"], "Shard4B.Snapshot")
+        forgetful = program_with("kvraft", "K07_duplicates_not_in_the_snapshot")
+        self.assertTrue(self.finds_difference(forgetful, "Kv3B.SnapshotRPC"))
 
 
 class Long(Case):
     def test_a_stuck_clerk_blames_no_move(self):
-        report = self.report("M48")
-        self.assertIn("Our guess: the clerk's retry loop", report)
-        self.assertNotIn("move of shard", report)
+        story = self.story("M48")
+        self.assertIn("Our guess: the clerk's retry loop", story)
+        self.assertNotIn("move of shard", story)
 
     def test_too_much_data_names_the_group_the_shards_and_the_line(self):
-        self.assertRegex(self.report("M13"), r"\(group 100\) still holds shards \d.* = kAbsent since .* Apply \(")
+        self.assertRegex(self.story("M13"), r"\(group 100\) still holds shards \d.* -> kAbsent Apply \(")
 
     def test_an_early_adoption_is_named(self):
-        self.assertRegex(self.report("M56"), r"Group \d+ adopted configuration \d+ at .* before shard \d had arrived")
+        self.assertRegex(self.story("M56"), r"Group \d+ adopted configuration \d+ before shard \d had arrived")
 
     def test_a_repeated_write_names_the_missing_record(self):
-        self.assertRegex(self.report("M07"), r"executed twice.*last_sequence\[\d+\] = \d+\. .* had no such value")
+        self.assertRegex(self.story("M07"), r"executed twice.*last_sequence\[<client \d>\] was absent")
 
     def test_the_replicas_of_each_variant_agree(self):
         for lab in ("kvraft", "shardkv"):

@@ -17,7 +17,7 @@ GATE = ["Raft2A.ManyElections", "Raft2B.Rejoin", "Raft2C.Persist2", "Raft2C.AllA
 VARIANTS = ["always_steady", "asks_itself_for_the_vote", "eager", "etcd_style", "heartbeats_beside_snapshots",
             "polling_ticker", "reads_at_the_end_of_the_log", "standard_threads"]
 BUGS = {"E11": r"role_ goes from kCandidate to kLeader .* with the votes of only .*\n.* HandleVoteReply",
-        "P05": r"is missing after the restart.\nNo save followed the write in Append \(raft/replication.cc",
+        "P05": r"index \d+ of \S+ was .* before the crash, and is missing after the restart",
         "R48": r"acknowledges index \d+ of term \d+, but \S+ has nothing there\n  MergeEntries",
         "S09": r"though no current request conflicts with it\n.* InstallSnapshot",
         "S23": r"snapshot_term is \d+, but the snapshot ends at index"}

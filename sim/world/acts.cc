@@ -56,7 +56,9 @@ std::vector<Act> Acts::Behind(const Failure& failure) const {
     if (after != all_.begin() && line <= after[-1].last_line)
       wanted.push_back(after - all_.begin() - 1);
   }
-  wanted.insert(wanted.end(), failure.diagnosis.acts.begin(), failure.diagnosis.acts.end());
+  // A lab's own call, such as that of Reduce(), only uses the data that earlier acts have made.
+  wanted.insert(reworded_.contains(current()) ? wanted.begin() : wanted.end(),
+                failure.diagnosis.acts.begin(), failure.diagnosis.acts.end());
   std::erase(wanted, kNone);
   std::set<int64_t> shown;
   for (const int64_t number : wanted) {

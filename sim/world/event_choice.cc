@@ -204,21 +204,37 @@ ChosenEvents ChooseEvents(Recorder& recorder, const Incident& incident, Marks ma
   marks.insert(marks.begin(), of_crash.begin(), of_crash.end());
 
   ChosenEvents chosen;
-  const Marks of_failure = MarksOfFailure(incident, stream);
-  for (const Mark& mark : of_failure) {
-    const bool is_needed = !is_explained || (of_crash.empty() && &mark == &of_failure.front());
+  const Diagnosis& diagnosis = incident.diagnosis;
+  const bool has_culprit = !marks.empty() || !diagnosis.marks.empty();
+  // Such a diagnosis only knows the calls around the failure, and not which of them is wrong.
+  const bool is_context = !has_culprit && diagnosis.summary == "" && incident.lines.empty();
+  for (const Mark& mark : MarksOfFailure(incident, stream)) {
+    const auto is_other = [&marks](const Mark& it) { return it.event != marks.front().event; };
+    const bool has_company = !of_crash.empty() || std::ranges::any_of(marks, is_other);
+    const bool is_same = !marks.empty() && !is_other(mark);
+    const bool is_needed =
+        is_explained ? is_same || !has_company : !(is_context && incident.has_listing);
     (is_needed ? marks : chosen.further).push_back(mark);
   }
+  // A quote of innocent code would contradict the guess below it.
   const bool has_decisive = std::ranges::any_of(marks, &Mark::is_decisive) || !of_crash.empty();
-  if (!has_decisive && !marks.empty()) marks.front().is_decisive = true;
+  const bool may_mislead = is_context && !diagnosis.step.empty();
+  if (!has_decisive && !may_mislead && !marks.empty()) marks.front().is_decisive = true;
 
-  const Marks history =
-      HistoryOf(incident.diagnosis.object, stream, incident.diagnosis.until, kMostRecent);
-  Append(history, is_inspected ? &chosen.further : &marks);
+  const Marks history = HistoryOf(diagnosis.object, stream, diagnosis.until, kMostRecent);
+  Append(history, has_culprit || incident.has_listing ? &chosen.further : &marks);
   // The place of a crash alone does not tell how the machine got there.
-  if (marks.size() == of_crash.size() && of_crash.size() <= 1)
+  const bool has_only_crash = marks.size() == of_crash.size() && of_crash.size() <= 1;
+  const bool has_better_listing =
+      marks.empty() && (incident.has_listing || incident.is_about_saves);
+  if (has_only_crash && !has_better_listing)
     Append(RecentEvents(incident, stream, marks.empty() ? kMostRecent : 2), &marks);
   if (!is_inspected) AddRestartsBetween(stream, &marks);
+  // A value that only the constructor has set has no event to tell.
+  std::erase_if(marks, [&](const Mark& it) {
+    const bool is_boot = it.event->trigger.kind == Trigger::Kind::kBoot;
+    return is_boot && !IsRestart(*it.event, stream) && of_crash.empty();
+  });
   chosen.story = std::move(marks);
   Append(RecentEvents(incident, stream, kMostFurther), &chosen.further);
   return chosen;

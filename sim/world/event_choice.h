@@ -29,6 +29,7 @@ struct Incident {
   NodeId accused = kJudge;     // kJudge if no machine is
   bool has_stopped = false;    // the accused machine has not finished its last step
   bool is_about_saves = false;
+  bool has_listing = false;  // its own, such as the operations that contradict each other
   std::optional<BadIndex> bad_index = {};
   Verdict verdict = Verdict::kPass;
   Diagnosis diagnosis = {};

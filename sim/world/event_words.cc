@@ -8,6 +8,7 @@
 
 #include "absl/strings/str_cat.h"
 #include "absl/strings/str_join.h"
+#include "labgob/labgob.h"
 #include "sim/world/story_text.h"
 #include "sim/world/value_words.h"
 #include "sim/world/world.h"
@@ -193,6 +194,12 @@ class EventTeller {
       if (is_identity) continue;
       if (is_restored && loader.line == nullptr) loader = write->site;
       if (has_interest && !story_.IsOfInterest(*write)) continue;
+      const auto mark = std::ranges::find(marks_, write, &Mark::write);
+      if (mark != marks_.end() && mark->detail != nullptr && mark->detail->path != write->path) {
+        restored.push_back(
+            WithAliases(ChangeWords(*mark->detail, *mark->detail, ""), story_.aliases));
+        continue;
+      }
       const std::string text = absl::StrCat(std::string(ShortPath(write->path)),
                                             write->container != 0 ? " has " : " = ", value);
       if (value != ValueAfter(*before) && (!is_restored || has_interest)) {
@@ -218,16 +225,20 @@ class EventTeller {
 
   std::vector<FunctionChanges> ChangesByFunction() const {
     std::vector<FunctionChanges> functions;
+    std::string_view erased;  // the last such item, whose leaves go without saying
     for (const Write* const write : event_.writes) {
       for (const Detail& detail : write->is_initial ? std::span<const Detail>() : write->details) {
         const bool is_marked = IsMarked(*write, detail);
         const bool is_timer = detail.form == Detail::Form::kTime;
         if (is_timer && !is_marked && !story_.incident.is_about_time()) continue;
+        if (!is_marked && !erased.empty() && detail.path.starts_with(erased)) continue;
+        if (detail.kind == Detail::Kind::kRemoved && detail.form == Detail::Form::kItem)
+          erased = detail.path;
         auto function = std::ranges::find_if(functions, [write](const FunctionChanges& it) {
           return IsInSameFunction(it.shown->site, write->site);
         });
         if (function == functions.end()) function = functions.insert(function, {write});
-        if (!function->is_marked()) function->shown = write;
+        if (is_marked && !function->is_marked()) function->shown = write;
         const auto path = std::ranges::find(function->paths, detail.path,
                                             [](const auto& it) { return it.first->path; });
         // A loop's other rounds would blur the marked change.
@@ -250,9 +261,11 @@ class EventTeller {
     }
     const bool has_marked_action = std::ranges::any_of(marks_, &Mark::action);
     // A service's other writes then only pass the result to the handler that waits for it.
-    if (has_marked_action && event_.trigger.kind == Trigger::Kind::kReceipt) return {};
+    const bool is_entry = event_.trigger.kind == Trigger::Kind::kReceipt;
+    if (has_marked_action && is_entry) return {};
+    if (std::ranges::any_of(marks_, [](const Mark& it) { return !it.words.empty(); })) return {};
     if (has_stopped_ || event_.trigger.kind == Trigger::Kind::kBoot) return {};
-    const size_t most = is_decisive_ ? 3 : has_marked_action ? 1 : 2;
+    const size_t most = is_entry ? 1 : is_decisive_ ? 3 : has_marked_action ? 1 : 2;
     while (functions.size() > most) {
       functions.erase(std::ranges::min_element(functions, {}, [](const FunctionChanges& it) {
         const bool is_timer = it.paths.front().first->form == Detail::Form::kTime;
@@ -280,6 +293,16 @@ class EventTeller {
     told_.rows.back().is_quoted = is_quoted;
   }
 
+  // A refusal comes from a condition, so the writes before it are usually correct.
+  bool IsMarkedForRefusal() const {
+    const Action* const action = ShownAction();
+    if (action == nullptr || action->kind != Output::Kind::kReply || story_.is_about_saves)
+      return false;
+    const std::vector<labgob::DescribedField> fields = labgob::DescribeFields(action->bytes, 8);
+    return std::ranges::none_of(marks_, &Mark::write) &&
+           std::ranges::count(fields, "false", &labgob::DescribedField::text) > 0;
+  }
+
   void AddChanges() {
     std::vector<FunctionChanges> functions = ChosenFunctions();
     const auto quoted = std::ranges::min_element(functions, {}, [this](const FunctionChanges& it) {
@@ -297,6 +320,7 @@ class EventTeller {
     const bool blames_save = may_lack_snapshot && save != nullptr &&
                              std::ranges::none_of(marks_, &Mark::write) &&
                              std::ranges::none_of(event_.actions, &Action::has_snapshot);
+    const bool quotes_write = is_decisive_ && !blames_save && !IsMarkedForRefusal();
     for (auto function = functions.begin(); function != functions.end(); ++function) {
       if (save != nullptr && save->writes_before <= function->shown->number)
         AddSave(*std::exchange(save, nullptr), blames_save);
@@ -311,7 +335,7 @@ class EventTeller {
         texts.push_back(
             WithAliases(ChangeWords(*path.first, *path.last, OldBytesOf(path)), story_.aliases));
       }
-      AddRow(function->shown->site, texts, is_decisive_ && function == quoted && !blames_save);
+      AddRow(function->shown->site, texts, quotes_write && function == quoted);
     }
     if (save != nullptr) AddSave(*save, blames_save);
   }
@@ -402,9 +426,13 @@ class EventTeller {
     const std::string own_words = marked != marks_.end() ? marked->words : "";
     if (!own_words.empty()) words.clear();
     words.push_back(ActionWords(*action, own_words));
-    // The action's place is needed only if no write has named some code.
-    const auto names_code = [](const StoryRow& row) { return !row.place.empty(); };
-    const bool needs_place = std::ranges::none_of(told_.rows, names_code);
+    // The action's place is needed unless a write has named its handler, or some code of a sender.
+    const bool is_handlers =
+        action->kind == Output::Kind::kReply && is_decisive_ && action->site.line != nullptr;
+    const auto names_code = [&](const StoryRow& row) {
+      return is_handlers ? row.function == action->site.line->function : !row.place.empty();
+    };
+    const bool needs_place = !own_words.empty() || std::ranges::none_of(told_.rows, names_code);
     const Site site = needs_place ? action->site : Site();
     const std::string_view bytes = own_words.empty() ? action->bytes : "";
     told_.rows.push_back(
@@ -434,7 +462,9 @@ void PutIntoWords(const ChosenEvents& chosen, const Stream& stream, const Event*
     const bool is_loss = mark.write != nullptr && mark.write->is_initial && !incident.has_stopped;
     if (is_loss && !service.receipt) story.is_about_saves = true;
   }
-  if (incident.is_about_saves) story.is_about_saves = true;
+  // A lab with words of its own has files of its own, and no persister.
+  const auto has_words = [](const Mark& it) { return !it.words.empty(); };
+  if (incident.is_about_saves) story.is_about_saves = std::ranges::none_of(chosen.story, has_words);
   story.has_snapshots = std::ranges::any_of(stream.events, [](const Event* event) {
     return std::ranges::any_of(event->actions, &Action::has_snapshot);
   });

@@ -45,6 +45,7 @@ inline std::string TakeFirstLine(ReportSection* section) {
 inline std::string AsSentence(std::string text) {
   const size_t end = text.find_first_not_of("abcdefghijklmnopqrstuvwxyz");
   if (end != text.npos && text[end] == ' ') text[0] = absl::ascii_toupper(text[0]);
+  if (text.ends_with(':')) text.pop_back();  // the rule's id comes before the list
   return text.ends_with('.') || text.ends_with('?') ? text : std::move(text) + ".";
 }
 
@@ -56,8 +57,17 @@ inline std::string MomentOf(const ReportSection& headline) {
   return comma == line.npos ? "" : line.substr(comma + 2);
 }
 
-// The message's first sentence, and then the decisive fact or the message's second sentence.
-inline std::string TakeOpening(const std::string& tag, Sections& report) {
+// Leaves the section in the report if only a part of it is told.
+inline std::string TakeExcerpt(ReportSection* section, bool with_title, int64_t rows) {
+  ReportSection told = *section;
+  if (!with_title) told.title.clear();
+  const std::string text = ShortReportText({told}, rows);
+  if (text == WholeReportText({told})) section->lines.clear();
+  return text;
+}
+
+// The message's first sentence, and then its list, the decisive fact or its second sentence.
+inline std::string TakeOpening(const std::string& tag, bool has_list, Sections& report) {
   ReportSection* const message = Find(report, SectionKind::kMessage);
   ReportSection* const facts = Find(report, SectionKind::kFacts);
   const auto paragraph = [&tag](const std::string& text) {
@@ -71,19 +81,12 @@ inline std::string TakeOpening(const std::string& tag, Sections& report) {
   const std::string& whole = message->lines.front();
   std::string text = AsSentence(whole.size() > kMostBytes ? whole.substr(0, kMostBytes) + ".."
                                                           : TakeFirstLine(message));
+  if (has_list)
+    return paragraph(text) + TakeExcerpt(message, /*with_title=*/false, kMostListingRows);
   ReportSection* const second = facts != nullptr && !facts->pinned.empty() ? facts : message;
   if (!second->lines.empty() && fits(absl::StrCat(text, " ", second->lines.front())))
     absl::StrAppend(&text, " ", AsSentence(TakeFirstLine(second)));
   return paragraph(text);
-}
-
-// Leaves the section in the report if only a part of it is told.
-inline std::string TakeExcerpt(ReportSection* section, bool with_title, int64_t rows) {
-  ReportSection told = *section;
-  if (!with_title) told.title.clear();
-  const std::string text = ShortReportText({told}, rows);
-  if (text == WholeReportText({told})) section->lines.clear();
-  return text;
 }
 
 // A C++ error or a failed assertion earlier in the run is more likely the cause than any event.
@@ -97,9 +100,10 @@ inline std::string TakeSuspect(Sections& report) {
 }
 
 // Only a run whose variables were recorded has marked events. Any other one shows its best listing.
-inline std::string TakeEvents(Sections& report) {
+inline std::string TakeEvents(bool has_list, Sections& report) {
   if (ReportSection* const events = Find(report, SectionKind::kWrites))
     return WholeReportText({{events->kind, "", std::exchange(events->lines, {})}});
+  if (has_list) return "";
   for (const SectionKind kind : {SectionKind::kBacktrace, SectionKind::kDetail, SectionKind::kCode,
                                  SectionKind::kFibers, SectionKind::kStory, SectionKind::kEvents}) {
     if (ReportSection* const section = Find(report, kind))
@@ -132,11 +136,13 @@ inline FailureStory StoryOf(std::vector<ReportSection> report, const StoryLabels
                                      MomentOf(*Find(report, SectionKind::kHeadline))};
   std::erase(labels, "");
   const std::string tag = labels.empty() ? "" : absl::StrCat("(", absl::StrJoin(labels, ", "), ")");
-  std::string text = TakeOpening(tag, report);
+  const bool has_list = Find(report, SectionKind::kMessage)->lines.front().ends_with(':');
+  std::string text = TakeOpening(tag, has_list, report);
   text += TakeSuspect(report);
   // After a grave C++ error, the events may show anything.
   if (Find(report, SectionKind::kGraveMisuse) == nullptr || run.is_crash) {
-    if (const std::string events = TakeEvents(report); !events.empty()) text += "\n" + events;
+    if (const std::string events = TakeEvents(has_list, report); !events.empty())
+      text += "\n" + events;
   }
   const ReportSection* const hint = Find(report, SectionKind::kHint);
   return {

@@ -145,6 +145,7 @@ Incident IncidentOf(const Failure& failure, const RunResult& result) {
           .accused = AccusedIn(result),
           .has_stopped = !result.frames.empty(),
           .is_about_saves = result.is_about_saves,
+          .has_listing = !failure.detail.empty() || absl::StrContains(result.message, ":\n"),
           .bad_index = g_bad_index,
           .verdict = result.verdict,
           .diagnosis = result.diagnosis,

@@ -22,6 +22,7 @@ namespace {
 
 constexpr size_t kShortValue = 28;
 constexpr size_t kLongestValue = 56;
+constexpr size_t kMostFieldChars = 600;  // before the empty members of a struct are left out
 
 std::string Abbreviated(std::string text, size_t width) {
   if (text.size() > width) text.replace(width - 3, text.npos, "...");
@@ -185,7 +186,7 @@ std::string WithAliases(const std::string& text, const Aliases& aliases) {
 std::string FieldsWithin(std::string_view bytes, size_t width, const Aliases& aliases,
                          NodeId sender) {
   using Field = labgob::DescribedField;
-  std::vector<Field> fields = labgob::DescribeFields(bytes, width);
+  std::vector<Field> fields = labgob::DescribeFields(bytes, kMostFieldChars);
   for (Field& field : fields) field.text = WithAliases(WithoutTypeNames(field.text), aliases);
   std::erase_if(fields, [sender](const Field& field) {
     return sender != kJudge && field.name.ends_with("_id") && field.text == absl::StrCat(sender);
@@ -208,12 +209,13 @@ std::string FieldsWithin(std::string_view bytes, size_t width, const Aliases& al
     if (excess() > 0 && field.text.starts_with('"'))
       field.text = Abbreviated(field.text, kShortValue / 2);
   }
-  // The first fields mostly say what a message is about.
-  const size_t all = fields.size();
-  while (excess() > 0 && fields.size() > 1 &&
-         excess() + kShortValue / 2 > fields.back().text.size())
-    fields.pop_back();
-  return Abbreviated(Joined(fields) + (fields.size() < all ? " ..." : ""), width);
+  // The first fields mostly say what a message is about. Only a long one is worth showing in part.
+  for (size_t kept = fields.size(); kept > 1 && excess() > 0; --kept) {
+    if (fields[kept - 1].text.size() >= excess() + kShortValue) break;
+    fields.resize(kept);
+    fields.back() = {"", "..."};
+  }
+  return Abbreviated(Joined(fields), width);
 }
 
 std::string JoinedWithin(const std::vector<std::string>& texts, size_t width) {

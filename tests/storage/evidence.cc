@@ -76,6 +76,8 @@ const sim::Rule& RuleOf(const Mistake& mistake, const Evidence& evidence) {
     seen.push_back("At a power cut, " + absl::StrJoin(loss.phrases, ", and ") + ".");
   }
   if (!evidence.damage.empty()) seen.push_back("Since the damage, " + evidence.damage + ".");
+  // The last fault says more than what Open() has returned.
+  if (!seen.empty()) failure.diagnosis.summary = seen.back();
   failure.detail = DrawSectors("the sectors before Open()", evidence.marks);
   failure.diagnosis.servers = {evidence.node};
   sim::Fail(std::move(failure));

@@ -18,12 +18,16 @@ namespace {
 
 namespace guesses = mapreduce_guesses;
 
+const sim::EventMark kLastRequestToCoordinator = {mapreduce::kCoordinatorNode,
+                                                  sim::EventMark::On::kRequest};
+
 // A map task that the reduce tasks should have waited for.
 std::optional<sim::Diagnosis> FindOpenMap(const JobState& job) {
   for (const Task task : job.workload.Tasks()) {
     if (task.kind != Task::kMap || MayBeReported(job, task)) continue;
     sim::Diagnosis diagnosis{.step = guesses::kEarlyReduce.Text(),
-                             .servers = CoordinatorFirst(job)};
+                             .servers = CoordinatorFirst(job),
+                             .marks = {kLastRequestToCoordinator}};
     AddAttempts(job, task, &diagnosis);
     return diagnosis;
   }
@@ -36,6 +40,7 @@ std::optional<sim::Diagnosis> FindFlaw(const JobState& job, sim::NodeId reader,
   sim::Diagnosis diagnosis =
       FindOpenMap(job).value_or(sim::Diagnosis{.step = guesses::kPartialFile.Text()});
   if (file.is_mixed) diagnosis = {.step = guesses::kPartialFile.Text()};
+  if (diagnosis.marks.empty()) diagnosis.acts = {file.act};
   if (diagnosis.seen.empty() && file.attempt != nullptr) {
     AddAttempts(job, file.attempt->task, &diagnosis);
   }
@@ -43,7 +48,7 @@ std::optional<sim::Diagnosis> FindFlaw(const JobState& job, sim::NodeId reader,
       diagnosis.seen.begin(),
       absl::StrFormat("n%d has read %s. %s", reader, InQuotes(name),
                       file.is_mixed
-                          ? "Its bytes are not those of one attempt: two attempts used one name."
+                          ? "Two attempts have written under this name."
                           : absl::StrFormat("n%d had written only a part of it.", file.writer)));
   return diagnosis;
 }
@@ -83,6 +88,7 @@ sim::Diagnosis DiagnoseMissingValue(const JobState& job, sim::NodeId worker,
   if (!MayBeReported(job, task)) {
     diagnosis.step = guesses::kEarlyReduce.Text();
     diagnosis.servers = CoordinatorFirst(job);
+    diagnosis.marks = {kLastRequestToCoordinator};
     AddAttempts(job, task, &diagnosis);
   } else if (value.empty()) {
     diagnosis.step = guesses::kWrongFormat.Text();

@@ -150,11 +150,16 @@ class EvidenceChooser {
     result_.marks = MarksOf(wrong, stream);
     result_.is_conclusive = true;
     const std::string fact = absl::StrFormat("On n%d, %s.", wrong.where.node, wrong.sentence);
+    // The event itself shows all that a sentence could say about a changed vote.
+    const bool is_plain =
+        wrong.kind == WrongWrite::Kind::kWrite && wrong.paths.front() == bound_.vote;
+    std::vector<int> pinned;
+    if (!is_plain) pinned = {0};
     std::vector<std::string> guess;  // if it is empty, the report has none
     if (wrong.kind == WrongWrite::Kind::kRestart)
       guess = {sim::kGuessPrefix + guesses::kLostState.Text()};
     sim::VariableEvidence& evidence = result_.evidence;
-    evidence.sections = {{ReportSection::Kind::kFacts, sim::kFactsTitle, {fact}, /*pinned=*/{0}},
+    evidence.sections = {{ReportSection::Kind::kFacts, sim::kFactsTitle, {fact}, pinned},
                          {ReportSection::Kind::kHint, sim::kGuessTitle, guess}};
     evidence.options = sim::variables::TraceOptions(wrong.paths, wrong.where.node);
     for (const auto* const line : {wrong.where.site.line, wrong.where.site.caller}) {

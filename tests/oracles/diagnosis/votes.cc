@@ -97,8 +97,7 @@ Found ExplainFalseLeader(const Scene& scene) {
         .seen = {StrFormat("n%d %s as leader of term %d, but never requested votes in that term.",
                            node, claim, life.term)},
         .step = HasLateVote(scene, node) ? guesses::kLateVote.Text() : "",
-        .servers = {node},
-        .marks = {{node}}};
+        .servers = {node}};
   }
   return std::nullopt;
 }
