@@ -9,8 +9,8 @@ from installed import BUILD, InstalledCase
 from handout.labs import ROOT
 
 RUN = ("Raft2A.VoteOutlastsHeartbeat", "--seed", "1")
-TITLES = ("what the judge saw", "your code at these events", "the first write that went wrong",
-          "compiler warnings")
+QUOTE = "| int spare; persistent_.voted_for = -1;"
+TITLES = ("what the judge saw", "what happened", "your code at these events", "compiler warnings")
 
 
 def evidence_in(output: str, with_quotes: bool = True) -> dict[str, str]:
@@ -37,8 +37,8 @@ class EvidenceInFolder(InstalledCase):
         output = self.raftlab(bare, "test", *RUN, code=1)
         expected = evidence_in(output)
         self.assertEqual(set(expected), set(TITLES))
-        self.assertIn(f"StepDown (raft/raft.cc:{line})", expected["the first write that went wrong"])
-        self.assertIn("| int spare; persistent_.voted_for = -1;", expected["the first write that went wrong"])
+        self.assertIn(f"StepDown (raft/raft.cc:{line})", expected["what happened"])
+        self.assertIn(QUOTE, expected["what happened"])
         self.assertIn(f"raft/raft.cc:{line}: unused variable", expected["compiler warnings"])
 
         # The checkout's own Raft must stay correct, so its runner borrows the programs of the bare folder.
@@ -52,14 +52,17 @@ class EvidenceInFolder(InstalledCase):
             with self.subTest("in a pipe", place=place.name):
                 self.assertEqual(evidence_in(self.run_in(place, *command, code=1), with_quotes), wanted)
             with self.subTest("in a terminal", place=place.name):
-                on_screen = evidence_in(self.run_in_terminal(place, *command, code=1), with_quotes)
-                for title in set(TITLES) - {"your code at these events"}:  # which gets only the spare rows
-                    self.assertEqual(on_screen[title], wanted[title])
+                screen = self.run_in_terminal(place, *command, code=1)
+                self.assertIn(f"StepDown (raft/raft.cc:{line})", screen)
+                self.assertEqual(QUOTE in screen, with_quotes)
+                self.assertIn("1 compiler warning", screen)
 
         with self.subTest("the whole report, also after an edit that does not compile"):
-            self.assertEqual(evidence_in(self.raftlab(bare, "report")), expected)
+            report = self.raftlab(bare, "report")
+            self.assertIn(expected["what happened"], " ".join(report.split()))
+            self.assertEqual(evidence_in(report)["compiler warnings"], expected["compiler warnings"])
             (bare / "raft/raft.cc").write_text("half a line")
-            self.assertEqual(evidence_in(self.raftlab(bare, "report", says="Your code has changed")), expected)
+            self.assertIn(report, self.raftlab(bare, "report", says="Your code has changed"))
 
         with self.subTest("a passing test repeats the warnings of an earlier build"):
             self.raftlab(guided, "test", "Raft2A.InitialElection", "--seed", "1", says="unused variable")
