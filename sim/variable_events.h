@@ -133,23 +133,31 @@ struct Context {
   Site site = {};
 };
 
-// One change of one field, which is a member that no container holds: `state_.log`. A constructor writes
-// all fields, and so does a power cut.
-struct Write : Context {
+enum class Shape : uint8_t { kAbsent, kPlain, kSequence, kKeyed };
+
+// One change of one field, which is a member that no container holds: `state_.log`.
+struct FieldChange {
+  bool is_container() const { return shape == Shape::kSequence || shape == Shape::kKeyed; }
   size_t size_before() const { return size + removed - added.size(); }
 
-  size_t number = 0;  // of the writes before it, in the whole run
-  std::string_view path = {};
-  std::string_view text =
-      {};  // the new value; empty for a container, and for a field that has gone
-  // In a container without keys, `added` takes the place of `removed` items, from `begin` on.
-  bool is_sequence = false;
+  std::string path = {};
+  std::vector<size_t> position = {};  // the index of each member on the path, in its declaration
+  Shape shape = Shape::kAbsent;       // a field is absent while the pointer to its struct is null
+  std::string text = {};              // the new value, unless the field is a container
+  const Type* type = nullptr;
+  uintptr_t address = 0;
+  // In a container, `added` takes the place of `removed` items from `begin` on, and `size` items
+  // remain. So no change repeats a long log.
+  size_t size = 0;
   size_t begin = 0;
   size_t removed = 0;
-  std::span<const std::string> added = {};
-  size_t size = 0;          // of a container, after the write
-  uintptr_t container = 0;  // its address
-  std::span<const Detail> details = {};
+  std::vector<std::string> added = {};
+  std::vector<Detail> details = {};
+};
+
+// A constructor writes all fields, and so does a power cut.
+struct Write : Context, FieldChange {
+  size_t number = 0;  // of the writes before it, in the whole run
 };
 
 // An output of a machine: a request, a reply, a save, or a report to the test.

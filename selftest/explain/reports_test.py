@@ -98,7 +98,7 @@ class Reports(unittest.TestCase):
         program = self.witness_of("kvraft", "K07_duplicates")[0]
         [run] = runs_of(program, ["Kv3B.SnapshotUnreliableRecoverConcurrentPartition"])
         read = float(re.findall(r"([\d.]+)s client \d+ is done: Get", run["report"])[-1])
-        restarts = re.findall(r"restarted at ([\d.]+) s, from a snapshot", run["report"])
+        restarts = re.findall(r"restarted at ([\d.]+) s", run["report"])
         self.assertTrue(restarts, run["report"])
         self.assertLess(max(map(float, restarts)), read, run["report"])
 

@@ -28,16 +28,5 @@ TEST(FoldedEvents, EventsWithOtherValuesStay) {
   EXPECT_EQ(FoldedEvents(lines), lines);
 }
 
-TEST(WithoutRule, KeepsFactsAndAdvice) {
-  const std::string rule = "A server votes for at most one candidate in a term.";
-  EXPECT_EQ(WithoutRule("Each server votes for at most one candidate in a given term (section 5.2)",
-                        rule),
-            "");
-  for (const char* other : {"n1 votes for one candidate in term 2 (section 5.2)",
-                            "Save the state before the reply leaves (Figure 2)"}) {
-    EXPECT_EQ(WithoutRule(other, rule), other);
-  }
-}
-
 }  // namespace
 }  // namespace sim

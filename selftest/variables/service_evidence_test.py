@@ -47,7 +47,7 @@ class Case(unittest.TestCase):
 class Everyday(Case):
     def test_a_restart_that_changes_the_state_shows_both_values(self):
         self.assertRegex(self.story("K68"), r"At index \d+, last_sequence\[<client \d>\] is \d+ on n0, but \d+ on n0 after "
-                                            r"its restart.* Apply \(.* n0 restarts from a snapshot last_sequence")
+                                            r"its restart.* Apply \(.* n0 restarts from a snapshot last_sequence.* Restore \(")
 
     def test_a_slow_service_shows_the_wait_of_its_slowest_operation(self):
         self.assertRegex(self.story("K18"), r"The slowest operation.* Execute \(.* replies to client 0: error=kWrongLeader")
@@ -61,7 +61,7 @@ class Everyday(Case):
         self.assertLess(len(state.splitlines()), 35)
 
     def test_a_stuck_client_shows_the_unfinished_move(self):
-        self.assertRegex(self.story("M45"), r"has not finished the move .* -> kLeaving.* Adopt .* reply to Drop: done=true")
+        self.assertRegex(self.story("M45"), r"has not finished the move .* -> kLeaving.* Adopt .* replies: done=true Drop \(")
 
     def test_a_slot_that_a_server_never_learns_shows_the_lost_message(self):
         self.assertRegex(self.story("Y21"), r"A value is chosen for slot (\d+).* gets no reply to its Learn to n\d its "

@@ -69,19 +69,19 @@ std::string NoteOnCut(const History& history) {
 
 FieldChange SeenAt(Nanos machine_time, FieldChange field) {
   field.text = WithRelativeTimes(field.text, machine_time);
-  for (std::string& item : field.items.added) item = WithRelativeTimes(item, machine_time);
+  for (std::string& item : field.added) item = WithRelativeTimes(item, machine_time);
   return field;
 }
 
 std::string ItemLines(const FieldChange& field, bool shows_all) {
-  const std::vector<std::string>& items = field.items.added;
+  const std::vector<std::string>& items = field.added;
   const bool has_gap = !shows_all && items.size() > kFirstItems + kLastItems + 1;
   std::string text;
   for (size_t i = 0; i < items.size(); ++i) {
     if (has_gap && i == kFirstItems) {
       i = items.size() - kLastItems;
-      text += "      ... " + std::to_string(i - kFirstItems) + " more; add --var " +
-              field.name.path + " for all\n";
+      text += "      ... " + std::to_string(i - kFirstItems) + " more; add --var " + field.path +
+              " for all\n";
     }
     const std::string index = field.shape == Shape::kSequence ? '[' + std::to_string(i) + "] " : "";
     text += "      " + index + WithoutControls(items[i]) + '\n';
@@ -91,17 +91,17 @@ std::string ItemLines(const FieldChange& field, bool shows_all) {
 
 std::string FieldLines(const Change& last, Nanos machine_time, bool shows_all) {
   const FieldChange field = SeenAt(machine_time, last.field);
-  const std::string name = "  " + field.name.path + " = ";
+  const std::string name = "  " + field.path + " = ";
   // With callers, each field would take two rows, and one server would not fit on a screen.
   const std::string place = PlaceOf(last.context, /*with_caller=*/shows_all);
   const std::string origin = Seconds(last.context.moment.at) + ' ' + place;
   if (field.shape == Shape::kPlain) return TwoColumns(name + field.text, origin);
-  const std::string items = Joined(field.items.added, ", ");
+  const std::string items = Joined(field.added, ", ");
   if (items.size() <= kLongestLineOfItems) {
     const bool is_keyed = field.shape == Shape::kKeyed;
     return TwoColumns(name + (is_keyed ? '{' + items + '}' : '[' + items + ']'), origin);
   }
-  return TwoColumns(name + "size " + std::to_string(field.items.added.size()), origin) +
+  return TwoColumns(name + "size " + std::to_string(field.added.size()), origin) +
          ItemLines(field, shows_all);
 }
 
@@ -123,12 +123,12 @@ std::string JsonOf(const Change& change) {
   constexpr const char* kShapes[] = {"absent", "plain", "sequence", "keyed"};
   const auto& [context, field, event] = change;
   std::vector<std::string> added;
-  for (const std::string& item : field.items.added) added.push_back(JsonString(item));
+  for (const std::string& item : field.added) added.push_back(JsonString(item));
   std::vector<std::string> details;
   for (const Detail& detail : field.details)
     details.push_back(JsonList({JsonString(detail.path), JsonString(WordsOf(detail))}));
-  const std::string splice = JsonList(
-      {std::to_string(field.items.begin), std::to_string(field.items.removed), JsonList(added)});
+  const std::string splice =
+      JsonList({std::to_string(field.begin), std::to_string(field.removed), JsonList(added)});
   return JsonList({std::to_string(context.moment.at), std::to_string(context.moment.line),
                    JsonString(kShapes[static_cast<int>(field.shape)]), JsonString(field.text),
                    splice, JsonList(details), JsonString(PlaceOf(context)),
@@ -217,19 +217,8 @@ std::vector<Write> WritesIn(History& history, RunFacts& run) {
           *text = WithRelativeTimes(*text, run.MachineTimeAt(context.node, context.moment.at));
       }
     }
-    const bool is_container = field.shape == Shape::kSequence || field.shape == Shape::kKeyed;
-    Write& write = writes.emplace_back(Write{context});
-    write.number = writes.size() - 1;
-    write.path = field.name.path;
-    write.text = field.text;
-    write.is_sequence = field.shape == Shape::kSequence;
-    write.begin = field.items.begin;
-    write.removed = field.items.removed;
-    write.added = field.items.added;
-    write.size = field.size;
-    write.container = is_container ? field.address : 0;
-    write.details = field.details;
-    event->writes.push_back(&write);
+    const size_t number = writes.size();
+    event->writes.push_back(&writes.emplace_back(Write{context, std::move(field), number}));
   }
   return writes;
 }

@@ -189,10 +189,12 @@ std::string FieldText(const Value& value) {
 
 FieldChange ChangeOfField(const FieldName& name, const Value* old, const Value* now,
                           const StringReader& read_string) {
-  FieldChange change{.name = name, .type = (now != nullptr ? now : old)->type};
+  FieldChange change{
+      .path = name.path, .position = name.position, .type = (now != nullptr ? now : old)->type};
   const Value* const container = ContainerIn(now);
   const DifferentItems items = FindDifferentItems(ContainerIn(old), container);
-  change.items = {.begin = items.begin, .removed = items.old_end - items.begin};
+  change.begin = items.begin;
+  change.removed = items.old_end - items.begin;
   const bool holds_struct = StructIn(old) != nullptr || StructIn(now) != nullptr;
   const bool is_by_leaves = read_string != nullptr;
   const bool has_both = old != nullptr && now != nullptr;
@@ -214,7 +216,7 @@ FieldChange ChangeOfField(const FieldName& name, const Value* old, const Value* 
     change.shape = container->type->has_keys ? Shape::kKeyed : Shape::kSequence;
     change.size = container->parts.size();
     for (size_t i = items.begin; i < items.new_end; ++i)
-      change.items.added.push_back(TextOfParts(*container, i, i + 1, kItemChars));
+      change.added.push_back(TextOfParts(*container, i, i + 1, kItemChars));
   } else {
     change.shape = Shape::kPlain;
     change.text = FieldText(*now);

@@ -22,27 +22,7 @@ namespace sim::variables {
 
 struct FieldName {
   std::string path;
-  std::vector<size_t> position;  // the index of each member on the path: the order of declaration
-};
-
-// Turns the old items of a container into the new ones, so that no change repeats a long log.
-struct Splice {
-  size_t begin = 0;
-  size_t removed = 0;
-  std::vector<std::string> added;
-};
-
-enum class Shape { kAbsent, kPlain, kSequence, kKeyed };
-
-struct FieldChange {
-  FieldName name;
-  Shape shape = Shape::kAbsent;  // a field is absent while the pointer to its struct is null
-  std::string text;              // the new value, unless the field is a container
-  const Type* type = nullptr;
-  Address address = 0;
-  size_t size = 0;  // of a container
-  Splice items;
-  std::vector<Detail> details;
+  std::vector<size_t> position;  // both as in FieldChange
 };
 
 // Returns all bytes of a string in the program's memory. They stay valid until the process ends.

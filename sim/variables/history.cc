@@ -14,7 +14,7 @@ constexpr size_t kMostRecentBytes = 6 << 20;
 size_t BytesOfText(const Change& change) {
   constexpr size_t kContext = 160;  // its numbers, place and cause
   size_t bytes = kContext + change.field.text.size();
-  for (const std::string& item : change.field.items.added) bytes += item.size();
+  for (const std::string& item : change.field.added) bytes += item.size();
   for (const Detail& detail : change.field.details)
     bytes += detail.path.size() + detail.before.size() + detail.after.size();
   return bytes;
@@ -23,7 +23,7 @@ size_t BytesOfText(const Change& change) {
 }  // namespace
 
 void History::Add(Change change) {
-  paths_.insert(change.field.name.path);
+  paths_.insert(change.field.path);
   nodes_.insert(change.context.node);
   // A machine's clock runs ahead during a step, so a power cut may seem to come before the last write.
   // But each splice builds on the one before, so a limit in time must not leave a gap.
@@ -52,8 +52,8 @@ bool History::Select(Change* change) {
       return !filter_.Matches(detail.path, *detail.type);
     });
     if (field.details.empty()) return false;
-    field.items = {};
-  } else if (!filter_.Matches(field.name.path, *field.type)) {
+    field.added = {};
+  } else if (!filter_.Matches(field.path, *field.type)) {
     return false;
   }
   const Context& context = change->context;
@@ -64,13 +64,14 @@ bool History::Select(Change* change) {
 void History::Merge(Change change) {
   ++merged_count_;
   Change& merged = base_[FieldKey(change)];
-  std::vector<std::string> items = std::move(merged.field.items.added);
-  Splice& splice = change.field.items;
-  const auto begin = items.begin() + static_cast<ptrdiff_t>(splice.begin);
-  const auto gap = items.erase(begin, begin + static_cast<ptrdiff_t>(splice.removed));
-  items.insert(gap, std::make_move_iterator(splice.added.begin()),
-               std::make_move_iterator(splice.added.end()));
-  splice = {.added = std::move(items)};
+  std::vector<std::string> items = std::move(merged.field.added);
+  FieldChange& field = change.field;
+  const auto begin = items.begin() + static_cast<ptrdiff_t>(std::exchange(field.begin, 0));
+  const auto gap =
+      items.erase(begin, begin + static_cast<ptrdiff_t>(std::exchange(field.removed, 0)));
+  items.insert(gap, std::make_move_iterator(field.added.begin()),
+               std::make_move_iterator(field.added.end()));
+  field.added = std::move(items);
   merged = std::move(change);
 }
 

@@ -31,9 +31,7 @@ struct Change {
 // Fields sort by machine, and then in the order of their declarations.
 struct FieldKey {
   explicit FieldKey(const Change& change)
-      : node(change.context.node),
-        position(change.field.name.position),
-        path(change.field.name.path) {}
+      : node(change.context.node), position(change.field.position), path(change.field.path) {}
   auto operator<=>(const FieldKey&) const = default;
 
   NodeId node;

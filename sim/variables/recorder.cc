@@ -6,6 +6,7 @@
 // opens its statement. The snapshot follows when another statement writes, or when the fiber's turn
 // ends. All containers are whole by then.
 
+#include <algorithm>
 #include <array>
 #include <map>
 #include <optional>
@@ -77,7 +78,7 @@ class SnapshotRecorder final : public Recorder {
     const auto address = reinterpret_cast<Address>(pointer);
     // The new items of the open statement are in no snapshot yet, so any write to the heap may hit one.
     const bool is_local = address - reinterpret_cast<Address>(turn_.stack) < turn_.stack_bytes;
-    if (!is_local && is_inspected() && roots_[turn_.node].empty()) NoteBootWrite(address, frame);
+    if (!is_local && is_inspected() && IsBooting()) NoteBootWrite(address, frame);
     const bool may_hit_new_item = open_.has_value() && !is_local;
     if (!may_hit_new_item && index_.Overlapping(address, bytes).empty()) return;
 
@@ -101,7 +102,12 @@ class SnapshotRecorder final : public Recorder {
     CloseStatement();
     // An inspector compares the state between two entries.
     if (events_.IsReceipt(output) && FindUnseenWrites(kMostItems)) RecordChanges(WriterOf({}));
-    events_.AddAction(turn_, output, SiteOf(statements_.Find(returns)));
+    // A reply has the place of its fiber's last lock, which may be in a correct helper of the handler.
+    Statement statement = statements_.Find(returns);
+    const auto handler = std::ranges::find(statement, events_.WorkOf(turn_).event->trigger.name,
+                                           &SourceLine::function);
+    if (output.kind == Output::Kind::kReply && handler != statement.end()) statement = {*handler};
+    events_.AddAction(turn_, output, SiteOf(statement));
   }
 
   Answer Finish(NodeId accused) override {
@@ -191,6 +197,11 @@ class SnapshotRecorder final : public Recorder {
   Writer WriterOfNoFiber(NodeId node, Trigger::Kind kind) {
     const std::shared_ptr<Event> event = events_.Begin(node, {kind});
     return {{node, run_.Now(), event.get()}, event};
+  }
+
+  bool IsBooting() {
+    const EventLog::Work& work = events_.WorkOf(turn_);
+    return work.event->trigger.kind == Trigger::Kind::kBoot && !work.is_woken;
   }
 
   // An object becomes a root only after its constructor. Until then, the recorder remembers the last write

@@ -2,6 +2,8 @@
 
 #include "sim/variables/statements.h"
 
+#include <algorithm>
+
 #include "sim/variables/large_stack.h"
 
 namespace sim::variables {
@@ -60,13 +62,20 @@ const std::vector<StatementFinder::OwnFrame>& StatementFinder::OwnFramesAt(uintp
     for (const SourceFrame& frame : debug_info_.FramesAt(code)) {
       const std::string file(run_.OwnPath(frame.file));
       if (file.empty()) continue;
-      const std::string name(frame.function.template_name());
-      const SourceLine line = {name == "operator()" ? "a lambda" : name, file, frame.line};
+      const SourceLine line = {NameOf(frame.function), file, frame.line};
       own.push_back({&lines_.try_emplace(line.ToString(), line).first->second,
                      IsSpecialMember(frame.function)});
     }
   });
   return own;
+}
+
+// A lambda has the name of the function that contains it.
+std::string StatementFinder::NameOf(Die function) {
+  if (function.template_name() != "operator()") return std::string(function.template_name());
+  const std::vector<Die> scopes = debug_info_.ScopesOf(function);
+  const auto outer = std::ranges::find(scopes, DW_TAG_subprogram, &Die::tag);
+  return std::string(outer != scopes.end() ? outer->template_name() : "a lambda");
 }
 
 bool StatementFinder::IsSpecialMember(Die function) {

@@ -43,6 +43,7 @@ class StatementFinder {
   };
 
   const std::vector<OwnFrame>& OwnFramesAt(uintptr_t code);
+  std::string NameOf(Die function);
   bool IsSpecialMember(Die function);
 
   DebugInfo& debug_info_;

@@ -111,7 +111,9 @@ Marks MarksOfFailure(const Incident& incident, const Stream& stream) {
     const auto arrives = [line](const Event& event) { return event.trigger.line == line; };
     if (const Event* const event = LastEventThat(stream, arrives)) marks.push_back({event});
   }
-  DropRepeatedRequests(&marks);
+  // If the guess is the client, only the sender's event has its code.
+  const bool is_about_calls = incident.diagnosis.summary == "" && !incident.diagnosis.step.empty();
+  if (!is_about_calls) DropRepeatedRequests(&marks);
   return marks;
 }
 
@@ -149,19 +151,23 @@ Marks MarksOfCrash(Recorder& recorder, const Incident& incident, const Stream& s
 
 // ---- Context. ----
 
-// A restart between two events of one machine may be the reason why they contradict each other.
-void AddRestartsBetween(const Stream& stream, Marks* marks) {
+// A restart or a snapshot between two events of one machine may be why they contradict each other.
+void AddTurnsBetween(const Stream& stream, Marks* marks) {
   const Marks marked = *marks;
-  for (const Mark& later : marked) {
-    Marks restart;
-    const Event& event = *later.event;
-    AddNamed({.node = event.node, .on = EventMark::On::kRestart, .until = event.moment.step_at},
-             stream, &restart);
-    const auto comes_before = [&](const Mark& it) {
-      return it.event->node == event.node && it.event->moment.at < restart[0].event->moment.at;
+  const auto is_between = [&marked](const Event& event) {
+    const auto is_on_side = [&event](const Mark& it, bool is_later) {
+      return it.event->node == event.node && it.event != &event &&
+             (it.event->moment.at > event.moment.at) == is_later;
     };
-    if (!restart.empty() && std::ranges::any_of(marked, comes_before)) Append(restart, marks);
-  }
+    return std::ranges::any_of(marked, [&](const Mark& it) { return is_on_side(it, false); }) &&
+           std::ranges::any_of(marked, [&](const Mark& it) { return is_on_side(it, true); });
+  };
+  const Event* const turn = LastEventThat(stream, [&](const Event& event) {
+    const bool is_boot = event.trigger.kind == Trigger::Kind::kBoot;
+    return (is_boot || std::ranges::any_of(event.actions, &Action::has_snapshot)) &&
+           is_between(event);
+  });
+  if (turn != nullptr) marks->insert(marks->begin() + 1, {turn});
 }
 
 // Unless one machine is caught in the act, the mistake may be on either side of a conversation.
@@ -216,9 +222,9 @@ ChosenEvents ChooseEvents(Recorder& recorder, const Incident& incident, Marks ma
         is_explained ? is_same || !has_company : !(is_context && incident.has_listing);
     (is_needed ? marks : chosen.further).push_back(mark);
   }
-  // A quote of innocent code would contradict the guess below it.
+  // A quote of innocent code would contradict the guess, or blame a client that merely retries.
   const bool has_decisive = std::ranges::any_of(marks, &Mark::is_decisive) || !of_crash.empty();
-  const bool may_mislead = is_context && !diagnosis.step.empty();
+  const bool may_mislead = is_context && (!diagnosis.step.empty() || incident.is_about_time());
   if (!has_decisive && !may_mislead && !marks.empty()) marks.front().is_decisive = true;
 
   const Marks history = HistoryOf(diagnosis.object, stream, diagnosis.until, kMostRecent);
@@ -229,7 +235,7 @@ ChosenEvents ChooseEvents(Recorder& recorder, const Incident& incident, Marks ma
       marks.empty() && (incident.has_listing || incident.is_about_saves);
   if (has_only_crash && !has_better_listing)
     Append(RecentEvents(incident, stream, marks.empty() ? kMostRecent : 2), &marks);
-  if (!is_inspected) AddRestartsBetween(stream, &marks);
+  if (!is_inspected && !is_context && of_crash.empty()) AddTurnsBetween(stream, &marks);
   // A value that only the constructor has set has no event to tell.
   std::erase_if(marks, [&](const Mark& it) {
     const bool is_boot = it.event->trigger.kind == Trigger::Kind::kBoot;

@@ -201,7 +201,7 @@ class EventTeller {
         continue;
       }
       const std::string text = absl::StrCat(std::string(ShortPath(write->path)),
-                                            write->container != 0 ? " has " : " = ", value);
+                                            write->is_container() ? " has " : " = ", value);
       if (value != ValueAfter(*before) && (!is_restored || has_interest)) {
         lost.push_back(absl::StrCat(text, " (", ValueAfter(*before), " before)"));
       } else if (is_restored) {

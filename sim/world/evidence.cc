@@ -109,9 +109,8 @@ std::vector<std::string> Evidence::DescribeTurnsBetween(const std::vector<Act>& 
   for (const Turn& turn : turns_) {
     if (std::ranges::count(shown, turn.node, &Act::node) == 0) continue;
     if (turn.at <= shown.front().at || turn.at >= shown.back().at) continue;
-    last[turn.what] =
-        absl::StrFormat("Between the conflicting events, %s has %s at %.3f s.", NameOf(turn.node),
-                        turn.what, static_cast<double>(turn.at) / 1e9);
+    last[turn.what] = absl::StrFormat("%s %s at %.3f s.", NameOf(turn.node), turn.what,
+                                      static_cast<double>(turn.at) / 1e9);
   }
   std::vector<std::string> sentences;
   sentences.reserve(last.size());

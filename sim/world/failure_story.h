@@ -15,6 +15,7 @@
 #include <vector>
 
 #include "absl/strings/ascii.h"
+#include "absl/strings/match.h"
 #include "absl/strings/str_cat.h"
 #include "absl/strings/str_join.h"
 #include "sim/world/report_layout.h"
@@ -33,6 +34,11 @@ inline constexpr int64_t kMostListingRows = 6;
 inline ReportSection* Find(Sections& report, SectionKind kind) {
   const auto section = std::ranges::find(report, kind, &ReportSection::kind);
   return section == report.end() ? nullptr : &*section;
+}
+
+inline bool HasQuote(Sections& report) {
+  const ReportSection* const events = Find(report, SectionKind::kWrites);
+  return events != nullptr && absl::StrContains(absl::StrJoin(events->lines, ""), "  | ");
 }
 
 inline std::string TakeFirstLine(ReportSection* section) {
@@ -84,7 +90,11 @@ inline std::string TakeOpening(const std::string& tag, bool has_list, Sections& 
   if (has_list)
     return paragraph(text) + TakeExcerpt(message, /*with_title=*/false, kMostListingRows);
   ReportSection* const second = facts != nullptr && !facts->pinned.empty() ? facts : message;
-  if (!second->lines.empty() && fits(absl::StrCat(text, " ", second->lines.front())))
+  // A sentence that cites the paper only repeats the rule, which says less than the decisive line.
+  const bool is_rule = second == message && !second->lines.empty() && HasQuote(report) &&
+                       (absl::StrContains(second->lines.front(), "(section ") ||
+                        absl::StrContains(second->lines.front(), "(Figure "));
+  if (!second->lines.empty() && !is_rule && fits(absl::StrCat(text, " ", second->lines.front())))
     absl::StrAppend(&text, " ", AsSentence(TakeFirstLine(second)));
   return paragraph(text);
 }

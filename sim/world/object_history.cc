@@ -32,7 +32,7 @@ class ObjectFinder {
     if (detail.path != write.path)
       return detail.path.compare(write.path.size(), subscript_.size(), subscript_) == 0;
     const size_t end = write.begin + std::max(write.removed, write.added.size());
-    return write.is_sequence && write.begin <= number_ && number_ < end;
+    return write.shape == Shape::kSequence && write.begin <= number_ && number_ < end;
   }
 
   // A small number may also be the subscript of a peer, or of a request that waits for its entry. Those
@@ -46,7 +46,7 @@ class ObjectFinder {
     };
     std::map<std::string_view, Container> containers;
     for (const Write& write : writes) {
-      if (write.container == 0 || write.is_initial) continue;
+      if (!write.is_container() || write.is_initial) continue;
       Container& container =
           containers.try_emplace(write.path, Container{write.size}).first->second;
       container.largest_size = std::max(container.largest_size, write.size);

@@ -12,11 +12,9 @@
 
 #include "absl/cleanup/cleanup.h"
 #include "absl/strings/match.h"
-#include "absl/strings/numbers.h"
 #include "absl/strings/str_cat.h"
 #include "absl/strings/str_format.h"
 #include "absl/strings/str_join.h"
-#include "absl/strings/str_split.h"
 #include "labgob/labgob.h"
 #include "labgob/wire.h"
 #include "sim/limits.h"
@@ -123,20 +121,11 @@ ReportSection NoteOnGivingUp(const std::string& reason) {
   return {ReportSection::Kind::kWarnings, "your variables", {"The recorder gave up: " + reason}};
 }
 
-// As in "n2 has voted twice". kJudge if the sentence names none.
-NodeId FirstNodeIn(const std::string& sentence) {
-  for (const absl::string_view word : absl::StrSplit(sentence, absl::ByAnyChar(" ,.:'"))) {
-    NodeId node = kJudge;
-    if (absl::StartsWith(word, "n") && absl::SimpleAtoi(word.substr(1), &node)) return node;
-  }
-  return kJudge;
-}
-
 NodeId AccusedIn(const RunResult& result) {
   if (result.verdict == Verdict::kPass) return kJudge;
   if (const NodeId node = NodeInStep::node().value_or(kJudge); node != kJudge) return node;
   if (!result.diagnosis.servers.empty()) return result.diagnosis.servers.front();
-  return result.acts.empty() ? FirstNodeIn(result.message) : result.acts.back().node;
+  return result.acts.empty() ? kJudge : result.acts.back().node;
 }
 
 Incident IncidentOf(const Failure& failure, const RunResult& result) {
@@ -170,13 +159,16 @@ Inspection InspectWith(const Inspector& inspector, Stream stream, const Incident
   return inspector(stream, incident, world.trace().whole_recording());
 }
 
-// A crash has no inspector's opinion on where to trace, so the values that it was using serve.
-std::string OptionsOfCrash(const std::vector<Mark>& marks) {
-  std::vector<std::string_view> paths;
+// "--var log,term --node 1", for the marked fields of the first marked machine.
+std::string TraceOptions(const std::vector<Mark>& marks) {
+  std::vector<std::string> paths;
   for (const Mark& mark : marks) {
-    if (mark.write != nullptr) paths.push_back(mark.write->path);
+    if (mark.write != nullptr && std::ranges::count(paths, mark.write->path) == 0)
+      paths.push_back(mark.write->path);
   }
-  return paths.empty() ? "" : TraceOptions(paths, marks.front().event->node);
+  if (paths.empty()) return "";
+  return absl::StrFormat("--var %s --node %d", absl::StrJoin(paths, ","),
+                         marks.front().event->node);
 }
 
 // The result goes only to InspectRepeat.
@@ -192,8 +184,7 @@ void Inspect(Recorder& recorder, const Incident& incident, World& world, RunResu
     const ChosenEvents chosen = ChooseEvents(recorder, incident, found.marks, found.is_conclusive);
     const Event* const stopped = incident.has_stopped ? recorder.LastEvent() : nullptr;
     PutIntoWords(chosen, recorder.Events(), stopped, incident, found.words, &found.evidence);
-    if (stopped != nullptr && found.evidence.options.empty())
-      found.evidence.options = OptionsOfCrash(chosen.story);
+    if (found.evidence.options.empty()) found.evidence.options = TraceOptions(chosen.story);
   }
   result->evidence = found.evidence;
   result->detail = {found.culprit, found.finding, found.fields};
@@ -269,14 +260,6 @@ Inspection InspectRepeat(RunOptions options, const RunBody& body, std::optional<
           .culprit = repeat.detail.at(0),
           .finding = repeat.detail.at(1),
           .fields = repeat.detail.at(2)};
-}
-
-std::string TraceOptions(const std::vector<std::string_view>& paths, NodeId node) {
-  std::vector<std::string> names;
-  for (const std::string_view path : paths) {
-    if (std::ranges::count(names, path) == 0) names.emplace_back(path);
-  }
-  return absl::StrFormat("--var %s --node %d", absl::StrJoin(names, ","), node);
 }
 
 void NoteBadIndex(std::optional<BadIndex> access) { g_bad_index = access; }

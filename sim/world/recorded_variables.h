@@ -57,9 +57,6 @@ bool CanBeInspected(const RunResult& result);
 // the beginning. Finds nothing without the plugin, or if the repeat ends with another hash than `hash`.
 Inspection InspectRepeat(RunOptions options, const RunBody& body, std::optional<uint64_t> hash);
 
-// "--var log,term --node 1"
-std::string TraceOptions(const std::vector<std::string_view>& paths, NodeId node);
-
 // Call this before the run fails for that access.
 void NoteBadIndex(std::optional<BadIndex> access);
 

@@ -91,8 +91,7 @@ ReportSection HintOf(const Diagnosis& diagnosis) {
 
 ReportSection MessageOf(const RunResult& result) {
   const auto [event, rest] = SplitMessage(result.message);
-  return {SectionKind::kMessage, "",
-          LinesOf(event + "\n" + WithoutRule(rest, result.rule.sentence))};
+  return {SectionKind::kMessage, "", LinesOf(event + "\n" + rest)};
 }
 
 ReportSection MisuseOf(const RunResult& result) {

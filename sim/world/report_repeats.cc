@@ -3,21 +3,15 @@
 #include "sim/world/report_repeats.h"
 
 #include <algorithm>
-#include <set>
 #include <tuple>
 #include <utility>
 
 #include "absl/strings/ascii.h"
-#include "absl/strings/match.h"
 #include "absl/strings/str_cat.h"
 #include "absl/strings/str_format.h"
-#include "absl/strings/str_split.h"
-#include "sim/world/report.h"
 
 namespace sim {
 namespace {
-
-// ---- Events. ----
 
 struct ListedEvent {
   std::string line;
@@ -45,40 +39,6 @@ size_t RoundsOfCycle(const std::vector<ListedEvent>& events, size_t first, size_
   return (end - first) / length;
 }
 
-// ---- The rule. ----
-
-// The beginnings of the longer words, so that "votes" and "voted" are the same.
-std::set<std::string> StemsOf(const std::string& sentence) {
-  constexpr size_t kStem = 4;
-  const std::string lower = absl::AsciiStrToLower(sentence);
-  std::set<std::string> stems;
-  for (const absl::string_view word : absl::StrSplit(lower, absl::ByAnyChar(" ,.:;()'-"))) {
-    if (word.size() >= kStem) stems.emplace(word.substr(0, kStem));
-  }
-  return stems;
-}
-
-// A digit belongs to a fact of this run, unless it stands in parentheses, as a citation does.
-bool HasNumbersOfRun(const std::string& sentence) {
-  int depth = 0;
-  for (const char c : sentence) {
-    if (c == '(' || c == ')') depth += c == '(' ? 1 : -1;
-    if (depth == 0 && absl::ascii_isdigit(static_cast<unsigned char>(c))) return true;
-  }
-  return false;
-}
-
-bool RestatesRule(const std::string& sentence, const std::string& rule) {
-  const bool cites =
-      absl::StrContains(sentence, "section ") || absl::StrContains(sentence, "Figure ");
-  if (!cites || HasNumbersOfRun(sentence) || rule.empty()) return false;
-  const std::set<std::string> of_sentence = StemsOf(sentence);
-  const std::set<std::string> of_rule = StemsOf(rule);
-  const auto shared = std::ranges::count_if(
-      of_rule, [&](const std::string& stem) { return of_sentence.contains(stem); });
-  return 2 * shared >= std::min(std::ssize(of_sentence), std::ssize(of_rule));
-}
-
 }  // namespace
 
 std::vector<std::string> FoldedEvents(const std::vector<std::string>& lines) {
@@ -103,16 +63,6 @@ std::vector<std::string> FoldedEvents(const std::vector<std::string>& lines) {
     for (size_t i = next - length; i < next; ++i) folded.push_back(events[i].line);
   }
   return folded;
-}
-
-std::string WithoutRule(const std::string& sentences, const std::string& rule) {
-  std::string kept;
-  for (std::string rest = sentences; !rest.empty();) {
-    std::string sentence;
-    std::tie(sentence, rest) = SplitSentences(rest);
-    if (!RestatesRule(sentence, rule)) absl::StrAppend(&kept, kept.empty() ? "" : " ", sentence);
-  }
-  return kept;
 }
 
 }  // namespace sim

@@ -16,9 +16,6 @@ namespace sim {
 // lines are those of Trace::LastNews.
 std::vector<std::string> FoldedEvents(const std::vector<std::string>& lines);
 
-// Many messages end by citing their rule. Returns the sentences that say something else than `rule`.
-std::string WithoutRule(const std::string& sentences, const std::string& rule);
-
 }  // namespace sim
 
 #endif  // RAFTLAB_SIM_WORLD_REPORT_REPEATS_H_

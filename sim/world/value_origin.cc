@@ -81,8 +81,9 @@ std::string_view ContainerOf(const BadIndex& access, const std::vector<const Wri
   std::set<std::string_view> seen;
   std::vector<std::string_view> fitting;
   for (const Write* write : latest) {
-    const bool is_elsewhere = address != 0 && address != write->container;
-    if (!seen.insert(write->path).second || !write->is_sequence || is_elsewhere) continue;
+    const bool is_elsewhere = address != 0 && address != write->address;
+    if (!seen.insert(write->path).second || write->shape != Shape::kSequence || is_elsewhere)
+      continue;
     if (write->size == access.size) fitting.push_back(write->path);
   }
   return fitting.size() == 1 ? fitting.front() : "";

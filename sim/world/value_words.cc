@@ -127,7 +127,7 @@ std::string ChangeWords(const Detail& first, const Detail& last, std::string_vie
 }
 
 std::string ValueAfter(const Write& write) {
-  return write.container != 0 ? Items(write.size)
+  return write.is_container() ? Items(write.size)
                               : Abbreviated(std::string(write.text), kShortValue);
 }
 
@@ -220,7 +220,8 @@ std::string FieldsWithin(std::string_view bytes, size_t width, const Aliases& al
 
 std::string JoinedWithin(const std::vector<std::string>& texts, size_t width) {
   constexpr size_t kRoomForRest = 8;
-  std::string joined = texts.front();
+  std::string joined =
+      Abbreviated(texts.front(), std::max(width, kShortValue + kLongestValue) - kRoomForRest);
   for (size_t i = 1; i < texts.size(); ++i) {
     const size_t needed =
         joined.size() + 2 + texts[i].size() + (i + 1 < texts.size() ? kRoomForRest : 0);

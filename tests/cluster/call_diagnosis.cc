@@ -46,9 +46,8 @@ std::string ServerNames(const std::set<sim::NodeId>& servers) {
   return "n" + absl::StrJoin(servers, " n");
 }
 
-// Tells the last request of one method, and the last recent answer of each server to that caller.
+// Tells the last request of one method, and one recent answer to that caller.
 void AddMethod(const CallJournal& journal, const Entries& calls, sim::Diagnosis* diagnosis) {
-  constexpr size_t kMostAnswers = 2;
   const labrpc::Call& last = calls.back()->call;
   std::map<sim::NodeId, const Entry*> answers;
   std::set<sim::NodeId> called;
@@ -69,25 +68,18 @@ void AddMethod(const CallJournal& journal, const Entries& calls, sim::Diagnosis*
                       last.sent_at - first > kRecent ? ", recently on" : " on", ServerNames(called),
                       shown::Time(last.sent_at), shown::Fields(last.args));
   diagnosis->acts.push_back(calls.back()->request_act);
-  std::map<std::string, std::vector<const Entry*>> by_reply;
-  for (const auto& [server, entry] : answers) by_reply[entry->call.reply].push_back(entry);
-  std::vector<Entries> alike;
-  alike.reserve(by_reply.size());
-  for (auto& [reply, entries] : by_reply) alike.push_back(std::move(entries));
-  // The rare answer is mostly the leader's.
-  std::ranges::sort(
-      alike, {}, [](const Entries& it) { return std::pair(it.size(), -it.back()->answered_at); });
-  alike.resize(std::min(alike.size(), kMostAnswers));
-  for (const Entries& entries : alike) {
-    const std::string servers = absl::StrJoin(
-        entries, " ",
-        [](std::string* out, const Entry* entry) { absl::StrAppend(out, "n", entry->call.to); });
-    absl::StrAppendFormat(&sentence, " The last reply from %s was %s.", servers,
-                          shown::Fields(entries.back()->call.reply));
-    diagnosis->acts.push_back(entries.back()->reply_act);
-  }
-  diagnosis->seen.push_back(alike.empty() ? sentence + " None of these servers replied."
-                                          : sentence);
+  // The rarest answer is mostly the leader's.
+  std::map<std::string, int> counts;
+  for (const auto& [server, entry] : answers) ++counts[entry->call.reply];
+  const auto rarest = std::ranges::min_element(answers, {}, [&counts](const auto& it) {
+    return std::pair(counts[it.second->call.reply], -it.second->answered_at);
+  });
+  if (rarest == answers.end())
+    return diagnosis->seen.push_back(sentence + " None of these servers replied.");
+  diagnosis->seen.push_back(absl::StrFormat("%s The last reply from n%d was %s.", sentence,
+                                            rarest->first,
+                                            shown::Fields(rarest->second->call.reply)));
+  diagnosis->acts.push_back(rarest->second->reply_act);
 }
 
 // The oldest request that a running server has not answered for a long time, or null.
@@ -128,34 +120,6 @@ void AddFinished(const CallJournal& journal, const ClientWork& work, sim::Diagno
   diagnosis->servers.insert(diagnosis->servers.begin(), {call.to, work.node});
 }
 
-// Tells the copies that have reached the servers before the work ended. Those of its own requests say most.
-void AddCopies(const CallJournal& journal, const std::vector<ClientWork>& work,
-               sim::Diagnosis* diagnosis) {
-  constexpr size_t kMostCopies = 3;
-  Entries copies;
-  size_t own_end = 0;
-  for (const Entry& copy : journal.copies()) {
-    if (copy.arrived_at > work.back().returned) break;
-    copies.push_back(&copy);
-    const auto is_its = [&copy](const ClientWork& it) {
-      return it.node == copy.call.from && it.began <= copy.call.sent_at &&
-             copy.call.sent_at <= it.returned;
-    };
-    if (std::ranges::any_of(work, is_its)) own_end = copies.size();
-  }
-  if (copies.empty()) return;
-  const size_t end = own_end > 0 ? own_end : copies.size();
-  const bool shows_all = end == copies.size() && end <= kMostCopies;
-  std::string sentence = absl::StrFormat(
-      "The test also delivered %s of old requests%s:", Counted(copies.size(), "duplicate"),
-      shows_all ? "" : ", including");
-  for (size_t i = end - std::min(end, kMostCopies); i < end; ++i) {
-    absl::StrAppendFormat(&sentence, " at %s, %s%s", shown::Time(copies[i]->arrived_at),
-                          shown::Fields(copies[i]->call.args), i + 1 < end ? ";" : ".");
-  }
-  diagnosis->seen.insert(diagnosis->seen.begin(), sentence);
-}
-
 }  // namespace
 
 const Entry* LastAnswerOf(const CallJournal& journal, const ClientWork& work) {
@@ -182,7 +146,6 @@ sim::Diagnosis DescribeWork(const CallJournal& journal, std::vector<ClientWork> 
     AddFinished(journal, work[i], &diagnosis);
   }
   if (work.empty()) return diagnosis;
-  AddCopies(journal, work, &diagnosis);
   if (const std::optional<std::string>& key = work.back().key)
     diagnosis.object = {"key", absl::StrCat("\"", *key, "\"")};
   diagnosis.until = std::ranges::max_element(work, {}, &ClientWork::returned)->returned;

@@ -110,7 +110,7 @@ class Explainer {
     if (!IsShrunk()) return;
     sim::variables::Inspection of_first = Inspect(first, first_failed_);
     // A long run may be too slow to inspect, and then gives no reason to return to it.
-    const bool knows_first = !of_first.evidence.options.empty();
+    const bool knows_first = !of_first.culprit.empty();
     if (!knows_first || of_first.culprit == inspection_.culprit) return;
     best_ = first;
     failed_ = first_failed_;

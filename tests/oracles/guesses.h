@@ -87,6 +87,7 @@ inline constexpr Guess kMiscount{
     "Each election starts a new count, and needs more than half of all servers."};
 inline constexpr Guess kLateVote{{kVoteReplies},
                                  "A reply counts only in the round of its request."};
+inline constexpr Guess kNoStepDown{{kNewTerm}, "A newer term makes every server a follower."};
 inline constexpr Guess kWrongRole{{kGetState}};
 
 // ---- Leaders. ----

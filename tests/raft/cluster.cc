@@ -367,10 +367,8 @@ std::optional<raft::StartReply> Cluster::AskForChange(int server, const std::str
 
 bool Cluster::StartRead(int server, const std::string& id) {
   const sim::NodeId node = NodeOf(server);
-  const int64_t term = (*digest_)[node].term;
   if (!Ask<bool>(server, "StartRead", id).value_or(false)) return false;
   situations_->BeganRead(node);
-  digest_->BeganRead(node, term, world().now());
   return true;
 }
 

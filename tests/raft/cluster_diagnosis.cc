@@ -83,15 +83,6 @@ diagnosis::Found FindBusiestCaller(const labrpc::Network& network, int nodes) {
                         .servers = {busiest}};
 }
 
-std::string DescribeRecovery(const std::string& server, const diagnosis::Recovery& recovery) {
-  if (recovery.installed > 0) {
-    return absl::StrFormat("%s replied to an InstallSnapshot through index %d at %s.", server,
-                           recovery.installed, shown::Time(recovery.at));
-  }
-  return absl::StrFormat("%s restarted at %s, %s a snapshot.", server, shown::Time(recovery.at),
-                         recovery.from_snapshot ? "from" : "without");
-}
-
 }  // namespace
 
 diagnosis::Scene Cluster::SceneNow() const {
@@ -180,9 +171,10 @@ void Cluster::AddFacts(bool is_late, sim::Diagnosis* diagnosis) const {
   }
   for (int server = 0; server < size(); ++server) {
     if (std::ranges::count(diagnosis->servers, NodeOf(server)) == 0) continue;
-    for (const auto& recovery : digest_->RecoveriesOf(NodeOf(server), diagnosis->until)) {
-      diagnosis->seen.push_back(DescribeRecovery(NameOf(server), recovery));
-    }
+    const std::vector<sim::Act> whole_past = {{.node = NodeOf(server)},
+                                              {.at = diagnosis->until, .node = NodeOf(server)}};
+    for (std::string& turn : world().evidence().DescribeTurnsBetween(whole_past))
+      diagnosis->seen.push_back(std::move(turn));
   }
 }
 

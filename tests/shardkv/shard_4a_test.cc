@@ -45,7 +45,8 @@ bool IsNeverDivided(ShardCluster& cluster, const Config& config) {
 void ReportDivision(ShardCluster& cluster, const Config& config, const std::string& mistake) {
   if (IsNeverDivided(cluster, config)) cluster.Fail(shardkv_rules::kDividesShards, mistake);
   const sim::Rule& rule = RuleOfWrongDivision(config);
-  if (!sim::Excuse(rule, mistake)) cluster.Fail(rule, mistake);
+  if (!sim::Excuse(rule, mistake))
+    cluster.Fail(rule, mistake, {.object = {"configuration", absl::StrCat(config.number)}});
 }
 
 // Every shard is at an existing group, and no group has two shards more than another.

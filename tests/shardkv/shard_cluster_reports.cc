@@ -158,7 +158,6 @@ void ShardCluster::AddGroupBehind(sim::Diagnosis* diagnosis) const {
     diagnosis->seen.push_back(
         absl::StrFormat("Group %d has not called the controller in the last %s.", GidOf(behind),
                         shown::Duration(absl::Nanoseconds(kLately))));
-  AddCalls(past_.calls(), queries, diagnosis);
 }
 
 sim::Diagnosis ShardCluster::DiagnoseLateness(const ClientWork& late, const std::string& key) {
@@ -195,11 +194,7 @@ sim::Diagnosis ShardCluster::DiagnoseLateness(const ClientWork& late, const std:
   }
   // The clerk and the handler do their part, so their lines would only distract.
   diagnosis.acts.clear();
-  const auto of_clerk = std::ssize(diagnosis.seen);
   AddGroupBehind(&diagnosis);
-  // After the refusal and the shard's owner, that group matters more than the clerk's other calls.
-  const auto facts = diagnosis.seen.begin();
-  std::rotate(facts + std::min<ptrdiff_t>(of_clerk, 2), facts + of_clerk, diagnosis.seen.end());
   const sim::NodeId last = refusals.back()->call.to;
   const sim::NodeId server = group(GroupOf(last)).Health().leader.value_or(last);
   diagnosis.servers = {server, late.node};

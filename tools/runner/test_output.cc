@@ -193,10 +193,8 @@ std::string TestOutput::RetestRows() const {
                                  : absl::StrCat(", then run ", lab, " test ", name,
                                                 cause.first().isolated ? " --isolated" : "",
                                                 rung.has_value() ? "" : " --failed");
-  std::string more = absl::StrCat("Whole report: ", lab, " report");
-  if (is_step) absl::StrAppend(&more, "    The task: ./lab read ", name);
-  if (rung.has_value()) absl::StrAppend(&more, "    All tests: ", lab, " test ", name, " --all");
-  return absl::StrCat(EarlierRungRow(outcome.earlier_rung), more, "\nNext: ", task, retest, "\n");
+  return absl::StrCat(EarlierRungRow(outcome.earlier_rung), "Next: ", task, retest,
+                      "    Whole report: ", lab, " report\n");
 }
 
 std::string TestOutput::LongText() const {

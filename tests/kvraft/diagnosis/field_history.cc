@@ -162,9 +162,13 @@ const Change& FieldHistory::OriginOf(const Change* change) const {
   return origin != nullptr && origin->text() == change->text() ? *origin : *change;
 }
 
-const sim::variables::Event* FieldHistory::ReturnOf(uint64_t call) const {
+const sim::variables::Event* FieldHistory::EventOf(uint64_t call) const {
+  using sim::variables::Action;
   const auto found = std::ranges::find_if(stream_.events, [call](const sim::variables::Event* it) {
-    return it->trigger.kind == sim::variables::Trigger::Kind::kReply && it->trigger.message == call;
+    const bool replies =
+        std::ranges::count(it->actions, sim::Output::Kind::kReply, &Action::kind) > 0;
+    const bool is_return = it->trigger.kind == sim::variables::Trigger::Kind::kReply;
+    return it->trigger.message == call && (replies || is_return);
   });
   return found != stream_.events.end() ? *found : nullptr;
 }

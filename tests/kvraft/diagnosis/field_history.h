@@ -106,8 +106,8 @@ class FieldHistory {
   // A snapshot or a replayed entry only repeats a value. This finds the group's first write of it.
   const Change& OriginOf(const Change* change) const;
 
-  // The event in which the caller has got the reply, or null.
-  const sim::variables::Event* ReturnOf(uint64_t call) const;
+  // The event that shows the call's reply: that of its handler, or else that of its caller. May be null.
+  const sim::variables::Event* EventOf(uint64_t call) const;
 
   // "n7 (group 101)"
   std::string NameOf(NodeId server) const;
@@ -142,15 +142,6 @@ std::string ValueText(const Change& change);
 // True if a field has this value in labgob's description of a struct.
 bool HasValue(std::string_view description, std::string_view value);
 
-// Where the picture and the suggested commands begin.
-struct Focus {
-  static Focus On(const Change& change) { return {change.node(), change.at(), change.path}; }
-
-  NodeId node = sim::kJudge;
-  Nanos at = 0;
-  std::string_view path = {};
-};
-
 // What the fields say about a failure.
 struct Finding {
   bool empty() const { return facts.empty() && marks.empty(); }
@@ -160,8 +151,7 @@ struct Finding {
   Lines facts = {};              // whole sentences
   std::vector<Mark> marks = {};  // the most important one first
   std::string hint = {};         // if it is empty, the judge's guess stands
-  Focus focus = {};
-  bool is_explanation = false;  // of the wrong result, so no further search is needed
+  bool is_explanation = false;   // of the wrong result, so no further search is needed
 };
 
 }  // namespace tests::service

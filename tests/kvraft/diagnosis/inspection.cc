@@ -40,19 +40,18 @@ std::string NameForVar(std::string_view path) {
   return has_small_number ? absl::StrFormat("'%s[%s]'", name, subscripts[0]) : name;
 }
 
-void Lead(const Finding& finding, Inspection* result) {
+// The picture and the suggested replays begin at the first marked write.
+void PointAtFirstWrite(Inspection* result) {
+  const auto mark = std::ranges::find_if(result->marks, &Mark::write);
+  if (mark == result->marks.end()) return;
+  const std::string_view path = mark->detail != nullptr ? mark->detail->path : mark->write->path;
   sim::VariableEvidence& evidence = result->evidence;
-  if (!finding.hint.empty())
-    evidence.sections.push_back(
-        {ReportSection::Kind::kHint, sim::kGuessTitle, {sim::kGuessPrefix + finding.hint}});
-  const auto [node, at, path] = finding.focus;
-  if (node == sim::kJudge) return;
-  evidence.node = node;
-  evidence.at_ns = at;
-  evidence.options = absl::StrFormat("--var %s --node %d", NameForVar(path), node);
+  evidence.node = mark->write->node;
+  evidence.at_ns = mark->write->moment.step_at;
+  evidence.options = absl::StrFormat("--var %s --node %d", NameForVar(path), evidence.node);
   // The machine's step takes a little time of its own.
-  evidence.state_options =
-      absl::StrFormat("--state %.4f %s", static_cast<double>(at) / 1e9 + 1e-4, evidence.options);
+  evidence.state_options = absl::StrFormat(
+      "--state %.4f %s", static_cast<double>(evidence.at_ns) / 1e9 + 1e-4, evidence.options);
   result->culprit = FieldOf(path);
 }
 
@@ -67,13 +66,11 @@ Inspection Inspect(const FieldHistory& history, const Incident& incident) {
   const Inquiry inquiry =
       incident.rule.empty() ? Inquiry() : Inquiries()[sim::World::Current().now()];
   const Finding difference = CompareReplicas(history, inquiry.until);
-  const Finding found = inquiry.find ? inquiry.find(history) : Finding();
   const bool has_other_cause =
       inquiry.is_explained || incident.has_stopped || incident.rule.starts_with("raft.");
-  // Once replicas differ, correct code produces wrong values, so the other finding takes second place.
+  // Once replicas differ, correct code produces wrong values, so any other finding would mislead.
   const bool is_cause = !difference.empty() && !has_other_cause;
-  const Finding& main = is_cause ? difference : found;
-  const Finding& other = is_cause ? found : difference;
+  const Finding main = is_cause ? difference : inquiry.find ? inquiry.find(history) : Finding();
 
   Inspection result = {.marks = main.marks,
                        .is_conclusive = is_cause || main.is_explanation,
@@ -83,13 +80,13 @@ Inspection Inspect(const FieldHistory& history, const Incident& incident) {
   std::vector<ReportSection>& sections = result.evidence.sections;
   if (!main.facts.empty())
     sections.push_back({ReportSection::Kind::kFacts, sim::kFactsTitle, main.facts, /*pinned=*/{0}});
-  if (!other.facts.empty()) {
+  if (!is_cause && !difference.empty())
     sections.push_back(
-        {ReportSection::Kind::kSeparateMistake,
-         is_cause ? "later, possibly as a consequence" : "possibly a separate mistake",
-         other.facts});
-  }
-  Lead(main, &result);
+        {ReportSection::Kind::kSeparateMistake, "possibly a separate mistake", difference.facts});
+  if (!main.hint.empty())
+    sections.push_back(
+        {ReportSection::Kind::kHint, sim::kGuessTitle, {sim::kGuessPrefix + main.hint}});
+  PointAtFirstWrite(&result);
   return result;
 }
 
@@ -130,8 +127,7 @@ Finding FindLargestContainer(const FieldHistory& history, NodeId server) {
       *std::ranges::max_element(sizes, {}, [](const auto& it) { return it.second.bytes; });
   return {.facts = {absl::StrFormat("The largest field of n%d is %s, with %s.", server,
                                     ShortPath(field), Counted(size.values, "value"))},
-          .marks = {size.newest->AsMark()},
-          .focus = Focus::On(*size.newest)};
+          .marks = {size.newest->AsMark()}};
 }
 
 }  // namespace tests::service

@@ -243,7 +243,6 @@ class ReplicaComparison {
         .facts = {absl::StrFormat("At index %d, %s is %s, but %s.", first.index, ShortPath(path),
                                   DescribeSide(first, path), DescribeSide(second, path))},
         .marks = {MarkOf(second, path), MarkOf(first, path)}};
-    finding.focus = {second.node, second.at, path};
     const bool is_after_entries =
         first.kind == Step::Kind::kEntry && second.kind == Step::Kind::kEntry;
     finding.hint =

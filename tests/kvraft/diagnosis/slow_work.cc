@@ -6,9 +6,8 @@
 #include <string>
 
 #include "absl/strings/str_format.h"
+#include "absl/strings/str_join.h"
 #include "tests/cluster/guesses.h"
-#include "tests/cluster/shown.h"
-#include "tests/harness/plural.h"
 #include "tests/kvraft/diagnosis/inspection.h"
 
 namespace tests::service {
@@ -32,33 +31,25 @@ Nanos FirstApplyDuring(const CallJournal::Entry& call, const ApplyTimes& applies
 }
 
 Wait WaitInServer(const CallJournal::Entry& call, const ApplyTimes& applies) {
-  Wait wait = {call.answered_at - call.arrived_at,
-               {.servers = {call.call.to}, .acts = {call.reply_act}}};
-  const std::string arrival =
-      absl::StrFormat("Its %s reached n%d at %s.", shown::Name(call.call.method), call.call.to,
-                      shown::Time(call.arrived_at));
-  const std::string reply = shown::Fields(call.call.reply);
+  const Nanos length = call.answered_at - call.arrived_at;
   const Nanos applied = FirstApplyDuring(call, applies);
-  if (applied == sim::kNever) {
-    wait.diagnosis.seen = {
-        absl::StrFormat("%s The server applied nothing, and replied %s after %s.", arrival, reply,
-                        Millis(wait.length))};
-    return wait;
-  }
-  wait.diagnosis.seen = {absl::StrFormat(
-      "%s The service received an entry %s later, %s before it replied %s.", arrival,
-      Millis(applied - call.arrived_at), Millis(call.answered_at - applied), reply)};
-  if (call.answered_at - applied > applied - call.arrived_at) {
-    wait.diagnosis.step = clerk_guesses::kSlowHandler.Text();
-  }
-  return wait;
+  const bool is_late_reply = applied != sim::kNever && 2 * (call.answered_at - applied) > length;
+  const std::string reason = applied == sim::kNever ? "without applying an entry"
+                                                    : Millis(call.answered_at - applied) +
+                                                          " after it had received an entry";
+  return {
+      length,
+      {.seen = {absl::StrFormat("n%d replied after %s, %s.", call.call.to, Millis(length), reason)},
+       .step = is_late_reply ? clerk_guesses::kSlowHandler.Text() : "",
+       .servers = {call.call.to},
+       .acts = {call.reply_act}}};
 }
 
 Wait WaitInClerk(const CallJournal::Entry& next, Nanos since) {
   const Nanos length = next.call.sent_at - since;
   return {length,
-          {.seen = {absl::StrFormat("Its clerk waited %s before it called n%d at %s.",
-                                    Millis(length), next.call.to, shown::Time(next.call.sent_at))},
+          {.seen = {absl::StrFormat("Its clerk waited %s before it called n%d.", Millis(length),
+                                    next.call.to)},
            .step = clerk_guesses::kSlowClerk.Text(),
            .servers = {next.call.from},
            .acts = {next.request_act}}};
@@ -88,11 +79,9 @@ sim::Diagnosis DescribeSlowest(const CallJournal& journal, std::vector<ClientWor
     since = call->is_heard() ? call->heard_at : call->call.sent_at;
   }
   sim::Diagnosis diagnosis = std::ranges::max_element(waits, {}, &Wait::length)->diagnosis;
-  diagnosis.seen.insert(
-      diagnosis.seen.begin(),
-      absl::StrFormat("The slowest operation, %s, took %s and %s. The median is %s.", slowest.name,
-                      Millis(length_of(slowest)), Counted(calls.size(), "call"),
-                      Millis(length_of(work[work.size() / 2]))));
+  diagnosis.seen = {absl::StrFormat("The slowest operation, %s, took %s. %s", slowest.name,
+                                    Millis(length_of(slowest)),
+                                    absl::StrJoin(diagnosis.seen, " "))};
   return diagnosis;
 }
 

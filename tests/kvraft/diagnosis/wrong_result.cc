@@ -87,12 +87,10 @@ Finding DescribeRepeat(const FieldHistory& history, const ClientWork& write, con
   Finding finding = {.facts = {twice + "."},
                      .marks = {second.AsMark(/*is_decisive=*/true), first.AsMark()},
                      .hint = kvraft_guesses::kExecutedTwice.Text(),
-                     .focus = Focus::On(second),
                      .is_explanation = true};
   const Change* const record = RecordOfSender(*first.step, StateAfter(*first.step));
   if (record == nullptr) return finding;
   const Change* const later = Lookup(StateAfter(*second.step->previous), record->path);
-  finding.focus.path = record->path;
   finding.facts = {absl::StrFormat(
       "%s, and before the second time, %s.", twice,
       later != nullptr ? ValueText(*later) : ShortPath(record->path) + " was absent")};
@@ -134,7 +132,6 @@ void AddMissingExecution(const FieldHistory& history, const ClientWork& write, F
   finding->hint = kvraft_guesses::kNotExecuted.Text();
   if (const Change* const record = RecordOfSender(*entry, StateAfter(*entry->previous))) {
     finding->marks.push_back(history.OriginOf(record).AsMark());
-    finding->focus = Focus::On(*record);
   }
 }
 
@@ -151,7 +148,6 @@ Finding DescribeAnsweringServer(const FieldHistory& history, const WrongResult& 
   const Change* const value = value_at(answer.answered_at);
 
   Finding finding;
-  if (execution != nullptr) finding.focus = {server, answer.answered_at, execution->path};
   const bool is_result_wrong = CountIn(wrong.read.read.value_or(""), wrong.write.written) != 1;
   finding.facts = {absl::StrFormat("When %s replied, it had %s.", history.NameOf(server),
                                    value != nullptr ? ValueText(*value) : "no value for the key")};
@@ -275,7 +271,6 @@ void AddLoss(const FieldHistory& history, const ClientWork& write, const std::st
   finding->marks.push_back(loss->AsMark());
   if (const Change* const execution = FirstExecutionOf(history, write))
     finding->marks.push_back(execution->AsMark());
-  finding->focus = Focus::On(*loss);
   finding->is_explanation = true;
 }
 

@@ -49,25 +49,6 @@ void Digest::Booted(NodeId node, int64_t snapshot_index, Nanos now, bool has_sna
   life.is_first = is_first;
   life.compacted = snapshot_index;
   life.applied.Raise(snapshot_index, now);
-  if (is_first) return;
-  Recovered({.node = node, .at = now, .from_snapshot = has_snapshot || snapshot_index > 0});
-}
-
-void Digest::Recovered(const Recovery& recovery) {
-  constexpr size_t kMostRecoveries = 4096;
-  recoveries_.push_back(recovery);
-  if (recoveries_.size() > kMostRecoveries) recoveries_.pop_front();
-}
-
-std::vector<Recovery> Digest::RecoveriesOf(NodeId node, Nanos until) const {
-  std::vector<Recovery> found;
-  for (const Recovery& recovery : Backwards(recoveries_)) {
-    if (recovery.node != node || recovery.at > until) continue;
-    const bool is_restart = recovery.installed == 0;
-    if (is_restart || found.empty()) found.insert(found.begin(), recovery);
-    if (is_restart) break;
-  }
-  return found;
 }
 
 void Digest::Applied(NodeId node, const raft::ApplyMsg& msg, Nanos now, int64_t act) {
@@ -79,13 +60,6 @@ void Digest::Applied(NodeId node, const raft::ApplyMsg& msg, Nanos now, int64_t 
   life.applied.Raise(msg.index, now);
   life.last_applied_kind = msg.kind;
   if (msg.kind == raft::ApplyMsg::Kind::kSnapshot) Compacted(node, msg.index);
-}
-
-void Digest::BeganRead(NodeId node, int64_t term, Nanos now) {
-  Life& life = lives_[node];
-  const bool follows = life.term == term && life.heard.term == term && life.heard.at != kNotYet &&
-                       life.heard.leader != node;
-  if (follows && life.read_as_follower == kNotYet) life.read_as_follower = now;
 }
 
 void Digest::Compacted(NodeId node, int64_t index) {

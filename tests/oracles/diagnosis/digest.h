@@ -234,7 +234,6 @@ struct Life {
   int64_t last_apply_act = -1;           // as in sim/world/acts.h
   std::array<Streak, kRpcs> unanswered;  // by Rpc: requests that have arrived since its last reply
   Nanos own_call = kNotYet;              // its last RPC of a student's own
-  Nanos read_as_follower = kNotYet;      // the first StartRead() that it has wrongly taken
 
   bool is_applied_known() const { return restart.snapshot.has_value() || applied.value() > 0; }
 };
@@ -246,14 +245,6 @@ struct Act {
   NodeId other = 0;  // the receiver
   Rpc rpc = Rpc::kAppend;
   Nanos at = kNotYet;
-};
-
-// A server has replaced its state: by a restart, or by its leader's snapshot.
-struct Recovery {
-  NodeId node = 0;
-  Nanos at = kNotYet;
-  int64_t installed = 0;  // the last index of the leader's snapshot; 0 for a restart
-  bool from_snapshot = true;
 };
 
 class Digest {
@@ -273,8 +264,6 @@ class Digest {
   void Started(NodeId node, const raft::StartReply& reply, Nanos now);
   void Transferred(NodeId node, const Transfer& transfer);
   void Changed(NodeId node, const raft::StartReply& reply, Nanos now);
-  // StartRead() has returned true. `term` is the server's term before that call.
-  void BeganRead(NodeId node, int64_t term, Nanos now);
 
   const Life& operator[](NodeId node) const { return lives_[node]; }
   const std::deque<Round>& rounds() const { return rounds_; }  // the last ones, oldest first
@@ -284,9 +273,6 @@ class Digest {
   // The candidates for which messages show a vote of the server in this term; itself if it has stood. Unlike
   // rounds(), this has all votes of thousands of terms.
   std::set<NodeId> VotesOf(NodeId voter, int64_t term) const;
-  // The server's last restart up to this time, and then the last snapshot that it has installed
-  // since. Either may be missing.
-  std::vector<Recovery> RecoveriesOf(NodeId node, Nanos until) const;
   // The members entries that leaders have sent, by index.
   const std::map<int64_t, raft::Members>& members() const { return members_; }
   const Act& last_act() const { return last_act_; }
@@ -312,7 +298,6 @@ class Digest {
   // Null if the server has led a later term.
   Office* OfficeOf(NodeId leader, int64_t term, Nanos now);
   void Reaches(NodeId node, int64_t term);
-  void Recovered(const Recovery& recovery);
   void Holds(NodeId node, Position entry);
   void NoteLoss(NodeId node, const char* sign, Position entry);
   void NoteLogInReply(const SeenCall& call);
@@ -322,7 +307,6 @@ class Digest {
   std::deque<Round> rounds_;
   Nanos rounds_since_ = 0;
   std::set<std::tuple<int64_t, NodeId, NodeId>> votes_;  // term, voter, candidate
-  std::deque<Recovery> recoveries_;                      // the last ones, oldest first
   std::map<int64_t, raft::Members> members_;
   Act last_act_;
   std::array<int64_t, kRpcs> calls_ = {};

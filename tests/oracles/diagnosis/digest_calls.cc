@@ -261,10 +261,7 @@ void Digest::Replied(SeenCall& call, Nanos now) {
     return Voted(call.to, call.term, call.from);
   }
   if (call.rpc == Rpc::kAppend) life.told.Raise(std::min(call.commit, call.through), now);
-  if (call.rpc == Rpc::kSnapshot && call.through > life.installed.value()) {
-    life.installed.Raise(call.through, now);
-    Recovered({.node = call.to, .at = now, .installed = call.through});
-  }
+  if (call.rpc == Rpc::kSnapshot) life.installed.Raise(call.through, now);
 }
 
 void Repeat::Add(const SeenCall& answered) {

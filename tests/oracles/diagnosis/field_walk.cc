@@ -84,15 +84,15 @@ std::string PlainName(Path path) {
 }
 
 void FieldWalk::Apply(const Write& write, Fields* fields) {
-  if (!write.is_sequence && write.text.empty()) {
+  if (write.shape != sim::variables::Shape::kSequence && write.text.empty()) {
     fields->erase(write.path);
     return;
   }
   Field& field = (*fields)[write.path];
   field.text = write.text;
   field.number = ParseSmallNumber(write.text);
-  field.is_sequence = write.is_sequence;
-  if (!write.is_sequence) return field.items.clear();
+  field.is_sequence = write.shape == sim::variables::Shape::kSequence;
+  if (write.shape != sim::variables::Shape::kSequence) return field.items.clear();
   std::vector<const Item*> added;
   for (const std::string& text : write.added) {
     const auto [known, is_new] = items_.try_emplace(text);

@@ -161,7 +161,6 @@ class EvidenceChooser {
     sim::VariableEvidence& evidence = result_.evidence;
     evidence.sections = {{ReportSection::Kind::kFacts, sim::kFactsTitle, {fact}, pinned},
                          {ReportSection::Kind::kHint, sim::kGuessTitle, guess}};
-    evidence.options = sim::variables::TraceOptions(wrong.paths, wrong.where.node);
     for (const auto* const line : {wrong.where.site.line, wrong.where.site.caller}) {
       if (line != nullptr && wrong.kind == WrongWrite::Kind::kWrite)
         evidence.places.push_back(line->Place());

@@ -60,20 +60,6 @@ Found FindElectionInTermZero(const Scene& scene) {
   return std::nullopt;
 }
 
-// A follower that takes a read may append an entry for it, or answer it.
-Found FindReadOfFollower(const Scene& scene) {
-  for (const NodeId node : scene.Running()) {
-    const Nanos at = scene.digest[node].read_as_follower;
-    if (at == kNotYet) continue;
-    return Diagnosis{
-        .seen = {StrFormat(
-            "At %s, StartRead() on n%d returned true, though another server was the leader.",
-            At(at), node)},
-        .servers = {node}};
-  }
-  return std::nullopt;
-}
-
 // The judge knows a log only from messages, so a late request looks like a wrong log.
 Found FindLateRequest(const sim::Rule& rule, const Act& act, const Life& life) {
   const bool is_about_log =
@@ -148,10 +134,6 @@ Found StepOfRule(const Scene& scene, const sim::Rule& rule, std::optional<NodeId
   }
   if (rule.id == kBytes.id || rule.id == kIdleRpcs.id || rule.id == kCommandRpcs.id) {
     if (Found found = FindDoubledRequests(scene)) return found;
-  }
-  if (rule.id == kSameEntry.id || rule.id == kLogMatching.id || rule.id == kReadFresh.id ||
-      rule.id == kReadConfirmed.id) {
-    if (Found found = FindReadOfFollower(scene)) return found;
   }
   if (rule.id == kAppendOnly.id || rule.id == kUpToDate.id || rule.id == kKeepEntries.id ||
       rule.id == kLeaderCompleteness.id) {

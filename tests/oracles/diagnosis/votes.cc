@@ -90,13 +90,18 @@ Found ExplainFalseLeader(const Scene& scene) {
     if (HasStood(scene, node, life.term) || scene.IsMajority({node})) continue;
     // Without a request as leader, only an answer to the test can have made the claim.
     const bool has_called = life.office.term == life.term && life.office.last_call != kNotYet;
+    const bool has_led = std::ranges::any_of(rounds, [&](const Round& round) {
+      return round.candidate == node && round.began > life.booted && round.led != kNotYet;
+    });
     const char* const claim = has_called                      ? "sends requests"
                               : life.office.term == life.term ? "answers Start()"
                                                               : "answers GetState()";
     return Diagnosis{
         .seen = {StrFormat("n%d %s as leader of term %d, but never requested votes in that term.",
                            node, claim, life.term)},
-        .step = HasLateVote(scene, node) ? guesses::kLateVote.Text() : "",
+        .step = HasLateVote(scene, node) ? guesses::kLateVote.Text()
+                : has_led                ? guesses::kNoStepDown.Text()
+                                         : "",
         .servers = {node}};
   }
   return std::nullopt;

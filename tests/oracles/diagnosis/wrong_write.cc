@@ -115,7 +115,7 @@ class Rules {
     restarts_.at(step.node).OnStep(step);
     for (const Write& write : step.writes) {
       const auto field = fields.find(write.path);
-      if (field != fields.end() && !write.is_sequence)
+      if (field != fields.end() && write.shape != sim::variables::Shape::kSequence)
         server.life.scalars[write.path] = field->second;
     }
   }

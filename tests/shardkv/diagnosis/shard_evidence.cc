@@ -40,7 +40,7 @@ void AddLastCall(const FieldHistory& history, const GroupHistory& past, const Sh
         return HasValue(shown::Fields(it->call.args), absl::StrCat(move.shard));
       });
   const CallJournal::Entry& last = of_shard != calls.rend() ? **of_shard : *calls.back();
-  if (const sim::variables::Event* const event = history.ReturnOf(last.call.id))
+  if (const sim::variables::Event* const event = history.EventOf(last.call.id))
     finding->marks.push_back({event});
   const Party answering = past.PartyOf(last.call.to);
   if (AdoptionOf(past, answering, move.number) <= last.answered_at) return;
@@ -85,11 +85,8 @@ std::vector<const Change*> ShardEvidence::LeavesOf(NodeId server, size_t shard, 
 }
 
 void ShardEvidence::AddState(NodeId server, size_t shard, Nanos at, Finding* finding) const {
-  for (const Change* leaf : LeavesOf(server, shard, at)) {
-    const Change& origin = history_.OriginOf(leaf);
-    finding->marks.push_back(origin.AsMark());
-    if (finding->focus.node == sim::kJudge) finding->focus = Focus::On(origin);
-  }
+  for (const Change* leaf : LeavesOf(server, shard, at))
+    finding->marks.push_back(history_.OriginOf(leaf).AsMark());
 }
 
 Finding ShardEvidence::OfShard(NodeId server, size_t shard, Nanos at) const {
@@ -173,9 +170,9 @@ std::optional<ShardMove> ShardEvidence::UnfinishedMoveOf(Party group,
 void ShardEvidence::AddStalledMove(Party group, const ShardMove& move, Finding* finding) const {
   const Party other = OtherSideOf(move, group);
   finding->Conclude(absl::StrFormat("Group %d has not finished the %s.", group, NameOf(move)));
-  finding->focus = {};
-  AddState(ForemostServerOf(group), move.shard, sim::kNever, finding);
+  finding->marks.clear();  // the client's own shard may be another one
   if (AdoptedBy(past_, other) >= move.number) AddLastCall(history_, past_, move, finding);
+  AddState(ForemostServerOf(group), move.shard, sim::kNever, finding);
   AddState(ForemostServerOf(other), move.shard, sim::kNever, finding);
 }
 
@@ -194,7 +191,6 @@ bool ShardEvidence::AddEarlyAdoption(Party group, const ShardMove& move, Finding
   finding->marks.insert(finding->marks.begin(), {{.event = next->begin, .is_decisive = true},
                                                  history_.OriginOf(leaves.front()).AsMark()});
   finding->hint = shardkv_guesses::kEarlyAdoption.Text();
-  finding->focus = {next->node, next->at, leaves.front()->path};
   return true;
 }
 
@@ -231,7 +227,6 @@ void ShardEvidence::AddArrival(const WrongResult& wrong, const ShardMove& move,
   const Nanos answered_at = wrong.answer->answered_at;
   const Change* const arrival = FirstStepOf(move.to, move);
   if (arrival == nullptr || arrival->at() > answered_at) {
-    finding->focus = {};
     AddState(wrong.answer->call.to, move.shard, answered_at, finding);
     if (ShowsArrivals()) finding->hint = shardkv_guesses::kServedTooEarly.Text();
     return;
@@ -248,7 +243,6 @@ void ShardEvidence::AddArrival(const WrongResult& wrong, const ShardMove& move,
   finding->facts.insert(finding->facts.begin() + (finding->is_explanation ? 1 : 0), fact);
   finding->marks.push_back(arrival->AsMark());
   if (finding->is_explanation) return;
-  finding->focus = Focus::On(*arrival);
   if (const Change* const execution = FirstExecutionOf(history_, wrong.write))
     finding->marks.push_back(execution->AsMark());
 }
@@ -269,7 +263,6 @@ Finding ShardEvidence::OfWrongResult(const WrongResult& wrong,
     finding.Conclude(
         absl::StrFormat("n%d served the key at %s, although %s.", server, shown::Time(at), reason));
     if (at == execution->at()) finding.marks.push_back(execution->AsMark());
-    finding.focus = {};
     AddState(server, shard, at, &finding);
     finding.hint = shardkv_guesses::kServedTooEarly.Text();
     return finding;
