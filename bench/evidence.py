@@ -1,9 +1,9 @@
 #!/usr/bin/env python3
 # Part of Raftlab, under the MIT License (see LICENSE).
-"""Measures how often a report leads to the mistake, for a random sample of known bugs.
+"""Measures how often a failure's screen leads to the mistake, for a random sample of known bugs.
 
 A known bug names the functions that it edits, so no judge is needed. The script replays each bug's witness, and counts
-whether the report's evidence has a line of an edited function, and whether its guess suspects one (suspects.py).
+whether its story has a line of an edited function, and whether its guess suspects one (suspects.py).
 """
 
 import argparse
@@ -25,8 +25,6 @@ from selftest.student_folder import CORE  # noqa: E402
 from suspects import is_suspected  # noqa: E402
 
 BUILD = ROOT / "build/release"
-# These sections follow the evidence. The last events name the line of every send, so they would match by chance.
-END_OF_EVIDENCE = re.compile(r"^  (where to look|server state|what led to|the events before|replay:)", re.MULTILINE)
 
 
 @dataclass(frozen=True)
@@ -80,17 +78,17 @@ def draw(word: str, counts: dict[bool, int], excluded: list[Bug]) -> list[Bug]:
     return sample
 
 
-def report_of(bug: Bug, build: Path) -> str:
+def report_of(bug: Bug) -> str:
     built = subprocess.check_output([BUILD / "grading/raftlab_staff", "mutants", "--build-only", bug.path.stem], text=True)
     test, seed = bug.values("Witness")[0].split()[:2]
-    replay = [str(build / f"grading/{bug.lab}_tests_loaded"), "--server", built.splitlines()[-1],
-              "--replay", test, "--seed", seed, "--from", "1e9"]
+    replay = [str(BUILD / f"grading/{bug.lab}_tests_loaded"), "--server", built.splitlines()[-1],
+              "--replay", test, "--seed", seed, "--story"]
     return subprocess.run(replay, env=os.environ | {"RAFTLAB_COLUMNS": "100"}, capture_output=True, check=False,
                           text=True, errors="replace").stdout
 
 
 def has_line(bug: Bug, report: str) -> bool:
-    places = re.findall(r"\w+\.(?:cc|h):\d+", END_OF_EVIDENCE.split(report)[0])
+    places = re.findall(r"\w+\.(?:cc|h):\d+", report)
     return not bug.edited_lines().isdisjoint(places)
 
 
@@ -102,8 +100,8 @@ def outcome_of(bug: Bug, report: str) -> Outcome:
 
 def summary_of(outcomes: list[Outcome]) -> str:
     guesses = [it.is_guess_right for it in outcomes if it.is_guess_right is not None]
-    return (f"The evidence misses the edited function in {sum(not it.has_line for it in outcomes)} of {len(outcomes)} "
-            f"reports. {sum(guesses)} of {len(guesses)} guesses are right.")
+    return (f"The story misses the edited function in {sum(not it.has_line for it in outcomes)} of {len(outcomes)} "
+            f"screens. {sum(guesses)} of {len(guesses)} guesses are right.")
 
 
 def main() -> None:
@@ -112,7 +110,6 @@ def main() -> None:
     parser.add_argument("--core", type=int, default=70, help="the number of bugs from the core stages")
     parser.add_argument("--electives", type=int, default=30, help="the number of bugs from the other stages")
     parser.add_argument("--without", metavar="WORD", help="leave out the bugs of this default sample")
-    parser.add_argument("--against", type=Path, metavar="BUILD", help="also count the evidence of another release")
     parser.add_argument("--out", type=Path, metavar="FOLDER", help="keep the reports there")
     options = parser.parse_args()
     default_counts = {True: parser.get_default("core"), False: parser.get_default("electives")}
@@ -121,7 +118,7 @@ def main() -> None:
 
     outcomes = {}
     with ThreadPoolExecutor(os.cpu_count()) as pool:
-        for bug, report in zip(bugs, pool.map(lambda bug: report_of(bug, BUILD), bugs)):
+        for bug, report in zip(bugs, pool.map(report_of, bugs)):
             outcomes[bug] = outcome = outcome_of(bug, report)
             guess = {None: "no guess", True: "right guess", False: "WRONG guess"}[outcome.is_guess_right]
             print(f"{bug.path.stem:56} {'line' if outcome.has_line else 'NO line':8} {guess}", flush=True)
@@ -131,10 +128,6 @@ def main() -> None:
         print("Core:     ", summary_of([it for bug, it in outcomes.items() if bug.is_core]))
         print("Electives:", summary_of([it for bug, it in outcomes.items() if not bug.is_core]))
         print("All:      ", summary_of(list(outcomes.values())))
-        if options.against:
-            reports = pool.map(lambda bug: report_of(bug, options.against), bugs)
-            misses = sum(not has_line(bug, report) for bug, report in zip(bugs, reports))
-            print(f"The evidence of {options.against} misses it in {misses} of {len(bugs)} reports.")
 
 
 if __name__ == "__main__":

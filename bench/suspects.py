@@ -60,6 +60,7 @@ _OF_LAB = {
         "the proposer's loop": "Propose",
         "the code that tells the others a decision": "Teach",
         "the Prepare handler": "Prepare",
+        "the Accept handler": "Accept",
         "the constructor": "Restore",
         "the code that forgets slots": "HearDone FirstKept",
         "the code that saves": "Persist",
