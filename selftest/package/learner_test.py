@@ -107,13 +107,13 @@ class LearnerTest(InstalledCase):
         self.assertEqual(self.run_in(self.folder, "sh", "-c", f"grep -RIlsF --exclude-dir=.folder '{line}' . | cat"), "")
         self.assertIn("given/sim/sim.h", self.run_in(self.folder, "sh", "-c", "grep -RIlsF --exclude-dir=.folder SleepFor . | cat"))
 
-    def test_a_crash_in_the_code_of_another_step_names_its_function(self):
+    def test_a_crash_in_the_code_of_another_step_shows_its_line(self):
         self.lab("next")
         self.solve(self.folder, "1B")
         server = self.folder / "kvserver/server.cc"
         server.write_text(re.sub(r"(Server::Put\(.*\{)", r"\1 std::string().at(1);", server.read_text()))
         screen = self.run_in_terminal(self.folder, "./lab", "test", code=1)
-        self.assertIn("Next: look at Server::Put(), then run ./lab test 1B", screen)
+        self.assertRegex(screen, r"stops here: +Put \(kvserver/server.cc:\d+\)\s+\| .*at\(1\)")
 
     def test_solution_shows_one_step_and_changes_nothing(self):
         before = contents_of(self.folder)

@@ -75,7 +75,7 @@ exits 0 timeout 60 python3 -c '
 import os, pty, sys
 def interrupt_at_notice(terminal):
     text = os.read(terminal, 1 << 16)
-    if b"press Ctrl-C" in text:
+    if b"Ctrl-C reports now" in text:
         os.write(terminal, b"\x03")
     return text
 pty.spawn(sys.argv[1:], interrupt_at_notice)' "$tool" test 2A --jobs 1 </dev/null

@@ -27,7 +27,7 @@ failing_test 1A --coverage
 [[ $output == *'compared with passed runs'*'kvserver/server.cc:'*'if (args.value.empty()) return'* ]] || fail "The mistake is missing."
 [[ ${output#*compared with passed runs} != *'entries_[args.key] ='* ]] || fail "A line of all runs is listed."
 [[ $output == *'compared with passed runs'*'among the lines that never ran?'* ]] || fail "Nothing leads to the lines that never ran."
-[[ $(tail -n 30 <<<"$output") == *' fails with seed '*' --failed' ]] || fail "The output does not end on the failure."
+[[ $(tail -n 30 <<<"$output") == *' fails with seed '*' --failed    Whole report: ./lab report' ]] || fail "The output does not end on the failure."
 read -ra run < <(sed -n 's|^replay it: ./lab replay ||p' <<<"$output")
 failing_test "${run[@]}" --coverage
 [[ $output == *'Too few runs pass'* ]] || fail "One failed run cannot be compared."

@@ -78,8 +78,8 @@ class EvidenceTest(unittest.TestCase):
     def test_a_forgotten_vote_is_not_the_cause_of_an_early_commit(self):
         sections, _ = self.evidence("Raft2B.Swarm", 1)
         self.assertRegex(sections["writes"],
-                         r"n1 on the reply to AppendEntries .*\n.* success=true .*\n"
-                         r"  for .* prev_log_index=\d .*\n.*match_index: 2 -> 7\n +HandleAppendReply ")
+                         r"n1 gets n0's reply to AppendEntries: .*success=true\n.* prev_log_index=\d .*\n"
+                         r".*match_index: 2 -> 7\n.*\n +HandleAppendReply ")
         self.assertNotIn("voted_for", sections["writes"])
         self.assertIn("voted_for", sections["separate-mistake"])
 
@@ -87,7 +87,7 @@ class EvidenceTest(unittest.TestCase):
         sections, options = self.evidence("Raft2D.Swarm", 7)
         self.assertRegex(sections["writes"],
                          r"^ +\S+ n1 gets n0's reply to AppendEntries.*\n +its request was: .*\[4 items\].*\n"
-                         r".*\[0\].next_index: 22 -> 26.* HandleAppendReply .*\n +\| follower.next_index \+=")
+                         r".*\[0\].next_index: 22 -> 26.*\n +\| follower.next_index \+=.*\n +HandleAppendReply ")
         self.assertEqual(options, "--var progress_ --node 1")
 
     def test_no_line_is_quoted_if_two_fields_may_have_supplied_the_index(self):

@@ -46,7 +46,7 @@ class Everyday(unittest.TestCase):
         bug, test = PROGRAMS.known_bug("S44"), "Raft2D.VoteOutlastsSnapshot"
         self.assertRegex(" ".join(replay(bug, test, 1, "--from", "999").split()),
                          r"persistent_.voted_for goes from \d to -1 within term \d+\..* gets InstallSnapshot from .*"
-                         r"InstallSnapshot \(raft/snapshot.cc:\d+\) \| [^|]*voted_for = -1; (?!.*Our guess)")
+                         r"\| persistent_.voted_for = -1; InstallSnapshot \(raft/snapshot.cc:\d+\)(?!.*Our guess)")
         self.assertEqual(inspect(bug, test, 1, "--expect-hash", "1"), ({}, ""))
 
 

@@ -18,6 +18,7 @@
 #include "absl/strings/match.h"
 #include "absl/strings/str_cat.h"
 #include "absl/strings/str_join.h"
+#include "absl/strings/str_split.h"
 #include "sim/world/report_layout.h"
 #include "sim/world/wrap.h"
 
@@ -55,6 +56,17 @@ inline std::string AsSentence(std::string text) {
   return text.ends_with('.') || text.ends_with('?') ? text : std::move(text) + ".";
 }
 
+// Only a quoted value makes a word so long. A server may also put any number of words into a message.
+inline std::string WithShortWords(const std::string& text) {
+  constexpr size_t kEnd = 24;
+  constexpr size_t kMostBytes = 400;
+  std::vector<std::string> words = absl::StrSplit(text, ' ');
+  for (std::string& word : words) {
+    if (word.size() > 3 * kEnd) word.replace(kEnd, word.size() - 2 * kEnd, "...");
+  }
+  return layout_internal::Abbreviated(absl::StrJoin(words, " "), kMostBytes);
+}
+
 // The headline ends with the moment: "safety: Raft2A.Votes, seed 1, at 0.341 s of virtual time".
 inline std::string MomentOf(const ReportSection& headline) {
   const std::string& line = headline.lines.front();
@@ -82,11 +94,7 @@ inline std::string TakeOpening(const std::string& tag, bool has_list, Sections& 
   const auto fits = [&](const std::string& text) {
     return RowsOfText(paragraph(text)) <= kMostOpeningRows;
   };
-  // A message that quotes a huge value stays in the report.
-  constexpr size_t kMostBytes = 320;
-  const std::string& whole = message->lines.front();
-  std::string text = AsSentence(whole.size() > kMostBytes ? whole.substr(0, kMostBytes) + ".."
-                                                          : TakeFirstLine(message));
+  std::string text = AsSentence(WithShortWords(TakeFirstLine(message)));
   if (has_list)
     return paragraph(text) + TakeExcerpt(message, /*with_title=*/false, kMostListingRows);
   ReportSection* const second = facts != nullptr && !facts->pinned.empty() ? facts : message;
@@ -146,8 +154,11 @@ inline FailureStory StoryOf(std::vector<ReportSection> report, const StoryLabels
                                      MomentOf(*Find(report, SectionKind::kHeadline))};
   std::erase(labels, "");
   const std::string tag = labels.empty() ? "" : absl::StrCat("(", absl::StrJoin(labels, ", "), ")");
-  const bool has_list = Find(report, SectionKind::kMessage)->lines.front().ends_with(':');
+  std::vector<std::string>& message = Find(report, SectionKind::kMessage)->lines;
+  const std::string first = message.front();
+  const bool has_list = first.ends_with(':');
   std::string text = TakeOpening(tag, has_list, report);
+  if (WithShortWords(first) != first) message.insert(message.begin(), first);  // with whole values
   text += TakeSuspect(report);
   // After a grave C++ error, the events may show anything.
   if (Find(report, SectionKind::kGraveMisuse) == nullptr || run.is_crash) {

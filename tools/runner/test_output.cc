@@ -194,7 +194,8 @@ std::string TestOutput::RetestRows() const {
                                                 cause.first().isolated ? " --isolated" : "",
                                                 rung.has_value() ? "" : " --failed");
   return absl::StrCat(EarlierRungRow(outcome.earlier_rung), "Next: ", task, retest,
-                      "    Whole report: ", lab, " report\n");
+                      "    Whole report: ", lab, " report",
+                      is_step ? "    The task: ./lab read " + name : "", "\n");
 }
 
 std::string TestOutput::LongText() const {
