@@ -178,7 +178,8 @@ struct Event {
   Trigger trigger = {};
   std::vector<const Write*> writes = {};
   std::vector<Action> actions = {};
-  size_t writes_before = 0;  // in the whole run
+  size_t writes_before = 0;              // in the whole run
+  const Event* previous_boot = nullptr;  // only of a boot
   // Of a boot or a receipt. A machine is *at rest* between its steps, unless a fiber is preempted, or
   // waits for a lock or a save. This is the number of the run's writes at its first rest after the
   // event, if that came before the next receipt.

@@ -138,10 +138,19 @@ TEST(StoryTest, TellsThePinnedFactAndLeavesTheRestToTheReport) {
                    {Part::kWrites, "what happened", {"0.4s n0 gets Vote"}}}};
   const sim::FailureStory story = StoryOf(run);
   EXPECT_EQ(story.text,
-            "n0 is wrong. n1 told it so. (at 0.5 s of virtual time)\n\n    0.4s n0 gets Vote\n");
+            "n0 is wrong. It must be right. n1 told it so. (at 0.5 s of virtual time)\n\n    0.4s "
+            "n0 gets Vote\n");
   EXPECT_EQ(sim::WholeReportText(story.rest),
-            "safety: Raft2A.One, seed 1, at 0.5 s of virtual time\n  It must be right.\n  seen:\n  "
-            "  n2 is down.\n");
+            "safety: Raft2A.One, seed 1, at 0.5 s of virtual time\n  seen:\n    n2 is down.\n");
+}
+
+TEST(StoryTest, KeepsEachLineOfAMessageAndTheEndOfASentenceWithALongValue) {
+  const std::string first = "got " + std::string(500, 'x') + " from n0";
+  const sim::FailureStory story =
+      StoryOf({.sections = {{Part::kMessage, "", {first, "expected: 4", "actual: 3"}}}});
+  EXPECT_THAT(story.text,
+              testing::AllOf(HasSubstr("x...x"), HasSubstr("from n0"), HasSubstr("actual: 3")));
+  EXPECT_THAT(sim::WholeReportText(story.rest), HasSubstr(std::string(500, 'x')));
 }
 
 TEST(ScreenTest, TheLastEventsStandInForMissingEvidence) {

@@ -20,7 +20,9 @@ Trigger::Kind TriggerOf(Input::Kind kind) {
 
 void EventLog::Boot(const Turn& turn, bool has_snapshot) {
   const auto& boot = Assign(turn, {.kind = Trigger::Kind::kBoot, .has_snapshot = has_snapshot});
-  if (keeps_events_) machines_[turn.node].last_receipt = boot.get();
+  if (!keeps_events_) return;
+  machines_[turn.node].last_receipt = boot.get();
+  boot->previous_boot = std::exchange(last_boots_[turn.node], boot.get());
 }
 
 void EventLog::Deliver(const Delivery& delivery) {

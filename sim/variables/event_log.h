@@ -71,6 +71,7 @@ class EventLog {
   std::map<std::tuple<NodeId, Input::Kind, uint64_t>, Trigger> delivered_;  // by their input
   std::map<const void*, Work> of_fiber_;  // without an event after a timer, until somebody asks
   std::map<NodeId, Machine> machines_;
+  std::map<NodeId, const Event*> last_boots_;
   std::unordered_set<std::shared_ptr<Event>> kept_;
   std::vector<const Event*> listed_;
   std::unordered_set<std::string> strings_;

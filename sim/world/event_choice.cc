@@ -37,15 +37,7 @@ const Event* LastEventThat(const Stream& stream, Test fits) {
 
 // ---- Events that the rule or its diagnosis names. ----
 
-bool IsRestart(const Event& event, const Stream& stream) {
-  if (event.trigger.kind != Trigger::Kind::kBoot) return false;
-  const auto is_boot = [&event](const Event* it) {
-    return it->node == event.node && it->trigger.kind == Trigger::Kind::kBoot;
-  };
-  return *std::ranges::find_if(stream.events, is_boot) != &event;
-}
-
-bool Fits(const Event& event, const EventMark& wanted, const Stream& stream) {
+bool Fits(const Event& event, const EventMark& wanted) {
   using Kind = Trigger::Kind;
   const Trigger& trigger = event.trigger;
   if (event.node != wanted.node || event.moment.step_at > wanted.until) return false;
@@ -59,7 +51,7 @@ bool Fits(const Event& event, const EventMark& wanted, const Stream& stream) {
     case EventMark::On::kTimer:
       return trigger.kind == Kind::kTimer;
     case EventMark::On::kRestart:
-      return IsRestart(event, stream);
+      return IsRestart(event);
     case EventMark::On::kAnything:
       break;
   }
@@ -67,7 +59,7 @@ bool Fits(const Event& event, const EventMark& wanted, const Stream& stream) {
 }
 
 void AddNamed(const EventMark& wanted, const Stream& stream, Marks* marks) {
-  const auto fits = [&](const Event& event) { return Fits(event, wanted, stream); };
+  const auto fits = [&](const Event& event) { return Fits(event, wanted); };
   if (const Event* const event = LastEventThat(stream, fits)) marks->push_back({event});
 }
 
@@ -232,14 +224,14 @@ ChosenEvents ChooseEvents(Recorder& recorder, const Incident& incident, Marks ma
   // The place of a crash alone does not tell how the machine got there.
   const bool has_only_crash = marks.size() == of_crash.size() && of_crash.size() <= 1;
   const bool has_better_listing =
-      marks.empty() && (incident.has_listing || incident.is_about_saves);
+      incident.has_listing || (marks.empty() && incident.is_about_saves);
   if (has_only_crash && !has_better_listing)
     Append(RecentEvents(incident, stream, marks.empty() ? kMostRecent : 2), &marks);
   if (!is_inspected && !is_context && of_crash.empty()) AddTurnsBetween(stream, &marks);
   // A value that only the constructor has set has no event to tell.
   std::erase_if(marks, [&](const Mark& it) {
     const bool is_boot = it.event->trigger.kind == Trigger::Kind::kBoot;
-    return is_boot && !IsRestart(*it.event, stream) && of_crash.empty();
+    return is_boot && !IsRestart(*it.event) && of_crash.empty();
   });
   chosen.story = std::move(marks);
   Append(RecentEvents(incident, stream, kMostFurther), &chosen.further);
@@ -270,6 +262,10 @@ Marks LatestDistinct(const Stream& stream, Nanos until, size_t most,
 }
 
 void ForgetEarlierEvents(int64_t line) { g_first_line = line; }
+
+bool IsRestart(const Event& event) {
+  return event.previous_boot != nullptr && event.previous_boot->moment.line >= g_first_line;
+}
 
 Stream EventsOfThisTry(Recorder& recorder) {
   Stream stream = recorder.Events();

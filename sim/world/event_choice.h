@@ -76,7 +76,8 @@ std::vector<Mark> LatestDistinct(const Stream& stream, Nanos until, size_t most,
 
 // A test that starts over with empty disks calls this with the last line of its log.
 void ForgetEarlierEvents(int64_t line);
-// The events and writes since then.
+// These two look only at the time since then.
+bool IsRestart(const Event& event);
 Stream EventsOfThisTry(Recorder& recorder);
 
 }  // namespace sim::variables

@@ -8,6 +8,7 @@
 
 #include "absl/strings/str_cat.h"
 #include "absl/strings/str_join.h"
+#include "absl/strings/str_replace.h"
 #include "labgob/labgob.h"
 #include "sim/world/story_text.h"
 #include "sim/world/value_words.h"
@@ -84,9 +85,8 @@ class EventTeller {
         .order = std::ranges::find(story_.stream.events, &event_) - story_.stream.events.begin(),
         .heading = Heading(),
         .has_stopped = has_stopped_};
-    const Trigger& trigger = event_.trigger;
     if (is_main()) AddTriggerFields();
-    if (trigger.kind == Trigger::Kind::kBoot) AddRestoredFields();
+    if (IsRestart(event_)) AddRestoredFields();
     AddChanges();
     if (!has_stopped_) AddActions();
     return std::move(told_);
@@ -132,7 +132,7 @@ class EventTeller {
     };
     switch (trigger.kind) {
       case Trigger::Kind::kBoot:
-        if (FirstBoot() == &event_) return self + " starts";
+        if (!IsRestart(event_)) return self + " starts";
         return self + (trigger.has_snapshot ? " restarts from a snapshot" : " restarts");
       case Trigger::Kind::kTimer:
         return absl::StrCat(self, " wakes up in the fiber \"", trigger.name, "\"");
@@ -157,17 +157,12 @@ class EventTeller {
 
   // ---- A restart. ----
 
-  const Event* FirstBoot() const {
-    return *std::ranges::find_if(story_.stream.events, [this](const Event* it) {
-      return it->node == event_.node && it->trigger.kind == Trigger::Kind::kBoot;
-    });
-  }
-
-  // The last write of the field before the power cut that has led to this boot, or null.
-  const Write* WriteBeforeCrash(const Write& initial) const {
-    for (const Write* write = &initial; write-- != story_.stream.writes.data();) {
-      const bool is_of_field = write->node == initial.node && write->path == initial.path;
-      if (is_of_field && write->event->trigger.kind != Trigger::Kind::kPowerCut) return write;
+  // The last earlier write of the same field that passes the test, or null.
+  template <class Test>
+  const Write* WriteBefore(const Write& later, Test fits) const {
+    for (size_t number = later.number; number-- > 0;) {
+      const Write& write = story_.stream.writes[number];
+      if (write.node == later.node && write.path == later.path && fits(write)) return &write;
     }
     return nullptr;
   }
@@ -175,7 +170,9 @@ class EventTeller {
   // Compares each field with its value before the crash, and with its value at the first boot.
   void AddRestoredFields() {
     std::map<std::string_view, std::string> defaults;
-    for (const Write* const write : FirstBoot()->writes) {
+    const Event* first_boot = &event_;
+    while (IsRestart(*first_boot)) first_boot = first_boot->previous_boot;
+    for (const Write* const write : first_boot->writes) {
       if (write->is_initial) defaults[write->path] = ValueAfter(*write);
     }
     const bool has_interest = std::ranges::any_of(event_.writes, [this](const Write* it) {
@@ -185,7 +182,10 @@ class EventTeller {
     Texts lost;
     Site loader;
     for (const Write* const write : event_.writes) {
-      const Write* const before = write->is_initial ? WriteBeforeCrash(*write) : nullptr;
+      const auto is_of_code = [](const Write& it) {
+        return it.event->trigger.kind != Trigger::Kind::kPowerCut;
+      };
+      const Write* const before = write->is_initial ? WriteBefore(*write, is_of_code) : nullptr;
       if (before == nullptr || write->text.starts_with('@')) continue;
       const std::string value = ValueAfter(*write);
       const bool is_restored = value != defaults[write->path];
@@ -197,7 +197,7 @@ class EventTeller {
       const auto mark = std::ranges::find(marks_, write, &Mark::write);
       if (mark != marks_.end() && mark->detail != nullptr && mark->detail->path != write->path) {
         restored.push_back(
-            WithAliases(ChangeWords(*mark->detail, *mark->detail, ""), story_.aliases));
+            absl::StrReplaceAll(ChangeWords(*mark->detail, *mark->detail, ""), story_.aliases));
         continue;
       }
       const std::string text = absl::StrCat(std::string(ShortPath(write->path)),
@@ -278,12 +278,12 @@ class EventTeller {
   // The whole string that the change has replaced, or "".
   std::string_view OldBytesOf(const FunctionChanges::Path& path) const {
     if (path.last->bytes.empty() || path.first != path.last) return "";
-    for (const Write* write = path.write; write-- != story_.stream.writes.data();) {
-      if (write->node != event_.node || write->path != path.write->path) continue;
-      const auto same = std::ranges::find(write->details, path.first->path, &Detail::path);
-      if (same != write->details.end()) return same->bytes;
-    }
-    return "";
+    const auto same_in = [&path](const Write& it) {
+      return std::ranges::find(it.details, path.first->path, &Detail::path);
+    };
+    const Write* const old =
+        WriteBefore(*path.write, [&](const Write& it) { return same_in(it) != it.details.end(); });
+    return old != nullptr ? same_in(*old)->bytes : "";
   }
 
   // The place of a quoted row may move to its quote.
@@ -332,8 +332,8 @@ class EventTeller {
                                   path.last->kind == Detail::Kind::kAdded &&
                                   &path != &function->paths.back();
         if (is_mere_item) continue;
-        texts.push_back(
-            WithAliases(ChangeWords(*path.first, *path.last, OldBytesOf(path)), story_.aliases));
+        texts.push_back(absl::StrReplaceAll(ChangeWords(*path.first, *path.last, OldBytesOf(path)),
+                                            story_.aliases));
       }
       AddRow(function->shown->site, texts, quotes_write && function == quoted);
     }

@@ -29,17 +29,13 @@ using SectionKind = ReportSection::Kind;
 using Sections = std::vector<ReportSection>;
 
 inline constexpr int64_t kMostOpeningRows = 5;
-inline constexpr int64_t kMostSuspectRows = 5;
 inline constexpr int64_t kMostListingRows = 6;
+// For an assertion's own text, or a grave C++ error. No events follow them.
+inline constexpr int64_t kMostOwnRows = 13;
 
 inline ReportSection* Find(Sections& report, SectionKind kind) {
   const auto section = std::ranges::find(report, kind, &ReportSection::kind);
   return section == report.end() ? nullptr : &*section;
-}
-
-inline bool HasQuote(Sections& report) {
-  const ReportSection* const events = Find(report, SectionKind::kWrites);
-  return events != nullptr && absl::StrContains(absl::StrJoin(events->lines, ""), "  | ");
 }
 
 inline std::string TakeFirstLine(ReportSection* section) {
@@ -50,6 +46,7 @@ inline std::string TakeFirstLine(ReportSection* section) {
 
 // A name, such as "n0" or "nextIndex", keeps its small letter.
 inline std::string AsSentence(std::string text) {
+  if (text.empty()) return text;
   const size_t end = text.find_first_not_of("abcdefghijklmnopqrstuvwxyz");
   if (end != text.npos && text[end] == ' ') text[0] = absl::ascii_toupper(text[0]);
   if (text.ends_with(':')) text.pop_back();  // the rule's id comes before the list
@@ -84,7 +81,7 @@ inline std::string TakeExcerpt(ReportSection* section, bool with_title, int64_t 
   return text;
 }
 
-// The message's first sentence, and then its list, the decisive fact or its second sentence.
+// The message's first sentence and its list; or else as much of the message as fits before the decisive fact.
 inline std::string TakeOpening(const std::string& tag, bool has_list, Sections& report) {
   ReportSection* const message = Find(report, SectionKind::kMessage);
   ReportSection* const facts = Find(report, SectionKind::kFacts);
@@ -97,14 +94,19 @@ inline std::string TakeOpening(const std::string& tag, bool has_list, Sections& 
   std::string text = AsSentence(WithShortWords(TakeFirstLine(message)));
   if (has_list)
     return paragraph(text) + TakeExcerpt(message, /*with_title=*/false, kMostListingRows);
-  ReportSection* const second = facts != nullptr && !facts->pinned.empty() ? facts : message;
-  // A sentence that cites the paper only repeats the rule, which says less than the decisive line.
-  const bool is_rule = second == message && !second->lines.empty() && HasQuote(report) &&
-                       (absl::StrContains(second->lines.front(), "(section ") ||
-                        absl::StrContains(second->lines.front(), "(Figure "));
-  if (!second->lines.empty() && !is_rule && fits(absl::StrCat(text, " ", second->lines.front())))
-    absl::StrAppend(&text, " ", AsSentence(TakeFirstLine(second)));
-  return paragraph(text);
+  const bool has_fact = facts != nullptr && !facts->pinned.empty();
+  const std::string fact =
+      has_fact && fits(text + " " + facts->lines.front()) ? " " + TakeFirstLine(facts) : "";
+  // A sentence that cites the paper only repeats the rule, so it yields to any evidence.
+  const bool has_evidence = has_fact || Find(report, SectionKind::kWrites) != nullptr;
+  while (!message->lines.empty() && fits(absl::StrCat(text, " ", message->lines.front(), fact))) {
+    const std::string& next = message->lines.front();
+    if (has_evidence &&
+        (absl::StrContains(next, "(section ") || absl::StrContains(next, "(Figure ")))
+      break;
+    absl::StrAppend(&text, " ", AsSentence(TakeFirstLine(message)));
+  }
+  return paragraph(text + fact);
 }
 
 // A C++ error or a failed assertion earlier in the run is more likely the cause than any event.
@@ -112,7 +114,8 @@ inline std::string TakeSuspect(Sections& report) {
   for (const SectionKind kind :
        {SectionKind::kGraveMisuse, SectionKind::kMisuse, SectionKind::kEarlierWarnings}) {
     if (ReportSection* const section = Find(report, kind))
-      return TakeExcerpt(section, /*with_title=*/true, kMostSuspectRows);
+      return TakeExcerpt(section, /*with_title=*/true,
+                         kind == SectionKind::kGraveMisuse ? kMostOwnRows : kMostListingRows);
   }
   return "";
 }
@@ -125,7 +128,8 @@ inline std::string TakeEvents(bool has_list, Sections& report) {
   for (const SectionKind kind : {SectionKind::kBacktrace, SectionKind::kDetail, SectionKind::kCode,
                                  SectionKind::kFibers, SectionKind::kStory, SectionKind::kEvents}) {
     if (ReportSection* const section = Find(report, kind))
-      return TakeExcerpt(section, /*with_title=*/kind == SectionKind::kFibers, kMostListingRows);
+      return TakeExcerpt(section, /*with_title=*/kind == SectionKind::kFibers,
+                         kind == SectionKind::kDetail ? kMostOwnRows : kMostListingRows);
   }
   return "";
 }

@@ -19,7 +19,6 @@
 #include "sim/warning.h"
 #include "sim/world/own_code.h"
 #include "sim/world/report_layout.h"
-#include "sim/world/report_repeats.h"
 #include "sim/world/scripted_run.h"
 #include "sim/world/warning_key.h"
 #include "sim/world/wrap.h"
@@ -131,7 +130,7 @@ std::string MomentOfEnd(const RunResult& result) {
 ReportSection EventsOf(const RunResult& result) {
   if (result.story.empty()) {
     return {SectionKind::kEvents, "the events before it",
-            LinesOf(LastOf(FoldedEvents(result.last_news), kMostEvents))};
+            LinesOf(LastOf(result.last_news, kMostEvents))};
   }
   ReportSection story = {SectionKind::kStory, "what led to the failure"};
   for (const ToldEvent& told : result.story) {

@@ -13,6 +13,7 @@
 #include "absl/strings/numbers.h"
 #include "absl/strings/str_cat.h"
 #include "absl/strings/str_format.h"
+#include "sim/world/report_layout.h"
 #include "sim/world/symbolize.h"
 #include "sim/world/wrap.h"
 
@@ -89,7 +90,7 @@ void AddRow(const StoryRow& row, StoryLines* lines) {
   if (quote.size() + 2 > width) {
     const size_t end = std::min(quote.rfind(' ', width - 2), width - 2);
     texts.push_back("| " + quote.substr(0, end));
-    quote = "   " + quote.substr(end, width - 5);
+    quote = layout_internal::Abbreviated("   " + quote.substr(end), width - 2);
   }
   if (!quote.empty()) texts.push_back("| " + quote);
   std::erase(texts, "");

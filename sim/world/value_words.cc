@@ -15,19 +15,17 @@
 #include "absl/strings/str_replace.h"
 #include "absl/strings/str_split.h"
 #include "labgob/labgob.h"
+#include "sim/world/report_layout.h"
 #include "sim/world/world.h"
 
 namespace sim::variables {
 namespace {
 
+using layout_internal::Abbreviated;
+
 constexpr size_t kShortValue = 28;
 constexpr size_t kLongestValue = 56;
 constexpr size_t kMostFieldChars = 600;  // before the empty members of a struct are left out
-
-std::string Abbreviated(std::string text, size_t width) {
-  if (text.size() > width) text.replace(width - 3, text.npos, "...");
-  return text;
-}
 
 std::string Items(size_t count) { return absl::StrCat(count, count == 1 ? " item" : " items"); }
 
@@ -174,26 +172,29 @@ Aliases FindAliases(const Stream& stream) {
   for (const auto& [node, sample] : in_order) {
     // Of several numbers, any may be something else, such as the id of a request.
     if (sample->numbers.size() != 1) continue;
-    aliases.emplace(*sample->numbers.begin(), '<' + World::Current().evidence().NameOf(node) + '>');
+    const std::string name = World::Current().evidence().NameOf(node);
+    // One request alone counts only for a client, which has a name.
+    if (sample->is_complete || name != absl::StrCat("n", node))
+      aliases.emplace(*sample->numbers.begin(), '<' + name + '>');
   }
   return aliases;
-}
-
-std::string WithAliases(const std::string& text, const Aliases& aliases) {
-  return absl::StrReplaceAll(text, aliases);
 }
 
 std::string FieldsWithin(std::string_view bytes, size_t width, const Aliases& aliases,
                          NodeId sender) {
   using Field = labgob::DescribedField;
   std::vector<Field> fields = labgob::DescribeFields(bytes, kMostFieldChars);
-  for (Field& field : fields) field.text = WithAliases(WithoutTypeNames(field.text), aliases);
-  std::erase_if(fields, [sender](const Field& field) {
-    return sender != kJudge && field.name.ends_with("_id") && field.text == absl::StrCat(sender);
-  });
+  for (Field& field : fields)
+    field.text = absl::StrReplaceAll(WithoutTypeNames(field.text), aliases);
   const auto excess = [&] {
     return Joined(fields).size() - std::min(Joined(fields).size(), width);
   };
+  // The heading names the sender already.
+  if (excess() > 0) {
+    std::erase_if(fields, [sender](const Field& field) {
+      return sender != kJudge && field.name.ends_with("_id") && field.text == absl::StrCat(sender);
+    });
+  }
   for (Field& field : fields) {
     if (excess() > 0 && field.items > 0U && field.text.size() > kShortValue / 2)
       field.text = '[' + Items(*field.items) + ']';

@@ -30,7 +30,6 @@ std::string_view ShortPath(std::string_view path);
 // Long random numbers, such as a client's id, with the name of the machine that has chosen each.
 using Aliases = std::map<std::string, std::string>;
 Aliases FindAliases(const Stream& stream);
-std::string WithAliases(const std::string& text, const Aliases& aliases);
 
 // `term=1 entries=[2 items]`. To fit into `width`, long values shrink first, so that the numbers stay.
 // Leaves out an id that only repeats the message's `sender`.

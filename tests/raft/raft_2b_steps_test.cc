@@ -25,6 +25,10 @@ int AwaitLastingLeader(Cluster& cluster) {
   return cluster.AwaitOneLeader();
 }
 
+sim::EventMark LastStartOn(int server) {
+  return {.node = server, .on = sim::EventMark::On::kRequest, .method = "Start"};
+}
+
 // Gives the leader a command, which it must accept.
 Director::Taken AppendAt(Cluster& cluster, Director& director, int leader) {
   const std::optional<Director::Taken> entry = director.Give(leader);
@@ -37,7 +41,7 @@ Director::Taken AppendAt(Cluster& cluster, Director& director, int leader) {
   FailStep(cluster, raft_rules::kStartAppends,
            absl::StrFormat("n%d claims to be leader, but its Start() returned is_leader = false",
                            leader),
-           raft_guesses::kStepStart.Text());
+           raft_guesses::kStepStart.Text(), {LastStartOn(leader)});
 }
 
 // Waits until the follower has accepted the entry, and returns the last request that carried it.
@@ -75,7 +79,7 @@ LAB_TEST(Step2B, StartAppends, 0, "Only a leader accepts commands, at consecutiv
     FailStep(cluster, raft_rules::kStartAppends,
              absl::StrFormat("Start() on n%d returned indices %d and %d for its first two commands",
                              leader, first, second),
-             raft_guesses::kStepStart.Text());
+             raft_guesses::kStepStart.Text(), {LastStartOn(leader)});
   }
   cluster.Start(cluster.After(leader), cluster.NewCommand());  // fails if the follower accepts it
 }

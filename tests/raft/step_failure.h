@@ -10,6 +10,7 @@
 #include <cstddef>
 #include <string>
 #include <utility>
+#include <vector>
 
 #include "sim/failure.h"
 #include "tests/oracles/guesses.h"
@@ -32,9 +33,9 @@ inline bool LeavesWithin(Director& director, absl::Duration limit, const Directo
 // `advice` is the guess, if any. It replaces the usual diagnosis, which assumes a finished stage and could
 // blame a later step.
 [[noreturn]] inline void FailStep(Cluster& cluster, const sim::Rule& rule, std::string message,
-                                  std::string advice) {
+                                  std::string advice, std::vector<sim::EventMark> marks = {}) {
   sim::Failure failure = sim::FailureOf(rule, std::move(message));
-  failure.diagnosis = {.step = std::move(advice), .is_complete = true};
+  failure.diagnosis = {.step = std::move(advice), .is_complete = true, .marks = std::move(marks)};
   cluster.Fail(std::move(failure));
 }
 

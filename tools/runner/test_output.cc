@@ -82,6 +82,18 @@ std::string EarlierRungRow(const std::optional<Rung>& rung) {
                       rung->stage, "\n");
 }
 
+// Puts the items side by side, and never breaks a command in two.
+std::string RowsOf(const std::vector<std::string>& items) {
+  const size_t columns = sim::TerminalColumns().value_or(SIZE_MAX);
+  std::string text = items.front();
+  for (size_t i = 1, used = text.size(); i < items.size(); ++i) {
+    const bool fits = used + 4 + items[i].size() <= columns;
+    used = (fits ? used + 4 : 0) + items[i].size();
+    absl::StrAppend(&text, fits ? "    " : "\n", items[i]);
+  }
+  return text + "\n";
+}
+
 std::string AllPassText(const Site& site, const std::vector<Stage>& whole) {
   // The launcher compares the folder's tests with its course (tools/install/folder/course_view.py).
   if (const char* const lacking = std::getenv("RAFTLAB_LACKING_TESTS")) {
@@ -161,9 +173,11 @@ std::string TestOutput::LastScreen() const {
 
 std::string TestOutput::TaskScreen() const {
   const Run& run = *outcome.shown();
+  const std::string warnings = CompilerWarningsIn(run);
   return Fitted(PlainText(absl::StrCat(PlaceOf(*outcome.rung), ": your task is this.\n",
                                        outcome.advice.task, "\nUntil then, ", run.test,
                                        " fails: ", FirstSentence(run.message).first, "\n",
+                                       warnings.empty() ? "" : "Also found: " + warnings + ".\n",
                                        RetestRows(), TiesText(campaign, site))));
 }
 
@@ -193,9 +207,10 @@ std::string TestOutput::RetestRows() const {
                                  : absl::StrCat(", then run ", lab, " test ", name,
                                                 cause.first().isolated ? " --isolated" : "",
                                                 rung.has_value() ? "" : " --failed");
-  return absl::StrCat(EarlierRungRow(outcome.earlier_rung), "Next: ", task, retest,
-                      "    Whole report: ", lab, " report",
-                      is_step ? "    The task: ./lab read " + name : "", "\n");
+  std::vector<std::string> commands = {absl::StrCat("Next: ", task, retest),
+                                       absl::StrCat("Whole report: ", lab, " report")};
+  if (is_step) commands.push_back("The task: ./lab read " + name);
+  return EarlierRungRow(outcome.earlier_rung) + RowsOf(commands);
 }
 
 std::string TestOutput::LongText() const {

@@ -9,8 +9,6 @@
 #include "absl/strings/str_format.h"
 #include "labgob/labgob.h"
 #include "raft/apply.h"
-#include "sim/world/value_words.h"
-#include "tests/cluster/shown.h"
 
 namespace tests::service {
 
@@ -208,17 +206,13 @@ std::string FieldOf(std::string_view path) {
   return field.append(rest, path.end());
 }
 
-std::string ShortPath(std::string_view path) {
-  return std::string(sim::variables::ShortPath(path));
-}
-
 bool HasValue(std::string_view description, std::string_view value) {
   return description.find(absl::StrFormat(": %s,", value)) != description.npos ||
          description.find(absl::StrFormat(": %s}", value)) != description.npos;
 }
 
 std::string ValueText(const Change& change) {
-  if (change.text().empty()) return ShortPath(change.path) + " is absent";
+  if (change.text().empty()) return absl::StrFormat("%s is absent", ShortPath(change.path));
   return absl::StrFormat("%s = %s", ShortPath(change.path), change.text());
 }
 

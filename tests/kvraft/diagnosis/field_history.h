@@ -21,12 +21,14 @@
 #include <vector>
 
 #include "sim/world/event_choice.h"
+#include "sim/world/value_words.h"
 
 namespace tests::service {
 
 using sim::Nanos;
 using sim::NodeId;
 using sim::variables::Mark;
+using sim::variables::ShortPath;
 using Form = sim::variables::Detail::Form;
 using Lines = std::vector<std::string>;
 
@@ -134,8 +136,6 @@ class FieldHistory {
 std::string FieldOf(std::string_view path);
 // `3` and `"k"` for that path.
 std::vector<std::string_view> SubscriptsOf(std::string_view path);
-// As a report shows it.
-std::string ShortPath(std::string_view path);
 // `shards_[3].phase = kServing`, or `values["k"] is absent`.
 std::string ValueText(const Change& change);
 

@@ -93,7 +93,8 @@ Finding DescribeRepeat(const FieldHistory& history, const ClientWork& write, con
   const Change* const later = Lookup(StateAfter(*second.step->previous), record->path);
   finding.facts = {absl::StrFormat(
       "%s, and before the second time, %s.", twice,
-      later != nullptr ? ValueText(*later) : ShortPath(record->path) + " was absent")};
+      later != nullptr ? ValueText(*later)
+                       : absl::StrFormat("%s was absent", ShortPath(record->path)))};
   if (record->step == first.step) finding.marks.push_back(record->AsMark());
   if (later != nullptr) finding.marks.push_back(history.OriginOf(later).AsMark());
   // The record may be missing because of a snapshot or of a shard's move.

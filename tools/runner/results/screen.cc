@@ -94,9 +94,8 @@ std::string AlsoRow(const Screen& screen, const Sections& report) {
   }
   if (std::string warning = OtherWarning(screen.results, report); !warning.empty())
     items.push_back(std::move(warning));
-  const auto compiler =
-      std::ranges::find(report, SectionKind::kCompiler, &sim::ReportSection::kind);
-  if (compiler != report.end()) items.push_back(Plural(compiler->lines.size(), "compiler warning"));
+  if (std::string warnings = CompilerWarningsIn(causes.front().first()); !warnings.empty())
+    items.push_back(std::move(warnings));
   return items.empty() ? "" : absl::StrCat("Also found: ", absl::StrJoin(items, ", "), ".\n");
 }
 
@@ -182,6 +181,12 @@ std::string MistakeTitle(const Results& results, const ScoreSheet& sheet, const 
   const std::string price = PriceOf(results, sheet, cause);
   return absl::StrCat(cause.name(), " (", price, price.empty() ? "" : "; ", "seen in ",
                       Plural(cause.tests.size(), "test"), ")");
+}
+
+std::string CompilerWarningsIn(const Run& run) {
+  const auto found =
+      std::ranges::find(run.sections, SectionKind::kCompiler, &sim::ReportSection::kind);
+  return found != run.sections.end() ? Plural(found->lines.size(), "compiler warning") : "";
 }
 
 sim::FailureStory StoryOf(const Run& run, const std::string& price) {

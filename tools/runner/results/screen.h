@@ -33,6 +33,9 @@ std::string StoppedTestsText(const Results& results);
 // As in "raft.one-vote (costs 4.0 points in 2A; fails 3 tests)".
 std::string MistakeTitle(const Results& results, const ScoreSheet& sheet, const Cause& cause);
 
+// "2 compiler warnings", or empty.
+std::string CompilerWarningsIn(const Run& run);
+
 // A run without a report gets one from its message. All text is safe to print.
 sim::FailureStory StoryOf(const Run& run, const std::string& price = "");
 
