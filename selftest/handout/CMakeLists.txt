@@ -7,6 +7,9 @@ foreach(name stages merge update progress)
 endforeach()
 if(LAB_SOLUTION)
   raftlab_check(skeletons ABOUT ${graded_tests} handout COMMAND ${python} -m handout check)
+  raftlab_check(printed_solutions ABOUT handout ${raftlab_labs} grading/step_solutions.json tools/install/folder
+                selftest/handout/listing_reader.py COMMAND ${python} ${here}/solution_test.py SolutionTest)
+  raftlab_check(printed_solutions_graded LONG COMMAND ${python} ${here}/solution_test.py GradeTest)
 endif()
 
 # These checks use one folder, and so one compiler cache.

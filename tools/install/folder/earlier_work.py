@@ -16,6 +16,8 @@ from tools.install.folder.record import RAFTLAB_OUTSIDE, RECORD, Record, check_v
 from tools.install.folder.solutions import our_labs
 
 MOST_NAMES = 20  # of files in one sentence
+# The page of each key tells students to reuse their code of these stages, although the lab builds without that code.
+REUSED = {"4A": ["3B"], "5A": ["3B"], "PC": ["2D", "3B"]}
 
 
 def labs_below(lab: Lab, stage: str) -> list[Lab]:
@@ -25,7 +27,7 @@ def labs_below(lab: Lab, stage: str) -> list[Lab]:
 
 
 def take_ours(lab: Lab, stage: str, record: Record) -> Files:
-    """Returns our solutions of all that the stage builds on, and notes their stages in the record."""
+    """Returns our solutions of all that the stage builds on or reuses, and notes their stages in the record."""
     # A later stage of the lab may need more of a lab below, and the folder must be able to go on to it.
     needed = {name for needs in lab.needs.values() for name in needs}
     solved = [([name for name in below.stages if name in needed] or below.stages[-1:])[-1]
@@ -35,9 +37,16 @@ def take_ours(lab: Lab, stage: str, record: Record) -> Files:
         raise Problem(f"{stage} builds on no other stage, so leave out --our-solutions.")
     labs = our_labs()
     files: Files = {}
-    for last in solved:
-        files |= untagged_solution_of(lab_of(last, labs), last)
-        _note_stage(lab_of(last, labs), last, record)
+    reused = [last for last in REUSED.get(stage, []) if last not in solved]
+    lines = []
+    for last in solved + reused:
+        ours = lab_of(last, labs)
+        files |= untagged_solution_of(ours, last)
+        _note_stage(ours, last, record)
+        stages = last if last == ours.stages[0] else f"{ours.stages[0]} to {last}"
+        reason = f", which the page of {stage} tells you to reuse" if last in reused else ""
+        lines.append(f"  {ours.folder}/: our solution of {stages}{reason}")
+    say("\n".join(["--our-solutions copies this code:", *lines]))
     return files
 
 

@@ -3,18 +3,21 @@
 
 from __future__ import annotations
 
+import itertools
 import re
+import textwrap
 from pathlib import Path
 
 from handout.labs import ROOT, Lab, lab_of, load_labs
 from handout.problem import Problem
-from handout.step_solution import listing_of, pieces_by_step, pieces_of_stage, steps_of
+from handout.step_solution import Step, given_away, listing_of, pieces_by_step, pieces_of_stage, steps_of
 from tools.install.folder.record import CLONE, RAFTLAB, STAFF_PACKAGE, read_record
 from tools.install.folder.view import course_in
 from tools.launcher.call import Call
 from tools.launcher.needed_labs import read_last_rungs, read_last_runs
 
 IN_A_COURSE = "our solutions are not available in a folder that follows a course, because the course grades this work."
+_HOW_TO_READ = 'Follow the lines with ">>>". "Replace" replaces each function, type or field of the same name.'
 
 
 def our_labs() -> list[Lab]:
@@ -39,15 +42,31 @@ def show(call: Call) -> None:
     lab = lab_of(stage, labs)
     steps = steps_of(lab, stage)
     if number is None:
-        print(f"// Our solution of {stage}: all that it adds to the skeleton and to the stages before it.\n")
+        base = "" if stage == lab.stages[0] else " and our stages before it"
+        _print_comment(f"Our solution of {stage}, as edits to the guided skeleton{base}.", _HOW_TO_READ)
         print(listing_of(pieces_of_stage(lab, stage)), end="")
         return
     if not 1 <= number <= len(steps):
         known = f"it has steps 1 to {len(steps)}" if steps else "it is not divided into steps"
         raise Problem(f"{stage} has no step {number}; {known}.")
-    print(f"// Our solution of {stage}, step {number} of {len(steps)}: {steps[number - 1].title}.\n"
-          "// A function that a later step extends is shown as it is at the end of the stage.\n")
-    print(listing_of(pieces_by_step(lab, stage)[number - 1]), end="")
+    by_step = pieces_by_step(lab, stage)
+    _print_comment(f"Our solution of {stage}, step {number} of {len(steps)}: {steps[number - 1].title}.",
+                   _spoiler_warning(given_away(by_step, number), steps), _HOW_TO_READ)
+    print(listing_of(by_step[number - 1], list(itertools.chain(*by_step[:number - 1]))), end="")
+
+
+def _spoiler_warning(later: dict[int, bool], steps: list[Step]) -> str:
+    if not later:
+        return "It gives away no later step."
+    parts = [f"{'all' if is_whole else 'part'} of step {number} ({steps[number - 1].title})"
+             for number, is_whole in later.items()]
+    return f"Functions are shown as they are at the end of the stage, so this gives away {', '.join(parts)}."
+
+
+def _print_comment(*paragraphs: str) -> None:
+    for paragraph in paragraphs:
+        print(textwrap.fill(paragraph, 100, initial_indent="// ", subsequent_indent="// "))
+    print()
 
 
 def _choice(typed: str, folder: Path | None, labs: list[Lab]) -> tuple[str, int | None]:
