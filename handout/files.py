@@ -17,8 +17,8 @@ CXX_SUFFIXES = HEADER_SUFFIXES + SOURCE_SUFFIXES
 MANIFEST = "MANIFEST.sha256"  # of a handout: the files that students do not edit
 # The modules of this package that the launcher and the build need. So every tree has them.
 SHARED_MODULES = [f"handout/{name}.py"
-                  for name in ("__init__", "assignments", "files", "machine", "manifest", "own_files", "own_tests",
-                               "problem")]
+                  for name in ("__init__", "assignments", "boxes", "files", "machine", "manifest", "manual/__init__",
+                               "manual/contents", "own_files", "own_tests", "problem")] + ["handout/boxes.css"]
 # The skeletons that a student's tree has received, as JSON. The build recognises an untouched file by them.
 RECEIVED_SKELETONS = "handout/.skeletons.json"
 

@@ -8,19 +8,22 @@ import shutil
 import subprocess
 from pathlib import Path
 
+from handout.boxes import FENCED_CODE, HINTS, STYLE, TASK, with_boxes
 from handout.files import read_text, write_files
 from handout.problem import Problem
 from handout.site.pages import Menu, Site
 
 _THEME = Path(__file__).with_name("theme")
+_BOXES = f"assets/{STYLE.name}"
 
 
 def generate(site: Site, work: Path) -> Path:
     """Returns a folder in `work` with the finished site."""
     if not shutil.which("mkdocs"):
         raise Problem("the site needs MkDocs and its theme: install the packages mkdocs and mkdocs-material.")
-    write_files(work / "pages", {path: _with_markdown_in_folds(_with_deep_indents(text)) if path.endswith(".md") else text
-                                 for path, text in site.files.items()})
+    pages = {path: _with_markdown_in_boxes(_with_deep_indents(with_boxes(text)))
+             for path, text in site.files.items() if path.endswith(".md")}
+    write_files(work / "pages", site.files | pages | {_BOXES: read_text(STYLE)})
     # JSON is YAML, and its strings need no further care.
     write_files(work, {"mkdocs.yml": json.dumps(_settings_of(site), ensure_ascii=False)})
     done = subprocess.run(["mkdocs", "build", "--quiet"], cwd=work, capture_output=True, text=True, errors="replace", check=False)
@@ -50,7 +53,7 @@ def _settings_of(site: Site) -> dict[str, object]:
         "theme": {"name": "material", "custom_dir": str(_THEME), "font": False, "palette": palettes},
         "markdown_extensions": ["sane_lists", "pymdownx.superfences", {"pymdownx.highlight": {"guess_lang": False}},
                                 {"toc": {"permalink": True, "toc_depth": 2}}, "md_in_html"],
-        "extra_css": ["assets/site.css"],
+        "extra_css": ["assets/site.css", _BOXES],
     }
 
 
@@ -58,10 +61,10 @@ def _navigation_of(menu: Menu) -> list[object]:
     return [{html.escape(title): entry if isinstance(entry, str) else _navigation_of(entry)} for title, entry in menu]
 
 
-def _with_markdown_in_folds(text: str) -> str:
+def _with_markdown_in_boxes(text: str) -> str:
     """GitHub renders the Markdown inside <details>. MkDocs does so only if the tag asks for it."""
-    return re.sub(r"(?ms)^```.*?^```|^(<details(?: open)?)>",
-                  lambda found: f'{found[1]} markdown="1">' if found[1] else found[0], text)
+    return re.sub(rf"(?m){FENCED_CODE}|^(?P<tag><details>|<details open>|{HINTS}|{TASK})",
+                  lambda found: f'{found["tag"][:-1]} markdown="1">' if found["tag"] else found[0], text)
 
 
 def _with_deep_indents(text: str) -> str:

@@ -1,0 +1,125 @@
+# Part of Raftlab, under the MIT License (see LICENSE).
+"""Turns the Markdown of one page into HTML. Only folds and boxes pass as tags, so a page cannot run scripts."""
+
+from __future__ import annotations
+
+import functools
+import html
+import importlib
+import re
+import shutil
+import sys
+from collections.abc import Callable
+from pathlib import Path
+from typing import NamedTuple
+
+from handout.boxes import FENCED_CODE, HINTS, TASK, with_boxes
+from tools.launcher.book.colours import coloured
+
+_CODE = rf"(?P<code>{FENCED_CODE}|`[^`\n]+`)"
+_CODE_OR_COMMENT = re.compile(rf"{_CODE}|^<!--[^>\n]*-->\n|<!--(?s:.*?)-->", re.MULTILINE)
+_CODE_OR_TAG = re.compile(
+    rf"{_CODE}|^(?P<indent> {{0,3}})(?P<fold><details>|<details open>|{HINTS})\s*<summary>(?P<summary>.*?)</summary>"
+    rf"|^(?P<task>{TASK})|(?P<end></details>|</section>)", re.MULTILINE)
+# The renderer omits all HTML. These tags pass through it as Unicode's noncharacters.
+_TAGS = ["<details>", "<details open>", HINTS, "<summary>", "</summary>", "</details>", TASK, "</section>"]
+_STAND_INS = {tag: chr(0xFDD0 + number) for number, tag in enumerate(_TAGS)}
+
+
+class Heading(NamedTuple):
+    level: int
+    title: str  # plain text
+    anchor: str
+
+
+class Chapter(NamedTuple):
+    title: str  # plain text; empty if the page has none
+    body: str  # HTML, whose links are still those of the Markdown
+    headings: list[Heading]
+
+
+@functools.cache
+def renderer() -> Callable[[str], str] | None:
+    """markdown-it-py is pure Python, so the launcher can use the system's copy or conda-forge's, beside its command."""
+    command = shutil.which("markdown-it")
+    sys.path += map(str, Path(command).parents[1].glob("lib/python3*/*-packages") if command else [])
+    try:
+        module = importlib.import_module("markdown_it")
+    except ImportError:
+        return None
+    parser = module.MarkdownIt("commonmark", {"highlight": lambda code, language, _: coloured(code, language)})
+    for kind in ("html_block", "html_inline"):
+        parser.add_render_rule(kind, lambda *_: "")
+    render: Callable[[str], str] = parser.enable("table").render
+    return render
+
+
+def chapter_of(markdown: str) -> Chapter:
+    markdown = re.sub(f"[{''.join(_STAND_INS.values())}]", "", markdown)
+    markdown = _CODE_OR_COMMENT.sub(lambda found: found["code"] or "", markdown)
+    render = renderer() or _as_plain_text
+    body, headings = _with_anchors(_decode_tags(render(_encode_tags(with_boxes(markdown)))))
+    return Chapter(next((it.title for it in headings if it.level == 1), ""), body, headings)
+
+
+def _encode_tags(markdown: str) -> str:
+    """Also balances the tags, so that a mistake in a page cannot swallow the links below it."""
+    unclosed: list[tuple[str, str]] = []  # the indent and the end tag of each
+
+    def paragraph(indent: str, text: str) -> str:
+        return f"\n\n{indent}{text}\n\n{indent}"
+
+    def encode(found: re.Match[str]) -> str:
+        if found["code"]:
+            return found[0]
+        if found["task"]:
+            unclosed.append(("", "</section>"))
+            return paragraph("", _STAND_INS[TASK])
+        if found["fold"]:
+            unclosed.append((found["indent"], "</details>"))
+            summary = _STAND_INS["<summary>"] + found["summary"] + _STAND_INS["</summary>"]
+            return paragraph(found["indent"], _STAND_INS[found["fold"]] + summary)
+        if not unclosed or unclosed[-1][1] != found["end"]:
+            return ""
+        return paragraph(unclosed.pop()[0], _STAND_INS[found["end"]])
+
+    encoded = _CODE_OR_TAG.sub(encode, markdown)
+    return encoded + "".join(paragraph(indent, _STAND_INS[end]) for indent, end in reversed(unclosed))
+
+
+def _decode_tags(body: str) -> str:
+    for tag, character in _STAND_INS.items():
+        body = re.sub(f"(<p>|\n+)?{character}(</p>|\n+)?", tag, body)
+    return body
+
+
+def _as_plain_text(markdown: str) -> str:
+    """Without a renderer the text stays as it is, but has its figures, headings and colours."""
+    def as_html(found: re.Match[str]) -> str:
+        if found["code"]:
+            first, _, rest = html.unescape(found[0]).partition("\n")
+            return f"{html.escape(first)}\n{coloured(rest, first.strip('`~ '))}"
+        if found["marks"]:
+            level = len(found["marks"])
+            return f"<h{level}>{found['title']}</h{level}>"
+        return f'<img src="{found["source"]}" alt="{found["words"]}" />'
+
+    pattern = (rf"(?P<code>{FENCED_CODE})|^(?P<marks>#{{1,6}}) (?P<title>.*)\n*"
+               r"|!\[(?P<words>[^]]*)\]\((?P<source>[\w./-]+)\)")
+    return f'<div class="plain">{re.sub(pattern, as_html, html.escape(markdown), flags=re.MULTILINE)}</div>'
+
+
+def _with_anchors(body: str) -> tuple[str, list[Heading]]:
+    """The anchors are those of GitHub, which numbers a repeated heading."""
+    headings: list[Heading] = []
+    names: list[str] = []
+
+    def anchored(found: re.Match[str]) -> str:
+        title = html.unescape(re.sub("<.*?>", "", found[2]))
+        name = re.sub(r"[^\w -]", "", title.lower()).replace(" ", "-")
+        anchor = f"{name}-{names.count(name)}" if name in names else name
+        names.append(name)
+        headings.append(Heading(int(found[1]), title, anchor))
+        return f'<h{found[1]} id="{anchor}">{found[2]}</h{found[1]}>'
+
+    return re.sub(r"<h([1-6])>(.*?)</h\1>", anchored, body), headings
