@@ -31,7 +31,7 @@ def steps_of(stage: str) -> list[Step]:
 
 
 def list_of_steps(stage: str) -> str:
-    text = ""
+    text = _introduction(stage)
     for step in steps_of(stage):
         marker = f"{step.number}. "
         text += f"\n{marker}**{step.title.capitalize()}.**\n\n{textwrap.indent(step.task, ' ' * len(marker))}"
@@ -40,12 +40,19 @@ def list_of_steps(stage: str) -> str:
 
 def heading_of_step(name: str) -> str:
     step = _step_called(name)
-    return f"\n## Step {step.number}: {step.title}\n"
+    introduction = _introduction(name.split()[0]) if step.number == 1 else ""
+    return f"{introduction}\n## Step {step.number}: {step.title}\n"
 
 
 def task_of_step(name: str) -> str:
     step = _step_called(name)
     return f"\n### Task {step.number}\n\n{step.task}"
+
+
+def _introduction(stage: str) -> str:
+    return ("\nFollow the steps in order. In a terminal, `./lab test` stops at the first step that fails, and\n"
+            "`./lab hint` prints that step's task and the page's hints. Once all steps pass, `./lab test` tests the\n"
+            f"whole stage, as `./lab test {stage} --all` does at any time.\n")
 
 
 def _step_called(name: str) -> Step:

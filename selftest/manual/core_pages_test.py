@@ -20,6 +20,7 @@ PAGES = {stage: (ROOT / f"handout/pages/{stage}.md").read_text() for lab in LABS
 ORDER = ["The ideas", "Try it", "What to write", "A typical trap", "The commands", "Hand in",
          "The tests", "Rules of the tests", "Three questions"]
 STEP_BY_STEP = ["2A", "2B", "2C", "2D"]  # these pages explain each idea in the section of its step
+FOLDED_CHOICES = [*STEP_BY_STEP, "3A", "4B"]
 FOLD = r"(?s)<details>.*?</details>"
 
 
@@ -41,7 +42,41 @@ class CorePagesTest(unittest.TestCase):
                 order = ORDER[ORDER.index("What to write"):] if stage in STEP_BY_STEP else ORDER
                 self.assertEqual([heading for heading in headings if heading in order], order)
                 self.assertEqual((headings[0], headings[-1]), (order[0], order[-1]))
-                self.assertLess(headings.index("What you may choose"), headings.index("Hand in"))
+                if stage not in FOLDED_CHOICES:
+                    self.assertLess(headings.index("What you may choose"), headings.index("Hand in"))
+
+    def test_the_choices_are_in_one_fold_to_which_the_task_links(self) -> None:
+        for stage in FOLDED_CHOICES:
+            with self.subTest(stage):
+                sections = sections_of(stage)
+                self.assertRegex(sections["What you may choose"],
+                                 r"(?s)\A\s*<details>\n<summary>Tolerances and permitted choices<.*</details>\s*\Z")
+                self.assertIn("(#what-you-may-choose)", sections["What to write"])
+                self.assertNotIn("may choose here", PAGES[stage])
+
+    def test_all_hints_are_in_one_section(self) -> None:
+        for stage, page in PAGES.items():
+            self.assertEqual(re.findall(r"(?m)^(?:#+ )?Hints\b.*", page), ["## Hints"], stage)
+
+    def test_a_caption_begins_with_words_and_ends_with_its_command(self) -> None:
+        captions = [caption for path in ROOT.glob("handout/pages/*.md")
+                    for caption in re.findall(r"(?s)\.svg\)\n\n(\*.*?)\n(?:\n|<!-- end)", path.read_text())
+                    if "./lab " in caption]
+        self.assertGreater(len(captions), 30)
+        self.assertEqual([it for it in captions if not re.fullmatch(r"(?s)\*\w.*`\./lab [^`]*`\.?\*", it)], [])
+
+    def test_the_story_of_figure_8_has_the_leaders_of_its_picture(self) -> None:
+        story = sections_of("2B")["Why the leader's own term"]
+        picture = (ROOT / "handout/pages/figures/2B-figure8.svg").read_text()
+        _, *parts = re.split(r">(n\d)<", picture)
+        drawn = {(server, term) for server, row in zip(parts[::2], parts[1::2])
+                 for term in re.findall(r"leader, term (\d+)", row)}
+        self.assertEqual(set(re.findall(r"(n\d) (?:leads|wins) term (\d+)", story)), drawn)
+
+    def test_only_those_who_have_the_answers_are_told_how_to_open_them(self) -> None:
+        for stage, page in PAGES.items():
+            self.assertIn("./lab read review-answers", sections_of(stage)["Three questions"], stage)
+            self.assertNotIn("review-answers", without_marked("LAB_STAFF", stage, page), stage)
 
     def test_each_page_invites_to_a_run(self) -> None:
         for stage in PAGES:
@@ -82,9 +117,15 @@ class StepsTest(unittest.TestCase):
                 self.assertIn(step.task, text)
                 self.assertLess(text.index("### "), text.index("### Task"), step.title)
 
-    def test_the_first_task_comes_within_500_words(self) -> None:
+    def test_what_a_task_needs_comes_before_it(self) -> None:
+        for stage, heading, task in (("2A", "The essential API", 1), ("2A", "The world you program in", 1),
+                                     ("2B", "Why the leader's own term", 5), ("2D", "A typical trap", 1)):
+            self.assertLess(PAGES[stage].index(f"### {heading}"), PAGES[stage].index(f"### Task {task}"), heading)
+
+    def test_the_first_task_comes_within_500_words_apart_from_the_tools(self) -> None:
+        tools = r"(?ms)^### (What is given|The world you program in|The essential API)\n.*?(?=^##)"
         for stage in STEP_BY_STEP:
-            page = without_markers(PAGES[stage])
+            page = re.sub(tools, "", without_markers(PAGES[stage]))
             self.assertLessEqual(len(page[:page.index("### Task 1")].split()), 500, stage)
 
     def test_a_bare_page_has_no_steps_but_all_ideas_figures_and_choices(self) -> None:

@@ -16,8 +16,7 @@ from handout.labs import ROOT, load_labs  # noqa: E402
 def items_of(stage):
     page = (ROOT / "handout" / "pages" / f"{stage}.md").read_text()
     section = re.findall(r"(?ms)^## What you may choose\n(.*?)^## ", page)
-    beside_steps = re.findall(r"(?ms)^What you may choose here:\n\n(.*?\n)\n", page)
-    return {(stage, title) for title in re.findall(r"(?m)^- \*\*(.*?)\.?\*\*", "".join(section + beside_steps))}
+    return {(stage, title) for title in re.findall(r"(?m)^- \*\*(.*?)\.?\*\*", "".join(section))}
 
 
 class FreedomsTest(unittest.TestCase):
