@@ -22,6 +22,7 @@ from handout.labs import ROOT, load_labs, stages_of
 from handout.leaks import solution_lines
 from handout.manual.contents import STUDENT_PAGES, TITLES
 from handout.manual.runs import MARKED
+from handout.manual.steps import steps_of
 from handout.problem import Problem
 from handout.site.folder import LIST, replace_site
 from handout.site.generator import generate
@@ -114,6 +115,18 @@ class Folds(Case):
         site.remove_markers_and_dead_links()
         page = read_text(generate(site, self.work) / "index.html")
         self.assertEqual(len(re.findall(r"<details>\s*<summary>.*</summary>\s*<table>", page)), 3)
+
+    def test_tasks_are_boxed_and_hints_are_folded(self):
+        pages = {"README.md": read_text(ROOT / "handout/pages/2A.md"), "a.md": read_text(ROOT / "handout/pages/1A.md")}
+        site = Site("Boxes", [], [], pages, is_for_students=True)
+        site.remove_markers_and_dead_links()
+        files = texts_of(generate(site, self.work))
+        for stage, page in (("2A", files["index.html"]), ("1A", files["a.html"])):
+            boxes = re.findall(r'(?s)<section class="task">\s*<h3.*?<strong>Checked by.*?</section>', page)
+            self.assertEqual(len(boxes), len(steps_of(stage)))
+            self.assertRegex(page, r'<details class="hints">\s*<summary>.*</summary>\s*<(ul|p)>')
+            self.assertIn('href="assets/boxes.css"', page)
+        self.assertIn(".task", files["assets/boxes.css"])
 
 
 class Students(Case):

@@ -18,10 +18,11 @@ function switchTheme() {
   withStorage((storage) => storage.setItem(THEME, root.dataset.theme));
 }
 
-// Older browsers do not open the folds around the target of a link.
+// Opens the folds around the target of a link, and a fold that is the whole of its section. Hints stay folded.
 function reveal(anchor) {
   const target = document.getElementById(anchor);
   for (let fold = target?.closest("details"); fold; fold = fold.parentElement.closest("details")) fold.open = true;
+  if (target?.nextElementSibling?.matches("details:not(.hints)")) target.nextElementSibling.open = true;
   target?.scrollIntoView();
 }
 
