@@ -11,7 +11,7 @@ raftlab_check(folder ABOUT tools/launcher/workspace.py tools/launcher/assignment
 if(PROJECT_BINARY_DIR STREQUAL "${PROJECT_SOURCE_DIR}/build/release")  # ./lab start uses that build
   raftlab_check(learner ABOUT ${terminal} tools/launcher/watch.py tools/launcher/read.py tools/launcher/progress.py
                       tools/launcher/last_runs.py tools/launcher/completion.py tools/launcher/testing.py tools/launcher/build.py
-                      handout/pages/steps
+                      tools/launcher/hint.py tools/launcher/keys.py handout/pages/steps
                 NEEDS gdb COMMAND ${python} ${here}/learner_test.py)
   raftlab_check(play_page ABOUT tools/play ${pictures} tests/play tests/raft/play tools/launcher/scenarios.py
                       tools/launcher/local_server.py

@@ -4,6 +4,7 @@
 import contextlib
 import json
 import os
+import pty
 import re
 import signal
 import subprocess
@@ -12,7 +13,9 @@ from pathlib import Path
 
 from installed import InstalledCase, contents_of
 
+from handout.files import write_files
 from handout.labs import ROOT
+from selftest.shortcuts.next_step_test import STEPS, versions_of
 
 
 class LearnerTest(InstalledCase):
@@ -74,6 +77,74 @@ class LearnerTest(InstalledCase):
         self.lab("test", "--seeds", "1", code=1, says="Mine.Fails")
         self.assertNotIn("Kv1A", self.lab("test", "--failed", "--fail-fast", code=1, says="Mine.Fails"))
 
+    def test_each_step_shows_its_task_on_arrival(self):
+        """1A begins with stubs, and 1B has none."""
+        for stage, following in (("1A", "`./lab next` adds 1B"), ("1B", "`./lab next 2A` adds 2A")):
+            for number, (step, files) in enumerate(zip(STEPS[stage], versions_of(stage)[1:]), 1):
+                task = " ".join(step["text"][0].split()[:8])
+                screen = self.run_in_terminal(self.folder, "./lab", "test", code=1)
+                self.assertIn(task, " ".join(screen.split()))
+                self.assertRegex(screen, rf"Next: write step {number}, .* Hints: \./lab hint\n$")
+                self.assertIn(task, " ".join(self.lab("hint", says=f"`./lab solution {stage} {number}`").split()))
+                write_files(self.folder, files)
+            screen = self.run_in_terminal(self.folder, "./lab", "test")
+            self.assertRegex(screen, rf"Congratulations on stage {stage}!\n.*questions.*\nNext: {following}")
+            self.assertNotRegex(screen, "submit|hidden|grader|confidence")
+            self.lab("next")
+
+    def test_the_core_goes_on_after_an_elective_lab(self):
+        for stage, advice in (("MA", "`./lab next` adds MB"), ("MB", "`./lab next 2A`"), ("2D", "`./lab next 3A`")):
+            folder = self.work / f"after {stage}"
+            self.run_in(self.work, ROOT / "lab", "start", stage, folder)
+            script = ("from pathlib import Path; from tools.install.folder import electives, record; "
+                      f"print(electives.advice_after(record.read_record(Path('{folder}'))))")
+            self.run_in(ROOT, "python3", "-Bc", script, says=advice)
+
+    def test_hint_needs_no_build_and_shows_only_what_the_folder_has(self):
+        self.lab("hint", says="Hints for 1A")
+        self.lab("hint", "1B", code=2, says="no stage 1B")
+        self.assertFalse((self.folder / "build/release").exists())
+        bare = self.work / "bare"
+        self.run_in(self.work, ROOT / "lab", "start", "1A", bare, "--skeleton", "bare")
+        self.assertNotIn("your task", self.run_in(bare, "./lab", "hint", says="has no hints"))
+
+    def test_an_upgrade_may_renumber_the_steps(self):
+        rung = {"stage": "1A", "number": 5, "steps": 7, "title": STEPS["1A"][1]["title"]}
+        last = {"failed": [], "reported": {"test": "", "strategy": ""}, "stages": [], "rungs": [{"rung": rung, "code": ""}]}
+        (self.folder / ".raftlab/last.json").write_text(json.dumps(last))
+        for command in ("status", "hint", "solution"):
+            self.lab(command, says="step 2 of 2")
+
+    def test_watch_has_keys_for_the_hints_and_the_report(self):
+        child, terminal = pty.fork()
+        if child == 0:
+            os.chdir(self.folder)
+            os.execve("./lab", ["./lab", "watch"], self.environment)
+
+        def answer_to(key):
+            os.write(terminal, key)
+            said = b""
+            while b"Ctrl-C to stop" not in said:
+                said += os.read(terminal, 4096)
+            return said.decode()
+        try:
+            self.assertRegex(answer_to(b""), r"(?s)While the first build runs.*your task.*configuring.*h for the hints")
+            self.assertIn("Hints for 1A", answer_to(b"h"))
+            self.assertIn("Mistake 1 of 1", answer_to(b"r"))
+        finally:
+            os.kill(child, signal.SIGINT)
+            os.waitpid(child, 0)
+            os.close(terminal)
+
+    def test_a_rule_of_a_later_step_is_not_offered_as_the_cause(self):
+        folder = self.work / "before atomic writes"
+        self.run_in(self.work, ROOT / "lab", "start", "MB", folder)
+        write_files(folder, versions_of("MB")[2])
+        (folder / ".raftlab/arrival-MB").write_text("3 earlier-code\n")
+        screen = self.run_in_terminal(folder, "./lab", "test", code=1)
+        self.assertRegex(screen, r"step 3 of 4 .* fails with seed(?s:.*)mapreduce/coordinator\.cc:\d+")
+        self.assertNotRegex(screen, "made the final file|other mistake")
+
     def test_the_debugger_stops_at_the_line_of_a_broken_rule(self):
         self.solve(self.folder, "1A")
         server = self.folder / "kvserver/server.cc"
@@ -96,7 +167,7 @@ class LearnerTest(InstalledCase):
         except PermissionError:
             os.killpg(builder, signal.SIGTERM)
         self.solve(folder, "1B")
-        self.assertIn("The next stage, 1C, is an elective. `./lab next 2A` follows the core.",
+        self.assertIn("Next: `./lab next 2A` adds 2A",
                       self.run_in(folder, "./lab", "test", "--seeds", "1", says="1B: 100.0 of"))
         with contextlib.suppress(ProcessLookupError):
             os.killpg(builder, signal.SIGTERM)

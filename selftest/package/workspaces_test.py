@@ -40,6 +40,7 @@ TRIALS = {
     "report": Trial("", "istake"),  # in the checkout, another check may have left one
     "watch": Trial("1A --seeds 1", "Waiting for your next save", runs_on=True),
     "status": Trial("", "1B  Lost messages"),
+    "hint": Trial("1A", "Hints for 1A"),
     "solution": Trial("1A 1", "Server::Get("),
     "replay": Trial("Kv1A.PutAndGet --seed 1", "Kv1A.PutAndGet"),
     "play": Trial("stale-read", "Open this page in your browser", stage="3A", runs_on=True),

@@ -7,10 +7,10 @@
 //   FAKE_ONLY    --list prints only tests with this text in their names
 //   FAKE_RULES   "test:seed:verdict;..." for runs that do not pass; * is any test or seed. More
 //                verdicts are die (kills the worker), exit (ends it) and mute (no answer). The
-//                verdict junk also prints a line that is no result. The verdicts die-once and
-//                fault-once (a framework fault) fail only the first time. With race, a run passes
-//                and warns of a data race. With conduct, it violates a rule and goes on to its end.
-//   FAKE_STATE   a folder that remembers the runs of die-once and fault-once
+//                verdict junk also prints a line that is no result. The verdicts die-once, fail-once,
+//                hang-once and fault-once (a framework fault) fail only the first time. With race, a
+//                run passes and warns of a data race. With conduct, it violates a rule and goes on.
+//   FAKE_STATE   a folder that remembers the runs of the verdicts that end in -once
 //   FAKE_SLOW    a test whose runs report slow servers
 //   FAKE_SLEEP   milliseconds for each run
 
@@ -103,6 +103,8 @@ bool FirstTime(const std::string& test, uint64_t seed) {
 std::string Misbehave(std::string verdict, const std::string& test, uint64_t seed) {
   if (verdict == "die-once") verdict = FirstTime(test, seed) ? "die" : "pass";
   if (verdict == "fault-once") verdict = FirstTime(test, seed) ? "framework-fault" : "pass";
+  if (verdict == "fail-once") verdict = FirstTime(test, seed) ? "safety" : "pass";
+  if (verdict == "hang-once") verdict = FirstTime(test, seed) ? "hang" : "pass";
   if (verdict == "die") raise(SIGKILL);
   if (verdict == "exit") std::_Exit(4);
   if (verdict == "junk") std::cout << "Hello from a student's printf" << std::endl;

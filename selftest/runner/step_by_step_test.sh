@@ -33,7 +33,7 @@ says './lab submit 2B'
 FAKE_RULES='*:*:liveness'
 expect 1 '2B, step 1 of 2 (the log): ' test 2B own
 says 'Step2B.Appends fails with seed 1'
-says './lab read 2B'
+says 'Hints: ./lab hint'
 shows_no_score
 expect 1 '--replay Step2B.Appends --seed 1' replay
 expect 1 'Step2B.Appends fails with seed 1' test 2B --failed
@@ -55,8 +55,26 @@ expect 0 'liveness: Step2B.Appends' report
 FAKE_RULES='*:*:crash' expect 1 'Step2B.Appends crashes' test 2B
 echo 'int Raft::Start() { return 1; }' >"$root/raft/raft.cc"
 expect 1 'Step2B.Appends fails with seed' test 2B
+# A student who has worked ahead gets both the task and the story.
+RAFTLAB_CODE_raft=1 expect 1 '  - Write Start().' test 2B
+says 'Step2B.Appends fails with seed'
 cp "$testdata/lab.json" "$root/raft/"
 cp "$work/old_table" "$steps/2B.json"
+
+# A step without stubs shows its task from the arrival to the first edit, even if its check crashes.
+FAKE_RULES='Raft2B.Rejoin:*:crash'
+for _ in first again; do RAFTLAB_CODE_raft=2 expect 1 'Next: write step 2' test 2B; done
+RAFTLAB_CODE_raft=3 expect 1 'Raft2B.Rejoin crashes' test 2B
+FAKE_RULES='*:*:safety' RAFTLAB_CODE_raft=4 expect 1 'Step2B.Appends fails with seed' test 2B # back at step 1
+printf '\xff junk' >"$root/build/arrival-2B"
+RAFTLAB_CODE_raft=5 expect 1 'Next: write step 2' test 2B
+
+# A check fails its step if one seed gives two different runs, unless the real clock has ended the first.
+mkdir "$work"/state{1,2}
+FAKE_STATE=$work/state1 FAKE_RULES='Raft2B.Rejoin:1:fail-once' expect 1 '2B, step 2 of 2 (repairs): ' test 2B
+says 'rule run.repeatable'
+FAKE_STATE=$work/state2 FAKE_RULES='Raft2B.Rejoin:1:hang-once' expect 0 '2B: 100.0' test 2B
+FAKE_RULES='*:*:liveness' expect 1 'Step2B.Appends fails with seed' test 2B
 
 # Ctrl-C during the steps keeps the last report.
 FAKE_SLEEP=600000 exits 130 python3 - "$tool" <<'END'

@@ -3,6 +3,7 @@
 #include "sim/world/excuses.h"
 
 #include <algorithm>
+#include <cstdlib>
 #include <set>
 #include <utility>
 
@@ -84,8 +85,13 @@ bool IsOfLaterStage(const Rule& rule) { return IsLaterStage(rule.stage, ExcusesO
 const std::vector<Slip>& Slips() { return ExcusesOfRun().slips; }
 
 const Slip* FirstSlipOfSafety() {
-  const auto first =
-      std::ranges::find_if(Slips(), [](const Slip& it) { return it.verdict == Verdict::kSafety; });
+  // `./lab test` names a stage if the student has not reached its last step. A later step may be what
+  // satisfies a rule of that stage, so its violation must not replace the evidence of the failure.
+  const char* const unfinished = std::getenv("RAFTLAB_UNFINISHED_STAGE");
+  const auto first = std::ranges::find_if(Slips(), [unfinished](const Slip& it) {
+    const bool may_await_step = unfinished != nullptr && it.rule.stage == unfinished;
+    return it.verdict == Verdict::kSafety && !may_await_step;
+  });
   return first != Slips().end() ? &*first : nullptr;
 }
 

@@ -1,6 +1,8 @@
 # Part of Raftlab, under the MIT License (see LICENSE).
 """Which labs is a student's command about? Only these are built. In doubt, the answer is all labs."""
 
+from __future__ import annotations
+
 import json
 from collections.abc import Sequence
 from pathlib import Path
@@ -12,6 +14,7 @@ from tools.launcher import scenarios
 from tools.launcher.command_line import CommandLine
 from tools.launcher.own_code import digest_of_code
 from tools.launcher.progress import progress_folder
+from tools.launcher.table import FRAMEWORK
 from tools.launcher.workspace import Workspace
 
 _SERVED_BY_DEFAULT = "3"  # as in tools/serve/command/options.h
@@ -19,6 +22,7 @@ _SERVED_BY_DEFAULT = "3"  # as in tools/serve/command/options.h
 _LAST_RUNS = {"failed": [str], "reported": {"test": str, "strategy": str},
               "stages": [{"name": str, "points": (int, float), "possible": (int, float), "seeds": int, "code": str}]}
 _RUNGS = [{"rung": {"stage": str, "number": int, "steps": int, "title": str}, "code": str}]  # missing up to 0.18.0
+_STEPS = [{"title": str, "text": [str]}]
 _LAST_MISTAKES = [{"lab": str, "code": str}]  # tools/runner/last_mistakes.h
 
 
@@ -84,7 +88,30 @@ def read_last_runs(root: Path) -> dict[str, Any]:
 def read_last_rungs(root: Path) -> dict[str, dict[str, Any]]:
     """Returns where the last climb stopped, for each unfinished stage (tools/runner/ladder.h)."""
     rungs = read_last_runs(root).get("rungs", [])
-    return {reached["rung"]["stage"]: reached for reached in rungs} if _has_shape(rungs, _RUNGS) else {}
+    found = {}
+    for reached in rungs if _has_shape(rungs, _RUNGS) else []:
+        if rung := _renumbered(root, reached["rung"]):
+            found[rung["stage"]] = reached | {"rung": rung}
+    return found
+
+
+def read_steps(root: Path, stage: str) -> list[dict[str, Any]]:
+    """Returns the table of tools/runner/steps.h. It is empty if the stage has none, or one that the tool refuses."""
+    return _read_json(root / f"handout/pages/steps/{stage}.json", _STEPS) or []
+
+
+def _renumbered(root: Path, rung: dict[str, Any]) -> dict[str, Any] | None:
+    """An upgrade may have added or removed steps, so the title identifies a step. Returns None if the step is gone."""
+    has_pages = (root / "handout").is_dir()  # a student's folder has them only in its view
+    titles = [step["title"] for step in read_steps(root if has_pages else FRAMEWORK, rung["stage"])]
+    if not titles:
+        return rung
+    if rung["number"] > rung["steps"]:
+        return rung | {"number": len(titles) + 1, "steps": len(titles)}
+    numbers = [number for number, title in enumerate(titles, 1) if title == rung["title"]]
+    if not numbers:
+        return None
+    return rung | {"number": rung["number"] if rung["number"] in numbers else numbers[0], "steps": len(titles)}
 
 
 def _read_json(path: Path, shape: Any) -> Any:

@@ -27,3 +27,11 @@ def keep_progress(work: Path, root: Path) -> None:
         if old.is_file() and not new.exists():
             write_whole(new, old.read_bytes())
             old.unlink()
+
+
+def remember_new_stage(work: Path, stage: str, digest_of_code: str) -> None:
+    """While the code has this digest, `test` shows the task of the stage's first step (tools/runner/arrival.h)."""
+    arrival = work / PROGRESS / f"arrival-{stage}"
+    with contextlib.suppress(OSError):
+        if not arrival.exists():
+            write_whole(arrival, f"1 {digest_of_code}\n".encode())

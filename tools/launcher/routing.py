@@ -123,6 +123,8 @@ def _run(workspace: Workspace, line: CommandLine) -> int:
     labs = _labs_of(workspace, line)
     if command.plays_scenarios:
         scenarios.offer(workspace, labs, tests_named(workspace, line))
+    if command.records_progress and workspace.awaits_first_build():
+        _function_named("tools.launcher.hint:show_task_before_build")(workspace, line)
     provide_packages(workspace, command)
     environment.export(workspace, environment.decide(workspace, command))
     if command.name == "test" and sys.stdout.isatty():

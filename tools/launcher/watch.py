@@ -6,11 +6,12 @@ import os
 import signal
 import subprocess
 import sys
-import time
 
 from handout.manifest import Manifest
 from handout.problem import FAILED, INTERRUPTED, USAGE
 from tools.launcher.call import Call
+from tools.launcher.hint import show_task_before_build, stage_named
+from tools.launcher.keys import Keys
 from tools.launcher.needed_labs import read_last_rungs, read_last_runs
 from tools.launcher.own_code import Versions, read_code, read_own_tests
 from tools.launcher.workspace import Workspace
@@ -32,20 +33,26 @@ class Watch:
     def run_round(self, arguments: list[str]) -> int:
         """Returns the exit code of the tests. Raises Saved if a save has made them needless."""
         if failure := self._last_failure():
-            code = self._test(failure, is_quiet=True)
+            code = self._run(["test", *failure], is_quiet=True)
             # The compiler has said why. But an isolated run may be from another machine, and impossible on this one.
             if code > USAGE and "--isolated" not in failure:
                 return code
             if code <= FAILED:
                 state = "still fails" if code == FAILED else "passes now"
                 print(f"{failure[0]}, seed {failure[2]}: {state}. Running your selected tests.", flush=True)
-        return self._test(arguments)
+        return self._run(["test", *arguments])
 
-    def await_save(self) -> None:
-        with contextlib.suppress(Saved):
+    def await_save(self, stage: str) -> None:
+        """Meanwhile, a key runs a command. `stage` is that of the hints, or empty for the current one."""
+        commands = {"h": ["hint", *stage.split()], "r": ["report"]}
+        with contextlib.suppress(Saved), Keys() as keys:
+            offer = "h for the hints, r for the whole report, or " if keys.are_available() else ""
             while True:
-                time.sleep(_PAUSE)
-                self._look()
+                print(f"Waiting for your next save. Press {offer}Ctrl-C to stop.", flush=True)
+                while (key := keys.wait(_PAUSE).lower()) not in commands:
+                    self._look()
+                _clear_screen()
+                self._run(commands[key])
 
     def _read(self) -> Versions:
         return read_code(self._workspace, self._labs) | read_own_tests(self._workspace)
@@ -68,11 +75,11 @@ class Watch:
                 return [failure["test"], "--seed", str(failure["seed"]), "--strategy", failure["strategy"], *isolated]
         return []
 
-    def _test(self, arguments: list[str], is_quiet: bool = False) -> int:
+    def _run(self, words: list[str], is_quiet: bool = False) -> int:
         workspace = self._workspace
         settings = {"RAFTLAB_FOLDER": str(self._work), "LAB_PRESET": workspace.chosen_preset, "RAFTLAB_WATCHING": "1",
                     "RAFTLAB_GRADER_CHECK": "never" if is_quiet else "after"}  # no result waits for that check
-        with subprocess.Popen(["bash", workspace.framework / "lab", "test", *arguments], start_new_session=True,
+        with subprocess.Popen(["bash", workspace.framework / "lab", *words], start_new_session=True,
                               stdin=subprocess.DEVNULL, stdout=subprocess.DEVNULL if is_quiet else None,
                               env=os.environ | settings) as test:
             try:
@@ -85,9 +92,15 @@ class Watch:
                     os.killpg(test.pid, signal.SIGTERM)
 
 
+def _clear_screen() -> None:
+    print("\x1b[H\x1b[2J" if sys.stdout.isatty() else "", end="", flush=True)
+
+
 def watch(call: Call) -> int:
     workspace = call.workspace
     if workspace.supply is not None:  # a save must not interrupt the first build of the framework
+        if workspace.awaits_first_build():
+            show_task_before_build(workspace, call.line)
         targets = ["node_host", "raftlab_variables", *(f"{lab}_tests" for lab in call.labs)]
         workspace.supply(workspace, targets, "raftlab")
     for number in (signal.SIGTERM, signal.SIGHUP):
@@ -95,11 +108,10 @@ def watch(call: Call) -> int:
     watcher = Watch(workspace)
     try:
         while True:
-            print("\x1b[H\x1b[2J" if sys.stdout.isatty() else "", end="", flush=True)
+            _clear_screen()
             with contextlib.suppress(Saved):
                 if watcher.run_round(call.line.words) == USAGE:
                     return USAGE
-                print("Waiting for your next save. Press Ctrl-C to stop.", flush=True)
-                watcher.await_save()
+                watcher.await_save(stage_named(workspace, call.line))
     except KeyboardInterrupt:
         return INTERRUPTED

@@ -106,6 +106,12 @@ class Workspace(NamedTuple):
             return False
         return not command.needs_lab or any(lab.folder == command.needs_lab for lab in self.labs)
 
+    def awaits_first_build(self) -> bool:
+        """True if a student may have to wait minutes for the framework, which a package has ready."""
+        if self.kind not in (Kind.HANDOUT, Kind.CLONE):
+            return False
+        return not (self.root / "build" / self.preset / "build.ninja").exists()
+
     def provide(self, targets: Sequence[str], program: str = "", pin: Pin = Path) -> Provided:
         """Builds what is not ready. `program` is a path in a build folder, such as "runner/raftlab"."""
         name = Path(program).name

@@ -241,16 +241,18 @@ absl::Status GraderCheck::RepeatIn(const std::string& program,
 }
 
 void GraderCheck::Compare(const HomeRun& home, const Run& isolated) {
-  differs_ = !AreSame(home.run, isolated);
-  if (differs_) {
+  if (!AreSame(home.run, isolated)) {
     const Explanation why = Explain(home, isolated);
+    differs_ = why.is_due_to_isolation || !upholds_failure_;
     const char* const title = why.is_undefined_behaviour
                                   ? "==== A C++ error makes your runs unrepeatable ===="
                                   : "==== Your servers run differently in the grader ====";
     Print(absl::StrCat(
         Paint(Verdict::kContract, title, UseColour()), "\n",
         sim::Wrapped(DifferenceOf(home.run, isolated), ""), PlainText(why.text),
-        "All tests now rerun with isolated servers, which is slower. These results count:\n\n"));
+        differs_
+            ? "All tests now rerun with isolated servers, which is slower. These results count:\n\n"
+            : "\n"));
     return;
   }
   // The refusal has not changed this run, but it may change another one.
@@ -276,13 +278,14 @@ GraderCheck::Explanation GraderCheck::Explain(const HomeRun& home, const Run& is
   for (const std::string& refusal : WarningsOf(isolated, sim::Warning::Kind::kRefusal))
     text += sim::Wrapped(absl::StrCat("In the grader, ", refusal, "."), "");
   // After a refusal, a program may go on in the same way. Then the cause is another one.
-  if (!text.empty() && IsFailure(isolated.verdict)) return {text};
+  if (!text.empty() && IsFailure(isolated.verdict))
+    return {.text = text, .is_due_to_isolation = true};
   const std::vector<std::string> misuses = WarningsOf(home.run, sim::Warning::Kind::kMisuse);
   if (!misuses.empty())
     return {.text = absl::StrCat(text, "The likely cause is a ", misuses.front(), "\n"),
             .is_undefined_behaviour = true};
   text += SharedVariablesText(site_.ProgramPath(home.test->program), home.job);
-  if (!text.empty()) return {text};
+  if (!text.empty()) return {.text = text, .is_due_to_isolation = true};
   if (const std::string field = UnstableFieldOf(home); !field.empty())
     return {.text = sim::Wrapped(absl::StrCat("The first difference: ", field, "."), ""),
             .is_undefined_behaviour = true};

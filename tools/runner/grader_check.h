@@ -38,6 +38,10 @@ class GraderCheck {
   // Limits the check to failures, for a command that shows no points.
   void ForgetPassingRuns();
 
+  // For the failed check of a step: if its code gives different runs for one seed, the failure stands,
+  // whatever the grader's run does. Such a difference is explained, but differs() stays false.
+  void UpholdUnrepeatableFailure() { upholds_failure_ = true; }
+
   bool differs() const { return differs_; }
 
  private:
@@ -52,6 +56,7 @@ class GraderCheck {
   struct Explanation {
     std::string text;
     bool is_undefined_behaviour = false;  // then any two runs may differ, wherever they are made
+    bool is_due_to_isolation = false;     // a refused system call, or a variable that servers share
   };
 
   std::vector<HomeRun*> PassingRunsOf(const std::string& stage);
@@ -68,6 +73,7 @@ class GraderCheck {
   std::vector<HomeRun> runs_;
   std::map<std::string, Isolation> isolations_;  // by program
   std::set<std::string> told_refusals_;
+  bool upholds_failure_ = false;
   bool differs_ = false;
   bool has_given_up_ = false;
 };

@@ -13,6 +13,7 @@
 #include "runner/results/terminal.h"
 #include "runner/system/plain_text.h"
 #include "runner/system/status_macros.h"
+#include "sim/rules.h"
 
 namespace grading {
 namespace {
@@ -85,14 +86,35 @@ const Run& LastRunOf(const Results& results, const Test& test) {
   return std::ranges::find(results.tests, test, &TestResult::test)->runs.back();
 }
 
-// Returns a later check of the step that crashes with the same seed, or else the failed one.
-Test PreferCrash(Campaign checks, const Site& site, const Test& failed, const Run& failure) {
+// Returns the run of a later check of the step that crashes with the same seed, or else `failure`.
+Run PreferCrash(Campaign checks, const Site& site, const Test& failed, const Run& failure) {
   const bool is_slow =
       failure.LastVerdict() == Verdict::kHang;  // each further run would take seconds
-  if (EndsInCrash(failure) || is_slow) return failed;
+  if (EndsInCrash(failure) || is_slow) return failure;
   checks.tests.erase(checks.tests.begin(), std::ranges::find(checks.tests, failed) + 1);
   for (const Test& test : checks.tests) checks.own_seeds[test.name] = {failure.seed};
-  return RunUntil(checks, site, EndsInCrash).stopped_by.value_or(failed);
+  const StoppedRuns runs = RunUntil(checks, site, EndsInCrash);
+  return runs.stopped_by.has_value() ? LastRunOf(runs.results, *runs.stopped_by) : failure;
+}
+
+const Run& EndOf(const Run& run) { return run.behind.empty() ? run : run.behind.back(); }
+
+bool DependsOnRealClock(const Run& end) {
+  return end.verdict == Verdict::kHang || end.rule.id == sim::run_rules::kRealTime.id;
+}
+
+Run AsUnrepeatable(const Run& failure) {
+  const sim::Rule& rule = sim::run_rules::kRepeatable;
+  return {.test = failure.test,
+          .seed = failure.seed,
+          .strategy = failure.strategy,
+          .isolated = failure.isolated,
+          .verdict = rule.verdict,
+          .message = absl::StrCat("two runs with the same seed differed, and only the second one "
+                                  "passed. Does the code depend on addresses (a hash map's order), "
+                                  "or on uninitialized memory? The first time: ",
+                                  EndOf(failure).message),
+          .rule = {.id = std::string(rule.id), .stage = std::string(rule.stage)}};
 }
 
 // Empty if a name is something else, such as a test. A folder's default names include the own tests.
@@ -163,13 +185,27 @@ std::optional<FailingStep> Ladder::ClimbSteps(const Campaign& base, const Site& 
     if (runs.results.interrupted_by != 0 || !runs.results.fault.empty()) break;
     if (!runs.stopped_by.has_value()) continue;
 
-    const Run& failure = LastRunOf(runs.results, *runs.stopped_by);
-    const Test shown = PreferCrash(checks, site, *runs.stopped_by, failure);
+    const Run& first = LastRunOf(runs.results, *runs.stopped_by);
+    Run failure = PreferCrash(checks, site, *runs.stopped_by, first);
+    const Test& shown = *std::ranges::find(step.checks, failure.test, &Test::name);
     Campaign repeat = CampaignOfChecks(base, {shown});
     repeat.own_seeds[shown.name] = {failure.seed};
-    return FailingStep{step.rung, step.step, std::move(repeat)};
+    return FailingStep{step.rung, step.step, std::move(failure), std::move(repeat)};
   }
   return std::nullopt;
+}
+
+bool ConfirmFailure(const FailingStep& step, Results* repeated) {
+  if (repeated->runs() == 0 || repeated->faulty_tests() > 0) return false;
+  Run& repeat = repeated->tests.front().runs.front();
+  if (EndsInFailure(repeat)) return true;
+  if (DependsOnRealClock(EndOf(step.failure))) return false;
+  repeat = AsUnrepeatable(step.failure);
+  return true;
+}
+
+bool MayAwaitLaterStep(const Run& violation, const Rung& rung) {
+  return violation.is_excused && violation.rule.stage == rung.stage && rung.number < rung.steps;
 }
 
 const Rung& Ladder::LastRungOf(const std::string& stage) const {

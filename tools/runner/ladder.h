@@ -26,8 +26,17 @@ namespace grading {
 struct FailingStep {
   Rung rung;
   PageStep step;
+  Run failure;      // without a report
   Campaign repeat;  // has only the failed run, and obtains its report
 };
+
+// Takes the results of the step's `repeat`. If that run has passed, one seed has given two different runs,
+// and the results get that failure. Returns false if the step does not fail after all, because the first
+// run has only suffered from a busy machine, or because the repeat was cut short.
+bool ConfirmFailure(const FailingStep& step, Results* repeated);
+
+// True for a violation that the ladder tolerates on this rung, because a later step may repair it.
+bool MayAwaitLaterStep(const Run& violation, const Rung& rung);
 
 class Ladder {
  public:

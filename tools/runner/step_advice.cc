@@ -39,14 +39,21 @@ bool HasStopped(const Run& run) {
 
 }  // namespace
 
-StepAdvice AdviceFor(const PageStep& step, const Run& failure,
+StepAdvice AdviceFor(const PageStep& step, bool has_just_arrived, const Run& failure,
                      const std::vector<std::string>& wrong_write, const Site& site,
                      const Catalog& catalog) {
   const Texts files = CurrentFiles(site, catalog);
-  if (!HasStopped(failure) && IsUntouched(step, files, ReceivedSkeletons(site.root)))
-    return {.task = TaskText(step)};
+  const Texts skeleton = ReceivedSkeletons(site.root);
+  // On arrival, even a crash may only mean that the step is missing. But a student may also work ahead.
+  const bool is_unwritten = has_just_arrived
+                                ? !HasNoStubLeft(step, files, skeleton)
+                                : !HasStopped(failure) && IsUntouched(step, files, skeleton);
+  // No missing step makes two runs differ.
+  if (is_unwritten && failure.verdict != Verdict::kNondeterministic)
+    return {.task = TaskText(step), .needs_story = false};
   // A crash is often in correct code that uses a wrong value, so its place is no advice.
-  return {.other_code = CodeOfOtherStep(wrong_write, step, StepsOfAllStages(site, catalog), files)};
+  return {.task = has_just_arrived ? TaskText(step) : "",
+          .other_code = CodeOfOtherStep(wrong_write, step, StepsOfAllStages(site, catalog), files)};
 }
 
 }  // namespace grading

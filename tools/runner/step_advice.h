@@ -17,14 +17,16 @@
 namespace grading {
 
 struct StepAdvice {
-  // Set if the student has not begun the step. It then takes the place of the report.
+  // Set if the student has just arrived at the step, or has not begun it.
   std::string task;
+  // If false, the task takes the place of the failure's story. Otherwise it comes before the story.
+  bool needs_story = true;
   // Set if the evidence lies in the code of another step: "Raft::Lead()".
   std::string other_code;
 };
 
 // `failure` has its complete report. `wrong_write` are the places of the write that caused it, if known.
-StepAdvice AdviceFor(const PageStep& step, const Run& failure,
+StepAdvice AdviceFor(const PageStep& step, bool has_just_arrived, const Run& failure,
                      const std::vector<std::string>& wrong_write, const Site& site,
                      const Catalog& catalog);
 

@@ -130,6 +130,13 @@ bool IsUntouched(const PageStep& step, const Texts& files, const Texts& skeleton
   return !step.introduces.empty() && std::ranges::all_of(step.introduces, is_skeletons);
 }
 
+bool HasNoStubLeft(const PageStep& step, const Texts& files, const Texts& skeleton) {
+  const auto is_skeletons = [&](const std::string& code) {
+    return IsSkeletons(code, files, skeleton);
+  };
+  return !step.introduces.empty() && std::ranges::none_of(step.introduces, is_skeletons);
+}
+
 std::string CodeOfOtherStep(const std::vector<std::string>& places, const PageStep& step,
                             const std::vector<PageStep>& all_steps, const Texts& files) {
   // A course's own table may not say which code its step is about.

@@ -20,6 +20,9 @@ namespace grading {
 // student has renamed or removed counts as begun.
 bool IsUntouched(const PageStep& step, const Texts& files, const Texts& skeleton);
 
+// True if the step introduces code, and none of that is the skeleton's any more.
+bool HasNoStubLeft(const PageStep& step, const Texts& files, const Texts& skeleton);
+
 // `places` are lines such as "raft/log.cc:12", innermost first. The first one that belongs to any of
 // `all_steps` decides, because a helper belongs to its caller. Returns "Raft::Lead()", or the place itself
 // if a step names only its file. Returns "" if that code is part of `step`, too, or if there is none.

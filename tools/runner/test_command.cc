@@ -4,6 +4,7 @@
 #include <cstdlib>
 #include <optional>
 
+#include "runner/arrival.h"
 #include "runner/assertion_check.h"
 #include "runner/commands.h"
 #include "runner/coverage/comparison.h"
@@ -86,6 +87,13 @@ bool WantsLadder(const CampaignOptions& options) {
   return HasShortOutput(options) && MaySkipTests(options);
 }
 
+// The test programs read this variable when they explain a failure (sim/world/excuses.cc).
+constexpr char kUnfinishedStage[] = "RAFTLAB_UNFINISHED_STAGE";
+
+void NameUnfinishedStage(const Rung& rung) {
+  if (rung.number < rung.steps) setenv(kUnfinishedStage, rung.stage.c_str(), /*overwrite=*/1);
+}
+
 // One pass of `./lab test`: selects the tests, runs them, and reports and stores their results.
 class TestPass {
  public:
@@ -97,6 +105,7 @@ class TestPass {
 
   // Returns the exit code, or nothing if the grader gets other results.
   absl::StatusOr<std::optional<int>> RunAndReport(bool is_repeat) {
+    unsetenv(kUnfinishedStage);
     RETURN_IF_ERROR(Plan());
     if (!is_repeat) Print(RemarksOfBuild(campaign_, site_));
     RETURN_IF_ERROR(PrepareLaunches());
@@ -215,12 +224,18 @@ class TestPass {
     repeat.on_answer = [&answered](const Job& job, const tests::Answer& answer) {
       answered = {job, answer};
     };
+    NameUnfinishedStage(step->rung);
     outcome_.results = RunCampaign(repeat, site_);
-    // The failure may have been an accident of a busy machine. Then the graded tests decide.
-    if (outcome_.results.failed_tests() == 0) return false;
+    if (!ConfirmFailure(*step, &outcome_.results)) {
+      unsetenv(kUnfinishedStage);
+      return false;  // the graded tests decide
+    }
 
     campaign_ = std::move(step->repeat);
-    check_.Note(answered.first, answered.second);
+    // After two different runs, a third one at the grader would decide nothing.
+    if (outcome_.results.tests.front().runs.front().LastVerdict() != Verdict::kNondeterministic)
+      check_.Note(answered.first, answered.second);
+    check_.UpholdUnrepeatableFailure();
     outcome_.rung = step->rung;
     failing_step_ = step->step;
     // A crash names its own line, so it needs no further lead.
@@ -237,11 +252,19 @@ class TestPass {
     std::vector<Test> order = SimplestFirst(catalog_.RunnableTests(), costs_);
     order.insert(order.begin(), catalog_.step_checks.begin(), catalog_.step_checks.end());
     outcome_.causes = OrderedCauses(outcome_.results, outcome_.scores, order);
+    if (failing_step_.has_value()) {
+      std::erase_if(outcome_.causes, [this](const Cause& cause) {
+        const bool ends_run = cause.tests.front().losses > 0;
+        return !ends_run && MayAwaitLaterStep(cause.first(), *outcome_.rung);
+      });
+    }
     Run* const shown = const_cast<Run*>(outcome_.shown());  // it is in our results
     if (shown == nullptr) return;
     const std::vector<std::string> wrong_write = CompleteReport(campaign_, site_, shown);
-    if (failing_step_.has_value())
-      outcome_.advice = AdviceFor(*failing_step_, *shown, wrong_write, site_, catalog_);
+    if (!failing_step_.has_value()) return;
+    const Rung& rung = *outcome_.rung;
+    const bool is_new = HasJustArrived(site_, rung, CodeOfStage(rung.stage));
+    outcome_.advice = AdviceFor(*failing_step_, is_new, *shown, wrong_write, site_, catalog_);
   }
 
   // A failing rung shows no points, so it only needs to know that the grader sees its failure, too.
@@ -274,10 +297,13 @@ class TestPass {
       const Rung& rung = *outcome_.rung;
       ForgetClimb(rung.stage, &last);
       last.rungs.push_back({rung, CodeOfStage(rung.stage)});
+      RememberArrival(site_, rung, CodeOfStage(rung.stage));
     }
     for (const StageScore& score : outcome_.scores.stages) {
       const std::string& stage = score.stage.name;
       if (ladder_.has_value() || score.points == score.possible) ForgetClimb(stage, &last);
+      if (ladder_.has_value())
+        RememberArrival(site_, ladder_->LastRungOf(stage), CodeOfStage(stage));
       std::erase_if(last.stages, [&](const TestedStage& old) { return old.name == stage; });
       last.stages.push_back({stage, ShownPoints(score), score.possible,
                              std::ssize(outcome_.results.seeds), CodeOfStage(stage)});

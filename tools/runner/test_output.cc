@@ -7,6 +7,7 @@
 #include <set>
 #include <unistd.h>
 
+#include "absl/strings/match.h"
 #include "absl/strings/str_cat.h"
 #include "absl/strings/str_join.h"
 #include "runner/coverage/comparison.h"
@@ -17,6 +18,7 @@
 #include "runner/results/screen.h"
 #include "runner/results/terminal.h"
 #include "runner/solution/home_build.h"
+#include "runner/system/files.h"
 #include "runner/system/plain_text.h"
 #include "sim/world/wrap.h"
 
@@ -71,8 +73,13 @@ Results WithoutStepChecks(Results results, const Catalog& catalog) {
 
 // Without evidence in a line of code, the mistake may be in this step or in any other.
 std::string TaskOnStep(const Rung& rung, const StepAdvice& advice) {
-  if (!advice.task.empty()) return absl::StrCat("write step ", rung.number);
+  if (!advice.needs_story) return absl::StrCat("write step ", rung.number);
   return advice.other_code.empty() ? "fix this" : "look at " + advice.other_code;
+}
+
+std::string TaskRows(const TestOutcome& outcome) {
+  if (outcome.advice.task.empty()) return "";
+  return absl::StrCat(PlaceOf(*outcome.rung), ": your task is this.\n", outcome.advice.task, "\n");
 }
 
 std::string EarlierRungRow(const std::optional<Rung>& rung) {
@@ -94,17 +101,46 @@ std::string RowsOf(const std::vector<std::string>& items) {
   return text + "\n";
 }
 
-std::string AllPassText(const Site& site, const std::vector<Stage>& whole) {
+// A handout always comes from a course, even if it has no course.json.
+bool LearnsAlone(const Site& site, const Catalog& catalog) {
+  return site.IsFolder() && !catalog.course.exists();
+}
+
+// Returns the current stage of a student's folder, unless it is this one.
+std::optional<std::string> OtherCurrentStage(const std::string& stage) {
+  const char* const current = std::getenv("RAFTLAB_CURRENT_STAGE");
+  if (current == nullptr || current == stage) return std::nullopt;
+  return current;
+}
+
+std::string QuestionsRow(const Site& site, const std::string& stage) {
+  const std::string page =
+      ReadTextFile(absl::StrCat(site.root, "/handout/pages/", stage, ".md")).value_or("");
+  const bool has_three = absl::StrContains(page, "\n## Three questions");
+  if (!has_three && !absl::StrContains(page, "\n## Questions")) return "";
+  return absl::StrCat("Check your understanding with the ", has_three ? "three " : "",
+                      "questions on its page: ./lab read ", stage, "\n");
+}
+
+std::string AfterStageRow(const Site& site, const Catalog& catalog, const std::string& stage) {
+  if (!LearnsAlone(site, catalog)) {
+    return absl::StrCat("Next: `./lab submit ", stage, "` packs your work",
+                        site.IsFolder() ? ", and `./lab next` adds the next stage" : "", ".\n");
+  }
+  if (const auto current = OtherCurrentStage(stage))
+    return absl::StrCat("Next: `./lab test` goes on with your current stage, ", *current, ".\n");
+  // The launcher knows the stages that a student's folder has not received yet.
+  const char* const advice = std::getenv("RAFTLAB_AFTER_STAGE");
+  return advice == nullptr ? "" : absl::StrCat(advice, "\n");
+}
+
+std::string AllPassText(const Site& site, const Catalog& catalog, const std::string& stage) {
   // The launcher compares the folder's tests with its course (tools/install/folder/course_view.py).
   if (const char* const lacking = std::getenv("RAFTLAB_LACKING_TESTS")) {
     return absl::StrCat("\n", lacking, "\n");
   }
-  // The launcher knows the stages that a student's folder has not received yet.
-  const char* const electives = std::getenv("RAFTLAB_ELECTIVES");
-  return absl::StrCat("\nAll tests pass. Next: `./lab submit ", whole.back().name,
-                      "` packs your work",
-                      site.IsFolder() ? ", and `./lab next` adds the next stage" : "", ".\n",
-                      electives == nullptr ? "" : absl::StrCat(electives, "\n"));
+  return absl::StrCat("\nAll tests pass. Congratulations on stage ", stage, "!\n",
+                      QuestionsRow(site, stage), AfterStageRow(site, catalog, stage));
 }
 
 }  // namespace
@@ -157,7 +193,7 @@ void TestOutput::PrintEnd() const {
 }
 
 std::string TestOutput::LastScreen() const {
-  if (!outcome.advice.task.empty()) return TaskScreen();
+  if (!outcome.advice.needs_story) return TaskScreen();
   const std::string& stage = outcome.causes.front().tests.front().test->test.stage;
   const std::string place = outcome.rung.has_value() ? PlaceOf(*outcome.rung)
                             : stage == kOwnStage     ? ""
@@ -174,15 +210,14 @@ std::string TestOutput::LastScreen() const {
 std::string TestOutput::TaskScreen() const {
   const Run& run = *outcome.shown();
   const std::string warnings = CompilerWarningsIn(run);
-  return Fitted(PlainText(absl::StrCat(PlaceOf(*outcome.rung), ": your task is this.\n",
-                                       outcome.advice.task, "\nUntil then, ", run.test,
+  return Fitted(PlainText(absl::StrCat(TaskRows(outcome), "Until then, ", run.test,
                                        " fails: ", FirstSentence(run.message).first, "\n",
                                        warnings.empty() ? "" : "Also found: " + warnings + ".\n",
                                        RetestRows(), TiesText(campaign, site))));
 }
 
 std::string TestOutput::ProgressRows() const {
-  if (outcome.rung.has_value()) return "";
+  if (outcome.rung.has_value()) return TaskRows(outcome);
   std::string rows = MarkingsText(catalog.course, campaign.tests);
   if (outcome.has_flood) rows += kFloodText;
   if (!outcome.was_cut_short && campaign.own_seeds.empty())
@@ -209,15 +244,19 @@ std::string TestOutput::RetestRows() const {
                                                 rung.has_value() ? "" : " --failed");
   std::vector<std::string> commands = {absl::StrCat("Next: ", task, retest),
                                        absl::StrCat("Whole report: ", lab, " report")};
-  if (is_step) commands.push_back("The task: ./lab read " + name);
+  if (is_step)
+    commands.push_back(OtherCurrentStage(name) ? "Hints: ./lab hint " + name : "Hints: ./lab hint");
   return EarlierRungRow(outcome.earlier_rung) + RowsOf(commands);
 }
 
 std::string TestOutput::LongText() const {
   const Results& results = outcome.results;
   const bool has_failure = outcome.shown() != nullptr;
+  const bool is_graded = !LearnsAlone(site, catalog);
+  const bool wants_confidence = is_graded || !options.seeds.empty();
   std::string text = CausesText(results, outcome.causes, UseColour()) +
-                     WarningsText(results, /*all_notes=*/options.rows) + SummaryText(results);
+                     WarningsText(results, /*all_notes=*/options.rows) +
+                     SummaryText(results, wants_confidence);
   if (!has_failure) text += CompilerWarningsText(campaign, site);
   if (!options.coverage && !options.isolated && CanBeCompared(results))
     text += "To see which lines correlate with the failures, add --coverage to this command.\n";
@@ -225,7 +264,7 @@ std::string TestOutput::LongText() const {
   // A reader would take the points of a subset for the stage's score, but scripts depend on that line.
   const std::vector<Stage>& scored = isatty(STDOUT_FILENO) == 1 ? outcome.whole : catalog.stages;
   text += PointsText(scored, catalog.tests, WithoutStepChecks(results, catalog),
-                     HiddenPointsOf(catalog.course), campaign.countings);
+                     HiddenPointsOf(catalog.course), campaign.countings, is_graded);
   if (has_failure || outcome.was_cut_short) return text;
 
   text += MarkingsText(catalog.course, campaign.tests);
@@ -241,7 +280,7 @@ std::string TestOutput::NextCommandText() const {
           ? absl::StrCat("Other runs failed earlier. To repeat them: ", test, " --failed\n")
           : "";
   if (!outcome.whole.empty())
-    return site.IsStudents() ? earlier + AllPassText(site, outcome.whole) : "";
+    return site.IsStudents() ? earlier + AllPassText(site, catalog, outcome.whole.back().name) : "";
   const std::string& stage = campaign.tests.front().stage;
   return absl::StrCat(earlier, "Next: run ", test, stage == kOwnStage ? "" : " " + stage, "\n");
 }

@@ -16,8 +16,8 @@ from tools.install.folder.course_news import advice_on, news_between
 from tools.install.folder.course_source import Followed, is_address, old_and_new, stored_in, taking, write_course
 from tools.install.folder.earlier_work import MOST_NAMES, labs_below, take_ours, take_over
 from tools.install.folder.electives import note_on_electives
-from tools.install.folder.record import (CLONE, IS_PORTABLE, RAFTLAB, RAFTLAB_OUTSIDE, RECORD, Record,
-                                         check_version, installed_version, read_record)
+from tools.install.folder.record import (CLONE, IS_PORTABLE, RAFTLAB, RAFTLAB_OUTSIDE, RECORD, STAFF_PACKAGE,
+                                         Record, check_version, installed_version, read_record)
 from tools.install.folder.solutions import IN_A_COURSE
 from tools.install.folder.view import COURSE, HERE, refresh, view_of
 from handout.assignments import assignments_in, printable
@@ -72,7 +72,7 @@ def start(stage: str, folder: Path, skeleton: str | None, followed: Followed | N
         files |= skeleton_of(lab, stage, record.skeleton == "bare")
     # The folder may have an earlier download of the course. Any other file of that name is refused here.
     stored_in(folder)
-    _create(folder, files)
+    _create(folder, files, offers_solutions=course is None and bool(CLONE or STAFF_PACKAGE.is_dir()))
     write_course(folder, followed.files() if followed else {})
     with view_of(folder.resolve()) as view:
         _add(stage, lab, folder.resolve(), view, record)
@@ -235,7 +235,7 @@ def _with_our_solution(command: str) -> str:
     return f'with the package raftlab-staff, {command} --from "$(raftlab source)"'
 
 
-def _create(folder: Path, files: Files) -> None:
+def _create(folder: Path, files: Files, offers_solutions: bool) -> None:
     """The folder may be a fresh git repository, or the remains of an interrupted start."""
     if folder.exists() and not folder.is_dir():
         raise Problem(f"{folder} is a file; name a new folder.")
@@ -246,6 +246,8 @@ def _create(folder: Path, files: Files) -> None:
     _refuse_to_overwrite(folder, files)
     texts = {path: read_text(HERE / "files" / name).replace("@VERSION@", installed_version())
              for path, name in _FILES.items()}
+    if not offers_solutions:
+        texts["README.md"] = re.sub(r"(?m)^\./lab solution .*\n", "", texts["README.md"])
     if IS_PORTABLE:  # its users do not have our image
         del texts[_CONTAINER]
     files = files | {path: text for path, text in texts.items() if not (folder / path).exists()}

@@ -13,7 +13,7 @@ from handout.files import MANIFEST, read_text
 from handout.labs import ROOT, lab_of, load_labs
 from handout.own_tests import OwnTests
 from handout.problem import Fault, Problem
-from tools.install.folder.electives import note_on_electives
+from tools.install.folder.electives import advice_after
 from tools.install.folder.record import (CLONE, IS_PORTABLE, PROGRAMS, RAFTLAB, RAFTLAB_OUTSIDE, RECORD,
                                          STAFF_PACKAGE, Record, check_version, read_record)
 from tools.install.folder.view import course_in, refresh, view_of, warn_of_unused_files
@@ -100,11 +100,11 @@ def _enter(workspace: Workspace, line: CommandLine) -> tuple[Workspace, CommandL
 
 
 def _leave_notes_for_test(folder: Path, record: Record) -> None:
-    """`test` prints them after a passed stage (tools/runner/test_command.cc)."""
+    """`test` needs them for the commands that it suggests (tools/runner/test_output.cc)."""
+    os.environ["RAFTLAB_CURRENT_STAGE"] = record.stage
     course = course_in(folder)
     if course is None:
-        if note := note_on_electives(record.stage):
-            os.environ["RAFTLAB_ELECTIVES"] = note
+        os.environ["RAFTLAB_AFTER_STAGE"] = advice_after(record)
         return
     from tools.install.folder.course_view import note_on_lacking_tests
 

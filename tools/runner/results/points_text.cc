@@ -130,7 +130,7 @@ ScoreSheet OwnScoreSheet(const std::vector<Stage>& stages, std::vector<Test> tes
 
 std::string PointsText(const std::vector<Stage>& stages, const std::vector<Test>& tests,
                        const Results& results, const std::map<std::string, double>& hidden_points,
-                       const Countings& countings) {
+                       const Countings& countings, bool has_grader) {
   if (results.interrupted_by != 0 || !results.fault.empty()) return "";
   const bool has_skips = std::ranges::any_of(
       results.tests, [](const TestResult& test) { return test.Count(Verdict::kSkip) > 0; });
@@ -138,7 +138,8 @@ std::string PointsText(const std::vector<Stage>& stages, const std::vector<Test>
   const ScoreSheet sheet = OwnScoreSheet(stages, tests, results, hidden_points, countings);
   if (sheet.stages.empty()) return "";  // only the student's own tests have run
   std::string text = has_skips ? kMeaningOfSkip : "";
-  text += "\nPoints for these runs. The grader uses other seeds, and may have hidden tests.\n";
+  absl::StrAppend(&text, "\nPoints for these runs.",
+                  has_grader ? " The grader uses other seeds, and may have hidden tests.\n" : "\n");
   for (const StageScore& score : sheet.stages) {
     const auto hidden = hidden_points.find(score.stage.name);
     text += StageLine(score, tests, hidden == hidden_points.end() ? 0 : hidden->second);

@@ -226,7 +226,7 @@ std::string WarningsText(const Results& results, bool all_notes) {
   return text;
 }
 
-std::string SummaryText(const Results& results) {
+std::string SummaryText(const Results& results, bool with_confidence) {
   const int tests = static_cast<int>(results.tests.size());
   const int runs = results.runs();
   int failed = 0;
@@ -266,7 +266,8 @@ std::string SummaryText(const Results& results) {
   const bool clean =
       complete && results.failed_tests() + skipped == 0 && results.faulty_tests() == 0;
   const bool has_all_seeds = runs == tests * std::ssize(results.seeds);
-  if (clean && has_all_seeds && results.seeds.size() > 1) {
+  const bool has_confidence = clean && has_all_seeds && results.seeds.size() > 1;
+  if (with_confidence && has_confidence) {
     text += ConfidenceText(static_cast<int64_t>(results.seeds.size())) + "\n";
   }
   return text;

@@ -56,7 +56,7 @@ std::string WarningsText(const Results& results, bool all_notes = true);
 std::string CostsText(const Results& results, const std::vector<UsualCost>& usual);
 
 // The last lines: the counts, and the confidence that the passed seeds give.
-std::string SummaryText(const Results& results);
+std::string SummaryText(const Results& results, bool with_confidence = true);
 
 // "0 failures in 200 seeds: a bug that shows in more than 1.5% of the seeds would have been seen
 // with 95% confidence."

@@ -64,11 +64,14 @@ std::string OtherWarning(const Results& results, const Sections& report) {
 }
 
 // A run continues after it violates a protocol rule, and that violation may have led to this failure.
-std::string EarlierViolation(const Cause& cause) {
+// It is only named if it counts among the `causes`.
+std::string EarlierViolation(const std::vector<Cause>& causes) {
+  const Cause& cause = causes.front();
   const Run& shown = cause.first();
   const TestResult& test = *std::ranges::find(cause.tests, &shown, &Cause::In::first)->test;
   const Run& first = *std::ranges::find(test.runs, shown.seed, &Run::seed);
   if (first.rule == shown.rule || first.verdict != Verdict::kSafety) return "";
+  if (std::ranges::count(causes, CauseOf(first), &Cause::key) == 0) return "";
   return absl::StrCat(
       "Earlier in this run, and possibly the cause: ", FirstSentence(first.message).first, "\n");
 }
@@ -215,7 +218,7 @@ std::string ScreenText(const Screen& screen) {
   const sim::FailureStory story = StoryOf(run, PriceOf(screen.results, screen.sheet, cause));
   const std::string title = screen.place.empty() ? story.title : screen.place + ": " + story.title;
   const std::string below =
-      EarlierViolation(cause) + story.guess + AlsoRow(screen, run.sections) + screen.next;
+      EarlierViolation(screen.causes) + story.guess + AlsoRow(screen, run.sections) + screen.next;
   return absl::StrCat(Fitted(PlainText(screen.progress)),
                       Paint(run.verdict, Fitted(PlainText(title)), screen.colour), "\n", story.text,
                       "\n", Fitted(PlainText(below)));

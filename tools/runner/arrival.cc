@@ -1,0 +1,46 @@
+// Part of Raftlab, under the MIT License (see LICENSE).
+
+#include "runner/arrival.h"
+
+#include <cstdint>
+#include <sstream>
+
+#include "absl/strings/str_cat.h"
+#include "runner/last_runs.h"
+#include "runner/system/files.h"
+#include "runner/system/output_file.h"
+
+namespace grading {
+namespace {
+
+struct FirstVisit {
+  int64_t number = 0;
+  std::string code;
+};
+
+std::string PathOfArrival(const Site& site, const Rung& rung) {
+  return absl::StrCat(ProgressFolder(site), "/arrival-", rung.stage);
+}
+
+FirstVisit FurthestArrival(const Site& site, const Rung& rung) {
+  std::istringstream text(ReadTextFile(PathOfArrival(site, rung)).value_or(""));
+  FirstVisit arrival;
+  const bool is_readable = static_cast<bool>(text >> arrival.number >> arrival.code);
+  return is_readable && arrival.number <= rung.steps + 1 ? arrival : FirstVisit();
+}
+
+}  // namespace
+
+bool HasJustArrived(const Site& site, const Rung& rung, const std::string& code) {
+  if (code.empty()) return false;  // the tool was started without the launcher
+  const FirstVisit furthest = FurthestArrival(site, rung);
+  if (rung.number == furthest.number) return code == furthest.code;
+  return rung.number > furthest.number;
+}
+
+void RememberArrival(const Site& site, const Rung& rung, const std::string& code) {
+  if (code.empty() || rung.number <= FurthestArrival(site, rung).number) return;
+  WriteReport(PathOfArrival(site, rung), absl::StrCat(rung.number, " ", code, "\n")).IgnoreError();
+}
+
+}  // namespace grading

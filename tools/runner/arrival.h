@@ -1,0 +1,30 @@
+// Part of Raftlab, under the MIT License (see LICENSE).
+//
+// Remembers the furthest rung that a student has reached in each stage, and the code with which they
+// arrived there. Until that code changes, they cannot have begun the step, so `./lab test` shows its task.
+// No verdict depends on this memory, and a missing or damaged one means that no rung was reached.
+//
+// The file arrival-STAGE in ProgressFolder() has the rung's number and the DigestOfCode(). `start` and
+// `next` write it for a stage's first step (tools/launcher/progress.py).
+//
+// Internal: this header may change in any release.
+
+#ifndef RAFTLAB_RUNNER_ARRIVAL_H_
+#define RAFTLAB_RUNNER_ARRIVAL_H_
+
+#include <string>
+
+#include "runner/catalog.h"
+#include "runner/steps.h"
+
+namespace grading {
+
+// True if no climb has come this far before, or if the first one that did had the same code.
+bool HasJustArrived(const Site& site, const Rung& rung, const std::string& code);
+
+// Does nothing if an earlier climb has come as far, or if the tree cannot be written.
+void RememberArrival(const Site& site, const Rung& rung, const std::string& code);
+
+}  // namespace grading
+
+#endif  // RAFTLAB_RUNNER_ARRIVAL_H_
