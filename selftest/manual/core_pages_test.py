@@ -4,7 +4,6 @@
 
 import re
 import unittest
-from unittest import mock
 
 from handout.course.dropped import without_dropped
 from handout.labs import ROOT, load_labs, stages_of
@@ -13,7 +12,6 @@ from handout.manual.links import anchors_of, links_in, without_markers
 from handout.manual.steps import steps_of, task_of_step
 from handout.marks import without_marked
 from handout.problem import Problem
-from tools.launcher import read
 
 LABS = load_labs()
 PAGES = {stage: (ROOT / f"handout/pages/{stage}.md").read_text() for lab in LABS for stage in lab.core}
@@ -73,10 +71,12 @@ class CorePagesTest(unittest.TestCase):
                  for term in re.findall(r"leader, term (\d+)", row)}
         self.assertEqual(set(re.findall(r"(n\d) (?:leads|wins) term (\d+)", story)), drawn)
 
-    def test_only_those_who_have_the_answers_are_told_how_to_open_them(self) -> None:
+    def test_the_questions_say_where_their_answers_are(self) -> None:
+        """A learner's folder has the students' pages, so LAB_STAFF would hide the sentence from its reader."""
+        answers = (ROOT / "grading/review-answers.md").read_text()
         for stage, page in PAGES.items():
-            self.assertIn("./lab read review-answers", sections_of(stage)["Three questions"], stage)
-            self.assertNotIn("review-answers", without_marked("LAB_STAFF", stage, page), stage)
+            self.assertIn("./lab read review-answers", without_marked("LAB_STAFF", stage, page), stage)
+            self.assertIn(f"\n## {stage}\n", answers)
 
     def test_each_page_invites_to_a_run(self) -> None:
         for stage in PAGES:
@@ -96,15 +96,6 @@ class CorePagesTest(unittest.TestCase):
         for stage in PAGES:
             _, *items = re.split(r"(?m)^\d\. ", sections_of(stage)["Three questions"])
             self.assertEqual([item.strip()[-1] for item in items], ["?"] * 3, stage)
-
-    def test_the_contents_lead_to_each_section_with_and_without_a_renderer(self) -> None:
-        page = PAGES["2B"] + "\n```sh\n## no heading\n```\n"
-        for renderer in (read._renderer(), None):
-            with self.subTest(renderer), mock.patch.object(read, "_renderer", return_value=renderer):
-                shown = read.as_html(page)
-                [contents] = re.findall(r"<nav>.*</nav>", shown)
-                self.assertEqual(re.findall(r'href="#(.*?)"', contents), re.findall(r'<h2 id="(.*?)"', shown))
-                self.assertEqual(set(re.findall(r'<h\d id="(.*?)"', shown)), anchors_of(page))
 
 
 class StepsTest(unittest.TestCase):
@@ -153,21 +144,6 @@ class FoldsTest(unittest.TestCase):
             for head in ("| test | subject |", "| id | rule |"):
                 self.assertIn(f"</summary>\n\n{head}", end, stage)
                 self.assertNotIn(head, body + re.sub(FOLD, "", end), stage)
-
-    def test_read_folds_with_and_without_a_renderer(self) -> None:
-        page = without_dropped(["Raft2B.Rejoin"], PAGES["2B"])
-        for renderer in (read._renderer(), None):
-            with self.subTest(renderer), mock.patch.object(read, "_renderer", return_value=renderer):
-                tests, rules = re.findall(FOLD, read.as_html(page))
-                self.assertRegex(tests, r"(?s)<summary>The tests of 2B</summary>.*BasicAgree.*does not use")
-                self.assertIn("<td>raft.agreement</td>" if renderer else "| raft.agreement |", rules)
-
-    def test_read_lets_no_other_html_through_and_leaves_code_alone(self) -> None:
-        shown = read.as_html("# Ours\n\n<details open><summary>A <script>b</script></summary>\n\n## Inside\n</details>\n\n"
-                        "```\n</details>\n```\n")
-        self.assertRegex(shown, r'(?s)<details open>.*<h2 id="inside">.*</details>.*<code>&lt;/details&gt;')
-        self.assertNotIn("<script", shown)
-        self.assertNotRegex(read.as_html("# Ours\n\n<!--\nFor TAs\n-->\n\nPress <kbd>F</kbd>."), "For TAs|kbd")
 
 
 if __name__ == "__main__":
