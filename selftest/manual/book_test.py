@@ -137,7 +137,8 @@ class Case(unittest.TestCase):
         """The tree has 2A and the manifest of lab 2, cut as in a student's folder."""
         manifest = json.loads(read_text(ROOT / "raft/lab.json"))
         manifest["stages"] = manifest["stages"][:1]
-        write_files(self.root, {"raft/lab.json": json.dumps(manifest), "handout/pages/2A.md": page_of("2A"), **files})
+        ours = {path: read_text(ROOT / path) for path in ("handout/pages/2A.md", "handout/pages/steps/2A.json")}
+        write_files(self.root, {"raft/lab.json": json.dumps(manifest), **ours, **files})
 
     def part_of(self, page: str, name: str) -> str:
         text = read_text(self.book / f"handout/pages/{page}.html")
