@@ -1,6 +1,6 @@
 // Draws the bars and pins of a lab (facts.js) on the lanes.
 
-/* global ui, theme, GUTTER, laneY, toScreen, termColour, tablesOf, factsOf, reserve, writeWhereFree, shortened, widthOf */
+/* global ui, theme, GUTTER, laneY, horizon, toScreen, termColour, tablesOf, factsOf, reserve, writeWhereFree, shortened, widthOf */
 /* exported drawBars, drawFactLabels, firmBarsOf */
 
 const BAR_ROWS = 3, BAR_STEP = 4;  // of thin bars, below the lane
@@ -10,6 +10,7 @@ const firmBarsOf = (machine) => allOf("bars", machine).filter((bar) => bar.isFir
 
 // The bars in view, each with its ends on the screen.
 const placeBars = (bars) => bars
+  .filter(({ from }) => from <= horizon())
   .map((bar) => ({ ...bar, x1: Math.max(GUTTER, toScreen(bar.from)), x2: Math.min(ui.width, toScreen(bar.to)) }))
   .filter(({ x1, x2 }) => x2 >= x1);
 
@@ -40,7 +41,7 @@ function drawFactLabels(g, machine, lane, thinBars) {
   const y = laneY(lane);
   for (const { from, label, colour } of allOf("pins", machine).reverse()) {
     const x = toScreen(from), style = { colour: termColour(colour), font: "600 12px" };
-    if (x < GUTTER || x > ui.width) continue;
+    if (from > horizon() || x < GUTTER || x > ui.width) continue;
     g.fillStyle = style.colour; g.strokeStyle = theme.paper; g.lineWidth = 1.5;
     g.beginPath(); g.moveTo(x, y - 9); g.lineTo(x - 6, y - 20); g.lineTo(x + 6, y - 20); g.lineTo(x, y - 9); g.stroke(); g.fill();
     reserve(x - 5, y - 20, x + 5, y - 9);

@@ -1,7 +1,7 @@
 // The failure on the lanes: a flag above each event that belongs to it.
 
 /* global run, ui, theme, GUTTER, TICKS, axisHeight, laneOf, laneY, toScreen, sentenceOf, strokeLine */
-/* global write, widthOf, shortened, reserve */
+/* global horizon, lineOfWrongWrite, write, widthOf, shortened, reserve */
 /* exported findFlags, placeFlags, drawFlags */
 
 const FLAG_FONT = "620 13px", FLAG_PADDING = 9, FLAG_GAP = 8, RING = 15;
@@ -17,6 +17,10 @@ function findFlags() {
   const flags = marks.map((line, k) => ({ line, words: `${marks.length > 1 ? `${k + 1}  ` : ""}${sentenceOf(line)}`, colour: "red" }));
   if (!marks.length) flags.push({ line: offence, words: about.ending, colour: "red" });
   if (about.likely >= 0) flags.push({ line: about.likely, words: `likely since: ${sentenceOf(about.likely)}`, colour: "ink" });
+  const written = lineOfWrongWrite(run);
+  if (written >= 0 && !flags.some(({ line }) => line === written)) {
+    flags.push({ line: written, words: "the first write that went wrong", colour: "ink" });
+  }
   return flags.sort((a, b) => b.line - a.line);
 }
 
@@ -37,7 +41,8 @@ function fitRow(row) {
 
 // Places each flag above its event, in the first row with room for it. Keeps labels away from the rings.
 function placeFlags(g) {
-  const flags = run.fail < 0 ? [] : run.flags.filter(({ line }) => toScreen(line) >= GUTTER - 4 && toScreen(line) <= ui.width + 4);
+  const isInView = ({ line }) => line <= horizon() && toScreen(line) >= GUTTER - 4 && toScreen(line) <= ui.width + 4;
+  const flags = run.fail < 0 ? [] : run.flags.filter(isInView);
   const rows = Array.from({ length: flagRows() }, () => []), most = Math.ceil(flags.length / rows.length);
   const startOf = (row) => (row.length ? row[row.length - 1].left : ui.width) - FLAG_GAP;
   for (const flag of flags) {

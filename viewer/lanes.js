@@ -15,7 +15,13 @@ const termColour = (term) => {
 const axisHeight = () => TICKS + (flagRows() ? 10 + 26 * flagRows() : 0);
 const laneOf = (number) => ui.lanes.findIndex((machine) => machine.number === number);
 const laneY = (lane) => axisHeight() + ui.laneHeight * (lane + 0.5);
-const toScreen = (i) => GUTTER + (ui.places[Math.min(i, run.lines.length - 1)] - ui.x) * ui.zoom;
+// The last line that the lanes show. ./lab play asks the reader to predict each step, so its lanes end at the cursor.
+function horizon() {
+  const last = run.lines.length - 1;
+  const hidesFuture = run.isScenario && run.lines[last].endsPlayedStep;
+  return hidesFuture && ui.cursor < last ? ui.cursor : last;
+}
+const toScreen = (i) => GUTTER + (ui.places[Math.min(i, horizon())] - ui.x) * ui.zoom;
 // A lab with boxes draws its own leaders, in its own colours.
 const PLAIN = { role: "follower", term: 0 };
 const lookOf = (machine, state) => hasBoxes(machine) ? { ...state, ...PLAIN } : state;
@@ -56,6 +62,7 @@ function drawAxis(g, first, last) {
   g.fillStyle = theme.line; g.fillRect(0, TICKS - 1, ui.width, 1);
   let free = GUTTER + 4, broken = 0, before = null, said = "";
   const cursor = Math.min(toScreen(ui.cursor), ui.width - 30);
+  const timeAtCursor = cursor >= GUTTER ? timeOf(ui.cursor) : "";  // the cursor has its own label
   for (let i = first; i <= last; ++i) {
     if (lines[i].time === before || !lines[i].isHot || isDimmed(i)) continue;
     const x = toScreen(i), quiet = before === null ? 0 : lines[i].time - before;
@@ -67,6 +74,7 @@ function drawAxis(g, first, last) {
       for (const side of [-2, 3]) strokeLine(g, gap + side - 2, TICKS + 4, gap + side + 2, TICKS - 6);
     }
     const text = timeOf(i);
+    if (text === timeAtCursor) continue;
     if (x < free || x > ui.width - 4 - widthOf(g, text) / 2 || Math.abs(x - cursor) < 26 + widthOf(g, text) || text === said) continue;
     said = text;
     g.fillStyle = theme.line; g.fillRect(x, TICKS, 1, ui.height);
@@ -141,7 +149,8 @@ function drawBand(g, machine, lane, from, to, state) {
 }
 
 function drawBands(g, machine, lane) {
-  const states = machine.states.map((state) => lookOf(machine, state)), look = (it) => `${it.role} ${it.term} ${it.up} ${it.paused}`;
+  const states = machine.states.filter(({ line }) => line <= horizon()).map((state) => lookOf(machine, state));
+  const look = (it) => `${it.role} ${it.term} ${it.up} ${it.paused}`;
   for (let i = 0, next; i < states.length; i = next) {
     for (next = i + 1; next < states.length && look(states[next]) === look(states[i]);) ++next;
     drawBand(g, machine, lane, states[i].line, next < states.length ? states[next].line : run.lines.length - 1, states[i]);
@@ -156,12 +165,13 @@ function drawOperations(g, machine, lane) {
     const isAccused = it.index >= 0 && (run.witness.includes(it.index) || run.culprit === it.index);
     g.globalAlpha = run.keys.size && !run.keys.has(it.key) ? 0.35 : 1;
     g.fillStyle = theme.panel; g.strokeStyle = isAccused ? theme.red : theme.soft; g.lineWidth = isAccused ? 2.2 : 1.2;
-    g.setLineDash(it.returned === Infinity ? [4, 3] : []);
+    const isRunning = it.returned > horizon();
+    g.setLineDash(isRunning ? [4, 3] : []);
     g.beginPath(); g.roundRect(x1, y - half, x2 - x1, 2 * half, 4); g.fill(); g.stroke();
     g.setLineDash([]);
     reserve(x1, y - half, x2, y + half);
     if (x2 - x1 < 12) continue;
-    const result = it.returned === Infinity ? "" : ` ${it.result}`, name = it.text.replace(/\(.*/, "");
+    const result = isRunning ? "" : ` ${it.result}`, name = it.text.replace(/\(.*/, "");
     const room = x2 - x1 - (it.returned === run.offence ? 24 : 10), fits = (words) => words && widthOf(g, words) < room;
     const text = [it.text + result, it.value && `${name} ${it.value}`, it.text].find(fits) ?? (room > 90 ? shortened(g, it.text, room) : fits(name) && name);
     if (text) writeInside(g, text, [[x1 + 5, y + 4]], { halo: theme.panel });
@@ -236,9 +246,9 @@ const halfOf = (number, i) => {
 function endsOf(message, isReply) {
   const [from, to, leave, arrive] = isReply ? [message.to, message.from, message.answered, message.replied] : [message.from, message.to, message.sent, message.arrived];
   const start = laneOf(from), end = laneOf(to);
-  if (start < 0 || end < 0 || leave === undefined) return null;
+  if (start < 0 || end < 0 || leave === undefined || leave > horizon()) return null;
   const down = end > start ? 1 : -1, x1 = toScreen(leave), y1 = laneY(start) + down * halfOf(from, leave);
-  if (arrive !== undefined) return [x1, y1, toScreen(arrive), laneY(end) - down * (halfOf(to, arrive) + 1), false];
+  if (arrive <= horizon()) return [x1, y1, toScreen(arrive), laneY(end) - down * (halfOf(to, arrive) + 1), false];
   // It ends on the border before its receiver's lane. On any lane, the cross would read as that machine's loss.
   return [x1, y1, x1 + 16 * Math.max(0.5, Math.min(1.4, ui.zoom)), laneY(end) - down * ui.laneHeight / 2, true];
 }
@@ -256,6 +266,8 @@ const LONGEST_WAY = 0.03;  // seconds
 function isOnItsWay(message, isReply) {
   if (message.awaitsPlayer) return true;  // in ./lab play, for as long as the player likes
   const [from, to, leave] = isReply ? [message.to, message.from, message.answered] : [message.from, message.to, message.sent];
+  const end = (isReply ? message.replied : message.arrived) ?? message.lost;
+  if (end > horizon()) return true;
   const isCut = run.machines[from].cuts.some((cut) => cut.from <= leave && leave < cut.to && cut.missing.includes(to));
   return message.lost === undefined && !isCut && run.lines.at(-1).time - run.lines[leave].time < LONGEST_WAY;
 }
@@ -370,7 +382,7 @@ function writeNotes(g, notes) {
 }
 
 function drawLanes(g) {
-  const last = firstFrom(ui.places, ui.x + (ui.width - GUTTER) / ui.zoom + 40);
+  const last = Math.min(horizon(), firstFrom(ui.places, ui.x + (ui.width - GUTTER) / ui.zoom + 40));
   const first = Math.max(0, firstFrom(ui.places, ui.x - 60 / ui.zoom) - 1);
   Object.assign(ui, { speech: [], reigns: [], points: [], notes: [], asides: [] });  // labels that wait until all shapes are known
   beginLabels();

@@ -122,6 +122,13 @@ function lanesInOrder() {
   const { group } = run.machines[run.about.evidence_node];
   return [...run.machines].sort((a, b) => (b.group === group) - (a.group === group));
 }
+// Zooms out until the view has both lines, if it lacks either.
+function widenTo(one, other) {
+  const left = ui.places[Math.min(one, other)], right = ui.places[Math.max(one, other)], margin = 60;
+  if (left > ui.x && right < ui.x + room() / ui.zoom) return;
+  ui.zoom = Math.min(ui.zoom, (room() - 2 * margin) / (right - left));
+  ui.x = left - margin / ui.zoom;
+}
 function showFailure() {
   const { fail, offence } = run;
   if (run.about.is_live) return showEnd();
@@ -133,6 +140,8 @@ function showFailure() {
     ui.cursor = offence;
     ui.zoom = Math.max(0.62, Math.min(1.7, room() / (ui.places[offence] - ui.places[begin] + 110)));
     ui.x = ui.places[offence] - (room() - 60) / ui.zoom;
+    const written = lineOfWrongWrite(run);
+    if (written >= 0) widenTo(run.lines[written].message?.sent ?? written, offence);
   }
   clampView();
 }

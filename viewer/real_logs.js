@@ -2,7 +2,7 @@
 // tests/oracles/diagnosis/wrong_write.h and inspector.h explain the rows.
 
 /* global run, hasVariables, lineOfChange, lastBefore, logAt, stateAt */
-/* exported logDifferences, wrongWriteTexts */
+/* exported logDifferences, lineOfWrongWrite, tellWrongWrite, wrongWriteTexts */
 
 // Returns {base, runs}, or null if the real log is unknown.
 function realLogAt(server, line) {
@@ -27,6 +27,23 @@ function logDifferences(server, line) {
     if (!isUnknown && term !== (entry ? entry.term : 0)) differences.set(index, term);
   }
   return differences;
+}
+
+// Returns -1 if the run has no such write. The run need not be the page's yet.
+function lineOfWrongWrite({ variables, fail, lines }) {
+  const write = fail >= 0 && variables && variables.wrongWrite;
+  return write ? lineOfChange(write.machine, write.time, write.lineBefore, lines) : -1;
+}
+
+// The header names this write and its cause. So both join the story, even if the cause is a routine heartbeat.
+function tellWrongWrite(recording) {
+  const line = lineOfWrongWrite(recording);
+  if (line < 0) return;
+  const { sent, arrived, answered, replied } = recording.lines[line].message || {};
+  for (const i of [line, sent, arrived, answered, replied].filter((it) => it !== undefined)) {
+    recording.story.add(i);
+    recording.lines[i].isHot = true;
+  }
 }
 
 // The sentence and the place, or nothing.

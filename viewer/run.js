@@ -147,7 +147,9 @@ class Reader {
   story(lines, told) { Object.assign(this.run, { story: new Set(lines), told: told.map(([line, sentence]) => ({ line, sentence })) }); }
   variables(json, whyMissing) { this.run.variables = { json, whyMissing, realLogs: [], wrongWrite: null }; }
   real_log(...values) { this.run.variables.realLogs.push(values); }
-  wrong_write(machine, nanos, _, sentence, place) { this.run.variables.wrongWrite = { machine, time: nanos / 1e9, sentence, place }; }
+  wrong_write(machine, nanos, lineBefore, sentence, place) {
+    this.run.variables.wrongWrite = { machine, time: nanos / 1e9, lineBefore, sentence, place };
+  }
   marks(list) { this.run.marks = list; }
 }
 
@@ -169,7 +171,9 @@ function readRun(text) {
   run.tables = reader.facts.finish();
   findCuts(run, reader.links);
   endSilentReigns(run);
+  tellWrongWrite(run);
   coolRepeats(run);
+  run.isScenario = run.otherRows.some(({ kind }) => kind === "step");
   run.isShort = (run.lines.at(-1)?.time ?? 0) < 0.001;  // a history with times in nanoseconds
   return run;
 }

@@ -16,14 +16,14 @@ const hasVariables = () => run.variables !== undefined;
 
 // A step changes variables before its own lines are written. So a change belongs to the last line if that line has
 // brought the step's message, and otherwise to the next line.
-function lineOfChange(machine, time, lineBefore) {
+function lineOfChange(machine, time, lineBefore, lines = run.lines) {
   const SAME_STEP = 0.001;  // seconds
-  const before = run.lines[lineBefore];
+  const before = lines[lineBefore];
   // In ./lab play, the next line would be of the next step, and nothing happens between two steps.
   if (before && before.endsPlayedStep) return lineBefore;
   const isOfMachine = before !== undefined && before.machine === machine;
   const isSameStep = isOfMachine && time - before.time < SAME_STEP;
-  return Math.min(isSameStep ? lineBefore : lineBefore + 1, run.lines.length - 1);
+  return Math.min(isSameStep ? lineBefore : lineBefore + 1, lines.length - 1);
 }
 
 function readFieldChange(machine, [nanos, lineBefore, shape, text, [begin, removed, added], details, place, cause]) {

@@ -107,6 +107,15 @@ class Checkout(PageCase):
             self.assertIn("elect", self.text("#notice"))
             self.assertEqual(self.text("#headline"), "Step 6: replicate n0")
 
+    def test_the_lanes_of_a_scenario_end_at_the_current_step(self):
+        leaders = "(draw(), ui.reigns.length)"
+        with self.serving("split-vote") as url:
+            self.open(url)
+            self.tab.value("showWhole()")
+            self.assertEqual(self.tab.value(leaders), 0)
+            self.press("End")
+            self.assertEqual(self.tab.value(leaders), 1)
+
     def test_votes_sources_and_a_cluster_that_runs_by_itself(self):
         with self.serving("2A") as url:
             self.open(url)

@@ -3,12 +3,15 @@
 """In Chromium, a click on a server shows its variables, and a click on a change moves the cursor."""
 
 import os
+import re
 import subprocess
 import tempfile
 import unittest
 from pathlib import Path
 
+from handout.labs import lab_in
 from selftest.manual.chromium import open_tab
+from tools.practice.programs import Programs
 
 BUILD = Path(os.environ["RAFTLAB_BUILD"])
 
@@ -55,6 +58,19 @@ class PageTest(unittest.TestCase):
         self.assertIn('[{term: 1, command: "100"}]', self.text(".variables"))
         # The cursor is at the message that has caused the change.
         self.assertIn(f"#{self.tab.value('run.lines[ui.cursor].message.id')} ", self.text(".var-jump.at"))
+
+    def test_the_first_view_has_the_heartbeat_behind_the_wrong_write(self):
+        bug, page = Programs(lab_in("raft")).known_bug("E01"), self.work / "wrong.html"
+        subprocess.run([bug.program, "--replay", "Raft2A.ManyElections", "--seed", "1", "--html", page,
+                        "--variables", *bug.arguments], stdout=subprocess.DEVNULL, check=False)
+        self.tab.open(page.as_uri())
+        self.tab.await_value("run.fail >= 0 && ui.width > 0")
+        self.await_frames()
+        cause = int(re.search(r"went wrong: .*#(\d+)", self.text("#step"))[1])
+        self.assertTrue(self.tab.value(f"""{{
+            const message = run.messages.get({cause}), x = toScreen(message.arrived);
+            isShown(message, false) && x > GUTTER && x < ui.width && toScreen(run.offence) < ui.width;
+        }}"""))
 
     def test_the_students_text_stays_text(self):
         self.open_first_server_at_end("selftest/zoo", "Zoo.Crash")

@@ -2,8 +2,8 @@
 //
 // Measures the picture of a run from the outside, for the tests of this folder.
 
-/* global ui, run, drawLanes, setSize, measure, choose, toScreen, GUTTER, goTo, drawAll, endsOf, laneY */
-/* exported findOverlaps, isOffenceInView, textAt, countColumnsOf, findLostEnds */
+/* global ui, run, drawLanes, setSize, measure, choose, toScreen, GUTTER, goTo, drawAll, endsOf, laneY, TICKS */
+/* exported findOverlaps, findRepeatedTimes, isOffenceInView, textAt, countColumnsOf, findLostEnds */
 
 // The boxes of all texts that the lanes paint at this size, by the browser's own measure.
 function paintedTexts(width, height) {
@@ -35,6 +35,18 @@ function findOverlaps() {
   }
   Object.assign(ui, before);
   return count <= 10 * (ui.lanes.length + 1) ? "only the names of the lanes" : found.slice(0, 5).join("; ") || "none";
+}
+
+// Puts the cursor on each of the first events. Returns the times that the axis then shows twice, or "none".
+function findRepeatedTimes() {
+  const before = { ...ui }, repeated = new Set();
+  for (const cursor of [...run.lines.keys()].filter((i) => run.lines[i].isHot).slice(0, 40)) {
+    Object.assign(ui, { cursor, zoom: 3, x: ui.places[cursor] - 150 });
+    const times = paintedTexts(1100, 300).filter(({ bottom }) => bottom < TICKS).map(({ text }) => text);
+    for (const time of times.filter((it, i) => times.indexOf(it) < i)) repeated.add(time);
+  }
+  Object.assign(ui, before);
+  return [...repeated].join() || "none";
 }
 
 const isOffenceInView = () => ui.cursor === run.offence && toScreen(ui.cursor) > GUTTER && toScreen(ui.cursor) < ui.width;

@@ -16,13 +16,14 @@ agree='const terms = [], servers = run.machines.filter((it) => it.peers);
     term === 0 ? i < machine.state.snapshot : (terms[i] ??= term) === term)) && terms.length > 20);'
 
 draw pass Raft2B.Backup 1 "$build/tests/raft_tests"
-ask pass "$agree
+ask pass "$agree say('repeated', findRepeatedTimes());
   const first = ui.cursor; press('ArrowRight'); say('moved', ui.cursor > first);
   press('ArrowDown'); say('told', ui.list.includes(ui.cursor));
   press('h'); say('routine', isListed(run.lines.find((it) => it.topic === 'SEND'), 0));
   press('d'); say('dark', document.documentElement.className);
   ui.selected = run.lines.find((it) => it.message?.kind === 'vote').message"
 has pass 'data-agree="true"'
+said pass repeated none
 has pass 'data-moved="true"'
 has pass 'data-told="true"'
 has pass 'data-routine="true"'
