@@ -44,8 +44,7 @@ def parts_of(root: Path, labs: list[Manifest], chapters: Mapping[str, Chapter], 
         entries = [Entry(f"{_PAGES}{stage}.md", f"{stage}: {lab.title(stage)}") for stage in lab.stages]
         later = sorted(path for path in ahead if _name_of(path)[:-1] == lab.name)
         shows_later = not has_course and (lab in begun or page in later)
-        entries += [Entry(path, chapters[path].title.removeprefix("Lab "), is_ahead=True)
-                    for path in later if shows_later or path == page]
+        entries += [_entry_ahead(path, chapters[path]) for path in later if shows_later or path == page]
         parts.append(Part(f"Lab {lab.name}: {lab.title()}", [it for it in entries if it.path in chapters],
                           is_open=len(begun) <= 2))
     listed = {*received, *ahead, *TITLES}
@@ -94,6 +93,12 @@ def neighbours_of(parts: list[Part], page: str) -> str:
         if first.path == page:
             links.append(_turn("next", "Next", second, page))
     return "".join(links)
+
+
+def _entry_ahead(path: str, chapter: Chapter) -> Entry:
+    """A folder's manifest lacks such a stage, so the title comes from the page: "Lab 2C: persistence"."""
+    subject = chapter.title.partition(": ")[2]
+    return Entry(path, f"{_name_of(path)}: {subject[:1].upper()}{subject[1:]}", is_ahead=True)
 
 
 def _turn(relation: str, word: str, entry: Entry, page: str) -> str:
