@@ -62,5 +62,5 @@ CONTENTS = {
 }
 TITLES = {path: title for pages in CONTENTS.values() for path, title in pages.items()}
 
-# Every handout has these pages of docs/, without the parts between LAB_STAFF marks.
+# Every handout has these pages of docs/, without the parts that are marked for the staff.
 STUDENT_PAGES = [*(path for path in CONTENTS[STUDENTS] if path.startswith("docs/")), "docs/points.md", "docs/glossary.md"]
