@@ -105,7 +105,7 @@ class LearnerTest(InstalledCase):
         self.lab("hint", "1B", code=2, says="no stage 1B")
         self.assertFalse((self.folder / "build/release").exists())
         bare = self.work / "bare"
-        self.run_in(self.work, ROOT / "lab", "start", "1A", bare, "--skeleton", "bare")
+        self.run_in(self.work, ROOT / "lab", "start", "2A", bare, "--skeleton", "bare")
         self.assertNotIn("your task", self.run_in(bare, "./lab", "hint", says="has no hints"))
 
     def test_an_upgrade_may_renumber_the_steps(self):
