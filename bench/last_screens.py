@@ -10,6 +10,7 @@ has the code and screen.txt, and ask whether the screen names the faulty functio
 import argparse
 import contextlib
 import fcntl
+import json
 import os
 import pty
 import re
@@ -69,6 +70,10 @@ def measure(raftlab: Path, state: Path, work: Path) -> tuple[str, float]:
         target = folder / "raft" / source.name
         if not target.exists() or target.read_bytes() != source.read_bytes():
             shutil.copyfile(source, target)
+    # No state is an arrival at a step, which would show the task in place of the failure (tools/runner/arrival.h).
+    (folder / ".raftlab").mkdir(exist_ok=True)
+    steps = json.loads((ROOT / f"handout/pages/steps/{stage}.json").read_text(encoding="utf-8"))
+    (folder / f".raftlab/arrival-{stage}").write_text(f"{len(steps) + 1} -\n", encoding="utf-8")
     return test_in_terminal(folder)
 
 

@@ -101,7 +101,8 @@ def _number_of_bugs() -> str:
 
 def _short_report() -> str:
     """Copies the screen of page 2A that shows a second vote."""
-    return next(text for _, bug, _, text in MARKED.findall(read_text(ROOT / "handout/pages/2A.md")) if bug.startswith("E02_"))
+    parts: list[tuple[str, str, str, str]] = MARKED.findall(read_text(ROOT / "handout/pages/2A.md"))
+    return next(text for _, bug, _, text in parts if bug.startswith("E02_"))
 
 
 def _sample_test() -> str:

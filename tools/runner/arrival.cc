@@ -31,16 +31,21 @@ FirstVisit FurthestArrival(const Site& site, const Rung& rung) {
 
 }  // namespace
 
-bool HasJustArrived(const Site& site, const Rung& rung, const std::string& code) {
-  if (code.empty()) return false;  // the tool was started without the launcher
+StepArrival ArrivalAt(const Site& site, const Rung& rung, const std::string& code) {
+  constexpr int64_t kNearby = 2;  // one step's code often satisfies the next one, too
+  if (code.empty()) return StepArrival::kLongAgo;  // the tool was started without the launcher
   const FirstVisit furthest = FurthestArrival(site, rung);
-  if (rung.number == furthest.number) return code == furthest.code;
-  return rung.number > furthest.number;
+  if (rung.number >= furthest.number && code == furthest.code) return StepArrival::kJustNow;
+  if (rung.number <= furthest.number) return StepArrival::kLongAgo;
+  return rung.number - furthest.number <= kNearby ? StepArrival::kJustNow : StepArrival::kByLeap;
 }
 
 void RememberArrival(const Site& site, const Rung& rung, const std::string& code) {
   if (code.empty() || rung.number <= FurthestArrival(site, rung).number) return;
-  WriteReport(PathOfArrival(site, rung), absl::StrCat(rung.number, " ", code, "\n")).IgnoreError();
+  const bool has_leapt = ArrivalAt(site, rung, code) == StepArrival::kByLeap;
+  WriteReport(PathOfArrival(site, rung),
+              absl::StrCat(rung.number, " ", has_leapt ? "-" : code, "\n"))
+      .IgnoreError();
 }
 
 }  // namespace grading

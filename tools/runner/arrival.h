@@ -12,6 +12,7 @@
 #ifndef RAFTLAB_RUNNER_ARRIVAL_H_
 #define RAFTLAB_RUNNER_ARRIVAL_H_
 
+#include <cstdint>
 #include <string>
 
 #include "runner/catalog.h"
@@ -19,8 +20,12 @@
 
 namespace grading {
 
-// True if no climb has come this far before, or if the first one that did had the same code.
-bool HasJustArrived(const Site& site, const Rung& rung, const std::string& code);
+enum class StepArrival : uint8_t {
+  kLongAgo,  // the code has changed since the first climb to this rung
+  kJustNow,  // from a rung nearby, or without a change of the code
+  kByLeap,   // a student who passes many steps at once may well have begun this one, too
+};
+StepArrival ArrivalAt(const Site& site, const Rung& rung, const std::string& code);
 
 // Does nothing if an earlier climb has come as far, or if the tree cannot be written.
 void RememberArrival(const Site& site, const Rung& rung, const std::string& code);

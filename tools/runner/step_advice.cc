@@ -39,20 +39,22 @@ bool HasStopped(const Run& run) {
 
 }  // namespace
 
-StepAdvice AdviceFor(const PageStep& step, bool has_just_arrived, const Run& failure,
+StepAdvice AdviceFor(const PageStep& step, StepArrival arrival, const Run& failure,
                      const std::vector<std::string>& wrong_write, const Site& site,
                      const Catalog& catalog) {
   const Texts files = CurrentFiles(site, catalog);
   const Texts skeleton = ReceivedSkeletons(site.root);
   // On arrival, even a crash may only mean that the step is missing. But a student may also work ahead.
-  const bool is_unwritten = has_just_arrived
+  const bool is_unwritten = arrival == StepArrival::kJustNow
                                 ? !HasNoStubLeft(step, files, skeleton)
                                 : !HasStopped(failure) && IsUntouched(step, files, skeleton);
   // No missing step makes two runs differ.
   if (is_unwritten && failure.verdict != Verdict::kNondeterministic)
     return {.task = TaskText(step), .needs_story = false};
   // A crash is often in correct code that uses a wrong value, so its place is no advice.
-  return {.task = has_just_arrived ? TaskText(step) : "",
+  // Without stubs, nothing tells whether a student who has leapt here knows the task.
+  const bool may_need_task = arrival == StepArrival::kByLeap && step.introduces.empty();
+  return {.task = may_need_task ? TaskText(step) : "",
           .other_code = CodeOfOtherStep(wrong_write, step, StepsOfAllStages(site, catalog), files)};
 }
 

@@ -10,6 +10,7 @@
 #include <string>
 #include <vector>
 
+#include "runner/arrival.h"
 #include "runner/catalog.h"
 #include "runner/results/results.h"
 #include "runner/steps.h"
@@ -26,7 +27,7 @@ struct StepAdvice {
 };
 
 // `failure` has its complete report. `wrong_write` are the places of the write that caused it, if known.
-StepAdvice AdviceFor(const PageStep& step, bool has_just_arrived, const Run& failure,
+StepAdvice AdviceFor(const PageStep& step, StepArrival arrival, const Run& failure,
                      const std::vector<std::string>& wrong_write, const Site& site,
                      const Catalog& catalog);
 

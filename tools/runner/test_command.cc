@@ -263,8 +263,8 @@ class TestPass {
     const std::vector<std::string> wrong_write = CompleteReport(campaign_, site_, shown);
     if (!failing_step_.has_value()) return;
     const Rung& rung = *outcome_.rung;
-    const bool is_new = HasJustArrived(site_, rung, CodeOfStage(rung.stage));
-    outcome_.advice = AdviceFor(*failing_step_, is_new, *shown, wrong_write, site_, catalog_);
+    const StepArrival arrival = ArrivalAt(site_, rung, CodeOfStage(rung.stage));
+    outcome_.advice = AdviceFor(*failing_step_, arrival, *shown, wrong_write, site_, catalog_);
   }
 
   // A failing rung shows no points, so it only needs to know that the grader sees its failure, too.
