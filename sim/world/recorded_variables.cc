@@ -12,6 +12,7 @@
 
 #include "absl/cleanup/cleanup.h"
 #include "absl/strings/match.h"
+#include "absl/strings/numbers.h"
 #include "absl/strings/str_cat.h"
 #include "absl/strings/str_format.h"
 #include "absl/strings/str_join.h"
@@ -121,11 +122,20 @@ ReportSection NoteOnGivingUp(const std::string& reason) {
   return {ReportSection::Kind::kWarnings, "your variables", {"The recorder gave up: " + reason}};
 }
 
+// A test's own message may be all that names the server, as in "n2 has voted twice".
+NodeId FirstNodeIn(const std::string& sentence) {
+  NodeId node = kJudge;
+  const bool has_name =
+      sentence.starts_with('n') &&
+      absl::SimpleAtoi(sentence.substr(1, sentence.find_first_of(" ,'") - 1), &node);
+  return has_name ? node : kJudge;
+}
+
 NodeId AccusedIn(const RunResult& result) {
   if (result.verdict == Verdict::kPass) return kJudge;
   if (const NodeId node = NodeInStep::node().value_or(kJudge); node != kJudge) return node;
   if (!result.diagnosis.servers.empty()) return result.diagnosis.servers.front();
-  return result.acts.empty() ? kJudge : result.acts.back().node;
+  return result.acts.empty() ? FirstNodeIn(result.message) : result.acts.back().node;
 }
 
 Incident IncidentOf(const Failure& failure, const RunResult& result) {

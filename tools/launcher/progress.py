@@ -34,4 +34,4 @@ def remember_new_stage(work: Path, stage: str, digest_of_code: str) -> None:
     arrival = work / PROGRESS / f"arrival-{stage}"
     with contextlib.suppress(OSError):
         if not arrival.exists():
-            write_whole(arrival, f"1 {digest_of_code}\n".encode())
+            write_whole(arrival, f"0 {digest_of_code}\n".encode())

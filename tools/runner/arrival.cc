@@ -37,14 +37,16 @@ StepArrival ArrivalAt(const Site& site, const Rung& rung, const std::string& cod
   const FirstVisit furthest = FurthestArrival(site, rung);
   if (rung.number >= furthest.number && code == furthest.code) return StepArrival::kJustNow;
   if (rung.number <= furthest.number) return StepArrival::kLongAgo;
+  const bool has_edited_untested = furthest.number == 0 && !furthest.code.empty();
+  if (has_edited_untested) return rung.number == 1 ? StepArrival::kLongAgo : StepArrival::kByLeap;
   return rung.number - furthest.number <= kNearby ? StepArrival::kJustNow : StepArrival::kByLeap;
 }
 
 void RememberArrival(const Site& site, const Rung& rung, const std::string& code) {
   if (code.empty() || rung.number <= FurthestArrival(site, rung).number) return;
-  const bool has_leapt = ArrivalAt(site, rung, code) == StepArrival::kByLeap;
+  const bool has_begun = ArrivalAt(site, rung, code) != StepArrival::kJustNow;
   WriteReport(PathOfArrival(site, rung),
-              absl::StrCat(rung.number, " ", has_leapt ? "-" : code, "\n"))
+              absl::StrCat(rung.number, " ", has_begun ? "-" : code, "\n"))
       .IgnoreError();
 }
 

@@ -5,7 +5,7 @@
 // No verdict depends on this memory, and a missing or damaged one means that no rung was reached.
 //
 // The file arrival-STAGE in ProgressFolder() has the rung's number and the DigestOfCode(). `start` and
-// `next` write it for a stage's first step (tools/launcher/progress.py).
+// `next` write it with the number 0 (tools/launcher/progress.py).
 //
 // Internal: this header may change in any release.
 
@@ -23,7 +23,7 @@ namespace grading {
 enum class StepArrival : uint8_t {
   kLongAgo,  // the code has changed since the first climb to this rung
   kJustNow,  // from a rung nearby, or without a change of the code
-  kByLeap,   // a student who passes many steps at once may well have begun this one, too
+  kByLeap,   // past many steps, or in a stage's first test, so the student may have begun this one
 };
 StepArrival ArrivalAt(const Site& site, const Rung& rung, const std::string& code);
 
