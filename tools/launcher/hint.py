@@ -76,14 +76,14 @@ def _latest_stage(workspace: Workspace) -> str:
 
 
 def _current_step(workspace: Workspace, stage: str) -> int | None:
-    """Returns None if the stage has no steps, or if the last test got past them."""
+    """Returns None if the stage has no steps, or if the last test earned points without stopping at a step."""
     steps = len(read_steps(workspace.root, stage))
     if reached := read_last_rungs(workspace.root).get(stage):
         number: int = reached["rung"]["number"]
         return number if number <= steps else None
     scores = [it for it in read_last_runs(workspace.root).get("stages", []) if it["name"] == stage]
-    is_finished = any(it["points"] == it["possible"] for it in scores)
-    return 1 if steps and not is_finished else None
+    has_begun = any(it["points"] > 0 for it in scores)
+    return 1 if steps and not has_begun else None
 
 
 def _task_text(workspace: Workspace, stage: str, number: int) -> str:
