@@ -16,7 +16,7 @@ TITLES = ("what the judge saw", "what happened", "your code at these events", "c
 def evidence_in(output: str, with_quotes: bool = True) -> dict[str, str]:
     """Returns the report's sections by title, without their line breaks. Ignores a later excerpt."""
     if not with_quotes:
-        output = re.sub(r"\| .*?(?=  |\n)", "", output)
+        output = re.sub(r"\| .*?(?=  |\n)| in \w+ \(\S+\)", "", output)  # a shorter quote leaves room for a caller
     sections = re.findall(r"^  (\w.*):\n((?:    .*\n)+)", output, re.MULTILINE)
     return {title: " ".join(text.split()) for title, text in reversed(sections) if title in TITLES}
 

@@ -99,7 +99,7 @@ bool IsGenerated(fs::path path, const std::string& sha256, const OfferedFiles& f
   // The start of the SHA-256 of each version of tools/install/folder/files/README.md.
   constexpr std::string_view kReadmes[] = {
       "c0563b0bbcdd17a4", "4fd0261ff7341803", "e5123f79fb9232be", "13f5b4251d8bc96b",
-      "a0ac5be59b96539a", "bbb47e894164b79a", "455a73f3118d85b4"};
+      "a0ac5be59b96539a", "bbb47e894164b79a", "455a73f3118d85b4", "d6226f4fba89f650"};
   if (std::ranges::count(kReadmes, sha256.substr(0, 16)) > 0) return true;
   while (!path.empty() && !sha256.empty()) {
     path = path.parent_path();
