@@ -52,6 +52,7 @@ CONTENTS = {
         "docs/measurements.md": "Measurements",
         "docs/glossary.md": "Glossary",
     },
+    # LAB_STAFF begin
     "Contributors": {
         "CONTRIBUTING.md": "Contributing",
         "ARCHITECTURE.md": "Architecture",
@@ -59,6 +60,7 @@ CONTENTS = {
         "selftest/gaps.md": "Gaps in the tests",
         "selftest/situations.md": "Situations",
     },
+    # LAB_STAFF end
 }
 TITLES = {path: title for pages in CONTENTS.values() for path, title in pages.items()}
 

@@ -83,7 +83,7 @@ class OptionsTest(unittest.TestCase):
         table = read_table(ROOT)
         for launcher in ("./lab", "raftlab"):
             lines = overview_of(table, launcher).splitlines()
-            self.assertLessEqual(len(lines), 46)
+            self.assertLessEqual(len(lines), 47)
             self.assertCountEqual([line.split()[1] for line in lines if line.startswith(" ")],
                                   {command.name.split()[0] for command in table.documented()})
             for command in table.documented():

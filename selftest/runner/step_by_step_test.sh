@@ -55,9 +55,9 @@ expect 0 'liveness: Step2B.Appends' report
 FAKE_RULES='*:*:crash' expect 1 'Step2B.Appends crashes' test 2B
 echo 'int Raft::Start() { return 1; }' >"$root/raft/raft.cc"
 expect 1 'Step2B.Appends fails with seed' test 2B
-# A student who has worked ahead gets both the task and the story.
-RAFTLAB_CODE_raft=1 expect 1 '  - Write Start().' test 2B
-says 'Step2B.Appends fails with seed'
+# A student who has already written the step's stubs needs no task.
+RAFTLAB_CODE_raft=1 expect 1 'Step2B.Appends fails with seed' test 2B
+omits 'your task'
 cp "$testdata/lab.json" "$root/raft/"
 cp "$work/old_table" "$steps/2B.json"
 
@@ -68,6 +68,12 @@ RAFTLAB_CODE_raft=3 expect 1 'Raft2B.Rejoin crashes' test 2B
 FAKE_RULES='*:*:safety' RAFTLAB_CODE_raft=4 expect 1 'Step2B.Appends fails with seed' test 2B # back at step 1
 printf '\xff junk' >"$root/build/arrival-2B"
 RAFTLAB_CODE_raft=5 expect 1 'Next: write step 2' test 2B
+# If a stage's first test already gets past a step, the student may have begun the next one, too.
+echo '0 skeleton' >"$root/build/arrival-2B"
+RAFTLAB_CODE_raft=6 expect 1 'your task is this' test 2B
+says 'Raft2B.Rejoin crashes'
+RAFTLAB_CODE_raft=6 expect 1 'Raft2B.Rejoin crashes' test 2B
+omits 'your task'
 
 # A check fails its step if one seed gives two different runs, unless the real clock has ended the first.
 mkdir "$work"/state{1,2}

@@ -17,7 +17,7 @@ from handout.problem import Problem, fitted
 from tools.launcher.assignments import schedule_of
 from tools.launcher.call import Call
 from tools.launcher.command_line import CommandLine
-from tools.launcher.needed_labs import read_last_rungs, read_last_runs, read_steps
+from tools.launcher.needed_labs import read_last_rungs, read_last_runs, read_steps, stage_named
 from tools.launcher.table import STAFF
 from tools.launcher.workspace import Kind, Workspace
 
@@ -50,12 +50,6 @@ def show_task_before_build(workspace: Workspace, line: CommandLine) -> None:
     stage = stage_named(workspace, line) or _latest_stage(workspace)
     if number := _current_step(workspace, stage):
         print(f"While the first build runs, read your task.\n\n{_task_text(workspace, stage, number)}", flush=True)
-
-
-def stage_named(workspace: Workspace, line: CommandLine) -> str:
-    """Returns the stage that a command line of `test` is about, or "" unless it names exactly one."""
-    stages = {name.upper() for name in line.values.get("NAMES", [])} & set(schedule_of(workspace).stages)
-    return stages.pop() if len(stages) == 1 else ""
 
 
 def _chosen_stage(workspace: Workspace, typed: str) -> str:

@@ -11,6 +11,7 @@ from typing import Any
 from handout.manifest import Manifest
 from handout.problem import Problem
 from tools.launcher import scenarios
+from tools.launcher.assignments import schedule_of
 from tools.launcher.command_line import CommandLine
 from tools.launcher.own_code import digest_of_code
 from tools.launcher.progress import progress_folder
@@ -24,6 +25,12 @@ _LAST_RUNS = {"failed": [str], "reported": {"test": str, "strategy": str},
 _RUNGS = [{"rung": {"stage": str, "number": int, "steps": int, "title": str}, "code": str}]  # missing up to 0.18.0
 _STEPS = [{"title": str, "text": [str]}]
 _LAST_MISTAKES = [{"lab": str, "code": str}]  # tools/runner/last_mistakes.h
+
+
+def stage_named(workspace: Workspace, line: CommandLine) -> str:
+    """Returns the stage that a command line of `test` is about, or "" unless it names exactly one."""
+    stages = {name.upper() for name in line.values.get("NAMES", [])} & set(schedule_of(workspace).stages)
+    return stages.pop() if len(stages) == 1 else ""
 
 
 def labs_named(workspace: Workspace, names: Sequence[str]) -> list[str]:

@@ -10,9 +10,9 @@ import sys
 from handout.manifest import Manifest
 from handout.problem import FAILED, INTERRUPTED, USAGE
 from tools.launcher.call import Call
-from tools.launcher.hint import show_task_before_build, stage_named
+from tools.launcher.hint import show_task_before_build
 from tools.launcher.keys import Keys
-from tools.launcher.needed_labs import read_last_rungs, read_last_runs
+from tools.launcher.needed_labs import read_last_rungs, read_last_runs, stage_named
 from tools.launcher.own_code import Versions, read_code, read_own_tests
 from tools.launcher.workspace import Workspace
 
