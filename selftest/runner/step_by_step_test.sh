@@ -14,7 +14,7 @@ cp "$testdata/lab.json" "$root/raft/"
 touch "$root/MANIFEST.sha256"
 printf '%s\n' test,virtual_seconds,rpcs,bytes Raft2B.Backup,1,2000,1 Raft2B.Count,1,50,1 >"$root/tests/raft/costs.csv"
 echo '[{"title": "the log", "text": [], "passes": ["Step2B.Appends", "Raft2B.BasicAgree"]},
-       {"title": "repairs", "text": [], "passes": ["Raft2B.Rejoin"], "reaches": ["old"], "keeps": []}]' >"$steps/2B.json"
+       {"title": "repairs", "text": ["Repair the logs."], "passes": ["Raft2B.Rejoin"], "reaches": ["old"], "keeps": []}]' >"$steps/2B.json"
 export RAFTLAB_ROOT=$root RAFTLAB_BUILD=$work/build RAFTLAB_GRADER_CHECK=never NO_COLOR=1 FAKE_RULES=''
 export FAKE_LIST='{"name":"Step2B.Appends","stage":"step","title":"","points":0,"hidden":false,"program":""}
 {"name":"Mine.X","stage":"own","title":"","points":0,"hidden":false,"program":""}'
