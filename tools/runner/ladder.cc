@@ -97,7 +97,7 @@ Run PreferCrash(Campaign checks, const Site& site, const Test& failed, const Run
   return runs.stopped_by.has_value() ? LastRunOf(runs.results, *runs.stopped_by) : failure;
 }
 
-const Run& EndOf(const Run& run) { return run.behind.empty() ? run : run.behind.back(); }
+Run EndOf(const Run& run) { return run.behind.empty() ? run : run.behind.back(); }
 
 bool DependsOnRealClock(const Run& end) {
   return end.verdict == Verdict::kHang || end.rule.id == sim::run_rules::kRealTime.id;
