@@ -12,6 +12,10 @@ if(NOT TARGET GTest::gtest)
 endif()
 find_package(Threads REQUIRED)
 find_package(ZLIB REQUIRED)
+if(PROJECT_IS_TOP_LEVEL)
+  include(${CMAKE_CURRENT_LIST_DIR}/unpacked_boost.cmake)
+  raftlab_use_unpacked_boost("${CMAKE_CURRENT_LIST_DIR}/../build/boost/usr")
+endif()
 find_package(Boost 1.81 CONFIG REQUIRED COMPONENTS fiber context)
 
 # raftlab_link_statically(RESULT): Abseil and Boost are linked statically from now on, where the system has both forms;

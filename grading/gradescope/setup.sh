@@ -25,7 +25,7 @@ if [[ -f $source/bin/micromamba ]]; then
   [[ -n ${LAB_NO_INSTALL-} ]] || export LAB_CONDA=1
   if [[ -z ${LAB_NO_INSTALL-} && ! -e /etc/ssl/certs/ca-certificates.crt ]] && command -v apt-get >/dev/null; then
     apt-get -qq update
-    apt-get -qq install -y ca-certificates
+    apt-get -qq install -y --no-remove ca-certificates
   fi
 fi
 
@@ -34,7 +34,7 @@ lab=$source/raftlab/lab
 if ! bash "$lab" build "${graded[@]}" --isolated --staff; then
   echo "setup.sh: Raftlab could not be built; see the output above." >&2
   [[ -f $source/bin/micromamba ]] || echo "setup.sh: this archive has no micromamba, which Ubuntu 22.04 needs." \
-    "Install micromamba on your own machine, and run ./lab gradescope again." >&2
+    "Install micromamba on your own machine, and make the autograder again." >&2
   exit 1
 fi
 chmod o= "$source"

@@ -9,6 +9,9 @@ raftlab_check(steps COMMAND python3 -B ${CMAKE_CURRENT_SOURCE_DIR}/steps_test.py
 raftlab_check(launcher ABOUT ${the_launcher} tools/publish/commands_page.py tools/serve/labs
               COMMAND ${CMAKE_CURRENT_SOURCE_DIR}/launcher_test.sh ${PROJECT_SOURCE_DIR} ${PROJECT_BINARY_DIR})
 
+raftlab_check(apt ABOUT lab cmake/unpacked_boost.cmake NEEDS apt-get dpkg-deb
+              COMMAND ${CMAKE_CURRENT_SOURCE_DIR}/apt_test.sh ${PROJECT_SOURCE_DIR})
+
 # The commands that run these checks, on a small project.
 raftlab_check(long_run ABOUT selftest/selftest.sh tools/upkeep
               COMMAND ${CMAKE_CURRENT_SOURCE_DIR}/long_run_test.sh ${PROJECT_SOURCE_DIR})

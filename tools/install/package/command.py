@@ -33,6 +33,10 @@ def make_packages(call: Call) -> None:
     if prefix is None and not shutil.which("dpkg-query"):
         raise Problem("this system has no Debian packages. "
                       "Install into a folder instead: ./lab package --prefix ~/.local")
+    has_unpacked_boost = (call.workspace.root / "build/boost").exists()
+    if has_unpacked_boost and prefix is None:
+        raise Problem("a Debian package needs Boost 1.81 installed, which conflicts with this machine's Boost. "
+                      "Build it in a container, or use --portable or --prefix.")
     build = call.workspace.provide(["raftlab_package" if has_staff else "raftlab_student_package"]).build
     components = ["raftlab", "student", *(["staff"] if has_staff else [])]
     if prefix is None:
@@ -40,6 +44,8 @@ def make_packages(call: Call) -> None:
     else:
         _install(build, components, prefix)
         print(f"Installed {prefix}/bin/raftlab.")
+        if has_unpacked_boost:
+            print(f"It compiles with the Boost in {call.workspace.root}/build/boost, so keep that folder.")
         if f"{prefix}/bin" not in os.environ.get("PATH", "").split(os.pathsep):
             print(f"Add its folder to your PATH: export PATH={shlex.quote(f'{prefix}/bin')}:$PATH")
 

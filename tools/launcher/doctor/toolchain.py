@@ -88,8 +88,11 @@ def _build_and_run(workspace: Workspace, compiler: str) -> Outcome:
         words = [compiler] if os.path.exists(compiler) else shlex.split(compiler)
         # An environment of conda has the libraries beside the compiler.
         prefix = Path(words[0]).parent.parent
+        has_libraries = (prefix / "conda-meta").is_dir() or (prefix / "unpacked.txt").exists()
+        if not has_libraries:  # the file `lab` may have unpacked Boost
+            prefix = (workspace.installer or workspace.framework) / "build/boost/usr"
         settings = {"CMAKE_CXX_COMPILER": ";".join(words), "FRAMEWORK": workspace.framework,
-                    "CMAKE_PREFIX_PATH": prefix if (prefix / "conda-meta").is_dir() else "",
+                    "CMAKE_PREFIX_PATH": prefix,
                     "BUILDS_FRAMEWORK": workspace.installer is not None}
         build = f"{project}/build"
         configure = ["cmake", "-G", "Ninja", "-S", project, "-B", build]
