@@ -104,11 +104,34 @@ conda_check_folder() {
   return 1
 }
 
+# conda_link_settings FROM TO NAME...: links the files that exist. Proxies and certificates are set in them. CONDARC or
+# MAMBARC could name only one file each, and micromamba would then ignore all others, including those in /etc/conda.
+conda_link_settings() {
+  local name
+  for name in "${@:3}"; do
+    [[ -e $1/$name && ! $1/$name -ef $2/$name ]] || continue
+    mkdir -p "$(dirname "$2/$name")" && ln -sfn "$1/$name" "$2/$name"
+  done
+}
+
+# conda_move_home FOLDER and conda_move_root FOLDER OLD: the tool writes to this folder, and still reads the user's settings.
+conda_move_home() {
+  mkdir -p "$1"
+  [[ -z ${HOME-} ]] ||
+    conda_link_settings "$HOME" "$1" .condarc .mambarc .netrc .config/{conda,mamba} .conda/{.condarc,condarc,condarc.d} \
+      .mamba/{.mambarc,mambarc,mambarc.d,auth}
+  export HOME=$1 XDG_CACHE_HOME=$1/cache
+}
+conda_move_root() {
+  conda_link_settings "$2" "$1" .condarc condarc condarc.d .mambarc
+  export MAMBA_ROOT_PREFIX=$1
+}
+
 # conda_create PREFIX SIZE PACKAGE...: makes the environment, unless another command has just made it. Replaces an
 # unfinished one. SIZE is a phrase for the user. A caller may set conda_home, which then gets the tool's own files,
 # and conda_contents, which names the packages to the user.
 conda_create() (
-  local prefix=$1 size=$2 tool
+  local prefix=$1 size=$2 tool users_root=${MAMBA_ROOT_PREFIX:-${HOME-}/micromamba}
   shift 2
   trap 'exit 130' INT
   conda_check_folder "${prefix%/*}" || return 1
@@ -123,15 +146,12 @@ conda_create() (
   # A home may be small or read-only. So outside of it, the downloads and the tool's own files go beside the environment.
   if [[ $prefix != "${HOME-}"/* ]]; then
     export CONDA_PKGS_DIRS=${CONDA_PKGS_DIRS:-${prefix%/*}/packages} XDG_CACHE_HOME=${prefix%/*}/cache
-    export MAMBA_ROOT_PREFIX=${prefix%/*}/mamba
+    [[ -n ${conda_home-} ]] || conda_move_root "${prefix%/*}/mamba" "$users_root"
   fi
-  # micromamba lists each environment in ~/.conda, and fails if it cannot. The user's settings, such as a proxy, stay in force.
+  # micromamba lists each environment in ~/.conda, and fails if it cannot.
   if [[ ! -w ${HOME-} || -n ${conda_home-} ]]; then
-    [[ ! -f ${HOME-}/.condarc ]] || export CONDARC=${CONDARC:-$HOME/.condarc}
-    [[ ! -f ${HOME-}/.mambarc ]] || export MAMBARC=${MAMBARC:-$HOME/.mambarc}
-    export HOME=${conda_home:-${prefix%/*}}
-    export XDG_CACHE_HOME=$HOME/cache
-    mkdir -p "$HOME"
+    conda_move_home "${conda_home:-$prefix.home}"
+    [[ -z ${conda_home-} ]] || conda_move_root "$conda_home/root" "$users_root"
   fi
   # With --quiet, micromamba would hide its errors too.
   "$tool" create --yes --prefix "$prefix" --override-channels --channel conda-forge "$@" 2>&1 |

@@ -124,6 +124,19 @@ class FirstUse(unittest.TestCase):
         self.raftlab()
         self.assertEqual(list(self.home.iterdir()), [self.home / "created"])
 
+    def test_micromamba_reads_all_settings_of_the_user(self):
+        micromamba = shutil.which("micromamba") or self.skipTest("no micromamba")
+        places = [".condarc", ".conda/.condarc", ".config/conda/.condarc", ".mamba/.mambarc", ".mambarc",
+                  "micromamba/.condarc"]
+        write_files(self.home, {place: f"channels: [from{number}]\n" for number, place in enumerate(places)})
+        # Either variable would hide the system's settings.
+        self.raftlab(FAULT=f'{micromamba} config list channels >"$CREATED.settings"; '
+                           'echo "$CONDARC$MAMBARC" >"$CREATED"')
+        for number, place in enumerate(places):
+            self.assertIn(f"from{number}", read_text(self.home / "created.settings"), place)
+        self.assertEqual(read_text(self.home / "created").strip(), "")
+        self.assertFalse((self.home / ".conda/environments.txt").exists())
+
     def test_it_finds_a_folder_for_the_compiler_in_any_locale(self):
         for name, locale in (("Bo Lee", "C.UTF-8"), ("jos\xe9", "C"), ("zo\xeb", "C.UTF-8")):
             self.unpack()

@@ -62,7 +62,7 @@ portable_default_folder() {
 portable_create() {
   # shellcheck disable=SC2034  # for conda_create
   local folder=${1%/*} free kept needed size conda_home=$1.downloads/home
-  local -x CONDA_PKGS_DIRS=$1.downloads MAMBA_ROOT_PREFIX=$1.downloads
+  local -x CONDA_PKGS_DIRS=$1.downloads
   portable_discard_unfinished "$1"
   free=$(conda_free_megabytes "$folder") kept=$(conda_used_megabytes "$CONDA_PKGS_DIRS")
   # For a while, the downloads and a second copy of each file that names the environment's path need space too.
@@ -147,7 +147,7 @@ portable_add_clangd() (
   [[ -z ${LAB_NO_INSTALL-} ]] || { say "LAB_NO_INSTALL is set, so clangd was not installed."; return 1; }
   environment=$(readlink "$root/.tools")
   prefix=${environment%/*/bin}/$clangd
-  export CONDA_PKGS_DIRS=$prefix.downloads MAMBA_ROOT_PREFIX=$prefix.downloads
+  export CONDA_PKGS_DIRS=$prefix.downloads
   conda_home=$prefix.downloads/home conda_contents=clangd conda_create "$prefix" 'about 1 GB' clang-tools=22 clang-22 || return 1
   rm -rf "$prefix".{downloads,lock,log}
   ln -sfn "$prefix/bin/clangd" "$top/bin/clangd" || return 1
