@@ -15,4 +15,6 @@ cd "$(dirname "${BASH_SOURCE[0]}")/../.."
 
 find "$grades/parts" -name '[0-9]*.json' -printf '%f\n' | sed 's/\.json$//' | sort -n |
   parallel --workdir "$PWD" "$@" ./lab grade --part {} --jobs 1 --out "$grades" || true  # --merge names those that failed
-./lab grade --merge --out "$grades"
+lab=$PWD/lab
+cd "$OLDPWD"  # the commands in the next output must work in the user's folder
+"$lab" grade --merge --out "$grades"

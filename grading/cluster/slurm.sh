@@ -15,12 +15,17 @@ cd "$(dirname "${BASH_SOURCE[0]}")/../.."
 
 mapfile -t left < <(find "$grades/parts" -name '[0-9]*.json' -printf '%f\n' | sed 's/\.json$//' | sort -n)
 printf -v out %q "$grades"
-((${#left[@]} > 0)) || { echo "All parts are graded. ./lab grade --merge --out $out writes the reports."; exit; }
+printf -v lab %q "$PWD/lab"
+((${#left[@]} > 0)) || { echo "All parts are graded. $lab grade --merge --out $out writes the reports."; exit; }
 mkdir -p "$grades/logs"
 
-# An index must be below MaxArraySize, so higher parts go into further arrays, each with an offset.
-size=$(scontrol show config 2>/dev/null | sed -n 's/^MaxArraySize *= *//p') || true
-((${size:-0} > 1)) || size=1001
+# An index must be below MaxArraySize, and an array has at most max_array_tasks tasks. Slurm also limits the list of
+# indices to 4,096 characters, which 1,001 indices fit. So higher parts go into further arrays, each with an offset.
+config=$(scontrol show config 2>/dev/null) || true
+size=1001
+for limit in 'MaxArraySize *= *' 'max_array_tasks='; do
+  if [[ $config =~ $limit([1-9][0-9]*) ]] && ((BASH_REMATCH[1] < size)); then size=${BASH_REMATCH[1]}; fi
+done
 indices=()
 for part in "${left[@]}"; do indices[part / size * size]+=,$((part % size)); done
 array=
@@ -32,6 +37,7 @@ for offset in "${!indices[@]}"; do
     --wrap="./lab grade --part \$((SLURM_ARRAY_TASK_ID + $offset)) --jobs \$SLURM_CPUS_PER_TASK --out $out")
   array+=${array:+:}${job%%;*}  # with several clusters, the id is followed by the cluster's name
 done
+# Outside of Raftlab's folder, the commands in the job's output have the launcher's full path.
 merge=$(sbatch --parsable --job-name=raftlab-merge --dependency="afterany:$array" --output="$grades/logs/merge.log" "$@" \
-  --wrap="./lab grade --merge --out $out")
+  --wrap="cd $out && $lab grade --merge --out $out")
 echo "Job ${array//:/, } grades the parts, and then job $merge writes the reports. Their output is in $grades/logs/."
