@@ -151,11 +151,13 @@ class FolderTest(course_in_folder.CourseInFolder, evidence.EvidenceInFolder):
                 self.raftlab(folder, command, code=2, says="made for Raftlab 99.0.0")
             self.assertEqual(contents_of(folder), before)
         (folder / "raftlab.json").write_text("\ufeff" + json.dumps(record | {"version": "0.1.0"}))
-        (folder / ".devcontainer.json").write_bytes(b'// Mine.\r\n{"image": "example.edu/raftlab:0.1.0"}\r\n')
+        (folder / ".devcontainer.json").write_bytes(
+            b'// Mine.\r\n{"postStartCommand": "raftlab build", "image": "example.edu/raftlab:0.1.0"}\r\n')
         self.raftlab(folder, "test", code=2, says="raftlab upgrade")
         self.raftlab(folder, "upgrade", says="it was for 0.1.0")
         self.assertEqual((folder / ".devcontainer.json").read_bytes().decode(),
-                         f'// Mine.\r\n{{"image": "example.edu/raftlab:{record["version"]}"}}\r\n')
+                         '// Mine.\r\n{"postStartCommand": "raftlab build || true", '
+                         f'"image": "example.edu/raftlab:{record["version"]}"}}\r\n')
         self.assertEqual(json.loads((folder / "raftlab.json").read_text()), record)
         (folder / "raftlab.json").write_text("<<<<<<< HEAD")
         self.raftlab(folder, "test", code=2, says="is damaged")

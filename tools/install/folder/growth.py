@@ -166,11 +166,13 @@ def _about_assignment(stage: str, course: Published | None) -> str:
 
 
 def _rename_image(folder: Path, old: str, new: str) -> bool:
-    """The old image would refuse the upgraded folder. Returns whether the container's file has changed."""
+    """The old image would refuse the upgraded folder. Returns whether the image has changed."""
     before = read_text(folder / _CONTAINER) if (folder / _CONTAINER).is_file() else ""
     after = before.replace(f'raftlab:{old}"', f'raftlab:{new}"')
-    if after != before:
-        write_files(folder, {_CONTAINER: after})
+    # In older folders, the container's start fails if the student's code does not compile.
+    repaired = after.replace('"postStartCommand": "raftlab build"', '"postStartCommand": "raftlab build || true"')
+    if repaired != before:
+        write_files(folder, {_CONTAINER: repaired})
     return after != before
 
 
