@@ -21,6 +21,7 @@ Item = TypeVar("Item")
 
 FAILED, USAGE, FAULT, INTERRUPTED = 1, 2, 3, 130  # the exit codes of ./lab
 SEE_DOCTOR = "`./lab doctor` checks this machine."  # follows each fault of the machine
+COMMAND = "RAFTLAB_COMMAND"  # the file `lab` sets this variable to the name that works in the user's working folder
 _ERASE_LINE = "\r\x1b[K"
 
 
@@ -28,7 +29,7 @@ class Problem(Exception):
     """A fault in the input, which ends the command. Each argument is one sentence."""
 
     def __str__(self) -> str:
-        return "\n".join(f"lab: {sentence}" for sentence in self.args)
+        return "\n".join(f"lab: {with_typed_name(sentence)}" for sentence in self.args)
 
 
 class Fault(Problem):
@@ -37,6 +38,17 @@ class Fault(Problem):
 
 class Misuse(Problem):
     """The command line is wrong."""
+
+
+class Verbatim(str):
+    """A sentence whose ./lab is that of another folder."""
+
+
+def with_typed_name(text: str) -> str:
+    """Messages call the launcher ./lab. On their way to the terminal, they get the name that the user can type."""
+    if isinstance(text, Verbatim):
+        return text
+    return re.sub(r"(?<![^ \n`(])\./lab(?=[ \n])", lambda written: os.environ.get(COMMAND, written[0]), text)
 
 
 def fitted(text: str, stream: TextIO) -> str:
@@ -61,7 +73,7 @@ def fitted(text: str, stream: TextIO) -> str:
 
 
 def say(sentence: str) -> None:
-    print(fitted(f"lab: {sentence}", sys.stderr), file=sys.stderr)
+    print(fitted(f"lab: {with_typed_name(sentence)}", sys.stderr), file=sys.stderr)
     Progress.silent_since = time.monotonic()
 
 

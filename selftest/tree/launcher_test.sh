@@ -39,7 +39,7 @@ END
 stub apt-get <<'END'
 echo "Reading package lists..."
 [[ -z ${APT_OFFLINE-} || $* != *update ]] || { echo "E: The repository has no Release file."; exit 100; }
-[[ " $* " == *" install "* ]] || exit 0
+[[ " $* " == *" install "* && $1 != --simulate ]] || exit 0
 echo "$*" >>"$WORK/apt"
 [[ " $* " != *" ${APT_CONFLICT-none} "* ]] || exit 100
 [[ -z ${APT_ERROR-} ]] || { echo "Waiting for cache lock: held by process 7"; echo "E: $APT_ERROR"; exit 100; }
@@ -191,8 +191,13 @@ as_student() {
   ((EUID != 0)) || { chmod -R a+rwX "$work" && user=("$(command -v setpriv)" --reuid=65534 --clear-groups); }
   (cd "$root" && HOME=$work PATH=$bin "${user[@]}" ./lab "$@") >"$work/said" 2>&1
 }
-stub sudo <<<'echo "[sudo] password:" >&2; exit 1'
 system "$all libboost-fiber-dev=1.99 gdb=13 python3-markdown-it=2.1 node-prismjs=1.29" "libdw-dev=0.188"
+stub sudo <<<'echo "sudo: a terminal is required to read the password" >&2; exit 1'
+as_student replay Raft2B.Backup --state
+stub sudo <<<'echo "sudo: 3 incorrect password attempts" >&2; exit 1'
+as_student replay Raft2B.Backup --state
+expect 0 $? 'sudo did not accept the password' 'the tool runs: replay'
+stub sudo <<<'echo "student is not in the sudoers file." >&2; exit 1'
 as_student replay Raft2B.Backup --state
 expect 0 $? 'continuing without libdw-dev' 'the tool runs: replay'
 head -n 1 "$work/said" | grep -q 'asking for sudo.*: libdw-dev. LAB_NO_INSTALL=1' || fail "sudo came before the names"
@@ -202,6 +207,14 @@ expect 0 $? 'the tool runs: replay'
 stub sudo <<<'exec "$@"'
 as_student install
 grep -qs 'install .* libdw-dev$' "$work/apt" || fail "./lab install did not ask again"
+
+# A wrong password does not switch the tree to conda-forge either.
+system "$all" "libboost-fiber-dev=1.99"
+stub sudo <<<'echo "sudo: 3 incorrect password attempts" >&2; exit 1' && stub micromamba <<<'exit 0' && stub id <<<'echo sudo'
+as_student test 2A
+expect 3 $? 'sudo did not accept the password'
+! grep -q conda "$work/said" || fail "a typo has led to conda-forge"
+rm "$bin"/{micromamba,id} && stub sudo <<<'exec "$@"'
 
 mv "$bin/apt-get" "$work/" && system "" ""
 lab test 2A
@@ -299,6 +312,8 @@ builds 'raftlab_staff raft_tests raft_judge raft_server node_host' replay Raft2B
 builds 'raftlab_serve kvraft_server' serve
 builds 'raftlab_serve raft_server' serve --lab=2
 builds 'raftlab_staff raft_tests raft_tests_loaded raft_server' mutants E02 --quick
+builds 'raftlab_staff raft_tests raft_tests_loaded raft_server' mutants 'E*'
+builds 'raftlab_staff raft_tests raft_tests_loaded raft_server' mutants --zoo tests
 builds '' status
 echo '{"failed": 3, "reported": null, "stages": [{"name": "2A"}]}' >"$root/.raftlab/last.json"  # damaged
 lab status

@@ -94,7 +94,7 @@ def check_needs_of_a_run() -> None:
                         "and each run needs it.") from error
 
 
-def note_random_addresses(launcher: str) -> None:
+def note_random_addresses() -> None:
     """Otherwise each test program would print this note (sim/world/run.cc)."""
     try:
         import ctypes  # only a command with runs needs it
@@ -107,4 +107,4 @@ def note_random_addresses(launcher: str) -> None:
     elif _TOLD_OF_ADDRESSES not in os.environ:
         os.environ[_TOLD_OF_ADDRESSES] = "1"
         say("this machine cannot switch address randomisation off, so code that depends on addresses may run "
-            f"differently each time. {SEE_DOCTOR.replace('./lab', launcher)}")
+            f"differently each time. {SEE_DOCTOR}")

@@ -13,7 +13,7 @@ import textwrap
 
 from handout.assignments import printable
 from handout.files import plain_text
-from handout.problem import Problem, fitted
+from handout.problem import Problem, fitted, with_typed_name
 from tools.launcher.assignments import schedule_of
 from tools.launcher.call import Call
 from tools.launcher.command_line import CommandLine
@@ -40,7 +40,7 @@ def show_hints(call: Call) -> None:
         commands += f" `./lab test {stage} --all` runs all tests, and shows your points."
     if _has_solutions(workspace):
         commands += f"\nStill stuck? `./lab solution {stage}{f' {number}' if number else ''}` prints our code."
-    print("\n".join([*parts, fitted(commands, sys.stdout)]))
+    print("\n".join([*parts, fitted(with_typed_name(commands), sys.stdout)]))
 
 
 def show_task_before_build(workspace: Workspace, line: CommandLine) -> None:

@@ -11,7 +11,7 @@ import sys
 from collections.abc import Sequence
 from typing import Any
 
-from handout.problem import FAILED, FAULT, INTERRUPTED, SEE_DOCTOR, USAGE, Fault, Problem, say
+from handout.problem import COMMAND, FAILED, FAULT, INTERRUPTED, SEE_DOCTOR, USAGE, Fault, Problem, say, with_typed_name
 from tools.launcher import environment, scenarios
 from tools.launcher.build import BuildFailed
 from tools.launcher.call import Call
@@ -22,7 +22,7 @@ from tools.launcher.packages import provide_packages
 from tools.launcher.processes import python_module
 from tools.launcher.progress import keep_progress
 from tools.launcher.snapshot import Snapshot
-from tools.launcher.table import Command, Table, read_table
+from tools.launcher.table import DEVELOPER, Command, Table, read_table
 from tools.launcher.updates import complete_update
 from tools.launcher.workspace import RELEASE, Kind, Workspace
 
@@ -36,23 +36,23 @@ def launch(workspace: Workspace, words: list[str]) -> int:
         return _route(*_take_preset(workspace, words))
     except Problem as problem:
         is_of_machine = isinstance(problem, Fault) and not isinstance(problem, BuildFailed)
-        _report(workspace, problem.args, is_of_machine)
+        _report(problem.args, is_of_machine)
         return FAULT if isinstance(problem, Fault) else USAGE
     except BrokenPipeError:  # as in `./lab | head -1`
         os._exit(128 + signal.SIGPIPE)
     except OSError as error:
-        _report(workspace, [f"{error.filename}: {error.strerror}." if error.filename else f"{error}."], True)
+        _report([f"{error.filename}: {error.strerror}." if error.filename else f"{error}."], True)
         return FAULT
     except KeyboardInterrupt:
         return INTERRUPTED
 
 
-def _report(workspace: Workspace, sentences: Sequence[str], is_of_machine: bool) -> None:
+def _report(sentences: Sequence[str], is_of_machine: bool) -> None:
     """A fault without a sentence has been reported by another program."""
     if is_of_machine and sentences:
         sentences = [*sentences[:-1], f"{sentences[-1]} {SEE_DOCTOR}"]
     for sentence in sentences:
-        say(sentence.replace("`./lab ", f"`{workspace.launcher} "))
+        say(sentence)
 
 
 def _take_preset(workspace: Workspace, words: list[str]) -> tuple[Workspace, list[str]]:
@@ -89,7 +89,7 @@ def _route(workspace: Workspace, words: list[str]) -> int:
 
 def _check_presence(workspace: Workspace, row: Command) -> None:
     if not workspace.has(row):
-        raise Problem(row.absent.replace("./lab", workspace.launcher))
+        raise Problem(row.absent)
 
 
 def _unknown_command(word: str, table: Table) -> Problem:
@@ -103,19 +103,24 @@ def _print_overview(workspace: Workspace, table: Table) -> int:
     from tools.launcher.help_text import overview_of
 
     commands = {name: row for name, row in table.only_for(workspace.audiences).commands.items() if workspace.has(row)}
-    print(overview_of(table._replace(commands=commands), workspace.launcher), end="", flush=True)
+    text = overview_of(table._replace(commands=commands), workspace.launcher)
+    # The package's overview has ./lab only as the name in a student's folder.
+    print(with_typed_name(text) if workspace.launcher == "./lab" else text, end="", flush=True)
     return 0
 
 
 def _print_help(workspace: Workspace, table: Table, row: Command) -> int:
     from tools.launcher.help_text import help_of
 
-    print(help_of(table.only_for(workspace.audiences).commands[row.name], workspace.launcher), end="", flush=True)
+    text = help_of(table.only_for(workspace.audiences).commands[row.name], workspace.launcher)
+    print(with_typed_name(text), end="", flush=True)
     return 0
 
 
 def _run(workspace: Workspace, line: CommandLine) -> int:
     command = line.command
+    if command.audience == DEVELOPER:  # checks and generated pages must not depend on how they were started
+        os.environ.pop(COMMAND, None)
     if command.audience == "staff":
         line = _function_named("tools.launcher.staff_labs:with_stages_of_assignments")(workspace, line)
     if command.plays_scenarios:
@@ -129,9 +134,9 @@ def _run(workspace: Workspace, line: CommandLine) -> int:
     environment.export(workspace, environment.decide(workspace, command))
     if command.name == "test" and sys.stdout.isatty():
         os.environ["RAFTLAB_WARNINGS_LATER"] = "1"  # the last screen mentions those of the compiler
-    if command.targets:
+    if command.targets and not command.only_lists_tests:
         environment.check_needs_of_a_run()
-        environment.note_random_addresses(workspace.launcher)
+        environment.note_random_addresses()
     if workspace.kind is Kind.HANDOUT and sys.version_info >= (3, 11):  # an older one only reads pages
         complete_update(workspace.root)
     if command.records_progress and workspace.work is not None:

@@ -4,6 +4,7 @@
 import contextlib
 import re
 from collections.abc import Iterable
+from fnmatch import fnmatchcase
 from pathlib import Path
 from typing import TYPE_CHECKING
 
@@ -64,10 +65,13 @@ def of_export(workspace: Workspace, line: CommandLine) -> list[str]:
 
 
 def of_known_bugs(workspace: Workspace, line: CommandLine) -> list[str]:
-    """A known bug meets only the tests of its own lab. A pattern or a variant may stand for any lab."""
+    """A known bug meets only the tests of its own lab. A variant, or '*vote*', may stand for any lab."""
     names = line.values.get("NAMES", [])
-    if any(option in line.values for option in ("--zoo", "--tests", "--generate")):
+    if any(option in line.values for option in ("--tests", "--generate")):
         return _labs_of(workspace, None)
+    if "--zoo" in line.values:
+        present = [lab.folder for lab in workspace.labs if Path(line.value("--zoo"), lab.folder).is_dir()]
+        return present or _labs_of(workspace, None)
     if not names:
         return _labs_of(workspace, _stages_in(line.value("--stage")))
     homes = [_homes_of_bug(workspace, name) for name in names]
@@ -75,11 +79,11 @@ def of_known_bugs(workspace: Workspace, line: CommandLine) -> list[str]:
 
 
 def _homes_of_bug(workspace: Workspace, name: str) -> set[str]:
-    if not re.fullmatch(r"[A-Z]+\d+\w*", name):
+    if not re.fullmatch(r"[A-Z]+[\d*?][\w*?]*", name):
         return set()
-    former = re.compile(rb"^Formerly: *" + name.encode() + rb"\b", re.MULTILINE)
+    former = re.compile(rb"^Formerly: *" + re.escape(name).encode() + rb"\b", re.MULTILINE)
     return {bug.parents[1].name for bug in workspace.root.glob("tests/*/known_bugs/*.bug")
-            if f"{bug.stem}_".startswith(f"{name}_") or former.search(bug.read_bytes())}
+            if fnmatchcase(f"{bug.stem}_", f"{name}_*") or former.search(bug.read_bytes())}
 
 
 def _labs_of(workspace: Workspace, stages: Iterable[str] | None) -> list[str]:

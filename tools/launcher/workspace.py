@@ -14,7 +14,6 @@ open_tree() makes the first three, and tools/install/folder/workspace.py makes t
 from __future__ import annotations
 
 import os
-import sys
 from collections.abc import Callable, Iterator, Mapping, Sequence
 from enum import Enum
 from functools import cache
@@ -59,7 +58,7 @@ class Workspace(NamedTuple):
     work: Path | None  # the student's files; None with the package, outside of any folder
     audiences: Sequence[str]  # whose commands the help lists
     delegates: Mapping[str, Delegate]  # by audience; those commands do not run here
-    launcher: str = "./lab"  # as the user types it
+    launcher: str = "./lab"  # in help and messages; with_typed_name() replaces ./lab where it would not work
     installer: Path | None = None  # the tree whose `lab` installs packages; None if they are installed already
     chosen_preset: str = ""
     ready: Path | None = None  # programs that need no build here, at their paths in a build folder
@@ -163,7 +162,7 @@ def _labs_in(root: Path) -> list[Manifest]:
 
 
 def _to_students_files(workspace: Workspace, line: CommandLine) -> NoReturn:
-    become([sys.executable, "-BS", workspace.root / "tools/install/clone/__main__.py", *typed_words(workspace, line)])
+    become(["bash", workspace.root / "lab", "--in-folder", *typed_words(workspace, line)])
 
 
 def _has_target(folder: Path, target: str) -> bool:

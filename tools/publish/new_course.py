@@ -11,9 +11,8 @@ from zoneinfo import available_timezones
 
 from handout.course.entries import nearest
 from handout.files import Files, read_text, write_files
-from handout.problem import Problem
+from handout.problem import COMMAND, Problem
 from tools.launcher.call import Call
-from tools.launcher.workspace import Kind
 
 _TEMPLATES = Path(__file__).with_name("templates")
 _EXAMPLE = "tests/kvserver/kv_1a_example_hidden_test.cc"
@@ -50,7 +49,7 @@ def write_course(call: Call) -> None:
     if os.path.lexists(folder) and (not folder.is_dir() or any(folder.glob("[!.]*"))):
         raise Problem(f"{folder} exists already and is not an empty folder; name a new one.")
     write_files(folder, files_of_plan(plan, first_day, zone))
-    launcher = "raftlab" if call.workspace.kind is Kind.SOURCE else "./lab"
+    launcher = os.environ.get(COMMAND, "./lab")
     quoted = shlex.quote(str(folder))
     dates = f"Its dates are in the zone {zone}." if first_day else "It has no dates, because --first-day was not given."
     print(f"{folder} has a course of {plan} weeks, in which stage 1A is released. {dates}\n"

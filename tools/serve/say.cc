@@ -4,6 +4,8 @@
 
 #include <cstdio>
 
+#include "command_line/typed_name.h"
+
 namespace serve {
 namespace {
 
@@ -16,7 +18,7 @@ std::string& Speaker() {
 
 void SetSpeaker(const std::string& name) { Speaker() = name; }
 void Say(const std::string& line) {
-  std::fprintf(stderr, "%s: %s\n", Speaker().c_str(), line.c_str());
+  std::fprintf(stderr, "%s: %s\n", Speaker().c_str(), command_line::WithTypedName(line).c_str());
 }
 
 }  // namespace serve

@@ -4,7 +4,9 @@
 from __future__ import annotations
 
 import json
+import os
 import shlex
+import shutil
 from pathlib import Path
 
 from handout.files import read_text, write_files
@@ -17,9 +19,11 @@ CLONE = (ROOT / ".clone").resolve() if (ROOT / ".clone").exists() else None  # s
 PROGRAMS = ROOT.parent.parent / "lib/raftlab/programs"
 STAFF_PACKAGE = ROOT.parent.parent / "lib/raftlab-staff"  # parents[1] fails for a clone in /
 IS_PORTABLE = (ROOT.parent.parent / "libexec/raftlab").is_dir()  # see ../portable/
-# The command in messages, inside a student's folder and outside of it. The portable archive is usually not in PATH.
-RAFTLAB = "./lab" if CLONE or IS_PORTABLE else "raftlab"
-RAFTLAB_OUTSIDE = shlex.quote(str(ROOT.parent.parent / "bin/raftlab")) if IS_PORTABLE else RAFTLAB
+_INSTALLED = ROOT.parent.parent / "bin/raftlab"
+_IS_IN_PATH = os.path.realpath(shutil.which("raftlab") or "/") == os.path.realpath(_INSTALLED)
+# The command in messages, inside a student's folder and outside of it.
+RAFTLAB = "raftlab" if _IS_IN_PATH and not IS_PORTABLE else "./lab"
+RAFTLAB_OUTSIDE = RAFTLAB if CLONE or RAFTLAB == "raftlab" else shlex.quote(str(_INSTALLED))
 
 
 class Record:

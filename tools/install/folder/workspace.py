@@ -12,7 +12,7 @@ from typing import NoReturn
 from handout.files import MANIFEST, read_text
 from handout.labs import ROOT, lab_of, load_labs
 from handout.own_tests import OwnTests
-from handout.problem import Fault, Problem
+from handout.problem import Fault, Problem, Verbatim
 from tools.install.folder.electives import advice_after
 from tools.install.folder.record import (CLONE, IS_PORTABLE, PROGRAMS, RAFTLAB, RAFTLAB_OUTSIDE, RECORD,
                                          STAFF_PACKAGE, Record, check_version, read_record)
@@ -47,7 +47,7 @@ def folder_of(workspace: Workspace, line: CommandLine) -> Path:
         return workspace.work
     sentences = [f"this is not a Raftlab folder. Go to yours, or make one: {RAFTLAB_OUTSIDE} start 2A my-raft"]
     if not CLONE and (Path(MANIFEST).exists() or Path("CMakePresets.json").exists()):
-        sentences.append(" ".join(["in a handout or a checkout, type ./lab", line.row.name, *line.words]))
+        sentences.append(Verbatim(" ".join(["in a handout or a checkout, type ./lab", line.row.name, *line.words])))
     raise Problem(*sentences)
 
 
@@ -169,4 +169,5 @@ def _to_staff(workspace: Workspace, line: CommandLine) -> NoReturn:
 
 
 def _refuse_development(workspace: Workspace, line: CommandLine) -> NoReturn:
-    raise Problem(f"{line.row.name} is for the developers of Raftlab: type ./lab {line.row.name} in a checkout.")
+    name = line.row.name
+    raise Problem(Verbatim(f"{name} is for the developers of Raftlab: type ./lab {name} in a checkout."))

@@ -11,7 +11,7 @@ from collections.abc import Iterator
 from pathlib import Path
 
 from handout import machine
-from handout.problem import FAULT
+from handout.problem import FAULT, with_typed_name
 from tools.launcher.call import Call
 from tools.launcher.doctor import system, toolchain
 from tools.launcher.doctor.finding import Finding, attempt
@@ -32,7 +32,7 @@ def examine(call: Call) -> int:
     _print("\nChecks:")
     can_test = True
     for finding in _trials(workspace, environment):
-        _print(_text_of(finding).replace("`./lab ", f"`{workspace.launcher} "))
+        _print(with_typed_name(_text_of(finding)))
         can_test &= not finding.stops_tests
     _print("\nTests can run." if can_test else "\nTests cannot run until each PROBLEM is fixed.")
     return 0 if can_test else FAULT

@@ -14,6 +14,7 @@
 #include "absl/strings/str_cat.h"
 #include "absl/strings/str_format.h"
 #include "absl/time/clock.h"
+#include "command_line/typed_name.h"
 #include "runner/system/files.h"
 #include "runner/system/plain_text.h"
 #include "sim/world/wrap.h"
@@ -29,7 +30,9 @@ int error_of_print = 0;  // the errno of a failed Print()
 
 }  // namespace
 
-void Print(std::string_view text) {
+void Print(std::string_view text) { PrintData(command_line::WithTypedName(text)); }
+
+void PrintData(std::string_view text) {
   const bool is_taken = std::fwrite(text.data(), 1, text.size(), stdout) == text.size();
   if (!is_taken || std::fflush(stdout) != 0) error_of_print = errno;
 }
@@ -43,7 +46,7 @@ absl::Status CheckStandardOutput() {
 int Complain(const absl::Status& status) {
   const std::string sentence =
       PlainText(std::string_view(status.message().data(), status.message().size()));
-  std::fprintf(stderr, "lab: %s\n", sentence.c_str());
+  std::fprintf(stderr, "lab: %s\n", command_line::WithTypedName(sentence).c_str());
   return status.code() == absl::StatusCode::kInvalidArgument ? kUsage : kFault;
 }
 

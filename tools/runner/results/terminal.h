@@ -20,7 +20,11 @@ namespace grading {
 // Exit codes of the tool. An interrupt adds its signal to kInterrupted: Ctrl-C gives 130.
 enum ExitCode { kPassed = 0, kFailed = 1, kUsage = 2, kFault = 3, kInterrupted = 128 };
 
+// Prints a message. Its commands get the launcher's name as the user types it (typed_name.h).
 void Print(std::string_view text);
+
+// Prints data, such as an exported file, unchanged.
+void PrintData(std::string_view text);
 
 // An error if any text for standard output was lost, as on a full disk.
 absl::Status CheckStandardOutput();

@@ -14,6 +14,7 @@
 #include "absl/strings/str_format.h"
 #include "absl/strings/str_join.h"
 #include "absl/strings/str_split.h"
+#include "command_line/typed_name.h"
 #include "serve/command/console.h"
 #include "serve/say.h"
 
@@ -91,7 +92,7 @@ bool TellHowToUse(const Options& options, const Lab& lab, const DataFolder& data
   }
   absl::StrAppend(&text, "\nCtrl-C stops all of them. What they have saved stays in ", options.data,
                   ".\n\n");
-  std::fputs(text.c_str(), stderr);
+  std::fputs(command_line::WithTypedName(text).c_str(), stderr);
   if (!options.hosts.empty()) TellOfMissing(options, first);
   return true;
 }
