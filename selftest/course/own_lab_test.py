@@ -27,7 +27,9 @@ class OwnLabTest(CourseInRepository):
         shutil.copy(self.folder / "toy/sum.cc", STUDENT / "toy")
         self.assertIn("0A: 75.0 of 75.0; hidden tests give 25.0 more", self.lab("test"))
         (self.work / "class").mkdir()
-        self.lab("submit", "0A", "--out", self.work / "class/ada.zip")
+        said = self.lab("submit", "0A", "--out", self.work / "class/ada.zip")
+        self.assertIn("your files earn 75.0 points", said)
+        self.assertIn("hidden tests give 25.0 more", said)
 
         self.tool("grade", "class", "--seeds", "2", "--out", "grades", "--course", self.folder)
         self.assertEqual(float(self.exported()["ada"]["0A"]), 67.5)  # a wrong answer takes 10% of the 75

@@ -14,6 +14,7 @@
 #include "runner/system/plain_text.h"
 #include "runner/system/process.h"
 #include "runner/system/status_macros.h"
+#include "runner/test_output.h"
 #include "runner/trial_runs.h"
 
 namespace grading {
@@ -27,8 +28,7 @@ struct Trial {
 absl::StatusOr<Trial> ScoreOf(const Campaign& campaign, const Catalog& catalog, const Site& site,
                               const std::string& library = "") {
   ASSIGN_OR_RETURN(const std::vector<TestResult> results, RunTrial(campaign, site, library));
-  const ScoreSheet sheet =
-      MakeScoreSheet(catalog.stages, catalog.tests, results, campaign.countings);
+  const ScoreSheet sheet = ScoresOf(catalog.stages, catalog, {.tests = results});
   return Trial{sheet.stages.at(0), results};
 }
 
@@ -62,17 +62,20 @@ std::string Comparison(const Trial& own, const Trial& graded) {
       report.empty() ? OwnFailure(own, graded) : report, own.score.stage.name);
 }
 
-}  // namespace
+// `score` has all public tests of its stage, so the rest of the 100 points belongs to hidden ones.
+std::string HiddenPointsLine(const StageScore& score, const Course& course) {
+  const CourseStage* const stage = course.FindStage(score.stage.name);
+  if (stage == nullptr || stage->hidden_points <= 0) return "";
+  double public_points = 0;
+  for (const TestScore& test : score.tests) public_points += test.weight;
+  return absl::StrFormat("The public tests are worth %.1f points; hidden tests give %.1f more.\n",
+                         public_points, 100 - public_points);
+}
 
-absl::StatusOr<std::string> TryBothWays(const std::string& stage, const std::string& library,
-                                        MakeTrialLibrary without_assertions, const Site& site) {
-  ASSIGN_OR_RETURN(const Catalog catalog, LoadCatalog(site));
-  ASSIGN_OR_RETURN(Campaign campaign, MakeCampaign("test", {}, "1"));
-  ASSIGN_OR_RETURN(campaign.tests, SelectAll(catalog.tests, {stage}));
-  campaign.Follow(catalog.course);
-  CatchInterrupts();
-  ASSIGN_OR_RETURN(const Trial own, ScoreOf(campaign, catalog, site));
-
+absl::StatusOr<std::string> CompareWithGrader(const Trial& own, const Campaign& campaign,
+                                              const Catalog& catalog, const std::string& library,
+                                              MakeTrialLibrary without_assertions,
+                                              const Site& site) {
   const FoundSandbox found = FindSandbox();
   if (!found.warning.empty()) Complain(absl::UnavailableError(found.warning));
   if (const absl::Status machine = TryIsolation(site, found.sandbox); !machine.ok()) {
@@ -94,6 +97,21 @@ absl::StatusOr<std::string> TryBothWays(const std::string& stage, const std::str
                            ShownPoints(without.score));
   }
   return Comparison(own, graded);
+}
+
+}  // namespace
+
+absl::StatusOr<std::string> TryBothWays(const std::string& stage, const std::string& library,
+                                        MakeTrialLibrary without_assertions, const Site& site) {
+  ASSIGN_OR_RETURN(const Catalog catalog, LoadCatalog(site));
+  ASSIGN_OR_RETURN(Campaign campaign, MakeCampaign("test", {}, "1"));
+  ASSIGN_OR_RETURN(campaign.tests, SelectAll(catalog.tests, {stage}));
+  campaign.Follow(catalog.course);
+  CatchInterrupts();
+  ASSIGN_OR_RETURN(const Trial own, ScoreOf(campaign, catalog, site));
+  ASSIGN_OR_RETURN(const std::string comparison,
+                   CompareWithGrader(own, campaign, catalog, library, without_assertions, site));
+  return comparison + HiddenPointsLine(own.score, catalog.course);
 }
 
 }  // namespace grading
