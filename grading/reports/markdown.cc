@@ -63,8 +63,11 @@ void ReplaceRawHtml(cmark_node* root, cmark_node_type raw, cmark_node_type plain
 
 // Returns the HTML of each top-level block.
 MarkdownPieces RenderBlocks(std::string text, cmark_mem* memory) {
-  // Without this backslash, a footnote would be the definition of a link, which shows nothing.
-  absl::StrReplaceAll({{"\n[^", "\n\\[^"}}, &text);
+  // A footnote would be the definition of a link, which shows nothing, so a word joiner precedes it
+  // while it is parsed. A backslash would stay visible in code.
+  constexpr char kGuardedFootnote[] = "\u2060[^";
+  if (text.starts_with("[^")) text.replace(0, 2, kGuardedFootnote);
+  absl::StrReplaceAll({{"\n[^", absl::StrCat("\n", kGuardedFootnote)}}, &text);
   cmark_gfm_core_extensions_ensure_registered();
   cmark_parser* const parser = cmark_parser_new_with_mem(CMARK_OPT_VALIDATE_UTF8, memory);
   for (const char* name : {"table", "strikethrough"})
@@ -80,6 +83,7 @@ MarkdownPieces RenderBlocks(std::string text, cmark_mem* memory) {
   cmark_node* node = cmark_node_first_child(root);
   for (MarkdownPiece& block : blocks) {
     block.text = cmark_render_html(node, CMARK_OPT_DEFAULT, nullptr);
+    absl::StrReplaceAll({{kGuardedFootnote, "[^"}}, &block.text);
     node = cmark_node_next(node);
   }
   return blocks;

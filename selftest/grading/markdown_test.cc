@@ -45,6 +45,12 @@ TEST(MarkdownTest, AFootnoteIsText) {
   EXPECT_THAT(Formatted("Locks.[^1]\n\n[^1]: mutex"), HasSubstr("[^1]: mutex"));
 }
 
+TEST(MarkdownTest, CodeThatLooksLikeAFootnoteIsUnchanged) {
+  EXPECT_THAT(Formatted("```\n[^a-z]+\n\\[^b]\n```"), HasSubstr(">[^a-z]+\n\\[^b]\n"));
+  EXPECT_THAT(Formatted("<details>\n[^a]\n</details>"), HasSubstr("&gt;\n[^a]\n"));
+  EXPECT_THAT(Formatted("[^1]: first"), HasSubstr(">[^1]: first"));
+}
+
 TEST(MarkdownTest, ThePicturesOfADocumentThatWouldExplodeAreStillFound) {
   const std::string text =
       "[a]: /" + Repeated("x", 20'000) + "\n\n" + Repeated("[a] ", 20'000) + "\n![](a.png)";
