@@ -185,24 +185,16 @@ std::string TotalsHtml(const Grade& grade) {
                       "or not yet due, graded or marked, is left out.</span></p>\n");
 }
 
-// The stages of one assignment use the same days.
 std::string FreeDaysHtml(const Grade& grade) {
   if (grade.free_days == 0) return "";
   std::vector<std::string> uses;
-  double left = grade.free_days;
   for (const AssignmentCell& cell : grade.cells) {
-    double days = 0;
-    for (const CellPart& part : cell.parts) {
-      if (const Origin* const origin = OriginOf(grade, part.stage))
-        days = std::max(days, origin->free_days);
-    }
+    const double days = FreeDaysUsedBy(grade, cell);
     if (days > 0) uses.push_back(absl::StrCat(Number(days), " went to ", cell.assignment));
-    left -= days;
   }
-  return Element("p", "",
-                 absl::StrCat("Free days: ", Number(left), " of ", Number(grade.free_days), " left",
-                              uses.empty() ? "" : "; ", absl::StrJoin(uses, ", "), ".")) +
-         "\n";
+  const std::string text = absl::StrCat(FreeDaysBalance(grade), uses.empty() ? "" : "; ",
+                                        absl::StrJoin(uses, ", "), ".");
+  return Element("p", "", text) + "\n";
 }
 
 std::string CommentItems(const MarkedWork& work, const std::string& part, const std::string& anchor,

@@ -18,7 +18,7 @@
 namespace grading {
 namespace {
 
-constexpr size_t kMostFeedback = 4000;  // of errors, and of tests; the lost points are never cut
+constexpr size_t kMostFeedback = 4000;  // of tests; the lost points are never cut
 
 // `grade` has only this stage.
 std::string FeedbackOfStage(const Grade& grade, const std::string& stage) {
@@ -26,10 +26,6 @@ std::string FeedbackOfStage(const Grade& grade, const std::string& stage) {
   std::string text;
   const std::string status = OutcomeOf(grade);
   if (status != "graded") absl::StrAppend(&text, "Status: ", status, "\n");
-  for (const Finding& finding : grade.findings) {
-    if (finding.severity != Finding::Severity::kError) continue;
-    absl::StrAppend(&text, "Error: ", finding.text, "\n");
-  }
   const StageScore* score = StageOf(grade, stage);
   if (score == nullptr) return text;
   std::string tests;
@@ -40,7 +36,7 @@ std::string FeedbackOfStage(const Grade& grade, const std::string& stage) {
     const bool has_rules = test.score->hidden && !test.score->title.empty();
     if (has_rules) absl::StrAppend(&tests, "; ", test.score->title);
   }
-  return CutText(PlainText(text), kMostFeedback) + LostPointsText(grade, *score) +
+  return text + CausesOfLossText(grade, *score) + LostPointsText(grade, *score) +
          CutText(PlainText(tests), kMostFeedback);
 }
 

@@ -65,6 +65,15 @@ std::vector<Change> ChangesOf(const StageScore& stage) {
   return changes;
 }
 
+std::string ChangesInHistory(const StageScore& stage) {
+  std::string text;
+  for (const Change& change : stage.changes) {
+    absl::StrAppend(&text, text.empty() ? "" : "; ", change.why, " (", change.points < 0 ? "" : "+",
+                    Number(change.points), ")");
+  }
+  return text;
+}
+
 const StageScore* StageOf(const Grade& grade, std::string_view stage) {
   const auto found = std::ranges::find_if(
       grade.sheet.stages, [&](const StageScore& score) { return score.stage.name == stage; });
@@ -156,6 +165,22 @@ std::string LatenessOf(const Grade& grade, std::string_view stage) {
   return origin->late && origin->handed_in == 0 ? "late" : "";
 }
 
+double FreeDaysUsedBy(const Grade& grade, const AssignmentCell& cell) {
+  double days = 0;
+  for (const CellPart& part : cell.parts) {
+    if (const Origin* const origin = OriginOf(grade, part.stage))
+      days = std::max(days, origin->free_days);
+  }
+  return days;
+}
+
+std::string FreeDaysBalance(const Grade& grade) {
+  if (grade.free_days == 0) return "";
+  double left = grade.free_days;
+  for (const AssignmentCell& cell : grade.cells) left -= FreeDaysUsedBy(grade, cell);
+  return absl::StrCat("Free days: ", Number(left), " of ", Number(grade.free_days), " left");
+}
+
 bool HasHandedIn(const Grade& grade) {
   return std::ranges::any_of(grade.sheet.stages,
                              [](const StageScore& stage) { return !stage.tests.empty(); });
@@ -178,6 +203,20 @@ std::string SignedNumber(double number) { return (number > 0 ? "+" : "") + Numbe
 std::string PointsText(const TestScore& score) {
   if (!score.graded) return absl::StrCat("open: ", Number(score.weight));
   return absl::StrCat(Number(score.points), " of ", Number(score.weight));
+}
+
+std::string TextWithCause(const Finding& finding, const Grade& grade) {
+  constexpr size_t kLongestError = 300;  // bytes
+  if (finding.kind != "build") return finding.text;
+  const Origin* const origin =
+      finding.stages.empty() ? nullptr : OriginOf(grade, finding.stages.front());
+  const bool has_output = origin != nullptr && !origin->grading.build.output.empty();
+  const std::string& output = has_output ? origin->grading.build.output : grade.build.output;
+  const size_t error = output.find("error: ");
+  if (error == output.npos) return finding.text;
+  const size_t begin = output.rfind('\n', error) + 1;  // npos + 1 is 0
+  const size_t length = std::min(kLongestError, output.find('\n', error) - begin);
+  return absl::StrCat(finding.text, " ", output.substr(begin, length), ".");
 }
 
 std::string BuildText(const Grade& grade, size_t most) {

@@ -36,6 +36,12 @@ std::vector<TestView> TestsOf(const Grade& grade, const StageScore& stage);
 // All points of a stage that are not those of a test: its deductions, and then its changes.
 std::vector<Change> ChangesOf(const StageScore& stage);
 
+// Precedes the comment of an adjustment that changes no score. Students do not see that comment.
+inline constexpr char kWithoutEffect[] = "an adjustment without effect";
+
+// The stage's changes for lateness and by hand, as its history records them.
+std::string ChangesInHistory(const StageScore& stage);
+
 // The score of the stage with this name, or nullptr.
 const StageScore* StageOf(const Grade& grade, std::string_view stage);
 
@@ -76,6 +82,12 @@ std::optional<double> TotalPercent(const Grade& grade);
 // "2 days late", or "late" if only the platform says so. Empty for a punctual stage.
 std::string LatenessOf(const Grade& grade, std::string_view stage);
 
+// The free days that an assignment has used. Its stages use the same days.
+double FreeDaysUsedBy(const Grade& grade, const AssignmentCell& cell);
+
+// "Free days: 1 of 3 left", or "" if the student has none. `grade` must have the whole semester.
+std::string FreeDaysBalance(const Grade& grade);
+
 bool HasHandedIn(const Grade& grade);
 
 // The student's name, or that of the submission if nobody knows it.
@@ -87,6 +99,10 @@ std::string SignedNumber(double number);  // with "+" if it is positive
 
 // "12.5 of 14", or "open: 14".
 std::string PointsText(const TestScore& score);
+
+// The finding's text. That of a failed build goes on with the compiler's first error in the finding's
+// first stage.
+std::string TextWithCause(const Finding& finding, const Grade& grade);
 
 // The build's output, or the reason why there is none. About `most` bytes at most, safe to show.
 std::string BuildText(const Grade& grade, size_t most);

@@ -77,13 +77,13 @@ std::string PercentText(std::optional<double> percent) {
   return percent ? Number(*percent) : "\u2013";
 }
 
-std::string FindingsHtml(const std::vector<Finding>& findings) {
+std::string FindingsHtml(const std::vector<Finding>& findings, Audience reader) {
   std::string text;
   for (const Finding& finding : findings) {
     absl::StrAppend(
         &text, "<li>", Badge(SeverityName(finding.severity)), " ",
-        Element("span", "dir=\"ltr\"", CutText(PlainText(finding.text), kMostOfAFinding)), " ",
-        Soft(finding.kind), "</li>\n");
+        Element("span", "dir=\"ltr\"", CutText(PlainText(finding.text), kMostOfAFinding)),
+        reader == Audience::kStaff ? " " + Soft(finding.kind) : "", "</li>\n");
   }
   return ListHtml(text);
 }

@@ -44,7 +44,7 @@ std::string Bar(double percent);
 std::string PercentText(std::optional<double> percent);
 
 // A list of findings, or an empty string if there are none.
-std::string FindingsHtml(const std::vector<Finding>& findings);
+std::string FindingsHtml(const std::vector<Finding>& findings, Audience reader = Audience::kStaff);
 
 }  // namespace grading
 

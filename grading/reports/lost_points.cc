@@ -5,8 +5,10 @@
 #include <string>
 #include <vector>
 
+#include "absl/strings/ascii.h"
 #include "absl/strings/str_cat.h"
 #include "grading/reports/grade_view.h"
+#include "grading/tables/times.h"
 #include "runner/system/plain_text.h"
 
 namespace grading {
@@ -55,6 +57,35 @@ std::string LostPointsText(const Grade& grade) {
   std::string text;
   for (const StageScore& stage : grade.sheet.stages) text += LostPointsText(grade, stage);
   return text;
+}
+
+std::string LateDatesText(const Grade& grade, const StageScore& stage) {
+  const Origin* const origin = OriginOf(grade, stage.stage.name);
+  if (origin == nullptr || origin->late_days == 0 || origin->handed_in == 0) return "";
+  std::string text = absl::StrCat(origin->stage, " was submitted at ", TimeText(origin->handed_in));
+  if (!origin->commit.empty())
+    absl::StrAppend(&text, " (commit ", origin->commit.substr(0, 12), ")");
+  for (const AssignmentCell& cell : grade.cells) {
+    for (const CellPart& part : cell.parts) {
+      if (part.stage == origin->stage && part.due != 0)
+        absl::StrAppend(&text, ", and was due at ", TimeText(part.due));
+    }
+  }
+  return PlainText(text + ".\n");
+}
+
+std::string CausesOfLossText(const Grade& grade, const StageScore& stage) {
+  constexpr size_t kMostOfFindings = 4000;  // bytes
+  std::string text;
+  for (const Finding& finding : FindingsOfStage(grade.findings, stage.stage.name)) {
+    if (finding.severity != Finding::Severity::kError && stage.points >= 100) continue;
+    std::string label(SeverityName(finding.severity));
+    label[0] = absl::ascii_toupper(label[0]);
+    absl::StrAppend(&text, label, ": ", TextWithCause(finding, grade), "\n");
+  }
+  text = CutText(PlainText(text), kMostOfFindings);
+  if (!text.empty() && !text.ends_with('\n')) text += '\n';
+  return text + LateDatesText(grade, stage);
 }
 
 }  // namespace grading

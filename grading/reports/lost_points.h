@@ -21,6 +21,13 @@ std::string LostPointsText(const Grade& grade, const StageScore& stage);
 // The same for all stages.
 std::string LostPointsText(const Grade& grade);
 
+// A line with the dates behind a stage's late days. Empty for a punctual stage.
+std::string LateDatesText(const Grade& grade, const StageScore& stage);
+
+// The causes behind those reasons: a line for each error of the stage and, if it has lost points, for
+// each other finding; and then its late dates. `grade` must be that of a StudentView.
+std::string CausesOfLossText(const Grade& grade, const StageScore& stage);
+
 }  // namespace grading
 
 #endif  // RAFTLAB_GRADING_REPORTS_LOST_POINTS_H_

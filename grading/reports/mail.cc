@@ -16,6 +16,7 @@
 #include "grading/reports/html_reports.h"
 #include "grading/reports/lost_points.h"
 #include "grading/reports/marks_view.h"
+#include "grading/reports/review.h"
 #include "grading/reports/subject.h"
 #include "grading/tables/patterns.h"
 #include "runner/system/plain_text.h"
@@ -60,6 +61,7 @@ std::string PointsOf(const Grade& grade) {
   for (const StageScore& stage : grade.sheet.stages) {
     text +=
         stage.possible > 0 ? LostPointsText(grade, stage) : stage.stage.name + ": not graded yet\n";
+    text += CausesOfLossText(grade, stage);
   }
   for (const std::string& stage : ExcusedStages(grade)) text += stage + ": excused\n";
   for (const AssignmentCell& cell : grade.cells) {
@@ -70,6 +72,20 @@ std::string PointsOf(const Grade& grade) {
     absl::StrAppend(&text, cell.assignment, " together: ", Number(cell.points), " of 100 points\n");
   }
   return text;
+}
+
+std::string TextOfMessage(const StudentView& view) {
+  const Grade& grade = view.grade();
+  std::string text = "These are your grades:\n\n" + PointsOf(grade);
+  if (NeedsALook(grade)) {
+    const std::string stages = absl::StrJoin(StagesToLookAt(grade), ", ");
+    absl::StrAppend(&text, "\nThis grade is not final: the staff will review ",
+                    stages.empty() ? "it" : stages, ".\n");
+  }
+  if (!view.free_days_balance().empty())
+    absl::StrAppend(&text, "\n", view.free_days_balance(), ".\n");
+  text += "\nThe attached page explains each lost point. Open it in a browser.\n";
+  return view.WithoutSecretSeeds(text);
 }
 
 // An addr-spec without quoted parts. Letters outside of ASCII are allowed by RFC 6532.
@@ -135,14 +151,11 @@ std::string SubjectOfMessage(const Grade& grade) {
 // `headers` are those about the sender and the receiver.
 std::string MessageFor(const StudentView& view, const GradedSource& source,
                        const std::string& headers) {
-  const std::string text =
-      absl::StrCat("These are your grades:\n\n", PointsOf(view.grade()),
-                   "\nThe attached page explains each lost point. Open it in a browser.\n");
   return absl::StrCat(
       headers, "Subject: ", SubjectOfMessage(view.grade()),
       "\nMIME-Version: 1.0\nContent-Type: multipart/mixed; boundary=\"", kBoundary, "\"\n\n--",
       kBoundary, "\nContent-Type: text/plain; charset=utf-8\nContent-Transfer-Encoding: base64\n\n",
-      Body(text), "\n--", kBoundary,
+      Body(TextOfMessage(view)), "\n--", kBoundary,
       "\nContent-Type: text/html; charset=utf-8\nContent-Transfer-Encoding: base64\n"
       "Content-Disposition: attachment; filename=\"grades.html\"\n\n",
       Body(AttachedPage(view, source)), "\n--", kBoundary, "--\n");

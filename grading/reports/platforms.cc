@@ -70,8 +70,9 @@ std::string Summary(const Grade& grade, const std::string& points) {
   for (size_t i = 0; i < std::min(grade.findings.size(), kMostFindings); ++i) {
     const Finding& finding = grade.findings[i];
     absl::StrAppend(&text, std::string(SeverityName(finding.severity)), ": ",
-                    CutText(PlainText(finding.text), kMostFindingText), "\n");
+                    CutText(PlainText(TextWithCause(finding, grade)), kMostFindingText), "\n");
   }
+  for (const StageScore& stage : grade.sheet.stages) text += LateDatesText(grade, stage);
   if (!grade.build.ok) absl::StrAppend(&text, "\n", BuildText(grade, kMostBuildOutput));
   return text + points + CutText(MarksText(grade), kMostBuildOutput) + ConductText(grade);
 }
@@ -198,9 +199,10 @@ Json GithubTest(const std::string& name, const char* status, double score,
 
 Json GithubStage(const Grade& grade, const StageScore& stage) {
   Json tests = Json::array();
+  const std::string causes = CausesOfLossText(grade, stage);
   if (!grade.build.ok) {
-    tests.push_back(
-        GithubTest("build", "error", 0, BuildText(grade, kMostBuildOutput), "./lab test"));
+    const std::string message = causes + BuildText(grade, kMostBuildOutput);
+    tests.push_back(GithubTest("build", "error", 0, message, "./lab test"));
   }
   for (const TestView& test : TestsOf(grade, stage)) {
     if (!grade.build.ok) break;
@@ -213,6 +215,8 @@ Json GithubStage(const Grade& grade, const StageScore& stage) {
   for (const Change& change : ChangesOf(stage)) {
     tests.push_back(GithubTest(PlainText(change.why), "pass", change.points, "", ""));
   }
+  const bool has_test_rows = grade.build.ok && !stage.tests.empty();
+  if (has_test_rows && !causes.empty()) tests.push_back(GithubTest(causes, "pass", 0, "", ""));
   if (const std::string marks = MarksOfStage(grade, stage); !marks.empty()) {
     tests.push_back(GithubTest(marks, "pass", 0, "", ""));
   }
@@ -316,7 +320,11 @@ absl::StatusOr<std::string> Classroom50Result(const StudentView& view, std::stri
     const int64_t score = std::llround(std::min(100.0, stage.points));
     sum += score;
     std::string name = absl::StrCat(stage.stage.name, ": ", stage.stage.title);
-    if (const std::string marks = MarksOfStage(grade, stage); !marks.empty()) name += "\n" + marks;
+    // The name is the only text that the format has.
+    std::string details = CausesOfLossText(grade, stage);
+    if (stage.points < 100) details += LostPointsText(grade, stage);
+    details += MarksOfStage(grade, stage);
+    if (!details.empty()) name += "\n" + details;
     tests.push_back(
         {{"test-name", name}, {"passed", score == 100}, {"score", score}, {"max-score", 100}});
   }

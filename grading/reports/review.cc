@@ -18,15 +18,6 @@ namespace {
 
 constexpr size_t kLongestReason = 300;  // bytes
 
-// The compiler's first error as a sentence with a space before it, or "".
-std::string FirstErrorLine(const std::string& output) {
-  const size_t error = output.find("error: ");
-  if (error == output.npos) return "";
-  const size_t begin = output.rfind('\n', error) + 1;  // npos + 1 is 0
-  const size_t length = std::min(kLongestReason, output.find('\n', error) - begin);
-  return absl::StrCat(" ", output.substr(begin, length), ".");
-}
-
 constexpr char kSlow[] = "slow";  // no finding has this kind
 
 // One reason why a grade is not final.
@@ -40,21 +31,33 @@ bool IsSettled(const Grade& grade, const std::string& stage) {
   return std::ranges::count(grade.settled, stage) > 0;
 }
 
-const std::string& BuildOutputOf(const Grade& grade, const Look& look) {
-  const Origin* const origin = look.stages.empty() ? nullptr : OriginOf(grade, look.stages.front());
-  const bool has_output = origin != nullptr && !origin->grading.build.output.empty();
-  return has_output ? origin->grading.build.output : grade.build.output;
+// An archive within a submission is only a warning if it cannot be read, because it may be a mere
+// backup. If files are missing, it is their likely cause, so it comes before them.
+void BlameUnreadArchives(const Grade& grade, std::vector<Look>* looks) {
+  const std::set<std::string> kinds = {"damaged",    "empty",    "encrypted",
+                                       "no-archive", "too-deep", "unreadable"};
+  for (const Finding& finding : grade.findings) {
+    if (finding.severity != Finding::Severity::kWarning || !kinds.contains(finding.kind)) continue;
+    const auto missing = std::ranges::find_if(*looks, [&](const Look& it) {
+      const bool shares_a_stage =
+          std::ranges::find_first_of(it.stages, finding.stages) != it.stages.end();
+      return it.kind == "missing-file" && (finding.stages.empty() || shares_a_stage);
+    });
+    if (missing == looks->end()) continue;
+    looks->insert(missing, {missing->stages, finding.text.substr(0, kLongestReason), finding.kind});
+  }
 }
 
 void AddLooksOfFindings(const Grade& grade, std::vector<Look>* looks) {
   for (const Finding& finding : grade.findings) {
     if (!AsksForALook(finding)) continue;
-    Look look = {finding.stages, finding.text.substr(0, kLongestReason), finding.kind};
-    std::erase_if(look.stages, [&](const std::string& stage) { return IsSettled(grade, stage); });
-    if (look.stages.empty() && !finding.stages.empty()) continue;
-    if (finding.kind == "build") look.why += FirstErrorLine(BuildOutputOf(grade, look));
-    looks->push_back(std::move(look));
+    Finding open = finding;
+    std::erase_if(open.stages, [&](const std::string& stage) { return IsSettled(grade, stage); });
+    if (open.stages.empty() && !finding.stages.empty()) continue;
+    open.text = finding.text.substr(0, kLongestReason);
+    looks->push_back({open.stages, TextWithCause(open, grade), open.kind});
   }
+  BlameUnreadArchives(grade, looks);
 }
 
 void AddLooksOfRuns(const Grade& grade, const StageScore& stage, std::vector<Look>* looks) {

@@ -403,7 +403,7 @@ std::string ReportPage(const Grade& grade, Audience reader, bool has_totals,
   body += FailedBuilds(grade, &listings);
   body += MarksHtml(grade, reader, &listings);
   body += Mistakes(grade, reader, &listings);
-  body += SectionHtml("Findings", FindingsHtml(grade.findings));
+  body += SectionHtml("Findings", FindingsHtml(grade.findings, reader));
   for (const StageScore& stage : grade.sheet.stages) body += StageSection(grade, stage);
   body += WarningsSection(grade, &listings);
   if (grade.build.ok) body += BuildSection(grade, "", "build", &listings);

@@ -55,6 +55,28 @@ void AddMissingStages(Grade* grade) {
   }
 }
 
+// The stored note lists hidden tests, too. Students get one that has only the public tests, because
+// even the failure of a hidden test may be withheld.
+void RewordEarlyStops(Grade* grade) {
+  for (Finding& finding : grade->findings) {
+    if (finding.kind != "stopped-early") continue;
+    const std::string stored = std::exchange(finding.text, "");
+    std::vector<std::string> tests;
+    for (const StageScore& stage : grade->sheet.stages) {
+      for (const TestScore& it : stage.tests) {
+        const bool is_listed =
+            absl::StrContains(stored, " " + it.test + ",") || stored.ends_with(" " + it.test + ".");
+        if (is_listed && !it.hidden) tests.push_back(it.test);
+      }
+    }
+    if (tests.empty()) continue;
+    finding.text =
+        absl::StrCat(absl::StrJoin(tests, ", "),
+                     " failed with each of the first seeds, so the other seeds were not run.");
+  }
+  std::erase_if(grade->findings, [](const Finding& it) { return it.text.empty(); });
+}
+
 void JoinHiddenTests(Grade* grade) {
   Replacements names;
   for (StageScore& stage : grade->sheet.stages) {
@@ -103,7 +125,7 @@ void HideEarlierChanges(Grade* grade) {
   std::erase_if(grade->history,
                 [&](const Past& it) { return StageOf(*grade, it.stage) == nullptr; });
   std::map<std::string, std::string> current;  // by stage
-  for (const Past& past : grade->history) current[past.stage] = past.changes;
+  for (const StageScore& it : grade->sheet.stages) current[it.stage.name] = ChangesInHistory(it);
   std::map<std::string, Replacements> earlier;
   for (Past& past : grade->history) {
     Replacements& hidden = earlier[past.stage];
@@ -115,12 +137,29 @@ void HideEarlierChanges(Grade* grade) {
   }
 }
 
+// A row without effect may still have an amount, if a later row or the minimum of 0 cancels it. Its
+// line then stays, so that the lines add up.
+void HideRowsWithoutEffect(Grade* grade) {
+  for (StageScore& stage : grade->sheet.stages) {
+    for (Change& change : stage.changes) {
+      if (change.why.starts_with(kWithoutEffect)) change.why = kWithoutEffect;
+    }
+    std::erase_if(stage.changes, [](const Change& it) {
+      return it.why == kWithoutEffect && Number(it.points) == "0";
+    });
+  }
+}
+
 }  // namespace
 
 StudentView::StudentView(const Grade& whole, const ViewOptions& options)
-    : options_(options), grade_(is_whole_semester() ? whole : OnlyStages(whole, options.stages)) {
+    : options_(options),
+      grade_(is_whole_semester() ? whole : OnlyStages(whole, options.stages)),
+      free_days_balance_(FreeDaysBalance(whole)) {
   KeepPublicFindings(&grade_);
+  HideRowsWithoutEffect(&grade_);
   HideEarlierChanges(&grade_);
+  RewordEarlyStops(&grade_);
   JoinHiddenTests(&grade_);
   if (HasReport(grade_)) AddMissingStages(&grade_);
 }

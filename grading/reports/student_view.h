@@ -32,6 +32,9 @@ class StudentView {
   // If false, the grade's totals and its balance of free days are not those of the semester.
   bool is_whole_semester() const { return options_.stages.empty(); }
 
+  // "Free days: 1 of 3 left" for the whole semester, whatever the view's stages are. Empty without any.
+  const std::string& free_days_balance() const { return free_days_balance_; }
+
   bool has_secret_seeds() const { return options_.secret_seeds; }
 
   // Seeds also occur within reports and commands, so they are removed from the finished text.
@@ -40,6 +43,7 @@ class StudentView {
  private:
   ViewOptions options_;
   Grade grade_;
+  std::string free_days_balance_;
 };
 
 }  // namespace grading

@@ -138,6 +138,7 @@ class History {
     Doubt("doubtful-date",
           absl::StrCat("The commit ", too_early.substr(0, 12),
                        " has an earlier date than its parent, so the parent's date is used."));
+    found_.doubts.back().audience = Audience::kStudent;  // that date may cost late days
   }
 
   // The last commit among these revisions that changes a source, with the name of its branch.

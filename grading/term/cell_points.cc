@@ -4,6 +4,8 @@
 
 #include <algorithm>
 #include <set>
+#include <utility>
+#include <vector>
 
 #include "absl/strings/str_cat.h"
 #include "grading/reports/grade_view.h"
@@ -16,14 +18,14 @@ namespace grading {
 namespace {
 
 // REQUIRES: `score->points` are still those of the tests.
-void AddChange(const Rule& rule, StageScore* score) {
+void AddChange(const Rule& rule, const std::string& why, StageScore* score) {
   double points = rule.number;
   if (rule.kind == Rule::Kind::kAddPercent) points *= score->points / 100;
   if (rule.kind == Rule::Kind::kSet) {
     for (const Change& change : score->changes) points -= change.points;
     points -= score->points;
   }
-  score->changes.push_back({rule.comment, points});
+  score->changes.push_back({why, points});
 }
 
 double WithChanges(const StageScore& score) {
@@ -60,19 +62,50 @@ bool AppliesToCell(const Rule& rule, const CellFacts& facts, const PossibleCell&
                                 cell.scores.contains(rule.stage), is_graded);
 }
 
+// A row of adjustments.csv for one stage, or for the total of several.
+struct AdjustmentRow {
+  const Rule* rule = nullptr;
+  std::vector<std::string> stages;
+  bool has_effect = true;
+
+  std::string Why() const {
+    return has_effect ? rule->comment : absl::StrCat(kWithoutEffect, ": ", rule->comment);
+  }
+};
+
+// In the order in which they apply: those for totals come last.
+std::vector<AdjustmentRow> RowsOfCell(const CellFacts& facts, PossibleCell* cell) {
+  std::vector<AdjustmentRow> rows;
+  for (const Rule* rule : facts.student->rules) {
+    if (rule->is_total || !AppliesToCell(*rule, facts, *cell)) continue;
+    rows.push_back({rule, {rule->stage}});
+    cell->scores.try_emplace(rule->stage);  // later rows find points in this stage
+  }
+  // A row has one rule for each of its stages.
+  for (const Rule* rule : facts.student->rules) {
+    if (!rule->is_total || !AppliesToCell(*rule, facts, *cell)) continue;
+    const auto is_same_row = [&](const AdjustmentRow& it) { return it.rule->place == rule->place; };
+    auto row = std::ranges::find_if(rows, is_same_row);
+    if (row == rows.end()) row = rows.insert(row, {rule});
+    row->stages.push_back(rule->stage);
+    cell->scores.try_emplace(rule->stage);
+  }
+  return rows;
+}
+
 // The row is spread over the stages and the marks, so that platforms which know only stages get the same total. A bonus goes to the
 // stages. A deduction takes the same fraction of every score, so that none falls below 0.
-void AdjustTotal(const Rule& rule, const std::vector<std::string>& stages, const CellFacts& facts,
-                 PossibleCell* cell) {
+void AdjustTotal(const AdjustmentRow& row, const CellFacts& facts, PossibleCell* cell) {
+  const Rule& rule = *row.rule;
   const std::string share =
       rule.kind == Rule::Kind::kSet
           ? ""
           : absl::StrCat("its share of ", SignedNumber(rule.number),
                          rule.kind == Rule::Kind::kAdd ? "" : "%", " on the ");
   const std::string why =
-      absl::StrCat(rule.comment, " (", share, "total of ", facts.assignment->name, ")");
+      absl::StrCat(row.Why(), " (", share, "total of ", facts.assignment->name, ")");
   const auto change_stages = [&](double factor, double addend) {
-    for (const std::string& stage : stages) {
+    for (const std::string& stage : row.stages) {
       StageScore& score = cell->scores[stage];
       const double points = std::max(0.0, factor * score.points + addend);
       score.changes.push_back({why, points - std::exchange(score.points, points)});
@@ -86,31 +119,56 @@ void AdjustTotal(const Rule& rule, const std::vector<std::string>& stages, const
   const double lost = total > -change ? -change / total : 1;
   change_stages(1 - lost, 0);
   for (HandMark& mark : cell->work.marks) {
-    if (mark.points > 0) mark.deductions.push_back({.points = lost * mark.points, .text = why});
+    const std::string text = row.has_effect ? why : kWithoutEffect;
+    if (mark.points > 0) mark.deductions.push_back({.points = lost * mark.points, .text = text});
     mark.points *= 1 - lost;
   }
 }
 
-void ApplyAdjustments(const CellFacts& facts, PossibleCell* cell) {
-  const std::vector<const Rule*>& rules = facts.student->rules;
-  for (const Rule* rule : rules) {
-    if (!rule->is_total && AppliesToCell(*rule, facts, *cell))
-      AddChange(*rule, &cell->scores[rule->stage]);
+void ApplyRows(const std::vector<AdjustmentRow>& rows, const CellFacts& facts, PossibleCell* cell) {
+  for (const AdjustmentRow& row : rows) {
+    if (!row.rule->is_total) AddChange(*row.rule, row.Why(), &cell->scores[row.rule->stage]);
   }
   for (auto& [stage, score] : cell->scores) score.points = WithChanges(score);
-  // A row has one rule for each of its stages.
-  std::set<std::string> done;
-  for (const Rule* row : rules) {
-    if (!row->is_total || !AppliesToCell(*row, facts, *cell) || !done.insert(row->place).second)
-      continue;
-    if (done.size() == 1) cell->points_before_totals = SummandOfCell(facts, *cell).points;
-    std::vector<std::string> stages;
-    for (const Rule* rule : rules) {
-      if (rule->place == row->place && AppliesToCell(*rule, facts, *cell))
-        stages.push_back(rule->stage);
-    }
-    AdjustTotal(*row, stages, facts, cell);
+  bool is_first_total = true;
+  for (const AdjustmentRow& row : rows) {
+    if (!row.rule->is_total) continue;
+    if (std::exchange(is_first_total, false))
+      cell->points_before_totals = SummandOfCell(facts, *cell).points;
+    AdjustTotal(row, facts, cell);
   }
+}
+
+// The score that `subject` is about, as it is printed, after those of `rows` that have an effect.
+std::string ScoreAfter(std::vector<AdjustmentRow> rows, const Rule& subject, const CellFacts& facts,
+                       PossibleCell cell) {
+  std::erase_if(rows, [](const AdjustmentRow& it) { return !it.has_effect; });
+  ApplyRows(rows, facts, &cell);
+  return Number(subject.is_total ? SummandOfCell(facts, cell).points
+                                 : cell.scores.at(subject.stage).points);
+}
+
+// A row has no effect if the score is the same without it. The rows are left out one at a time, from
+// the last, so of two rows that give the same score the first one explains it.
+void MarkRowsWithoutEffect(const CellFacts& facts, const PossibleCell& cell,
+                           std::vector<AdjustmentRow>* rows) {
+  for (auto row = rows->rbegin(); row != rows->rend(); ++row) {
+    if (!row->has_effect) continue;
+    const std::string with_row = ScoreAfter(*rows, *row->rule, facts, cell);
+    row->has_effect = false;
+    if (ScoreAfter(*rows, *row->rule, facts, cell) != with_row) {
+      row->has_effect = true;
+      continue;
+    }
+    // A later row may have done nothing but undo this one.
+    return MarkRowsWithoutEffect(facts, cell, rows);
+  }
+}
+
+void ApplyAdjustments(const CellFacts& facts, PossibleCell* cell) {
+  std::vector<AdjustmentRow> rows = RowsOfCell(facts, cell);
+  MarkRowsWithoutEffect(facts, *cell, &rows);
+  ApplyRows(rows, facts, cell);
 }
 
 }  // namespace
@@ -133,7 +191,7 @@ double AdjustedPoints(const Choice& choice, const std::vector<const Rule*>& rule
   StageScore score = ScoreOfChoice(choice);
   for (const Rule* rule : rules) {
     if (rule->changes_points() && !rule->is_total && rule->stage == choice.result->stage())
-      AddChange(*rule, &score);
+      AddChange(*rule, rule->comment, &score);
   }
   return WithChanges(score);
 }

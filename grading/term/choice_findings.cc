@@ -69,14 +69,17 @@ bool IsUnorderedRival(const Rated& other, const Rated& chosen, const Assignments
   return assignments.AreJoined(other.receipt.assignment, chosen.receipt.assignment);
 }
 
+std::string OtherSubmissionText(const Rated& other) {
+  return absl::StrCat("Another submission of ", other.result->stage(), " ", VersionText(other),
+                      " earns ", Number(other.points()), " points",
+                      other.days > 0 ? " after " + DaysText(other.days) + " of lateness" : "");
+}
+
 // Says why another submission does not count.
 Notice PassedOver(const Rated& other, const Rated& chosen, bool is_unordered) {
   // A review was made for the other version's points, so it ends when they change.
   const std::string facts = absl::StrCat(FilesWord(other.result), " ", Number(other.points()));
-  const std::string text =
-      absl::StrCat("Another submission of ", other.result->stage(), " ", VersionText(other),
-                   " earns ", Number(other.points()), " points",
-                   other.days > 0 ? " after " + DaysText(other.days) + " of lateness" : "");
+  const std::string text = OtherSubmissionText(other);
   const bool is_better = other.points() > chosen.points();
   if (other.is_unclear && is_better) {
     return {kWarning, kLateWithoutTime, facts,
@@ -110,6 +113,18 @@ Notice PassedOver(const Rated& other, const Rated& chosen, bool is_unordered) {
           text + ", and does not count."};
 }
 
+// If the reason is a suspicion of the staff, the student still learns that better work does not count.
+// That requires the work to be certainly the student's own.
+void AddPassedOver(const Rated& other, const Rated& chosen, bool is_unordered,
+                   std::vector<Notice>* notices) {
+  notices->push_back(PassedOver(other, chosen, is_unordered));
+  if (notices->back().audience == Audience::kStudent) return;
+  if (other.points() <= chosen.points() || MayBeTwoStudents(other, chosen)) return;
+  notices->push_back({kNote, "other-submission", "",
+                      OtherSubmissionText(other) +
+                          ". It does not count, and was referred to the staff for review."});
+}
+
 // A finding has no field for facts. Those of a repository's finding are the dates and commits that it
 // names, which no rewording changes.
 Notice NoticeOfRepository(const Finding& finding) {
@@ -132,7 +147,7 @@ void ExplainVersions(const std::vector<Rated>& all, const Rated& chosen,
         other.receipt.documents != chosen.receipt.documents && is_unordered;
     if (other.result->is_fault()) continue;
     if (seen.insert(other.result->digest).second || has_rival_documents) {
-      notices->push_back(PassedOver(other, chosen, is_unordered));
+      AddPassedOver(other, chosen, is_unordered, notices);
     } else if (other.is_unclear && !other.is_for_later &&
                HasNewDocument(other.receipt, chosen.receipt)) {
       notices->push_back({kWarning, kLateWithoutTime, "document",
@@ -187,7 +202,8 @@ std::optional<Notice> ExplainRebase(const std::vector<Attempt>& all, const Rated
                 absl::StrCat("The commit ", commit.substr(0, 12), " was first made at ",
                              TimeText(rewritten->dates.authored), ". It was rewritten at ",
                              TimeText(*rewritten->time),
-                             ", as by a rebase, and counts with this later date.")};
+                             ", as by a rebase, and counts with this later date."),
+                Audience::kStudent};
 }
 
 // The last day does not move with an extension, which the staff may not have intended.

@@ -113,10 +113,7 @@ void Remember(absl::Time now, Grade* report) {
     if (score.possible == 0) continue;
     Past past = {
         .time = absl::ToUnixSeconds(now), .stage = score.stage.name, .points = score.points};
-    for (const Change& change : score.changes) {
-      absl::StrAppend(&past.changes, past.changes.empty() ? "" : "; ", change.why, " (",
-                      change.points < 0 ? "" : "+", Number(change.points), ")");
-    }
+    past.changes = ChangesInHistory(score);
     const auto origin = std::ranges::find(report->origins, past.stage, &Origin::stage);
     past.why = origin == report->origins.end() ? past.changes : "graded";
     if (origin != report->origins.end()) {

@@ -188,6 +188,7 @@ TEST_F(GitIntake, DoubtsACutHistoryAndABackdatedCommit) {
   const Submission taken = Take("alice");
   EXPECT_EQ(taken.git.time, 2234347200) << "20 October";
   EXPECT_THAT(Doubts(taken), ElementsAre(HasSubstr("an earlier date than its parent")));
+  EXPECT_EQ(taken.git.doubts.at(0).audience, Audience::kStudent) << "it explains late days";
   Bash("git clone -q --depth 1 file://$PWD/alice cut");
   EXPECT_THAT(Doubts(Take("cut")), ElementsAre(HasSubstr("shallow clone")));
 }

@@ -14,6 +14,7 @@
 #include <gtest/gtest.h>
 
 #include "grading/reports/review.h"
+#include "selftest/grading/student_channels.h"
 #include "selftest/grading/term_fixture.h"
 
 namespace grading {
@@ -134,6 +135,18 @@ TEST_F(GitTermTest, ARewrittenDateNeedsALook) {
   Begin("");
   Add(40, {100, 100}).authored = kDueOf2A - kHour;
   EXPECT_EQ(Row(), "ada 2A=80 2B=100 look");
+  const std::string dates = "first made at " + TimeText(kDueOf2A - kHour) +
+                            ". It was rewritten at " + TimeText(kDueOf2A + 40 * kHour);
+  ExpectInEachChannel(Class(), dates);
+}
+
+TEST_F(GitTermTest, AStudentLearnsThatBetterWorkDoesNotCountButNotTheSuspicion) {
+  Begin("");
+  Add(-5, {60, 0});
+  Add(5, {.of_2a = 100, .is_ours = true});
+  GradeRepository();
+  ExpectInEachChannel(Class(), "It does not count, and was referred to the staff");
+  ExpectInNoChannel(Class(), "our solution");
 }
 
 TEST_F(GitTermTest, NothingCountsAfterTheLastDay) {
