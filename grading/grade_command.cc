@@ -23,6 +23,7 @@
 #include "grading/course_site.h"
 #include "grading/grade_class.h"
 #include "grading/grade_outcome.h"
+#include "grading/grading_log.h"
 #include "grading/make_plan.h"
 #include "grading/parts.h"
 #include "grading/reference_copies.h"
@@ -55,6 +56,7 @@ struct Prepared {
   GradingPlan plan;
   TermTables tables;
   Store store;
+  std::set<std::string> confirmed;  // see TakeConfirmedNames()
 };
 
 int ExitCodeOf(const ClassGrades& grades) {
@@ -143,7 +145,7 @@ absl::StatusOr<GradedClass> GradeAll(const Prepared& prepared,
                                      const std::vector<SubmissionPath>& submissions,
                                      const Site& site, const Sandbox& sandbox) {
   const GradeOptions& options = prepared.options;
-  Print(Protection(sandbox) + "\n");
+  if (sandbox.kind() != Sandbox::Kind::kBubblewrap) Print(Protection(sandbox) + "\n");
   // All temporary files are below this folder and are deleted with it, even if the grading of a
   // submission is interrupted.
   ASSIGN_OR_RETURN(const auto scratch, ScratchFolder::Make());
@@ -230,7 +232,7 @@ absl::StatusOr<int> Merge(const Prepared& prepared, const Site& site) {
   const std::string& out = prepared.options.out;
   ASSIGN_OR_RETURN(const std::vector<int> left, PartsLeft(out));
   ASSIGN_OR_RETURN(const Term term, Finish(prepared, site, /*is_unfinished=*/!left.empty()));
-  PrintOutcome(prepared.plan.catalog.stages, term, {}, {});
+  PrintOutcome(prepared.plan.catalog.stages, term, {}, {}, prepared.options.out);
   if (left.empty()) {
     Print(absl::StrCat("All parts are graded: see ", out, "/grades.html\n"));
     return ExitCodeOf(term.grades);
@@ -322,6 +324,9 @@ absl::Status Prepare(const Site& site, Prepared* prepared) {
 absl::StatusOr<std::vector<SubmissionPath>> FindAll(Prepared* prepared) {
   const GradeOptions& options = prepared->options;
   if (options.merge) return std::vector<SubmissionPath>();
+  if (options.withdraw) {
+    ASSIGN_OR_RETURN(prepared->confirmed, TakeConfirmedNames(&prepared->options));
+  }
   if (options.part == 0)
     return FindArrivals(options, prepared->catalog.labs, &prepared->tables.remarks);
   ASSIGN_OR_RETURN(auto part, ReadPart(options.out, options.part));
@@ -366,7 +371,7 @@ absl::StatusOr<int> GradeAndReport(const Prepared& prepared,
     return kPassed;
   }
   ASSIGN_OR_RETURN(const Term term, Finish(prepared, site, /*is_unfinished=*/false));
-  PrintOutcome(prepared.plan.catalog.stages, term, submissions, graded->kept);
+  PrintOutcome(prepared.plan.catalog.stages, term, submissions, graded->kept, prepared.options.out);
   Print(absl::StrFormat("%d graded in %.0f s: see %s\n", submissions.size(),
                         absl::ToDoubleSeconds(absl::Now() - start),
                         (std::filesystem::path(options.out) / "grades.html").string()));
@@ -376,14 +381,12 @@ absl::StatusOr<int> GradeAndReport(const Prepared& prepared,
 absl::StatusOr<int> WithdrawAndReport(const Prepared& prepared,
                                       const std::vector<SubmissionPath>& submissions,
                                       const Site& site, const Sandbox& sandbox) {
-  const std::string& out = prepared.options.out;
   if (!prepared.store.results.empty()) RETURN_IF_ERROR(PrepareFolder(prepared, site));
-  ASSIGN_OR_RETURN(const auto withdrawn, Withdraw(prepared.plan, submissions, out, site, sandbox));
+  ASSIGN_OR_RETURN(const std::string report, Withdraw(prepared.options, prepared.plan, submissions,
+                                                      prepared.confirmed, site, sandbox));
   ASSIGN_OR_RETURN(const Term term, Finish(prepared, site, /*is_unfinished=*/false));
-  PrintOutcome(prepared.plan.catalog.stages, term, {}, {});
-  Print(absl::StrCat(
-      "Withdrew ", Plural(std::ssize(withdrawn), "submission"),
-      ". Nothing was deleted: to restore them, repeat this command without --withdraw.\n"));
+  PrintOutcome(prepared.plan.catalog.stages, term, {}, {}, prepared.options.out);
+  Print(PlainText(report));
   return kPassed;
 }
 
@@ -400,6 +403,7 @@ absl::StatusOr<int> GradeInFolder(const GradeOptions& given, const Site& site) {
   if (options.part == 0) {
     RETURN_IF_ERROR(PrepareFolder(prepared, site));
     RETURN_IF_ERROR(MarkUnfinished(options, true));
+    RETURN_IF_ERROR(LogCommand(options, prepared.plan.catalog.stages, submissions));
   }
   QuestionSeeds(submissions, &prepared);
   prepared.store.results.clear();  // the processes that grade need no copy of them

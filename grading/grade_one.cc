@@ -8,6 +8,7 @@
 
 #include "absl/status/status.h"
 #include "absl/strings/str_cat.h"
+#include "grading/grading_log.h"
 #include "grading/reports/grade_view.h"
 #include "grading/reports/review.h"
 #include "grading/stage_runs.h"
@@ -203,18 +204,23 @@ absl::StatusOr<bool> GradeSubmission(const GradingPlan& plan, const SubmissionPa
             IsUploadOfOldIntake(old, result, DigestOf(FilesOfLab(*submission, sdk))));
   };
   absl::Status status = WriteDocuments(out_dir, from.name, submission->documents);
+  const std::string upload = UploadKey(from, *submission);
   OpenResults open;
+  OpenResults as_found;  // without the stored receipts
   const auto reuse_or_open = [&](const Stage& stage, const Submission& files, bool needs_build) {
     StoredResult result = PlannedResult(plan, from, files.git, stage);
     AddIntake(plan, stage, files, site, &result);
     status.Update(PlanRuns(plan, site, &result));
     if (!status.ok()) return;
     open.erase(stage.name);
+    as_found[stage.name] = result;
     if (needs_build || !Reuse(stored, plan.catalog.tests, &result)) {
       open[stage.name] = std::move(result);
-    } else if (std::ranges::count(stored, result) == 0) {
-      status.Update(WriteResult(out_dir, result, ""));
+      return;
     }
+    status = LogResult(out_dir, from, upload, as_found[stage.name]);
+    if (status.ok() && std::ranges::count(stored, result) == 0)
+      status = WriteResult(out_dir, result, "");
   };
   for (const Stage& stage : stages) {
     reuse_or_open(stage, submission->AsWritten(), MayNeedGuesses(*submission, stored, stage));
@@ -231,13 +237,16 @@ absl::StatusOr<bool> GradeSubmission(const GradingPlan& plan, const SubmissionPa
   }
   status.Update(RunTests(plan, builds, site, &open));
   for (auto& [stage, result] : open) {
+    if (status.ok()) status = LogResult(out_dir, from, upload, as_found[stage]);
     if (!status.ok()) break;
     for (const StoredResult& old : stored) {
       if (is_superseded(old, result) && !HasSameUpload(old, result)) KeepReceipts(old, &result);
     }
     status = WriteResult(out_dir, result, builds.at(result.score.stage.program).folder);
     for (const StoredResult& old : stored) {
-      if (status.ok() && is_superseded(old, result)) status = RemoveResult(out_dir, old);
+      if (!is_superseded(old, result)) continue;
+      if (status.ok()) status = LogMove(out_dir, old, result.digest);
+      if (status.ok()) status = RemoveResult(out_dir, old);
     }
   }
   if (!status.ok()) return status;
@@ -256,6 +265,7 @@ absl::Status WriteFault(const GradingPlan& plan, const SubmissionPath& from, con
     result.score = ScoreOfRuns(plan, stage, {});
     result.score.possible = 0;
     for (TestScore& test : result.score.tests) test.graded = false;
+    status.Update(LogResult(out_dir, from, "", result));
     status.Update(WriteResult(out_dir, result, ""));
   }
   return status;

@@ -10,6 +10,7 @@
 
 #include "absl/strings/str_cat.h"
 #include "absl/time/clock.h"
+#include "grading/grading_log.h"
 #include "grading/reports/review.h"
 #include "grading/stage_runs.h"
 #include "grading/students/owners.h"
@@ -167,6 +168,7 @@ class Regrade {
         KeepReceipts(other, result);
     }
     RETURN_IF_ERROR(WriteResult(out_dir_, *result, files));
+    RETURN_IF_ERROR(LogMove(out_dir_, stored, result->digest));
     return RemoveResult(out_dir_, stored);
   }
 

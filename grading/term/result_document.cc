@@ -23,54 +23,6 @@ constexpr LatePolicy kPolicyUpToFormat6 = {.uses_zone_of_deadline = false,
                                            .most_retreats = 0,
                                            .spares_free_days = false};
 
-Receipt ReceiptIn(const Arrival& arrival) {
-  Receipt receipt = {.stages = arrival.stages,
-                     .assignment = arrival.assignment,
-                     .time = UnlessZero(arrival.time),
-                     .late = arrival.late,
-                     .draft = arrival.draft,
-                     .chosen = UnlessZero(arrival.chosen),
-                     .extension = UnlessZero(arrival.extension),
-                     .commit = arrival.commit,
-                     .ref = arrival.ref,
-                     .history = arrival.history,
-                     .doubts = arrival.doubts,
-                     .has_our_solution = arrival.has_our_solution,
-                     .documents = arrival.documents,
-                     .packed_for = arrival.packed_for,
-                     .is_withdrawn = arrival.withdrawn};
-  if (arrival.converted) {
-    receipt.rank = arrival.number;
-  } else {
-    receipt.number = UnlessZero(arrival.number);
-  }
-  if (arrival.active.last_upload != 0) receipt.active = arrival.active;
-  if (arrival.converted || arrival.is_of_format_6) receipt.policy = kPolicyUpToFormat6;
-  return receipt;
-}
-
-Arrival ArrivalFor(const Receipt& receipt) {
-  return {.assignment = receipt.assignment,
-          .stages = receipt.stages,
-          .time = receipt.time.value_or(0),
-          .number = receipt.rank.value_or(receipt.number.value_or(0)),
-          .late = receipt.late,
-          .draft = receipt.draft,
-          .chosen = receipt.chosen.value_or(0),
-          .extension = receipt.extension.value_or(0),
-          .converted = receipt.rank.has_value(),
-          .commit = receipt.commit,
-          .ref = receipt.ref,
-          .history = receipt.history,
-          .doubts = receipt.doubts,
-          .active = receipt.active.value_or(Sighting()),
-          .has_our_solution = receipt.has_our_solution,
-          .is_of_format_6 = receipt.policy == kPolicyUpToFormat6,
-          .documents = receipt.documents,
-          .packed_for = receipt.packed_for,
-          .withdrawn = receipt.is_withdrawn};
-}
-
 std::vector<Receipt> ReceiptsIn(const Origin& origin) {
   // Up to format 5, a result had one hand-in, and the order of the gradings was that of the hand-ins.
   if (origin.arrivals.empty()) {
@@ -154,6 +106,54 @@ std::vector<std::string> OwnersWithNames(const Grade& grade) {
 }
 
 }  // namespace
+
+Receipt ReceiptIn(const Arrival& arrival) {
+  Receipt receipt = {.stages = arrival.stages,
+                     .assignment = arrival.assignment,
+                     .time = UnlessZero(arrival.time),
+                     .late = arrival.late,
+                     .draft = arrival.draft,
+                     .chosen = UnlessZero(arrival.chosen),
+                     .extension = UnlessZero(arrival.extension),
+                     .commit = arrival.commit,
+                     .ref = arrival.ref,
+                     .history = arrival.history,
+                     .doubts = arrival.doubts,
+                     .has_our_solution = arrival.has_our_solution,
+                     .documents = arrival.documents,
+                     .packed_for = arrival.packed_for,
+                     .is_withdrawn = arrival.withdrawn};
+  if (arrival.converted) {
+    receipt.rank = arrival.number;
+  } else {
+    receipt.number = UnlessZero(arrival.number);
+  }
+  if (arrival.active.last_upload != 0) receipt.active = arrival.active;
+  if (arrival.converted || arrival.is_of_format_6) receipt.policy = kPolicyUpToFormat6;
+  return receipt;
+}
+
+Arrival ArrivalFor(const Receipt& receipt) {
+  return {.assignment = receipt.assignment,
+          .stages = receipt.stages,
+          .time = receipt.time.value_or(0),
+          .number = receipt.rank.value_or(receipt.number.value_or(0)),
+          .late = receipt.late,
+          .draft = receipt.draft,
+          .chosen = receipt.chosen.value_or(0),
+          .extension = receipt.extension.value_or(0),
+          .converted = receipt.rank.has_value(),
+          .commit = receipt.commit,
+          .ref = receipt.ref,
+          .history = receipt.history,
+          .doubts = receipt.doubts,
+          .active = receipt.active.value_or(Sighting()),
+          .has_our_solution = receipt.has_our_solution,
+          .is_of_format_6 = receipt.policy == kPolicyUpToFormat6,
+          .documents = receipt.documents,
+          .packed_for = receipt.packed_for,
+          .withdrawn = receipt.is_withdrawn};
+}
 
 Grade DocumentOf(const StoredResult& result) {
   const Receipt& last = result.receipts.back();

@@ -17,6 +17,9 @@
 
 namespace grading {
 
+Receipt ReceiptIn(const Arrival& arrival);
+Arrival ArrivalFor(const Receipt& receipt);
+
 Grade DocumentOf(const StoredResult& result);
 
 // Reads a document of received/. Nothing if it does not have exactly one stage.

@@ -51,22 +51,6 @@ absl::Status SyncPath(const std::string& path) {
   return error == 0 ? absl::OkStatus() : FileError("write", path, error);
 }
 
-// Reports can be written again, but received work must survive a power cut. REQUIRES: `path` begins with `out_dir`.
-absl::Status WriteDurably(const std::string& out_dir, const fs::path& path, std::string_view text) {
-  const std::string unsynced = absl::StrCat(path.string(), ".", getpid(), ".tmp");
-  RETURN_IF_ERROR(MakeFolder("--out", path.parent_path()));
-  RETURN_IF_ERROR(WriteReport(unsynced, text));
-  absl::Status status = SyncPath(unsynced);
-  if (status.ok() && std::rename(unsynced.c_str(), path.c_str()) != 0)
-    status = FileError("write", path, errno);
-  if (!status.ok()) unlink(unsynced.c_str());
-  for (fs::path below = path; status.ok() && below.native().size() > out_dir.size();
-       below = below.parent_path()) {
-    status = SyncPath(below.parent_path());
-  }
-  return status;
-}
-
 // REQUIRES: the store has its students.
 absl::Status ReadDecisions(const std::string& out_dir, Store* store) {
   const std::string path = absl::StrCat(out_dir, "/", kDecisionsFile);
@@ -191,6 +175,22 @@ absl::Status ConvertStudent(const std::string& out_dir, const std::string& name)
 
 }  // namespace
 
+absl::Status WriteDurably(const std::string& out_dir, const std::filesystem::path& path,
+                          std::string_view text) {
+  const std::string unsynced = absl::StrCat(path.string(), ".", getpid(), ".tmp");
+  RETURN_IF_ERROR(MakeFolder("--out", path.parent_path()));
+  RETURN_IF_ERROR(WriteReport(unsynced, text));
+  absl::Status status = SyncPath(unsynced);
+  if (status.ok() && std::rename(unsynced.c_str(), path.c_str()) != 0)
+    status = FileError("write", path, errno);
+  if (!status.ok()) unlink(unsynced.c_str());
+  for (fs::path below = path; status.ok() && below.native().size() > out_dir.size();
+       below = below.parent_path()) {
+    status = SyncPath(below.parent_path());
+  }
+  return status;
+}
+
 std::string ReceivedFolder(const std::string& out_dir) { return out_dir + "/received"; }
 
 std::string FolderOf(const std::string& out_dir, const StoredResult& result) {
@@ -209,6 +209,7 @@ absl::StatusOr<Store> ReadStore(const std::string& out_dir) {
   if (has_settings) {
     ASSIGN_OR_RETURN(store.settings, ReadClass(out_dir));
     store.gradebook = std::exchange(store.settings.grades, {});
+    for (Grade& grade : store.gradebook) grade.results.tests.clear();  // received/ has the runs
   }
   ASSIGN_OR_RETURN(const auto submissions, StoredNames(out_dir));
   for (const std::string& submission : submissions) {

@@ -5,6 +5,7 @@
 //   received/SUBMISSION/STAGE-DIGEST/grade.json   a result: the runs of these files in this stage
 //   received/SUBMISSION/STAGE-DIGEST/files/       the files
 //   received/SUBMISSION/documents/                the documents of all its hand-ins
+//   received/SUBMISSION/gradings.json             the commands that have graded it (../grading_log.h)
 //   received/remarks.json                         the entries of downloads that were not graded
 //   received/decisions.json                       what each row of a table was written for
 //   received/settings.json                        the order of free days
@@ -18,10 +19,12 @@
 #ifndef RAFTLAB_GRADING_TERM_STORE_H_
 #define RAFTLAB_GRADING_TERM_STORE_H_
 
+#include <filesystem>
 #include <map>
 #include <optional>
 #include <set>
 #include <string>
+#include <string_view>
 #include <tuple>
 #include <vector>
 
@@ -70,6 +73,10 @@ absl::StatusOr<std::set<std::string>> StoredNames(const std::string& out_dir);
 // The results of one submission, also the withdrawn ones.
 absl::StatusOr<std::vector<StoredResult>> ReadResults(const std::string& out_dir,
                                                       const std::string& submission);
+
+// Reports can be written again, but received work must survive a power cut. REQUIRES: `path` begins with `out_dir`.
+absl::Status WriteDurably(const std::string& out_dir, const std::filesystem::path& path,
+                          std::string_view text);
 
 // `files` is the folder that has the result's files. If it is empty, the stored files stay.
 absl::Status WriteResult(const std::string& out_dir, const StoredResult& result,

@@ -50,6 +50,8 @@ std::set<std::string> TestNames(const StoredResult& result) {
 
 }  // namespace
 
+bool IsSameHandIn(const Receipt& a, const Receipt& b) { return IdentityOf(a) == IdentityOf(b); }
+
 bool HasNewDocument(const Receipt& later, const Receipt& earlier) {
   return std::ranges::any_of(later.documents, [&](const TakenDocument& it) {
     return !it.sha256.empty() &&
@@ -83,8 +85,11 @@ Receipt ReceiptOf(const SubmissionPath& from, const Arrival& git,
 
 void KeepReceipts(const StoredResult& stored, StoredResult* result) {
   std::vector<Receipt>& all = result->receipts;
+  const auto has_commit = [](const Receipt& it) { return !it.commit.empty(); };
+  // A grader's copy of an upload has its name and files, but does not say who has sent it.
+  const bool is_plain_copy = result->owners.empty() && std::ranges::none_of(all, has_commit);
   for (const Receipt& known : stored.receipts) {
-    if (!known.rank) continue;
+    if (!known.rank || known.is_withdrawn) continue;
     // A new receipt of the same hand-in would lose its place among the ranked ones.
     std::erase_if(all, [&](const Receipt& it) {
       const bool is_same = it.assignment == known.assignment && it.late == known.late;
@@ -95,12 +100,15 @@ void KeepReceipts(const StoredResult& stored, StoredResult* result) {
     const auto same = std::ranges::find(all, IdentityOf(known), IdentityOf);
     if (same == all.end()) {
       all.push_back(known);
-    } else {
+    } else if (same->is_withdrawn) {
+      *same = known;
+    } else if (!known.is_withdrawn) {
       KeepFacts(known, &*same);
     }
   }
   Sort(all, {}, IdentityOf);
-  if (HasAddress(stored) && !HasAddress(*result)) result->owners = stored.owners;
+  if (std::ranges::all_of(stored.receipts, &Receipt::is_withdrawn)) return;
+  if (is_plain_copy || (HasAddress(stored) && !HasAddress(*result))) result->owners = stored.owners;
   result->has_namesake |= stored.has_namesake;
 }
 

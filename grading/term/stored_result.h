@@ -66,6 +66,9 @@ struct Receipt {
   bool operator==(const Receipt&) const = default;
 };
 
+// Two downloads may show different facts about one hand-in.
+bool IsSameHandIn(const Receipt& a, const Receipt& b);
+
 // Does `later` bring a document, or a version of one, that `earlier` lacks?
 bool HasNewDocument(const Receipt& later, const Receipt& earlier);
 
@@ -114,6 +117,7 @@ Receipt ReceiptOf(const SubmissionPath& from, const Arrival& git,
                   const std::vector<Stage>& graded_together);
 
 // Adds the receipts and the senders of `stored`, an earlier result of the same files, to `result`.
+// A withdrawn receipt stays stored, but passes on none of its facts.
 void KeepReceipts(const StoredResult& stored, StoredResult* result);
 
 // A time belongs to the receipts that lacked it, because Moodle's worksheet may come after its download. Only a

@@ -12,7 +12,7 @@ add_dependencies(reports_test fake_tests)
 raftlab_unit_test(term_test
   SOURCES tables_test.cc term_arrivals_test.cc term_examples_test.cc term_git_test.cc term_order_test.cc term_people_test.cc term_property_test.cc
           term_gradebook_test.cc term_invariants_test.cc term_marks_test.cc term_regrade_test.cc term_rules_test.cc term_semester_test.cc
-          term_audience_test.cc term_notices_test.cc term_uploads_test.cc
+          term_audience_test.cc term_notices_test.cc term_uploads_test.cc term_causes_test.cc
   ABOUT docs/deadlines.md selftest/grading/testdata DEPS term)
 target_compile_definitions(term_test PRIVATE RAFTLAB_SOURCE_DIR="${PROJECT_SOURCE_DIR}")
 
@@ -42,6 +42,9 @@ raftlab_check(handing_in LONG COMMAND ${here}/handing_in_test.sh ${tool})
 raftlab_check(repositories ABOUT grading/term grading/classroom50 COMMAND ${here}/repositories_test.sh ${tool})
 raftlab_check(regrade ABOUT grading/term COMMAND ${here}/regrade_test.sh ${tool})
 raftlab_check(withdraw ABOUT grading/term NEEDS jq COMMAND ${here}/withdraw_test.sh ${tool})
+set(withdrawal_law python3 -B ${here}/withdrawal_law_test.py ${tool})
+raftlab_check(withdrawal_law ABOUT grading/term NEEDS python3 COMMAND ${withdrawal_law} 2)
+raftlab_check(withdrawal_law_long LONG NEEDS python3 COMMAND ${withdrawal_law} 30)
 add_library(failing_files MODULE failing_files.cc)
 target_link_libraries(failing_files PRIVATE ${CMAKE_DL_LIBS})
 target_compile_options(failing_files PRIVATE -U_FORTIFY_SOURCE)  # that would define open() and read() in its headers
