@@ -82,7 +82,15 @@ People::People(const std::vector<Student>& roster, const std::vector<Student>& o
   std::iota(order.begin(), order.end(), 0);
   Sort(order, {}, [&](size_t i) { return Vagueness(submissions[i]); });
   std::vector<std::vector<size_t>> senders(submissions.size());
-  for (const size_t i : order) senders[i] = FindSenders(submissions[i]);
+  for (const size_t i : order) {
+    const SignedSubmission& it = submissions[i];
+    senders[i] = FindSenders(it);
+    if (it.senders.empty()) continue;
+    for (const size_t person : senders[i]) {
+      AddOnce(person, &uploaders_[SubmissionKey(it.name)]);
+      AddOnce(person, &uploaders_[SubmissionKey(it.name, it.stage)]);
+    }
+  }
   for (size_t i = 0; i < submissions.size(); ++i) {
     for (const size_t person : senders[i]) {
       persons_[person].signed_ones.push_back(i);
@@ -234,6 +242,8 @@ std::vector<size_t> People::FindSenders(const SignedSubmission& submission) {
   }
   std::vector<Student> senders = submission.senders;
   if (senders.empty()) {
+    persons = FindByPrintedName(submission);
+    if (!persons.empty()) return persons;
     const auto account = accounts_.find(submission.name);
     senders.push_back(
         {.submission = account == accounts_.end() ? submission.name : account->second});
@@ -246,6 +256,31 @@ std::vector<size_t> People::FindSenders(const SignedSubmission& submission) {
     AddOnce(matched_[key], &persons);
   }
   return persons;
+}
+
+// A grader names the repaired copy of an upload as Raftlab names its student: by that upload, or as
+// SUBMISSION-MEMBER in a team (term/names.h). A name that identifies somebody by itself keeps that meaning.
+std::vector<size_t> People::FindByPrintedName(const SignedSubmission& submission) const {
+  const std::string& name = submission.name;
+  if (accounts_.contains(name) || !FindWord(name).empty()) return {};
+  const auto in = [](const auto& by_name, const std::string& key) {
+    const auto found = by_name.find(key);
+    return found == by_name.end() ? std::vector<size_t>() : found->second;
+  };
+  std::vector<size_t> persons = in(uploaders_, SubmissionKey(name, submission.stage));
+  if (!persons.empty()) return persons;
+  // The team of another stage may have had other members.
+  persons = in(uploaders_, SubmissionKey(name));
+  if (persons.size() == 1) return persons;
+  for (size_t dash = name.find('-'); dash != name.npos; dash = name.find('-', dash + 1)) {
+    const std::string team = name.substr(0, dash);
+    std::set<size_t> members = TeamOf(team);
+    for (const size_t person : in(uploaders_, SubmissionKey(team))) members.insert(person);
+    persons = FindWord(name.substr(dash + 1));
+    std::erase_if(persons, [&](size_t person) { return !members.contains(person); });
+    if (persons.size() == 1) return persons;
+  }
+  return {};
 }
 
 void People::Give(const SignedSubmission& submission, size_t person) {

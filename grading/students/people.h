@@ -77,6 +77,7 @@ class People {
   void List(size_t person, const std::string& submissions);
   void RemarkOnUnusedEntries(const std::vector<SignedSubmission>& submissions);
   std::vector<size_t> FindSenders(const SignedSubmission& submission);
+  std::vector<size_t> FindByPrintedName(const SignedSubmission& submission) const;
   void Give(const SignedSubmission& submission, size_t person);
   void AddUploader(const SignedSubmission& submission, std::vector<size_t>* persons);
   Directory::Found Search(const std::string& submission, const Student& sender) const;
@@ -89,6 +90,7 @@ class People {
   // By the folded name of a submission, alone or with ':' and a stage:
   std::map<std::string, std::vector<size_t>> listed_;  // the roster names these persons
   std::map<std::string, std::vector<size_t>> senders_;
+  std::map<std::string, std::vector<size_t>> uploaders_;  // those that a platform has named
   std::map<std::string, size_t> plain_;  // by an account, or by the name of a plain submission
   // By the name of a submission and the facts about one sender.
   std::map<std::vector<std::string>, size_t> matched_;

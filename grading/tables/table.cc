@@ -67,6 +67,13 @@ std::vector<std::string> FilledCells(const CsvRecord& record) {
   return cells;
 }
 
+// Only the last of the implied columns, the comment, is optional.
+bool HasOnlyRows(const std::vector<CsvRecord>& records, const TableForm& form) {
+  return !form.implied_header.empty() && std::ranges::any_of(records, [&](const CsvRecord& it) {
+    return it.cells.size() + 1 >= form.implied_header.size();
+  });
+}
+
 // Gives the row one cell for each title. Students read the free text, so a further cell continues it
 // only if it is clearly prose: a space follows the separator, and the header has no untitled column.
 absl::Status FitToTitles(const CsvRecord& header, bool ends_in_text, Table* table, TableRow* row) {
@@ -151,7 +158,10 @@ absl::StatusOr<Table> ParseTable(std::string_view bytes, const std::string& name
   Table table = {.name = name};
   if (Trimmed(decoded.text).empty()) return table;
   const HeaderPlace header = FindHeader(decoded.text, form);
-  if (header.known_titles == 0) {
+  std::vector<CsvRecord> records = SplitCsv(decoded.text, header.separator);
+  if (header.known_titles == 0 && HasOnlyRows(records, form)) {
+    records.insert(records.begin(), CsvRecord{.cells = form.implied_header});
+  } else if (header.known_titles == 0) {
     const std::string first = decoded.text.substr(0, decoded.text.find_first_of("\r\n"));
     return absl::InvalidArgumentError(
         absl::StrCat(name, " begins with ", Quoted(first), "; expected ", form.wanted, "."));
@@ -161,7 +171,6 @@ absl::StatusOr<Table> ParseTable(std::string_view bytes, const std::string& name
         PrintedOnce(absl::StrCat(name, " is not UTF-8, and was read as ", decoded.guessed,
                                  ". If names look wrong, save it as UTF-8.")));
   }
-  const std::vector<CsvRecord> records = SplitCsv(decoded.text, header.separator);
   table.separator = header.separator;
   table.titles = FilledCells(records[header.record]);
   const bool ends_in_text = table.Find(form.free_text) == table.titles.size() - 1;

@@ -54,6 +54,8 @@ struct TableForm {
   std::vector<Titles> columns;  // the header is the row that has most of these titles
   std::string wanted;           // for errors: it follows the word "wanted"
   Titles free_text = {};        // as the last column, it may contain ", " without quotes
+  // The titles of a file that has only rows, as when a grader pastes an advised row into a new file.
+  std::vector<std::string> implied_header = {};
 };
 
 // An error is InvalidArgument, with a sentence that names the file and the way out. A file that is

@@ -27,6 +27,20 @@ Notice OtherFilesCount(const Rule& rule, const StoredResult* counted) {
                        " into its column \"files\".")};
 }
 
+// The row keeps its effect, because it may be meant for the new work too, as after cheating.
+Notice WorkHasArrived(const Rule& rule, const CountedVersion& version) {
+  Notice notice = OtherFilesCount(rule, &version.result);
+  const std::string days = version.free_days > 0
+                               ? absl::StrCat(" (free days used: ", Number(version.free_days), ")")
+                               : "";
+  notice.text = absl::StrCat(
+      rule.place, " was written when ", rule.stage, " was missing, and still sets its score to ",
+      Number(rule.number), ", although work has arrived since", days,
+      ". To count that work, remove the row. To keep the score, write ",
+      FilesWord(&version.result).substr(0, 12), " into its column \"files\".");
+  return notice;
+}
+
 // Returns false if the row was written for other files than those that count.
 bool CheckFiles(const Rule& rule, StageGrade* stage, Ledger* ledger) {
   if (!rule.is_decision()) return true;
@@ -38,7 +52,9 @@ bool CheckFiles(const Rule& rule, StageGrade* stage, Ledger* ledger) {
     return true;
   }
   if (counted == nullptr || rule.IsAbout(counted)) return true;
-  stage->notices.push_back(OtherFilesCount(rule, counted));
+  const bool was_missing = rule.kind == Rule::Kind::kSet && rule.IsAbout(nullptr);
+  stage->notices.push_back(was_missing ? WorkHasArrived(rule, *stage->version)
+                                       : OtherFilesCount(rule, counted));
   return false;
 }
 

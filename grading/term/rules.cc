@@ -158,7 +158,8 @@ absl::Status ReadAdjustments(const Catalog& catalog, const std::string& out_dir,
   const Titles comments = {"comment", "comments", "reason"};
   const TableForm form = {.columns = {WhoTitles(), {"stage"}, {"points"}, comments, {"files"}},
                           .wanted = "\"submission,stage,points,comment\"",
-                          .free_text = comments};
+                          .free_text = comments,
+                          .implied_header = {"submission", "stage", "points", "comment"}};
   ASSIGN_OR_RETURN(const auto table, ReadRuleTable(out_dir + "/adjustments.csv", form, 3, remarks));
   const ColumnNumber who = table.Find(form.columns[0]), stage = table.Find(form.columns[1]);
   const ColumnNumber points = table.Find(form.columns[2]), comment = table.Find(comments);
@@ -255,7 +256,8 @@ absl::Status ReadDeadlines(const Catalog& catalog, const std::string& out_dir,
   const Titles values = {"value", "time", "date", "deadline"};
   const TableForm form = {
       .columns = {{"what", "stage"}, WhoTitles(), values, {"comment"}, {"files"}},
-      .wanted = "\"what,submission,value\""};
+      .wanted = "\"what,submission,value\"",
+      .implied_header = {"what", "submission", "value", "comment"}};
   ASSIGN_OR_RETURN(const auto table, ReadRuleTable(out_dir + "/deadlines.csv", form, 3, remarks));
   const ColumnNumber what = table.Find(form.columns[0]), who = table.Find(form.columns[1]);
   const ColumnNumber value = table.Find(values);

@@ -41,6 +41,46 @@ TEST_F(UploadsTest, AnUploadThatWasPackedForAnotherAssignmentNeedsReview) {
   EXPECT_THAT(ToReview(), IsEmpty()) << "they are one assignment now";
 }
 
+TEST_F(UploadsTest, ARepairedCopyUnderThePrintedNameBelongsToItsStudent) {
+  Write("roster.csv", "login,id\nada,4001\n");
+  HandIn("quillada_4001", "2A", 0).owners = {"name quillada", "id 4001"};
+  HandIn(Class().grades.at(0).identifier, "2A", 100);
+  EXPECT_THAT(Rows(), ElementsAre("quillada_4001 2A=100"));
+}
+
+TEST_F(UploadsTest, ThePrintedNameOfATeamMemberMeansOnlyThatMember) {
+  Write("roster.csv", "login,id,submission\nada,4001,\nbob,4002,quillada_4001\n");
+  HandIn("quillada_4001", "2A", 40).owners = {"name quillada", "id 4001"};
+  HandIn(Class().grades.at(1).identifier, "2B", 100);
+  EXPECT_THAT(Rows(), ElementsAre("quillada_4001-ada 2A=40", "quillada_4001-bob 2A=40 2B=100"));
+}
+
+TEST_F(UploadsTest, AnUnchangedCopyKeepsTheSenderOfTheUpload) {
+  GradeUpload(1, {"2A"});
+  StoredResult copy = {.receipts = {Receipt()}};
+  KeepReceipts(store_.results[0], &copy);
+  EXPECT_EQ(copy.owners, store_.results[0].owners);
+}
+
+TEST_F(UploadsTest, AdvisedRowsNeedNoHeader) {
+  HandIn("gus", "2A", 100);
+  Write("deadlines.csv", "2A,,2026-10-01\npercent a day,,10\nhanded in 2A,gus,2026-10-02 12:00\n");
+  Write("adjustments.csv", "gus,2A,ok\ngus,2A,-5,no tests, no notes\n");
+  EXPECT_THAT(Rows(), ElementsAre("gus 2A=85"));
+}
+
+TEST_F(UploadsTest, AZeroForMissingWorkNeedsReviewWhenTheWorkArrives) {
+  Write("deadlines.csv", "2A,,2026-10-01\npercent a day,,10\nfree days,,2\n");
+  Write("roster.csv", "login\nada\ngus\n");
+  HandIn("ada", "2A", 100, "2026-10-01 12:00");
+  Write("adjustments.csv", "gus,2A,set 0\n");
+  Class();
+  HandIn("gus", "2A", 100, "2026-10-02 12:00");
+  EXPECT_THAT(PointsOf("gus"), ElementsAre(0));
+  EXPECT_THAT(ReviewText(GradeOf("gus")),
+              testing::AllOf(HasSubstr("when 2A was missing"), HasSubstr("free days used: 1")));
+}
+
 TEST_F(UploadsTest, AStageMayBeGradedAlongWithALaterOne) {
   GradeUpload(1, {"2A", "2B"}, {"2B"});
   GradeUpload(1, {"2B"}, {"2B"});
