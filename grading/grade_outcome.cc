@@ -112,15 +112,15 @@ std::vector<std::string> StagesAtHand(const std::vector<Stage>& graded, const Cl
 }
 
 void PrintOutcome(const std::vector<Stage>& graded, const Term& term,
-                  const std::vector<SubmissionPath>& submissions,
-                  const std::set<std::string>& kept) {
+                  const std::vector<SubmissionPath>& submissions, const std::set<std::string>& kept,
+                  const std::string& folder) {
   const std::vector<std::string> stages = StagesAtHand(graded, term.grades);
   const ClassGrades grades = OnlyStages(term.grades, stages);
   std::string text;
   for (const std::string& notice : NoticesOf(term, stages))
     absl::StrAppend(&text, PlainText(notice), "\n");
   for (const std::string& note : CopyNotes(grades, term.copies)) absl::StrAppend(&text, note, "\n");
-  text += BalanceText(grades);
+  text += BalanceText(grades, folder);
   Print(absl::StrCat(LinesOf(term, grades, submissions, kept), text.starts_with("\n") ? "" : "\n",
                      text, "\n"));
 }

@@ -127,7 +127,7 @@ Remarks RemarksOnMarkedWork(const Store& store, const Term& term) {
       for (const WorkVersion& it : VersionsToMark(grade, work.assignment, term)) {
         remarks.push_back({absl::StrCat(whose, "the files ", VersionWord(it.work),
                                         " are not marked yet, and could give a higher grade. "
-                                        "`./lab export marks` writes their rows."),
+                                        "Export the marks again to get their rows."),
                            {work.stage}});
       }
       const MarkedWork* const before =
