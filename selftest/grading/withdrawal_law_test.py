@@ -57,8 +57,8 @@ class Semester:
             self.uploads += 1
             self.hand_in(login, day)
 
-    def grade(self, folder: str, words: list[str]) -> str:
-        done = subprocess.run([TOOL, "grade", *words, "--seeds", "1..1", "--jobs", "1", "--out", folder],
+    def grade(self, folder: str, words: list[str], seeds: str = "1..1") -> str:
+        done = subprocess.run([TOOL, "grade", *words, "--seeds", seeds, "--jobs", "1", "--out", folder],
                               cwd=self.top, env=os.environ | {"RAFTLAB_LABS": "kvserver", "TZ": "UTC"},
                               stdin=subprocess.DEVNULL, capture_output=True, text=True, check=False)
         assert done.returncode == 0, f"{words}: {done.stdout}{done.stderr}"
@@ -153,8 +153,18 @@ class WithdrawalLaw(unittest.TestCase):
         semester.grade("with", words)
         before = semester.gradebook("with")
         semester.hand_in("bob", 2)
-        for option in ([], [], ["--withdraw"], ["--withdraw"]):
-            semester.grade("with", words + option)
+        for command in 2 * [words] + 2 * [[*words, "--withdraw"]]:
+            semester.grade("with", command)
+        self.assertEqual(semester.gradebook("with"), before)
+
+    def test_an_upload_that_was_rerun_with_other_seeds_stays_and_is_named(self) -> None:
+        semester = self.begin(Semester, 1)
+        words = ["class", "--stages", "1A"]
+        semester.hand_in("ada", 1)
+        semester.grade("with", words)
+        before = semester.gradebook("with")
+        semester.grade("with", words, seeds="1..2")
+        self.assertIn("results still count: ada.", semester.grade("with", [*words, "--withdraw"], seeds="1..2"))
         self.assertEqual(semester.gradebook("with"), before)
 
     def test_an_upload_without_a_log_is_named_and_stays_until_the_grader_decides(self) -> None:
