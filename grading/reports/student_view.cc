@@ -77,15 +77,20 @@ void RewordEarlyStops(Grade* grade) {
   std::erase_if(grade->findings, [](const Finding& it) { return it.text.empty(); });
 }
 
-void JoinHiddenTests(Grade* grade) {
+// The names are those of the whole grade, because a finding may concern stages outside of the view.
+void JoinHiddenTests(const Grade& whole, Grade* grade) {
   Replacements names;
+  for (const StageScore& stage : whole.sheet.stages) {
+    for (const TestScore& score : stage.tests) {
+      if (score.hidden) names.emplace_back(score.test, "a hidden test");
+    }
+  }
   for (StageScore& stage : grade->sheet.stages) {
     TestScore sum = {.test = absl::StrCat("hidden tests of ", stage.stage.name),
                      .title = RulesBrokenInHiddenTests(*grade, stage),
                      .hidden = true};
     std::erase_if(stage.tests, [&](const TestScore& score) {
       if (!score.hidden) return false;
-      names.emplace_back(score.test, "a hidden test");
       sum.weight += score.weight;
       sum.points += score.points;
       sum.graded = sum.graded && score.graded;
@@ -160,7 +165,7 @@ StudentView::StudentView(const Grade& whole, const ViewOptions& options)
   HideRowsWithoutEffect(&grade_);
   HideEarlierChanges(&grade_);
   RewordEarlyStops(&grade_);
-  JoinHiddenTests(&grade_);
+  JoinHiddenTests(whole, &grade_);
   if (HasReport(grade_)) AddMissingStages(&grade_);
 }
 
