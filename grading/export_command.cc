@@ -3,9 +3,12 @@
 #include <algorithm>
 #include <cerrno>
 #include <cstdio>
+#include <cstdlib>
 #include <fcntl.h>
 #include <functional>
+#include <malloc.h>
 #include <map>
+#include <new>
 #include <optional>
 #include <set>
 
@@ -15,6 +18,7 @@
 #include "absl/strings/str_join.h"
 #include "absl/strings/str_split.h"
 #include "absl/time/clock.h"
+#include "command_line/typed_name.h"
 #include "grading/changed_tests.h"
 #include "grading/commands.h"
 #include "grading/course_grading.h"
@@ -23,6 +27,7 @@
 #include "grading/export_subject.h"
 #include "grading/reference_copies.h"
 #include "grading/reports/balance.h"
+#include "grading/reports/breakdown.h"
 #include "grading/reports/class_junit.h"
 #include "grading/reports/export.h"
 #include "grading/reports/grade_json.h"
@@ -125,11 +130,11 @@ std::map<std::string, Format> Formats(const ExportOptions& options, const Column
       return write(grades, columns, remarks);
     };
   };
-  const auto class_page = [&facts](ClassGrades grades) {
-    for (Grade& grade : grades.grades) {
-      if (!facts.view.stages.empty())
-        grade.sheet.labs.clear();  // they would pass for the semester's totals
-    }
+  const auto class_page = [&facts](const ClassGrades& whole) {
+    if (facts.view.stages.empty()) return ClassHtml(whole, facts.copies);
+    ClassGrades grades = OnlyStages(whole, facts.view.stages);
+    for (Grade& grade : grades.grades)
+      grade.sheet.labs.clear();  // they would pass for the semester's totals
     return ClassHtml(grades, facts.copies);
   };
   const auto report = [&options, &facts](const StudentView& view) -> absl::StatusOr<std::string> {
@@ -144,10 +149,11 @@ std::map<std::string, Format> Formats(const ExportOptions& options, const Column
     return GradescopeResults(view, gradescope);
   };
   return {
-      {"html", {narrowed(class_page), for_student(report)}},
+      {"html", {class_page, for_student(report)}},
       {"json", {narrowed(ClassJson), narrowed(GradeJson)}},
       {"junit", {narrowed(ClassJunit), narrowed(GradeJunit)}},
       {"csv", {narrowed(PlainCsv), nullptr}},
+      {"breakdown", {narrowed(BreakdownCsv), nullptr}},
       {"canvas", {gradebook(CanvasCsv), nullptr}},
       {"moodle", {gradebook(moodle), nullptr}},
       {"worksheet",
@@ -238,26 +244,23 @@ absl::StatusOr<std::string> MakeText(const ExportOptions& options, const Format&
 // Standard output may be the exported file, so the notices go to standard error.
 void PrintNotices(const std::vector<std::string>& notices) {
   for (const std::string& notice : notices)
-    std::fprintf(stderr, "lab: %s\n", PlainText(notice).c_str());
+    std::fprintf(stderr, "lab: %s\n", command_line::WithTypedName(PlainText(notice)).c_str());
 }
 
 // What the staff must act on before the grades of these stages are final. Empty `stages` stand for all.
 std::vector<std::string> TasksOf(const ExportOptions& options, const Term& term,
                                  const std::vector<std::string>& stages) {
-  const ClassGrades grades = stages.empty() ? term.grades : OnlyStages(term.grades, stages);
+  const ClassGrades narrowed = stages.empty() ? ClassGrades() : OnlyStages(term.grades, stages);
+  const ClassGrades& grades = stages.empty() ? term.grades : narrowed;
   std::vector<std::string> tasks = NoticesOf(term, stages);
   const Balance balance = BalanceOf(grades);
   if (!balance.strangers.empty()) tasks.push_back(StrangersNote(balance));
-  if (balance.looks > 0) {
-    tasks.push_back(
-        absl::StrCat(Plural(balance.looks, "grade"), balance.looks == 1 ? " needs" : " need",
-                     " review; grades.html has the reasons, and the rows that settle them."));
-  }
+  if (balance.looks > 0) tasks.push_back(ReviewNote(grades));
   // A gradebook names the cells that it leaves unchanged, and `marks` has just written the sheets.
   const std::set<std::string> know_marks = {"canvas", "moodle", "worksheet", "marks"};
   for (const OpenMarking& open : OpenMarkings(grades)) {
     if (!know_marks.contains(options.format))
-      tasks.push_back(open.Text() + "; `./lab export marks` writes the sheets.");
+      tasks.push_back(OpenMarkingNote(open, options.out_dir));
   }
   for (const std::string& note : CopyNotes(grades, term.copies)) tasks.push_back(note);
   return tasks;
@@ -288,9 +291,23 @@ std::vector<Test> TestsAsGraded(const Store& store, const Course& course) {
   return tests;
 }
 
+// The term has a copy of the runs that count. glibc would keep their freed blocks, although they are too
+// small for the long texts of an export.
+void ReleaseRuns(Store* store) {
+  for (StoredResult& result : store->results) result.runs.tests.clear();
+  malloc_trim(0);
+}
+
+// Each file appears only when it is complete, so the command may stop anywhere.
+[[noreturn]] void StopWithoutMemory() {
+  std::fputs("lab: the export ran out of memory. Raise `ulimit -v`, and repeat it.\n", stderr);
+  std::_Exit(kFault);
+}
+
 }  // namespace
 
 absl::StatusOr<int> ExportCommand(const ExportOptions& options, const Site& site) {
+  std::set_new_handler(StopWithoutMemory);
   ASSIGN_OR_RETURN(const GradescopeOptions gradescope, ParseGradescope(options));
   ASSIGN_OR_RETURN(const ColumnWishes wishes, ReadWishes(options));
   Remarks remarks;
@@ -328,7 +345,7 @@ absl::StatusOr<int> ExportCommand(const ExportOptions& options, const Site& site
   FolderLock lock(options.out_dir,
                   changes_folder ? FolderLock::Use::kAlone : FolderLock::Use::kShared);
   RETURN_IF_ERROR(lock.status());
-  ASSIGN_OR_RETURN(const Store store, ReadGradedStore(options.out_dir));
+  ASSIGN_OR_RETURN(Store store, ReadGradedStore(options.out_dir));
   ASSIGN_OR_RETURN(Catalog catalog, LoadCatalog(site));
   RETURN_IF_ERROR(AddUnbuiltStages(site, &catalog));
   UseTimeZoneOf(catalog.course);
@@ -337,6 +354,7 @@ absl::StatusOr<int> ExportCommand(const ExportOptions& options, const Site& site
   if (catalog.tests.empty()) catalog.tests = TestsAsGraded(store, catalog.course);
   if (!options.anonymous) lock.KeepFile();
   Term term = CountTerm(catalog, tables, store);
+  ReleaseRuns(&store);
   // The output for one submission may reach that student. The changes come first, because `all` erases their traces.
   const bool is_for_staff = is_folder || (format->second.of_class && options.submission.empty());
   if (is_for_staff) std::fputs(ChangesText(term).c_str(), stderr);
@@ -368,7 +386,7 @@ absl::StatusOr<int> ExportCommand(const ExportOptions& options, const Site& site
   if (file) {
     RETURN_IF_ERROR(file->Write(text));
   } else {
-    Print(text);
+    PrintData(text);
   }
   return kPassed;
 }

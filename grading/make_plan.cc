@@ -77,7 +77,7 @@ absl::Status ReadKey(const GradeOptions& options, GradingPlan* plan, Store* stor
   ClassGrades* grades = &store->settings;
   grades->strategy = plan->strategy;
   grades->seeds = plan->seed_count;
-  grades->seed_commitment.clear();
+  const std::string earlier_commitment = std::exchange(grades->seed_commitment, "");
   if (absl::StrContains(options.campaign.seeds, "..")) {
     grades->seed_policy = "fixed";
     if (options.key.empty()) return absl::OkStatus();
@@ -99,7 +99,10 @@ absl::Status ReadKey(const GradeOptions& options, GradingPlan* plan, Store* stor
     const SeedProof proof = {stage.name, KeyCommitment(SeedKey(*plan, key, stage.name))};
     if (std::ranges::count(grades->seed_proofs, proof) == 0) grades->seed_proofs.push_back(proof);
   }
-  Print(absl::StrCat("Seeds come from ", plan->key_file, ": keep it, and keep it secret.\n"));
+  // A part reads no store, so every key would seem new to it.
+  const bool is_new_key = options.part == 0 && grades->seed_commitment != earlier_commitment;
+  if (is_new_key)
+    Print(absl::StrCat("Seeds come from ", plan->key_file, ": keep it, and keep it secret.\n"));
   return absl::OkStatus();
 }
 

@@ -7,10 +7,12 @@
 #include "absl/strings/str_cat.h"
 #include "absl/strings/str_format.h"
 #include "absl/strings/str_join.h"
+#include "command_line/shell_word.h"
 #include "grading/reports/grade_view.h"
 #include "grading/reports/gradebook.h"
 #include "grading/reports/marks_view.h"
 #include "grading/reports/review.h"
+#include "grading/tables/text.h"
 #include "runner/system/plain_text.h"
 
 namespace grading {
@@ -107,6 +109,19 @@ std::vector<std::string> CopyNotes(const ClassGrades& grades, const ReferenceCop
   return notes;
 }
 
+std::string ReviewNote(const ClassGrades& grades) {
+  std::vector<std::string> names;
+  for (const Grade& grade : grades.grades) {
+    if (!NeedsALook(grade)) continue;
+    const std::string stages = absl::StrJoin(StagesToLookAt(grade), ", ");
+    names.push_back(absl::StrCat(grade.submission, " (", stages, ")"));
+  }
+  if (names.empty()) return "";
+  return absl::StrCat(Plural(std::ssize(names), "grade"), names.size() == 1 ? " needs" : " need",
+                      " review: ", SomeOf(names, 10),
+                      ". grades.html has the reasons, and the rows that settle them.");
+}
+
 std::string StrangersNote(const Balance& balance) {
   if (balance.strangers.empty()) return "";
   return absl::StrCat(
@@ -114,7 +129,12 @@ std::string StrangersNote(const Balance& balance) {
       ". The roster's column \"submission\" can name them.");
 }
 
-std::string BalanceText(const ClassGrades& grades) {
+std::string OpenMarkingNote(const OpenMarking& open, const std::string& folder) {
+  return absl::StrCat(open.Text(), "; `./lab export marks ", command_line::ForShell(folder),
+                      "` writes the sheets.");
+}
+
+std::string BalanceText(const ClassGrades& grades, const std::string& folder) {
   const Balance balance = BalanceOf(grades);
   std::string text;
   for (const Grade& grade : grades.grades) {
@@ -123,7 +143,7 @@ std::string BalanceText(const ClassGrades& grades) {
       absl::StrAppend(&text, grade.submission, " needs review: ", PlainText(review), "\n");
   }
   for (const OpenMarking& open : OpenMarkings(grades)) {
-    absl::StrAppend(&text, PlainText(open.Text()), "; `./lab export marks` writes the sheets.\n");
+    absl::StrAppend(&text, PlainText(OpenMarkingNote(open, folder)), "\n");
   }
   if (!balance.strangers.empty()) absl::StrAppend(&text, StrangersNote(balance), "\n");
   text += "\n";

@@ -40,6 +40,9 @@ struct OpenMarking {
 };
 std::vector<OpenMarking> OpenMarkings(const ClassGrades& grades);
 
+// The marking's text, and the command that writes its sheets into the grades' folder.
+std::string OpenMarkingNote(const OpenMarking& open, const std::string& folder);
+
 // By stage, the percentage of our reference solution that a submission contains.
 using ReferenceMatches = std::map<std::string, int>;
 using ReferenceCopies = std::map<std::string, ReferenceMatches>;  // by student
@@ -50,11 +53,14 @@ std::string MatchesText(const ReferenceMatches& matches);
 // One sentence for each student with a match in a stage of these grades that nobody has reviewed.
 std::vector<std::string> CopyNotes(const ClassGrades& grades, const ReferenceCopies& copies);
 
+// Names the students whose grades need review, with the stages. Empty if there are none.
+std::string ReviewNote(const ClassGrades& grades);
+
 // Empty if each submission has its student.
 std::string StrangersNote(const Balance& balance);
 
 // For the terminal: the reason for each look, and the balance.
-std::string BalanceText(const ClassGrades& grades);
+std::string BalanceText(const ClassGrades& grades, const std::string& folder);
 
 // Sentences about the submissions without a student, and about stages that some students lack.
 std::vector<std::string> BalanceNotes(const Balance& balance);

@@ -11,6 +11,7 @@
 #include "absl/strings/str_cat.h"
 #include "absl/strings/str_join.h"
 #include "grading/reports/balance.h"
+#include "grading/reports/breakdown.h"
 #include "grading/reports/class.js.h"
 #include "grading/reports/class_stats.h"
 #include "grading/reports/grade_view.h"
@@ -93,7 +94,15 @@ std::string StatusOfCell(const Grade& grade, const AssignmentCell& cell) {
   return grade.results.fault.empty() ? StandingName(cell.standing) : StatusOf(grade);
 }
 
-// The points and the status of one assignment. Adds the status to `statuses`.
+// Marks a score that adjustments.csv has changed or replaced. The tooltip has the rows' comments.
+std::string AdjustmentLine(const Breakdown& breakdown) {
+  std::string text = "adjusted";
+  if (breakdown.scores) text += " from " + PercentText(breakdown.scores->after_penalty);
+  const std::string comments = XmlEscape(absl::StrJoin(breakdown.comments, "; "));
+  return Element("small", absl::StrCat("class=\"part\" title=\"", comments, "\""), text);
+}
+
+// The points and the status of one assignment. Adds the words for the filter to `statuses`.
 std::string AssignmentCellHtml(const Grade& whole, const Assignment& assignment,
                                std::set<std::string>* statuses) {
   const Grade grade = OnlyStages(whole, assignment.stages);
@@ -113,6 +122,10 @@ std::string AssignmentCellHtml(const Grade& whole, const Assignment& assignment,
   }
   lateness.erase("");
   if (!lateness.empty()) html += Element("small", "class=\"part\"", absl::StrJoin(lateness, ", "));
+  if (const Breakdown breakdown = BreakdownOf(grade, assignment); breakdown.is_adjusted) {
+    html += AdjustmentLine(breakdown);
+    statuses->insert("adjusted");
+  }
   return Cell(points ? Number(*points) : "", html, Align::kRight);
 }
 
@@ -194,8 +207,24 @@ std::optional<double> MeanOf(const ClassGrades& grades, const Assignment& column
   return count > 0 ? std::optional(sum / count) : std::nullopt;
 }
 
+// An assignment without scores or excuses would only push the other columns off the screen.
+bool NeedsColumn(const ClassGrades& grades, const Assignment& assignment) {
+  if (HasBegun(grades, assignment)) return true;
+  return std::ranges::any_of(grades.grades, [&](const Grade& grade) {
+    return CellFor(grade, assignment).standing == Standing::kExcused;
+  });
+}
+
 std::string GradesTable(const ClassGrades& grades) {
-  const std::vector<Assignment>& columns = grades.assignments;
+  std::vector<Assignment> columns;
+  std::vector<std::string> omitted;
+  for (const Assignment& assignment : grades.assignments) {
+    if (NeedsColumn(grades, assignment)) {
+      columns.push_back(assignment);
+    } else {
+      omitted.push_back(assignment.name);
+    }
+  }
   std::string text = absl::StrCat(
       R"(<section>
 <h2>Students</h2>
@@ -217,7 +246,10 @@ std::string GradesTable(const ClassGrades& grades) {
   for (const Assignment& column : columns) {
     absl::StrAppend(&text, "<td class=\"n\">", PercentText(MeanOf(grades, column)), "</td>");
   }
-  return text + "<td></td></tr></tfoot>\n</table></div>\n</section>\n";
+  text += "<td></td></tr></tfoot>\n</table></div>\n";
+  if (!omitted.empty())
+    text += SoftParagraph(absl::StrCat("No scores yet: ", absl::StrJoin(omitted, ", "), "."));
+  return text + "</section>\n";
 }
 
 // `most` is the largest count of all stages, so that one can compare them.

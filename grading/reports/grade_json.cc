@@ -2,11 +2,18 @@
 
 #include "grading/reports/grade_json.h"
 
+#include <optional>
 #include <span>
+#include <type_traits>
 #include <utility>
 #include <vector>
 
+#include <boost/describe.hpp>
+#include <boost/mp11/algorithm.hpp>
+
 #include "absl/strings/str_cat.h"
+#include "absl/strings/str_join.h"
+#include "absl/strings/str_replace.h"
 #include "grading/reports/old_formats.h"
 #include "grading/reports/old_sentences.h"
 #include "grading/reports/stored_sections.h"
@@ -179,6 +186,44 @@ absl::StatusOr<T> Read(std::string_view text, const DocumentKind& kind) {
   return value;
 }
 
+// The JSON tree of a class is several times as large as its grades. So this converts each grade as
+// soon as the parser has finished it, and discards its tree. Returns nothing for an earlier format
+// or a damaged document, which Read() then upgrades or explains.
+std::optional<ClassGrades> ReadGradeByGrade(std::string_view text) {
+  constexpr int kDepthOfGrade = 2, kDeepest = 50;
+  using Event = Document::parse_event_t;
+  std::vector<Grade> grades;
+  bool is_in_grades = false;
+  bool has_failed = false;
+  const auto keeps = [&](int depth, Event event, Document& parsed) {
+    has_failed |= depth > kDeepest;
+    if (has_failed) return false;
+    if (depth == 1 && event == Event::key) is_in_grades = parsed == "grades";
+    const bool ends_a_grade = depth == kDepthOfGrade && event == Event::object_end;
+    if (!is_in_grades || !ends_a_grade) return true;
+    absl::StatusOr<Grade> grade = labgob::FromJson<Grade>(parsed);
+    has_failed = !grade.ok();
+    if (grade.ok()) grades.push_back(*std::move(grade));
+    return false;
+  };
+  Document rest = Document::parse(text, keeps, /*allow_exceptions=*/false);
+  if (has_failed || SchemaOf(rest) != kClassSchema) return std::nullopt;
+  rest.erase("schema");
+  absl::StatusOr<ClassGrades> whole = labgob::FromJson<ClassGrades>(std::move(rest));
+  if (!whole.ok()) return std::nullopt;
+  whole->grades = std::move(grades);
+  return *std::move(whole);
+}
+
+// The grade as an element of the class's list, which labgob::DumpJson() indents by two spaces.
+std::string ElementOfClass(const Grade& grade) {
+  std::string text = "\n" + labgob::DumpJson(labgob::ToJson(Abridged(grade)));
+  text.pop_back();  // the last line break
+  text = absl::StrReplaceAll(text, {{"\n", "\n  "}});
+  text.shrink_to_fit();  // it has doubled its capacity, and stays until the class is complete
+  return text;
+}
+
 }  // namespace
 
 std::string GradeJson(const Grade& grade) {
@@ -186,10 +231,19 @@ std::string GradeJson(const Grade& grade) {
 }
 
 std::string ClassJson(const ClassGrades& grades) {
-  ClassGrades small = grades;
-  for (Grade& grade : small.grades) grade = Abridged(std::move(grade));
-  for (Column& column : small.roster.columns) column.cells = column.comments = {};
-  return labgob::WriteDocument(kClassSchema, small);
+  ClassGrades rest = WithoutGrades(grades);
+  for (Column& column : rest.roster.columns) column.cells = column.comments = {};
+  const std::string frame = labgob::WriteDocument(kClassSchema, rest);
+  if (grades.grades.empty()) return frame;
+  // The grades go into the frame's empty list one by one, so that only one of them is a JSON tree at
+  // a time. JSON escapes the line breaks in its strings, so no string can contain this text.
+  constexpr std::string_view kStartOfList = "\n \"grades\": [";
+  const size_t inside_list = frame.find(kStartOfList) + kStartOfList.size();
+  std::vector<std::string> pieces;
+  for (const Grade& grade : grades.grades) pieces.push_back(ElementOfClass(grade));
+  pieces.front().insert(0, frame, 0, inside_list);
+  absl::StrAppend(&pieces.back(), "\n ", frame.substr(inside_list));
+  return absl::StrJoin(pieces, ",");
 }
 
 absl::StatusOr<Grade> GradeFromJson(std::string_view text) {
@@ -197,13 +251,17 @@ absl::StatusOr<Grade> GradeFromJson(std::string_view text) {
 }
 
 absl::StatusOr<ClassGrades> ClassFromJson(std::string_view text) {
+  if (std::optional<ClassGrades> grades = ReadGradeByGrade(text)) return *std::move(grades);
   return Read<ClassGrades>(text,
                            {"the grades of a class", kClassSchema, ClassToFormat3, UpgradeClass});
 }
 
 std::string EarlierFormatOf(std::string_view text) {
-  const absl::StatusOr<Document> document = labgob::ParseJson(text);
-  const std::string schema = document.ok() ? SchemaOf(*document) : "";
+  const auto is_top_level = [](int depth, Document::parse_event_t, const Document&) {
+    return depth <= 1;
+  };
+  const std::string schema =
+      SchemaOf(Document::parse(text, is_top_level, /*allow_exceptions=*/false));
   return schema == kGradeSchema || schema == kClassSchema ? "" : schema;
 }
 
@@ -228,6 +286,17 @@ Grade Abridged(Grade grade) {
     run.places.clear();
   });
   return grade;
+}
+
+ClassGrades WithoutGrades(const ClassGrades& whole) {
+  using Fields = boost::describe::describe_members<ClassGrades, boost::describe::mod_public>;
+  ClassGrades rest;
+  boost::mp11::mp_for_each<Fields>([&](auto field) {
+    using Type = std::decay_t<decltype(whole.*field.pointer)>;
+    if constexpr (!std::is_same_v<Type, std::vector<Grade>>)
+      rest.*field.pointer = whole.*field.pointer;
+  });
+  return rest;
 }
 
 }  // namespace grading

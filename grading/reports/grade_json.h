@@ -34,6 +34,8 @@ std::string EarlierFormatOf(std::string_view text);
 Grade WithoutPasses(Grade grade);
 // What ClassJson keeps of a grade; all that an exporter of a class needs.
 Grade Abridged(Grade grade);
+// A copy of everything but `grades`, which has nearly all the bytes of a class.
+ClassGrades WithoutGrades(const ClassGrades& whole);
 
 }  // namespace grading
 

@@ -8,6 +8,7 @@
 #include <map>
 #include <type_traits>
 
+#include "grading/reports/grade_json.h"
 #include "grading/reports/grade_view.h"
 #include "grading/reports/gradebook.h"
 
@@ -87,9 +88,9 @@ Grade OnlyStages(const Grade& whole, const StageNames& stages) {
 }
 
 ClassGrades OnlyStages(const ClassGrades& whole, const StageNames& stages) {
-  ClassGrades grades = whole;
+  ClassGrades grades = WithoutGrades(whole);
   grades.stages = CommonStages(whole.stages, stages);
-  for (Grade& grade : grades.grades) grade = OnlyStages(grade, stages);
+  for (const Grade& grade : whole.grades) grades.grades.push_back(OnlyStages(grade, stages));
   grades.assignments.clear();
   for (const Assignment& assignment : whole.assignments) {
     const StageNames kept = CommonStages(assignment.stages, stages);

@@ -55,12 +55,13 @@ struct Heading {
   std::string name = {};  // of the stage, the assignment or the lab
   std::string part = {};
 
+  bool is_sum() const { return kind == Kind::kAssignment || kind == Kind::kTotal; }
   auto operator<=>(const Heading&) const = default;
 };
 
 Heading HeadingOfStage(const std::string& stage) { return {Heading::Kind::kStage, stage, stage}; }
 
-constexpr char kExcusedValue[] = "no grade (excused)";
+constexpr char kExcusedValue[] = "excused";
 
 // The filled cells of a student's row, rounded as in the exports.
 std::map<Heading, std::string> ValuesOfRow(const Grade& grade) {
@@ -163,10 +164,13 @@ void AddChangedValues(const Grade& before, const Grade& now, const Term& term,
     const bool is_first = heading.kind == Heading::Kind::kTotal
                               ? follows_first_scores
                               : IsFirstScore(before, now, heading);
-    lines->push_back(
-        {absl::StrCat(now.submission, " ", heading.title, ": from ", values.first.value_or(none),
-                      " to ", values.second.value_or(none), why.empty() ? "" : " (" + why + ")"),
-         is_first});
+    std::string text =
+        absl::StrCat("from ", values.first.value_or(none), " to ", values.second.value_or(none));
+    if (!why.empty()) absl::StrAppend(&text, " (", why, ")");
+    lines->push_back({.title = heading.title,
+                      .text = text,
+                      .is_sum = heading.is_sum(),
+                      .is_first_score = is_first});
   }
 }
 
@@ -181,8 +185,9 @@ void AddNewLooks(const Grade& before, const Grade& now, std::vector<GradebookCha
       if (!is_known && AsksForALook(finding)) reasons.push_back(finding.text);
     }
     if (reasons.empty()) continue;
-    lines->push_back({absl::StrCat(now.submission, " ", stage, ": needs review now (",
-                                   absl::StrJoin(reasons, " "), ")")});
+    lines->push_back(
+        {.title = stage,
+         .text = absl::StrCat("needs review now (", absl::StrJoin(reasons, " "), ")")});
   }
 }
 
@@ -206,6 +211,33 @@ std::map<std::string, std::vector<GradebookChange>> ChangesOfGradebook(const Sto
     if (!lines.empty()) changes[name] = std::move(lines);
   }
   return changes;
+}
+
+std::vector<GradebookChange> ListedChanges(std::vector<GradebookChange> changes,
+                                           FirstScores first_scores) {
+  if (first_scores == FirstScores::kOmitted)
+    std::erase_if(changes, [](const GradebookChange& it) { return it.is_first_score; });
+  return changes;
+}
+
+std::vector<std::string> SummaryOfChanges(const std::vector<GradebookChange>& changes) {
+  std::vector<std::string> lines;
+  std::vector<GradebookChange> sums;  // neighbours with the same values are merged
+  for (const GradebookChange& change : changes) {
+    if (!change.is_sum) {
+      lines.push_back(absl::StrCat(change.title, ": ", change.text));
+    } else if (!sums.empty() && sums.back().text == change.text) {
+      absl::StrAppend(&sums.back().title, ", ", change.title);
+    } else {
+      sums.push_back(change);
+    }
+  }
+  if (sums.empty()) return lines;
+  if (lines.size() != 1) lines.emplace_back();
+  std::string& line = lines.back();
+  for (const GradebookChange& sum : sums)
+    absl::StrAppend(&line, line.empty() ? "" : "; ", sum.title, ": ", sum.text);
+  return lines;
 }
 
 }  // namespace grading

@@ -16,10 +16,17 @@
 
 namespace grading {
 
-// Returns, by student, a line for each stage, mark, assignment, lab and total that differs, such as
-// "bob lab 1: from 100 to 50 (1B is missing)". The first grading of a folder has no changes.
+// Returns, by student, each stage, mark, assignment, lab and total that differs. The first grading of
+// a folder has no changes.
 std::map<std::string, std::vector<GradebookChange>> ChangesOfGradebook(const Store& store,
                                                                        const Term& term);
+
+std::vector<GradebookChange> ListedChanges(std::vector<GradebookChange> changes,
+                                           FirstScores first_scores);
+
+// One student's changes as few lines: one for each stage or mark, and one for all sums. After a single
+// stage or mark, the sums continue its line: "1B: from 100 to 0; lab 1, total: from 100 to 50".
+std::vector<std::string> SummaryOfChanges(const std::vector<GradebookChange>& changes);
 
 }  // namespace grading
 

@@ -7,6 +7,7 @@
 #include <filesystem>
 #include <numeric>
 #include <set>
+#include <sys/resource.h>
 #include <thread>
 #include <tuple>
 #include <utility>
@@ -139,13 +140,14 @@ std::vector<Assignment> AssignmentsOfGradebook(const ClassCount& count, const Cl
 }
 
 // Adds the reports with their cells and histories to the term.
-void AddReports(const std::vector<StudentGrade>& grades, const std::vector<NamedPerson>& named,
+void AddReports(std::vector<StudentGrade> grades, const std::vector<NamedPerson>& named,
                 const Course& course, absl::Time now, Term* term) {
-  for (const StudentGrade& grade : grades) {
+  for (StudentGrade& grade : grades) {
     std::vector<WorkVersion>& rivals = term->rivals[grade.name];
     for (const auto& [assignment, versions] : grade.versions)
       std::ranges::copy_if(versions, std::back_inserter(rivals), &WorkVersion::can_still_count);
     Grade report = ReportOf(grade);
+    grade.stages.clear();  // the report has their runs now, and a large class has gigabytes of them
     TimeLeft time_left;
     for (const auto& [stage, end] : grade.ends) time_left[stage] = end - absl::ToUnixSeconds(now);
     FillCells(term->grades, course, time_left, &report);
@@ -195,6 +197,13 @@ absl::Status WriteStudent(const Grade& grade, const Term& term, const Store& sto
   return WriteGrade(grade, out_dir, source, marking_aid);
 }
 
+// Each thread reserves over 70 MB of addresses for its stack and its heap, so `ulimit -v` leaves room for few.
+unsigned CountExtraThreads() {
+  rlimit addresses = {};
+  if (getrlimit(RLIMIT_AS, &addresses) == 0 && addresses.rlim_cur != RLIM_INFINITY) return 0;
+  return std::max(1U, std::thread::hardware_concurrency()) - 1;
+}
+
 // Writes the folder of each student who has a report, and removes all others.
 absl::Status WriteStudents(const Term& term, const Store& store, const std::string& out_dir,
                            const Skeletons& skeletons) {
@@ -208,8 +217,9 @@ absl::Status WriteStudents(const Term& term, const Store& store, const std::stri
         written[i] = WriteStudent(grades[i], term, store, out_dir, skeletons);
     }
   };
-  std::vector<std::jthread> workers(std::max(1U, std::thread::hardware_concurrency()));
+  std::vector<std::jthread> workers(CountExtraThreads());
   for (std::jthread& worker : workers) worker = std::jthread(work);
+  work();
   workers.clear();  // waits for them
   std::set<std::string> names;
   for (size_t i = 0; i < written.size(); ++i) {
@@ -294,7 +304,7 @@ Term CountInOrder(FreeDaysOrder kept, const Catalog& catalog, const TermTables& 
   reports.assignments = AssignmentsOfGradebook(count, reports, grades);
   reports.markings = catalog.course.markings;
   reports.course = catalog.course.name;
-  AddReports(grades, named, catalog.course, now, &term);
+  AddReports(std::move(grades), named, catalog.course, now, &term);
   add_remarks(RemarksOnMarkedWork(store, term));
   add_remarks(RemarksOnCourse(catalog, reports));
   add_remarks(RemarksOnMixedCounting(reports));
@@ -392,17 +402,19 @@ void PostponeOtherNotices(const std::vector<std::string>& stages, Term* term) {
 std::vector<std::string> ChangeLines(const Term& term, FirstScores first_scores) {
   std::vector<std::string> lines;
   for (const auto& [student, changes] : term.changes) {
-    for (const GradebookChange& it : changes) {
-      if (!it.is_first_score || first_scores == FirstScores::kListed) lines.push_back(it.line);
-    }
+    for (const GradebookChange& it : ListedChanges(changes, first_scores))
+      lines.push_back(absl::StrCat(student, " ", it.title, ": ", it.text));
   }
   return lines;
 }
 
 std::string ChangesText(const Term& term, FirstScores first_scores) {
-  const std::vector<std::string> lines = ChangeLines(term, first_scores);
-  if (lines.empty()) return "";
-  return PlainText(absl::StrCat("Changed grades:\n  ", absl::StrJoin(lines, "\n  "), "\n"));
+  std::string text;
+  for (const auto& [student, changes] : term.changes) {
+    for (const std::string& line : SummaryOfChanges(ListedChanges(changes, first_scores)))
+      absl::StrAppend(&text, "  ", student, " ", line, "\n");
+  }
+  return text.empty() ? "" : PlainText("Changed grades:\n" + text);
 }
 
 absl::Status WriteTerm(Term* term, const Store& store, const std::string& out_dir,

@@ -43,7 +43,9 @@ absl::StatusOr<TermTables> ReadTables(const Catalog& catalog, const std::string&
 
 // A value that differs from the one that was last written.
 struct GradebookChange {
-  std::string line;
+  std::string title;    // of the column: "2A", "lab 2"
+  std::string text;     // "from 100 to 50 (2B is missing)"
+  bool is_sum = false;  // an assignment, a lab or the total, which follow from stages and marks
   // Of work that counted for nothing so far, or of a total that only includes such work.
   bool is_first_score = false;
 };
@@ -75,10 +77,10 @@ void PostponeOtherNotices(const std::vector<std::string>& stages, Term* term);
 // `grade` lists the new scores anyway, so its changes omit them.
 enum class FirstScores { kListed, kOmitted };
 
-// The lines of all students.
+// One line for each changed value of each student.
 std::vector<std::string> ChangeLines(const Term& term,
                                      FirstScores first_scores = FirstScores::kListed);
-// The changes under a title, for the terminal. Empty if there are none.
+// The changes under a title, for the terminal. A student's sums share one line. Empty if there are none.
 std::string ChangesText(const Term& term, FirstScores first_scores = FirstScores::kListed);
 
 // The order of free days that produced the stored gradebook.

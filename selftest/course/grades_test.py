@@ -24,7 +24,7 @@ class GradesTest(CourseCase):
         self.assertIn("no stage 2B", self.tool("grade", "class", "--stages", "2B", "--out", "grades",
                                                "--course", self.folder, code=2))
         self.assertFalse((self.work / "grades").exists())
-        self.grade("--course", self.folder)
+        self.assertIn("Seeds come from grades/course.key", self.grade("--course", self.folder))
         self.assertIn("<h1>Grades: Systems</h1>", (self.work / "grades/grades.html").read_text())
         report = self.work / "grades/submissions/ada/report.html"
         self.assertNotIn(first, report.read_text())
@@ -39,6 +39,7 @@ class GradesTest(CourseCase):
         self.settle(STAGES, top=f'dropped = ["{first}", "{names[-1]}"]', points=f"{second} = 1000000")
         said = self.grade()
         self.assertIn("(as before)", said)
+        self.assertNotRegex(said, "Seeds come from|runs in bubblewrap")
         self.assertNotIn("is dropped", said)  # nobody has to act on it
         self.assertIn(f"{names[-1]} is dropped in the course", (self.work / "grades/grades.html").read_text())
         self.assertRegex(self.tool("export", "prairielearn", "grades"), r'"max_points": 99\.9')
@@ -65,8 +66,9 @@ class GradesTest(CourseCase):
         words = ["grade", "class", "--stages", "1A", "--out", "grades"]
         self.assertIn("copy it there", self.tool(*words, code=2))
         shutil.move(self.work / "grades/course.key", self.folder)
-        self.assertIn(f"Seeds come from {self.folder}/course.key", self.tool(*words, "--plan"))
-        self.assertEqual(json.loads((self.work / "grades/parts/plan.json").read_text())["seeds"], "2")
+        self.assertNotIn("Seeds come from", self.tool(*words, "--plan"))  # the folder knows this key
+        plan_of_parts = json.loads((self.work / "grades/parts/plan.json").read_text())
+        self.assertEqual((plan_of_parts["seeds"], plan_of_parts["key"]), ("2", f"{self.folder}/course.key"))
 
         self.folder.rename(self.work / "moved")
         self.assertIn("give its new location with --course", self.tool("export", "csv", "grades", code=2))

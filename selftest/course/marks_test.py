@@ -125,7 +125,8 @@ class MarkingTest(CourseCase):
         of_bo = self.tool("export", "html", "grades", "--submission", "bo")
         self.assertIn("<title>Grade of Bo<", of_bo)
         self.assertNotIn("mosscy", of_bo)
-        self.assertIn("mosscy_3 total: from 0 to 15", self.tool("export", "json", "grades", "--submission", "cy"))
+        of_cy = self.tool("export", "json", "grades", "--submission", "cy")
+        self.assertRegex(of_cy, "mosscy_3 .*total: from 0 to 15")
         self.assertIn("the files of 1A", self.tool("export", "dolos", "grades", "--stage", "Server", "--out", "dolos"))
         self.assertIn('href="data:application/pdf;base64,JVBERi0xLjQ="',
                       (self.work / "grades/submissions/mosscy_3/report.html").read_text())

@@ -65,10 +65,21 @@ rm "$class/grades.html" "$class/submissions/partial/report.html"
 expect 0 '' all "$class" --roster "$work/roster.csv"
 [[ -s $class/grades.html && -s $class/submissions/partial/report.html ]] || fail "all wrote nothing"
 grep -q Lamport "$class/canvas.csv" || fail "all does not know the roster"
+says 'grades need review: build-error (2A, 2B), '
+expect 0 'partial,,,,,2A,graded,0,0,66.5,0,0,66.5,' breakdown "$class" --stage 2A
+
+# This class needs about 100 MB of addresses. Too little memory gets a sentence.
+within() { (ulimit -v "$1" && exec "$tool" "${@:2}"); }
+if within 500000 export csv "$class" >/dev/null 2>&1; then # a sanitizer cannot start with this limit
+  "$made_up_class" "$work/large" 60 20
+  exits 0 within 135000 export all "$work/large"
+  exits 3 within 80000 export all "$work/large"
+  says 'the export ran out of memory'
+fi
 
 # Wrong arguments and wrong files.
 expect 2 'no format is called cnavas; the nearest is canvas.' cnavas "$class"
-expect 2 'there are all, autolab, canvas' whatever-else "$class"
+expect 2 'there are all, autolab, breakdown, canvas' whatever-else "$class"
 expect 2 'FORMAT' # which is missing
 expect 2 'OUT_DIR' canvas
 expect 2 'name the folder that `./lab grade --out` wrote.' canvas "$work/none"

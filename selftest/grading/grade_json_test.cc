@@ -9,6 +9,7 @@
 #include <gmock/gmock.h>
 #include <gtest/gtest.h>
 
+#include "labgob/json.h"
 #include "selftest/grading/some_class.h"
 
 namespace grading {
@@ -60,6 +61,22 @@ TEST(GradeJsonTest, AClassIsAbridged) {
   ASSERT_EQ(twice.runs.size(), 2u);
   EXPECT_EQ(twice.runs[0].report, "") << "each submission's own grade has it";
   EXPECT_EQ(twice.runs[0].message, "liveness broken");
+}
+
+TEST(GradeJsonTest, AClassThatIsWrittenGradeByGradeHasTheBytesOfOneDocument) {
+  ClassGrades hostile = SomeClass();
+  hostile.strategy = "\n \"grades\": []";
+  for (ClassGrades grades : {hostile, ClassGrades()}) {
+    const std::string text = ClassJson(grades);
+    for (Grade& grade : grades.grades) grade = Abridged(std::move(grade));
+    EXPECT_TRUE(text == labgob::WriteDocument("raftlab-class-11", grades));
+  }
+}
+
+TEST(GradeJsonTest, ADamagedGradeOfAClassIsNotSkipped) {
+  std::string text = ClassJson(SomeClass());
+  text.replace(text.rfind("\"roster_row\""), 2, "\"x");
+  EXPECT_THAT(std::string(ClassFromJson(text).status().message()), HasSubstr("roster_row"));
 }
 
 std::string WhyNot(const std::string& text) {

@@ -2,6 +2,7 @@
 //
 // Assignments and their order, the cells of the gradebook, and rows that can be read in two ways.
 
+#include "grading/reports/breakdown.h"
 #include "grading/reports/gradebook.h"
 #include "grading/reports/gradebook_csv.h"
 #include "grading/reports/html_reports.h"
@@ -81,6 +82,52 @@ TEST_F(CellsTest, ASkippedStageCountsAsZeroAndIsNamed) {
       Classroom50Result(StudentView(bob), R"({"classroom": "c", "submission": "s"})").value(),
       HasSubstr("\"max-score\": 200"));
   EXPECT_THAT(PlainCsv(Class()), HasSubstr("bob,graded,100,,50,50,"));
+}
+
+TEST_F(CellsTest, TheBreakdownSeparatesPenaltiesFromAdjustments) {
+  WriteDeadlines("2A,,2026-10-01\nfree days,cy,1\nfree days,di,5\n");
+  HandIn("ada", "2A", 60, "2026-10-01 12:00");
+  for (const char* name : {"bob", "cy", "di"}) HandIn(name, "2A", 60, "2026-10-03 12:00");
+  WriteAdjustments("ada,2A,-90,copied\nbob,2A,set 70,oral exam\neve,2A,set 50,\nfay,2A,excused,\n");
+  Write("roster.csv", "login\nada\nbob\ncy\ndi\neve\nfay\ngus\n");
+  const std::string table = BreakdownCsv(Class());
+  for (const char* row :
+       {"ada,,,2A,graded,0,0,60,0,-60,0,copied\r", "bob,,,2A,graded,2,0,60,-12,22,70,oral exam\r",
+        "cy,,,2A,graded,2,1,60,-6,0,54,\r", "di,,,2A,graded,2,2,60,0,0,60,\r",
+        "eve,,,2A,graded,0,0,0,0,50,50,", "fay,,,2A,excused,0,0,,,,,\r",
+        "gus,,,2A,missing,0,0,,,,,\r"}) {
+    EXPECT_THAT(table, HasSubstr(row));
+  }
+}
+
+TEST_F(CellsTest, TheClassPageMarksAnOverrideButNotAPenalty) {
+  WriteDeadlines("2A,,2026-10-01\n");
+  HandIn("ada", "2A", 100, "2026-10-03 12:00");
+  EXPECT_THAT(ClassHtml(Class()), Not(HasSubstr("adjusted")));
+  WriteAdjustments("ada,2A,set 70,\"<oral> \"\"exam\"\"\"\n");
+  EXPECT_THAT(ClassHtml(Class()),
+              HasSubstr("title=\"&lt;oral&gt; &quot;exam&quot;\">adjusted from 80"));
+}
+
+TEST_F(CellsTest, TheClassPageHasNoColumnForAnAssignmentWithoutScores) {
+  WriteDeadlines("2B,,2027-03-01\n");
+  HandIn("ada", "2A", 100);
+  EXPECT_THAT(ClassHtml(Class()), Not(HasSubstr("data-key=\"2B\"")));
+  EXPECT_THAT(ClassHtml(Class()), HasSubstr("No scores yet: 2B."));
+  WriteAdjustments("ada,2B,excused,\n");
+  EXPECT_THAT(ClassHtml(Class()), HasSubstr("data-key=\"2B\""));
+}
+
+TEST_F(CellsTest, OneChangedScoreIsOneLine) {
+  HandInUnevenly();
+  Count();
+  WriteAdjustments("ada,2A,set 40,oral\nada,2B,set 40,oral\nbob,2B,excused,\n");
+  EXPECT_EQ(ChangesText(Count()),
+            "Changed grades:\n"
+            "  ada 2A: from 100 to 40 (oral (-60))\n"
+            "  ada 2B: from 70 to 40 (oral (-30))\n"
+            "  ada lab 2, total: from 85 to 40\n"
+            "  bob 2B: from no grade to excused; lab 2, total: from 50 to 100 (2B is excused)\n");
 }
 
 TEST_F(CellsTest, WorkIsMissingOnlyAfterTheStudentsOwnDeadline) {

@@ -2,6 +2,7 @@
 //
 // Marks by hand: the graders' sheets, the documents that count, and the totals (docs/marks.md).
 
+#include "grading/reports/breakdown.h"
 #include "grading/reports/feedback.h"
 #include "grading/reports/gradebook_csv.h"
 #include "grading/reports/html_reports.h"
@@ -90,6 +91,15 @@ TEST_F(MarksTest, AMissingMarkIsNeverZero) {
   EXPECT_THAT(ForCanvas(), HasSubstr("ada,,17\r\n")) << "the cell stays";
   EXPECT_THAT(ClassHtml(Class()), HasSubstr("Vote is not marked yet for 1 student"));
   EXPECT_EQ(Vote("bob"), "missing");
+}
+
+TEST_F(MarksTest, TheBreakdownIncludesWhatTheMarksLose) {
+  WriteDeadline();
+  Deliver("ada", 100, 'a', 0, "2026-10-03 12:00");
+  EXPECT_THAT(BreakdownCsv(Class()), HasSubstr("Vote,not marked yet,2,0,,,,,"));
+  Sheet("ada,Vote,design,10,,,\nada,Vote,style,5,,,\n");
+  Write("adjustments.csv", "submission,stage,points\nada,total of Vote,-50%\n");
+  EXPECT_THAT(BreakdownCsv(Class()), HasSubstr("Vote,graded,2,0,95,-19,-38,38,"));
 }
 
 TEST_F(MarksTest, EachTotalAndExportHasTheMarks) {

@@ -218,7 +218,7 @@ TEST_F(RulesTest, AnExcusedStageIsInNoTotalAndUsesNoFreeDays) {
   HandIn("bob", "2A", 60, "2026-10-01 12:00");
   Count();
   Adjust("ada,2A,excused,ill\nbob,2B,EX,\nada,2A,+5,\n");
-  EXPECT_THAT(ChangeLines(Count()), Contains("ada 2A: from 0 to no grade (excused)"));
+  EXPECT_THAT(ChangeLines(Count()), Contains("ada 2A: from 0 to excused"));
   EXPECT_THAT(Rows(), ElementsAre("ada 2B=70 look", "bob 2A=60"));
   EXPECT_EQ(TotalPercent(GradeOf("ada")), 70);
   EXPECT_EQ(TotalPercent(GradeOf("bob")), 60);

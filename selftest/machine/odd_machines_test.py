@@ -183,6 +183,8 @@ class OddMachinesTest(InstalledCase):
             visit.type(visit.work, *command, says="ada 1A 100.0")
             return
         self.assertFalse(grades.exists())
+        if machine.no_tests:  # an export runs no test, so it gets as far as looking for the grades
+            visit.type(visit.work, ROOT / "lab", "export", "csv", visit.work, code=2, says="name the folder")
 
     if IS_SLOW:
         def test_a_second_machine_with_the_same_package_shares_the_build(self):

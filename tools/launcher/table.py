@@ -104,6 +104,7 @@ class Command(NamedTuple):
     packages: Sequence[str] = ()  # lists of Debian's packages
     optional_packages: Sequence[str] = ()  # the command goes on without these
     targets: Sequence[str] = ()  # of CMake; {lab} stands for each lab that the command is about
+    only_lists_tests: bool = False  # so it works on a machine that cannot run them
     inspection_targets: Sequence[str] = ()  # for the evidence in reports, if the command is about a lab
     unsanitized_targets: Sequence[str] = ()  # it goes on without these if the preset has a sanitizer
     # The argument whose values name these labs, or "module:function" for a function of the workspace and the command

@@ -107,6 +107,10 @@ absl::StatusOr<std::string> ReadTextFile(const std::string& path) {
     return dangling.ok() ? absl::NotFoundError(absl::StrCat("cannot read ", path)) : dangling;
   }
   std::string content;
+  // A string that grows step by step needs twice the memory, and grades.json can be very large.
+  struct stat about = {};
+  if (fstat(file.number(), &about) == 0 && S_ISREG(about.st_mode))
+    content.reserve(static_cast<size_t>(about.st_size));
   char block[1 << 14];
   while (const ssize_t got = read(file.number(), block, sizeof block)) {
     if (got < 0 && errno != EINTR) return FileError("read", path, errno);
