@@ -184,7 +184,7 @@ class OddMachinesTest(InstalledCase):
             return
         self.assertFalse(grades.exists())
         if machine.no_tests:  # an export runs no test, so it gets as far as looking for the grades
-            visit.type(visit.work, ROOT / "lab", "export", "csv", visit.work, code=2, says="name the folder")
+            visit.type(visit.work, ROOT / "lab", "export", "csv", grades, code=2, says="name the folder")
 
     if IS_SLOW:
         def test_a_second_machine_with_the_same_package_shares_the_build(self):
