@@ -15,6 +15,12 @@ expect() {
 }
 
 "$made_up_class" "$class" && "$tool" export all "$class" || exit 1
+# The launcher builds only the labs of the stored stages, if it knows today's format.
+PYTHONPATH=$(dirname "$0")/../.. python3 -B - "$class" <<'PYTHON' || fail "the launcher does not know the format"
+import pathlib, sys
+from tools.launcher.grades_folder import stored_stages
+assert stored_stages(pathlib.Path(sys.argv[1])) == ["2A", "2B"]
+PYTHON
 for format in csv canvas moodle html junit; do expect 0 'partial' "$format" "$class"; done
 for pair in csv:grades.csv canvas:canvas.csv moodle:moodle.csv html:grades.html junit:junit.xml json:grades.json; do
   "$tool" export "${pair%:*}" "$class" >"$work/said" 2>/dev/null
