@@ -4,6 +4,7 @@
 
 import csv
 import json
+import re
 import shutil
 import unittest
 
@@ -103,7 +104,10 @@ class GradesTest(SampleCase):
         self.assertNotIn("Changed grades", self.expect(0, STAFF_TOOL, "export", "all", folder))
         # Students read Moodle's feedback, and the doubts behind this status are the staff's.
         before["moodle.csv"] = before["moodle.csv"].replace(b"Status: needs a look\n", b"")
-        for table in ("grades.csv", "canvas.csv", "moodle.csv", "received/decisions.json"):
+        # The feedback on late work also gives its two dates.
+        feedback = (folder / "moodle.csv").read_bytes()
+        self.assertEqual(re.sub(rb"1A was submitted at [^\n]*\n", b"", feedback), before["moodle.csv"])
+        for table in ("grades.csv", "canvas.csv", "received/decisions.json"):
             self.assertEqual((folder / table).read_bytes(), before[table], table)
 
     def test_a_folder_of_format_9_keeps_its_course_marks_and_documents(self):
