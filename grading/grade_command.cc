@@ -402,8 +402,8 @@ absl::StatusOr<int> GradeInFolder(const GradeOptions& given, const Site& site) {
   RETURN_IF_ERROR(ReadKey(options, &prepared.plan, &prepared.store));
   if (options.part == 0) {
     RETURN_IF_ERROR(PrepareFolder(prepared, site));
-    RETURN_IF_ERROR(MarkUnfinished(options, true));
     RETURN_IF_ERROR(LogCommand(options, prepared.plan.catalog.stages, submissions));
+    RETURN_IF_ERROR(MarkUnfinished(options, true));
   }
   QuestionSeeds(submissions, &prepared);
   prepared.store.results.clear();  // the processes that grade need no copy of them

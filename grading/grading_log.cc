@@ -80,15 +80,12 @@ absl::StatusOr<std::string> CommandKey(const GradeOptions& options) {
     paths.insert(std::filesystem::weakly_canonical(path, error).string());
     if (error) return FileError("read", path, error.value());
   }
-  const std::vector<std::string> fields = {absl::StrJoin(paths, "\n"),
-                                           options.branch,
-                                           options.tag,
-                                           options.collected,
-                                           options.raft,
-                                           options.counting,
-                                           options.campaign.seeds,
+  const std::vector<std::string> fields = {options.branch,           options.tag,
+                                           options.collected,        options.raft,
+                                           options.counting,         options.campaign.seeds,
                                            options.campaign.strategy};
-  return Sha256Hex(absl::StrJoin(fields, "\n"));
+  return absl::StrCat(Sha256Hex(absl::StrJoin(paths, "\n")), " ",
+                      Sha256Hex(absl::StrJoin(fields, "\n")));
 }
 
 }  // namespace

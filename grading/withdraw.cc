@@ -36,10 +36,18 @@ const std::string& CommandOf(const ClassGrading& grading) {
   return grading.begin()->second.command;
 }
 
+bool HasSameOptions(const LoggedGrading& one, const LoggedGrading& other) {
+  const auto options_of = [](const std::string& command) {
+    return command.substr(command.find(' ') + 1);
+  };
+  return options_of(one.command) == options_of(other.command);
+}
+
 // An interrupted command has not read all uploads. Moodle's times come with its worksheet, which the
 // repeated command may lack.
 bool MayBeSameUpload(const LoggedGrading& logged, const LoggedGrading& wanted) {
-  if (logged.handed_in != wanted.handed_in && wanted.handed_in != 0) return false;
+  const bool may_lack_worksheet = wanted.handed_in == 0 && HasSameOptions(logged, wanted);
+  if (logged.handed_in != wanted.handed_in && !may_lack_worksheet) return false;
   return logged.upload.empty() || logged.upload == wanted.upload;
 }
 
@@ -69,7 +77,8 @@ const ClassGrading* FindRepeated(const ClassGradings& all, const ClassGrading& w
     if (has_command && same != nullptr && WasInterrupted(*same)) same = nullptr;
     if (has_command && has_uploads) same = &grading;
     if (has_command && may_have_changed) changed = &grading;
-    if (has_uploads) renamed = &grading;
+    if (has_uploads && HasSameOptions(grading.begin()->second, wanted.begin()->second))
+      renamed = &grading;
   }
   if (same != nullptr) return same;
   return changed != nullptr ? changed : renamed;
@@ -203,9 +212,11 @@ class Withdrawal {
       ASSIGN_OR_RETURN(const auto scratch, ScratchFolder::Make());
       ASSIGN_OR_RETURN(const auto taken, TakeForPlan(plan_, from, site, sandbox, scratch.path()));
       wanted_[from.name].upload = UploadKey(from, taken);
-      // The time of --collected tells a command's receipts from those of all others.
+      // The time of --collected tells a command's receipts from those of others, unless the log has the command.
+      const bool is_logged = std::ranges::count(received_[from.name].log, gradings[i].command,
+                                                &LoggedGrading::command) > 0;
       const bool has_own_time =
-          !options_.collected.empty() && from.number == 0 && from.owners.empty();
+          !options_.collected.empty() && from.number == 0 && from.owners.empty() && !is_logged;
       WithdrawUnlogged(taken, ArrivalFor(ReceiptOf(from, taken.git, stages)),
                        has_own_time || confirmed.contains(from.name), &received_[from.name]);
     }

@@ -167,6 +167,27 @@ class WithdrawalLaw(unittest.TestCase):
         self.assertIn("results still count: ada.", semester.grade("with", [*words, "--withdraw"], seeds="1..2"))
         self.assertEqual(semester.gradebook("with"), before)
 
+    def test_a_command_with_other_options_withdraws_nothing(self) -> None:
+        semester = self.begin(Semester, 1)
+        semester.hand_in("ada", 1)
+        semester.grade("with", ["class", "--stages", "1A", "--collected", "2026-10-04 12:00"])
+        before = semester.gradebook("with")
+        with self.assertRaisesRegex(AssertionError, "nothing is withdrawn"):
+            semester.grade("with", ["class", "--stages", "1A", "--withdraw"])
+        self.assertEqual(semester.gradebook("with"), before)
+
+    def test_a_grade_without_a_log_outlasts_a_later_command_with_the_same_time(self) -> None:
+        semester = self.begin(Semester, 1)
+        options = ["--stages", "1A", "--collected", "2026-10-04 12:00"]
+        semester.hand_in("ada", 1)
+        semester.grade("with", ["class", *options])
+        before = semester.gradebook("with")
+        (semester.top / "with/received/ada/gradings.json").unlink()
+        shutil.copytree(semester.top / "class", semester.top / "copy")
+        for last in ([], ["--withdraw"]):
+            semester.grade("with", ["copy", *options, *last])
+        self.assertEqual(semester.gradebook("with"), before)
+
     def test_an_upload_without_a_log_is_named_and_stays_until_the_grader_decides(self) -> None:
         semester = self.begin(CanvasSemester, 1)
         semester.hand_in("ada", 1)

@@ -180,7 +180,7 @@ class ReleaseTest(RepositoryCase):
                 ("2A --previous x", "add --update"), ("2A --skeleton none", "--skeleton none: choose guided or bare"),
                 ("--solution 2B --skeleton bare", "with handout options"), ("--solution 2B --update", "with handout options"),
                 ("--update 2B --previous absent", "cannot read --previous"), ("2A --out .", "it is a folder"),
-                ("2A --out no/such/file", "its folder is missing"), ("2A --quick", "--quick; `./lab release --help`")):
+                ("2A --out no/such/file", "its folder is missing"), ("2A --quick", "lab release --help` shows all")):
             self.assertIn(sentence, self.expect(2, REPOSITORY / "lab", "release", *words.split()))
         self.assertFalse((REPOSITORY / "build/release").exists(), "the command needs no build")
         append(REPOSITORY / "raft/raft.cc", "// changed")
