@@ -22,8 +22,8 @@ std::vector<std::string> StagesAtHand(const std::vector<Stage>& graded, const Cl
 // Prints the scores of the submissions, the notices and the summary, all only about the assignments of the
 // `graded` stages. No test has run for the `kept` submissions. `folder` has the grades.
 void PrintOutcome(const std::vector<Stage>& graded, const Term& term,
-                  const std::vector<SubmissionPath>& submissions,
-                  const std::set<std::string>& kept, const std::string& folder);
+                  const std::vector<SubmissionPath>& submissions, const std::set<std::string>& kept,
+                  const std::string& folder);
 
 }  // namespace grading
 

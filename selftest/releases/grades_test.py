@@ -83,7 +83,9 @@ class GradesTest(SampleCase):
                     self.assert_kept(stored, folder)
                     self.assert_originals(before, folder)
                 for name, grade in grades_in(folder).items():
-                    self.assertEqual(findings_of(grade), findings_of(stored[name]))
+                    # A student now also reads why another submission does not count.
+                    added = {it for it in findings_of(grade) - findings_of(stored[name]) if it[1] == "other-submission"}
+                    self.assertEqual(findings_of(grade) - added, findings_of(stored[name]))
                     if number >= 3:
                         self.assertEqual(history_of(grade), history_of(stored[name]))
 
