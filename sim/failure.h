@@ -25,7 +25,8 @@ struct StateObject {
   std::string subscript = {};  // as in the servers' containers: `3`, or `"k"` with its quotes
 };
 
-// An event that a report should tell: the last one on this machine that fits all other fields.
+// Internal. An event that a report should show: the last one on this machine that matches all other
+// fields.
 struct EventMark {
   enum class On : uint8_t { kAnything, kRequest, kReply, kTimer, kRestart };
 
@@ -45,10 +46,11 @@ struct Diagnosis {
   Nanos until = kNever;      // the wrong result existed by then, so no later event is its cause
   StateObject object = {};   // that is wrong or stuck, if any
   bool is_complete = false;  // no Diagnoser may add to it
-  // Events that the facts are about, the most important one first. They come before those of `acts`.
+  // Internal. Events that the facts are about, the most important one first. They come before those
+  // of `acts`.
   std::vector<EventMark> marks = {};
-  // The screen has room for one fact: this sentence, or by default the first item of `seen`. It is
-  // empty if the facts only retell messages, which the events show better.
+  // Internal. The screen has room for one fact: this sentence, or by default the first item of
+  // `seen`. It is empty if the facts only repeat messages, which the events show better.
   std::optional<std::string> summary = {};
 
   bool empty() const { return seen.empty() && step.empty() && !is_complete; }

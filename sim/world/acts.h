@@ -25,9 +25,12 @@ struct Act {
   std::vector<Origin> origins;
   bool is_reply = false;
   std::string name = {};  // of the machine in a report; empty: "n" and its number
+  // Internal.
   Output::Kind kind = Output::Kind::kSend;
-  bool is_reworded = false;  // `what` has the words of a lab
-  int rank = 0;              // among the acts behind a failure; the most telling one has 0
+  // Internal. `what` has the words of a lab.
+  bool is_reworded = false;
+  // Internal. Among the acts behind a failure, the most informative one has rank 0.
+  int rank = 0;
 };
 
 // Two accesses to the same memory without an order (races/detector.h).
