@@ -81,12 +81,13 @@ class Director {
   bool StandsAfter(size_t from, int server, int64_t term) const;
   // Clears sent(). Earlier calls get no reply any more.
   void Forget();
-  // The last message in sent() that matches, or null.
+  // The last message in sent() that matches, or null. Copy the message before you wait, because the
+  // pointer dangles once sent() grows.
   const labrpc::Call* LastSent(const Filter& filter) const;
 
   // --- Held messages. ---
 
-  // Delivers a held message and gives the receiver some time to handle it.
+  // Delivers a held message, even over a cut link, and waits 5 ms so that the receiver handles it.
   void Deliver(const labrpc::Call& held);
   void Lose(const labrpc::Call& held);
   void LoseHeld();
