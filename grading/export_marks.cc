@@ -45,7 +45,7 @@ bool IsRowOf(const MarkRow& row, const WorkToMark& it) {
 }
 
 // Takes out the parts whose rows wait for a grader, and notes the sheets.
-void LookAtRows(const std::vector<MarkRow>& rows, WorkToMark* it) {
+void ApplySheetRows(const std::vector<MarkRow>& rows, WorkToMark* it) {
   for (const MarkRow& row : rows) {
     if (!IsRowOf(row, *it)) continue;
     it->sheets.insert(row.sheet);
@@ -81,7 +81,7 @@ std::vector<WorkToMark> FindWorkToMark(const Term& term, const std::string& assi
   }
   std::vector<WorkToMark> all;
   for (auto& [who, it] : by_who) {
-    if (!it.parts.empty()) LookAtRows(rows, &it);
+    if (!it.parts.empty()) ApplySheetRows(rows, &it);
     if (!it.parts.empty()) all.push_back(std::move(it));
   }
   Sort(all, {}, [](const WorkToMark& it) { return Folded(NameOf(*it.students.front())); });

@@ -123,8 +123,8 @@ bool MayEndBetter(const StoredResult& result) {
 void UpdateDoubts(const StoredResult& today, StoredResult* kept) {
   auto next = kept->findings.begin();
   for (const Finding& doubt : today.findings) {
-    if (!AsksForALook(doubt)) continue;
-    next = std::find_if(next, kept->findings.end(), AsksForALook);
+    if (!RequiresReview(doubt)) continue;
+    next = std::find_if(next, kept->findings.end(), RequiresReview);
     if (next == kept->findings.end()) return;
     if (next->kind == doubt.kind) next->text = doubt.text;
     ++next;

@@ -65,8 +65,8 @@ std::string LineOf(const Grade& grade, bool kept, int width) {
                       absl::StrJoin(delays, ", "));
   }
   line += lateness;
-  if (NeedsALook(grade)) {
-    line += "  needs review in " + absl::StrJoin(StagesToLookAt(grade), ", ");
+  if (NeedsReview(grade)) {
+    line += "  needs review in " + absl::StrJoin(StagesToReview(grade), ", ");
   } else if (const auto warnings = std::ranges::count(grade.findings, Finding::Severity::kWarning,
                                                       &Finding::severity)) {
     absl::StrAppend(&line, "  ", Plural(warnings, "finding"));

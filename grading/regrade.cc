@@ -53,7 +53,7 @@ absl::StatusOr<StoredResult> Reopened(const GradingPlan& plan, const Stage& stag
 bool IsOutdated(const StoredResult& stored, const StoredResult& reopened,
                 const std::vector<Test>& tests) {
   if (stored.judge != reopened.judge || !HasAllTests(stored, tests)) return true;
-  if (std::ranges::none_of(reopened.findings, AsksForALook)) return stored.plan != reopened.plan;
+  if (std::ranges::none_of(reopened.findings, RequiresReview)) return stored.plan != reopened.plan;
   // The plan's digest covers the doubts of the intake, and these cannot be told from those of the
   // linker. So the digests may differ although the runs would be the same.
   if (stored.runs.seeds != reopened.runs.seeds) return true;

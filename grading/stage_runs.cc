@@ -188,7 +188,7 @@ absl::Status PlanRuns(const GradingPlan& plan, const Site& site, StoredResult* r
   if (plan.catalog.course.race_is_rule) absl::StrAppend(&runs, "\nraces");
   // The same files are graded anew when a doubt about them has come or gone.
   for (const Finding& finding : result->findings) {
-    if (AsksForALook(finding))
+    if (RequiresReview(finding))
       absl::StrAppend(&runs, "\n", finding.kind, " ", std::string(SeverityName(finding.severity)));
   }
   result->plan = Sha256Hex(runs);

@@ -30,7 +30,7 @@ Balance BalanceOf(const ClassGrades& grades) {
       .in_roster = static_cast<int>(std::ranges::count(grades.grades, true, &Grade::in_roster))};
   std::vector<const Grade*> graded;
   for (const Grade& grade : grades.grades) {
-    if (NeedsALook(grade)) ++balance.looks;
+    if (NeedsReview(grade)) ++balance.looks;
     if (!HasHandedIn(grade)) {
       if (grade.in_roster) ++balance.absent;
     } else if (grade.in_roster || balance.in_roster == 0) {
@@ -112,8 +112,8 @@ std::vector<std::string> CopyNotes(const ClassGrades& grades, const ReferenceCop
 std::string ReviewNote(const ClassGrades& grades) {
   std::vector<std::string> names;
   for (const Grade& grade : grades.grades) {
-    if (!NeedsALook(grade)) continue;
-    const std::string stages = absl::StrJoin(StagesToLookAt(grade), ", ");
+    if (!NeedsReview(grade)) continue;
+    const std::string stages = absl::StrJoin(StagesToReview(grade), ", ");
     names.push_back(absl::StrCat(grade.submission, " (", stages, ")"));
   }
   if (names.empty()) return "";

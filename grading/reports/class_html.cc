@@ -89,7 +89,7 @@ std::string TestsStrip(const Grade& grade, const StageScore& stage) {
 
 // `grade` has only the cell's assignment.
 std::string StatusOfCell(const Grade& grade, const AssignmentCell& cell) {
-  if (NeedsALook(grade) && grade.results.fault.empty()) return "needs review";
+  if (NeedsReview(grade) && grade.results.fault.empty()) return "needs review";
   if (cell.standing == Standing::kPoints) return HasHandedIn(grade) ? StatusOf(grade) : "graded";
   return grade.results.fault.empty() ? StandingName(cell.standing) : StatusOf(grade);
 }

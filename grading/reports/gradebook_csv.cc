@@ -135,7 +135,7 @@ std::string PlainCsv(const ClassGrades& grades) {
     const Student& student = grade.student;
     row.Text(grade.digest).Text(student.student).Text(student.sis_login_id);
     row.Text(student.sis_user_id).Text(student.id).Text(student.email).Text(student.section);
-    row.Text(absl::StrJoin(StagesToLookAt(grade), " ")).Text(grade.identifier);
+    row.Text(absl::StrJoin(StagesToReview(grade), " ")).Text(grade.identifier);
     for (const Standing standing : {Standing::kMissing, Standing::kNotDue}) {
       row.Text(absl::StrJoin(StagesThatAre(standing, grade), " "));
     }

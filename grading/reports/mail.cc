@@ -77,8 +77,8 @@ std::string PointsOf(const Grade& grade) {
 std::string TextOfMessage(const StudentView& view) {
   const Grade& grade = view.grade();
   std::string text = "These are your grades:\n\n" + PointsOf(grade);
-  if (NeedsALook(grade)) {
-    const std::string stages = absl::StrJoin(StagesToLookAt(grade), ", ");
+  if (NeedsReview(grade)) {
+    const std::string stages = absl::StrJoin(StagesToReview(grade), ", ");
     absl::StrAppend(&text, "\nThis grade is not final: the staff will review ",
                     stages.empty() ? "it" : stages, ".\n");
   }

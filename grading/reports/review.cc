@@ -21,7 +21,7 @@ constexpr size_t kLongestReason = 300;  // bytes
 constexpr char kSlow[] = "slow";  // no finding has this kind
 
 // One reason why a grade is not final.
-struct Look {
+struct Reason {
   std::vector<std::string> stages;
   std::string why;
   std::string kind = {};  // of its finding
@@ -33,34 +33,35 @@ bool IsSettled(const Grade& grade, const std::string& stage) {
 
 // An archive within a submission is only a warning if it cannot be read, because it may be a mere
 // backup. If files are missing, it is their likely cause, so it comes before them.
-void BlameUnreadArchives(const Grade& grade, std::vector<Look>* looks) {
+void BlameUnreadArchives(const Grade& grade, std::vector<Reason>* reasons) {
   const std::set<std::string> kinds = {"damaged",    "empty",    "encrypted",
                                        "no-archive", "too-deep", "unreadable"};
   for (const Finding& finding : grade.findings) {
     if (finding.severity != Finding::Severity::kWarning || !kinds.contains(finding.kind)) continue;
-    const auto missing = std::ranges::find_if(*looks, [&](const Look& it) {
+    const auto missing = std::ranges::find_if(*reasons, [&](const Reason& it) {
       const bool shares_a_stage =
           std::ranges::find_first_of(it.stages, finding.stages) != it.stages.end();
       return it.kind == "missing-file" && (finding.stages.empty() || shares_a_stage);
     });
-    if (missing == looks->end()) continue;
-    looks->insert(missing, {missing->stages, finding.text.substr(0, kLongestReason), finding.kind});
+    if (missing == reasons->end()) continue;
+    reasons->insert(missing,
+                    {missing->stages, finding.text.substr(0, kLongestReason), finding.kind});
   }
 }
 
-void AddLooksOfFindings(const Grade& grade, std::vector<Look>* looks) {
+void AddReasonsOfFindings(const Grade& grade, std::vector<Reason>* reasons) {
   for (const Finding& finding : grade.findings) {
-    if (!AsksForALook(finding)) continue;
+    if (!RequiresReview(finding)) continue;
     Finding open = finding;
     std::erase_if(open.stages, [&](const std::string& stage) { return IsSettled(grade, stage); });
     if (open.stages.empty() && !finding.stages.empty()) continue;
     open.text = finding.text.substr(0, kLongestReason);
-    looks->push_back({open.stages, TextWithCause(open, grade), open.kind});
+    reasons->push_back({open.stages, TextWithCause(open, grade), open.kind});
   }
-  BlameUnreadArchives(grade, looks);
+  BlameUnreadArchives(grade, reasons);
 }
 
-void AddLooksOfRuns(const Grade& grade, const StageScore& stage, std::vector<Look>* looks) {
+void AddReasonsOfRuns(const Grade& grade, const StageScore& stage, std::vector<Reason>* reasons) {
   std::vector<std::string> open, faulty, slow;
   const Run* unloaded = nullptr;
   for (const TestScore& test : stage.tests) {
@@ -72,48 +73,48 @@ void AddLooksOfRuns(const Grade& grade, const StageScore& stage, std::vector<Loo
     if (HasLostByTheClock(*result)) slow.push_back(test.test);
     if (test.graded && result->Count(Verdict::kFrameworkFault) > 0) faulty.push_back(test.test);
   }
-  const auto add = [&](const std::string& why) { looks->push_back({{stage.stage.name}, why}); };
+  const auto add = [&](const std::string& why) { reasons->push_back({{stage.stage.name}, why}); };
   if (unloaded != nullptr) {
     add("A server could not be loaded: " + unloaded->message.substr(0, kLongestReason));
   }
   if (!slow.empty()) {
-    looks->push_back({{stage.stage.name},
-                      "The real-time limit was exceeded in " + SomeOf(slow, 3) + ".",
-                      kSlow});
+    reasons->push_back({{stage.stage.name},
+                        "The real-time limit was exceeded in " + SomeOf(slow, 3) + ".",
+                        kSlow});
   }
   if (!open.empty())
     add("The points of " + SomeOf(open, 3) + " are undecided, because the runs were inconclusive.");
   if (!faulty.empty()) add("The framework failed in " + SomeOf(faulty, 3) + ".");
 }
 
-std::vector<Look> LooksOf(const Grade& grade) {
-  std::vector<Look> looks;
-  AddLooksOfFindings(grade, &looks);
+std::vector<Reason> ReasonsOf(const Grade& grade) {
+  std::vector<Reason> reasons;
+  AddReasonsOfFindings(grade, &reasons);
   if (grade.results.fault.empty()) {
     for (const StageScore& stage : grade.sheet.stages) {
-      if (!IsSettled(grade, stage.stage.name)) AddLooksOfRuns(grade, stage, &looks);
+      if (!IsSettled(grade, stage.stage.name)) AddReasonsOfRuns(grade, stage, &reasons);
     }
-  } else if (looks.empty()) {
-    looks.push_back({.why = "The framework gave up: " + grade.results.fault});
+  } else if (reasons.empty()) {
+    reasons.push_back({.why = "The framework gave up: " + grade.results.fault});
     for (const StageScore& stage : grade.sheet.stages) {
-      if (stage.possible == 0) looks.back().stages.push_back(stage.stage.name);
+      if (stage.possible == 0) reasons.back().stages.push_back(stage.stage.name);
     }
   }
-  return looks;
+  return reasons;
 }
 
 // What a grader can do about the cause, unless the reason itself says so.
-std::string CureOf(const Look& look) {
-  if (look.kind == kOtherAssignment || look.kind == kTwoAssignments)
+std::string RemedyFor(const Reason& reason) {
+  if (reason.kind == kOtherAssignment || reason.kind == kTwoAssignments)
     return "If you graded a download with the wrong --stages, repeat that command with --withdraw.";
-  if (look.kind == kOtherBranch) return "Use --branch to grade another branch.";
-  if (look.kind == kSlow) return "Check whether the solution is slow or stuck, or grade again.";
+  if (reason.kind == kOtherBranch) return "Use --branch to grade another branch.";
+  if (reason.kind == kSlow) return "Check whether the solution is slow or stuck, or grade again.";
   return "";
 }
 
 }  // namespace
 
-bool AsksForALook(const Finding& finding) {
+bool RequiresReview(const Finding& finding) {
   static const auto* const kinds =
       new std::set<std::string>{kAmbiguous,       kUncommitted,   kSkeleton,
                                 kLateWithoutTime, kOtherTests,    kUnclearStudent,
@@ -132,32 +133,33 @@ bool HasLostByTheClock(const TestResult& test) {
          });
 }
 
-std::vector<std::string> ReasonsToLook(const Grade& grade) {
-  std::vector<std::string> reasons;
-  for (const auto& [stages, why, kind] : LooksOf(grade)) {
+std::vector<std::string> ReviewReasons(const Grade& grade) {
+  std::vector<std::string> sentences;
+  for (const auto& [stages, why, kind] : ReasonsOf(grade)) {
     const bool names_its_stage = stages.size() == 1 && why.starts_with(stages.front() + " ");
     const bool needs_stages = !stages.empty() && !names_its_stage;
-    reasons.push_back(needs_stages ? absl::StrCat(absl::StrJoin(stages, ", "), ": ", why) : why);
+    sentences.push_back(needs_stages ? absl::StrCat(absl::StrJoin(stages, ", "), ": ", why) : why);
   }
-  return reasons;
+  return sentences;
 }
 
-bool NeedsALook(const Grade& grade) { return !LooksOf(grade).empty(); }
+bool NeedsReview(const Grade& grade) { return !ReasonsOf(grade).empty(); }
 
-std::vector<std::string> StagesToLookAt(const Grade& grade) {
+std::vector<std::string> StagesToReview(const Grade& grade) {
   std::set<std::string> stages;
-  for (const Look& look : LooksOf(grade)) stages.insert(look.stages.begin(), look.stages.end());
+  for (const Reason& reason : ReasonsOf(grade))
+    stages.insert(reason.stages.begin(), reason.stages.end());
   return {stages.begin(), stages.end()};
 }
 
 std::string ReviewText(const Grade& grade) {
-  std::vector<std::string> sentences = ReasonsToLook(grade);
+  std::vector<std::string> sentences = ReviewReasons(grade);
   std::set<std::string> acceptable, without_time;
-  for (const Look& look : LooksOf(grade)) {
-    const std::string cure = CureOf(look);
-    if (!cure.empty() && std::ranges::count(sentences, cure) == 0) sentences.push_back(cure);
-    (look.kind == kLateWithoutTime ? without_time : acceptable)
-        .insert(look.stages.begin(), look.stages.end());
+  for (const Reason& reason : ReasonsOf(grade)) {
+    const std::string remedy = RemedyFor(reason);
+    if (!remedy.empty() && std::ranges::count(sentences, remedy) == 0) sentences.push_back(remedy);
+    (reason.kind == kLateWithoutTime ? without_time : acceptable)
+        .insert(reason.stages.begin(), reason.stages.end());
   }
   for (const AssignmentCell& cell : grade.cells) {
     std::vector<std::string> stages;
@@ -181,7 +183,7 @@ std::string StatusOf(const Grade& grade) {
   const std::string outcome = OutcomeOf(grade);
   if (outcome == "graded" && !UnmarkedParts(grade).empty()) return "not marked yet";
   const bool is_unbuilt = outcome == "build failed" || outcome == "nothing to grade";
-  return is_unbuilt && NeedsALook(grade) ? "needs review" : outcome;
+  return is_unbuilt && NeedsReview(grade) ? "needs review" : outcome;
 }
 
 std::string OutcomeOf(const Grade& grade) {
@@ -189,7 +191,7 @@ std::string OutcomeOf(const Grade& grade) {
   if (!grade.results.fault.empty()) return "framework fault";
   if (grade.results.interrupted_by != 0) return "interrupted";
   if (!grade.build.ok) return grade.files.empty() ? "nothing to grade" : "build failed";
-  return NeedsALook(grade) ? "needs review" : "graded";
+  return NeedsReview(grade) ? "needs review" : "graded";
 }
 
 }  // namespace grading

@@ -15,7 +15,7 @@
 
 namespace grading {
 
-// The kinds of warnings that ask for a look. Every error does so, too.
+// The kinds of warnings that require a review. Every error does so, too.
 inline constexpr char kAmbiguous[] = "ambiguous";
 inline constexpr char kUncommitted[] = "uncommitted";
 inline constexpr char kSkeleton[] = "skeleton";
@@ -35,7 +35,7 @@ inline constexpr char kUnbuiltCommit[] = "unbuilt-commit";
 inline constexpr char kUnclearRow[] = "unclear-row";
 inline constexpr char kOtherAssignment[] = "other-assignment";
 inline constexpr char kTwoAssignments[] = "two-assignments";
-bool AsksForALook(const Finding& finding);
+bool RequiresReview(const Finding& finding);
 
 // The kind of the finding that --budget left no time to repeat a stage without its assertions.
 inline constexpr char kAssertionsUnchecked[] = "assertions-unchecked";
@@ -45,9 +45,9 @@ bool HasLostByTheClock(const TestResult& test);
 
 // A person must decide about points or grade again before the grade is final. Each reason is a
 // sentence that begins with its stages: "2A, 2B: raft/raft.cc is missing."
-std::vector<std::string> ReasonsToLook(const Grade& grade);
-bool NeedsALook(const Grade& grade);
-std::vector<std::string> StagesToLookAt(const Grade& grade);
+std::vector<std::string> ReviewReasons(const Grade& grade);
+bool NeedsReview(const Grade& grade);
+std::vector<std::string> StagesToReview(const Grade& grade);
 
 // For the staff: the reasons, and then the rows or commands that settle them. Empty for a final grade.
 std::string ReviewText(const Grade& grade);

@@ -43,9 +43,9 @@ std::string Head(const Grade& grade, Audience reader, bool has_totals, const Lis
   if (!grade.results.fault.empty()) {
     text +=
         Element("p", "", "The framework gave up, which costs no points: " + grade.results.fault);
-  } else if (NeedsALook(grade)) {
+  } else if (NeedsReview(grade)) {
     const std::string why =
-        reader == Audience::kStaff ? ReviewText(grade) : absl::StrJoin(ReasonsToLook(grade), " ");
+        reader == Audience::kStaff ? ReviewText(grade) : absl::StrJoin(ReviewReasons(grade), " ");
     text += Element("p", "dir=\"ltr\"", "This grade is not final. " + why) + "\n";
   }
   return absl::StrCat(text, AssignmentsHtml(grade, listings), has_totals ? SemesterHtml(grade) : "",

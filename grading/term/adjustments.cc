@@ -175,7 +175,7 @@ void Settle(StudentGrade* grade, Ledger* ledger) {
   for (StageGrade& stage : grade->stages) {
     std::vector<Doubt> doubts;
     for (const Notice& it : stage.notices) {
-      if (AsksForALook({it.severity, it.kind})) doubts.push_back({it.kind, it.facts});
+      if (RequiresReview({it.severity, it.kind})) doubts.push_back({it.kind, it.facts});
     }
     const bool has_unclear_row = std::ranges::count(doubts, kUnclearRow, &Doubt::kind) > 0;
     for (const Rule* review : stage.reviews) {

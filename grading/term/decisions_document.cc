@@ -71,7 +71,7 @@ std::vector<Doubt> ReviewedIn(const std::map<std::string, Grade>& reports, const
     const bool is_settled = std::ranges::count(report.settled, stage) > 0;
     for (const Finding& finding : FindingsOfStage(report.findings, stage)) {
       const bool is_reviewed = is_settled || std::ranges::count(sentences, finding.text) > 0;
-      if (is_reviewed && AsksForALook(finding)) kinds[finding.text] = finding.kind;
+      if (is_reviewed && RequiresReview(finding)) kinds[finding.text] = finding.kind;
     }
   }
   std::vector<Doubt> doubts;

@@ -176,13 +176,13 @@ void AddChangedValues(const Grade& before, const Grade& now, const Term& term,
 
 // The conversion of an old folder may question a grade that was final.
 void AddNewLooks(const Grade& before, const Grade& now, std::vector<GradebookChange>* lines) {
-  for (const std::string& stage : StagesToLookAt(now)) {
+  for (const std::string& stage : StagesToReview(now)) {
     if (StageOf(before, stage) == nullptr && !IsExcused(before, stage)) continue;
     const std::vector<Finding> known = FindingsOfStage(before.findings, stage);
     std::vector<std::string> reasons;
     for (const Finding& finding : FindingsOfStage(now.findings, stage)) {
       const bool is_known = std::ranges::count(known, finding.kind, &Finding::kind) > 0;
-      if (!is_known && AsksForALook(finding)) reasons.push_back(finding.text);
+      if (!is_known && RequiresReview(finding)) reasons.push_back(finding.text);
     }
     if (reasons.empty()) continue;
     lines->push_back(

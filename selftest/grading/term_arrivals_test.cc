@@ -104,7 +104,7 @@ TEST_F(ArrivalsTest, TheColumnFilesRenewsADecision) {
   EXPECT_THAT(ChangeLines(Count()),
               ElementsAre("ada 2A: from 65 to 105 (another submission counts)",
                           "ada lab 2: from 65 to 105", "ada total: from 65 to 105"));
-  EXPECT_THAT(ReasonsToLook(GradeOf("ada")),
+  EXPECT_THAT(ReviewReasons(GradeOf("ada")),
               ElementsAre(HasSubstr("write abcdef2 into its column")));
   Write("adjustments.csv", "submission,stage,points,files\nada,2A,+5,abcdef2\n");
   EXPECT_THAT(Rows(), ElementsAre("ada 2A=105"));
@@ -136,7 +136,7 @@ TEST_F(ArrivalsTest, ImplausibleResultsAreQuestioned) {
   for (const char* year : {"2025", "2027"}) {
     Write("deadlines.csv",
           absl::StrCat("what,submission,value\npercent a day,,10\n2A,,", year, "-10-01\n"));
-    EXPECT_THAT(ReasonsToLook(GradeOf("cy")),
+    EXPECT_THAT(ReviewReasons(GradeOf("cy")),
                 ElementsAre(HasSubstr("Is one of these dates wrong?")));
   }
   Due("2A,,2026-09-29\n");

@@ -64,10 +64,10 @@ TEST_F(LossCausesTest, ADamagedArchiveComesBeforeTheFilesThatAreMissing) {
   HandInUnbuilt("").findings = {{Finding::Severity::kWarning, "damaged", "a.zip is damaged."},
                                 {Finding::Severity::kError, "missing-file", "raft.cc is missing."}};
   ExpectInEachChannel(Class(), "a.zip is damaged.");
-  EXPECT_THAT(ReasonsToLook(GradeOf("ada")),
+  EXPECT_THAT(ReviewReasons(GradeOf("ada")),
               testing::ElementsAre("2A: a.zip is damaged.", "2A: raft.cc is missing."));
   store_.results[0].findings.pop_back();
-  EXPECT_FALSE(NeedsALook(GradeOf("ada"))) << "alone, it may be a backup";
+  EXPECT_FALSE(NeedsReview(GradeOf("ada"))) << "alone, it may be a backup";
 }
 
 TEST_F(LossCausesTest, ALatePenaltyHasBothDates) {

@@ -84,8 +84,9 @@ TEST_F(ExamplesTest, EachExampleOfTheManualHolds) {
     AddVersion("B", example.b);
     const Grade grade = GradeOf("ada");
     EXPECT_EQ(grade.origins.at(0).files, example.counts);
-    EXPECT_EQ(Number(grade.sheet.stages.at(0).points) + (NeedsALook(grade) ? ", needs review" : ""),
-              example.grade);
+    EXPECT_EQ(
+        Number(grade.sheet.stages.at(0).points) + (NeedsReview(grade) ? ", needs review" : ""),
+        example.grade);
   }
 }
 

@@ -101,7 +101,7 @@ class TermFixture : public FolderFixture {
       for (const StageScore& score : grade.sheet.stages) {
         absl::StrAppend(&row, " ", score.stage.name, "=", Number(score.points));
       }
-      rows.push_back(row + (NeedsALook(grade) ? " look" : ""));
+      rows.push_back(row + (NeedsReview(grade) ? " look" : ""));
     }
     return rows;
   }

@@ -164,7 +164,7 @@ TEST_F(GitTermTest, TheZoneOfTheDeadlineCountsTheDays) {
 
 TEST_F(GitTermTest, RealTimeDecidesNoGradeWithoutALook) {
   HandIn("ada", "2A", 60).runs.tests[1].runs[0].rule.id = "run.real-time";
-  EXPECT_TRUE(NeedsALook(GradeOf("ada")));
+  EXPECT_TRUE(NeedsReview(GradeOf("ada")));
 }
 
 TEST_F(GitTermTest, TeamsSurviveANewExportOfTheRoster) {

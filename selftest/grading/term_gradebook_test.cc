@@ -188,7 +188,7 @@ TEST_F(CellsTest, ACourseNamesAnAssignmentAndTheTableWins) {
   EXPECT_THAT(ForCanvas("Other"), HasSubstr("bob,,75\r\n"));
   EXPECT_THAT(Class().remarks, Contains("The due date of Raft in course.toml is not used, because "
                                         "deadlines.csv, row 3 replaces it."));
-  EXPECT_FALSE(NeedsALook(GradeOf("bob")));
+  EXPECT_FALSE(NeedsReview(GradeOf("bob")));
 }
 
 TEST_F(CellsTest, AWordInALongerTitleChoosesNoColumn) {
@@ -319,7 +319,7 @@ TEST_F(CellsTest, ATeamsNameThatIsALineKeepsItsMeaningAndNeedsALook) {
   EXPECT_THAT(Rows(), ElementsAre("team ada@x.edu 2A=85", "team-bob bob@x.edu 2A=95"));
   for (const char* row : {"team,2A,set 70,\n", "team,2A,excused,\n", "team,2B,excused,\n"}) {
     WriteAdjustments(row);
-    EXPECT_TRUE(NeedsALook(GradeOf("team"))) << row;
+    EXPECT_TRUE(NeedsReview(GradeOf("team"))) << row;
   }
   WriteAdjustments("");
   WriteDeadlines("2A,,2026-10-01\n2A,team,2026-10-03\n");
@@ -380,7 +380,7 @@ TEST_F(CellsTest, RowsThatContradictEachOtherNeedALook) {
                                    {"ada,2A,-5,\nada,2A,excused,\n", true},
                                    {"team,2A,-5,\nada,2A,excused,\n", false}}) {
     WriteAdjustments(rows);
-    EXPECT_EQ(NeedsALook(GradeOf("team-ada")), needs_a_look) << rows;
+    EXPECT_EQ(NeedsReview(GradeOf("team-ada")), needs_a_look) << rows;
   }
 }
 

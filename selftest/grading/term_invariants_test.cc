@@ -97,7 +97,7 @@ TEST_F(InvariantsTest, ATieBetweenVersionsNeedsReview) {
         const auto& codes = codes_by_points[{it.submission, it.stage}];
         const bool is_tie = !codes.empty() && codes.rbegin()->second.size() > 1;
         ties += is_tie ? 1 : 0;
-        EXPECT_EQ(std::ranges::count(StagesToLookAt(grade), it.stage) > 0, is_tie)
+        EXPECT_EQ(std::ranges::count(StagesToReview(grade), it.stage) > 0, is_tie)
             << "seed " << seed;
       }
     }
@@ -130,7 +130,7 @@ TEST_F(InvariantsTest, ALateFixCountsOnlyIfTheMarkedCellGains) {
     Mark(Class(), 30);
     Submit({2, {{"1A", 100}, {"1B", 100}}, kFirstDue + days * kOneDay, 2, 3});
     EXPECT_NEAR(Cell(0), cell, 1e-9);
-    EXPECT_EQ(NeedsALook(GradeOf("team2")), days == 1) << "only other files need a new mark";
+    EXPECT_EQ(NeedsReview(GradeOf("team2")), days == 1) << "only other files need a new mark";
   }
 }
 
@@ -161,9 +161,9 @@ TEST_F(InvariantsTest, ALastDayBeforeTheDeadlineNeedsReview) {
   Begin(0);
   Submit({2, {{"1A", 100}}, kFirstDue + kOneDay, 1});
   Write("deadlines.csv", "what,submission,value\nlast day 1A,,2026-09-05\n");
-  EXPECT_TRUE(NeedsALook(GradeOf("team2")));
+  EXPECT_TRUE(NeedsReview(GradeOf("team2")));
   Write("deadlines.csv", "what,submission,value\nlast day 1A,,2026-10-05\n1A,team2,2026-10-09\n");
-  EXPECT_FALSE(NeedsALook(GradeOf("team2"))) << "an extension may pass the last day";
+  EXPECT_FALSE(NeedsReview(GradeOf("team2"))) << "an extension may pass the last day";
 }
 
 TEST_F(InvariantsTest, WorkJustAfterAnExtensionNeedsReviewAndNamesTheRow) {
@@ -173,10 +173,10 @@ TEST_F(InvariantsTest, WorkJustAfterAnExtensionNeedsReviewAndNamesTheRow) {
   const std::string cure = "last day 1A,team2,2026-10-15 23:59";
   Write("deadlines.csv", rows);
   EXPECT_THAT(PointsOf("team2"), testing::ElementsAre(0));
-  EXPECT_THAT(ReasonsToLook(GradeOf("team2")), testing::ElementsAre(testing::HasSubstr(cure)));
+  EXPECT_THAT(ReviewReasons(GradeOf("team2")), testing::ElementsAre(testing::HasSubstr(cure)));
   Write("deadlines.csv", rows + cure);
   EXPECT_THAT(PointsOf("team2"), testing::ElementsAre(100));
-  EXPECT_FALSE(NeedsALook(GradeOf("team2")));
+  EXPECT_FALSE(NeedsReview(GradeOf("team2")));
 }
 
 TEST_F(InvariantsTest, AnUploadWithoutTheDocumentKeepsIt) {
@@ -241,7 +241,7 @@ TEST_F(InvariantsTest, ALateDocumentWithTheSameCodeCountsIfItsMarksAreWorthTheDa
     EXPECT_NEAR(Cell(0), it.points, 1e-9)
         << "only the last stage is late, because it brings the document";
     EXPECT_EQ(FreeDaysOf(GradeOf("team2"), 0), it.free_days > 0 ? 1 : 0);
-    EXPECT_FALSE(NeedsALook(GradeOf("team2")));
+    EXPECT_FALSE(NeedsReview(GradeOf("team2")));
   }
 }
 
@@ -261,7 +261,7 @@ TEST_F(InvariantsTest, TheTimeOfALateDocumentAtCanvasLeavesThePunctualCodeOnTime
   Write("deadlines.csv", "what,submission,value\nhanded in 1A+1B,team2,2026-10-02 10:00\n");
   Mark(Class(), 20);
   EXPECT_NEAR(Cell(0), 90, 1e-9);
-  EXPECT_FALSE(NeedsALook(GradeOf("team2")));
+  EXPECT_FALSE(NeedsReview(GradeOf("team2")));
   EXPECT_EQ(Count().rivals.at("team2").size(), 1);
 }
 

@@ -62,7 +62,7 @@ class MarksTest : public TermFixture {
     const AssignmentCell& cell = grade.cells.at(0);
     return (cell.standing == Standing::kPoints ? Number(cell.points)
                                                : StandingName(cell.standing)) +
-           (NeedsALook(grade) ? " look" : "");
+           (NeedsReview(grade) ? " look" : "");
   }
   // The first digit of each document, in brackets if it does not count; "-" if it is missing.
   std::string Documents(const std::string& name) {

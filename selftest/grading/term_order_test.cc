@@ -203,7 +203,7 @@ class OrderTest : public TermFixture, public testing::WithParamInterface<Source>
     for (const Grade& grade : Class().grades) {
       if (grade.origins.empty()) continue;
       const auto row =
-          std::tuple(grade.sheet.stages[0].points, grade.origins[0].files, NeedsALook(grade));
+          std::tuple(grade.sheet.stages[0].points, grade.origins[0].files, NeedsReview(grade));
       EXPECT_TRUE(outcome.emplace(grade.student.email, row).second) << grade.submission;
     }
     return outcome;
@@ -285,7 +285,7 @@ TEST_P(OrderTest, ADecisionNeedsALookExactlyIfOtherFilesCount) {
           grade.origins[0].files != std::get<1>(first.at(grade.student.email));
       EXPECT_EQ(std::ranges::count(grade.findings, kOldDecision, &Finding::kind),
                 has_other_files ? 1 : 0);
-      EXPECT_TRUE(!has_other_files || NeedsALook(grade));
+      EXPECT_TRUE(!has_other_files || NeedsReview(grade));
       ++(has_other_files ? looks : others);
     }
   }

@@ -44,7 +44,7 @@ TEST_F(RegradeTest, VersionsAreComparedOnlyUnderTheSameTests) {
   TwoDaysLate("cyd", 100);
   EXPECT_THAT(Rows(), ElementsAre("cyd 2A=80"));
   Regrade(1, "fixed", 100);
-  EXPECT_THAT(ReasonsToLook(GradeOf("cyd")), ElementsAre(HasSubstr("cannot be compared")));
+  EXPECT_THAT(ReviewReasons(GradeOf("cyd")), ElementsAre(HasSubstr("cannot be compared")));
   Regrade(0, "fixed", 100);
   EXPECT_THAT(Rows(), ElementsAre("cyd 2A=100"));
 }
@@ -80,7 +80,7 @@ TEST_F(RegradeTest, PointsForAWrongTestAreNotGivenTwice) {
   for (const size_t i : {0, 1, 2}) Regrade(i, "fixed", 100);
   Regrade(3, "fixed", 60);
   EXPECT_THAT(Rows(), ElementsAre("ada 2A=120 look", "bob 2A=80 look", "cyd 2A=90", "dan 2A=80"));
-  EXPECT_THAT(ReasonsToLook(GradeOf("ada")),
+  EXPECT_THAT(ReviewReasons(GradeOf("ada")),
               ElementsAre(HasSubstr("when the tests gave 60 points in 2A, and now they give 100")));
   Decide("ada,2A,+20,a bonus\nbob,2A,set 80,\nbob,2A,ok,\n");
   EXPECT_THAT(Rows(), ElementsAre("ada 2A=120", "bob 2A=80", "cyd 2A=100", "dan 2A=60"));

@@ -236,10 +236,10 @@ TEST_F(RulesTest, EachLookNamesItsStages) {
   for (const char* stage : {"2A", "2B"}) {
     HandIn("ada", stage, 0).findings = {{Finding::Severity::kError, "missing-file", "No file."}};
   }
-  EXPECT_THAT(ReasonsToLook(GradeOf("ada")), ElementsAre("2A, 2B: No file."));
+  EXPECT_THAT(ReviewReasons(GradeOf("ada")), ElementsAre("2A, 2B: No file."));
   Adjust("ada,2A,ok,\n");
-  EXPECT_THAT(ReasonsToLook(GradeOf("ada")), ElementsAre("2B: No file."));
-  EXPECT_THAT(StagesToLookAt(GradeOf("ada")), ElementsAre("2B"));
+  EXPECT_THAT(ReviewReasons(GradeOf("ada")), ElementsAre("2B: No file."));
+  EXPECT_THAT(StagesToReview(GradeOf("ada")), ElementsAre("2B"));
 }
 
 TEST_F(RulesTest, AnotherTimeZoneIsSaid) {
@@ -298,7 +298,7 @@ TEST_F(RulesTest, OtherTestsThanTheClassAreMarked) {
   HandIn("bob", "2A", 100);
   HandIn("cy", "2A", 100).judge = "newer";
   EXPECT_THAT(Rows(), ElementsAre("ada 2A=100", "bob 2A=100", "cy 2A=100 look"));
-  EXPECT_THAT(ReasonsToLook(GradeOf("cy")), Contains(HasSubstr("other tests")));
+  EXPECT_THAT(ReviewReasons(GradeOf("cy")), Contains(HasSubstr("other tests")));
 }
 
 TEST_F(RulesTest, EachChangeOfPointsHasAReason) {

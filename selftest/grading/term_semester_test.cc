@@ -329,7 +329,7 @@ class SemesterTest : public TermFixture {
       const bool would_gain = work.points > learner.work.at(stage).points;
       if (!has_times_ && would_gain && !learner.excused.contains(stage)) looks.push_back(stage);
     }
-    EXPECT_EQ(StagesToLookAt(grade), looks);
+    EXPECT_EQ(StagesToReview(grade), looks);
     looks_ += looks.size();
   }
 

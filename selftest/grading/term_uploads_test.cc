@@ -28,7 +28,7 @@ class UploadsTest : public TermFixture {
     }
   }
 
-  Names ToReview() { return StagesToLookAt(GradeOf("gus")); }
+  Names ToReview() { return StagesToReview(GradeOf("gus")); }
 };
 
 TEST_F(UploadsTest, AnUploadThatWasPackedForAnotherAssignmentNeedsReview) {
@@ -111,7 +111,7 @@ TEST_F(UploadsTest, MoodleAndGradescopeNameTheirUploads) {
       result.owners = {"name Gus", owner};
       result.receipts[0].number.reset();
     }
-    EXPECT_THAT(StagesToLookAt(Class().grades.at(0)), ElementsAre("2A", "2B")) << name;
+    EXPECT_THAT(StagesToReview(Class().grades.at(0)), ElementsAre("2A", "2B")) << name;
   }
 }
 

@@ -194,7 +194,7 @@ TEST_F(Elections, ALeaderStands) {
   Stand(0, 1, true);
   Beat({}, {}, 4);
   Stand(0, 2, true);
-  EXPECT_THAT(Told(raft_rules::kLeaderStays), Guesses(guesses::kLeaderStands));
+  EXPECT_THAT(Told(raft_rules::kLeaderStays), Guesses(guesses::kLeaderStartsElection));
 }
 
 TEST_F(Elections, ALeaderStepsDownThoughAllAnswer) {
@@ -203,7 +203,7 @@ TEST_F(Elections, ALeaderStepsDownThoughAllAnswer) {
   Beat({}, {}, 4);
   Wait(400);
   digest_.Says(0, 1, /*leads=*/false, now_);
-  EXPECT_THAT(Told(raft_rules::kSteadyLeader), Guesses(guesses::kAbdication));
+  EXPECT_THAT(Told(raft_rules::kSteadyLeader), Guesses(guesses::kNeedlessStepDown));
 }
 
 TEST_F(Elections, ALeaderGoesOnInANewerTerm) {

@@ -100,8 +100,8 @@ inline constexpr Guess kRareHeartbeats{
     {kSending, kTimer}, "An election timeout must last several heartbeat intervals."};
 inline constexpr Guess kUnheardLeader{{kAppendHandler, kTimer},
                                       "Each request from the leader resets the timer."};
-inline constexpr Guess kLeaderStands{{kTimer}, "A leader must ignore its timeout."};
-inline constexpr Guess kAbdication{{kQuorumCheck, kNewLeader}};
+inline constexpr Guess kLeaderStartsElection{{kTimer}, "A leader must ignore its timeout."};
+inline constexpr Guess kNeedlessStepDown{{kQuorumCheck, kNewLeader}};
 inline constexpr Guess kTwoLoops{
     {kVoteReplies}, "A late vote must not make a leader start a second heartbeat loop."};
 inline constexpr Guess kSilentUnderLoad{{kSending},

@@ -126,8 +126,6 @@ class ShardCluster : public KvClients {
   void RestartAndReadOnSomeSeeds(int client);
   // Restarts a cluster of one server. Then copies of the last requests to it arrive.
   void RestartAndRepeatRequests(Cluster& single);
-  // True if some group gets the client's requests, and the client gets no replies.
-  bool IsDeaf(int client);
 
   // --- Claims. ---
 

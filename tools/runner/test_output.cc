@@ -160,7 +160,8 @@ std::string RemarksOfBuild(const Campaign& campaign, const Site& site) {
   constexpr size_t kMostRemarks = 6;
   std::vector<std::string> remarks;
   for (const std::string& program : ProgramsOf(campaign.tests)) {
-    for (std::string& remark : RemarksAtHome({.build = site.build, .lab = FolderOf(program)})) {
+    for (std::string& remark :
+         RemarksOnLastBuild({.build = site.build, .lab = FolderOf(program)})) {
       if (std::ranges::count(remarks, remark) == 0) remarks.push_back(std::move(remark));
     }
   }

@@ -153,7 +153,7 @@ Found FindUncountedVotes(const Scene& scene, const Round& round) {
     omission = "sent no AppendEntries. The elections skip every other term";
     guess = &guesses::kSkippedTerms;
   } else if (scene.steady && round.rpc == Rpc::kVote && round.own_term > 0) {
-    guess = &guesses::kAbdication;
+    guess = &guesses::kNeedlessStepDown;
   }
   return Diagnosis{.seen = {StrFormat("n%d got a majority for its %s of term %d, but %s.", node,
                                       NameOf(round.rpc), round.term, omission)},

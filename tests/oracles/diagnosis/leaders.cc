@@ -90,7 +90,7 @@ Found FindAbdication(const Scene& scene, NodeId leader) {
   return Diagnosis{
       .seen = {StrFormat("n%d stopped leading term %d after %s, although %s still replied.", leader,
                          office.term, For(office.last_call - office.since), Names(answered))},
-      .step = scene.steady ? guesses::kAbdication.Text() : "",
+      .step = scene.steady ? guesses::kNeedlessStepDown.Text() : "",
       .servers = {leader}};
 }
 
@@ -169,7 +169,7 @@ Found FindDeposedLeader(const Scene& scene) {
       return Diagnosis{
           .seen = {StrFormat("n%d started an election while it was the leader of term %d.",
                              round.candidate, round.own_term)},
-          .step = guesses::kLeaderStands.Text(),
+          .step = guesses::kLeaderStartsElection.Text(),
           .servers = {round.candidate},
           .acts = {round.act}};
     }

@@ -6,6 +6,8 @@
 // for a busy cluster, for messages that the test holds back, and for a design that it cannot read.
 // A diagnosis states one fact, which the screen shows, and marks the events behind it. It takes its
 // guess, if the fact allows one, from tests/oracles/guesses.h.
+//
+// Internal: this header may change in any release.
 
 #ifndef RAFTLAB_TESTS_ORACLES_DIAGNOSIS_SCENE_H_
 #define RAFTLAB_TESTS_ORACLES_DIAGNOSIS_SCENE_H_

@@ -97,7 +97,7 @@ class HomeBuild {
   absl::StatusOr<bool> BuildServers() {
     ASSIGN_OR_RETURN(LocalSettings settings, Begin());
     settings.library = home_.PathOf(absl::StrCat("lib", home_.lab, "_server.so"));
-    absl::StatusOr<bool> is_built = BuildAloud(std::move(settings));
+    absl::StatusOr<bool> is_built = BuildWithProgress(std::move(settings));
     if (!is_built.ok() || !*is_built) return is_built;
     RETURN_IF_ERROR(Publish());
     return true;
@@ -107,7 +107,7 @@ class HomeBuild {
     ASSIGN_OR_RETURN(LocalSettings settings, Begin());
     settings.labs[home_.lab] = CompilationOf(home_, "covered");
     for (const auto& [path, text] : input_.texts) settings.alone.insert(path);
-    absl::StatusOr<bool> is_built = BuildAloud(std::move(settings));
+    absl::StatusOr<bool> is_built = BuildWithProgress(std::move(settings));
     if (!is_built.ok() || !*is_built) return is_built;
     RETURN_IF_ERROR(WriteCoveredObject(home_, request_, Built()));
     return true;
@@ -204,7 +204,7 @@ class HomeBuild {
     return plan_.ok() ? compiler_->Accept() : absl::OkStatus();
   }
 
-  absl::StatusOr<bool> BuildAloud(LocalSettings settings) {
+  absl::StatusOr<bool> BuildWithProgress(LocalSettings settings) {
     settings.on_step = PrintStep;
     settings.on_output = PrintNow;
     // The launcher sets this for a test in a terminal, whose last screen mentions the warnings.
@@ -309,7 +309,7 @@ absl::StatusOr<bool> BuildCoveredAtHome(const HomeLab& home) {
   return WithIntactSnapshot([&] { return HomeBuild(home).BuildCovered(); });
 }
 
-std::vector<std::string> RemarksAtHome(const HomeLab& home) {
+std::vector<std::string> RemarksOnLastBuild(const HomeLab& home) {
   const PlanRecord record = LastPlanOf(home);
   std::vector<std::string> remarks;
   // An edit of .gitignore starts no build, so this question is asked each time.

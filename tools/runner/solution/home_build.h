@@ -33,7 +33,7 @@ absl::StatusOr<bool> BuildAtHome(const HomeLab& home);
 absl::StatusOr<bool> BuildCoveredAtHome(const HomeLab& home);
 
 // What the student should know about the last build, such as a file that would not reach the grader.
-std::vector<std::string> RemarksAtHome(const HomeLab& home);
+std::vector<std::string> RemarksOnLastBuild(const HomeLab& home);
 
 // Names each pair of rival sources of which nothing identifies the real one, and says which one was used.
 std::vector<std::string> TiesAtHome(const HomeLab& home);
