@@ -1,6 +1,7 @@
 # Part of Raftlab, under the MIT License (see LICENSE).
-"""The pages of the manual, by reader. README's table, the website's menu and the handouts all come from this list."""
+"""The pages of the manual, by reader. The index, the website's menu and the handouts all come from this list."""
 
+INDEX = "docs/README.md"
 STUDENTS = "Students"
 
 # Maps each reader to the paths and short titles of the pages.
@@ -59,6 +60,7 @@ CONTENTS = {
         "selftest/checks.md": "Checks",
         "selftest/gaps.md": "Gaps in the tests",
         "selftest/situations.md": "Situations",
+        "releases/README.md": "Compatibility",
     },
     # LAB_STAFF end
 }

@@ -1,6 +1,7 @@
 # Part of Raftlab, under the MIT License (see LICENSE).
 """The generated parts of the pages. In the manual, such a part lies between <!-- table: NAME --> and <!-- end -->."""
 
+import posixpath
 import re
 from collections.abc import Callable
 from functools import cache
@@ -10,7 +11,7 @@ from handout.cut import lines_to_write
 from handout.files import read_text
 from handout.labs import ROOT, Lab, lab_of, load_labs
 from handout.manual.commands import commands_text
-from handout.manual.contents import CONTENTS
+from handout.manual.contents import CONTENTS, INDEX
 from handout.manual.runs import MARKED, public_tests
 from handout.manual.steps import heading_of_step, list_of_steps, task_of_step
 from handout.problem import Problem
@@ -91,8 +92,11 @@ def _in_sentence(title: str) -> str:
 
 
 def _page_rows() -> str:
-    return _table("for | pages", [f"{reader.lower()} | " + " · ".join(f"[{title}]({path})" for path, title in pages.items())
-                                  for reader, pages in CONTENTS.items()])
+    def links(pages: dict[str, str]) -> str:
+        folder = posixpath.dirname(INDEX)
+        return ", ".join(f"[{title}]({posixpath.relpath(path, folder)})" for path, title in pages.items())
+
+    return _table("for | pages", [f"{reader.lower()} | {links(pages)}" for reader, pages in CONTENTS.items()])
 
 
 def _number_of_bugs() -> str:
@@ -102,7 +106,19 @@ def _number_of_bugs() -> str:
 def _short_report() -> str:
     """Copies the screen of page 2A that shows a second vote."""
     parts: list[tuple[str, str, str, str]] = MARKED.findall(read_text(ROOT / "handout/pages/2A.md"))
-    return next(text for _, bug, _, text in parts if bug.startswith("E02_"))
+    return _with_source_line(next(text for _, bug, _, text in parts if bug.startswith("E02_")))
+
+
+def _with_source_line(screen: str) -> str:
+    """A lab page hides the quoted line of our solution. It is the statement that writes the field in the row above."""
+    def quoted(rows: re.Match[str]) -> str:
+        function = read_text(ROOT / rows["file"]).partition(f"::{rows['function']}(")[2]
+        write = next((line for line in function.splitlines() if f"{rows['field']} = " in line), None)
+        if write is None:
+            raise Problem(f"page 2A says that {rows['function']} writes {rows['field']}; type ./lab generate.")
+        return rows["kept"] + write.strip()
+
+    return re.sub(r"(?P<kept>(?P<field>\w+): .* (?P<function>\w+) \((?P<file>\S+):\d+\)\n +\| ).*", quoted, screen)
 
 
 def _sample_test() -> str:

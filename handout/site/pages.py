@@ -20,7 +20,7 @@ from handout.course.students_build import find_helpers
 from handout.files import Files, read_text
 from handout.labs import ROOT, Lab, lab_of, load_labs, stages_of, stages_until
 from handout.leaks import hidden_tests_in
-from handout.manual.contents import CONTENTS, STUDENT_PAGES, TITLES
+from handout.manual.contents import CONTENTS, INDEX, STUDENT_PAGES, TITLES
 from handout.manual.links import links_in, without_dead_links, without_markers
 from handout.marks import with_marked, without_marked
 from handout.problem import say
@@ -83,7 +83,7 @@ class Site:
 
 def site_of_project() -> Site:
     labs = load_labs()
-    pages = _read([HOME, *TITLES, *(f"{PAGES}{path.name}" for path in (ROOT / PAGES).glob("*.md"))])
+    pages = _read([HOME, INDEX, *TITLES, *(f"{PAGES}{path.name}" for path in (ROOT / PAGES).glob("*.md"))])
     return Site("Raftlab", labs, stages_of(labs), pages | _read(_linked_files(pages)), is_for_students=False)
 
 

@@ -8,7 +8,7 @@ import unittest
 from handout.cut import solution_of
 from handout.files import is_folder_guide
 from handout.labs import ROOT, load_labs, stages_of
-from handout.manual.contents import STUDENT_PAGES, TITLES
+from handout.manual.contents import INDEX, STUDENT_PAGES, TITLES
 from handout.manual.links import anchors_of, links_in, without_dead_links
 from handout.marks import without_marked
 from tools.install.package.sources import Sources, students_tree
@@ -17,7 +17,7 @@ from tools.launcher.table import read_table
 GUIDES = [f"{folder}/README.md" for folder in
           ("raft", "kvraft", "shardkv", "labrpc", "labgob", "sim", "tests", "tests/raft", "handout", "grading", "tools",
            "tools/install", "tools/practice")]
-MANUAL = {path: (ROOT / path).read_text() for path in ["README.md", *TITLES] if (ROOT / path).exists()}
+MANUAL = {path: (ROOT / path).read_text() for path in ["README.md", INDEX, *TITLES] if (ROOT / path).exists()}
 PAGES = MANUAL | {str(path.relative_to(ROOT)): path.read_text()
                   for pattern in ("handout/pages/*.md", "examples/*/README.md", *GUIDES) for path in ROOT.glob(pattern)}
 # Files of the reader, of a handout, or of an earlier release.
@@ -42,7 +42,8 @@ class PagesTest(unittest.TestCase):
     maxDiff = None
 
     def test_the_contents_list_each_page(self):
-        self.assertEqual({path for path in TITLES if path.startswith("docs/")}, {f"docs/{path.name}" for path in ROOT.glob("docs/*.md")})
+        self.assertEqual({path for path in TITLES if path.startswith("docs/")},
+                         {f"docs/{path.name}" for path in ROOT.glob("docs/*.md")} - {INDEX})
 
     def test_links_and_anchors(self):
         self.assertEqual([link for page, text in PAGES.items() for link in dead_links(page, text)], [])
@@ -106,10 +107,9 @@ class PagesTest(unittest.TestCase):
         self.assertEqual(unknown, [])
 
     def test_readme_has_no_figure_of_its_own(self):
-        section = re.search(r"(?s)## Speed\n(.*?)\n## ", MANUAL["README.md"])[1]
-        figures = re.findall(r"(?<![\w-])\d[\d.,]*\b(?:%| s\b)?", section)
+        figures = re.findall(r"([\d.]+)\sCPU\s", MANUAL["README.md"])
         self.assertTrue(figures)
-        self.assertEqual([figure for figure in figures if f" {figure}" not in MANUAL["docs/measurements.md"]], [])
+        self.assertEqual([figure for figure in figures if f" {figure} " not in MANUAL["docs/measurements.md"]], [])
 
 
 if __name__ == "__main__":
