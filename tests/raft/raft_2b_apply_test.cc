@@ -242,7 +242,9 @@ LAB_TEST(Raft2B, AnyCommands, 2, "Identical commands, and commands with arbitrar
   const int leader = cluster.AwaitOneLeader();
   StartAtOnce(cluster, leader, kMostBytes / 8);
   const int64_t bytes = kMostBytes >> (world.options().seed % 4);
-  cluster.AwaitAgreement(CommandOfSize(cluster, bytes), {.expected = 3, .retry = true});
+  // Code that reads a command as a C string takes this one for an empty no-op.
+  const std::string command = '\0' + CommandOfSize(cluster, bytes - 1);
+  cluster.AwaitAgreement(command, {.expected = 3, .retry = true});
 }
 
 LAB_TEST(Raft2B, AppliedTerms, 1, "The service gets each entry with the entry's own term") {
