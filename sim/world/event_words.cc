@@ -265,7 +265,9 @@ class EventTeller {
     if (has_marked_action && is_entry) return {};
     if (std::ranges::any_of(marks_, [](const Mark& it) { return !it.words.empty(); })) return {};
     if (has_stopped_ || event_.trigger.kind == Trigger::Kind::kBoot) return {};
-    const size_t most = is_entry ? 1 : is_decisive_ ? 3 : has_marked_action ? 1 : 2;
+    size_t most = has_marked_action ? 1 : 2;
+    if (is_decisive_) most = 3;
+    if (is_entry) most = 1;
     while (functions.size() > most) {
       functions.erase(std::ranges::min_element(functions, {}, [](const FunctionChanges& it) {
         const bool is_timer = it.paths.front().first->form == Detail::Form::kTime;

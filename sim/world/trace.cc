@@ -89,9 +89,10 @@ std::vector<std::string> Trace::LastNews(const std::vector<NodeId>& nodes, bool 
       if (node != kJudge && !nodes.empty() && std::ranges::count(nodes, node) == 0) continue;
       for (const Remembered& it : lines) {
         const bool is_elsewhere =
-            it.topic == Topic::kFail || it.topic == Topic::kWarn || it.topic == Topic::kNetw ||
-            (it.at < kSetUp && (it.topic == Topic::kTest || it.topic == Topic::kBoot));
-        if (!is_elsewhere && (with_disk || it.topic != Topic::kDisk)) merged[it.order] = &it;
+            it.topic == Topic::kFail || it.topic == Topic::kWarn || it.topic == Topic::kNetw;
+        const bool may_be_set_up = it.topic == Topic::kTest || it.topic == Topic::kBoot;
+        if (is_elsewhere || (may_be_set_up && it.at < kSetUp)) continue;
+        if (with_disk || it.topic != Topic::kDisk) merged[it.order] = &it;
       }
     }
     return merged;

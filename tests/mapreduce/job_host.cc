@@ -23,8 +23,8 @@ int64_t CurrentAct() { return sim::World::Current().acts().current(); }
 // The worker's `attempt` is about to replace the file with this name.
 void NoteCollision(JobState* job, const std::string& name, const Attempt* attempt) {
   const SharedFile* const old = job->Find(name);
-  if (job->collision.has_value() || old == nullptr || old->attempt == nullptr || attempt == nullptr)
-    return;
+  const bool replaces_attempt = old != nullptr && old->attempt != nullptr;
+  if (job->collision.has_value() || !replaces_attempt || attempt == nullptr) return;
   const bool are_maps = old->attempt->task.kind == Task::kMap && attempt->task.kind == Task::kMap;
   if (are_maps && old->attempt->task != attempt->task)
     job->collision = {name, old->attempt->task, attempt->task, {CurrentAct(), old->act}};

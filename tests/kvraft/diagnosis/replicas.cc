@@ -57,8 +57,8 @@ class ReplicatedFields {
  private:
   struct Field {
     std::string name;
-    std::set<const sim::variables::SourceLine*>
-        statements;  // that write it while they execute an entry
+    // Those that write it while they execute an entry.
+    std::set<const sim::variables::SourceLine*> statements;
     bool has_other_keys =
         false;  // than the entry's index, under which results wait for their handlers
     bool is_local = false;
