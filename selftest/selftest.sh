@@ -10,7 +10,7 @@ here=$(cd "$(dirname "${BASH_SOURCE[0]}")" && pwd)
 refuse() { echo "lab: $*" >&2; exit 2; }
 python=("${RAFTLAB_PYTHON:-python3}" -Bm)
 
-kind=everyday jobs='' list='' no_skips=0 chosen='' since=() names=() part=(-LE 'long|soak')
+kind=everyday jobs='' list='' no_skips=0 chosen='' since=() tier=() names=() part=(-LE 'long|soak')
 only_one() {
   [[ $kind != soak ]] || refuse "$1 is an option of ./lab selftest, not of ./lab soak."
   [[ ${chosen:=$1} == "$1" ]] || refuse "give only one of $chosen and $1."
@@ -23,6 +23,7 @@ while (($# > 0)); do
     --quick) only_one "$1"; part=(-L '^quick$') ;;
     --others) only_one "$1"; part=(-LE '^(quick|long|soak)$') ;;
     --changed) only_one "$1" ;;
+    --cheap) only_one --changed; tier=(--cheap) ;;
     --since) only_one --changed; since=("--since=${2-}") && shift ;;
     --since=*) only_one --changed; since=("$1") ;;
     --list) list=1 ;;
@@ -40,7 +41,9 @@ cd "$here/.." || exit 3
 
 if [[ $chosen == --changed ]]; then
   ((${#names[@]} == 0)) || refuse "--changed chooses the checks itself, so it takes no names."
-  numbers=$("${python[@]}" tools.upkeep.choice . "$build" "${since[@]}") || exit
+  choose=("${python[@]}" tools.upkeep.choice . "$build" "${since[@]}" "${tier[@]}")
+  [[ -z $list ]] || exec "${choose[@]}" --list
+  numbers=$("${choose[@]}") || exit
   [[ -n $numbers ]] || exit 0
   part=(-I "0,0,1,$numbers")  # an empty range, and then single numbers
 fi
@@ -89,6 +92,13 @@ check_skips() {
   return "$skipped"
 }
 
+# record_costs TABLE: keeps the latest row of each check that has passed, for tools/upkeep/costs.py.
+record_costs() {
+  local costs=$build/check_costs.txt
+  touch "$costs"
+  awk '$2 == "passed" && !seen[$1]++' "$1" "$costs" >"$costs.$$" && mv "$costs.$$" "$costs"
+}
+
 if [[ $kind == everyday ]]; then
   [[ ! -f $build/long_run.txt ]] || echo "The last long run: $(tail -n 1 "$build/long_run.txt")"
   rm -rf "$steps" && mkdir -p "$steps" || exit 3
@@ -102,8 +112,11 @@ if [[ $kind == everyday ]]; then
   RAFTLAB_STEPS=$steps "${ctest[@]}" -j "$everyday_jobs" "${selection[@]}" || code=$?
   mapfile -t all_steps < <(find "$steps" -name '*.result' -printf '%f\n' | sed 's/.result$//')
   report "${all_steps[@]}" >"$steps.txt"
+  record_costs "$steps.txt"
   echo && sed '$d' "$steps.txt" | head -n 11 && echo "All checks are in $steps.txt."
-  ! grep -qs '^failed ' "$steps/lint.result" || echo "FAILED: lint. Its findings are in $steps/lint.log."
+  for step in "${all_steps[@]}"; do
+    ! grep -qs '^failed ' "$steps/$step.result" || echo "FAILED: $step. Its output is above, and in $steps/$step.log."
+  done
   check_skips "${all_steps[@]}" || code=1
   exit "$code"
 fi

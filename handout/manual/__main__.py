@@ -9,16 +9,20 @@ from pathlib import Path
 from handout.files import bytes_of, read_text, write_whole
 from handout.labs import ROOT, load_labs
 from handout.manual.costs import costs_file, lists_other_tests
+from handout.manual.failures import Failures
 from handout.manual.tables import Tables
 from handout.problem import Problem
 from handout.rules import stale_pages
 
 
-def right_texts(build: Path) -> dict[Path, str]:
-    """Returns the new text of each page that is stale."""
+def right_texts(build: Path, failures: Failures) -> dict[Path, str]:
+    """Returns the new text of each page that is stale. Leaves out the pages that fail."""
     tables, with_rules = Tables(build), stale_pages()
     pages = [path for pattern in ("README.md", "docs/*.md", "handout/pages/*.md") for path in sorted(ROOT.glob(pattern))]
-    texts = {path: tables.filled(with_rules.get(path) or read_text(path)) for path in pages}
+    texts = {}
+    for path in pages:
+        with failures.at(path):
+            texts[path] = tables.filled(with_rules.get(path) or read_text(path))
     return {path: text for path, text in texts.items() if text != read_text(path)}
 
 
@@ -30,8 +34,9 @@ def main() -> int:
     if not options.build and subprocess.run([ROOT / "lab", "--preset", "release", "build"], check=False).returncode != 0:
         return 3
     build = (options.build or ROOT / "build/release").resolve()
+    failures = Failures()
     try:
-        stale = right_texts(build)
+        stale = right_texts(build, failures)
     except Problem as problem:
         print(problem, file=sys.stderr)
         return 2
@@ -41,9 +46,15 @@ def main() -> int:
         else:
             write_whole(path, bytes_of(text))
             print(f"wrote {path.relative_to(ROOT)}")
-    stale_costs = [costs_file(lab) for lab in load_labs() if lists_other_tests(build, lab)]
+    stale_costs = []
+    for lab in load_labs():
+        with failures.at(costs_file(lab)):
+            if lists_other_tests(build, lab):
+                stale_costs.append(costs_file(lab))
     for path in stale_costs:
         print(f"{path.relative_to(ROOT)} lists other tests than the lab has; type ./lab generate")
+    if failures.places:
+        return 2
     return 1 if options.check and (stale or stale_costs) else 0
 
 

@@ -16,6 +16,7 @@ from handout.problem import Problem
 
 MARKED = re.compile(r"<!-- (figure|moments|report|log|lines|tests|steps|step|task)"
                     r"(?: ([\w+]+))?(?:: (.*?))? -->(.*?)<!-- end -->", re.S)
+RUN_KINDS = ("figure", "moments", "report", "log")  # the markers whose text has a command
 COMMAND = re.compile(r"\./lab (replay|explain) (\S+) --seed (\d+)([^`\n]*)")
 # The data of the pictures of ./lab explain, by their figures. Another machine would find another story.
 STORIES = ROOT / "handout/pages/stories"

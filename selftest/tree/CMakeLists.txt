@@ -17,6 +17,8 @@ raftlab_check(long_run ABOUT selftest/selftest.sh tools/upkeep
               COMMAND ${CMAKE_CURRENT_SOURCE_DIR}/long_run_test.sh ${PROJECT_SOURCE_DIR})
 
 raftlab_check(changed ABOUT tools/upkeep COMMAND python3 -B ${CMAKE_CURRENT_SOURCE_DIR}/changed_test.py ${PROJECT_BINARY_DIR})
+raftlab_check(generate ABOUT handout/pages/make_figures COMMAND python3 -B ${CMAKE_CURRENT_SOURCE_DIR}/generate_test.py)
+raftlab_check(step_output ABOUT selftest/step.sh COMMAND ${CMAKE_CURRENT_SOURCE_DIR}/step_output_test.sh)
 
 # Only ninja can tell which sources a target compiles.
 if(CMAKE_GENERATOR STREQUAL Ninja)
@@ -38,7 +40,11 @@ set(headers COMMAND ${CMAKE_CURRENT_SOURCE_DIR}/headers_test.sh ${PROJECT_SOURCE
 raftlab_check(headers LONG ${headers} ${raftlab_installed_headers})
 raftlab_check(all_headers SOAK ${headers})
 
-# Do all known bugs fit the references, and do they still fit after harmless changes?
+# Do all stored edits and quotes fit, and do the known bugs still fit after harmless changes?
+set(python_in_tree env PYTHONPATH=${PROJECT_SOURCE_DIR} python3 -B)
+raftlab_check(edits_and_quotes_fit NEEDS python3 COMMAND ${python_in_tree} -m grading.known_bugs check)
+raftlab_check(misfits_are_named ABOUT grading/known_bugs selftest/fit selftest/shortcuts
+              NEEDS python3 git COMMAND ${python_in_tree} ${PROJECT_SOURCE_DIR}/selftest/fit/misfits_test.py)
 raftlab_check(freedoms NEEDS python3 COMMAND python3 -B ${CMAKE_CURRENT_SOURCE_DIR}/freedoms_test.py)
 raftlab_check(generated_bugs NEEDS python3 COMMAND python3 -B ${CMAKE_CURRENT_SOURCE_DIR}/generated_bugs_test.py)
 raftlab_check(known_bug_edits ABOUT releases/solutions grading/known_bugs tests/*/known_bugs tests/*/variants

@@ -2,23 +2,30 @@
 # Part of Raftlab, under the MIT License (see LICENSE).
 """changed_test.py BUILD: which files git calls changed, and which checks `./lab selftest --changed` chooses for them."""
 
+import contextlib
+import io
 import subprocess
 import sys
 import tempfile
 import unittest
 from dataclasses import replace
 from pathlib import Path
+from unittest import mock
 
 ROOT = Path(__file__).resolve().parents[2]
 BUILD = Path(sys.argv.pop(1)).resolve()
 sys.path.append(str(ROOT))
 from handout.labs import load_labs  # noqa: E402
 from handout.problem import Problem  # noqa: E402
-from tools.upkeep.changes import changes_of, files_of  # noqa: E402
-from tools.upkeep.checks import matches, read_checks  # noqa: E402
-from tools.upkeep.choice import choose  # noqa: E402
+from tools.launcher.command_line import parse  # noqa: E402
+from tools.launcher.table import read_table  # noqa: E402
+from tools.upkeep.changes import Changes, changes_of, files_of  # noqa: E402
+from tools.upkeep.checks import Check, matches, read_checks  # noqa: E402
+from tools.upkeep.choice import choose, main  # noqa: E402
+from tools.upkeep.costs import read_costs  # noqa: E402
 from tools.upkeep.generate import may_run_differently  # noqa: E402
 from tools.upkeep.inputs import Inputs  # noqa: E402
+from tools.upkeep.plan import cheap_tier, describe, groups_of  # noqa: E402
 
 
 class ChangesTest(unittest.TestCase):
@@ -57,6 +64,65 @@ class ChangesTest(unittest.TestCase):
         for since in ("typo", "--all", ""):
             with self.assertRaisesRegex(Problem, "--since needs a commit"):
                 changes_of(self.tree, since)
+
+
+class PlanTest(unittest.TestCase):
+    def setUp(self):
+        self.tree = Path(self.enterContext(tempfile.TemporaryDirectory()))
+
+    def write(self, path, text):
+        (self.tree / path).parent.mkdir(parents=True, exist_ok=True)
+        (self.tree / path).write_text(text)
+
+    def test_the_cheap_checks_come_first_and_graded_tests_are_one_entry(self):
+        names = ["new", "slow", "fast", *(f"Raft2A.Test{number}" for number in range(100))]
+        checks = [Check(name, 1, (), (Path("raft_tests"),), (), True, True) for name in names]
+        groups = groups_of(checks, {"slow": 590, "fast": 2, "raft_tests": 0.08})
+        self.assertEqual([group.name for group in cheap_tier(groups)], ["fast", "raft_tests"])
+        self.assertRegex("\n".join(describe(groups, 200, only_cheap=False)),
+                         r"(?s)\(10 s\):\n  fast 2 s, raft_tests \(100 tests\) 8 s\n.*slow 10 min\nNo cost.*\n  new\n"
+                         r"Selected 103 of the 200 .*: 10 min")
+
+    def test_the_costs_of_this_build_override_the_stored_ones(self):
+        self.write("selftest/costs.csv", "check,seconds\nold,5\nrerun,5\n")
+        self.write("build/check_costs.txt", "rerun  passed  30  7\n")
+        self.write("build/Testing/Temporary/CTestCostData.txt", "rerun 1 30\nA.Ran 2 0.5\nA.Not 0 0\n---\nA.Not\n")
+        self.assertEqual(read_costs(self.tree, self.tree / "build"), {"old": 5, "rerun": 7, "A.Ran": 0.5})
+
+    def test_a_program_that_is_not_built_has_the_tests_of_its_lab(self):
+        self.write("tests/raft/costs.csv", "test,rpcs\nRaft2A.One,1\nRaft2B.Two,2\n")
+        self.write("build/checks_about.txt", "")
+        self.write("build/CTestTestfile.cmake", "add_test(raft_tests_NOT_BUILT raft_tests_NOT_BUILT)\n" * 3)
+        self.assertEqual([(check.name, check.group) for check in read_checks(self.tree, self.tree / "build")],
+                         [("Raft2A.One", "raft_tests"), ("Raft2B.Two", "raft_tests")])
+
+    def test_the_launcher_builds_nothing_before_the_selection(self):
+        row = read_table(ROOT).commands["selftest"]
+        for words in (["--changed"], ["--cheap"], ["--since", "HEAD", "--list"]):
+            self.assertEqual(parse(row, words).command.targets, ["build.ninja"])
+        self.assertEqual(parse(row, []).command.targets, ["all"])
+
+    def select(self, *options):
+        """Returns the standard output, and the description as it was at each build."""
+        output, errors, builds = io.StringIO(), io.StringIO(), []
+        checks = [Check(name, number, (), (), (), False, False) for number, name in enumerate(["one", "two"], 1)]
+        workspace = mock.Mock(provide=lambda targets: builds.append(errors.getvalue()))
+        with mock.patch.multiple("tools.upkeep.choice", open_tree=lambda *_: workspace, read_checks=lambda *_: checks,
+                                 changes_of=lambda *_: Changes("HEAD", frozenset(["LICENSE"]), "HEAD"),
+                                 read_costs=lambda *_: {"two": 1}), \
+                mock.patch("sys.argv", ["choice", str(ROOT), str(BUILD), *options]), \
+                contextlib.redirect_stdout(output), contextlib.redirect_stderr(errors):
+            self.assertEqual(main(), 0)
+        return output.getvalue(), builds
+
+    def test_the_list_has_only_names_and_needs_no_build(self):
+        self.assertEqual(self.select("--list"), ("one\ntwo\n", []))
+        self.assertEqual(self.select("--list", "--cheap"), ("two\n", []))
+
+    def test_a_run_describes_the_selection_before_it_builds(self):
+        numbers, (description,) = self.select()
+        self.assertEqual(numbers, "1,2\n")
+        self.assertIn("two 1 s", description)
 
 
 class ChoiceTest(unittest.TestCase):

@@ -41,6 +41,7 @@ expect() {
 expect 0 daily selftest
 matches '^daily +passed +[0-9]+ +[0-9]+$'
 expect 0 daily selftest  # an everyday check always runs again
+is "the recorded costs" "$(awk '{ print $1 }' "$work/build/check_costs.txt")" daily
 expect 0 'endless daily_for_hours first_for_hours' soak
 expect 1 'first second fragile daily' selftest --long
 matches '^fragile +failed +[0-9]+ +[0-9]+$'

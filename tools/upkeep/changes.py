@@ -12,6 +12,7 @@ from handout.problem import Problem
 class Changes:
     since: str  # the commit, by the name that the user knows
     files: frozenset[str]  # edited, new and deleted ones
+    base: str  # the commit with which the files were compared
 
 
 def changes_of(root: Path, since: str | None) -> Changes:
@@ -26,13 +27,23 @@ def changes_of(root: Path, since: str | None) -> Changes:
     base = _git(root, "merge-base", "--end-of-options", since, "HEAD").strip()
     # A rename counts as a deleted and a new file, because other files may still use the old path.
     edited = _paths(root, "diff", "--name-only", "--no-renames", "--relative", base)
-    return Changes(since, frozenset(edited + _paths(root, "ls-files", "--others", "--exclude-standard")))
+    return Changes(since, frozenset(edited + _paths(root, "ls-files", "--others", "--exclude-standard")), base)
 
 
 def files_of(root: Path) -> list[str]:
     """Includes new files that are not committed yet."""
     paths = _paths(root, "ls-files", "--cached", "--others", "--exclude-standard")
     return [path for path in paths if (root / path).is_file()]
+
+
+def old_files_in(root: Path, changes: Changes, folder: str) -> list[str]:
+    return _paths(root, "ls-tree", "-r", "--name-only", changes.base, "--", folder)
+
+
+def old_text_of(root: Path, changes: Changes, path: str) -> str:
+    """Returns nothing for a new file."""
+    return subprocess.run(["git", "show", f"{changes.base}:./{path}"], cwd=root, capture_output=True, text=True,
+                          errors="replace").stdout
 
 
 def _paths(root: Path, command: str, *words: str) -> list[str]:

@@ -9,6 +9,8 @@ from fnmatch import fnmatchcase
 from pathlib import Path
 from typing import Any
 
+_NOT_BUILT = "_NOT_BUILT"
+
 
 @dataclass(frozen=True)
 class Check:
@@ -20,6 +22,12 @@ class Check:
     is_declared: bool  # otherwise it runs for every change
     is_program: bool  # its command is a compiled program rather than a script
 
+    @property
+    def group(self) -> str:
+        """Hundreds of checks are a graded test, such as Raft2A.ReElection. Their program stands for them."""
+        is_graded_test = "." in self.name and bool(self.programs)
+        return self.programs[0].name if is_graded_test else self.name.split(".")[0]
+
     def is_about(self, path: str) -> bool:
         return any(matches(path, pattern) for pattern in self.about)
 
@@ -27,8 +35,21 @@ class Check:
 def read_checks(root: Path, build: Path) -> list[Check]:
     declared = dict(line.split("=", 1) for line in (build / "checks_about.txt").read_text().splitlines())
     numbers = {test["name"]: number for number, test in enumerate(_tests_of(build), 1)}
-    return [_check_of(test, numbers.get(test["name"]), declared.get(test["name"], ""), root, build)
-            for test in _tests_of(build, "-C", "slow")]
+    tests = _tests_of(build, "-C", "slow")
+    # In place of the graded tests of a missing program, ctest has a placeholder for each stage.
+    unbuilt = {test["name"].removesuffix(_NOT_BUILT) for test in tests if test["name"].endswith(_NOT_BUILT)}
+    checks = [_check_of(test, numbers.get(test["name"]), declared.get(test["name"], ""), root, build)
+              for test in tests if not test["name"].endswith(_NOT_BUILT)]
+    return checks + [check for program in sorted(unbuilt) for check in _expected_tests(program, root, build, numbers)]
+
+
+def _expected_tests(program: str, root: Path, build: Path, numbers: dict[str, int]) -> list[Check]:
+    """Takes the names from the lab's costs.csv. They all get a placeholder's number, so running one of them fails."""
+    costs = root / "tests" / program.removesuffix("_tests") / "costs.csv"
+    rows = costs.read_text().splitlines()[1:] if costs.exists() else []
+    names = [row.split(",")[0] for row in rows] or [program]
+    return [Check(name, numbers[program + _NOT_BUILT], about=(), programs=(build / "tests" / program,), scripts=(),
+                  is_declared=True, is_program=True) for name in names]
 
 
 def _check_of(test: dict[str, Any], number: int | None, declaration: str, root: Path, build: Path) -> Check:

@@ -1,22 +1,25 @@
 # Part of Raftlab, under the MIT License (see LICENSE).
 """Chooses the checks of `./lab selftest --changed`. selftest/checks.md has the rules.
 
-Prints ctest's numbers of the chosen checks, for selftest/selftest.sh. The explanation goes to standard error.
+Describes the selection on standard error, builds the tree, and prints ctest's numbers of the chosen checks for
+selftest/selftest.sh. With --list, it builds nothing and prints their names.
 """
 
 import argparse
 import sys
 import textwrap
-from collections import Counter
-from collections.abc import Collection, Iterable, Sequence
+from collections.abc import Collection, Sequence
 from dataclasses import dataclass
 from pathlib import Path
 
 from handout.labs import load_labs
-from handout.problem import USAGE, Problem, say
+from handout.problem import FAULT, INTERRUPTED, USAGE, Fault, Problem, say
+from tools.launcher.workspace import open_tree
 from tools.upkeep.changes import Changes, changes_of, files_of
 from tools.upkeep.checks import Check, matches, read_checks
+from tools.upkeep.costs import read_costs
 from tools.upkeep.inputs import Inputs
+from tools.upkeep.plan import Group, cheap_tier, describe, groups_of
 
 # ninja's graph does not show which test programs a script or the runner starts, so they all depend on the harness.
 _RUNNER = "tools/runner/pool.cc"
@@ -53,28 +56,43 @@ def choose(checks: Sequence[Check], inputs: Inputs, changed: Collection[str]) ->
     return Choice(chosen, [check for check in everyday if check not in chosen])
 
 
-def explain(changes: Changes, choice: Choice) -> list[str]:
-    if not changes.files:
-        return [f"No file differs from {changes.since}, so there is nothing to check. Use --since for an earlier commit."]
-    lines = [f"Changed since {changes.since}: {_some(changes.files)}."]
-    if choice.left_out:
-        lines.append(f"Skipped because they use none of these files: {_names(choice.left_out)}.")
-    everyday = len(choice.chosen) + len(choice.left_out)
-    return [*lines, f"Selected {len(choice.chosen)} of the {everyday} everyday checks."]
-
-
 def _some(paths: Collection[str]) -> str:
     rest = len(paths) - _MOST_FILES
     return ", ".join(sorted(paths)[:_MOST_FILES]) + (f" and {rest} more" if rest > 0 else "")
 
 
-def _names(checks: Iterable[Check]) -> str:
-    """Hundreds of checks are a graded test, such as Raft2A.ReElection. Their program stands for them."""
-    def name_of(check: Check) -> str:
-        return check.programs[0].name if "." in check.name and check.programs else check.name.split(".")[0]
+def _selection(root: Path, build: Path, changes: Changes) -> tuple[list[Group], int]:
+    """Returns the chosen checks, and the number of all everyday checks."""
+    inputs = Inputs(root, build, changes.files.union(files_of(root)))
+    choice = choose(read_checks(root, build), inputs, changes.files)
+    return groups_of(choice.chosen, read_costs(root, build)), len(choice.chosen) + len(choice.left_out)
 
-    counts = Counter(map(name_of, checks))
-    return ", ".join(name if count == 1 else f"{name} ({count})" for name, count in sorted(counts.items()))
+
+def _select(root: Path, build: Path, since: str | None, only_cheap: bool, only_lists: bool) -> None:
+    changes = changes_of(root, since)
+    if not changes.files:
+        say(f"no file differs from {changes.since}, so there is nothing to check. Use --since for an earlier commit.")
+        return
+    groups, everyday = _selection(root, build, changes)
+    if only_cheap and not cheap_tier(groups):
+        raise Problem("none of the affected checks is known to be cheap; use --changed, which records their costs.")
+    lines = [f"Changed since {changes.since}: {_some(changes.files)}.", *describe(groups, everyday, only_cheap)]
+    programs = {check.programs[0] for group in groups for check in group.checks if check.is_program}
+    if missing := [program for program in programs if not program.exists()]:
+        lines.append(f"{len(missing)} of their programs are not built yet, so a run begins with a long build. "
+                     "Until then, the names of unbuilt graded tests come from tests/*/costs.csv.")
+    for line in lines:
+        print(textwrap.fill(line, 120, subsequent_indent="  ", break_on_hyphens=False), file=sys.stderr, flush=True)
+    if not only_lists:
+        # The graph does not show which programs a script starts. A new graded test shifts ctest's numbers.
+        open_tree(root, build.name).provide(["all"])
+        groups, _ = _selection(root, build, changes)
+    checks = [check for group in (cheap_tier(groups) if only_cheap else groups) for check in group.checks]
+    checks.sort(key=lambda check: check.number or 0)  # ctest's order
+    if only_lists:
+        print("".join(f"{check.name}\n" for check in checks), end="")
+    else:
+        print(",".join(str(check.number) for check in checks))
 
 
 def main() -> int:
@@ -82,18 +100,16 @@ def main() -> int:
     parser.add_argument("root", type=Path)
     parser.add_argument("build", type=Path)
     parser.add_argument("--since")
+    parser.add_argument("--cheap", action="store_true")
+    parser.add_argument("--list", action="store_true")
     arguments = parser.parse_args()
-    root, build = arguments.root.resolve(), arguments.build.resolve()
     try:
-        changes = changes_of(root, arguments.since)
+        _select(arguments.root.resolve(), arguments.build.resolve(), arguments.since, arguments.cheap, arguments.list)
     except Problem as problem:
-        say(str(problem))
-        return USAGE
-    inputs = Inputs(root, build, changes.files.union(files_of(root)))
-    choice = choose(read_checks(root, build), inputs, changes.files)
-    for line in explain(changes, choice):
-        print(textwrap.fill(line, 120, subsequent_indent="  ", break_on_hyphens=False), file=sys.stderr)
-    print(",".join(str(check.number) for check in choice.chosen))
+        print(problem, file=sys.stderr)
+        return FAULT if isinstance(problem, Fault) else USAGE
+    except KeyboardInterrupt:
+        return INTERRUPTED
     return 0
 
 

@@ -7,67 +7,94 @@ from collections.abc import Collection, Sequence
 from pathlib import Path
 
 from handout.course.tests import stage_of
-from handout.files import bytes_of, read_text, write_whole
+from handout.files import read_text
 from handout.labs import Lab, load_labs
-from handout.manual.costs import costs_file, costs_text
-from handout.manual.runs import COMMAND, MARKED
-from handout.problem import Problem
+from handout.manual.costs import costs_file
+from handout.manual.failures import Failures
+from handout.manual.finished import Finished, update_costs
+from handout.manual.runs import COMMAND, MARKED, RUN_KINDS
+from handout.problem import FAILED, Problem, say
 from tools.launcher.call import Call
-from tools.upkeep.changes import changes_of, files_of
+from tools.launcher.environment import check_needs_of_a_run
+from tools.upkeep.changes import Changes, changes_of, files_of
 from tools.upkeep.inputs import Inputs
+from tools.upkeep.renames import renamed_bugs
 
 _FIGURES = "handout/pages/make_figures"
 
 
 def generate(call: Call) -> int:
-    """Witnesses and figures cost minutes, so only those that the changes can reach are made again."""
-    root, build = call.workspace.root, call.workspace.root / "build" / call.workspace.preset
+    """Witnesses and figures cost minutes, so only those that the changes can reach are made again.
+
+    A step that fails does not stop the others, and each step keeps its finished work in the build folder.
+    """
+    root = call.workspace.root
     if call.workspace.preset != "release":
         raise Problem("the generated files come from the release build; leave out --preset.")
+    changes = changes_of(root, call.line.value("--since") or None)
+    # This takes seconds and the build takes minutes, which is why commands.ini has no targets for this command.
+    if not _succeeds(root, sys.executable, "-Bm", "grading.known_bugs", "check"):
+        say("nothing was generated; fix the files named above, and rerun the command.")
+        return FAILED
     labs = load_labs(root)
-    changed = changes_of(root, call.line.value("--since") or None).files
-    failures = _write_witnesses(root, build, sorted(changed))
+    check_needs_of_a_run()
+    programs = [f"{lab.folder}_{kind}" for kind in ("tests", "tests_loaded") for lab in labs]
+    build = call.workspace.provide(["raftlab_staff", *programs, "raftlab_variables"]).build
 
-    inputs = Inputs(root, build, changed.union(files_of(root)))
-    is_all = "--all" in call.line.values
-    stale_labs = []
+    # In this order: new costs show that a lab's runs have changed, and README's tables quote a report of a page.
+    results = {
+        "the witnesses of known bugs": _write_witnesses(root, build, changes),
+        "the costs of tests": _write_costs(build, labs),
+        "the examples on lab pages": _write_examples(root, build, labs, changes.since, "--all" in call.line.values),
+        "the tables": _succeeds(root, sys.executable, "-Bm", "handout.manual", "--build", build),
+    }
+    if failed := [step for step, has_succeeded in results.items() if not has_succeeded]:
+        say(f"could not generate all of {' and '.join(failed)}; see the messages above. "
+            "Everything else is written, and a rerun repeats only what has failed or changed.")
+        return FAILED
+    print("The generated files are up to date. Read their changes with `git diff`.")
+    return 0
+
+
+def _write_witnesses(root: Path, build: Path, changes: Changes) -> bool:
+    """A changed known bug is run, and gets the test and the seed that kill it. `mutants` keeps builds and results."""
+    bugs = [path for path in sorted(changes.files)
+            if Path(path).match("tests/*/known_bugs/*.bug") and (root / path).exists()]
+    renamed = renamed_bugs(root, changes, bugs)
+    if renamed:
+        print(f"known bugs that only follow a rename, and keep their witnesses: {len(renamed)}", flush=True)
+    names = [Path(path).stem for path in bugs if path not in renamed]
+    if not names:
+        return True
+    return _succeeds(root, build / "grading/raftlab_staff", "mutants", "--write-witnesses", "--no-variants", *names)
+
+
+def _write_costs(build: Path, labs: Sequence[Lab]) -> bool:
+    failures, finished = Failures(), Finished(build)
     for lab in labs:
-        has_new_costs = _write_costs(build, lab)
-        if is_all or has_new_costs or may_run_differently(lab, build, inputs, changed):
-            stale_labs.append(lab)
+        with failures.at(costs_file(lab)):
+            if update_costs(build, lab, finished):
+                print(f"wrote {costs_file(lab).relative_to(lab.root)}", flush=True)
+    return not failures.places
+
+
+def _write_examples(root: Path, build: Path, labs: Sequence[Lab], since: str, is_all: bool) -> bool:
+    changed = changes_of(root, since).files  # now with the new costs
+    inputs = Inputs(root, build, changed.union(files_of(root)))
+    stale_labs = [lab for lab in labs if is_all or may_run_differently(lab, build, inputs, changed)]
     pages = [page.stem for page in sorted(root.glob("handout/pages/*.md")) if _is_reached(page, stale_labs, changed)]
-    if pages:
-        print(f"repeating the runs of the pages {', '.join(pages)}", flush=True)
-        failures += _fails(root, sys.executable, _FIGURES, "--build", build, "--keep-stories", *pages)
-    # README quotes a report of a page, so the tables come last.
-    failures += _fails(root, sys.executable, "-Bm", "handout.manual", "--build", build)
-    if not failures:
-        print("The generated files are up to date. Read their changes with `git diff`.")
-    return int(failures > 0)
-
-
-def _write_witnesses(root: Path, build: Path, changed: Sequence[str]) -> int:
-    """A changed known bug is run, and gets the test and the seed that kill it."""
-    bugs = [Path(path).stem for path in changed if Path(path).match("tests/*/known_bugs/*.bug") and (root / path).exists()]
-    if not bugs:
-        return 0
-    return _fails(root, build / "grading/raftlab_staff", "mutants", "--write-witnesses", "--no-variants", *bugs)
-
-
-def _write_costs(build: Path, lab: Lab) -> bool:
-    """Returns whether the costs have changed. If they have, so have the lab's runs."""
-    file, text = costs_file(lab), costs_text(build, lab)
-    if file.exists() and read_text(file) == text:
-        return False
-    write_whole(file, bytes_of(text))
-    print(f"wrote {file.relative_to(lab.root)}", flush=True)
-    return True
+    if not pages:
+        return True
+    print(f"checking the runs of the pages {', '.join(pages)}", flush=True)
+    return _succeeds(root, sys.executable, _FIGURES, "--build", build, "--keep-stories", "--resume", *pages)
 
 
 def may_run_differently(lab: Lab, build: Path, inputs: Inputs, changed: Collection[str]) -> bool:
     solutions = tuple(f"{folder}/" for folder in (lab.folder, *lab.builds_on))  # ninja does not compile these
     # The runner is an input only because it compiles the solution. No run depends on it.
-    sources = {path for path in inputs.of_program(build / f"tests/{lab.folder}_tests") if not path.startswith("tools/runner/")}
+    sources = {path for path in inputs.of_program(build / f"tests/{lab.folder}_tests")
+               if not path.startswith("tools/runner/")}
+    sources.add(str(costs_file(lab).relative_to(lab.root)))  # if the costs have changed, so have the runs
     return any(path in sources or path.startswith(solutions) for path in changed)
 
 
@@ -75,12 +102,13 @@ def _is_reached(page: Path, stale_labs: Sequence[Lab], changed: Collection[str])
     """Tells whether the page shows a run that may have changed."""
     is_edited = f"handout/pages/{page.name}" in changed or _FIGURES in changed
     changed_names = {Path(path).stem for path in changed}
-    for _, bug, _, text in MARKED.findall(read_text(page)):
-        if run := COMMAND.search(text):
-            if is_edited or bug in changed_names or any(stage_of(run[2]) in lab.stages for lab in stale_labs):
-                return True
-    return False
+    # make_figures reports a command that is missing or wrong, so an edited page needs no valid one.
+    parts = [(bug, COMMAND.search(text)) for kind, bug, _, text in MARKED.findall(read_text(page)) if kind in RUN_KINDS]
+    if parts and is_edited:
+        return True
+    stale_stages = {stage for lab in stale_labs for stage in lab.stages}
+    return any(bug in changed_names or (run and stage_of(run[2]) in stale_stages) for bug, run in parts)
 
 
-def _fails(root: Path, *command: str | Path) -> int:
-    return int(subprocess.run(command, cwd=root).returncode != 0)
+def _succeeds(root: Path, *command: str | Path) -> bool:
+    return subprocess.run(command, cwd=root).returncode == 0
