@@ -3,7 +3,8 @@
 """Adds to offered.txt, the list of promises. Run it before each release. It never removes an entry.
 
 Commands, known bugs and the names in a promised header are added by themselves, except for names under a comment
-"// Internal." A new header, target, script or flag of the test programs is internal, until --promise names it.
+"// Internal." A new header, target, script or flag of the test programs is added only if --promise names it.
+releases/README.md says what may be deleted.
 """
 
 import argparse
@@ -23,10 +24,14 @@ from tools.launcher.table import LEARNER, read_table  # noqa: E402
 
 Offers = dict[str, set[str]]  # "command test" has "--seeds", and so on
 LIST = Path(__file__).resolve().parents[2] / "releases/offered.txt"
-_HEAD = "# All that the releases have offered to programs. offers.py adds entries, and none may go (docs/upgrading.md).\n"
+_HEAD = "# All that the releases have offered to programs. offers.py adds entries, and none may go (README.md).\n"
 _FLAG = r"--[a-z][\w-]*"
 _HEADER = "header "
-_ONLY_ON_PURPOSE = ("CMake targets", "scripts", "python3 -m", "flags of test programs")
+_PATHS = "include paths"  # of the headers whose names are not promised
+_ONLY_ON_PURPOSE = (_PATHS, "CMake targets", "scripts", "python3 -m", "flags of test programs")
+_FOR_TESTS = ("labgob", "labrpc", "linearizability", "sim", "tests", "viewer")
+_FOR_COMMANDS = ("cmake", "grading", "tools")  # no solution or test links this code
+HEADER_FOLDERS = (*_FOR_TESTS, *_FOR_COMMANDS)
 
 
 def offers_of(root: Path, build: Path, with_included: bool = False) -> Offers:
@@ -34,34 +39,57 @@ def offers_of(root: Path, build: Path, with_included: bool = False) -> Offers:
 
     `with_included` gives all that a program can use, and not only what a release should promise.
     """
-    offers: Offers = {}
-    for header in _headers(root):
-        if with_included:
+    headers = [header for header in _headers(root) if with_included or not is_internal(root / header)]
+    installed = _found(r"^\w.*", root / "cmake/installed_headers.txt")
+    offers: Offers = {_PATHS: set(), "installed headers": set(installed).intersection(headers)}
+    for header in headers:
+        if not _has_promised_names(root, header):
+            offers[_PATHS].add(header)
+        elif with_included:
             offers[_HEADER + header] = set(names_through(root / header, root))
-        elif not is_internal(root / header):
+        else:
             offers[_HEADER + header] = set(names_in(root / header, with_internal=False))
     for subject, entries in (*_cmake(root, build), *_commands(root), *_scripts(root), *_served(root), *_known_bugs(root)):
         offers.setdefault(subject, set()).update(entries)
     return offers
 
 
-def read_list() -> Offers:
-    blocks = re.findall(r"^(\w.*)\n((?:  .*\n)*)", LIST.read_text(), re.MULTILINE)
+def parse_list(text: str) -> Offers:
+    blocks = re.findall(r"^(\w.*)\n((?:  .*\n)*)", text, re.MULTILINE)
     return {subject: set(entries.split()) for subject, entries in blocks}
+
+
+def read_list() -> Offers:
+    return parse_list(LIST.read_text())
+
+
+def headers_in(offers: Offers) -> set[str]:
+    with_names = {subject.removeprefix(_HEADER) for subject in offers if subject.startswith(_HEADER)}
+    return with_names | offers.get(_PATHS, set())
+
+
+def undecided_headers(root: Path) -> list[str]:
+    """Returns the headers that are neither marked as internal nor listed."""
+    listed = headers_in(read_list())
+    return [header for header in _headers(root) if header not in listed and not is_internal(root / header)]
+
+
+def lost_entries(before: Offers, now: Offers) -> list[str]:
+    lost = []
+    for subject, entries in before.items():
+        lost += [f"{subject}: {entry}" for entry in sorted(entries - now[subject])] if subject in now else [subject]
+    return lost
 
 
 def gone_from(root: Path, build: Path) -> list[str]:
     """Returns a line for each entry of the list that the tree lacks."""
-    today, gone = offers_of(root, build, with_included=True), []
-    for subject, entries in read_list().items():
-        gone += [f"{subject}: {entry}" for entry in sorted(entries - today[subject])] if subject in today else [subject]
-    return gone
+    return lost_entries(read_list(), offers_of(root, build, with_included=True))
 
 
 def with_new_promises(listed: Offers, offers: Offers, promised: Collection[str]) -> Offers:
     """Raises ValueError if a name in `promised` is no part of the tree."""
     if unknown := set(promised) - _optional_names(offers):
-        raise ValueError(f"the tree has no installed header, target, script or flag called {', '.join(sorted(unknown))}")
+        raise ValueError(f"the tree has no public header, target, script or flag called {', '.join(sorted(unknown))}")
     result = dict(listed)
     for subject, entries in offers.items():
         if subject.startswith(_HEADER) and subject not in listed and subject.removeprefix(_HEADER) not in promised:
@@ -73,8 +101,7 @@ def with_new_promises(listed: Offers, offers: Offers, promised: Collection[str])
 
 def _optional_names(offers: Offers) -> set[str]:
     """Returns the names that only --promise adds."""
-    headers = {subject.removeprefix(_HEADER) for subject in offers if subject.startswith(_HEADER)}
-    return headers.union(*(offers.get(subject, set()) for subject in _ONLY_ON_PURPOSE))
+    return headers_in(offers).union(*(offers.get(subject, set()) for subject in _ONLY_ON_PURPOSE))
 
 
 def _found(pattern: str, *files: Path) -> list[str]:
@@ -82,11 +109,17 @@ def _found(pattern: str, *files: Path) -> list[str]:
 
 
 def _headers(root: Path) -> list[str]:
-    given = [f"{lab.parent.name}/{name}" for lab in root.glob("*/lab.json") for name in json.loads(lab.read_text()).get("given", [])]
-    installed = _found(r"^\w.*", root / "cmake/installed_headers.txt")
-    for_courses = [str(path.relative_to(root)) for path in root.glob("tests/*/*.h")
-                   if path.parent.name not in ("harness", "cluster")]  # these two are a part of the library
-    return [path for path in (*installed, *given, *for_courses) if path.endswith(".h") and (root / path).is_file()]
+    """Leaves out the headers of solutions, which students replace."""
+    given = [lab.parent / name for lab in root.glob("*/lab.json")
+             for name in json.loads(lab.read_text()).get("given", []) if name.endswith(".h")]
+    others = [path for folder in HEADER_FOLDERS for path in (root / folder).rglob("*.h")]
+    headers = (str(path.relative_to(root)) for path in (*given, *others) if path.is_file())
+    return sorted(header for header in headers if "/variants/" not in header)
+
+
+def _has_promised_names(root: Path, header: str) -> bool:
+    is_kept_for_old_programs = "\n// A released " in (root / header).read_text()
+    return is_kept_for_old_programs or header.partition("/")[0] not in _FOR_COMMANDS
 
 
 def _cmake(root: Path, build: Path) -> Iterator[tuple[str, list[str]]]:
@@ -104,6 +137,8 @@ def _commands(root: Path) -> Iterator[tuple[str, list[str]]]:
             yield f"command {command.name.replace(' ', '')}", options
         if command.audience == LEARNER:
             yield "commands of a student's folder", [command.name, *options]
+    yield "formats of export", _found(r'^ +\{"(\w+)",', root / "grading/export_command.cc")
+    yield "formats of export", _found(r'format == "(\w+)"', root / "grading/export_folder.cc")
     yield "flags of test programs", _found(rf'"({_FLAG})"', *root.glob("tests/harness/*.cc"))
 
 
@@ -150,7 +185,8 @@ def main() -> None:
     for subject, entries in sorted(promises.items()):
         lines += [subject, *(f"  {line}" for line in _wrapped(entries))]
     LIST.write_text(_HEAD + "\n".join(lines) + "\n")
-    print("These stay internal:", *_wrapped(_optional_names(offers) - _optional_names(promises)) or ["nothing"], sep="\n  ")
+    unlisted = _optional_names(offers) - _optional_names(promises)
+    print("These are not listed:", *_wrapped(unlisted) or ["nothing"], sep="\n  ")
 
 
 def _wrapped(names: Collection[str]) -> list[str]:
