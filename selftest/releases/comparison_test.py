@@ -4,7 +4,9 @@
 
 import subprocess
 import sys
+import tempfile
 import unittest
+from pathlib import Path
 
 from sample_case import RELEASES, ROOT
 from selftest.counted import at_least
@@ -13,7 +15,7 @@ COMPARISON = ROOT / "selftest/releases/comparison"
 sys.path.insert(0, str(COMPARISON))
 
 from corrections import reason_for  # noqa: E402
-from outcome import Output, differences  # noqa: E402
+from outcome import Output, differences, table_output  # noqa: E402
 from publishing import CONTENTS, INTACT, NORMALISED, Publishing  # noqa: E402
 from rosters import Export, Rosters  # noqa: E402
 from semesters import Semester  # noqa: E402
@@ -35,7 +37,22 @@ def row(cells):
     return Output(0, {("ada", column): str(cell) for column, cell in {"login": "ada", **cells}.items()})
 
 
+def table(name, text):
+    with tempfile.TemporaryDirectory() as folder:
+        Path(folder, name).write_text(text)
+        return {name: table_output(0, Path(folder, name))}
+
+
 class Everyday(unittest.TestCase):
+    def test_a_column_may_be_added_only_at_the_end_of_grades_csv(self):
+        def differs(name, today):
+            return any(differences(COURSE, table(name, "login,total\nada,90\n"), table(name, today)))
+
+        self.assertFalse(differs("grades.csv", "login,total,new\nada,90,1\n"))
+        self.assertTrue(differs("grades.csv", "login,total,new\nada,80,1\n"))
+        self.assertTrue(differs("grades.csv", "login,new,total\nada,1,90\n"))
+        self.assertTrue(differs("canvas.csv", "login,total,new\nada,90,1\n"))
+
     def test_only_a_private_file_may_disappear(self):
         self.assertTrue(is_permitted(COURSE, published("exam.md"), published()))
         self.assertFalse(is_permitted(COURSE, published("fill.cc"), published()))

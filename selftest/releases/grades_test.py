@@ -67,6 +67,13 @@ class GradesTest(SampleCase):
             if schema != json.loads((folder / path).read_text())["schema"]:
                 self.assertEqual(copies.get(f"{schema}/{path}"), before[path], path)
 
+    def assert_files_kept(self, before, folder, *paths):
+        for path in paths:
+            if path.endswith(".csv"):
+                self.assert_table_kept(before[path], folder / path)
+            else:
+                self.assertEqual((folder / path).read_text(), before[path].decode(), path)
+
     def hand_in(self, name, lab):
         folder = self.work / "class" / name
         shutil.copytree(ROOT / lab, folder / lab, dirs_exist_ok=True)
@@ -107,10 +114,9 @@ class GradesTest(SampleCase):
         # Students read Moodle's feedback, and the doubts behind this status are the staff's.
         before["moodle.csv"] = before["moodle.csv"].replace(b"Status: needs a look\n", b"")
         # The feedback on late work also gives its two dates.
-        feedback = (folder / "moodle.csv").read_bytes()
-        self.assertEqual(re.sub(rb"1A was submitted at [^\n]*\n", b"", feedback), before["moodle.csv"])
-        for table in ("grades.csv", "canvas.csv", "received/decisions.json"):
-            self.assertEqual((folder / table).read_bytes(), before[table], table)
+        moodle = folder / "moodle.csv"
+        moodle.write_bytes(re.sub(rb"1A was submitted at [^\n]*\n", b"", moodle.read_bytes()))
+        self.assert_files_kept(before, folder, "grades.csv", "canvas.csv", "moodle.csv", "received/decisions.json")
 
     def test_a_folder_of_format_9_keeps_its_course_marks_and_documents(self):
         folder = self.unpack("grades-9") / "grades"
@@ -118,9 +124,8 @@ class GradesTest(SampleCase):
         self.assertNotIn("Changed grades", self.expect(0, STAFF_TOOL, "export", "all", folder))
         self.assert_kept(stored, folder)
         self.assert_originals(before, folder)
-        for path in ("grades.csv", "canvas.csv", "marks/Server-anna.csv", "marks/Server-ben.csv",
-                     "received/decisions.json", "received/skeletons.json"):
-            self.assertEqual((folder / path).read_bytes(), before[path], path)
+        self.assert_files_kept(before, folder, "grades.csv", "canvas.csv", "marks/Server-anna.csv",
+                               "marks/Server-ben.csv", "received/decisions.json", "received/skeletons.json")
         report = (folder / "submissions/ada/report.html").read_text()
         self.assertIn("The clerk repeats a request", report)  # her document
         self.assertIn("Clear names.", report)  # the grader's comment
@@ -135,7 +140,7 @@ class GradesTest(SampleCase):
             self.assert_originals(before, folder)
             # Free days in deadline order would give 100 and 60.
             self.assertEqual(stage_points(folder / "grades.csv", ["1A", "1B"])["ada"], ["60", "100"])
-            self.assertEqual((folder / "canvas.csv").read_bytes(), before["canvas.csv"])
+            self.assert_files_kept(before, folder, "canvas.csv")
             self.assertIn("data race", (folder / "submissions/bob/report.html").read_text())
             runs = [run for test in grades_in(folder)["bob"]["results"]["tests"] for run in test["runs"]]
             self.assertEqual({record["kind"] for run in runs for record in run["warning_records"]}, {"race"})
@@ -150,7 +155,33 @@ class GradesTest(SampleCase):
         before = files_of(folder)
         self.assertNotIn("Changed grades", self.expect(0, STAFF_TOOL, "export", "all", folder))
         self.assertEqual([points_of(grade)["1A"] for _, grade in sorted(grades_in(folder).items())], [100, 100, 71.25])
-        self.assertEqual((folder / "canvas.csv").read_bytes(), before["canvas.csv"])
+        self.assert_files_kept(before, folder, "grades.csv", "canvas.csv")
+
+    def test_a_download_is_withdrawn_with_the_gradings_log_of_format_1(self):
+        sample = self.unpack("gradings-1")
+        folder = sample / "grades"
+        before = files_of(folder)
+        self.assertEqual(json.loads(before["received/reedbob_4002/gradings.json"])["schema"], "raftlab-gradings-1")
+        self.assertNotIn("Changed grades", self.expect(0, STAFF_TOOL, "export", "all", folder))
+        self.assert_files_kept(before, folder, "grades.csv", "canvas.csv")
+        self.expect(0, STAFF_TOOL, "grade", sample / "wednesday.zip", "--stages", "1A", "--seeds", "1..2",
+                    "--collected", "2026-10-07 12:00", "--out", folder, "--withdraw")
+        # Both downloads have ada's upload, so only the log shows that Monday's command has graded it too.
+        self.assertEqual(stage_points(folder / "grades.csv", ["1A"]),
+                         {"quillada_4001": ["100"], "reedbob_4002": ["71.25"], "eve": [""]})
+
+    def test_a_column_may_be_added_only_at_the_end_of_grades_csv(self):
+        stored = b"submission,total\r\nada,90\r\n"
+        grades, canvas = self.work / "grades.csv", self.work / "canvas.csv"
+        grades.write_bytes(b"submission,total,new\r\nada,90,1\r\n")
+        self.assert_table_kept(stored, grades)
+        for table, today, message in ((grades, b"submission,new,total\r\nada,1,90\r\n", "columns of grades.csv"),
+                                      (canvas, b"submission,total,new\r\nada,90,1\r\n", "columns of canvas.csv"),
+                                      (grades, b"submission,total\r\n", "rows of grades.csv"),
+                                      (grades, b"submission,total\r\nada,80\r\n", "ada, total: '90' -> '80'")):
+            table.write_bytes(today)
+            with self.subTest(message), self.assertRaisesRegex(AssertionError, message):
+                self.assert_table_kept(stored, table)
 
     def test_a_zip_from_submit_of_772a2dc6_is_graded(self):
         sample = self.unpack("grades-772a2dc6")
@@ -162,8 +193,7 @@ class GradesTest(SampleCase):
         stored, before = grades_in(folder), files_of(folder)
         self.assertNotIn("Changed grades", self.expect(0, STAFF_TOOL, "export", "all", folder))
         self.assert_kept(stored, folder)
-        for path in ("grades.csv", "canvas.csv", "received/settings.json"):
-            self.assertEqual((folder / path).read_bytes(), before[path], path)
+        self.assert_files_kept(before, folder, "grades.csv", "canvas.csv", "received/settings.json")
 
     def test_a_mark_of_format_9_still_belongs_to_its_files(self):
         sample = self.unpack("grades-9")
@@ -188,8 +218,7 @@ class GradesTest(SampleCase):
         self.assertNotIn("Changed grades", self.expect(0, STAFF_TOOL, "export", "all", folder))
         self.assert_kept(stored, folder)
         self.assert_originals(before, folder)
-        old, new = before["grades.csv"].splitlines(), (folder / "grades.csv").read_bytes().splitlines()
-        self.assertEqual([line[:len(known)] for known, line in zip(old, new, strict=True)], old)
+        self.assert_files_kept(before, folder, "grades.csv")
 
     def test_an_old_decision_knows_its_result(self):
         folder = self.unpack("grades-7")

@@ -19,6 +19,7 @@ Values = dict[tuple[str, str], str]
 class Output:
     code: int
     values: Values = field(default_factory=dict)
+    open_columns: tuple[str, ...] = ()  # the titles of a table to which a release may append columns
 
 
 Outcome = dict[str, Output]  # by the output's name, such as "grades.csv"
@@ -54,9 +55,19 @@ class Difference:
         return f"{place}: {self.old!r} -> {self.new!r}"
 
 
+def _without_appended_columns(before: Output, after: Output) -> Values:
+    """docs/formats.md permits these columns."""
+    known = len(before.open_columns)
+    if not known or after.open_columns[:known] != before.open_columns:
+        return after.values
+    titles = set(after.open_columns[known:]).difference(before.open_columns)
+    numbers = {f"column {number}" for number in range(known + 1, len(after.open_columns) + 1)}
+    return {key: value for key, value in after.values.items() if key[1] not in titles | numbers}
+
+
 def differences(case: Case, earlier: Outcome, later: Outcome, is_upgrade: bool = False) -> Iterator[Difference]:
     for name, before in earlier.items():
-        old, new = before.values, later[name].values
+        old, new = before.values, _without_appended_columns(before, later[name])
         if before.code != later[name].code:  # then one side has no values, and listing them would add nothing
             old, new = {("", EXIT_CODE): str(before.code)}, {("", EXIT_CODE): str(later[name].code)}
         for key in sorted(old.keys() | new.keys()):
@@ -82,4 +93,4 @@ def table_output(code: int, path: Path) -> Output:
             subject += " again"
         for title, cell in zip(titles, row):
             values[subject, title] = "(text)" if cell and "feedback" in title.lower() else cell
-    return Output(code, values)
+    return Output(code, values, open_columns=tuple(titles) if path.name == "grades.csv" else ())
