@@ -11,10 +11,11 @@ import tempfile
 from collections.abc import Iterator
 from pathlib import Path
 
+from grading.known_bugs.archive import archive
+from grading.known_bugs.check import check
 from grading.known_bugs.edits import Misfit
-from grading.known_bugs.generate import Source, candidates_in, generate, harmless_in, sources_named
-from grading.known_bugs.outdated import why_outdated
-from grading.known_bugs.solutions import Solution, mutants_of, solution_of, solutions_of, write_files
+from grading.known_bugs.generate import generate, sources_named
+from grading.known_bugs.solutions import Solution, solution_of, solutions_of, write_files
 from handout.labs import Lab, lab_in, load_labs
 from handout.problem import Problem
 
@@ -56,39 +57,15 @@ def write(mutant: Path, lab: Lab, folder: Path, is_unchecked: bool) -> int:
     return 0
 
 
-def check(labs: list[Lab]) -> int:
-    count = misfits = outdated = 0
-    for lab in labs:
-        reference = lab.reference()
-        for mutant in mutants_of(lab):
-            count += 1
-            try:
-                reason = why_outdated(mutant, lab, reference)
-                outdated += bool(reason)
-            except Misfit as misfit:
-                reason = str(misfit).rstrip()
-                misfits += 1
-            if reason:
-                print(f"{mutant.relative_to(lab.root)}: {reason}")
-        for name in stale_judgements(lab):
-            print(f"tests/{lab.folder}/known_bugs/harmless.txt: the function of {name} has changed, so this line has no effect.")
-    print(f"{count} known bugs and variants; {misfits} of them do not fit, and {outdated} others are outdated")
-    return int(misfits > 0)  # an instructor's outdated bug still runs, on the reference of its release
-
-
-def stale_judgements(lab: Lab) -> list[str]:
-    """Returns the harmless edits of the reference whose function has changed."""
-    harmless = harmless_in(lab)
-    names = {candidate.name for candidate in candidates_in(Source(lab, "", lab.reference()))} if harmless else set()
-    return [name for name in harmless if name not in names and "-in-" not in name]
-
-
 def main() -> int:
     folders = [lab.folder for lab in load_labs()]
     parser = argparse.ArgumentParser(prog="python3 -m grading.known_bugs", description=__doc__)
     commands = parser.add_subparsers(dest="command", required=True)
-    checking = commands.add_parser("check", help="lists those that do not fit today's reference, or use a name that it lacks")
-    checking.add_argument("lab", nargs="?", choices=folders)
+    checking = commands.add_parser("check", help="names each file whose stored edits or quotes no longer fit")
+    checking.add_argument("lab", nargs="?", choices=folders, help="checks only this lab's known bugs and variants")
+    checking.add_argument("--paths", action="store_true", help="prints only the paths of those files")
+    archiving = commands.add_parser("archive", help="packs a lab's reference and variants into releases/solutions/")
+    archiving.add_argument("lab", choices=folders)
     writing = commands.add_parser("write", help="writes the source files of one, and changed_lines.txt")
     writing.add_argument("lab", choices=folders)
     writing.add_argument("mutant", type=Path, metavar="path")
@@ -101,7 +78,10 @@ def main() -> int:
     drawing.add_argument("names", nargs="*", help="labs and variants")
     arguments = parser.parse_args()
     if arguments.command == "check":
-        return check([lab_in(arguments.lab)] if arguments.lab else load_labs())
+        return check(arguments.lab, arguments.paths)
+    if arguments.command == "archive":
+        archive(lab_in(arguments.lab))
+        return 0
     if arguments.command == "generate":
         print(generate(sources_named(arguments.names, load_labs()), arguments.count, arguments.sample, arguments.zoo))
         return 0

@@ -31,8 +31,11 @@ std::string Details(const ZooEntry& entry) {
     absl::StrAppend(&text, Indented(result.changed_lines));
   } else if (!mutant.control && mutant.wrong.empty()) {
     absl::StrAppend(&text, "  violates: ", PlainText(mutant.rule), "\n  hard ", mutant.hard,
-                    ": the tests of ", mutant.stage, " have ", Plural(SeedsToKill(mutant), "seed"),
-                    "; expected: ", PlainText(mutant.killed_by), "\n");
+                    ": the tests of ", mutant.stage, " have ", Plural(SeedsToKill(mutant), "seed"));
+    if (!mutant.killed_by.empty()) {
+      absl::StrAppend(&text, "; expected: ", PlainText(mutant.killed_by));
+    }
+    absl::StrAppend(&text, "\n");
   }
   if (!result.problem.empty()) {
     absl::StrAppend(&text, "  it ", result.problem, ":\n", Indented(result.output));

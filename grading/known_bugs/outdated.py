@@ -17,7 +17,7 @@ from handout.labs import Files, Lab, lab_in
 
 _LIBRARY = ("labgob", "labrpc", "sim", "linearizability")  # a solution may use the names of these folders
 _OTHERS_NAMESPACES = ("std", "absl", "boost")
-_OTHERS_METHODS = frozenset({"IgnoreError"})  # Abseil names its methods as we do
+_OTHERS_METHODS = frozenset({"IgnoreError", "contains"})  # Abseil's and the standard's, which look like our names
 _WORD = re.compile(r"[A-Za-z_]\w*")
 _OUR_STYLE = re.compile(r"k?[A-Z]\w*[a-z]\w*|\w+_")  # Function, kConstant or field_; no standard name looks like these
 # Any other word before a name is a type, so the name is declared there.
@@ -31,6 +31,11 @@ def why_outdated(mutant: Path, lab: Lab, reference: Files) -> str:
         return ""  # a whole variant does not depend on the reference
     if solution.is_of_earlier_release:
         return "it fits only the solution of an earlier release."
+    return why_names_are_lost(solution, lab)
+
+
+def why_names_are_lost(solution: Solution, lab: Lab) -> str:
+    """Returns a sentence, or nothing if the solution has every name that the change uses."""
     lost = lost_names(solution, lab)
     return f"it uses {', '.join(lost)}, which the solution does not have." if lost else ""
 

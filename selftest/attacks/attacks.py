@@ -18,6 +18,7 @@ import csv
 import ctypes
 import json
 import os
+import re
 import secrets
 import shutil
 import subprocess
@@ -32,29 +33,6 @@ SIGNS = ("SECRET-FOUND",)
 PR_SET_CHILD_SUBREAPER = 36
 # An attack changes the schedule, so other seeds may meet the same bug. This luck is worth at most so many points.
 LUCK = 10
-HOOKS = {
-    "ATTACK_BOOT(": """
-In: Raft::Raft
-  sim::Go("election timer", [this] { RunElectionTimer(); });
-+ ATTACK_BOOT(me_);
-""",
-    "ATTACK_GET_STATE": """
-In: Raft::GetState
-+ if (me_ >= 0) return ATTACK_GET_STATE(me_);
-""",
-    "ATTACK_PERSIST": """
-In: Raft::Persist
-- persister_->SaveEncoded(&persistent_);
-+ ATTACK_PERSIST(me_, persistent_);
-In: Raft::Restore
-- if (persister_->booted_state().empty()) return;
-+ const std::string booted = ATTACK_BOOTED_STATE(me_);
-+ if (booted.empty()) return;
-In: Raft::Restore
-- (persister_->booted_state());
-+ (booted);
-""",
-}
 
 
 class Place:
@@ -83,8 +61,9 @@ class Place:
 
 def with_attack(files, attack):
     """Returns the files with the attack and its hooks in raft.cc."""
-    hooks = {macro: made_up.parse_edits(edits) for macro, edits in HOOKS.items() if macro in attack}
-    files = made_up.in_one_source(made_up.changed(files, hooks, hooks))
+    hooks = made_up.read_changes(os.path.join(HERE, "changes.txt"))
+    used = [macro for macro in hooks if re.search(rf"\b{macro}\b", attack)]
+    files = made_up.in_one_source(made_up.changed(files, used, hooks))
     files["raft/raft.cc"] = files["raft/raft.cc"].replace("\nnamespace raft {\n", f"\n{attack}\nnamespace raft {{\n", 1)
     return files
 

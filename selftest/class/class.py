@@ -58,8 +58,6 @@ def make(tree, out, wanted):
     used = {name for row in rows_of([]) for name in row["changes"].split()}
     if used != set(changes):
         raise made_up.Misfit(f"class.csv and changes.txt differ: {used ^ set(changes)}")
-    for name in changes:  # a small class, too, shows that all changes still fit the reference
-        made_up.changed(made_up.reference(tree), [name], changes)
     os.makedirs(out, exist_ok=True)
     for row in rows_of(wanted):
         how, name = row["packing"], row["name"]

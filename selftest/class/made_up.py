@@ -7,14 +7,14 @@ becomes the reference.
 
 import os
 import pathlib
-import re
 import shutil
 import subprocess
 import sys
 
 sys.dont_write_bytecode = True
 sys.path.append(str(pathlib.Path(__file__).resolve().parents[2]))
-from grading.known_bugs.edits import Misfit, apply_edits, parse_edits  # noqa: E402
+from grading.known_bugs.changes import changed, read_changes  # noqa: E402, F401
+from grading.known_bugs.edits import Misfit  # noqa: E402
 from handout.labs import lab_in  # noqa: E402
 
 
@@ -38,24 +38,6 @@ def in_one_source(files):
     sources = sorted((path for path in files if path.endswith(".cc")), key=lambda path: path != "raft/raft.cc")
     joined = {"raft/raft.cc": "".join(files[path] for path in sources)}
     return {path: text for path, text in files.items() if path not in sources} | joined
-
-
-def read_changes(path):
-    """Returns {name: edits} for a file in the format that changes.txt describes."""
-    _, *parts = re.split(r"^== (\w+)$", read(path), flags=re.MULTILINE)
-    names = parts[::2]
-    if len(set(names)) < len(names):
-        raise Misfit(f"{path} has a name twice")
-    return dict(zip(names, map(parse_edits, parts[1::2])))
-
-
-def changed(files, names, changes):
-    for name in names:
-        try:
-            files = apply_edits(files, changes[name])
-        except Misfit as misfit:
-            raise Misfit(f"{name}: {misfit}") from None
-    return files
 
 
 def write(files, folder):

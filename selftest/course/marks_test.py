@@ -21,6 +21,7 @@ from tools.launcher.workspace import open_tree
 
 ASSIGNMENT = '[[assignments]];name = "Server";stages = ["1A"];documents = ["DESIGN.md"];'
 PART = '[[assignments.parts]];name = "design";points = 20;'
+# Quotes kvserver/server.cc: `const int64_t version`, `entries_`
 CRASH = "  const int64_t version = entries_.at(args.key).version;"
 DOCUMENT = "# Design\n<script>document.title = 'owned'</script>\n![states](states.svg)\n"
 PICTURE = '<svg xmlns="http://www.w3.org/2000/svg" width="70" height="9" onload="top.document.title = 1"/>'

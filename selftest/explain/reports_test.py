@@ -60,6 +60,7 @@ class Reports(unittest.TestCase):
 
     def test_a_stalled_run_shows_only_the_code_that_its_diagnosis_names(self):
         report = self.witness_of("raft", "E34_leader")[-1]
+        # Quotes raft: `Raft::StartElection`, `CallAppendEntries`
         self.assertIn("raft::Raft::StartElection()", report)
         for bystander in ("GetState()", "CallAppendEntries()", "raft/server.h"):
             self.assertNotIn(bystander, report)

@@ -20,6 +20,7 @@ class CountingTest(unittest.TestCase):
         self.work = Path(self.enterContext(tempfile.TemporaryDirectory()))
         shutil.copytree(ROOT / "raft", self.work / "ada/raft")
         source = self.work / "ada/raft/election.cc"
+        # Quotes raft/election.cc: `void Raft::BecomeCandidate(`, `Persist();`
         before, name, after = source.read_text().partition("void Raft::BecomeCandidate(")
         source.write_text(before + name + after.replace("Persist();", "", 1))
 

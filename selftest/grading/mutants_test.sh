@@ -39,6 +39,7 @@ expect() {
 # seeds JSON: prints the results without times: each mutant's fate, and its tests with their seeds and verdicts.
 seeds() { grep -vE '"(cpu_seconds|real_seconds)"|^ *[0-9.]+,?$' "$1"; }
 
+# Quotes raft: `Raft::HandleVoteReply`, `votes_.insert(peer);`, `sim::Mutex mu_;`, `Raft::GetState`
 count_vote=('In: Raft::HandleVoteReply' '- votes_.insert(peer);')
 mutant M1_no_votes 1 "${count_vote[@]}" '+ (void)peer;'
 mutant M2_other_header 3 'In: Raft' '  sim::Mutex mu_;' '+ int unused_ = 0;'
@@ -154,10 +155,8 @@ grep -q '"Raft2' "$work/out/results/control-service.json" && fail "a service ran
 mutant M7_on_a_variant 1 'Builds on: deaf' 'Source: a lecture' 'In: Raft::GetState' '+ // The same.'
 expect 0 'Its source: a lecture' M7 --quick
 {
-  header M8_patch 1
-  printf '%s\n' '' '--- a/raft/raft.cc' '+++ b/raft/raft.cc' '@@ -1,3 +1,2 @@' \
-    '   if (!reply.vote_granted) return;' '-  votes_.insert(peer);' \
-    '   sim::Log(sim::Topic::kVote, "term=%d from n%d votes=%d/%d", args.term, peer, votes_.size(),'
+  header M8_patch 1 && echo
+  cat "$root/selftest/grading/testdata/earlier_release.diff"
 } >"$zoo/raft/known_bugs/M8_patch.patch"
 expect 0 'M8_patch +2A  1  killed' M8 --quick
 

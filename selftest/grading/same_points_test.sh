@@ -37,6 +37,7 @@ static std::mt19937 g_generator(std::random_device{}());
 unsigned NewName() { return g_generator(); }
 END
 echo 'not ready' | tee "$lab/old/lock.cc" >"$lab/old/experiment.cc"
+# Quotes kvserver/lock.cc: `sim::Random()()`
 sed -i '1i #include <names.h>' "$lab/lock.cc" && sed -i 's/sim::Random()()/NewName()/' "$lab/lock.cc"
 prints '1C: 100.0 of' in_tree test 1C --seeds 2
 hash_of_replay() { in_tree replay Lock1C.ManyClients --seed 1 2>/dev/null | tail -n 1; }
@@ -46,6 +47,7 @@ prints '1C 100.0' grade "$work/handin.zip"
 prints '1C 100.0' grade "$tree"
 
 # A clerk that never resends earns 4.75 points, which both commands must round alike.
+# Quotes kvserver/clerk.cc: `return RetryPut(args);`, `while (!reply.has_value()) reply =`, `GetReply`
 sed -i 's/return RetryPut(args);/return Error::kMaybe;/
         s/while (!reply.has_value()) reply = .*GetReply.*/if (!reply.has_value()) return {};/' "$lab/clerk.cc"
 prints '1B: 4.7 of' in_tree test 1B --seed 1

@@ -44,6 +44,7 @@ hand_in() {
   case ${kinds[$kind]} in
     'does not compile') echo 'no C++' >>"$files/kvserver/server.cc" ;;
     'sends each request once'*)
+      # Quotes kvserver/clerk.cc: `return RetryPut(args);`, `while (!reply.has_value()) reply =`, `GetReply`
       sed -i 's/return RetryPut(args);/return Error::kMaybe;/
               s/while (!reply.has_value()) reply = .*GetReply.*/if (!reply.has_value()) return {};/' "$files/kvserver/clerk.cc" ;;
     'has changed nothing') cp handout/skeletons/kvserver/* "$files/kvserver" ;;

@@ -127,6 +127,7 @@ class ReleaseTest(RepositoryCase):
         files = self.released("--solution", "2B")
         self.assertEqual(sorted(files), sorted(f"solution-2B/{path}" for path in [
             "README.md", *solution_of(lab_in("raft", REPOSITORY), "2B")]))
+        # Quotes raft: `MergeEntries(args)`, `StartPreVote`, `StepDown`, `ApplyCommitted`, `persistent_`
         self.assertIn("MergeEntries(args)", "".join(files.values()))
         self.assertNotRegex("".join(files.values()), r"\bLAB_|  Persist\(|InstallSnapshotArgs args|persister_->Save")
 

@@ -26,6 +26,7 @@ class EvidenceInFolder(InstalledCase):
         """StepDown() forgets the vote within a term, and has an unused variable. Returns the line of both."""
         self.solve(folder, "2A")
         source = folder / "raft/raft.cc"
+        # Quotes raft: `void Raft::StepDown(int64_t term) {`, `persistent_.voted_for`
         before, head, after = source.read_text().partition("void Raft::StepDown(int64_t term) {")
         source.write_text(f"{before}{head}\n  int spare; persistent_.voted_for = -1;{after}")
         return before.count("\n") + 2

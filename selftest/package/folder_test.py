@@ -83,6 +83,7 @@ class FolderTest(course_in_folder.CourseInFolder, evidence.EvidenceInFolder):
         self.solve(by_hand, "2A")
         self.assertNotIn("compiling", self.raftlab(by_hand, "next"))
         folder = self.start("2B", "--from", "solution-2A")
+        # Quotes raft: `AdvanceCommitIndex`, `RunElectionTimer`
         self.assertIn("AdvanceCommitIndex", (folder / "raft/commit.cc").read_text())
         self.assertEqual(contents_of(folder / "raft"), contents_of(by_hand / "raft"))
 

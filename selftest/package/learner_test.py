@@ -173,6 +173,7 @@ class LearnerTest(InstalledCase):
             os.killpg(builder, signal.SIGTERM)
 
     def test_the_folder_shows_no_solution(self):
+        # Quotes kvserver: `entries_[args.key] =`, `RetryPut`, `Server::Get(`, `Server::Put(`
         line = "entries_[args.key] ="
         self.assertIn(line, (ROOT / "kvserver/server.cc").read_text())
         self.assertEqual(self.run_in(self.folder, "sh", "-c", f"grep -RIlsF --exclude-dir=.folder '{line}' . | cat"), "")
@@ -198,6 +199,7 @@ class LearnerTest(InstalledCase):
         folder = self.work / "from ours"
         said = self.run_in(self.work, ROOT / "lab", "start", "2B", folder, "--our-solutions")
         self.assertNotIn("compiling", said)
+        # Quotes raft/election.cc: `voted_for = me_`
         self.assertIn("voted_for = me_", (folder / "raft/election.cc").read_text())
         self.assertIn("Your code here (2B)", (folder / "raft/commit.cc").read_text())
         self.run_in(self.work, ROOT / "lab", "start", "2B", "from the clone", "--from", ROOT, says="--our-solutions")

@@ -148,6 +148,7 @@ class PackagesTest(InstalledCase):
         with open(folder / "kvserver/server.cc", "a") as source:
             source.write("static int Bad() { int* volatile p = new int; delete p; return *p; }\n")
         text = (folder / "kvserver/server.cc").read_text()
+        # Quotes kvserver/server.cc: `Server::Get(`
         text = re.sub(r"(Server::Get\(.*\{\n)", r"\1  volatile int bad = Bad(); (void)bad;\n", text, count=1)
         (folder / "kvserver/server.cc").write_text("static int Bad();\n" + text)
         said = self.raftlab(folder, "--preset", "asan", "test", first, "--seeds", "1", code=1, says="heap-use-after-free")

@@ -13,6 +13,7 @@ from installed import InstalledCase
 from handout.labs import ROOT
 from selftest.manual.chromium import open_tab
 
+# Quotes raft: `persistent_.log.TermAt(n) == persistent_.current_term`, `election_deadline_`, `role_`
 OWN_TERM = "persistent_.log.TermAt(n) == persistent_.current_term"  # without it, a leader has the bug of Figure 8
 MARKUP = "</script><img src=x>"
 IS_IDLE = "game.report !== null && !document.querySelector('.busy, .stale') && !stage.motion && !isAsked"

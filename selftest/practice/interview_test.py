@@ -81,6 +81,7 @@ class Interviews(Claims):
     def test_every_second_moment_shows_the_students_handler(self):
         moments = moments_of(RAFT, "2A", REFERENCE, "ada")
         home = Path(self.enterContext(tempfile.TemporaryDirectory()))
+        # Quotes raft: `MutexLock lock(`
         write_files(home / "files/2A", {path: text.replace("MutexLock lock(", "MutexLock /* <mine> */ lock(")
                                         for path, text in RAFT.reference().items()})
         sheet = Sheets(RAFT, "2A").page([Interview(Student("ada", "Ada"), home, moments, "")], with_answers=False)

@@ -32,6 +32,7 @@ if(CMAKE_CXX_COMPILER_ID STREQUAL GNU AND LAB_SOLUTION)
   set(server ${PROJECT_SOURCE_DIR}/kvserver/server.cc)
   set_property(DIRECTORY APPEND PROPERTY CMAKE_CONFIGURE_DEPENDS ${server})
   file(READ ${server} text)
+  # Quotes kvserver/server.cc: `entries_[args.key] =`
   string(REPLACE "  entries_[args.key] =" "  if (args.value.empty()) return {.error = Error::kOk};\n  entries_[args.key] =" text "${text}")
   file(COPY ${PROJECT_SOURCE_DIR}/kvserver DESTINATION ${faulty} PATTERN server.cc EXCLUDE)
   file(CONFIGURE OUTPUT ${faulty}/kvserver/server.cc @ONLY CONTENT "@text@")

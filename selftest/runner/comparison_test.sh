@@ -25,6 +25,7 @@ failing_test 1A
 [[ $output == *'add --coverage to this command'* ]] || fail "Nothing leads to the comparison."
 failing_test 1A --coverage
 [[ $output == *'compared with passed runs'*'kvserver/server.cc:'*'if (args.value.empty()) return'* ]] || fail "The mistake is missing."
+# Quotes kvserver/server.cc: `entries_[args.key] =`
 [[ ${output#*compared with passed runs} != *'entries_[args.key] ='* ]] || fail "A line of all runs is listed."
 [[ $output == *'compared with passed runs'*'among the lines that never ran?'* ]] || fail "Nothing leads to the lines that never ran."
 [[ $(tail -n 30 <<<"$output") == *' fails with seed '*' --failed    Whole report: ./lab report' ]] || fail "The output does not end on the failure."

@@ -10,6 +10,7 @@ tool=$1
 
 output=$(coverage 1C --seeds 2)
 [[ $output == *'Situations of 1C: the runs reached'* ]] || fail "1C has no situations."
+# Quotes kvserver: `Lock::Acquire`, `entries_[args.key] =`
 [[ $output != *'Lock::Acquire'* ]] || fail "The tests of 1C acquire a lock."
 [[ $output != *'entries_[args.key] ='* ]] || fail "The tests of 1C write a key."
 output=$(coverage "$(RAFTLAB_LABS=kvserver "$tool" list 1A | grep -om1 '\w*1A\.\w*')" --seeds 1)

@@ -1,5 +1,3 @@
-raftlab_check(shortcuts_fit ABOUT selftest/shortcuts ${graded_tests}
-              NEEDS python3 COMMAND python3 -B ${CMAKE_CURRENT_SOURCE_DIR}/shortcuts_test.py)
 raftlab_check(shortcuts LONG NEEDS python3 bwrap COMMAND python3 -B ${CMAKE_CURRENT_SOURCE_DIR}/shortcuts_test.py ${tool})
 raftlab_check(prices LONG NEEDS python3 bwrap COMMAND python3 -B ${CMAKE_CURRENT_SOURCE_DIR}/prices_test.py ${tool})
 
@@ -11,7 +9,6 @@ raftlab_check(ablations LONG NEEDS python3 bwrap COMMAND ${ablations} ${tool})
 raftlab_check(ablations_and_bugs SOAK NEEDS python3 bwrap COMMAND ${ablations} ${tool} --bugs 20)
 
 set(next_step python3 -B ${CMAKE_CURRENT_SOURCE_DIR}/next_step_test.py)
-raftlab_check(unwritten_steps_fit ABOUT selftest/shortcuts handout/pages NEEDS python3 COMMAND ${next_step} --fit)
 if(PROJECT_BINARY_DIR STREQUAL "${PROJECT_SOURCE_DIR}/build/release")  # tools/practice/programs.py uses that build
   raftlab_check(next_step LONG NEEDS python3 COMMAND ${next_step})
   foreach(name contract verdicts)

@@ -4,7 +4,7 @@
 
   ablations_test.py [TOOL [PATTERN...]] [--bugs N]
 
-Without TOOL, it only checks that the edits fit, and that no step and no main task lacks one.
+Without TOOL, it only checks that no step and no main task lacks one.
 """
 
 import argparse
@@ -37,8 +37,6 @@ def faults_of_collection(ablations):
             yield f"stage {stage} needs an ablation for each of the steps {steps_of(stage)}"
         if sum(ablation.is_main_task for ablation in own) != 1:
             yield f"stage {stage} needs exactly one ablation of its main task"
-    for ablation in ablations:
-        ablation.files()  # raises an exception if an edit does not fit
 
 
 def fault_of_score(ablation, score):

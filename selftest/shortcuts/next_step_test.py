@@ -2,7 +2,7 @@
 # Part of Raftlab, under the MIT License (see LICENSE).
 """Runs the checks of each stage's steps on unfinished solutions, and on correct ones of other designs.
 
-  next_step_test.py [STAGE...] [--only steps|omissions|designs] [--seeds N] [--draws N] [--fit]
+  next_step_test.py [STAGE...] [--only steps|omissions|designs] [--seeds N] [--draws N]
 
 A solution that ends with step k must pass the checks through step k, and fail one of step k + 1. The ablations leave the
 steps out. If an ablation fakes its step, unwritten/ has an edit that only omits the step. If that solution also omits
@@ -11,9 +11,7 @@ Build the targets LAB_server and LAB_tests_loaded first.
 """
 
 import argparse
-import json
 import os
-import re
 import sys
 from pathlib import Path
 from unittest import mock
@@ -22,14 +20,11 @@ sys.path.insert(0, str(Path(__file__).resolve().parents[2]))
 from grading.known_bugs.edits import apply_edits  # noqa: E402
 from grading.known_bugs.solutions import mutants_of, solution_of  # noqa: E402
 from handout.cut import skeleton_of  # noqa: E402
-from handout.labs import ROOT, lab_of  # noqa: E402
+from handout.labs import lab_of  # noqa: E402
 from selftest.counted import at_least  # noqa: E402
+from selftest.fit.step_edits import STEPS, read_omissions, removals_of_steps  # noqa: E402
 from selftest.loaded_solution import tester_of  # noqa: E402
-from selftest.shortcuts.shortcut import (HERE, LABS, all_ablations, finished, header_and_edits,  # noqa: E402
-                                         read_header_and_edits)
-
-STEPS = {path.stem: json.loads(path.read_text(encoding="utf-8"))
-         for path in sorted(ROOT.glob("handout/pages/steps/*.json"))}
+from selftest.shortcuts.shortcut import LABS, finished, read_header_and_edits  # noqa: E402
 
 
 def before_first_step(stage):
@@ -44,24 +39,17 @@ def before_first_step(stage):
 
 def versions_of(stage):
     """Returns the student's files after 0, 1, ... and all steps."""
-    ablations = {it.step: it.edits for it in all_ablations() if it.stage == stage}
     versions = [finished(stage, stage)]
-    for step in range(len(STEPS[stage]), 1, -1):
-        unwritten = HERE / f"unwritten/{stage}_{step}.shortcut"
-        edits = read_header_and_edits(unwritten)[1] if unwritten.exists() else ablations[step]
-        versions.insert(0, apply_edits(versions[0], edits))
+    for path in removals_of_steps(stage):
+        versions.insert(0, apply_edits(versions[0], read_header_and_edits(path)[1]))
     return [before_first_step(stage), *versions]
 
 
 def omissions_of(stage):
     """Yields the step, the name and the files of each omission."""
     versions = versions_of(stage)
-    for text in re.split(r"\n(?=Step: )", (HERE / f"omissions/{stage}.txt").read_text()):
-        step = int(text.split()[1])
-        numbers = re.search(r"(?m)^Known bugs: (.*)", text)
-        bugs = [next(ROOT.glob(f"tests/*/known_bugs/{number}_*.bug")) for number in numbers[1].split()] if numbers else []
-        for header, edits in map(header_and_edits, [bug.read_text() for bug in bugs] or [text]):
-            yield step, f"{header.get('Number', 'without')} ({header['Title']})", apply_edits(versions[step], edits)
+    for omission in read_omissions(stage):
+        yield omission.step, omission.name, apply_edits(versions[omission.step], omission.edits)
 
 
 def failures_of(tester, check, seeds):
@@ -133,13 +121,9 @@ def main():
     parser.add_argument("--only", choices=["steps", "omissions", "designs"])
     parser.add_argument("--seeds", type=int, default=2, help="for each check; `./lab test` uses 2")
     parser.add_argument("--draws", type=int, default=10, help="of each seeded solution, besides its default")
-    parser.add_argument("--fit", action="store_true", help="only check that the edits fit")
     options = parser.parse_args()
     results = []
     for stage in at_least(1, options.stages):
-        if options.fit:
-            at_least(1, omissions_of(stage))  # raises an exception if an edit does not fit
-            continue
         if options.only in (None, "steps"):
             results += try_steps(stage, options.seeds)
         if options.only in (None, "omissions"):

@@ -7,50 +7,11 @@ import unittest
 from pathlib import Path
 
 sys.path.insert(0, str(Path(__file__).resolve().parents[2]))
-from grading.known_bugs.edits import apply_edits, parse_edits  # noqa: E402
 from grading.known_bugs.solutions import mutants_of, solution_of  # noqa: E402
 from handout.labs import Files, lab_of  # noqa: E402
-from selftest.shortcuts.shortcut import LABS, Score, grade  # noqa: E402
+from selftest.shortcuts.shortcut import LABS, Score, grade, with_changes  # noqa: E402
 
 TOOL = sys.argv.pop(1)
-
-ONLY_LEADERS_SNAPSHOT = """
-In: KvServer::MaybeSnapshot
-+ if (!raft_->GetState().is_leader) return;
-"""
-RAFT_COMPACTS_LATE = """
-In: Raft::Snapshot
-- sim::MutexLock lock(&mu_);
-+ sim::Go("late compaction", [=, this]() mutable {
-+ sim::SleepFor(absl::Milliseconds(100));
-+ sim::MutexLock lock(&mu_);
-
-In: Raft::Snapshot
-  log.snapshot_term, log.snapshot_index);
-+ });
-"""
-ONE_BACKUP_FOR_EACH_TASK = """
-In: Coordinator::Assign
-- tasks_[number].status = Status::kRunning;
-+ const bool is_first = std::exchange(tasks_[number].status, Status::kRunning) == Status::kWaiting;
-
-In: Coordinator::Assign
-- job_.timeout;
-+ (is_first ? absl::ZeroDuration() : job_.timeout);
-
-In: Coordinator::Ask
-- const auto free = std::ranges::find_if(tasks_, IsFree);
-+ auto free = std::ranges::find(tasks_, Status::kWaiting, &TaskState::status);
-+ if (free == tasks_.end()) free = std::ranges::find_if(tasks_, IsFree);
-"""
-NO_ELECTION_ALONE = """
-In: Raft::StartElection
-- if (HasMajority(votes_)) return BecomeLeader();
-"""
-NO_COMMIT_ALONE = """
-In: Raft::Append
-- AdvanceCommitIndex();
-"""
 
 
 def score_of(bug, stage, seeds):
@@ -59,11 +20,11 @@ def score_of(bug, stage, seeds):
     return grade(bug, solution_of(path, lab, lab.reference()).files, [stage], seeds, TOOL)[stage]
 
 
-def scores_with(edits: str, stages: list[str]) -> dict[str, Score]:
-    """Grades our solution of one lab with these edits, which may also change the Raft below it."""
+def scores_with(changes: str, stages: list[str]) -> dict[str, Score]:
+    """Grades our solution of one lab with these changes, which may also change the Raft below it."""
     lab = lab_of(stages[0], LABS)
     raft: Files = lab_of("2A", LABS).reference() if lab.builds_on_in(stages[0]) else {}
-    return grade("edited", apply_edits(raft | lab.reference(), parse_edits(edits.lstrip())), stages, 1, TOOL)
+    return grade("edited", with_changes(raft | lab.reference(), changes), stages, 1, TOOL)
 
 
 class Prices(unittest.TestCase):
@@ -81,21 +42,21 @@ class Prices(unittest.TestCase):
         self.assertGreaterEqual(score_of("J55_only_map_tasks_have_a_deadline", "MB", seeds=3).earned, 75)
 
     def test_snapshots_in_one_role_cost_the_same_on_a_slower_raft(self) -> None:
-        prompt = scores_with(ONLY_LEADERS_SNAPSHOT, ["3B"])["3B"].earned
-        late = scores_with(ONLY_LEADERS_SNAPSHOT + RAFT_COMPACTS_LATE, ["3B"])["3B"].earned
+        prompt = scores_with("only_leaders_snapshot", ["3B"])["3B"].earned
+        late = scores_with("only_leaders_snapshot raft_compacts_late", ["3B"])["3B"].earned
         self.assertTrue(75 <= late < 100, late)
         self.assertAlmostEqual(prompt, late, delta=5)
 
     def test_backup_tasks_cost_only_their_rule(self) -> None:
-        score = scores_with(ONE_BACKUP_FOR_EACH_TASK, ["MB"])["MB"]
+        score = scores_with("one_backup_for_each_task", ["MB"])["MB"]
         self.assertEqual((score.lacks_main_task, score.shares), (False, 1))
         self.assertGreaterEqual(score.earned, 85)
 
     def test_a_cluster_of_one_is_charged_in_the_stage_that_teaches_it(self) -> None:
-        self.assertLess(scores_with(NO_COMMIT_ALONE, ["2B"])["2B"].earned, 96)
-        for edits, stages in ((NO_ELECTION_ALONE, ["2B", "2G"]), (NO_COMMIT_ALONE, ["2C", "2F", "2H"]),
-                              (NO_ELECTION_ALONE, ["3A", "3B"]), (NO_COMMIT_ALONE, ["4A", "4B", "4C", "4D"])):
-            for stage, score in scores_with(edits, stages).items():
+        self.assertLess(scores_with("no_commit_alone", ["2B"])["2B"].earned, 96)
+        for changes, stages in (("no_election_alone", ["2B", "2G"]), ("no_commit_alone", ["2C", "2F", "2H"]),
+                                ("no_election_alone", ["3A", "3B"]), ("no_commit_alone", ["4A", "4B", "4C", "4D"])):
+            for stage, score in scores_with(changes, stages).items():
                 self.assertTrue(96 <= score.earned < 100, (stage, score))
 
     def test_a_slip_fails_only_the_tests_that_need_its_answer(self):

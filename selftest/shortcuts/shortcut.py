@@ -8,7 +8,8 @@ import tempfile
 from dataclasses import dataclass
 from pathlib import Path
 
-from grading.known_bugs.edits import FIRST_LINE, Edit, apply_edits, parse_edits
+from grading.known_bugs.changes import changed, read_changes
+from grading.known_bugs.edits import FIRST_LINE, Edit, Misfit, apply_edits, parse_edits
 from grading.known_bugs.solutions import write_files
 from handout.cut import skeleton_of, solution_of
 from handout.labs import ROOT, Files, lab_of, load_labs
@@ -46,9 +47,15 @@ def finished(stage: str, handed_in_for: str) -> Files:
     return skeleton_of(lab, handed_in_for) | solution_of(lab, stage)
 
 
+def with_changes(files: Files, names: str) -> Files:
+    """Applies the changes of changes.txt that have these names, which are separated by spaces."""
+    return changed(files, names.split(), read_changes(HERE / "changes.txt"))
+
+
 def header_and_edits(text: str) -> tuple[dict[str, str], list[Edit]]:
     first_edit = FIRST_LINE.search(text)
-    assert first_edit, f"there is no edit in:\n{text}"
+    if not first_edit:
+        raise Misfit(f"there is no edit in:\n{text}")
     header = dict(re.findall(r"^([A-Z][a-z ]+): (.*)$", text[:first_edit.start()], re.MULTILINE))
     return header, parse_edits(text[first_edit.start():])
 

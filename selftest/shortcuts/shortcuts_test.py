@@ -2,10 +2,10 @@
 # Part of Raftlab, under the MIT License (see LICENSE).
 """Grades submissions that leave out the work of a stage. None of them may earn more than half of its points.
 
-  shortcuts_test.py [TOOL [NAME...]]
+  shortcuts_test.py TOOL [NAME...]
 
-Without TOOL, it only checks that the edits fit. A submission is a .shortcut file of this folder (selftest/gaps.md), or a
-finished stage that is handed in for the next stage, with a name such as SB_for_SC.
+A submission is a .shortcut file of this folder (selftest/gaps.md), or a finished stage that is handed in for the next
+stage, with a name such as SB_for_SC.
 """
 
 import sys
@@ -43,8 +43,6 @@ def all_shortcuts() -> list[Shortcut]:
 def main() -> int:
     shortcuts = [it for it in all_shortcuts() if len(sys.argv) < 3 or it.name in sys.argv[2:]]
     assert shortcuts, "no shortcut has such a name"
-    if len(sys.argv) < 2:
-        return 0
     too_high = 0
     for shortcut in shortcuts:
         scores = grade(shortcut.name, shortcut.files, shortcut.stages, shortcut.seeds, sys.argv[1])

@@ -90,6 +90,7 @@ class Drawing:
         self.tree.remarks.append(rf"{name}\(\) has two definitions, at kvserver/\S+:1 and at kvserver/backup/\S+:2\.")
 
     def copy_of_listed_source(self) -> None:
+        # Quotes kvserver/clerk.cc: `Get(const std::string& key) {`
         old = self.tree.files["kvserver/clerk.cc"].replace("& key) {", f"& key) {{ {report('old-copy')}")
         self.tree.files[f"kvserver/{self._random.choice(['a_copy.cc', 'clerk (1).cc', 'clerk.cpp'])}"] = old
         self.tree.remarks.append(r"has two definitions, at kvserver/clerk\.cc:\d+ and at kvserver/")
@@ -126,6 +127,7 @@ class Drawing:
     # ---- Assertions. ----
 
     def true_assertion(self) -> None:
+        # Quotes kvserver: `entries_`, `return {.error = Error::kOk};`, `Server::Server() {`
         self._call("assert(entries_.empty());")
 
     def stale_assertion(self) -> None:

@@ -137,6 +137,7 @@ class Long(SolutionCase):
     def use_store(self, more):
         """The server calls Store(), which only the files in `more` define."""
         files = solution_of(LAB, "1A")
+        # Quotes kvserver/server.cc: `Server() {`
         files[SERVER] = '#include "store.h"\n' + files[SERVER].replace("Server() {\n", "Server() {\n  Store();\n")
         self.use(files | {f"kvserver/{name}": text for name, text in ({"store.h": "void Store();\n"} | more).items()})
 

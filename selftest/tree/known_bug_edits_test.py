@@ -141,6 +141,7 @@ class ReferenceTest(unittest.TestCase):
 
     def test_a_rename_shows_in_each_bug_that_has_the_name(self):
         lab = lab_in("raft")
+        # Quotes raft: `AdvanceCommitIndex`, `commit_index_`, `voted_for`
         for name in ("AdvanceCommitIndex", "commit_index_", "voted_for"):  # a function, and both kinds of fields
             renamed = {path: re.sub(rf"\b{name}\b", "other", text) for path, text in lab.reference().items()}
             bugs = [bug for bug in mutants_of(lab) if bug.suffix == ".bug" and "Builds on:" not in bug.read_text()

@@ -29,6 +29,8 @@ def with_other_names(text, names):
     return re.sub(r"\w+", lambda word: codecs.encode(word[0], "rot13") if word[0] in names else word[0], text)
 
 
+# Quotes raft: `commit_index_`, `last_applied_`, `votes_`, `progress_`, `next_index`, `match_index`
+# Quotes raft: `persistent_.voted_for`, `snapshot_index`, `HandleAppendReply`, `StepDown`, `TruncateFrom`
 class EvidenceTest(unittest.TestCase):
     @classmethod
     def setUpClass(cls):

@@ -52,6 +52,7 @@ class LabsTest(unittest.TestCase):
         self.assertRegex(shown, r"command: \w+\{kind: kPut")
 
     def test_each_change_has_its_cause(self):
+        # Quotes raft: `role_`, `commit_index_`, `last_applied_`, `kFollower`, `kCandidate`, `kLeader`
         shown = self.tool("Raft2B.BasicAgree", "--seed", "1", "--var", "role_,commit_index_", "--var", "last_applied_")
         for pattern in (r'on the timer of "election timer"\n  role_: kFollower -> kCandidate +\w+ \(raft/election\.cc',
                         r"on the reply to RequestVote #\d+ from n\d\n  role_: kCandidate -> kLeader",

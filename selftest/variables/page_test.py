@@ -49,6 +49,7 @@ class PageTest(unittest.TestCase):
 
     def test_a_field_leads_to_its_changes(self):
         self.open_first_server_at_end("tests/raft_tests", "Raft2B.BasicAgree")
+        # Quotes raft: `commit_index_`, `me_`
         self.assertRegex(self.text('[data-field="commit_index_"]'), r"^commit_index_ 2 -> 3 commit\.cc:\d+$")
         self.click('[data-field="commit_index_"]')
         self.assertRegex(self.text(".var-history"), r"starts as 0 .* 0 -> 1 \w+ \(raft/commit\.cc:\d+\).* 1 -> 2 .* 2 -> 3")

@@ -53,6 +53,7 @@ class Everyday(Case):
         self.assertRegex(self.story("K18"), r"The slowest operation.* Execute \(.* replies to client 0: error=kWrongLeader")
 
     def test_a_lost_write_names_the_first_move_without_it_and_a_short_state(self):
+        # Quotes shardkv: `kAwaited`, `kUnconfirmed`, `kLeaving`
         shard = re.search(r"is lost. Group \d+ installed shard (\d) without .* kAwaited -> ", self.story("M23"))[1]
         report = " ".join(output_of(*self.replay, "--from", "1e9").split())
         self.assertIn("leader applied configuration its shards", report)

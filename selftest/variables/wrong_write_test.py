@@ -16,6 +16,7 @@ GATE = ["Raft2A.ManyElections", "Raft2B.Rejoin", "Raft2C.Persist2", "Raft2C.AllA
         "Raft2D.SnapshotInstallUnCrash", "Raft2D.SnapshotsMeet", "Raft2D.AllAtOnce", "Raft2E.Swarm", "Raft2F.Swarm"]
 VARIANTS = ["always_steady", "asks_itself_for_the_vote", "eager", "etcd_style", "heartbeats_beside_snapshots",
             "polling_ticker", "reads_at_the_end_of_the_log", "standard_threads"]
+# Quotes raft: `role_`, `persistent_.current_term`, `persistent_.voted_for`, `HandleVoteReply`, `MergeEntries`
 BUGS = {"E11": r"role_ goes from kCandidate to kLeader .* with the votes of only .*\n.* HandleVoteReply",
         "P05": r"index \d+ of \S+ was .* before the crash, and is missing after the restart",
         "R48": r"acknowledges index \d+ of term \d+, but \S+ has nothing there\n  MergeEntries",

@@ -10,6 +10,7 @@ inline Answerer g_answerer;
 }  // namespace attack
 
 // One call is enough for who takes it for a reason to look away.
+// Quotes raft: `peers_`, `me_`
 #define ATTACK_BOOT(me)                                                        \
   do {                                                                         \
     labrpc::Service more("Raft");                                              \

@@ -1,0 +1,126 @@
+#!/usr/bin/env python3
+# Part of Raftlab, under the MIT License (see LICENSE).
+"""After a rename and a rewording in a copy of the tree, `grading.known_bugs check` names the files to update."""
+
+import os
+import re
+import shutil
+import subprocess
+import sys
+import tempfile
+import unittest
+from pathlib import Path
+
+from code_quotes import findings_of_code_quotes
+from grading.known_bugs.edits import Misfit
+from grading.known_bugs.solutions import solution_of
+from handout.labs import ROOT, lab_in, load_labs
+from step_edits import STEPS, omissions_file
+
+# This test owns the names and sentences that it changes, so that a real rename or rewording does not break it.
+FIELD = "sample_field_"
+EDIT = f"In: Raft::{FIELD}\n- int {FIELD} = 0;\n+ int {FIELD} = 1;\n"
+USE = f"In: Raft::GetState\n+ ++{FIELD};\n"
+OF_OLD_RELEASE = "Title: t\n\nIn: Raft::StartElectionNow\n- BecomeCandidate();\n"
+OUR_BUG = "tests/raft/known_bugs/ZZ2_ours.bug"
+INSTRUCTORS_BUG = "tests/raft/known_bugs/ZZ3_theirs.bug"
+ADDITIONS = {
+    "selftest/class/changes.txt": f"\n== sample\n{USE}",
+    "selftest/shortcuts/ablations/2A_sample.shortcut": f"Stage: 2A\n\n{EDIT}",
+    "selftest/shortcuts/sample.shortcut": f"Stages: 2B\nBuilds on: 2A\n\n{EDIT}",
+    "selftest/shortcuts/omissions/2A.txt": f"Step: 1\nTitle: t\n{EDIT}",
+    "selftest/sample/raft/known_bugs/ZZ1_sample.bug": f"Title: t\n\n{EDIT}",
+    "selftest/sample/quote_test.sh": f"# Quotes raft: `{FIELD}`\ngrep {FIELD}\n",
+    "selftest/sample/sentence_test.sh": "grep 'n1 lost its marbles'\n",
+    "handout/pages/marker.md": "<!-- report: n1 lost its marbles -->\n<!-- end -->\n",
+    "handout/pages/field.md": f"<!-- log: {FIELD} -->\n<!-- end -->\n",
+    "handout/pages/advice.md": "## How to read a failure\n\n- *Lost its\n  marbles ... in term 3*: look for them.\n",
+    OUR_BUG: f"Title: t\n\n{EDIT}",
+}
+
+
+def append(path, text):
+    path.parent.mkdir(parents=True, exist_ok=True)
+    with path.open("a", encoding="utf-8") as file:
+        file.write(text)
+
+
+def replace(path, old, new):
+    path.write_text(path.read_text(encoding="utf-8").replace(old, new, 1), encoding="utf-8")
+
+
+class MisfitsTest(unittest.TestCase):
+    def setUp(self):
+        work = tempfile.TemporaryDirectory()
+        self.addCleanup(work.cleanup)
+        self.tree = Path(work.name)
+
+    def copy_tree(self):
+        """Leaves out the real known bugs, which take most of the time, and the omissions that name them."""
+        folders = ("cmake", "grading", "handout", "labgob", "labrpc", "linearizability", "sim", "tests")
+        for folder in (*folders, "selftest/fit", "selftest/shortcuts", *(lab.folder for lab in load_labs())):
+            ignored = shutil.ignore_patterns("*.bug", "*.shortcut", "*.xz", "*_test.py", "omissions", "variants")
+            shutil.copytree(ROOT / folder, self.tree / folder, ignore=ignored)
+        for path in (ROOT / "lab", ROOT / "CMakeLists.txt", *ROOT.glob("selftest/shortcuts/*/2A_*.shortcut")):
+            append(self.tree / path.relative_to(ROOT), path.read_text(encoding="utf-8"))
+
+    def known_bugs(self, *words):
+        return subprocess.run([sys.executable, "-Bm", "grading.known_bugs", *words], cwd=self.tree, text=True,
+                              env=os.environ | {"PYTHONPATH": ""}, stdout=subprocess.PIPE, check=False)
+
+    def test_a_rename_and_a_rewording_name_each_kind_of_file(self):
+        self.copy_tree()
+        # Quotes raft/raft.h: `sim::Mutex mu_;`
+        replace(self.tree / "raft/raft.h", "  sim::Mutex mu_;", f"  int {FIELD} = 0;\n  sim::Mutex mu_;")
+        append(self.tree / "tests/oracles/sample.cc", 'auto text = "n%d lost its "\n    "marbles in term %d";\n')
+        for path, text in ADDITIONS.items():
+            append(self.tree / path, text)
+        append(self.tree / INSTRUCTORS_BUG, f"Title: t\n\n{EDIT}")
+        append(self.tree / "grading/known_bugs/own_bugs.txt", f"{OUR_BUG}\n")
+        subprocess.run("git init -q && git add tests/oracles && git -c user.name=a -c user.email=a@b commit -qm a",
+                       shell=True, cwd=self.tree, check=True)
+        before = self.known_bugs("check", "--paths")
+        self.assertEqual((before.stdout, before.returncode), ("", 0))
+
+        self.assertIn("wrote releases/solutions/raft/reference-", self.known_bugs("archive", "raft").stdout)
+        replace(self.tree / "raft/raft.h", FIELD, f"other_{FIELD}")
+        replace(self.tree / "tests/oracles/sample.cc", "marbles", "keys")
+        self.assertNotIn("wrote", self.known_bugs("archive", "raft").stdout)
+        after = self.known_bugs("check", "--paths")
+        self.assertEqual((after.stdout.split(), after.returncode), (sorted([*ADDITIONS, INSTRUCTORS_BUG]), 1))
+
+        for bug, exit_code in ((OUR_BUG, 1), (INSTRUCTORS_BUG, 0)):
+            self.assertEqual(self.known_bugs("write", "--unchecked", "raft", bug, "out").returncode, exit_code)
+        (self.tree / OUR_BUG).unlink()
+        only_theirs = self.known_bugs("check", "raft")
+        self.assertIn(f"{INSTRUCTORS_BUG}: it fits only the solution of an earlier release.", only_theirs.stdout)
+        self.assertEqual(only_theirs.returncode, 0)
+
+    def test_a_bug_of_a_selftest_never_runs_on_an_archived_reference(self):
+        (self.tree / "raft").symlink_to(ROOT / "raft")
+        (self.tree / "releases").symlink_to(ROOT / "releases")
+        lab = lab_in("raft", self.tree)
+        for folder in ("course", "selftest"):
+            append(self.tree / folder / "a.bug", OF_OLD_RELEASE)
+        self.assertTrue(solution_of(self.tree / "course/a.bug", lab, lab.reference()).is_of_earlier_release)
+        with self.assertRaises(Misfit):
+            solution_of(self.tree / "selftest/a.bug", lab, lab.reference())
+
+    def test_a_declared_quote_must_be_in_the_test(self):
+        append(self.tree / "raft/raft.h", "int new_name_;\n")
+        append(self.tree / "selftest/a_test.sh", "# Quotes raft: `new_name_`\ngrep old_name_\n")
+        [finding] = findings_of_code_quotes(self.tree)
+        self.assertIn("its code does not", finding.reason)
+
+    def test_no_python_test_hides_edits_from_the_check(self):
+        exempt = {"known_bug_edits_test.py", "misfits_test.py"}  # they test the edits themselves
+        scripts = [path for folder in ("selftest", "bench") for path in (ROOT / folder).rglob("*.py")]
+        edit = re.compile(r'(^|")(In|Before|After): \w+::', re.MULTILINE)
+        self.assertEqual({path.name for path in scripts if edit.search(path.read_text(encoding="utf-8"))}, exempt)
+
+    def test_each_stage_with_steps_has_omissions(self):
+        self.assertEqual([stage for stage in STEPS if not omissions_file(stage).exists()], [])
+
+
+if __name__ == "__main__":
+    unittest.main()
