@@ -49,7 +49,7 @@ def generate(call: Call) -> int:
         "the tables": _succeeds(root, sys.executable, "-Bm", "handout.manual", "--build", build),
     }
     if failed := [step for step, has_succeeded in results.items() if not has_succeeded]:
-        say(f"could not generate all of {' and '.join(failed)}; see the messages above. "
+        say(f"these steps have failed, as shown above: {', '.join(failed)}. "
             "Everything else is written, and a rerun repeats only what has failed or changed.")
         return FAILED
     print("The generated files are up to date. Read their changes with `git diff`.")
