@@ -10,6 +10,7 @@
 #include "coord/clerk.h"
 #include "coord/coord_server.h"
 #include "coord/lock.h"  // [5D]
+#include "coord/program_calls.h"
 #include "labgob/labgob.h"
 #include "labrpc/ends.h"
 #include "labrpc/labrpc.h"
@@ -55,28 +56,25 @@ class Client {
     lock_.emplace(&clerk_, "/lock", absl::StrCat("n", image.node));  // [5D]
     sim::ShowVariables(&clerk_, "clerk");
     sim::ShowVariables(&*lock_, "lock");  // [5D]
-    labrpc::Service judge("Judge");
-    judge.Handle<OperateArgs>("Operate", [this](const OperateArgs& args) {
+    program_internal::ServeOperate([this](const OperateArgs& args) {
       OperateReply reply;
       if (!args.operations.empty()) reply.answers = clerk_.Do(args.operations);
       const sim::races::Unwatched unwatched;
       reply.events = std::exchange(events_, {});
       return reply;
     });
-    judge.Handle<CloseArgs>("Close", [this](const CloseArgs&) {
+    program_internal::ServeClose([this](const CloseArgs&) {
       clerk_.Close();
       return CloseReply{};
     });
-    judge.Handle<LockArgs>("UseLock", [this](const LockArgs& args) { return UseLock(args); });
-    judge.Handle<AwaitArgs>("AwaitEvent",
-                            [this](const AwaitArgs& args) { return AwaitEvent(args.path); });
-    labrpc::Serve(judge);
+    program_internal::ServeUseLock([this](const LockArgs& args) { return UseLock(args); });
+    program_internal::ServeAwaitEvent(
+        [this](const AwaitArgs& args) { return AwaitEvent(args.path); });
   }
 
  private:
   void Hear(const Event& event) {
-    sim::Log(sim::Topic::kCmnd, "the client hears %s",
-             labgob::Describe(labgob::Encode(event)).value_or(""));
+    sim::Log(sim::Topic::kCmnd, "the client hears %s", program_internal::TextOf(event));
     Note(event);
     lock_->Hear(event);  // [5D]
   }
@@ -121,14 +119,13 @@ class Client {
 }  // namespace
 
 void RunProgram(const sim::BootImage& image) {
-  absl::StatusOr<ProgramConfig> config = labgob::Decode<ProgramConfig>(image.config);
-  SIM_CHECK(config.ok(), "the boot image has no configuration");
+  const ProgramConfig config = program_internal::ConfigOf(image);
   if (image.node < image.servers) {
-    new Server(image, *config);
-  } else if (config->observes) {  // [5D]
+    new Server(image, config);
+  } else if (config.observes) {  // [5D]
     new Observer(image);
   } else {
-    new Client(image, *config);
+    new Client(image, config);
   }
 }
 

@@ -6,6 +6,7 @@
 
 #include "kvraft/clerk.h"
 #include "kvraft/kv_server.h"
+#include "kvraft/program_calls.h"
 #include "labgob/labgob.h"
 #include "labrpc/ends.h"
 #include "labrpc/labrpc.h"
@@ -33,9 +34,7 @@ class Client {
  public:
   explicit Client(const ProgramConfig& config) : clerk_(labrpc::EndsOf(config.servers)) {
     sim::ShowVariables(&clerk_, "clerk");
-    labrpc::Service judge("Judge");
-    judge.Handle<OperateArgs>("Operate", [this](const OperateArgs& args) { return Operate(args); });
-    labrpc::Serve(judge);
+    program_internal::ServeOperate([this](const OperateArgs& args) { return Operate(args); });
   }
 
  private:
@@ -59,12 +58,11 @@ class Client {
 }  // namespace
 
 void RunProgram(const sim::BootImage& image) {
-  absl::StatusOr<ProgramConfig> config = labgob::Decode<ProgramConfig>(image.config);
-  SIM_CHECK(config.ok(), "the boot image has no configuration");
+  const ProgramConfig config = program_internal::ConfigOf(image);
   if (image.node < image.servers) {
-    new Server(image, *config);
+    new Server(image, config);
   } else {
-    new Client(*config);
+    new Client(config);
   }
 }
 

@@ -41,36 +41,51 @@ inline constexpr std::string_view kMembersMark = "\x01members\x01";
 //   A snapshot begins with these bytes. The service's own snapshot follows (section 7).
 //
 // No command or snapshot of a service begins like this.
-inline std::string ToBytes(const Members& members) {
-  return std::string(kMembersMark).append(labgob::Encode(members)).append(kMembersMark);
-}
+inline std::string ToBytes(const Members& members);
 
 // The members in such a command or snapshot, or nothing if there are none.
-inline std::optional<Members> MembersIn(std::string_view bytes) {
-  if (!bytes.starts_with(kMembersMark)) return std::nullopt;
-  bytes.remove_prefix(kMembersMark.size());
-  auto members = labgob::Decode<Members>(bytes.substr(0, bytes.find(kMembersMark)));
-  if (!members.ok()) return std::nullopt;
-  return *std::move(members);
-}
+inline std::optional<Members> MembersIn(std::string_view bytes);
 
 // The service's part of a snapshot, which may begin with members.
-inline std::string WithoutMembers(std::string_view snapshot) {
-  if (!MembersIn(snapshot).has_value()) return std::string(snapshot);
-  const size_t end = snapshot.find(kMembersMark, kMembersMark.size());
-  return std::string(snapshot.substr(end + kMembersMark.size()));
-}
+inline std::string WithoutMembers(std::string_view snapshot);
 
 // For logs and reports: "{0 1 2}", "{0 1 2} + {3}" with a learner, "{0 1 2}->{3 4 5}" in the joint
 // phase.
-inline std::string ToString(const Members& members) {
-  const auto text = [](const std::set<int>& servers) {
-    return absl::StrCat("{", absl::StrJoin(servers, " "), "}");
-  };
-  return absl::StrCat(members.old_voters.empty() ? "" : text(members.old_voters) + "->",
-                      text(members.voters),
-                      members.learners.empty() ? "" : " + " + text(members.learners));
-}
+inline std::string ToString(const Members& members);
+
+// Internal: the definitions of the four functions above. A friend that is defined in a class template
+// is an ordinary function, but it is compiled only in a source that uses it. g++ 12 requires a
+// template parameter in each signature.
+template <class SameMembers, class String>
+struct MembersDefinitions {
+  friend std::string ToBytes(const SameMembers& members) {
+    return std::string(kMembersMark).append(labgob::Encode(members)).append(kMembersMark);
+  }
+
+  friend std::optional<SameMembers> MembersIn(std::string_view bytes) {
+    if (!bytes.starts_with(kMembersMark)) return std::nullopt;
+    bytes.remove_prefix(kMembersMark.size());
+    auto members = labgob::Decode<SameMembers>(bytes.substr(0, bytes.find(kMembersMark)));
+    if (!members.ok()) return std::nullopt;
+    return *std::move(members);
+  }
+
+  friend String WithoutMembers(std::string_view snapshot) {
+    if (!MembersIn(snapshot).has_value()) return std::string(snapshot);
+    const size_t end = snapshot.find(kMembersMark, kMembersMark.size());
+    return std::string(snapshot.substr(end + kMembersMark.size()));
+  }
+
+  friend std::string ToString(const SameMembers& members) {
+    const auto text = [](const std::set<int>& servers) {
+      return absl::StrCat("{", absl::StrJoin(servers, " "), "}");
+    };
+    return absl::StrCat(members.old_voters.empty() ? "" : text(members.old_voters) + "->",
+                        text(members.voters),
+                        members.learners.empty() ? "" : " + " + text(members.learners));
+  }
+};
+static_assert(sizeof(MembersDefinitions<Members, std::string>) > 0);  // instantiates the class
 
 }  // namespace raft
 

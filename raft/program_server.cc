@@ -17,6 +17,12 @@ ServerConfig ServerConfigOf(const sim::BootImage& image) {
   return *config;
 }
 
+void ServeGetState(std::function<GetStateReply(const GetStateArgs&)> handler) {
+  labrpc::Service judge("Judge");
+  judge.Handle<GetStateArgs>("GetState", std::move(handler));
+  labrpc::Serve(judge);
+}
+
 ServerBase::ServerBase(const sim::BootImage& image, const ServerConfig& config)
     : config_(config),
       persister_(image.state, image.snapshot, absl::Microseconds(config.slowest_save_micros)) {}

@@ -8,6 +8,7 @@
 #ifndef RAFTLAB_RAFT_PROGRAM_SERVER_H_
 #define RAFTLAB_RAFT_PROGRAM_SERVER_H_
 
+#include <functional>
 #include <optional>
 #include <string>
 #include <vector>
@@ -24,6 +25,9 @@
 namespace raft::program_internal {
 
 ServerConfig ServerConfigOf(const sim::BootImage& image);
+
+// For replicated.h: from now on, the judge's call GetState arrives at the handler.
+void ServeGetState(std::function<GetStateReply(const GetStateArgs&)> handler);
 
 class ServerBase {
  protected:

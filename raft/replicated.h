@@ -14,6 +14,7 @@
 #include "raft/apply.h"
 #include "raft/persister.h"
 #include "raft/program.h"
+#include "raft/program_server.h"
 #include "raft/raft.h"
 #include "sim/border.h"
 #include "sim/show_variables.h"
@@ -27,12 +28,10 @@ struct Replicated {
       : persister(image.state, image.snapshot, absl::Microseconds(slowest_save_micros)),
         raft(std::move(peers), me, &persister, &apply_channel) {
     sim::ShowVariables(&raft, "raft");
-    labrpc::Service judge("Judge");
-    judge.Handle<GetStateArgs>("GetState", [this](const GetStateArgs&) {
+    program_internal::ServeGetState([this](const GetStateArgs&) {
       const Raft::State state = raft.GetState();
       return GetStateReply{.term = state.term, .is_leader = state.is_leader};
     });
-    labrpc::Serve(judge);
   }
 
   Persister persister;

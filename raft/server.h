@@ -19,10 +19,14 @@
 #include "raft/program.h"
 #include "raft/program_server.h"
 #include "sim/check.h"
-#include "sim/machine.h"
 #include "sim/mutex.h"
 #include "sim/show_variables.h"
 #include "sim/sim.h"
+
+// Nothing below needs this header, which is slow to compile. Released programs get its names from here.
+#ifndef RAFTLAB_SERVER_WITHOUT_MACHINE
+#include "sim/machine.h"
+#endif
 
 namespace raft {
 

@@ -13,6 +13,7 @@
 #include "raft/replicated.h"
 #include "shardkv/ctrl_clerk.h"
 #include "shardkv/ctrl_server.h"
+#include "shardkv/program_calls.h"
 #include "shardkv/shard_clerk.h"   // [4B]
 #include "shardkv/shard_server.h"  // [4B]
 #include "sim/check.h"
@@ -62,9 +63,7 @@ class CtrlClient {
  public:
   explicit CtrlClient(const ProgramConfig& config) : clerk_(labrpc::EndsOf(config.controllers)) {
     sim::ShowVariables(&clerk_, "clerk");
-    labrpc::Service judge("Judge");
-    judge.Handle<ControlArgs>("Control", [this](const ControlArgs& args) { return Control(args); });
-    labrpc::Serve(judge);
+    program_internal::ServeControl([this](const ControlArgs& args) { return Control(args); });
   }
 
  private:
@@ -100,12 +99,10 @@ class ShardClient {
   explicit ShardClient(const ProgramConfig& config) {
     clerk_.emplace(labrpc::EndsOf(config.controllers));  // [4B]
     sim::ShowVariables(&*clerk_, "clerk");               // [4B]
-    labrpc::Service judge("Judge");
-    judge.Handle<kvraft::OperateArgs>(
-        "Operate", [this](const kvraft::OperateArgs& args) { return Operate(args); });
-    judge.Handle<TransactionArgs>(  // [4C]
-        "Transact", [this](const TransactionArgs& args) { return Transact(*clerk_, args); });
-    labrpc::Serve(judge);
+    program_internal::ServeOperate(
+        [this](const kvraft::OperateArgs& args) { return Operate(args); });
+    program_internal::ServeTransact(  // [4C]
+        [this](const TransactionArgs& args) { return Transact(*clerk_, args); });
   }
 
  private:
@@ -129,20 +126,19 @@ class ShardClient {
 }  // namespace
 
 void RunProgram(const sim::BootImage& image) {
-  absl::StatusOr<ProgramConfig> config = labgob::Decode<ProgramConfig>(image.config);
-  SIM_CHECK(config.ok(), "the boot image has no configuration");
-  switch (config->role) {
+  const ProgramConfig config = program_internal::ConfigOf(image);
+  switch (config.role) {
     case Role::kController:
-      new Controller(image, *config);
+      new Controller(image, config);
       break;
     case Role::kGroup:
-      new GroupServer(image, *config);
+      new GroupServer(image, config);
       break;
     case Role::kCtrlClerk:
-      new CtrlClient(*config);
+      new CtrlClient(config);
       break;
     case Role::kShardClerk:
-      new ShardClient(*config);
+      new ShardClient(config);
       break;
   }
 }

@@ -13,6 +13,7 @@
 #include "sim/fiber.h"
 #include "sim/show_variables.h"
 #include "storage/folder.h"
+#include "storage/program_calls.h"
 #include "storage/wal.h"
 
 namespace storage {
@@ -34,26 +35,14 @@ void CallMethodOfStageB(AnyWal& wal, const LogCall& call) {
   }
 }
 
-// For the log, an operation is no wait. So the fiber may keep its mutexes meanwhile.
-Receipt AskJudge(const Operation& operation) {
-  const sim::races::Unwatched unwatched;  // the race detector reads the list of locks
-  sim::Fiber* const self = sim::CurrentFiber();
-  std::vector<sim::HeldLock> held = std::exchange(self->held, {});
-  const auto receipt = labrpc::ClientEnd(sim::kJudge).Call<Receipt>(kOperate, operation);
-  self->held = std::move(held);
-  return receipt.value_or(Receipt());
-}
-
 class LogServer {
  public:
   explicit LogServer(FolderImage files) : folder_(std::move(files)) {
-    labrpc::Service judge("Judge");
-    judge.Handle("CallLog", this, &LogServer::CallLog);
-    labrpc::Serve(judge);
+    program_internal::ServeCallLog([this](const LogCall& call) { return CallLog(call); });
   }
 
   LogAnswer CallLog(const LogCall& call) {
-    if (call.asks) folder_.set_disk(AskJudge);
+    if (call.asks) folder_.set_disk(program_internal::AskJudge);
     // The constructor may use the folder.
     if (!wal_.has_value()) sim::ShowVariables(&wal_.emplace(&folder_), "wal");
     LogAnswer answer;
@@ -83,24 +72,20 @@ class LogServer {
 
 // [SC] The judge passes each save of this Raft through the log, before any later output leaves.
 void OfferRaft(const sim::BootImage& image) {
-  labrpc::Service judge("Judge");
-  judge.Handle<StartRaftArgs>("StartRaft", [image](const StartRaftArgs& args) {
+  program_internal::ServeStartRaft([image](const StartRaftArgs& args) {
     sim::BootImage recovered = image;
     recovered.state = args.state;
     recovered.snapshot = args.snapshot;
     raft::RunServerOn<raft::Raft>(recovered);
     return true;
   });
-  labrpc::Serve(judge);
 }
 
 }  // namespace
 
 void RunProgram(const sim::BootImage& image) {
-  absl::StatusOr<FolderImage> files = labgob::Decode<FolderImage>(image.state);
-  SIM_CHECK(files.ok(), "the boot image has no folder");
   // The server runs until its machine loses power, so it is never deleted.
-  new LogServer(*std::move(files));
+  new LogServer(program_internal::FolderOf(image));
   OfferRaft(image);  // [SC]
 }
 
