@@ -64,6 +64,13 @@ function(raftlab_lab_program name lab host)
     raftlab_link_player(${name} ${lab})
   endif()
   target_link_options(${name} PRIVATE ${raftlab_fast_linker} $<$<CXX_COMPILER_ID:GNU>:-fno-use-linker-plugin>)
+  # Each edit links this program again, and a build id takes a fifth of gold's time. A judge never gets lld: its version
+  # comes from its bytes (grading/judge_version.cc), so they must not depend on the linkers of a machine.
+  if(host STREQUAL local_host AND NOT LAB_SANITIZE)
+    target_link_options(${name} PRIVATE -Wl,--build-id=none)
+    set(launcher ${CMAKE_CXX_LINKER_LAUNCHER} sh "${CMAKE_CURRENT_FUNCTION_LIST_DIR}/link_test_program.sh")
+    set_target_properties(${name} PROPERTIES CXX_LINKER_LAUNCHER "${launcher}")
+  endif()
   if(has_solution)
     add_dependencies(${name} ${lab}_server)
   endif()

@@ -20,6 +20,14 @@ set(raftlab_variables_options $<$<NOT:$<CONFIG:Debug>>:-g2> $<$<AND:$<CONFIG:Rel
 # takes the sources of a unit for headers.
 set(raftlab_solution_warnings -Wshadow -Wno-error=shadow $<$<CXX_COMPILER_ID:GNU>:-Wno-subobject-linkage>)
 
+# Unless it is told the format of an object, GNU nm loads the linker plugins. Where clang is installed, that takes twenty
+# times as long as the listing. Other programs called nm lack the option.
+set(raftlab_nm_options --target=elf64-little)
+execute_process(COMMAND ${CMAKE_NM} ${raftlab_nm_options} -D ${CMAKE_COMMAND} RESULT_VARIABLE nm_fails OUTPUT_QUIET ERROR_QUIET)
+if(nm_fails)
+  set(raftlab_nm_options)
+endif()
+
 # raftlab_counting_options(RESULT LAB): for ./lab test --coverage. Early inlining gives the count of a line to the functions
 # that the line calls.
 function(raftlab_counting_options result lab)
@@ -114,6 +122,7 @@ function(raftlab_describe_solution lab)
   endif()
   raftlab_request(STRING linker ${linker})
   raftlab_request(STRING nm ${CMAKE_NM})
+  raftlab_request(LIST nm_options ${raftlab_nm_options})
   raftlab_request(STRING objcopy ${CMAKE_OBJCOPY})
   list(LENGTH raftlab_race_options own_templates)
   raftlab_request(BOOL own_templates ${own_templates})

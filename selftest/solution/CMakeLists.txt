@@ -12,3 +12,8 @@ set(snapshot ABOUT raftlab_solution selftest/solution/fake_tools.sh COMMAND ${CM
     BUILDER=$<TARGET_FILE:raftlab_solution> COMPILER=${CMAKE_CXX_COMPILER})
 raftlab_check(build_snapshot ${snapshot} python3 -B ${here}/snapshot_test.py Fake Real)
 raftlab_check(build_snapshot_long LONG ${snapshot} SEQUENCES=200 python3 -B ${here}/snapshot_test.py)
+
+raftlab_check(test_program_linker ABOUT cmake ${python} ${here}/linker_test.py)
+# No raftlab_unit_test, because this source must have only the precompiled headers that a solution has.
+raftlab_program(given_headers_test given_headers_test.cc labgob GTest::gtest_main)
+raftlab_check(given_headers_test COMMAND given_headers_test)

@@ -65,7 +65,7 @@ class SnapshotCase(unittest.TestCase):
         build = self.work / name
         request = {**self.tools, "build": str(build), "framework": str(ROOT), "work": str(self.folder), "node_host": "",
                    "ready": [f"kvserver/program.cc {self.work}/ready.a"], "moved": [], "our_folders": [],
-                   "link_options": [], "objects_depends": [], "covered_depends": [],
+                   "nm_options": [], "link_options": [], "objects_depends": [], "covered_depends": [],
                    "rarely_edited": False, "on_paxos": False, "own_templates": False}
         command = ["sh", f"{self.work}/launcher", self.tools["compiler"], "-std=c++20", "-fPIC", f"-I{self.folder}",
                    f"-I{ROOT}"]

@@ -22,7 +22,8 @@ _MODULES = (r"handout/(cut|cxx|labs|marks|merge|pieces|stages|step_solution|upda
             r"|handout/course/(__init__|dropped|published|tests)\.py|tools/install/__init__\.py")
 # The build of a handout, and the sources of programs that the package has compiled.
 _NOT_NEEDED = (r"(.*/)?CMakeLists\.txt|README\.md|\.(vscode|devcontainer)/.*|\.git(ignore|attributes)|"
-               r"cmake/(?!solution\.|ignore_conda\.|compile_own_test\.|renew_date\.|lab_targets\.).*\.(cmake|in|sh|yml)"
+               r"cmake/(?!solution\.|ignore_conda\.|compile_own_test\.|renew_date\.|lab_targets\.|link_test_program\.)"
+               r".*\.(cmake|in|sh|yml)"
                r"|tools/(runner|command_line)/.*\.(cc|h|txt)|tools/serve/disk/.*|viewer/.*\.(js|css|html)")
 
 

@@ -182,6 +182,7 @@ class HomeBuild {
     LocalSettings settings = {.framework = request_.framework,
                               .folder = home_.build,
                               .nm = request_.nm,
+                              .nm_options = request_.nm_options,
                               .snapshot = &tree_};
     settings.link = {request_.compiler};
     std::ranges::copy(LinkerOptions(settings.framework), std::back_inserter(settings.link));

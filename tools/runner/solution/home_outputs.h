@@ -30,15 +30,15 @@ struct BuildRequest {
   std::string build, framework, work;
   std::vector<std::string> our_folders, moved, ready;
   std::string compiler, linker, nm, objcopy, node_host;
-  std::vector<std::string> link_options, objects_depends, covered_depends;
+  std::vector<std::string> nm_options, link_options, objects_depends, covered_depends;
   bool rarely_edited = false;
   bool on_paxos = false;
   bool own_templates = false;
 };
 BOOST_DESCRIBE_STRUCT(BuildRequest, (),
                       (build, framework, work, our_folders, moved, ready, compiler, linker, nm,
-                       objcopy, node_host, link_options, objects_depends, covered_depends,
-                       rarely_edited, on_paxos, own_templates))
+                       objcopy, node_host, nm_options, link_options, objects_depends,
+                       covered_depends, rarely_edited, on_paxos, own_templates))
 
 // `request` names the binutils. `usable` are the sources for own tests.
 absl::Status WriteOutputs(const HomeLab& home, const BuildRequest& request, const LocalBuild& build,

@@ -45,6 +45,14 @@ bool IsStoppedByMachine(const ToolRun& run) {
   return run.was_killed || ReportsTrouble(run.output, {kKilled, kMemory, kDisk, kSystem});
 }
 
+absl::StatusOr<std::string> OutputOfNm(const LocalSettings& settings,
+                                       const ToolCommand& arguments) {
+  ToolCommand command = {settings.nm};
+  std::ranges::copy(settings.nm_options, std::back_inserter(command));
+  std::ranges::copy(arguments, std::back_inserter(command));
+  return OutputOfTool(command);
+}
+
 }  // namespace
 
 LocalCompiler::LocalCompiler(LocalSettings settings, const Texts& texts, const DiskTree& tree)
@@ -226,7 +234,7 @@ absl::Status LocalCompiler::Finish(const Part& part, Assertions assertions, Tool
   compiled.output = ForStudent(run.output, object.stem + ".cc", settings_.framework);
   if (compiled.ok()) {
     ASSIGN_OR_RETURN(compiled.symbols,
-                     OutputOfTool({settings_.nm, "--format=posix", object.stem + ".o"}));
+                     OutputOfNm(settings_, {"--format=posix", object.stem + ".o"}));
   }
   // g++ and clang also list the inputs after an error, unless it is fatal.
   std::vector<std::string> inputs = InputsInRule(ReadTextFile(object.stem + ".d").value_or(""));
@@ -293,8 +301,8 @@ absl::StatusOr<Compilation> LocalCompiler::Link(const std::vector<Unit>& units,
   ASSIGN_OR_RETURN(const ToolRun run, RunTool(command));
   Compilation linked = {.failure = run.failure, .output = run.output};
   if (!linked.ok()) return linked;
-  ASSIGN_OR_RETURN(std::string needs, OutputOfTool({settings_.nm, "-D", "--undefined-only",
-                                                    "--format=posix", settings_.library}));
+  ASSIGN_OR_RETURN(std::string needs, OutputOfNm(settings_, {"-D", "--undefined-only",
+                                                             "--format=posix", settings_.library}));
   linked_ = LinkRecord{version, FingerprintOf(needs)};
   // Most edits need no new symbol of the framework, and the plan's look at them takes a while.
   if (accepted.needs != linked_->needs) linked.symbols = std::move(needs);

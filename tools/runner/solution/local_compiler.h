@@ -46,6 +46,7 @@ struct LocalSettings {
   ToolCommand link = {};             // without the objects and the output
   std::string library = {};          // without it, Link() does nothing
   std::string nm = "nm";
+  std::vector<std::string> nm_options = {};  // they speed up a plain list of symbols
   // For files that somebody may edit. After an edit, the compiler returns Aborted and discards its result.
   const Snapshot* snapshot = nullptr;
   // Is called before each run of the compiler.
