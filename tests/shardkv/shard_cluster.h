@@ -126,6 +126,9 @@ class ShardCluster : public KvClients {
   void RestartAndReadOnSomeSeeds(int client);
   // Restarts a cluster of one server. Then copies of the last requests to it arrive.
   void RestartAndRepeatRequests(Cluster& single);
+  // True if some group gets the client's requests, and the client gets no replies. Released for the
+  // tests of courses; ours do not call it.
+  bool IsDeaf(int client);
 
   // --- Claims. ---
 
