@@ -46,8 +46,8 @@ struct LoggedGrading {
   // The same in the logs of all its submissions.
   int64_t started = 0;  // in microseconds of Unix time; 0 for the receipts of earlier releases
   std::vector<std::string> stages;
-  std::string
-      command;  // a digest of its paths, a space, and one of the options that can change a grade
+  // A digest of its paths, a space, and a digest of the options that can change a grade.
+  std::string command;
   int64_t submissions = 0;  // their number
 
   std::string source;  // the digest of the path of this submission

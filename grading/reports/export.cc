@@ -42,17 +42,6 @@ absl::Status BadFile(const std::string& path, const absl::Status& why, const std
 
 }  // namespace
 
-absl::Status WriteReports(const ClassGrades& grades, const std::string& out_dir,
-                          const ColumnWishes& wishes) {
-  absl::Status status;
-  for (const Grade& grade : grades.grades) status.Update(WriteGrade(grade, out_dir));
-  ClassGrades small = grades;
-  for (Grade& grade : small.grades) grade = Abridged(std::move(grade));
-  // The class comes last: if its files exist, every grade exists too.
-  status.Update(WriteClassReports(small, out_dir, wishes));
-  return status;
-}
-
 absl::Status WriteGrade(const Grade& grade, const std::string& out_dir, const GradedSource& source,
                         const std::string& marking_aid) {
   RETURN_IF_ERROR(CheckName(grade.submission));

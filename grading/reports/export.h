@@ -28,10 +28,6 @@
 
 namespace grading {
 
-// Writes all files. The grades must be complete, not abridged (grade_json.h).
-absl::Status WriteReports(const ClassGrades& grades, const std::string& out_dir,
-                          const ColumnWishes& wishes = {});
-
 // Writes the pages and the JSON of one student.
 absl::Status WriteGrade(const Grade& grade, const std::string& out_dir,
                         const GradedSource& source = {}, const std::string& marking_aid = "");

@@ -6,8 +6,12 @@
 #define RAFTLAB_SELFTEST_GRADING_SOME_CLASS_H_
 
 #include <string>
+#include <utility>
 #include <vector>
 
+#include "absl/status/status.h"
+#include "grading/reports/export.h"
+#include "grading/reports/grade_json.h"
 #include "grading/reports/gradebook.h"
 #include "runner/results/grade.h"
 #include "selftest/runner/some_results.h"
@@ -132,6 +136,17 @@ inline ClassGrades SomeClass() {
                    partial,     perfect, capped, skipped,  hidden};
   FillGradebook(&grades);
   return grades;
+}
+
+// Writes the files of each student and of the class.
+inline absl::Status WriteReports(ClassGrades grades, const std::string& out_dir) {
+  absl::Status status;
+  for (Grade& grade : grades.grades) {
+    status.Update(WriteGrade(grade, out_dir));
+    grade = Abridged(std::move(grade));
+  }
+  status.Update(WriteClassReports(grades, out_dir, {}));
+  return status;
 }
 
 }  // namespace grading
