@@ -8,12 +8,13 @@
 #include <optional>
 #include <string>
 #include <string_view>
+#include <type_traits>
 #include <vector>
 
 #include "raft/server.h"  // the only header of Raftlab, and before GoogleTest's
 
-// sim/fiber.h only declares this class.
-static_assert(sizeof(sim::Machine) > 0, "raft/server.h must provide the names of sim/machine.h");
+// sim/fiber.h only declares this class, and the trait needs its definition in sim/machine.h.
+static_assert(!std::is_empty_v<sim::Machine>, "raft/server.h must define the class");
 
 #include "gtest/gtest.h"
 
