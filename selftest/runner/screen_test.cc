@@ -144,6 +144,15 @@ TEST(StoryTest, TellsThePinnedFactAndLeavesTheRestToTheReport) {
             "safety: Raft2A.One, seed 1, at 0.5 s of virtual time\n  seen:\n    n2 is down.\n");
 }
 
+TEST(StoryTest, ALongFirstSentenceLeavesRoomOnlyForThePinnedFact) {
+  const std::string five_rows = absl::StrJoin(std::vector<std::string>(79, "word"), " ");
+  const sim::FailureStory story =
+      StoryOf({.sections = {{Part::kMessage, "", {five_rows, "It must be right."}},
+                            {Part::kFacts, "seen", {"n1 told it so."}, {0}}}});
+  EXPECT_THAT(story.text, testing::EndsWith("word. n1\ntold it so.\n"));
+  EXPECT_EQ(std::ranges::count(story.text, '\n'), 6);
+}
+
 TEST(StoryTest, KeepsEachLineOfAMessageAndTheEndOfASentenceWithALongValue) {
   const std::string first = "got " + std::string(500, 'x') + " from n0";
   const sim::FailureStory story =

@@ -29,6 +29,8 @@ using SectionKind = ReportSection::Kind;
 using Sections = std::vector<ReportSection>;
 
 inline constexpr int64_t kMostOpeningRows = 5;
+// The decisive fact may be all that points to the cause, so it is worth one more row.
+inline constexpr int64_t kMostRowsWithFact = kMostOpeningRows + 1;
 inline constexpr int64_t kMostListingRows = 6;
 // For an assertion's own text, or a grave C++ error. No events follow them.
 inline constexpr int64_t kMostOwnRows = 13;
@@ -88,15 +90,15 @@ inline std::string TakeOpening(const std::string& tag, bool has_list, Sections& 
   const auto paragraph = [&tag](const std::string& text) {
     return Wrapped(absl::StrCat(text, " ", tag), "");
   };
-  const auto fits = [&](const std::string& text) {
-    return RowsOfText(paragraph(text)) <= kMostOpeningRows;
+  const auto fits = [&](const std::string& text, int64_t rows = kMostOpeningRows) {
+    return RowsOfText(paragraph(text)) <= rows;
   };
   std::string text = AsSentence(WithShortWords(TakeFirstLine(message)));
   if (has_list)
     return paragraph(text) + TakeExcerpt(message, /*with_title=*/false, kMostListingRows);
   const bool has_fact = facts != nullptr && !facts->pinned.empty();
-  const std::string fact =
-      has_fact && fits(text + " " + facts->lines.front()) ? " " + TakeFirstLine(facts) : "";
+  const bool tells_fact = has_fact && fits(text + " " + facts->lines.front(), kMostRowsWithFact);
+  const std::string fact = tells_fact ? " " + TakeFirstLine(facts) : "";
   // A sentence that cites the paper only repeats the rule, so it yields to any evidence.
   const bool has_evidence = has_fact || Find(report, SectionKind::kWrites) != nullptr;
   while (!message->lines.empty() && fits(absl::StrCat(text, " ", message->lines.front(), fact))) {
