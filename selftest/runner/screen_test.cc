@@ -144,13 +144,18 @@ TEST(StoryTest, TellsThePinnedFactAndLeavesTheRestToTheReport) {
             "safety: Raft2A.One, seed 1, at 0.5 s of virtual time\n  seen:\n    n2 is down.\n");
 }
 
-TEST(StoryTest, ALongFirstSentenceLeavesRoomOnlyForThePinnedFact) {
+TEST(StoryTest, OnlyAShortFactGetsAnExtraRow) {
   const std::string five_rows = absl::StrJoin(std::vector<std::string>(79, "word"), " ");
   const sim::FailureStory story =
       StoryOf({.sections = {{Part::kMessage, "", {five_rows, "It must be right."}},
                             {Part::kFacts, "seen", {"n1 told it so."}, {0}}}});
   EXPECT_THAT(story.text, testing::EndsWith("word. n1\ntold it so.\n"));
   EXPECT_EQ(std::ranges::count(story.text, '\n'), 6);
+
+  const sim::FailureStory with_long_fact =
+      StoryOf({.sections = {{Part::kMessage, "", {"n0 is wrong."}},
+                            {Part::kFacts, "seen", {five_rows}, {0}}}});
+  EXPECT_EQ(with_long_fact.text, "n0 is wrong.\n");
 }
 
 TEST(StoryTest, KeepsEachLineOfAMessageAndTheEndOfASentenceWithALongValue) {

@@ -29,8 +29,6 @@ using SectionKind = ReportSection::Kind;
 using Sections = std::vector<ReportSection>;
 
 inline constexpr int64_t kMostOpeningRows = 5;
-// The decisive fact may be all that points to the cause, so it is worth one more row.
-inline constexpr int64_t kMostRowsWithFact = kMostOpeningRows + 1;
 inline constexpr int64_t kMostListingRows = 6;
 // For an assertion's own text, or a grave C++ error. No events follow them.
 inline constexpr int64_t kMostOwnRows = 13;
@@ -83,6 +81,12 @@ inline std::string TakeExcerpt(ReportSection* section, bool with_title, int64_t 
   return text;
 }
 
+// A short fact may be all that points to the cause, so it is worth one more row.
+inline int64_t MostRowsWith(const std::string& fact) {
+  constexpr size_t kShortFactBytes = 160;
+  return kMostOpeningRows + (fact.size() <= kShortFactBytes ? 1 : 0);
+}
+
 // The message's first sentence and its list; or else as much of the message as fits before the decisive fact.
 inline std::string TakeOpening(const std::string& tag, bool has_list, Sections& report) {
   ReportSection* const message = Find(report, SectionKind::kMessage);
@@ -97,7 +101,8 @@ inline std::string TakeOpening(const std::string& tag, bool has_list, Sections& 
   if (has_list)
     return paragraph(text) + TakeExcerpt(message, /*with_title=*/false, kMostListingRows);
   const bool has_fact = facts != nullptr && !facts->pinned.empty();
-  const bool tells_fact = has_fact && fits(text + " " + facts->lines.front(), kMostRowsWithFact);
+  const bool tells_fact =
+      has_fact && fits(text + " " + facts->lines.front(), MostRowsWith(facts->lines.front()));
   const std::string fact = tells_fact ? " " + TakeFirstLine(facts) : "";
   // A sentence that cites the paper only repeats the rule, so it yields to any evidence.
   const bool has_evidence = has_fact || Find(report, SectionKind::kWrites) != nullptr;
