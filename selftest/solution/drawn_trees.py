@@ -109,12 +109,13 @@ class Drawing:
     def chain_of_headers(self) -> None:
         includer = SERVER
         for _ in range(self._random.randint(2, 4)):
-            header = self._header()
+            header = self._header(_HEADER_FOLDERS)
             self._include(includer, self._spelling(header, includer))
             includer = header
 
     def header_by_macro(self) -> None:
-        header = self._header()
+        # The search for a header that only a macro names skips build folders, and `test` warns about that.
+        header = self._header([folder for folder in _HEADER_FOLDERS if folder != "kvserver/build"])
         self.tree.files[SERVER] = f'#define MY_HEADER "{header}"\n#include MY_HEADER\n' + self.tree.files[SERVER]
 
     def large_library(self) -> None:
@@ -180,9 +181,9 @@ class Drawing:
         self.tree.files[SERVER] = f"void {name}();\n" + self.tree.files[SERVER]
         return name
 
-    def _header(self) -> str:
+    def _header(self, folders: list[str]) -> str:
         name = self._random.choice(_HEADER_NAMES).format(self._number())
-        path = posixpath.join(self._random.choice(_HEADER_FOLDERS), name)
+        path = posixpath.join(self._random.choice(folders), name)
         self._define(path, prefix="inline ")
         return path
 

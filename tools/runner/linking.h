@@ -78,6 +78,7 @@ struct Clash {
 
   // True if a person should decide which of the two was meant.
   bool is_doubtful() const {
+    if (symbol == "main" && !is_needed) return false;  // a stray program; no test calls main()
     return loser.role == winner.role && loser.role != LinkSource::Role::kUntouched &&
            IsInSubfolder(loser.path) == IsInSubfolder(winner.path);
   }
