@@ -8,6 +8,7 @@ into two folders: one gets a mistaken command and its withdrawal, and the other 
 Every upload lacks a file, so nothing is compiled. The versions differ in their digests, commits and times.
 """
 
+import csv
 import json
 import os
 import random
@@ -69,7 +70,10 @@ class Semester:
         keys = ("stage", "files", "commit", "handed_in", "late_days", "free_days")
         grades = json.loads((self.top / folder / "grades.json").read_text())["grades"]
         versions = {it["submission"]: [[origin[key] for key in keys] for origin in it["origins"]] for it in grades}
-        return {"table": (self.top / folder / "grades.csv").read_text().splitlines(), "versions": versions}
+        table = list(csv.DictReader((self.top / folder / "grades.csv").read_text().splitlines()))
+        for row in table:
+            del row["digest"]  # of the version that ran last by the clock; `versions` has that of each stage
+        return {"table": table, "versions": versions}
 
 
 class FolderSemester(Semester):
