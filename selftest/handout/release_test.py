@@ -106,7 +106,8 @@ class ReleaseTest(RepositoryCase):
     def test_bare_skeleton(self):
         self.assertIn("1A has no bare skeleton", self.release("--skeleton", "bare", "1A", code=1))
         files = self.released("--skeleton", "bare", "4B", out="bare.tar.gz")
-        guided = r"\bStepDown\b|(?<!raft::Raft::)ApplyCommitted|## Hints|Your code here \([^)]*\)\. "  # a report may name it
+        # A failure's screen may name our function, before its place.
+        guided = r"\b(StepDown|ApplyCommitted)\b(?! \(raft/)|## Hints|Your code here \([^)]*\)\. "
         self.assertEqual([path for path, text in files.items() if re.search(guided, text)
                           and re.match("raft/|kvraft/|tests/|handout/pages/[2-4]", path)], [])
         shutil.copy(WORK / "bare.tar.gz", WORK / "made.tar.gz")

@@ -288,7 +288,7 @@ class Project(Case):
         files = texts_of(self.out)
         self.assert_closed(files)
         for path in [*TITLES, *(f"handout/pages/{stage}.md" for stage in stages_of(load_labs()))]:
-            page, text = files[path.replace(".md", ".html")], read_text(ROOT / path)
+            page, text = files[path.replace("/README.md", "/index.md").replace(".md", ".html")], read_text(ROOT / path)
             for kind, _, _, part in MARKED.findall(text):
                 if kind in ("figure", "moments"):
                     self.assertIn("runs/" + re.search(r"figures/(\S+)\.svg", part)[1] + ".html", page)

@@ -1,4 +1,4 @@
-// A click on a place such as raft/raft.cc:57 shows the student's lines around it.
+// A click on a file name with a line number shows the student's code around that line.
 
 /* global $, escapeHtml, request, notify */
 /* exported linkSources, bindSources */
