@@ -157,7 +157,8 @@ class Students(Case):
         everything = "\n".join({line for text in seen for line in text.split("\n")})
         bugs = [path.stem for path in ROOT.glob("tests/*/known_bugs/*.bug")]
         later = [f"Lab {stage}:" for stage in stages_of(load_labs()) if stage != "2A"]
-        guide = re.search(r"LAB_GUIDE begin -->\n(?:(?!.*LAB_GUIDE end).*\n)*?([A-Za-z ,]{40})", read_text(ROOT / "handout/pages/2A.md"))[1]
+        page = read_text(ROOT / "handout/pages/2A.md")
+        guide = re.search(r"(?s)### Task 1\n(?:(?!LAB_GUIDE end).)*?([A-Za-z ,]{40})", page)[1]
         secrets = ["SecretBallot", "Nobody knows", "Staffonly", "Laterword", "lab mutants", "course.key", guide, *bugs, *later, *SOLUTION]
         self.assertEqual([secret for secret in secrets if secret in everything], [])
 

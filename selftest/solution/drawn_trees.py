@@ -18,8 +18,10 @@ SERVER = "kvserver/server.cc"
 TAG = r"ran-[\w-]+"
 _SOURCE_FOLDERS = ["kvserver", "kvserver", "kvserver/src", "kvserver/my tools/deep"]
 _SOURCE_SUFFIXES = [".cc", ".cpp", ".cxx", ".c++"]
-_HEADER_FOLDERS = ["common", "", "tools", "tests/kvserver", ".config", "kvserver/build", "kvserver/sim",
-                   "kvserver/kvserver", "my headers/zähler", "kvserver/third_party/a/b/c/d/e/f/g/h/i", "build-notes"]
+# The search for a header that only a macro names skips build folders and very deep ones. `test` warns about such a header.
+_SEARCHED_FOLDERS = ["common", "", "tools", "tests/kvserver", ".config", "kvserver/sim", "kvserver/kvserver",
+                     "my headers/zähler", "build-notes"]
+_HEADER_FOLDERS = [*_SEARCHED_FOLDERS, "kvserver/build", "kvserver/third_party/a/b/c/d/e/f/g/h/i"]
 _HEADER_NAMES = ["debug{}.h", "table{}.def", "messages ({}).h", "Math{}", "notes{}.txt", "impl{}.cc", ".hidden{}.h"]
 
 
@@ -114,8 +116,7 @@ class Drawing:
             includer = header
 
     def header_by_macro(self) -> None:
-        # The search for a header that only a macro names skips build folders, and `test` warns about that.
-        header = self._header([folder for folder in _HEADER_FOLDERS if folder != "kvserver/build"])
+        header = self._header(_SEARCHED_FOLDERS)
         self.tree.files[SERVER] = f'#define MY_HEADER "{header}"\n#include MY_HEADER\n' + self.tree.files[SERVER]
 
     def large_library(self) -> None:

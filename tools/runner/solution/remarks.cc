@@ -121,9 +121,8 @@ class ReadFiles {
   static constexpr char kReplaced[] =
       "it has the name of a given file, and a grader uses Raftlab's version. Delete or rename it.";
   static constexpr char kUnreachable[] =
-      "its #include has an absolute path, it hides a given header, or no archive can hold its "
-      "name. "
-      "Give it a plain name, and include it by a relative path.";
+      "its #include has an absolute path or a macro, it hides a given header, or no archive can "
+      "hold its name. Give it a plain name, and include it by a relative path.";
 
   std::optional<std::string> PathInFramework(const std::string& place) const {
     for (const std::string& folder : our_folders_) {
