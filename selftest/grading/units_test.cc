@@ -67,6 +67,11 @@ TEST(UnitsTest, AUnitIsDividedOnlyIfItsPartsCompileLikeTheWhole) {
   EXPECT_FALSE(is_divisible("#pragma once", "auto A::F() { return 1; }"));
 }
 
+TEST(UnitsTest, AnIncludedPathKeepsItsSpaces) {
+  EXPECT_THAT(OutlineOf("#include \"my a.h\"\n# include <my b/c (1).h>  // why\n").includes,
+              testing::ElementsAre("my a.h", "my b/c (1).h"));
+}
+
 TEST(UnitsTest, AnyTextHasAnOutline) {
   const std::string text = "#include <a\nnamespace a{ X::X():b{1}{ '\\\n R\"( /* \" operator< ::~";
   for (size_t begin = 0; begin < text.size(); ++begin) {

@@ -96,7 +96,9 @@ std::vector<std::string> TokensOf(std::string_view text) {
   std::vector<std::string> tokens;
   bool in_directive = false;
   for (size_t at = 0, end = 0; at < text.size(); at = end) {
-    end = BehindToken(text, at);
+    // A path in angle brackets is one token, so it keeps its spaces.
+    const bool is_path = in_directive && tokens.back() == "#include" && text[at] == '<';
+    end = is_path ? std::min(text.find_first_of(">\r\n", at), text.size()) : BehindToken(text, at);
     const std::string_view token = text.substr(at, end - at);
     if (token == "\n" || token == "\r")
       in_directive = in_directive && tokens.back().ends_with('\\');
