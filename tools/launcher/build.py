@@ -24,7 +24,7 @@ _DIAGNOSTIC = re.compile(r"(\S.*?: )??(fatal error|error|warning|note):(?= )")
 _COLOURS = {"fatal error": 31, "error": 31, "warning": 35, "note": 36}  # red, magenta and cyan, as in g++
 # By the sections of cmake/machine_faults.ini.
 _TROUBLES = {"killed": "has too little memory", "memory": "has too little memory", "disk": "has too little disk space"}
-_SECONDS_PER_COMPILATION = 8  # the framework's average, from docs/measurements.md
+_SECONDS_PER_COMPILATION = 8  # the framework's average on a slow machine
 
 # Gets the finished build folder while it is still locked, and returns the folder that the command uses (snapshot.py).
 Pin = Callable[[Path], Path]
