@@ -8,7 +8,6 @@ into two folders: one gets a mistaken command and its withdrawal, and the other 
 Every upload lacks a file, so nothing is compiled. The versions differ in their digests, commits and times.
 """
 
-import csv
 import json
 import os
 import random
@@ -16,6 +15,7 @@ import shutil
 import subprocess
 import sys
 import tempfile
+import time
 import unittest
 import zipfile
 from pathlib import Path
@@ -34,6 +34,7 @@ class Semester:
         self.top = top
         self.random = random.Random(seed)
         self.uploads = 100
+        self.next_second: dict[str, int] = {}  # by folder
         (top / "class").mkdir()
         for folder in ("with", "without"):
             (top / folder).mkdir()
@@ -59,10 +60,13 @@ class Semester:
             self.hand_in(login, day)
 
     def grade(self, folder: str, words: list[str], seeds: str = "1..1") -> str:
+        # The table has the digest of the version that was graded last, and results store that time in whole seconds.
+        time.sleep(max(0, self.next_second.get(folder, 0) - time.time()))
         done = subprocess.run([TOOL, "grade", *words, "--seeds", seeds, "--jobs", "1", "--out", folder],
                               cwd=self.top, env=os.environ | {"RAFTLAB_LABS": "kvserver", "TZ": "UTC"},
                               stdin=subprocess.DEVNULL, capture_output=True, text=True, check=False)
         assert done.returncode == 0, f"{words}: {done.stdout}{done.stderr}"
+        self.next_second[folder] = int(time.time()) + 1
         return done.stdout
 
     def gradebook(self, folder: str) -> dict[str, Any]:
@@ -70,10 +74,7 @@ class Semester:
         keys = ("stage", "files", "commit", "handed_in", "late_days", "free_days")
         grades = json.loads((self.top / folder / "grades.json").read_text())["grades"]
         versions = {it["submission"]: [[origin[key] for key in keys] for origin in it["origins"]] for it in grades}
-        table = list(csv.DictReader((self.top / folder / "grades.csv").read_text().splitlines()))
-        for row in table:
-            del row["digest"]  # of the version that ran last by the clock; `versions` has that of each stage
-        return {"table": table, "versions": versions}
+        return {"table": (self.top / folder / "grades.csv").read_text().splitlines(), "versions": versions}
 
 
 class FolderSemester(Semester):
