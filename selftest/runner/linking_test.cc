@@ -94,6 +94,15 @@ TEST_F(LinkingTest, AStrayProgramIsNoRivalOfASourceWithMain) {
   EXPECT_FALSE(linking.clashes.at(0).is_doubtful());
 }
 
+TEST_F(LinkingTest, ASharedMainHidesNoOtherClash) {
+  Add("raft/raft.cc", Role::kListed, "_Z1av U");
+  Add("raft/log.cc", Role::kAdded, "_Z1av T\nmain T\ntimeout D");
+  Add("raft/try.cc", Role::kAdded, "main T\ntimeout D");
+  const Linking linking = Choose();
+  EXPECT_EQ(linking.clashes.at(0).symbol, "timeout");
+  EXPECT_TRUE(linking.clashes.at(0).is_doubtful());
+}
+
 TEST_F(LinkingTest, NoSourceReplacesAGivenFunction) {
   Add("program.cc", Role::kGiven, "_Z1av U\n_Z6Inlinev W");
   Add("raft.cc", Role::kListed, "_Z1av T\n_Z6Inlinev T");

@@ -140,12 +140,14 @@ class SourceChooser {
 
   std::optional<Clash> ClashOf(const Compiled& it) const {
     if (it.source.role == Role::kStandIn) return std::nullopt;
+    std::optional<Clash> clash;
     for (const std::string& symbol : it.symbols.unique) {
       const auto owner = owners_.find(symbol);
       if (owner == owners_.end()) continue;
-      return Clash{it.source, owner->second, symbol, IsNeeded(it)};
+      clash = Clash{it.source, owner->second, symbol, IsNeeded(it)};
+      if (symbol != "main") break;  // a shared main() must not hide a clash that matters
     }
-    return std::nullopt;
+    return clash;
   }
 
   bool HasBetterRival(const Compiled& it) const {
