@@ -18,7 +18,7 @@ SERVER = "kvserver/server.cc"
 TAG = r"ran-[\w-]+"
 _SOURCE_FOLDERS = ["kvserver", "kvserver", "kvserver/src", "kvserver/my tools/deep"]
 _SOURCE_SUFFIXES = [".cc", ".cpp", ".cxx", ".c++"]
-# The search for a header that only a macro names skips build folders and very deep ones. `test` warns about such a header.
+# The search for a header that only a macro names skips build folders and very deep ones.
 _SEARCHED_FOLDERS = ["common", "", "tools", "tests/kvserver", ".config", "kvserver/sim", "kvserver/kvserver",
                      "my headers/zähler", "build-notes"]
 _HEADER_FOLDERS = [*_SEARCHED_FOLDERS, "kvserver/build", "kvserver/third_party/a/b/c/d/e/f/g/h/i"]

@@ -107,6 +107,11 @@ class Everyday(SolutionCase):
                        r"kvserver/ has 7\d C\+\+ files that are not given, and the limit is 64", "1A: 100.0 of"):
             self.assertRegex(said, remark)
 
+    def test_home_names_a_header_that_the_search_for_a_macro_skips(self):
+        files = solution_of(LAB, "1A")
+        self.use(files | {SERVER: '#define MINE "build/mine.h"\n#include MINE\n' + files[SERVER], "kvserver/build/mine.h": ""})
+        self.assertRegex(self.at_home(), r"A grader will not have kvserver/build/mine\.h: its #include has .* a macro")
+
     def test_each_path_in_an_error_opens(self):
         files = solution_of(LAB, "1A")
         self.use(files | {SERVER: files[SERVER] + "auto bytes = labgob::Encode(std::vector<int*>());\n"})
