@@ -20,9 +20,9 @@
 namespace tests {
 
 // True if a matching message has left, or leaves within `limit`. Older tests define a function of
-// this name, and a template keeps their calls unambiguous.
-template <typename Filter>
-bool LeavesWithin(Director& director, absl::Duration limit, const Filter& filter) {
+// this name. As a template, this one yields to theirs.
+template <typename = void>
+bool LeavesWithin(Director& director, absl::Duration limit, const Director::Filter& filter) {
   const auto has_left = [&, next = size_t{0}]() mutable {
     while (next < director.sent().size()) {
       if (filter(director.sent()[next++])) return true;
