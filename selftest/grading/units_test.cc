@@ -70,6 +70,10 @@ TEST(UnitsTest, AUnitIsDividedOnlyIfItsPartsCompileLikeTheWhole) {
 TEST(UnitsTest, AnIncludedPathKeepsItsSpaces) {
   EXPECT_THAT(OutlineOf("#include \"my a.h\"\n# include <my b/c (1).h>  // why\n").includes,
               testing::ElementsAre("my a.h", "my b/c (1).h"));
+  EXPECT_THAT(OutlineOf("#include_next <my a.h>\n#import <my b.h>\n").includes,
+              testing::ElementsAre("my a.h", "my b.h"));
+  EXPECT_THAT(OutlineOf("#if 1 < 2 && __has_include (<my a.h>) && __has_include(<b c>)\n").probes,
+              testing::ElementsAre("my a.h", "b c"));
 }
 
 TEST(UnitsTest, AnyTextHasAnOutline) {

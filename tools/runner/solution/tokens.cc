@@ -67,6 +67,12 @@ int EndOfBlock(const std::vector<NumberedToken>& tokens, size_t at) {
   return tokens[at].line;
 }
 
+// `directive` is the text so far, without spaces.
+bool ExpectsPath(std::string_view directive) {
+  return directive == "#include" || directive == "#include_next" || directive == "#import" ||
+         directive.ends_with("__has_include(");
+}
+
 }  // namespace
 
 std::vector<NumberedToken> NumberedTokensOf(std::string_view text) {
@@ -97,7 +103,7 @@ std::vector<std::string> TokensOf(std::string_view text) {
   bool in_directive = false;
   for (size_t at = 0, end = 0; at < text.size(); at = end) {
     // A path in angle brackets is one token, so it keeps its spaces.
-    const bool is_path = in_directive && tokens.back() == "#include" && text[at] == '<';
+    const bool is_path = in_directive && text[at] == '<' && ExpectsPath(tokens.back());
     end = is_path ? std::min(text.find_first_of(">\r\n", at), text.size()) : BehindToken(text, at);
     const std::string_view token = text.substr(at, end - at);
     if (token == "\n" || token == "\r")
