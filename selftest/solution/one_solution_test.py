@@ -109,8 +109,10 @@ class Everyday(SolutionCase):
 
     def test_home_names_a_header_that_the_search_for_a_macro_skips(self):
         files = solution_of(LAB, "1A")
-        self.use(files | {SERVER: '#define MINE "build/mine.h"\n#include MINE\n' + files[SERVER], "kvserver/build/mine.h": ""})
-        self.assertRegex(self.at_home(), r"A grader will not have kvserver/build/mine\.h: its #include has .* a macro")
+        for header in ("build/mine.h", "third_party/a/b/c/d/e/f/g/h/i/mine.h"):
+            with self.subTest(header):
+                self.use(files | {SERVER: f'#define MINE "{header}"\n#include MINE\n' + files[SERVER], f"kvserver/{header}": ""})
+                self.assertRegex(self.at_home(), rf"A grader will not have kvserver/{header}: its #include has .* a macro")
 
     def test_each_path_in_an_error_opens(self):
         files = solution_of(LAB, "1A")
