@@ -111,8 +111,10 @@ class Everyday(SolutionCase):
         files = solution_of(LAB, "1A")
         for header in ("build/mine.h", "third_party/a/b/c/d/e/f/g/h/i/mine.h"):
             with self.subTest(header):
-                self.use(files | {SERVER: f'#define MINE "{header}"\n#include MINE\n' + files[SERVER], f"kvserver/{header}": ""})
-                self.assertRegex(self.at_home(), rf"A grader will not have kvserver/{header}: its #include has .* a macro")
+                path = f"kvserver/{header}"
+                include = f'#define MINE "{header}"\n#include MINE\n'
+                self.use(files | {SERVER: include + files[SERVER], path: ""})
+                self.assertRegex(self.at_home(), rf"A grader will not have {path}: its #include has .* a macro")
 
     def test_each_path_in_an_error_opens(self):
         files = solution_of(LAB, "1A")
