@@ -9,6 +9,7 @@
 #include "absl/strings/str_cat.h"
 #include "absl/strings/str_format.h"
 #include "absl/strings/str_join.h"
+#include "boost/locale/utf.hpp"
 #include "grading/reports/balance.h"
 #include "grading/reports/grade_view.h"
 #include "grading/reports/gradebook.h"
@@ -23,7 +24,8 @@ namespace {
 
 // The number of characters, for columns.
 int WidthOf(const std::string& text) {
-  return static_cast<int>(std::ranges::count_if(text, [](char c) { return (c & 0xC0) != 0x80; }));
+  return static_cast<int>(
+      std::ranges::count_if(text, boost::locale::utf::utf_traits<char>::is_lead));
 }
 
 // As in the reports, but with at least one decimal.

@@ -11,6 +11,7 @@
 #include "absl/strings/str_cat.h"
 #include "absl/strings/str_join.h"
 #include "absl/strings/strip.h"
+#include "boost/locale/utf.hpp"
 #include "grading/reports/grade_view.h"
 #include "grading/reports/gradebook.h"
 #include "grading/reports/html_reports.h"
@@ -36,7 +37,7 @@ std::string HeaderText(const std::string& text, absl::string_view signs = " -") 
   std::vector<std::string> words;
   for (size_t i = 0; i < text.size();) {
     size_t end = std::min(i + kMost, text.size());
-    while (end < text.size() && (static_cast<unsigned char>(text[end]) & 0xC0) == 0x80) --end;
+    while (end < text.size() && boost::locale::utf::utf_traits<char>::is_trail(text[end])) --end;
     // Some mailers put a space between two encoded words, which harms least beside another space.
     const size_t space = text.rfind(' ', end - 1);
     if (end < text.size() && space != text.npos && space > i) end = space + 1;

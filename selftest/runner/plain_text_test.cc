@@ -21,6 +21,7 @@ TEST(PlainTextTest, BadBytesAreReplaced) {
   EXPECT_EQ(PlainText(std::string("a\0b", 3)), std::string("a") + kBad + "b");
   EXPECT_EQ(PlainText("a\xff"), std::string("a") + kBad);
   EXPECT_EQ(PlainText("a\xC3"), std::string("a") + kBad) << "cut short";
+  EXPECT_EQ(PlainText("\xE2\x82z\xC3é"), std::string(kBad) + kBad + "z" + kBad + "é");
   EXPECT_EQ(PlainText("\xC0\x80"), std::string(kBad) + kBad) << "overlong";
   EXPECT_EQ(PlainText("\xED\xA0\x80"), std::string(kBad) + kBad + kBad) << "a surrogate";
   EXPECT_EQ(PlainText("\xEF\xBF\xBF"), kBad) << "U+FFFF is not for XML";

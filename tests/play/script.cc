@@ -36,7 +36,7 @@ absl::StatusOr<std::string> ReadText(const std::string& path) {
     return InvalidArgumentError(
         absl::StrCat("a scenario has at most ", kMostFileBytes >> 10, " KiB"));
   }
-  const std::optional<std::string> text = HasUtf16Mark(bytes) ? FromUtf16(bytes) : bytes;
+  const std::optional<std::string> text = Utf8OfFile(bytes);
   if (!text) return InvalidArgumentError("its UTF-16 cannot be decoded; save it as UTF-8");
   return absl::StrReplaceAll(
       *text, {{"\uFEFF", ""}, {"\r\n", "\n"}, {"\r", "\n"}, {"\t", " "}, {"\u00A0", " "}});

@@ -20,14 +20,10 @@ constexpr char kWhiteSpace[] = " \t\n\v\f\r";
 constexpr size_t kInputBytes = 1 << 20;
 
 absl::StatusOr<std::string> ReadText(const std::string& path) {
-  absl::StatusOr<std::string> text = ReadWholeFile(path);
-  if (!text.ok()) return text;
-  if (tests::HasUtf16Mark(*text)) {
-    if (auto decoded = tests::FromUtf16(*text)) return *std::move(decoded);
-    return absl::InvalidArgumentError(path + " begins like UTF-16, but cannot be read as UTF-16");
-  }
-  if (text->starts_with("\xEF\xBB\xBF")) text->erase(0, 3);
-  return text;
+  absl::StatusOr<std::string> bytes = ReadWholeFile(path);
+  if (!bytes.ok()) return bytes;
+  if (auto text = tests::Utf8OfFile(*bytes)) return *std::move(text);
+  return absl::InvalidArgumentError(path + " begins like UTF-16, but cannot be read as UTF-16");
 }
 
 }  // namespace

@@ -4,11 +4,13 @@
 
 #include <algorithm>
 #include <charconv>
+#include <iterator>
 #include <utility>
 
 #include "absl/strings/escaping.h"
 #include "absl/strings/str_cat.h"
 #include "absl/strings/str_join.h"
+#include "boost/locale/utf.hpp"
 #include "runner/linearize/history_file.h"
 
 namespace grading {
@@ -18,13 +20,6 @@ constexpr int kMostEdnDepth = 200;
 constexpr size_t kMostEdnElements = 1'000'000;  // inside one element
 constexpr std::string_view kEdnBlanks = " \t\r\n\f,";
 constexpr std::string_view kEndsOfAtom = " \t\r\n\f,;\"()[]{}";
-
-void AppendUtf8(uint16_t code, std::string* text) {
-  if (code < 0x80) return text->push_back(static_cast<char>(code));
-  if (code >= 0x800) text->push_back(static_cast<char>(0xE0 | code >> 12));
-  text->push_back(static_cast<char>(code >= 0x800 ? 0x80 | (code >> 6 & 0x3F) : 0xC0 | code >> 6));
-  text->push_back(static_cast<char>(0x80 | (code & 0x3F)));
-}
 
 // +7 and 7N are 7.
 std::string_view PlainInteger(std::string_view atom) {
@@ -146,7 +141,8 @@ void EdnReader::TakeEscape(std::string* text) {
   if (letter == 'u' && rest_.size() >= 4 &&
       std::from_chars(rest_.data(), rest_.data() + 4, code, 16).ptr == rest_.data() + 4) {
     rest_.remove_prefix(4);
-    return AppendUtf8(code, text);
+    boost::locale::utf::utf_traits<char>::encode(code, std::back_inserter(*text));
+    return;
   }
   const size_t known = std::string_view("nrtbf").find(letter);
   text->push_back(known == std::string_view::npos ? letter : "\n\r\t\b\f"[known]);

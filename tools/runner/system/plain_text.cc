@@ -4,37 +4,21 @@
 
 #include "absl/strings/str_cat.h"
 #include "absl/strings/str_replace.h"
+#include "boost/locale/utf.hpp"
 #include "tests/harness/plural.h"
 
 namespace grading {
 namespace {
 
-constexpr std::string_view kReplacement = "\xEF\xBF\xBD";  // U+FFFD
+namespace utf = boost::locale::utf;
 
-// The length of the UTF-8 character at the beginning of `bytes`, or 0 if there is none.
-size_t CharacterLength(std::string_view bytes) {
-  const auto byte = [&](size_t i) { return static_cast<unsigned char>(bytes[i]); };
-  const unsigned lead = byte(0);
-  const size_t length = lead < 0x80 ? 1 : lead >= 0xF0 ? 4 : lead >= 0xE0 ? 3 : 2;
-  if ((lead >= 0x80 && lead < 0xC2) || lead > 0xF4 || bytes.size() < length) return 0;
-  for (size_t i = 1; i < length; ++i) {
-    if ((byte(i) & 0xC0) != 0x80) return 0;
-  }
-  if (lead == 0xE0 && byte(1) < 0xA0) return 0;  // overlong
-  if (lead == 0xED && byte(1) > 0x9F) return 0;  // surrogates
-  if (lead == 0xF0 && byte(1) < 0x90) return 0;  // overlong
-  if (lead == 0xF4 && byte(1) > 0x8F) return 0;  // past U+10FFFF
-  return length;
-}
+constexpr std::string_view kReplacement = "\uFFFD";
 
-bool IsForbidden(std::string_view character) {
-  const auto lead = static_cast<unsigned char>(character[0]);
-  if (character.size() == 1) return (lead < 0x20 && lead != '\n' && lead != '\t') || lead == 0x7F;
-  if (character.size() == 2) return lead == 0xC2 && static_cast<unsigned char>(character[1]) < 0xA0;
-  if (character == "\xEF\xBF\xBE" || character == "\xEF\xBF\xBF") return true;  // U+FFFE, U+FFFF
-  // U+202A to U+202E and U+2066 to U+2069 change the direction of text.
-  return (character >= "\xE2\x80\xAA" && character <= "\xE2\x80\xAE") ||
-         (character >= "\xE2\x81\xA6" && character <= "\xE2\x81\xA9");
+bool IsForbidden(utf::code_point c) {
+  const bool is_control = c < 0x20 || (c >= 0x7F && c < 0xA0);
+  if (is_control) return c != '\n' && c != '\t';
+  const bool changes_direction = (c >= 0x202A && c <= 0x202E) || (c >= 0x2066 && c <= 0x2069);
+  return changes_direction || c == 0xFFFE || c == 0xFFFF;
 }
 
 }  // namespace
@@ -43,9 +27,12 @@ std::string PlainText(std::string_view bytes) {
   std::string text;
   text.reserve(bytes.size());
   while (!bytes.empty()) {
-    const size_t length = CharacterLength(bytes);
-    const std::string_view character = bytes.substr(0, length == 0 ? 1 : length);
-    text += length == 0 || IsForbidden(character) ? kReplacement : character;
+    auto end = bytes.begin();
+    const utf::code_point c = utf::utf_traits<char>::decode(end, bytes.end());
+    const bool is_valid = utf::is_valid_codepoint(c);
+    // The decoder also consumes the byte that breaks a sequence, which may begin a valid character.
+    const std::string_view character(bytes.begin(), is_valid ? end : bytes.begin() + 1);
+    text += is_valid && !IsForbidden(c) ? character : kReplacement;
     bytes.remove_prefix(character.size());
   }
   return text;
@@ -53,8 +40,7 @@ std::string PlainText(std::string_view bytes) {
 
 std::string CutText(std::string_view text, size_t most) {
   if (text.size() <= most) return std::string(text);
-  // A byte 10xxxxxx continues a character.
-  while (most > 0 && (static_cast<unsigned char>(text[most]) & 0xC0) == 0x80) --most;
+  while (most > 0 && utf::utf_traits<char>::is_trail(text[most])) --most;
   return absl::StrCat(std::string(text.substr(0, most)), "\n[",
                       Plural(static_cast<int64_t>(text.size() - most), "byte"), " more]");
 }
