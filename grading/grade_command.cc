@@ -25,6 +25,7 @@
 #include "grading/grade_outcome.h"
 #include "grading/grading_log.h"
 #include "grading/make_plan.h"
+#include "grading/migrations/table_encodings.h"
 #include "grading/parts.h"
 #include "grading/reference_copies.h"
 #include "grading/regrade.h"
@@ -317,6 +318,7 @@ absl::Status Prepare(const Site& site, Prepared* prepared) {
   // The plan has checked the folder for its parts.
   ASSIGN_OR_RETURN(prepared->store, options.part > 0 ? Store() : ReadStore(options.out));
   if (!options.withdraw) RETURN_IF_ERROR(ChooseCounting(prepared));
+  RETURN_IF_ERROR(CheckTableEncodings(prepared->store.settings.remarks, options.out, ""));
   ASSIGN_OR_RETURN(prepared->tables, ReadTables(prepared->catalog, options.out, ""));
   return options.withdraw ? absl::OkStatus() : CheckKey(prepared);
 }

@@ -7,7 +7,6 @@
 
 #include "absl/strings/numbers.h"
 #include "absl/strings/str_cat.h"
-#include "absl/strings/str_replace.h"
 #include "grading/reports/export.h"
 #include "grading/reports/grade_view.h"
 #include "grading/reports/line_diff.h"
@@ -30,19 +29,8 @@ struct EarlierFile {
 using EarlierFiles = std::map<std::string, EarlierFile>;  // by path
 
 absl::StatusOr<std::string> ReadDecoded(const std::string& path) {
-  ASSIGN_OR_RETURN(std::string bytes, ReadTextFile(path));
-  const auto is_plain_ascii = [](char c) { return static_cast<signed char>(c) > 0; };
-  if (std::ranges::all_of(bytes, is_plain_ascii)) return bytes;
-  const DecodedText decoded = DecodeText(bytes);
-  if (decoded.guessed.empty()) return decoded.text;
-  // Another encoding rarely forms valid UTF-8. So if at least half of the characters outside of ASCII
-  // are valid, the others are stray bytes, which become U+FFFD.
-  const std::string as_utf8 = Utf8Or(bytes, "UTF-8");
-  const auto count_non_ascii = [](const std::string& text) {
-    return std::ranges::count_if(text, [](unsigned char c) { return c >= 0xC0; });
-  };
-  const auto valid = count_non_ascii(absl::StrReplaceAll(as_utf8, {{"\uFFFD", ""}}));
-  return 2 * valid >= count_non_ascii(as_utf8) ? as_utf8 : decoded.text;
+  ASSIGN_OR_RETURN(const std::string bytes, ReadTextFile(path));
+  return DecodeText(bytes).text;
 }
 
 absl::StatusOr<TextsByPath> ReadStoredFiles(const std::string& folder) {

@@ -3,14 +3,9 @@
 #include "grading/tables/table.h"
 
 #include <algorithm>
-#include <cerrno>
-#include <cstring>
-#include <fcntl.h>
 #include <set>
-#include <unistd.h>
 #include <utility>
 
-#include "absl/cleanup/cleanup.h"
 #include "absl/strings/ascii.h"
 #include "absl/strings/str_cat.h"
 #include "absl/strings/str_join.h"
@@ -155,6 +150,10 @@ absl::StatusOr<Table> ParseTable(std::string_view bytes, const std::string& name
   }
   DecodedText decoded = DecodeText(bytes);
   if (decoded.text.ends_with('\x1A')) decoded.text.pop_back();  // the end of a file in DOS
+  if (decoded.text.find('\0') != std::string::npos) {
+    return absl::InvalidArgumentError(absl::StrCat(
+        name, " contains zero bytes, as UTF-16 without a byte order mark does: save it as UTF-8."));
+  }
   Table table = {.name = name};
   if (Trimmed(decoded.text).empty()) return table;
   const HeaderPlace header = FindHeader(decoded.text, form);
@@ -166,9 +165,9 @@ absl::StatusOr<Table> ParseTable(std::string_view bytes, const std::string& name
     return absl::InvalidArgumentError(
         absl::StrCat(name, " begins with ", Quoted(first), "; expected ", form.wanted, "."));
   }
-  if (!decoded.guessed.empty()) {
+  if (!decoded.is_unicode) {
     table.remarks.push_back(
-        PrintedOnce(absl::StrCat(name, " is not UTF-8, and was read as ", decoded.guessed,
+        PrintedOnce(absl::StrCat(name, " is not UTF-8, and was read as ", kAssumedEncoding,
                                  ". If names look wrong, save it as UTF-8.")));
   }
   table.separator = header.separator;
@@ -179,24 +178,13 @@ absl::StatusOr<Table> ParseTable(std::string_view bytes, const std::string& name
 }
 
 absl::StatusOr<Table> ReadTable(const std::string& path, const TableForm& form) {
-  const auto wrong = [&](const std::string& why) {
-    return absl::InvalidArgumentError(absl::StrCat("cannot read ", path, ": ", why, "."));
-  };
-  const int file = open(path.c_str(), O_RDONLY | O_CLOEXEC);
-  if (file < 0) {
-    return errno == ENOENT ? wrong(std::strerror(errno)) : FileError("read", path, errno);
+  const absl::StatusOr<std::string> bytes = ReadTextFile(path, kLargestTableMib);
+  if (absl::IsNotFound(bytes.status())) {
+    return absl::InvalidArgumentError(
+        absl::StrCat("cannot read ", path, ": No such file or directory."));
   }
-  const absl::Cleanup close_it = [file] { close(file); };
-  std::string bytes;
-  char block[1 << 16];
-  while (const ssize_t got = read(file, block, sizeof block)) {
-    if (got < 0 && errno != EINTR) return FileError("read", path, errno);
-    if (got > 0) bytes.append(block, static_cast<size_t>(got));
-    if (bytes.size() > kLargestTable) {
-      return wrong(absl::StrCat("it has more than ", kLargestTable >> 20, " MiB"));
-    }
-  }
-  return ParseTable(bytes, path, form);
+  RETURN_IF_ERROR(bytes.status());
+  return ParseTable(*bytes, path, form);
 }
 
 absl::Status LacksColumn(const Table& table, const std::string& title, const TableForm& form) {

@@ -2,9 +2,9 @@
 //
 // The reader of all tables that people save: rosters, worksheets, deadlines and adjustments.
 //
-// Cells may be separated by commas, semicolons, tabs or bars. Encoding and line ends may be any
-// common ones. Titles are compared without letter case, spaces and punctuation. Rows above the
-// header, rows that begin with '#', and repeated headers are left out, each with a remark.
+// Cells may be separated by commas, semicolons, tabs or bars. The text is Unicode or Windows-1252,
+// with any line ends. Titles are compared without letter case, spaces and punctuation. Rows above
+// the header, rows that begin with '#', and repeated headers are left out, each with a remark.
 
 #ifndef RAFTLAB_GRADING_TABLES_TABLE_H_
 #define RAFTLAB_GRADING_TABLES_TABLE_H_
@@ -21,7 +21,7 @@
 
 namespace grading {
 
-inline constexpr size_t kLargestTable = size_t{64} << 20;  // bytes
+inline constexpr size_t kLargestTableMib = 64;
 
 // The titles that one column may have, the preferred one first.
 using Titles = std::vector<std::string>;

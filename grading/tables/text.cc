@@ -2,11 +2,10 @@
 
 #include "grading/tables/text.h"
 
-#include <algorithm>
 #include <cstdint>
 #include <unicode/normalizer2.h>
 #include <unicode/uchar.h>
-#include <unicode/ucsdet.h>
+#include <unicode/ucnv.h>
 #include <unicode/unistr.h>
 
 #include "absl/strings/str_cat.h"
@@ -47,69 +46,24 @@ bool IsLetterOrMark(UChar32 c) { return (U_GET_GC_MASK(c) & (U_GC_L_MASK | U_GC_
 bool IsDecimalDigit(UChar32 c) { return u_charType(c) == U_DECIMAL_DIGIT_NUMBER; }
 bool IsInvisible(UChar32 c) { return u_isUWhiteSpace(c) != 0 || u_charType(c) == U_FORMAT_CHAR; }
 
-// Without a byte order mark, the zero bytes of ASCII characters show UTF-16.
-const char* WideEncoding(std::string_view bytes) {
-  using namespace std::string_view_literals;
-  if (bytes.starts_with("\xFF\xFE\0\0"sv)) return "UTF-32LE";
-  if (bytes.starts_with("\0\0\xFE\xFF"sv)) return "UTF-32BE";
-  if (bytes.starts_with("\xFF\xFE")) return "UTF-16LE";
-  if (bytes.starts_with("\xFE\xFF")) return "UTF-16BE";
-  if (bytes.size() < 8 || bytes.size() % 2 != 0) return nullptr;
-  size_t zeros[2] = {};
-  for (size_t i = 0; i < bytes.size(); ++i) zeros[i % 2] += bytes[i] == '\0' ? 1 : 0;
-  const size_t many = bytes.size() / 4;
-  if (zeros[1] > many && zeros[0] < many) return "UTF-16LE";
-  if (zeros[0] > many && zeros[1] < many) return "UTF-16BE";
-  return nullptr;
-}
-
-bool IsHighByte(char c) { return static_cast<unsigned char>(c) >= 0x80; }
-
-// A table has too little text for ICU's detector to tell Western encodings apart. These have
-// single accented letters between ASCII letters, and other scripts have long runs of high bytes.
-std::string GuessEncoding(std::string_view bytes) {
-  size_t high = 0, in_runs = 0;
-  for (size_t i = 0; i < bytes.size(); ++i) {
-    if (!IsHighByte(bytes[i])) continue;
-    ++high;
-    if (i > 0 && IsHighByte(bytes[i - 1])) ++in_runs;
-  }
-  if (2 * in_runs < high) {
-    // Mac Roman has its small letters from 0x87 to 0x9F, and Windows has them from 0xE0 on.
-    const auto is_windows = [](unsigned char c) { return c >= 0xE0; };
-    const bool is_mac = bytes.find_first_of("\x87\x88\x8A\x8D\x8E\x8F\x90\x9D\x9F") != bytes.npos;
-    return is_mac && std::ranges::none_of(bytes, is_windows) ? "macintosh" : "windows-1252";
-  }
-  std::string foreign;  // without the ASCII text, which would look like English
-  for (size_t i = 0; i < bytes.size(); ++i) {
-    if (IsHighByte(bytes[i]) || (i > 0 && IsHighByte(bytes[i - 1]))) foreign += bytes[i];
-  }
-  UErrorCode error = U_ZERO_ERROR;
-  const icu::LocalUCharsetDetectorPointer detector(ucsdet_open(&error));
-  ucsdet_setText(detector.getAlias(), foreign.data(), LengthOf(foreign), &error);
-  int32_t count = 0;
-  const UCharsetMatch** matches = ucsdet_detectAll(detector.getAlias(), &count, &error);
-  for (int32_t i = 0; i < count; ++i) {
-    std::string name = ucsdet_getName(matches[i], &error);
-    if (!name.starts_with("UTF") && Converted(",a", name.c_str()) == ",a") return name;
-  }
-  return "windows-1252";
-}
-
 }  // namespace
 
 std::optional<std::string> FromWideText(std::string_view bytes) {
-  const char* encoding = WideEncoding(bytes);
-  if (encoding == nullptr) return std::nullopt;
-  return Converted(bytes, encoding);
+  UErrorCode error = U_ZERO_ERROR;
+  const char* const marked =
+      ucnv_detectUnicodeSignature(bytes.data(), LengthOf(bytes), nullptr, &error);
+  // ICU also knows the marks of UTF-8 and of rare encodings, such as the ASCII text "+/v8" of UTF-7.
+  const std::string_view encoding = marked == nullptr ? "" : marked;
+  if (!encoding.starts_with("UTF-16") && !encoding.starts_with("UTF-32")) return std::nullopt;
+  return Converted(bytes, marked);
 }
 
+// ICU's statistical detector, ucsdet_detect(), needs prose. It takes about one in ten rosters in
+// Windows-1252 for an Eastern European encoding, and some tables in UTF-8 for Latin-1.
 DecodedText DecodeText(std::string_view bytes) {
   if (const auto wide = FromWideText(bytes)) return {.text = *wide};
   while (bytes.starts_with("\uFEFF")) bytes.remove_prefix(3);
-  if (labgob::IsUtf8(bytes)) return {.text = std::string(bytes)};
-  const std::string encoding = GuessEncoding(bytes);
-  return {.text = Converted(bytes, encoding.c_str()), .guessed = encoding};
+  return {.text = Utf8Or(bytes, kAssumedEncoding), .is_unicode = labgob::IsUtf8(bytes)};
 }
 
 std::string Utf8Or(std::string_view bytes, const char* encoding) {

@@ -1,6 +1,6 @@
 // Part of Raftlab, under the MIT License (see LICENSE).
 //
-// Text in any script and encoding. No function here depends on the machine's locale. All results
+// Text in any script. No function here depends on the machine's locale. All results
 // are UTF-8.
 
 #ifndef RAFTLAB_GRADING_TABLES_TEXT_H_
@@ -15,12 +15,15 @@
 
 namespace grading {
 
-// The text of a file in UTF-16 or UTF-32. Nothing for any other file.
+// The text of a file with the byte order mark of UTF-16 or UTF-32. Nothing for any other file.
 std::optional<std::string> FromWideText(std::string_view bytes);
+
+// The encoding of a file that is not Unicode. Excel's plain "CSV" has it in Western languages.
+inline constexpr char kAssumedEncoding[] = "windows-1252";
 
 struct DecodedText {
   std::string text;
-  std::string guessed;  // the name of the encoding, if the file did not show it for certain
+  bool is_unicode = true;  // otherwise the file was read in kAssumedEncoding
 };
 DecodedText DecodeText(std::string_view bytes);
 

@@ -74,6 +74,32 @@ grep -q Lamport "$class/canvas.csv" || fail "all does not know the roster"
 says 'grades need review: build-error (2A, 2B), '
 expect 0 'partial,,,,,2A,graded,0,0,66.5,0,0,66.5,' breakdown "$class" --stage 2A
 
+# Each of Excel's encodings gives the same gradebook.
+saved=$work/saved
+"$made_up_class" "$saved" || exit 1
+save() { printf '%s\r\n' "${@:3}" | iconv -f UTF-8 -t "$2" >"$saved/$1"; }
+for encoding in UTF-8 UTF-16 WINDOWS-1252; do
+  save roster.csv $encoding 'submission;student' 'partial;Niccolò Peña'
+  save adjustments.csv $encoding 'student;stage;points' 'Niccolò Peña;2A;+3'
+  expect 0 '' csv "$saved" --out "$work/$encoding.csv"
+  grep -q '^partial,graded,69.5,.*,Niccolò Peña,' "$work/$encoding.csv" || fail "$encoding loses the name or its adjustment"
+  cmp -s "$work/UTF-8.csv" "$work/$encoding.csv" || fail "$encoding gives other grades than UTF-8"
+done
+says 'roster.csv is not UTF-8, and was read as windows-1252'
+
+# Earlier releases guessed other encodings too, and stored the guess in their remark.
+rm "$saved/adjustments.csv"
+expect 0 '' all "$saved"
+sed -i 's/was read as windows-1252/was read as ISO-8859-1/' "$saved/grades.json"
+expect 0 'Niccolò Peña' csv "$saved"
+sed -i 's/was read as ISO-8859-1/was read as macintosh/' "$saved/grades.json"
+save roster.csv MACINTOSH 'submission;student' 'partial;Niccolò Peña'
+mv "$saved" "$work/moved" && saved=$work/moved
+expect 2 'moved/roster.csv was read as macintosh for the stored grades' all "$saved"
+expect 2 'save it as UTF-8.' csv "$saved"
+save roster.csv UTF-8 'submission;student' 'partial;Niccolò Peña'
+expect 0 'Niccolò Peña' csv "$saved"
+
 # This class needs about 100 MB of addresses. Too little memory gets a sentence.
 within() { (ulimit -v "$1" && exec "$tool" "${@:2}"); }
 if within 500000 export csv "$class" >/dev/null 2>&1; then # a sanitizer cannot start with this limit

@@ -8,6 +8,7 @@
 #include <gmock/gmock.h>
 #include <gtest/gtest.h>
 
+#include "absl/strings/str_cat.h"
 #include "absl/strings/str_join.h"
 #include "absl/time/time.h"
 #include "grading/tables/numbers.h"
@@ -51,11 +52,36 @@ TEST(TableTest, EachFormGivesTheSameRows) {
            "FULL_NAME|Id\rBrück, J|071\r", "id , full name\n 071\u00A0, \"Brück, J\" ,,\n",
            "Class, autumn\n\n,full name,id,\n,\"Brück, J\",=\"071\"\n",
            "sep=;\nfull name;id\n# a comment\nBrück, J;'071\nfull name;id\n",
-           "full name;id\nBr\374ck, J;071\n\x1A", "full name;id\rBr\237ck, J;071\r",
-           Wide(u"\uFEFF" + wide, false), Wide(u"\uFEFF" + wide, true), Wide(wide, false)}) {
+           "full name;id\nBr\374ck, J;071\n\x1A", Wide(u"\uFEFF" + wide, false),
+           Wide(u"\uFEFF" + wide, true)}) {
     EXPECT_EQ(RowsOf(bytes), "Brück, J=071") << bytes;
   }
   EXPECT_EQ(RowsOf("full name,id\n\"a \"\"b\"\"\r\nc\",5\" disk\n"), "a \"b\"\nc=5\" disk");
+}
+
+// A statistical detector takes many of these tables for Eastern European or Latin-1 text.
+TEST(TableTest, OneAccentedNameReadsTheSameInEachOfExcelsEncodings) {
+  struct Name {
+    std::string utf8, windows;
+    std::u16string utf16;
+  };
+  const Name names[] = {
+      {"Peña", "Pe\361a", u"Peña"},          {"Niccolò Rè", "Niccol\362 R\350", u"Niccolò Rè"},
+      {"Søren", "S\370ren", u"Søren"},       {"Conceição", "Concei\347\343o", u"Conceição"},
+      {"O’Brien", "O\222Brien", u"O’Brien"}, {"Željko", "\216eljko", u"Željko"}};
+  for (const int others : {0, 1, 3, 900}) {
+    std::string above = "full name;id\r\n";
+    for (int i = 0; i < others; ++i) absl::StrAppend(&above, "Student ", i, ";", i, "\r\n");
+    const std::u16string wide_above(above.begin(), above.end());
+    for (const Name& name : names) {
+      for (const std::string& bytes :
+           {above + name.utf8 + ";7\r\n", "\uFEFF" + above + name.utf8 + ";7\r\n",
+            above + name.windows + ";7\r\n",
+            Wide(u"\uFEFF" + wide_above + name.utf16 + u";7\r\n", false)}) {
+        EXPECT_THAT(RowsOf(bytes), ::testing::EndsWith(name.utf8 + "=7")) << others;
+      }
+    }
+  }
 }
 
 TEST(TableTest, EachRowThatIsLeftOutIsNamed) {
@@ -70,6 +96,8 @@ TEST(TableTest, BrokenTablesAreRefused) {
   EXPECT_THAT(RowsOf("full name,id\nQuill, Ada,7\n"), HasSubstr("row 2 has 3 cells"));
   EXPECT_THAT(RowsOf("full name,id\n\"Ada,7\nBob,8\n"), HasSubstr("row 2 opens a quote"));
   EXPECT_THAT(RowsOf("PK\x03\x04..."), HasSubstr("save it as CSV"));
+  EXPECT_THAT(RowsOf(Wide(u"full name,id\nAda,7\n", false)),
+              HasSubstr("UTF-16 without a byte order mark does: save it as UTF-8"));
   EXPECT_THAT(ReadTable("/dev/zero", {}).status().message(), HasSubstr("more than 64 MiB"));
 }
 

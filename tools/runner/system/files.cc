@@ -99,7 +99,7 @@ std::optional<std::string> ReadFileBelow(const std::string& root, const std::str
   return ReadRegularFile(place.folder->number(), place.name, most);
 }
 
-absl::StatusOr<std::string> ReadTextFile(const std::string& path) {
+absl::StatusOr<std::string> ReadTextFile(const std::string& path, std::optional<size_t> most_mib) {
   const File file(open(path.c_str(), O_RDONLY | O_CLOEXEC));
   if (file.number() < 0) {
     if (errno != ENOENT) return FileError("read", path, errno);
@@ -109,12 +109,16 @@ absl::StatusOr<std::string> ReadTextFile(const std::string& path) {
   std::string content;
   // A string that grows step by step needs twice the memory, and grades.json can be very large.
   struct stat about = {};
-  if (fstat(file.number(), &about) == 0 && S_ISREG(about.st_mode))
+  if (!most_mib && fstat(file.number(), &about) == 0 && S_ISREG(about.st_mode))
     content.reserve(static_cast<size_t>(about.st_size));
   char block[1 << 14];
   while (const ssize_t got = read(file.number(), block, sizeof block)) {
     if (got < 0 && errno != EINTR) return FileError("read", path, errno);
     if (got > 0) content.append(block, static_cast<size_t>(got));
+    if (most_mib && content.size() > *most_mib << 20) {
+      return absl::InvalidArgumentError(
+          absl::StrCat("cannot read ", path, ": it has more than ", *most_mib, " MiB."));
+    }
   }
   return content;
 }

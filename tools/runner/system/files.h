@@ -24,9 +24,11 @@ std::optional<std::string> ReadRegularFile(int folder, const std::string& name, 
 std::optional<std::string> ReadFileBelow(const std::string& root, const std::string& path,
                                          int64_t most);
 
-// The content of a trusted file: it follows links, and has no limit. Only a file that is not there
-// gives NotFound: "cannot read PATH". Any other error is Unavailable, with a whole sentence.
-absl::StatusOr<std::string> ReadTextFile(const std::string& path);
+// The content of a trusted file: it follows links. Only a file that is not there gives NotFound:
+// "cannot read PATH". A file above the limit gives InvalidArgument, and any other error is
+// Unavailable, both with a whole sentence.
+absl::StatusOr<std::string> ReadTextFile(const std::string& path,
+                                         std::optional<size_t> most_mib = std::nullopt);
 
 // The Unavailable error "cannot VERB PATH: REASON.", for the value of errno.
 absl::Status FileError(const char* verb, const std::string& path, int error);
