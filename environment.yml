@@ -23,6 +23,7 @@ dependencies:
   - bubblewrap
   - cmark-gfm  # [not aarch64] conda-forge has no such build; docs/other-systems.md says what changes without it
   - markdown-it-py
+  - pygments
   - gdb
   - git
   - python=3

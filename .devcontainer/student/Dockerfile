@@ -10,7 +10,7 @@ COPY --from=build /raftlab/build/packages /tmp/packages
 # Classroom 50's runner calls curl, gh and git inside this image (docs/git.md).
 RUN apt-get update \
  && DEBIAN_FRONTEND=noninteractive apt-get install -y --no-install-recommends /tmp/packages/raftlab_*.deb \
-      ca-certificates curl gdb gh git less python3-markdown-it redis-tools \
+      ca-certificates curl gdb gh git less redis-tools \
  && rm -rf /tmp/packages /var/lib/apt/lists/*
 RUN useradd --create-home --shell /bin/bash student
 USER student

@@ -11,7 +11,6 @@ import sys
 import tempfile
 import unittest
 from pathlib import Path
-from unittest import mock
 from urllib.parse import unquote
 
 from handout.files import Files, read_text, write_files
@@ -22,7 +21,6 @@ from handout.tree import Edition, tree_of
 from selftest.manual.chromium import open_tab
 from tools.install.package.sources import Sources
 from tools.launcher.book import chapter
-from tools.launcher.book.colours import coloured
 from tools.launcher.book.menu import marks_of_steps
 from tools.launcher.read import write_pages
 
@@ -67,9 +65,6 @@ def stop_at(root: Path, stage: str, number: int, title: str) -> None:
 
 
 class Chapters(unittest.TestCase):
-    def setUp(self) -> None:
-        self.assertIsNotNone(chapter.renderer())
-
     def test_each_step_has_a_box_that_ends_with_its_checks(self) -> None:
         for stage in GUIDED:
             with self.subTest(stage):
@@ -111,20 +106,18 @@ class Chapters(unittest.TestCase):
 
     def test_colours_change_no_character(self) -> None:
         code = 'if (a < 1\'000) Go("<b> // c");  // "d" & </code>\n./lab test --seed 1 # e\n'
-        self.assertIn('<span class="keyword">if</span>', body_of(f"```cpp\n{code}```"))
-        self.assertIn('<span class="string">&quot;&lt;b&gt; // c&quot;</span>', coloured(code, "cpp"))
-        for language in ("cpp", "sh", "toml", "cmake", "text", ""):
-            self.assertEqual(re.sub("</?span.*?>", "", coloured(code, language)), html.escape(code))
+        self.assertIn('<span class="k">if</span>', body_of(f"```cpp\n{code}```"))
+        self.assertRegex(body_of(f"```cpp\n{code}```"), '<span class="s">("|&quot;)&lt;b&gt; // c("|&quot;)</span>')
+        for language in ("cpp", "sh", "toml", "cmake", "text", "no-such-language", ""):
+            body = body_of(f"```{language}\n\n{code}\n```")
+            self.assertEqual(html.unescape(re.sub("<.*?>", "", body)), f"\n{code}\n\n")
 
-    def test_a_page_keeps_its_anchors_boxes_and_folds_without_the_renderer(self) -> None:
+    def test_a_page_has_its_anchors_boxes_folds_and_tables(self) -> None:
         page = page_of("2B") + "\n```sh\n## no heading\n```\n"
         rendered = chapter.chapter_of(page)
-        with mock.patch.object(chapter, "renderer", return_value=None):
-            plain = chapter.chapter_of(page)
-        for it in (rendered, plain):
-            self.assertEqual({heading.anchor for heading in it.headings}, anchors_of(page))
-            self.assertEqual(len(re.findall(TASK, it.body)), len(steps_of("2B")))
-            self.assertRegex(it.body, r"(?s)<summary>The tests of 2B</summary>.*?BasicAgree.*?</details>")
+        self.assertEqual({heading.anchor for heading in rendered.headings}, anchors_of(page))
+        self.assertEqual(len(re.findall(TASK, rendered.body)), len(steps_of("2B")))
+        self.assertRegex(rendered.body, r"(?s)<summary>The tests of 2B</summary>.*?BasicAgree.*?</details>")
         self.assertIn("<td>raft.agreement</td>", rendered.body)
 
 
@@ -216,6 +209,20 @@ class Folders(Case):
             self.assertIn('href="2B.html" rel="next"', self.part_of("2A", "neighbours"))
             hints = re.findall(HINTS, read_text(self.book / "handout/pages/2A.html"))
             self.assertEqual(bool(hints), skeleton == "guided")
+
+    def test_an_unrelated_command_called_markdown_it_changes_nothing(self) -> None:
+        variables = os.environ | {"XDG_CACHE_HOME": str(self.work / "cache"), "LAB_NO_INSTALL": "1"}
+        subprocess.run(["./lab", "start", "1A", self.root], cwd=ROOT, env=variables, stdout=subprocess.DEVNULL,
+                       check=True)
+        write_files(self.work, {"node/bin/markdown-it": "#!/bin/sh\n"})  # as npm installs it
+        (self.work / "node/bin/markdown-it").chmod(0o755)
+        pages = []
+        for path in (os.environ["PATH"], f"{self.work}/node/bin:{os.environ['PATH']}"):
+            subprocess.run(["./lab", "read", "1A"], cwd=self.root, env=variables | {"PATH": path},
+                           stdout=subprocess.DEVNULL, check=True)
+            pages.append(read_text(self.root / "raftlab-pages/handout/pages/1A.html"))
+        self.assertIn("<table>", pages[0])
+        self.assertEqual(pages[1], pages[0])
 
 
 class InBrowser(Case):

@@ -10,8 +10,8 @@ from string import Template
 
 from handout.boxes import STYLE
 from handout.manifest import Manifest
-from handout.problem import Fault, Problem, say
-from tools.launcher.book.chapter import chapter_of, renderer
+from handout.problem import Fault, Problem
+from tools.launcher.book.chapter import chapter_of
 from tools.launcher.book.links import address_of, html_path, with_live_links
 from tools.launcher.book.menu import marks_of_steps, neighbours_of, parts_of, sidebar_of
 from tools.launcher.browser import show_page
@@ -37,9 +37,9 @@ def open_page(call: Call) -> None:
         starts = write_pages(root, out)
     except OSError as error:
         raise Fault(f"cannot write the pages: {error}.") from error
-    if renderer() is None:
-        say("the page shows plain Markdown, because markdown-it-py is missing: "
-            "sudo apt-get install python3-markdown-it")
+    except ImportError as error:
+        raise Fault(f"the book needs markdown-it-py and Pygments ({error}): install the packages python3-markdown-it "
+                    f"and python3-pygments, or read {(root / page).resolve()} as text.") from error
     show_page("Open this page in your browser:", out / html_path(page), out, starts[page])
 
 

@@ -5,16 +5,15 @@ from __future__ import annotations
 
 import functools
 import html
-import importlib
 import re
-import shutil
+import site
 import sys
 from collections.abc import Callable
+from importlib import import_module
 from pathlib import Path
 from typing import NamedTuple
 
 from handout.boxes import FENCED_CODE, HINTS, TASK, with_boxes
-from tools.launcher.book.colours import coloured
 
 _CODE = rf"(?P<code>{FENCED_CODE}|`[^`\n]+`)"
 _CODE_OR_COMMENT = re.compile(rf"{_CODE}|^<!--[^>\n]*-->\n|<!--(?s:.*?)-->", re.MULTILINE)
@@ -38,16 +37,31 @@ class Chapter(NamedTuple):
     headings: list[Heading]
 
 
+def _package_folders() -> list[str]:
+    """The launcher's Python starts without its own packages (-S), and need not be the one for which ./lab installs."""
+    folders = [*site.getsitepackages(), site.getusersitepackages(), "/usr/lib/python3/dist-packages"]
+    conda = Path(__file__).resolve().parents[3] / "build/.conda"  # see cmake/conda.sh
+    if conda.is_file():
+        folders += map(str, Path(conda.read_text().strip()).glob("lib/python3*/site-packages"))
+    return folders
+
+
 @functools.cache
-def renderer() -> Callable[[str], str] | None:
-    """markdown-it-py is pure Python, so the launcher can use the system's copy or conda-forge's, beside its command."""
-    command = shutil.which("markdown-it")
-    sys.path += map(str, Path(command).parents[1].glob("lib/python3*/*-packages") if command else [])
-    try:
-        module = importlib.import_module("markdown_it")
-    except ImportError:
-        return None
-    parser = module.MarkdownIt("commonmark", {"highlight": lambda code, language, _: coloured(code, language)})
+def renderer() -> Callable[[str], str]:
+    """Raises ImportError if markdown-it-py or Pygments is missing. Both are pure Python, so any copy will do."""
+    sys.path += _package_folders()
+    # By name, because mypy would need type stubs for an import statement.
+    markdown_it, pygments, lexers, formatters = map(
+        import_module, ("markdown_it", "pygments", "pygments.lexers", "pygments.formatters"))
+
+    def coloured(code: str, language: str, _attributes: str) -> str:
+        try:
+            lexer = lexers.get_lexer_by_name(language, stripnl=False)
+        except pygments.util.ClassNotFound:
+            return html.escape(code)
+        return str(pygments.highlight(code, lexer, formatters.HtmlFormatter(nowrap=True)))
+
+    parser = markdown_it.MarkdownIt("commonmark", {"highlight": coloured})
     for kind in ("html_block", "html_inline"):
         parser.add_render_rule(kind, lambda *_: "")
     render: Callable[[str], str] = parser.enable("table").render
@@ -57,7 +71,7 @@ def renderer() -> Callable[[str], str] | None:
 def chapter_of(markdown: str) -> Chapter:
     markdown = re.sub(f"[{''.join(_STAND_INS.values())}]", "", markdown)
     markdown = _CODE_OR_COMMENT.sub(lambda found: found["code"] or "", markdown)
-    render = renderer() or _as_plain_text
+    render = renderer()
     body, headings = _with_anchors(_decode_tags(render(_encode_tags(with_boxes(markdown)))))
     return Chapter(next((it.title for it in headings if it.level == 1), ""), body, headings)
 
@@ -91,22 +105,6 @@ def _decode_tags(body: str) -> str:
     for tag, character in _STAND_INS.items():
         body = re.sub(f"(<p>|\n+)?{character}(</p>|\n+)?", tag, body)
     return body
-
-
-def _as_plain_text(markdown: str) -> str:
-    """Without a renderer the text stays as it is, but has its figures, headings and colours."""
-    def as_html(found: re.Match[str]) -> str:
-        if found["code"]:
-            first, _, rest = html.unescape(found[0]).partition("\n")
-            return f"{html.escape(first)}\n{coloured(rest, first.strip('`~ '))}"
-        if found["marks"]:
-            level = len(found["marks"])
-            return f"<h{level}>{found['title']}</h{level}>"
-        return f'<img src="{found["source"]}" alt="{found["words"]}" />'
-
-    pattern = (rf"(?P<code>{FENCED_CODE})|^(?P<marks>#{{1,6}}) (?P<title>.*)\n*"
-               r"|!\[(?P<words>[^]]*)\]\((?P<source>[\w./-]+)\)")
-    return f'<div class="plain">{re.sub(pattern, as_html, html.escape(markdown), flags=re.MULTILINE)}</div>'
 
 
 def _with_anchors(body: str) -> tuple[str, list[Heading]]:
