@@ -8,6 +8,7 @@ import re
 import signal
 import subprocess
 import sys
+import textwrap
 import threading
 import time
 from collections.abc import Collection, Iterator, Mapping, Sequence
@@ -62,14 +63,9 @@ def fitted(text: str, stream: TextIO) -> str:
         if not 0 < columns < len(line) or line[0].isspace():
             rows.append(line)
             continue
-        first, *words = re.findall(r"(?:`[^`]*`|\S)+", line)
-        rows.append(first)
-        for word in words:
-            if len(f"{rows[-1]} {word}") <= columns:
-                rows[-1] += f" {word}"
-            else:
-                rows.append(word)
-    return "\n".join(rows)
+        protected = re.sub("`[^`]*`", lambda command: command[0].replace(" ", "\0"), line)
+        rows += textwrap.wrap(protected, columns, break_long_words=False, break_on_hyphens=False)
+    return "\n".join(rows).replace("\0", " ")
 
 
 def say(sentence: str) -> None:
