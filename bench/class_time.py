@@ -23,7 +23,6 @@ from pathlib import Path
 
 ROOT = Path(__file__).resolve().parents[1]
 PR_SET_CHILD_SUBREAPER = 36  # from linux/prctl.h
-ASSERTION = "\n#include <cassert>\nvoid CheckIndex(int index) { assert(index >= 0); }\n"
 
 
 @dataclass(frozen=True)
@@ -31,13 +30,12 @@ class Student:
     name: str
     lab: str = "raft"
     change: str = ""  # a variant or a known bug, below tests/LAB/
-    has_assertion: bool = False
 
 
 CLASS = (
-    Student("ada", has_assertion=True),
+    Student("ada"),
     Student("bob", change="variants/polling_ticker"),
-    Student("eve", change="known_bugs/A12_follower_applies_with_the_next_message.bug", has_assertion=True),
+    Student("eve", change="known_bugs/A12_follower_applies_with_the_next_message.bug"),
     Student("kim", lab="kvraft", change="known_bugs/K09_new_number_for_each_try.bug"),
 )
 
@@ -57,9 +55,6 @@ def write_submission(student: Student, folder: Path) -> None:
             subprocess.run(write, cwd=ROOT, check=True)
         else:
             shutil.copytree(ROOT / lab, folder / lab)
-    if student.has_assertion:
-        with (folder / "raft/raft.cc").open("a", encoding="utf-8") as source:
-            source.write(ASSERTION)
 
 
 def cpu_of_descendants() -> float:

@@ -92,7 +92,6 @@ endfunction()
 function(raftlab_describe_solution lab)
   cmake_parse_arguments(ARG RARELY_EDITED "" "MOVED;READY" ${ARGN})
   set(request "")
-  raftlab_request(STRING build "${PROJECT_BINARY_DIR}")
   raftlab_request(STRING framework "${solution_framework}")
   raftlab_request(STRING work "${solution_work}")
   raftlab_request(LIST our_folders ${PROJECT_BINARY_DIR} ${solution_our_folders})
@@ -159,14 +158,13 @@ endfunction()
 # raftlab_add_solution(LAB): the targets of a lab's code. tools/runner/solution/home_outputs.h explains the files.
 #
 #   LAB_server           LAB/libLAB_server.so, which a host loads
-#   LAB_joined           the step that makes all these files; LAB_alone is another name of it
+#   LAB_joined           the step that makes all these files
 #   LAB, LAB_program     libraries with the same objects, without program.cc and with it
 #   LAB_covered          LAB/covered.o
 function(raftlab_add_solution lab)
   set(folder ${PROJECT_BINARY_DIR}/${lab})
-  raftlab_build_step(${lab}_joined ${lab} "" BYPRODUCTS joined.o program.o archived.txt solution_version.cc assertions.h)
+  raftlab_build_step(${lab}_joined ${lab} "" BYPRODUCTS joined.o program.o archived.txt solution_version.cc)
   raftlab_build_step(${lab}_covered ${lab} "${unwatched_precompiled}" --covered BYPRODUCTS covered.o)
-  add_custom_target(${lab}_alone)
 
   # Only a library has a $<TARGET_FILE>. The step has linked this one already, so CMake's link only renews its date.
   add_library(${lab}_server MODULE ${folder}/joined.o)
@@ -183,7 +181,7 @@ function(raftlab_add_solution lab)
   add_library(${lab}_program STATIC ${folder}/program.o)
   target_link_libraries(${lab}_program PUBLIC ${lab})
   set_target_properties(${lab} ${lab}_program PROPERTIES LINKER_LANGUAGE CXX UNITY_BUILD OFF EXPORT_COMPILE_COMMANDS OFF)
-  foreach(target ${lab} ${lab}_program ${lab}_alone)
+  foreach(target ${lab} ${lab}_program)
     add_dependencies(${target} ${lab}_server)
   endforeach()
 endfunction()

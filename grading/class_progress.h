@@ -18,7 +18,7 @@ class ClassProgress {
 
   // Further submissions may come later, such as the earlier commits of a repository.
   void Expect(int submissions) { total_ += submissions; }
-  // A submission's `fraction` never falls, even if its runs begin again without assertions.
+  // A submission's `fraction` never falls, even if a postponed round of its runs begins again.
   void Advance(const std::string& name, double fraction);
   // A submission that keeps its stored results says nothing about the speed.
   void Finish(const std::string& name, bool has_run);

@@ -16,6 +16,7 @@
 #include "grading/submissions/file_names.h"
 #include "grading/submissions/source_text.h"
 #include "grading/term/named_student.h"
+#include "grading/term/stored_reports.h"
 #include "runner/documents.h"
 #include "runner/results/terminal.h"
 #include "runner/submit_note.h"
@@ -42,7 +43,6 @@ absl::StatusOr<EditableFile> DescribeFile(const std::string& path, const std::ve
   return EditableFile{.path = path,
                       .required = !is_optional && IsUsedByGivenFiles(path, sdk, site),
                       .is_needed = false,
-                      .skeletons = ReleasedSkeletonsOf(path),
                       .skeleton = std::move(skeleton),
                       .given = LabOf(labs, ParentOf(path) + "_tests").manifest.given,
                       .is_optional = is_optional};
@@ -120,23 +120,10 @@ void CompareCompilers(const Submission& submission, std::vector<Finding>* findin
 }
 
 // Builds one selection of a submission's files.
-struct LabBuilder {
-  absl::StatusOr<LabBuild> Build(const Submission& submission, const std::string& folder,
-                                 Assertions assertions) const;
-
-  const GradingPlan& plan;
-  std::vector<Stage> all_stages;
-  const Site& site;
-  const Sandbox& sandbox;
-};
-
-absl::StatusOr<LabBuild> LabBuilder::Build(const Submission& submission, const std::string& folder,
-                                           Assertions assertions) const {
+absl::StatusOr<LabBuild> BuildSelection(const GradingPlan& plan, std::vector<Stage> stages,
+                                        const Submission& submission, const std::string& folder,
+                                        const Site& site, const Sandbox& sandbox) {
   LabBuild built = {.submission = &submission, .folder = folder};
-  built.without_assertions = [builder = *this, &submission, folder] {
-    return builder.Build(submission, folder, Assertions::kOff);
-  };
-  std::vector<Stage> stages = all_stages;
   std::erase_if(stages, [&](const Stage& stage) {
     return !IsComplete(submission.files, plan.editable, stage.name);
   });
@@ -150,7 +137,6 @@ absl::StatusOr<LabBuild> LabBuilder::Build(const Submission& submission, const s
                                  .library = absl::StrCat(folder, "/", lab.folder, ".so"),
                                  .node_host = site.NodeHostPath(),
                                  .on_compile = plan.on_compile,
-                                 .assertions = assertions,
                                  .shared_folder = plan.shared_folder,
                                  .jobs = plan.jobs,
                                  .deadline = plan.budget.deadline()};
@@ -201,10 +187,9 @@ absl::StatusOr<std::string> WithoutLogin(const std::string& path) {
                                                  " ", grade.status().message()));
 }
 
-// The folder with the files of the test's stage. For a folder of grades, also sets the Raft and the assertions
-// as they were graded.
+// The folder with the files of the test's stage. For a folder of grades, also sets the Raft as it was graded.
 absl::StatusOr<std::string> FolderToReplay(const std::string& path, const Test& test,
-                                           GradingPlan* plan, Assertions* assertions) {
+                                           GradingPlan* plan) {
   // Only a folder of grades is trusted to say what was graded.
   if (!std::filesystem::exists(path + "/../../grades.json")) return path;
   const std::string folder = absl::StrCat(path, "/files/", test.stage);
@@ -214,10 +199,6 @@ absl::StatusOr<std::string> FolderToReplay(const std::string& path, const Test& 
   }
   const auto grade = ReadGradeFile(path + "/grade.json", "");
   plan->reference_raft = grade.ok() && grade->raft == "reference";
-  const bool is_without =
-      grade.ok() && std::ranges::count(FindingsOfStage(grade->findings, test.stage),
-                                       kWithoutAssertions, &Finding::kind) > 0;
-  if (is_without) *assertions = Assertions::kOff;
   return folder;
 }
 
@@ -278,18 +259,20 @@ std::vector<TakenFile> FilesOfLab(const Submission& submission, const Sdk& sdk) 
 
 absl::StatusOr<LabBuild> BuildLab(const GradingPlan& plan, const std::vector<Stage>& stages,
                                   const Submission& submission, const std::string& folder,
-                                  const Site& site, const Sandbox& sandbox, Assertions assertions) {
-  const LabBuilder builder = {plan, stages, site, sandbox};
-  if (submission.as_written == nullptr) return builder.Build(submission, folder, assertions);
+                                  const Site& site, const Sandbox& sandbox) {
+  const auto build = [&](const Submission& selection, const std::string& files) {
+    return BuildSelection(plan, stages, selection, files, site, sandbox);
+  };
+  if (submission.as_written == nullptr) return build(submission, folder);
   absl::StatusOr<LabBuild> written =
-      builder.Build(*submission.as_written, absl::StrCat(folder, "/", kAsWritten), assertions);
+      build(*submission.as_written, absl::StrCat(folder, "/", kAsWritten));
   if (!written.ok() || BuiltStages(*written) == stages.size()) return written;
 
   const Sdk sdk = SdkOfStage(plan, stages[0], site);
   const std::vector<TakenFile> plain_files = FilesOfLab(*submission.as_written, sdk);
   const std::vector<TakenFile> guessed_files = FilesOfLab(submission, sdk);
   if (guessed_files == plain_files) return written;
-  absl::StatusOr<LabBuild> guessed = builder.Build(submission, folder, assertions);
+  absl::StatusOr<LabBuild> guessed = build(submission, folder);
   if (!guessed.ok() || BuiltStages(*guessed) > BuiltStages(*written)) return guessed;
   // Both have failed. If the guesses have repaired a name, their error is the one that remains.
   const bool has_repair = std::ranges::any_of(guessed_files, [&](const TakenFile& file) {
@@ -304,9 +287,8 @@ absl::StatusOr<Isolation> BuildServers(const std::string& path, const Test& test
   GradingPlan plan;
   ASSIGN_OR_RETURN(const Catalog catalog, LoadCatalog(site));
   ASSIGN_OR_RETURN(plan.catalog, SelectStages(catalog, test.stage));
-  Assertions assertions = Assertions::kOn;
   ASSIGN_OR_RETURN(const std::string folder, WithoutLogin(path));
-  ASSIGN_OR_RETURN(const std::string from, FolderToReplay(folder, test, &plan, &assertions));
+  ASSIGN_OR_RETURN(const std::string from, FolderToReplay(folder, test, &plan));
   ASSIGN_OR_RETURN(plan.editable, SelectEditable(plan, site));
   FilePaths paths;
   for (const EditableFile& file : plan.editable) paths.push_back(file.path);
@@ -324,8 +306,8 @@ absl::StatusOr<Isolation> BuildServers(const std::string& path, const Test& test
   ASSIGN_OR_RETURN(const auto scratch, ScratchFolder::Make());
   ASSIGN_OR_RETURN(const auto taken,
                    TakeForPlan(plan, found.submissions[0], site, sandbox, scratch.path()));
-  ASSIGN_OR_RETURN(auto built, BuildLab(plan, plan.catalog.stages, taken, scratch.path(), site,
-                                        sandbox, assertions));
+  ASSIGN_OR_RETURN(auto built,
+                   BuildLab(plan, plan.catalog.stages, taken, scratch.path(), site, sandbox));
   if (built.isolation.has_value()) return *std::move(built.isolation);
   for (const Finding& finding : built.submission->findings) {
     if (finding.severity != Finding::Severity::kError) continue;

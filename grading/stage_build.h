@@ -6,7 +6,6 @@
 #ifndef RAFTLAB_GRADING_STAGE_BUILD_H_
 #define RAFTLAB_GRADING_STAGE_BUILD_H_
 
-#include <functional>
 #include <map>
 #include <optional>
 #include <string>
@@ -37,17 +36,13 @@ struct LabBuild {
   std::optional<Isolation> isolation;          // for the stages whose build is ok
   const Submission* submission = nullptr;      // as written, or with guesses
   std::string folder;                          // with its files
-  // Builds the same files without their assertions.
-  std::function<absl::StatusOr<LabBuild>()> without_assertions;
 };
 
 // Builds the submission as it is written, and with guesses if that fails. `stages` are of one lab, in their
-// order. `folder` has the submission's files. REQUIRES: `plan`, `submission`, `site` and `sandbox` outlive
-// the result.
+// order. `folder` has the submission's files. REQUIRES: `submission` outlives the result.
 absl::StatusOr<LabBuild> BuildLab(const GradingPlan& plan, const std::vector<Stage>& stages,
                                   const Submission& submission, const std::string& folder,
-                                  const Site& site, const Sandbox& sandbox,
-                                  Assertions assertions = Assertions::kOn);
+                                  const Site& site, const Sandbox& sandbox);
 
 // Builds the submission at this path, and isolates its servers for the test. In a folder of grades,
 // these are the files that were graded. An error says why that is not possible.

@@ -10,7 +10,6 @@
 #include "absl/strings/str_cat.h"
 #include "absl/strings/str_join.h"
 #include "absl/time/clock.h"
-#include "grading/assertion_trial.h"
 #include "grading/reports/review.h"
 #include "grading/rounds.h"
 #include "grading/run_findings.h"
@@ -20,8 +19,6 @@
 
 namespace grading {
 namespace {
-
-constexpr char kOutOfTime[] = "budget";  // the kind of a finding
 
 absl::StatusOr<std::vector<uint64_t>> SeedsFor(const GradingPlan& plan, const Stage& stage) {
   if (plan.key_file.empty()) return plan.seeds;
@@ -50,27 +47,21 @@ void AddRuns(const Results& all, const Rounds& rounds, StoredResult* result) {
     result->findings.push_back(std::move(note));
   }
   if (!rounds.out_of_time(stage).empty()) {
-    result->findings.push_back(
-        {Finding::Severity::kWarning, kOutOfTime, rounds.out_of_time(stage)});
+    result->findings.push_back({Finding::Severity::kWarning, "budget", rounds.out_of_time(stage)});
   }
   AddRemarks(results, &result->findings);
   BoundTexts(&results);
 }
 
-// Without tests, seeds and judges.
-Campaign CampaignOf(const GradingPlan& plan) {
-  return {.command = "grade",
-          .strategy = plan.strategy,
-          .countings = plan.countings,
-          .race_is_rule = plan.catalog.course.race_is_rule,
-          .is_for_class = true,
-          .jobs_now = plan.jobs,
-          .deadline = plan.budget.deadline()};
-}
-
 absl::Status RunBuilt(const GradingPlan& plan, const LabBuilds& builds, const Site& site,
                       OpenResults* open) {
-  Campaign campaign = CampaignOf(plan);
+  Campaign campaign = {.command = "grade",
+                       .strategy = plan.strategy,
+                       .countings = plan.countings,
+                       .race_is_rule = plan.catalog.course.race_is_rule,
+                       .is_for_class = true,
+                       .jobs_now = plan.jobs,
+                       .deadline = plan.budget.deadline()};
   for (const auto& [program, built] : builds) {
     for (const auto& [stage, build] : built.stages) {
       if (!open->contains(stage)) continue;
@@ -97,68 +88,6 @@ absl::Status RunBuilt(const GradingPlan& plan, const LabBuilds& builds, const Si
                        .real_seconds = absl::ToDoubleSeconds(absl::Now() - start)};
   for (auto& [stage, result] : *open) {
     if (result.build.ok) AddRuns(all, rounds, &result);
-  }
-  return absl::OkStatus();
-}
-
-absl::Status RunAndScore(const GradingPlan& plan, const LabBuilds& builds, const Site& site,
-                         OpenResults* open) {
-  RETURN_IF_ERROR(RunBuilt(plan, builds, site, open));
-  for (auto& [stage, result] : *open) {
-    result.score = ScoreOfRuns(plan, result.score.stage, result.runs.tests);
-    AddOpenPoints({.stages = {result.score}}, result.runs, &result.findings);
-  }
-  return absl::OkStatus();
-}
-
-// Grades a stage again with the build `without` assertions, unless a trial shows that this cannot help.
-// The better result counts. `planned` is the result before any run.
-absl::Status RepeatStage(const GradingPlan& plan, const LabBuild& built, const LabBuilds& without,
-                         const StoredResult& planned, const Site& site, StoredResult* result) {
-  const Stage& stage = planned.score.stage;
-  const LabBuild& second = without.at(stage.program);
-  if (!second.isolation.has_value()) return absl::OkStatus();
-  Campaign trial = CampaignOf(plan);
-  trial.launches[stage.program] = JudgeOf(site, stage.program, *second.isolation);
-  const absl::StatusOr<bool> may_earn_more = MayEarnMore(*result, std::move(trial), site);
-  if (!may_earn_more.ok() || !*may_earn_more) return may_earn_more.status();
-
-  OpenResults repeats = {{stage.name, planned}};
-  RETURN_IF_ERROR(RunAndScore(plan, without, site, &repeats));
-  StoredResult& repeat = repeats.at(stage.name);
-  const bool was_cut_short = std::ranges::count(repeat.findings, kOutOfTime, &Finding::kind) > 0 &&
-                             repeat.runs.runs() < result->runs.runs();
-  if (repeat.score.points >= result->score.points + kSmallestGain) {
-    const Finding why =
-        RunWarning(FirstFailures(result->runs.tests), built.stages.at(stage.name).assertions);
-    repeat.findings.push_back({why.severity, kWithoutAssertions, why.text, {}, why.mentions});
-    *result = std::move(repeat);
-  }
-  return was_cut_short ? absl::DeadlineExceededError("the budget has ended") : absl::OkStatus();
-}
-
-// An assertion may take a lock, have a side effect, or be slow, and no backtrace shows all of this. So a stage
-// that has lost points gets a second chance without assertions.
-absl::Status RepeatWithoutAssertions(const GradingPlan& plan, const LabBuild& built,
-                                     const OpenResults& planned, const Site& site,
-                                     OpenResults* open) {
-  LabBuilds without;
-  for (const auto& [stage, build] : built.stages) {
-    if (build.assertions.empty() || !open->contains(stage)) continue;
-    StoredResult& result = open->at(stage);
-    if (result.score.points >= result.score.possible - kSmallestGain) continue;
-    absl::Status status;
-    if (without.empty()) {
-      absl::StatusOr<LabBuild> second = built.without_assertions();
-      status = second.status();
-      if (second.ok()) without.emplace(result.score.stage.program, *std::move(second));
-    }
-    if (status.ok()) status = RepeatStage(plan, built, without, planned.at(stage), site, &result);
-    if (status.ok()) continue;
-    if (!absl::IsDeadlineExceeded(status)) return status;
-    result.findings.push_back({Finding::Severity::kWarning, kAssertionsUnchecked,
-                               "The time limit ended the comparison with a build without "
-                               "assertions, so the points may change with a larger --budget."});
   }
   return absl::OkStatus();
 }
@@ -239,13 +168,13 @@ absl::StatusOr<LabBuilds> BuildLabs(const GradingPlan& plan, const Submission& s
 
 absl::Status RunTests(const GradingPlan& plan, const LabBuilds& builds, const Site& site,
                       OpenResults* open) {
-  const OpenResults planned = *open;
-  absl::Status status = RunAndScore(plan, builds, site, open);
-  for (const auto& [program, built] : builds) {
-    if (status.ok()) status = RepeatWithoutAssertions(plan, built, planned, site, open);
+  RETURN_IF_ERROR(RunBuilt(plan, builds, site, open));
+  for (auto& [stage, result] : *open) {
+    result.score = ScoreOfRuns(plan, result.score.stage, result.runs.tests);
+    AddOpenPoints({.stages = {result.score}}, result.runs, &result.findings);
+    plan.on_score(result.score);
   }
-  for (const auto& [stage, result] : *open) plan.on_score(result.score);
-  return status;
+  return absl::OkStatus();
 }
 
 }  // namespace grading

@@ -10,7 +10,7 @@
 namespace grading {
 
 struct TimeBudget {
-  // The overtime is for the first seeds, because fewer prove too little, and for a trial without assertions.
+  // The overtime is for the first seeds, because fewer prove too little.
   static constexpr double kWithOvertime = 1.3;
 
   bool is_limited() const { return length != absl::InfiniteDuration(); }

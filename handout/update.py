@@ -49,7 +49,7 @@ class Receipt:
     @staticmethod
     def read(root: Path) -> "Receipt":
         try:
-            return Receipt(**json.loads(read_text(root / RECEIPT).removeprefix("\ufeff")))
+            return Receipt(**json.loads((root / RECEIPT).read_bytes()))
         except (ValueError, TypeError) as error:
             raise Problem(f"the update cannot be applied because {RECEIPT} is damaged. "
                           "Restore it with git, or delete it.") from error
@@ -203,8 +203,8 @@ def _broken_sources(root: Path, framework: Path, lab: str, files: Files, sources
     """Yields those of the sources that do not compile."""
     if not sources:
         return
-    # The copy has only the lab's C++ files, so the student's tree comes last. A stale assertion stops no build.
-    compiler = [*os.environ.get("CXX", "c++").split(), "-std=c++20", "-w", "-DNDEBUG", "-I.", f"-I{framework}",
+    # The copy has only the lab's C++ files, so the student's tree comes last.
+    compiler = [*os.environ.get("CXX", "c++").split(), "-std=c++20", "-w", "-I.", f"-I{framework}",
                 f"-iquote{lab}", f"-iquote{framework / lab}", f"-idirafter{lab}", f"-idirafter{root}",
                 f"-idirafter{root / lab}"]
     progress = Progress(f"checking that the new code fits your files in {lab}/", prints_nothing=True)

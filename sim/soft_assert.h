@@ -1,12 +1,10 @@
 // Part of Raftlab, under the MIT License (see LICENSE).
 //
-// Makes a failed `assert` in a lab's code a warning. It ends no run, because solutions that were written
-// without working assertions must keep their points.
+// Makes a failed `assert` in a lab's code a warning. It does not end the run, because only the
+// rules of the lab page decide whether a run fails.
 //
 // A lab's code is compiled without NDEBUG in every build, and cmake/precompiled.h puts this header before
 // it. Nothing else includes this header, so a project that uses the library keeps the standard `assert`.
-//
-// Internal: this header may change in any release.
 
 #ifndef RAFTLAB_SIM_SOFT_ASSERT_H_
 #define RAFTLAB_SIM_SOFT_ASSERT_H_

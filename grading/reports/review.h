@@ -2,8 +2,6 @@
 //
 // Decides whether a grade needs review, why, and what settles it. For the status of one assignment,
 // narrow the grade first (subject.h). For the status that its student sees, ask about the student's view.
-//
-// Internal: this header may change in any release.
 
 #ifndef RAFTLAB_GRADING_REPORTS_REVIEW_H_
 #define RAFTLAB_GRADING_REPORTS_REVIEW_H_
@@ -37,7 +35,10 @@ inline constexpr char kOtherAssignment[] = "other-assignment";
 inline constexpr char kTwoAssignments[] = "two-assignments";
 bool RequiresReview(const Finding& finding);
 
-// The kind of the finding that --budget left no time to repeat a stage without its assertions.
+// These kinds occur only in grades stored by releases up to 0.22.0, which could build a solution without its
+// assertions: all of it, some of its sources, or not within --budget.
+inline constexpr char kWithoutAssertions[] = "assertions";
+inline constexpr char kStaleAssertion[] = "stale-assertion";
 inline constexpr char kAssertionsUnchecked[] = "assertions-unchecked";
 
 // Has a limit of real time cost points of this test? Then a busy machine may be the cause.

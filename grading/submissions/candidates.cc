@@ -28,8 +28,7 @@ void AddCandidates(Candidate candidate, const std::vector<EditableFile>& editabl
       continue;
     }
     candidate.likeness = *likeness;
-    candidate.is_skeleton = std::ranges::count(file.skeletons, candidate.code) > 0 ||
-                            IsPartOf(candidate.text.value_or(""), file.skeleton);
+    candidate.is_skeleton = IsPartOf(candidate.text.value_or(""), file.skeleton);
     (*found)[file.path].push_back(candidate);
   }
 }

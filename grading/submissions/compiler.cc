@@ -91,35 +91,30 @@ void SandboxedCompiler::Share(const Unit& unit, SharedUnit shared) {
   shared_[unit] = std::move(shared);
 }
 
-SandboxedCompiler::Job& SandboxedCompiler::JobOf(const Unit& unit, Assertions assertions) {
-  assertions = AssertionsOf(unit, assertions);
-  const auto shared = shared_.find(unit);
-  if (shared != shared_.end() && shared->second.ignores_assertions) assertions = Assertions::kOn;
-  Job& job = jobs_[{unit, assertions}];
+SandboxedCompiler::Job& SandboxedCompiler::JobOf(const Unit& unit) {
+  Job& job = jobs_[unit];
   if (!job.unit.empty()) return job;
   job.unit = unit;
-  job.assertions = assertions;
   job.stem = absl::StrCat(jobs_.size() - 1);
-  if (shared != shared_.end()) {
+  if (const auto shared = shared_.find(unit); shared != shared_.end()) {
     const std::string inputs = labgob::Encode(shared->second.files) + absl::StrJoin(unit, "\n");
-    job.shared_file = absl::StrCat(shared_objects_, "/", Sha256Hex(inputs),
-                                   assertions == Assertions::kOn ? ".on" : ".off");
+    job.shared_file = absl::StrCat(shared_objects_, "/", Sha256Hex(inputs));
   }
   return job;
 }
 
-absl::Status SandboxedCompiler::Announce(const std::vector<Unit>& units, Assertions assertions) {
+absl::Status SandboxedCompiler::Announce(const std::vector<Unit>& units) {
   for (const Unit& unit : units) {
     // The plan asks for such a source only if a symbol is missing, so an early start might waste CPU time.
     const bool is_optional =
         request_.added.contains(unit[0]) || request_.untouched.contains(unit[0]);
-    if (unit.size() > 1 || !is_optional) queued_.push_back(&JobOf(unit, assertions));
+    if (unit.size() > 1 || !is_optional) queued_.push_back(&JobOf(unit));
   }
   return absl::OkStatus();
 }
 
-absl::StatusOr<Compilation> SandboxedCompiler::Compile(const Unit& unit, Assertions assertions) {
-  Job& job = JobOf(unit, assertions);
+absl::StatusOr<Compilation> SandboxedCompiler::Compile(const Unit& unit) {
+  Job& job = JobOf(unit);
   if (job.is_charged) return job.result.run.compilation;
   const bool is_shared = !job.shared_file.empty();
   const bool is_reference = is_shared && shared_.at(unit).is_reference;
@@ -130,10 +125,9 @@ absl::StatusOr<Compilation> SandboxedCompiler::Compile(const Unit& unit, Asserti
   const bool is_given = is_shared && !is_reference;
   if (is_given && !job.result.run.compilation.ok()) {
     // It may need a file of the submission after all, which only the compiler's search path reveals.
-    shared_.at(unit).ignores_assertions = false;
     job.shared_file.clear();
     job.is_done = false;
-    return Compile(unit, assertions);
+    return Compile(unit);
   }
   job.is_charged = true;
   Charge(job.result.run);
@@ -215,8 +209,7 @@ absl::Status SandboxedCompiler::Finish(Job* job, std::string_view report) {
 }
 
 absl::StatusOr<CompiledUnit> SandboxedCompiler::CompileOwn(const Job& job) const {
-  ASSIGN_OR_RETURN(CompilerRun run,
-                   toolchain_.Compile(job.unit, request_.sdk, job.assertions, job.stem));
+  ASSIGN_OR_RETURN(CompilerRun run, toolchain_.Compile(job.unit, request_.sdk, job.stem));
   return CompiledUnit{.run = std::move(run)};
 }
 
@@ -227,7 +220,7 @@ absl::StatusOr<CompiledUnit> SandboxedCompiler::CompileShared(const Job& job) co
   RETURN_IF_ERROR(clean.Prepare());
   for (const auto& [path, text] : shared_.at(job.unit).files)
     RETURN_IF_ERROR(WriteNewFile(clean.sources(), path, text));
-  ASSIGN_OR_RETURN(CompilerRun run, clean.Compile(job.unit, Sdk(), job.assertions, "0"));
+  ASSIGN_OR_RETURN(CompilerRun run, clean.Compile(job.unit, Sdk(), "0"));
   std::optional<std::string> object =
       ReadFileBelow(clean.objects(), "0.o", request_.limits.file_bytes);
   RETURN_IF_ERROR(RemoveFromBuild(folder));
@@ -244,13 +237,13 @@ absl::StatusOr<CompiledUnit> SandboxedCompiler::CompileShared(const Job& job) co
 // A compiler can copy every readable file. So the shared objects, which include the reference's, are among
 // the submission's only while no compiler runs. A plan may compile again after a link.
 absl::StatusOr<Compilation> SandboxedCompiler::Link(const std::vector<Unit>& units,
-                                                    Assertions assertions, bool first_wins) {
+                                                    bool first_wins) {
   if (IsOverBudget()) return Compilation{.failure = kOverBudget};
   while (!running_.empty()) RETURN_IF_ERROR(PollJobs());
   std::vector<std::string> stems;
   std::vector<std::string> borrowed;
   for (const Unit& unit : units) {
-    const Job& job = JobOf(unit, assertions);
+    const Job& job = JobOf(unit);
     stems.push_back(job.stem);
     if (job.shared_file.empty()) continue;
     borrowed.push_back(job.stem + ".o");

@@ -48,10 +48,9 @@ class SandboxedCompiler : public SolutionCompiler {
   // The submission's compiler sees neither the files nor the object of this unit.
   void Share(const Unit& unit, SharedUnit shared);
 
-  absl::Status Announce(const std::vector<Unit>& units, Assertions assertions) override;
-  absl::StatusOr<Compilation> Compile(const Unit& unit, Assertions assertions) override;
-  absl::StatusOr<Compilation> Link(const std::vector<Unit>& units, Assertions assertions,
-                                   bool first_wins) override;
+  absl::Status Announce(const std::vector<Unit>& units) override;
+  absl::StatusOr<Compilation> Compile(const Unit& unit) override;
+  absl::StatusOr<Compilation> Link(const std::vector<Unit>& units, bool first_wins) override;
   std::string Demangle(const std::string& symbol) const override;
 
   // Is called when the plan first asks for a unit.
@@ -68,7 +67,6 @@ class SandboxedCompiler : public SolutionCompiler {
  private:
   struct Job {
     Unit unit;
-    Assertions assertions = Assertions::kOn;
     std::string stem;         // of the object
     std::string shared_file;  // empty unless the unit is shared
     std::optional<Child> child;
@@ -78,7 +76,7 @@ class SandboxedCompiler : public SolutionCompiler {
     bool is_charged = false;  // the plan has asked for it
   };
 
-  Job& JobOf(const Unit& unit, Assertions assertions);
+  Job& JobOf(const Unit& unit);
   absl::Status Await(Job* job);
   absl::Status StartJobs();
   absl::Status TryToStart(Job* job);
@@ -96,7 +94,7 @@ class SandboxedCompiler : public SolutionCompiler {
   const std::string shared_objects_;  // a folder
   std::function<void(const Unit&)> on_compile_;
   std::map<Unit, SharedUnit> shared_;
-  std::map<std::pair<Unit, Assertions>, Job> jobs_;
+  std::map<Unit, Job> jobs_;
   std::list<Job*> queued_;
   std::list<Job*> running_;
   double cpu_seconds_ = 0;

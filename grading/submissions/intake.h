@@ -24,12 +24,11 @@ namespace grading {
 struct EditableFile {
   std::string path;      // in the tree: "raft/raft.cc"
   bool required = true;  // no grading without it, unless it is a source whose code has moved
-  std::vector<std::string> stages = {};     // that need it; empty means all
-  bool is_needed = true;                    // false for a file of a later stage
-  std::vector<std::string> skeletons = {};  // CodeOf() each form in earlier releases
-  std::string skeleton = {};                // today's, with all stages
-  std::vector<std::string> given = {};      // the names of the given files in its folder
-  bool is_optional = false;                 // the skeleton is the default
+  std::vector<std::string> stages = {};  // that need it; empty means all
+  bool is_needed = true;                 // false for a file of a later stage
+  std::string skeleton = {};             // with all stages
+  std::vector<std::string> given = {};   // the names of the given files in its folder
+  bool is_optional = false;              // the skeleton is the default
 };
 
 using WantedDocuments = std::vector<WantedDocument>;

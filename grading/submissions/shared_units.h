@@ -13,9 +13,8 @@ namespace grading {
 
 // A unit that is compiled once for all submissions, in a folder that has only our own files.
 struct SharedUnit {
-  Texts files;                      // all that its compiler sees
-  bool ignores_assertions = false;  // the object with assertions serves both settings
-  bool is_reference = false;        // its sources are not among the submission's
+  Texts files;                // all that its compiler sees
+  bool is_reference = false;  // its sources are not among the submission's
 };
 
 // The sources of `input.sdk` that read no file of the submission. `given` has the texts of GivenFiles().

@@ -38,8 +38,7 @@ class Builder {
         input_{.sdk = request.sdk,
                .added = request.added,
                .untouched = request.untouched,
-               .node_host = request.node_host,
-               .assertions = request.assertions} {
+               .node_host = request.node_host} {
     if (request.on_compile) compiler_.OnCompile([this](const Unit& unit) { ShowProgress(unit); });
   }
 
@@ -117,21 +116,19 @@ class Builder {
       for (const std::string& source : unit) std::erase(sources, source);
     }
     for (const std::string& source : sources) AddReferenceUnit({source});
-    return compiler_.Announce(input_.reference, Assertions::kOn);
+    return compiler_.Announce(input_.reference);
   }
 
   void AddReferenceUnit(const Unit& unit) {
     input_.reference.push_back(unit);
-    compiler_.Share(unit, {.files = WithGivenHeaders(reference_, given_),
-                           .ignores_assertions = true,
-                           .is_reference = true});
+    compiler_.Share(unit, {.files = WithGivenHeaders(reference_, given_), .is_reference = true});
   }
 
   // Waits for the reference's objects. A unit that does not compile is replaced by its sources.
   absl::Status FinishReference() {
     for (size_t i = 0; i < input_.reference.size();) {
       const Unit unit = input_.reference[i];
-      ASSIGN_OR_RETURN(const Compilation compiled, compiler_.Compile(unit, Assertions::kOn));
+      ASSIGN_OR_RETURN(const Compilation compiled, compiler_.Compile(unit));
       if (compiled.ok()) {
         ++i;
         continue;
@@ -172,7 +169,7 @@ class Builder {
     for (const LinkSource& source : plan.linking.linked) {
       const Unit& unit = plan.UnitOf(source);
       if (std::ranges::count(input_.reference, unit) > 0) continue;
-      ASSIGN_OR_RETURN(const Compilation compiled, compiler_.Compile(unit, plan.assertions));
+      ASSIGN_OR_RETURN(const Compilation compiled, compiler_.Compile(unit));
       if (plan.linking.ok) Quote(compiled);
       if (source.role == Role::kGiven || source.role == Role::kStandIn) continue;
       Add(ScanSymbols(absl::StrJoin(unit, " or "), compiled.symbols));
@@ -182,7 +179,6 @@ class Builder {
     }
     result_.outcome.ok = plan.ok() && plan.exceeded_limit.empty();
     if (result_.outcome.ok) {
-      ReportAssertions(plan);
       ReportLeftOut(plan);
     } else {
       ReportProblems(plan);
@@ -207,14 +203,6 @@ class Builder {
     sentence[0] = absl::ascii_toupper(sentence[0]);
     absl::StrAppend(&result_.outcome.output, sentence, ".\n");
     Add({{Finding::Severity::kError, "build", absl::StrCat("It does not build: ", why, ".")}});
-  }
-
-  void ReportAssertions(const Plan& plan) {
-    const bool are_on = plan.assertions == Assertions::kOn;
-    if (are_on) result_.assertions = FindAssertions(input_.texts, plan.files);
-    if (plan.assertion_warning.empty()) return;
-    Add({{Finding::Severity::kWarning, are_on ? kStaleAssertion : kWithoutAssertions,
-          plan.assertion_warning}});
   }
 
   void ReportLeftOut(const Plan& plan) {

@@ -18,16 +18,10 @@
 #include "absl/time/time.h"
 #include "runner/results/grade.h"
 #include "runner/sdk.h"
-#include "runner/solution/assertions.h"
 #include "runner/solution/plan.h"
 #include "runner/system/sandbox.h"
 
 namespace grading {
-
-// The kind of the finding that a solution counts without its assertions.
-inline constexpr char kWithoutAssertions[] = "assertions";
-// The same if only some of its sources do. Each later build finds these sources again.
-inline constexpr char kStaleAssertion[] = "stale-assertion";
 
 // Is called before each run of the compiler, with numbers of sources.
 using OnCompile = std::function<void(int done, int all)>;
@@ -47,7 +41,6 @@ struct StudentBuildRequest {
                           .file_bytes = int64_t{64} << 20,
                           .output_bytes = 64 << 10};
   OnCompile on_compile;
-  Assertions assertions = Assertions::kOn;  // as in PlanInput
   // A scratch folder through which the builds of one command share objects, also across processes. It must
   // outlive them all. If the path is empty, nothing is shared.
   std::string shared_folder;
@@ -57,10 +50,9 @@ struct StudentBuildRequest {
 
 struct StudentBuild {
   BuildOutcome outcome;
-  std::vector<Finding> findings;      // suspicious code, and the reason for a missing library
-  std::set<std::string> unused;       // added files that have no effect on the library
-  std::string broken;                 // the source whose errors are in the outcome
-  std::vector<Assertion> assertions;  // that the library evaluates
+  std::vector<Finding> findings;  // suspicious code, and the reason for a missing library
+  std::set<std::string> unused;   // added files that have no effect on the library
+  std::string broken;             // the source whose errors are in the outcome
 };
 
 // The files in kOpaqueFolder for the reference of the Sdk. A header takes the place of the

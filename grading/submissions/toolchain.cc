@@ -98,7 +98,6 @@ bool Toolchain::BindPrecompiled(const std::string& file) {
 }
 
 absl::StatusOr<CompilerRun> Toolchain::Compile(const Unit& unit, const Sdk& sdk,
-                                               Assertions assertions,
                                                const std::string& stem) const {
   std::string file = unit[0];
   if (unit.size() > 1) {
@@ -108,9 +107,6 @@ absl::StatusOr<CompilerRun> Toolchain::Compile(const Unit& unit, const Sdk& sdk,
   }
   std::vector<std::string> arguments = absl::StrSplit(CompilerOptions(), ' ');
   std::ranges::copy(IncludeOptions(sdk, file), std::back_inserter(arguments));
-  if (assertions == Assertions::kOff) {
-    std::ranges::copy(OptionsWithoutAsserts(), std::back_inserter(arguments));
-  }
   arguments.insert(
       arguments.end(),
       {"-DLAB_SOLUTION=1", "-fdiagnostics-color=never", "-MD",

@@ -44,7 +44,7 @@ class Toolchain {
   const std::string& objects() const { return objects_; }
 
   // Writes the object `stem`.o. Several processes may compile at once if their stems differ.
-  absl::StatusOr<CompilerRun> Compile(const Unit& unit, const Sdk& sdk, Assertions assertions,
+  absl::StatusOr<CompilerRun> Compile(const Unit& unit, const Sdk& sdk,
                                       const std::string& stem) const;
   // Writes the file `library`, and leaves no copy of it among the objects.
   absl::StatusOr<CompilerRun> Link(const std::vector<std::string>& stems, bool first_wins,

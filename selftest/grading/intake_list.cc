@@ -16,18 +16,16 @@
 namespace grading {
 namespace {
 
-absl::Status PrintHome(const std::string& path, const GradingPlan& plan, const Site& site) {
+void PrintHome(const std::string& path, const GradingPlan& plan, const Site& site) {
   DiskTree tree(path);
-  const auto input =
+  const PlanInput input =
       ReadPlanInput(&tree, SdkOfStage(plan, plan.catalog.stages[0], site), site.root);
-  if (!input.ok()) return input.status();
-  for (const auto& [file, text] : input->texts) std::printf("home %s\n", file.c_str());
-  return absl::OkStatus();
+  for (const auto& [file, text] : input.texts) std::printf("home %s\n", file.c_str());
 }
 
 absl::Status PrintIntake(const std::string& path, const GradingPlan& plan, const Site& site,
                          const Sandbox& sandbox) {
-  if (absl::Status status = PrintHome(path, plan, site); !status.ok()) return status;
+  PrintHome(path, plan, site);
   const auto scratch = ScratchFolder::Make();
   if (!scratch.ok()) return scratch.status();
   const auto taken =

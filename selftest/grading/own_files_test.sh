@@ -41,8 +41,6 @@ echo 'int Pause();' >"$helpers/kvserver/retry/pause.hh"
 printf '%s\n' '#include "pause.hh"' 'int Pause() { return 1; }' >"$helpers/kvserver/retry/clerk.cpp"
 printf '%s\n' '#include "retry/pause.hh"' 'int (*volatile g_pause)() = Pause;' >>"$helpers/kvserver/clerk.cc"
 touch "$helpers/kvserver/retry/clerk.cc"
-# Earlier releases never compiled an assertion, so this one has always built.
-printf '%s\n' '#include <cassert>' 'void Check() { assert(renamed_long_ago > 0); }' >>"$helpers/kvserver/clerk.cc"
 RAFTLAB_ROOT=$helpers expect 0 submit 1A --no-tests --out "$work/zips/bea.zip"
 says 'kvserver/retry/clerk.cc is not part of your solution: it counts as an old copy of kvserver/clerk.cc'
 expect 0 grade "$work/zips" --stages 1A --seeds 1..1 --out "$grades"

@@ -11,7 +11,6 @@
 #include <gtest/gtest.h>
 
 #include "absl/time/clock.h"
-#include "grading/assertion_trial.h"
 #include "grading/grade_class.h"
 #include "grading/rounds.h"
 
@@ -47,60 +46,31 @@ TEST(ProgressOfAClass, NeverFallsAndIgnoresKeptResultsInItsEstimate) {
 
 class FakeGrading : public testing::Test {
  protected:
-  FakeGrading() {
-    campaign_.launches["fake"] = {.path = FAKE_TESTS};
-    campaign_.on_answer = [this](const Job& job, const auto&) { ran_.push_back(job.seed); };
-  }
-  ~FakeGrading() override { unsetenv("FAKE_RULES"); }
+  FakeGrading() { campaign_.launches["fake"] = {.path = FAKE_TESTS}; }
 
   // Grades one test with ten seeds, when this multiple of the budget is `used` already.
-  StoredResult GradeWith(const char* rules, double used = 0) {
-    setenv("FAKE_RULES", rules, 1);
-    StoredResult result;
-    result.runs.seeds = {1, 2, 3, 4, 5, 6, 7, 8, 9, 10};
+  TestResult GradeAfter(double used) {
+    const std::vector<uint64_t> seeds = {1, 2, 3, 4, 5, 6, 7, 8, 9, 10};
     Campaign campaign = campaign_;
     campaign.tests = {{.name = "Raft2A.X", .stage = "2A", .program = "fake"}};
     const absl::Duration length = absl::Hours(1000);
-    Rounds rounds(campaign, {{"2A", result.runs.seeds}}, {length, absl::Now() - used * length},
-                  site_, [](int, int) {});
+    Rounds rounds(campaign, {{"2A", seeds}}, {length, absl::Now() - used * length}, site_,
+                  [](int, int) {});
     EXPECT_TRUE(rounds.Run().ok());
-    result.runs.tests = rounds.TakeResults();
-    return result;
-  }
-
-  absl::StatusOr<bool> TryWith(const char* rules, const StoredResult& result) {
-    setenv("FAKE_RULES", rules, 1);
-    ran_.clear();
-    return MayEarnMore(result, campaign_, site_);
+    return rounds.TakeResults().at(0);
   }
 
   const Site site_;
   Campaign campaign_ = {.strategy = "mix"};
-  std::vector<uint64_t> ran_;
 };
 
 TEST_F(FakeGrading, TimeBeforeTheRunsCountsAgainstTheBudget) {
-  EXPECT_EQ(GradeWith("", 0.9).runs.runs(), 10);
-  EXPECT_EQ(GradeWith("", 1.1).runs.runs(), 5);
-  const TestResult late = GradeWith("", 1.4).runs.tests.at(0);
+  EXPECT_EQ(GradeAfter(0.9).runs.size(), 10);
+  EXPECT_EQ(GradeAfter(1.1).runs.size(), 5);
+  const TestResult late = GradeAfter(1.4);
   EXPECT_TRUE(late.runs.empty());
   EXPECT_EQ(late.missing, 5);
   EXPECT_EQ(late.lost, 0);
-}
-
-TEST_F(FakeGrading, OnlyFailedRunsAreRepeatedUntilOneDiffers) {
-  const StoredResult result = GradeWith("*:2:safety;*:7:liveness");
-  EXPECT_FALSE(TryWith("*:2:safety;*:7:liveness", result).value());
-  EXPECT_EQ(ran_, (std::vector<uint64_t>{2, 7}));
-  EXPECT_TRUE(TryWith("*:7:liveness", result).value());
-  EXPECT_EQ(ran_, std::vector<uint64_t>{2});
-  EXPECT_TRUE(TryWith("*:2:safety", result).value());
-}
-
-TEST_F(FakeGrading, AnUnfinishedTrialGivesNoAnswer) {
-  const StoredResult result = GradeWith("*:2:safety");
-  campaign_.deadline = absl::Now() + absl::Milliseconds(100);
-  EXPECT_TRUE(absl::IsDeadlineExceeded(TryWith("*:2:mute", result).status()));
 }
 
 TEST_F(FakeGrading, ASlowStageRunsLastAndAloneLosesSeeds) {

@@ -3,7 +3,6 @@
 // The files of a correct solution are found, however a student has named and packed them.
 
 #include "grading/submissions/file_names.h"
-#include "grading/submissions/source_text.h"
 #include "runner/submit_note.h"
 #include "selftest/grading/intake_fixture.h"
 
@@ -19,7 +18,7 @@ using ::testing::StartsWith;
 
 class SelectionTest : public IntakeFixture {
  protected:
-  SelectionTest() { editable_[1].skeletons = {CodeOf("void Stub() {}")}; }
+  SelectionTest() { editable_[1].skeleton = "void Stub() {}"; }
 };
 
 TEST_F(SelectionTest, OtherNamesOfASourceFile) {
@@ -134,7 +133,7 @@ TEST_F(SelectionTest, AnOldArchiveInTheTreeIsNoCandidate) {
 }
 
 TEST_F(SelectionTest, TheFolderCountsIfOnlyTheSkeletonWasCommitted) {
-  editable_[0].skeletons = {CodeOf("header")};
+  editable_[0].skeleton = "header";
   Write("a/raft/raft.h", "header");
   Write("a/raft/raft.cc", "void Stub() {}");
   Bash("cd a && git init -q && git add . && git -c user.name=a -c user.email=a commit -qm handout");

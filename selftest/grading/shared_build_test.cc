@@ -35,7 +35,6 @@ class SharedBuildTest : public BuildFixture {
                     .labs = {{"raft", {"raft/raft.cc"}, {}}}};
     Give(kPrecompiled, "");
     Give(kExports, "{ global: *; };");
-    Give("sim/without_asserts.h", "#define NDEBUG\n");
     Give("sim/word.h", "#define WORD \"our word\"\n");
     Give("raft/given.cc", "#include \"sim/word.h\"\nconst char* word = WORD;\n");
     Write("raft/raft.cc", "int mine;\n");
@@ -70,8 +69,7 @@ TEST_F(SharedBuildTest, AGivenSourceIsCompiledOnce) {
   EXPECT_THAT(objects, SizeIs(1));
   request_.jobs = nullptr;
   EXPECT_TRUE(BuiltLibrary() == first);
-  request_.assertions = Assertions::kOff;
-  EXPECT_THAT(BuiltLibrary(), HasSubstr("our word"));
+  EXPECT_THAT(first, HasSubstr("our word"));
   EXPECT_EQ(SharedObjects(), objects);
 }
 
@@ -82,15 +80,6 @@ TEST_F(SharedBuildTest, AShadowedHeaderAffectsOnlyItsOwnSubmission) {
   EXPECT_THAT(BuiltLibrary(), AllOf(HasSubstr("our word"), Not(HasSubstr("their word"))));
   request_.taken.emplace_back("raft/sim/word.h");
   EXPECT_THAT(BuiltLibrary(), HasSubstr("their word"));
-}
-
-TEST_F(SharedBuildTest, AGivenSourceWithAssertionsHasTwoObjects) {
-  Give("sim/word.h",
-       "#ifdef NDEBUG\n#define WORD \"is off\"\n#else\n#define WORD \"is on\"\n#endif\n");
-  EXPECT_THAT(BuiltLibrary(), HasSubstr("is on"));
-  request_.assertions = Assertions::kOff;
-  EXPECT_THAT(BuiltLibrary(), HasSubstr("is off"));
-  EXPECT_THAT(SharedObjects(), SizeIs(2));
 }
 
 TEST_F(SharedBuildTest, AGivenSourceFindsAStudentsHeaderInAnotherLab) {
@@ -145,7 +134,6 @@ TEST(SharedUnits, AreTheGivenSourcesThatReadNothingOfTheStudent) {
   std::vector<std::string> sources;
   for (const auto& [unit, shared] : FindSharedUnits(input, given)) {
     sources.push_back(unit[0]);
-    EXPECT_TRUE(shared.ignores_assertions) << unit[0];
   }
   EXPECT_THAT(sources, ::testing::ElementsAre("raft/apply.cc", "raft/persister.cc",
                                               "raft/program_server.cc"));

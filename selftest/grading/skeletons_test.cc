@@ -1,8 +1,7 @@
 // Part of Raftlab, under the MIT License (see LICENSE).
 //
-// The grader knows every skeleton that students may have received.
+// The grader recognises the skeleton of every stage, guided or bare.
 
-#include "grading/submissions/source_text.h"
 #include "runner/sdk.h"
 #include "runner/solution/outline.h"
 #include "runner/system/files.h"
@@ -52,21 +51,6 @@ TEST_F(SkeletonsTest, WorkIsNoPartOfIt) {
   EXPECT_FALSE(IsPartOf("bool A() { return true; }\nbool B() { return true; }", stubs));
   EXPECT_FALSE(IsPartOf("bool B() { return a_; }", stubs));
   EXPECT_FALSE(IsPartOf("", stubs));
-}
-
-TEST_F(SkeletonsTest, ThoseOfEarlierReleasesAreKnown) {
-  for (const std::string release : {"62a7c7d", "0218729"}) {
-    Bash(absl::StrCat("mkdir ", release, " && cd ", release, " && tar xf \"", RAFTLAB_SOURCE_DIR,
-                      "/releases/samples/tree-", release, ".tar.xz\""));
-    int files = 0;
-    for (const auto& entry : std::filesystem::recursive_directory_iterator(folder_ / release)) {
-      if (!entry.path().string().ends_with("/raft/raft.cc")) continue;
-      EXPECT_THAT(ReleasedSkeletonsOf("raft/raft.cc"),
-                  testing::Contains(CodeOf(TextOf(entry.path().parent_path(), "raft.cc"))));
-      ++files;
-    }
-    EXPECT_GT(files, 0) << release;
-  }
 }
 
 TEST_F(SkeletonsTest, ALabMayHaveItBesideTheSolution) {

@@ -137,37 +137,13 @@ TEST_F(SplitBuildTest, TheLimitCountsTheFilesThatWereRead) {
       ElementsAre(HasSubstr("raft/ has 65 C++ files that are not given, and the limit is 64")));
 }
 
-TEST_F(SplitBuildTest, AStaleAssertionLeavesThoseOfOtherSourcesOn) {
-  WriteSource("raft.cc", "const char* Raft::A() { assert(B() != nullptr); return \"\"; }");
+TEST_F(SplitBuildTest, AnAssertionThatDoesNotCompileFailsTheBuild) {
+  WriteSource("raft.cc", kCallsB);
   WriteSource("b.cc", "const char* Raft::B() { assert(renamed); return \"\"; }");
-  EXPECT_THAT(Texts(Build()), ElementsAre(HasSubstr("raft/b.cc:2 does not compile")));
-  EXPECT_THAT(Library(), HasSubstr("B() != nullptr"));
-}
-
-TEST_F(SplitBuildTest, AStaleAssertionBesideADebugMacroStaysAloneUnlessAHeaderUsesTheMacro) {
-  const std::string macro = "#ifndef NDEBUG\n#define TRACE(x) x\n#else\n#define TRACE(x)\n#endif\n";
-  WriteSource("raft.cc", "const char* Raft::A() { assert(B() != nullptr); return \"\"; }");
-  WriteSource("b.cc", "#include \"trace.h\"\nconst char* Raft::B() { assert(old); return \"\"; }");
-  WriteSource("trace.h", macro);
-  EXPECT_FALSE(Build().assertions.empty());
-  FolderFixture::Write("raft/trace.h", macro + "struct Sized { TRACE(int history;) };\n");
-  EXPECT_THAT(Texts(Build()), ElementsAre(HasSubstr("the solution counts without its assertions")));
-}
-
-TEST_F(SplitBuildTest, AStaleSourceStillLendsItsIncludesToItsUnit) {
-  WriteSource("b.cc", "#include <cfenv>\nconst char* Raft::B() { assert(renamed); return \"\"; }");
-  WriteSource("raft.cc", "const char* Raft::A() { return B() + FE_TONEAREST; }");
-  EXPECT_THAT(Texts(Build()), ElementsAre(HasSubstr("the solution counts without its assertions")));
-}
-
-TEST_F(SplitBuildTest, AStaleAssertionOfAStraySourceLeavesTheOthersOn) {
-  WriteSource("raft.cc", "const char* Raft::A() { assert(B() != nullptr); return \"\"; }");
-  WriteSource("b.cc", "const char* Raft::B() { return \"\"; }");
-  WriteSource("stray.cc", "void Unused() { assert(renamed); }");
   const StudentBuild build = Build();
-  EXPECT_TRUE(build.outcome.ok) << build.outcome.output;
-  EXPECT_THAT(Library(), HasSubstr("B() != nullptr"));
-  EXPECT_THAT(Texts(build), Not(Contains(HasSubstr("without its assertions"))));
+  EXPECT_FALSE(build.outcome.ok);
+  EXPECT_EQ(build.broken, "raft/b.cc");
+  EXPECT_THAT(build.outcome.output, AllOf(HasSubstr("raft/b.cc:2:"), HasSubstr("renamed")));
 }
 
 }  // namespace

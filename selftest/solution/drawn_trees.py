@@ -31,7 +31,6 @@ class Tree:
     tags: set[str] = field(default_factory=set)  # of the functions that must run, and no others
     habits: set[str] = field(default_factory=set)
     remarks: list[str] = field(default_factory=list)  # regular expressions for the output of `test`
-    has_assertions: bool = True  # False if the solution counts without them
 
 
 def report(tag: str) -> str:
@@ -49,16 +48,13 @@ class Drawing:
             (1, [self.added_source, self.needed_source_with_main]),
             (2, [self.stray_program, self.stray_that_does_not_compile, self.stray_initialiser, self.stray_with_needs]),
             (1, [self.backup_in_subfolder, self.copy_of_listed_source, self.work_beside_stubs]),
-            (2, [self.chain_of_headers, self.header_by_macro, self.large_library]),
-            (1, [self.true_assertion, self.stale_assertion, self.assertion_without_definition, self.locking_assertion,
-                 self.assertion_with_side_effect])]
+            (2, [self.chain_of_headers, self.header_by_macro, self.large_library])]
         for count, habits in kinds:
             for habit in self._random.sample(habits, count):
                 self.tree.habits.add(habit.__name__)
                 habit()
         self._call(f"\n#ifndef NDEBUG\n{report('debugging')}\n#endif\n")
-        if self.tree.has_assertions:
-            self.tree.tags.add("ran-debugging")
+        self.tree.tags.add("ran-debugging")
         return self.tree
 
     # ---- Added and stray sources. ----
@@ -126,36 +122,6 @@ class Drawing:
         self._include(SERVER, f'"{folder}/mini.h"')
         self._call("++part0;")
 
-    # ---- Assertions. ----
-
-    def true_assertion(self) -> None:
-        # Quotes kvserver: `entries_`, `return {.error = Error::kOk};`, `Server::Server() {`
-        self._call("assert(entries_.empty());")
-
-    def stale_assertion(self) -> None:
-        """With two layouts of the class, the server would write behind its end."""
-        member = " private:\n#ifndef NDEBUG\n  std::string history_[100];\n#endif\n"
-        self.tree.files["kvserver/server.h"] = self.tree.files["kvserver/server.h"].replace(" private:\n", member)
-        self._costly("assert(renamed_long_ago > 0);")
-
-    def assertion_without_definition(self) -> None:
-        self.tree.files[SERVER] = "bool IsSound();\n" + self.tree.files[SERVER]
-        self._costly("assert(IsSound());")
-
-    def locking_assertion(self) -> None:
-        self._costly("{ sim::MutexLock lock(&mu_);\nassert(Get({}).value.empty()); }")
-        self.tree.remarks.append("fails at the assertion in kvserver/server.cc:")
-
-    def assertion_with_side_effect(self) -> None:
-        self.tree.files[SERVER] = self.tree.files[SERVER].replace(
-            "  return {.error = Error::kOk};", "  assert(entries_.erase(args.key));\n  return {.error = Error::kOk};")
-        self._costly("")
-
-    def _costly(self, statement: str) -> None:
-        self._call(statement)
-        self.tree.has_assertions = False
-        self.tree.remarks.append(r"kvserver/server\.cc:\d+.* the solution counts without its assertions")
-
     # ---- The parts of a habit. ----
 
     def _number(self) -> int:
@@ -167,6 +133,7 @@ class Drawing:
 
     def _call(self, statement: str) -> None:
         """The server's constructor runs the statement."""
+        # Quotes kvserver/server.cc: `Server::Server() {`
         head = "Server::Server() {\n"
         self.tree.files[SERVER] = self.tree.files[SERVER].replace(head, f"{head}  {statement}\n")
 

@@ -77,8 +77,6 @@ class SolutionCase(InstalledCase):
             [result] = grades.glob(f"received/{form}/1A-*/grade.json")
             grade = json.loads(result.read_text())
             ran[form] = set(re.findall(TAG, json.dumps(grade["results"])))
-            kinds = [finding["kind"] for finding in grade["findings"]]
-            self.assertEqual("assertions" not in kinds, tree.has_assertions, form)
         self.assertEqual(ran, dict.fromkeys(("home", *FORMS), tree.tags))
 
     def check_draws(self, seeds):
@@ -90,6 +88,49 @@ class SolutionCase(InstalledCase):
 class Everyday(SolutionCase):
     def test_drawn_trees(self):
         self.check_draws([1])
+
+    def use_assertion(self, condition):
+        """The server's constructor asserts the condition. Returns the place of the assertion."""
+        files = solution_of(LAB, "1A")
+        # Quotes kvserver/server.cc: `Server::Server() {`
+        before, head, after = files[SERVER].partition("Server::Server() {")
+        self.use(files | {SERVER: f"{before}{head} assert({condition});{after}"})
+        line = before.count("\n") + 1
+        return f"{SERVER}:{line}"
+
+    def grade_folder(self, name):
+        """Returns the row of grades.csv, and the stored result."""
+        place, grades = self.work / name, self.work / f"{name}-grades"
+        shutil.copytree(self.folder / "kvserver", place / "ada/kvserver")
+        _, rows = self.grade(place, grades)
+        [result] = grades.glob("received/ada/1A-*/grade.json")
+        return rows["ada"], json.loads(result.read_text())
+
+    def test_an_assertion_that_does_not_compile_is_a_compile_error_everywhere(self):
+        error = re.escape(self.use_assertion("renamed > 0")) + r":\d+: error: .*renamed"
+        self.assertRegex(self.at_home(code=3), error)
+        archive = self.work / "unbuilt.zip"
+        self.assertRegex(self.raftlab(self.folder, "submit", "--no-tests", "--out", archive, code=2), error)
+        self.assertFalse(archive.exists())
+        row, result = self.grade_folder("unbuilt")
+        self.assertEqual((row["1A"], result["build"]["ok"]), ("0", False))
+        self.assertRegex(result["build"]["output"], error)
+
+    def test_a_failed_assertion_is_a_warning_everywhere(self):
+        warning = f"assert(1 > 2) at {self.use_assertion('1 > 2')} was false"
+        said = self.at_home()
+        self.assertIn("1A: 100.0 of", said)
+        self.assertIn(f"warning: failed assertion: {warning}", said)
+        self.raftlab(self.folder, "submit", "--out", self.work / "warned.zip", says="earn 100.0 points")
+        row, result = self.grade_folder("warned")
+        self.assertEqual((row["1A"], row["look"]), ("100", ""))
+        self.assertIn(warning, json.dumps(result["results"]))
+
+    def test_a_helper_of_an_own_test_must_compile(self):
+        own = {"tests/kvserver/mine_test.cc": '#include "gtest/gtest.h"\nTEST(Mine, Empty) {}\n',
+               "tests/kvserver/checks.cc": "void Check() { assert(renamed); }\n"}
+        self.use(solution_of(LAB, "1A") | own)
+        self.assertRegex(self.at_home(code=3), r"tests/kvserver/checks\.cc:1:\d+: error: .*renamed")
 
     def test_home_names_each_file_that_would_not_arrive(self):
         files = solution_of(LAB, "1A") | {f"kvserver/all/part{number}.h": "" for number in range(64)}
@@ -140,7 +181,7 @@ class Everyday(SolutionCase):
 class Long(SolutionCase):
     def test_drawn_trees(self):
         seeds = range(3, 20)
-        self.assertEqual(len(set().union(*(draw_tree(seed).habits for seed in seeds))), 17)
+        self.assertEqual(len(set().union(*(draw_tree(seed).habits for seed in seeds))), 12)
         self.check_draws(seeds)
 
     def use_store(self, more):
@@ -177,23 +218,10 @@ class Long(SolutionCase):
         self.use_store({"store.cc": '#include "store.h"\n', "store_handlers.cc": "void Store() {}\n"})
         self.assertNotIn("backup", self.at_home())
 
-    def test_a_replay_says_that_assertions_are_off(self):
-        self.use_store({"store.cc": "void Store() { int n = 0; assert(++n); if (n) abort(); }\n"})
-        replay = (self.folder, "replay", "Kv1A.PutAndGet", "--seed", "1")
-        self.assertNotIn("assertions are off", self.raftlab(*replay, code=1))
-        self.at_home()
-        for mode in ([], ["--isolated"]):
-            self.raftlab(*replay, *mode, says="your assertions are off in this run")
-
     def test_a_function_in_a_header_gets_advice(self):
         self.use_store({"store.h": "void Store();\nint One() { return 1; }\n",
                         "store.cc": '#include "store.h"\nvoid Store() {}\n'})
         self.assertRegex(self.at_home(code=3), r"One\(\) is defined at kvserver/store\.h:2, .* `inline`")
-
-    def test_a_stale_assertion_spares_the_side_effect_of_another(self):
-        self.use_store({"store.cc": "void Old();\nvoid Store() { int n = 0; assert(++n); n ? Old() : abort(); }\n",
-                        "old.cc": "void Old() { assert(renamed); }\n"})
-        self.assertRegex(self.at_home(), r"kvserver/old\.cc:1 does not compile\. So each source .* 1A: 100\.0 of")
 
     def test_submit_builds_the_files_that_it_packs(self):
         """No plan knows that the build needs flag.h."""
@@ -207,9 +235,8 @@ class Long(SolutionCase):
         files["kvserver/size.cc"] = '#include "kvserver/size.h"\nint SizeOfSized() { return sizeof(Sized); }\n'
         files["tests/kvserver/size_test.cc"] = ('#include "gtest/gtest.h"\n#include "kvserver/size.h"\n'
                                                 "TEST(Mine, Size) { EXPECT_EQ(SizeOfSized(), int{sizeof(Sized)}); }\n")
-        for assertion in ("true", "renamed_long_ago"):
-            self.use(files | {SERVER: files[SERVER] + f"void Check() {{ assert({assertion}); }}\n"})
-            self.raftlab(self.folder, "test", "own", "--seeds", "1", says="Mine.Size")
+        self.use(files)
+        self.raftlab(self.folder, "test", "own", "--seeds", "1", says="Mine.Size")
 
 
 if __name__ == "__main__":

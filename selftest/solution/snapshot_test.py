@@ -63,7 +63,7 @@ class SnapshotCase(unittest.TestCase):
     def build(self, name: str = "build", jobs: int = 1, during: tuple[str, str] | None = None) -> list[str] | int:
         """Returns what the linked functions return, or the exit code. `during` runs before and after one compiler."""
         build = self.work / name
-        request = {**self.tools, "build": str(build), "framework": str(ROOT), "work": str(self.folder), "node_host": "",
+        request = {**self.tools, "framework": str(ROOT), "work": str(self.folder), "node_host": "",
                    "ready": [f"kvserver/program.cc {self.work}/ready.a"], "moved": [], "our_folders": [],
                    "nm_options": [], "link_options": [], "objects_depends": [], "covered_depends": [],
                    "rarely_edited": False, "on_paxos": False, "own_templates": False}

@@ -176,7 +176,7 @@ class ChoiceTest(unittest.TestCase):
         self.expect("tools/publish/templates/course.toml.in", ["course_published"], ["serve"])
         self.expect("tools/publish/new_course.py", ["course_published"], ["serve"])
         self.expect("grading/term/store.cc", ["attacks", "stored_grades"], ["serve"])
-        self.expect("tools/runner/solution/released_skeletons.txt", ["runner_test"], ["labgob_test"])
+        self.expect("grading/known_bugs/kill_matrix.css", ["reports_test"], ["labgob_test"])
 
     def test_a_declaration_hides_no_file_from_other_checks(self):
         self.checks = [*self.checks, replace(self.checks[0], name="greedy", about=("sim", "tools"))]

@@ -18,9 +18,9 @@ endif()
 
 # The library campaign runs tests and counts points. README's first command waits for no other part of the tool.
 file(GLOB commands RELATIVE ${CMAKE_CURRENT_SOURCE_DIR} CONFIGURE_DEPENDS *_command.cc coverage/*.cc)
-list(APPEND commands arrival.cc assertion_check.cc grader_check.cc isolation.cc ladder.cc last_runs.cc report_additions.cc steps.cc
+list(APPEND commands arrival.cc grader_check.cc isolation.cc ladder.cc last_runs.cc report_additions.cc steps.cc
      step_advice.cc step_code.cc last_mistakes.cc document_pictures.cc documents.cc limited_markdown.cc sanitizer_request.cc
-     submit_documents.cc submit_note.cc submit_trial.cc test_output.cc trial_runs.cc system/namespace_filter.cc
+     submit_documents.cc submit_note.cc submit_trial.cc test_output.cc system/namespace_filter.cc
      system/run_limited.cc system/sandbox.cc)
 file(GLOB solution RELATIVE ${CMAKE_CURRENT_SOURCE_DIR} CONFIGURE_DEPENDS solution/*.cc)
 list(APPEND solution linking.cc sdk.cc)
@@ -34,7 +34,7 @@ target_compile_definitions(campaign PRIVATE RAFTLAB_SOURCE_DIR="${PROJECT_SOURCE
                            RAFTLAB_BINARY_DIR="${PROJECT_BINARY_DIR}" RAFTLAB_VERSION="${PROJECT_VERSION}")
 # The library solution builds a student's files. Each lab's build runs it as a program (cmake/solution.cmake).
 raftlab_library(solution INTO campaign SOURCES ${solution})
-raftlab_embed(campaign solution/released_skeletons.txt ../../cmake/machine_faults.ini)
+raftlab_embed(campaign ../../cmake/machine_faults.ini)
 raftlab_program(raftlab_solution solution/main.cc solution)
 raftlab_library(runner SOURCES ${commands} DEPS solution cmark_gfm PkgConfig::SECCOMP)
 # Each version of g++ needs its own gcov.

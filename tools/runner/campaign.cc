@@ -158,7 +158,6 @@ std::vector<Job> JobsOf(const Campaign& campaign, const std::string& program) {
                       .race_is_rule = campaign.race_is_rule});
     }
   }
-  if (campaign.selects) std::erase_if(jobs, std::not_fn(campaign.selects));
   return jobs;
 }
 

@@ -65,7 +65,6 @@ struct Campaign {
   int jobs = 1;
   std::function<int()> jobs_now;                 // as in PoolOptions
   absl::Time deadline = absl::InfiniteFuture();  // as in PoolOptions
-  std::function<bool(const Job&)> selects;       // if set, the other jobs are left out
   // By program. Other programs start from the site's path, without arguments.
   std::map<std::string, Launch> launches;
   // If set, a run starts only if this function returns true.

@@ -17,11 +17,9 @@
 #include "runner/names.h"
 #include "runner/results/terminal.h"
 #include "runner/seeds.h"
-#include "runner/solution/home_build.h"
 #include "runner/system/process.h"
 #include "runner/system/status_macros.h"
 #include "sim/world/gdb_frames.h"
-#include "sim/world/wrap.h"
 
 namespace grading {
 namespace {
@@ -151,16 +149,6 @@ absl::StatusOr<int> ReplayIsolated(const Site& site, const std::string& program,
   return RunInForeground(command);
 }
 
-void PrintNote(const std::string& note) {
-  if (!note.empty()) std::fputs(sim::Wrapped("note: " + note, "").c_str(), stderr);
-}
-
-// The note follows the replay, whose log would push it off the screen.
-absl::StatusOr<int> EndWithNote(absl::StatusOr<int> code, const std::string& note) {
-  PrintNote(note);
-  return code;
-}
-
 }  // namespace
 
 void SetIsolateSubmission(IsolateSubmission isolate) { isolate_submission = isolate; }
@@ -208,12 +196,9 @@ absl::StatusOr<int> ReplayCommand(const ReplayOptions& options, const Site& site
     ASSIGN_OR_RETURN(const auto isolation, isolate_submission(options.submission, test, site));
     return ReplayIsolated(site, test.program, isolation, arguments);
   }
-  const std::string note =
-      MissingAssertionsAtHome({.build = site.build, .lab = FolderOf(test.program)});
   if (options.isolated) {
     ASSIGN_OR_RETURN(const auto isolations, IsolateOwnServers(site, {test.program}));
-    return EndWithNote(ReplayIsolated(site, test.program, isolations.at(test.program), arguments),
-                       note);
+    return ReplayIsolated(site, test.program, isolations.at(test.program), arguments);
   }
   std::vector<std::string> command = {site.ProgramPath(test.program)};
   command.insert(command.end(), arguments.begin(), arguments.end());
@@ -222,10 +207,7 @@ absl::StatusOr<int> ReplayCommand(const ReplayOptions& options, const Site& site
         absl::NotFoundError("gdb is not installed; on Debian and Ubuntu: apt-get install gdb."));
     return kFault;
   }
-  if (!options.gdb) UsePlainLocale();                         // as in the run that is repeated
-  const bool has_debugger = options.gdb || options.debugged;  // which needs this very process
-  if (!note.empty() && !has_debugger) return EndWithNote(RunInForeground(command), note);
-  PrintNote(note);
+  if (!options.gdb) UsePlainLocale();  // as in the run that is repeated
   return Exec(options.gdb ? GdbCommand(site, catalog, test, command) : command);
 }
 

@@ -166,8 +166,6 @@ std::vector<std::string> IncludeOptions(const Sdk& sdk, const std::string& sourc
   return options;
 }
 
-std::vector<std::string> OptionsWithoutAsserts() { return {"-include", "sim/without_asserts.h"}; }
-
 std::vector<std::string> LinkerOptions(const std::string& top) {
   return {"-shared", "-fno-use-linker-plugin", "-Wl,-z,noexecstack", "-Xlinker",
           absl::StrCat("--version-script=", top, "/", kExports)};

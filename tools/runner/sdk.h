@@ -71,8 +71,6 @@ std::string CompilerOptions();
 // its lab's folder. So `#include <log.h>` finds raft/log.h, unless the system has such a header.
 std::vector<std::string> IncludeOptions(const Sdk& sdk, const std::string& source,
                                         const std::string& top = ".");
-// For a solution that counts without its assertions; sim/without_asserts.h has the reason.
-std::vector<std::string> OptionsWithoutAsserts();
 // The options that link objects to the servers' library. `top` has the given files.
 std::vector<std::string> LinkerOptions(const std::string& top = ".");
 

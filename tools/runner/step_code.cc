@@ -18,15 +18,17 @@ namespace {
 
 using TokenSpan = std::span<const NumberedToken>;
 
+// Line numbers begin at 1, and both ends are included.
+struct LineRange {
+  int first = 0;
+  int last = 0;
+};
+
 struct FunctionBody {
   LineRange lines;
   // The code between its semicolons and braces, including a constructor's initialisers.
   std::set<std::string> statements;
 };
-
-std::string_view WithoutByteOrderMark(std::string_view text) {
-  return text.starts_with("\xEF\xBB\xBF") ? text.substr(3) : text;
-}
 
 bool NamesFile(const std::string& code) { return absl::StrContains(code, '/'); }
 
@@ -66,7 +68,7 @@ std::optional<FunctionBody> BodyIn(TokenSpan tokens) {
 }
 
 std::vector<FunctionBody> BodiesOf(std::string_view function, std::string_view text) {
-  const std::vector<NumberedToken> tokens = NumberedTokensOf(WithoutByteOrderMark(text));
+  const std::vector<NumberedToken> tokens = NumberedTokensOf(text);
   std::vector<FunctionBody> bodies;
   for (size_t at = 0; at < tokens.size(); ++at) {
     const std::optional<TokenSpan> rest = AfterSignature(function, TokenSpan(tokens).subspan(at));
@@ -92,8 +94,7 @@ std::optional<std::set<std::string>> StatementsOf(const std::string& function, c
 bool IsSkeletons(const std::string& code, const Texts& files, const Texts& skeleton) {
   if (NamesFile(code)) {
     if (!files.contains(code)) return false;
-    if (skeleton.contains(code))
-      return IsPartOf(WithoutByteOrderMark(files.at(code)), skeleton.at(code));
+    if (skeleton.contains(code)) return IsPartOf(files.at(code), skeleton.at(code));
     // A tree keeps only the skeleton's sources. A header that a step introduces declares nothing at first.
     return code.ends_with(".h") &&
            std::ranges::count(NumberedTokensOf(files.at(code)), ";", &NumberedToken::text) == 0;

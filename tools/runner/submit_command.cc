@@ -20,7 +20,6 @@
 #include "runner/commands.h"
 #include "runner/results/terminal.h"
 #include "runner/sdk.h"
-#include "runner/solution/assertions.h"
 #include "runner/solution/diagnostics.h"
 #include "runner/solution/local_compiler.h"
 #include "runner/solution/remarks.h"
@@ -112,7 +111,7 @@ class FreshCopy {
   // Makes the file library().
   absl::StatusOr<Packing> Build() {
     ProgressBar bar(1);
-    LocalSettings settings = SettingsFor(library());
+    LocalSettings settings = Settings();
     settings.on_step = [&bar](int /*done*/, int /*all*/, const std::string& sources) {
       bar.ShowWork("compiling " + sources);
     };
@@ -125,28 +124,16 @@ class FreshCopy {
     ASSIGN_OR_RETURN(const auto missing, MissingAtGrader(build, tree_, top(), {}));
     if (!missing.empty()) return NotPacked(absl::StrJoin(missing, "\n"));
     ASSIGN_OR_RETURN(const UnlinkedSources unlinked, LookAtUnlinked(build));
-    if (plan->assertions == Assertions::kOn)
-      assertions_ = FindAssertions(input_.texts, plan->files);
     return PackingOf(*plan, unlinked);
-  }
-
-  absl::StatusOr<TrialLibrary> BuildWithoutAssertions() {
-    if (assertions_.empty()) return TrialLibrary();
-    const std::string library = top() + "/without_assertions.so";
-    PlanInput input = input_;
-    input.assertions = Assertions::kOff;
-    LocalCompiler compiler(SettingsFor(library), input.texts, tree_);
-    ASSIGN_OR_RETURN(const Plan plan, BuildSolution(input, &compiler));
-    return TrialLibrary{plan.ok() ? library : "", assertions_};
   }
 
   const std::string& top() const { return folder_.path(); }
   std::string library() const { return top() + "/libserver.so"; }
 
  private:
-  LocalSettings SettingsFor(const std::string& library) const {
+  LocalSettings Settings() const {
     LocalSettings settings = {
-        .framework = top(), .folder = top(), .link = {CompilerPath()}, .library = library};
+        .framework = top(), .folder = top(), .link = {CompilerPath()}, .library = library()};
     std::ranges::copy(LinkerOptions(top()), std::back_inserter(settings.link));
     for (const std::string& lab : input_.sdk.folders) {
       ToolCommand command = absl::StrSplit(CompilerOptions(), ' ');
@@ -179,7 +166,6 @@ class FreshCopy {
   // of a later stage. Only a source that has lost against a rival must not come along.
   Packing PackingOf(const Plan& plan, const UnlinkedSources& unlinked) const {
     Packing packing = {.remarks = unlinked.remarks, .ties = unlinked.ties};
-    if (!plan.assertion_warning.empty()) packing.remarks.push_back(plan.assertion_warning);
     Paths left;
     for (const auto& [path, text] : input_.texts) {
       const bool is_harmless =
@@ -203,7 +189,6 @@ class FreshCopy {
   const DiskTree tree_;
   PlanInput input_;
   const Site& site_;
-  std::vector<Assertion> assertions_;  // that the library evaluates
 };
 
 // Runs a tool of `cmake -E`. Its libarchive converts the names of files from the locale's encoding.
@@ -258,16 +243,11 @@ absl::Status Pack(const Texts& texts, const SubmitNote& note, OutputFile* archiv
 }
 
 // The archive is written already, so a problem here is no error of the command.
-void PrintTrial(const Stage& stage, FreshCopy* copy, const Site& site) {
+void PrintTrial(const Stage& stage, const FreshCopy& copy, const Site& site) {
   // Another preset may put the service on another Raft than that of the copy.
   const bool is_usual = site.build.ends_with("/release");
-  const auto without_assertions = [&]() -> absl::StatusOr<TrialLibrary> {
-    if (!is_usual) return TrialLibrary();
-    return copy->BuildWithoutAssertions();
-  };
   const absl::StatusOr<std::string> text =
-      TryBothWays(stage.name, is_usual ? copy->library() : site.ServersPath(stage.program),
-                  without_assertions, site);
+      TryBothWays(stage.name, is_usual ? copy.library() : site.ServersPath(stage.program), site);
   if (InterruptSignal() != 0) return;
   Print(text.ok() ? *text : absl::StrCat("No test has run: ", text.status().message(), "\n"));
 }
@@ -309,7 +289,7 @@ absl::StatusOr<PlanInputs> ReadInputs(const std::vector<Stage>& stages,
   for (const Stage& stage : stages) {
     if (inputs.contains(stage.program)) continue;
     const Sdk sdk = SdkOf(labs, LabOf(labs, stage.program), /*reference_below=*/false, site.root);
-    ASSIGN_OR_RETURN(PlanInput input, ReadPlanInput(&tree, sdk, site.root));
+    PlanInput input = ReadPlanInput(&tree, sdk, site.root);
     for (auto& [path, text] : input.texts) text = first_read.emplace(path, text).first->second;
     PrintLines(UncompiledSources(&tree, input));
     inputs.emplace(stage.program, std::move(input));
@@ -369,7 +349,7 @@ absl::Status Submit(const std::string& names, const std::string& out, bool runs_
   for (const Stage& stage : stages) {
     if (!runs_tests || InterruptSignal() != 0) break;
     if (stages.size() > 1) Print(stage.name + ": ");
-    PrintTrial(stage, &copies.at(stage.program), site);
+    PrintTrial(stage, copies.at(stage.program), site);
   }
   PrintLines({ties.begin(), ties.end()});
   return absl::OkStatus();

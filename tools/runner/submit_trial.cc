@@ -3,6 +3,8 @@
 #include "runner/submit_trial.h"
 
 #include <algorithm>
+#include <optional>
+#include <utility>
 #include <vector>
 
 #include "absl/strings/str_format.h"
@@ -15,7 +17,6 @@
 #include "runner/system/process.h"
 #include "runner/system/status_macros.h"
 #include "runner/test_output.h"
-#include "runner/trial_runs.h"
 
 namespace grading {
 namespace {
@@ -24,6 +25,31 @@ struct Trial {
   StageScore score;
   std::vector<TestResult> results;
 };
+
+// Runs tests without a table and without reports. With a `library`, its servers run isolated.
+// REQUIRES: the campaign has tests, all of one program.
+absl::StatusOr<std::vector<TestResult>> RunTrial(Campaign campaign, const Site& site,
+                                                 const std::string& library) {
+  std::optional<Isolation> isolation;
+  if (!library.empty()) {
+    ASSIGN_OR_RETURN(Isolation made, Isolation::Make(site, FindSandbox().sandbox, library));
+    const std::string& program = campaign.tests.front().program;
+    campaign.launches[program] = JudgeOf(site, program, isolation.emplace(std::move(made)));
+  }
+  std::vector<TestResult> results;
+  results.reserve(campaign.tests.size());
+  for (const Test& test : campaign.tests) results.push_back({.test = test});
+  ProgressBar bar(static_cast<int>(results.size() * campaign.seeds.size()));
+  int done = 0;
+  const auto keep = [&](Run run) {
+    bar.Update(++done, std::nullopt, run.test);
+    const auto result =
+        std::ranges::find(results, run.test, [](const TestResult& it) { return it.test.name; });
+    result->runs.push_back(std::move(run));
+  };
+  RETURN_IF_ERROR(RunPools(campaign, site, keep, [] {}));
+  return results;
+}
 
 absl::StatusOr<Trial> ScoreOf(const Campaign& campaign, const Catalog& catalog, const Site& site,
                               const std::string& library = "") {
@@ -74,7 +100,6 @@ std::string HiddenPointsLine(const StageScore& score, const Course& course) {
 
 absl::StatusOr<std::string> CompareWithGrader(const Trial& own, const Campaign& campaign,
                                               const Catalog& catalog, const std::string& library,
-                                              MakeTrialLibrary without_assertions,
                                               const Site& site) {
   const FoundSandbox found = FindSandbox();
   if (!found.warning.empty()) Complain(absl::UnavailableError(found.warning));
@@ -85,24 +110,13 @@ absl::StatusOr<std::string> CompareWithGrader(const Trial& own, const Campaign& 
         ShownPoints(own.score), machine.message());
   }
   ASSIGN_OR_RETURN(const Trial graded, ScoreOf(campaign, catalog, site, library));
-  if (FirstFailures(graded.results).empty()) return Comparison(own, graded);
-
-  // As the grader does (grading/stage_runs.cc).
-  ASSIGN_OR_RETURN(const TrialLibrary second, without_assertions());
-  if (second.path.empty()) return Comparison(own, graded);
-  ASSIGN_OR_RETURN(const Trial without, ScoreOf(campaign, catalog, site, second.path));
-  if (without.score.points >= graded.score.points + kSmallestGain) {
-    return absl::StrFormat("%s\nWith seed 1, your files earn %.1f points with isolated servers.\n",
-                           RunWarning(FirstFailures(graded.results), second.assertions).text,
-                           ShownPoints(without.score));
-  }
   return Comparison(own, graded);
 }
 
 }  // namespace
 
 absl::StatusOr<std::string> TryBothWays(const std::string& stage, const std::string& library,
-                                        MakeTrialLibrary without_assertions, const Site& site) {
+                                        const Site& site) {
   ASSIGN_OR_RETURN(const Catalog catalog, LoadCatalog(site));
   ASSIGN_OR_RETURN(Campaign campaign, MakeCampaign("test", {}, "1"));
   ASSIGN_OR_RETURN(campaign.tests, SelectAll(catalog.tests, {stage}));
@@ -110,7 +124,7 @@ absl::StatusOr<std::string> TryBothWays(const std::string& stage, const std::str
   CatchInterrupts();
   ASSIGN_OR_RETURN(const Trial own, ScoreOf(campaign, catalog, site));
   ASSIGN_OR_RETURN(const std::string comparison,
-                   CompareWithGrader(own, campaign, catalog, library, without_assertions, site));
+                   CompareWithGrader(own, campaign, catalog, library, site));
   return comparison + HiddenPointsLine(own.score, catalog.course);
 }
 

@@ -7,19 +7,14 @@
 
 #include <string>
 
-#include "absl/functional/function_ref.h"
 #include "absl/status/statusor.h"
 #include "runner/catalog.h"
-#include "runner/solution/assertions.h"
 
 namespace grading {
 
-using MakeTrialLibrary = absl::FunctionRef<absl::StatusOr<TrialLibrary>()>;
-
 // Returns some lines that compare the points. `library` has the servers of the packed files.
-// `without_assertions` is called only after a failure.
 absl::StatusOr<std::string> TryBothWays(const std::string& stage, const std::string& library,
-                                        MakeTrialLibrary without_assertions, const Site& site);
+                                        const Site& site);
 
 }  // namespace grading
 

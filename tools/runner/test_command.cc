@@ -5,7 +5,6 @@
 #include <optional>
 
 #include "runner/arrival.h"
-#include "runner/assertion_check.h"
 #include "runner/commands.h"
 #include "runner/coverage/comparison.h"
 #include "runner/coverage/coverage.h"
@@ -121,14 +120,14 @@ class TestPass {
     }
     Evaluate();
     CheckAt(CheckTime::kBeforeResults);
-    if (must_repeat()) return std::nullopt;
+    if (check_.differs()) return std::nullopt;
 
     RememberRuns();
     if (!was_interrupted_early()) RememberMistakes();
     const TestOutput output = {options_, site_, catalog_, costs_, campaign_, outcome_};
     output.PrintResults();
     CheckAt(CheckTime::kAfterResults);
-    if (must_repeat()) return std::nullopt;
+    if (check_.differs()) return std::nullopt;
 
     const Run* const shown = outcome_.shown();
     if (NeedsSanitizer(outcome_.results, shown)) RequestSanitizer(outcome_.results, *shown, site_);
@@ -144,7 +143,6 @@ class TestPass {
 
  private:
   bool checks_grader() const { return check_time_ != CheckTime::kNever && !options_.isolated; }
-  bool must_repeat() const { return check_.differs() || has_dropped_assertions_; }
 
   // Such a pass has nothing that could replace the last report.
   bool was_interrupted_early() const {
@@ -197,7 +195,7 @@ class TestPass {
     if (check_time_ == CheckTime::kBeforeResults && checks_grader()) {
       watched.may_print = [this] {
         check_.CheckEarly();
-        return !must_repeat();
+        return !check_.differs();
       };
     }
     outcome_.results = RunCampaign(watched, site_);
@@ -270,11 +268,8 @@ class TestPass {
   // A failing rung shows no points, so it only needs to know that the grader sees its failure, too.
   void CheckAt(CheckTime time) {
     if (time != check_time_) return;
-    const bool is_on_rung = outcome_.rung.has_value();
-    if (is_on_rung) check_.ForgetPassingRuns();
+    if (outcome_.rung.has_value()) check_.ForgetPassingRuns();
     if (checks_grader()) check_.Check(outcome_.shown());
-    if (check_.differs() || is_on_rung) return;
-    has_dropped_assertions_ = DropCostlyAssertions(campaign_, outcome_.results, site_);
   }
 
   std::string CodeOfStage(const std::string& stage) const {
@@ -340,22 +335,18 @@ class TestPass {
   std::optional<PageStep> failing_step_;
   std::map<std::string, Isolation> isolations_;  // by program
   GraderCheck check_;
-  bool has_dropped_assertions_ = false;
   TestOutcome outcome_;
 };
 
 }  // namespace
 
 absl::StatusOr<int> TestCommand(const CampaignOptions& options, const Site& site) {
-  // The grader's way may differ, and then the assertions may still cost points.
-  constexpr int kMostRepeats = 2;
   ASSIGN_OR_RETURN(std::optional<int> code,
                    TestPass(options, site).RunAndReport(/*is_repeat=*/false));
+  if (code.has_value()) return *code;
   CampaignOptions as_grader = options;
   as_grader.isolated = true;
-  for (int repeat = 0; !code.has_value() && repeat < kMostRepeats; ++repeat) {
-    ASSIGN_OR_RETURN(code, TestPass(as_grader, site).RunAndReport(/*is_repeat=*/true));
-  }
+  ASSIGN_OR_RETURN(code, TestPass(as_grader, site).RunAndReport(/*is_repeat=*/true));
   return code.value_or(kFault);
 }
 

@@ -1,8 +1,6 @@
 // Part of Raftlab, under the MIT License (see LICENSE).
 //
 // Tells a source from its backup without the compiler, because one of the two may not compile.
-//
-// Internal: this header may change in any release.
 
 #ifndef RAFTLAB_RUNNER_SOLUTION_BACKUPS_H_
 #define RAFTLAB_RUNNER_SOLUTION_BACKUPS_H_

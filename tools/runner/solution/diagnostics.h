@@ -1,8 +1,6 @@
 // Part of Raftlab, under the MIT License (see LICENSE).
 //
 // Adapts the messages of g++ and clang for a student. The launcher colours them.
-//
-// Internal: this header may change in any release.
 
 #ifndef RAFTLAB_RUNNER_SOLUTION_DIAGNOSTICS_H_
 #define RAFTLAB_RUNNER_SOLUTION_DIAGNOSTICS_H_

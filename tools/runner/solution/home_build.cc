@@ -3,7 +3,6 @@
 #include "runner/solution/home_build.h"
 
 #include <algorithm>
-#include <cerrno>
 #include <cstdio>
 #include <cstdlib>
 #include <fcntl.h>
@@ -14,8 +13,8 @@
 #include <unistd.h>
 #include <utility>
 
+#include "absl/functional/function_ref.h"
 #include "absl/strings/str_cat.h"
-#include "absl/strings/str_join.h"
 #include "absl/strings/str_split.h"
 #include "runner/solution/diagnostics.h"
 #include "runner/solution/home_outputs.h"
@@ -30,20 +29,13 @@ namespace {
 
 constexpr char kRequest[] = "request.json";
 constexpr char kLastPlan[] = "plan.json";
-constexpr char kDropped[] = "dropped_assertions.json";
-constexpr char kTrialLibrary[] = "without_assertions.so";
 
-// The result of the last build. kDropped has only `texts`, and the warning as its one remark.
+// The result of the last build.
 struct PlanRecord {
   std::string version;  // of the texts and the objects
-  std::string texts;    // their fingerprint
   std::vector<std::string> remarks, ties, warnings, files;
-  bool has_assertions = false;
-  std::string missing_assertions;
 };
-BOOST_DESCRIBE_STRUCT(PlanRecord, (),
-                      (version, texts, remarks, ties, warnings, files, has_assertions,
-                       missing_assertions))
+BOOST_DESCRIBE_STRUCT(PlanRecord, (), (version, remarks, ties, warnings, files))
 
 PlanRecord LastPlanOf(const HomeLab& home) {
   return ReadRecord<PlanRecord>(home.PathOf(kLastPlan));
@@ -113,18 +105,6 @@ class HomeBuild {
     return true;
   }
 
-  absl::StatusOr<TrialLibrary> BuildTrial(const HomeLab& tested) {
-    ASSIGN_OR_RETURN(LocalSettings settings, Begin());
-    const std::string library = tested.PathOf(kTrialLibrary);
-    settings.library = library;
-    input_.assertions = Assertions::kOff;
-    compiler_ = std::make_unique<LocalCompiler>(std::move(settings), input_.texts, tree_);
-    const std::string texts = LastPlanOf(tested).texts;
-    if (texts != compiler_->fingerprint_of_texts()) return FilesChanged();
-    RETURN_IF_ERROR(MakePlan());
-    return TrialLibrary{plan_.ok() ? library : "", AssertionsOfPlan()};
-  }
-
  private:
   LocalBuild Built() const { return {input_, plan_, compiler_.get()}; }
 
@@ -154,7 +134,7 @@ class HomeBuild {
     Lab lab = LabOf(labs, home_.lab + "_tests");
     if (request_.on_paxos) lab.manifest.builds_on.emplace_back("paxos");
     const Sdk sdk = SdkOf(labs, lab, /*reference_below=*/false, framework);
-    ASSIGN_OR_RETURN(input_, ReadPlanInput(&tree_, sdk, framework));
+    input_ = ReadPlanInput(&tree_, sdk, framework);
     input_.node_host = request_.node_host;
     return absl::OkStatus();
   }
@@ -211,13 +191,7 @@ class HomeBuild {
     // The launcher sets this for a test in a terminal, whose last screen mentions the warnings.
     settings.shows_warnings = std::getenv("RAFTLAB_WARNINGS_LATER") == nullptr;
     compiler_ = std::make_unique<LocalCompiler>(std::move(settings), input_.texts, tree_);
-    const auto dropped = ReadRecord<PlanRecord>(home_.PathOf(kDropped));
-    if (dropped.texts == compiler_->fingerprint_of_texts()) {
-      input_.assertions = Assertions::kOff;
-      assertion_warning_ = absl::StrJoin(dropped.remarks, "");
-    }
     RETURN_IF_ERROR(MakePlan());
-    if (!plan_.assertion_warning.empty()) assertion_warning_ = plan_.assertion_warning;
     if (!plan_.ok()) PrintProblem();
     return plan_.ok();
   }
@@ -229,13 +203,9 @@ class HomeBuild {
     for (const std::string& remark : UncompiledSources(&tree_, input_)) PrintNow(remark + "\n");
   }
 
-  std::vector<Assertion> AssertionsOfPlan() const {
-    return FindAssertions(input_.texts, plan_.files);
-  }
-
   std::vector<std::string> WarningsOfPlan() {
     std::string output;
-    for (const CompiledObject* object : compiler_->ObjectsOf(plan_.LinkedUnits(), plan_.assertions))
+    for (const CompiledObject* object : compiler_->ObjectsOf(plan_.LinkedUnits()))
       output += object->compilation.output + "\n";
     return WarningLines(output, [this](const std::string& place) {
       const std::string path = tree_.PathAt(place).value_or("");
@@ -245,9 +215,9 @@ class HomeBuild {
 
   // Writes the outputs, and then the record that tells the next build that they are there.
   absl::Status Publish() {
-    const std::string version = absl::StrCat(compiler_->fingerprint_of_texts(),
-                                             compiler_->FingerprintOfObjects(compiler_->ObjectsOf(
-                                                 plan_.LinkedUnits(), plan_.assertions)));
+    const std::string version =
+        absl::StrCat(compiler_->fingerprint_of_texts(),
+                     compiler_->FingerprintOfObjects(compiler_->ObjectsOf(plan_.LinkedUnits())));
     const std::string path = home_.PathOf(kLastPlan);
     if (LastPlanOf(home_).version == version && HasOutputs(home_)) return absl::OkStatus();
     std::remove(path.c_str());
@@ -257,24 +227,14 @@ class HomeBuild {
                      MissingAtGrader(Built(), tree_, request_.framework, request_.our_folders));
 
     PlanRecord record = {.version = version,
-                         .texts = compiler_->fingerprint_of_texts(),
                          .remarks = missing,
                          .ties = unlinked.ties,
                          .warnings = WarningsOfPlan()};
-    if (!assertion_warning_.empty()) {
-      record.remarks.push_back(assertion_warning_);
-      record.missing_assertions =
-          absl::StrCat(plan_.assertions == Assertions::kOff ? "your" : "some of your",
-                       " assertions are off in this run. ", assertion_warning_);
-    }
     std::ranges::copy(unlinked.remarks, std::back_inserter(record.remarks));
     for (const std::string& file : plan_.files) {
       const bool is_moved = tree_.PlaceOf(file) != request_.work + "/" + file;
       if (!is_moved) record.files.push_back(file);
     }
-    const bool is_loadable = !input_.node_host.empty();
-    record.has_assertions =
-        is_loadable && plan_.assertions == Assertions::kOn && !AssertionsOfPlan().empty();
     return WriteRecord(path, record);
   }
 
@@ -285,17 +245,13 @@ class HomeBuild {
   PlanInput input_;
   std::unique_ptr<LocalCompiler> compiler_;
   Plan plan_;
-  std::string assertion_warning_;
 };
 
-HomeLab OriginalOf(const HomeLab& copy) { return {RequestOf(copy).build, copy.lab}; }
-
 // Starts over if a file changes during the build. The objects that were finished before stay in the cache.
-template <class Build>
-auto WithIntactSnapshot(const Build& build) {
+absl::StatusOr<bool> WithIntactSnapshot(absl::FunctionRef<absl::StatusOr<bool>()> build) {
   constexpr int kMostAttempts = 20;
   for (int attempt = 1;; ++attempt) {
-    auto result = build();
+    absl::StatusOr<bool> result = build();
     if (!absl::IsAborted(result.status()) || attempt == kMostAttempts) return result;
   }
 }
@@ -322,24 +278,5 @@ std::vector<std::string> RemarksOnLastBuild(const HomeLab& home) {
 std::vector<std::string> TiesAtHome(const HomeLab& home) { return LastPlanOf(home).ties; }
 
 std::vector<std::string> WarningsAtHome(const HomeLab& home) { return LastPlanOf(home).warnings; }
-
-std::string MissingAssertionsAtHome(const HomeLab& home) {
-  return LastPlanOf(home).missing_assertions;
-}
-
-bool HasAssertionsAtHome(const HomeLab& home) { return LastPlanOf(home).has_assertions; }
-
-absl::StatusOr<TrialLibrary> BuildWithoutAssertions(const HomeLab& home) {
-  return WithIntactSnapshot([&] { return HomeBuild(OriginalOf(home)).BuildTrial(home); });
-}
-
-absl::Status DropAssertions(const HomeLab& home, const std::string& warning) {
-  const PlanRecord dropped = {.texts = LastPlanOf(home).texts, .remarks = {warning}};
-  const std::string library = home.PathOf(absl::StrCat("lib", home.lab, "_server.so"));
-  std::remove((library + ".accepted").c_str());
-  if (std::rename(home.PathOf(kTrialLibrary).c_str(), library.c_str()) != 0)
-    return FileError("write", library, errno);
-  return WriteRecord(OriginalOf(home).PathOf(kDropped), dropped);
-}
 
 }  // namespace grading

@@ -2,8 +2,6 @@
 //
 // Builds a lab's solution in the student's own build folder. CMake writes the file BUILD/LAB/request.json
 // with the compiler and the places (cmake/solution.cmake), and each build then calls BuildAtHome().
-//
-// Internal: this header may change in any release.
 
 #ifndef RAFTLAB_RUNNER_SOLUTION_HOME_BUILD_H_
 #define RAFTLAB_RUNNER_SOLUTION_HOME_BUILD_H_
@@ -12,7 +10,6 @@
 #include <vector>
 
 #include "absl/status/statusor.h"
-#include "runner/solution/assertions.h"
 
 namespace grading {
 
@@ -41,20 +38,6 @@ std::vector<std::string> TiesAtHome(const HomeLab& home);
 // The compiler's warnings about the files of the last build, also if it has compiled nothing:
 // "raft/raft.cc:70: declaration of 'log' shadows a member [-Wshadow]".
 std::vector<std::string> WarningsAtHome(const HomeLab& home);
-
-// Says that the last build has left assertions out, and why. Empty if it has not.
-std::string MissingAssertionsAtHome(const HomeLab& home);
-
-// Has the last build compiled any assertion, and can a judge load its servers?
-bool HasAssertionsAtHome(const HomeLab& home);
-
-// For these two, `home` may be a command's private copy of the build folder. Returns Aborted if the files
-// differ from those of its build.
-absl::StatusOr<TrialLibrary> BuildWithoutAssertions(const HomeLab& home);
-
-// Makes that library the servers' one. Until the student edits the solution, each build leaves the assertions
-// out, so a replay shows the run that counts. `warning` becomes a remark.
-absl::Status DropAssertions(const HomeLab& home, const std::string& warning);
 
 }  // namespace grading
 

@@ -18,9 +18,8 @@ namespace {
 
 using CompiledObjects = std::vector<const CompiledObject*>;
 
-constexpr const char* kOutputs[] = {"joined.o",     "program.o",
-                                    "archived.txt", "solution_version.cc",
-                                    "assertions.h", "server_objects.txt"};
+constexpr const char* kOutputs[] = {"joined.o", "program.o", "archived.txt", "solution_version.cc",
+                                    "server_objects.txt"};
 
 // Returns the symbols that must stay inside the joined object, one in each line.
 //
@@ -73,8 +72,7 @@ std::string ListForAr(const CompiledObjects& objects) {
 
 absl::Status WriteOutputs(const HomeLab& home, const BuildRequest& request, const LocalBuild& build,
                           const std::vector<Unit>& usable) {
-  const Assertions assertions = build.plan.assertions;
-  const CompiledObjects linked = build.compiler->ObjectsOf(build.plan.LinkedUnits(), assertions);
+  const CompiledObjects linked = build.compiler->ObjectsOf(build.plan.LinkedUnits());
   CompiledObjects archived;
   std::string list;
   absl::Status status;
@@ -88,14 +86,11 @@ absl::Status WriteOutputs(const HomeLab& home, const BuildRequest& request, cons
       archived.push_back(object);
     }
   }
-  std::ranges::copy(build.compiler->ObjectsOf(usable, assertions), std::back_inserter(archived));
+  std::ranges::copy(build.compiler->ObjectsOf(usable), std::back_inserter(archived));
   status.Update(JoinObjects(linked, request, request.own_templates, home.PathOf("joined.o")));
   status.Update(WriteIfChanged(home.PathOf("archived.txt"), ListForAr(archived)));
   status.Update(WriteIfChanged(home.PathOf("solution_version.cc"),
                                "// " + build.compiler->FingerprintOfObjects(archived) + "\n"));
-  const bool has_none = assertions == Assertions::kOff;
-  status.Update(WriteIfChanged(home.PathOf("assertions.h"),
-                               has_none ? "#include \"sim/without_asserts.h\"\n" : "\n"));
   status.Update(WriteIfChanged(home.PathOf("server_objects.txt"), list));
   return status;
 }
@@ -107,8 +102,7 @@ bool HasOutputs(const HomeLab& home) {
 
 absl::Status WriteCoveredObject(const HomeLab& home, const BuildRequest& request,
                                 const LocalBuild& build) {
-  const CompiledObjects linked =
-      build.compiler->ObjectsOf(build.plan.LinkedUnits(), build.plan.assertions);
+  const CompiledObjects linked = build.compiler->ObjectsOf(build.plan.LinkedUnits());
   const std::string object = home.PathOf("covered.o");
   const std::string record = object + ".version";
   const std::string version = build.compiler->FingerprintOfObjects(linked);

@@ -6,10 +6,7 @@
 //   program.o           the given program.cc, for the target LAB_program
 //   archived.txt        lists the other objects, and those that only an own test may need, for the target LAB
 //   solution_version.cc changes with these objects, so that CMake makes the target LAB again
-//   assertions.h        gives an own test the solution's setting of NDEBUG
 //   server_objects.txt  for ./lab mutants: a line for each linked source, with a tab and its object
-//
-// Internal: this header may change in any release.
 
 #ifndef RAFTLAB_RUNNER_SOLUTION_HOME_OUTPUTS_H_
 #define RAFTLAB_RUNNER_SOLUTION_HOME_OUTPUTS_H_
@@ -27,7 +24,7 @@ namespace grading {
 
 // BUILD/LAB/request.json, as raftlab_describe_solution() writes and explains it.
 struct BuildRequest {
-  std::string build, framework, work;
+  std::string framework, work;
   std::vector<std::string> our_folders, moved, ready;
   std::string compiler, linker, nm, objcopy, node_host;
   std::vector<std::string> nm_options, link_options, objects_depends, covered_depends;
@@ -36,9 +33,9 @@ struct BuildRequest {
   bool own_templates = false;
 };
 BOOST_DESCRIBE_STRUCT(BuildRequest, (),
-                      (build, framework, work, our_folders, moved, ready, compiler, linker, nm,
-                       objcopy, node_host, nm_options, link_options, objects_depends,
-                       covered_depends, rarely_edited, on_paxos, own_templates))
+                      (framework, work, our_folders, moved, ready, compiler, linker, nm, objcopy,
+                       node_host, nm_options, link_options, objects_depends, covered_depends,
+                       rarely_edited, on_paxos, own_templates))
 
 // `request` names the binutils. `usable` are the sources for own tests.
 absl::Status WriteOutputs(const HomeLab& home, const BuildRequest& request, const LocalBuild& build,

@@ -61,39 +61,33 @@ LocalCompiler::LocalCompiler(LocalSettings settings, const Texts& texts, const D
   precompiled_ = OutlineOf(ReadTextFile(header).value_or("")).includes;
 }
 
-ToolCommand LocalCompiler::CommandOf(const std::string& lab, Assertions assertions) const {
+ToolCommand LocalCompiler::CommandOf(const std::string& lab) const {
   ToolCommand command = {"env", "-C", settings_.folder, "PWD=" + settings_.folder};
   // ccache would keep the object of a file that changed under the compiler, and misses a shadowing header.
   command.emplace_back("CCACHE_DISABLE=1");
   std::ranges::copy(settings_.labs.at(lab).command, std::back_inserter(command));
-  if (assertions == Assertions::kOff) {
-    std::ranges::copy(OptionsWithoutAsserts(), std::back_inserter(command));
-  }
   return command;
 }
 
-ObjectCache& LocalCompiler::CacheOf(const std::string& source, Assertions assertions) {
+ObjectCache& LocalCompiler::CacheOf(const std::string& source) {
   const std::string lab = TopFolderOf(source);
-  if (const auto cache = caches_.find({lab, assertions}); cache != caches_.end()) {
-    return cache->second;
-  }
+  if (const auto cache = caches_.find(lab); cache != caches_.end()) return cache->second;
   const LabCompilation& compilation = settings_.labs.at(lab);
-  std::string command = absl::StrJoin(CommandOf(lab, assertions), "\n");
+  std::string command = absl::StrJoin(CommandOf(lab), "\n");
   for (const std::string& place : compilation.depends) command += "\n" + stamps_.OfPlace(place);
-  const std::string folder = compilation.folder + (assertions == Assertions::kOn ? "/on" : "/off");
-  return caches_.try_emplace({lab, assertions}, folder, command, &stamps_).first->second;
+  return caches_.try_emplace(lab, compilation.folder, command, &stamps_).first->second;
 }
 
 std::string LocalCompiler::PlaceOf(const std::string& source) const {
   return texts_.contains(source) ? tree_.PlaceOf(source) : settings_.framework + "/" + source;
 }
 
-const CompiledObject* LocalCompiler::Find(const Part& part, Assertions assertions) {
-  return CacheOf(part.begin()->first, assertions).Find(part);
+const CompiledObject* LocalCompiler::Find(const Part& part) {
+  return CacheOf(part.begin()->first).Find(part);
 }
 
 // Takes the objects that are there, and joins the other sources to new parts.
-std::vector<Part> LocalCompiler::Divide(const Unit& unit, Assertions assertions) {
+std::vector<Part> LocalCompiler::Divide(const Unit& unit) {
   const Part whole = PartOf(unit, stamps_.outlines(), precompiled_);
   if (!IsDivisible(unit, stamps_.outlines())) return {whole};
   // Globals are initialised in link order, which must not depend on the division.
@@ -102,14 +96,14 @@ std::vector<Part> LocalCompiler::Divide(const Unit& unit, Assertions assertions)
   std::vector<Part> parts;
   std::map<std::string, Part> open;  // by lab, because each lab has its own options
   for (const auto& source : whole) {
-    if (Find({source}, assertions) != nullptr || (has_order && has_globals(source.first))) {
+    if (Find({source}) != nullptr || (has_order && has_globals(source.first))) {
       parts.push_back({source});
     } else {
       open[TopFolderOf(source.first)].insert(source);
     }
   }
   for (auto& [lab, sources] : open) {
-    for (const auto& [part, object] : CacheOf(lab, assertions).objects()) {
+    for (const auto& [part, object] : CacheOf(lab).objects()) {
       if (!std::ranges::includes(sources, part)) continue;
       // A part that does not compile is tried source by source, to find the one with the error.
       for (const auto& source : part) {
@@ -131,29 +125,25 @@ std::vector<Part> LocalCompiler::Divide(const Unit& unit, Assertions assertions)
   return parts;
 }
 
-absl::Status LocalCompiler::Announce(const std::vector<Unit>& units, Assertions assertions) {
+absl::Status LocalCompiler::Announce(const std::vector<Unit>& units) {
   std::vector<Part> parts;
-  for (const Unit& unit : units) {
-    if (AssertionsOf(unit, assertions) != assertions) continue;
-    std::ranges::move(Divide(unit, assertions), std::back_inserter(parts));
-  }
-  return CompileParts(std::move(parts), assertions);
+  for (const Unit& unit : units) std::ranges::move(Divide(unit), std::back_inserter(parts));
+  return CompileParts(std::move(parts));
 }
 
-absl::StatusOr<Compilation> LocalCompiler::Compile(const Unit& unit, Assertions assertions) {
-  assertions = AssertionsOf(unit, assertions);
-  const std::vector<Part> parts = Divide(unit, assertions);
+absl::StatusOr<Compilation> LocalCompiler::Compile(const Unit& unit) {
+  const std::vector<Part> parts = Divide(unit);
   Compilation merged;
   std::set<std::string> defined;
   // The first error in the order of the sources counts, whichever job has ended first.
   for (const Part& part : parts) {
-    const CompiledObject* const object = Find(part, assertions);
+    const CompiledObject* const object = Find(part);
     if (object == nullptr) {
-      RETURN_IF_ERROR(CompileParts(parts, assertions));
-      return Compile(unit, assertions);  // a failure may have changed the division
+      RETURN_IF_ERROR(CompileParts(parts));
+      return Compile(unit);  // a failure may have changed the division
     }
     const Compilation& compiled = object->compilation;
-    if (!compiled.ok()) return FailureOf(*object, assertions);
+    if (!compiled.ok()) return FailureOf(*object);
     merged.symbols += compiled.symbols;
     merged.read.insert(compiled.read.begin(), compiled.read.end());
     for (const std::string& symbol : UniqueSymbolsOf(compiled.symbols)) {
@@ -164,24 +154,23 @@ absl::StatusOr<Compilation> LocalCompiler::Compile(const Unit& unit, Assertions 
 }
 
 // If a unit fails, the grader compiles each source alone. So a source is broken only if it fails alone, too.
-absl::StatusOr<Compilation> LocalCompiler::FailureOf(const CompiledObject& object,
-                                                     Assertions assertions) {
+absl::StatusOr<Compilation> LocalCompiler::FailureOf(const CompiledObject& object) {
   Compilation failed = object.compilation;
   if (IsPlain(object.part)) {
     failed.broken = object.first_source();
     return failed;
   }
-  absl::StatusOr<Compilation> alone = Compile({object.first_source()}, assertions);
+  absl::StatusOr<Compilation> alone = Compile({object.first_source()});
   return alone.ok() && alone->ok() ? failed : alone;
 }
 
-absl::Status LocalCompiler::CompileParts(std::vector<Part> parts, Assertions assertions) {
-  std::erase_if(parts, [&](const Part& part) { return Find(part, assertions); });
+absl::Status LocalCompiler::CompileParts(std::vector<Part> parts) {
+  std::erase_if(parts, [&](const Part& part) { return Find(part); });
   // The longest jobs begin first, so that the others can fill the gaps.
   Sort(parts, std::greater(), &Part::size);
   std::vector<ToolCommand> commands;
   for (const Part& part : parts) {
-    ASSIGN_OR_RETURN(ToolCommand command, Prepare(part, assertions));
+    ASSIGN_OR_RETURN(ToolCommand command, Prepare(part));
     commands.push_back(std::move(command));
   }
   const auto on_start = [&](size_t index) {
@@ -189,20 +178,19 @@ absl::Status LocalCompiler::CompileParts(std::vector<Part> parts, Assertions ass
     settings_.on_step(static_cast<int>(index), static_cast<int>(parts.size()),
                       NamesOf(parts[index], ", "));
   };
-  return RunTools(commands, CompilerJobs(), on_start, [&](size_t index, ToolRun run) {
-    return Finish(parts[index], assertions, std::move(run));
-  });
+  return RunTools(commands, CompilerJobs(), on_start,
+                  [&](size_t index, ToolRun run) { return Finish(parts[index], std::move(run)); });
 }
 
-absl::StatusOr<ToolCommand> LocalCompiler::Prepare(const Part& part, Assertions assertions) {
+absl::StatusOr<ToolCommand> LocalCompiler::Prepare(const Part& part) {
   const auto& [first, borrowed_by_first] = *part.begin();
-  const std::string stem = CacheOf(first, assertions).StemFor(part);
+  const std::string stem = CacheOf(first).StemFor(part);
   // A ready source includes no header of the student, so its object fits each solution.
   if (const auto ready = settings_.ready.find(first); ready != settings_.ready.end()) {
     const std::string member = std::filesystem::path(first).filename().string() + ".o";
     return ToolCommand{"sh", "-c", R"(ar p "$0" "$1" >"$2")", ready->second, member, stem + ".o"};
   }
-  ToolCommand command = CommandOf(TopFolderOf(first), assertions);
+  ToolCommand command = CommandOf(TopFolderOf(first));
   std::string file = PlaceOf(first);
   if (part.size() == 1) {
     for (const auto& name : borrowed_by_first) command.insert(command.end(), {"-include", name});
@@ -221,13 +209,13 @@ absl::StatusOr<ToolCommand> LocalCompiler::Prepare(const Part& part, Assertions 
   return command;
 }
 
-absl::Status LocalCompiler::Finish(const Part& part, Assertions assertions, ToolRun run) {
+absl::Status LocalCompiler::Finish(const Part& part, ToolRun run) {
   const std::string& first = part.begin()->first;
   if (!run.failure.empty() && IsStoppedByMachine(run)) {
     return absl::UnavailableError(
         absl::StrCat(run.output, "The compiler of ", first, " ", run.failure, "."));
   }
-  ObjectCache& cache = CacheOf(first, assertions);
+  ObjectCache& cache = CacheOf(first);
   CompiledObject object = {.part = part, .stem = cache.StemFor(part)};
   Compilation& compiled = object.compilation;
   compiled.failure = std::move(run.failure);
@@ -261,12 +249,10 @@ void LocalCompiler::Show(const std::string& output) {
   }
 }
 
-std::vector<const CompiledObject*> LocalCompiler::ObjectsOf(const std::vector<Unit>& units,
-                                                            Assertions assertions) {
+std::vector<const CompiledObject*> LocalCompiler::ObjectsOf(const std::vector<Unit>& units) {
   std::vector<const CompiledObject*> objects;
   for (const Unit& unit : units) {
-    const Assertions own = AssertionsOf(unit, assertions);
-    for (const Part& part : Divide(unit, own)) objects.push_back(Find(part, own));
+    for (const Part& part : Divide(unit)) objects.push_back(Find(part));
   }
   return objects;
 }
@@ -279,10 +265,9 @@ std::string LocalCompiler::FingerprintOfObjects(const std::vector<const Compiled
   return stamps_.OfPlaces(places);
 }
 
-absl::StatusOr<Compilation> LocalCompiler::Link(const std::vector<Unit>& units,
-                                                Assertions assertions, bool first_wins) {
+absl::StatusOr<Compilation> LocalCompiler::Link(const std::vector<Unit>& units, bool first_wins) {
   if (settings_.library.empty()) return Compilation();
-  const std::vector<const CompiledObject*> objects = ObjectsOf(units, assertions);
+  const std::vector<const CompiledObject*> objects = ObjectsOf(units);
   ToolCommand command = settings_.link;
   command.insert(command.end(), {"-o", settings_.library});
   for (const CompiledObject* object : objects) command.push_back(object->stem + ".o");
@@ -333,9 +318,8 @@ std::string LocalCompiler::PlaceInObject(const std::string& symbol, const Compil
   return NamesOf(object.part, " or ");
 }
 
-std::string LocalCompiler::PlaceOfSymbol(const std::string& symbol, const Unit& unit,
-                                         Assertions assertions) {
-  for (const CompiledObject* object : ObjectsOf({unit}, assertions)) {
+std::string LocalCompiler::PlaceOfSymbol(const std::string& symbol, const Unit& unit) {
+  for (const CompiledObject* object : ObjectsOf({unit})) {
     if (UniqueSymbolsOf(object->compilation.symbols).contains(symbol))
       return PlaceInObject(symbol, *object);
   }

@@ -4,8 +4,6 @@
 //
 // The grader compiles a unit at once. Here, a unit is divided into parts. So an edit compiles little
 // again, and all cores have work. The sources of a unit mean the same in each division (units.h).
-//
-// Internal: this header may change in any release.
 
 #ifndef RAFTLAB_RUNNER_SOLUTION_LOCAL_COMPILER_H_
 #define RAFTLAB_RUNNER_SOLUTION_LOCAL_COMPILER_H_
@@ -15,7 +13,6 @@
 #include <optional>
 #include <set>
 #include <string>
-#include <utility>
 #include <vector>
 
 #include <boost/describe.hpp>
@@ -68,22 +65,20 @@ class LocalCompiler : public SolutionCompiler {
   // REQUIRES: `texts` and `tree` outlive the compiler.
   LocalCompiler(LocalSettings settings, const Texts& texts, const DiskTree& tree);
 
-  absl::Status Announce(const std::vector<Unit>& units, Assertions assertions) override;
-  absl::StatusOr<Compilation> Compile(const Unit& unit, Assertions assertions) override;
-  absl::StatusOr<Compilation> Link(const std::vector<Unit>& units, Assertions assertions,
-                                   bool first_wins) override;
+  absl::Status Announce(const std::vector<Unit>& units) override;
+  absl::StatusOr<Compilation> Compile(const Unit& unit) override;
+  absl::StatusOr<Compilation> Link(const std::vector<Unit>& units, bool first_wins) override;
   std::string Demangle(const std::string& symbol) const override;
 
   // Call this after a plan without problems. The next build then does not repeat its link.
   absl::Status Accept();
 
   // REQUIRES: the units have compiled.
-  std::vector<const CompiledObject*> ObjectsOf(const std::vector<Unit>& units,
-                                               Assertions assertions);
+  std::vector<const CompiledObject*> ObjectsOf(const std::vector<Unit>& units);
   // Changes with the objects.
   std::string FingerprintOfObjects(const std::vector<const CompiledObject*>& objects);
   // "raft/raft.cc:12". Without debug information, it is the name of the source.
-  std::string PlaceOfSymbol(const std::string& symbol, const Unit& unit, Assertions assertions);
+  std::string PlaceOfSymbol(const std::string& symbol, const Unit& unit);
   // The same for one object. If the object only uses the symbol, this is the place of a use.
   std::string PlaceInObject(const std::string& symbol, const CompiledObject& object);
 
@@ -93,23 +88,23 @@ class LocalCompiler : public SolutionCompiler {
   const std::string& fingerprint_of_texts() const { return stamps_.of_all(); }
 
  private:
-  ObjectCache& CacheOf(const std::string& source, Assertions assertions);
-  ToolCommand CommandOf(const std::string& lab, Assertions assertions) const;
+  ObjectCache& CacheOf(const std::string& source);
+  ToolCommand CommandOf(const std::string& lab) const;
   std::string PlaceOf(const std::string& source) const;
-  const CompiledObject* Find(const Part& part, Assertions assertions);
-  std::vector<Part> Divide(const Unit& unit, Assertions assertions);
-  absl::Status CompileParts(std::vector<Part> parts, Assertions assertions);
-  absl::StatusOr<ToolCommand> Prepare(const Part& part, Assertions assertions);
-  absl::Status Finish(const Part& part, Assertions assertions, ToolRun run);
-  absl::StatusOr<Compilation> FailureOf(const CompiledObject& object, Assertions assertions);
+  const CompiledObject* Find(const Part& part);
+  std::vector<Part> Divide(const Unit& unit);
+  absl::Status CompileParts(std::vector<Part> parts);
+  absl::StatusOr<ToolCommand> Prepare(const Part& part);
+  absl::Status Finish(const Part& part, ToolRun run);
+  absl::StatusOr<Compilation> FailureOf(const CompiledObject& object);
 
   const LocalSettings settings_;
   const Texts& texts_;
   const DiskTree& tree_;
   std::vector<std::string> precompiled_;  // the headers that each source gets anyway
   InputStamps stamps_;
-  std::map<std::pair<std::string, Assertions>, ObjectCache> caches_;  // by lab
-  std::optional<LinkRecord> linked_;                                  // of the last link
+  std::map<std::string, ObjectCache> caches_;  // by lab
+  std::optional<LinkRecord> linked_;           // of the last link
   std::set<std::string> shown_;
   bool has_shown_error_ = false;
 };

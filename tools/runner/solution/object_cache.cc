@@ -104,7 +104,7 @@ ObjectCache::ObjectCache(std::string folder, std::string command, InputStamps* s
   }
   for (const auto& [stem, paths] : files) {
     if (Load(stem)) continue;
-    for (const fs::path& path : paths) fs::remove(path, ignored);
+    for (const fs::path& path : paths) fs::remove_all(path, ignored);
   }
 }
 

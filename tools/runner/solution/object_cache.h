@@ -3,8 +3,6 @@
 // The objects that earlier builds have left in a folder. The name of an object is a fingerprint of its
 // command and its sources, so no object is ever overwritten by another version. A record beside it lists
 // all files that the compiler has read, and the places at which a new header would shadow one of them.
-//
-// Internal: this header may change in any release.
 
 #ifndef RAFTLAB_RUNNER_SOLUTION_OBJECT_CACHE_H_
 #define RAFTLAB_RUNNER_SOLUTION_OBJECT_CACHE_H_

@@ -10,7 +10,6 @@
 #include "absl/strings/match.h"
 #include "absl/strings/str_cat.h"
 #include "absl/strings/str_join.h"
-#include "runner/solution/assertions.h"
 #include "runner/solution/backups.h"
 #include "runner/solution/skeletons.h"
 #include "runner/solution/tokens.h"
@@ -75,16 +74,13 @@ std::vector<std::string> SourcesToTry(const PlanInput& input, const SignsBySourc
   return sources;
 }
 
-// Makes the plan for one setting of the assertions.
 class Planner {
  public:
-  Planner(const PlanInput& input, Assertions assertions, SolutionCompiler* compiler)
+  Planner(const PlanInput& input, SolutionCompiler* compiler)
       : input_(input),
         compiler_(compiler),
         signs_(SignsOfSources(input)),
         sources_(SourcesToTry(input, signs_)) {
-    plan_.assertions = assertions;
-    if (assertions == Assertions::kOn) compiler->ForgetStale();
     for (const Texts* texts : {&input.texts, &input.stand_ins}) {
       for (const auto& [path, text] : *texts) outlines_[path] = OutlineOf(text);
     }
@@ -99,25 +95,6 @@ class Planner {
   }
 
  private:
-  // A stale assertion costs only its own source the assertions, because another source may rely on the side
-  // effect of one.
-  absl::StatusOr<Compilation> Compile(const Unit& unit) {
-    absl::StatusOr<Compilation> with = compiler_->Compile(unit, plan_.assertions);
-    if (!with.ok() || with->ok()) return with;
-    if (unit.size() > 1 || !HasAssertions(input_.texts)) return with;
-    absl::StatusOr<Compilation> without = compiler_->Compile(unit, Assertions::kOff);
-    if (!without.ok()) return without;
-    if (!without->ok()) return with;
-    std::string headers;
-    for (const std::string& path : without->read) {
-      if (path != unit[0] && input_.texts.contains(path)) headers += input_.texts.at(path) + "\n";
-    }
-    if (MayHaveTwoLayouts(headers)) return with;  // then all sources need one setting
-    compiler_->MarkStale(unit);
-    stale_places_[unit] = PlaceOfFirstError(with->output, without->read).value_or(unit[0]);
-    return without;
-  }
-
   // Returns the path by which the linking knows the unit.
   std::string Register(const Unit& unit) {
     std::string path = unit[0];
@@ -166,7 +143,7 @@ class Planner {
         if (std::ranges::none_of(units, has_it)) all.push_back({path});
       }
     }
-    return compiler_->Announce(all, plan_.assertions);
+    return compiler_->Announce(all);
   }
 
   absl::Status Choose() {
@@ -190,7 +167,7 @@ class Planner {
   // Replaces the sources by their unit. They are also linked whole if only each alone compiles, because
   // a compiler with several jobs divides a unit, and would not notice that.
   absl::Status Join(const Unit& unit, LinkSources* sources) {
-    ASSIGN_OR_RETURN(const Compilation compiled, Compile(unit));
+    ASSIGN_OR_RETURN(const Compilation compiled, compiler_->Compile(unit));
     const auto is_member = [&](const auto& it) { return std::ranges::count(unit, it.path) > 0; };
     if (compiled.ok()) {
       std::erase_if(*sources, is_member);
@@ -198,7 +175,7 @@ class Planner {
       return absl::OkStatus();
     }
     if (!compiled.broken.empty()) {
-      ASSIGN_OR_RETURN(const Compilation alone, Compile({compiled.broken}));
+      ASSIGN_OR_RETURN(const Compilation alone, compiler_->Compile({compiled.broken}));
       if (!alone.ok()) NoteError(compiled.broken);
     }
     for (LinkSource& source : *sources) {
@@ -217,7 +194,7 @@ class Planner {
   absl::Status ChooseAmong(const LinkSources& sources) {
     const auto symbols_of = [&](const std::string& path) -> absl::StatusOr<std::optional<Symbols>> {
       if (has_stopped_) return std::nullopt;
-      ASSIGN_OR_RETURN(const Compilation compiled, Compile(plan_.units.at(path)));
+      ASSIGN_OR_RETURN(const Compilation compiled, compiler_->Compile(plan_.units.at(path)));
       if (compiled.ok()) return ParseSymbols(compiled.symbols, input_.sdk.folders);
       NoteError(path);
       return std::nullopt;
@@ -258,7 +235,7 @@ class Planner {
   absl::Status FindReplacedSources() {
     for (const auto& [source, other] : FindRivals()) {
       if (plan_.files.contains(source)) continue;  // another source includes it
-      ASSIGN_OR_RETURN(const Compilation compiled, Compile({source}));
+      ASSIGN_OR_RETURN(const Compilation compiled, compiler_->Compile({source}));
       if (compiled.ok()) continue;
       plan_.replaced[source] = other;
       if (input_.is_local) plan_.linking = {.broken = {{source, RoleOf(source)}}};
@@ -267,15 +244,12 @@ class Planner {
   }
 
   absl::Status FindFiles() {
-    std::set<std::string> stale;
     for (const Unit& unit : plan_.LinkedUnits()) {
       if (std::ranges::count(input_.reference, unit) > 0) continue;
-      ASSIGN_OR_RETURN(const Compilation compiled, Compile(unit));
-      if (stale_places_.contains(unit)) stale.insert(stale_places_.at(unit));
+      ASSIGN_OR_RETURN(const Compilation compiled, compiler_->Compile(unit));
       std::ranges::copy_if(compiled.read, std::inserter(plan_.files, plan_.files.end()),
                            [&](const std::string& path) { return input_.texts.contains(path); });
     }
-    if (!stale.empty()) plan_.assertion_warning = StaleWarning(stale);
     std::ranges::set_difference(sources_, LinkedSources(), std::back_inserter(plan_.unlinked));
     plan_.exceeded_limit = ExceededLimitOf(plan_.files, input_);
     const std::set<std::string> read = plan_.files;
@@ -322,7 +296,7 @@ class Planner {
     if (const LinkSources& broken = plan_.linking.broken; !broken.empty()) {
       const auto cause = std::ranges::find_if(broken, [&](const auto& it) { return IsCause(it); });
       const LinkSource& source = cause == broken.end() ? broken[0] : *cause;
-      ASSIGN_OR_RETURN(const Compilation compiled, Compile(plan_.UnitOf(source)));
+      ASSIGN_OR_RETURN(const Compilation compiled, compiler_->Compile(plan_.UnitOf(source)));
       plan_.broken = source.path;
       plan_.failed = compiled;
       plan_.problems.push_back(
@@ -339,8 +313,7 @@ class Planner {
     if (absl::Status status = FindReplacement(); !status.ok() || !plan_.ok()) return status;
     const bool fills_gaps =
         std::ranges::count(plan_.linking.linked, Role::kStandIn, &LinkSource::role) > 0;
-    ASSIGN_OR_RETURN(const Compilation linked,
-                     compiler_->Link(plan_.LinkedUnits(), plan_.assertions, fills_gaps));
+    ASSIGN_OR_RETURN(const Compilation linked, compiler_->Link(plan_.LinkedUnits(), fills_gaps));
     if (!linked.ok()) {
       plan_.failed = linked;
       plan_.problems.push_back({"the compiler of the shared object " + linked.failure});
@@ -356,7 +329,7 @@ class Planner {
   absl::Status FindReplacement() {
     for (const LinkSource& source : plan_.linking.linked) {
       if (source.role == Role::kGiven || source.role == Role::kStandIn) continue;
-      ASSIGN_OR_RETURN(const Compilation compiled, Compile(plan_.UnitOf(source)));
+      ASSIGN_OR_RETURN(const Compilation compiled, compiler_->Compile(plan_.UnitOf(source)));
       const Symbols symbols = ParseSymbols(compiled.symbols, input_.sdk.folders);
       const std::optional<std::string> symbol = FindReplacedSymbol(symbols, input_.node_host);
       if (!symbol.has_value()) continue;
@@ -373,50 +346,13 @@ class Planner {
   const SignsBySource signs_;
   const std::vector<std::string> sources_;
   Outlines outlines_;
-  std::map<Unit, std::string> stale_places_;  // of the first error
   Plan plan_;
   bool has_stopped_ = false;  // at an error in a listed source
 };
 
-// Returns the sources that do not compile in the plan, but that compile without assertions.
-absl::StatusOr<std::set<std::string>> FindCuredSources(const Plan& plan,
-                                                       SolutionCompiler* compiler) {
-  std::set<std::string> cured;
-  for (const LinkSource& source : plan.linking.broken) {
-    ASSIGN_OR_RETURN(const Compilation compiled,
-                     compiler->Compile({source.path}, Assertions::kOff));
-    if (compiled.ok()) cured.insert(source.path);
-  }
-  const bool lacks_listed =
-      std::ranges::count(plan.linking.broken, Role::kListed, &LinkSource::role) > 0;
-  if (plan.ok() && plan.replaced.empty() && !lacks_listed) return cured;
-  // A stale source leaves its unit, whose other sources may rely on its #include lines.
-  for (const auto& [path, unit] : plan.units) {
-    if (compiler->AssertionsOf(unit, Assertions::kOn) == Assertions::kOff) cured.insert(path);
-  }
-  return cured;
-}
-
-// The warning about what has stopped the build with assertions. Empty if `without` has gained nothing.
-absl::StatusOr<std::string> AssertionWarning(const Texts& texts, const Plan& with,
-                                             const Plan& without,
-                                             const std::set<std::string>& cured,
-                                             SolutionCompiler* compiler) {
-  const std::vector<Assertion> assertions = FindAssertions(texts, without.files);
-  for (const Unit& unit : without.LinkedUnits()) {
-    const auto source = std::ranges::find_first_of(unit, cured);
-    if (source == unit.end()) continue;
-    ASSIGN_OR_RETURN(const Compilation compiled, compiler->Compile({*source}, Assertions::kOn));
-    const std::string place = PlaceOfFirstError(compiled.output, without.files).value_or(*source);
-    return BuildWarning(place + " does not compile", place, assertions);
-  }
-  return with.ok() ? "" : BuildWarning(with.problems.back().text, /*place=*/"", assertions);
-}
-
 }  // namespace
 
-absl::StatusOr<PlanInput> ReadPlanInput(SourceTree* tree, const Sdk& sdk,
-                                        const std::string& framework) {
+PlanInput ReadPlanInput(SourceTree* tree, const Sdk& sdk, const std::string& framework) {
   PlanInput input = {.sdk = sdk, .is_local = true};
   const std::vector<std::string> given = GivenFiles(sdk, framework);
   std::vector<std::string> listed;
@@ -427,7 +363,7 @@ absl::StatusOr<PlanInput> ReadPlanInput(SourceTree* tree, const Sdk& sdk,
   for (const auto& [path, text] : input.texts) {
     if (std::ranges::count(listed, path) == 0) input.added.insert(path);
   }
-  ASSIGN_OR_RETURN(input.untouched, FindUntouched(input.texts, listed, framework));
+  input.untouched = FindUntouched(input.texts, listed, framework);
   return input;
 }
 
@@ -438,31 +374,8 @@ std::vector<Unit> Plan::LinkedUnits() const {
   return linked;
 }
 
-// Up to 0.11.0, each build had NDEBUG. So a solution that has always built may have a stale assertion.
 absl::StatusOr<Plan> BuildSolution(const PlanInput& input, SolutionCompiler* compiler) {
-  absl::StatusOr<Plan> with = Planner(input, input.assertions, compiler).Build();
-  if (!with.ok() || input.assertions == Assertions::kOff) return with;
-  if (with->ok() && with->linking.broken.empty()) return with;
-  if (!HasAssertions(input.texts)) return with;
-
-  ASSIGN_OR_RETURN(const std::set<std::string> cured, FindCuredSources(*with, compiler));
-  // An assertion may also call a function that no file defines. Then each source compiles.
-  const bool may_be_stray = input.added.contains(with->broken) && !with->linking.missing.empty();
-  const bool has_plain_error = !with->broken.empty() && !may_be_stray;
-  if (cured.empty() && (with->ok() || has_plain_error)) return with;
-
-  absl::StatusOr<Plan> without = Planner(input, Assertions::kOff, compiler).Build();
-  if (!without.ok()) return without;
-  // If both builds fail, the student should see an error that costs points.
-  if (!without->ok() && !with->ok()) return cured.contains(with->broken) ? without : with;
-  if (without->ok()) {
-    compiler->ForgetStale();
-    ASSIGN_OR_RETURN(without->assertion_warning,
-                     AssertionWarning(input.texts, *with, *without, cured, compiler));
-    if (!without->assertion_warning.empty()) return without;
-  }
-  // The stale assertion is in a stray source. The second plan has replaced the library, so link it again.
-  return Planner(input, Assertions::kOn, compiler).Build();
+  return Planner(input, compiler).Build();
 }
 
 }  // namespace grading

@@ -1,12 +1,9 @@
 // Part of Raftlab, under the MIT License (see LICENSE).
 //
-// The one place that decides what a solution is: which sources are compiled, with or without their
-// assertions, and which objects are linked. The build at home, `./lab submit` and the grader differ only
-// in the compiler that carries the plan out.
+// The one place that decides what a solution is: which sources are compiled, and which objects are linked.
+// A local build, `./lab submit` and the grader differ only in the compiler that carries the plan out.
 //
 // The solution consists of the files that the compiler has read for the linked objects.
-//
-// Internal: this header may change in any release.
 
 #ifndef RAFTLAB_RUNNER_SOLUTION_PLAN_H_
 #define RAFTLAB_RUNNER_SOLUTION_PLAN_H_
@@ -23,9 +20,6 @@
 #include "runner/solution/units.h"
 
 namespace grading {
-
-// The setting of a whole solution. SolutionCompiler::AssertionsOf() has the exceptions.
-enum class Assertions { kOn, kOff };
 
 // The result of the compiler for one unit, or of the linker.
 struct Compilation {
@@ -46,27 +40,13 @@ class SolutionCompiler {
   virtual ~SolutionCompiler() = default;
 
   // Names the units that the plan may ask for. A compiler with several jobs begins with all of them.
-  virtual absl::Status Announce(const std::vector<Unit>& /*units*/, Assertions /*assertions*/) {
-    return absl::OkStatus();
-  }
-  // A second call with the same arguments returns the first result.
-  virtual absl::StatusOr<Compilation> Compile(const Unit& unit, Assertions assertions) = 0;
+  virtual absl::Status Announce(const std::vector<Unit>& /*units*/) { return absl::OkStatus(); }
+  // A second call for the same unit returns the first result.
+  virtual absl::StatusOr<Compilation> Compile(const Unit& unit) = 0;
   // Links the servers' library, and lists the symbols that it needs, unless they are known to be there.
-  // With `first_wins`, several objects may
-  // define a symbol.
-  virtual absl::StatusOr<Compilation> Link(const std::vector<Unit>& units, Assertions assertions,
-                                           bool first_wins) = 0;
+  // With `first_wins`, several objects may define a symbol.
+  virtual absl::StatusOr<Compilation> Link(const std::vector<Unit>& units, bool first_wins) = 0;
   virtual std::string Demangle(const std::string& symbol) const = 0;
-
-  // A source with a stale assertion is compiled and linked without assertions, whatever is `wanted`.
-  Assertions AssertionsOf(const Unit& unit, Assertions wanted) const {
-    return stale_.contains(unit) ? Assertions::kOff : wanted;
-  }
-  void MarkStale(const Unit& unit) { stale_.insert(unit); }
-  void ForgetStale() { stale_.clear(); }
-
- private:
-  std::set<Unit> stale_;
 };
 
 // All that a plan may choose from.
@@ -81,12 +61,10 @@ struct PlanInput {
   // A student wants to see the error in a listed source, or in one that has a backup. The grader first tries to
   // do without the source. It also ignores BackupSigns, which could lower a released grade, and asks for a review.
   bool is_local = false;
-  Assertions assertions = Assertions::kOn;  // with kOff, the plan does not try them
 };
 
 // Reads the input from a student's tree. `framework` is the tree with the given files.
-absl::StatusOr<PlanInput> ReadPlanInput(SourceTree* tree, const Sdk& sdk,
-                                        const std::string& framework);
+PlanInput ReadPlanInput(SourceTree* tree, const Sdk& sdk, const std::string& framework);
 
 struct BuildProblem {
   std::string text;
@@ -99,8 +77,6 @@ struct Plan {
   const Unit& UnitOf(const LinkSource& source) const { return units.at(source.path); }
   std::vector<Unit> LinkedUnits() const;
 
-  Assertions assertions = Assertions::kOn;
-  std::string assertion_warning;  // if assertions have stopped the build, or that of a source
   std::map<std::string, Unit>
       units;  // by the path in `linking`, which is the source of a single one
   Linking linking;

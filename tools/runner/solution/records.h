@@ -1,8 +1,6 @@
 // Part of Raftlab, under the MIT License (see LICENSE).
 //
 // The JSON files in which a build folder keeps its settings and the results of earlier builds.
-//
-// Internal: this header may change in any release.
 
 #ifndef RAFTLAB_RUNNER_SOLUTION_RECORDS_H_
 #define RAFTLAB_RUNNER_SOLUTION_RECORDS_H_

@@ -37,8 +37,8 @@ std::string ShortName(const LocalBuild& build, const std::string& symbol) {
 // `outcome` follows if the definitions really are in two places.
 std::string TwoDefinitions(const LocalBuild& build, const std::string& symbol, const Unit& winner,
                            const Unit& loser, const std::string& outcome) {
-  const std::string first = build.compiler->PlaceOfSymbol(symbol, winner, build.plan.assertions);
-  const std::string second = build.compiler->PlaceOfSymbol(symbol, loser, build.plan.assertions);
+  const std::string first = build.compiler->PlaceOfSymbol(symbol, winner);
+  const std::string second = build.compiler->PlaceOfSymbol(symbol, loser);
   const std::string name = ShortName(build, symbol);
   if (first != second) {
     return PlainText(
@@ -176,7 +176,7 @@ std::string UseOfMissingSymbol(const LocalBuild& build) {
   const Plan& plan = build.plan;
   const std::vector<std::string>& missing = plan.linking.missing;
   if (plan.linking.ok || missing.empty() || plan.has_only_compiler_error()) return "";
-  for (const auto* object : build.compiler->ObjectsOf(plan.LinkedUnits(), plan.assertions)) {
+  for (const auto* object : build.compiler->ObjectsOf(plan.LinkedUnits())) {
     if (object == nullptr || !absl::StrContains(object->compilation.symbols, missing[0] + " U"))
       continue;
     return absl::StrCat(missing.size() == 1 ? " It" : " The first one", " is used at ",
@@ -188,16 +188,15 @@ std::string UseOfMissingSymbol(const LocalBuild& build) {
 }  // namespace
 
 absl::StatusOr<UnlinkedSources> LookAtUnlinked(const LocalBuild& build) {
-  const Assertions assertions = build.plan.assertions;
   std::map<std::string, Unit> owners;  // by symbol
   for (const Unit& unit : build.plan.LinkedUnits()) {
-    ASSIGN_OR_RETURN(const Compilation compiled, build.compiler->Compile(unit, assertions));
+    ASSIGN_OR_RETURN(const Compilation compiled, build.compiler->Compile(unit));
     for (const std::string& symbol : UniqueSymbolsOf(compiled.symbols)) owners[symbol] = unit;
   }
   UnlinkedSources unlinked;
   for (const std::string& source : build.plan.unlinked) {
     if (build.plan.files.contains(source)) continue;  // another source includes it
-    ASSIGN_OR_RETURN(const Compilation compiled, build.compiler->Compile({source}, assertions));
+    ASSIGN_OR_RETURN(const Compilation compiled, build.compiler->Compile({source}));
     std::set<std::string> rivals = UniqueSymbolsOf(compiled.symbols);
     const bool is_program = rivals.erase("main") > 0;
     std::erase_if(rivals, [&](const std::string& symbol) { return !owners.contains(symbol); });
@@ -268,8 +267,7 @@ absl::StatusOr<std::vector<std::string>> MissingAtGrader(
     const std::vector<std::string>& our_folders) {
   ReadFiles files(build.input, tree, framework, our_folders);
   for (const Unit& unit : build.plan.LinkedUnits()) {
-    ASSIGN_OR_RETURN(const Compilation compiled,
-                     build.compiler->Compile(unit, build.plan.assertions));
+    ASSIGN_OR_RETURN(const Compilation compiled, build.compiler->Compile(unit));
     for (const std::string& name : compiled.read) files.Add(name);
   }
   std::vector<std::string> remarks = files.Remarks();

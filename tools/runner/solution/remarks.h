@@ -1,8 +1,6 @@
 // Part of Raftlab, under the MIT License (see LICENSE).
 //
 // What a student should know about a plan. Each remark is one line of whole sentences.
-//
-// Internal: this header may change in any release.
 
 #ifndef RAFTLAB_RUNNER_SOLUTION_REMARKS_H_
 #define RAFTLAB_RUNNER_SOLUTION_REMARKS_H_

@@ -2,8 +2,6 @@
 //
 // Recognises a file that the student has not touched. Its stubs lose against the student's own
 // definitions in another file (runner/linking.h).
-//
-// Internal: this header may change in any release.
 
 #ifndef RAFTLAB_RUNNER_SOLUTION_SKELETONS_H_
 #define RAFTLAB_RUNNER_SOLUTION_SKELETONS_H_
@@ -12,20 +10,13 @@
 #include <string>
 #include <vector>
 
-#include "absl/status/statusor.h"
 #include "runner/solution/source_tree.h"
 
 namespace grading {
 
-// The SHA-256 of BareCode(), for each form of the file ("raft/raft.cc") in the handouts of earlier
-// releases.
-std::vector<std::string> ReleasedSkeletonsOf(const std::string& path);
-
-// Returns those of the `listed` sources that are a part of their skeleton in `tree`, or that equal the
-// skeleton of an earlier release.
-absl::StatusOr<std::set<std::string>> FindUntouched(const Texts& texts,
-                                                    const std::vector<std::string>& listed,
-                                                    const std::string& tree);
+// Returns those of the `listed` sources that are a part of their skeleton in `tree`.
+std::set<std::string> FindUntouched(const Texts& texts, const std::vector<std::string>& listed,
+                                    const std::string& tree);
 
 }  // namespace grading
 

@@ -2,8 +2,6 @@
 //
 // The compiler reads the student's real files, so that diagnostics and debuggers point to them. Its result
 // therefore counts only if nobody has written to these files since the build read them.
-//
-// Internal: this header may change in any release.
 
 #ifndef RAFTLAB_RUNNER_SOLUTION_SNAPSHOT_H_
 #define RAFTLAB_RUNNER_SOLUTION_SNAPSHOT_H_

@@ -5,8 +5,6 @@
 // which of these files are the solution (plan.h).
 //
 // The same function reads the folder at home, and the archive or commit at the grader.
-//
-// Internal: this header may change in any release.
 
 #ifndef RAFTLAB_RUNNER_SOLUTION_SOURCE_TREE_H_
 #define RAFTLAB_RUNNER_SOLUTION_SOURCE_TREE_H_

@@ -10,6 +10,11 @@
 namespace grading {
 namespace {
 
+std::string_view WithoutByteOrderMark(std::string_view text) {
+  constexpr std::string_view kMark = "\uFEFF";
+  return text.starts_with(kMark) ? text.substr(kMark.size()) : text;
+}
+
 // The position behind the first `end` from `from` on, or the end of the text.
 size_t Behind(std::string_view text, std::string_view end, size_t from) {
   const size_t found = text.find(end, from);
@@ -39,34 +44,6 @@ size_t BehindToken(std::string_view text, size_t from) {
   return Behind(text, absl::StrCat(")", fence.substr(0, fence.find('(')), "\""), end);
 }
 
-// The assertions of Abseil and Boost follow NDEBUG, too.
-bool IsAssertionMacro(std::string_view word) {
-  return word == "assert" || word.starts_with("DCHECK") || word.starts_with("ABSL_DCHECK") ||
-         word.starts_with("BOOST_ASSERT");
-}
-
-// Returns the line of the parenthesis that closes the arguments of the macro at `at`.
-int EndOfCall(const std::vector<NumberedToken>& tokens, size_t at) {
-  int depth = 0;
-  while (at + 1 < tokens.size()) {
-    ++at;
-    depth += (tokens[at].text == "(") - (tokens[at].text == ")");
-    if (depth <= 0) break;
-  }
-  return tokens[at].line;
-}
-
-// Returns the line of the #endif that closes the block whose condition has the token at `at`.
-int EndOfBlock(const std::vector<NumberedToken>& tokens, size_t at) {
-  int depth = 1;
-  while (depth > 0 && at + 1 < tokens.size()) {
-    ++at;
-    if (tokens[at - 1].text != "#") continue;
-    depth += tokens[at].text.starts_with("if") - (tokens[at].text == "endif");
-  }
-  return tokens[at].line;
-}
-
 // `directive` is the text so far, without spaces.
 bool ExpectsPath(std::string_view directive) {
   return directive == "#include" || directive == "#include_next" || directive == "#import" ||
@@ -76,6 +53,7 @@ bool ExpectsPath(std::string_view directive) {
 }  // namespace
 
 std::vector<NumberedToken> NumberedTokensOf(std::string_view text) {
+  text = WithoutByteOrderMark(text);
   std::vector<NumberedToken> tokens;
   int line = 1;
   for (size_t at = 0, end = 0; at < text.size(); at = end) {
@@ -89,7 +67,6 @@ std::vector<NumberedToken> NumberedTokensOf(std::string_view text) {
 }
 
 std::string BareCode(std::string_view text) {
-  if (text.starts_with("\uFEFF")) text.remove_prefix(3);
   std::string code;
   for (const NumberedToken& token : NumberedTokensOf(text)) code += token.text;
   return code;
@@ -98,7 +75,7 @@ std::string BareCode(std::string_view text) {
 bool IsWordLetter(char c) { return absl::ascii_isalnum(c) || c == '_' || !absl::ascii_isascii(c); }
 
 std::vector<std::string> TokensOf(std::string_view text) {
-  if (text.starts_with("\uFEFF")) text.remove_prefix(3);
+  text = WithoutByteOrderMark(text);
   std::vector<std::string> tokens;
   bool in_directive = false;
   for (size_t at = 0, end = 0; at < text.size(); at = end) {
@@ -116,21 +93,6 @@ std::vector<std::string> TokensOf(std::string_view text) {
     in_directive |= token == "#";
   }
   return tokens;
-}
-
-std::vector<LineRange> AssertionsIn(std::string_view text) {
-  const std::vector<NumberedToken> tokens = NumberedTokensOf(text);
-  std::vector<LineRange> ranges;
-  for (size_t at = 0; at + 1 < tokens.size(); ++at) {
-    const auto& [word, line] = tokens[at];
-    if (!ranges.empty() && line <= ranges.back().last) continue;
-    if (IsAssertionMacro(word) && tokens[at + 1].text == "(") {
-      ranges.push_back({line, EndOfCall(tokens, at)});
-    } else if (word == "NDEBUG") {
-      ranges.push_back({line, EndOfBlock(tokens, at)});
-    }
-  }
-  return ranges;
 }
 
 }  // namespace grading

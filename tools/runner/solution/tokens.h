@@ -1,8 +1,7 @@
 // Part of Raftlab, under the MIT License (see LICENSE).
 //
-// Splits the text of a C++ file into tokens. Any text is accepted, and no macro is expanded.
-//
-// Internal: this header may change in any release.
+// Splits the text of a C++ file into tokens. Any text is accepted, a byte order mark is skipped, and no macro
+// is expanded.
 
 #ifndef RAFTLAB_RUNNER_SOLUTION_TOKENS_H_
 #define RAFTLAB_RUNNER_SOLUTION_TOKENS_H_
@@ -29,15 +28,6 @@ struct NumberedToken {
 
 // Unlike TokensOf(), this keeps the tokens of a preprocessor line apart. They point into `text`.
 std::vector<NumberedToken> NumberedTokensOf(std::string_view text);
-
-// Line numbers begin at 1, and both ends are included.
-struct LineRange {
-  int first = 0;
-  int last = 0;
-};
-
-// The code that NDEBUG may change: each assertion, and each conditional block that names NDEBUG.
-std::vector<LineRange> AssertionsIn(std::string_view text);
 
 }  // namespace grading
 

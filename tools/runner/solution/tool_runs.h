@@ -1,8 +1,6 @@
 // Part of Raftlab, under the MIT License (see LICENSE).
 //
 // Runs compilers and binutils without a sandbox, for a student's own files.
-//
-// Internal: this header may change in any release.
 
 #ifndef RAFTLAB_RUNNER_SOLUTION_TOOL_RUNS_H_
 #define RAFTLAB_RUNNER_SOLUTION_TOOL_RUNS_H_
