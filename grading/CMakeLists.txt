@@ -46,6 +46,8 @@ target_compile_definitions(submissions PRIVATE RAFTLAB_PRECOMPILED="${precompile
 
 file(GLOB sources CONFIGURE_DEPENDS term/*.cc)
 raftlab_library(term SOURCES ${sources} DEPS reports submissions Threads::Threads)
+file(GLOB sources CONFIGURE_DEPENDS migrations/*.cc)
+raftlab_library(migrations INTO term SOURCES ${sources})
 
 file(GLOB sources CONFIGURE_DEPENDS known_bugs/*.cc)
 list(FILTER sources EXCLUDE REGEX "_host[.]cc$")
@@ -63,7 +65,5 @@ file(GLOB sources CONFIGURE_DEPENDS *.cc)
 list(FILTER sources EXCLUDE REGEX "(main|lend_command)[.]cc$")
 raftlab_library(grading SOURCES ${sources} DEPS term known_bugs)
 raftlab_program(raftlab_staff "main.cc;lend_command.cc;../tools/runner/subcommands.cc;../tools/runner/tool.cc" grading command_line)
-# Scripts of the first release call it by this name.
-add_custom_command(TARGET raftlab_staff POST_BUILD COMMAND ${CMAKE_COMMAND} -E create_symlink raftlab_staff raftlab)
 raftlab_program(raftlab_reference "reference_main.cc;course_site.cc;../tools/runner/tool.cc" campaign command_line)
-add_dependencies(raftlab_reference labrpc)  # the tests need it anyway, and it keeps all cores busy meanwhile
+add_dependencies(raftlab_reference sim)  # the tests need it anyway, and it keeps all cores busy meanwhile

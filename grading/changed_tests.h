@@ -1,8 +1,6 @@
 // Part of Raftlab, under the MIT License (see LICENSE).
 //
 // An export runs no test. So it must say if its points come from tests that the course no longer has.
-//
-// Internal: this header may change in any release.
 
 #ifndef RAFTLAB_GRADING_CHANGED_TESTS_H_
 #define RAFTLAB_GRADING_CHANGED_TESTS_H_

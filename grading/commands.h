@@ -63,8 +63,7 @@ struct ExportOptions {
   std::string from;
   std::string domain;
   // Only for Gradescope:
-  std::vector<std::string> not_public;  // tests that count as hidden
-  std::string visibility;               // for hidden tests
+  std::string visibility;  // for hidden tests
   bool secret_seeds = false;
   bool leaderboard = false;
 };

@@ -2,8 +2,6 @@
 //
 // Applies a course's time zone, seeds and key to the staff's commands. An autograder shows the points
 // of `./lab grade` only if both run the same seeds, so both commands take them from the course.
-//
-// Internal: this header may change in any release.
 
 #ifndef RAFTLAB_GRADING_COURSE_GRADING_H_
 #define RAFTLAB_GRADING_COURSE_GRADING_H_

@@ -25,6 +25,7 @@
 #include "grading/export_folder.h"
 #include "grading/export_marks.h"
 #include "grading/export_subject.h"
+#include "grading/migrations/table_encodings.h"
 #include "grading/reference_copies.h"
 #include "grading/reports/balance.h"
 #include "grading/reports/breakdown.h"
@@ -42,6 +43,7 @@
 #include "grading/tables/numbers.h"
 #include "grading/term/folder_lock.h"
 #include "grading/term/named_student.h"
+#include "grading/term/stored_reports.h"
 #include "grading/term/term.h"
 #include "runner/names.h"
 #include "runner/results/terminal.h"
@@ -176,7 +178,6 @@ std::map<std::string, Format> Formats(const ExportOptions& options, const Column
 
 absl::StatusOr<GradescopeOptions> ParseGradescope(const ExportOptions& options) {
   GradescopeOptions gradescope;
-  gradescope.not_public = {options.not_public.begin(), options.not_public.end()};
   gradescope.leaderboard = options.leaderboard;
   if (!options.visibility.empty()) gradescope.visibility = options.visibility;
   RETURN_IF_ERROR(CheckVisibility(gradescope.visibility));
@@ -349,6 +350,7 @@ absl::StatusOr<int> ExportCommand(const ExportOptions& options, const Site& site
   ASSIGN_OR_RETURN(Catalog catalog, LoadCatalog(site));
   RETURN_IF_ERROR(AddUnbuiltStages(site, &catalog));
   UseTimeZoneOf(catalog.course);
+  RETURN_IF_ERROR(CheckTableEncodings(store.settings.remarks, options.out_dir, options.roster));
   ASSIGN_OR_RETURN(const auto tables, ReadTables(catalog, options.out_dir, options.roster));
   const Remarks changed_tests = RemarkOnChangedTests(site, catalog, store, options.out_dir);
   if (catalog.tests.empty()) catalog.tests = TestsAsGraded(store, catalog.course);

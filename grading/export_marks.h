@@ -2,8 +2,6 @@
 //
 // `./lab export marks` writes the sheets that graders fill in (docs/marks.md). It never changes a sheet,
 // because a grader may have it open. Work that has no row yet gets one in a new sheet.
-//
-// Internal: this header may change in any release.
 
 #ifndef RAFTLAB_GRADING_EXPORT_MARKS_H_
 #define RAFTLAB_GRADING_EXPORT_MARKS_H_

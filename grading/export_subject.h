@@ -1,8 +1,6 @@
 // Part of Raftlab, under the MIT License (see LICENSE).
 //
 // The subject of an export is the assignment or the stage that --stage names.
-//
-// Internal: this header may change in any release.
 
 #ifndef RAFTLAB_GRADING_EXPORT_SUBJECT_H_
 #define RAFTLAB_GRADING_EXPORT_SUBJECT_H_
@@ -33,8 +31,7 @@ absl::StatusOr<std::vector<ChosenColumn>> ColumnsOfSubject(const ExportOptions& 
 void RemarkOnOpenDeadlines(const ExportOptions& options, const ClassGrades& grades, absl::Time now,
                            Remarks* remarks);
 
-// About options that do less than they seem to. Earlier releases accepted them with any format,
-// so they are not errors.
+// About options that do less than they seem to with this format.
 Remarks NoticesOnOptions(const ExportOptions& options);
 
 }  // namespace grading

@@ -9,6 +9,7 @@
 #include "absl/status/status.h"
 #include "absl/strings/str_cat.h"
 #include "grading/grading_log.h"
+#include "grading/migrations/old_releases.h"
 #include "grading/reports/grade_view.h"
 #include "grading/reports/review.h"
 #include "grading/stage_runs.h"

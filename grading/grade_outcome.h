@@ -1,8 +1,6 @@
 // Part of Raftlab, under the MIT License (see LICENSE).
 //
 // The last lines that `./lab grade` prints.
-//
-// Internal: this header may change in any release.
 
 #ifndef RAFTLAB_GRADING_GRADE_OUTCOME_H_
 #define RAFTLAB_GRADING_GRADE_OUTCOME_H_

@@ -5,8 +5,6 @@
 // No grade depends on the log: only withdraw.h reads it.
 //
 // A receipt enters the log before it enters its result. So a receipt that the log lacks is from a release up to 0.21.0.
-//
-// Internal: this header may change in any release.
 
 #ifndef RAFTLAB_GRADING_GRADING_LOG_H_
 #define RAFTLAB_GRADING_GRADING_LOG_H_

@@ -40,8 +40,6 @@ Action PrepareGrade(Arguments& line) {
   line.Read("--tag", &options.tag);
   line.Exclude("--tag", {"--branch"});
   line.Read("--collected", &options.collected);
-  // A class always shares its seeds. Scripts may still have this flag.
-  line.Ignore("--shared-seeds");
   ReadCampaignOptions(line, &options.campaign);
   return [options](const Site& site) { return GradeCommand(options, site); };
 }
@@ -94,7 +92,6 @@ Action PrepareExport(Arguments& line) {
   line.Read("--graders", &options.graders);
   line.Read("--from", &options.from);
   line.Read("--domain", &options.domain);
-  line.Read("--not-public", &options.not_public);
   line.Read("--visibility", &options.visibility);
   line.Read("--secret-seeds", &options.secret_seeds);
   line.Read("--leaderboard", &options.leaderboard);
@@ -128,9 +125,6 @@ Action PrepareMutants(Arguments& line) {
 
 int main(int argc, char** argv) {
   using namespace grading;
-  if (argc > 1 && std::string(argv[1]) == "release") {  // scripts may still ask this program
-    return Complain(Exec(PythonProgram("tools.publish.release", {argv + 2, argv + argc})));
-  }
   SetIsolateSubmission(BuildServers);
   Subcommands subcommands = StudentSubcommands();
   subcommands.insert({{"grade", PrepareGrade},

@@ -41,16 +41,10 @@ absl::StatusOr<std::vector<Mutant>> SelectZoo(const MutantsOptions& options, con
     return absl::InvalidArgumentError(
         absl::StrCat("no stage is called ", options.stage, NearestHint(options.stage, stages)));
   }
-  ASSIGN_OR_RETURN(auto all,
-                   LoadZoo(options.zoo.empty() ? site.root + "/tests" : options.zoo, labs));
+  ASSIGN_OR_RETURN(auto all, LoadZoo(options.zoo.empty() ? site.root + "/tests" : options.zoo,
+                                     site.root + "/releases/solutions", labs));
   if (options.no_variants) std::erase_if(all, [](const Mutant& mutant) { return mutant.control; });
-  ASSIGN_OR_RETURN(auto selected, SelectMutants(all, options.names, options.stage));
-  for (const Mutant& bug : selected) {
-    const auto is_old_name = [&bug](const std::string& word) { return WasCalled(bug, word); };
-    if (std::ranges::any_of(options.names, is_old_name))
-      Print(absl::StrCat(bug.formerly, " of ", bug.folder, "/ is now called ", bug.name, ".\n"));
-  }
-  return selected;
+  return SelectMutants(all, options.names, options.stage);
 }
 
 // A known bug needs a test of its stage. For other solutions, any test of their lab will do.

@@ -2,8 +2,6 @@
 //
 // Finds the submissions that consist mostly of our reference solution. The result is only for the staff:
 // it is not stored, and changes no grade and no student's report.
-//
-// Internal: this header may change in any release.
 
 #ifndef RAFTLAB_GRADING_REFERENCE_COPIES_H_
 #define RAFTLAB_GRADING_REFERENCE_COPIES_H_

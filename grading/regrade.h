@@ -5,8 +5,6 @@
 //
 // A regrade changes the runs and the points of a result. Its receipts and senders stay, and so do the
 // findings about the upload, because the stored files no longer show them.
-//
-// Internal: this header may change in any release.
 
 #ifndef RAFTLAB_GRADING_REGRADE_H_
 #define RAFTLAB_GRADING_REGRADE_H_

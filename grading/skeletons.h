@@ -3,8 +3,6 @@
 // The skeletons that the students have got. Only handout/ can cut a skeleton to a stage, and that costs
 // more than a whole export. So received/skeletons.json keeps them. They stay after an upgrade, as they do
 // in the students' folders.
-//
-// Internal: this header may change in any release.
 
 #ifndef RAFTLAB_GRADING_SKELETONS_H_
 #define RAFTLAB_GRADING_SKELETONS_H_

@@ -2,8 +2,6 @@
 //
 // The steps from the files of a submission to the results of its stages. The first grading
 // (grade_one.h) and a regrade of stored files (regrade.h) share them.
-//
-// Internal: this header may change in any release.
 
 #ifndef RAFTLAB_GRADING_STAGE_RUNS_H_
 #define RAFTLAB_GRADING_STAGE_RUNS_H_

@@ -2,8 +2,6 @@
 //
 // `./lab grade --withdraw` takes back a command: the receipts become those that the other commands have brought
 // (grading_log.h). It only marks receipts, so the files and the runs stay, and the same command restores them.
-//
-// Internal: this header may change in any release.
 
 #ifndef RAFTLAB_GRADING_WITHDRAW_H_
 #define RAFTLAB_GRADING_WITHDRAW_H_

@@ -117,7 +117,7 @@ grep -qF "stages 2A,2B, $fitting seeds" "$log" || fail "the default is not the n
 lab 0 'stages 2A, 2 seeds, a limit of 10 minutes' 2A --seeds 2 --key-file "$key" --out "$zip"
 lab 0 'wrote' --stages 2A --seeds 2 --key-file "$key" --out "$out/again.zip"
 cmp "$zip" "$out/again.zip" || fail "made again, the autograder has other bytes"
-git clone -q "$repository" "$out/clone" && (umask 077 && TZ=Asia/Tokyo "$out/clone/grading/gradescope/make_zip.sh" \
+git clone -q "$repository" "$out/clone" && (umask 077 && TZ=Asia/Tokyo PYTHONPATH=$out/clone python3 -BPm handout autograder \
   2A 2 10 hidden "$key" "$out/clone.zip" 2>"$log")
 [[ -z $(unzip -l "$zip" | awk 'NR > 3 && NF == 4 && $2 != "2000-01-01"') ]] || fail "the zip has other times than one"
 cmp "$zip" "$out/clone.zip" || fail "made from a clone, the autograder has other bytes" "$log"

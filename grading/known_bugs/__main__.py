@@ -64,8 +64,7 @@ def main() -> int:
     checking = commands.add_parser("check", help="names each file whose stored edits or quotes no longer fit")
     checking.add_argument("lab", nargs="?", choices=folders, help="checks only this lab's known bugs and variants")
     checking.add_argument("--paths", action="store_true", help="prints only the paths of those files")
-    archiving = commands.add_parser("archive", help="packs a lab's reference and variants into releases/solutions/")
-    archiving.add_argument("lab", choices=folders)
+    commands.add_parser("archive", help="packs each lab's reference and variants into releases/solutions/")
     writing = commands.add_parser("write", help="writes the source files of one, and changed_lines.txt")
     writing.add_argument("lab", choices=folders)
     writing.add_argument("mutant", type=Path, metavar="path")
@@ -80,7 +79,8 @@ def main() -> int:
     if arguments.command == "check":
         return check(arguments.lab, arguments.paths)
     if arguments.command == "archive":
-        archive(lab_in(arguments.lab))
+        for lab in load_labs():
+            archive(lab)
         return 0
     if arguments.command == "generate":
         print(generate(sources_named(arguments.names, load_labs()), arguments.count, arguments.sample, arguments.zoo))

@@ -1,5 +1,5 @@
 # Part of Raftlab, under the MIT License (see LICENSE).
-"""Packs a lab's reference and variants, so that instructors' bugs still fit after a change (releases/README.md)."""
+"""Packs a lab's reference and variants, so that instructors' bugs still fit in later releases (releases/README.md)."""
 
 import io
 import tarfile

@@ -16,7 +16,7 @@ from pathlib import Path
 from grading.known_bugs.edits import Misfit
 from grading.known_bugs.generate import Source, candidates_in, harmless_in
 from grading.known_bugs.outdated import why_outdated
-from grading.known_bugs.solutions import is_ours, mutants_of
+from grading.known_bugs.solutions import may_use_archives, mutants_of
 from handout.labs import ROOT, Lab, lab_in, load_labs
 from handout.problem import Problem
 
@@ -65,7 +65,7 @@ def findings_of_mutants(mutants: list[Path], lab: Lab) -> Iterator[Finding]:
         path = str(mutant.relative_to(lab.root))
         try:
             if reason := why_outdated(mutant, lab, reference):
-                yield Finding(path, reason, is_error=is_ours(mutant, lab.root))
+                yield Finding(path, reason, is_error=not may_use_archives())
         except Misfit as misfit:
             yield Finding(path, str(misfit))
 
@@ -82,7 +82,7 @@ def _stale_judgements(lab: Lab) -> Iterator[Finding]:
 
 def _findings_of_selftests() -> list[Finding]:
     done = subprocess.run([sys.executable, "-B", ROOT / _CHECK_OF_SELFTESTS], stdout=subprocess.PIPE, text=True,
-                          env=os.environ | {"PYTHONPATH": str(ROOT)}, check=False)
+                          env=os.environ | {"PYTHONPATH": str(ROOT), "RAFTLAB_NO_ARCHIVES": "1"}, check=False)
     if done.returncode != 0:
         raise Problem(f"{_CHECK_OF_SELFTESTS} has failed; see the message above.")
     return [Finding(**json.loads(line)) for line in done.stdout.splitlines()]

@@ -1,8 +1,6 @@
 // Part of Raftlab, under the MIT License (see LICENSE).
 //
 // Instructors' known bugs name the rules of the release that they were written for.
-//
-// Internal: this header may change in any release.
 
 #ifndef RAFTLAB_GRADING_KNOWN_BUGS_FORMER_IDS_H_
 #define RAFTLAB_GRADING_KNOWN_BUGS_FORMER_IDS_H_

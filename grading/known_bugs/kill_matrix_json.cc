@@ -9,8 +9,8 @@ namespace {
 
 using Json = nlohmann::ordered_json;
 
-constexpr char kMutantSchema[] = "raftlab-mutant-5";
-constexpr char kMatrixSchema[] = "raftlab-mutants-3";
+constexpr char kMutantSchema[] = "raftlab-mutant-6";
+constexpr char kMatrixSchema[] = "raftlab-mutants-4";
 
 // A mutant, its fate, and its tests.
 Json EntryJson(const ZooEntry& entry) {

@@ -56,9 +56,10 @@ std::string TakeHeader(const std::string& text, const Lab& lab, Mutant* mutant) 
   std::string hard;
   std::string witness;
   std::string ids;
-  std::string seen_in;  // for ./lab practice
+  std::string seen_in;   // for ./lab practice
+  std::string formerly;  // stored bugs may have this key
   std::string wrong = TakeFields(text, {{"Number", &mutant->number},
-                                        {"Formerly", &mutant->formerly},
+                                        {"Formerly", &formerly},
                                         {"Title", &mutant->title},
                                         {"Rule", &mutant->rule},
                                         {"Source", &mutant->source},
@@ -159,7 +160,7 @@ std::vector<const Mutant*> Called(const std::vector<Mutant>& zoo, const std::str
   std::vector<const Mutant*> found;
   std::vector<const Mutant*> by_title;
   for (const Mutant& mutant : zoo) {
-    if (IsCalled(mutant, word) || WasCalled(mutant, word)) {
+    if (IsCalled(mutant, word)) {
       found.push_back(&mutant);
     } else if (!title.empty() && mutant.name == mutant.number + title) {
       by_title.push_back(&mutant);
@@ -170,13 +171,6 @@ std::vector<const Mutant*> Called(const std::vector<Mutant>& zoo, const std::str
 
 }  // namespace
 
-bool WasCalled(const Mutant& mutant, const std::string& word) {
-  if (mutant.formerly.empty() || IsCalled(mutant, word)) return false;
-  const std::string name =
-      absl::StrCat(mutant.formerly, absl::StripPrefix(mutant.name, mutant.number));
-  return MatchesGlob(word, mutant.formerly) || MatchesGlob(word, name);
-}
-
 int SeedsToKill(const Mutant& mutant) { return mutant.hard == 1 ? 1 : mutant.hard == 2 ? 20 : 100; }
 
 Mutant ParseMutant(const std::string& name, const std::string& text, const Lab& lab) {
@@ -185,7 +179,7 @@ Mutant ParseMutant(const std::string& name, const std::string& text, const Lab& 
   return mutant;
 }
 
-absl::StatusOr<std::vector<Mutant>> LoadZoo(const std::string& folder,
+absl::StatusOr<std::vector<Mutant>> LoadZoo(const std::string& folder, const std::string& retired,
                                             const std::vector<Lab>& labs) {
   std::vector<Mutant> bugs;
   std::vector<Mutant> variants;
@@ -202,11 +196,10 @@ absl::StatusOr<std::vector<Mutant>> LoadZoo(const std::string& folder,
       if (HasChanges(path)) RETURN_IF_ERROR(load(path, lab, ParseMutant, &bugs));
     }
     for (const fs::path& path : PathsIn(home / "variants")) {
-      if (path.filename() == "retired") continue;
       if (fs::is_directory(path)) variants.push_back(LoadVariant(path, lab));
       if (HasChanges(path)) RETURN_IF_ERROR(load(path, lab, ParseVariant, &variants));
     }
-    for (const fs::path& path : PathsIn(home / "variants/retired")) {
+    for (const fs::path& path : PathsIn(fs::path(retired) / lab.folder / "retired")) {
       variants.emplace_back(LoadVariant(path, lab)).is_retired = true;
     }
   }

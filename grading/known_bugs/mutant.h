@@ -27,8 +27,7 @@ struct Mutant {
   std::string path;    // a file, or a folder with the lab's files
   std::string folder;  // the lab's folder: "raft"
   bool control = false;
-  std::string number;    // in the catalogue of bugs
-  std::string formerly;  // optional: its number in earlier releases
+  std::string number;  // in the catalogue of bugs
   std::string title;
   std::string rule;       // the broken rule of Raft or of the lab
   std::string source;     // optional: where the bug was seen or described
@@ -58,9 +57,9 @@ struct Mutant {
   bool operator==(const Mutant&) const = default;
 };
 BOOST_DESCRIBE_STRUCT(Mutant, (),
-                      (name, path, folder, control, number, formerly, title, rule, source,
-                       builds_on, kind, hard, stage, killed_by, message, reported_as, witness,
-                       last_stage, wrong, is_retired, draw))
+                      (name, path, folder, control, number, title, rule, source, builds_on, kind,
+                       hard, stage, killed_by, message, reported_as, witness, last_stage, wrong,
+                       is_retired, draw))
 
 // The tests of the mutant's stage must kill it within this many seeds.
 int SeedsToKill(const Mutant& mutant);
@@ -69,7 +68,8 @@ int SeedsToKill(const Mutant& mutant);
 Mutant ParseMutant(const std::string& name, const std::string& text, const Lab& lab);
 
 // Returns the mutants by name, then the controls by name. InvalidArgument if there are none.
-absl::StatusOr<std::vector<Mutant>> LoadZoo(const std::string& folder,
+// The retired variants are in `retired`/LAB/retired/.
+absl::StatusOr<std::vector<Mutant>> LoadZoo(const std::string& folder, const std::string& retired,
                                             const std::vector<Lab>& labs);
 
 // Selects by name, number or pattern (`names`, empty: all) and by stage (`stage`, empty: any).
@@ -83,9 +83,6 @@ std::vector<Mutant> DrawsOf(const std::vector<Mutant>& zoo, const std::vector<ui
 
 // For --quick: reduces the mutants of hardness 2 and 3 to a sample that depends on `word`.
 std::vector<Mutant> SampleOf(const std::vector<Mutant>& zoo, const std::string& word);
-
-// True if the word or pattern fits only the number or the name that the bug had earlier.
-bool WasCalled(const Mutant& mutant, const std::string& word);
 
 }  // namespace grading
 

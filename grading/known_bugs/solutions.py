@@ -1,7 +1,7 @@
 # Part of Raftlab, under the MIT License (see LICENSE).
 """The source files of a known bug or a variant. mutant.h describes the zoo, and reads the headers."""
 
-import functools
+import os
 import re
 import subprocess
 import tarfile
@@ -14,7 +14,6 @@ from grading.known_bugs.edits import FIRST_LINE, Misfit, apply_edits, parse_edit
 from handout.labs import Files, Lab
 
 SUFFIXES = (".bug", ".variant", ".patch")
-_OWN_FOLDERS = ("selftest", "bench")
 
 
 @dataclass(frozen=True)
@@ -30,36 +29,22 @@ def solution_of(path: Path, lab: Lab, reference: Files) -> Solution:
 
 
 def solutions_of(path: Path, lab: Lab, reference: Files) -> Iterator[Solution]:
-    """Yields a solution for each release whose text the change fits, newest first. Raises Misfit if there is none.
-
-    Earlier releases serve only instructors. On an archived reference, a test of our own would pass without testing
-    today's code.
-    """
-    return _solutions_of(path, lab, reference, (), may_use_archives=not is_ours(path, lab.root))
+    """Yields a solution for each release whose text the change fits, newest first. Raises Misfit if there is none."""
+    return _solutions_of(path, lab, reference, ())
 
 
-def is_ours(path: Path, root: Path) -> bool:
-    """Instructors add their bugs to the same folders of tests/, so only own_bugs.txt tells ours apart."""
-    path, root = path.resolve(), root.resolve()
-    if not path.is_relative_to(root):
-        return False
-    place = path.relative_to(root)
-    return place.parts[0] in _OWN_FOLDERS or str(place) in _own_bugs()
+def may_use_archives() -> bool:
+    """Earlier releases serve only instructors. There, a bug of our own would not test today's code."""
+    return not os.environ.get("RAFTLAB_NO_ARCHIVES")
 
 
-@functools.cache
-def _own_bugs() -> frozenset[str]:
-    return frozenset(Path(__file__).with_name("own_bugs.txt").read_text(encoding="utf-8").split())
-
-
-def _solutions_of(path: Path, lab: Lab, reference: Files, through: tuple[Path, ...],
-                  may_use_archives: bool) -> Iterator[Solution]:
+def _solutions_of(path: Path, lab: Lab, reference: Files, through: tuple[Path, ...]) -> Iterator[Solution]:
     """`through` has the files that build on this one."""
     if path.is_dir():
         return iter([Solution(_files_in(path, lab), reference)])
     text = path.read_text(encoding="utf-8-sig", errors="replace")
     if path.suffix == ".patch":
-        return _fitting(_bases("", lab, reference, through, may_use_archives), lambda base: _patched(text, lab, base))
+        return _fitting(_bases("", lab, reference, through), lambda base: _patched(text, lab, base))
     first_edit = FIRST_LINE.search(text)
     edits = parse_edits(text[first_edit.start():]) if first_edit else []
     builds_on = re.search(r"^Builds on:[ \t]*(\S+)", text, re.MULTILINE)
@@ -67,7 +52,7 @@ def _solutions_of(path: Path, lab: Lab, reference: Files, through: tuple[Path, .
         raise Misfit(f"{path.stem} builds on itself.")
     if not builds_on and not edits:
         raise Misfit("it has no edit. An edit begins with a line such as `In: Raft::Start`.")
-    bases = _bases(builds_on[1] if builds_on else "", lab, reference, (*through, path), may_use_archives)
+    bases = _bases(builds_on[1] if builds_on else "", lab, reference, (*through, path))
     return _fitting(bases, lambda base: apply_edits(base, edits))
 
 
@@ -75,7 +60,7 @@ def mutants_of(lab: Lab) -> list[Path]:
     """Returns the lab's known bugs and variants."""
     tests = lab.root / "tests" / lab.folder
     return sorted(path for path in [*tests.glob("known_bugs/*"), *tests.glob("variants/*")]
-                  if (path.is_dir() and path.name != "retired") or path.suffix in SUFFIXES)
+                  if path.is_dir() or path.suffix in SUFFIXES)
 
 
 def stored_references(lab: Lab) -> list[Files]:
@@ -107,7 +92,8 @@ def _files_in(folder: Path, lab: Lab) -> Files:
 def _find_variant(name: str, bug: Path, lab: Lab) -> Path:
     """Looks beside the bug first, and then among the project's own variants."""
     ours = lab.root / "tests" / lab.folder / "variants"
-    for folder in (bug.parent.parent / "variants", ours, ours / "retired"):
+    retired = lab.root / "releases/solutions" / lab.folder / "retired"
+    for folder in (bug.parent.parent / "variants", ours, retired):
         for suffix in ("", *SUFFIXES):
             if (folder / (name + suffix)).exists():
                 return folder / (name + suffix)
@@ -119,25 +105,24 @@ def _stored(kind: str, lab: Lab) -> Iterator[Files]:
         found = re.search(r"-(\d+)\.(\d+)\.(\d+)", path.name)
         return list(map(int, found.groups())) if found else []
     homes = (f"releases/solutions/{lab.folder}", f"tests/{lab.folder}/known_bugs")  # an instructor may keep some with the bugs
-    archives = {path.resolve(): path for home in homes for path in lab.root.glob(f"{home}/{kind}-*.tar.xz")}
-    return map(_unpack, sorted(archives.values(), key=version_of, reverse=True))
+    archives = [path for home in homes for path in lab.root.glob(f"{home}/{kind}-*.tar.xz")]
+    return map(_unpack, sorted(archives, key=version_of, reverse=True))
 
 
-def _bases(builds_on: str, lab: Lab, reference: Files, through: tuple[Path, ...],
-           may_use_archives: bool) -> Iterator[Files]:
+def _bases(builds_on: str, lab: Lab, reference: Files, through: tuple[Path, ...]) -> Iterator[Files]:
     if not builds_on:
         yield reference
-        if may_use_archives:
+        if may_use_archives():
             yield from stored_references(lab)
     elif builds_on == "skeleton":
         yield lab.skeleton()
-        if may_use_archives:
+        if may_use_archives():
             yield from stored_variants(builds_on, lab)
     else:
         variant = _find_variant(builds_on, through[-1], lab)
-        yield from (solution.files for solution in _solutions_of(variant, lab, reference, through, may_use_archives))
+        yield from (solution.files for solution in _solutions_of(variant, lab, reference, through))
         is_in_tree = any(variant.resolve().is_relative_to(lab.root / home) for home in ("tests", "releases"))
-        if may_use_archives and is_in_tree:
+        if may_use_archives() and is_in_tree:
             yield from stored_variants(builds_on, lab)
 
 

@@ -2,8 +2,6 @@
 //
 // The beginning of a student's report: each assignment with its dates, points and marks, and how they
 // give the total.
-//
-// Internal: this header may change in any release.
 
 #ifndef RAFTLAB_GRADING_REPORTS_ASSIGNMENTS_HTML_H_
 #define RAFTLAB_GRADING_REPORTS_ASSIGNMENTS_HTML_H_

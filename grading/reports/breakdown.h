@@ -1,8 +1,6 @@
 // Part of Raftlab, under the MIT License (see LICENSE).
 //
 // Splits the score of an assignment into what the work earned, the late penalty and the adjustments.
-//
-// Internal: this header may change in any release.
 
 #ifndef RAFTLAB_GRADING_REPORTS_BREAKDOWN_H_
 #define RAFTLAB_GRADING_REPORTS_BREAKDOWN_H_

@@ -1,8 +1,6 @@
 // Part of Raftlab, under the MIT License (see LICENSE).
 //
 // Decides whether the title of a platform's column means a stage or an assignment.
-//
-// Internal: this header may change in any release.
 
 #ifndef RAFTLAB_GRADING_REPORTS_COLUMN_TITLES_H_
 #define RAFTLAB_GRADING_REPORTS_COLUMN_TITLES_H_

@@ -20,31 +20,10 @@
 #include "runner/system/status_macros.h"
 
 namespace grading {
-namespace {
-
-// The results are in received/, so the next command writes such a file anew.
-constexpr char kRemoveIt[] = "restore it, or remove it and grade again.";
-
-absl::Status CheckName(const std::string& submission) {
-  if (IsSubmissionName(submission)) return absl::OkStatus();
-  return absl::InvalidArgumentError(
-      absl::StrCat("\"", submission,
-                   "\" is not a valid submission name; use only letters, digits, '.', '_', '-'."));
-}
-
-// "DIR/grades.json is not ...: why; grade again."
-absl::Status BadFile(const std::string& path, const absl::Status& why, const std::string& cure) {
-  const bool is_unknown_format = absl::IsUnimplemented(why);
-  return absl::InvalidArgumentError(absl::StrCat(
-      path, " ", why.message(), "; ",
-      is_unknown_format ? "use the Raftlab that wrote it. Nothing was changed." : cure));
-}
-
-}  // namespace
 
 absl::Status WriteGrade(const Grade& grade, const std::string& out_dir, const GradedSource& source,
                         const std::string& marking_aid) {
-  RETURN_IF_ERROR(CheckName(grade.submission));
+  RETURN_IF_ERROR(CheckSubmissionName(grade.submission));
   const std::string folder = FolderOf(out_dir, grade.submission);
   RETURN_IF_ERROR(MakeFolder("--out", folder));
   RETURN_IF_ERROR(WriteReport(folder + "/report.html", StudentHtml(StudentView(grade), source)));
@@ -81,23 +60,6 @@ absl::Status WriteClassReports(const ClassGrades& grades, const std::string& out
   return status;
 }
 
-absl::StatusOr<ClassGrades> ReadClass(const std::string& out_dir) {
-  const std::string path = out_dir + "/grades.json";
-  const absl::StatusOr<std::string> text = ReadTextFile(path);
-  if (absl::IsNotFound(text.status())) {
-    return absl::InvalidArgumentError(
-        absl::StrCat(text.status().message(), "; name the folder that `./lab grade --out` wrote."));
-  }
-  RETURN_IF_ERROR(text.status());
-  absl::StatusOr<ClassGrades> grades = ClassFromJson(*text);
-  if (!grades.ok()) return BadFile(path, grades.status(), kRemoveIt);
-  for (const Grade& grade : grades->grades) {
-    const absl::Status named = CheckName(grade.submission);
-    if (!named.ok()) return BadFile(path, named, kRemoveIt);
-  }
-  return grades;
-}
-
 std::string FolderOf(const std::string& out_dir, const std::string& submission) {
   return absl::StrCat(out_dir, "/submissions/", submission);
 }
@@ -114,20 +76,11 @@ std::string PathOfDocument(const std::string& submission, const TakenDocument& d
                       IsPdfName(document.path) ? ".pdf" : ".txt");
 }
 
-absl::StatusOr<Grade> ReadGradeFile(const std::string& path, const std::string& cure) {
-  ASSIGN_OR_RETURN(const std::string text, ReadTextFile(path));
-  absl::StatusOr<Grade> grade = GradeFromJson(text);
-  return grade.ok() ? grade : BadFile(path, grade.status(), cure);
-}
-
-absl::StatusOr<Grade> ReadGrade(const std::string& out_dir, const std::string& submission) {
-  RETURN_IF_ERROR(CheckName(submission));
-  const std::string path = FolderOf(out_dir, submission) + "/grade.json";
-  absl::StatusOr<Grade> grade = ReadGradeFile(path, kRemoveIt);
-  if (grade.ok() && grade->submission != submission) {
-    return BadFile(path, absl::InvalidArgumentError("belongs to another submission"), kRemoveIt);
-  }
-  return grade;
+absl::Status CheckSubmissionName(const std::string& submission) {
+  if (IsSubmissionName(submission)) return absl::OkStatus();
+  return absl::InvalidArgumentError(
+      absl::StrCat("\"", submission,
+                   "\" is not a valid submission name; use only letters, digits, '.', '_', '-'."));
 }
 
 bool IsSubmissionName(std::string_view name) {

@@ -40,15 +40,6 @@ absl::Status RemoveGrade(const std::string& folder);
 absl::Status WriteClassReports(const ClassGrades& grades, const std::string& out_dir,
                                const ColumnWishes& wishes, const ReferenceCopies& copies = {});
 
-// Reads grades.json. The grades are abridged.
-absl::StatusOr<ClassGrades> ReadClass(const std::string& out_dir);
-
-// Reads submissions/NAME/grade.json. NotFound if there is none.
-absl::StatusOr<Grade> ReadGrade(const std::string& out_dir, const std::string& submission);
-
-// `cure` ends the sentence about a damaged file. NotFound only if there is no such file.
-absl::StatusOr<Grade> ReadGradeFile(const std::string& path, const std::string& cure);
-
 // The folder of the stored result with this origin.
 std::string FolderOf(const std::string& out_dir, const Origin& origin);
 
@@ -60,6 +51,7 @@ std::string FolderOf(const std::string& out_dir, const std::string& submission);
 
 // Is this a safe name for a folder? Only letters and digits of any script, '.', '_', '-'; neither "." nor "..".
 bool IsSubmissionName(std::string_view name);
+absl::Status CheckSubmissionName(const std::string& submission);
 
 }  // namespace grading
 

@@ -1,8 +1,6 @@
 // Part of Raftlab, under the MIT License (see LICENSE).
 //
 // The comment beside a grade in a platform's gradebook.
-//
-// Internal: this header may change in any release.
 
 #ifndef RAFTLAB_GRADING_REPORTS_FEEDBACK_H_
 #define RAFTLAB_GRADING_REPORTS_FEEDBACK_H_

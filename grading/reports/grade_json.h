@@ -3,6 +3,7 @@
 // A grade, and the grades of a class, as JSON documents. An interrupted grading resumes from them,
 // `./lab export` reads them, and other programs may. Their keys are the fields of the structs in
 // runner/results/ (labgob/json.h); another set of fields is a new schema name.
+// migrations/any_format.h reads them.
 //
 //   {"schema": "raftlab-grade-11", ...}   a Grade, without the runs that passed in silence: the
 //                                        tallies count them
@@ -12,23 +13,16 @@
 #define RAFTLAB_GRADING_REPORTS_GRADE_JSON_H_
 
 #include <string>
-#include <string_view>
 
-#include "absl/status/statusor.h"
 #include "runner/results/grade.h"
 
 namespace grading {
 
+inline constexpr char kGradeSchema[] = "raftlab-grade-11";
+inline constexpr char kClassSchema[] = "raftlab-class-11";
+
 std::string GradeJson(const Grade& grade);
 std::string ClassJson(const ClassGrades& grades);
-
-// Both read the earlier formats too. An error is the end of a sentence: "is not a grade:
-// results.seeds is missing". It is Unimplemented for a format that this version does not know.
-absl::StatusOr<Grade> GradeFromJson(std::string_view text);
-absl::StatusOr<ClassGrades> ClassFromJson(std::string_view text);
-
-// The schema of a document in an earlier format. Empty for any other text.
-std::string EarlierFormatOf(std::string_view text);
 
 // The part of a grade that GradeJson writes.
 Grade WithoutPasses(Grade grade);

@@ -2,8 +2,6 @@
 //
 // The gradebook has a cell for each student and assignment. The totals, the pages and the exports
 // all come from these cells, so they agree on what is missing and on what counts.
-//
-// Internal: this header may change in any release.
 
 #ifndef RAFTLAB_GRADING_REPORTS_GRADEBOOK_H_
 #define RAFTLAB_GRADING_REPORTS_GRADEBOOK_H_

@@ -2,8 +2,6 @@
 //
 // The sources and the documents that a student's report shows, as they are stored in received/. Each
 // source is compared with the student's previous assignment, or else with the skeleton.
-//
-// Internal: this header may change in any release.
 
 #ifndef RAFTLAB_GRADING_REPORTS_GRADED_SOURCE_H_
 #define RAFTLAB_GRADING_REPORTS_GRADED_SOURCE_H_

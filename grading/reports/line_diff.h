@@ -2,8 +2,6 @@
 //
 // Compares two texts line by line. No small library for this is both in Debian and in conda-forge, and
 // a process for each file would cost more than the rest of an export.
-//
-// Internal: this header may change in any release.
 
 #ifndef RAFTLAB_GRADING_REPORTS_LINE_DIFF_H_
 #define RAFTLAB_GRADING_REPORTS_LINE_DIFF_H_

@@ -1,8 +1,6 @@
 // Part of Raftlab, under the MIT License (see LICENSE).
 //
 // Renders a student's document with cmark-gfm, in its safe mode.
-//
-// Internal: this header may change in any release.
 
 #ifndef RAFTLAB_GRADING_REPORTS_MARKDOWN_H_
 #define RAFTLAB_GRADING_REPORTS_MARKDOWN_H_

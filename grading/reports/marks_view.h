@@ -1,8 +1,6 @@
 // Part of Raftlab, under the MIT License (see LICENSE).
 //
 // Answers the questions that the gradebook and the exporters ask about marks by hand.
-//
-// Internal: this header may change in any release.
 
 #ifndef RAFTLAB_GRADING_REPORTS_MARKS_VIEW_H_
 #define RAFTLAB_GRADING_REPORTS_MARKS_VIEW_H_

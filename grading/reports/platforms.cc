@@ -154,17 +154,15 @@ std::string MarksOfStage(const Grade& grade, const StageScore& stage) {
 
 // The reasons for lost points that reveal nothing about withheld tests. A deduction or a late penalty
 // is a percentage of the stage's total, so it appears without its amount.
-std::string PublicLossesText(const Grade& grade, const StageScore& stage,
-                             const GradescopeOptions& options) {
+std::string PublicLossesText(const Grade& grade, const StageScore& stage) {
   std::string text = stage.stage.name + ": the total is withheld with the hidden tests.\n";
   for (const TestView& test : TestsOf(grade, stage)) {
     const TestScore& it = *test.score;
-    if (it.hidden || options.not_public.contains(it.test) || it.points >= it.weight) continue;
+    if (it.hidden || it.points >= it.weight) continue;
     absl::StrAppend(&text, "  ", it.test, " (", test.verdict, "): ", Number(it.points - it.weight),
                     "\n");
   }
   for (const Cause& cause : FindCauses(grade.results)) {  // these lack the runs of hidden tests
-    if (options.not_public.contains(cause.first().test)) continue;
     if (std::ranges::count(stage.deductions, cause.key, &Deduction::cause) == 0) continue;
     absl::StrAppend(&text, "  a deduction for ", cause.name(), "\n");
   }
@@ -185,8 +183,7 @@ Json GradescopeTest(const TestView& test, const StageScore& stage, const std::st
   json["output"] = TestText(test, kMostOfATest);
   json["output_format"] = "text";
   json["tags"] = {stage.stage.name, test.verdict};
-  const bool is_hidden = test.score->hidden || options.not_public.contains(test.score->test);
-  json["visibility"] = is_hidden ? options.visibility : "visible";
+  json["visibility"] = test.score->hidden ? options.visibility : "visible";
   json["extra_data"] = {{"verdict", test.verdict}, {"replay", test.replay}};
   return json;
 }
@@ -254,7 +251,7 @@ std::string GradescopeResults(const StudentView& view, const GradescopeOptions& 
     // The stage's total would reveal the points of a withheld test, so it appears with that test.
     if (withheld) {
       tests[*withheld]["output"].get_ref<std::string&>() += LostPointsText(grade, stage);
-      visible_points += PublicLossesText(grade, stage, options);
+      visible_points += PublicLossesText(grade, stage);
     } else {
       visible_points += LostPointsText(grade, stage);
     }

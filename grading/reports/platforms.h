@@ -20,8 +20,6 @@ struct GradescopeOptions {
   // When students may see the joint result of a stage's hidden tests: "hidden", "after_due_date",
   // "after_published" or "visible". A hidden result also hides the total.
   std::string visibility = "hidden";
-  // Tests of the handout, by name, whose results have that visibility too.
-  std::set<std::string> not_public;
   // Ranks submissions with all points by their RPCs and sent bytes. Fewer are better.
   bool leaderboard = false;
 };

@@ -3,8 +3,6 @@
 // The listings of a student's report: the documents and the graded sources, with a note at each line
 // that a failure, a warning or a comment names. The rest of the page is written first, and pins its
 // notes meanwhile.
-//
-// Internal: this header may change in any release.
 
 #ifndef RAFTLAB_GRADING_REPORTS_SOURCE_HTML_H_
 #define RAFTLAB_GRADING_REPORTS_SOURCE_HTML_H_

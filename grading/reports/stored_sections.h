@@ -2,8 +2,6 @@
 //
 // A stored run has its report as text. The sections would double that, so a grade keeps only those that
 // the student's page shows. For a run without sections, the page shows the text.
-//
-// Internal: this header may change in any release.
 
 #ifndef RAFTLAB_GRADING_REPORTS_STORED_SECTIONS_H_
 #define RAFTLAB_GRADING_REPORTS_STORED_SECTIONS_H_

@@ -2,8 +2,6 @@
 //
 // A grade as its student may see it. The report, the mail and the feedback of each platform take this
 // type and no Grade, so none of them decides for itself what is private.
-//
-// Internal: this header may change in any release.
 
 #ifndef RAFTLAB_GRADING_REPORTS_STUDENT_VIEW_H_
 #define RAFTLAB_GRADING_REPORTS_STUDENT_VIEW_H_

@@ -2,8 +2,6 @@
 //
 // Narrows grades to the stages that a command, a page or a column is about. Other assignments have
 // had their effect by then, as through free days, but nothing else of them remains.
-//
-// Internal: this header may change in any release.
 
 #ifndef RAFTLAB_GRADING_REPORTS_SUBJECT_H_
 #define RAFTLAB_GRADING_REPORTS_SUBJECT_H_

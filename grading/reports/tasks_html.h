@@ -1,8 +1,6 @@
 // Part of Raftlab, under the MIT License (see LICENSE).
 //
 // The beginning of the class's page: what the grader has to do before the grades are final.
-//
-// Internal: this header may change in any release.
 
 #ifndef RAFTLAB_GRADING_REPORTS_TASKS_HTML_H_
 #define RAFTLAB_GRADING_REPORTS_TASKS_HTML_H_

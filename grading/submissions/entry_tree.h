@@ -2,8 +2,6 @@
 //
 // A part of a submission as a student's tree. A reader gets the contents only of files that somebody has asked
 // for (entries.h), so this tree notes each file that a further pass must read.
-//
-// Internal: this header may change in any release.
 
 #ifndef RAFTLAB_GRADING_SUBMISSIONS_ENTRY_TREE_H_
 #define RAFTLAB_GRADING_SUBMISSIONS_ENTRY_TREE_H_

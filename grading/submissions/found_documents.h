@@ -2,8 +2,6 @@
 //
 // Finds the course's documents among a submission's entries (runner/documents.h). They are no part of
 // the solution, so a new document alone runs no test.
-//
-// Internal: this header may change in any release.
 
 #ifndef RAFTLAB_GRADING_SUBMISSIONS_FOUND_DOCUMENTS_H_
 #define RAFTLAB_GRADING_SUBMISSIONS_FOUND_DOCUMENTS_H_

@@ -3,8 +3,6 @@
 // A lab is in place if the submission has it as it was at home: in a folder with the lab's name, with
 // the student's work, and with each header that a given file includes. The grader builds such
 // a lab as it is written. If that fails, it guesses only at a file that is missing.
-//
-// Internal: this header may change in any release.
 
 #ifndef RAFTLAB_GRADING_SUBMISSIONS_IN_PLACE_H_
 #define RAFTLAB_GRADING_SUBMISSIONS_IN_PLACE_H_

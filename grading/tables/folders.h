@@ -3,8 +3,6 @@
 // The folders in which the staff keep tables and grades. Only "no such file" means that something is
 // absent. Any other failure is an Unavailable error that names the path, so a caller cannot take an
 // unreadable folder for an empty one.
-//
-// Internal: this header may change in any release.
 
 #ifndef RAFTLAB_GRADING_TABLES_FOLDERS_H_
 #define RAFTLAB_GRADING_TABLES_FOLDERS_H_

@@ -2,8 +2,6 @@
 //
 // Sentences for the staff about input that was not used, or that was read in a doubtful way. Students
 // never see them. The class page lists all of them, and a command prints only those that need action.
-//
-// Internal: this header may change in any release.
 
 #ifndef RAFTLAB_GRADING_TABLES_REMARKS_H_
 #define RAFTLAB_GRADING_TABLES_REMARKS_H_

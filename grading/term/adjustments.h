@@ -2,8 +2,6 @@
 //
 // Checks that each row that people have written about a grade still fits what
 // it was written for (decisions.h).
-//
-// Internal: this header may change in any release.
 
 #ifndef RAFTLAB_GRADING_TERM_ADJUSTMENTS_H_
 #define RAFTLAB_GRADING_TERM_ADJUSTMENTS_H_

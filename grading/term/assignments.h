@@ -5,8 +5,6 @@
 //
 // The order is that of the class's deadlines. Where deadlines do not decide, it is that of the course's
 // [stages], or else that of the labs. The stages of one lab always keep their order.
-//
-// Internal: this header may change in any release.
 
 #ifndef RAFTLAB_GRADING_TERM_ASSIGNMENTS_H_
 #define RAFTLAB_GRADING_TERM_ASSIGNMENTS_H_

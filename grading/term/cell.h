@@ -3,8 +3,6 @@
 // Computes one student's cell of an assignment from the submissions, the marks and the tables. Marks
 // lose points for the late days of the code, so the best version of each stage need not give the best
 // cell. A late submission only adds possible cells, which is why it cannot lower the best one.
-//
-// Internal: this header may change in any release.
 
 #ifndef RAFTLAB_GRADING_TERM_CELL_H_
 #define RAFTLAB_GRADING_TERM_CELL_H_

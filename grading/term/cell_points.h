@@ -1,8 +1,6 @@
 // Part of Raftlab, under the MIT License (see LICENSE).
 //
 // The only computation of points from versions, late penalties, marks and adjustments.
-//
-// Internal: this header may change in any release.
 
 #ifndef RAFTLAB_GRADING_TERM_CELL_POINTS_H_
 #define RAFTLAB_GRADING_TERM_CELL_POINTS_H_

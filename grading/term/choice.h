@@ -5,8 +5,6 @@
 // The ranking is a short list of named rules. Some rules leave attempts out, and the others say which
 // of two attempts is preferred. docs/deadlines.md has a worked example for each rule, and
 // selftest/grading/term_examples_test.cc runs these examples.
-//
-// Internal: this header may change in any release.
 
 #ifndef RAFTLAB_GRADING_TERM_CHOICE_H_
 #define RAFTLAB_GRADING_TERM_CHOICE_H_

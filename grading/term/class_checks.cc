@@ -10,7 +10,6 @@
 #include "absl/strings/str_cat.h"
 #include "absl/strings/str_join.h"
 #include "grading/reports/grade_view.h"
-#include "grading/reports/old_formats.h"
 #include "grading/reports/review.h"
 #include "grading/students/owners.h"
 #include "grading/submissions/crypto.h"

@@ -7,7 +7,6 @@
 #include <utility>
 
 #include "absl/strings/str_cat.h"
-#include "grading/reports/old_formats.h"
 #include "grading/term/adjustments.h"
 #include "grading/term/free_days.h"
 #include "grading/term/late_terms.h"

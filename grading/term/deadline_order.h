@@ -5,8 +5,6 @@
 //
 // Semesters that 0.15.0 graded depend on every detail of this comparison. It uses only the points of the
 // tests, without marks and adjustments.
-//
-// Internal: this header may change in any release.
 
 #ifndef RAFTLAB_GRADING_TERM_DEADLINE_ORDER_H_
 #define RAFTLAB_GRADING_TERM_DEADLINE_ORDER_H_

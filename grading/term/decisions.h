@@ -3,8 +3,6 @@
 // A row of adjustments.csv, or a row "handed in", is a person's decision. It was made for certain
 // files, for a certain outcome of the tests, and for certain doubts. The folder of the grades keeps
 // these facts, so that a grade needs a look when one of them has changed.
-//
-// Internal: this header may change in any release.
 
 #ifndef RAFTLAB_GRADING_TERM_DECISIONS_H_
 #define RAFTLAB_GRADING_TERM_DECISIONS_H_

@@ -1,8 +1,6 @@
 // Part of Raftlab, under the MIT License (see LICENSE).
 //
 // The border between the decisions and their file, received/decisions.json.
-//
-// Internal: this header may change in any release.
 
 #ifndef RAFTLAB_GRADING_TERM_DECISIONS_DOCUMENT_H_
 #define RAFTLAB_GRADING_TERM_DECISIONS_DOCUMENT_H_
@@ -21,8 +19,7 @@ inline constexpr char kDecisionsSchema[] = "raftlab-decisions-2";
 
 std::string DecisionsJson(const Decisions& decisions);
 
-// Also reads raftlab-decisions-1, which knows a reviewed doubt only by its sentence. The students'
-// `reports` were written together with that file, so they have the kind of each sentence.
+// Only the conversion of the first format needs the students' `reports`.
 absl::StatusOr<Decisions> DecisionsFromJson(std::string_view text,
                                             const std::map<std::string, Grade>& reports);
 

@@ -44,7 +44,7 @@ FolderLock::FolderLock(const std::string& folder, Use use) {
       status_.Update(OutputError("open", path, errno));
     }
   };
-  lock(folder, O_RDONLY | O_DIRECTORY);  // releases up to 0.18 lock only this
+  lock(folder, O_RDONLY | O_DIRECTORY);  // for readers of a folder without .lock
   const std::string path = folder + "/.lock";
   // The previous holder may have removed the file during the wait.
   for (bool needs_lock = !files_.empty(); needs_lock;) {

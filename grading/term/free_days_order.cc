@@ -2,12 +2,11 @@
 
 #include "grading/term/free_days_order.h"
 
-#include <algorithm>
 #include <vector>
 
-#include "absl/strings/match.h"
 #include "absl/strings/str_cat.h"
 #include "absl/strings/str_join.h"
+#include "grading/migrations/old_releases.h"
 #include "grading/reports/export.h"
 #include "grading/reports/grade_view.h"
 #include "grading/tables/folders.h"
@@ -40,10 +39,6 @@ absl::StatusOr<FreeDaysOrder> OrderInSettings(const std::string& text) {
   return ParseFreeDaysOrder(settings.free_days_order);
 }
 
-// ---- Folders of 0.17.0 and earlier, which record no order. ----
-
-bool ProtectsTotal(const std::string& framework) { return IsReleaseSince(framework, 0, 16); }
-
 // The releases that ran the tests. An interrupted grading has added results but left the gradebook as it
 // was, so the results matter only without a gradebook.
 std::vector<std::string> GradingReleases(const Store& store) {
@@ -60,18 +55,9 @@ absl::StatusOr<std::optional<FreeDaysOrder>> OrderOfLastWriter(const std::string
                                                                const Store& store) {
   const std::vector<std::string> releases = GradingReleases(store);
   if (releases.empty()) return kDefaultFreeDaysOrder;
-  if (std::ranges::any_of(releases, ProtectsTotal)) return FreeDaysOrder::kProtectTotal;
-
-  // A later release may have recounted these results with `export all`, which leaves its version in no
-  // file. But it rewrites the class page, where 0.16.0 moved the total from the last columns to the front.
-  const absl::StatusOr<std::string> page = ReadTextFile(out_dir + "/grades.html");
-  if (absl::IsNotFound(page.status())) return std::nullopt;
-  RETURN_IF_ERROR(page.status());
-  constexpr char kFooterUpTo15[] = R"(<td colspan="3"></td></tr></tfoot>)";
-  constexpr char kFooterSince16[] = R"(<td colspan="2"></td></tr></tfoot>)";
-  if (absl::StrContains(*page, kFooterUpTo15)) return FreeDaysOrder::kDeadline;
-  if (absl::StrContains(*page, kFooterSince16)) return FreeDaysOrder::kProtectTotal;
-  return std::nullopt;
+  ASSIGN_OR_RETURN(const std::string name, UnrecordedFreeDaysOrder(out_dir, releases));
+  if (name.empty()) return std::nullopt;
+  return ParseFreeDaysOrder(name);
 }
 
 }  // namespace

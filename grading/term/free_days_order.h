@@ -2,8 +2,6 @@
 //
 // The order in which free days are spent (docs/deadlines.md). Changing it can lower posted grades, so a
 // grades folder records its order in received/settings.json, and keeps it until the staff name another.
-//
-// Internal: this header may change in any release.
 
 #ifndef RAFTLAB_GRADING_TERM_FREE_DAYS_ORDER_H_
 #define RAFTLAB_GRADING_TERM_FREE_DAYS_ORDER_H_
@@ -19,13 +17,10 @@ namespace grading {
 
 struct Store;
 
-enum class FreeDaysOrder {
-  kDeadline,      // the only order up to 0.15.0
-  kProtectTotal,  // the only order of 0.16.0 and 0.17.0
-};
+enum class FreeDaysOrder { kDeadline, kProtectTotal };
 
-// For a new folder, so that a course or a script without the setting gets the grades of 0.17.0.
-inline constexpr FreeDaysOrder kDefaultFreeDaysOrder = FreeDaysOrder::kProtectTotal;
+// For a new folder. In this order, a posted score never drops.
+inline constexpr FreeDaysOrder kDefaultFreeDaysOrder = FreeDaysOrder::kDeadline;
 
 std::string FreeDaysOrderName(FreeDaysOrder order);
 // The error continues a sentence.

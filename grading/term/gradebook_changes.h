@@ -2,8 +2,6 @@
 //
 // No grade changes silently: each command compares the gradebook with the stored one, value by value.
 // The comparison ignores causes, so a new way to change a grade needs no code here.
-//
-// Internal: this header may change in any release.
 
 #ifndef RAFTLAB_GRADING_TERM_GRADEBOOK_CHANGES_H_
 #define RAFTLAB_GRADING_TERM_GRADEBOOK_CHANGES_H_

@@ -2,8 +2,6 @@
 //
 // Applies the rows of the graders' sheets (mark_sheets.h) to the students' work (marked_works.h). As an
 // adjustment, a row that was written for other files still counts, but the grade needs a look.
-//
-// Internal: this header may change in any release.
 
 #ifndef RAFTLAB_GRADING_TERM_HAND_MARKS_H_
 #define RAFTLAB_GRADING_TERM_HAND_MARKS_H_

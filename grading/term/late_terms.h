@@ -1,8 +1,6 @@
 // Part of Raftlab, under the MIT License (see LICENSE).
 //
 // The dates and the late policy as they hold for one student.
-//
-// Internal: this header may change in any release.
 
 #ifndef RAFTLAB_GRADING_TERM_LATE_TERMS_H_
 #define RAFTLAB_GRADING_TERM_LATE_TERMS_H_

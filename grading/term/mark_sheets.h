@@ -2,8 +2,6 @@
 //
 // The graders' sheets in the folder marks/ of the grades (docs/marks.md). This file reads their rows,
 // and checks each row alone. hand_marks.h applies them.
-//
-// Internal: this header may change in any release.
 
 #ifndef RAFTLAB_GRADING_TERM_MARK_SHEETS_H_
 #define RAFTLAB_GRADING_TERM_MARK_SHEETS_H_

@@ -2,8 +2,6 @@
 //
 // Finds the work that graders read in each assignment of a student: the versions that count, and the
 // documents that came with them.
-//
-// Internal: this header may change in any release.
 
 #ifndef RAFTLAB_GRADING_TERM_MARKED_WORKS_H_
 #define RAFTLAB_GRADING_TERM_MARKED_WORKS_H_

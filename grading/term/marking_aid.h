@@ -1,8 +1,6 @@
 // Part of Raftlab, under the MIT License (see LICENSE).
 //
 // The part of a report in the grades folder that only its grader needs. No export has it, and it disappears once the work is marked.
-//
-// Internal: this header may change in any release.
 
 #ifndef RAFTLAB_GRADING_TERM_MARKING_AID_H_
 #define RAFTLAB_GRADING_TERM_MARKING_AID_H_

@@ -1,8 +1,6 @@
 // Part of Raftlab, under the MIT License (see LICENSE).
 //
 // Finds the student that an option names.
-//
-// Internal: this header may change in any release.
 
 #ifndef RAFTLAB_GRADING_TERM_NAMED_STUDENT_H_
 #define RAFTLAB_GRADING_TERM_NAMED_STUDENT_H_

@@ -2,8 +2,6 @@
 //
 // Turns a student's grade into its report: the `Grade` that grading/reports/ shows and exports. A
 // report decides nothing. Only its history is carried from one command to the next.
-//
-// Internal: this header may change in any release.
 
 #ifndef RAFTLAB_GRADING_TERM_REPORT_H_
 #define RAFTLAB_GRADING_TERM_REPORT_H_

@@ -12,11 +12,14 @@
 #include <utility>
 
 #include "absl/strings/str_cat.h"
+#include "grading/migrations/any_format.h"
+#include "grading/migrations/old_results.h"
 #include "grading/reports/export.h"
 #include "grading/reports/grade_json.h"
 #include "grading/tables/folders.h"
 #include "grading/term/decisions_document.h"
 #include "grading/term/result_document.h"
+#include "grading/term/stored_reports.h"
 #include "labgob/json.h"
 #include "runner/system/files.h"
 #include "runner/system/output_file.h"
@@ -49,6 +52,14 @@ absl::Status SyncPath(const std::string& path) {
   const int error = fsync(file) == 0 || errno == EINVAL ? 0 : errno;
   close(file);
   return error == 0 ? absl::OkStatus() : FileError("write", path, error);
+}
+
+std::vector<StoredResult> ResultsOfReport(const Grade& report) {
+  std::vector<StoredResult> results;
+  for (const Grade& document : ResultsInside(report)) {
+    if (auto result = ResultIn(document)) results.push_back(*std::move(result));
+  }
+  return results;
 }
 
 // REQUIRES: the store has its students.
@@ -98,7 +109,7 @@ absl::Status ReadStudents(const std::string& out_dir, Store* store) {
       continue;
     }
     RETURN_IF_ERROR(grade.status());
-    const std::vector<StoredResult> own = ResultsInside(*grade);
+    const std::vector<StoredResult> own = ResultsOfReport(*grade);
     if (!own.empty()) store->unconverted.push_back(name);
     for (const StoredResult& result : own) {
       if (!stored.contains(FolderOf(out_dir, result))) store->results.push_back(result);
@@ -159,7 +170,7 @@ absl::Status KeepOriginal(const std::string& out_dir, const std::string& path) {
 absl::Status ConvertStudent(const std::string& out_dir, const std::string& name) {
   ASSIGN_OR_RETURN(Grade grade, ReadGrade(out_dir, name));
   std::vector<Origin> origins;
-  for (const StoredResult& result : ResultsInside(grade)) {
+  for (const StoredResult& result : ResultsOfReport(grade)) {
     origins.push_back(DocumentOf(result).origins.front());
     origins.back().arrivals.clear();
     const std::string home = FolderOf(out_dir, result);
@@ -246,22 +257,26 @@ absl::Status ConvertStore(const std::string& out_dir, const Store& store) {
 absl::StatusOr<std::vector<StoredResult>> ReadResults(const std::string& out_dir,
                                                       const std::string& submission) {
   const std::string folder = absl::StrCat(ReceivedFolder(out_dir), "/", submission);
-  std::vector<StoredResult> results;
+  std::vector<Grade> documents;
   ASSIGN_OR_RETURN(const auto names, ListFolders(folder));
   for (const std::string& name : names) {
     const std::string home = absl::StrCat(folder, "/", name);
-    const absl::StatusOr<Grade> document =
+    absl::StatusOr<Grade> document =
         ReadGradeFile(home + "/grade.json", "remove its folder, and grade that submission again.");
     if (absl::IsNotFound(document.status())) continue;  // its grading was interrupted
     RETURN_IF_ERROR(document.status());
-    std::optional<StoredResult> result = ResultIn(*document);
-    if (!result || FolderOf(out_dir, *result) != home) {
+    const bool has_one_stage = document->origins.size() == 1 && document->sheet.stages.size() == 1;
+    if (!has_one_stage || FolderOf(out_dir, document->origins.front()) != home) {
       return absl::InvalidArgumentError(absl::StrCat(
           home, " has the results of another submission or stage; restore its original name."));
     }
-    results.push_back(*std::move(result));
+    documents.push_back(*std::move(document));
   }
-  RestoreStagesOfReceipts(&results);
+  RestoreReceipts(&documents);
+  std::vector<StoredResult> results;
+  for (const Grade& document : documents) {
+    if (auto result = ResultIn(document)) results.push_back(*std::move(result));
+  }
   return results;
 }
 

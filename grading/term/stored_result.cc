@@ -147,13 +147,4 @@ bool HaveSameTests(const StoredResult& a, const StoredResult& b) {
   return conditions(a) == conditions(b) && TestNames(a) == TestNames(b);
 }
 
-bool IsReleaseSince(const std::string& framework, int major, int minor) {
-  const std::vector<std::string> fields = absl::StrSplit(framework, '.');
-  if (fields.size() < 2) return false;
-  std::pair<int, int> version;
-  const bool is_version =
-      absl::SimpleAtoi(fields[0], &version.first) && absl::SimpleAtoi(fields[1], &version.second);
-  return is_version && version >= std::pair(major, minor);
-}
-
 }  // namespace grading

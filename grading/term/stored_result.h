@@ -5,8 +5,6 @@
 //
 // A result has a receipt for each time that its files were handed in. A download that comes again
 // only adds to this set, so the order of the gradings leaves no trace.
-//
-// Internal: this header may change in any release.
 
 #ifndef RAFTLAB_GRADING_TERM_STORED_RESULT_H_
 #define RAFTLAB_GRADING_TERM_STORED_RESULT_H_
@@ -131,9 +129,6 @@ std::vector<const StoredResult*> CurrentResults(const std::vector<StoredResult>&
 // Can the points of two results of one stage be compared? They need the same judge, tests, seeds,
 // schedules and scoring policy.
 bool HaveSameTests(const StoredResult& a, const StoredResult& b);
-
-// Is a StoredResult::framework of this version or a later one? The first releases stored no version.
-bool IsReleaseSince(const std::string& framework, int major, int minor);
 
 }  // namespace grading
 

@@ -2,8 +2,6 @@
 //
 // The grade of one student. It is counted anew by each command, from stored results
 // (stored_result.h) and tables, and is never stored itself. report.h turns it into a report.
-//
-// Internal: this header may change in any release.
 
 #ifndef RAFTLAB_GRADING_TERM_STUDENT_GRADE_H_
 #define RAFTLAB_GRADING_TERM_STUDENT_GRADE_H_

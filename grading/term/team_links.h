@@ -2,8 +2,6 @@
 //
 // Each member of a team has a folder of their own in submissions/. Up to 0.13.1, one member's folder had
 // the name of the team's submission, and scripts still open that path. So it is a link to that folder.
-//
-// Internal: this header may change in any release.
 
 #ifndef RAFTLAB_GRADING_TERM_TEAM_LINKS_H_
 #define RAFTLAB_GRADING_TERM_TEAM_LINKS_H_

@@ -2,8 +2,6 @@
 //
 // A row keeps the meaning that it has always had. But if its author may have meant something else,
 // each grade that it touches needs a look, and a remark offers the clear forms.
-//
-// Internal: this header may change in any release.
 
 #ifndef RAFTLAB_GRADING_TERM_UNCLEAR_ROWS_H_
 #define RAFTLAB_GRADING_TERM_UNCLEAR_ROWS_H_

@@ -2,8 +2,6 @@
 //
 // Only --stages says which assignment a download belongs to. With last week's value, this week's uploads
 // would count as punctual work for last week, so each upload that counts is checked against two other facts.
-//
-// Internal: this header may change in any release.
 
 #ifndef RAFTLAB_GRADING_TERM_UPLOAD_CHECKS_H_
 #define RAFTLAB_GRADING_TERM_UPLOAD_CHECKS_H_

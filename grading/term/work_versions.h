@@ -2,8 +2,6 @@
 //
 // Marks help to decide which version counts. So that one round of marking settles a grade, the first sheet lists each
 // version that some marks would let win.
-//
-// Internal: this header may change in any release.
 
 #ifndef RAFTLAB_GRADING_TERM_WORK_VERSIONS_H_
 #define RAFTLAB_GRADING_TERM_WORK_VERSIONS_H_

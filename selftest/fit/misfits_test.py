@@ -12,18 +12,14 @@ import unittest
 from pathlib import Path
 
 from code_quotes import findings_of_code_quotes
-from grading.known_bugs.edits import Misfit
-from grading.known_bugs.solutions import solution_of
-from handout.labs import ROOT, lab_in, load_labs
+from handout.labs import ROOT, load_labs
 from step_edits import STEPS, omissions_file
 
 # This test owns the names and sentences that it changes, so that a real rename or rewording does not break it.
 FIELD = "sample_field_"
 EDIT = f"In: Raft::{FIELD}\n- int {FIELD} = 0;\n+ int {FIELD} = 1;\n"
 USE = f"In: Raft::GetState\n+ ++{FIELD};\n"
-OF_OLD_RELEASE = "Title: t\n\nIn: Raft::StartElectionNow\n- BecomeCandidate();\n"
-OUR_BUG = "tests/raft/known_bugs/ZZ2_ours.bug"
-INSTRUCTORS_BUG = "tests/raft/known_bugs/ZZ3_theirs.bug"
+BUG = "tests/raft/known_bugs/ZZ2_sample.bug"
 ADDITIONS = {
     "selftest/class/changes.txt": f"\n== sample\n{USE}",
     "selftest/shortcuts/ablations/2A_sample.shortcut": f"Stage: 2A\n\n{EDIT}",
@@ -35,7 +31,7 @@ ADDITIONS = {
     "handout/pages/marker.md": "<!-- report: n1 lost its marbles -->\n<!-- end -->\n",
     "handout/pages/field.md": f"<!-- log: {FIELD} -->\n<!-- end -->\n",
     "handout/pages/advice.md": "## How to read a failure\n\n- *Lost its\n  marbles ... in term 3*: look for them.\n",
-    OUR_BUG: f"Title: t\n\n{EDIT}",
+    BUG: f"Title: t\n\n{EDIT}",
 }
 
 
@@ -64,9 +60,10 @@ class MisfitsTest(unittest.TestCase):
         for path in (ROOT / "lab", ROOT / "CMakeLists.txt", *ROOT.glob("selftest/shortcuts/*/2A_*.shortcut")):
             append(self.tree / path.relative_to(ROOT), path.read_text(encoding="utf-8"))
 
-    def known_bugs(self, *words):
+    def known_bugs(self, *words, no_archives=""):
+        environment = os.environ | {"PYTHONPATH": "", "RAFTLAB_NO_ARCHIVES": no_archives}
         return subprocess.run([sys.executable, "-Bm", "grading.known_bugs", *words], cwd=self.tree, text=True,
-                              env=os.environ | {"PYTHONPATH": ""}, stdout=subprocess.PIPE, check=False)
+                              env=environment, stdout=subprocess.PIPE, check=False)
 
     def test_a_rename_and_a_rewording_name_each_kind_of_file(self):
         self.copy_tree()
@@ -75,36 +72,23 @@ class MisfitsTest(unittest.TestCase):
         append(self.tree / "tests/oracles/sample.cc", 'auto text = "n%d lost its "\n    "marbles in term %d";\n')
         for path, text in ADDITIONS.items():
             append(self.tree / path, text)
-        append(self.tree / INSTRUCTORS_BUG, f"Title: t\n\n{EDIT}")
-        append(self.tree / "grading/known_bugs/own_bugs.txt", f"{OUR_BUG}\n")
         subprocess.run("git init -q && git add tests/oracles && git -c user.name=a -c user.email=a@b commit -qm a",
                        shell=True, cwd=self.tree, check=True)
         before = self.known_bugs("check", "--paths")
         self.assertEqual((before.stdout, before.returncode), ("", 0))
 
-        self.assertIn("wrote releases/solutions/raft/reference-", self.known_bugs("archive", "raft").stdout)
+        self.assertIn("wrote releases/solutions/raft/reference-", self.known_bugs("archive").stdout)
         replace(self.tree / "raft/raft.h", FIELD, f"other_{FIELD}")
         replace(self.tree / "tests/oracles/sample.cc", "marbles", "keys")
-        self.assertNotIn("wrote", self.known_bugs("archive", "raft").stdout)
+        self.assertNotIn("wrote", self.known_bugs("archive").stdout)
         after = self.known_bugs("check", "--paths")
-        self.assertEqual((after.stdout.split(), after.returncode), (sorted([*ADDITIONS, INSTRUCTORS_BUG]), 1))
+        self.assertEqual((after.stdout.split(), after.returncode), (sorted(ADDITIONS), 1))
 
-        for bug, exit_code in ((OUR_BUG, 1), (INSTRUCTORS_BUG, 0)):
-            self.assertEqual(self.known_bugs("write", "--unchecked", "raft", bug, "out").returncode, exit_code)
-        (self.tree / OUR_BUG).unlink()
-        only_theirs = self.known_bugs("check", "raft")
-        self.assertIn(f"{INSTRUCTORS_BUG}: it fits only the solution of an earlier release.", only_theirs.stdout)
-        self.assertEqual(only_theirs.returncode, 0)
-
-    def test_a_bug_of_a_selftest_never_runs_on_an_archived_reference(self):
-        (self.tree / "raft").symlink_to(ROOT / "raft")
-        (self.tree / "releases").symlink_to(ROOT / "releases")
-        lab = lab_in("raft", self.tree)
-        for folder in ("course", "selftest"):
-            append(self.tree / folder / "a.bug", OF_OLD_RELEASE)
-        self.assertTrue(solution_of(self.tree / "course/a.bug", lab, lab.reference()).is_of_earlier_release)
-        with self.assertRaises(Misfit):
-            solution_of(self.tree / "selftest/a.bug", lab, lab.reference())
+        # Only without the archives is an outdated bug an error.
+        for no_archives, exit_code in (("", 0), ("1", 1)):
+            for words in (("write", "--unchecked", "raft", BUG, "out"), ("check", "raft")):
+                self.assertEqual(self.known_bugs(*words, no_archives=no_archives).returncode, exit_code)
+        self.assertIn(f"{BUG}: it fits only the solution of an earlier", self.known_bugs("check", "raft").stdout)
 
     def test_a_declared_quote_must_be_in_the_test(self):
         append(self.tree / "raft/raft.h", "int new_name_;\n")

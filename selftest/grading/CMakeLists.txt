@@ -22,7 +22,7 @@ raftlab_unit_test(submissions_test
   LONG StudentBuildTest.TheReferenceBuilds StudentBuildTest.AServiceOn* StudentBuildTest.ShardsDoNot*
        StudentBuildTest.*Bomb* StudentBuildTest.ALargeObject* SplitBuildTest.Stray* SplitBuildTest.Rivals* SplitBuildTest.TheWork*
        SharedBuildTest.TheReference* SharedBuildTest.AGivenSourceFinds*
-       SplitBuildTest.AStale* ArchiveIntake.AHugeFileIsNotTaken ArchiveIntake.ABuildOfAnySizeDoesNoHarm
+       ArchiveIntake.AHugeFileIsNotTaken ArchiveIntake.ABuildOfAnySizeDoesNoHarm
   DEPS submissions LibArchive::LibArchive)
 target_compile_definitions(submissions_test PRIVATE RAFTLAB_SOURCE_DIR="${PROJECT_SOURCE_DIR}")
 
@@ -73,7 +73,7 @@ raftlab_check(large_class SOAK COMMAND ${here}/attacks_test.sh ${tool} --crowd)
 raftlab_check(some_bugs_of_raft ABOUT tests/raft grading/known_bugs COMMAND ${tool} mutants --quick --jobs 1 E02 E28 RT4)
 raftlab_check(some_mutants ABOUT tests/raft tests/kvraft grading/known_bugs COMMAND ${tool} mutants --quick --jobs 1 E04 K01)
 raftlab_check(mutants_command LONG COMMAND ${here}/mutants_test.sh ${tool} ${PROJECT_SOURCE_DIR})
-set(quick_mutants ${tool} mutants --quick --sample all)
+set(quick_mutants env RAFTLAB_NO_ARCHIVES=1 ${tool} mutants --quick --sample all)
 raftlab_check(known_bugs LONG RANK 1 COMMAND ${quick_mutants} --no-variants --out ${PROJECT_BINARY_DIR}/known-bugs-report)
 raftlab_check(variants LONG RANK 3 COMMAND ${quick_mutants} control-* --out ${PROJECT_BINARY_DIR}/variants-report)
 raftlab_check(some_draws ABOUT tests/kvserver grading/known_bugs COMMAND ${tool} mutants seeded_kvserver --draws 5 --jobs 1)

@@ -9,6 +9,7 @@
 #include <gmock/gmock.h>
 #include <gtest/gtest.h>
 
+#include "grading/migrations/any_format.h"
 #include "labgob/json.h"
 #include "selftest/grading/some_class.h"
 

@@ -6,11 +6,11 @@
 #include <gtest/gtest.h>
 
 #include "absl/strings/str_cat.h"
+#include "grading/migrations/old_sentences.h"
 #include "grading/reports/class_stats.h"
 #include "grading/reports/grade_json.h"
 #include "grading/reports/html_page.h"
 #include "grading/reports/html_reports.h"
-#include "grading/reports/old_sentences.h"
 #include "grading/reports/student_view.h"
 #include "labgob/json.h"
 #include "runner/system/plain_text.h"

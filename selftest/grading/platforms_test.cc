@@ -88,7 +88,6 @@ TEST(GradescopeTest, TheTotalOfAStageIsAsHiddenAsItsTests) {
     return testing::Value(output, testing::ContainsRegex("2B: [0-9.]+ of 100"));
   };
   EXPECT_TRUE(shows_total({}));
-  EXPECT_FALSE(shows_total({.not_public = {test.test}}));
   test.hidden = true;
   EXPECT_TRUE(shows_total({.visibility = "visible"}));
   for (const char* when : {"hidden", "after_due_date", "after_published"}) {

@@ -24,7 +24,7 @@ grade() {
   grep -h 'It does not build' "$work"/grades/submissions/*/grade.json
 }
 
-prints . "$tool" release 1C --no-verify --out "$work/handout.tar.gz"
+prints . env LAB_NO_INSTALL=1 ./lab release 1C --no-verify --out "$work/handout.tar.gz"
 mkdir "$tree" && tar xf "$work/handout.tar.gz" -C "$tree" && cp kvserver/{clerk,server,lock}.{h,cc} "$lab"
 
 # The name of a lock's owner comes from a global generator in a subfolder.

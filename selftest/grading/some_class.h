@@ -111,7 +111,7 @@ inline ClassGrades SomeClass() {
   hostile.results.tests[2].runs[1].report = std::string("@SUM(1)\n") + kHostile;
   Grade partial = MakeGrade(
       "partial", {pass, {kPass, kLiveness, kPass, kLiveness}, {kPass, kPass, kHang, kPass}, pass});
-  sim::SetWarnings({{.text = "a mutex was held across Call"}}, &partial.results.tests[3].runs[2]);
+  partial.results.tests[3].runs[2].SetWarnings({{.text = "a mutex was held across Call"}});
   Grade perfect = MakeGrade("perfect", {pass, pass, pass, pass});
   const std::vector<Verdict> twenty(20, kPass);
   std::vector<Verdict> one_wrong = twenty;

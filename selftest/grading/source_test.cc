@@ -73,8 +73,7 @@ TEST_F(GradedSourceTest, AFailureLinksToTheFilesOfItsOwnStage) {
   Store("2B", "bb", "1\nb\n3\n");
   grade_.results.tests[2].runs[2].report =
       "at raft/raft.cc:2, tests/raft/raft.cc:3 and raft/raft.cc:4";
-  sim::SetWarnings({{.text = "data race\n  raft/raft.cc:1 writes"}},
-                   &grade_.results.tests[0].runs[0]);
+  grade_.results.tests[0].runs[0].SetWarnings({{.text = "data race\n  raft/raft.cc:1 writes"}});
   EXPECT_THAT(
       Page(),
       AllOf(HasSubstr(
@@ -88,7 +87,7 @@ TEST_F(GradedSourceTest, AHiddenTestMarksNoLine) {
   Store("2B", "bb", "1\n2\n3\n");
   grading::Run& run = grade_.results.tests[2].runs[2];
   run.place = "raft/raft.cc:2";
-  sim::SetWarnings({{.text = "data race at raft/raft.cc:3"}}, &run);
+  run.SetWarnings({{.text = "data race at raft/raft.cc:3"}});
   EXPECT_THAT(Page(), AllOf(HasSubstr("#f0-2"), HasSubstr("#f0-3")));
   grade_.sheet.stages[1].tests[0].hidden = true;
   EXPECT_THAT(Page(), AllOf(Not(HasSubstr("#f0-")), Not(HasSubstr("class=\"note"))));
@@ -103,10 +102,10 @@ TEST_F(GradedSourceTest, SourceStaysText) {
   EXPECT_EQ(page.find("</script"), page.rfind("</script")) << "only our own";
 }
 
-TEST_F(GradedSourceTest, AStrayByteDoesNotChangeTheEncoding) {
-  Store("2A", "aa", "café \x92s\n");
+TEST_F(GradedSourceTest, ASourceIsReadAsUtf8OrAsWindows1252) {
+  Store("2A", "aa", "café’s\n");
   Store("2B", "bb", "th\xE9 vert\n");
-  EXPECT_THAT(Page(), AllOf(HasSubstr("café \uFFFDs"), HasSubstr("thé vert")));
+  EXPECT_THAT(Page(), AllOf(HasSubstr("café’s"), HasSubstr("thé vert")));
 }
 
 TEST_F(GradedSourceTest, AHugeSourceIsCut) {

@@ -6,14 +6,13 @@
 #include <gmock/gmock.h>
 #include <gtest/gtest.h>
 
+#include "grading/migrations/old_sentences.h"
 #include "grading/reports/anonymous.h"
 #include "grading/reports/grade_json.h"
 #include "grading/reports/grade_view.h"
-#include "grading/reports/old_sentences.h"
 #include "grading/reports/stored_sections.h"
 #include "grading/reports/student_view.h"
 #include "grading/run_findings.h"
-#include "runner/solution/assertions.h"
 #include "runner/system/files.h"
 #include "selftest/grading/some_class.h"
 
@@ -66,7 +65,7 @@ TEST(StoredRunsTest, SectionsAndRecordsAreAnonymised) {
   const std::string text = "raft/lovelace.cc:1";
   Grade grade = GradeWithTexts(text);
   grading::Run& run = grade.results.tests[0].runs[0];
-  sim::AddWarningOnce({.place = text, .text = text, .subject = text}, &run);
+  run.SetWarnings({{.place = text, .text = text, .subject = text}});
   run.note_records = run.warning_records;
   run.behind = {run};
   const auto folder = ScratchFolder::Make();
@@ -96,16 +95,6 @@ TEST(StoredRunsTest, OldSentencesBecomeRecords) {
   EXPECT_EQ(run.warning_records.at(1).kind, sim::Warning::Kind::kOther);
   EXPECT_EQ(run.note_records.at(0).kind, sim::Warning::Kind::kUnknownRpc);
   EXPECT_EQ(grade.findings[0].mentions, (std::vector<TestMention>{{11, 8}, {21, 8}}));
-}
-
-TEST(StoredRunsTest, AnAssertionIsBlamedOnlyIfTheFailureIsAtItsPlace) {
-  const std::vector<Assertion> assertions = {{"raft/raft.cc", {7, 8}}};
-  grading::Run run = {.test = "Raft2A.X", .report = "the program printed raft/raft.cc:7"};
-  run.places = {"kvraft/raft.cc:7", "raft/raft.cc:70"};
-  EXPECT_THAT(RunWarning({&run}, assertions).text, Not(HasSubstr("fails at")));
-  run.places.emplace_back("raft/raft.cc:8");
-  EXPECT_THAT(RunWarning({&run}, assertions).text,
-              HasSubstr("fails at the assertion in raft/raft.cc:8."));
 }
 
 }  // namespace

@@ -5,6 +5,8 @@
 #include <string>
 #include <utility>
 
+#include "grading/migrations/any_format.h"
+#include "grading/reports/grade_json.h"
 #include "selftest/grading/student_channels.h"
 #include "selftest/grading/term_fixture.h"
 
@@ -39,7 +41,7 @@ TEST_F(LossCausesTest, EachKindOfFindingThatCanLowerAScoreIsShown) {
       "ambiguous", "build-folder", "duplicate", "git", "later-stage", "left-out", "missing-file",
       "no-text", "other-branch", "skeleton", "skeleton-copy", "uncommitted",
       // The build or the runs fail.
-      "budget", "build", "lost-by-refusal", "other-compiler", "refused-call", "stale-assertion",
+      "budget", "build", "lost-by-refusal", "other-compiler", "refused-call",
       // Another version counts.
       "draft", "late-without-time", "no-order", "other-assignment", "other-submission",
       "unbuilt-commit"};
@@ -50,6 +52,24 @@ TEST_F(LossCausesTest, EachKindOfFindingThatCanLowerAScoreIsShown) {
       ExpectInEachChannel(CountOnly().grades, "The cause is " + kind);
     }
   }
+}
+
+// No grading makes these findings, but stored results have them.
+TEST_F(LossCausesTest, AStoredFindingAboutAssertionsKeepsItsAudienceAndReviewStatus) {
+  const StoredResult plain = HandIn("ada", "2A", 60);
+  const auto store_finding = [&](const std::string& kind) {
+    StoredResult result = plain;
+    result.findings = {{Finding::Severity::kWarning, kind, "The cause is " + kind}};
+    store_.results = {ResultIn(GradeFromJson(GradeJson(DocumentOf(result))).value()).value()};
+  };
+  for (const std::string kind : {"assertions", "stale-assertion"}) {
+    store_finding(kind);
+    EXPECT_THAT(Rows(), testing::ElementsAre("ada 2A=60"));
+    ExpectInEachChannel(Class(), "The cause is " + kind);
+  }
+  store_finding("assertions-unchecked");
+  EXPECT_THAT(Rows(), testing::ElementsAre("ada 2A=60 look"));
+  ExpectInNoChannel(Class(), "The cause is");
 }
 
 TEST_F(LossCausesTest, AFailedBuildHasItsFirstErrorEvenIfAnotherStageBuilds) {

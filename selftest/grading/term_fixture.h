@@ -44,6 +44,11 @@ class TermFixture : public FolderFixture {
                          .handed_in = time.empty() ? 0 : ParseTime(time)->first_second,
                          .submission = name,
                          .assignment = stage}};
+    Origin& origin = document.origins.front();
+    origin.arrivals = {{.assignment = stage,
+                        .time = origin.handed_in,
+                        .number = origin.graded,
+                        .converted = true}};
     StoredResult& result = store_.results.emplace_back(ResultIn(document).value());
     result.score.way = Way::kByMistake;  // for round points
     Recount(SomeTests(), result.runs.tests, &result.score);

@@ -2,6 +2,7 @@
 //
 // Assignments and their order, the cells of the gradebook, and rows that can be read in two ways.
 
+#include "grading/migrations/old_results.h"
 #include "grading/reports/breakdown.h"
 #include "grading/reports/gradebook.h"
 #include "grading/reports/gradebook_csv.h"
@@ -9,7 +10,6 @@
 #include "grading/reports/platforms.h"
 #include "grading/reports/review.h"
 #include "grading/reports/student_view.h"
-#include "grading/term/course_points.h"
 #include "selftest/grading/term_fixture.h"
 
 namespace grading {
@@ -67,7 +67,11 @@ TEST_F(CellsTest, AnOldFolderShowsWithWhichAssignmentFilesHaveCome) {
   later.score.stage = catalog_.stages.front();
   store_.results.push_back(later);
   for (StoredResult& result : store_.results) result.receipts[0].rank.reset();
-  RestoreStagesOfReceipts(&store_.results);
+  std::vector<Grade> documents;
+  for (const StoredResult& result : store_.results) documents.push_back(DocumentOf(result));
+  RestoreReceipts(&documents);
+  for (size_t i = 0; i < documents.size(); ++i)
+    store_.results[i].receipts = ResultIn(documents[i]).value_or(StoredResult()).receipts;
   EXPECT_THAT(Rows(), ElementsAre("ada 1A=100 2B=0 look"));
 }
 
@@ -395,20 +399,6 @@ TEST_F(CellsTest, TwoDatesNeedALookIfThePointsDependOnThem) {
     EXPECT_THAT(Rows(), ElementsAre(row)) << rows;
     EXPECT_THAT(Rows(), ElementsAre(row)) << "also at the next command: " << rows;
   }
-}
-
-TEST(CountCourseTest, WeighsTheStagesAndCountsAnAbsentOneAsZero) {
-  Catalog catalog;
-  catalog.stages = {{.name = "2A"}, {.name = "2B"}};
-  catalog.course.stages = {{.name = "2A", .share = 25}, {.name = "2B", .share = 75}};
-  ClassGrades grades;
-  grades.stages = {"2A", "2B"};
-  Grade& grade = grades.grades.emplace_back();
-  grade.sheet.stages = {{.stage = catalog.stages[0], .points = 80, .possible = 100}};
-  CountCourse(catalog, &grades);
-  const auto total = std::ranges::find(grade.sheet.labs, kWholeCourse, &LabScore::lab);
-  ASSERT_NE(total, grade.sheet.labs.end());
-  EXPECT_EQ(total->percent, 20);
 }
 
 }  // namespace

@@ -15,8 +15,8 @@
 // in `possible`. Now such points are open, and a new finding asks a person to decide. The earned
 // points stay. A run of format 1 loses `weather`, and a test loses `servers` and `about`.
 
-#ifndef RAFTLAB_GRADING_REPORTS_OLD_FORMATS_H_
-#define RAFTLAB_GRADING_REPORTS_OLD_FORMATS_H_
+#ifndef RAFTLAB_GRADING_MIGRATIONS_FORMAT_3_H_
+#define RAFTLAB_GRADING_MIGRATIONS_FORMAT_3_H_
 
 #include <vector>
 
@@ -25,9 +25,6 @@
 #include "absl/status/statusor.h"
 
 namespace grading {
-
-// Origin::judge of a stage that was graded in format 1 or 2. No judge has this version.
-inline constexpr char kUnknownJudge[] = "unknown";
 
 // Returns the objects in the list `object[key]`, or `object[part][key]`. A damaged document may have none.
 std::vector<nlohmann::json*> ListAt(nlohmann::json& object, const char* key);
@@ -41,4 +38,4 @@ absl::StatusOr<nlohmann::json> ClassToFormat3(nlohmann::json document);
 
 }  // namespace grading
 
-#endif  // RAFTLAB_GRADING_REPORTS_OLD_FORMATS_H_
+#endif  // RAFTLAB_GRADING_MIGRATIONS_FORMAT_3_H_

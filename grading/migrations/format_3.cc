@@ -1,6 +1,6 @@
 // Part of Raftlab, under the MIT License (see LICENSE).
 
-#include "grading/reports/old_formats.h"
+#include "grading/migrations/format_3.h"
 
 #include <string>
 #include <vector>
@@ -8,6 +8,7 @@
 #include "absl/status/status.h"
 #include "absl/strings/str_cat.h"
 #include "absl/strings/str_format.h"
+#include "runner/results/grade.h"
 #include "runner/system/status_macros.h"
 
 namespace grading {

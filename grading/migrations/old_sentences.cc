@@ -1,6 +1,6 @@
 // Part of Raftlab, under the MIT License (see LICENSE).
 
-#include "grading/reports/old_sentences.h"
+#include "grading/migrations/old_sentences.h"
 
 #include <string>
 #include <string_view>

@@ -2,11 +2,9 @@
 //
 // Up to format 9, some facts were stored only within sentences. This migration is the only code that reads
 // them. Its phrases are those of the old releases, and must not follow a rewording.
-//
-// Internal: this header may change in any release.
 
-#ifndef RAFTLAB_GRADING_REPORTS_OLD_SENTENCES_H_
-#define RAFTLAB_GRADING_REPORTS_OLD_SENTENCES_H_
+#ifndef RAFTLAB_GRADING_MIGRATIONS_OLD_SENTENCES_H_
+#define RAFTLAB_GRADING_MIGRATIONS_OLD_SENTENCES_H_
 
 #include "runner/results/grade.h"
 
@@ -17,4 +15,4 @@ void RecoverFactsFromSentences(int format, Grade* grade);
 
 }  // namespace grading
 
-#endif  // RAFTLAB_GRADING_REPORTS_OLD_SENTENCES_H_
+#endif  // RAFTLAB_GRADING_MIGRATIONS_OLD_SENTENCES_H_

@@ -1,0 +1,25 @@
+// Part of Raftlab, under the MIT License (see LICENSE).
+//
+// Facts that a grades folder does not record, and that follow from the release which wrote it.
+
+#ifndef RAFTLAB_GRADING_MIGRATIONS_OLD_RELEASES_H_
+#define RAFTLAB_GRADING_MIGRATIONS_OLD_RELEASES_H_
+
+#include <string>
+#include <vector>
+
+#include "absl/status/statusor.h"
+
+namespace grading {
+
+// Is a Grade::framework of this version or a later one? The first releases stored no version.
+bool IsReleaseSince(const std::string& framework, int major, int minor);
+
+// Up to 0.17.0, each release had one order of free days. Returns its name, or "" if only a recount can tell.
+// `releases` have run the folder's tests.
+absl::StatusOr<std::string> UnrecordedFreeDaysOrder(const std::string& out_dir,
+                                                    const std::vector<std::string>& releases);
+
+}  // namespace grading
+
+#endif  // RAFTLAB_GRADING_MIGRATIONS_OLD_RELEASES_H_

@@ -1,0 +1,113 @@
+// Part of Raftlab, under the MIT License (see LICENSE).
+
+#include "grading/migrations/old_results.h"
+
+#include <algorithm>
+#include <set>
+#include <string>
+#include <tuple>
+
+#include "grading/reports/grade_view.h"
+#include "grading/students/owners.h"
+#include "grading/submissions/file_names.h"
+#include "grading/tables/text.h"
+
+namespace grading {
+namespace {
+
+// Such a result had one submission attempt, and the order of the gradings was that of the attempts.
+void AddOnlyReceipt(Origin* origin) {
+  if (!origin->arrivals.empty()) return;
+  origin->arrivals = {{.assignment = origin->assignment,
+                       .time = origin->handed_in,
+                       .number = origin->graded,
+                       .late = origin->late,
+                       .converted = true}};
+}
+
+// The number of a converted receipt is only its rank.
+int64_t UploadNumber(const Arrival& receipt) { return receipt.converted ? 0 : receipt.number; }
+
+// Has the grading that left `receipt` in `result` also made `other`?
+bool IsOfSameGrading(const Grade& result, const Arrival& receipt, const Grade& other) {
+  // A plain folder has nothing but its files that tells two attempts apart.
+  const bool is_plain = receipt.time == 0 && UploadNumber(receipt) == 0 && receipt.commit.empty();
+  if (is_plain && other.digest != result.digest) return false;
+  const auto attempt = [](const Arrival& it) {
+    return std::tuple(it.assignment, it.time, UploadNumber(it), it.commit);
+  };
+  return std::ranges::count(other.origins.front().arrivals, attempt(receipt), attempt) > 0;
+}
+
+// Was `name` made from `given`, with a '_' for each byte outside of ASCII?
+bool HasLostLetters(const std::string& name, std::string given) {
+  const auto is_high = [](unsigned char c) { return c >= 0x80; };
+  if (std::ranges::none_of(given, is_high)) return false;
+  std::ranges::replace_if(given, is_high, '_');
+  return SafeName(given) == name;
+}
+
+// Old owners have no names, and call Moodle's number an id. The path of the source has both facts.
+std::vector<std::string> OwnersWithNames(const Grade& grade) {
+  std::vector<Student> senders = SendersOf(grade.owners);
+  const std::string entry = LastPart(grade.source);
+  if (senders.size() == 1 && !senders[0].id.empty()) {
+    Student& sender = senders[0];
+    const size_t number = entry.rfind("_" + sender.id);
+    if (number != entry.npos) sender.student = entry.substr(0, number);
+    const bool is_moodle = entry.find("_assignsubmission_") != entry.npos ||
+                           sender.student.find(' ') != sender.student.npos;
+    if (is_moodle) sender.id = ParticipantId(sender.id);
+  } else if (senders.size() == 1 && grade.submission.ends_with("_" + entry)) {  // Gradescope
+    senders[0].student = grade.submission.substr(0, grade.submission.size() - entry.size() - 1);
+    std::ranges::replace(senders[0].student, '_', ' ');
+    // Each byte of a letter outside of ASCII had become '_', so such a name is lost.
+    if (senders[0].student.find("  ") != std::string::npos) senders[0].student.clear();
+  } else if (senders.empty() && HasLostLetters(grade.submission, WithoutArchiveSuffix(entry))) {
+    senders.push_back({.submission = SafeName(WithoutArchiveSuffix(entry))});
+  }
+  return OwnersOf(senders);
+}
+
+}  // namespace
+
+void RestoreReceipts(std::vector<Grade>* results) {
+  for (Grade& result : *results) AddOnlyReceipt(&result.origins.front());
+  for (Grade& result : *results) {
+    for (Arrival& receipt : result.origins.front().arrivals) {
+      if (!receipt.stages.empty()) continue;
+      std::set<std::string> stages = {receipt.assignment};
+      for (const Grade& other : *results) {
+        if (IsOfSameGrading(result, receipt, other)) stages.insert(other.origins.front().stage);
+      }
+      receipt.stages = {stages.begin(), stages.end()};
+    }
+  }
+}
+
+std::vector<Grade> ResultsInside(const Grade& report) {
+  const auto names_a_result = [](const Origin& origin) { return !origin.submission.empty(); };
+  if (std::ranges::any_of(report.origins, names_a_result)) return {};
+  std::vector<Grade> results;
+  for (StageScore score : report.sheet.stages) {
+    if (score.tests.empty()) continue;
+    const std::string stage = score.stage.name;
+    Origin origin = {.files = score.possible > 0 ? report.digest : "", .judge = kUnknownJudge};
+    if (const Origin* known = OriginOf(report, stage)) origin = *known;
+    origin.submission = report.submission;
+    origin.assignment = stage;
+    origin.late =
+        std::ranges::count(FindingsOfStage(report.findings, stage), "late", &Finding::kind) > 0;
+    AddOnlyReceipt(&origin);
+    Grade& result = results.emplace_back(report);
+    result.owners = OwnersWithNames(report);
+    result.origins = {origin};
+    std::erase_if(result.results.tests,
+                  [&](const TestResult& it) { return it.test.stage != stage; });
+    if (!score.changes.empty()) Recount({}, result.results.tests, &score);
+    result.sheet.stages = {score};
+  }
+  return results;
+}
+
+}  // namespace grading
