@@ -22,23 +22,10 @@ function(raftlab_add_own_tests lab)
     return()
   endif()
   raftlab_own_test_code(${lab}_own ${lab} ${ARGN})
-  # They may use the student's classes, so they need the solution's setting of NDEBUG.
-  target_compile_options(${lab}_own PRIVATE -include${PROJECT_BINARY_DIR}/${lab}/assertions.h
-                         $<TARGET_PROPERTY:${lab},INTERFACE_COMPILE_OPTIONS> ${raftlab_solution_warnings})
+  target_compile_options(${lab}_own PRIVATE $<TARGET_PROPERTY:${lab},INTERFACE_COMPILE_OPTIONS> ${raftlab_solution_warnings})
   add_dependencies(${lab}_own ${lab}_server)
   set(launcher bash "${CMAKE_CURRENT_FUNCTION_LIST_DIR}/compile_own_test.sh" ${CMAKE_CXX_COMPILER_LAUNCHER})
   set_target_properties(${lab}_own PROPERTIES UNITY_BUILD OFF CXX_COMPILER_LAUNCHER "${launcher}")
-endfunction()
-
-# raftlab_find_moved_headers(TARGET LAB TREE): an instructor's test for release 0.5.0 includes the headers of diagnosis/
-# without that folder.
-function(raftlab_find_moved_headers target lab tree)
-  file(GLOB moved RELATIVE "${tree}" "${tree}/tests/${lab}/diagnosis/*.h")
-  foreach(header ${moved})
-    string(REPLACE /diagnosis/ / old ${header})
-    file(CONFIGURE OUTPUT moved_headers/${old} @ONLY CONTENT "#include \"@header@\"\n")
-    target_compile_options(${target} PRIVATE "-idirafter${CMAKE_CURRENT_BINARY_DIR}/moved_headers")
-  endforeach()
 endfunction()
 
 # raftlab_lab_program(NAME LAB HOST): a program with the lab's tests.

@@ -15,7 +15,8 @@ target_link_directories(raftlab_harness INTERFACE
 add_dependencies(raftlab_harness raftlab_variables)
 add_library(raftlab::harness ALIAS raftlab_harness)
 
-set(libraries labgob labgob_json recording viewer sim labrpc linearizability test_harness test_cluster project_host)
+set(archives labgob labgob_json sim linearizability test_harness project_host)
+set(libraries ${archives} recording viewer labrpc test_cluster)
 foreach(name ${libraries})
   set(library ${raftlab_prefix}${name})
   add_library(raftlab::${name} ALIAS ${library})
@@ -31,10 +32,6 @@ foreach(name ${libraries})
   endif()
 endforeach()
 
-if(RAFTLAB_DIRECT_CALLS)
-  target_compile_definitions(${raftlab_prefix}test_cluster INTERFACE $<BUILD_INTERFACE:RAFTLAB_DIRECT_CALLS=1>)
-endif()
-
 if(NOT PROJECT_IS_TOP_LEVEL)
   # Without optimisation, code on a server's fiber would call the project's watched copies of small templates.
   foreach(name sim labgob)
@@ -46,7 +43,7 @@ if(NOT PROJECT_IS_TOP_LEVEL)
   return()
 endif()
 
-add_custom_target(raftlab_archives DEPENDS ${libraries})
+add_custom_target(raftlab_archives DEPENDS ${archives})
 add_custom_target(raftlab_libraries DEPENDS raftlab_archives raftlab_variables)
 
 include(CMakePackageConfigHelpers)
@@ -58,11 +55,11 @@ write_basic_package_version_file(${package}/raftlabConfigVersion.cmake COMPATIBI
 # The component "raftlab" is the students' whole package. "raftlab_library" has only these files, and needs only the
 # target raftlab_libraries.
 install(TARGETS ${libraries} raftlab_harness EXPORT raftlab ARCHIVE DESTINATION lib/raftlab COMPONENT raftlab)
-install(TARGETS ${libraries} ARCHIVE DESTINATION lib/raftlab COMPONENT raftlab_library EXCLUDE_FROM_ALL)
+install(TARGETS ${archives} ARCHIVE DESTINATION lib/raftlab COMPONENT raftlab_library EXCLUDE_FROM_ALL)
 # A clone builds only the archives that its folders need. find_package() demands all files, so the others are empty.
 set(for_folders COMPONENT raftlab_for_folders EXCLUDE_FROM_ALL)
-install(TARGETS ${libraries} ARCHIVE DESTINATION lib/raftlab OPTIONAL ${for_folders})
-foreach(name ${libraries})
+install(TARGETS ${archives} ARCHIVE DESTINATION lib/raftlab OPTIONAL ${for_folders})
+foreach(name ${archives})
   set(archive "\${CMAKE_INSTALL_PREFIX}/lib/raftlab/lib${name}.a")
   install(CODE "if(NOT EXISTS \"${archive}\")
       file(WRITE \"${archive}\" \"!<arch>\\n\")

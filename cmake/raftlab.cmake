@@ -112,7 +112,7 @@ endfunction()
 # current folder. A QUICK library runs faster, and takes longer to compile. The race detector sees the code of a WATCHED one.
 #
 # Libraries that use the same templates compile faster as one unit. So with INTO, the archive of that lower library gets
-# the code, and NAME's own archive is empty. REQUIRES: the lower library has all other DEPS.
+# the code, and NAME is an interface target. It has no DEPS of its own.
 function(raftlab_library name)
   cmake_parse_arguments(ARG "QUICK;WATCHED" "INTO" "SOURCES;DEPS" ${ARGN})
   if(NOT ARG_SOURCES)
@@ -122,8 +122,8 @@ function(raftlab_library name)
   if(ARG_INTO)
     target_sources(${raftlab_prefix}${ARG_INTO} PRIVATE ${ARG_SOURCES})
     set_target_properties(${raftlab_prefix}${ARG_INTO} PROPERTIES UNITY_BUILD_BATCH_SIZE 0)
-    add_library(${name} STATIC ${PROJECT_SOURCE_DIR}/cmake/precompiled.cc)
-    raftlab_link(${name} ${ARG_INTO} ${ARG_DEPS})
+    add_library(${name} INTERFACE)
+    target_link_libraries(${name} INTERFACE ${raftlab_prefix}${ARG_INTO})
     return()
   endif()
   add_library(${name} STATIC ${ARG_SOURCES})
@@ -312,7 +312,7 @@ endfunction()
 # raftlab_loads_servers(PROGRAM): the program loads a student's server at run time, so it keeps and exports all that a
 # server may call.
 function(raftlab_loads_servers program)
-  set(libraries sim labgob labrpc ${raftlab_static_libraries})
+  set(libraries sim labgob ${raftlab_static_libraries})
   list(JOIN libraries "," libraries)
   set_target_properties(${program} PROPERTIES ENABLE_EXPORTS ON LINK_LIBRARY_OVERRIDE "WHOLE_ARCHIVE,${libraries}")
   # Whole libraries hold the functions, too, that sim/interpose.cc replaces. The first definition counts, and it is sim's.

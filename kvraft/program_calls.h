@@ -2,8 +2,6 @@
 //
 // The part of the program (program.h) that encodes and decodes the judge's messages. It is slow to
 // compile, so it is kept out of program.cc, which each edit of a solution's header compiles again.
-//
-// Internal: this header may change in any release.
 
 #ifndef RAFTLAB_KVRAFT_PROGRAM_CALLS_H_
 #define RAFTLAB_KVRAFT_PROGRAM_CALLS_H_

@@ -80,13 +80,13 @@ absl::Status DecodeInto(std::string_view bytes, T& target);
 // `max_chars` characters, and ends with `...` if it was cut. Errors as in Decode.
 absl::StatusOr<std::string> Describe(std::string_view bytes, size_t max_chars = 400);
 
-// Internal. One field of an encoded struct, with its value as Describe shows it.
+// One field of an encoded struct, with its value as Describe shows it.
 struct DescribedField {
   std::string name;  // empty if the bytes hold no struct
   std::string text;
   std::optional<size_t> items;  // of a container
 };
-// Internal. Each field gets about `max_chars`. Returns no field for bytes that are not from Encode.
+// Each field gets about `max_chars`. Returns no field for bytes that are not from Encode.
 std::vector<DescribedField> DescribeFields(std::string_view bytes, size_t max_chars);
 
 // The fields that T and the structs in the bytes do not share, at any depth: `entries.term`.

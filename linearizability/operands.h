@@ -1,8 +1,6 @@
 // Part of Raftlab, under the MIT License (see LICENSE).
 //
 // The key and the value of an operation of any model, for its picture.
-//
-// Internal: this header may change in any release.
 
 #ifndef RAFTLAB_LINEARIZABILITY_OPERANDS_H_
 #define RAFTLAB_LINEARIZABILITY_OPERANDS_H_

@@ -1,7 +1,5 @@
 // Part of Raftlab, under the MIT License (see LICENSE).
 
-#define RAFTLAB_SERVER_WITHOUT_MACHINE  // see raft/server.h
-
 #include "paxos/program.h"
 
 #include "labgob/labgob.h"

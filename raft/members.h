@@ -53,7 +53,7 @@ inline std::string WithoutMembers(std::string_view snapshot);
 // phase.
 inline std::string ToString(const Members& members);
 
-// Internal: the definitions of the four functions above. A friend that is defined in a class template
+// The definitions of the four functions above. A friend that is defined in a class template
 // is an ordinary function, but it is compiled only in a source that uses it. g++ 12 requires a
 // template parameter in each signature.
 template <class SameMembers, class String>

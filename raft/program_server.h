@@ -2,8 +2,6 @@
 //
 // The part of a server (server.h) that does not depend on its Raft. It is slow to compile. So it has a source
 // of its own, which no edit of a Raft's header compiles again.
-//
-// Internal: this header may change in any release.
 
 #ifndef RAFTLAB_RAFT_PROGRAM_SERVER_H_
 #define RAFTLAB_RAFT_PROGRAM_SERVER_H_

@@ -23,11 +23,6 @@
 #include "sim/show_variables.h"
 #include "sim/sim.h"
 
-// Nothing below needs this header, which is slow to compile. Released programs get its names from here.
-#ifndef RAFTLAB_SERVER_WITHOUT_MACHINE
-#include "sim/machine.h"
-#endif
-
 namespace raft {
 
 template <class StartResult>

@@ -3,8 +3,6 @@
 // Adds the index and the size to the report of an index out of range. With _GLIBCXX_ASSERTIONS, libstdc++
 // checks operator[] of std::vector, std::deque and std::array through one macro, but passes on only the
 // text of the condition. So a lab's code gets another definition, before it includes any container.
-//
-// Internal: this header may change in any release.
 
 #ifndef RAFTLAB_SIM_CHECKED_INDEX_H_
 #define RAFTLAB_SIM_CHECKED_INDEX_H_

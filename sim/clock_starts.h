@@ -1,8 +1,6 @@
 // Part of Raftlab, under the MIT License (see LICENSE).
 //
 // The values of the standard clocks when a run begins.
-//
-// Internal: this header may change in any release.
 
 #ifndef RAFTLAB_SIM_CLOCK_STARTS_H_
 #define RAFTLAB_SIM_CLOCK_STARTS_H_

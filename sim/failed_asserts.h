@@ -1,8 +1,6 @@
 // Part of Raftlab, under the MIT License (see LICENSE).
 //
 // The assertions of a lab's code that have failed in this process (soft_assert.h).
-//
-// Internal: this header may change in any release.
 
 #ifndef RAFTLAB_SIM_FAILED_ASSERTS_H_
 #define RAFTLAB_SIM_FAILED_ASSERTS_H_

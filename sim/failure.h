@@ -25,7 +25,7 @@ struct StateObject {
   std::string subscript = {};  // as in the servers' containers: `3`, or `"k"` with its quotes
 };
 
-// Internal. An event that a report should show: the last one on this machine that matches all other
+// An event that a report should show: the last one on this machine that matches all other
 // fields.
 struct EventMark {
   enum class On : uint8_t { kAnything, kRequest, kReply, kTimer, kRestart };
@@ -46,10 +46,10 @@ struct Diagnosis {
   Nanos until = kNever;      // the wrong result existed by then, so no later event is its cause
   StateObject object = {};   // that is wrong or stuck, if any
   bool is_complete = false;  // no Diagnoser may add to it
-  // Internal. Events that the facts are about, the most important one first. They come before those
+  // Events that the facts are about, the most important one first. They come before those
   // of `acts`.
   std::vector<EventMark> marks = {};
-  // Internal. The screen has room for one fact: this sentence, or by default the first item of
+  // The screen has room for one fact: this sentence, or by default the first item of
   // `seen`. It is empty if the facts only repeat messages, which the events show better.
   std::optional<std::string> summary = {};
 
@@ -69,10 +69,8 @@ struct Failure {
   const Rule* rule = nullptr;       // null for a skip, a fault, or a test that names no rule
   Diagnosis diagnosis = {};         // if it is empty, a Diagnoser may add one (world/diagnoser.h)
   bool may_be_memory_error = false;
-  std::vector<Origin> misuse = {};  // of an isolated server (races/misuse.h)
-  std::vector<std::string> warnings =
-      {};  // of an isolated server; the failure has cut their step short
-  std::vector<Warning> warning_records = {};
+  std::vector<Origin> misuse = {};     // of an isolated server (races/misuse.h)
+  std::vector<Warning> warnings = {};  // of an isolated server, whose step the failure cut short
 };
 
 // A failure with the rule and its verdict. REQUIRES: the rule is a constant of a table.

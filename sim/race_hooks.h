@@ -16,7 +16,7 @@ namespace sim::races {
 void Release(const void* object);
 void Acquire(const void* object);
 
-// Internal. The caller reads the object through code that the detector does not see.
+// The caller reads the object through code that the detector does not see.
 void Read(const volatile void* object, size_t bytes);
 
 // While this object lives, the detector ignores the memory accesses of the calling fiber.

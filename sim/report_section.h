@@ -2,8 +2,6 @@
 //
 // The report of a failed run, as data. The test program builds the sections (world/report.h), the
 // tool adds some, and each output chooses by their kinds what it has room for (world/report_layout.h).
-//
-// Internal: this header may change in any release.
 
 #ifndef RAFTLAB_SIM_REPORT_SECTION_H_
 #define RAFTLAB_SIM_REPORT_SECTION_H_

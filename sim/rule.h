@@ -121,17 +121,16 @@ struct Conduct : Rule {
       : Rule{id, verdict, stage, source, sentence, limits, subject, where, /*is_conduct=*/true} {}
 };
 
-struct OwnWork : Conduct {
-  constexpr OwnWork(std::string_view id, Verdict verdict, std::string_view stage,
-                    std::string_view source, std::string_view sentence,
-                    std::array<Limit, 4> limits = {}, Subject subject = kAboutAnything,
-                    std::string_view where = {})
+struct MainTask : Conduct {
+  constexpr MainTask(std::string_view id, Verdict verdict, std::string_view stage,
+                     std::string_view source, std::string_view sentence,
+                     std::array<Limit, 4> limits = {}, Subject subject = kAboutAnything,
+                     std::string_view where = {})
       : Conduct(id, verdict, stage, source, sentence, limits, subject, where) {
     is_own_work = true;
   }
 };
 #pragma GCC diagnostic pop
-using MainTask = OwnWork;  // the name on pages and in reports
 
 // The id of the rule that `id` is a case of, or else `id` itself.
 constexpr std::string_view WithoutCase(std::string_view id) {

@@ -18,8 +18,6 @@ namespace sim {
 // Declares that this process keeps only the last save of each step.
 void KeepOnlyLastSaves();
 bool KeepsOnlyLastSaves();
-// The same declaration, under its name in release 0.6.0.
-inline void FreeReplacedSaves() { KeepOnlyLastSaves(); }
 
 // Empties the parts of the step's earlier saves that `save` replaces. Their memory is then used
 // again at once.

@@ -16,7 +16,6 @@ namespace sim {
 
 // Usable bytes of a fiber's stack. A guard area lies below.
 inline size_t StackBytes() { return static_cast<size_t>(g_limits.stack_kib) << 10; }
-inline constexpr size_t kStackBytes = size_t{run_rules::kNoCrash.count()} << 10;  // by default
 inline constexpr size_t kGuardBytes = size_t{64} << 10;  // more than a large frame
 
 // Only the first call has an effect.

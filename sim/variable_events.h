@@ -5,8 +5,6 @@
 // work of the fibers that the triggered fiber starts or wakes.
 //
 // The recorder owns all these objects, and they stay valid until the process ends.
-//
-// Internal: this header may change in any release.
 
 #ifndef RAFTLAB_SIM_VARIABLE_EVENTS_H_
 #define RAFTLAB_SIM_VARIABLE_EVENTS_H_

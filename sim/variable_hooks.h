@@ -2,8 +2,6 @@
 //
 // The framework reports events to the recorder of variables (variables/README.md). In a run without
 // a recorder, each hook only tests one pointer.
-//
-// Internal: this header may change in any release.
 
 #ifndef RAFTLAB_SIM_VARIABLE_HOOKS_H_
 #define RAFTLAB_SIM_VARIABLE_HOOKS_H_

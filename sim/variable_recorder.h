@@ -4,8 +4,6 @@
 //
 // The plugin has its own heap. So neither side may free or resize what the other has allocated, and
 // strings cross as views. A returned view is valid until the next call of the same object.
-//
-// Internal: this header may change in any release.
 
 #ifndef RAFTLAB_SIM_VARIABLE_RECORDER_H_
 #define RAFTLAB_SIM_VARIABLE_RECORDER_H_

@@ -2,8 +2,6 @@
 //
 // A warning for the student, or a note for the grader. Programs act on its kind and its place, so its text
 // can be reworded freely. The tool and the test programs share this header.
-//
-// Internal: this header may change in any release.
 
 #ifndef RAFTLAB_SIM_WARNING_H_
 #define RAFTLAB_SIM_WARNING_H_
@@ -63,35 +61,12 @@ inline std::vector<std::string> TextsOfWarnings(const std::vector<Warning>& reco
   return texts;
 }
 
-// A test may edit a released list of texts, such as World::warnings(). This returns a record for each
-// text: the one among `known`, or else one of the kind kOther.
-inline std::vector<Warning> RecordsOfWarnings(const std::vector<std::string>& texts,
-                                              const std::vector<Warning>& known) {
-  std::vector<Warning> records(texts.size());
-  for (size_t i = 0; i < texts.size(); ++i) {
-    records[i].text = texts[i];
-    for (const Warning& record : known) {
-      if (record.text == texts[i]) records[i] = record;
-    }
+// Adds the warning, unless one with its text is there already.
+inline void AddWarningOnce(const Warning& warning, std::vector<Warning>* warnings) {
+  for (const Warning& known : *warnings) {
+    if (known.text == warning.text) return;
   }
-  return records;
-}
-
-// A Failure, a RunResult and a tests::Run have both the records and the released list of their texts.
-// These two functions keep the lists in step.
-template <class Owner>
-void SetWarnings(const std::vector<Warning>& records, Owner* owner) {
-  owner->warnings = TextsOfWarnings(records);
-  owner->warning_records = records;
-}
-
-template <class Owner>
-void AddWarningOnce(const Warning& record, Owner* owner) {
-  for (const std::string& text : owner->warnings) {
-    if (text == record.text) return;
-  }
-  owner->warnings.push_back(record.text);
-  owner->warning_records.push_back(record);
+  warnings->push_back(warning);
 }
 
 }  // namespace sim

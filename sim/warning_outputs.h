@@ -1,8 +1,6 @@
 // Part of Raftlab, under the MIT License (see LICENSE).
 //
 // How a warning crosses the border (border.h).
-//
-// Internal: this header may change in any release.
 
 #ifndef RAFTLAB_SIM_WARNING_OUTPUTS_H_
 #define RAFTLAB_SIM_WARNING_OUTPUTS_H_

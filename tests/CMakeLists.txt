@@ -40,10 +40,6 @@ if(TARGET raft)  # a handout of an earlier lab has none
   include(play/player.cmake)
 endif()
 
-# LAB_STAFF begin
-include(old_layout.cmake)
-# LAB_STAFF end
-
 raftlab_program(node_host ${PROJECT_SOURCE_DIR}/sim/isolation/node_host.cc sim_node labrpc labgob sim)
 raftlab_loads_servers(node_host)
 # A solution's build needs only the symbols that the node host exports, and this program costs just a link.
@@ -132,10 +128,6 @@ function(raftlab_graded_tests lab)
   # A hidden test must stay out of the students' package.
   list(FILTER tests INCLUDE REGEX "_hidden_test[.]cc$")
   set_source_files_properties(${tests} PROPERTIES SKIP_UNITY_BUILD_INCLUSION ON)
-  raftlab_find_moved_headers(${lab}_test_objects ${lab} ${PROJECT_SOURCE_DIR})
-  # LAB_STAFF begin
-  raftlab_add_old_tests(${lab}_test_objects ${lab} ${PROJECT_SOURCE_DIR})
-  # LAB_STAFF end
 
   raftlab_add_own_tests(${lab} ${own_tests})
   raftlab_add_test_programs(${lab})

@@ -2,8 +2,6 @@
 //
 // What a server took from other servers before it gave a client a wrong answer. This needs no knowledge
 // of the protocol: a server has changed when it has saved or shown something new.
-//
-// Internal: this header may change in any release.
 
 #ifndef RAFTLAB_VIEWER_LAST_INPUTS_H_
 #define RAFTLAB_VIEWER_LAST_INPUTS_H_

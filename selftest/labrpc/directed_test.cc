@@ -264,7 +264,8 @@ TEST(Ask, DoesNotCountTheCostsOfTurns) {
                  "gave up on a busy node");
           },
   });
-  EXPECT_THAT(result.warnings, ::testing::Contains(::testing::HasSubstr("costs 1 us")));
+  EXPECT_THAT(TextsOfWarnings(result.warnings),
+              ::testing::Contains(::testing::HasSubstr("costs 1 us")));
 }
 
 TEST(Ask, GetsNothingFromANodeThatIsOffOrCrashes) {

@@ -133,7 +133,7 @@ TEST(Lock, HeldAcrossACallGivesAWarningThatNamesBothPlaces) {
   });
   EXPECT_EQ(sim::VerdictName(result.verdict), "pass") << result.message;
   ASSERT_EQ(result.warnings.size(), 1u);
-  EXPECT_THAT(result.warnings[0],
+  EXPECT_THAT(result.warnings[0].text,
               AllOf(HasSubstr(absl::StrCat("selftest/labrpc/labrpc_test.cc:", line + 4)),
                     HasSubstr("Echo.Twice"),
                     HasSubstr(absl::StrCat("selftest/labrpc/labrpc_test.cc:", line + 5)),
@@ -146,7 +146,7 @@ TEST(Lock, ReleasedBeforeTheCallGivesNone) {
     { sim::MutexLock lock(&mutex); }
     Twice(1, 1);
   });
-  EXPECT_THAT(result.warnings, IsEmpty());
+  EXPECT_THAT(TextsOfWarnings(result.warnings), IsEmpty());
 }
 
 TEST(Lock, AStdMutexHeldAcrossACallGetsAWarning) {
@@ -156,7 +156,7 @@ TEST(Lock, AStdMutexHeldAcrossACallGetsAWarning) {
     Twice(1, 1);
   });
   EXPECT_THAT(
-      result.warnings,
+      TextsOfWarnings(result.warnings),
       testing::ElementsAre(HasSubstr("the mutex locked at selftest/labrpc/labrpc_test.cc:")));
 }
 
@@ -185,7 +185,8 @@ TEST(Lock, TwoServersThatWaitForEachOtherAreADeadlock) {
   EXPECT_THAT(detail, AllOf(HasSubstr("n0: \"client\" waits for the reply to a remote call"),
                             HasSubstr("n0: \"Locked.Touch\" waits for a mutex"),
                             HasSubstr("\"client\" has held it since")));
-  EXPECT_THAT(result.warnings, ElementsAre(HasSubstr("held across the call of Locked.Touch")));
+  EXPECT_THAT(TextsOfWarnings(result.warnings),
+              ElementsAre(HasSubstr("held across the call of Locked.Touch")));
 }
 
 }  // namespace

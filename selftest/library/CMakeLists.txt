@@ -24,6 +24,10 @@ raftlab_program(counter_tests ${CMAKE_CURRENT_BINARY_DIR}/counter_test.cc raftla
 add_executable(probes probes.cc)
 target_link_libraries(probes PRIVATE raftlab::harness)
 raftlab_watch(probes)
+add_executable(callback_tests callbacks_test.cc)
+target_link_libraries(callback_tests PRIVATE raftlab::harness)
+raftlab_watch(callback_tests)
+raftlab_check(library_callbacks ABOUT callback_tests COMMAND $<TARGET_FILE:callback_tests> --seeds 2)
 
 set(test python3 -B ${CMAKE_CURRENT_SOURCE_DIR}/library_test.py ${PROJECT_BINARY_DIR})
 raftlab_check(library ABOUT examples docs/library.md ${pictures} example_tests mended_example_tests primary_backup_tests
@@ -40,4 +44,4 @@ foreach(part student autograder)
                 COMMAND ${CMAKE_CURRENT_SOURCE_DIR}/old_system_test.sh ${part} ${PROJECT_BINARY_DIR})
 endforeach()
 add_dependencies(example_tests raftlab_libraries)  # the checks install them
-raftlab_unit_test(old_systems_test DEPS sim_node)
+raftlab_unit_test(old_systems_test SOURCES old_systems_test.cc DEPS sim_node)

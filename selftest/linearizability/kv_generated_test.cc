@@ -4,7 +4,7 @@
 // and with the general search where the search finishes. The unit tests run a short version
 // that takes some seconds. The full version:
 //
-//   RAFTLAB_HISTORIES=20000 build/release/linearizability/linearizability_test
+//   RAFTLAB_HISTORIES=20000 build/release/selftest/linearizability/linearizability_test
 //       --gtest_filter=KvGenerated.*
 
 #include <algorithm>

@@ -235,8 +235,8 @@ inline std::string Verdict(const std::function<void(OracleScript&)>& script, con
   if (result.verdict != sim::Verdict::kPass) {
     return std::string(sim::VerdictName(result.verdict)) + ": " + result.message;
   }
-  if (!result.warnings.empty()) return "warning: " + result.warnings.front();
-  return result.remarks.empty() ? "" : "remark: " + result.remarks.front();
+  if (!result.warnings.empty()) return "warning: " + result.warnings.front().text;
+  return result.remarks.empty() ? "" : "remark: " + result.remarks.front().text;
 }
 inline std::string Verdict(const std::function<void(OracleScript&)>& script, int servers = 3) {
   return Verdict(script, Servers{.count = servers});

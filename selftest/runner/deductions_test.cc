@@ -141,8 +141,8 @@ TEST_F(DeductionsTest, TheTerminalAddsUpByMistake) {
 }
 
 TEST_F(DeductionsTest, EachRuleTakesItsShareOfWhatIsLeft) {
-  constexpr sim::OwnWork kWork{"work", Verdict::kBudget, "2C", "", ""};
-  constexpr sim::OwnWork kEarlierWork{"earlier-work", Verdict::kBudget, "2B", "", ""};
+  constexpr sim::MainTask kWork{"work", Verdict::kBudget, "2C", "", ""};
+  constexpr sim::MainTask kEarlierWork{"earlier-work", Verdict::kBudget, "2B", "", ""};
   BreakInBoth(0, {&kSaveTerm, &kOneVote, &kWork, &kEarlierWork}, &kSameEntry);
   EXPECT_NEAR(Score().points, 95 * 0.95 * 0.975 * 0.5 * 0.975 * 0.9, 1e-9);
   const std::string text = PointsText({stage_}, tests_, MakeResults(results_));

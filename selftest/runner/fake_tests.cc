@@ -147,12 +147,13 @@ int Work(size_t jobs) {
       run.verdict = sim::Verdict::kSafety;
       run.is_excused = true;
     }
-    if (seed == 3) sim::AddWarningOnce({.text = "a mutex is held across Call"}, &run);
+    if (seed == 3) run.SetWarnings({{.text = "a mutex is held across Call"}});
     tests::Answer answer = {.id = job->id, .run = run};
     if (verdict == "race") {
       sim::AddWarningOnce(
           {.kind = sim::Warning::Kind::kRace, .text = absl::StrCat("a race with the seed ", seed)},
-          &answer.run);
+          &answer.run.warning_records);
+      answer.run.SetWarnings(answer.run.warning_records);
       answer.race_ids = {"1"};
     }
     std::string text = labgob::ToLine(answer);

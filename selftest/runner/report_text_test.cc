@@ -149,10 +149,9 @@ TEST(ReportTextTest, SeedsInFewWords) {
 
 TEST(ReportTextTest, WarningsDifferByLinesAndNotByTimes) {
   Results results = MakeResults({MakeResult("Raft2A.X", "2A", {kPass, kPass})});
-  sim::SetWarnings({{.text = "n0 polls at a.cc:10 since 0.3 s"}}, &results.tests[0].runs[0]);
-  sim::SetWarnings(
-      {{.text = "n2 polls at a.cc:10 since 12.5 s"}, {.text = "n2 polls at a.cc:20 since 1.0 s"}},
-      &results.tests[0].runs[1]);
+  results.tests[0].runs[0].SetWarnings({{.text = "n0 polls at a.cc:10 since 0.3 s"}});
+  results.tests[0].runs[1].SetWarnings(
+      {{.text = "n2 polls at a.cc:10 since 12.5 s"}, {.text = "n2 polls at a.cc:20 since 1.0 s"}});
   EXPECT_EQ(WarningsText(results), R"(
 warning: n0 polls at a.cc:10 since 0.3 s
   in 2 runs, first: ./lab replay Raft2A.X --seed 1
@@ -177,8 +176,8 @@ TEST(ReportTextTest, KindPlaceAndSubjectIdentifyAWarning) {
 
 TEST(ReportTextTest, WarningsAreSaidOnce) {
   Results results = MakeResults({MakeResult("Raft2A.X", "2A", {kPass, kPass})});
-  sim::SetWarnings({{.text = "a mutex is held"}}, &results.tests[0].runs[0]);
-  sim::SetWarnings({{.text = "a mutex is held"}}, &results.tests[0].runs[1]);
+  results.tests[0].runs[0].SetWarnings({{.text = "a mutex is held"}});
+  results.tests[0].runs[1].SetWarnings({{.text = "a mutex is held"}});
   results.tests[0].runs[1].faults = {"no memory"};
   results.tests.push_back(MakeResult("Raft2A.Y", "2A", {kPass, Verdict::kSkip, Verdict::kSkip}));
   for (auto& run : results.tests[1].runs) run.message = "nobody campaigned";

@@ -79,8 +79,7 @@ TEST(ScreenTest, ACheapRuleEarlierInTheRunDoesNotComeFirst) {
 
 TEST(ScreenTest, ARaceOfAnotherRunGetsALine) {
   TestResult racing = MakeResult("Raft2A.Fine", "2A", {kPass});
-  sim::SetWarnings({{sim::Warning::Kind::kRace, "raft/raft.cc:7", "in any words"}},
-                   &racing.runs.front());
+  racing.runs.front().SetWarnings({{sim::Warning::Kind::kRace, "raft/raft.cc:7", "in any words"}});
   EXPECT_THAT(ScreenOf({BrokenBy("Raft2A.One", "2A", Verdict::kSafety, "first"), racing}),
               HasSubstr("Also found: a data race at raft/raft.cc:7."));
 }

@@ -36,7 +36,8 @@ RunResult RunInStage(const std::string& stage, const World::Variation& variation
 TEST(Excuses, APlainRunEndsAtTheFirstRuleOfItsStageOrAnEarlierOne) {
   const RunResult result = RunInStage("2B", {});
   EXPECT_EQ(result.rule, kFirstDuty.Broken());
-  EXPECT_THAT(result.remarks, testing::ElementsAre(testing::HasSubstr("--stop-at a.later")));
+  EXPECT_THAT(TextsOfWarnings(result.remarks),
+              testing::ElementsAre(testing::HasSubstr("--stop-at a.later")));
   EXPECT_EQ(RunInStage("2C", {}).rule.id, "a.later");
   EXPECT_EQ(RunInStage("3A", {}).rule.id, "a.later");
 }

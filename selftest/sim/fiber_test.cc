@@ -405,7 +405,8 @@ TEST(Log, AWrongFormatIsNamedWithItsPlace) {
   };
   const RunResult result = RunScenario({.options = {.verbose = true}, .program = program});
   EXPECT_EQ(result.hash, RunScenario({.program = program}).hash);
-  EXPECT_THAT(result.warnings, testing::Contains(HasSubstr("wrong sim::Log format")));
+  EXPECT_THAT(TextsOfWarnings(result.warnings),
+              testing::Contains(HasSubstr("wrong sim::Log format")));
   const std::string log = absl::StrJoin(result.last_lines, "\n") + "\n";
   EXPECT_THAT(log, testing::ContainsRegex("fiber_test.cc:[0-9]+: argument 2 needs %d, not %s"));
   for (const char* words : {"argument 1 needs %s, not %d", "%5d has no argument", "n1 has term {}",

@@ -68,7 +68,8 @@ TEST(Exits, AFullLogFileIsOnlyAWarning) {
     std::fclose(log);
   });
   EXPECT_EQ(VerdictName(result.verdict), "pass") << result.message;
-  EXPECT_THAT(result.warnings, ::testing::ElementsAre(HasSubstr("has reached 16 MiB")));
+  EXPECT_THAT(TextsOfWarnings(result.warnings),
+              ::testing::ElementsAre(HasSubstr("has reached 16 MiB")));
 }
 
 // ---- Shared memory. ----

@@ -17,15 +17,12 @@ namespace {
 TEST(Frames, AFailureCarriesItsWarningRecords) {
   const Warning refusal = {Warning::Kind::kRefusal, "a.cc:7", "refused", "socket"};
   Failure sent = SomeFailure();
-  SetWarnings({refusal, {.kind = Warning::Kind::kMisuse, .text = "of the judge"}}, &sent);
-  sent.warnings.emplace_back("bare");
+  sent.warnings = {refusal, {.kind = Warning::Kind::kMisuse, .text = "of the judge"}};
   std::string frame;
   WriteFailed(sent, &frame);
   Failure read;
   ASSERT_TRUE(ReadFailed(frame.substr(kFrameHeaderBytes), &read).ok());
-  EXPECT_EQ(read.warnings, sent.warnings);
-  EXPECT_EQ(read.warning_records,
-            (std::vector<Warning>{refusal, {.text = "of the judge"}, {.text = "bare"}}));
+  EXPECT_EQ(read.warnings, (std::vector<Warning>{refusal, {.text = "of the judge"}}));
 }
 
 TEST(Frames, TheHeaderTellsLengthAndKind) {

@@ -128,10 +128,10 @@ TEST(Loops, ANewFiberForEachLook) {
 
 TEST(Loops, TinyPausesGetAWarning) {
   const auto warnings_for = [](absl::Duration pause) {
-    return RunStudent([pause] {
-             for (int look = 0; look < 5000; ++look) sim::SleepFor(pause);
-           })
-        .warnings;
+    const RunResult result = RunStudent([pause] {
+      for (int look = 0; look < 5000; ++look) sim::SleepFor(pause);
+    });
+    return TextsOfWarnings(result.warnings);
   };
   EXPECT_THAT(warnings_for(absl::Microseconds(50)),
               testing::ElementsAre(HasSubstr("polls at selftest/sim/hangs_test.cc:")));

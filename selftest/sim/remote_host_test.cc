@@ -86,7 +86,7 @@ TEST_F(RemoteNodes, AnHonestNodeAnswers) {
   });
   EXPECT_EQ(VerdictName(result.verdict), "pass") << result.message;
   EXPECT_THAT(result.output, StartsWith("n1 A=one\nn0 B=bbbb"));
-  EXPECT_THAT(result.warnings, IsEmpty());
+  EXPECT_THAT(TextsOfWarnings(result.warnings), IsEmpty());
 }
 
 TEST_F(RemoteNodes, AWaitMayEndInThePast) {
@@ -187,14 +187,15 @@ TEST_F(RemoteNodes, TheSystemIsRefusedWithAWarning) {
     const RunResult result = Run(program);
     EXPECT_EQ(VerdictName(result.verdict), "pass") << result.message;
     EXPECT_THAT(result.output, HasSubstr("errno 1"));  // EPERM
-    EXPECT_THAT(result.warnings, ElementsAre(HasSubstr(absl::StrCat("\"", call, "\""))));
+    EXPECT_THAT(TextsOfWarnings(result.warnings),
+                ElementsAre(HasSubstr(absl::StrCat("\"", call, "\""))));
   }
 }
 
 TEST_F(RemoteNodes, ALogGoesNowhere) {
   const RunResult result = Run("log");
   EXPECT_THAT(result.output, testing::AllOf(HasSubstr("wrote 1"), HasSubstr("read 0")));
-  EXPECT_THAT(result.warnings, testing::IsEmpty());
+  EXPECT_THAT(TextsOfWarnings(result.warnings), testing::IsEmpty());
 }
 
 TEST_F(RemoteNodes, ACrashNamesTheRefusalOfItsStep) {

@@ -151,7 +151,9 @@ TEST(Report, NoProgressShowsTheLongWaitsOfTheAccusedServer) {
 
 TEST(Report, AWarningAppearsOnce) {
   RunResult result;
-  result.warnings = {"n0 polls at a.cc:7", "n1 polls at a.cc:7", "n1 polls at a.cc:9"};
+  result.warnings = {{.text = "n0 polls at a.cc:7"},
+                     {.text = "n1 polls at a.cc:7"},
+                     {.text = "n1 polls at a.cc:9"}};
   result.last_lines = {"0.100s n0 WARN n0 polls at a.cc:7"};
   EXPECT_THAT(FormatReport(result, "Raft2A.X", {}, "again"),
               testing::EndsWith("time\n  warnings:\n    n0 polls at a.cc:7\n    n1 polls at "

@@ -217,7 +217,7 @@ TEST(World, WarningsAreKeptOnce) {
             }
           },
   });
-  EXPECT_THAT(result.warnings, ::testing::ElementsAre("mind the gap"));
+  EXPECT_THAT(TextsOfWarnings(result.warnings), ::testing::ElementsAre("mind the gap"));
 }
 
 TEST(World, AWarningKeepsOnlyAKindThatServersMayGive) {
@@ -227,9 +227,8 @@ TEST(World, AWarningKeepsOnlyAKindThatServersMayGive) {
     Machine::Current()->Warn({.kind = Warning::Kind::kRace, .text = "of the judge"});
     Machine::Current()->Emit({.kind = Output::Kind::kWarning, .id = 257, .bytes = "unknown"});
   }});
-  EXPECT_THAT(result.warning_records,
-              ::testing::ElementsAre(assertion, Warning{.text = "of the judge"},
-                                     Warning{.text = "unknown"}));
+  EXPECT_THAT(result.warnings, ::testing::ElementsAre(assertion, Warning{.text = "of the judge"},
+                                                      Warning{.text = "unknown"}));
 }
 
 TEST(World, TheRunEndsWithItsTest) {

@@ -1,6 +1,6 @@
 // Part of Raftlab, under the MIT License (see LICENSE).
 //
-// The given headers are tuned for a short edit loop. Solutions of earlier releases must not notice.
+// The given headers are tuned for a short edit loop. A solution must not notice.
 
 #include <algorithm>
 #include <functional>
@@ -8,15 +8,10 @@
 #include <optional>
 #include <string>
 #include <string_view>
-#include <type_traits>
 #include <vector>
 
-#include "raft/server.h"  // the only header of Raftlab, and before GoogleTest's
-
-// sim/fiber.h only declares this class, and the trait needs its definition in sim/machine.h.
-static_assert(!std::is_empty_v<sim::Machine>, "raft/server.h must define the class");
-
 #include "gtest/gtest.h"
+#include "raft/members.h"
 
 namespace {
 

@@ -127,7 +127,8 @@ TEST_F(Standard, WrongProgramsAreNamedInBothModes) {
 TEST_F(Standard, AMisuseInAPassingRunIsAWarning) {
   const sim::RunResult result = RunProgram("LocalOfAnEndedFiber", true, {.finds_races = true});
   EXPECT_EQ(result.verdict, sim::Verdict::kPass);
-  EXPECT_THAT(result.warnings, testing::ElementsAre(testing::StartsWith("C++ error: ")));
+  EXPECT_THAT(TextsOfWarnings(result.warnings),
+              testing::ElementsAre(testing::StartsWith("C++ error: ")));
 }
 
 TEST(Assumptions, ThePageExplainsEach) {

@@ -100,7 +100,7 @@ class Long(Case):
             reference = [BUILD / f"tests/{lab}_tests"]
             listed = map(json.loads, output_of(*reference, "--list").splitlines())
             tests = [it["name"] for it in listed if it["stage"] in CORE]
-            variants = sorted({path.stem for path in ROOT.glob(f"tests/{lab}/variants/*")} - {"retired"})
+            variants = sorted({path.stem for path in ROOT.glob(f"tests/{lab}/variants/*")})
             for name in ("reference", *variants):
                 program = reference if name == "reference" else program_with(lab, f"variant-{name}")
                 sample = random.Random(name).sample(tests, 36 if name.startswith("seeded") else 12)

@@ -5,8 +5,6 @@
 //
 // It has no source file, because the tools use it and must not link the simulator, which replaces
 // the clocks of the C library.
-//
-// Internal: this header may change in any release.
 
 #ifndef RAFTLAB_SIM_ISOLATION_FAIR_CLOCK_H_
 #define RAFTLAB_SIM_ISOLATION_FAIR_CLOCK_H_

@@ -381,8 +381,7 @@ void WriteFailed(const Failure& failure, std::string* out) {
   PutOrigins(failure.misuse, &writer);
   if (failure.warnings.empty()) return;
   writer.Number(static_cast<uint32_t>(failure.warnings.size()));
-  for (const Warning& warning : RecordsOfWarnings(failure.warnings, failure.warning_records))
-    PutOutput(OutputOfWarning(warning), &writer);
+  for (const Warning& warning : failure.warnings) PutOutput(OutputOfWarning(warning), &writer);
 }
 
 absl::Status ReadFailed(std::string_view bytes, Failure* failure) {
@@ -395,7 +394,7 @@ absl::Status ReadFailed(std::string_view bytes, Failure* failure) {
   failure->backtrace = TakeBacktrace(&reader);
   failure->may_be_memory_error = reader.Bool();
   failure->misuse = TakeOrigins(&reader);
-  if (!reader.AtEnd().ok()) SetWarnings(TakeWarnings(&reader), failure);
+  if (!reader.AtEnd().ok()) failure->warnings = TakeWarnings(&reader);
   if (!verdict.has_value()) return absl::InvalidArgumentError("a failure has no known verdict");
   failure->verdict = *verdict;
   return reader.AtEnd();

@@ -98,8 +98,6 @@ bool WaitFor(int file, int64_t millis) {
   return WaitFor(file, millis, [] { return Activity{}; });
 }
 
-int64_t RealMillis() { return absl::ToInt64Milliseconds(ReadKernelClock(CLOCK_MONOTONIC)); }
-
 absl::Status StartNodeHost(const std::vector<std::string>& command) {
   if (command.size() < 2) {
     return absl::InvalidArgumentError(

@@ -45,8 +45,6 @@ Activity ActivityOfHosted(int output_file);
 bool WaitFor(int file, int64_t millis, absl::FunctionRef<Activity()> sample);
 // The same, whatever other processes do.
 bool WaitFor(int file, int64_t millis);
-// Returns real time, even while the world's clock is virtual.
-int64_t RealMillis();
 
 }  // namespace sim
 

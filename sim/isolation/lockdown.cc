@@ -452,6 +452,4 @@ std::vector<Warning> TakeRefusalWarnings() {
   return warnings;
 }
 
-std::vector<std::string> TakeRefusals() { return TextsOfWarnings(TakeRefusalWarnings()); }
-
 }  // namespace sim

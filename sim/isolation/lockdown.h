@@ -52,8 +52,6 @@ bool TryLockdown(const Lockdown& lockdown);
 // Returns a warning for each newly refused system call, once per call and process. It has the
 // place of the call as a mark (threads/places.h).
 std::vector<Warning> TakeRefusalWarnings();
-// The same, but only the texts.
-std::vector<std::string> TakeRefusals();
 
 }  // namespace sim
 

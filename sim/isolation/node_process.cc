@@ -52,10 +52,10 @@ void SendFrame(std::string_view bytes) {
   std::fflush(stdout);
   std::string frame;
   failure.misuse = races::ToldMisuse();
-  SetWarnings(FailedAsserts(), &failure);
+  failure.warnings = FailedAsserts();
   // A program seldom expects a refusal. So a failure in the same step is most likely its result.
   const std::vector<Warning> refusals = TakeRefusalWarnings();
-  for (const Warning& refusal : refusals) AddWarningOnce(refusal, &failure);
+  for (const Warning& refusal : refusals) AddWarningOnce(refusal, &failure.warnings);
   if (!refusals.empty()) {
     absl::StrAppend(&failure.message, failure.message.ends_with('?') ? "" : ".", " Just before, ",
                     refusals.back().text);

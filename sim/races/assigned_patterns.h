@@ -3,8 +3,6 @@
 // Tells a constant that equals the compiler's fill pattern from an uninitialised variable, so that a refill
 // (uninitialised.h) leaves the constant alone. g++ calls the write hook for an assignment, but not for its
 // own fill. A constant that reaches memory without a hook, such as a spilled argument, is not recognised.
-//
-// Internal: this header may change in any release.
 
 #ifndef RAFTLAB_SIM_RACES_ASSIGNED_PATTERNS_H_
 #define RAFTLAB_SIM_RACES_ASSIGNED_PATTERNS_H_

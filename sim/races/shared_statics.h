@@ -2,8 +2,6 @@
 //
 // Finds the global and static variables that several servers use, or several incarnations of one server.
 // In one process they share such a variable. At the grader, each has its own.
-//
-// Internal: this header may change in any release.
 
 #ifndef RAFTLAB_SIM_RACES_SHARED_STATICS_H_
 #define RAFTLAB_SIM_RACES_SHARED_STATICS_H_

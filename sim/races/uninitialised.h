@@ -7,8 +7,6 @@
 // too: it copies a struct with an unused field, sets one bit of a std::vector<bool>, or has a constant
 // with the same bits. The judge decides by a refill: a repeat of the run in which uninitialised memory
 // holds other bytes (world/findings.h).
-//
-// Internal: this header may change in any release.
 
 #ifndef RAFTLAB_SIM_RACES_UNINITIALISED_H_
 #define RAFTLAB_SIM_RACES_UNINITIALISED_H_

@@ -1,8 +1,6 @@
 // Part of Raftlab, under the MIT License (see LICENSE).
 //
 // A history as the answer to each kind of query.
-//
-// Internal: this header may change in any release.
 
 #ifndef RAFTLAB_SIM_VARIABLES_ANSWERS_H_
 #define RAFTLAB_SIM_VARIABLES_ANSWERS_H_

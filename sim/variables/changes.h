@@ -5,8 +5,6 @@
 // A **field** is a member that no container holds, at any depth: `state_.log`. The state
 // of a machine is a list of fields. A **detail** describes a change for people, and its path may lead
 // into a container: `followers_[2].next_index`.
-//
-// Internal: this header may change in any release.
 
 #ifndef RAFTLAB_SIM_VARIABLES_CHANGES_H_
 #define RAFTLAB_SIM_VARIABLES_CHANGES_H_

@@ -1,8 +1,6 @@
 // Part of Raftlab, under the MIT License (see LICENSE).
 //
 // Reads the student's memory, in which any pointer may be wrong.
-//
-// Internal: this header may change in any release.
 
 #ifndef RAFTLAB_SIM_VARIABLES_CHECKED_MEMORY_H_
 #define RAFTLAB_SIM_VARIABLES_CHECKED_MEMORY_H_

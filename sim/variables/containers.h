@@ -2,8 +2,6 @@
 //
 // Finds the items of a container in memory. The layouts of nodes and iterators are part of the ABI of
 // libstdc++, so they are assumed here, and not looked up.
-//
-// Internal: this header may change in any release.
 
 #ifndef RAFTLAB_SIM_VARIABLES_CONTAINERS_H_
 #define RAFTLAB_SIM_VARIABLES_CONTAINERS_H_

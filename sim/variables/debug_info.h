@@ -2,8 +2,6 @@
 //
 // The program's DWARF, read with libdw. Most of it describes the C++ library, and is never needed. So
 // each part is read at its first use. REQUIRES: all calls run on the large stack (large_stack.h).
-//
-// Internal: this header may change in any release.
 
 #ifndef RAFTLAB_SIM_VARIABLES_DEBUG_INFO_H_
 #define RAFTLAB_SIM_VARIABLES_DEBUG_INFO_H_

@@ -2,8 +2,6 @@
 //
 // Knows the event that each fiber works on. A step may have several inputs, so the step alone does not
 // tell. A fiber passes its event on to the fibers that it starts or wakes.
-//
-// Internal: this header may change in any release.
 
 #ifndef RAFTLAB_SIM_VARIABLES_EVENT_LOG_H_
 #define RAFTLAB_SIM_VARIABLES_EVENT_LOG_H_

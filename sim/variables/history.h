@@ -2,8 +2,6 @@
 //
 // The changes that a query asks for. The latest ones are kept, because they lead to the failure.
 // Older changes are merged into a base state, so a long run needs little memory.
-//
-// Internal: this header may change in any release.
 
 #ifndef RAFTLAB_SIM_VARIABLES_HISTORY_H_
 #define RAFTLAB_SIM_VARIABLES_HISTORY_H_

@@ -2,8 +2,6 @@
 //
 // The recorder runs on the stack of the student's fiber, which is too small for libdw: libdw keeps
 // thousands of rows of a line table on the stack while it reads them.
-//
-// Internal: this header may change in any release.
 
 #ifndef RAFTLAB_SIM_VARIABLES_LARGE_STACK_H_
 #define RAFTLAB_SIM_VARIABLES_LARGE_STACK_H_

@@ -2,8 +2,6 @@
 //
 // The classes of libstdc++, Abseil and the framework. Their private members are found by name, so a
 // version with other names gives an unknown type, and no wrong value.
-//
-// Internal: this header may change in any release.
 
 #ifndef RAFTLAB_SIM_VARIABLES_LIBRARY_TYPES_H_
 #define RAFTLAB_SIM_VARIABLES_LIBRARY_TYPES_H_

@@ -1,8 +1,6 @@
 // Part of Raftlab, under the MIT License (see LICENSE).
 //
 // Chooses fields and changes by the names of --var. A name matches any part of a path, in any case.
-//
-// Internal: this header may change in any release.
 
 #ifndef RAFTLAB_SIM_VARIABLES_NAME_FILTER_H_
 #define RAFTLAB_SIM_VARIABLES_NAME_FILTER_H_

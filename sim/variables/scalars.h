@@ -1,8 +1,6 @@
 // Part of Raftlab, under the MIT License (see LICENSE).
 //
 // The text of numbers, times and strings.
-//
-// Internal: this header may change in any release.
 
 #ifndef RAFTLAB_SIM_VARIABLES_SCALARS_H_
 #define RAFTLAB_SIM_VARIABLES_SCALARS_H_

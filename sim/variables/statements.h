@@ -1,8 +1,6 @@
 // Part of Raftlab, under the MIT License (see LICENSE).
 //
 // Finds the student's statement behind a write. The write itself is often deep inside of the library.
-//
-// Internal: this header may change in any release.
 
 #ifndef RAFTLAB_SIM_VARIABLES_STATEMENTS_H_
 #define RAFTLAB_SIM_VARIABLES_STATEMENTS_H_

@@ -1,8 +1,6 @@
 // Part of Raftlab, under the MIT License (see LICENSE).
 //
 // A type as the reader of values needs it: what it means, and where its parts are.
-//
-// Internal: this header may change in any release.
 
 #ifndef RAFTLAB_SIM_VARIABLES_TYPE_H_
 #define RAFTLAB_SIM_VARIABLES_TYPE_H_

@@ -1,8 +1,6 @@
 // Part of Raftlab, under the MIT License (see LICENSE).
 //
 // Turns the types of the debug information into Types. library_types.h knows the library's classes.
-//
-// Internal: this header may change in any release.
 
 #ifndef RAFTLAB_SIM_VARIABLES_TYPE_TABLE_H_
 #define RAFTLAB_SIM_VARIABLES_TYPE_TABLE_H_

@@ -2,8 +2,6 @@
 //
 // A snapshot of an object, as a tree of values. Each value knows the bytes that it came from, so a
 // write marks it as stale. The next snapshot reads only stale values, and shares all others.
-//
-// Internal: this header may change in any release.
 
 #ifndef RAFTLAB_SIM_VARIABLES_VALUE_H_
 #define RAFTLAB_SIM_VARIABLES_VALUE_H_

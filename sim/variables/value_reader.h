@@ -1,8 +1,6 @@
 // Part of Raftlab, under the MIT License (see LICENSE).
 //
 // Takes snapshots of objects. It runs no code of the student, and accepts any content of the memory.
-//
-// Internal: this header may change in any release.
 
 #ifndef RAFTLAB_SIM_VARIABLES_VALUE_READER_H_
 #define RAFTLAB_SIM_VARIABLES_VALUE_READER_H_

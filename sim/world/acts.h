@@ -25,11 +25,10 @@ struct Act {
   std::vector<Origin> origins;
   bool is_reply = false;
   std::string name = {};  // of the machine in a report; empty: "n" and its number
-  // Internal.
   Output::Kind kind = Output::Kind::kSend;
-  // Internal. `what` has the words of a lab.
+  // `what` has the words of a lab.
   bool is_reworded = false;
-  // Internal. Among the acts behind a failure, the most informative one has rank 0.
+  // Among the acts behind a failure, the most informative one has rank 0.
   int rank = 0;
 };
 

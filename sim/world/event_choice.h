@@ -4,8 +4,6 @@
 // recorded stream: a lab's inspector, the rule and its diagnosis, the origin of a value after a crash
 // (value_origin.h), and the history of an object (object_history.h). The latest events of the accused
 // machines fill in only if nothing is marked. Nothing here knows a protocol, or the name of a field.
-//
-// Internal: this header may change in any release.
 
 #ifndef RAFTLAB_SIM_WORLD_EVENT_CHOICE_H_
 #define RAFTLAB_SIM_WORLD_EVENT_CHOICE_H_

@@ -6,8 +6,6 @@
 //   n2 gets RequestVote from n0: term=6 last_log_index=0 last_log_term=0
 //     voted_for: 2 -> 0                    RequestVote (raft/election.cc:107)
 //     saves, and replies: term=6 vote_granted=true
-//
-// Internal: this header may change in any release.
 
 #ifndef RAFTLAB_SIM_WORLD_EVENT_WORDS_H_
 #define RAFTLAB_SIM_WORLD_EVENT_WORDS_H_

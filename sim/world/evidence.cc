@@ -17,11 +17,9 @@ namespace {
 constexpr size_t kMostWarnings = 30;
 constexpr size_t kLongestWarning = 1000;
 
-void AddOnce(Warning record, std::vector<std::string>* texts, std::vector<Warning>* records) {
-  if (record.text.size() > kLongestWarning) record.text.resize(kLongestWarning);
-  if (texts->size() >= kMostWarnings || std::ranges::count(*texts, record.text) > 0) return;
-  texts->push_back(record.text);
-  records->push_back(std::move(record));
+void AddOnce(Warning warning, std::vector<Warning>* warnings) {
+  if (warning.text.size() > kLongestWarning) warning.text.resize(kLongestWarning);
+  if (warnings->size() < kMostWarnings) AddWarningOnce(warning, warnings);
 }
 
 }  // namespace
@@ -32,7 +30,7 @@ void Evidence::AddWarning(Trace& trace, Nanos at, NodeId node, const std::string
 
 void Evidence::AddWarning(Trace& trace, Nanos at, NodeId node, const Warning& warning) {
   trace.Line(at, node, Topic::kWarn, warning.text);
-  AddOnce(warning, &warnings, &warning_records);
+  AddOnce(warning, &warnings);
 }
 
 void Evidence::AddRemark(Trace& trace, Nanos at, const std::string& sentence) {
@@ -41,7 +39,7 @@ void Evidence::AddRemark(Trace& trace, Nanos at, const std::string& sentence) {
 
 void Evidence::AddRemark(Trace& trace, Nanos at, const Warning& remark) {
   trace.Line(at, kJudge, Topic::kWarn, remark.text);
-  AddOnce(remark, &remarks, &remark_records);
+  AddOnce(remark, &remarks);
 }
 
 void Evidence::AddRace(Trace& trace, NodeId node, Output& output) {
@@ -79,12 +77,6 @@ void Evidence::AddMisuse(Trace& trace, NodeId node, Output& output) {
 
 void Evidence::AddStates(const void* owner, std::function<std::vector<std::string>()> states) {
   states_.emplace_back(owner, std::move(states));
-}
-
-void Evidence::PutStatesFirst(const void* owner) {
-  const auto table =
-      std::ranges::find_if(states_, [owner](const auto& entry) { return entry.first == owner; });
-  if (table != states_.end()) std::rotate(states_.begin(), table, table + 1);
 }
 
 void Evidence::RemoveStates(const void* owner) {

@@ -29,14 +29,12 @@ class Evidence {
   std::vector<Race> races;
   std::vector<int64_t> lines_of_races;
   Output misuse;
-  std::vector<std::string> warnings;
-  std::vector<std::string> remarks;
   std::vector<std::string> notes;
   std::function<void(viewer::Recording&)> add_last_rows;
 
   EqualTimeouts equal_timeouts;  // only in a run with a log
-  std::vector<Warning> warning_records;
-  std::vector<Warning> remark_records;
+  std::vector<Warning> warnings;
+  std::vector<Warning> remarks;  // facts that break no rule, but that a grader should see
   // True for a line of the log that says nothing about this failure, such as Raft's below a service.
   std::function<bool(const Failure&, std::string_view line)> is_background;
 
@@ -51,7 +49,6 @@ class Evidence {
   // The tables of servers, by their owners.
   void AddStates(const void* owner, std::function<std::vector<std::string>()> states);
   void RemoveStates(const void* owner);
-  void PutStatesFirst(const void* owner);
   std::vector<std::string> DescribeStates() const;
 
   // A report calls a machine "n3", unless it has a name, such as "client 0".

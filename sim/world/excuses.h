@@ -37,7 +37,6 @@ struct Slip {
 void Enforce(const Rule& rule);
 
 // For the check of a step: only a later step makes a solution follow this rule, so the run ignores it.
-// Internal.
 void Overlook(const Rule& rule);
 
 // Reports a broken rule. Returns true if the run may go on. Otherwise the caller must fail.

@@ -2,8 +2,6 @@
 //
 // The story of a failure, with which its screen and its report begin: what went wrong, and the events
 // that show it. The functions are inline for the same reason as those of report_layout.h.
-//
-// Internal: this header may change in any release.
 
 #ifndef RAFTLAB_SIM_WORLD_FAILURE_STORY_H_
 #define RAFTLAB_SIM_WORLD_FAILURE_STORY_H_

@@ -145,7 +145,7 @@ void ExamineSuspects(const RunOptions& options, const RunBody& body, RunResult* 
   if (field == suspects.end()) return;
   ReplaceMarks({&field->origin.note});
   result->suspects = {*field};
-  AddWarningOnce(WarningOfHarmlessField(field->origin), result);
+  AddWarningOnce(WarningOfHarmlessField(field->origin), &result->warnings);
 }
 
 // Only a run with a log has the quarantine that tells where memory was freed. A failed run gets such a

@@ -2,8 +2,6 @@
 //
 // Decides which findings of the memory checks matter, by repeating the run. A report may only begin with a
 // finding that can have changed its run, and correct code must get none.
-//
-// Internal: this header may change in any release.
 
 #ifndef RAFTLAB_SIM_WORLD_FINDINGS_H_
 #define RAFTLAB_SIM_WORLD_FINDINGS_H_

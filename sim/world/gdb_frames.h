@@ -2,8 +2,6 @@
 //
 // A frame filter for gdb. A fiber's stack has some twenty frames of Raftlab, Boost and the C++ library around
 // the few of the student, and `bt` folds each stretch of them into one line.
-//
-// Internal: this header may change in any release.
 
 #ifndef RAFTLAB_SIM_WORLD_GDB_FRAMES_H_
 #define RAFTLAB_SIM_WORLD_GDB_FRAMES_H_

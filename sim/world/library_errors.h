@@ -2,8 +2,6 @@
 //
 // Puts the failed checks of libraries into a student's words, without their internal names. Each
 // result continues a sentence that begins with the fiber.
-//
-// Internal: this header may change in any release.
 
 #ifndef RAFTLAB_SIM_WORLD_LIBRARY_ERRORS_H_
 #define RAFTLAB_SIM_WORLD_LIBRARY_ERRORS_H_

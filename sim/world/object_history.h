@@ -1,8 +1,6 @@
 // Part of Raftlab, under the MIT License (see LICENSE).
 //
 // The history of one key, slot or configuration (sim::StateObject), across machines and restarts.
-//
-// Internal: this header may change in any release.
 
 #ifndef RAFTLAB_SIM_WORLD_OBJECT_HISTORY_H_
 #define RAFTLAB_SIM_WORLD_OBJECT_HISTORY_H_

@@ -1,8 +1,6 @@
 // Part of Raftlab, under the MIT License (see LICENSE).
 //
 // Loads the plugin that records variables (sim/variables/README.md), and joins it to runs.
-//
-// Internal: this header may change in any release.
 
 #ifndef RAFTLAB_SIM_WORLD_RECORDED_VARIABLES_H_
 #define RAFTLAB_SIM_WORLD_RECORDED_VARIABLES_H_

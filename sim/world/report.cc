@@ -189,12 +189,8 @@ std::pair<std::string, std::string> SplitSentences(const std::string& message) {
   return Split(message, /*at_semicolon=*/false);
 }
 
-std::string FormatDiagnosis(const Diagnosis& diagnosis) {
-  return WholeReportText({FactsOf(diagnosis), HintOf(diagnosis)});
-}
-
-std::string FormatWarnings(const std::vector<std::string>& warnings) {
-  return WholeReportText({OtherWarningsOf(RecordsOfWarnings(warnings, /*known=*/{}))});
+std::string FormatWarnings(const std::vector<Warning>& warnings) {
+  return WholeReportText({OtherWarningsOf(warnings)});
 }
 
 std::vector<ReportSection> BuildReport(const RunResult& result, const std::string& name,
@@ -202,7 +198,6 @@ std::vector<ReportSection> BuildReport(const RunResult& result, const std::strin
   const std::string headline = absl::StrFormat("%s: %s, seed %d, %s", VerdictName(result.verdict),
                                                name, options.seed, MomentOfEnd(result));
   const BrokenRule& rule = result.rule;
-  const std::vector<Warning> warnings = RecordsOfWarnings(result.warnings, result.warning_records);
 
   std::vector<ReportSection> report;
   const auto add = [&report](ReportSection section) {
@@ -210,7 +205,7 @@ std::vector<ReportSection> BuildReport(const RunResult& result, const std::strin
   };
   add({SectionKind::kHeadline, "", {headline}});
   add({SectionKind::kEarlierWarnings, "this came before the failure, and may be its cause",
-       WarningLines(warnings, /*may_explain_failure=*/true)});
+       WarningLines(result.warnings, /*may_explain_failure=*/true)});
   add(MisuseOf(result));
   add(MessageOf(result));
   add({SectionKind::kDetail, "", LinesOf(Folded(result.detail))});
@@ -223,7 +218,7 @@ std::vector<ReportSection> BuildReport(const RunResult& result, const std::strin
   add(SideFindingsOf(result));
   add({SectionKind::kStates, "server state, inferred from messages", LinesOf(result.states)});
   add(EventsOf(result));
-  add(OtherWarningsOf(warnings));
+  add(OtherWarningsOf(result.warnings));
   add({SectionKind::kOutput, "the program printed",
        LastOf(LinesOf(result.output), kMostPrintedLines)});
   if (result.has_root_objects)

@@ -29,10 +29,8 @@ std::string FormatReport(const RunResult& result, const std::string& name,
 // Returns the whole first sentence of a message, and the other sentences.
 std::pair<std::string, std::string> SplitSentences(const std::string& message);
 
-// The sections of a report that have the diagnosis. Empty if there is none.
-std::string FormatDiagnosis(const Diagnosis& diagnosis);
-// The same for warnings. Each appears once, even if it came with other numbers again.
-std::string FormatWarnings(const std::vector<std::string>& warnings);
+// The section of a report with the warnings that cannot explain a failure, one for each mistake.
+std::string FormatWarnings(const std::vector<Warning>& warnings);
 
 }  // namespace sim
 

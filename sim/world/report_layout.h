@@ -2,8 +2,6 @@
 //
 // Turns the sections of a report into text, whole or within a number of rows. The functions are inline
 // because the tool, which shares them with the test programs, does not link the simulator.
-//
-// Internal: this header may change in any release.
 
 #ifndef RAFTLAB_SIM_WORLD_REPORT_LAYOUT_H_
 #define RAFTLAB_SIM_WORLD_REPORT_LAYOUT_H_

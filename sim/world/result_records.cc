@@ -45,8 +45,8 @@ BOOST_DESCRIBE_STRUCT(RunResult, (),
                        hash, events, virtual_time, cpu_micros, real_micros, queued_micros,
                        waited_micros, peak_kilobytes, stats, situations, next_deviations, tape,
                        index, is_contradiction, is_about_operation, recording, story, seen,
-                       suspects, variables, why_no_variables, has_root_objects, occasions,
-                       warning_records, remark_records, places, evidence))
+                       suspects, variables, why_no_variables, has_root_objects, occasions, places,
+                       evidence))
 
 namespace {
 
@@ -148,15 +148,13 @@ void AddMisuse(const World& world, const Failure& failure, RunResult* result) {
 }
 
 void CollectWarnings(const Evidence& evidence, const Failure& failure, RunResult* result) {
-  SetWarnings(RecordsOfWarnings(evidence.warnings, evidence.warning_records), result);
+  result->warnings = evidence.warnings;
   // A failure inside of a step loses the step's outputs, and with them the warnings that may explain it.
-  for (const Warning& warning : RecordsOfWarnings(failure.warnings, failure.warning_records))
-    AddWarningOnce(warning, result);
+  for (const Warning& warning : failure.warnings) AddWarningOnce(warning, &result->warnings);
   if (Machine::Current() != nullptr && Machine::Current()->id() != kJudge) {
-    for (const Warning& warning : FailedAsserts()) AddWarningOnce(warning, result);
+    for (const Warning& warning : FailedAsserts()) AddWarningOnce(warning, &result->warnings);
   }
   result->remarks = evidence.remarks;
-  result->remark_records = RecordsOfWarnings(evidence.remarks, evidence.remark_records);
 }
 
 // All texts that may name a place or a fiber.
@@ -168,7 +166,7 @@ std::vector<std::string*> TextsOf(RunResult* result) {
     for (std::string& line : *lines) texts.push_back(&line);
   }
   if (result->diagnosis.summary.has_value()) texts.push_back(&*result->diagnosis.summary);
-  for (Warning& warning : result->warning_records)
+  for (Warning& warning : result->warnings)
     texts.insert(texts.end(), {&warning.place, &warning.text, &warning.subject});
   for (ReportSection& section : result->evidence.sections) {
     for (std::string& line : section.lines) texts.push_back(&line);
@@ -235,11 +233,9 @@ std::string WriteResult(const Failure& failure, const RunOptions& options, const
 
 void PutMisuseFirst(RunResult* result) {
   if (result->misuse.empty()) return;
-  std::vector<Warning> records = {WarningOfMisuse(result->misuse)};
-  for (const Warning& record : result->warning_records) {
-    if (record.kind != Warning::Kind::kMisuse) records.push_back(record);
-  }
-  SetWarnings(records, result);
+  std::erase_if(result->warnings,
+                [](const Warning& it) { return it.kind == Warning::Kind::kMisuse; });
+  result->warnings.insert(result->warnings.begin(), WarningOfMisuse(result->misuse));
 }
 
 RunResult ReadResult(std::string_view bytes) {
@@ -250,9 +246,8 @@ RunResult ReadResult(std::string_view bytes) {
   result.places = PlacesOfFrames(result.frames, shows_framework);
   ReplaceMarks(TextsOf(&result));
   // Different marks may have named the same line.
-  result.warnings.clear();
-  for (const Warning& warning : std::exchange(result.warning_records, {}))
-    AddWarningOnce(warning, &result);
+  for (const Warning& warning : std::exchange(result.warnings, {}))
+    AddWarningOnce(warning, &result.warnings);
   if (!result.misuse.empty()) {
     PutMisuseFirst(&result);
   } else if (std::ranges::none_of(result.suspects, &races::Suspect::is_field)) {

@@ -28,10 +28,6 @@ RunResult ReadResult(std::string_view bytes);
 
 // Makes the result's misuse its first warning, in place of an earlier one. Does nothing without a misuse.
 void PutMisuseFirst(RunResult* result);
-// The same, under its name in release 0.7.
-inline void ReadResultInto(RunResult* result, std::string_view bytes) {
-  *result = ReadResult(bytes);
-}
 
 }  // namespace sim
 

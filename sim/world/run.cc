@@ -320,19 +320,6 @@ void RunHere(const RunOptions& options, const RunBody& body) {
   child.Run(body);
 }
 
-std::optional<std::string> FindDivergence(RunOptions options, const RunBody& body) {
-  std::vector<Warning> warnings;
-  return FindDivergence(std::move(options), body, &warnings);
-}
-
-std::optional<std::string> FindDivergence(RunOptions options, const RunBody& body,
-                                          std::vector<std::string>* warnings) {
-  std::vector<Warning> records;
-  std::optional<std::string> difference = FindDivergence(std::move(options), body, &records);
-  for (const Warning& record : records) warnings->push_back(record.text);
-  return difference;
-}
-
 std::optional<std::string> FindDivergence(RunOptions options, const RunBody& body,
                                           std::vector<Warning>* warnings) {
   options.verbose = true;
@@ -345,7 +332,8 @@ std::optional<std::string> FindDivergence(RunOptions options, const RunBody& bod
     const int kept = dup(STDOUT_FILENO);
     dup2(fd, STDOUT_FILENO);
     const RunResult result = ChildRun::Start(options, body).Collect();
-    warnings->insert(warnings->end(), result.warning_records.begin(), result.warning_records.end());
+    if (warnings != nullptr)
+      warnings->insert(warnings->end(), result.warnings.begin(), result.warnings.end());
     dup2(kept, STDOUT_FILENO);
     close(kept);
     run = absl::StrSplit(ReadAll(fd, std::string::npos / 2), '\n', absl::SkipEmpty());

@@ -74,9 +74,9 @@ struct RunResult {
   std::vector<std::string> last_news;   // the events that the report shows
   std::vector<std::string> backtrace;   // "raft/raft.cc:120 raft::Raft::Start()"
   std::vector<std::string> last_lines;  // the last events of each node, if verbose
-  std::vector<std::string> warnings;
-  std::vector<std::string> remarks;  // notes for a grader; no rule is broken
-  std::string output;                // the end of the printed text, at most 64 KiB
+  std::vector<Warning> warnings;
+  std::vector<Warning> remarks;  // notes for a grader; no rule is broken
+  std::string output;            // the end of the printed text, at most 64 KiB
   uint64_t hash = 0;
   uint64_t events = 0;
   Nanos virtual_time = 0;
@@ -104,8 +104,6 @@ struct RunResult {
   std::string why_no_variables;
   bool has_root_objects = false;  // a server in the run's own process has called ShowVariables
   std::vector<Occasions> occasions;
-  std::vector<Warning> warning_records = {};  // change them with SetWarnings or AddWarningOnce
-  std::vector<Warning> remark_records = {};
   std::vector<std::string> places = {};  // of the lines of `backtrace`: "raft/raft.cc:120"
   VariableEvidence evidence = {};
 };
@@ -147,12 +145,9 @@ RunResult RunInChild(const RunOptions& options, const RunBody& body);
 
 // Runs the body twice, verbosely, and compares all events. Returns nullopt if they agree.
 // Otherwise returns the last common event and the first two that differ.
-std::optional<std::string> FindDivergence(RunOptions options, const RunBody& body);
-// The same, and appends the warnings of both runs.
+// Appends the warnings of both runs to `warnings`, unless that is null.
 std::optional<std::string> FindDivergence(RunOptions options, const RunBody& body,
-                                          std::vector<std::string>* warnings);
-std::optional<std::string> FindDivergence(RunOptions options, const RunBody& body,
-                                          std::vector<Warning>* warnings);
+                                          std::vector<Warning>* warnings = nullptr);
 
 // The environment of programs that run tests or servers, by name and value. It only saves time.
 // The loader binds all functions early, because every run is a fork. Large pages help runs with

@@ -2,8 +2,6 @@
 //
 // What differs in a run that a scenario drives step by step (tests/play/). The player of scenarios
 // sets these hooks. They are global because each run is a process of its own.
-//
-// Internal: this header may change in any release.
 
 #ifndef RAFTLAB_SIM_WORLD_SCRIPTED_RUN_H_
 #define RAFTLAB_SIM_WORLD_SCRIPTED_RUN_H_

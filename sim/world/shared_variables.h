@@ -1,8 +1,6 @@
 // Part of Raftlab, under the MIT License (see LICENSE).
 //
 // Names the variables behind the records of races/shared_statics.h.
-//
-// Internal: this header may change in any release.
 
 #ifndef RAFTLAB_SIM_WORLD_SHARED_VARIABLES_H_
 #define RAFTLAB_SIM_WORLD_SHARED_VARIABLES_H_

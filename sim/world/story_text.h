@@ -2,8 +2,6 @@
 //
 // Lays out the events of a failure's story (event_words.h), with quotes from the student's files. The
 // parent of the recorded run does this, because the run itself must not read real files.
-//
-// Internal: this header may change in any release.
 
 #ifndef RAFTLAB_SIM_WORLD_STORY_TEXT_H_
 #define RAFTLAB_SIM_WORLD_STORY_TEXT_H_

@@ -3,8 +3,6 @@
 // Compares the messages of two runs that should be equal. An uninitialised field usually holds a fill pattern
 // (races/uninitialised.h), but g++ leaves the stack's old bytes in a temporary that a function returns. Only a
 // comparison reveals such a field. The tool and the test programs share this header.
-//
-// Internal: this header may change in any release.
 
 #ifndef RAFTLAB_SIM_WORLD_UNSTABLE_FIELD_H_
 #define RAFTLAB_SIM_WORLD_UNSTABLE_FIELD_H_

@@ -2,8 +2,6 @@
 //
 // Follows a value that has crashed a machine back to the field that supplied it, to the last write of
 // that field, and to the message behind the write.
-//
-// Internal: this header may change in any release.
 
 #ifndef RAFTLAB_SIM_WORLD_VALUE_ORIGIN_H_
 #define RAFTLAB_SIM_WORLD_VALUE_ORIGIN_H_

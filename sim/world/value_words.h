@@ -1,8 +1,6 @@
 // Part of Raftlab, under the MIT License (see LICENSE).
 //
 // Writes changed values and the fields of messages as a person would, within a given width.
-//
-// Internal: this header may change in any release.
 
 #ifndef RAFTLAB_SIM_WORLD_VALUE_WORDS_H_
 #define RAFTLAB_SIM_WORLD_VALUE_WORDS_H_

@@ -104,9 +104,6 @@ class World {
   Choices& choices(const std::string& stream);
   // Figures for the run's one-line summary and for reports.
   std::map<std::string, int64_t>& stats() { return stats_; }
-  std::vector<std::string>& warnings() { return evidence_.warnings; }
-  // Facts that break no rule, but that a grader should see.
-  const std::vector<std::string>& remarks() const { return evidence_.remarks; }
   // Facts about the whole run for the reader of a failure, one sentence each.
   std::vector<std::string>& notes() { return evidence_.notes; }
   // Adds a table of servers to the report of a failure, until the owner removes it.

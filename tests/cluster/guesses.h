@@ -1,8 +1,6 @@
 // Part of Raftlab, under the MIT License (see LICENSE).
 //
 // The guesses that all labs with a clerk share. sim/world/guess.h explains the table.
-//
-// Internal: this header may change in any release.
 
 #ifndef RAFTLAB_TESTS_CLUSTER_GUESSES_H_
 #define RAFTLAB_TESTS_CLUSTER_GUESSES_H_

@@ -2,8 +2,6 @@
 //
 // Lets a scenario that takes over a test's run (tests/play/) find the test's cluster, which is a
 // local variable of the test.
-//
-// Internal: this header may change in any release.
 
 #ifndef RAFTLAB_TESTS_CLUSTER_LIVE_H_
 #define RAFTLAB_TESTS_CLUSTER_LIVE_H_

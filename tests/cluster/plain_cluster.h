@@ -23,11 +23,6 @@
 #include "tests/cluster/basic_cluster.h"
 #include "tests/cluster/call_journal.h"
 
-// The CMake setting of this name makes PlainCluster::Call mean CallDirectly, as in release 0.7.
-#ifndef RAFTLAB_DIRECT_CALLS
-#define RAFTLAB_DIRECT_CALLS 0
-#endif
-
 namespace tests {
 
 class PlainCluster final : public BasicCluster {
@@ -59,10 +54,9 @@ class PlainCluster final : public BasicCluster {
     return Decoded<Reply>("reply", method, *bytes);
   }
   // The same from client 0.
-  template <class Reply, class Args, bool kIsDirect = RAFTLAB_DIRECT_CALLS>
+  template <class Reply, class Args>
   std::optional<Reply> Call(int server, const std::string& method, const Args& args,
                             absl::Duration timeout) {
-    if (kIsDirect) return CallDirectly<Reply>(server, method, args, timeout);
     return CallFrom<Reply>(0, server, method, args, timeout);
   }
   // The same on a line without faults, which also reaches a disconnected server. Returns nullopt if

@@ -49,19 +49,6 @@ inline auto OfMessageAlone() {
   return [](const Evidence&) { return sim::Diagnosis{.is_complete = true}; };
 }
 
-// For instructors' tests of release 0.7.
-inline sim::Diagnosis EarlyEnd(const Evidence& run, int client) { return run.OfClients({client}); }
-inline sim::Diagnosis OpenAfterClose(const Evidence& run, int client, sim::Nanos /*since*/) {
-  return run.OfClients({client});
-}
-inline sim::Diagnosis AnswerAfterEnd(const Evidence& run, const TreePlace& place) {
-  return run.OfCall(place.call);
-}
-inline sim::Diagnosis LateEvent(const Evidence& run, const TreePlace& watch,
-                                sim::Nanos /*changed*/) {
-  return run.OfCall(watch.call);
-}
-
 }  // namespace tests::coord_diagnosis
 
 #endif  // RAFTLAB_TESTS_COORD_DIAGNOSIS_H_

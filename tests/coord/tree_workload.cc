@@ -67,15 +67,6 @@ coord::Operation RandomOperation(CoordCluster& cluster) {
   }
 }
 
-void WorkAtRandom(CoordCluster& cluster, int client) {
-  std::vector<coord::Operation> operations;
-  do {
-    operations.push_back(RandomOperation(cluster));
-  } while (operations.size() < 3 && cluster.chance().Chance(1, 4, "more"));
-  cluster.DoSometime(client, operations);
-  SleepMillis(static_cast<int64_t>(cluster.chance().Choose(150, "pause")));
-}
-
 Workload::Workload(CoordCluster& cluster, const Features& features)
     : cluster_(cluster),
       features_(features),

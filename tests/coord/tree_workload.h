@@ -19,9 +19,6 @@ namespace tests {
 
 // An operation on one of six nodes. Some of them fail.
 coord::Operation RandomOperation(CoordCluster& cluster);
-// One to three of them at once. A pause may follow. For tests of early releases; new tests use
-// Workload, which has more kinds of call.
-void WorkAtRandom(CoordCluster& cluster, int client);
 
 // Random calls of a kind that each seed draws anew: the number of clients, the lengths of lists, the
 // share of reads, unusual texts, and requests that make no sense.

@@ -2,8 +2,6 @@
 //
 // One RPC may carry two kinds of message. A label in brackets after its name, as in "Raft.RequestVote[pre-vote]", lets
 // oracles, tests and reports tell them apart. The network removes the label before the server gets the request.
-//
-// Internal: this header may change in any release.
 
 #ifndef RAFTLAB_TESTS_HARNESS_CALL_LABEL_H_
 #define RAFTLAB_TESTS_HARNESS_CALL_LABEL_H_

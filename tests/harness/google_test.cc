@@ -82,17 +82,15 @@ void TellFindings(const LabTest& test, const sim::RunOptions& options,
     if (!text.empty() && told.insert(key).second)
       std::cout << "warning: " << text << "\n  replay: " << ReplayCommand(test, options) << "\n";
   };
-  TellRealFiles(result.warning_records);
+  TellRealFiles(result.warnings);
   const std::string misuse = sim::DescribeMisuse(result.misuse);
   tell(misuse, misuse);
   for (const sim::Race& race : result.races) tell(race.key, sim::DescribeRace(race));
 }
 
 void TellFailedRun(const LabTest& test, const ConfirmedRun& run) {
-  std::vector<sim::Warning> warnings = run.result.warning_records;
-  std::erase_if(warnings, std::mem_fn(&sim::Warning::may_explain_failure));  // in the report
   ADD_FAILURE_AT(std::string(test.file).c_str(), test.line)
-      << run.report << sim::FormatWarnings(sim::TextsOfWarnings(warnings));
+      << run.report << sim::FormatWarnings(run.result.warnings);
 }
 
 void TellFailedSeeds(std::span<const uint64_t> failed, uint64_t all) {
@@ -145,25 +143,16 @@ void AddToGoogleTest(const LabTest& test, const SeedFlags& flags) {
                         [&test, flags] { return new Adapter(test, flags); });
 }
 
-// A test program keeps no results, so it has no limit on their number. Released programs have also taken
-// spaces around the number, and a plus sign.
+// A test program keeps no results, so it has no limit on their number.
 absl::Status ReadSeedRange(const std::string& text, const std::string& option, SeedRange* range) {
-  const std::string bare(absl::StripPrefix(absl::StripAsciiWhitespace(text), "+"));
-  const absl::StatusOr<SeedRange> parsed = ParseSeedRange(bare, option, UINT64_MAX);
+  const absl::StatusOr<SeedRange> parsed = ParseSeedRange(text, option, UINT64_MAX);
   if (parsed.ok()) *range = *parsed;
   return parsed.status();
 }
 
 absl::Status ReadSeedsFlag(const std::string& value, SeedFlags* flags) {
   if (value.empty()) return absl::OkStatus();  // as for ./lab, these are the default seeds
-  const uint64_t earlier_first = flags->seeds.value_or(SeedRange{}).first;
-  const absl::Status status = ReadSeedRange(value, "--seeds", &flags->seeds.emplace());
-  if (!status.ok() || absl::StrContains(value, "..")) return status;
-  // In released programs, `--seed 5 --seeds 8` means 5..8.
-  flags->seeds->first = earlier_first;
-  if (earlier_first <= flags->seeds->last) return absl::OkStatus();
-  return absl::InvalidArgumentError(absl::StrCat(
-      "--seeds ", value, " ends before seed ", earlier_first, ": write a range, as in 100..200."));
+  return ReadSeedRange(value, "--seeds", &flags->seeds.emplace());
 }
 
 absl::Status ReadSeedFlag(const std::string& flag, const std::string& value, SeedFlags* flags) {

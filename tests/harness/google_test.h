@@ -3,8 +3,6 @@
 // A test program as a GoogleTest program, for ctest and editors: each test runs with a range of seeds.
 // The range comes from the first of these that names one: --seeds or --seed, the environment variable
 // RAFTLAB_SEEDS, and --default-seeds. So a CMake file sets the usual range, and a nightly job overrides it.
-//
-// Internal: this header may change in any release.
 
 #ifndef RAFTLAB_TESTS_HARNESS_GOOGLE_TEST_H_
 #define RAFTLAB_TESTS_HARNESS_GOOGLE_TEST_H_

@@ -26,10 +26,6 @@ std::string PrepareHosts(std::vector<std::string>* arguments);
 // Called after the last run.
 void ReleaseHosts();
 
-// True if a run consists of several processes that take turns. Such a run is fastest on a single
-// processor, and parallel runs need different processors.
-bool RunsTakeTurns();
-
 // The flag that makes `./lab replay` use the same kind of host: "" or " --isolated".
 std::string HostFlag();
 

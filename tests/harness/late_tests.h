@@ -1,8 +1,6 @@
 // Part of Raftlab, under the MIT License (see LICENSE).
 //
 // Own tests that a program reads from files when it starts, such as scenarios (tests/play/).
-//
-// Internal: this header may change in any release.
 
 #ifndef RAFTLAB_TESTS_HARNESS_LATE_TESTS_H_
 #define RAFTLAB_TESTS_HARNESS_LATE_TESTS_H_

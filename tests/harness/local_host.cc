@@ -22,8 +22,6 @@ std::string PrepareHosts(std::vector<std::string>*) {
 
 void ReleaseHosts() {}
 
-bool RunsTakeTurns() { return false; }
-
 std::string HostFlag() { return ""; }
 
 }  // namespace tests

@@ -2,8 +2,6 @@
 //
 // Suggestions for a misspelt word. The functions are inline, because tools/runner/ uses them without
 // linking the harness.
-//
-// Internal: this header may change in any release.
 
 #ifndef RAFTLAB_TESTS_HARNESS_NEAREST_H_
 #define RAFTLAB_TESTS_HARNESS_NEAREST_H_

@@ -1,8 +1,6 @@
 // Part of Raftlab, under the MIT License (see LICENSE).
 //
 // Counts in messages, so that no report says "1 requests".
-//
-// Internal: this header may change in any release.
 
 #ifndef RAFTLAB_TESTS_HARNESS_PLURAL_H_
 #define RAFTLAB_TESTS_HARNESS_PLURAL_H_

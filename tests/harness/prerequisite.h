@@ -3,8 +3,6 @@
 // A prerequisite is a feature of an earlier stage that some tests use, although they are not about it.
 // A trial in separate runs shows whether the solution has that feature. If not, the tests can work
 // around it, so that one omission does not fail them all. tests/raft/one_server.h is an example.
-//
-// Internal: this header may change in any release.
 
 #ifndef RAFTLAB_TESTS_HARNESS_PREREQUISITE_H_
 #define RAFTLAB_TESTS_HARNESS_PREREQUISITE_H_

@@ -102,8 +102,6 @@ std::string PrepareHosts(std::vector<std::string>* arguments) {
 
 void ReleaseHosts() {}
 
-bool RunsTakeTurns() { return false; }
-
 std::string HostFlag() { return LimitFlags(); }
 
 }  // namespace tests

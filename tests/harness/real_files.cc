@@ -88,7 +88,7 @@ void NoteRead(const char* path, const void* return_address) {
                    g_simulated_disk, ".");
   // No output of the machine: a crash in this step would lose it, and the file may well be its cause.
   sim::AddWarningOnce({.kind = sim::Warning::Kind::kRealFile, .place = mark, .text = text},
-                      &sim::World::Current().evidence());
+                      &sim::World::Current().evidence().warnings);
 }
 
 // A file that begins empty has nothing of an earlier run.

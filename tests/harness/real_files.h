@@ -5,8 +5,6 @@
 //
 // Only test programs link this. An isolated server runs in another program, whose seccomp filter refuses
 // the call, with a warning of its own (sim/isolation/lockdown.h).
-//
-// Internal: this header may change in any release.
 
 #ifndef RAFTLAB_TESTS_HARNESS_REAL_FILES_H_
 #define RAFTLAB_TESTS_HARNESS_REAL_FILES_H_

@@ -28,8 +28,6 @@ std::string PrepareHosts(std::vector<std::string>* arguments) {
 
 void ReleaseHosts() { sim::StopNodeHost(); }
 
-bool RunsTakeTurns() { return true; }
-
 std::string HostFlag() { return " --isolated"; }
 
 }  // namespace tests

@@ -355,7 +355,7 @@ int PrintVariables(const Request& request) {
   if (!result.message.empty())
     absl::StrAppend(&text, "  ", sim::SplitMessage(result.message).first, "\n");
   std::cout << sim::Fitted(text);
-  TellRealFiles(result.warning_records);
+  TellRealFiles(result.warnings);
   WarnIfRunDiffers(request, result);
   return result.verdict == sim::Verdict::kPass ? 0 : 1;
 }
@@ -423,7 +423,7 @@ int Replay(const std::vector<std::string>& arguments) {
     std::cout << "This run has played no scenario, so --deviate has changed nothing.\n";
   }
   if (result.verdict == sim::Verdict::kPass) {
-    for (const sim::Warning& warning : result.warning_records) {
+    for (const sim::Warning& warning : result.warnings) {
       if (warning.may_explain_failure())
         std::cout << sim::Fitted("warning: " + warning.text) << "\n";
     }

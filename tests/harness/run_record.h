@@ -98,10 +98,15 @@ struct Run {
   std::vector<Run> behind;
   std::vector<sim::Occasions> occasions;  // of the whole run, so its parts in `behind` have none
   std::vector<sim::ReportSection> sections = {};  // the report as data
-  // `warnings` and `notes` are the texts of these records (sim::SetWarnings).
+  // The documented keys `warnings` and `notes` are the texts of these records.
   std::vector<sim::Warning> warning_records = {};
   std::vector<sim::Warning> note_records = {};
   std::vector<std::string> places = {};  // of the backtrace, innermost first: "raft/raft.cc:120"
+
+  void SetWarnings(const std::vector<sim::Warning>& records) {
+    warnings = sim::TextsOfWarnings(records);
+    warning_records = records;
+  }
 
   // The verdict that counts for the test's points.
   sim::Verdict LastVerdict() const {

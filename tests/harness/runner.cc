@@ -312,14 +312,13 @@ ConfirmedRun Confirm(const LabTest& test, const sim::RunOptions& options,
   second.real_micros = first.real_micros;
   sim::PutMisuseFirst(&second);
   // The caller shows each warning once, for all runs together.
-  const std::vector<sim::Warning> warnings = second.warning_records;
-  std::erase_if(second.warning_records, std::not_fn(&sim::Warning::may_explain_failure));
-  second.warnings = sim::TextsOfWarnings(second.warning_records);
+  const std::vector<sim::Warning> warnings = second.warnings;
+  std::erase_if(second.warnings, std::not_fn(&sim::Warning::may_explain_failure));
   sim::RunOptions replay = options;
   replay.variation.stop_at = StopOfReplay(test, options, second);
   const std::vector<sim::ReportSection> sections =
       sim::BuildReport(second, test.about.name, options, ReplayCommand(test, replay));
-  sim::SetWarnings(warnings, &second);
+  second.warnings = warnings;
   return {.result = second,
           .report = sim::ShortReportText(sections, sim::kRowsOfStoredReport),
           .stop_at = replay.variation.stop_at,

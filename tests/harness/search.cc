@@ -151,7 +151,7 @@ class Searcher {
       failed_ = {trial, result};
       return;
     }
-    TellRealFiles(result.warning_records);
+    TellRealFiles(result.warnings);
     ++passed_;
     ++all_passed_;
     next_planned_ += result.next_deviations.size();

@@ -2,8 +2,6 @@
 //
 // Parses numbers that a user types: seeds, ranges of seeds, jobs. An error is a sentence that names the
 // option. The test programs and ./lab share no library, so these functions are inline.
-//
-// Internal: this header may change in any release.
 
 #ifndef RAFTLAB_TESTS_HARNESS_SEEDS_H_
 #define RAFTLAB_TESTS_HARNESS_SEEDS_H_

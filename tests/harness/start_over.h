@@ -1,8 +1,6 @@
 // Part of Raftlab, under the MIT License (see LICENSE).
 //
 // The line of the log with which a cluster separates two parts of a test.
-//
-// Internal: this header may change in any release.
 
 #ifndef RAFTLAB_TESTS_HARNESS_START_OVER_H_
 #define RAFTLAB_TESTS_HARNESS_START_OVER_H_

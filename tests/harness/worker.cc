@@ -99,12 +99,12 @@ Run RecordOf(const StartedJob& started, const ConfirmedRun& run) {
           .rpcs = stat("rpcs"),
           .bytes = stat("bytes"),
           .commits = stat("commits"),
-          .warnings = result.warnings,
-          .notes = result.remarks,
+          .warnings = sim::TextsOfWarnings(result.warnings),
+          .notes = sim::TextsOfWarnings(result.remarks),
           .stop_at = run.stop_at,
           .sections = run.sections,
-          .warning_records = result.warning_records,
-          .note_records = result.remark_records,
+          .warning_records = result.warnings,
+          .note_records = result.remarks,
           .places = result.places};
 }
 
@@ -164,7 +164,9 @@ void AddRest(const StartedJob& started, const sim::RunResult& whole, Run* first)
   all.sections = first->sections;
   all.places = first->places;
   // Only the repeat may have seen a misuse.
-  for (const sim::Warning& warning : first->warning_records) sim::AddWarningOnce(warning, &all);
+  for (const sim::Warning& warning : first->warning_records)
+    sim::AddWarningOnce(warning, &all.warning_records);
+  all.SetWarnings(all.warning_records);
   all.is_excused = true;
   *first = std::move(all);
   for (size_t i = 1; i < whole.slips.size(); i++) {
@@ -177,8 +179,7 @@ void AddRest(const StartedJob& started, const sim::RunResult& whole, Run* first)
   ConfirmedRun end = ConfirmIfNeeded(started, started.options, whole);
   if (end.result.verdict == sim::Verdict::kPass) return;
   end.stop_at = started.options.variation.stop_at;
-  sim::SetWarnings({}, &end.result);
-  end.result.remark_records.clear();
+  end.result.warnings.clear();
   end.result.remarks.clear();
   first->behind.push_back(RecordOf(started, end));
 }
@@ -197,7 +198,7 @@ void AddRaces(const StartedJob& started, const std::vector<sim::Race>& races, An
   if (races.empty() || !started.job.race_is_rule) return;
   Run rest = *run;
   if (rest.verdict != sim::Verdict::kPass) {
-    sim::SetWarnings({}, &rest);
+    rest.SetWarnings({});
     rest.behind.clear();
     run->behind.insert(run->behind.begin(), std::move(rest));
   }

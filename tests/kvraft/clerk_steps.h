@@ -2,8 +2,6 @@
 //
 // For the checks of a clerk that is written before its servers. The servers cannot elect a leader in these
 // checks, so a finished server refuses each request just as the skeleton does.
-//
-// Internal: this header may change in any release.
 
 #ifndef RAFTLAB_TESTS_KVRAFT_CLERK_STEPS_H_
 #define RAFTLAB_TESTS_KVRAFT_CLERK_STEPS_H_

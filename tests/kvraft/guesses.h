@@ -1,8 +1,6 @@
 // Part of Raftlab, under the MIT License (see LICENSE).
 //
 // The guesses of lab 3, which lab 4 shares. sim/world/guess.h explains the table.
-//
-// Internal: this header may change in any release.
 
 #ifndef RAFTLAB_TESTS_KVRAFT_GUESSES_H_
 #define RAFTLAB_TESTS_KVRAFT_GUESSES_H_

@@ -1,8 +1,6 @@
 // Part of Raftlab, under the MIT License (see LICENSE).
 //
 // Get, Append and Put for the situations of similar_requests.h. The history judges their results.
-//
-// Internal: this header may change in any release.
 
 #ifndef RAFTLAB_TESTS_KVRAFT_KEY_REQUESTS_H_
 #define RAFTLAB_TESTS_KVRAFT_KEY_REQUESTS_H_

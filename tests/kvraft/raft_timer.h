@@ -1,8 +1,6 @@
 // Part of Raftlab, under the MIT License (see LICENSE).
 //
 // Measures Raft's share of a service's latency, so that the service does not pay for a delay that lab 2 permits.
-//
-// Internal: this header may change in any release.
 
 #ifndef RAFTLAB_TESTS_KVRAFT_RAFT_TIMER_H_
 #define RAFTLAB_TESTS_KVRAFT_RAFT_TIMER_H_

@@ -4,8 +4,6 @@
 // kind, arguments and sequence number, and differ only in their client. Or they have the same client, and differ
 // only in their number. The situations read no message, so they suit each service on a log. They never skip a
 // run, and they demand progress only of a client that reaches a connected majority.
-//
-// Internal: this header may change in any release.
 
 #ifndef RAFTLAB_TESTS_KVRAFT_SIMILAR_REQUESTS_H_
 #define RAFTLAB_TESTS_KVRAFT_SIMILAR_REQUESTS_H_

@@ -46,7 +46,7 @@ struct SharedFile {
   const Attempt* attempt = nullptr;  // the writer's, if it has one
   bool is_partial = false;           // a further piece of a Write or an Append is missing
   bool is_mixed = false;             // more than one attempt has written under this name
-  // Internal. The act that gave the file its name (sim/world/acts.h).
+  // The act that gave the file its name (sim/world/acts.h).
   int64_t act = -1;
 };
 
@@ -82,14 +82,13 @@ struct JobState {
 
   std::vector<JobMachine> machines;
   std::map<std::string, SharedFile> files;
-  // Internal. The first file of one task that another task has replaced, for reports.
+  // The first file of one task that another task has replaced, for reports.
   struct Collision {
     std::string name;
     Task first;
     Task second;
     std::vector<int64_t> acts;  // that gave the two files this name
   };
-  // Internal.
   std::optional<Collision> collision;
   std::deque<Attempt> attempts;
   std::map<int, sim::Nanos> mapped;  // the first time that Map has returned, by task

@@ -1,8 +1,6 @@
 // Part of Raftlab, under the MIT License (see LICENSE).
 //
 // The fields that a student has added to the paper's messages.
-//
-// Internal: this header may change in any release.
 
 #ifndef RAFTLAB_TESTS_ORACLES_ADDED_FIELDS_H_
 #define RAFTLAB_TESTS_ORACLES_ADDED_FIELDS_H_

@@ -11,7 +11,6 @@ namespace tests::raft_rules {
 
 using sim::Conduct;
 using sim::MainTask;
-using sim::OwnWork;  // the earlier name of MainTask
 using sim::Rule;
 using enum sim::Verdict;
 

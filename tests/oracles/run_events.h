@@ -2,8 +2,6 @@
 //
 // All that the judge sees of a run whose variables are recorded. diagnosis/wrong_write.h compares the variables with it.
 // Unlike the digest, this list is whole. It stays empty in all other runs.
-//
-// Internal: this header may change in any release.
 
 #ifndef RAFTLAB_TESTS_ORACLES_RUN_EVENTS_H_
 #define RAFTLAB_TESTS_ORACLES_RUN_EVENTS_H_

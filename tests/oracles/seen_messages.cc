@@ -112,9 +112,6 @@ Moment MomentNow(sim::World& world, uint64_t event) {
 
 namespace {
 
-// Its empty id means that the failure names no rule.
-constexpr sim::Rule kNoRule;
-
 sim::Failure ContradictionOf(const sim::Rule& rule, std::initializer_list<Moment> earlier,
                              std::string message) {
   sim::Failure failure = sim::FailureOf(rule, std::move(message) + CaveatOnAddedField(rule));
@@ -124,15 +121,6 @@ sim::Failure ContradictionOf(const sim::Rule& rule, std::initializer_list<Moment
 }
 
 }  // namespace
-
-void FailForMessage(std::initializer_list<Moment> earlier, std::string message) {
-  if (sim::World::Current().options().variation.only_symptoms) throw SilentFailure();
-  FailSafety(kNoRule, earlier, std::move(message));
-}
-
-void FailSafety(std::initializer_list<Moment> earlier, std::string message, int64_t index) {
-  FailSafety(kNoRule, earlier, std::move(message), index);
-}
 
 void FailForMessage(const sim::Rule& rule, std::initializer_list<Moment> earlier,
                     std::string message) {

@@ -45,10 +45,6 @@ void FailForMessage(const sim::Rule& rule, std::initializer_list<Moment> earlier
 // The same for an oracle that knows the likely cause better than the rule's guess does.
 void FailWithHint(const sim::Rule& rule, std::initializer_list<Moment> earlier, std::string message,
                   std::string_view hint);
-// FailSafety and FailForMessage for oracles without a table of rules.
-[[noreturn]] void FailSafety(std::initializer_list<Moment> earlier, std::string message,
-                             int64_t index = 0);
-[[noreturn]] void FailForMessage(std::initializer_list<Moment> earlier, std::string message);
 // Ends all checks of messages in this run.
 struct SilentFailure {};
 

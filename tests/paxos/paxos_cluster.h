@@ -90,7 +90,7 @@ class PaxosCluster {
   // Checks that the decision of the slot is this value. REQUIRES: the server has decided it.
   void CheckDecision(int server, int64_t slot, const std::string& value, std::string_view why);
 
-  // Internal. An acceptor that has rejected the ballot that it had promised, in the last slot.
+  // An acceptor that has rejected the ballot that it had promised, in the last slot.
   std::optional<sim::Diagnosis> FindStrictAcceptor() const;
 
  private:

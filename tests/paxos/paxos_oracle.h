@@ -95,12 +95,11 @@ class PaxosOracle {
   void set_last_slot(int64_t slot) { last_slot_ = slot; }
   Ballot PromisedBy(sim::NodeId node) const;
   paxos::Proposal AcceptedBy(sim::NodeId node) const;
-  // Internal. The last Accept that this acceptor has refused in the very ballot that it had promised.
+  // The last Accept that this acceptor has refused in the very ballot that it had promised.
   struct Refusal {
     Ballot ballot;
     uint64_t call = 0;
   };
-  // Internal.
   std::optional<Refusal> NeedlessRefusalBy(sim::NodeId node) const;
 
  private:

@@ -12,7 +12,6 @@ namespace tests::paxos_rules {
 
 using sim::Conduct;
 using sim::MainTask;
-using sim::OwnWork;  // the earlier name of MainTask
 using sim::Rule;
 using enum sim::Verdict;
 

@@ -1,8 +1,6 @@
 // Part of Raftlab, under the MIT License (see LICENSE).
 //
 // Finds steps that may let a scenario pass by accident. They keep their meaning, and only get a warning.
-//
-// Internal: this header may change in any release.
 
 #ifndef RAFTLAB_TESTS_PLAY_ACCIDENTS_H_
 #define RAFTLAB_TESTS_PLAY_ACCIDENTS_H_

@@ -6,8 +6,6 @@
 // A machine whose clock stands still handles its inputs. No clock is ever faster than the world's, so
 // rules of the form "not before this time" need no change. For the others, see sim::MachineTime.
 // Until the first Stop(), the layer changes nothing in a run.
-//
-// Internal: this header may change in any release.
 
 #ifndef RAFTLAB_TESTS_PLAY_CLOCKS_H_
 #define RAFTLAB_TESTS_PLAY_CLOCKS_H_

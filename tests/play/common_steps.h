@@ -1,8 +1,6 @@
 // Part of Raftlab, under the MIT License (see LICENSE).
 //
 // The steps that all labs have: time, single messages, crashes and cuts. Also the common part of conditions.
-//
-// Internal: this header may change in any release.
 
 #ifndef RAFTLAB_TESTS_PLAY_COMMON_STEPS_H_
 #define RAFTLAB_TESTS_PLAY_COMMON_STEPS_H_

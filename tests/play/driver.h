@@ -2,8 +2,6 @@
 //
 // Drives a cluster by hand. Between the calls of this class, all messages wait and all clocks stand.
 // The steps and goals of all labs are written with it. Call it only from the judge's fiber.
-//
-// Internal: this header may change in any release.
 
 #ifndef RAFTLAB_TESTS_PLAY_DRIVER_H_
 #define RAFTLAB_TESTS_PLAY_DRIVER_H_

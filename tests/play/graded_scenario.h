@@ -2,8 +2,6 @@
 //
 // A course's scenario as a graded test. handout/course/scenarios.py writes a source with LAB_SCENARIO for
 // each such file. So the text is a part of the judge, and the judge's version changes with it.
-//
-// Internal: this header may change in any release.
 
 #ifndef RAFTLAB_TESTS_PLAY_GRADED_SCENARIO_H_
 #define RAFTLAB_TESTS_PLAY_GRADED_SCENARIO_H_

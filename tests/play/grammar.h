@@ -4,8 +4,6 @@
 //
 // A usage such as "elect SERVER [by SERVER...]" is both the help and the grammar of its step. Words
 // in lower case stand for themselves. Three dots repeat a word, and the end may be optional.
-//
-// Internal: this header may change in any release.
 
 #ifndef RAFTLAB_TESTS_PLAY_GRAMMAR_H_
 #define RAFTLAB_TESTS_PLAY_GRAMMAR_H_

@@ -2,8 +2,6 @@
 //
 // How a scenario names machines and messages. A message's id would change with each seed and each
 // edit of the code, so its name consists of its direction, its method and its place in the queue.
-//
-// Internal: this header may change in any release.
 
 #ifndef RAFTLAB_TESTS_PLAY_NAMES_H_
 #define RAFTLAB_TESTS_PLAY_NAMES_H_

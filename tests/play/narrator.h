@@ -12,8 +12,6 @@
 //              name] for each message that waits
 //   warning    step, sentence
 //   ending     kind, step, line in the file, reason. A run that breaks a rule has no such row.
-//
-// Internal: this header may change in any release.
 
 #ifndef RAFTLAB_TESTS_PLAY_NARRATOR_H_
 #define RAFTLAB_TESTS_PLAY_NARRATOR_H_

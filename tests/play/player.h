@@ -9,8 +9,6 @@
 //   accidents.h     warns of steps that pass too easily
 //
 // This folder knows no lab. A lab adds its cluster, goals and conditions in tests/LAB/play/.
-//
-// Internal: this header may change in any release.
 
 #ifndef RAFTLAB_TESTS_PLAY_PLAYER_H_
 #define RAFTLAB_TESTS_PLAY_PLAYER_H_

@@ -2,8 +2,6 @@
 //
 // The text of a scenario, divided into its header and its steps (docs/scenarios.md). The words of a
 // step get their meaning later, from the lab's vocabulary (grammar.h).
-//
-// Internal: this header may change in any release.
 
 #ifndef RAFTLAB_TESTS_PLAY_SCRIPT_H_
 #define RAFTLAB_TESTS_PLAY_SCRIPT_H_

@@ -3,8 +3,6 @@
 // A client's links are independent of the partition between the servers. It may reach both sides,
 // one side, or every server but the leader. The partition lasts, so a clerk that stays with a server
 // which cannot help never returns.
-//
-// Internal: this header may change in any release.
 
 #ifndef RAFTLAB_TESTS_RAFT_CLIENT_LINKS_H_
 #define RAFTLAB_TESTS_RAFT_CLIENT_LINKS_H_

@@ -48,9 +48,6 @@ struct Scene;
 }  // namespace diagnosis
 class SituationWatch;
 
-// The time that tests allow for an election (MIT's RaftElectionTimeout).
-inline constexpr absl::Duration kElectionTimeout = absl::Seconds(1);
-
 class Cluster : public BasicCluster {
  public:
   struct Options {

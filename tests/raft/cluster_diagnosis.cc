@@ -97,8 +97,6 @@ diagnosis::Scene Cluster::SceneNow() const {
       .members = options_.founders.has_value() ? std::optional(CommittedMembers()) : std::nullopt,
       .runs = [this](sim::NodeId node) { return world().up(node) && !paused(node - NodeOf(0)); },
       .link = [this](sim::NodeId from, sim::NodeId to) { return network().LinkUp(from, to); },
-      .long_waits =
-          [this](sim::NodeId node) { return world().DescribeFibers(node, diagnosis::kOverdue); },
   };
 }
 

@@ -1,8 +1,6 @@
 // Part of Raftlab, under the MIT License (see LICENSE).
 //
 // Counts the occasions to compact a log (sim/world/occasions.h), from the sizes of the saved states.
-//
-// Internal: this header may change in any release.
 
 #ifndef RAFTLAB_TESTS_RAFT_COMPACTION_WATCH_H_
 #define RAFTLAB_TESTS_RAFT_COMPACTION_WATCH_H_

@@ -22,7 +22,7 @@ constexpr sim::Nanos kLossNanos = 50'000'000;
 constexpr sim::Nanos kLatest = 90'000'000'000;
 constexpr int kLooksToSignOfLife = 120;  // a wait looks once a millisecond
 
-// Unwinds a schedule from one of its waits to Retry(). The waits of released tests return no status.
+// Unwinds a schedule from one of its waits to Retry(). So a test need not check each wait.
 struct AbandonedTry {};
 
 // True for an RPC that a Raft defines itself, such as a pre-vote before stage 2E.

@@ -2,8 +2,6 @@
 //
 // Checks the duties of Figure 2 in each role, for each message that can trigger them. The table is in
 // duties.cc.
-//
-// Internal: this header may change in any release.
 
 #ifndef RAFTLAB_TESTS_RAFT_DUTIES_H_
 #define RAFTLAB_TESTS_RAFT_DUTIES_H_

@@ -1,8 +1,6 @@
 // Part of Raftlab, under the MIT License (see LICENSE).
 //
 // Decides who is at fault when a follower stands for election although its leader can reach it.
-//
-// Internal: this header may change in any release.
 
 #ifndef RAFTLAB_TESTS_RAFT_EARLY_ELECTION_H_
 #define RAFTLAB_TESTS_RAFT_EARLY_ELECTION_H_

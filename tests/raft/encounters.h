@@ -2,8 +2,6 @@
 //
 // An *encounter* is one kind of message, with an older, equal or newer term, that reaches a server in
 // one role. This file arranges encounters, and duties.cc checks how the server reacts.
-//
-// Internal: this header may change in any release.
 
 #ifndef RAFTLAB_TESTS_RAFT_ENCOUNTERS_H_
 #define RAFTLAB_TESTS_RAFT_ENCOUNTERS_H_

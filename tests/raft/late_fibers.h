@@ -3,8 +3,6 @@
 // A fiber may begin to run only after the role that it was started for has ended. These checks stop the
 // new fibers of a candidate or leader at their start, and let it learn of a newer term meanwhile. They
 // demand no progress, and only judge what the server then sends.
-//
-// Internal: this header may change in any release.
 
 #ifndef RAFTLAB_TESTS_RAFT_LATE_FIBERS_H_
 #define RAFTLAB_TESTS_RAFT_LATE_FIBERS_H_

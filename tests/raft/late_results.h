@@ -4,8 +4,6 @@
 // timeout. So it stalls a fiber at each preemption point (sim/windows.h) between the delivery of the entry
 // and the reply, until the server gives up on the request. The result then meets a request that has gone.
 // Scenarios::StalledLeader() has the opposite order, in which the timeout comes first.
-//
-// Internal: this header may change in any release.
 
 #ifndef RAFTLAB_TESTS_RAFT_LATE_RESULTS_H_
 #define RAFTLAB_TESTS_RAFT_LATE_RESULTS_H_

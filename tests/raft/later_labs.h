@@ -2,8 +2,6 @@
 //
 // Lab 2 permits two designs on which no service can meet the budgets of labs 3 and 4. These checks warn of them.
 // Both require all servers to be up and connected.
-//
-// Internal: this header may change in any release.
 
 #ifndef RAFTLAB_TESTS_RAFT_LATER_LABS_H_
 #define RAFTLAB_TESTS_RAFT_LATER_LABS_H_

@@ -2,8 +2,6 @@
 //
 // The load of a run is drawn like its faults. Some bugs need no fault at all, but only commands that come
 // steadily, or by the hundreds, or not at all.
-//
-// Internal: this header may change in any release.
 
 #ifndef RAFTLAB_TESTS_RAFT_LOAD_H_
 #define RAFTLAB_TESTS_RAFT_LOAD_H_

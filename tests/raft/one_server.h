@@ -3,8 +3,6 @@
 // Many tests use a cluster of one server, because it is fast and always has the same leader. A Raft that
 // needs a second server would fail them all. Instead, they charge it one rule of the stage that teaches
 // this case, and check their own subject on a larger cluster (tests/harness/prerequisite.h).
-//
-// Internal: this header may change in any release.
 
 #ifndef RAFTLAB_TESTS_RAFT_ONE_SERVER_H_
 #define RAFTLAB_TESTS_RAFT_ONE_SERVER_H_

@@ -2,8 +2,6 @@
 //
 // Before stage 2E, a pre-vote is an RPC of the solution's own design, which a test cannot read. This
 // class recognises pre-votes by their place in an election. A Raft may use them in only some elections.
-//
-// Internal: this header may change in any release.
 
 #ifndef RAFTLAB_TESTS_RAFT_PRE_VOTE_WATCH_H_
 #define RAFTLAB_TESTS_RAFT_PRE_VOTE_WATCH_H_

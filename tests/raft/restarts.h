@@ -3,8 +3,6 @@
 // The next save usually repairs a bad one, so a random crash rarely meets it. This sweep repeats a short, busy scenario, and
 // restarts one server right after its k-th save, for k = 1, 2, 3, ... That server must then lead, and answer from what it has
 // restored. The seed chooses its first role and condition, and other ones follow while the run has time.
-//
-// Internal: this header may change in any release.
 
 #ifndef RAFTLAB_TESTS_RAFT_RESTARTS_H_
 #define RAFTLAB_TESTS_RAFT_RESTARTS_H_

@@ -4,8 +4,6 @@
 // again, and commits that entry while the request still waits. A service must not take the entry for the
 // request's own, although its server leads and the index is right. LoseProposal() in crossings.h is the slow
 // form of this: there the request gives up first.
-//
-// Internal: this header may change in any release.
 
 #ifndef RAFTLAB_TESTS_RAFT_SECOND_TERM_H_
 #define RAFTLAB_TESTS_RAFT_SECOND_TERM_H_

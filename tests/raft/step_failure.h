@@ -1,8 +1,6 @@
 // Part of Raftlab, under the MIT License (see LICENSE).
 //
 // What the checks of steps share: a wait that never gives up on the test, and their kind of failure.
-//
-// Internal: this header may change in any release.
 
 #ifndef RAFTLAB_TESTS_RAFT_STEP_FAILURE_H_
 #define RAFTLAB_TESTS_RAFT_STEP_FAILURE_H_
@@ -19,10 +17,8 @@
 
 namespace tests {
 
-// True if a matching message has left, or leaves within `limit`. Older tests define a function of
-// this name. As a template, this one yields to theirs.
-template <typename = void>
-bool LeavesWithin(Director& director, absl::Duration limit, const Director::Filter& filter) {
+// True if a matching message has left, or leaves within `limit`.
+inline bool LeavesWithin(Director& director, absl::Duration limit, const Director::Filter& filter) {
   const auto has_left = [&, next = size_t{0}]() mutable {
     while (next < director.sent().size()) {
       if (filter(director.sent()[next++])) return true;

@@ -1,8 +1,6 @@
 // Part of Raftlab, under the MIT License (see LICENSE).
 //
 // The traffic budgets of 2B, as a measurement for recovery.h.
-//
-// Internal: this header may change in any release.
 
 #ifndef RAFTLAB_TESTS_RAFT_TRAFFIC_H_
 #define RAFTLAB_TESTS_RAFT_TRAFFIC_H_

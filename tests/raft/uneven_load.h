@@ -3,8 +3,6 @@
 // Concurrent commands while messages are delayed and the partition changes every few milliseconds, so
 // that the followers' logs all have different lengths. The swarms (swarm.h) have three or five
 // servers, and this covers the other sizes, which later labs also use.
-//
-// Internal: this header may change in any release.
 
 #ifndef RAFTLAB_TESTS_RAFT_UNEVEN_LOAD_H_
 #define RAFTLAB_TESTS_RAFT_UNEVEN_LOAD_H_

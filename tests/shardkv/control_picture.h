@@ -1,8 +1,6 @@
 // Part of Raftlab, under the MIT License (see LICENSE).
 //
 // Puts the calls of the controller's clerks into the picture and the story of a run.
-//
-// Internal: this header may change in any release.
 
 #ifndef RAFTLAB_TESTS_SHARDKV_CONTROL_PICTURE_H_
 #define RAFTLAB_TESTS_SHARDKV_CONTROL_PICTURE_H_

@@ -2,8 +2,6 @@
 //
 // Query, Move, Join and Leave for the situations of tests/kvraft/similar_requests.h. Each change must create
 // one configuration, so the number of the newest one shows a lost or repeated change.
-//
-// Internal: this header may change in any release.
 
 #ifndef RAFTLAB_TESTS_SHARDKV_CONTROL_REQUESTS_H_
 #define RAFTLAB_TESTS_SHARDKV_CONTROL_REQUESTS_H_

@@ -13,7 +13,6 @@ namespace tests::shardkv_rules {
 
 using sim::Conduct;
 using sim::MainTask;
-using sim::OwnWork;  // the earlier name of MainTask
 using sim::Rule;
 using enum sim::Verdict;
 

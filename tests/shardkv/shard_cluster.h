@@ -126,9 +126,6 @@ class ShardCluster : public KvClients {
   void RestartAndReadOnSomeSeeds(int client);
   // Restarts a cluster of one server. Then copies of the last requests to it arrive.
   void RestartAndRepeatRequests(Cluster& single);
-  // True if some group gets the client's requests, and the client gets no replies. Released for the
-  // tests of courses; ours do not call it.
-  bool IsDeaf(int client);
 
   // --- Claims. ---
 
@@ -159,10 +156,6 @@ class ShardCluster : public KvClients {
                                  std::string message);
   sim::Diagnosis DiagnoseLateness(const ClientWork& late, const std::string& key) override;
   sim::Diagnosis DiagnoseResults(const std::vector<ClientWork>& work) override;
-  // For instructors' tests of release 0.7 (diagnosis.h).
-  const CallJournal& SceneOf(const std::vector<ClientWork>& /*work*/) const {
-    return past_.calls();
-  }
 
   // A transaction of the client begins or returns. A plain operation is one step.
   void BeginSteps(int client, std::vector<shardkv::Step> steps, bool is_transaction);

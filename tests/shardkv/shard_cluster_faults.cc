@@ -133,16 +133,6 @@ void ShardCluster::RestartAndRepeatRequests(Cluster& single) {
   }
 }
 
-bool ShardCluster::IsDeaf(int client) {
-  for (int group = 0; group < groups(); ++group) {
-    const int node = NodesOf(group).front();
-    if (network().LinkUp(NodeOf(client), node) && !network().LinkUp(node, NodeOf(client))) {
-      return true;
-    }
-  }
-  return false;
-}
-
 void ShardCluster::CheckLogSizes() {
   const int64_t limit = options_.max_raft_state;
   for (int number = 0; number < groups(); ++number) {

@@ -2,8 +2,6 @@
 //
 // A clerk whose group does not serve asks the controller again and again. Each question is an entry, and
 // each save has the whole log. So ten stuck clerks cost minutes of CPU time, and show no more than one.
-//
-// Internal: this header may change in any release.
 
 #ifndef RAFTLAB_TESTS_SHARDKV_STUCK_CLERKS_H_
 #define RAFTLAB_TESTS_SHARDKV_STUCK_CLERKS_H_

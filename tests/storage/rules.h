@@ -15,7 +15,6 @@ namespace tests::storage_rules {
 
 using sim::Conduct;
 using sim::MainTask;
-using sim::OwnWork;  // the earlier name of MainTask
 using sim::Rule;
 using enum sim::Verdict;
 

@@ -2,8 +2,6 @@
 //
 // The fields of each server of a replicated service over a whole run, arranged by the entries that the server has
 // received. Nothing in this folder knows the name of a student's field, and nothing changes a verdict.
-//
-// Internal: this header may change in any release.
 
 #ifndef RAFTLAB_TESTS_KVRAFT_DIAGNOSIS_FIELD_HISTORY_H_
 #define RAFTLAB_TESTS_KVRAFT_DIAGNOSIS_FIELD_HISTORY_H_

@@ -3,8 +3,6 @@
 // Servers that have applied the same entries should have the same state. But a server also has local fields, which
 // the comparison can only recognise by how they are written. A local container that only the applying fiber
 // writes would be reported, so a difference is never a verdict.
-//
-// Internal: this header may change in any release.
 
 #ifndef RAFTLAB_TESTS_KVRAFT_DIAGNOSIS_REPLICAS_H_
 #define RAFTLAB_TESTS_KVRAFT_DIAGNOSIS_REPLICAS_H_

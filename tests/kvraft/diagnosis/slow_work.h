@@ -1,8 +1,6 @@
 // Part of Raftlab, under the MIT License (see LICENSE).
 //
 // Finds where the slowest operation has waited. An average would hide a few timeouts among many fast operations.
-//
-// Internal: this header may change in any release.
 
 #ifndef RAFTLAB_TESTS_KVRAFT_DIAGNOSIS_SLOW_WORK_H_
 #define RAFTLAB_TESTS_KVRAFT_DIAGNOSIS_SLOW_WORK_H_

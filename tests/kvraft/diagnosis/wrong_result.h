@@ -2,8 +2,6 @@
 //
 // Follows the write behind a wrong read through the servers' fields. The statement that made a text
 // vanish is often a correct Put, so its event is shown with the entry that it executed.
-//
-// Internal: this header may change in any release.
 
 #ifndef RAFTLAB_TESTS_KVRAFT_DIAGNOSIS_WRONG_RESULT_H_
 #define RAFTLAB_TESTS_KVRAFT_DIAGNOSIS_WRONG_RESULT_H_

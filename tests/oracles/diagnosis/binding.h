@@ -3,8 +3,6 @@
 // Finds the student's fields that hold the variables of Figure 2, by their values. Each message gives facts,
 // such as "the term is 3". A field is bound if it fits most facts, and clearly more than any other field. Only
 // among equally good fields does the name decide. If that leaves a doubt, the variable stays unbound.
-//
-// Internal: this header may change in any release.
 
 #ifndef RAFTLAB_TESTS_ORACLES_DIAGNOSIS_BINDING_H_
 #define RAFTLAB_TESTS_ORACLES_DIAGNOSIS_BINDING_H_

@@ -3,8 +3,6 @@
 // The recent past of a Raft cluster: its elections, the calls of its leaders, and the servers' answers
 // to the test. The digest only takes notes, and its size is bounded. The other files of this folder
 // read it when a run has failed.
-//
-// Internal: this header may change in any release.
 
 #ifndef RAFTLAB_TESTS_ORACLES_DIAGNOSIS_DIGEST_H_
 #define RAFTLAB_TESTS_ORACLES_DIAGNOSIS_DIGEST_H_

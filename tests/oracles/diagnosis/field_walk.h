@@ -2,8 +2,6 @@
 //
 // Goes through a run in the order of time, and keeps the fields of each server up to date. The recorder of
 // variables gives their values as text, because it knows no type of the student.
-//
-// Internal: this header may change in any release.
 
 #ifndef RAFTLAB_TESTS_ORACLES_DIAGNOSIS_FIELD_WALK_H_
 #define RAFTLAB_TESTS_ORACLES_DIAGNOSIS_FIELD_WALK_H_

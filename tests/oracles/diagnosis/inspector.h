@@ -7,8 +7,6 @@
 // The picture gets this row (viewer/real_logs.js):
 //
 //   wrong_write  machine, time in ns, last line before it, sentence, place
-//
-// Internal: this header may change in any release.
 
 #ifndef RAFTLAB_TESTS_ORACLES_DIAGNOSIS_INSPECTOR_H_
 #define RAFTLAB_TESTS_ORACLES_DIAGNOSIS_INSPECTOR_H_

@@ -1,8 +1,6 @@
 // Part of Raftlab, under the MIT License (see LICENSE).
 //
 // Finds the field in which a restart has lost something that other servers count on.
-//
-// Internal: this header may change in any release.
 
 #ifndef RAFTLAB_TESTS_ORACLES_DIAGNOSIS_LOST_STATE_H_
 #define RAFTLAB_TESTS_ORACLES_DIAGNOSIS_LOST_STATE_H_

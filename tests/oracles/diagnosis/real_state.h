@@ -1,8 +1,6 @@
 // Part of Raftlab, under the MIT License (see LICENSE).
 //
 // The variables of Figure 2 on one server, read from the fields that binding.h has found.
-//
-// Internal: this header may change in any release.
 
 #ifndef RAFTLAB_TESTS_ORACLES_DIAGNOSIS_REAL_STATE_H_
 #define RAFTLAB_TESTS_ORACLES_DIAGNOSIS_REAL_STATE_H_

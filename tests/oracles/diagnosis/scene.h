@@ -6,8 +6,6 @@
 // for a busy cluster, for messages that the test holds back, and for a design that it cannot read.
 // A diagnosis states one fact, which the screen shows, and marks the events behind it. It takes its
 // guess, if the fact allows one, from tests/oracles/guesses.h.
-//
-// Internal: this header may change in any release.
 
 #ifndef RAFTLAB_TESTS_ORACLES_DIAGNOSIS_SCENE_H_
 #define RAFTLAB_TESTS_ORACLES_DIAGNOSIS_SCENE_H_
@@ -50,8 +48,6 @@ struct Scene {
   std::optional<raft::Members> members = {};  // the committed ones, if they may change
   std::function<bool(NodeId)> runs;           // the server is up, and not paused
   std::function<bool(NodeId, NodeId)> link;   // one direction works
-  // Describes the fibers that have waited for long. It is for an instructor's own diagnoses.
-  std::function<std::vector<std::string>(NodeId)> long_waits = {};
 
   std::vector<NodeId> Running() const;
   // The other members that run, and that are linked to this server in both directions.

@@ -17,8 +17,6 @@
 //
 //   real_log  machine, time in ns, last line before it, last index of the snapshot or -1 for "unknown from
 //             here on", and the entries as [term, number of entries]
-//
-// Internal: this header may change in any release.
 
 #ifndef RAFTLAB_TESTS_ORACLES_DIAGNOSIS_WRONG_WRITE_H_
 #define RAFTLAB_TESTS_ORACLES_DIAGNOSIS_WRONG_WRITE_H_

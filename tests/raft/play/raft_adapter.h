@@ -2,8 +2,6 @@
 //
 // The goals and conditions of Raft, for lab 2 and for services on it. A goal relies only on the
 // messages of Figure 2, and so fits each design that the lab pages allow.
-//
-// Internal: this header may change in any release.
 
 #ifndef RAFTLAB_TESTS_RAFT_PLAY_RAFT_ADAPTER_H_
 #define RAFTLAB_TESTS_RAFT_PLAY_RAFT_ADAPTER_H_

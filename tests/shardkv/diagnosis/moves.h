@@ -2,8 +2,6 @@
 //
 // What the judge knows about the moves of shards: from configurations, logs and calls. It never interprets a
 // student's message, so the facts are true for each design.
-//
-// Internal: this header may change in any release.
 
 #ifndef RAFTLAB_TESTS_SHARDKV_DIAGNOSIS_MOVES_H_
 #define RAFTLAB_TESTS_SHARDKV_DIAGNOSIS_MOVES_H_

@@ -1,8 +1,6 @@
 // Part of Raftlab, under the MIT License (see LICENSE).
 //
 // Joins the judge's knowledge of moves (moves.h) with the state of the shards in the student's fields.
-//
-// Internal: this header may change in any release.
 
 #ifndef RAFTLAB_TESTS_SHARDKV_DIAGNOSIS_SHARD_EVIDENCE_H_
 #define RAFTLAB_TESTS_SHARDKV_DIAGNOSIS_SHARD_EVIDENCE_H_

@@ -2,8 +2,6 @@
 //
 // Finds the state of a shard among a server's fields: the enums, flags and set members whose subscript is the
 // shard's number. A design without any gets its numbers, such as the owner in a configuration.
-//
-// Internal: this header may change in any release.
 
 #ifndef RAFTLAB_TESTS_SHARDKV_DIAGNOSIS_SHARD_FIELDS_H_
 #define RAFTLAB_TESTS_SHARDKV_DIAGNOSIS_SHARD_FIELDS_H_
