@@ -18,7 +18,7 @@ from handout.files import read_text, write_whole
 from handout.problem import Problem, say
 from handout.release import size_and_sum
 
-_WITH_SOLUTIONS = re.compile(r"(tests/[^/]*/(known_bugs|variants)|releases|selftest/releases/samples)(/|$)")
+_WITH_SOLUTIONS = re.compile(r"(tests/[^/]*/(known_bugs|variants)|releases)(/|$)")
 _FOR_X86_64 = re.compile(rb"\x7fELF.{14}\x3e\x00", re.DOTALL)
 
 

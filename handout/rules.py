@@ -18,11 +18,11 @@ HEADING = "## Rules of the tests\n"
 QUESTIONS = "## Three questions\n"
 
 _TEXT = r'(?:"[^"\\]*"\s*)+'
-_ROW = re.compile(rf"""(?P<type>Rule|Conduct|MainTask|OwnWork) \s+ (?P<name>\w+) \s* \{{ \s* (?P<id>{_TEXT}), \s* k(?P<verdict>\w+), \s* (?P<stage>{_TEXT}), \s*
+_ROW = re.compile(rf"""(?P<type>Rule|Conduct|MainTask) \s+ (?P<name>\w+) \s* \{{ \s* (?P<id>{_TEXT}), \s* k(?P<verdict>\w+), \s* (?P<stage>{_TEXT}), \s*
                        (?P<source>{_TEXT}), \s* (?P<sentence>{_TEXT})
                        (?: , \s* \{{ (?P<limits>[^{{}}]*) \}} (?: , \s* (?P<subject>[\w:]+|\{{\}})
                        (?: , \s* (?P<where>{_TEXT}) )? )? )? \s* \}};""", re.VERBOSE)
-_KINDS = {"Rule": "outcome", "Conduct": "conduct", "MainTask": "main task", "OwnWork": "main task"}
+_KINDS = {"Rule": "outcome", "Conduct": "conduct", "MainTask": "main task"}
 _SECONDS = {"Seconds": 1.0, "Milliseconds": 1e-3, "Microseconds": 1e-6}
 
 
@@ -69,7 +69,7 @@ def _read_table(text: str, path: str, tables: Tables) -> None:
     namespace = re.search(r"namespace (?:\w+::)*(\w+) \{", text)
     if namespace is None:
         raise Problem(f"{path} has no namespace; see sim/rule.h.")
-    for begin in re.finditer(r"\b(?:Rule|Conduct|MainTask|OwnWork)\s+(k\w+)", text):
+    for begin in re.finditer(r"\b(?:Rule|Conduct|MainTask)\s+(k\w+)", text):
         row = _ROW.match(text, begin.start())
         if row is None:
             raise Problem(f"{path}: {begin[1]} is not a row of literals; see sim/rule.h.")

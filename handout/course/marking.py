@@ -56,10 +56,7 @@ def read_marking(entry: Table, assignment: str, stages: list[str]) -> Marking:
 
 
 def markings_json(markings: list[Marking], stages: list[str], with_rubrics: bool) -> dict[str, object]:
-    """Returns the entry of course.json for these stages. A rubric may give an answer away, so students get none.
-
-    Earlier releases refuse a key that they do not know, so a course without markings has no such entry.
-    """
+    """Returns the entry of course.json for these stages. A rubric may give an answer away, so students get none."""
     shown = [replace(marking, parts=[part if with_rubrics else replace(part, rubric=[]) for part in marking.parts])
              for marking in markings if (marking.documents or marking.parts) and set(marking.stages) & set(stages)]
     return {"markings": [asdict(marking) for marking in shown]} if shown else {}

@@ -93,7 +93,7 @@ class Course:
             undated = [replace(it, due=None, last_day=None).as_json() for it in self.schedule.assignments]
             return self._json(self.stages, names, "", self._schedule([]) | {"assignments": undated, "late": []})
         grading = self._schedule(self.stages) | {"seeds": self.seeds, "key": str(self.key or "")}
-        if self.schedule.free_days_order:  # never published, because students' earlier versions refuse a new key
+        if self.schedule.free_days_order:
             grading["free_days_order"] = self.schedule.free_days_order
         return self._json(self.stages, names, str(self.folder), grading)
 

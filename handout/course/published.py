@@ -10,7 +10,6 @@ The file for students with the package (publish.py) has these fields more:
 
 Such a file may come from the network, so all of it is checked before anything is written. The shapes below must
 accept nothing that ReadCourse() in tools/runner/course.cc refuses, such as an unknown key.
-A new key needs a new schema, because 0.15.0 would store such a file and then fail to read it.
 """
 
 from __future__ import annotations

@@ -50,6 +50,7 @@ CONTENTS = {
         "docs/sandbox.md": "The sandbox",
         "docs/library.md": "The library",
         "docs/upgrading.md": "Upgrading",
+        "CHANGELOG.md": "Changelog",
         "docs/measurements.md": "Measurements",
         "docs/glossary.md": "Glossary",
     },
@@ -60,7 +61,7 @@ CONTENTS = {
         "selftest/checks.md": "Checks",
         "selftest/gaps.md": "Gaps in the tests",
         "selftest/situations.md": "Situations",
-        "releases/README.md": "Compatibility",
+        "releases/README.md": "Data of earlier releases",
     },
     # LAB_STAFF end
 }

@@ -61,7 +61,8 @@ class HandoutsTest(CourseInRepository):
         self.write("tests/toy/toy_hidden_test.cc", hidden_test("Toy0A", "Secret"))
         self.settle("0A = 100", points="Toy0A.Secret = 9")
         self.write("key", "a key")
-        self.expect(0, REPOSITORY / "grading/gradescope/make_zip.sh", f"--course={self.folder}", "0A", "2", "10", "hidden",
+        self.expect(0, "env", f"PYTHONPATH={REPOSITORY}", "python3", "-BPm", "handout", "autograder",
+                    f"--course={self.folder}", "0A", "2", "10", "hidden",
                     self.folder / "key", self.work / "autograder.zip")
         with zipfile.ZipFile(self.work / "autograder.zip") as archive:
             course = json.loads(archive.read("raftlab/course.json"))

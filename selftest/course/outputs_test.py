@@ -80,7 +80,8 @@ class Everyday(Outputs):
 
     def test_the_autograder(self):
         """Only the staff can read this archive. Students read its results, which are among the reports."""
-        self.expect(0, REPOSITORY / "grading/gradescope/make_zip.sh", f"--course={self.folder}", "2A", "1", "10",
+        self.expect(0, "env", f"PYTHONPATH={REPOSITORY}", "python3", "-BPm", "handout", "autograder",
+                    f"--course={self.folder}", "2A", "1", "10",
                     "after_due_date", self.folder / "key.txt", self.work / "autograder.zip")
         with zipfile.ZipFile(self.work / "autograder.zip") as archive:
             # This check is in the archive, too, and names some markers.

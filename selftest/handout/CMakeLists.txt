@@ -14,7 +14,7 @@ endif()
 
 # These checks use one folder, and so one compiler cache.
 raftlab_check(handout ABOUT ${manual} handout/pages ${graded_tests} ${the_launcher} tools/publish tests/explain tests/play
-              .vscode .devcontainer handout/make_* handout/stage_*
+              .vscode .devcontainer handout/stage_*
               COMMAND ${python} ${here}/release_test.py -k handout_of_2a -k new_lab -k test_solution
               -k line_of_the_solution -k needs_a_stage)
 raftlab_check(handout_contents LONG RANK 7 COMMAND ${python} ${here}/release_test.py)

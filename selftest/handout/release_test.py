@@ -100,7 +100,8 @@ class ReleaseTest(RepositoryCase):
     def test_the_same_commit_gives_the_same_bytes(self):
         self.release("--no-verify", "--update", "2B")
         git("clone", "--quiet", ".", "build/a clone")
-        self.expect(0, REPOSITORY / "build/a clone/handout/release.sh", "--no-verify", "--update", "2B", "again.tar.gz")
+        self.expect(0, REPOSITORY / "build/a clone/lab", "release", "--no-verify", "--update", "2B",
+                    "--out", "again.tar.gz")
         self.assertTrue((WORK / "again.tar.gz").read_bytes() == (WORK / "made.tar.gz").read_bytes())
 
     def test_bare_skeleton(self):

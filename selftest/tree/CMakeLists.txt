@@ -42,7 +42,7 @@ raftlab_check(all_headers SOAK ${headers})
 
 # Do all stored edits and quotes fit, and do the known bugs still fit after harmless changes?
 set(python_in_tree env PYTHONPATH=${PROJECT_SOURCE_DIR} python3 -B)
-raftlab_check(edits_and_quotes_fit NEEDS python3 COMMAND ${python_in_tree} -m grading.known_bugs check)
+raftlab_check(edits_and_quotes_fit NEEDS python3 COMMAND env RAFTLAB_NO_ARCHIVES=1 ${python_in_tree} -m grading.known_bugs check)
 raftlab_check(misfits_are_named ABOUT grading/known_bugs selftest/fit selftest/shortcuts
               NEEDS python3 git COMMAND ${python_in_tree} ${PROJECT_SOURCE_DIR}/selftest/fit/misfits_test.py)
 raftlab_check(freedoms NEEDS python3 COMMAND python3 -B ${CMAKE_CURRENT_SOURCE_DIR}/freedoms_test.py)

@@ -158,7 +158,7 @@ lab build
 expect 0 $?
 grep -q 'install .* libboost-fiber-dev$' "$work/apt" || fail "the default Boost was not chosen where it will do"
 
-system "$all gdb=13 python3-markdown-it=2.1 libdw-dev=0.188 node-prismjs=1.29 libboost-fiber1.88-dev=1.88.0" "$all"
+system "$all gdb=13 python3-markdown-it=2.1 python3-pygments=2.14 libdw-dev=0.188 node-prismjs=1.29 libboost-fiber1.88-dev=1.88.0" "$all"
 lab install
 expect 0 $?
 [[ ! -f $work/apt ]] || fail "packages were installed, though a newer Boost was there"
@@ -191,7 +191,7 @@ as_student() {
   ((EUID != 0)) || { chmod -R a+rwX "$work" && user=("$(command -v setpriv)" --reuid=65534 --clear-groups); }
   (cd "$root" && HOME=$work PATH=$bin "${user[@]}" ./lab "$@") >"$work/said" 2>&1
 }
-system "$all libboost-fiber-dev=1.99 gdb=13 python3-markdown-it=2.1 node-prismjs=1.29" "libdw-dev=0.188"
+system "$all libboost-fiber-dev=1.99 gdb=13 python3-markdown-it=2.1 python3-pygments=2.14 node-prismjs=1.29" "libdw-dev=0.188"
 stub sudo <<<'echo "sudo: a terminal is required to read the password" >&2; exit 1'
 as_student replay Raft2B.Backup --state
 stub sudo <<<'echo "sudo: 3 incorrect password attempts" >&2; exit 1'
@@ -234,7 +234,7 @@ mv "$work/apt-get" "$bin/"
 # A system without Python gets it before the launcher starts, and nothing else.
 sed 's,/usr/bin/python3,/no/python3,' "$launcher" >"$root/lab" && mv "$bin/python3" "$work/"
 system "" "python3=3.11.2"
-for words in '' --help 'test 2A -h' '--preset asan start --hel'; do
+for words in '' --help 'test 2A -h' '--preset asan start --help'; do
   # shellcheck disable=SC2086  # several words
   lab $words
   expect 0 $? 'Usage: ./lab' '  replay'
@@ -355,11 +355,6 @@ commands=$(<"$work/said")
 for command in $commands; do
   lab "$command" --help
   expect 0 $? "Usage: ./lab $command"
-done
-for words in 'start --hel' 'next --he' 'upgrade --h' 'read --hel' 'lint --he'; do
-  # shellcheck disable=SC2086  # several words
-  lab $words
-  expect 0 $? "Usage: ./lab ${words% *}"
 done
 builds '' test 2A -h
 expect 0 0 '--seeds' '--course'

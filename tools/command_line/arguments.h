@@ -10,8 +10,6 @@
 //
 // A program must read exactly the arguments of its row. Otherwise Check() fails for every command
 // line, also for --help.
-//
-// Internal: this header may change in any release.
 
 #ifndef RAFTLAB_COMMAND_LINE_ARGUMENTS_H_
 #define RAFTLAB_COMMAND_LINE_ARGUMENTS_H_
@@ -53,7 +51,7 @@ class Arguments {
             int most = std::numeric_limits<int>::max());
   void Read(const std::string& name, int64_t* number, int64_t least);
 
-  // For an argument without effect in this program: the launcher obeys it, or old scripts have it.
+  // For an argument without effect in this program, because the launcher obeys it.
   void Ignore(const std::string& name);
   // Returns the words of all options that were not read so far, for another program.
   std::vector<std::string> ReadOtherOptions();

@@ -2,8 +2,6 @@
 //
 // The arguments of tools/launcher/commands.ini, for C++. The build writes their source with
 // tools/launcher/table_source.py, so a change of the table compiles only that small file.
-//
-// Internal: this header may change in any release.
 
 #ifndef RAFTLAB_COMMAND_LINE_TABLE_H_
 #define RAFTLAB_COMMAND_LINE_TABLE_H_

@@ -1,6 +1,4 @@
 // Part of Raftlab, under the MIT License (see LICENSE).
-//
-// Internal: this header may change in any release.
 
 #ifndef RAFTLAB_COMMAND_LINE_TYPED_NAME_H_
 #define RAFTLAB_COMMAND_LINE_TYPED_NAME_H_

@@ -61,7 +61,7 @@ class CommandLine(NamedTuple):
 
 def asks_for_help(words: Sequence[str]) -> bool:
     options = words[:words.index("--")] if "--" in words else words
-    return any(word in options for word in ("--help", "--hel", "--he", "--h", "-h"))  # the file `lab` has this list too
+    return "--help" in options or "-h" in options  # the file `lab` has this list too
 
 
 def read_own(name: str, words: Sequence[str]) -> CommandLine:
@@ -126,9 +126,6 @@ def _option_named(row: Command, name: str) -> Argument:
     options = {argument.name: argument for argument in row.arguments if argument.is_option}
     if name in options:
         return options[name]
-    longer = [option for option in options if option.startswith(name)]
-    if row.takes_prefixes and len(longer) == 1:
-        return options[longer[0]]
     raise _mistake(row, f"{row.name} has no option {name}{hint_of_nearest(name, options)}")
 
 

@@ -46,7 +46,7 @@ def _offers(workspace: Workspace, before: list[str], prefix: str) -> Iterator[st
     if command is None:
         return
     if prefix.startswith("-"):
-        yield from (argument.name for argument in command.arguments if argument.meaning)
+        yield from (argument.name for argument in command.arguments)
         yield from (name.split()[1] for name in table.commands if name.startswith(f"{command.name} "))
         return
     if "stages" in command.completes:

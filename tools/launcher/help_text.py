@@ -26,7 +26,7 @@ def overview_of(table: Table, launcher: str) -> str:
 
 
 def help_of(command: Command, launcher: str) -> str:
-    arguments = [argument for argument in command.arguments if argument.meaning]
+    arguments = command.arguments
     usage = [argument.spelling for argument in arguments if not argument.is_option]
     usage += [argument.shown for argument in arguments if argument.name in command.required_options]
     usage += ["[OPTION...]"] if any(argument.is_option for argument in arguments) else []

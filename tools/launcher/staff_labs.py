@@ -81,9 +81,8 @@ def of_known_bugs(workspace: Workspace, line: CommandLine) -> list[str]:
 def _homes_of_bug(workspace: Workspace, name: str) -> set[str]:
     if not re.fullmatch(r"[A-Z]+[\d*?][\w*?]*", name):
         return set()
-    former = re.compile(rb"^Formerly: *" + re.escape(name).encode() + rb"\b", re.MULTILINE)
     return {bug.parents[1].name for bug in workspace.root.glob("tests/*/known_bugs/*.bug")
-            if fnmatchcase(f"{bug.stem}_", f"{name}_*") or former.search(bug.read_bytes())}
+            if fnmatchcase(f"{bug.stem}_", f"{name}_*")}
 
 
 def _labs_of(workspace: Workspace, stages: Iterable[str] | None) -> list[str]:

@@ -31,7 +31,7 @@ class Argument(NamedTuple):
     """
 
     spelling: str
-    meaning: str  # empty for an option that only scripts of earlier releases use, and that no help shows
+    meaning: str
     audience: str
 
     @property
@@ -69,7 +69,7 @@ class Argument(NamedTuple):
     @property
     def help(self) -> str:
         is_repeated_option = self.is_option and self.shown != self.spelling
-        return self.meaning + ("; may be repeated" if self.meaning and is_repeated_option else "")
+        return self.meaning + ("; may be repeated" if is_repeated_option else "")
 
 
 class Command(NamedTuple):
@@ -85,7 +85,6 @@ class Command(NamedTuple):
     arguments: Sequence[Argument] = ()  # the row has them as a table, and gets more from its "groups"
     arguments_of: str = ""  # or it gets all from this command
     required_options: Sequence[str] = ()
-    takes_prefixes: bool = False  # --sk will do for --skeleton, as it does in Python's argparse
     completes: Sequence[str] = ()  # the Tab key offers "stages" or "tests"
 
     # ---- Where it runs. ----

@@ -6,8 +6,6 @@
 //
 // The file arrival-STAGE in ProgressFolder() has the rung's number and the DigestOfCode(). `start` and
 // `next` write it with the number 0 (tools/launcher/progress.py).
-//
-// Internal: this header may change in any release.
 
 #ifndef RAFTLAB_RUNNER_ARRIVAL_H_
 #define RAFTLAB_RUNNER_ARRIVAL_H_

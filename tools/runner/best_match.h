@@ -2,8 +2,6 @@
 //
 // The one way to match a document, a column, a student or a version: collect all candidates, rank
 // them by facts, and name the rivals if several share the best rank.
-//
-// Internal: this header may change in any release.
 
 #ifndef RAFTLAB_RUNNER_BEST_MATCH_H_
 #define RAFTLAB_RUNNER_BEST_MATCH_H_

@@ -1,8 +1,6 @@
 // Part of Raftlab, under the MIT License (see LICENSE).
 //
 // Recognises pictures, and the references to them in a text document (documents.h).
-//
-// Internal: this header may change in any release.
 
 #ifndef RAFTLAB_RUNNER_DOCUMENT_PICTURES_H_
 #define RAFTLAB_RUNNER_DOCUMENT_PICTURES_H_

@@ -2,8 +2,6 @@
 //
 // The documents that a course collects with the code, such as DESIGN.md. `./lab submit` and the grader
 // choose them and their pictures with the same function.
-//
-// Internal: this header may change in any release.
 
 #ifndef RAFTLAB_RUNNER_DOCUMENTS_H_
 #define RAFTLAB_RUNNER_DOCUMENTS_H_

@@ -3,8 +3,6 @@
 // `./lab test` runs all servers in one process, because that is fast. The grader gives each server its own
 // locked-down process. This check repeats a few runs in the grader's way, and compares verdicts and hashes.
 // It prints nothing if they agree. Otherwise it names the cause.
-//
-// Internal: this header may change in any release.
 
 #ifndef RAFTLAB_RUNNER_GRADER_CHECK_H_
 #define RAFTLAB_RUNNER_GRADER_CHECK_H_

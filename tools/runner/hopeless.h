@@ -1,8 +1,6 @@
 // Part of Raftlab, under the MIT License (see LICENSE).
 //
 // Decides which failing tests get no more seeds. docs/points.md has the rules.
-//
-// Internal: this header may change in any release.
 
 #ifndef RAFTLAB_RUNNER_HOPELESS_H_
 #define RAFTLAB_RUNNER_HOPELESS_H_

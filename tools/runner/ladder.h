@@ -6,8 +6,6 @@
 //
 // A step is checked by graded tests, or by *step checks*: tests of a suite such as Step2A, with 0 points,
 // in a file *_steps_test.cc. They can be run and replayed by name, but are in no stage's list of tests.
-//
-// Internal: this header may change in any release.
 
 #ifndef RAFTLAB_RUNNER_LADDER_H_
 #define RAFTLAB_RUNNER_LADDER_H_

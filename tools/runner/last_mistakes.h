@@ -2,8 +2,6 @@
 //
 // The mistakes that the last `./lab test` has found, for `./lab report`. Their file is a build product,
 // which each test replaces. tools/launcher/needed_labs.py reads it, too.
-//
-// Internal: this header may change in any release.
 
 #ifndef RAFTLAB_RUNNER_LAST_MISTAKES_H_
 #define RAFTLAB_RUNNER_LAST_MISTAKES_H_

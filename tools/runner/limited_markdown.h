@@ -2,8 +2,6 @@
 //
 // Some inputs take cmark-gfm quadratic time or memory, such as a wide table with many short rows. So a
 // student's document is parsed only in a child process, within the limits of docs/formats.md.
-//
-// Internal: this header may change in any release.
 
 #ifndef RAFTLAB_RUNNER_LIMITED_MARKDOWN_H_
 #define RAFTLAB_RUNNER_LIMITED_MARKDOWN_H_

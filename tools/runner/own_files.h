@@ -2,8 +2,6 @@
 //
 // The C++ files of a lab's folder, by their paths alone. The sources among them are those that a build may
 // compile. Which files it then reads is a question for the compiler (solution/plan.h).
-//
-// Internal: this header may change in any release.
 
 #ifndef RAFTLAB_RUNNER_OWN_FILES_H_
 #define RAFTLAB_RUNNER_OWN_FILES_H_

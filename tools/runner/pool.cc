@@ -35,7 +35,7 @@ void UseFirstRaceTexts(std::map<std::string, sim::Warning>* known, tests::Answer
   for (; id != answer->race_ids.rend() && warning != warnings.rend(); ++id, ++warning) {
     *warning = known->try_emplace(*id, *warning).first->second;
   }
-  sim::SetWarnings(warnings, &answer->run);
+  answer->run.SetWarnings(warnings);
 }
 
 }  // namespace

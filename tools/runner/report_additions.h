@@ -2,8 +2,6 @@
 //
 // What the tool adds to a report that a student is about to read, and to no other: the compiler's warnings
 // about the student's files, and the evidence of the variables (sim/world/recorded_variables.h).
-//
-// Internal: this header may change in any release.
 
 #ifndef RAFTLAB_RUNNER_REPORT_ADDITIONS_H_
 #define RAFTLAB_RUNNER_REPORT_ADDITIONS_H_

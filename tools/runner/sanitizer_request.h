@@ -1,8 +1,6 @@
 // Part of Raftlab, under the MIT License (see LICENSE).
 //
 // After `./lab test`, the launcher may repeat the reported run with AddressSanitizer (tools/launcher/testing.py).
-//
-// Internal: this header may change in any release.
 
 #ifndef RAFTLAB_RUNNER_SANITIZER_REQUEST_H_
 #define RAFTLAB_RUNNER_SANITIZER_REQUEST_H_

@@ -2,8 +2,6 @@
 //
 // What the student's current files say about a step: whether they have begun it, and which step a line
 // of code belongs to.
-//
-// Internal: this header may change in any release.
 
 #ifndef RAFTLAB_RUNNER_STEP_CODE_H_
 #define RAFTLAB_RUNNER_STEP_CODE_H_

@@ -134,11 +134,6 @@ Action PrepareList(Arguments& line) {
   return [names](const Site& site) { return ListCommand(names, site); };
 }
 
-// The launcher answers this command without any build. Scripts of earlier releases may still ask here.
-Action PrepareStatus(Arguments& /*line*/) {
-  return [](const Site& site) { return Complain(Exec({"bash", site.root + "/lab", "status"})); };
-}
-
 Action PrepareDoctor(Arguments& /*line*/) { return DoctorCommand; }
 
 Action PrepareSubmit(Arguments& line) {
@@ -161,9 +156,8 @@ Action PrepareBuild(Arguments& line) {
 
 Subcommands StudentSubcommands() {
   return {{"test", PrepareTest},     {"replay", PrepareReplay}, {"explain", PrepareExplain},
-          {"search", PrepareSearch}, {"list", PrepareList},     {"status", PrepareStatus},
-          {"submit", PrepareSubmit}, {"build", PrepareBuild},   {"doctor", PrepareDoctor},
-          {"report", PrepareReport}};
+          {"search", PrepareSearch}, {"list", PrepareList},     {"submit", PrepareSubmit},
+          {"build", PrepareBuild},   {"doctor", PrepareDoctor}, {"report", PrepareReport}};
 }
 
 }  // namespace grading

@@ -1,8 +1,6 @@
 // Part of Raftlab, under the MIT License (see LICENSE).
 //
 // The documents that `./lab submit` packs.
-//
-// Internal: this header may change in any release.
 
 #ifndef RAFTLAB_RUNNER_SUBMIT_DOCUMENTS_H_
 #define RAFTLAB_RUNNER_SUBMIT_DOCUMENTS_H_

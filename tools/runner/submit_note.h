@@ -3,8 +3,6 @@
 // `./lab submit` adds a note to its archive that names the student's compiler and the stages. The first may
 // explain why the files fail to compile at the grader, and the second shows a download that is graded for
 // the wrong assignment.
-//
-// Internal: this header may change in any release.
 
 #ifndef RAFTLAB_RUNNER_SUBMIT_NOTE_H_
 #define RAFTLAB_RUNNER_SUBMIT_NOTE_H_

@@ -1,8 +1,6 @@
 // Part of Raftlab, under the MIT License (see LICENSE).
 //
 // What `./lab test` prints around its runs.
-//
-// Internal: this header may change in any release.
 
 #ifndef RAFTLAB_RUNNER_TEST_OUTPUT_H_
 #define RAFTLAB_RUNNER_TEST_OUTPUT_H_

@@ -17,6 +17,3 @@ set_source_files_properties(command/main.cc PROPERTIES COMPILE_OPTIONS "${raftla
 target_link_libraries(raftlab_serve PRIVATE serve command_line labrpc labgob sim)
 target_precompile_headers(raftlab_serve REUSE_FROM raftlab_precompiled)
 raftlab_loads_servers(raftlab_serve)
-# Scripts for release 0.7 may build these.
-add_custom_target(serve_redis DEPENDS serve)
-add_custom_target(serve_clerks DEPENDS raftlab_serve)

@@ -115,7 +115,7 @@ foreach(lab ${raftlab_labs})
   install_archive(${lab}_public_tests "$<FILTER:$<TARGET_OBJECTS:${lab}_test_objects>,EXCLUDE,_hidden_test[.]cc[.]o$>")
   get_target_property(type ${lab}_test_support TYPE)
   # All that a folder of this lab needs from a clone (../clone/links.py).
-  add_custom_target(${lab}_for_folder DEPENDS test_cluster local_host_archive remote_host_archive sim_isolation ${lab}_public_tests
+  add_custom_target(${lab}_for_folder DEPENDS test_harness local_host_archive remote_host_archive sim_isolation ${lab}_public_tests
                     raftlab_solution node_host)
   if(type STREQUAL STATIC_LIBRARY)
     install_archive(${lab}_test_support)

@@ -20,7 +20,7 @@ from tools.launcher.workspace import RELEASE
 
 # The students' build needs the headers of these libraries, and their tool needs these programs.
 _FOR_STUDENTS = re.compile(r"g\+\+|cmake|ninja|python3|binutils|bubblewrap|lib(boost|absl|gtest|gmock)|nlohmann|zlib")
-_PAGE_RENDERER = "python3-markdown-it"  # for `raftlab read`; a recipe with --no-install-recommends must get it too
+_FOR_THE_BOOK = ["python3-markdown-it", "python3-pygments"]  # `raftlab read` imports them
 _FOR_COURSES = ["ca-certificates", "tzdata"]  # for the https address of a course, and for its dates
 
 
@@ -89,8 +89,8 @@ def _install(build: Path, components: list[str], prefix: Path) -> None:
 
 def _pack(root: Path, build: Path, components: list[str]) -> None:
     packages = os.environ["LAB_PACKAGES"].split()  # the list in the file `lab`
-    for_students = _dependencies([*filter(_FOR_STUDENTS.match, packages), _PAGE_RENDERER, *_FOR_COURSES])
-    settings = {"COMPONENTS_ALL": ";".join([*components, "debian"]), "DEBIAN_STUDENTS_PACKAGE_DEPENDS": for_students,
+    for_students = _dependencies([*filter(_FOR_STUDENTS.match, packages), *_FOR_THE_BOOK, *_FOR_COURSES])
+    settings = {"COMPONENTS_ALL": ";".join(components), "DEBIAN_STUDENTS_PACKAGE_DEPENDS": for_students,
                 "DEBIAN_STAFF_PACKAGE_DEPENDS": f"raftlab (= {version_of(root)}),{_dependencies(packages)}"}
     if email := os.environ.get("DEBEMAIL"):
         settings["DEBIAN_PACKAGE_MAINTAINER"] = f"{os.environ.get('DEBFULLNAME') or 'Raftlab maintainers'} <{email}>"

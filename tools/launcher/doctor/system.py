@@ -138,7 +138,7 @@ def _ask_tool(workspace: Workspace) -> dict[str, str]:
     for build in filter(None, builds):
         if (build / "tests/node_host").exists():
             outcome = attempt(["env", f"RAFTLAB_BUILD={build}", build / "runner/raftlab", "doctor"])
-            if outcome.is_ok:  # the tool of an earlier release has no such command
+            if outcome.is_ok:
                 fields: dict[str, str] = json.loads(outcome.output.splitlines()[-1])
                 return fields
     return {}

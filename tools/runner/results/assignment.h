@@ -1,8 +1,6 @@
 // Part of Raftlab, under the MIT License (see LICENSE).
 //
 // An assignment is what a course collects and marks as one: a stage alone, or several stages.
-//
-// Internal: this header may change in any release.
 
 #ifndef RAFTLAB_RUNNER_RESULTS_ASSIGNMENT_H_
 #define RAFTLAB_RUNNER_RESULTS_ASSIGNMENT_H_

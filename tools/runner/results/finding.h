@@ -1,8 +1,6 @@
 // Part of Raftlab, under the MIT License (see LICENSE).
 //
 // A finding is a sentence about a submission, with its reader and its stages.
-//
-// Internal: this header may change in any release.
 
 #ifndef RAFTLAB_RUNNER_RESULTS_FINDING_H_
 #define RAFTLAB_RUNNER_RESULTS_FINDING_H_

@@ -110,6 +110,9 @@ struct StageGrading {
 BOOST_DESCRIBE_STRUCT(StageGrading, (),
                       (source, owners, has_namesake, digest, compiler, raft, files, build, results))
 
+// Origin::judge of a converted stage whose judge was not recorded. No judge has this version.
+inline constexpr char kUnknownJudge[] = "unknown";
+
 // The submission of a stage, and all that its runs depend on. The stage is run again only if
 // `files`, `judge` or `plan` has changed.
 struct Origin {

@@ -1,8 +1,6 @@
 // Part of Raftlab, under the MIT License (see LICENSE).
 //
 // Decides from the occasions of all runs (sim/world/occasions.h) whether a stage's main task is missing.
-//
-// Internal: this header may change in any release.
 
 #ifndef RAFTLAB_RUNNER_RESULTS_MAIN_TASK_H_
 #define RAFTLAB_RUNNER_RESULTS_MAIN_TASK_H_

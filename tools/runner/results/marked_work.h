@@ -1,8 +1,6 @@
 // Part of Raftlab, under the MIT License (see LICENSE).
 //
 // The part of a student's grade that graders read and mark by hand (docs/marks.md).
-//
-// Internal: this header may change in any release.
 
 #ifndef RAFTLAB_RUNNER_RESULTS_MARKED_WORK_H_
 #define RAFTLAB_RUNNER_RESULTS_MARKED_WORK_H_

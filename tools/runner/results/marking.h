@@ -2,8 +2,6 @@
 //
 // What a course marks by hand in an assignment, and the documents that it collects for that
 // (docs/marks.md).
-//
-// Internal: this header may change in any release.
 
 #ifndef RAFTLAB_RUNNER_RESULTS_MARKING_H_
 #define RAFTLAB_RUNNER_RESULTS_MARKING_H_

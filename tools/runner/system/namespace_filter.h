@@ -3,8 +3,6 @@
 // A sandboxed program must not make user namespaces, because they open much of the kernel to it.
 // Bubblewrap's --disable-userns forbids them by writing to /proc/sys, which Docker mounts read-only.
 // There, a seccomp filter refuses the system calls instead.
-//
-// Internal: this header may change in any release.
 
 #ifndef RAFTLAB_RUNNER_SYSTEM_NAMESPACE_FILTER_H_
 #define RAFTLAB_RUNNER_SYSTEM_NAMESPACE_FILTER_H_

@@ -1,8 +1,6 @@
 // Part of Raftlab, under the MIT License (see LICENSE).
 //
 // Locates the compiler and its tools.
-//
-// Internal: this header may change in any release.
 
 #ifndef RAFTLAB_RUNNER_SYSTEM_TOOL_PATH_H_
 #define RAFTLAB_RUNNER_SYSTEM_TOOL_PATH_H_
