@@ -1,5 +1,5 @@
 cmake_minimum_required(VERSION 3.25)
-project(raftlab VERSION 0.22.0 LANGUAGES CXX)
+project(raftlab VERSION 0.23.0 LANGUAGES CXX)
 if(NOT PROJECT_IS_TOP_LEVEL)
   include(cmake/subproject.cmake)
   return()

@@ -14,7 +14,7 @@ foreach(lab ${raftlab_labs})
 endforeach()
 
 # Subjects that several checks are ABOUT (declarations.cmake).
-set(manual README.md ARCHITECTURE.md CONTRIBUTING.md docs)
+set(manual README.md ARCHITECTURE.md CONTRIBUTING.md CHANGELOG.md docs)
 list(TRANSFORM raftlab_labs PREPEND tests/ OUTPUT_VARIABLE graded_tests)
 set(the_launcher lab tools/launcher cmake/machine_faults.ini)
 set(class_reports grading/reports selftest/grading/testdata)

@@ -8,6 +8,8 @@ raftlab_check(book NEEDS markdown-it COMMAND ${python} ${here}/book_test.py Chap
 raftlab_check(book_in_browser ABOUT ${book} NEEDS markdown-it chromium COMMAND ${python} ${here}/book_test.py InBrowser)
 raftlab_check(page_api ABOUT handout/pages/?A.md handout/skeletons *.h
               COMMAND ${python} ${here}/page_api_test.py ${CMAKE_CXX_COMPILER})
+raftlab_check(public_api ABOUT docs tools/publish/templates examples *.h
+              COMMAND ${python} ${here}/public_api_test.py ${CMAKE_CXX_COMPILER})
 raftlab_check(help_texts ABOUT ${the_launcher} *.cc *.py COMMAND ${python} ${here}/options_test.py)
 
 # These checks type ./lab, which uses this build. clang refuses some known bugs that the figures show.

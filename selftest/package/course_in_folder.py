@@ -123,7 +123,7 @@ class CourseInFolder(InstalledCase):
         self.assertIn("LAB_TEST(Kv1A, ", (folder / "given/course" / TEST).read_text())
 
     def test_a_folder_of_an_earlier_release_keeps_its_course_and_its_points(self) -> None:
-        for sample in ("course-fc0ba328", "course-47b1ae58", "course-772a2dc6", "course-de837617"):
+        for sample in ("course-fc0ba328", "course-47b1ae58", "course-772a2dc6", "course-de837617", "course-2ac824e0"):
             with self.subTest(sample):
                 self._assert_keeps_course_and_points(self.unpack(sample))
 

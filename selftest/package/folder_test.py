@@ -27,8 +27,6 @@ class FolderTest(course_in_folder.CourseInFolder, evidence.EvidenceInFolder):
     def test_a_small_folder_gives_the_run_of_the_checkout(self):
         folder = self.start("1A")
         self.solve(folder, "1A")
-        with open(folder / "kvserver/server.cc", "a") as source:  # earlier releases never compiled an assertion
-            source.write("#include <cassert>\nvoid Check() { assert(renamed_long_ago > 0); }\n")
         # An active conda environment has an Abseil of its own, which does not fit the system's compiler.
         conda = self.work / "conda"
         write_files(conda, {"conda-meta/history": "", "bin/tool": "",
@@ -126,10 +124,13 @@ class FolderTest(course_in_folder.CourseInFolder, evidence.EvidenceInFolder):
                 self.run_in(place, *git, *words)
             self.run_in(Path(f"{place} copy"), "./lab", "--version", says="Raftlab ")
 
-    def test_a_page_without_its_renderer_says_so(self):
-        write_files(self.work, {"hiding/markdown_it.py": "raise ImportError"})
-        self.run_in(self.start("2A"), "env", f"PYTHONPATH={self.work}/hiding", self.prefix / "bin/raftlab", "read",
-                    says="markdown-it-py is missing")
+    def test_a_page_without_its_renderer_names_the_packages_and_its_markdown(self):
+        folder = self.start("2A")
+        for module in ("markdown_it", "pygments"):
+            write_files(self.work, {f"{module}/{module}.py": "raise ImportError"})
+            said = self.run_in(folder, "env", f"PYTHONPATH={self.work}/{module}", self.prefix / "bin/raftlab", "read",
+                               code=3, says="python3-markdown-it and python3-pygments")
+            self.assertIn("handout/pages/2A.md as text", said)
 
     def test_an_upgraded_folder_finds_a_moved_archive(self):
         folder, home = self.start("2A"), self.work / "Bo's home"

@@ -187,25 +187,27 @@ class PackagesTest(InstalledCase):
         self.go_on_with("folder-47b1ae58", "0.17.0")
         self.go_on_with("folder-772a2dc6", "0.20.0")
         self.go_on_with("folder-de837617", "0.21.0")
+        self.go_on_with("folder-2ac824e0", "0.22.0")
 
     def test_the_last_failure_and_the_course_tests_of_an_earlier_release_run(self):
-        for sample in ("course-fc0ba328", "course-47b1ae58", "course-772a2dc6", "course-de837617"):
+        for sample in ("course-fc0ba328", "course-47b1ae58", "course-772a2dc6", "course-de837617", "course-2ac824e0"):
             with self.subTest(sample):
                 self.run_course_tests(self.unpack(sample))
 
     def test_a_guided_folder_of_an_earlier_release_remembers_its_failed_test(self):
         reported = {  # as in each sample's .raftlab/last.json
-            "failed-test-47b1ae58": "Raft2A.ManyElections",
-            "failed-test-772a2dc6": "Raft2A.VoteOutlastsHeartbeat",
-            "failed-test-de837617": "Raft2A.VoteOutlastsHeartbeat",
+            "failed-test-47b1ae58": ("Raft2A.ManyElections", 65.0),
+            "failed-test-772a2dc6": ("Raft2A.VoteOutlastsHeartbeat", 65.0),
+            "failed-test-de837617": ("Raft2A.VoteOutlastsHeartbeat", 65.0),
+            "failed-test-2ac824e0": ("Raft2A.VoteOutlastsHeartbeat", 65.5),
         }
-        for sample, test in reported.items():
+        for sample, (test, points) in reported.items():
             with self.subTest(sample):
-                self.repeat_failed_test(self.unpack(sample), test)
+                self.repeat_failed_test(self.unpack(sample), test, points)
 
-    def repeat_failed_test(self, folder, test):
+    def repeat_failed_test(self, folder, test, points):
         self.raftlab(folder, "upgrade")
-        self.raftlab(folder, "status", says="65.0 of 100.0 with 2 seeds")
+        self.raftlab(folder, "status", says=f"{points} of 100.0 with 2 seeds")
         self.raftlab(folder, "replay", code=1, says=test)
         self.raftlab(folder, "test", "--failed", code=1, says="raft.one-leader")
         self.assertRegex(self.run_in_terminal(folder, "raftlab", "test", code=1), r"2A, step [2-9] of")

@@ -50,6 +50,13 @@ class FreeDaysTest(SampleCase):
                 self.export()
                 self.assertEqual(self.adas_cells(), cells)
 
+    def test_a_new_folder_spends_free_days_by_deadline(self):
+        self.open("grades-9")
+        plain = self.work / "plain"
+        self.expect(0, STAFF_TOOL, "grade", self.grades.with_name("class") / "eve", "--stages", "1A", "--seeds", "1..1",
+                    "--out", plain)
+        self.assertEqual(json.loads((plain / "received/settings.json").read_text())["free_days_order"], "deadline")
+
     def test_grading_in_parts_keeps_the_order(self):
         self.open("grades-9")
         (self.grades / "grades.json").unlink()  # then only the results show the release, and the part adds a new one

@@ -146,7 +146,7 @@ class GradesTest(SampleCase):
             self.assertEqual({record["kind"] for run in runs for record in run["warning_records"]}, {"race"})
 
     def test_a_folder_of_format_10_or_11_keeps_its_grades_and_settings(self):
-        for sample in ("grades-10", "grades-772a2dc6", "grades-11"):
+        for sample in ("grades-10", "grades-772a2dc6", "grades-11", "grades-2ac824e0"):
             with self.subTest(sample):
                 self.assert_grades_and_settings_are_kept(self.unpack(sample) / "grades")
 

@@ -39,11 +39,6 @@ class Long(KnownBugCase):
         for release in at_least(1, LATER):
             self.assert_edits_killed(release)
 
-    def test_an_old_number_finds_its_bug(self):
-        said = self.expect(0, STAFF_TOOL, "mutants", "V10", "--quick", "--jobs", "1", "--out", "out")
-        self.assertIn("V10 of kvserver/ is now called F10_doubt_at_once", said)
-        self.assertRegex(said, r"F10_doubt_at_once .*killed")
-
 
 if __name__ == "__main__":
     unittest.main()

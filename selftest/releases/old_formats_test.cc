@@ -2,13 +2,13 @@
 //
 // The cases that the stored folders do not have. grades_test.py opens those folders.
 
-#include "grading/reports/old_formats.h"
-
 #include <string>
 
 #include <gmock/gmock.h>
 #include <gtest/gtest.h>
 #include <nlohmann/json.hpp>
+
+#include "grading/migrations/format_3.h"
 
 namespace grading {
 namespace {

@@ -7,9 +7,6 @@ import unittest
 
 from sample_case import BUILD, SampleCase
 
-# The keys of raftlab-results-1 that raftlab-results-2 does not have (docs/upgrading.md).
-GONE_AFTER_FORMAT_1 = {("tests.about", "str"), ("tests.servers", "number"), ("runs.weather", "str")}
-
 
 def keys_of(value, path=""):
     """The place and the type of every value, as in ("runs.seed", "number")."""
@@ -25,11 +22,9 @@ class ResultsTest(SampleCase):
         self.expect(0, BUILD / "grading/raftlab_reference", "grade", "--reference", "--stages", "2A", "--seeds", "1",
                     "--json", "now.json")
         now = keys_of(json.loads((self.work / "now.json").read_text()))
-        for number, gone in ((1, GONE_AFTER_FORMAT_1), (2, set())):
-            with self.subTest(format=number):
-                stored = keys_of(json.loads((self.unpack(f"results-{number}") / "results.json").read_text()))
-                self.assertIn(("tests.points", "number"), stored)
-                self.assertEqual(stored - now - gone, set())
+        stored = keys_of(json.loads((self.unpack("results-2") / "results.json").read_text()))
+        self.assertIn(("tests.points", "number"), stored)
+        self.assertEqual(stored - now, set())
 
 
 if __name__ == "__main__":

@@ -82,7 +82,7 @@ def report(found: list[Difference], earlier: Release) -> bool:
 
 def main() -> int:
     parser = argparse.ArgumentParser(description=__doc__)
-    parser.add_argument("earlier", help="a commit or tag, a checkout, or an installed Raftlab; 0.15.0 or later")
+    parser.add_argument("earlier", help="a commit or tag, a checkout, or an installed Raftlab")
     parser.add_argument("later", nargs="?", default=str(ROOT), help="the same (default: this tree)")
     parser.add_argument("--seeds", type=int, default=8, metavar="N",
                         help="N semesters and sets of rosters, and N/4 courses")

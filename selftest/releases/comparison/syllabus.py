@@ -48,7 +48,8 @@ class Syllabus:
         first, second = sorted(random.sample(range(5, 100, 5), 2))
         self.weights = dict(zip(STAGES, [first, second - first, 100 - second]))
         self.late = {"percent_a_day": random.choice([5, 10, 12.5, 25, 50]), "free_days": random.choice([0, 1, 2, 4, 6]),
-                     "grace_minutes": random.choice([0, 0, 15, 120])}
+                     "grace_minutes": random.choice([0, 0, 15, 120]),
+                     "free_days_order": random.choice(["deadline", "protect-total"])}
         self.dropped = random.sample(["Kv1A.Speed", "Kv1B.LateCopy"], random.randrange(3))
         self.points = {test: random.randrange(30)
                        for test in random.sample(["Kv1A.Versions", "Kv1B.LostReply"], random.randrange(3))}
@@ -63,9 +64,9 @@ class Syllabus:
     def as_toml(self, **settings: str) -> str:
         head = {"name": "Systems", "time_zone": self.zone, "dropped": self.dropped, **settings}
         lines = [f"{key} = {json.dumps(value)}" for key, value in head.items()]
-        tables: dict[str, Mapping[str, float]] = {"stages": self.weights, "points": self.points, "late": self.late}
+        tables: dict[str, Mapping[str, object]] = {"stages": self.weights, "points": self.points, "late": self.late}
         for title, table in tables.items():
-            lines += [f"[{title}]", *(f"{key} = {value}" for key, value in table.items())]
+            lines += [f"[{title}]", *(f"{key} = {json.dumps(value)}" for key, value in table.items())]
         return "\n".join(lines + [line for assignment in self.assignments for line in assignment.as_toml()]) + "\n"
 
     def as_deadlines(self) -> list[list[str]]:
