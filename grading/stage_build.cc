@@ -13,6 +13,7 @@
 #include "absl/strings/str_join.h"
 #include "grading/reports/export.h"
 #include "grading/reports/grade_view.h"
+#include "grading/reports/review.h"
 #include "grading/submissions/file_names.h"
 #include "grading/submissions/source_text.h"
 #include "grading/term/named_student.h"
@@ -198,7 +199,13 @@ absl::StatusOr<std::string> FolderToReplay(const std::string& path, const Test& 
         absl::StrCat("--submission ", path, ": nothing of ", test.stage, " was graded there."));
   }
   const auto grade = ReadGradeFile(path + "/grade.json", "");
-  plan->reference_raft = grade.ok() && grade->raft == "reference";
+  if (!grade.ok()) return folder;
+  plan->reference_raft = grade->raft == "reference";
+  const auto lacked_assertions = [](const Finding& it) {
+    return it.kind == kWithoutAssertions || it.kind == kStaleAssertion;
+  };
+  if (std::ranges::any_of(FindingsOfStage(grade->findings, test.stage), lacked_assertions))
+    Print("These files were graded without their assertions, so this replay may differ.\n");
   return folder;
 }
 

@@ -19,7 +19,7 @@ struct Store;
 
 enum class FreeDaysOrder { kDeadline, kProtectTotal };
 
-// For a new folder. In this order, a posted score never drops.
+// For a new folder, with or without a course.
 inline constexpr FreeDaysOrder kDefaultFreeDaysOrder = FreeDaysOrder::kDeadline;
 
 std::string FreeDaysOrderName(FreeDaysOrder order);

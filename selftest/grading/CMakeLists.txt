@@ -82,7 +82,7 @@ raftlab_check(some_draws_of_raft ABOUT tests/raft tests/oracles grading/known_bu
 raftlab_check(search_finds_window ABOUT tests/raft tests/cluster tests/harness COMMAND ${here}/search_test.sh ${tool})
 raftlab_check(draws LONG RANK 4 COMMAND ${tool} mutants --draws 10 --out ${PROJECT_BINARY_DIR}/draws-report)
 raftlab_check(many_draws SOAK COMMAND ${tool} mutants --draws 200 --out ${PROJECT_BINARY_DIR}/draws-report)
-raftlab_check(mutants SOAK COMMAND ${tool} mutants)
+raftlab_check(mutants SOAK COMMAND env RAFTLAB_NO_ARCHIVES=1 ${tool} mutants)
 
 # The autograder from the zip to the results, as at Gradescope.
 set(autograder_test ${PROJECT_SOURCE_DIR}/grading/gradescope/autograder_test.sh ${tool} ${PROJECT_SOURCE_DIR})

@@ -58,7 +58,7 @@ class InvariantsTest : public TermFixture {
   // Three assignments of two stages, four days apart. In each, a design document has 30 points.
   void Begin(int free_days) {
     catalog_ = {};
-    store_ = {};
+    store_ = {.free_days_order = FreeDaysOrder::kProtectTotal};  // the order with the invariants
     sheet_.clear();
     SaveSheet();
     Course& course = catalog_.course;

@@ -270,6 +270,7 @@ TEST_F(CellsTest, InDeadlineOrderOnlyAResubmissionGivesUpFreeDays) {
   for (StoredResult& it : store_.results) it.receipts[0].policy = {};  // as graded today
   const std::string rows = "2A,,2026-10-01\n2B,,2026-10-08\nfree days,,4\n";
   WriteDeadlines(rows);
+  store_.free_days_order = FreeDaysOrder::kProtectTotal;
   EXPECT_THAT(Rows(), ElementsAre("ada 2A=60 2B=100", "bob 2A=60 2B=100"));
   catalog_.course.grading.free_days_order = "deadline";
   EXPECT_THAT(Rows(), ElementsAre("ada 2A=100 2B=60", "bob 2A=60 2B=100"));

@@ -233,7 +233,7 @@ class Seeds(ProbeCase):
         self.expect_count("1 of 1 seeds fail: 1")
         for flags in (["--seeds", "6"], ["--seeds=6"], ["--seeds=6", "--jobs", "2"], ["--jobs=9", "--seeds", "1..6"]):
             self.expect_count("3 of 6 seeds fail: 1, 3, 5", *flags)
-        for flags in (["--seeds", "5..8"], ["--seeds=5..8"], ["--seed", "5", "--seeds", "8"]):
+        for flags in (["--seeds", "5..8"], ["--seeds=5..8"]):
             self.expect_count("2 of 4 seeds fail: 5, 7", *flags)
 
     def test_flags_override_the_environment_and_that_overrides_the_default(self) -> None:

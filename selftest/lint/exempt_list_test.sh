@@ -7,11 +7,11 @@
 set -uo pipefail
 cd "${1:?the folder of the repository}" || exit 2
 list=tools/lint/exempt.txt
-most=657
+count=657
 failures=0
 
-if (($(grep -vc '^#' "$list") > most)); then
-  echo "$list has more than $most files. No file may join it."
+if (($(grep -vc '^#' "$list") != count)); then
+  echo "$list does not have $count files. No file may join it; if one has left, lower the count in $0."
   failures=1
 fi
 # Otherwise a new file could inherit the exemption with the name.

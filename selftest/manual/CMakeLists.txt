@@ -4,8 +4,8 @@ set(here ${CMAKE_CURRENT_SOURCE_DIR})
 raftlab_check(manual_pages COMMAND ${python} ${here}/pages_test.py)
 raftlab_check(core_pages NEEDS markdown-it COMMAND ${python} ${here}/core_pages_test.py)
 set(book tools/launcher/read.py tools/launcher/book handout/boxes.py handout/boxes.css)
-raftlab_check(book NEEDS markdown-it COMMAND ${python} ${here}/book_test.py Chapters Books)
-raftlab_check(book_in_browser ABOUT ${book} NEEDS markdown-it chromium COMMAND ${python} ${here}/book_test.py InBrowser)
+raftlab_check(book NEEDS markdown-it pygmentize COMMAND ${python} ${here}/book_test.py Chapters Books)
+raftlab_check(book_in_browser ABOUT ${book} NEEDS markdown-it pygmentize chromium COMMAND ${python} ${here}/book_test.py InBrowser)
 raftlab_check(page_api ABOUT handout/pages/?A.md handout/skeletons *.h
               COMMAND ${python} ${here}/page_api_test.py ${CMAKE_CXX_COMPILER})
 raftlab_check(public_api ABOUT docs tools/publish/templates examples *.h
@@ -19,7 +19,7 @@ if(LAB_SOLUTION AND PROJECT_BINARY_DIR STREQUAL "${PROJECT_SOURCE_DIR}/build/rel
                 COMMAND ${python} -m handout.manual --check --build ${PROJECT_BINARY_DIR})
   raftlab_check(manual_first_commands ABOUT README.md ${the_launcher} COMMAND ${python} ${here}/walk_test.py FirstCommands)
   raftlab_check(book_in_folder ABOUT ${book} handout/files.py tools/install
-                NEEDS markdown-it COMMAND ${python} ${here}/book_test.py Folders)
+                NEEDS markdown-it pygmentize COMMAND ${python} ${here}/book_test.py Folders)
   raftlab_check(manual_grading LONG COMMAND ${python} ${here}/walk_test.py Grading)
   raftlab_check(manual_writing LONG RANK 5 NEEDS bwrap COMMAND ${python} ${here}/walk_test.py Writing)
   raftlab_check(site ABOUT ${manual} handout/pages handout/site handout/boxes.py handout/manual tools/publish ${pictures}

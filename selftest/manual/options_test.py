@@ -141,7 +141,7 @@ class OptionsTest(unittest.TestCase):
             ([*python, "tools.publish.release", "2A", "--update=no"], "--update takes no value"),
             ([*python, "tools.publish.website", "--out", "--no-runs"], "--out needs a value"),
             ([*python, "tools.practice", "repair", "grades"], "--stage is required"),
-            ([*python, "tools.practice", "repair", "grades", "--stage", "2A", "--har", "4"], "from 1 to 3")]
+            ([*python, "tools.practice", "repair", "grades", "--stage", "2A", "--hard", "4"], "from 1 to 3")]
         for words, sentence in cases:
             with self.subTest(sentence):
                 done = run(*words)

@@ -69,7 +69,7 @@ def write_pages(root: Path, out: Path) -> dict[str, str]:
 def _pages_in(root: Path) -> list[str]:
     patterns = ["handout/pages/*.md", "docs/*.md", "handout/pages/*/**/*.md"]
     # LAB_STAFF begin
-    patterns += ["grading/review-answers.md", "handout/tags.md", "selftest/*.md"]
+    patterns += ["CHANGELOG.md", "grading/review-answers.md", "handout/tags.md", "selftest/*.md"]
     # LAB_STAFF end
     return [page.relative_to(root).as_posix() for pattern in patterns for page in sorted(root.glob(pattern))]
 

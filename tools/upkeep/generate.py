@@ -1,6 +1,7 @@
 # Part of Raftlab, under the MIT License (see LICENSE).
 """`./lab generate`: writes all generated files that are stale. .gitattributes lists them."""
 
+import os
 import subprocess
 import sys
 from collections.abc import Collection, Sequence
@@ -111,4 +112,4 @@ def _is_reached(page: Path, stale_labs: Sequence[Lab], changed: Collection[str])
 
 
 def _succeeds(root: Path, *command: str | Path) -> bool:
-    return subprocess.run(command, cwd=root).returncode == 0
+    return subprocess.run(command, cwd=root, env=os.environ | {"RAFTLAB_NO_ARCHIVES": "1"}).returncode == 0

@@ -113,7 +113,7 @@ def _archive_of(sources: Sources) -> bytes:
 def _write_documents(package: str, sources: Sources, version: str, prefix: Path) -> None:
     """Debian's policy demands both files."""
     date = email.utils.formatdate(sources.time).replace("-0000", "+0000")
-    changes = (f"{package} ({version}) unstable; urgency=medium\n\n  * Raftlab {version}.\n\n"
+    changes = (f"{package} ({version}) unstable; urgency=medium\n\n  * Raftlab {version}; see its CHANGELOG.md.\n\n"
                f" -- Raftlab maintainers <maintainers@raftlab.invalid>  {date}\n")
     _write(prefix / f"share/doc/{package}/changelog.gz", gzip.compress(changes.encode(), mtime=0))
     _write(prefix / f"share/doc/{package}/copyright", (ROOT / "LICENSE").read_bytes())
