@@ -1,7 +1,8 @@
 // A cluster that still runs: the page asks for its last seconds again and again, and its buttons act on the
 // servers.
 
-const ask = (path, body) => fetch(path, { method: body ? "POST" : "GET", body, headers: { "X-Raftlab": "1" } });
+// The query of the page's address has the token, which each request needs.
+const ask = (path, body) => fetch(path + location.search, { method: body ? "POST" : "GET", body });
 
 // True while the newest event is chosen. Whoever looks at another one wants the picture to stand still.
 const isFollowing = () => ui.cursor >= run.lines.length - 1 && !ui.selected;

@@ -6,15 +6,20 @@ import http.client
 import os
 import pty
 import re
+import socket
 import subprocess
 import tempfile
+import time
 import unittest
 from pathlib import Path
 from unittest import mock
 from urllib.parse import urljoin, urlsplit
+from urllib.request import ProxyHandler, build_opener
 
 from handout.labs import ROOT
 from tools.launcher.browser import find_browser
+from tools.launcher.page_server import token_in
+from tools.launcher.tickets import Tickets, with_ticket
 
 CODESPACE = {"CODESPACE_NAME": "fuzzy-yak", "GITHUB_CODESPACES_PORT_FORWARDING_DOMAIN": "forwarded.test"}
 
@@ -46,7 +51,7 @@ class BrowserTest(unittest.TestCase):
 
     @classmethod
     def at_terminal(cls, *words):
-        """Returns the address that the browser gets."""
+        """Returns the printed address. The browser must get one that leads there once, and lacks the token."""
         ours, theirs = pty.openpty()
         settings = {"BROWSER": cls.browser, "XDG_CACHE_HOME": str(cls.work / ".cache"), "LAB_NO_INSTALL": "1"}
         subprocess.run([ROOT / "lab", *words], cwd=cls.work, env=os.environ | settings | CODESPACE, stdout=theirs,
@@ -57,7 +62,11 @@ class BrowserTest(unittest.TestCase):
             while part := terminal.read(4096):
                 said += part
         printed = re.findall(r"http://127\.0\.0\.1:\S+", said.decode())
-        assert printed and printed == cls.opened.read_text().split(), said
+        [opened] = cls.opened.read_text().split()
+        assert printed and token_in(printed[0]) not in opened, said
+        with build_opener(ProxyHandler({})).open(opened) as page:
+            assert page.url.partition("#")[0] == printed[0].partition("#")[0] and "Set-Cookie" not in page.headers
+        assert get(opened)[0] == 403
         return printed[0]
 
     def test_the_task_has_its_figures_and_links(self):
@@ -101,6 +110,45 @@ class BrowserTest(unittest.TestCase):
                                    ({"BROWSER": "it's gone", "WAYLAND_DISPLAY": "0"}, ["xdg-open"])):
             with mock.patch.dict(os.environ, {"PATH": str(self.work), **variables}, clear=True):
                 self.assertEqual(find_browser(), command, variables)
+
+
+@mock.patch.dict(os.environ, clear=True)
+class TicketTest(unittest.TestCase):
+    def setUp(self):
+        self.server = self.enterContext(socket.create_server(("127.0.0.1", 0)))
+        self.tickets, self.ticket = Tickets("token"), with_ticket("token", "token")
+
+    def redeem(self, ticket, user=None, family=socket.AF_INET):
+        own_user = os.geteuid()
+        os.seteuid(own_user if user is None else user)
+        try:
+            client = self.enterContext(socket.socket(family))
+        finally:
+            os.seteuid(own_user)
+        client.connect(("127.0.0.1" if family == socket.AF_INET else "::ffff:127.0.0.1", self.server.getsockname()[1]))
+        accepted, address = self.server.accept()
+        with accepted:
+            return self.tickets.redeem(ticket, address, accepted.getsockname())
+
+    def test_only_a_fresh_ticket_of_this_server_works(self):
+        with mock.patch("time.time_ns", return_value=time.time_ns() - 3600 * 10**9):
+            old = with_ticket("token", "token")
+        tickets = [old, with_ticket("other", "other"), "", "once-1-é", self.ticket, self.ticket]
+        self.assertEqual(list(map(self.redeem, tickets)), [False] * 4 + [True, False])
+
+    @unittest.skipUnless(os.geteuid() == 0, "only root can be another user")
+    def test_another_user_cannot_come_first(self):
+        self.assertEqual([self.redeem(self.ticket, user=65533), self.redeem(self.ticket)], [False, True])
+
+    @unittest.skipUnless(os.path.exists("/proc/net/tcp6"), "no IPv6")
+    def test_a_browser_may_use_an_ipv6_socket(self):
+        self.assertTrue(self.redeem(self.ticket, family=socket.AF_INET6))
+
+    def test_a_socket_of_no_local_user_counts_only_under_wsl(self):
+        ends = ("127.0.0.1", 1), self.server.getsockname()
+        self.assertFalse(self.tickets.redeem(self.ticket, *ends))
+        os.environ["WSL_DISTRO_NAME"] = "Debian"
+        self.assertTrue(self.tickets.redeem(self.ticket, *ends))
 
 
 if __name__ == "__main__":

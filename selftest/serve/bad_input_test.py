@@ -152,11 +152,21 @@ class LivePage(unittest.TestCase):
         self.cluster = Cluster(PROGRAM, "--page")
         self.addCleanup(self.cluster.close)
         self.port = self.cluster.port + PAGE_PORT
+        self.token = self.cluster.said().partition("?token=")[2].split()[0]
 
-    def status(self, path, action=None, **headers):
+    def status(self, path, action=None, query=None, **headers):
+        query = f"?token={self.token}" if query is None else query
         with contextlib.closing(http.client.HTTPConnection("127.0.0.1", self.port, timeout=PATIENCE)) as connection:
-            connection.request("GET" if action is None else "POST", path, action, {"X-Raftlab": "1"} | headers)
+            connection.request("GET" if action is None else "POST", path + query, action, headers)
             return connection.getresponse().status
+
+    def test_other_users_get_nothing(self):
+        with Cluster(PROGRAM, "--page") as other:
+            self.assertNotIn(self.token, other.said())
+        for query in "", "?token=", "?token=" + "0" * 32, f"?token={self.token[:-1]}", f"?token={self.token}0":
+            self.assertEqual([self.status("/", query=query), self.status("/run", query=query),
+                              self.status("/", "kill 0", query=query)], [403] * 3)
+        self.assertEqual(self.cluster.ask(0, "SET", "x", "1"), OK)
 
     def test_other_pages_get_nothing(self):
         for headers in [{"Host": "other.invalid"}, {"Host": f"other.invalid:{self.port}"}, {"Origin": "http://other.invalid"},

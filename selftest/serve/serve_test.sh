@@ -18,12 +18,12 @@ fail() {
   exit 1
 }
 wait_for() { for ((i = 0; i < 600; ++i)); do grep -q -- "$1" "$work/said" && return; sleep 0.1; done; fail "wanted: $1"; }
-# page PATH [ACTION]: what the live page says, or one of its buttons. Without the header, it must not answer.
+# page PATH [ACTION]: what the live page says, or one of its buttons. Without the token, it must not answer.
 page() {
-  python3 - "http://127.0.0.1:$((port + 900))$1" "${2-}" <<'PYTHON'
+  python3 - "http://127.0.0.1:$((port + 900))$1" "$(grep -o '?token=.*' "$work/said")" "${2-}" <<'PYTHON'
 import sys, urllib.request
-url, action = sys.argv[1:]
-request = urllib.request.Request(url, action.encode() or None, {"X-Raftlab": "1"})
+url, query, action = sys.argv[1:]
+request = urllib.request.Request(url + query, action.encode() or None)
 print(urllib.request.urlopen(request, timeout=60).read().decode())
 try:
     urllib.request.urlopen(urllib.request.Request(url + "run", action.encode() or None), timeout=60)

@@ -33,7 +33,7 @@ def find_browser() -> list[str]:
 
 
 def open_in_browser(address: str) -> None:
-    """Does nothing unless a user sits at a terminal."""
+    """Does nothing unless a user sits at a terminal. All users can see the address, so it must not have a token."""
     command = find_browser()
     if not command or not sys.stdout.isatty():
         return
@@ -53,7 +53,8 @@ def show_page(sentence: str, page: Path, folder: Path | None = None, anchor: str
     if not sys.stdout.isatty():
         print(f"{sentence}\n  {page}", flush=True)
         return
-    from tools.launcher.page_server import address_of  # http.server takes long to load
+    from tools.launcher.page_server import address_of, token_in  # http.server takes long to load
+    from tools.launcher.tickets import with_ticket
 
     try:
         address = address_of(page, folder) + (f"#{anchor}" if anchor else "")
@@ -62,7 +63,7 @@ def show_page(sentence: str, page: Path, folder: Path | None = None, anchor: str
         open_in_browser(str(page))
         return
     print(f"{sentence}\n  {address}\nIf your browser cannot reach that address, open the file:\n  {page}", flush=True)
-    open_in_browser(address)
+    open_in_browser(with_ticket(address, token_in(address)))
 
 
 def _words_of(entry: str) -> list[str]:

@@ -12,6 +12,8 @@ from http.server import BaseHTTPRequestHandler
 from socketserver import ThreadingTCPServer
 from typing import Any
 
+from tools.launcher.tickets import Tickets, is_ticket
+
 LOOPBACK = "127.0.0.1"
 # Any port will do, because a container or ssh may forward another one to ours.
 _LOCAL_HOST = re.compile(r"(127\.0\.0\.1|localhost|\[::1\])(:\d+)?")
@@ -27,6 +29,7 @@ class LocalServer(ThreadingTCPServer):
         super().__init__((address, port), handler)
         self.port: int = self.server_address[1]
         self.token = secrets.token_hex(16)
+        self.tickets = Tickets(self.token)
 
     def names_of_own_port(self) -> set[str]:
         """Codespaces gives each port a public name. It rewrites Host, Origin or both to localhost, with our port."""
@@ -46,11 +49,32 @@ class LocalHandler(BaseHTTPRequestHandler):
     def log_message(self, format: str, *arguments: Any) -> None:
         """The terminal belongs to the command."""
 
-    def objection(self, token: str) -> str:
-        """Returns the reason for a refusal, or "".
+    def admit(self, token: str) -> bool:
+        """Returns true if the caller may serve the request. Otherwise, the browser has got a refusal or a redirect."""
+        objection = self._foreign_site()
+        if not objection and secrets.compare_digest(token.encode(errors="replace"), self.server.token.encode()):
+            return True
+        if not objection and self._redeem(token):
+            self.send_response(HTTPStatus.SEE_OTHER)
+            # Without a host, because the browser may know us by another name or port.
+            self.send_header("Location", self.path.replace(token, self.server.token, 1))
+            self.send_header("Content-Length", "0")
+            self.end_headers()
+            return False
+        problem = "This address works only once" if is_ticket(token) else "The token is missing or outdated"
+        self.refuse(objection or f"{problem}. Open the full URL printed by the last command.")
+        return False
 
-        Host stops DNS rebinding, Origin stops other sites, and the token stops other users of this machine.
-        """
+    def refuse(self, reason: str) -> None:
+        self.send_text(HTTPStatus.FORBIDDEN, "text/plain", reason)
+
+    def _redeem(self, ticket: str) -> bool:
+        is_local_path = re.match(r"/[\w?]", self.path)  # to a browser, //name is another site
+        return bool(is_local_path) and self.server.tickets.redeem(ticket, self.client_address,
+                                                                  self.connection.getsockname())
+
+    def _foreign_site(self) -> str:
+        """Returns the reason for a refusal, or "". Host stops DNS rebinding, and Origin stops other sites."""
         own_names = self.server.names_of_own_port()
         host, origin = self.headers.get("Host", "").lower(), self.headers.get("Origin")
         if host not in own_names and not _LOCAL_HOST.fullmatch(host):
@@ -59,8 +83,6 @@ class LocalHandler(BaseHTTPRequestHandler):
         own_origins = {f"{scheme}://{name}" for scheme in ("http", "https") for name in (host, *own_names)}
         if origin is not None and origin.lower() not in own_origins:
             return f"Another site may not use this page: the request to {host} has come from {origin}."
-        if not secrets.compare_digest(token.encode(errors="replace"), self.server.token.encode()):
-            return "The token is missing or outdated. Open the full URL printed by the last command."
         return ""
 
     def send(self, status: HTTPStatus, kind: str, body: bytes) -> None:

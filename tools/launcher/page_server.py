@@ -21,6 +21,7 @@ from urllib.parse import quote, unquote, urlsplit
 
 from handout.files import locked
 from handout.machine import user_cache
+from handout.private import make_cache_folder
 from tools.launcher.local_server import LOOPBACK, LocalHandler, LocalServer
 
 _LONGEST_IDLE = 8 * 3600  # seconds
@@ -32,8 +33,9 @@ _PAGE = "text/html; charset=utf-8"
 def address_of(page: Path, folder: Path | None) -> str:
     """Starts the server unless it runs. It shows all files below `folder`, or else the page alone."""
     # Two machines may share a home, but not their ports.
-    home = user_cache() / "pages" / socket.gethostname()
-    home.mkdir(mode=0o700, parents=True, exist_ok=True)
+    home = user_cache() / "page-server" / socket.gethostname()
+    make_cache_folder(home.parent)
+    home.mkdir(mode=0o700, exist_ok=True)
     shown = (folder or page).resolve()
     link = home / hashlib.sha256(bytes(shown)).hexdigest()[:8]
     with locked(home / "turn"):
@@ -41,6 +43,10 @@ def address_of(page: Path, folder: Path | None) -> str:
         if not link.is_symlink():
             link.symlink_to(shown)
     return f"{server}/{link.name}/{quote(bytes(page.relative_to(folder or page.parent)))}"
+
+
+def token_in(address: str) -> str:
+    return urlsplit(address).path.split("/")[1]
 
 
 def _find_or_start(home: Path) -> str:
@@ -97,8 +103,7 @@ class _Handler(LocalHandler):
 
     def do_GET(self) -> None:
         _, token, link, path = (*urlsplit(self.path).path.split("/", 3), "", "", "")[:4]
-        if objection := self.objection(token):
-            self.send_text(HTTPStatus.FORBIDDEN, "text/plain", objection)
+        if not self.admit(token):
             return
         try:
             os.utime(self.server.home / _ADDRESS)

@@ -16,6 +16,7 @@ from tools.launcher.call import Call
 from tools.launcher.command_line import CommandLine, hint_of_nearest
 from tools.launcher.local_server import LOOPBACK
 from tools.launcher.needed_labs import labs_named, read_last_runs
+from tools.launcher.tickets import with_ticket
 from tools.launcher.workspace import Kind, Workspace
 from tools.play.replay import TestRun
 from tools.play.server import Server
@@ -37,7 +38,7 @@ def play(call: Call) -> None:
     with server:
         session.build()
         print(f"Open this page in your browser. Press Ctrl-C to stop.\n  {server.url}", flush=True)
-        open_in_browser(server.url)
+        open_in_browser(with_ticket(server.url, server.token))
         server.serve_forever()
 
 

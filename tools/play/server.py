@@ -40,8 +40,7 @@ class _Handler(LocalHandler):
 
     def do_GET(self) -> None:
         route, _, query = self.path.partition("?")
-        if objection := self.objection(parse_qs(query).get("token", [""])[0]):
-            self._refuse(objection)
+        if not self.admit(parse_qs(query).get("token", [""])[0]):
             return
         try:
             self._answer(f"{self.command} {route}")
@@ -54,11 +53,11 @@ class _Handler(LocalHandler):
 
     do_POST = do_GET
 
-    def _refuse(self, reason: str) -> None:
+    def refuse(self, reason: str) -> None:
         # Closing a connection with unread data resets it, and the browser would never get the reason.
         with contextlib.suppress(ValueError):
             self.rfile.read(max(0, min(int(self.headers.get("Content-Length", "0")), _LARGEST_BODY)))
-        self.send_text(HTTPStatus.FORBIDDEN, "text/plain", reason)
+        super().refuse(reason)
 
     def _answer(self, request: str) -> None:
         session = self.server.session

@@ -7,6 +7,7 @@
 #include <map>
 #include <memory>
 #include <optional>
+#include <random>
 #include <set>
 #include <utility>
 
@@ -17,6 +18,7 @@
 
 #include "absl/strings/numbers.h"
 #include "absl/strings/str_cat.h"
+#include "absl/strings/str_format.h"
 #include "absl/strings/str_split.h"
 #include "labgob/labgob.h"
 #include "serve/events.h"
@@ -38,6 +40,15 @@ constexpr size_t kMostShown = 6'000;  // events
 constexpr size_t kMostEventBytes = 1 << 18;
 constexpr size_t kMostActionBytes = 1 << 10;
 constexpr size_t kMostSessions = 100;
+constexpr char kBeforeToken[] = "?token=";
+
+// The duration of the comparison does not reveal how much of the guess is right.
+bool IsToken(const std::string& guess, const std::string& token) {
+  if (guess.size() != token.size()) return false;
+  int difference = 0;
+  for (size_t i = 0; i < token.size(); ++i) difference |= guess[i] ^ token[i];
+  return difference == 0;
+}
 
 class Page {
  public:
@@ -98,7 +109,7 @@ class Page {
 
   // ---- The page. ----
 
-  std::string Answer(const std::string& target) {
+  std::string Answer(const std::string& path) {
     Forget();
     Drawer drawer = past_;
     drawer.Begin();
@@ -108,7 +119,7 @@ class Page {
     const viewer::About about = {
         .test = "a cluster of your servers", .verdict = "live", .is_live = true};
     const std::string rows = recording.Take();
-    return target == "/run" ? viewer::PageData(about, rows) : viewer::MakePage(about, rows);
+    return path == "/run" ? viewer::PageData(about, rows) : viewer::MakePage(about, rows);
   }
 
   // "cut 0 1", "kill 2".
@@ -192,16 +203,18 @@ class Page {
     auto& response = session->response;
     response = {http::status::ok, request.version()};
     response.set("X-Frame-Options", "DENY");  // another page could trick the user into a click
-    const bool is_start = request.method() == http::verb::get && request.target() == "/";
-    // Other pages in the same browser cannot send this header.
-    const bool is_from_script = request.find("X-Raftlab") != request.end();
-    if (!IsForThisPage(request) || (!is_start && !is_from_script)) {
+    const std::string target(request.target());
+    const std::pair<std::string, std::string> parts = absl::StrSplit(target, kBeforeToken);
+    const auto& [path, token] = parts;
+    if (!IsForThisPage(request) || !IsToken(token, options_.token)) {
       response.result(http::status::forbidden);
+      response.set(http::field::content_type, "text/plain");
+      response.body() = "Open the full URL that `serve --page` has printed, with its token.";
     } else if (request.method() == http::verb::post) {
       Act(request.body());
     } else {
-      response.set(http::field::content_type, is_start ? "text/html" : "text/plain");
-      response.body() = Answer(std::string(request.target()));
+      response.set(http::field::content_type, path == "/run" ? "text/plain" : "text/html");
+      response.body() = Answer(path);
     }
     response.keep_alive(request.keep_alive());
     response.prepare_payload();
@@ -237,6 +250,15 @@ class Page {
 };
 
 }  // namespace
+
+std::string MakePageToken() {
+  std::random_device random;
+  return absl::StrFormat("%08x%08x%08x%08x", random(), random(), random(), random());
+}
+
+std::string PageAddress(int port, const std::string& token) {
+  return absl::StrCat("http://127.0.0.1:", port, "/", kBeforeToken, token);
+}
 
 void ServePage(const LivePage& page) {
   asio::io_context io(1);

@@ -68,7 +68,7 @@ std::string Hint(const std::string& command, const std::string& what) {
 }  // namespace
 
 bool TellHowToUse(const Options& options, const Lab& lab, const DataFolder& data,
-                  const Processes& processes) {
+                  const Processes& processes, const std::string& page_address) {
   const Address first = options.ForClients(processes.begin()->first);
   const std::vector<int> leaders = ServersWith(": leader", first);
   const std::set<std::string> rafts(lab.server_groups.begin(), lab.server_groups.end());
@@ -86,10 +86,8 @@ bool TellHowToUse(const Options& options, const Lab& lab, const DataFolder& data
                  absl::StrCat(ServerName(leader), ", a leader; the others go on"));
     text += Hint(options.RestartCommand(leader), "it comes back from its disk");
   }
-  if (options.page) {
-    text += Hint(absl::StrCat("http://127.0.0.1:", options.port + kPagePort),
-                 "in a browser: the servers as they work");
-  }
+  if (options.page)
+    absl::StrAppend(&text, "\nWatch the servers in a browser:\n\n  ", page_address, "\n");
   absl::StrAppend(&text, "\nCtrl-C stops all of them. What they have saved stays in ", options.data,
                   ".\n\n");
   std::fputs(command_line::WithTypedName(text).c_str(), stderr);

@@ -6,6 +6,7 @@
 #define RAFTLAB_SERVE_COMMAND_BANNER_H_
 
 #include <map>
+#include <string>
 #include <sys/types.h>
 
 #include "serve/command/options.h"
@@ -19,7 +20,7 @@ using Processes = std::map<int, pid_t>;  // of each running server on this machi
 // Gives a new cluster its first commands, and prints what one can type. Returns false if some Raft
 // has no leader yet.
 bool TellHowToUse(const Options& options, const Lab& lab, const DataFolder& data,
-                  const Processes& processes);
+                  const Processes& processes, const std::string& page_address);
 void TellWhyNoLeader(const Options& options, const Processes& processes);
 
 }  // namespace serve

@@ -48,7 +48,7 @@ class Cluster {
       if (number == SIGINT || number == SIGTERM) return Stop(0);
       if (number == kRestartSignal) Restart(signal.si_value.sival_int);
       if (number == SIGCHLD && !Reap()) return Stop(kFault);
-      if (!told_) told_ = TellHowToUse(options_, lab_, data_, processes_);
+      if (!told_) told_ = TellHowToUse(options_, lab_, data_, processes_, page_address_);
       if (!told_ && looks == kLooksForLeader) TellWhyNoLeader(options_, processes_);
     }
   }
@@ -80,10 +80,13 @@ class Cluster {
     SIM_CHECK(socketpair(AF_UNIX, SOCK_DGRAM | SOCK_CLOEXEC, 0, events_) == 0,
               "no more open files");
     const pid_t cluster = getpid();
+    const std::string token = MakePageToken();
+    page_address_ = PageAddress(options_.port + kPagePort, token);
     page_ = Fork();
     if (page_ != 0) return;
     LivePage page = {.port = options_.port + kPagePort,
                      .events = events_[0],
+                     .token = token,
                      .server_groups = lab_.server_groups,
                      .command =
                          [this](int server, const std::string& command) {
@@ -152,6 +155,7 @@ class Cluster {
   sigset_t signals_;
   Processes processes_;
   pid_t page_ = -1;
+  std::string page_address_;
   int events_[2] = {-1, -1};  // the page reads from the first, and servers write to the second
   bool told_ = false;         // how to use the cluster
 };

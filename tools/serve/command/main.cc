@@ -10,6 +10,7 @@
 
 #include "absl/strings/str_cat.h"
 #include "command_line/arguments.h"
+#include "command_line/last_resort.h"
 #include "command_line/shell_word.h"
 #include "serve/command/cluster.h"
 #include "serve/command/locks.h"
@@ -109,6 +110,7 @@ absl::Status LockAndPrepare(const StartPlan& plan, DataFolder* data) {
 }
 
 int Main(int argc, char** argv) {
+  command_line::InstallLastResort();
   // An installed program is not in the build folder, which the launcher names.
   const char* named = std::getenv("RAFTLAB_BUILD");
   const std::filesystem::path build =
