@@ -99,7 +99,10 @@ conda_check_folder() {
     say "conda-forge's compiler needs a path without spaces and special signs, unlike $1; unset LAB_CONDA_DIR, and Raftlab chooses one."
     return 1
   fi
-  (umask 022 && mkdir -p "$1" 2>/dev/null) && [[ -w $1 ]] && return 0
+  # The user's cache will also hold students' code and hidden tests.
+  local mask=022
+  [[ $1 != "$(realpath -m -- "${XDG_CACHE_HOME:-${HOME-}/.cache}/raftlab")" ]] || mask=077
+  (umask "$mask" && mkdir -p "$1" 2>/dev/null) && [[ -w $1 ]] && return 0
   say "cannot write to $1: set LAB_CONDA_DIR to another folder."
   return 1
 }

@@ -50,7 +50,7 @@ def make_parser() -> argparse.ArgumentParser:
         ("check", check, "stages...", "compare skeleton and solution, and look for traces of later stages"),
         ("tree", write_tree, "--skeleton --without-explain root stage folder", "write the students' tree, unchecked"),
         ("autograder", lambda **order: make_autograder(ROOT, **order),
-         "--course stages seeds minutes visibility key out", "see ./lab gradescope"),
+         "--course --default-name stages seeds minutes visibility key out", "see ./lab gradescope"),
     ]
     for name, action, words, about in table:
         command = commands.add_parser(name, help=about)

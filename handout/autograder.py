@@ -15,6 +15,7 @@ from handout.commit import Commit, zip_of
 from handout.course.audience import audience_of
 from handout.course.load import load_course
 from handout.files import read_text, write_whole
+from handout.output_folder import OutputFolder
 from handout.problem import Problem, say
 from handout.release import size_and_sum
 
@@ -37,7 +38,7 @@ def _micromamba() -> Path | None:
 
 
 def make_autograder(root: Path, stages: str, seeds: str, minutes: str, visibility: str, key: Path, out: Path,
-                    course: Path | None = None) -> None:
+                    course: Path | None = None, default_name: bool = False) -> None:
     commit = Commit(root, "an autograder", load_course(course, root) if course else None)
     tree = commit.read([path for path in commit.paths if not _WITH_SOLUTIONS.match(path) and commit.is_plain(path)
                         and not any(lab.is_solution(path) for lab in commit.labs)])
@@ -63,11 +64,14 @@ def make_autograder(root: Path, stages: str, seeds: str, minutes: str, visibilit
         files["bin/micromamba"] = read_text(micromamba)
         programs.append("bin/micromamba")
     archive = zip_of(files, dict.fromkeys(programs, 0o755) | {"course.key": 0o600})
-    write_whole(out, archive)
-    say(f"wrote {out}: stages {stages}, {seeds} seeds, a limit of {minutes} minutes; {size_and_sum(archive)}")
+    if default_name:
+        OutputFolder(out.parent).write({out.name: archive}, private=True)
+    else:
+        write_whole(out, archive, private=True)
+    say(f"wrote {out}: stages {stages}, {seeds} seeds, a limit of {minutes} minutes, the course key {key}; "
+        f"{size_and_sum(archive)}")
     say(f"at Gradescope, keep the base image Ubuntu 22.04, and choose {minutes} minutes, "
         f"and {len(stages.split(','))}00 points.")
-    say(f"the course key {key} is in it: anyone with the zip can compute the seeds.")
     if not micromamba:
         say("WARNING: this autograder cannot be built on Ubuntu 22.04, because no micromamba for Linux on x86-64 was "
             "found here. Install it (docs/other-systems.md) and rerun the command.")

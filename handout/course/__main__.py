@@ -7,7 +7,7 @@ from dataclasses import replace
 from datetime import datetime
 from pathlib import Path
 
-from handout.course.audience import audience_of, early_pages, has_unpaired_helper
+from handout.course.audience import audience_of, has_unpaired_helper
 from handout.course.changes import accept, report_changes
 from handout.course.link import course_of, remember
 from handout.course.load import load_course
@@ -32,8 +32,6 @@ def show(arguments: argparse.Namespace) -> None:
     needs_symbols = bool(arguments.publish) and has_unpaired_helper(course)
     find_helpers(course, may_compile=bool(arguments.build) or needs_symbols)
     print(_files(course), end="", flush=True)
-    for warning in early_pages(course):
-        say(warning)
     for name in course.unused:
         say(f"{name} is not used, because its stage is not in [stages].")
     if arguments.accept:

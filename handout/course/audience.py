@@ -17,6 +17,7 @@ from handout.course.tests import without_comments
 from handout.files import CXX_SUFFIXES, Files
 from handout.labs import stages_of
 
+_ABSENT = "its stage is not in [stages]"
 _SECRET = "its path says hidden or private"
 _LINK = re.compile(r"""(?:\]\(|\]: +|\b(?:src|href)=)["'<]?([\w./+-]+)""")
 _IMAGE = re.compile(r"""(?:!\[[^\]]*\]\(|\bsrc=)["'<]?([\w./+-]+)""")
@@ -45,6 +46,7 @@ def audience_of(course: Course) -> dict[str, Audience]:
     _add_needed(course, "", needs, decided)
     for path in course.files.keys() - decided.keys():
         reason = _SECRET if is_secret(path) else "no page or public test needs it"
+        reason = _ABSENT if _is_for_absent_stage(course, path) else reason
         decided[path] = Audience("", reason, has_autograder=path.endswith(CXX_SUFFIXES))
     return decided
 
@@ -52,14 +54,6 @@ def audience_of(course: Course) -> dict[str, Audience]:
 def given_files(course: Course, stages: list[str]) -> Files:
     """Returns the course's files for students of these stages. The texts still have their marks."""
     return {path: course.files[path] for path, audience in audience_of(course).items() if audience.stage in stages}
-
-
-def early_pages(course: Course) -> list[str]:
-    """Returns a warning for each released page that seems to be meant for a stage that the course leaves out."""
-    absent = [stage for stage in stages_of(course.labs) if stage not in course.stages]
-    return [f"WARNING: students get {path} now, because {stage} is not in [stages]. To withhold the page, move it to "
-            f"{PAGES}private/." for path in given_files(course, course.released) if path.endswith(".md")
-            for stage in absent if stage in _words_of(path)]
 
 
 def has_unpaired_helper(course: Course) -> bool:
@@ -85,7 +79,7 @@ def _by_kind(course: Course, path: str) -> Audience | None:
     """Returns None for a file whose audience is that of the files that need it."""
     def from_stage(stages: list[str], kind: str) -> Audience:
         stage = _latest(course, stages)
-        return Audience(stage, kind if stage else "its stage is not in [stages]")
+        return Audience(stage, kind if stage else _ABSENT)
 
     for lab in course.own_labs:
         if lab.is_solution(path):
@@ -102,7 +96,7 @@ def _by_kind(course: Course, path: str) -> Audience | None:
     if path.startswith(PAGES) and (course.root / path).exists():
         return from_stage([stage_of_our_page(course, path) or course.stages[0]], "replaces ours")
     if re.fullmatch(rf"{PAGES}(.*\.md|steps/\w\w\.json)", path):
-        return from_stage([course.stages[0], *_words_of(path)], "page")
+        return from_stage([] if _is_for_absent_stage(course, path) else [course.stages[0], *_words_of(path)], "page")
     if _FOUND_BY_PLACE.fullmatch(path):
         lab = next(lab for lab in course.labs if lab.folder == path.split("/")[1])
         words = [lab.stages[0], header_line("lab", course.files[path]).upper(), *_words_of(path)]
@@ -123,6 +117,8 @@ def _add_needed(course: Course, stage: str, needs: Needs | None, decided: dict[s
             for helper in _presumed_helpers(course, user):
                 (required if _header_of(helper) == user else optional).add(helper)
         for path in sorted((required | optional) & (course.files.keys() - decided.keys())):
+            if path not in required and _is_for_absent_stage(course, path):
+                continue
             first = _latest(course, [stage, *_words_of(path)]) if stage and path not in required else stage
             decided[path] = Audience(first, f"needed by {posixpath.basename(user)}")
             if first == stage:
@@ -190,6 +186,12 @@ def _words_of(path: str) -> list[str]:
     """A stage with a digit needs no separator, as in lab2b.md or 2Banswers.md."""
     joined = re.findall(r"(?<!\d)\d(?:[A-Z]|[a-z](?![a-z]))", path)
     return [word.upper() for word in re.findall("[A-Za-z0-9]+", path) + joined]
+
+
+def _is_for_absent_stage(course: Course, path: str) -> bool:
+    """For pages and their attachments. A word such as 7B is a stage, even if its lab has been deleted."""
+    named = set(_words_of(path)) & set(course.absent) | set(re.findall(r"(?<![^\W_])\d[A-Z](?![^\W_])", path))
+    return path.startswith(PAGES) and not named <= set(course.stages)
 
 
 def _latest(course: Course, words: list[str]) -> str:

@@ -3,9 +3,9 @@
 
 import re
 
+from handout.comments import without_comments
 from handout.course.model import Course
 from handout.files import CXX_SUFFIXES, Files, bytes_of, plain_text, text_of
-from handout.manual.links import without_markers
 from handout.marks import with_marked, without_marked
 
 _INTERPRETED = re.compile(r".*\.(md|play|cmake|bug|variant)|.*/CMakeLists\.txt|[^/]*/lab\.json|tests/[^/]*/costs\.csv")
@@ -36,7 +36,7 @@ def students_text(course: Course, path: str, text: str) -> str:
         return text
     text = without_marked("LAB_STAFF", path, text)
     text = (with_marked if course.skeleton == "guided" else without_marked)("LAB_GUIDE", path, text)
-    return without_markers(text) if path.endswith(".md") else text
+    return without_comments(text) if path.endswith(".md") else text
 
 
 def searchable(files: Files) -> Files:

@@ -65,6 +65,7 @@ def _join(folder: Path, root: Path, settings: Settings, with_tests: bool) -> Cou
     places += tuple(f"handout/pages/{stage}{end}" for lab in idle for stage in lab.stages for end in ".-")
     return Course(folder=folder, root=root, name=settings.name, skeleton=settings.skeleton, shares=settings.shares,
                   released=_released(settings), points=settings.points, dropped=settings.dropped, counting=settings.counting,
+                  absent=[stage for lab in labs for stage in lab.stages if stage not in settings.shares],
                   race_is_rule=settings.race_is_rule, schedule=settings.schedule, seeds=settings.seeds,
                   key=_key_of(settings, folder, files), replaced=replaced, remarks=remarks,
                   labs=[lab for lab in labs if lab not in idle], declared=declared, record=record,
@@ -145,7 +146,7 @@ def _needs_of(stage: str, labs: list[Lab]) -> list[str]:
 def _released(settings: Settings) -> list[str]:
     stages = list(settings.shares)
     if not settings.released:
-        return stages if settings.released is None else []
+        return stages[:1] if settings.released is None else []
     if settings.released not in stages:
         raise Mistake(f"released names {settings.released}, which is not in [stages]; "
                       f"the nearest is {nearest(settings.released, stages)}.")

@@ -23,6 +23,7 @@ class Course:
     skeleton: str  # "guided" or "bare"
     shares: dict[str, float]  # percent of the course, by stage, in the order of the term
     released: list[str]  # the first stages: students may see them
+    absent: list[str]  # the stages of Raftlab and of the own labs that the course leaves out
     points: Points  # only the changed ones
     dropped: list[str]
     counting: str  # "by-share", "by-mistake" or "strict"; empty if the course does not say

@@ -11,6 +11,7 @@ from handout.problem import Problem
 
 RECORD = "known-tests.txt"
 _MARK = "# raftlab-known-tests-1"
+_ABOUT = "# Raftlab's tests and their points, as this course knows them. `./lab course --accept` writes this file."
 
 Points = dict[str, float]  # by test
 
@@ -34,8 +35,10 @@ def read_record(folder: Path) -> Points | None:
 
 def write_record(folder: Path, record: Points) -> None:
     rows = "".join(f"{test} {points:g}\n" for test, points in sorted(record.items()))
-    about = "# Raftlab's tests and their points, as this course knows them. `./lab course --accept` writes this file.\n"
-    write_whole(folder / RECORD, bytes_of(f"{_MARK}\n{about}{rows}"))
+    path = folder / RECORD
+    # The instructor may have added comments.
+    comments = re.findall(r"(?m)^[ \t]*(#.*)", plain_text(path.read_bytes())) if is_there(path) else [_MARK, _ABOUT]
+    write_whole(path, bytes_of("".join(f"{line}\n" for line in comments) + rows))
 
 
 def differences(record: Points, today: Points, stages: list[str], named: set[str]) -> list[str]:

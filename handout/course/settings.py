@@ -29,7 +29,7 @@ _MOST_DOTS = 1000
 class Settings:
     name: str
     skeleton: str
-    released: str | None  # None stands for all stages
+    released: str | None  # None stands for the first stage
     shares: dict[str, float]  # in the order of the term
     points: dict[str, float]
     dropped: list[str]

@@ -25,6 +25,7 @@ from handout.course.workshop import build_in_workshop, programs_of
 from handout.files import SHARED_MODULES, Files, locked, read_text, sha256_of, write_changed
 from handout.marks import without_marked
 from handout.machine import user_cache
+from handout.private import make_cache_folder
 from handout.problem import Problem
 
 Programs = dict[str, Path | None]  # the built files, by their paths in a build folder; None if a file is not built
@@ -77,9 +78,11 @@ def compiled_for_students(course: Course, build: Path, sources: list[str]) -> It
 @contextmanager
 def locked_folder(root: Path, build: Path) -> Iterator[Path]:
     courses = build.parent / "courses"
-    if not (build / "build.ninja").exists() or not os.access(build.parent, os.W_OK):  # an installed Raftlab
+    is_installed = not (build / "build.ninja").exists()
+    # In a clone that several users share, the folder is private to the one who came first.
+    if is_installed or not os.access(courses if courses.exists() else build.parent, os.W_OK):
         courses = user_cache() / "courses" / sha256_of(str(root))[:16]
-    courses.mkdir(parents=True, exist_ok=True)
+    make_cache_folder(courses)
     with locked(courses / ".lock", "another command, which prepares a course"):
         yield courses.resolve()
 

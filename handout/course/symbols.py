@@ -17,6 +17,7 @@ from handout.course.tests import SUPPORT
 from handout.files import bytes_of, sha256_of, write_whole
 from handout.labs import version_of
 from handout.machine import user_cache
+from handout.private import make_cache_folder
 from handout.problem import Problem
 
 Needs = dict[str, list[str]]  # the helpers that a source uses directly; no entry if the source does not compile
@@ -58,6 +59,7 @@ def remember_needs(course: Course, needs: Needs) -> None:
     cache = _cache_of(course)
     _results[cache] = needs
     with suppress(OSError):
+        make_cache_folder(cache.parent)
         write_whole(cache, bytes_of(json.dumps(needs)))
 
 

@@ -35,11 +35,6 @@ def anchors_of(text: str) -> set[str]:
     return {re.sub(r"[^\w -]", "", heading).lower().replace(" ", "-") for heading in headings}
 
 
-def without_markers(text: str) -> str:
-    """Removes the comments of one line. Some of them name known bugs."""
-    return re.sub(r"^<!-- .* -->\r?\n|<!-- [^>\n]* -->", "", text, flags=re.MULTILINE)
-
-
 def _place_of(page: str, target: str | None) -> tuple[str, str] | None:
     if not target or re.match(r"[A-Za-z+]+:|/", target):
         return None

@@ -1,54 +1,69 @@
 # Part of Raftlab, under the MIT License (see LICENSE).
-"""The folder of --out. A list in it names the files of the site, and no other file is ever replaced or deleted."""
+"""The folder of --out. Its list also names the site's audience, which never changes."""
 
-import contextlib
 import os
+import re
+from dataclasses import dataclass
 from pathlib import Path
 
-from handout.files import bytes_of, read_text, write_whole
-from handout.problem import Problem
+from handout.output_folder import Entries, OutputFolder, sum_of
+from handout.problem import Misuse
 
-LIST = ".raftlab-site"
-_FORMAT = "raftlab-site-1"  # the first line of the list
-
-
-def check_folder(out: Path) -> set[str]:
-    """Returns the files of the earlier site. A folder with only hidden files, such as .git, counts as empty."""
-    nearest = next(folder for folder in (out, *out.absolute().parents) if os.path.lexists(folder))
-    if not nearest.is_dir() or not os.access(nearest, os.W_OK):
-        raise Problem(f"--out {out}: {nearest} is not a folder that you can write to.")
-    if not (out / LIST).is_file():
-        if any(out.glob("[!.]*")):
-            raise Problem(f"--out {out}: the folder has files but was not created by ./lab site; name a new one.")
-        return set()
-    first, *paths = read_text(out / LIST).splitlines() or [""]
-    if first != _FORMAT:
-        raise Problem(f"--out {out}: its file {LIST} is damaged, or from a newer Raftlab; name a new folder.")
-    return {path for path in paths if _is_inside(out, path)}
+STAFF, COURSE, STAGE = "--staff", "--course", "--stage"
+_FORMAT = "raftlab-site-2"
+_HEADER = re.compile(rf"{_FORMAT} (?:({STAFF}|{COURSE})|{STAGE} (\w+) --skeleton (guided|bare))")
 
 
-def replace_site(out: Path, made: Path) -> None:
-    """Copies the site from `made`. After an interruption, the list still has every file of both sites."""
-    old = check_folder(out)
-    new = {str(path.relative_to(made)) for path in made.rglob("*") if path.is_file()}
-    for path in sorted(new - old):
-        if os.path.lexists(out / path) or not _is_inside(out, path):
-            raise Problem(f"--out {out}: the site would overwrite your file {path}; move it, or name a new folder.")
-    _write_list(out, old | new)
-    for path in sorted(old - new):
-        (out / path).unlink(missing_ok=True)
-        for folder in Path(path).parents[:-1]:
-            with contextlib.suppress(OSError):  # it has other files
-                (out / folder).rmdir()
-    for path in sorted(new):
-        write_whole(out / path, (made / path).read_bytes())
-    _write_list(out, new)
+@dataclass(frozen=True)
+class Audience:
+    option: str  # STAFF, COURSE or STAGE
+    stage: str = ""  # only with STAGE, like the skeleton
+    skeleton: str = ""
+
+    def __str__(self) -> str:
+        return f"{STAGE} {self.stage} --skeleton {self.skeleton}" if self.stage else self.option
 
 
-def _is_inside(out: Path, path: str) -> bool:
-    """False if the path leads through a symbolic link, or out of the folder."""
-    return bool(path) and not Path(path).is_absolute() and (out / path).resolve() == out.resolve() / path
+class SiteFolder(OutputFolder):
+    list_name = ".raftlab-site"
 
+    def __init__(self, folder: Path) -> None:
+        """A folder with only hidden files, such as .git, counts as empty."""
+        nearest = next(place for place in (folder, *folder.absolute().parents) if os.path.lexists(place))
+        if not nearest.is_dir() or not os.access(nearest, os.W_OK):
+            raise Misuse(f"--out {folder}: {nearest} is not a folder that you can write to.")
+        if not (folder / self.list_name).is_file() and any(folder.glob("[!.]*")):
+            raise Misuse(f"--out {folder}: the folder has files but was not created by ./lab site; name a new one.")
+        self.audience: Audience | None = None
+        self._options = [STAFF, COURSE, STAGE]  # those that may write here
+        super().__init__(folder)
+        self.check(self.paths)
 
-def _write_list(out: Path, paths: set[str]) -> None:
-    write_whole(out / LIST, bytes_of("".join(f"{line}\n" for line in [_FORMAT, *sorted(paths)])))
+    def check_audience(self, option: str) -> None:
+        if option not in self._options:
+            raise Misuse(f"{self.folder} has a site that was made with {' or '.join(self._options)}, and a folder "
+                         "keeps its audience; give that option, or name a new folder with --out.")
+
+    def replace(self, made: Path, audience: Audience) -> None:
+        """Copies the site from `made`."""
+        self.check_audience(audience.option)
+        files = {str(path.relative_to(made)): path.read_bytes() for path in made.rglob("*") if path.is_file()}
+        self.header = f"{_FORMAT} {audience}"
+        self.write(files, private=audience.option == STAFF, removed=self.paths - files.keys())
+
+    def _parse(self, lines: list[str]) -> Entries:
+        if lines[:1] == ["raftlab-site-1"]:
+            return self._parse_first_format(lines[1:])
+        if found := lines and _HEADER.fullmatch(lines[0]):
+            self.header = lines[0]
+            self.audience = Audience(found[1]) if found[1] else Audience(STAGE, found[2], found[3])
+            self._options = [self.audience.option]
+        return super()._parse(lines)
+
+    def _parse_first_format(self, paths: list[str]) -> Entries:
+        """It has only paths. So its files count as unchanged, and its pages show whether it is for the staff."""
+        is_for_staff = "docs/grading.html" in paths
+        self.audience = Audience(STAFF if is_for_staff else COURSE)
+        self._options = [STAFF] if is_for_staff else [COURSE, STAGE]
+        files = {path: self.folder / path for path in paths if self._is_inside(path)}
+        return {(path, sum_of(file.read_bytes())) for path, file in files.items() if file.is_file()}

@@ -9,7 +9,8 @@ from dataclasses import dataclass, field
 from pathlib import Path
 
 from handout.assignments import Assignment, assignments_in, late_policy_in
-from handout.course.audience import early_pages, given_files
+from handout.comments import without_comments
+from handout.course.audience import given_files
 from handout.course.contents import is_attachment
 from handout.course.load import load_course
 from handout.course.model import Course
@@ -21,7 +22,7 @@ from handout.files import Files, read_text
 from handout.labs import ROOT, Lab, lab_of, load_labs, stages_of, stages_until
 from handout.leaks import hidden_tests_in
 from handout.manual.contents import CONTENTS, INDEX, STUDENT_PAGES, TITLES
-from handout.manual.links import links_in, without_dead_links, without_markers
+from handout.manual.links import links_in, without_dead_links
 from handout.marks import with_marked, without_marked
 from handout.problem import say
 from handout.release import unpack_command
@@ -77,7 +78,7 @@ class Site:
         return sorted(path for path in self.files.keys() - known if path.endswith(".md"))
 
     def remove_markers_and_dead_links(self) -> None:
-        self.files |= {path: without_dead_links(path, without_markers(text), self.files)
+        self.files |= {path: without_dead_links(path, without_comments(text), self.files)
                        for path, text in self.files.items() if path.endswith(".md")}
 
 
@@ -97,8 +98,6 @@ def site_of_stage(stage: str, skeleton: str) -> Site:
 
 def site_of_course(folder: Path) -> Site:
     course = load_course(folder)
-    for warning in early_pages(course):
-        say(warning)
     find_helpers(course)
     pages = pages_of(course, course.released)
     data = {path: text for path, text in given_files(course, course.released).items()
@@ -143,6 +142,8 @@ def _for_students(site: Site, skeleton: str, own: Iterable[str] = ()) -> Site:
     files = {path: text if is_attachment(path, text)
              else guide("LAB_GUIDE", path, without_marked("LAB_STAFF", path, text))
              for path, text in (site.files | _read(STUDENT_PAGES)).items()}
+    # A heading in a comment must not become a title on the first page.
+    files |= {path: without_comments(text) for path, text in files.items() if path.endswith(".md")}
     site.files = {}
     pending = [f"{PAGES}when-a-test-fails.md", *own, *(f"{PAGES}{stage}.md" for stage in site.stages)]
     while pending:

@@ -8,6 +8,7 @@ raftlab_check(shared_facts ABOUT handout/course handout/assignments.py tools/lau
               COMMAND ${python} ${here}/shared_facts_test.py)
 raftlab_check(course_published ABOUT handout/course handout/pages docs/planning.md tests/raft tools/publish
               COMMAND ${python} ${here}/published_test.py)
+raftlab_check(output_folder ABOUT tools/publish COMMAND ${python} ${here}/output_folder_test.py)
 if(TARGET raftlab_student_package)  # only that build has the archives
   raftlab_check(course_scenario ABOUT handout/course tests/play tests/raft/play tests/raft/variants
                       tests/harness grading/export_command.cc

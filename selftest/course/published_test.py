@@ -39,6 +39,18 @@ class NewCourseTest(CourseCase):
             for row in rows:
                 self.assertIn(f"|{row[1]}|{row[3].partition('(')[0]}", manual)
 
+    def test_a_new_folder_is_private_and_an_existing_one_keeps_its_mode(self):
+        self.folder.chmod(0o750)
+        for folder, mode in ((self.work / "new", 0o700), (self.folder, 0o750)):
+            subprocess.run([ROOT / "lab", "course", "--new", folder], capture_output=True, check=True, umask=0o022)
+            self.assertEqual(folder.stat().st_mode & 0o777, mode)
+
+    def test_accepting_keeps_the_instructors_comments(self):
+        self.settle()
+        self.write("known-tests.txt", "# raftlab-known-tests-1\n# Ada has checked these.\n")
+        self.tool("course", self.folder, "--no-build", "--accept")
+        self.assertRegex((self.folder / "known-tests.txt").read_text(), r"(?s)Ada has checked these.*Raft2A")
+
     def test_a_refused_command_writes_nothing(self):
         self.write("notes.txt", "Mine.")
         for words, part in ((["new", "--first-day", "6.9.27"], "as in 2027-09-06"),
@@ -87,11 +99,13 @@ class PublishedTest(CourseCase):
                  "tests/raft/steps_2b.cc": 'void Check() { Read("tests/raft/data/" + name); }\n',
                  "tests/raft/data/1.txt": "", "tests/raft/n.cc": '#include "steps_2b.h"\nint n = 1;\n',
                  "tests/raft/more.cc": '#include "steps_2b.h"\nint Step() {}\n', "handout/pages/a.txt": "",
-                 "handout/pages/pa-hours.md": "<!--\n[old](grades.csv)\n-->\n",
-                 "handout/pages/notes.md": "[a](a.txt) [b](2B/answers.md) [c](for-2b.png) [d](private/key.md)\n"}
+                 "handout/pages/hours.md": "<!--\n[old](grades.csv)\n-->\n",
+                 "handout/pages/notes.md": "[a](a.txt) [b](2B/answers.md) [c](for-2b.png) [d](private/key.md) "
+                                           "[e](4B-exam.md) [f](3a.pdf)\n"}
         private = ["tests/raft/README.md", "tests/raft/private/grades.csv", "tests/raft/oracle.h",
                    "tests/raft/oracle.cc", "handout/pages/grades.csv", "handout/pages/private/key.md",
                    "handout/pages/2C.md", "tests/raft/exam.cc", "tests/raft/play/2c-exam.play"]
+        private += [f"handout/pages/{name}" for name in ("4B-exam.md", "pa/notes.md", "2A-and-2C.md", "7B.md", "3a.pdf")]
         self.write("tests/raft/hidden_steps.h", 'auto exam = Read("tests/raft/data/exam.txt");\n')
         private.append("tests/raft/data/exam.txt")
         later = ["handout/pages/2B/answers.md", "handout/pages/answers-lab2b.md", "handout/pages/for-2b.png"]
@@ -99,11 +113,28 @@ class PublishedTest(CourseCase):
         said = self.tool("course", self.folder, "--no-build")
         published = parse_published(bytes_of(publication_of(self.load()).text), "it")
         self.assertCountEqual(published.files, given)
-        self.assertEqual(published.files["handout/pages/notes.md"], "[a](a.txt) b c d\n")
-        self.assertIn("pa-hours.md now, because PA is not in [stages]", said)
+        self.assertEqual(published.files["handout/pages/notes.md"], "[a](a.txt) b c d e f\n")
+        self.assertRegex(said, r"4B-exam.md +always +its stage is not in")
         for paths, stage in ((given, "2A"), (later, "2B"), (private, "always")):
             for path in paths:
                 self.assertRegex(said, rf"\n{path} +{stage} ")
+
+    def test_only_the_first_stage_is_released_by_default(self):
+        self.settle("2A = 60;2B = 40")
+        self.assertEqual(self.load().released, ["2A"])
+
+    def test_no_comment_is_published_and_code_stays(self):
+        code = ["```html\n<!-- a -->\n```\n", "~~~~\n~~~\n<!--\n~~~~\n", "> ```\n> <!-- a -->\n> ```\n",
+                "- a\n\n  ```\n  <!-- a\n  ```\n", "a\n\n    <!-- a -->\n", "`<!--` a ``-->` <!--``\n", "\\<!-- a\n"]
+        pages = {text + "\nb<!--z-->\n": text + "\nb\n" for text in code} | {
+            "a\n<!--\nz\n\n```\n-->\nb\n": "a\nb\n", "a <!-- z > z\nz -->b<!---->\n": "a b\n", "a\n<!-- z\n\nz": "a\n",
+            "- a\n\n    <!-- z\n    z -->\n- b\n": "- a\n\n- b\n", "> a\n> <!-- z\n> z -->\n> b\n": "> a\n> b\n",
+            "> ```\n\n<!-- z -->\n": "> ```\n\n", "a `\n\nb <!-- z --> `\n": "a `\n\nb  `\n",
+            "`a\nb` <!-- z --> `c`\n": "`a\nb`  `c`\n", "<div>\n    <!-- z -->\n</div>\n": "<div>\n</div>\n"}
+        paths = {f"handout/pages/page-{number}.md": text for number, text in enumerate(pages)}
+        write_files(self.folder, paths)
+        files = publication_of(self.load()).files
+        self.assertEqual({text: files[path] for path, text in paths.items()}, pages)
 
     def attach(self, attachments):
         write_files(self.folder / "handout/pages", {name: text_of(data) for name, data in attachments.items()})
@@ -163,7 +194,7 @@ class PublishedTest(CourseCase):
 
     def test_it_names_what_cannot_travel(self):
         self.add_toy_lab()
-        self.settle("2A = 60;0A = 40")
+        self.settle("2A = 60;0A = 40", top='released = "0A"')
         self.write("tests/raft/hidden_steps.h", "")
         self.write(PUBLIC, '#include "hidden_steps.h"\n' + hidden_test("Raft2A", "Ours"))
         said = self.tool("course", self.folder, "--no-build", "--publish", "course.json")

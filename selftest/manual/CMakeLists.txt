@@ -3,7 +3,7 @@ set(python ${CMAKE_COMMAND} -E env PYTHONPATH=${PROJECT_SOURCE_DIR} RAFTLAB_BUIL
 set(here ${CMAKE_CURRENT_SOURCE_DIR})
 raftlab_check(manual_pages COMMAND ${python} ${here}/pages_test.py)
 raftlab_check(core_pages NEEDS markdown-it COMMAND ${python} ${here}/core_pages_test.py)
-set(book tools/launcher/read.py tools/launcher/book handout/boxes.py handout/boxes.css)
+set(book tools/launcher/read.py tools/launcher/book handout/comments.py handout/boxes.py handout/boxes.css)
 raftlab_check(book NEEDS markdown-it pygmentize COMMAND ${python} ${here}/book_test.py Chapters Books)
 raftlab_check(book_in_browser ABOUT ${book} NEEDS markdown-it pygmentize chromium COMMAND ${python} ${here}/book_test.py InBrowser)
 raftlab_check(page_api ABOUT handout/pages/?A.md handout/skeletons *.h

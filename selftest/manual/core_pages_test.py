@@ -5,10 +5,11 @@
 import re
 import unittest
 
+from handout.comments import without_comments
 from handout.course.dropped import without_dropped
 from handout.labs import ROOT, load_labs, stages_of
 from handout.leaks import solution_lines
-from handout.manual.links import anchors_of, links_in, without_markers
+from handout.manual.links import anchors_of, links_in
 from handout.manual.steps import steps_of, task_of_step
 from handout.marks import without_marked
 from handout.problem import Problem
@@ -116,7 +117,7 @@ class StepsTest(unittest.TestCase):
     def test_the_first_task_comes_within_500_words_apart_from_the_tools(self) -> None:
         tools = r"(?ms)^### (What is given|The world you program in|The essential API)\n.*?(?=^##)"
         for stage in STEP_BY_STEP:
-            page = re.sub(tools, "", without_markers(PAGES[stage]))
+            page = re.sub(tools, "", without_comments(PAGES[stage]))
             self.assertLessEqual(len(page[:page.index("### Task 1")].split()), 500, stage)
 
     def test_a_bare_page_has_no_steps_but_all_ideas_figures_and_choices(self) -> None:

@@ -24,22 +24,29 @@ from handout.manual.contents import STUDENT_PAGES, TITLES
 from handout.manual.runs import MARKED
 from handout.manual.steps import steps_of
 from handout.problem import Problem
-from handout.site.folder import LIST, replace_site
+from handout.site.folder import COURSE as FOR_COURSE
+from handout.site.folder import STAFF, Audience, SiteFolder
 from handout.site.generator import generate
 from handout.site.leaks import secrets_in, unpacked
 from handout.site.pages import Site, site_of_course, site_of_stage
 from selftest.counted import at_least
 
+LIST = SiteFolder.list_name
 NAME = 'Systèmes <b>& "more": #1'
 COURSE = {
     "course.toml": f"name = '{NAME}'\nskeleton = 'bare'\nreleased = '2A'\n[stages]\n2A = 40\n2B = 60\n",
     "tests/raft/raft_2a_hidden_test.cc": 'LAB_TEST(Raft2A, SecretBallot, 1, "Nobody knows") {}\n',
     "handout/pages/weeks.md": "\ufeff# Our weeks\r\n\r\n[Soon](2B.md), ![dot](figures/dot.png)\r\n<!-- LAB_STAFF begin -->\r\nStaffonly\r\n<!-- LAB_STAFF end -->\r\n",
     "handout/pages/2B-notes.md": "# Laterword\n",
+    "handout/pages/2A-notes.md": "<!--\n# Staffonly\n-->\n# Notes\n",
     "handout/pages/figures/dot.png": "\udc89PNG\r\n\x1a\n\0\udcff",
 }
 SOLUTION = solution_lines(load_labs())
 A_LINE = next(line for line in SOLUTION if "voted_for = " in line)
+
+
+def replace_site(out, made, option=FOR_COURSE):
+    SiteFolder(out).replace(made, Audience(option))
 
 
 def texts_of(folder):
@@ -82,7 +89,7 @@ class Folder(Case):
         return self.work / "made"
 
     def test_other_folders_stay(self):
-        for files in ({"index.html": "mine"}, {LIST: "raftlab-site-2\nindex.html\n", "index.html": "newer"}):
+        for files in ({"index.html": "mine"}, {LIST: "raftlab-site-3\nindex.html\n", "index.html": "newer"}):
             write_files(self.out, files)
             self.assertIn("name a new", self.site(code=2))
             self.assertEqual(texts_of(self.out), files)
@@ -93,8 +100,39 @@ class Folder(Case):
         write_files(self.out, {"CNAME": "mine"})
         replace_site(self.out, self.made("index.html"))
         self.assertEqual({path.name for path in self.out.iterdir()}, {".git", "CNAME", LIST, "index.html"})
-        self.assertRaisesRegex(Problem, "your file CNAME", replace_site, self.out, self.made("CNAME"))
+        self.assertRaisesRegex(Problem, "CNAME exists already", replace_site, self.out, self.made("CNAME"))
         self.assertEqual(read_text(self.out / "CNAME"), "mine")
+
+    def test_an_edited_page_stays(self):
+        replace_site(self.out, self.made("index.html"))
+        write_files(self.out, {"index.html": "mine"})
+        self.assertRaisesRegex(Problem, "index.html has changed", replace_site, self.out, self.made("other.html"))
+        self.assertEqual(read_text(self.out / "index.html"), "mine")
+
+    def test_a_folder_keeps_its_audience(self):
+        replace_site(self.out, self.made("index.html"))
+        before = texts_of(self.out)
+        for words in ([], ["--staff"], ["--stage", "4B"]):
+            self.assertIn("keeps its audience", self.site(*words, code=2))
+        self.assertEqual(texts_of(self.out), before)
+
+    def test_a_folder_of_the_first_format_keeps_its_audience(self):
+        for page, own, other in (("docs/grading.html", STAFF, FOR_COURSE), ("docs/world.html", FOR_COURSE, STAFF)):
+            out = self.work / own
+            write_files(out, {LIST: f"raftlab-site-1\n{page}\nindex.html\n", page: "old", "index.html": "old"})
+            self.assertRaisesRegex(Problem, "keeps its audience", replace_site, out, self.made("index.html"), other)
+            replace_site(out, self.made("index.html"), own)
+            self.assertEqual(texts_of(out) | {LIST: ""}, {LIST: "", "index.html": "new"})
+
+    def test_only_the_staffs_site_is_private(self):
+        self.addCleanup(os.umask, os.umask(0o022))
+        for option, modes in ((STAFF, [0o700, 0o700, 0o600]), (FOR_COURSE, [0o755, 0o755, 0o644])):
+            replace_site(self.work / option, self.made("docs/a.html"), option)
+            self.assertEqual([(self.work / option / it).stat().st_mode & 0o777 for it in ("", "docs", "docs/a.html")], modes)
+
+    def test_without_options_a_site_has_the_first_stage(self):
+        self.assertIn("for students of 1A", self.site("--no-runs"))
+        self.assertEqual([path for path in texts_of(self.out) if re.search(r"grading|/[1-5][B-Z]\.html", path)], [])
 
     def test_the_list_reaches_no_file_outside(self):
         write_files(self.work, {"mine": "", f"out/{LIST}": f"raftlab-site-1\n../mine\n{self.work}/mine\nup/mine\n"})
@@ -137,7 +175,7 @@ class Students(Case):
         self.assert_closed(files)
         pages = {path.replace(".html", ".md") for path in files if path.endswith(".html") and not path.startswith(("runs/", "practice/", "play/"))}
         self.assertEqual(pages, {"index.md", "404.md", *(path for path in STUDENT_PAGES if (ROOT / path).exists()),
-                                 *(f"handout/pages/{name}.md" for name in ("2A", "weeks", "when-a-test-fails"))})
+                                 *(f"handout/pages/{name}.md" for name in ("2A", "2A-notes", "weeks", "when-a-test-fails"))})
         self.assertIn(f"<title>{html.escape(NAME)}</title>", files["index.html"])
         self.assertEqual(files["handout/pages/figures/dot.png"], COURSE["handout/pages/figures/dot.png"])
         self.assertIn("Our weeks", files["search/search_index.json"])
@@ -219,7 +257,7 @@ class StartPage(Case):
 
     def test_a_released_stage_without_an_archive_begins_with_the_package(self):
         write_files(self.work / "course", {"handout-2A.tar.gz": "", "course.toml": (
-            'name = "C"\ntime_zone = "UTC"\n[stages]\n2A = 50\n2B = 50\n'
+            'name = "C"\nreleased = "2B"\ntime_zone = "UTC"\n[stages]\n2A = 50\n2B = 50\n'
             '[[assignments]]\nname = "<Raft>"\nstages = ["2A", "2B"]\ndue = 2027-10-01\n'
             'documents = ["DESIGN.md"]\nparts = [{ name = "<design>", points = 20 }]\n')})
         files = site_of_course(self.work / "course").files
@@ -285,7 +323,7 @@ class Project(Case):
         self.site("--stage", stages_of(load_labs())[-1])
 
     def test_all_pages_and_runs(self):
-        self.site()
+        self.site("--staff")
         files = texts_of(self.out)
         self.assert_closed(files)
         for path in [*TITLES, *(f"handout/pages/{stage}.md" for stage in stages_of(load_labs()))]:

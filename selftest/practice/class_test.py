@@ -62,6 +62,7 @@ class GradedClass(Claims):
         with open(out / "bugs.csv", encoding="utf-8-sig") as table:
             rows = list(csv.DictReader(table))
         self.assertEqual(len(rows), 5)
+        self.assertEqual([path.stat().st_mode & 0o077 for path in (out, out / "bugs.csv")], [0, 0])
         with tarfile.open(out / rows[0]["file"]) as archive:
             self.assertEqual(len({entry.mtime for entry in archive}), 1)
         (self.work / "repairs").mkdir()

@@ -4,9 +4,11 @@
 import sys
 from pathlib import Path
 
-from handout.files import write_files
+from handout.files import bytes_of, write_files
 from handout.labs import ROOT, Lab, lab_of, load_labs, stages_of
 from handout.machine import COMPILER_BYTES, jobs_that_fit
+from handout.output_folder import OutputFolder
+from handout.private import make_private_folder
 from handout.problem import FAULT, Misuse, Problem, exit_on_problem, say
 from tools.launcher.command_line import CommandLine, read_own
 from tools.launcher.practice import open_page_of
@@ -41,7 +43,11 @@ def practice(names: list[str], out: Path | None) -> int:
     folder = out or build_of(ROOT).parent / "practice"
     folder.mkdir(parents=True, exist_ok=True)
     pages = pages_of(ROOT, stages)
-    write_files(folder, {f"{stage}.html": page for stage, page in pages.items()})
+    files = {f"{stage}.html": page for stage, page in pages.items()}
+    if out:
+        OutputFolder(out).write({name: bytes_of(page) for name, page in files.items()})
+    else:
+        write_files(folder, files)
     if missing := [stage for stage in stages if stage not in pages]:
         say(f"there are no exercises for {' '.join(missing)}: no known bug gives a run with a clear answer.")
     if out is None:
@@ -62,7 +68,7 @@ def execute(line: CommandLine) -> int:
     lab, grades = lab_named(stage), Grades(folder)
     out, options = named_out or folder / command / stage, ["--no-sandbox"] * ("--no-sandbox" in line.values)
     if named_out:
-        out.mkdir(parents=True, exist_ok=True)  # a bad path must not wait for the work
+        make_private_folder(out)  # a bad path must not wait for the work
     if command == "repair":
         repair(lab, stage, grades, line.path("--key") or folder / "course.key", out, bugs, hard, options)
     else:

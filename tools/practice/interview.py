@@ -4,8 +4,8 @@
 from concurrent.futures import ThreadPoolExecutor
 from pathlib import Path
 
-from handout.files import write_whole
 from handout.labs import Lab, load_labs
+from handout.output_folder import OutputFolder
 from handout.problem import Misuse, Progress, say
 from tools.practice.material import notes_of
 from tools.practice.moments import moments_of
@@ -47,9 +47,11 @@ def interview(lab: Lab, stage: str, grades: Grades, out: Path, jobs: int, option
                 print(f"{one.student.id}: {one.remark or f'{len(one.moments)} moments'}", flush=True)
     finally:
         pool.shutdown(cancel_futures=True)
+    files = {}
     for name, with_answers in (("sheets", False), ("answers", True)):
         for one in done:
-            write_whole(out / name / f"{one.student.id}.html", sheets.page([one], with_answers).encode())
-        write_whole(out / f"{name}.html", sheets.page(done, with_answers).encode())
+            files[f"{name}/{one.student.id}.html"] = sheets.page([one], with_answers).encode()
+        files[f"{name}.html"] = sheets.page(done, with_answers).encode()
+    OutputFolder(out).write(files, private=True)
     say(f"print {out}/sheets.html for the students, and {out}/answers.html for the assistants. "
         "The folders beside them have a page for each student.")

@@ -16,8 +16,9 @@ from pathlib import Path
 from grading.known_bugs.edits import Misfit, apply_edits, parse_edits
 from handout.commit import LONG_AGO, Commit
 from handout.cxx import declarations_of, tokens_of
-from handout.files import CXX_SUFFIXES, Files, read_text, write_files, write_whole
+from handout.files import CXX_SUFFIXES, Files, read_text, write_files
 from handout.labs import Lab, load_labs
+from handout.output_folder import OutputFolder
 from handout.problem import Misuse, Problem, Progress, say
 from handout.release import solution_with_readme
 from tools.practice.material import Bug, bugs_of, draw, shuffled
@@ -139,17 +140,19 @@ def repair(lab: Lab, stage: str, grades: Grades, key_file: Path, out: Path, coun
             copies.append(copy)
     if not copies:
         raise Misuse(f"no known bug of {stage} with --hard {hard} is small, and certain to be noticed; try another --hard.")
+    files = {}
     table = io.StringIO()
     rows = csv.writer(table)
     rows.writerow(["student", "name", "file", "bug", "mistake", "test", "rule"])
     for student in grades.students:
         copy = max(copies, key=lambda it: draw(2**64, key, stage, student.id, it.bug.name))
-        archive = out / "students" / f"{student.id}.tar.gz"
-        write_whole(archive, commit.tar_gz({f"repair-{stage}/{path}": text for path, text in copy.files.items()}, LONG_AGO))
-        cells = [student.id, student.name, f"students/{archive.name}", copy.bug.name, copy.bug.header["Title"], copy.test, copy.rule]
+        archive = f"students/{student.id}.tar.gz"
+        files[archive] = commit.tar_gz({f"repair-{stage}/{path}": text for path, text in copy.files.items()}, LONG_AGO)
+        cells = [student.id, student.name, archive, copy.bug.name, copy.bug.header["Title"], copy.test, copy.rule]
         rows.writerow(["'" + cell if cell.lstrip().startswith(("=", "+", "-", "@")) else cell for cell in cells])  # no formula
-    write_whole(out / "bugs.csv", table.getvalue().encode("utf-8-sig", "replace"))
+    files["bugs.csv"] = table.getvalue().encode("utf-8-sig", "replace")
+    OutputFolder(out).write(files, private=True)
     say(f"wrote an archive for each student into {out}/students/ (students: {len(grades.students)}; bugs to draw from: {len(copies)}).")
-    say(f"{out}/bugs.csv says who has which bug; it is only for the staff. Grade the repairs in a folder of their own:\n"
+    say(f"{out}/bugs.csv says who has which bug. Grade the repairs in a folder of their own:\n"
         f"  ./lab grade SUBMISSIONS --stages {stage} --key {shlex.quote(str(key_file))} --out {shlex.quote(str(out / 'grades'))}")
     say("a copy without a repair may fail only one test, so count only the full score as a repair.")

@@ -11,6 +11,7 @@ from zoneinfo import available_timezones
 
 from handout.course.entries import nearest
 from handout.files import Files, read_text, write_files
+from handout.private import make_private_folder
 from handout.problem import COMMAND, Problem
 from tools.launcher.call import Call
 
@@ -48,6 +49,7 @@ def write_course(call: Call) -> None:
     zone = _zone_of(line.value("--time-zone")) if "--time-zone" in line.values else _zone_of_machine()
     if os.path.lexists(folder) and (not folder.is_dir() or any(folder.glob("[!.]*"))):
         raise Problem(f"{folder} exists already and is not an empty folder; name a new one.")
+    make_private_folder(folder)
     write_files(folder, files_of_plan(plan, first_day, zone))
     launcher = os.environ.get(COMMAND, "./lab")
     quoted = shlex.quote(str(folder))

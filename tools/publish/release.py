@@ -5,13 +5,13 @@ import os
 import sys
 from pathlib import Path
 
-from handout.course.audience import early_pages
 from handout.course.changes import report_changes
 from handout.course.entries import nearest
 from handout.course.load import check_stage, load_course
 from handout.course.model import Course
 from handout.labs import ROOT, load_labs, stages_of
-from handout.problem import FAILED, USAGE, Problem, exit_on_problem, say
+from handout.output_folder import OutputFolder
+from handout.problem import FAILED, USAGE, Problem, exit_on_problem
 from handout.release import Order, release
 from tools.launcher.command_line import read_own
 from tools.practice.pages import pages_of
@@ -27,7 +27,8 @@ def parse_arguments() -> tuple[Order, Course | None]:
     order = Order(stage=stage, out=line.path("--out") or Path(f"{kind}-{stage}.tar.gz"), update=is_update,
                   previous=line.path("--previous"), solution=is_solution,
                   skeleton=line.value("--skeleton") if "--skeleton" in line.values else None,
-                  no_verify="--no-verify" in line.values, without_explain="--without-explain" in line.values)
+                  no_verify="--no-verify" in line.values, without_explain="--without-explain" in line.values,
+                  has_default_name=not line.path("--out"))
     return order, load_course(course) if course else None
 
 
@@ -44,6 +45,8 @@ def check_options(order: Order) -> None:
     if order.out.is_dir() or not order.out.parent.is_dir() or not os.access(order.out.parent, os.W_OK):
         why = "it is a folder" if order.out.is_dir() else "its folder is missing, or is not yours"
         raise Problem(f"cannot write --out {order.out}: {why}; name a file in a folder that you can write.")
+    if order.has_default_name:
+        OutputFolder(order.out.parent).check([order.out.name])
 
 
 def check_without_course(order: Order) -> None:
@@ -61,8 +64,6 @@ def check_with_course(order: Order, course: Course) -> None:
     if order.skeleton not in (None, course.skeleton):
         raise Problem(f"the course has the {course.skeleton} skeleton: change course.toml, or leave out --skeleton.")
     report_changes(course)
-    for warning in early_pages(course):
-        say(warning)
 
 
 def main() -> None:

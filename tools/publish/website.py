@@ -12,10 +12,10 @@ sys.path[0] = str(Path(__file__).resolve().parents[2])
 
 from handout.course.published import PUBLISHED  # noqa: E402
 from handout.course.students_build import try_published  # noqa: E402
-from handout.labs import ROOT  # noqa: E402
+from handout.labs import ROOT, load_labs, stages_of  # noqa: E402
 from handout.problem import FAILED, FAULT, USAGE, Problem, Progress, exit_on_problem, say  # noqa: E402
 from handout.site.exercises import add_exercises  # noqa: E402
-from handout.site.folder import check_folder, replace_site  # noqa: E402
+from handout.site.folder import COURSE, STAFF, STAGE, Audience, SiteFolder  # noqa: E402
 from handout.site.generator import generate  # noqa: E402
 from handout.site.leaks import secrets_in  # noqa: E402
 from handout.site.pages import Site, site_of_course, site_of_project, site_of_stage  # noqa: E402
@@ -28,8 +28,8 @@ from tools.publish.recordings import add_recordings  # noqa: E402
 
 
 def check_options(line: CommandLine) -> None:
-    if "--course" in line.values and "--stage" in line.values:
-        raise Problem("--course and --stage both select the audience; give only one of them.")
+    if len(given := [option for option in (COURSE, STAGE, STAFF) if option in line.values]) > 1:
+        raise Problem(f"{given[0]} and {given[1]} both select the audience; give only one of them.")
     if "--skeleton" not in line.values:
         return
     if line.value("--skeleton") not in ("guided", "bare"):
@@ -38,12 +38,29 @@ def check_options(line: CommandLine) -> None:
         raise Problem("--skeleton needs --stage; a course names its skeleton in course.toml.")
 
 
-def choose_site(line: CommandLine) -> Site:
+def choose_audience(line: CommandLine, out: SiteFolder) -> Audience:
+    """A forgotten option publishes no more than the folder had. A new folder gets only the first stage."""
+    earlier = out.audience or Audience(STAGE, stages_of(load_labs())[0], "guided")
+    if "--stage" in line.values:
+        skeleton = line.value("--skeleton") or earlier.skeleton or "guided"
+        audience = Audience(STAGE, line.value("--stage").upper(), skeleton)
+    elif "--staff" in line.values:
+        audience = Audience(STAFF)
+    elif line.path("--course"):
+        audience = Audience(COURSE)
+    elif earlier.option == COURSE:  # the site is public, so it does not store the place of the course
+        raise Problem(f"{out.folder} has a site for students, and a folder keeps its audience; "
+                      "give --course or --stage as before, or name a new folder with --out.")
+    else:
+        audience = earlier
+    out.check_audience(audience.option)
+    return audience
+
+
+def site_for(audience: Audience, line: CommandLine) -> Site:
     if course := line.path("--course"):
         return site_of_course(course)
-    if "--stage" in line.values:
-        return site_of_stage(line.value("--stage").upper(), line.value("--skeleton") or "guided")
-    return site_of_project()
+    return site_of_project() if audience.option == STAFF else site_of_stage(audience.stage, audience.skeleton)
 
 
 def build_labs_of(site: Site) -> Path:
@@ -56,7 +73,7 @@ def build_labs_of(site: Site) -> Path:
     return build
 
 
-def write_site(site: Site, out: Path, build: Path | None) -> None:
+def write_site(site: Site, out: SiteFolder, audience: Audience, build: Path | None) -> None:
     """Without a build, the site has no live pictures, no recorded scenarios and no exercises."""
     if build is not None:
         add_pictures(site, build)
@@ -68,9 +85,10 @@ def write_site(site: Site, out: Path, build: Path | None) -> None:
     if site.course:
         try_published(site.course, site.published, may_build=build is not None)
     with tempfile.TemporaryDirectory() as work, Progress("writing the pages with MkDocs"):
-        replace_site(out, generate(site, Path(work)))
+        out.replace(generate(site, Path(work)), audience)
     pages = sum(path.endswith(".md") for path in site.files)
-    say(f"wrote {pages} pages for {'students' if site.is_for_students else 'the staff'}: open {out / 'index.html'}")
+    readers = {STAFF: "the staff", COURSE: "students", STAGE: f"students of {audience.stage}"}[audience.option]
+    say(f"wrote {pages} pages for {readers}: open {out.folder / 'index.html'}")
     # A site offers course.json for the stages that have no handout.
     needs_raftlab = PUBLISHED in site.downloads or not site.downloads
     if site.is_for_students and needs_raftlab and not site.installers:
@@ -83,13 +101,13 @@ def main() -> None:
     with exit_on_problem(USAGE):
         line = read_own("site", sys.argv[1:])
         check_options(line)
-        out = line.path("--out") or Path("site")
-        check_folder(out)
-        site = choose_site(line)
+        out = SiteFolder(line.path("--out") or Path("site"))
+        audience = choose_audience(line, out)
+        site = site_for(audience, line)
     with exit_on_problem(FAULT):
         build = None if "--no-runs" in line.values else build_labs_of(site)
     with exit_on_problem(FAILED):
-        write_site(site, out, build)
+        write_site(site, out, audience, build)
 
 
 if __name__ == "__main__":

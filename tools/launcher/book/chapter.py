@@ -14,9 +14,9 @@ from pathlib import Path
 from typing import NamedTuple
 
 from handout.boxes import FENCED_CODE, HINTS, TASK, with_boxes
+from handout.comments import without_comments
 
 _CODE = rf"(?P<code>{FENCED_CODE}|`[^`\n]+`)"
-_CODE_OR_COMMENT = re.compile(rf"{_CODE}|^<!--[^>\n]*-->\n|<!--(?s:.*?)-->", re.MULTILINE)
 _CODE_OR_TAG = re.compile(
     rf"{_CODE}|^(?P<indent> {{0,3}})(?P<fold><details>|<details open>|{HINTS})\s*<summary>(?P<summary>.*?)</summary>"
     rf"|^(?P<task>{TASK})|(?P<end></details>|</section>)", re.MULTILINE)
@@ -70,7 +70,7 @@ def renderer() -> Callable[[str], str]:
 
 def chapter_of(markdown: str) -> Chapter:
     markdown = re.sub(f"[{''.join(_STAND_INS.values())}]", "", markdown)
-    markdown = _CODE_OR_COMMENT.sub(lambda found: found["code"] or "", markdown)
+    markdown = without_comments(markdown)
     render = renderer()
     body, headings = _with_anchors(_decode_tags(render(_encode_tags(with_boxes(markdown)))))
     return Chapter(next((it.title for it in headings if it.level == 1), ""), body, headings)
