@@ -51,7 +51,7 @@ class OutputFolder:
         self.check(files.keys() | stale)
         if private:
             make_private_folder(self.folder)
-        self._write_list(self._entries | new)
+        self._write_list(self._entries | new, private)
         for path in sorted(stale):
             (self.folder / path).unlink(missing_ok=True)
             for folder in Path(path).parents[:-1]:
@@ -61,7 +61,8 @@ class OutputFolder:
             for folder in reversed(Path(path).parents) if private else ():
                 make_private_folder(self.folder / folder)
             write_whole(self.folder / path, data, private)
-        self._write_list(new | {entry for entry in self._entries if entry[0] not in files and entry[0] not in stale})
+        kept = {entry for entry in self._entries if entry[0] not in files and entry[0] not in stale}
+        self._write_list(kept | new, private)
 
     def _parse(self, lines: list[str]) -> Entries:
         rows = [re.fullmatch(r"([0-9a-f]{64})  (.+)", line) for line in lines[1:]]
@@ -77,10 +78,10 @@ class OutputFolder:
         is_relative = bool(path) and not Path(path).is_absolute()
         return is_relative and (self.folder / path).resolve() == self.folder.resolve() / path
 
-    def _write_list(self, entries: Entries) -> None:
+    def _write_list(self, entries: Entries, private: bool) -> None:
         self._entries = entries
         rows = "".join(f"{digest}  {path}\n" for path, digest in sorted(entries))
-        write_whole(self._list, bytes_of(f"{self.header}\n{rows}"))
+        write_whole(self._list, bytes_of(f"{self.header}\n{rows}"), private)
 
 
 def sum_of(data: bytes) -> str:
