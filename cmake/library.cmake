@@ -56,6 +56,8 @@ write_basic_package_version_file(${package}/raftlabConfigVersion.cmake COMPATIBI
 # target raftlab_libraries.
 install(TARGETS ${libraries} raftlab_harness EXPORT raftlab ARCHIVE DESTINATION lib/raftlab COMPONENT raftlab)
 install(TARGETS ${archives} ARCHIVE DESTINATION lib/raftlab COMPONENT raftlab_library EXCLUDE_FROM_ALL)
+raftlab_install_unpacked_boost(COMPONENT raftlab)
+raftlab_install_unpacked_boost(COMPONENT raftlab_library EXCLUDE_FROM_ALL)
 # A clone builds only the archives that its folders need. find_package() demands all files, so the others are empty.
 set(for_folders COMPONENT raftlab_for_folders EXCLUDE_FROM_ALL)
 install(TARGETS ${archives} ARCHIVE DESTINATION lib/raftlab OPTIONAL ${for_folders})

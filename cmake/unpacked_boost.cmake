@@ -22,3 +22,12 @@ exec "@CMAKE_CXX_COMPILER@" -isystem "${0%/bin/*}/include" "$@"
   set(CMAKE_CXX_COMPILER "${script}" PARENT_SCOPE)
   set(CMAKE_PREFIX_PATH "${prefix}" ${CMAKE_PREFIX_PATH} PARENT_SCOPE)
 endfunction()
+
+# raftlab_install_unpacked_boost(ARGUMENT...): if the compiler is such a script, the installed library gets a copy of its
+# Boost, because the clone may be deleted. raftlabConfig.cmake.in looks there. The arguments are those of install().
+function(raftlab_install_unpacked_boost)
+  cmake_path(SET home NORMALIZE "${CMAKE_CXX_COMPILER}/../..")
+  if(EXISTS "${home}/unpacked.txt")
+    install(DIRECTORY "${home}include" "${home}lib" DESTINATION lib/raftlab-boost ${ARGN})
+  endif()
+endfunction()

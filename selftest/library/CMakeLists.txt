@@ -45,3 +45,5 @@ foreach(part student autograder)
 endforeach()
 add_dependencies(example_tests raftlab_libraries)  # the checks install them
 raftlab_unit_test(old_systems_test SOURCES old_systems_test.cc DEPS sim_node)
+raftlab_check(unpacked_boost ABOUT cmake/unpacked_boost.cmake cmake/library.cmake cmake/raftlabConfig.cmake.in
+              COMMAND ${CMAKE_CURRENT_SOURCE_DIR}/unpacked_boost_test.sh ${PROJECT_SOURCE_DIR})

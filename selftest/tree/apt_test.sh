@@ -66,6 +66,18 @@ exits 0 provide
 echo 'libboost1.74-dev hold' | dpkg --set-selections && rm -r "$tree/build"
 exits 0 provide
 says 'conflicts with your Boost'
+# Neither result depends on the user's settings of apt. The hold decides how apt reports the conflict.
+cp "$APT_CONFIG" "$work/plain.conf"
+for name in Purge Download-Only Print-URIs Only-Upgrade Fix-Broken Assume-Yes Assume-No Trivial-Only AutomaticRemove; do
+  echo "APT::Get::$name \"true\";"
+done >>"$APT_CONFIG"
+echo 'APT::Get::Remove "false"; APT::Cache::Installed "true"; APT::Color "true"; quiet "2";' >>"$APT_CONFIG"
+for selection in hold install; do
+  echo "libboost1.74-dev $selection" | dpkg --set-selections && rm -r "$tree/build"
+  exits 0 provide
+  [[ -f $tree/build/boost/usr/include/boost/version.hpp ]] || fail "with other settings of apt, Boost is not unpacked"
+done
+cp "$work/plain.conf" "$APT_CONFIG"
 cat >"$work/use.cmake" <<END
 set(CMAKE_CXX_COMPILER "$(command -v "${CXX:-c++}")")
 include("$source/cmake/unpacked_boost.cmake")

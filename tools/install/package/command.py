@@ -45,7 +45,7 @@ def make_packages(call: Call) -> None:
         _install(build, components, prefix)
         print(f"Installed {prefix}/bin/raftlab.")
         if has_unpacked_boost:
-            print(f"It compiles with the Boost in {call.workspace.root}/build/boost, so keep that folder.")
+            print(f"That command compiles with the Boost in {call.workspace.root}/build/boost, so keep that folder.")
         if f"{prefix}/bin" not in os.environ.get("PATH", "").split(os.pathsep):
             print(f"Add its folder to your PATH: export PATH={shlex.quote(f'{prefix}/bin')}:$PATH")
 
