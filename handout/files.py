@@ -9,16 +9,18 @@ from collections.abc import Iterator
 from contextlib import contextmanager
 from pathlib import Path
 
+from handout.private import private_mode
 from handout.problem import say
 
 HEADER_SUFFIXES = (".h", ".hh", ".hpp", ".hxx", ".h++", ".inc", ".inl", ".ipp", ".tcc", ".tpp")
 SOURCE_SUFFIXES = (".cc", ".cpp", ".cxx", ".c++")
 CXX_SUFFIXES = HEADER_SUFFIXES + SOURCE_SUFFIXES
-MANIFEST = "MANIFEST.sha256"  # of a handout: the files that students do not edit
+MANIFEST = "MANIFEST.sha256"  # of a handout: all its files except the skeletons
 # The modules of this package that the launcher and the build need. So every tree has them.
 SHARED_MODULES = [f"handout/{name}.py"
-                  for name in ("__init__", "assignments", "boxes", "files", "machine", "manifest", "manual/__init__",
-                               "manual/contents", "own_files", "own_tests", "problem")] + ["handout/boxes.css"]
+                  for name in ("__init__", "assignments", "boxes", "comments", "files", "machine", "manifest",
+                               "manual/__init__", "manual/contents", "own_files", "own_tests", "private", "problem",
+                               "records")] + ["handout/boxes.css"]
 # The skeletons that a student's tree has received, as JSON. The build recognises an untouched file by them.
 RECEIVED_SKELETONS = "handout/.skeletons.json"
 
@@ -45,7 +47,7 @@ def read_text(path: Path) -> str:
     return text_of(path.read_bytes())
 
 
-def write_whole(path: Path, data: bytes) -> None:
+def write_whole(path: Path, data: bytes, private: bool = False) -> None:
     """An interruption leaves the old file or the new one. A device or a pipe is written, and never replaced."""
     if path.exists() and not path.is_file():
         path.write_bytes(data)
@@ -54,12 +56,18 @@ def write_whole(path: Path, data: bytes) -> None:
     path.parent.mkdir(parents=True, exist_ok=True)
     part = path.with_name(f".{path.name}.part")
     try:
+        if private:
+            part.unlink(missing_ok=True)
+            part.touch(private_mode(path.parent) & 0o666)
         part.write_bytes(data)
-        if path.exists():
+        if path.exists() and not private:
             part.chmod(path.stat().st_mode)
         os.replace(part, path)
-    finally:
+    except BaseException as error:
         part.unlink(missing_ok=True)
+        if isinstance(error, OSError):  # a failed write() names no file, and the other calls name the part
+            error.filename = str(path)
+        raise
 
 
 def write_files(folder: Path, files: Files) -> None:

@@ -46,7 +46,7 @@ class Manifest(NamedTuple):
                 titles={stage: str(about.get("title", stage)) for stage, about in ({"": fields} | stages).items()})
         except KeyError as error:
             raise Problem(f"{folder}/lab.json lacks the field {error}.") from error
-        except (ValueError, TypeError) as error:
+        except (ValueError, TypeError, RecursionError) as error:
             raise Problem(f"{folder}/lab.json is not a valid lab manifest: {error}.") from error
 
     @classmethod

@@ -20,6 +20,7 @@ from pathlib import Path
 
 from handout.files import MANIFEST, SOURCE_SUFFIXES, plain_text, read_text, sums_in
 from handout.manifest import Manifest
+from handout.problem import FAILED, exit_on_problem
 from handout.own_files import files_below
 
 SCENARIO_SUFFIX = ".play"
@@ -81,4 +82,5 @@ def main(lab: str) -> None:
 
 
 if __name__ == "__main__":
-    main(*sys.argv[1:])
+    with exit_on_problem(FAILED):
+        main(*sys.argv[1:])

@@ -3,6 +3,7 @@
 
 from __future__ import annotations
 
+import errno
 import os
 import re
 import signal
@@ -12,7 +13,7 @@ import textwrap
 import threading
 import time
 from collections.abc import Collection, Iterator, Mapping, Sequence
-from contextlib import contextmanager
+from contextlib import contextmanager, suppress
 from pathlib import Path
 from typing import TextIO, TypeVar
 
@@ -24,6 +25,9 @@ FAILED, USAGE, FAULT, INTERRUPTED = 1, 2, 3, 130  # the exit codes of ./lab
 SEE_DOCTOR = "`./lab doctor` checks this machine."  # follows each fault of the machine
 COMMAND = "RAFTLAB_COMMAND"  # the file `lab` sets this variable to the name that works in the user's working folder
 _ERASE_LINE = "\r\x1b[K"
+_FULL = {errno.ENOSPC: "the disk is full", errno.EDQUOT: "your disk quota is used up"}
+# Without memory, the dynamic loader fails with an ImportError, and a new thread with a RuntimeError.
+_WITHOUT_MEMORY = re.compile("failed to map segment|cannot map zero-fill|annot allocate|can't (start new|allocate)")
 
 
 class Problem(Exception):
@@ -73,20 +77,62 @@ def say(sentence: str) -> None:
     Progress.silent_since = time.monotonic()
 
 
+def shortage_behind(error: BaseException | None) -> str:
+    """Returns a sentence if the error or one of its causes is a lack of disk space or memory; otherwise ""."""
+    if error is None:
+        return ""
+    if isinstance(error, OSError) and error.errno in _FULL:
+        what = error.filename or "a file or the output"
+        return f"cannot write {what}, because {_FULL[error.errno]}; free some space, and rerun the command."
+    is_refused = isinstance(error, (OSError, ImportError, RuntimeError)) and _WITHOUT_MEMORY.search(str(error))
+    if is_refused or isinstance(error, MemoryError):
+        return "there is not enough memory; close other programs or raise `ulimit -v`, and rerun the command."
+    return shortage_behind(error.__cause__)
+
+
 @contextmanager
-def exit_on_problem(code: int) -> Iterator[None]:
-    """Ends the command with a sentence. A Problem has this exit code; a file's error and a signal have their own."""
-    signal.signal(signal.SIGTERM, signal.default_int_handler)
+def exit_on_fault() -> Iterator[None]:
+    """Surrounds each program. Ends it with one sentence if the machine fails it, or silently after Ctrl-C."""
     try:
-        yield
-    except Problem as problem:
-        print(problem, file=sys.stderr)
-        sys.exit(USAGE if isinstance(problem, Misuse) else code)
-    except OSError as error:
-        say(f"{error.filename}: {error.strerror}." if error.filename else f"{error}.")
-        sys.exit(FAULT)
+        try:
+            yield
+        finally:
+            _flush_output()
     except KeyboardInterrupt:
         sys.exit(INTERRUPTED)
+    except Exception as error:
+        if shortage := shortage_behind(error):
+            say(shortage)
+        elif isinstance(error, OSError):
+            cause = f"{error.filename}: {error.strerror}" if error.filename else error
+            say(f"{cause}. {SEE_DOCTOR}")
+        else:
+            raise
+        sys.exit(FAULT)
+
+
+def _flush_output() -> None:
+    """Python would do this at its exit, where a full disk gives a message about an ignored exception."""
+    try:
+        with suppress(BrokenPipeError):
+            print(end="", flush=True)
+    except OSError:
+        os.dup2(os.open(os.devnull, os.O_WRONLY), sys.stdout.fileno())  # the buffer keeps its text for the next flush
+        raise
+
+
+@contextmanager
+def exit_on_problem(code: int) -> Iterator[None]:
+    """Also ends the command after a Problem, with this exit code."""
+    signal.signal(signal.SIGTERM, signal.default_int_handler)
+    with exit_on_fault():
+        try:
+            yield
+        except Problem as problem:
+            if shortage_behind(problem):
+                raise
+            print(problem, file=sys.stderr)
+            sys.exit(USAGE if isinstance(problem, Misuse) else code)
 
 
 class Progress:

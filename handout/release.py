@@ -19,10 +19,13 @@ from handout.course.model import Course
 from handout.course.publish import lacking_helpers, lacking_include
 from handout.course.students_build import find_helpers
 from handout.cut import solution_of
+from handout.editable import is_editable
 from handout.files import MANIFEST, Files, locked, read_text, sums_in, write_whole
 from handout.labs import ROOT, Lab, lab_of, labs_until
 from handout.leaks import problems_in
+from handout.output_folder import OutputFolder
 from handout.pieces import digests_of
+from handout.private import make_private_folder
 from handout.problem import Problem, say
 from handout.tree import Edition, skeletons_of, tree_of
 from handout.trial import Trial
@@ -41,6 +44,7 @@ class Order:
     solution: bool
     no_verify: bool
     without_explain: bool
+    has_default_name: bool = False
 
 
 def release(root: Path, order: Order, course: Course | None, exercises_of: Callable[[Path, list[str]], Files]) -> None:
@@ -71,7 +75,10 @@ def release(root: Path, order: Order, course: Course | None, exercises_of: Calla
         tree = update_of(commit, edition, tree, previous)
     # With an old date, the files that an update does not change cause no new build. ./lab touches the others.
     archive = commit.tar_gz(tree, LONG_AGO if order.update else commit.time)
-    write_whole(order.out, archive)
+    if order.has_default_name:
+        OutputFolder(order.out.parent).write({order.out.name: archive}, private=order.solution)
+    else:
+        write_whole(order.out, archive, private=order.solution)
     say(f"wrote {order.out}: {len(tree)} files, {size_and_sum(archive)}")
     if not order.solution and not order.update:
         say(f"the archive has no top-level folder. Tell your students to unpack it into a new one: {unpack_command(order.out.name)}")
@@ -95,19 +102,22 @@ def solution_with_readme(labs: list[Lab], stage: str, course: Course | None = No
 
 
 def update_of(commit: Commit, edition: Edition, tree: Files, previous: Files) -> Files:
-    """An update has no path that students edit. Their skeleton is in its plan, beside the program that merges it."""
+    """An update has no path that students edit. Those files are in its plan, beside the program that merges them."""
     stages = commit.stages_until(edition.stage)
     labs = [lab for lab, _ in commit.labs_until(edition.stage)]
     skeleton = skeletons_of(commit, edition.stage, edition.kind)
     sums = sums_in(previous.get(MANIFEST, ""))
     earlier = {path: text for path, text in previous.items()
                if path not in sums and any(lab.is_solution(path) for lab in labs)}
+    editable = {path: text for path, text in tree.items() if is_editable(path)}
     plan = Plan(stages, edition.kind, {lab.folder: lab.given for lab in labs}, skeleton,
                 interface=skeletons_of(commit, edition.stage, "bare"),
                 edited=[path for lab in labs for path in lab.edited], sums=sums,
-                digests=digests_of(earlier or skeletons_of(commit, stages[-2:][0], "bare")))
+                digests=digests_of(earlier or skeletons_of(commit, stages[-2:][0], "bare")),
+                editable=editable, programs=sorted(commit.programs & editable.keys()))
     program = commit.read([f"handout/{name}.py" for name in MODULES])
-    return ({path: text for path, text in tree.items() if path not in skeleton and path != RECEIPT}
+    withheld = {*skeleton, *editable, RECEIPT}
+    return ({path: text for path, text in tree.items() if path not in withheld}
             | {f"{STAGING}/{path}": text for path, text in program.items()}
             | {f"{STAGING}/{edition.stage}.json": json.dumps(asdict(plan), indent=1)})
 
@@ -169,6 +179,7 @@ def _folder_for_trial(root: Path) -> Iterator[Path]:
     with locked(root / "build/.handout-lock", "another release that is under way in this tree"):
         try:
             shutil.rmtree(folder, ignore_errors=True)
+            make_private_folder(folder)  # it gets the solutions, also those of a course
             yield folder
         finally:
             shutil.rmtree(folder, ignore_errors=True)

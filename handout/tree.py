@@ -5,6 +5,7 @@ import json
 import re
 from dataclasses import dataclass
 
+from handout.comments import without_comments
 from handout.commit import Commit
 from handout.course.audience import given_files
 from handout.course.contents import is_attachment
@@ -16,7 +17,7 @@ from handout.files import (MANIFEST, RECEIVED_SKELETONS, SHARED_MODULES, SOURCE_
                            read_text, sha256_of, sums_in)
 from handout.labs import ROOT, Lab, lab_of, stages_of, version_of
 from handout.manual.contents import STUDENT_PAGES, TITLES
-from handout.manual.links import links_in, without_dead_links, without_markers
+from handout.manual.links import links_in, without_dead_links
 from handout.marks import has_sides, with_marked, without_marked
 from handout.pieces import digests_of
 from handout.problem import Problem
@@ -83,7 +84,7 @@ def tree_of(commit: Commit, edition: Edition, exercises: Files | None = None) ->
     version = f"Raftlab {version_of(commit.root)}"
     files["README.md"] += f"\nThis handout is part of {version}.\n"
     manifest = (f"# {version}, handout {edition.stage}, {edition.kind} skeleton, made from commit {commit.name}.\n"
-                f"# The files that are not yours to edit; sha256sum -c --quiet {MANIFEST} shows the changed ones.\n"
+                f"# Raftlab's own files; sha256sum -c --quiet {MANIFEST} shows the changed ones.\n"
                 + "".join(f"{sha256_of(text)}  {path}\n" for path, text in sorted(files.items())))
     kinds = {lab.folder: edition.kind for lab, _ in labs}
     receipt = Receipt(edition.stage, kinds, digests_of(skeleton), sums_in(manifest))
@@ -156,8 +157,8 @@ def _for_students(path: str, text: str, edition: Edition, stages: list[str]) -> 
     text = (with_marked if edition.kind == "guided" else without_marked)("LAB_GUIDE", path, text)
     if has_sides(text):
         raise Problem(f"{path} holds a part of the solution, and no lab.json lets students edit it.")
-    if re.fullmatch(r"(handout/pages|docs)/.*\.md", path):
-        return without_markers(text)
+    if path.endswith(".md"):
+        text = without_comments(text)
     if re.fullmatch(r"tests/.*/costs\.csv", path):
         return "".join(re.findall(rf"^(?:test,|[A-Za-z]+(?:{'|'.join(stages)})\.).*\n", text, re.MULTILINE))
     if not edition.has_explain and path == "README.md":

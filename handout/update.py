@@ -4,6 +4,7 @@
 Each step may be repeated, and the plan is removed last. So the next ./lab resumes an interrupted update.
 """
 
+import contextlib
 import json
 import os
 import posixpath
@@ -14,10 +15,11 @@ import sys
 import tempfile
 from collections.abc import Iterator
 from concurrent.futures import ThreadPoolExecutor
-from dataclasses import asdict, dataclass, field
+from dataclasses import asdict, dataclass, field, fields
 from pathlib import Path
 
 from handout import cxx
+from handout.editable import replace_unedited
 from handout.files import (CXX_SUFFIXES, MANIFEST, SOURCE_SUFFIXES, Files, read_text, sha256_of, sums_in,
                            write_files)
 from handout.machine import compiler_jobs
@@ -25,12 +27,19 @@ from handout.merge import Merge
 from handout.own_files import code_in, with_included
 from handout.own_tests import has_test
 from handout.pieces import digests_of, pieces_of
-from handout.problem import Problem, Progress, say
+from handout.problem import FAILED, Problem, Progress, exit_on_problem, say
+from handout.records import RELATIVE_PATH, SKELETON_KIND, STAGE, TEXT, are_digests, has_shape, read_json
 
 STAGING = ".update"
 RECEIPT = "handout/received.json"
-MODULES = ("__init__", "cxx", "files", "machine", "manifest", "merge", "own_files", "own_tests", "pieces",
-           "problem", "update")
+MODULES = ("__init__", "cxx", "editable", "files", "machine", "manifest", "merge", "own_files", "own_tests", "pieces",
+           "private", "problem", "records", "update")
+_SUMS = {RELATIVE_PATH: str}
+_RECEIPT_SHAPE = {"stage": STAGE, "kinds": {str: SKELETON_KIND}, "sums": _SUMS}
+_PLAN_SHAPE = {"stages": [STAGE], "kind": SKELETON_KIND, "given": {RELATIVE_PATH: [str]}, "edited": [str],
+               "skeleton": {RELATIVE_PATH: TEXT}, "interface": {RELATIVE_PATH: TEXT}, "sums": _SUMS,
+               "editable": {RELATIVE_PATH: TEXT}, "programs": [str]}
+_WHOLE_MANIFEST = re.compile(r"(#.*\n)*([0-9a-f]{64}  .+\n)+")
 _MAIN = re.compile(r"^[ \t]*(int|auto)\s+main\s*\(", re.MULTILINE)
 
 
@@ -48,11 +57,10 @@ class Receipt:
 
     @staticmethod
     def read(root: Path) -> "Receipt":
-        try:
-            return Receipt(**json.loads((root / RECEIPT).read_bytes()))
-        except (ValueError, TypeError) as error:
-            raise Problem(f"the update cannot be applied because {RECEIPT} is damaged. "
-                          "Restore it with git, or delete it.") from error
+        stored = read_json(root / RECEIPT, _RECEIPT_SHAPE)
+        if stored is None or stored.keys() != _fields_of(Receipt) or not are_digests(stored["digests"]):
+            raise Problem(f"{root / RECEIPT} is damaged; restore it with git, or delete it.")
+        return Receipt(**stored)
 
 
 @dataclass
@@ -66,13 +74,24 @@ class Plan:
     # For a tree without a receipt: the fields of its receipt, as far as the instructor knows them.
     digests: dict[str, str]
     sums: dict[str, str]
+    editable: Files = field(default_factory=dict)  # README.md and the settings (editable.py)
+    programs: list[str] = field(default_factory=list)  # the executable ones among them
+
+    @staticmethod
+    def read(path: Path) -> "Plan":
+        stored = {"editable": {}, "programs": []} | (read_json(path, {}) or {})  # plans up to 0.22.0 lack both
+        is_whole = stored.keys() == _fields_of(Plan) and has_shape(stored, _PLAN_SHAPE)
+        if not is_whole or not stored["stages"] or not are_digests(stored["digests"]):
+            raise Problem(f"{path} is damaged; delete the folder {STAGING}, and unpack the update again.")
+        return Plan(**stored)
+
+
+def _fields_of(record: type) -> set[str]:
+    return {each.name for each in fields(record)}
 
 
 def complete_updates(root: Path) -> None:
-    try:
-        plans = {path: Plan(**json.loads(read_text(path))) for path in (root / STAGING).glob("[!.]*.json")}
-    except (ValueError, TypeError) as error:
-        raise Problem(f"the update is damaged. Delete the folder {STAGING}, and unpack the update again.") from error
+    plans = {path: Plan.read(path) for path in (root / STAGING).glob("[!.]*.json")}
     for path, plan in sorted(plans.items(), key=lambda item: len(item[1].stages)):
         _complete(root, plan)
         path.unlink()
@@ -82,10 +101,16 @@ def complete_updates(root: Path) -> None:
 def _complete(root: Path, plan: Plan) -> None:
     stage, receipt = plan.stages[-1], _receipt_in(root, plan)
     if receipt.stage and receipt.stage not in plan.stages:
-        say(f"the update to {stage} is older than your tree. Unpack the update to {receipt.stage} again.")
+        say(f"the update to {stage} is older than your tree, according to {RECEIPT}. "
+            f"Unpack the update to {receipt.stage} again.")
         return
+    manifest = read_text(root / MANIFEST)
+    if not _WHOLE_MANIFEST.fullmatch(manifest):  # the files that it lacks would be removed
+        raise Problem(f"{root / MANIFEST} is damaged; unpack the update again.")
     say(f"completing the update to {stage}")
-    sums = sums_in(read_text(root / MANIFEST))
+    # The manifest is that of a later update if two were unpacked at once.
+    sums = sums_in(manifest) | {path: sha256_of(text) for path, text in plan.editable.items()}
+    replace_unedited(root, plan.editable, plan.programs, receipt.sums)
     _remove_old(root, {path: old for path, old in receipt.sums.items() if path not in sums and path not in plan.edited})
     changed = merge_skeletons(root, root, plan, receipt)
     write_files(root, {RECEIPT: Receipt(stage, receipt.kinds, receipt.digests, sums).text()})
@@ -108,11 +133,18 @@ def merge_skeletons(root: Path, framework: Path, plan: Plan, receipt: Receipt) -
         notes += lab_notes
     if notes:
         text = "\n".join(f"---- {note}" for note in notes)
-        write_files(root, {f"update-{stage}.txt": text})
+        _add_notes(root, f"update-{stage}.txt", text)
         say(f"the update to {stage} leaves the following to you; update-{stage}.txt has a copy.\n\n{text}")
     # With the headers first, the tree also builds after an interruption.
     write_files(root, dict(sorted(changed.items(), key=lambda item: item[0].endswith(SOURCE_SUFFIXES))))
     return sorted(changed)
+
+
+def _add_notes(root: Path, name: str, notes: str) -> None:
+    """The file may have earlier notes, or the student's own."""
+    before = read_text(root / name) if (root / name).exists() else ""
+    if notes not in before:
+        write_files(root, {name: f"{before}\n{notes}" if before else notes})
 
 
 def _code_in_use(root: Path, framework: Path, lab: str, given: list[str], plan: Plan) -> Files:
@@ -146,9 +178,10 @@ def _remove_old(root: Path, sums: dict[str, str]) -> None:
         path = root / name
         if path.is_file() and sha256_of(read_text(path)) == old:
             path.unlink()
-            while not any(path.parent.iterdir()):
-                path = path.parent
-                path.rmdir()
+        # After an interruption, the file or its folder may be gone already.
+        for folder in Path(name).parents[:-1]:
+            with contextlib.suppress(OSError):  # only an empty folder can be removed
+                (root / folder).rmdir()
 
 
 def _merge_lab(root: Path, framework: Path, lab: str, mine: Files, plan: Plan,
@@ -220,11 +253,5 @@ def _broken_sources(root: Path, framework: Path, lab: str, files: Files, sources
 
 
 if __name__ == "__main__":
-    try:
+    with exit_on_problem(FAILED):
         complete_updates(Path(sys.argv[1]))
-    except Problem as problem:
-        sys.exit(str(problem))
-    except OSError as failure:
-        sys.exit(f"lab: the update waits: {failure}.")
-    except KeyboardInterrupt:
-        sys.exit(130)

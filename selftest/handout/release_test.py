@@ -121,7 +121,8 @@ class ReleaseTest(RepositoryCase):
         files = self.released("--update", "3A")
         labs = Commit(REPOSITORY).labs
         self.assertEqual([path for path in files if any(lab.is_solution(path) for lab in labs)], [])
-        self.assert_paths(files, "lab kvraft/program.cc .update/3A.json", "handout/received.json")
+        self.assert_paths(files, "lab kvraft/program.cc .update/3A.json",
+                          "handout/received.json README.md .gitignore .vscode/settings.json")
         (WORK / "none.tar.gz").write_text("no archive\n")
         self.assertIn("is not a handout", self.release("--update", "--previous", "none.tar.gz", "2B", code=1))
 

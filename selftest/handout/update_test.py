@@ -38,9 +38,9 @@ class UpdateTest(unittest.TestCase):
         receipt = Receipt("9A", {"toy": kind}, digests_of(OLD), dict(sums))
         write_files(self.root, GIVEN | mine | ({RECEIPT: receipt.text()} if kind else {}))
 
-    def unpack(self, stages=("9A", "9B"), skeleton=NEW):
+    def unpack(self, stages=("9A", "9B"), skeleton=NEW, editable=()):
         plan = Plan(list(stages), "guided", {"toy": ["program.cc"]}, skeleton, INTERFACE, list(NEW),
-                    digests_of(OLD), {})
+                    digests_of(OLD), {}, dict(editable))
         write_files(self.root, {f".update/{stages[-1]}.json": json.dumps(asdict(plan))})
 
     def files(self):
@@ -130,6 +130,18 @@ class UpdateTest(unittest.TestCase):
         del others["old/a/gone.cc"]
         self.assertEqual(self.update(), NEW | others)
         self.assertFalse((self.root / "old").exists())
+
+    def test_only_unedited_settings_are_replaced(self):
+        mine = {"README.md": "mine", ".clangd": "old", ".new/taken": "mine"}
+        self.begin(OLD | mine, sums=dict.fromkeys(["README.md", ".clangd", ".deleted"], sha256_of("old")))
+        names = [*mine, ".deleted", ".new/free"]
+        self.unpack(("9A", "9B"), NEW, dict.fromkeys(names, "9B"))
+        self.assertEqual(self.update(("9A", "9B", "9C"), NEW, dict.fromkeys(names, "9C")), NEW | mine | dict.fromkeys(
+            [".clangd", ".new/free", "handout/new/README.md", "handout/new/.new/taken"], "9C"))
+
+    def test_notes_keep_the_text_of_their_file(self):
+        self.begin(edited(OLD, "Args", "Request") | {"update-9B.txt": "Mine.\n"})
+        self.assertRegex(self.update()["update-9B.txt"], r"(?s)\AMine\..*Toy::Save")
 
     def test_a_damaged_plan_stops_the_update(self):
         write_files(self.root, {".update/9B.json": '{"stages": ['})

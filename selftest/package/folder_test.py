@@ -67,6 +67,13 @@ class FolderTest(course_in_folder.CourseInFolder, evidence.EvidenceInFolder):
         self.raftlab(self.work, "start", "2A", folder, code=2, says="does not overwrite")
         self.assertEqual((folder / "raft/raft.cc").read_text(), "// Mine.\n")
 
+    def test_a_link_of_the_student_stays(self):
+        folder = self.start("1A")
+        (folder / "build").unlink()
+        (folder / "build").symlink_to(self.work)
+        self.raftlab(folder, "status")
+        self.assertEqual((folder / "build").readlink(), self.work)
+
     def test_a_service_needs_a_raft(self):
         self.raftlab(self.work, "start", "3A", "service", code=2, says="raftlab start 3A service --from YOUR_FOLDER")
         self.assertFalse((self.work / "service").exists())

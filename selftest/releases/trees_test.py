@@ -6,6 +6,7 @@ import difflib
 import gzip
 import lzma
 import os
+import shutil
 import unittest
 
 from handout.labs import lab_in
@@ -63,6 +64,24 @@ class TreesTest(SampleCase):
                 self.assertEqual([path for path in now if labs[1].is_solution(path) and path not in owned], [])
                 self.expect(0, os.environ["CXX"], "-std=c++20", "-fsyntax-only", "-I", tree, "-include",
                             tree / "raft/raft.cc", tree / "raft/program.cc")
+
+    def test_only_unedited_settings_are_replaced(self):
+        today = copy_tree(self)
+        self.expect(0, today / "lab", "release", "2F", "--update", "--no-verify", "--out", "made.tar.gz")
+        for sample in sorted(SAMPLES.glob("tree-*")):
+            with self.subTest(sample.name):
+                tree = self.unpack(sample.name.removesuffix(".tar.xz"))
+                if not (tree / RECEIPT).exists():  # the first build of those releases made this copy
+                    (tree / "build/release").mkdir(parents=True)
+                    shutil.copy(tree / "MANIFEST.sha256", tree / "build/release")
+                edits = dict.fromkeys([".gitignore", ".vscode/settings.json", ".devcontainer/Dockerfile"], b"# Ada's\n")
+                for path, text in edits.items():
+                    (tree / path).write_bytes(text)
+                self.expect(0, "tar", "-xzf", "made.tar.gz", "-C", tree)
+                self.expect(0, "env", "-C", tree / ".update", "python3", "-Bm", "handout.update", tree)
+                self.assertEqual({path: (tree / path).read_bytes() for path in edits}, edits)
+                self.assertIn("./lab test 2F", (tree / "README.md").read_text())
+                self.assertTrue(os.access(tree / ".vscode/show_picture.py", os.X_OK))
 
     def test_update_of_7d3ec6a7(self):
         self.update_to_2b("tree-7d3ec6a7")

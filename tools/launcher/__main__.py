@@ -7,9 +7,12 @@ import sys
 # The file is started by its path, because PYTHONPATH would reach all programs that the launcher starts.
 sys.path[0] = os.path.dirname(os.path.dirname(os.path.dirname(os.path.realpath(__file__))))
 
-from tools.launcher.routing import launch  # noqa: E402
-from tools.launcher.table import FRAMEWORK  # noqa: E402
-from tools.launcher.workspace import open_tree  # noqa: E402
+from handout.problem import exit_on_fault  # noqa: E402
 
 if __name__ == "__main__":
-    sys.exit(launch(open_tree(FRAMEWORK), sys.argv[1:]))
+    with exit_on_fault():  # the imports may already run out of memory
+        from tools.launcher.routing import launch
+        from tools.launcher.table import FRAMEWORK
+        from tools.launcher.workspace import open_tree
+
+        sys.exit(launch(open_tree(FRAMEWORK), sys.argv[1:]))

@@ -29,7 +29,7 @@ def schedule_of(workspace: Workspace) -> Schedule:
         course = json.loads(plain_text(path.read_bytes()))
         stages = [stage["name"] for stage in course["stages"] if stage["name"] in received]
         return Schedule(stages, assignments_in(course), late_policy_in(course))
-    except (ValueError, KeyError, TypeError, AttributeError, OverflowError) as error:
+    except (ValueError, KeyError, TypeError, AttributeError, OverflowError, RecursionError) as error:
         raise Problem("course.json is damaged; restore it, or get it again from your course.") from error
 
 

@@ -3,13 +3,14 @@
 
 from __future__ import annotations
 
-import json
 from collections.abc import Sequence
+from functools import cache
 from pathlib import Path
 from typing import Any
 
 from handout.manifest import Manifest
-from handout.problem import Problem
+from handout.problem import Problem, say
+from handout.records import TEXT, has_shape, read_json
 from tools.launcher import scenarios
 from tools.launcher.assignments import schedule_of
 from tools.launcher.command_line import CommandLine
@@ -23,7 +24,7 @@ _SERVED_BY_DEFAULT = "3"  # as in tools/serve/command/options.h
 _LAST_RUNS = {"failed": [str], "reported": {"test": str, "strategy": str},
               "stages": [{"name": str, "points": (int, float), "possible": (int, float), "seeds": int, "code": str}]}
 _RUNGS = [{"rung": {"stage": str, "number": int, "steps": int, "title": str}, "code": str}]  # missing up to 0.18.0
-_STEPS = [{"title": str, "text": [str]}]
+_STEPS = [{"title": str, "text": [TEXT]}]
 _LAST_MISTAKES = [{"lab": str, "code": str}]  # tools/runner/last_mistakes.h
 
 
@@ -73,7 +74,7 @@ def of_reported_failure(workspace: Workspace, line: CommandLine) -> list[str]:
 
 def of_last_mistakes(workspace: Workspace, _: CommandLine) -> list[str]:
     """Leaves out a lab whose code has changed, because its runs would not repeat, and it may not even compile."""
-    mistakes = _read_json(workspace.root / "build/mistakes.json", _LAST_MISTAKES) or []
+    mistakes = _read_optional(workspace.root / "build/mistakes.json", _LAST_MISTAKES) or []
     tested = {mistake["lab"]: mistake["code"] for mistake in mistakes}
     return [lab for lab, code in tested.items() if code == digest_of_code(workspace, lab)]
 
@@ -88,15 +89,24 @@ def of_service(workspace: Workspace, line: CommandLine) -> list[str]:
 
 
 def read_last_runs(root: Path) -> dict[str, Any]:
-    """tools/runner/last_runs.h explains the file. If it cannot be read, nothing has run yet."""
-    return _read_json(progress_folder(root) / "last.json", _LAST_RUNS) or {}
+    """tools/runner/last_runs.h explains the file. Without a readable one, nothing has run yet."""
+    path = progress_folder(root) / "last.json"
+    last: dict[str, Any] | None = _read_optional(path, _LAST_RUNS)
+    if last is None and path.exists():
+        _report_unreadable(path.resolve())
+    return last or {}
+
+
+@cache  # a command reads the file several times
+def _report_unreadable(path: Path) -> None:
+    say(f"{path} is damaged, so your last results are unknown until the next test replaces it.")
 
 
 def read_last_rungs(root: Path) -> dict[str, dict[str, Any]]:
     """Returns where the last climb stopped, for each unfinished stage (tools/runner/ladder.h)."""
     rungs = read_last_runs(root).get("rungs", [])
     found = {}
-    for reached in rungs if _has_shape(rungs, _RUNGS) else []:
+    for reached in rungs if has_shape(rungs, _RUNGS) else []:
         if rung := _renumbered(root, reached["rung"]):
             found[rung["stage"]] = reached | {"rung": rung}
     return found
@@ -104,7 +114,7 @@ def read_last_rungs(root: Path) -> dict[str, dict[str, Any]]:
 
 def read_steps(root: Path, stage: str) -> list[dict[str, Any]]:
     """Returns the table of tools/runner/steps.h. It is empty if the stage has none, or one that the tool refuses."""
-    return _read_json(root / f"handout/pages/steps/{stage}.json", _STEPS) or []
+    return _read_optional(root / f"handout/pages/steps/{stage}.json", _STEPS) or []
 
 
 def _renumbered(root: Path, rung: dict[str, Any]) -> dict[str, Any] | None:
@@ -121,22 +131,12 @@ def _renumbered(root: Path, rung: dict[str, Any]) -> dict[str, Any] | None:
     return rung | {"number": rung["number"] if rung["number"] in numbers else numbers[0], "steps": len(titles)}
 
 
-def _read_json(path: Path, shape: Any) -> Any:
-    """Returns None if the file cannot be read or has another shape."""
+def _read_optional(path: Path, shape: Any) -> Any:
+    """Returns None if the file is missing, unreadable or damaged."""
     try:
-        value = json.loads(path.read_bytes())
-    except (OSError, ValueError):
+        return read_json(path, shape)
+    except OSError:
         return None
-    return value if _has_shape(value, shape) else None
-
-
-def _has_shape(value: Any, shape: Any) -> bool:
-    """A shape is a type, a list with the shape of all its items, or a dict with the shapes of some keys."""
-    if isinstance(shape, dict):
-        return isinstance(value, dict) and all(_has_shape(value.get(key), inner) for key, inner in shape.items())
-    if isinstance(shape, list):
-        return isinstance(value, list) and all(_has_shape(item, shape[0]) for item in value)
-    return isinstance(value, shape)
 
 
 def _labs_of(name: str, labs: list[Manifest]) -> list[str]:

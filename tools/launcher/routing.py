@@ -11,7 +11,8 @@ import sys
 from collections.abc import Sequence
 from typing import Any
 
-from handout.problem import COMMAND, FAILED, FAULT, INTERRUPTED, SEE_DOCTOR, USAGE, Fault, Problem, say, with_typed_name
+from handout.problem import (COMMAND, FAILED, FAULT, SEE_DOCTOR, USAGE, Fault, Problem, say, shortage_behind,
+                             with_typed_name)
 from tools.launcher import environment, scenarios
 from tools.launcher.build import BuildFailed
 from tools.launcher.call import Call
@@ -30,21 +31,18 @@ _HELP_WORDS = ("-h", "--help", "help")
 
 
 def launch(workspace: Workspace, words: list[str]) -> int:
-    """Returns the exit code, unless this process becomes the command's program."""
+    """Returns the exit code, unless this process becomes the command's program. Call it within exit_on_fault()."""
     os.environ[TYPED] = os.environ.pop(f"{TYPED}_BY_USER", "") or shlex.join([workspace.launcher, *words])
     try:
         return _route(*_take_preset(workspace, words))
     except Problem as problem:
+        if shortage_behind(problem):
+            raise
         is_of_machine = isinstance(problem, Fault) and not isinstance(problem, BuildFailed)
         _report(problem.args, is_of_machine)
         return FAULT if isinstance(problem, Fault) else USAGE
     except BrokenPipeError:  # as in `./lab | head -1`
         os._exit(128 + signal.SIGPIPE)
-    except OSError as error:
-        _report([f"{error.filename}: {error.strerror}." if error.filename else f"{error}."], True)
-        return FAULT
-    except KeyboardInterrupt:
-        return INTERRUPTED
 
 
 def _report(sentences: Sequence[str], is_of_machine: bool) -> None:

@@ -1,6 +1,7 @@
 # Part of Raftlab, under the MIT License (see LICENSE).
 """What the launcher does in a handout after a student has unpacked an update there."""
 
+import contextlib
 import sys
 from pathlib import Path
 
@@ -14,16 +15,26 @@ _FIRST_SIGNAL = 128  # as an exit code
 def complete_update(root: Path) -> None:
     """Adds the update's code to the student's files. The update brings the program for that (handout/update.py)."""
     staging = root / ".update"
-    if not any(staging.glob("*.json")):
+    if not staging.is_dir():
         return
     with hold(root, "update", "completes an update"):
+        if not any(staging.glob("*.json")):
+            _remove_finished(staging)
+            return
         for header in root.glob("build/*/CMakeFiles/*/*.pch"):
             header.unlink()  # clang refuses its precompiled header if the date of a file has changed
-        if not staging.is_dir():
-            return
         # If the update has to wait, the command goes on, because the compiler's messages may help.
         if run_in_foreground([sys.executable, "-BEm", "handout.update", root], folder=staging) >= _FIRST_SIGNAL:
             raise KeyboardInterrupt
+
+
+def _remove_finished(staging: Path) -> None:
+    """The program of an update removes itself last, so an interruption may leave a part of it."""
+    import shutil
+
+    shutil.rmtree(staging / "handout", ignore_errors=True)
+    with contextlib.suppress(OSError):
+        staging.rmdir()
 
 
 def touch_changed_files(root: Path, build: Path) -> None:

@@ -17,7 +17,7 @@ _ENTRY = f"{_PREFIX}/share/raftlab/tools/install/folder/__main__.py"
 # With the folders of the labs and of the framework, these have all files of the package.
 _SOURCES = ("lab", "CMakeLists.txt", "docs", "handout")
 _ONLY_FOR_STAFF = ("known_bugs", "variants", "__pycache__")
-_FAULT, _INTERRUPTED = 3, 130  # exit codes of ./lab
+_FAULT = 3  # an exit code of ./lab
 
 
 def state_of_sources() -> str:
@@ -59,7 +59,7 @@ def make_package(state: str) -> bool:
     try:
         os.makedirs(f"{_CLONE}/build", exist_ok=True)
         lock = open(f"{_PREFIX}.lock", "ab")
-    except OSError:
+    except PermissionError:
         print(f"lab: cannot write to {_CLONE}/build; does it belong to another user?", file=sys.stderr)
         return False
     with lock:
@@ -85,6 +85,10 @@ if __name__ == "__main__":
         sources = state_of_sources()
         if not is_fresh(sources) and not make_package(sources):
             sys.exit(_FAULT)
-    except KeyboardInterrupt:
-        sys.exit(_INTERRUPTED)
+    except (Exception, KeyboardInterrupt):
+        sys.path[0] = _CLONE
+        from handout.problem import exit_on_fault
+
+        with exit_on_fault():
+            raise
     os.execv(sys.executable, [sys.executable, "-S", "-X", "utf8", _ENTRY, *sys.argv[1:]])

@@ -7,8 +7,11 @@ import sys
 # The file is started by its path, because PYTHONPATH would reach all programs that the launcher starts.
 sys.path[0] = os.path.realpath(os.path.join(os.path.dirname(os.path.realpath(__file__)), "../../.."))
 
-from tools.install.folder.workspace import open_package  # noqa: E402
-from tools.launcher.routing import launch  # noqa: E402
+from handout.problem import exit_on_fault  # noqa: E402
 
 if __name__ == "__main__":
-    sys.exit(launch(open_package(), sys.argv[1:]))
+    with exit_on_fault():  # the imports may already run out of memory
+        from tools.install.folder.workspace import open_package
+        from tools.launcher.routing import launch
+
+        sys.exit(launch(open_package(), sys.argv[1:]))

@@ -7,19 +7,14 @@ import subprocess
 import sys
 from pathlib import Path
 
-from handout.labs import lab_of, load_labs
 from handout.problem import Problem, say
 from tools.install.folder import growth
 from tools.install.folder.course_source import Followed, fetch
-from tools.install.folder.record import CLONE, read_record
-from tools.install.folder.view import view_of
+from tools.install.folder.record import CLONE
 from tools.install.folder.workspace import folder_of
 from tools.launcher.call import Call
 from tools.launcher.locks import TYPED
-from tools.launcher.own_code import digest_of_code
 from tools.launcher.packages import has_compiler
-from tools.launcher.progress import remember_new_stage
-from tools.launcher.workspace import Workspace
 
 _LOWEST_PRIORITY = 19
 
@@ -36,8 +31,7 @@ def start(call: Call) -> None:
     if takes_ours and "--from" in call.line.values:
         raise Problem("--from and --our-solutions both supply the earlier stages, so give only one of them.")
     _make_resumable()
-    growth.start(stage, folder, skeleton or None, _course_of(call), call.line.path("--from"), takes_ours)
-    _remember_arrival(call.workspace, folder.resolve())
+    growth.start(call.workspace, stage, folder, skeleton or None, _course_of(call), call.line.path("--from"), takes_ours)
     if CLONE and all(stream.isatty() for stream in (sys.stdin, sys.stdout, sys.stderr)):
         _begin_first_build(CLONE, folder.resolve())
 
@@ -45,22 +39,13 @@ def start(call: Call) -> None:
 def add_next(call: Call) -> None:
     _make_resumable()
     folder = folder_of(call.workspace, call.line)
-    before = read_record(folder).labs
-    growth.add_next(folder, call.line.value("STAGE").upper() or None, _course_of(call), call.line.path("--from"))
-    if read_record(folder).labs != before:  # otherwise the student has returned to a stage
-        _remember_arrival(call.workspace, folder)
+    stage = call.line.value("STAGE").upper() or None
+    growth.add_next(call.workspace, folder, stage, _course_of(call), call.line.path("--from"))
 
 
 def upgrade(call: Call) -> None:
     _make_resumable()
     growth.upgrade(folder_of(call.workspace, call.line), _course_of(call))
-
-
-def _remember_arrival(workspace: Workspace, folder: Path) -> None:
-    stage = read_record(folder).stage
-    with view_of(folder) as view:
-        digest = digest_of_code(workspace._replace(root=view, work=folder), lab_of(stage, load_labs()).folder)
-    remember_new_stage(folder, stage, digest)
 
 
 def _course_of(call: Call) -> Followed | None:

@@ -53,7 +53,8 @@ def stored_in(folder: Path) -> Followed | None:
     if not (folder / PUBLISHED).exists():
         return None
     course, (source, digest) = read_published(folder), _source_of(folder)
-    return Followed(course, source if is_address(source) or digest == sha256_of(course.text) else "")
+    is_its_source = is_address(source) or digest == sha256_of(course.text) or _has_text(source, course.text)
+    return Followed(course, source if is_its_source else "")
 
 
 def old_and_new(folder: Path, record: Record, named: Followed | None) -> tuple[Followed | None, Followed | None]:
@@ -103,6 +104,14 @@ def write_course(folder: Path, files: Files) -> None:
     write_files(folder, files)
 
 
+def _has_text(source: str, text: str) -> bool:
+    """After an interruption, the folder may have the new text of its source, but still the digest of the old one."""
+    try:
+        return os.path.isfile(source) and read_published(Path(source)).text == text
+    except Problem:
+        return False
+
+
 def _fetch_again(source: str, record: Record, old: Followed | None) -> Followed | None:
     try:
         new = fetch(source)
@@ -129,9 +138,9 @@ def _source_of(folder: Path) -> tuple[str, str]:
         return "", ""
     try:
         fields = json.loads(plain_text(path.read_bytes()))
-        if fields["schema"] != _SCHEMA:
+        if fields["schema"] != _SCHEMA and re.fullmatch(r"raftlab-course-source-\d+", fields["schema"]):
             raise LaterFormat(f"{path} is from a later version of Raftlab; install that version.")
-        if not fields["source"].isprintable():
+        if fields["schema"] != _SCHEMA or not fields["source"].isprintable():
             raise ValueError(path)
         return str(fields["source"]), str(fields["sha256"])
     except (ValueError, KeyError, TypeError, AttributeError, RecursionError) as error:

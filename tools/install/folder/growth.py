@@ -1,15 +1,15 @@
 # Part of Raftlab, under the MIT License (see LICENSE).
 """`raftlab start`, `next` and `upgrade`: they bring the skeleton of a stage into a student's folder.
 
-The record is written last, and a merge may be repeated. So the same command resumes after an interruption.
+The record is a command's last write (_finish), and all before it may be repeated. So the same command resumes after
+an interruption.
 """
 
 import os
 import re
 import shlex
+import signal
 import sys
-from collections.abc import Iterator
-from contextlib import contextmanager
 from pathlib import Path
 
 from tools.install.folder.course_news import advice_on, news_between
@@ -17,7 +17,7 @@ from tools.install.folder.course_source import Followed, is_address, old_and_new
 from tools.install.folder.earlier_work import MOST_NAMES, labs_below, take_ours, take_over
 from tools.install.folder.electives import note_on_electives
 from tools.install.folder.record import (CLONE, IS_PORTABLE, RAFTLAB, RAFTLAB_OUTSIDE, RECORD, STAFF_PACKAGE,
-                                         Record, check_version, installed_version, read_record)
+                                         Record, check_version, installed_version, read_record, unfinished_stage)
 from tools.install.folder.solutions import IN_A_COURSE
 from tools.install.folder.view import COURSE, HERE, refresh, view_of
 from handout.assignments import assignments_in, printable
@@ -27,8 +27,9 @@ from handout.files import Files, read_text, write_files
 from handout.labs import Lab, lab_of, load_labs, stages_of
 from handout.problem import Problem, fitted, say
 from handout.update import Plan, Receipt, merge_skeletons
-from tools.launcher.progress import PROGRESS
-from tools.launcher.workspace import PAGES
+from tools.launcher.own_code import digest_of_code
+from tools.launcher.progress import PROGRESS, remember_new_stage
+from tools.launcher.workspace import PAGES, Workspace
 
 _CONTAINER = ".devcontainer.json"
 _TASKS = ".vscode/tasks.json"
@@ -52,8 +53,8 @@ def list_stages(followed: Followed | None) -> None:
     _tell(f"\nBegin with a stage and a new folder, as in: {RAFTLAB_OUTSIDE} start {first} my-work{option}")
 
 
-def start(stage: str, folder: Path, skeleton: str | None, followed: Followed | None, earlier: Path | None,
-          takes_ours: bool = False) -> None:
+def start(workspace: Workspace, stage: str, folder: Path, skeleton: str | None, followed: Followed | None,
+          earlier: Path | None, takes_ours: bool) -> None:
     if (folder / RECORD).exists():
         raise Problem(f"{folder} is already a Raftlab folder. There, `{RAFTLAB} next` adds the next stage.")
     if earlier and followed is None:
@@ -72,10 +73,11 @@ def start(stage: str, folder: Path, skeleton: str | None, followed: Followed | N
         files |= skeleton_of(lab, stage, record.skeleton == "bare")
     # The folder may have an earlier download of the course. Any other file of that name is refused here.
     stored_in(folder)
-    _create(folder, files, offers_solutions=course is None and bool(CLONE or STAFF_PACKAGE.is_dir()))
+    _create(folder, files, record, offers_solutions=course is None and bool(CLONE or STAFF_PACKAGE.is_dir()))
     write_course(folder, followed.files() if followed else {})
     with view_of(folder.resolve()) as view:
-        _add(stage, lab, folder.resolve(), view, record)
+        _add(workspace, stage, folder.resolve(), view, record, is_new=True)
+        _finish(folder.resolve(), view, record)
     _tell(f"{folder} has stage {stage}. Write your code in its folder {lab.folder}/.")
     if stage != lab.stages[0] and is_fresh:
         _tell(f"{stage} needs the stages of lab {lab.name} before it, so you write those first."
@@ -85,7 +87,8 @@ def start(stage: str, folder: Path, skeleton: str | None, followed: Followed | N
     _tell(f"\n  cd {shlex.quote(str(folder))}\n{_first_steps(stage)}")
 
 
-def add_next(folder: Path, stage: str | None, named: Followed | None, earlier: Path | None) -> None:
+def add_next(workspace: Workspace, folder: Path, stage: str | None, named: Followed | None,
+             earlier: Path | None) -> None:
     with view_of(folder) as view:
         record = read_record(folder)
         check_version(record)
@@ -97,8 +100,10 @@ def add_next(folder: Path, stage: str | None, named: Followed | None, earlier: P
         if stage is None and not (news and earlier is None):
             raise Problem(_no_next_stage(record.stage, new))
         skipped = _skipped_on_the_way(stage, record, course) if stage else []
-        with _following(folder, view, record, new):
-            changed = _add_stage(stage, folder, view, record, course, earlier) if stage else []
+        record.skeleton = course.skeleton if course else record.skeleton
+        with taking(folder, new):
+            changed = _add_stage(workspace, stage, folder, view, record, course, earlier) if stage else []
+        _finish(folder, view, record)
     _tell(news, end="")
     if stage is None:
         _tell(f"{_no_next_stage(record.stage, new)} None of your files has changed.")
@@ -119,12 +124,14 @@ def upgrade(folder: Path, named: Followed | None) -> None:
         if named and record.stage not in named.course.stages:
             raise Problem(f"that course does not have your stage {record.stage}. `{RAFTLAB} next STAGE --course FILE` "
                           f"continues with one of its stages: {' '.join(named.course.stages)}.")
-        with _following(folder, view, record, new_course):
+        record.skeleton = new_course.course.skeleton if new_course else record.skeleton
+        with taking(folder, new_course):
             changed = _merge(record.labs, folder, view, record)
         has_new_image = _rename_image(folder, old, record.version)
         write_files(folder, _with_git_settings(folder, ".gitattributes") | _with_way_to_launcher(folder))
         if not (folder / _TASKS).exists():
             write_files(folder, {_TASKS: read_text(HERE / "files" / _FILES[_TASKS])})
+        _finish(folder, view, record)
     _tell(news_between(old_course, new_course), end="")
     _tell(f"This folder is for Raftlab {record.version}" + (" already. " if old == record.version else f"; it was for {old}. ")
           + (f"New code is in {', '.join(changed)}." if changed else "Your code has not changed."))
@@ -132,25 +139,24 @@ def upgrade(folder: Path, named: Followed | None) -> None:
         _tell(f"{_CONTAINER} now names the image raftlab:{record.version}.")
 
 
-@contextmanager
-def _following(folder: Path, view: Path, record: Record, followed: Followed | None) -> Iterator[None]:
-    """The block works with this course. Unless it is refused, the folder keeps the course and the changed record."""
-    if followed:
-        record.skeleton = followed.course.skeleton
-    with taking(folder, followed):
-        yield
-    record.write(folder)
+def _finish(folder: Path, view: Path, record: Record) -> None:
     refresh(view, folder, record)
+    # Once the record is written, a rerun of `next` would add another stage, so the command no longer stops for Ctrl-C.
+    # Unlike SIG_IGN, a handler does not pass on to the programs that the command starts.
+    for number in (signal.SIGINT, signal.SIGTERM):
+        signal.signal(number, lambda *_: None)
+    record.write(folder)
 
 
-def _add_stage(stage: str, folder: Path, view: Path, record: Record, course: Published | None,
+def _add_stage(workspace: Workspace, stage: str, folder: Path, view: Path, record: Record, course: Published | None,
                earlier: Path | None) -> list[str]:
-    lab = _lab_of(stage, course)
+    lab, received = _lab_of(stage, course), dict(record.labs)
     files = take_over(earlier, lab, stage, record) if earlier else {}
     _check_labs_below(lab, stage, record, f"{RAFTLAB} next {stage}", course)
-    _refuse_to_overwrite(folder, files)
-    write_files(folder, files)
-    return _add(stage, lab, folder, view, record)
+    record.stage = stage
+    _copy_code(folder, files, record)
+    is_new = lab.folder not in received or lab.stages.index(stage) > lab.stages.index(received[lab.folder])
+    return _add(workspace, stage, folder, view, record, is_new)
 
 
 def _about_course(course: Published) -> str:
@@ -237,7 +243,7 @@ def _with_our_solution(command: str) -> str:
     return f'with the package raftlab-staff, {command} --from "$(raftlab source)"'
 
 
-def _create(folder: Path, files: Files, offers_solutions: bool) -> None:
+def _create(folder: Path, files: Files, record: Record, offers_solutions: bool) -> None:
     """The folder may be a fresh git repository, or the remains of an interrupted start."""
     if folder.exists() and not folder.is_dir():
         raise Problem(f"{folder} is a file; name a new folder.")
@@ -245,14 +251,14 @@ def _create(folder: Path, files: Files, offers_solutions: bool) -> None:
     others = [path.name for path in sorted(folder.glob("[!.]*")) if path.name not in expected and not path.is_symlink()]
     if others:
         raise Problem(f"{folder} has other files already, such as {others[0]}; name a new folder.")
-    _refuse_to_overwrite(folder, files)
+    _copy_code(folder, files, record)
     texts = {path: read_text(HERE / "files" / name).replace("@VERSION@", installed_version())
              for path, name in _FILES.items()}
     if not offers_solutions:
         texts["README.md"] = re.sub(r"(?m)^\./lab solution .*\n", "", texts["README.md"])
     if IS_PORTABLE:  # its users do not have our image
         del texts[_CONTAINER]
-    files = files | {path: text for path, text in texts.items() if not (folder / path).exists()}
+    files = {path: text for path, text in texts.items() if not (folder / path).exists()}
     write_files(folder, files | _with_git_settings(folder, ".gitignore") | _with_git_settings(folder, ".gitattributes"))
     os.chmod(folder / "lab", 0o755)
 
@@ -276,20 +282,29 @@ def _with_way_to_launcher(folder: Path) -> Files:
     return {} if text == present else {"lab": text}
 
 
-def _refuse_to_overwrite(folder: Path, files: Files) -> None:
-    for path, text in files.items():
-        if (folder / path).exists() and read_text(folder / path) != text:
-            raise Problem(f"{folder / path} exists already, and Raftlab does not overwrite it. "
-                          "Name a new folder; --from copies your work there.")
+def _copy_code(folder: Path, files: Files, record: Record) -> None:
+    """Overwrites nothing. A merge then changes the copies, so the record's draft tells a rerun that they are ours."""
+    present = [path for path in files if (folder / path).exists()]
+    different = [path for path in present if read_text(folder / path) != files[path]]
+    if different and unfinished_stage(folder) != record.stage:
+        raise Problem(f"{folder / different[0]} exists already, and Raftlab does not overwrite it. "
+                      "Name a new folder; --from copies your work there.")
+    if different:
+        say(f"resuming an interrupted command, with its copies of {', '.join(different[:MOST_NAMES])}.")
+    write_files(folder, {path: text for path, text in files.items() if path not in present})
+    if files:
+        record.write_draft(folder)
 
 
-def _add(stage: str, lab: Lab, folder: Path, view: Path, record: Record) -> list[str]:
-    """Makes the stage the current one. Returns the paths of the changed files."""
+def _add(workspace: Workspace, stage: str, folder: Path, view: Path, record: Record, is_new: bool) -> list[str]:
+    """Merges the stage's skeleton, and notes it in the record. Returns the paths of the changed files."""
+    lab = lab_of(stage, load_labs())
     last = max(stage, record.labs.get(lab.folder, stage), key=lab.stages.index)
     changed = _merge({lab.folder: last}, folder, view, record)
-    record.stage, record.labs[lab.folder] = stage, last
-    record.write(folder)
-    refresh(view, folder, record)
+    record.labs[lab.folder] = last
+    if is_new:  # otherwise the student has returned to a stage
+        refresh(view, folder, record)
+        remember_new_stage(folder, stage, digest_of_code(workspace._replace(root=view, work=folder), lab.folder))
     return changed
 
 

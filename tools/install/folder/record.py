@@ -5,16 +5,22 @@ from __future__ import annotations
 
 import json
 import os
+import re
 import shlex
 import shutil
 from pathlib import Path
 
 from handout.files import read_text, write_files
-from handout.labs import ROOT
+from handout.labs import ROOT, load_labs
 from handout.problem import Problem
+from handout.records import SKELETON_KIND, are_digests, has_shape, read_json
 
 RECORD = "raftlab.json"
 SCHEMA = "raftlab-folder-1"
+_DRAFT = ".raftlab-draft.json"  # the record of a command that has not finished
+_VERSION = re.compile(r"[0-9]{1,9}(\.[0-9]{1,9})*")
+_SHAPE = {"version": _VERSION, "stage": str, "skeleton": SKELETON_KIND, "labs": {str: str},
+          "kinds": {str: SKELETON_KIND}}
 CLONE = (ROOT / ".clone").resolve() if (ROOT / ".clone").exists() else None  # see ../clone/__main__.py
 PROGRAMS = ROOT.parent.parent / "lib/raftlab/programs"
 STAFF_PACKAGE = ROOT.parent.parent / "lib/raftlab-staff"  # parents[1] fails for a clone in /
@@ -36,8 +42,19 @@ class Record:
         self.kinds = {} if kinds is None else kinds  # this field and the next are those of update.Receipt
         self.digests = {} if digests is None else digests
 
+    def write_draft(self, folder: Path) -> None:
+        write_files(folder, {_DRAFT: json.dumps({"schema": SCHEMA} | vars(self), indent=1) + "\n"})
+
     def write(self, folder: Path) -> None:
-        write_files(folder, {RECORD: json.dumps({"schema": SCHEMA} | vars(self), indent=1) + "\n"})
+        """One rename both removes the draft and replaces the record, so no interruption can separate the two."""
+        self.write_draft(folder)
+        os.replace(folder / _DRAFT, folder / RECORD)
+
+
+def unfinished_stage(folder: Path) -> str:
+    """Returns the stage that an interrupted command was adding, or ""."""
+    draft = read_json(folder / _DRAFT, {"stage": str}) if (folder / _DRAFT).is_file() else None
+    return draft["stage"] if draft else ""
 
 
 def installed_version() -> str:
@@ -46,20 +63,26 @@ def installed_version() -> str:
 
 def read_record(folder: Path) -> Record:
     """Accepts every version of Raftlab that writes this schema."""
-    damaged = Problem(f"{folder / RECORD} is damaged. Restore it with git. Or copy your work into a new folder: "
-                      f"`{RAFTLAB} start STAGE NEW --from THIS`, after you have deleted the damaged file.")
-    try:
-        fields = json.loads((folder / RECORD).read_bytes())
-        if fields.pop("schema") != SCHEMA:
-            raise _too_new(str(fields.get("version", "of a later version")))
-        record = Record(**fields)
-        _numbers_of(record.version)
-    except (ValueError, TypeError, KeyError, AttributeError) as error:
-        raise damaged from error
-    tables = (record.labs, record.kinds, record.digests)
-    if not all(isinstance(table, dict) for table in tables) or not record.labs or not isinstance(record.stage, str):
-        raise damaged
-    return record
+    fields = read_json(folder / RECORD, {"schema": str}) or {}
+    schema, version = fields.pop("schema", ""), fields.get("version")
+    has_version = has_shape(version, _VERSION)
+    is_whole = fields.keys() == {*_SHAPE, "digests"} and has_shape(fields, _SHAPE) and are_digests(fields["digests"])
+    if schema == SCHEMA and is_whole and _has_known_stages(record := Record(**fields)):
+        return record
+    if has_version and _numbers_of(str(version)) > _numbers_of(installed_version()):
+        raise _too_new(str(version))
+    if schema != SCHEMA and re.fullmatch(r"raftlab-folder-\d+", schema):
+        raise Problem(f"{folder / RECORD} is from a later version of Raftlab; install that version.")
+    raise Problem(f"{folder / RECORD} is damaged; restore it with git, or delete it and copy your work into a new "
+                  f"folder with `{RAFTLAB} start STAGE NEW --from THIS`.")
+
+
+def _has_known_stages(record: Record) -> bool:
+    """Each lab must have one of its own stages, and the current stage must be among the received ones."""
+    stages = {lab.folder: lab.stages for lab in load_labs()}
+    if not all(last in stages.get(lab, []) for lab, last in record.labs.items()):
+        return False
+    return any(record.stage in stages[lab][:stages[lab].index(last) + 1] for lab, last in record.labs.items())
 
 
 def check_version(record: Record, may_be_older: bool = False) -> None:

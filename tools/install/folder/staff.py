@@ -14,6 +14,7 @@ from pathlib import Path
 from typing import NoReturn
 
 from handout.machine import user_cache
+from handout.private import make_cache_folder
 from handout.problem import Fault
 from tools.install.folder.record import installed_version
 from tools.launcher.command_line import CommandLine
@@ -39,7 +40,7 @@ def source_of(staff: Path) -> Path:
     if source.is_dir():
         return source
     try:
-        source.parent.mkdir(parents=True, exist_ok=True)
+        make_cache_folder(source.parent)
         lock = open(f"{source}.lock", "ab")
     except OSError as error:
         raise Fault(f"cannot write to {source.parent}. Set XDG_CACHE_HOME to a writable folder.") from error

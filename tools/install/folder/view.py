@@ -25,6 +25,7 @@ from handout.labs import ROOT, Lab, lab_of, load_labs
 from handout.machine import user_cache
 from handout.own_files import code_in
 from handout.own_tests import OwnTests
+from handout.private import make_cache_folder
 from handout.problem import Fault, say
 from tools.launcher.clangd import header_options
 from tools.launcher.progress import PROGRESS, keep_progress
@@ -33,6 +34,7 @@ from tools.launcher.stale_builds import compiler_of_package
 HERE = ROOT / "tools/install/folder"
 COURSE = "course.json"
 _OWNER = ".folder"  # a link from the view to the student's folder
+_VIEW = re.compile(r".*/[0-9a-f]{12}(/build)?", re.DOTALL)  # see _make_place()
 _LAUNCHER = CLONE / "tools/install/clone/raftlab" if CLONE else ROOT / "lab"
 
 # By path in the view: the target of a link, or the text of a file.
@@ -50,7 +52,6 @@ def view_of(folder: Path) -> Iterator[Path]:
 def refresh(view: Path, folder: Path, record: Record) -> None:
     """Changes only the entries that differ, so that nothing is built again without need."""
     labs = load_labs()
-    lab_of(record.stage, labs)
     _remove_dead_links(view)
     _keep_own_data(view, folder)
     entries, variables = _framework(record, labs), _variables_for_cmake(view, folder, record, labs)
@@ -78,7 +79,8 @@ def refresh(view: Path, folder: Path, record: Record) -> None:
             write_files(view, {path: entry})
     for name, target in (("given", view), ("build", view / "build")):
         with contextlib.suppress(OSError):  # some disks have no links, and only people and editors need these two
-            _link(folder / name, target)
+            if not (folder / name).exists() or _VIEW.fullmatch(os.readlink(folder / name)):  # else it is the user's
+                _link(folder / name, target)
 
 
 def course_in(folder: Path) -> Published | None:
@@ -103,15 +105,20 @@ def _is_given_text(path: Path, lab: Lab) -> bool:
 
 def _make_place(folder: Path) -> Path:
     name = hashlib.sha256(bytes(folder)).hexdigest()[:12]
+    failure = None
     for views in (user_cache() / "folders", folder / ".cache"):
-        with contextlib.suppress(OSError):
+        try:
             if not (views / name).is_dir():
                 _remove_orphans(views)
-                (views / name / "build").mkdir(parents=True, exist_ok=True)
+                make_cache_folder(views / name)
+                (views / name / "build").mkdir(exist_ok=True)
             _link(views / name / _OWNER, folder)
             if os.access(views / name, os.W_OK):
                 return (views / name).resolve()
-    raise Fault(f"cannot write to {user_cache().parent}, nor to {folder}. Set XDG_CACHE_HOME to a writable folder.")
+        except OSError as error:
+            failure = error
+    raise Fault(f"cannot write to {user_cache().parent}, nor to {folder}. "
+                "Set XDG_CACHE_HOME to a writable folder.") from failure
 
 
 def _remove_orphans(views: Path) -> None:
