@@ -28,7 +28,7 @@ plant() {
 # ---- A project with a unity build, a precompiled header, and one exempt file that has a mistake. ----
 
 (cd "$root" && cp -r --parents lab tools/launcher tools/lint tools/upkeep CMakePresets.json .gitignore tools/__init__.py \
-  handout/{__init__,files,manifest,own_files,own_tests,problem}.py "$work/project")
+  handout/*.py "$work/project")
 cat >CMakeLists.txt <<'END'
 cmake_minimum_required(VERSION 3.25)
 project(small LANGUAGES CXX)
