@@ -42,7 +42,7 @@ target_precompile_headers(code PRIVATE <cstddef>)
 END
 printf '%s\n' 'using Number = double;' 'inline bool IsOld(int n) { return n == n; }' >code/old.h
 printf '%s\n' '#include "code/old.h"' 'double Half(Number n) { return 1.0 * (n / FROM_CMAKE); }' >code/half.cc
-printf '%s\n' lab {tools,tools/lint,tools/upkeep,handout}/*.py tools/launcher/* code/old.h >tools/lint/exempt.txt
+{ find lab tools handout -type f && echo code/old.h; } >tools/lint/exempt.txt
 git init -q
 
 expect 0 'clang-tidy: passed \(files: 1, unchanged: 0\)'
