@@ -8,7 +8,6 @@
 #include <functional>
 #include <malloc.h>
 #include <map>
-#include <new>
 #include <optional>
 #include <set>
 
@@ -26,6 +25,7 @@
 #include "grading/export_marks.h"
 #include "grading/export_subject.h"
 #include "grading/migrations/table_encodings.h"
+#include "grading/output_checks.h"
 #include "grading/reference_copies.h"
 #include "grading/reports/balance.h"
 #include "grading/reports/breakdown.h"
@@ -90,14 +90,14 @@ absl::StatusOr<std::string> Mail(const ExportOptions& options, const ClassGrades
 }
 
 absl::StatusOr<std::string> Worksheet(const ExportOptions& options, const ClassGrades& grades,
-                                      Remarks* remarks) {
+                                      const ClassFacts& facts, Remarks* remarks) {
   ASSIGN_OR_RETURN(const auto subject, ChooseSubject(options, grades));
   if (options.roster.empty()) {
     return absl::InvalidArgumentError(
         "worksheet fills in the grading worksheet of a Moodle assignment: specify the worksheet "
         "with --roster.");
   }
-  return MoodleWorksheet(grades, options.roster, subject, remarks, options.secret_seeds);
+  return MoodleWorksheet(grades, options.roster, subject, remarks, facts.view.secret_seeds);
 }
 
 absl::StatusOr<std::string> ForClassroom50(const StudentView& view) {
@@ -144,8 +144,8 @@ std::map<std::string, Format> Formats(const ExportOptions& options, const Column
                      ReadGradedSource(view.grade(), options.out_dir, facts.skeletons));
     return StudentHtml(view, source);
   };
-  const auto moodle = [&options](const ClassGrades& grades, const auto& columns, Remarks* more) {
-    return MoodleCsv(grades, columns, more, options.secret_seeds);
+  const auto moodle = [&facts](const ClassGrades& grades, const auto& columns, Remarks* more) {
+    return MoodleCsv(grades, columns, more, facts.view.secret_seeds);
   };
   const auto for_gradescope = [&gradescope](const StudentView& view) {
     return GradescopeResults(view, gradescope);
@@ -159,8 +159,8 @@ std::map<std::string, Format> Formats(const ExportOptions& options, const Column
       {"canvas", {gradebook(CanvasCsv), nullptr}},
       {"moodle", {gradebook(moodle), nullptr}},
       {"worksheet",
-       {[&options, remarks](const ClassGrades& grades) {
-          return Worksheet(options, grades, remarks);
+       {[&options, &facts, remarks](const ClassGrades& grades) {
+          return Worksheet(options, grades, facts, remarks);
         },
         nullptr}},
       {"mail",
@@ -299,20 +299,13 @@ void ReleaseRuns(Store* store) {
   malloc_trim(0);
 }
 
-// Each file appears only when it is complete, so the command may stop anywhere.
-[[noreturn]] void StopWithoutMemory() {
-  std::fputs("lab: the export ran out of memory. Raise `ulimit -v`, and repeat it.\n", stderr);
-  std::_Exit(kFault);
-}
-
 }  // namespace
 
 absl::StatusOr<int> ExportCommand(const ExportOptions& options, const Site& site) {
-  std::set_new_handler(StopWithoutMemory);
   ASSIGN_OR_RETURN(const GradescopeOptions gradescope, ParseGradescope(options));
   ASSIGN_OR_RETURN(const ColumnWishes wishes, ReadWishes(options));
   Remarks remarks;
-  ClassFacts facts = {.view = {.secret_seeds = options.secret_seeds}};
+  ClassFacts facts;
   const std::map<std::string, Format> formats =
       Formats(options, wishes, gradescope, facts, &remarks);
   const auto format = formats.find(options.format);
@@ -337,8 +330,10 @@ absl::StatusOr<int> ExportCommand(const ExportOptions& options, const Site& site
         "--graders applies only to the format marks, as in `./lab export marks grades/ --graders "
         "anna,ben`.");
   }
+  const PrivateOutput private_output(options.out_dir);
   std::optional<OutputFile> file;
   if (!options.out.empty() && !is_folder) {
+    const PrivateOutput private_file(FolderOfFile(options.out));
     ASSIGN_OR_RETURN(auto opened, OutputFile::Open("--out", options.out));
     file.emplace(std::move(opened));
   }
@@ -351,12 +346,18 @@ absl::StatusOr<int> ExportCommand(const ExportOptions& options, const Site& site
   RETURN_IF_ERROR(AddUnbuiltStages(site, &catalog));
   UseTimeZoneOf(catalog.course);
   RETURN_IF_ERROR(CheckTableEncodings(store.settings.remarks, options.out_dir, options.roster));
+  if (file) {
+    RETURN_IF_ERROR(CheckOutputFile("--out", options.out, options.out_dir,
+                                    {options.roster, catalog.course.grading.key}));
+  }
   ASSIGN_OR_RETURN(const auto tables, ReadTables(catalog, options.out_dir, options.roster));
   const Remarks changed_tests = RemarkOnChangedTests(site, catalog, store, options.out_dir);
   if (catalog.tests.empty()) catalog.tests = TestsAsGraded(store, catalog.course);
   if (!options.anonymous) lock.KeepFile();
   Term term = CountTerm(catalog, tables, store);
   ReleaseRuns(&store);
+  term.secret_seeds.hides_all = options.secret_seeds;
+  facts.view.secret_seeds = term.secret_seeds;
   // The output for one submission may reach that student. The changes come first, because `all` erases their traces.
   const bool is_for_staff = is_folder || (format->second.of_class && options.submission.empty());
   if (is_for_staff) std::fputs(ChangesText(term).c_str(), stderr);

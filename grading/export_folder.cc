@@ -8,7 +8,9 @@
 #include "absl/strings/str_cat.h"
 #include "absl/strings/str_join.h"
 #include "grading/course_site.h"
+#include "grading/migrations/unrecorded_reports.h"
 #include "grading/our_solutions.h"
+#include "grading/output_checks.h"
 #include "grading/reference_copies.h"
 #include "grading/reports/anonymous.h"
 #include "grading/reports/export.h"
@@ -16,9 +18,9 @@
 #include "grading/reports/gradebook.h"
 #include "grading/reports/similarity.h"
 #include "grading/skeletons.h"
-#include "grading/tables/folders.h"
 #include "grading/term/term.h"
 #include "runner/results/terminal.h"
+#include "runner/system/output_file.h"
 #include "runner/system/status_macros.h"
 
 namespace grading {
@@ -53,6 +55,7 @@ absl::Status ExportFiles(const ExportOptions& options, const Site& site,
                                      .tree = site.root,
                                      .to = options.out,
                                      .reference = ours.FilesOf(stage)};
+  const PrivateOutput private_output(options.out);
   const auto next =
       options.format == "jplag" ? WriteForJplag(grades, request) : WriteForDolos(grades, request);
   if (next.ok()) Print(absl::StrCat("Wrote the files of ", stage, ". Now run:\n  ", *next, "\n"));
@@ -61,23 +64,22 @@ absl::Status ExportFiles(const ExportOptions& options, const Site& site,
 
 // Writes all pages and tables without names to another folder. Sources and documents stay out,
 // because they may name their authors in any form.
-absl::Status ExportAnonymous(const ExportOptions& options, ClassGrades grades) {
+absl::Status ExportAnonymous(const ExportOptions& options, ClassGrades grades,
+                             const SecretSeeds& secret_seeds) {
   if (options.out.empty()) {
     return absl::InvalidArgumentError(
         "all --anonymous writes a separate folder: specify it with --out, as in --out pages/.");
   }
-  ASSIGN_OR_RETURN(const bool is_same, AreSameFile(options.out, options.out_dir));
-  if (is_same) {
-    return absl::InvalidArgumentError(
-        "all --anonymous would replace the grades: choose a different --out.");
-  }
+  RETURN_IF_ERROR(CheckFolderForPages(options.out));
   ASSIGN_OR_RETURN(const auto anonymizer, Anonymizer::Make(grades, options.out_dir));
   anonymizer.Hide(&grades);
+  const PrivateOutput private_output(options.out);
+  RETURN_IF_ERROR(KeepUnrecordedReports(options.out));
   for (const Grade& grade : grades.grades) {
     if (!HasReport(grade)) continue;
-    RETURN_IF_ERROR(WriteGrade(grade, options.out));
+    RETURN_IF_ERROR(WriteGrade(grade, options.out, {}, "", secret_seeds));
   }
-  RETURN_IF_ERROR(WriteClassReports(grades, options.out, {}));
+  RETURN_IF_ERROR(WriteClassReports(grades, options.out, {}, {}, secret_seeds));
   Print(
       absl::StrCat("The mapping from codes to students is in ", options.out_dir, "/names.csv.\n"));
   return absl::OkStatus();
@@ -92,7 +94,7 @@ bool IsFolderFormat(const std::string& format) {
 absl::Status ExportFolder(const ExportOptions& options, const Site& site, const Course& course,
                           const Store& store, const ColumnWishes& wishes, Term* term) {
   if (options.format != "all") return ExportFiles(options, site, term->grades);
-  if (options.anonymous) return ExportAnonymous(options, term->grades);
+  if (options.anonymous) return ExportAnonymous(options, term->grades, term->secret_seeds);
   if (!options.out.empty() || !options.submission.empty()) {
     return absl::InvalidArgumentError(
         "all rewrites every file of the folder: leave out --out and --submission.");

@@ -103,11 +103,8 @@ void RemarkOnOpenDeadlines(const ExportOptions& options, const ClassGrades& grad
         names.push_back(grade.submission);
     }
     if (names.empty() || !HasBegun(grades, assignment)) continue;
-    const bool shows_seeds =
-        HasFormat(options, {"mail", "moodle", "worksheet"}) && !options.secret_seeds;
-    remarks->push_back(absl::StrCat(
-        "The deadline of ", assignment.name, " is still open for ", SomeOf(names, kMostNames), ".",
-        shows_seeds ? " Add --secret-seeds to keep the seeds out of the feedback." : ""));
+    remarks->push_back(absl::StrCat("The deadline of ", assignment.name, " is still open for ",
+                                    SomeOf(names, kMostNames), "."));
   }
 }
 
@@ -121,7 +118,9 @@ Remarks NoticesOnOptions(const ExportOptions& options) {
   const bool has_columns = is_plain_all || HasFormat(options, {"canvas", "moodle"});
   const bool is_mail = options.format == "mail";
   const bool is_gradescope = options.format == "gradescope";
-  const bool is_report = options.format == "html" && !options.submission.empty();
+  const bool is_for_staff = (options.format == "html" && options.submission.empty()) ||
+                            HasFormat(options, {"json", "junit", "csv", "breakdown", "canvas",
+                                                "marks", "jplag", "dolos"});
   check("--stage", !options.stage.empty(), !is_plain_all);
   check("--submission", !options.submission.empty(),
         !options.anonymous && !HasFormat(options, {"jplag", "dolos"}));
@@ -129,8 +128,7 @@ Remarks NoticesOnOptions(const ExportOptions& options) {
   check("--maximum", !options.maxima.empty(), has_columns);
   check("--from", !options.from.empty(), is_mail);
   check("--domain", !options.domain.empty(), is_mail);
-  check("--secret-seeds", options.secret_seeds,
-        is_mail || is_gradescope || is_report || HasFormat(options, {"moodle", "worksheet"}));
+  check("--secret-seeds", options.secret_seeds, !is_for_staff);
   check("--visibility", !options.visibility.empty(), is_gradescope);
   check("--leaderboard", options.leaderboard, is_gradescope);
   if (options.format == "csv" && !options.stage.empty()) {

@@ -24,8 +24,10 @@
 #include "grading/grade_class.h"
 #include "grading/grade_outcome.h"
 #include "grading/grading_log.h"
+#include "grading/hidden_places.h"
 #include "grading/make_plan.h"
 #include "grading/migrations/table_encodings.h"
+#include "grading/output_checks.h"
 #include "grading/parts.h"
 #include "grading/reference_copies.h"
 #include "grading/regrade.h"
@@ -35,6 +37,7 @@
 #include "grading/students/owners.h"
 #include "grading/submissions/crypto.h"
 #include "grading/submissions/machine_faults.h"
+#include "grading/tables/times.h"
 #include "grading/term/folder_lock.h"
 #include "grading/term/term.h"
 #include "grading/term/way_of_counting.h"
@@ -182,15 +185,29 @@ absl::StatusOr<GradedClass> GradeAll(const Prepared& prepared,
 }
 
 absl::Status WriteRequestedFiles(const GradeOptions& options, const ClassGrades& grades) {
-  if (!options.campaign.json.empty()) {
-    ASSIGN_OR_RETURN(auto file, OutputFile::Open("--json", options.campaign.json));
-    RETURN_IF_ERROR(file.Write(ClassJson(grades)));
-  }
-  if (!options.campaign.junit.empty()) {
-    ASSIGN_OR_RETURN(auto file, OutputFile::Open("--junit", options.campaign.junit));
-    RETURN_IF_ERROR(file.Write(ClassJunit(grades)));
-  }
+  const auto write = [](const char* option, const std::string& path,
+                        const std::string& text) -> absl::Status {
+    const PrivateOutput private_output(FolderOfFile(path));
+    ASSIGN_OR_RETURN(auto file, OutputFile::Open(option, path));
+    return file.Write(text);
+  };
+  const CampaignOptions& paths = options.campaign;
+  if (!paths.json.empty()) RETURN_IF_ERROR(write("--json", paths.json, ClassJson(grades)));
+  if (!paths.junit.empty()) RETURN_IF_ERROR(write("--junit", paths.junit, ClassJunit(grades)));
   return absl::OkStatus();
+}
+
+absl::Status CheckRequestedFiles(const GradeOptions& options,
+                                 const std::vector<SubmissionPath>& submissions) {
+  std::vector<std::string> inputs = {options.key};
+  for (const SubmissionPath& from : submissions) inputs.push_back(from.path);
+  for (const std::string& path : options.submissions) {
+    // A folder of submissions may also have the file of an earlier command.
+    if (std::error_code ignored; !std::filesystem::is_directory(path, ignored))
+      inputs.push_back(path);
+  }
+  RETURN_IF_ERROR(CheckOutputFile("--json", options.campaign.json, options.out, inputs));
+  return CheckOutputFile("--junit", options.campaign.junit, options.out, inputs);
 }
 
 // Counts all grades of the folder, and writes the reports.
@@ -308,6 +325,12 @@ absl::Status Prepare(const Site& site, Prepared* prepared) {
   const Course& course = prepared->catalog.course;
   UseTimeZoneOf(course);
   if (!has_plan) UseSeedsOf(course, &options.campaign.seeds, &options.key);
+  RETURN_IF_ERROR(CheckFolderForGrades(options.out));
+  // The plan tries the compiler, so it notices if a hidden folder has parts of it.
+  HideStaffFiles(site, course);
+  HideGrades(options.out);
+  HideFromSandbox(options.key);
+  for (const std::string& path : options.submissions) HideSubmission(path);
   RETURN_IF_ERROR(MakePlan(options, site, prepared->catalog, &prepared->plan));
   RETURN_IF_ERROR(AddUnbuiltStages(site, &prepared->catalog));
   if (has_plan && *version != VersionOf(prepared->plan)) {
@@ -374,6 +397,11 @@ absl::StatusOr<int> GradeAndReport(const Prepared& prepared,
   }
   ASSIGN_OR_RETURN(const Term term, Finish(prepared, site, /*is_unfinished=*/false));
   PrintOutcome(prepared.plan.catalog.stages, term, submissions, graded->kept, prepared.options.out);
+  if (const int64_t until = term.secret_seeds.LastSecond(); until != 0) {
+    Print(absl::StrCat("Work may be handed in until ", TimeText(until),
+                       ", so the students' reports hide its seeds. Afterwards, `./lab export all ",
+                       command_line::ForShell(options.out), "` adds them.\n"));
+  }
   Print(absl::StrFormat("%d graded in %.0f s: see %s\n", submissions.size(),
                         absl::ToDoubleSeconds(absl::Now() - start),
                         (std::filesystem::path(options.out) / "grades.html").string()));
@@ -400,6 +428,8 @@ absl::StatusOr<int> GradeInFolder(const GradeOptions& given, const Site& site) {
       options.merge ? FoundSandbox{Sandbox(Sandbox::Kind::kNone)} : FindSandbox();
   ASSIGN_OR_RETURN(const std::vector<SubmissionPath> submissions, FindAll(&prepared));
   RETURN_IF_ERROR(CheckSandbox(found, options.no_sandbox));
+  RETURN_IF_ERROR(CheckRequestedFiles(options, submissions));
+  for (const SubmissionPath& from : submissions) HideSubmission(from.path);
   if (options.withdraw) return WithdrawAndReport(prepared, submissions, site, found.sandbox);
   RETURN_IF_ERROR(ReadKey(options, &prepared.plan, &prepared.store));
   if (options.part == 0) {
@@ -426,6 +456,7 @@ absl::StatusOr<int> GradeUnderLock(const GradeOptions& options, const Site& site
 }  // namespace
 
 absl::StatusOr<int> GradeCommand(const GradeOptions& options, const Site& site) {
+  const PrivateOutput private_output(options.out);
   // The folder must be there for its lock. A refused command leaves no empty one.
   const absl::StatusOr<bool> existed = PathExists(options.out);
   if (!options.out.empty()) RETURN_IF_ERROR(MakeFolder("--out", options.out));

@@ -139,6 +139,7 @@ absl::StatusOr<int> GradescopeCommand(const AutograderOptions& given, const Site
   RETURN_IF_ERROR(CheckVisibility(visibility));
   RETURN_IF_ERROR(OutputFile::Open("--out", out).status());
   ASSIGN_OR_RETURN(const auto key, KeyFileOf(options, out));
+  RETURN_IF_ERROR(CheckIsNoInput("--out", out, {key}));
   ASSIGN_OR_RETURN(const auto costs, LoadCosts(site));
   const int wanted = static_cast<int>(wanted_seeds.size());
   const Container container =
@@ -160,6 +161,7 @@ absl::StatusOr<int> GradescopeCommand(const AutograderOptions& given, const Site
   RETURN_IF_ERROR(CheckStandardOutput());
   std::vector<std::string> words = {
       "autograder", stages, seeds, minutes, visibility, key, std::filesystem::absolute(out)};
+  if (options.out.empty()) words.emplace_back("--default-name");
   if (!course.folder.empty()) words.push_back("--course=" + course.folder);
   return Exec(PythonProgram("handout", words));
 }

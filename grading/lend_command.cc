@@ -38,11 +38,13 @@ absl::StatusOr<int> LendJudge(const LendOptions& options, const Site& site) {
   ASSIGN_OR_RETURN(const Catalog catalog, SelectStages(all, options.stage));
   Loan loan{.tests = catalog.tests};
   if (!options.key.empty()) {
+    HideFromSandbox(options.key);
     ASSIGN_OR_RETURN(const std::string key, ReadKeyFile(options.key));
     loan.seeds = DeriveSeeds(StageKey(key, loan.tests.at(0).stage), kFirstSeeds);
   }
   const Test& test = loan.tests.at(0);
-  const absl::StatusOr<Isolation> isolation = BuildServers(options.submission, test, site);
+  const absl::StatusOr<Isolation> isolation =
+      BuildServers(options.submission, options.no_sandbox, test, site);
   if (!isolation.ok()) {
     const int code = Complain(isolation.status());
     return code == kUsage ? kFailed : code;

@@ -21,6 +21,7 @@
 #include "runner/results/terminal.h"
 #include "runner/seeds.h"
 #include "runner/system/files.h"
+#include "runner/system/generated_files.h"
 #include "runner/system/output_file.h"
 #include "runner/system/plain_text.h"
 #include "runner/system/process.h"
@@ -227,8 +228,10 @@ absl::StatusOr<int> RunMutants(const MutantsOptions& options, const Site& site) 
     return kInterrupted + InterruptSignal();
   }
   RETURN_IF_ERROR(status);
-  RETURN_IF_ERROR(WriteReport(run.out + "/mutants.json", KillMatrixJson(run.plan.tests, entries)));
-  RETURN_IF_ERROR(WriteReport(run.out + "/mutants.html", KillMatrixHtml(run.plan, entries, how)));
+  RETURN_IF_ERROR(
+      WriteGenerated(run.out + "/mutants.json", KillMatrixJson(run.plan.tests, entries)));
+  RETURN_IF_ERROR(
+      WriteGenerated(run.out + "/mutants.html", KillMatrixHtml(run.plan, entries, how)));
   Print(absl::StrCat("See ", run.out, "/mutants.html\n"));
   return ExitCodeOf(entries);
 }

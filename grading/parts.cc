@@ -47,15 +47,24 @@ absl::Status WriteJson(const T& value, const std::string& path) {
 template <typename T>
 absl::StatusOr<T> ReadJson(const std::string& path) {
   ASSIGN_OR_RETURN(const auto text, ReadTextFile(path));
-  ASSIGN_OR_RETURN(auto json, labgob::ParseJson(text));
-  return labgob::FromJson<T>(std::move(json));
+  auto json = labgob::ParseJson(text);
+  absl::StatusOr<T> value = json.ok() ? labgob::FromJson<T>(*std::move(json)) : json.status();
+  if (value.ok()) return value;
+  return absl::InvalidArgumentError(
+      absl::StrCat(path, " is damaged, or from another release; make the plan again with --plan."));
 }
 
 }  // namespace
 
 absl::Status WriteParts(const GradeOptions& options, const GradingPlan& plan,
                         const std::vector<SubmissionPath>& submissions) {
-  RETURN_IF_ERROR(RemoveTree(PartsFolder(options.out)));
+  ASSIGN_OR_RETURN(const std::vector<int> earlier, PartsLeft(options.out));
+  ASSIGN_OR_RETURN(const bool has_plan, PathExists(PathOf(options.out, "plan")));
+  if (!earlier.empty() && !has_plan) {
+    return absl::InvalidArgumentError(absl::StrCat(
+        PartsFolder(options.out), " has numbered files that belong to no plan; move them away."));
+  }
+  for (const int number : earlier) RETURN_IF_ERROR(RemovePart(options.out, number));
   RETURN_IF_ERROR(MakeFolder("--out", PartsFolder(options.out)));
   absl::Status status =
       WriteJson(SavedPlan{.stages = options.stages,
@@ -69,7 +78,7 @@ absl::Status WriteParts(const GradeOptions& options, const GradingPlan& plan,
                           .version = VersionOf(plan),
                           .early_stages = {plan.early_stages.begin(), plan.early_stages.end()}},
                 PathOf(options.out, "plan"));
-  for (size_t i = 0; i < submissions.size(); ++i) {
+  for (size_t i = 0; status.ok() && i < submissions.size(); ++i) {
     status.Update(WriteJson(submissions[i], PathOf(options.out, absl::StrCat(i + 1))));
   }
   return status;
@@ -77,12 +86,12 @@ absl::Status WriteParts(const GradeOptions& options, const GradingPlan& plan,
 
 absl::StatusOr<std::string> ReadPlan(GradeOptions* options, std::set<std::string>* early_stages) {
   const auto plan = ReadJson<SavedPlan>(PathOf(options->out, "plan"));
-  if (absl::IsUnavailable(plan.status())) return plan.status();
-  if (!plan.ok()) {
+  if (absl::IsNotFound(plan.status())) {
     return absl::InvalidArgumentError(absl::StrCat("there is no plan in ", options->out,
                                                    ": `./lab grade SUBMISSIONS --out ",
                                                    options->out, " --plan` makes one."));
   }
+  RETURN_IF_ERROR(plan.status());
   options->stages = plan->stages;
   options->countings = plan->countings;
   options->raft = plan->raft;
@@ -97,7 +106,7 @@ absl::StatusOr<std::string> ReadPlan(GradeOptions* options, std::set<std::string
 
 absl::StatusOr<SubmissionPath> ReadPart(const std::string& out, int number) {
   auto part = ReadJson<SubmissionPath>(PathOf(out, absl::StrCat(number)));
-  if (part.ok() || absl::IsUnavailable(part.status())) return part;
+  if (!absl::IsNotFound(part.status())) return part;
   return absl::InvalidArgumentError(
       absl::StrCat("--part ", number, ": there is no such part, or it has been graded already."));
 }

@@ -4,7 +4,6 @@
 // must wait until the staff's whole tool is compiled.
 
 #include <algorithm>
-#include <optional>
 #include <string>
 #include <unistd.h>
 
@@ -14,9 +13,12 @@
 #include "grading/course_option.h"
 #include "runner/campaign.h"
 #include "runner/catalog.h"
+#include "runner/results/json_report.h"
+#include "runner/results/junit_report.h"
 #include "runner/results/points_text.h"
 #include "runner/results/report_text.h"
 #include "runner/results/terminal.h"
+#include "runner/system/generated_files.h"
 #include "runner/system/status_macros.h"
 #include "runner/tool.h"
 
@@ -36,7 +38,7 @@ constexpr char kNextSteps[] = R"(
 Try next:
   ./lab replay Raft2B.Backup --seed 1 --html run.html   draw one run, for your browser
   ./lab mutants E02 --quick                             see how the tests find a known bug
-  ./lab site --out site/                                the manual and the labs as a website
+  ./lab site --staff                                    the manual and the labs as a website
   ./lab grade --reference --all-rows                    all labs, with a row for each test
 )";
 
@@ -54,22 +56,27 @@ std::string StagesText(const ScoreSheet& sheet) {
   return text;
 }
 
-// --out DIR sets the default paths of the JSON and JUnit files and adds the score sheet.
-absl::StatusOr<std::optional<OutputFile>> OpenOut(const std::string& out,
-                                                  CampaignOptions* campaign) {
-  if (out.empty()) return std::nullopt;
-  RETURN_IF_ERROR(MakeFolder("--out", out));
-  if (campaign->json.empty()) campaign->json = out + "/results.json";
-  if (campaign->junit.empty()) campaign->junit = out + "/results.xml";
-  ASSIGN_OR_RETURN(auto sheet, OutputFile::Open("--out", out + "/scores.txt"));
-  return std::optional<OutputFile>(std::move(sheet));
+// --out DIR gets the score sheet, and the JSON and JUnit files unless they have paths of their own.
+absl::Status WriteOut(const Options& options, const Results& results,
+                      const std::vector<Stage>& stages, const ScoreSheet* sheet,
+                      const std::string& text) {
+  absl::Status status = WriteGenerated(options.out + "/scores.txt", text);
+  if (options.campaign.json.empty())
+    status.Update(
+        WriteGenerated(options.out + "/results.json", JsonReport(results, stages, sheet)));
+  if (options.campaign.junit.empty())
+    status.Update(WriteGenerated(options.out + "/results.xml", JunitReport(results)));
+  return status;
 }
 
-absl::StatusOr<int> GradeReference(Options options, const Site& site) {
+absl::StatusOr<int> GradeReference(const Options& options, const Site& site) {
   ASSIGN_OR_RETURN(Campaign campaign, MakeCampaign("grade", options.campaign, kDefaultSeeds));
   ASSIGN_OR_RETURN(const Catalog catalog, LoadCatalog(site));
   ASSIGN_OR_RETURN(const auto selected, SelectStages(catalog, options.stages));
-  ASSIGN_OR_RETURN(auto out, OpenOut(options.out, &options.campaign));
+  if (!options.out.empty()) {
+    RETURN_IF_ERROR(MakeFolder("--out", options.out));
+    RETURN_IF_ERROR(OutputFile::Open("--out", options.out + "/scores.txt").status());
+  }
   ASSIGN_OR_RETURN(ReportFiles files, ReportFiles::Open(options.campaign));
 
   campaign.tests = selected.tests;
@@ -86,7 +93,8 @@ absl::StatusOr<int> GradeReference(Options options, const Site& site) {
       whole ? ScoreSheetText(sheet) : "\nNo score sheet: not every test was run.\n";
   Print(whole && is_short ? StagesText(sheet) + kNextSteps : text);
   absl::Status written = files.Write(results, selected.stages, whole ? &sheet : nullptr);
-  if (out.has_value()) written.Update(out->Write(text));
+  if (!options.out.empty())
+    written.Update(WriteOut(options, results, selected.stages, whole ? &sheet : nullptr, text));
   if (!written.ok()) return written;
   return ExitCodeOf(results);
 }

@@ -11,10 +11,12 @@
 #include "absl/strings/match.h"
 #include "absl/strings/str_cat.h"
 #include "absl/strings/str_join.h"
+#include "grading/hidden_places.h"
 #include "grading/reports/export.h"
 #include "grading/reports/grade_view.h"
 #include "grading/reports/review.h"
 #include "grading/submissions/file_names.h"
+#include "grading/submissions/machine_faults.h"
 #include "grading/submissions/source_text.h"
 #include "grading/term/named_student.h"
 #include "grading/term/stored_reports.h"
@@ -289,8 +291,11 @@ absl::StatusOr<LabBuild> BuildLab(const GradingPlan& plan, const std::vector<Sta
   return is_tie && has_repair ? std::move(guessed) : std::move(written);
 }
 
-absl::StatusOr<Isolation> BuildServers(const std::string& path, const Test& test,
+absl::StatusOr<Isolation> BuildServers(const std::string& path, bool no_sandbox, const Test& test,
                                        const Site& site) {
+  const FoundSandbox available = FindSandbox();
+  RETURN_IF_ERROR(CheckSandbox(available, no_sandbox));
+  const Sandbox& sandbox = available.sandbox;
   GradingPlan plan;
   ASSIGN_OR_RETURN(const Catalog catalog, LoadCatalog(site));
   ASSIGN_OR_RETURN(plan.catalog, SelectStages(catalog, test.stage));
@@ -304,12 +309,20 @@ absl::StatusOr<Isolation> BuildServers(const std::string& path, const Test& test
     return absl::InvalidArgumentError(absl::StrCat(
         "--submission ", path, " has ", found.submissions.size(), " submissions: specify one."));
   }
-  std::fprintf(stderr, "compiling the submission in the sandbox\n");
+  HideStaffFiles(site, catalog.course);
+  HideSubmission(folder);
+  HideSubmission(found.submissions[0].path);
+  std::error_code is_absent;
+  for (auto above = std::filesystem::canonical(folder, is_absent); above.has_relative_path();
+       above = above.parent_path()) {
+    if (std::filesystem::exists(above / "grades.json", is_absent)) HideGrades(above);
+  }
+  std::fprintf(stderr, "compiling the submission %s sandbox\n",
+               available.warning.empty() ? "in the" : "without a");
   ProgressBar bar(1);
   plan.on_compile = [&](int done, int all) {
     bar.ShowWork(absl::StrCat("compiling, ", done, " of ", all, " files"));
   };
-  const Sandbox sandbox = FindSandbox().sandbox;
   ASSIGN_OR_RETURN(const auto scratch, ScratchFolder::Make());
   ASSIGN_OR_RETURN(const auto taken,
                    TakeForPlan(plan, found.submissions[0], site, sandbox, scratch.path()));

@@ -46,7 +46,8 @@ absl::StatusOr<LabBuild> BuildLab(const GradingPlan& plan, const std::vector<Sta
 
 // Builds the submission at this path, and isolates its servers for the test. In a folder of grades,
 // these are the files that were graded. An error says why that is not possible.
-absl::StatusOr<Isolation> BuildServers(const std::string& path, const Test& test, const Site& site);
+absl::StatusOr<Isolation> BuildServers(const std::string& path, bool no_sandbox, const Test& test,
+                                       const Site& site);
 
 }  // namespace grading
 

@@ -17,6 +17,7 @@
 #include "runner/pool.h"
 #include "runner/results/terminal.h"
 #include "runner/system/files.h"
+#include "runner/system/generated_files.h"
 #include "runner/system/output_file.h"
 #include "runner/system/process.h"
 #include "runner/system/status_macros.h"
@@ -43,8 +44,10 @@ std::optional<MutantResult> ReadResult(const std::string& out, const Mutant& mut
 }
 
 absl::Status WriteResult(const std::string& out, const Mutant& mutant, const MutantResult& result) {
-  ASSIGN_OR_RETURN(auto file, OutputFile::Open("--out", ResultPath(out, mutant)));
-  return file.Write(MutantJson(result));
+  // The content shows that an earlier result is Raftlab's. So it does no harm that mutants run in
+  // parallel, and overwrite each other's entries in the record.
+  const auto write = ReadResult(out, mutant) ? WriteReport : WriteGenerated;
+  return write(ResultPath(out, mutant), MutantJson(result));
 }
 
 // Runs the tests on one mutant, in a separate process.

@@ -14,7 +14,7 @@
 #include "grading/students/owners.h"
 #include "grading/tables/table.h"
 #include "runner/system/files.h"
-#include "runner/system/output_file.h"
+#include "runner/system/generated_files.h"
 #include "runner/system/sort.h"
 #include "runner/system/status_macros.h"
 
@@ -54,21 +54,6 @@ void ReplaceWord(const std::string& word, const std::string& code, std::string* 
   }
 }
 
-void AddTextsOfRun(Run& run, std::vector<std::string*>* texts) {
-  texts->insert(texts->end(), {&run.message, &run.place, &run.report});
-  for (auto* list : {&run.warnings, &run.notes, &run.places}) {
-    for (std::string& text : *list) texts->push_back(&text);
-  }
-  for (auto* records : {&run.warning_records, &run.note_records}) {
-    for (sim::Warning& it : *records)
-      texts->insert(texts->end(), {&it.place, &it.text, &it.subject});
-  }
-  for (sim::ReportSection& section : run.sections) {
-    texts->push_back(&section.title);
-    for (std::string& line : section.lines) texts->push_back(&line);
-  }
-}
-
 }  // namespace
 
 absl::StatusOr<Anonymizer> Anonymizer::Make(const ClassGrades& grades, const std::string& out_dir) {
@@ -86,8 +71,10 @@ absl::StatusOr<Anonymizer> Anonymizer::Make(const ClassGrades& grades, const std
       anonymizer.by_submission_[row[name]].code = row[code];
     }
   }
+  bool has_new_codes = !has_codes;
   for (const Grade& grade : grades.grades) {
     Names& names = anonymizer.by_submission_[grade.submission];
+    has_new_codes |= names.code.empty();
     if (names.code.empty()) names.code = NewCode(&codes);
     for (const Past& past : grade.history) names.words.push_back(past.submission);
     for (const Origin& origin : grade.origins) names.words.push_back(origin.submission);
@@ -103,7 +90,7 @@ absl::StatusOr<Anonymizer> Anonymizer::Make(const ClassGrades& grades, const std
   for (const auto& [submission, names] : anonymizer.by_submission_) {
     key += CsvRow().Text(names.code).Text(submission).str();
   }
-  RETURN_IF_ERROR(WriteReport(path, key));
+  if (has_new_codes) RETURN_IF_ERROR(WriteGenerated(path, key));
   return anonymizer;
 }
 

@@ -16,25 +16,31 @@
 #include "labgob/json.h"
 #include "runner/documents.h"
 #include "runner/system/files.h"
+#include "runner/system/generated_files.h"
 #include "runner/system/output_file.h"
 #include "runner/system/status_macros.h"
 
 namespace grading {
 
 absl::Status WriteGrade(const Grade& grade, const std::string& out_dir, const GradedSource& source,
-                        const std::string& marking_aid) {
+                        const std::string& marking_aid, const SecretSeeds& secret_seeds) {
   RETURN_IF_ERROR(CheckSubmissionName(grade.submission));
   const std::string folder = FolderOf(out_dir, grade.submission);
   RETURN_IF_ERROR(MakeFolder("--out", folder));
-  RETURN_IF_ERROR(WriteReport(folder + "/report.html", StudentHtml(StudentView(grade), source)));
-  RETURN_IF_ERROR(WriteReport(folder + "/grader.html", GraderHtml(grade, source, marking_aid)));
+  RETURN_IF_ERROR(
+      WriteGenerated(folder + "/report.html",
+                     StudentHtml(StudentView(grade, {.secret_seeds = secret_seeds}), source)));
+  RETURN_IF_ERROR(WriteGenerated(folder + "/grader.html", GraderHtml(grade, source, marking_aid)));
   return WriteReport(folder + "/grade.json", GradeJson(grade));
 }
 
 absl::Status RemoveGrade(const std::string& folder) {
   // The document goes last, so that the next command finds the folder again after a failure.
-  for (const char* name : {"/files", "/report.html", "/grader.html", "/grade.json"}) {
-    RETURN_IF_ERROR(RemoveTree(folder + name));
+  const std::string document = folder + "/grade.json";
+  RETURN_IF_ERROR(RemoveGenerated(folder + "/report.html"));
+  RETURN_IF_ERROR(RemoveGenerated(folder + "/grader.html"));
+  for (const std::string& path : {folder + "/files", RecordBeside(document), document}) {
+    RETURN_IF_ERROR(RemoveTree(path));
   }
   std::error_code is_not_empty;
   std::filesystem::remove(folder, is_not_empty);
@@ -42,21 +48,23 @@ absl::Status RemoveGrade(const std::string& folder) {
 }
 
 absl::Status WriteClassReports(const ClassGrades& grades, const std::string& out_dir,
-                               const ColumnWishes& wishes, const ReferenceCopies& copies) {
+                               const ColumnWishes& wishes, const ReferenceCopies& copies,
+                               const SecretSeeds& secret_seeds) {
   RETURN_IF_ERROR(MakeFolder("--out", out_dir));
   absl::Status status = WriteReport(out_dir + "/grades.json", ClassJson(grades));
-  status.Update(WriteReport(out_dir + "/grades.html", ClassHtml(grades, copies)));
-  status.Update(WriteReport(out_dir + "/tests.html", TestsHtml(grades)));
-  status.Update(WriteReport(out_dir + "/grades.csv", PlainCsv(grades)));
+  status.Update(WriteGenerated(out_dir + "/grades.html", ClassHtml(grades, copies)));
+  status.Update(WriteGenerated(out_dir + "/tests.html", TestsHtml(grades)));
+  status.Update(WriteGenerated(out_dir + "/grades.csv", PlainCsv(grades)));
   Remarks choices;
   if (const auto columns = ChooseColumns(grades, wishes, &choices); columns.ok()) {
-    status.Update(WriteReport(out_dir + "/canvas.csv", CanvasCsv(grades, *columns, &choices)));
-    status.Update(WriteReport(out_dir + "/moodle.csv", MoodleCsv(grades, *columns, &choices)));
+    status.Update(WriteGenerated(out_dir + "/canvas.csv", CanvasCsv(grades, *columns, &choices)));
+    status.Update(WriteGenerated(out_dir + "/moodle.csv",
+                                 MoodleCsv(grades, *columns, &choices, secret_seeds)));
   } else {
-    status.Update(RemoveTree(out_dir + "/canvas.csv"));
-    status.Update(RemoveTree(out_dir + "/moodle.csv"));
+    status.Update(RemoveGenerated(out_dir + "/canvas.csv"));
+    status.Update(RemoveGenerated(out_dir + "/moodle.csv"));
   }
-  status.Update(WriteReport(out_dir + "/junit.xml", ClassJunit(grades)));
+  status.Update(WriteGenerated(out_dir + "/junit.xml", ClassJunit(grades)));
   return status;
 }
 

@@ -9,8 +9,8 @@
 //
 // term/store.h describes the results from which they are made.
 //
-// A file appears under its name only when it is complete. Errors are sentences. The user can repair
-// an InvalidArgument error.
+// A file appears under its name only when it is complete. A page or table that somebody has edited is
+// kept (runner/system/generated_files.h). Errors are sentences. The user can repair an InvalidArgument error.
 
 #ifndef RAFTLAB_GRADING_REPORTS_EXPORT_H_
 #define RAFTLAB_GRADING_REPORTS_EXPORT_H_
@@ -24,13 +24,15 @@
 #include "grading/reports/balance.h"
 #include "grading/reports/columns.h"
 #include "grading/reports/graded_source.h"
+#include "grading/reports/secret_seeds.h"
 #include "runner/results/grade.h"
 
 namespace grading {
 
 // Writes the pages and the JSON of one student.
 absl::Status WriteGrade(const Grade& grade, const std::string& out_dir,
-                        const GradedSource& source = {}, const std::string& marking_aid = "");
+                        const GradedSource& source = {}, const std::string& marking_aid = "",
+                        const SecretSeeds& secret_seeds = {});
 
 // Removes a student's folder. Other files in it are a person's, and stay.
 absl::Status RemoveGrade(const std::string& folder);
@@ -38,7 +40,8 @@ absl::Status RemoveGrade(const std::string& folder);
 // Writes the files of the whole class. The grades may be abridged. If the columns of the gradebook
 // are unclear, removes canvas.csv and moodle.csv.
 absl::Status WriteClassReports(const ClassGrades& grades, const std::string& out_dir,
-                               const ColumnWishes& wishes, const ReferenceCopies& copies = {});
+                               const ColumnWishes& wishes, const ReferenceCopies& copies = {},
+                               const SecretSeeds& secret_seeds = {});
 
 // The folder of the stored result with this origin.
 std::string FolderOf(const std::string& out_dir, const Origin& origin);

@@ -55,7 +55,8 @@ std::string Feedback(const StudentView& view) {
     for (const CellPart& part : cell.parts)
       texts.push_back(FeedbackOfStage(OnlyStages(grade, {part.stage}), part.stage));
   }
-  return view.WithoutSecretSeeds(absl::StrJoin(texts, "\n\n"));
+  if (!view.seeds().note().empty()) texts.push_back(view.seeds().note());
+  return view.seeds().InWords(absl::StrJoin(texts, "\n\n"));
 }
 
 }  // namespace grading

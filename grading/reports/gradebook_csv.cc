@@ -176,7 +176,7 @@ std::string CanvasCsv(const ClassGrades& grades, const std::vector<ChosenColumn>
 }
 
 std::string MoodleCsv(const ClassGrades& grades, const std::vector<ChosenColumn>& columns,
-                      Remarks* remarks, bool secret_seeds) {
+                      Remarks* remarks, const SecretSeeds& secret_seeds) {
   std::vector<std::string> header = {"Username", "Email address"};
   for (const auto& [subject, column] : columns) {
     header.insert(header.end(), {column.title, column.title + " feedback"});

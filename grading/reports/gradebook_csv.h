@@ -11,6 +11,7 @@
 
 #include "absl/status/statusor.h"
 #include "grading/reports/columns.h"
+#include "grading/reports/secret_seeds.h"
 #include "grading/tables/text.h"
 #include "runner/results/grade.h"
 
@@ -28,13 +29,13 @@ std::string CanvasCsv(const ClassGrades& grades, const std::vector<ChosenColumn>
 
 // For Moodle's import of grades: Username,Email address, then each column and its feedback.
 std::string MoodleCsv(const ClassGrades& grades, const std::vector<ChosenColumn>& columns,
-                      Remarks* remarks, bool secret_seeds = false);
+                      Remarks* remarks, const SecretSeeds& secret_seeds = {});
 
 // Fills in the grading worksheet of a Moodle assignment, for its upload there.
 // REQUIRES: the worksheet is the class's roster.
 absl::StatusOr<std::string> MoodleWorksheet(const ClassGrades& grades, const std::string& path,
                                             const Assignment& subject, Remarks* remarks,
-                                            bool secret_seeds = false);
+                                            const SecretSeeds& secret_seeds = {});
 
 }  // namespace grading
 

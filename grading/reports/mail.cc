@@ -85,8 +85,9 @@ std::string TextOfMessage(const StudentView& view) {
   }
   if (!view.free_days_balance().empty())
     absl::StrAppend(&text, "\n", view.free_days_balance(), ".\n");
+  if (!view.seeds().note().empty()) absl::StrAppend(&text, "\n", view.seeds().note(), "\n");
   text += "\nThe attached page explains each lost point. Open it in a browser.\n";
-  return view.WithoutSecretSeeds(text);
+  return view.seeds().InWords(text);
 }
 
 // An addr-spec without quoted parts. Letters outside of ASCII are allowed by RFC 6532.

@@ -194,7 +194,7 @@ Json GithubTest(const std::string& name, const char* status, double score,
           {"test_code", command}, {"filename", ""},   {"line_no", 0},   {"duration", 0}};
 }
 
-Json GithubStage(const Grade& grade, const StageScore& stage) {
+Json GithubStage(const Grade& grade, const StageScore& stage, const std::string& note) {
   Json tests = Json::array();
   const std::string causes = CausesOfLossText(grade, stage);
   if (!grade.build.ok) {
@@ -217,6 +217,7 @@ Json GithubStage(const Grade& grade, const StageScore& stage) {
   if (const std::string marks = MarksOfStage(grade, stage); !marks.empty()) {
     tests.push_back(GithubTest(marks, "pass", 0, "", ""));
   }
+  if (has_test_rows && !note.empty()) tests.push_back(GithubTest(note, "pass", 0, "", ""));
   double sum = 0;
   for (const Json& test : tests) sum += test["score"].get<double>();
   if (sum < 0) tests.push_back(GithubTest("a stage has at least 0 points", "pass", -sum, "", ""));
@@ -244,7 +245,7 @@ std::string GradescopeResults(const StudentView& view, const GradescopeOptions& 
     std::optional<size_t> withheld;
     for (size_t k = 0; k < views.size(); ++k) {
       tests.push_back(GradescopeTest(views[k], stage, absl::StrCat(i + 1, ".", k + 1), options));
-      if (views[k].shown != nullptr && !view.has_secret_seeds())
+      if (views[k].shown != nullptr && !SeedMask::IsStandIn(views[k].shown->seed))
         tests.back()["extra_data"]["seed"] = views[k].shown->seed;
       if (tests.back()["visibility"] != "visible") withheld = tests.size() - 1;
     }
@@ -282,15 +283,16 @@ std::string GradescopeResults(const StudentView& view, const GradescopeOptions& 
         {{"name", "bytes"}, {"value", SumOfMedians(grade, &Run::bytes)}, {"order", "asc"}}};
   }
   const std::string text = Dump(json, 1) + "\n";
-  return view.WithoutSecretSeeds(text);
+  return view.seeds().InWords(text);
 }
 
 std::string GithubClassroomOutputs(const StudentView& view) {
   const Grade grade = WithMarksInStages(view.grade());
   std::string text;
   for (const StageScore& stage : grade.sheet.stages) {
+    const std::string json = Dump(GithubStage(grade, stage, view.seeds().note()), -1);
     absl::StrAppend(&text, "stage", stage.stage.name, "=",
-                    absl::Base64Escape(Dump(GithubStage(grade, stage), -1)), "\n");
+                    absl::Base64Escape(view.seeds().InWords(json)), "\n");
   }
   return text;
 }
@@ -326,7 +328,7 @@ absl::StatusOr<std::string> Classroom50Result(const StudentView& view, std::stri
         {{"test-name", name}, {"passed", score == 100}, {"score", score}, {"max-score", 100}});
   }
   json.update({{"score", sum}, {"max-score", 100 * tests.size()}, {"tests", tests}});
-  return Dump(json, 1) + "\n";
+  return view.seeds().InWords(Dump(json, 1)) + "\n";
 }
 
 std::string AutolabOutput(const StudentView& view) {
@@ -353,7 +355,8 @@ std::string AutolabOutput(const StudentView& view) {
     }
   }
   const Json last = {{"scores", scores}, {"scoreboard", board}};
-  return absl::StrCat(text, "\n", Dump(checks, -1), "\n", Dump(last, -1), "\n");
+  return view.seeds().InWords(
+      absl::StrCat(text, "\n", Dump(checks, -1), "\n", Dump(last, -1), "\n"));
 }
 
 std::string PrairieLearnResults(const StudentView& view) {
@@ -377,7 +380,7 @@ std::string PrairieLearnResults(const StudentView& view) {
                {"output", Summary(grade, LostPointsText(grade))},
                {"tests", tests}};
   if (!grade.build.ok) json["format_errors"] = Json::array({json["output"]});
-  return Dump(json, 1) + "\n";
+  return view.seeds().InWords(Dump(json, 1)) + "\n";
 }
 
 }  // namespace grading

@@ -25,6 +25,21 @@ auto KeyOfStoredRun(const Run& run) { return std::tuple(run.test, run.seed, run.
 
 }  // namespace
 
+void AddTextsOfRun(Run& run, std::vector<std::string*>* texts) {
+  texts->insert(texts->end(), {&run.message, &run.place, &run.report});
+  for (auto* list : {&run.warnings, &run.notes, &run.places}) {
+    for (std::string& text : *list) texts->push_back(&text);
+  }
+  for (auto* records : {&run.warning_records, &run.note_records}) {
+    for (sim::Warning& it : *records)
+      texts->insert(texts->end(), {&it.place, &it.text, &it.subject});
+  }
+  for (sim::ReportSection& section : run.sections) {
+    texts->push_back(&section.title);
+    for (std::string& line : section.lines) texts->push_back(&line);
+  }
+}
+
 void KeepShownSections(Results* results) {
   std::vector<TestResult> public_tests = results->tests;
   std::erase_if(public_tests, [](const TestResult& it) { return it.test.hidden; });

@@ -21,6 +21,9 @@ void ForEachRun(Results* results, const Visit& visit) {
   }
 }
 
+// Appends all texts of the run that may quote a name or a seed.
+void AddTextsOfRun(Run& run, std::vector<std::string*>* texts);
+
 // Keeps the sections of one run for each mistake in the public tests, unless they are very large.
 void KeepShownSections(Results* results);
 

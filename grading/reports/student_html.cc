@@ -417,7 +417,7 @@ std::string ReportPage(const Grade& grade, Audience reader, bool has_totals,
 }  // namespace
 
 std::string StudentHtml(const StudentView& view, const GradedSource& source) {
-  return view.WithoutSecretSeeds(
+  return view.seeds().InWords(
       ReportPage(view.grade(), Audience::kStudent, view.is_whole_semester(), source, ""));
 }
 

@@ -167,21 +167,11 @@ StudentView::StudentView(const Grade& whole, const ViewOptions& options)
   RewordEarlyStops(&grade_);
   JoinHiddenTests(whole, &grade_);
   if (HasReport(grade_)) AddMissingStages(&grade_);
-}
-
-std::string StudentView::WithoutSecretSeeds(const std::string& text) const {
-  if (!options_.secret_seeds) return text;
-  // Small, fixed seeds are no secret, and would match other numbers.
-  constexpr uint64_t kSmallestSecret = 1'000'000;
-  std::vector<uint64_t> seeds = grade_.results.seeds;
-  for (const Origin& origin : grade_.origins)
-    seeds.insert(seeds.end(), origin.seeds.begin(), origin.seeds.end());
-  Replacements numbers;
-  for (const uint64_t seed : seeds) {
-    if (seed >= kSmallestSecret)
-      numbers.emplace_back(absl::StrCat(seed), "(secret until the deadline)");
-  }
-  return absl::StrReplaceAll(text, numbers);
+  seeds_ = SeedMask(options.secret_seeds, &grade_);
+  if (seeds_.note().empty()) return;
+  grade_.findings.insert(
+      grade_.findings.begin(),
+      {.kind = "secret-seeds", .text = seeds_.note(), .audience = Audience::kStudent});
 }
 
 }  // namespace grading

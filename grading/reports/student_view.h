@@ -9,13 +9,14 @@
 #include <string>
 #include <vector>
 
+#include "grading/reports/secret_seeds.h"
 #include "runner/results/grade.h"
 
 namespace grading {
 
 struct ViewOptions {
   std::vector<std::string> stages;  // only these; empty for the whole semester
-  bool secret_seeds = false;        // other students may still submit
+  SecretSeeds secret_seeds = {};
 };
 
 class StudentView {
@@ -33,15 +34,14 @@ class StudentView {
   // "Free days: 1 of 3 left" for the whole semester, whatever the view's stages are. Empty without any.
   const std::string& free_days_balance() const { return free_days_balance_; }
 
-  bool has_secret_seeds() const { return options_.secret_seeds; }
-
-  // Seeds also occur within reports and commands, so they are removed from the finished text.
-  std::string WithoutSecretSeeds(const std::string& text) const;
+  // The grade has stand-ins for its secret seeds, and the mask's note is its first finding.
+  const SeedMask& seeds() const { return seeds_; }
 
  private:
   ViewOptions options_;
   Grade grade_;
   std::string free_days_balance_;
+  SeedMask seeds_;
 };
 
 }  // namespace grading

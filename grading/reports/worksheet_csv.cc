@@ -20,7 +20,7 @@ namespace grading {
 
 absl::StatusOr<std::string> MoodleWorksheet(const ClassGrades& grades, const std::string& path,
                                             const Assignment& subject, Remarks* remarks,
-                                            bool secret_seeds) {
+                                            const SecretSeeds& secret_seeds) {
   const PlatformTitles& known = KnownTitles();
   ASSIGN_OR_RETURN(Table table, ReadWorksheet(path, known.grade));
   const ColumnNumber ids = table.Find(known.id), points = table.Find(known.grade);

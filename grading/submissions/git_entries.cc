@@ -179,7 +179,10 @@ absl::StatusOr<Entries> ReadGit(const std::string& path, const GitChoice& choice
   if (!copied) return entries;
   for (const char* folder : {"objects", "refs"}) {
     std::error_code ignored;
-    std::filesystem::create_directory(absl::StrCat(copy.path(), "/", folder), ignored);
+    const std::string inner = absl::StrCat(copy.path(), "/", folder);
+    std::filesystem::create_directory(inner, ignored);
+    std::filesystem::permissions(inner, std::filesystem::perms(0755),
+                                 ignored);  // for the sandbox's user
   }
   RETURN_IF_ERROR(WriteNewFile(copy.path(), "config", kConfig));
   RETURN_IF_ERROR(ReadTree(Git(sandbox, copy.path()), choice, wanted, &entries));

@@ -7,13 +7,11 @@
 #include <cstdlib>
 #include <fcntl.h>
 #include <filesystem>
-#include <sys/stat.h>
 #include <system_error>
 #include <unistd.h>
 
 #include "absl/strings/match.h"
 #include "absl/strings/str_cat.h"
-#include "absl/strings/str_format.h"
 #include "absl/strings/str_split.h"
 #include "grading/submissions/student_build.h"
 #include "runner/isolation.h"
@@ -32,17 +30,6 @@ constexpr char kTrialSource[] = R"(
 #endif
 int Trial() { return 0; }
 )";
-
-// Root's sandbox runs as another user, who must be able to read the copies of a submission.
-absl::Status CheckUmask() {
-  const mode_t mask = umask(0);
-  umask(mask);
-  if (geteuid() != 0 || (mask & (S_IROTH | S_IXOTH)) == 0) return absl::OkStatus();
-  return absl::UnavailableError(
-      absl::StrFormat("root's umask %03o hides the submissions from the sandbox user. Run `umask "
-                      "022`, or grade as an ordinary user.",
-                      mask));
-}
 
 absl::Status TryCompiler(const Sandbox& sandbox) {
   ASSIGN_OR_RETURN(const ScratchFolder folder, ScratchFolder::Make());
@@ -65,13 +52,12 @@ absl::Status CheckSandbox(const FoundSandbox& found, bool no_sandbox) {
   if (found.warning.empty() || no_sandbox) return absl::OkStatus();
   return absl::FailedPreconditionError(absl::StrCat(
       found.warning, " ", found.cure,
-      " --no-sandbox grades without one; use it only for submissions that you trust."));
+      " --no-sandbox continues without one; use it only for submissions that you trust."));
 }
 
 absl::Status TryMachine(const Site& site) {
   const Sandbox sandbox = FindSandbox().sandbox;
   absl::Status status = TryIsolation(site, sandbox);
-  if (status.ok()) status = CheckUmask();
   if (status.ok()) status = TryCompiler(sandbox);
   if (status.ok()) return status;
   return absl::UnavailableError(absl::StrCat("nothing was graded, because ", status.message()));

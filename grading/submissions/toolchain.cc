@@ -74,8 +74,10 @@ Toolchain::Toolchain(Settings settings, const std::string& folder)
 absl::Status Toolchain::Prepare() {
   const fs::path link = absl::StrCat(sources_, "/", kPrecompiled, ".gch");
   std::error_code error;
-  for (const fs::path& folder : {link.parent_path(), fs::path(objects_)}) {
+  for (const fs::path& folder : {fs::path(sources_), link.parent_path(), fs::path(objects_)}) {
     fs::create_directories(folder, error);
+    // The umask must not lock the sandbox's user out.
+    if (!error) fs::permissions(folder, fs::perms(0755), error);
     if (error) return absl::InternalError(absl::StrCat("cannot make ", folder.string(), "."));
   }
   // The original may be closed to the sandbox's user, as it is at Gradescope. All builds then use one copy.

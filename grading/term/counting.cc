@@ -266,6 +266,7 @@ StudentGrade CountStudent(StudentFacts facts, ClassCount* count) {
   for (const StageGrade& stage : grade.stages) {  // with the platform's extension
     if (stage.deadline) grade.deadlines[stage.name()] = *stage.deadline;
   }
+  grade.last_chances = LastChancesOf(terms, grade.deadlines);
   grade.free_days = terms.free_days;
   AddWorks(cells, count->assignments, &grade);
   grade.versions = FindWorkVersions(assignments, cells, terms);

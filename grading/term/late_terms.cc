@@ -104,6 +104,19 @@ LateTerms TermsOf(const std::vector<const Rule*>& rules, const Assignments& assi
   return terms;
 }
 
+std::map<std::string, UnixTime> LastChancesOf(const LateTerms& terms,
+                                              const std::map<std::string, UnixTime>& deadlines) {
+  constexpr double kMostDays = 1e4;  // keeps the sum with a deadline in range
+  const int64_t free_seconds = std::llround(std::min(terms.free_days, kMostDays) * 24 * 60 * 60);
+  std::map<std::string, UnixTime> chances = terms.last_days;
+  for (const auto& [stage, deadline] : deadlines) {
+    const UnixTime end = terms.last_days.contains(stage) ? deadline : deadline + free_seconds;
+    chances[stage] = std::max(chances[stage], end);
+  }
+  for (auto& [stage, chance] : chances) chance += terms.grace_seconds;
+  return chances;
+}
+
 Remarks QuestionDeadlines(const std::vector<Rule>& rules, const Assignments& assignments,
                           const std::set<std::string>& graded) {
   const auto has = [&](Rule::Kind kind) {

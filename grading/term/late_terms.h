@@ -46,6 +46,11 @@ struct LateTerms {
 LateTerms TermsOf(const std::vector<const Rule*>& rules, const Assignments& assignments,
                   std::set<Remark>* remarks);
 
+// By stage, the last second for which the terms provide: the last day, or else the deadline with all free
+// days. `deadlines` are those of the terms, or later ones from a platform.
+std::map<std::string, UnixTime> LastChancesOf(const LateTerms& terms,
+                                              const std::map<std::string, UnixTime>& deadlines);
+
 // Remarks on rows that seem to be missing. `graded` has the stages that anybody has results for.
 Remarks QuestionDeadlines(const std::vector<Rule>& rules, const Assignments& assignments,
                           const std::set<std::string>& graded);

@@ -14,6 +14,7 @@
 #include "absl/strings/str_cat.h"
 #include "grading/migrations/any_format.h"
 #include "grading/migrations/old_results.h"
+#include "grading/migrations/unrecorded_reports.h"
 #include "grading/reports/export.h"
 #include "grading/reports/grade_json.h"
 #include "grading/tables/folders.h"
@@ -181,7 +182,7 @@ absl::Status ConvertStudent(const std::string& out_dir, const std::string& name)
     RETURN_IF_ERROR(WriteResult(out_dir, result, ""));
   }
   grade.origins = origins;
-  return WriteGrade(grade, out_dir);
+  return WriteReport(FolderOf(out_dir, name) + "/grade.json", GradeJson(grade));
 }
 
 }  // namespace
@@ -241,6 +242,7 @@ absl::StatusOr<Store> ReadStore(const std::string& out_dir) {
 }
 
 absl::Status ConvertStore(const std::string& out_dir, const Store& store) {
+  RETURN_IF_ERROR(KeepUnrecordedReports(out_dir));
   ASSIGN_OR_RETURN(const bool is_converted, HasTodaysFormat(out_dir));
   if (!is_converted) RETURN_IF_ERROR(KeepOriginal(out_dir, "grades.json"));
   RETURN_IF_ERROR(KeepOriginal(out_dir, kDecisionsFile));

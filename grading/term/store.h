@@ -13,6 +13,7 @@
 //   submissions/TEAM                              a link to the folder of one member
 //   grades.json                                   the seeds, the strategy and the last gradebook
 //   originals/FORMAT/                             documents of earlier formats, as they were
+//   originals/reports/                            reports of releases that kept no digests of them
 //
 // Earlier formats had no received/, and kept their results in submissions/.
 

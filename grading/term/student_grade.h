@@ -80,8 +80,9 @@ struct StudentGrade {
   std::vector<Excuse> excuses;     // these stages are not among `stages`
   // By stage, the last second at which the student's work is on time.
   std::map<std::string, UnixTime> ends;
-  std::map<std::string, UnixTime> deadlines;  // by stage, without the grace
-  double free_days = 0;                       // for the whole semester
+  std::map<std::string, UnixTime> deadlines;     // by stage, without the grace
+  std::map<std::string, UnixTime> last_chances;  // see LastChancesOf() in late_terms.h
+  double free_days = 0;                          // for the whole semester
   std::vector<MarkedWork> works;
   WorkVersions versions;
 

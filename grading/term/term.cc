@@ -162,6 +162,31 @@ void AddReports(std::vector<StudentGrade> grades, const std::vector<NamedPerson>
   }
 }
 
+// The last second of each stage that anybody may still hand in.
+std::map<std::string, UnixTime> OpenStages(const std::vector<StudentGrade>& grades,
+                                           const std::vector<Rule>& rows,
+                                           const Assignments& assignments, absl::Time now) {
+  std::map<std::string, UnixTime> open;
+  const auto add = [&](const std::map<std::string, UnixTime>& chances) {
+    for (const auto& [stage, chance] : chances) {
+      if (chance >= absl::ToUnixSeconds(now)) open[stage] = std::max(open[stage], chance);
+    }
+  };
+  for (const StudentGrade& grade : grades) add(grade.last_chances);
+  // Without a roster, a student with an extension has no grade until the work arrives.
+  std::vector<const Rule*> of_class;
+  std::map<std::string, std::vector<const Rule*>> by_owner;
+  for (const Rule& row : rows) (row.who.empty() ? of_class : by_owner[row.who]).push_back(&row);
+  for (const auto& [who, own] : by_owner) {
+    std::vector<const Rule*> rules = of_class;
+    rules.insert(rules.end(), own.begin(), own.end());
+    std::set<Remark> ignored;
+    const LateTerms terms = TermsOf(rules, assignments, &ignored);
+    add(LastChancesOf(terms, terms.deadlines));
+  }
+  return open;
+}
+
 Remarks QuestionTimeZone(const std::vector<Rule>& rules, const std::string& zone_before) {
   const bool has_deadlines = std::ranges::any_of(rules, [](const Rule& it) {
     return it.kind == Rule::Kind::kDeadline && !it.is_of_course;  // a course names its zone
@@ -194,7 +219,7 @@ absl::Status WriteStudent(const Grade& grade, const Term& term, const Store& sto
   }
   ASSIGN_OR_RETURN(const GradedSource source, ReadGradedSource(grade, out_dir, skeletons));
   ASSIGN_OR_RETURN(const std::string marking_aid, MarkingAidHtml(grade, term, out_dir));
-  return WriteGrade(grade, out_dir, source, marking_aid);
+  return WriteGrade(grade, out_dir, source, marking_aid, term.secret_seeds);
 }
 
 // Each thread reserves over 70 MB of addresses for its stack and its heap, so `ulimit -v` leaves room for few.
@@ -304,7 +329,9 @@ Term CountInOrder(FreeDaysOrder kept, const Catalog& catalog, const TermTables& 
   reports.assignments = AssignmentsOfGradebook(count, reports, grades);
   reports.markings = catalog.course.markings;
   reports.course = catalog.course.name;
+  const auto open_stages = OpenStages(grades, rows, assignments, now);
   AddReports(std::move(grades), named, catalog.course, now, &term);
+  term.secret_seeds = FindSecretSeeds(reports, open_stages);
   add_remarks(RemarksOnMarkedWork(store, term));
   add_remarks(RemarksOnCourse(catalog, reports));
   add_remarks(RemarksOnMixedCounting(reports));
@@ -440,7 +467,7 @@ absl::Status WriteTerm(Term* term, const Store& store, const std::string& out_di
                                          " That is an option of ./lab export."))},
                term);
   }
-  return WriteClassReports(*grades, out_dir, wishes, term->copies);
+  return WriteClassReports(*grades, out_dir, wishes, term->copies, term->secret_seeds);
 }
 
 }  // namespace grading

@@ -17,6 +17,7 @@
 #include "grading/reports/balance.h"
 #include "grading/reports/columns.h"
 #include "grading/reports/graded_source.h"
+#include "grading/reports/secret_seeds.h"
 #include "grading/term/choice.h"
 #include "grading/term/mark_sheets.h"
 #include "grading/term/rules.h"
@@ -63,6 +64,7 @@ struct Term {
   // By student, the versions that need marks because they can still count.
   std::map<std::string, std::vector<WorkVersion>> rivals;
   FreeDaysOrder free_days_order = kDefaultFreeDaysOrder;  // that these grades were counted in
+  SecretSeeds secret_seeds;
   ReferenceCopies copies;  // a command adds them (../reference_copies.h)
 };
 

@@ -12,7 +12,7 @@ add_dependencies(reports_test fake_tests)
 raftlab_unit_test(term_test
   SOURCES tables_test.cc term_arrivals_test.cc term_examples_test.cc term_git_test.cc term_order_test.cc term_people_test.cc term_property_test.cc
           term_gradebook_test.cc term_invariants_test.cc term_marks_test.cc term_regrade_test.cc term_rules_test.cc term_semester_test.cc
-          term_audience_test.cc term_notices_test.cc term_uploads_test.cc term_causes_test.cc
+          term_audience_test.cc term_notices_test.cc term_uploads_test.cc term_causes_test.cc term_seeds_test.cc
   ABOUT docs/deadlines.md selftest/grading/testdata DEPS term)
 target_compile_definitions(term_test PRIVATE RAFTLAB_SOURCE_DIR="${PROJECT_SOURCE_DIR}")
 
@@ -51,6 +51,8 @@ target_compile_options(failing_files PRIVATE -U_FORTIFY_SOURCE)  # that would de
 set(file_faults python3 -B ${here}/file_faults_test.py ${tool} $<TARGET_FILE:failing_files>)
 raftlab_check(file_faults ABOUT grading/term grading/reports/export.* failing_files NEEDS python3 COMMAND ${file_faults} Everyday)
 raftlab_check(file_faults_long LONG NEEDS python3 xz COMMAND ${file_faults} Long)
+raftlab_check(safe_outputs ABOUT grading/term grading/reports/export.* made_up_class NEEDS python3
+              COMMAND python3 -B ${here}/safe_outputs_test.py ${tool} $<TARGET_FILE:made_up_class>)
 raftlab_check(classroom50 ABOUT grading/classroom50 ${run_reports} NEEDS python3 COMMAND ${here}/classroom50_test.py)
 raftlab_check(own_files ABOUT grading/term COMMAND ${here}/own_files_test.sh ${tool})
 raftlab_program(intake_list intake_list.cc grading)

@@ -48,7 +48,7 @@ TEST_F(ExportTest, WhatWasWrittenIsRead) {
   size_t files = 0;
   for (const auto& entry : fs::recursive_directory_iterator(folder_))
     files += entry.is_regular_file();
-  EXPECT_EQ(files, 7 + 3 * grades.grades.size()) << "no temporary file is left";
+  EXPECT_EQ(files, 8 + 4 * grades.grades.size()) << "no temporary file is left";
 }
 
 TEST_F(ExportTest, BadFoldersAreRefused) {

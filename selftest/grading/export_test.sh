@@ -106,7 +106,7 @@ if within 500000 export csv "$class" >/dev/null 2>&1; then # a sanitizer cannot 
   "$made_up_class" "$work/large" 60 20
   exits 0 within 135000 export all "$work/large"
   exits 3 within 80000 export all "$work/large"
-  says 'the export ran out of memory'
+  says 'the command ran out of memory'
 fi
 
 # Wrong arguments and wrong files.

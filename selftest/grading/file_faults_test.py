@@ -24,6 +24,9 @@ ROOT = Path(__file__).resolve().parents[2]
 TOOL, LIBRARY = sys.argv[1:3]
 GRADE = ["--stages", "1A", "--seeds", "1", "--jobs", "1", "--out", "grades"]
 READS = ("fopen", "fopen64", "read", "opendir", "readdir")
+# A command reads these only to see whether it may replace them.
+REPLACED = (".raftlab-written", "report.html", "grader.html", "grades.html", "tests.html", "grades.csv", "canvas.csv",
+            "moodle.csv", "junit.xml")
 
 
 def files_in(folder):
@@ -108,7 +111,7 @@ class FaultCase(unittest.TestCase):
                 kind, path = operations[number - 1].split(" ", 1)
                 if files_in(self.work) == before:
                     continue  # so the next command is the one without a fault, which was right
-                is_input = kind in READS and "/files" not in path
+                is_input = kind in READS and "/files" not in path and Path(path).name not in REPLACED
                 is_conversion = (self.work / "grades/originals").exists()
                 self.assertFalse(words[0] == "export" and is_input and not is_conversion, "it has written already")
                 again = self.tool(words)
@@ -125,16 +128,16 @@ class Everyday(FaultCase):
 
     def test_an_export_of_all(self):
         self.write("grades/adjustments.csv", "submission,stage,points\nada,1A,-20\n")
-        self.assertEqual(self.sweep(["export", "all", "grades"], 50)["ada"], ("graded", "80"))
+        self.assertEqual(self.sweep(["export", "all", "grades"], 50, step=3)["ada"], ("graded", "80"))
 
     def test_a_failed_export_has_printed_its_changes(self):
         self.write("grades/adjustments.csv", "submission,stage,points\nada,1A,-20\n")
         (self.work / "grades/grades.csv").unlink()
         self.write("grades/grades.csv/busy", "")
-        done = self.tool(["export", "all", "grades", "--secret-seeds"])
+        done = self.tool(["export", "all", "grades", "--leaderboard"])
         self.assertNotEqual(done.returncode, 0)
         self.assertIn("ada 1A: from 90 to 80", done.stderr)
-        self.assertIn("--secret-seeds has no effect", done.stderr)
+        self.assertIn("--leaderboard has no effect", done.stderr)
 
     def test_a_command_waits_for_the_lock_of_a_regular_file(self):
         with open(self.work / "grades/.lock", "w") as lock:
@@ -163,6 +166,10 @@ class Everyday(FaultCase):
 class Long(FaultCase):
     def test_a_grading(self):
         self.sweep(["grade", "class", *GRADE], 250)
+
+    def test_an_export_of_all(self):
+        self.write("grades/adjustments.csv", "submission,stage,points\nada,1A,-20\n")
+        self.assertEqual(self.sweep(["export", "all", "grades"], 150)["ada"], ("graded", "80"))
 
     def test_an_export_to_a_file(self):
         self.sweep(["export", "canvas", "grades", "--out", "out.csv"], 30)

@@ -53,8 +53,9 @@ TEST(GradescopeTest, Golden) {
   ExpectGolden("gradescope-partial.json", GradescopeResults(StudentView(GradeOf("partial")),
                                                             {.visibility = "after_published"}));
   ExpectGolden("gradescope-hidden-tests.json",
-               GradescopeResults(StudentView(GradeOf("with-hidden-tests"), {.secret_seeds = true}),
-                                 {.visibility = "after_published"}));
+               GradescopeResults(
+                   StudentView(GradeOf("with-hidden-tests"), {.secret_seeds = {.hides_all = true}}),
+                   {.visibility = "after_published"}));
   ExpectGolden("gradescope-build-error.json",
                GradescopeResults(StudentView(GradeOf("build-error")), {}));
 }

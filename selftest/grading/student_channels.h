@@ -34,8 +34,9 @@ inline std::string TextOfFirstMail(const ClassGrades& grades, const ViewOptions&
 }
 
 // By format, what the class's first student reads about stage 2A.
-inline std::map<std::string, std::string> ChannelsOf(const ClassGrades& grades) {
-  const ViewOptions options = {.stages = {"2A"}};
+inline std::map<std::string, std::string> ChannelsOf(const ClassGrades& grades,
+                                                     const SecretSeeds& secret_seeds = {}) {
+  const ViewOptions options = {.stages = {"2A"}, .secret_seeds = secret_seeds};
   const StudentView view(grades.grades.at(0), options);
   const std::string outputs = GithubClassroomOutputs(view);
   std::string github;

@@ -10,7 +10,6 @@ import os
 import re
 import resource
 import shutil
-import stat
 import subprocess
 import sys
 import time
@@ -177,8 +176,6 @@ class OddMachinesTest(InstalledCase):
         command = [ROOT / "lab", "grade", "class", "--stages", "1A", "--seeds", "1", "--out", grades]
         if cause := machine.no_isolation or machine.no_tests:
             self.assertIn("doctor", visit.type(visit.work, *command, code=3, says=cause))
-        elif machine.umask & stat.S_IROTH and os.geteuid() == 0:
-            visit.type(visit.work, *command, code=3, says="Run `umask 022`")
         else:
             visit.type(visit.work, *command, says="ada 1A 100.0")
             return

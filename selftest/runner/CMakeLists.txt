@@ -2,7 +2,7 @@ raftlab_program(fake_tests fake_tests.cc labgob_json)
 target_compile_options(fake_tests PRIVATE ${raftlab_quick_to_compile})
 
 raftlab_unit_test(runner_test
-  SOURCES coverage_test.cc deductions_test.cc diagnostics_test.cc
+  SOURCES coverage_test.cc deductions_test.cc diagnostics_test.cc generated_files_test.cc
           labs_test.cc linking_test.cc names_test.cc output_file_test.cc plain_text_test.cc points_test.cc
           pool_test.cc report_text_test.cc sandbox_test.cc screen_test.cc seeds_test.cc step_code_test.cc
           suspects_test.cc

@@ -39,6 +39,12 @@ linearize 2 'No such file or directory' "$work/nothing"
 linearize 2 'cannot be read: Is a directory' "$work"
 linearize 2 '--max-steps none: the number of search steps must be a positive integer' "$work/legal" --max-steps none
 linearize 2 'cannot write --html' "$work/legal" --html "$work/no/folder.html"
+linearize 2 'would replace a file that Raftlab reads' "$work/legal" --html "$work/legal"
+within_limit() (ulimit -v 100000 && exec "$command" "$@")
+command=$linearize
+if within_limit "$work/legal" &>/dev/null; then # a sanitizer cannot start with this limit
+  linearize=within_limit linearize 3 'ran out of memory' /dev/zero
+fi
 linearize 2 'FILE' # is required
 linearize=$lab linearize 0 'band 240 310 partition' linearize --help
 {

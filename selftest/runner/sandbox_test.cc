@@ -136,6 +136,36 @@ TEST_P(SandboxTest, FilesAreLimited) {
   EXPECT_EQ(std::filesystem::file_size(folder_ + "/out/large"), 1u << 20);
 }
 
+TEST_P(SandboxTest, AHiddenPlaceIsCoveredInAVisibleFolder) {
+  namespace fs = std::filesystem;
+  if (GetParam() == Sandbox::Kind::kNone) GTEST_SKIP() << "nothing is hidden without a sandbox";
+  const fs::path shown = folder_ + "/shown";
+  for (const char* path :
+       {"open", "key", "course/tests/test", "course-2/page", "closed/grades/points"})
+    ASSERT_TRUE(WriteNewFile(folder_, absl::StrCat("shown/", path), absl::StrCat(path, "\n")).ok());
+  fs::permissions(shown / "closed", fs::perms::owner_all);
+  fs::create_symlink(shown / "course", folder_ + "/link");
+  HideFromSandbox(folder_ + "/link");
+  for (const char* path : {"key", "course/tests", "closed/grades"}) HideFromSandbox(shown / path);
+  spec_.read_only = {{.host = shown, .inside = "/shown"}};
+  EXPECT_EQ(Run("cd /shown; cat open key course/*/* course-2/* closed/*/* 2>/dev/null").output,
+            "open\ncourse-2/page\n");
+  EXPECT_NE(Run("touch /shown/course/new").end, "");
+}
+
+TEST_P(SandboxTest, AScratchFolderIsOpenOnlyToTheSandbox) {
+  const mode_t mask = umask(077);
+  const ScratchFolder scratch = ScratchFolder::Make().value();
+  EXPECT_TRUE(WriteNewFile(scratch.path(), "lab/source", "text").ok());
+  umask(mask);
+  struct stat found = {};
+  ASSERT_EQ(stat(scratch.path().c_str(), &found), 0);
+  const bool is_of_sandbox = found.st_gid == kSandboxUser;
+  EXPECT_EQ(found.st_mode & 0777U, is_of_sandbox ? 0750U : 0700U);
+  spec_.read_only = {{.host = scratch.path(), .inside = "/in"}};
+  EXPECT_EQ(Run("cat " + sandbox_.PathOf(spec_, "/in/lab/source")).output, "text");
+}
+
 TEST_P(SandboxTest, MemoryIsLimited) {
   limits_.memory_bytes = int64_t{64} << 20;
   const LimitedRun run =

@@ -32,6 +32,7 @@ struct ReplayOptions {
   std::string stop_at;  // as in sim/world/excuses.h
   bool explain = false;
   std::string submission;                // the servers are those of this submission; only for staff
+  bool no_sandbox = false;               // the submission may run on a machine without one
   std::vector<std::string> fields = {};  // of --var
   std::optional<std::string> state = {};  // virtual seconds; empty: the end of the run
   // The options that the tool only passes on, such as --log. tests/harness/runner.cc reads them.
@@ -43,7 +44,7 @@ struct SearchOptions {
   std::string seed = "1";
   std::string seconds = "60";
   std::string deviations = "2";
-  std::string html = "search.html";
+  std::string html;  // default: search.html in this folder
 };
 
 struct SubmitOptions {
@@ -55,7 +56,8 @@ struct SubmitOptions {
 // Builds a submission for the test, and isolates its servers. Only the staff's tool has this
 // function, and the option `replay --submission`.
 using IsolateSubmission = absl::StatusOr<Isolation> (*)(const std::string& submission,
-                                                        const Test& test, const Site& site);
+                                                        bool no_sandbox, const Test& test,
+                                                        const Site& site);
 void SetIsolateSubmission(IsolateSubmission isolate);
 
 absl::StatusOr<int> TestCommand(const CampaignOptions& options, const Site& site);
@@ -64,7 +66,7 @@ absl::StatusOr<int> SubmitCommand(const SubmitOptions& options, const Site& site
 absl::StatusOr<int> ListCommand(const std::vector<std::string>& names, const Site& site);
 absl::StatusOr<int> DoctorCommand(const Site& site);
 
-// These become another program.
+// These run a test program.
 absl::StatusOr<int> SearchCommand(const SearchOptions& options, const Site& site);
 absl::StatusOr<int> ReplayCommand(const ReplayOptions& options, const Site& site);
 

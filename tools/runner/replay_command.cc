@@ -17,6 +17,7 @@
 #include "runner/names.h"
 #include "runner/results/terminal.h"
 #include "runner/seeds.h"
+#include "runner/system/output_file.h"
 #include "runner/system/process.h"
 #include "runner/system/status_macros.h"
 #include "sim/world/gdb_frames.h"
@@ -192,8 +193,10 @@ absl::StatusOr<int> ReplayCommand(const ReplayOptions& options, const Site& site
   ASSIGN_OR_RETURN(const Catalog catalog, LoadCatalog(site));
   ASSIGN_OR_RETURN(const auto test, FindTest(catalog.CandidatesFor(options.test), options.test));
   ASSIGN_OR_RETURN(const auto arguments, ReplayArguments(options, test));
+  RETURN_IF_ERROR(CheckIsNoInput("--html", options.html));
   if (!options.submission.empty()) {
-    ASSIGN_OR_RETURN(const auto isolation, isolate_submission(options.submission, test, site));
+    ASSIGN_OR_RETURN(const auto isolation,
+                     isolate_submission(options.submission, options.no_sandbox, test, site));
     return ReplayIsolated(site, test.program, isolation, arguments);
   }
   if (options.isolated) {

@@ -13,6 +13,8 @@
 #include "runner/names.h"
 #include "runner/results/terminal.h"
 #include "runner/seeds.h"
+#include "runner/system/generated_files.h"
+#include "runner/system/output_file.h"
 #include "runner/system/process.h"
 #include "runner/system/status_macros.h"
 
@@ -40,9 +42,27 @@ absl::StatusOr<int> SearchCommand(const SearchOptions& options, const Site& site
       names.push_back(test.name);
     }
   }
-  return Exec({site.ProgramPath(program), "--search", absl::StrJoin(names, ","), "--seed",
-               absl::StrCat(seed), "--seconds", options.seconds, "--deviations", options.deviations,
-               "--html", options.html});
+  const std::string page = options.html.empty() ? "search.html" : options.html;
+  const std::vector<std::string> command = {site.ProgramPath(program),
+                                            "--search",
+                                            absl::StrJoin(names, ","),
+                                            "--seed",
+                                            absl::StrCat(seed),
+                                            "--seconds",
+                                            options.seconds,
+                                            "--deviations",
+                                            options.deviations,
+                                            "--html",
+                                            page};
+  if (!options.html.empty()) {
+    RETURN_IF_ERROR(CheckIsNoInput("--html", page));
+    return Exec(command);
+  }
+  // The test program writes the page, so its content is known only afterwards.
+  RETURN_IF_ERROR(PrepareToReplace(site.RecordPath(), page, ""));
+  ASSIGN_OR_RETURN(const int code, RunInForeground(command));
+  RETURN_IF_ERROR(AdoptFile(site.RecordPath(), page));
+  return code;
 }
 
 }  // namespace grading

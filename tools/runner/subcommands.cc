@@ -96,7 +96,10 @@ Action PrepareReplay(Arguments& line) {
   line.Read("--debugged", &options.debugged);
   line.Read("--isolated", &options.isolated);
   line.Read("--check-determinism", &options.check_determinism);
-  if (line.Takes("--submission")) line.Read("--submission", &options.submission);
+  if (line.Takes("--submission")) {
+    line.Read("--submission", &options.submission);
+    line.Read("--no-sandbox", &options.no_sandbox);
+  }
   options.for_test_program = line.ReadOtherOptions();
   NameLastFailure(line, &options);
   return [options](const Site& site) {

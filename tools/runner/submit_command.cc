@@ -27,6 +27,7 @@
 #include "runner/submit_note.h"
 #include "runner/submit_trial.h"
 #include "runner/system/files.h"
+#include "runner/system/generated_files.h"
 #include "runner/system/output_file.h"
 #include "runner/system/plain_text.h"
 #include "runner/system/process.h"
@@ -223,7 +224,19 @@ absl::Status CheckZip(const std::string& zip, const std::string& copy, const Pat
   return absl::OkStatus();
 }
 
-absl::Status Pack(const Texts& texts, const SubmitNote& note, OutputFile* archive) {
+absl::Status WriteArchive(const std::string& zip, const std::string& out, const Site& site) {
+  ASSIGN_OR_RETURN(const std::string bytes, ReadTextFile(zip));
+  const PrivateOutput private_output(FolderOfFile(out));
+  ASSIGN_OR_RETURN(auto archive, OutputFile::Open("--out", out));
+  // The launcher passes the default name of an assignment's zip as --out.
+  const bool has_default_name =
+      std::filesystem::path(out).filename().string().starts_with("handin-");
+  if (has_default_name) RETURN_IF_ERROR(PrepareToReplace(site.RecordPath(), out, bytes));
+  return archive.Write(bytes);
+}
+
+absl::Status Pack(const Texts& texts, const SubmitNote& note, const std::string& out,
+                  const Site& site) {
   ASSIGN_OR_RETURN(const auto folder, ScratchFolder::Make());
   absl::Status status;
   Paths files;
@@ -237,7 +250,7 @@ absl::Status Pack(const Texts& texts, const SubmitNote& note, OutputFile* archiv
   arguments.insert(arguments.end(), files.begin(), files.end());
   if (status.ok()) status = RunTar(folder.path(), arguments);
   if (status.ok()) status = CheckZip(zip, folder.path(), files);
-  if (status.ok()) status = archive->Write(TextOfFile(zip));
+  if (status.ok()) status = WriteArchive(zip, out, site);
   if (status.ok()) Print(absl::StrCat("Packed ", PlainText(absl::StrJoin(files, ", ")), "\n"));
   return status;
 }
@@ -334,7 +347,7 @@ absl::Status Submit(const std::string& names, const std::string& out, bool runs_
                     const Site& site) {
   ASSIGN_OR_RETURN(const auto labs, LoadLabs(site.root));
   ASSIGN_OR_RETURN(const std::vector<Stage> stages, StagesNamed(names, labs));
-  ASSIGN_OR_RETURN(auto archive, OutputFile::Open("--out", out));
+  RETURN_IF_ERROR(OutputFile::Open("--out", out).status());
   ASSIGN_OR_RETURN(PlanInputs inputs, ReadInputs(stages, labs, site));
   FreshCopies copies;
   std::set<std::string> ties;
@@ -342,9 +355,12 @@ absl::Status Submit(const std::string& names, const std::string& out, bool runs_
   ASSIGN_OR_RETURN(const Course course, ReadCourse(site.root));
   RETURN_IF_ERROR(AddDocuments(DocumentsOf(course.markings, stages, StagesOf(labs)),
                                TopOfOwnFiles(site), &files));
+  Paths packed;
+  for (const auto& [path, text] : files) packed.push_back(TopOfOwnFiles(site) + "/" + path);
+  RETURN_IF_ERROR(CheckIsNoInput("--out", out, packed));
   SubmitNote note = {.compiler = CompilerRelease()};
   for (const Stage& stage : stages) note.stages.push_back(stage.name);
-  RETURN_IF_ERROR(Pack(files, note, &archive));
+  RETURN_IF_ERROR(Pack(files, note, out, site));
   Print(absl::StrCat("They build. Submit ", out, runs_tests ? ".\n" : ". No test has run.\n"));
   for (const Stage& stage : stages) {
     if (!runs_tests || InterruptSignal() != 0) break;

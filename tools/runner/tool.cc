@@ -7,6 +7,7 @@
 #include "absl/status/status.h"
 #include "absl/strings/str_cat.h"
 #include "absl/strings/str_join.h"
+#include "command_line/last_resort.h"
 #include "runner/names.h"
 #include "runner/results/terminal.h"
 
@@ -43,6 +44,7 @@ void ReadCampaignOptions(Arguments& line, CampaignOptions* options) {
 
 int RunTool(int argc, char** argv, const Subcommands& subcommands, PrepareForStaff for_staff) {
   using command_line::Audience;
+  command_line::InstallLastResort();
   const std::string word = argc > 1 ? argv[1] : "";
   for (const auto& [row, prepare] : subcommands) {
     if (FirstWordOf(row) != word) continue;

@@ -13,6 +13,7 @@
 #include "absl/strings/str_cat.h"
 #include "absl/strings/str_format.h"
 #include "command_line/arguments.h"
+#include "command_line/last_resort.h"
 #include "wordcount/folder.h"
 #include "wordcount/processes.h"
 #include "wordcount/words.h"
@@ -102,6 +103,7 @@ ExitCode Count(const Options& options) {
 }
 
 ExitCode Main(int argc, char** argv) {
+  command_line::InstallLastResort();
   command_line::Arguments line("wordcount", {argv + 1, argv + argc});
   Options options;
   ReadOptions(line, &options);

@@ -13,6 +13,7 @@
 #include "absl/strings/numbers.h"
 #include "absl/strings/str_cat.h"
 #include "command_line/arguments.h"
+#include "command_line/last_resort.h"
 #include "runner/linearize/linearize.h"
 #include "runner/results/terminal.h"
 #include "runner/system/output_file.h"
@@ -52,6 +53,7 @@ absl::StatusOr<Linearization> LinearizeAsTold(const LinearizeOptions& options) {
   ASSIGN_OR_RETURN(const std::string history, ReadHistory(options.file));
   std::optional<OutputFile> page;
   if (!options.html.empty()) {
+    RETURN_IF_ERROR(CheckIsNoInput("--html", options.html, {options.file}));
     ASSIGN_OR_RETURN(OutputFile opened, OutputFile::Open("--html", options.html));
     page.emplace(std::move(opened));
   }
@@ -72,6 +74,7 @@ void ReadOptions(command_line::Arguments& line, LinearizeOptions* options) {
 }
 
 int Main(int argc, char** argv) {
+  command_line::InstallLastResort();
   command_line::Arguments line("linearize", {argv + 1, argv + argc});
   LinearizeOptions options;
   ReadOptions(line, &options);
@@ -80,6 +83,7 @@ int Main(int argc, char** argv) {
   const absl::StatusOr<Linearization> result = LinearizeAsTold(options);
   if (!result.ok()) return Complain(result.status());
   Print(PlainText(result->text));
+  if (const absl::Status printed = CheckStandardOutput(); !printed.ok()) return Complain(printed);
   return result->verdict == linearizability::Verdict::kLegal ? kPassed : kFailed;
 }
 

@@ -7,11 +7,13 @@
 #include <string>
 #include <vector>
 
+#include "command_line/last_resort.h"
 #include "runner/results/terminal.h"
 #include "runner/solution/home_build.h"
 #include "runner/system/process.h"
 
 int main(int argc, char** argv) {
+  command_line::InstallLastResort();
   const std::vector<std::string> words(argv + 1, argv + argc);
   const bool is_covered = words.size() == 3 && words[2] == "--covered";
   if (words.size() != 2 && !is_covered) {

@@ -56,12 +56,14 @@ Place FindPlace(const std::string& root, const std::string& path, bool make_fold
   for (const std::string& part : parts) {
     const int above = place.folder->number();
     if (above < 0) break;
-    if (make_folders && mkdirat(above, part.c_str(), 0755) != 0 && errno != EEXIST) {
+    const bool is_new = make_folders && mkdirat(above, part.c_str(), 0755) == 0;
+    if (make_folders && !is_new && errno != EEXIST) {
       place.folder->Become(-1);
       break;
     }
     place.folder->Become(
         openat(above, part.c_str(), O_RDONLY | O_DIRECTORY | O_NOFOLLOW | O_CLOEXEC));
+    if (is_new && place.folder->number() >= 0) fchmod(place.folder->number(), 0755);
   }
   return place;
 }
@@ -149,6 +151,7 @@ absl::Status WriteNewFile(const std::string& root, const std::string& path,
   const File file(openat(folder->number(), name.c_str(),
                          O_WRONLY | O_CREAT | O_EXCL | O_NOFOLLOW | O_CLOEXEC, 0644));
   if (file.number() < 0) return error();
+  fchmod(file.number(), 0644);  // a disk without modes hides nothing either
   while (!content.empty()) {
     const ssize_t written = write(file.number(), content.data(), content.size());
     if (written < 0 && errno != EINTR) return error();
@@ -161,11 +164,13 @@ absl::StatusOr<ScratchFolder> ScratchFolder::Make() {
   std::error_code error;
   const std::filesystem::path parent = std::filesystem::temp_directory_path(error);
   std::string path = parent / "raftlab-XXXXXX";
-  if (error || mkdtemp(path.data()) == nullptr || chmod(path.c_str(), 0755) != 0) {
+  if (error || mkdtemp(path.data()) == nullptr) {
     return absl::InternalError(absl::StrCat("cannot make a temporary folder in ", parent.string(),
                                             ": ", std::strerror(errno),
                                             "; set TMPDIR to one that you can write."));
   }
+  // Where root cannot name that group, no sandbox works either, and the trial of the sandbox says so.
+  if (geteuid() == 0 && chown(path.c_str(), 0, kSandboxUser) == 0) chmod(path.c_str(), 0750);
   return ScratchFolder(path);
 }
 

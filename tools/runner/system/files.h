@@ -9,6 +9,7 @@
 #include <optional>
 #include <string>
 #include <string_view>
+#include <sys/types.h>
 
 #include "absl/status/status.h"
 #include "absl/status/statusor.h"
@@ -39,10 +40,15 @@ absl::StatusOr<bool> PathExists(const std::string& path);
 
 // Creates a new file and its folders below the folder `root`. REQUIRES: `path` is relative and has
 // no "..". Other programs that can write below `root` cannot redirect the file to another place.
+// The modes ignore the umask, so that kSandboxUser can read the file. Use it in a ScratchFolder.
 absl::Status WriteNewFile(const std::string& root, const std::string& path,
                           std::string_view content);
 
-// A temporary folder that everybody may read. The destructor deletes it.
+// The user and group for sandboxed programs if the tool runs as root. The system has no such account.
+inline constexpr uid_t kSandboxUser = 65533;
+
+// A temporary folder that only this user may enter, and under root also kSandboxUser. The destructor
+// deletes it.
 class ScratchFolder {
  public:
   static absl::StatusOr<ScratchFolder> Make();

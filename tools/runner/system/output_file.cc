@@ -14,6 +14,7 @@
 
 #include "absl/strings/str_cat.h"
 #include "runner/system/files.h"
+#include "runner/system/status_macros.h"
 
 namespace grading {
 namespace {
@@ -43,7 +44,53 @@ int MakeFolders(const std::filesystem::path& path) {
   return mkdir(path.c_str(), 0777) == 0 || errno == EEXIST ? 0 : errno;
 }
 
+bool HasNameOfInput(const std::filesystem::path& path) {
+  constexpr std::string_view kNames[] = {"course.key", "course.toml", "course-link.json",
+                                         "raftlab.json"};
+  constexpr std::string_view kEndings[] = {".cc", ".cpp", ".cxx", ".h", ".hh", ".hpp"};
+  return std::ranges::count(kNames, path.filename().string()) > 0 ||
+         std::ranges::count(kEndings, path.extension().string()) > 0;
+}
+
+// The permissions that the group of a shared folder has there, or 0. A group that can merely read a
+// folder is often that of all users, so it counts only if somebody has chosen it with the setgid bit.
+mode_t AccessOfGroup(const std::string& folder) {
+  struct stat found = {};
+  if (stat(folder.c_str(), &found) != 0 || (found.st_mode & S_IWOTH) != 0) return 0;
+  const bool passes_group_on = (found.st_mode & S_ISGID) != 0;
+  const bool files_get_group = passes_group_on || found.st_gid == getegid();
+  const bool is_for_writers = files_get_group && (found.st_mode & S_IWGRP) != 0;
+  const bool is_for_readers = passes_group_on && (found.st_mode & S_IXOTH) == 0;
+  return is_for_writers || is_for_readers ? found.st_mode & S_IRWXG : 0;
+}
+
 }  // namespace
+
+absl::Status CheckIsNoInput(const std::string& option, const std::string& path,
+                            const std::vector<std::string>& inputs) {
+  namespace fs = std::filesystem;
+  std::error_code is_absent;
+  const fs::path real = fs::canonical(path, is_absent);
+  if (!fs::is_regular_file(real, is_absent)) return absl::OkStatus();
+  const auto contains_it = [&](const std::string& input) {
+    const std::string place = fs::canonical(input, is_absent);
+    return !is_absent && (real.string() + "/").starts_with(place + "/");
+  };
+  if (!HasNameOfInput(path) && !HasNameOfInput(real) && std::ranges::none_of(inputs, contains_it))
+    return absl::OkStatus();
+  return absl::InvalidArgumentError(absl::StrCat(
+      option, " ", path, " would replace a file that Raftlab reads; name another file."));
+}
+
+PrivateOutput::PrivateOutput(const std::string& folder)
+    : earlier_mask_(umask((S_IRWXG | S_IRWXO) & ~AccessOfGroup(folder))) {}
+
+PrivateOutput::~PrivateOutput() { umask(earlier_mask_); }
+
+std::string FolderOfFile(const std::string& path) {
+  const std::filesystem::path folder = std::filesystem::path(path).parent_path();
+  return folder.empty() ? "." : folder;
+}
 
 absl::StatusOr<OutputFile> OutputFile::Open(const std::string& option, const std::string& path) {
   const auto wrong = [&](const std::string& why) {
@@ -59,6 +106,7 @@ absl::StatusOr<OutputFile> OutputFile::Open(const std::string& option, const std
   const bool exists = stat(path.c_str(), &found) == 0;
   if (!exists && errno != ENOENT) return failure(errno);
   if (exists && S_ISDIR(found.st_mode)) return wrong("it is a folder");
+  RETURN_IF_ERROR(CheckIsNoInput(option, path));
   const bool direct = exists && !S_ISREG(found.st_mode);
   if (exists && access(path.c_str(), W_OK) != 0) return failure(errno);
   const std::string temporary = direct ? "" : TemporaryFor(path);

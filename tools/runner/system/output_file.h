@@ -8,6 +8,8 @@
 
 #include <string>
 #include <string_view>
+#include <sys/types.h>
+#include <vector>
 
 #include "absl/status/status.h"
 #include "absl/status/statusor.h"
@@ -17,7 +19,7 @@ namespace grading {
 class OutputFile {
  public:
   // A path that the user cannot write is InvalidArgument, and its message names `option`. Any other
-  // error, such as a full disk, is a fault of the machine.
+  // error, such as a full disk, is a fault of the machine. It calls CheckIsNoInput().
   static absl::StatusOr<OutputFile> Open(const std::string& option, const std::string& path);
 
   OutputFile(OutputFile&& other) noexcept;
@@ -36,6 +38,27 @@ class OutputFile {
   std::string temporary_;  // empty for a device or pipe, which is written directly
   int file_;
 };
+
+// InvalidArgument if an output at `path` would replace one of the `inputs` or a file below them. A C++
+// source and the files that define a course or a student's folder are inputs wherever they are.
+absl::Status CheckIsNoInput(const std::string& option, const std::string& path,
+                            const std::vector<std::string>& inputs = {});
+
+// While it lives, new files and folders are closed to other users. If `folder` exists and is set up
+// for a group, that group gets the access that it has to the folder. It sets the process's umask.
+class PrivateOutput {
+ public:
+  explicit PrivateOutput(const std::string& folder);
+  PrivateOutput(const PrivateOutput&) = delete;
+  PrivateOutput& operator=(const PrivateOutput&) = delete;
+  ~PrivateOutput();
+
+ private:
+  mode_t earlier_mask_;
+};
+
+// The folder that has or gets this file.
+std::string FolderOfFile(const std::string& path);
 
 // FileError() for a path that an option such as --out has chosen. It is InvalidArgument if the user
 // cannot write there: scripts rely on exit code 2.

@@ -8,6 +8,7 @@
 #include <filesystem>
 #include <fstream>
 #include <set>
+#include <sys/stat.h>
 #include <system_error>
 #include <unistd.h>
 
@@ -72,41 +73,77 @@ Words Limit(const SandboxLimits& limits) {
   return words;
 }
 
-// Shows /usr, and the folders of the root that belong to it.
-Words System() {
+// The canonical paths that HideFromSandbox() has been given. A folder comes before its content.
+std::set<std::filesystem::path>& HiddenPlaces() {
+  static std::set<std::filesystem::path> places;
+  return places;
+}
+
+// The package raftlab-staff has the solutions. The launcher has its place in RAFTLAB_SECRETS.
+std::set<std::filesystem::path> PlacesToHide(const std::filesystem::path& visible) {
+  std::set<std::filesystem::path> places = HiddenPlaces();
+  const char* const named = std::getenv("RAFTLAB_SECRETS");
+  for (const std::filesystem::path& package :
+       {visible / "lib/raftlab-staff", visible / "local/lib/raftlab-staff",
+        std::filesystem::path(named == nullptr ? "" : named)}) {
+    std::error_code is_absent;
+    places.insert(std::filesystem::canonical(package, is_absent));
+  }
+  return places;
+}
+
+// bubblewrap cannot mount anything in a folder that kSandboxUser may not enter. Returns the part of
+// `path` up to the first such folder below `top`.
+std::filesystem::path ReachablePart(const std::filesystem::path& top,
+                                    const std::filesystem::path& path) {
+  if (geteuid() != 0) return path;
+  std::filesystem::path part;
+  for (const std::filesystem::path& name : path) {
+    part /= name;
+    struct stat found = {};
+    if (stat((top / part).c_str(), &found) != 0 || (found.st_mode & S_IXOTH) == 0) break;
+  }
+  return part;
+}
+
+// Shows a file or folder, and covers the hidden places in it. The empty folders that cover them are
+// added to `covers`. They are still writable, because a later bind may need its mount point there.
+Words Show(const SandboxBind& bind, std::set<std::string>* covers) {
   namespace fs = std::filesystem;
-  Words words = {"--ro-bind", "/usr", "/usr"};
-  for (const char* name : {"/bin", "/sbin", "/lib", "/lib32", "/lib64", "/libx32"}) {
-    std::error_code error;
-    if (fs::is_symlink(name, error)) {
-      Append(&words, {"--symlink", fs::read_symlink(name, error).string(), name});
-    } else if (fs::is_directory(name, error)) {
-      Append(&words, {"--ro-bind", name, name});
+  Words words = {"--ro-bind", bind.host, bind.inside};
+  std::error_code error;
+  const fs::path top = fs::canonical(bind.host, error);
+  if (!fs::is_directory(top, error)) return words;
+  std::string covered;
+  for (const fs::path& place : PlacesToHide(top)) {
+    if (!place.string().starts_with(top.string() + "/")) continue;
+    const fs::path part = ReachablePart(top, place.lexically_relative(top));
+    const std::string inside = bind.inside / part;
+    if (!covered.empty() && (inside + "/").starts_with(covered + "/")) continue;
+    covered = inside;
+    if (fs::is_directory(top / part, error)) {
+      Append(&words, {"--tmpfs", inside});
+      covers->insert(inside);
+    } else if (fs::exists(top / part, error)) {
+      Append(&words, {"--ro-bind", "/dev/null", inside});
     }
   }
-  Append(&words, {"--ro-bind-try", "/etc/alternatives", "/etc/alternatives"});
   return words;
 }
 
-// The package raftlab-staff has the solutions, and may be installed below a visible folder. So an
-// empty folder covers it. The launcher has its place in RAFTLAB_SECRETS.
-Words HideStaffPackage(const SandboxSpec& spec) {
+// Shows /usr, and the folders of the root that belong to it.
+Words System(std::set<std::string>* covers) {
   namespace fs = std::filesystem;
-  std::vector<SandboxBind> visible = spec.read_only;
-  visible.push_back({.host = "/usr", .inside = "/usr"});
-  std::set<fs::path> places = {"/usr/lib/raftlab-staff", "/usr/local/lib/raftlab-staff"};
-  if (const char* place = std::getenv("RAFTLAB_SECRETS")) places.insert(place);
-  for (const SandboxBind& bind : visible) places.insert(bind.host + "/lib/raftlab-staff");
   Words words;
-  for (const fs::path& place : places) {
+  for (const char* name : {"/usr", "/bin", "/sbin", "/lib", "/lib32", "/lib64", "/libx32"}) {
     std::error_code error;
-    const std::string real = fs::canonical(place, error);
-    for (const SandboxBind& bind : visible) {
-      if (error || !absl::StartsWith(real, bind.host + "/")) continue;
-      const std::string inside = bind.inside + real.substr(bind.host.size());
-      Append(&words, {"--tmpfs", inside, "--remount-ro", inside});
+    if (fs::is_symlink(name, error) && name != std::string_view("/usr")) {
+      Append(&words, {"--symlink", fs::read_symlink(name, error).string(), name});
+    } else if (fs::is_directory(name, error)) {
+      Append(&words, Show({name, name}, covers));
     }
   }
+  Append(&words, {"--ro-bind-try", "/etc/alternatives", "/etc/alternatives"});
   return words;
 }
 
@@ -116,19 +153,18 @@ Words Bubblewrap(const SandboxSpec& spec, const SandboxLimits& limits) {
   Append(&words, {"--cap-drop", "ALL", "--hostname", "sandbox"});
   Append(&words, {"--clearenv", "--setenv", "PATH", SearchPath()});
   for (const auto& [name, value] : spec.environment) Append(&words, {"--setenv", name, value});
-  Append(&words, System());
+  std::set<std::string> covers;
+  Append(&words, System(&covers));
   if (limits.tmp_bytes > 0) Append(&words, {"--size", absl::StrCat(limits.tmp_bytes)});
   Append(&words, {"--tmpfs", "/tmp"});
   if (const std::string conda = CondaEnvironment(); !conda.empty()) {
-    Append(&words, {"--ro-bind", conda, conda});
+    Append(&words, Show({conda, conda}, &covers));
   }
   if (spec.proc) Append(&words, {"--proc", "/proc"});
   if (spec.devices) Append(&words, {"--dev", "/dev"});
   if (!spec.devices) Append(&words, {"--dev-bind", "/dev/null", "/dev/null"});
-  for (const SandboxBind& bind : spec.read_only) {
-    Append(&words, {"--ro-bind", bind.host, bind.inside});
-  }
-  Append(&words, HideStaffPackage(spec));
+  for (const SandboxBind& bind : spec.read_only) Append(&words, Show(bind, &covers));
+  for (const std::string& cover : covers) Append(&words, {"--remount-ro", cover});
   for (const SandboxBind& bind : spec.writable) Append(&words, {"--bind", bind.host, bind.inside});
   Append(&words, {"--remount-ro", "/", "--chdir", spec.working_folder, "--"});
   return words;
@@ -249,6 +285,11 @@ absl::Status TryInSandbox(const Sandbox& sandbox, const SandboxSpec& spec, Sandb
   const Words lines = absl::StrSplit(run->output, '\n', absl::SkipEmpty());
   const std::string cause = lines.empty() ? "a trial " + run->Why() : PlainText(lines.front());
   return MachineFault(absl::StrCat(what, ": ", cause));
+}
+
+void HideFromSandbox(const std::string& path) {
+  std::error_code is_absent;
+  HiddenPlaces().insert(std::filesystem::canonical(path, is_absent));
 }
 
 absl::Status GiveToSandbox(const std::string& folder) {

@@ -6,24 +6,21 @@
 // In bubblewrap, a program sees only the files of its spec, its own processes and a private /tmp.
 // It has no network and no capabilities, and cannot gain privileges or make user namespaces. If the
 // tool runs as root, the program runs as kSandboxUser, because root ignores the limit on processes.
-// All users must therefore be able to read the spec's files and enter the folders above.
+// That user must therefore be able to read the spec's files, as it can in a ScratchFolder.
 
 #ifndef RAFTLAB_RUNNER_SYSTEM_SANDBOX_H_
 #define RAFTLAB_RUNNER_SYSTEM_SANDBOX_H_
 
 #include <cstdint>
 #include <string>
-#include <sys/types.h>
 #include <utility>
 #include <vector>
 
 #include "absl/status/status.h"
 #include "absl/time/time.h"
+#include "runner/system/files.h"
 
 namespace grading {
-
-// The user for sandboxed programs if the tool runs as root. The system has no such account.
-inline constexpr uid_t kSandboxUser = 65533;
 
 // A value of 0 means no limit.
 struct SandboxLimits {
@@ -94,6 +91,11 @@ absl::Status MachineFault(const std::string& cause);
 // its output. `what` begins that sentence, as in "the compiler does not work".
 absl::Status TryInSandbox(const Sandbox& sandbox, const SandboxSpec& spec, SandboxLimits limits,
                           const std::vector<std::string>& program, const std::string& what);
+
+// From now on, no sandbox of this process or its forks shows this file or folder, even if it lies
+// below /usr or another visible folder. Only a bind of a spec can show a part of it. Links are followed,
+// and a path that leads nowhere is ignored.
+void HideFromSandbox(const std::string& path);
 
 // Makes a new, empty folder writable for sandboxed programs.
 absl::Status GiveToSandbox(const std::string& folder);
