@@ -74,10 +74,11 @@ Toolchain::Toolchain(Settings settings, const std::string& folder)
 absl::Status Toolchain::Prepare() {
   const fs::path link = absl::StrCat(sources_, "/", kPrecompiled, ".gch");
   std::error_code error;
-  for (const fs::path& folder : {fs::path(sources_), link.parent_path(), fs::path(objects_)}) {
-    fs::create_directories(folder, error);
-    // The umask must not lock the sandbox's user out.
-    if (!error) fs::permissions(folder, fs::perms(0755), error);
+  const fs::path sources = sources_;
+  for (const fs::path& folder :
+       {sources.parent_path(), sources, link.parent_path(), fs::path(objects_)}) {
+    // The umask must not lock the sandbox's user out. The scratch folder exists, and stays private.
+    if (fs::create_directory(folder, error)) fs::permissions(folder, fs::perms(0755), error);
     if (error) return absl::InternalError(absl::StrCat("cannot make ", folder.string(), "."));
   }
   // The original may be closed to the sandbox's user, as it is at Gradescope. All builds then use one copy.

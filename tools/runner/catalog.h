@@ -37,8 +37,6 @@ struct Site {
   std::string JudgePath(const std::string& program) const;
   std::string ServersPath(const std::string& program) const;
   std::string NodeHostPath() const;
-  // The record for files that a command writes into the working folder (system/generated_files.h).
-  std::string RecordPath() const { return build + "/generated-files"; }
 };
 
 // The lab's folder: "raft" for the program "raft_tests".

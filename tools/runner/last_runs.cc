@@ -120,4 +120,6 @@ std::string DigestOfCode(const Lab& lab) {
   return digest == nullptr ? "" : digest;
 }
 
+std::string RecordOfOutputs(const Site& site) { return ProgressFolder(site) + "/generated-files"; }
+
 }  // namespace grading

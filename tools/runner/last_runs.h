@@ -72,6 +72,9 @@ BOOST_DESCRIBE_STRUCT(LastRuns, (), (failures, reported, stages, rungs))
 // no rebuild deletes (tools/launcher/progress.py). Until then, and in a read-only tree, it is build/.
 std::string ProgressFolder(const Site& site);
 
+// The record of the files that commands write into the working folder (system/generated_files.h).
+std::string RecordOfOutputs(const Site& site);
+
 LastRuns ReadLastRuns(const Site& site);
 // Does nothing if the tree cannot be written.
 void WriteLastRuns(const Site& site, const LastRuns& runs);

@@ -10,6 +10,7 @@
 #include "absl/strings/str_cat.h"
 #include "absl/strings/str_join.h"
 #include "runner/commands.h"
+#include "runner/last_runs.h"
 #include "runner/names.h"
 #include "runner/results/terminal.h"
 #include "runner/seeds.h"
@@ -59,9 +60,9 @@ absl::StatusOr<int> SearchCommand(const SearchOptions& options, const Site& site
     return Exec(command);
   }
   // The test program writes the page, so its content is known only afterwards.
-  RETURN_IF_ERROR(PrepareToReplace(site.RecordPath(), page, ""));
+  RETURN_IF_ERROR(PrepareToReplace(RecordOfOutputs(site), page, ""));
   ASSIGN_OR_RETURN(const int code, RunInForeground(command));
-  RETURN_IF_ERROR(AdoptFile(site.RecordPath(), page));
+  RETURN_IF_ERROR(AdoptFile(RecordOfOutputs(site), page));
   return code;
 }
 

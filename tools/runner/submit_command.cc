@@ -18,6 +18,7 @@
 #include "absl/strings/str_replace.h"
 #include "absl/strings/str_split.h"
 #include "runner/commands.h"
+#include "runner/last_runs.h"
 #include "runner/results/terminal.h"
 #include "runner/sdk.h"
 #include "runner/solution/diagnostics.h"
@@ -231,7 +232,7 @@ absl::Status WriteArchive(const std::string& zip, const std::string& out, const 
   // The launcher passes the default name of an assignment's zip as --out.
   const bool has_default_name =
       std::filesystem::path(out).filename().string().starts_with("handin-");
-  if (has_default_name) RETURN_IF_ERROR(PrepareToReplace(site.RecordPath(), out, bytes));
+  if (has_default_name) RETURN_IF_ERROR(PrepareToReplace(RecordOfOutputs(site), out, bytes));
   return archive.Write(bytes);
 }
 

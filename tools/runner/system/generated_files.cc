@@ -59,7 +59,9 @@ absl::StatusOr<DigestsByName> ReadDigests(const std::string& record) {
 absl::Status WriteDigests(const std::string& record, const DigestsByName& digests) {
   std::string text;
   for (const auto& [name, of_file] : digests) absl::StrAppend(&text, name, "\t", of_file, "\n");
-  return WriteReport(record, text);
+  // A student's tree may be read-only, while the working folder is not.
+  const absl::Status status = WriteReport(record, text);
+  return absl::IsInvalidArgument(status) ? absl::OkStatus() : status;
 }
 
 absl::Status KeepUnderFreeName(const std::filesystem::path& path) {
@@ -71,7 +73,7 @@ absl::Status KeepUnderFreeName(const std::filesystem::path& path) {
     if (is_taken) continue;
     if (std::rename(path.c_str(), kept.c_str()) != 0) return OutputError("rename", path, errno);
     std::fprintf(stderr, "lab: %s is not as Raftlab left it, so it is kept as %s.\n",
-                 PlainText(path.string()).c_str(), PlainText(kept).c_str());
+                 PlainText(path.lexically_normal().string()).c_str(), PlainText(kept).c_str());
     return absl::OkStatus();
   }
 }
