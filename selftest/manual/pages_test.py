@@ -21,7 +21,7 @@ MANUAL = {path: (ROOT / path).read_text() for path in ["README.md", INDEX, *TITL
 PAGES = MANUAL | {str(path.relative_to(ROOT)): path.read_text()
                   for pattern in ("handout/pages/*.md", "examples/*/README.md", *GUIDES) for path in ROOT.glob(pattern)}
 # Files of the reader, of a handout, or of an earlier release.
-ELSEWHERE = re.compile(r"[A-Z]{3}|toy|mine|0A|hidden|_own_|weeks|notes|lost-entry|lecture|received\.json|facts\.py|rubric\.csv|release\.sh|handout/practice|\.\.\.")
+ELSEWHERE = re.compile(r"[A-Z]{3}|toy|mine|0A|hidden|_own_|weeks|notes|lost-entry|lecture|received\.json|facts\.py|rubric\.csv|release\.sh|handout/practice|handout/new|\.\.\.")
 
 
 def dead_links(page, text):
