@@ -54,9 +54,12 @@ bool HasNameOfInput(const std::filesystem::path& path) {
 
 // The permissions that the group of a shared folder has there, or 0. A group that can merely read a
 // folder is often that of all users, so it counts only if somebody has chosen it with the setgid bit.
-mode_t AccessOfGroup(const std::string& folder) {
+// A new folder follows the one above it. handout/private.py has the same rule.
+mode_t AccessOfGroup(const std::filesystem::path& folder) {
   struct stat found = {};
-  if (stat(folder.c_str(), &found) != 0 || (found.st_mode & S_IWOTH) != 0) return 0;
+  if (stat(folder.c_str(), &found) != 0)
+    return folder == "." || folder == "/" ? 0 : AccessOfGroup(FolderOfFile(folder));
+  if ((found.st_mode & S_IWOTH) != 0) return 0;
   const bool passes_group_on = (found.st_mode & S_ISGID) != 0;
   const bool files_get_group = passes_group_on || found.st_gid == getegid();
   const bool is_for_writers = files_get_group && (found.st_mode & S_IWGRP) != 0;
