@@ -74,7 +74,9 @@ class _Blocks:
             line = line[mark.end():]
             self._in_paragraph = False
         fence = _FENCE.match(line)
-        is_code = bool(fence) or (line.startswith(" " * _CODE_INDENT) and not self._in_paragraph)
+        # An author who indents a comment, as inside <details>, still means a comment.
+        is_indented = line.startswith(" " * _CODE_INDENT) and not line.lstrip().startswith("<!--")
+        is_code = bool(fence) or (is_indented and not self._in_paragraph)
         is_prose = bool(line.strip()) and not is_code and not _HEADING_OR_RULE.match(line)
         # A paragraph may go on without the marks and the indentation of its containers.
         is_lazy = is_prose and self._in_paragraph and not line.lstrip().startswith("<!--")

@@ -58,7 +58,8 @@ def write_whole(path: Path, data: bytes, private: bool = False) -> None:
     try:
         if private:
             part.unlink(missing_ok=True)
-            part.touch(private_mode(path.parent) & 0o666)
+            part.touch(0o600)
+            part.chmod(private_mode(path.parent) & 0o666)  # whatever the umask is
         part.write_bytes(data)
         if path.exists() and not private:
             part.chmod(path.stat().st_mode)

@@ -58,8 +58,8 @@ class OutputFolder:
                 with contextlib.suppress(OSError):  # it has other files
                     (self.folder / folder).rmdir()
         for path, data in files.items():
-            for folder in reversed(Path(path).parents) if private else ():
-                make_private_folder(self.folder / folder)
+            if private:
+                make_private_folder((self.folder / path).parent)
             write_whole(self.folder / path, data, private)
         kept = {entry for entry in self._entries if entry[0] not in files and entry[0] not in stale}
         self._write_list(kept | new, private)

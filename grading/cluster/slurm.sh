@@ -17,7 +17,7 @@ mapfile -t left < <(find "$grades/parts" -name '[0-9]*.json' -printf '%f\n' | se
 printf -v out %q "$grades"
 printf -v lab %q "$PWD/lab"
 ((${#left[@]} > 0)) || { echo "All parts are graded. $lab grade --merge --out $out writes the reports."; exit; }
-mkdir -p "$grades/logs"
+(umask o= && mkdir -p "$grades/logs")
 
 # An index must be below MaxArraySize, and an array has at most max_array_tasks tasks. Slurm also limits the list of
 # indices to 4,096 characters, which 1,001 indices fit. So higher parts go into further arrays, each with an offset.

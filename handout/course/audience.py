@@ -96,7 +96,8 @@ def _by_kind(course: Course, path: str) -> Audience | None:
     if path.startswith(PAGES) and (course.root / path).exists():
         return from_stage([stage_of_our_page(course, path) or course.stages[0]], "replaces ours")
     if re.fullmatch(rf"{PAGES}(.*\.md|steps/\w\w\.json)", path):
-        return from_stage([] if _is_for_absent_stage(course, path) else [course.stages[0], *_words_of(path)], "page")
+        named = [course.stages[0], *_words_of(path), *_first_stages_of_labs(course, path)]
+        return from_stage([] if _is_for_absent_stage(course, path) else named, "page")
     if _FOUND_BY_PLACE.fullmatch(path):
         lab = next(lab for lab in course.labs if lab.folder == path.split("/")[1])
         words = [lab.stages[0], header_line("lab", course.files[path]).upper(), *_words_of(path)]
@@ -188,9 +189,16 @@ def _words_of(path: str) -> list[str]:
     return [word.upper() for word in re.findall("[A-Za-z0-9]+", path) + joined]
 
 
+def _first_stages_of_labs(course: Course, path: str) -> list[str]:
+    """For a path such as lab4-exam.md or lab-p/notes.md. A lab that the course lacks has the stage ""."""
+    labs = re.findall(r"(?<![A-Z])LAB(?:[-_ ]?(\d)|[-_ ]([A-Z]))(?![A-Z\d])", path.upper())
+    return [next((stage for stage in course.stages if stage.startswith(digit or letter)), "") for digit, letter in labs]
+
+
 def _is_for_absent_stage(course: Course, path: str) -> bool:
     """For pages and their attachments. A word such as 7B is a stage, even if its lab has been deleted."""
     named = set(_words_of(path)) & set(course.absent) | set(re.findall(r"(?<![^\W_])\d[A-Z](?![^\W_])", path))
+    named.update(_first_stages_of_labs(course, path))
     return path.startswith(PAGES) and not named <= set(course.stages)
 
 

@@ -23,7 +23,7 @@ class OutputFolderTest(unittest.TestCase):
     def setUp(self):
         self.work = Path(self.enterContext(tempfile.TemporaryDirectory()))
         self.out = self.work / "out"
-        self.addCleanup(os.umask, os.umask(0o002))
+        self.addCleanup(os.umask, os.umask(0o022))
 
     def test_an_edited_or_foreign_file_stops_all_writing(self):
         OutputFolder(self.out).write({"a": b"1", "b": b"1"})
@@ -43,7 +43,7 @@ class OutputFolderTest(unittest.TestCase):
             self.assertEqual([(self.out / name).read_text() for name in "ab"], ["3", "3"])
 
     def test_secrets_are_private_unless_a_group_shares_the_folder(self):
-        for mode, wanted in ((0o775, [0o700, 0o600]), (0o3777, [0o700, 0o600]), (0o2770, [0o770, 0o660])):
+        for mode, wanted in ((0o755, [0o700, 0o600]), (0o3777, [0o700, 0o600]), (0o2770, [0o770, 0o660])):
             out = self.work / str(mode)
             out.mkdir()
             out.chmod(mode)
@@ -51,6 +51,7 @@ class OutputFolderTest(unittest.TestCase):
             self.assertEqual(modes_of(out, out / "answers", out / "answers/ada.html"), [mode & 0o777, *wanted])
 
     def test_the_cache_is_private(self):
+        (self.work / "raftlab").mkdir(0o755)
         with mock.patch.dict(os.environ, XDG_CACHE_HOME=str(self.work)):
             make_cache_folder(self.work / "raftlab/courses")
         self.assertEqual(modes_of(self.work / "raftlab", self.work / "raftlab/courses"), [0o700, 0o700])

@@ -105,7 +105,8 @@ class PublishedTest(CourseCase):
         private = ["tests/raft/README.md", "tests/raft/private/grades.csv", "tests/raft/oracle.h",
                    "tests/raft/oracle.cc", "handout/pages/grades.csv", "handout/pages/private/key.md",
                    "handout/pages/2C.md", "tests/raft/exam.cc", "tests/raft/play/2c-exam.play"]
-        private += [f"handout/pages/{name}" for name in ("4B-exam.md", "pa/notes.md", "2A-and-2C.md", "7B.md", "3a.pdf")]
+        private += [f"handout/pages/{name}" for name in ("4B-exam.md", "pa/notes.md", "2A-and-2C.md", "7B.md", "3a.pdf",
+                                                          "lab4-exam.md", "lab-p/exam.md")]
         self.write("tests/raft/hidden_steps.h", 'auto exam = Read("tests/raft/data/exam.txt");\n')
         private.append("tests/raft/data/exam.txt")
         later = ["handout/pages/2B/answers.md", "handout/pages/answers-lab2b.md", "handout/pages/for-2b.png"]
@@ -125,12 +126,13 @@ class PublishedTest(CourseCase):
 
     def test_no_comment_is_published_and_code_stays(self):
         code = ["```html\n<!-- a -->\n```\n", "~~~~\n~~~\n<!--\n~~~~\n", "> ```\n> <!-- a -->\n> ```\n",
-                "- a\n\n  ```\n  <!-- a\n  ```\n", "a\n\n    <!-- a -->\n", "`<!--` a ``-->` <!--``\n", "\\<!-- a\n"]
+                "- a\n\n  ```\n  <!-- a\n  ```\n", "a\n\n    b <!-- a -->\n", "`<!--` a ``-->` <!--``\n", "\\<!-- a\n"]
         pages = {text + "\nb<!--z-->\n": text + "\nb\n" for text in code} | {
             "a\n<!--\nz\n\n```\n-->\nb\n": "a\nb\n", "a <!-- z > z\nz -->b<!---->\n": "a b\n", "a\n<!-- z\n\nz": "a\n",
             "- a\n\n    <!-- z\n    z -->\n- b\n": "- a\n\n- b\n", "> a\n> <!-- z\n> z -->\n> b\n": "> a\n> b\n",
             "> ```\n\n<!-- z -->\n": "> ```\n\n", "a `\n\nb <!-- z --> `\n": "a `\n\nb  `\n",
-            "`a\nb` <!-- z --> `c`\n": "`a\nb`  `c`\n", "<div>\n    <!-- z -->\n</div>\n": "<div>\n</div>\n"}
+            "`a\nb` <!-- z --> `c`\n": "`a\nb`  `c`\n", "<div>\n    <!-- z -->\n</div>\n": "<div>\n</div>\n",
+            "<div>\n\n    <!-- z -->\n</div>\n": "<div>\n\n</div>\n"}
         paths = {f"handout/pages/page-{number}.md": text for number, text in enumerate(pages)}
         write_files(self.folder, paths)
         files = publication_of(self.load()).files

@@ -3,6 +3,7 @@
 """./lab serve starts from the disks of an earlier release, and has their keys."""
 
 import os
+import re
 import signal
 import subprocess
 import unittest
@@ -25,7 +26,8 @@ class DisksTest(SampleCase):
         said = ""
         for line in cluster.stderr:
             said += line
-            if "Your servers run" in line:
+            if ("?token=" if "--page" in options else "Your servers run") in line:
+                self.said = said
                 return cluster
         self.fail(said)
 
@@ -34,10 +36,11 @@ class DisksTest(SampleCase):
 
     def test_lab_3(self):
         self.start("--data", self.unpack("disks-0218729"), "--page")
+        [token] = re.findall(r"\?token=\w+", self.said)
         self.assertEqual(self.ask("get", "early"), "in the snapshot")
         self.assertEqual(self.ask("get", "late"), "in the log")
         self.assertEqual(self.ask("append", "late", "!"), "11")
-        request = urllib.request.Request(f"http://127.0.0.1:{PAGE_PORT}/run", headers={"X-Raftlab": "1"})
+        request = urllib.request.Request(f"http://127.0.0.1:{PAGE_PORT}/run{token}", headers={"X-Raftlab": "1"})
         with urllib.request.build_opener(urllib.request.ProxyHandler({})).open(request, timeout=120) as page:
             self.assertIn(b"leads term", page.read())
 

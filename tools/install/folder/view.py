@@ -110,8 +110,8 @@ def _make_place(folder: Path) -> Path:
         try:
             if not (views / name).is_dir():
                 _remove_orphans(views)
-                make_cache_folder(views / name)
-                (views / name / "build").mkdir(exist_ok=True)
+            make_cache_folder(views / name)
+            (views / name / "build").mkdir(exist_ok=True)
             _link(views / name / _OWNER, folder)
             if os.access(views / name, os.W_OK):
                 return (views / name).resolve()
