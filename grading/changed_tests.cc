@@ -55,8 +55,7 @@ Remarks RemarkOnChangedTests(const Site& site, const Catalog& catalog, const Sto
       absl::StrCat("The tests have changed since the grading of ", absl::StrJoin(changed, ", "),
                    ", so these points "
                    "come from the old tests. To use the new tests, grade ",
-                   ReceivedFolder(out_dir), " with --stages ", absl::StrJoin(changed, ","),
-                   " and the same options as before."),
+                   ReceivedFolder(out_dir), " with --stages ", absl::StrJoin(changed, ","), "."),
       {changed.begin(), changed.end()})};
 }
 

@@ -9,20 +9,29 @@
 #include <string>
 #include <vector>
 
+#include "grading/submissions/crypto.h"
 #include "runner/campaign.h"
 #include "runner/catalog.h"
 
 namespace grading {
 
-// Of each test, for `grade`.
+// Of each test, for `grade` and `gradescope`.
 inline constexpr char kDefaultGradeSeeds[] = "20";
+
+// What the options, the course and the folder decide together (choices.h).
+struct Choices {
+  std::string raft;
+  std::string strategy;
+  Countings countings;
+  std::vector<StageSeeds> seeds;
+};
+BOOST_DESCRIBE_STRUCT(Choices, (), (raft, strategy, countings, seeds))
 
 struct GradeOptions {
   CampaignOptions campaign;
   std::vector<std::string> submissions;
   std::string stages;    // "2A,2B"
   std::string counting;  // one of kWayNames; empty: each stage keeps its way
-  Countings countings;   // the result of this choice
   std::string raft;      // the Raft below the services: "own", "reference"
   std::string out;
   std::string key;     // path of the course key
@@ -32,6 +41,7 @@ struct GradeOptions {
   std::string collected;    // the time of the submissions that have none from a platform
   bool no_sandbox = false;  // grade even without a sandbox
   bool withdraw = false;    // take back the grading that these options have made
+  Choices chosen;
   // On several machines (parts.h):
   bool plan = false;
   int part = 0;
@@ -92,7 +102,7 @@ absl::StatusOr<int> GradeCommand(const GradeOptions& options, const Site& site);
 absl::StatusOr<int> ExportCommand(const ExportOptions& options, const Site& site);
 absl::StatusOr<int> MutantsCommand(const MutantsOptions& options, const Site& site);
 // These commands also replace this process by another program.
-absl::StatusOr<int> GradescopeCommand(const AutograderOptions& given, const Site& site);
+absl::StatusOr<int> GradescopeCommand(const AutograderOptions& options, const Site& site);
 
 }  // namespace grading
 

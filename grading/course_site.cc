@@ -4,11 +4,13 @@
 
 #include <filesystem>
 #include <sstream>
+#include <unistd.h>
 
 #include "absl/strings/str_cat.h"
 #include "runner/course.h"
 #include "runner/results/terminal.h"
 #include "runner/system/files.h"
+#include "runner/system/output_file.h"
 #include "runner/system/process.h"
 #include "runner/system/status_macros.h"
 
@@ -59,7 +61,15 @@ absl::StatusOr<int> RunInCourse(const CourseRequest& request, const Site& framew
   if (request.folder.empty() && !is_remembered) return action(framework);
   Site site = framework;
   ASSIGN_OR_RETURN(const int code, PrepareCourseSite(request, &site));
-  return code == kPassed ? action(site) : code;
+  if (code != kPassed) return code;
+  ASSIGN_OR_RETURN(const int outcome, action(site));
+  // The course has decided this export, so it also decides the next one. A folder may be read-only.
+  const bool is_export = !request.needs_programs && !request.grades.empty();
+  if (is_export && !request.folder.empty() && access(request.grades.c_str(), W_OK) == 0) {
+    const PrivateOutput private_output(request.grades);
+    RETURN_IF_ERROR(RememberCourse(site, request.grades));
+  }
+  return outcome;
 }
 
 absl::Status RememberCourse(const Site& site, const std::string& grades) {
@@ -70,6 +80,23 @@ absl::Status RememberCourse(const Site& site, const std::string& grades) {
   if (!code.ok() || *code == kPassed) return code.status();
   return absl::UnavailableError(
       absl::StrCat(grades, ": cannot record which course this folder belongs to."));
+}
+
+absl::Status CheckTestsOfCourse(const Site& site, const std::string& stages) {
+  ASSIGN_OR_RETURN(const Course course, ReadCourse(site.root));
+  ASSIGN_OR_RETURN(const bool has_tests, PathExists(site.root + "/tests/course_sources.txt"));
+  // An autograder has neither the course's folder nor the reference, and was checked when it was made.
+  if (course.folder.empty() || !has_tests) return absl::OkStatus();
+  ASSIGN_OR_RETURN(const auto scratch, ScratchFolder::Make());
+  const std::string answer = scratch.path() + "/failure";
+  ASSIGN_OR_RETURN(
+      const int code,
+      RunInForeground(PythonProgram("handout.course",
+                                    {"check", "--course=" + course.folder, "--build=" + site.build,
+                                     "--stages=" + stages, "--answer=" + answer})));
+  if (code != kPassed) return absl::UnavailableError("the course's tests could not be checked.");
+  ASSIGN_OR_RETURN(const std::string failure, ReadTextFile(answer));
+  return failure.empty() ? absl::OkStatus() : absl::InvalidArgumentError(failure);
 }
 
 std::vector<std::string> PythonProgram(const std::string& module,

@@ -30,6 +30,10 @@ absl::StatusOr<int> RunInCourse(const CourseRequest& request, const Site& framew
 // Later commands on the folder of grades will use the course of this site, if it has one.
 absl::Status RememberCourse(const Site& site, const std::string& grades);
 
+// An error unless the reference solution passes the course's own tests of these stages, as in "2A,2B". Each version
+// of a test runs only once. REQUIRES: the site has the programs of these stages.
+absl::Status CheckTestsOfCourse(const Site& site, const std::string& stages);
+
 // The command line that starts a Python module of the framework, such as "handout.course".
 std::vector<std::string> PythonProgram(const std::string& module,
                                        const std::vector<std::string>& arguments);

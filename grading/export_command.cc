@@ -20,7 +20,6 @@
 #include "command_line/typed_name.h"
 #include "grading/changed_tests.h"
 #include "grading/commands.h"
-#include "grading/course_grading.h"
 #include "grading/export_folder.h"
 #include "grading/export_marks.h"
 #include "grading/export_subject.h"
@@ -45,6 +44,7 @@
 #include "grading/term/named_student.h"
 #include "grading/term/stored_reports.h"
 #include "grading/term/term.h"
+#include "grading/term/time_zone.h"
 #include "runner/names.h"
 #include "runner/results/terminal.h"
 #include "runner/system/files.h"
@@ -344,7 +344,7 @@ absl::StatusOr<int> ExportCommand(const ExportOptions& options, const Site& site
   ASSIGN_OR_RETURN(Store store, ReadGradedStore(options.out_dir));
   ASSIGN_OR_RETURN(Catalog catalog, LoadCatalog(site));
   RETURN_IF_ERROR(AddUnbuiltStages(site, &catalog));
-  UseTimeZoneOf(catalog.course);
+  ASSIGN_OR_RETURN(const Remarks on_zone, UseTimeZone(catalog.course, store, options.out_dir));
   RETURN_IF_ERROR(CheckTableEncodings(store.settings.remarks, options.out_dir, options.roster));
   if (file) {
     RETURN_IF_ERROR(CheckOutputFile("--out", options.out, options.out_dir,
@@ -355,6 +355,7 @@ absl::StatusOr<int> ExportCommand(const ExportOptions& options, const Site& site
   if (catalog.tests.empty()) catalog.tests = TestsAsGraded(store, catalog.course);
   if (!options.anonymous) lock.KeepFile();
   Term term = CountTerm(catalog, tables, store);
+  AddRemarks(on_zone, &term);
   ReleaseRuns(&store);
   term.secret_seeds.hides_all = options.secret_seeds;
   facts.view.secret_seeds = term.secret_seeds;

@@ -11,15 +11,14 @@
 #include <utility>
 
 #include "absl/status/status.h"
-#include "absl/strings/match.h"
 #include "absl/strings/str_cat.h"
 #include "absl/strings/str_format.h"
 #include "absl/strings/str_join.h"
 #include "absl/time/clock.h"
 #include "command_line/shell_word.h"
 #include "grading/arrivals.h"
+#include "grading/choices.h"
 #include "grading/commands.h"
-#include "grading/course_grading.h"
 #include "grading/course_site.h"
 #include "grading/grade_class.h"
 #include "grading/grade_outcome.h"
@@ -40,7 +39,7 @@
 #include "grading/tables/times.h"
 #include "grading/term/folder_lock.h"
 #include "grading/term/term.h"
-#include "grading/term/way_of_counting.h"
+#include "grading/term/time_zone.h"
 #include "grading/withdraw.h"
 #include "runner/results/terminal.h"
 #include "runner/seeds.h"
@@ -199,7 +198,8 @@ absl::Status WriteRequestedFiles(const GradeOptions& options, const ClassGrades&
 
 absl::Status CheckRequestedFiles(const GradeOptions& options,
                                  const std::vector<SubmissionPath>& submissions) {
-  std::vector<std::string> inputs = {options.key};
+  std::vector<std::string> inputs;
+  for (const StageSeeds& seeds : options.chosen.seeds) inputs.push_back(seeds.key);
   for (const SubmissionPath& from : submissions) inputs.push_back(from.path);
   for (const std::string& path : options.submissions) {
     // A folder of submissions may also have the file of an earlier command.
@@ -261,49 +261,16 @@ absl::StatusOr<int> Merge(const Prepared& prepared, const Site& site) {
                    ". Grade them, and merge again. The reports include all other parts."));
 }
 
-// A merge takes the ways from its plan.
-absl::Status ChooseCounting(Prepared* prepared) {
-  GradeOptions& options = prepared->options;
-  const Catalog& catalog = prepared->plan.catalog;
-  if (!options.merge && options.part == 0) {
-    ASSIGN_OR_RETURN(options.countings,
-                     ChooseCountings(catalog, options.counting, prepared->store));
-  }
-  prepared->plan.countings = options.countings;
-  RememberCountings(options.countings, &prepared->store.settings);
-  return absl::OkStatus();
-}
-
-// Reads the key before anything is written, and says if the folder has begun with another one.
-absl::Status CheckKey(Prepared* prepared) {
-  const GradeOptions& options = prepared->options;
-  if (absl::StrContains(options.campaign.seeds, "..")) return absl::OkStatus();
-  const std::string path = options.key.empty() ? options.out + "/course.key" : options.key;
-  ASSIGN_OR_RETURN(const bool exists, PathExists(path));
-  std::string commitment;  // a key that the grading will make has none yet
-  if (exists || !options.key.empty()) {
-    ASSIGN_OR_RETURN(const std::string key, ReadKeyFile(path));
-    commitment = KeyCommitment(key);
-  }
-  const std::string& earlier = prepared->store.settings.seed_commitment;
-  if (earlier.empty() || earlier == commitment) return absl::OkStatus();
-  prepared->tables.remarks.push_back(
-      absl::StrCat("The last grading used a different key from ", path,
-                   ", so the seeds are new. If this was not intended, pass the earlier key with "
-                   "--key and grade again."));
-  return absl::OkStatus();
-}
-
 // The students of an export from Gradescope have seen the points of an autograder.
 void QuestionSeeds(const std::vector<SubmissionPath>& submissions, Prepared* prepared) {
   const auto is_from_gradescope = [](const SubmissionPath& it) {
     return !GradescopesName(it.name).empty();
   };
   if (std::ranges::none_of(submissions, is_from_gradescope)) return;
-  const GradeOptions& options = prepared->options;
-  std::ranges::move(
-      QuestionSeedsOfAutograder(prepared->catalog.course, options.campaign.seeds, options.key),
-      std::back_inserter(prepared->tables.remarks));
+  if (!DiffersFromAutograder(prepared->options, prepared->catalog.course)) return;
+  prepared->tables.remarks.push_back(PrintedOnce(
+      {"The autograder may have run other seeds, so students may have seen other points on "
+       "Gradescope. To get those points, pass its --key and --seeds."}));
 }
 
 absl::Status Prepare(const Site& site, Prepared* prepared) {
@@ -311,25 +278,30 @@ absl::Status Prepare(const Site& site, Prepared* prepared) {
   const bool has_plan = options.part > 0 || options.merge;
   if (options.submissions.empty() && !has_plan) {
     return absl::InvalidArgumentError(
-        "specify the submissions, as in `./lab grade submissions/ --out grades/`. `./lab grade "
-        "--reference` grades this tree.");
+        "specify the submissions, as in `./lab grade submissions/ --stages 2A --out grades/`. "
+        "`./lab grade --reference` grades this tree.");
   }
   if (options.out.empty()) {
     return absl::InvalidArgumentError(
         "the folder for the grades is missing: add --out, as in --out grades/.");
   }
   absl::StatusOr<std::string> version = std::string();
-  if (has_plan) version = ReadPlan(&options, &prepared->plan.early_stages);
+  if (has_plan) version = ReadPlan(&options);
   if (!version.ok()) return version.status();
+  RETURN_IF_ERROR(CheckFolderForGrades(options.out));
+  // The plan has checked the folder for its parts.
+  ASSIGN_OR_RETURN(prepared->store, options.part > 0 ? Store() : ReadStore(options.out));
+  ASSIGN_OR_RETURN(options.stages, ChooseStages(options, prepared->store, site));
   ASSIGN_OR_RETURN(prepared->catalog, LoadCatalog(site));
   const Course& course = prepared->catalog.course;
-  UseTimeZoneOf(course);
-  if (!has_plan) UseSeedsOf(course, &options.campaign.seeds, &options.key);
-  RETURN_IF_ERROR(CheckFolderForGrades(options.out));
+  ASSIGN_OR_RETURN(const Remarks on_zone, UseTimeZone(course, prepared->store, options.out));
+  if (!has_plan) {
+    ASSIGN_OR_RETURN(options.chosen, MakeChoices(options, prepared->catalog, prepared->store));
+  }
   // The plan tries the compiler, so it notices if a hidden folder has parts of it.
   HideStaffFiles(site, course);
   HideGrades(options.out);
-  HideFromSandbox(options.key);
+  for (const StageSeeds& seeds : options.chosen.seeds) HideFromSandbox(seeds.key);
   for (const std::string& path : options.submissions) HideSubmission(path);
   RETURN_IF_ERROR(MakePlan(options, site, prepared->catalog, &prepared->plan));
   RETURN_IF_ERROR(AddUnbuiltStages(site, &prepared->catalog));
@@ -338,12 +310,11 @@ absl::Status Prepare(const Site& site, Prepared* prepared) {
         "the plan was made with different tests or a different compiler, so the grades could "
         "differ. Create the plan again, and use the same tests and compiler on all machines.");
   }
-  // The plan has checked the folder for its parts.
-  ASSIGN_OR_RETURN(prepared->store, options.part > 0 ? Store() : ReadStore(options.out));
-  if (!options.withdraw) RETURN_IF_ERROR(ChooseCounting(prepared));
   RETURN_IF_ERROR(CheckTableEncodings(prepared->store.settings.remarks, options.out, ""));
   ASSIGN_OR_RETURN(prepared->tables, ReadTables(prepared->catalog, options.out, ""));
-  return options.withdraw ? absl::OkStatus() : CheckKey(prepared);
+  std::ranges::copy(on_zone, std::back_inserter(prepared->tables.remarks));
+  if (has_plan || options.withdraw) return absl::OkStatus();
+  return CheckTestsOfCourse(site, options.stages);
 }
 
 absl::StatusOr<std::vector<SubmissionPath>> FindAll(Prepared* prepared) {
@@ -431,8 +402,9 @@ absl::StatusOr<int> GradeInFolder(const GradeOptions& given, const Site& site) {
   RETURN_IF_ERROR(CheckRequestedFiles(options, submissions));
   for (const SubmissionPath& from : submissions) HideSubmission(from.path);
   if (options.withdraw) return WithdrawAndReport(prepared, submissions, site, found.sandbox);
-  RETURN_IF_ERROR(ReadKey(options, &prepared.plan, &prepared.store));
   if (options.part == 0) {
+    prepared.store.settings.strategy = prepared.plan.strategy;
+    RETURN_IF_ERROR(KeepChoices(options, prepared.catalog.course, &prepared.store.settings));
     RETURN_IF_ERROR(PrepareFolder(prepared, site));
     RETURN_IF_ERROR(LogCommand(options, prepared.plan.catalog.stages, submissions));
     RETURN_IF_ERROR(MarkUnfinished(options, true));

@@ -173,11 +173,6 @@ Submission Without(Submission submission, const std::set<std::string>& unused) {
 
 }  // namespace
 
-std::string SeedKey(const GradingPlan& plan, const std::string& course_key,
-                    const std::string& stage) {
-  return plan.early_stages.contains(stage) ? course_key : StageKey(course_key, stage);
-}
-
 bool RunsOnRaft(const Catalog& catalog) {
   return std::ranges::any_of(catalog.stages, [&](const Stage& stage) {
     return !LabOf(catalog.labs, stage.program).manifest.builds_on.empty();

@@ -16,6 +16,7 @@
 
 #include "absl/status/statusor.h"
 #include "grading/our_solutions.h"
+#include "grading/submissions/crypto.h"
 #include "grading/submissions/intake.h"
 #include "grading/submissions/student_build.h"
 #include "grading/time_budget.h"
@@ -36,10 +37,7 @@ struct GradingPlan {
   bool reference_raft = false;  // services run on the reference's Raft, not on the student's own
   std::string strategy;
   Countings countings;
-  std::vector<uint64_t> seeds;  // used without a key
-  int seed_count = 0;
-  std::string key_file;  // seeds are derived from this key (crypto.h); empty: use `seeds`
-  std::set<std::string> early_stages;         // these began before each stage had its own key
+  std::vector<StageSeeds> seeds;
   std::map<std::string, std::string> judges;  // JudgeVersion() of each stage
   std::string framework;                      // the project's version and commit
   std::string compiler;
@@ -52,10 +50,6 @@ struct GradingPlan {
   OnRun on_run = [](int, int) {};
   std::function<void(const StageScore&)> on_score = [](const StageScore&) {};
 };
-
-// The key from which the seeds of the stage come.
-std::string SeedKey(const GradingPlan& plan, const std::string& course_key,
-                    const std::string& stage);
 
 // Does one of the stages need a Raft below its services?
 bool RunsOnRaft(const Catalog& catalog);

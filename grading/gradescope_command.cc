@@ -14,8 +14,8 @@
 #include "absl/strings/str_format.h"
 #include "absl/strings/str_join.h"
 #include "absl/strings/str_split.h"
+#include "grading/choices.h"
 #include "grading/commands.h"
-#include "grading/course_grading.h"
 #include "grading/course_site.h"
 #include "grading/reports/platforms.h"
 #include "grading/submissions/crypto.h"
@@ -30,10 +30,9 @@
 namespace grading {
 namespace {
 
-constexpr int kFewestDefaultSeeds = 5;
-constexpr int kMostDefaultSeeds = 40;
-constexpr int kLeastMinutes = 5;  // a shorter limit leaves no time after the build
-constexpr int kMostMinutes = 40;  // Gradescope's own limit
+constexpr int kUsualMinutes = 10;  // Gradescope's default
+constexpr int kLeastMinutes = 5;   // a shorter limit leaves no time after the build
+constexpr int kMostMinutes = 40;   // Gradescope's own limit
 
 // In the form of `grade --stages`.
 absl::StatusOr<std::string> StagesOf(const AutograderOptions& options, const Site& site) {
@@ -60,12 +59,16 @@ absl::StatusOr<std::string> StagesOf(const AutograderOptions& options, const Sit
                        known.begin() + (last - stages.begin()) + 1, ",");
 }
 
-// The absolute path of the course key. By default a new key is made next to the zip file.
-absl::StatusOr<std::string> KeyFileOf(const AutograderOptions& options, const std::string& out) {
-  std::filesystem::path path = options.key_file;
-  if (path.empty()) {
-    path = std::filesystem::absolute(out).parent_path() / "course.key";
-    RETURN_IF_ERROR(MakeKeyFile(path));
+// The absolute path of the course key. A missing default key continues one that is in use already: that of an earlier
+// autograder beside the zip file, or that of the manual's folder grades/.
+absl::StatusOr<std::string> KeyFileOf(const AutograderOptions& options, const Course& course,
+                                      const std::string& out) {
+  const std::string path = options.key_file.empty() ? SharedKeyFile(course, out) : options.key_file;
+  if (options.key_file.empty() && course.grading.key.empty()) {
+    const std::filesystem::path beside = std::filesystem::absolute(out).parent_path();
+    absl::StatusOr<std::string> in_use = ReadKeyFile(beside / "course.key");
+    if (!in_use.ok()) in_use = ReadKeyFile(beside / "grades/course.key");
+    RETURN_IF_ERROR(MakeKeyFile(path, in_use.value_or("")));
   }
   RETURN_IF_ERROR(ReadKeyFile(path).status());
   return std::filesystem::absolute(path).string();
@@ -112,6 +115,14 @@ Container ChooseContainer(double seconds_of_a_seed, int seeds, int minutes) {
   return container;
 }
 
+// The shortest of Gradescope's time limits in which the seeds can finish, or else the longest.
+int MinutesFor(double seconds_of_a_seed, int seeds) {
+  int minutes = kUsualMinutes;
+  while (minutes < kMostMinutes && ChooseContainer(seconds_of_a_seed, seeds, minutes).seeds < seeds)
+    minutes += kUsualMinutes;
+  return minutes;
+}
+
 std::string Or(const std::string& given, const std::string& otherwise) {
   return given.empty() ? otherwise : given;
 }
@@ -125,38 +136,31 @@ absl::Status CheckVisibility(const std::string& visibility) {
                    ": expected hidden, after_due_date, after_published or visible."));
 }
 
-absl::StatusOr<int> GradescopeCommand(const AutograderOptions& given, const Site& site) {
+absl::StatusOr<int> GradescopeCommand(const AutograderOptions& options, const Site& site) {
   ASSIGN_OR_RETURN(const Course course, ReadCourse(site.root));
-  AutograderOptions options = given;
-  UseSeedsOf(course, &options.seeds, &options.key_file);
   ASSIGN_OR_RETURN(const auto stages, StagesOf(options, site));
-  std::string seeds = Or(options.seeds, kDefaultGradeSeeds);
-  const std::string minutes = Or(options.minutes, "10");
+  const std::string seeds = Or(options.seeds, SharedSeeds(course));
+  ASSIGN_OR_RETURN(const auto wanted_seeds, ParseSeeds(seeds));
+  const int wanted = static_cast<int>(wanted_seeds.size());
+  ASSIGN_OR_RETURN(const auto costs, LoadCosts(site));
+  const double seconds = SecondsOfASeed(stages, costs);
+  const std::string minutes = Or(options.minutes, absl::StrCat(MinutesFor(seconds, wanted)));
   const std::string visibility = Or(options.visibility, "hidden");
   const std::string out = Or(options.out, "autograder.zip");
-  ASSIGN_OR_RETURN(const auto wanted_seeds, ParseSeeds(seeds));
   RETURN_IF_ERROR(CheckMinutes(minutes));
   RETURN_IF_ERROR(CheckVisibility(visibility));
   RETURN_IF_ERROR(OutputFile::Open("--out", out).status());
-  ASSIGN_OR_RETURN(const auto key, KeyFileOf(options, out));
+  RETURN_IF_ERROR(CheckTestsOfCourse(site, stages));
+  ASSIGN_OR_RETURN(const auto key, KeyFileOf(options, course, out));
   RETURN_IF_ERROR(CheckIsNoInput("--out", out, {key}));
-  ASSIGN_OR_RETURN(const auto costs, LoadCosts(site));
-  const int wanted = static_cast<int>(wanted_seeds.size());
-  const Container container =
-      ChooseContainer(SecondsOfASeed(stages, costs), wanted, std::stoi(minutes));
-  if (options.seeds.empty())
-    seeds = absl::StrCat(std::clamp(container.seeds, kFewestDefaultSeeds, kMostDefaultSeeds));
+  const Container container = ChooseContainer(seconds, wanted, std::stoi(minutes));
   Print(absl::StrFormat(
-      "On Gradescope, select the container with %.1f CPU. It has time for about %d seeds.%s\n",
-      container.cpus, container.seeds,
-      container.seeds < wanted ? " For more, raise --minutes." : ""));
-  if (container.seeds < static_cast<int>(ParseSeeds(seeds)->size())) {
+      "On Gradescope, select the container with %.1f CPU. It has time for about %d seeds.\n",
+      container.cpus, container.seeds));
+  if (container.seeds < wanted) {
     Print(
         "If time runs out before the last seed, the points that students see may differ from their "
-        "final points.\n");
-  }
-  for (const std::string& remark : TextsOf(QuestionSeedsOfAutograder(course, seeds, key))) {
-    Print(remark + "\n");
+        "final points. Raise --minutes, or use fewer seeds.\n");
   }
   RETURN_IF_ERROR(CheckStandardOutput());
   std::vector<std::string> words = {

@@ -2,10 +2,6 @@
 
 #include "grading/make_plan.h"
 
-#include <algorithm>
-#include <utility>
-
-#include "absl/strings/match.h"
 #include "absl/strings/numbers.h"
 #include "absl/strings/str_cat.h"
 #include "grading/judge_version.h"
@@ -14,7 +10,6 @@
 #include "grading/submissions/machine_faults.h"
 #include "grading/submissions/student_build.h"
 #include "runner/campaign.h"
-#include "runner/results/terminal.h"
 #include "runner/system/status_macros.h"
 #include "runner/version.h"
 
@@ -51,14 +46,15 @@ absl::Status ReadBudget(const std::string& text, GradingPlan* plan) {
 
 absl::Status MakePlan(const GradeOptions& options, const Site& site, const Catalog& all,
                       GradingPlan* plan) {
-  ASSIGN_OR_RETURN(const auto campaign,
-                   MakeCampaign("grade", options.campaign, kDefaultGradeSeeds));
-  plan->seeds = campaign.seeds;
-  plan->seed_count = static_cast<int>(campaign.seeds.size());
+  CampaignOptions with_strategy = options.campaign;
+  with_strategy.strategy = options.chosen.strategy;
+  ASSIGN_OR_RETURN(const auto campaign, MakeCampaign("grade", with_strategy, kDefaultGradeSeeds));
+  plan->seeds = options.chosen.seeds;
+  plan->countings = options.chosen.countings;
   plan->strategy = campaign.strategy;
   RETURN_IF_ERROR(ReadBudget(options.budget, plan));
   ASSIGN_OR_RETURN(plan->catalog, SelectStages(all, options.stages));
-  RETURN_IF_ERROR(ReadRaft(options.raft, plan));
+  RETURN_IF_ERROR(ReadRaft(options.chosen.raft, plan));
   ASSIGN_OR_RETURN(plan->editable, SelectEditable(*plan, site));
   ASSIGN_OR_RETURN(plan->our_solutions, OurSolutions::Read(plan->catalog.stages));
   plan->framework = absl::StrCat(Version(), ", commit ", CommitOfFramework());
@@ -71,39 +67,6 @@ absl::Status MakePlan(const GradeOptions& options, const Site& site, const Catal
   }
   const bool runs_tests = !options.plan && !options.merge;
   return runs_tests ? TryMachine(site) : absl::OkStatus();
-}
-
-absl::Status ReadKey(const GradeOptions& options, GradingPlan* plan, Store* store) {
-  ClassGrades* grades = &store->settings;
-  grades->strategy = plan->strategy;
-  grades->seeds = plan->seed_count;
-  const std::string earlier_commitment = std::exchange(grades->seed_commitment, "");
-  if (absl::StrContains(options.campaign.seeds, "..")) {
-    grades->seed_policy = "fixed";
-    if (options.key.empty()) return absl::OkStatus();
-    return absl::InvalidArgumentError(
-        "--seeds A..B lists the seeds explicitly, while --key derives them from a key: give only "
-        "one of the two.");
-  }
-  plan->key_file = options.key.empty() ? options.out + "/course.key" : options.key;
-  if (options.key.empty()) RETURN_IF_ERROR(MakeKeyFile(plan->key_file));
-  ASSIGN_OR_RETURN(const auto key, ReadKeyFile(plan->key_file));
-  grades->seed_policy = "keyed";
-  grades->seed_commitment = KeyCommitment(key);
-  const uint64_t first_of_course = DeriveSeeds(key, 1)[0];
-  for (const StoredResult& result : store->results) {
-    if (std::ranges::count(result.runs.seeds, first_of_course) == 0) continue;
-    plan->early_stages.insert(result.stage());
-  }
-  for (const Stage& stage : plan->catalog.stages) {
-    const SeedProof proof = {stage.name, KeyCommitment(SeedKey(*plan, key, stage.name))};
-    if (std::ranges::count(grades->seed_proofs, proof) == 0) grades->seed_proofs.push_back(proof);
-  }
-  // A part reads no store, so every key would seem new to it.
-  const bool is_new_key = options.part == 0 && grades->seed_commitment != earlier_commitment;
-  if (is_new_key)
-    Print(absl::StrCat("Seeds come from ", plan->key_file, ": keep it, and keep it secret.\n"));
-  return absl::OkStatus();
 }
 
 std::string VersionOf(const GradingPlan& plan) {

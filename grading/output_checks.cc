@@ -54,7 +54,7 @@ absl::Status CheckOutputFile(const std::string& option, const std::string& path,
                              const std::string& grades, std::vector<std::string> inputs) {
   for (const char* name :
        {"roster.csv", "deadlines.csv", "adjustments.csv", "names.csv", "grades.json", "course.key",
-        "marks", "received", "originals", "parts", "downloads"}) {
+        "keys", "marks", "received", "originals", "parts", "downloads"}) {
     inputs.push_back(absl::StrCat(grades, "/", name));
   }
   if (std::filesystem::path(path).filename() == "grade.json")

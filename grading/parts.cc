@@ -20,19 +20,12 @@ namespace {
 
 struct SavedPlan {
   std::string stages;
-  Countings countings;
-  std::string raft;
-  std::string seeds;
-  std::string strategy;
-  std::string key;
+  Choices chosen;
   std::string budget;
   bool no_sandbox = false;
   std::string version;
-  std::vector<std::string> early_stages;
 };
-BOOST_DESCRIBE_STRUCT(SavedPlan, (),
-                      (stages, countings, raft, seeds, strategy, key, budget, no_sandbox, version,
-                       early_stages))
+BOOST_DESCRIBE_STRUCT(SavedPlan, (), (stages, chosen, budget, no_sandbox, version))
 
 std::string PartsFolder(const std::string& out) { return out + "/parts"; }
 std::string PathOf(const std::string& out, const std::string& name) {
@@ -66,25 +59,19 @@ absl::Status WriteParts(const GradeOptions& options, const GradingPlan& plan,
   }
   for (const int number : earlier) RETURN_IF_ERROR(RemovePart(options.out, number));
   RETURN_IF_ERROR(MakeFolder("--out", PartsFolder(options.out)));
-  absl::Status status =
-      WriteJson(SavedPlan{.stages = options.stages,
-                          .countings = options.countings,
-                          .raft = options.raft,
-                          .seeds = options.campaign.seeds,
-                          .strategy = options.campaign.strategy,
-                          .key = options.key.empty() ? "" : std::filesystem::absolute(options.key),
-                          .budget = options.budget,
-                          .no_sandbox = options.no_sandbox,
-                          .version = VersionOf(plan),
-                          .early_stages = {plan.early_stages.begin(), plan.early_stages.end()}},
-                PathOf(options.out, "plan"));
+  absl::Status status = WriteJson(SavedPlan{.stages = options.stages,
+                                            .chosen = options.chosen,
+                                            .budget = options.budget,
+                                            .no_sandbox = options.no_sandbox,
+                                            .version = VersionOf(plan)},
+                                  PathOf(options.out, "plan"));
   for (size_t i = 0; status.ok() && i < submissions.size(); ++i) {
     status.Update(WriteJson(submissions[i], PathOf(options.out, absl::StrCat(i + 1))));
   }
   return status;
 }
 
-absl::StatusOr<std::string> ReadPlan(GradeOptions* options, std::set<std::string>* early_stages) {
+absl::StatusOr<std::string> ReadPlan(GradeOptions* options) {
   const auto plan = ReadJson<SavedPlan>(PathOf(options->out, "plan"));
   if (absl::IsNotFound(plan.status())) {
     return absl::InvalidArgumentError(absl::StrCat("there is no plan in ", options->out,
@@ -93,14 +80,9 @@ absl::StatusOr<std::string> ReadPlan(GradeOptions* options, std::set<std::string
   }
   RETURN_IF_ERROR(plan.status());
   options->stages = plan->stages;
-  options->countings = plan->countings;
-  options->raft = plan->raft;
-  options->campaign.seeds = plan->seeds;
-  options->campaign.strategy = plan->strategy;
-  options->key = plan->key;
+  options->chosen = plan->chosen;
   options->budget = plan->budget;
   options->no_sandbox = plan->no_sandbox;
-  early_stages->insert(plan->early_stages.begin(), plan->early_stages.end());
   return plan->version;
 }
 

@@ -10,7 +10,6 @@
 #ifndef RAFTLAB_GRADING_PARTS_H_
 #define RAFTLAB_GRADING_PARTS_H_
 
-#include <set>
 #include <string>
 #include <vector>
 
@@ -27,7 +26,7 @@ absl::Status WriteParts(const GradeOptions& options, const GradingPlan& plan,
 
 // Adds the options of the plan to `options`, which has the folder `out`. Returns the version, which
 // must be the same on all machines.
-absl::StatusOr<std::string> ReadPlan(GradeOptions* options, std::set<std::string>* early_stages);
+absl::StatusOr<std::string> ReadPlan(GradeOptions* options);
 
 absl::StatusOr<SubmissionPath> ReadPart(const std::string& out, int number);
 absl::Status RemovePart(const std::string& out, int number);

@@ -15,16 +15,20 @@
 #include "grading/run_findings.h"
 #include "grading/submissions/crypto.h"
 #include "runner/campaign.h"
+#include "runner/seeds.h"
 #include "runner/system/status_macros.h"
 
 namespace grading {
 namespace {
 
 absl::StatusOr<std::vector<uint64_t>> SeedsFor(const GradingPlan& plan, const Stage& stage) {
-  if (plan.key_file.empty()) return plan.seeds;
+  const auto chosen = std::ranges::find(plan.seeds, stage.name, &StageSeeds::stage);
+  if (chosen == plan.seeds.end()) return absl::InternalError(stage.name + " has no seeds.");
+  ASSIGN_OR_RETURN(std::vector<uint64_t> seeds, ParseSeeds(chosen->seeds));
+  if (chosen->key.empty()) return seeds;
   // The key is read only now, after the process that read the submission's archive has ended.
-  ASSIGN_OR_RETURN(const auto key, ReadKeyFile(plan.key_file));
-  return DeriveSeeds(SeedKey(plan, key, stage.name), plan.seed_count);
+  ASSIGN_OR_RETURN(const auto key, ReadKeyFile(chosen->key));
+  return DeriveSeeds(chosen->KeyFrom(key), static_cast<int>(seeds.size()));
 }
 
 void AddRuns(const Results& all, const Rounds& rounds, StoredResult* result) {

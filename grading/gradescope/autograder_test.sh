@@ -109,11 +109,9 @@ LAB_MICROMAMBA=$key lab 1 'not a standalone program' 2A --out "$zip"
 # A small program stands for micromamba, which this system does not need.
 [[ $(uname -m) != x86_64 ]] || export LAB_MICROMAMBA=/bin/false
 
-# The default is as many seeds as fit into the time, up to a limit.
-lab 0 'stages 2A, 40 seeds' 2A --minutes 40 --out "$out/other.zip"
-lab 0 'stages 2A,2B, ' 2B --out "$out/other.zip"
-fitting=$(sed -nE 's/.*It has time for about ([0-9]+) seeds.*/\1/p' "$log")
-grep -qF "stages 2A,2B, $fitting seeds" "$log" || fail "the default is not the number of seeds that fit" "$log"
+# The default is the seeds of `grade`, with as much time as they need.
+lab 0 'stages 2A, 20 seeds, a limit of 10 minutes' 2A --out "$out/other.zip"
+lab 0 'stages 2A,2B, 200 seeds, a limit of 40 minutes' 2B --seeds 200 --out "$out/other.zip"
 lab 0 'stages 2A, 2 seeds, a limit of 10 minutes' 2A --seeds 2 --key-file "$key" --out "$zip"
 lab 0 'wrote' --stages 2A --seeds 2 --key-file "$key" --out "$out/again.zip"
 cmp "$zip" "$out/again.zip" || fail "made again, the autograder has other bytes"
@@ -157,7 +155,7 @@ mkdir "$out/bin" && ln -s /usr/bin/* /usr/sbin/* "$out/bin/" 2>/dev/null
 rm -f "$out/bin/bwrap"
 
 # Without a sandbox, the tool grades only with --no-sandbox.
-if (export PATH=$out/bin RAFTLAB_ROOT=$repository; "$tool" grade "$out/reference" --out "$out/refused" >"$log" 2>&1); then
+if (export PATH=$out/bin RAFTLAB_ROOT=$repository; "$tool" grade "$out/reference" --stages 2A --out "$out/refused" >"$log" 2>&1); then
   fail "without bubblewrap, submissions are graded"
 fi
 grep -q 'bubblewrap util-linux` installs it. --no-sandbox' "$log" || fail "without bubblewrap" "$log"

@@ -116,13 +116,13 @@ std::string RemedyFor(const Reason& reason) {
 
 bool RequiresReview(const Finding& finding) {
   static const auto* const kinds =
-      new std::set<std::string>{kAmbiguous,       kUncommitted,   kSkeleton,
-                                kLateWithoutTime, kOtherTests,    kUnclearStudent,
-                                kDoubtfulDate,    kOtherBranch,   kUngradedCommit,
-                                kDraft,           kOldDecision,   kImplausible,
-                                kOurSolution,     kUnbuiltCommit, kOlderTests,
-                                kUnequalTests,    kUnclearRow,    kAssertionsUnchecked,
-                                kOtherAssignment, kTwoAssignments};
+      new std::set<std::string>{kAmbiguous,       kUncommitted,    kSkeleton,
+                                kLateWithoutTime, kOtherTests,     kUnclearStudent,
+                                kDoubtfulDate,    kOtherBranch,    kUngradedCommit,
+                                kDraft,           kOldDecision,    kImplausible,
+                                kOurSolution,     kUnbuiltCommit,  kOlderTests,
+                                kUnequalTests,    kUnclearRow,     kAssertionsUnchecked,
+                                kOtherAssignment, kTwoAssignments, kNoLateRule};
   return finding.severity == Finding::Severity::kError || kinds->contains(finding.kind);
 }
 

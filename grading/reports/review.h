@@ -33,6 +33,7 @@ inline constexpr char kUnbuiltCommit[] = "unbuilt-commit";
 inline constexpr char kUnclearRow[] = "unclear-row";
 inline constexpr char kOtherAssignment[] = "other-assignment";
 inline constexpr char kTwoAssignments[] = "two-assignments";
+inline constexpr char kNoLateRule[] = "no-late-rule";
 bool RequiresReview(const Finding& finding);
 
 // These kinds occur only in grades stored by releases up to 0.22.0, which could build a solution without its

@@ -71,6 +71,24 @@ std::string WithoutDecimals(const std::string& id) {
   return has_only_zeros ? id.substr(0, mark) : id;
 }
 
+// Has somebody added the row in a spreadsheet, for a sum or for the units? Its cells about the student then have only
+// labels and counts.
+bool IsSumOrUnits(const Student& row) {
+  constexpr size_t kLongest = 40;
+  constexpr char kLabel[] =
+      R"((grand |class )?(totals?|sum|mean|average|median|count|summe|gesamt):?|\d+ students)"
+      R"(|units?:?|text|string|number|integer|points|pts|%|[(\[].*[)\]])";
+  bool has_label = false;
+  for (const std::string* cell :
+       {&row.email, &row.sis_login_id, &row.student, &row.submission, &row.id, &row.sis_user_id}) {
+    // A count has at most three digits, and a student's number has more.
+    if (cell->empty() || (cell->size() <= 3 && ParseNumber(*cell))) continue;
+    if (cell->size() > kLongest || MatchWhole(kLabel, Folded(*cell)).empty()) return false;
+    has_label = true;
+  }
+  return has_label;
+}
+
 class RosterReader {
  public:
   RosterReader(const Table& table, Remarks* remarks)
@@ -100,6 +118,9 @@ class RosterReader {
       } else if (IsStaff(row)) {
         LeaveOut(row, absl::StrCat("the role of ", Quoted(student.student), " is ", row[role_]),
                  Remark::Printing::kNever);
+      } else if (IsSumOrUnits(student)) {
+        LeaveOut(row, absl::StrCat(Quoted(absl::StrJoin(row.cells, ",")), " is not a student"),
+                 Remark::Printing::kOnce);
       } else if (student != Student{.student = student.student, .section = student.section}) {
         Add(row, std::move(student));
       } else if (!SaysHowCanvasPosts(row)) {

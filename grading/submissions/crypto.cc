@@ -46,6 +46,13 @@ absl::StatusOr<mode_t> ModeOfKey(const std::string& path) {
   return is_of_group && key_gets_group ? 0640 : 0600;
 }
 
+std::string NewKey() {
+  unsigned char bytes[kDigestBytes];
+  if (RAND_bytes(bytes, sizeof(bytes)) != 1) std::abort();  // a key that can be guessed is none
+  return absl::BytesToHexString(
+      absl::string_view(reinterpret_cast<const char*>(bytes), sizeof(bytes)));
+}
+
 absl::Status KeyNotOpened(const std::string& path, int error) {
   const absl::Status failure = FileError("read the course key", path, error);
   if (error == EACCES) {
@@ -89,6 +96,10 @@ std::string StageKey(std::string_view course_key, const std::string& stage) {
   return absl::BytesToHexString(HmacSha256(course_key, "raftlab stage " + stage));
 }
 
+std::string StageSeeds::KeyFrom(const std::string& course_key) const {
+  return is_early ? course_key : StageKey(course_key, stage);
+}
+
 std::vector<uint64_t> DeriveSeeds(std::string_view key, int count) {
   std::vector<uint64_t> seeds;
   std::set<uint64_t> known = {0};
@@ -101,14 +112,11 @@ std::vector<uint64_t> DeriveSeeds(std::string_view key, int count) {
 
 std::string KeyCommitment(std::string_view key) { return Sha256Hex(key); }
 
-absl::Status MakeKeyFile(const std::string& path) {
+absl::Status MakeKeyFile(const std::string& path, std::string key) {
   const absl::StatusOr<bool> exists = PathExists(path);
   if (!exists.ok() || *exists) return exists.status();
-  unsigned char bytes[kDigestBytes];
-  if (RAND_bytes(bytes, sizeof(bytes)) != 1) std::abort();  // a key that can be guessed is none
-  const std::string key = absl::BytesToHexString(absl::string_view(
-                              reinterpret_cast<const char*>(bytes), sizeof(bytes))) +
-                          "\n";
+  if (key.empty()) key = NewKey();
+  key += "\n";
   ASSIGN_OR_RETURN(const mode_t mode, ModeOfKey(path));
   // The key gets its name only when it is complete, because no command ever replaces a key.
   const std::string unfinished = absl::StrCat(path, ".", getpid(), ".tmp");

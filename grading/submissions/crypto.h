@@ -12,6 +12,8 @@
 #include <string_view>
 #include <vector>
 
+#include <boost/describe.hpp>
+
 #include "absl/status/status.h"
 #include "absl/status/statusor.h"
 
@@ -19,6 +21,18 @@ namespace grading {
 
 inline constexpr size_t kShortestKey = 16;      // bytes
 inline constexpr size_t kLongestKey = 1 << 16;  // bytes
+
+// The source of a stage's seeds.
+struct StageSeeds {
+  std::string stage;
+  std::string seeds;      // a number, or a range A..B
+  std::string key;        // the path of the course key; empty for a range
+  bool is_early = false;  // the stage began before 0.8.0, and uses the course key itself
+
+  // The key from which the seeds come.
+  std::string KeyFrom(const std::string& course_key) const;
+};
+BOOST_DESCRIBE_STRUCT(StageSeeds, (), (stage, seeds, key, is_early))
 
 // 64 hexadecimal digits.
 std::string Sha256Hex(std::string_view bytes);
@@ -38,9 +52,9 @@ std::vector<uint64_t> DeriveSeeds(std::string_view key, int count);
 // was already fixed.
 std::string KeyCommitment(std::string_view key);
 
-// Writes a new key that only its owner can read, and the group that may write into its folder. An
-// existing file is kept.
-absl::Status MakeKeyFile(const std::string& path);
+// Writes `key`, or else a new key, so that only its owner can read it, and the group that may write into its
+// folder. An existing file is kept.
+absl::Status MakeKeyFile(const std::string& path, std::string key = "");
 
 // The bytes of the file without white space at the end. An error is a sentence with advice for the
 // user.

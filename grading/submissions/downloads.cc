@@ -308,6 +308,7 @@ absl::Status ApplyWorksheet(const std::string& path, std::vector<SubmissionPath>
     if (!ReadStatus(row[status], order, found->second)) {
       remarks->push_back(absl::StrCat(place, ": the date in ", Quoted(row[status]),
                                       " is not used. Write an extension into deadlines.csv."));
+      continue;  // without its time the upload needs review, and gets no penalty by a guess
     }
     if (!has_time) continue;
     const absl::StatusOr<TimeSpan> time = ParseTime(row[times], order);

@@ -17,6 +17,7 @@ namespace grading {
 namespace {
 
 constexpr size_t kMostAboveHeader = 30;  // rows
+constexpr char kSeparators[] = {',', ';', '\t', '|'};
 
 struct HeaderPlace {
   char separator = ',';
@@ -31,7 +32,7 @@ HeaderPlace FindHeader(std::string_view text, const TableForm& form) {
     for (const std::string& title : titles) known.insert(KeyOf(title));
   }
   HeaderPlace best;
-  for (const char separator : {',', ';', '\t', '|'}) {
+  for (const char separator : kSeparators) {
     const std::vector<CsvRecord> records = SplitCsv(text.substr(0, kSearchedBytes), separator);
     for (size_t i = 0; i < std::min(records.size(), kMostAboveHeader); ++i) {
       std::set<std::string> found;
@@ -62,11 +63,38 @@ std::vector<std::string> FilledCells(const CsvRecord& record) {
   return cells;
 }
 
-// Only the last of the implied columns, the comment, is optional.
-bool HasOnlyRows(const std::vector<CsvRecord>& records, const TableForm& form) {
-  return !form.implied_header.empty() && std::ranges::any_of(records, [&](const CsvRecord& it) {
-    return it.cells.size() + 1 >= form.implied_header.size();
-  });
+// The separator of a file without a header, if one gives rows. Only the last of the implied columns, the comment, is
+// optional. A comment or a name may contain another separator, which then gives longer cells at the start.
+std::optional<char> SeparatorOfRows(std::string_view text, const TableForm& form) {
+  std::optional<char> best;
+  std::pair<int, int64_t> best_fit = {0, 0};
+  for (const char separator : kSeparators) {
+    std::pair<int, int64_t> fit = {0, 0};
+    for (const CsvRecord& it : SplitCsv(text, separator)) {
+      if (it.cells.size() < 2 || it.cells.size() + 1 < form.implied_header.size()) continue;
+      ++fit.first;
+      fit.second -= std::ssize(it.cells[0]) + std::ssize(it.cells[1]);
+    }
+    if (fit > best_fit) best = separator;
+    best_fit = std::max(best_fit, fit);
+  }
+  return form.implied_header.empty() ? std::nullopt : best;
+}
+
+// Takes the digests from the row's end. The last one is the newest.
+void TakeDigest(const Table& table, TableRow* row) {
+  constexpr size_t kInReports = 12, kWhole = 64;
+  while (row->cells.size() >
+         std::min(table.titles.size(), table.Find({"comment"}).value_or(SIZE_MAX))) {
+    const std::string& cell = row->cells.back();
+    const bool is_in_column = row->cells.size() <= table.titles.size() &&
+                              table.Find({"comment"}) != row->cells.size() - 1;
+    const bool has_length = cell.size() == kInReports || cell.size() == kWhole;
+    if (is_in_column || !has_length || !std::ranges::all_of(cell, absl::ascii_isxdigit)) return;
+    if (row->digest.empty()) row->digest = cell;
+    row->cells.pop_back();
+    while (!row->cells.empty() && row->cells.back().empty()) row->cells.pop_back();
+  }
 }
 
 // Gives the row one cell for each title. Students read the free text, so a further cell continues it
@@ -93,8 +121,9 @@ absl::Status FitToTitles(const CsvRecord& header, bool ends_in_text, Table* tabl
   return absl::OkStatus();
 }
 
-absl::Status AddRows(const std::vector<CsvRecord>& records, size_t header, bool ends_in_text,
+absl::Status AddRows(const std::vector<CsvRecord>& records, size_t header, const TableForm& form,
                      Table* table) {
+  const bool ends_in_text = table->Find(form.free_text) == table->titles.size() - 1;
   // Brightspace begins each id with '#'.
   const bool has_marks = table->Find({"End-of-Line Indicator"}).has_value();
   for (size_t i = 0; i < records.size(); ++i) {
@@ -113,12 +142,17 @@ absl::Status AddRows(const std::vector<CsvRecord>& records, size_t header, bool 
     if (i < header) why = "it is above the header";
     if (row.cells[0].starts_with('#')) why = "it is a comment";
     if (row.cells == table->titles) why = "it repeats the header";
+    if (i < header && !row.cells[0].starts_with('#')) {
+      table->above.push_back(row);
+      table->above.back().cells.resize(table->titles.size());
+    }
     if (why != nullptr) {
       table->remarks.push_back(
           PrintedOnce(absl::StrCat(table->PlaceOf(row), " is not used, because ", why, ": ",
                                    Quoted(absl::StrJoin(row.cells, ",")), ".")));
       continue;
     }
+    if (!form.implied_header.empty()) TakeDigest(*table, &row);
     RETURN_IF_ERROR(FitToTitles(records[header], ends_in_text, table, &row));
     table->rows.push_back(std::move(row));
   }
@@ -156,9 +190,12 @@ absl::StatusOr<Table> ParseTable(std::string_view bytes, const std::string& name
   }
   Table table = {.name = name};
   if (Trimmed(decoded.text).empty()) return table;
-  const HeaderPlace header = FindHeader(decoded.text, form);
+  HeaderPlace header = FindHeader(decoded.text, form);
+  const std::optional<char> of_rows =
+      header.known_titles == 0 ? SeparatorOfRows(decoded.text, form) : std::nullopt;
+  header.separator = of_rows.value_or(header.separator);
   std::vector<CsvRecord> records = SplitCsv(decoded.text, header.separator);
-  if (header.known_titles == 0 && HasOnlyRows(records, form)) {
+  if (of_rows) {
     records.insert(records.begin(), CsvRecord{.cells = form.implied_header});
   } else if (header.known_titles == 0) {
     const std::string first = decoded.text.substr(0, decoded.text.find_first_of("\r\n"));
@@ -172,8 +209,7 @@ absl::StatusOr<Table> ParseTable(std::string_view bytes, const std::string& name
   }
   table.separator = header.separator;
   table.titles = FilledCells(records[header.record]);
-  const bool ends_in_text = table.Find(form.free_text) == table.titles.size() - 1;
-  RETURN_IF_ERROR(AddRows(records, header.record, ends_in_text, &table));
+  RETURN_IF_ERROR(AddRows(records, header.record, form, &table));
   return table;
 }
 

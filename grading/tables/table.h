@@ -33,6 +33,7 @@ struct TableRow {
   int line = 0;
   std::vector<std::string> cells;  // one for each title, without white space at the ends
   std::vector<std::string> saved;  // the same, exactly as in the file
+  std::string digest;              // see TableForm::implied_header
 
   std::string operator[](ColumnNumber column) const { return column ? cells[*column] : ""; }
 };
@@ -41,6 +42,7 @@ struct Table {
   std::string name;                 // of the file
   std::vector<std::string> titles;  // empty if the file has no text at all
   std::vector<TableRow> rows;       // without empty rows
+  std::vector<TableRow> above;      // the rows above the header, which are not used
   char separator = ',';
   Remarks remarks;
 
@@ -55,6 +57,7 @@ struct TableForm {
   std::string wanted;           // for errors: it follows the word "wanted"
   Titles free_text = {};        // as the last column, it may contain ", " without quotes
   // The titles of a file that has only rows, as when a grader pastes an advised row into a new file.
+  // Such a file has no column for a digest, so a row may end with one, in place of its comment or after it.
   std::vector<std::string> implied_header = {};
 };
 

@@ -212,9 +212,15 @@ absl::StatusOr<TimeSpan> ParseTime(std::string_view text, DateOrder order) {
                   .zone = zone};
 }
 
-std::string ZoneText() {
-  const auto offset = [](int month) {
-    const absl::TimeZone zone = absl::LocalTimeZone();
+std::optional<absl::TimeZone> ZoneNamed(const std::string& name) {
+  // Abseil also takes a path, and "localtime" for the machine's zone.
+  if (name.empty() || !absl::ascii_isupper(name.front())) return std::nullopt;
+  absl::TimeZone zone;
+  return absl::LoadTimeZone(name, &zone) ? std::optional(zone) : std::nullopt;
+}
+
+std::string ZoneText(absl::TimeZone zone) {
+  const auto offset = [&](int month) {
     const absl::CivilMonth now = absl::ToCivilMonth(absl::Now(), zone);
     return absl::FormatTime("%Ez", absl::FromCivil(absl::CivilMonth(now.year(), month), zone),
                             zone);

@@ -5,12 +5,13 @@
 //   2026-10-01 23:59      2026-10-01T23:59:30+02:00      1.10.2026 23:59 Europe/Berlin
 //   10/15/2026 11:59 PM   Samstag, 3. Oktober 2026, 12:00      Thu Oct 1 20:00:00 2026 -0700
 //
-// A time without a zone is in this machine's zone.
+// A time without a zone is in the zone of this process (term/time_zone.h).
 
 #ifndef RAFTLAB_GRADING_TABLES_TIMES_H_
 #define RAFTLAB_GRADING_TABLES_TIMES_H_
 
 #include <cstdint>
+#include <optional>
 #include <string>
 #include <string_view>
 #include <vector>
@@ -37,11 +38,14 @@ DateOrder OrderOfDates(const std::vector<std::string>& texts);
 // An error is InvalidArgument. Its message continues a sentence, and has the cause and the way out.
 absl::StatusOr<TimeSpan> ParseTime(std::string_view text, DateOrder order = DateOrder::kUnknown);
 
-// "2026-10-01 23:59", in this machine's zone.
+// "2026-10-01 23:59", in the zone of this process.
 std::string TimeText(int64_t unix_time);
 
-// This machine's offsets in January and July: "+01:00/+02:00".
-std::string ZoneText();
+// The zone's offsets in January and July: "+01:00/+02:00".
+std::string ZoneText(absl::TimeZone zone = absl::LocalTimeZone());
+
+// Nothing unless this machine has a zone with this name, such as "Europe/Berlin".
+std::optional<absl::TimeZone> ZoneNamed(const std::string& name);
 
 }  // namespace grading
 

@@ -45,6 +45,10 @@ std::string SeedsWord(const StoredResult& result) {
   return Sha256Hex(absl::StrJoin(result.runs.seeds, " "));
 }
 
+std::string OptionsWord(const StoredResult& result) {
+  return absl::StrCat(std::string(WayName(result.score.way)), " ", result.runs.strategy);
+}
+
 // The most frequent word. Of two equally frequent ones, that of the later grading wins.
 std::string UsualWord(const Entrants& entrants, Condition word_of) {
   std::map<std::string, std::pair<int, std::optional<UnixTime>>> uses;
@@ -95,6 +99,7 @@ void CompareConditions(Entrants entrants) {
   if (entrants.empty()) return;
   MarkMinority(entrants, TestsWord, "tests");
   MarkMinority(entrants, SeedsWord, "seeds");
+  MarkMinority(entrants, OptionsWord, "options --counting and --strategy");
   MarkLossesInOlderTests(entrants);
 }
 
@@ -163,13 +168,12 @@ void RemarkOnTimes(const Assignment& assignment, const Entrants& entrants, Remar
   }
   if (names.empty()) return;
   remarks->push_back(PrintedOnce(
-      {absl::StrCat(
-           assignment.name, " has a deadline, but the time is missing for ",
-           Plural(std::ssize(names), "submission"), ": ", SomeOf(names, 5),
-           ". Without a time, a submission is on time. Grade again with --collected or Moodle's "
-           "worksheet, or add a row such as \"handed in ",
-           absl::StrJoin(assignment.stages, "+"), ",", names.front(),
-           ",YYYY-MM-DD HH:MM\" to deadlines.csv."),
+      {absl::StrCat(assignment.name, " has a deadline, but the time is missing for ",
+                    Plural(std::ssize(names), "submission"), ": ", SomeOf(names, 5),
+                    ". Their late days cannot be counted. Grade again with --collected or Moodle's "
+                    "worksheet, or add a row such as \"handed in ",
+                    absl::StrJoin(assignment.stages, "+"), ",", names.front(),
+                    ",YYYY-MM-DD HH:MM\" to deadlines.csv."),
        assignment.stages}));
 }
 

@@ -9,6 +9,7 @@
 #include "absl/strings/str_cat.h"
 #include "grading/term/adjustments.h"
 #include "grading/term/free_days.h"
+#include "grading/term/late_checks.h"
 #include "grading/term/late_terms.h"
 #include "grading/term/unclear_rows.h"
 #include "grading/term/upload_checks.h"
@@ -249,6 +250,7 @@ StudentGrade CountStudent(StudentFacts facts, ClassCount* count) {
   }
   for (const Choice& choice : choices) {
     grade.stages.push_back(GradeOf(choice));
+    QuestionLateness(facts.results, terms, &grade.stages.back());
     if (const auto doubt = QuestionAssignment(choice, submitted, count->assignments))
       grade.stages.back().notices.push_back(*doubt);
     count->commits.insert(choice.commits.begin(), choice.commits.end());

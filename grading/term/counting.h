@@ -35,6 +35,7 @@ struct ClassCount {
   Ledger ledger;
   std::set<Remark> remarks;  // about rules without effect
   std::set<NeededCommit> commits;
+  std::vector<Rule> unmatched_rows;  // see unmatched_rows.h
 };
 
 // The inputs of one student's grade.

@@ -57,6 +57,10 @@ class Ledger {
   std::vector<Rule> WithTheirFiles(std::vector<Rule> rules) const;
   void RecordFiles(const Rule& rule, const std::string& files_word);
 
+  // Records that the row applies to somebody, or returns whether it once did.
+  void RecordMatch(const Rule& rule) { all_.try_emplace(rule.Key()); }
+  bool HasMatched(const Rule& rule) const { return stored_.contains(rule.Key()); }
+
   // The basis on which the row was written for this version. A new row gets `seen`.
   Basis BasisFor(const Rule& rule, const StoredResult& version, const Basis& seen);
 

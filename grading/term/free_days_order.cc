@@ -4,16 +4,12 @@
 
 #include <vector>
 
-#include "absl/strings/str_cat.h"
 #include "absl/strings/str_join.h"
 #include "grading/migrations/old_releases.h"
-#include "grading/reports/export.h"
 #include "grading/reports/grade_view.h"
-#include "grading/tables/folders.h"
+#include "grading/tables/text.h"
+#include "grading/term/settings.h"
 #include "grading/term/store.h"
-#include "labgob/json.h"
-#include "runner/system/files.h"
-#include "runner/system/output_file.h"
 #include "runner/system/status_macros.h"
 
 namespace grading {
@@ -21,23 +17,6 @@ namespace {
 
 // In the order of the enum.
 constexpr const char* kFreeDaysOrders[] = {"deadline", "protect-total"};
-
-constexpr char kSettingsSchema[] = "raftlab-settings-1";
-
-struct StoredSettings {
-  std::string free_days_order;
-};
-BOOST_DESCRIBE_STRUCT(StoredSettings, (), (free_days_order))
-
-std::string SettingsPath(const std::string& out_dir) {
-  return ReceivedFolder(out_dir) + "/settings.json";
-}
-
-absl::StatusOr<FreeDaysOrder> OrderInSettings(const std::string& text) {
-  ASSIGN_OR_RETURN(const auto settings,
-                   labgob::ReadDocument<StoredSettings>(kSettingsSchema, text));
-  return ParseFreeDaysOrder(settings.free_days_order);
-}
 
 // The releases that ran the tests. An interrupted grading has added results but left the gradebook as it
 // was, so the results matter only without a gradebook.
@@ -76,20 +55,14 @@ absl::StatusOr<FreeDaysOrder> ParseFreeDaysOrder(std::string_view name) {
 
 absl::StatusOr<std::optional<FreeDaysOrder>> ReadFreeDaysOrder(const std::string& out_dir,
                                                                const Store& store) {
-  const absl::StatusOr<std::string> text = ReadTextFile(SettingsPath(out_dir));
-  if (absl::IsNotFound(text.status())) return OrderOfLastWriter(out_dir, store);
-  RETURN_IF_ERROR(text.status());
-  const absl::StatusOr<FreeDaysOrder> order = OrderInSettings(*text);
-  if (order.ok()) return *order;
-  return absl::InvalidArgumentError(
-      absl::StrCat(SettingsPath(out_dir), " cannot be read: ", order.status().message(),
-                   "; restore it, or use the Raftlab that wrote it."));
+  ASSIGN_OR_RETURN(const FolderSettings settings, ReadSettings(out_dir));
+  if (settings.free_days_order.empty()) return OrderOfLastWriter(out_dir, store);
+  return ParseFreeDaysOrder(settings.free_days_order);
 }
 
 absl::Status WriteFreeDaysOrder(const std::string& out_dir, FreeDaysOrder order) {
-  RETURN_IF_ERROR(MakeFolder("--out", ReceivedFolder(out_dir)));
-  const StoredSettings settings = {.free_days_order = FreeDaysOrderName(order)};
-  return WriteReport(SettingsPath(out_dir), labgob::WriteDocument(kSettingsSchema, settings));
+  return ChangeSettings(
+      out_dir, [&](FolderSettings* it) { it->free_days_order = FreeDaysOrderName(order); });
 }
 
 }  // namespace grading

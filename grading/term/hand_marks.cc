@@ -17,6 +17,7 @@
 #include "grading/reports/review.h"
 #include "grading/students/owners.h"
 #include "grading/term/rule_owners.h"
+#include "grading/term/unmatched_rows.h"
 #include "runner/best_match.h"
 
 namespace grading {
@@ -296,7 +297,11 @@ std::vector<std::vector<MarkRow>> MarksOfPeople(const std::vector<MarkRow>& rows
   const std::vector<std::vector<const Rule*>> of_people =
       RulesOfPeople(people, named, &rules, &remarks);
   count->remarks.insert(remarks.begin(), remarks.end());
-  for (size_t i = 0; i < filled.size(); ++i) filled[i].rule = rules[i];
+  for (size_t i = 0; i < filled.size(); ++i) {
+    if (!filled[i].is_mark()) rules[i].unmatched.reset();  // a comment decides no points
+    filled[i].rule = rules[i];
+  }
+  NoteMatches(rules, count);
   std::vector<std::vector<MarkRow>> marks(of_people.size());
   for (size_t i = 0; i < marks.size(); ++i) {
     for (const Rule* rule : of_people[i]) marks[i].push_back(filled[rule - rules.data()]);

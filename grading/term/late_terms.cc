@@ -74,6 +74,8 @@ LateTerms TermsOf(const std::vector<const Rule*>& rules, const Assignments& assi
   }
   for (const auto& [key, rule] : last) {
     const std::string& stage = std::get<std::string>(key);
+    terms.doubts[{rule->kind, stage}] = rule->doubt_if_late;
+    terms.has_percent_a_day |= rule->kind == Kind::kPercentADay;
     if (rule->kind == Kind::kLastDay) {
       terms.last_days[stage] = rule->time;
       terms.early_last_days.erase(stage);
@@ -94,9 +96,9 @@ LateTerms TermsOf(const std::vector<const Rule*>& rules, const Assignments& assi
     }
     if (rule->kind != Kind::kDeadline) continue;
     if (rule->scope == Rule::Scope::kStudents && rule->time < terms.DeadlineOf(stage)) {
-      remarks->insert(PrintedOnce(rule->RemarkOnIt(
-          absl::StrCat(rule->place, " gives ", rule->who, " an earlier deadline for ", stage,
-                       " than the class has. Is it an old extension?"))));
+      terms.doubts[{rule->kind, stage}] =
+          absl::StrCat(rule->place, " gives an earlier deadline for ", stage,
+                       " than the class or section has. If it is an old extension, remove it.");
     }
     terms.deadlines[stage] = rule->time;
     terms.zones[stage] = rule->zone;
@@ -119,19 +121,16 @@ std::map<std::string, UnixTime> LastChancesOf(const LateTerms& terms,
 
 Remarks QuestionDeadlines(const std::vector<Rule>& rules, const Assignments& assignments,
                           const std::set<std::string>& graded) {
-  const auto has = [&](Rule::Kind kind) {
-    return std::ranges::count(rules, kind, &Rule::kind) > 0;
-  };
-  if (!has(Rule::Kind::kDeadline)) {
-    if (!has(Rule::Kind::kPercentADay) && !has(Rule::Kind::kFreeDays)) return {};
+  if (std::ranges::count(rules, Rule::Kind::kDeadline, &Rule::kind) == 0) {
+    // A course may state its policy before its dates.
+    const auto is_row_on_days = [](const Rule& it) {
+      return !it.is_of_course &&
+             (it.kind == Rule::Kind::kPercentADay || it.kind == Rule::Kind::kFreeDays);
+    };
+    if (std::ranges::none_of(rules, is_row_on_days)) return {};
     return {PrintedOnce({"No stage has a deadline, so the rules for late days are not used."})};
   }
   Remarks remarks;
-  if (!has(Rule::Kind::kPercentADay)) {
-    remarks.push_back(
-        PrintedOnce({"There are deadlines, but no \"percent a day\", so late days cost nothing. "
-                     "Add a row such as \"percent a day,,10\" to deadlines.csv."}));
-  }
   const LateTerms terms = TermsOfClass(rules, assignments);
   for (const std::string& stage : graded) {
     if (terms.deadlines.contains(stage) || terms.last_days.contains(stage)) continue;

@@ -35,7 +35,10 @@ struct LateTerms {
   int64_t grace_seconds = 0;      // each deadline and last day ends so much later
   std::vector<RivalRows> rivals;  // those with different values
   std::map<std::string, std::string> early_last_days;  // a warning, by stage
-  std::optional<FreeDaysOrder> free_days_order;        // if a rule names one
+  bool has_percent_a_day = false;
+  // Why a row in force may be wrong for late work, by its kind and stage.
+  std::map<std::pair<Rule::Kind, std::string>, std::string> doubts;
+  std::optional<FreeDaysOrder> free_days_order;  // if a rule names one
 
   std::optional<UnixTime> DeadlineOf(const std::string& stage) const;
 };

@@ -15,7 +15,7 @@ namespace grading {
 namespace {
 
 // The search for a similar name reads the whole class, so only the first unknown names get one.
-constexpr int kMostHints = 20;
+constexpr int kMostHints = 100;
 
 // The rest of a name such as "section B". Nothing if it does not begin with these words.
 std::optional<std::string> AfterWords(const std::string& words, const std::string& who) {
@@ -45,15 +45,17 @@ class OwnerFinder {
     Persons found = people_.FindWord(rule->who);
     if (found.size() == 1) return found;
     if (found.size() > 1) {
-      return Nobody(*rule, absl::StrCat(Quoted(rule->who), " matches ", found.size(),
-                                        " students: name one by the identifier in grades.csv."));
+      return Nobody({absl::StrCat(Quoted(rule->who), " matches ", found.size(),
+                                  " students: name one by the identifier in grades.csv."),
+                     found, /*is_ambiguous=*/true},
+                    rule);
     }
     if (const std::optional<size_t> line = LineIn(lines_, rule->who)) return {*line};
     if (const auto submission = AfterWords("all of", rule->who))
       found = TeamInStage(people_, *submission, rule->stage);
     if (!found.empty()) return found;
     if (const auto section = AfterWords("section", rule->who)) return Section(*section, rule);
-    return Nobody(*rule, absl::StrCat("it names ", rule->who, ", who has no grade", Hint(*rule)));
+    return Nobody(UnknownName(rule->who), rule);
   }
 
  private:
@@ -75,8 +77,10 @@ class OwnerFinder {
     return all;
   }
 
-  Persons Nobody(const Rule& rule, const std::string& why) {
-    remarks_->push_back(rule.RemarkOnIt(absl::StrCat(rule.place, " is not used, because ", why)));
+  Persons Nobody(Rule::Unmatched unmatched, Rule* rule) {
+    remarks_->push_back(
+        rule->RemarkOnIt(absl::StrCat(rule->place, " is not used, because ", unmatched.why)));
+    rule->unmatched = std::move(unmatched);
     return {};
   }
 
@@ -116,7 +120,9 @@ class OwnerFinder {
 
   Persons Section(const std::string& section, Rule* rule) {
     if (!rule->is_late_term()) {
-      return Nobody(*rule, "a section can have only its own dates and late policy.");
+      return Nobody(
+          {"a section can have only its own dates and late policy.", people_.InSection(section)},
+          rule);
     }
     rule->scope = Rule::Scope::kSection;
     Persons members = people_.InSection(section);
@@ -124,21 +130,30 @@ class OwnerFinder {
     std::set<std::string> known;
     for (const Person& person : people_.all()) known.insert(person.student.section);
     known.erase("");
+    const std::string sections =
+        known.empty() ? "no sections" : SomeOf({known.begin(), known.end()}, 10);
     return Nobody(
-        *rule, absl::StrCat(
-                   "no student is in ", Quoted(rule->who), "; the roster has ",
-                   known.empty() ? "no sections" : SomeOf({known.begin(), known.end()}, 10), "."));
+        {absl::StrCat("no student is in ", Quoted(rule->who), "; the roster has ", sections, ".")},
+        rule);
   }
 
-  std::string Hint(const Rule& rule) {
-    if (++unknown_names_ > kMostHints) return ".";
-    std::vector<std::string> words;
-    for (size_t i = 0; i < named_.size(); ++i) {
+  Rule::Unmatched UnknownName(const std::string& who) {
+    Rule::Unmatched unmatched = {absl::StrCat("it names ", who, ", who has no grade")};
+    std::vector<std::string> similar;
+    const bool gets_hint = ++unknown_names_ <= kMostHints;
+    for (size_t i = 0; gets_hint && i < named_.size(); ++i) {
       const Student& student = people_.all()[i].student;
-      words.insert(words.end(), {named_[i].identifier, student.sis_login_id, student.email});
+      std::vector<std::string> words = {named_[i].identifier, student.sis_login_id, student.email,
+                                        student.student};
+      std::erase(words, "");
+      std::string nearest = Nearest(who, words);
+      if (nearest.empty()) nearest = Nearest(who.substr(0, who.find_first_of("@ ")), words);
+      if (nearest.empty()) continue;
+      unmatched.persons.push_back(i);
+      similar.push_back(nearest);
     }
-    std::erase(words, "");
-    return NearestHint(rule.who, words);
+    unmatched.why += NearestHint(who, similar);
+    return unmatched;
   }
 
   const People& people_;

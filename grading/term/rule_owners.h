@@ -21,7 +21,7 @@ std::vector<size_t> TeamInStage(const People& people, const std::string& submiss
 
 // Returns the rules of each person, with those for everybody, in the order of their rows. The name
 // of a team's submission stands for all its members, and so does "all of NAME". A row that names
-// nobody, or several different students, gets a remark. Each rule learns its scope and its reach, and
+// nobody, or several different students, gets a remark and Rule::unmatched. Each rule learns its scope and its reach, and
 // whether its name can be read in two ways.
 std::vector<std::vector<const Rule*>> RulesOfPeople(const People& people,
                                                     const std::vector<NamedPerson>& named,

@@ -16,6 +16,7 @@
 #include "absl/strings/str_split.h"
 #include "absl/strings/strip.h"
 #include "grading/tables/numbers.h"
+#include "grading/tables/patterns.h"
 #include "grading/tables/table.h"
 #include "grading/tables/times.h"
 #include "runner/names.h"
@@ -115,7 +116,7 @@ bool ParsePoints(const std::string& cell, Rule* rule) {
 
 // Reads the optional column "files".
 absl::Status ParseFiles(const Table& table, const TableRow& row, Rule* rule) {
-  const std::string word = Folded(row[table.Find({"files"})]);
+  const std::string word = Folded(row.digest.empty() ? row[table.Find({"files"})] : row.digest);
   if (word.empty()) return absl::OkStatus();
   if (!IsFilesWord(word)) {
     return WrongRow(table, row, "the column \"files\" takes a digest as in the report, or none");
@@ -136,21 +137,27 @@ std::optional<std::string> SubjectOfTotal(const Catalog& catalog, const std::str
 bool SeemsMeantForTotal(const Catalog& catalog, const Rule& rule, const std::string& cell,
                         const std::string& assignment) {
   if (!rule.changes_points() || rule.is_total) return false;
-  if (KeyOf(assignment) == KeyOf(cell)) return true;
+  const bool names_stage = ParseStage(catalog.stages, cell).ok();
+  if (KeyOf(assignment) == KeyOf(cell) && !names_stage) return true;
   const bool takes_all = rule.number == (rule.kind == Rule::Kind::kSet ? 0 : -100);
   const auto stages = ParseStages(catalog, assignment);
   return takes_all && stages.ok() && !stages->empty() &&
          rule.stages_of_row == std::vector{stages->back()};
 }
 
-void SuggestTotal(const Catalog& catalog, const Rule& rule, const std::string& cell,
-                  Remarks* remarks) {
+void SuggestTotal(const Catalog& catalog, const std::string& cell, Rule* rule) {
   for (const Marking& it : catalog.course.markings) {
-    if (it.parts.empty() || !SeemsMeantForTotal(catalog, rule, cell, it.assignment)) continue;
-    remarks->push_back(PrintedOnce(rule.RemarkOnIt(
-        absl::StrCat(rule.place, " changes only the tests of ", it.assignment,
-                     ". To include its marks, write \"total of ", it.assignment, "\"."))));
+    if (it.parts.empty() || !SeemsMeantForTotal(catalog, *rule, cell, it.assignment)) continue;
+    const std::string text =
+        absl::StrCat(rule->place, " changes only the tests of ", it.assignment,
+                     ". To include its marks, write \"total of ", it.assignment, "\".");
+    rule->unclear.push_back({text, text});
   }
+}
+
+// A title may stand above the header, but a valid row there would be lost.
+absl::Status AboveHeader(const Table& table, const TableRow& row) {
+  return WrongRow(table, row, "it is above the header; move it below, or begin it with #");
 }
 
 absl::Status ReadAdjustments(const Catalog& catalog, const std::string& out_dir,
@@ -163,6 +170,10 @@ absl::Status ReadAdjustments(const Catalog& catalog, const std::string& out_dir,
   ASSIGN_OR_RETURN(const auto table, ReadRuleTable(out_dir + "/adjustments.csv", form, 3, remarks));
   const ColumnNumber who = table.Find(form.columns[0]), stage = table.Find(form.columns[1]);
   const ColumnNumber points = table.Find(form.columns[2]), comment = table.Find(comments);
+  for (const TableRow& row : table.above) {
+    if (Rule rule; ParsePoints(row[points], &rule) && !row[stage].empty())
+      return AboveHeader(table, row);
+  }
   for (const TableRow& row : table.rows) {
     const std::optional<std::string> total = SubjectOfTotal(catalog, row[stage]);
     const auto names = ParseStages(catalog, total.value_or(row[stage]));
@@ -185,7 +196,7 @@ absl::Status ReadAdjustments(const Catalog& catalog, const std::string& out_dir,
                       absl::StrCat("points belong to one stage, so write a row for each stage, or ",
                                    Quoted("total of " + row[stage])));
     }
-    SuggestTotal(catalog, rule, row[stage], remarks);
+    SuggestTotal(catalog, row[stage], &rule);
     if (IsSplitNumber(table, rule.comment)) {
       return WrongRow(table, row, "a decimal comma has split the points; write them as in 2.5");
     }
@@ -222,6 +233,13 @@ absl::Status ParseDeadline(const Catalog& catalog, const std::string& what,
   if (const std::optional<Rule::Kind> kind = KindOfPolicy(what)) {
     rule->kind = *kind;
     rule->number = ParseNumber(std::string(absl::StripSuffix(Folded(value), "%"))).value_or(-1);
+    // A spreadsheet saves 10% as 0.1.
+    const bool is_fraction = rule->number > 0 && rule->number < 1 && !value.ends_with('%');
+    if (rule->kind == Rule::Kind::kPercentADay && is_fraction) {
+      rule->doubt_if_late =
+          absl::StrCat(rule->place, " makes a late day cost only ", rule->number,
+                       "% of the points. Write ", 100 * rule->number, "% or ", rule->number, "%.");
+    }
     if (rule->number >= 0) return absl::OkStatus();
     return absl::InvalidArgumentError("the value must be a non-negative number");
   }
@@ -237,7 +255,7 @@ absl::Status ParseDeadline(const Catalog& catalog, const std::string& what,
   if (!names.ok()) {
     return absl::InvalidArgumentError(absl::StrCat(
         names.status().message(),
-        R"(; a row is about a stage, "2A+2B", "percent a day", "free days", "free days order", "grace minutes", "last day 2A" or "handed in 2A")"));
+        R"(; a row is about a stage, "2A+2B", "percent a day", "free days", "free days order", "grace minutes", "time zone", "last day 2A" or "handed in 2A")"));
   }
   rule->stages_of_row = *names;
   if (rule->kind == Rule::Kind::kHandedIn && rule->who.empty()) {
@@ -248,40 +266,75 @@ absl::Status ParseDeadline(const Catalog& catalog, const std::string& what,
   const bool is_day = time.last_second - time.first_second >= 60;
   rule->time = is_day || rule->kind != Rule::Kind::kHandedIn ? time.last_second : time.first_second;
   rule->zone = time.zone;
+  // A spreadsheet adds 00:00 to a date.
+  if (rule->is_late_term() &&
+      absl::FormatTime("%H:%M", absl::FromUnixSeconds(rule->time), time.zone) == "00:00") {
+    rule->doubt_if_late = absl::StrCat(rule->place, ": 00:00 is the beginning of that day. Write ",
+                                       "23:59 for its end, or for the end of the day before.");
+  }
   return absl::OkStatus();
+}
+
+// Is the cell the rest of the row's time, as in "1 October 2026, 9:00 AM"?
+bool ContinuesTime(const std::string& value, const std::string& cell, DateOrder order) {
+  constexpr size_t kLongest = 40;
+  constexpr char kClock[] =
+      R"(^((at|by|until|um) )?(\d\d?([:.h]\d\d(?![.\d])| ?([ap]\.?m|uhr)\b)|noon|midnight))";
+  const absl::StatusOr<TimeSpan> alone = ParseTime(value, order);
+  if (cell.empty() || !alone.ok()) return false;
+  const absl::StatusOr<TimeSpan> joined = ParseTime(absl::StrCat(value, " ", cell), order);
+  if (joined.ok()) return joined->last_second != alone->last_second;
+  const bool is_day = alone->last_second - alone->first_second >= 60;
+  return is_day && !FindMatch(kClock, Folded(cell.substr(0, kLongest))).empty();
+}
+
+struct DeadlinesTable {
+  Table table;
+  ColumnNumber what, who, value;
+
+  bool IsAboutZone(const TableRow& row) const { return KeyOf(row[what]) == "timezone"; }
+};
+
+absl::StatusOr<DeadlinesTable> ReadDeadlinesTable(const std::string& out_dir, Remarks* remarks) {
+  const TableForm form = {.columns = {{"what", "stage"},
+                                      WhoTitles(),
+                                      {"value", "time", "date", "deadline"},
+                                      {"comment"},
+                                      {"files"}},
+                          .wanted = "\"what,submission,value\"",
+                          .implied_header = {"what", "submission", "value", "comment"}};
+  ASSIGN_OR_RETURN(const auto table, ReadRuleTable(out_dir + "/deadlines.csv", form, 3, remarks));
+  return DeadlinesTable{table, table.Find(form.columns[0]), table.Find(form.columns[1]),
+                        table.Find(form.columns[2])};
 }
 
 absl::Status ReadDeadlines(const Catalog& catalog, const std::string& out_dir,
                            std::vector<Rule>* rules, Remarks* remarks) {
-  const Titles values = {"value", "time", "date", "deadline"};
-  const TableForm form = {
-      .columns = {{"what", "stage"}, WhoTitles(), values, {"comment"}, {"files"}},
-      .wanted = "\"what,submission,value\"",
-      .implied_header = {"what", "submission", "value", "comment"}};
-  ASSIGN_OR_RETURN(const auto table, ReadRuleTable(out_dir + "/deadlines.csv", form, 3, remarks));
-  const ColumnNumber what = table.Find(form.columns[0]), who = table.Find(form.columns[1]);
-  const ColumnNumber value = table.Find(values);
+  ASSIGN_OR_RETURN(const DeadlinesTable deadlines, ReadDeadlinesTable(out_dir, remarks));
+  const auto& [table, what, who, value] = deadlines;
   std::vector<std::string> texts;
   for (const TableRow& row : table.rows) texts.push_back(row[value]);
   const DateOrder order = OrderOfDates(texts);
+  for (const TableRow& row : table.above) {
+    Rule rule = {.who = row[who]};
+    if (deadlines.IsAboutZone(row) ||
+        ParseDeadline(catalog, row[what], row[value], order, &rule).ok())
+      return AboveHeader(table, row);
+  }
   for (const TableRow& row : table.rows) {
+    if (deadlines.IsAboutZone(row)) continue;
     Rule rule = {.place = table.PlaceOf(row), .who = row[who]};
     const absl::Status status = ParseDeadline(catalog, row[what], row[value], order, &rule);
     if (!status.ok()) return WrongRow(table, row, std::string(status.message()));
-    if (rule.stages_of_row.empty() && IsSplitNumber(table, row[table.Find(form.columns[3])])) {
+    if (rule.stages_of_row.empty() && IsSplitNumber(table, row[table.Find({"comment"})])) {
       return WrongRow(table, row, "a decimal comma has split the value; write it as in 2.5");
     }
+    for (size_t i = 0; i < row.cells.size(); ++i) {
+      if (i == what || i == who || i == value) continue;
+      if (!ContinuesTime(row[value], row.cells[i], order)) continue;
+      return WrongRow(table, row, "its time is in two cells; write it as in 2026-10-01 23:59");
+    }
     RETURN_IF_ERROR(ParseFiles(table, row, &rule));
-    if (rule.kind == Rule::Kind::kPercentADay && rule.number > 0 && rule.number < 1) {
-      remarks->push_back(PrintedOnce(
-          rule.RemarkOnIt(absl::StrCat(rule.place, ": a late day costs only ", rule.number,
-                                       "% of the points. Write 10 for a tenth of them."))));
-    }
-    if (rule.kind == Rule::Kind::kDeadline && TimeText(rule.time).ends_with(" 00:00")) {
-      remarks->push_back(PrintedOnce(rule.RemarkOnIt(
-          absl::StrCat(rule.place, ": the deadline ", TimeText(rule.time),
-                       " is the beginning of that day. Write 23:59 for its end."))));
-    }
     AddRules(std::move(rule), rules);
   }
   return absl::OkStatus();
@@ -406,6 +459,26 @@ Remark Rule::NotUsed(const std::string& why) const {
   const Remark remark = RemarkOnIt(absl::StrCat(place, " is not used, because ", why, "."));
   // A table is the place for exceptions from the course, so nothing is left to fix.
   return is_of_course ? PrintedOnce(remark) : remark;
+}
+
+absl::StatusOr<ZoneOfDeadlines> ReadZoneOfDeadlines(const std::string& out_dir) {
+  Remarks made_later;
+  ASSIGN_OR_RETURN(const DeadlinesTable deadlines, ReadDeadlinesTable(out_dir, &made_later));
+  ZoneOfDeadlines zone;
+  for (const TableRow& row : deadlines.table.rows) {
+    const std::string value = row[deadlines.value];
+    if (!deadlines.IsAboutZone(row)) {
+      zone.has_dates |= !ParseNumber(value);
+      continue;
+    }
+    const bool is_the_only_one = zone.name.empty() || zone.name == value;
+    if (!is_the_only_one || !row[deadlines.who].empty() || !ZoneNamed(value)) {
+      return WrongRow(deadlines.table, row,
+                      "the whole class has one zone, as in \"time zone,,Europe/Berlin\"");
+    }
+    zone.name = value;
+  }
+  return zone;
 }
 
 absl::StatusOr<std::vector<Rule>> ReadRules(const Catalog& catalog, const std::string& out_dir,

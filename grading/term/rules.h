@@ -50,6 +50,13 @@ struct Rule {
     std::string remark;
   };
 
+  // Why the row applies to nobody, and the persons whom its name resembles or matches.
+  struct Unmatched {
+    std::string why;
+    std::vector<size_t> persons;
+    bool is_ambiguous = false;
+  };
+
   Kind kind = Kind::kAdd;
   std::string place;  // "deadlines.csv, row 3"
   std::string who;    // as written; empty for everybody
@@ -68,10 +75,12 @@ struct Rule {
   bool is_of_course = false;  // it comes from course.toml
   bool is_total = false;      // "total of Raft": it adjusts the whole assignment, with its marks
   std::vector<Unclear> unclear;
+  std::string doubt_if_late;  // the same, for a row that can be wrong only for late work
   // RulesOfPeople() sets these.
   Scope scope = Scope::kClass;
   size_t reach = 0;  // the number of students that it applies to
   bool names_one_alone = false;
+  std::optional<Unmatched> unmatched;
 
   bool is_adjustment() const { return kind >= Kind::kAdd && kind <= Kind::kAccept; }
   bool changes_points() const { return is_adjustment() && kind != Kind::kAccept; }
@@ -112,6 +121,13 @@ absl::StatusOr<Table> ReadRuleTable(const std::string& path, const TableForm& fo
 
 // Is the next cell only the decimals of the number before it, as in -2,5?
 bool IsSplitNumber(const Table& table, const std::string& next_cell);
+
+// What deadlines.csv says about the zone of its times, which must be known before ReadRules().
+struct ZoneOfDeadlines {
+  std::string name;  // from the row "time zone"
+  bool has_dates = false;
+};
+absl::StatusOr<ZoneOfDeadlines> ReadZoneOfDeadlines(const std::string& out_dir);
 
 // Returns the course's rules, and then those of the tables in `out_dir` that are there. An error
 // names the row and the way out.

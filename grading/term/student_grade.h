@@ -47,6 +47,7 @@ struct StageGrade {
   std::optional<UnixTime> deadline;       // the student's own
   std::vector<Notice> notices;            // those of the result, too
   std::vector<const Rule*> reviews;  // the rows "ok" and "set" that were written for this result
+  bool has_late_work = false;        // also if another version counts
   bool is_settled = false;           // a person has reviewed all its doubts
 
   const std::string& name() const { return score.stage.name; }

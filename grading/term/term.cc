@@ -37,7 +37,8 @@
 #include "grading/term/names.h"
 #include "grading/term/report.h"
 #include "grading/term/rule_owners.h"
-#include "grading/term/way_of_counting.h"
+#include "grading/term/time_zone.h"
+#include "grading/term/unmatched_rows.h"
 #include "runner/system/files.h"
 #include "runner/system/plain_text.h"
 #include "runner/system/sort.h"
@@ -187,17 +188,6 @@ std::map<std::string, UnixTime> OpenStages(const std::vector<StudentGrade>& grad
   return open;
 }
 
-Remarks QuestionTimeZone(const std::vector<Rule>& rules, const std::string& zone_before) {
-  const bool has_deadlines = std::ranges::any_of(rules, [](const Rule& it) {
-    return it.kind == Rule::Kind::kDeadline && !it.is_of_course;  // a course names its zone
-  });
-  const bool has_changed = !zone_before.empty() && zone_before != ZoneText();
-  if (!has_deadlines || !has_changed) return {};
-  return {absl::StrCat("The deadlines were read in the time zone ", zone_before,
-                       " before, and now in ", ZoneText(),
-                       ". Late days may differ: set TZ, or write the zone into deadlines.csv.")};
-}
-
 // Gives the student's folder the files that count, for `./lab replay --submission`.
 absl::Status WriteStudent(const Grade& grade, const Term& term, const Store& store,
                           const std::string& out_dir, const Skeletons& skeletons) {
@@ -301,6 +291,7 @@ Term CountInOrder(FreeDaysOrder kept, const Catalog& catalog, const TermTables& 
   ExplainWithdrawals(store, &named);
   std::vector<Rule> rows = count.ledger.WithTheirFiles(tables.rules);
   const auto rules = RulesOfPeople(people, named, &rows, &remarks);
+  NoteMatches(rows, &count);
   const auto marks = MarksOfPeople(tables.marks, people, named, &count);
   const auto facts_of = [&](size_t person) {
     StudentFacts facts = {.rules = rules[person], .marks = marks[person]};
@@ -314,10 +305,10 @@ Term CountInOrder(FreeDaysOrder kept, const Catalog& catalog, const TermTables& 
   // Each grade alone, and then the doubts that only the class shows. The reviews must see them all.
   std::vector<StudentGrade> grades = CountPeople(people, named, facts_of, &count, &term);
   MarkByHand(marks, people, &grades, &count);
+  QuestionUnmatchedRows(count.unmatched_rows, !reports.roster.students.empty(), &grades);
   add_remarks(QuestionDeadlines(rows, assignments, graded));
   add_remarks(count.remarks);
   add_remarks(people.remarks());
-  add_remarks(QuestionTimeZone(rows, store.settings.time_zone));
   reports.stages = StagesWithPoints(count.graded, grades);
   for (const std::string& stage : reports.stages) {
     add_remarks(CheckStage(stage, count.assignments, &grades));
@@ -334,7 +325,6 @@ Term CountInOrder(FreeDaysOrder kept, const Catalog& catalog, const TermTables& 
   term.secret_seeds = FindSecretSeeds(reports, open_stages);
   add_remarks(RemarksOnMarkedWork(store, term));
   add_remarks(RemarksOnCourse(catalog, reports));
-  add_remarks(RemarksOnMixedCounting(reports));
   AddRemarks(remarks, &term);
   term.changes = ChangesOfGradebook(store, term);
   term.decisions = count.ledger.all();
@@ -447,6 +437,7 @@ std::string ChangesText(const Term& term, FirstScores first_scores) {
 absl::Status WriteTerm(Term* term, const Store& store, const std::string& out_dir,
                        const ColumnWishes& wishes, const Skeletons& skeletons) {
   RETURN_IF_ERROR(WriteFreeDaysOrder(out_dir, term->free_days_order));
+  RETURN_IF_ERROR(RememberTimeZone(out_dir));
   RETURN_IF_ERROR(WriteDecisions(out_dir, term->decisions));
   RETURN_IF_ERROR(WriteStudents(*term, store, out_dir, skeletons));
   ClassGrades* grades = &term->grades;

@@ -36,8 +36,9 @@ bool AreContradictory(const Rule& earlier, const Rule& later) {
   return earlier.kind == kSet && later.kind == kSet && earlier.number != later.number;
 }
 
-// Such pairs do what the manual says, so they get only a remark.
-void RemarkOnPair(const Rule& earlier, const Rule& later, std::set<Remark>* remarks) {
+// A "set" replaces the rows above it, as the manual says. A repeated row may have been pasted twice.
+void RemarkOnPair(const Rule& earlier, const Rule& later, StudentGrade* grade,
+                  std::set<Remark>* remarks) {
   if (!earlier.changes_points() || !later.changes_points() || earlier.kind == Rule::Kind::kSet)
     return;
   if (later.kind == Rule::Kind::kSet) {
@@ -47,8 +48,11 @@ void RemarkOnPair(const Rule& earlier, const Rule& later, std::set<Remark>* rema
   }
   const bool is_same = earlier.kind == later.kind && earlier.number == later.number;
   if (!is_same || earlier.comment != later.comment) return;
-  remarks->insert(PrintedOnce(later.RemarkOnIt(absl::StrCat(
-      later.place, " repeats ", earlier.place, " for the same student, and both count."))));
+  const std::string text =
+      absl::StrCat(later.place, " repeats ", earlier.place,
+                   " for the same student, and both count. Remove one, or change its comment.");
+  remarks->insert(NeverPrinted(text));  // the review has the same text
+  AddUnclearRow(later.stage, later.Key(), text, grade);
 }
 
 // A row for a total applies after those for stages, wherever it stands, and skips excused stages.
@@ -60,7 +64,7 @@ void QuestionPair(const Rule* earlier, const Rule* later, StudentGrade* grade,
   if (later->is_total && is_partly_excused) return;
   if (AreContradictory(*earlier, *later))
     return QuestionRivals({earlier, later}, later->stage, grade, remarks);
-  RemarkOnPair(*earlier, *later, remarks);
+  RemarkOnPair(*earlier, *later, grade, remarks);
 }
 
 }  // namespace

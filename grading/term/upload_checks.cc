@@ -11,17 +11,6 @@
 namespace grading {
 namespace {
 
-// Empty for a folder or a repository, which may serve for several assignments.
-std::string IdOfUpload(const StoredResult& result, const Receipt& receipt) {
-  if (receipt.rank || !receipt.ref.empty()) return "";
-  if (IsFromCanvas(result.owners))
-    return receipt.number ? absl::StrCat(result.submission, " ", *receipt.number) : "";
-  // Moodle numbers its students anew for each assignment, and Gradescope numbers the uploads.
-  const auto is_from_moodle = [](const Student& it) { return !ParticipantNumber(it.id).empty(); };
-  if (std::ranges::any_of(SendersOf(result.owners), is_from_moodle)) return result.submission;
-  return GradescopesName(result.submission);
-}
-
 bool WasGradedFor(const Receipt& receipt, const std::string& stage,
                   const Assignments& assignments) {
   return std::ranges::any_of(
@@ -37,6 +26,16 @@ bool IsPackedFor(const Receipt& receipt, const std::string& stage, const Assignm
 }
 
 }  // namespace
+
+std::string IdOfUpload(const StoredResult& result, const Receipt& receipt) {
+  if (receipt.rank || !receipt.ref.empty()) return "";
+  if (IsFromCanvas(result.owners))
+    return receipt.number ? absl::StrCat(result.submission, " ", *receipt.number) : "";
+  // Moodle numbers its students anew for each assignment, and Gradescope numbers the uploads.
+  const auto is_from_moodle = [](const Student& it) { return !ParticipantNumber(it.id).empty(); };
+  if (std::ranges::any_of(SendersOf(result.owners), is_from_moodle)) return result.submission;
+  return GradescopesName(result.submission);
+}
 
 std::vector<PlatformUpload> UploadsIn(const std::vector<StoredResult>& results,
                                       const Assignments& assignments) {

@@ -21,6 +21,9 @@ struct PlatformUpload {
   std::string stage;  // the last one of that grading
 };
 
+// Empty for a folder or a repository, which may serve for several assignments.
+std::string IdOfUpload(const StoredResult& result, const Receipt& receipt);
+
 std::vector<PlatformUpload> UploadsIn(const std::vector<StoredResult>& results,
                                       const Assignments& assignments);
 

@@ -14,7 +14,7 @@ from handout.course.load import load_course
 from handout.course.model import Course
 from handout.course.publish import publication_of
 from handout.course.record import RECORD
-from handout.course.runs import try_public_tests, try_scenarios
+from handout.course.runs import failure_of_reference
 from handout.course.settings import FILE
 from handout.course.site import Site, make_site
 from handout.course.students_build import find_helpers, try_published
@@ -25,6 +25,8 @@ from handout.problem import USAGE, Problem, exit_on_problem, say
 def show(arguments: argparse.Namespace) -> None:
     """The end of `./lab course`, after prepare()."""
     course = load_course(arguments.course)
+    if arguments.build and (failure := failure_of_reference(course, arguments.build, course.stages)):
+        raise Problem(failure)
     sys.stdout.buffer.write(bytes_of(_summary(course) + "\n" + _own_tests(course) + _assignments(course)))
     sys.stdout.flush()
     print(*(assignment.by_hand.summary() for assignment in course.schedule.assignments), sep="", end="", flush=True)
@@ -56,6 +58,11 @@ def prepare(arguments: argparse.Namespace) -> None:
     arguments.answer.write_bytes(bytes_of("".join(f"{line}\n" for line in [site.root, site.build, *site.labs])))
 
 
+def check(arguments: argparse.Namespace) -> None:
+    failure = failure_of_reference(load_course(arguments.course), arguments.build, arguments.stages.split(","))
+    arguments.answer.write_bytes(bytes_of(failure))
+
+
 def link(arguments: argparse.Namespace) -> None:
     remember(load_course(arguments.course, with_tests=False), arguments.grades)
 
@@ -63,17 +70,14 @@ def link(arguments: argparse.Namespace) -> None:
 def _site_with_tests(arguments: argparse.Namespace) -> Site:
     course = course_of(arguments.grades, arguments.course) if arguments.grades else load_course(arguments.course)
     report_changes(course)
-    site = make_site(course, arguments.build, arguments.lab, not arguments.no_build)
-    if not arguments.no_build:
-        try_scenarios(course, {lab: site.build / f"tests/{lab}_tests" for lab in site.labs})
-    return site
+    return make_site(course, arguments.build, arguments.lab, not arguments.no_build)
 
 
 def _publish(course: Course, out: Path, build: Path | None) -> None:
     """`build` is that of the course's site, or None with --no-build."""
     if not course.released:
         raise Problem("the course has released no stage, so there is nothing to publish.")
-    if out.resolve() in [course.key, *(course.folder / path for path in [FILE, RECORD, *course.files])]:
+    if out.resolve() in [course.key_file, *(course.folder / path for path in [FILE, RECORD, *course.files])]:
         raise Problem(f"--publish {out} would replace a file of the course; name another one, such as course.json.")
     publication = publication_of(course)
     for sentence in publication.obstacles:
@@ -81,8 +85,6 @@ def _publish(course: Course, out: Path, build: Path | None) -> None:
     if publication.problems:
         raise Problem(*publication.problems, "nothing was published: fix the problems above.")
     try_published(course, publication.files, may_build=bool(build))
-    if build:
-        try_public_tests(course, build, course.own_labs)
     write_whole(out, bytes_of(publication.text))
     for lab in course.own_labs:
         for stage in (stage for stage in lab.stages if stage in course.released):
@@ -135,12 +137,13 @@ def _table(rows: list[list[str]]) -> str:
 
 
 def main() -> None:
-    actions = {"show": show, "prepare": prepare, "remember": link}
+    actions = {"show": show, "prepare": prepare, "check": check, "remember": link}
     parser = argparse.ArgumentParser(prog="python3 -m handout.course", description=__doc__)
     parser.add_argument("action", choices=actions)
     for option in ("--course", "--grades", "--build", "--answer", "--publish"):
         parser.add_argument(option, type=Path)
     parser.add_argument("--lab", action="append", default=[])
+    parser.add_argument("--stages", default="")
     parser.add_argument("--accept", action="store_true")
     parser.add_argument("--no-build", action="store_true")
     parser.add_argument("--for-export", action="store_true")

@@ -18,8 +18,7 @@ _TEST = re.compile(rf"LAB_TEST \( (\w+) , (\w+) , [^,]+ ,(?: {_STRING})+")
 
 def judged_by(course: Course, build: Path) -> Files:
     """For each stage of an extended lab: the path of Raftlab's own judge, and in a second line the course's digest."""
-    sources = {path: _code_of(text) if path.endswith((".cc", ".h")) else text for path, text in course.files.items()
-               if path.startswith("tests/") and not re.search(r"/(known_bugs|variants)/", path)}
+    sources = _sources_of_tests(course)
     stages = {path: _stages_of(path, sources, course) for path in sources}
 
     def digest(stage: str) -> str:
@@ -30,6 +29,24 @@ def judged_by(course: Course, build: Path) -> Files:
 
     return {stage: f"{build / 'tests' / f'{lab.folder}_judge'}\n{digest(stage)}" for lab in course.labs
             if lab not in course.own_labs and course.test_sources(lab.folder) for stage in lab.stages}
+
+
+def versions_of_tests(course: Course) -> dict[str, str]:
+    """For each test of the course, a digest of its own source, of all helpers, and of the custom labs."""
+    sources = _sources_of_tests(course)
+    declared = {path: {f"{suite}.{name}" for suite, name in _TEST.findall(code)}
+                | {test.name for test in course.declared if test.path == path} for path, code in sources.items()}
+    shared = [code for path, code in sources.items() if not declared[path] or _is_included(path, sources)]
+    shared += [text for path, text in course.files.items() if not path.startswith(("tests/", "handout/"))]
+    common = sha256_of(repr(sorted(shared)))
+    return {test.name: sha256_of(common + "".join(sorted(_TEST.sub(r"\1.\2", code) for path, code in sources.items()
+                                                         if test.name in declared[path])))
+            for test in course.tests if test.path in course.files}
+
+
+def _sources_of_tests(course: Course) -> Files:
+    return {path: _code_of(text) if path.endswith((".cc", ".h")) else text for path, text in course.files.items()
+            if path.startswith("tests/") and not re.search(r"/(known_bugs|variants)/", path)}
 
 
 def _code_of(source: str) -> str:

@@ -14,6 +14,8 @@ from handout.course.tests import Test, stage_of
 from handout.files import Files
 from handout.labs import Lab, lab_of, labs_until
 
+KEY = "course.key"
+
 
 @dataclass(frozen=True)
 class Course:
@@ -30,7 +32,7 @@ class Course:
     race_is_rule: bool
     schedule: Schedule
     seeds: int  # of each test in a grading; 0 if the course does not say
-    key: Path | None  # the file of the course key
+    key: Path | None  # the file that course.toml names as the course key
     labs: list[Lab]  # all of Raftlab, and the own labs that the course uses
     files: Files  # the own tests, pages and labs, by their paths in the tree
     declared: list[Test]  # all tests of the labs, with the points in their sources
@@ -42,6 +44,11 @@ class Course:
     @property
     def stages(self) -> list[str]:
         return list(self.shares)
+
+    @property
+    def key_file(self) -> Path:
+        """It may not exist yet. grading/choices.cc has the same default."""
+        return self.key or self.folder / KEY
 
     @property
     def tests(self) -> list[Test]:

@@ -3,6 +3,7 @@
 
 import base64
 import json
+import os
 import posixpath
 import re
 from collections.abc import Iterator
@@ -117,7 +118,7 @@ def _entry_of(path: str, text: str) -> dict[str, str]:
 
 def _secrets_in(course: Course, files: Files) -> Iterator[str]:
     yield from names_of_hidden_tests(course.secret_names, files)
-    key = read_text(course.key).strip() if course.key and course.key.is_file() else ""
+    key = read_text(course.key_file).strip() if os.access(course.key_file, os.R_OK) and course.key_file.is_file() else ""
     hidden_files = {posixpath.basename(test.path) for test in course.declared if test.hidden}
     for path, text in sorted(files.items()):
         yield from (f"{path} names the hidden file {name}." for name in sorted(hidden_files) if name in text)

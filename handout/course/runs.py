@@ -8,11 +8,12 @@ from collections.abc import Iterable, Mapping
 from dataclasses import dataclass
 from pathlib import Path
 
+from handout.course.judged_by import versions_of_tests
 from handout.course.model import Course
-from handout.course.scenarios import SUFFIX as SCENARIO
-from handout.labs import Lab, stages_of
+from handout.course.site import sources_of
+from handout.files import read_text, sha256_of, write_whole
 from handout.machine import RUN_BYTES, jobs_that_fit
-from handout.problem import Problem, say
+from handout.problem import Problem
 
 USUAL_SEEDS = 20  # as in a grading
 
@@ -38,28 +39,37 @@ def run_tests(program: Path, tests: list[str], seeds: Iterable[int], settings: M
     return [Run(*pair, answers[number]["verdict"], answers[number]["message"]) for number, pair in enumerate(pairs)]
 
 
-def try_public_tests(course: Course, build: Path, labs: list[Lab]) -> None:
-    """Warns of each released test of the course that the reference fails. `build` is that of the course's site."""
-    stages = [stage for stage in stages_of(labs) if stage in course.released]
-    for test in course.tests:
-        if test.path not in course.files or test.hidden or test.stage not in stages:
-            continue
-        runs = run_tests(build / f"{Path(test.path).parent}_tests", [test.name], range(1, USUAL_SEEDS + 1))
-        if failed := [run for run in runs if run.verdict not in ("pass", "skip")]:
-            say(f"WARNING: the reference solution fails your public test {test.name} with {len(failed)} of "
-                f"{len(runs)} seeds; seed {failed[0].seed}: {failed[0].message.rstrip('.')}.")
+def failure_of_reference(course: Course, build: Path, stages: list[str]) -> str:
+    """Returns a sentence about the first test of the course in these stages that the reference does not pass, or "".
 
-
-def try_scenarios(course: Course, programs: Mapping[str, Path]) -> None:
-    """No compiler checks a scenario, so each is played once on our solution before it may grade anybody.
-
-    `programs` has the test program of each lab, by the lab's folder.
+    `build` is that of the course's site. It records each passed test, which runs again only after a change.
     """
-    for lab, program in programs.items():
-        paths = {test.name: test.path for test in course.tests
-                 if test.path.startswith(f"tests/{lab}/") and test.path.endswith(SCENARIO)}
-        for run in run_tests(program, list(paths), [1]) if paths else []:
-            if run.verdict == "framework-fault":  # the message begins with the file's name and line
-                raise Problem(f"{(course.folder / paths[run.test]).parent}/{run.message.rstrip('.')}.")
-            if run.verdict != "pass":
-                say(f"WARNING: our solution does not pass {run.test} with seed 1: {run.message.rstrip('.')}.")
+    versions = versions_of_tests(course)
+    tests = [test for test in course.tests if test.name in versions and test.stage in stages]
+    framework = sha256_of(repr(sorted(sources_of(course).items()))) if tests else ""
+    for test in tests:
+        record, version = build / "passed" / test.name, f"{framework} {versions[test.name]}"
+        program = build / f"{Path(test.path).parent}_tests"
+        # A command builds only the labs that it needs.
+        if not program.exists() or (record.exists() and read_text(record) == version):
+            continue
+        runs = run_tests(program, [test.name], range(1, USUAL_SEEDS + 1))
+        if failure := _failure_in(runs, course.folder / test.path):
+            return failure
+        record.parent.mkdir(exist_ok=True)
+        write_whole(record, version.encode())
+    return ""
+
+
+def _failure_in(runs: list[Run], source: Path) -> str:
+    """Like the grader, it accepts skipped runs as long as half of the runs count."""
+    failed = [run for run in runs if run.verdict not in ("pass", "skip")]
+    skipped = [run for run in runs if run.verdict == "skip"]
+    if not failed and 2 * len(skipped) <= len(runs):
+        return ""
+    lost = failed or skipped
+    message = " ".join(lost[0].message.split()).rstrip(".")
+    if lost[0].verdict == "framework-fault" and message.startswith(source.name):  # a scenario's line is malformed
+        return f"{source.parent}/{message}."
+    return (f"the reference solution {'fails' if failed else 'skips'} your test {lost[0].test} with {len(lost)} of "
+            f"{len(runs)} seeds (seed {lost[0].seed}: {message}); correct {source}, or drop the test in course.toml.")

@@ -9,7 +9,7 @@ from handout.course.audience import audience_of
 from handout.course.contents import students_text
 from handout.course.folder import is_secret
 from handout.course.model import Course
-from handout.course.runs import try_public_tests
+from handout.course.runs import failure_of_reference
 from handout.course.site import compiled_for_students, make_site
 from handout.course.symbols import helpers_of, known_needs, needs_in, remember_needs
 from handout.course.tests import PLAYER
@@ -57,7 +57,8 @@ def try_published(course: Course, files: Files, may_build: bool) -> None:
     except Problem as problem:
         raise Problem(*problem.args, "nothing was published, because the public tests must build without the withheld "
                                      "files and the sections for the staff.") from problem
-    try_public_tests(published, site.build, published.labs)
+    if failure := failure_of_reference(published, site.build, [it for it in published.stages if it in course.released]):
+        raise Problem(f"nothing was published, because {failure}")
 
 
 def _read_symbols(course: Course) -> None:

@@ -64,10 +64,11 @@ class GradesTest(CourseCase):
         (self.work / "grades/deadlines.csv").unlink()
         self.settle(STAGES, top='seeds = 2;key = "course.key"')
         words = ["grade", "class", "--stages", "1A", "--out", "grades"]
+        (self.folder / "course.key").unlink()
         self.assertIn("copy it there", self.tool(*words, code=2))
         shutil.move(self.work / "grades/course.key", self.folder)
         self.assertNotIn("Seeds come from", self.tool(*words, "--plan"))  # the folder knows this key
-        plan_of_parts = json.loads((self.work / "grades/parts/plan.json").read_text())
+        plan_of_parts = json.loads((self.work / "grades/parts/plan.json").read_text())["chosen"]["seeds"][0]
         self.assertEqual((plan_of_parts["seeds"], plan_of_parts["key"]), ("2", f"{self.folder}/course.key"))
 
         self.folder.rename(self.work / "moved")

@@ -8,7 +8,9 @@ import unittest
 
 from course_case import CourseCase, hidden_test
 
-from handout.labs import ROOT, load_labs
+from handout.cut import solution_of
+from handout.files import write_files
+from handout.labs import ROOT, lab_of, load_labs
 
 SCENARIO = "tests/raft/raft_2a_first-leader_hidden_test.play"
 ELECTION = "play 1\nlab 2A\ntitle A \"leader\" \\ for ever\nelect n0\nexpect leader n0\n"
@@ -20,9 +22,8 @@ class Everyday(CourseCase):
         (self.folder / SCENARIO).parent.mkdir(parents=True)
         (self.folder / SCENARIO).write_text(ELECTION, encoding="utf-16", newline="\r\n")
         self.write("tests/raft/raft_2a_misfit_test.play", "submit n0 a\n")
-        said = self.tool("test", "FirstLeader", "Misfit", "--seeds", "2", "--json", "runs.json",
-                         "--course", self.folder, code=1)
-        self.assertIn("our solution does not pass Raft2A.Misfit", said)
+        self.tool("test", "FirstLeader", "Misfit", "--seeds", "2", "--json", "runs.json", "--course", self.folder, code=1)
+        self.assertIn("the reference solution skips your test Raft2A.Misfit", self.tool("course", self.folder, code=2))
         runs = json.loads((self.work / "runs.json").read_text())["runs"]
         self.assertEqual({(run["test"], run["verdict"]) for run in runs},
                          {("Raft2A.FirstLeader", "pass"), ("Raft2A.Misfit", "skip")})
@@ -31,18 +32,30 @@ class Everyday(CourseCase):
     def test_an_old_course_keeps_its_names_its_headers_and_its_grades(self):
         self.settle("1A = 100")
         self.write("known-tests.txt", "# raftlab-known-tests-1\n")
-        self.write("tests/kvserver/kv_service.h", '#include "sim/failure.h"\nconstexpr char kWords[] = "my own";\n')
+        helper = '#include "sim/failure.h"\nconstexpr char kWords[] = "my own";\nconstexpr bool kFails = %s;\n'
+        self.write("tests/kvserver/kv_service.h", helper % "false")
         path = "tests/kvserver/kv_1a_own_test.cc"
-        body = """sim::Fail(sim::Verdict::kSafety, absl::StrJoin(absl::StrSplit(kWords, ' '), "-"));"""
+        body = """if (kFails) sim::Fail(sim::Verdict::kSafety, absl::StrJoin(absl::StrSplit(kWords, ' '), "-"));"""
         source = '#include "tests/kvserver/kv_service.h"\n' + hidden_test("Kv1A", "PutAndGet", body)
         self.write(path, source)
         said = self.tool("course", self.folder, "--accept", "--publish", "course.json")
         self.assertRegex(said, "Kv1A.PutAndGet, too. Yours replaces it")
-        self.assertRegex(said, "fails your public test Kv1A.PutAndGet .*my-own")
         self.assertEqual(self.tool("list", "--course", self.folder).count(" Kv1A.PutAndGet "), 1)
 
         shutil.copytree(ROOT / "kvserver", self.work / "class/ada/kvserver")
-        self.tool("grade", "class", "--seeds", "1", "--out", "grades", "--course", self.folder)
+        server = self.work / "class/ada/kvserver/server.cc"
+        # Quotes kvserver/server.cc: `.version = version + 1`
+        server.write_text(server.read_text().replace(".version = version + 1", ".version = version + 2"))
+        grade = ["grade", "class", "--seeds", "1", "--out", "grades", "--course", self.folder]
+
+        # The test has passed, but its helper changes.
+        self.write("tests/kvserver/kv_service.h", helper % "true")
+        for words in (grade, ["course", self.folder], ["gradescope", "1A", "--course", self.folder]):
+            self.assertRegex(self.tool(*words, code=2), "the reference solution fails your test Kv1A.PutAndGet .*my-own")
+        self.assertEqual([name for name in ("grades", "autograder.zip") if (self.work / name).exists()], [])
+        self.write("tests/kvserver/kv_service.h", helper % "false")
+
+        self.tool(*grade)
         as_graded = self.exported()
         self.settle("1A = 100", points="Kv1A.PutAndGet = 200")
         expected = self.exported()
@@ -65,7 +78,7 @@ class Long(CourseCase):
         self.write(SCENARIO, ELECTION.replace("elect", "elcet"))
         self.assertIn(f"{self.folder / SCENARIO}:4: ", self.tool("course", self.folder, code=2))
         self.write(SCENARIO, ELECTION)
-        shutil.copytree(ROOT / "raft", self.work / "class/ada/raft")
+        write_files(self.work / "class/ada", solution_of(lab_of("2A", load_labs()), "2A"))
         self.tool("grade", "class", "--seeds", "1", "--out", "grades", "--course", self.folder)
         self.assertEqual(float(self.exported()["ada"]["2A"]), 100)
 
@@ -73,7 +86,7 @@ class Long(CourseCase):
         self.folder = self.folder.rename(self.work / "moved")
         self.settle()
         self.assertNotIn("have changed", self.tool("export", "all", "grades", "--course", self.folder))
-        self.write(SCENARIO, ELECTION + "expect leader n1\n")
+        self.write(SCENARIO, ELECTION + "submit n0 a\nrun 2s\nexpect applied a on n0\n")  # which needs 2B
         self.assertIn("The tests have changed since the grading of 2A", self.tool("export", "csv", "grades"))
         self.tool("grade", "grades/received", "--stages", "2A", "--seeds", "1", "--out", "grades")
         self.assertNotIn("have changed", self.tool("export", "csv", "grades"))

@@ -1,7 +1,6 @@
 # Part of Raftlab, under the MIT License (see LICENSE).
 """A course's own lab and hidden tests are built outside of Raftlab's tree: from the release to the grade."""
 
-import shutil
 import unittest
 
 from course_case import hidden_test
@@ -9,7 +8,13 @@ from repository_case import CourseInRepository
 
 from selftest.handout.repository import STUDENT
 
-FAILS = 'sim::Fail(sim::Verdict::kSafety, "no server passes this test");'
+INCLUDES = "".join(f'#include "{path}"\n' for path in ("labgob/labgob.h", "sim/failure.h", "tests/harness/machines.h", "toy/sum.h"))
+NEGATIVE = """
+  tests::Machines machines(world, 1);
+  world.Boot(0, 1, "");
+  const auto answer = machines.network().Ask(0, "Toy.Add", labgob::Encode(toy::AddArgs{.numbers = {-1}}), absl::Seconds(1));
+  if (labgob::Decode<toy::AddReply>(answer.value())->sum != -1) sim::Fail(sim::Verdict::kSafety, "a negative number is lost");
+"""
 
 
 class OwnLabTest(CourseInRepository):
@@ -19,12 +24,13 @@ class OwnLabTest(CourseInRepository):
         hidden = "tests/toy/toy_hidden_test.cc"
         self.write(hidden, hidden_test("Toy0A", "Secret", "nonsense;"))
         self.assertIn(f"lab: {self.folder / hidden} does not compile:\n", self.tool("course", self.folder, code=2))
-        self.write(hidden, '#include "sim/failure.h"\n' + hidden_test("Toy0A", "Secret", FAILS))
+        self.write(hidden, INCLUDES + hidden_test("Toy0A", "Secret", NEGATIVE))
 
         self.assertIn("isolated, it passes as well", self.release(f"--course={self.folder}", "--without-explain", "0A"))
         self.unpack(fresh=True)
         self.assertIn("0A: 0.0 of 75.0; hidden tests give 25.0 more", self.lab("test", code=1))
-        shutil.copy(self.folder / "toy/sum.cc", STUDENT / "toy")
+        reference = (self.folder / "toy/sum.cc").read_text()
+        (STUDENT / "toy/sum.cc").write_text(reference.replace("+= number", "+= number > 0 ? number : 0"))
         self.assertIn("0A: 75.0 of 75.0; hidden tests give 25.0 more", self.lab("test"))
         (self.work / "class").mkdir()
         said = self.lab("submit", "0A", "--out", self.work / "class/ada.zip")
@@ -34,7 +40,7 @@ class OwnLabTest(CourseInRepository):
         self.tool("grade", "class", "--seeds", "2", "--out", "grades", "--course", self.folder)
         self.assertEqual(float(self.exported()["ada"]["0A"]), 67.5)  # a wrong answer takes 10% of the 75
         self.assertNotIn("Secret", (self.work / "grades/submissions/ada/report.html").read_text())
-        self.assertIn("no server passes this test", self.tool(
+        self.assertIn("a negative number is lost", self.tool(
             "replay", "Toy0A.Secret", "--seed", "1", "--submission", "grades/submissions/ada", code=1))
 
         # The judge does not depend on the place of the course.

@@ -13,6 +13,7 @@ raftlab_unit_test(term_test
   SOURCES tables_test.cc term_arrivals_test.cc term_examples_test.cc term_git_test.cc term_order_test.cc term_people_test.cc term_property_test.cc
           term_gradebook_test.cc term_invariants_test.cc term_marks_test.cc term_regrade_test.cc term_rules_test.cc term_semester_test.cc
           term_audience_test.cc term_notices_test.cc term_uploads_test.cc term_causes_test.cc term_seeds_test.cc
+          term_unknowns_test.cc
   ABOUT docs/deadlines.md selftest/grading/testdata DEPS term)
 target_compile_definitions(term_test PRIVATE RAFTLAB_SOURCE_DIR="${PROJECT_SOURCE_DIR}")
 
@@ -41,6 +42,7 @@ raftlab_check(class LONG COMMAND ${class_test} --seeds 1 reference_zip old_term_
 raftlab_check(handing_in LONG COMMAND ${here}/handing_in_test.sh ${tool})
 raftlab_check(repositories ABOUT grading/term grading/classroom50 COMMAND ${here}/repositories_test.sh ${tool})
 raftlab_check(regrade ABOUT grading/term COMMAND ${here}/regrade_test.sh ${tool})
+raftlab_check(choices ABOUT grading/term NEEDS python3 COMMAND python3 -B ${here}/choices_test.py ${tool})
 raftlab_check(withdraw ABOUT grading/term NEEDS jq COMMAND ${here}/withdraw_test.sh ${tool})
 set(withdrawal_law python3 -B ${here}/withdrawal_law_test.py ${tool})
 raftlab_check(withdrawal_law ABOUT grading/term NEEDS python3 COMMAND ${withdrawal_law} 2)

@@ -130,9 +130,9 @@ TEST_F(ArrivalsTest, ImplausibleResultsAreQuestioned) {
   for (const char* name : {"ada", "bob", "cy"}) Arrive(name, 100, {.time = October(1)});
   Write("adjustments.csv", "submission,stage,points\nada,2A,+80\n");
   Due("2A,bob,2026-09-30\n");
-  EXPECT_THAT(Rows(), ElementsAre("ada 2A=180 look", "bob 2A=90", "cy 2A=100"));
-  EXPECT_THAT(Class().remarks, ElementsAre(HasSubstr("gives bob an earlier deadline"),
-                                           "More than 100 points in 2A: ada (180)."));
+  EXPECT_THAT(Rows(), ElementsAre("ada 2A=180 look", "bob 2A=90 look", "cy 2A=100"));
+  EXPECT_THAT(ReviewText(GradeOf("bob")), HasSubstr("gives an earlier deadline"));
+  EXPECT_THAT(Class().remarks, ElementsAre("More than 100 points in 2A: ada (180)."));
   for (const char* year : {"2025", "2027"}) {
     Write("deadlines.csv",
           absl::StrCat("what,submission,value\npercent a day,,10\n2A,,", year, "-10-01\n"));

@@ -292,9 +292,9 @@ TEST_F(CellsTest, AStudentsDateGoesBeforeTheSectionsAndGraceMovesBoth) {
   for (const char* name : {"ada", "bob", "cy"}) HandIn(name, "2A", 100, "2026-10-04 00:10");
   const std::string rows = "2A,cy,2026-10-02\n2A,Section B,2026-10-03\n2A,,2026-10-01\n";
   WriteDeadlines(rows);
-  EXPECT_THAT(Rows(), ElementsAre("ada 2A=70", "bob 2A=90", "cy 2A=80"));
+  EXPECT_THAT(Rows(), ElementsAre("ada 2A=70", "bob 2A=90", "cy 2A=80 look"));
   WriteDeadlines(rows + "grace minutes,,15\n2A,section C,2026-10-09\n");
-  EXPECT_THAT(Rows(), ElementsAre("ada 2A=80", "bob 2A=100", "cy 2A=90"));
+  EXPECT_THAT(Rows(), ElementsAre("ada 2A=80 look", "bob 2A=100", "cy 2A=90 look"));
   EXPECT_THAT(Class().remarks, Contains(HasSubstr("no student is in \"section C\"")));
 }
 

@@ -107,7 +107,7 @@ TEST_F(RulesTest, ARowNamesAStudentInAnyWay) {
       "AQ,2A,+1,a\n4001,2A,+1,b\n71,2A,+1,c\nAda@x.edu,2A,+1,d\nAda Quill,2A,+1,e\n"
       "quillada_4001 ,2A,+1,f\neorr,2A,set 70,oral exam\n,2A,+1,\nEli Orr,2A,+5,\naqq,2A,+5,\n"
       "aq,2B,-5,\n");
-  EXPECT_THAT(Rows(), ElementsAre("quillada_4001 ada@x.edu 2A=67", "eorr eli@x.edu 2A=70",
+  EXPECT_THAT(Rows(), ElementsAre("quillada_4001 ada@x.edu 2A=67 look", "eorr eli@x.edu 2A=70 look",
                                   "eorr2 orr@x.edu"));
   EXPECT_THAT(
       Class().remarks,
@@ -135,7 +135,7 @@ TEST_F(RulesTest, LateDaysCost) {
   }
   Write("deadlines.csv", "what,submission,value\n2A,,2026-10-01 23:59\n");
   EXPECT_THAT(PointsOf("ada"), ElementsAre(60, 100));
-  EXPECT_THAT(Class().remarks, Contains(HasSubstr("so late days cost nothing")));
+  EXPECT_THAT(ReviewText(GradeOf("ada")), HasSubstr("no late policy says what that costs"));
   SetDeadlines();
   EXPECT_THAT(PointsOf("ada"), ElementsAre(48, 90)) << "2 days and 1 day, begun ones included";
   EXPECT_EQ(GradeOf("ada").sheet.stages[0].changes[0].why, "2 days late: 20% of the points");
@@ -240,14 +240,6 @@ TEST_F(RulesTest, EachLookNamesItsStages) {
   Adjust("ada,2A,ok,\n");
   EXPECT_THAT(ReviewReasons(GradeOf("ada")), ElementsAre("2B: No file."));
   EXPECT_THAT(StagesToReview(GradeOf("ada")), ElementsAre("2B"));
-}
-
-TEST_F(RulesTest, AnotherTimeZoneIsSaid) {
-  SetDeadlines();
-  store_.settings.time_zone = Class().time_zone;
-  EXPECT_THAT(Class().remarks, IsEmpty());
-  store_.settings.time_zone = "-05:00/-04:00";
-  EXPECT_THAT(Class().remarks, ElementsAre(HasSubstr("before, and now in +00:00/+00:00")));
 }
 
 TEST_F(RulesTest, TheLastPunctualSubmissionCountsUnlessALateOneIsBetter) {

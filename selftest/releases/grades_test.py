@@ -193,7 +193,9 @@ class GradesTest(SampleCase):
         stored, before = grades_in(folder), files_of(folder)
         self.assertNotIn("Changed grades", self.expect(0, STAFF_TOOL, "export", "all", folder))
         self.assert_kept(stored, folder)
-        self.assert_files_kept(before, folder, "grades.csv", "canvas.csv", "received/settings.json")
+        self.assert_files_kept(before, folder, "grades.csv", "canvas.csv")
+        orders = [json.loads(files["received/settings.json"])["free_days_order"] for files in (before, files_of(folder))]
+        self.assertEqual(*orders)
 
     def test_a_mark_of_format_9_still_belongs_to_its_files(self):
         sample = self.unpack("grades-9")

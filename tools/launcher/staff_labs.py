@@ -54,9 +54,11 @@ def of_grading(workspace: Workspace, line: CommandLine) -> list[str]:
     grades = Path(line.value("--out"))
     has_plan = "--part" in line.values or "--merge" in line.values
     asked = _stages_in(planned_stages(grades) if has_plan else line.value("--stages"))
-    asked = asked or _stages_of_course(line, grades)
+    asked = asked or _stages_of_course(line, grades) or []
     stored = stored_stages(grades)
-    return _labs_of(workspace, None if asked is None or stored is None else asked + stored)
+    if not asked and stored == []:
+        return []  # the tool asks for --stages
+    return _labs_of(workspace, None if stored is None else asked + stored)
 
 
 def of_export(workspace: Workspace, line: CommandLine) -> list[str]:

@@ -14,7 +14,7 @@ from handout.course.entries import nearest
 from handout.course.linking import Archives, Linker
 from handout.course.load import load_course
 from handout.course.model import Course
-from handout.course.runs import USUAL_SEEDS, Run, run_tests, try_scenarios
+from handout.course.runs import USUAL_SEEDS, Run, run_tests
 from handout.course.site import locked_folder, make_site
 from handout.course.tests import Test
 from handout.files import SOURCE_SUFFIXES, Files, read_text, write_changed
@@ -100,7 +100,6 @@ def _build(course: Course, labs: list[Lab], designs: list[Design]) -> Path:
     with locked_folder(course.root, build):
         linker = Linker(course, archives, tree)
         programs = linker.link_tests(folders)
-        try_scenarios(course, {lab: programs[f"tests/{lab}_tests"] for lab in folders})
         below = [lab for lab in course.labs if any(lab.folder in above.builds_on for above in labs)]
         rules = [_solution_rule(f"{lab.folder}_below", tree, _sources_below(lab, tree)) for lab in below]
         rules += [_design_rules(design, tree, linker.folder / "designs" / design.program) for design in variants]

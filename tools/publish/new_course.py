@@ -2,6 +2,7 @@
 """`./lab course --new`: writes a course's folder from one of the plans of docs/planning.md."""
 
 import os
+import secrets
 import shlex
 from datetime import date, timedelta
 from pathlib import Path
@@ -10,7 +11,8 @@ from typing import NamedTuple
 from zoneinfo import available_timezones
 
 from handout.course.entries import nearest
-from handout.files import Files, read_text, write_files
+from handout.course.model import KEY
+from handout.files import Files, read_text, write_files, write_whole
 from handout.private import make_private_folder
 from handout.problem import COMMAND, Problem
 from tools.launcher.call import Call
@@ -51,6 +53,7 @@ def write_course(call: Call) -> None:
         raise Problem(f"{folder} exists already and is not an empty folder; name a new one.")
     make_private_folder(folder)
     write_files(folder, files_of_plan(plan, first_day, zone))
+    write_whole(folder / KEY, f"{secrets.token_hex(32)}\n".encode(), private=True)
     launcher = os.environ.get(COMMAND, "./lab")
     quoted = shlex.quote(str(folder))
     dates = f"Its dates are in the zone {zone}." if first_day else "It has no dates, because --first-day was not given."

@@ -75,13 +75,18 @@ def shared_files(sources: Sources, guided: Files, bare: Files) -> Files:
     return files | sources.read([path for path in sources.paths if re.fullmatch(f"{_FOLDER}/.*|{_MODULES}", path)])
 
 
+def _is_output(folder: Path, names: list[str]) -> bool:
+    has_grades = "course.key" in names and "course.toml" not in names
+    return has_grades or bool({"CMakeCache.txt", "grades.json"} & set(names)) or folder.name == "__pycache__"
+
+
 def _walk(root: Path) -> list[str]:
     """Leaves out builds and grades."""
     paths = []
     for place, folders, names in os.walk(root):
         if Path(place) == root:
             folders[:] = [name for name in folders if name not in (".git", "build", PROGRESS)]
-        elif {"CMakeCache.txt", "course.key"} & set(names) or Path(place).name == "__pycache__":
+        elif _is_output(Path(place), names):
             folders.clear()
             continue
         names += [name for name in folders if Path(place, name).is_symlink()]

@@ -1,0 +1,344 @@
+// Part of Raftlab, under the MIT License (see LICENSE).
+
+#include "grading/choices.h"
+
+#include <algorithm>
+#include <filesystem>
+#include <map>
+#include <set>
+#include <sys/stat.h>
+#include <unistd.h>
+
+#include "absl/strings/match.h"
+#include "absl/strings/str_cat.h"
+#include "absl/strings/str_join.h"
+#include "grading/regrade.h"
+#include "grading/tables/folders.h"
+#include "grading/term/settings.h"
+#include "grading/term/time_zone.h"
+#include "runner/results/terminal.h"
+#include "runner/seeds.h"
+#include "runner/system/files.h"
+#include "runner/system/output_file.h"
+#include "runner/system/sort.h"
+#include "runner/system/status_macros.h"
+
+namespace grading {
+namespace {
+
+// ---- What a result says about its command. Each value is empty if the result does not show it. ----
+
+using Recorded = std::string (*)(const StoredResult&);
+
+bool IsRange(const std::string& seeds) { return absl::StrContains(seeds, ".."); }
+
+std::string RecordedSeeds(const StoredResult& result) {
+  const std::vector<uint64_t>& seeds = result.runs.seeds;
+  if (seeds.empty() || result.judge == kUnknownJudge) return "";
+  // A key gives seeds of 53 bits.
+  if (seeds.front() > UINT32_MAX) return absl::StrCat(seeds.size());
+  return absl::StrCat(seeds.front(), "..", seeds.back());
+}
+
+std::string RecordedKeyedSeeds(const StoredResult& result) {
+  return IsRange(RecordedSeeds(result)) ? "" : RecordedSeeds(result);
+}
+
+std::string RecordedRaft(const StoredResult& result) { return result.raft; }
+std::string RecordedWay(const StoredResult& result) {
+  return std::string(WayName(result.score.way));
+}
+std::string RecordedStrategy(const StoredResult& result) {
+  return result.judge == kUnknownJudge ? "" : result.runs.strategy;
+}
+
+// The last result that shows the value, in this stage or with "" in any. Null if there is none.
+const StoredResult* LastWith(Recorded value, const std::string& stage, const Store& store) {
+  const StoredResult* last = nullptr;
+  for (const StoredResult& it : store.results) {
+    if (!stage.empty() && it.stage() != stage) continue;
+    if (it.is_fault() || value(it).empty()) continue;
+    if (last == nullptr || last->graded <= it.graded) last = &it;
+  }
+  return last;
+}
+
+const StoredResult* OwnOrLastWith(Recorded value, const std::string& stage, const Store& store) {
+  const StoredResult* own = LastWith(value, stage, store);
+  return own != nullptr ? own : LastWith(value, "", store);
+}
+
+// The value of an option that all stages of one command share.
+absl::StatusOr<std::string> ChooseShared(const std::string& option, const std::string& asked,
+                                         Recorded value, const std::vector<Stage>& stages,
+                                         const Store& store) {
+  if (!asked.empty() || stages.empty()) return asked;
+  std::map<std::string, std::string> stage_of_value;
+  for (const Stage& stage : stages) {
+    if (const StoredResult* last = LastWith(value, stage.name, store))
+      stage_of_value[value(*last)] = stage.name;
+  }
+  if (stage_of_value.empty()) {
+    const StoredResult* last = LastWith(value, "", store);
+    return last == nullptr ? "" : value(*last);
+  }
+  const auto &one = *stage_of_value.begin(), &other = *stage_of_value.rbegin();
+  if (one == other) return one.first;
+  return absl::InvalidArgumentError(absl::StrCat(
+      one.second, " was graded with ", option, " ", one.first, " and ", other.second, " with ",
+      option, " ", other.first, ": grade them separately, or pass ", option, " to change one."));
+}
+
+absl::StatusOr<Way> ChooseWay(const std::string& asked, const Course& course,
+                              const std::string& stage, const Store& store) {
+  if (!asked.empty() && !ParseWay(asked)) {
+    return absl::InvalidArgumentError(
+        absl::StrCat("--counting ", asked, ": the policies are by-share, by-mistake and strict."));
+  }
+  if (!asked.empty() && !course.counting.empty() && asked != course.counting) {
+    return absl::InvalidArgumentError(absl::StrCat("--counting ", asked, ": course.toml says ",
+                                                   course.counting, ". Change it there."));
+  }
+  const StoredResult* last = LastWith(RecordedWay, stage, store);
+  return ParseWay(asked.empty() ? course.counting : asked)
+      .value_or(last == nullptr ? Way::kByShare : last->score.way);
+}
+
+// ---- Seeds and keys. ----
+
+std::string OwnKeyFile(const std::string& out_dir) { return out_dir + "/course.key"; }
+
+std::string StatedSeeds(const Course& course) {
+  return course.grading.seeds > 0 ? absl::StrCat(course.grading.seeds) : "";
+}
+
+// Empty if the file cannot be read.
+std::string DigestOfKey(const std::string& path) {
+  const absl::StatusOr<std::string> key = ReadKeyFile(path);
+  return key.ok() ? KeyCommitment(*key) : "";
+}
+
+bool BeginsWithSeedOf(const std::string& key, const StoredResult& result) {
+  return !result.runs.seeds.empty() && result.runs.seeds.front() == DeriveSeeds(key, 1).front();
+}
+
+struct SeedChooser {
+  absl::StatusOr<StageSeeds> Choose(const std::string& stage) const {
+    StageSeeds chosen = {.stage = stage, .seeds = ChooseSeeds(stage), .key = options.key};
+    if (IsRange(chosen.seeds)) {
+      if (options.key.empty()) return chosen;
+      return absl::InvalidArgumentError(
+          "--seeds A..B lists the seeds explicitly, while --key derives them from a key: give only "
+          "one of the two.");
+    }
+    if (chosen.key.empty()) {
+      ASSIGN_OR_RETURN(chosen.key, ChooseKey(stage));
+    }
+    if (chosen.key.empty()) return chosen;  // KeepChoices() makes it
+    ASSIGN_OR_RETURN(const std::string key, ReadKeyFile(chosen.key));
+    chosen.is_early = std::ranges::any_of(store.results, [&](const StoredResult& it) {
+      return it.stage() == stage && BeginsWithSeedOf(key, it);
+    });
+    return chosen;
+  }
+
+  std::string ChooseSeeds(const std::string& stage) const {
+    if (!options.campaign.seeds.empty()) return options.campaign.seeds;
+    const StoredResult* last = OwnOrLastWith(RecordedSeeds, stage, store);
+    if (last == nullptr) return SharedSeeds(course);
+    const std::string stated = StatedSeeds(course);
+    if (!stated.empty() && !Overrides(*last, stage, stated, RecordedSeeds(*last))) return stated;
+    return options.key.empty() ? RecordedSeeds(*last) : absl::StrCat(last->runs.seeds.size());
+  }
+
+  // Empty if there is no key yet.
+  absl::StatusOr<std::string> ChooseKey(const std::string& stage) const {
+    const StoredResult* last = OwnOrLastWith(RecordedKeyedSeeds, stage, store);
+    ASSIGN_OR_RETURN(const std::string found, FindKey(last));
+    if (const std::string& stated = course.grading.key; !stated.empty()) {
+      ASSIGN_OR_RETURN(const std::string key, ReadKeyFile(stated));
+      if (last == nullptr || found.empty()) return stated;
+      return Overrides(*last, stage, KeyCommitment(key), DigestOfKey(found)) ? found : stated;
+    }
+    if (last == nullptr || !found.empty()) return found;
+    return absl::InvalidArgumentError(
+        absl::StrCat(last->stage(), " was graded with a key that is not in ", options.out,
+                     ": pass that key once with --key, or another one to grade with other seeds."));
+  }
+
+  // The file of the key that the result's seeds came from. Without a result, any default key fits.
+  absl::StatusOr<std::string> FindKey(const StoredResult* result) const {
+    std::vector<std::string> paths = {OwnKeyFile(options.out)};
+    ASSIGN_OR_RETURN(const auto names, ListNames(options.out + "/keys"));
+    for (const std::string& name : names) {
+      if (result != nullptr && name.ends_with(".key"))
+        paths.push_back(absl::StrCat(options.out, "/keys/", name));
+    }
+    // Any user may have put a key beside a folder in /tmp.
+    const std::string shared = SharedKeyFile(course, options.out);
+    struct stat about = {};
+    const bool is_own = stat(shared.c_str(), &about) == 0 && about.st_uid == geteuid();
+    if (is_own || !course.folder.empty()) paths.push_back(shared);
+    for (const std::string& path : paths) {
+      ASSIGN_OR_RETURN(const bool exists, PathExists(path));
+      if (!exists) continue;
+      ASSIGN_OR_RETURN(const std::string key, ReadKeyFile(path));
+      if (result == nullptr || BeginsWithSeedOf(key, *result)) return path;
+      if (BeginsWithSeedOf(StageKey(key, result->stage()), *result)) return path;
+    }
+    return "";
+  }
+
+  // Was the stage graded with `stored` although course.toml said `stated` already? Otherwise somebody has changed
+  // course.toml on purpose. A stage without any record is of an earlier release, and keeps what it has.
+  bool Overrides(const StoredResult& last, const std::string& stage, const std::string& stated,
+                 const std::string& stored) const {
+    if (last.stage() != stage) return false;
+    return std::ranges::count(settings.choices, ChoiceInCourse{stage, stated, stored}) > 0 ||
+           std::ranges::count(settings.choices, stage, &ChoiceInCourse::stage) == 0;
+  }
+
+  const GradeOptions& options;
+  const Course& course;
+  const Store& store;
+  const FolderSettings& settings;
+};
+
+// Makes the key if it is new, copies it into the folder, and returns it.
+absl::StatusOr<std::string> KeepKey(const std::string& path, const GradeOptions& options,
+                                    const Course& course) {
+  RETURN_IF_ERROR(MakeKeyFile(path));
+  ASSIGN_OR_RETURN(std::string key, ReadKeyFile(path));
+  const std::string own = OwnKeyFile(options.out), digest = KeyCommitment(key);
+  const bool is_named = !options.key.empty() || !course.grading.key.empty();
+  if (!is_named) RETURN_IF_ERROR(MakeKeyFile(own, key));
+  if (DigestOfKey(own) != digest) {
+    RETURN_IF_ERROR(MakeFolder("--out", options.out + "/keys"));
+    RETURN_IF_ERROR(
+        MakeKeyFile(absl::StrCat(options.out, "/keys/", digest.substr(0, 12), ".key"), key));
+  }
+  // A course without a key gets this one for its autograders. A grader who may only read the course goes on.
+  if (!course.folder.empty() && course.grading.key.empty())
+    MakeKeyFile(SharedKeyFile(course, ""), key).IgnoreError();
+  return key;
+}
+
+// Names the choices that neither the command line nor the manual's defaults show.
+void PrintKeptChoices(const GradeOptions& options, const Course& course) {
+  const Choices& chosen = options.chosen;
+  std::set<std::string> kept;
+  if (options.raft.empty() && chosen.raft == "reference") kept.insert("--raft reference");
+  if (options.campaign.strategy.empty() && !chosen.strategy.empty() &&
+      chosen.strategy != kDefaultStrategy)
+    kept.insert("--strategy " + chosen.strategy);
+  for (const StageSeeds& it : chosen.seeds) {
+    if (options.campaign.seeds.empty() && it.seeds != SharedSeeds(course))
+      kept.insert("--seeds " + it.seeds);
+  }
+  if (!kept.empty()) Print(absl::StrCat("This folder keeps ", absl::StrJoin(kept, ", "), ".\n"));
+}
+
+}  // namespace
+
+absl::StatusOr<std::string> ChooseStages(const GradeOptions& options, const Store& store,
+                                         const Site& site) {
+  if (!options.stages.empty() || options.withdraw) return options.stages;
+  bool are_stored = true;
+  for (const std::string& path : options.submissions) {
+    ASSIGN_OR_RETURN(const auto stored, StoredSubmissionsAt(path, options.out));
+    are_stored &= !stored.empty();
+  }
+  ASSIGN_OR_RETURN(const std::vector<Stage> stages, LoadStages(site));
+  std::vector<std::string> names;
+  for (const Stage& stage : stages) {
+    if (!are_stored || LastWith(RecordedWay, stage.name, store) != nullptr)
+      names.push_back(stage.name);
+  }
+  if (names.size() == 1 || (are_stored && !names.empty())) return absl::StrJoin(names, ",");
+  return absl::InvalidArgumentError(
+      absl::StrCat("which assignment are these submissions for? Add --stages, as in --stages ",
+                   stages.empty() ? "2A" : stages.front().name, "."));
+}
+
+absl::StatusOr<Choices> MakeChoices(const GradeOptions& options, const Catalog& all,
+                                    const Store& store) {
+  Choices choices = {.raft = options.raft, .strategy = options.campaign.strategy};
+  if (options.withdraw) return choices;
+  ASSIGN_OR_RETURN(const Catalog catalog, SelectStages(all, options.stages));
+  ASSIGN_OR_RETURN(const FolderSettings settings, ReadSettings(options.out));
+  const SeedChooser chooser = {options, all.course, store, settings};
+  std::vector<Stage> on_raft;
+  for (const Stage& stage : catalog.stages) {
+    if (!LabOf(all.labs, stage.program).manifest.builds_on.empty()) on_raft.push_back(stage);
+    ASSIGN_OR_RETURN(const Way way, ChooseWay(options.counting, all.course, stage.name, store));
+    choices.countings.push_back({stage.name, way});
+    ASSIGN_OR_RETURN(StageSeeds seeds, chooser.Choose(stage.name));
+    // The parts of a plan may run in another working folder.
+    if (!IsRange(seeds.seeds))
+      seeds.key =
+          std::filesystem::absolute(seeds.key.empty() ? OwnKeyFile(options.out) : seeds.key);
+    choices.seeds.push_back(std::move(seeds));
+  }
+  ASSIGN_OR_RETURN(choices.raft,
+                   ChooseShared("--raft", options.raft, RecordedRaft, on_raft, store));
+  ASSIGN_OR_RETURN(choices.strategy, ChooseShared("--strategy", options.campaign.strategy,
+                                                  RecordedStrategy, catalog.stages, store));
+  return choices;
+}
+
+absl::Status KeepChoices(const GradeOptions& options, const Course& course, ClassGrades* grades) {
+  if (!options.merge) PrintKeptChoices(options, course);
+  for (const Counting& counting : options.chosen.countings) {
+    std::erase_if(grades->countings,
+                  [&](const Counting& it) { return it.stage == counting.stage; });
+    grades->countings.push_back(counting);
+  }
+  Sort(grades->countings, {}, &Counting::stage);
+  std::vector<ChoiceInCourse> made;
+  for (const StageSeeds& it : options.chosen.seeds) {
+    made.push_back({it.stage, StatedSeeds(course), it.seeds});
+    ASSIGN_OR_RETURN(const auto seeds, ParseSeeds(it.seeds));
+    grades->seeds = static_cast<int>(seeds.size());
+    grades->seed_policy = it.key.empty() ? "fixed" : "keyed";
+    const std::string earlier = std::exchange(grades->seed_commitment, "");
+    if (it.key.empty()) continue;
+    // A merge must not make a new key in place of one that was lost since the plan.
+    ASSIGN_OR_RETURN(const std::string key,
+                     options.merge ? ReadKeyFile(it.key) : KeepKey(it.key, options, course));
+    grades->seed_commitment = KeyCommitment(key);
+    if (grades->seed_commitment != earlier) {
+      std::error_code ignored;
+      Print(absl::StrCat("Seeds come from ", std::filesystem::proximate(it.key, ignored).string(),
+                         ": keep it, and keep it secret.\n"));
+    }
+    made.push_back({it.stage, DigestOfKey(course.grading.key), grades->seed_commitment});
+    const SeedProof proof = {it.stage, KeyCommitment(it.KeyFrom(key))};
+    if (std::ranges::count(grades->seed_proofs, proof) == 0) grades->seed_proofs.push_back(proof);
+  }
+  RETURN_IF_ERROR(RememberTimeZone(options.out));
+  if (options.merge) return absl::OkStatus();  // course.toml may have changed since the plan
+  return ChangeSettings(options.out, [&](FolderSettings* settings) {
+    for (const ChoiceInCourse& it : made) {
+      if (std::ranges::count(settings->choices, it) == 0) settings->choices.push_back(it);
+    }
+  });
+}
+
+std::string SharedKeyFile(const Course& course, const std::string& output) {
+  if (!course.grading.key.empty()) return course.grading.key;
+  if (!course.folder.empty()) return course.folder + "/course.key";
+  return (std::filesystem::absolute(output) / "../course.key").lexically_normal();
+}
+
+std::string SharedSeeds(const Course& course) {
+  return course.grading.seeds > 0 ? StatedSeeds(course) : kDefaultGradeSeeds;
+}
+
+bool DiffersFromAutograder(const GradeOptions& options, const Course& course) {
+  const std::string shared = DigestOfKey(SharedKeyFile(course, options.out));
+  return std::ranges::any_of(options.chosen.seeds, [&](const StageSeeds& it) {
+    return it.seeds != SharedSeeds(course) || DigestOfKey(it.key) != shared;
+  });
+}
+
+}  // namespace grading

@@ -1,0 +1,73 @@
+// Part of Raftlab, under the MIT License (see LICENSE).
+
+#include "grading/term/time_zone.h"
+
+#include <cstdlib>
+#include <filesystem>
+
+#include "absl/strings/str_cat.h"
+#include "absl/strings/str_split.h"
+#include "grading/tables/times.h"
+#include "grading/term/rules.h"
+#include "grading/term/settings.h"
+#include "runner/system/files.h"
+#include "runner/system/status_macros.h"
+
+namespace grading {
+namespace {
+
+constexpr char kHowToNameIt[] = "add a row such as \"time zone,,Europe/Berlin\" to deadlines.csv.";
+
+// Abseil calls the machine's zone "/etc/localtime". Empty if no file has its real name.
+std::string NameOfLocalZone() {
+  std::error_code is_no_link;
+  for (const std::string& path :
+       {absl::LocalTimeZone().name(),
+        std::filesystem::read_symlink("/etc/localtime", is_no_link).string(),
+        Trimmed(ReadTextFile("/etc/timezone").value_or(""))}) {
+    const std::vector<std::string> parts = absl::StrSplit(path, "zoneinfo/");
+    const std::optional<absl::TimeZone> zone = ZoneNamed(parts.back());
+    if (zone && ZoneText(*zone) == ZoneText()) return parts.back();
+  }
+  return "";
+}
+
+// Up to 0.22.0, a folder recorded only the offsets of its zone. They identify it unless it has summer time.
+absl::StatusOr<std::string> ZoneOfOffsets(const std::string& offsets, bool has_dates) {
+  if (offsets.empty() || offsets == ZoneText() || !has_dates) return "";
+  const std::pair<std::string, std::string> seasons = absl::StrSplit(offsets, '/');
+  if (seasons.first == seasons.second) return absl::StrCat("Fixed/UTC", seasons.first, ":00");
+  return absl::InvalidArgumentError(
+      absl::StrCat("deadlines.csv was last read in a time zone with the offsets ", offsets,
+                   ", and this machine has ", ZoneText(), "; to name the zone, ", kHowToNameIt));
+}
+
+}  // namespace
+
+absl::StatusOr<Remarks> UseTimeZone(const Course& course, const Store& store,
+                                    const std::string& out_dir) {
+  ASSIGN_OR_RETURN(const ZoneOfDeadlines table, ReadZoneOfDeadlines(out_dir));
+  ASSIGN_OR_RETURN(const FolderSettings settings, ReadSettings(out_dir));
+  const std::string stated = table.name.empty() ? course.grading.time_zone : table.name;
+  std::string name = stated.empty() ? settings.time_zone : stated;
+  if (name.empty()) {
+    ASSIGN_OR_RETURN(name, ZoneOfOffsets(store.settings.time_zone, table.has_dates));
+  }
+  if (name.empty()) return Remarks();
+  if (!ZoneNamed(name)) {
+    return absl::FailedPreconditionError(
+        absl::StrCat("this machine does not know the time zone ", name, "; install tzdata."));
+  }
+  const std::string of_machine = ZoneText();
+  setenv("TZ", name.c_str(), 1);  // Abseil's LocalTimeZone() reads it at each call
+  if (!stated.empty() || !table.has_dates || ZoneText() == of_machine) return Remarks();
+  return Remarks{
+      PrintedOnce(absl::StrCat("Times are read in this folder's zone, ", name,
+                               ", and not in the machine's. To change it, ", kHowToNameIt))};
+}
+
+absl::Status RememberTimeZone(const std::string& out_dir) {
+  return ChangeSettings(out_dir, [](FolderSettings* it) { it->time_zone = NameOfLocalZone(); });
+}
+
+}  // namespace grading

@@ -1,0 +1,94 @@
+# Part of Raftlab, under the MIT License (see LICENSE).
+"""A grades folder remembers its choices. The argument is the staff's tool.
+
+The submission lacks files, so nothing is compiled, but its results still record the options.
+"""
+
+import json
+import os
+import shutil
+import stat
+import subprocess
+import sys
+import tempfile
+import unittest
+from pathlib import Path
+
+TOOL = sys.argv.pop(1)
+
+
+class ChoicesTest(unittest.TestCase):
+    def setUp(self):
+        self.work = Path(self.enterContext(tempfile.TemporaryDirectory()))
+        (self.work / "class/ada/kvserver").mkdir(parents=True)
+        (self.work / "class/ada/kvserver/server.cc").write_text("int unfinished;")
+        (self.work / "own.key").write_text("the key of no real course\n")
+
+    def tool(self, *words, code=0):
+        done = subprocess.run([TOOL, *words], cwd=self.work, capture_output=True, text=True, check=False,
+                              env=os.environ | {"RAFTLAB_LABS": "kvserver\nkvraft"})
+        self.assertEqual(done.returncode, code, done.stdout[-2000:] + done.stderr)
+        return done.stdout + done.stderr
+
+    def grade(self, stages, *options, code=0, out="grades"):
+        return self.tool("grade", "class", "--stages", stages, "--out", out, *options, code=code)
+
+    def report(self, out="grades"):
+        return json.loads((self.work / out / "submissions/ada/grade.json").read_text())
+
+    def seeds(self, out="grades"):
+        return {origin["stage"]: origin["seeds"] for origin in self.report(out)["origins"]}
+
+    def write_course(self, top=""):
+        (self.work / "course").mkdir(exist_ok=True)
+        (self.work / "course/course.toml").write_text(f'name = "Systems"\n{top}\n[stages]\n1A = 50\n1B = 50\n')
+
+    def test_without_stages_nothing_is_stored(self):
+        self.assertIn("Add --stages", self.tool("grade", "class", "--out", "grades", code=2))
+        self.assertFalse((self.work / "grades").exists())
+
+    def test_each_stage_keeps_its_key_and_its_seeds(self):
+        self.grade("1A,1B", "--seeds", "3", "--key", "own.key", out="expected")
+        self.grade("1A", "--seeds", "3", "--key", "own.key")
+        (self.work / "own.key").unlink()
+        self.assertIn("keeps --seeds 3", self.grade("1A,1B"))
+        self.assertEqual(self.seeds(), self.seeds("expected"))
+        [copy] = (self.work / "grades/keys").iterdir()
+        self.assertEqual(stat.S_IMODE(copy.stat().st_mode), 0o600)
+
+        self.grade("1B", "--seeds", "4..5")
+        self.grade("1A,1B")
+        self.assertEqual(self.seeds(), self.seeds("expected") | {"1B": [4, 5]})
+        for path in (self.work / "grades").rglob("*.key"):
+            path.unlink()
+        self.assertIn("pass that key once with --key", self.grade("1A", code=2))
+
+    def test_a_service_keeps_its_raft(self):
+        self.grade("3A", "--raft", "reference", "--strategy", "random", "--seeds", "1")
+        self.assertIn("keeps --raft reference, --seeds 1, --strategy random", self.grade("3A,3B"))
+        self.assertEqual(self.report()["raft"], "reference")
+        self.grade("3B", "--raft", "own")
+        self.assertIn("grade them separately", self.grade("3A,3B", code=2))
+
+    def test_a_course_shares_the_key_of_its_first_folder_and_an_option_overrides_it(self):
+        self.grade("1A", "--seeds", "2")
+        before = self.seeds()
+        self.write_course()
+        self.tool("export", "csv", "grades", "--course", "course")
+        self.assertTrue((self.work / "grades/course-link.json").exists())
+        self.grade("1A")
+        self.assertEqual(self.seeds(), before)
+        self.assertEqual(stat.S_IMODE((self.work / "course/course.key").stat().st_mode), 0o600)
+        shutil.rmtree(self.work / "grades")
+
+        self.write_course("seeds = 1")
+        self.grade("1A", "--seeds", "2", "--course", "course")
+        self.grade("1A")
+        self.assertEqual(self.seeds(), before)
+        self.write_course("seeds = 3")
+        self.grade("1A")
+        self.assertEqual(len(self.seeds()["1A"]), 3)
+
+
+if __name__ == "__main__":
+    unittest.main()
