@@ -41,7 +41,7 @@ class PresentJudges {
 }  // namespace
 
 Remarks RemarkOnChangedTests(const Site& site, const Catalog& catalog, const Store& store,
-                             const std::string& out_dir) {
+                             const StaffCommands& commands) {
   if (catalog.course.folder.empty()) return {};
   PresentJudges judges(site, catalog);
   std::set<std::string> changed;
@@ -53,9 +53,8 @@ Remarks RemarkOnChangedTests(const Site& site, const Catalog& catalog, const Sto
   if (changed.empty()) return {};
   return {Remark(
       absl::StrCat("The tests have changed since the grading of ", absl::StrJoin(changed, ", "),
-                   ", so these points "
-                   "come from the old tests. To use the new tests, grade ",
-                   ReceivedFolder(out_dir), " with --stages ", absl::StrJoin(changed, ","), "."),
+                   ", so these points come from the old tests. To use the new tests, run `",
+                   commands.Regrade({changed.begin(), changed.end()}), "`."),
       {changed.begin(), changed.end()})};
 }
 

@@ -7,6 +7,7 @@
 
 #include <string>
 
+#include "grading/reports/staff_commands.h"
 #include "grading/tables/text.h"
 #include "grading/term/store.h"
 #include "runner/catalog.h"
@@ -16,7 +17,7 @@ namespace grading {
 // A remark that names the stages with results of another judge than the course's present one, and no
 // student. Empty without a course's folder.
 Remarks RemarkOnChangedTests(const Site& site, const Catalog& catalog, const Store& store,
-                             const std::string& out_dir);
+                             const StaffCommands& commands);
 
 }  // namespace grading
 

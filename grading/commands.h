@@ -63,6 +63,7 @@ struct ExportOptions {
   std::string out_dir;     // the folder that `grade --out` wrote
   std::string submission;  // for formats of one submission
   std::string roster;
+  std::string course;
   std::string stage;                 // for formats of one stage
   bool anonymous = false;            // codes in place of names
   std::string out;                   // a file; default: standard output

@@ -20,6 +20,7 @@
 #include "command_line/typed_name.h"
 #include "grading/changed_tests.h"
 #include "grading/commands.h"
+#include "grading/course_site.h"
 #include "grading/export_folder.h"
 #include "grading/export_marks.h"
 #include "grading/export_subject.h"
@@ -40,8 +41,10 @@
 #include "grading/reports/subject.h"
 #include "grading/skeletons.h"
 #include "grading/tables/numbers.h"
+#include "grading/term/decisions_document.h"
 #include "grading/term/folder_lock.h"
 #include "grading/term/named_student.h"
+#include "grading/term/stored_exports.h"
 #include "grading/term/stored_reports.h"
 #include "grading/term/term.h"
 #include "grading/term/time_zone.h"
@@ -90,14 +93,14 @@ absl::StatusOr<std::string> Mail(const ExportOptions& options, const ClassGrades
 }
 
 absl::StatusOr<std::string> Worksheet(const ExportOptions& options, const ClassGrades& grades,
-                                      const ClassFacts& facts, Remarks* remarks) {
+                                      GradebookExport* state) {
   ASSIGN_OR_RETURN(const auto subject, ChooseSubject(options, grades));
   if (options.roster.empty()) {
     return absl::InvalidArgumentError(
         "worksheet fills in the grading worksheet of a Moodle assignment: specify the worksheet "
         "with --roster.");
   }
-  return MoodleWorksheet(grades, options.roster, subject, remarks, facts.view.secret_seeds);
+  return MoodleWorksheet(grades, options.roster, subject, state);
 }
 
 absl::StatusOr<std::string> ForClassroom50(const StudentView& view) {
@@ -112,7 +115,7 @@ absl::StatusOr<std::string> ForClassroom50(const StudentView& view) {
 
 std::map<std::string, Format> Formats(const ExportOptions& options, const ColumnWishes& wishes,
                                       const GradescopeOptions& gradescope, const ClassFacts& facts,
-                                      Remarks* remarks) {
+                                      GradebookExport* state) {
   // The staff's formats narrow the grades to the subject, and all others get them through the student's view.
   const auto narrowed = [&facts](auto write) {
     return [&facts, write](const auto& whole) -> absl::StatusOr<std::string> {
@@ -125,27 +128,24 @@ std::map<std::string, Format> Formats(const ExportOptions& options, const Column
       return write(StudentView(grade, facts.view));
     };
   };
-  const auto gradebook = [&options, &wishes, remarks](auto write) {
-    return [&options, &wishes, remarks,
+  const auto gradebook = [&options, &wishes, state](auto write) {
+    return [&options, &wishes, state,
             write](const ClassGrades& grades) -> absl::StatusOr<std::string> {
-      ASSIGN_OR_RETURN(const auto columns, ColumnsOfSubject(options, grades, wishes, remarks));
-      return write(grades, columns, remarks);
+      ASSIGN_OR_RETURN(const auto columns, ColumnsOfSubject(options, grades, wishes, state));
+      return write(grades, columns, state);
     };
   };
-  const auto class_page = [&facts](const ClassGrades& whole) {
-    if (facts.view.stages.empty()) return ClassHtml(whole, facts.copies);
+  const auto class_page = [&facts, state](const ClassGrades& whole) {
+    if (facts.view.stages.empty()) return ClassHtml(whole, facts.copies, state->commands);
     ClassGrades grades = OnlyStages(whole, facts.view.stages);
     for (Grade& grade : grades.grades)
       grade.sheet.labs.clear();  // they would pass for the semester's totals
-    return ClassHtml(grades, facts.copies);
+    return ClassHtml(grades, facts.copies, state->commands);
   };
   const auto report = [&options, &facts](const StudentView& view) -> absl::StatusOr<std::string> {
     ASSIGN_OR_RETURN(const GradedSource source,
                      ReadGradedSource(view.grade(), options.out_dir, facts.skeletons));
     return StudentHtml(view, source);
-  };
-  const auto moodle = [&facts](const ClassGrades& grades, const auto& columns, Remarks* more) {
-    return MoodleCsv(grades, columns, more, facts.view.secret_seeds);
   };
   const auto for_gradescope = [&gradescope](const StudentView& view) {
     return GradescopeResults(view, gradescope);
@@ -157,15 +157,13 @@ std::map<std::string, Format> Formats(const ExportOptions& options, const Column
       {"csv", {narrowed(PlainCsv), nullptr}},
       {"breakdown", {narrowed(BreakdownCsv), nullptr}},
       {"canvas", {gradebook(CanvasCsv), nullptr}},
-      {"moodle", {gradebook(moodle), nullptr}},
+      {"moodle", {gradebook(MoodleCsv), nullptr}},
       {"worksheet",
-       {[&options, &facts, remarks](const ClassGrades& grades) {
-          return Worksheet(options, grades, facts, remarks);
-        },
+       {[&options, state](const ClassGrades& grades) { return Worksheet(options, grades, state); },
         nullptr}},
       {"mail",
-       {[&options, &facts, remarks](const ClassGrades& grades) {
-          return Mail(options, grades, facts, remarks);
+       {[&options, &facts, state](const ClassGrades& grades) {
+          return Mail(options, grades, facts, &state->remarks);
         },
         nullptr}},
       {"classroom50", {nullptr, for_student(ForClassroom50)}},
@@ -248,6 +246,24 @@ void PrintNotices(const std::vector<std::string>& notices) {
     std::fprintf(stderr, "lab: %s\n", command_line::WithTypedName(PlainText(notice)).c_str());
 }
 
+bool IsForGradebook(const ExportOptions& options) {
+  return options.format == "canvas" || options.format == "moodle" || options.format == "worksheet";
+}
+
+StaffCommands CommandsOf(const ExportOptions& options) {
+  return {.folder = options.out_dir, .course = options.course, .roster = options.roster};
+}
+
+// A row that has released a grade must not count as new for a later submission (term/decisions.h).
+absl::Status RecordExport(const std::string& out_dir, const Store& store, const Term& term,
+                          const ExportRecord& record) {
+  if (DecisionsJson(term.decisions) != DecisionsJson(store.decisions)) {
+    RETURN_IF_ERROR(ConvertStore(out_dir, store));
+    RETURN_IF_ERROR(WriteDecisions(out_dir, term.decisions));
+  }
+  return WriteExportRecord(out_dir, record);
+}
+
 // What the staff must act on before the grades of these stages are final. Empty `stages` stand for all.
 std::vector<std::string> TasksOf(const ExportOptions& options, const Term& term,
                                  const std::vector<std::string>& stages) {
@@ -256,12 +272,11 @@ std::vector<std::string> TasksOf(const ExportOptions& options, const Term& term,
   std::vector<std::string> tasks = NoticesOf(term, stages);
   const Balance balance = BalanceOf(grades);
   if (!balance.strangers.empty()) tasks.push_back(StrangersNote(balance));
-  if (balance.looks > 0) tasks.push_back(ReviewNote(grades));
-  // A gradebook names the cells that it leaves unchanged, and `marks` has just written the sheets.
-  const std::set<std::string> know_marks = {"canvas", "moodle", "worksheet", "marks"};
-  for (const OpenMarking& open : OpenMarkings(grades)) {
-    if (!know_marks.contains(options.format))
-      tasks.push_back(OpenMarkingNote(open, options.out_dir));
+  // A gradebook names the cells that it holds back, and `marks` has just written the sheets.
+  if (balance.looks > 0 && !IsForGradebook(options)) tasks.push_back(ReviewNote(grades));
+  if (!IsForGradebook(options) && options.format != "marks") {
+    for (const OpenMarking& open : OpenMarkings(grades))
+      tasks.push_back(OpenMarkingNote(open, CommandsOf(options)));
   }
   for (const std::string& note : CopyNotes(grades, term.copies)) tasks.push_back(note);
   return tasks;
@@ -304,10 +319,11 @@ void ReleaseRuns(Store* store) {
 absl::StatusOr<int> ExportCommand(const ExportOptions& options, const Site& site) {
   ASSIGN_OR_RETURN(const GradescopeOptions gradescope, ParseGradescope(options));
   ASSIGN_OR_RETURN(const ColumnWishes wishes, ReadWishes(options));
-  Remarks remarks;
+  using Scope = GradebookExport::Scope;
+  GradebookExport state = {.scope = options.stage.empty() ? Scope::kNewGrades : Scope::kSubject,
+                           .commands = CommandsOf(options)};
   ClassFacts facts;
-  const std::map<std::string, Format> formats =
-      Formats(options, wishes, gradescope, facts, &remarks);
+  const std::map<std::string, Format> formats = Formats(options, wishes, gradescope, facts, &state);
   const auto format = formats.find(options.format);
   const bool is_folder = IsFolderFormat(options.format);
   if (format == formats.end() && !is_folder) {
@@ -337,7 +353,8 @@ absl::StatusOr<int> ExportCommand(const ExportOptions& options, const Site& site
     ASSIGN_OR_RETURN(auto opened, OutputFile::Open("--out", options.out));
     file.emplace(std::move(opened));
   }
-  const bool changes_folder = options.format == "all" || options.format == "marks";
+  const bool changes_folder =
+      options.format == "all" || options.format == "marks" || IsForGradebook(options);
   FolderLock lock(options.out_dir,
                   changes_folder ? FolderLock::Use::kAlone : FolderLock::Use::kShared);
   RETURN_IF_ERROR(lock.status());
@@ -351,14 +368,14 @@ absl::StatusOr<int> ExportCommand(const ExportOptions& options, const Site& site
                                     {options.roster, catalog.course.grading.key}));
   }
   ASSIGN_OR_RETURN(const auto tables, ReadTables(catalog, options.out_dir, options.roster));
-  const Remarks changed_tests = RemarkOnChangedTests(site, catalog, store, options.out_dir);
+  const Remarks changed_tests = RemarkOnChangedTests(site, catalog, store, state.commands);
   if (catalog.tests.empty()) catalog.tests = TestsAsGraded(store, catalog.course);
   if (!options.anonymous) lock.KeepFile();
   Term term = CountTerm(catalog, tables, store);
   AddRemarks(on_zone, &term);
   ReleaseRuns(&store);
   term.secret_seeds.hides_all = options.secret_seeds;
-  facts.view.secret_seeds = term.secret_seeds;
+  facts.view.secret_seeds = state.secret_seeds = term.secret_seeds;
   // The output for one submission may reach that student. The changes come first, because `all` erases their traces.
   const bool is_for_staff = is_folder || (format->second.of_class && options.submission.empty());
   if (is_for_staff) std::fputs(ChangesText(term).c_str(), stderr);
@@ -366,12 +383,14 @@ absl::StatusOr<int> ExportCommand(const ExportOptions& options, const Site& site
   ASSIGN_OR_RETURN(facts.view.stages, StagesOfExport(options, term.grades));
   const std::vector<std::string>& stages = facts.view.stages;
   PrintNotices(NoticesOf({.remarks = changed_tests}, stages));
-  RemarkOnOpenDeadlines(options, term.grades, absl::Now(), &remarks);
+  RemarkOnOpenDeadlines(options, term.grades, absl::Now(), &state.remarks);
   if (is_folder) {
     if (options.anonymous && !stages.empty()) term.grades = OnlyStages(term.grades, stages);
     RETURN_IF_ERROR(options.format == "marks"
                         ? ExportMarks(options, term, tables.marks)
                         : ExportFolder(options, site, catalog.course, store, wishes, &term));
+    if (options.format == "marks" && !options.course.empty())
+      RETURN_IF_ERROR(RememberCourse(site, options.out_dir));
     PrintNotices(TasksOf(options, term, stages));
     return kPassed;
   }
@@ -382,10 +401,15 @@ absl::StatusOr<int> ExportCommand(const ExportOptions& options, const Site& site
   if (options.format == "html" && is_for_staff) {
     ASSIGN_OR_RETURN(facts.copies, FindReferenceCopies(term.grades, store, options.out_dir));
   }
+  if (IsForGradebook(options)) {
+    ASSIGN_OR_RETURN(state.record, ReadExportRecord(options.out_dir, store));
+  }
   ASSIGN_OR_RETURN(const std::string text, MakeText(options, format->second, term));
+  if (IsForGradebook(options))
+    RETURN_IF_ERROR(RecordExport(options.out_dir, store, term, state.record));
   if (is_for_staff) {
     PrintNotices(TasksOf(options, term, stages));
-    PrintNotices(TextsOf(remarks));
+    PrintNotices(TextsOf(state.remarks));
   }
   if (file) {
     RETURN_IF_ERROR(file->Write(text));

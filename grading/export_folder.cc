@@ -75,11 +75,13 @@ absl::Status ExportAnonymous(const ExportOptions& options, ClassGrades grades,
   anonymizer.Hide(&grades);
   const PrivateOutput private_output(options.out);
   RETURN_IF_ERROR(KeepUnrecordedReports(options.out));
+  const StaffCommands commands = {
+      .folder = options.out_dir, .course = options.course, .has_names = false};
   for (const Grade& grade : grades.grades) {
     if (!HasReport(grade)) continue;
-    RETURN_IF_ERROR(WriteGrade(grade, options.out, {}, "", secret_seeds));
+    RETURN_IF_ERROR(WriteGrade(grade, options.out, {}, "", secret_seeds, commands));
   }
-  RETURN_IF_ERROR(WriteClassReports(grades, options.out, {}, {}, secret_seeds));
+  RETURN_IF_ERROR(WriteClassReports(grades, options.out, {}, commands));
   Print(
       absl::StrCat("The mapping from codes to students is in ", options.out_dir, "/names.csv.\n"));
   return absl::OkStatus();

@@ -11,6 +11,7 @@
 #include "absl/strings/str_cat.h"
 #include "absl/strings/str_join.h"
 #include "absl/strings/str_split.h"
+#include "grading/reports/grade_json.h"
 #include "grading/reports/gradebook.h"
 
 namespace grading {
@@ -64,14 +65,16 @@ absl::StatusOr<std::vector<std::string>> StagesOfExport(const ExportOptions& opt
 absl::StatusOr<std::vector<ChosenColumn>> ColumnsOfSubject(const ExportOptions& options,
                                                            const ClassGrades& grades,
                                                            const ColumnWishes& wishes,
-                                                           Remarks* remarks) {
-  if (options.stage.empty()) return ChooseColumns(grades, wishes, remarks);
+                                                           GradebookExport* state) {
+  Remarks* const remarks = &state->remarks;
+  if (options.stage.empty()) return ChooseColumns(grades, wishes, &state->record, remarks);
   ASSIGN_OR_RETURN(const Assignment subject, ChooseSubject(options, grades));
   // All assignments stay, so that the column of another one is still recognised as such.
-  ClassGrades narrowed = grades;
+  ClassGrades narrowed = WithoutGrades(grades);
   std::erase_if(narrowed.stages,
                 [&](const std::string& stage) { return !IsPartOf(subject, stage); });
-  ASSIGN_OR_RETURN(std::vector<ChosenColumn> columns, ChooseColumns(narrowed, wishes, remarks));
+  ASSIGN_OR_RETURN(std::vector<ChosenColumn> columns,
+                   ChooseColumns(narrowed, wishes, &state->record, remarks));
   const auto is_wider = [&](const ChosenColumn& it) {
     return it.subject.stages.size() > subject.stages.size();
   };

@@ -10,7 +10,7 @@
 #include "absl/status/statusor.h"
 #include "absl/time/time.h"
 #include "grading/commands.h"
-#include "grading/reports/columns.h"
+#include "grading/reports/gradebook_cells.h"
 
 namespace grading {
 
@@ -25,7 +25,7 @@ absl::StatusOr<std::vector<std::string>> StagesOfExport(const ExportOptions& opt
 absl::StatusOr<std::vector<ChosenColumn>> ColumnsOfSubject(const ExportOptions& options,
                                                            const ClassGrades& grades,
                                                            const ColumnWishes& wishes,
-                                                           Remarks* remarks);
+                                                           GradebookExport* state);
 
 // Names the students who may still submit work whose grades the export releases.
 void RemarkOnOpenDeadlines(const ExportOptions& options, const ClassGrades& grades, absl::Time now,

@@ -122,7 +122,7 @@ void PrintOutcome(const std::vector<Stage>& graded, const Term& term,
   for (const std::string& notice : NoticesOf(term, stages))
     absl::StrAppend(&text, PlainText(notice), "\n");
   for (const std::string& note : CopyNotes(grades, term.copies)) absl::StrAppend(&text, note, "\n");
-  text += BalanceText(grades, folder);
+  text += BalanceText(grades, {.folder = folder});
   Print(absl::StrCat(LinesOf(term, grades, submissions, kept), text.starts_with("\n") ? "" : "\n",
                      text, "\n"));
 }

@@ -87,6 +87,7 @@ Action PrepareExport(Arguments& line) {
   line.Read("--stage", &options.stage);
   line.Read("--anonymous", &options.anonymous);
   line.Read("--roster", &options.roster);
+  line.Read("--course", &options.course);
   line.Read("--title", &options.titles);
   line.Read("--maximum", &options.maxima);
   line.Read("--graders", &options.graders);

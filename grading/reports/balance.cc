@@ -7,7 +7,6 @@
 #include "absl/strings/str_cat.h"
 #include "absl/strings/str_format.h"
 #include "absl/strings/str_join.h"
-#include "command_line/shell_word.h"
 #include "grading/reports/grade_view.h"
 #include "grading/reports/gradebook.h"
 #include "grading/reports/marks_view.h"
@@ -129,21 +128,20 @@ std::string StrangersNote(const Balance& balance) {
       ". The roster's column \"submission\" can name them.");
 }
 
-std::string OpenMarkingNote(const OpenMarking& open, const std::string& folder) {
-  return absl::StrCat(open.Text(), "; `./lab export marks ", command_line::ForShell(folder),
-                      "` writes the sheets.");
+std::string OpenMarkingNote(const OpenMarking& open, const StaffCommands& commands) {
+  return absl::StrCat(open.Text(), "; `", commands.Export("marks"), "` writes the sheets.");
 }
 
-std::string BalanceText(const ClassGrades& grades, const std::string& folder) {
+std::string BalanceText(const ClassGrades& grades, const StaffCommands& commands) {
   const Balance balance = BalanceOf(grades);
   std::string text;
   for (const Grade& grade : grades.grades) {
-    const std::string review = ReviewText(grade);
+    const std::string review = ReviewText(grade, commands);
     if (!review.empty())
       absl::StrAppend(&text, grade.submission, " needs review: ", PlainText(review), "\n");
   }
   for (const OpenMarking& open : OpenMarkings(grades)) {
-    absl::StrAppend(&text, PlainText(OpenMarkingNote(open, folder)), "\n");
+    absl::StrAppend(&text, PlainText(OpenMarkingNote(open, commands)), "\n");
   }
   if (!balance.strangers.empty()) absl::StrAppend(&text, StrangersNote(balance), "\n");
   text += "\n";

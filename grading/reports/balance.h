@@ -11,6 +11,7 @@
 #include <utility>
 #include <vector>
 
+#include "grading/reports/staff_commands.h"
 #include "runner/results/grade.h"
 
 namespace grading {
@@ -41,7 +42,7 @@ struct OpenMarking {
 std::vector<OpenMarking> OpenMarkings(const ClassGrades& grades);
 
 // The marking's text, and the command that writes its sheets into the grades' folder.
-std::string OpenMarkingNote(const OpenMarking& open, const std::string& folder);
+std::string OpenMarkingNote(const OpenMarking& open, const StaffCommands& commands);
 
 // By stage, the percentage of our reference solution that a submission contains.
 using ReferenceMatches = std::map<std::string, int>;
@@ -60,7 +61,7 @@ std::string ReviewNote(const ClassGrades& grades);
 std::string StrangersNote(const Balance& balance);
 
 // For the terminal: the reason for each look, and the balance.
-std::string BalanceText(const ClassGrades& grades, const std::string& folder);
+std::string BalanceText(const ClassGrades& grades, const StaffCommands& commands);
 
 // Sentences about the submissions without a student, and about stages that some students lack.
 std::vector<std::string> BalanceNotes(const Balance& balance);

@@ -56,10 +56,10 @@ void AddScoreCells(const std::optional<Breakdown::Scores>& scores, CsvRow* row) 
     row->Text("").Text("").Text("").Text("");
     return;
   }
-  row->Points(scores->earned);
-  row->Points(scores->after_penalty - scores->earned);
-  row->Points(scores->after_adjustments - scores->after_penalty);
-  row->Points(scores->after_adjustments);
+  // The differences of the rounded scores add up to the printed score.
+  const double earned = AsPrinted(scores->earned), after_penalty = AsPrinted(scores->after_penalty);
+  const double score = AsPrinted(scores->after_adjustments);
+  row->Points(earned).Points(after_penalty - earned).Points(score - after_penalty).Points(score);
 }
 
 }  // namespace

@@ -25,11 +25,15 @@ const grades = document.getElementById('grades');
 const box = document.getElementById('filter');
 const found = document.getElementById('found');
 
+// These states are also parts of other words, as in Kv1B.LateCopy and missing-file.
+const STATES = ['late', 'missing'];
+const matches = (text, word) => STATES.includes(word) ? text.split(' ').includes(word) : text.includes(word);
+
 function filter() {
   const words = box.value.toLowerCase().split(/\s+/).filter(Boolean);
   let shown = 0;
   for (const row of grades.tBodies[0].rows) {
-    row.hidden = !words.every((word) => row.dataset.text.includes(word));
+    row.hidden = !words.every((word) => matches(row.dataset.text, word));
     if (!row.hidden) ++shown;
   }
   found.textContent = shown + ' of ' + grades.tBodies[0].rows.length + ' students';

@@ -242,7 +242,7 @@ std::string GradesTable(const ClassGrades& grades) {
   std::multimap<std::string, const Grade*> by_name;
   for (const Grade& grade : grades.grades) by_name.emplace(Folded(NameOf(grade)), &grade);
   for (const auto& [name, grade] : by_name) text += StudentRow(columns, *grade);
-  text += "</tbody>\n<tfoot><tr><th scope=\"row\">mean</th><td></td>";
+  text += "</tbody>\n<tfoot><tr><th scope=\"row\">mean, without missing work</th><td></td>";
   for (const Assignment& column : columns) {
     absl::StrAppend(&text, "<td class=\"n\">", PercentText(MeanOf(grades, column)), "</td>");
   }
@@ -452,11 +452,12 @@ std::string NameOfClass(const ClassGrades& grades) {
 
 }  // namespace
 
-std::string ClassHtml(const ClassGrades& grades, const ReferenceCopies& copies) {
+std::string ClassHtml(const ClassGrades& grades, const ReferenceCopies& copies,
+                      const StaffCommands& commands) {
   const std::string title = "Grades: " + NameOfClass(grades);
   std::string body =
       absl::StrCat("<header>\n", Element("h1", "", title), "\n</header>\n<main>\n",
-                   TasksHtml(grades, copies), GradesTable(grades), BalanceSection(grades),
+                   TasksHtml(grades, copies, commands), GradesTable(grades), BalanceSection(grades),
                    Mistakes(grades), "<p><a href=\"tests.html\">Which tests fail most</a></p>\n");
   absl::StrAppend(&body, Distribution(grades), Copies(grades), AllFindings(grades),
                   HowItWasGraded(grades), "<section>\n<h2>How points are computed</h2>\n",

@@ -86,17 +86,23 @@ absl::Status AskForTitle(const std::string& subject, const Columns& columns) {
       ". Choose one, as in ", TitleOption(subject, *columns[0]), "."));
 }
 
-// A word for a command line, which needs no quotes.
-std::string WordFor(const Assignment& subject) { return absl::StrJoin(subject.stages, "+"); }
-
-bool IsWholeAssignment(const ClassGrades& grades, const Assignment& subject) {
-  return std::ranges::count(grades.assignments, subject.stages, &Assignment::stages) > 0;
+// The "(12345)" by which Canvas finds an assignment, whatever its title is. Empty without one.
+std::string CanvasNumber(const std::string& title) {
+  const std::string end = title.substr(std::min(title.rfind(" ("), title.size()));
+  const bool is_number = end.size() > 3 && end.ends_with(')') &&
+                         end.find_first_not_of("0123456789", 2) == end.size() - 1;
+  return is_number ? end.substr(1) : "";
 }
 
 class ColumnChooser {
  public:
-  ColumnChooser(const ClassGrades& grades, const ColumnWishes& wishes, Remarks* remarks)
-      : grades_(grades), roster_(grades.roster), wishes_(wishes), remarks_(remarks) {}
+  ColumnChooser(const ClassGrades& grades, const ColumnWishes& wishes, ExportRecord* record,
+                Remarks* remarks)
+      : grades_(grades),
+        roster_(grades.roster),
+        wishes_(wishes),
+        record_(*record),
+        remarks_(remarks) {}
 
   absl::StatusOr<std::vector<ChosenColumn>> ChooseAll() {
     // The columns keep the order of the class's stages, whatever the order of the semester is.
@@ -117,12 +123,16 @@ class ColumnChooser {
                                        absl::StrJoin(grades_.stages, ", "),
                                        " is graded, and no assignment has that name."));
     }
-    return chosen_;
+    for (const auto& [word, column] : new_columns_) record_[word].column = column;
+    if (missing_maxima_.empty()) return chosen_;
+    return absl::InvalidArgumentError(
+        absl::StrCat("the roster does not say how many points a column has. Add ",
+                     absl::StrJoin(missing_maxima_, ", and "), "; the folder will remember it."));
   }
 
  private:
   // The options may call one subject by its name and by its stages.
-  Column WishFor(const Assignment& subject) const {
+  Column OptionsFor(const Assignment& subject) const {
     Column joined;
     for (const auto& [word, wish] : wishes_) {
       if (!IsCalled(subject, word)) continue;
@@ -130,6 +140,38 @@ class ColumnChooser {
       if (wish.possible > 0) joined.possible = wish.possible;
     }
     return joined;
+  }
+
+  std::string AssignmentOf(const Assignment& subject) const {
+    for (const Assignment& it : grades_.assignments) {
+      if (std::ranges::count(it.stages, subject.stages.front()) > 0) return WordFor(it);
+    }
+    return "";
+  }
+
+  // What still holds of the record, with the title that the column has in today's roster.
+  RememberedColumn Remembered(const Assignment& subject) const {
+    const auto known = record_.find(WordFor(subject));
+    if (known == record_.end() || known->second.column.assignment != AssignmentOf(subject))
+      return {};
+    RememberedColumn column = known->second.column;
+    Columns same = ColumnsWithTitle(roster_, column.title);
+    if (same.empty()) same = ColumnsWithTitle(roster_, CanvasNumber(column.title));
+    if (same.size() == 1) column.title = same[0]->title;
+    const bool has_left_roster = same.empty() && !column.title.empty() && !column.is_new;
+    return has_left_roster ? RememberedColumn() : column;
+  }
+
+  // The options of this command, or else those that the folder remembers.
+  Column WishFor(const Assignment& subject) const {
+    Column wish = OptionsFor(subject);
+    const RememberedColumn known = Remembered(subject);
+    if (wish.title.empty()) wish.title = known.title;
+    const Columns named = ColumnsWithTitle(roster_, wish.title);
+    const bool is_other_column =
+        !known.title.empty() && !named.empty() && named[0]->title != known.title;
+    if (wish.possible <= 0 && !is_other_column) wish.possible = known.maximum;
+    return wish;
   }
 
   absl::Status ChooseForAssignment(const Assignment& assignment) {
@@ -181,8 +223,13 @@ class ColumnChooser {
           ". A title that is not in the roster creates a new column."));
     }
     Column column = found.empty() ? Column{.title = wish.title} : *found[0];
+    RememberColumn(subject, wish, found.empty(), &column);
     if (column.title.empty()) column.title = subject.name == word ? "Lab " + word : subject.name;
-    if (wish.possible > 0) column.possible = wish.possible;
+    const bool exists = !found.empty() || !CanvasNumber(column.title).empty();
+    if (column.possible <= 0 && exists) {
+      missing_maxima_.push_back(
+          absl::StrCat("--maximum ", word, "=POINTS for ", Quoted(column.title)));
+    }
     std::string more;
     if (column.possible <= 0) {
       column.possible = 100;
@@ -191,16 +238,31 @@ class ColumnChooser {
     if (found.empty() && !roster_.columns.empty()) {
       absl::StrAppend(&more, " The roster has no such column; --title '", word, "=...' names one.");
     }
-    if (wish.title.empty()) more += QuestionTitle(subject, column.title);
+    if (OptionsFor(subject).title.empty()) more += QuestionTitle(subject, column.title);
     RETURN_IF_ERROR(CheckIsFree(subject, column.title));
     if (!more.empty()) {
       remarks_->push_back(absl::StrCat(subject.name, " goes to the column ", Quoted(column.title),
                                        ", with ", Number(column.possible), " points at most.",
                                        more));
     }
-    RemarkOnIncompleteCells(grades_, subject, remarks_);
     chosen_.push_back({subject, std::move(column)});
     return absl::OkStatus();
+  }
+
+  // Gives the column its maximum, which is the latest one that an option or the roster has stated.
+  void RememberColumn(const Assignment& subject, const Column& wish, bool is_new, Column* column) {
+    const double in_roster = column->possible;
+    const bool roster_has_changed =
+        in_roster > 0 && in_roster != Remembered(subject).roster_maximum;
+    const bool follows_roster = roster_has_changed && OptionsFor(subject).possible <= 0;
+    if (wish.possible > 0 && !follows_roster) column->possible = wish.possible;
+    // Another roster, such as a worksheet, may lack the column.
+    if (column->title.empty() && column->possible <= 0) return;
+    new_columns_[WordFor(subject)] = {.assignment = AssignmentOf(subject),
+                                      .title = column->title,
+                                      .is_new = is_new,
+                                      .maximum = column->possible,
+                                      .roster_maximum = in_roster};
   }
 
   std::string QuestionTitle(const Assignment& subject, const std::string& title) const {
@@ -230,40 +292,21 @@ class ColumnChooser {
   const ClassGrades& grades_;
   const Roster& roster_;
   const ColumnWishes& wishes_;
+  ExportRecord& record_;
   Remarks* remarks_;
   std::vector<ChosenColumn> chosen_;
+  std::map<std::string, RememberedColumn> new_columns_;  // for the record, unless a choice fails
+  std::vector<std::string> missing_maxima_;
 };
 
 }  // namespace
 
 absl::StatusOr<std::vector<ChosenColumn>> ChooseColumns(const ClassGrades& grades,
                                                         const ColumnWishes& wishes,
-                                                        Remarks* remarks) {
-  return ColumnChooser(grades, wishes, remarks).ChooseAll();
+                                                        ExportRecord* record, Remarks* remarks) {
+  return ColumnChooser(grades, wishes, record, remarks).ChooseAll();
 }
 
-void RemarkOnIncompleteCells(const ClassGrades& grades, const Assignment& subject,
-                             Remarks* remarks) {
-  std::vector<std::string> students, unmarked, missing;
-  for (const Grade& grade : grades.grades) {
-    const AssignmentCell cell = CellFor(grade, subject);
-    if (cell.standing == Standing::kMissing) missing.push_back(grade.identifier);
-    if (cell.standing == Standing::kPoints) continue;
-    if (std::ranges::count(cell.parts, Standing::kPoints, &CellPart::standing) == 0) continue;
-    (cell.standing == Standing::kNotMarked ? unmarked : students).push_back(grade.submission);
-  }
-  const auto add = [&](const std::vector<std::string>& names, const std::string& why) {
-    if (names.empty()) return;
-    remarks->push_back(absl::StrCat("The cell of ", subject.name, " stays as it is for ",
-                                    SomeOf(names, 5), ", because ", why));
-  };
-  add(students, "one of its stages is not graded yet, or not yet due.");
-  add(missing, absl::StrCat("the work is missing. It counts as 0 in grades.csv. To export that 0, "
-                            "add a row such as \"",
-                            missing.empty() ? "" : missing.front(), ",",
-                            IsWholeAssignment(grades, subject) ? "total of " : "", WordFor(subject),
-                            ",set 0\" to adjustments.csv."));
-  add(unmarked, "one of its parts is not marked yet.");
-}
+std::string WordFor(const Assignment& subject) { return absl::StrJoin(subject.stages, "+"); }
 
 }  // namespace grading

@@ -10,6 +10,7 @@
 #include <vector>
 
 #include "absl/status/statusor.h"
+#include "grading/reports/export_record.h"
 #include "grading/tables/text.h"
 #include "runner/results/grade.h"
 
@@ -30,14 +31,14 @@ struct ChosenColumn {
 // An assignment of several stages fills its own column, and those that the roster has for its stages.
 // If it has no column, each of its stages gets one.
 //
-// Each column gets a remark. If the column is not clear, the error asks for --title.
+// A title or a maximum stays in the record until an option or the roster changes it. If the column is not
+// clear, or the maximum of an existing one is unknown, the error asks for the option.
 absl::StatusOr<std::vector<ChosenColumn>> ChooseColumns(const ClassGrades& grades,
                                                         const ColumnWishes& wishes,
-                                                        Remarks* remarks);
+                                                        ExportRecord* record, Remarks* remarks);
 
-// A remark if the subject has students with points in some stages, whose cells still get no points.
-void RemarkOnIncompleteCells(const ClassGrades& grades, const Assignment& subject,
-                             Remarks* remarks);
+// "2A+2B": a word for a command line, which needs no quotes.
+std::string WordFor(const Assignment& subject);
 
 }  // namespace grading
 

@@ -9,12 +9,14 @@
 
 namespace grading {
 
-CsvRow& CsvRow::Text(std::string_view bytes) {
+std::string WithoutFormula(std::string_view bytes) {
   // PlainText() replaces a carriage return, so this check uses the original bytes.
   const bool formula =
       !bytes.empty() && bytes != "-" && std::string_view("=+-@\t\r\n").find(bytes[0]) != bytes.npos;
-  return Verbatim((formula ? "'" : "") + PlainText(bytes));
+  return (formula ? "'" : "") + PlainText(bytes);
 }
+
+CsvRow& CsvRow::Text(std::string_view bytes) { return Verbatim(WithoutFormula(bytes)); }
 
 CsvRow& CsvRow::Verbatim(const std::string& text) {
   if (text.find_first_of(",\"\r\n") == text.npos) {

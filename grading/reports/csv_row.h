@@ -27,6 +27,9 @@ class CsvRow {
   std::vector<std::string> cells_;
 };
 
+// The cell that CsvRow::Text() writes, before any quotes.
+std::string WithoutFormula(std::string_view bytes);
+
 // A row of texts.
 std::string CsvHeader(const std::vector<std::string>& cells);
 

@@ -5,6 +5,7 @@
 #include <algorithm>
 #include <filesystem>
 #include <system_error>
+#include <utility>
 
 #include "absl/strings/ascii.h"
 #include "absl/strings/str_cat.h"
@@ -23,14 +24,16 @@
 namespace grading {
 
 absl::Status WriteGrade(const Grade& grade, const std::string& out_dir, const GradedSource& source,
-                        const std::string& marking_aid, const SecretSeeds& secret_seeds) {
+                        const std::string& marking_aid, const SecretSeeds& secret_seeds,
+                        const StaffCommands& commands) {
   RETURN_IF_ERROR(CheckSubmissionName(grade.submission));
   const std::string folder = FolderOf(out_dir, grade.submission);
   RETURN_IF_ERROR(MakeFolder("--out", folder));
   RETURN_IF_ERROR(
       WriteGenerated(folder + "/report.html",
                      StudentHtml(StudentView(grade, {.secret_seeds = secret_seeds}), source)));
-  RETURN_IF_ERROR(WriteGenerated(folder + "/grader.html", GraderHtml(grade, source, marking_aid)));
+  RETURN_IF_ERROR(
+      WriteGenerated(folder + "/grader.html", GraderHtml(grade, source, marking_aid, commands)));
   return WriteReport(folder + "/grade.json", GradeJson(grade));
 }
 
@@ -48,24 +51,41 @@ absl::Status RemoveGrade(const std::string& folder) {
 }
 
 absl::Status WriteClassReports(const ClassGrades& grades, const std::string& out_dir,
-                               const ColumnWishes& wishes, const ReferenceCopies& copies,
-                               const SecretSeeds& secret_seeds) {
+                               const ReferenceCopies& copies, const StaffCommands& commands) {
   RETURN_IF_ERROR(MakeFolder("--out", out_dir));
   absl::Status status = WriteReport(out_dir + "/grades.json", ClassJson(grades));
-  status.Update(WriteGenerated(out_dir + "/grades.html", ClassHtml(grades, copies)));
+  status.Update(WriteGenerated(out_dir + "/grades.html", ClassHtml(grades, copies, commands)));
   status.Update(WriteGenerated(out_dir + "/tests.html", TestsHtml(grades)));
   status.Update(WriteGenerated(out_dir + "/grades.csv", PlainCsv(grades)));
-  Remarks choices;
-  if (const auto columns = ChooseColumns(grades, wishes, &choices); columns.ok()) {
-    status.Update(WriteGenerated(out_dir + "/canvas.csv", CanvasCsv(grades, *columns, &choices)));
-    status.Update(WriteGenerated(out_dir + "/moodle.csv",
-                                 MoodleCsv(grades, *columns, &choices, secret_seeds)));
-  } else {
-    status.Update(RemoveGenerated(out_dir + "/canvas.csv"));
-    status.Update(RemoveGenerated(out_dir + "/moodle.csv"));
-  }
   status.Update(WriteGenerated(out_dir + "/junit.xml", ClassJunit(grades)));
   return status;
+}
+
+ImportFiles MakeImportFiles(const ClassGrades& grades, const ColumnWishes& wishes,
+                            GradebookExport* state) {
+  Remarks choices;
+  const auto columns = ChooseColumns(grades, wishes, &state->record, &choices);
+  if (!columns.ok()) {
+    state->remarks.push_back(PrintedOnce(absl::StrCat(
+        "canvas.csv and moodle.csv are not written, because ", columns.status().message(),
+        " That is an option of `", state->commands.Export("all"), "`.")));
+    return {};
+  }
+  ImportFiles files = {.canvas = CanvasCsv(grades, *columns, state)};
+  // Most remarks would be the same again, and the others concern only Moodle's users.
+  Remarks remarks = std::move(state->remarks);
+  state->remarks.clear();
+  files.moodle = MoodleCsv(grades, *columns, state);
+  state->remarks = std::move(remarks);
+  return files;
+}
+
+absl::Status WriteImportFiles(const ImportFiles& files, const std::string& out_dir) {
+  const auto write = [](const std::string& path, const std::string& text) {
+    return text.empty() ? RemoveGenerated(path) : WriteGenerated(path, text);
+  };
+  RETURN_IF_ERROR(write(out_dir + "/canvas.csv", files.canvas));
+  return write(out_dir + "/moodle.csv", files.moodle);
 }
 
 std::string FolderOf(const std::string& out_dir, const std::string& submission) {

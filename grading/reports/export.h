@@ -23,6 +23,7 @@
 #include "absl/status/statusor.h"
 #include "grading/reports/balance.h"
 #include "grading/reports/columns.h"
+#include "grading/reports/gradebook_cells.h"
 #include "grading/reports/graded_source.h"
 #include "grading/reports/secret_seeds.h"
 #include "runner/results/grade.h"
@@ -32,16 +33,25 @@ namespace grading {
 // Writes the pages and the JSON of one student.
 absl::Status WriteGrade(const Grade& grade, const std::string& out_dir,
                         const GradedSource& source = {}, const std::string& marking_aid = "",
-                        const SecretSeeds& secret_seeds = {});
+                        const SecretSeeds& secret_seeds = {}, const StaffCommands& commands = {});
 
 // Removes a student's folder. Other files in it are a person's, and stay.
 absl::Status RemoveGrade(const std::string& folder);
 
-// Writes the files of the whole class. The grades may be abridged. If the columns of the gradebook
-// are unclear, removes canvas.csv and moodle.csv.
+// Writes the files of the whole class, except those for a platform. The grades may be abridged.
 absl::Status WriteClassReports(const ClassGrades& grades, const std::string& out_dir,
-                               const ColumnWishes& wishes, const ReferenceCopies& copies = {},
-                               const SecretSeeds& secret_seeds = {});
+                               const ReferenceCopies& copies = {},
+                               const StaffCommands& commands = {});
+
+// canvas.csv and moodle.csv. Both are empty if the columns of the gradebook are unclear.
+struct ImportFiles {
+  std::string canvas;
+  std::string moodle;
+};
+// `state` gets the remarks about canvas.csv.
+ImportFiles MakeImportFiles(const ClassGrades& grades, const ColumnWishes& wishes,
+                            GradebookExport* state);
+absl::Status WriteImportFiles(const ImportFiles& files, const std::string& out_dir);
 
 // The folder of the stored result with this origin.
 std::string FolderOf(const std::string& out_dir, const Origin& origin);

@@ -198,6 +198,8 @@ std::string Number(double number) {
   return text == "-0" ? "0" : text;
 }
 
+double AsPrinted(double number) { return std::stod(Number(number)); }
+
 std::string SignedNumber(double number) { return (number > 0 ? "+" : "") + Number(number); }
 
 std::string PointsText(const TestScore& score) {

@@ -95,6 +95,7 @@ std::string NameOf(const Grade& grade);
 
 // At most two decimals: "87.5", "100", "-0.25".
 std::string Number(double number);
+double AsPrinted(double number);          // for sums that must agree with their printed parts
 std::string SignedNumber(double number);  // with "+" if it is positive
 
 // "12.5 of 14", or "open: 14".

@@ -10,10 +10,8 @@
 #include "absl/strings/str_cat.h"
 #include "absl/strings/str_join.h"
 #include "grading/reports/csv_row.h"
-#include "grading/reports/feedback.h"
 #include "grading/reports/grade_view.h"
 #include "grading/reports/gradebook.h"
-#include "grading/reports/gradebook_cells.h"
 #include "grading/reports/marks_view.h"
 #include "grading/reports/review.h"
 #include "grading/students/owners.h"
@@ -28,19 +26,6 @@ void AddPlainCell(const AssignmentCell& cell, CsvRow* row) {
   } else {
     row->Points(PointsOfCell(cell));
   }
-}
-
-std::optional<double> PointsIn(const Column& column, const AssignmentCell& cell) {
-  const std::optional<double> percent = PointsOfCell(cell);
-  return percent ? std::optional(*percent * column.possible / 100) : std::nullopt;
-}
-
-// `cells` are the present grades or comments of the subject's column.
-GradebookCell CellOf(const std::vector<std::string>& cells, const Grade& grade,
-                     const Assignment& subject) {
-  const auto row = static_cast<size_t>(grade.roster_row);
-  return {absl::StrCat(NameOf(grade), " in ", subject.name),
-          grade.in_roster && row < cells.size() ? cells[row] : ""};
 }
 
 // The labs of the requested stages, each once.
@@ -147,39 +132,33 @@ std::string PlainCsv(const ClassGrades& grades) {
 }
 
 std::string CanvasCsv(const ClassGrades& grades, const std::vector<ChosenColumn>& columns,
-                      Remarks* remarks) {
+                      GradebookExport* state) {
+  const ImportTable table = FinalGrades(grades, columns, ImportFormat::kCanvas, state);
   std::vector<std::string> header = {"Student", "ID", "SIS User ID", "SIS Login ID", "Section"};
   CsvRow possible;
   possible.Text("Points Possible").Text("").Text("").Text("").Text("");
-  for (const auto& [subject, column] : columns) {
-    header.push_back(column.title);
-    possible.Points(column.possible);
+  for (const ChosenColumn* it : table.columns) {
+    header.push_back(it->column.title);
+    possible.Points(it->column.possible);
   }
   std::string text = CsvHeader(header) + possible.str();
-  for (const Grade& grade : grades.grades) {
-    const Student student = ForImport(grade);
+  for (const auto& [grade, cells] : table.rows) {
+    const Student student = ForImport(*grade);
     CsvRow row;
     row.Text(student.student).Text(student.id).Text(student.sis_user_id);
     row.Text(student.sis_login_id).Text(student.section);
-    for (const auto& [subject, column] : columns) {
-      const AssignmentCell cell = CellFor(grade, subject);
-      const GradebookCell old = CellOf(column.cells, grade, subject);
-      if (cell.standing == Standing::kExcused) {
-        AddExcuseForCanvas(old, &row, remarks);
-      } else {
-        AddPoints(old, PointsIn(column, cell), /*most=*/std::nullopt, &row, remarks);
-      }
-    }
+    for (const std::string& cell : cells) row.Verbatim(cell);
     text += row.str();
   }
   return text;
 }
 
 std::string MoodleCsv(const ClassGrades& grades, const std::vector<ChosenColumn>& columns,
-                      Remarks* remarks, const SecretSeeds& secret_seeds) {
+                      GradebookExport* state) {
+  const ImportTable table = FinalGrades(grades, columns, ImportFormat::kMoodle, state);
   std::vector<std::string> header = {"Username", "Email address"};
-  for (const auto& [subject, column] : columns) {
-    header.insert(header.end(), {column.title, column.title + " feedback"});
+  for (const ChosenColumn* it : table.columns) {
+    header.insert(header.end(), {it->column.title, it->column.title + " feedback"});
   }
   std::string text = CsvHeader(header);
   const auto is_used = [&](std::string Student::*field) {
@@ -189,32 +168,21 @@ std::string MoodleCsv(const ClassGrades& grades, const std::vector<ChosenColumn>
   const std::array<std::tuple<std::string Student::*, const char*, bool>, 2> names = {
       {{&Student::sis_login_id, "login", is_used(&Student::sis_login_id)},
        {&Student::email, "address", is_used(&Student::email)}}};
-  for (const Grade& grade : grades.grades) {
-    const Student student = ForImport(grade);
+  for (const auto& [grade, cells] : table.rows) {
+    const Student student = ForImport(*grade);
     CsvRow row;
     for (const auto& [field, word, used] : names) {
       // Moodle gives a row with an empty name to the student of the row before it.
       const bool is_gap = (student.*field).empty() && used;
-      row.Text(is_gap ? "unknown-" + grade.submission : student.*field);
+      row.Text(is_gap ? "unknown-" + grade->submission : student.*field);
       if (!is_gap) continue;
-      remarks->push_back(absl::StrCat(NameOf(grade), " has no ", word,
-                                      ", so Moodle cannot find the students by that column."));
+      state->remarks.push_back(
+          absl::StrCat(NameOf(*grade), " has no ", word,
+                       ", so Moodle cannot find the students by that column."));
     }
-    for (const auto& [subject, column] : columns) {
-      const AssignmentCell cell = CellFor(grade, subject);
-      const std::optional<double> points = PointsIn(column, cell);
-      const GradebookCell old = CellOf(column.cells, grade, subject);
-      const bool is_excused = cell.standing == Standing::kExcused;
-      if (is_excused) {
-        AddExcuseForMoodle(old, &row, remarks);
-      } else {
-        AddPoints(old, points, column.possible, &row, remarks);
-      }
-      std::optional<std::string> feedback;
-      if (points || is_excused)
-        feedback = Feedback(StudentView(grade, {subject.stages, secret_seeds}));
-      AddComment(CellOf(column.comments, grade, subject), feedback, MoodleImport::kGradebook, &row,
-                 remarks);
+    for (size_t i = 0; i < cells.size(); ++i) {
+      row.Verbatim(cells[i]);
+      row.Verbatim(CommentFor(*grade, *table.columns[i], ImportFormat::kMoodle, state));
     }
     text += row.str();
   }

@@ -1,7 +1,6 @@
 // Part of Raftlab, under the MIT License (see LICENSE).
 //
-// CSV files for gradebooks. A cell that has neither points nor an excuse stays as it is in the
-// roster (gradebook_cells.h).
+// CSV files for gradebooks. Those for a platform have only the cells that gradebook_cells.h allows.
 
 #ifndef RAFTLAB_GRADING_REPORTS_GRADEBOOK_CSV_H_
 #define RAFTLAB_GRADING_REPORTS_GRADEBOOK_CSV_H_
@@ -11,8 +10,7 @@
 
 #include "absl/status/statusor.h"
 #include "grading/reports/columns.h"
-#include "grading/reports/secret_seeds.h"
-#include "grading/tables/text.h"
+#include "grading/reports/gradebook_cells.h"
 #include "runner/results/grade.h"
 
 namespace grading {
@@ -25,17 +23,16 @@ std::string PlainCsv(const ClassGrades& grades);
 // For Canvas's import of grades: Student,ID,SIS User ID,SIS Login ID,Section, then the columns, and
 // a row of Points Possible. Canvas finds a student by ID, else SIS User ID, else SIS Login ID.
 std::string CanvasCsv(const ClassGrades& grades, const std::vector<ChosenColumn>& columns,
-                      Remarks* remarks);
+                      GradebookExport* state);
 
 // For Moodle's import of grades: Username,Email address, then each column and its feedback.
 std::string MoodleCsv(const ClassGrades& grades, const std::vector<ChosenColumn>& columns,
-                      Remarks* remarks, const SecretSeeds& secret_seeds = {});
+                      GradebookExport* state);
 
 // Fills in the grading worksheet of a Moodle assignment, for its upload there.
 // REQUIRES: the worksheet is the class's roster.
 absl::StatusOr<std::string> MoodleWorksheet(const ClassGrades& grades, const std::string& path,
-                                            const Assignment& subject, Remarks* remarks,
-                                            const SecretSeeds& secret_seeds = {});
+                                            const Assignment& subject, GradebookExport* state);
 
 }  // namespace grading
 

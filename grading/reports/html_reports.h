@@ -22,13 +22,14 @@ std::string StudentHtml(const StudentView& view, const GradedSource& source = {}
 // The same page for the staff, with all findings, the hidden tests, and the commands of a grader.
 // `marking_aid` is HTML (term/marking_aid.h).
 std::string GraderHtml(const Grade& grade, const GradedSource& source = {},
-                       const std::string& marking_aid = "");
+                       const std::string& marking_aid = "", const StaffCommands& commands = {});
 
 // The class on one page, for graders and instructors. It has their tasks, a table of students and assignments, the
 // spread of the points, the tests that fail most, and all findings. The table sorts and filters.
 // The address keeps both settings, as in grades.html#sort=2B&dir=desc&filter=safety.
 // The page links to grader.html and report.html in each student's folder.
-std::string ClassHtml(const ClassGrades& grades, const ReferenceCopies& copies = {});
+std::string ClassHtml(const ClassGrades& grades, const ReferenceCopies& copies = {},
+                      const StaffCommands& commands = {});
 
 // How many fail each test. It is for those who write tests.
 std::string TestsHtml(const ClassGrades& grades);

@@ -33,8 +33,6 @@ std::vector<Change> ReasonsOf(const Grade& grade, const StageScore& stage) {
   return reasons;
 }
 
-double AsPrinted(double points) { return std::stod(Number(points)); }
-
 std::string Line(const std::string& why, double points) {
   return absl::StrCat("  ", why, ": ", SignedNumber(points), "\n");
 }
@@ -44,12 +42,17 @@ std::string Line(const std::string& why, double points) {
 std::string LostPointsText(const Grade& grade, const StageScore& stage) {
   if (stage.possible <= 0) return "";
   std::string text = absl::StrCat(stage.stage.name, ": ", Number(stage.points), " of 100 points\n");
-  double left = 100;
-  for (const Change& reason : ReasonsOf(grade, stage)) {
-    text += Line(reason.why, AsPrinted(left + reason.points) - AsPrinted(left));
-    left += reason.points;
-  }
-  if (AsPrinted(left) < 0) text += Line("a stage has at least 0 points", -left);
+  double left = 100, printed = 100;
+  const auto add = [&](const std::string& why, double points) {
+    text += Line(why, points);
+    left += points;
+    printed += AsPrinted(points);
+  };
+  for (const Change& reason : ReasonsOf(grade, stage)) add(reason.why, reason.points);
+  if (AsPrinted(left) < 0) add("a stage has at least 0 points", -left);
+  // Each reason has the same number as on the report's page.
+  const double rest = AsPrinted(AsPrinted(stage.points) - printed);
+  if (rest != 0) text += Line("rounding", rest);
   return PlainText(text);
 }
 

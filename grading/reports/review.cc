@@ -10,13 +10,14 @@
 #include "absl/strings/str_join.h"
 #include "grading/reports/grade_view.h"
 #include "grading/reports/marks_view.h"
+#include "grading/reports/subject.h"
 #include "grading/tables/text.h"
 #include "sim/rules.h"
 
 namespace grading {
 namespace {
 
-constexpr size_t kLongestReason = 300;  // bytes
+constexpr size_t kLongestReason = 500;  // bytes
 
 constexpr char kSlow[] = "slow";  // no finding has this kind
 
@@ -104,7 +105,10 @@ std::vector<Reason> ReasonsOf(const Grade& grade) {
 }
 
 // What a grader can do about the cause, unless the reason itself says so.
-std::string RemedyFor(const Reason& reason) {
+std::string RemedyFor(const Reason& reason, const StaffCommands& commands) {
+  if (reason.kind == kOlderTests || reason.kind == kUnequalTests)
+    return absl::StrCat("To grade the stored files again, run `", commands.Regrade(reason.stages),
+                        "`.");
   if (reason.kind == kOtherAssignment || reason.kind == kTwoAssignments)
     return "If you graded a download with the wrong --stages, repeat that command with --withdraw.";
   if (reason.kind == kOtherBranch) return "Use --branch to grade another branch.";
@@ -145,6 +149,14 @@ std::vector<std::string> ReviewReasons(const Grade& grade) {
 
 bool NeedsReview(const Grade& grade) { return !ReasonsOf(grade).empty(); }
 
+bool NeedsReviewIn(const Grade& grade, const std::vector<std::string>& stages) {
+  // A fault in one stage hides the reasons of the others.
+  if (!grade.results.fault.empty()) return NeedsReview(OnlyStages(grade, stages));
+  return std::ranges::any_of(ReasonsOf(grade), [&](const Reason& it) {
+    return it.stages.empty() || std::ranges::find_first_of(it.stages, stages) != it.stages.end();
+  });
+}
+
 std::vector<std::string> StagesToReview(const Grade& grade) {
   std::set<std::string> stages;
   for (const Reason& reason : ReasonsOf(grade))
@@ -152,11 +164,11 @@ std::vector<std::string> StagesToReview(const Grade& grade) {
   return {stages.begin(), stages.end()};
 }
 
-std::string ReviewText(const Grade& grade) {
+std::string ReviewText(const Grade& grade, const StaffCommands& commands) {
   std::vector<std::string> sentences = ReviewReasons(grade);
   std::set<std::string> acceptable, without_time;
   for (const Reason& reason : ReasonsOf(grade)) {
-    const std::string remedy = RemedyFor(reason);
+    const std::string remedy = RemedyFor(reason, commands);
     if (!remedy.empty() && std::ranges::count(sentences, remedy) == 0) sentences.push_back(remedy);
     (reason.kind == kLateWithoutTime ? without_time : acceptable)
         .insert(reason.stages.begin(), reason.stages.end());
@@ -172,6 +184,8 @@ std::string ReviewText(const Grade& grade) {
   }
   // An "ok" for late work without a time would waive its penalty.
   for (const std::string& stage : without_time) acceptable.erase(stage);
+  // An excused stage ignores every other row.
+  for (const std::string& stage : ExcusedStages(grade)) acceptable.erase(stage);
   if (!acceptable.empty() && grade.results.fault.empty()) {
     sentences.push_back(absl::StrCat("To accept the score, add the row \"", grade.identifier, ",",
                                      absl::StrJoin(acceptable, "+"), ",ok\" to adjustments.csv."));

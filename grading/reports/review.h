@@ -9,6 +9,7 @@
 #include <string>
 #include <vector>
 
+#include "grading/reports/staff_commands.h"
 #include "runner/results/grade.h"
 
 namespace grading {
@@ -49,10 +50,11 @@ bool HasLostByTheClock(const TestResult& test);
 // sentence that begins with its stages: "2A, 2B: raft/raft.cc is missing."
 std::vector<std::string> ReviewReasons(const Grade& grade);
 bool NeedsReview(const Grade& grade);
+bool NeedsReviewIn(const Grade& grade, const std::vector<std::string>& stages);
 std::vector<std::string> StagesToReview(const Grade& grade);
 
 // For the staff: the reasons, and then the rows or commands that settle them. Empty for a final grade.
-std::string ReviewText(const Grade& grade);
+std::string ReviewText(const Grade& grade, const StaffCommands& commands = {});
 
 // The state of the grade in a few words: "graded", "needs review", "build failed", "nothing to
 // grade", "interrupted", "framework fault", "nothing handed in", "not marked yet".

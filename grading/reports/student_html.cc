@@ -8,16 +8,18 @@
 
 #include "absl/strings/str_cat.h"
 #include "absl/strings/str_join.h"
+#include "absl/strings/str_replace.h"
 #include "absl/strings/str_split.h"
-#include "absl/strings/strip.h"
 #include "grading/reports/assignments_html.h"
 #include "grading/reports/grade_view.h"
 #include "grading/reports/html_page.h"
 #include "grading/reports/html_reports.h"
+#include "grading/reports/marks_view.h"
 #include "grading/reports/review.h"
 #include "grading/reports/source_html.h"
 #include "grading/reports/student.js.h"
 #include "grading/reports/subject.h"
+#include "grading/tables/patterns.h"
 #include "grading/tables/text.h"
 #include "grading/tables/times.h"
 #include "runner/results/causes.h"
@@ -33,9 +35,17 @@ constexpr size_t kMostOfAReport = 60'000;
 constexpr size_t kMostOfTheBuild = 100'000;
 constexpr size_t kMostOfANote = 400;
 
-std::string Head(const Grade& grade, Audience reader, bool has_totals, const Listings& listings) {
+struct Reader {
+  bool is_staff() const { return audience == Audience::kStaff; }
+
+  Audience audience = Audience::kStudent;
+  StaffCommands commands;
+};
+
+std::string Head(const Grade& grade, const Reader& reader, bool has_totals,
+                 const Listings& listings) {
   std::string text = absl::StrCat("<header>\n", Element("h1", "dir=\"auto\"", NameOf(grade)), "\n");
-  if (reader == Audience::kStaff) {
+  if (reader.is_staff()) {
     text +=
         "<p class=\"soft\">This page is for the staff. The student gets "
         "<a href=\"report.html\">report.html</a>.</p>\n";
@@ -44,8 +54,8 @@ std::string Head(const Grade& grade, Audience reader, bool has_totals, const Lis
     text +=
         Element("p", "", "The framework gave up, which costs no points: " + grade.results.fault);
   } else if (NeedsReview(grade)) {
-    const std::string why =
-        reader == Audience::kStaff ? ReviewText(grade) : absl::StrJoin(ReviewReasons(grade), " ");
+    const std::string why = reader.is_staff() ? ReviewText(grade, reader.commands)
+                                              : absl::StrJoin(ReviewReasons(grade), " ");
     text += Element("p", "dir=\"ltr\"", "This grade is not final. " + why) + "\n";
   }
   return absl::StrCat(text, AssignmentsHtml(grade, listings), has_totals ? SemesterHtml(grade) : "",
@@ -178,14 +188,14 @@ std::string Report(const Run& run, const Listings& listings, const std::string& 
 }
 
 // A grader replays the stored files, and a student replays those in the student's own folder.
-std::string ReplayHtml(const Grade& grade, const Run& run, Audience reader) {
-  std::string replay = ReplayLine(run, grade.results.strategy);
-  if (reader == Audience::kStaff) {
-    replay = absl::StrCat(absl::StripSuffix(replay, " --isolated"),
-                          " --submission grades/submissions/", grade.submission);
-  }
+std::string ReplayCommand(const Grade& grade, const Run& run, const Reader& reader) {
+  const std::string line = ReplayLine(run, grade.results.strategy);
+  return reader.is_staff() ? reader.commands.Replay(line, grade.submission) : line;
+}
+
+std::string ReplayHtml(const Grade& grade, const Run& run, const Reader& reader) {
   return absl::StrCat("<p class=\"replay\"><span class=\"soft\">replay it:</span> ",
-                      Element("code", "", replay), "</p>\n");
+                      Element("code", "", ReplayCommand(grade, run, reader)), "</p>\n");
 }
 
 const TestScore* ScoreOf(const Grade& grade, const std::string& test) {
@@ -228,15 +238,31 @@ std::string PinFailure(const Run& run, const std::string& stage, const std::stri
                             "</p>\n");
 }
 
-std::string Mistake(const Grade& grade, const Cause& cause, Audience reader,
-                    const std::string& anchor, std::set<std::string>* seen, Listings* listings) {
-  double cost = 0;
+// The cost in each assignment, out of its 100 points. Its stages and marks have only a share of them.
+std::string CostText(const Grade& grade, const Cause& cause) {
   std::vector<std::string> costs;
-  for (const StageScore& stage : grade.sheet.stages) {
-    const double price = PriceOf(cause, stage);
-    cost += price;
-    if (price > 0) costs.push_back(absl::StrCat(Number(price), " in ", stage.stage.name));
+  for (const AssignmentCell& cell : grade.cells) {
+    double weighted = 0, weights = 0;
+    for (const CellPart& part : cell.parts) {
+      if (part.standing == Standing::kExcused) continue;
+      const double weight =
+          cell.parts.size() == 1 ? 1 : part.weight;  // it may be outside the course
+      const StageScore* const score = StageOf(grade, part.stage);
+      weights += weight;
+      if (score != nullptr) weighted += weight * PriceOf(cause, *score);
+    }
+    if (weighted <= 0) continue;
+    const MarkedWork* const work = WorkOf(grade, cell.assignment);
+    const std::string cost =
+        Number(weighted / weights * (work == nullptr ? 100 : PointsOfTests(*work)) / 100);
+    costs.push_back(
+        absl::StrCat(cost, cost == "1" ? " point" : " points", " in ", cell.assignment));
   }
+  return costs.empty() ? "" : "; it costs " + absl::StrJoin(costs, ", ");
+}
+
+std::string Mistake(const Grade& grade, const Cause& cause, const Reader& reader,
+                    const std::string& anchor, std::set<std::string>* seen, Listings* listings) {
   std::string tests;
   for (const auto& [test, first, runs, losses, stalled] : cause.tests) {
     const TestScore* score = ScoreOf(grade, test->test.name);
@@ -248,8 +274,7 @@ std::string Mistake(const Grade& grade, const Cause& cause, Audience reader,
                  ? absl::StrCat("seen with ", Plural(runs, "seed"), "; the test continued")
                  : HowOften(*test,
                             score == nullptr ? runs : score->tally.passed + score->tally.failed)));
-    if (first != &cause.first())
-      tests += Element("code", "", ReplayLine(*first, grade.results.strategy));
+    if (first != &cause.first()) tests += Element("code", "", ReplayCommand(grade, *first, reader));
     tests += "</li>\n";
   }
   const Run& run = cause.first();
@@ -263,16 +288,14 @@ std::string Mistake(const Grade& grade, const Cause& cause, Audience reader,
                            CutText(PlainText(event), kMostOfAReport))),
       "\n<p>", Badge(VerdictName(run.verdict)),
       run.rule.id.empty() ? "" : " " + Element("code", "", run.rule.id), " in ",
-      Plural(std::ssize(cause.tests), "test"),
-      cost > 0 ? absl::StrCat("; it costs ", Number(cost), cost == 1 ? " point" : " points") : "",
-      costs.size() > 1 ? absl::StrCat(" (", absl::StrJoin(costs, ", "), ")") : "", "</p>\n",
+      Plural(std::ssize(cause.tests), "test"), XmlEscape(CostText(grade, cause)), "</p>\n",
       rule.empty() ? "" : Element("p", "", CutText(PlainText(rule), kMostOfAReport)) + "\n", places,
       ReplayHtml(grade, run, reader), Report(run, *listings, stage), "<details",
       cause.tests.size() > 3 ? "" : " open", "><summary>Where it was seen</summary>\n<ul>\n", tests,
       "</ul></details>\n</article>\n");
 }
 
-std::string Mistakes(const Grade& grade, Audience reader, Listings* listings) {
+std::string Mistakes(const Grade& grade, const Reader& reader, Listings* listings) {
   const std::vector<Cause> causes = FindCauses(grade.results);
   if (causes.empty()) return "";
   std::string text =
@@ -300,8 +323,21 @@ void PinWarnings(const TestResult& test, Listings* listings) {
   }
 }
 
+// The same text with the reader's replay commands, each of which ends a line.
+std::string WithCommands(const std::string& text, const Grade& grade, const Reader& reader) {
+  if (text.empty() || !reader.is_staff()) return text;
+  std::map<std::string, std::string> commands;
+  for (const TestResult& test : grade.results.tests) {
+    for (const Run& run : test.runs)
+      commands[ReplayLine(run, grade.results.strategy) + "\n"] =
+          ReplayCommand(grade, run, reader) + "\n";
+  }
+  // A narrow terminal may have broken a command into rows.
+  return absl::StrReplaceAll(ReplaceMatches(R"( \\\n *)", text, " "), commands);
+}
+
 // One block for each set of files, because the same number may be another line in other files.
-std::string WarningsSection(const Grade& grade, Listings* listings) {
+std::string WarningsSection(const Grade& grade, const Reader& reader, Listings* listings) {
   std::map<std::string, Results> by_source;
   for (const TestResult& test : grade.results.tests) {
     PinWarnings(test, listings);
@@ -311,8 +347,8 @@ std::string WarningsSection(const Grade& grade, Listings* listings) {
   }
   std::string html;
   for (const auto& [address, results] : by_source) {
-    html += Pre(CutText(WarningsText(results), kMostOfAReport), *listings,
-                results.tests.front().test.stage);
+    html += Pre(CutText(WithCommands(WarningsText(results), grade, reader), kMostOfAReport),
+                *listings, results.tests.front().test.stage);
   }
   return html.empty() ? ""
                       : "<section id=\"warnings\">\n<h2>Warnings</h2>\n" + html + "</section>\n";
@@ -396,16 +432,16 @@ std::string Provenance(const Grade& grade) {
   return text + "</section>\n";
 }
 
-std::string ReportPage(const Grade& grade, Audience reader, bool has_totals,
+std::string ReportPage(const Grade& grade, const Reader& reader, bool has_totals,
                        const GradedSource& source, const std::string& marking_aid) {
   Listings listings(grade, source);
   std::string body = Head(grade, reader, has_totals, listings) + "<main>\n" + marking_aid;
   body += FailedBuilds(grade, &listings);
-  body += MarksHtml(grade, reader, &listings);
+  body += MarksHtml(grade, reader.audience, &listings);
   body += Mistakes(grade, reader, &listings);
-  body += SectionHtml("Findings", FindingsHtml(grade.findings, reader));
+  body += SectionHtml("Findings", FindingsHtml(grade.findings, reader.audience));
   for (const StageScore& stage : grade.sheet.stages) body += StageSection(grade, stage);
-  body += WarningsSection(grade, &listings);
+  body += WarningsSection(grade, reader, &listings);
   if (grade.build.ok) body += BuildSection(grade, "", "build", &listings);
   absl::StrAppend(&body, listings.Html(), History(grade), Provenance(grade),
                   "<section>\n<h2>How points are computed</h2>\n",
@@ -418,12 +454,12 @@ std::string ReportPage(const Grade& grade, Audience reader, bool has_totals,
 
 std::string StudentHtml(const StudentView& view, const GradedSource& source) {
   return view.seeds().InWords(
-      ReportPage(view.grade(), Audience::kStudent, view.is_whole_semester(), source, ""));
+      ReportPage(view.grade(), Reader(), view.is_whole_semester(), source, ""));
 }
 
 std::string GraderHtml(const Grade& grade, const GradedSource& source,
-                       const std::string& marking_aid) {
-  return ReportPage(grade, Audience::kStaff, /*has_totals=*/true, source, marking_aid);
+                       const std::string& marking_aid, const StaffCommands& commands) {
+  return ReportPage(grade, {Audience::kStaff, commands}, /*has_totals=*/true, source, marking_aid);
 }
 
 }  // namespace grading

@@ -27,10 +27,10 @@ std::string TaskHtml(const std::string& title, const std::string& advice,
                       absl::StrJoin(items, "</li>\n<li>"), "</li>\n</ul></details>\n");
 }
 
-std::string LooksTask(const ClassGrades& grades) {
+std::string LooksTask(const ClassGrades& grades, const StaffCommands& commands) {
   std::vector<std::string> items;
   for (const Grade& grade : grades.grades) {
-    const std::string review = ReviewText(grade);
+    const std::string review = ReviewText(grade, commands);
     if (review.empty()) continue;
     items.push_back(
         absl::StrCat(LinkToReport(grade), ": ", Element("span", "dir=\"ltr\"", review)));
@@ -40,7 +40,7 @@ std::string LooksTask(const ClassGrades& grades) {
                   "Fix the cause, or decide.", items, items.size());
 }
 
-std::string MarkingTasks(const ClassGrades& grades) {
+std::string MarkingTasks(const ClassGrades& grades, const StaffCommands& commands) {
   constexpr size_t kNamesInALine = 8;
   std::string html;
   for (OpenMarking& open : OpenMarkings(grades)) {
@@ -48,9 +48,9 @@ std::string MarkingTasks(const ClassGrades& grades) {
     std::vector<std::string> links;
     links.reserve(open.students.size());
     for (const Grade* grade : open.students) links.push_back(LinkToReport(*grade));
-    html +=
-        TaskHtml(XmlEscape(open.Text()), "Fill in the sheets of <code>./lab export marks</code>.",
-                 {absl::StrJoin(links, "; ")}, links.size() / kNamesInALine);
+    html += TaskHtml(XmlEscape(open.Text()),
+                     "Fill in the sheets of " + Element("code", "", commands.Export("marks")) + ".",
+                     {absl::StrJoin(links, "; ")}, links.size() / kNamesInALine);
   }
   return html;
 }
@@ -93,9 +93,10 @@ std::string RemarksSection(const ClassGrades& grades) {
 
 }  // namespace
 
-std::string TasksHtml(const ClassGrades& grades, const ReferenceCopies& copies) {
-  const std::string tasks =
-      absl::StrCat(LooksTask(grades), MarkingTasks(grades), StrangersTask(grades));
+std::string TasksHtml(const ClassGrades& grades, const ReferenceCopies& copies,
+                      const StaffCommands& commands) {
+  const std::string tasks = absl::StrCat(LooksTask(grades, commands),
+                                         MarkingTasks(grades, commands), StrangersTask(grades));
   return absl::StrCat(
       "<section id=\"tasks\">\n<h2>To do</h2>\n",
       tasks.empty() ? "<p>Nothing: no grade needs review or manual grading.</p>\n" : tasks,

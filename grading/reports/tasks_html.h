@@ -12,7 +12,8 @@
 
 namespace grading {
 
-std::string TasksHtml(const ClassGrades& grades, const ReferenceCopies& copies);
+std::string TasksHtml(const ClassGrades& grades, const ReferenceCopies& copies,
+                      const StaffCommands& commands);
 
 // The student's name as markup, which links from the class's page to the grader's page if there is one.
 std::string LinkToReport(const Grade& grade);

@@ -6,10 +6,6 @@
 #include "absl/status/status.h"
 #include "absl/strings/str_cat.h"
 #include "grading/reports/csv_row.h"
-#include "grading/reports/feedback.h"
-#include "grading/reports/grade_view.h"
-#include "grading/reports/gradebook.h"
-#include "grading/reports/gradebook_cells.h"
 #include "grading/reports/gradebook_csv.h"
 #include "grading/students/titles.h"
 #include "grading/students/worksheet.h"
@@ -19,57 +15,55 @@
 namespace grading {
 
 absl::StatusOr<std::string> MoodleWorksheet(const ClassGrades& grades, const std::string& path,
-                                            const Assignment& subject, Remarks* remarks,
-                                            const SecretSeeds& secret_seeds) {
+                                            const Assignment& subject, GradebookExport* state) {
   const PlatformTitles& known = KnownTitles();
   ASSIGN_OR_RETURN(Table table, ReadWorksheet(path, known.grade));
   const ColumnNumber ids = table.Find(known.id), points = table.Find(known.grade);
   const ColumnNumber maxima = table.Find(known.maximum), feedback = table.Find(known.feedback);
   if (!points || !maxima) return WorksheetLacks(table, known.maximum);
-  std::map<std::string, const Grade*> by_id;
-  for (const Grade& grade : grades.grades) {
-    if (grade.in_roster && !grade.student.id.empty()) by_id[grade.student.id] = &grade;
-  }
-  RemarkOnIncompleteCells(grades, subject, remarks);
   for (const Assignment& whole : grades.assignments) {
     if (whole.stages == subject.stages || std::ranges::count(whole.stages, subject.name) == 0)
       continue;
-    remarks->push_back(absl::StrCat("The worksheet has only the tests of ", subject.name,
-                                    ". For the whole assignment, use --stage '", whole.name, "'."));
+    state->remarks.push_back(absl::StrCat("The worksheet has only the tests of ", subject.name,
+                                          ". For the whole assignment, use --stage '", whole.name,
+                                          "'."));
+  }
+
+  std::map<std::string, const TableRow*> by_id;
+  for (const TableRow& row : table.rows) by_id[row[ids]] = &row;
+  std::vector<ChosenColumn> columns = {{.subject = subject}};
+  Column& column = columns.front().column;
+  std::map<const Grade*, const TableRow*> row_of;
+  for (const Grade& grade : grades.grades) {
+    if (!grade.in_roster || !by_id.contains(grade.student.id)) continue;
+    const TableRow& row = *(row_of[&grade] = by_id.at(grade.student.id));
+    const auto place = static_cast<size_t>(grade.roster_row);
+    column.cells.resize(std::max(column.cells.size(), place + 1));
+    column.comments.resize(column.cells.size());
+    column.cells[place] = row[points];
+    if (feedback) column.comments[place] = row.saved[*feedback];
+    // Moodle repeats the assignment's maximum in each row.
+    column.possible = ParseNumber(row[maxima]).value_or(0);
+    if (column.possible > 0) continue;
+    return absl::InvalidArgumentError(
+        absl::StrCat(table.PlaceOf(row), ": the maximum grade ", Quoted(row[maxima]),
+                     " is not an unambiguous number; write it as in 1000 or 12.5."));
+  }
+
+  std::map<const TableRow*, std::string> filled;  // in the order of the worksheet
+  const ImportTable finals = FinalGrades(grades, columns, ImportFormat::kWorksheet, state);
+  for (const auto& [grade, values] : finals.rows) {
+    if (!row_of.contains(grade)) continue;
+    std::vector<std::string> cells = row_of.at(grade)->saved;
+    cells[*points] = values.front();
+    if (feedback)
+      cells[*feedback] = CommentFor(*grade, columns.front(), ImportFormat::kWorksheet, state);
+    CsvRow row;
+    for (const std::string& cell : cells) row.Verbatim(cell);
+    filled[row_of.at(grade)] = row.str();
   }
   std::string text = CsvHeader(table.titles);
-  for (const TableRow& row : table.rows) {
-    const auto found = by_id.find(row[ids]);
-    const AssignmentCell cell =
-        found == by_id.end() ? AssignmentCell() : CellFor(*found->second, subject);
-    const bool is_graded = cell.standing == Standing::kPoints;
-    const bool is_excused = cell.standing == Standing::kExcused;
-    const double maximum = ParseNumber(row[maxima]).value_or(0);
-    if (is_graded && maximum <= 0) {
-      return absl::InvalidArgumentError(
-          absl::StrCat(table.PlaceOf(row), ": the maximum grade ", Quoted(row[maxima]),
-                       " is not an unambiguous number; write it as in 1000 or 12.5."));
-    }
-    CsvRow filled;
-    for (size_t i = 0; i < row.saved.size(); ++i) {
-      const bool is_ours = i == points || i == feedback;
-      if (!is_ours || !(is_graded || is_excused)) {
-        filled.Verbatim(row.saved[i]);
-        continue;
-      }
-      const Grade& grade = *found->second;
-      const GradebookCell old = {absl::StrCat(NameOf(grade), " in ", subject.name), row.saved[i]};
-      if (i == feedback) {
-        const StudentView view(grade, {subject.stages, secret_seeds});
-        AddComment(old, Feedback(view), MoodleImport::kWorksheet, &filled, remarks);
-      } else if (is_excused) {
-        AddExcuseForMoodle(old, &filled, remarks);
-      } else {
-        AddPoints(old, cell.points * maximum / 100, maximum, &filled, remarks);
-      }
-    }
-    text += filled.str();
-  }
+  for (const auto& [row, line] : filled) text += line;
   return text;
 }
 

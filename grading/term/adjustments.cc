@@ -24,7 +24,7 @@ Notice OtherFilesCount(const Rule& rule, const StoredResult* counted) {
   return {Finding::Severity::kWarning, kOldDecision, rule.Key(),
           absl::StrCat(rule.place, " was written for other files of ", rule.stage,
                        ". Remove the row, or write ", FilesWord(counted).substr(0, 12),
-                       " into its column \"files\".")};
+                       " into its column \"files\", or else at its end.")};
 }
 
 // The row keeps its effect, because it may be meant for the new work too, as after cheating.
@@ -37,7 +37,7 @@ Notice WorkHasArrived(const Rule& rule, const CountedVersion& version) {
       rule.place, " was written when ", rule.stage, " was missing, and still sets its score to ",
       Number(rule.number), ", although work has arrived since", days,
       ". To count that work, remove the row. To keep the score, write ",
-      FilesWord(&version.result).substr(0, 12), " into its column \"files\".");
+      FilesWord(&version.result).substr(0, 12), " into its column \"files\", or else at its end.");
   return notice;
 }
 
@@ -52,6 +52,7 @@ bool CheckFiles(const Rule& rule, StageGrade* stage, Ledger* ledger) {
     return true;
   }
   if (counted == nullptr || rule.IsAbout(counted)) return true;
+  if (rule.admits_files) return false;  // they compete, but another version is better
   const bool was_missing = rule.kind == Rule::Kind::kSet && rule.IsAbout(nullptr);
   stage->notices.push_back(was_missing ? WorkHasArrived(rule, *stage->version)
                                        : OtherFilesCount(rule, counted));
@@ -117,8 +118,22 @@ void QuestionHighPoints(StageGrade* stage) {
                                          "and \"set 80\" replaces them.")});
 }
 
-void CheckWrittenTime(const Rule& rule, const Choice& choice, const LateTerms& terms,
-                      StageGrade* stage, ClassCount* count) {
+// A time may let another version count. That needs no review if the row's writer knew that version.
+bool WasKnownToWriter(const Rule& rule, const Choice& choice, const StudentFacts& facts,
+                      const Ledger& ledger) {
+  const auto dated = std::ranges::find_if(facts.results, [&](const StoredResult& it) {
+    return it.stage() == rule.stage && rule.IsAbout(&it);
+  });
+  if (dated == facts.results.end()) return false;
+  if (ledger.HasBasis(rule, *choice.result)) return true;
+  // A row that names its files has no record, so only the order of the versions can tell.
+  const std::optional<int64_t> number = dated->receipts.front().number;
+  if (number && choice.receipt.number) return choice.receipt.number < number;
+  return choice.result->graded <= dated->graded;
+}
+
+void CheckWrittenTime(const Rule& rule, const Choice& choice, const StudentFacts& facts,
+                      const LateTerms& terms, StageGrade* stage, ClassCount* count) {
   if (!terms.deadlines.contains(rule.stage)) {
     count->remarks.insert(rule.RemarkOnIt(
         absl::StrCat(rule.place, " costs nothing, because ", rule.stage, " has no deadline.")));
@@ -128,18 +143,23 @@ void CheckWrittenTime(const Rule& rule, const Choice& choice, const LateTerms& t
     count->remarks.insert(rule.NotUsed("another row replaces it, or its files are not there"));
   } else if (rule.files.empty()) {
     count->ledger.RecordFiles(rule, found->second);
+    for (const StoredResult& it : facts.results) {
+      if (it.stage() == rule.stage && FilesWord(&it) != found->second)
+        count->ledger.BasisFor(rule, it, BasisOf(it.score));
+    }
   }
   const bool has_own_time = std::ranges::any_of(
       choice.written, [&](const auto& it) { return it.second == FilesWord(choice.result); });
-  if (!has_own_time && !rule.files.empty()) {
+  if (!has_own_time && !rule.files.empty() &&
+      !WasKnownToWriter(rule, choice, facts, count->ledger)) {
     stage->notices.push_back(OtherFilesCount(rule, choice.result));
   }
 }
 
 }  // namespace
 
-void CheckWrittenTimes(const std::vector<Choice>& choices, const LateTerms& terms,
-                       StudentGrade* grade, ClassCount* count) {
+void CheckWrittenTimes(const std::vector<Choice>& choices, const StudentFacts& facts,
+                       const LateTerms& terms, StudentGrade* grade, ClassCount* count) {
   for (const Rule* rule : terms.handed_in) {
     const auto choice = std::ranges::find(choices, rule->stage,
                                           [](const Choice& it) { return it.result->stage(); });
@@ -147,7 +167,7 @@ void CheckWrittenTimes(const std::vector<Choice>& choices, const LateTerms& term
       count->remarks.insert(
           rule->NotUsed(absl::StrCat(rule->who, " has no submission of ", rule->stage)));
     } else if (!choice->result->is_fault()) {
-      CheckWrittenTime(*rule, *choice, terms, grade->Find(rule->stage), count);
+      CheckWrittenTime(*rule, *choice, facts, terms, grade->Find(rule->stage), count);
     }
   }
 }

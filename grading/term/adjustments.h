@@ -15,8 +15,8 @@ namespace grading {
 
 // The choice has used the rows "handed in". This records their files, and reports those that were
 // written for other files or have no effect.
-void CheckWrittenTimes(const std::vector<Choice>& choices, const LateTerms& terms,
-                       StudentGrade* grade, ClassCount* count);
+void CheckWrittenTimes(const std::vector<Choice>& choices, const StudentFacts& facts,
+                       const LateTerms& terms, StudentGrade* grade, ClassCount* count);
 
 // The cells have applied the adjustments (cell_points.h). A row that no longer fits still changes the points, but the grade needs review.
 void CheckAdjustments(const StudentFacts& facts, StudentGrade* grade, ClassCount* count);

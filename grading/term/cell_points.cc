@@ -17,15 +17,17 @@
 namespace grading {
 namespace {
 
+// `earned` are the points of the tests, and `so_far` includes the earlier changes.
+double ChangeBy(const Rule& rule, double earned, double so_far) {
+  if (rule.kind == Rule::Kind::kSet) return rule.number - so_far;
+  return rule.kind == Rule::Kind::kAddPercent ? rule.number * (earned / 100) : rule.number;
+}
+
 // REQUIRES: `score->points` are still those of the tests.
 void AddChange(const Rule& rule, const std::string& why, StageScore* score) {
-  double points = rule.number;
-  if (rule.kind == Rule::Kind::kAddPercent) points *= score->points / 100;
-  if (rule.kind == Rule::Kind::kSet) {
-    for (const Change& change : score->changes) points -= change.points;
-    points -= score->points;
-  }
-  score->changes.push_back({why, points});
+  double so_far = score->points;
+  for (const Change& change : score->changes) so_far += change.points;
+  score->changes.push_back({why, ChangeBy(rule, score->points, so_far)});
 }
 
 double WithChanges(const StageScore& score) {
@@ -140,10 +142,22 @@ void ApplyRows(const std::vector<AdjustmentRow>& rows, const CellFacts& facts, P
 }
 
 // The score that `subject` is about, as it is printed, after those of `rows` that have an effect.
-std::string ScoreAfter(std::vector<AdjustmentRow> rows, const Rule& subject, const CellFacts& facts,
-                       PossibleCell cell) {
-  std::erase_if(rows, [](const AdjustmentRow& it) { return !it.has_effect; });
-  ApplyRows(rows, facts, &cell);
+// It runs once for each row, so it adds up the rows of a stage without their texts.
+std::string ScoreAfter(const std::vector<AdjustmentRow>& rows, const Rule& subject,
+                       const CellFacts& facts, PossibleCell cell) {
+  for (auto& [stage, score] : cell.scores) {
+    double points = score.points;
+    for (const Change& change : score.changes) points += change.points;
+    for (const AdjustmentRow& row : rows) {
+      const Rule& rule = *row.rule;
+      if (row.has_effect && !rule.is_total && rule.stage == stage)
+        points += ChangeBy(rule, score.points, points);
+    }
+    score.points = std::max(0.0, points);
+  }
+  for (const AdjustmentRow& row : rows) {
+    if (row.has_effect && row.rule->is_total) AdjustTotal(row, facts, &cell);
+  }
   return Number(subject.is_total ? SummandOfCell(facts, cell).points
                                  : cell.scores.at(subject.stage).points);
 }

@@ -87,7 +87,11 @@ Notice PassedOver(const Rated& other, const Rated& chosen, bool is_unordered) {
   }
   if (other.is_ours && is_better) {
     return {kWarning, kOurSolution, facts,
-            text + ". It has most of our solution, so it does not count."};
+            absl::StrCat(
+                text,
+                ". It has most of our solution, so it does not count. To count it, add the row \"",
+                other.result->submission, ",", other.result->stage(), ",ok ",
+                other.result->digest.substr(0, 12), "\" to adjustments.csv.")};
   }
   if (IsUnbuiltSuccessor(other, chosen)) {
     return {kWarning, kUnbuiltCommit, facts,
@@ -277,8 +281,7 @@ void QuestionComparison(const Rated& rival, const Rated& chosen, std::vector<Not
   notices->push_back(
       {kWarning, kUnequalTests, facts,
        absl::StrCat("Another submission of ", other.stage(), " ", VersionText(rival),
-                    " was graded with other tests or seeds, so its points cannot be compared. ",
-                    kRegradeAdvice)});
+                    " was graded with other tests or seeds, so its points cannot be compared.")});
 }
 
 Notice UngradedCommit(const Rated& commit) {

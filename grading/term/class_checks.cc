@@ -13,6 +13,7 @@
 #include "grading/reports/review.h"
 #include "grading/students/owners.h"
 #include "grading/submissions/crypto.h"
+#include "grading/submissions/file_names.h"
 #include "grading/tables/times.h"
 #include "grading/term/choice_findings.h"
 #include "runner/system/plain_text.h"
@@ -89,8 +90,7 @@ void MarkLossesInOlderTests(const Entrants& entrants) {
     if (!is_older || result.score.points >= 100) continue;
     it.grade->notices.push_back(
         {Finding::Severity::kWarning, kOlderTests, newest_tests,
-         absl::StrCat(result.stage(), " has lost points in tests that have changed since. ",
-                      kRegradeAdvice)});
+         absl::StrCat(result.stage(), " has lost points in tests that have changed since.")});
   }
 }
 
@@ -120,6 +120,27 @@ void MarkLaterArrivals(const Entrants& entrants, const Assignments& assignments)
                 absl::StrCat(it.grade->name(), " came only together with ", assignment,
                              ", so it may be late.")};
     }
+  }
+}
+
+// The first collection of plain folders counts as on time, but one that was added to it after the deadline may be
+// late. A later grading of the same collection may only have resumed the first one.
+void MarkStragglers(const Entrants& entrants) {
+  if (entrants.empty()) return;
+  const Entrant first =
+      std::ranges::min(entrants, {}, [](const Entrant& it) { return it.result().graded; });
+  const Receipt& usual = first.grade->version->receipt;
+  const bool was_collected = usual.time && usual.commit.empty();
+  for (const Entrant& it : entrants) {
+    const StoredResult& result = it.result();
+    const Receipt& receipt = it.grade->version->receipt;
+    if (!it.Has(kNoTime) || it.Has(kLateWithoutTime) || receipt.number || receipt.rank) continue;
+    if (result.graded <= std::max(first.result().graded, it.grade->deadline)) continue;
+    if (!was_collected && ParentOf(result.source) == ParentOf(first.result().source)) continue;
+    it.grade->notices.push_back(
+        {Finding::Severity::kWarning, kLateWithoutTime, "undated",
+         it.grade->name() +
+             " may be late: it came after the rest of the class, and its time is unknown."});
   }
 }
 
@@ -212,6 +233,7 @@ Remarks CheckStage(const std::string& stage, const Assignments& assignments,
   }
   CompareConditions(with_files);
   MarkLaterArrivals(with_files, assignments);
+  MarkStragglers(with_files);
   Remarks remarks;
   const Assignment assignment = assignments.Of(stage);
   QuestionPoints(stage, assignment, all, &remarks);

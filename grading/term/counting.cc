@@ -175,6 +175,14 @@ std::vector<Excuse> TakeExcuses(StudentFacts* facts, ClassCount* count) {
   return excuses;
 }
 
+// The staff have decided that these files are the student's own.
+void AdmitFiles(const Rule& rule, std::vector<StoredResult>* results) {
+  for (StoredResult& result : *results) {
+    if (result.stage() != rule.stage || !rule.IsAbout(&result)) continue;
+    for (Receipt& receipt : result.receipts) receipt.has_our_solution = false;
+  }
+}
+
 // A row "handed in" that has found no files may have lost them to another row of its stage.
 std::vector<RivalRows> RivalTimes(const LateTerms& terms, const std::vector<Choice>& choices) {
   std::vector<RivalRows> rivals;
@@ -240,6 +248,9 @@ StudentGrade CountStudent(StudentFacts facts, ClassCount* count) {
   const std::vector<PlatformUpload> submitted = UploadsIn(facts.results, count->assignments);
   StudentGrade grade = {.excuses = TakeExcuses(&facts, count)};
   for (StoredResult& result : facts.results) CountTests(&result, count);
+  for (const Rule* rule : facts.rules) {
+    if (rule->admits_files) AdmitFiles(*rule, &facts.results);
+  }
 
   const LateTerms terms = TermsOf(facts.rules, count->assignments, &count->remarks);
   const std::vector<CellFacts> assignments = ByAssignment(facts, grade.excuses, *count, terms);
@@ -256,7 +267,7 @@ StudentGrade CountStudent(StudentFacts facts, ClassCount* count) {
     count->commits.insert(choice.commits.begin(), choice.commits.end());
   }
 
-  CheckWrittenTimes(choices, terms, &grade, count);
+  CheckWrittenTimes(choices, facts, terms, &grade, count);
   for (const PossibleCell& it : cells) StorePoints(it, count->catalog, &grade);
   CheckAdjustments(facts, &grade, count);
   QuestionRows(all_rules, &grade, &count->remarks);

@@ -9,6 +9,13 @@
 #include "runner/system/sort.h"
 
 namespace grading {
+namespace {
+
+std::string KeyOfVersion(const StoredResult& version) {
+  return absl::StrCat(version.submission, " ", version.digest);
+}
+
+}  // namespace
 
 bool Basis::operator==(const Basis& other) const {
   if (Number(points) != Number(other.points)) return false;
@@ -44,11 +51,15 @@ void Ledger::RecordFiles(const Rule& rule, const std::string& files_word) {
 }
 
 Basis Ledger::BasisFor(const Rule& rule, const StoredResult& version, const Basis& seen) {
-  const std::string key = absl::StrCat(version.submission, " ", version.digest);
+  const std::string key = KeyOfVersion(version);
   const std::map<std::string, Basis>& bases = Stored(rule).bases;
   if (const auto known = bases.find(key); known != bases.end()) return known->second;
   all_[rule.Key()].bases.emplace(key, seen);
   return seen;
+}
+
+bool Ledger::HasBasis(const Rule& rule, const StoredResult& version) const {
+  return Stored(rule).bases.contains(KeyOfVersion(version));
 }
 
 double Ledger::MaximumFor(const Rule& rule, double seen) {

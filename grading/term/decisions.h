@@ -63,6 +63,7 @@ class Ledger {
 
   // The basis on which the row was written for this version. A new row gets `seen`.
   Basis BasisFor(const Rule& rule, const StoredResult& version, const Basis& seen);
+  bool HasBasis(const Rule& rule, const StoredResult& version) const;
 
   // The points that a mark's part had when the row was written. A new row gets `seen`.
   double MaximumFor(const Rule& rule, double seen);

@@ -94,6 +94,12 @@ bool ParsePoints(const std::string& cell, Rule* rule) {
     rule->kind = Rule::Kind::kAccept;
     return true;
   }
+  if (folded.starts_with("ok ") && IsFilesWord(folded.substr(3))) {
+    rule->kind = Rule::Kind::kAccept;
+    rule->files = {folded.substr(3)};
+    rule->admits_files = true;
+    return true;
+  }
   if (text == "excused" || text == "ex") {
     rule->kind = Rule::Kind::kExcuse;
     return true;

@@ -74,6 +74,8 @@ struct Rule {
   int copies = 0;  // of this row before it; a row that is written again is a new decision
   bool is_of_course = false;  // it comes from course.toml
   bool is_total = false;      // "total of Raft": it adjusts the whole assignment, with its marks
+  bool admits_files =
+      false;  // "ok DIGEST": these files may count, although they resemble our solution
   std::vector<Unclear> unclear;
   std::string doubt_if_late;  // the same, for a row that can be wrong only for late work
   // RulesOfPeople() sets these.

@@ -6,6 +6,7 @@
 //   received/SUBMISSION/STAGE-DIGEST/files/       the files
 //   received/SUBMISSION/documents/                the documents of all its hand-ins
 //   received/SUBMISSION/gradings.json             the commands that have graded it (../grading_log.h)
+//   received/exports.json                         the columns and values that platforms have got
 //   received/remarks.json                         the entries of downloads that were not graded
 //   received/decisions.json                       what each row of a table was written for
 //   received/settings.json                        the order of free days

@@ -28,10 +28,6 @@ struct Notice {
   Audience audience = AudienceOfKind(kind);
 };
 
-// Ends the text of each doubt that the stored files can remove.
-inline constexpr char kRegradeAdvice[] =
-    "To grade the stored files again, pass the folder received/ to ./lab grade.";
-
 // The version that counts for a stage.
 struct CountedVersion {
   StoredResult result;  // with today's weights

@@ -19,7 +19,6 @@
 #include "grading/reports/export.h"
 #include "grading/reports/grade_view.h"
 #include "grading/reports/gradebook.h"
-#include "grading/reports/gradebook_csv.h"
 #include "grading/students/directory.h"
 #include "grading/students/owners.h"
 #include "grading/students/people.h"
@@ -37,6 +36,7 @@
 #include "grading/term/names.h"
 #include "grading/term/report.h"
 #include "grading/term/rule_owners.h"
+#include "grading/term/stored_exports.h"
 #include "grading/term/time_zone.h"
 #include "grading/term/unmatched_rows.h"
 #include "runner/system/files.h"
@@ -209,7 +209,7 @@ absl::Status WriteStudent(const Grade& grade, const Term& term, const Store& sto
   }
   ASSIGN_OR_RETURN(const GradedSource source, ReadGradedSource(grade, out_dir, skeletons));
   ASSIGN_OR_RETURN(const std::string marking_aid, MarkingAidHtml(grade, term, out_dir));
-  return WriteGrade(grade, out_dir, source, marking_aid, term.secret_seeds);
+  return WriteGrade(grade, out_dir, source, marking_aid, term.secret_seeds, {.folder = out_dir});
 }
 
 // Each thread reserves over 70 MB of addresses for its stack and its heap, so `ulimit -v` leaves room for few.
@@ -246,6 +246,24 @@ absl::Status WriteStudents(const Term& term, const Store& store, const std::stri
     RETURN_IF_ERROR(RemoveGrade(FolderOf(out_dir, name)));
   }
   return MakeNewLinks(store.team_links, term.team_links, out_dir);
+}
+
+// Writes canvas.csv and moodle.csv, and adds the remarks on what they hold back.
+absl::Status WriteForPlatforms(Term* term, const Store& store, const std::string& out_dir,
+                               const ColumnWishes& wishes) {
+  GradebookExport state = {.scope = GradebookExport::Scope::kFolder,
+                           .commands = {.folder = out_dir},
+                           .secret_seeds = term->secret_seeds};
+  ASSIGN_OR_RETURN(state.record, ReadExportRecord(out_dir, store));
+  const ImportFiles files = MakeImportFiles(term->grades, wishes, &state);
+  Remarks kept = state.remarks;
+  std::erase_if(kept, [](const Remark& it) { return it.printing != Remark::Printing::kOnce; });
+  AddRemarks(kept, term);
+  // The others are only for the terminal, and only if the class has a gradebook to import into.
+  if (!term->grades.roster.columns.empty())
+    term->remarks.insert(term->remarks.end(), state.remarks.begin(), state.remarks.end());
+  RETURN_IF_ERROR(WriteExportRecord(out_dir, state.record));
+  return WriteImportFiles(files, out_dir);
 }
 
 // A score that a withdrawn upload has earned stays in the history, with its cause.
@@ -439,26 +457,9 @@ absl::Status WriteTerm(Term* term, const Store& store, const std::string& out_di
   RETURN_IF_ERROR(WriteFreeDaysOrder(out_dir, term->free_days_order));
   RETURN_IF_ERROR(RememberTimeZone(out_dir));
   RETURN_IF_ERROR(WriteDecisions(out_dir, term->decisions));
+  RETURN_IF_ERROR(WriteForPlatforms(term, store, out_dir, wishes));
   RETURN_IF_ERROR(WriteStudents(*term, store, out_dir, skeletons));
-  ClassGrades* grades = &term->grades;
-  Remarks choices;
-  if (const auto columns = ChooseColumns(*grades, wishes, &choices); columns.ok()) {
-    Remarks replaced;
-    CanvasCsv(*grades, *columns, &replaced);
-    if (!replaced.empty()) {
-      AddRemarks(
-          {PrintedOnce(absl::StrCat(
-              "The roster has different grades in ", Plural(std::ssize(replaced), "cell"),
-              " already. Before an import, run ./lab export canvas or moodle to list them."))},
-          term);
-    }
-  } else {
-    AddRemarks({PrintedOnce(absl::StrCat("canvas.csv and moodle.csv are not written, because ",
-                                         columns.status().message(),
-                                         " That is an option of ./lab export."))},
-               term);
-  }
-  return WriteClassReports(*grades, out_dir, wishes, term->copies, term->secret_seeds);
+  return WriteClassReports(term->grades, out_dir, term->copies, {.folder = out_dir});
 }
 
 }  // namespace grading

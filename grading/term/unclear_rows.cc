@@ -81,7 +81,8 @@ void QuestionRows(const std::vector<const Rule*>& rules, StudentGrade* grade,
     for (const Rule* earlier : before) {
       if (earlier->stage == rule->stage) QuestionPair(earlier, rule, grade, remarks);
     }
-    before.push_back(rule);
+    // A copy would give each later row the same remarks again.
+    if (rule->copies == 0) before.push_back(rule);
   }
 }
 

@@ -113,7 +113,7 @@ class MarkingTest(CourseCase):
         self.tool("export", "marks", "grades", "--graders", "anna,ben")
         row = self.fill("Server-anna.csv", deductions="no-figure", line="DESIGN.md:2", comment="<b>Why?</b>")
         self.assertEqual((row["submission"], row["student"]), ("all of quillada_1", "Ada + Bo"))
-        self.assertEqual(self.canvas(), {"ada": "9", "bo": "9", "cy": ""})
+        self.assertEqual(self.canvas(), {"ada": "9", "bo": "9"})
         self.assertIn("needs no new sheet", self.tool("export", "marks", "grades", "--graders", "anna,ben"))
 
         # Cy brings a document after his mark, and the rubric changes.

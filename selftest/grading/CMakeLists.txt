@@ -11,7 +11,7 @@ add_dependencies(reports_test fake_tests)
 
 raftlab_unit_test(term_test
   SOURCES tables_test.cc term_arrivals_test.cc term_examples_test.cc term_git_test.cc term_order_test.cc term_people_test.cc term_property_test.cc
-          term_gradebook_test.cc term_invariants_test.cc term_marks_test.cc term_regrade_test.cc term_rules_test.cc term_semester_test.cc
+          term_exports_test.cc term_gradebook_test.cc term_invariants_test.cc term_marks_test.cc term_regrade_test.cc term_rules_test.cc term_semester_test.cc
           term_audience_test.cc term_notices_test.cc term_uploads_test.cc term_causes_test.cc term_seeds_test.cc
           term_unknowns_test.cc
   ABOUT docs/deadlines.md selftest/grading/testdata DEPS term)

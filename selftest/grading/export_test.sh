@@ -42,11 +42,19 @@ xmllint --noout "$class/junit.xml" "$work/one.xml" || fail "no XML"
 # A roster.
 header=submission,student,id,sis_user_id,sis_login_id,section,email
 printf '%s\npartial,"Lamport, Leslie",11,s11,leslie,A,l@example.edu\nabsent,X,1,2,3,4,5\n' $header >"$work/roster.csv"
-expect 0 '"Lamport, Leslie",11,s11,leslie,A,66.5,45.12' canvas "$class" --roster "$work/roster.csv"
+expect 0 '"Lamport, Leslie",11,s11,leslie,A,45.12' canvas "$class" --roster "$work/roster.csv"
+says "export canvas $class/ --roster $work/roster.csv --stage 2A --out canvas-2A.csv"
+expect 0 '"Lamport, Leslie",11,s11,leslie,A,66.5' canvas "$class" --roster "$work/roster.csv" --stage 2A
 expect 0 'match nobody in the roster: build-error, empty' moodle "$class" --roster "$work/roster.csv"
-expect 0 'Section,Lab 2A (77),Lab 2B' canvas "$class" --title '2A=Lab 2A (77)'
-
-expect 0 'Section,Lab 2A (77),B' canvas --title '2A=Lab 2A (77)' --title 2B=B "$class"
+expect 2 'Add --maximum 2A=POINTS for "Lab 2A (77)"' canvas "$class" --title '2A=Lab 2A (77)'
+expect 0 'Section,Lab 2A (77)' canvas --title '2A=Lab 2A (77)' --maximum 2A=20 --stage 2A "$class"
+expect 0 'partial,,,partial,,13.3' canvas "$class" --stage 2A
+expect 0 'build-error is held back for review' canvas "$class"
+cp -r "$class" "$work/before"
+expect 0 'partial' canvas "$class"
+diff -r "$work/before" "$class" || fail "a second export changes the folder"
+sed -i 's/raftlab-exports-1/raftlab-exports-99/' "$work/before/received/exports.json"
+for format in canvas all; do expect 2 'exports.json cannot be read' "$format" "$work/before"; done
 expect 0 '"visibility": "hidden"' gradescope --submission with-hidden-tests "$class"
 
 # Messages, as another program reads them.

@@ -52,18 +52,22 @@ ClassGrades ClassWith(const std::string& roster) {
   return grades;
 }
 
-std::vector<ChosenColumn> ColumnsFor(const ClassGrades& grades, const ColumnWishes& wishes = {}) {
-  Remarks ignored;
-  return ChooseColumns(grades, wishes, &ignored).value();
+std::vector<ChosenColumn> ColumnsFor(const ClassGrades& grades, const ColumnWishes& wishes) {
+  GradebookExport state;
+  return ChooseColumns(grades, wishes, &state.record, &state.remarks).value();
+}
+// The grades of failed builds need review, and so does one stage of two other students.
+ClassGrades Reviewed(ClassGrades grades) {
+  for (Grade& grade : grades.grades) {
+    grade.settled = grades.stages;
+    for (Finding& finding : grade.findings) finding.stages = grades.stages;
+  }
+  return grades;
 }
 std::string ForCanvas(const ClassGrades& grades, const ColumnWishes& wishes = {}) {
-  Remarks ignored;
-  return CanvasCsv(grades, ColumnsFor(grades, wishes), &ignored);
+  return ImportFile(CanvasCsv, Reviewed(grades), wishes);
 }
-std::string ForMoodle(const ClassGrades& grades) {
-  Remarks ignored;
-  return MoodleCsv(grades, ColumnsFor(grades), &ignored);
-}
+std::string ForMoodle(const ClassGrades& grades) { return ImportFile(MoodleCsv, Reviewed(grades)); }
 
 TEST(CsvTest, Rfc4180) {
   EXPECT_EQ(CsvHeader({"a", "b c", "d,e", "f\"g", "h\ni", ""}),
@@ -99,7 +103,7 @@ TEST(RosterTest, EachRowIsUsedOrNamed) {
   EXPECT_EQ(roster->students.size(), 1u);
   EXPECT_THAT(TextsOf(remarks),
               ElementsAre("r.csv, row 3 is not used, because \"b\" is listed twice.",
-                          HasSubstr("row 4 is not used, because \"Total,,\" has no id"),
+                          HasSubstr("row 4 is not used, because \"Total,,\" is not a student"),
                           HasSubstr("row 5 is not used, because the role of \"t\" is TA")));
 }
 
@@ -141,7 +145,8 @@ TEST(RosterTest, GradebooksOfPlatforms) {
 TEST(GradebookTest, Plain) { ExpectGolden("grades.csv", PlainCsv(SomeClass())); }
 
 TEST(GradebookTest, Canvas) {
-  ExpectGolden("canvas.csv", ForCanvas(ClassWith(kRoster), {{"2B", {"The log, graded (12345)"}}}));
+  ExpectGolden("canvas.csv",
+               ForCanvas(ClassWith(kRoster), {{"2B", {"The log, graded (12345)", 100}}}));
 }
 
 TEST(GradebookTest, CanvasWithoutARoster) {
@@ -161,14 +166,12 @@ TEST(GradebookTest, PointsFitTheAssignment) {
 TEST(GradebookTest, AnUnclearColumnIsNotGuessed) {
   ClassGrades grades =
       ClassWith("Student,ID,Lab 2A (1),2A again (2),Lab 2B (3)\nPoints Possible,,5,6,7\n");
-  Remarks remarks;
-  EXPECT_THAT(ChooseColumns(grades, {}, &remarks).status().message(),
-              HasSubstr("Choose one, as in --title '2A=Lab 2A (1)'"));
+  EXPECT_THAT(ForCanvas(grades), HasSubstr("Choose one, as in --title '2A=Lab 2A (1)'"));
   EXPECT_THAT(ColumnsFor(grades, {{"2A", {"2a again"}}, {"2B", {.possible = 30}}}),
               ElementsAre(Field(&ChosenColumn::column, Column{"2A again (2)", 6}),
                           Field(&ChosenColumn::column, Column{"Lab 2B (3)", 30})));
   grades.roster.columns = {{"Labs 2A and 2B"}};
-  EXPECT_THAT(ChooseColumns(grades, {}, &remarks).status().message(), HasSubstr("of two stages"));
+  EXPECT_THAT(ForCanvas(grades), HasSubstr("of two stages"));
 }
 
 TEST(GradebookTest, Moodle) { ExpectGolden("moodle.csv", ForMoodle(ClassWith(kRoster))); }
@@ -180,16 +183,17 @@ TEST(GradebookTest, MoodlesWorksheetIsFilledIn) {
     ClassGrades grades = SomeClass();
     grades.grades[5].in_roster = true;  // it has 70 points
     grades.grades[5].student.id = "P 1";
-    Remarks remarks;
-    const auto filled = MoodleWorksheet(grades, path, LoneStage("2A"), &remarks);
+    GradebookExport state;
+    const auto filled = MoodleWorksheet(grades, path, LoneStage("2A"), &state);
     std::remove(path.c_str());
     return filled.ok() ? *filled : std::string(filled.status().message());
   };
   EXPECT_EQ(fill("Identifier,Grade,Maximum Grade,Last\nP 1,,20.00,-\nP 9,,20.00,-\n"),
-            "Identifier,Grade,Maximum Grade,Last\r\nP 1,13.3,20.00,-\r\nP 9,,20.00,-\r\n");
-  EXPECT_THAT(
-      fill("Identifier,Grade,Maximum Grade,Feedback comments\nP 9,15.00,20.00,- on paper\n"),
-      HasSubstr("\nP 9,15.00,20.00,- on paper\r\n"));
+            "Identifier,Grade,Maximum Grade,Last\r\nP 1,13.3,20.00,-\r\n");
+  EXPECT_THAT(fill("Identifier,Grade,Maximum Grade,Feedback comments\nP 1,,20.00,- on paper\n"),
+              HasSubstr("\nP 1,13.3,20.00,- on paper\r\n"));
+  EXPECT_EQ(fill("Identifier,Grade,Maximum Grade\nP 1,15.00,20.00\n"),
+            "Identifier,Grade,Maximum Grade\r\n");
   EXPECT_THAT(fill("ID;Bewertung;Bestwertung;Feedback als Kommentar\nP 1;;20,00;\n"),
               HasSubstr("P 1,13.3,\"20,00\",\"2A: 66.5 of 100 points<br>\n"));
   EXPECT_THAT(fill("Identifier,Grade,Scale\n"), HasSubstr("has no column \"Maximum grade\""));

@@ -51,14 +51,15 @@ printf 'what,submission,value\n1A,,1.10.2026 23:59\npercent a day,,10\n' >"$grad
 
 grade() { expect 0 grade "$work/download.zip" "$@" --stages 1A,1C --seeds 1..1 --out "$grades"; }
 grade
-is 'the packed solution' "$(row Jürgen_Brück_1)" graded,100,100
+is 'the packed solution' "$(row Jürgen_Brück_1)" 'needs a look,100,100'
+says 'Jürgen_Brück_1 needs review: 1A may be late'
 is 'no lock' "$(row 大文_陈_2)" 'needs a look,100,0'
 is 'a broken lock' "$(row Cy_Moss_3)" 'needs a look,100,0'
 is 'the skeleton' "$(row Di_Nettle_4)" 'needs a look,0,0'
 matches 'Cy_Moss_3 needs review: .*lock.cc:[0-9]+:1: error'
 matches 'Di_Nettle_4 needs review: 1A, 1C: The files equal the skeleton'
 matches 'the time is missing for 4 submissions'
-is 'the balance' "$(sed -nE 's/^  [a-z ]+ ([0-9]+)$/\1/p' "$work/said" | xargs)" '5 4 1 0 3'
+is 'the balance' "$(sed -nE 's/^  [a-z ]+ ([0-9]+)$/\1/p' "$work/said" | xargs)" '5 4 1 0 4'
 is 'the files that were taken' "$(cd "$grades/submissions/Jürgen_Brück_1/files/1A" && find kvserver -type f | sort)" \
   "$(cmake -E tar tf "$work/handin.zip" | grep -vx raftlab-submit.json | sort)"
 grep -q '<h1 dir="auto">陈, 大文</h1>' "$grades/submissions/大文_陈_2/report.html" || fail "the report lacks the name"
@@ -78,7 +79,8 @@ says 'Jürgen_Brück_1 needs review: 1A: The files are late, and have most of ou
 matches '^  Jürgen_Brück_1 1A: from 100 to 80 \(2 days late'
 grep -q '>2 days late</small>' "$grades/grades.html" || fail "the class's page does not show the lateness"
 expect 0 export worksheet "$grades" --stage 1A --roster "$work/worksheet.csv" --out "$work/filled.csv"
-is 'the filled grades' "$(tail -n +2 "$work/filled.csv" | cut -d, -f 4 | paste -sd ' ')" '16 20 '
+is 'the filled grades' "$(tail -n +2 "$work/filled.csv" | cut -d, -f 4 | paste -sd ' ')" 20
+says 'Jürgen_Brück_1 is held back for review'
 
 # The same files, saved again, keep their first time.
 sed -i 's/3. Oktober/4. Oktober/' "$work/worksheet.csv"
@@ -103,7 +105,7 @@ is "Canvas's mark" "$(row late_7)" 'needs a look,100,'
 mkdir -p "$work/week1/zoe" "$work/week2/zoe" && cp kvserver/{clerk,server}.{h,cc} "$work/week2/zoe"
 cp kvserver/clerk.h "$work/week1/zoe"
 for week in 1 2 1; do expect 0 grade "$work/week$week" --stages 1A --seeds 1..1 --out "$grades"; done
-is 'the later files' "$(row zoe)" graded,100,
+is 'the later files' "$(row zoe)" 'needs a look,100,'  # they may be late
 
 # ---- A failed build names both compilers if `submit` has used another one. ----
 

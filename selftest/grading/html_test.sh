@@ -64,6 +64,11 @@ safe filtered 2
 has filtered '2 of 11 students'
 order filtered 'hostile megabyte '
 
+load "$page" 'const rows = document.querySelector("#grades tbody").rows, box = document.getElementById("filter");
+  rows[0].dataset.text += " kv1b.latecopy"; rows[1].dataset.text += " late";
+  box.value = "late"; box.dispatchEvent(new Event("input"));'
+has late '1 of 11 students'
+
 load "$work/some/tests.html"
 has tests 'href="grades.html#filter=Raft2A.Y"'
 load "$page#filter=Raft2A.Y"

@@ -13,6 +13,7 @@
 #include "grading/reports/export.h"
 #include "grading/reports/grade_json.h"
 #include "grading/reports/gradebook.h"
+#include "grading/reports/gradebook_csv.h"
 #include "runner/results/grade.h"
 #include "selftest/runner/some_results.h"
 
@@ -138,6 +139,15 @@ inline ClassGrades SomeClass() {
   return grades;
 }
 
+// The file of `write`, which is CanvasCsv or MoodleCsv, or else the error.
+inline std::string ImportFile(decltype(CanvasCsv) write, const ClassGrades& grades,
+                              const ColumnWishes& wishes = {}, GradebookExport* state = nullptr) {
+  GradebookExport first;
+  if (state == nullptr) state = &first;
+  const auto columns = ChooseColumns(grades, wishes, &state->record, &state->remarks);
+  return columns.ok() ? write(grades, *columns, state) : std::string(columns.status().message());
+}
+
 // Writes the files of each student and of the class.
 inline absl::Status WriteReports(ClassGrades grades, const std::string& out_dir) {
   absl::Status status;
@@ -145,7 +155,9 @@ inline absl::Status WriteReports(ClassGrades grades, const std::string& out_dir)
     status.Update(WriteGrade(grade, out_dir));
     grade = Abridged(std::move(grade));
   }
-  status.Update(WriteClassReports(grades, out_dir, {}));
+  GradebookExport state = {.scope = GradebookExport::Scope::kFolder};
+  status.Update(WriteImportFiles(MakeImportFiles(grades, {}, &state), out_dir));
+  status.Update(WriteClassReports(grades, out_dir));
   return status;
 }
 

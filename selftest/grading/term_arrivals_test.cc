@@ -39,6 +39,28 @@ class ArrivalsTest : public TermFixture {
   }
 };
 
+TEST_F(ArrivalsTest, ATimeSettlesItsTaskAlsoIfAnotherVersionCounts) {
+  Arrive("bob", 40, {.number = 1});
+  Arrive("bob", 100, {.number = 2, .late = true});
+  Arrive("cy", 100, {.late = true});
+  Arrive("cy", 40, {.time = October(1)});
+  EXPECT_THAT(Rows(), ElementsAre("bob 2A=40 look", "cy 2A=40 look"));
+  Due("handed in 2A,bob,2026-10-08 10:00\nhanded in 2A,cy,2026-10-08 10:00\n");
+  for (int i = 0; i < 2; ++i) EXPECT_THAT(Rows(), ElementsAre("bob 2A=40", "cy 2A=40"));
+  Arrive("bob", 60, {.number = 3});
+  EXPECT_THAT(Rows(), ElementsAre("bob 2A=60 look", "cy 2A=40"));
+}
+
+TEST_F(ArrivalsTest, TheAdvisedRowAdmitsALateVersionThatResemblesOurSolution) {
+  Due("free days,,2\n");
+  Arrive("ada", 40, {.time = October(1)});
+  Arrive("ada", 100, {.time = October(2), .has_our_solution = true});
+  EXPECT_THAT(ReviewText(GradeOf("ada")), HasSubstr("add the row \"ada,2A,ok abcdef2\""));
+  Write("adjustments.csv", "ada,2A,ok abcdef2\n");
+  for (int i = 0; i < 2; ++i) EXPECT_THAT(Rows(), ElementsAre("ada 2A=100"));
+  EXPECT_EQ(GradeOf("ada").origins.at(0).free_days, 1);
+}
+
 TEST_F(ArrivalsTest, OnlyTheStudentsOwnChoiceLowersAPunctualGrade) {
   Write("deadlines.csv", "what,submission,value\n");
   Arrive("again", 100, {.number = 1});
@@ -186,52 +208,6 @@ TEST_F(ArrivalsTest, EachRowOfATeamNamesItsStudent) {
               testing::ContainsRegex("-fay,graded,80,[^\n]*,Fay Sorrel,fay,76,"));
   EXPECT_THAT(Class().remarks,
               ElementsAre(HasSubstr("The members of team have different deadlines for 2A")));
-}
-
-TEST_F(ArrivalsTest, EachExportHasItsWayToExcuse) {
-  Write("roster.csv", "Student,ID,Email,Lab 2A,Lab 2A - Max Points\nAda,1,a@x,12,20\n");
-  Write("sheet.csv",
-        "Identifier,Full name,Email address,Grade,Maximum Grade,Feedback comments\n"
-        "Participant 9,Ada,a@x,,20,\n");
-  Arrive("q_1", 60, {.number = 1}).owners = {"id 1"};
-  Write("adjustments.csv", "submission,stage,points\na@x,2A,excused\n");
-  const ClassGrades grades = Class();
-  Remarks remarks;
-  const std::vector<ChosenColumn> columns = ChooseColumns(grades, {}, &remarks).value();
-  remarks.clear();
-  EXPECT_THAT(PlainCsv(grades), HasSubstr(",EX,"));
-  EXPECT_THAT(CanvasCsv(grades, columns, &remarks), HasSubstr("Ada,1,,,,EX\r"));
-  EXPECT_THAT(MoodleCsv(grades, columns, &remarks), HasSubstr(",a@x,12,2A: excused\r"));
-  const std::string sheet = folder_ / "sheet.csv";
-  EXPECT_THAT(MoodleWorksheet(Class(sheet), sheet, LoneStage("2A"), &remarks).value(),
-              HasSubstr("a@x,,20,2A: excused\r"));
-  EXPECT_THAT(TextsOf(remarks), ElementsAre("Ada in 2A: EX replaces the grade \"12\".",
-                                            HasSubstr("Tick \"Exclude\"")));
-}
-
-TEST_F(ArrivalsTest, AnExportKeepsOrNamesWhatTheGradebookHas) {
-  Write("roster.csv",
-        "Student,ID,Email,submission,Lab 2A,Lab 2A - Max Points,Lab 2A (Feedback)\n"
-        "Ada,1,a@x,,12,20,by hand\nBob,2,b@x,,EX,20,\nCy,3,,q_1,20.00,20,\n"
-        "Di,4,d@x,,7.5,20,- on paper\n");
-  Arrive("q_1", 100, {.number = 1}).owners = {"id 1"};
-  Arrive("r_2", 100, {.number = 2}).owners = {"id 2"};
-  Write("adjustments.csv", "submission,stage,points\na@x,2A,+10\n");
-  const ClassGrades grades = Class();
-  Remarks remarks;
-  const std::vector<ChosenColumn> columns = ChooseColumns(grades, {}, &remarks).value();
-  remarks.clear();
-  const std::string canvas = CanvasCsv(grades, columns, &remarks);
-  for (const char* row : {"Ada,1,,,,22\r", "Bob,2,,,,EX\r", "Cy,3,,,,20\r", "Di,4,,,,7.5\r"}) {
-    EXPECT_THAT(canvas, HasSubstr(row));
-  }
-  EXPECT_THAT(TextsOf(remarks), ElementsAre("Ada in 2A: 22 replaces the grade \"12\".",
-                                            HasSubstr("Bob in 2A is excused")));
-  const std::string moodle = MoodleCsv(grades, columns, &remarks);
-  for (const char* row : {",a@x,20,", ",unknown-q_1-Cy,20,", ",d@x,7.5,- on paper\r"}) {
-    EXPECT_THAT(moodle, HasSubstr(row));
-  }
-  EXPECT_THAT(TextsOf(remarks), Contains(HasSubstr("replaces the comment \"by hand\"")));
 }
 
 }  // namespace

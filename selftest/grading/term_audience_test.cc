@@ -81,14 +81,15 @@ class AudienceTest : public InvariantsTest {
     const MailOptions mail = {
         .from = "staff@example.edu", .date = now_, .view = {.stages = stages}};
     outputs["mail"] = Decoded(Mailbox(grades, mail, &ignored).value());
-    std::vector<ChosenColumn> columns = ChooseColumns(grades, {}, &ignored).value();
+    GradebookExport state;
+    std::vector<ChosenColumn> columns = ChooseColumns(grades, {}, &state.record, &ignored).value();
     std::erase_if(columns, [&](const ChosenColumn& it) {
       return !stages.empty() && it.subject.stages != stages;
     });
-    outputs["moodle"] = MoodleCsv(grades, columns, &ignored);
+    for (const ChosenColumn& it : columns) outputs["moodle"] += MoodleCsv(grades, {it}, &state);
     const std::string worksheet = folder_ / "worksheet.csv";
     outputs["worksheet"] =
-        MoodleWorksheet(CountOnly(worksheet).grades, worksheet, columns.at(0).subject, &ignored)
+        MoodleWorksheet(CountOnly(worksheet).grades, worksheet, columns.at(0).subject, &state)
             .value();
     return outputs;
   }

@@ -2,6 +2,7 @@
 //
 // Assignments and their order, the cells of the gradebook, and rows that can be read in two ways.
 
+#include "absl/strings/str_replace.h"
 #include "grading/migrations/old_results.h"
 #include "grading/reports/breakdown.h"
 #include "grading/reports/gradebook.h"
@@ -46,15 +47,14 @@ class CellsTest : public TermFixture {
   // The rows of the import, or the error.
   std::string ForCanvas(const std::string& titles, const ColumnWishes& wishes = {}) {
     const std::string empty(std::ranges::count(titles, ',') + 1, ',');
-    Write("roster.csv",
-          absl::StrCat("Student,SIS Login ID,", titles, "\nA,ada", empty, "\nB,bob", empty, "\n"));
-    const ClassGrades grades = Class();
-    const auto columns = ChooseColumns(grades, wishes, &remarks_);
-    if (!columns.ok()) return std::string(columns.status().message());
-    return CanvasCsv(grades, *columns, &remarks_);
+    const std::string maxima = absl::StrReplaceAll(empty, {{",", ",100"}});
+    Write("roster.csv", absl::StrCat("Student,SIS Login ID,", titles, "\nPoints Possible,", maxima,
+                                     "\nA,ada", empty, "\nB,bob", empty, "\n"));
+    state_ = {};
+    return ImportFile(CanvasCsv, Class(), wishes, &state_);
   }
 
-  Remarks remarks_;
+  GradebookExport state_;
 };
 
 TEST_F(CellsTest, AnOldFolderShowsWithWhichAssignmentFilesHaveCome) {
@@ -166,7 +166,7 @@ TEST_F(CellsTest, AnAssignmentFillsItsColumn) {
   EXPECT_THAT(
       ForCanvas("Lab 2A+2B (7)", {{"2A+2B", {.possible = 50}}}),
       testing::EndsWith("(7)\r\nPoints Possible,,,,,50\r\nA,,,ada,,42.5\r\nB,,,bob,,25\r\n"));
-  EXPECT_THAT(ForCanvas("Lab 2A,Lab 2B"), HasSubstr("B,,,bob,,100,\r\n"));
+  EXPECT_THAT(ForCanvas("Lab 2A,Lab 2B"), testing::EndsWith("100,100\r\nA,,,ada,,100,70\r\n"));
   EXPECT_THAT(ForCanvas("Lab 2A,Labs 2A and 2B"), HasSubstr("B,,,bob,,50,100\r\n"));
   EXPECT_THAT(ForCanvas("Other"), HasSubstr("Section,Lab 2A,Lab 2B\r\n"));
   WriteAdjustments("ada,2A,excused,\nbob,2A+2B,excused,\n");
@@ -176,8 +176,8 @@ TEST_F(CellsTest, AnAssignmentFillsItsColumn) {
 TEST_F(CellsTest, HalfAnAssignmentIsNotExported) {
   HandIn("ada", "2A", 100, "2026-10-01 12:00");
   WriteDeadlines("2A+2B,,2026-10-08\n");
-  EXPECT_THAT(ForCanvas("Lab 2A+2B"), HasSubstr("A,,,ada,,\r\n"));
-  EXPECT_THAT(TextsOf(remarks_), Contains(HasSubstr("The cell of 2A+2B stays as it is for ada")));
+  EXPECT_THAT(ForCanvas("Lab 2A+2B"), Not(HasSubstr("ada")));
+  EXPECT_THAT(TextsOf(state_.remarks), Contains(HasSubstr("2A+2B is held back for ada")));
 }
 
 TEST_F(CellsTest, ACourseNamesAnAssignmentAndTheTableWins) {

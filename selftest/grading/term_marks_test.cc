@@ -74,21 +74,17 @@ class MarksTest : public TermFixture {
     }
     return text;
   }
-  std::string ForCanvas() {
-    const ClassGrades grades = Class();
-    Remarks remarks;
-    return CanvasCsv(grades, ChooseColumns(grades, {}, &remarks).value(), &remarks);
-  }
+  std::string ForCanvas() { return ImportFile(CanvasCsv, Class()); }
 };
 
 TEST_F(MarksTest, AMissingMarkIsNeverZero) {
   Deliver("ada", 60);
-  Write("roster.csv", "Student,SIS Login ID,Vote (1)\nAda,ada,17\nBob,bob,\n");
+  Write("roster.csv", "Student,SIS Login ID,Vote (1)\nPoints Possible,,100\nAda,ada,\nBob,bob,\n");
   Sheet("ada,Vote,design,10,,,\nada,Vote,style,,,,Only a comment.\n");
   EXPECT_EQ(Vote("ada"), "not marked yet");
   EXPECT_EQ(StatusOf(GradeOf("ada")), "not marked yet");
   EXPECT_NEAR(TotalPercent(GradeOf("ada")).value_or(0), 100 * (48.0 + 10) / 90, 1e-9);
-  EXPECT_THAT(ForCanvas(), HasSubstr("ada,,17\r\n")) << "the cell stays";
+  EXPECT_THAT(ForCanvas(), testing::Not(HasSubstr("ada")));
   EXPECT_THAT(ClassHtml(Class()), HasSubstr("Vote is not marked yet for 1 student"));
   EXPECT_EQ(Vote("bob"), "missing");
 }
@@ -123,14 +119,15 @@ TEST_F(MarksTest, ARosterWithColumnsOfStagesGetsOneForTheMarks) {
   catalog_.course.grading.assignments[0].stages = catalog_.course.markings[0].stages = {"2A", "2B"};
   Deliver("ada", 100);
   HandIn("ada", "2B", 0);
-  Write("roster.csv", "Student,SIS Login ID,Lab 2A (1),Lab 2B (2)\nAda,ada,,\n");
+  Write("roster.csv",
+        "Student,SIS Login ID,Lab 2A (1),Lab 2B (2)\nPoints Possible,,100,100\nAda,ada,,\n");
   Sheet("ada,2B,design,10,,,\nada,2A+2B,style,5,,,\n");
   EXPECT_THAT(ForCanvas(),
               AllOf(HasSubstr("Vote,Lab 2A (1),Lab 2B (2)"), EndsWith(",47,100,0\r\n")));
   Write("sheet.csv", "Identifier,Grade,Maximum Grade\nP 1,,20\n");
-  Remarks remarks;
-  ASSERT_TRUE(MoodleWorksheet(Class(), folder_ / "sheet.csv", LoneStage("2B"), &remarks).ok());
-  EXPECT_THAT(TextsOf(remarks), Contains(HasSubstr("only the tests of 2B")));
+  GradebookExport state;
+  ASSERT_TRUE(MoodleWorksheet(Class(), folder_ / "sheet.csv", LoneStage("2B"), &state).ok());
+  EXPECT_THAT(TextsOf(state.remarks), Contains(HasSubstr("only the tests of 2B")));
 }
 
 TEST_F(MarksTest, ANewPriceReachesEverybody) {
@@ -208,9 +205,7 @@ TEST_F(MarksTest, ANoteBesideTheCommentStaysWithTheStaff) {
 TEST_F(MarksTest, MoodleGetsFeedbackAsHtml) {
   Deliver("ada", 100);
   Sheet("ada,,design,8,,,\"Use lock_guard<std::mutex>\nand T&.\"\nada,,style,10\n");
-  const ClassGrades grades = Class();
-  Remarks remarks;
-  EXPECT_THAT(MoodleCsv(grades, ChooseColumns(grades, {}, &remarks).value(), &remarks),
+  EXPECT_THAT(ImportFile(MoodleCsv, Class()),
               HasSubstr("lock_guard&lt;std::mutex&gt;<br>\nand T&amp;."));
 }
 

@@ -58,15 +58,20 @@ is bob "$(row bob | cut -d, -f 2,3)" 70,
 grep -q '1 day late: 10% of the points' "$grades/submissions/ada/report.html" || fail "ada's report does not say that she was late"
 grep -q 'no report (-30)' "$grades/submissions/bob/report.html" || fail "bob's report does not say why he has lost points"
 TZ=UTC grade "$work/class" --stages 1A
-says 'bob  1A  70.0  (as before)'
+says 'bob  1A  70.0  needs review in 1A  (as before)'
 says 'names bod, who has no grade; the nearest is bob.'
 says 'ada  1A  90.0  1B 100.0  1A 1 day late  needs review in 1A  (as before)'
 says 'ada needs review: 1A: The files are late, and have most of our solution.'
 says 'the time is missing for 1 submission: bob'
 
+sed -i '/^bod,/d' "$grades/adjustments.csv"
+
 # The platform's gradebook names the students, and what the assignments are worth.
 printf 'Student,ID,SIS Login ID,Section,Lab 1A (77)\nPoints Possible,,,,20\n%s\n%s\n' '"Lovelace, Ada",1,ada,A,' Zoe,3,zoe,B, \
   >"$grades/roster.csv"
+TZ=UTC exits 0 "$tool" export canvas "$grades" --stage 1A
+says 'ada is held back for review'
+echo 'ada,1A,ok,' >>"$grades/adjustments.csv"
 TZ=UTC exits 0 "$tool" export all "$grades"
 grep -qF '"Lovelace, Ada",1,,ada,A,18,' "$grades/canvas.csv" || fail "ada does not get 18 of 20 points"
 is zoe "$(row zoe)" 'nothing handed in,,,,'

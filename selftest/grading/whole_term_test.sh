@@ -140,7 +140,13 @@ check 'a second submission' last
 
 # ---- The files for other programs. ----
 
+! grep -q "$(name 6)" "$grades/canvas.csv" || fail "canvas.csv has the skeleton's grade before its review"
 for ((i = 0; i < students; ++i)); do
+  [[ ${kinds[i % 10]} == 'hands in nothing' ]] || echo "$(name "$i")_$((4000 + i)),1A+1B,ok,"
+done >>"$grades/adjustments.csv"
+quick export all "$grades"
+for ((i = 0; i < students; ++i)); do
+  [[ ${kinds[i % 10]} != 'hands in nothing' ]] || continue
   IFS=, read -r a b _ <<<"${last[i % 10]}"
   [[ $i != "$mended" ]] || a=100 b=100
   echo "\"Last$i, First$i\",$((4000 + i)),,$(name "$i"),S$((i % 3)),${a:+$((a / 5))},${b:+$(awk "BEGIN { print int($b * 30 + 0.5) / 100 }")}"

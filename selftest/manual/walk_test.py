@@ -74,10 +74,13 @@ class Grading(Walk):
         self.link_tree()
         write_downloads(self.work)
         self.walk("grading")
-        for name, column, full in [("canvas.csv", "Lab 2A (501)", 20), ("filled.csv", "Grade", 20), ("points.csv", "2A", 100)]:
+        # Eve's skeleton needs review, so only the staff's table has her 0.
+        for name, column, full, zeros in [("canvas.csv", "Lab 2A (501)", 20, []), ("filled.csv", "Grade", 20, []),
+                                          ("points.csv", "2A", 100, [0])]:
             with self.subTest(name), open(self.work / name, encoding="utf-8-sig", newline="") as table:
-                eve, bob, ada = sorted(float(row[column]) for row in list(csv.DictReader(table))[-3:])
-                self.assertTrue(0 == eve < bob < ada == full, (eve, bob, ada))
+                rows = [row for row in csv.DictReader(table) if row.get("Student") != "Points Possible"]
+                *eve, bob, ada = sorted(float(row[column]) for row in rows)
+                self.assertTrue(eve == zeros and 0 < bob < ada == full, (eve, bob, ada))
         # README's commands that stand in a sentence or a table. serve and play would not end.
         for line in at_least(2, re.findall(r"`(\./lab (?!serve|play)\w[^`]*)`", PAGES[0])):
             self.type(line)

@@ -3,9 +3,11 @@
 """Grades folders of all earlier formats open with their points, findings and history. Unknown formats stay untouched."""
 
 import csv
+import io
 import json
 import re
 import shutil
+import subprocess
 import unittest
 
 from sample_case import ROOT, STAFF_TOOL, SampleCase, files_of
@@ -47,6 +49,13 @@ def stage_points(table, stages):
     return {row["submission"]: [row[stage] for stage in stages] for row in csv.DictReader(table.read_text().splitlines())}
 
 
+def cells_of(table, names):
+    """The filled cells of a platform's table, by student and title. The first `names` columns name the student."""
+    titles, *rows = csv.reader(io.StringIO(table, newline=""))
+    return {(tuple(row[:names]), title): cell for row in rows if row[0] != "Points Possible"
+            for title, cell in zip(titles[names:], row[names:]) if cell}
+
+
 class GradesTest(SampleCase):
     def assert_kept(self, stored, folder):
         now = grades_in(folder)
@@ -69,10 +78,32 @@ class GradesTest(SampleCase):
 
     def assert_files_kept(self, before, folder, *paths):
         for path in paths:
-            if path.endswith(".csv"):
+            if path == "canvas.csv":
+                self.assert_final_grades_kept(cells_of(before[path].decode(), 5), folder)
+            elif path.endswith(".csv"):
                 self.assert_table_kept(before[path], folder / path)
             else:
                 self.assertEqual((folder / path).read_text(), before[path].decode(), path)
+
+    def exported_cells(self, folder, platform, names):
+        """The cells of the folder's file, and of an export of each assignment."""
+        cells = cells_of((folder / f"{platform}.csv").read_bytes().decode(), names)
+        for assignment in json.loads((folder / "grades.json").read_text())["assignments"]:
+            for stages in {"+".join(assignment["stages"]), *assignment["stages"]}:
+                done = subprocess.run([STAFF_TOOL, "export", platform, folder, "--stage", stages], check=False,
+                                      env=self.environment, capture_output=True)
+                if done.returncode == 0:  # a stage may have no column, or no scores
+                    cells |= cells_of(done.stdout.decode(), names)
+        self.assertTrue(cells)
+        return cells
+
+    def assert_final_grades_kept(self, stored, folder):
+        """A platform gets each stored grade again, unless it needs review."""
+        cells = self.exported_cells(folder, "canvas", 5)
+        self.assertLessEqual(cells.items(), stored.items())
+        rows = csv.DictReader((folder / "grades.csv").read_text().splitlines())
+        in_review = {row["student"] or row["submission"] for row in rows if row["look"]}
+        self.assertLessEqual({student[0] for student, _ in stored.keys() - cells.keys()}, in_review)
 
     def hand_in(self, name, lab):
         folder = self.work / "class" / name
@@ -111,12 +142,12 @@ class GradesTest(SampleCase):
         folder = self.unpack("grades-8")
         before = files_of(folder)
         self.assertNotIn("Changed grades", self.expect(0, STAFF_TOOL, "export", "all", folder))
-        # Students read Moodle's feedback, and the doubts behind this status are the staff's.
-        before["moodle.csv"] = before["moodle.csv"].replace(b"Status: needs a look\n", b"")
-        # The feedback on late work also gives its two dates.
-        moodle = folder / "moodle.csv"
-        moodle.write_bytes(re.sub(rb"1A was submitted at [^\n]*\n", b"", moodle.read_bytes()))
-        self.assert_files_kept(before, folder, "grades.csv", "canvas.csv", "moodle.csv", "received/decisions.json")
+        self.assert_files_kept(before, folder, "grades.csv", "canvas.csv", "received/decisions.json")
+        stored = cells_of(before["moodle.csv"].decode(), 2)
+        for cell, text in self.exported_cells(folder, "moodle", 2).items():
+            # Students read the feedback, so it lacks the staff's doubts. That on late work also gives its dates.
+            self.assertEqual(re.sub(r"1A was submitted at .*\n", "", text),
+                             stored[cell].replace("Status: needs a look\n", ""), cell)
 
     def test_a_folder_of_format_9_keeps_its_course_marks_and_documents(self):
         folder = self.unpack("grades-9") / "grades"

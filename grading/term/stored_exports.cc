@@ -1,0 +1,38 @@
+// Part of Raftlab, under the MIT License (see LICENSE).
+
+#include "grading/term/stored_exports.h"
+
+#include "absl/strings/str_cat.h"
+#include "grading/migrations/unrecorded_exports.h"
+#include "runner/system/files.h"
+#include "runner/system/status_macros.h"
+
+namespace grading {
+namespace {
+
+std::string RecordPath(const std::string& out_dir) {
+  return ReceivedFolder(out_dir) + "/exports.json";
+}
+
+}  // namespace
+
+absl::StatusOr<ExportRecord> ReadExportRecord(const std::string& out_dir, const Store& store) {
+  const absl::StatusOr<std::string> text = ReadTextFile(RecordPath(out_dir));
+  if (absl::IsNotFound(text.status())) return RecordOfEarlierScores(store.students);
+  RETURN_IF_ERROR(text.status());
+  absl::StatusOr<ExportRecord> record = ExportRecordFromJson(*text);
+  if (record.ok()) return record;
+  return absl::InvalidArgumentError(
+      absl::StrCat(RecordPath(out_dir), " cannot be read: ", record.status().message(),
+                   "; restore it, or use the Raftlab that wrote it."));
+}
+
+absl::Status WriteExportRecord(const std::string& out_dir, const ExportRecord& record) {
+  const std::string text = ExportRecordJson(record);
+  const absl::StatusOr<std::string> stored = ReadTextFile(RecordPath(out_dir));
+  if (stored.ok() && *stored == text) return absl::OkStatus();
+  if (!absl::IsNotFound(stored.status())) RETURN_IF_ERROR(stored.status());
+  return WriteDurably(out_dir, RecordPath(out_dir), text);
+}
+
+}  // namespace grading
