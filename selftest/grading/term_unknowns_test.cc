@@ -85,6 +85,16 @@ TEST_F(UnknownsTest, AnUndatedVersionAfterTheDeadlineMayBeLate) {
   EXPECT_THAT(Rows(), ElementsAre("ada 2A=90", "bob 2A=100"));
 }
 
+TEST_F(UnknownsTest, AFolderThatComesAfterTheClassMayBeLate) {
+  Dates();
+  HandInUndated("ada", 100, "2026-10-02 09:00").source = "class/ada";
+  HandInUndated("bob", 100, "2026-10-02 09:30").source = "class/bob";
+  HandInUndated("cy", 100, "2026-10-09 09:00").source = "mail/cy.zip";
+  EXPECT_THAT(Rows(), ElementsAre("ada 2A=100", "bob 2A=100", "cy 2A=100 look"));
+  store_.results[0].receipts[0].time = ParseTime("2026-10-01 23:59")->first_second;
+  EXPECT_THAT(Rows(), ElementsAre("ada 2A=100", "bob 2A=100 look", "cy 2A=100 look"));
+}
+
 TEST_F(UnknownsTest, AnUploadToMoodleNeedsItsTime) {
   HandInUndated("Ada_501", 100, "2026-10-02 09:00").owners = {"name Ada", "participant 501"};
   EXPECT_FALSE(NeedsReview(GradeOf("Ada_501")));

@@ -20,7 +20,7 @@ TEST = "tests/kvserver/kv_1a_first_test.cc"
 FIRST_PUT = """#include "tests/harness/registry.h"
 #include "tests/kvserver/kv_service.h"
 LAB_TEST(Kv1A, FirstPut, 10, "A first Put") {
-  tests::KvService(world, {}).CheckPut(0, "k", "v", 0, tests::KvService::Outcome::%s);
+  tests::KvService(world, {}).CheckPut(0, "%s", "v", 0, tests::KvService::Outcome::%s);
 }
 """
 
@@ -61,13 +61,17 @@ class CourseWalk(InstalledCase):
         self.solve(folder, "1A")
         self.assertIn("hidden tests give", self.type(folder, "raftlab test"))
 
-        # The instructor publishes a wrong test, and corrects it.
-        write_files(course, {TEST: FIRST_PUT % "kNoKey"})
+        # A wrong test is refused. The instructor then publishes one that this student fails, and changes it.
+        write_files(course, {TEST: FIRST_PUT % ("k", "kNoKey")})
         self.raftlab(self.work, "course", "--fair", course, "FirstPut", code=1, says="reference fails")
+        self.raftlab(self.work, "course", course, code=2, says="the reference solution fails your test Kv1A.FirstPut")
+        server, put = folder / "kvserver/server.cc", "Server::Put(const PutArgs& args) {"
+        server.write_text(server.read_text().replace(put, put + 'if (args.key == "odd") return {.error = Error::kNoKey};'))
+        write_files(course, {TEST: FIRST_PUT % ("odd", "kOk")})
         self.type(self.work, publish)
         self.raftlab(folder, "next", says="The test Kv1A.FirstPut is new")
         self.assertNotIn("All tests pass", self.raftlab(folder, "test", code=1, says="Kv1A.FirstPut"))
-        write_files(course, {TEST: FIRST_PUT % "kOk"})
+        write_files(course, {TEST: FIRST_PUT % ("k", "kOk")})
         self.type(self.work, correct)
         self.assertRegex(self.type(folder, hand_in), rf"(?s){TEST} has changed.*All tests pass.*Assignment 1A: due Sun")
 

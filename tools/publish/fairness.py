@@ -99,7 +99,7 @@ def _build(course: Course, labs: list[Lab], designs: list[Design]) -> Path:
     variants = [design for design in designs if design.files]
     with locked_folder(course.root, build):
         linker = Linker(course, archives, tree)
-        programs = linker.link_tests(folders)
+        linker.link_tests(folders)
         below = [lab for lab in course.labs if any(lab.folder in above.builds_on for above in labs)]
         rules = [_solution_rule(f"{lab.folder}_below", tree, _sources_below(lab, tree)) for lab in below]
         rules += [_design_rules(design, tree, linker.folder / "designs" / design.program) for design in variants]
