@@ -30,9 +30,9 @@ def points_of(grade):
 
 
 def findings_of(grade):
-    """Leaves out the note about a missing time, which comes from deadlines.csv and is never stored."""
-    return {(finding["severity"], finding["kind"], finding["text"]) for finding in grade["findings"]
-            if finding["kind"] != "no-time"}
+    """Leaves out the note about a missing time, which comes from deadlines.csv and is never stored, and advice."""
+    return {(finding["severity"], finding["kind"], finding["text"].partition(" To count it, add the row")[0])
+            for finding in grade["findings"] if finding["kind"] != "no-time"}
 
 
 def failures_of(grade):
@@ -54,6 +54,11 @@ def cells_of(table, names):
     titles, *rows = csv.reader(io.StringIO(table, newline=""))
     return {(tuple(row[:names]), title): cell for row in rows if row[0] != "Points Possible"
             for title, cell in zip(titles[names:], row[names:]) if cell}
+
+
+def without_rounding(feedback):
+    """Earlier releases hid the rounding of the lost points in their decimals. The scores keep theirs."""
+    return re.sub(r"(?m)^  rounding: .*\n", "", re.sub(r"(?m)^(  .*: -\d+)\.\d+$", r"\1", feedback))
 
 
 class GradesTest(SampleCase):
@@ -80,6 +85,9 @@ class GradesTest(SampleCase):
         for path in paths:
             if path == "canvas.csv":
                 self.assert_final_grades_kept(cells_of(before[path].decode(), 5), folder)
+            elif path == "received/decisions.json":  # today, a row that has matched a student gets an empty entry
+                stored, today = (json.loads(text)["decisions"] for text in (before[path], (folder / path).read_text()))
+                self.assertEqual([it for it in today if it["files"] or it["bases"] or it["reviews"]], stored)
             elif path.endswith(".csv"):
                 self.assert_table_kept(before[path], folder / path)
             else:
@@ -146,8 +154,8 @@ class GradesTest(SampleCase):
         stored = cells_of(before["moodle.csv"].decode(), 2)
         for cell, text in self.exported_cells(folder, "moodle", 2).items():
             # Students read the feedback, so it lacks the staff's doubts. That on late work also gives its dates.
-            self.assertEqual(re.sub(r"1A was submitted at .*\n", "", text),
-                             stored[cell].replace("Status: needs a look\n", ""), cell)
+            self.assertEqual(without_rounding(re.sub(r"1A was submitted at .*\n", "", text)),
+                             without_rounding(stored[cell].replace("Status: needs a look\n", "")), cell)
 
     def test_a_folder_of_format_9_keeps_its_course_marks_and_documents(self):
         folder = self.unpack("grades-9") / "grades"
