@@ -16,19 +16,19 @@ trap 'rm -rf "$work"' EXIT
 mkdir -p "$work/class/NAME" && cp -r "${LAB:-kvserver}" "$work/class/NAME"
 "$tool" grade "$work/class" --stages "$stage" --seeds 1 --out "$work/one" >/dev/null
 result=$(cd "$work/one/received/NAME" && echo "$stage"-*)
-text=$(<"$work/one/received/NAME/$result/grade.json")
+text=$(<"$work/one/received/NAME/receipts.json")
 
 for students in "$@"; do
   grades=$work/$students
-  mkdir "$grades" && cp "$work/one/grades.json" "$grades"
+  mkdir -p "$grades/received" && cp "$work/one/grades.json" "$grades" && cp "$work/one/received/log.json" "$grades/received"
   echo "Student,ID,SIS Login ID,Section,Lab $stage (1)" >"$grades/roster.csv"
   echo 'submission,stage,points,comment' >"$grades/adjustments.csv"
   for ((i = 1; i <= students; ++i)); do
     echo "\"Last$i, First$i\",$i,login$i,A," >>"$grades/roster.csv"
     echo "$i,$stage,-1,by hand" >>"$grades/adjustments.csv"
-    mkdir -p "$grades/received/login$i/$result"
-    cp -rl "$work/one/received/NAME/$result/files" "$grades/received/login$i/$result"
-    echo "${text//NAME/login$i}" >"$grades/received/login$i/$result/grade.json"
+    mkdir "$grades/received/login$i"
+    cp -rl "$work/one/received/NAME/$result" "$grades/received/login$i"
+    echo "${text//NAME/login$i}" >"$grades/received/login$i/receipts.json"
   done
   "$tool" export all "$grades"
   TIMEFORMAT="$students students: %U s + %S s of CPU time"

@@ -11,8 +11,8 @@
 #include <sys/stat.h>
 #include <unistd.h>
 
+#include "absl/strings/match.h"
 #include "absl/strings/str_cat.h"
-#include "absl/strings/str_join.h"
 #include "grading/regrade.h"
 #include "grading/submissions/downloads.h"
 #include "grading/submissions/entries.h"
@@ -26,18 +26,6 @@
 
 namespace grading {
 namespace {
-
-// Platforms give the downloads of all assignments the same name, so the stages count too.
-absl::StatusOr<std::string> KeyOfPaths(const std::vector<std::string>& paths,
-                                       const GradeOptions& options) {
-  std::string key = options.stages;
-  for (const std::string& path : paths) {
-    std::error_code error;
-    absl::StrAppend(&key, " ", std::filesystem::weakly_canonical(path, error).string());
-    if (error) return FileError("read", path, error.value());
-  }
-  return key;
-}
 
 absl::Status AddPath(const std::string& path, const GradeOptions& options,
                      const std::vector<std::string>& editable,
@@ -89,9 +77,9 @@ absl::Status CheckAccess(const SubmissionPath& from, const std::vector<std::stri
 
 }  // namespace
 
-absl::StatusOr<std::vector<SubmissionPath>> FindArrivals(const GradeOptions& options,
-                                                         const std::vector<Lab>& labs,
-                                                         Remarks* all_remarks) {
+absl::StatusOr<std::vector<SubmissionPath>> FindArrivals(
+    const GradeOptions& options, const std::vector<Lab>& labs,
+    std::vector<DownloadRemarks>* all_remarks) {
   std::vector<std::string> editable;
   for (const Lab& lab : labs) std::ranges::copy(lab.EditedPaths(), std::back_inserter(editable));
   const absl::StatusOr<TimeSpan> collected =
@@ -113,30 +101,24 @@ absl::StatusOr<std::vector<SubmissionPath>> FindArrivals(const GradeOptions& opt
     return absl::InvalidArgumentError(
         "specify the submissions too, as in `./lab grade download.zip worksheet.csv`.");
   }
+  ASSIGN_OR_RETURN(const auto stored_names, StoredNames(options.out));
   for (SubmissionPath& one : submissions) {
+    // Our own files in received/ have this ending.
+    if (absl::EndsWithIgnoreCase(one.name, ".json") && !stored_names.contains(one.name))
+      one.name += "_";
     one.git = {.branch = options.branch, .tag = options.tag};
     if (one.handed_in == 0 && one.number == 0) one.handed_in = collected->last_second;
   }
   RETURN_IF_ERROR(CheckNames(submissions));
   for (const SubmissionPath& one : submissions) RETURN_IF_ERROR(CheckAccess(one, editable));
   for (const auto& [path, of_path] : remarks) {
-    ASSIGN_OR_RETURN(const std::string key, KeyOfPaths({path}, options));
-    RETURN_IF_ERROR(WriteRemarks(options.out, key, options.withdraw ? Remarks() : of_path));
-    if (!options.withdraw) all_remarks->insert(all_remarks->end(), of_path.begin(), of_path.end());
+    std::error_code error;
+    const std::string whole = std::filesystem::weakly_canonical(path, error);
+    if (error) return FileError("read", path, error.value());
+    // Platforms give the downloads of all assignments the same name, so the stages count too.
+    all_remarks->push_back({absl::StrCat(options.stages, " ", whole), TextsOf(of_path)});
   }
   return submissions;
-}
-
-absl::Status MarkUnfinished(const GradeOptions& options, bool is_unfinished) {
-  const bool has_parts = options.plan || options.merge;
-  std::vector<std::string> paths = options.submissions;
-  std::erase_if(paths, IsTableName);
-  const std::string remark =
-      absl::StrCat("The grading of ", has_parts ? "the plan" : absl::StrJoin(paths, " "),
-                   " is not finished, so grades may be missing or old: ",
-                   has_parts ? "grade its parts, and merge them." : "run the same command again.");
-  ASSIGN_OR_RETURN(const std::string key, has_parts ? std::string() : KeyOfPaths(paths, options));
-  return WriteRemarks(options.out, kUnfinished + key, is_unfinished ? Remarks{remark} : Remarks());
 }
 
 }  // namespace grading

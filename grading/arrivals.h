@@ -12,19 +12,17 @@
 #include "absl/status/statusor.h"
 #include "grading/commands.h"
 #include "grading/submissions/submissions.h"
+#include "grading/term/grading_log.h"
 #include "runner/labs.h"
 
 namespace grading {
 
 // A path may be a submission, a folder of them, a platform's download, Moodle's worksheet, or the
 // stored submissions (regrade.h). A download is unpacked in the folder of the grades. The remarks about it
-// are added to `all_remarks`, and stored in that folder too.
+// are added to `all_remarks`.
 absl::StatusOr<std::vector<SubmissionPath>> FindArrivals(const GradeOptions& options,
                                                          const std::vector<Lab>& labs,
-                                                         Remarks* all_remarks);
-
-// Stores a remark that the grading of these options has begun and is not finished, or removes it.
-absl::Status MarkUnfinished(const GradeOptions& options, bool is_unfinished);
+                                                         std::vector<DownloadRemarks>* all_remarks);
 
 }  // namespace grading
 

@@ -260,6 +260,17 @@ absl::StatusOr<std::string> ChooseStages(const GradeOptions& options, const Stor
                    stages.empty() ? "2A" : stages.front().name, "."));
 }
 
+void NoteChoicesThatCount(Store* store) {
+  if (const StoredResult* last = LastWith(RecordedStrategy, "", *store))
+    store->settings.strategy = last->runs.strategy;
+  Countings countings;
+  for (const Counting& it : store->settings.countings) {
+    if (const StoredResult* last = LastWith(RecordedWay, it.stage, *store))
+      countings.push_back({it.stage, last->score.way});
+  }
+  store->settings.countings = countings;
+}
+
 absl::StatusOr<Choices> MakeChoices(const GradeOptions& options, const Catalog& all,
                                     const Store& store) {
   Choices choices = {.raft = options.raft, .strategy = options.campaign.strategy};

@@ -29,6 +29,9 @@ absl::StatusOr<Choices> MakeChoices(const GradeOptions& options, const Catalog& 
 // Stores the keys and the settings, and notes the choices in `grades` for the class page.
 absl::Status KeepChoices(const GradeOptions& options, const Course& course, ClassGrades* grades);
 
+// After a withdrawal, the class page names the strategy and the scoring policies of the results that are left.
+void NoteChoicesThatCount(Store* store);
+
 // The key and the number of seeds that `grade` and `gradescope` share by default. Without a course, the key is
 // beside the command's `output`. It may not exist yet.
 std::string SharedKeyFile(const Course& course, const std::string& output);

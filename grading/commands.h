@@ -40,7 +40,8 @@ struct GradeOptions {
   std::string tag;
   std::string collected;    // the time of the submissions that have none from a platform
   bool no_sandbox = false;  // grade even without a sandbox
-  bool withdraw = false;    // take back the grading that these options have made
+  bool withdraw = false;    // take back the entry that `submissions` or these options name
+  int entry = 0;            // of the log; a plan stores it
   Choices chosen;
   // On several machines (parts.h):
   bool plan = false;

@@ -24,6 +24,7 @@
 #include "grading/export_folder.h"
 #include "grading/export_marks.h"
 #include "grading/export_subject.h"
+#include "grading/migrations/old_store.h"
 #include "grading/migrations/table_encodings.h"
 #include "grading/output_checks.h"
 #include "grading/reference_copies.h"

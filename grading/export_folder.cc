@@ -8,6 +8,7 @@
 #include "absl/strings/str_cat.h"
 #include "absl/strings/str_join.h"
 #include "grading/course_site.h"
+#include "grading/migrations/old_store.h"
 #include "grading/migrations/unrecorded_reports.h"
 #include "grading/our_solutions.h"
 #include "grading/output_checks.h"

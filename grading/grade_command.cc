@@ -8,6 +8,7 @@
 #include <iterator>
 #include <map>
 #include <set>
+#include <tuple>
 #include <utility>
 
 #include "absl/status/status.h"
@@ -22,9 +23,10 @@
 #include "grading/course_site.h"
 #include "grading/grade_class.h"
 #include "grading/grade_outcome.h"
-#include "grading/grading_log.h"
 #include "grading/hidden_places.h"
+#include "grading/log_entries.h"
 #include "grading/make_plan.h"
+#include "grading/migrations/old_store.h"
 #include "grading/migrations/table_encodings.h"
 #include "grading/output_checks.h"
 #include "grading/parts.h"
@@ -59,7 +61,7 @@ struct Prepared {
   GradingPlan plan;
   TermTables tables;
   Store store;
-  std::set<std::string> confirmed;  // see TakeConfirmedNames()
+  std::vector<DownloadRemarks> download_remarks;
 };
 
 int ExitCodeOf(const ClassGrades& grades) {
@@ -69,24 +71,50 @@ int ExitCodeOf(const ClassGrades& grades) {
   return fault ? kFault : kPassed;
 }
 
+using CommitOfStage =
+    std::tuple<std::string, std::string, std::string>;  // submission, stage, commit
+
+// The commits that the grades need, now or after a withdrawal of the entries that have graded other
+// commits than `own`. Recording a commit that is graded already costs no runs.
+absl::StatusOr<std::set<NeededCommit>> NeededCommits(const Prepared& prepared,
+                                                     const std::set<CommitOfStage>& own) {
+  ASSIGN_OR_RETURN(Store store, ReadStore(prepared.options.out));
+  std::set<NeededCommit> needed = CountTerm(prepared.catalog, prepared.tables, store).commits;
+  size_t others = 0;
+  for (StoredResult& result : store.results) {
+    const auto& stages = prepared.plan.catalog.stages;
+    if (std::ranges::count(stages, result.stage(), &Stage::name) == 0) continue;
+    others += std::erase_if(result.receipts, [&](const Receipt& it) {
+      return !it.ref.empty() && !own.contains({result.submission, result.stage(), it.commit});
+    });
+  }
+  std::erase_if(store.results, [](const StoredResult& it) { return it.receipts.empty(); });
+  if (others > 0) needed.merge(CountTerm(prepared.catalog, prepared.tables, store).commits);
+  return needed;
+}
+
 // For each of the submissions that needs one, an earlier commit that is not among the `tried` ones.
 absl::StatusOr<std::vector<SubmissionPath>> NextCommits(
     const Prepared& prepared, const std::vector<SubmissionPath>& submissions,
     std::set<NeededCommit>* tried) {
   const std::string& out = prepared.options.out;
   std::map<std::string, SubmissionPath> repositories;
+  std::set<CommitOfStage> own;
+  ASSIGN_OR_RETURN(const GradingLog log, ReadLog(out));
   for (const SubmissionPath& from : submissions) {
     if (IsStored(from, out)) continue;  // it has no history
-    ASSIGN_OR_RETURN(const auto results, ReadResults(out, from.name));
-    for (const StoredResult& result : results) {
-      const auto is_commit = [](const Receipt& it) { return !it.ref.empty(); };
-      if (std::ranges::any_of(result.receipts, is_commit)) repositories[from.name] = from;
+    ASSIGN_OR_RETURN(const LogRecords records, ReadRecords(out, from.name, log));
+    for (const LogRecord& record : records) {
+      if (record.receipts.empty() || record.receipts.front().ref.empty()) continue;
+      repositories[from.name] = from;
+      if (std::ranges::count(record.entries, prepared.options.entry) > 0)
+        own.emplace(from.name, record.stage, record.receipts.front().commit);
     }
   }
   std::vector<SubmissionPath> next;
   if (repositories.empty()) return next;
-  ASSIGN_OR_RETURN(const Store store, ReadStore(out));
-  for (const NeededCommit& needed : CountTerm(prepared.catalog, prepared.tables, store).commits) {
+  ASSIGN_OR_RETURN(const auto all_needed, NeededCommits(prepared, own));
+  for (const NeededCommit& needed : all_needed) {
     const auto found = repositories.find(needed.submission);
     if (found == repositories.end() || tried->contains(needed) ||
         std::ranges::count(prepared.plan.catalog.stages, needed.stage, &Stage::name) == 0) {
@@ -156,6 +184,7 @@ absl::StatusOr<GradedClass> GradeAll(const Prepared& prepared,
   ASSIGN_OR_RETURN(const auto jobs, ParseJobs(options.campaign.jobs));
   ASSIGN_OR_RETURN(const auto shared, ScratchFolder::Make());
   GradingPlan plan = prepared.plan;
+  plan.entry = options.entry;
   plan.shared_folder = shared.path();
   ClassProgress progress(absl::Now());
   CatchInterrupts();
@@ -210,12 +239,17 @@ absl::Status CheckRequestedFiles(const GradeOptions& options,
   return CheckOutputFile("--junit", options.campaign.junit, options.out, inputs);
 }
 
-// Counts all grades of the folder, and writes the reports.
-absl::StatusOr<Term> Finish(const Prepared& prepared, const Site& site, bool is_unfinished) {
+// Counts all grades of the folder, and writes the reports. Only then is the entry finished.
+absl::StatusOr<Term> Finish(const Prepared& prepared, const Site& site, bool ends_entry) {
   const std::string& out = prepared.options.out;
-  RETURN_IF_ERROR(MarkUnfinished(prepared.options, is_unfinished));
   ASSIGN_OR_RETURN(Store store, ReadStore(out));
+  if (ends_entry) {
+    LogEntry& entry = store.log[prepared.options.entry - 1];
+    std::erase(store.remarks, UnfinishedRemark(entry, out));
+    entry.is_finished = true;
+  }
   store.settings = prepared.store.settings;
+  if (prepared.options.withdraw) NoteChoicesThatCount(&store);
   Term term = CountTerm(prepared.catalog, prepared.tables, store);
   const Course& course = prepared.catalog.course;
   ASSIGN_OR_RETURN(const Skeletons skeletons, ReadSkeletons(site, course, term.grades, out));
@@ -226,6 +260,7 @@ absl::StatusOr<Term> Finish(const Prepared& prepared, const Site& site, bool is_
   RETURN_IF_ERROR(WriteTerm(&term, store, out, {}, skeletons));
   RETURN_IF_ERROR(KeepSkeletons(skeletons, course, out));
   RETURN_IF_ERROR(WriteRequestedFiles(prepared.options, term.grades));
+  if (ends_entry) RETURN_IF_ERROR(WriteLog(out, store.log));
   return term;
 }
 
@@ -249,7 +284,7 @@ absl::StatusOr<int> SavePlan(const GradeOptions& options, const GradingPlan& pla
 absl::StatusOr<int> Merge(const Prepared& prepared, const Site& site) {
   const std::string& out = prepared.options.out;
   ASSIGN_OR_RETURN(const std::vector<int> left, PartsLeft(out));
-  ASSIGN_OR_RETURN(const Term term, Finish(prepared, site, /*is_unfinished=*/!left.empty()));
+  ASSIGN_OR_RETURN(const Term term, Finish(prepared, site, /*ends_entry=*/left.empty()));
   PrintOutcome(prepared.plan.catalog.stages, term, {}, {}, prepared.options.out);
   if (left.empty()) {
     Print(absl::StrCat("All parts are graded: see ", out, "/grades.html\n"));
@@ -276,7 +311,7 @@ void QuestionSeeds(const std::vector<SubmissionPath>& submissions, Prepared* pre
 absl::Status Prepare(const Site& site, Prepared* prepared) {
   GradeOptions& options = prepared->options;
   const bool has_plan = options.part > 0 || options.merge;
-  if (options.submissions.empty() && !has_plan) {
+  if (options.submissions.empty() && !has_plan && !options.withdraw) {
     return absl::InvalidArgumentError(
         "specify the submissions, as in `./lab grade submissions/ --stages 2A --out grades/`. "
         "`./lab grade --reference` grades this tree.");
@@ -303,7 +338,8 @@ absl::Status Prepare(const Site& site, Prepared* prepared) {
   HideGrades(options.out);
   for (const StageSeeds& seeds : options.chosen.seeds) HideFromSandbox(seeds.key);
   for (const std::string& path : options.submissions) HideSubmission(path);
-  RETURN_IF_ERROR(MakePlan(options, site, prepared->catalog, &prepared->plan));
+  if (!options.withdraw)
+    RETURN_IF_ERROR(MakePlan(options, site, prepared->catalog, &prepared->plan));
   RETURN_IF_ERROR(AddUnbuiltStages(site, &prepared->catalog));
   if (has_plan && *version != VersionOf(prepared->plan)) {
     return absl::FailedPreconditionError(
@@ -320,11 +356,12 @@ absl::Status Prepare(const Site& site, Prepared* prepared) {
 absl::StatusOr<std::vector<SubmissionPath>> FindAll(Prepared* prepared) {
   const GradeOptions& options = prepared->options;
   if (options.merge) return std::vector<SubmissionPath>();
-  if (options.withdraw) {
-    ASSIGN_OR_RETURN(prepared->confirmed, TakeConfirmedNames(&prepared->options));
+  if (options.part == 0) {
+    auto found = FindArrivals(options, prepared->catalog.labs, &prepared->download_remarks);
+    for (const DownloadRemarks& it : prepared->download_remarks)
+      std::ranges::copy(it.remarks, std::back_inserter(prepared->tables.remarks));
+    return found;
   }
-  if (options.part == 0)
-    return FindArrivals(options, prepared->catalog.labs, &prepared->tables.remarks);
   ASSIGN_OR_RETURN(auto part, ReadPart(options.out, options.part));
   return std::vector<SubmissionPath>{std::move(part)};
 }
@@ -366,7 +403,7 @@ absl::StatusOr<int> GradeAndReport(const Prepared& prepared,
     RETURN_IF_ERROR(RemovePart(options.out, options.part));
     return kPassed;
   }
-  ASSIGN_OR_RETURN(const Term term, Finish(prepared, site, /*is_unfinished=*/false));
+  ASSIGN_OR_RETURN(const Term term, Finish(prepared, site, /*ends_entry=*/true));
   PrintOutcome(prepared.plan.catalog.stages, term, submissions, graded->kept, prepared.options.out);
   if (const int64_t until = term.secret_seeds.LastSecond(); until != 0) {
     Print(absl::StrCat("Work may be handed in until ", TimeText(until),
@@ -379,35 +416,44 @@ absl::StatusOr<int> GradeAndReport(const Prepared& prepared,
   return graded->has_fault ? kFault : ExitCodeOf(term.grades);
 }
 
-absl::StatusOr<int> WithdrawAndReport(const Prepared& prepared,
-                                      const std::vector<SubmissionPath>& submissions,
-                                      const Site& site, const Sandbox& sandbox) {
-  if (!prepared.store.results.empty()) RETURN_IF_ERROR(PrepareFolder(prepared, site));
-  ASSIGN_OR_RETURN(const std::string report, Withdraw(prepared.options, prepared.plan, submissions,
-                                                      prepared.confirmed, site, sandbox));
-  ASSIGN_OR_RETURN(const Term term, Finish(prepared, site, /*is_unfinished=*/false));
-  PrintOutcome(prepared.plan.catalog.stages, term, {}, {}, prepared.options.out);
-  Print(PlainText(report));
+absl::StatusOr<int> WithdrawAndReport(const GradeOptions& given, Prepared prepared,
+                                      const Site& site) {
+  RETURN_IF_ERROR(CheckRequestedFiles(given, {}));
+  if (!prepared.store.log.empty()) RETURN_IF_ERROR(PrepareFolder(prepared, site));
+  ASSIGN_OR_RETURN(const Withdrawal withdrawal, Withdraw(given, prepared.catalog));
+  prepared.plan.catalog.stages = withdrawal.stages;
+  ASSIGN_OR_RETURN(const Term term, Finish(prepared, site, /*ends_entry=*/false));
+  PrintOutcome(withdrawal.stages, term, {}, {}, given.out);
+  Print(PlainText(withdrawal.text));
   return kPassed;
+}
+
+absl::Status LogCommand(const GradeOptions& given, int64_t submissions, Prepared* prepared) {
+  ASSIGN_OR_RETURN(LogEntry entry,
+                   EntryOf(given, prepared->catalog.course, prepared->plan.catalog.stages));
+  entry.submissions = submissions;
+  entry.remarks = prepared->download_remarks;
+  ASSIGN_OR_RETURN(prepared->options.entry, BeginEntry(entry, prepared->store, given.out));
+  Print(absl::StrCat("This grading is entry ", prepared->options.entry, " of the log.\n"));
+  return absl::OkStatus();
 }
 
 absl::StatusOr<int> GradeInFolder(const GradeOptions& given, const Site& site) {
   Prepared prepared = {.options = given};
   const GradeOptions& options = prepared.options;
   RETURN_IF_ERROR(Prepare(site, &prepared));
+  if (options.withdraw) return WithdrawAndReport(given, std::move(prepared), site);
   const FoundSandbox found =
       options.merge ? FoundSandbox{Sandbox(Sandbox::Kind::kNone)} : FindSandbox();
   ASSIGN_OR_RETURN(const std::vector<SubmissionPath> submissions, FindAll(&prepared));
   RETURN_IF_ERROR(CheckSandbox(found, options.no_sandbox));
   RETURN_IF_ERROR(CheckRequestedFiles(options, submissions));
   for (const SubmissionPath& from : submissions) HideSubmission(from.path);
-  if (options.withdraw) return WithdrawAndReport(prepared, submissions, site, found.sandbox);
   if (options.part == 0) {
     prepared.store.settings.strategy = prepared.plan.strategy;
     RETURN_IF_ERROR(KeepChoices(options, prepared.catalog.course, &prepared.store.settings));
     RETURN_IF_ERROR(PrepareFolder(prepared, site));
-    RETURN_IF_ERROR(LogCommand(options, prepared.plan.catalog.stages, submissions));
-    RETURN_IF_ERROR(MarkUnfinished(options, true));
+    if (!options.merge) RETURN_IF_ERROR(LogCommand(given, std::ssize(submissions), &prepared));
   }
   QuestionSeeds(submissions, &prepared);
   prepared.store.results.clear();  // the processes that grade need no copy of them

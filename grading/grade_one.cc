@@ -8,7 +8,6 @@
 
 #include "absl/status/status.h"
 #include "absl/strings/str_cat.h"
-#include "grading/grading_log.h"
 #include "grading/migrations/old_releases.h"
 #include "grading/reports/grade_view.h"
 #include "grading/reports/review.h"
@@ -31,8 +30,8 @@ std::vector<Stage> StagesOf(const GradingPlan& plan, const SubmissionPath& from)
 }
 
 // The result of the stage before any file is read.
-StoredResult PlannedResult(const GradingPlan& plan, const SubmissionPath& from, const Arrival& git,
-                           const Stage& stage) {
+StoredResult PlannedResult(const GradingPlan& plan, const SubmissionPath& from,
+                           const ChosenCommit& git, const Stage& stage) {
   StoredResult result = {.submission = from.name,
                          .source = from.path,
                          .owners = from.owners,
@@ -58,7 +57,6 @@ void AddIntake(const GradingPlan& plan, const Stage& stage, const Submission& su
                const Site& site, StoredResult* result) {
   result->files = FilesOfLab(submission, SdkOfStage(plan, stage, site));
   result->digest = DigestOf(result->files);
-  result->upload_digest = submission.digest;
   result->findings = FindingsOfStage(submission.findings, stage.name);
   const bool is_whole =
       std::ranges::count(result->findings, Finding::Severity::kError, &Finding::severity) == 0;
@@ -83,8 +81,7 @@ void AddIntake(const GradingPlan& plan, const Stage& stage, const Submission& su
 
 // With the reference's Raft, the same upload has fewer files than with its own.
 bool HasSameUpload(const StoredResult& stored, const StoredResult& result) {
-  if (stored.stage() != result.stage() || stored.is_fault()) return false;
-  if (stored.digest == result.digest) return true;
+  if (stored.stage() != result.stage()) return false;
   const auto is_within = [](const StoredResult& part, const StoredResult& whole) {
     if (part.raft != "reference" || whole.raft != "own") return false;
     return !part.files.empty() && std::ranges::all_of(part.files, [&](const TakenFile& file) {
@@ -92,21 +89,6 @@ bool HasSameUpload(const StoredResult& stored, const StoredResult& result) {
     });
   };
   return is_within(stored, result) || is_within(result, stored);
-}
-
-// Up to 0.13, the grader always guessed, and took no file outside of the lab's folder. So the same upload may
-// have other files today. `guessed_digest` is the digest that those releases give it before the build.
-bool IsUploadOfOldIntake(const StoredResult& stored, const StoredResult& result,
-                         const std::string& guessed_digest) {
-  if (stored.stage() != result.stage() || stored.is_fault()) return false;
-  const bool is_old = !IsReleaseSince(stored.framework, 0, 14);
-  // Without such a finding, the old grader has taken the whole upload as it was. A new file is then new work.
-  const bool was_changed = std::ranges::any_of(stored.findings, [](const Finding& it) {
-    const std::set<std::string> kinds = {"left-out", "too-large", "build-folder", "renamed",
-                                         "include"};
-    return kinds.contains(it.kind);
-  });
-  return is_old && was_changed && stored.digest == guessed_digest;
 }
 
 // The next grading tries again if the machine or the framework may have cost points.
@@ -132,21 +114,18 @@ void UpdateDoubts(const StoredResult& today, StoredResult* kept) {
   }
 }
 
-// Adds the stored receipts of its files to a new result. Returns true if its runs would end as
-// before. Then `result` is the stored one, with today's facts about its senders.
-bool Reuse(const std::vector<StoredResult>& stored, const std::vector<Test>& tests,
+// Gives the result a stored run that would end the same, if there is one.
+bool Reuse(const std::vector<StoredResult>& runs, const std::vector<Test>& tests,
            StoredResult* result) {
-  const StoredResult* same = nullptr;
-  for (const StoredResult& old : stored) {
-    if (!HasSameUpload(old, *result)) continue;
-    KeepReceipts(old, result);
-    if (old.digest == result->digest) same = &old;
-  }
-  if (same == nullptr) return false;
-  if (same->judge != result->judge || same->plan != result->plan) return false;
-  if (!HasAllTests(*same, tests) || MayEndBetter(*same)) return false;
+  const auto same = std::ranges::find_if(runs, [&](const StoredResult& it) {
+    if (it.stage() != result->stage() || it.digest != result->digest) return false;
+    if (it.judge != result->judge || it.plan != result->plan) return false;
+    return HasAllTests(it, tests) && !MayEndBetter(it);
+  });
+  if (same == runs.end()) return false;
   StoredResult kept = *same;
   UpdateDoubts(*result, &kept);
+  if (kept.findings != same->findings) kept.run = 0;  // a stored run never changes
   kept.receipts = result->receipts;
   kept.source = result->source;
   kept.owners = result->owners;
@@ -187,36 +166,40 @@ absl::StatusOr<bool> GradeSubmission(const GradingPlan& plan, const SubmissionPa
   if (absl::IsNotFound(submission.status()) && !from.git.commit.empty()) return false;
   if (!submission.ok()) return submission.status();
   const std::vector<Stage> stages = StagesOf(plan, from);
-  ASSIGN_OR_RETURN(const auto stored, ReadResults(out_dir, from.name));
-  for (const StoredResult& old : stored) {
-    const bool is_asked = std::ranges::count(stages, old.stage(), &Stage::name);
-    if (!is_asked || !old.is_fault()) continue;
-    RETURN_IF_ERROR(RemoveResult(out_dir, old));
-  }
-  const auto is_superseded = [&](const StoredResult& old, const StoredResult& result) {
+  ASSIGN_OR_RETURN(const auto stored, ReadRuns(out_dir, from.name));
+  ASSIGN_OR_RETURN(const auto counting, ReadResults(out_dir, from.name));
+  // Withdrawn versions are named too, so that the record does not depend on which entries count.
+  const auto record = [&](const StoredResult& result, const std::string& files) {
     const Sdk sdk = SdkOfStage(plan, result.score.stage, site);
-    return old.digest != result.digest &&
-           (HasSameUpload(old, result) ||
-            IsUploadOfOldIntake(old, result, DigestOf(FilesOfLab(*submission, sdk))));
+    const std::string guessed_digest = DigestOf(FilesOfLab(*submission, sdk));
+    std::set<std::string> replaces;
+    for (const StoredResult& old : stored) {
+      if (HasSameUpload(old, result) || IsUploadOfOldIntake(old, result, guessed_digest))
+        replaces.insert(old.digest);
+    }
+    replaces.erase(result.digest);
+    return RecordResult(out_dir, plan.entry, result, {replaces.begin(), replaces.end()}, files);
   };
   absl::Status status = WriteDocuments(out_dir, from.name, submission->documents);
-  const std::string upload = UploadKey(from, *submission);
   OpenResults open;
-  OpenResults as_found;  // without the stored receipts
+  bool has_other_runs = false;
   const auto reuse_or_open = [&](const Stage& stage, const Submission& files, bool needs_build) {
     StoredResult result = PlannedResult(plan, from, files.git, stage);
     AddIntake(plan, stage, files, site, &result);
     status.Update(PlanRuns(plan, site, &result));
     if (!status.ok()) return;
     open.erase(stage.name);
-    as_found[stage.name] = result;
     if (needs_build || !Reuse(stored, plan.catalog.tests, &result)) {
       open[stage.name] = std::move(result);
       return;
     }
-    status = LogResult(out_dir, from, upload, as_found[stage.name]);
-    if (status.ok() && std::ranges::count(stored, result) == 0)
-      status = WriteResult(out_dir, result, "");
+    status = record(result, "");
+    const auto has_same_runs = [&](const StoredResult& it) {
+      return it.digest == result.digest && it.score == result.score && it.runs == result.runs;
+    };
+    if (std::ranges::any_of(counting, has_same_runs)) return;
+    has_other_runs = true;
+    plan.on_score(result.score);
   };
   for (const Stage& stage : stages) {
     reuse_or_open(stage, submission->AsWritten(), MayNeedGuesses(*submission, stored, stage));
@@ -232,21 +215,10 @@ absl::StatusOr<bool> GradeSubmission(const GradingPlan& plan, const SubmissionPa
     reuse_or_open(stage, Without(*built.submission, unused), /*needs_build=*/false);
   }
   status.Update(RunTests(plan, builds, site, &open));
-  for (auto& [stage, result] : open) {
-    if (status.ok()) status = LogResult(out_dir, from, upload, as_found[stage]);
-    if (!status.ok()) break;
-    for (const StoredResult& old : stored) {
-      if (is_superseded(old, result) && !HasSameUpload(old, result)) KeepReceipts(old, &result);
-    }
-    status = WriteResult(out_dir, result, builds.at(result.score.stage.program).folder);
-    for (const StoredResult& old : stored) {
-      if (!is_superseded(old, result)) continue;
-      if (status.ok()) status = LogMove(out_dir, old, result.digest);
-      if (status.ok()) status = RemoveResult(out_dir, old);
-    }
-  }
-  if (!status.ok()) return status;
-  return !open.empty();
+  RETURN_IF_ERROR(status);
+  for (const auto& [stage, result] : open)
+    RETURN_IF_ERROR(record(result, builds.at(result.score.stage.program).folder));
+  return has_other_runs || !open.empty();
 }
 
 absl::Status WriteFault(const GradingPlan& plan, const SubmissionPath& from, const std::string& why,
@@ -261,8 +233,7 @@ absl::Status WriteFault(const GradingPlan& plan, const SubmissionPath& from, con
     result.score = ScoreOfRuns(plan, stage, {});
     result.score.possible = 0;
     for (TestScore& test : result.score.tests) test.graded = false;
-    status.Update(LogResult(out_dir, from, "", result));
-    status.Update(WriteResult(out_dir, result, ""));
+    status.Update(RecordResult(out_dir, plan.entry, result, {}, ""));
   }
   return status;
 }

@@ -41,6 +41,7 @@ struct GradingPlan {
   std::map<std::string, std::string> judges;  // JudgeVersion() of each stage
   std::string framework;                      // the project's version and commit
   std::string compiler;
+  int entry = 0;              // of the log
   std::string shared_folder;  // as in StudentBuildRequest
   TimeBudget budget;
 
@@ -54,8 +55,8 @@ struct GradingPlan {
 // Does one of the stages need a Raft below its services?
 bool RunsOnRaft(const Catalog& catalog);
 
-// Stores a result for each stage of the plan and of `from` (term/store.h). A stored result stays if
-// its runs would end as before. Returns false if all stay.
+// Records a result for each stage of the plan and of `from` (term/log_records.h). A stored run is reused if
+// it would end as before. Returns false if all these runs have counted already.
 //
 // An error is Cancelled after an interrupt, DeadlineExceeded if the budget has ended before the
 // first build, or a sentence about a fault of the framework.

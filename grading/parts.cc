@@ -9,6 +9,7 @@
 #include "absl/strings/strip.h"
 #include "grading/make_plan.h"
 #include "grading/tables/folders.h"
+#include "grading/term/grading_log.h"
 #include "labgob/json.h"
 #include "runner/system/files.h"
 #include "runner/system/output_file.h"
@@ -19,13 +20,14 @@ namespace grading {
 namespace {
 
 struct SavedPlan {
+  int entry = 0;
   std::string stages;
   Choices chosen;
   std::string budget;
   bool no_sandbox = false;
   std::string version;
 };
-BOOST_DESCRIBE_STRUCT(SavedPlan, (), (stages, chosen, budget, no_sandbox, version))
+BOOST_DESCRIBE_STRUCT(SavedPlan, (), (entry, stages, chosen, budget, no_sandbox, version))
 
 std::string PartsFolder(const std::string& out) { return out + "/parts"; }
 std::string PathOf(const std::string& out, const std::string& name) {
@@ -59,7 +61,8 @@ absl::Status WriteParts(const GradeOptions& options, const GradingPlan& plan,
   }
   for (const int number : earlier) RETURN_IF_ERROR(RemovePart(options.out, number));
   RETURN_IF_ERROR(MakeFolder("--out", PartsFolder(options.out)));
-  absl::Status status = WriteJson(SavedPlan{.stages = options.stages,
+  absl::Status status = WriteJson(SavedPlan{.entry = options.entry,
+                                            .stages = options.stages,
                                             .chosen = options.chosen,
                                             .budget = options.budget,
                                             .no_sandbox = options.no_sandbox,
@@ -79,6 +82,12 @@ absl::StatusOr<std::string> ReadPlan(GradeOptions* options) {
                                                    options->out, " --plan` makes one."));
   }
   RETURN_IF_ERROR(plan.status());
+  ASSIGN_OR_RETURN(const GradingLog log, ReadLog(options->out));
+  if (plan->entry < 1 || plan->entry > std::ssize(log) || log[plan->entry - 1].is_withdrawn) {
+    return absl::InvalidArgumentError(absl::StrCat(
+        "the plan is entry ", plan->entry, ", which no longer counts; make it again with --plan."));
+  }
+  options->entry = plan->entry;
   options->stages = plan->stages;
   options->chosen = plan->chosen;
   options->budget = plan->budget;

@@ -10,7 +10,6 @@
 
 #include "absl/strings/str_cat.h"
 #include "absl/time/clock.h"
-#include "grading/grading_log.h"
 #include "grading/reports/review.h"
 #include "grading/stage_runs.h"
 #include "grading/students/owners.h"
@@ -112,16 +111,33 @@ class Regrade {
 
   absl::StatusOr<bool> Run(const std::string& name) {
     ASSIGN_OR_RETURN(const auto results, ReadCurrentResults(out_dir_, name));
+    ASSIGN_OR_RETURN(const auto runs, ReadRuns(out_dir_, name));
     std::map<std::string, Version> versions;  // by digest
+    bool has_run = false;
     for (const StoredResult& stored : results) {
       const auto stage = std::ranges::find(plan_.catalog.stages, stored.stage(), &Stage::name);
       if (stage == plan_.catalog.stages.end() || stored.files.empty()) continue;
       ASSIGN_OR_RETURN(StoredResult reopened, Reopened(plan_, *stage, site_, stored));
-      if (!IsOutdated(stored, reopened, plan_.catalog.tests)) continue;
+      const auto is_current = [&](const StoredResult& it) {
+        return !IsOutdated(it, reopened, plan_.catalog.tests);
+      };
+      // This entry vouches for the run too, in case the one that has brought it is withdrawn.
+      if (is_current(stored)) {
+        RETURN_IF_ERROR(Record(stored, stored, ""));
+        continue;
+      }
+      const auto earlier = std::ranges::find_if(runs, [&](const StoredResult& it) {
+        return it.stage() == stage->name && it.digest == reopened.digest && is_current(it);
+      });
+      if (earlier != runs.end()) {
+        RETURN_IF_ERROR(Record(stored, *earlier, ""));
+        plan_.on_score(earlier->score);
+        has_run = true;
+        continue;
+      }
       versions[stored.digest].stored[stage->name] = &stored;
       versions[stored.digest].open[stage->name] = std::move(reopened);
     }
-    bool has_run = false;
     for (auto& [digest, version] : versions) {
       RETURN_IF_ERROR(GradeVersion(&version));
       has_run |= !version.open.empty();
@@ -153,23 +169,20 @@ class Regrade {
     absl::Status status = RunTests(plan_, builds, site_, &version->open);
     for (auto& [stage, result] : version->open) {
       const std::string& files = builds.at(result.score.stage.program).folder;
-      if (status.ok()) status = Replace(*version->stored.at(stage), files, &result);
+      if (status.ok()) status = Record(*version->stored.at(stage), result, files);
     }
     return status;
   }
 
   // `files` is the folder that has the result's files.
-  absl::Status Replace(const StoredResult& stored, const std::string& files, StoredResult* result) {
-    if (result->digest == stored.digest) return WriteResult(out_dir_, *result, "");
-    // The result moves. Versions that differed only in their Raft become one.
-    ASSIGN_OR_RETURN(const auto others, ReadResults(out_dir_, stored.submission));
-    for (const StoredResult& other : others) {
-      if (other.stage() == result->stage() && other.digest == result->digest)
-        KeepReceipts(other, result);
-    }
-    RETURN_IF_ERROR(WriteResult(out_dir_, *result, files));
-    RETURN_IF_ERROR(LogMove(out_dir_, stored, result->digest));
-    return RemoveResult(out_dir_, stored);
+  absl::Status Record(const StoredResult& stored, StoredResult run, const std::string& files) {
+    run.source.clear();
+    run.owners.clear();
+    run.has_namesake = false;
+    run.receipts.clear();
+    if (run.digest == stored.digest) return RecordResult(out_dir_, plan_.entry, run, {}, "");
+    // Versions that differed only in their Raft become one.
+    return RecordResult(out_dir_, plan_.entry, run, {stored.digest}, files);
   }
 
   GradingPlan plan_;

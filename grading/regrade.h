@@ -3,7 +3,7 @@
 // Grades stored versions again, from their files in received/. The versions of one student can be
 // compared only under the same tests, but a new download has only the last version.
 //
-// A regrade changes the runs and the points of a result. Its receipts and senders stay, and so do the
+// A regrade gives a version another run, for as long as its entry counts. Its receipts and senders stay, and so do the
 // findings about the upload, because the stored files no longer show them.
 
 #ifndef RAFTLAB_GRADING_REGRADE_H_
@@ -27,7 +27,7 @@ absl::StatusOr<std::vector<SubmissionPath>> StoredSubmissionsAt(const std::strin
                                                                 const std::string& out_dir);
 
 // Grades each outdated version of the submission again, in the stages of the plan. Returns false if
-// nothing ran. A version whose files cannot be graded keeps its result, and gets a remark. Errors are
+// none was outdated. A version whose files cannot be graded keeps its result, and gets a remark. Errors are
 // those of GradeSubmission().
 absl::StatusOr<bool> RegradeStored(const GradingPlan& plan, const std::string& name,
                                    const std::string& out_dir, const Site& site,

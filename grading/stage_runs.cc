@@ -99,6 +99,7 @@ absl::Status RunBuilt(const GradingPlan& plan, const LabBuilds& builds, const Si
 }  // namespace
 
 void BeginResult(const GradingPlan& plan, const Stage& stage, StoredResult* result) {
+  result->run = 0;
   result->judge = plan.judges.at(stage.name);
   result->graded = absl::ToUnixSeconds(absl::Now());
   result->framework = plan.framework;

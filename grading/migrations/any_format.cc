@@ -14,6 +14,7 @@
 #include "grading/reports/stored_sections.h"
 #include "labgob/json.h"
 #include "runner/system/plain_text.h"
+#include "runner/system/status_macros.h"
 #include "runner/version.h"
 
 namespace grading {
@@ -21,7 +22,7 @@ namespace {
 
 using Document = nlohmann::json;
 
-constexpr int kCurrentFormat = 11;
+constexpr int kCurrentFormat = 12;
 
 // Adds the fields of an empty T that the object lacks.
 template <typename T>
@@ -64,24 +65,25 @@ void UpgradeWay(int format, Document& object) {
 
 void UpgradeArrival(int format, Document& arrival) {
   if (format < 7) {
-    AddNewFields<Arrival>({"active", "has_our_solution"}, arrival);
+    AddNewFields<OldReceipt>({"active", "has_our_solution"}, arrival);
     arrival["is_of_format_6"] = true;
     for (Document* commit : ListAt(arrival, "history")) {
       AddNewFields<Commit>({"authored", "followed"}, *commit);
     }
   }
-  if (format < 8) AddNewFields<Arrival>({"stages"}, arrival);
-  if (format < 9) AddNewFields<Arrival>({"documents"}, arrival);
-  if (format < 11) AddNewFields<Arrival>({"packed_for", "withdrawn"}, arrival);
+  if (format < 8) AddNewFields<OldReceipt>({"stages"}, arrival);
+  if (format < 9) AddNewFields<OldReceipt>({"documents"}, arrival);
+  if (format < 11) AddNewFields<OldReceipt>({"packed_for", "withdrawn"}, arrival);
   for (Document* doubt : ListAt(arrival, "doubts")) UpgradeFinding(format, *doubt);
 }
 
 void UpgradeOrigin(int format, Document& origin) {
   if (format < 4) AddNewFields<Origin>({"submission", "assignment", "late"}, origin);
-  if (format < 6) AddNewFields<Origin>({"arrivals", "seeds", "commit", "late_days"}, origin);
+  if (format < 6) AddNewFields<Origin>({"seeds", "commit", "late_days"}, origin);
   if (format < 9) AddNewFields<Origin>({"free_days"}, origin);
   if (format < 11) AddNewFields<Origin>({"grading"}, origin);
-  for (Document* arrival : ListAt(origin, "arrivals")) UpgradeArrival(format, *arrival);
+  // A report had no receipts, and OldResultFromJson() has taken those of a result.
+  if (origin.is_object()) origin.erase("arrivals");
 }
 
 void UpgradeGrade(int format, Document& grade) {
@@ -143,13 +145,17 @@ struct DocumentKind {
   void (*upgrade)(int format, Document&);
 };
 
+DocumentKind GradeKind() { return {"a grade", kGradeSchema, GradeToFormat3, UpgradeGrade}; }
+
 std::string SchemaOf(const Document& document) {
   const bool has_one = document.contains("schema") && document["schema"].is_string();
   return has_one ? document["schema"].get<std::string>() : "";
 }
 
+// `arrivals` gets the receipts of a result, as format 11 has them.
 template <typename T>
-absl::StatusOr<T> Read(std::string_view text, const DocumentKind& kind) {
+absl::StatusOr<T> Read(std::string_view text, const DocumentKind& kind,
+                       Document* arrivals = nullptr) {
   const auto is_not = [&](absl::string_view why) {
     return absl::InvalidArgumentError(absl::StrCat("is not ", kind.name, ": ", why));
   };
@@ -169,6 +175,13 @@ absl::StatusOr<T> Read(std::string_view text, const DocumentKind& kind) {
           "has the format ", PlainText(schema), ", which Raftlab ", Version(), " does not know"));
     }
   }
+  for (Document* origin : ListAt(*document, "origins")) {
+    if (arrivals == nullptr) break;
+    for (Document* arrival : ListAt(*origin, "arrivals")) {
+      UpgradeArrival(format, *arrival);
+      arrivals->push_back(std::move(*arrival));
+    }
+  }
   if (format < kCurrentFormat) kind.upgrade(format, *document);
   document->erase("schema");
   absl::StatusOr<T> value = labgob::FromJson<T>(*std::move(document));
@@ -180,10 +193,10 @@ absl::StatusOr<T> Read(std::string_view text, const DocumentKind& kind) {
 }
 
 // The JSON tree of a class is several times as large as its grades. So this converts each grade as
-// soon as the parser has finished it, and discards its tree. Returns nothing for an earlier format
+// soon as the parser has finished it, and discards its tree. Returns nothing for a format before 11
 // or a damaged document, which Read() then upgrades or explains.
 std::optional<ClassGrades> ReadGradeByGrade(std::string_view text) {
-  constexpr int kDepthOfGrade = 2, kDeepest = 50;
+  constexpr int kDepthOfGrade = 2, kDeepest = 50, kOldestFormat = 11;
   using Event = Document::parse_event_t;
   std::vector<Grade> grades;
   bool is_in_grades = false;
@@ -194,13 +207,15 @@ std::optional<ClassGrades> ReadGradeByGrade(std::string_view text) {
     if (depth == 1 && event == Event::key) is_in_grades = parsed == "grades";
     const bool ends_a_grade = depth == kDepthOfGrade && event == Event::object_end;
     if (!is_in_grades || !ends_a_grade) return true;
+    for (Document* origin : ListAt(parsed, "origins")) UpgradeOrigin(kOldestFormat, *origin);
     absl::StatusOr<Grade> grade = labgob::FromJson<Grade>(parsed);
     has_failed = !grade.ok();
     if (grade.ok()) grades.push_back(*std::move(grade));
     return false;
   };
   Document rest = Document::parse(text, keeps, /*allow_exceptions=*/false);
-  if (has_failed || SchemaOf(rest) != kClassSchema) return std::nullopt;
+  const std::string schema = SchemaOf(rest);
+  if (has_failed || (schema != kClassSchema && schema != "raftlab-class-11")) return std::nullopt;
   rest.erase("schema");
   absl::StatusOr<ClassGrades> whole = labgob::FromJson<ClassGrades>(std::move(rest));
   if (!whole.ok()) return std::nullopt;
@@ -211,7 +226,16 @@ std::optional<ClassGrades> ReadGradeByGrade(std::string_view text) {
 }  // namespace
 
 absl::StatusOr<Grade> GradeFromJson(std::string_view text) {
-  return Read<Grade>(text, {"a grade", kGradeSchema, GradeToFormat3, UpgradeGrade});
+  return Read<Grade>(text, GradeKind());
+}
+
+absl::StatusOr<OldResult> OldResultFromJson(std::string_view text) {
+  Document arrivals = Document::array();
+  ASSIGN_OR_RETURN(Grade document, Read<Grade>(text, GradeKind(), &arrivals));
+  auto receipts = labgob::FromJson<std::vector<OldReceipt>>(std::move(arrivals));
+  if (receipts.ok()) return OldResult{std::move(document), *std::move(receipts)};
+  return absl::InvalidArgumentError(
+      absl::StrCat("is not a grade: arrivals", receipts.status().message()));
 }
 
 absl::StatusOr<ClassGrades> ClassFromJson(std::string_view text) {

@@ -10,6 +10,7 @@
 #include <string_view>
 
 #include "absl/status/statusor.h"
+#include "grading/migrations/old_results.h"
 #include "runner/results/grade.h"
 
 namespace grading {
@@ -18,6 +19,7 @@ namespace grading {
 // results.seeds is missing". It is Unimplemented for a format that this version does not know.
 absl::StatusOr<Grade> GradeFromJson(std::string_view text);
 absl::StatusOr<ClassGrades> ClassFromJson(std::string_view text);
+absl::StatusOr<OldResult> OldResultFromJson(std::string_view text);
 
 // The schema of a document in an earlier format. Empty for any other text.
 std::string EarlierFormatOf(std::string_view text);

@@ -3,6 +3,7 @@
 #include "grading/migrations/old_releases.h"
 
 #include <algorithm>
+#include <set>
 #include <utility>
 
 #include "absl/strings/match.h"
@@ -20,6 +21,19 @@ bool IsReleaseSince(const std::string& framework, int major, int minor) {
   const bool is_version =
       absl::SimpleAtoi(fields[0], &version.first) && absl::SimpleAtoi(fields[1], &version.second);
   return is_version && version >= std::pair(major, minor);
+}
+
+bool IsUploadOfOldIntake(const StoredResult& stored, const StoredResult& result,
+                         const std::string& guessed_digest) {
+  if (stored.stage() != result.stage() || stored.is_fault()) return false;
+  const bool is_old = !IsReleaseSince(stored.framework, 0, 14);
+  // Without such a finding, the old grader has taken the whole upload as it was. A new file is then new work.
+  const bool was_changed = std::ranges::any_of(stored.findings, [](const Finding& it) {
+    const std::set<std::string> kinds = {"left-out", "too-large", "build-folder", "renamed",
+                                         "include"};
+    return kinds.contains(it.kind);
+  });
+  return is_old && was_changed && stored.digest == guessed_digest;
 }
 
 absl::StatusOr<std::string> UnrecordedFreeDaysOrder(const std::string& out_dir,

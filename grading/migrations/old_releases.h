@@ -9,11 +9,17 @@
 #include <vector>
 
 #include "absl/status/statusor.h"
+#include "grading/term/stored_result.h"
 
 namespace grading {
 
 // Is a Grade::framework of this version or a later one? The first releases stored no version.
 bool IsReleaseSince(const std::string& framework, int major, int minor);
+
+// Up to 0.13, the grader always guessed, and took no file outside of the lab's folder. So the same upload may
+// have other files today. `guessed_digest` is the digest that those releases give it before the build.
+bool IsUploadOfOldIntake(const StoredResult& stored, const StoredResult& result,
+                         const std::string& guessed_digest);
 
 // Up to 0.17.0, each release had one order of free days. Returns its name, or "" if only a recount can tell.
 // `releases` have run the folder's tests.

@@ -453,14 +453,14 @@ std::string NameOfClass(const ClassGrades& grades) {
 }  // namespace
 
 std::string ClassHtml(const ClassGrades& grades, const ReferenceCopies& copies,
-                      const StaffCommands& commands) {
+                      const StaffCommands& commands, const std::string& log) {
   const std::string title = "Grades: " + NameOfClass(grades);
   std::string body =
       absl::StrCat("<header>\n", Element("h1", "", title), "\n</header>\n<main>\n",
                    TasksHtml(grades, copies, commands), GradesTable(grades), BalanceSection(grades),
                    Mistakes(grades), "<p><a href=\"tests.html\">Which tests fail most</a></p>\n");
   absl::StrAppend(&body, Distribution(grades), Copies(grades), AllFindings(grades),
-                  HowItWasGraded(grades), "<section>\n<h2>How points are computed</h2>\n",
+                  HowItWasGraded(grades), log, "<section>\n<h2>How points are computed</h2>\n",
                   Element("p", "", PointsPolicy(grades.countings)), "\n</section>\n</main>\n");
   return HtmlPage(title, body, embedded::class_js);
 }

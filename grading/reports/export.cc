@@ -51,10 +51,11 @@ absl::Status RemoveGrade(const std::string& folder) {
 }
 
 absl::Status WriteClassReports(const ClassGrades& grades, const std::string& out_dir,
-                               const ReferenceCopies& copies, const StaffCommands& commands) {
+                               const ReferenceCopies& copies, const StaffCommands& commands,
+                               const std::string& log) {
   RETURN_IF_ERROR(MakeFolder("--out", out_dir));
   absl::Status status = WriteReport(out_dir + "/grades.json", ClassJson(grades));
-  status.Update(WriteGenerated(out_dir + "/grades.html", ClassHtml(grades, copies, commands)));
+  status.Update(WriteGenerated(out_dir + "/grades.html", ClassHtml(grades, copies, commands, log)));
   status.Update(WriteGenerated(out_dir + "/tests.html", TestsHtml(grades)));
   status.Update(WriteGenerated(out_dir + "/grades.csv", PlainCsv(grades)));
   status.Update(WriteGenerated(out_dir + "/junit.xml", ClassJunit(grades)));

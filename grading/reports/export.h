@@ -41,7 +41,7 @@ absl::Status RemoveGrade(const std::string& folder);
 // Writes the files of the whole class, except those for a platform. The grades may be abridged.
 absl::Status WriteClassReports(const ClassGrades& grades, const std::string& out_dir,
                                const ReferenceCopies& copies = {},
-                               const StaffCommands& commands = {});
+                               const StaffCommands& commands = {}, const std::string& log = "");
 
 // canvas.csv and moodle.csv. Both are empty if the columns of the gradebook are unclear.
 struct ImportFiles {

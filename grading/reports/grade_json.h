@@ -1,13 +1,13 @@
 // Part of Raftlab, under the MIT License (see LICENSE).
 //
-// A grade, and the grades of a class, as JSON documents. An interrupted grading resumes from them,
-// `./lab export` reads them, and other programs may. Their keys are the fields of the structs in
+// A grade, and the grades of a class, as JSON documents. Each command compares its grades with
+// them, and other programs may read them. Their keys are the fields of the structs in
 // runner/results/ (labgob/json.h); another set of fields is a new schema name.
 // migrations/any_format.h reads them.
 //
-//   {"schema": "raftlab-grade-11", ...}   a Grade, without the runs that passed in silence: the
+//   {"schema": "raftlab-grade-12", ...}   a Grade, without the runs that passed in silence: the
 //                                        tallies count them
-//   {"schema": "raftlab-class-11", ...}   ClassGrades, abridged: also without reports
+//   {"schema": "raftlab-class-12", ...}   ClassGrades, abridged: also without reports
 
 #ifndef RAFTLAB_GRADING_REPORTS_GRADE_JSON_H_
 #define RAFTLAB_GRADING_REPORTS_GRADE_JSON_H_
@@ -18,8 +18,8 @@
 
 namespace grading {
 
-inline constexpr char kGradeSchema[] = "raftlab-grade-11";
-inline constexpr char kClassSchema[] = "raftlab-class-11";
+inline constexpr char kGradeSchema[] = "raftlab-grade-12";
+inline constexpr char kClassSchema[] = "raftlab-class-12";
 
 std::string GradeJson(const Grade& grade);
 std::string ClassJson(const ClassGrades& grades);

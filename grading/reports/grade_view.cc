@@ -85,12 +85,8 @@ const Origin* OriginOf(const Grade& grade, std::string_view stage) {
   return found == grade.origins.end() ? nullptr : &*found;
 }
 
-const Origin* LastGraded(const Grade& grade) {
-  const Origin* last = nullptr;
-  for (const Origin& origin : grade.origins) {
-    if (last == nullptr || origin.graded >= last->graded) last = &origin;
-  }
-  return last;
+const Origin* LastOrigin(const Grade& grade) {
+  return grade.origins.empty() ? nullptr : &grade.origins.back();
 }
 
 std::vector<Finding> FindingsOfStage(std::vector<Finding> findings, const std::string& stage) {

@@ -52,8 +52,8 @@ std::string FailureReport(const TestView& test, size_t most);
 // The origin of the stage with this name, or nullptr.
 const Origin* OriginOf(const Grade& grade, std::string_view stage);
 
-// The origin of the stage that was graded last, or nullptr.
-const Origin* LastGraded(const Grade& grade);
+// The origin of the last stage that has one, or nullptr.
+const Origin* LastOrigin(const Grade& grade);
 
 // The findings that concern the stage, each naming only that stage. A finding without stages
 // concerns all.

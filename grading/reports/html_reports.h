@@ -28,8 +28,9 @@ std::string GraderHtml(const Grade& grade, const GradedSource& source = {},
 // spread of the points, the tests that fail most, and all findings. The table sorts and filters.
 // The address keeps both settings, as in grades.html#sort=2B&dir=desc&filter=safety.
 // The page links to grader.html and report.html in each student's folder.
+// `log` is HTML (term/log_html.h).
 std::string ClassHtml(const ClassGrades& grades, const ReferenceCopies& copies = {},
-                      const StaffCommands& commands = {});
+                      const StaffCommands& commands = {}, const std::string& log = "");
 
 // How many fail each test. It is for those who write tests.
 std::string TestsHtml(const ClassGrades& grades);

@@ -365,10 +365,10 @@ std::string FirstError(const std::string& output) {
   return output.substr(begin, end - begin);
 }
 
-// A grade has the build of the stage that was graded last (subject.h).
+// A grade has the build of its last stage (subject.h).
 std::string BuildSection(const Grade& grade, const std::string& assignment,
                          const std::string& anchor, Listings* listings) {
-  const Origin* const origin = LastGraded(grade);
+  const Origin* const origin = LastOrigin(grade);
   const std::string stage = origin == nullptr ? "" : origin->stage;
   const std::string title = assignment.empty() ? "Build" : "Build of " + assignment;
   const std::string text = BuildText(grade, kMostOfTheBuild);

@@ -113,7 +113,7 @@ StageNames StagesOfCell(const AssignmentCell& cell) {
 }
 
 void TakeLastGrading(Grade* grade) {
-  const Origin* const origin = LastGraded(*grade);
+  const Origin* const origin = LastOrigin(*grade);
   StageGrading last = origin == nullptr ? StageGrading() : origin->grading;
   grade->source = last.source;
   grade->owners = last.owners;

@@ -22,7 +22,7 @@ ClassGrades OnlyStages(const ClassGrades& whole, const std::vector<std::string>&
 
 std::vector<std::string> StagesOfCell(const AssignmentCell& cell);
 
-// Fills the fields that a grade has only once, such as the build, from the stage that was graded last.
+// Fills the fields that a grade has only once, such as the build, from its last stage.
 void TakeLastGrading(Grade* grade);
 
 }  // namespace grading

@@ -183,7 +183,8 @@ absl::StatusOr<Entries> ReadOpenArchive(int file, Wanted wanted, sim::FairClock*
   const std::string end = child.Reap();
   if (end.empty() && !too_much) {
     ASSIGN_OR_RETURN(entries, labgob::Decode<Entries>(report));
-    entries.git = Arrival();  // the child has parsed untrusted bytes, so it must not date the work
+    entries.git =
+        ChosenCommit();  // the child has parsed untrusted bytes, so it must not date the work
     return entries;
   }
   Break("damaged",

@@ -53,7 +53,7 @@ struct Entries {
   std::set<std::string> build_folders;  // their contents were not read
   std::vector<Finding> findings;
   bool broken = false;  // nothing may be taken; `findings` has the reason
-  Arrival git;  // from a repository: the commit with its time, `ref`, `history` and `doubts`
+  ChosenCommit git;
 };
 BOOST_DESCRIBE_STRUCT(Entries, (), (entries, build_folders, findings, broken, git))
 

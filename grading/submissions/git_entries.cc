@@ -98,7 +98,7 @@ std::optional<TreeRow> ParseRow(const std::string& row) {
 }
 
 absl::Status ReadTree(const Git& git, const GitChoice& choice, Wanted wanted, Entries* entries) {
-  ASSIGN_OR_RETURN(const Arrival found, FindCommit(git, choice));
+  ASSIGN_OR_RETURN(const ChosenCommit found, FindCommit(git, choice));
   entries->git = found;
   if (found.commit.empty()) {
     const auto any = git.Run({"rev-list", "--all", "-1"}, kLargestList);

@@ -27,7 +27,7 @@ class History {
  public:
   explicit History(const Git& git) : git_(git) {}
 
-  absl::StatusOr<Arrival> Read(const GitChoice& choice) {
+  absl::StatusOr<ChosenCommit> Read(const GitChoice& choice) {
     found_.ref = choice.tag.empty() ? "branch " + choice.branch : "tag " + choice.tag;
     if (!choice.tag.empty()) ReadTags(choice.tag);
     if (!choice.branch.empty()) ReadBranch(LastOf(choice.branch));
@@ -163,16 +163,16 @@ class History {
   }
 
   const Git& git_;
-  Arrival found_;
+  ChosenCommit found_;
   absl::Status status_;
 };
 
 }  // namespace
 
-absl::StatusOr<Arrival> FindCommit(const Git& git, const GitChoice& choice) {
-  ASSIGN_OR_RETURN(Arrival found, History(git).Read(choice));
+absl::StatusOr<ChosenCommit> FindCommit(const Git& git, const GitChoice& choice) {
+  ASSIGN_OR_RETURN(ChosenCommit found, History(git).Read(choice));
   const std::vector<Commit>& history = found.history;
-  if (choice.commit.empty() && history.empty()) return Arrival();
+  if (choice.commit.empty() && history.empty()) return ChosenCommit();
   const auto commit = choice.commit.empty()
                           ? history.end() - 1
                           : std::ranges::find(history, choice.commit, &Commit::id);

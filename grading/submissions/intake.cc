@@ -180,7 +180,7 @@ class Taker {
     if (!has_time && std::ranges::count(committed.findings, "too-large", &Finding::kind) > 0)
       return SelectFrom(committed);
     // The folder belongs to the last commit of HEAD.
-    const Arrival& git = committed.git;
+    const ChosenCommit& git = committed.git;
     if (!git.commit.empty() && (git.ref != "HEAD" || git.history.empty()))
       return SelectFrom(committed);
     ASSIGN_OR_RETURN(const Entries folder, ReadFolder(path, wanted));

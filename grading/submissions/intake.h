@@ -40,7 +40,7 @@ struct FoundDocument {
 };
 
 struct Submission {
-  Arrival git;                      // as in Entries (entries.h), if the files are those of a commit
+  ChosenCommit git;                 // as in Entries (entries.h), if the files are those of a commit
   std::vector<Finding> findings;    // in the order of their detection
   std::vector<TakenFile> files;     // by path
   std::set<std::string> untouched;  // the paths of files that equal their skeleton

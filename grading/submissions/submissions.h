@@ -33,6 +33,17 @@ struct GitChoice {
 };
 BOOST_DESCRIBE_STRUCT(GitChoice, (), (branch, tag, commit))
 
+// The commit that was read. All is empty or 0 without a repository.
+struct ChosenCommit {
+  int64_t time = 0;
+  int64_t number = 0;  // its place in the history
+  std::string commit;
+  std::string ref;              // "HEAD", a branch or a tag
+  std::vector<Commit> history;  // of `ref`, if `commit` is its last one
+  std::vector<Finding> doubts;  // about the repository
+};
+BOOST_DESCRIBE_STRUCT(ChosenCommit, (), (time, number, commit, ref, history, doubts))
+
 struct SubmissionPath {
   std::string name;  // a SafeName() (tables/text.h); unique, even if case is ignored
   std::string path;  // of loose files: their folder, and the name
@@ -41,7 +52,7 @@ struct SubmissionPath {
   int64_t handed_in = 0;                 // Unix time, or 0 if the platform did not say
   bool late = false;                     // the platform says so
   bool has_namesake = false;             // another student in the download has the same name
-  // As in an Arrival (runner/results/grade.h):
+  // As in a Receipt (term/stored_result.h), with 0 for an unknown value:
   int64_t number = 0;
   bool draft = false;
   int64_t chosen = 0;

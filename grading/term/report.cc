@@ -32,7 +32,7 @@ StageGrading GradingOf(const StoredResult& result) {
   StageGrading grading = {.source = result.source,
                           .owners = result.owners,
                           .has_namesake = result.has_namesake,
-                          .digest = result.upload_digest,
+                          .digest = result.digest,
                           .compiler = result.compiler,
                           .raft = result.raft,
                           .files = result.files,

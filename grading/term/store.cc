@@ -5,23 +5,19 @@
 #include <algorithm>
 #include <cerrno>
 #include <cstdio>
-#include <fcntl.h>
 #include <filesystem>
 #include <set>
 #include <unistd.h>
 #include <utility>
 
 #include "absl/strings/str_cat.h"
-#include "grading/migrations/any_format.h"
 #include "grading/migrations/old_results.h"
-#include "grading/migrations/unrecorded_reports.h"
+#include "grading/migrations/old_store.h"
 #include "grading/reports/export.h"
-#include "grading/reports/grade_json.h"
 #include "grading/tables/folders.h"
 #include "grading/term/decisions_document.h"
-#include "grading/term/result_document.h"
+#include "grading/term/durable_files.h"
 #include "grading/term/stored_reports.h"
-#include "labgob/json.h"
 #include "runner/system/files.h"
 #include "runner/system/output_file.h"
 #include "runner/system/status_macros.h"
@@ -31,37 +27,7 @@ namespace {
 
 namespace fs = std::filesystem;
 
-constexpr char kRemarksSchema[] = "raftlab-remarks-1";
-
-struct DownloadRemarks {
-  std::string download;
-  std::vector<std::string> remarks;
-};
-BOOST_DESCRIBE_STRUCT(DownloadRemarks, (), (download, remarks))
-
-struct StoredRemarks {
-  std::vector<DownloadRemarks> downloads;
-};
-BOOST_DESCRIBE_STRUCT(StoredRemarks, (), (downloads))
-
 constexpr char kDecisionsFile[] = "received/decisions.json";
-
-// Some file systems cannot sync a folder.
-absl::Status SyncPath(const std::string& path) {
-  const int file = open(path.c_str(), O_RDONLY | O_CLOEXEC);
-  if (file < 0) return FileError("open", path, errno);
-  const int error = fsync(file) == 0 || errno == EINVAL ? 0 : errno;
-  close(file);
-  return error == 0 ? absl::OkStatus() : FileError("write", path, error);
-}
-
-std::vector<StoredResult> ResultsOfReport(const Grade& report) {
-  std::vector<StoredResult> results;
-  for (const Grade& document : ResultsInside(report)) {
-    if (auto result = ResultIn(document)) results.push_back(*std::move(result));
-  }
-  return results;
-}
 
 // REQUIRES: the store has its students.
 absl::Status ReadDecisions(const std::string& out_dir, Store* store) {
@@ -70,25 +36,9 @@ absl::Status ReadDecisions(const std::string& out_dir, Store* store) {
   if (absl::IsNotFound(text.status())) return absl::OkStatus();
   RETURN_IF_ERROR(text.status());
   absl::StatusOr<Decisions> decisions = DecisionsFromJson(*text, store->students);
-  if (!decisions.ok()) {
-    return absl::InvalidArgumentError(
-        absl::StrCat(path, " cannot be read: ", decisions.status().message(),
-                     "; restore it, or use the Raftlab that wrote it."));
-  }
+  if (!decisions.ok()) return UnreadableFile(path, decisions.status().message());
   store->decisions = *std::move(decisions);
   return absl::OkStatus();
-}
-
-std::string RemarksPath(const std::string& out_dir) { return out_dir + "/received/remarks.json"; }
-
-absl::StatusOr<StoredRemarks> ReadRemarks(const std::string& out_dir) {
-  const auto text = ReadTextFile(RemarksPath(out_dir));
-  if (absl::IsNotFound(text.status())) return StoredRemarks();
-  RETURN_IF_ERROR(text.status());
-  auto stored = labgob::ReadDocument<StoredRemarks>(kRemarksSchema, *text);
-  if (stored.ok()) return stored;
-  return absl::InvalidArgumentError(absl::StrCat(
-      RemarksPath(out_dir), " cannot be read: ", stored.status().message(), "; remove it."));
 }
 
 // zip and `cp -L` turn a team's link into a copy of a member's folder.
@@ -98,8 +48,6 @@ bool IsCopyOfTeamLink(const std::string& out_dir, const std::string& name) {
 }
 
 absl::Status ReadStudents(const std::string& out_dir, Store* store) {
-  std::set<std::string> stored;
-  for (const StoredResult& result : store->results) stored.insert(FolderOf(out_dir, result));
   ASSIGN_OR_RETURN(const auto names, ListByKind(out_dir + "/submissions"));
   store->team_links = names.aliases;
   for (const std::string& name : names.folders) {
@@ -110,11 +58,7 @@ absl::Status ReadStudents(const std::string& out_dir, Store* store) {
       continue;
     }
     RETURN_IF_ERROR(grade.status());
-    const std::vector<StoredResult> own = ResultsOfReport(*grade);
-    if (!own.empty()) store->unconverted.push_back(name);
-    for (const StoredResult& result : own) {
-      if (!stored.contains(FolderOf(out_dir, result))) store->results.push_back(result);
-    }
+    if (!ResultsInside(*grade).empty()) store->reports_with_results.insert(name);
     store->students[name] = {.origins = grade->origins,
                              .findings = grade->findings,
                              .sheet = grade->sheet,
@@ -126,82 +70,23 @@ absl::Status ReadStudents(const std::string& out_dir, Store* store) {
   return absl::OkStatus();
 }
 
-void LeaveOutWithdrawn(Store* store) {
-  std::map<std::string, std::set<std::string>> submissions;  // by stage
-  for (StoredResult& result : store->results) {
-    if (std::erase_if(result.receipts, [](const Receipt& it) { return it.is_withdrawn; }) > 0)
-      submissions[result.stage()].insert(result.submission);
-    if (result.receipts.empty())
-      store->withdrawn.emplace(result.submission, result.stage(), result.digest);
+// REQUIRES: the store has its students.
+absl::Status ReadReceived(const std::string& out_dir, Store* store) {
+  ASSIGN_OR_RETURN(store->log, ReadLog(out_dir));
+  ASSIGN_OR_RETURN(std::set<std::string> names, StoredNames(out_dir));
+  names.insert(store->reports_with_results.begin(), store->reports_with_results.end());
+  for (const std::string& name : names) {
+    ASSIGN_OR_RETURN(const LogRecords records, ReadRecords(out_dir, name, store->log));
+    if (records.empty()) store->unconverted.insert(name);
+    const auto read_run = [&](const LogRecord& it) { return ReadRun(out_dir, name, it); };
+    RETURN_IF_ERROR(AddResults(name, records, read_run, store));
   }
-  std::erase_if(store->results, [](const StoredResult& it) { return it.receipts.empty(); });
-  for (const auto& [stage, names] : submissions) {
-    store->remarks.push_back(
-        NeverPrinted(absl::StrCat("Uploads of these submissions are withdrawn from ", stage, ": ",
-                                  SomeOf({names.begin(), names.end()}, 10), ".")));
-  }
-}
-
-// Each command writes grades.json after the reports of all students, so its format stands for theirs.
-absl::StatusOr<bool> HasTodaysFormat(const std::string& out_dir) {
-  const auto text = ReadTextFile(out_dir + "/grades.json");
-  if (absl::IsNotFound(text.status())) return false;
-  RETURN_IF_ERROR(text.status());
-  return EarlierFormatOf(*text).empty();
-}
-
-// Copies a document of an earlier format to originals/FORMAT/. An earlier copy stays.
-absl::Status KeepOriginal(const std::string& out_dir, const std::string& path) {
-  const auto text = ReadTextFile(absl::StrCat(out_dir, "/", path));
-  if (absl::IsNotFound(text.status())) return absl::OkStatus();
-  RETURN_IF_ERROR(text.status());
-  const std::string format = EarlierFormatOf(*text);
-  if (format.empty() || format == kDecisionsSchema) return absl::OkStatus();
-  for (std::string copy = absl::StrCat(out_dir, "/originals/", format, "/", path);; copy += "+") {
-    const auto earlier = ReadTextFile(copy);
-    if (absl::IsNotFound(earlier.status())) {
-      RETURN_IF_ERROR(MakeFolder("--out", fs::path(copy).parent_path()));
-      return WriteReport(copy, *text);
-    }
-    if (!earlier.ok() || *earlier == *text) return earlier.status();
-  }
-}
-
-// The student's own document changes last. Until then, the next command finds the results in it.
-absl::Status ConvertStudent(const std::string& out_dir, const std::string& name) {
-  ASSIGN_OR_RETURN(Grade grade, ReadGrade(out_dir, name));
-  std::vector<Origin> origins;
-  for (const StoredResult& result : ResultsOfReport(grade)) {
-    origins.push_back(DocumentOf(result).origins.front());
-    origins.back().arrivals.clear();
-    const std::string home = FolderOf(out_dir, result);
-    ASSIGN_OR_RETURN(const bool is_stored, PathExists(home + "/grade.json"));
-    if (is_stored) continue;
-    const std::string files = absl::StrCat(FolderOf(out_dir, name), "/files/", result.stage());
-    RETURN_IF_ERROR(LinkFiles(files, home + "/files"));
-    RETURN_IF_ERROR(WriteResult(out_dir, result, ""));
-  }
-  grade.origins = origins;
-  return WriteReport(FolderOf(out_dir, name) + "/grade.json", GradeJson(grade));
+  RETURN_IF_ERROR(ReadUnconverted(out_dir, store));
+  store->remarks = RemarksOfLog(store->log, out_dir);
+  return absl::OkStatus();
 }
 
 }  // namespace
-
-absl::Status WriteDurably(const std::string& out_dir, const std::filesystem::path& path,
-                          std::string_view text) {
-  const std::string unsynced = absl::StrCat(path.string(), ".", getpid(), ".tmp");
-  RETURN_IF_ERROR(MakeFolder("--out", path.parent_path()));
-  RETURN_IF_ERROR(WriteReport(unsynced, text));
-  absl::Status status = SyncPath(unsynced);
-  if (status.ok() && std::rename(unsynced.c_str(), path.c_str()) != 0)
-    status = FileError("write", path, errno);
-  if (!status.ok()) unlink(unsynced.c_str());
-  for (fs::path below = path; status.ok() && below.native().size() > out_dir.size();
-       below = below.parent_path()) {
-    status = SyncPath(below.parent_path());
-  }
-  return status;
-}
 
 std::string ReceivedFolder(const std::string& out_dir) { return out_dir + "/received"; }
 
@@ -223,80 +108,27 @@ absl::StatusOr<Store> ReadStore(const std::string& out_dir) {
     store.gradebook = std::exchange(store.settings.grades, {});
     for (Grade& grade : store.gradebook) grade.results.tests.clear();  // received/ has the runs
   }
-  ASSIGN_OR_RETURN(const auto submissions, StoredNames(out_dir));
-  for (const std::string& submission : submissions) {
-    ASSIGN_OR_RETURN(std::vector<StoredResult> results, ReadResults(out_dir, submission));
-    std::ranges::move(results, std::back_inserter(store.results));
-  }
   RETURN_IF_ERROR(ReadStudents(out_dir, &store));
+  RETURN_IF_ERROR(ReadReceived(out_dir, &store));
   RETURN_IF_ERROR(ReadDecisions(out_dir, &store));
   ASSIGN_OR_RETURN(store.free_days_order, ReadFreeDaysOrder(out_dir, store));
-  ASSIGN_OR_RETURN(const StoredRemarks remarks, ReadRemarks(out_dir));
-  for (const DownloadRemarks& about : remarks.downloads) {
-    const bool needs_action = about.download.starts_with(kUnfinished);
-    for (const std::string& text : about.remarks)
-      store.remarks.push_back(needs_action ? text : PrintedOnce(text));
-  }
-  LeaveOutWithdrawn(&store);
   return store;
 }
 
-absl::Status ConvertStore(const std::string& out_dir, const Store& store) {
-  RETURN_IF_ERROR(KeepUnrecordedReports(out_dir));
-  ASSIGN_OR_RETURN(const bool is_converted, HasTodaysFormat(out_dir));
-  if (!is_converted) RETURN_IF_ERROR(KeepOriginal(out_dir, "grades.json"));
-  RETURN_IF_ERROR(KeepOriginal(out_dir, kDecisionsFile));
-  // The conversion of the decisions needs the reports, which the command will soon replace.
-  RETURN_IF_ERROR(WriteDecisions(out_dir, store.decisions));
-  for (const auto& [name, student] : store.students) {
-    if (is_converted && !student.cells.empty()) continue;  // format 7 has no cells
-    RETURN_IF_ERROR(KeepOriginal(out_dir, absl::StrCat("submissions/", name, "/grade.json")));
+absl::Status AddResults(const std::string& submission, const LogRecords& records,
+                        absl::FunctionRef<absl::StatusOr<StoredResult>(const LogRecord&)> run_of,
+                        Store* store) {
+  for (const LogRecord& record : records) {
+    const auto counts = [&](int entry) { return store->log[entry - 1].CountsFor(submission); };
+    if (std::ranges::none_of(record.entries, counts))
+      store->withdrawn.emplace(submission, record.stage, record.digest);
   }
-  for (const std::string& name : store.unconverted) RETURN_IF_ERROR(ConvertStudent(out_dir, name));
+  for (LoggedVersion& version : Replay(store->log, submission, records)) {
+    store->withdrawn.erase({submission, version.record->stage, version.record->digest});
+    ASSIGN_OR_RETURN(StoredResult run, run_of(*version.record));
+    store->results.push_back(ResultOf(std::move(version), std::move(run)));
+  }
   return absl::OkStatus();
-}
-
-absl::StatusOr<std::vector<StoredResult>> ReadResults(const std::string& out_dir,
-                                                      const std::string& submission) {
-  const std::string folder = absl::StrCat(ReceivedFolder(out_dir), "/", submission);
-  std::vector<Grade> documents;
-  ASSIGN_OR_RETURN(const auto names, ListFolders(folder));
-  for (const std::string& name : names) {
-    const std::string home = absl::StrCat(folder, "/", name);
-    absl::StatusOr<Grade> document =
-        ReadGradeFile(home + "/grade.json", "remove its folder, and grade that submission again.");
-    if (absl::IsNotFound(document.status())) continue;  // its grading was interrupted
-    RETURN_IF_ERROR(document.status());
-    const bool has_one_stage = document->origins.size() == 1 && document->sheet.stages.size() == 1;
-    if (!has_one_stage || FolderOf(out_dir, document->origins.front()) != home) {
-      return absl::InvalidArgumentError(absl::StrCat(
-          home, " has the results of another submission or stage; restore its original name."));
-    }
-    documents.push_back(*std::move(document));
-  }
-  RestoreReceipts(&documents);
-  std::vector<StoredResult> results;
-  for (const Grade& document : documents) {
-    if (auto result = ResultIn(document)) results.push_back(*std::move(result));
-  }
-  return results;
-}
-
-absl::Status WriteResult(const std::string& out_dir, const StoredResult& result,
-                         const std::string& files) {
-  const fs::path home = FolderOf(out_dir, result);
-  for (const TakenFile& file : files.empty() ? std::vector<TakenFile>() : result.files) {
-    ASSIGN_OR_RETURN(const std::string text, ReadTextFile(fs::path(files) / file.path));
-    RETURN_IF_ERROR(WriteDurably(out_dir, home / "files" / file.path, text));
-  }
-  return WriteDurably(out_dir, home / "grade.json", GradeJson(DocumentOf(result)));
-}
-
-absl::Status RemoveResult(const std::string& out_dir, const StoredResult& result) {
-  // The document goes first, so that no result is ever left without its files.
-  const std::string home = FolderOf(out_dir, result);
-  RETURN_IF_ERROR(RemoveTree(home + "/grade.json"));
-  return RemoveTree(home);
 }
 
 absl::Status WriteDocuments(const std::string& out_dir, const std::string& submission,
@@ -313,17 +145,6 @@ absl::Status WriteDocuments(const std::string& out_dir, const std::string& submi
     }
   }
   return absl::OkStatus();
-}
-
-absl::Status WriteRemarks(const std::string& out_dir, const std::string& download,
-                          const Remarks& remarks) {
-  ASSIGN_OR_RETURN(StoredRemarks stored, ReadRemarks(out_dir));
-  const size_t removed = std::erase_if(
-      stored.downloads, [&](const DownloadRemarks& it) { return it.download == download; });
-  if (removed == 0 && remarks.empty()) return absl::OkStatus();
-  if (!remarks.empty()) stored.downloads.push_back({download, TextsOf(remarks)});
-  RETURN_IF_ERROR(MakeFolder("--out", ReceivedFolder(out_dir)));
-  return WriteReport(RemarksPath(out_dir), labgob::WriteDocument(kRemarksSchema, stored));
 }
 
 absl::Status WriteDecisions(const std::string& out_dir, const Decisions& decisions) {

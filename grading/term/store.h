@@ -2,12 +2,10 @@
 //
 // The facts that a folder of grades keeps for the whole term:
 //
-//   received/SUBMISSION/STAGE-DIGEST/grade.json   a result: the runs of these files in this stage
-//   received/SUBMISSION/STAGE-DIGEST/files/       the files
+//   received/log.json                             an entry for each `./lab grade` (grading_log.h)
+//   received/SUBMISSION/                          its receipts, files and runs (log_records.h)
 //   received/SUBMISSION/documents/                the documents of all its hand-ins
-//   received/SUBMISSION/gradings.json             the commands that have graded it (../grading_log.h)
 //   received/exports.json                         the columns and values that platforms have got
-//   received/remarks.json                         the entries of downloads that were not graded
 //   received/decisions.json                       what each row of a table was written for
 //   received/settings.json                        the order of free days
 //   submissions/STUDENT/grade.json                the last report, with its history
@@ -15,44 +13,45 @@
 //   grades.json                                   the seeds, the strategy and the last gradebook
 //   originals/FORMAT/                             documents of earlier formats, as they were
 //   originals/reports/                            reports of releases that kept no digests of them
-//
-// Earlier formats had no received/, and kept their results in submissions/.
 
 #ifndef RAFTLAB_GRADING_TERM_STORE_H_
 #define RAFTLAB_GRADING_TERM_STORE_H_
 
-#include <filesystem>
 #include <map>
 #include <optional>
 #include <set>
 #include <string>
-#include <string_view>
 #include <tuple>
 #include <vector>
 
+#include "absl/functional/function_ref.h"
 #include "absl/status/status.h"
 #include "absl/status/statusor.h"
 #include "grading/submissions/intake.h"
 #include "grading/tables/text.h"
 #include "grading/term/decisions.h"
 #include "grading/term/free_days_order.h"
+#include "grading/term/log_records.h"
 #include "grading/term/stored_result.h"
 #include "runner/results/grade.h"
 
 namespace grading {
 
 struct Store {
-  ClassGrades settings;                   // without grades
-  std::vector<StoredResult> results;      // without their withdrawn receipts
+  ClassGrades settings;  // without grades
+  GradingLog log;
+  std::vector<StoredResult> results;      // of the entries that count
   std::map<std::string, Grade> students;  // their last reports, without the runs
   std::vector<Grade> gradebook;  // as in grades.json, which outlasts a student's deleted folder
   // The targets of the teams' links. It is empty where a copy of the folder has resolved the link.
   std::map<std::string, std::string> team_links;
   Decisions decisions;
-  // The submission, stage and digest of each result whose receipts are all withdrawn.
+  // The submission, stage and digest of each version whose uploads are all withdrawn.
   std::set<std::tuple<std::string, std::string, std::string>> withdrawn;
-  Remarks remarks;                       // about all downloads
-  std::vector<std::string> unconverted;  // students whose results are still in submissions/
+  Remarks remarks;  // about the log
+  // For migrations/old_store.h: the submissions without records, and the reports that contain results.
+  std::set<std::string> unconverted;
+  std::set<std::string> reports_with_results;
   // Empty if only a recount can tell; see KeptOrder() in term.h.
   std::optional<FreeDaysOrder> free_days_order = kDefaultFreeDaysOrder;
 };
@@ -65,36 +64,17 @@ std::string FolderOf(const std::string& out_dir, const StoredResult& result);
 // an unknown format is an error, and so is any file or folder that cannot be read.
 absl::StatusOr<Store> ReadStore(const std::string& out_dir);
 
-// Brings a folder of an earlier format into today's, and keeps a copy of each original document.
-// It may be repeated after an interruption.
-absl::Status ConvertStore(const std::string& out_dir, const Store& store);
+// Replays the records of one submission. REQUIRES: the store has its log.
+absl::Status AddResults(const std::string& submission, const LogRecords& records,
+                        absl::FunctionRef<absl::StatusOr<StoredResult>(const LogRecord&)> run_of,
+                        Store* store);
 
 // The names of the submissions that have results.
 absl::StatusOr<std::set<std::string>> StoredNames(const std::string& out_dir);
 
-// The results of one submission, also the withdrawn ones.
-absl::StatusOr<std::vector<StoredResult>> ReadResults(const std::string& out_dir,
-                                                      const std::string& submission);
-
-// Reports can be written again, but received work must survive a power cut. REQUIRES: `path` begins with `out_dir`.
-absl::Status WriteDurably(const std::string& out_dir, const std::filesystem::path& path,
-                          std::string_view text);
-
-// `files` is the folder that has the result's files. If it is empty, the stored files stay.
-absl::Status WriteResult(const std::string& out_dir, const StoredResult& result,
-                         const std::string& files);
-absl::Status RemoveResult(const std::string& out_dir, const StoredResult& result);
-
 // A document is named by its digest, so a new one never replaces an earlier one.
 absl::Status WriteDocuments(const std::string& out_dir, const std::string& submission,
                             const std::vector<FoundDocument>& documents);
-
-// The name of a download begins with this if its remark says that its grading is not finished.
-inline constexpr char kUnfinished[] = "unfinished ";
-
-// Replaces the remarks about the download with this name.
-absl::Status WriteRemarks(const std::string& out_dir, const std::string& download,
-                          const Remarks& remarks);
 
 absl::Status WriteDecisions(const std::string& out_dir, const Decisions& decisions);
 

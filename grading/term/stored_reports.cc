@@ -14,15 +14,14 @@ namespace {
 // The results are in received/, so the next command writes such a file anew.
 constexpr char kRemoveIt[] = "restore it, or remove it and grade again.";
 
-// "DIR/grades.json is not ...: why; grade again."
+}  // namespace
+
 absl::Status BadFile(const std::string& path, const absl::Status& why, const std::string& cure) {
   const bool is_unknown_format = absl::IsUnimplemented(why);
   return absl::InvalidArgumentError(absl::StrCat(
       path, " ", why.message(), "; ",
       is_unknown_format ? "use the Raftlab that wrote it. Nothing was changed." : cure));
 }
-
-}  // namespace
 
 absl::StatusOr<ClassGrades> ReadClass(const std::string& out_dir) {
   const std::string path = out_dir + "/grades.json";

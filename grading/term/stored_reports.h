@@ -21,6 +21,9 @@ absl::StatusOr<Grade> ReadGrade(const std::string& out_dir, const std::string& s
 // `cure` ends the sentence about a damaged file. NotFound only if there is no such file.
 absl::StatusOr<Grade> ReadGradeFile(const std::string& path, const std::string& cure);
 
+// Makes a sentence of an error of migrations/any_format.h: "DIR/grades.json is not ...: why; CURE".
+absl::Status BadFile(const std::string& path, const absl::Status& why, const std::string& cure);
+
 }  // namespace grading
 
 #endif  // RAFTLAB_GRADING_TERM_STORED_REPORTS_H_

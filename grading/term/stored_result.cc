@@ -59,7 +59,7 @@ bool HasNewDocument(const Receipt& later, const Receipt& earlier) {
   });
 }
 
-Receipt ReceiptOf(const SubmissionPath& from, const Arrival& git,
+Receipt ReceiptOf(const SubmissionPath& from, const ChosenCommit& git,
                   const std::vector<Stage>& graded_together) {
   Receipt receipt = {
       .assignment = graded_together.back().name, .commit = git.commit, .doubts = git.doubts};
@@ -89,7 +89,7 @@ void KeepReceipts(const StoredResult& stored, StoredResult* result) {
   // A grader's copy of an upload has its name and files, but does not say who has sent it.
   const bool is_plain_copy = result->owners.empty() && std::ranges::none_of(all, has_commit);
   for (const Receipt& known : stored.receipts) {
-    if (!known.rank || known.is_withdrawn) continue;
+    if (!known.rank) continue;
     // A new receipt of the same hand-in would lose its place among the ranked ones.
     std::erase_if(all, [&](const Receipt& it) {
       const bool is_same = it.assignment == known.assignment && it.late == known.late;
@@ -100,14 +100,11 @@ void KeepReceipts(const StoredResult& stored, StoredResult* result) {
     const auto same = std::ranges::find(all, IdentityOf(known), IdentityOf);
     if (same == all.end()) {
       all.push_back(known);
-    } else if (same->is_withdrawn) {
-      *same = known;
-    } else if (!known.is_withdrawn) {
+    } else {
       KeepFacts(known, &*same);
     }
   }
   Sort(all, {}, IdentityOf);
-  if (std::ranges::all_of(stored.receipts, &Receipt::is_withdrawn)) return;
   if (is_plain_copy || (HasAddress(stored) && !HasAddress(*result))) result->owners = stored.owners;
   result->has_namesake |= stored.has_namesake;
 }

@@ -4,7 +4,8 @@
 // deadline and no adjustment.
 //
 // A result has a receipt for each time that its files were handed in. A download that comes again
-// only adds to this set, so the order of the gradings leaves no trace.
+// only adds to this set, so the order of the gradings leaves no trace. log_records.h computes the results
+// from the runs and the log, and uses the names of these fields as keys in its files.
 
 #ifndef RAFTLAB_GRADING_TERM_STORED_RESULT_H_
 #define RAFTLAB_GRADING_TERM_STORED_RESULT_H_
@@ -59,7 +60,6 @@ struct Receipt {
   // They belong to the hand-in and not to the result, because the same code may come with new ones.
   std::vector<TakenDocument> documents;
   std::vector<std::string> packed_for;  // the stages that `./lab submit` has recorded, if any
-  bool is_withdrawn = false;            // it stays stored, but counts for nothing
 
   bool operator==(const Receipt&) const = default;
 };
@@ -81,13 +81,13 @@ struct StoredResult {
   // The version.
   std::vector<TakenFile> files;  // those that the stage needs
   std::string digest;            // of `files`; empty if there are none
-  std::string upload_digest;     // of all files that were taken, also for other stages
 
   // How it was graded. The tests run again only if `digest`, `judge` or `plan` has changed.
+  int run = 0;        // its number among the stored runs of this version; 0 until it is stored
   std::string judge;  // judge_version.h
   std::string plan;   // SHA-256 over the compiler, the Raft below the services, seeds, schedules
-  std::optional<UnixTime> graded;
-  std::string framework;  // Raftlab's version and commit
+  std::optional<UnixTime> graded;  // the time of the log's entry that has brought this run
+  std::string framework;           // Raftlab's version and commit
   std::string compiler;
   std::string raft;  // the Raft below the services: "own", "reference", or empty
 
@@ -104,22 +104,20 @@ struct StoredResult {
   bool operator==(const StoredResult&) const = default;
 };
 
-// The stored documents and the readers of downloads write 0 for an unknown time or number.
+// The readers of downloads write 0 for an unknown time or number.
 inline std::optional<int64_t> UnlessZero(int64_t number) {
   return number == 0 ? std::nullopt : std::optional(number);
 }
 
 // The receipt that a download shows. `git` has the commit of the files, if there is one. A student
 // can set its date, so that date counts only if no platform has taken the files.
-Receipt ReceiptOf(const SubmissionPath& from, const Arrival& git,
+Receipt ReceiptOf(const SubmissionPath& from, const ChosenCommit& git,
                   const std::vector<Stage>& graded_together);
 
 // Adds the receipts and the senders of `stored`, an earlier result of the same files, to `result`.
-// A withdrawn receipt stays stored, but passes on none of its facts.
 void KeepReceipts(const StoredResult& stored, StoredResult* result);
 
-// A time belongs to the receipts that lacked it, because Moodle's worksheet may come after its download. Only a
-// count drops them, since the receipt with the time may be withdrawn later.
+// A time belongs to the receipts that lacked it, because Moodle's worksheet may come after its download.
 void DropUndatedReceipts(StoredResult* result);
 
 // The results that still count, by stage and name. A team at Gradescope can change its members, and

@@ -29,9 +29,11 @@
 #include "grading/term/class_checks.h"
 #include "grading/term/counting.h"
 #include "grading/term/course_remarks.h"
+#include "grading/term/durable_files.h"
 #include "grading/term/gradebook_changes.h"
 #include "grading/term/hand_marks.h"
 #include "grading/term/late_terms.h"
+#include "grading/term/log_html.h"
 #include "grading/term/marking_aid.h"
 #include "grading/term/names.h"
 #include "grading/term/report.h"
@@ -454,12 +456,14 @@ std::string ChangesText(const Term& term, FirstScores first_scores) {
 
 absl::Status WriteTerm(Term* term, const Store& store, const std::string& out_dir,
                        const ColumnWishes& wishes, const Skeletons& skeletons) {
+  RemoveTemporaryFiles(out_dir);
   RETURN_IF_ERROR(WriteFreeDaysOrder(out_dir, term->free_days_order));
   RETURN_IF_ERROR(RememberTimeZone(out_dir));
   RETURN_IF_ERROR(WriteDecisions(out_dir, term->decisions));
   RETURN_IF_ERROR(WriteForPlatforms(term, store, out_dir, wishes));
   RETURN_IF_ERROR(WriteStudents(*term, store, out_dir, skeletons));
-  return WriteClassReports(term->grades, out_dir, term->copies, {.folder = out_dir});
+  return WriteClassReports(term->grades, out_dir, term->copies, {.folder = out_dir},
+                           LogHtml(store.log, out_dir));
 }
 
 }  // namespace grading

@@ -70,7 +70,7 @@ TEST_F(ExportTest, BadFoldersAreRefused) {
                "or remove it and grade again."));
   Write("grades.json", "[]");
   EXPECT_THAT(std::string(ReadClass(folder_).status().message()),
-              EndsWith("is not \"raftlab-class-11\"; restore it, or remove it and grade again."));
+              EndsWith("is not \"raftlab-class-12\"; restore it, or remove it and grade again."));
 }
 
 TEST_F(ExportTest, NoNameLeadsOutOfTheFolder) {

@@ -70,7 +70,7 @@ TEST(GradeJsonTest, AClassThatIsWrittenGradeByGradeHasTheBytesOfOneDocument) {
   for (ClassGrades grades : {hostile, ClassGrades()}) {
     const std::string text = ClassJson(grades);
     for (Grade& grade : grades.grades) grade = Abridged(std::move(grade));
-    EXPECT_TRUE(text == labgob::WriteDocument("raftlab-class-11", grades));
+    EXPECT_TRUE(text == labgob::WriteDocument("raftlab-class-12", grades));
   }
 }
 
@@ -94,9 +94,9 @@ TEST(GradeJsonTest, OtherFilesAreRejected) {
   EXPECT_EQ(WhyNot(""), "is not a grade: it is not JSON, or only part of it");
   EXPECT_EQ(WhyNot(good.substr(0, good.size() / 2)),
             "is not a grade: it is not JSON, or only part of it");
-  EXPECT_EQ(WhyNot("[]"), "is not a grade: its \"schema\" is not \"raftlab-grade-11\"");
+  EXPECT_EQ(WhyNot("[]"), "is not a grade: its \"schema\" is not \"raftlab-grade-12\"");
   EXPECT_EQ(WhyNot(ClassJson(SomeClass())),
-            "is not a grade: its \"schema\" is not \"raftlab-grade-11\"");
+            "is not a grade: its \"schema\" is not \"raftlab-grade-12\"");
   EXPECT_EQ(WhyNot(std::string(1'000'000, '[')), "is not a grade: it is nested too deeply");
   EXPECT_EQ(change("\"seeds\"", "\"seads\""), "is not a grade: results.seeds is missing");
   EXPECT_EQ(change("\"seed\": 2", "\"seed\": -2"),

@@ -22,13 +22,14 @@ cp kvserver/server.cc "$work/monday/cyd/kvserver/server (1).cc"
 mkdir "$grades" && printf 'what,submission,value\n1A,,2026-10-01\npercent a day,,10\n' >"$grades/deadlines.csv"
 grade "$work/monday" --collected '2026-10-01 20:00'
 monday=$(echo "$grades"/received/cyd/1A-*)
-findings=$(jq -c .findings "$monday/grade.json")
+last_run() { printf '%s\n' "$monday"/run-*.json | tail -n 1; }
+findings=$(jq -c .findings "$(last_run)")
 [[ $findings != '[]' ]] || fail "the second server.cc has no finding"
 
 # Turns the stored result into that of a judge with a wrong test. A real one would cost minutes of compiling.
 misjudge() {
-  jq '.origins[0].judge = "wrong" | .sheet.stages[0].tests[0].tally |= (.passed = 0 | .failed = 1)' "$monday/grade.json" >"$work/wrong"
-  mv "$work/wrong" "$monday/grade.json"
+  jq '.judge = "wrong" | .score.tests[0].tally |= (.passed = 0 | .failed = 1)' "$(last_run)" >"$work/wrong"
+  mv "$work/wrong" "$(last_run)"
 }
 
 misjudge
@@ -37,7 +38,7 @@ printf 'submission,stage,points,comment\ncyd,1A,+5,a wrong test\n' >"$grades/adj
 grade "$work/wednesday" --collected '2026-10-03 20:00'
 is 'the punctual version' "$(row)" 'needs a look,105'
 matches 'row 2 was written when the tests gave [0-9.]+ points in 1A, and now they give 100'
-is 'the findings about the upload' "$(jq -c .findings "$monday/grade.json")" "$findings"
+is 'the findings about the upload' "$(jq -c .findings "$(last_run)")" "$findings"
 rm "$grades/adjustments.csv"
 grade "$grades/received"
 matches '^cyd  1A 100.0'
@@ -62,6 +63,6 @@ rm "$monday/files/kvserver/clerk.cc"
 grade "$grades/received"
 says 'is not graded again, because its files are missing or changed'
 says 'was graded with other tests or seeds'
-is 'the judge' "$(jq -r '.origins[0].judge' "$monday/grade.json")" wrong
+is 'the judge' "$(jq -r '.judge' "$(last_run)")" wrong
 
 finish

@@ -47,9 +47,13 @@ grep -q "1B: 1 seed .*$(printf %s "$key" | sha256sum | cut -c 1-64)" "$grades/gr
 
 # ---- A stored build that failed on a full disk is tried again. A second command waits for the first. ----
 
-for result in "$grades"/received/*/1A-*/grade.json; do
-  jq '.build += {ok: false, output: "Fatal error: No space left on device", cpu_seconds: 1}' "$result" >"$work/full"
-  jq -e '.origins[0].arrivals[0].history == []' "$result" >"$work/said" && mv "$work/full" "$result"
+# Only the runs of earlier commits are damaged. Their receipts have no history.
+for receipts in "$grades"/received/*/receipts.json; do
+  for version in $(jq -r '.records[] | select(.stage == "1A" and .receipts[0].history == []).digest[:12]' "$receipts"); do
+    result=${receipts%/*}/1A-$version/run-1.json
+    jq '.build += {ok: false, output: "Fatal error: No space left on device", cpu_seconds: 1}' "$result" >"$work/full"
+    mv "$work/full" "$result"
+  done
 done
 exec {lock}<"$grades" && flock "$lock"
 "$tool" grade "$class" --stages 1A --seeds 1 --out "$grades" >"$work/said" 2>&1 {lock}<&- &
@@ -57,7 +61,8 @@ until grep -q 'waiting for it' "$work/said" || ! kill -0 $!; do sleep 0.1; done
 says 'another command is using'
 exec {lock}<&-
 wait $! || fail "the second command ended with $?"
-! grep -rq 'No space left' "$grades/received" || fail "the failed build stays"
+! grep -rq 'No space left' "$grades/submissions" || fail "the failed build still counts"
+compgen -G "$grades/received/*/1A-*/run-2.json" >"$work/said" || fail "the failed build was not tried again"
 
 # ---- Ordinary things that students do with git. ----
 

@@ -129,7 +129,7 @@ TEST_F(AudienceTest, AnotherAssignmentChangesNothingInTheOutputsOfASubject) {
     for (StoredResult& result : store_.results) {
       if (result.score.stage.lab == "2") continue;
       result.graded = ++clock_;
-      result.compiler = result.framework = result.upload_digest = "other";
+      result.compiler = result.framework = "other";
       result.build = {.output = "error: other"};
       result.runs.seeds = {7, 8};
       result.findings.push_back({Finding::Severity::kError, "build", "It does not build."});

@@ -60,7 +60,9 @@ TEST_F(LossCausesTest, AStoredFindingAboutAssertionsKeepsItsAudienceAndReviewSta
   const auto store_finding = [&](const std::string& kind) {
     StoredResult result = plain;
     result.findings = {{Finding::Severity::kWarning, kind, "The cause is " + kind}};
-    store_.results = {ResultIn(GradeFromJson(GradeJson(DocumentOf(result))).value()).value()};
+    ASSERT_TRUE(WriteRun(folder_, result).ok());
+    result.findings = ReadRun(folder_, "ada", RecordOf(result, 1)).value().findings;
+    store_.results = {result};
   };
   for (const std::string kind : {"assertions", "stale-assertion"}) {
     store_finding(kind);

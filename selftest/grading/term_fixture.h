@@ -15,10 +15,10 @@
 #include <gtest/gtest.h>
 
 #include "absl/strings/str_cat.h"
+#include "grading/migrations/old_results.h"
 #include "grading/reports/grade_view.h"
 #include "grading/reports/review.h"
 #include "grading/tables/times.h"
-#include "grading/term/result_document.h"
 #include "grading/term/term.h"
 #include "selftest/grading/some_class.h"
 #include "selftest/runner/folder_fixture.h"
@@ -44,12 +44,10 @@ class TermFixture : public FolderFixture {
                          .handed_in = time.empty() ? 0 : ParseTime(time)->first_second,
                          .submission = name,
                          .assignment = stage}};
-    Origin& origin = document.origins.front();
-    origin.arrivals = {{.assignment = stage,
-                        .time = origin.handed_in,
-                        .number = origin.graded,
-                        .converted = true}};
-    StoredResult& result = store_.results.emplace_back(ResultIn(document).value());
+    std::vector<OldResult> old = {{.document = document}};
+    RestoreReceipts(&old);
+    StoredResult& result = store_.results.emplace_back(ResultIn(old.front()));
+    result.receipts.front().stages.clear();
     result.score.way = Way::kByMistake;  // for round points
     Recount(SomeTests(), result.runs.tests, &result.score);
     return result;

@@ -124,9 +124,7 @@ TEST_F(GitTermTest, AFixOfAnOldStageLeavesTheFreeDaysToTheNextOne) {
   Add(96 + 40, {100, 100});
   EXPECT_EQ(Row(), "ada 2A=80 2B=100");
   for (StoredResult& result : store_.results) {
-    Grade document = DocumentOf(result);
-    document.origins[0].arrivals[0].is_of_format_6 = true;
-    result = ResultIn(document).value();
+    result.receipts[0].policy = ReceiptIn({.is_of_format_6 = true}).policy;
   }
   EXPECT_EQ(Rows()[0], "ada 2A=100 2B=80") << "a stored grade keeps its points";
 }

@@ -61,17 +61,19 @@ TEST_F(CellsTest, AnOldFolderShowsWithWhichAssignmentFilesHaveCome) {
   // The course has 2B before 1A. The receipts of format 7 name the last stage in the labs' order.
   catalog_.stages.insert(catalog_.stages.begin(), {.name = "1A", .lab = "1", .percent = 50});
   WriteDeadlines("2B,,2026-10-01\n1A,,2026-10-15\n");
-  HandIn("ada", "2B", 0).upload_digest = "first";
-  HandIn("ada", "2B", 100).upload_digest = "second";
+  HandIn("ada", "2B", 0);
+  HandIn("ada", "2B", 100);
   StoredResult later = store_.results.back();
   later.score.stage = catalog_.stages.front();
   store_.results.push_back(later);
-  for (StoredResult& result : store_.results) result.receipts[0].rank.reset();
-  std::vector<Grade> documents;
-  for (const StoredResult& result : store_.results) documents.push_back(DocumentOf(result));
-  RestoreReceipts(&documents);
-  for (size_t i = 0; i < documents.size(); ++i)
-    store_.results[i].receipts = ResultIn(documents[i]).value_or(StoredResult()).receipts;
+  std::vector<OldResult> old;
+  for (const StoredResult& it : store_.results) {
+    old.push_back({.document = {.digest = it.digest, .origins = {{.stage = it.stage()}}},
+                   .receipts = {{.assignment = "2B"}}});
+  }
+  RestoreReceipts(&old);
+  for (size_t i = 0; i < old.size(); ++i)
+    store_.results[i].receipts = {ReceiptIn(old[i].receipts[0])};
   EXPECT_THAT(Rows(), ElementsAre("ada 1A=100 2B=0 look"));
 }
 

@@ -383,7 +383,9 @@ TEST_F(MarksTest, TheTeamsNameLeadsToAMembersFolder) {
   };
   StoredResult& result = Deliver("team", 100);
   result.owners = {"email ada@x.edu", "email bob@x.edu"};
-  ASSERT_TRUE(WriteResult(folder_, result, "").ok());
+  result.run = 0;
+  ASSERT_TRUE(WriteLog(folder_, {{.number = 1, .is_finished = true}}).ok());
+  ASSERT_TRUE(RecordResult(folder_, 1, result, {}, "").ok());
   const fs::path link = folder_ / "submissions/team";
   export_all();
   EXPECT_THAT(TextAt("submissions/team/grade.json"), HasSubstr("\"team-ada\""));

@@ -131,7 +131,7 @@ class OrderTest : public TermFixture, public testing::WithParamInterface<Source>
   }
 
   // Stores a result as grade_one.cc does.
-  void Keep(const SubmissionPath& from, const std::string& files, const Arrival& git) {
+  void Keep(const SubmissionPath& from, const std::string& files, const ChosenCommit& git) {
     StoredResult result = HandIn(from.name, "2A", PointsOfFiles(files));
     store_.results.pop_back();
     result.owners = from.owners;

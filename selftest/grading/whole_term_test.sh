@@ -100,7 +100,7 @@ grade() { run grade "$@" --stages 1A,1B --seeds 1..1 --out "$grades"; }
 
 # An interrupted grading goes on where it was. The result of 1B is the last that a submission gets.
 "$tool" grade "$work/submissions.zip" --stages 1A,1B --seeds 1..1 --out "$grades" >"$work/interrupted" 2>&1 &
-until compgen -G "$grades/received/*/1B-*/grade.json" >"$work/graded" || ! kill -0 $!; do sleep 0.2; done
+until compgen -G "$grades/received/*/1B-*/run-1.json" >"$work/graded" || ! kill -0 $!; do sleep 0.2; done
 kill -INT $!
 wait $!
 grep -q 'Run the same command again' "$work/interrupted" || fail "the grading was not interrupted"

@@ -80,7 +80,7 @@ class CourseWalk(InstalledCase):
         self.type(self.work, grade)
         with open(self.work / "points.csv", encoding="utf-8-sig", newline="") as table:
             self.assertEqual([(row["submission"], float(row["1A"])) for row in csv.DictReader(table)], [("ada", 100)])
-        stored = next(self.work.glob("grades/received/ada/1A-*/grade.json")).read_text()
+        stored = next(self.work.glob("grades/received/ada/1A-*/run-1.json")).read_text()
         self.assertRegex(stored, "(?s)(?=.*Kv1A.FirstPut)(?=.*Kv1A.KeysWithOnePrefix)")
         self.assertEqual(list(self.work.glob("cache/raftlab/courses/*/workshop")), [])  # no framework was compiled
         for place in (self.work, folder):

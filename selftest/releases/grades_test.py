@@ -73,13 +73,12 @@ class GradesTest(SampleCase):
             self.assertEqual(history_of(now[name])[:len(history_of(grade))], history_of(grade), name)
 
     def assert_originals(self, before, folder):
-        documents = [path for path in before if path.endswith(("grades.json", "grade.json")) and not path.startswith("received/")]
-        self.assertEqual(len(documents), 4)
+        documents = [path for path in before if path.endswith(("grades.json", "grade.json", "gradings.json"))]
+        self.assertEqual(len([path for path in documents if not path.startswith("received/")]), 4)
         copies = files_of(folder / "originals")
         for path in documents:
             schema = json.loads(before[path])["schema"]
-            if schema != json.loads((folder / path).read_text())["schema"]:
-                self.assertEqual(copies.get(f"{schema}/{path}"), before[path], path)
+            self.assertEqual(copies.get(f"{schema}/{path}"), before[path], path)
 
     def assert_files_kept(self, before, folder, *paths):
         for path in paths:
@@ -208,6 +207,29 @@ class GradesTest(SampleCase):
         # Both downloads have ada's upload, so only the log shows that Monday's command has graded it too.
         self.assertEqual(stage_points(folder / "grades.csv", ["1A"]),
                          {"quillada_4001": ["100"], "reedbob_4002": ["71.25"], "eve": [""]})
+
+    def test_the_commands_and_withdrawals_of_earlier_releases_become_entries(self):
+        for sample in ("grades-11", "grades-2ac824e0"):
+            with self.subTest(sample):
+                folder = self.unpack(sample) / "grades"
+                before = files_of(folder)
+                self.expect(0, STAFF_TOOL, "export", "all", folder)
+                self.assert_originals(before, folder)
+                entries = json.loads((folder / "received/log.json").read_text())["entries"]
+                self.assertEqual([(it["stages"], it["submissions"], it["is_withdrawn"]) for it in entries],
+                                 [(["1A", "1B"], 3, False), (["1A", "1B"], 1, True)])
+                self.expect(0, STAFF_TOOL, "grade", "--withdraw", "1", "--out", folder)
+                self.assertEqual([grade["origins"] for grade in grades_in(folder).values() if grade["origins"]], [])
+
+    def test_a_submission_that_was_moved_out_before_the_conversion_can_return(self):
+        folder = self.unpack("gradings-1") / "grades"
+        before = files_of(folder)
+        shutil.move(folder / "received/reedbob_4002", self.work)
+        self.expect(0, STAFF_TOOL, "export", "all", folder)
+        shutil.move(self.work / "reedbob_4002", folder / "received")
+        self.expect(0, STAFF_TOOL, "export", "all", folder)
+        self.assert_files_kept(before, folder, "grades.csv")
+        self.assertEqual(len(json.loads((folder / "received/log.json").read_text())["entries"]), 2)
 
     def test_a_column_may_be_added_only_at_the_end_of_grades_csv(self):
         stored = b"submission,total\r\nada,90\r\n"

@@ -24,8 +24,8 @@ class VersionsTest(SampleCase):
                     "--collected", "2026-10-09 12:00", "--out", grades)
         after = versions_in(grades)
         self.assertEqual(after["ada"], before["ada"])
-        [version] = after["zoe"]
-        stored = json.loads((grades / "received/zoe" / version / "grade.json").read_text())
+        stored = json.loads((grades / "submissions/zoe/grade.json").read_text())
+        self.assertNotIn("other-submission", [finding["kind"] for finding in stored["findings"]])
         self.assertIn("common/debug.h", [file["path"] for file in stored["files"]])
         rows = csv.DictReader((grades / "grades.csv").read_text().splitlines())
         self.assertEqual({row["submission"]: row["1A"] for row in rows}, {"ada": "100", "zoe": "100"})

@@ -74,9 +74,9 @@ class SolutionCase(InstalledCase):
         self.assertEqual({form: (rows[form]["1A"], rows[form]["look"]) for form in FORMS},
                          dict.fromkeys(FORMS, ("100", "")), said)
         for form in FORMS:
-            [result] = grades.glob(f"received/{form}/1A-*/grade.json")
+            [result] = grades.glob(f"received/{form}/1A-*/run-1.json")
             grade = json.loads(result.read_text())
-            ran[form] = set(re.findall(TAG, json.dumps(grade["results"])))
+            ran[form] = set(re.findall(TAG, json.dumps(grade["runs"])))
         self.assertEqual(ran, dict.fromkeys(("home", *FORMS), tree.tags))
 
     def check_draws(self, seeds):
@@ -103,7 +103,7 @@ class Everyday(SolutionCase):
         place, grades = self.work / name, self.work / f"{name}-grades"
         shutil.copytree(self.folder / "kvserver", place / "ada/kvserver")
         _, rows = self.grade(place, grades)
-        [result] = grades.glob("received/ada/1A-*/grade.json")
+        [result] = grades.glob("received/ada/1A-*/run-1.json")
         return rows["ada"], json.loads(result.read_text())
 
     def test_an_assertion_that_does_not_compile_is_a_compile_error_everywhere(self):
@@ -124,7 +124,7 @@ class Everyday(SolutionCase):
         self.raftlab(self.folder, "submit", "--out", self.work / "warned.zip", says="earn 100.0 points")
         row, result = self.grade_folder("warned")
         self.assertEqual((row["1A"], row["look"]), ("100", ""))
-        self.assertIn(warning, json.dumps(result["results"]))
+        self.assertIn(warning, json.dumps(result["runs"]))
 
     def test_a_helper_of_an_own_test_must_compile(self):
         own = {"tests/kvserver/mine_test.cc": '#include "gtest/gtest.h"\nTEST(Mine, Empty) {}\n',

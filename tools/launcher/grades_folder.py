@@ -9,7 +9,7 @@ from pathlib import Path
 from typing import Any
 
 # The formats of grades.json which list the students as today. The last is today's (grading/reports/grade_json.cc).
-CLASS_SCHEMAS = [f"raftlab-class-{number}" for number in range(4, 12)]
+CLASS_SCHEMAS = [f"raftlab-class-{number}" for number in range(4, 13)]
 # From this format on, each result is in received/SUBMISSION/STAGE-DIGEST.
 _SCHEMAS_WITH_RECEIVED = CLASS_SCHEMAS[CLASS_SCHEMAS.index("raftlab-class-7"):]
 

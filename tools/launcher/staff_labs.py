@@ -54,7 +54,9 @@ def of_grading(workspace: Workspace, line: CommandLine) -> list[str]:
     grades = Path(line.value("--out"))
     has_plan = "--part" in line.values or "--merge" in line.values
     asked = _stages_in(planned_stages(grades) if has_plan else line.value("--stages"))
-    asked = asked or _stages_of_course(line, grades) or []
+    if not asked and "--withdraw" not in line.values:
+        asked = _stages_of_course(line, grades)
+    asked = asked or []
     stored = stored_stages(grades)
     if not asked and stored == []:
         return []  # the tool asks for --stages

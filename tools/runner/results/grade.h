@@ -64,35 +64,6 @@ struct Sighting {
 };
 BOOST_DESCRIBE_STRUCT(Sighting, (), (last_upload, file_date, assignment))
 
-// One hand-in of some files, as a download has shown it. Times are Unix times, and 0 if unknown.
-struct Arrival {
-  std::string assignment;           // the last of `stages`, as the labs list them
-  std::vector<std::string> stages;  // that were graded together; empty before format 8
-  int64_t time = 0;
-  int64_t number = 0;      // grows with each hand-in: Canvas's number of the upload; 0 if unknown
-  bool late = false;       // the platform says so
-  bool draft = false;      // the student has not confirmed it
-  int64_t chosen = 0;      // the time of a newer hand-in, if the student has preferred this one
-  int64_t extension = 0;   // the student's own deadline at the platform
-  bool converted = false;  // from a format before 6; `number` is then the time of its grading
-  std::string commit;
-  std::string ref;              // "HEAD", a branch or a tag, if the dates of its commits count
-  std::vector<Commit> history;  // of `ref`, if `commit` was its last one
-  std::vector<Finding> doubts;  // about the repository
-  Sighting active;
-  bool has_our_solution = false;  // the files have most of our code for this stage
-  bool is_of_format_6 = false;    // and was not graded again since
-  std::vector<TakenDocument> documents;
-  std::vector<std::string> packed_for;  // the stages that `./lab submit` has recorded
-  bool withdrawn = false;               // by `./lab grade --withdraw`
-
-  bool operator==(const Arrival&) const = default;
-};
-BOOST_DESCRIBE_STRUCT(Arrival, (),
-                      (assignment, stages, time, number, late, draft, chosen, extension, converted,
-                       commit, ref, history, doubts, active, has_our_solution, is_of_format_6,
-                       documents, packed_for, withdrawn))
-
 // The upload, the build and the runs of one stage, with the same fields as in a Grade.
 struct StageGrading {
   std::string source;
@@ -120,14 +91,12 @@ struct Origin {
   std::string files;   // SHA-256 over the submission's files that the stage needs
   std::string judge;   // the version of the judge and of the given files
   std::string plan;    // SHA-256 over the compiler, the Raft below the services, seeds, schedules
-  int64_t graded = 0;  // when the runs began, as Unix time
-  // In a student's grade, `handed_in`, `assignment` and `late` are of the arrival that counts.
+  int64_t graded = 0;  // the time of the log's entry that has brought the runs
+  // `handed_in`, `assignment` and `late` are of the receipt that counts.
   int64_t handed_in = 0;
   std::string submission;  // its name in the download
   std::string assignment;
   bool late = false;
-  std::vector<Arrival> arrivals;  // only in a result, and not in one of a format before 6
-  // Only a student's grade has the rest.
   std::vector<uint64_t> seeds;
   std::string commit;
   double late_days = 0;
@@ -138,7 +107,7 @@ struct Origin {
 };
 BOOST_DESCRIBE_STRUCT(Origin, (),
                       (stage, files, judge, plan, graded, handed_in, submission, assignment, late,
-                       arrivals, seeds, commit, late_days, free_days, grading))
+                       seeds, commit, late_days, free_days, grading))
 
 // The points of a stage, from this time on.
 struct Past {
@@ -213,10 +182,9 @@ struct AssignmentCell {
 };
 BOOST_DESCRIBE_STRUCT(AssignmentCell, (), (assignment, standing, points, parts))
 
-// The report of one student's grade (grading/term/report.h). Its JSON is also the file format of a
-// stored result (grading/term/result_document.h). A student's stages may come from different
+// The report of one student's grade (grading/term/report.h). A student's stages may come from different
 // submissions. Then `source`, `owners`, `digest`, `compiler`, `raft`, `files` and `build` are of the
-// last one.
+// last stage.
 struct Grade {
   std::string submission;           // unique in the class: the name of the student's first one
   std::string source;               // the path it was read from
@@ -236,7 +204,6 @@ struct Grade {
   // `possible` is 0 too, and exporters write no points instead of 0. A stage without tests has only
   // points that were given by hand.
   ScoreSheet sheet;
-  // Only a student's grade has the rest.
   Student student;
   bool in_roster = false;
   int roster_row = 0;                // the place among the roster's students
