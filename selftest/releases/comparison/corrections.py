@@ -7,8 +7,10 @@ A condition describes the right result, not just the place of the change, so tha
 from collections.abc import Callable
 from typing import NamedTuple
 
+from final_grades import has_only_final_grades
 from outcome import Difference
 from release import Version
+from reviews import is_due_to_right_reviews
 
 
 class Correction(NamedTuple):
@@ -17,7 +19,13 @@ class Correction(NamedTuple):
     reason: str
 
 
-CORRECTIONS: list[Correction] = []
+CORRECTIONS = [
+    Correction((0, 22, 0), has_only_final_grades,
+               "A platform gets only final grades that Raftlab gave, and none that replaces a manual one."),
+    Correction((0, 22, 0), is_due_to_right_reviews,
+               "An undated resubmission and a row for nobody need review. A row `handed in` that has let a known "
+               "version count needs none."),
+]
 
 
 def reason_for(difference: Difference, earlier: Version) -> str:

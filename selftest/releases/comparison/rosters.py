@@ -1,6 +1,7 @@
 # Part of Raftlab, under the MIT License (see LICENSE).
 """Generated gradebooks of Canvas and Moodle, and Moodle's worksheets, for `export` to fill in."""
 
+import shutil
 from dataclasses import dataclass
 from pathlib import Path
 from random import Random
@@ -8,7 +9,7 @@ from random import Random
 from outcome import Case, Outcome, table_output
 from people import draw_students, saved_table
 from release import Release
-from submissions import SOLUTIONS, Upload, store_uploads
+from submissions import BUILDING, Upload, store_uploads
 from syllabus import Assignment, Syllabus
 
 from handout.files import write_files
@@ -20,13 +21,14 @@ _TITLES = ["{name}", "{upper}", "{label}: {name}", "{label} - {name}", "{label} 
            "Lab {key}", "lab{key}: {name}", "{name} ({key})", "{label}"]
 _OTHER_WORK = ["{name} paper summary", "{name} presentation", "Peer review: {name}", "{name} discussion"]
 _BYSTANDERS = ["Quiz: {name}", "Reading {key}", "Midterm exam", "Attendance", "Lab 11A"]
-_OLD_CELLS = ["", "", "", "7.5", "-", "EX"]
+_OLD_CELLS = ["", "", "", "", "", "7.5", "-", "EX"]
 
 
 @dataclass(frozen=True)
 class Export:
     words: list[str]
     roster: str
+    rows: list[list[str]]  # of the roster
     own_title: str = ""    # of the column whose title was drawn; empty if the assignment has no column
     other_title: str = ""  # of a column that has the assignment's name, but is for other work
 
@@ -38,8 +40,11 @@ class Rosters(Case):
         self.name = f"rosters-{seed}"
         self._random = random = Random(self.name)
         self._syllabus = Syllabus(random, with_marks=False)
-        self._students = draw_students(random, 5)
-        self._uploads = [Upload(student.login, random.choice(SOLUTIONS), assignment.stages, assignment.due)
+        self._students = draw_students(random, 8)
+        # One student has handed in nothing, and each grade of another one needs review.
+        self.absent, self.in_review = self._students[:2]
+        self._uploads = [Upload(student.login, "broken" if student == self.in_review else random.choice(BUILDING),
+                                assignment.stages, assignment.due)
                          for student in self._students[1:] for assignment in self._syllabus.assignments]
         exports = [*map(self._draw_gradebook, ["canvas"] * 4 + ["moodle"] * 2), self._draw_worksheet()]
         self.exports = {" ".join(filter(None, [f"{export.words[0]}-{number}", export.own_title])): export
@@ -47,9 +52,11 @@ class Rosters(Case):
 
     def run(self, release: Release, folder: Path) -> Outcome:
         write_files(folder, {"course/course.toml": self._syllabus.as_toml()})
-        store_uploads(release, self._uploads, folder / "grades")
         outcome = {}
         for number, (name, export) in enumerate(self.exports.items()):
+            # A folder remembers the columns of its exports, but these rosters are those of different courses.
+            shutil.rmtree(folder / "grades", ignore_errors=True)
+            store_uploads(release, self._uploads, folder / "grades")
             roster, filled = f"roster-{number}.csv", f"filled-{number}.csv"
             write_files(folder, {roster: export.roster})
             code = release.run(folder, "export", *export.words, "--course", "course",
@@ -74,10 +81,15 @@ class Rosters(Case):
         words = [platform, "grades"]
         if random.random() < 0.15:
             words += ["--title", f"{varied.key}={own or 'A new column'}"]
-        if random.random() < 0.3:
-            words += ["--maximum", f"{varied.key}={random.choice([10, 12.5, 150])}"]
+        for assignment in self._syllabus.assignments:
+            # Moodle's gradebook has no maxima, so the export requires them.
+            if platform == "moodle" or (assignment == varied and random.random() < 0.3):
+                words += ["--maximum", f"{assignment.key}={random.choice([10, 12.5, 150])}"]
+        # Without this option, the file may have only the last assignment.
+        if random.random() < 0.7:
+            words += ["--stage", varied.key]
         rows = self._canvas_rows(titles) if platform == "canvas" else self._moodle_rows(titles)
-        return Export(words, saved_table(random, rows), own, other)
+        return Export(words, saved_table(random, rows), rows, own, other)
 
     def _canvas_rows(self, titles: list[str]) -> list[list[str]]:
         random = self._random
@@ -102,4 +114,4 @@ class Rosters(Case):
                 *([f"Participant {student.id}", student.name, student.login, student.email, random.choice(["", "3.00"]),
                    maximum, ""] for student in self._students)]
         stage = random.choice([assignment.name, assignment.key])
-        return Export(["worksheet", "grades", "--stage", stage], saved_table(random, rows))
+        return Export(["worksheet", "grades", "--stage", stage], saved_table(random, rows), rows)

@@ -1,17 +1,20 @@
 # Part of Raftlab, under the MIT License (see LICENSE).
 """Generated semesters, with teams, sections, late and repeated uploads, extensions, adjustments and marks."""
 
+import json
 from datetime import timedelta
 from pathlib import Path
 from random import Random
 
-from outcome import Case, Outcome, read_rows, table_output
+from outcome import Case, Outcome, Output, read_rows, table_output
 from people import Student, draw_students, saved_table
 from release import Release
 from submissions import SOLUTIONS, STAGES, Upload, store_uploads
 from syllabus import Assignment, Syllabus, time_text
 
 from handout.files import write_files
+
+NOBODY = "nobody"  # a name in adjustments.csv
 
 _STUDENTS = 30
 _ADJUSTMENTS = ["+5", "add 2.5", "-10", "+20%", "-20%", "set 70", "20", "ok", "excused"]
@@ -49,11 +52,26 @@ class Semester(Case):
         # The first export binds each table row to a version, and the second flags rows whose version does not count.
         for _ in range(2):
             release.require(folder, "export", "all", "grades", *course)
-        return _gradebook(0, folder)
+        return self._gradebook(0, release, folder)
 
     def reopen(self, release: Release, folder: Path) -> Outcome:
         # The first export converts the folder, and the second reads what the conversion has stored.
-        return _gradebook(max(abs(release.run(folder, "export", "all", "grades")) for _ in range(2)), folder)
+        code = max(abs(release.run(folder, "export", "all", "grades")) for _ in range(2))
+        return self._gradebook(code, release, folder)
+
+    def _gradebook(self, code: int, release: Release, folder: Path) -> Outcome:
+        outcome = {name: table_output(code, folder / "grades" / name)
+                   for name in ("grades.csv", "canvas.csv", "moodle.csv")}
+        grades = json.loads((folder / "grades/grades.json").read_bytes())["grades"]
+        outcome["files that count"] = Output(code, {(grade["submission"], origin["stage"]): origin["files"]
+                                                    for grade in grades for origin in grade["origins"]})
+        # A platform's file need not have all assignments.
+        for platform in ("canvas", "moodle"):
+            for assignment in self.syllabus.assignments:
+                name = f"{platform}-{assignment.key}.csv"
+                code = release.run(folder, "export", platform, "grades", "--stage", assignment.key, "--out", name)
+                outcome[name] = table_output(code, folder / name)
+        return outcome
 
     def _happens(self, probability: float) -> bool:
         return self._random.random() < probability
@@ -99,7 +117,7 @@ class Semester(Case):
         random = self._random
         rows = [[self._draw_mention(random.choice(self.students)), random.choice(STAGES), points, "a reason"]
                 for points in _ADJUSTMENTS]
-        rows += [[group, random.choice(STAGES), "+3", "a reason"] for group in ("", "pair0", "nobody")
+        rows += [[group, random.choice(STAGES), "+3", "a reason"] for group in ("", "pair0", NOBODY)
                  if self._happens(0.4)]
         return [["submission", "stage", "points", "comment"], *rows]
 
@@ -114,7 +132,3 @@ class Semester(Case):
             title, mark = random.choices(entries, [7, 2, 1])[0]
             row[titles.index(title)] = mark
         write_files(sheet.parent, {sheet.name: saved_table(Random(self.name), [titles, *rows])})
-
-
-def _gradebook(code: int, folder: Path) -> Outcome:
-    return {name: table_output(code, folder / "grades" / name) for name in ("grades.csv", "canvas.csv", "moodle.csv")}

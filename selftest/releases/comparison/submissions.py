@@ -19,7 +19,10 @@ from selftest.manual.downloads import write_downloads
 STAGES = ["1A", "1B", "1C"]
 # Every seed catches these bugs, so their scores survive most changes to the tests.
 _BUGS = {"doubtful": "F10_doubt_at_once", "greedy": "L01_takes_a_held_lock"}
-SOLUTIONS = ["right", *_BUGS, "broken"]
+BUILDING = ["right", *_BUGS]
+SOLUTIONS = [*BUILDING, "broken"]
+# In a log, all results of one command have the same time. Like that time, this one is after all deadlines.
+_TIME_OF_GRADING = int(datetime(2026, 1, 1).timestamp())
 
 
 def _files_of(solution: str) -> Files:
@@ -56,10 +59,36 @@ def store_uploads(release: Release, uploads: list[Upload], grades: Path) -> None
     originals = graded_solutions(release)
     grades.mkdir(exist_ok=True)
     shutil.copy(originals / "grades.json", grades)
+    has_log = (originals / "received/log.json").exists()  # since 0.23.0
+    if has_log:
+        (grades / "received").mkdir()
+        shutil.copy(originals / "received/log.json", grades / "received")
     for upload in uploads:
         for stage in upload.stages:
             [original] = originals.glob(f"received/{upload.solution}/{stage}-*")
-            _store_result(upload, original, grades / "received" / upload.submission / original.name)
+            store = _store_record if has_log else _store_result
+            store(upload, original, grades / "received" / upload.submission / original.name)
+
+
+def _receipt_of(upload: Upload, no_time: int | None) -> dict[str, object]:
+    return {"assignment": upload.stages[-1], "stages": upload.stages, "late": upload.is_flagged_late,
+            "time": int(upload.time.timestamp()) if upload.time else no_time, "draft": upload.is_draft,
+            "has_our_solution": False}
+
+
+def _store_record(upload: Upload, original: Path, copy: Path) -> None:
+    document = json.loads((original.parent / "receipts.json").read_bytes())
+    [record] = (it for it in document["records"] if original.name.startswith(f"{it['stage']}-"))
+    receipt = record["receipts"][0] | _receipt_of(upload, no_time=None)
+    path = copy.parent / "receipts.json"
+    records = json.loads(path.read_bytes())["records"] if path.exists() else []
+    if copy.exists():  # the same files again, which add a receipt to their record
+        [known] = (it for it in records if (it["stage"], it["digest"]) == (record["stage"], record["digest"]))
+        known["receipts"].append(receipt)
+    else:
+        shutil.copytree(original, copy)
+        records.append(record | {"source": f"class/{upload.submission}", "receipts": [receipt]})
+    path.write_text(json.dumps(document | {"submission": upload.submission, "records": records}))
 
 
 def _store_result(upload: Upload, original: Path, copy: Path) -> None:
@@ -68,12 +97,10 @@ def _store_result(upload: Upload, original: Path, copy: Path) -> None:
         shutil.copytree(original, copy)
     result = json.loads((copy / "grade.json").read_bytes())
     [origin] = result["origins"]
-    time = int(upload.time.timestamp()) if upload.time else 0
-    receipt = origin["arrivals"][0] | {
-        "assignment": upload.stages[-1], "stages": upload.stages, "time": time, "late": upload.is_flagged_late,
-        "draft": upload.is_draft, "has_our_solution": False}
+    receipt = origin["arrivals"][0] | _receipt_of(upload, no_time=0)
     receipts = [*origin["arrivals"], receipt] if is_repeated else [receipt]
-    origin.update(submission=upload.submission, assignment=upload.stages[-1], handed_in=time, arrivals=receipts)
+    origin.update(submission=upload.submission, assignment=upload.stages[-1], handed_in=receipt["time"],
+                  arrivals=receipts, graded=_TIME_OF_GRADING)
     result.update(submission=upload.submission, source=f"class/{upload.submission}")
     (copy / "grade.json").write_text(json.dumps(result))
 
