@@ -122,6 +122,7 @@ class MarkingTest(CourseCase):
         self.grade({"mosscy_3_94_design.pdf": b"%PDF-1.4"})
         self.tool("export", "marks", "grades", "--graders", "anna,ben")
         self.fill("Server-ben.2.csv", points="15/20")
+        (self.work / "grades/adjustments.csv").write_text("cy,1A,ok\n")  # his files are still incomplete
         self.assertEqual(self.canvas(), {"ada": "7", "bo": "7", "cy": "7.5"})
         of_bo = self.tool("export", "html", "grades", "--submission", "bo")
         self.assertIn("<title>Grade of Bo<", of_bo)
