@@ -106,7 +106,7 @@ std::vector<Reason> ReasonsOf(const Grade& grade) {
 
 // What a grader can do about the cause, unless the reason itself says so.
 std::string RemedyFor(const Reason& reason, const StaffCommands& commands) {
-  if (reason.kind == kOlderTests || reason.kind == kUnequalTests)
+  if (reason.kind == kOtherTests || reason.kind == kOlderTests || reason.kind == kUnequalTests)
     return absl::StrCat("To grade the stored files again, run `", commands.Regrade(reason.stages),
                         "`.");
   if (reason.kind == kOtherAssignment || reason.kind == kTwoAssignments)
