@@ -45,15 +45,19 @@ raftlab_check(regrade ABOUT grading/term COMMAND ${here}/regrade_test.sh ${tool}
 raftlab_check(choices ABOUT grading/term NEEDS python3 COMMAND python3 -B ${here}/choices_test.py ${tool})
 raftlab_check(grading_log ABOUT grading/term NEEDS python3 COMMAND python3 -B ${here}/log_test.py ${tool})
 raftlab_check(withdraw ABOUT grading/term NEEDS jq COMMAND ${here}/withdraw_test.sh ${tool})
-set(withdrawal_law python3 -B ${here}/withdrawal_law_test.py ${tool})
-raftlab_check(withdrawal_law ABOUT grading/term NEEDS python3 COMMAND ${withdrawal_law} 2)
-raftlab_check(withdrawal_law_long LONG NEEDS python3 COMMAND ${withdrawal_law} 30)
 add_library(failing_files MODULE failing_files.cc)
 target_link_libraries(failing_files PRIVATE ${CMAKE_DL_LIBS})
 target_compile_options(failing_files PRIVATE -U_FORTIFY_SOURCE)  # that would define open() and read() in its headers
 set(file_faults python3 -B ${here}/file_faults_test.py ${tool} $<TARGET_FILE:failing_files>)
 raftlab_check(file_faults ABOUT grading/term grading/reports/export.* failing_files NEEDS python3 COMMAND ${file_faults} Everyday)
 raftlab_check(file_faults_long LONG NEEDS python3 xz COMMAND ${file_faults} Long)
+add_library(stopped_clock MODULE laws/stopped_clock.cc)
+set(laws env PYTHONPATH=${PROJECT_SOURCE_DIR} python3 -B ${here}/laws ${tool} ${CMAKE_CXX_COMPILER}
+         $<TARGET_FILE:failing_files> $<TARGET_FILE:stopped_clock>)
+# This semester is cheap, and has all that laws/semester_test.py asks for.
+raftlab_check(grading_laws ABOUT selftest/grading/laws raftlab_staff failing_files stopped_clock NEEDS python3 git
+              COMMAND ${laws} --seeds 326 326)
+raftlab_check(grading_laws_long LONG NEEDS python3 git COMMAND ${laws} --seeds 1 10 --long)
 raftlab_check(safe_outputs ABOUT grading/term grading/reports/export.* made_up_class NEEDS python3
               COMMAND python3 -B ${here}/safe_outputs_test.py ${tool} $<TARGET_FILE:made_up_class>)
 raftlab_check(classroom50 ABOUT grading/classroom50 ${run_reports} NEEDS python3 COMMAND ${here}/classroom50_test.py)

@@ -1,15 +1,19 @@
 // Part of Raftlab, under the MIT License (see LICENSE).
 //
-// A library for LD_PRELOAD that makes file operations fail, for file_faults_test.py. It counts the
-// operations on paths that contain $FAULT_FOLDER, also in forked children, and lists them in
+// A library for LD_PRELOAD that makes file operations fail, for file_faults_test.py and laws/. It counts
+// the operations on paths that contain $FAULT_FOLDER, also in forked children, and lists them in
 // $FAULT_LOG. Operation number $FAULT_AT fails with EIO. So does each later one of the same kind on the
 // same path, because a broken file stays broken, and a grading tries each submission twice.
+//
+// If $FAULT_SIGNAL is a signal's number, the operation does not fail: the program gets that signal
+// just before it. After SIGKILL, no child gets to another operation either.
 //
 // The programs that the tool starts, such as the compiler, run without this library.
 
 #include <atomic>
 #include <cerrno>
 #include <climits>
+#include <csignal>
 #include <cstdarg>
 #include <cstdio>
 #include <cstdlib>
@@ -31,6 +35,7 @@ struct Shared {
   char folder[PATH_MAX];
   char log[PATH_MAX];
   int fails_at;
+  int signal;
   pid_t program;
   // The reader of an archive may write no file, so the list stays in memory until the program ends.
   std::atomic<size_t> listed;
@@ -48,6 +53,8 @@ Shared* shared = nullptr;
   snprintf(shared->folder, PATH_MAX, "%s", folder);
   snprintf(shared->log, PATH_MAX, "%s", log);
   shared->fails_at = static_cast<int>(strtol(at, nullptr, 10));
+  const char* const signal = getenv("FAULT_SIGNAL");
+  shared->signal = signal == nullptr ? 0 : static_cast<int>(strtol(signal, nullptr, 10));
   shared->program = getpid();
   unsetenv("LD_PRELOAD");
 }
@@ -66,6 +73,11 @@ std::string PathOf(int file) {
   return length < 0 ? "" : std::string(path, static_cast<size_t>(length));
 }
 
+void SendSignal(int operation) {
+  if (operation == shared->fails_at) kill(shared->program, shared->signal);
+  if (shared->signal == SIGKILL && operation >= shared->fails_at) raise(SIGKILL);
+}
+
 // `name` is a path in the open folder `file`. An empty name stands for `file` itself.
 bool Fails(const char* operation, int file, const char* name) {
   if (shared == nullptr) return false;
@@ -75,7 +87,12 @@ bool Fails(const char* operation, int file, const char* name) {
   if (path.find(shared->folder) == std::string::npos) return false;
   const std::string line = std::string(operation) + " " + path + "\n";
   const size_t hash = std::hash<std::string>()(line);
-  if (++shared->count == shared->fails_at) shared->broken = hash;
+  const int number = ++shared->count;
+  if (shared->signal != 0) {
+    SendSignal(number);
+  } else if (number == shared->fails_at) {
+    shared->broken = hash;
+  }
   const size_t place = shared->listed.fetch_add(line.size());
   if (place + line.size() > sizeof shared->list) abort();
   line.copy(shared->list + place, line.size());
