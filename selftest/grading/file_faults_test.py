@@ -82,7 +82,8 @@ class FaultCase(unittest.TestCase):
         files = {path: text for path, text in files_in(self.work).items() if not path.endswith(".tmp")}
         reports = {path: json.loads(text) for path, text in files.items()
                    if re.fullmatch(r"grades/submissions/\w+/grade\.json", path)}
-        return {"names": sorted(path for path in files if not path.startswith("grades/downloads/")),
+        # The run that reports a fault stays stored, like any run that no longer counts.
+        return {"names": sorted(path for path in files if not re.match(r"grades/downloads/|.*-none/run-", path)),
                 "tables": {path: text for path, text in files.items() if path.endswith(".csv")},
                 "files": {path: text for path, text in files.items() if "/files/" in path},
                 "history": {path: [(past["stage"], past["points"]) for past in report["history"]]

@@ -130,6 +130,8 @@ class GradesTest(SampleCase):
                 for name, grade in grades_in(folder).items():
                     # A student now also reads why another submission does not count.
                     added = {it for it in findings_of(grade) - findings_of(stored[name]) if it[1] == "other-submission"}
+                    if (number, name) == (7, "bob"):  # his deadline is earlier than the class's, which now needs review
+                        added |= {it for it in findings_of(grade) if "gives an earlier deadline" in it[2]}
                     self.assertEqual(findings_of(grade) - added, findings_of(stored[name]))
                     if number >= 3:
                         self.assertEqual(history_of(grade), history_of(stored[name]))
@@ -220,6 +222,14 @@ class GradesTest(SampleCase):
                                  [(["1A", "1B"], 3, False), (["1A", "1B"], 1, True)])
                 self.expect(0, STAFF_TOOL, "grade", "--withdraw", "1", "--out", folder)
                 self.assertEqual([grade["origins"] for grade in grades_in(folder).values() if grade["origins"]], [])
+
+    def test_a_log_of_format_1_keeps_its_grades_and_its_withdrawal(self):
+        folder = self.unpack("log-1") / "grades"
+        before = files_of(folder)
+        self.assertNotIn("Changed grades", self.expect(0, STAFF_TOOL, "export", "all", folder))
+        self.assert_files_kept(before, folder, "grades.csv", "received/log.json")
+        self.assertEqual(stage_points(folder / "grades.csv", ["1A"]),
+                         {"quillada_4001": ["100"], "reedbob_4002": ["71.25"], "eve": [""]})
 
     def test_a_submission_that_was_moved_out_before_the_conversion_can_return(self):
         folder = self.unpack("gradings-1") / "grades"
