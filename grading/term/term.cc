@@ -251,12 +251,12 @@ absl::Status WriteStudents(const Term& term, const Store& store, const std::stri
 }
 
 // Writes canvas.csv and moodle.csv, and adds the remarks on what they hold back.
-absl::Status WriteForPlatforms(Term* term, const Store& store, const std::string& out_dir,
+absl::Status WriteForPlatforms(Term* term, ExportRecord record, const std::string& out_dir,
                                const ColumnWishes& wishes) {
   GradebookExport state = {.scope = GradebookExport::Scope::kFolder,
                            .commands = {.folder = out_dir},
                            .secret_seeds = term->secret_seeds};
-  ASSIGN_OR_RETURN(state.record, ReadExportRecord(out_dir, store));
+  state.record = std::move(record);
   const ImportFiles files = MakeImportFiles(term->grades, wishes, &state);
   Remarks kept = state.remarks;
   std::erase_if(kept, [](const Remark& it) { return it.printing != Remark::Printing::kOnce; });
@@ -456,11 +456,12 @@ std::string ChangesText(const Term& term, FirstScores first_scores) {
 
 absl::Status WriteTerm(Term* term, const Store& store, const std::string& out_dir,
                        const ColumnWishes& wishes, const Skeletons& skeletons) {
+  ASSIGN_OR_RETURN(ExportRecord record, ReadExportRecord(out_dir, store));
   RemoveTemporaryFiles(out_dir);
   RETURN_IF_ERROR(WriteFreeDaysOrder(out_dir, term->free_days_order));
   RETURN_IF_ERROR(RememberTimeZone(out_dir));
   RETURN_IF_ERROR(WriteDecisions(out_dir, term->decisions));
-  RETURN_IF_ERROR(WriteForPlatforms(term, store, out_dir, wishes));
+  RETURN_IF_ERROR(WriteForPlatforms(term, std::move(record), out_dir, wishes));
   RETURN_IF_ERROR(WriteStudents(*term, store, out_dir, skeletons));
   return WriteClassReports(term->grades, out_dir, term->copies, {.folder = out_dir},
                            LogHtml(store.log, out_dir));
