@@ -50,7 +50,7 @@ grade_until() {
     echo "class.sh: the interrupted grading has left temporary files: $(ls "$temporary")." >&2
     return 1
   fi
-  echo "interrupted by SIG$2 after $3 s: exit code $code, $(ls "$1/received" 2>/dev/null | wc -l) submissions graded"
+  echo "interrupted by SIG$2 after $3 s: exit code $code, $(find "$1/received" -name receipts.json 2>/dev/null | wc -l) submissions graded"
 }
 
 "$class" make . "$work/submissions" ${names[@]+"${names[@]}"}

@@ -22,6 +22,7 @@ for students in "$@"; do
   grades=$work/$students
   mkdir -p "$grades/received" && cp "$work/one/grades.json" "$grades" && cp "$work/one/received/log.json" "$grades/received"
   echo "Student,ID,SIS Login ID,Section,Lab $stage (1)" >"$grades/roster.csv"
+  echo 'Points Possible,,,,20' >>"$grades/roster.csv"
   echo 'submission,stage,points,comment' >"$grades/adjustments.csv"
   for ((i = 1; i <= students; ++i)); do
     echo "\"Last$i, First$i\",$i,login$i,A," >>"$grades/roster.csv"

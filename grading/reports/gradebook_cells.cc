@@ -136,7 +136,10 @@ class ColumnReader {
     }
     if (is_by_hand && *value != shown) return RemarkOnManualGrade(grade, shown, *value);
     final_.values[&grade] = *value;
-    if (*value == shown) return;
+    // The roster may be older than the import of another value.
+    const bool had_other_value =
+        std::ssize(given.exported) > std::ranges::count(given.exported, *value);
+    if (*value == shown && !had_other_value) return;
     final_.unimported.push_back(&grade);
     final_.has_new_grades |= !given.IsLastExported(*value);
   }

@@ -124,19 +124,16 @@ void MarkLaterArrivals(const Entrants& entrants, const Assignments& assignments)
 }
 
 // The first collection of plain folders counts as on time, but one that was added to it after the deadline may be
-// late. A later grading of the same collection may only have resumed the first one.
+// late.
 void MarkStragglers(const Entrants& entrants) {
   if (entrants.empty()) return;
   const Entrant first =
-      std::ranges::min(entrants, {}, [](const Entrant& it) { return it.result().graded; });
-  const Receipt& usual = first.grade->version->receipt;
-  const bool was_collected = usual.time && usual.commit.empty();
+      std::ranges::min(entrants, {}, [](const Entrant& it) { return it.result().arrived; });
   for (const Entrant& it : entrants) {
     const StoredResult& result = it.result();
     const Receipt& receipt = it.grade->version->receipt;
     if (!it.Has(kNoTime) || it.Has(kLateWithoutTime) || receipt.number || receipt.rank) continue;
-    if (result.graded <= std::max(first.result().graded, it.grade->deadline)) continue;
-    if (!was_collected && ParentOf(result.source) == ParentOf(first.result().source)) continue;
+    if (result.arrived <= std::max(first.result().arrived, it.grade->deadline)) continue;
     it.grade->notices.push_back(
         {Finding::Severity::kWarning, kLateWithoutTime, "undated",
          it.grade->name() +

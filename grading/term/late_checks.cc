@@ -30,7 +30,7 @@ bool MayHaveComeLate(const CountedVersion& version, const std::vector<StoredResu
   const Receipt& receipt = version.receipt;
   // Canvas numbers its uploads, and flags the late ones.
   if (version.time || receipt.number || receipt.rank || receipt.late) return false;
-  if (counted.files.empty() || due.LateDays(counted.graded) == 0) return false;
+  if (counted.files.empty() || due.LateDays(counted.arrived) == 0) return false;
   if (!IdOfUpload(counted, receipt).empty()) return true;
   return std::ranges::any_of(results, [&](const StoredResult& other) {
     if (other.stage() != counted.stage() || other.is_fault()) return false;

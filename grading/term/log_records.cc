@@ -50,8 +50,8 @@ BOOST_DESCRIBE_STRUCT(LogRecord, (),
                        has_namesake, receipts))
 BOOST_DESCRIBE_STRUCT(StoredResult, (),
                       (submission, source, owners, has_namesake, receipts, files, digest, run,
-                       judge, plan, graded, framework, compiler, raft, findings, build, runs,
-                       score))
+                       judge, plan, graded, framework, compiler, raft, findings, build, runs, score,
+                       arrived))
 
 namespace {
 
@@ -59,8 +59,8 @@ constexpr char kReceiptsSchema[] = "raftlab-receipts-1";
 constexpr char kRunSchema[] = "raftlab-run-1";
 
 // The fields of a result that the file of its run leaves out.
-constexpr const char* kKeysOfSenders[] = {"submission", "source", "owners", "has_namesake",
-                                          "receipts"};
+constexpr const char* kKeysOfSenders[] = {"submission",   "source",   "owners",
+                                          "has_namesake", "receipts", "arrived"};
 
 struct StoredRecords {
   std::string submission;
@@ -140,6 +140,7 @@ std::vector<LoggedVersion> Replay(const GradingLog& log, const std::string& subm
         &record,
         entry,
         {submission, record.source, record.owners, record.has_namesake, record.receipts}};
+    next.senders.arrived = entry->time;
     std::vector<std::string> digests = record.replaces;
     digests.push_back(own);
     for (const std::string& digest : digests) {
@@ -151,6 +152,7 @@ std::vector<LoggedVersion> Replay(const GradingLog& log, const std::string& subm
       } else {
         KeepReceipts(known.senders, &next.senders);
       }
+      next.senders.arrived = std::min(next.senders.arrived, known.senders.arrived);
       if (digest != own || known.record->run != record.run) continue;
       next.record = known.record;
       next.entry = known.entry;
@@ -168,6 +170,7 @@ StoredResult ResultOf(LoggedVersion version, StoredResult run) {
   run.owners = std::move(version.senders.owners);
   run.has_namesake = version.senders.has_namesake;
   run.receipts = std::move(version.senders.receipts);
+  run.arrived = version.senders.arrived;
   // The run itself may be older, and stem from a withdrawn entry.
   if (version.entry->converted_from.empty()) run.graded = version.entry->time;
   return run;

@@ -48,7 +48,7 @@ LogRecord RecordOf(const StoredResult& result, int entry);
 struct LoggedVersion {
   const LogRecord* record = nullptr;  // that has brought its present run
   const LogEntry* entry = nullptr;    // of that record
-  StoredResult senders;               // only the submission, its senders and all receipts
+  StoredResult senders;  // only the submission, its senders, all receipts, and `arrived`
 };
 
 // The versions that the entries which count have left.

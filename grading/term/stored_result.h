@@ -97,6 +97,9 @@ struct StoredResult {
   Results runs;
   StageScore score;  // without changes
 
+  // The time of the first entry that has brought these files. Unlike `graded`, it outlasts a regrade.
+  std::optional<UnixTime> arrived = {};
+
   const std::string& stage() const { return score.stage.name; }
   // The framework could not grade it, so nobody knows its points.
   bool is_fault() const { return score.possible == 0; }

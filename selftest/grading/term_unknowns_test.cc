@@ -26,7 +26,7 @@ class UnknownsTest : public TermFixture {
   StoredResult& HandInUndated(const std::string& name, int points, const std::string& graded) {
     StoredResult& result = HandIn(name, "2A", points);
     result.receipts = {{.stages = {"2A"}, .assignment = "2A"}};
-    result.graded = ParseTime(graded)->first_second;
+    result.arrived = result.graded = ParseTime(graded)->first_second;
     return result;
   }
   std::string ZoneOn(const char* machine) {
@@ -88,11 +88,11 @@ TEST_F(UnknownsTest, AnUndatedVersionAfterTheDeadlineMayBeLate) {
 TEST_F(UnknownsTest, AFolderThatComesAfterTheClassMayBeLate) {
   Dates();
   HandInUndated("ada", 100, "2026-10-02 09:00").source = "class/ada";
-  HandInUndated("bob", 100, "2026-10-02 09:30").source = "class/bob";
-  HandInUndated("cy", 100, "2026-10-09 09:00").source = "mail/cy.zip";
+  HandInUndated("bob", 100, "2026-10-02 09:00").source = "class/bob";
+  HandInUndated("cy", 100, "2026-10-09 09:00").source = "class/cy";
   EXPECT_THAT(Rows(), ElementsAre("ada 2A=100", "bob 2A=100", "cy 2A=100 look"));
-  store_.results[0].receipts[0].time = ParseTime("2026-10-01 23:59")->first_second;
-  EXPECT_THAT(Rows(), ElementsAre("ada 2A=100", "bob 2A=100 look", "cy 2A=100 look"));
+  for (StoredResult& it : store_.results) it.graded = ParseTime("2026-10-20 09:00")->first_second;
+  EXPECT_THAT(Rows(), ElementsAre("ada 2A=100", "bob 2A=100", "cy 2A=100 look")) << "a regrade";
 }
 
 TEST_F(UnknownsTest, AnUploadToMoodleNeedsItsTime) {
