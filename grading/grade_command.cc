@@ -297,15 +297,15 @@ absl::StatusOr<int> Merge(const Prepared& prepared, const Site& site) {
 }
 
 // The students of an export from Gradescope have seen the points of an autograder.
-void QuestionSeeds(const std::vector<SubmissionPath>& submissions, Prepared* prepared) {
+void QuestionSeeds(const std::vector<SubmissionPath>& submissions, const Prepared& prepared) {
   const auto is_from_gradescope = [](const SubmissionPath& it) {
     return !GradescopesName(it.name).empty();
   };
   if (std::ranges::none_of(submissions, is_from_gradescope)) return;
-  if (!DiffersFromAutograder(prepared->options, prepared->catalog.course)) return;
-  prepared->tables.remarks.push_back(PrintedOnce(
-      {"The autograder may have run other seeds, so students may have seen other points on "
-       "Gradescope. To get those points, pass its --key and --seeds."}));
+  if (!DiffersFromAutograder(prepared.options, prepared.catalog.course)) return;
+  Print(
+      "The autograder may have run other seeds, so students may have seen other points on "
+      "Gradescope. To get those points, pass its --key and --seeds.\n");
 }
 
 absl::Status Prepare(const Site& site, Prepared* prepared) {
@@ -454,8 +454,8 @@ absl::StatusOr<int> GradeInFolder(const GradeOptions& given, const Site& site) {
     RETURN_IF_ERROR(KeepChoices(options, prepared.catalog.course, &prepared.store.settings));
     RETURN_IF_ERROR(PrepareFolder(prepared, site));
     if (!options.merge) RETURN_IF_ERROR(LogCommand(given, std::ssize(submissions), &prepared));
+    QuestionSeeds(submissions, prepared);
   }
-  QuestionSeeds(submissions, &prepared);
   prepared.store.results.clear();  // the processes that grade need no copy of them
   if (options.merge) return Merge(prepared, site);
   if (options.plan) return SavePlan(options, prepared.plan, submissions);
