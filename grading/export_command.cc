@@ -44,6 +44,7 @@
 #include "grading/tables/numbers.h"
 #include "grading/term/decisions_document.h"
 #include "grading/term/folder_lock.h"
+#include "grading/term/log_html.h"
 #include "grading/term/named_student.h"
 #include "grading/term/stored_exports.h"
 #include "grading/term/stored_reports.h"
@@ -72,6 +73,7 @@ struct ClassFacts {
   ViewOptions view;
   Skeletons skeletons;     // for the formats with reports
   ReferenceCopies copies;  // for the class page
+  std::string log;         // its HTML, for the page of the whole semester
 };
 
 absl::StatusOr<std::string> Mail(const ExportOptions& options, const ClassGrades& grades,
@@ -137,7 +139,8 @@ std::map<std::string, Format> Formats(const ExportOptions& options, const Column
     };
   };
   const auto class_page = [&facts, state](const ClassGrades& whole) {
-    if (facts.view.stages.empty()) return ClassHtml(whole, facts.copies, state->commands);
+    if (facts.view.stages.empty())
+      return ClassHtml(whole, facts.copies, state->commands, facts.log);
     ClassGrades grades = OnlyStages(whole, facts.view.stages);
     for (Grade& grade : grades.grades)
       grade.sheet.labs.clear();  // they would pass for the semester's totals
@@ -401,6 +404,7 @@ absl::StatusOr<int> ExportCommand(const ExportOptions& options, const Site& site
   }
   if (options.format == "html" && is_for_staff) {
     ASSIGN_OR_RETURN(facts.copies, FindReferenceCopies(term.grades, store, options.out_dir));
+    facts.log = LogHtml(store.log, options.out_dir);
   }
   if (IsForGradebook(options)) {
     ASSIGN_OR_RETURN(state.record, ReadExportRecord(options.out_dir, store));

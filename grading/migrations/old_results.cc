@@ -158,6 +158,7 @@ std::vector<OldResult> ResultsInside(const Grade& report) {
     const std::string stage = score.stage.name;
     Origin origin = {.files = score.possible > 0 ? report.digest : "", .judge = kUnknownJudge};
     if (const Origin* known = OriginOf(report, stage)) origin = *known;
+    origin.stage = stage;
     origin.submission = report.submission;
     origin.assignment = stage;
     origin.late =

@@ -170,7 +170,9 @@ StoredResult ResultOf(LoggedVersion version, StoredResult run) {
   run.owners = std::move(version.senders.owners);
   run.has_namesake = version.senders.has_namesake;
   run.receipts = std::move(version.senders.receipts);
-  run.arrived = version.senders.arrived;
+  // An entry without a command stands for many gradings of an earlier release, at different times.
+  const bool has_command = !version.entry->paths_digest.empty();
+  run.arrived = has_command ? version.senders.arrived : run.graded;
   // The run itself may be older, and stem from a withdrawn entry.
   if (version.entry->converted_from.empty()) run.graded = version.entry->time;
   return run;
