@@ -17,6 +17,7 @@
 #include "grading/tables/times.h"
 #include "grading/term/choice_findings.h"
 #include "runner/system/plain_text.h"
+#include "runner/system/sort.h"
 
 namespace grading {
 namespace {
@@ -127,13 +128,16 @@ void MarkLaterArrivals(const Entrants& entrants, const Assignments& assignments)
 // late.
 void MarkStragglers(const Entrants& entrants) {
   if (entrants.empty()) return;
-  const Entrant first =
-      std::ranges::min(entrants, {}, [](const Entrant& it) { return it.result().arrived; });
+  // The median, because a grader may have tried one submission before the class.
+  std::vector<std::optional<UnixTime>> arrivals;
+  for (const Entrant& it : entrants) arrivals.push_back(it.result().arrived);
+  Sort(arrivals);
+  const std::optional<UnixTime> of_class = arrivals[(arrivals.size() - 1) / 2];
   for (const Entrant& it : entrants) {
     const StoredResult& result = it.result();
     const Receipt& receipt = it.grade->version->receipt;
     if (!it.Has(kNoTime) || it.Has(kLateWithoutTime) || receipt.number || receipt.rank) continue;
-    if (result.arrived <= std::max(first.result().arrived, it.grade->deadline)) continue;
+    if (result.arrived <= std::max(of_class, it.grade->deadline)) continue;
     it.grade->notices.push_back(
         {Finding::Severity::kWarning, kLateWithoutTime, "undated",
          it.grade->name() +

@@ -78,16 +78,17 @@ TEST_F(UnknownsTest, AnUndatedVersionAfterTheDeadlineMayBeLate) {
   HandInUndated("ada", 60, "2026-10-02 09:00");
   HandInUndated("bob", 60, "2026-09-29 09:00");
   HandInUndated("bob", 100, "2026-09-30 09:00");
-  EXPECT_THAT(Rows(), ElementsAre("ada 2A=60", "bob 2A=100"));
+  HandInUndated("cy", 60, "2026-10-02 09:00");  // so most of the class was collected with Ada
+  EXPECT_THAT(Rows(), ElementsAre("ada 2A=60", "bob 2A=100", "cy 2A=60"));
   HandInUndated("ada", 100, "2026-10-20 09:00");
   EXPECT_THAT(ReviewText(GradeOf("ada")), HasSubstr("\"handed in 2A,ada,"));
   Dates("handed in 2A,ada,2026-10-02 12:00\n");
-  EXPECT_THAT(Rows(), ElementsAre("ada 2A=90", "bob 2A=100"));
+  EXPECT_THAT(Rows(), ElementsAre("ada 2A=90", "bob 2A=100", "cy 2A=60"));
 }
 
 TEST_F(UnknownsTest, AFolderThatComesAfterTheClassMayBeLate) {
   Dates();
-  HandInUndated("ada", 100, "2026-10-02 09:00").source = "class/ada";
+  HandInUndated("ada", 100, "2026-10-02 08:00").source = "class/ada";  // as a trial
   HandInUndated("bob", 100, "2026-10-02 09:00").source = "class/bob";
   HandInUndated("cy", 100, "2026-10-09 09:00").source = "class/cy";
   EXPECT_THAT(Rows(), ElementsAre("ada 2A=100", "bob 2A=100", "cy 2A=100 look"));

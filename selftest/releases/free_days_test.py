@@ -12,7 +12,7 @@ from sample_case import STAFF_TOOL, SampleCase, files_of
 # Ada has four free days, and submits both 1A and 1B four days late. An adjustment makes 1A worth less.
 COURSE = 'name = "Systems"\ntime_zone = "UTC"\n[stages]\n1A = 25\n1B = 75\n'
 DEADLINES = ("what,submission,value\n1A,,2026-10-01\n1B,,2026-10-08\npercent a day,,25\nfree days,,4\n"
-             "handed in 1A,ada,2026-10-05 12:00\nhanded in 1B,ada,2026-10-12 12:00\n")
+             "handed in 1A,ada,2026-10-05 12:00\nhanded in 1B,ada,2026-10-12 12:00\ntime zone,,UTC\n")
 BY_DEADLINE, BY_TOTAL = (50, 0), (0, 100)
 SAMPLES = {"grades-9": BY_DEADLINE, "grades-47b1ae58": BY_TOTAL, "recounted-47b1ae58": BY_TOTAL}
 
