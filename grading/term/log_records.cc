@@ -140,7 +140,8 @@ std::vector<LoggedVersion> Replay(const GradingLog& log, const std::string& subm
         &record,
         entry,
         {submission, record.source, record.owners, record.has_namesake, record.receipts}};
-    next.senders.arrived = entry->time;
+    // An entry without a command stands for many gradings of an earlier release, at unknown times.
+    if (!entry->paths_digest.empty()) next.senders.arrived = entry->time;
     std::vector<std::string> digests = record.replaces;
     digests.push_back(own);
     for (const std::string& digest : digests) {
@@ -170,9 +171,7 @@ StoredResult ResultOf(LoggedVersion version, StoredResult run) {
   run.owners = std::move(version.senders.owners);
   run.has_namesake = version.senders.has_namesake;
   run.receipts = std::move(version.senders.receipts);
-  // An entry without a command stands for many gradings of an earlier release, at different times.
-  const bool has_command = !version.entry->paths_digest.empty();
-  run.arrived = has_command ? version.senders.arrived : run.graded;
+  run.arrived = version.senders.arrived;
   // The run itself may be older, and stem from a withdrawn entry.
   if (version.entry->converted_from.empty()) run.graded = version.entry->time;
   return run;
