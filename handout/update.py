@@ -17,6 +17,7 @@ from collections.abc import Iterator
 from concurrent.futures import ThreadPoolExecutor
 from dataclasses import asdict, dataclass, field, fields
 from pathlib import Path
+from typing import Any
 
 from handout import cxx
 from handout.editable import replace_unedited
@@ -79,7 +80,8 @@ class Plan:
 
     @staticmethod
     def read(path: Path) -> "Plan":
-        stored = {"editable": {}, "programs": []} | (read_json(path, {}) or {})  # plans up to 0.22.0 lack both
+        stored: dict[str, Any] = {"editable": {}, "programs": []}  # plans up to 0.22.0 lack both
+        stored |= read_json(path, {}) or {}
         is_whole = stored.keys() == _fields_of(Plan) and has_shape(stored, _PLAN_SHAPE)
         if not is_whole or not stored["stages"] or not are_digests(stored["digests"]):
             raise Problem(f"{path} is damaged; delete the folder {STAGING}, and unpack the update again.")

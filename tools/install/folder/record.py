@@ -54,7 +54,7 @@ class Record:
 def unfinished_stage(folder: Path) -> str:
     """Returns the stage that an interrupted command was adding, or ""."""
     draft = read_json(folder / _DRAFT, {"stage": str}) if (folder / _DRAFT).is_file() else None
-    return draft["stage"] if draft else ""
+    return str(draft["stage"] if draft else "")
 
 
 def installed_version() -> str:
