@@ -320,7 +320,7 @@ absl::Status KeepChoices(const GradeOptions& options, const Course& course, Clas
     if (grades->seed_commitment != earlier) {
       std::error_code ignored;
       Print(absl::StrCat("Seeds come from ", std::filesystem::proximate(it.key, ignored).string(),
-                         ": keep it, and keep it secret.\n"));
+                         ".\n"));
     }
     made.push_back({it.stage, DigestOfKey(course.grading.key), grades->seed_commitment});
     const SeedProof proof = {it.stage, KeyCommitment(it.KeyFrom(key))};
