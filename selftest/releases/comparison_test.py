@@ -39,7 +39,8 @@ class Everyday(unittest.TestCase):
         self.assertTrue(differs("canvas.csv", "login,total,new\nada,90,1\n"))
 
     def test_a_correction_expires_with_the_release_that_made_it(self):
-        [difference] = differences(COURSE, table("a.csv", "login,total\nada,90\n"), table("a.csv", "login,total\nada,80\n"))
+        old, new = table("a.csv", "login,total\nada,90\n"), table("a.csv", "login,total\nada,80\n")
+        [difference] = differences(COURSE, old, new)
         with mock.patch.object(corrections, "CORRECTIONS", [corrections.Correction((0, 22, 0), bool, "It was wrong.")]):
             self.assertEqual(corrections.reason_for(difference, (0, 22, 0)), "It was wrong.")
             self.assertEqual(corrections.reason_for(difference, (0, 23, 0)), "")
