@@ -198,31 +198,12 @@ Fate FateOf(const Mutant& mutant, const MutantResult& result) {
 }
 
 std::string FateName(const Mutant& mutant, Fate fate) {
-  switch (fate) {
-    case Fate::kKilled:
-      return mutant.control ? "passed" : "killed";
-    case Fate::kOpen:
-      return "open";
-    case Fate::kLate:
-      return "late";
-    case Fate::kElsewhere:
-      return "elsewhere";
-    case Fate::kMisnamed:
-      return "misnamed";
-    case Fate::kSurvived:
-      return "survived";
-    case Fate::kBroken:
-      return "broken";
-    case Fate::kDropped:
-      return "dropped";
-    case Fate::kFailed:
-      return "failed";
-    case Fate::kSkips:
-      return "skipping";
-    case Fate::kFault:
-      return "fault";
-  }
-  return "";
+  // In the order of the enumeration.
+  constexpr const char* kNames[] = {"killed",   "open",     "late",   "elsewhere",
+                                    "misnamed", "survived", "broken", "dropped",
+                                    "failed",   "skipping", "fault"};
+  static_assert(std::size(kNames) == static_cast<size_t>(Fate::kFault) + 1);
+  return mutant.control && fate == Fate::kKilled ? "passed" : kNames[static_cast<size_t>(fate)];
 }
 
 bool IsBad(Fate fate) { return fate != Fate::kKilled && fate != Fate::kDropped; }

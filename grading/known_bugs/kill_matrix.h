@@ -13,7 +13,6 @@
 #include <string>
 #include <vector>
 
-#include "absl/status/statusor.h"
 #include "grading/known_bugs/mutant.h"
 #include "runner/results/results.h"
 

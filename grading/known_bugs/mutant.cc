@@ -17,7 +17,6 @@
 #include "absl/strings/strip.h"
 #include "grading/known_bugs/header.h"
 #include "grading/submissions/crypto.h"
-#include "runner/catalog.h"
 #include "runner/names.h"
 #include "runner/system/files.h"
 #include "runner/system/sort.h"

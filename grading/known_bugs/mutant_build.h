@@ -8,7 +8,6 @@
 #define RAFTLAB_GRADING_KNOWN_BUGS_MUTANT_BUILD_H_
 
 #include <string>
-#include <vector>
 
 #include "absl/status/statusor.h"
 #include "grading/known_bugs/mutant.h"

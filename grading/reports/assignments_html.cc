@@ -118,8 +118,7 @@ AssignmentRow RowOfCell(const Grade& grade, const AssignmentCell& cell, const Li
 
 // What the assignment's name does not say: its stages, or the title of its one stage.
 std::string SubjectOfCell(const AssignmentCell& cell) {
-  const std::string stages = absl::StrJoin(
-      cell.parts, "+", [](std::string* out, const CellPart& it) { *out += it.stage; });
+  const std::string stages = absl::StrJoin(StagesOfCell(cell), "+");
   if (stages != cell.assignment) return stages;
   return cell.parts.size() == 1 ? cell.parts.front().title : "";
 }

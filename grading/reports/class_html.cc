@@ -377,9 +377,9 @@ std::string Distribution(const ClassGrades& grades) {
   for (const StageStats& stats : all) {
     most = std::max(most, *std::ranges::max_element(stats.buckets));
   }
-  std::string text = "<section>\n<h2>Distribution of points</h2>\n<div class=\"hists\">\n";
+  std::string text = "<div class=\"hists\">\n";
   for (const StageStats& stats : all) text += Histogram(stats, most);
-  return text + "</div>\n</section>\n";
+  return SectionHtml("Distribution of points", text + "</div>\n");
 }
 
 std::string AllFindings(const ClassGrades& grades) {
@@ -446,30 +446,31 @@ std::string HowItWasGraded(const ClassGrades& grades) {
   return SectionHtml("Graded with", text);
 }
 
-std::string NameOfClass(const ClassGrades& grades) {
-  return grades.course.empty() ? absl::StrJoin(grades.stages, ", ") : grades.course;
+// `kind` begins the title.
+std::string PageOfClass(const char* kind, const ClassGrades& grades, const std::string& main) {
+  const std::string title =
+      kind + (grades.course.empty() ? absl::StrJoin(grades.stages, ", ") : grades.course);
+  return HtmlPage(title,
+                  absl::StrCat("<header>\n", Element("h1", "", title), "\n</header>\n<main>\n",
+                               main, "</main>\n"),
+                  embedded::class_js);
 }
 
 }  // namespace
 
 std::string ClassHtml(const ClassGrades& grades, const ReferenceCopies& copies,
                       const StaffCommands& commands, const std::string& log) {
-  const std::string title = "Grades: " + NameOfClass(grades);
-  std::string body =
-      absl::StrCat("<header>\n", Element("h1", "", title), "\n</header>\n<main>\n",
-                   TasksHtml(grades, copies, commands), GradesTable(grades), BalanceSection(grades),
-                   Mistakes(grades), "<p><a href=\"tests.html\">Which tests fail most</a></p>\n");
-  absl::StrAppend(&body, Distribution(grades), Copies(grades), AllFindings(grades),
-                  HowItWasGraded(grades), log, "<section>\n<h2>How points are computed</h2>\n",
-                  Element("p", "", PointsPolicy(grades.countings)), "\n</section>\n</main>\n");
-  return HtmlPage(title, body, embedded::class_js);
+  const std::string policy = Element("p", "", PointsPolicy(grades.countings)) + "\n";
+  const std::string main =
+      absl::StrCat(TasksHtml(grades, copies, commands), GradesTable(grades), BalanceSection(grades),
+                   Mistakes(grades), "<p><a href=\"tests.html\">Which tests fail most</a></p>\n",
+                   Distribution(grades), Copies(grades), AllFindings(grades),
+                   HowItWasGraded(grades), log, SectionHtml("How points are computed", policy));
+  return PageOfClass("Grades: ", grades, main);
 }
 
 std::string TestsHtml(const ClassGrades& grades) {
-  const std::string title = "Tests: " + NameOfClass(grades);
-  const std::string body = absl::StrCat("<header>\n", Element("h1", "", title),
-                                        "\n</header>\n<main>\n", TestsTable(grades), "</main>\n");
-  return HtmlPage(title, body, embedded::class_js);
+  return PageOfClass("Tests: ", grades, TestsTable(grades));
 }
 
 }  // namespace grading

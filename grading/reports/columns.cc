@@ -32,6 +32,14 @@ Columns ColumnsThat(const Roster& roster, const Assignment& subject,
   return found;
 }
 
+// The "(12345)" by which Canvas finds an assignment, whatever its title is. Empty without one.
+std::string CanvasNumber(const std::string& title) {
+  const std::string end = title.substr(std::min(title.rfind(" ("), title.size()));
+  const bool is_number = end.size() > 3 && end.ends_with(')') &&
+                         end.find_first_not_of("0123456789", 2) == end.size() - 1;
+  return is_number ? end.substr(1) : "";
+}
+
 // The title may lack Canvas's number, or be only that number.
 Columns ColumnsWithTitle(const Roster& roster, const std::string& title) {
   Columns found;
@@ -49,10 +57,22 @@ Columns ColumnsWithTitle(const Roster& roster, const std::string& title) {
   });
 }
 
+// Moodle's export calls the column of an activity "Assignment: NAME (Real)", in the user's language.
+Columns ColumnsOfActivity(const Roster& roster, const std::string& name) {
+  Columns found;
+  for (const Column& column : roster.columns) {
+    const std::string& title = column.title;
+    const size_t begin = title.find(": "), end = title.rfind(" (");
+    if (end == title.npos || begin >= end || !CanvasNumber(title).empty()) continue;
+    if (KeyOf(title.substr(begin, end - begin)) == KeyOf(name)) found.push_back(&column);
+  }
+  return found;
+}
+
 // A title that equals the assignment's name outranks all others, and one that clearly has the name
 // outranks the unlikely ones. The best fit comes first, because an error suggests the first.
 Columns ColumnsOfAssignment(const ClassGrades& grades, const Assignment& assignment) {
-  const bool is_named = assignment.name != absl::StrJoin(assignment.stages, "+");
+  const bool is_named = assignment.name != WordFor(assignment);
   Columns exact = ColumnsWithTitle(grades.roster, is_named ? assignment.name : "");
   if (!exact.empty()) return exact;
   const auto mentions_it = [&](const std::string& it) {
@@ -84,14 +104,6 @@ absl::Status AskForTitle(const std::string& subject, const Columns& columns) {
   return absl::InvalidArgumentError(absl::StrCat(
       "several columns of the roster could belong to ", subject, ": ", SomeOf(titles, 5),
       ". Choose one, as in ", TitleOption(subject, *columns[0]), "."));
-}
-
-// The "(12345)" by which Canvas finds an assignment, whatever its title is. Empty without one.
-std::string CanvasNumber(const std::string& title) {
-  const std::string end = title.substr(std::min(title.rfind(" ("), title.size()));
-  const bool is_number = end.size() > 3 && end.ends_with(')') &&
-                         end.find_first_not_of("0123456789", 2) == end.size() - 1;
-  return is_number ? end.substr(1) : "";
 }
 
 class ColumnChooser {
@@ -213,6 +225,7 @@ class ColumnChooser {
     const Column wish = WishFor(subject);
     const std::string word = WordFor(subject);
     if (!wish.title.empty()) found = ColumnsWithTitle(roster_, wish.title);
+    if (!wish.title.empty() && found.empty()) found = ColumnsOfActivity(roster_, wish.title);
     if (found.size() > 1) return AskForTitle(word, found);
     const bool is_guessed = wish.title.empty() && !found.empty();
     if (is_guessed &&

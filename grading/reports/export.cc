@@ -16,7 +16,6 @@
 #include "grading/tables/folders.h"
 #include "labgob/json.h"
 #include "runner/documents.h"
-#include "runner/system/files.h"
 #include "runner/system/generated_files.h"
 #include "runner/system/output_file.h"
 #include "runner/system/status_macros.h"

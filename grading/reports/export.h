@@ -17,10 +17,8 @@
 
 #include <string>
 #include <string_view>
-#include <vector>
 
 #include "absl/status/status.h"
-#include "absl/status/statusor.h"
 #include "grading/reports/balance.h"
 #include "grading/reports/columns.h"
 #include "grading/reports/gradebook_cells.h"
@@ -31,9 +29,9 @@
 namespace grading {
 
 // Writes the pages and the JSON of one student.
-absl::Status WriteGrade(const Grade& grade, const std::string& out_dir,
-                        const GradedSource& source = {}, const std::string& marking_aid = "",
-                        const SecretSeeds& secret_seeds = {}, const StaffCommands& commands = {});
+absl::Status WriteGrade(const Grade& grade, const std::string& out_dir, const GradedSource& source,
+                        const std::string& marking_aid, const SecretSeeds& secret_seeds,
+                        const StaffCommands& commands);
 
 // Removes a student's folder. Other files in it are a person's, and stay.
 absl::Status RemoveGrade(const std::string& folder);

@@ -2,7 +2,6 @@
 
 #include "grading/reports/feedback.h"
 
-#include <algorithm>
 #include <vector>
 
 #include "absl/strings/str_cat.h"

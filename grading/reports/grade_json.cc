@@ -3,7 +3,6 @@
 #include "grading/reports/grade_json.h"
 
 #include <type_traits>
-#include <utility>
 #include <vector>
 
 #include <boost/describe.hpp>

@@ -5,15 +5,12 @@
 #include <algorithm>
 #include <cmath>
 #include <set>
-#include <utility>
 
 #include "absl/strings/str_cat.h"
 #include "absl/strings/str_format.h"
 #include "absl/strings/str_join.h"
 #include "absl/strings/str_split.h"
 #include "absl/strings/strip.h"
-#include "grading/tables/text.h"
-#include "runner/results/causes.h"
 #include "runner/results/report_text.h"
 #include "runner/system/plain_text.h"
 
@@ -66,12 +63,9 @@ std::vector<Change> ChangesOf(const StageScore& stage) {
 }
 
 std::string ChangesInHistory(const StageScore& stage) {
-  std::string text;
-  for (const Change& change : stage.changes) {
-    absl::StrAppend(&text, text.empty() ? "" : "; ", change.why, " (", change.points < 0 ? "" : "+",
-                    Number(change.points), ")");
-  }
-  return text;
+  return absl::StrJoin(stage.changes, "; ", [](std::string* text, const Change& it) {
+    absl::StrAppend(text, it.why, " (", it.points < 0 ? "" : "+", Number(it.points), ")");
+  });
 }
 
 const StageScore* StageOf(const Grade& grade, std::string_view stage) {
@@ -203,6 +197,15 @@ std::string PointsText(const TestScore& score) {
   return absl::StrCat(Number(score.points), " of ", Number(score.weight));
 }
 
+std::string FirstError(const std::string& output, int lines) {
+  const size_t error = output.find("error: ");
+  if (error == output.npos) return "";
+  const size_t begin = output.rfind('\n', error) + 1;  // npos + 1 is 0
+  size_t end = begin;
+  for (int i = 0; i < lines && end != output.npos; ++i) end = output.find('\n', end + 1);
+  return output.substr(begin, end - begin);
+}
+
 std::string TextWithCause(const Finding& finding, const Grade& grade) {
   constexpr size_t kLongestError = 300;  // bytes
   if (finding.kind != "build") return finding.text;
@@ -210,11 +213,8 @@ std::string TextWithCause(const Finding& finding, const Grade& grade) {
       finding.stages.empty() ? nullptr : OriginOf(grade, finding.stages.front());
   const bool has_output = origin != nullptr && !origin->grading.build.output.empty();
   const std::string& output = has_output ? origin->grading.build.output : grade.build.output;
-  const size_t error = output.find("error: ");
-  if (error == output.npos) return finding.text;
-  const size_t begin = output.rfind('\n', error) + 1;  // npos + 1 is 0
-  const size_t length = std::min(kLongestError, output.find('\n', error) - begin);
-  return absl::StrCat(finding.text, " ", output.substr(begin, length), ".");
+  const std::string error = FirstError(output, /*lines=*/1).substr(0, kLongestError);
+  return error.empty() ? finding.text : absl::StrCat(finding.text, " ", error, ".");
 }
 
 std::string BuildText(const Grade& grade, size_t most) {

@@ -101,6 +101,9 @@ std::string SignedNumber(double number);  // with "+" if it is positive
 // "12.5 of 14", or "open: 14".
 std::string PointsText(const TestScore& score);
 
+// The compiler's output from its first error on, or "".
+std::string FirstError(const std::string& output, int lines);
+
 // The finding's text. That of a failed build goes on with the compiler's first error in the finding's
 // first stage.
 std::string TextWithCause(const Finding& finding, const Grade& grade);

@@ -15,7 +15,6 @@
 #include "grading/reports/marks_view.h"
 #include "grading/reports/review.h"
 #include "grading/students/owners.h"
-#include "runner/system/plain_text.h"
 
 namespace grading {
 namespace {

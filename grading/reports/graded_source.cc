@@ -51,6 +51,38 @@ std::vector<std::string_view> LinesThatFit(const std::string& text, size_t* room
   return lines;
 }
 
+// `earlier` is the file of the previous assignment. Both it and `skeleton` may be null. A line that
+// came with the skeleton is never the student's.
+std::vector<ShownLine> CompareLines(const std::vector<std::string_view>& lines,
+                                    const std::string* earlier, const std::string* skeleton) {
+  using enum ShownLine::Kind;
+  const auto lines_of = [](const std::string* text) {
+    return text == nullptr ? std::vector<std::string_view>() : SplitLines(*text);
+  };
+  const std::vector<std::string_view> base = lines_of(earlier != nullptr ? earlier : skeleton);
+  const std::vector<int> in_base = MatchLines(base, lines);
+  const bool has_new_lines = std::ranges::count(in_base, kNewLine) > 0;
+  const std::vector<int> in_skeleton =
+      earlier != nullptr && has_new_lines ? MatchLines(lines_of(skeleton), lines) : in_base;
+  std::vector<ShownLine> shown;
+  shown.reserve(lines.size());
+  int next_old = 0;
+  for (size_t i = 0; i <= lines.size(); ++i) {
+    // The removed lines stand before the lines that have taken their place.
+    if (i == 0 || in_base[i - 1] != kNewLine) {
+      size_t kept = i;
+      while (kept < lines.size() && in_base[kept] == kNewLine) ++kept;
+      const int end = kept < lines.size() ? in_base[kept] : static_cast<int>(base.size());
+      for (; next_old < end; ++next_old) shown.push_back({kRemoved, std::string(base[next_old])});
+      next_old = end + 1;
+    }
+    if (i == lines.size()) break;
+    const bool is_written = in_base[i] == kNewLine && in_skeleton[i] == kNewLine;
+    shown.push_back({is_written ? kWritten : kKept, std::string(lines[i])});
+  }
+  return shown;
+}
+
 std::vector<ShownFile> ShowFiles(const TextsByPath& texts, const EarlierFiles& earlier,
                                  const TextsByPath& skeleton) {
   std::vector<ShownFile> files;
@@ -141,36 +173,6 @@ absl::Status AddStoredDocuments(const MarkedWork& work, const std::string& out_d
 }
 
 }  // namespace
-
-std::vector<ShownLine> CompareLines(const std::vector<std::string_view>& lines,
-                                    const std::string* earlier, const std::string* skeleton) {
-  using enum ShownLine::Kind;
-  const auto lines_of = [](const std::string* text) {
-    return text == nullptr ? std::vector<std::string_view>() : SplitLines(*text);
-  };
-  const std::vector<std::string_view> base = lines_of(earlier != nullptr ? earlier : skeleton);
-  const std::vector<int> in_base = MatchLines(base, lines);
-  const bool has_new_lines = std::ranges::count(in_base, kNewLine) > 0;
-  const std::vector<int> in_skeleton =
-      earlier != nullptr && has_new_lines ? MatchLines(lines_of(skeleton), lines) : in_base;
-  std::vector<ShownLine> shown;
-  shown.reserve(lines.size());
-  int next_old = 0;
-  for (size_t i = 0; i <= lines.size(); ++i) {
-    // The removed lines stand before the lines that have taken their place.
-    if (i == 0 || in_base[i - 1] != kNewLine) {
-      size_t kept = i;
-      while (kept < lines.size() && in_base[kept] == kNewLine) ++kept;
-      const int end = kept < lines.size() ? in_base[kept] : static_cast<int>(base.size());
-      for (; next_old < end; ++next_old) shown.push_back({kRemoved, std::string(base[next_old])});
-      next_old = end + 1;
-    }
-    if (i == lines.size()) break;
-    const bool is_written = in_base[i] == kNewLine && in_skeleton[i] == kNewLine;
-    shown.push_back({is_written ? kWritten : kKept, std::string(lines[i])});
-  }
-  return shown;
-}
 
 absl::StatusOr<GradedSource> ReadGradedSource(const Grade& grade, const std::string& out_dir,
                                               const Skeletons& skeletons) {

@@ -8,7 +8,6 @@
 
 #include <map>
 #include <string>
-#include <string_view>
 #include <vector>
 
 #include "absl/status/statusor.h"
@@ -51,11 +50,6 @@ struct GradedSource {
 // Files that the folder has never stored are left out. A file that cannot be read is an error.
 absl::StatusOr<GradedSource> ReadGradedSource(const Grade& grade, const std::string& out_dir,
                                               const Skeletons& skeletons);
-
-// `earlier` is the file of the previous assignment. Both it and `skeleton` may be null. A line that
-// came with the skeleton is never the student's.
-std::vector<ShownLine> CompareLines(const std::vector<std::string_view>& lines,
-                                    const std::string* earlier, const std::string* skeleton);
 
 }  // namespace grading
 

@@ -33,10 +33,6 @@ std::vector<Change> ReasonsOf(const Grade& grade, const StageScore& stage) {
   return reasons;
 }
 
-std::string Line(const std::string& why, double points) {
-  return absl::StrCat("  ", why, ": ", SignedNumber(points), "\n");
-}
-
 }  // namespace
 
 std::string LostPointsText(const Grade& grade, const StageScore& stage) {
@@ -44,7 +40,7 @@ std::string LostPointsText(const Grade& grade, const StageScore& stage) {
   std::string text = absl::StrCat(stage.stage.name, ": ", Number(stage.points), " of 100 points\n");
   double left = 100, printed = 100;
   const auto add = [&](const std::string& why, double points) {
-    text += Line(why, points);
+    absl::StrAppend(&text, "  ", why, ": ", SignedNumber(points), "\n");
     left += points;
     printed += AsPrinted(points);
   };
@@ -52,7 +48,7 @@ std::string LostPointsText(const Grade& grade, const StageScore& stage) {
   if (AsPrinted(left) < 0) add("a stage has at least 0 points", -left);
   // Each reason has the same number as on the report's page.
   const double rest = AsPrinted(AsPrinted(stage.points) - printed);
-  if (rest != 0) text += Line("rounding", rest);
+  if (rest != 0) add("rounding", rest);
   return PlainText(text);
 }
 

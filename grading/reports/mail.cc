@@ -10,6 +10,7 @@
 #include "absl/strings/match.h"
 #include "absl/strings/str_cat.h"
 #include "absl/strings/str_join.h"
+#include "absl/strings/str_split.h"
 #include "absl/strings/strip.h"
 #include "boost/locale/utf.hpp"
 #include "grading/reports/grade_view.h"
@@ -48,13 +49,10 @@ std::string HeaderText(const std::string& text, absl::string_view signs = " -") 
 }
 
 // Lines of base64, which no mailer changes.
-std::string Body(std::string_view bytes) {
+std::string Body(const std::string& bytes) {
   constexpr size_t kLine = 76;
-  const std::string letters = absl::Base64Escape(absl::string_view(bytes.data(), bytes.size()));
-  std::string text;
-  for (size_t i = 0; i < letters.size(); i += kLine)
-    absl::StrAppend(&text, letters.substr(i, kLine), "\n");
-  return text;
+  const std::string letters = absl::Base64Escape(bytes);
+  return absl::StrJoin(absl::StrSplit(letters, absl::ByLength(kLine)), "\n") + "\n";
 }
 
 std::string PointsOf(const Grade& grade) {

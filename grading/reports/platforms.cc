@@ -3,10 +3,8 @@
 #include "grading/reports/platforms.h"
 
 #include <algorithm>
-#include <array>
 #include <cmath>
 #include <optional>
-#include <utility>
 #include <vector>
 
 #include <nlohmann/json.hpp>
@@ -33,9 +31,6 @@ constexpr size_t kMostFindingText = 1'000;
 constexpr size_t kMostFindings = 50;
 constexpr size_t kMostOfAGithubTest = 1'000;
 constexpr size_t kMostOfAHint = 300;
-
-constexpr std::array<std::string_view, 4> kVisibilities = {"hidden", "after_due_date",
-                                                           "after_published", "visible"};
 
 std::string Dump(const Json& json, int indent) {
   return json.dump(indent, ' ', false, Json::error_handler_t::replace);
@@ -232,7 +227,8 @@ Json GithubStage(const Grade& grade, const StageScore& stage, const std::string&
 }  // namespace
 
 bool IsGradescopeVisibility(const std::string& visibility) {
-  return std::ranges::find(kVisibilities, visibility) != kVisibilities.end();
+  const auto known = {"hidden", "after_due_date", "after_published", "visible"};
+  return std::ranges::count(known, visibility) > 0;
 }
 
 std::string GradescopeResults(const StudentView& view, const GradescopeOptions& options) {
@@ -282,8 +278,7 @@ std::string GradescopeResults(const StudentView& view, const GradescopeOptions& 
         {{"name", "RPCs"}, {"value", SumOfMedians(grade, &Run::rpcs)}, {"order", "asc"}},
         {{"name", "bytes"}, {"value", SumOfMedians(grade, &Run::bytes)}, {"order", "asc"}}};
   }
-  const std::string text = Dump(json, 1) + "\n";
-  return view.seeds().InWords(text);
+  return view.seeds().InWords(Dump(json, 1)) + "\n";
 }
 
 std::string GithubClassroomOutputs(const StudentView& view) {

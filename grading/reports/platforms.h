@@ -7,7 +7,6 @@
 #ifndef RAFTLAB_GRADING_REPORTS_PLATFORMS_H_
 #define RAFTLAB_GRADING_REPORTS_PLATFORMS_H_
 
-#include <set>
 #include <string>
 #include <string_view>
 

@@ -42,7 +42,7 @@ int64_t SecretSeeds::LastSecond() const {
 
 SecretSeeds FindSecretSeeds(const ClassGrades& grades,
                             const std::map<std::string, int64_t>& open_stages) {
-  SecretSeeds secret;
+  SecretSeeds secret = {.hides_all = false};
   for (const Grade& grade : grades.grades) {
     for (const Origin& origin : grade.origins) {
       const auto open = open_stages.find(origin.stage);

@@ -18,7 +18,8 @@ namespace grading {
 struct SecretSeeds {
   // By seed, the last second at which anybody may hand in a stage that runs with it. Stages may share seeds.
   std::map<uint64_t, int64_t> until = {};
-  bool hides_all = false;  // a platform has a deadline that Raftlab does not know
+  // The deadlines are unknown, as are those of a platform. So a writer that gets none shows no seed.
+  bool hides_all = true;
 
   // The latest time in `until`, or 0.
   int64_t LastSecond() const;

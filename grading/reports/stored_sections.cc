@@ -2,7 +2,6 @@
 
 #include "grading/reports/stored_sections.h"
 
-#include <cstddef>
 #include <set>
 #include <string>
 #include <tuple>

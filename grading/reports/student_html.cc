@@ -193,11 +193,6 @@ std::string ReplayCommand(const Grade& grade, const Run& run, const Reader& read
   return reader.is_staff() ? reader.commands.Replay(line, grade.submission) : line;
 }
 
-std::string ReplayHtml(const Grade& grade, const Run& run, const Reader& reader) {
-  return absl::StrCat("<p class=\"replay\"><span class=\"soft\">replay it:</span> ",
-                      Element("code", "", ReplayCommand(grade, run, reader)), "</p>\n");
-}
-
 const TestScore* ScoreOf(const Grade& grade, const std::string& test) {
   for (const StageScore& stage : grade.sheet.stages) {
     const auto score = std::ranges::find(stage.tests, test, &TestScore::test);
@@ -290,9 +285,10 @@ std::string Mistake(const Grade& grade, const Cause& cause, const Reader& reader
       run.rule.id.empty() ? "" : " " + Element("code", "", run.rule.id), " in ",
       Plural(std::ssize(cause.tests), "test"), XmlEscape(CostText(grade, cause)), "</p>\n",
       rule.empty() ? "" : Element("p", "", CutText(PlainText(rule), kMostOfAReport)) + "\n", places,
-      ReplayHtml(grade, run, reader), Report(run, *listings, stage), "<details",
-      cause.tests.size() > 3 ? "" : " open", "><summary>Where it was seen</summary>\n<ul>\n", tests,
-      "</ul></details>\n</article>\n");
+      "<p class=\"replay\"><span class=\"soft\">replay it:</span> ",
+      Element("code", "", ReplayCommand(grade, run, reader)), "</p>\n",
+      Report(run, *listings, stage), "<details", cause.tests.size() > 3 ? "" : " open",
+      "><summary>Where it was seen</summary>\n<ul>\n", tests, "</ul></details>\n</article>\n");
 }
 
 std::string Mistakes(const Grade& grade, const Reader& reader, Listings* listings) {
@@ -354,17 +350,6 @@ std::string WarningsSection(const Grade& grade, const Reader& reader, Listings* 
                       : "<section id=\"warnings\">\n<h2>Warnings</h2>\n" + html + "</section>\n";
 }
 
-// The compiler's first error, with the lines that show the place.
-std::string FirstError(const std::string& output) {
-  constexpr int kLines = 6;
-  const size_t error = output.find("error: ");
-  if (error == output.npos) return "";
-  const size_t begin = output.rfind('\n', error) + 1;  // npos + 1 is 0
-  size_t end = begin;
-  for (int i = 0; i < kLines && end != output.npos; ++i) end = output.find('\n', end + 1);
-  return output.substr(begin, end - begin);
-}
-
 // A grade has the build of its last stage (subject.h).
 std::string BuildSection(const Grade& grade, const std::string& assignment,
                          const std::string& anchor, Listings* listings) {
@@ -375,7 +360,7 @@ std::string BuildSection(const Grade& grade, const std::string& assignment,
   std::string html = absl::StrCat("<section id=\"", anchor, "\">\n", Element("h2", "", title),
                                   "\n<p>", Badge(grade.build.ok ? "built" : OutcomeOf(grade)), " ",
                                   Number(grade.build.cpu_seconds), " s of CPU</p>\n");
-  const std::string error = grade.build.ok ? "" : FirstError(text);
+  const std::string error = grade.build.ok ? "" : FirstError(text, /*lines=*/6);
   if (!error.empty()) {
     const std::string first_line = error.substr(0, error.find('\n'));
     listings->Pin(first_line, stage, {"failure", CutText(first_line, kMostOfANote), anchor});

@@ -29,10 +29,10 @@ absl::StatusOr<std::string> MoodleWorksheet(const ClassGrades& grades, const std
                                           "'."));
   }
 
-  std::map<std::string, const TableRow*> by_id;
-  for (const TableRow& row : table.rows) by_id[row[ids]] = &row;
   std::vector<ChosenColumn> columns = {{.subject = subject}};
   Column& column = columns.front().column;
+  std::map<std::string, const TableRow*> by_id;
+  for (const TableRow& row : table.rows) by_id[row[ids]] = &row;
   std::map<const Grade*, const TableRow*> row_of;
   for (const Grade& grade : grades.grades) {
     if (!grade.in_roster || !by_id.contains(grade.student.id)) continue;
@@ -51,9 +51,14 @@ absl::StatusOr<std::string> MoodleWorksheet(const ClassGrades& grades, const std
   }
 
   std::map<const TableRow*, std::string> filled;  // in the order of the worksheet
+  std::map<std::string, GivenCell>& given = state->record[WordFor(subject)].cells;
+  std::map<std::string, GivenCell> given_before = given;
   const ImportTable finals = FinalGrades(grades, columns, ImportFormat::kWorksheet, state);
   for (const auto& [grade, values] : finals.rows) {
-    if (!row_of.contains(grade)) continue;
+    if (!row_of.contains(grade)) {  // the file has no row, so Raftlab has not given this value
+      given[grade->submission] = given_before[grade->submission];
+      continue;
+    }
     std::vector<std::string> cells = row_of.at(grade)->saved;
     cells[*points] = values.front();
     if (feedback)

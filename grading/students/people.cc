@@ -31,6 +31,12 @@ int Vagueness(const SignedSubmission& submission) {
   return submission.senders[0].email.empty() ? 1 : 0;
 }
 
+std::vector<size_t> PersonsAt(const std::map<std::string, std::vector<size_t>>& by_name,
+                              const std::string& key) {
+  const auto found = by_name.find(key);
+  return found == by_name.end() ? std::vector<size_t>() : found->second;
+}
+
 bool IsPlain(const Student& sender) { return sender == Student{.submission = sender.submission}; }
 
 std::string Described(const Student& student) {
@@ -107,10 +113,7 @@ People::People(const std::vector<Student>& roster, const std::vector<Student>& o
 std::vector<size_t> People::SendersOf(const std::string& submission,
                                       const std::string& stage) const {
   const std::string key = SubmissionKey(submission, stage);
-  for (const auto* by_name : {&senders_, &listed_}) {
-    if (const auto found = by_name->find(key); found != by_name->end()) return found->second;
-  }
-  return {};
+  return PersonsAt(senders_.contains(key) ? senders_ : listed_, key);
 }
 
 std::vector<size_t> People::FindWord(const std::string& word) const {
@@ -120,12 +123,8 @@ std::vector<size_t> People::FindWord(const std::string& word) const {
 std::set<size_t> People::TeamOf(const std::string& submission) const {
   const std::string key = SubmissionKey(submission), of_stage = key + ":";
   std::set<size_t> team;
-  if (const auto found = senders_.find(key); found != senders_.end()) {
-    team.insert(found->second.begin(), found->second.end());
-  }
-  if (const auto found = listed_.find(key); found != listed_.end()) {
-    team.insert(found->second.begin(), found->second.end());
-  }
+  for (const size_t person : PersonsAt(senders_, key)) team.insert(person);
+  for (const size_t person : PersonsAt(listed_, key)) team.insert(person);
   for (auto it = listed_.lower_bound(of_stage);
        it != listed_.end() && it->first.starts_with(of_stage); ++it) {
     team.insert(it->second.begin(), it->second.end());
@@ -263,19 +262,15 @@ std::vector<size_t> People::FindSenders(const SignedSubmission& submission) {
 std::vector<size_t> People::FindByPrintedName(const SignedSubmission& submission) const {
   const std::string& name = submission.name;
   if (accounts_.contains(name) || !FindWord(name).empty()) return {};
-  const auto in = [](const auto& by_name, const std::string& key) {
-    const auto found = by_name.find(key);
-    return found == by_name.end() ? std::vector<size_t>() : found->second;
-  };
-  std::vector<size_t> persons = in(uploaders_, SubmissionKey(name, submission.stage));
+  std::vector<size_t> persons = PersonsAt(uploaders_, SubmissionKey(name, submission.stage));
   if (!persons.empty()) return persons;
   // The team of another stage may have had other members.
-  persons = in(uploaders_, SubmissionKey(name));
+  persons = PersonsAt(uploaders_, SubmissionKey(name));
   if (persons.size() == 1) return persons;
   for (size_t dash = name.find('-'); dash != name.npos; dash = name.find('-', dash + 1)) {
     const std::string team = name.substr(0, dash);
     std::set<size_t> members = TeamOf(team);
-    for (const size_t person : in(uploaders_, SubmissionKey(team))) members.insert(person);
+    for (const size_t person : PersonsAt(uploaders_, SubmissionKey(team))) members.insert(person);
     persons = FindWord(name.substr(dash + 1));
     std::erase_if(persons, [&](size_t person) { return !members.contains(person); });
     if (persons.size() == 1) return persons;

@@ -3,7 +3,6 @@
 #include "grading/submissions/added_files.h"
 
 #include <algorithm>
-#include <optional>
 #include <utility>
 
 #include "absl/strings/ascii.h"

@@ -10,6 +10,7 @@
 #include <sys/stat.h>
 #include <unistd.h>
 
+#include "absl/cleanup/cleanup.h"
 #include "absl/strings/str_cat.h"
 #include "grading/submissions/archive_reader.h"
 #include "grading/submissions/entries.h"
@@ -74,7 +75,7 @@ class Reader {
     Break("no-archive",
           absl::StrCat("it is not a readable archive (",
                        PlainText(TextOr(archive_error_string(source_.get()), "unknown")),
-                       "); a .tar.gz or .zip can"),
+                       "); use a .tar.gz or a .zip"),
           entries_);
   }
   void Damaged() {
@@ -197,35 +198,28 @@ absl::StatusOr<Entries> ReadOpenArchive(int file, Wanted wanted, sim::FairClock*
 }  // namespace
 
 absl::StatusOr<Entries> ReadArchive(const std::string& path, Wanted wanted) {
-  Entries entries;
+  const auto broken = [](const char* kind, const std::string& why) {
+    Entries entries;
+    Break(kind, why, &entries);
+    return entries;
+  };
   const int file = open(path.c_str(), O_RDONLY | O_NOFOLLOW | O_NONBLOCK | O_NOCTTY | O_CLOEXEC);
+  if (file < 0 && errno != ENOENT && errno != ELOOP) return FileError("read", path, errno);
+  if (file < 0)
+    return broken("unreadable", absl::StrCat("it cannot be opened: ", std::strerror(errno)));
+  const absl::Cleanup close_it = [file] { close(file); };
   struct stat found = {};
-  if (file < 0 || fstat(file, &found) != 0) {
-    if (const int error = errno; error != ENOENT && error != ELOOP) {
-      if (file >= 0) close(file);
-      return FileError("read", path, error);
-    }
-    Break("unreadable", absl::StrCat("it cannot be opened: ", std::strerror(errno)), &entries);
-  } else if (!S_ISREG(found.st_mode)) {
-    Break("no-archive", "it is neither a file nor a folder", &entries);
-  } else if (found.st_size == 0) {
-    Break("empty", "its file is empty", &entries);
-  } else {
-    sim::FairClock clock;
-    absl::StatusOr<Entries> read = ReadOpenArchive(file, wanted, &clock);
-    // To libarchive, a disk that fails looks like a damaged archive. The failure may have passed, so
-    // the archive gets a second try, unless it has used up the reader's time.
-    const bool has_time = clock.elapsed() < absl::Seconds(kReaderCpuSeconds) / 2;
-    if (read.ok() && !read->findings.empty()) {
-      if (absl::Status readable = CheckReadable(path); !readable.ok()) read = readable;
-      if (read.ok() && has_time && lseek(file, 0, SEEK_SET) == 0)
-        read = ReadOpenArchive(file, wanted, &clock);
-    }
-    close(file);
-    return read;
-  }
-  if (file >= 0) close(file);
-  return entries;
+  if (fstat(file, &found) != 0) return FileError("read", path, errno);
+  if (!S_ISREG(found.st_mode)) return broken("no-archive", "it is neither a file nor a folder");
+  if (found.st_size == 0) return broken("empty", "its file is empty");
+  sim::FairClock clock;
+  absl::StatusOr<Entries> read = ReadOpenArchive(file, wanted, &clock);
+  if (!read.ok() || read->findings.empty()) return read;
+  // To libarchive, a disk that fails looks like a damaged archive. The failure may have passed, so
+  // the archive gets a second try, unless it has used up the reader's time.
+  RETURN_IF_ERROR(CheckReadable(path));
+  const bool has_time = clock.elapsed() < absl::Seconds(kReaderCpuSeconds) / 2;
+  return has_time && lseek(file, 0, SEEK_SET) == 0 ? ReadOpenArchive(file, wanted, &clock) : read;
 }
 
 }  // namespace grading

@@ -2,7 +2,6 @@
 
 #include "grading/submissions/classroom.h"
 
-#include <algorithm>
 #include <filesystem>
 #include <map>
 #include <set>

@@ -11,6 +11,7 @@
 #include <openssl/evp.h>
 #include <openssl/hmac.h>
 #include <openssl/rand.h>
+#include <openssl/sha.h>
 #include <set>
 #include <sys/stat.h>
 #include <unistd.h>
@@ -70,23 +71,19 @@ absl::Status KeyNotOpened(const std::string& path, int error) {
 
 std::string Sha256Hex(std::string_view bytes) {
   std::string digest(kDigestBytes, '\0');
-  unsigned int length = 0;
   // This fails only if OpenSSL has no SHA-256. Without SHA-256 no grade may be made.
-  if (EVP_Digest(bytes.data(), bytes.size(), reinterpret_cast<unsigned char*>(digest.data()),
-                 &length, EVP_sha256(), nullptr) != 1 ||
-      length != kDigestBytes) {
+  if (SHA256(reinterpret_cast<const unsigned char*>(bytes.data()), bytes.size(),
+             reinterpret_cast<unsigned char*>(digest.data())) == nullptr) {
     std::abort();
   }
-  return absl::BytesToHexString(absl::string_view(digest.data(), digest.size()));
+  return absl::BytesToHexString(digest);
 }
 
 std::string HmacSha256(std::string_view key, std::string_view bytes) {
   std::string digest(kDigestBytes, '\0');
-  unsigned int length = 0;
   if (HMAC(EVP_sha256(), key.data(), static_cast<int>(key.size()),
            reinterpret_cast<const unsigned char*>(bytes.data()), bytes.size(),
-           reinterpret_cast<unsigned char*>(digest.data()), &length) == nullptr ||
-      length != kDigestBytes) {
+           reinterpret_cast<unsigned char*>(digest.data()), nullptr) == nullptr) {
     std::abort();
   }
   return digest;

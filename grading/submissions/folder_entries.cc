@@ -22,10 +22,6 @@
 namespace grading {
 namespace {
 
-struct CloseFolder {
-  void operator()(DIR* folder) const { closedir(folder); }
-};
-
 class Walk {
  public:
   Walk(const std::string& root, Wanted wanted, BuildFolders build_folders, Entries* entries)
@@ -57,7 +53,7 @@ class Walk {
   std::vector<std::string> Names(int folder, const std::string& path) {
     std::vector<std::string> names;
     const int copy = openat(folder, ".", O_RDONLY | O_DIRECTORY | O_CLOEXEC);
-    const std::unique_ptr<DIR, CloseFolder> list(copy < 0 ? nullptr : fdopendir(copy));
+    const std::unique_ptr<DIR, int (*)(DIR*)> list(copy < 0 ? nullptr : fdopendir(copy), closedir);
     if (list == nullptr) {
       Unreadable(path);
       return names;
@@ -88,9 +84,7 @@ class Walk {
           openat(folder, name.c_str(), O_RDONLY | O_DIRECTORY | O_NOFOLLOW | O_CLOEXEC);
       return inner < 0 ? Unreadable(path) : Folder(inner, path, depth + 1);
     }
-    Entry entry;
-    entry.path = path;
-    entry.kind = Entry::Kind::kOther;
+    Entry entry = {.path = path, .kind = Entry::Kind::kOther};
     if (S_ISLNK(found.st_mode)) {
       entry.kind = Entry::Kind::kSymlink;
       char target[kLongestPath];

@@ -3,7 +3,6 @@
 #include "grading/submissions/in_place.h"
 
 #include <algorithm>
-#include <utility>
 
 #include "runner/own_files.h"
 
@@ -101,11 +100,8 @@ class GuessFilter {
   bool MayBeRival(const Candidate& it, bool is_untouched) const {
     if (own_.contains(it.path)) return false;
     if (lab_.workspace.has_value() && it.path.starts_with(*lab_.workspace)) return false;
-    return is_untouched ? !IsCopyInSubfolder(it) : !it.path.starts_with(lab_.home + "/");
-  }
-
-  bool IsCopyInSubfolder(const Candidate& it) const {
-    return it.folder().starts_with(lab_.home + "/");
+    // Beside an untouched skeleton, only a copy in a subfolder is no rival.
+    return !(is_untouched ? it.folder() : it.path).starts_with(lab_.home + "/");
   }
 
   const LabInPlace& lab_;

@@ -21,7 +21,6 @@
 #include "runner/document_pictures.h"
 #include "runner/submit_note.h"
 #include "runner/system/files.h"
-#include "runner/system/plain_text.h"
 #include "runner/system/status_macros.h"
 
 namespace grading {

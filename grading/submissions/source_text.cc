@@ -2,8 +2,6 @@
 
 #include "grading/submissions/source_text.h"
 
-#include <algorithm>
-
 #include "absl/strings/ascii.h"
 #include "absl/strings/match.h"
 #include "absl/strings/str_join.h"

@@ -71,8 +71,7 @@ std::vector<Finding> ScanSource(const std::string& path, const std::string& text
   static const Names instructions = absl::StrSplit(kInstructions, ' ');
   Names uses;
   for (const absl::string_view word : absl::StrSplit(text, absl::ByAnyChar(" \t\n(){};,=+-\""))) {
-    const std::string name(word);
-    if (instructions.count(name) > 0) uses.insert(name);
+    if (instructions.contains(std::string(word))) uses.emplace(word);
   }
   std::vector<Finding> findings;
   Report(path, "uses", uses, &findings);

@@ -6,7 +6,6 @@
 #include <dirent.h>
 #include <fcntl.h>
 #include <filesystem>
-#include <map>
 #include <sys/stat.h>
 #include <system_error>
 #include <unistd.h>
@@ -20,11 +19,10 @@
 namespace grading {
 namespace {
 
-// Says for each name whether it is a folder, or a link to one. std::filesystem's iterators would
-// throw, or take an entry of an unreadable type for a file. With `aliases`, these go there instead.
-absl::StatusOr<std::map<std::string, bool>> ListEntriesOf(
-    const std::string& folder, std::map<std::string, std::string>* aliases = nullptr) {
-  std::map<std::string, bool> entries;
+// A link to a folder is a folder, unless it is an alias and `lists_aliases` is set. std::filesystem's
+// iterators would throw, or take an entry of an unreadable type for a file.
+absl::StatusOr<FolderEntries> ListEntriesOf(const std::string& folder, bool lists_aliases = false) {
+  FolderEntries entries;
   DIR* const list = opendir(folder.c_str());
   if (list == nullptr) {
     if (errno != ENOENT) return FileError("read", folder, errno);
@@ -39,61 +37,47 @@ absl::StatusOr<std::map<std::string, bool>> ListEntriesOf(
     if (entry == nullptr) return entries;
     const std::string name = entry->d_name;
     if (name == "." || name == "..") continue;
-    entries[name] = entry->d_type == DT_DIR;
-    if (entry->d_type != DT_LNK && entry->d_type != DT_UNKNOWN) continue;
-    const std::string path = absl::StrCat(folder, "/", name);
-    std::error_code is_no_link;
-    const std::string target =
-        aliases != nullptr ? std::filesystem::read_symlink(path, is_no_link) : "";
-    if (!target.empty() && target.find('/') == target.npos) {
-      entries.erase(name);
-      (*aliases)[name] = target;
-      continue;
+    bool is_folder = entry->d_type == DT_DIR;
+    if (entry->d_type == DT_LNK || entry->d_type == DT_UNKNOWN) {
+      const std::string path = absl::StrCat(folder, "/", name);
+      std::error_code is_no_link;
+      const std::string target = std::filesystem::read_symlink(path, is_no_link);
+      if (lists_aliases && !target.empty() && target.find('/') == target.npos) {
+        entries.aliases[name] = target;
+        continue;
+      }
+      struct stat found = {};
+      if (stat(path.c_str(), &found) != 0) return FileError("read", path, errno);
+      is_folder = S_ISDIR(found.st_mode);
     }
-    struct stat found = {};
-    if (stat(path.c_str(), &found) != 0) return FileError("read", path, errno);
-    entries[name] = S_ISDIR(found.st_mode);
+    (is_folder ? entries.folders : entries.files).insert(name);
   }
 }
 
 }  // namespace
 
 absl::StatusOr<std::set<std::string>> ListNames(const std::string& folder) {
-  ASSIGN_OR_RETURN(const auto entries, ListEntriesOf(folder));
-  std::set<std::string> names;
-  for (const auto& [name, is_folder] : entries) names.insert(name);
-  return names;
+  ASSIGN_OR_RETURN(FolderEntries entries, ListEntriesOf(folder));
+  entries.files.merge(entries.folders);
+  return entries.files;
 }
 
 absl::StatusOr<std::set<std::string>> ListFolders(const std::string& folder) {
-  ASSIGN_OR_RETURN(const auto entries, ListEntriesOf(folder));
-  std::set<std::string> names;
-  for (const auto& [name, is_folder] : entries) {
-    if (is_folder) names.insert(name);
-  }
-  return names;
+  ASSIGN_OR_RETURN(const FolderEntries entries, ListEntriesOf(folder));
+  return entries.folders;
 }
 
 absl::StatusOr<FolderEntries> ListByKind(const std::string& folder) {
-  FolderEntries found;
-  ASSIGN_OR_RETURN(const auto entries, ListEntriesOf(folder, &found.aliases));
-  for (const auto& [name, is_folder] : entries)
-    (is_folder ? found.folders : found.files).insert(name);
-  return found;
+  return ListEntriesOf(folder, /*lists_aliases=*/true);
 }
 
 absl::StatusOr<std::set<std::string>> ListFilesBelow(const std::string& folder) {
-  ASSIGN_OR_RETURN(const auto entries, ListEntriesOf(folder));
-  std::set<std::string> paths;
-  for (const auto& [name, is_folder] : entries) {
-    if (!is_folder) {
-      paths.insert(name);
-      continue;
-    }
+  ASSIGN_OR_RETURN(FolderEntries entries, ListEntriesOf(folder));
+  for (const std::string& name : entries.folders) {
     ASSIGN_OR_RETURN(const auto inner, ListFilesBelow(absl::StrCat(folder, "/", name)));
-    for (const std::string& path : inner) paths.insert(absl::StrCat(name, "/", path));
+    for (const std::string& path : inner) entries.files.insert(absl::StrCat(name, "/", path));
   }
-  return paths;
+  return entries.files;
 }
 
 absl::StatusOr<bool> AreSameFile(const std::string& a, const std::string& b) {

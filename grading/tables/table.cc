@@ -82,15 +82,15 @@ std::optional<char> SeparatorOfRows(std::string_view text, const TableForm& form
 }
 
 // Takes the digests from the row's end. The last one is the newest.
-void TakeDigest(const Table& table, TableRow* row) {
+void TakeDigest(const Table& table, const TableForm& form, TableRow* row) {
   constexpr size_t kInReports = 12, kWhole = 64;
-  while (row->cells.size() >
-         std::min(table.titles.size(), table.Find({"comment"}).value_or(SIZE_MAX))) {
+  const ColumnNumber comment =
+      table.Find(form.free_text.empty() ? Titles{"comment"} : form.free_text);
+  while (row->cells.size() > table.titles.size() ||
+         (comment && *comment + 1 == row->cells.size())) {
     const std::string& cell = row->cells.back();
-    const bool is_in_column = row->cells.size() <= table.titles.size() &&
-                              table.Find({"comment"}) != row->cells.size() - 1;
     const bool has_length = cell.size() == kInReports || cell.size() == kWhole;
-    if (is_in_column || !has_length || !std::ranges::all_of(cell, absl::ascii_isxdigit)) return;
+    if (!has_length || !std::ranges::all_of(cell, absl::ascii_isxdigit)) return;
     if (row->digest.empty()) row->digest = cell;
     row->cells.pop_back();
     while (!row->cells.empty() && row->cells.back().empty()) row->cells.pop_back();
@@ -152,7 +152,7 @@ absl::Status AddRows(const std::vector<CsvRecord>& records, size_t header, const
                                    Quoted(absl::StrJoin(row.cells, ",")), ".")));
       continue;
     }
-    if (!form.implied_header.empty()) TakeDigest(*table, &row);
+    if (!form.implied_header.empty()) TakeDigest(*table, form, &row);
     RETURN_IF_ERROR(FitToTitles(records[header], ends_in_text, table, &row));
     table->rows.push_back(std::move(row));
   }

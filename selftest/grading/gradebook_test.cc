@@ -200,6 +200,17 @@ TEST(GradebookTest, MoodlesWorksheetIsFilledIn) {
   EXPECT_THAT(fill("a,b\n"), HasSubstr("expected a grading worksheet"));
 }
 
+// Otherwise an equal grade that somebody enters by hand would pass for Raftlab's, and be replaced.
+TEST(GradebookTest, AStudentOutsideTheWorksheetIsNotRecordedAsExported) {
+  const std::string path = absl::StrCat(::testing::TempDir(), "/other-worksheet.", getpid());
+  std::ofstream(path) << "Identifier,Grade,Maximum Grade\nP 9,,20.00\n";
+  const ClassGrades grades = SomeClass();
+  GradebookExport state;
+  EXPECT_TRUE(MoodleWorksheet(grades, path, LoneStage("2A"), &state).ok());
+  std::remove(path.c_str());
+  EXPECT_EQ(state.record["2A"].cells[grades.grades[5].submission], GivenCell());
+}
+
 TEST(GradebookTest, AnEmptyClass) {
   EXPECT_EQ(
       PlainCsv({}),

@@ -86,7 +86,8 @@ TEST(StudentHtmlTest, ASectionIsShownByItsKind) {
 
 TEST(StudentHtmlTest, EveryLostPointHasAReplayLine) {
   for (const Grade& grade : SomeClass().grades) {
-    const std::string html = StudentHtml(StudentView(grade));
+    const std::string html =
+        StudentHtml(StudentView(grade, {.secret_seeds = {.hides_all = false}}));
     for (const TestResult& result : grade.results.tests) {
       const grading::Run* failure = result.FirstFailure();
       if (failure == nullptr) continue;

@@ -142,7 +142,7 @@ inline ClassGrades SomeClass() {
 // The file of `write`, which is CanvasCsv or MoodleCsv, or else the error.
 inline std::string ImportFile(decltype(CanvasCsv) write, const ClassGrades& grades,
                               const ColumnWishes& wishes = {}, GradebookExport* state = nullptr) {
-  GradebookExport first;
+  GradebookExport first = {.secret_seeds = {.hides_all = false}};
   if (state == nullptr) state = &first;
   const auto columns = ChooseColumns(grades, wishes, &state->record, &state->remarks);
   return columns.ok() ? write(grades, *columns, state) : std::string(columns.status().message());
@@ -152,7 +152,7 @@ inline std::string ImportFile(decltype(CanvasCsv) write, const ClassGrades& grad
 inline absl::Status WriteReports(ClassGrades grades, const std::string& out_dir) {
   absl::Status status;
   for (Grade& grade : grades.grades) {
-    status.Update(WriteGrade(grade, out_dir));
+    status.Update(WriteGrade(grade, out_dir, {}, "", {.hides_all = false}, {}));
     grade = Abridged(std::move(grade));
   }
   GradebookExport state = {.scope = GradebookExport::Scope::kFolder};

@@ -45,6 +45,16 @@ std::string Wide(const std::u16string& text, bool big_endian) {
   return bytes;
 }
 
+TEST(TableTest, ADigestMayReplaceACommentOfAnyTitle) {
+  const TableForm form = {
+      .columns = {{"id"}}, .free_text = {"comment", "reason"}, .implied_header = {"id", "comment"}};
+  for (const std::string title : {"comment", "reason"}) {
+    const Table table = ParseTable("id," + title + "\nada,0123456789ab\n", "t.csv", form).value();
+    EXPECT_EQ(table.rows.at(0).digest, "0123456789ab") << title;
+    EXPECT_THAT(table.rows.at(0).cells, ElementsAre("ada", "")) << title;
+  }
+}
+
 TEST(TableTest, EachFormGivesTheSameRows) {
   const std::u16string wide = u"full name\tid\r\nBrück, J\t071\r\n";
   for (const std::string& bytes : std::vector<std::string>{

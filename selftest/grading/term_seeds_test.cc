@@ -48,6 +48,12 @@ TEST_F(SecretSeedsTest, NoChannelHasASeedDuringAnExtension) {
   }
 }
 
+TEST_F(SecretSeedsTest, AWriterThatGetsNoDeadlinesShowsNoSeed) {
+  ASSERT_TRUE(ShowsSeeds(""));
+  for (const auto& [channel, text] : ChannelsOf(CountOnly().grades))
+    EXPECT_THAT(text, testing::Not(testing::HasSubstr(kDigits))) << channel;
+}
+
 TEST_F(SecretSeedsTest, TheSeedsAppearAfterTheLastChance) {
   EXPECT_TRUE(ShowsSeeds(""));
   EXPECT_TRUE(ShowsSeeds("2A,bob,2027-01-31 12:00\n"));
