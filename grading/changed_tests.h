@@ -5,8 +5,6 @@
 #ifndef RAFTLAB_GRADING_CHANGED_TESTS_H_
 #define RAFTLAB_GRADING_CHANGED_TESTS_H_
 
-#include <string>
-
 #include "grading/reports/staff_commands.h"
 #include "grading/tables/text.h"
 #include "grading/term/store.h"

@@ -3,7 +3,6 @@
 #include "grading/export_folder.h"
 
 #include <algorithm>
-#include <utility>
 
 #include "absl/strings/str_cat.h"
 #include "absl/strings/str_join.h"

@@ -11,7 +11,6 @@
 #include "grading/commands.h"
 #include "grading/reports/columns.h"
 #include "grading/term/term.h"
-#include "runner/results/grade.h"
 
 namespace grading {
 

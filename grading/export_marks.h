@@ -12,7 +12,6 @@
 #include "grading/commands.h"
 #include "grading/term/mark_sheets.h"
 #include "grading/term/term.h"
-#include "runner/results/grade.h"
 
 namespace grading {
 

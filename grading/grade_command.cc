@@ -244,9 +244,8 @@ absl::StatusOr<Term> Finish(const Prepared& prepared, const Site& site, bool end
   const std::string& out = prepared.options.out;
   ASSIGN_OR_RETURN(Store store, ReadStore(out));
   if (ends_entry) {
-    LogEntry& entry = store.log[prepared.options.entry - 1];
-    std::erase(store.remarks, UnfinishedRemark(entry, out));
-    entry.is_finished = true;
+    store.log[prepared.options.entry - 1].is_finished = true;
+    store.remarks = RemarksOfLog(store.log, out);
   }
   store.settings = prepared.store.settings;
   if (prepared.options.withdraw) NoteChoicesThatCount(&store);

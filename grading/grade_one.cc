@@ -12,7 +12,6 @@
 #include "grading/reports/grade_view.h"
 #include "grading/reports/review.h"
 #include "grading/stage_runs.h"
-#include "grading/submissions/crypto.h"
 #include "grading/submissions/machine_faults.h"
 #include "grading/term/store.h"
 #include "runner/system/files.h"

@@ -7,10 +7,8 @@
 #ifndef RAFTLAB_GRADING_GRADE_ONE_H_
 #define RAFTLAB_GRADING_GRADE_ONE_H_
 
-#include <cstdint>
 #include <functional>
 #include <map>
-#include <set>
 #include <string>
 #include <vector>
 

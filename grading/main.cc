@@ -12,7 +12,6 @@
 #include "grading/lend_command.h"
 #include "grading/stage_build.h"
 #include "runner/commands.h"
-#include "runner/results/terminal.h"
 #include "runner/subcommands.h"
 #include "runner/system/process.h"
 #include "runner/system/status_macros.h"

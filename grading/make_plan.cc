@@ -60,10 +60,8 @@ absl::Status MakePlan(const GradeOptions& options, const Site& site, const Catal
   plan->framework = absl::StrCat(Version(), ", commit ", CommitOfFramework());
   plan->compiler = CompilerVersion();
   for (const Stage& stage : plan->catalog.stages) {
-    const std::string& program = stage.program;
-    const std::vector<Lab>& labs = plan->catalog.labs;
-    const Sdk sdk = SdkOf(labs, LabOf(labs, program), plan->reference_raft, site.root);
-    ASSIGN_OR_RETURN(plan->judges[stage.name], JudgeVersion(site, program, sdk, stage.name));
+    ASSIGN_OR_RETURN(plan->judges[stage.name],
+                     JudgeVersion(site, stage.program, SdkOfStage(*plan, stage, site), stage.name));
   }
   const bool runs_tests = !options.plan && !options.merge;
   return runs_tests ? TryMachine(site) : absl::OkStatus();

@@ -2,8 +2,6 @@
 
 #include "grading/our_solutions.h"
 
-#include <algorithm>
-
 #include "absl/strings/match.h"
 #include "absl/strings/str_cat.h"
 #include "grading/course_site.h"

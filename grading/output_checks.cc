@@ -8,7 +8,6 @@
 #include "absl/strings/str_cat.h"
 #include "grading/tables/folders.h"
 #include "grading/term/stored_reports.h"
-#include "runner/system/files.h"
 #include "runner/system/output_file.h"
 #include "runner/system/status_macros.h"
 

@@ -25,9 +25,10 @@ namespace {
 // Will the build or the runs make this finding again, if it still holds?
 bool IsOfGrading(const Finding& finding) {
   static const auto* const kinds = new std::set<std::string>{
-      "build",           "later-stage",      "suspicious",         "stopped-early",
-      "budget",          "unusual",          "refused-call",       "open-points",
-      "framework-fault", kWithoutAssertions, kAssertionsUnchecked, kStaleAssertion};
+      "build",           "later-stage",     "suspicious",       "stopped-early",
+      "budget",          "unusual",         "refused-call",     "open-points",
+      "framework-fault", "lost-by-refusal", kWithoutAssertions, kAssertionsUnchecked,
+      kStaleAssertion};
   return kinds->contains(finding.kind);
 }
 
@@ -49,14 +50,18 @@ absl::StatusOr<StoredResult> Reopened(const GradingPlan& plan, const Stage& stag
   return result;
 }
 
-bool IsOutdated(const StoredResult& stored, const StoredResult& reopened,
-                const std::vector<Test>& tests) {
-  if (stored.judge != reopened.judge || !HasAllTests(stored, tests)) return true;
-  if (std::ranges::none_of(reopened.findings, RequiresReview)) return stored.plan != reopened.plan;
-  // The plan's digest covers the doubts of the intake, and these cannot be told from those of the
-  // linker. So the digests may differ although the runs would be the same.
-  if (stored.runs.seeds != reopened.runs.seeds) return true;
-  return stored.runs.strategy != reopened.runs.strategy || stored.score.way != reopened.score.way;
+// The digests of today's plan that a stored run of this version may have. A digest covers the doubts of the intake.
+// Those of the linker follow them among the findings, and nothing shows where they begin.
+absl::StatusOr<std::set<std::string>> EqualPlans(const GradingPlan& plan, const Site& site,
+                                                 StoredResult reopened) {
+  std::set<std::string> digests = {reopened.plan};
+  std::erase_if(reopened.findings, [](const Finding& it) { return !RequiresReview(it); });
+  while (!reopened.findings.empty()) {
+    reopened.findings.pop_back();
+    RETURN_IF_ERROR(PlanRuns(plan, site, &reopened));
+    digests.insert(reopened.plan);
+  }
+  return digests;
 }
 
 // Says why the taken files cannot stand for the stored version. Empty if they can.
@@ -118,8 +123,10 @@ class Regrade {
       const auto stage = std::ranges::find(plan_.catalog.stages, stored.stage(), &Stage::name);
       if (stage == plan_.catalog.stages.end() || stored.files.empty()) continue;
       ASSIGN_OR_RETURN(StoredResult reopened, Reopened(plan_, *stage, site_, stored));
+      ASSIGN_OR_RETURN(const auto plans, EqualPlans(plan_, site_, reopened));
       const auto is_current = [&](const StoredResult& it) {
-        return !IsOutdated(it, reopened, plan_.catalog.tests);
+        return it.judge == reopened.judge && plans.contains(it.plan) &&
+               HasAllTests(it, plan_.catalog.tests);
       };
       // This entry vouches for the run too, in case the one that has brought it is withdrawn.
       if (is_current(stored)) {

@@ -11,7 +11,6 @@
 #include "grading/migrations/format_3.h"
 #include "grading/migrations/old_sentences.h"
 #include "grading/reports/grade_json.h"
-#include "grading/reports/stored_sections.h"
 #include "labgob/json.h"
 #include "runner/system/plain_text.h"
 #include "runner/system/status_macros.h"

@@ -25,11 +25,11 @@ struct FirstDocument {
 };
 BOOST_DESCRIBE_STRUCT(FirstDocument, (), (decisions))
 
-// The kinds of the doubts that a review has covered in these reports. The doubts about the whole class were never
+// The doubts that a review has covered in these reports. The doubts about the whole class were never
 // stored, but a settled stage shows that they were covered too.
-std::vector<std::string> ReviewedIn(const std::map<std::string, Grade>& reports,
-                                    const std::string& stage, const std::string& digest,
-                                    const std::vector<std::string>& sentences) {
+std::vector<Doubt> ReviewedIn(const std::map<std::string, Grade>& reports, const std::string& stage,
+                              const std::string& digest,
+                              const std::vector<std::string>& sentences) {
   // By sentence, because the members of a team share most of them.
   std::map<std::string, std::string> kinds;
   for (const auto& [name, report] : reports) {
@@ -41,20 +41,20 @@ std::vector<std::string> ReviewedIn(const std::map<std::string, Grade>& reports,
       if (is_reviewed && RequiresReview(finding)) kinds[finding.text] = finding.kind;
     }
   }
-  std::vector<std::string> doubts;
-  for (const auto& [sentence, kind] : kinds) doubts.push_back(kind);
+  std::vector<Doubt> doubts;
+  for (const auto& [sentence, kind] : kinds) doubts.push_back({kind, kUnknownFacts});
   return doubts;
 }
 
 }  // namespace
 
-std::optional<FirstDecisions> ReadFirstDecisions(std::string_view text,
-                                                 const std::map<std::string, Grade>& reports) {
+std::optional<Decisions> ReadFirstDecisions(std::string_view text,
+                                            const std::map<std::string, Grade>& reports) {
   const auto first = labgob::ReadDocument<FirstDocument>("raftlab-decisions-1", text);
   if (!first.ok()) return std::nullopt;
   constexpr std::string_view kAbout = " decides about ";
   constexpr size_t kDigestSize = 64;
-  FirstDecisions decisions;
+  Decisions decisions;
   for (const auto& [row, words] : first->decisions) {
     const size_t about = row.rfind(kAbout);
     const std::string digest = about == row.npos ? "" : row.substr(about + kAbout.size());
@@ -65,8 +65,7 @@ std::optional<FirstDecisions> ReadFirstDecisions(std::string_view text,
       continue;
     }
     const std::vector<std::string> parts = absl::StrSplit(row, ' ');  // KIND STAGE WHO ...
-    decisions[row.substr(0, about)].reviewed_kinds[digest] =
-        ReviewedIn(reports, parts[1], digest, words);
+    decisions[row.substr(0, about)].reviews[digest] = ReviewedIn(reports, parts[1], digest, words);
   }
   return decisions;
 }

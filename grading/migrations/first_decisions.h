@@ -7,25 +7,18 @@
 
 #include <map>
 #include <optional>
-#include <set>
 #include <string>
 #include <string_view>
-#include <vector>
 
+#include "grading/term/decisions.h"
 #include "runner/results/grade.h"
 
 namespace grading {
 
-struct FirstDecision {
-  std::set<std::string> files;
-  std::map<std::string, std::vector<std::string>> reviewed_kinds;  // by the files' digest
-};
-using FirstDecisions = std::map<std::string, FirstDecision>;  // by the row's key
-
 // Returns nothing for any other text. The students' `reports` were written together with that file, so
-// they have the kind of each sentence.
-std::optional<FirstDecisions> ReadFirstDecisions(std::string_view text,
-                                                 const std::map<std::string, Grade>& reports);
+// they have the kind of each sentence. The result has no bases: a row takes its basis from the last report.
+std::optional<Decisions> ReadFirstDecisions(std::string_view text,
+                                            const std::map<std::string, Grade>& reports);
 
 }  // namespace grading
 

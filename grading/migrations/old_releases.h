@@ -5,26 +5,36 @@
 #ifndef RAFTLAB_GRADING_MIGRATIONS_OLD_RELEASES_H_
 #define RAFTLAB_GRADING_MIGRATIONS_OLD_RELEASES_H_
 
+#include <optional>
 #include <string>
-#include <vector>
 
+#include "absl/functional/function_ref.h"
 #include "absl/status/statusor.h"
-#include "grading/term/stored_result.h"
+#include "grading/term/settings.h"
+#include "grading/term/store.h"
 
 namespace grading {
-
-// Is a Grade::framework of this version or a later one? The first releases stored no version.
-bool IsReleaseSince(const std::string& framework, int major, int minor);
 
 // Up to 0.13, the grader always guessed, and took no file outside of the lab's folder. So the same upload may
 // have other files today. `guessed_digest` is the digest that those releases give it before the build.
 bool IsUploadOfOldIntake(const StoredResult& stored, const StoredResult& result,
                          const std::string& guessed_digest);
 
-// Up to 0.17.0, each release had one order of free days. Returns its name, or "" if only a recount can tell.
-// `releases` have run the folder's tests.
-absl::StatusOr<std::string> UnrecordedFreeDaysOrder(const std::string& out_dir,
-                                                    const std::vector<std::string>& releases);
+// Up to 0.17.0, each release had one order of free days. Returns that of the release which wrote the gradebook, or
+// nothing if only a recount can tell. REQUIRES: the store has its results and its gradebook.
+absl::StatusOr<std::optional<FreeDaysOrder>> UnrecordedFreeDaysOrder(const std::string& out_dir,
+                                                                     const Store& store);
+
+// The order that reproduces the stored free days of the most students.
+FreeDaysOrder RecountedFreeDaysOrder(const Store& store,
+                                     absl::FunctionRef<ClassGrades(FreeDaysOrder)> count);
+
+// Reads raftlab-settings-1. Returns nothing for any other text.
+std::optional<FolderSettings> ReadFirstSettings(const std::string& text);
+
+// Up to 0.22.0, a folder recorded only the offsets of its zone. They identify it unless it has summer time.
+// Returns "" if the machine's zone will do.
+absl::StatusOr<std::string> ZoneOfOffsets(const std::string& offsets, bool has_dates);
 
 }  // namespace grading
 

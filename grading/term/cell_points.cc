@@ -3,7 +3,6 @@
 #include "grading/term/cell_points.h"
 
 #include <algorithm>
-#include <set>
 #include <utility>
 #include <vector>
 

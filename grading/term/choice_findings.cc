@@ -214,15 +214,11 @@ std::optional<Notice> ExplainRebase(const std::vector<Attempt>& all, const Rated
 std::optional<Notice> QuestionLastDay(const Rated& closed, const Rated& chosen, const Due& due,
                                       const LateTerms& terms) {
   const std::string& stage = closed.result->stage();
-  const auto has_stage = [&](const Assignment& it) {
-    return std::ranges::count(it.stages, stage) > 0;
-  };
-  const auto usual = std::ranges::find_if(terms.assignments->all(), has_stage);
   if (!closed.is_closed || closed.is_for_later || closed.earned() <= chosen.points())
     return std::nullopt;
-  if (usual == terms.assignments->all().end() || usual->due == 0 || due.last_day != usual->last_day)
-    return std::nullopt;
-  const UnixTime moved = usual->last_day + due.deadline.value_or(usual->due) - usual->due;
+  const Assignment usual = terms.assignments->Of(stage);
+  if (usual.due == 0 || due.last_day != usual.last_day) return std::nullopt;
+  const UnixTime moved = usual.last_day + due.deadline.value_or(usual.due) - usual.due;
   if (closed.time.value_or(0) - due.grace_seconds > moved) return std::nullopt;
   return Notice{kWarning, kImplausible, absl::StrCat("last day ", moved),
                 absl::StrCat("A submission of ", stage,

@@ -13,7 +13,6 @@
 #include "grading/reports/review.h"
 #include "grading/students/owners.h"
 #include "grading/submissions/crypto.h"
-#include "grading/submissions/file_names.h"
 #include "grading/tables/times.h"
 #include "grading/term/choice_findings.h"
 #include "runner/system/plain_text.h"
@@ -38,9 +37,7 @@ using Entrants = std::vector<Entrant>;
 using Condition = std::string (*)(const StoredResult&);
 
 std::string TestsWord(const StoredResult& result) {
-  std::set<std::string> names;  // a course may have restored a dropped test, with the same judge
-  for (const TestScore& test : result.score.tests) names.insert(test.test);
-  return absl::StrCat(result.judge, " ", Sha256Hex(absl::StrJoin(names, " ")));
+  return absl::StrCat(result.judge, " ", Sha256Hex(absl::StrJoin(TestNames(result), " ")));
 }
 
 std::string SeedsWord(const StoredResult& result) {

@@ -40,19 +40,6 @@ struct StoredDecisions {
 };
 BOOST_DESCRIBE_STRUCT(StoredDecisions, (), (decisions))
 
-// The result has no bases. A row without one takes it from the student's last report.
-Decisions FromFirstFormat(const FirstDecisions& first) {
-  Decisions decisions;
-  for (const auto& [row, decision] : first) {
-    decisions[row].files = decision.files;
-    for (const auto& [files, kinds] : decision.reviewed_kinds) {
-      std::vector<Doubt>& doubts = decisions[row].reviews[files];
-      for (const std::string& kind : kinds) doubts.push_back({kind, kUnknownFacts});
-    }
-  }
-  return decisions;
-}
-
 }  // namespace
 
 std::string DecisionsJson(const Decisions& decisions) {
@@ -68,7 +55,7 @@ std::string DecisionsJson(const Decisions& decisions) {
 
 absl::StatusOr<Decisions> DecisionsFromJson(std::string_view text,
                                             const std::map<std::string, Grade>& reports) {
-  if (const auto first = ReadFirstDecisions(text, reports)) return FromFirstFormat(*first);
+  if (const auto first = ReadFirstDecisions(text, reports)) return *first;
   ASSIGN_OR_RETURN(const auto stored,
                    labgob::ReadDocument<StoredDecisions>(kDecisionsSchema, text));
   Decisions decisions;

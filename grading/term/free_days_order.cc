@@ -2,42 +2,15 @@
 
 #include "grading/term/free_days_order.h"
 
-#include <vector>
-
 #include "absl/strings/str_join.h"
-#include "grading/migrations/old_releases.h"
-#include "grading/reports/grade_view.h"
 #include "grading/tables/text.h"
 #include "grading/term/settings.h"
-#include "grading/term/store.h"
-#include "runner/system/status_macros.h"
 
 namespace grading {
 namespace {
 
 // In the order of the enum.
 constexpr const char* kFreeDaysOrders[] = {"deadline", "protect-total"};
-
-// The releases that ran the tests. An interrupted grading has added results but left the gradebook as it
-// was, so the results matter only without a gradebook.
-std::vector<std::string> GradingReleases(const Store& store) {
-  std::vector<std::string> releases;
-  for (const Grade& grade : store.gradebook) {
-    for (const Origin& it : grade.origins) releases.push_back(FrameworkOf(grade, it.stage));
-  }
-  if (!releases.empty()) return releases;
-  for (const StoredResult& result : store.results) releases.push_back(result.framework);
-  return releases;
-}
-
-absl::StatusOr<std::optional<FreeDaysOrder>> OrderOfLastWriter(const std::string& out_dir,
-                                                               const Store& store) {
-  const std::vector<std::string> releases = GradingReleases(store);
-  if (releases.empty()) return kDefaultFreeDaysOrder;
-  ASSIGN_OR_RETURN(const std::string name, UnrecordedFreeDaysOrder(out_dir, releases));
-  if (name.empty()) return std::nullopt;
-  return ParseFreeDaysOrder(name);
-}
 
 }  // namespace
 
@@ -51,13 +24,6 @@ absl::StatusOr<FreeDaysOrder> ParseFreeDaysOrder(std::string_view name) {
   }
   return absl::InvalidArgumentError("the order of free days must be " +
                                     absl::StrJoin(kFreeDaysOrders, " or "));
-}
-
-absl::StatusOr<std::optional<FreeDaysOrder>> ReadFreeDaysOrder(const std::string& out_dir,
-                                                               const Store& store) {
-  ASSIGN_OR_RETURN(const FolderSettings settings, ReadSettings(out_dir));
-  if (settings.free_days_order.empty()) return OrderOfLastWriter(out_dir, store);
-  return ParseFreeDaysOrder(settings.free_days_order);
 }
 
 absl::Status WriteFreeDaysOrder(const std::string& out_dir, FreeDaysOrder order) {

@@ -6,7 +6,6 @@
 #ifndef RAFTLAB_GRADING_TERM_FREE_DAYS_ORDER_H_
 #define RAFTLAB_GRADING_TERM_FREE_DAYS_ORDER_H_
 
-#include <optional>
 #include <string>
 #include <string_view>
 
@@ -14,8 +13,6 @@
 #include "absl/status/statusor.h"
 
 namespace grading {
-
-struct Store;
 
 enum class FreeDaysOrder { kDeadline, kProtectTotal };
 
@@ -25,11 +22,6 @@ inline constexpr FreeDaysOrder kDefaultFreeDaysOrder = FreeDaysOrder::kDeadline;
 std::string FreeDaysOrderName(FreeDaysOrder order);
 // The error continues a sentence.
 absl::StatusOr<FreeDaysOrder> ParseFreeDaysOrder(std::string_view name);
-
-// Returns the recorded order, or else that of the release which wrote the gradebook. Returns nothing if
-// that release is unknown. REQUIRES: the store has its results and its gradebook.
-absl::StatusOr<std::optional<FreeDaysOrder>> ReadFreeDaysOrder(const std::string& out_dir,
-                                                               const Store& store);
 
 // Call this before writing any result or report, because those identify the earlier release.
 absl::Status WriteFreeDaysOrder(const std::string& out_dir, FreeDaysOrder order);

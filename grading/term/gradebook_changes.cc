@@ -9,28 +9,14 @@
 
 #include "absl/strings/str_cat.h"
 #include "absl/strings/str_join.h"
+#include "grading/migrations/old_reports.h"
 #include "grading/reports/grade_view.h"
 #include "grading/reports/gradebook.h"
 #include "grading/reports/marks_view.h"
-#include "grading/reports/review.h"
 #include "grading/reports/subject.h"
 
 namespace grading {
 namespace {
-
-// Has the stage counted as 0 in this total of the last report? "" stands for the total of all labs.
-bool HasCountedAsZero(const Grade& before, const std::string& stage, const std::string& lab,
-                      const ClassGrades& of_class) {
-  if (!before.cells.empty())
-    return CellFor(before, LoneStage(stage)).standing == Standing::kMissing;
-  // Up to format 7, a fault of the framework counted as 0 in a lab. Only a course's total counted
-  // absent work, but that also before its deadline.
-  const bool is_of_course =
-      lab.empty() && std::ranges::count(before.sheet.labs, kWholeCourse, &LabScore::lab) > 0;
-  if (const StageScore* score = StageOf(before, stage))
-    return score->possible == 0 && !is_of_course;
-  return is_of_course && !IsExcused(before, stage) && HasBegun(of_class, LoneStage(stage));
-}
 
 // The stages without points that have begun or ceased to count as 0: "1B is missing".
 std::string ReasonsOfTotal(const Grade& before, const Grade& now, const std::string& lab,
@@ -40,7 +26,11 @@ std::string ReasonsOfTotal(const Grade& before, const Grade& now, const std::str
     for (const CellPart& part : cell.parts) {
       if (part.standing == Standing::kPoints || (!lab.empty() && part.lab != lab)) continue;
       const bool is_missing = part.standing == Standing::kMissing;
-      if (is_missing == HasCountedAsZero(before, part.stage, lab, of_class)) continue;
+      const bool was_missing =
+          before.cells.empty()
+              ? HasCountedAsZero(before, part.stage, lab, of_class)
+              : CellFor(before, LoneStage(part.stage)).standing == Standing::kMissing;
+      if (is_missing == was_missing) continue;
       reasons.push_back(absl::StrCat(part.stage, " is ", StandingName(part.standing)));
     }
   }
@@ -124,9 +114,6 @@ std::string ReasonOfChange(const Grade& before, const Grade& now, const Heading&
   return reason;
 }
 
-// Up to format 7, a report had no cells of assignments.
-bool PredatesCells(const Grade& report) { return HasReport(report) && report.cells.empty(); }
-
 // Missing work has counted as 0, so its first score is a change.
 bool IsFirstScore(const Grade& before, const Grade& now, const Heading& heading) {
   if (heading.kind == Heading::Kind::kMark || PredatesCells(before)) return false;
@@ -174,23 +161,6 @@ void AddChangedValues(const Grade& before, const Grade& now, const Term& term,
   }
 }
 
-// The conversion of an old folder may question a grade that was final.
-void AddNewLooks(const Grade& before, const Grade& now, std::vector<GradebookChange>* lines) {
-  for (const std::string& stage : StagesToReview(now)) {
-    if (StageOf(before, stage) == nullptr && !IsExcused(before, stage)) continue;
-    const std::vector<Finding> known = FindingsOfStage(before.findings, stage);
-    std::vector<std::string> reasons;
-    for (const Finding& finding : FindingsOfStage(now.findings, stage)) {
-      const bool is_known = std::ranges::count(known, finding.kind, &Finding::kind) > 0;
-      if (!is_known && RequiresReview(finding)) reasons.push_back(finding.text);
-    }
-    if (reasons.empty()) continue;
-    lines->push_back(
-        {.title = stage,
-         .text = absl::StrCat("needs review now (", absl::StrJoin(reasons, " "), ")")});
-  }
-}
-
 }  // namespace
 
 std::map<std::string, std::vector<GradebookChange>> ChangesOfGradebook(const Store& store,
@@ -210,13 +180,6 @@ std::map<std::string, std::vector<GradebookChange>> ChangesOfGradebook(const Sto
     if (PredatesCells(before)) AddNewLooks(before, now, &lines);
     if (!lines.empty()) changes[name] = std::move(lines);
   }
-  return changes;
-}
-
-std::vector<GradebookChange> ListedChanges(std::vector<GradebookChange> changes,
-                                           FirstScores first_scores) {
-  if (first_scores == FirstScores::kOmitted)
-    std::erase_if(changes, [](const GradebookChange& it) { return it.is_first_score; });
   return changes;
 }
 

@@ -19,9 +19,6 @@ namespace grading {
 std::map<std::string, std::vector<GradebookChange>> ChangesOfGradebook(const Store& store,
                                                                        const Term& term);
 
-std::vector<GradebookChange> ListedChanges(std::vector<GradebookChange> changes,
-                                           FirstScores first_scores);
-
 // One student's changes as few lines: one for each stage or mark, and one for all sums. After a single
 // stage or mark, the sums continue its line: "1B: from 100 to 0; lab 1, total: from 100 to 50".
 std::vector<std::string> SummaryOfChanges(const std::vector<GradebookChange>& changes);

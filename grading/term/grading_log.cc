@@ -60,21 +60,21 @@ std::string WithdrawalCommand(const std::string& number, const std::string& out_
                       command_line::ForShell(out_dir));
 }
 
-Remark UnfinishedRemark(const LogEntry& entry, const std::string& out_dir) {
-  return absl::StrCat("Entry ", entry.number, " (", CommandOf(entry, out_dir),
-                      ") is not finished, so grades may be missing or old: ",
-                      entry.is_plan ? "grade its parts and merge them" : "run its command again",
-                      ", or take it back with `",
-                      WithdrawalCommand(absl::StrCat(entry.number), out_dir), "`.");
-}
-
 Remarks RemarksOfLog(const GradingLog& log, const std::string& out_dir) {
   Remarks remarks;
   std::map<std::string, const DownloadRemarks*> latest;
   for (const LogEntry& entry : log) {
     if (entry.is_withdrawn) continue;
-    if (!entry.is_finished) remarks.push_back(UnfinishedRemark(entry, out_dir));
     for (const DownloadRemarks& about : entry.remarks) latest[about.download] = &about;
+    if (entry.is_finished) continue;
+    // A folder has the parts of only one plan.
+    const auto replaces_it = [&](const LogEntry& it) { return it.is_plan && it.time > entry.time; };
+    const bool has_parts = entry.is_plan && std::ranges::none_of(log, replaces_it);
+    remarks.push_back(absl::StrCat(
+        "Entry ", entry.number, " (", CommandOf(entry, out_dir),
+        ") is not finished, so grades may be missing or old: ",
+        has_parts ? "grade its parts and merge them" : "run its command again",
+        ", or take it back with `", WithdrawalCommand(absl::StrCat(entry.number), out_dir), "`."));
   }
   for (const auto& [download, about] : latest) {
     for (const std::string& text : about->remarks) remarks.push_back(PrintedOnce(text));

@@ -65,7 +65,6 @@ std::string CommandOf(const LogEntry& entry, const std::string& out_dir);
 // `number` may be a placeholder.
 std::string WithdrawalCommand(const std::string& number, const std::string& out_dir);
 
-Remark UnfinishedRemark(const LogEntry& entry, const std::string& out_dir);
 // About the downloads and the unfinished entries. A withdrawn entry leaves none.
 Remarks RemarksOfLog(const GradingLog& log, const std::string& out_dir);
 

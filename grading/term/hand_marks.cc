@@ -309,15 +309,6 @@ std::vector<std::vector<MarkRow>> MarksOfPeople(const std::vector<MarkRow>& rows
   return marks;
 }
 
-void RecallMaxima(const std::vector<MarkRow>& rows, const Grade& last_report, Ledger* ledger) {
-  for (const MarkRow& row : rows) {
-    const MarkedWork* const work = WorkOf(last_report, row.assignment);
-    const HandMark* const old = work == nullptr ? nullptr : MarkOf(*work, row.part);
-    if (row.maximum || old == nullptr || !old->is_marked) continue;
-    if (row.deductions || row.points == old->points) ledger->MaximumFor(row.rule, old->possible);
-  }
-}
-
 void FillMarks(const std::vector<MarkRow>& rows, MarkedWork* work) {
   const MarkRows own = RowsOfWork(rows, *work);
   for (HandMark& mark : work->marks) {

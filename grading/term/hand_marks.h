@@ -21,9 +21,6 @@ std::vector<std::vector<MarkRow>> MarksOfPeople(const std::vector<MarkRow>& rows
                                                 const std::vector<NamedPerson>& named,
                                                 ClassCount* count);
 
-// Up to 0.15.0, only the student's report kept the maximum of a row that states none.
-void RecallMaxima(const std::vector<MarkRow>& rows, const Grade& last_report, Ledger* ledger);
-
 // True if the work has parts, and each has a mark for exactly its files.
 bool HasOwnMarks(const MarkedWork& work);
 

@@ -6,9 +6,6 @@
 #ifndef RAFTLAB_GRADING_TERM_REPORT_H_
 #define RAFTLAB_GRADING_TERM_REPORT_H_
 
-#include <string>
-#include <vector>
-
 #include "absl/time/time.h"
 #include "grading/term/student_grade.h"
 #include "runner/results/grade.h"

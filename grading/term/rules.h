@@ -124,12 +124,20 @@ absl::StatusOr<Table> ReadRuleTable(const std::string& path, const TableForm& fo
 // Is the next cell only the decimals of the number before it, as in -2,5?
 bool IsSplitNumber(const Table& table, const std::string& next_cell);
 
-// What deadlines.csv says about the zone of its times, which must be known before ReadRules().
-struct ZoneOfDeadlines {
-  std::string name;  // from the row "time zone"
-  bool has_dates = false;
-};
-absl::StatusOr<ZoneOfDeadlines> ReadZoneOfDeadlines(const std::string& out_dir);
+absl::Status WrongRow(const Table& table, const TableRow& row, const std::string& why);
+// A title may stand above the header, but a valid row there would be lost.
+absl::Status AboveHeader(const Table& table, const TableRow& row);
+
+// Reads one stage, several as in "2A+2B", or the name of an assignment. The stages get the order of
+// the catalog.
+absl::StatusOr<std::vector<std::string>> ParseStages(const Catalog& catalog,
+                                                     const std::string& text);
+
+// Reads the optional column "files".
+absl::Status ParseFiles(const Table& table, const TableRow& row, Rule* rule);
+
+// Adds a rule for each stage that the row names, or one rule if it is about the whole term.
+void AddRules(Rule rule, std::vector<Rule>* rules);
 
 // Returns the course's rules, and then those of the tables in `out_dir` that are there. An error
 // names the row and the way out.

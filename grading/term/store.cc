@@ -11,12 +11,14 @@
 #include <utility>
 
 #include "absl/strings/str_cat.h"
+#include "grading/migrations/old_releases.h"
 #include "grading/migrations/old_results.h"
 #include "grading/migrations/old_store.h"
 #include "grading/reports/export.h"
 #include "grading/tables/folders.h"
 #include "grading/term/decisions_document.h"
 #include "grading/term/durable_files.h"
+#include "grading/term/settings.h"
 #include "grading/term/stored_reports.h"
 #include "runner/system/files.h"
 #include "runner/system/output_file.h"
@@ -111,7 +113,12 @@ absl::StatusOr<Store> ReadStore(const std::string& out_dir) {
   RETURN_IF_ERROR(ReadStudents(out_dir, &store));
   RETURN_IF_ERROR(ReadReceived(out_dir, &store));
   RETURN_IF_ERROR(ReadDecisions(out_dir, &store));
-  ASSIGN_OR_RETURN(store.free_days_order, ReadFreeDaysOrder(out_dir, store));
+  ASSIGN_OR_RETURN(const FolderSettings recorded, ReadSettings(out_dir));
+  if (recorded.free_days_order.empty()) {
+    ASSIGN_OR_RETURN(store.free_days_order, UnrecordedFreeDaysOrder(out_dir, store));
+  } else {
+    ASSIGN_OR_RETURN(store.free_days_order, ParseFreeDaysOrder(recorded.free_days_order));
+  }
   return store;
 }
 

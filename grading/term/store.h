@@ -7,7 +7,7 @@
 //   received/SUBMISSION/documents/                the documents of all its hand-ins
 //   received/exports.json                         the columns and values that platforms have got
 //   received/decisions.json                       what each row of a table was written for
-//   received/settings.json                        the order of free days
+//   received/settings.json                        the choices that no result shows (settings.h)
 //   submissions/STUDENT/grade.json                the last report, with its history
 //   submissions/TEAM                              a link to the folder of one member
 //   grades.json                                   the seeds, the strategy and the last gradebook

@@ -2,8 +2,8 @@
 
 #include "grading/term/stored_exports.h"
 
-#include "absl/strings/str_cat.h"
 #include "grading/migrations/unrecorded_exports.h"
+#include "grading/term/durable_files.h"
 #include "runner/system/files.h"
 #include "runner/system/status_macros.h"
 
@@ -21,10 +21,7 @@ absl::StatusOr<ExportRecord> ReadExportRecord(const std::string& out_dir, const 
   if (absl::IsNotFound(text.status())) return RecordOfEarlierScores(store.students);
   RETURN_IF_ERROR(text.status());
   absl::StatusOr<ExportRecord> record = ExportRecordFromJson(*text);
-  if (record.ok()) return record;
-  return absl::InvalidArgumentError(
-      absl::StrCat(RecordPath(out_dir), " cannot be read: ", record.status().message(),
-                   "; restore it, or use the Raftlab that wrote it."));
+  return record.ok() ? record : UnreadableFile(RecordPath(out_dir), record.status().message());
 }
 
 absl::Status WriteExportRecord(const std::string& out_dir, const ExportRecord& record) {

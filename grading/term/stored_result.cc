@@ -7,8 +7,6 @@
 #include <set>
 #include <tuple>
 
-#include "absl/strings/numbers.h"
-#include "absl/strings/str_split.h"
 #include "grading/reports/review.h"
 #include "grading/students/owners.h"
 #include "runner/system/sort.h"
@@ -40,12 +38,6 @@ void KeepFacts(const Receipt& known, Receipt* receipt) {
   Sighting& active = *receipt->active;
   active.last_upload = std::max(active.last_upload, known.active->last_upload);
   active.file_date = std::max(active.file_date, known.active->file_date);
-}
-
-std::set<std::string> TestNames(const StoredResult& result) {
-  std::set<std::string> names;
-  for (const TestScore& test : result.score.tests) names.insert(test.test);
-  return names;
 }
 
 }  // namespace
@@ -135,6 +127,12 @@ std::vector<const StoredResult*> CurrentResults(const std::vector<StoredResult>&
   Sort(results, {},
        [](const StoredResult* it) { return std::tie(it->stage(), it->submission, it->digest); });
   return results;
+}
+
+std::set<std::string> TestNames(const StoredResult& result) {
+  std::set<std::string> names;
+  for (const TestScore& test : result.score.tests) names.insert(test.test);
+  return names;
 }
 
 bool HaveSameTests(const StoredResult& a, const StoredResult& b) {

@@ -12,6 +12,7 @@
 
 #include <cstdint>
 #include <optional>
+#include <set>
 #include <string>
 #include <vector>
 
@@ -126,6 +127,9 @@ void DropUndatedReceipts(StoredResult* result);
 // The results that still count, by stage and name. A team at Gradescope can change its members, and
 // so the name of its submission. Then only the result that was graded last stays.
 std::vector<const StoredResult*> CurrentResults(const std::vector<StoredResult>& all);
+
+// A course may have restored a dropped test, with the same judge.
+std::set<std::string> TestNames(const StoredResult& result);
 
 // Can the points of two results of one stage be compared? They need the same judge, tests, seeds,
 // schedules and scoring policy.

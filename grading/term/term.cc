@@ -9,13 +9,13 @@
 #include <set>
 #include <sys/resource.h>
 #include <thread>
-#include <tuple>
 #include <utility>
 
 #include "absl/functional/function_ref.h"
 #include "absl/strings/str_cat.h"
-#include "absl/strings/str_join.h"
 #include "absl/time/clock.h"
+#include "grading/migrations/old_releases.h"
+#include "grading/migrations/old_reports.h"
 #include "grading/reports/export.h"
 #include "grading/reports/grade_view.h"
 #include "grading/reports/gradebook.h"
@@ -353,14 +353,6 @@ Term CountInOrder(FreeDaysOrder kept, const Catalog& catalog, const TermTables& 
   return term;
 }
 
-// A student whose dates have changed since the last report matches under neither order.
-bool SpendsDaysAsStored(const Grade& grade, const Store& store) {
-  const auto stored = store.students.find(grade.submission);
-  if (stored == store.students.end()) return false;
-  const auto days = [](const Origin& it) { return std::tie(it.files, it.late_days, it.free_days); };
-  return std::ranges::equal(grade.origins, stored->second.origins, {}, days, days);
-}
-
 }  // namespace
 
 absl::StatusOr<TermTables> ReadTables(const Catalog& catalog, const std::string& out_dir,
@@ -385,14 +377,9 @@ FreeDaysOrder KeptOrder(const Catalog& catalog, const TermTables& tables, const 
   if (store.free_days_order) return *store.free_days_order;
   TermTables without_order = tables;
   std::erase_if(without_order.rules, [](const Rule& it) { return it.order.has_value(); });
-  const auto reproduced_by = [&](FreeDaysOrder order) {
-    const Term term = CountInOrder(order, catalog, without_order, store, absl::Now());
-    return std::ranges::count_if(term.grades.grades,
-                                 [&](const Grade& it) { return SpendsDaysAsStored(it, store); });
-  };
-  // The results are of 0.15.0 or earlier, so the deadline order wins a tie.
-  using enum FreeDaysOrder;
-  return reproduced_by(kProtectTotal) > reproduced_by(kDeadline) ? kProtectTotal : kDeadline;
+  return RecountedFreeDaysOrder(store, [&](FreeDaysOrder order) {
+    return CountInOrder(order, catalog, without_order, store, absl::Now()).grades;
+  });
 }
 
 Term CountTerm(const Catalog& catalog, const TermTables& tables, const Store& store,
@@ -436,19 +423,12 @@ void PostponeOtherNotices(const std::vector<std::string>& stages, Term* term) {
   }
 }
 
-std::vector<std::string> ChangeLines(const Term& term, FirstScores first_scores) {
-  std::vector<std::string> lines;
-  for (const auto& [student, changes] : term.changes) {
-    for (const GradebookChange& it : ListedChanges(changes, first_scores))
-      lines.push_back(absl::StrCat(student, " ", it.title, ": ", it.text));
-  }
-  return lines;
-}
-
 std::string ChangesText(const Term& term, FirstScores first_scores) {
   std::string text;
-  for (const auto& [student, changes] : term.changes) {
-    for (const std::string& line : SummaryOfChanges(ListedChanges(changes, first_scores)))
+  for (auto [student, changes] : term.changes) {
+    if (first_scores == FirstScores::kOmitted)
+      std::erase_if(changes, [](const GradebookChange& it) { return it.is_first_score; });
+    for (const std::string& line : SummaryOfChanges(changes))
       absl::StrAppend(&text, "  ", student, " ", line, "\n");
   }
   return text.empty() ? "" : PlainText("Changed grades:\n" + text);

@@ -79,9 +79,6 @@ void PostponeOtherNotices(const std::vector<std::string>& stages, Term* term);
 // `grade` lists the new scores anyway, so its changes omit them.
 enum class FirstScores { kListed, kOmitted };
 
-// One line for each changed value of each student.
-std::vector<std::string> ChangeLines(const Term& term,
-                                     FirstScores first_scores = FirstScores::kListed);
 // The changes under a title, for the terminal. A student's sums share one line. Empty if there are none.
 std::string ChangesText(const Term& term, FirstScores first_scores = FirstScores::kListed);
 

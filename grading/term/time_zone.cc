@@ -7,16 +7,15 @@
 
 #include "absl/strings/str_cat.h"
 #include "absl/strings/str_split.h"
+#include "grading/migrations/old_releases.h"
 #include "grading/tables/times.h"
-#include "grading/term/rules.h"
+#include "grading/term/deadline_rules.h"
 #include "grading/term/settings.h"
 #include "runner/system/files.h"
 #include "runner/system/status_macros.h"
 
 namespace grading {
 namespace {
-
-constexpr char kHowToNameIt[] = "add a row such as \"time zone,,Europe/Berlin\" to deadlines.csv.";
 
 // Abseil calls the machine's zone "/etc/localtime". Empty if no file has its real name.
 std::string NameOfLocalZone() {
@@ -30,16 +29,6 @@ std::string NameOfLocalZone() {
     if (zone && ZoneText(*zone) == ZoneText()) return parts.back();
   }
   return "";
-}
-
-// Up to 0.22.0, a folder recorded only the offsets of its zone. They identify it unless it has summer time.
-absl::StatusOr<std::string> ZoneOfOffsets(const std::string& offsets, bool has_dates) {
-  if (offsets.empty() || offsets == ZoneText() || !has_dates) return "";
-  const std::pair<std::string, std::string> seasons = absl::StrSplit(offsets, '/');
-  if (seasons.first == seasons.second) return absl::StrCat("Fixed/UTC", seasons.first, ":00");
-  return absl::InvalidArgumentError(
-      absl::StrCat("deadlines.csv was last read in a time zone with the offsets ", offsets,
-                   ", and this machine has ", ZoneText(), "; to name the zone, ", kHowToNameIt));
 }
 
 }  // namespace
@@ -63,7 +52,7 @@ absl::StatusOr<Remarks> UseTimeZone(const Course& course, const Store& store,
   if (!stated.empty() || !table.has_dates || ZoneText() == of_machine) return Remarks();
   return Remarks{
       PrintedOnce(absl::StrCat("Times are read in this folder's zone, ", name,
-                               ", and not in the machine's. To change it, ", kHowToNameIt))};
+                               ", and not in the machine's. To change it, ", kHowToNameZone))};
 }
 
 absl::Status RememberTimeZone(const std::string& out_dir) {

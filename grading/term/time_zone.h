@@ -13,6 +13,9 @@
 
 namespace grading {
 
+inline constexpr char kHowToNameZone[] =
+    "add a row such as \"time zone,,Europe/Berlin\" to deadlines.csv.";
+
 // From now on, this process reads and shows times in the first of these zones: that of the row "time zone" in
 // deadlines.csv, the course's, the folder's and the machine's. Call it before reading any time.
 absl::StatusOr<Remarks> UseTimeZone(const Course& course, const Store& store,

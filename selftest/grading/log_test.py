@@ -133,6 +133,40 @@ class LogTest(unittest.TestCase):
         self.assertNotRegex(self.tool("export", "all", "grades") + self.page(), "not finished|mistake --stages")
         self.assertIn("<td>./lab grade class --stages 1A --seeds 1..1 --out grades</td>", self.page())
 
+    def test_the_advice_for_a_replaced_plan_finishes_it(self):
+        self.hand_in("first/ada", 1)
+        self.hand_in("second/bob", 1)
+        for folder, replaced, current in (("first", None, 1), ("second", 1, 2), ("first", 2, 1)):
+            self.grade(folder, "--plan")
+            said = self.tool("export", "csv", "grades")
+            self.assertRegex(said, f"Entry {current} .* grade its parts")
+            if replaced:
+                self.assertRegex(said, f"Entry {replaced} .* run its command again")
+        self.tool("grade", "--part", "1", "--out", "grades")
+        self.assertNotIn("Entry 1 ", self.tool("grade", "--merge", "--out", "grades"))
+
+    def test_a_regrade_notices_another_plan_of_a_doubtful_upload(self):
+        self.hand_in("class/ada", 1)
+        self.assertIn("needs review", self.grade("class"))
+        self.grade("grades/received")
+        [run] = self.grades.glob("received/ada/*/run-*.json")
+        # As with another compiler, or after a change of `races` in course.toml.
+        run.write_text(json.dumps(json.loads(run.read_text()) | {"plan": "another"}))
+        for _ in range(2):
+            self.grade("grades/received")
+            self.assertEqual(len(list(self.grades.glob("received/ada/*/run-*.json"))), 2)
+
+    def test_a_regrade_drops_the_doubts_about_the_earlier_runs(self):
+        self.hand_in("class/ada", 1)
+        self.grade("class")
+        [path] = self.grades.glob("received/ada/*/run-1.json")
+        run = json.loads(path.read_text())
+        run["findings"].append(run["findings"][0] | {"kind": "lost-by-refusal", "text": "A call was refused."})
+        path.write_text(json.dumps(run))
+        for seeds, stays in (("1..1", True), ("1..2", False)):
+            self.grade("grades/received", seeds=seeds)
+            self.assertEqual("lost-by-refusal" in [it["kind"] for it in self.students()["ada"]["findings"]], stays)
+
     def test_the_digest_is_that_of_the_last_stage(self):
         self.hand_in("first/ada", 1)
         self.hand_in("second/ada", 2)

@@ -25,6 +25,19 @@
 
 namespace grading {
 
+// One line for each changed value of each student.
+inline std::vector<std::string> ChangeLines(const Term& term,
+                                            FirstScores first_scores = FirstScores::kListed) {
+  std::vector<std::string> lines;
+  for (const auto& [student, changes] : term.changes) {
+    for (const GradebookChange& it : changes) {
+      if (first_scores == FirstScores::kListed || !it.is_first_score)
+        lines.push_back(absl::StrCat(student, " ", it.title, ": ", it.text));
+    }
+  }
+  return lines;
+}
+
 class TermFixture : public FolderFixture {
  protected:
   TermFixture() { setenv("TZ", "UTC", 1); }
