@@ -24,6 +24,7 @@
 #include "grading/grade_class.h"
 #include "grading/grade_outcome.h"
 #include "grading/hidden_places.h"
+#include "grading/kept_branches.h"
 #include "grading/log_entries.h"
 #include "grading/make_plan.h"
 #include "grading/migrations/old_store.h"
@@ -444,7 +445,7 @@ absl::StatusOr<int> GradeInFolder(const GradeOptions& given, const Site& site) {
   if (options.withdraw) return WithdrawAndReport(given, std::move(prepared), site);
   const FoundSandbox found =
       options.merge ? FoundSandbox{Sandbox(Sandbox::Kind::kNone)} : FindSandbox();
-  ASSIGN_OR_RETURN(const std::vector<SubmissionPath> submissions, FindAll(&prepared));
+  ASSIGN_OR_RETURN(std::vector<SubmissionPath> submissions, FindAll(&prepared));
   RETURN_IF_ERROR(CheckSandbox(found, options.no_sandbox));
   RETURN_IF_ERROR(CheckRequestedFiles(options, submissions));
   for (const SubmissionPath& from : submissions) HideSubmission(from.path);
@@ -452,7 +453,11 @@ absl::StatusOr<int> GradeInFolder(const GradeOptions& given, const Site& site) {
     prepared.store.settings.strategy = prepared.plan.strategy;
     RETURN_IF_ERROR(KeepChoices(options, prepared.catalog.course, &prepared.store.settings));
     RETURN_IF_ERROR(PrepareFolder(prepared, site));
-    if (!options.merge) RETURN_IF_ERROR(LogCommand(given, std::ssize(submissions), &prepared));
+    if (!options.merge) {
+      const std::string& last_stage = prepared.plan.catalog.stages.back().name;
+      RETURN_IF_ERROR(KeepBranches(options, last_stage, &submissions));
+      RETURN_IF_ERROR(LogCommand(given, std::ssize(submissions), &prepared));
+    }
     QuestionSeeds(submissions, prepared);
   }
   prepared.store.results.clear();  // the processes that grade need no copy of them

@@ -243,6 +243,20 @@ absl::StatusOr<ClassGrades> ClassFromJson(std::string_view text) {
                            {"the grades of a class", kClassSchema, ClassToFormat3, UpgradeClass});
 }
 
+absl::StatusOr<nlohmann::json> OpenReceipts(std::string_view schema, std::string_view text) {
+  absl::StatusOr<Document> today = labgob::OpenDocument(schema, text);
+  if (today.ok()) return today;
+  absl::StatusOr<Document> first = labgob::OpenDocument("raftlab-receipts-1", text);
+  if (!first.ok()) return today;
+  for (Document* record : ListAt(*first, "records")) {
+    for (Document* receipt : ListAt(*record, "receipts")) {
+      if (receipt->contains("ref") && (*receipt)["ref"].is_string())
+        (*receipt)["asked"] = labgob::ToJson(ChoiceOfRef((*receipt)["ref"]));
+    }
+  }
+  return first;
+}
+
 std::string EarlierFormatOf(std::string_view text) {
   const auto is_top_level = [](int depth, Document::parse_event_t, const Document&) {
     return depth <= 1;

@@ -9,6 +9,8 @@
 #include <string>
 #include <string_view>
 
+#include <nlohmann/json.hpp>
+
 #include "absl/status/statusor.h"
 #include "grading/migrations/old_results.h"
 #include "runner/results/grade.h"
@@ -20,6 +22,9 @@ namespace grading {
 absl::StatusOr<Grade> GradeFromJson(std::string_view text);
 absl::StatusOr<ClassGrades> ClassFromJson(std::string_view text);
 absl::StatusOr<OldResult> OldResultFromJson(std::string_view text);
+
+// Opens a submission's receipts.json, in today's format `schema` or in the first one.
+absl::StatusOr<nlohmann::json> OpenReceipts(std::string_view schema, std::string_view text);
 
 // The schema of a document in an earlier format. Empty for any other text.
 std::string EarlierFormatOf(std::string_view text);

@@ -79,6 +79,11 @@ std::vector<std::string> OwnersWithNames(const Grade& grade) {
 
 }  // namespace
 
+GitChoice ChoiceOfRef(const std::string& ref) {
+  const std::string name = ref.substr(ref.find(' ') + 1);
+  return {ref.starts_with("branch ") ? name : "", ref.starts_with("tag ") ? name : ""};
+}
+
 Receipt ReceiptIn(const OldReceipt& old) {
   Receipt receipt = {.stages = old.stages,
                      .assignment = old.assignment,
@@ -89,6 +94,7 @@ Receipt ReceiptIn(const OldReceipt& old) {
                      .extension = UnlessZero(old.extension),
                      .commit = old.commit,
                      .ref = old.ref,
+                     .asked = ChoiceOfRef(old.ref),
                      .history = old.history,
                      .doubts = old.doubts,
                      .has_our_solution = old.has_our_solution,

@@ -47,6 +47,9 @@ struct OldResult {
   std::vector<OldReceipt> receipts;
 };
 
+// Earlier receipts name a branch or a tag only if the repository had it.
+GitChoice ChoiceOfRef(const std::string& ref);
+
 Receipt ReceiptIn(const OldReceipt& old);
 
 // The result has the first run of its version, and no withdrawn receipts.

@@ -30,6 +30,8 @@ struct GitChoice {
   std::string branch;
   std::string tag;     // a name, or a pattern such as submit/*
   std::string commit;  // an earlier one in their history
+
+  bool operator==(const GitChoice&) const = default;
 };
 BOOST_DESCRIBE_STRUCT(GitChoice, (), (branch, tag, commit))
 

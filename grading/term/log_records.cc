@@ -10,6 +10,7 @@
 #include <utility>
 
 #include "absl/strings/str_cat.h"
+#include "grading/migrations/any_format.h"
 #include "grading/reports/export.h"
 #include "grading/reports/grade_json.h"
 #include "grading/reports/grade_view.h"
@@ -42,8 +43,8 @@ BOOST_DESCRIBE_STRUCT(LatePolicy, (),
                        spares_free_days))
 BOOST_DESCRIBE_STRUCT(Receipt, (),
                       (stages, assignment, time, number, rank, late, draft, chosen, extension,
-                       commit, ref, history, doubts, active, has_our_solution, policy, documents,
-                       packed_for))
+                       commit, ref, asked, history, doubts, active, has_our_solution, policy,
+                       documents, packed_for))
 BOOST_DESCRIBE_STRUCT(LogRecord, (),
                       (entries, stage, digest, run, is_fault, replaces, source, owners,
                        has_namesake, receipts))
@@ -54,7 +55,7 @@ BOOST_DESCRIBE_STRUCT(StoredResult, (),
 
 namespace {
 
-constexpr char kReceiptsSchema[] = "raftlab-receipts-1";
+constexpr char kReceiptsSchema[] = "raftlab-receipts-2";
 constexpr char kRunSchema[] = "raftlab-run-1";
 
 // The fields of a result that the file of its run leaves out.
@@ -182,7 +183,8 @@ absl::StatusOr<LogRecords> ReadRecords(const std::string& out_dir, const std::st
   const auto text = ReadTextFile(path);
   if (absl::IsNotFound(text.status())) return LogRecords();
   RETURN_IF_ERROR(text.status());
-  auto stored = labgob::ReadDocument<StoredRecords>(kReceiptsSchema, *text);
+  absl::StatusOr<nlohmann::json> json = OpenReceipts(kReceiptsSchema, *text);
+  auto stored = json.ok() ? labgob::FromJson<StoredRecords>(*std::move(json)) : json.status();
   if (!stored.ok()) return UnreadableFile(path, stored.status().message());
   if (stored->submission != submission) {
     return absl::InvalidArgumentError(

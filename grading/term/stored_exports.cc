@@ -26,9 +26,9 @@ absl::StatusOr<ExportRecord> ReadExportRecord(const std::string& out_dir, const 
 
 absl::Status WriteExportRecord(const std::string& out_dir, const ExportRecord& record) {
   const std::string text = ExportRecordJson(record);
+  // The command has read the record under its lock, so this only saves a write.
   const absl::StatusOr<std::string> stored = ReadTextFile(RecordPath(out_dir));
   if (stored.ok() && *stored == text) return absl::OkStatus();
-  if (!absl::IsNotFound(stored.status())) RETURN_IF_ERROR(stored.status());
   return WriteDurably(out_dir, RecordPath(out_dir), text);
 }
 

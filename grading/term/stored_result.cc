@@ -56,6 +56,7 @@ Receipt ReceiptOf(const SubmissionPath& from, const ChosenCommit& git,
   Receipt receipt = {
       .assignment = graded_together.back().name, .commit = git.commit, .doubts = git.doubts};
   for (const Stage& stage : graded_together) receipt.stages.push_back(stage.name);
+  if (!git.commit.empty()) receipt.asked = {from.git.branch, from.git.tag};
   const bool is_from_platform = from.handed_in != 0 || from.number != 0;
   if (!git.commit.empty() && !is_from_platform) {
     receipt.time = UnlessZero(git.time);

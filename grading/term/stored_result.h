@@ -53,6 +53,7 @@ struct Receipt {
   std::optional<UnixTime> extension;  // the student's own deadline at the platform
   std::string commit;
   std::string ref;              // "HEAD", a branch or a tag, if the dates of its commits count
+  GitChoice asked;              // the branch or tag that was to be graded, even if it is missing
   std::vector<Commit> history;  // of `ref`, if `commit` was its last one
   std::vector<Finding> doubts;  // about the repository
   std::optional<Sighting> active;
