@@ -3,7 +3,6 @@
 #include <algorithm>
 #include <cerrno>
 #include <cstdio>
-#include <cstdlib>
 #include <fcntl.h>
 #include <functional>
 #include <malloc.h>
@@ -31,14 +30,13 @@
 #include "grading/reports/balance.h"
 #include "grading/reports/breakdown.h"
 #include "grading/reports/class_junit.h"
-#include "grading/reports/export.h"
 #include "grading/reports/grade_json.h"
-#include "grading/reports/grade_view.h"
-#include "grading/reports/gradebook.h"
 #include "grading/reports/gradebook_csv.h"
 #include "grading/reports/html_reports.h"
 #include "grading/reports/mail.h"
+#include "grading/reports/marks_view.h"
 #include "grading/reports/platforms.h"
+#include "grading/reports/review.h"
 #include "grading/reports/subject.h"
 #include "grading/skeletons.h"
 #include "grading/tables/numbers.h"
@@ -66,6 +64,8 @@ namespace {
 struct Format {
   std::function<absl::StatusOr<std::string>(const ClassGrades&)> of_class;
   std::function<absl::StatusOr<std::string>(const Grade&)> of_grade;
+
+  bool is_for_autograders() const { return !of_class; }
 };
 
 // What the exporters need from the class. It is filled only after the format has been checked.
@@ -229,14 +229,32 @@ absl::StatusOr<const Grade*> ChooseGrade(const ExportOptions& options, const Ter
       absl::StrCat("no submission in ", options.out_dir, " ", named.status().message()));
 }
 
+StaffCommands CommandsOf(const ExportOptions& options) {
+  return {.folder = options.out_dir, .course = options.course, .roster = options.roster};
+}
+
+absl::Status CheckIsFinal(const ExportOptions& options, const Grade& grade) {
+  if (NeedsReview(grade)) {
+    return absl::InvalidArgumentError(absl::StrCat(
+        grade.identifier, " is held back for review: ", ReviewText(grade, CommandsOf(options))));
+  }
+  if (UnmarkedParts(grade).empty()) return absl::OkStatus();
+  return absl::InvalidArgumentError(
+      absl::StrCat(grade.identifier, " is held back, because a part is not marked yet; `",
+                   CommandsOf(options).Export("marks"), "` writes the sheets."));
+}
+
 absl::StatusOr<std::string> MakeText(const ExportOptions& options, const Format& format,
-                                     const Term& term) {
+                                     const Term& term, const std::vector<std::string>& stages) {
   if (options.submission.empty() && format.of_class) return format.of_class(term.grades);
   if (!format.of_grade) {
     return absl::InvalidArgumentError(
         absl::StrCat(options.format, " exports the whole class: leave out --submission."));
   }
   ASSIGN_OR_RETURN(const auto grade, ChooseGrade(options, term));
+  // An autograder must answer at once, and its folder has only one student.
+  if (format.is_for_autograders() && term.grades.grades.size() > 1)
+    RETURN_IF_ERROR(CheckIsFinal(options, stages.empty() ? *grade : OnlyStages(*grade, stages)));
   // A platform may show the output to this student, so it has nobody else's changes, and with --stage none.
   Term own = {.changes = term.changes};
   std::erase_if(own.changes, [&](const auto& it) { return it.first != grade->submission; });
@@ -252,10 +270,6 @@ void PrintNotices(const std::vector<std::string>& notices) {
 
 bool IsForGradebook(const ExportOptions& options) {
   return options.format == "canvas" || options.format == "moodle" || options.format == "worksheet";
-}
-
-StaffCommands CommandsOf(const ExportOptions& options) {
-  return {.folder = options.out_dir, .course = options.course, .roster = options.roster};
 }
 
 // A row that has released a grade must not count as new for a later submission (term/decisions.h).
@@ -409,7 +423,7 @@ absl::StatusOr<int> ExportCommand(const ExportOptions& options, const Site& site
   if (IsForGradebook(options)) {
     ASSIGN_OR_RETURN(state.record, ReadExportRecord(options.out_dir, store));
   }
-  ASSIGN_OR_RETURN(const std::string text, MakeText(options, format->second, term));
+  ASSIGN_OR_RETURN(const std::string text, MakeText(options, format->second, term, stages));
   if (IsForGradebook(options))
     RETURN_IF_ERROR(RecordExport(options.out_dir, store, term, state.record));
   if (is_for_staff) {

@@ -82,9 +82,27 @@ void Record(const std::string& value, const std::string& shown, Scope scope, Giv
     return;
   }
   given->listed.clear();
-  if (!shown.empty() && !given->Has(shown)) given->exported.push_back(shown);
-  std::erase(given->exported, value);
-  given->exported.push_back(value);
+  if (!shown.empty() && !given->Has(shown)) given->exported = {shown};
+  if (!given->IsLastExported(value)) given->exported.push_back(value);
+}
+
+// Once the roster shows that a file was imported, only a person can bring back a value that it replaced.
+void ForgetReplacedValues(const ClassGrades& grades, const Column& column, ColumnRecord* record) {
+  bool is_last_export_imported = false;
+  for (const Grade& grade : grades.grades) {
+    const auto known = record->cells.find(grade.submission);
+    if (known == record->cells.end()) continue;
+    auto& [exported, listed] = known->second.grades;
+    const std::string shown = ShownGrade(column, grade);
+    is_last_export_imported |=
+        exported.size() > 1 && std::ranges::find(exported, shown) == exported.end() - 1;
+    if (const auto it = std::ranges::find(listed, shown); it != listed.end())
+      listed.erase(listed.begin(), it);
+  }
+  if (!is_last_export_imported) return;
+  for (auto& [student, cell] : record->cells) {
+    if (!cell.grades.exported.empty()) cell.grades.exported = {cell.grades.exported.back()};
+  }
 }
 
 // ---- The final grades of one column. ----
@@ -109,6 +127,7 @@ class ColumnReader {
         final_{&chosen, &state->record[WordFor(chosen.subject)]} {}
 
   FinalColumn Read() && {
+    ForgetReplacedValues(grades_, column_, final_.record);
     for (const Grade& grade : grades_.grades) Add(grade);
     for (const auto& [why, names] : held_back_) {
       state_.remarks.push_back(NeverPrinted(absl::StrCat(
@@ -208,8 +227,8 @@ class ColumnReader {
     if (shown == kExcusedCell)
       row = absl::StrCat(grade.identifier, ",", WordFor(subject_), ",excused");
     std::string text = absl::StrCat(NameOf(grade), " in ", subject_.name, " keeps the grade ",
-                                    Quoted(shown), ", which Raftlab did not give. To export ",
-                                    value, " instead, empty that cell in the roster.");
+                                    Quoted(shown), ", which was entered by hand. To export ", value,
+                                    " instead, empty that cell in the roster.");
     if (!row.empty()) {
       // An earlier "set" or excuse would contradict the row.
       const bool has_rows = value == kExcusedCell || BreakdownOf(grade, subject_).is_adjusted;

@@ -70,6 +70,63 @@ class ChoicesTest(unittest.TestCase):
         self.grade("3B", "--raft", "own")
         self.assertIn("grade them separately", self.grade("3A,3B", code=2))
 
+    def commit(self, name, branch, text):
+        """Commits to the branch, and leaves HEAD on main. Returns the commit."""
+        folder = self.work / "class" / name
+
+        def git(*words):
+            return subprocess.check_output(["git", "-C", folder, "-c", "user.name=a", "-c", "user.email=a@example.edu",
+                                            *words], text=True).strip()
+
+        (folder / "kvserver").mkdir(parents=True, exist_ok=True)
+        if not (folder / ".git").exists():
+            (folder / "kvserver/server.cc").write_text("int unfinished;")
+            git("init", "-qb", "main")
+            git("add", ".")
+            git("commit", "-qm", "begin")
+        git("checkout", "-q", *([] if git("branch", "--list", branch) else ["-b"]), branch)
+        (folder / "kvserver/server.cc").write_text(text)
+        git("commit", "-qam", "work")
+        git("checkout", "-q", "main")
+        return git("rev-parse", branch)
+
+    def assert_graded(self, name, commit):
+        self.assertIn(commit, (self.work / "grades/submissions" / name / "report.html").read_text())
+
+    def test_each_repository_keeps_its_branch_for_the_assignment(self):
+        for name in ("ada", "bob", "cem"):
+            self.commit(name, "lab1", "int first;")
+        self.grade("1A", "--branch", "lab1")
+        self.commit("cem", "own", "int own;")
+        self.tool("grade", "class/cem", "--stages", "1A", "--branch", "own", "--out", "grades")
+        branches = {"ada": "lab1", "cem": "own", "late": "lab1"}
+        commits = {name: self.commit(name, branch, "int second;") for name, branch in branches.items()}
+        self.assertIn("keep --branch lab1, --branch own", self.grade("1A"))
+        for name, commit in commits.items():
+            self.assert_graded(name, commit)
+        self.assertNotIn("--branch lab1", self.grade("1B"))
+
+    def test_a_tag_stays_with_collected_and_goes_with_its_entry(self):
+        self.commit("ada", "work", "int first;")
+        subprocess.run(["git", "-C", self.work / "class/ada", "tag", "done", "work"], check=True)
+        self.grade("1A", "--tag", "done", "--collected", "2026-10-01 12:00")
+        self.assertIn("keep --tag done", self.grade("1A", "--collected", "2026-10-02 12:00"))
+        for entry in "12":
+            self.tool("grade", "--withdraw", entry, "--out", "grades")
+        self.assertNotIn("--tag done", self.grade("1A"))
+
+    def test_only_an_autograder_exports_a_grade_that_needs_review(self):
+        self.grade("1A")
+        self.assertIn('"1A":0', self.tool("export", "autolab", "grades"))
+        shutil.copytree(self.work / "class/ada", self.work / "class/bob")
+        self.grade("1A")
+        formats = ("autolab", "github", "gradescope", "prairielearn")
+        for name in (*formats, "classroom50"):
+            self.assertIn('"ada,1A,ok"', self.tool("export", name, "grades", "--submission", "ada", code=2))
+        (self.work / "grades/adjustments.csv").write_text("ada,1A,ok\n")
+        for name in formats:
+            self.tool("export", name, "grades", "--submission", "ada")
+
     def test_a_course_shares_the_key_of_its_first_folder_and_an_option_overrides_it(self):
         self.grade("1A", "--seeds", "2")
         before = self.seeds()

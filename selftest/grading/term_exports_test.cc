@@ -123,6 +123,30 @@ TEST_F(ExportsTest, OnlyAValueThatMayHaveBeenImportedIsReplaced) {
   EXPECT_THAT(Export(), Not(HasSubstr("ada"))) << "the staff have waived the deduction by hand";
 }
 
+TEST_F(ExportsTest, AnEarlierValueIsManualOnceItsReplacementWasImported) {
+  Roster(",");
+  HandIn("ada", "2A", 100);
+  HandIn("bob", "2A", 100);
+  Export();
+  Write("adjustments.csv", ",2A,-10\n");
+  Roster("20,", "20,");
+  EXPECT_THAT(Export(), EndsWith("A,,,ada,,18\r\nB,,,bob,,18\r\n"));
+  Roster("18,", "20,");
+  EXPECT_THAT(Export(), EndsWith(",20\r\nA,,,ada,,18\r\n"));
+  EXPECT_THAT(said_, HasSubstr("\"20\", which was entered by hand"));
+}
+
+TEST_F(ExportsTest, ACorrectionThatIsTakenBackIsExportedAlthoughTheRosterHasItsValue) {
+  Roster("20,");
+  HandIn("ada", "2A", 100);
+  Export();
+  Write("adjustments.csv", "ada,2A,-10\n");
+  EXPECT_THAT(Export(), EndsWith("ada,,18\r\n"));
+  Write("adjustments.csv", "");
+  HandIn("ada", "2B", 100);
+  EXPECT_THAT(Export(), EndsWith("ada,,20,30\r\n"));
+}
+
 TEST_F(ExportsTest, TheScoresOfAnEarlierReleaseAreOurs) {
   HandIn("ada", "2A", 60);
   HandIn("bob", "2A", 60);
@@ -176,6 +200,13 @@ TEST_F(ExportsTest, ATitleStays) {
   EXPECT_THAT(Export(CanvasCsv, {{"2A", {"Lab 2B"}}}),
               EndsWith("(2)\r\nPoints Possible,,,,,30\r\nA,,,ada,,30\r\n"));
   EXPECT_THAT(Export(CanvasCsv, {{"2A", {"Election"}}}), HasSubstr("Section,Election\r\n"));
+}
+
+TEST_F(ExportsTest, ATitleThatIsTheNameOfMoodlesItemKeepsItsManualGrade) {
+  HandIn("ada", "2A", 100);
+  Write("roster.csv", "Username,Assignment: Election (Real)\nada,7.50\n");
+  EXPECT_THAT(Export(MoodleCsv, {{"2A", {"Election", 20}}}), Not(HasSubstr("ada")));
+  EXPECT_THAT(said_, HasSubstr("entered by hand"));
 }
 
 TEST_F(ExportsTest, RoundedPartsAddUpAndAgreeWithThePage) {

@@ -2,6 +2,8 @@
 """Derives the right file for a platform from one that also has open grades and the roster's cells, for corrections.py.
 """
 
+import re
+
 from outcome import Difference, Output
 from reviews import stages_in_review
 from rosters import Rosters
@@ -16,11 +18,16 @@ _OTHER_TITLES = {*_LOGINS, "Student", "ID", "SIS User ID", "Section", "Email add
 _MAXIMA = "Points Possible"
 
 
+def _item_name(title: str) -> str:
+    """A --title that is the name of Moodle's item selects that item's column, whose manual grades must stay."""
+    return re.sub(r"^Assignment: (.*) \(Real\)", r"\1", title)
+
+
 def _table_of(output: Output) -> tuple[list[str], dict[str, Row]]:
     rows: dict[str, Row] = {}
     for (subject, title), cell in output.values.items():
-        rows.setdefault(subject, {})[title] = cell
-    return list(rows.pop("header", {}).values()), rows
+        rows.setdefault(subject, {})[_item_name(title)] = cell
+    return list(map(_item_name, rows.pop("header", {}).values())), rows
 
 
 def _has_grades(title: str) -> bool:
