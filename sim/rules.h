@@ -26,8 +26,10 @@ inline constexpr Rule kNoDeadlock{"run.no-deadlock", kDeadlock, "all", "Raftlab"
     "Fibers do not wait for each other in a cycle, and no fiber locks a mutex that it already "
     "holds."};
 inline constexpr Conduct kNoRace{"run.no-race", kContract, "all", "the C++ standard",
-    "Two fibers do not access the same memory without a lock if either one writes. A data race is "
-    "only a warning, unless your course enforces this rule."};
+    "Two fibers do not access the same memory without a lock if either one writes."};
+inline constexpr Conduct kNoMemoryError{"run.no-memory-error", kContract, "all", "the C++ standard",
+    "A program does not use freed memory or the local variables of a function that has returned, "
+    "and no uninitialised value decides what it does."};
 inline constexpr Rule kRepeatable{"run.repeatable", kNondeterministic, "all", "Raftlab",
     "The same seed gives the same run."};
 inline constexpr Rule kInterface{"run.interface", kContract, "all", "Raftlab",
@@ -49,6 +51,12 @@ inline constexpr Rule kGivenReports{"run.given-reports", kContract, "all", "Raft
 inline constexpr Rule kNoCallToClient{"run.no-call-to-client", kContract, "all", "Raftlab",
     "Clients call servers. Nothing calls a client."};
 // clang-format on
+
+// Returns the rule with this id if only a run with the race detector can violate it, or else null.
+constexpr const Rule* DetectorRule(std::string_view id) {
+  if (id == kNoRace.id) return &kNoRace;
+  return id == kNoMemoryError.id ? &kNoMemoryError : nullptr;
+}
 
 }  // namespace sim::run_rules
 
