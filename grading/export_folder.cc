@@ -18,6 +18,7 @@
 #include "grading/reports/gradebook.h"
 #include "grading/reports/similarity.h"
 #include "grading/skeletons.h"
+#include "grading/term/stored_exports.h"
 #include "grading/term/term.h"
 #include "runner/results/terminal.h"
 #include "runner/system/output_file.h"
@@ -103,10 +104,11 @@ absl::Status ExportFolder(const ExportOptions& options, const Site& site, const 
   }
   ASSIGN_OR_RETURN(const auto skeletons,
                    ReadSkeletons(site, course, term->grades, options.out_dir));
+  ASSIGN_OR_RETURN(ExportRecord record, ReadExportRecord(options.out_dir, store));
   RETURN_IF_ERROR(RememberCourse(site, options.out_dir));
   RETURN_IF_ERROR(ConvertStore(options.out_dir, store));
   ASSIGN_OR_RETURN(term->copies, FindReferenceCopies(term->grades, store, options.out_dir));
-  RETURN_IF_ERROR(WriteTerm(term, store, options.out_dir, wishes, skeletons));
+  RETURN_IF_ERROR(WriteTerm(term, store, std::move(record), options.out_dir, wishes, skeletons));
   return KeepSkeletons(skeletons, course, options.out_dir);
 }
 

@@ -41,6 +41,7 @@
 #include "grading/submissions/machine_faults.h"
 #include "grading/tables/times.h"
 #include "grading/term/folder_lock.h"
+#include "grading/term/stored_exports.h"
 #include "grading/term/term.h"
 #include "grading/term/time_zone.h"
 #include "grading/withdraw.h"
@@ -257,7 +258,8 @@ absl::StatusOr<Term> Finish(const Prepared& prepared, const Site& site, bool end
   // This comes before the writes, after which no command could find the changes again.
   Print(ChangesText(term, FirstScores::kOmitted));
   PostponeOtherNotices(StagesAtHand(prepared.plan.catalog.stages, term.grades), &term);
-  RETURN_IF_ERROR(WriteTerm(&term, store, out, {}, skeletons));
+  ASSIGN_OR_RETURN(ExportRecord record, ReadExportRecord(out, store));
+  RETURN_IF_ERROR(WriteTerm(&term, store, std::move(record), out, {}, skeletons));
   RETURN_IF_ERROR(KeepSkeletons(skeletons, course, out));
   RETURN_IF_ERROR(WriteRequestedFiles(prepared.options, term.grades));
   if (ends_entry) RETURN_IF_ERROR(WriteLog(out, store.log));
@@ -454,8 +456,7 @@ absl::StatusOr<int> GradeInFolder(const GradeOptions& given, const Site& site) {
     RETURN_IF_ERROR(KeepChoices(options, prepared.catalog.course, &prepared.store.settings));
     RETURN_IF_ERROR(PrepareFolder(prepared, site));
     if (!options.merge) {
-      const std::string& last_stage = prepared.plan.catalog.stages.back().name;
-      RETURN_IF_ERROR(KeepBranches(options, last_stage, &submissions));
+      RETURN_IF_ERROR(KeepBranches(options, prepared.plan.catalog.stages, &submissions));
       RETURN_IF_ERROR(LogCommand(given, std::ssize(submissions), &prepared));
     }
     QuestionSeeds(submissions, prepared);

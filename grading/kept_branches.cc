@@ -11,6 +11,8 @@
 #include "absl/strings/str_cat.h"
 #include "absl/strings/str_join.h"
 #include "command_line/shell_word.h"
+#include "grading/regrade.h"
+#include "grading/reports/review.h"
 #include "grading/term/log_records.h"
 #include "grading/term/store.h"
 #include "runner/results/terminal.h"
@@ -35,7 +37,9 @@ std::optional<GitChoice> LastChoice(const std::string& name, const std::string& 
   for (const LogRecord& record : records) {
     if (record.stage != stage || record.receipts.empty()) continue;
     const Receipt& receipt = record.receipts.front();
-    if (receipt.commit.empty()) continue;
+    // With this doubt, HEAD was nobody's choice.
+    const bool is_doubtful = std::ranges::count(receipt.doubts, kOtherBranch, &Finding::kind) > 0;
+    if (receipt.commit.empty() || (is_doubtful && receipt.asked == GitChoice())) continue;
     for (const int entry : record.entries) {
       const std::tuple rank(receipt.assignment == stage, receipt.asked != GitChoice(), entry);
       if (!log[entry - 1].CountsFor(name) || rank < best) continue;
@@ -46,28 +50,45 @@ std::optional<GitChoice> LastChoice(const std::string& name, const std::string& 
   return last;
 }
 
+// By submission. `names` are all that the class has after this command.
+absl::StatusOr<std::map<std::string, GitChoice>> ChoicesOf(const std::set<std::string>& names,
+                                                           const std::string& stage,
+                                                           const std::string& out_dir) {
+  ASSIGN_OR_RETURN(const GradingLog log, ReadLog(out_dir));
+  std::map<std::string, GitChoice> choices;
+  for (const std::string& name : names) {
+    ASSIGN_OR_RETURN(const LogRecords records, ReadRecords(out_dir, name, log));
+    if (const auto last = LastChoice(name, stage, records, log)) choices[name] = *last;
+  }
+  std::map<std::string, size_t> users;  // by option
+  GitChoice usual;
+  for (const auto& [name, choice] : choices) {
+    if (2 * ++users[OptionOf(choice)] > names.size()) usual = choice;
+  }
+  for (const std::string& name : names) choices.emplace(name, usual);
+  return choices;
+}
+
 }  // namespace
 
-absl::Status KeepBranches(const GradeOptions& options, const std::string& stage,
+absl::Status KeepBranches(const GradeOptions& options, const std::vector<Stage>& stages,
                           std::vector<SubmissionPath>* submissions) {
   if (!options.branch.empty() || !options.tag.empty()) return absl::OkStatus();
-  ASSIGN_OR_RETURN(const GradingLog log, ReadLog(options.out));
-  ASSIGN_OR_RETURN(const auto names, StoredNames(options.out));
-  std::map<std::string, GitChoice> known;  // by submission
-  std::map<std::string, size_t> users;     // by option
-  for (const std::string& name : names) {
-    ASSIGN_OR_RETURN(const LogRecords records, ReadRecords(options.out, name, log));
-    if (const std::optional<GitChoice> last = LastChoice(name, stage, records, log))
-      ++users[OptionOf(known[name] = *last)];
-  }
-  GitChoice usual;
-  for (const auto& [name, choice] : known) {
-    if (2 * users[OptionOf(choice)] > known.size()) usual = choice;
-  }
+  ASSIGN_OR_RETURN(std::set<std::string> names, StoredNames(options.out));
+  for (const SubmissionPath& from : *submissions) names.insert(from.name);
   std::set<std::string> kept;
-  for (SubmissionPath& from : *submissions) {
-    from.git = known.contains(from.name) ? known[from.name] : usual;
-    if (from.git != GitChoice()) kept.insert(OptionOf(from.git));
+  for (auto stage = stages.rbegin(); stage != stages.rend(); ++stage) {
+    ASSIGN_OR_RETURN(const auto choices, ChoicesOf(names, stage->name, options.out));
+    for (SubmissionPath& from : *submissions) {
+      const GitChoice& choice = choices.at(from.name);
+      if (choice == GitChoice() || IsStored(from, options.out)) continue;
+      if (stage == stages.rbegin()) from.git = choice;
+      kept.insert(OptionOf(choice));
+      if (from.git == choice) continue;
+      return absl::InvalidArgumentError(absl::StrCat(
+          stage->name, " was graded with ", OptionOf(choice), ", but ", stages.back().name,
+          " was not: grade them separately, or pass --branch or --tag for both."));
+    }
   }
   if (!kept.empty())
     Print(PlainText(absl::StrCat("The repositories keep ", absl::StrJoin(kept, ", "), ".\n")));

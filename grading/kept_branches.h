@@ -15,8 +15,9 @@
 
 namespace grading {
 
-// `stage` is the last one of the command. REQUIRES: the folder has today's format.
-absl::Status KeepBranches(const GradeOptions& options, const std::string& stage,
+// The last stage decides, and an earlier one with another choice is an error.
+// REQUIRES: the folder has today's format.
+absl::Status KeepBranches(const GradeOptions& options, const std::vector<Stage>& stages,
                           std::vector<SubmissionPath>* submissions);
 
 }  // namespace grading

@@ -20,7 +20,7 @@ struct GivenValues {
   bool Has(const std::string& value) const;
   bool IsLastExported(const std::string& value) const;
 
-  std::vector<std::string> exported;  // by `./lab export`, the latest last
+  std::vector<std::string> exported;  // by each `./lab export` with a new grade, the latest last
   // Only in the folder's canvas.csv or moodle.csv. Whoever runs `./lab export` imports its file instead,
   // so that export forgets these values. A value that ends in % stands for that share of the maximum.
   std::vector<std::string> listed;

@@ -13,7 +13,6 @@
 
 #include "absl/strings/match.h"
 #include "absl/strings/str_cat.h"
-#include "absl/strings/str_join.h"
 #include "absl/strings/str_replace.h"
 #include "grading/reports/breakdown.h"
 #include "grading/reports/csv_row.h"
@@ -75,33 +74,53 @@ std::string DigestOfComment(const std::string& comment) {
   return absl::StrCat(absl::Hex(digest));
 }
 
-// `shown` is the roster's value if it is ours, and stays so until the file is imported.
-void Record(const std::string& value, const std::string& shown, Scope scope, GivenValues* given) {
+// `shown` is the roster's value if it is ours, and stays so until the file is imported. Returns true
+// if an export has a new value.
+bool Record(const std::string& value, const std::string& shown, Scope scope, GivenValues* given) {
   if (scope == Scope::kFolder) {
     if (!given->Has(value)) given->listed.push_back(value);
-    return;
+    return false;
   }
   given->listed.clear();
   if (!shown.empty() && !given->Has(shown)) given->exported = {shown};
-  if (!given->IsLastExported(value)) given->exported.push_back(value);
+  if (given->IsLastExported(value)) return false;
+  given->exported.push_back(value);
+  return true;
+}
+
+// A file with a new value lengthens all lists, so a place from their end stands for one file.
+void RecordFile(const std::vector<ImportRow>& rows, const Column& column, Scope scope,
+                ColumnRecord* record) {
+  std::set<std::string> changed;
+  for (const auto& [grade, cells] : rows) {
+    GivenValues& given = record->cells[grade->submission].grades;
+    if (Record(cells.back(), ShownGrade(column, *grade), scope, &given))
+      changed.insert(grade->submission);
+  }
+  if (changed.empty()) return;
+  for (auto& [student, cell] : record->cells) {
+    std::vector<std::string>& exported = cell.grades.exported;
+    if (!exported.empty() && !changed.contains(student)) exported.push_back(exported.back());
+  }
 }
 
 // Once the roster shows that a file was imported, only a person can bring back a value that it replaced.
 void ForgetReplacedValues(const ClassGrades& grades, const Column& column, ColumnRecord* record) {
-  bool is_last_export_imported = false;
+  ptrdiff_t kept = PTRDIFF_MAX;  // the imported file and all later ones
   for (const Grade& grade : grades.grades) {
     const auto known = record->cells.find(grade.submission);
     if (known == record->cells.end()) continue;
     auto& [exported, listed] = known->second.grades;
     const std::string shown = ShownGrade(column, grade);
-    is_last_export_imported |=
-        exported.size() > 1 && std::ranges::find(exported, shown) == exported.end() - 1;
+    const auto first = std::ranges::find(exported, shown);
+    if (first != exported.begin() && first != exported.end())
+      kept = std::min(kept, exported.end() - first);
     if (const auto it = std::ranges::find(listed, shown); it != listed.end())
       listed.erase(listed.begin(), it);
   }
-  if (!is_last_export_imported) return;
   for (auto& [student, cell] : record->cells) {
-    if (!cell.grades.exported.empty()) cell.grades.exported = {cell.grades.exported.back()};
+    std::vector<std::string>& exported = cell.grades.exported;
+    exported.erase(exported.begin(), exported.end() - std::min(kept, std::ssize(exported)));
   }
 }
 
@@ -226,9 +245,10 @@ class ColumnReader {
       row = RowThatSets(grade, *points * 100 / column_.possible);
     if (shown == kExcusedCell)
       row = absl::StrCat(grade.identifier, ",", WordFor(subject_), ",excused");
-    std::string text = absl::StrCat(NameOf(grade), " in ", subject_.name, " keeps the grade ",
-                                    Quoted(shown), ", which was entered by hand. To export ", value,
-                                    " instead, empty that cell in the roster.");
+    std::string text =
+        absl::StrCat(NameOf(grade), " in ", subject_.name, " keeps the grade ", Quoted(shown),
+                     ", which may have been entered by hand. To export ", value,
+                     " instead, empty that cell in the roster.");
     if (!row.empty()) {
       // An earlier "set" or excuse would contradict the row.
       const bool has_rows = value == kExcusedCell || BreakdownOf(grade, subject_).is_adjusted;
@@ -323,11 +343,8 @@ ImportTable FinalGrades(const ClassGrades& grades, const std::vector<ChosenColum
     if (!joins) continue;
     table.columns.push_back(it.chosen);
     if (state->scope != Scope::kFolder) it.record->exported_with = latest;
-    for (ImportRow& row : table.rows) {
-      row.cells.push_back(it.values.at(row.grade));
-      Record(row.cells.back(), ShownGrade(it.chosen->column, *row.grade), state->scope,
-             &it.record->cells[row.grade->submission].grades);
-    }
+    for (ImportRow& row : table.rows) row.cells.push_back(it.values.at(row.grade));
+    RecordFile(table.rows, it.chosen->column, state->scope, it.record);
   }
   return table;
 }

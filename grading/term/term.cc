@@ -434,9 +434,9 @@ std::string ChangesText(const Term& term, FirstScores first_scores) {
   return text.empty() ? "" : PlainText("Changed grades:\n" + text);
 }
 
-absl::Status WriteTerm(Term* term, const Store& store, const std::string& out_dir,
-                       const ColumnWishes& wishes, const Skeletons& skeletons) {
-  ASSIGN_OR_RETURN(ExportRecord record, ReadExportRecord(out_dir, store));
+absl::Status WriteTerm(Term* term, const Store& store, ExportRecord record,
+                       const std::string& out_dir, const ColumnWishes& wishes,
+                       const Skeletons& skeletons) {
   RemoveTemporaryFiles(out_dir);
   RETURN_IF_ERROR(WriteFreeDaysOrder(out_dir, term->free_days_order));
   RETURN_IF_ERROR(RememberTimeZone(out_dir));

@@ -92,8 +92,9 @@ Term CountTerm(const Catalog& catalog, const TermTables& tables, const Store& st
 // Writes the files of each student and of the class. Removes the folders in submissions/ that are no
 // longer any student's. If the columns of the gradebook are unclear, the grades get a remark.
 // REQUIRES: ConvertStore() has run.
-absl::Status WriteTerm(Term* term, const Store& store, const std::string& out_dir,
-                       const ColumnWishes& wishes, const Skeletons& skeletons = {});
+absl::Status WriteTerm(Term* term, const Store& store, ExportRecord record,
+                       const std::string& out_dir, const ColumnWishes& wishes,
+                       const Skeletons& skeletons = {});
 
 }  // namespace grading
 

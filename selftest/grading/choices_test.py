@@ -63,6 +63,21 @@ class ChoicesTest(unittest.TestCase):
             path.unlink()
         self.assertIn("pass that key once with --key", self.grade("1A", code=2))
 
+    def races(self):
+        """The choice of each stage's last run."""
+        runs = sorted(self.work.glob("grades/received/ada/*/run-*.json"))
+        return {run.parent.name[:2]: json.loads(run.read_text())["races"] for run in runs}
+
+    def test_a_stage_keeps_the_warning_for_races_until_the_course_states_the_rule(self):
+        self.write_course('races = "warning"')
+        self.grade("1A", "--course", "course")
+        self.write_course()
+        self.assertIn('keeps races = "warning" for 1A.', self.grade("1A,1B"))
+        self.assertEqual(self.races(), {"1A": "warning", "1B": "rule"})
+        self.write_course('races = "rule"')
+        self.assertNotIn("races", self.grade("1A,1B"))
+        self.assertEqual(self.races(), {"1A": "rule", "1B": "rule"})
+
     def test_a_service_keeps_its_raft(self):
         self.grade("3A", "--raft", "reference", "--strategy", "random", "--seeds", "1")
         self.assertIn("keeps --raft reference, --seeds 1, --strategy random", self.grade("3A,3B"))
@@ -94,7 +109,7 @@ class ChoicesTest(unittest.TestCase):
         self.assertIn(commit, (self.work / "grades/submissions" / name / "report.html").read_text())
 
     def test_each_repository_keeps_its_branch_for_the_assignment(self):
-        for name in ("ada", "bob", "cem"):
+        for name in ("ada", "bob", "cem", "dan"):
             self.commit(name, "lab1", "int first;")
         self.grade("1A", "--branch", "lab1")
         self.commit("cem", "own", "int own;")
@@ -104,7 +119,16 @@ class ChoicesTest(unittest.TestCase):
         self.assertIn("keep --branch lab1, --branch own", self.grade("1A"))
         for name, commit in commits.items():
             self.assert_graded(name, commit)
+        self.assertIn("grade them separately", self.grade("1A,1B", code=2))
         self.assertNotIn("--branch lab1", self.grade("1B"))
+
+    def test_one_students_branch_is_not_that_of_the_class(self):
+        self.commit("ada", "dev", "int first;")
+        self.commit("bob", "dev", "int first;")
+        self.tool("grade", "class/bob", "--stages", "1A", "--branch", "dev", "--out", "grades")
+        commit = self.commit("ada", "main", "int second;")
+        self.grade("1A")
+        self.assert_graded("ada", commit)
 
     def test_a_tag_stays_with_collected_and_goes_with_its_entry(self):
         self.commit("ada", "work", "int first;")

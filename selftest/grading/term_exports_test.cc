@@ -133,7 +133,20 @@ TEST_F(ExportsTest, AnEarlierValueIsManualOnceItsReplacementWasImported) {
   EXPECT_THAT(Export(), EndsWith("A,,,ada,,18\r\nB,,,bob,,18\r\n"));
   Roster("18,", "20,");
   EXPECT_THAT(Export(), EndsWith(",20\r\nA,,,ada,,18\r\n"));
-  EXPECT_THAT(said_, HasSubstr("\"20\", which was entered by hand"));
+  EXPECT_THAT(said_, HasSubstr("\"20\", which may have been entered by hand"));
+}
+
+TEST_F(ExportsTest, TheImportOfOneFileSaysNothingAboutALaterOne) {
+  Roster("12,", "12,");
+  HandIn("ada", "2A", 60);
+  HandIn("bob", "2A", 60);
+  Export();
+  Write("adjustments.csv", "ada,2A,+10\n");
+  Export();
+  Write("adjustments.csv", "ada,2A,+10\nbob,2A,+20\n");
+  Export();
+  Roster("14,", "12,");
+  EXPECT_THAT(Export(), EndsWith("A,,,ada,,14\r\nB,,,bob,,16\r\n"));
 }
 
 TEST_F(ExportsTest, ACorrectionThatIsTakenBackIsExportedAlthoughTheRosterHasItsValue) {

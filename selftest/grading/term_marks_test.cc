@@ -379,7 +379,7 @@ TEST_F(MarksTest, TheTeamsNameLeadsToAMembersFolder) {
     absl::StatusOr<Store> store = ReadStore(folder_);
     ASSERT_TRUE(store.ok()) << store.status();
     Term term = CountTerm(catalog_, {}, *store);
-    ASSERT_TRUE(WriteTerm(&term, *store, folder_, {}).ok());
+    ASSERT_TRUE(WriteTerm(&term, *store, {}, folder_, {}).ok());
   };
   StoredResult& result = Deliver("team", 100);
   result.owners = {"email ada@x.edu", "email bob@x.edu"};

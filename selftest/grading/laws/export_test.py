@@ -5,6 +5,7 @@ import shutil
 from datetime import timedelta
 from random import Random
 
+from advice import edits_in
 from law import Law, steps_of
 from platforms import worksheet_of
 from semester import COURSE_WITH_MARKS, DEADLINES, STUDENTS, Semester
@@ -61,6 +62,14 @@ class Export(Law):
                     changed.append(seed)
         at_least(1, changed)
 
+    def release_held_grades(self):
+        """The formats for one student refuse a grade that needs review, and say how to settle it."""
+        for student in ("bob", "dan"):
+            for _ in range(4):  # a review may have several causes
+                said = self.grader.attempt(["export", "github", "grades", "--submission", student]).stderr
+                for edit in edits_in(said, self.grader, Random(1))[:1]:
+                    edit()
+
     def test_each_format(self):
         grader = self.grader
         for seed in self.seeds:
@@ -70,6 +79,7 @@ class Export(Law):
                           "dan/result.json": '{"classroom": "systems", "submission": "submit/1"}',
                           "dan/kvserver/clerk.cc": "// Not begun.\n"})
             grader.run(["grade", "dan", "--stages", "1A", "--out", "grades"])
+            self.release_held_grades()
             refusal = grader.attempt(["export", "whatsoever", "grades"]).stderr
             names = at_least(17, refusal.partition("there are ")[2].rstrip(".\n").split(", "))
             with self.example(seed=seed, format="anonymous"):
