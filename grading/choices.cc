@@ -22,6 +22,7 @@
 #include "runner/system/output_file.h"
 #include "runner/system/sort.h"
 #include "runner/system/status_macros.h"
+#include "sim/rules.h"
 
 namespace grading {
 namespace {
@@ -102,6 +103,25 @@ absl::StatusOr<Way> ChooseWay(const std::string& asked, const Course& course,
   const StoredResult* last = LastWith(RecordedWay, stage, store);
   return ParseWay(asked.empty() ? course.counting : asked)
       .value_or(last == nullptr ? Way::kByShare : last->score.way);
+}
+
+// A result of an earlier release shows the rule only by a violation.
+std::string RecordedRaces(const StoredResult& result) {
+  if (!result.races.empty()) return result.races;
+  for (const TestResult& test : result.runs.tests) {
+    for (const Run& run : test.runs) {
+      if (run.Violates(sim::run_rules::kNoRace)) return "rule";
+    }
+  }
+  return "";
+}
+
+bool ChooseRaceIsRule(const Course& course, const std::string& stage, const Store& store) {
+  if (course.states_races) return course.race_is_rule;
+  if (const StoredResult* last = LastWith(RecordedRaces, stage, store))
+    return RecordedRaces(*last) == "rule";
+  // The warning was the default of the releases that recorded no choice.
+  return LastWith(RecordedWay, stage, store) == nullptr;
 }
 
 // ---- Seeds and keys. ----
@@ -235,6 +255,8 @@ void PrintKeptChoices(const GradeOptions& options, const Course& course) {
     if (options.campaign.seeds.empty() && it.seeds != SharedSeeds(course))
       kept.insert("--seeds " + it.seeds);
   }
+  if (!course.states_races && !chosen.warned_stages.empty())
+    kept.insert("races = \"warning\" for " + absl::StrJoin(chosen.warned_stages, " and "));
   if (!kept.empty()) Print(absl::StrCat("This folder keeps ", absl::StrJoin(kept, ", "), ".\n"));
 }
 
@@ -283,6 +305,8 @@ absl::StatusOr<Choices> MakeChoices(const GradeOptions& options, const Catalog& 
     if (!LabOf(all.labs, stage.program).manifest.builds_on.empty()) on_raft.push_back(stage);
     ASSIGN_OR_RETURN(const Way way, ChooseWay(options.counting, all.course, stage.name, store));
     choices.countings.push_back({stage.name, way});
+    if (!ChooseRaceIsRule(all.course, stage.name, store))
+      choices.warned_stages.push_back(stage.name);
     ASSIGN_OR_RETURN(StageSeeds seeds, chooser.Choose(stage.name));
     // The parts of a plan may run in another working folder.
     if (!IsRange(seeds.seeds))

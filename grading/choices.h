@@ -1,9 +1,9 @@
 // Part of Raftlab, under the MIT License (see LICENSE).
 //
-// The choices that decide a stage's runs: its seeds and their key, the Raft, the strategy and the scoring policy.
-// An option comes first, then course.toml, and then the folder. The folder's choices are read from its last results,
-// so a withdrawn command leaves none behind. A new stage continues those of the stage that was graded last, except
-// for the scoring policy.
+// The choices that decide a stage's runs: its seeds and their key, the Raft, the strategy, the scoring policy, and
+// whether data races cost points. An option comes first, then course.toml, and then the folder. The folder's choices
+// are read from its last results, so a withdrawn command leaves none behind. A new stage continues those of the stage
+// that was graded last, except for the scoring policy and the races.
 //
 // The folder has a copy of each key that it has used: course.key, or keys/DIGEST.key for a key that was named.
 

@@ -24,8 +24,9 @@ struct Choices {
   std::string strategy;
   Countings countings;
   std::vector<StageSeeds> seeds;
+  std::vector<std::string> warned_stages;  // as in Campaign
 };
-BOOST_DESCRIBE_STRUCT(Choices, (), (raft, strategy, countings, seeds))
+BOOST_DESCRIBE_STRUCT(Choices, (), (raft, strategy, countings, seeds, warned_stages))
 
 struct GradeOptions {
   CampaignOptions campaign;

@@ -51,6 +51,7 @@ absl::Status MakePlan(const GradeOptions& options, const Site& site, const Catal
   ASSIGN_OR_RETURN(const auto campaign, MakeCampaign("grade", with_strategy, kDefaultGradeSeeds));
   plan->seeds = options.chosen.seeds;
   plan->countings = options.chosen.countings;
+  plan->warned_stages = options.chosen.warned_stages;
   plan->strategy = campaign.strategy;
   RETURN_IF_ERROR(ReadBudget(options.budget, plan));
   ASSIGN_OR_RETURN(plan->catalog, SelectStages(all, options.stages));

@@ -92,8 +92,7 @@ absl::Status Rounds::RunRound(const std::string& stage) {
 
   Campaign part = campaign_;
   std::erase_if(part.tests, [&](const Test& test) { return test.stage != stage; });
-  part.first_place = begin;
-  part.all_seeds = seeds.size();
+  for (const Test& test : part.tests) part.watched_seeds[test.name] = WatchedSeed(seeds);
   part.seeds = {seeds.begin() + static_cast<ptrdiff_t>(begin),
                 seeds.begin() + static_cast<ptrdiff_t>(end)};
   bool was_postponed = false;

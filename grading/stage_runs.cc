@@ -62,8 +62,7 @@ absl::Status RunBuilt(const GradingPlan& plan, const LabBuilds& builds, const Si
   Campaign campaign = {.command = "grade",
                        .strategy = plan.strategy,
                        .countings = plan.countings,
-                       .race_is_rule = plan.catalog.course.race_is_rule,
-                       .is_for_class = true,
+                       .warned_stages = plan.warned_stages,
                        .jobs_now = plan.jobs,
                        .deadline = plan.budget.deadline()};
   for (const auto& [program, built] : builds) {
@@ -106,6 +105,7 @@ void BeginResult(const GradingPlan& plan, const Stage& stage, StoredResult* resu
   result->compiler = plan.compiler;
   result->raft.clear();
   if (RunsOnRaft(plan.catalog)) result->raft = plan.reference_raft ? "reference" : "own";
+  result->races = std::ranges::count(plan.warned_stages, stage.name) > 0 ? "warning" : "rule";
   result->build = {};
   result->runs = {.command = "grade", .strategy = plan.strategy};
   result->score = {.stage = stage, .way = WayOf(plan.countings, stage.name)};
@@ -119,7 +119,7 @@ absl::Status PlanRuns(const GradingPlan& plan, const Site& site, StoredResult* r
                                   is_on_reference ? "reference\n" : "", plan.strategy, "\n",
                                   absl::StrJoin(seeds, " "));
   if (result->score.way != Way::kStrict) absl::StrAppend(&runs, "\n", WayName(result->score.way));
-  if (plan.catalog.course.race_is_rule) absl::StrAppend(&runs, "\nraces");
+  if (result->races == "rule") absl::StrAppend(&runs, "\nraces");
   // The same files are graded anew when a doubt about them has come or gone.
   for (const Finding& finding : result->findings) {
     if (RequiresReview(finding))

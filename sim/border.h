@@ -71,6 +71,7 @@ struct Origin {
   std::vector<Frame> frames;  // innermost first
   Frame start = {};           // the call of sim::Go, or of Service::Handle
   Nanos at = 0;  // the machine's clock in that code; known only in the run's own process
+  bool is_memory_error = false;  // this code has made a proven one (races/misuse.h)
 };
 
 // From the student's side to the judge.

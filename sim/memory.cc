@@ -159,7 +159,7 @@ void Free(void* block) {
 }
 
 void FreeLarge(void* block) {
-  if (races::g_looks_closely && races::IsWatchedFiber() && block != nullptr) {
+  if (races::IsWatchedFiber() && block != nullptr) {
     const size_t bytes = BytesInLibc(block);
     block = races::NoteFree(std::memset(block, kFreedByte, bytes), bytes, /*is_small=*/false);
   }

@@ -200,8 +200,8 @@ void StartScheduler() { TheScheduler(); }
 
 Fiber* TakeFiber() {
   Scheduler& scheduler = TheScheduler();
-  // In a close look, a stack rests before its next use. So an old pointer meets no new variable.
-  const size_t resting = races::g_looks_closely ? 256 : 0;
+  // With the race detector, a finished stack stays in quarantine, so an old pointer meets no new variable.
+  const size_t resting = races::g_looks_closely ? 256 : races::g_has_history ? 16 : 0;
   if (scheduler.idle.size() > resting) {
     const auto taken = scheduler.idle.end() - 1 - static_cast<ptrdiff_t>(resting);
     Fiber* fiber = *taken;

@@ -137,20 +137,27 @@ function(raftlab_graded_tests lab)
   endif()
 endfunction()
 
+# A course may make data races and memory errors warnings. Without that entry, the value is not OFF.
+set(races rule)
+if(EXISTS ${PROJECT_SOURCE_DIR}/course.json)
+  set_property(DIRECTORY APPEND PROPERTY CMAKE_CONFIGURE_DEPENDS ${PROJECT_SOURCE_DIR}/course.json)
+  file(READ ${PROJECT_SOURCE_DIR}/course.json course_text)
+  string(JSON race_is_rule ERROR_VARIABLE ignored GET "${course_text}" race_is_rule)
+  if(race_is_rule STREQUAL "OFF")
+    set(races warning)
+  endif()
+endif()
+
 foreach(lab ${raftlab_labs})
   raftlab_graded_tests(${lab})
   # One seed each under ctest, with a label for each stage; ./lab test runs more.
-  set(no_races)
-  # LAB_STAFF begin
-  set(no_races FAIL_REGULAR_EXPRESSION "warning: data race")
-  # LAB_STAFF end
   foreach(stage ${${lab}_stages})
     # gtest_discover_tests() splits a list into several properties, but ctest adds up repeated LABELS.
     set(labels LABELS stage LABELS ${stage})
     if(stage IN_LIST ${lab}_core)
       list(APPEND labels LABELS quick)
     endif()
-    gtest_discover_tests(${lab}_tests TEST_FILTER "*${stage}.*" TEST_LIST tests_${stage}
-      PROPERTIES ${labels} TIMEOUT 300 ${no_races} DISCOVERY_TIMEOUT 60 DISCOVERY_MODE PRE_TEST)
+    gtest_discover_tests(${lab}_tests TEST_FILTER "*${stage}.*" TEST_LIST tests_${stage} EXTRA_ARGS --races ${races}
+      PROPERTIES ${labels} TIMEOUT 300 DISCOVERY_TIMEOUT 60 DISCOVERY_MODE PRE_TEST)
   endforeach()
 endforeach()

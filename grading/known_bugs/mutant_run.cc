@@ -21,6 +21,7 @@
 #include "runner/system/output_file.h"
 #include "runner/system/process.h"
 #include "runner/system/status_macros.h"
+#include "sim/rules.h"
 #include "tests/harness/freedom.h"
 
 namespace grading {
@@ -111,12 +112,22 @@ class OneMutant {
             .silence = absl::Minutes(10)};
   }
 
+  // The detector is slow, so only a bug that lists one of its rules gets it.
+  Job JobFor(const std::string& test, uint64_t seed) const {
+    const bool is_watched = std::ranges::any_of(mutant_.reported_as, [](const std::string& id) {
+      return sim::run_rules::DetectorRule(id) != nullptr;
+    });
+    return {.test = test,
+            .seed = seed,
+            .strategy = std::string(kDefaultStrategy),
+            .finds_races = is_watched,
+            .race_is_rule = is_watched};
+  }
+
   absl::Status RunWitness(const MutantBuild& build) {
     MutantTest& witness = result_.witness;
     if (witness.test.empty() || witness.seeds() > 0) return absl::OkStatus();
-    const Job job{.test = witness.test,
-                  .seed = result_.witness_seed,
-                  .strategy = std::string(kDefaultStrategy)};
+    const Job job = JobFor(witness.test, result_.witness_seed);
     return Pool(
                OptionsFor(build), {job},
                [&](const grading::Run& run) { Record(mutant_, run, &witness); }, [] {})
@@ -126,11 +137,8 @@ class OneMutant {
   absl::Status Search(const MutantBuild& build) {
     const std::vector<MutantRun> runs = AllRuns(plan_);
     std::vector<Job> jobs;
-    for (const MutantRun& run : runs) {
-      jobs.push_back({.test = plan_.tests[run.test].name,
-                      .seed = mutant_.SeedOfRun(run.seed),
-                      .strategy = std::string(kDefaultStrategy)});
-    }
+    for (const MutantRun& run : runs)
+      jobs.push_back(JobFor(plan_.tests[run.test].name, mutant_.SeedOfRun(run.seed)));
     const absl::Time start = absl::Now();
     const double before = result_.real_seconds;
     absl::Time kept = start;

@@ -50,8 +50,8 @@ BOOST_DESCRIBE_STRUCT(LogRecord, (),
                        has_namesake, receipts))
 BOOST_DESCRIBE_STRUCT(StoredResult, (),
                       (submission, source, owners, has_namesake, receipts, files, digest, run,
-                       judge, plan, graded, framework, compiler, raft, findings, build, runs, score,
-                       arrived))
+                       judge, plan, graded, framework, compiler, raft, races, findings, build, runs,
+                       score, arrived))
 
 namespace {
 

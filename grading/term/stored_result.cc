@@ -138,7 +138,7 @@ std::set<std::string> TestNames(const StoredResult& result) {
 
 bool HaveSameTests(const StoredResult& a, const StoredResult& b) {
   const auto conditions = [](const StoredResult& it) {
-    return std::tie(it.judge, it.runs.seeds, it.runs.strategy, it.score.way);
+    return std::tie(it.judge, it.runs.seeds, it.runs.strategy, it.score.way, it.races);
   };
   return conditions(a) == conditions(b) && TestNames(a) == TestNames(b);
 }

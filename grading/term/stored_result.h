@@ -92,6 +92,8 @@ struct StoredResult {
   std::string framework;           // Raftlab's version and commit
   std::string compiler;
   std::string raft;  // the Raft below the services: "own", "reference", or empty
+  // What a data race or a memory error was: "rule" or "warning". Results before 0.23.0 do not say.
+  std::string races = {};
 
   // The outcome.
   std::vector<Finding> findings;
@@ -133,7 +135,7 @@ std::vector<const StoredResult*> CurrentResults(const std::vector<StoredResult>&
 std::set<std::string> TestNames(const StoredResult& result);
 
 // Can the points of two results of one stage be compared? They need the same judge, tests, seeds,
-// schedules and scoring policy.
+// schedules, scoring policy and choice about data races.
 bool HaveSameTests(const StoredResult& a, const StoredResult& b);
 
 }  // namespace grading

@@ -29,7 +29,7 @@ class Course:
     points: Points  # only the changed ones
     dropped: list[str]
     counting: str  # "by-share", "by-mistake" or "strict"; empty if the course does not say
-    race_is_rule: bool
+    race_is_rule: bool | None  # None if the course does not say
     schedule: Schedule
     seeds: int  # of each test in a grading; 0 if the course does not say
     key: Path | None  # the file that course.toml names as the course key
@@ -125,7 +125,7 @@ class Course:
         return json.dumps({
             "schema": TREE_SCHEMA, "name": self.name, "skeleton": self.skeleton, "folder": folder,
             **({"counting": self.counting} if self.counting else {}),
-            **({"race_is_rule": True} if self.race_is_rule else {}),
+            **({} if self.race_is_rule is None else {"race_is_rule": self.race_is_rule}),
             "grading": grading,
             "stages": [about(stage) for stage in stages],
             **markings_json([assignment.by_hand for assignment in self.schedule.assignments], stages, bool(folder)),

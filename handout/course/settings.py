@@ -34,7 +34,7 @@ class Settings:
     points: dict[str, float]
     dropped: list[str]
     counting: str  # empty if the course does not say
-    race_is_rule: bool
+    race_is_rule: bool | None  # None if the course does not say
     schedule: Schedule
     seeds: int  # of each test in a grading; 0 if the course does not say
     key: str  # the path of the course key, from the course's folder; empty if the course names none
@@ -63,11 +63,12 @@ def _settings_in(table: Table) -> Settings:
     counting = text_in(table, "counting", "")
     if "counting" in table and counting not in _COUNTINGS:
         raise Mistake(f"counting must be {' or '.join(_COUNTINGS)}, not {counting!r}.")
-    races = text_in(table, "races", "warning")
+    races = text_in(table, "races", "rule")
     if races not in ("warning", "rule"):
         raise Mistake(f"races must be 'warning' or 'rule', not {races!r}.")
     shares = _shares(table)
-    return Settings(name=name.strip(), skeleton=skeleton, counting=counting, race_is_rule=races == "rule",
+    return Settings(name=name.strip(), skeleton=skeleton, counting=counting,
+                    race_is_rule=races == "rule" if "races" in table else None,
                     shares=shares, points=_points(table), schedule=read_schedule(table, shares, _KEYS),
                     seeds=_seeds(table), key=text_in(table, "key", ""),
                     released=text_in(table, "released", "") if "released" in table else None, dropped=_dropped(table))

@@ -135,13 +135,25 @@ class Races(unittest.TestCase):
         self.assertTrue(run["isolated"])
         self.assertIn("raft::Raft::GetState", "".join(races_of(run)))
 
-    def test_a_course_can_make_it_a_rule(self):
+    def test_as_a_rule_it_is_conduct_and_its_command_replays_it(self):
         [run] = runs_of(self.program, self.TESTS, finds_races=True, race_is_rule=True)
-        self.assertEqual((run["rule"]["id"], run["is_excused"]), ("run.no-race", True))
+        self.assertEqual((run["rule"]["id"], run["is_excused"], run["stop_at"]), ("run.no-race", True, "run.no-race"))
+        self.assertRegex(run["report"], r"(?s)raft/raft.cc:\d+ raft::Raft::GetState.*--seed 1 --stop-at run.no-race")
+        [strict] = runs_of(self.program, self.TESTS, finds_races=True, race_is_rule=True, is_strict=True)
+        self.assertEqual((strict["rule"]["id"], strict["is_excused"]), ("run.no-race", False))
+
+    def test_a_replay_fails_unless_the_race_is_a_warning(self):
+        for verb, words, code in (("--replay", [], 1), ("--explain", [], 1), ("--replay", ["--races", "warning"], 0),
+                                  ("--replay", ["--races", "warning", "--stop-at", "run.no-race"], 1)):
+            with self.subTest(verb=verb, words=words):
+                done = subprocess.run([*self.program, verb, *self.TESTS, "--seed", "1", *words],
+                                      stdout=subprocess.PIPE, text=True, check=False)
+                self.assertEqual((done.returncode, "rule run.no-race" in done.stdout), (code, code == 1))
+                self.assertIn("raft::Raft::GetState", done.stdout)
 
 
 class Variants(unittest.TestCase):
-    def test_no_variant_has_a_race(self):
+    def test_no_variant_has_a_race_or_a_memory_error(self):
         libraries = built("variant-*")
         self.assertGreater(len(libraries), 8)
         for library in libraries:
@@ -150,7 +162,9 @@ class Variants(unittest.TestCase):
             tests = [test for test in tests if re.search(r"Windows|Swarm|^(Kv1|Lock1|Job|LogS)", test)]
             for seed in range(1, 6 if "seeded" in library else 2):
                 with self.subTest(library=library, seed=seed), mock.patch.dict(os.environ, RAFTLAB_DRAW=str(seed)):
-                    self.assertEqual([race for run in runs_of(program, tests, seed, finds_races=True) for race in races_of(run)], [])
+                    runs = runs_of(program, tests, seed, finds_races=True, race_is_rule=True)
+                    self.assertEqual([warning["text"] for run in runs for warning in run["warning_records"]
+                                      if warning["kind"] in ("race", "memory-error")], [])
 
 
 if __name__ == "__main__":

@@ -73,6 +73,28 @@ TEST_F(FakeGrading, TimeBeforeTheRunsCountsAgainstTheBudget) {
   EXPECT_EQ(late.lost, 0);
 }
 
+TEST_F(FakeGrading, EachTestIsWatchedOnceLocallyAndAtTheGrader) {
+  using Seeds = std::vector<uint64_t>;
+  Seeds watched;
+  campaign_.on_answer = [&](const Job& job, const auto&) {
+    EXPECT_TRUE(job.race_is_rule);
+    if (job.finds_races) watched.push_back(job.seed);
+  };
+  GradeAfter(0);
+  EXPECT_EQ(watched, Seeds{2});
+
+  campaign_.tests = {{.name = "Raft2A.X", .stage = "2A", .program = "fake"}};
+  campaign_.prints_table = false;
+  const std::pair<Seeds, uint64_t> cases[] = {
+      {{1}, 1}, {{1, 2, 3, 4, 5, 6, 7, 8}, 2}, {{11, 12, 13, 14, 15, 16, 17}, 12}, {{2, 5}, 2}};
+  for (const auto& [seeds, expected] : cases) {
+    watched.clear();
+    campaign_.seeds = seeds;
+    RunCampaign(campaign_, site_);
+    EXPECT_EQ(watched, Seeds{expected});
+  }
+}
+
 TEST_F(FakeGrading, ASlowStageRunsLastAndAloneLosesSeeds) {
   setenv("FAKE_SLOW", "Raft2A.Slow", 1);
   const std::vector<uint64_t> seeds = {1, 2, 3, 4, 5, 6, 7, 8, 9, 10};

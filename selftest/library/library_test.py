@@ -155,7 +155,7 @@ class ProbeCase(Project):
 
 class Probes(ProbeCase):
     def test_correct_code_passes_without_a_warning(self) -> None:
-        output = self.probe("Passes.*:Outside.*", "--seeds", "11", code=0)
+        output = self.probe("Passes.*:Outside.*", "--seeds", "11", "--races", "rule", code=0)
         self.assertIn("PASSED ] 6 tests", output)
         self.assertNotIn("race", output)
 
@@ -190,6 +190,25 @@ class Probes(ProbeCase):
             self.assertEqual(output.count("data race"), 1, output)
             for fiber in ("one", "other"):
                 self.assertRegex(output, rf'"{fiber}" (reads|writes), and holds [^"]*: \S*probes\.cc:\d+')
+
+    def test_a_proven_finding_is_a_warning_or_a_rule_whose_command_replays_it(self) -> None:
+        for test, rule, what in (("Races.Number", "race", "data race"),
+                                 ("Memory.SmallBlock", "memory-error", "reads freed memory.*freed here"),
+                                 ("Memory.LargeBlock", "memory-error", "reads freed memory"),
+                                 ("Memory.LuckyValue", "memory-error", "reads freed memory"),
+                                 ("Memory.AfterAnotherType", "memory-error", "reads freed memory"),
+                                 ("Memory.LocalOfAnEndedFiber", "memory-error", "a function that has returned"),
+                                 ("Memory.UninitialisedDelay", "memory-error", "an uninitialised value")):
+            with self.subTest(test):
+                self.assertRegex(self.probe(test, "--seeds", "3", code=0), f"warning: .*{what}")
+                report = self.type(self.PROGRAM, f"--gtest_filter={test}", "--seeds", "3", "--races", "rule", code=1)
+                command = shlex.split(re.findall(r"replay: +(.*)", report.replace("\\\n", ""))[0])
+                for text in (report, self.type(*command, code=1)):
+                    self.assertRegex(" ".join(text.split()), rf"{what}.*probes\.cc:\d+.*rule run\.no-{rule}")
+
+    def test_defined_behaviour_violates_no_rule(self) -> None:
+        self.assertIn("the other side sends", self.probe("Harmless.*", "--races", "rule", code=0))
+        self.assertIn("rule or warning", self.probe("Harmless.*", "--races", "error", code=2))
 
     def test_a_search_finds_the_window_and_its_replay_fails_again(self) -> None:
         report = self.type(self.PROGRAM, "--search", "Fails.*", code=1)

@@ -284,6 +284,94 @@ SIM_TEST(Races, DifferentLocks) {
   RunTogether(world, add, add);
 }
 
+// Keeps a read whose value nobody uses.
+template <class T>
+T Load(const T& object) {
+  return static_cast<const volatile T&>(object);
+}
+
+// A new block of the same size would take the place of the freed one.
+void ReadReplacedBlock(
+    sim::World& world, size_t size, const std::function<void(int)>& use, void (*before)() = [] {}) {
+  PlainCluster cluster(world, {.servers = 1});
+  RunOnServer(cluster, [&] {
+    before();
+    auto numbers = std::make_unique<std::vector<int>>(size, 7);
+    const int& last = numbers->back();
+    numbers.reset();
+    numbers = std::make_unique<std::vector<int>>(size, 7);
+    Load(numbers->back());
+    use(Load(last));
+  });
+}
+
+SIM_TEST(Memory, SmallBlock) {
+  ReadReplacedBlock(world, 4, [](int) {});
+}
+
+SIM_TEST(Memory, LargeBlock) {
+  ReadReplacedBlock(world, 10'000, [](int) {});
+}
+
+// The assertion holds in every run without the detector's quarantine.
+SIM_TEST(Memory, LuckyValue) {
+  ReadReplacedBlock(world, 4, [](int last) { EXPECT_EQ(last, 7); });
+}
+
+SIM_TEST(Memory, LocalOfAnEndedFiber) {
+  const auto start_reader = [] {
+    int local = 1;
+    sim::Go("reader", [&local] {
+      SleepMillis(2);
+      Load(local);
+    });
+  };
+  RunTogether(world, start_reader, [] {
+    SleepMillis(1);
+    sim::Go("next owner of the stack", [] { SleepMillis(5); });
+  });
+}
+
+SIM_TEST(Memory, UninitialisedDelay) {
+  PlainCluster cluster(world, {.servers = 1});
+  RunOnServer(cluster, [] {
+    const std::unique_ptr<int> delay(new int);
+    if (Load(*delay) > 0) SleepMillis(1);
+  });
+}
+
+struct Sent {
+  int count = 0;
+};
+BOOST_DESCRIBE_STRUCT(Sent, (), (count))
+
+struct Expected {
+  int total = 0;
+};
+BOOST_DESCRIBE_STRUCT(Expected, (), (total))
+
+void CallWithAnotherType() {
+  labrpc::Service service("Types");
+  service.Handle<Expected>("Take", [](const Expected& args) { return args.total; });
+  labrpc::Serve(service);
+  labrpc::ClientEnd(0).Call<int>("Types.Take", Sent{});
+}
+
+SIM_TEST(Memory, AfterAnotherType) {
+  ReadReplacedBlock(
+      world, 4, [](int) {}, CallWithAnotherType);
+}
+
+SIM_TEST(Harmless, AnotherType) {
+  PlainCluster cluster(world, {.servers = 1});
+  RunOnServer(cluster, CallWithAnotherType);
+}
+
+SIM_TEST(Harmless, UninitialisedValue) {
+  PlainCluster cluster(world, {.servers = 1});
+  RunOnServer(cluster, [] { Load(*std::unique_ptr<int>(new int)); });
+}
+
 SIM_TEST(Passes, SynchronisedFibersDoNotRace) {
   [[maybe_unused]] static int by_std_mutex = 0;
   static std::mutex std_mutex;

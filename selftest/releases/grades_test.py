@@ -223,6 +223,16 @@ class GradesTest(SampleCase):
                 self.expect(0, STAFF_TOOL, "grade", "--withdraw", "1", "--out", folder)
                 self.assertEqual([grade["origins"] for grade in grades_in(folder).values() if grade["origins"]], [])
 
+    def test_a_stage_of_an_earlier_release_keeps_the_warning_for_races(self):
+        folder = self.unpack("gradings-1") / "grades"
+        (self.work / "zoe/kvserver").mkdir(parents=True)
+        (self.work / "zoe/kvserver/server.cc").write_text("int unfinished;")
+        said = self.expect(0, STAFF_TOOL, "grade", "zoe", "--stages", "1A,1C", "--seeds", "1..1", "--out", folder)
+        self.assertIn('races = "warning" for 1A.', said)
+        runs = folder.glob("received/zoe/*/run-1.json")
+        self.assertEqual({run.parent.name[:2]: json.loads(run.read_text())["races"] for run in runs},
+                         {"1A": "warning", "1C": "rule"})
+
     def test_a_log_of_format_1_keeps_its_grades_and_its_withdrawal(self):
         folder = self.unpack("log-1") / "grades"
         before = files_of(folder)

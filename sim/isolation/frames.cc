@@ -188,6 +188,7 @@ void PutOrigins(const std::vector<Origin>& origins, Writer* writer) {
     writer->Text(origin.note);
     PutBacktrace(origin.frames, writer);
     PutBacktrace({origin.start}, writer);
+    writer->Number(origin.is_memory_error);
   }
 }
 
@@ -198,6 +199,7 @@ std::vector<Origin> TakeOrigins(Reader* reader) {
     origin.note = reader->Text().substr(0, kMostTextBytes);
     origin.frames = TakeBacktrace(reader);
     for (Frame& start : TakeBacktrace(reader)) origin.start = std::move(start);
+    origin.is_memory_error = reader->Bool();
   }
   return origins;
 }

@@ -9,6 +9,7 @@
 #include <utility>
 
 #include "sim/choices.h"
+#include "sim/memory.h"
 #include "sim/races/assigned_patterns.h"
 #include "sim/races/lifetimes.h"
 #include "sim/races/shared_statics.h"
@@ -95,8 +96,7 @@ void UpdateHookState() {
   Actor* const seen = is_seen ? g_running : nullptr;
   const bool has_budget = is_seen && seen->accesses_left > 0;
   g_watched = has_budget ? seen : nullptr;
-  const bool checks_each_access = g_looks_closely || g_refills;
-  g_checked = checks_each_access ? seen : g_watched;
+  g_checked = seen;
 }
 
 // Advances the fiber's logical time after a synchronisation, and renews its budget of checked
@@ -249,6 +249,9 @@ void Touch(const void* address, size_t bytes, bool is_write, const void* code) {
   if (g_looks_closely && bytes > 0) {
     CheckAlive(address, is_write ? "writes" : "reads");
     NoteIfStatic(address, is_write);
+  } else if (bytes > 0 && *static_cast<const uint8_t*>(address) == kFreedByte) {
+    // A block in quarantine has this pattern, so no use of it depends on the sampling below.
+    CheckAlive(address, is_write ? "writes" : "reads");
   }
   if (g_watched == nullptr) return;
   if (--g_watched->accesses_left == 0) return UpdateHookState();

@@ -67,27 +67,30 @@ class RecycledMemory {
   std::bitset<kBits> bits_;
 } g_recycled;
 
-// A quarantine: a ring of the blocks that were freed last.
-template <size_t kSize>
+// A quarantine: a ring of the blocks that were freed last. A process calls LookClosely() before its
+// first watched free or never, so the ring's size is constant.
+template <size_t kShort, size_t kLong>
 class FreedBlocks {
  public:
   // Returns the oldest block, which leaves the quarantine, or null while the ring has room.
   void* Add(const FreedBlock& block) {
-    const FreedBlock oldest = std::exchange(blocks_[count_++ % kSize], block);
-    g_recycled.Add(oldest);
+    const FreedBlock oldest = std::exchange(blocks_[Wrap(count_++)], block);
+    if (g_looks_closely) g_recycled.Add(oldest);
     return oldest.begin;
   }
 
   const FreedBlock* Find(const void* address) const {
-    for (size_t age = 1; age <= std::min(count_, kSize); ++age) {
-      const FreedBlock& block = blocks_[(count_ - age) % kSize];
+    for (size_t age = 1; age <= std::min(count_, g_looks_closely ? kLong : kShort); ++age) {
+      const FreedBlock& block = blocks_[Wrap(count_ - age)];
       if (address >= block.begin && address < block.begin + block.bytes) return &block;
     }
     return nullptr;
   }
 
  private:
-  FreedBlock blocks_[kSize];
+  static size_t Wrap(size_t place) { return g_looks_closely ? place % kLong : place % kShort; }
+
+  FreedBlock blocks_[kLong];
   size_t count_;
 };
 
@@ -95,9 +98,9 @@ class FreedBlocks {
 constexpr size_t kLargestMediumBlock = 16 << 10;
 constexpr size_t kLargestQuarantinedBlock = 512 << 10;
 
-FreedBlocks<65'536> g_small_blocks;
-FreedBlocks<1'024> g_medium_blocks;
-FreedBlocks<256> g_large_blocks;
+FreedBlocks<4'096, 65'536> g_small_blocks;
+FreedBlocks<64, 1'024> g_medium_blocks;
+FreedBlocks<8, 256> g_large_blocks;
 std::map<const void*, const Fiber*, std::greater<>>* g_stacks = nullptr;  // by their lowest address
 uint64_t g_stack_uses = 0;
 
@@ -163,18 +166,20 @@ Origin LastOwner(const Fiber& stack, const void* address) {
 [[gnu::noinline]] void TellDeadLocal(const Fiber& stack, const void* address, const char* verb) {
   if (!SeeksMisuse()) return;
   const Unwatched unwatched;
-  TellMisuse(absl::StrCat(verb, " a local variable of a function that has returned"),
-             LastOwner(stack, address));
+  TellMemoryError(absl::StrCat(verb, " a local variable of a function that has returned"),
+                  LastOwner(stack, address));
 }
 
 [[gnu::noinline]] void TellFreed(const FreedBlock* block, const void* address, const char* verb) {
   const Unwatched unwatched;
   if (block == nullptr)
-    return TellMisuse(absl::StrCat(verb, " freed memory, or memory beside a container's elements"));
+    return TellMemoryError(
+        absl::StrCat(verb, " freed memory, or memory beside a container's elements"));
   // The pointer may stem from an earlier block at this address. Then the last free is an innocent one.
-  if (g_recycled.Has(address)) return TellMisuse(absl::StrCat(verb, " freed memory"));
-  TellMisuse(absl::StrCat(verb, " freed memory"),
-             CauseAt(Trail(block->trail), "The memory was freed here"));
+  const bool knows_free = g_looks_closely && !g_recycled.Has(address);
+  if (!knows_free) return TellMemoryError(absl::StrCat(verb, " freed memory"));
+  TellMemoryError(absl::StrCat(verb, " freed memory"),
+                  CauseAt(Trail(block->trail), "The memory was freed here"));
 }
 
 }  // namespace
@@ -201,7 +206,7 @@ void LookClosely() { g_looks_closely = true; }
     return;
   }
   // The search in the quarantines is linear, so only the pattern of freed memory starts it.
-  const bool looks_freed = g_looks_closely && *static_cast<const uint8_t*>(address) == kFreedByte;
+  const bool looks_freed = *static_cast<const uint8_t*>(address) == kFreedByte;
   if (looks_freed && SeeksMisuse()) {
     const FreedBlock* block = g_medium_blocks.Find(address);
     if (block == nullptr) block = g_large_blocks.Find(address);
@@ -242,8 +247,9 @@ void NoteEnd(Fiber* fiber) {
 bool IsStackShared(const Fiber& fiber) { return fiber.history->is_shared; }
 
 void* NoteFree(void* block, size_t bytes, bool is_small) {
-  if (!g_looks_closely || bytes > kLargestQuarantinedBlock) return block;
-  const FreedBlock freed{static_cast<char*>(block), bytes, TrailOf(*CurrentFiber())};
+  if (bytes > kLargestQuarantinedBlock) return block;
+  const FreedBlock freed{static_cast<char*>(block), bytes,
+                         g_looks_closely ? TrailOf(*CurrentFiber()) : Trail{}};
   if (is_small) return g_small_blocks.Add(freed);
   return bytes <= kLargestMediumBlock ? g_medium_blocks.Add(freed) : g_large_blocks.Add(freed);
 }

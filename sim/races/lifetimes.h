@@ -4,8 +4,8 @@
 //
 // The heap knows which blocks are allocated (sim/memory.cc). On the stack of a suspended fiber,
 // only the frames above its wait are alive. But memory that has a new owner looks alive again. So a
-// run with a log keeps freed blocks and finished stacks in quarantine before it reuses them. The
-// run that decides the verdict has no quarantine, so no verdict depends on these checks.
+// run with the detector keeps freed blocks and finished stacks in quarantine before it reuses them.
+// Only a run with a log affords a long quarantine, and the backtrace of each free.
 
 #ifndef RAFTLAB_SIM_RACES_LIFETIMES_H_
 #define RAFTLAB_SIM_RACES_LIFETIMES_H_
@@ -16,8 +16,7 @@
 
 namespace sim::races {
 
-// From here on, freed blocks and stacks stay in quarantine, and every access is checked, not only a
-// sample.
+// From here on, the quarantine is long, and every access is checked, not only a sample.
 void LookClosely();
 extern bool g_looks_closely;
 
@@ -40,8 +39,8 @@ bool IsStackShared(const Fiber& fiber);
 
 // --- The heap. ---
 
-// Puts a freed block into quarantine, with the backtrace of the free. Returns the block that the
-// heap may reuse now: this one if it gets no quarantine, an older one that it has evicted, or null.
+// Puts a freed block into quarantine. Returns the block that the heap may reuse now: this one if it
+// gets no quarantine, an older one that it has evicted, or null.
 // REQUIRES: IsWatchedFiber().
 void* NoteFree(void* block, size_t bytes, bool is_small);
 

@@ -13,28 +13,37 @@
 namespace sim::races {
 namespace {
 
-bool g_has_misuse = false;
+bool g_has_memory_error = false;
 
 std::vector<Origin>& Told() {
   static auto* const told = new std::vector<Origin>;
   return *told;
 }
 
-}  // namespace
-
-bool SeeksMisuse() { return !g_has_misuse && IsWatchedFiber(); }
-
-void TellMisuse(const std::string& what, Origin cause) {
-  g_has_misuse = true;
+void Tell(const std::string& what, Origin cause, bool is_memory_error) {
   const Unwatched unwatched;
   Origin use = OriginHere();
   use.note = absl::StrCat("the fiber \"", use.fiber, "\" ", what);
+  use.is_memory_error = is_memory_error;
   Told() = {std::move(use), std::move(cause)};
   Machine::Current()->Emit({.kind = Output::Kind::kMisuse, .origins = Told()});
 }
 
+}  // namespace
+
+bool SeeksMisuse() { return !g_has_memory_error && IsWatchedFiber(); }
+
+void TellMemoryError(const std::string& what, Origin cause) {
+  g_has_memory_error = true;
+  Tell(what, std::move(cause), /*is_memory_error=*/true);
+}
+
+void TellMisuse(const std::string& what) {
+  if (Told().empty()) Tell(what, /*cause=*/{}, /*is_memory_error=*/false);
+}
+
 std::vector<Origin> ToldMisuse() {
-  if (g_has_misuse || Suspects().empty()) return Told();
+  if (!Told().empty() || Suspects().empty()) return Told();
   return {Suspects().back().origin};
 }
 

@@ -14,15 +14,17 @@
 
 namespace sim::races {
 
-// True if the calling fiber has the detector, and this process has reported no misuse yet. Only the
-// first one is reported, because it may cause the others.
+// True if the calling fiber has the detector, and this process has reported no memory error yet. Only
+// the first one is reported, because it may cause the others.
 bool SeeksMisuse();
 
 // Emits an Output of the kind kMisuse. `what` follows the fiber's name, as in "reads freed memory".
 // `cause` may be another place, with a note of its own. REQUIRES: SeeksMisuse().
-void TellMisuse(const std::string& what, Origin cause = {});
+void TellMemoryError(const std::string& what, Origin cause = {});
+// The same for a likely mistake whose behaviour is defined, and which therefore violates no rule.
+void TellMisuse(const std::string& what);
 
-// Returns the origins of the memory error that TellMisuse() has reported, or else the origin of the latest
+// Returns the origins of the misuse that this process has reported, or else the origin of the latest
 // suspect (uninitialised.h), or none. A crash loses the outputs of its step, so its report asks here.
 std::vector<Origin> ToldMisuse();
 
@@ -31,6 +33,15 @@ std::vector<Origin> ToldMisuse();
 inline bool IsCertain(const std::vector<Origin>& misuse) {
   constexpr size_t kUseAndCause = 2;
   return misuse.size() == kUseAndCause;
+}
+
+inline bool IsMemoryError(const std::vector<Origin>& misuse) {
+  return !misuse.empty() && misuse.front().is_memory_error;
+}
+
+// A run keeps its first memory error, or else its first misuse. `known` may be empty.
+inline bool Supersedes(const std::vector<Origin>& later, const std::vector<Origin>& known) {
+  return known.empty() || (IsMemoryError(later) && !IsMemoryError(known));
 }
 
 }  // namespace sim::races

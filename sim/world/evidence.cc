@@ -64,7 +64,8 @@ void Evidence::AddRace(Trace& trace, NodeId node, Output& output) {
 }
 
 void Evidence::AddMisuse(Trace& trace, NodeId node, Output& output) {
-  if (output.origins.empty() || !misuse.origins.empty()) return;
+  if (output.origins.empty() || !sim::races::Supersedes(output.origins, misuse.origins)) return;
+  output.origins.front().at = output.at;
   if (!sim::races::IsCertain(output.origins)) {
     using Kind = sim::races::Suspect::Kind;
     if (output.id <= static_cast<uint64_t>(Kind::kBoolRegister))

@@ -13,6 +13,7 @@
 #include <utility>
 #include <vector>
 
+#include "sim/races/misuse.h"
 #include "sim/races/uninitialised.h"
 #include "sim/world/impossible_values.h"
 #include "sim/world/marks.h"
@@ -55,6 +56,14 @@ class RefillTrials {
       return std::tie(run.verdict, run.rule.id, run.events, run.virtual_time);
     };
     return course(repeat) != course(original_) || CrashesWithOtherValue(repeat);
+  }
+
+  // A refill also moves blocks to other addresses, which changes the run of a program that orders
+  // pointers. A run without the detector moves them too, but keeps the fill patterns.
+  bool DependsOnAddresses() const {
+    RunOptions plain = options_;
+    plain.finds_races = false;
+    return Differs(ChildRun::Start(plain, body_).Collect());
   }
 
   // Finds a suspect that changes the run, by bisection. A value is often copied before it is used, so
@@ -105,7 +114,10 @@ void DropConstants(const RunResult& repeat, std::vector<Suspect>* suspects) {
 }
 
 // A correct solution has the same suspects in each run, and must not pay for them each time.
-bool IsWorthRefillsAfterPass(const std::vector<Suspect>& suspects) {
+bool IsWorthRefillsAfterPass(const RunOptions& options, const RunResult& result,
+                             const std::vector<Suspect>& suspects) {
+  constexpr uint64_t kMostScoredEvents = 10'000;
+  if (options.is_scored) return result.events <= kMostScoredEvents;
   constexpr int kMostPassedRuns = 8;
   static auto* const runs_with = new std::map<uint64_t, int>;
   bool is_worth = false;
@@ -125,7 +137,7 @@ void Blame(Suspect suspect, RunResult* result) {
 void ExamineSuspects(const RunOptions& options, const RunBody& body, RunResult* result) {
   std::vector<Suspect> suspects = std::exchange(result->suspects, {});
   const bool has_failed = result->verdict != Verdict::kPass && result->verdict != Verdict::kSkip;
-  if (!has_failed && !IsWorthRefillsAfterPass(suspects)) return;
+  if (!has_failed && !IsWorthRefillsAfterPass(options, *result, suspects)) return;
   // Such a run ends at another event each time, so a difference would prove nothing.
   if (result->by_real_clock || result->rule.id == run_rules::kRealTime.id) return;
 
@@ -136,7 +148,10 @@ void ExamineSuspects(const RunOptions& options, const RunBody& body, RunResult* 
     const RunResult repeat = trials.Run(RefillOfAll(bytes, suspects, has_failed));
     DropConstants(repeat, &suspects);
     if (suspects.empty()) return;
-    if (trials.Differs(repeat)) return Blame(trials.Bisect(bytes, suspects), result);
+    if (!trials.Differs(repeat)) continue;
+    Suspect culprit = trials.Bisect(bytes, suspects);
+    culprit.origin.is_memory_error = !has_failed && !trials.DependsOnAddresses();
+    return Blame(std::move(culprit), result);
   }
   const auto untested = std::ranges::find(suspects, Suspect::Kind::kBoolRegister, &Suspect::kind);
   if (untested != suspects.end()) return Blame(*untested, result);
@@ -148,7 +163,7 @@ void ExamineSuspects(const RunOptions& options, const RunBody& body, RunResult* 
   AddWarningOnce(WarningOfHarmlessField(field->origin), &result->warnings);
 }
 
-// Only a run with a log has the quarantine that tells where memory was freed. A failed run gets such a
+// Only a run with a log records where memory was freed. A failed run gets such a
 // repeat anyway. For the warning of a passed run, one repeat serves all runs with the same use.
 void AddCauseOfMisuse(const RunOptions& options, const RunBody& body, RunResult* result) {
   const bool has_cause = !result->misuse.back().frames.empty();
@@ -158,11 +173,13 @@ void AddCauseOfMisuse(const RunOptions& options, const RunBody& body, RunResult*
   const auto [known, is_new] = with_causes->try_emplace(warning);
   if (is_new) {
     RunOptions with_log = QuietRepeatOf(options);
-    with_log.verbose = true;
+    with_log.verbose = with_log.finds_races = true;
     known->second = ChildRun::Start(with_log, body).Collect().misuse;
   }
-  if (known->second.empty()) return;
+  if (!races::IsMemoryError(known->second)) return;
+  const Nanos at = result->misuse.front().at;
   result->misuse = known->second;
+  result->misuse.front().at = at;
   PutMisuseFirst(result);
 }
 
@@ -196,7 +213,7 @@ std::string FindUnstableField(const RunOptions& options, const RunBody& body) {
 
 void ExamineFindings(const RunOptions& options, const RunBody& body, RunResult* result) {
   if (!result->suspects.empty()) return ExamineSuspects(options, body, result);
-  if (!result->misuse.empty() && result->verdict == Verdict::kPass)
+  if (races::IsMemoryError(result->misuse) && result->verdict == Verdict::kPass)
     AddCauseOfMisuse(options, body, result);
 }
 

@@ -14,7 +14,8 @@ namespace sim {
 
 // Repeats a run that has suspects with other bytes in uninitialised memory (races/uninitialised.h). If the
 // run then takes another course, the responsible suspect becomes the result's misuse. Harmless suspects
-// cost two repeats without a log, and a run without findings costs none. The verdict never changes.
+// cost two repeats without a log, and a run without findings costs none. The verdict never changes, but
+// in a passed run, the misuse may be a proven memory error.
 void ExamineFindings(const RunOptions& options, const RunBody& body, RunResult* result);
 
 // Returns the judge's lines about a run's messages and saves. Unlike in a replay, the servers run as `options`

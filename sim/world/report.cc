@@ -154,10 +154,12 @@ ReportSection SideFindingsOf(const RunResult& result) {
   }
   for (const races::Suspect& field : result.suspects)
     lines.push_back(DescribeHarmlessField(field.origin));
-  return {SectionKind::kSideFindings,
-          result.races.empty() ? "also found, possibly a separate mistake"
-                               : "also found, and may be the cause",
-          LinesOf(lines)};
+  const bool may_be_cause =
+      !result.races.empty() && run_rules::DetectorRule(result.rule.id) == nullptr;
+  return {
+      SectionKind::kSideFindings,
+      may_be_cause ? "also found, and may be the cause" : "also found, possibly a separate mistake",
+      LinesOf(lines)};
 }
 
 std::pair<std::string, std::string> Split(const std::string& message, bool at_semicolon) {

@@ -26,7 +26,7 @@
 namespace sim {
 
 BOOST_DESCRIBE_STRUCT(Frame, (), (module, offset))
-BOOST_DESCRIBE_STRUCT(Origin, (), (fiber, note, frames, start, at))
+BOOST_DESCRIBE_STRUCT(Origin, (), (fiber, note, frames, start, at, is_memory_error))
 namespace races {
 BOOST_DESCRIBE_STRUCT(Suspect, (), (kind, origin))
 }
@@ -141,7 +141,10 @@ void PointToMemoryError(RunResult* result) {
 void AddMisuse(const World& world, const Failure& failure, RunResult* result) {
   const std::vector<Origin> late = failure.misuse.empty() ? races::ToldMisuse() : failure.misuse;
   result->misuse = world.misuse().origins;
-  if (result->misuse.empty() && races::IsCertain(late)) result->misuse = late;
+  if (races::IsCertain(late) && races::Supersedes(late, result->misuse)) {
+    result->misuse = late;
+    result->misuse.front().at = world.now();
+  }
   if (!result->misuse.empty()) return;  // it may have caused the suspects
   if (!late.empty()) races::AddSuspect({.origin = late.front()});
   result->suspects = races::Suspects();

@@ -42,6 +42,7 @@ struct RunOptions {
   Nanos look_from = 0;              // return the events between these two moments
   Nanos look_until = 0;
   bool finds_races = false;
+  bool is_scored = false;  // its findings cost points, so they must not depend on earlier runs
 };
 
 // One event of a story.

@@ -27,6 +27,7 @@
 #include "sim/world/findings.h"
 #include "sim/world/own_code.h"
 #include "sim/world/report.h"
+#include "tests/harness/detector_rules.h"
 #include "tests/harness/real_files.h"
 #include "tests/harness/runner.h"
 #include "tests/harness/seeds.h"
@@ -44,24 +45,24 @@ struct SeedFlags {
   SeedRange range() const { return seeds.value_or(default_seeds); }
 };
 
+// A run with the detector costs several times as much, and most races show with any seed. `place`
+// counts the test's `seeds` from 0.
+bool FindsRaces(uint64_t place, uint64_t seeds) { return seeds == 1 || place % 5 == 1; }
+
 // The runs of one test. Several may be under way, but the results come in the order of the seeds.
 class SeedRuns {
  public:
-  SeedRuns(const LabTest& test, const SeedFlags& flags) : body_(BodyOf(test)), flags_(flags) {}
+  SeedRuns(const LabTest& test, const SeedFlags& flags)
+      : test_(test), body_(BodyOf(test)), flags_(flags) {}
 
-  sim::RunOptions OptionsAt(uint64_t place) const {
-    return {.seed = flags_.range().first + place,
-            .strategy = flags_.strategy,
-            .finds_races = FindsRaces(place, flags_.range().size())};
-  }
-
-  // REQUIRES: the calls have the places 0, 1, 2 and so on.
-  sim::RunResult Take(uint64_t place) {
+  // Also sets the options that repeat the run. REQUIRES: the calls have the places 0, 1, 2 and so on.
+  sim::RunResult Take(uint64_t place, sim::RunOptions* options) {
     while (started_.size() < flags_.jobs && place + started_.size() < flags_.range().size())
       started_.push_back(sim::ChildRun::Start(OptionsAt(place + started_.size()), body_));
-    sim::RunResult result = started_.front().Collect();
+    *options = OptionsAt(place);
+    sim::RunResult result = WithPlainVerdict(started_.front().Collect(), test_, options);
     started_.pop_front();
-    sim::ExamineFindings(OptionsAt(place), body_, &result);
+    sim::ExamineFindings(*options, body_, &result);
     return result;
   }
 
@@ -70,6 +71,13 @@ class SeedRuns {
   }
 
  private:
+  sim::RunOptions OptionsAt(uint64_t place) const {
+    return {.seed = flags_.range().first + place,
+            .strategy = flags_.strategy,
+            .finds_races = FindsRaces(place, flags_.range().size())};
+  }
+
+  const LabTest& test_;
   const sim::RunBody body_;
   const SeedFlags& flags_;
   std::deque<sim::ChildRun> started_;
@@ -107,14 +115,17 @@ void RunUnderGoogleTest(const LabTest& test, const SeedFlags& flags) {
   std::vector<uint64_t> failed;
   SeedRuns runs(test, flags);
   for (uint64_t place = 0; place < flags.range().size(); ++place) {
-    const sim::RunOptions options = runs.OptionsAt(place);
-    const sim::RunResult first = runs.Take(place);
+    sim::RunOptions options;
+    const sim::RunResult first = runs.Take(place, &options);
+    const sim::Rule* const finding = FailingFinding(first);
     if (!failed.empty()) {  // one report is enough
-      if (first.verdict != sim::Verdict::kPass && first.verdict != sim::Verdict::kSkip)
-        failed.push_back(options.seed);
+      const bool has_failed =
+          first.verdict != sim::Verdict::kPass && first.verdict != sim::Verdict::kSkip;
+      if (has_failed || finding != nullptr) failed.push_back(options.seed);
       continue;
     }
-    const ConfirmedRun run = Confirm(test, options, first);
+    const ConfirmedRun run = finding != nullptr ? ReportFinding(*finding, first, test, options)
+                                                : Confirm(test, options, first);
     if (run.result.verdict == sim::Verdict::kSkip) skipped = run.result.message;
     passed = passed || run.result.verdict == sim::Verdict::kPass;
     if (run.report.empty()) {

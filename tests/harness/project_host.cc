@@ -15,6 +15,7 @@
 #include "sim/limits.h"
 #include "sim/world/gdb_frames.h"
 #include "sim/world/symbolize.h"
+#include "tests/harness/detector_rules.h"
 #include "tests/harness/host.h"
 #include "tests/harness/real_files.h"
 #include "tests/harness/runner.h"
@@ -93,6 +94,7 @@ std::string PrepareHosts(std::vector<std::string>* arguments) {
     if (!complaint.empty()) return complaint;
   }
   limits.stack_kib = (limits.stack_kib + 63) / 64 * 64;  // whole pages on each processor
+  RaceIsRule() = false;  // a project's tests decide for themselves what fails
   ReplayWords() = QuotedProgram() + " --replay";
   sim::ShowSourcesOfOtherProjects();
   WatchRealFiles("sim::SaveState and BootImage::state (sim/save_state.h)");

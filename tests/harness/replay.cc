@@ -10,6 +10,7 @@
 #include <signal.h>
 #include <sstream>
 #include <unistd.h>
+#include <utility>
 
 #include "absl/strings/ascii.h"
 #include "absl/strings/numbers.h"
@@ -27,6 +28,7 @@
 #include "sim/world/run.h"
 #include "sim/world/shared_variables.h"
 #include "sim/world/wrap.h"
+#include "tests/harness/detector_rules.h"
 #include "tests/harness/picture.h"
 #include "tests/harness/real_files.h"
 #include "tests/harness/registry.h"
@@ -238,6 +240,16 @@ sim::RunBody StoppingBody(const Request& request) {
   };
 }
 
+// A data race or a memory error has no shorter story than its report.
+bool FailsByFinding(const Request& request) {
+  sim::RunOptions options = request.options;
+  options.finds_races = true;
+  options.record_run = false;
+  const sim::RunResult result =
+      JudgeReplay(sim::RunInChild(options, BodyOf(*request.test)), *request.test, options);
+  return sim::run_rules::DetectorRule(result.rule.id) != nullptr;
+}
+
 int ExplainRun(const Request& request) {
   if (TheExplanation() == nullptr) {
     std::cerr << "this handout does not have ./lab explain; ./lab replay "
@@ -300,7 +312,8 @@ void AddEvidenceOfVariables(const Request& request, sim::RunResult* result) {
 int PrintStory(const Request& request) {
   sim::RunOptions options = request.options;
   options.verbose = options.finds_races = true;
-  sim::RunResult result = sim::RunInChild(options, BodyOf(*request.test));
+  sim::RunResult result =
+      JudgeReplay(sim::RunInChild(options, BodyOf(*request.test)), *request.test, options);
   if (result.verdict == sim::Verdict::kPass || result.verdict == sim::Verdict::kSkip) return 0;
   AddEvidenceOfVariables(request, &result);
   const std::string& name = request.test->about.name;
@@ -325,7 +338,9 @@ void WarnIfRunDiffers(const Request& request, const sim::RunResult& recorded) {
   sim::RunOptions quiet = request.options;
   quiet.verbose = quiet.finds_races = quiet.record_run = quiet.print_lines = false;
   const sim::RunResult plain = sim::RunInChild(quiet, BodyOf(*request.test));
-  if (plain.hash == recorded.hash && plain.verdict == recorded.verdict) return;
+  // Without the detector, a run cannot violate its rules.
+  const bool is_finding = sim::run_rules::DetectorRule(recorded.rule.id) != nullptr;
+  if (plain.hash == recorded.hash && (plain.verdict == recorded.verdict || is_finding)) return;
   std::cout << absl::StrFormat(
       "warning: without variables and log, this seed gives a different run (%s, hash %016x).\n  "
       "Does the code depend on addresses (a hash map's order), or on freed or uninitialised "
@@ -343,7 +358,8 @@ int PrintVariables(const Request& request) {
                             .until = BoundAt(request.state_at.value_or(request.until), +1)});
   sim::RunOptions options = request.options;
   options.verbose = options.finds_races = true;  // as in a plain replay, freed memory is not reused
-  const sim::RunResult result = sim::RunInChild(options, BodyOf(*request.test));
+  const sim::RunResult result =
+      JudgeReplay(sim::RunInChild(options, BodyOf(*request.test)), *request.test, options);
   if (!result.why_no_variables.empty()) {
     std::cerr << result.why_no_variables;
     return 2;
@@ -391,12 +407,12 @@ int Replay(const std::vector<std::string>& arguments) {
   if (request.lists_shared_variables) return ListSharedVariables(request);
   if (request.finds_wrong_write || request.prints_evidence) return PrintInspection(request);
   if (request.prints_story) return PrintStory(request);
-  if (request.explain) return ExplainRun(request);
+  if (request.explain && !FailsByFinding(request)) return ExplainRun(request);
   if (request.prints_variables()) return PrintVariables(request);
 
   sim::RunOptions& options = request.options;
   options.verbose = options.finds_races = true;
-  options.print_lines = !options.record_run;  // the page has the log
+  options.print_lines = !options.record_run && !request.explain;  // the page has the log
   options.line_filter = [&request](sim::Nanos at, sim::NodeId node, sim::Topic topic) {
     const double seconds = static_cast<double>(at) / 1e9;
     return (request.topics.empty() || request.topics.count(topic) > 0) &&
@@ -407,6 +423,7 @@ int Replay(const std::vector<std::string>& arguments) {
 
   CatchInterrupts();
   sim::RunResult result = sim::RunInChild(options, BodyOf(*request.test));
+  if (g_interrupted == 0) result = JudgeReplay(std::move(result), *request.test, options);
   if (g_interrupted == 0) AddEvidenceOfVariables(request, &result);
   if (g_interrupted != 0) {
     std::cout << "\ninterrupted: the run had not ended\n";

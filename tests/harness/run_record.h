@@ -48,16 +48,11 @@ struct Job {
   std::string stop_at = {};
   bool is_strict = false;
   bool finds_races = false;
-  bool race_is_rule = false;  // and not only a warning
+  bool race_is_rule = false;  // and so is a memory error; otherwise both are only warnings
 };
 BOOST_DESCRIBE_STRUCT(Job, (),
                       (id, test, seed, strategy, log, stop_at, is_strict, finds_races,
                        race_is_rule))
-
-// A watched run costs several times as much, and most races show with any seed. So only some runs of a
-// test look for races. `place` counts the test's `seeds` from 0. The first one
-// is left out if possible, because it may be the only run of a stuck solution.
-inline bool FindsRaces(uint64_t place, uint64_t seeds) { return seeds == 1 || place % 5 == 1; }
 
 // The launcher sets this variable if a replay needs its option --preset.
 inline std::string LabCommand() {
@@ -106,6 +101,13 @@ struct Run {
   void SetWarnings(const std::vector<sim::Warning>& records) {
     warnings = sim::TextsOfWarnings(records);
     warning_records = records;
+  }
+
+  bool Violates(const sim::Rule& wanted) const {
+    for (const Run& later : behind) {
+      if (later.rule.id == wanted.id) return true;
+    }
+    return rule.id == wanted.id;
   }
 
   // The verdict that counts for the test's points.

@@ -32,6 +32,7 @@
 #include "sim/world/report_layout.h"
 #include "sim/world/result_records.h"
 #include "sim/world/signals.h"
+#include "tests/harness/detector_rules.h"
 #include "tests/harness/google_test.h"
 #include "tests/harness/host.h"
 #include "tests/harness/late_tests.h"
@@ -54,6 +55,8 @@ constexpr char kHelp[] = R"(Runs tests in a simulated world. The same seed gives
   --jobs J               J runs at a time (default 1), with the same results
   --count                go on after a failure, and count the seeds that fail
   --strategy NAME        fiber scheduling: random, pct, fifo, mix (default)
+  --races rule|warning   does a data race or a memory error fail its run? The
+                         default is rule in a lab, and warning in other projects
   --gtest_filter=TESTS   only these tests, as in 'Suite.*'; see --gtest_help
 
   --replay TEST --seed S     one run with its log; --node N, --log TOPIC,
@@ -354,6 +357,17 @@ std::vector<std::string> SplitAtEqualsSigns(std::span<char* const> words) {
   return arguments;
 }
 
+// Removes the flag, and returns false if its value is bad.
+bool TakeRacesFlag(std::vector<std::string>* arguments) {
+  const auto flag = std::ranges::find(*arguments, "--races");
+  if (flag == arguments->end()) return true;
+  const std::string value = flag + 1 != arguments->end() ? flag[1] : "";
+  if (value != "rule" && value != "warning") return false;
+  RaceIsRule() = value == "rule";
+  arguments->erase(flag, flag + 2);
+  return true;
+}
+
 // Such a test checks one step of a lab page, and is not graded (tools/runner/ladder.h).
 bool IsStepCheck(const LabTest& test) {
   const bool has_step_suite = test.about.name.starts_with("Step" + test.about.stage + ".");
@@ -388,6 +402,11 @@ int Main(int argc, char** argv) {
   if (const std::string complaint = PrepareHosts(&arguments); !complaint.empty()) {
     std::cerr << complaint << "\n";
     return 3;
+  }
+  if (!TakeRacesFlag(&arguments)) {
+    std::cerr << "--races needs the value rule or warning\n";
+    ReleaseHosts();
+    return 2;
   }
   if (std::erase(arguments, "--variables") > 0) sim::variables::SetQuery({});
   const int code = has("--worker")                       ? ServeJobs(arguments)

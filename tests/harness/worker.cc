@@ -29,6 +29,7 @@
 #include "sim/world/own_code.h"
 #include "sim/world/run.h"
 #include "sim/world/situation.h"
+#include "tests/harness/detector_rules.h"
 #include "tests/harness/host.h"
 #include "tests/harness/registry.h"
 #include "tests/harness/runner.h"
@@ -121,9 +122,9 @@ sim::RunResult EndedBy(const sim::Slip& slip, const sim::RunResult& whole) {
 // True if the run has failed, and each of its failures is among `reported`.
 bool IsReported(const Job& job, const sim::RunResult& whole,
                 const std::set<std::string>& reported) {
-  // Here the repeat also decides points: it may find a race, or show that the machine was only busy.
+  // Here the repeat also decides points: it may show that the machine was only busy.
   const bool may_be_accident = whole.by_real_clock || whole.verdict == sim::Verdict::kHang;
-  if (may_be_accident || job.race_is_rule) return false;
+  if (may_be_accident) return false;
   for (const sim::Slip& slip : whole.slips) {
     if (!reported.contains(KeyOfFailure(job.test, slip.rule.id, ""))) return false;
   }
@@ -139,9 +140,7 @@ ConfirmedRun ConfirmIfNeeded(const StartedJob& started, const sim::RunOptions& o
   const auto known =
       seeds.find(KeyOfFailure(started.job.test, result.rule.id, PlaceOfFailure(result)));
   const bool has_report = known != seeds.end() && known->second < options.seed;
-  // Only the full repeat looks for races.
-  if (has_report && !started.job.race_is_rule)
-    return ConfirmQuietly(*started.test, options, result);
+  if (has_report) return ConfirmQuietly(*started.test, options, result);
   return Confirm(*started.test, options, result);
 }
 
@@ -184,8 +183,8 @@ void AddRest(const StartedJob& started, const sim::RunResult& whole, Run* first)
   first->behind.push_back(RecordOf(started, end));
 }
 
-// A race is a warning, or the run's first broken rule. All runs with one mistake get the same text.
-void AddRaces(const StartedJob& started, const std::vector<sim::Race>& races, Answer* answer) {
+// All runs with one mistake get the same text.
+void AddRaceWarnings(const std::vector<sim::Race>& races, Answer* answer) {
   static std::map<std::string, sim::Warning> known;
   Run* const run = &answer->run;
   for (const sim::Race& race : races) {
@@ -195,26 +194,37 @@ void AddRaces(const StartedJob& started, const std::vector<sim::Race>& races, An
     run->warning_records.push_back(warning);
     answer->race_ids.push_back(absl::BytesToHexString(race.key));
   }
-  if (races.empty() || !started.job.race_is_rule) return;
-  Run rest = *run;
-  if (rest.verdict != sim::Verdict::kPass) {
-    rest.SetWarnings({});
-    rest.behind.clear();
-    run->behind.insert(run->behind.begin(), std::move(rest));
+}
+
+// Adds a violation to a run that has passed or was skipped, after those that the run has already.
+void AddViolation(Run violation, Run* run) {
+  if (run->is_excused) {
+    const bool is_skipped = run->LastVerdict() == sim::Verdict::kSkip;
+    run->behind.insert(run->behind.end() - (is_skipped ? 1 : 0), std::move(violation));
+    return;
   }
-  const sim::Rule& rule = sim::run_rules::kNoRace;
-  run->verdict = rule.verdict;
-  run->rule = rule.Broken();
-  const sim::Warning& race = known[races.front().key];
-  const std::vector<std::string> lines = absl::StrSplit(race.text, '\n');
-  run->report = race.text + "\n";
-  run->message = lines.front();
-  run->sections = {
-      {.kind = sim::ReportSection::Kind::kMessage, .lines = {lines.front()}},
-      {.kind = sim::ReportSection::Kind::kDetail, .lines = {lines.begin() + 1, lines.end()}}};
-  run->places = {race.place, race.subject};
-  run->place.clear();
-  run->is_excused = true;
+  if (run->verdict == sim::Verdict::kSkip && violation.is_excused) {
+    Run end = *run;
+    end.SetWarnings({});
+    run->behind.push_back(std::move(end));
+  }
+  const auto failure = [](Run& it) {
+    return std::tie(it.verdict, it.message, it.rule, it.report, it.stop_at, it.is_excused,
+                    it.sections, it.places);
+  };
+  failure(*run) = failure(violation);
+}
+
+// Only the job's own run counts. The repeat of a failure has the detector, too, but whether there
+// is such a repeat depends on the reports that the caller has.
+void AddFindings(const StartedJob& started, const sim::RunResult& whole, Run* run) {
+  for (const sim::Rule* rule : RulesOfFindings(whole)) {
+    const sim::Verdict end = run->LastVerdict();
+    if (end != sim::Verdict::kPass && end != sim::Verdict::kSkip) return;
+    Run violation = RecordOf(started, ReportFinding(*rule, whole, *started.test, started.options));
+    violation.is_excused = !started.job.is_strict;
+    AddViolation(std::move(violation), run);
+  }
 }
 
 // Reads a job line and starts it; answers at once if it is no job, or if there is no such test.
@@ -244,6 +254,7 @@ void StartJob(const std::string& line, const Reported& reported,
   started.options.variation.stop_at = job->stop_at;
   started.options.variation.is_strict = job->is_strict;
   started.options.finds_races = job->finds_races;
+  started.options.is_scored = job->race_is_rule;
   started.run = sim::ChildRun::Start(started.options, BodyOf(*started.test));
   running->emplace(started.run.pid(), std::move(started));
 }
@@ -260,7 +271,7 @@ void FinishEnded(const std::string& reached, std::map<pid_t, StartedJob>* runnin
     }
     StartedJob started = std::move(it->second);
     running->erase(it);
-    sim::RunResult whole = started.run.Collect();
+    sim::RunResult whole = WithPlainVerdict(started.run.Collect(), *started.test, &started.options);
     if (whole.verdict == sim::Verdict::kPass) {
       sim::ExamineFindings(started.options, BodyOf(*started.test), &whole);
     } else {
@@ -283,7 +294,8 @@ void FinishEnded(const std::string& reached, std::map<pid_t, StartedJob>* runnin
     if (!whole.slips.empty() && run.result.rule == whole.slips.front().rule) {
       AddRest(started, whole, &answer.run);
     }
-    AddRaces(started, whole.races.empty() ? run.result.races : whole.races, &answer);
+    AddRaceWarnings(whole.races.empty() ? run.result.races : whole.races, &answer);
+    if (started.job.race_is_rule) AddFindings(started, whole, &answer.run);
     answer.run.occasions = whole.occasions;
     Print(answer);
   }

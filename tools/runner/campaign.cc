@@ -13,6 +13,7 @@
 #include "absl/strings/str_join.h"
 #include "absl/time/clock.h"
 #include "runner/names.h"
+#include "runner/own_tests.h"
 #include "runner/pool.h"
 #include "runner/results/by_mistake.h"
 #include "runner/results/causes.h"
@@ -137,25 +138,24 @@ class LiveTable {
 
 // The jobs of one program, test by test, so that the first rows appear early.
 std::vector<Job> JobsOf(const Campaign& campaign, const std::string& program) {
-  const auto finds_races = [&campaign](size_t place) {
-    // A repeated seed may have failed by a race, at another place among the seeds.
-    if (campaign.race_is_rule && !campaign.own_seeds.empty()) return true;
-    return tests::FindsRaces(place, std::max(campaign.all_seeds, campaign.seeds.size())) &&
-           (place <= 1 || !campaign.is_for_class || campaign.race_is_rule);
-  };
   std::vector<Job> jobs;
   for (const Test& test : campaign.tests) {
     if (test.program != program) continue;
     const bool is_strict = WayOf(campaign.countings, test.stage) == Way::kStrict;
-    size_t place = campaign.first_place;
-    for (const uint64_t seed : PlannedSeeds(campaign, test.name)) {
+    const bool race_is_rule = std::ranges::count(campaign.warned_stages, test.stage) == 0;
+    const std::vector<uint64_t>& seeds = PlannedSeeds(campaign, test.name);
+    if (seeds.empty()) continue;
+    const auto chosen = campaign.watched_seeds.find(test.name);
+    const uint64_t watched =
+        chosen != campaign.watched_seeds.end() ? chosen->second : WatchedSeed(seeds);
+    for (const uint64_t seed : seeds) {
       jobs.push_back({.test = test.name,
                       .seed = seed,
                       .strategy = campaign.strategy,
                       .stop_at = is_strict ? "" : sim::kFirstOutcome,
                       .is_strict = is_strict,
-                      .finds_races = finds_races(place++),
-                      .race_is_rule = campaign.race_is_rule});
+                      .finds_races = campaign.is_watched && seed == watched,
+                      .race_is_rule = race_is_rule});
     }
   }
   return jobs;
@@ -166,8 +166,10 @@ absl::Status RunRound(const Campaign& campaign, const Site& site, size_t begin, 
                       LiveTable* live) {
   Campaign round = campaign;
   std::erase_if(round.tests, [live](const Test& test) { return live->is_stopped(test); });
-  round.first_place = begin;
-  round.all_seeds = campaign.seeds.size();
+  for (const Test& test : round.tests) {
+    const std::vector<uint64_t>& seeds = PlannedSeeds(campaign, test.name);
+    if (!seeds.empty()) round.watched_seeds[test.name] = WatchedSeed(seeds);
+  }
   const auto narrow = [begin, end](std::vector<uint64_t>& seeds) {
     seeds.resize(std::min(end, seeds.size()));
     seeds.erase(seeds.begin(),
@@ -211,6 +213,21 @@ absl::Status RunRounds(const Campaign& campaign, const Site& site, LiveTable* li
 }
 
 }  // namespace
+
+void Campaign::Follow(const Course& course) {
+  countings = course.countings();
+  if (course.race_is_rule) return;
+  warned_stages = {kOwnStage};
+  for (const CourseStage& stage : course.stages) warned_stages.push_back(stage.name);
+}
+
+uint64_t WatchedSeed(const std::vector<uint64_t>& seeds) {
+  // The first seed should be quick, because it may be the only one of a stuck solution. With the
+  // usual seeds, the second one is 2, and `--failed` must watch it again wherever it is in its list.
+  constexpr uint64_t kUsual = 2;
+  if (std::ranges::count(seeds, kUsual) > 0) return kUsual;
+  return seeds.size() > 1 ? seeds[1] : seeds.front();
+}
 
 absl::StatusOr<std::string> ParseStrategy(const std::string& text) {
   if (text.empty()) return std::string(kDefaultStrategy);

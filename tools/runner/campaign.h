@@ -57,11 +57,11 @@ struct Campaign {
   std::vector<uint64_t> seeds;
   std::string strategy;
   Countings countings;
-  bool race_is_rule = false;
-  bool is_for_class = false;  // then one seed looks for races, unless they cost points
-  // If `seeds` are only a part of the tests' seeds: the place of the first one, and the number of all.
-  size_t first_place = 0;
-  size_t all_seeds = 0;
+  // The stages in which data races and memory errors are only warnings.
+  std::vector<std::string> warned_stages = {};
+  bool is_watched = true;  // each test has one run with the race detector
+  // The WatchedSeed() of each test, by name. It is needed if `seeds` are only a part of the tests' seeds.
+  std::map<std::string, uint64_t> watched_seeds = {};
   int jobs = 1;
   std::function<int()> jobs_now;                 // as in PoolOptions
   absl::Time deadline = absl::InfiniteFuture();  // as in PoolOptions
@@ -83,11 +83,12 @@ struct Campaign {
   std::map<std::string, std::vector<uint64_t>> own_seeds = {};
 
   // Counts as the course does.
-  void Follow(const Course& course) {
-    countings = course.countings();
-    race_is_rule = course.race_is_rule;
-  }
+  void Follow(const Course& course);
 };
+
+// A run with the race detector costs several plain ones, and most races show with any seed. So a
+// test has one such run, whose seed this returns. REQUIRES: there is a seed.
+uint64_t WatchedSeed(const std::vector<uint64_t>& seeds);
 
 // Checks the numbers and the name of the strategy. This does not need the test programs.
 absl::StatusOr<Campaign> MakeCampaign(const std::string& command, const CampaignOptions& options,

@@ -60,7 +60,8 @@ absl::StatusOr<Course> ReadCourse(const std::string& root) {
   if (json.ok() && json->at("grading").is_object())
     json->at("grading").emplace("free_days_order", "");
   if (json.ok()) json->emplace("counting", "");
-  if (json.ok()) json->emplace("race_is_rule", false);
+  if (json.ok()) json->emplace("states_races", json->contains("race_is_rule"));
+  if (json.ok()) json->emplace("race_is_rule", true);
   if (json.ok()) json->emplace("markings", nlohmann::json::array());
   absl::StatusOr<Course> course = json.ok() ? labgob::FromJson<Course>(*json) : json.status();
   if (course.ok()) return course;

@@ -62,8 +62,9 @@ struct Course {
   std::vector<CourseStage> stages;  // in the order of the term
   std::vector<ChangedPoints> points;
   std::vector<std::string> dropped;
-  std::string counting;  // one of kWayNames; empty if the course does not say
-  bool race_is_rule = false;
+  std::string counting;       // one of kWayNames; empty if the course does not say
+  bool race_is_rule = true;   // and so is a memory error; otherwise both are only warnings
+  bool states_races = false;  // course.toml has that choice, and does not leave it to the default
   CourseGrading grading;
   std::vector<Marking> markings;  // of the assignments that have documents or marked parts
 
@@ -80,7 +81,7 @@ struct Course {
 };
 BOOST_DESCRIBE_STRUCT(Course, (),
                       (name, skeleton, folder, stages, points, dropped, counting, race_is_rule,
-                       grading, markings))
+                       states_races, grading, markings))
 
 // The course of the tree `root`.
 absl::StatusOr<Course> ReadCourse(const std::string& root);

@@ -81,8 +81,10 @@ std::vector<std::string> WarningsOf(const Run& run, sim::Warning::Kind kind) {
   return found;
 }
 
-Job IsolatedJobFor(Job job) {
-  if (!job.race_is_rule) job.finds_races = false;  // the detector changes no run
+// The detector changes no run, so the repeat needs it only to find the same violation again.
+Job IsolatedJobFor(Job job, const Run& home) {
+  job.finds_races =
+      home.Violates(sim::run_rules::kNoRace) || home.Violates(sim::run_rules::kNoMemoryError);
   return job;
 }
 
@@ -212,7 +214,7 @@ absl::Status GraderCheck::RepeatIn(const std::string& program,
   for (const HomeRun* home : chosen) {
     if (home->test->program != program) continue;
     homes.push_back(home);
-    jobs.push_back(IsolatedJobFor(home->job));
+    jobs.push_back(IsolatedJobFor(home->job, home->run));
   }
   if (jobs.empty()) return absl::OkStatus();
   RETURN_IF_ERROR(Isolate(program));
@@ -270,7 +272,7 @@ std::string GraderCheck::UnstableFieldOf(const HomeRun& home) const {
   const std::string& program = home.test->program;
   const Launch judge = JudgeOf(site_, program, isolations_.at(program));
   return sim::DescribeUnstableField(log_of({.path = site_.ProgramPath(program)}, home.job),
-                                    log_of(judge, IsolatedJobFor(home.job)));
+                                    log_of(judge, IsolatedJobFor(home.job, home.run)));
 }
 
 GraderCheck::Explanation GraderCheck::Explain(const HomeRun& home, const Run& isolated) const {

@@ -192,7 +192,8 @@ absl::StatusOr<std::vector<std::string>> ReplayArguments(const ReplayOptions& op
 absl::StatusOr<int> ReplayCommand(const ReplayOptions& options, const Site& site) {
   ASSIGN_OR_RETURN(const Catalog catalog, LoadCatalog(site));
   ASSIGN_OR_RETURN(const auto test, FindTest(catalog.CandidatesFor(options.test), options.test));
-  ASSIGN_OR_RETURN(const auto arguments, ReplayArguments(options, test));
+  ASSIGN_OR_RETURN(auto arguments, ReplayArguments(options, test));
+  if (!catalog.course.race_is_rule) arguments.insert(arguments.end(), {"--races", "warning"});
   RETURN_IF_ERROR(CheckIsNoInput("--html", options.html));
   if (!options.submission.empty()) {
     ASSIGN_OR_RETURN(const auto isolation,

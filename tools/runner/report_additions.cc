@@ -11,6 +11,7 @@
 #include "runner/pool.h"
 #include "runner/solution/home_build.h"
 #include "runner/system/process.h"
+#include "sim/rules.h"
 #include "sim/world/report_layout.h"
 
 namespace grading {
@@ -73,11 +74,12 @@ std::vector<std::string> CompleteReport(const Campaign& campaign, const Site& si
   if (run->sections.empty()) return {};
 
   // After a grave C++ error, any variable may be wrong. Isolated servers show no variables, and a
-  // program that counts lines has no hooks.
+  // program that counts lines has no hooks. A finding of the detector has its lines already.
   const bool has_misuse = std::ranges::count(run->sections, sim::ReportSection::Kind::kGraveMisuse,
                                              &sim::ReportSection::kind) > 0;
   sim::VariableEvidence evidence;
-  if (launch.kind == Launch::Kind::kPlain && !has_misuse)
+  const bool needs_variables = !has_misuse && sim::run_rules::DetectorRule(run->rule.id) == nullptr;
+  if (launch.kind == Launch::Kind::kPlain && needs_variables)
     evidence = EvidenceOfVariables(launch.path, *run);
   sim::AddVariableEvidence(evidence, ReplayLine(*run, run->strategy), &run->sections);
   sim::AddSection(CompilerWarnings(site, test.program), &run->sections);

@@ -8,7 +8,7 @@ from collections.abc import Callable
 from typing import NamedTuple
 
 from final_grades import has_only_final_grades
-from outcome import Difference
+from outcome import ABSENT, Difference
 from release import Version
 from reviews import is_due_to_right_reviews
 
@@ -19,7 +19,14 @@ class Correction(NamedTuple):
     reason: str
 
 
+def _publishes_the_warning(difference: Difference) -> bool:
+    change = (difference.output, difference.subject, difference.old, difference.new)
+    return change == ("course.json", "/race_is_rule", ABSENT, "false")
+
+
 CORRECTIONS = [
+    Correction((0, 22, 0), _publishes_the_warning,
+               "Data races fail by default, so a course that chooses the warning publishes that choice."),
     Correction((0, 22, 0), has_only_final_grades,
                "A platform gets only final grades that Raftlab gave, and none that replaces a manual one."),
     Correction((0, 22, 0), is_due_to_right_reviews,

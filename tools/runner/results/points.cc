@@ -11,6 +11,7 @@
 #include "absl/strings/str_join.h"
 #include "runner/results/deductions.h"
 #include "runner/results/main_task.h"
+#include "sim/rules.h"
 
 namespace grading {
 namespace {
@@ -115,10 +116,14 @@ Tally TallyOf(const TestResult& test) {
   Tally tally = {.failed = test.lost, .left_out = test.missing};
   int stalled = 0;
   for (const Run& run : test.runs) {
+    const bool is_finding = sim::run_rules::DetectorRule(run.rule.id) != nullptr;
+    // Under the strict policy, a finding fails its run. Only that run had the detector, so the others
+    // must not outvote it.
+    if (is_finding && !run.is_excused) return {.failed = 1};
     const Verdict end = run.LastVerdict();
     ++(IsFailure(end) ? tally.failed : IsLeftOut(end) ? tally.left_out : tally.passed);
     tally.wrong_answers += IsWrongAnswer(end) ? 1 : 0;
-    stalled += run.is_excused && IsLeftOut(end) ? 1 : 0;
+    stalled += run.is_excused && !is_finding && IsLeftOut(end) ? 1 : 0;
   }
   if (!HasEnoughRuns(tally)) {  // the excused rule keeps the test from its situation
     tally.left_out -= stalled;

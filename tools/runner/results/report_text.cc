@@ -197,8 +197,10 @@ std::string WarningsText(const Results& results, bool all_notes) {
   std::vector<CountedWarning> warnings;
   for (const TestResult& test : results.tests) {
     for (const Run& run : test.runs) {
-      for (const sim::Warning& warning : run.warning_records)
+      for (const sim::Warning& warning : run.warning_records) {
+        if (IsViolation(warning, run)) continue;
         Add(sim::IdentityOf(warning), "warning: " + warning.text, run, &warnings);
+      }
       const auto add = [&](const std::string& text) { Add(text, text, run, &warnings); };
       for (const sim::Warning& note : run.note_records) {
         if (all_notes || NeedsAttention(note, run)) add("note: " + note.text);

@@ -6,8 +6,15 @@
 
 #include "absl/strings/str_cat.h"
 #include "runner/system/sort.h"
+#include "sim/rules.h"
 
 namespace grading {
+
+bool IsViolation(const sim::Warning& warning, const Run& run) {
+  if (warning.kind == sim::Warning::Kind::kRace) return run.Violates(sim::run_rules::kNoRace);
+  return warning.kind == sim::Warning::Kind::kMisuse &&
+         run.Violates(sim::run_rules::kNoMemoryError);
+}
 
 int TestResult::Count(Verdict verdict) const {
   return static_cast<int>(std::ranges::count(runs, verdict, &Run::verdict));

@@ -29,12 +29,12 @@ bool HasSection(const Sections& report, SectionKind kind) {
   return std::ranges::count(report, kind, &sim::ReportSection::kind) > 0;
 }
 
-// The first warning of this kind in any run, or null.
+// The first warning of this kind in any run, or null. A violated rule is among the mistakes instead.
 const sim::Warning* FirstWarning(const Results& results, sim::Warning::Kind kind) {
   for (const TestResult& test : results.tests) {
     for (const Run& run : test.runs) {
       const auto found = std::ranges::find(run.warning_records, kind, &sim::Warning::kind);
-      if (found != run.warning_records.end()) return &*found;
+      if (found != run.warning_records.end() && !IsViolation(*found, run)) return &*found;
     }
   }
   return nullptr;
