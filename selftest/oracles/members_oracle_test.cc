@@ -197,5 +197,67 @@ TEST(MembersOracle, ANewLeaderMayKnowThatTheJointPhaseIsCommitted) {
               HasSubstr("no leader can have committed it"));
 }
 
+// ---- Entries that no message shows. ----
+
+// n0, the leader of term 1, is asked for a change, and returns this index.
+void BeginChange(OracleScript& run, const ChangeOfMembers& change, int64_t index) {
+  const Moment asked = run.oracles().Now();
+  run.oracles().AskedToChange(0, change);
+  run.oracles().AnsweredChange(0, {.is_leader = true, .index = index, .term = 1}, asked);
+}
+
+// n0 leads n1 in term 1, and both have entry 1.
+void BeginWithTwo(OracleScript& run) {
+  run.Elect(0, 1, {1});
+  run.Accept(run.Append(0, 1, 1, {.terms = {1}}), 1);
+}
+
+// As the only voter, n0 commits entry 2 without a message.
+TEST(MembersOracle, AnUnseenReplacementOfOneVoterNeedNotBeJoint) {
+  EXPECT_THAT(VerdictWith({0, 1},
+                          [](OracleScript& run) {
+                            BeginWithTwo(run);
+                            BeginChange(run, ReplacementBy({0}), 2);
+                            BeginChange(run, ChangeBy(raft::Change::kAddLearner, 2), 3);
+                            run.AppendMembers(0, 2, 1, 2, 1, {{0}, {2}}, /*commit=*/2);
+                          }),
+              IsEmpty());
+}
+
+// Entry 3 ends the joint phase, and entry 4 adds a learner. A snapshot brings both to that learner.
+TEST(MembersOracle, AJointPhaseMayEndUnseen) {
+  EXPECT_THAT(VerdictWith({0, 1},
+                          [](OracleScript& run) {
+                            BeginWithTwo(run);
+                            run.Accept(run.AppendMembers(0, 1, 1, 1, 1, {{0}, {}, {0, 1}}), 1);
+                            BeginChange(run, ChangeBy(raft::Change::kAddLearner, 2), 4);
+                            run.AppendMembers(0, 2, 1, 4, 1, {{0, 2}, {}}, /*commit=*/4);
+                          }),
+              IsEmpty());
+}
+
+TEST(MembersOracle, AnUnseenFirstEntryMayChangeTheFounders) {
+  EXPECT_THAT(VerdictWith({0},
+                          [](OracleScript& run) {
+                            run.Save(0);
+                            BeginChange(run, ChangeBy(raft::Change::kAddLearner, 1), 1);
+                            run.Apply(0, 1);
+                            run.Install(0, 1, 1, 1, 1, raft::ToBytes({{0}, {1}}) + "state");
+                          }),
+              IsEmpty());
+}
+
+TEST(MembersOracle, GuessedChangesAreJudgedOnceMessagesShowThem) {
+  EXPECT_THAT(VerdictWith({0, 1, 2},
+                          [](OracleScript& run) {
+                            Begin(run);
+                            BeginChange(run, ChangeBy(raft::Change::kPromote, 3), 2);
+                            BeginChange(run, ChangeBy(raft::Change::kPromote, 4), 3);
+                            run.AppendMembers(0, 1, 1, 1, 1, {{0, 1, 2, 3}, {}});
+                            run.AppendMembers(0, 1, 1, 2, 1, {{0, 1, 2, 3, 4}, {}});
+                          }),
+              HasSubstr("the previous change, at index 2, cannot be committed yet"));
+}
+
 }  // namespace
 }  // namespace tests

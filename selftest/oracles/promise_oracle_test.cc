@@ -124,6 +124,20 @@ void AcknowledgeThree(OracleScript& run) {
   run.Accept(run.Append(0, 1, 1, {.terms = {1, 1, 1}}), 1);
 }
 
+// No message has shown n1's entry 2, and the heartbeat omits its prevLogTerm.
+TEST(PromiseOracle, AnUnknownEntryMayBeRefused) {
+  EXPECT_THAT(Verdict([](OracleScript& run) {
+                run.Save(1);
+                run.AskVote(1, 2, 2, 3, 1);
+                run.Elect(0, 3, {2}, 3, 1);
+                const auto heartbeat = run.Append(0, 1, 3, {.prev_index = 2});
+                run.Arrive(heartbeat);
+                run.Save(1);
+                run.Reply(heartbeat, 3, false);
+              }),
+              IsEmpty());
+}
+
 TEST(PromiseOracle, AcknowledgedEntriesAreNotRefused) {
   const auto refuse = [](OracleScript& run, int64_t prev_index, int64_t prev_term) {
     AcknowledgeThree(run);

@@ -58,6 +58,8 @@ class LogOracle {
   int64_t TermAt(int64_t index, Position end) const;
   // The term at `index` in the log of the newest leader, by its messages; 0 if unknown.
   int64_t TermOfNewestLeaderAt(int64_t index) const;
+  // True if some AppendEntries has carried this entry.
+  bool HasSeen(Position position) const { return entries_.contains(position); }
   // True if some AppendEntries has carried an entry.
   bool has_seen_entry() const { return !entries_.empty(); }
   // True if some AppendEntries has had a prevLogIndex above 0.

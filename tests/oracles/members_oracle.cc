@@ -58,8 +58,9 @@ ChangeOfMembers ReplacementBy(const std::set<int>& voters) {
   return [voters](Members members) {
     if (members.voters == voters) return members;  // a message has already shown the change
     for (const int voter : voters) members.learners.erase(voter);
-    members.old_voters = std::exchange(members.voters, voters);
-    return members;
+    Members after{.voters = voters, .learners = members.learners, .old_voters = {}};
+    if (Difference(members, after).size() > 1) after.old_voters = members.voters;
+    return after;
   };
 }
 
@@ -107,7 +108,7 @@ std::optional<Members> MembersOracle::MembersAt(Position end) const {
     if (term == 0) return std::nullopt;
     if (term == position.term) return members;
   }
-  if (end.index > 0 && logs_.TermAt(1, end) == 0) return std::nullopt;
+  if (end.index > 0 && !logs_.HasSeen({1, logs_.TermAt(1, end)})) return std::nullopt;
   return Members{.voters = *founders_, .learners = {}, .old_voters = {}};
 }
 
@@ -127,9 +128,10 @@ MembersOracle::Reign& MembersOracle::ReignOf(int64_t term, NodeId leader) {
 
 void MembersOracle::Sent(NodeId leader, const SeenAppend& append, Moment now) {
   Reign& reign = ReignOf(append.term, leader);
-  int64_t index = append.prev_log_index;
+  Position last{append.prev_log_index, append.prev_log_term};
   for (const SeenEntry& entry : append.entries) {
-    ++index;
+    const int64_t index = last.index + 1;
+    const Position previous = std::exchange(last, {index, entry.term});
     if (entry.term == append.term && (reign.begin == 0 || index < reign.begin)) reign.begin = index;
     if (entry.members == nullptr) continue;
     NoteIfAlone(*entry.members);  // the leader that made the entry may never have sent it
@@ -139,8 +141,8 @@ void MembersOracle::Sent(NodeId leader, const SeenAppend& append, Moment now) {
     const bool is_known = std::any_of(
         entries_.begin(), place, [&](const auto& other) { return other.first == known.first; });
     if (!is_known) entries_.insert(place, known);
-    if (entry.term == append.term)
-      Appended(append.term, reign, {.index = index, .members = *entry.members, .at = now});
+    if (entry.term != append.term) continue;
+    Appended(append.term, reign, previous, {.index = index, .members = *entry.members, .at = now});
   }
 }
 
@@ -148,19 +150,17 @@ void MembersOracle::NoteIfAlone(const Members& members) {
   if (members.voters.size() == 1) alone_.insert(servers_.first + *members.voters.begin());
 }
 
-void MembersOracle::Appended(int64_t term, Reign& reign, const Change& change) {
-  NoteIfAlone(change.members);
-  std::vector<Change>& changes = reign.changes;
-  if (changes.empty()) return;
-  if (changes.back().is_guess && changes.back().index == change.index) changes.pop_back();
-  if (changes.back().index >= change.index) return;
-  if (!change.is_guess) CheckChange(term, reign, change);
-  changes.push_back(change);
+void MembersOracle::Appended(int64_t term, Reign& reign, Position previous, Change change) {
+  if (reign.changes.empty() || reign.changes.back().index >= change.index) return;
+  reign.guesses.erase(change.index);
+  change.follows_gap = !MembersAt(previous).has_value();
+  if (!change.follows_gap) CheckChange(term, reign, change);
+  reign.changes.push_back(std::move(change));
 }
 
 void MembersOracle::CheckChange(int64_t term, const Reign& reign, const Change& change) const {
   const Members& before = reign.changes.back().members;
-  const auto& [index, members, now, is_guess] = change;
+  const auto& [index, members, now, follows_gap] = change;
   // Such an entry is like a command: the majorities stay as they are.
   if (HaveSameVoters(before, members)) return;
   auto last = reign.changes.rbegin();  // the last change of voters
@@ -194,7 +194,8 @@ void MembersOracle::CheckChange(int64_t term, const Reign& reign, const Change& 
                         "entry (section 6 of the paper)",
                         what));
   }
-  if (last->index > 0 && !MayCommit(reign, last->index)) {
+  // The voters may have changed within a gap, and not at the entry that follows it.
+  if (last->index > 0 && !last->follows_gap && !MayCommit(reign, last->index)) {
     return FailForMessage(
         raft_rules::kOneChange, {last->at},
         absl::StrFormat(
@@ -241,26 +242,37 @@ void MembersOracle::AskedToChange(NodeId node, ChangeOfMembers step) {
   for (const auto& [term, reign] : reigns_) {
     if (const std::optional<Members> members = AfterPending(reign)) NoteIfAlone(*members);
     if (reign.leader != node || !reign.changes.empty()) continue;
-    // This leader's members are unknown, so they may be those of any entry.
+    // This leader's members are unknown, so they may be the founders or those of any entry.
+    NoteIfAlone(pending_[node]({.voters = *founders_, .learners = {}, .old_voters = {}}));
     for (const auto& [position, members] : entries_) NoteIfAlone(pending_[node](members));
   }
 }
 
 void MembersOracle::Refused(NodeId node) { pending_.erase(node); }
 
-std::string MembersOracle::Began(NodeId node, int64_t term, int64_t index, Moment now) {
+std::string MembersOracle::Began(NodeId node, int64_t term, int64_t index) {
   Reign& reign = ReignOf(term, node);
-  const std::optional<Members> members = AfterPending(reign);
-  pending_.erase(node);
-  if (!members.has_value()) return "members";
-  Appended(term, reign, {.index = index, .members = *members, .at = now, .is_guess = true});
-  return raft::ToString(*members);
+  const auto pending = pending_.extract(node);
+  if (pending.empty() || reign.changes.empty()) return "members";
+  const auto seen = std::ranges::find(reign.changes, index, &Change::index);
+  if (seen != reign.changes.end()) return raft::ToString(seen->members);
+  Members before = LatestOf(reign);
+  before.old_voters.clear();  // the leader has ended any joint phase, perhaps without a message
+  const Members& guess = reign.guesses[index] = pending.mapped()(before);
+  NoteIfAlone(guess);
+  return raft::ToString(guess);
+}
+
+const Members& MembersOracle::LatestOf(const Reign& reign) {
+  const Change& seen = reign.changes.back();
+  const auto guess = reign.guesses.rbegin();
+  return guess != reign.guesses.rend() && guess->first > seen.index ? guess->second : seen.members;
 }
 
 std::optional<Members> MembersOracle::AfterPending(const Reign& reign) const {
   const auto pending = pending_.find(reign.leader);
   if (pending == pending_.end() || reign.changes.empty()) return std::nullopt;
-  return pending->second(reign.changes.back().members);
+  return pending->second(LatestOf(reign));
 }
 
 // ---- Commits. ----
@@ -287,6 +299,9 @@ bool MembersOracle::MayCommit(const Reign& reign, int64_t index) const {
   if (reign.changes.empty()) return true;  // not known
   const std::optional<Members> pending = AfterPending(reign);
   if (pending.has_value() && IsMajority(reign, *pending, index)) return true;
+  for (const auto& [at, guess] : reign.guesses) {
+    if (IsMajority(reign, guess, index)) return true;
+  }
   // The leader may have ended a joint phase, and no message has shown it yet.
   const Change& last = reign.changes.back();
   const int64_t first = std::max(last.index, reign.begin);

@@ -6,8 +6,10 @@
 //
 // In a cluster that never changes, all servers are voters, and there is nothing to check.
 //
-// The oracle sees a members entry when it leaves a leader, or when the leader has answered
-// ChangeMembers(). It allows whatever it cannot know.
+// The oracle sees a members entry when it leaves a leader. Some entries never do: a leader may crash
+// first, and a sole voter may commit an entry and replace it with a snapshot. The oracle guesses such an
+// entry from the call that has caused it. A guess only ever allows more, because a solution may choose
+// between several forms of the entry. An accusation needs a log whose entries have all been seen.
 
 #ifndef RAFTLAB_TESTS_ORACLES_MEMBERS_ORACLE_H_
 #define RAFTLAB_TESTS_ORACLES_MEMBERS_ORACLE_H_
@@ -29,10 +31,10 @@
 
 namespace tests {
 
-// A change, which returns the new members.
+// A change, which returns the new members. Of all permitted forms, they need the fewest majorities.
 using ChangeOfMembers = std::function<raft::Members(raft::Members)>;
 ChangeOfMembers ChangeBy(raft::Change change, int server);
-ChangeOfMembers ReplacementBy(const std::set<int>& voters);  // 2G: into the joint phase
+ChangeOfMembers ReplacementBy(const std::set<int>& voters);  // 2G
 
 class MembersOracle {
  public:
@@ -72,7 +74,7 @@ class MembersOracle {
   // It has returned, and no change has begun.
   void Refused(sim::NodeId node);
   // It has returned, and the change is at `index`. Returns the new members as text.
-  std::string Began(sim::NodeId node, int64_t term, int64_t index, Moment now);
+  std::string Began(sim::NodeId node, int64_t term, int64_t index);
 
   // --- Commits. ---
 
@@ -89,21 +91,24 @@ class MembersOracle {
     int64_t index = 0;
     raft::Members members;
     Moment at;
-    bool is_guess = false;  // a leader has begun it, and no message has shown the entry yet
+    bool follows_gap = false;  // an entry that no message has shown may have changed the members
   };
   // The time of one leader.
   struct Reign {
     sim::NodeId leader = 0;
     int64_t begin = 0;  // the first index of its own entries
-    // The members entries of its log: the last one before the reign, and all of its own. Empty if
-    // the first one is unknown.
+    // The members entries of its log: the last one before the reign, and those of its own that messages
+    // have shown. Empty if the first one is unknown.
     std::vector<Change> changes;
+    std::map<int64_t, raft::Members> guesses;  // by index: changes that no message has shown
     std::map<sim::NodeId, int64_t> acknowledged;
   };
 
   Reign& ReignOf(int64_t term, sim::NodeId leader);
   // The members at the end of this log, or nothing if unknown.
   std::optional<raft::Members> MembersAt(Position end) const;
+  // The leader's last members, whether seen or guessed. REQUIRES: `reign.changes` is not empty.
+  static const raft::Members& LatestOf(const Reign& reign);
   // The members if this leader has begun the change that it was asked for.
   std::optional<raft::Members> AfterPending(const Reign& reign) const;
   bool IsMajority(const Reign& reign, const raft::Members& members, int64_t index) const;
@@ -115,8 +120,8 @@ class MembersOracle {
   int64_t CommittedBy(int64_t index) const;
   // A leader may have saved these members, even if it crashes before a message shows them.
   void NoteIfAlone(const raft::Members& members);
-  // A message shows a members entry of the leader's own term.
-  void Appended(int64_t term, Reign& reign, const Change& change);
+  // A message shows a members entry of the leader's own term, after the entry at `previous`.
+  void Appended(int64_t term, Reign& reign, Position previous, Change change);
   void CheckChange(int64_t term, const Reign& reign, const Change& change) const;
   void FailCommitted(const std::string& claim, int64_t index) const;
 

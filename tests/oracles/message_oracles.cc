@@ -419,7 +419,7 @@ void MessageOracles::TookCommand(NodeId node, int64_t term, int64_t index, Momen
 void MessageOracles::AnsweredChange(NodeId node, const raft::StartReply& reply, Moment asked) {
   if (!reply.is_leader || reply.index == 0) return members_.Refused(node);
   std::string members;
-  Watch([&] { members = members_.Began(node, reply.term, reply.index, Now()); });
+  Watch([&] { members = members_.Began(node, reply.term, reply.index); });
   recorder_.Took(node, reply.term, reply.index, members, asked);
   CheckElected(reply.term, node);
 }

@@ -258,7 +258,11 @@ void PromiseOracle::Refused(NodeId node, NodeId leader, const SeenAppend& append
     return;
   }
   if (index > 0 ? index <= server.compacted : server.compacted > 0) return;
-  if (index > 0 && logs_.TermAt(index, promise.end) != append.prev_log_term) return;
+  if (index > 0) {
+    // An unknown term is 0, and so is the prevLogTerm that a heartbeat omits.
+    const int64_t held_term = logs_.TermAt(index, promise.end);
+    if (held_term == 0 || held_term != append.prev_log_term) return;
+  }
   FailForMessage(
       raft_rules::kKeepEntries, {promise.at},
       absl::StrFormat("n%d %s, and now, at %.3f s, rejects prevLogIndex %d (term %d) from n%d in "

@@ -152,6 +152,7 @@ void DrawMembersAndReads(const Options& options, const Chooser& choose, Design& 
   design.feeds_all_machines = choose.Flag(kOtherMachines, "all");
   design.hands_over_when_removed = choose.Flag(kRemovedLeader, "hands over");
   design.always_joint = choose.Flag(kChangesOfOneVoter, "joint");
+  design.replaces_one_directly = choose.Flag(kChangesOfOneVoter, "direct");
   design.repeats_joint_members = choose.Flag(kLeaderInJointPhase, "members");
   if (options.founders.has_value()) {
     design.noop_before_reads = choose.Flag(kFirstEntry, "at election");

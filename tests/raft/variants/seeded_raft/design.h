@@ -78,6 +78,7 @@ struct Design {
   Choice<bool> feeds_all_machines;
   Choice<bool> hands_over_when_removed;
   Choice<bool> always_joint;
+  Choice<bool> replaces_one_directly;  // without a joint phase
   Choice<bool> repeats_joint_members;
 
   // Reads.

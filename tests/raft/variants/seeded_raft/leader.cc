@@ -3,7 +3,9 @@
 #include "leader.h"
 
 #include <algorithm>
+#include <iterator>
 #include <utility>
+#include <vector>
 
 #include "changes.h"
 
@@ -86,8 +88,15 @@ int64_t Leader::ChangeMembers(Change change, int server) {
 }
 
 int64_t Leader::ReplaceVoters(const std::set<int>& voters) {
-  return Propose(JointPhase(state_.journal.members(), voters,
-                            [this](int learner) { return IsReady(learner); }));
+  const Members& before = state_.journal.members();
+  std::optional<Members> after =
+      JointPhase(before, voters, [this](int learner) { return IsReady(learner); });
+  std::vector<int> changed;
+  std::ranges::set_symmetric_difference(before.voters, voters, std::back_inserter(changed));
+  if (after.has_value() && changed.size() == 1 && design_.replaces_one_directly.Make()) {
+    after->old_voters.clear();
+  }
+  return Propose(std::move(after));
 }
 
 bool Leader::Feeds(int peer) const {
