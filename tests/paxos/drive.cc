@@ -4,29 +4,66 @@
 
 #include <algorithm>
 #include <set>
-#include <span>
 #include <string>
-#include <utility>
-
-#include "absl/strings/str_format.h"
 
 namespace tests {
 namespace {
 
 using labrpc::Call;
 
-// True if the acceptor has accepted the proposal. For `may_refuse`, any answer is enough, and so is
-// a later ballot of the proposer: it may send Accept only to the servers that have promised.
-bool HasPlayedItsPart(std::span<const Call> calls, const Round& round, int acceptor,
-                      const paxos::Ballot& ballot) {
-  const bool may_refuse = acceptor == round.may_refuse;
-  return std::ranges::any_of(calls, [&](const Call& call) {
-    if (call.from != round.proposer) return false;
-    if (may_refuse && IsRequest(call, kPrepare)) return BallotOf(call) > ballot;
-    return call.to == acceptor && IsReply(call, kAccept) && (may_refuse || SaysYes(call)) &&
-           BallotOf(call) == ballot;
-  });
-}
+// Decides the fates of the messages in one round.
+class RoundRule {
+ public:
+  explicit RoundRule(const Round& round) : round_(round) {}
+
+  Fate Decide(const Call& call) {
+    if (call.from != round_.proposer) return Fate::kLose;
+    const bool travels = (call.method == kPrepare && PrepareTravels(call)) ||
+                         (call.method == kAccept && AcceptTravels(call));
+    return travels ? Fate::kDeliver : Fate::kLose;
+  }
+
+  bool IsOver() const {
+    constexpr size_t kMostBallots = 4;  // a proposer with a random order gets several chances
+    if (!ballot_.has_value()) return promised_.size() > kMostBallots && has_proposed_;
+    return answered_.size() == round_.accepts || has_given_up_;
+  }
+
+  int first_acceptor() const { return asked_.empty() ? round_.acceptors.front() : asked_.front(); }
+
+ private:
+  bool PrepareTravels(const Call& call) {
+    if (ballot_.has_value()) {
+      has_given_up_ = has_given_up_ || BallotOf(call) > *ballot_;
+      return false;
+    }
+    if (SaysYes(call)) promised_.insert(BallotOf(call));
+    return std::ranges::count(round_.voters, call.to) > 0;
+  }
+
+  bool AcceptTravels(const Call& call) {
+    const paxos::Ballot ballot = BallotOf(call);
+    // The proposer may still be busy with the ballot of an earlier round.
+    if (!promised_.contains(ballot) || ballot != ballot_.value_or(ballot)) return false;
+    has_proposed_ = true;
+    if (std::ranges::count(asked_, call.to) == 0) {
+      const bool is_acceptor = std::ranges::count(round_.acceptors, call.to) > 0;
+      if (!is_acceptor || asked_.size() == round_.accepts) return false;
+      asked_.push_back(call.to);
+      ballot_ = ballot;
+    }
+    if (IsReply(call)) answered_.insert(call.to);
+    return true;
+  }
+
+  const Round& round_;
+  std::set<paxos::Ballot> promised_;  // by a voter, in this round
+  bool has_proposed_ = false;
+  std::optional<paxos::Ballot> ballot_;  // of the Accepts that travel
+  std::vector<int> asked_;
+  std::set<int> answered_;
+  bool has_given_up_ = false;  // on `ballot_`
+};
 
 }  // namespace
 
@@ -40,33 +77,20 @@ bool SaysYes(const Call& call) {
   return IsReply(call, kAccept) && ReadMessage<paxos::AcceptReply>(call.reply).ok;
 }
 
-paxos::Proposal Drive(PaxosCluster& cluster, Director& director, const Round& round) {
-  const size_t before = director.sent().size();
-  director.SetRule([round](const Call& call) {
-    const std::vector<int>& to = call.method == kPrepare ? round.voters : round.acceptors;
-    const bool travels = call.from == round.proposer &&
-                         (call.method == kPrepare || call.method == kAccept) &&
-                         std::ranges::find(to, call.to) != to.end();
-    return travels ? Fate::kDeliver : Fate::kLose;
-  });
+int Drive(PaxosCluster& cluster, Director& director, const Round& round) {
+  // Enough for several slow ballots, and four rounds still fit into a run.
+  constexpr absl::Duration kLongestRound = absl::Seconds(15);
+  RoundRule rule(round);
+  director.SetRule([&rule](const Call& call) { return rule.Decide(call); });
   cluster.StartOnce(round.proposer, kSlot);
-  paxos::Proposal proposal;
-  size_t seen = 0;
-  director.Await(
-      [&] {
-        const std::span calls = std::span(director.sent()).subspan(before);
-        if (std::exchange(seen, calls.size()) == calls.size()) return false;
-        return std::ranges::any_of(calls.rbegin(), calls.rend(), [&](const Call& call) {
-          if (call.from != round.proposer || !IsReply(call, kAccept)) return false;
-          proposal = ReadMessage<paxos::AcceptArgs>(call.args).proposal;
-          return std::ranges::all_of(round.acceptors, [&](int acceptor) {
-            return HasPlayedItsPart(calls, round, acceptor, proposal.ballot);
-          });
-        });
-      },
-      absl::StrFormat("n%d got a proposal accepted by the chosen servers", round.proposer));
+  director.TryAwait([&rule] { return rule.IsOver(); }, kLongestRound);
   director.LoseAll();
-  return proposal;
+  return rule.first_acceptor();
+}
+
+std::vector<int> Without(std::vector<int> servers, int server) {
+  std::erase(servers, server);
+  return servers;
 }
 
 void DelayFirstReply(PaxosCluster& cluster, Director& director, const LateReply& schedule) {

@@ -5,6 +5,8 @@
 #ifndef RAFTLAB_TESTS_PAXOS_DRIVE_H_
 #define RAFTLAB_TESTS_PAXOS_DRIVE_H_
 
+#include <cstddef>
+#include <cstdint>
 #include <optional>
 #include <vector>
 
@@ -26,17 +28,26 @@ paxos::Ballot BallotOf(const labrpc::Call& call);
 // True for a reply that says yes to a Prepare or an Accept.
 bool SaysYes(const labrpc::Call& call);
 
+// A proposer may ask one acceptor after another, in any order, and stop once it cannot get a majority.
+// So a test cannot choose who gets an Accept while it loses the others. It can rely only on this: if the
+// voters and the proposer are a majority, the proposer asks some voter before it gives up.
 struct Round {
   int proposer = 0;
-  std::vector<int> voters;     // get its Prepare
-  std::vector<int> acceptors;  // get its Accept
-  int may_refuse = -1;         // one of the acceptors: it need not accept, and need not be asked
+  std::vector<int> voters;              // get its Prepare
+  std::vector<int> acceptors = voters;  // may get its Accept
+  size_t accepts = 1;                   // so many of them do: the first that the proposer asks
 };
 
 // Starts the slot at the proposer, if this is its first round. Lets only the messages of this round
-// travel, until all `acceptors` have accepted the same proposal. Then loses all messages, and
-// returns the proposal. The proposer's own acceptor needs no message.
-paxos::Proposal Drive(PaxosCluster& cluster, Director& director, const Round& round);
+// travel, until the acceptors have answered or the proposer has given up. Then loses all messages. The
+// proposer's own acceptor needs no message.
+//
+// Returns the first acceptor that was asked. If the proposer never asks one, this returns any of them,
+// and the schedule goes on: the oracle judges only what has happened, and Finish() checks the progress.
+int Drive(PaxosCluster& cluster, Director& director, const Round& round);
+
+// These servers, except one.
+std::vector<int> Without(std::vector<int> servers, int server);
 
 struct LateReply {
   int64_t slot = 0;              // a new one

@@ -5,6 +5,7 @@
 
 #include <algorithm>
 #include <span>
+#include <vector>
 
 #include "absl/strings/str_format.h"
 #include "sim/failure.h"
@@ -21,12 +22,13 @@ LAB_TEST(PaxosPA, HighestBallotWins, 6, "The highest ballot wins, not the most v
   sim::Enforce(paxos_rules::kHighestBallot);
   PaxosCluster cluster(world, {.servers = 7});
   cluster.AwaitFirstDecision(kSlot + 1);
-  Director director(cluster.servers(), "promises name different proposals");
-  director.SetCheckup([&] { Finish(cluster, director); });
-  Drive(cluster, director, {.proposer = 0, .voters = {1, 2, 3}, .acceptors = {1}});
-  Drive(cluster, director, {.proposer = 6, .voters = {2, 3, 4}, .acceptors = {2}});
+  Director director(cluster.servers());
+  const int first = Drive(cluster, director, {.proposer = 0, .voters = {1, 2, 3}});
+  const std::vector<int> others = Without({1, 2, 3, 4}, first);
+  const int second = Drive(cluster, director, {.proposer = 6, .voters = others});
   // Two of these promises name the first value, and one names the second value.
-  Drive(cluster, director, {.proposer = 3, .voters = {0, 1, 2}, .acceptors = {0}});
+  const int last = Without(others, second).front();
+  Drive(cluster, director, {.proposer = last, .voters = {0, first, second}});
   Finish(cluster, director);
 }
 
@@ -45,7 +47,7 @@ LAB_TEST(PaxosPA, LatePromise, 5, "A promise counts only for its own ballot") {
   });
   cluster.StartOnce(0, kSlot);
   const Call late = director.AwaitHeld(is_promise, "n1 answered n0's Prepare");
-  Drive(cluster, director, {.proposer = 2, .voters = {1}, .acceptors = {1}});
+  Drive(cluster, director, {.proposer = 2, .voters = {1}});
   // A proposer may wait for each reply before it goes on. Then no promise can meet a later ballot,
   // and the promise arrives for a ballot that n2 has overtaken.
   director.TryAwait([&] {
@@ -65,7 +67,7 @@ LAB_TEST(PaxosPA, AcceptIsAPromise, 5, "An acceptor rejects ballots below an acc
   Director director(cluster.servers(), "an Accept arrives after one with a higher ballot");
   director.SetCheckup([&] { Finish(cluster, director); });
   const auto is_late = [](const Call& call) {
-    return call.from == 0 && call.to == 2 && IsRequest(call, kAccept);
+    return call.from == 0 && (call.to == 1 || call.to == 2) && IsRequest(call, kAccept);
   };
   director.SetRule([&](const Call& call) {
     if (is_late(call)) return Fate::kHold;
@@ -74,31 +76,36 @@ LAB_TEST(PaxosPA, AcceptIsAPromise, 5, "An acceptor rejects ballots below an acc
     return travels ? Fate::kDeliver : Fate::kLose;
   });
   cluster.StartOnce(0, kSlot);
-  const Call late = director.AwaitHeld(is_late, "n0 asked n2 to accept its proposal");
-  // n2 accepts this proposal, but it has never promised its ballot. An acceptor may also refuse it.
-  Drive(cluster, director, {.proposer = 4, .voters = {1, 3}, .acceptors = {2, 3}, .may_refuse = 2});
+  const Call late = director.AwaitHeld(is_late, "n0 asked n1 or n2 to accept its proposal");
+  const int acceptor = late.to;
+  const int other = 3 - acceptor;
+  // The acceptor has never promised the ballot of this proposal, so it may accept or refuse it.
+  Drive(cluster, director,
+        {.proposer = 4, .voters = {other, 3}, .acceptors = {acceptor, 3}, .accepts = 2});
   director.DeliverAndAwaitReply(late);
-  Drive(cluster, director, {.proposer = 1, .voters = {0, 2}, .acceptors = {0}});
+  Drive(cluster, director, {.proposer = other, .voters = {0, acceptor}});
   Finish(cluster, director);
 }
 
 LAB_TEST(PaxosPA, AcksOfOneBallot, 5, "Acceptances of different ballots do not add up") {
   PaxosCluster cluster(world, {.servers = 5});
   cluster.AwaitFirstDecision(kSlot + 1);
-  Director director(cluster.servers(), "a majority has accepted one value with different ballots");
-  director.SetCheckup([&] { Finish(cluster, director); });
-  Drive(cluster, director, {.proposer = 0, .voters = {1, 2}, .acceptors = {1}});
-  Drive(cluster, director, {.proposer = 4, .voters = {2, 3}, .acceptors = {3}});
-  // n0, n1 and n2 have now accepted the same value, but n1 with another ballot.
-  Drive(cluster, director, {.proposer = 0, .voters = {1, 2}, .acceptors = {2}});
-  RepeatRequests(cluster.servers(), director, 0, 2);  // n0's earlier ballots are late, too
+  Director director(cluster.servers());
+  const int early = Drive(cluster, director, {.proposer = 0, .voters = {1, 2}});
+  const std::vector<int> others = Without({1, 2, 3}, early);
+  const int rival = Drive(cluster, director, {.proposer = 4, .voters = others});
+  const int late = Without(others, rival).front();
+  // n0, `early` and `late` then have accepted the same value, but `early` with another ballot.
+  Drive(cluster, director, {.proposer = 0, .voters = {early, late}, .acceptors = {late}});
+  RepeatRequests(cluster.servers(), director, 0, late);  // n0's earlier ballots are late, too
   // The next promises of these three name equal values, but not the same proposal.
-  director.SetRule([](const Call& call) {
-    const bool travels = call.from == 0 && call.to <= 2 && call.method == kPrepare;
+  director.SetRule([=](const Call& call) {
+    const bool travels =
+        call.from == 0 && (call.to == early || call.to == late) && call.method == kPrepare;
     return travels ? Fate::kDeliver : Fate::kLose;
   });
   SleepMillis(700);
-  Drive(cluster, director, {.proposer = 4, .voters = {1, 3}, .acceptors = {1, 3}});
+  Drive(cluster, director, {.proposer = 4, .voters = {early, rival}, .accepts = 2});
   Finish(cluster, director);
   DelayFirstReply(cluster, director, {.slot = kSlot + 2, .method = kAccept, .next = 2});
 }

@@ -86,13 +86,17 @@ LAB_TEST(PaxosPC, OldProposal, 8, "A follower does not apply an old leader's pro
   int follower = -1;
   director.Retry([&] {
     const int leader = cluster.AwaitOneLeader();
-    follower = cluster.After(leader);
-    director.SetRule([leader, follower](const Call& call) {
-      return call.from == leader && call.to == follower ? Fate::kDeliver : Fate::kLose;
+    // A leader may stop asking once it cannot get a majority, so the follower is the first that it asks.
+    follower = -1;
+    director.SetRule([&follower, leader, slot = cluster.last_committed() + 1](const Call& call) {
+      if (call.from != leader) return Fate::kLose;
+      if (follower == -1 && IsAbout(call, slot)) follower = call.to;
+      return follower == -1 || call.to == follower ? Fate::kDeliver : Fate::kLose;
     });
     const std::optional<Director::Taken> old = director.Give(leader);
     if (!old.has_value()) return false;
     director.Await(IsAccepted(director, old->index), "a single follower accepted a command");
+    if (follower == -1) return director.TryAgain("the command got the next slot");
     cluster.Disconnect(leader);
     return true;
   });

@@ -84,9 +84,11 @@ std::optional<Advocate::Promises> Advocate::CollectPromises(const PrepareArgs& a
 
 bool Advocate::CollectAccepts(const AcceptArgs& args, const Promises& promises) {
   std::vector<int> acceptors = AcceptorsInOrder();
-  const auto rest = std::stable_partition(acceptors.begin(), acceptors.end(),
-                                          [&](int one) { return promises.contains(one); });
-  if (choices_.accept_to_promisers) acceptors.erase(rest, acceptors.end());
+  if (choices_.promisers_first) {
+    const auto rest = std::stable_partition(acceptors.begin(), acceptors.end(),
+                                            [&](int one) { return promises.contains(one); });
+    if (choices_.accept_to_promisers) acceptors.erase(rest, acceptors.end());
+  }
   Poll poll(choices_, acceptors, majority(), [=, this](int acceptor) -> std::optional<bool> {
     sim::MutexLock lock(&monitor_);
     std::optional<AcceptReply> reply;
@@ -107,6 +109,7 @@ bool Advocate::CollectAccepts(const AcceptArgs& args, const Promises& promises) 
 std::vector<int> Advocate::AcceptorsInOrder() const {
   std::vector<int> order(peers_.size());
   std::iota(order.begin(), order.end(), 0);
+  if (choices_.descends) std::ranges::reverse(order);
   for (int last = std::ssize(order) - 1; choices_.shuffles && last > 0; --last) {
     std::swap(order[last], order[sim::Random::Int(0, last)]);
   }

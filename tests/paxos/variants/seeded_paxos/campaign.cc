@@ -2,18 +2,40 @@
 
 #include "paxos/campaign.h"
 
+#include <vector>
+
+#include "sim/sim.h"
+
 namespace paxos {
 
 void Campaign::Run() {
   seat_.replica.AwaitSaved();
   if (IsOpen()) TakePromise(seat_.me, seat_.replica.Report(args_.first));
   while (IsOpen()) {
-    for (int peer = 0; peer < std::ssize(seat_.peers); ++peer) {
-      if (promisers_.contains(peer)) continue;
-      seat_.monitor.Go("prepare", [peer, self = shared_from_this()] { self->Ask(peer); });
-    }
+    AskOthers();
     if (!seat_.choices.repeats_prepare) return;
     seat_.monitor.SleepFor(2 * seat_.choices.heartbeat);
+  }
+}
+
+void Campaign::AskOthers() {
+  // Longer than a call takes, and several silent acceptors still fit into the shortest timeout.
+  constexpr absl::Duration kPatience = absl::Milliseconds(30);
+  std::vector<int> unasked;
+  for (int peer = 0; peer < std::ssize(seat_.peers); ++peer) {
+    if (promisers_.contains(peer)) continue;
+    unasked.insert(unasked.begin() + sim::Random::Int(0, std::ssize(unasked)), peer);
+  }
+  while (IsOpen() && !unasked.empty()) {
+    const int peer = unasked.back();
+    unasked.pop_back();
+    seat_.monitor.Go("prepare", [peer, self = shared_from_this()] { self->Ask(peer); });
+    if (!seat_.choices.prepares_in_turn) continue;
+    const absl::Time end = sim::Now() + kPatience;
+    while (IsOpen() && !promisers_.contains(peer) && sim::Now() < end) {
+      seat_.monitor.SleepFor(absl::Milliseconds(2));
+    }
+    if (2 * (promisers_.size() + unasked.size()) <= seat_.peers.size()) return;
   }
 }
 

@@ -28,6 +28,7 @@ class Campaign : public std::enable_shared_from_this<Campaign> {
   void Run();
 
  private:
+  void AskOthers();
   void Ask(int peer);
   void TakePromise(int acceptor, const PrepareLogReply& promise);
   bool IsOpen() const;

@@ -25,6 +25,8 @@ struct SlotChoices {
 
   Asking asking = kAsking.OneOf("whom", {Asking::kAll, Asking::kInTurn, Asking::kMajority});
   bool shuffles = kAsking.Flag("random order");
+  bool descends = kAsking.Flag("descending order");
+  bool stops_when_lost = kAsking.Flag("stops without a majority");
   bool accept_to_promisers = kAsking.Flag("Accept only after a promise");
 
   // Without a timer, a proposer waits until the call fails.
@@ -39,6 +41,10 @@ struct SlotChoices {
   bool accepts_unpromised = kAccepting.Flag("unpromised ballot");
   bool promises_twice = kAccepting.Flag("equal ballot");
   bool stores_reports = kAccepting.OneOf("stores what promises report", {false, false, true});
+
+  // Otherwise the acceptors that refuse an unpromised ballot could spoil one attempt after another.
+  bool promisers_first =
+      kAsking.Flag("Accept first to the promisers") || accept_to_promisers || !accepts_unpromised;
 
   bool gives_up_at_once = kRefusals.Flag("gives up");
   bool promises_refusals = kRefusals.Flag("promises the named ballot");
@@ -88,6 +94,7 @@ struct LogChoices {
   Timeouts timeouts = kTimers.OneOf("order", {Timeouts::kRandom, Timeouts::kRandom,
                                               Timeouts::kFirstIsFastest, Timeouts::kLastIsFastest});
 
+  bool prepares_in_turn = kPhase1.OneOf("in turn", {false, false, true});
   bool repeats_prepare = kPhase1.Flag("repeats");
   bool promises_twice = kPhase1.Flag("equal ballot") || repeats_prepare;
   bool promises_refusals = kPhase1.Flag("promises the named ballot");

@@ -22,12 +22,13 @@ std::optional<std::set<int>> Poll::Run() {
   while (!IsOver()) {
     const std::optional<Answer> answer = answers_->ReceiveFor(choices_.patience);
     if (!answer.has_value()) {
-      if (!EndSilence()) break;
+      if (IsLost() || !EndSilence()) break;
       continue;
     }
     answered_.insert(answer->acceptor);
     if (answer->yes == true) yes_.insert(answer->acceptor);
     if (answer->yes == false && choices_.gives_up_at_once) break;
+    if (answer->yes != true && IsLost()) break;
     if (!IsOver() && (choices_.asking == kInTurn || answer->yes != true)) AskMore(1);
   }
   if (yes_.size() < majority_) return std::nullopt;
@@ -38,6 +39,12 @@ bool Poll::IsOver() const {
   if (answered_.size() == acceptors_.size()) return true;
   const bool waits = choices_.waits_for_all && choices_.asking != SlotChoices::Asking::kMajority;
   return !waits && yes_.size() >= majority_;
+}
+
+bool Poll::IsLost() const {
+  // A proposer that asks in turn has given up on each acceptor that it has passed.
+  const size_t passed = choices_.asking == SlotChoices::Asking::kInTurn ? asked_ : answered_.size();
+  return choices_.stops_when_lost && yes_.size() + acceptors_.size() - passed < majority_;
 }
 
 bool Poll::EndSilence() {

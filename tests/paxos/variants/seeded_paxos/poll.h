@@ -37,6 +37,8 @@ class Poll {
   // Goes on after a time without an answer. Returns false if there is nobody left to ask.
   bool EndSilence();
   bool IsOver() const;
+  // True if the proposer stops because the acceptors that it still counts on are too few.
+  bool IsLost() const;
 
   const SlotChoices& choices_;
   const std::vector<int> acceptors_;
