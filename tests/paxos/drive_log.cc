@@ -15,6 +15,15 @@ bool IsAbout(const labrpc::Call& call, int64_t slot) {
          ReadMessage<paxos::AcceptLogArgs>(call.args).commands.contains(slot);
 }
 
+CallContent ReadPaxosContent(const labrpc::Call& call) {
+  if (call.method != kAcceptLog) return {};
+  const auto request = ReadMessage<paxos::AcceptLogArgs>(call.args);
+  return {.has_snapshot = request.forgotten.through > 0,
+          .has_entries = !request.commands.empty(),
+          .commit_index = request.chosen_through,
+          .is_rejected = IsReply(call) && !ReadMessage<paxos::AcceptLogReply>(call.reply).ok};
+}
+
 std::function<bool()> IsAccepted(const Director& director, int64_t slot) {
   return [&director, slot, seen = size_t{0}]() mutable {
     const std::span calls = std::span(director.sent()).subspan(seen);

@@ -14,6 +14,7 @@
 #include "tests/paxos/multi_paxos_oracle.h"
 #include "tests/raft/cluster.h"
 #include "tests/raft/directed.h"
+#include "tests/raft/lost_messages.h"
 
 namespace tests {
 
@@ -22,6 +23,8 @@ inline constexpr absl::Duration kSomeBallots = absl::Seconds(8);
 
 // True for an Accept with a proposal for this slot, and for its reply.
 bool IsAbout(const labrpc::Call& call, int64_t slot);
+// For LoseEachKindOfMessage().
+CallContent ReadPaxosContent(const labrpc::Call& call);
 // Returns a condition for a wait: a server has said yes to a proposal for this slot.
 std::function<bool()> IsAccepted(const Director& director, int64_t slot);
 // True if the server says that it leads. A wait may ask often, so this lets some time pass.

@@ -15,6 +15,7 @@
 #include "tests/paxos/paxos_oracle.h"
 #include "tests/raft/cluster.h"
 #include "tests/raft/directed.h"
+#include "tests/raft/lost_messages.h"
 #include "tests/raft/scenarios.h"
 
 namespace tests {
@@ -166,7 +167,7 @@ bool ChooseWithout(Cluster& cluster, Director& director, int leader, int away, i
   return is_applied;
 }
 
-LAB_TEST(PaxosPC, SnapshotEdges, 4, "A server lacks only the last slot of a snapshot") {
+LAB_TEST(PaxosPC, SnapshotEdges, 4, "A server misses a snapshot's last slot, or any one message") {
   enum class Next : uint8_t { kLeaderStays, kAwayLeads, kFollowerLeads };
   Cluster cluster(world, {.servers = 3, .snapshots = true});
   Director director(cluster);
@@ -194,6 +195,7 @@ LAB_TEST(PaxosPC, SnapshotEdges, 4, "A server lacks only the last slot of a snap
   }
   AgreeAgain(cluster, director);
   MayRestartAndAgree(cluster);
+  LoseEachKindOfMessage(cluster, /*snapshots=*/true, ReadPaxosContent);
 }
 
 }  // namespace

@@ -5,6 +5,7 @@
 #include "tests/harness/registry.h"
 #include "tests/raft/cluster.h"
 #include "tests/raft/load.h"
+#include "tests/raft/lost_messages.h"
 #include "tests/raft/uneven_load.h"
 
 namespace tests {
@@ -15,9 +16,10 @@ LAB_TEST(Raft2B, AnyLoad, 3, "A stable leader commits commands under any load") 
   CheckUnderLoad(cluster);
 }
 
-LAB_TEST(Raft2B, Silence, 2, "A follower catches up without new commands") {
+LAB_TEST(Raft2B, Silence, 2, "Followers catch up without new commands, whatever was lost") {
   Cluster cluster(world, {.servers = 3});
   CheckBacklogsInSilence(cluster, /*crashes=*/false);
+  LoseEachKindOfMessage(cluster, /*snapshots=*/false);
 }
 
 LAB_TEST(Raft2B, SevenServers, 2, "Concurrent commands and changing partitions, seven servers") {

@@ -304,7 +304,11 @@ LAB_TEST(Raft2B, AllAtOnce, 4, "Messages and commands arrive at the same moment"
 LAB_TEST(Raft2B, Windows, 3, "A message arrives while a lock is released") {
   Cluster cluster(world, {.servers = 3});
   Scenarios scenarios(cluster, Commands(cluster), /*crashes=*/false);
-  Sweep(cluster).Run({scenarios.ReturningLeader(), scenarios.DeposedLeader()}, 12);
+  std::vector<Scenario> played = {scenarios.ReturningLeader(), scenarios.DeposedLeader()};
+  // A deposed leader passes more preemption points than one sample has, and its plays are short.
+  // `./lab search` tries all points, so it needs no second sample.
+  if (world.options().variation.deviations.empty()) played.push_back(scenarios.DeposedLeader());
+  Sweep(cluster).Run(played, 12);
 }
 
 LAB_TEST(Raft2B, Crossings, 2, "Badly timed messages, and duplicates of old ones") {

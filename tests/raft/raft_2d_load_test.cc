@@ -5,16 +5,18 @@
 #include "tests/harness/registry.h"
 #include "tests/raft/cluster.h"
 #include "tests/raft/load.h"
+#include "tests/raft/lost_messages.h"
 #include "tests/raft/uneven_load.h"
 
 namespace tests {
 namespace {
 
-LAB_TEST(Raft2D, AnyLoad, 2, "Snapshots under any load, and while idle") {
+LAB_TEST(Raft2D, AnyLoad, 2, "Snapshots under any load, and in silence after a lost message") {
   Cluster cluster(world, {.servers = 3, .snapshots = true});
   CheckUnderLoad(cluster);
   CheckBacklogsInSilence(cluster, /*crashes=*/true);
   cluster.CheckInstallation();
+  LoseEachKindOfMessage(cluster, /*snapshots=*/true);
 }
 
 LAB_TEST(Raft2D, OtherSizes, 1, "Concurrent commands and snapshots, one to seven servers") {
