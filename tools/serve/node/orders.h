@@ -18,7 +18,7 @@ namespace sim {
 BOOST_DESCRIBE_STRUCT(BootImage, (), (node, servers, life, state, snapshot, config))
 BOOST_DESCRIBE_STRUCT(Input, (), (kind, id, method, bytes))
 BOOST_DESCRIBE_STRUCT(Frame, (), (module, offset))
-BOOST_DESCRIBE_STRUCT(Origin, (), (fiber, note, frames, start, at))
+BOOST_DESCRIBE_STRUCT(Origin, (), (fiber, note, frames, start, at, is_memory_error))
 BOOST_DESCRIBE_STRUCT(Output, (), (kind, at, id, to, has_extra, method, bytes, extra, origins))
 BOOST_DESCRIBE_STRUCT(StepResult, (), (outputs, clock, next_timer))
 }  // namespace sim
