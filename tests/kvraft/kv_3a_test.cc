@@ -122,7 +122,11 @@ LAB_TEST(Kv3A, OnePartition, 7, "The majority continues, the minority waits") {
   cluster.CheckValue(0, "1", c);
 }
 
-LAB_TEST(Kv3A, ClientLinks, 3, "Clients reach different sides of a lasting partition") {
+LAB_TEST(Kv3A, StaleServer, 1, "A stale follower or a deposed leader blocks no client") {
+  RunKvStaleServers(world, /*has_snapshots=*/false);
+}
+
+LAB_TEST(Kv3A, ClientLinks, 2, "Clients reach different sides of a lasting partition") {
   KvCluster cluster(world, {.servers = kServersOfLinkedClients, .clients = kLinkedClients});
   VaryLinksOnKey(cluster, cluster.servers());
 }

@@ -118,13 +118,18 @@ LAB_TEST(Kv3B, SnapshotSize, 10, "A snapshot does not grow with the number of op
 }
 
 // If reads go through the log, they fill it as writes do.
-LAB_TEST(Kv3B, OnlyReads, 3, "The log stays small while clients only read") {
+LAB_TEST(Kv3B, OnlyReads, 2, "The log stays small while clients only read") {
   sim::Enforce(raft_rules::kServiceCompacts);
   KvCluster cluster(world, {.servers = 3, .clients = 1, .max_raft_state = kMaxRaftState});
   const std::string key(100, 'k');
   cluster.Put(0, key, cluster.NewText());
   for (int i = 0; i < 200; ++i) cluster.Get(0, key);
   cluster.CheckLogSizes();
+}
+
+LAB_TEST(Kv3B, AnyLoad, 1, "The log stays small under any load, while a server is stale") {
+  sim::Enforce(raft_rules::kServiceCompacts);
+  RunKvStaleServers(world, /*has_snapshots=*/true);
 }
 
 LAB_TEST(Kv3B, Speed, 6, "Snapshots do not slow operations down") {

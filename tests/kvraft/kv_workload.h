@@ -30,6 +30,10 @@ void RunKvWorkload(sim::World& world, const KvWorkload& workload);
 // Clients with shared keys, for fifteen seconds of weather that each seed draws anew (weather.h).
 void RunKvSwarm(sim::World& world, int64_t max_raft_state);
 
+// Each server in turn is stale for as long as the clients work (lasting_faults.h). With snapshots, the
+// other servers must also keep their logs small under each kind of load (log_load.h).
+void RunKvStaleServers(sim::World& world, bool has_snapshots);
+
 // Runs a thousand Appends of one client, one after the other. On average, each may take a third of
 // a heartbeat.
 void RunKvSpeed(sim::World& world, int64_t max_raft_state);

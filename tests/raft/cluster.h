@@ -206,8 +206,8 @@ class Cluster : public BasicCluster {
   // Returns false if the condition does not hold within the time that a compaction may take.
   bool AwaitCompaction(const std::function<bool()>& is_compacted);
   // Fails the run if a server's Raft has saved far more than `max_raft_state`, the limit of its service,
-  // and does not compact it in time.
-  void CheckCompacts(int64_t max_raft_state);
+  // and does not compact it in time. The server `cut_off` cannot commit its entries, and is left out.
+  void CheckCompacts(int64_t max_raft_state, int cut_off = -1);
   // Commits enough commands for several snapshots, if the service makes any. One must then be saved.
   // REQUIRES: all servers are up and connected.
   void AwaitSavedSnapshot();

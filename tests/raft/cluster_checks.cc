@@ -384,22 +384,29 @@ void Cluster::AwaitSavedSnapshot() {
   CheckSnapshotIsSaved();
 }
 
-void Cluster::CheckCompacts(int64_t max_raft_state) {
+void Cluster::CheckCompacts(int64_t max_raft_state, int cut_off) {
   const int64_t most = raft_rules::kServiceCompacts.count() * max_raft_state;
-  if (AwaitCompaction([&] { return LogSize() <= most; })) return;
+  const auto size_of = [this](int server) {
+    return std::ssize(world().disk(NodeOf(server)).state);
+  };
   std::vector<int> too_large;
-  std::vector<int> compacted;
   for (int server = 0; server < size(); ++server) {
-    const bool is_too_large = std::ssize(world().disk(NodeOf(server)).state) > most;
-    (is_too_large ? too_large : compacted).push_back(server);
+    if (server != cut_off) too_large.push_back(server);
   }
+  // The servers need not be within the bound at the same moment.
+  const auto have_all_compacted = [&] {
+    std::erase_if(too_large, [&](int server) { return size_of(server) <= most; });
+    return too_large.empty();
+  };
+  if (AwaitCompaction(have_all_compacted)) return;
+  const int64_t largest = size_of(std::ranges::max(too_large, {}, size_of));
   std::string message = absl::StrFormat(
       "the log is not compacted on %s, where Raft has saved up to %d bytes. With a limit of %d, "
       "the log must be compacted to at most %d within %s",
-      NamesOf(too_large), LogSize(), max_raft_state, most, raft_rules::kServiceCompacts.Shown(1));
+      NamesOf(too_large), largest, max_raft_state, most, raft_rules::kServiceCompacts.Shown(1));
   const std::optional<sim::NodeId> leader = Health().leader;
   const bool only_followers =
-      leader.has_value() && std::ranges::count(compacted, *leader - NodeOf(0)) > 0;
+      leader.has_value() && size_of(*leader - NodeOf(0)) <= most;
   if (only_followers) {
     absl::StrAppendFormat(&message,
                           ". The leader n%d is within that size, so only followers exceed it: "

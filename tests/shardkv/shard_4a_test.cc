@@ -5,7 +5,9 @@
 
 #include <algorithm>
 #include <functional>
+#include <numeric>
 #include <string>
+#include <utility>
 #include <vector>
 
 #include "absl/strings/str_cat.h"
@@ -14,6 +16,7 @@
 #include "sim/world/excuses.h"
 #include "sim/world/occasions.h"
 #include "tests/harness/registry.h"
+#include "tests/kvraft/lasting_faults.h"
 #include "tests/raft/crossings.h"
 #include "tests/raft/late_results.h"
 #include "tests/raft/scenarios.h"
@@ -302,30 +305,92 @@ LAB_TEST(Shard4A, ConcurrentMulti, 6, "Concurrent Joins and Leaves of several gr
   CheckGroups(cluster, wanted);
 }
 
+// Random changes, with a check of each Join and Leave. A controller may keep more than its configurations,
+// such as a list of the groups without shards. A mistake in that state shows only in later changes.
+class RandomChanges {
+ public:
+  explicit RandomChanges(ShardCluster& cluster) : cluster_(cluster), config_(cluster.Query()) {}
+
+  // Begins with no groups and a Join of this many. Ends when all groups have left again.
+  void Play(uint64_t first_groups) {
+    constexpr int kMixedChanges = 5;
+    Join(first_groups);
+    for (int change = 0; change < kMixedChanges; ++change) {
+      const uint64_t kind = Draw(3);
+      if (kind == 0) Join(1 + Draw(5));
+      if (kind == 1) Leave(1 + Draw(4));
+      if (kind == 2) Move();
+    }
+    while (!joined_.empty()) Leave(1 + Draw(4));
+  }
+
+  uint64_t Draw(uint64_t bound) { return cluster_.chance().Choose(bound, "change"); }
+
+ private:
+  static constexpr Gid kGids = 30;
+
+  // Moves up to `count` random groups to the other list, and returns them.
+  std::vector<Gid> Transfer(uint64_t count, std::vector<Gid>* from, std::vector<Gid>* to) {
+    std::vector<Gid> gids;
+    while (gids.size() < count && !from->empty()) {
+      std::swap((*from)[Draw(from->size())], from->back());
+      gids.push_back(from->back());
+      to->push_back(from->back());
+      from->pop_back();
+    }
+    return gids;
+  }
+
+  void Join(uint64_t count) {
+    Groups groups;
+    for (const Gid gid : Transfer(count, &absent_, &joined_)) groups[gid] = {static_cast<int>(gid)};
+    if (groups.empty()) return;
+    cluster_.JoinGids(groups);
+    Check();
+  }
+
+  void Leave(uint64_t count) {
+    if (joined_.empty()) return;
+    cluster_.LeaveGids(Transfer(count, &joined_, &absent_));
+    Check();
+  }
+
+  // Other tests check the result of a Move.
+  void Move() {
+    if (joined_.empty()) return;
+    const auto shard = static_cast<int64_t>(Draw(config_.shards.size()));
+    cluster_.Move(shard, joined_[Draw(joined_.size())]);
+    config_ = cluster_.Query();
+  }
+
+  void Check() {
+    const Config before = std::exchange(config_, cluster_.Query());
+    CheckMoves(cluster_, before, config_);
+  }
+
+  static std::vector<Gid> AllGids() {
+    std::vector<Gid> gids(kGids);
+    std::iota(gids.begin(), gids.end(), 1);
+    return gids;
+  }
+
+  ShardCluster& cluster_;
+  Config config_;
+  std::vector<Gid> joined_;
+  std::vector<Gid> absent_ = AllGids();
+};
+
+// The first Joins have more groups than shards, fewer, about as many, and over twice as many.
 LAB_TEST(Shard4A, MinimalTransfersMulti, 8, "As few moves as possible, several groups at a time") {
   sim::Enforce(shardkv_rules::kBalance);
   sim::Enforce(shardkv_rules::kFewestMoves);
   ShardCluster cluster(world, kController);
-  Config before = cluster.Query();
-  const auto check = [&] {
-    const Config after = cluster.Query();
-    CheckMoves(cluster, before, after);
-    before = after;
-  };
-  for (int round = 0; round < 10; ++round) {
-    Groups joining;
-    std::vector<Gid> leaving;
-    for (Gid gid = 1; gid <= 14; ++gid) {
-      const bool is_there = before.groups.contains(gid);
-      if (!cluster.chance().Chance(1, 3, "changes")) continue;
-      if (is_there) leaving.push_back(gid);
-      if (!is_there) joining[gid] = {static_cast<int>(gid)};
-    }
-    if (!joining.empty()) cluster.JoinGids(joining);
-    check();
-    if (!leaving.empty()) cluster.LeaveGids(leaving);
-    check();
-  }
+  RandomChanges changes(cluster);
+  changes.Play(12 + changes.Draw(5));
+  changes.Play(2 + changes.Draw(4));
+  changes.Play(5 + changes.Draw(4));
+  changes.Play(9 + changes.Draw(3));
+  changes.Play(21 + changes.Draw(3));
 }
 
 LAB_TEST(Shard4A, SameConfigOnServers, 8, "Every server has the same configurations") {
@@ -357,25 +422,25 @@ LAB_TEST(Shard4A, Unreliable, 7, "Each call takes effect once, even if messages 
                       kCalls, kCalls, last.number));
 }
 
-LAB_TEST(Shard4A, StaleLeader, 8, "A deposed leader serves no stale Query") {
-  // The deposed leader has no configuration with any of these numbers, so it must not answer.
-  const std::vector<int64_t> numbers = {-1, 2, 3};
-  const int readers = static_cast<int>(numbers.size());
-  ShardCluster cluster(world, {.groups = 0, .clients = 0, .controls = 1 + readers});
-  Cluster& servers = cluster.controller();
-  cluster.JoinGids(kOne);
-  const int old_leader = servers.AwaitOneLeader();
-  // These clerks may remember the leader.
-  for (int reader = 1; reader <= readers; ++reader) cluster.Query(-1, reader);
-  servers.Partition({old_leader});
-  cluster.JoinGids(kTwo);
-  const Config wanted = cluster.Query();
-  for (int i = 0; i < 3 * readers; ++i) {
-    const int64_t number = numbers[static_cast<size_t>(i % readers)];
-    CheckSame(cluster, wanted, cluster.Query(number, 1 + i % readers), "before");
-  }
-  servers.HealAll();
-  CheckSame(cluster, wanted, cluster.Query(), "before");
+LAB_TEST(Shard4A, StaleLeader, 8, "A deposed leader or stale follower serves no stale Query") {
+  constexpr int kReaders = 3;
+  ShardCluster cluster(world, {.groups = 0, .clients = 0, .controls = 1 + kReaders});
+  Gid last_gid = 0;
+  const auto enter = [&] {
+    // These clerks may remember the leader.
+    for (int control = 0; control <= kReaders; ++control) cluster.Query(-1, control);
+  };
+  const auto check = [&](const StaleServer&) {
+    cluster.JoinGids({{++last_gid, {1}}});
+    const Config wanted = cluster.Query();
+    // The stale server has no configuration with any of these numbers, so it must not answer.
+    int reader = 0;
+    for (const int64_t number : {int64_t{-1}, wanted.number, wanted.number + 1}) {
+      CheckSame(cluster, wanted, cluster.Query(number, ++reader), "before");
+    }
+  };
+  OutlastStaleServers(cluster.controller(), {StaleRole::kFollower, StaleRole::kLeader},
+                      {{.enter = enter, .check = check}});
 }
 
 // Calls `play` with the work of two clients, each of which lets new groups join.

@@ -12,7 +12,6 @@
 #include "tests/kvraft/kv_sweep.h"
 #include "tests/kvraft/rules.h"
 #include "tests/raft/crossings.h"
-#include "tests/shardkv/group_mail.h"
 #include "tests/shardkv/shard_cluster.h"
 #include "tests/shardkv/shard_workload.h"
 
@@ -87,45 +86,6 @@ LAB_TEST(Shard4B, StalledLog, 1, "A configuration that is proposed twice is adop
   SleepMillis(1500);
   servers.HealAll();  // a clerk without a timeout would wait for a paused server
   cluster.Get(kMain, KeyOf(0));
-}
-
-// A leader loses its followers, but still talks to the other group. So it must confirm no step of the
-// move: its entries get lost. This happens before the first message, or when the shard has arrived.
-LAB_TEST(Shard4B, DeposedInMove, 2, "A leader is deposed in the middle of a move") {
-  ShardCluster cluster(world, {.groups = 2, .controllers = 1, .max_raft_state = SomeLimit(world)});
-  GroupMail mail(cluster);
-  cluster.Join({0, 1});
-  const std::string key = KeyOf(0);
-  int owner = OwnerOf(cluster, key);
-  for (int round = 0; round < 4; ++round) {
-    // A clerk that asks the previous owner would leave the text in that group's log before the move.
-    cluster.Get(kMain, key);
-    const std::string text = cluster.NewText();
-    cluster.Append(kMain, key, text);
-    SleepMillis(200);  // until the last move has ended
-    const bool after_arrival = round < 2;
-    const int group = round % 2 == 0 ? owner : 1 - owner;
-    const int leader = cluster.AwaitLeaderOf(group);
-    owner = 1 - owner;
-    if (!after_arrival) mail.HoldAfter(0);
-    MoveKey(cluster, key, owner);
-    const auto is_time = [&] {
-      return after_arrival ? cluster.group(owner).IndexOf(text) > 0 : !mail.held().empty();
-    };
-    for (int looks = 0; looks < 1000 && !is_time(); ++looks) SleepMillis(1);
-    cluster.group(group).Disconnect(leader);
-    mail.StopHolding();
-    mail.Deliver();
-    SleepMillis(250);
-    cluster.group(group).Crash(leader);
-    cluster.AwaitLeaderOf(group);
-    cluster.group(group).RestartAndConnect(leader);
-  }
-  cluster.Get(kMain, key);
-  MoveKey(cluster, key, 1 - owner);
-  SleepMillis(300);
-  cluster.Get(kMain, key);
-  CheckShardsMove(cluster);
 }
 
 // The leader of `group` proposes its next step in the move of the key's shard, and loses the entry. The

@@ -1,14 +1,13 @@
 // Part of Raftlab, under the MIT License (see LICENSE).
 //
-// Lab 4B: guarantees for clients while shards move. Each write is done once. Shards that stay are
-// served, and shards that have moved take no space.
+// Lab 4B: guarantees for clients while shards move. Each write is done once, a group needs no
+// controller to serve, and shards that have moved take no space.
 
 #include <algorithm>
 #include <string>
 #include <vector>
 
 #include "absl/strings/str_format.h"
-#include "tests/cluster/shown.h"
 #include "tests/harness/registry.h"
 #include "tests/kvraft/rules.h"
 #include "tests/raft/wire.h"
@@ -187,43 +186,6 @@ LAB_TEST(Shard4B, RivalMoves, 1, "Concurrent Moves send one shard to different g
   CheckShardsMove(cluster);
 }
 
-// ---- Shards that do not move. ----
-
-// The old owner of a shard is down, and calls to it hang for up to 7 s.
-LAB_TEST(Shard4B, ServedMeanwhile, 2, "A group serves its shards while it waits for another") {
-  constexpr int kOperations = shardkv_rules::kServedMeanwhile.count(1);
-  ShardCluster cluster(world, {.groups = 2, .max_raft_state = SomeLimit(world)});
-  cluster.Join({0, 1});
-  Keys keys(cluster, kKeys);
-  const std::string lost = KeysOf(cluster, 0).back();
-  const std::string kept = KeysOf(cluster, 1).back();
-  SleepMillis(1000);
-  cluster.network().SetLongDelays(true);
-  cluster.CrashGroup(0);
-  MoveKey(cluster, lost, 1);
-  keys.Check(kept);
-  const absl::Time began = sim::Now();
-  for (int operation = 0; operation < kOperations; ++operation) {
-    operation % 2 == 0 ? keys.Append(kept) : keys.Check(kept);
-    SleepUpTo(cluster, 50);
-  }
-  const absl::Duration took = sim::Now() - began;
-  if (took > shardkv_rules::kServedMeanwhile.time()) {
-    cluster.FailForSpeed(
-        shardkv_rules::kServedMeanwhile, began, sim::Now(),
-        absl::StrFormat("%d operations on a shard that does not move took %s, while group 101 "
-                        "waited for a shard from group 100, which is down; expected at most %s. "
-                        "Such requests must not wait for another group",
-                        kOperations, shown::Duration(took),
-                        shardkv_rules::kServedMeanwhile.Shown()));
-  }
-  cluster.network().SetLongDelays(false);
-  cluster.RestartGroup(0);
-  keys.Check();
-  cluster.RestartAndReadOnSomeSeeds(kMain);
-  CheckShardsMove(cluster);
-}
-
 // ---- Shards that have moved. ----
 
 // Leaders crash while large shards move. Afterwards each server of the old owner must have
@@ -280,29 +242,6 @@ LAB_TEST(Shard4B, DeletedEverywhere, 2, "Each server deletes moved shards") {
   }
   check();
   cluster.RestartAndReadOnSomeSeeds(kMain);
-  CheckShardsMove(cluster);
-}
-
-// Clerks still reach the stale server, which does not know that its group has gained the shard.
-LAB_TEST(Shard4B, StaleServer, 2, "A stale, partitioned server blocks no client") {
-  ShardCluster cluster(world, {.groups = 2, .sizes = {1, 3}, .clients = 2, .controllers = 1});
-  Cluster& servers = cluster.group(1);
-  cluster.Join({0, 1});
-  const std::string key = KeysOf(cluster, 0).front();
-  const std::string staying_key = KeysOf(cluster, 1).front();
-  const int first_leader = cluster.AwaitLeaderOf(1);
-  for (int steps = 0; steps < servers.size(); ++steps) {
-    cluster.Append(kMain, key, cluster.NewText());
-    cluster.Get(kMain, staying_key);  // this clerk may remember the leader
-    SleepMillis(500);                 // until all servers know that the shard is elsewhere
-    servers.Partition({servers.After(first_leader, steps)});
-    MoveKey(cluster, key, 1);
-    SleepMillis(500);  // until the old owner has stopped serving it
-    cluster.NewClerk(1);
-    for (const int client : {kMain, 1}) cluster.Get(client, key);
-    servers.HealAll();
-    MoveKey(cluster, key, 0);
-  }
   CheckShardsMove(cluster);
 }
 

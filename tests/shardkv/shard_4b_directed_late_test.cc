@@ -14,6 +14,7 @@
 #include "absl/strings/match.h"
 #include "tests/cluster/calls.h"
 #include "tests/harness/registry.h"
+#include "tests/kvraft/lasting_faults.h"
 #include "tests/kvraft/rules.h"
 #include "tests/raft/wire.h"
 #include "tests/shardkv/group_mail.h"
@@ -173,17 +174,6 @@ void StopSameMoveAgain(ShardCluster& cluster, GroupMail& mail, Keys& keys, const
   MoveKey(cluster, key, 1 - owner);
 }
 
-// Restarts the other leaders of the group until `wanted` leads. It gives up after some tries.
-void TryToElect(ShardCluster& cluster, int group, int wanted) {
-  for (int tries = 0; tries < 8; ++tries) {
-    const int leader = cluster.AwaitLeaderOf(group);
-    if (leader == wanted) return;
-    cluster.group(group).Crash(leader);
-    cluster.AwaitLeaderOf(group);
-    cluster.group(group).RestartAndConnect(leader);
-  }
-}
-
 // A leader calls the other group, is deposed while it waits, and leads again when the request or
 // the reply arrives. Meanwhile another leader has finished the move, and clients have written. Before a
 // late reply in the later rounds, the shard has also gone back, and is on the same way once more.
@@ -219,7 +209,7 @@ LAB_TEST(Shard4B, LateAnswer, 2, "A re-elected leader gets late messages") {
     servers.Partition({});
     cluster.SetOutsideLinks(old_group, old_leader, true);
     SleepMillis(400);
-    TryToElect(cluster, old_group, old_leader);
+    TryToElect(servers, old_leader);
 
     const std::string text = cluster.NewText();
     const auto append = cluster.Begin(kMain, OperationKind::kAppend, key, text);
@@ -239,43 +229,6 @@ LAB_TEST(Shard4B, LateAnswer, 2, "A re-elected leader gets late messages") {
   }
   SleepMillis(500);  // until the shard has left again, so that a group that is stuck shows
   keys.Check();
-  cluster.RestartAndReadOnSomeSeeds(kMain);
-  CheckShardsMove(cluster);
-}
-
-// A leader is paused in the middle of a Get. On resume it learns at once that the Get was
-// committed, that the shard has moved, and that its own copy was deleted.
-LAB_TEST(Shard4B, GetAcrossMove, 2, "A Get during the move of its shard") {
-  constexpr int kRounds = 12;
-  ShardCluster cluster(world, {.groups = 2, .clients = 2, .controllers = 1});
-  cluster.Join({0, 1});
-  Keys keys(cluster, kKeys);
-  const std::string key = KeyOf(0);
-  int group = OwnerOf(cluster, key);
-  for (int round = 0; round < kRounds; ++round) {
-    keys.Append(key);
-    cluster.Get(1, key);  // this clerk knows the leader now
-    Cluster& servers = cluster.group(group);
-    const int leader = cluster.AwaitLeaderOf(group);
-    const auto get = cluster.Begin(1, OperationKind::kGet, key);
-    sim::SleepFor(absl::Microseconds(static_cast<int64_t>(cluster.chance().Choose(2000, "amid"))));
-    servers.Pause(leader);
-    // Only client 1 can still reach the leader, so no other machine waits for it.
-    const int node = servers.NodeOf(leader);
-    const int old_group = group;
-    cluster.SetOutsideLinks(old_group, leader, false);
-    cluster.network().SetLink(cluster.NodeOf(1), node, true);
-    cluster.network().SetLink(node, cluster.NodeOf(1), true);
-    group = 1 - group;
-    MoveKey(cluster, key, group);
-    keys.Append(key);
-    SleepMillis(1000);  // long enough to delete the old copy
-    servers.Resume(leader);
-    SleepMillis(50);
-    cluster.SetOutsideLinks(old_group, leader, true);
-    cluster.AwaitDone(*get, kvraft_rules::kProgress, "all servers are up and connected");
-    cluster.CheckHistory();
-  }
   cluster.RestartAndReadOnSomeSeeds(kMain);
   CheckShardsMove(cluster);
 }

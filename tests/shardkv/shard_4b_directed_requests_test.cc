@@ -61,7 +61,7 @@ LAB_TEST(Shard4B, ManyKeys, 1, "A shard with many keys moves") {
 }
 
 // A group of one server leads again after its restart, so it takes every old request.
-LAB_TEST(Shard4B, RepeatedAfterRestart, 2, "Old requests arrive after moves and restarts") {
+LAB_TEST(Shard4B, RepeatedAfterRestart, 1, "Old requests arrive after moves and restarts") {
   ShardCluster cluster(
       world, {.groups = 2, .sizes = {1, 1}, .clients = 3, .max_raft_state = SomeLimit(world)});
   cluster.Join({0, 1});

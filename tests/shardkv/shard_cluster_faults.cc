@@ -6,6 +6,7 @@
 #include <vector>
 
 #include "absl/strings/str_format.h"
+#include "tests/kvraft/lasting_faults.h"
 #include "tests/kvraft/rules.h"
 #include "tests/oracles/rules.h"
 #include "tests/shardkv/shard_cluster.h"
@@ -22,26 +23,9 @@ void ShardCluster::RestartGroup(int number) {
   for (int server = 0; server < servers.size(); ++server) servers.RestartAndConnect(server);
 }
 
-int ShardCluster::LeaderOf(int number) {
-  Cluster& servers = group(number);
-  int leader = -1;
-  int64_t newest = -1;
-  for (int server = 0; server < servers.size(); ++server) {
-    const auto state = servers.GetState(server);
-    if (!state.has_value() || !state->is_leader || state->term <= newest) continue;
-    leader = server;
-    newest = state->term;
-  }
-  return leader;
-}
+int ShardCluster::LeaderOf(int number) { return NewestLeader(group(number)); }
 
-int ShardCluster::AwaitLeaderOf(int group) {
-  const absl::Time end = sim::Now() + absl::Seconds(10);
-  for (; sim::Now() < end; SleepMillis(10)) {
-    if (const int leader = LeaderOf(group); leader >= 0) return leader;
-  }
-  return this->group(group).AwaitOneLeader();  // it fails the run with an explanation
-}
+int ShardCluster::AwaitLeaderOf(int number) { return AwaitNewestLeader(group(number)); }
 
 void ShardCluster::SetLinks(const std::vector<int>& nodes, const std::vector<int>& others,
                             bool up) {

@@ -64,7 +64,7 @@ inline const Situation kGroupBehind{"shard.group-behind", "4B",
     "Shard4B.AheadOfTheOwner Shard4B.AwayForLong"};
 inline const Situation kRestartInMove{"shard.restart-in-move", "4B",
     "A server of the old or the new owner restarts before the last message of a move.",
-    "Shard4B.RestartInTheMiddle Shard4B.LateQuestions Shard4B.DeposedInMove", Situation::kFeature};
+    "Shard4B.RestartInTheMiddle Shard4B.LateQuestions", Situation::kFeature};
 inline const Situation kLoadedSnapshot{"shard.loaded-snapshot", "4B",
     "A server of a group loads a snapshot, from its disk or from its leader.", "Shard4B.Snapshot",
     Situation::kFeature};

@@ -31,7 +31,7 @@ class Caller {
   std::optional<Reply> Round(const Servers& servers, const std::string& method, const Args& args) {
     using Arrival = std::pair<size_t, std::optional<Reply>>;
     const auto inbox = std::make_shared<sim::Channel<Arrival>>(servers.size());
-    const size_t first = FirstOf(servers);
+    const auto [first, patience] = PlanRound(servers);
     size_t open = 0;
     for (size_t asked = 1; asked <= servers.size(); ++asked) {
       const size_t place = (first + asked - 1) % servers.size();
@@ -40,8 +40,7 @@ class Caller {
       });
       ++open;
       const bool is_last = asked == servers.size();
-      const absl::Time deadline =
-          sim::Now() + std::max(design::kCallPatience, absl::Seconds(is_last ? 1 : 0));
+      const absl::Time deadline = sim::Now() + std::max(patience, absl::Seconds(is_last ? 1 : 0));
       while (open > 0) {
         std::optional<Arrival> arrival = inbox->ReceiveFor(deadline - sim::Now());
         if (!arrival) break;
@@ -65,12 +64,20 @@ class Caller {
   }
 
  private:
-  size_t FirstOf(const Servers& servers) {
+  struct RoundPlan {
+    size_t first = 0;
+    absl::Duration patience = design::kCallPatience;
+  };
+
+  RoundPlan PlanRound(const Servers& servers) {
     sim::MutexLock lock(&mu_);
-    if (std::exchange(distrusts_, false)) return first_[servers];
-    if (design::kFirstServer == design::First::kLastGood) return first_[servers];
-    if (design::kFirstServer == design::First::kLowest) return 0;
-    return static_cast<size_t>(sim::Random::Int(0, 1000));
+    if (std::exchange(distrusts_, false)) {
+      // A refusal needs no entry, so it would overtake the result if all servers were asked at once.
+      return {first_[servers], std::max(design::kCallPatience, absl::Milliseconds(100))};
+    }
+    if (design::kFirstServer == design::First::kLastGood) return {first_[servers]};
+    if (design::kFirstServer == design::First::kLowest) return {0};
+    return {static_cast<size_t>(sim::Random::Int(0, 1000))};
   }
 
   sim::Mutex mu_;  // guards all fields

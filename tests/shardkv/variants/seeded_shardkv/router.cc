@@ -28,11 +28,12 @@ Router::Router(const std::vector<labrpc::ClientEnd>& controllers, Gid gid,
 
 Result Router::Send(const Command& command, absl::Time deadline) {
   absl::Duration pause = design::kRoundPause;
-  while (sim::Now() < deadline) {
+  for (int round = 0; sim::Now() < deadline; ++round) {
     const int64_t number = config().number;
     Result result = AskOwner({command}, config())[0];
-    // A group that cannot adopt the newest configuration must still serve its shards.
-    if (result.status == Status::kBehind) {
+    // A group that cannot adopt the newest configuration must still serve its shards. But the
+    // reply may be a deposed leader's, so the other servers must get the newest number, too.
+    if (result.status == Status::kBehind && round % 2 == 0) {
       result = AskOwner({command}, controller_.Query(Unpack<int64_t>(result.body)))[0];
     }
     for (int hints = 0; hints < kMostHints && command.verb >= Verb::kDecide; ++hints) {
