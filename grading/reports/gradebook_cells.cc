@@ -312,7 +312,8 @@ void RemarkOnOmittedGrades(const FinalColumn& column, bool is_wanted, int64_t om
 }  // namespace
 
 ImportTable FinalGrades(const ClassGrades& grades, const std::vector<ChosenColumn>& columns,
-                        ImportFormat format, GradebookExport* state) {
+                        ImportFormat format, GradebookExport* state,
+                        const std::function<bool(const Grade&)>& has_row) {
   if (columns.empty()) return {};
   // An export may never be imported, so its columns stay until a later assignment is graded.
   const std::string latest = LatestAssignment(grades);
@@ -330,7 +331,9 @@ ImportTable FinalGrades(const ClassGrades& grades, const std::vector<ChosenColum
   const FinalColumn& lead = LatestOf(wanted.empty() ? all : wanted, grades);
 
   ImportTable table;
-  for (const auto& [grade, value] : lead.values) table.rows.push_back({grade});
+  for (const auto& [grade, value] : lead.values) {
+    if (!has_row || has_row(*grade)) table.rows.push_back({grade});
+  }
   for (const FinalColumn& it : finals) {
     const auto has_value = [&](const ImportRow& row) { return it.values.contains(row.grade); };
     const bool joins =

@@ -11,6 +11,7 @@
 #ifndef RAFTLAB_GRADING_REPORTS_GRADEBOOK_CELLS_H_
 #define RAFTLAB_GRADING_REPORTS_GRADEBOOK_CELLS_H_
 
+#include <functional>
 #include <string>
 #include <vector>
 
@@ -52,9 +53,10 @@ struct ImportTable {
 };
 
 // The latest column with new grades decides the rows. Records the table's values, and adds a remark for
-// all that it holds back.
+// all that it holds back. If `has_row` is set, only its students can be in the file.
 ImportTable FinalGrades(const ClassGrades& grades, const std::vector<ChosenColumn>& columns,
-                        ImportFormat format, GradebookExport* state);
+                        ImportFormat format, GradebookExport* state,
+                        const std::function<bool(const Grade&)>& has_row = {});
 
 // The comment that goes with a grade for Moodle: the feedback, unless somebody has written a comment.
 std::string CommentFor(const Grade& grade, const ChosenColumn& chosen, ImportFormat format,

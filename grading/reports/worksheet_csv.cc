@@ -51,14 +51,9 @@ absl::StatusOr<std::string> MoodleWorksheet(const ClassGrades& grades, const std
   }
 
   std::map<const TableRow*, std::string> filled;  // in the order of the worksheet
-  std::map<std::string, GivenCell>& given = state->record[WordFor(subject)].cells;
-  std::map<std::string, GivenCell> given_before = given;
-  const ImportTable finals = FinalGrades(grades, columns, ImportFormat::kWorksheet, state);
+  const auto has_row = [&](const Grade& grade) { return row_of.contains(&grade); };
+  const ImportTable finals = FinalGrades(grades, columns, ImportFormat::kWorksheet, state, has_row);
   for (const auto& [grade, values] : finals.rows) {
-    if (!row_of.contains(grade)) {  // the file has no row, so Raftlab has not given this value
-      given[grade->submission] = given_before[grade->submission];
-      continue;
-    }
     std::vector<std::string> cells = row_of.at(grade)->saved;
     cells[*points] = values.front();
     if (feedback)
