@@ -1,5 +1,5 @@
 # Part of Raftlab, under the MIT License (see LICENSE).
-"""Draws correct solutions of stage 1A with the habits of real students.
+"""Draws solutions of stage 1A with the habits of real students.
 
 Each drawn function reports its own tag as a warning of the run. So a test sees which definitions have run.
 """
@@ -19,9 +19,9 @@ TAG = r"ran-[\w-]+"
 _SOURCE_FOLDERS = ["kvserver", "kvserver", "kvserver/src", "kvserver/my tools/deep"]
 _SOURCE_SUFFIXES = [".cc", ".cpp", ".cxx", ".c++"]
 # The search for a header that only a macro names skips build folders and very deep ones.
-_SEARCHED_FOLDERS = ["common", "", "tools", "tests/kvserver", ".config", "kvserver/sim", "kvserver/kvserver",
-                     "my headers/zähler", "build-notes"]
-_HEADER_FOLDERS = [*_SEARCHED_FOLDERS, "kvserver/build", "kvserver/third_party/a/b/c/d/e/f/g/h/i"]
+_UNSEARCHED_FOLDERS = ["kvserver/build", "kvserver/third_party/a/b/c/d/e/f/g/h/i"]
+_HEADER_FOLDERS = ["common", "", "tools", "tests/kvserver", ".config", "kvserver/sim", "kvserver/kvserver",
+                   "my headers/zähler", "build-notes", *_UNSEARCHED_FOLDERS]
 _HEADER_NAMES = ["debug{}.h", "table{}.def", "messages ({}).h", "Math{}", "notes{}.txt", "impl{}.cc", ".hidden{}.h"]
 
 
@@ -31,6 +31,7 @@ class Tree:
     tags: set[str] = field(default_factory=set)  # of the functions that must run, and no others
     habits: set[str] = field(default_factory=set)
     remarks: list[str] = field(default_factory=list)  # regular expressions for the output of `test`
+    unreachable: str = ""  # a header that the build plan misses, so `test` and `submit` must fail
 
 
 def report(tag: str) -> str:
@@ -112,7 +113,9 @@ class Drawing:
             includer = header
 
     def header_by_macro(self) -> None:
-        header = self._header(_SEARCHED_FOLDERS)
+        header = self._header(_HEADER_FOLDERS)
+        if posixpath.dirname(header) in _UNSEARCHED_FOLDERS:
+            self.tree.unreachable = header
         self.tree.files[SERVER] = f'#define MY_HEADER "{header}"\n#include MY_HEADER\n' + self.tree.files[SERVER]
 
     def large_library(self) -> None:

@@ -62,6 +62,10 @@ class SolutionCase(InstalledCase):
     def check_draw(self, seed):
         tree, place, grades = draw_tree(seed), self.work / f"class{seed}", self.work / f"grades{seed}"
         self.use(tree.files)
+        if tree.unreachable:
+            self.assertIn(f"error: A grader will not have {tree.unreachable}: ", self.at_home(code=3))
+            self.raftlab(self.folder, "submit", "--no-tests", code=2, says="nothing was packed")
+            return
         said = self.at_home()
         self.assertIn("1A: 100.0 of", said)
         for remark in tree.remarks:
@@ -132,30 +136,34 @@ class Everyday(SolutionCase):
         self.use(solution_of(LAB, "1A") | own)
         self.assertRegex(self.at_home(code=3), r"tests/kvserver/checks\.cc:1:\d+: error: .*renamed")
 
-    def test_home_names_each_file_that_would_not_arrive(self):
+    def test_home_fails_with_each_file_that_would_not_arrive(self):
         files = solution_of(LAB, "1A") | {f"kvserver/all/part{number}.h": "" for number in range(64)}
-        write_files(self.work, {"outside.h": "", "linked.h": ""})
-        includes = ["../../outside.h", "../local.h", "link.h", "sim/world/wrap.h", *filter(lambda path: "part" in path, files)]
+        write_files(self.work, {"outside.h": ""})
+        includes = ["../../outside.h", "sim/world/wrap.h", *filter(lambda path: "part" in path, files)]
         files[SERVER] = "".join(f'#include "{path}"\n' for path in includes) + files[SERVER]
+        self.use(files)
+        for _ in range(2):  # the second build compiles nothing
+            said = self.at_home(code=3)
+            for error in (r"error: A grader will not have \S*.*outside\.h: it is outside your folder",
+                          r"error: A grader will not have sim/world/wrap\.h: it is a part of Raftlab",
+                          r"kvserver/ has 6\d C\+\+ files that are not given, and the limit is 64"):
+                self.assertRegex(said, error)
+
+    def test_home_names_each_file_that_only_a_zip_would_have(self):
+        files = solution_of(LAB, "1A")
+        write_files(self.work, {"linked.h": ""})
+        files[SERVER] = '#include "../local.h"\n#include "link.h"\n' + files[SERVER]
         self.use(files | {"local.h": "", ".gitignore": "local.h\n"})
         (self.folder / "kvserver/link.h").symlink_to(self.work / "linked.h")
         self.run_in(self.folder, *GIT, "init", "-q")
         said = self.at_home()
-        for remark in (r"A grader will not have \S*.*outside\.h: it is outside your folder",
-                       r"A grader will not have sim/world/wrap\.h: it is a part of Raftlab",
-                       r"No commit will have local\.h, because git ignores it",
+        for remark in (r"No commit will have local\.h, because git ignores it",
                        r"No commit will have kvserver/link\.h, because kvserver/link\.h is a symbolic link",
-                       r"kvserver/ has 7\d C\+\+ files that are not given, and the limit is 64", "1A: 100.0 of"):
+                       "1A: 100.0 of"):
             self.assertRegex(said, remark)
 
-    def test_home_names_a_header_that_the_search_for_a_macro_skips(self):
-        files = solution_of(LAB, "1A")
-        for header in ("build/mine.h", "third_party/a/b/c/d/e/f/g/h/i/mine.h"):
-            with self.subTest(header):
-                path = f"kvserver/{header}"
-                include = f'#define MINE "{header}"\n#include MINE\n'
-                self.use(files | {SERVER: include + files[SERVER], path: ""})
-                self.assertRegex(self.at_home(), rf"A grader will not have {path}: its #include has .* a macro")
+    def test_a_drawn_tree_with_a_header_that_the_plan_misses(self):
+        self.check_draws([next(seed for seed in range(100) if draw_tree(seed).unreachable)])
 
     def test_each_path_in_an_error_opens(self):
         files = solution_of(LAB, "1A")

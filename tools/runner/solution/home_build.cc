@@ -91,8 +91,7 @@ class HomeBuild {
     settings.library = home_.PathOf(absl::StrCat("lib", home_.lab, "_server.so"));
     absl::StatusOr<bool> is_built = BuildWithProgress(std::move(settings));
     if (!is_built.ok() || !*is_built) return is_built;
-    RETURN_IF_ERROR(Publish());
-    return true;
+    return Publish();
   }
 
   absl::StatusOr<bool> BuildCovered() {
@@ -214,28 +213,31 @@ class HomeBuild {
   }
 
   // Writes the outputs, and then the record that tells the next build that they are there.
-  absl::Status Publish() {
+  // Returns false if a grader could not build the same solution.
+  absl::StatusOr<bool> Publish() {
     const std::string version =
         absl::StrCat(compiler_->fingerprint_of_texts(),
                      compiler_->FingerprintOfObjects(compiler_->ObjectsOf(plan_.LinkedUnits())));
     const std::string path = home_.PathOf(kLastPlan);
-    if (LastPlanOf(home_).version == version && HasOutputs(home_)) return absl::OkStatus();
+    if (LastPlanOf(home_).version == version && HasOutputs(home_)) return true;
     std::remove(path.c_str());
-    ASSIGN_OR_RETURN(const UnlinkedSources unlinked, LookAtUnlinked(Built()));
-    RETURN_IF_ERROR(WriteOutputs(home_, request_, Built(), unlinked.usable));
     ASSIGN_OR_RETURN(const auto missing,
                      MissingAtGrader(Built(), tree_, request_.framework, request_.our_folders));
+    for (const std::string& problem : missing) PrintNow(absl::StrCat("error: ", problem, "\n"));
+    if (!missing.empty()) return false;
+    ASSIGN_OR_RETURN(const UnlinkedSources unlinked, LookAtUnlinked(Built()));
+    RETURN_IF_ERROR(WriteOutputs(home_, request_, Built(), unlinked.usable));
 
     PlanRecord record = {.version = version,
-                         .remarks = missing,
+                         .remarks = unlinked.remarks,
                          .ties = unlinked.ties,
                          .warnings = WarningsOfPlan()};
-    std::ranges::copy(unlinked.remarks, std::back_inserter(record.remarks));
     for (const std::string& file : plan_.files) {
       const bool is_moved = tree_.PlaceOf(file) != request_.work + "/" + file;
       if (!is_moved) record.files.push_back(file);
     }
-    return WriteRecord(path, record);
+    RETURN_IF_ERROR(WriteRecord(path, record));
+    return true;
   }
 
   const HomeLab home_;

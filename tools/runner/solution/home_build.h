@@ -21,15 +21,15 @@ struct HomeLab {
   std::string PathOf(const std::string& name) const { return build + "/" + lab + "/" + name; }
 };
 
-// Both print the compiler's messages, and return false if the solution does not build. They write files into
-// BUILD/LAB/, and leave a file alone if it would not change.
+// Both print the compiler's messages, and return false if the solution does not build, here or at a
+// grader. They write files into BUILD/LAB/, and leave a file alone if it would not change.
 //
 // The first one writes the servers' library, and all that the test programs link (home_outputs.h).
 absl::StatusOr<bool> BuildAtHome(const HomeLab& home);
 // The second one writes covered.o, which counts its lines for `./lab test --coverage`.
 absl::StatusOr<bool> BuildCoveredAtHome(const HomeLab& home);
 
-// What the student should know about the last build, such as a file that would not reach the grader.
+// What the student should know about the last build, such as a file that no commit would have.
 std::vector<std::string> RemarksOnLastBuild(const HomeLab& home);
 
 // Names each pair of rival sources of which nothing identifies the real one, and says which one was used.
