@@ -92,6 +92,17 @@ class LearnerTest(InstalledCase):
             self.assertNotRegex(screen, "submit|hidden|grader|confidence")
             self.lab("next")
 
+    def test_a_stage_is_not_done_while_an_earlier_one_fails(self):
+        self.lab("next")
+        self.solve(self.folder, "1B")
+        server = self.folder / "kvserver/server.cc"
+        # Only a test of 1A has keys that differ behind a zero byte.
+        # Quotes kvserver/server.cc: `find(args.key)`
+        server.write_text(server.read_text().replace("find(args.key)", "find(args.key.c_str())"))
+        for screen in (self.run_in_terminal(self.folder, "./lab", "test", code=1), self.lab("test", code=1)):
+            self.assertRegex(screen, r"(?s)1B: 100\.0.*only if 1A still passes.*Next: run \./lab test 1A\n$")
+            self.assertNotIn("Congratulations", screen)
+
     def test_the_core_goes_on_after_an_elective_lab(self):
         for stage, advice in (("MA", "`./lab next` adds MB"), ("MB", "`./lab next 2A`"), ("2D", "`./lab next 3A`")):
             folder = self.work / f"after {stage}"

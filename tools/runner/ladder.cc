@@ -66,20 +66,11 @@ Campaign CampaignOfChecks(const Campaign& base, std::vector<Test> checks) {
           .tests = std::move(checks),
           .seeds = {1, 2},
           .strategy = base.strategy,
+          .is_watched = false,  // no conduct rule fails a step
           .jobs = base.jobs,
           .launches = base.launches,
           .may_print = [] { return false; },
           .prints_table = false};
-}
-
-// A report costs several times as much as its run, and only one is shown.
-Campaign WithoutReports(Campaign campaign, const Site& site) {
-  for (const std::string& program : ProgramsOf(campaign.tests)) {
-    Launch launch = LaunchOf(campaign, site, program);
-    launch.arguments.insert(launch.arguments.begin(), "--no-reports");
-    campaign.launches[program] = std::move(launch);
-  }
-  return campaign;
 }
 
 const Run& LastRunOf(const Results& results, const Test& test) {
@@ -151,6 +142,15 @@ std::vector<Test> ChecksOf(const PageStep& step, const Catalog& catalog) {
 }
 
 }  // namespace
+
+Campaign WithoutReports(Campaign campaign, const Site& site) {
+  for (const std::string& program : ProgramsOf(campaign.tests)) {
+    Launch launch = LaunchOf(campaign, site, program);
+    launch.arguments.insert(launch.arguments.begin(), "--no-reports");
+    campaign.launches[program] = std::move(launch);
+  }
+  return campaign;
+}
 
 absl::StatusOr<std::optional<Ladder>> Ladder::Find(const Site& site, const Catalog& catalog,
                                                    const std::vector<std::string>& names) {

@@ -68,6 +68,9 @@ class Ladder {
 std::optional<Rung> FindEarlierFailure(const std::string& stage, const Campaign& base,
                                        const Site& site, const Catalog& catalog);
 
+// A report costs several times as much as its run, and only one is shown.
+Campaign WithoutReports(Campaign campaign, const Site& site);
+
 struct StoppedRuns {
   Results results;
   std::optional<Test> stopped_by;  // if set, the results end with a failed run of this test

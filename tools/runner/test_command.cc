@@ -8,6 +8,7 @@
 #include "runner/commands.h"
 #include "runner/coverage/comparison.h"
 #include "runner/coverage/coverage.h"
+#include "runner/earlier_stages.h"
 #include "runner/grader_check.h"
 #include "runner/hopeless.h"
 #include "runner/isolation.h"
@@ -122,6 +123,8 @@ class TestPass {
     CheckAt(CheckTime::kBeforeResults);
     if (check_.differs()) return std::nullopt;
 
+    if (site_.IsStudents() && ExitCodeOf(outcome_.results) == kPassed)
+      outcome_.earlier_stages = RunEarlierStages(outcome_.whole, campaign_, site_, catalog_);
     RememberRuns();
     if (!was_interrupted_early()) RememberMistakes();
     const TestOutput output = {options_, site_, catalog_, costs_, campaign_, outcome_};
@@ -138,7 +141,7 @@ class TestPass {
       RETURN_IF_ERROR(printed);
     }
     output.PrintEnd();
-    return ExitCodeOf(outcome_.results);
+    return outcome_.ExitCode();
   }
 
  private:

@@ -143,7 +143,26 @@ std::string AllPassText(const Site& site, const Catalog& catalog, const std::str
                       QuestionsRow(site, stage), AfterStageRow(site, catalog, stage));
 }
 
+std::string BrokenStageText(const std::string& stage, const StoppedRuns& earlier) {
+  if (!earlier.stopped_by.has_value())
+    return absl::StrCat("\nThe check of the stages before ", stage, " did not finish.\n");
+  const Test& test = *earlier.stopped_by;
+  const uint64_t seed = earlier.results.seeds.front();
+  return absl::StrCat("\nThe tests of ", stage, " pass, but it is done only if ", test.stage,
+                      " still passes. ", test.name, " fails with seed ", seed, ".\nNext: run ",
+                      tests::LabCommand(), " test ", test.stage,
+                      seed == 1 ? "" : absl::StrCat(" --seed ", seed), "\n");
+}
+
 }  // namespace
+
+int TestOutcome::ExitCode() const {
+  if (const int code = ExitCodeOf(results); code != kPassed) return code;
+  if (earlier_stages.stopped_by.has_value()) return kFailed;
+  // A test may skip its only seed, which is no failure.
+  const int code = ExitCodeOf(earlier_stages.results);
+  return code == kFailed ? kPassed : code;
+}
 
 bool HasShortOutput(const CampaignOptions& options) {
   return !options.rows && isatty(STDOUT_FILENO) == 1;
@@ -155,7 +174,7 @@ ScoreSheet ScoresOf(const std::vector<Stage>& whole, const Catalog& catalog,
                        HiddenPointsOf(catalog.course), catalog.course.countings());
 }
 
-// Such as a file that would not reach the grader. Labs on one Raft have the same remarks about it.
+// Such as a file that no commit would have. Labs on one Raft have the same remarks about it.
 std::string RemarksOfBuild(const Campaign& campaign, const Site& site) {
   constexpr size_t kMostRemarks = 6;
   std::vector<std::string> remarks;
@@ -275,6 +294,8 @@ std::string TestOutput::LongText() const {
 
 std::string TestOutput::NextCommandText() const {
   if (ExitCodeOf(outcome.results) != kPassed) return "";
+  if (outcome.ExitCode() != kPassed)
+    return BrokenStageText(outcome.whole.back().name, outcome.earlier_stages);
   const std::string test = tests::LabCommand() + " test";
   const std::string earlier =
       outcome.has_other_failures

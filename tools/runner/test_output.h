@@ -11,6 +11,7 @@
 #include <vector>
 
 #include "runner/campaign.h"
+#include "runner/ladder.h"
 #include "runner/step_advice.h"
 #include "runner/steps.h"
 
@@ -20,6 +21,7 @@ namespace grading {
 struct TestOutcome {
   // The failure whose report is shown, or null.
   const Run* shown() const { return causes.empty() ? nullptr : &causes.front().first(); }
+  int ExitCode() const;
 
   Results results;
   std::optional<Rung> rung;          // where a climb has stopped
@@ -30,6 +32,7 @@ struct TestOutcome {
   std::vector<Stage> whole;         // the stages of which all tests have run to their end
   ScoreSheet scores;                // of the whole stages
   std::vector<Cause> causes;        // from OrderedCauses()
+  StoppedRuns earlier_stages;       // that the whole stages build on, if these pass
   bool has_other_failures = false;  // of earlier commands, which --failed would repeat
 };
 
