@@ -19,9 +19,10 @@ void Persister::Save(std::string state) {
 
 void Persister::Save(std::string state, std::string snapshot) {
   disk_.Wait();
-  // Saving the same bytes again is not a write, so it cannot race with a service that reads them at boot.
-  if (snapshot != snapshot_) snapshot_ = std::move(snapshot);
+  // A service may read its snapshot on a fiber at boot, and cannot take Raft's mutex for that.
   const sim::races::Unwatched unwatched;
+  // Saving the same bytes again keeps their buffer, which such a service may still be reading.
+  if (snapshot != snapshot_) snapshot_ = std::move(snapshot);
   state_size_ = state.size();
   sim::Machine::Current()->Emit({.kind = sim::Output::Kind::kPersist,
                                  .has_extra = true,
