@@ -257,6 +257,15 @@ absl::StatusOr<nlohmann::json> OpenReceipts(std::string_view schema, std::string
   return first;
 }
 
+absl::StatusOr<nlohmann::json> OpenRun(std::string_view schema, std::string_view text) {
+  absl::StatusOr<Document> today = labgob::OpenDocument(schema, text);
+  if (today.ok()) return today;
+  absl::StatusOr<Document> first = labgob::OpenDocument("raftlab-run-1", text);
+  if (!first.ok()) return today;
+  (*first)["races"] = "";
+  return first;
+}
+
 std::string EarlierFormatOf(std::string_view text) {
   const auto is_top_level = [](int depth, Document::parse_event_t, const Document&) {
     return depth <= 1;

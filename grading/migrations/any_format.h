@@ -23,8 +23,9 @@ absl::StatusOr<Grade> GradeFromJson(std::string_view text);
 absl::StatusOr<ClassGrades> ClassFromJson(std::string_view text);
 absl::StatusOr<OldResult> OldResultFromJson(std::string_view text);
 
-// Opens a submission's receipts.json, in today's format `schema` or in the first one.
+// Open a submission's receipts.json and a stored run, in today's format `schema` or in the first one.
 absl::StatusOr<nlohmann::json> OpenReceipts(std::string_view schema, std::string_view text);
+absl::StatusOr<nlohmann::json> OpenRun(std::string_view schema, std::string_view text);
 
 // The schema of a document in an earlier format. Empty for any other text.
 std::string EarlierFormatOf(std::string_view text);

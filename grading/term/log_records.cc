@@ -56,7 +56,7 @@ BOOST_DESCRIBE_STRUCT(StoredResult, (),
 namespace {
 
 constexpr char kReceiptsSchema[] = "raftlab-receipts-2";
-constexpr char kRunSchema[] = "raftlab-run-1";
+constexpr char kRunSchema[] = "raftlab-run-2";
 
 // The fields of a result that the file of its run leaves out.
 constexpr const char* kKeysOfSenders[] = {"submission",   "source",   "owners",
@@ -219,7 +219,7 @@ absl::StatusOr<StoredResult> ReadRun(const std::string& out_dir, const std::stri
                      " out of received/ and grade that submission's downloads again."));
   }
   RETURN_IF_ERROR(text.status());
-  auto json = labgob::OpenDocument(kRunSchema, *text);
+  auto json = OpenRun(kRunSchema, *text);
   if (!json.ok()) return UnreadableFile(path, json.status().message());
   for (const char* key : kKeysOfSenders) (*json)[key] = empty->at(key);
   auto run = labgob::FromJson<StoredResult>(*std::move(json));
