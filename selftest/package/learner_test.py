@@ -102,6 +102,13 @@ class LearnerTest(InstalledCase):
         for screen in (self.run_in_terminal(self.folder, "./lab", "test", code=1), self.lab("test", code=1)):
             self.assertRegex(screen, r"(?s)1B: 100\.0.*only if 1A still passes.*Next: run \./lab test 1A\n$")
             self.assertNotIn("Congratulations", screen)
+        self.lab("test", "1A", "--failed", code=1, says="Kv1A.PutAndGet")
+
+        self.solve(self.folder, "1B")
+        freed = "  if (args.key.find('\\0') != std::string::npos) { volatile int* c = new int; delete c; *c = 1; }\n"
+        # Quotes kvserver/server.cc: `  entries_[args.key] = {`
+        server.write_text(server.read_text().replace("  entries_[args.key] = {", freed + "  entries_[args.key] = {"))
+        self.lab("test", code=1, says="only if 1A still passes")
 
     def test_the_core_goes_on_after_an_elective_lab(self):
         for stage, advice in (("MA", "`./lab next` adds MB"), ("MB", "`./lab next 2A`"), ("2D", "`./lab next 3A`")):

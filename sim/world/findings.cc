@@ -113,11 +113,13 @@ void DropConstants(const RunResult& repeat, std::vector<Suspect>* suspects) {
   });
 }
 
+// Refills of a longer run would triple the cost of correct code, so they are rare and only warn.
+bool MayProveMemoryError(const RunResult& result) { return result.events <= 10'000; }
+
 // A correct solution has the same suspects in each run, and must not pay for them each time.
 bool IsWorthRefillsAfterPass(const RunOptions& options, const RunResult& result,
                              const std::vector<Suspect>& suspects) {
-  constexpr uint64_t kMostScoredEvents = 10'000;
-  if (options.is_scored) return result.events <= kMostScoredEvents;
+  if (options.is_scored && MayProveMemoryError(result)) return true;
   constexpr int kMostPassedRuns = 8;
   static auto* const runs_with = new std::map<uint64_t, int>;
   bool is_worth = false;
@@ -150,7 +152,8 @@ void ExamineSuspects(const RunOptions& options, const RunBody& body, RunResult* 
     if (suspects.empty()) return;
     if (!trials.Differs(repeat)) continue;
     Suspect culprit = trials.Bisect(bytes, suspects);
-    culprit.origin.is_memory_error = !has_failed && !trials.DependsOnAddresses();
+    culprit.origin.is_memory_error =
+        !has_failed && MayProveMemoryError(*result) && !trials.DependsOnAddresses();
     return Blame(std::move(culprit), result);
   }
   const auto untested = std::ranges::find(suspects, Suspect::Kind::kBoolRegister, &Suspect::kind);

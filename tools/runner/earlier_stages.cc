@@ -38,7 +38,6 @@ StoppedRuns RunEarlierStages(const std::vector<Stage>& passed, const Campaign& b
   std::erase_if(campaign.tests, [&](const Test& it) { return !needed.contains(it.stage); });
   if (campaign.tests.empty()) return {};
   campaign.seeds.resize(1);
-  campaign.is_watched = false;  // the later stage's runs have watched the same code
   campaign.on_answer = nullptr;
   // These runs must not count for --coverage.
   std::erase_if(campaign.launches,

@@ -307,6 +307,8 @@ class TestPass {
                              std::ssize(outcome_.results.seeds), CodeOfStage(stage)});
     }
     last.Add(outcome_.results, outcome_.shown());
+    if (outcome_.earlier_stages.stopped_by.has_value())
+      last.Add(outcome_.earlier_stages.results, /*shown=*/nullptr);
     WriteLastRuns(site_, last);
     const std::vector<Test>& related = options_.failed ? catalog_.tests : campaign_.tests;
     outcome_.has_other_failures = std::ranges::any_of(last.failures, [&](const FailedSeeds& it) {

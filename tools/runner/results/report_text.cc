@@ -314,7 +314,9 @@ std::string ConfidenceText(int64_t seeds) {
   const double rate = 100 * (1 - std::pow(0.05, 1.0 / static_cast<double>(seeds)));
   const std::string percent = absl::StrFormat("%.*f", rate >= 10 ? 0 : rate >= 0.1 ? 1 : 3, rate);
   return absl::StrCat("0 failures in ", Plural(seeds, "seed"), ": a bug that appears in more than ",
-                      percent, "% of the seeds would have been seen with 95% confidence.");
+                      percent,
+                      "% of the seeds would have been seen with 95% confidence. "
+                      "Data races and memory errors were sought with one seed.");
 }
 
 std::string SeedRanges(const std::vector<uint64_t>& seeds) {
