@@ -22,6 +22,6 @@ set(run_reports tools/runner/results/report_* tools/runner/results/causes.* tool
 set(terminal tools/runner/results/screen.* tools/runner/results/terminal.* tools/runner/results/points_text.*)
 set(pictures viewer/*.js viewer/*.css viewer/*.html)
 
-foreach(folder sim standard labgob labrpc linearizability kv coord oracles runner serve wordcount storage shortcuts library package solution machine grading handout practice course manual tree viewer variables explain scenarios lint releases)
+foreach(folder sim standard labgob labrpc linearizability kv coord oracles runner serve wordcount storage shortcuts library package solution machine grading handout practice course manual tree viewer variables screens explain scenarios lint releases)
   add_subdirectory(${folder})
 endforeach()

@@ -1,0 +1,86 @@
+#!/usr/bin/env python3
+# Part of Raftlab, under the MIT License (see LICENSE).
+"""Compares the screens of known bugs and unfinished solutions with golden/, so that each change is a readable diff.
+
+A golden file has the name of a known bug, or of a solution in zoo/. Its first line names the run. To add a screen,
+write a file with only that line. To rewrite all screens, run: RAFTLAB_UPDATE_GOLDENS=1 ./lab selftest all_screens
+"""
+
+import os
+import re
+import statistics
+import subprocess
+import unittest
+from concurrent.futures import ThreadPoolExecutor
+from pathlib import Path
+
+BUILD = Path(os.environ["RAFTLAB_BUILD"])
+GOLDEN, ZOO = (Path(__file__).parent / name for name in ("golden", "zoo"))
+COMMAND = re.compile(r"\$ \./lab replay (\S+) --seed (\d+)\n")
+
+
+def library_of(name):
+    """The build is kept until the bug or the reference changes, so new reporting code needs only a replay."""
+    words = [name]
+    if found := list(ZOO.glob(f"*/*/{name}*")):
+        words = ["--zoo", ZOO, f"variant-{name}" if found[0].is_dir() else name]
+    built = subprocess.check_output([BUILD / "grading/raftlab_staff", "mutants", "--build-only", *words], text=True)
+    return Path(built.splitlines()[-1])
+
+
+class Screen:
+    def __init__(self, name):
+        self.name, self.path = name, GOLDEN / f"{name}.txt"
+        self.command = COMMAND.match(self.path.read_text())
+        self.library = library_of(name)
+        self.lab = re.fullmatch(r"lib(\w+)_server.so", self.library.name)[1]
+        self.text = self.story(BUILD / f"grading/{self.lab}_tests_loaded", "--server", self.library)
+
+    def story(self, program, *host):
+        words = [program, "--replay", self.command[1], "--seed", self.command[2], "--story", *host]
+        done = subprocess.run(words, env=os.environ | {"RAFTLAB_COLUMNS": "100"}, capture_output=True, text=True,
+                              check=False)
+        return done.stdout.rstrip("\n") + "\n"
+
+
+class Case(unittest.TestCase):
+    maxDiff = None
+
+    @classmethod
+    def replay(cls, names):
+        with ThreadPoolExecutor(os.cpu_count()) as pool:
+            cls.screens = {screen.name: screen for screen in pool.map(Screen, names)}
+
+    def assert_golden(self):
+        for screen in self.screens.values():
+            with self.subTest(screen.name):
+                self.assertIn(" with seed ", screen.text, "this run no longer fails, so choose another seed")
+                if os.environ.get("RAFTLAB_UPDATE_GOLDENS"):
+                    screen.path.write_text(screen.command[0] + screen.text)
+                self.assertEqual(screen.path.read_text(), screen.command[0] + screen.text)
+
+
+class Everyday(Case):
+    @classmethod
+    def setUpClass(cls):
+        cls.replay(["E02_votes_for_everybody", "E28_every_log_is_up_to_date"])  # README shows the first one
+
+    def test_the_screens_are_golden(self):
+        self.assert_golden()
+
+
+class Long(Case):
+    @classmethod
+    def setUpClass(cls):
+        cls.replay(sorted(path.stem for path in GOLDEN.iterdir()))
+
+    def test_the_screens_are_golden(self):
+        self.assertGreaterEqual(len(self.screens), 40)
+        self.assert_golden()
+
+    def test_the_usual_screen_is_short(self):
+        self.assertLessEqual(statistics.median(it.text.count("\n") for it in self.screens.values()), 14)
+
+
+if __name__ == "__main__":
+    unittest.main()
