@@ -1,7 +1,7 @@
 // Conclusions that need the whole run: cuts, silent leaders, repeated requests, and the event that broke the rule.
 
 /* global lastBefore, machineTime */
-/* exported findCuts, endSilentReigns, coolRepeats, findOffence */
+/* exported findCuts, endSilentReigns, drawToldMessages, coolRepeats, findOffence */
 
 // `needed` are the machines that it talks to, and `down` the links that are cut at this line, as "from to".
 function noteCut({ number, cuts }, needed, down, line) {
@@ -52,6 +52,19 @@ function endSilentReigns(run) {
       if (states[first].role !== "leader" || !states[first].up || states[first].paused) continue;
       const silent = [{ ...states[first], line: from }, ...states.slice(first + 1, last + 1)].map((state) => ({ ...state, role: "silent" }));
       machine.states = [...states.slice(0, first + 1), ...silent.filter((state) => state.line < to), ...to < run.lines.length ? [resumed] : [], ...states.slice(last + 1)];
+    }
+  }
+}
+
+// The lanes leave out routine messages. But a heartbeat that the list of events names is not routine.
+function drawToldMessages({ lines, told, marks, story }) {
+  for (const line of [...told.map((it) => it.line), ...marks]) {
+    if (!lines[line].message) continue;
+    const { sent, arrived, answered, replied } = lines[line].message;
+    for (const end of line >= answered ? [answered, replied] : [sent, arrived]) {
+      if (end === undefined) continue;
+      lines[end].isHot = true;
+      story.add(end);
     }
   }
 }

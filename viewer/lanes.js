@@ -255,8 +255,10 @@ function endsOf(message, isReply) {
 
 const matters = (message, isReply) => Boolean(run.lines[isReply ? message.answered : message.sent]?.isHot);
 
+const isInFocus = (message) => ui.selected === message || run.lines[ui.cursor]?.message === message;
+
 function isShown(message, isReply) {
-  if (ui.selected === message || ui.routine) return true;
+  if (isInFocus(message) || ui.routine) return true;
   if (!matters(message, isReply)) return false;
   return !ui.fold || run.story.has(isReply ? message.answered : message.sent) && run.story.has(isReply ? message.replied ?? message.answered : message.arrived ?? message.sent);
 }
@@ -422,7 +424,7 @@ function drawMessages(g, first, last) {
   const messages = new Set();
   for (let i = first; i <= last; ++i) {
     const { message } = run.lines[i];
-    if (message && (ui.routine || matters(message, false) || matters(message, true))) messages.add(message);
+    if (message && (ui.routine || isInFocus(message) || matters(message, false) || matters(message, true))) messages.add(message);
   }
   const step = Math.ceil(messages.size / MOST_MESSAGES);
   ui.isSparse = messages.size <= SPARSE;

@@ -245,12 +245,25 @@ function chooseLane(machine) {
 }
 
 let drag = null;
-lanes.addEventListener("pointerdown", ({ offsetX: x, offsetY: y, pointerId }) => {
+const fingers = new Map();  // {x, y} of each pointer that is down, by its id
+function pinch() {
+  const [one, other] = fingers.values();
+  return { middle: (one.x + other.x) / 2, spread: Math.max(1, Math.hypot(one.x - other.x, one.y - other.y)) };
+}
+lanes.addEventListener("pointerdown", ({ offsetX: x, offsetY: y, pointerId, isPrimary }) => {
+  if (isPrimary) fingers.clear();
+  fingers.set(pointerId, { x, y });
+  if (fingers.size > 1) { drag = null; return; }
   drag = { x, from: ui.x, hasMoved: false, scrubs: y < axisHeight() };
   lanes.setPointerCapture(pointerId);
   if (drag.scrubs) { ui.cursor = lineAt(x); refresh(); }
 });
-lanes.addEventListener("pointermove", ({ offsetX: x, offsetY: y }) => {
+lanes.addEventListener("pointermove", ({ offsetX: x, offsetY: y, pointerId }) => {
+  if (fingers.has(pointerId)) {
+    const before = fingers.size > 1 && pinch();
+    fingers.set(pointerId, { x, y });
+    if (before) return zoomBy(pinch().spread / before.spread, before.middle);
+  }
   if (drag?.scrubs) { ui.cursor = lineAt(x); return refresh(); }
   if (drag) {
     drag.hasMoved ||= Math.abs(x - drag.x) > 3;
@@ -265,7 +278,9 @@ lanes.addEventListener("pointermove", ({ offsetX: x, offsetY: y }) => {
   tip.textContent = [titleOf(found.message, found.isReply), found.isReply ? found.message.replyWords : found.message.words].filter(Boolean).join(": ");
   tip.style.left = `${Math.min(x + 14, ui.width - 300)}px`; tip.style.top = `${y + 16}px`;
 });
-lanes.addEventListener("pointerup", ({ offsetX: x, offsetY: y }) => {
+lanes.addEventListener("pointercancel", ({ pointerId }) => { fingers.delete(pointerId); drag = null; });
+lanes.addEventListener("pointerup", ({ offsetX: x, offsetY: y, pointerId }) => {
+  fingers.delete(pointerId);
   const wasClick = drag && !drag.hasMoved && !drag.scrubs;
   drag = null;
   if (!wasClick) return;

@@ -14,6 +14,7 @@ class Machine {
     this.states = [{ line: -1, up: false, paused: false, role: "follower", term: 0, vote: -1, commit: 0, applied: 0, snapshot: 0 }];
     this.logs = [];  // changes: {line, keep, entries, whole}
     this.saves = [{ line: -1, text: "", size: 0 }];
+    this.snapshotSavedAt = -1;  // the line of the last save that has changed the snapshot
     this.fibers = [{ line: -1, list: [] }];
     this.adopted = [];
     this.cuts = [];  // stretches in which servers cannot be reached: {from, to, missing, reached, isAlone, isDeaf}
@@ -31,6 +32,8 @@ class Reader {
       otherRows: [],
     };
     this.facts = new FactReader();
+    this.knowsDisks = false;  // an exercise and a live cluster have no rows about disks and fibers
+    this.unsavedSnapshots = new Map();  // by machine: the change that its next new snapshot on disk confirms
     this.links = [];  // changes: {line, from, to, on, the peers of both ends}
   }
   get at() { return this.run.lines.length - 1; }
@@ -61,8 +64,20 @@ class Reader {
   }
   clock(number, nanos, shows, runs) { this.machine(number).clock.push({ time: nanos / 1e9, shows: shows / 1e9, runs }); }
   situation() { /* for ./lab practice and ./lab interview */ }
-  saved(number, text, size) { this.machine(number).saves.push({ line: this.at, text, size }); }
-  fibers(number, list) { this.machine(number).fibers.push({ line: this.at, list }); }
+  saved(number, text, size, isNewSnapshot = size > 0) {
+    const machine = this.machine(number), unsaved = this.unsavedSnapshots.get(machine);
+    this.knowsDisks = true;
+    machine.saves.push({ line: this.at, text, size });
+    if (!isNewSnapshot) return;
+    machine.snapshotSavedAt = this.at;
+    if (!unsaved) return;
+    this.change(number, "snapshot", unsaved.value, unsaved.term);
+    this.lineNow.isHot = true;
+  }
+  fibers(number, list) {
+    this.knowsDisks = true;
+    this.machine(number).fibers.push({ line: this.at, list });
+  }
   link(from, to, on) { this.links.push({ line: this.at, from, to, on, peers: [from, to].map((number) => this.machine(number).peers) }); }
   state(number, role, term, vote, commit) {
     const machine = this.machine(number);
@@ -80,8 +95,19 @@ class Reader {
     this.facts.endAll(number, this.at);
   }
   adopted(number, config, shards) { this.machine(number).adopted.push({ line: this.at, config, shards }); }
+  // The judge reports a snapshot when the service offers one, and when the server answers InstallSnapshot. Unfinished
+  // code ignores both, so the snapshot exists only once the server has saved it.
+  hasSavedSnapshot(machine) {
+    const { message } = this.lineNow, since = message?.answered === this.at ? message.arrived : this.at;
+    return !this.knowsDisks || machine.snapshotSavedAt >= since;
+  }
   change(number, kind, value, term) {
     const machine = this.machine(number);
+    if (kind === "snapshot" && !this.hasSavedSnapshot(machine)) {
+      if (value > (this.unsavedSnapshots.get(machine)?.value ?? machine.state.snapshot)) this.unsavedSnapshots.set(machine, { value, term });
+      return;
+    }
+    if (kind === "snapshot" || kind === "power") this.unsavedSnapshots.delete(machine);
     (this.lineNow.changes ??= []).push({ machine, kind, number: value, term });
     if (kind === "power") this.note(machine, value ? { up: true, paused: false, role: "follower", commit: 0, applied: 0 } : { up: false });
     if (kind === "power" && !value) this.facts.endAll(number, this.at, "bars");
@@ -172,6 +198,7 @@ function readRun(text) {
   findCuts(run, reader.links);
   endSilentReigns(run);
   tellWrongWrite(run);
+  drawToldMessages(run);
   coolRepeats(run);
   run.isScenario = run.otherRows.some(({ kind }) => kind === "step");
   run.isShort = (run.lines.at(-1)?.time ?? 0) < 0.001;  // a history with times in nanoseconds
