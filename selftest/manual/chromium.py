@@ -41,6 +41,10 @@ class Tab:
             if message.get("id") == number:
                 return message.get("result", {})
 
+    def another(self) -> "Tab":
+        """Opens a second tab of the same browser."""
+        return Tab(self._commands, self._answers)
+
     def open(self, url: str) -> None:
         self.call("Page.navigate", url=url)
 
@@ -74,6 +78,13 @@ class Tab:
             text = key if len(key) == 1 else {"Enter": "\r"}.get(key, "")
             self.call("Input.dispatchKeyEvent", type="keyDown", key=key, text=text)
             self.call("Input.dispatchKeyEvent", type="keyUp", key=key)
+
+    def touch(self, *moments: list[tuple[float, float]]) -> None:
+        """Each moment has the places of all fingers. They touch at the first one, and leave after the last one."""
+        for number, places in enumerate(moments):
+            self.call("Input.dispatchTouchEvent", type="touchMove" if number else "touchStart",
+                      touchPoints=[{"x": x, "y": y, "id": finger} for finger, (x, y) in enumerate(places)])
+        self.call("Input.dispatchTouchEvent", type="touchEnd", touchPoints=[])
 
     def screenshot(self, path: Path) -> None:
         path.write_bytes(base64.b64decode(self.call("Page.captureScreenshot")["data"]))

@@ -43,9 +43,12 @@ class Player:
     def replay(self, text: str, *words: str) -> str:
         """Returns the output of a replay with these options."""
         with self._offered([text], 0) as [name]:
-            command = [self.tester.program, "--replay", name, "--seed", "1", *words, *self.tester.arguments]
-            environment = os.environ | {"LD_LIBRARY_PATH": str(self.plugin.parent)}
-            return subprocess.run(command, env=environment, capture_output=True, text=True, check=False).stdout
+            return self.replay_test(name, *words)
+
+    def replay_test(self, test: str, *words: str) -> str:
+        command = [self.tester.program, "--replay", test, "--seed", "1", *words, *self.tester.arguments]
+        environment = os.environ | {"LD_LIBRARY_PATH": str(self.plugin.parent)}
+        return subprocess.run(command, env=environment, capture_output=True, text=True, check=False).stdout
 
     @contextmanager
     def _offered(self, texts: Sequence[str | bytes], draw: int) -> Iterator[list[str]]:

@@ -68,6 +68,10 @@ class Format(unittest.TestCase):
             "option snapshot": "Did you mean `snapshots`?",
             "from Raft2B.Bakup seed 1 at 1s": "Did you mean `Raft2B.Backup`?",
             "from Raft2B.Backup seed 1": "write it like",
+            "seed": "write it like `seed 17`",
+            "seed -1": "-1 is not a seed",
+            "seed 1 strategy pkt": "Did you mean `pct`?",
+            "seed 1\nfrom Raft2B.Backup seed 2 at 1s": "delete `seed`",
             "play 2\nwarp n0": ":1: the file has version 2",
             "lab 4": "no lab 4",
             "crash n3": "There are: n0 n1 n2",
@@ -120,6 +124,13 @@ class Format(unittest.TestCase):
             "elect n0\nexpect not term n1 1": "n1 is in term 1",
             "expect snapshot n0": "on no server",
             "elect n0\nsubmit n0 a\nreplicate n0 to n1\nexpect applied a on n1 n2": '"a" is applied on n0 n1'})
+
+    def test_a_seed_in_the_header_replaces_that_of_the_command(self):
+        free = {run["seed"]: run["hash"] for run in RAFT.run(["run 1s"], [1, 2, 7])}
+        self.assertEqual(len(set(free.values())), 3)
+        self.assertEqual({run["hash"] for run in RAFT.run(["seed 7  # as played\nrun 1s"], [1, 2])}, {free[7]})
+        [fifo] = RAFT.run(["seed 1 strategy fifo\nrun 1s"], [2])
+        self.assertIn(fifo["hash"], RAFT.replay("run 1s", "--strategy", "fifo"))
 
     def test_a_stop_says_why(self):
         [run] = RAFT.run(['stop if leader n0 "Too soon."\nelect n0\nstop if leader n0 "It leads."\nexpect leader n1'])

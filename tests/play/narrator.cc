@@ -70,7 +70,8 @@ void Narrator::TellSyntax(const Vocabulary& vocabulary) {
 void Narrator::TellPlan() {
   std::vector<std::tuple<int, std::string, std::string>> rows;
   for (const Step& it : script_.steps) rows.emplace_back(it.line, it.text, it.phase);
-  AddRow("plan", script_.title, rows);
+  // JavaScript would round a large seed if it were a number.
+  AddRow("plan", script_.title, rows, absl::StrCat(world_.options().seed));
 }
 
 void Narrator::TellMachines(const Roster& roster) {
@@ -190,6 +191,7 @@ void Narrator::Complete(sim::RunResult* result) const {
     result->states.clear();
     result->last_news.clear();
     result->story.clear();
+    result->evidence = {};
   }
   if (step() == 0) return;
   result->stats[sim::kStepOfScenario] = step();
@@ -197,9 +199,6 @@ void Narrator::Complete(sim::RunResult* result) const {
   if (!is_rule_of_lab) return;
   result->message = WithStepsForTimes(result->message);
   for (std::string& fact : result->diagnosis.seen) fact = WithStepsForTimes(fact);
-  for (sim::Act& act : result->acts) {
-    if (const int step = StepAt(act.at); step > 0) absl::StrAppend(&act.what, " in step ", step);
-  }
   result->detail.insert(result->detail.begin(), "in " + Place());
 }
 

@@ -5,7 +5,7 @@
 // It adds these rows to the recording (viewer/recording.h). Steps count from 1.
 //
 //   syntax     [kind, usage, help] for each step, goal and condition of the lab
-//   plan       title, and [line in the file, text, phase] for each step
+//   plan       title, [line in the file, text, phase] for each step, and the seed as a string
 //   machines   number of servers, number of clients
 //   step       number: the step begins
 //   waiting    number of the step that has ended (0 before the first), and [id, is a reply, is held,

@@ -59,11 +59,11 @@ class Player {
     sim::World::Options options = world_.options();
     options.limit = absl::ToInt64Nanoseconds(kLongerThanAnyRun);
     if (script_.options.contains("symptoms")) options.variation.only_symptoms = true;
-    if (script_.takeover.has_value()) {
-      options.seed = script_.takeover->seed;
-      options.strategy = script_.takeover->strategy;
-      options.variation.deviations = script_.takeover->deviations;
+    if (script_.fixed_seed.has_value()) {
+      options.seed = script_.fixed_seed->seed;
+      options.strategy = script_.fixed_seed->strategy;
     }
+    if (script_.takeover.has_value()) options.variation.deviations = script_.takeover->deviations;
     sim::Trace trace = std::move(world_.trace());
     std::destroy_at(&world_);
     std::construct_at(&world_, options);

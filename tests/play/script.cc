@@ -9,6 +9,7 @@
 #include <utility>
 
 #include "absl/strings/ascii.h"
+#include "absl/strings/match.h"
 #include "absl/strings/numbers.h"
 #include "absl/strings/str_cat.h"
 #include "absl/strings/str_format.h"
@@ -69,7 +70,8 @@ absl::Status SplitWords(const std::string& line, Step* step) {
   size_t at = line.find_first_not_of(' ');
   while (at < line.size() && line[at] != '#') {
     std::string& word = step->words.emplace_back();
-    if (line[at] == '"') {
+    const bool is_quoted = line[at] == '"';
+    if (is_quoted) {
       std::istringstream rest(line.substr(at));
       if (!(rest >> std::quoted(word))) return InvalidArgumentError("a closing quote is missing");
       at += static_cast<size_t>(rest.tellg());
@@ -78,25 +80,36 @@ absl::Status SplitWords(const std::string& line, Step* step) {
       at += word.size();
       if (step->foreign_comment.empty()) step->foreign_comment = ForeignCommentIn(word);
     }
-    step->text = line.substr(0, at);
+    const size_t end = at;
     at = line.find_first_not_of(' ', at);
+    // The sentence of `stop if` is true only if the scenario stops, so it is no part of the step's name.
+    const bool is_last = at >= line.size() || line[at] == '#';
+    const bool is_stop = step->words.size() > 1 && absl::EqualsIgnoreCase(step->words[0], "stop");
+    if (!(is_stop && is_quoted && is_last)) step->text = line.substr(0, end);
   }
   return absl::OkStatus();
 }
 
-absl::Status ReadTakeoverField(const std::string& key, const std::string& value,
-                               Takeover* takeover) {
-  if (key == "seed") {
-    if (!absl::SimpleAtoi(value, &takeover->seed))
-      return InvalidArgumentError(value + " is not a seed");
-  } else if (key == "at") {
+absl::Status ReadSeed(const std::string& word, FixedSeed* fixed) {
+  if (absl::SimpleAtoi(word, &fixed->seed)) return absl::OkStatus();
+  return InvalidArgumentError(word + " is not a seed");
+}
+
+absl::Status ReadStrategy(const std::string& word, FixedSeed* fixed) {
+  const auto strategy = sim::StrategyFromName(AsciiStrToLower(word));
+  if (!strategy.has_value()) return UnknownWord("strategy", word, {"mix", "random", "pct", "fifo"});
+  fixed->strategy = *strategy;
+  return absl::OkStatus();
+}
+
+absl::Status ReadTakeoverField(const std::string& key, const std::string& value, Takeover* takeover,
+                               FixedSeed* fixed) {
+  if (key == "seed") return ReadSeed(value, fixed);
+  if (key == "strategy") return ReadStrategy(value, fixed);
+  if (key == "at") {
     const auto time = ParseTime(value, absl::Seconds(sim::run_rules::kLength.count()));
     if (!time.ok()) return time.status();
     takeover->at = *time;
-  } else if (key == "strategy") {
-    const auto strategy = sim::StrategyFromName(AsciiStrToLower(value));
-    if (!strategy.has_value()) return UnknownWord(key, value, {"mix", "random", "pct", "fifo"});
-    takeover->strategy = *strategy;
   } else if (key == "deviate") {
     takeover->deviations = value;
   } else if (key == "stop-at") {
@@ -142,6 +155,7 @@ class ScriptReader {
   absl::Status ReadHeader(const std::string& keyword, const Step& line) {
     if (absl::Status status = CheckPlace(keyword); !status.ok()) return status;
     if (keyword == "from") return ReadTakeover(line);
+    if (keyword == "seed") return ReadFixedSeed(line.words);
     if (line.words.size() != 2) return InvalidArgumentError("`" + keyword + "` takes one word");
     const std::string& value = line.words[1];
     if (keyword == "play") return CheckVersion(value);
@@ -161,7 +175,7 @@ class ScriptReader {
     if (is_repeated && keyword != "option") {
       return InvalidArgumentError("the header has `" + keyword + "` twice");
     }
-    for (const std::string setting : {"servers", "clients", "option"}) {
+    for (const std::string setting : {"servers", "clients", "option", "seed"}) {
       if (seen_.contains("from") && seen_.contains(setting)) {
         return InvalidArgumentError("with `from`, the test makes the cluster; delete `" + setting +
                                     "`");
@@ -206,6 +220,16 @@ class ScriptReader {
     return absl::OkStatus();
   }
 
+  absl::Status ReadFixedSeed(const Words& words) {
+    const bool has_strategy = words.size() == 4 && absl::EqualsIgnoreCase(words[2], "strategy");
+    if (words.size() != 2 && !has_strategy)
+      return InvalidArgumentError("write it like `seed 17` or `seed 17 strategy pct`");
+    FixedSeed& fixed = script_.fixed_seed.emplace();
+    absl::Status status = ReadSeed(words[1], &fixed);
+    if (has_strategy) status.Update(ReadStrategy(words[3], &fixed));
+    return status;
+  }
+
   absl::Status ReadTakeover(const Step& line) {
     Words words;
     for (const std::string& word : line.words) {
@@ -217,11 +241,12 @@ class ScriptReader {
       }
     }
     Takeover takeover{.line = line.line};
+    FixedSeed fixed;
     std::set<std::string> missing = {"seed", "at"};
     for (size_t i = 2; i + 1 < words.size(); i += 2) {
       const std::string key = AsciiStrToLower(words[i]);
-      if (absl::Status status = ReadTakeoverField(key, words[i + 1], &takeover); !status.ok())
-        return status;
+      absl::Status status = ReadTakeoverField(key, words[i + 1], &takeover, &fixed);
+      if (!status.ok()) return status;
       missing.erase(key);
     }
     if (!missing.empty() || words.size() % 2 != 0) {
@@ -229,6 +254,7 @@ class ScriptReader {
     }
     takeover.test = words[1];
     script_.takeover = std::move(takeover);
+    script_.fixed_seed = fixed;
     return absl::OkStatus();
   }
 
@@ -294,7 +320,7 @@ absl::Status WithHintOnComments(const absl::Status& status, const Step& step) {
 }
 
 Words HeaderWords() {
-  return {"play", "lab", "title", "servers", "clients", "option", "from", "say"};
+  return {"play", "lab", "title", "servers", "clients", "option", "seed", "from", "say"};
 }
 
 }  // namespace tests::play

@@ -30,19 +30,23 @@ using Words = std::vector<std::string>;
 
 struct Step {
   int line = 0;      // in the file, from 1 on
-  std::string text;  // as written, without its comment
+  std::string text;  // as written, without its comment and the sentence of `stop if`
   Words words;
   std::string phase;                 // the last `say` before it
   std::string foreign_comment = {};  // a mark such as // that stands outside of quotes
+};
+
+// The random choices that a scenario was written for. They replace those of the command line.
+struct FixedSeed {
+  uint64_t seed = 1;
+  sim::StrategyKind strategy = sim::StrategyKind::kMix;
 };
 
 // The moment of a test's run at which the scenario takes over.
 struct Takeover {
   int line = 0;
   std::string test;
-  uint64_t seed = 1;
   absl::Duration at;
-  sim::StrategyKind strategy = sim::StrategyKind::kMix;
   std::string deviations;
   std::string stop_at;  // as in a replay of the test
 };
@@ -61,6 +65,7 @@ struct Script {
   int servers = 3;
   int clients = 2;  // in a lab that has clients
   std::set<std::string> options;
+  std::optional<FixedSeed> fixed_seed;  // of the line `seed` or `from`
   std::optional<Takeover> takeover;
   std::vector<Step> steps;
   bool is_graded = false;  // graded_scenario.h

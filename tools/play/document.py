@@ -9,8 +9,8 @@ from pathlib import Path
 from handout.problem import Problem
 
 _FILES = Path(__file__).parent / "page"
-_SCRIPTS = ("script.js", "flights.js", "ring.js", "stage.js", "branches.js", "actions.js", "narration.js",
-            "slow_run.js", "source.js", "controls.js")
+_SCRIPTS = ("script.js", "flights.js", "ring.js", "stage.js", "branches.js", "storage.js", "actions.js", "news.js",
+            "narration.js", "slow_run.js", "source.js", "controls.js")
 _NO_CONNECTIONS = "default-src 'none';"  # in the Content-Security-Policy of viewer/page.html
 
 

@@ -1,12 +1,14 @@
 # Part of Raftlab, under the MIT License (see LICENSE).
-"""Runs a scenario or a test once, and returns its picture (viewer/page.h)."""
+"""Runs a scenario or a test, and returns its picture (viewer/page.h)."""
 
+import contextlib
+import json
 import os
 import re
 import signal
 import subprocess
 import tempfile
-from collections.abc import Mapping, Sequence
+from collections.abc import Iterator, Mapping, Sequence
 from pathlib import Path
 from typing import NamedTuple
 
@@ -17,11 +19,14 @@ from tools.launcher import scenarios
 # Seconds. The engine ends an endless loop by itself, much earlier; this limit only keeps the page alive.
 _LONGEST_RUN = 180
 _DATA = re.compile(r'id="data">([^<]*)')  # in viewer/page.html
+_FILE = Path("scenario.play")  # in a temporary folder
+_TEST = scenarios.test_name(_FILE)
 
 
 class Replay(NamedTuple):
     picture: str
     report: str  # as the terminal shows it
+    story: str = ""  # of a failure, as `./lab test` tells it; only with variables
 
     @property
     def data(self) -> str:
@@ -43,40 +48,85 @@ class Engine(NamedTuple):
     records_variables: bool = False
 
     def play(self, text: str, seed: int, strategy: str = "mix") -> Replay:
-        with tempfile.TemporaryDirectory() as folder:
-            path = Path(folder, "scenario.play")
-            path.write_text(text, "utf-8", "replace")
-            run = TestRun(scenarios.test_name(path), seed, strategy)
-            picture, report = self.repeat(run, scenarios.environment(self.lab, [path]))
-        # The file is gone, so the report's command would replay nothing.
-        return Replay(picture, re.sub(r"(?m)^  (replay|each write): .*\n", "", report.replace(f"{folder}/", "")))
+        with _as_file(text) as path:
+            replay = self.repeat(TestRun(_TEST, seed, strategy), scenarios.environment(self.lab, [path]))
+        report, story = (_without_file(path, it) for it in (replay.report, replay.story))
+        return Replay(replay.picture, report, story)
 
     def repeat(self, run: TestRun, environment: Mapping[str, str] | None = None) -> Replay:
-        program = self.build / "tests" / scenarios.target(self.lab)
-        options = ["--strategy", run.strategy, *(["--stop-at", run.stop_at] if run.stop_at else [])]
-        if self.records_variables:
-            options.append("--variables")
+        command = [self._program, "--replay", run.test, "--seed", str(run.seed), "--strategy", run.strategy]
+        if run.stop_at:
+            command += ["--stop-at", run.stop_at]
         with tempfile.TemporaryDirectory() as folder:
             page = Path(folder, "run.html")
-            command = [str(program), "--replay", run.test, "--seed", str(run.seed), *options, "--html", str(page)]
-            output = _output_of(command, {**plain_locale(), **(environment or {})})
+            variables = ["--variables"] if self.records_variables else []
+            has_passed, output = _run([*command, *variables, "--html", str(page)], environment)
             picture = page.read_text("utf-8") if page.exists() else ""
         if not picture:
             raise Fault("the test program exited before the run began.", output)
-        return Replay(picture, "".join(line for line in output.splitlines(True) if str(page) not in line))
+        report = "".join(line for line in output.splitlines(True) if str(page) not in line)
+        if has_passed or not self.records_variables:
+            return Replay(picture, report)
+        _, story = _run([*command, "--story"], environment)
+        return Replay(picture, report, story.partition("\n")[2])  # the first line only names the test
+
+    def always_passes(self, text: str, runs: Sequence[tuple[int, str]]) -> bool:
+        """Plays the scenario with each seed and strategy, until one fails."""
+        with _as_file(text) as path, tempfile.TemporaryFile("w+") as jobs:
+            for number, (seed, strategy) in enumerate(runs):  # tests/harness/run_record.h has the fields
+                print(json.dumps({"id": number, "test": _TEST, "seed": seed, "strategy": strategy, "log": False,
+                                  "finds_races": True, "race_is_rule": True}), file=jobs)
+            jobs.seek(0)
+            command = [self._program, "--worker", "--no-reports"]
+            environment = scenarios.environment(self.lab, [path])
+            with _started(command, environment, jobs.fileno(), subprocess.DEVNULL) as worker:
+                passed = 0
+                for answer in worker.stdout or ():
+                    if json.loads(answer.decode(errors="replace"))["run"]["verdict"] != "pass":
+                        break
+                    passed += 1
+        return passed == len(runs)
+
+    @property
+    def _program(self) -> str:
+        return str(self.build / "tests" / scenarios.target(self.lab))
 
 
-def _output_of(command: Sequence[str], environment: Mapping[str, str]) -> str:
-    # The run is a child of the test program, so only a signal to the whole group ends both.
-    with subprocess.Popen(command, env=environment, stdin=subprocess.DEVNULL, stdout=subprocess.PIPE,
-                          stderr=subprocess.STDOUT, start_new_session=True) as program:
+@contextlib.contextmanager
+def _as_file(text: str) -> Iterator[Path]:
+    with tempfile.TemporaryDirectory() as folder:
+        (folder / _FILE).write_text(text, "utf-8", "replace")
+        yield folder / _FILE
+
+
+def _without_file(path: Path, output: str) -> str:
+    """The file is gone, so no command that names its test would work."""
+    lines = output.replace(f"{path.parent}/", "").splitlines(True)
+    return "".join(line for line in lines if f" {_TEST} --" not in line)
+
+
+@contextlib.contextmanager
+def _started(command: Sequence[str], environment: Mapping[str, str] | None, stdin: int,
+             stderr: int) -> Iterator[subprocess.Popen[bytes]]:
+    variables = {**plain_locale(), **(environment or {})}
+    variables.pop("RAFTLAB_COLUMNS", None)  # the page is no terminal, and wraps long lines itself
+    with subprocess.Popen(command, env=variables, stdin=stdin, stdout=subprocess.PIPE, stderr=stderr,
+                          start_new_session=True) as program:
+        try:
+            yield program
+        finally:
+            # A run is a child of the test program, so only a signal to the whole group ends both.
+            if program.poll() is None:
+                os.killpg(program.pid, signal.SIGKILL)
+
+
+def _run(command: Sequence[str], environment: Mapping[str, str] | None) -> tuple[bool, str]:
+    """Returns whether the program has succeeded, and its output."""
+    with _started(command, environment, subprocess.DEVNULL, subprocess.STDOUT) as program:
         try:
             output = program.communicate(timeout=_LONGEST_RUN)[0].decode(errors="replace")
         except subprocess.TimeoutExpired as error:
             raise Fault(f"the run has not ended after {_LONGEST_RUN} seconds.") from error
-        finally:
-            if program.poll() is None:
-                os.killpg(program.pid, signal.SIGKILL)
     if program.returncode < 0:
         output += f"{signal.strsignal(-program.returncode)}. Look at the constructors of your global variables.\n"
-    return output
+    return program.returncode == 0, output

@@ -2,10 +2,12 @@
 """The HTTP server of the page. It runs the student's code and writes files, so it answers only its own page.
 
     GET  /          the page
-    GET  /sources   {code, file}: a digest of the code, and the text of the opened file
-    POST /run       {text, variables} gives {data, report}; the text null means the opened run of a test
+    GET  /sources   {code, file, library}: a digest of the code, the text of the opened file, and the {name, path}
+                    of each scenario of the lab
+    POST /scenario  {path} gives {text}
+    POST /run       {text, variables} gives {data, report, story}; the text null means the opened run of a test
     POST /source    {file, line} gives {first, lines}: the student's lines around it, and the number of the first
-    POST /save      {name, text, replace} gives {path, command}
+    POST /save      {name, text, replace} gives {path, command, text, addsSeed}
 
 Each address ends in ?token=TOKEN. A request that fails gets {problem, detail}, and a refused one gets its reason
 as plain text.
@@ -65,9 +67,11 @@ class _Handler(LocalHandler):
             self.send_text(HTTPStatus.OK, "text/html", session.page())
         elif request == "GET /sources":
             self._send_json(session.sources())
+        elif request == "POST /scenario":
+            self._send_json(session.scenario(*self._read_fields(path=str)))
         elif request == "POST /run":
             replay = session.replay(*self._read_fields(text=str | None, variables=bool))
-            self._send_json({"data": replay.data, "report": replay.report})
+            self._send_json({"data": replay.data, "report": replay.report, "story": replay.story})
         elif request == "POST /source":
             self._send_json(session.source(*self._read_fields(file=str, line=int)))
         elif request == "POST /save":

@@ -28,6 +28,9 @@ _NAME = re.compile(r"[A-Za-z0-9][A-Za-z0-9_-]{0,59}")
 _BUILD_NOISE = re.compile(r"\[\d+/\d+\] [^\r\n]*\n?|lab: (building|configuring) .*\n|\r|\x1b\[[\d;]*[Km]")
 _SOURCE_SUFFIXES = (".cc", ".cpp", ".cxx", ".h", ".hh", ".hpp", ".inc")  # as in page/source.js
 _LINES_AROUND = 12
+_HAS_SEED = re.compile(r"^[^\S\n]*(seed|from)\s", re.IGNORECASE | re.MULTILINE)
+_FIRST_LINES = re.compile(r"^[^\S\n]*(play|lab)\s.*\n", re.IGNORECASE | re.MULTILINE)
+_TRIED_SEEDS = range(1, 101)  # docs/play.md suggests `--seeds 100`
 _LONGEST_ERROR = 20_000  # characters; the first error is the one that counts
 
 
@@ -69,23 +72,27 @@ class Session:
         except Problem as problem:
             return waiting_page(problem)
         run = opening.run and opening.run._asdict() | {"seed": str(opening.run.seed)}  # JavaScript rounds large numbers
-        return live_page(picture, {"session": self._id, "stage": opening.stage, "run": run, "library": self._library(),
+        return live_page(picture, {"session": self._id, "stage": opening.stage, "run": run,
                                    "name": opening.file.stem if opening.file else ""})
 
-    def sources(self) -> dict[str, str | None]:
-        """The page runs its scenario again when one of these changes."""
+    def sources(self) -> dict[str, object]:
+        """The page runs its scenario again when the code or the file changes."""
         text = None
         with contextlib.suppress(Problem):  # an editor may replace the file right now
             text = read_scenario(self._opening.file) if self._opening.file else None
-        return {"code": self._code(), "file": text}
+        library = [{"name": path.stem, "path": str(path)} for path in self._library()]
+        return {"code": self._code(), "file": text, "library": library}
+
+    def scenario(self, path: str) -> dict[str, str]:
+        """Returns the present text of a file in the library."""
+        if Path(path) not in self._library():
+            raise Problem(f"{Path(path).name} is no longer one of your scenarios.")
+        return {"text": read_scenario(Path(path))}
 
     def replay(self, text: str | None, with_variables: bool = False) -> Replay:
         """Without a text, repeats the run of the opening."""
         with self._lock:
-            self._build_if_changed()
-            if isinstance(self._built, Problem):
-                raise Fault(*self._built.args)
-            engine, run = self._built._replace(records_variables=with_variables), self._opening.run
+            engine, run = self._engine()._replace(records_variables=with_variables), self._opening.run
             if text is None and run:
                 return engine.repeat(run)
             return engine.play(text or "", self._opening.seed, self._opening.strategy)
@@ -102,7 +109,7 @@ class Session:
         first = max(1, line - _LINES_AROUND)
         return {"first": first, "lines": lines[first - 1:max(0, line + _LINES_AROUND)]}
 
-    def save(self, name: str, text: str, may_replace: bool) -> dict[str, str]:
+    def save(self, name: str, text: str, may_replace: bool) -> dict[str, object]:
         name = name.strip().removesuffix(".play")
         if not _NAME.fullmatch(name):
             raise Problem("a name has up to 60 letters, digits, - and _, as in lost-vote.")
@@ -116,19 +123,36 @@ class Session:
             raise Problem(f"{name}.play would be outside your folder tests/, because of a symbolic link.")
         if path.exists() and not may_replace:
             raise NameTaken(f"{path.relative_to(work)} exists.")
+        saved = self._with_needed_seed(text)
         path.parent.mkdir(parents=True, exist_ok=True)
-        draft = path.with_name(f".{name}.{self._id}")  # a full disk must not cost the old file
-        draft.write_text(text, "utf-8", "replace")
+        draft = path.with_name(f".{name}.{secrets.token_hex(8)}")  # a full disk must not cost the old file
+        draft.write_text(saved, "utf-8", "replace")
         draft.replace(path)
-        return {"path": str(path.relative_to(work)), "command": f"./lab test {scenarios.test_name(path)}"}
+        return {"path": str(path.relative_to(work)), "command": f"./lab test {scenarios.test_name(path)}",
+                "text": saved, "addsSeed": saved != text}
 
-    def _library(self) -> list[dict[str, str]]:
-        library = []
-        for path in [*scenarios.shipped_files(self._workspace), *scenarios.own_files(self._workspace)]:
-            with contextlib.suppress(Problem):  # `./lab test` names a file that cannot be read
-                if scenarios.lab_of(self._workspace, path) == self._opening.lab.folder:
-                    library.append({"name": path.stem, "text": read_scenario(path)})
-        return library
+    def _with_needed_seed(self, text: str) -> str:
+        """A test must end as it has on the page, though another seed may elect another leader, or hide a bug."""
+        if _HAS_SEED.search(text):
+            return text
+        seed, strategy = self._opening.seed, self._opening.strategy
+        with self._lock, contextlib.suppress(Problem):  # the steps are saved even if the code does not compile
+            if self._engine().always_passes(text, [(seed, strategy), *((it, "mix") for it in _TRIED_SEEDS)]):
+                return text
+        line = f"seed {seed}" if strategy == "mix" else f"seed {seed} strategy {strategy}"
+        place = max((found.end() for found in _FIRST_LINES.finditer(text)), default=0)
+        return f"{text[:place]}{line}   # as played; without this line, each run has another seed\n{text[place:]}"
+
+    def _library(self) -> list[Path]:
+        paths = [*scenarios.shipped_files(self._workspace), *scenarios.own_files(self._workspace)]
+        return [path for path in paths if scenarios.lab_of(self._workspace, path) == self._opening.lab.folder]
+
+    def _engine(self) -> Engine:
+        """Builds the present code. The caller holds the lock for as long as it uses the engine."""
+        self._build_if_changed()
+        if isinstance(self._built, Problem):
+            raise Fault(*self._built.args)
+        return self._built
 
     def _code(self) -> str:
         return digest_of_code(self._workspace, self._opening.lab.folder)

@@ -1,23 +1,24 @@
 // The scenarios of this page, and their runs. The page owns their texts, and the server runs a whole text each time.
 
-/* global run, ui, $, Machine, unpack, readRun, useRun, takeTexts, measure, makeRoom, clampView, goTo, refresh */
+/* global run, ui, $, Machine, unpack, readRun, useRun, takeTexts, measure, makeRoom, clampView, goTo */
 /* global Script, script, takeScript, stage, notify, showProblem, dress, flightsAt, slowRun, showInspector */
-/* exported setup, game, remember, resume, addStep, takeOver, switchBranch, inTurn, saveBranch, awaitsVariables */
+/* global remember, recall, showLibrary */
+/* exported setup, game, resume, addStep, takeOver, switchBranch, inTurn, saveBranch, awaitsVariables */
 
 // All changes of `game` go through inTurn(), so none can come between an await and the next line.
 /* eslint require-atomic-updates: off */
 
 // From tools/play/document.py: {isLive}. A recording also has the link `back`. A live page also has `session`,
-// `stage`, the `name` of its file, the `run` of a test or null, and a `library` of {name, text}.
+// `stage`, the `name` of its file, and the `run` of a test or null.
 const setup = JSON.parse($("setup").textContent);
 
-const STORAGE_KEY = "raftlab-play-1", WATCH_PAUSE = 700;  // milliseconds
+const WATCH_PAUSE = 700;  // milliseconds
 const WORK_NANOS = 100000;  // a machine's lines bear times a little after the event that made it work
 const OWN_PHASE = "Your own steps.";
 const WITHOUT_SERVER = "You can still step through this run, and copy its text from Edit.";
 
 const game = {
-  branches: [],  // {name, text}; the run of a test has the text null
+  branches: [],  // {name, text, draft}; the run of a test has the text null, and a draft is an unfinished edit
   index: 0,
   sources: { code: "", file: null },  // as the server has last named them
   report: null,  // of the run on the page; null before the first one
@@ -58,9 +59,9 @@ function inTurn(work) {
 }
 
 async function fetchRun(text, variables = false) {
-  const { data, report } = await request("run", { text, variables });
+  const { data, report, story } = await request("run", { text, variables });
   const [rows, texts] = await Promise.all(data.split(" ").map(unpack));
-  return { recording: readRun(rows), texts, report };
+  return { recording: readRun(rows), texts, report, story };
 }
 
 // A typing error must not cost the run on the page.
@@ -92,6 +93,7 @@ function showRun({ recording, texts, report }, step) {
   showProblem(null);
   notify("");
   showStep(step);
+  remember();  // a hidden tab draws nothing
   setTimeout(() => loadVariablesIfIdle(recording), IDLE_PAUSE);
 }
 
@@ -105,9 +107,12 @@ const isLoadingVariables = new WeakMap();  // by run
 async function loadVariables(shown) {
   if (shown !== run) return;  // the next step has come first
   try {
-    const { recording } = await fetchRun(game.branch.text, true);
+    const { recording, report, story } = await fetchRun(game.branch.text, true);
     // They are listed by the lines of their run. After a save in the editor, that may be another run.
-    if (recording.lines.length === shown.lines.length) shown.variables = recording.variables;
+    if (shown === run && recording.lines.length === shown.lines.length) {
+      Object.assign(shown, { variables: recording.variables, terminalStory: story });
+      game.report = report;
+    }
   } catch (error) {
     notify(error.message, "bad");
   }
@@ -165,8 +170,8 @@ function linesThrough(step) {
 // A step in the past starts a branch, and the old future stays. Only a last step that did not fit is replaced.
 async function addStep(step) {
   if (game.branch.text === null) await takeOver();
-  const { base, plan, ending } = script;
-  const replacesMisfit = ending.kind === "misfit" && base === plan.length - 1;
+  const { base, plan, isLastStepMisfit } = script;
+  const replacesMisfit = isLastStepMisfit && base === plan.length - 1;
   // The author's sentence would be wrong for the new step.
   const leavesPhase = base > 0 && !["", OWN_PHASE].includes(plan[base - 1].phase);
   const text = [...linesThrough(base), ...leavesPhase ? [`say ${OWN_PHASE}`] : [], step, ""].join("\n");
@@ -189,36 +194,39 @@ function takeOver() {
   return openBranch(`taken over at ${(nanos / 1e9).toFixed(3)} s`, text, 0, fetchReadableRun);
 }
 
+// A last step that did not fit has not happened, so the test leaves it out.
 async function saveBranch(name, replace) {
-  const { path, command } = await request("save", { name, text: game.branch.text, replace });
-  game.branch.name = name;
-  notify(`Saved as ${path}. Run it:\n${command}`);
-  refresh();
+  const { plan, isLastStepMisfit } = script;
+  const played = isLastStepMisfit ? [...linesThrough(plan.length - 1), ""].join("\n") : game.branch.text;
+  const { path, command, text, addsSeed } = await request("save", { name, text: played, replace });
+  const saved = `Saved as ${path}${isLastStepMisfit ? ", without the step that did not fit" : ""}.`;
+  try {
+    game.sources = await fetchSources();  // this save is no change in the editor
+    const fetched = await fetchRun(text);
+    Object.assign(game.branch, { name, text });
+    showRun(fetched, script.current);
+  } catch (error) {
+    if (error.detail) showProblem(error);  // the file is saved, even if the code does not compile
+  }
+  const seed = addsSeed ? ` It keeps seed ${script.seed}, because another seed may end differently.` : "";
+  const failure = hasFailed() ? " It fails, as it does here." : "";
+  notify(`${saved}${seed}${failure} Run it:\n${command}`);
 }
 
 // ---- Reloads, and saves in the editor. ----
 
-function remember() {
-  if (game.report === null) return;
-  const { branches, index, sources } = game, selected = ui.selected instanceof Machine ? ui.selected.number : -1;
-  const view = { cursor: ui.cursor, selected, theme: ui.theme };
-  try {
-    localStorage.setItem(STORAGE_KEY, JSON.stringify({ session: setup.session, branches, index, sources, view }));
-  } catch {
-    notify("This browser stores nothing, so save your steps before a reload.", "bad");
-  }
+const hasFailed = () => !["pass", "impossible"].includes(script.ending.kind);
+const areKnown = (sources) => JSON.stringify(sources) === JSON.stringify(game.sources);
+
+async function fetchSources() {
+  const { library, ...sources } = await request("sources");
+  showLibrary(library);
+  return sources;
 }
 
-function recall() {
-  try {
-    const stored = JSON.parse(localStorage.getItem(STORAGE_KEY));
-    return stored.session === setup.session ? stored : null;
-  } catch {
-    return null;  // nothing is stored
-  }
-}
-
-async function takeSources(sources) {
+async function takeSources() {
+  const sources = await fetchSources();  // an earlier turn may have saved the file
+  if (areKnown(sources)) return;
   const hasNewText = sources.file !== null && sources.file !== game.sources.file;
   // Whoever looks at a failure wants to see how far the new code comes.
   const isAtEnd = script.lastBegun > 0 ? script.current === script.lastBegun : script.hasStopped;
@@ -227,13 +235,19 @@ async function takeSources(sources) {
   if (hasNewText) addBranch(`${setup.name}, from your editor`, sources.file);
   notify("Building your code…");
   showRun(await fetchRun(game.branch.text), step);
-  notify(hasNewText ? "The file has changed and was rerun." : "The same steps have run on your new code.");
+  notify(`${hasNewText ? "The file has changed." : "Your code has changed."} ${outcomeOfRerun()}`);
+}
+
+function outcomeOfRerun() {
+  if (script.isScenario) return hasFailed() ? "The steps fail." : "The steps pass.";
+  if (hasFailed()) return "The test fails.";
+  if (run.about.verdict !== "pass") return "The test is skipped with this seed.";
+  return `The test passes with this seed. Try the others:\n./lab test ${run.about.test}`;
 }
 
 async function watchSources() {
   try {
-    const sources = await request("sources");
-    if (JSON.stringify(sources) !== JSON.stringify(game.sources)) await inTurn(() => takeSources(sources));
+    if (!areKnown(await fetchSources())) await inTurn(takeSources);
   } catch (error) {
     notify(error.message, "bad");
   }
@@ -242,13 +256,13 @@ async function watchSources() {
 
 // Opens what the command line has named, or what the page showed before a reload.
 async function resume() {
-  const stored = recall();
+  const sources = await fetchSources(), stored = recall();
   if (stored) {
-    Object.assign(game, { branches: stored.branches, index: stored.index, sources: stored.sources });
+    Object.assign(game, { branches: stored.branches, index: stored.index, sources: stored.view.sources });
   } else {
-    game.sources = await request("sources");
+    game.sources = sources;
     if (setup.run) addBranch(setup.run.test, null);
-    else addBranch(setup.name || "a new cluster", game.sources.file || newScenario());
+    else addBranch(setup.name || "a new cluster", sources.file || newScenario());
   }
   setTimeout(watchSources, WATCH_PAUSE);
   showRun(await fetchRun(game.branch.text), 0);

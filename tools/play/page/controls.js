@@ -4,7 +4,8 @@
 /* global script, takeScript, stage, flightsAt, partners, showActions, actionOfKey */
 /* global setup, game, inTurn, resume, remember, showStep, addStep, takeOver, openBranch, switchBranch, saveBranch */
 /* global newScenario, fetchReadableRun, showCaption, showSteps, showInspector, storyLines, asSentence, setHtml */
-/* global slowRun, bindSources, stepOfLabel */
+/* global slowRun, bindSources, stepOfLabel, request */
+/* exported showLibrary */
 
 const AUTOPLAY_PAUSE = 2600;  // milliseconds for a step: its motion, and time to read
 
@@ -123,6 +124,8 @@ function onClick(event) {
 
 // ---- Menus and dialogs. ----
 
+let knowsSnapshots = false;  // the run of a test does not tell which steps its lab has
+
 // `submit` takes the pressed button. If it fails, the dialog stays open with the reason.
 function bindDialog(opener, dialog, prepare, submit) {
   const complaint = dialog.querySelector("[role=alert]");
@@ -145,33 +148,57 @@ function bindDialog(opener, dialog, prepare, submit) {
 // A menu gives the keyboard back, because the arrows move through the steps.
 function bindMenu(menu, choose) {
   menu.addEventListener("change", () => {
-    const index = menu.selectedIndex;
+    const index = menu.selectedIndex, option = menu.options[index];
     menu.blur();
     slowRun.stop();
     stopAutoplay();
     select(null);
-    inTurn(() => choose(index));
+    inTurn(() => choose(index, option));
   });
 }
 
-function bindLibrary() {
-  const fresh = (name, ...header) => ({ name: `new: ${name}`, text: newScenario(...header) });
-  const choices = [{ name: "Open…" }, fresh("3 servers"), fresh("5 servers", "servers 5")];
-  if (script.knows("snapshot")) choices.push(fresh("with snapshots", "option snapshots"));
-  choices.push(...setup.library);
-  $("library").append(...choices.map(({ name }) => new Option(name)));
-  bindMenu($("library"), (index) => {
-    $("library").selectedIndex = 0;
-    return openBranch(choices[index].name, choices[index].text, 0);
+// `files` are the lab's scenarios, as {name, path}.
+function showLibrary(files) {
+  const fresh = (name, header) => `<option data-header="${header}">new: ${name}</option>`;
+  const options = ["<option>Open…</option>", fresh("3 servers", ""), fresh("5 servers", "servers 5")];
+  if (knowsSnapshots) options.push(fresh("with snapshots", "option snapshots"));
+  for (const { name, path } of files) {
+    options.push(`<option data-path="${escapeHtml(path)}">${escapeHtml(name)}</option>`);
+  }
+  setHtml($("library"), options.join(""));
+}
+
+// A file is read only now, because the page or an editor may have replaced it.
+async function openFromLibrary(_, { textContent: name, dataset: { header, path } }) {
+  $("library").selectedIndex = 0;
+  const text = path ? (await request("scenario", { path })).text : newScenario(...header ? [header] : []);
+  return openBranch(name, text, 0);
+}
+
+// An edit stays with its branch as a draft until it has run or is discarded. So Esc and a reload lose nothing.
+function bindEditor() {
+  const keepDraft = (branch, text) => {
+    branch.draft = text === branch.text ? undefined : text;
+    remember();
+  };
+  let edited;  // a save in the student's own editor may open another branch meanwhile
+  bindDialog($("edit"), $("editor"), () => {
+    edited = game.branch;
+    $("draft").hidden = edited.draft === undefined;
+    $("source").value = edited.draft === undefined ? edited.text : edited.draft;
+  }, async () => {
+    await openBranch("edited", $("source").value, Infinity, fetchReadableRun);
+    keepDraft(edited, undefined);
   });
+  $("source").addEventListener("input", () => keepDraft(edited, $("source").value));
+  $("discard").addEventListener("click", () => keepDraft(edited, undefined));
 }
 
 function bindLiveControls() {
-  bindLibrary();
+  bindMenu($("library"), openFromLibrary);
   bindSources();
   bindMenu($("branches"), switchBranch);
-  bindDialog($("edit"), $("editor"), () => { $("source").value = game.branch.text; },
-    () => openBranch("edited", $("source").value, Infinity, fetchReadableRun));
+  bindEditor();
   const hideReplace = () => { $("replace").hidden = true; };
   bindDialog($("save"), $("saver"), hideReplace, (button) => saveBranch($("name").value, button === $("replace")));
   $("name").addEventListener("input", hideReplace);
@@ -200,9 +227,10 @@ hooks.drawPanels = () => {
 
 hooks.begin = () => {
   takeScript();
+  knowsSnapshots = script.knows("snapshot");
   document.body.classList.toggle("recorded", !setup.isLive);
   $("inspector").append($("detail"));
-  $("help").replaceChildren($("keys").content, $("legend"));
+  $("help").replaceChildren($("closer"), $("keys").content, $("legend"));
   setHtml($("syntax"), script.syntax.map(({ usage, help }) =>
     `<dt><code>${escapeHtml(usage)}</code></dt><dd>${escapeHtml(help)}</dd>`).join(""));
   bindKeys();

@@ -1,8 +1,8 @@
 // The words of the page: the caption, the list of steps, and the details of the step, the failure or the selection.
 
-/* global run, ui, $, Machine, escapeHtml, plural, timeOf, sentenceOf, stateAt, reveal, machineHtml, messageHtml */
-/* global textOf, nodeName, titleOf, script, stepName, setup, game, OWN_PHASE, awaitsVariables */
-/* global wrongWriteTexts, linkSources */
+/* global run, ui, $, Machine, escapeHtml, plural, timeOf, sentenceOf, reveal, machineHtml, messageHtml */
+/* global textOf, nodeName, titleOf, script, setup, game, OWN_PHASE, awaitsVariables */
+/* global linkSources, newsOf, newsBetween, heartbeatHint, lineBeforeStep, lineOfWrongWrite */
 /* exported showCaption, showSteps, showInspector, notify, showProblem */
 
 const MOST_NEWS = 60, LONG_HEADLINE = 120;
@@ -55,13 +55,15 @@ function endingCaption() {
 
 function stepCaption() {
   const { current, plan, ends, waiting, title, isScenario, hasStopped } = script;
-  const badge = hasStopped ? "no rule violated yet" : "no rule violated";
+  const isPassedTest = !isScenario && run.about.verdict === "pass";
+  const badge = hasStopped ? "no rule violated yet" : isPassedTest ? "the test passes" : "no rule violated";
   if (!isScenario || ui.cursor !== ends[current]) {
     const where = current ? `Inside step ${current}: ${plan[current - 1].text}` : `At ${timeOf(ui.cursor)} s`;
     return { badge, headline: asSentence(eventSentence(ui.cursor)), subline: where };
   }
   const count = (waiting[current] || []).length;
-  const traffic = count ? `${plural(count, "One message waits", "messages wait")}.` : "No message waits.";
+  const traffic = count ? `${plural(count, "One message waits", "messages wait")}.`
+    : `No message waits. ${heartbeatHint(ui.cursor)}`;
   if (!plan.length) return { badge, headline: "Time and messages are paused until you act.", subline: traffic };
   if (!current) {
     const preview = hasStopped ? ` The run stops in step ${script.lastBegun}: press End to go there.` : "";
@@ -70,6 +72,8 @@ function stepCaption() {
   const { text, phase } = plan[current - 1], step = `Step ${current}: ${text}`;
   const warnings = script.warnings.filter((it) => it.step === current).map(({ sentence }) => `Warning: ${sentence}`);
   if (warnings.length) return { badge, headline: step, subline: warnings.join(" ") };
+  const hasGoneOn = /^stop\s/i.test(text);  // a step that stops the run has the caption of its ending
+  if (hasGoneOn) return { badge, headline: step, subline: "The condition is not met, so the scenario continues." };
   if (!phase || phase === OWN_PHASE) return { badge, headline: step, subline: traffic };
   return { badge, headline: phase, subline: step };
 }
@@ -79,8 +83,8 @@ function showCaption() {
   Object.assign($("outcome"), { textContent: badge, className: isAtEnding() ? endingLook() : "" });
   Object.assign($("headline"), { textContent: headline, className: headline.length > LONG_HEADLINE ? "long" : "" });
   $("subline").textContent = subline;
-  const title = script.isScenario || !setup.run ? script.title : `${setup.run.test}, seed ${setup.run.seed}`;
-  document.title = $("title").textContent = title || "./lab play";
+  const { title, seed } = script.isScenario || !setup.run ? script : { title: setup.run.test, seed: setup.run.seed };
+  document.title = $("title").textContent = `${title || "./lab play"}${seed ? `, seed ${seed}` : ""}`;
 }
 
 // ---- The list. ----
@@ -104,12 +108,13 @@ function planHtml() {
 const storyLines = () =>
   [...new Set([...ui.list, run.fail < 0 ? run.lines.length - 1 : run.offence])].sort((a, b) => a - b);
 
+const isRed = (line) => run.marks.includes(line) || line === run.offence;
+
 function storyHtml() {
   const lines = storyLines(), current = lines.findLast((line) => line <= ui.cursor);
   return lines.map((line) => {
-    const isMarked = run.marks.includes(line) || line === run.offence;
     const words = line === run.fail ? run.about.ending : eventSentence(line);
-    return listRowHtml(line, `${line === current ? "at" : ""} ${isMarked ? "broken" : ""}`, timeOf(line), words);
+    return listRowHtml(line, `${line === current ? "at" : ""} ${isRed(line) ? "broken" : ""}`, timeOf(line), words);
   }).join("");
 }
 
@@ -123,37 +128,19 @@ function showSteps() {
 
 // ---- The details. ----
 
-// By the kinds of changes in viewer/recording.h.
-const NEWS = {
-  leads: (state) => `leads term ${state.term}`,
-  stands: (state) => `stands for election in term ${state.term}`,
-  term: (state) => `follows in term ${state.term}`,
-  vote: (state) => `votes for n${state.vote}`,
-  took: (_, index) => `takes entries through ${index}`,
-  dropped: (_, index) => `loses its entries after ${index}`,
-  commit: (_, index) => `commits through ${index}`,
-  applied: (_, index) => `applies ${index}`,
-  snapshot: (_, index) => `has a snapshot through ${index}`,
-  power: (_, isOn) => isOn ? "starts" : "crashes",
-  pause: (_, isOn) => isOn ? "pauses" : "resumes",
-  operation: () => "begins an operation",
-  returned: () => "has its result",
-};
-
 // The last line before the present step, or before the present part of a test's story.
 function previousStop() {
   if (script.current > 0) return script.ends[script.current - 1];
   return script.isScenario ? ui.cursor : Math.max(-1, ...storyLines().filter((line) => line < ui.cursor));
 }
 
-// What the line has changed, or "".
-function newsOf(line) {
-  const { changes = [], message = {} } = run.lines[line], known = changes.filter(({ kind }) => NEWS[kind]);
-  const deeds = known.map(({ machine, kind, number }) => NEWS[kind](stateAt(machine, line), number));
-  if (deeds.length) return `${stepName(known[0].machine)} ${deeds.join(", and ")}`;
-  if (line !== message.answered) return "";
-  if (message.words) return sentenceOf(line);  // in the lab's own words
-  return message.yes === false ? `n${message.to} refuses ${message.method} of n${message.from}` : "";
+// The machine's variables are marked if they have changed after this line. A red event of a test, such as a reply,
+// only shows a write that has come before it.
+function markedSince(machine) {
+  if (script.isScenario || !isRed(ui.cursor)) return previousStop();
+  const written = lineOfWrongWrite(run);
+  const hasWrongWrite = written >= 0 && run.variables.wrongWrite.machine === machine.number;
+  return Math.min(previousStop(), lineBeforeStep(machine, ui.cursor), hasWrongWrite ? written - 1 : Infinity);
 }
 
 function eventSentence(line) {
@@ -166,32 +153,43 @@ function eventSentence(line) {
 }
 
 function newsHtml() {
-  const news = [];
-  for (let line = previousStop() + 1; line <= ui.cursor; ++line) {
-    if (newsOf(line)) news.push([line, newsOf(line)]);
-  }
-  const rows = news.slice(-MOST_NEWS).map(([line, words]) =>
+  const news = newsBetween(previousStop(), ui.cursor);
+  const rows = news.slice(-MOST_NEWS).map(({ line, words }) =>
     `<p class="news" data-line="${line}">${escapeHtml(words)}</p>`);
   const heading = news.length > MOST_NEWS ? "At the end of this step" : "In this step";
   return `<h2>${heading}</h2>${rows.join("") || '<p class="soft">The messages show no change.</p>'}`;
 }
 
+// The terminal's text has paragraphs, which it wraps, and indented rows. A bar begins a quoted line of the code.
+function terminalStoryHtml(text) {
+  const unwrapped = text.replace(/(?<=^\S.*)\n(?=\S)/gm, " "), caption = endingCaption().headline;
+  const rest = unwrapped.startsWith(caption) ? unwrapped.slice(caption.length).replace(/^ (?! )/, "") : unwrapped;
+  const lines = rest.split("\n").filter((line) => line.trim());
+  return lines.map((line) => {
+    const quote = /^\s+\| (.*)/.exec(line);
+    if (quote) return `<p class="row-of-event quote"><code>${escapeHtml(quote[1])}</code></p>`;
+    return `<p class="${/^\s{10}/.test(line) ? "row-of-event" : ""}">${escapeHtml(line)}</p>`;
+  }).join("");
+}
+
+// The page must lead to the same lines as the terminal, so it has no choice of its own.
 function reportHtml() {
-  const { headline, seen, step, places } = run.about;
-  const section = (title, texts, tag) => {
-    const rows = texts.filter(Boolean).map((text) => `<p><${tag}>${escapeHtml(text)}</${tag}></p>`);
-    return rows.length ? `<h2>${title}</h2>${rows.join("")}` : "";
-  };
+  const { headline, seen } = run.about;
+  const story = awaitsVariables() ? '<p class="stale">Recording your variables…</p>'
+    : terminalStoryHtml(run.terminalStory || "");
+  const told = (run.terminalStory || "").replace(/\s+/g, " ");
+  const facts = [headline.more, ...seen].filter((text) => !told.includes(text))
+    .map((text) => `<p>${escapeHtml(text)}</p>`).join("");
   const whole = `<details><summary>The whole report</summary><pre>${escapeHtml(game.report)}</pre></details>`;
-  return section("The first write that went wrong", wrongWriteTexts(), "span") +
-    section("Where to look", [step], "span") + section("Your code", places, "code") +
-    section("What the judge saw", [headline.more, ...seen], "span") + (game.report ? whole : "");
+  return (story && `<h2>What happened</h2><div id="story">${story}</div>`) +
+    (facts && `<h2>What the judge saw</h2>${facts}`) + (game.report ? whole : "");
 }
 
 function showInspector() {
   const { selected } = ui, hasReport = isAtEnding() && script.ending.kind === "broken";
   let html = hasReport ? reportHtml() : newsHtml();
-  if (selected) html = selected instanceof Machine ? machineHtml(selected, previousStop()) : messageHtml(selected);
+  if (selected instanceof Machine) html = machineHtml(selected, markedSince(selected));
+  else if (selected) html = messageHtml(selected);
   document.body.classList.toggle("inspecting", Boolean(selected) || hasReport);
   // The old text stays meanwhile, dimmed, so that the panel keeps its scroll position.
   const isStale = selected instanceof Machine && awaitsVariables();

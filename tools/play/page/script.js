@@ -8,10 +8,11 @@ class Script {
   constructor({ otherRows, lines, fail }) {
     const rowsOf = (wanted) => otherRows.filter(({ kind }) => kind === wanted);
     const valuesOf = (kind, absent) => rowsOf(kind).map(({ values }) => values)[0] || absent;
-    const [title, plan] = valuesOf("plan", ["", []]);
+    const [title, plan, seed] = valuesOf("plan", ["", [], ""]);
     const [kind, , fileLine, reason] = valuesOf("ending", [fail < 0 ? "pass" : "broken"]);
     this.isScenario = rowsOf("syntax").length > 0;  // otherwise it is the run of a test
     this.title = title;
+    this.seed = seed;
     this.syntax = valuesOf("syntax", [[]])[0].map(([, usage, help]) => ({ usage, help }));
     this.plan = plan.map(([fileLine, text, phase]) => ({ fileLine, text, phase }));
     this.ending = { kind, fileLine, reason };
@@ -27,6 +28,9 @@ class Script {
   stepAt(line) { return this.begins.findLastIndex((begin) => begin <= line); }
   get current() { return this.stepAt(ui.cursor); }
   get hasStopped() { return this.ending.kind !== "pass"; }
+  get isLastStepMisfit() {
+    return this.ending.kind === "misfit" && this.lastBegun > 0 && this.lastBegun === this.plan.length;
+  }
   // A new step follows this one. Nothing can follow the step that has stopped the run.
   get base() { return Math.max(0, Math.min(this.current, this.lastBegun - (this.hasStopped ? 1 : 0))); }
   // Each lab has its own steps and conditions.
