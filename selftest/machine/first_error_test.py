@@ -17,7 +17,7 @@ from pathlib import Path
 from handout.labs import ROOT
 from handout.machine import plain_locale
 from handout.problem import fitted
-from tools.launcher.first_error import first_error
+from tools.launcher.first_error import WithoutOverloads, first_error
 
 LIBRARY = """template <class T> int Inner(T value) { return value.size; }
 template <class T> int Outer(T value) { return Inner(value); }
@@ -29,6 +29,12 @@ MISTAKES = {"int a = undeclared;": "undeclared",
             "int a = TWICE(1);": "missing",
             '#include "absent.h"': "absent.h",
             "int Gone(); int Use() { return Gone(); }": "undefined reference to .Gone"}
+# A call that fits no overload, and words of its reason.
+MISFITS = {"long a = std::max(std::vector<long>(1)[0], sizeof(int));": "conflicting types",
+           "void Use(std::vector<Entry> log) { log.push_back(7); }": "conversion .*from .int",
+           "void Use(Entry entry) { entry.Set(1, 2, 3); }": "1 argument|single argument",
+           "void Use(std::vector<Entry> log) { std::sort(log.begin(), log.end()); }": "Entry.* and .*Entry",
+           "bool Use(Entry entry, std::vector<int> all) { return all == entry; }": "vector.* and .*Entry"}
 TASKS = json.loads((ROOT / "tools/install/folder/files/tasks.json").read_text())
 EDITORS_PATTERN = TASKS["tasks"][0]["problemMatcher"]["pattern"]["regexp"]
 
@@ -56,9 +62,39 @@ class FirstError(unittest.TestCase):
                     self.assertRegex(ending[0], f"error: .*{words}")
                     self.assertIn("raft/raft.cc:3:", "".join(ending))
                     self.assertIn(f"    3 | {mistake}", ending)
-                    self.assertLessEqual(len(ending), 4)
+                    self.assertLessEqual(len(ending), 5)
                     listed = [found[1] for line in ending if (found := re.match(EDITORS_PATTERN, line))]
                     self.assertIn(str(self.source), listed)
+
+    def test_a_misfit_keeps_its_reason_and_loses_the_overloads(self):
+        head = "#include <algorithm>\n#include <vector>\nstruct Entry { void Set(int n); void Set(bool b); };\n"
+        for compiler in ["c++", *filter(shutil.which, ["clang++"])]:
+            for mistake, reason in MISFITS.items():
+                with self.subTest(compiler=compiler, mistake=mistake):
+                    self.source.write_text(f"{head}{mistake}\n")
+                    output = subprocess.run([compiler, "-std=c++17", "-fsyntax-only", self.source], env=plain_locale(),
+                                            capture_output=True, text=True, check=False).stderr.splitlines()
+                    screen = WithoutOverloads([self.source])
+                    shown = "\n".join(it for line in output for it in screen.take(line))
+                    self.assertNotRegex(shown, "/include/|candidate")
+                    self.assertTrue(screen.has_omitted)
+                    ending = first_error(output, [self.source])
+                    self.assertLessEqual(len(ending), 6)
+                    self.assertNotIn("__alloc_traits", "".join(ending))
+                    self.assertRegex("\n".join(ending), reason)
+                    self.assertIn(f"    4 | {mistake}", ending)
+
+    def test_the_next_error_is_shown_after_a_list_of_overloads(self):
+        lines = ["a.cc:1:1: error: no match", "a.h:1:1: note: candidate: f()", "    1 | void f();", "a.cc:2:1: error: more"]
+        screen = WithoutOverloads([])
+        self.assertEqual([it for line in lines for it in screen.take(line)], [lines[0], lines[-1]])
+
+    def test_warnings_and_the_lines_of_other_tools_stay(self):
+        lines = ["In file included from a.cc:1:", "/usr/include/a.h:1:1: warning: odd", "/usr/include/a.h:2:1: note: so",
+                 "a.cc:3:1: error: no match", "    3 | f(1);", "ld: a.o: in function `f':", "error: two rival files"]
+        screen = WithoutOverloads([])
+        self.assertEqual([it for line in lines for it in screen.take(line)], lines)
+        self.assertFalse(screen.has_omitted)
 
     def test_a_long_name_loses_its_middle(self):
         [line] = first_error([f"a.cc:1:1: error: 'List<{'int, ' * 900}>' has no member named 'x'"], [])

@@ -11,7 +11,7 @@ from pathlib import Path
 
 from handout.machine import compiler_jobs, plain_locale
 from handout.problem import SEE_DOCTOR, Fault, Problem, say
-from tools.launcher.first_error import first_error
+from tools.launcher.first_error import WithoutOverloads, first_error
 from tools.launcher.locks import Lock, hold, show_step
 from tools.launcher.stale_builds import (correct_future_dates, discard_future_outputs, discard_if_stale,
                                          discard_outdated_own_tests, record_origin)
@@ -87,11 +87,12 @@ def _announce_first_build(folder: Path, targets: Sequence[str]) -> None:
 
 def _run_ninja(folder: Path, targets: Sequence[str], lock: Lock, own_files: Sequence[Path]) -> None:
     command = ["ninja", "-C", str(folder), "-j", str(compiler_jobs()), *targets]
+    shown = WithoutOverloads(own_files)
     # Ninja holds the lock too, so that no second build begins if somebody kills only the launcher.
     with subprocess.Popen(command, stdout=subprocess.PIPE, stderr=subprocess.STDOUT, pass_fds=[lock.descriptor],
                           env=plain_locale(), encoding="utf-8", errors="replace") as ninja:
         try:
-            messages = _show(_without_noise(ninja.stdout or ()), targets, lock)
+            messages = _show(_without_noise(ninja.stdout or ()), targets, lock, shown)
         except KeyboardInterrupt:
             ninja.terminate()
             raise
@@ -99,7 +100,10 @@ def _run_ninja(folder: Path, targets: Sequence[str], lock: Lock, own_files: Sequ
         return
     if trouble := _trouble_of_machine(messages):
         raise Fault(f"the build stopped because this machine {trouble}. Rerun the command to resume.")
-    # The compiler's notes have often pushed the error off the screen.
+    if shown.has_omitted:
+        (folder / "compiler.log").write_text("".join(f"{line}\n" for line in messages), "utf-8")
+        say(f"the compiler's whole output is in build/{folder.name}/compiler.log.")
+    # Further errors may have pushed the first one off the screen.
     if error := first_error(messages, own_files):
         raise BuildFailed("\n".join(["the build failed; fix the first error:", *map(_coloured, error)]))
     raise BuildFailed("the build failed: fix the first error above.")
@@ -127,8 +131,8 @@ def _without_noise(lines: Iterable[str]) -> Iterator[str]:
             yield line.rstrip("\n")
 
 
-def _show(lines: Iterable[str], targets: Sequence[str], lock: Lock) -> list[str]:
-    """Returns the lines that are no steps."""
+def _show(lines: Iterable[str], targets: Sequence[str], lock: Lock, shown: WithoutOverloads) -> list[str]:
+    """Returns all lines that are no steps, including the omitted ones."""
     messages = []
     has_begun = False
     for line in lines:
@@ -143,10 +147,15 @@ def _show(lines: Iterable[str], targets: Sequence[str], lock: Lock) -> list[str]
         if is_step and sys.stderr.isatty():
             show_step(line)
         else:
-            show_step("")
-            print(_coloured(line), file=sys.stderr, flush=True)
-    show_step("")
+            _print_lines([line] if is_step else shown.take(line))
+    _print_lines(shown.take_rest())
     return messages
+
+
+def _print_lines(lines: Sequence[str]) -> None:
+    show_step("")
+    for line in lines:
+        print(_coloured(line), file=sys.stderr, flush=True)
 
 
 def _coloured(line: str) -> str:
