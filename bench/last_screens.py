@@ -74,6 +74,8 @@ def measure(raftlab: Path, state: Path, work: Path) -> tuple[str, float]:
     (folder / ".raftlab").mkdir(exist_ok=True)
     steps = json.loads((ROOT / f"handout/pages/steps/{stage}.json").read_text(encoding="utf-8"))
     (folder / f".raftlab/arrival-{stage}").write_text(f"{len(steps) + 1} -\n", encoding="utf-8")
+    for memory in (f"passed-{stage}.json", "last.json"):  # nor has its step passed before
+        (folder / ".raftlab" / memory).unlink(missing_ok=True)
     return test_in_terminal(folder)
 
 

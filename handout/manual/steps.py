@@ -51,7 +51,7 @@ def task_of_step(name: str) -> str:
 
 def _introduction(stage: str) -> str:
     return ("\nFollow the steps in order. In a terminal, `./lab test` stops at the first step that fails, and\n"
-            "`./lab hint` prints that step's task and the page's hints. Once all steps pass, `./lab test` tests the\n"
+            "`./lab hint` prints that step's task and hints. Once all steps pass, `./lab test` tests the\n"
             f"whole stage, as `./lab test {stage} --all` does at any time.\n")
 
 

@@ -6,7 +6,7 @@ raftlab_check(core_pages NEEDS markdown-it COMMAND ${python} ${here}/core_pages_
 set(book tools/launcher/read.py tools/launcher/book handout/comments.py handout/boxes.py handout/boxes.css)
 raftlab_check(book NEEDS markdown-it pygmentize COMMAND ${python} ${here}/book_test.py Chapters Books)
 raftlab_check(book_in_browser ABOUT ${book} NEEDS markdown-it pygmentize chromium COMMAND ${python} ${here}/book_test.py InBrowser)
-raftlab_check(page_api ABOUT handout/pages/?A.md handout/skeletons *.h
+raftlab_check(page_api ABOUT handout/pages/?A.md handout/pages/2?.md handout/skeletons *.h
               COMMAND ${python} ${here}/page_api_test.py ${CMAKE_CXX_COMPILER})
 raftlab_check(public_api ABOUT docs tools/publish/templates examples *.h
               COMMAND ${python} ${here}/public_api_test.py ${CMAKE_CXX_COMPILER})

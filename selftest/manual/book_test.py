@@ -196,6 +196,16 @@ class Books(Case):
             stop_at(self.root, "2A", number, title)
             self.assertEqual(write_pages(self.root, self.book)["handout/pages/2A.md"], start)
 
+    def test_a_finished_stage_keeps_its_ticks(self) -> None:
+        self.write_tree({})
+        titles = [{"title": step.title} for step in steps_of("2A")]
+        for points, passed, ticks in ((100, [], len(titles)), (80, titles, len(titles)), (80, titles[:2], 0)):
+            score = {"name": "2A", "points": points, "possible": 100, "seeds": 10, "code": ""}
+            last = {"failed": [], "reported": {"test": "", "strategy": ""}, "stages": [score], "rungs": []}
+            write_files(self.root, {".raftlab/last.json": json.dumps(last), ".raftlab/passed-2A.json": json.dumps(passed)})
+            write_pages(self.root, self.book)
+            self.assertEqual(read_text(self.book / "handout/pages/2A.html").count('class="step done"'), ticks)
+
 
 class Folders(Case):
     def test_a_students_folder_has_no_dead_link(self) -> None:

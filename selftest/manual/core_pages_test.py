@@ -2,6 +2,7 @@
 # Part of Raftlab, under the MIT License (see LICENSE).
 """The pages of the core teach in one order, follow their steps, and fold their long tables."""
 
+import json
 import re
 import unittest
 
@@ -109,9 +110,28 @@ class StepsTest(unittest.TestCase):
                 self.assertIn(step.task, text)
                 self.assertLess(text.index("### "), text.index("### Task"), step.title)
 
+    def test_each_step_has_hints_and_names_a_section_of_its_page(self) -> None:
+        tables = sorted(ROOT.glob("handout/pages/steps/*.json"))
+        self.assertTrue(tables)
+        for table in tables:
+            page = (ROOT / f"handout/pages/{table.stem}.md").read_text()
+            hints = page.partition("\n## Hints\n")[2]
+            for number, step in enumerate(json.loads(table.read_text()), 1):
+                with self.subTest(table.stem, step=number):
+                    self.assertIn(f"\nFor step {number}:\n\n- ", hints)
+                    self.assertRegex(page, rf"\n###? {re.escape(step['section'])}\n")
+
+    def test_a_constructor_of_a_skeleton_warns_of_its_moved_parameters(self) -> None:
+        code = "".join(path.read_text() for path in ROOT.glob("handout/skeletons/*/*.cc"))
+        constructors = re.findall(r"(?ms)^(\w+)::\1(\([^{]*)\{\n(.*?)^\}", code)
+        moved = [(name, body) for _, head, body in constructors for name in re.findall(r"std::move\((\w+)\)", head)]
+        self.assertGreater(len(moved), 5)
+        self.assertEqual([name for name, body in moved if f"`{name}`" not in body], [])
+
     def test_what_a_task_needs_comes_before_it(self) -> None:
         for stage, heading, task in (("2A", "The essential API", 1), ("2A", "The world you program in", 1),
-                                     ("2B", "Why the leader's own term", 5), ("2D", "A typical trap", 1)):
+                                     ("2B", "Why the leader's own term", 5), ("2D", "A typical trap", 1),
+                                     ("2B", "The essential API", 3), ("2C", "The essential API", 1)):
             self.assertLess(PAGES[stage].index(f"### {heading}"), PAGES[stage].index(f"### Task {task}"), heading)
 
     def test_the_first_task_comes_within_500_words_apart_from_the_tools(self) -> None:

@@ -18,11 +18,13 @@ from handout.leaks import solution_lines
 from handout.manual.links import links_in
 from handout.marks import without_marked
 
-LABS = {lab.stages[0]: lab for lab in load_labs()}
+LABS = {stage: lab for lab in load_labs() for stage in lab.stages}
 # The classes whose fields an example uses, and the variables that it takes for granted.
 CONTEXTS = {
     "1A": ("Clerk, Server", ""),
     "2A": ("Raft", "int peer; RequestVoteArgs args;"),
+    "2B": ("Raft", "bool has_work;"),
+    "2C": ("Raft", ""),
     "3A": ("Clerk, KvServer", "GetArgs args;"),
     "4A": ("CtrlClerk", "CtrlArgs args; raft::Raft* raft; raft::ApplyChannel* apply_channel; sim::Mutex mu_;"),
     "5A": ("CoordServer", "Request args; Tree tree; int64_t session;"),
@@ -44,7 +46,7 @@ def example_of(stage):
 
 class PageApiTest(unittest.TestCase):
     def test_the_page_links_to_the_reference_and_explains_the_annotations_of_the_skeleton(self):
-        for stage in CONTEXTS:
+        for stage in {LABS[stage].stages[0] for stage in CONTEXTS}:
             with self.subTest(stage):
                 section = section_of(stage)
                 self.assertIn(("docs/world.md", ""), links_in(f"handout/pages/{stage}.md", section))
@@ -52,7 +54,7 @@ class PageApiTest(unittest.TestCase):
                 self.assertEqual({name for name in annotations if name not in section}, set())
 
     def test_the_example_is_short_and_has_no_line_of_a_solution(self):
-        secrets = solution_lines(list(LABS.values()))
+        secrets = solution_lines(load_labs())
         for stage in CONTEXTS:
             example = example_of(stage)
             self.assertLessEqual(example.count("\n"), 13, stage)
@@ -61,9 +63,10 @@ class PageApiTest(unittest.TestCase):
     def test_the_examples_compile(self):
         headers = {path: text for stage in CONTEXTS for path, text in LABS[stage].skeleton().items()
                    if path.endswith(".h")}
-        source = "".join(f'#include "{path}"\n' for path in [*headers, "coord/tree.h", "storage/checksum.h"])
+        source = "".join(f'#include "{path}"\n' for path in [*headers, "coord/tree.h", "storage/checksum.h",
+                                                              "sim/check.h"])
         for stage, (classes, variables) in CONTEXTS.items():
-            source += (f"namespace {LABS[stage].folder} {{ struct Page : {classes} {{\n"
+            source += (f"namespace {LABS[stage].folder} {{ struct Page{stage} : {classes} {{\n"
                        f"sim::CondVar changed; {variables} void Show() {{\n{example_of(stage)}}} }}; }}\n")
         with tempfile.TemporaryDirectory() as folder:
             write_files(Path(folder), headers | {"pages.cc": source})

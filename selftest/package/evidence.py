@@ -10,7 +10,7 @@ from handout.labs import ROOT
 
 RUN = ("Raft2A.VoteOutlastsHeartbeat", "--seed", "1")
 QUOTE = "| int spare; persistent_.voted_for = -1;"
-TITLES = ("what the judge saw", "what happened", "your code at these events", "compiler warnings")
+TITLES = ("what the judge saw", "what happened", "compiler warnings")
 
 
 def evidence_in(output: str, with_quotes: bool = True) -> dict[str, str]:
@@ -57,6 +57,8 @@ class EvidenceInFolder(InstalledCase):
                 self.assertIn(f"StepDown (raft/raft.cc:{line})", screen)
                 self.assertEqual(QUOTE in screen, with_quotes)
                 self.assertIn("1 compiler warning", screen)
+                if with_quotes:
+                    self.assertIn(f"raft/raft.cc:{line}: warning: unused variable", screen)
 
         with self.subTest("the whole report, also after an edit that does not compile"):
             report = self.raftlab(bare, "report")

@@ -92,6 +92,37 @@ class LearnerTest(InstalledCase):
             self.assertNotRegex(screen, "submit|hidden|grader|confidence")
             self.lab("next")
 
+    def test_a_student_keeps_their_place(self):
+        """The first test comes after step 1, and a later edit breaks that step."""
+        write_files(self.folder, versions_of("1A")[1])
+        screen = self.run_in_terminal(self.folder, "./lab", "test", code=1)
+        self.assertRegex(screen, r"Well done: step 1 .*\n1A, step 2 of 2 \(versions\): your task")
+        self.assertNotIn("fails with seed", screen)
+        server = self.folder / "kvserver/server.cc"
+        server.write_text(re.sub(r"(Server::Get\(.*\{\n.*\n)", r"\1  if (!args.key.empty()) return {};\n", server.read_text()))
+        screen = self.run_in_terminal(self.folder, "./lab", "test", code=1)
+        self.assertRegex(screen, r"step 2 of 2 .*: step 1 passed before.*\nChanged since then: Server::Get\(\)\.\n")
+        for command in ("status", "hint"):
+            self.lab(command, says="step 2 of 2")
+
+    def test_hint_gives_no_other_step_away(self):
+        first, second = "a C string ends", "`ManyClients`"
+        hints = " ".join(self.lab("hint", says='Explained in "The service"').split())
+        self.assertEqual((first in hints, second in hints), (True, False))
+        for number, shown in ((2, (False, True)), (3, (True, True))):
+            rung = {"stage": "1A", "number": number, "steps": 2, "title": STEPS["1A"][1]["title"]}
+            last = {"failed": [], "reported": {"test": "", "strategy": ""}, "stages": [], "rungs": [{"rung": rung, "code": ""}]}
+            (self.folder / ".raftlab/last.json").write_text(json.dumps(last))
+            hints = " ".join(self.lab("hint").split())
+            self.assertEqual((first in hints, second in hints), shown)
+
+    def test_git_diff_after_next_has_the_new_file_and_no_digests(self):
+        for words in (["init"], ["add", "."], ["-c", "user.name=A", "-c", "user.email=a@example.org", "commit", "-m", "1A"]):
+            self.run_in(self.folder, "git", *words)
+        self.lab("next", "1C")
+        self.assertNotRegex(self.run_in(self.folder, "git", "diff", says="+++ b/kvserver/lock.cc"), r'(?m)^[-+] +"')
+        self.assertEqual(self.run_in(self.folder, "git", "diff", "--cached"), "")
+
     def test_a_stage_is_not_done_while_an_earlier_one_fails(self):
         self.lab("next")
         self.solve(self.folder, "1B")

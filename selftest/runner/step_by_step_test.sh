@@ -75,6 +75,56 @@ says 'Raft2B.Rejoin crashes'
 RAFTLAB_CODE_raft=6 expect 1 'Raft2B.Rejoin crashes' test 2B
 omits 'your task'
 
+# A finished step is praised once. If it fails again, the student keeps their place, and learns what has changed.
+forget() { rm -f "$last" "$root"/build/{arrival,passed,start}-*; }
+sed -i '/"2A"/s/\[\]/["raft.cc"]/' "$root/raft/lab.json"
+write() { echo "int kLimit = $1; int Raft::Start() { return $2; } void Raft::Repair() { $3 }" >"$root/raft/raft.cc"; }
+forget
+write 1 1 ''
+FAKE_RULES='Raft2B.Rejoin:*:safety'
+RAFTLAB_CODE_raft=7 expect 1 'Well done: step 1 (the log) passes.' test 2B
+RAFTLAB_CODE_raft=7 expect 1 '2B, step 2 of 2' test 2B
+omits 'Well done'
+write 2 '1 /* as before */' 'Truncate();'
+for _ in first again; do
+  FAKE_RULES='*:*:safety' RAFTLAB_CODE_raft=8 expect 1 '2B, step 2 of 2 (repairs): step 1 passed before' test 2B
+  says 'Changed since then: Raft::Repair(), raft/raft.cc.'
+  says 'Step 1 (the log): Step2B.Appends fails'
+  grep -q '"number":2' "$last" || fail "the stored step has gone back"
+done
+# Release 0.22.0 stored only the rung.
+rm "$root/build/passed-2B.json"
+FAKE_RULES='*:*:safety' RAFTLAB_CODE_raft=8 expect 1 'step 1 passed before' test 2B
+omits 'Changed since'
+FAKE_RULES='' RAFTLAB_CODE_raft=8 expect 0 '2B: 100.0' test 2B
+RAFTLAB_CODE_raft=9 expect 1 '2B, after the last step: step 2 passed before' test 2B
+printf '\xff junk' >"$root/build/passed-2B.json"
+RAFTLAB_CODE_raft=9 expect 1 '2B, step 2 of 2 (repairs): ' test 2B
+
+# In a stage's first test, a step whose code is as at the start gets only its task.
+sed -i 's/"reaches"/"changes": ["Raft::Repair"], "section": "Repairs", &/' "$steps/2B.json"
+begin_stage() {
+  forget
+  echo '0 skeleton' >"$root/build/arrival-2B"
+  echo '[{"path": "raft/raft.cc", "text": "int Raft::Start() { return 0; } void Raft::Repair() {}"}]' >"$root/build/start-2B.json"
+}
+begin_stage
+RAFTLAB_CODE_raft=10 expect 1 'Raft2B.Rejoin fails with seed' test 2B
+begin_stage
+write 1 1 ''
+for _ in first again; do
+  RAFTLAB_CODE_raft=11 expect 1 'Explained in "Repairs": ./lab read 2B' test 2B
+  omits 'fails with seed'
+done
+
+# A replay explains the topics that the code never logs.
+write 1 1 'sim::Log(sim::Topic::kRole, "leader"); /* kLogs */'
+FAKE_RULES='' expect 0 'Lines of LOGS, COMT come only from your own code' replay Raft2B.Rejoin --seed 1 --log logs,COMT,ROLE,APLY
+FAKE_RULES='' expect 0 '--log ROLE,APLY' replay Raft2B.Rejoin --seed 1 --log ROLE,APLY
+omits 'your own code'
+cp "$testdata/lab.json" "$root/raft/"
+cp "$work/old_table" "$steps/2B.json"
+
 # A check fails its step if one seed gives two different runs, unless the real clock has ended the first.
 mkdir "$work"/state{1,2}
 FAKE_STATE=$work/state1 FAKE_RULES='Raft2B.Rejoin:1:fail-once' expect 1 '2B, step 2 of 2 (repairs): ' test 2B
@@ -159,6 +209,10 @@ FAKE_RULES='Raft2D.SnapshotInit:*:safety' expect 1 '2D, step 2 of 2 (two): ' tes
 says 'checked without Raft2D.Gone'
 # If the very first check fails, an earlier stage may be unfinished.
 FAKE_RULES='Raft2D.SnapshotInit:*:safety;Raft2B.Rejoin:*:safety' expect 1 'Step 2 of 2B fails too' test 2D
+# Unless that check has passed before: then the changes are the better lead.
+FAKE_RULES='' RAFTLAB_CODE_raft=12 expect 0 '2D: 100.0' test 2D
+FAKE_RULES='Raft2D.SnapshotInit:*:safety;Raft2B.Rejoin:*:safety' RAFTLAB_CODE_raft=13 expect 1 'passed before' test 2D
+omits 'fails too'
 echo '[{"title": 3}]' >"$steps/2D.json"
 expect 2 'steps/2D.json' test 2D
 expect 0 '2D: 100.0' test 2D --all

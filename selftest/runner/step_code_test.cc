@@ -2,7 +2,10 @@
 
 #include "runner/step_code.h"
 
+#include "absl/strings/str_cat.h"
 #include "gtest/gtest.h"
+#include "runner/defined_functions.h"
+#include "runner/story_warnings.h"
 
 namespace grading {
 namespace {
@@ -47,6 +50,73 @@ TEST(StepCode, AHeaderIsUntouchedUntilItDeclaresSomething) {
   EXPECT_TRUE(
       IsUntouchedIn("toy/extra.h", {{"toy/extra.h", "#include <map>\nnamespace toy {}  // a; b"}}));
   EXPECT_FALSE(IsUntouchedIn("toy/extra.h", {{"toy/extra.h", "namespace toy { int Extra(); }"}}));
+}
+
+TEST(StepCode, AStepWithoutStubsIsUntouchedUntilItsOwnCodeChanges) {
+  const std::string vote = "void Toy::Vote() { Grant(); }";
+  const std::string save = "void Toy::Save() { Write(kState); }";
+  const Texts at_start = {{"toy/toy.cc", vote + save}};
+  const PageStep earlier = {.changes = {"Toy::Vote"}};
+  const auto is_untouched = [&](const PageStep& step, const std::string& text) {
+    return IsUntouchedSince(at_start, {{"toy/toy.cc", text}}, step, {earlier});
+  };
+  const PageStep saving = {.changes = {"Toy::Vote", "Toy::Save"}};
+  EXPECT_TRUE(is_untouched(saving, save + "// Done:\nvoid Toy::Vote() { Refuse(); }"));
+  EXPECT_FALSE(is_untouched(saving, vote + "void Toy::Save() { Write(kLog); }"));
+  EXPECT_FALSE(is_untouched(saving, vote));
+  EXPECT_FALSE(IsUntouchedSince({}, at_start, saving, {earlier}));
+
+  // If an earlier step changes the same code, only a word can tell.
+  EXPECT_FALSE(is_untouched(earlier, vote + save));
+  const PageStep with_word = {.changes = {"Toy::Vote"}, .uses = {"kState"}};
+  EXPECT_TRUE(is_untouched(with_word, save + "void Toy::Vote() { /* kState */ }"));
+  EXPECT_FALSE(is_untouched(with_word, save + "void Toy::Vote() { Read(kState); }"));
+}
+
+TEST(DefinedFunctions, EachKindOfDefinitionHasItsNameAndItsLines) {
+  const FileCode file = SplitIntoFunctions(R"(#define TWICE(x) \
+  { x; x; }
+namespace toy {
+BOOST_DESCRIBE_STRUCT(Args, (), (term))
+class Toy : public Base {
+ public:
+  int Last() const ABSL_EXCLUSIVE_LOCKS_REQUIRED(mu_) { return 1; }
+  bool operator()(int) { return true; }
+  void Declared(Args args = {});
+  std::vector<int> log_ ABSL_GUARDED_BY(mu_){0};
+};
+auto kHook = [](int) { Work(); };
+Toy::Toy(int me) : me_{me}, n_(1) {
+  Go([this] { if (me_) { Run(); } });
+}
+Toy::~Toy() {}
+template <class T = int>
+std::function<void(int)> Make() { return {}; }
+bool operator<(Args a, Args b) { return false; }
+void Unfinished() { if ()");
+  std::vector<std::string> found;
+  for (const DefinedFunction& it : file.functions)
+    found.push_back(absl::StrCat(it.name, " ", it.first_line, "-", it.last_line));
+  EXPECT_EQ(found, (std::vector<std::string>{"Toy::Last 7-7", "Toy::operator() 8-8",
+                                             "Toy::Toy 13-15", "Toy::~Toy 16-16", "Make 18-18",
+                                             "operator< 19-19", "Unfinished 20-20"}));
+  EXPECT_NE(file.rest.find("kHook"), file.rest.npos);
+}
+
+TEST(StoryWarnings, OnlyThoseInAFunctionOfTheStoryArePrinted) {
+  const Texts files = {{"toy/toy.cc",
+                        "void Toy::Vote() {\n  int n;\n  if (a || b && c) Grant();\n}\n"
+                        "void Toy::Save() {\n  if (a = b) Write();\n}\n"}};
+  const std::vector<std::string> warnings = {"toy/toy.cc:2: unused n [-Wunused-variable]",
+                                             "toy/toy.cc:3: parentheses",
+                                             "toy/toy.cc:6: assignment"};
+  const std::string in_vote =
+      "toy/toy.cc:3: warning: parentheses\ntoy/toy.cc:2: warning: unused n [-Wunused-variable]\n";
+  EXPECT_EQ(WarningRowsFor("n1 gets Vote from n0", warnings, files), in_vote);
+  EXPECT_EQ(WarningRowsFor("stops here (toy/toy.cc:4)", warnings, files), in_vote);
+  EXPECT_EQ(WarningRowsFor("Save (toy/toy.cc:5)", warnings, files),
+            "toy/toy.cc:6: warning: assignment\n");
+  EXPECT_EQ(WarningRowsFor("PreVote (toy/toy.cc:40)", warnings, files), "");
 }
 
 TEST(StepCode, TheInnermostCodeOfAnyStepDecides) {

@@ -5,8 +5,13 @@
 
 #include <cstdint>
 #include <optional>
+#include <string>
+#include <vector>
+
+#include <boost/describe.hpp>
 
 #include "absl/strings/str_format.h"
+#include "labgob/labgob.h"
 #include "sim/world/excuses.h"
 #include "tests/harness/registry.h"
 #include "tests/oracles/rules.h"
@@ -237,6 +242,63 @@ LAB_TEST(Step2B, RepairsShortLog, 0, "A follower lacks entries, and has a confli
 
 LAB_TEST(Step2B, RepairsLongLog, 0, "A follower has many conflicting entries") {
   CheckRepair(world, /*stale=*/6, /*missed=*/2);
+}
+
+// The request as the skeleton has it.
+namespace given {
+struct LogEntry {
+  int64_t term = 0;
+  std::string command;
+};
+BOOST_DESCRIBE_STRUCT(LogEntry, (), (term, command))
+
+struct AppendEntriesArgs {
+  int64_t term = 0;
+  int leader_id = -1;
+  int64_t prev_log_index = 0;
+  int64_t prev_log_term = 0;
+  std::vector<LogEntry> entries;
+  int64_t leader_commit = 0;
+};
+BOOST_DESCRIBE_STRUCT(AppendEntriesArgs, (),
+                      (term, leader_id, prev_log_index, prev_log_term, entries, leader_commit))
+}  // namespace given
+
+// A leader that always sends the rest of its log never shows this mistake. So, unlike any graded test, this
+// check makes up a message: a heartbeat that Figure 2 allows the leader to send.
+LAB_TEST(Step2B, EarlyHeartbeat, 0, "A heartbeat commits no entry after its prevLogIndex") {
+  sim::Enforce(raft_rules::kFollowerCommit);
+  Cluster cluster(world, {.servers = 3});
+  Director director(cluster, "a follower's log conflicts with that of a new leader");
+  const int first = AwaitLastingLeader(cluster);
+  const int second = cluster.After(first);
+  const int third = cluster.After(first, 2);
+  const Director::Taken common = AppendAt(cluster, director, first);
+  cluster.AwaitApplied(common.index, /*servers=*/3);
+  director.LoseAll();
+  director.Give(first);
+
+  director.Elect(second, {third});
+  const Director::Taken rival = AppendAt(cluster, director, second);
+  const bool is_committed =
+      director.TryAwaitApplied(rival.index, /*servers=*/2, raft_rules::kAgreement.time(1));
+  const Call* const request = director.LastSent([&](const Call& call) {
+    return IsRequest(call, kAppendEntries) && IsBetween(call, second, first);
+  });
+  if (!is_committed || request == nullptr) Skip("the new leader did not commit its entry in time");
+  const auto sent = labgob::Decode<given::AppendEntriesArgs>(request->args);
+  if (!sent.ok() || labgob::Encode(*sent) != request->args)
+    Skip("the check cannot fill in the fields that this Raft has added to AppendEntries");
+
+  Call heartbeat = *request;
+  heartbeat.args = labgob::Encode(given::AppendEntriesArgs{.term = rival.term,
+                                                           .leader_id = second,
+                                                           .prev_log_index = common.index,
+                                                           .prev_log_term = common.term,
+                                                           .entries = {},
+                                                           .leader_commit = rival.index});
+  cluster.network().Repeat(heartbeat);
+  SleepMillis(200);  // the oracles notice if the first leader applies its own entry
 }
 
 }  // namespace

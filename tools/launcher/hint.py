@@ -1,5 +1,5 @@
 # Part of Raftlab, under the MIT License (see LICENSE).
-"""`./lab hint`: the task of the current step, and the hints of the stage's page. It compiles nothing.
+"""`./lab hint`: the task of the current step, and its hints from the stage's page. It compiles nothing.
 
 It reads only the workspace's own pages and tables, so it lacks whatever a course has left out of them.
 """
@@ -24,6 +24,9 @@ from tools.launcher.workspace import Kind, Workspace
 _MOST_COLUMNS = 100
 _HINTS = re.compile(r"^## Hints *\n(?P<body>(?:^ *```.*?^ *```|.)*?)(?=^## |\Z)", re.MULTILINE | re.DOTALL)
 _MARKUP = re.compile(r"<!--.*?-->|</?details( open)?>|<summary>.*?</summary>|!\[[^]]*\]\([^)]*\)", re.DOTALL)
+# A line such as "For step 2:" or "For the harder tests:" begins a group of hints (docs/formats.md).
+_GROUP = re.compile(r"^(For [^\n:]+:) *$", re.MULTILINE)
+_STEP_NUMBERS = re.compile(r"(\d+)(?: to (\d+))?")
 _LINK = re.compile(r"\[([^]]*)\]\([\w#./:-]+\)")
 _BEGINS_PARAGRAPH = re.compile(r" *(- |\d+\. |#+ |\|)")
 
@@ -33,8 +36,7 @@ def show_hints(call: Call) -> None:
     stage = _chosen_stage(workspace, call.line.value("STAGE").upper())
     number = _current_step(workspace, stage)
     parts = [_task_text(workspace, stage, number)] if number else []
-    hints = _hints_of(workspace, stage)
-    parts.append(f"Hints for {stage}:\n{_for_terminal(hints)}" if hints else f"The page of {stage} has no hints.\n")
+    parts.append(_hints_text(_hints_of(workspace, stage), stage, number))
     commands = f"`./lab read {stage}` opens the whole page."
     if number:
         commands += f" `./lab test {stage} --all` runs all tests, and shows your points."
@@ -63,10 +65,14 @@ def _chosen_stage(workspace: Workspace, typed: str) -> str:
 
 
 def _latest_stage(workspace: Workspace) -> str:
-    """A handout has no current stage, so this is the one in which a test has stopped last, or else the newest."""
+    """A handout has no current stage, so this is the one in which a test has stopped last, or else the newest.
+
+    A stage with an unwritten step comes first, because an earlier stage may only have failed again.
+    """
     stages = schedule_of(workspace).stages
-    unfinished = [stage for stage in read_last_rungs(workspace.root) if stage in stages]
-    return (unfinished or stages or [""])[-1]
+    rungs = {stage: it["rung"] for stage, it in read_last_rungs(workspace.root).items() if stage in stages}
+    at_a_step = [stage for stage, rung in rungs.items() if rung["number"] <= rung["steps"]]
+    return (at_a_step or list(rungs) or stages or [""])[-1]
 
 
 def _current_step(workspace: Workspace, stage: str) -> int | None:
@@ -84,6 +90,8 @@ def _task_text(workspace: Workspace, stage: str, number: int) -> str:
     steps = read_steps(workspace.root, stage)
     step = steps[number - 1]
     task = _for_terminal("\n".join(step["text"]))
+    if section := step.get("section"):
+        task += with_typed_name(f'  Explained in "{printable(str(section))}": ./lab read {stage}\n')
     return f"{stage}, step {number} of {len(steps)} ({printable(step['title'])}): your task is this.\n{task}"
 
 
@@ -92,6 +100,26 @@ def _hints_of(workspace: Workspace, stage: str) -> str:
     text = plain_text(page.read_bytes()) if page.exists() else ""
     found = _HINTS.search(_MARKUP.sub("", text))
     return found["body"].strip() if found else ""
+
+
+def _hints_text(hints: str, stage: str, number: int | None) -> str:
+    """Without a current step, no later step can be given away."""
+    if not hints:
+        return f"The page of {stage} has no hints.\n"
+    common, *groups = _GROUP.split(hints)
+    steps = [_steps_named_by(label) for label in groups[::2]]
+    if number is None or not any(steps):
+        return f"Hints for {stage}:\n{_for_terminal(hints)}"
+    chosen = [common, *(text for named, text in zip(steps, groups[1::2]) if number in named)]
+    if hints := "\n".join(text.strip("\n") for text in chosen if text.strip()):
+        return f"Hints for {stage}, step {number}:\n{_for_terminal(hints)}"
+    return f"The page of {stage} has no hints for step {number}.\n"
+
+
+def _steps_named_by(label: str) -> set[int]:
+    """Understands "For step 1:", "For steps 1 and 3:" and "For steps 2 to 4:"."""
+    ranges = _STEP_NUMBERS.findall(label) if label.startswith("For step") else []
+    return {number for first, last in ranges for number in range(int(first), int(last or first) + 1)}
 
 
 def _has_solutions(workspace: Workspace) -> bool:

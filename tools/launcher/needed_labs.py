@@ -25,6 +25,7 @@ _LAST_RUNS = {"failed": [str], "reported": {"test": str, "strategy": str},
               "stages": [{"name": str, "points": (int, float), "possible": (int, float), "seeds": int, "code": str}]}
 _RUNGS = [{"rung": {"stage": str, "number": int, "steps": int, "title": str}, "code": str}]  # missing up to 0.18.0
 _STEPS = [{"title": str, "text": [TEXT]}]
+_PASSED_STEPS = [{"title": str}]  # tools/runner/passed_steps.h
 _LAST_MISTAKES = [{"lab": str, "code": str}]  # tools/runner/last_mistakes.h
 
 
@@ -103,13 +104,22 @@ def _report_unreadable(path: Path) -> None:
 
 
 def read_last_rungs(root: Path) -> dict[str, dict[str, Any]]:
-    """Returns where the last climb stopped, for each unfinished stage (tools/runner/ladder.h)."""
+    """Returns the furthest rung of each unfinished stage (tools/runner/ladder.h)."""
     rungs = read_last_runs(root).get("rungs", [])
     found = {}
     for reached in rungs if has_shape(rungs, _RUNGS) else []:
         if rung := _renumbered(root, reached["rung"]):
             found[rung["stage"]] = reached | {"rung": rung}
     return found
+
+
+def has_passed_all_steps(root: Path, stage: str) -> bool:
+    """A stage may also have earned all its points in a test that did not climb its steps."""
+    path = progress_folder(root) / f"passed-{stage}.json"
+    passed = {step["title"] for step in _read_optional(path, _PASSED_STEPS) or []}
+    if passed and all(step["title"] in passed for step in read_steps(root, stage)):
+        return True
+    return any(it["name"] == stage and it["points"] == it["possible"] for it in read_last_runs(root).get("stages", []))
 
 
 def read_steps(root: Path, stage: str) -> list[dict[str, Any]]:

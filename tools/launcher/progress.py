@@ -4,7 +4,10 @@
 The tool writes them (tools/runner/last_runs.h).
 """
 
+import base64
 import contextlib
+import json
+from collections.abc import Mapping
 from pathlib import Path
 
 from handout.files import write_files, write_whole
@@ -29,9 +32,13 @@ def keep_progress(work: Path, root: Path) -> None:
             old.unlink()
 
 
-def remember_new_stage(work: Path, stage: str, digest_of_code: str) -> None:
-    """While the code has this digest, `test` shows the task of the stage's first step (tools/runner/arrival.h)."""
+def remember_new_stage(work: Path, stage: str, digest_of_code: str, files: Mapping[Path, bytes]) -> None:
+    """With the digest and the files, `test` can tell which step the student has not begun (tools/runner/arrival.h)."""
     arrival = work / PROGRESS / f"arrival-{stage}"
+    # In base64, the copies stay out of the student's searches.
+    copies = [{"path": path.relative_to(work).as_posix(), "text": {"base64": base64.b64encode(text).decode()}}
+              for path, text in files.items()]
     with contextlib.suppress(OSError):
         if not arrival.exists():
+            write_whole(arrival.with_name(f"start-{stage}.json"), json.dumps(copies).encode())
             write_whole(arrival, f"0 {digest_of_code}\n".encode())

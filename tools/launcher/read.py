@@ -13,10 +13,10 @@ from handout.manifest import Manifest
 from handout.problem import Fault, Problem
 from tools.launcher.book.chapter import chapter_of
 from tools.launcher.book.links import address_of, html_path, with_live_links
-from tools.launcher.book.menu import marks_of_steps, neighbours_of, parts_of, sidebar_of
+from tools.launcher.book.menu import PAST_ALL_STEPS, marks_of_steps, neighbours_of, parts_of, sidebar_of
 from tools.launcher.browser import show_page
 from tools.launcher.call import Call
-from tools.launcher.needed_labs import read_last_rungs
+from tools.launcher.needed_labs import has_passed_all_steps, read_last_rungs
 from tools.launcher.table import STAFF
 
 _BOOK = Path(__file__).with_name("book")
@@ -55,7 +55,8 @@ def write_pages(root: Path, out: Path) -> dict[str, str]:
         body, attachments = with_live_links(root, page, chapters)
         copies |= attachments
         parts = parts_of(root, labs, chapters, page)
-        marks = marks_of_steps(chapter, rungs.get(name, {}).get("rung"))
+        is_finished = name not in rungs and has_passed_all_steps(root, name)
+        marks = marks_of_steps(chapter, PAST_ALL_STEPS if is_finished else rungs.get(name, {}).get("rung"))
         starts[page] = _start_of(marks)
         text = template.substitute(title=html.escape(chapter.title or name), assets=address_of(_ASSETS, page),
                                    start=starts[page], sidebar=sidebar_of(parts, page, chapter.headings, marks),

@@ -5,7 +5,8 @@
 // No verdict depends on this memory, and a missing or damaged one means that no rung was reached.
 //
 // The file arrival-STAGE in ProgressFolder() has the rung's number and the DigestOfCode(). `start` and
-// `next` write it with the number 0 (tools/launcher/progress.py).
+// `next` write it with the number 0, and copy the student's files into start-STAGE.json
+// (tools/launcher/progress.py).
 
 #ifndef RAFTLAB_RUNNER_ARRIVAL_H_
 #define RAFTLAB_RUNNER_ARRIVAL_H_
@@ -14,19 +15,23 @@
 #include <string>
 
 #include "runner/catalog.h"
+#include "runner/solution/source_tree.h"
 #include "runner/steps.h"
 
 namespace grading {
 
 enum class StepArrival : uint8_t {
   kLongAgo,  // the code has changed since the first climb to this rung
-  kJustNow,  // from a rung nearby, or without a change of the code
+  kJustNow,  // from a rung nearby, or with code that shows no beginning of this step
   kByLeap,   // past many steps, or in a stage's first test, so the student may have begun this one
 };
-StepArrival ArrivalAt(const Site& site, const Rung& rung, const std::string& code);
+// `files` are from FilesOfLab().
+StepArrival ArrivalAt(const Site& site, const Rung& rung, const std::string& code,
+                      const Texts& files);
 
 // Does nothing if an earlier climb has come as far, or if the tree cannot be written.
-void RememberArrival(const Site& site, const Rung& rung, const std::string& code);
+void RememberArrival(const Site& site, const Rung& rung, const std::string& code,
+                     const Texts& files);
 
 }  // namespace grading
 

@@ -47,10 +47,10 @@ struct FailedSeeds {
 };
 BOOST_DESCRIBE_STRUCT(FailedSeeds, (), (test, strategy, seeds))
 
-// Where the last climb of a stage stopped. No test result depends on it.
+// The furthest rung of a stage whose last climb has stopped at a failure. No test result depends on it.
 struct ReachedRung {
   Rung rung;
-  std::string code;  // DigestOfCode() at that time
+  std::string code;  // DigestOfCode() at the last climb
 };
 BOOST_DESCRIBE_STRUCT(ReachedRung, (), (rung, code))
 

@@ -4,8 +4,11 @@
 #include <cmath>
 #include <cstdio>
 #include <iterator>
+#include <map>
+#include <set>
 
 #include "absl/status/status.h"
+#include "absl/strings/ascii.h"
 #include "absl/strings/escaping.h"
 #include "absl/strings/numbers.h"
 #include "absl/strings/str_cat.h"
@@ -17,10 +20,13 @@
 #include "runner/names.h"
 #include "runner/results/terminal.h"
 #include "runner/seeds.h"
+#include "runner/solution/tokens.h"
+#include "runner/step_code.h"
 #include "runner/system/output_file.h"
 #include "runner/system/process.h"
 #include "runner/system/status_macros.h"
 #include "sim/world/gdb_frames.h"
+#include "sim/world/wrap.h"
 
 namespace grading {
 namespace {
@@ -138,6 +144,36 @@ std::vector<std::string> GdbCommand(const Site& site, const Catalog& catalog, co
   return command;
 }
 
+// Explains the topics of --log that must stay empty, because no line of the student's code writes them.
+std::string UnloggedTopicsText(const std::vector<std::string>& arguments, const Texts& files) {
+  // The students' topics of sim/sim.h. Each has its enumerator, and then any other way to write to it.
+  const std::map<std::string, std::vector<std::string_view>> writers = {
+      {"TERM", {"kTerm"}},
+      {"VOTE", {"kVote"}},
+      {"ROLE", {"kRole", "ShowRole"}},
+      {"LOGS", {"kLogs"}},
+      {"COMT", {"kComt"}},
+      {"SNAP", {"kSnap"}},
+      {"TIMR", {"kTimr"}},
+      {"INFO", {"kInfo", "Show", "printf", "fprintf", "puts", "cout", "cerr"}}};
+  const auto option = std::ranges::find(arguments, "--log");
+  if (arguments.end() - option < 2) return "";
+  std::set<std::string_view> words;
+  for (const auto& [path, text] : files) {
+    for (const NumberedToken& token : NumberedTokensOf(text)) words.insert(token.text);
+  }
+  const auto is_in_code = [&words](std::string_view word) { return words.contains(word); };
+  std::vector<std::string> unlogged = absl::StrSplit(absl::AsciiStrToUpper(option[1]), ',');
+  std::erase_if(unlogged, [&](const std::string& topic) {
+    return !writers.contains(topic) || std::ranges::any_of(writers.at(topic), is_in_code);
+  });
+  if (unlogged.empty()) return "";
+  return sim::Fitted(absl::StrCat(
+      "Lines of ", absl::StrJoin(unlogged, ", "),
+      " come only from your own code, which logs none. Add calls such as sim::Log(sim::Topic::",
+      std::string(writers.at(unlogged.front()).front()), ", \"...\").\n"));
+}
+
 IsolateSubmission isolate_submission = nullptr;
 
 absl::StatusOr<int> ReplayIsolated(const Site& site, const std::string& program,
@@ -200,6 +236,8 @@ absl::StatusOr<int> ReplayCommand(const ReplayOptions& options, const Site& site
                      isolate_submission(options.submission, options.no_sandbox, test, site));
     return ReplayIsolated(site, test.program, isolation, arguments);
   }
+  if (site.IsStudents())
+    Print(UnloggedTopicsText(arguments, FilesOfLab(site.root, catalog.labs, test.program)));
   if (options.isolated) {
     ASSIGN_OR_RETURN(const auto isolations, IsolateOwnServers(site, {test.program}));
     return ReplayIsolated(site, test.program, isolations.at(test.program), arguments);

@@ -5,19 +5,9 @@
 #include <algorithm>
 
 #include "runner/step_code.h"
-#include "runner/system/files.h"
 
 namespace grading {
 namespace {
-
-Texts CurrentFiles(const Site& site, const Catalog& catalog) {
-  Texts files;
-  for (const Lab& lab : catalog.labs) {
-    for (const std::string& path : lab.SolutionPaths(site.root))
-      files[path] = ReadTextFile(site.root + "/" + path).value_or("");
-  }
-  return files;
-}
 
 // A broken table of another stage only costs its part of the advice.
 std::vector<PageStep> StepsOfAllStages(const Site& site, const Catalog& catalog) {
@@ -39,10 +29,9 @@ bool HasStopped(const Run& run) {
 
 }  // namespace
 
-StepAdvice AdviceFor(const PageStep& step, StepArrival arrival, const Run& failure,
-                     const std::vector<std::string>& wrong_write, const Site& site,
-                     const Catalog& catalog) {
-  const Texts files = CurrentFiles(site, catalog);
+StepAdvice AdviceFor(const PageStep& step, const std::string& stage, StepArrival arrival,
+                     const Run& failure, const std::vector<std::string>& wrong_write,
+                     const Texts& files, const Site& site, const Catalog& catalog) {
   const Texts skeleton = ReceivedSkeletons(site.root);
   // On arrival, even a crash may only mean that the step is missing. But a student may also work ahead.
   const bool is_unwritten = arrival == StepArrival::kJustNow
@@ -50,11 +39,12 @@ StepAdvice AdviceFor(const PageStep& step, StepArrival arrival, const Run& failu
                                 : !HasStopped(failure) && IsUntouched(step, files, skeleton);
   // No missing step makes two runs differ.
   if (is_unwritten && failure.verdict != Verdict::kNondeterministic)
-    return {.task = TaskText(step), .needs_story = false};
+    return {.task = TaskText(step, stage), .needs_story = false};
   // A crash is often in correct code that uses a wrong value, so its place is no advice.
-  // Without stubs, nothing tells whether a student who has leapt here knows the task.
-  const bool may_need_task = arrival == StepArrival::kByLeap && step.introduces.empty();
-  return {.task = may_need_task ? TaskText(step) : "",
+  // A student who has leapt here has not seen the task, and only a filled stub shows that they know it.
+  const bool may_need_task = arrival == StepArrival::kByLeap &&
+                             (step.introduces.empty() || IsUntouched(step, files, skeleton));
+  return {.task = may_need_task ? TaskText(step, stage) : "",
           .other_code = CodeOfOtherStep(wrong_write, step, StepsOfAllStages(site, catalog), files)};
 }
 

@@ -25,9 +25,9 @@ struct StepAdvice {
 };
 
 // `failure` has its complete report. `wrong_write` are the places of the write that caused it, if known.
-StepAdvice AdviceFor(const PageStep& step, StepArrival arrival, const Run& failure,
-                     const std::vector<std::string>& wrong_write, const Site& site,
-                     const Catalog& catalog);
+StepAdvice AdviceFor(const PageStep& step, const std::string& stage, StepArrival arrival,
+                     const Run& failure, const std::vector<std::string>& wrong_write,
+                     const Texts& files, const Site& site, const Catalog& catalog);
 
 }  // namespace grading
 

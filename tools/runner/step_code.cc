@@ -5,84 +5,50 @@
 #include <algorithm>
 #include <optional>
 #include <set>
-#include <span>
-#include <utility>
 
 #include "absl/strings/match.h"
 #include "absl/strings/numbers.h"
+#include "runner/defined_functions.h"
 #include "runner/solution/outline.h"
 #include "runner/solution/tokens.h"
+#include "runner/system/files.h"
 
 namespace grading {
 namespace {
 
-using TokenSpan = std::span<const NumberedToken>;
-
-// Line numbers begin at 1, and both ends are included.
-struct LineRange {
-  int first = 0;
-  int last = 0;
-};
-
-struct FunctionBody {
-  LineRange lines;
-  // The code between its semicolons and braces, including a constructor's initialisers.
-  std::set<std::string> statements;
-};
-
 bool NamesFile(const std::string& code) { return absl::StrContains(code, '/'); }
 
-// Returns the tokens after the parameters, if `tokens` begin with this name and a parameter list.
-std::optional<TokenSpan> AfterSignature(std::string_view name, TokenSpan tokens) {
-  for (; !tokens.empty() && name.starts_with(tokens.front().text); tokens = tokens.subspan(1))
-    name.remove_prefix(tokens.front().text.size());
-  if (!name.empty() || tokens.empty() || tokens.front().text != "(") return std::nullopt;
-  int depth = 0;
-  for (size_t at = 0; at < tokens.size(); ++at) {
-    depth += (tokens[at].text == "(") - (tokens[at].text == ")");
-    if (depth == 0) return tokens.subspan(at + 1);
-  }
-  return std::nullopt;
-}
-
-// Returns nothing after the arguments of a call, or after the parameters of a declaration.
-std::optional<FunctionBody> BodyIn(TokenSpan tokens) {
-  FunctionBody body;
-  std::string statement;
-  int braces = 0;
-  int parentheses = 0;
-  for (const auto& [text, line] : tokens) {
-    parentheses += (text == "(") - (text == ")");
-    if (braces == 0 && (text == ";" || parentheses < 0)) break;
-    braces += (text == "{") - (text == "}");
-    if (text != ";" && text != "{" && text != "}") {
-      statement += text;
-      continue;
-    }
-    if (!statement.empty()) body.statements.insert(std::exchange(statement, ""));
-    if (braces > 0 || parentheses > 0) continue;
-    body.lines = {tokens.front().line, line};
-    return body;
-  }
-  return std::nullopt;
-}
-
-std::vector<FunctionBody> BodiesOf(std::string_view function, std::string_view text) {
-  const std::vector<NumberedToken> tokens = NumberedTokensOf(text);
-  std::vector<FunctionBody> bodies;
-  for (size_t at = 0; at < tokens.size(); ++at) {
-    const std::optional<TokenSpan> rest = AfterSignature(function, TokenSpan(tokens).subspan(at));
-    if (!rest.has_value()) continue;
-    if (std::optional<FunctionBody> body = BodyIn(*rest)) bodies.push_back(*std::move(body));
-  }
+// A definition may name its namespace, too.
+std::vector<DefinedFunction> BodiesOf(const std::string& function, std::string_view text) {
+  std::vector<DefinedFunction> bodies = SplitIntoFunctions(text).functions;
+  std::erase_if(bodies, [&function](const DefinedFunction& it) {
+    return it.name != function && !it.name.ends_with("::" + function);
+  });
   return bodies;
+}
+
+// The code of a file, or of all definitions of a function.
+std::string CodeCalled(const std::string& name, const Texts& files) {
+  if (NamesFile(name)) return files.contains(name) ? BareCode(files.at(name)) : "";
+  std::string code;
+  for (const auto& [path, text] : files) {
+    for (const DefinedFunction& body : BodiesOf(name, text)) code += body.code;
+  }
+  return code;
+}
+
+int64_t CountUses(const std::string& word, const Texts& files) {
+  int64_t uses = 0;
+  for (const auto& [path, text] : files)
+    uses += std::ranges::count(NumberedTokensOf(text), word, &NumberedToken::text);
+  return uses;
 }
 
 // The statements of all definitions of the function, or nothing if there is no definition.
 std::optional<std::set<std::string>> StatementsOf(const std::string& function, const Texts& files) {
   std::optional<std::set<std::string>> statements;
   for (const auto& [path, text] : files) {
-    for (FunctionBody& body : BodiesOf(function, text)) {
+    for (DefinedFunction& body : BodiesOf(function, text)) {
       if (!statements.has_value()) statements.emplace();
       statements->merge(body.statements);
     }
@@ -111,9 +77,7 @@ std::vector<std::string> CodeAround(const std::string& place, const PageStep& st
   const auto file = files.find(place.substr(0, colon));
   int line = 0;
   if (file == files.end() || !absl::SimpleAtoi(place.substr(colon + 1), &line)) return {};
-  const auto has_line = [line](const FunctionBody& body) {
-    return body.lines.first <= line && line <= body.lines.last;
-  };
+  const auto has_line = [line](const DefinedFunction& body) { return body.HasLine(line); };
   std::vector<std::string> around = step.introduces;
   around.insert(around.end(), step.changes.begin(), step.changes.end());
   std::erase_if(around, [&](const std::string& code) {
@@ -123,6 +87,19 @@ std::vector<std::string> CodeAround(const std::string& place, const PageStep& st
 }
 
 }  // namespace
+
+Texts FilesOfLab(const std::string& root, const std::vector<Lab>& labs,
+                 const std::string& program) {
+  const Lab& top = LabOf(labs, program);
+  Texts files;
+  for (const Lab& lab : labs) {
+    const bool is_below = std::ranges::count(top.manifest.builds_on, lab.folder) > 0;
+    if (lab.folder != top.folder && !is_below) continue;
+    for (const std::string& path : lab.SolutionPaths(root))
+      files[path] = ReadTextFile(root + "/" + path).value_or("");
+  }
+  return files;
+}
 
 bool IsUntouched(const PageStep& step, const Texts& files, const Texts& skeleton) {
   const auto is_skeletons = [&](const std::string& code) {
@@ -136,6 +113,24 @@ bool HasNoStubLeft(const PageStep& step, const Texts& files, const Texts& skelet
     return IsSkeletons(code, files, skeleton);
   };
   return !step.introduces.empty() && std::ranges::none_of(step.introduces, is_skeletons);
+}
+
+bool IsUntouchedSince(const Texts& at_start, const Texts& files, const PageStep& step,
+                      const std::vector<PageStep>& earlier_steps) {
+  std::vector<std::string> own_code = step.changes;
+  for (const PageStep& earlier : earlier_steps) {
+    for (const std::string& code : earlier.introduces) std::erase(own_code, code);
+    for (const std::string& code : earlier.changes) std::erase(own_code, code);
+  }
+  if (at_start.empty() || (own_code.empty() && step.uses.empty())) return false;
+  const auto is_same = [&](const std::string& name) {
+    const std::string code = CodeCalled(name, files);
+    return !code.empty() && code == CodeCalled(name, at_start);
+  };
+  const auto has_new_use = [&](const std::string& word) {
+    return CountUses(word, files) > CountUses(word, at_start);
+  };
+  return std::ranges::all_of(own_code, is_same) && std::ranges::none_of(step.uses, has_new_use);
 }
 
 std::string CodeOfOtherStep(const std::vector<std::string>& places, const PageStep& step,

@@ -12,13 +12,14 @@
 namespace grading {
 namespace {
 
-// A course's table from release 0.18.0 has two keys that are no longer used, and lacks two others.
+// Adds the optional keys. A course's table from release 0.18.0 has two that are no longer used.
 void NormaliseKeys(nlohmann::json* steps) {
   for (nlohmann::json& step : *steps) {
     if (!step.is_object()) continue;
     for (const char* const unused : {"reaches", "keeps"}) step.erase(unused);
-    for (const char* const optional : {"introduces", "changes"})
+    for (const char* const optional : {"introduces", "changes", "uses"})
       step.emplace(optional, nlohmann::json::array());
+    step.emplace("section", "");
   }
 }
 
@@ -44,7 +45,7 @@ std::string PlaceOf(const Rung& rung) {
                       ")");
 }
 
-std::string TaskText(const PageStep& step) {
+std::string TaskText(const PageStep& step, const std::string& stage) {
   // The table's lines are wrapped for the page, so they are joined into list items and paragraphs.
   std::vector<std::string> paragraphs;
   for (const std::string& line : step.text) {
@@ -58,7 +59,8 @@ std::string TaskText(const PageStep& step) {
                 ? sim::Wrapped(paragraph.substr(2), "    ").replace(0, 4, "  - ")
                 : sim::Wrapped(paragraph, "  ");
   }
-  return text;
+  if (step.section.empty()) return text;
+  return absl::StrCat(text, "  Explained in \"", step.section, "\": ./lab read ", stage, "\n");
 }
 
 }  // namespace grading

@@ -24,8 +24,11 @@ struct PageStep {
   // A table may leave both lists out.
   std::vector<std::string> introduces = {};  // as the skeleton has left it, until this step
   std::vector<std::string> changes = {};
+  // Optional: words such as "kSnapshot", which the code gains only with this step.
+  std::vector<std::string> uses = {};
+  std::string section = {};  // optional: the heading under which the page explains the step
 };
-BOOST_DESCRIBE_STRUCT(PageStep, (), (title, text, passes, introduces, changes))
+BOOST_DESCRIBE_STRUCT(PageStep, (), (title, text, passes, introduces, changes, uses, section))
 
 // Empty if the tree has no steps for the stage.
 absl::StatusOr<std::vector<PageStep>> ReadSteps(const std::string& root, const std::string& stage);
@@ -45,8 +48,8 @@ BOOST_DESCRIBE_STRUCT(Rung, (), (stage, number, steps, checked, title))
 // As in "2B, step 3 of 6 (committing)".
 std::string PlaceOf(const Rung& rung);
 
-// The step's text for a terminal.
-std::string TaskText(const PageStep& step);
+// The step's text for a terminal, and where its page explains it.
+std::string TaskText(const PageStep& step, const std::string& stage);
 
 }  // namespace grading
 

@@ -15,6 +15,7 @@
 #include "runner/ladder.h"
 #include "runner/last_mistakes.h"
 #include "runner/last_runs.h"
+#include "runner/passed_steps.h"
 #include "runner/report_additions.h"
 #include "runner/results/causes.h"
 #include "runner/results/points_text.h"
@@ -22,6 +23,7 @@
 #include "runner/results/screen.h"
 #include "runner/results/terminal.h"
 #include "runner/sanitizer_request.h"
+#include "runner/step_code.h"
 #include "runner/system/process.h"
 #include "runner/system/status_macros.h"
 #include "runner/test_output.h"
@@ -211,9 +213,16 @@ class TestPass {
       campaign_.tests = SimplestFirst(campaign_.tests, costs_);
       StoppedRuns runs = ClimbWholeStages(campaign_, site_);
       outcome_.results = std::move(runs.results);
-      if (runs.stopped_by.has_value()) outcome_.rung = ladder.LastRungOf(runs.stopped_by->stage);
+      if (runs.stopped_by.has_value()) StopAt(ladder.LastRungOf(runs.stopped_by->stage));
     }
     outcome_.was_cut_short = outcome_.rung.has_value() || WasCutShort(campaign_, outcome_.results);
+  }
+
+  void StopAt(const Rung& rung) {
+    outcome_.rung = rung;
+    outcome_.news = {.furthest = rung};
+    if (HasMemory(rung.stage))
+      outcome_.news = PassedSteps(site_, rung.stage, FilesOfStage(rung.stage)).NewsAt(rung);
   }
 
   // If a step fails, the campaign shrinks to the failed run.
@@ -237,11 +246,11 @@ class TestPass {
     if (outcome_.results.tests.front().runs.front().LastVerdict() != Verdict::kNondeterministic)
       check_.Note(answered.first, answered.second);
     check_.UpholdUnrepeatableFailure();
-    outcome_.rung = step->rung;
+    StopAt(step->rung);
     failing_step_ = step->step;
-    // A crash names its own line, so it needs no further lead.
+    // A crash names its own line, and a step that has passed names the changes. Neither needs more.
     const bool has_crashed = outcome_.results.tests.front().Count(Verdict::kCrash) > 0;
-    if (step->rung.checked == 0 && !has_crashed)
+    if (step->rung.checked == 0 && !has_crashed && !outcome_.news.has_passed_before)
       outcome_.earlier_rung = FindEarlierFailure(step->rung.stage, campaign_, site_, catalog_);
     return true;
   }
@@ -264,8 +273,10 @@ class TestPass {
     const std::vector<std::string> wrong_write = CompleteReport(campaign_, site_, shown);
     if (!failing_step_.has_value()) return;
     const Rung& rung = *outcome_.rung;
-    const StepArrival arrival = ArrivalAt(site_, rung, CodeOfStage(rung.stage));
-    outcome_.advice = AdviceFor(*failing_step_, arrival, *shown, wrong_write, site_, catalog_);
+    const Texts files = FilesOfStage(rung.stage);
+    const StepArrival arrival = ArrivalAt(site_, rung, CodeOfStage(rung.stage), files);
+    outcome_.advice =
+        AdviceFor(*failing_step_, rung.stage, arrival, *shown, wrong_write, files, site_, catalog_);
   }
 
   // A failing rung shows no points, so it only needs to know that the grader sees its failure, too.
@@ -275,9 +286,26 @@ class TestPass {
     if (checks_grader()) check_.Check(outcome_.shown());
   }
 
+  const std::string& ProgramOfStage(const std::string& stage) const {
+    return std::ranges::find(catalog_.stages, stage, &Stage::name)->program;
+  }
+
   std::string CodeOfStage(const std::string& stage) const {
-    return DigestOfCode(
-        LabOf(catalog_.labs, std::ranges::find(catalog_.stages, stage, &Stage::name)->program));
+    return DigestOfCode(LabOf(catalog_.labs, ProgramOfStage(stage)));
+  }
+
+  Texts FilesOfStage(const std::string& stage) const {
+    return FilesOfLab(site_.root, catalog_.labs, ProgramOfStage(stage));
+  }
+
+  // False if the tool was started without the launcher.
+  bool HasMemory(const std::string& stage) const { return !CodeOfStage(stage).empty(); }
+
+  void RememberClimb(const Rung& rung) const {
+    if (!HasMemory(rung.stage)) return;
+    const Texts files = FilesOfStage(rung.stage);
+    RememberArrival(site_, rung, CodeOfStage(rung.stage), files);
+    PassedSteps(site_, rung.stage, files).Remember(rung);
   }
 
   // A new climb, or a pass of the whole stage, outdates the stage's rung and its failed step checks.
@@ -294,14 +322,13 @@ class TestPass {
     if (outcome_.rung.has_value()) {
       const Rung& rung = *outcome_.rung;
       ForgetClimb(rung.stage, &last);
-      last.rungs.push_back({rung, CodeOfStage(rung.stage)});
-      RememberArrival(site_, rung, CodeOfStage(rung.stage));
+      last.rungs.push_back({outcome_.news.furthest, CodeOfStage(rung.stage)});
+      RememberClimb(rung);
     }
     for (const StageScore& score : outcome_.scores.stages) {
       const std::string& stage = score.stage.name;
       if (ladder_.has_value() || score.points == score.possible) ForgetClimb(stage, &last);
-      if (ladder_.has_value())
-        RememberArrival(site_, ladder_->LastRungOf(stage), CodeOfStage(stage));
+      if (ladder_.has_value()) RememberClimb(ladder_->LastRungOf(stage));
       std::erase_if(last.stages, [&](const TestedStage& old) { return old.name == stage; });
       last.stages.push_back({stage, ShownPoints(score), score.possible,
                              std::ssize(outcome_.results.seeds), CodeOfStage(stage)});

@@ -18,6 +18,8 @@
 #include "runner/results/screen.h"
 #include "runner/results/terminal.h"
 #include "runner/solution/home_build.h"
+#include "runner/step_code.h"
+#include "runner/story_warnings.h"
 #include "runner/system/files.h"
 #include "runner/system/plain_text.h"
 #include "sim/world/wrap.h"
@@ -77,9 +79,17 @@ std::string TaskOnStep(const Rung& rung, const StepAdvice& advice) {
   return advice.other_code.empty() ? "fix this" : "look at " + advice.other_code;
 }
 
+// After a step has failed again, the row above has the student's own place.
+std::string PlaceOfFailure(const TestOutcome& outcome) {
+  const Rung& rung = *outcome.rung;
+  if (!outcome.news.has_passed_before) return PlaceOf(rung);
+  return absl::StrCat("Step ", rung.number, " (", rung.title, ")");
+}
+
 std::string TaskRows(const TestOutcome& outcome) {
-  if (outcome.advice.task.empty()) return "";
-  return absl::StrCat(PlaceOf(*outcome.rung), ": your task is this.\n", outcome.advice.task, "\n");
+  if (outcome.advice.task.empty()) return outcome.news.rows;
+  return absl::StrCat(outcome.news.rows, PlaceOfFailure(outcome), ": your task is this.\n",
+                      outcome.advice.task, "\n");
 }
 
 std::string EarlierRungRow(const std::optional<Rung>& rung) {
@@ -215,7 +225,7 @@ void TestOutput::PrintEnd() const {
 std::string TestOutput::LastScreen() const {
   if (!outcome.advice.needs_story) return TaskScreen();
   const std::string& stage = outcome.causes.front().tests.front().test->test.stage;
-  const std::string place = outcome.rung.has_value() ? PlaceOf(*outcome.rung)
+  const std::string place = outcome.rung.has_value() ? PlaceOfFailure(outcome)
                             : stage == kOwnStage     ? ""
                                                      : stage;
   return ScreenText({.results = outcome.results,
@@ -223,7 +233,7 @@ std::string TestOutput::LastScreen() const {
                      .causes = outcome.causes,
                      .progress = ProgressRows(),
                      .place = place,
-                     .next = RetestRows() + TiesText(campaign, site),
+                     .next = WarningRows() + RetestRows() + TiesText(campaign, site),
                      .colour = UseColour()});
 }
 
@@ -245,6 +255,14 @@ std::string TestOutput::ProgressRows() const {
   if (!outcome.whole.empty()) return rows + StageRows(outcome.scores);
   // The story already says that the only test fails.
   return campaign.tests.size() == 1 ? rows : rows + SubsetRow(outcome.results, options.failed);
+}
+
+std::string TestOutput::WarningRows() const {
+  const std::string& program = outcome.causes.front().tests.front().test->test.program;
+  const std::vector<std::string> warnings = WarningsAtHome({site.build, FolderOf(program)});
+  if (warnings.empty()) return "";
+  return WarningRowsFor(StoryOf(*outcome.shown()).text, warnings,
+                        FilesOfLab(site.root, catalog.labs, program));
 }
 
 std::string TestOutput::RetestRows() const {

@@ -12,6 +12,7 @@
 
 #include "runner/campaign.h"
 #include "runner/ladder.h"
+#include "runner/passed_steps.h"
 #include "runner/step_advice.h"
 #include "runner/steps.h"
 
@@ -27,6 +28,7 @@ struct TestOutcome {
   std::optional<Rung> rung;          // where a climb has stopped
   std::optional<Rung> earlier_rung;  // a step of an earlier stage that fails, too
   StepAdvice advice;                 // if `rung` is a step
+  ClimbNews news;                    // if there is a `rung`
   bool was_cut_short = false;
   bool has_flood = false;
   std::vector<Stage> whole;         // the stages of which all tests have run to their end
@@ -61,6 +63,7 @@ struct TestOutput {
   std::string LastScreen() const;
   std::string TaskScreen() const;
   std::string ProgressRows() const;
+  std::string WarningRows() const;
   std::string RetestRows() const;
   std::string LongText() const;
   std::string NextCommandText() const;

@@ -13,6 +13,8 @@ namespace coord {
 
 Clerk::Clerk(std::vector<labrpc::ClientEnd> servers, absl::Duration timeout, OnEvent on_event)
     : servers_(std::move(servers)), timeout_(timeout), on_event_(std::move(on_event)) {
+  // Use servers_ and on_event_ here: the parameters `servers` and `on_event` are empty after the
+  // move.
   // Your code here (5A). Draw unique numbers with sim::Random.
 }
 

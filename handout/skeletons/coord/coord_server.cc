@@ -21,6 +21,7 @@ CoordServer::CoordServer(raft::Raft* raft, raft::Persister* persister,
       max_raft_state_(max_raft_state),
       servers_(std::move(servers)),
       self_(self) {
+  // Use servers_ here: the parameter `servers` is empty after the move.
   // Your code here (5A). Load the snapshot, if there is one.
   labrpc::Service service("CoordServer");
   service.Handle("Do", this, &CoordServer::Do);

@@ -11,6 +11,7 @@
 namespace kvraft {
 
 Clerk::Clerk(std::vector<labrpc::ClientEnd> servers) : servers_(std::move(servers)) {
+  // Use servers_ here: the parameter `servers` is empty after the move.
   // Your code here (3A). Draw unique numbers with sim::Random.
 }
 

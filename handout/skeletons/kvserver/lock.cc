@@ -10,6 +10,7 @@
 namespace kvserver {
 
 Lock::Lock(Clerk* clerk, std::string name) : clerk_(clerk), name_(std::move(name)) {
+  // Use name_ here: the parameter `name` is empty after the move.
   // Your code here (1C). Draw a unique name for this client with sim::Random.
 }
 

@@ -10,6 +10,7 @@ namespace mapreduce {
 
 Coordinator::Coordinator(Job job, std::vector<labrpc::ClientEnd> workers, Files* files)
     : job_(std::move(job)), workers_(std::move(workers)), files_(files) {
+  // Use job_ and workers_ here: the parameters `job` and `workers` are empty after the move.
   // Your code here (MA). Serve your handlers here, before the first request can arrive.
   // LAB_GUIDE begin
   //   labrpc::Service service("Coordinator");

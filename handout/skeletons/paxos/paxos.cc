@@ -22,6 +22,7 @@ constexpr absl::Duration kPatience = absl::Milliseconds(300);
 Paxos::Paxos(std::vector<labrpc::ClientEnd> peers, int me, raft::Persister* persister,
              DecisionChannel* decisions)
     : peers_(std::move(peers)), me_(me), persister_(persister), decisions_(decisions) {
+  // Use peers_ here: the parameter `peers` is empty after the move.
   labrpc::Service service("Paxos");
   service.Handle("Prepare", this, &Paxos::Prepare);
   service.Handle("Accept", this, &Paxos::Accept);

@@ -15,6 +15,7 @@ namespace paxos {
 PaxosLog::PaxosLog(std::vector<labrpc::ClientEnd> peers, int me, raft::Persister* persister,
                    raft::ApplyChannel* apply_channel)
     : peers_(std::move(peers)), me_(me), persister_(persister), apply_channel_(apply_channel) {
+  // Use peers_ here: the parameter `peers` is empty after the move.
   // Your code here (PC). The timer and the applier need fibers of their own, as in your Raft.
   labrpc::Service service("PaxosLog");
   service.Handle("Prepare", this, &PaxosLog::Prepare);

@@ -15,6 +15,7 @@ Raft::Raft(std::vector<labrpc::ClientEnd> peers, int me, Persister* persister,
       persister_(persister),
       apply_channel_(apply_channel),
       options_(options) {
+  // Use peers_ here: the parameter `peers` is empty after the move.
   // Your code here (2A).
   labrpc::Service service("Raft");
   service.Handle("RequestVote", this, &Raft::RequestVote);

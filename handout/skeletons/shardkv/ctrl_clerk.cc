@@ -11,6 +11,7 @@
 namespace shardkv {
 
 CtrlClerk::CtrlClerk(std::vector<labrpc::ClientEnd> servers) : servers_(std::move(servers)) {
+  // Use servers_ here: the parameter `servers` is empty after the move.
   // Your code here (4A). Draw unique numbers with sim::Random.
 }
 

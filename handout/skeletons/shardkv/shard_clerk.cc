@@ -12,6 +12,7 @@ namespace shardkv {
 
 ShardClerk::ShardClerk(std::vector<labrpc::ClientEnd> controllers)
     : controller_(std::move(controllers)) {
+  // Use controller_ here: the parameter `controllers` is empty after the move.
   // Your code here (4B). Draw unique numbers with sim::Random.
 }
 

@@ -16,6 +16,7 @@ from tools.install.folder.course_news import advice_on, news_between
 from tools.install.folder.course_source import Followed, is_address, old_and_new, stored_in, taking, write_course
 from tools.install.folder.earlier_work import MOST_NAMES, labs_below, take_ours, take_over
 from tools.install.folder.electives import note_on_electives
+from tools.install.folder.git import announce_new_files, with_git_settings
 from tools.install.folder.record import (CLONE, IS_PORTABLE, RAFTLAB, RAFTLAB_OUTSIDE, RECORD, STAFF_PACKAGE,
                                          Record, check_version, installed_version, read_record, unfinished_stage)
 from tools.install.folder.solutions import IN_A_COURSE
@@ -27,7 +28,7 @@ from handout.files import Files, read_text, write_files
 from handout.labs import Lab, lab_of, load_labs, stages_of
 from handout.problem import Problem, fitted, say
 from handout.update import Plan, Receipt, merge_skeletons
-from tools.launcher.own_code import digest_of_code
+from tools.launcher.own_code import digest_of_code, read_code, with_labs_below
 from tools.launcher.progress import PROGRESS, remember_new_stage
 from tools.launcher.workspace import PAGES, Workspace
 
@@ -104,6 +105,7 @@ def add_next(workspace: Workspace, folder: Path, stage: str | None, named: Follo
         with taking(folder, new):
             changed = _add_stage(workspace, stage, folder, view, record, course, earlier) if stage else []
         _finish(folder, view, record)
+    announce_new_files(folder, changed)
     _tell(news, end="")
     if stage is None:
         _tell(f"{_no_next_stage(record.stage, new)} None of your files has changed.")
@@ -128,10 +130,11 @@ def upgrade(folder: Path, named: Followed | None) -> None:
         with taking(folder, new_course):
             changed = _merge(record.labs, folder, view, record)
         has_new_image = _rename_image(folder, old, record.version)
-        write_files(folder, _with_git_settings(folder, ".gitattributes") | _with_way_to_launcher(folder))
+        write_files(folder, with_git_settings(folder, ".gitattributes") | _with_way_to_launcher(folder))
         if not (folder / _TASKS).exists():
             write_files(folder, {_TASKS: read_text(HERE / "files" / _FILES[_TASKS])})
         _finish(folder, view, record)
+    announce_new_files(folder, changed)
     _tell(news_between(old_course, new_course), end="")
     _tell(f"This folder is for Raftlab {record.version}" + (" already. " if old == record.version else f"; it was for {old}. ")
           + (f"New code is in {', '.join(changed)}." if changed else "Your code has not changed."))
@@ -259,17 +262,8 @@ def _create(folder: Path, files: Files, record: Record, offers_solutions: bool) 
     if IS_PORTABLE:  # its users do not have our image
         del texts[_CONTAINER]
     files = {path: text for path, text in texts.items() if not (folder / path).exists()}
-    write_files(folder, files | _with_git_settings(folder, ".gitignore") | _with_git_settings(folder, ".gitattributes"))
+    write_files(folder, files | with_git_settings(folder, ".gitignore") | with_git_settings(folder, ".gitattributes"))
     os.chmod(folder / "lab", 0o755)
-
-
-def _with_git_settings(folder: Path, path: str) -> Files:
-    """Returns the file with our lines after the student's own, or nothing if it has our lines already."""
-    ours = read_text(HERE / "files" / _FILES[path])
-    present = read_text(folder / path) if (folder / path).exists() else ""
-    if ours in present.replace("\r\n", "\n"):
-        return {}
-    return {path: f"{present}\n{ours}" if present else ours}
 
 
 def _with_way_to_launcher(folder: Path) -> Files:
@@ -304,7 +298,9 @@ def _add(workspace: Workspace, stage: str, folder: Path, view: Path, record: Rec
     record.labs[lab.folder] = last
     if is_new:  # otherwise the student has returned to a stage
         refresh(view, folder, record)
-        remember_new_stage(folder, stage, digest_of_code(workspace._replace(root=view, work=folder), lab.folder))
+        inside = workspace._replace(root=view, work=folder)
+        files = {path: it.text for path, it in read_code(inside, with_labs_below(inside, [lab.folder])).items()}
+        remember_new_stage(folder, stage, digest_of_code(inside, lab.folder), files)
     return changed
 
 

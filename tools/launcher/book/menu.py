@@ -14,6 +14,7 @@ from handout.manual.contents import TITLES
 from tools.launcher.book.chapter import Chapter, Heading
 from tools.launcher.book.links import address_of, html_path
 
+PAST_ALL_STEPS = {"number": 1, "steps": 0}  # the rung of a finished stage
 _PAGES = "handout/pages/"
 _STEP = re.compile(r"Step \d+: (.*)")
 
@@ -55,7 +56,7 @@ def parts_of(root: Path, labs: list[Manifest], chapters: Mapping[str, Chapter], 
 
 
 def marks_of_steps(chapter: Chapter, rung: Mapping[str, Any] | None) -> dict[str, str]:
-    """Maps the anchors of steps to "done" or "current". `rung` is the step at which the last test stopped."""
+    """Maps the anchors of steps to "done" or "current". `rung` is the furthest step that a test has reached."""
     if rung is None:
         return {}
     steps = [heading for heading in chapter.headings if _STEP.fullmatch(heading.title)]
