@@ -4,6 +4,7 @@
 import contextlib
 import io
 import re
+import shutil
 import subprocess
 import tempfile
 import unittest
@@ -16,10 +17,11 @@ from handout.rules import load_tables
 from handout.site.exercises import add_exercises
 from handout.site.leaks import secrets_in
 from handout.site.pages import site_of_stage
+from selftest.manual.chromium import open_tab
 from tools.launcher.practice import open_page_of
 from tools.practice.events import plain_fields
 from tools.practice.exercises import Search
-from tools.practice.material import bugs_of, notes_of
+from tools.practice.material import bugs_of, clear_rules, notes_of, wrong_choices
 from tools.practice.pages import page_of
 
 RAFT = lab_in("raft")
@@ -63,6 +65,20 @@ class Exercises(Claims):
     def test_correct_run_breaks_no_rule(self):
         self.assertRegex(self.solve("", 0, "none")[1], "Right  no rule is violated")
 
+    @unittest.skipUnless(shutil.which("chromium"), "no Chromium")
+    def test_an_exercise_can_be_tried_again(self):
+        with open_tab(self.work / "profile") as tab:
+            tab.open(f"{(self.work / '2A.html').as_uri()}#2")
+            for _ in range(2):
+                self.assertTrue(tab.await_value("ui.width > 0 && $('check').disabled"))
+                self.assertEqual(tab.value("[current, document.querySelectorAll('.mark, .evidence').length]"), [2, 0])
+                tab.click('[value="none"]')
+                self.assertTrue(tab.await_value("!$('check').disabled"))
+                tab.click("#check")
+                self.assertTrue(tab.await_value("$('result').textContent"))
+                tab.click("#again")
+            self.assertEqual(tab.errors, [])
+
     def test_a_site_links_the_page_and_finds_no_secret_in_it(self):
         site = site_of_stage("2A", "guided")
         add_exercises(site, {"2A": (self.work / "2A.html").read_text()})
@@ -93,6 +109,21 @@ class Parts(unittest.TestCase):
             self.assertEqual(set(named) - rules, set())
             for stage, numbers in (notes.bugs or {}).items():
                 self.assertEqual(set(numbers) - {bug.header["Number"] for bug in bugs_of(lab, stage)}, set())
+
+    def test_no_form_of_a_true_answer_is_offered_as_a_wrong_one(self):
+        def offered(rule, lab=RAFT, stage="2D"):
+            return {it.id for it in wrong_choices(rule, clear_rules(lab, stage), notes_of(lab))}
+
+        for rule, true in (("raft.one-vote", "raft.one-vote.late"), ("raft.one-vote.late", "raft.one-vote"),
+                           ("raft.old-term", "raft.one-vote.late"), ("raft.one-leader", "raft.majority-vote.never"),
+                           ("raft.majority-vote.never", "raft.one-leader"), ("raft.save-vote", "raft.save-entries.never"),
+                           ("raft.apply-order", "raft.snapshot-order.repeat")):
+            self.assertNotIn(true, offered(rule))
+        self.assertIn("raft.one-vote.late", offered("raft.one-leader"))
+        for lab in load_labs():
+            for rule in clear_rules(lab, lab.stages[-1]):
+                forms = [it for it in offered(rule.id, lab, lab.stages[-1]) if it.split(".")[:2] == rule.id.split(".")[:2]]
+                self.assertEqual(forms, [])
 
     def test_wrong_command_lines_get_one_sentence(self):
         for words, sentence in ((["practice", "9Z"], "no stage is called 9Z"), (["practice", "2A", "2B"], "name one stage"),

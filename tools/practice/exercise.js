@@ -39,7 +39,8 @@ function answerHtml() {
   const rule = exercise.choices.find(([id]) => id === answer.rule);
   const link = /^https:/.test(answer.address) ? ` <a href="${escapeHtml(answer.address)}">Read the report.</a>` : "";
   const story = answer.story.map(([number, sentence]) => `<li data-event="${number}"><time>event ${number + 1}</time><span>${escapeHtml(sentence)}</span></li>`);
-  return `${current < exercises.length ? `<a id="next" href="#${current + 1}">Next exercise</a>` : ""}<h2 id="result" class="${isRight ? "right" : "wrong"}">${words}</h2>
+  const next = current < exercises.length ? `<a id="next" href="#${current + 1}">Next exercise</a>` : "";
+  return `<div id="onward"><button id="again">Try again</button>${next}</div><h2 id="result" class="${isRight ? "right" : "wrong"}">${words}</h2>
     ${rule ? paragraph(rule[0], rule[1]) : ""}${paragraph("What happened", answer.what)}
     ${paragraph(rule ? "" : `Near event ${answer.moment + 1}`, (answer.more || "").replace(/^./, (c) => c.toUpperCase()))}
     ${paragraph("", answer.remark)}${paragraph("The mistake in the code", answer.mistake)}
@@ -61,6 +62,7 @@ function showAnswer() {
   }
   $("question").innerHTML = answerHtml();
   $("question").scrollTop = 0;
+  $("again").addEventListener("click", () => location.reload());  // the answer has also changed the lanes
   goTo(lineOf(answer.moment));
 }
 

@@ -16,7 +16,8 @@ from handout.labs import Lab
 from handout.problem import Progress
 from tools.practice.answers import first_difference, offence_in, other_signs, same_action
 from tools.practice.events import Censor, Event, without_repeats
-from tools.practice.material import Bug, bugs_of, clear_rules, draw, notes_of, sentence_of, shuffled, stages_through
+from tools.practice.material import (Bug, bugs_of, clear_rules, draw, notes_of, sentence_of, shuffled, stages_through,
+                                     without_case, wrong_choices)
 from tools.practice.programs import Json, Programs, Tester
 from tools.practice.recording import Recording
 
@@ -132,12 +133,13 @@ class Search:
         headline, (project, _, address) = failed.about["headline"], bug.header.get("Seen in", "").rpartition(" ")
         title = bug.header["Title"] if self._censor.allows(bug.header["Title"]) else ""
         rule = headline["rule_id"]
-        answer = {"what": headline["event"], "more": headline["more"], "remark": self._notes.remarks.get(rule, ""), "mistake": title,
+        remark = self._notes.remarks.get(rule) or self._notes.remarks.get(without_case(rule), "")
+        answer = {"what": headline["event"], "more": headline["more"], "remark": remark, "mistake": title,
                   "project": project, "address": address}
         story = [(line, sentence) for _, (_, told) in failed.find("story") for line, sentence in told if line <= offence]
         events = without_repeats(self._censor.events(run, with_saves))
         accepted = [offence] if self._notes.only_calls else same_action(events, differs, offence)
-        accepted += other_signs(events, accepted) if rule in self._notes.commits else []
+        accepted += other_signs(events, accepted) if without_case(rule) in self._notes.commits else []
         return self._checked(Finding(run, events, offence, rule, answer, bug.hard, with_saves, sorted(set(accepted)), evidence, story))
 
     # ---- Correct runs. ----
@@ -226,8 +228,8 @@ class Search:
 
     def _choices(self, rule: str, events: list[Event], chance: tuple[object, ...]) -> list[list[str]]:
         """The event may break a rule that overlaps with the right one, so such a rule is no choice."""
-        fewest = min(sum(not self._notes.overlap(one, other) for other in self._rules) for one in self._rules)
-        others = [it for it in shuffled(self._rules.values(), *chance) if not self._notes.overlap(it.id, rule)]
+        fewest = min(len(wrong_choices(one, self._rules.values(), self._notes)) for one in self._rules)
+        others = wrong_choices(rule, shuffled(self._rules.values(), *chance), self._notes)
         if any(event.line.values("state") for event in events) and not any(event.line.values("log") for event in events):
             others.sort(key=lambda it: it.stage != self._lab.stages[0])  # only elections
         own = [it for it in others if it.stage == self._stage][:_CHOICES // 2]

@@ -52,7 +52,14 @@ class Notes:
     moments: dict[str, dict[str, str]] = field(default_factory=dict)
 
     def overlap(self, one: str, other: str) -> bool:
-        return one == other or any(one in group and other in group for group in self.overlaps)
+        """Can one event violate both rules? A case of a rule counts as that rule."""
+        both = {without_case(one), without_case(other)}
+        return len(both) == 1 or any(both <= set(map(without_case, group)) for group in self.overlaps)
+
+
+def without_case(rule_id: str) -> str:
+    """raft.one-vote.late is a case of raft.one-vote (sim/rule.h)."""
+    return ".".join(rule_id.split(".")[:2])
 
 
 def folder_of(lab: Lab) -> Path:
@@ -87,7 +94,16 @@ def clear_rules(lab: Lab, stage: str) -> list[Rule]:
     tables, notes = load_tables(lab.root), notes_of(lab)
     verdicts = (*_ABOUT_AN_EVENT, "liveness") if notes.only_calls else _ABOUT_AN_EVENT  # a call may fail
     rules = {rule.id: rule for name in stages_through(lab, stage) for rule in tables.of_stage(name)}
-    return [rule for rule in rules.values() if rule.verdict in verdicts and rule.id not in notes.unclear]
+    return [rule for rule in rules.values()
+            if rule.verdict in verdicts and {rule.id, without_case(rule.id)}.isdisjoint(notes.unclear)]
+
+
+def wrong_choices(rule_id: str, rules: Iterable[Rule], notes: Notes) -> list[Rule]:
+    """Returns the rules that an event cannot violate together with this one.
+
+    A main task is about a whole run, which may well lack it. So it is never a wrong answer.
+    """
+    return [it for it in rules if it.kind != "main task" and not notes.overlap(it.id, rule_id)]
 
 
 def sentence_of(rule: Rule) -> str:
