@@ -13,6 +13,7 @@
 #include "sim/rules.h"
 #include "sim/variable_hooks.h"
 #include "sim/world/busy_time.h"
+#include "sim/world/seen_events.h"
 #include "sim/world/situation.h"
 
 namespace labrpc {
@@ -43,6 +44,13 @@ void CheckSize(NodeId from, const std::string& method, std::string_view bytes) {
   sim::Fail(sim::run_rules::kResources,
             absl::StrFormat("n%d sent %d MiB in one message (%s); the limit is %d MiB", from,
                             bytes.size() >> 20, method, kMostMessageBytes >> 20));
+}
+
+// Both the judge and the recorder of variables begin an event with each message.
+void NoteDeliveryIn(sim::World& world, const sim::variables::Delivery& delivery) {
+  if (world.trace().verbose())
+    sim::variables::SeenEvents::OfThisRun().Deliver(delivery, world.trace().last_line());
+  sim::variables::NoteDelivery(delivery);
 }
 
 }  // namespace
@@ -203,13 +211,13 @@ void Network::ArriveRequest(uint64_t id) {
   Record(Topic::kRecv, call.to, call, "", call.duplicate ? "(copy)" : "");
   if (viewer::Recording* recording = world_.recording()) recording->Arrived(id);
   Observe(call);
-  sim::variables::NoteDelivery({.node = call.to,
-                                .peer = call.from,
-                                .input = id,
-                                .message = id,
-                                .method = call.method,
-                                .request = call.args,
-                                .is_duplicate = call.duplicate});
+  NoteDeliveryIn(world_, {.node = call.to,
+                          .peer = call.from,
+                          .input = id,
+                          .message = id,
+                          .method = call.method,
+                          .request = call.args,
+                          .is_duplicate = call.duplicate});
   // A label in brackets is only for the judge.
   std::string method = call.method.substr(0, call.method.find('['));
   world_.Deliver(
@@ -306,14 +314,14 @@ void Network::Return(const Call& call, std::optional<std::string> reply) {
     return;
   }
   const Input::Kind kind = reply.has_value() ? Input::Kind::kReply : Input::Kind::kLost;
-  sim::variables::NoteDelivery({.kind = kind,
-                                .node = call.from,
-                                .peer = call.to,
-                                .input = call.caller_id,
-                                .message = call.id,
-                                .method = call.method,
-                                .request = call.args,
-                                .reply = reply.has_value() ? *reply : std::string_view()});
+  NoteDeliveryIn(world_, {.kind = kind,
+                          .node = call.from,
+                          .peer = call.to,
+                          .input = call.caller_id,
+                          .message = call.id,
+                          .method = call.method,
+                          .request = call.args,
+                          .reply = reply.has_value() ? *reply : std::string_view()});
   world_.Deliver(call.from,
                  {.kind = kind, .id = call.caller_id, .bytes = std::move(reply).value_or("")});
 }

@@ -165,7 +165,7 @@ struct Action {
   Site site = {};
   std::string_view name = {};   // the method, or the name of the report
   NodeId peer = kJudge;         // who gets it
-  std::string_view bytes = {};  // as in Trigger; empty for a save
+  std::string_view bytes = {};  // as in Trigger; of a save, only its snapshot
   bool has_snapshot = false;    // of a save
   size_t writes_before = 0;     // in the whole run
 };

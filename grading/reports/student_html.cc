@@ -152,14 +152,13 @@ std::string Pre(std::string_view text, const Listings& listings, const std::stri
 }
 
 // The report without its log, and without the parts that the page shows above it.
-std::string FactsOfReport(const Run& run, bool with_output) {
+std::string FactsOfReport(const Run& run) {
   using Kind = sim::ReportSection::Kind;
   constexpr Kind kShownElsewhere[] = {Kind::kHeadline, Kind::kMessage, Kind::kEvents,
                                       Kind::kVariablesCommand, Kind::kCommand};
   if (run.sections.empty()) return run.report;
   std::string text;
   for (const sim::ReportSection& section : run.sections) {
-    if (section.kind == Kind::kOutput && !with_output) continue;
     if (std::ranges::count(kShownElsewhere, section.kind) == 0)
       text += sim::WholeReportText({section});
   }
@@ -173,7 +172,7 @@ std::string Report(const Run& run, const Listings& listings, const std::string& 
   const auto shortened = [](const std::string& text) {
     return CutText(PlainText(text), kMostOfAReport);
   };
-  std::string text = pre(shortened(FactsOfReport(run, /*with_output=*/true)));
+  std::string text = pre(shortened(FactsOfReport(run)));
   const auto log =
       std::ranges::find(run.sections, sim::ReportSection::Kind::kEvents, &sim::ReportSection::kind);
   if (log == run.sections.end() || log->lines.empty()) return text;
@@ -187,10 +186,13 @@ std::string Report(const Run& run, const Listings& listings, const std::string& 
                       "</summary>\n", pre(absl::StrJoin(shown, lines.end(), "\n")), "</details>\n");
 }
 
-// A grader replays the stored files, and a student replays those in the student's own folder.
+// A grader replays the stored files, in the sandbox. A student replays those in the student's own folder,
+// where only a run without isolation has the variables and the quotes of `./lab test`.
 std::string ReplayCommand(const Grade& grade, const Run& run, const Reader& reader) {
-  const std::string line = ReplayLine(run, grade.results.strategy);
-  return reader.is_staff() ? reader.commands.Replay(line, grade.submission) : line;
+  if (reader.is_staff())
+    return reader.commands.Replay(ReplayLine(run, grade.results.strategy), grade.submission);
+  return ReplayLine({.test = run.test, .seed = run.seed, .stop_at = run.stop_at},
+                    grade.results.strategy);
 }
 
 const TestScore* ScoreOf(const Grade& grade, const std::string& test) {
@@ -215,13 +217,24 @@ std::string StageOfCause(const Cause& cause) {
   return (shown == cause.tests.end() ? cause.tests.front() : *shown).test->test.stage;
 }
 
-// Marks the student's lines that the failure names, and returns a paragraph with their links. The log
-// is left out, because it names each line that has printed something.
+// The parts of a report whose lines are to blame, or have stopped the program. The lines in its story,
+// its facts and its log have merely run.
+std::string BlamingParts(const Run& run) {
+  using enum sim::ReportSection::Kind;
+  const std::set blaming = {kEarlierWarnings, kGraveMisuse, kMisuse, kDetail, kBacktrace};
+  std::string text = absl::StrCat(run.place, "\n", run.message, "\n");
+  if (run.sections.empty()) return text + run.report;
+  for (const sim::ReportSection& section : run.sections) {
+    if (blaming.contains(section.kind)) text += sim::WholeReportText({section});
+  }
+  return text;
+}
+
+// Marks the student's lines that the failure blames, and returns a paragraph with their links.
 std::string PinFailure(const Run& run, const std::string& stage, const std::string& anchor,
                        Listings* listings) {
   constexpr size_t kMostLinks = 8;
-  const std::string facts =
-      absl::StrCat(run.place, "\n", run.message, "\n", FactsOfReport(run, /*with_output=*/false));
+  const std::string facts = BlamingParts(run);
   const LineNote note = {
       "failure", "Failure: " + CutText(PlainText(FirstSentence(run.message).first), kMostOfANote),
       anchor};
@@ -299,7 +312,7 @@ std::string Mistakes(const Grade& grade, const Reader& reader, Listings* listing
                    causes.size() == 1 ? "One mistake" : absl::StrCat(causes.size(), " mistakes"),
                    R"(</h2>
 <p class="soft">Each mistake is shown with the lowest seed that exposes it. Add <code>--html run.html</code> to the
-replay command to visualize the run.</p>
+replay command to visualize the run. If the replay passes, add <code>--isolated</code>, which runs it as the grader did.</p>
 )");
   std::set<std::string> seen;
   for (size_t i = 0; i < causes.size(); ++i) {

@@ -104,21 +104,9 @@ def _number_of_bugs() -> str:
 
 
 def _short_report() -> str:
-    """Copies the screen of page 2A that shows a second vote."""
-    parts: list[tuple[str, str, str, str]] = MARKED.findall(read_text(ROOT / "handout/pages/2A.md"))
-    return _with_source_line(next(text for _, bug, _, text in parts if bug.startswith("E02_")))
-
-
-def _with_source_line(screen: str) -> str:
-    """A lab page hides the quoted line of our solution. It is the statement that writes the field in the row above."""
-    def quoted(rows: re.Match[str]) -> str:
-        function = read_text(ROOT / rows["file"]).partition(f"::{rows['function']}(")[2]
-        write = next((line for line in function.splitlines() if f"{rows['field']} = " in line), None)
-        if write is None:
-            raise Problem(f"page 2A says that {rows['function']} writes {rows['field']}; type ./lab generate.")
-        return rows["kept"] + write.strip()
-
-    return re.sub(r"(?P<kept>(?P<field>\w+): .* (?P<function>\w+) \((?P<file>\S+):\d+\)\n +\| ).*", quoted, screen)
+    """Copies the golden screen of a second vote, which the self-test compares with the real one."""
+    command, screen = read_text(ROOT / "selftest/screens/golden/E02_votes_for_everybody.txt").split("\n", 1)
+    return f"\n```text\n{screen}```\n\nTo repeat this run: `{command.removeprefix('$ ')}`\n"
 
 
 def _sample_test() -> str:

@@ -53,16 +53,17 @@ class Reports(unittest.TestCase):
             self.assertNotIn("fibers", kinds)
         return program, test, seed, run["report"]
 
-    def test_two_votes_show_the_lines_of_the_voter(self):
+    def test_two_votes_are_told_once_and_blame_no_lock(self):
         report = self.witness_of("raft", "E02_votes")[-1]
-        self.assertRegex(report, r"(?s)your code at these events:.*raft/election.cc:\d+ raft::Raft::RequestVote\(\)")
+        self.assertRegex(report, r"(?s)what happened:.* gets RequestVote from .*replies: term=\d+ vote_granted=true")
+        self.assertNotIn("RequestVote (raft/election.cc", report)
         self.assertNotIn("Our guess:", report)
 
     def test_a_stalled_run_shows_only_the_code_that_its_diagnosis_names(self):
         report = self.witness_of("raft", "E34_leader")[-1]
-        # Quotes raft: `Raft::StartElection`, `CallAppendEntries`
-        self.assertIn("raft::Raft::StartElection()", report)
-        for bystander in ("GetState()", "CallAppendEntries()", "raft/server.h"):
+        # Quotes raft: `AskForVote`, `CallAppendEntries`
+        self.assertRegex(report, r"(?s)what happened:.* sends RequestVote .* AskForVote \(raft/election.cc:")
+        for bystander in ("GetState (", "CallAppendEntries (", "raft/server.h"):
             self.assertNotIn(bystander, report)
 
     def test_a_wrong_vote_is_not_blamed_on_the_timer(self):
@@ -83,7 +84,7 @@ class Reports(unittest.TestCase):
 
     def test_a_write_that_is_done_twice_shows_its_calls(self):
         report = " ".join(self.witness_of("kvraft", "K01_no_duplicate")[-1].split())
-        self.assertRegex(report, r"what the judge saw:.*client \d+'s .* called .*kvraft/clerk.cc:\d+")
+        self.assertRegex(report, r"what the judge saw:.*client \d+'s .* called .* what happened: .* gets Get from client")
 
     def test_the_story_follows_the_write_of_the_headline_and_ends_at_the_read(self):
         program = self.witness_of("kvraft", "K01_no_duplicate")[0]

@@ -83,6 +83,16 @@ TEST_F(GradedSourceTest, AFailureLinksToTheFilesOfItsOwnStage) {
             HasSubstr("id=\"f0-2\" data-n=\"2\" class=\"w\"")));
 }
 
+TEST_F(GradedSourceTest, AStoryLinksItsLinesWithoutBlamingThem) {
+  Store("2A", "aa", "1\n2\n3\n");
+  Store("2B", "bb", "1\nb\n3\n");
+  grading::Run& run = grade_.results.tests[2].runs[2];
+  run.isolated = true;
+  run.sections = {{sim::ReportSection::Kind::kWrites, "what happened", {"sends raft/raft.cc:2"}}};
+  EXPECT_THAT(Page(), AllOf(HasSubstr("sends <a href=\"#f1-2\">"),
+                            Not(HasSubstr("class=\"note failure")), Not(HasSubstr(" --isolated"))));
+}
+
 TEST_F(GradedSourceTest, AHiddenTestMarksNoLine) {
   Store("2B", "bb", "1\n2\n3\n");
   grading::Run& run = grade_.results.tests[2].runs[2];

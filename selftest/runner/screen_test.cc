@@ -131,7 +131,7 @@ TEST(ScreenTest, FortyLongReportsLeaveOneStoryOnTheScreen) {
 
 TEST(StoryTest, TellsThePinnedFactAndLeavesTheRestToTheReport) {
   const grading::Run run = {
-      .sections = {{Part::kHeadline, "", {"safety: Raft2A.One, seed 1, at 0.5 s of virtual time"}},
+      .sections = {{Part::kHeadline, "at 0.5 s of virtual time", {"safety: Raft2A.One, seed 1"}},
                    {Part::kMessage, "", {"n0 is wrong.", "It must be right."}},
                    {Part::kFacts, "seen", {"n1 told it so.", "n2 is down."}, {0}},
                    {Part::kWrites, "what happened", {"0.4s n0 gets Vote"}}}};
@@ -166,10 +166,24 @@ TEST(StoryTest, KeepsEachLineOfAMessageAndTheEndOfASentenceWithALongValue) {
   EXPECT_THAT(sim::WholeReportText(story.rest), HasSubstr(std::string(500, 'x')));
 }
 
-TEST(ScreenTest, TheLastEventsStandInForMissingEvidence) {
+TEST(ScreenTest, TellsTheStoryAsPlainTextAndNeverTheLog) {
   TestResult result = BrokenBy("Raft2A.One", "2A", Verdict::kSafety, "first");
-  result.runs.front().sections.push_back({Part::kEvents, "events", {"n0 sent \x1b[2J"}});
+  std::vector<sim::ReportSection>& report = result.runs.front().sections;
+  report.push_back({Part::kEvents, "events", {"n1 slept"}});
+  EXPECT_THAT(ScreenOf({result}), Not(HasSubstr("n1 slept")));
+  sim::AddSection({Part::kWrites, "what happened", {"n0 sent \x1b[2J"}}, &report);
   EXPECT_THAT(ScreenOf({result}), testing::AllOf(HasSubstr("n0 sent"), Not(HasSubstr("\x1b"))));
+}
+
+TEST(ReportLayoutTest, RecordedEventsReplaceThoseOfTheJudge) {
+  std::vector<sim::ReportSection> report = {{Part::kWrites, "story", {"seen"}},
+                                            {Part::kEvents, "log", {"logged"}}};
+  sim::AddVariableEvidence({}, "", &report);
+  EXPECT_EQ(report.size(), 2U);
+  sim::AddVariableEvidence(
+      {.sections = {{Part::kWrites, "story", {"recorded"}}, {Part::kEvents, "more", {"other"}}}},
+      "", &report);
+  EXPECT_EQ(sim::WholeReportText(report), "  story:\n    recorded\n  more:\n    other\n");
 }
 
 TEST(ScreenTest, ASubsetCountsTestsInsteadOfPoints) {

@@ -17,6 +17,19 @@ from pathlib import Path
 BUILD = Path(os.environ["RAFTLAB_BUILD"])
 GOLDEN, ZOO = (Path(__file__).parent / name for name in ("golden", "zoo"))
 COMMAND = re.compile(r"\$ \./lab replay (\S+) --seed (\d+)\n")
+# What a rewritten golden file must not lose.
+DECIDING = {
+    "snapshot_drops_no_entries": r"gets Snapshot from the test.* base_: 0 -> 9 Snapshot \(",
+    "reply_has_the_old_term": r"gets AppendEntries from n\d: term=1 .* replies: term=0",
+    "S10": r"gets InstallSnapshot .* log.entries: \d+ -> \d+ items",
+    "GS1": r"restarts .* \(0 before\) Raft \(\S+ \| \S+ = -1;",
+    "GS2": r"sends AppendEntries .* prev_log_index=1 prev_log_term=2",
+    "R29": r"success=false .*its request was: .* prev_log_index=2 prev_log_term=\d",
+    "K09": r'value=("\w+") client_id=<client \d> sequence=(\d+) .* value=\1 client_id=<client \d> sequence=(?!\2)',
+    "K07": r"a snapshot through index \d+: values=\[\d+ items\] ",
+    "GS3": r"time\) \| sim::MutexLock \S+ \S+ \| sim::MutexLock \S+ \S+ \| sim::SleepFor\S+ \S+$",
+    "K67": r'values\["a"\] = "x1y',
+}
 
 
 def library_of(name):
@@ -41,6 +54,15 @@ class Screen:
         done = subprocess.run(words, env=os.environ | {"RAFTLAB_COLUMNS": "100"}, capture_output=True, text=True,
                               check=False)
         return done.stdout.rstrip("\n") + "\n"
+
+    def graded_story(self):
+        """Returns the story of the same run with isolated servers."""
+        return self.story(BUILD / f"tests/{self.lab}_judge", "--node-host", BUILD / "tests/node_host", self.library)
+
+
+def events_in(story):
+    """Only the recorder of variables knows the name of a timer's fiber."""
+    return set(re.findall(r"(?m)^ +([\d.]+s n\d+ .*?)(?::| in the fiber|$)", story))
 
 
 class Case(unittest.TestCase):
@@ -68,6 +90,13 @@ class Everyday(Case):
     def test_the_screens_are_golden(self):
         self.assert_golden()
 
+    def test_isolated_servers_have_the_same_events_and_no_quote(self):
+        for screen in self.screens.values():
+            graded = screen.graded_story()
+            self.assertEqual(len(events_in(graded)), 2, graded)
+            self.assertEqual(events_in(graded), events_in(screen.text))
+            self.assertNotIn("| ", graded)
+
 
 class Long(Case):
     @classmethod
@@ -80,6 +109,19 @@ class Long(Case):
 
     def test_the_usual_screen_is_short(self):
         self.assertLessEqual(statistics.median(it.text.count("\n") for it in self.screens.values()), 14)
+
+    def test_each_screen_shows_what_decides_its_failure(self):
+        for name, wanted in DECIDING.items():
+            with self.subTest(name):
+                [screen] = (it for it in self.screens.values() if it.name.startswith(name))
+                self.assertRegex(" ".join(screen.text.split()), wanted)
+
+    def test_a_graded_story_usually_has_the_same_events(self):
+        """Recorded values add events, and tell which of several inputs of one step has caused an output."""
+        stories = [(it.graded_story(), it.text) for it in self.screens.values() if it.lab == "raft"]
+        same = sum(bool(events_in(local)) and events_in(graded) == events_in(local) for graded, local in stories)
+        print(f"{same} of {len(stories)} graded stories have the same events")
+        self.assertGreaterEqual(same, 20)
 
 
 if __name__ == "__main__":

@@ -1,5 +1,5 @@
 raftlab_unit_test(sim_test QUICK
-  SOURCES channel_test.cc choices_test.cc crash_test.cc equal_timeouts_test.cc excuses_test.cc fiber_test.cc forbidden_test.cc
+  SOURCES channel_test.cc choices_test.cc crash_test.cc equal_timeouts_test.cc event_choice_test.cc excuses_test.cc fiber_test.cc forbidden_test.cc
           frames_test.cc hangs_test.cc hostile_frames_test.cc impossible_values_test.cc known_failure_test.cc mutex_test.cc program_crash_test.cc
           processor_claims_test.cc report_test.cc strategy_test.cc tape_test.cc trace_test.cc value_origin_test.cc
           world_test.cc

@@ -223,10 +223,12 @@ BOOST_DESCRIBE_STRUCT(LongMessage, (), (term, entries, data, commit))
 
 TEST(Report, TheFieldsOfALongMessageKeepTheirNumbers) {
   const std::string message = labgob::Encode(LongMessage());
-  EXPECT_EQ(variables::FieldsWithin(message, 64),
-            R"(term=2 entries=[7 items] data="0123456789012345678" commit=7)");
-  EXPECT_EQ(variables::FieldsWithin(message, 53),
-            R"(term=2 entries=[7 items] data="0123456789... commit=7)");
+  EXPECT_THAT(
+      variables::FieldRows("", message, 64),
+      testing::ElementsAre(R"(term=2 entries=[7 items] data="0123456789012345678" commit=7)"));
+  EXPECT_THAT(variables::FieldRows("sends", message, 36),
+              testing::ElementsAre("sends: term=2 entries=[7 items]",
+                                   R"(data="0123456789012345678" commit=7)"));
 }
 
 [[gnu::noinline]] void Refuse(const std::vector<std::string>& words) {

@@ -80,15 +80,15 @@ class EvidenceTest(unittest.TestCase):
     def test_a_forgotten_vote_is_not_the_cause_of_an_early_commit(self):
         sections, _ = self.evidence("Raft2B.Swarm", 1)
         self.assertRegex(sections["writes"],
-                         r"n1 gets n0's reply to AppendEntries: .*success=true\n.* prev_log_index=\d .*\n"
-                         r".*match_index: 2 -> 7\n.*\n +HandleAppendReply ")
+                         r"n1 gets n0's reply to AppendEntries:\s.*success=true.*\n.* prev_log_index=\d (.*\n){1,2}"
+                         r".*match_index: 2 -> 7\s+HandleAppendReply ")
         self.assertNotIn("voted_for", sections["writes"])
         self.assertIn("voted_for", sections["separate-mistake"])
 
     def test_a_bad_index_names_its_field_its_last_write_and_the_message_behind_it(self):
         sections, options = self.evidence("Raft2D.Swarm", 7)
         self.assertRegex(sections["writes"],
-                         r"^ +\S+ n1 gets n0's reply to AppendEntries.*\n +its request was: .*\[4 items\].*\n"
+                         r"^ +\S+ n1 gets n0's reply to AppendEntries:\s.*\n +its request was: .*\s+.*\[4 items\].*\n"
                          r".*\[0\].next_index: 22 -> 26.*\n +\| follower.next_index \+=.*\n +HandleAppendReply ")
         self.assertEqual(options, "--var progress_ --node 1")
 
@@ -99,7 +99,7 @@ class EvidenceTest(unittest.TestCase):
 
     def test_an_acknowledged_entry_names_its_removal(self):
         self.assertRegex(self.evidence("Raft2D.Swarm", 1)[0]["writes"],
-                         r"^ +\S+ n0 gets a duplicate AppendEntries .*\n.* 6 -> 0 items +TruncateFrom \(raft/log.cc:")
+                         r"n0 gets a duplicate AppendEntries .*\n.*\n.* 6 -> 0 items +MergeEntries .*\n +\| log.TruncateFrom")
 
     def test_a_restart_names_the_lost_fields_and_no_volatile_one(self):
         sections, options = self.evidence("Raft2D.SnapshotInit", 1)

@@ -66,7 +66,7 @@ void EventLog::AddAction(const Turn& turn, const Output& output, const Site& sit
                    .site = site,
                    .name = Intern(WithoutService(output.method)),
                    .peer = output.to,
-                   .bytes = is_save ? "" : KeepBytes(output.bytes),
+                   .bytes = KeepBytes(is_save ? output.extra : output.bytes),
                    .has_snapshot = is_save && output.has_extra && !output.extra.empty(),
                    .writes_before = writes_};
   Machine& machine = machines_[turn.node];

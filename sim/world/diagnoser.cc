@@ -28,6 +28,9 @@ Diagnosis Diagnoser::Of(const Failure& failure) {
   if (!failure.backtrace.empty()) std::ranges::reverse(diagnosers);
   for (const Diagnoser* diagnoser : diagnosers) {
     if (std::optional<Diagnosis> found = diagnoser->find_(failure, in_step)) {
+      // The events that the failure's own sentence names stay.
+      const std::vector<EventMark>& named = failure.diagnosis.marks;
+      found->marks.insert(found->marks.begin(), named.begin(), named.end());
       return *std::move(found);
     }
   }

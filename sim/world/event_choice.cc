@@ -4,13 +4,8 @@
 
 #include <algorithm>
 #include <set>
-#include <tuple>
 #include <utility>
 
-#include "labgob/labgob.h"
-#include "sim/variable_hooks.h"
-#include "sim/world/diagnoser.h"
-#include "sim/world/excuses.h"
 #include "sim/world/object_history.h"
 
 namespace sim::variables {
@@ -18,15 +13,16 @@ namespace {
 
 using Marks = std::vector<Mark>;
 
-// More recent events than these rarely matter, and they hide the one that does.
-constexpr size_t kMostRecent = 3;
-constexpr size_t kMostFurther = 6;
+constexpr size_t kMostOfHistory = 3;
+constexpr size_t kMostOfBackground = 6;
+// A test that fails this soon after an event has reacted to it, and has not run into a timeout.
+constexpr Nanos kReactionOfTest = 10'000'000;
 
-int64_t g_first_line = -1;
-
-void Append(const Marks& more, Marks* marks) {
-  marks->insert(marks->end(), more.begin(), more.end());
-}
+constexpr size_t kMostEventsOnScreen = 5;
+// With the rows around it, a story of this length fills the usual screen of 16 rows.
+constexpr size_t kRowsWithContext = 9;
+// Evidence may go beyond that, because one event alone rarely shows a contradiction.
+constexpr size_t kRowsWithEvidence = 13;
 
 template <class Test>
 const Event* LastEventThat(const Stream& stream, Test fits) {
@@ -35,9 +31,7 @@ const Event* LastEventThat(const Stream& stream, Test fits) {
   return last != stream.events.rend() ? *last : nullptr;
 }
 
-// ---- Events that the rule or its diagnosis names. ----
-
-bool Fits(const Event& event, const EventMark& wanted) {
+bool Fits(const Event& event, const EventMark& wanted, const Stream& stream) {
   using Kind = Trigger::Kind;
   const Trigger& trigger = event.trigger;
   if (event.node != wanted.node || event.moment.step_at > wanted.until) return false;
@@ -51,191 +45,174 @@ bool Fits(const Event& event, const EventMark& wanted) {
     case EventMark::On::kTimer:
       return trigger.kind == Kind::kTimer;
     case EventMark::On::kRestart:
-      return IsRestart(event);
+      return IsRestart(event, stream);
     case EventMark::On::kAnything:
       break;
   }
-  return trigger.kind != Kind::kCallOfTest || !event.writes.empty();  // not a mere question
-}
-
-void AddNamed(const EventMark& wanted, const Stream& stream, Marks* marks) {
-  const auto fits = [&](const Event& event) { return Fits(event, wanted); };
-  if (const Event* const event = LastEventThat(stream, fits)) marks->push_back({event});
+  const bool only_replies = event.writes.empty() && event.actions.size() <= 1;
+  return trigger.kind != Kind::kCallOfTest || !only_replies;  // not a mere question
 }
 
 // A machine's clock advances with each turn of a fiber, so the time identifies the output.
-void AddAct(const Act& act, const Stream& stream, Marks* marks) {
+Mark MarkOfAct(const Act& act, const Stream& stream) {
   for (const Event* const event : stream.events) {
     if (event->node != act.node) continue;
     for (const Action& action : event->actions) {
-      if (action.at != act.at || action.kind != act.kind) continue;
-      marks->push_back(
-          {.event = event, .action = &action, .words = act.is_reworded ? act.what : ""});
-      return;
+      if (action.at == act.at && action.kind == act.kind)
+        return {.event = event, .action = &action, .words = act.is_reworded ? act.what : ""};
     }
   }
+  return {};
 }
 
-// The event that handles a request shows its fields, so the sender's event would add little.
-void DropRepeatedRequests(Marks* marks) {
-  const Marks all = *marks;
-  std::erase_if(*marks, [&all](const Mark& sender) {
-    const Action* const sent = sender.action;
-    if (sent == nullptr || sent->kind != Output::Kind::kSend) return false;
-    const auto answers_it = [sent](const Mark& it) {
-      const bool replies = it.action != nullptr && it.action->kind == Output::Kind::kReply;
-      return replies && it.event->node == sent->peer && it.action->name == sent->name;
+// True if the first mark sends a request, and the second one replies to such a request.
+bool IsAnsweredBy(const Mark& sender, const Mark& receiver) {
+  const Action* const sent = sender.action;
+  const Action* const reply = receiver.action;
+  if (sent == nullptr || sent->kind != Output::Kind::kSend) return false;
+  if (reply == nullptr || reply->kind != Output::Kind::kReply) return false;
+  return receiver.event->node == sent->peer && reply->name == sent->name;
+}
+
+class Chooser {
+ public:
+  Chooser(const Stream& stream, const Incident& incident, const Clues& clues)
+      : stream_(stream), incident_(incident), diagnosis_(incident.diagnosis), clues_(clues) {}
+
+  // The calls are in the order of rank, because an event keeps the rank of its first mark.
+  std::vector<ChosenEvent> Choose() {
+    Add(Rank::kStop, {clues_.stop});
+    for (const Mark& mark : clues_.findings) Add(Rank::kFinding, mark);
+    const Marks other_acts = AddNamed();
+    AddOrigins();
+    // A listing or a proven mistake tells the failure better than the calls around it.
+    const bool needs_context = !clues_.is_conclusive && !incident_.has_listing;
+    for (const Mark& mark : other_acts)
+      Add(needs_context ? Rank::kContext : Rank::kBackground, mark);
+    const bool has_culprit = !clues_.findings.empty() || !diagnosis_.marks.empty();
+    for (const Mark& mark : HistoryOf(diagnosis_.object, stream_, diagnosis_.until, kMostOfHistory))
+      Add(needs_context && !has_culprit ? Rank::kContext : Rank::kBackground, mark);
+    AddLastChanges();
+    return std::move(chosen_);
+  }
+
+ private:
+  void Add(Rank rank, const Mark& mark) {
+    if (mark.event == nullptr) return;
+    // A value that only the first constructor has set has no event to tell.
+    const bool is_first_boot =
+        mark.event->trigger.kind == Trigger::Kind::kBoot && !IsRestart(*mark.event, stream_);
+    if (is_first_boot && clues_.stop == nullptr) return;
+    auto chosen = std::ranges::find(chosen_, mark.event, &ChosenEvent::event);
+    if (chosen == chosen_.end()) chosen = chosen_.insert(chosen, {mark.event, rank});
+    if (rank == Rank::kBackground && chosen->rank != rank) return;
+    chosen->marks.push_back(mark);
+    if (rank == Rank::kNamed) chosen->is_named = true;
+  }
+
+  Mark Find(const EventMark& wanted) const {
+    return {LastEventThat(stream_, [&](const Event& it) { return Fits(it, wanted, stream_); })};
+  }
+
+  // Returns the acts that the sentence does not name. It names all acts of a contradiction, and
+  // otherwise only the first one.
+  Marks AddNamed() {
+    for (const EventMark& wanted : diagnosis_.marks) Add(Rank::kNamed, Find(wanted));
+    std::vector<Act> acts = incident_.acts;
+    std::ranges::sort(acts, {}, &Act::rank);
+    Marks marks;
+    for (const Act& act : acts) marks.push_back(MarkOfAct(act, stream_));
+    const bool is_contradiction = !incident_.lines.empty();
+    Marks others;
+    for (const Mark& mark : marks) {
+      const bool is_first = &mark == &marks.front();
+      // The event that handles a request shows its fields. Only a guess may need the sender's code.
+      const auto answers_it = [&mark](const Mark& it) { return IsAnsweredBy(mark, it); };
+      if (!is_first && diagnosis_.step.empty() && std::ranges::any_of(marks, answers_it)) continue;
+      if (is_contradiction || (is_first && !incident_.has_listing)) {
+        Add(Rank::kNamed, mark);
+      } else {
+        others.push_back(mark);
+      }
+    }
+    for (const int64_t line : incident_.lines) {
+      const auto arrives = [line](const Event& event) { return event.trigger.line == line; };
+      Add(Rank::kNamed, {LastEventThat(stream_, arrives)});
+    }
+    return others;
+  }
+
+  void AddOrigins() {
+    // Whatever fails after an excused violation may be a mere consequence.
+    if (incident_.earlier_violation.has_value())
+      Add(Rank::kOrigin, Find(*incident_.earlier_violation));
+    if (clues_.findings.empty()) Add(Rank::kOrigin, {RestartBetweenNamed()});
+    for (const Mark& mark : clues_.origins) Add(Rank::kOrigin, mark);
+  }
+
+  // A restart between two events of one machine may be why they contradict each other.
+  const Event* RestartBetweenNamed() const {
+    const auto has_named = [this](const Event& restart, bool is_later) {
+      return std::ranges::any_of(chosen_, [&](const ChosenEvent& it) {
+        if (!it.is_named || it.event->node != restart.node || it.event == &restart) return false;
+        return (it.event->moment.at > restart.moment.at) == is_later;
+      });
     };
-    return sent != all.front().action && std::ranges::any_of(all, answers_it);
-  });
-}
-
-Marks MarksOfFailure(const Incident& incident, const Stream& stream) {
-  Marks marks;
-  // Whatever fails after an excused violation may be a mere consequence.
-  if (const Slip* const slip = FirstSlipOfSafety(); slip != nullptr && slip->server != kJudge)
-    AddNamed({.node = slip->server, .until = slip->at}, stream, &marks);
-  for (const EventMark& wanted : incident.diagnosis.marks) AddNamed(wanted, stream, &marks);
-  std::vector<Act> acts = incident.acts;
-  std::ranges::sort(acts, {}, &Act::rank);
-  for (const Act& act : acts) AddAct(act, stream, &marks);
-  for (const int64_t line : incident.lines) {
-    const auto arrives = [line](const Event& event) { return event.trigger.line == line; };
-    if (const Event* const event = LastEventThat(stream, arrives)) marks.push_back({event});
+    return LastEventThat(stream_, [&](const Event& event) {
+      return IsRestart(event, stream_) && has_named(event, false) && has_named(event, true);
+    });
   }
-  // If the guess is the client, only the sender's event has its code.
-  const bool is_about_calls = incident.diagnosis.summary == "" && !incident.diagnosis.step.empty();
-  if (!is_about_calls) DropRepeatedRequests(&marks);
-  return marks;
-}
 
-// ---- A crash. ----
-
-// A request's own numbers come first. They have no path, but keep a field from fitting by chance.
-std::vector<ReadField> FieldsReadIn(const Event& event, Recorder& recorder) {
-  const NodeId node = event.node;
-  std::vector<ReadField> fields;
-  if (event.trigger.kind != Trigger::Kind::kReply) {
-    for (const labgob::DescribedField& field : labgob::DescribeFields(event.trigger.request, 20))
-      fields.push_back({"", field.text});
-  }
-  for (const void* const address : LastReads()) {
-    const Leaf leaf = recorder.LeafAt(node, address);
-    if (!leaf.path.empty() && std::ranges::count(fields, leaf.path, &ReadField::path) == 0)
-      fields.push_back({std::string(leaf.path), std::string(leaf.text)});
-  }
-  return fields;
-}
-
-Marks MarksOfCrash(Recorder& recorder, const Incident& incident, const Stream& stream) {
-  const Event* const last = recorder.LastEvent();
-  if (!incident.has_stopped || last == nullptr) return {};
-  Marks marks = {{last}};
-  if (incident.verdict != Verdict::kCrash && incident.verdict != Verdict::kContract) return marks;
-  const std::vector<ValueSource> origins =
-      FindOrigins(last->node, FieldsReadIn(*last, recorder), incident.bad_index, stream.writes);
-  for (const auto& [write, detail] : origins) {
-    marks.push_back(Mark::Of(*write, detail));
-    marks.back().is_decisive = origins.size() == 1 && !write->is_initial;
-  }
-  return marks;
-}
-
-// ---- Context. ----
-
-// A restart or a snapshot between two events of one machine may be why they contradict each other.
-void AddTurnsBetween(const Stream& stream, Marks* marks) {
-  const Marks marked = *marks;
-  const auto is_between = [&marked](const Event& event) {
-    const auto is_on_side = [&event](const Mark& it, bool is_later) {
-      return it.event->node == event.node && it.event != &event &&
-             (it.event->moment.at > event.moment.at) == is_later;
+  // The last changes of the accused machines are the background. But a failure that names neither an
+  // event nor a line depends on those that it follows at once, and a wrong state on the very last one.
+  void AddLastChanges() {
+    std::vector<NodeId> nodes = diagnosis_.servers;
+    if (nodes.empty() && incident_.accused != kJudge) nodes = {incident_.accused};
+    nodes.resize(std::min<size_t>(nodes.size(), incident_.is_about_time() ? 2 : 1));
+    const auto is_wanted = [&](const Write& write, const Detail& detail) {
+      const bool is_accused = nodes.empty() || std::ranges::count(nodes, write.node) > 0;
+      return is_accused && (incident_.is_about_time() || detail.form != Detail::Form::kTime);
     };
-    return std::ranges::any_of(marked, [&](const Mark& it) { return is_on_side(it, false); }) &&
-           std::ranges::any_of(marked, [&](const Mark& it) { return is_on_side(it, true); });
-  };
-  const Event* const turn = LastEventThat(stream, [&](const Event& event) {
-    const bool is_boot = event.trigger.kind == Trigger::Kind::kBoot;
-    return (is_boot || std::ranges::any_of(event.actions, &Action::has_snapshot)) &&
-           is_between(event);
-  });
-  if (turn != nullptr) marks->insert(marks->begin() + 1, {turn});
-}
-
-// Unless one machine is caught in the act, the mistake may be on either side of a conversation.
-std::vector<NodeId> MachinesOf(const Incident& incident) {
-  std::vector<NodeId> nodes = incident.diagnosis.servers;
-  if (nodes.empty() && incident.accused != kJudge) nodes = {incident.accused};
-  const bool is_about_one = incident.verdict == Verdict::kSafety ||
-                            (!nodes.empty() && nodes.front() == NodeInStep::node());
-  nodes.resize(std::min<size_t>(nodes.size(), is_about_one ? 1 : 2));
-  return nodes;
-}
-
-Marks RecentEvents(const Incident& incident, const Stream& stream, size_t most) {
-  const std::vector<NodeId> nodes = MachinesOf(incident);
-  const auto is_wanted = [&](const Write& write, const Detail& detail) {
-    const bool is_accused = nodes.empty() || std::ranges::count(nodes, write.node) > 0;
-    return is_accused && (incident.is_about_time() || detail.form != Detail::Form::kTime);
-  };
-  Marks whole_events;
-  // An earlier event of the same kind only runs another branch of the same code.
-  std::set<std::tuple<Trigger::Kind, std::string, bool>> kinds;
-  for (const Mark& mark : LatestDistinct(stream, incident.diagnosis.until, 2 * most, is_wanted)) {
-    const Trigger& trigger = mark.event->trigger;
-    const bool is_entry = trigger.kind == Trigger::Kind::kReceipt;
-    const bool is_new = kinds.emplace(trigger.kind, trigger.name, trigger.is_duplicate).second ||
-                        (is_entry && whole_events.back().event != mark.event);
-    if (is_new && whole_events.size() < most) whole_events.push_back({mark.event});
+    // The log has the calls of the disk, which say more about a lost save than any field does.
+    const bool has_own_evidence =
+        incident_.has_listing || !incident_.places.empty() || incident_.is_about_saves;
+    const bool may_tell = chosen_.empty() && !has_own_evidence && !nodes.empty();
+    for (const Mark& mark :
+         LatestDistinct(stream_, diagnosis_.until, kMostOfBackground, is_wanted)) {
+      const bool is_trigger = mark.event->moment.step_at >= clues_.failed_at - kReactionOfTest;
+      const bool has_made_state = chosen_.empty() && !incident_.is_about_time();
+      const bool is_told = may_tell && (is_trigger || has_made_state);
+      Add(is_told ? Rank::kContext : Rank::kBackground, {mark.event});
+    }
   }
-  return whole_events;
-}
+
+  const Stream& stream_;
+  const Incident& incident_;
+  const Diagnosis& diagnosis_;
+  const Clues& clues_;
+  std::vector<ChosenEvent> chosen_;
+};
 
 }  // namespace
 
-ChosenEvents ChooseEvents(Recorder& recorder, const Incident& incident, Marks marks,
-                          bool is_explained) {
-  const Stream stream = EventsOfThisTry(recorder);
-  const bool is_inspected = !marks.empty();
-  Marks of_crash = MarksOfCrash(recorder, incident, stream);
-  if (is_explained) of_crash.resize(std::min<size_t>(of_crash.size(), 1));
-  marks.insert(marks.begin(), of_crash.begin(), of_crash.end());
+std::vector<ChosenEvent> ChooseEvents(const Stream& stream, const Incident& incident,
+                                      const Clues& clues) {
+  return Chooser(stream, incident, clues).Choose();
+}
 
-  ChosenEvents chosen;
-  const Diagnosis& diagnosis = incident.diagnosis;
-  const bool has_culprit = !marks.empty() || !diagnosis.marks.empty();
-  // Such a diagnosis only knows the calls around the failure, and not which of them is wrong.
-  const bool is_context = !has_culprit && diagnosis.summary == "" && incident.lines.empty();
-  for (const Mark& mark : MarksOfFailure(incident, stream)) {
-    const auto is_other = [&marks](const Mark& it) { return it.event != marks.front().event; };
-    const bool has_company = !of_crash.empty() || std::ranges::any_of(marks, is_other);
-    const bool is_same = !marks.empty() && !is_other(mark);
-    const bool is_needed =
-        is_explained ? is_same || !has_company : !(is_context && incident.has_listing);
-    (is_needed ? marks : chosen.further).push_back(mark);
-  }
-  // A quote of innocent code would contradict the guess, or blame a client that merely retries.
-  const bool has_decisive = std::ranges::any_of(marks, &Mark::is_decisive) || !of_crash.empty();
-  const bool may_mislead = is_context && (!diagnosis.step.empty() || incident.is_about_time());
-  if (!has_decisive && !may_mislead && !marks.empty()) marks.front().is_decisive = true;
-
-  const Marks history = HistoryOf(diagnosis.object, stream, diagnosis.until, kMostRecent);
-  Append(history, has_culprit || incident.has_listing ? &chosen.further : &marks);
-  // The place of a crash alone does not tell how the machine got there.
-  const bool has_only_crash = marks.size() == of_crash.size() && of_crash.size() <= 1;
-  const bool has_better_listing =
-      incident.has_listing || (marks.empty() && incident.is_about_saves);
-  if (has_only_crash && !has_better_listing)
-    Append(RecentEvents(incident, stream, marks.empty() ? kMostRecent : 2), &marks);
-  if (!is_inspected && !is_context && of_crash.empty()) AddTurnsBetween(stream, &marks);
-  // A value that only the constructor has set has no event to tell.
-  std::erase_if(marks, [&](const Mark& it) {
-    const bool is_boot = it.event->trigger.kind == Trigger::Kind::kBoot;
-    return is_boot && !IsRestart(*it.event) && of_crash.empty();
-  });
-  chosen.story = std::move(marks);
-  Append(RecentEvents(incident, stream, kMostFurther), &chosen.further);
-  return chosen;
+bool ScreenRoom::Take(Rank rank, size_t rows) {
+  if (rank == Rank::kBackground) return false;
+  const bool is_evidence = rank <= Rank::kOrigin;
+  const bool is_best = taken_.empty() || (is_evidence && taken_.back() != rank);
+  // The best events of the later ranks still need their places.
+  const size_t reserved =
+      is_evidence ? static_cast<size_t>(Rank::kOrigin) - static_cast<size_t>(rank) : 0;
+  const bool has_room = taken_.size() + reserved < kMostEventsOnScreen &&
+                        rows_ + rows <= (is_evidence ? kRowsWithEvidence : kRowsWithContext);
+  if (!is_best && !has_room) return false;
+  taken_.push_back(rank);
+  rows_ += rows;
+  return true;
 }
 
 Marks LatestDistinct(const Stream& stream, Nanos until, size_t most,
@@ -255,25 +232,29 @@ Marks LatestDistinct(const Stream& stream, Nanos until, size_t most,
     bool is_new = (*event)->trigger.is_duplicate && !of_event.empty();
     for (const Mark& mark : of_event) is_new |= shown.insert(mark.write->site.line).second;
     if (!is_new) continue;
-    Append(of_event, &marks);
+    marks.insert(marks.end(), of_event.begin(), of_event.end());
     --most;
   }
   return marks;
 }
 
-void ForgetEarlierEvents(int64_t line) { g_first_line = line; }
-
-bool IsRestart(const Event& event) {
-  return event.previous_boot != nullptr && event.previous_boot->moment.line >= g_first_line;
+// Some designs save their unchanged snapshot again with each state. A very large one has no bytes here.
+std::optional<Mark> LastNewSnapshot(const Stream& stream, NodeId node, Nanos until) {
+  std::optional<Mark> last;
+  for (const Event* const event : stream.events) {
+    if (event->node != node) continue;
+    for (const Action& save : event->actions) {
+      if (!save.has_snapshot || save.at > until) continue;
+      const bool is_same = last && !save.bytes.empty() && save.bytes == last->action->bytes;
+      if (!is_same) last = {.event = event, .action = &save};
+    }
+  }
+  return last;
 }
 
-Stream EventsOfThisTry(Recorder& recorder) {
-  Stream stream = recorder.Events();
-  while (!stream.events.empty() && stream.events.front()->moment.line < g_first_line)
-    stream.events = stream.events.subspan(1);
-  while (!stream.writes.empty() && stream.writes.front().moment.line < g_first_line)
-    stream.writes = stream.writes.subspan(1);
-  return stream;
+bool IsRestart(const Event& event, const Stream& stream) {
+  if (event.previous_boot == nullptr || stream.events.empty()) return false;
+  return event.previous_boot->moment.line >= stream.events.front()->moment.line;
 }
 
 }  // namespace sim::variables

@@ -3,16 +3,18 @@
 #include "sim/world/event_words.h"
 
 #include <algorithm>
+#include <functional>
+#include <map>
 #include <set>
+#include <string>
+#include <tuple>
 #include <utility>
 
 #include "absl/strings/str_cat.h"
 #include "absl/strings/str_join.h"
 #include "absl/strings/str_replace.h"
-#include "labgob/labgob.h"
 #include "sim/world/story_text.h"
 #include "sim/world/value_words.h"
-#include "sim/world/world.h"
 
 namespace sim::variables {
 namespace {
@@ -56,14 +58,13 @@ size_t WidthBeside(const Site& site) {
 
 // What all events of one report share.
 struct Narration {
-  std::string NameOf(NodeId node) const {
-    return node == kJudge ? "the test" : World::Current().evidence().NameOf(node);
-  }
+  std::string NameOf(NodeId node) const { return node == kJudge ? "the test" : names.NameOf(node); }
   bool IsOfInterest(const Write& write) const { return fields.contains({write.node, write.path}); }
 
   const Stream& stream;
   const Incident& incident;
   const ServiceWords& service;
+  const Evidence& names;
   const Aliases aliases;
   std::set<std::pair<NodeId, std::string_view>> fields = {};  // that some mark is about
   bool has_snapshots = false;
@@ -72,86 +73,88 @@ struct Narration {
 
 class EventTeller {
  public:
-  EventTeller(const Narration& story, const Event& event, std::vector<Mark> marks, bool has_stopped)
+  // The main event is told in more detail.
+  EventTeller(const Narration& story, const ChosenEvent& chosen, bool is_main)
       : story_(story),
-        event_(event),
-        marks_(std::move(marks)),
-        has_stopped_(has_stopped),
-        is_decisive_(std::ranges::any_of(marks_, &Mark::is_decisive)) {}
+        event_(*chosen.event),
+        marks_(chosen.marks),
+        has_stopped_(chosen.rank == Rank::kStop),
+        is_named_(chosen.is_named),
+        is_decisive_(std::ranges::any_of(marks_, &Mark::is_decisive)),
+        is_main_(is_main || is_decisive_) {}
 
   StoryEvent Tell() {
     told_ = {
         .at_ns = event_.moment.at,
         .order = std::ranges::find(story_.stream.events, &event_) - story_.stream.events.begin(),
-        .heading = Heading(),
         .has_stopped = has_stopped_};
-    if (is_main()) AddTriggerFields();
-    if (IsRestart(event_)) AddRestoredFields();
+    AddTrigger();
+    if (IsRestart(event_, story_.stream)) AddRestoredFields();
     AddChanges();
     if (!has_stopped_) AddActions();
     return std::move(told_);
   }
 
  private:
+  // The place goes to the last row.
+  void AddFieldRows(const std::string& lead, std::string_view bytes, const Site& site = {}) {
+    const Texts rows = FieldRows(lead, bytes, StoryWidths().row, story_.aliases);
+    for (const std::string& row : rows)
+      told_.rows.push_back(RowAt(&row == &rows.back() ? site : Site(), row));
+  }
+
   // ---- The trigger. ----
 
-  std::string WithFields(const std::string& words, std::string_view bytes, NodeId sender,
-                         size_t width) const {
-    constexpr size_t kNarrowest = 30;
-    const size_t room = std::max(width - std::min(width, words.size() + 2), kNarrowest);
-    const std::string fields = FieldsWithin(bytes, room, story_.aliases, sender);
-    return fields.empty() ? words : absl::StrCat(words, ": ", fields);
+  // Fields that do not fit behind the heading get a row of their own, if one is enough.
+  void SetHeading(const std::string& words, std::string_view bytes = {}) {
+    Texts rows = FieldRows(words, bytes, StoryWidths().heading, story_.aliases);
+    if (rows.size() > 1) {
+      const Texts below = FieldRows("", bytes, StoryWidths().row, story_.aliases);
+      rows = below.size() == 1 ? Texts{words + ':', below.front()}
+                               : FieldRows(words, bytes, StoryWidths().row, story_.aliases);
+    }
+    told_.heading = rows.front();
+    for (size_t i = 1; i < rows.size(); ++i) told_.rows.push_back({rows[i]});
   }
 
-  bool is_main() const { return is_decisive_ || has_stopped_; }
-
-  // The main event has a row for the request behind a reply, or for fields that its heading cannot hold.
-  void AddTriggerFields() {
-    const Trigger& trigger = event_.trigger;
-    const bool is_reply =
-        trigger.kind == Trigger::Kind::kReply || trigger.kind == Trigger::Kind::kLostCall;
-    if (!is_reply && !told_.heading.ends_with("...")) return;
-    const std::string bytes = trigger.kind == Trigger::Kind::kReceipt
-                                  ? story_.service.receipt(trigger.request).command
-                                  : std::string(trigger.request);
-    const std::string words = is_reply ? "its request was: " : "";
-    const std::string fields = FieldsWithin(bytes, StoryWidths().row - words.size(), story_.aliases,
-                                            is_reply ? event_.node : trigger.peer);
-    if (!is_reply) told_.heading.resize(told_.heading.find(": ") + 1);
-    if (!fields.empty()) told_.rows.push_back({words + fields});
+  // A reply makes sense only with its request, unless the event is told for something that it did later.
+  void AddOwnRequest() {
+    const bool is_about_reply = is_named_ && std::ranges::none_of(marks_, &Mark::action);
+    if ((is_main_ || is_about_reply) && !event_.trigger.request.empty())
+      AddFieldRows("its request was", event_.trigger.request);
   }
 
-  std::string Heading() const {
+  void AddTrigger() {
     const Trigger& trigger = event_.trigger;
     std::string self = story_.NameOf(event_.node);
     const auto group = story_.service.groups.find(event_.node);
     if (group != story_.service.groups.end()) absl::StrAppend(&self, " (", group->second, ")");
     const std::string peer = story_.NameOf(trigger.peer);
-    const auto with = [&](const std::string& words, std::string_view bytes) {
-      return WithFields(words, bytes, trigger.peer, StoryWidths().heading);
-    };
     switch (trigger.kind) {
       case Trigger::Kind::kBoot:
-        if (!IsRestart(event_)) return self + " starts";
-        return self + (trigger.has_snapshot ? " restarts from a snapshot" : " restarts");
+        if (!IsRestart(event_, story_.stream)) return SetHeading(self + " starts");
+        return SetHeading(self +
+                          (trigger.has_snapshot ? " restarts from a snapshot" : " restarts"));
       case Trigger::Kind::kTimer:
-        return absl::StrCat(self, " wakes up in the fiber \"", trigger.name, "\"");
+        if (trigger.name.empty()) return SetHeading(self + " wakes up");
+        return SetHeading(absl::StrCat(self, " wakes up in the fiber \"", trigger.name, "\""));
       case Trigger::Kind::kRequest:
       case Trigger::Kind::kCallOfTest:
-        return with(absl::StrCat(self, " gets ", trigger.is_duplicate ? "a duplicate " : "",
-                                 trigger.name, " from ", peer),
-                    trigger.request);
+        return SetHeading(absl::StrCat(self, " gets ", trigger.is_duplicate ? "a duplicate " : "",
+                                       trigger.name, " from ", peer),
+                          trigger.request);
       case Trigger::Kind::kReply:
-        return with(absl::StrCat(self, " gets ", peer, "'s reply to ", trigger.name),
-                    trigger.reply);
+        SetHeading(absl::StrCat(self, " gets ", peer, "'s reply to ", trigger.name), trigger.reply);
+        return AddOwnRequest();
       case Trigger::Kind::kLostCall:
-        return absl::StrCat(self, " gets no reply to its ", trigger.name, " to ", peer);
+        SetHeading(absl::StrCat(self, " gets no reply to its ", trigger.name, " to ", peer));
+        return AddOwnRequest();
       case Trigger::Kind::kReceipt: {
         const ServiceWords::Receipt receipt = story_.service.receipt(trigger.request);
-        return with(absl::StrCat(self, " receives ", receipt.name), receipt.command);
+        return SetHeading(absl::StrCat(self, " receives ", receipt.name), receipt.command);
       }
       default:
-        return self + " runs";
+        return SetHeading(self + " runs");
     }
   }
 
@@ -167,19 +170,35 @@ class EventTeller {
     return nullptr;
   }
 
+  // The line of the constructor that has overwritten a field after the call of `loader`, or null.
+  static const SourceLine* ResetAfter(const Site& loader, const Write& write) {
+    if (loader.caller == nullptr) return nullptr;
+    for (const SourceLine* const line : {write.site.line, write.site.caller}) {
+      const bool is_beside = line != nullptr && line->IsInFunctionOf(*loader.caller);
+      if (is_beside && line->number > loader.caller->number) return line;
+    }
+    return nullptr;
+  }
+
+  std::map<std::string_view, std::string> ValuesAtFirstBoot() const {
+    std::map<std::string_view, std::string> values;
+    const Event* boot = &event_;
+    while (IsRestart(*boot, story_.stream)) boot = boot->previous_boot;
+    for (const Write* const write : boot->writes) {
+      if (write->is_initial) values[write->path] = ValueAfter(*write);
+    }
+    return values;
+  }
+
   // Compares each field with its value before the crash, and with its value at the first boot.
   void AddRestoredFields() {
-    std::map<std::string_view, std::string> defaults;
-    const Event* first_boot = &event_;
-    while (IsRestart(*first_boot)) first_boot = first_boot->previous_boot;
-    for (const Write* const write : first_boot->writes) {
-      if (write->is_initial) defaults[write->path] = ValueAfter(*write);
-    }
+    std::map<std::string_view, std::string> defaults = ValuesAtFirstBoot();
     const bool has_interest = std::ranges::any_of(event_.writes, [this](const Write* it) {
       return it->is_initial && story_.IsOfInterest(*it);
     });
     Texts restored;
-    Texts lost;
+    Texts others;
+    std::vector<std::pair<const Write*, std::string>> lost;
     Site loader;
     for (const Write* const write : event_.writes) {
       const auto is_of_code = [](const Write& it) {
@@ -188,31 +207,34 @@ class EventTeller {
       const Write* const before = write->is_initial ? WriteBefore(*write, is_of_code) : nullptr;
       if (before == nullptr || write->text.starts_with('@')) continue;
       const std::string value = ValueAfter(*write);
+      if (story_.aliases.contains(value) || story_.aliases.contains(ValueAfter(*before))) continue;
       const bool is_restored = value != defaults[write->path];
-      const bool is_identity =
-          story_.aliases.contains(value) || story_.aliases.contains(ValueAfter(*before));
-      if (is_identity) continue;
+      const bool has_changed = value != ValueAfter(*before);
       if (is_restored && loader.line == nullptr) loader = write->site;
-      if (has_interest && !story_.IsOfInterest(*write)) continue;
-      const auto mark = std::ranges::find(marks_, write, &Mark::write);
-      if (mark != marks_.end() && mark->detail != nullptr && mark->detail->path != write->path) {
-        restored.push_back(
-            absl::StrReplaceAll(ChangeWords(*mark->detail, *mark->detail, ""), story_.aliases));
-        continue;
-      }
       const std::string text = absl::StrCat(std::string(ShortPath(write->path)),
                                             write->is_container() ? " has " : " = ", value);
-      if (value != ValueAfter(*before) && (!is_restored || has_interest)) {
-        lost.push_back(absl::StrCat(text, " (", ValueAfter(*before), " before)"));
+      const auto mark = std::ranges::find(marks_, write, &Mark::write);
+      if (has_interest && !story_.IsOfInterest(*write)) {
+        if (is_restored && !has_changed) others.push_back(text);
+      } else if (mark != marks_.end() && mark->detail != nullptr &&
+                 mark->detail->path != write->path) {
+        restored.push_back(
+            absl::StrReplaceAll(ChangeWords(*mark->detail, *mark->detail, ""), story_.aliases));
+      } else if (has_changed && (!is_restored || has_interest)) {
+        lost.emplace_back(write, absl::StrCat(text, " (", ValueAfter(*before), " before)"));
       } else if (is_restored) {
         restored.push_back(text);
       }
     }
-    if (loader.line != nullptr || !restored.empty()) {
-      if (restored.empty()) restored = {"loads other fields"};
-      AddRow(loader, restored);
+    if (restored.empty()) restored = std::move(others);
+    if (!restored.empty()) AddRow(loader, restored);
+    Texts never_loaded;
+    for (const auto& [write, text] : lost) {
+      const SourceLine* const reset = has_interest ? ResetAfter(loader, *write) : nullptr;
+      if (reset == nullptr) never_loaded.push_back(text);
+      if (reset != nullptr) AddRow({reset}, {text}, /*whole=*/1, /*is_quoted=*/true);
     }
-    if (!lost.empty()) AddRow({}, lost);
+    if (!never_loaded.empty()) AddRow({}, never_loaded, has_interest ? never_loaded.size() : 1);
   }
 
   // ---- Writes. ----
@@ -221,6 +243,22 @@ class EventTeller {
     return std::ranges::any_of(marks_, [&](const Mark& mark) {
       return mark.write == &write && (mark.detail == nullptr || mark.detail == &detail);
     });
+  }
+
+  // `map[key] = value` inserts an empty item, and a library function then fills it, perhaps unseen.
+  // Returns false if this change is no such second half.
+  static bool CompleteInsertion(const Write& write, const Detail& detail, bool is_marked,
+                                std::vector<FunctionChanges>* functions) {
+    if (detail.kind != Detail::Kind::kReplaced) return false;
+    for (FunctionChanges& function : *functions) {
+      for (FunctionChanges::Path& path : function.paths) {
+        if (path.last->path != detail.path || path.last->kind != Detail::Kind::kAdded) continue;
+        if (is_marked && write.site.line != nullptr) function.shown = &write;
+        path = {&write, path.first, &detail, path.is_marked || is_marked};
+        return true;
+      }
+    }
+    return false;
   }
 
   std::vector<FunctionChanges> ChangesByFunction() const {
@@ -234,6 +272,7 @@ class EventTeller {
         if (!is_marked && !erased.empty() && detail.path.starts_with(erased)) continue;
         if (detail.kind == Detail::Kind::kRemoved && detail.form == Detail::Form::kItem)
           erased = detail.path;
+        if (CompleteInsertion(*write, detail, is_marked, &functions)) continue;
         auto function = std::ranges::find_if(functions, [write](const FunctionChanges& it) {
           return IsInSameFunction(it.shown->site, write->site);
         });
@@ -244,34 +283,36 @@ class EventTeller {
         // A loop's other rounds would blur the marked change.
         if (path == function->paths.end()) {
           function->paths.push_back({write, &detail, &detail, is_marked});
-        } else if (!path->is_marked) {
-          *path = {write, is_marked ? &detail : path->first, &detail, is_marked};
+        } else if (is_marked || !path->is_marked) {
+          *path = {write, is_marked && !path->is_marked ? &detail : path->first, &detail,
+                   is_marked};
         }
       }
     }
     return functions;
   }
 
-  // Without a marked write, prefers the functions that are closest to the trigger.
+  // How many functions the event has room for, unless more have marked writes.
+  size_t MostFunctions() const {
+    const Trigger::Kind trigger = event_.trigger.kind;
+    const bool has_marked_action = std::ranges::any_of(marks_, &Mark::action);
+    if (has_stopped_ || trigger == Trigger::Kind::kBoot) return 0;
+    if (std::ranges::any_of(marks_, &Mark::write) && (is_decisive_ || !is_named_)) return 0;
+    if (std::ranges::any_of(marks_, [](const Mark& it) { return !it.words.empty(); })) return 0;
+    // A service's other writes only pass the result to the handler that waits for it.
+    if (trigger == Trigger::Kind::kReceipt) return has_marked_action ? 0 : 1;
+    if (is_main_) return 3;
+    return has_marked_action ? 1 : 2;
+  }
+
+  // After those with a marked write, prefers the functions that are closest to the trigger.
   std::vector<FunctionChanges> ChosenFunctions() const {
     std::vector<FunctionChanges> functions = ChangesByFunction();
-    if (std::ranges::any_of(functions, &FunctionChanges::is_marked)) {
-      std::erase_if(functions, std::not_fn(&FunctionChanges::is_marked));
-      return functions;
-    }
-    const bool has_marked_action = std::ranges::any_of(marks_, &Mark::action);
-    // A service's other writes then only pass the result to the handler that waits for it.
-    const bool is_entry = event_.trigger.kind == Trigger::Kind::kReceipt;
-    if (has_marked_action && is_entry) return {};
-    if (std::ranges::any_of(marks_, [](const Mark& it) { return !it.words.empty(); })) return {};
-    if (has_stopped_ || event_.trigger.kind == Trigger::Kind::kBoot) return {};
-    size_t most = has_marked_action ? 1 : 2;
-    if (is_decisive_) most = 3;
-    if (is_entry) most = 1;
-    while (functions.size() > most) {
+    const auto marked = std::ranges::count_if(functions, &FunctionChanges::is_marked);
+    while (functions.size() > std::max(MostFunctions(), static_cast<size_t>(marked))) {
       functions.erase(std::ranges::min_element(functions, {}, [](const FunctionChanges& it) {
         const bool is_timer = it.paths.front().first->form == Detail::Form::kTime;
-        return std::tuple(!is_timer, !it.shown->is_woken, it.paths.size());
+        return std::tuple(it.is_marked(), !is_timer, !it.shown->is_woken, it.paths.size());
       }));
     }
     return functions;
@@ -288,44 +329,39 @@ class EventTeller {
     return old != nullptr ? same_in(*old)->bytes : "";
   }
 
-  // The place of a quoted row may move to its quote.
-  void AddRow(const Site& site, const Texts& texts, bool is_quoted = false) {
-    const size_t width = is_quoted ? StoryWidths().row : WidthBeside(site);
+  // The first `whole` texts are never left out, and may get rows of their own. The place of a quoted
+  // row may move to its quote.
+  void AddRow(const Site& site, Texts texts, size_t whole = 1, bool is_quoted = false) {
+    constexpr size_t kMostWhole = 3;
+    whole = std::min({whole, kMostWhole, texts.size()});
+    const auto fits = [&](size_t width) {
+      const auto end = texts.begin() + static_cast<ptrdiff_t>(whole);
+      return whole <= 1 ||
+             JoinedWithin(texts, width).starts_with(absl::StrJoin(texts.begin(), end, ", "));
+    };
+    const size_t width =
+        is_quoted || !fits(WidthBeside(site)) ? StoryWidths().row : WidthBeside(site);
+    for (; !fits(width); --whole) {
+      told_.rows.push_back({JoinedWithin({texts.front()}, width)});
+      texts.erase(texts.begin());
+    }
     told_.rows.push_back(RowAt(site, JoinedWithin(texts, width)));
     told_.rows.back().is_quoted = is_quoted;
   }
 
-  // A refusal comes from a condition, so the writes before it are usually correct.
-  bool IsMarkedForRefusal() const {
-    const Action* const action = ShownAction();
-    if (action == nullptr || action->kind != Output::Kind::kReply || story_.is_about_saves)
-      return false;
-    const std::vector<labgob::DescribedField> fields = labgob::DescribeFields(action->bytes, 8);
-    return std::ranges::none_of(marks_, &Mark::write) &&
-           std::ranges::count(fields, "false", &labgob::DescribedField::text) > 0;
+  // A function that deep below a handler removes items only because its caller says so.
+  static Site SiteOfMistake(const Write& write) {
+    const bool is_helper = write.size < write.size_before() && write.site.depth > 2;
+    return is_helper ? Site{write.site.caller} : write.site;
   }
 
   void AddChanges() {
     std::vector<FunctionChanges> functions = ChosenFunctions();
-    const auto quoted = std::ranges::min_element(functions, {}, [this](const FunctionChanges& it) {
-      const auto is_its = [&it](const Mark& mark) {
-        return mark.is_decisive && mark.write == it.shown;
-      };
-      const bool is_timer = it.paths.front().first->form == Detail::Form::kTime;
-      return std::tuple(std::ranges::none_of(marks_, is_its), is_timer, it.shown->is_woken,
-                        it.shown->site.depth);
-    });
     // A save may come too early, so its row has its place among the writes.
-    const bool may_lack_snapshot = is_decisive_ && story_.has_snapshots &&
-                                   !story_.service.receipt && story_.incident.is_about_snapshot();
-    const Action* save = story_.is_about_saves || may_lack_snapshot ? LastSave() : nullptr;
-    const bool blames_save = may_lack_snapshot && save != nullptr &&
-                             std::ranges::none_of(marks_, &Mark::write) &&
-                             std::ranges::none_of(event_.actions, &Action::has_snapshot);
-    const bool quotes_write = is_decisive_ && !blames_save && !IsMarkedForRefusal();
+    const Action* save = ShownSave();
     for (auto function = functions.begin(); function != functions.end(); ++function) {
       if (save != nullptr && save->writes_before <= function->shown->number)
-        AddSave(*std::exchange(save, nullptr), blames_save);
+        AddSave(*std::exchange(save, nullptr));
       std::ranges::stable_partition(function->paths, &FunctionChanges::Path::is_marked);
       Texts texts;
       for (const FunctionChanges::Path& path : function->paths) {
@@ -337,9 +373,18 @@ class EventTeller {
         texts.push_back(absl::StrReplaceAll(ChangeWords(*path.first, *path.last, OldBytesOf(path)),
                                             story_.aliases));
       }
-      AddRow(function->shown->site, texts, quotes_write && function == quoted);
+      const Write& shown = *function->shown;
+      const bool is_wrong = std::ranges::any_of(
+          marks_, [&shown](const Mark& it) { return it.is_decisive && it.write == &shown; });
+      auto whole = std::ranges::count_if(function->paths, &FunctionChanges::Path::is_marked);
+      // What a server concludes from a reply is rarely a single number.
+      const bool handles_reply =
+          event_.trigger.kind == Trigger::Kind::kReply && function == functions.begin();
+      if (whole == 0 && is_main_ && handles_reply && !story_.incident.is_about_time()) whole = 2;
+      AddRow(is_wrong ? SiteOfMistake(shown) : shown.site, texts, static_cast<size_t>(whole),
+             is_wrong);
     }
-    if (save != nullptr) AddSave(*save, blames_save);
+    if (save != nullptr) AddSave(*save);
   }
 
   // ---- Saves and messages. ----
@@ -350,16 +395,26 @@ class EventTeller {
     return last != event_.actions.rend() ? &*last : nullptr;
   }
 
-  std::string SaveWords() const {
-    if (LastSave() == nullptr) return "saves nothing";
-    if (std::ranges::any_of(event_.actions, &Action::has_snapshot)) return "saves a snapshot";
-    return story_.has_snapshots ? "saves without a snapshot" : "saves";
+  // The first marked action that is a save, or that is none. May be null.
+  const Mark* MarkOfAction(bool is_save) const {
+    const auto mark = std::ranges::find_if(marks_, [is_save](const Mark& it) {
+      return it.action != nullptr && (it.action->kind == Output::Kind::kPersist) == is_save;
+    });
+    return mark != marks_.end() ? &*mark : nullptr;
   }
 
-  // The line that calls the function for all saves says more than that function.
-  void AddSave(const Action& save, bool is_quoted) {
-    AddRow(save.site.caller != nullptr ? Site{save.site.caller} : save.site, {SaveWords()},
-           is_quoted);
+  const Action* ShownSave() const {
+    if (const Mark* const mark = MarkOfAction(/*is_save=*/true)) return mark->action;
+    return story_.is_about_saves ? LastSave() : nullptr;
+  }
+
+  // The line that calls the function for all saves says more than that function. Only a service
+  // decides what its snapshot holds.
+  void AddSave(const Action& save) {
+    std::string words = story_.has_snapshots ? "saves without a snapshot" : "saves";
+    if (std::ranges::any_of(event_.actions, &Action::has_snapshot)) words = "saves a snapshot";
+    AddFieldRows(words, story_.service.receipt ? save.bytes : "",
+                 save.site.caller != nullptr ? Site{save.site.caller} : save.site);
   }
 
   // A broadcast counts as one action.
@@ -381,8 +436,7 @@ class EventTeller {
 
   // Without a marked one, that is the reply to the trigger, or else the first request.
   const Action* MainAction() const {
-    const auto marked = std::ranges::find_if(marks_, &Mark::action);
-    if (marked != marks_.end()) return marked->action;
+    if (const Mark* const mark = MarkOfAction(/*is_save=*/false)) return mark->action;
     const Trigger& trigger = event_.trigger;
     // Below a service, the other outputs are mostly those of its Raft.
     if (trigger.kind == Trigger::Kind::kReceipt || trigger.kind == Trigger::Kind::kBoot)
@@ -401,20 +455,26 @@ class EventTeller {
     if (event_.trigger.kind == Trigger::Kind::kBoot) return {};
     Texts remarks;
     const auto has_details = [](const Write* it) { return !it->details.empty(); };
-    if (std::ranges::none_of(event_.writes, has_details) && is_decisive_)
+    const bool is_recorded = !story_.stream.writes.empty();
+    if (is_main_ && is_recorded && std::ranges::none_of(event_.writes, has_details))
       remarks.emplace_back("changes no field");
-    if (story_.is_about_saves && LastSave() == nullptr) remarks.push_back(SaveWords());
+    // A report to the test promises nothing to other servers.
+    const Action* const action = ShownAction();
+    const bool only_reports = action != nullptr && action->kind == Output::Kind::kEvent;
+    if (story_.is_about_saves && LastSave() == nullptr && (is_main_ || !only_reports))
+      remarks.emplace_back("saves nothing");
     return remarks;
   }
 
   // Null if the event's outputs would only distract from the writes that it is told for.
   const Action* ShownAction() const {
     const Action* const action = MainAction();
-    if (action == nullptr || action->kind == Output::Kind::kPersist) return nullptr;
-    if (std::ranges::any_of(marks_, &Mark::action)) return action;
-    if (std::ranges::any_of(marks_, &Mark::write)) return nullptr;
+    if (action == nullptr || MarkOfAction(/*is_save=*/false) != nullptr) return action;
+    const bool has_marked_part =
+        std::ranges::any_of(marks_, [](const Mark& it) { return it.write || it.action; });
+    if (has_marked_part && !is_named_) return nullptr;
     const bool answers_server = action->kind == Output::Kind::kReply && action->peer != kJudge;
-    return is_decisive_ || answers_server ? action : nullptr;
+    return is_main_ || answers_server ? action : nullptr;
   }
 
   void AddActions() {
@@ -430,57 +490,64 @@ class EventTeller {
     words.push_back(ActionWords(*action, own_words));
     // The action's place is needed unless a write has named its handler, or some code of a sender.
     const bool is_handlers =
-        action->kind == Output::Kind::kReply && is_decisive_ && action->site.line != nullptr;
+        action->kind == Output::Kind::kReply && is_main_ && action->site.line != nullptr;
     const auto names_code = [&](const StoryRow& row) {
       return is_handlers ? row.function == action->site.line->function : !row.place.empty();
     };
     const bool needs_place = !own_words.empty() || std::ranges::none_of(told_.rows, names_code);
-    const Site site = needs_place ? action->site : Site();
-    const std::string_view bytes = own_words.empty() ? action->bytes : "";
-    told_.rows.push_back(
-        RowAt(site, WithFields(absl::StrJoin(words, "; "), bytes, event_.node, WidthBeside(site))));
-    // A reply leaves after its handler has returned, so no line of the handler is behind it.
-    told_.rows.back().is_quoted =
-        is_decisive_ && needs_place && action->kind != Output::Kind::kReply;
+    // The failure does not depend on the fields of a request that merely follows.
+    const bool is_mere_request = marked == marks_.end() && action->kind == Output::Kind::kSend;
+    AddFieldRows(absl::StrJoin(words, "; "),
+                 own_words.empty() && !is_mere_request ? action->bytes : "",
+                 needs_place ? action->site : Site());
   }
 
   const Narration& story_;
   const Event& event_;
-  const std::vector<Mark> marks_;
+  const std::vector<Mark>& marks_;
   const bool has_stopped_;
+  const bool is_named_;
   const bool is_decisive_;
+  const bool is_main_;
   StoryEvent told_;
 };
 
 }  // namespace
 
-void PutIntoWords(const ChosenEvents& chosen, const Stream& stream, const Event* stopped,
-                  const Incident& incident, const ServiceWords& service,
+void PutIntoWords(const std::vector<ChosenEvent>& chosen, const Stream& stream,
+                  const Incident& incident, const ServiceWords& service, const Evidence& names,
                   VariableEvidence* evidence) {
-  Narration story = {stream, incident, service, FindAliases(stream)};
-  for (const Mark& mark : chosen.story) {
-    if (mark.write != nullptr) story.fields.emplace(mark.write->node, mark.write->path);
-    // A field that a restart has lost may never have been saved.
-    const bool is_loss = mark.write != nullptr && mark.write->is_initial && !incident.has_stopped;
-    if (is_loss && !service.receipt) story.is_about_saves = true;
+  const auto name_of = [&names](NodeId node) { return names.NameOf(node); };
+  Narration story = {stream, incident, service, names, FindAliases(stream, name_of)};
+  bool has_own_words = false;
+  for (const ChosenEvent& event : chosen) {
+    if (event.rank == Rank::kBackground) continue;
+    for (const Mark& mark : event.marks) {
+      if (!mark.words.empty()) has_own_words = true;
+      if (mark.write == nullptr) continue;
+      story.fields.emplace(mark.write->node, mark.write->path);
+      // A field that a restart has lost may never have been saved.
+      const bool is_loss = mark.write->is_initial && !incident.has_stopped;
+      if (is_loss && !service.receipt) story.is_about_saves = true;
+    }
   }
   // A lab with words of its own has files of its own, and no persister.
-  const auto has_words = [](const Mark& it) { return !it.words.empty(); };
-  if (incident.is_about_saves) story.is_about_saves = std::ranges::none_of(chosen.story, has_words);
+  if (incident.is_about_saves) story.is_about_saves = !has_own_words;
   story.has_snapshots = std::ranges::any_of(stream.events, [](const Event* event) {
     return std::ranges::any_of(event->actions, &Action::has_snapshot);
   });
 
-  std::set<const Event*> told;
-  for (const std::vector<Mark>* const marks : {&chosen.story, &chosen.further}) {
-    for (const Mark& first : *marks) {
-      if (!told.insert(first.event).second) continue;
-      std::vector<Mark> of_event = *marks;
-      std::erase_if(of_event, [&first](const Mark& it) { return it.event != first.event; });
-      evidence->events.push_back(
-          EventTeller(story, *first.event, of_event, first.event == stopped).Tell());
-      evidence->events.back().is_marked = marks == &chosen.story;
-    }
+  // The lines that the sentence names belong to no event, and come before all of them.
+  if (!incident.places.empty()) {
+    StoryEvent& lines = evidence->events.emplace_back(StoryEvent{.order = -1});
+    for (const std::string& place : incident.places)
+      lines.rows.push_back({.place = place, .is_quoted = true});
+  }
+  ScreenRoom room;
+  for (const ChosenEvent& event : chosen) {
+    const bool is_main = &event == &chosen.front() && event.rank != Rank::kBackground;
+    StoryEvent& told = evidence->events.emplace_back(EventTeller(story, event, is_main).Tell());
+    told.is_marked = room.Take(event.rank, CountStoryRows(told));
   }
   for (const auto& [number, name] : story.aliases)
     evidence->aliases.insert(evidence->aliases.end(), {number, name});

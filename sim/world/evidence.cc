@@ -9,6 +9,7 @@
 #include "absl/strings/str_format.h"
 #include "sim/races/misuse.h"
 #include "sim/races/uninitialised.h"
+#include "sim/world/seen_events.h"
 #include "viewer/facts.h"
 
 namespace sim {
@@ -31,6 +32,8 @@ void Evidence::AddWarning(Trace& trace, Nanos at, NodeId node, const std::string
 void Evidence::AddWarning(Trace& trace, Nanos at, NodeId node, const Warning& warning) {
   trace.Line(at, node, Topic::kWarn, warning.text);
   AddOnce(warning, &warnings);
+  if (acts.current() != Acts::kNone && warning.text.size() <= kLongestWarning)
+    variables::SeenEvents::OfThisRun().NoteWarning(warning.text, acts.current());
 }
 
 void Evidence::AddRemark(Trace& trace, Nanos at, const std::string& sentence) {

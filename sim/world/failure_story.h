@@ -62,14 +62,6 @@ inline std::string WithShortWords(const std::string& text) {
   return layout_internal::Abbreviated(absl::StrJoin(words, " "), kMostBytes);
 }
 
-// The headline ends with the moment: "safety: Raft2A.Votes, seed 1, at 0.341 s of virtual time".
-inline std::string MomentOf(const ReportSection& headline) {
-  const std::string& line = headline.lines.front();
-  const size_t seed = line.rfind(", seed ");
-  const size_t comma = seed == line.npos ? seed : line.find(", ", seed + 1);
-  return comma == line.npos ? "" : line.substr(comma + 2);
-}
-
 // Leaves the section in the report if only a part of it is told.
 inline std::string TakeExcerpt(ReportSection* section, bool with_title, int64_t rows) {
   ReportSection told = *section;
@@ -125,13 +117,13 @@ inline std::string TakeSuspect(Sections& report) {
   return "";
 }
 
-// Only a run whose variables were recorded has marked events. Any other one shows its best listing.
+// A failure that depends on no event shows its own listing, if it has one.
 inline std::string TakeEvents(bool has_list, Sections& report) {
   if (ReportSection* const events = Find(report, SectionKind::kWrites))
     return WholeReportText({{events->kind, "", std::exchange(events->lines, {})}});
   if (has_list) return "";
-  for (const SectionKind kind : {SectionKind::kBacktrace, SectionKind::kDetail, SectionKind::kCode,
-                                 SectionKind::kFibers, SectionKind::kStory, SectionKind::kEvents}) {
+  for (const SectionKind kind :
+       {SectionKind::kBacktrace, SectionKind::kDetail, SectionKind::kFibers, SectionKind::kStory}) {
     if (ReportSection* const section = Find(report, kind))
       return TakeExcerpt(section, /*with_title=*/kind == SectionKind::kFibers,
                          kind == SectionKind::kDetail ? kMostOwnRows : kMostListingRows);
@@ -160,7 +152,7 @@ struct StoryLabels {
 inline FailureStory StoryOf(std::vector<ReportSection> report, const StoryLabels& run) {
   using namespace story_internal;  // NOLINT(google-build-using-namespace)
   std::vector<std::string> labels = {run.rule.empty() ? "" : "rule " + run.rule, run.price,
-                                     MomentOf(*Find(report, SectionKind::kHeadline))};
+                                     Find(report, SectionKind::kHeadline)->title};
   std::erase(labels, "");
   const std::string tag = labels.empty() ? "" : absl::StrCat("(", absl::StrJoin(labels, ", "), ")");
   std::vector<std::string>& message = Find(report, SectionKind::kMessage)->lines;

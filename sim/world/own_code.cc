@@ -51,36 +51,6 @@ std::string ShownPlaceOf(const Origin& origin) {
 
 }  // namespace
 
-std::vector<std::string> DescribeActs(const std::vector<Act>& acts) {
-  std::vector<Origin> origins;
-  for (const Act& act : acts) origins.insert(origins.end(), act.origins.begin(), act.origins.end());
-  const std::vector<Code> code = CodeOf(origins);
-  std::vector<std::string> text;
-  std::vector<std::string> before;
-  auto next = code.begin();
-  for (const Act& act : acts) {
-    std::vector<std::string> lines;
-    for (size_t i = 0; i < act.origins.size(); ++i, ++next) {
-      lines.insert(lines.end(), next->lines.begin(), next->lines.end());
-      // The function that has started the fiber often has built its message.
-      if (next->lines.size() < kMostFrames && !next->start.empty() && !act.is_reply) {
-        lines.push_back("in a fiber from " + next->start);
-      } else if (next->lines.empty() && !next->start.empty()) {
-        lines.push_back("in the handler from " + next->start);
-      }
-    }
-    if (lines.empty()) continue;
-    text.push_back(absl::StrFormat("%8.3fs %s %s", static_cast<double>(act.at) / 1e9,
-                                   act.name.empty() ? absl::StrCat("n", act.node) : act.name,
-                                   act.what));
-    if (lines == before) text.back() += ", with the same code";
-    for (size_t i = 0; i < lines.size() && lines != before; ++i)
-      text.push_back("            " + lines[i]);
-    before = std::move(lines);
-  }
-  return text;
-}
-
 std::string DescribeRace(const Race& race) {
   const std::vector<Code> code = CodeOf(race.act.origins);
   std::string text =

@@ -12,9 +12,6 @@
 
 namespace sim {
 
-// A line for each act, and below it the code. Acts without a line of the student's stay out.
-std::vector<std::string> DescribeActs(const std::vector<Act>& acts);
-
 // Several lines. The text names no node and no time, so it is the same in all runs with this race.
 std::string DescribeRace(const Race& race);
 // The same for a mistake of C++. Empty if there is none.

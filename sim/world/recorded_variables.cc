@@ -2,6 +2,7 @@
 
 #include "sim/world/recorded_variables.h"
 
+#include <algorithm>
 #include <cerrno>
 #include <dlfcn.h>
 #include <string>
@@ -16,13 +17,17 @@
 #include "absl/strings/str_cat.h"
 #include "absl/strings/str_format.h"
 #include "absl/strings/str_join.h"
+#include "absl/strings/str_split.h"
 #include "labgob/labgob.h"
 #include "labgob/wire.h"
 #include "sim/limits.h"
 #include "sim/races/lifetimes.h"
 #include "sim/variable_hooks.h"
 #include "sim/world/diagnoser.h"
+#include "sim/world/event_choice.h"
+#include "sim/world/event_words.h"
 #include "sim/world/scripted_run.h"
+#include "sim/world/seen_events.h"
 #include "sim/world/story_text.h"
 #include "sim/world/symbolize.h"
 
@@ -107,6 +112,7 @@ struct Setup {
 };
 Setup* g_setup = nullptr;
 std::optional<BadIndex> g_bad_index;
+int64_t g_first_line = -1;  // of the log, since the test last started over
 
 Inspector& InspectorOfRun() {
   static auto* const inspector = new Inspector;
@@ -138,18 +144,87 @@ NodeId AccusedIn(const RunResult& result) {
   return result.acts.empty() ? FirstNodeIn(result.message) : result.acts.back().node;
 }
 
+// A sentence may quote a machine's own description of its fibers, in which places are words such as
+// "raft/raft.cc:120".
+std::vector<std::string> PlacesNamedIn(const std::string& sentence) {
+  constexpr size_t kMostPlaces = 3;
+  std::vector<std::string> places;
+  for (absl::string_view word : absl::StrSplit(sentence, absl::ByAnyChar(" \n,;()"))) {
+    word = absl::StripSuffix(word, ".");
+    const size_t colon = word.rfind(':');
+    int number = 0;
+    if (colon == word.npos || !absl::SimpleAtoi(word.substr(colon + 1), &number)) continue;
+    if (places.size() < kMostPlaces && std::ranges::count(places, word) == 0)
+      places.emplace_back(word);
+  }
+  return places;
+}
+
 Incident IncidentOf(const Failure& failure, const RunResult& result) {
   if (result.by_real_clock) return {};  // the repeat may have ended before the failure
-  return {.rule = result.rule.id,
-          .accused = AccusedIn(result),
-          .has_stopped = !result.frames.empty(),
-          .is_about_saves = result.is_about_saves,
-          .has_listing = !failure.detail.empty() || absl::StrContains(result.message, ":\n"),
-          .bad_index = g_bad_index,
-          .verdict = result.verdict,
-          .diagnosis = result.diagnosis,
-          .acts = result.acts,
-          .lines = failure.lines};
+  Incident incident = {
+      .rule = result.rule.id,
+      .accused = AccusedIn(result),
+      .has_stopped = !result.frames.empty(),
+      .is_about_saves = result.is_about_saves,
+      .has_listing = !failure.detail.empty() || absl::StrContains(result.message, ":\n"),
+      .verdict = result.verdict,
+      .diagnosis = result.diagnosis,
+      .acts = result.acts,
+      .lines = failure.lines,
+      .places = PlacesNamedIn(result.message)};
+  if (const Slip* const slip = FirstSlipOfSafety(); slip != nullptr && slip->server != kJudge)
+    incident.earlier_violation = {.node = slip->server, .until = slip->at};
+  return incident;
+}
+
+bool HasFailed(const Incident& incident) {
+  return incident.verdict != Verdict::kPass && incident.verdict != Verdict::kSkip;
+}
+
+// Keeps all writes, because a write's number is its index.
+Stream EventsOfThisTry(Stream stream) {
+  while (!stream.events.empty() && stream.events.front()->moment.line < g_first_line)
+    stream.events = stream.events.subspan(1);
+  return stream;
+}
+
+Stream WithoutEarlierTries(Stream stream) {
+  while (!stream.writes.empty() && stream.writes.front().moment.line < g_first_line)
+    stream.writes = stream.writes.subspan(1);
+  return EventsOfThisTry(stream);
+}
+
+// A request's own numbers come first. They have no path, but keep a field from fitting by chance.
+std::vector<ReadField> FieldsReadIn(const Event& event, Recorder& recorder) {
+  std::vector<ReadField> fields;
+  if (event.trigger.kind != Trigger::Kind::kReply) {
+    for (const labgob::DescribedField& field : labgob::DescribeFields(event.trigger.request, 20))
+      fields.push_back({"", field.text});
+  }
+  for (const void* const address : LastReads()) {
+    const Leaf leaf = recorder.LeafAt(event.node, address);
+    if (!leaf.path.empty() && std::ranges::count(fields, leaf.path, &ReadField::path) == 0)
+      fields.push_back({std::string(leaf.path), std::string(leaf.text)});
+  }
+  return fields;
+}
+
+// Marks the last writes of the fields behind a crash. Only a bad index proves that a value was wrong.
+void AddOriginsOfCrash(Recorder& recorder, const Stream& stream, Clues* clues) {
+  const Event& stop = *clues->stop;
+  const std::vector<ValueSource> origins =
+      FindOrigins(stop.node, FieldsReadIn(stop, recorder), g_bad_index, stream.writes);
+  for (const auto& [write, detail] : origins) {
+    Mark& mark = clues->findings.emplace_back(Mark::Of(*write, detail));
+    mark.is_decisive = g_bad_index.has_value() && origins.size() == 1 && !write->is_initial;
+  }
+}
+
+Clues CluesOf(const Inspection& found, const Event* stop) {
+  Clues clues = {stop, found.marks, found.is_conclusive, found.origins, World::Current().now()};
+  std::erase_if(clues.origins, [](const Mark& it) { return it.event->moment.line < g_first_line; });
+  return clues;
 }
 
 bool IsInspecting() {
@@ -170,31 +245,52 @@ Inspection InspectWith(const Inspector& inspector, Stream stream, const Incident
 }
 
 // "--var log,term --node 1", for the marked fields of the first marked machine.
-std::string TraceOptions(const std::vector<Mark>& marks) {
+std::string TraceOptions(const std::vector<ChosenEvent>& chosen) {
   std::vector<std::string> paths;
-  for (const Mark& mark : marks) {
-    if (mark.write != nullptr && std::ranges::count(paths, mark.write->path) == 0)
-      paths.push_back(mark.write->path);
+  for (const ChosenEvent& event : chosen) {
+    for (const Mark& mark : event.marks) {
+      if (event.rank == Rank::kBackground || mark.write == nullptr) continue;
+      if (std::ranges::count(paths, mark.write->path) == 0) paths.push_back(mark.write->path);
+    }
   }
   if (paths.empty()) return "";
   return absl::StrFormat("--var %s --node %d", absl::StrJoin(paths, ","),
-                         marks.front().event->node);
+                         chosen.front().event->node);
+}
+
+// The story of a run without recorded variables. Its further events are the lines of its log.
+void TellSeenEvents(const Incident& incident, World& world, RunResult* result) {
+  SeenEvents& seen = SeenEvents::OfThisRun();
+  const bool is_in_step = NodeInStep::node().value_or(kJudge) != kJudge;
+  const Event* const stop = incident.has_stopped && is_in_step ? seen.CurrentEvent() : nullptr;
+  for (size_t i = 0; i < incident.acts.size(); ++i)
+    seen.SetPlace(incident.acts[i].node, incident.acts[i].at, PlaceholderOfAct(i));
+  const Stream stream = EventsOfThisTry(seen.Events());
+  const Inspector& inspector = InspectorOfRun();
+  const Inspection found = inspector ? inspector(stream, incident, nullptr) : Inspection();
+  PutIntoWords(ChooseEvents(stream, incident, CluesOf(found, stop)), stream, incident, {},
+               world.evidence(), &result->evidence);
+  std::erase_if(result->evidence.events, std::not_fn(&StoryEvent::is_marked));
 }
 
 // The result goes only to InspectRepeat.
 void Inspect(Recorder& recorder, const Incident& incident, World& world, RunResult* result) {
   const itimerval never = {};
   setitimer(ITIMER_VIRTUAL, &never, nullptr);  // a long inspection is no endless loop of a server
-  Inspection found =
-      ServiceInspectorOfRun()
-          ? InspectWith(ServiceInspectorOfRun(), EventsOfThisTry(recorder), incident, world)
-          : InspectWith(InspectorOfRun(), recorder.Events(), incident, world);
-  const bool has_failed = incident.verdict != Verdict::kPass && incident.verdict != Verdict::kSkip;
-  if (has_failed || !found.marks.empty()) {
-    const ChosenEvents chosen = ChooseEvents(recorder, incident, found.marks, found.is_conclusive);
-    const Event* const stopped = incident.has_stopped ? recorder.LastEvent() : nullptr;
-    PutIntoWords(chosen, recorder.Events(), stopped, incident, found.words, &found.evidence);
-    if (found.evidence.options.empty()) found.evidence.options = TraceOptions(chosen.story);
+  const Stream stream = WithoutEarlierTries(recorder.Events());
+  Inspection found = ServiceInspectorOfRun()
+                         ? InspectWith(ServiceInspectorOfRun(), stream, incident, world)
+                         : InspectWith(InspectorOfRun(), recorder.Events(), incident, world);
+  if (HasFailed(incident) || !found.marks.empty()) {
+    Clues clues = CluesOf(found, incident.has_stopped ? recorder.LastEvent() : nullptr);
+    const bool has_crashed =
+        incident.verdict == Verdict::kCrash || incident.verdict == Verdict::kContract;
+    if (clues.stop != nullptr && has_crashed && !clues.is_conclusive)
+      AddOriginsOfCrash(recorder, stream, &clues);
+    const std::vector<ChosenEvent> chosen = ChooseEvents(stream, incident, clues);
+    PutIntoWords(chosen, EventsOfThisTry(recorder.Events()), incident, found.words,
+                 world.evidence(), &found.evidence);
+    if (found.evidence.options.empty()) found.evidence.options = TraceOptions(chosen);
   }
   result->evidence = found.evidence;
   result->detail = {found.culprit, found.finding, found.fields};
@@ -265,12 +361,13 @@ Inspection InspectRepeat(RunOptions options, const RunBody& body, std::optional<
                              is_same_run ? "it could not read the servers' fields."
                                          : "the recorded run took a different course.")}}};
   }
-  LayOutEvents(repeat.backtrace, repeat.places, &repeat.evidence);
   return {.evidence = repeat.evidence,
           .culprit = repeat.detail.at(0),
           .finding = repeat.detail.at(1),
           .fields = repeat.detail.at(2)};
 }
+
+void ForgetEarlierEvents(int64_t line) { g_first_line = line; }
 
 void NoteBadIndex(std::optional<BadIndex> access) { g_bad_index = access; }
 
@@ -285,8 +382,12 @@ void BeginRun(const RunOptions& options) {
 void FinishRun(World& world, const Failure& failure, RunResult* result) {
   result->has_root_objects = g_has_root_objects;
   if (ServiceInspectorOfRun()) result->stats[kHasServiceInspector] = 1;
-  if (!IsRunRecorded()) return;
+  const bool is_inspected = IsInspecting();
   Recorder* const recorder = std::exchange(g_recorder, nullptr);
+  const Incident incident = IncidentOf(failure, *result);
+  if (HasFailed(incident) && world.trace().verbose() && !is_inspected)
+    TellSeenEvents(incident, world, result);
+  if (!IsRunRecorded()) return;
   const Answer answer = FinishRecorder(recorder, AccusedIn(*result));
   if (answer.is_refusal) result->why_no_variables = answer.text;
   const Query::Kind kind = g_setup->query->kind;
@@ -297,11 +398,16 @@ void FinishRun(World& world, const Failure& failure, RunResult* result) {
     result->variables = answer.text;
   }
   if (answer.is_refusal) return;
-  const Incident incident = IncidentOf(failure, *result);
   if (kind == Query::Kind::kEvents) Inspect(*recorder, incident, world, result);
   // The inspector adds the real logs and the first wrong write to the picture.
   if (kind == Query::Kind::kPicture)
     InspectWith(InspectorOfRun(), recorder->Events(), incident, world);
+}
+
+// Only the repeat of InspectRepeat has quotes, and CanBeInspected rules that out for isolated servers.
+void LayOutStory(RunResult* result) {
+  const bool is_inspected = HasQuery() && g_setup->query->kind == Query::Kind::kEvents;
+  LayOutEvents(/*quotes=*/is_inspected, result);
 }
 
 }  // namespace sim::variables

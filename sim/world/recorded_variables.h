@@ -12,9 +12,9 @@
 
 #include "sim/report_section.h"
 #include "sim/variable_recorder.h"
-#include "sim/world/event_choice.h"
-#include "sim/world/event_words.h"
+#include "sim/world/incident.h"
 #include "sim/world/run.h"
+#include "sim/world/value_origin.h"
 
 namespace sim::variables {
 
@@ -28,8 +28,9 @@ bool HasQuery();
 // values are wrong adds an inspector. ---
 
 struct Inspection {
-  std::vector<Mark> marks = {};  // the most important one first
-  bool is_conclusive = false;    // the marked events show the mistake, so the story needs no more
+  std::vector<Mark> marks = {};  // the events with wrong values, the most important one first
+  bool is_conclusive = false;  // the marked events show the mistake, so the story needs no context
+  std::vector<Mark> origins = {};  // the last writes to the state that the failure depends on
   ServiceWords words = {};
   // An inspector adds facts, its own guess, and the options of replays.
   VariableEvidence evidence = {};
@@ -39,6 +40,7 @@ struct Inspection {
 };
 
 // Reads the events when a recorded run has ended. It may add rows to the recording, if there is one.
+// SetInspector's also gets the events without writes that the judge has seen in any other failed run.
 using Inspector = std::function<Inspection(const Stream&, const Incident&, viewer::Recording*)>;
 
 // A test calls these four during its run, and the first three before any server runs.
@@ -55,12 +57,17 @@ bool CanBeInspected(const RunResult& result);
 // the beginning. Finds nothing without the plugin, or if the repeat ends with another hash than `hash`.
 Inspection InspectRepeat(RunOptions options, const RunBody& body, std::optional<uint64_t> hash);
 
+// A test that starts over with empty disks calls this with the last line of its log.
+void ForgetEarlierEvents(int64_t line);
+
 // Call this before the run fails for that access.
 void NoteBadIndex(std::optional<BadIndex> access);
 
 // The run's own process calls these two, around the run.
 void BeginRun(const RunOptions& options);
 void FinishRun(World& world, const Failure& failure, RunResult* result);
+// Its parent calls this, when the result has its backtrace.
+void LayOutStory(RunResult* result);
 
 }  // namespace sim::variables
 

@@ -129,7 +129,9 @@ std::string MomentOfEnd(const RunResult& result) {
 // The story if the run has one, and otherwise its last events.
 ReportSection EventsOf(const RunResult& result) {
   if (result.story.empty()) {
-    return {SectionKind::kEvents, "the events before it",
+    // The calls of a simulated disk (lab S) are no events of a machine, so only the log tells them.
+    const bool tells_disk = result.is_about_saves && result.evidence.events.empty();
+    return {tells_disk ? SectionKind::kStory : SectionKind::kEvents, "the events before it",
             LinesOf(LastOf(result.last_news, kMostEvents))};
   }
   ReportSection story = {SectionKind::kStory, "what led to the failure"};
@@ -197,15 +199,15 @@ std::string FormatWarnings(const std::vector<Warning>& warnings) {
 
 std::vector<ReportSection> BuildReport(const RunResult& result, const std::string& name,
                                        const RunOptions& options, const std::string& replay) {
-  const std::string headline = absl::StrFormat("%s: %s, seed %d, %s", VerdictName(result.verdict),
-                                               name, options.seed, MomentOfEnd(result));
+  const std::string headline =
+      absl::StrFormat("%s: %s, seed %d", VerdictName(result.verdict), name, options.seed);
   const BrokenRule& rule = result.rule;
 
   std::vector<ReportSection> report;
   const auto add = [&report](ReportSection section) {
     AddSection(WithinByteLimit(std::move(section)), &report);
   };
-  add({SectionKind::kHeadline, "", {headline}});
+  add({SectionKind::kHeadline, MomentOfEnd(result), {headline}});
   add({SectionKind::kEarlierWarnings, "this came before the failure, and may be its cause",
        WarningLines(result.warnings, /*may_explain_failure=*/true)});
   add(MisuseOf(result));
@@ -215,7 +217,6 @@ std::vector<ReportSection> BuildReport(const RunResult& result, const std::strin
        LinesOf(rule.sentence)});
   add(FactsOf(result.diagnosis));
   add({SectionKind::kFibers, "blocked fibers", LinesOf(result.fibers)});
-  add({SectionKind::kCode, "your code at these events", DescribeActs(result.acts)});
   add({SectionKind::kBacktrace, "where it happened", LinesOf(Folded(result.backtrace))});
   add(SideFindingsOf(result));
   add({SectionKind::kStates, "server state, inferred from messages", LinesOf(result.states)});
@@ -229,7 +230,9 @@ std::vector<ReportSection> BuildReport(const RunResult& result, const std::strin
   // After a grave C++ error, any variable may be wrong, and a hint would lead to correct code.
   if (!races::IsCertain(result.misuse)) {
     add(HintOf(result.diagnosis));
-    AddVariableEvidence(result.evidence, replay, &report);
+    VariableEvidence evidence = result.evidence;
+    for (ReportSection& section : evidence.sections) section = WithinByteLimit(std::move(section));
+    AddVariableEvidence(evidence, replay, &report);
   }
   return report;
 }

@@ -55,7 +55,6 @@ inline constexpr std::pair<Kind, int64_t> kPriorities[] = {{Kind::kHeadline, 1},
                                                            {Kind::kFacts, 9},
                                                            {Kind::kDetail, 6},
                                                            {Kind::kRule, 2},
-                                                           {Kind::kCode, 7},
                                                            {Kind::kStory, 10}};
 
 inline bool IsCommand(Kind kind) {
@@ -80,7 +79,9 @@ inline std::string Abbreviated(const std::string& line, size_t most) {
 }
 
 inline std::string TextOfLine(const ReportSection& section, const std::string& line) {
-  if (section.kind == Kind::kHeadline) return Fitted(line) + "\n";
+  // The title of a headline is the moment of the failure, such as "at 0.341 s of virtual time".
+  if (section.kind == Kind::kHeadline)
+    return Fitted(section.title.empty() ? line : absl::StrCat(line, ", ", section.title)) + "\n";
   if (section.kind == Kind::kMessage) return Wrapped(line, "  ");
   if (IsCommand(section.kind))
     return FittedCommand(absl::StrCat("  ", section.title, ": ", line)) + "\n";
@@ -89,7 +90,8 @@ inline std::string TextOfLine(const ReportSection& section, const std::string& l
 
 inline std::string TextOfSection(const ReportSection& section) {
   if (section.lines.empty()) return "";
-  const bool has_title_row = !section.title.empty() && !IsCommand(section.kind);
+  const bool has_inline_title = IsCommand(section.kind) || section.kind == Kind::kHeadline;
+  const bool has_title_row = !section.title.empty() && !has_inline_title;
   std::string text = has_title_row ? Fitted("  " + section.title) + ":\n" : "";
   for (const std::string& line : section.lines) text += TextOfLine(section, line);
   return text;
@@ -168,14 +170,15 @@ inline void AddSection(ReportSection section, std::vector<ReportSection>* report
   report->insert(place, std::move(section));
 }
 
-// `replay` is the command that repeats the run. A hint in the evidence replaces the judge's guess,
-// even if it is empty, and its facts come before the judge's.
+// `replay` is the command that repeats the run. The evidence's guess, story and further events replace
+// the judge's, so that no event is told twice. Even an empty guess does. Its facts come before the judge's.
 inline void AddVariableEvidence(const VariableEvidence& evidence, const std::string& replay,
                                 std::vector<ReportSection>* report) {
-  const auto is_hint = [](const ReportSection& it) {
-    return it.kind == ReportSection::Kind::kHint;
-  };
-  if (std::ranges::any_of(evidence.sections, is_hint)) std::erase_if(*report, is_hint);
+  using enum ReportSection::Kind;
+  for (const ReportSection::Kind kind : {kHint, kWrites, kEvents}) {
+    const auto is_of_kind = [kind](const ReportSection& it) { return it.kind == kind; };
+    if (std::ranges::any_of(evidence.sections, is_of_kind)) std::erase_if(*report, is_of_kind);
+  }
   for (ReportSection& section : *report) {
     const bool shows_state =
         section.kind == ReportSection::Kind::kCommand && section.title == kStateCommandTitle;

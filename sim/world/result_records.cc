@@ -9,6 +9,7 @@
 
 #include "absl/strings/str_cat.h"
 #include "absl/strings/str_join.h"
+#include "absl/strings/strip.h"
 #include "labgob/labgob.h"
 #include "sim/failed_asserts.h"
 #include "sim/races/misuse.h"
@@ -19,6 +20,7 @@
 #include "sim/world/own_code.h"
 #include "sim/world/recorded_variables.h"
 #include "sim/world/scripted_run.h"
+#include "sim/world/seen_events.h"
 #include "sim/world/situation.h"
 #include "sim/world/symbolize.h"
 #include "viewer/story.h"
@@ -75,8 +77,11 @@ void AddEvidence(World& world, const Failure& failure, RunResult* result) {
   if (failure.verdict == Verdict::kLiveness)
     result->fibers = FibersToBlame(world, failure.diagnosis);
   result->is_about_saves = failure.rule != nullptr && failure.rule->subject == Rule::kAboutSaves;
-  result->acts = world.acts().Behind(failure);
-  for (Act& act : result->acts) act.name = world.evidence().NameOf(act.node);
+  Failure with_acts = failure;
+  const std::string sentence = std::string(absl::StripPrefix(failure.message, failure.context));
+  if (const auto act = variables::SeenEvents::OfThisRun().ActOfWarning(sentence))
+    with_acts.diagnosis.acts.push_back(*act);
+  result->acts = world.acts().Behind(with_acts);
   if (!failure.lines.empty()) {
     // The story shows such a restart as an event.
     if (result->diagnosis.seen.empty()) result->diagnosis.summary = "";
@@ -174,7 +179,10 @@ std::vector<std::string*> TextsOf(RunResult* result) {
   for (ReportSection& section : result->evidence.sections) {
     for (std::string& line : section.lines) texts.push_back(&line);
   }
-  for (StoryEvent& event : result->evidence.events) texts.push_back(&event.heading);
+  for (StoryEvent& event : result->evidence.events) {
+    texts.push_back(&event.heading);
+    for (StoryRow& row : event.rows) texts.push_back(&row.place);
+  }
   for (Slip& slip : result->slips) texts.push_back(&slip.message);
   for (auto* events : {&result->story, &result->seen}) {
     for (ToldEvent& event : *events) texts.push_back(&event.sentence);
@@ -248,6 +256,7 @@ RunResult ReadResult(std::string_view bytes) {
   result.backtrace = Symbolize(result.frames, shows_framework);
   result.places = PlacesOfFrames(result.frames, shows_framework);
   ReplaceMarks(TextsOf(&result));
+  variables::LayOutStory(&result);
   // Different marks may have named the same line.
   for (const Warning& warning : std::exchange(result.warnings, {}))
     AddWarningOnce(warning, &result.warnings);

@@ -7,6 +7,7 @@
 #include <filesystem>
 #include <fstream>
 #include <functional>
+#include <iterator>
 #include <utility>
 
 #include "absl/strings/ascii.h"
@@ -21,12 +22,6 @@ namespace sim {
 namespace {
 
 using StoryLines = std::vector<std::string>;
-
-constexpr size_t kMostStoryEvents = 5;
-// With the rows around it, a story of this length fills the usual screen of 16 rows.
-constexpr size_t kUsualStoryRows = 9;
-// The second event may go beyond that, because one event alone rarely shows a contradiction.
-constexpr size_t kMostStoryRows = 12;
 
 // A report indents each line of a section by up to four columns.
 constexpr size_t kSectionIndent = 4;
@@ -83,10 +78,9 @@ void AddCrash(const StoryLines& backtrace, const StoryLines& places, StoryEvent*
 }
 
 // The place goes to the right of the first line that has room for it, or else on a line of its own.
-void AddRow(const StoryRow& row, StoryLines* lines) {
+void AddRow(const StoryRow& row, std::string quote, StoryLines* lines) {
   const size_t width = StoryWidths().row;
   StoryLines texts = {row.text};
-  std::string quote = row.is_quoted ? SourceAt(row.place) : "";
   if (quote.size() + 2 > width) {
     const size_t end = std::min(quote.rfind(' ', width - 2), width - 2);
     texts.push_back("| " + quote.substr(0, end));
@@ -96,7 +90,7 @@ void AddRow(const StoryRow& row, StoryLines* lines) {
   std::erase(texts, "");
 
   const std::string code =
-      row.place.empty() ? "" : absl::StrCat(row.function, " (", row.place, ")");
+      row.function.empty() ? row.place : absl::StrCat(row.function, " (", row.place, ")");
   const auto room_for = [&](const std::string& right) {
     return std::ranges::find_if(texts,
                                 [&](auto& it) { return it.size() + 2 + right.size() <= width; });
@@ -114,18 +108,32 @@ void AddRow(const StoryRow& row, StoryLines* lines) {
   for (const std::string& text : texts) lines->push_back(std::string(kRowIndent, ' ') + text);
 }
 
-StoryLines LinesOfEvent(const StoryEvent& event) {
-  StoryLines lines = {absl::StrFormat("%*.3fs %s", kTimeColumns - 2,
-                                      static_cast<double>(event.at_ns) / 1e9, event.heading)};
-  for (const StoryRow& row : event.rows) AddRow(row, &lines);
-  return lines;
+// The judge has seen where an output came from, but only as addresses.
+void NameCodeOfActs(const std::vector<Act>& acts, StoryEvent* event) {
+  for (StoryRow& row : event->rows) {
+    for (size_t i = 0; i < acts.size(); ++i) {
+      if (row.place != PlaceholderOfAct(i)) continue;
+      const std::vector<Frame>& frames = acts[i].origins.front().frames;
+      const StoryLines own = SymbolizeOwn({frames}).front();
+      row.place = own.empty() ? "" : OwnPlaceOfFrames(frames);
+      if (!own.empty()) row.function = RowOfFrame(own.front(), row.place).function;
+    }
+  }
 }
 
-StoryLines InOrderOfTime(std::vector<StoryEvent> events) {
-  std::ranges::sort(events, {}, [](const StoryEvent& it) { return std::pair(it.at_ns, it.order); });
+// `source_at` returns the text of a line, or "".
+template <class Function>
+StoryLines LinesOfEvent(const StoryEvent& event, Function source_at) {
   StoryLines lines;
-  for (const StoryEvent& event : events)
-    std::ranges::move(LinesOfEvent(event), std::back_inserter(lines));
+  if (!event.heading.empty()) {
+    lines.push_back(absl::StrFormat("%*.3fs %s", kTimeColumns - 2,
+                                    static_cast<double>(event.at_ns) / 1e9, event.heading));
+  }
+  for (const StoryRow& row : event.rows) {
+    const std::string quote = row.is_quoted ? source_at(row.place) : "";
+    // Without its quote, a line that the sentence names would only be named again.
+    if (!event.heading.empty() || !quote.empty()) AddRow(row, quote, &lines);
+  }
   return lines;
 }
 
@@ -138,26 +146,33 @@ StoryWidths::StoryWidths() {
   row = columns - kSectionIndent - kRowIndent;
 }
 
-void LayOutEvents(const StoryLines& backtrace, const StoryLines& places,
-                  VariableEvidence* evidence) {
-  std::vector<StoryEvent> story;
-  std::vector<StoryEvent> further;
-  size_t rows = 0;
-  for (StoryEvent& event : std::exchange(evidence->events, {})) {
-    if (event.has_stopped) AddCrash(backtrace, places, &event);
-    const size_t needed = rows + LinesOfEvent(event).size();
-    const bool has_room =
-        story.empty() ||
-        needed <= (story.size() == 1 ? kMostStoryRows : kUsualStoryRows + story.size() / 2);
-    const bool is_told = event.is_marked && has_room && story.size() < kMostStoryEvents;
-    if (is_told) rows = needed;
-    (is_told ? story : further).push_back(std::move(event));
+size_t CountStoryRows(const StoryEvent& event) {
+  constexpr size_t kRowsOfCrash = 3;
+  const auto any_source = [](const std::string&) {
+    return std::string(StoryWidths().row / 2, 'x');
+  };
+  return LinesOfEvent(event, any_source).size() + (event.has_stopped ? kRowsOfCrash : 0);
+}
+
+std::string PlaceholderOfAct(size_t number) { return absl::StrCat("the place of act ", number); }
+
+void LayOutEvents(bool quotes, RunResult* result) {
+  std::vector<StoryEvent>& events = result->evidence.events;
+  std::ranges::sort(events, {}, [](const StoryEvent& it) { return std::pair(it.at_ns, it.order); });
+  const auto source_at = [quotes](const std::string& place) {
+    return quotes && !OwnSourcePath(place).empty() ? SourceAt(place) : "";
+  };
+  ReportSection story = {ReportSection::Kind::kWrites, "what happened"};
+  ReportSection further = {ReportSection::Kind::kEvents, "further events"};
+  for (StoryEvent& event : events) {
+    if (event.has_stopped) AddCrash(result->backtrace, result->places, &event);
+    NameCodeOfActs(result->acts, &event);
+    std::ranges::move(LinesOfEvent(event, source_at),
+                      std::back_inserter(event.is_marked ? story.lines : further.lines));
   }
-  using enum ReportSection::Kind;
-  if (!story.empty())
-    evidence->sections.push_back({kWrites, "what happened", InOrderOfTime(story)});
-  if (!further.empty())
-    evidence->sections.push_back({kEvents, "further events", InOrderOfTime(further)});
+  std::erase_if(events, std::not_fn(&StoryEvent::is_marked));
+  if (!story.lines.empty()) result->evidence.sections.push_back(std::move(story));
+  if (!further.lines.empty()) result->evidence.sections.push_back(std::move(further));
 }
 
 }  // namespace sim

@@ -1,16 +1,16 @@
 // Part of Raftlab, under the MIT License (see LICENSE).
 //
 // Lays out the events of a failure's story (event_words.h), with quotes from the student's files. The
-// parent of the recorded run does this, because the run itself must not read real files.
+// parent of the run does this, because the run itself must neither read real files nor start addr2line.
 
 #ifndef RAFTLAB_SIM_WORLD_STORY_TEXT_H_
 #define RAFTLAB_SIM_WORLD_STORY_TEXT_H_
 
 #include <cstddef>
 #include <string>
-#include <vector>
 
 #include "sim/report_section.h"
+#include "sim/world/run.h"
 
 namespace sim {
 
@@ -22,11 +22,16 @@ struct StoryWidths {
   size_t row;
 };
 
-// Replaces the evidence's events by two sections, in the order of time: the story, which has as many of
-// the marked events as a screen has room for, and the further events. `backtrace` and `places` are
-// those of the run's result.
-void LayOutEvents(const std::vector<std::string>& backtrace, const std::vector<std::string>& places,
-                  VariableEvidence* evidence);
+// The rows that the event will need, if each quote fits into one.
+size_t CountStoryRows(const StoryEvent& event);
+
+// Stands in a row for the place of RunResult::acts[number], until LayOutEvents looks that place up.
+std::string PlaceholderOfAct(size_t number);
+
+// Adds two sections to the result's evidence, each in the order of time: the story, and the further
+// events. Only the events of the story remain in the evidence, with their real places.
+// A server chooses the paths in its debug information, so `quotes` must be false if it is not trusted.
+void LayOutEvents(bool quotes, RunResult* result);
 
 }  // namespace sim
 

@@ -5,18 +5,17 @@
 #include <algorithm>
 #include <iterator>
 #include <set>
+#include <tuple>
 #include <utility>
 
 #include "absl/strings/ascii.h"
 #include "absl/strings/escaping.h"
-#include "absl/strings/match.h"
 #include "absl/strings/str_cat.h"
 #include "absl/strings/str_join.h"
 #include "absl/strings/str_replace.h"
 #include "absl/strings/str_split.h"
 #include "labgob/labgob.h"
 #include "sim/world/report_layout.h"
-#include "sim/world/world.h"
 
 namespace sim::variables {
 namespace {
@@ -26,6 +25,7 @@ using layout_internal::Abbreviated;
 constexpr size_t kShortValue = 28;
 constexpr size_t kLongestValue = 56;
 constexpr size_t kMostFieldChars = 600;  // before the empty members of a struct are left out
+constexpr size_t kMostFieldRows = 4;     // a server may send any struct
 
 std::string Items(size_t count) { return absl::StrCat(count, count == 1 ? " item" : " items"); }
 
@@ -46,7 +46,7 @@ std::pair<std::string, std::string> DifferingParts(std::string before, std::stri
 std::string ResizeWords(const std::string& name, const Detail& first, const Detail& last) {
   const bool only_adds = &first == &last && last.before.empty();
   const bool has_all_items = only_adds && last.old_size == 0;
-  const bool is_short = last.after.size() <= kLongestValue && !last.after.ends_with(" more");
+  const bool is_short = last.after.size() <= kLongestValue;
   const bool adds_one = only_adds && last.new_size == last.old_size + 1;
   if (adds_one && is_short) return absl::StrCat(name, "[", last.position, "] = ", last.after);
   if (has_all_items && is_short) return absl::StrCat(name, " = [", last.after, "]");
@@ -85,10 +85,45 @@ std::string WithoutEmptyMembers(std::string text) {
   return text;
 }
 
-std::string Joined(const std::vector<labgob::DescribedField>& fields) {
-  return absl::StrJoin(fields, " ", [](std::string* out, const labgob::DescribedField& field) {
-    absl::StrAppend(out, field.name, field.name.empty() ? "" : "=", field.text);
-  });
+// `{index: 9, commands: ["a", "b"]}` becomes `{index: 9, commands: [...]}`.
+std::string WithoutLists(const std::string& text) {
+  std::string kept;
+  int depth = 0;
+  bool is_quoted = false;
+  for (size_t i = 0; i < text.size(); ++i) {
+    const size_t length = is_quoted && text[i] == '\\' ? 2 : 1;
+    if (text[i] == '"') is_quoted = !is_quoted;
+    if (!is_quoted && text[i] == ']' && depth > 0) --depth;
+    if (depth == 0) kept += text.substr(i, length);
+    if (!is_quoted && text[i] == '[' && depth++ == 0 && text[i + 1] != ']') kept += "...";
+    i += length - 1;
+  }
+  return kept;
+}
+
+std::string FieldWords(const labgob::DescribedField& field) {
+  return absl::StrCat(field.name, field.name.empty() ? "" : "=", field.text);
+}
+
+// Shrinks the fields that say least for their length, until the rest fits or nothing is left to shrink.
+void ShrinkFields(size_t lead, size_t width, std::vector<labgob::DescribedField>* fields) {
+  const auto exceeds = [&](size_t rows) {
+    size_t columns = lead;
+    for (const labgob::DescribedField& field : *fields) columns += FieldWords(field).size() + 1;
+    return columns > rows * width + 1;
+  };
+  for (labgob::DescribedField& field : *fields) {
+    if (exceeds(1) && field.items > 0U && field.text.size() > kShortValue / 2)
+      field.text = '[' + Items(*field.items) + ']';
+    if (exceeds(1) && field.text.starts_with('{')) field.text = WithoutLists(field.text);
+  }
+  for (labgob::DescribedField& field : *fields) {
+    if (exceeds(1) && field.text.starts_with('"'))
+      field.text = Abbreviated(field.text, kShortValue);
+  }
+  for (labgob::DescribedField& field : *fields) {
+    if (exceeds(2)) field.text = Abbreviated(WithoutEmptyMembers(std::move(field.text)), width * 2);
+  }
 }
 
 // Terms, indices and serial numbers are shorter.
@@ -140,7 +175,7 @@ std::string_view ShortPath(std::string_view path) {
 
 // A number stands for a machine if it occurs in its first two different requests of one method. Other
 // machines only pass it on, so the first sender counts.
-Aliases FindAliases(const Stream& stream) {
+Aliases FindAliases(const Stream& stream, absl::FunctionRef<std::string(NodeId)> name_of) {
   struct Sample {
     std::string_view first;
     std::set<std::string> numbers;
@@ -172,7 +207,7 @@ Aliases FindAliases(const Stream& stream) {
   for (const auto& [node, sample] : in_order) {
     // Of several numbers, any may be something else, such as the id of a request.
     if (sample->numbers.size() != 1) continue;
-    const std::string name = World::Current().evidence().NameOf(node);
+    const std::string name = name_of(node);
     // One request alone counts only for a client, which has a name.
     if (sample->is_complete || name != absl::StrCat("n", node))
       aliases.emplace(*sample->numbers.begin(), '<' + name + '>');
@@ -180,43 +215,27 @@ Aliases FindAliases(const Stream& stream) {
   return aliases;
 }
 
-std::string FieldsWithin(std::string_view bytes, size_t width, const Aliases& aliases,
-                         NodeId sender) {
-  using Field = labgob::DescribedField;
-  std::vector<Field> fields = labgob::DescribeFields(bytes, kMostFieldChars);
-  for (Field& field : fields)
+std::vector<std::string> FieldRows(const std::string& lead, std::string_view bytes, size_t width,
+                                   const Aliases& aliases) {
+  std::vector<labgob::DescribedField> fields = labgob::DescribeFields(bytes, kMostFieldChars);
+  if (fields.empty()) return {lead};
+  for (labgob::DescribedField& field : fields)
     field.text = absl::StrReplaceAll(WithoutTypeNames(field.text), aliases);
-  const auto excess = [&] {
-    return Joined(fields).size() - std::min(Joined(fields).size(), width);
-  };
-  // The heading names the sender already.
-  if (excess() > 0) {
-    std::erase_if(fields, [sender](const Field& field) {
-      return sender != kJudge && field.name.ends_with("_id") && field.text == absl::StrCat(sender);
-    });
+  std::vector<std::string> rows = {lead.empty() ? "" : lead + ":"};
+  ShrinkFields(lead.empty() ? 0 : lead.size() + 2, width, &fields);
+  for (const labgob::DescribedField& field : fields) {
+    std::vector<std::string> parts = {FieldWords(field)};
+    if (parts.front().size() > width) parts = absl::StrSplit(FieldWords(field), ' ');
+    for (const std::string& part : parts) {
+      if (!rows.back().empty() && rows.back().size() + 1 + part.size() > width) rows.emplace_back();
+      absl::StrAppend(&rows.back(), rows.back().empty() ? "" : " ", Abbreviated(part, width));
+    }
   }
-  for (Field& field : fields) {
-    if (excess() > 0 && field.items > 0U && field.text.size() > kShortValue / 2)
-      field.text = '[' + Items(*field.items) + ']';
+  if (rows.size() > kMostFieldRows) {
+    rows.resize(kMostFieldRows);
+    rows.back() = "...";
   }
-  for (Field& field : fields) {
-    if (excess() > 0) field.text = WithoutEmptyMembers(std::move(field.text));
-  }
-  // A false flag is often the point of a message, so it stays.
-  for (const char* const empty : {"\"\"", "{}", "[]", "0"}) {
-    if (excess() > 0) std::erase_if(fields, [empty](const Field& it) { return it.text == empty; });
-  }
-  for (Field& field : fields) {
-    if (excess() > 0 && field.text.starts_with('"'))
-      field.text = Abbreviated(field.text, kShortValue / 2);
-  }
-  // The first fields mostly say what a message is about. Only a long one is worth showing in part.
-  for (size_t kept = fields.size(); kept > 1 && excess() > 0; --kept) {
-    if (fields[kept - 1].text.size() >= excess() + kShortValue) break;
-    fields.resize(kept);
-    fields.back() = {"", "..."};
-  }
-  return Abbreviated(Joined(fields), width);
+  return rows;
 }
 
 std::string JoinedWithin(const std::vector<std::string>& texts, size_t width) {

@@ -18,6 +18,7 @@
 #include "sim/warning_outputs.h"
 #include "sim/world/busy_time.h"
 #include "sim/world/diagnoser.h"
+#include "sim/world/seen_events.h"
 #include "sim/world/signals.h"
 #include "sim/world/situation.h"
 
@@ -154,14 +155,18 @@ void World::StepNode(NodeId id) {
   const NodeInStep in_step(id);
   if (recording() != nullptr) recording()->BeginStep(id);
   const bool is_timeout = node.inbox.empty();
+  if (trace_.verbose())
+    variables::SeenEvents::OfThisRun().BeginStep(id, {now_, trace_.last_line(), now_}, node.inbox);
   StepResult result = host_->Step(id, now_, std::exchange(node.inbox, {}));
   if (is_timeout && trace_.verbose()) evidence_.equal_timeouts.NoteTimeout(id, now_, result);
   if (after_step_) after_step_(id);
   if (result.clock - now_ >= kLongestStep) BusyTimes()[id] += result.clock - now_;
   node.busy_until = result.clock;
   for (Output& output : result.outputs) {
-    if (output.kind <= Output::Kind::kEvent)
+    if (output.kind <= Output::Kind::kEvent) {
       evidence_.acts.Begin(id, output, trace_.last_line() + 1);
+      if (trace_.verbose()) variables::SeenEvents::OfThisRun().AddOutput(output);
+    }
     const bool goes_on = HandleOutput(id, output);
     evidence_.acts.End(trace_.last_line());
     if (!goes_on) return;
@@ -247,14 +252,15 @@ void World::RecordPersist(NodeId id, Output& output) {
         return text;
       });
   node.disk.state = std::move(output.bytes);
-  if (output.has_extra && trace_.verbose() && output.extra != node.disk.snapshot)
-    evidence_.AddTurn(output.at, id, "saved a snapshot");
+  const bool is_new_snapshot =
+      output.has_extra && trace_.verbose() && output.extra != node.disk.snapshot;
+  if (is_new_snapshot) evidence_.AddTurn(output.at, id, "saved a snapshot");
   if (output.has_extra) node.disk.snapshot = std::move(output.extra);
   if (recording() == nullptr) return;
   const absl::StatusOr<std::string> state = labgob::Describe(node.disk.state, kShownStateBytes);
   const int64_t text =
       recording()->Text(state.ok() ? *state : absl::StrCat(node.disk.state.size(), " bytes"));
-  recording()->Add("saved", id, text, node.disk.snapshot.size());
+  recording()->Add("saved", id, text, node.disk.snapshot.size(), is_new_snapshot);
 }
 
 Nanos World::now() const { return Machine::Current() == &judge_ ? judge_.clock() : now_; }
@@ -294,6 +300,10 @@ void World::Boot(NodeId id, int servers, std::string config) {
     } else {
       recording()->Add("change", id, "power", kBoots, 0);
     }
+  }
+  if (trace_.verbose()) {
+    variables::SeenEvents::OfThisRun().Boot(id, {now(), trace_.last_line(), now()},
+                                            !node.disk.snapshot.empty());
   }
   host_->Boot({.node = id,
                .servers = servers,

@@ -9,7 +9,7 @@
 
 #include "absl/strings/str_cat.h"
 #include "sim/check.h"
-#include "sim/world/event_choice.h"
+#include "sim/world/recorded_variables.h"
 #include "sim/world/situation.h"
 #include "tests/cluster/basic_cluster.h"
 #include "tests/harness/start_over.h"

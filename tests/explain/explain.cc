@@ -217,7 +217,7 @@ class Explainer {
     if (likely_.has_value()) run.also_tell = likely_->line;
     sim::RunResult result = sim::RunInChild(run, BodyOf(test_));
     told_ = result;
-    told_.evidence = inspection_.evidence;
+    if (!inspection_.evidence.sections.empty()) told_.evidence = inspection_.evidence;
     for (const sim::ToldEvent& told : result.story) {
       if (told.is_mark) broken_.insert(told.line);
     }
@@ -266,7 +266,6 @@ class Explainer {
     result.message = failed_.message;
     result.rule = failed_.rule;
     result.diagnosis = told_.diagnosis;
-    result.acts = told_.acts;
     if (sim::variables::HasQuery()) result.evidence = inspection_.evidence;
     result.context = failed_.context;
     WritePicture(page, test_, best_, result,
@@ -302,8 +301,7 @@ class Explainer {
   // The story replaces the other sections of the report.
   std::vector<sim::ReportSection> SectionsWithEvidence() const {
     using enum sim::ReportSection::Kind;
-    const std::set kept = {kFacts,           kCode, kBacktrace, kWrites, kHint, kSeparateMistake,
-                           kVariablesCommand};
+    const std::set kept = {kFacts, kBacktrace, kWrites, kHint, kSeparateMistake, kVariablesCommand};
     std::vector<sim::ReportSection> report =
         sim::BuildReport(told_, test_.about.name, best_, ReplayCommand(test_, best_));
     std::erase_if(report, [&kept](const auto& section) { return !kept.contains(section.kind); });

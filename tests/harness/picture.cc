@@ -2,6 +2,7 @@
 
 #include "tests/harness/picture.h"
 
+#include <algorithm>
 #include <fstream>
 #include <iostream>
 #include <utility>
@@ -25,6 +26,22 @@ void OpenAtEvidence(const sim::VariableEvidence& evidence, viewer::About* about)
     if (section.kind != sim::ReportSection::Kind::kWrites) continue;
     about->evidence.insert(about->evidence.end(), section.lines.begin(), section.lines.end());
   }
+}
+
+// The lines that the terminal's story names, in the form of a backtrace. Those that it quotes come first.
+std::vector<std::string> PlacesOfStory(const sim::VariableEvidence& evidence) {
+  std::vector<std::string> places;
+  for (const bool is_quoted : {true, false}) {
+    for (const sim::StoryEvent& event : evidence.events) {
+      for (const sim::StoryRow& row : event.rows) {
+        if (row.place.empty() || row.is_quoted != is_quoted) continue;
+        const std::string place =
+            row.function.empty() ? row.place : row.place + " " + row.function + "()";
+        if (std::ranges::count(places, place) == 0) places.push_back(place);
+      }
+    }
+  }
+  return places;
 }
 
 }  // namespace
@@ -75,7 +92,7 @@ void WritePicture(const std::string& path, const LabTest& test, const sim::RunOp
                          .places = result.backtrace,
                          .replay = ReplayCommand(test, options),
                          .likely = likelihood.line};
-  for (const std::string& line : sim::DescribeActs(result.acts)) about.places.push_back(line);
+  if (about.places.empty()) about.places = PlacesOfStory(result.evidence);
   if (!result.misuse.empty()) about.details.push_back(sim::DescribeMisuse(result.misuse));
   for (const sim::Race& race : result.races) about.details.push_back(sim::DescribeRace(race));
   for (const auto& [at, part] : likelihood.points) about.curve.push_back({at, part});

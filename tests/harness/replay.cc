@@ -304,8 +304,15 @@ void AddEvidenceOfVariables(const Request& request, sim::RunResult* result) {
   if (!has_failed || !sim::variables::CanBeInspected(*result)) return;
   const bool is_for_public = request.options.record_run && !sim::variables::HasQuery();
   if (is_for_public) return;
-  result->evidence =
+  sim::VariableEvidence recorded =
       sim::variables::InspectRepeat(request.options, BodyOf(*request.test), result->hash).evidence;
+  // If the recorder has given up, the judge's own story stays.
+  if (recorded.events.empty()) {
+    recorded.events = result->evidence.events;
+    for (const sim::ReportSection& section : result->evidence.sections)
+      recorded.sections.push_back(section);
+  }
+  result->evidence = std::move(recorded);
 }
 
 // The part of ./lab test's last screen that depends only on this run.

@@ -387,7 +387,8 @@ std::string KvClients::DescribeEntries(const std::vector<size_t>& operations) {
   std::set<std::string> described = {""};
   for (const size_t operation : operations) {
     const KvInput& input = history_[operation].input;
-    if (!described.insert(input.value).second) continue;
+    // A value that equals its key would also be found in the entry of a Get.
+    if (input.value == input.key || !described.insert(input.value).second) continue;
     for (const Cluster* servers : CarriedOutBy(static_cast<int>(history_[operation].client))) {
       const std::vector<std::string> entries = servers->EntriesWith(input.value);
       if (entries.empty()) continue;

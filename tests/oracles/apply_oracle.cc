@@ -262,6 +262,9 @@ std::vector<std::string> ApplyOracle::EntriesWith(std::string_view text) const {
   std::vector<std::string> entries;
   for (const Committed& entry : committed_) {
     if (entry.msg.data.find(text) == std::string::npos) continue;
+    // A short text also occurs in the names of the fields, and in other values.
+    const auto fields = labgob::Describe(entry.msg.data, 4 * entry.msg.data.size() + 1000);
+    if (fields.ok() && fields->find('"' + std::string(text) + '"') == std::string::npos) continue;
     entries.push_back(absl::StrFormat("%d/%d", entry.msg.term, entry.msg.index));
   }
   return entries;

@@ -189,13 +189,15 @@ void Director::CheckAdopts(const Call& refusal) {
   const int64_t term = cluster_.GetState(refusal.from)->term;
   if (term >= told) return;
   if (!is_prompt) return WarnOfIgnoredTerm(cluster_, refusal);
-  cluster_.Fail(
+  sim::Failure failure = sim::FailureOf(
       raft_rules::kNewestTerm,
       absl::StrFormat(
           "n%d learned of term %d at %.3f s, when n%d rejected its %s, but is still in term %d. "
           "Adopt a newer term from replies, too (Figure 2, Rules for All Servers, rule 2)",
           refusal.from, told, told_at, refusal.to, absl::StripPrefix(refusal.method, "Raft."),
           term));
+  failure.diagnosis.marks = {{refusal.from, sim::EventMark::On::kReply, refusal.id}};
+  cluster_.Fail(std::move(failure));
 }
 
 int64_t Director::ShareTerms(int one, int other) {

@@ -351,7 +351,10 @@ class Trial {
   }
 
   [[noreturn]] void Report(const sim::Rule& rule, const std::string& what) {
-    cluster_.Fail(rule, Describe() + ". " + what);
+    sim::Failure failure = sim::FailureOf(rule, Describe() + ". " + what);
+    failure.diagnosis.marks = {
+        {.node = IsRequest(message_) ? message_.to : message_.from, .call = message_.id}};
+    cluster_.Fail(std::move(failure));
   }
 
   Cluster& cluster_;

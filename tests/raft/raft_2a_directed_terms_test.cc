@@ -235,6 +235,7 @@ LAB_TEST(Raft2A, RefusalTeachesTerm, 3, "A server adopts a newer term from a rep
                    absl::StrFormat("n%d asked n%d for its vote", behind, ahead));
     const int64_t asked = ReadVoteRequest(*director.LastSent(refused)).term;
     const int64_t told = ReadVoteReply(*director.LastSent(refused)).term;
+    const uint64_t refusal = director.LastSent(refused)->id;
     const double told_at = Seconds(world.now());
     SleepMillis(20);
     // A server may stand again at once, and win. Then no later election follows.
@@ -256,11 +257,14 @@ LAB_TEST(Raft2A, RefusalTeachesTerm, 3, "A server adopts a newer term from a rep
         },
         absl::StrFormat("n%d started an election again", behind));
     if (stands_in > told) return true;
-    cluster.Fail(raft_rules::kNewestTerm,
-                 absl::StrFormat("n%d learned of term %d at %.3f s, when n%d rejected its vote "
-                                 "request, but then started an election in term %d. Adopt a newer "
-                                 "term from replies, too (Figure 2, Rules for All Servers, rule 2)",
-                                 behind, told, told_at, ahead, stands_in));
+    sim::Failure failure = sim::FailureOf(
+        raft_rules::kNewestTerm,
+        absl::StrFormat("n%d learned of term %d at %.3f s, when n%d rejected its vote "
+                        "request, but then started an election in term %d. Adopt a newer "
+                        "term from replies, too (Figure 2, Rules for All Servers, rule 2)",
+                        behind, told, told_at, ahead, stands_in));
+    failure.diagnosis.marks = {{behind, sim::EventMark::On::kReply, refusal}};
+    cluster.Fail(std::move(failure));
   });
 }
 

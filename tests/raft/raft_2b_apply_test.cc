@@ -164,6 +164,11 @@ int64_t KnownCommit(const Director& director, size_t from, int leader, int serve
   if (!leads) {
     failure.diagnosis = {.step = raft_guesses::kFollowerAppliesNothing.Text(), .servers = {server}};
   }
+  failure.diagnosis.marks = {
+      {.node = server,
+       .on = leads ? sim::EventMark::On::kReply : sim::EventMark::On::kRequest,
+       .method = "AppendEntries",
+       .until = static_cast<sim::Nanos>(known_at * 1e9)}};
   cluster.Fail(std::move(failure));
 }
 

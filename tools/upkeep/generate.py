@@ -42,7 +42,7 @@ def generate(call: Call) -> int:
     programs = [f"{lab.folder}_{kind}" for kind in ("tests", "tests_loaded") for lab in labs]
     build = call.workspace.provide(["raftlab_staff", *programs, "raftlab_variables"]).build
 
-    # In this order: new costs show that a lab's runs have changed, and README's tables quote a report of a page.
+    # In this order: new costs show that a lab's runs have changed.
     results = {
         "the witnesses of known bugs": _write_witnesses(root, build, changes),
         "the costs of tests": _write_costs(build, labs),

@@ -18,7 +18,7 @@
 #include <utility>
 #include <vector>
 
-#include "sim/world/event_choice.h"
+#include "sim/world/incident.h"
 #include "sim/world/value_words.h"
 
 namespace tests::service {

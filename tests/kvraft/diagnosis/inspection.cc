@@ -58,8 +58,17 @@ void PointAtFirstWrite(Inspection* result) {
 sim::variables::ServiceWords::Receipt ReceiptIn(std::string_view bytes) {
   const raft::ApplyMsg msg = labgob::Decode<raft::ApplyMsg>(bytes).value_or(raft::ApplyMsg());
   if (msg.kind == raft::ApplyMsg::Kind::kSnapshot)
-    return {absl::StrCat("a snapshot through index ", msg.index), ""};
+    return {absl::StrCat("a snapshot through index ", msg.index), msg.data};
   return {absl::StrCat("entry ", msg.index), msg.data};
+}
+
+// What a restarted server lacks, its snapshot may have lacked already.
+void AddSnapshotOfRestart(const sim::variables::Stream& stream, Inspection* result) {
+  for (const Mark& mark : result->marks) {
+    if (!mark.event->trigger.has_snapshot) continue;
+    if (const auto save = LastNewSnapshot(stream, mark.event->node, mark.event->moment.at))
+      return result->origins.push_back(*save);
+  }
 }
 
 Inspection Inspect(const FieldHistory& history, const Incident& incident) {
@@ -100,7 +109,9 @@ void InspectService(Groups groups) {
                                                                 viewer::Recording*) {
     while (!stream.events.empty() && stream.events.front()->moment.line < first_line)
       stream.events = stream.events.subspan(1);
-    return Inspect(FieldHistory(stream, groups), incident);
+    Inspection result = Inspect(FieldHistory(stream, groups), incident);
+    AddSnapshotOfRestart(stream, &result);
+    return result;
   };
   sim::variables::SetServiceInspector(inspect, kReceiptReport);
   sim::AddGuesses(kvraft_guesses::kOfRules);

@@ -85,10 +85,14 @@ Finding DescribeRepeat(const FieldHistory& history, const ClientWork& write, con
                        const Change& second) {
   const std::string twice = linearizability::Quoted(write.written) + " was executed twice";
   Finding finding = {.facts = {twice + "."},
-                     .marks = {second.AsMark(/*is_decisive=*/true), first.AsMark()},
+                     .marks = {second.AsMark(), first.AsMark()},
                      .hint = kvraft_guesses::kExecutedTwice.Text(),
                      .is_explanation = true};
   const Change* const record = RecordOfSender(*first.step, StateAfter(*first.step));
+  // The statement is to blame only if it has run unguarded. A server that keeps a record has a check,
+  // and cannot recognise a retry that differs from the first try.
+  finding.marks.front().is_decisive =
+      record == nullptr && first.step->command == second.step->command;
   if (record == nullptr) return finding;
   const Change* const later = Lookup(StateAfter(*second.step->previous), record->path);
   finding.facts = {absl::StrFormat(

@@ -43,7 +43,7 @@ Concern ConcernOf(const Incident& incident) {
       {{&kNewestTerm, &kOldTerm, &kSaveTerm}, {kTerm}},
       {{&kCommitOwnTerm, &kFollowerCommit, &kApplyOrder, &kSnapshotOrder, &kPreviousEntry,
         &kApplyTerm, &kUpToDate, &kAppendOnly, &kKeepEntries, &kConflict, &kSaveEntries,
-        &kInstallDiscards, &kInstallKeeps},
+        &kInstallDiscards, &kInstallKeeps, &kLogSize},
        {kLog}},
       {{&kNextIndex, &kFastBackup, &kSameEntry, &kLogMatching, &kLeaderCompleteness, &kStartIndex,
         &kGivenCommands, &kSnapshotContent, &kAgreement, &kCatchUp},
@@ -71,10 +71,20 @@ std::string CulpritOf(const WrongWrite& wrong) {
                                                 : std::string(wrong.paths.front());
 }
 
-// The decisive mark comes first.
+// A handler that acknowledges too much may have appended correctly, and a write that a restart has
+// undone is correct in itself.
+bool IsLineProvenWrong(const WrongWrite& wrong) {
+  if (wrong.kind != WrongWrite::Kind::kWrite) return false;
+  return wrong.call == 0 || wrong.write->removed > 0;
+}
+
+// The wrong write comes first.
 std::vector<Mark> MarksOf(const WrongWrite& wrong, const sim::variables::Stream& stream) {
   std::vector<Mark> marks;
-  if (wrong.write != nullptr) marks.push_back(Mark::Of(*wrong.write));
+  if (wrong.write != nullptr) {
+    marks.push_back(Mark::Of(*wrong.write));
+    marks.back().is_decisive = IsLineProvenWrong(wrong);
+  }
   if (wrong.kind == WrongWrite::Kind::kRestart) {
     for (const Write* const write : wrong.where.event->writes) {
       if (write->is_initial && std::ranges::count(wrong.paths, write->path) > 0)
@@ -86,7 +96,6 @@ std::vector<Mark> MarksOf(const WrongWrite& wrong, const sim::variables::Stream&
         event->trigger.message == wrong.call && event->node == wrong.where.node;
     if (wrong.call != 0 && is_its_handler) marks.push_back({event});
   }
-  if (!marks.empty()) marks.front().is_decisive = true;
   return marks;
 }
 
@@ -99,6 +108,10 @@ class EvidenceChooser {
                     viewer::Recording* recording) {
     const WrongWrite* const cause = CauseAmong(findings);
     if (cause != nullptr) ShowCause(*cause, stream);
+    const bool is_explained = cause != nullptr && (IsLineProvenWrong(*cause) ||
+                                                   cause->kind == WrongWrite::Kind::kRestart);
+    // A crash has its own origins, in the fields that it has read.
+    if (!is_explained && !incident_.has_stopped) AddOrigins(stream);
     const WrongWrite* const other = OtherMistakeAmong(findings);
     if (other != nullptr) {
       result_.evidence.sections.push_back({ReportSection::Kind::kSeparateMistake,
@@ -162,8 +175,60 @@ class EvidenceChooser {
     evidence.sections = {{ReportSection::Kind::kFacts, sim::kFactsTitle, {fact}, pinned},
                          {ReportSection::Kind::kHint, sim::kGuessTitle, guess}};
     for (const auto* const line : {wrong.where.site.line, wrong.where.site.caller}) {
-      if (line != nullptr && wrong.kind == WrongWrite::Kind::kWrite)
-        evidence.places.push_back(line->Place());
+      if (line != nullptr && IsLineProvenWrong(wrong)) evidence.places.push_back(line->Place());
+    }
+  }
+
+  // The time of the accused server's last output that the failure is about. No later write has caused it.
+  sim::Nanos TimeOfSymptom() const {
+    sim::Nanos time = sim::kNever;
+    for (const sim::Act& act : incident_.acts) {
+      if (act.node == incident_.accused) time = act.at;
+    }
+    return time;
+  }
+
+  // Null if only a constructor has written the field.
+  const Write* LastWriteTo(Path path, const sim::variables::Stream& stream) const {
+    const sim::Nanos until = TimeOfSymptom();
+    const Write* last = nullptr;
+    for (const Write& write : stream.writes) {
+      if (write.node != incident_.accused || write.path != path) continue;
+      const bool is_of_code = write.event->trigger.kind != sim::variables::Trigger::Kind::kPowerCut;
+      if (is_of_code && !write.is_initial && write.moment.at <= until) last = &write;
+    }
+    return last;
+  }
+
+  // Each index of a log depends on where its snapshot ends, whereas the last append is rarely wrong.
+  void AddLastSnapshot(const sim::variables::Stream& stream) {
+    const std::optional<Mark> save = LastNewSnapshot(stream, incident_.accused, TimeOfSymptom());
+    const Write* const base = LastWriteTo(bound_.base, stream);
+    const bool is_saved = save && (base == nullptr || base->moment.at <= save->action->at);
+    if (!is_saved && base == nullptr) return;
+    const sim::variables::Event& event = is_saved ? *save->event : *base->event;
+    for (const Write* const write : event.writes) {
+      const bool is_of_snapshot = write->path == bound_.base || write->path == bound_.base_term;
+      if (is_of_snapshot || (write->path == bound_.log && write->removed > 0))
+        result_.origins.push_back(Mark::Of(*write));
+    }
+    if (is_saved) return result_.origins.push_back(*save);
+    for (const sim::variables::Action& action : event.actions) {
+      if (action.kind == sim::Output::Kind::kPersist && action.at >= base->moment.at)
+        return result_.origins.push_back({.event = &event, .action = &action});
+    }
+  }
+
+  // Marks the last write to the state that the rule is about, however old it is.
+  void AddOrigins(const sim::variables::Stream& stream) {
+    if (incident_.accused == sim::kJudge) return;
+    for (const Variable variable : concern_.causes) {
+      if (variable == Variable::kLog && !incident_.is_about_saves) return AddLastSnapshot(stream);
+      for (const Path path : {bound_.term, bound_.vote, bound_.role, bound_.log}) {
+        if (path.empty() || bound_.VariableAt(path) != variable) continue;
+        if (const Write* const write = LastWriteTo(path, stream))
+          result_.origins.push_back(Mark::Of(*write));
+      }
     }
   }
 

@@ -362,7 +362,14 @@ class Rules {
                   entry.term, bound_.log, EntryText(life.log->At(index)));
     const bool has_written =
         life.log_write != nullptr && life.log_write->moment.line >= life.open.at(answer.id)->line;
-    if (has_written) return Report(*life.log_write, sentence, entry);
+    if (has_written) {
+      return Report({.where = *life.log_write,
+                     .write = life.log_write,
+                     .call = answer.id,
+                     .paths = {bound_.log},
+                     .sentence = sentence,
+                     .entry = entry});
+    }
     Report({.kind = WrongWrite::Kind::kMissingWrite,
             .where = {.node = answer.node, .moment = {answer.at, answer.line}},
             .call = answer.id,

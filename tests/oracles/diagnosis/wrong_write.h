@@ -40,7 +40,7 @@ struct WrongWrite {
   Kind kind = Kind::kWrite;
   sim::variables::Context where;  // of a missing write, only the machine and the moment are set
   const Write* write = nullptr;   // of a restart, the write that it has undone, if that is known
-  uint64_t call = 0;              // whose handler has left out the write
+  uint64_t call = 0;              // whose reply promises more than the log has
   std::vector<Path> paths;        // the fields that are wrong
   std::string sentence;
   Position entry = {};   // the last one that the log lacks, if any

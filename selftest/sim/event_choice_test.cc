@@ -1,0 +1,206 @@
+// Part of Raftlab, under the MIT License (see LICENSE).
+//
+// The choice of a story's events, and their words, on streams that are made by hand.
+
+#include "sim/world/event_choice.h"
+
+#include <deque>
+#include <string>
+#include <vector>
+
+#include <gmock/gmock.h>
+#include <gtest/gtest.h>
+
+#include "labgob/labgob.h"
+#include "sim/world/event_words.h"
+#include "sim/world/seen_events.h"
+
+namespace sim::variables {
+namespace {
+
+using ::testing::ElementsAre;
+using ::testing::IsEmpty;
+
+struct NumberedRequest {
+  std::string text = std::string(200, 'x');
+  int64_t first_long_field_name = 0;
+  int64_t second_long_field_name = 0;
+  int64_t sequence = 0;
+};
+BOOST_DESCRIBE_STRUCT(NumberedRequest, (),
+                      (text, first_long_field_name, second_long_field_name, sequence))
+
+// All events are those of n0, which is accused. The n-th one happens at the time n.
+class EventChoice : public testing::Test {
+ protected:
+  EventChoice() { writes_.reserve(20); }
+
+  Event& Gets(const std::string& method) {
+    const Nanos now = std::ssize(events_) + 1;
+    Event& event = events_.emplace_back(
+        Event{.moment = {now, now, now},
+              .trigger = {.kind = Trigger::Kind::kRequest, .name = method, .peer = 1}});
+    listed_.push_back(&event);
+    return event;
+  }
+
+  Event& Boots() {
+    Event& event = Gets("boot");
+    event.trigger.kind = Trigger::Kind::kBoot;
+    event.previous_boot = std::exchange(last_boot_, &event);
+    return event;
+  }
+
+  // Each write has a line of its own.
+  Write& Writes(Event& event, Detail detail) {
+    Write& write = writes_.emplace_back();
+    write.event = &event;
+    write.number = writes_.size() - 1;
+    write.site.line =
+        &lines_.emplace_back(SourceLine{"F", "a.cc", static_cast<int>(writes_.size())});
+    write.path = detail.path;
+    write.details = {std::move(detail)};
+    event.writes.push_back(&write);
+    return write;
+  }
+
+  Write& Changes(Event& event) { return Writes(event, {.path = "x", .before = "0", .after = "1"}); }
+
+  // The failure is about this reply.
+  void Replies(Event& event) {
+    event.actions = {{.kind = Output::Kind::kReply, .at = event.moment.at}};
+    incident_.acts.push_back({.at = event.moment.at,
+                              .kind = Output::Kind::kReply,
+                              .rank = static_cast<int>(incident_.acts.size())});
+  }
+
+  // The events of the screen, in the order of rank.
+  std::vector<StoryEvent> Story() {
+    const Stream stream = {listed_, writes_};
+    VariableEvidence evidence;
+    PutIntoWords(ChooseEvents(stream, incident_, clues_), stream, incident_, {}, Evidence(),
+                 &evidence);
+    std::erase_if(evidence.events, [](const StoryEvent& it) { return !it.is_marked; });
+    return evidence.events;
+  }
+
+  std::vector<Nanos> Times() {
+    std::vector<Nanos> times;
+    for (const StoryEvent& event : Story()) times.push_back(event.at_ns);
+    return times;
+  }
+
+  std::vector<std::string> QuotedPlaces() {
+    std::vector<std::string> places;
+    for (const StoryEvent& event : Story()) {
+      for (const StoryRow& row : event.rows) {
+        if (row.is_quoted) places.push_back(row.place);
+      }
+    }
+    return places;
+  }
+
+  Incident incident_ = {.accused = 0, .verdict = Verdict::kSafety};
+  Clues clues_;
+
+ private:
+  std::deque<Event> events_;
+  std::vector<const Event*> listed_;
+  std::vector<Write> writes_;
+  std::deque<SourceLine> lines_;
+  const Event* last_boot_ = nullptr;
+};
+
+TEST_F(EventChoice, TheNamedEventAndItsOriginBeatRecentOnes) {
+  clues_.origins = {Mark::Of(Changes(Gets("Snapshot")))};
+  Changes(Gets("Unrelated"));
+  Replies(Gets("Named"));
+  Changes(Gets("Recent"));
+  EXPECT_THAT(Times(), ElementsAre(3, 1));
+}
+
+TEST_F(EventChoice, ManyFindingsLeaveRoomForTheNamedEventAndTheOrigin) {
+  clues_.is_conclusive = true;
+  for (int i = 0; i < 7; ++i) clues_.findings.push_back(Mark::Of(Changes(Gets("Wrong"))));
+  clues_.origins = {Mark::Of(Changes(Gets("Snapshot")))};
+  Replies(Gets("Named"));
+  EXPECT_THAT(Times(), ElementsAre(1, 2, 3, 9, 8));
+}
+
+TEST_F(EventChoice, ATimeoutShowsNoRecentEvent) {
+  Changes(Gets("Old"));
+  Changes(Gets("Last"));
+  EXPECT_THAT(Times(), ElementsAre(2));
+  incident_.verdict = Verdict::kLiveness;
+  EXPECT_THAT(Times(), IsEmpty());
+  clues_.failed_at = 2;  // the test has reacted to these events
+  EXPECT_THAT(Times(), ElementsAre(2, 1));
+}
+
+TEST_F(EventChoice, ARestartBetweenTwoContradictingEventsIsTheirOrigin) {
+  Boots();
+  Replies(Gets("Vote"));
+  Boots();
+  Replies(Gets("Vote"));
+  Boots();
+  incident_.lines = {2};
+  EXPECT_THAT(Times(), ElementsAre(2, 4, 3));
+}
+
+TEST_F(EventChoice, OnlyAWriteThatIsProvenWrongIsQuoted) {
+  Event& named = Gets("Named");
+  Changes(named);
+  Replies(named);
+  clues_.findings = {Mark::Of(Changes(Gets("Suspect")))};
+  EXPECT_THAT(QuotedPlaces(), IsEmpty());
+  clues_.findings.front().is_decisive = true;
+  EXPECT_THAT(QuotedPlaces(), ElementsAre("a.cc:2"));
+}
+
+TEST_F(EventChoice, TheLinesThatTheSentenceNamesReplaceUnrelatedEvents) {
+  Changes(Gets("Unrelated"));
+  incident_.places = {"b.cc:7", "b.cc:9"};
+  EXPECT_THAT(QuotedPlaces(), ElementsAre("b.cc:7", "b.cc:9"));
+  EXPECT_EQ(Story().size(), 1U);
+}
+
+TEST_F(EventChoice, ALongRequestKeepsEachNumber) {
+  const std::string request = labgob::Encode(NumberedRequest{.sequence = 7});
+  Event& named = Gets("Named");
+  named.trigger.request = request;
+  Replies(named);
+  const StoryEvent told = Story().front();
+  std::string text = told.heading;
+  for (const StoryRow& row : told.rows) text += " " + row.text;
+  EXPECT_THAT(text,
+              testing::HasSubstr("first_long_field_name=0 second_long_field_name=0 sequence=7"));
+}
+
+TEST_F(EventChoice, AnInsertedItemHasItsFinalValue) {
+  Event& put = Gets("Put");
+  const Write& insertion =
+      Writes(put, {.kind = Detail::Kind::kAdded, .path = "m[1]", .after = "0"});
+  Writes(put, {.path = "m[1]", .before = "0", .after = "5"}).site = {};
+  clues_.findings = {Mark::Of(insertion)};
+  EXPECT_EQ(Story().front().rows.at(0).text, "m[1] = 5");
+}
+
+TEST(SeenEvents, ALateReplyBelongsToItsRequestAndAnIdleTimerIsNoEvent) {
+  SeenEvents seen;
+  seen.Deliver({.node = 0, .peer = 1, .input = 7, .method = "Kv.Get", .request = "key"}, 1);
+  const Input request = {.id = 7};
+  seen.BeginStep(0, {1}, {&request, 1});
+  seen.BeginStep(0, {2}, {});
+  seen.BeginStep(0, {3}, {});
+  seen.AddOutput({.kind = Output::Kind::kPersist, .at = 3});
+  seen.AddOutput({.kind = Output::Kind::kReply, .at = 4, .id = 7, .bytes = "value"});
+  const Stream stream = seen.Events();
+  ASSERT_EQ(stream.events.size(), 2U);
+  EXPECT_EQ(stream.events[0]->trigger.name, "Get");
+  EXPECT_EQ(stream.events[0]->actions.at(0).bytes, "value");
+  EXPECT_EQ(stream.events[1]->trigger.kind, Trigger::Kind::kTimer);
+  EXPECT_EQ(stream.events[1]->moment.at, 3);
+}
+
+}  // namespace
+}  // namespace sim::variables
