@@ -3,7 +3,8 @@
 """Compares the screens of known bugs and unfinished solutions with golden/, so that each change is a readable diff.
 
 A golden file has the name of a known bug, or of a solution in zoo/. Its first line names the run. To add a screen,
-write a file with only that line. To rewrite all screens, run: RAFTLAB_UPDATE_GOLDENS=1 ./lab selftest all_screens
+write a file with only that line. Choose a short run, because the recorder has a limit on its CPU time.
+To rewrite all screens, run: RAFTLAB_UPDATE_GOLDENS=1 ./lab selftest all_screens
 """
 
 import os
@@ -24,7 +25,7 @@ DECIDING = {
     "S10": r"gets InstallSnapshot .* log.entries: \d+ -> \d+ items",
     "GS1": r"restarts .* \(0 before\) Raft \(\S+ \| \S+ = -1;",
     "GS2": r"sends AppendEntries .* prev_log_index=1 prev_log_term=2",
-    "R29": r"success=false .*its request was: .* prev_log_index=2 prev_log_term=\d",
+    "R48": r"prev_log_index=55 prev_log_term=1 .* replies: term=1 success=false",
     "K09": r'value=("\w+") client_id=<client \d> sequence=(\d+) .* value=\1 client_id=<client \d> sequence=(?!\2)',
     "K07": r"a snapshot through index \d+: values=\[\d+ items\] ",
     "GS3": r"time\) \| sim::MutexLock \S+ \S+ \| sim::MutexLock \S+ \S+ \| sim::SleepFor\S+ \S+$",

@@ -68,12 +68,14 @@ void CommitOracle::ReplyArrived(NodeId follower, uint64_t call) {
   Refusal& last = refusals_[follower];
   if (last.call != call) return;
   if (++last.heard < kLeastHeard || last.times < kWithoutEnd) return;
-  sim::FailUnlessExcused(
+  sim::Failure failure = sim::FailureOf(
       raft_rules::kNextIndex,
       absl::StrFormat(
           "n%d rejected AppendEntries from n%d with prevLogIndex %d, %d times in a row. Either the "
           "follower should accept it, or the leader should try another index",
           follower, last.leader, last.previous, last.times));
+  failure.diagnosis.marks = {{follower, sim::EventMark::On::kRequest, call}};
+  sim::FailUnlessExcused(std::move(failure));
 }
 
 void CommitOracle::TookCommand(NodeId leader, int64_t term, int64_t index, Moment asked) {
