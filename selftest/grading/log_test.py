@@ -7,6 +7,7 @@ Every upload lacks a file, so nothing is compiled. The versions differ in their 
 
 import json
 import os
+import re
 import shutil
 import subprocess
 import sys
@@ -197,7 +198,7 @@ class LogTest(unittest.TestCase):
         [run] = self.grades.glob("received/ada/*/run-1.json")
         for path in (self.grades / "received/log.json", self.grades / "received/ada/receipts.json", run):
             text = path.read_text()
-            path.write_text(text.replace('-1"', '-99"', 1))
+            path.write_text(re.sub(r'-\d"', '-99"', text, count=1))
             self.assertIn("use the Raftlab that wrote it", self.grade("class", code=2))
             self.assertIn('-99"', path.read_text())
             path.write_text(text)

@@ -55,7 +55,7 @@ class SnapshotCase(unittest.TestCase):
         write_files(self.folder, {"kvserver/server.h": HEADER, "value.h": value(0)})
         write_files(self.work, {"launcher": LAUNCHER, "empty.cc": "int given;\n"})
         self.shell(f"cd .. && {self.tools['compiler']} -MD -MF empty.d -o program.cc.o -c $PWD/empty.cc && "
-                   "ar qcS ready.a program.cc.o")
+                   "mkdir -p ours && ar qcS ours/ready.a program.cc.o")
 
     def shell(self, script: str) -> None:
         subprocess.run(["sh", "-ec", script], cwd=self.folder, check=True)
@@ -64,7 +64,8 @@ class SnapshotCase(unittest.TestCase):
         """Returns what the linked functions return, or the exit code. `during` runs before and after one compiler."""
         build = self.work / name
         request = {**self.tools, "framework": str(ROOT), "work": str(self.folder), "node_host": "",
-                   "ready": [f"kvserver/program.cc {self.work}/ready.a"], "moved": [], "our_folders": [],
+                   "ready": [f"kvserver/program.cc {self.work}/ours/ready.a"], "moved": [],
+                   "our_folders": [f"{self.work}/ours"],
                    "nm_options": [], "link_options": [], "objects_depends": [], "covered_depends": [],
                    "rarely_edited": False, "on_paxos": False, "own_templates": False}
         command = ["sh", f"{self.work}/launcher", self.tools["compiler"], "-std=c++20", "-fPIC", f"-I{self.folder}",

@@ -405,8 +405,7 @@ void Cluster::CheckCompacts(int64_t max_raft_state, int cut_off) {
       "the log must be compacted to at most %d within %s",
       NamesOf(too_large), largest, max_raft_state, most, raft_rules::kServiceCompacts.Shown(1));
   const std::optional<sim::NodeId> leader = Health().leader;
-  const bool only_followers =
-      leader.has_value() && size_of(*leader - NodeOf(0)) <= most;
+  const bool only_followers = leader.has_value() && size_of(*leader - NodeOf(0)) <= most;
   if (only_followers) {
     absl::StrAppendFormat(&message,
                           ". The leader n%d is within that size, so only followers exceed it: "
