@@ -52,7 +52,8 @@ class Persister {
   const std::string& booted_state() const { return state_; }
   // The size of the last saved state, in bytes.
   size_t state_size() const { return state_size_; }
-  // The snapshot that is on the disk now. A save may change it, so read it under the mutex of your saves.
+  // The snapshot that is on the disk now. A save may change it, so Raft reads it under the mutex of its saves.
+  // A service may read it at boot without that mutex, but must not keep the reference while it waits.
   const std::string& snapshot() const { return snapshot_; }
 
  private:

@@ -123,7 +123,7 @@ TEST(ReportTextTest, TheSummaryCounts) {
       SummaryText(results),
       "\n1 test, 2 runs: 1 passed in 1.2 s; virtual 15 s\n"
       "0 failures in 2 seeds: a bug that appears in more than 78% of the seeds would have been "
-      "seen with 95% confidence.\n");
+      "seen with 95% confidence. Data races and memory errors were sought with one seed.\n");
 }
 
 TEST(ReportTextTest, WhatWasNotRunIsNotClaimed) {
