@@ -155,11 +155,11 @@ class Real(SnapshotCase):
         self.check_sequences(range(1000, 1001 + SEQUENCES // 50))
 
     def test_a_change_that_is_undone_during_the_build_leaves_no_trace(self) -> None:
-        write_files(self.work, {"outside.h": value(0)})
-        write_files(self.folder, {"value.h": '#pragma once\n#include "../outside.h"\n'})
+        write_files(self.work, {"ours/outside.h": value(0)})
+        write_files(self.folder, {"value.h": '#pragma once\n#include "../ours/outside.h"\n'})
         for number, during in enumerate([
                 ("cp -p value.h ../old; " + write("value.h", value(1)), "cp -p ../old value.h"),
-                (write("../outside.h", value(1)), write("../outside.h", value(0))),
+                (write("../ours/outside.h", value(1)), write("../ours/outside.h", value(0))),
                 (write("kvserver/value.h", value(1)), "rm kvserver/value.h"),
                 ("touch kvserver/extra.h", "rm kvserver/extra.h"),
                 ("mv kvserver away", "mv away kvserver")]):

@@ -98,8 +98,9 @@ std::string WhyUnusable(std::string_view path, const OfferedFiles::File& file) {
 bool IsGenerated(fs::path path, const std::string& sha256, const OfferedFiles& files) {
   // The start of the SHA-256 of each version of tools/install/folder/files/README.md.
   constexpr std::string_view kReadmes[] = {
-      "c0563b0bbcdd17a4", "4fd0261ff7341803", "e5123f79fb9232be", "13f5b4251d8bc96b",
-      "a0ac5be59b96539a", "bbb47e894164b79a", "455a73f3118d85b4", "d6226f4fba89f650"};
+      "c0563b0bbcdd17a4", "4fd0261ff7341803", "e5123f79fb9232be",
+      "13f5b4251d8bc96b", "a0ac5be59b96539a", "bbb47e894164b79a",
+      "455a73f3118d85b4", "d6226f4fba89f650", "4ac4b9eabd77b28d"};
   if (std::ranges::count(kReadmes, sha256.substr(0, 16)) > 0) return true;
   while (!path.empty() && !sha256.empty()) {
     path = path.parent_path();
