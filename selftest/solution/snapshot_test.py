@@ -156,14 +156,14 @@ class Real(SnapshotCase):
 
     def test_a_change_that_is_undone_during_the_build_leaves_no_trace(self) -> None:
         write_files(self.work, {"ours/outside.h": value(0)})
-        write_files(self.folder, {"value.h": '#pragma once\n#include "../ours/outside.h"\n'})
+        write_files(self.folder, {"value.h": f'#pragma once\n#include "{self.work}/ours/outside.h"\n'})
         for number, during in enumerate([
                 ("cp -p value.h ../old; " + write("value.h", value(1)), "cp -p ../old value.h"),
                 (write("../ours/outside.h", value(1)), write("../ours/outside.h", value(0))),
                 (write("kvserver/value.h", value(1)), "rm kvserver/value.h"),
                 ("touch kvserver/extra.h", "rm kvserver/extra.h"),
                 ("mv kvserver away", "mv away kvserver")]):
-            self.assertEqual(self.build(f"build{number}", during=during), self.FIRST, during)
+            self.assertEqual(self.build(f"build{number}", during=during), self.FIRST, (during, self.said))
 
     def test_a_source_sees_the_includes_of_exactly_those_before_it_in_its_unit(self) -> None:
         for needy, expected in (("server", self.FIRST), ("clerk", 1)):
