@@ -16,7 +16,7 @@ if(PROJECT_BINARY_DIR STREQUAL "${PROJECT_SOURCE_DIR}/build/release")  # ./lab s
   raftlab_check(play_page ABOUT tools/play ${pictures} tests/play tests/raft/play tools/launcher/scenarios.py
                       tools/launcher/local_server.py
                 NEEDS chromium COMMAND ${python} ${here}/play_page_test.py Checkout)
-  raftlab_check(play_session ABOUT tools/play ${pictures} tests/play tests/raft/play raft_player
+  raftlab_check(play_session ABOUT tools/play ${pictures} tests/play tests/raft/play
                 NEEDS chromium COMMAND ${python} ${here}/play_session_test.py)
   raftlab_check(play_in_folder LONG NEEDS chromium COMMAND ${python} ${here}/play_page_test.py Folder)
   raftlab_check(workspaces RANK 1 ABOUT ${the_launcher} tools/publish tools/install COMMAND ${python} ${here}/workspaces_test.py)
