@@ -162,6 +162,15 @@ class Everyday(SolutionCase):
                        "1A: 100.0 of"):
             self.assertRegex(said, remark)
 
+    def test_home_fails_with_a_header_that_the_search_for_a_macro_skips(self):
+        files = solution_of(LAB, "1A")
+        for header in ("build/mine.h", "third_party/a/b/c/d/e/f/g/h/i/mine.h"):
+            with self.subTest(header):
+                path = f"kvserver/{header}"
+                include = f'#define MINE "{header}"\n#include MINE\n'
+                self.use(files | {SERVER: include + files[SERVER], path: ""})
+                self.assertRegex(self.at_home(code=3), rf"A grader will not have {path}: its #include has .* a macro")
+
     def test_a_drawn_tree_with_a_header_that_the_plan_misses(self):
         self.check_draws([next(seed for seed in range(100) if draw_tree(seed).unreachable)])
 
