@@ -35,10 +35,10 @@ BOOST_DESCRIBE_STRUCT(Stage, (), (name, lab, program, percent, title))
 // 0 if there are no values.
 double MedianOf(std::vector<double> values);
 
-// The runs of one test.
 // Is the warning about a data race or a memory error that the run also has as a violated rule?
 bool IsViolation(const sim::Warning& warning, const Run& run);
 
+// The runs of one test.
 struct TestResult {
   Test test;
   std::vector<Run> runs;  // ascending by seed; fewer than planned after an interruption
