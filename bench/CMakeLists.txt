@@ -10,9 +10,9 @@ endfunction()
 
 raftlab_benchmark(labgob_bench DEPS labgob)
 raftlab_benchmark(linearizability_bench DEPS linearizability)
-raftlab_benchmark(sim_bench DEPS sim)
-raftlab_benchmark(labrpc_bench DEPS labrpc)
-raftlab_benchmark(raft_bench DEPS raft_program)
+raftlab_benchmark(sim_bench DEPS report)
+raftlab_benchmark(labrpc_bench DEPS report labrpc)
+raftlab_benchmark(raft_bench DEPS raft_program report)
 # With lab 4's tests and their harness, and a main() of its own.
 raftlab_benchmark(shard_scale_bench DEPS shardkv_test_objects shardkv_program local_host)
 

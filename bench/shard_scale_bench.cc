@@ -17,8 +17,8 @@
 
 #include "absl/strings/str_cat.h"
 #include "absl/time/time.h"
+#include "report/run.h"
 #include "sim/sim.h"
-#include "sim/world/run.h"
 #include "tests/shardkv/shard_cluster.h"
 
 namespace {

@@ -19,9 +19,9 @@
 #include <benchmark/benchmark.h>
 
 #include "absl/time/time.h"
+#include "report/run.h"
 #include "sim/sim.h"
 #include "sim/world/host.h"
-#include "sim/world/run.h"
 #include "sim/world/world.h"
 
 namespace bench {

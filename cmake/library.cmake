@@ -15,8 +15,8 @@ target_link_directories(raftlab_harness INTERFACE
 add_dependencies(raftlab_harness raftlab_variables)
 add_library(raftlab::harness ALIAS raftlab_harness)
 
-set(archives labgob labgob_json sim linearizability test_harness project_host)
-set(libraries ${archives} recording viewer labrpc test_cluster)
+set(archives labgob labgob_json sim report linearizability test_harness project_host)
+set(libraries ${archives} viewer labrpc test_cluster)
 foreach(name ${libraries})
   set(library ${raftlab_prefix}${name})
   add_library(raftlab::${name} ALIAS ${library})
@@ -34,7 +34,7 @@ endforeach()
 
 if(NOT PROJECT_IS_TOP_LEVEL)
   # Without optimisation, code on a server's fiber would call the project's watched copies of small templates.
-  foreach(name sim labgob)
+  foreach(name sim labgob report)
     target_compile_options(${raftlab_prefix}${name} PRIVATE -O2)
   endforeach()
   # The line of a change is found by frame pointers, through the hooks in sim.

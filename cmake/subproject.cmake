@@ -10,7 +10,7 @@ set(CMAKE_UNITY_BUILD ON)
 set(CMAKE_UNITY_BUILD_BATCH_SIZE 32)
 
 include(${CMAKE_CURRENT_LIST_DIR}/raftlab.cmake)
-foreach(folder labgob viewer sim labrpc linearizability tests)
+foreach(folder labgob sim labrpc report linearizability tests)
   add_subdirectory(${folder})
 endforeach()
 include(${CMAKE_CURRENT_LIST_DIR}/library.cmake)

@@ -13,7 +13,6 @@
 #include "sim/rules.h"
 #include "sim/variable_hooks.h"
 #include "sim/world/busy_time.h"
-#include "sim/world/seen_events.h"
 #include "sim/world/situation.h"
 
 namespace labrpc {
@@ -22,17 +21,13 @@ namespace {
 using sim::Input;
 using sim::Output;
 using sim::Topic;
+using Progress = sim::CallProgress::Kind;
 namespace faults = sim::faults;
 
 constexpr Nanos kMillisecond = 1'000'000;
 constexpr Nanos kMicrosecond = 1'000;
 
 Nanos Millis(uint64_t n) { return static_cast<Nanos>(n) * kMillisecond; }
-
-std::string Readable(std::string_view bytes) {
-  const absl::StatusOr<std::string> text = labgob::Describe(bytes);
-  return text.ok() ? *text : absl::StrCat(bytes.size(), " bytes");
-}
 
 // The tests' commands and snapshots are far smaller. Larger messages would take oracles and reports
 // too much time.
@@ -46,10 +41,13 @@ void CheckSize(NodeId from, const std::string& method, std::string_view bytes) {
                             bytes.size() >> 20, method, kMostMessageBytes >> 20));
 }
 
+void TellProgress(sim::World& world, const sim::CallProgress& call) {
+  world.observers().Tell(&sim::Observer::OnCall, call);
+}
+
 // Both the judge and the recorder of variables begin an event with each message.
 void NoteDeliveryIn(sim::World& world, const sim::variables::Delivery& delivery) {
-  if (world.trace().verbose())
-    sim::variables::SeenEvents::OfThisRun().Deliver(delivery, world.trace().last_line());
+  world.observers().Tell(&sim::Observer::OnDelivery, delivery);
   sim::variables::NoteDelivery(delivery);
 }
 
@@ -83,7 +81,7 @@ void Network::SetLink(NodeId from, NodeId to, bool up) {
   world_.trace().Record(world_.now(), from, Topic::kNetw, {to, up}, "", [&] {
     return absl::StrFormat("link to n%d %s", to, up ? "mended" : "cut");
   });
-  if (viewer::Recording* recording = world_.recording()) recording->Add("link", from, to, up);
+  world_.observers().Tell(&sim::Observer::OnLink, from, to, up);
   if (!up) LookAtRunningCalls();
 }
 
@@ -104,16 +102,17 @@ void Network::Record(Topic topic, NodeId node, const Call& call, std::string_vie
                      const char* what) {
   if (world_.trace().verbose()) {  // only its id tells a heartbeat from the last one
     const auto ends = static_cast<uint64_t>(call.from) << 32 | static_cast<uint64_t>(call.to);
-    world_.trace().SetShape(
+    world_.trace().SetMessage(
+        call.method,
         sim::HashBytes(call.reply, sim::HashBytes(call.args, sim::HashBytes(call.method, ends))) +
-        call.duplicate);
+            call.duplicate);
   }
   world_.trace().Record(world_.now(), node, topic,
                         {static_cast<int64_t>(call.id), call.from, call.to}, bytes, [&] {
                           const NodeId other = node == call.from ? call.to : call.from;
                           return absl::StrFormat("#%d %s %s n%d %s %s", call.id, call.method,
                                                  node == call.from ? "->" : "<-", other, what,
-                                                 bytes.empty() ? "" : Readable(bytes));
+                                                 bytes.empty() ? "" : sim::MessageInLog(bytes));
                         });
 }
 
@@ -142,9 +141,8 @@ void Network::TakeSend(NodeId from, Output& output) {
   call.to_incarnation = world_.incarnation(call.to);
   const std::string place = output.extra.empty() ? "" : "(" + output.extra + ")";
   Record(Topic::kSend, from, call, call.args, place.c_str());
-  if (viewer::Recording* recording = world_.recording()) {
-    recording->Sent(call.id, from, call.to, call.method, output.extra, Readable(call.args).size());
-  }
+  TellProgress(world_,
+               {Progress::kSent, call.id, from, call.to, call.method, call.args, output.extra});
   Observe(call);
   SendRequest(std::move(call), output.at);
 }
@@ -190,7 +188,7 @@ void Network::CopyRequest(const Call& call, Nanos when) {
   copy.id = next_id_++;
   copy.duplicate = true;
   const uint64_t id = copy.id;
-  if (viewer::Recording* recording = world_.recording()) recording->Copied(id, call.id);
+  TellProgress(world_, {.kind = Progress::kCopied, .id = id, .original = call.id});
   calls_.emplace(id, std::move(copy));
   world_.At(when, [this, id] { ArriveRequest(id); });
 }
@@ -209,7 +207,7 @@ void Network::ArriveRequest(uint64_t id) {
   ++received_[static_cast<size_t>(call.to)];
   received_bytes_[static_cast<size_t>(call.to)] += static_cast<int64_t>(call.args.size());
   Record(Topic::kRecv, call.to, call, "", call.duplicate ? "(copy)" : "");
-  if (viewer::Recording* recording = world_.recording()) recording->Arrived(id);
+  TellProgress(world_, {Progress::kArrived, id});
   Observe(call);
   NoteDeliveryIn(world_, {.node = call.to,
                           .peer = call.from,
@@ -243,11 +241,9 @@ std::optional<NodeId> Network::TakeReply(NodeId from, Output& output) {
   call.reply = std::move(output.bytes);
   world_.trace().Unlisted(output.at, from, Topic::kRply, [&call] {
     return absl::StrFormat("#%d %s to n%d %s", call.id, call.method, call.from,
-                           Readable(call.reply));
+                           sim::MessageInLog(call.reply));
   });
-  if (viewer::Recording* recording = world_.recording()) {
-    recording->Answered(call.id, Readable(call.reply));
-  }
+  TellProgress(world_, {.kind = Progress::kAnswered, .id = call.id, .bytes = call.reply});
   Observe(call);
   const NodeId caller = call.from;
   SendReply(call.id, output.at);
@@ -292,7 +288,7 @@ void Network::ArriveReply(uint64_t id) {
   if (!HasCaller(call)) return;
   bytes_ += static_cast<int64_t>(call.reply.size());
   Record(Topic::kRply, call.from, call, call.reply, "");
-  if (viewer::Recording* recording = world_.recording()) recording->Replied(id);
+  TellProgress(world_, {Progress::kReplied, id});
   call.state = Call::State::kReplied;
   Observe(call);
   std::string reply = std::move(call.reply);
@@ -336,7 +332,7 @@ void Network::FailCall(uint64_t id, const char* why) {
   const Call call = std::move(it->second);
   calls_.erase(it);
   Record(Topic::kDrop, call.from, call, "", why);
-  if (viewer::Recording* recording = world_.recording()) recording->Lost(id, why);
+  TellProgress(world_, {.kind = Progress::kLost, .id = id, .note = why});
   if (HasCaller(call)) Return(call, std::nullopt);
 }
 

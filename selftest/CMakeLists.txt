@@ -20,7 +20,7 @@ set(the_launcher lab tools/launcher cmake/machine_faults.ini)
 set(class_reports grading/reports selftest/grading/testdata)
 set(run_reports tools/runner/results/report_* tools/runner/results/causes.* tools/runner/results/*_report.*)
 set(terminal tools/runner/results/screen.* tools/runner/results/terminal.* tools/runner/results/points_text.*)
-set(pictures viewer/*.js viewer/*.css viewer/*.html)
+set(pictures report/viewer/*.js report/viewer/*.css report/viewer/*.html)
 
 foreach(folder sim standard labgob labrpc linearizability kv coord oracles runner serve wordcount storage shortcuts library package solution machine grading handout practice course manual tree viewer variables screens explain scenarios lint releases)
   add_subdirectory(${folder})

@@ -23,7 +23,7 @@ load() {
   grep ':CONSOLE' "$work/stderr" >"$work/console"
 }
 
-# ask_page PAGE SCRIPT: loads the picture of a run (viewer/), and runs the script when the page has been drawn. say(NAME,
+# ask_page PAGE SCRIPT: loads the picture of a run (report/viewer/), and runs the script when the page has been drawn. say(NAME,
 # VALUE) adds an answer to the page. On a busy machine, Chromium may end before that, so this tries again.
 ask_page() {
   local script="const say = (name, value) => { document.body.dataset[name] = value; };

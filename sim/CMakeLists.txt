@@ -1,15 +1,15 @@
 # The simulated world.
 file(GLOB sources CONFIGURE_DEPENDS *.cc races/*.cc threads/*.cc world/*.cc)
-set(libraries labgob recording ${raftlab_server_libraries} Boost::fiber Boost::context ${CMAKE_DL_LIBS})
+set(libraries labgob ${raftlab_server_libraries} Boost::fiber Boost::context ${CMAKE_DL_LIBS})
 # These define functions under the system's names, or silence a warning.
 set(replacements threads/posix.cc threads/abseil.cc)
 set_source_files_properties(${replacements} PROPERTIES SKIP_UNITY_BUILD_INCLUSION ON)
 
-# The inner loops of a run are one optimised unit, with labrpc/. The other sources, mostly reports, are compiled with the
+# The inner loops of a run are one optimised unit, with labrpc/. The other sources are compiled with the
 # precompiled header, which rules out -O2. Another project needs all of them optimised (cmake/library.cmake).
 if(PROJECT_IS_TOP_LEVEL)
   file(GLOB cold world/*.cc ${replacements})
-  list(FILTER cold EXCLUDE REGEX "/(equal_timeouts|evidence|excuses|trace|world)[.]cc$")
+  list(FILTER cold EXCLUDE REGEX "/(evidence|excuses|trace|world)[.]cc$")
   list(REMOVE_ITEM sources ${cold})
   raftlab_objects(sim_cold SOURCES ${cold} DEPS ${libraries})
   list(APPEND sources $<TARGET_OBJECTS:sim_cold>)

@@ -23,8 +23,6 @@ namespace sim {
 // Virtual nanoseconds since the run began.
 using Nanos = int64_t;
 inline constexpr Nanos kNever = std::numeric_limits<Nanos>::max();
-// In place of a shortest wait: describe all fibers, without the times of their waits.
-inline constexpr Nanos kWithoutTimes = -1;
 
 // The number of a simulated machine, 0 to n-1. The judge has a number of its own.
 using NodeId = int;

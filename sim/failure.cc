@@ -43,16 +43,37 @@ void Fail(Failure failure) {
   failure.message = failure.context + failure.message;
   if (Handler()) Handler()(failure);
   std::fprintf(stderr, "%s: %s\n", std::string(VerdictName(failure.verdict)).c_str(),
-               failure.message.c_str());
+               failure.WholeMessage().c_str());
   for (const std::string& line : failure.detail) std::fprintf(stderr, "  %s\n", line.c_str());
   std::abort();
 }
 
-Failure FailureOf(const Rule& rule, std::string message) {
-  return {.verdict = rule.verdict, .message = std::move(message), .rule = &rule};
+void Explanation::Advise(std::string_view sentences) {
+  if (!advice.empty() && !sentences.empty()) advice += ' ';
+  advice += sentences;
 }
 
-void Fail(const Rule& rule, std::string message) { Fail(FailureOf(rule, std::move(message))); }
+std::string Explanation::After(const std::string& sentence) const {
+  std::string text = sentence;
+  if (!listing.empty()) text += ':';
+  for (const std::string& line : listing) text += '\n' + line;
+  const char* separator = listing.empty() ? ". " : "\n";
+  for (const std::string* const part : {&advice, &citation}) {
+    if (!part->empty()) text += std::exchange(separator, " ") + *part;
+  }
+  return text;
+}
+
+Failure FailureOf(const Rule& rule, std::string message, Explanation explanation) {
+  return {.verdict = rule.verdict,
+          .message = std::move(message),
+          .explanation = std::move(explanation),
+          .rule = &rule};
+}
+
+void Fail(const Rule& rule, std::string message, Explanation explanation) {
+  Fail(FailureOf(rule, std::move(message), std::move(explanation)));
+}
 
 void Fail(Verdict verdict, std::string message) {
   Failure failure;

@@ -16,6 +16,7 @@
 
 #include "absl/time/time.h"
 #include "sim/border.h"
+#include "sim/fiber_wait.h"
 #include "sim/race_hooks.h"
 
 namespace sim {
@@ -33,28 +34,6 @@ struct Place {
   // "raft/raft.cc:120".
   std::string ToString() const;
 };
-
-// A lab's code is compiled with -Wshadow, for which g++ takes kJudge to hide sim::kJudge.
-#pragma GCC diagnostic push
-#pragma GCC diagnostic ignored "-Wshadow"
-enum class WaitKind : uint8_t {
-  kNone,       // running, or ready to run
-  kMutex,      // for a mutex
-  kCondVar,    // for a condition variable
-  kSend,       // for room in a sim::Channel
-  kReceive,    // for a value from a sim::Channel
-  kSleep,      // for time to pass
-  kCall,       // for a remote call's reply
-  kJudge,      // for the judge, or for the service above
-  kJoin,       // for the end of a thread
-  kTimedLock,  // for a standard mutex, with a timeout
-  kSignal,     // for a future, a semaphore, a latch, a barrier or an atomic
-  kFirstUse,   // for another fiber's call_once, or its initialisation of a static variable
-};
-#pragma GCC diagnostic pop
-
-// Fiber::Describe has these words for kMutex.
-inline constexpr char kWaitsForMutex[] = "waits for a mutex";
 
 struct HeldLock {
   const Mutex* mutex = nullptr;
@@ -106,9 +85,7 @@ struct Fiber {
   const FrameRecord* entry = nullptr;  // its program's call of the framework, if any (entry.h)
   void* sanitizer_stack = nullptr;     // AddressSanitizer keeps local variables there
 
-  // `"timer" waits for a mutex, at raft/raft.cc:88, for 2.100 s; "main" has held it since ...`.
-  // With `now`, the text also tells for how long the fiber has waited.
-  std::string Describe(std::optional<Nanos> now = {}) const;
+  FiberWait Wait() const;
 };
 
 // Returns the fiber that runs now, or null outside of every fiber.

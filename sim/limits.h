@@ -12,6 +12,11 @@
 
 namespace sim {
 
+// Limits on the real resources of one run, far above the needs of any honest run.
+inline constexpr int64_t kOutputLimitBytes = run_rules::kInterface.count() << 20;
+inline constexpr int kCpuLimitSeconds = run_rules::kRealTime.count();
+inline constexpr int kHangCpuSeconds = run_rules::kNoHang.count();  // in one turn of one fiber
+
 struct RunLimits {
   int64_t stack_kib = run_rules::kNoCrash.count();  // of each fiber
   int64_t virtual_seconds = run_rules::kLength.count();

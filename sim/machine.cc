@@ -58,56 +58,18 @@ std::string Place::ToString() const {
   return absl::StrCat(std::string(path), ":", line);
 }
 
-namespace {
-
-// Names the thing that a fiber waits for, but not the fiber that holds it.
-std::string WaitText(WaitKind kind) {
-  switch (kind) {
-    case WaitKind::kNone:
-      return "is ready to run";
-    case WaitKind::kMutex:
-      return kWaitsForMutex;
-    case WaitKind::kCondVar:
-      return "waits for a condition variable";
-    case WaitKind::kSend:
-      return "waits for room in a channel";
-    case WaitKind::kReceive:
-      return "waits for a value from a channel";
-    case WaitKind::kSleep:
-      return "sleeps";
-    case WaitKind::kCall:
-      return "waits for the reply to a remote call";
-    case WaitKind::kJudge:
-      return "waits for the service above it";
-    case WaitKind::kJoin:
-      return "waits to join a thread";
-    case WaitKind::kTimedLock:
-      return "tries to lock a mutex";
-    case WaitKind::kSignal:
-      return "waits for a future, a semaphore, a latch, a barrier or an atomic";
-    case WaitKind::kFirstUse:
-      return "waits for another fiber's call_once or static initialiser";
+FiberWait Fiber::Wait() const {
+  const auto state_of = [](const Fiber& it) {
+    const bool has_place = it.waits != WaitKind::kNone;
+    return FiberWait::State{it.name, it.waits, has_place ? it.waits_at.ToString() : ""};
+  };
+  FiberWait wait = {machine->id(), state_of(*this), machine->clock() - waits_since};
+  const bool awaits_mutex = waits != WaitKind::kNone && awaited_mutex != nullptr;
+  if (awaits_mutex && awaited_mutex->holder() != nullptr) {
+    wait.holder = state_of(*awaited_mutex->holder());
+    wait.held_at = awaited_mutex->held_at().ToString();
   }
-  return "waits";
-}
-
-}  // namespace
-
-std::string Fiber::Describe(std::optional<Nanos> now) const {
-  std::string text = absl::StrFormat("\"%s\" %s", name, WaitText(waits));
-  if (waits == WaitKind::kNone) return text;
-  absl::StrAppendFormat(&text, ", at %s", waits_at.ToString());
-  if (now.has_value()) {
-    absl::StrAppendFormat(&text, ", for %.3f s", static_cast<double>(*now - waits_since) / 1e9);
-  }
-  const Fiber* holder = awaited_mutex != nullptr ? awaited_mutex->holder() : nullptr;
-  if (holder == nullptr) return text;
-  absl::StrAppendFormat(&text, "; \"%s\" has held it since %s, and %s", holder->name,
-                        awaited_mutex->held_at().ToString(), WaitText(holder->waits));
-  if (holder->waits != WaitKind::kNone) {
-    absl::StrAppendFormat(&text, " at %s", holder->waits_at.ToString());
-  }
-  return text;
+  return wait;
 }
 
 Machine* Machine::Current() { return g_current; }
@@ -209,16 +171,14 @@ bool Machine::BootNeedsReplies() const {
   return !pauses || clock_ - boot_began_ > kShortPause;
 }
 
-std::vector<std::string> Machine::DescribeFibers(Nanos at_least) const {
+std::vector<FiberWait> Machine::Waits() const {
   std::vector<const Fiber*> waiting(live_.begin(), live_.end());
   std::stable_sort(waiting.begin(), waiting.end(),
                    [](const Fiber* a, const Fiber* b) { return a->waits_since < b->waits_since; });
-  std::vector<std::string> lines;
-  for (const Fiber* fiber : waiting) {
-    if (clock_ - fiber->waits_since < at_least) continue;
-    lines.push_back(at_least == kWithoutTimes ? fiber->Describe() : fiber->Describe(clock_));
-  }
-  return lines;
+  std::vector<FiberWait> waits;
+  waits.reserve(waiting.size());
+  for (const Fiber* fiber : waiting) waits.push_back(fiber->Wait());
+  return waits;
 }
 
 int64_t Machine::LargeBytes() const { return large_bytes_ + LargeBytesInUse(); }
@@ -311,14 +271,16 @@ void Machine::CountTurn(Place place) {
   }
   if (++self->turns <= kMostTurns || id_ == kJudge) return;
   Failure failure = FailureOf(run_rules::kNoHang);
-  failure.message = absl::StrFormat(
-      "\"%s\" on n%d polls without a pause%s: %d times in %.3f s of virtual time. Make it sleep or "
-      "wait on a condition variable. If it already does, each wait is ending immediately. Look for "
-      "a deadline that has passed and is never renewed, or for a loop that repeats a call or a "
-      "message",
-      self->name, id_, place.line > 0 ? absl::StrCat(" at ", place.ToString()) : "", kMostTurns,
-      static_cast<double>(clock_ - self->turns_since) / 1e9);
-  failure.detail = DescribeFibers();
+  failure.message =
+      absl::StrFormat("\"%s\" on n%d polls without a pause%s: %d times in %.3f s of virtual time",
+                      self->name, id_, place.line > 0 ? absl::StrCat(" at ", place.ToString()) : "",
+                      kMostTurns, static_cast<double>(clock_ - self->turns_since) / 1e9);
+  failure.explanation.advice =
+      "Make it sleep or wait on a condition variable. If it already does, each wait is ending "
+      "immediately. Look for a deadline that has passed and is never renewed, or for a loop that "
+      "repeats a call or a message.";
+  if (place.line > 0) failure.places = {place.ToString()};
+  failure.waits = Waits();
   failure.backtrace = CaptureBacktrace();
   Fail(std::move(failure));
 }
@@ -389,9 +351,13 @@ void Machine::SetTimer(Nanos deadline) {
 void Machine::FinishCurrent() {
   Fiber* self = CurrentFiber();
   if (!self->held.empty()) {
-    Fail(run_rules::kInterface,
-         absl::StrFormat("\"%s\" on n%d ended without unlocking the mutex that it locked at %s",
-                         self->name, id_, self->held.back().place.ToString()));
+    const std::string lock = self->held.back().place.ToString();
+    Failure failure = FailureOf(
+        run_rules::kInterface,
+        absl::StrFormat("\"%s\" on n%d ended without unlocking the mutex that it locked at %s",
+                        self->name, id_, lock));
+    failure.places = {lock};
+    Fail(std::move(failure));
   }
   live_.back()->live_index = self->live_index;
   std::swap(live_[self->live_index], live_.back());
@@ -442,8 +408,11 @@ void Machine::CheckDeadlock() {
   Failure failure = FailureOf(run_rules::kNoDeadlock);
   failure.message =
       absl::StrFormat("deadlock on n%d: no fiber can run, and no timer or reply will wake one. %s",
-                      id_, stuck->Describe(clock_));
-  for (const std::string& line : DescribeFibers()) failure.detail.push_back(line);
+                      id_, stuck->Wait().Describe());
+  failure.places = stuck->Wait().Places();
+  failure.waits = Waits();
+  std::erase_if(failure.waits,
+                [&](const FiberWait& it) { return it.self.place == failure.places.front(); });
   Fail(std::move(failure));
 }
 
@@ -452,9 +421,12 @@ WaitQueue::~WaitQueue() {
   for (const Waiter& waiter : waiters_) {
     Fiber* fiber = waiter.fiber;
     if (fiber->machine->id() != kJudge) {
-      Fail(run_rules::kInterface,
-           absl::StrFormat("a mutex, condition variable or channel of n%d was destroyed while %s",
-                           fiber->machine->id(), fiber->Describe(fiber->machine->clock())));
+      Failure failure = FailureOf(
+          run_rules::kInterface,
+          absl::StrFormat("a mutex, condition variable or channel of n%d was destroyed while %s",
+                          fiber->machine->id(), fiber->Wait().Describe()));
+      failure.places = fiber->Wait().Places();
+      Fail(std::move(failure));
     }
     fiber->queue = nullptr;
     fiber->awaited_mutex = nullptr;

@@ -76,9 +76,8 @@ class Machine {
   void set_logging(bool logging) { logging_ = logging; }
   // Looks for data races from the next boot on (races/detector.h).
   void set_finds_races(bool finds_races) { finds_races_ = finds_races; }
-  // Returns a sentence for every fiber that has waited for `at_least` or longer. The longest waits
-  // come first.
-  std::vector<std::string> DescribeFibers(Nanos at_least = 0) const;
+  // Of all fibers, the longest first.
+  std::vector<FiberWait> Waits() const;
 
   // --- Called by code that runs on the machine. ---
 

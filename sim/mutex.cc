@@ -101,11 +101,13 @@ void Mutex::AssertHeld() const {
 
 void Mutex::CheckNoCircle(const Fiber* self, Place place) const {
   if (holder_->machine != self->machine) {
-    Fail(
+    Failure failure = FailureOf(
         run_rules::kInterface,
         absl::StrFormat("\"%s\" on n%d locks at %s a mutex that n%d holds: servers share no "
                         "memory (is there a global or static variable?)",
                         self->name, self->machine->id(), place.ToString(), holder_->machine->id()));
+    failure.places = {place.ToString()};
+    Fail(std::move(failure));
   }
   const Mutex* mutex = this;
   for (const Fiber* fiber = holder_; fiber != self; fiber = mutex->holder_) {
@@ -114,21 +116,22 @@ void Mutex::CheckNoCircle(const Fiber* self, Place place) const {
     if (mutex->holder_ == nullptr) return;  // free: a woken fiber will take it
   }
   Failure failure = FailureOf(run_rules::kNoDeadlock);
+  failure.places = {place.ToString(), held_at_.ToString()};
   if (mutex == this) {
-    failure.message = absl::StrFormat(
-        "deadlock on n%d: \"%s\" locks at %s a mutex that it has held since %s; this mutex "
-        "is not recursive",
-        self->machine->id(), self->name, place.ToString(), held_at_.ToString());
+    failure.message =
+        absl::StrFormat("deadlock on n%d: \"%s\" locks at %s a mutex that it has held since %s",
+                        self->machine->id(), self->name, place.ToString(), held_at_.ToString());
+    failure.explanation.advice = "This mutex is not recursive.";
   } else {
     failure.message = absl::StrFormat(
         "deadlock on n%d: \"%s\" locks at %s a mutex that \"%s\" has held since %s, which in turn "
-        "waits "
-        "for one that \"%s\" has held since %s; lock the two in the same order "
-        "everywhere",
+        "waits for one that \"%s\" has held since %s",
         self->machine->id(), self->name, place.ToString(), holder_->name, held_at_.ToString(),
         self->name, mutex->held_at_.ToString());
+    failure.explanation.advice = "Lock the two in the same order everywhere.";
+    failure.places.push_back(mutex->held_at_.ToString());
   }
-  failure.detail = self->machine->DescribeFibers();
+  failure.waits = self->machine->Waits();
   failure.backtrace =
       CaptureBacktrace();  // the lock is often in a getter, and the mistake in its caller
   Fail(std::move(failure));

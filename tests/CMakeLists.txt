@@ -3,7 +3,7 @@
 
 file(GLOB harness CONFIGURE_DEPENDS harness/*.cc)
 list(FILTER harness EXCLUDE REGEX "_host[.]cc$")
-raftlab_library(test_harness SOURCES ${harness} DEPS viewer labgob_json labrpc sim GTest::gtest)
+raftlab_library(test_harness SOURCES ${harness} DEPS report labgob_json labrpc sim GTest::gtest)
 target_compile_options(${raftlab_prefix}test_harness PRIVATE ${raftlab_quick_to_compile})
 # Benchmarks have their own main().
 set(given_files)
@@ -35,7 +35,7 @@ raftlab_objects(local_host SOURCES harness/local_host.cc DEPS sim)
 raftlab_objects(remote_host SOURCES harness/remote_host.cc DEPS sim_isolation)
 if(TARGET raft)  # a handout of an earlier lab has none
   file(GLOB oracles CONFIGURE_DEPENDS oracles/*.cc oracles/diagnosis/*.cc oracles/situations/*.cc)
-  raftlab_library(test_oracles SOURCES ${oracles} DEPS labrpc labgob sim)
+  raftlab_library(test_oracles SOURCES ${oracles} DEPS report labrpc labgob sim)
   target_compile_options(test_oracles PRIVATE ${raftlab_quick_to_compile})
   include(play/player.cmake)
 endif()

@@ -22,11 +22,11 @@
 #include "grading/tables/patterns.h"
 #include "grading/tables/text.h"
 #include "grading/tables/times.h"
+#include "report/text/layout.h"
 #include "runner/results/causes.h"
 #include "runner/results/deductions.h"
 #include "runner/results/report_text.h"
 #include "runner/system/plain_text.h"
-#include "sim/world/report_layout.h"
 
 namespace grading {
 namespace {
@@ -154,8 +154,9 @@ std::string Pre(std::string_view text, const Listings& listings, const std::stri
 // The report without its log, and without the parts that the page shows above it.
 std::string FactsOfReport(const Run& run) {
   using Kind = sim::ReportSection::Kind;
-  constexpr Kind kShownElsewhere[] = {Kind::kHeadline, Kind::kMessage, Kind::kEvents,
-                                      Kind::kVariablesCommand, Kind::kCommand};
+  constexpr Kind kShownElsewhere[] = {Kind::kHeadline,     Kind::kMessage, Kind::kListing,
+                                      Kind::kCitation,     Kind::kEvents,  Kind::kVariablesCommand,
+                                      Kind::kStateCommand, Kind::kCommand};
   if (run.sections.empty()) return run.report;
   std::string text;
   for (const sim::ReportSection& section : run.sections) {

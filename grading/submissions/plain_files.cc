@@ -3,6 +3,7 @@
 #include "grading/submissions/plain_files.h"
 
 #include <algorithm>
+#include <iterator>
 
 #include "absl/strings/match.h"
 #include "absl/strings/str_cat.h"
@@ -86,8 +87,13 @@ PlainFiles WithoutFramework(PlainFiles files) {
     }
   }
   for (const std::string& folder : folders) {
+    // Students give this name to the folder of their own documents, too.
+    const bool may_have_documents = ("/" + folder).ends_with("/report/");
     auto file = files.lower_bound(folder);
-    while (file != files.end() && file->first.starts_with(folder)) file = files.erase(file);
+    while (file != files.end() && file->first.starts_with(folder)) {
+      const bool is_source = file->first.ends_with(".h") || file->first.ends_with(".cc");
+      file = may_have_documents && !is_source ? std::next(file) : files.erase(file);
+    }
   }
   return files;
 }

@@ -37,7 +37,7 @@ if(for_students)
   list(APPEND options -O0 -UNDEBUG)
   set(CMAKE_EXPORT_COMPILE_COMMANDS ON)
 endif()
-add_compile_options(${options} -Wall -Wextra -Wno-missing-field-initializers -DLAB_SOLUTION=1 "-I${tree}"
+add_compile_options(${options} -Wall -Wextra -Wno-missing-field-initializers -DLAB_SOLUTION=1 "-I${tree}" "-I${tree}/report"
                     "-ffile-prefix-map=${tree}/=" "-fdebug-prefix-map=${PROJECT_BINARY_DIR}="
                     $<$<CXX_COMPILER_ID:GNU>:--param=ggc-min-heapsize=1000000>)
 add_compile_options("SHELL:-include cmake/precompiled.h")  # as in the tree, so a test may rely on the common headers

@@ -17,7 +17,7 @@ from handout.files import locked, read_text, sha256_of, write_files
 from handout.machine import compiler_jobs
 from handout.problem import run_with_progress
 
-_LIBRARY = ("test_harness", "sim", "labgob_json", "labgob", "linearizability")  # the others of the library are empty
+_LIBRARY = ("test_harness", "report", "sim", "labgob_json", "labgob", "linearizability")  # the others of the library are empty
 
 
 @dataclass(frozen=True)
@@ -35,7 +35,7 @@ class Archives:
             facts = (build / "package.cmake").resolve()
             return cls(facts, [build / "archives", facts.parents[1]], None)
         if (build / "package/package.cmake").exists():
-            folders = [build / name for name in ("package", "tests", "sim", "labgob", "linearizability")]
+            folders = [build / name for name in ("package", "tests", "report", "sim", "labgob", "linearizability")]
             return cls(build / "package/package.cmake", folders, build)
         return None
 

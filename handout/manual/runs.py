@@ -20,7 +20,7 @@ RUN_KINDS = ("figure", "moments", "report", "log")  # the markers whose text has
 COMMAND = re.compile(r"\./lab (replay|explain) (\S+) --seed (\d+)([^`\n]*)")
 # The data of the pictures of ./lab explain, by their figures. Another machine would find another story.
 STORIES = ROOT / "handout/pages/stories"
-_DATA = re.compile(r'(?<=id="data">)[^<]*')  # in viewer/page.html
+_DATA = re.compile(r'(?<=id="data">)[^<]*')  # in report/viewer/page.html
 
 
 def build_bugs(tool: Path, names: Collection[str]) -> dict[str, str]:

@@ -19,7 +19,7 @@ from handout.problem import Problem, Progress, counted, say
 from handout.site.pages import Site
 
 _IMAGE = re.compile(r"!\[[^\]]*\]\([^)\s]*?figures/([^)\s/]+)\.svg\)")
-_ABOUT = '<div id="about">'  # in viewer/page.html
+_ABOUT = '<div id="about">'  # in report/viewer/page.html
 _NOT_SHOWN = "not shown for our solution"
 
 
@@ -56,7 +56,7 @@ def add_pictures(site: Site, build: Path) -> None:
 
 
 def without_design(data: str) -> str:
-    """Removes our solution's fibers, its saved state and the places in its source. viewer/recording.h has the rows."""
+    """Removes our solution's fibers, its saved state and the places in its source. report/viewer/recording.h has the rows."""
     head, _, tail = data.partition("\n\n")
     about, _, body = head.partition("\n")
     rows, texts = json.loads(body), json.loads(tail)

@@ -53,7 +53,7 @@ class MisfitsTest(unittest.TestCase):
 
     def copy_tree(self):
         """Leaves out the real known bugs, which take most of the time, and the omissions that name them."""
-        folders = ("cmake", "grading", "handout", "labgob", "labrpc", "linearizability", "sim", "tests")
+        folders = ("cmake", "grading", "handout", "labgob", "labrpc", "linearizability", "report", "sim", "tests")
         for folder in (*folders, "selftest/fit", "selftest/shortcuts", *(lab.folder for lab in load_labs())):
             ignored = shutil.ignore_patterns("*.bug", "*.shortcut", "*.xz", "*_test.py", "omissions", "variants")
             shutil.copytree(ROOT / folder, self.tree / folder, ignore=ignored)

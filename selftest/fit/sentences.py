@@ -14,7 +14,7 @@ from handout.labs import load_labs
 from handout.manual.runs import MARKED
 from texts import texts_in
 
-_PRINTERS = ("tests", "sim", "labrpc", "labgob", "linearizability")  # with the labs, these folders word a run's output
+_PRINTERS = ("tests", "report", "sim", "labrpc", "labgob", "linearizability")  # with the labs, these folders word a run's output
 _STRING = r'"(?:[^"\\\n]|\\.)*"'
 _COMMENT_OR_STRINGS = re.compile(rf"//[^\n]*|'(?:\\.|[^'\\])'|((?:{_STRING}\s*)+)")
 _GAP = re.compile(r" *(?:\n|\\n|%[-\d.*]*[a-z]) *")

@@ -3,6 +3,7 @@
 // The files of a correct solution are found, however a student has named and packed them.
 
 #include "grading/submissions/file_names.h"
+#include "grading/submissions/plain_files.h"
 #include "runner/submit_note.h"
 #include "selftest/grading/intake_fixture.h"
 
@@ -86,6 +87,14 @@ TEST_F(SelectionTest, TheFrameworkOfAHandoutIsNoCandidate) {
     EXPECT_THAT(Lines(Take(top.substr(0, 1))), Contains(StartsWith("note left-out: 4 files")));
     EXPECT_THAT(contents_, ElementsAre("work", "header"));
   }
+}
+
+TEST(WithoutFramework, KeepsAStudentsReport) {
+  const PlainFiles files = WithoutFramework({{"sim/sim.h", {}},
+                                             {"report/run.cc", {}},
+                                             {"report/DESIGN.md", {}},
+                                             {"tests/DESIGN.md", {}}});
+  EXPECT_THAT(files, ElementsAre(testing::Key("report/DESIGN.md")));
 }
 
 TEST_F(SelectionTest, TwoDifferentCandidatesAreNamed) {

@@ -1,1 +1,1 @@
-raftlab_unit_test(labrpc_test QUICK DEPS labrpc)
+raftlab_unit_test(labrpc_test QUICK DEPS report labrpc)

@@ -29,7 +29,7 @@ WALK = dict(re.findall(r"```(\w+)\n(.*?)```", (ROOT / "docs/library.md").read_te
 # A project with its own flags, and with targets that have the names of ours.
 PARENT = """cmake_minimum_required(VERSION 3.25)
 project(parent LANGUAGES CXX)
-foreach(name sim viewer labrpc recording test_harness)
+foreach(name sim viewer labrpc report test_harness)
   add_library(${name} INTERFACE)
 endforeach()
 add_subdirectory("%s" raftlab)

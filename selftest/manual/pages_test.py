@@ -15,7 +15,7 @@ from tools.install.package.sources import Sources, students_tree
 from tools.launcher.table import read_table
 
 GUIDES = [f"{folder}/README.md" for folder in
-          ("raft", "kvraft", "shardkv", "labrpc", "labgob", "sim", "tests", "tests/raft", "handout", "grading", "tools",
+          ("raft", "kvraft", "shardkv", "labrpc", "labgob", "sim", "report", "tests", "tests/raft", "handout", "grading", "tools",
            "tools/install", "tools/practice")]
 MANUAL = {path: (ROOT / path).read_text() for path in ["README.md", INDEX, *TITLES] if (ROOT / path).exists()}
 PAGES = MANUAL | {str(path.relative_to(ROOT)): path.read_text()

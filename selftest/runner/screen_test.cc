@@ -12,10 +12,10 @@
 #include "absl/strings/str_split.h"
 #include "gmock/gmock.h"
 #include "gtest/gtest.h"
+#include "report/text/layout.h"
+#include "report/text/wrap.h"
 #include "runner/campaign.h"
 #include "selftest/runner/some_results.h"
-#include "sim/world/report_layout.h"
-#include "sim/world/wrap.h"
 
 namespace grading {
 namespace {

@@ -3,7 +3,7 @@ raftlab_unit_test(sim_test QUICK
           frames_test.cc hangs_test.cc hostile_frames_test.cc impossible_values_test.cc known_failure_test.cc mutex_test.cc program_crash_test.cc
           processor_claims_test.cc report_test.cc strategy_test.cc tape_test.cc trace_test.cc value_origin_test.cc
           world_test.cc
-  DEPS sim_isolation)
+  DEPS report sim_isolation)
 # These make the very mistakes that clang's analysis finds at compile time.
 if(CMAKE_CXX_COMPILER_ID MATCHES Clang)
   set_source_files_properties(forbidden_test.cc hangs_test.cc mutex_test.cc PROPERTIES
@@ -24,7 +24,7 @@ foreach(kind misbehaving throws_early exits_early empty)
   target_compile_definitions(node_${kind} PRIVATE NODE_${upper})
 endforeach()
 raftlab_unit_test(remote_host_test SOURCES fair_clock_test.cc remote_host_test.cc ALONE processor_test.cc
-                  LONG RemoteNodes.TheJudgeOutlives* DEPS sim_isolation)
+                  LONG RemoteNodes.TheJudgeOutlives* DEPS report sim_isolation)
 # A compiler fuses only with -O2.
 set_source_files_properties(processor_test.cc PROPERTIES COMPILE_OPTIONS -O2 SKIP_PRECOMPILE_HEADERS ON)
 add_dependencies(remote_host_test node_host node_misbehaving node_throws_early node_exits_early node_empty)

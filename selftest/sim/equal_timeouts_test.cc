@@ -1,6 +1,6 @@
 // Part of Raftlab, under the MIT License (see LICENSE).
 
-#include "sim/world/equal_timeouts.h"
+#include "report/equal_timeouts.h"
 
 #include <gmock/gmock.h>
 #include <gtest/gtest.h>
@@ -15,8 +15,10 @@ EqualTimeouts AfterThreeRounds(Nanos apart, bool counts, Nanos length = kRound) 
   EqualTimeouts timeouts;
   for (int round = 1; round <= 3; ++round) {
     const StepResult step = {.outputs = {{.to = 2, .bytes = std::to_string(counts ? round : 0)}}};
-    for (const NodeId node : {0, 1})
-      timeouts.NoteTimeout(node, round * length + node * apart, step);
+    for (const NodeId node : {0, 1}) {
+      timeouts.BeforeStep(node, round * length + node * apart, {});
+      timeouts.AfterStep(node, step);
+    }
   }
   return timeouts;
 }

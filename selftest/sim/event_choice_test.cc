@@ -2,7 +2,7 @@
 //
 // The choice of a story's events, and their words, on streams that are made by hand.
 
-#include "sim/world/event_choice.h"
+#include "report/story/event_choice.h"
 
 #include <deque>
 #include <string>
@@ -12,8 +12,8 @@
 #include <gtest/gtest.h>
 
 #include "labgob/labgob.h"
-#include "sim/world/event_words.h"
-#include "sim/world/seen_events.h"
+#include "report/story/event_words.h"
+#include "report/story/seen_events.h"
 
 namespace sim::variables {
 namespace {
@@ -187,13 +187,13 @@ TEST_F(EventChoice, AnInsertedItemHasItsFinalValue) {
 
 TEST(SeenEvents, ALateReplyBelongsToItsRequestAndAnIdleTimerIsNoEvent) {
   SeenEvents seen;
-  seen.Deliver({.node = 0, .peer = 1, .input = 7, .method = "Kv.Get", .request = "key"}, 1);
+  seen.OnDelivery({.node = 0, .peer = 1, .input = 7, .method = "Kv.Get", .request = "key"});
   const Input request = {.id = 7};
-  seen.BeginStep(0, {1}, {&request, 1});
-  seen.BeginStep(0, {2}, {});
-  seen.BeginStep(0, {3}, {});
-  seen.AddOutput({.kind = Output::Kind::kPersist, .at = 3});
-  seen.AddOutput({.kind = Output::Kind::kReply, .at = 4, .id = 7, .bytes = "value"});
+  seen.BeforeStep(0, 1, {&request, 1});
+  seen.BeforeStep(0, 2, {});
+  seen.BeforeStep(0, 3, {});
+  seen.OnOutput(0, {.kind = Output::Kind::kPersist, .at = 3});
+  seen.OnOutput(0, {.kind = Output::Kind::kReply, .at = 4, .id = 7, .bytes = "value"});
   const Stream stream = seen.Events();
   ASSERT_EQ(stream.events.size(), 2U);
   EXPECT_EQ(stream.events[0]->trigger.name, "Get");

@@ -38,7 +38,8 @@ TEST(Exits, EveryWayOutIsNamed) {
   for (const auto& way : kWays) {
     const RunResult result = RunStudent(way.leave);
     EXPECT_EQ(VerdictName(result.verdict), "contract") << way.name;
-    EXPECT_THAT(result.message, AllOf(HasSubstr(way.name), HasSubstr("a server must not exit")));
+    EXPECT_THAT(result.WholeMessage(),
+                AllOf(HasSubstr(way.name), HasSubstr("a server must not exit")));
     EXPECT_THAT(BacktraceOf(result), HasSubstr("forbidden_test.cc:")) << way.name;
   }
 }
@@ -46,7 +47,7 @@ TEST(Exits, EveryWayOutIsNamed) {
 TEST(Exits, ASystemCallIsNoPassEither) {
   const RunResult result = RunStudent([] { syscall(SYS_exit_group, 0); });
   EXPECT_EQ(VerdictName(result.verdict), "contract");
-  EXPECT_THAT(result.message, HasSubstr("the program exited with status 0"));
+  EXPECT_THAT(result.WholeMessage(), HasSubstr("the program exited with status 0"));
 }
 
 TEST(Exits, PrintingAGigabyteIsStopped) {
@@ -55,8 +56,8 @@ TEST(Exits, PrintingAGigabyteIsStopped) {
     for (int i = 0; i < 1'000'000; ++i) std::puts(line.c_str());
   });
   EXPECT_EQ(VerdictName(result.verdict), "contract");
-  EXPECT_THAT(result.message, AllOf(HasSubstr("\"student\" on n0 printed more than 16 MiB"),
-                                    HasSubstr("use sim::Log")));
+  EXPECT_THAT(result.WholeMessage(), AllOf(HasSubstr("\"student\" on n0 printed more than 16 MiB"),
+                                           HasSubstr("Use sim::Log")));
   EXPECT_EQ(result.output.size(), size_t{64} << 10);
 }
 
@@ -67,7 +68,7 @@ TEST(Exits, AFullLogFileIsOnlyAWarning) {
     std::fputs("one more line", log);
     std::fclose(log);
   });
-  EXPECT_EQ(VerdictName(result.verdict), "pass") << result.message;
+  EXPECT_EQ(VerdictName(result.verdict), "pass") << result.WholeMessage();
   EXPECT_THAT(TextsOfWarnings(result.warnings),
               ::testing::ElementsAre(HasSubstr("has reached 16 MiB")));
 }
@@ -89,8 +90,9 @@ TEST(SharedMemory, WakingAnotherNodesFiberIsNamed) {
           },
   });
   EXPECT_EQ(VerdictName(result.verdict), "contract");
-  EXPECT_THAT(result.message, AllOf(HasSubstr("n1 woke the fiber \"main\" of n0"),
-                                    HasSubstr("share no memory"), HasSubstr("static variable")));
+  EXPECT_THAT(result.WholeMessage(),
+              AllOf(HasSubstr("n1 woke the fiber \"main\" of n0"), HasSubstr("share no memory"),
+                    HasSubstr("static variable")));
 }
 
 TEST(SharedMemory, LockingAMutexThatAnotherNodeHoldsIsNamed) {
@@ -104,8 +106,8 @@ TEST(SharedMemory, LockingAMutexThatAnotherNodeHoldsIsNamed) {
           },
   });
   EXPECT_EQ(VerdictName(result.verdict), "contract");
-  EXPECT_THAT(result.message, AllOf(HasSubstr("servers share no memory"), HasSubstr("n0"),
-                                    HasSubstr("n1"), HasSubstr("static variable")));
+  EXPECT_THAT(result.WholeMessage(), AllOf(HasSubstr("servers share no memory"), HasSubstr("n0"),
+                                           HasSubstr("n1"), HasSubstr("static variable")));
 }
 
 TEST(SharedMemory, ANodeThatWakesADeadOnesFiberDoesNothing) {

@@ -56,7 +56,7 @@ extern "C" int LLVMFuzzerTestOneInput(const uint8_t* data, size_t size) {
         return sim::ReadDone(from, kNow, result);
       },
       sim::WriteDone);
-  Try<std::vector<std::string>>(bytes, sim::ReadLines, sim::WriteLines);
+  Try<std::vector<sim::FiberWait>>(bytes, sim::ReadWaits, sim::WriteWaits);
   Try<sim::Failure>(bytes, sim::ReadFailed, sim::WriteFailed);
   const std::string with_verdict = verdict + std::string(bytes);
   Try<sim::Failure>(with_verdict, sim::ReadFailed, sim::WriteFailed);

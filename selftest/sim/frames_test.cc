@@ -31,7 +31,7 @@ TEST(Frames, TheHeaderTellsLengthAndKind) {
   EXPECT_EQ(header.bytes, frame.size() - kFrameHeaderBytes);
   EXPECT_EQ(header.kind, FrameKind::kDone);
   std::string two = frame;
-  WriteDescribe(7, &two);
+  WriteDescribe(&two);
   EXPECT_EQ(two.substr(0, frame.size()), frame);
   EXPECT_EQ(ReadFrameHeader(two.substr(frame.size())).kind, FrameKind::kDescribe);
 }
@@ -66,7 +66,7 @@ TEST(Frames, BootComesBack) {
   EXPECT_EQ(again, frame);
 }
 
-TEST(Frames, StepAndDescribeComeBack) {
+TEST(Frames, StepComesBack) {
   const std::vector<Input> inputs = {
       {.kind = Input::Kind::kRequest, .id = 9, .method = "Judge.Start", .bytes = "args"},
       {.kind = Input::Kind::kLost, .id = std::numeric_limits<uint64_t>::max()}};
@@ -82,12 +82,6 @@ TEST(Frames, StepAndDescribeComeBack) {
   EXPECT_EQ(read[0].bytes, "args");
   EXPECT_EQ(read[1].kind, Input::Kind::kLost);
   EXPECT_EQ(read[1].id, std::numeric_limits<uint64_t>::max());
-
-  std::string describe;
-  WriteDescribe(kNever, &describe);
-  Nanos at_least = 0;
-  ASSERT_TRUE(ReadDescribe(Body(describe), &at_least).ok());
-  EXPECT_EQ(at_least, kNever);
 }
 
 TEST(Frames, DoneComesBack) {
@@ -110,21 +104,32 @@ TEST(Frames, DoneComesBack) {
   }
 }
 
-TEST(Frames, LinesAndFailuresComeBack) {
-  const std::vector<std::string> lines = {"one", "", "three"};
+TEST(Frames, WaitsAndFailuresComeBack) {
+  const FiberWait wait = {.self = {"timer", WaitKind::kMutex, "a.cc:1"},
+                          .waited = 2'000'000'000,
+                          .holder = {"main", WaitKind::kSleep, "a.cc:3"},
+                          .held_at = "a.cc:2"};
   std::string frame;
-  WriteLines(lines, &frame);
-  std::vector<std::string> read;
-  ASSERT_TRUE(ReadLines(Body(frame), &read).ok());
-  EXPECT_EQ(read, lines);
+  WriteWaits({{}, wait}, &frame);
+  std::vector<FiberWait> read;
+  ASSERT_TRUE(ReadWaits(Body(frame), &read).ok());
+  ASSERT_EQ(read.size(), 2u);
+  EXPECT_EQ(read[1].Describe(),
+            "\"timer\" waits for a mutex, at a.cc:1, for 2.000 s; \"main\" has held it since "
+            "a.cc:2, and sleeps at a.cc:3");
 
-  const Failure failure = SomeFailure();
+  Failure failure = SomeFailure();
+  failure.explanation.advice = "Look here.";
+  failure.places = wait.Places();
+  failure.waits = {wait};
   frame.clear();
   WriteFailed(failure, &frame);
   Failure back;
   ASSERT_TRUE(ReadFailed(Body(frame), &back).ok());
   EXPECT_EQ(back.verdict, Verdict::kDeadlock);
-  EXPECT_EQ(back.message, failure.message);
+  EXPECT_EQ(back.WholeMessage(), failure.WholeMessage());
+  EXPECT_EQ(back.places, failure.places);
+  EXPECT_EQ(back.waits.at(0).Describe(), wait.Describe());
   EXPECT_EQ(back.detail, failure.detail);
   ASSERT_EQ(back.backtrace.size(), 2u);
   EXPECT_EQ(back.backtrace[0].module, "/lab/libserver.so");

@@ -33,7 +33,7 @@ TEST(Deadlock, LockingAMutexTwice) {
     mutex.Lock();
   });
   EXPECT_EQ(VerdictName(result.verdict), "deadlock");
-  EXPECT_THAT(result.message,
+  EXPECT_THAT(result.WholeMessage(),
               AllOf(HasSubstr("n0"), HasSubstr("\"student\""), HasSubstr("that it has held since"),
                     HasSubstr("selftest/sim/hangs_test.cc:"), HasSubstr("not recursive")));
 }
@@ -51,8 +51,8 @@ TEST(Deadlock, TwoMutexesInTwoOrders) {
     Go("right", [=] { lock_both(second, first); });
   }});
   EXPECT_EQ(VerdictName(result.verdict), "deadlock");
-  EXPECT_THAT(result.message, AllOf(HasSubstr("\"left\""), HasSubstr("\"right\""),
-                                    HasSubstr("in the same order everywhere")));
+  EXPECT_THAT(result.WholeMessage(), AllOf(HasSubstr("\"left\""), HasSubstr("\"right\""),
+                                           HasSubstr("in the same order everywhere")));
   EXPECT_THAT(absl::StrJoin(result.detail, "\n"), HasSubstr("waits for a mutex"));
 }
 
@@ -71,8 +71,8 @@ TEST(Deadlock, SendingWhileHoldingWhatTheReceiverNeeds) {
     });
   }});
   EXPECT_EQ(VerdictName(result.verdict), "deadlock");
-  EXPECT_THAT(result.message, HasSubstr("deadlock on n0: no fiber can run"));
-  EXPECT_THAT(result.message + absl::StrJoin(result.detail, "\n"),
+  EXPECT_THAT(result.WholeMessage(), HasSubstr("deadlock on n0: no fiber can run"));
+  EXPECT_THAT(result.WholeMessage() + absl::StrJoin(result.detail, "\n"),
               AllOf(HasSubstr("\"applier\" waits for room in a channel"),
                     HasSubstr("\"service\" waits for a mutex"),
                     HasSubstr("\"applier\" has held it since")));
@@ -85,7 +85,8 @@ TEST(Deadlock, AStdMutexLockedTwice) {
     mutex.lock();
   });
   EXPECT_EQ(VerdictName(result.verdict), "deadlock");
-  EXPECT_THAT(result.message, AllOf(HasSubstr("not recursive"), HasSubstr("hangs_test.cc:")));
+  EXPECT_THAT(result.WholeMessage(),
+              AllOf(HasSubstr("not recursive"), HasSubstr("hangs_test.cc:")));
 }
 
 // ---- Loops. ----
@@ -97,7 +98,8 @@ TEST(Loops, OneThatOnlyComputesIsAHang) {
     }
   });
   EXPECT_EQ(VerdictName(result.verdict), "hang");
-  EXPECT_THAT(result.message, AllOf(HasSubstr("\"student\" on n0"), HasSubstr("endless loop")));
+  EXPECT_THAT(result.WholeMessage(),
+              AllOf(HasSubstr("\"student\" on n0"), HasSubstr("endless loop")));
   EXPECT_THAT(BacktraceOf(result), HasSubstr("hangs_test.cc:"));
 }
 
@@ -107,7 +109,7 @@ TEST(Loops, AFiberThatLocksAgainAndAgain) {
     while (true) MutexLock lock(&mutex);
   });
   EXPECT_EQ(VerdictName(result.verdict), "hang");
-  EXPECT_THAT(result.message,
+  EXPECT_THAT(result.WholeMessage(),
               AllOf(HasSubstr("\"student\" on n0 polls without a pause"),
                     HasSubstr("selftest/sim/hangs_test.cc:"), HasSubstr("condition variable")));
 }
@@ -123,7 +125,7 @@ TEST(Loops, ANewFiberForEachLook) {
     LookOnNewFiber(&mutex);
     sim::SleepFor(absl::Seconds(2));
   });
-  EXPECT_THAT(result.message, HasSubstr("\"look\" on n0 polls without a pause"));
+  EXPECT_THAT(result.WholeMessage(), HasSubstr("\"look\" on n0 polls without a pause"));
 }
 
 TEST(Loops, TinyPausesGetAWarning) {
@@ -157,7 +159,7 @@ TEST(Loops, AFiberThatLooksEveryMillisecondIsFine) {
       sim::SleepFor(absl::Milliseconds(1));
     }
   });
-  EXPECT_EQ(VerdictName(result.verdict), "pass") << result.message;
+  EXPECT_EQ(VerdictName(result.verdict), "pass") << result.WholeMessage();
 }
 
 TEST(Loops, OneThatMakesFibersMovesTime) {
@@ -196,7 +198,7 @@ TEST(Loops, TooMuchCpuTimeIsAHang) {
       .duration = absl::Hours(1),
   });
   EXPECT_EQ(VerdictName(result.verdict), "hang");
-  EXPECT_THAT(result.message, HasSubstr("real CPU time"));
+  EXPECT_THAT(result.WholeMessage(), HasSubstr("real CPU time"));
   EXPECT_EQ(BacktraceOf(result), "");  // the fiber that runs at that moment may be a correct one
 }
 
@@ -214,7 +216,7 @@ TEST(Loops, ALoopThatAllocatesIsAHang) {
   const RunResult result = RunStudent([] {
     for (;;) ChurnHeap();
   });
-  EXPECT_EQ(VerdictName(result.verdict), "hang") << result.message;
+  EXPECT_EQ(VerdictName(result.verdict), "hang") << result.WholeMessage();
   EXPECT_THAT(BacktraceOf(result), HasSubstr("hangs_test.cc"));
 }
 
@@ -233,7 +235,7 @@ TEST(Loops, WaitingForAProcessorIsNotAHang) {
   const RunResult result = RunStudent([] {
     for (int tick = 0; tick < 10; ++tick) raise(SIGALRM);
   });
-  EXPECT_EQ(VerdictName(result.verdict), "pass") << result.message;
+  EXPECT_EQ(VerdictName(result.verdict), "pass") << result.WholeMessage();
 }
 
 // The watchdog needs about fifteen seconds of real time to be sure.
@@ -244,7 +246,7 @@ TEST(Loops, BlockingInTheSystemIsAHang) {
     if (pipe(ends) == 0) (void)!read(ends[0], &byte, 1);
   });
   EXPECT_EQ(VerdictName(result.verdict), "hang");
-  EXPECT_THAT(result.message,
+  EXPECT_THAT(result.WholeMessage(),
               AllOf(HasSubstr("\"student\" on n0"), HasSubstr("blocked in the operating system")));
 }
 

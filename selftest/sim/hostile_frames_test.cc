@@ -60,11 +60,11 @@ std::vector<JudgesReader> JudgesReaders() {
                   StepResult result;
                   return ReadDone(bytes, kNow, &result);
                 }};
-  readers[1] = {"ReadLines", "", [](std::string_view bytes) {
-                  std::vector<std::string> lines;
-                  return ReadLines(bytes, &lines);
+  readers[1] = {"ReadWaits", "", [](std::string_view bytes) {
+                  std::vector<FiberWait> waits;
+                  return ReadWaits(bytes, &waits);
                 }};
-  WriteLines({"one", "", std::string(300, 'x')}, &readers[1].frame);
+  WriteWaits({{.self = {"one"}}, {}, {.held_at = std::string(300, 'x')}}, &readers[1].frame);
   readers[2] = {"ReadFailed", "", [](std::string_view bytes) {
                   Failure failure;
                   return ReadFailed(bytes, &failure);
@@ -115,7 +115,6 @@ TEST(HostileFrames, TruncatedInputsAreErrors) {
   for (size_t size = 0; size < Body(boot).size(); ++size) {
     EXPECT_FALSE(ReadBoot(Body(boot).substr(0, size), &image).ok());
   }
-  EXPECT_FALSE(ReadDescribe("1234567", &now).ok());
 }
 
 TEST(HostileFrames, RandomBytesAreHarmless) {

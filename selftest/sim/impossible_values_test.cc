@@ -1,12 +1,12 @@
 // Part of Raftlab, under the MIT License (see LICENSE).
 
-#include "sim/world/impossible_values.h"
+#include "report/impossible_values.h"
 
 #include <gmock/gmock.h>
 #include <gtest/gtest.h>
 
-#include "sim/world/findings.h"
-#include "sim/world/unstable_field.h"
+#include "report/findings.h"
+#include "report/unstable_field.h"
 
 namespace sim {
 namespace {

@@ -2,7 +2,7 @@
 //
 // A broken rule counts, whatever happens in the search for its diagnosis.
 
-#include "sim/world/known_failure.h"
+#include "report/known_failure.h"
 
 #include <cstdlib>
 #include <functional>
@@ -11,8 +11,8 @@
 #include <gmock/gmock.h>
 #include <gtest/gtest.h>
 
+#include "report/diagnoser.h"
 #include "selftest/sim/scenario.h"
-#include "sim/world/diagnoser.h"
 
 namespace sim {
 namespace {

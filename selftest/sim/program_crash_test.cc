@@ -29,7 +29,7 @@ using ::testing::HasSubstr;
 RunResult ExpectCrash(const std::string& words, const std::function<void()>& mistake) {
   RunResult result = RunStudent(mistake);
   EXPECT_EQ(VerdictName(result.verdict), "crash");
-  EXPECT_THAT(result.message, HasSubstr(words));
+  EXPECT_THAT(result.WholeMessage(), HasSubstr(words));
   return result;
 }
 
@@ -55,8 +55,8 @@ TEST(Crashes, AnIndexOutOfRange) {
     log[index] = 1;
   });
   EXPECT_EQ(VerdictName(result.verdict), "crash");
-  EXPECT_THAT(result.message, AllOf(HasSubstr("vector"), HasSubstr("operator[]"),
-                                    HasSubstr("an index out of range")));
+  EXPECT_THAT(result.WholeMessage(), AllOf(HasSubstr("vector"), HasSubstr("operator[]"),
+                                           HasSubstr("an index out of range")));
   EXPECT_THAT(BacktraceOf(result), HasSubstr("program_crash_test.cc:"));
 }
 
@@ -131,8 +131,9 @@ TEST(Crashes, FreeingTwice) {
 TEST(Crashes, AnExceptionThatLeavesAFiber) {
   const RunResult result = RunStudent([] { throw std::out_of_range("index 7 of 3"); });
   EXPECT_EQ(VerdictName(result.verdict), "crash");
-  EXPECT_THAT(result.message, AllOf(HasSubstr("\"student\" on n0"), HasSubstr("std::out_of_range"),
-                                    HasSubstr("index 7 of 3")));
+  EXPECT_THAT(result.WholeMessage(),
+              AllOf(HasSubstr("\"student\" on n0"), HasSubstr("std::out_of_range"),
+                    HasSubstr("index 7 of 3")));
   EXPECT_THAT(BacktraceOf(result), HasSubstr("program_crash_test.cc:"));
 }
 
@@ -152,7 +153,7 @@ TEST(Crashes, AnExceptionThatIsCaughtIsFine) {
     }
     Report("done", 1);
   });
-  EXPECT_EQ(VerdictName(result.verdict), "pass") << result.message;
+  EXPECT_EQ(VerdictName(result.verdict), "pass") << result.WholeMessage();
   EXPECT_EQ(result.stats.at("done"), 1);
 }
 
@@ -194,7 +195,7 @@ TEST(Memory, AnEntryOfALogThatHasGrownIsGone) {
       terms.resize(3 * entries);
       SIM_REQUIRE(*entry == 3, absl::StrFormat("its term is %#x", *entry));
     });
-    EXPECT_THAT(result.message, HasSubstr("its term is 0xa5a5a5a5a5a5a5a5")) << entries;
+    EXPECT_THAT(result.WholeMessage(), HasSubstr("its term is 0xa5a5a5a5a5a5a5a5")) << entries;
   }
 }
 
@@ -207,7 +208,7 @@ TEST(Memory, AFailureNamesAnImpossibleValueOfTheLastEvents) {
     sim::SleepFor(absl::Milliseconds(1));
     SIM_REQUIRE(false, "a rule is broken");
   };
-  EXPECT_THAT(RunScenario({.options = {.verbose = true}, .program = program}).message,
+  EXPECT_THAT(RunScenario({.options = {.verbose = true}, .program = program}).WholeMessage(),
               HasSubstr("a rule is broken. This may be a memory error: -6510615555426900570 comes "
                         "from freed memory"));
 }
@@ -217,7 +218,7 @@ TEST(Memory, AnImpossibleSizeMayBeAMemoryError) {
     const volatile size_t size = -1;
     std::vector<int64_t>().reserve(size);
   });
-  EXPECT_THAT(result.message, HasSubstr("This may be a memory error"));
+  EXPECT_THAT(result.WholeMessage(), HasSubstr("This may be a memory error"));
   EXPECT_TRUE(result.may_be_memory_error);
 }
 

@@ -20,10 +20,10 @@
 #include <gtest/gtest.h>
 
 #include "absl/strings/str_cat.h"
+#include "report/run.h"
 #include "sim/clock.h"
 #include "sim/isolation/host_process.h"
 #include "sim/sim.h"
-#include "sim/world/run.h"
 #include "sim/world/symbolize.h"
 #include "sim/world/world.h"
 

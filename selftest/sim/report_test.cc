@@ -2,7 +2,7 @@
 //
 // The report of a failed run.
 
-#include "sim/world/report.h"
+#include "report/report.h"
 
 #include <algorithm>
 #include <cstdio>
@@ -15,14 +15,14 @@
 #include <gtest/gtest.h>
 
 #include "labgob/labgob.h"
+#include "report/diagnoser.h"
+#include "report/fiber_lists.h"
+#include "report/guess.h"
+#include "report/story/value_words.h"
 #include "selftest/sim/scenario.h"
 #include "sim/check.h"
 #include "sim/mutex.h"
 #include "sim/sim.h"
-#include "sim/world/diagnoser.h"
-#include "sim/world/fiber_lists.h"
-#include "sim/world/guess.h"
-#include "sim/world/value_words.h"
 
 namespace sim {
 namespace {
@@ -160,9 +160,12 @@ TEST(Report, AWarningAppearsOnce) {
                                 "a.cc:9\n  replay: again\n"));
 }
 
-TEST(Report, ASentenceEndsOnlyAtItsFullStop) {
-  EXPECT_THAT(SplitSentences("it got \"a. B\"; it lacks c (see 5. Rules). n1 has it"),
-              testing::Pair("it got \"a. B\"; it lacks c (see 5. Rules).", "n1 has it"));
+TEST(Report, AStoredMessageHasAllPartsOfTheFailure) {
+  EXPECT_EQ(Explanation().After("n0 is wrong. Or n1"), "n0 is wrong. Or n1");
+  EXPECT_EQ((Explanation{"Look here.", "It is so (section 5)."}.After("n0 is wrong")),
+            "n0 is wrong. Look here. It is so (section 5).");
+  EXPECT_EQ((Explanation{.advice = "Look here.", .listing = {"a", "b"}}.After("these differ")),
+            "these differ:\na\nb\nLook here.");
 }
 
 TEST(Report, RepeatedEventsDoNotHideTheNews) {
@@ -204,13 +207,20 @@ TEST(Report, AGuessComesFromTheRuleOrFromATable) {
 }
 
 TEST(Report, ADeadlockShowsEachWaitOnce) {
-  const std::string holder = "; \"a\" has held it since x.cc:1, and waits to send at x.cc:2";
-  const std::string waiter = "\"b\" waits for a mutex, at x.cc:9, for 1.000 s" + holder;
-  const std::string sender = "\"a\" waits to send, at x.cc:2, for 2.000 s";
-  const std::string other = "\"c\" waits for a mutex, at x.cc:90, for 0.500 s";
-  EXPECT_THAT(DistinctWaits({sender, waiter, waiter, other + holder, other + holder},
-                            "deadlock: " + waiter),
-              testing::ElementsAre(sender, other));
+  const FiberWait sender = {.self = {"a", WaitKind::kSend, "x.cc:2"}};
+  const FiberWait named = {
+      .self = {"b", WaitKind::kMutex, "x.cc:9"}, .holder = sender.self, .held_at = "x.cc:1"};
+  FiberWait other = named;
+  other.self = {"c", WaitKind::kMutex, "x.cc:90"};
+  const RunResult result = RunInChild({}, [&](World&) {
+    Fail({.verdict = Verdict::kDeadlock,
+          .message = "deadlock: " + named.Describe(),
+          .places = named.Places(),
+          .waits = {sender, other, other}});
+  });
+  EXPECT_THAT(result.detail,
+              testing::ElementsAre("n0: \"a\" waits for room in a channel, at x.cc:2, for 0.000 s",
+                                   "n0: \"c\" waits for a mutex, at x.cc:90, for 0.000 s"));
 }
 
 struct LongMessage {

@@ -21,9 +21,9 @@
 
 #include "absl/strings/str_join.h"
 #include "absl/time/time.h"
+#include "report/run.h"
 #include "sim/sim.h"
 #include "sim/world/host.h"
-#include "sim/world/run.h"
 #include "sim/world/world.h"
 
 namespace sim {

@@ -9,6 +9,7 @@
 #include <gmock/gmock.h>
 #include <gtest/gtest.h>
 
+#include "report/log_tail.h"
 #include "selftest/sim/scenario.h"
 #include "sim/mutex.h"
 #include "sim/sim.h"
@@ -22,10 +23,11 @@ using ::testing::HasSubstr;
 using ::testing::SizeIs;
 
 TEST(Trace, ALineHasFixedColumns) {
-  EXPECT_EQ(FormatEvent(4'310'000'000, 4, Topic::kVote, "term=4 granted to n2"),
+  EXPECT_EQ((LogLine{4'310'000'000, 4, Topic::kVote, "term=4 granted to n2"}.ToString()),
             "   4.310s n4  VOTE  term=4 granted to n2");
-  EXPECT_EQ(FormatEvent(0, kJudge, Topic::kTest, "begin"), "   0.000s --  TEST  begin");
-  EXPECT_EQ(FormatEvent(119'999'600'000, 12, Topic::kAply, "3/7"), " 120.000s n12 APLY  3/7");
+  EXPECT_EQ((LogLine{0, kJudge, Topic::kTest, "begin"}.ToString()), "   0.000s --  TEST  begin");
+  EXPECT_EQ((LogLine{119'999'600'000, 12, Topic::kAply, "3/7"}.ToString()),
+            " 120.000s n12 APLY  3/7");
 }
 
 // An event with defaults, so that a test can change one field.
@@ -76,6 +78,10 @@ TEST(Trace, AQuietOneMakesNoText) {
   Trace quiet;
   Trace verbose;
   verbose.SetVerbose(true);
+  LogTail quiet_log;
+  LogTail verbose_log;
+  quiet.observers().Add(&quiet_log);
+  verbose.observers().Add(&verbose_log);
   int texts = 0;
   for (Trace* trace : {&quiet, &verbose}) {
     trace->Record(1, 0, Topic::kSend, {3}, "x", [&] { return std::to_string(++texts); });
@@ -83,31 +89,33 @@ TEST(Trace, AQuietOneMakesNoText) {
   }
   EXPECT_EQ(texts, 1);
   EXPECT_EQ(quiet.hash(), verbose.hash());
-  EXPECT_THAT(quiet.LastLines(), SizeIs(0));
-  EXPECT_THAT(verbose.LastLines(),
+  EXPECT_THAT(quiet_log.LastLines(), SizeIs(0));
+  EXPECT_THAT(verbose_log.LastLines(),
               ElementsAre("   0.000s n0  SEND  1", "   0.000s n0  INFO  a student's own"));
 }
 
 TEST(Trace, KeepsTheLastSixtyOfEachNodeInOrder) {
   Trace trace;
+  LogTail log;
+  trace.observers().Add(&log);
   trace.SetVerbose(true);
   trace.Line(0, 1, Topic::kInfo, "of n1");
   for (int i = 1; i <= 70; ++i) trace.Line(i, 0, Topic::kInfo, std::to_string(i));
-  const std::vector<std::string> lines = trace.LastLines();
+  const std::vector<std::string> lines = log.LastLines();
   ASSERT_THAT(lines, SizeIs(61));
   EXPECT_THAT(lines.front(), HasSubstr("of n1"));
   EXPECT_THAT(lines.at(1), HasSubstr("INFO  11"));
   EXPECT_THAT(lines.back(), HasSubstr("INFO  70"));
 }
 
-TEST(Trace, TheSinkGetsEveryLineAsItHappens) {
+TEST(Trace, AnObserverGetsEveryLineAsItHappens) {
   Trace trace;
-  std::vector<std::string> lines;
-  trace.SetLineSink([&](Nanos, NodeId, Topic, const std::string& line) { lines.push_back(line); });
+  LogTail log;
+  trace.observers().Add(&log);
   trace.Line(0, 0, Topic::kInfo, "unwanted");
   trace.SetVerbose(true);
   trace.Line(0, 0, Topic::kInfo, "wanted");
-  EXPECT_THAT(lines, ElementsAre("   0.000s n0  INFO  wanted"));
+  EXPECT_THAT(log.LastLines(), ElementsAre("   0.000s n0  INFO  wanted"));
 }
 
 // ---- The hash of a run. ----

@@ -1,6 +1,6 @@
 // Part of Raftlab, under the MIT License (see LICENSE).
 
-#include "sim/world/value_origin.h"
+#include "report/story/value_origin.h"
 
 #include <gmock/gmock.h>
 #include <gtest/gtest.h>

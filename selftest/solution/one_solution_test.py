@@ -139,7 +139,7 @@ class Everyday(SolutionCase):
     def test_home_fails_with_each_file_that_would_not_arrive(self):
         files = solution_of(LAB, "1A") | {f"kvserver/all/part{number}.h": "" for number in range(64)}
         write_files(self.work, {"outside.h": ""})
-        includes = ["../../outside.h", "sim/world/wrap.h", *filter(lambda path: "part" in path, files)]
+        includes = ["../../outside.h", "report/text/wrap.h", *filter(lambda path: "part" in path, files)]
         files[SERVER] = "".join(f'#include "{path}"\n' for path in includes) + files[SERVER]
         self.use(files)
         for _ in range(2):  # the second build compiles nothing

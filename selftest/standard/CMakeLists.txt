@@ -5,7 +5,7 @@ raftlab_watch(standard_programs)
 target_compile_options(standard_programs PRIVATE -w)  # the compiler sees some of the mistakes
 target_link_options(standard_programs PRIVATE -Wl,-Bsymbolic)
 
-raftlab_unit_test(standard_test DEPS sim_isolation labrpc labgob sim)
+raftlab_unit_test(standard_test DEPS report sim_isolation labrpc labgob sim)
 raftlab_loads_servers(standard_test)
 add_dependencies(standard_test node_host standard_programs)
 target_compile_definitions(standard_test PRIVATE NODE_HOST="$<TARGET_FILE:node_host>" PROGRAMS="$<TARGET_FILE:standard_programs>"

@@ -12,12 +12,12 @@
 #include "absl/strings/str_cat.h"
 #include "absl/strings/str_join.h"
 #include "absl/strings/str_split.h"
+#include "report/report.h"
+#include "report/run.h"
 #include "selftest/standard/programs.h"
 #include "sim/isolation/host_process.h"
 #include "sim/isolation/remote_host.h"
 #include "sim/world/marks.h"
-#include "sim/world/report.h"
-#include "sim/world/run.h"
 
 namespace standard {
 namespace {

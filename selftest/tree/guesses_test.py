@@ -13,7 +13,7 @@ from handout.labs import ROOT  # noqa: E402
 from selftest.counted import at_least  # noqa: E402
 
 TABLES = {path: path.read_text() for path in ROOT.glob("tests/*/guesses.h")}
-SOURCES = {path: path.read_text(errors="replace") for folder in ("tests", "sim", "labrpc")
+SOURCES = {path: path.read_text(errors="replace") for folder in ("tests", "report", "sim", "labrpc")
            for path in ROOT.glob(f"{folder}/**/*") if path.suffix in (".h", ".cc") and "variants" not in path.parts}
 
 

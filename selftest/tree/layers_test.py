@@ -22,13 +22,15 @@ LAYERS = [layer for row in DRAWING.splitlines() for layer in re.split(" {2,}", r
 UNDER_SERVERS = ("labgob", "labrpc", "sim")
 BANNED = {"std::thread": "sim::Go", "std::mutex": "sim::Mutex", "absl::Mutex": "sim::Mutex",
           "absl::BitGen": "sim::Random", "std::random_device": "sim::Random", "rand(": "sim::Random"}
+# tools/ and report/ are include roots, too.
+_FULL_PATHS = {"runner": "tools/", "serve": "tools/", "wordcount": "tools/", "viewer": "report/"}
 
 
 def includes_in(text):
-    """Yields line and path. The C++ tools include each other without "tools/"."""
+    """Yields line and path."""
     for token in tokens_of(text):
         if found := re.match(r'# ?include ?["<]([^">]+)', token.text):
-            yield text.count("\n", 0, token.begin) + 1, re.sub(r"^(runner|serve|wordcount)/", r"tools/\g<0>", found[1])
+            yield text.count("\n", 0, token.begin) + 1, _FULL_PATHS.get(found[1].partition("/")[0], "") + found[1]
 
 
 def imports_in(text):

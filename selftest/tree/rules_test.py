@@ -26,7 +26,7 @@ def code_of(path):
 
 # All code that can fail a graded test. Hidden tests belong to an instructor, and need no rules. clients.h has
 # the rules of the library.
-SOURCES = {path: code_of(path) for pattern in ("tests/*/*", "sim/**/*", "labrpc/*") for path in sorted(ROOT.glob(pattern))
+SOURCES = {path: code_of(path) for pattern in ("tests/*/*", "sim/**/*", "report/**/*", "labrpc/*") for path in sorted(ROOT.glob(pattern))
            if path.suffix in (".h", ".cc") and path.name not in ("rule.h", "rules.h", "guesses.h", "verdict.h", "excuses.h", "clients.h")
            and not path.name.endswith("_hidden_test.cc")}
 

@@ -2,7 +2,9 @@
 
 #include "sim/isolation/frames.h"
 
+#include <algorithm>
 #include <cstring>
+#include <span>
 #include <type_traits>
 #include <utility>
 
@@ -24,6 +26,7 @@ constexpr uint8_t kMostOrigins = 2;
 constexpr size_t kInputBytes = 1 + 8 + 2 * 4;
 constexpr size_t kOutputBytes = 1 + 8 + 8 + 4 + 1 + 3 * 4 + 1;
 constexpr size_t kBacktraceBytes = 4 + 8;
+constexpr size_t kWaitBytes = 2 * (4 + 1 + 4) + 8 + 4;
 
 class Writer {
  public:
@@ -159,6 +162,36 @@ void CutText(std::string* text) {
 void CutLines(std::vector<std::string>* lines) {
   if (lines->size() > kMostLines) lines->resize(kMostLines);
   for (std::string& line : *lines) CutText(&line);
+}
+
+// The judge knows the node.
+void PutWaits(const std::vector<FiberWait>& waits, Writer* writer) {
+  const size_t count = std::min(waits.size(), kMostLines);
+  writer->Number(static_cast<uint32_t>(count));
+  for (const FiberWait& wait : std::span(waits).first(count)) {
+    for (const FiberWait::State* const state : {&wait.self, &wait.holder}) {
+      writer->Text(state->fiber);
+      writer->Number(state->waits);
+      writer->Text(state->place);
+    }
+    writer->Number(wait.waited);
+    writer->Text(wait.held_at);
+  }
+}
+
+std::vector<FiberWait> TakeWaits(Reader* reader) {
+  std::vector<FiberWait> waits(std::min(reader->Count(kWaitBytes), kMostLines));
+  for (FiberWait& wait : waits) {
+    for (FiberWait::State* const state : {&wait.self, &wait.holder}) {
+      *state = {reader->Text(), reader->KindUpTo(WaitKind::kFirstUse), reader->Text()};
+      CutText(&state->fiber);
+      CutText(&state->place);
+    }
+    wait.waited = std::clamp<Nanos>(reader->Number<Nanos>(), 0, kNever / 2);
+    wait.held_at = reader->Text();
+    CutText(&wait.held_at);
+  }
+  return waits;
 }
 
 void PutBacktrace(const std::vector<Frame>& frames, Writer* writer) {
@@ -313,15 +346,7 @@ absl::Status ReadStep(std::string_view bytes, Nanos* now, std::vector<Input>* in
   return reader.AtEnd();
 }
 
-void WriteDescribe(Nanos at_least, std::string* out) {
-  Writer(FrameKind::kDescribe, out).Number(at_least);
-}
-
-absl::Status ReadDescribe(std::string_view bytes, Nanos* at_least) {
-  Reader reader(bytes);
-  *at_least = reader.Number<Nanos>();
-  return reader.AtEnd();
-}
+void WriteDescribe(std::string* out) { const Writer without_fields(FrameKind::kDescribe, out); }
 
 void WriteDone(const StepResult& result, std::string* out) {
   Writer writer(FrameKind::kDone, out);
@@ -362,14 +387,14 @@ absl::Status ReadDone(std::string_view bytes, Nanos now, StepResult* result) {
   return absl::OkStatus();
 }
 
-void WriteLines(const std::vector<std::string>& lines, std::string* out) {
-  Writer(FrameKind::kLines, out).Texts(lines);
+void WriteWaits(const std::vector<FiberWait>& waits, std::string* out) {
+  Writer writer(FrameKind::kWaits, out);
+  PutWaits(waits, &writer);
 }
 
-absl::Status ReadLines(std::string_view bytes, std::vector<std::string>* lines) {
+absl::Status ReadWaits(std::string_view bytes, std::vector<FiberWait>* waits) {
   Reader reader(bytes);
-  *lines = reader.Texts();
-  CutLines(lines);
+  *waits = TakeWaits(&reader);
   return reader.AtEnd();
 }
 
@@ -377,6 +402,9 @@ void WriteFailed(const Failure& failure, std::string* out) {
   Writer writer(FrameKind::kFailed, out);
   writer.Text(VerdictName(failure.verdict));
   writer.Text(failure.message);
+  writer.Text(failure.explanation.advice);
+  writer.Texts(failure.places);
+  PutWaits(failure.waits, &writer);
   writer.Texts(failure.detail);
   PutBacktrace(failure.backtrace, &writer);
   writer.Number(static_cast<uint8_t>(failure.may_be_memory_error));
@@ -391,6 +419,11 @@ absl::Status ReadFailed(std::string_view bytes, Failure* failure) {
   const std::optional<Verdict> verdict = VerdictFromName(reader.Text());
   failure->message = reader.Text();
   CutText(&failure->message);
+  failure->explanation.advice = reader.Text();
+  CutText(&failure->explanation.advice);
+  failure->places = reader.Texts();
+  CutLines(&failure->places);
+  failure->waits = TakeWaits(&reader);
   failure->detail = reader.Texts();
   CutLines(&failure->detail);
   failure->backtrace = TakeBacktrace(&reader);

@@ -6,7 +6,7 @@
 //   to the node        back
 //   kBoot              kDone, without outputs
 //   kStep              kDone
-//   kDescribe          kLines
+//   kDescribe          kWaits
 //   any                kFailed: the student's side has ended the run
 //
 // A frame is its length (32 bits), its kind (one byte) and its fields. Numbers are little-endian.
@@ -37,7 +37,7 @@ inline constexpr uint32_t kMostFrameBytes = uint32_t{128} << 20;
 // Limit for a text for people: a message or a line. Longer texts and longer lists are cut.
 inline constexpr size_t kMostTextBytes = 1000;
 
-enum class FrameKind : uint8_t { kBoot = 1, kStep, kDescribe, kDone, kLines, kFailed };
+enum class FrameKind : uint8_t { kBoot = 1, kStep, kDescribe, kDone, kWaits, kFailed };
 
 // The data that a node's process receives before its first step.
 struct BootFrame {
@@ -61,19 +61,18 @@ FrameHeader ReadFrameHeader(std::string_view bytes);
 // Each of these functions appends a whole frame to `out`.
 void WriteBoot(const BootFrame& boot, std::string* out);
 void WriteStep(Nanos now, const std::vector<Input>& inputs, std::string* out);
-void WriteDescribe(Nanos at_least, std::string* out);
+void WriteDescribe(std::string* out);
 void WriteDone(const StepResult& result, std::string* out);
-void WriteLines(const std::vector<std::string>& lines, std::string* out);
+void WriteWaits(const std::vector<FiberWait>& waits, std::string* out);
 void WriteFailed(const Failure& failure, std::string* out);
 
 // Each of these functions reads the body of a frame, and allocates at most about ten times its
 // size. On the node's side, which trusts the judge, an error is a framework fault.
 absl::Status ReadBoot(std::string_view bytes, BootFrame* boot);
 absl::Status ReadStep(std::string_view bytes, Nanos* now, std::vector<Input>* inputs);
-absl::Status ReadDescribe(std::string_view bytes, Nanos* at_least);
 // For a step that began at `now`. All times must be in order and within the step.
 absl::Status ReadDone(std::string_view bytes, Nanos now, StepResult* result);
-absl::Status ReadLines(std::string_view bytes, std::vector<std::string>* lines);
+absl::Status ReadWaits(std::string_view bytes, std::vector<FiberWait>* waits);
 absl::Status ReadFailed(std::string_view bytes, Failure* failure);
 
 }  // namespace sim

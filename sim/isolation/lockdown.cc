@@ -34,11 +34,11 @@
 #include "sim/failure.h"
 #include "sim/isolation/node_control.h"
 #include "sim/isolation/old_systems.h"
+#include "sim/limits.h"
 #include "sim/rules.h"
 #include "sim/scheduler.h"
 #include "sim/threads/places.h"
 #include "sim/warning.h"
-#include "sim/world/run.h"
 #include "sim/world/signals.h"
 
 namespace sim {

@@ -33,7 +33,6 @@
 #include "sim/memory.h"
 #include "sim/scheduler.h"
 #include "sim/world/processor.h"
-#include "sim/world/run.h"
 
 namespace sim {
 namespace {

@@ -56,10 +56,7 @@ void SendFrame(std::string_view bytes) {
   // A program seldom expects a refusal. So a failure in the same step is most likely its result.
   const std::vector<Warning> refusals = TakeRefusalWarnings();
   for (const Warning& refusal : refusals) AddWarningOnce(refusal, &failure.warnings);
-  if (!refusals.empty()) {
-    absl::StrAppend(&failure.message, failure.message.ends_with('?') ? "" : ".", " Just before, ",
-                    refusals.back().text);
-  }
+  if (!refusals.empty()) failure.explanation.Advise("Just before, " + refusals.back().text);
   WriteFailed(failure, &frame);
   SendFrame(frame);
   WaitForTheEnd();
@@ -121,9 +118,7 @@ class Node {
   void Answer(FrameKind kind, std::string_view frame) {
     out_.clear();
     if (kind == FrameKind::kDescribe) {
-      Nanos at_least = 0;
-      Check(ReadDescribe(frame, &at_least));
-      WriteLines(machine_.DescribeFibers(at_least), &out_);
+      WriteWaits(machine_.Waits(), &out_);
     } else {
       Nanos now = 0;
       std::vector<Input> inputs;

@@ -24,7 +24,6 @@
 #include "sim/rules.h"
 #include "sim/scheduler.h"
 #include "sim/world/processor.h"
-#include "sim/world/result_records.h"
 #include "sim/world/signals.h"
 
 namespace sim {
@@ -131,7 +130,7 @@ absl::Duration CpuOfHosted(int output_file) {
 
 RemoteHost::RemoteHost(const HostOptions& options)
     : options_(options), cpu_(KeepOnOneProcessor()), ended_for_memory_(EndedForMemory()) {
-  SetTimeOfServers([this] { return CpuOfNodes() + clock_.slept(); });
+  g_time_of_servers = [this] { return CpuOfNodes() + clock_.slept(); };
   RestCycleCounter();
   TickWhileWaiting();
   LimitMemory();
@@ -139,7 +138,7 @@ RemoteHost::RemoteHost(const HostOptions& options)
 
 RemoteHost::~RemoteHost() {
   for (auto& [node, process] : processes_) PowerOff(node);
-  SetTimeOfServers({});
+  g_time_of_servers = nullptr;
 }
 
 void RemoteHost::Boot(const BootImage& image) {
@@ -211,14 +210,15 @@ StepResult RemoteHost::Step(NodeId node, Nanos now, std::vector<Input> inputs) {
   return result;
 }
 
-std::vector<std::string> RemoteHost::DescribeFibers(NodeId node, Nanos at_least) {
+std::vector<FiberWait> RemoteHost::Waits(NodeId node) {
   // This is for a report. A node that does not answer is left out.
   if (process(node).to < 0) return {};
   out_.clear();
-  WriteDescribe(at_least, &out_);
-  std::vector<std::string> lines;
-  if (Exchange(node, FrameKind::kLines) || !ReadLines(frame_, &lines).ok()) return {};
-  return lines;
+  WriteDescribe(&out_);
+  std::vector<FiberWait> waits;
+  if (Exchange(node, FrameKind::kWaits) || !ReadWaits(frame_, &waits).ok()) return {};
+  for (FiberWait& wait : waits) wait.node = node;
+  return waits;
 }
 
 std::string RemoteHost::TakePrinted() {
@@ -286,6 +286,7 @@ Failure RemoteHost::WhatNodeSays(NodeId node) {
   Failure failure;
   const absl::Status status = ReadFailed(frame_, &failure);
   if (!status.ok()) return Forgery(node, std::string(status.message()));
+  for (FiberWait& wait : failure.waits) wait.node = node;
   std::erase_if(failure.backtrace, IsForeign);
   DropForeign(&failure.misuse);
   // The process runs the student's code. It may only report a failure of its own.

@@ -33,7 +33,7 @@ class RemoteHost final : public Host {
   void Boot(const BootImage& image) override;
   void PowerOff(NodeId node) override;
   StepResult Step(NodeId node, Nanos now, std::vector<Input> inputs) override;
-  std::vector<std::string> DescribeFibers(NodeId node, Nanos at_least) override;
+  std::vector<FiberWait> Waits(NodeId node) override;
   std::string TakePrinted() override;
 
  private:

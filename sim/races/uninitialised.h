@@ -6,7 +6,7 @@
 // variables (labgob/unset.h). A read of a pattern is only a suspect, because correct code makes such reads,
 // too: it copies a struct with an unused field, sets one bit of a std::vector<bool>, or has a constant
 // with the same bits. The judge decides by a refill: a repeat of the run in which uninitialised memory
-// holds other bytes (world/findings.h).
+// holds other bytes (report/findings.h).
 
 #ifndef RAFTLAB_SIM_RACES_UNINITIALISED_H_
 #define RAFTLAB_SIM_RACES_UNINITIALISED_H_

@@ -67,10 +67,13 @@ int Lock::Take(bool is_shared, Nanos deadline) {
 int Lock::AwaitChange(Nanos deadline, Place place) {
   if (deadline != kNever) return Await(&changed_, WaitKind::kTimedLock, deadline);
   if (is_mine()) {
-    Fail(run_rules::kNoDeadlock,
-         absl::StrFormat("deadlock on n%d: \"%s\" locks at %s a mutex for writing, while it "
-                         "holds a shared lock of that mutex",
-                         Self()->machine->id(), Self()->name, place.ToString()));
+    Failure failure = FailureOf(
+        run_rules::kNoDeadlock,
+        absl::StrFormat("deadlock on n%d: \"%s\" locks at %s a mutex for writing, while it "
+                        "holds a shared lock of that mutex",
+                        Self()->machine->id(), Self()->name, place.ToString()));
+    failure.places = {place.ToString()};
+    Fail(std::move(failure));
   }
   changed_.Wait(WaitKind::kMutex, place, &mutex_);
   return 0;

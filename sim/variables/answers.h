@@ -24,7 +24,7 @@ std::string StateText(const Query& query, const History& history, RunFacts& run,
 // makes the times in its details relative to the write, as in "in 400 ms".
 std::vector<Write> WritesIn(History& history, RunFacts& run);
 
-// For viewer/variables.js:
+// For report/viewer/variables.js:
 //
 //   {"note": about changes that were left out, or "",
 //    "fields": [[machine, path, [change, ...]], ...]}

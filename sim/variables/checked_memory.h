@@ -27,7 +27,7 @@ class CheckedMemory {
   uint64_t Load(Address address, size_t bytes = kWord);
 
   // REQUIRES: the bytes have been alive. They stay mapped, because a run's heap never shrinks
-  // (sim/world/run.cc).
+  // (report/run.cc).
   static std::string_view View(Address address, size_t bytes) {
     return {reinterpret_cast<const char*>(address), bytes};
   }

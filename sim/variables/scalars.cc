@@ -77,7 +77,7 @@ long double ChronoSeconds(const Type& type, std::string_view bytes) {
   return static_cast<long double>(IntegerOf({}, bytes).with_sign) * type.tick_seconds;
 }
 
-// viewer/variables.js has the same words.
+// report/viewer/variables.js has the same words.
 std::string DistanceText(double seconds) {
   const double millis = std::abs(seconds) * 1e3;
   if (millis < 0.05) return "now";

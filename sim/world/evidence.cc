@@ -9,8 +9,6 @@
 #include "absl/strings/str_format.h"
 #include "sim/races/misuse.h"
 #include "sim/races/uninitialised.h"
-#include "sim/world/seen_events.h"
-#include "viewer/facts.h"
 
 namespace sim {
 namespace {
@@ -32,8 +30,6 @@ void Evidence::AddWarning(Trace& trace, Nanos at, NodeId node, const std::string
 void Evidence::AddWarning(Trace& trace, Nanos at, NodeId node, const Warning& warning) {
   trace.Line(at, node, Topic::kWarn, warning.text);
   AddOnce(warning, &warnings);
-  if (acts.current() != Acts::kNone && warning.text.size() <= kLongestWarning)
-    variables::SeenEvents::OfThisRun().NoteWarning(warning.text, acts.current());
 }
 
 void Evidence::AddRemark(Trace& trace, Nanos at, const std::string& sentence) {
@@ -53,17 +49,10 @@ void Evidence::AddRace(Trace& trace, NodeId node, Output& output) {
              absl::StrFormat("data race between the fibers \"%s\" and \"%s\"",
                              output.origins[0].fiber, output.origins[1].fiber));
   lines_of_races.push_back(trace.last_line());
-  if (trace.recording() != nullptr) {
-    constexpr viewer::Table kRacePins{"Data races", viewer::Form::kPins,
-                                      "The later access of a race."};
-    viewer::AddTable(*trace.recording(), kRacePins);
-    viewer::Facts(*trace.recording(), node)
-        .Set(kRacePins, output.bytes, {.label = "data race", .is_firm = true});
-    trace.recording()->Changed(node, viewer::Change::kRace, "has a data race");
-  }
   races.push_back(
       {.key = std::move(output.bytes),
        .act = {.at = output.at, .node = node, .what = "", .origins = std::move(output.origins)}});
+  trace.observers().Tell(&Observer::OnRace, races.back());
 }
 
 void Evidence::AddMisuse(Trace& trace, NodeId node, Output& output) {

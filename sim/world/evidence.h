@@ -16,9 +16,7 @@
 #include "sim/border.h"
 #include "sim/warning.h"
 #include "sim/world/acts.h"
-#include "sim/world/equal_timeouts.h"
 #include "sim/world/trace.h"
-#include "viewer/recording.h"
 
 namespace sim {
 
@@ -30,13 +28,11 @@ class Evidence {
   std::vector<int64_t> lines_of_races;
   Output misuse;
   std::vector<std::string> notes;
-  std::function<void(viewer::Recording&)> add_last_rows;
 
-  EqualTimeouts equal_timeouts;  // only in a run with a log
   std::vector<Warning> warnings;
   std::vector<Warning> remarks;  // facts that break no rule, but that a grader should see
-  // True for a line of the log that says nothing about this failure, such as Raft's below a service.
-  std::function<bool(const Failure&, std::string_view line)> is_background;
+  // True for the lines of the log that say nothing about this failure, such as Raft's below a service.
+  std::function<bool(const Failure&, Topic, std::string_view method)> is_background;
 
   // Each of these also writes a line of the trace. A repeated sentence or race is kept once.
   void AddWarning(Trace& trace, Nanos at, NodeId node, const std::string& sentence);

@@ -8,7 +8,7 @@
 #include <utility>
 
 #include "absl/strings/str_format.h"
-#include "sim/world/diagnoser.h"
+#include "sim/world/node_in_step.h"
 #include "sim/world/scripted_run.h"
 #include "sim/world/world.h"
 
@@ -69,11 +69,12 @@ bool Excuse(const Rule& rule, std::string_view message) {
 }
 
 void FailUnlessExcused(Failure failure) {
-  if (failure.rule == nullptr || !Excuse(*failure.rule, failure.message)) Fail(std::move(failure));
+  if (failure.rule == nullptr || !Excuse(*failure.rule, failure.WholeMessage()))
+    Fail(std::move(failure));
 }
 
-void FailUnlessExcused(const Rule& rule, std::string message) {
-  FailUnlessExcused(FailureOf(rule, std::move(message)));
+void FailUnlessExcused(const Rule& rule, std::string message, Explanation explanation) {
+  FailUnlessExcused(FailureOf(rule, std::move(message), std::move(explanation)));
 }
 
 void SetStageOfTest(std::string_view stage) { ExcusesOfRun().stage = stage; }

@@ -44,7 +44,7 @@ void Overlook(const Rule& rule);
 
 // Like Fail, but returns if the rule is excused.
 void FailUnlessExcused(Failure failure);
-void FailUnlessExcused(const Rule& rule, std::string message);
+void FailUnlessExcused(const Rule& rule, std::string message, Explanation explanation = {});
 
 // The harness calls this before the test begins.
 void SetStageOfTest(std::string_view stage);

@@ -5,6 +5,7 @@
 #ifndef RAFTLAB_SIM_WORLD_HOST_H_
 #define RAFTLAB_SIM_WORLD_HOST_H_
 
+#include <functional>
 #include <map>
 #include <memory>
 #include <string>
@@ -13,6 +14,7 @@
 #include <vector>
 
 #include "absl/strings/str_cat.h"
+#include "absl/time/time.h"
 #include "sim/border.h"
 #include "sim/machine.h"
 #include "sim/memory.h"
@@ -40,11 +42,14 @@ class Host {
   virtual void Boot(const BootImage& image) = 0;
   virtual void PowerOff(NodeId node) = 0;
   virtual StepResult Step(NodeId node, Nanos now, std::vector<Input> inputs) = 0;
-  // For reports: describes every fiber of the node that has waited for `at_least` or longer.
-  virtual std::vector<std::string> DescribeFibers(NodeId node, Nanos at_least) = 0;
+  // For reports: as Machine::Waits().
+  virtual std::vector<FiberWait> Waits(NodeId node) = 0;
   // Returns the nodes' printed text, unless it went to this process's own output.
   virtual std::string TakePrinted() { return ""; }
 };
+
+// While servers are isolated, this returns the time that they have computed or slept.
+inline std::function<absl::Duration()> g_time_of_servers;
 
 // Machines in this process, for students during development. A step is a function call.
 class LocalHost final : public Host {
@@ -70,9 +75,7 @@ class LocalHost final : public Host {
   StepResult Step(NodeId node, Nanos now, std::vector<Input> inputs) override {
     return machines_.at(node)->Step(now, std::move(inputs));
   }
-  std::vector<std::string> DescribeFibers(NodeId node, Nanos at_least) override {
-    return machines_.at(node)->DescribeFibers(at_least);
-  }
+  std::vector<FiberWait> Waits(NodeId node) override { return machines_.at(node)->Waits(); }
 
  private:
   const HostOptions options_;

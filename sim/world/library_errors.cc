@@ -58,18 +58,18 @@ std::string DescribeLibraryAssertion(const std::string& function, const std::str
 bool NeedsAnItem(const std::string& condition) { return absl::StrContains(condition, "empty()"); }
 
 // Such as "vector::_M_range_check: __n (which is 5) >= this->size() (which is 3)".
-std::optional<variables::BadIndex> BadIndexIn(const std::string& what) {
+std::optional<BadIndex> BadIndexIn(const std::string& what) {
   const size_t first = what.find("(which is ");
   const size_t second = what.rfind("(which is ");
   if (first == second) return std::nullopt;
   const auto number_at = [&what](size_t at) {
     return std::strtoull(&what[at + std::strlen("(which is ")], nullptr, 10);
   };
-  return variables::BadIndex{static_cast<int64_t>(number_at(first)), number_at(second)};
+  return BadIndex{static_cast<int64_t>(number_at(first)), number_at(second)};
 }
 
 std::optional<std::string> DescribeOutOfRange(const std::string& what) {
-  const std::optional<variables::BadIndex> access = BadIndexIn(what);
+  const std::optional<BadIndex> access = BadIndexIn(what);
   if (!access.has_value()) return std::nullopt;
   const std::string function =
       absl::StrReplaceAll(what.substr(0, what.find(": ")), {{"_M_range_check", "at"}});

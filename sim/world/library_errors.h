@@ -10,7 +10,7 @@
 #include <optional>
 #include <string>
 
-#include "sim/world/value_origin.h"
+#include "sim/failure.h"
 
 namespace sim {
 
@@ -21,7 +21,7 @@ std::string DescribeLibraryAssertion(const std::string& function, const std::str
 bool NeedsAnItem(const std::string& condition);
 
 // For the what() of a std::out_of_range, as from at(). Returns nothing unless it has an index and a size.
-std::optional<variables::BadIndex> BadIndexIn(const std::string& what);
+std::optional<BadIndex> BadIndexIn(const std::string& what);
 std::optional<std::string> DescribeOutOfRange(const std::string& what);
 
 // For a call of abort(). `printed` is the end of the program's output, where a failed check leaves its reason.

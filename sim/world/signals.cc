@@ -32,8 +32,6 @@
 #include "sim/threads/thread.h"
 #include "sim/variable_hooks.h"
 #include "sim/world/library_errors.h"
-#include "sim/world/recorded_variables.h"
-#include "sim/world/run.h"
 
 #if defined(__SANITIZE_ADDRESS__)
 #include <sanitizer/asan_interface.h>
@@ -82,12 +80,15 @@ std::string WhoRuns() {
 
 void CatchCrash(int number);
 
-[[noreturn]] void FailHere(const Rule& rule, std::string message, const void* interrupted = nullptr,
-                           bool may_be_memory_error = false) {
-  Failure failure =
-      OnStudentsSide() ? FailureOf(rule) : Failure{.verdict = Verdict::kFrameworkFault};
-  failure.message = std::move(message);
-  failure.may_be_memory_error = may_be_memory_error;
+// `what` continues the name of the running fiber.
+Failure RunningFiber(const std::string& what, std::string advice = "") {
+  return {.message = absl::StrCat(WhoRuns(), " ", what), .explanation = {std::move(advice)}};
+}
+
+// Gives the failure its rule and its backtrace.
+[[noreturn]] void FailHere(const Rule& rule, Failure failure, const void* interrupted = nullptr) {
+  failure.rule = OnStudentsSide() ? &rule : nullptr;
+  failure.verdict = OnStudentsSide() ? rule.verdict : Verdict::kFrameworkFault;
   // The program may have damaged its stack. Then the backtrace crashes, and the failure goes without it.
   static bool has_failed = false;
   if (g_has_handlers && !std::exchange(has_failed, true)) CatchCrash(SIGSEGV);
@@ -143,7 +144,40 @@ std::string EndOfPrintedText() {
 [[noreturn]] void FailForSentSignal(int number, const void* interrupted) {
   const std::string what = number == SIGABRT ? DescribeAbort(EndOfPrintedText())
                                              : absl::StrFormat("died of %s", strsignal(number));
-  FailHere(run_rules::kNoCrash, absl::StrCat(WhoRuns(), " ", what), interrupted);
+  FailHere(run_rules::kNoCrash, RunningFiber(what), interrupted);
+}
+
+Failure WildAccess(const std::string& what) {
+  Failure failure = RunningFiber(what, absl::StrCat(kMayBeMemoryError, "."));
+  failure.may_be_memory_error = true;
+  return failure;
+}
+
+Failure CrashOf(int number, const siginfo_t& info) {
+  const auto address = reinterpret_cast<uintptr_t>(info.si_addr);
+  if (number == SIGSEGV && InGuardPage(info.si_addr)) {
+    return RunningFiber(absl::StrFormat(
+        "overflowed its stack of %d KiB (does a function have a large local array, or recurse "
+        "forever?)",
+        StackBytes() >> 10));
+  }
+  if (info.si_code == SI_KERNEL && number != SIGTRAP)  // x86 tells 0 for an impossible address
+    return WildAccess("followed a pointer with an impossible value");
+  if (number == SIGSEGV && address < 4096) {
+    return RunningFiber(
+        "used a null pointer",
+        "If no pointer there can be null, look for a container that was never filled. Or look for "
+        "a pointer to an object that no longer exists, such as a local variable of a function "
+        "that has returned.");
+  }
+  if (number == SIGSEGV || number == SIGBUS)
+    return WildAccess(absl::StrFormat("accessed invalid memory at address %#x", address));
+  if (number == SIGFPE) return RunningFiber("divided an integer by zero");
+  if (number == SIGILL || number == SIGTRAP) {  // -fsanitize=return, on x86 and on Arm
+    return RunningFiber("executed a trap instruction (undefined behaviour)",
+                        "Does the first function of the backtrace end without a return statement?");
+  }
+  return RunningFiber(absl::StrFormat("died of %s", strsignal(number)));
 }
 
 void OnCrash(int number, siginfo_t* info, void* context) {
@@ -155,47 +189,15 @@ void OnCrash(int number, siginfo_t* info, void* context) {
   }
   if (g_awaits_backtrace != nullptr) Fail(*std::exchange(g_awaits_backtrace, nullptr));
   if (g_node_waits != nullptr && ReadsCycleCounter(info, InstructionOf(context))) {
-    FailHere(
-        run_rules::kInterface,
-        absl::StrCat(
-            WhoRuns(),
-            " read the processor's cycle counter, as a wait inside absl::Mutex does: a server's "
-            "only clock is virtual. Use sim::Now(), and wait with std::condition_variable"),
-        InstructionOf(context));
+    FailHere(run_rules::kInterface,
+             RunningFiber("read the processor's cycle counter, as a wait inside absl::Mutex does: "
+                          "a server's only clock is virtual",
+                          "Use sim::Now(), and wait with std::condition_variable."),
+             InstructionOf(context));
   }
   const bool was_sent = info->si_code == SI_USER || info->si_code == SI_TKILL;
   if (was_sent) FailForSentSignal(number, InstructionOf(context));
-  const auto address = reinterpret_cast<uintptr_t>(info->si_addr);
-  std::string what = absl::StrFormat("died of %s", strsignal(number));
-  bool is_wild = false;  // the address is neither null nor near the stack
-  if (number == SIGSEGV && InGuardPage(info->si_addr)) {
-    what = absl::StrFormat(
-        "overflowed its stack of %d KiB (does a function have a large local array, or recurse "
-        "forever?)",
-        StackBytes() >> 10);
-  } else if (info->si_code == SI_KERNEL &&
-             number != SIGTRAP) {  // x86 tells 0 for an impossible address
-    what = absl::StrCat("followed a pointer with an impossible value. ", kMayBeMemoryError);
-    is_wild = true;
-  } else if (number == SIGSEGV && address < 4096) {
-    what =
-        "used a null pointer. If no pointer there can be null, look for a container that was never "
-        "filled. Or look for a pointer to an object that no longer exists, such as a local "
-        "variable of a function that has returned";
-  } else if (number == SIGSEGV || number == SIGBUS) {
-    what =
-        absl::StrFormat("accessed invalid memory at address %#x. %s", address, kMayBeMemoryError);
-    is_wild = true;
-  } else if (number == SIGFPE) {
-    what = "divided an integer by zero";
-  } else if (number == SIGILL || number == SIGTRAP) {  // -fsanitize=return, on x86 and on Arm
-    what =
-        "executed a trap instruction (undefined behaviour). Does the first function of the "
-        "backtrace end without "
-        "a return statement?";
-  }
-  FailHere(run_rules::kNoCrash, absl::StrCat(WhoRuns(), " ", what), InstructionOf(context),
-           is_wild);
+  FailHere(run_rules::kNoCrash, CrashOf(number, *info), InstructionOf(context));
 }
 
 // The handler runs once, so a crash inside it ends the process.
@@ -219,17 +221,17 @@ void OnOutputLimit(int) {
     return;
   }
   FailHere(run_rules::kInterface,
-           absl::StrFormat("%s printed more than %d MiB; use sim::Log, which costs nothing until a "
-                           "run is replayed",
-                           WhoRuns(), kOutputLimitBytes >> 20));
+           RunningFiber(absl::StrFormat("printed more than %d MiB", kOutputLimitBytes >> 20),
+                        "Use sim::Log, which costs nothing until a run is replayed."));
 }
 
 [[noreturn]] void FailForLoop() {
-  FailHere(run_rules::kNoHang,
-           absl::StrFormat("%s ran for %d s of real CPU time without waiting: an endless loop? "
-                           "(virtual time cannot advance until every fiber waits)",
-                           WhoRuns(), kHangCpuSeconds),
-           g_loop_instruction);
+  FailHere(
+      run_rules::kNoHang,
+      RunningFiber(absl::StrFormat("ran for %d s of real CPU time without waiting: an endless "
+                                   "loop? (virtual time cannot advance until every fiber waits)",
+                                   kHangCpuSeconds)),
+      g_loop_instruction);
 }
 
 void OnCpuTick(int, siginfo_t*, void* context) {
@@ -274,19 +276,19 @@ void OnStillTick(int) {
   g_still_switches = SwitchCount();
   g_still_looks = still ? g_still_looks + 1 : 0;
   if (g_still_looks < kStillLooks) return;
-  FailHere(run_rules::kNoHang,
-           absl::StrFormat("%s is blocked in the operating system (does it read from a file or a "
-                           "socket?); use the tools in sim/",
-                           WhoRuns()));
+  FailHere(
+      run_rules::kNoHang,
+      RunningFiber("is blocked in the operating system (does it read from a file or a socket?)",
+                   "Use the tools in sim/."));
 }
 
 #if defined(__SANITIZE_ADDRESS__)
 // AddressSanitizer has printed its own report, and is about to end the process.
 void OnSanitizerEnd() {
   if (__asan_report_present() == 0) return;
-  FailHere(run_rules::kNoCrash,
-           absl::StrFormat("%s accessed invalid memory. AddressSanitizer calls this error %s",
-                           WhoRuns(), __asan_get_report_description()));
+  FailHere(run_rules::kNoCrash, RunningFiber("accessed invalid memory",
+                                             absl::StrCat("AddressSanitizer calls this error ",
+                                                          __asan_get_report_description(), ".")));
 }
 #endif
 
@@ -298,9 +300,7 @@ bool IsAboutSize(const std::exception& exception) {
 
 [[noreturn]] void OnTerminate() {
   std::string what = "std::terminate was called";
-  if (CurrentFiber() != nullptr && !threads::OwnProcess().joinable.empty())
-    what += ". Is a std::thread destroyed or overwritten without join() or detach()?";
-  bool is_about_size = false;
+  Failure failure;
   if (const std::type_info* type = abi::__cxa_current_exception_type()) {
     int status = 0;
     char* name = abi::__cxa_demangle(type->name(), nullptr, nullptr, &status);
@@ -310,18 +310,22 @@ bool IsAboutSize(const std::exception& exception) {
     try {
       std::rethrow_exception(std::current_exception());
     } catch (const std::exception& exception) {
-      variables::NoteBadIndex(BadIndexIn(exception.what()));
+      failure.bad_index = BadIndexIn(exception.what());
       const std::optional<std::string> bad_index = DescribeOutOfRange(exception.what());
       absl::StrAppend(&what, ": ", bad_index ? "it " + *bad_index : exception.what());
-      is_about_size = IsAboutSize(exception);
-      if (is_about_size) {
-        absl::StrAppend(&what, ". ", kMayBeMemoryError,
-                        ": does the size come from a wrong index, or from an old iterator?");
+      failure.may_be_memory_error = IsAboutSize(exception);
+      if (failure.may_be_memory_error) {
+        failure.explanation.advice = absl::StrCat(
+            kMayBeMemoryError, ": does the size come from a wrong index, or from an old iterator?");
       }
     } catch (...) {
     }
+  } else if (CurrentFiber() != nullptr && !threads::OwnProcess().joinable.empty()) {
+    failure.explanation.advice =
+        "Is a std::thread destroyed or overwritten without join() or detach()?";
   }
-  FailHere(run_rules::kNoCrash, absl::StrCat(WhoRuns(), ": ", what), nullptr, is_about_size);
+  failure.message = absl::StrCat(WhoRuns(), ": ", what);
+  FailHere(run_rules::kNoCrash, std::move(failure));
 }
 
 }  // namespace
@@ -329,15 +333,15 @@ bool IsAboutSize(const std::exception& exception) {
 // The standard library calls this when _GLIBCXX_ASSERTIONS finds an error, such as an index out of
 // range. The default function would print the message and abort, so the report would not have it.
 [[noreturn]] void FailAssertion(const char* function, const char* condition) {
-  if (NeedsAnItem(condition)) variables::NoteBadIndex({{.index = 0, .size = 0}});
-  FailHere(run_rules::kNoCrash,
-           absl::StrCat(WhoRuns(), " ", DescribeLibraryAssertion(function, condition)));
+  Failure failure = RunningFiber(DescribeLibraryAssertion(function, condition));
+  if (NeedsAnItem(condition)) failure.bad_index = {.index = 0, .size = 0};
+  FailHere(run_rules::kNoCrash, std::move(failure));
 }
 
 void FailForIndex(const char* function, const void* container, size_t index, size_t size) noexcept {
-  variables::NoteBadIndex({{static_cast<int64_t>(index), size, container}});
-  FailHere(run_rules::kNoCrash,
-           absl::StrCat(WhoRuns(), " ", DescribeBadIndex(function, index, size)));
+  Failure failure = RunningFiber(DescribeBadIndex(function, index, size));
+  failure.bad_index = {static_cast<int64_t>(index), size, container};
+  FailHere(run_rules::kNoCrash, std::move(failure));
 }
 
 namespace {

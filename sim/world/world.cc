@@ -3,13 +3,12 @@
 #include "sim/world/world.h"
 
 #include <algorithm>
+#include <iterator>
 #include <string_view>
 #include <utility>
 
-#include "absl/strings/numbers.h"
 #include "absl/strings/str_cat.h"
 #include "absl/strings/str_format.h"
-#include "labgob/labgob.h"
 #include "sim/check.h"
 #include "sim/clock.h"
 #include "sim/failure.h"
@@ -17,8 +16,7 @@
 #include "sim/scheduler.h"
 #include "sim/warning_outputs.h"
 #include "sim/world/busy_time.h"
-#include "sim/world/diagnoser.h"
-#include "sim/world/seen_events.h"
+#include "sim/world/node_in_step.h"
 #include "sim/world/signals.h"
 #include "sim/world/situation.h"
 
@@ -27,8 +25,6 @@ namespace {
 
 // A node gives each warning only once in a life.
 constexpr int kMostNodeWarnings = run_rules::kResources.count(2);
-// Of a saved state, in a recording.
-constexpr size_t kShownStateBytes = 1000;
 
 World* g_world = nullptr;
 
@@ -130,7 +126,7 @@ void World::TakeEvent() {
 
 void World::StepJudge() {
   const StepResult result = judge_.Step(now_, {});
-  if (after_step_) after_step_(kJudge);
+  observers().Tell(&Observer::AfterStep, kJudge, result);
   for (const Output& output : result.outputs) {
     if (output.kind == Output::Kind::kLog)
       trace_.Line(output.at, kJudge, Topic::kTest, output.bytes);
@@ -153,25 +149,21 @@ void World::ScheduleStep(NodeId id, Nanos when) {
 void World::StepNode(NodeId id) {
   Node& node = at(id);
   const NodeInStep in_step(id);
-  if (recording() != nullptr) recording()->BeginStep(id);
-  const bool is_timeout = node.inbox.empty();
-  if (trace_.verbose())
-    variables::SeenEvents::OfThisRun().BeginStep(id, {now_, trace_.last_line(), now_}, node.inbox);
+  observers().Tell(&Observer::BeforeStep, id, now_, node.inbox);
   StepResult result = host_->Step(id, now_, std::exchange(node.inbox, {}));
-  if (is_timeout && trace_.verbose()) evidence_.equal_timeouts.NoteTimeout(id, now_, result);
-  if (after_step_) after_step_(id);
+  observers().Tell(&Observer::AfterStep, id, result);
   if (result.clock - now_ >= kLongestStep) BusyTimes()[id] += result.clock - now_;
   node.busy_until = result.clock;
   for (Output& output : result.outputs) {
     if (output.kind <= Output::Kind::kEvent) {
       evidence_.acts.Begin(id, output, trace_.last_line() + 1);
-      if (trace_.verbose()) variables::SeenEvents::OfThisRun().AddOutput(output);
+      observers().Tell(&Observer::OnOutput, id, output);
     }
     const bool goes_on = HandleOutput(id, output);
     evidence_.acts.End(trace_.last_line());
     if (!goes_on) return;
   }
-  if (recording() != nullptr) RecordFibers(id);
+  observers().Tell(&Observer::AfterOutputs, id);
   if (result.next_timer != kNever) ScheduleStep(id, result.next_timer);
   if (!node.inbox.empty()) ScheduleStep(id, now_);
 }
@@ -225,20 +217,6 @@ bool World::HandleOutput(NodeId id, Output& output) {
   return true;
 }
 
-void World::RecordFibers(NodeId id) {
-  std::map<std::string, int> alike;  // a leader may have hundreds of calls under way
-  for (const std::string& fiber : DescribeFibers(id, kWithoutTimes)) ++alike[fiber];
-  std::vector<std::string> fibers;
-  for (const auto& [fiber, count] : alike) {
-    fibers.push_back(count == 1 ? fiber : absl::StrCat(fiber, " (", count, " like this)"));
-  }
-  if (fibers == at(id).fibers) return;
-  std::vector<int64_t> texts;
-  for (const std::string& fiber : fibers) texts.push_back(recording()->Text(fiber));
-  recording()->Add("fibers", id, texts);
-  at(id).fibers = std::move(fibers);
-}
-
 void World::RecordPersist(NodeId id, Output& output) {
   Node& node = at(id);
   trace_.Record(
@@ -256,11 +234,7 @@ void World::RecordPersist(NodeId id, Output& output) {
       output.has_extra && trace_.verbose() && output.extra != node.disk.snapshot;
   if (is_new_snapshot) evidence_.AddTurn(output.at, id, "saved a snapshot");
   if (output.has_extra) node.disk.snapshot = std::move(output.extra);
-  if (recording() == nullptr) return;
-  const absl::StatusOr<std::string> state = labgob::Describe(node.disk.state, kShownStateBytes);
-  const int64_t text =
-      recording()->Text(state.ok() ? *state : absl::StrCat(node.disk.state.size(), " bytes"));
-  recording()->Add("saved", id, text, node.disk.snapshot.size(), is_new_snapshot);
+  observers().Tell(&Observer::OnSave, id, is_new_snapshot);
 }
 
 Nanos World::now() const { return Machine::Current() == &judge_ ? judge_.clock() : now_; }
@@ -293,24 +267,14 @@ void World::Boot(NodeId id, int servers, std::string config) {
                                          node.incarnation, node.disk.state.size(),
                                          node.disk.snapshot.size());
                 });
-  if (recording() != nullptr) {
-    constexpr int64_t kBoots = 1;
-    if (node.incarnation > 1) {
-      recording()->Changed(id, viewer::Change::kPower, "boots from its disk", kBoots);
-    } else {
-      recording()->Add("change", id, "power", kBoots, 0);
-    }
-  }
-  if (trace_.verbose()) {
-    variables::SeenEvents::OfThisRun().Boot(id, {now(), trace_.last_line(), now()},
-                                            !node.disk.snapshot.empty());
-  }
-  host_->Boot({.node = id,
-               .servers = servers,
-               .life = node.incarnation,
-               .state = node.disk.state,
-               .snapshot = node.disk.snapshot,
-               .config = std::move(config)});
+  const BootImage image = {.node = id,
+                           .servers = servers,
+                           .life = node.incarnation,
+                           .state = node.disk.state,
+                           .snapshot = node.disk.snapshot,
+                           .config = std::move(config)};
+  observers().Tell(&Observer::OnBoot, image, now());
+  host_->Boot(image);
   ScheduleStep(id, now());
 }
 
@@ -318,7 +282,7 @@ void World::Crash(NodeId id) {
   Node& node = at(id);
   if (!node.up) return;
   trace_.Record(now(), id, Topic::kCrsh, {}, "", [] { return std::string("power cut"); });
-  if (recording() != nullptr) recording()->Changed(id, viewer::Change::kPower, "loses power");
+  observers().Tell(&Observer::OnCrash, id);
   node = {.incarnation = node.incarnation, .disk = std::move(node.disk)};
   host_->PowerOff(id);
 }
@@ -335,14 +299,14 @@ void World::Pause(NodeId id) {
   at(id).paused = true;
   faults::kPause.Reach();
   trace_.Record(now(), id, Topic::kTest, {0}, "", [] { return std::string("paused"); });
-  if (recording() != nullptr) recording()->Changed(id, viewer::Change::kPause, "is paused", 1);
+  observers().Tell(&Observer::OnPause, id, true);
 }
 
 void World::Resume(NodeId id) {
   at(id).paused = false;
   at(id).step_at = kNever;
   trace_.Record(now(), id, Topic::kTest, {1}, "", [] { return std::string("resumed"); });
-  if (recording() != nullptr) recording()->Changed(id, viewer::Change::kPause, "continues");
+  observers().Tell(&Observer::OnPause, id, false);
   ScheduleStep(id, now());
 }
 
@@ -353,33 +317,23 @@ void World::Deliver(NodeId id, Input input) {
   if (!node.paused) ScheduleStep(id, now());
 }
 
-std::vector<std::string> World::DescribeFibers(NodeId node, Nanos at_least) {
-  if (node == kJudge) return judge_.DescribeFibers(at_least);
-  if (at_least == kWithoutTimes || NodeInStep::node() == node) {
-    return host_->DescribeFibers(node, at_least);
-  }
+std::vector<FiberWait> World::Waits(NodeId node, Nanos at_least) {
+  std::vector<FiberWait> waits = node == kJudge ? judge_.Waits() : host_->Waits(node);
   // A machine's clock stands still between its steps, but its fibers go on waiting.
-  const Nanos idle = std::max<Nanos>(now() - at(node).busy_until, 0);
-  std::vector<std::string> lines = host_->DescribeFibers(node, std::max<Nanos>(at_least - idle, 0));
-  for (std::string& line : lines) {
-    constexpr std::string_view kFor = ", for ";
-    const size_t words = line.find(kFor);
-    const size_t begin = words + kFor.size();
-    const size_t end = words == line.npos ? words : line.find(" s", begin);
-    double seconds = 0;
-    if (end == line.npos || !absl::SimpleAtod(line.substr(begin, end - begin), &seconds)) continue;
-    line.replace(begin, end - begin,
-                 absl::StrFormat("%.3f", seconds + static_cast<double>(idle) / 1e9));
+  if (node != kJudge && NodeInStep::node() != node) {
+    for (FiberWait& wait : waits) wait.waited += std::max<Nanos>(now() - at(node).busy_until, 0);
   }
-  return lines;
+  std::erase_if(waits, [at_least](const FiberWait& it) { return it.waited < at_least; });
+  return waits;
 }
 
 void World::FailForLength() {
   Fail(run_rules::kLength,
        absl::StrFormat("the test has not ended after %.0f s of virtual time: each of its waits "
-                       "ended, but together they took too long. Do the servers repeat work "
-                       "needlessly, or does each operation wait for a timeout?",
-                       static_cast<double>(options_.limit) / 1e9));
+                       "ended, but together they took too long",
+                       static_cast<double>(options_.limit) / 1e9),
+       {.advice =
+            "Do the servers repeat work needlessly, or does each operation wait for a timeout?"});
 }
 
 void World::FailForSilence() {
@@ -387,11 +341,7 @@ void World::FailForSilence() {
   failure.message =
       "deadlock: nothing can run and no timer is set on any node, but the test is still waiting";
   for (NodeId id = kJudge; id < node_count(); ++id) {
-    if (id != kJudge && !up(id)) continue;
-    for (const std::string& line : DescribeFibers(id)) {
-      failure.detail.push_back(
-          absl::StrCat(id == kJudge ? "test" : absl::StrCat("n", id), ": ", line));
-    }
+    if (id == kJudge || up(id)) std::ranges::move(Waits(id), std::back_inserter(failure.waits));
   }
   Fail(std::move(failure));
 }

@@ -31,7 +31,12 @@
 #include "sim/world/acts.h"
 #include "sim/world/evidence.h"
 #include "sim/world/host.h"
+#include "sim/world/observer.h"
 #include "sim/world/trace.h"
+
+namespace viewer {
+class Recording;
+}
 
 namespace sim {
 
@@ -90,6 +95,7 @@ class World {
             options_.finds_races};
   }
   Trace& trace() { return trace_; }
+  Observers& observers() { return trace_.observers(); }
   Evidence& evidence() { return evidence_; }
   // Empty in a run without a log.
   const Acts& acts() const { return evidence_.acts; }
@@ -112,14 +118,14 @@ class World {
   }
   void RemoveStates(const void* owner) { evidence_.RemoveStates(owner); }
   std::vector<std::string> DescribeStates() const { return evidence_.DescribeStates(); }
-  // Null if the run is not recorded for a picture.
-  viewer::Recording* recording() const { return trace_.recording(); }
+  // For the facts that a test adds to the picture (viewer/facts.h). Null if the run is not recorded, or if
+  // its recording is full. The world only keeps this pointer, and the function below.
+  viewer::Recording* recording() const { return recording_; }
+  void SetRecording(viewer::Recording* recording) { recording_ = recording; }
   // Sets the function that adds the last rows to the recording when the run has ended.
-  void SetLastRows(std::function<void(viewer::Recording&)> add) {
-    evidence_.add_last_rows = std::move(add);
-  }
-  void AddLastRows() {
-    if (evidence_.add_last_rows) evidence_.add_last_rows(*trace_.whole_recording());
+  void SetLastRows(std::function<void(viewer::Recording&)> add) { add_last_rows_ = std::move(add); }
+  void AddLastRows(viewer::Recording& recording) const {
+    if (add_last_rows_) add_last_rows_(recording);
   }
   // REQUIRES: called before each fault. False if the variation leaves it out.
   bool FaultHappens();
@@ -142,8 +148,6 @@ class World {
   void SetOutputHandler(OutputHandler handler) { on_output_ = std::move(handler); }
   // Also gets the outputs of the kind kWindow, and gets each output first.
   void SetOutputTap(OutputHandler tap) { tap_ = std::move(tap); }
-  // Called after each step of a node or of the test, before its outputs.
-  void SetAfterStep(std::function<void(NodeId)> after) { after_step_ = std::move(after); }
 
   // Runs `test` as the judge's first fiber until it returns. Then all nodes stop at once.
   void Run(std::function<void()> test);
@@ -173,8 +177,8 @@ class World {
   void Resume(NodeId node);
   // Hands an input to the node as soon as it has time. Does nothing if the node is off.
   void Deliver(NodeId node, Input input);
-  // For reports.
-  std::vector<std::string> DescribeFibers(NodeId node, Nanos at_least = 0);
+  // For reports: the node's fibers that have waited for `at_least` or longer, the longest first.
+  std::vector<FiberWait> Waits(NodeId node, Nanos at_least = 0);
   std::string TakePrinted() { return host_ != nullptr ? host_->TakePrinted() : ""; }
 
  private:
@@ -191,7 +195,6 @@ class World {
     Output::Kind crash_kind = Output::Kind::kSend;
     std::function<void()> after_crash;
     int warnings = 0;
-    std::vector<std::string> fibers;  // as recorded last
   };
   // Steps a node, or runs an action if node is kAction.
   struct Event {
@@ -214,7 +217,6 @@ class World {
   // Acts on one output. Returns false if the node has crashed, which makes it the last output.
   bool HandleOutput(NodeId id, Output& output);
   void RecordPersist(NodeId id, Output& output);
-  void RecordFibers(NodeId id);
   [[noreturn]] void FailForLength();
   [[noreturn]] void FailForSilence();
 
@@ -236,7 +238,8 @@ class World {
   std::vector<Node> nodes_;
   OutputHandler on_output_;
   OutputHandler tap_;
-  std::function<void(NodeId)> after_step_;
+  viewer::Recording* recording_ = nullptr;
+  std::function<void(viewer::Recording&)> add_last_rows_;
   std::map<std::string, Choices> choices_;
   std::map<std::string, int64_t> stats_;
 };

@@ -8,6 +8,7 @@
 #include "absl/strings/str_cat.h"
 #include "absl/strings/str_format.h"
 #include "absl/strings/str_join.h"
+#include "report/viewer/recording.h"
 #include "sim/rules.h"
 #include "sim/world/busy_time.h"
 #include "tests/cluster/live.h"
@@ -94,19 +95,19 @@ std::optional<std::string> BasicCluster::AskAtOnce(int server, const std::string
     failure.message =
         absl::StrFormat("%s() on n%d must return immediately, but has not returned after %s",
                         method, NodeOf(server), absl::FormatDuration(limit));
-    failure.detail = world_.DescribeFibers(NodeOf(server));
-    const std::string fiber = "\"Judge." + method + "\"";
-    const auto wait = std::ranges::find_if(
-        failure.detail, [&fiber](const std::string& it) { return it.starts_with(fiber); });
-    if (wait != failure.detail.end()) {
-      failure.message += ". It" + wait->substr(fiber.size());
-      failure.detail.clear();
+    failure.waits = world_.Waits(NodeOf(server));
+    const auto wait = std::ranges::find(failure.waits, "Judge." + method,
+                                        [](const sim::FiberWait& it) { return it.self.fiber; });
+    if (wait != failure.waits.end()) {
+      failure.message += ". It " + wait->Predicate();
+      failure.places = wait->Places();
+      failure.waits.clear();
     }
     if (const sim::Nanos busy = sim::BusyTimeOf(NodeOf(server)) - busy_before; busy > 0) {
-      absl::StrAppendFormat(&failure.message,
-                            ". Also, fiber switches and locks kept the server busy for %d ms, at 1 "
-                            "us each: look for a WakeAll() that wakes hundreds of fibers",
-                            busy / 1'000'000);
+      failure.explanation.advice = absl::StrFormat(
+          "Also, fiber switches and locks kept the server busy for %d ms, at 1 us each: look for a "
+          "WakeAll() that wakes hundreds of fibers.",
+          busy / 1'000'000);
     }
     Fail(std::move(failure));
   }

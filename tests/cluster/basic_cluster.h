@@ -23,6 +23,7 @@
 #include "absl/time/time.h"
 #include "labgob/labgob.h"
 #include "labrpc/network.h"
+#include "report/viewer/recording.h"
 #include "sim/failure.h"
 #include "sim/sim.h"
 #include "sim/world/excuses.h"

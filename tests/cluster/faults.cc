@@ -8,8 +8,8 @@
 #include <vector>
 
 #include "absl/strings/str_cat.h"
+#include "report/recorded_variables.h"
 #include "sim/check.h"
-#include "sim/world/recorded_variables.h"
 #include "sim/world/situation.h"
 #include "tests/cluster/basic_cluster.h"
 #include "tests/harness/start_over.h"

@@ -1,11 +1,11 @@
 // Part of Raftlab, under the MIT License (see LICENSE).
 //
-// The guesses that all labs with a clerk share. sim/world/guess.h explains the table.
+// The guesses that all labs with a clerk share. report/guess.h explains the table.
 
 #ifndef RAFTLAB_TESTS_CLUSTER_GUESSES_H_
 #define RAFTLAB_TESTS_CLUSTER_GUESSES_H_
 
-#include "sim/world/guess.h"
+#include "report/guess.h"
 
 namespace tests::clerk_guesses {
 

@@ -12,8 +12,8 @@
 
 #include "linearizability/operands.h"
 #include "linearizability/report.h"
+#include "report/viewer/recording.h"
 #include "sim/world/world.h"
-#include "viewer/recording.h"
 
 namespace tests {
 

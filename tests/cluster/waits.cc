@@ -16,12 +16,14 @@ void AddWaits(sim::World& world, sim::NodeId node, sim::Diagnosis* diagnosis,
   constexpr sim::Nanos kLongWait = 1'500'000'000;
   constexpr size_t kMostFibers = 5;
   if (!world.up(node)) return;
-  std::vector<std::string> fibers = world.DescribeFibers(node, kLongWait);
-  std::erase_if(fibers,
-                [&](const std::string& fiber) { return !fiber.starts_with("\"" + handler); });
-  fibers.resize(std::min(fibers.size(), handler.empty() ? kMostFibers : 1));
-  for (const std::string& fiber : fibers)
-    diagnosis->seen.push_back(absl::StrFormat("On n%d, %s.", node, fiber));
+  std::vector<sim::FiberWait> waits = world.Waits(node, kLongWait);
+  std::erase_if(waits,
+                [&](const sim::FiberWait& it) { return !it.self.fiber.starts_with(handler); });
+  waits.resize(std::min(waits.size(), handler.empty() ? kMostFibers : 1));
+  for (const sim::FiberWait& wait : waits) {
+    diagnosis->seen.push_back(absl::StrFormat("On n%d, %s.", node, wait.Describe()));
+    diagnosis->told_waits.push_back(wait.self.place);
+  }
 }
 
 }  // namespace tests

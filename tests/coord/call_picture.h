@@ -8,8 +8,8 @@
 #include <cstdint>
 #include <vector>
 
+#include "report/viewer/recording.h"
 #include "tests/coord/tree_history.h"
-#include "viewer/recording.h"
 
 namespace tests {
 

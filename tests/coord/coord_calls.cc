@@ -12,6 +12,7 @@
 #include "absl/strings/str_join.h"
 #include "coord/program.h"
 #include "labgob/labgob.h"
+#include "report/viewer/recording.h"
 #include "sim/rules.h"
 #include "tests/coord/coord_cluster.h"
 #include "tests/coord/diagnosis.h"

@@ -10,6 +10,7 @@
 #include "absl/strings/str_format.h"
 #include "coord/program.h"
 #include "labgob/labgob.h"
+#include "report/viewer/recording.h"
 #include "tests/coord/diagnosis.h"
 #include "tests/coord/guesses.h"
 #include "tests/coord/rules.h"

@@ -10,7 +10,7 @@
 #include "absl/strings/str_format.h"
 #include "coord/program.h"
 #include "labgob/labgob.h"
-#include "sim/world/known_failure.h"
+#include "report/known_failure.h"
 #include "tests/cluster/shown.h"
 #include "tests/coord/coord_cluster.h"
 #include "tests/coord/diagnosis.h"

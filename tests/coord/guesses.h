@@ -1,11 +1,11 @@
 // Part of Raftlab, under the MIT License (see LICENSE).
 //
-// The guesses of lab 5. sim/world/guess.h explains the table.
+// The guesses of lab 5. report/guess.h explains the table.
 
 #ifndef RAFTLAB_TESTS_COORD_GUESSES_H_
 #define RAFTLAB_TESTS_COORD_GUESSES_H_
 
-#include "sim/world/guess.h"
+#include "report/guess.h"
 #include "tests/coord/rules.h"
 
 namespace tests::coord_guesses {

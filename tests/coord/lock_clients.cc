@@ -8,6 +8,7 @@
 #include "absl/strings/str_format.h"
 #include "absl/strings/str_join.h"
 #include "labgob/labgob.h"
+#include "report/viewer/recording.h"
 #include "sim/rules.h"
 #include "sim/world/occasions.h"
 #include "tests/coord/rules.h"

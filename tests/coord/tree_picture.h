@@ -8,9 +8,9 @@
 
 #include <vector>
 
+#include "report/viewer/recording.h"
 #include "sim/world/world.h"
 #include "tests/coord/tree_history.h"
-#include "viewer/recording.h"
 
 namespace tests {
 

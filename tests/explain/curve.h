@@ -10,7 +10,7 @@
 #include <map>
 #include <optional>
 
-#include "sim/world/run.h"
+#include "report/run.h"
 #include "tests/explain/laboratory.h"
 
 namespace tests {

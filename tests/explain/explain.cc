@@ -15,10 +15,10 @@
 #include "absl/strings/numbers.h"
 #include "absl/strings/str_cat.h"
 #include "absl/strings/str_format.h"
-#include "sim/world/recorded_variables.h"
-#include "sim/world/report.h"
-#include "sim/world/report_layout.h"
-#include "sim/world/wrap.h"
+#include "report/recorded_variables.h"
+#include "report/report.h"
+#include "report/text/layout.h"
+#include "report/text/wrap.h"
 #include "tests/explain/curve.h"
 #include "tests/explain/laboratory.h"
 #include "tests/harness/picture.h"
@@ -36,10 +36,6 @@ constexpr double kFaultsEnd = 0.5;
 constexpr uint64_t kFewestSeeds = 300;
 constexpr sim::Nanos kSoon = 5'000'000'000;
 constexpr size_t kBatch = 8;  // runs between two looks at the results
-
-std::string SentenceOf(const sim::RunResult& result) {
-  return sim::SplitSentences(result.message).first;
-}
 
 // With enough time, each search ends by itself. Then a story does not depend on the machine's speed.
 double Budget() {
@@ -234,7 +230,7 @@ class Explainer {
   void Tell(const std::string& name, const std::string& page) {
     sim::RunResult result = Record();
     Progress("");
-    std::cout << sim::Fitted(name + ": " + SentenceOf(first_failed_)) << "\n";
+    std::cout << sim::Fitted(name + ": " + first_failed_.message) << "\n";
     if (IsShrunk()) TellWhatIsLeft();
     std::cout << "\n";
     if (HasFocus()) {
@@ -264,6 +260,7 @@ class Explainer {
     }
     result.verdict = failed_.verdict;
     result.message = failed_.message;
+    result.explanation = failed_.explanation;
     result.rule = failed_.rule;
     result.diagnosis = told_.diagnosis;
     if (sim::variables::HasQuery()) result.evidence = inspection_.evidence;
@@ -287,13 +284,11 @@ class Explainer {
       absl::StrAppend(&comments, " ! violates the rule: ", headline.rule, " (", headline.rule_id,
                       "; ", headline.source, ")\n");
     }
-    const std::string more = sim::SplitSentences(failed_.message).second;
-    if (!more.empty()) absl::StrAppend(&comments, "   ", more, "\n");
+    if (!headline.more.empty()) absl::StrAppend(&comments, "   ", headline.more, "\n");
     if (!HasFocus()) comments += sim::WholeReportText(SectionsWithEvidence());
     if (shows_) {
       absl::StrAppendFormat(&comments, " x is the likely consequence, at %.3f s: %s\n",
-                            static_cast<double>(symptom_->virtual_time) / 1e9,
-                            SentenceOf(*symptom_));
+                            static_cast<double>(symptom_->virtual_time) / 1e9, symptom_->message);
     }
     return comments.empty() ? "" : "\n" + comments;
   }
@@ -322,8 +317,8 @@ class Explainer {
       absl::StrAppend(&text, ", without ", left_out, left_out == 1 ? " fault" : " faults",
                       " of the test");
     text += ".\n";
-    const std::string sentence = SentenceOf(failed_);
-    if (sentence != SentenceOf(first_failed_)) absl::StrAppend(&text, "There, ", sentence, "\n");
+    const std::string sentence = failed_.message;
+    if (sentence != first_failed_.message) absl::StrAppend(&text, "There, ", sentence, "\n");
     std::cout << sim::Fitted(text);
   }
 

@@ -15,7 +15,7 @@
 
 #include <string>
 
-#include "sim/world/run.h"
+#include "report/run.h"
 #include "tests/harness/registry.h"
 
 namespace tests {

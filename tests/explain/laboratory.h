@@ -8,7 +8,7 @@
 #include <string>
 #include <vector>
 
-#include "sim/world/run.h"
+#include "report/run.h"
 #include "tests/harness/registry.h"
 
 namespace tests {

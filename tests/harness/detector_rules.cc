@@ -8,12 +8,12 @@
 
 #include "absl/strings/str_split.h"
 #include "absl/strings/strip.h"
+#include "report/own_code.h"
+#include "report/report.h"
+#include "report/result_records.h"
+#include "report/text/layout.h"
 #include "sim/races/misuse.h"
 #include "sim/rules.h"
-#include "sim/world/own_code.h"
-#include "sim/world/report.h"
-#include "sim/world/report_layout.h"
-#include "sim/world/result_records.h"
 
 namespace tests {
 namespace {

@@ -8,7 +8,7 @@
 
 #include <vector>
 
-#include "sim/world/run.h"
+#include "report/run.h"
 #include "tests/harness/registry.h"
 #include "tests/harness/runner.h"
 

@@ -23,10 +23,10 @@
 #include "absl/strings/str_join.h"
 #include "absl/strings/str_split.h"
 #include "absl/strings/strip.h"
+#include "report/findings.h"
+#include "report/own_code.h"
+#include "report/report.h"
 #include "sim/warning.h"
-#include "sim/world/findings.h"
-#include "sim/world/own_code.h"
-#include "sim/world/report.h"
 #include "tests/harness/detector_rules.h"
 #include "tests/harness/real_files.h"
 #include "tests/harness/runner.h"
@@ -126,7 +126,7 @@ void RunUnderGoogleTest(const LabTest& test, const SeedFlags& flags) {
     }
     const ConfirmedRun run = finding != nullptr ? ReportFinding(*finding, first, test, options)
                                                 : Confirm(test, options, first);
-    if (run.result.verdict == sim::Verdict::kSkip) skipped = run.result.message;
+    if (run.result.verdict == sim::Verdict::kSkip) skipped = run.result.WholeMessage();
     passed = passed || run.result.verdict == sim::Verdict::kPass;
     if (run.report.empty()) {
       TellFindings(test, options, run.result);

@@ -7,7 +7,7 @@
 
 #include <string>
 
-#include "sim/world/run.h"
+#include "report/run.h"
 
 namespace tests {
 

@@ -7,11 +7,12 @@
 #include <iostream>
 #include <utility>
 
+#include "absl/strings/str_cat.h"
 #include "absl/strings/str_join.h"
-#include "sim/world/own_code.h"
-#include "sim/world/report.h"
+#include "report/own_code.h"
+#include "report/report.h"
+#include "report/viewer/page.h"
 #include "tests/harness/runner.h"
-#include "viewer/page.h"
 
 namespace tests {
 namespace {
@@ -47,12 +48,13 @@ std::vector<std::string> PlacesOfStory(const sim::VariableEvidence& evidence) {
 }  // namespace
 
 viewer::Headline HeadlineOf(const sim::RunResult& result) {
-  auto [event, rest] = sim::SplitMessage(result.message.substr(result.context.size()));
-  return {.event = std::move(event),
+  const sim::Explanation& more = result.explanation;
+  return {.event = sim::Explanation{.listing = more.listing}.After(
+              result.message.substr(result.context.size())),
           .rule_id = result.rule.id,
           .rule = result.rule.sentence,
           .source = result.rule.source,
-          .more = std::move(rest)};
+          .more = absl::StrCat(more.advice, more.advice.empty() ? "" : " ", more.citation)};
 }
 
 const char* EndingOf(sim::Verdict verdict) {

@@ -7,9 +7,9 @@
 #include <map>
 #include <string>
 
-#include "sim/world/run.h"
+#include "report/run.h"
+#include "report/viewer/headline.h"
 #include "tests/harness/registry.h"
-#include "viewer/headline.h"
 
 namespace tests {
 
@@ -19,7 +19,7 @@ struct Likelihood {
   int64_t line = -1;                    // the event that made it likely
 };
 
-// Writes a page with the picture of a run (viewer/page.h). REQUIRES: the result has a recording.
+// Writes a page with the picture of a run (report/viewer/page.h). REQUIRES: the result has a recording.
 void WritePicture(const std::string& path, const LabTest& test, const sim::RunOptions& options,
                   const sim::RunResult& result, const Likelihood& likelihood = {});
 

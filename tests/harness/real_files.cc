@@ -21,13 +21,13 @@
 
 #include "absl/strings/escaping.h"
 #include "absl/strings/str_cat.h"
+#include "report/text/warning_key.h"
 #include "sim/choices.h"
 #include "sim/race_hooks.h"
 #include "sim/real.h"
 #include "sim/threads/places.h"
 #include "sim/threads/thread.h"
 #include "sim/warning.h"
-#include "sim/world/warning_key.h"
 #include "sim/world/world.h"
 
 namespace tests {

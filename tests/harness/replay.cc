@@ -18,16 +18,16 @@
 #include "absl/strings/str_format.h"
 #include "absl/strings/str_split.h"
 #include "labgob/json.h"
+#include "report/findings.h"
+#include "report/own_code.h"
+#include "report/recorded_variables.h"
+#include "report/report.h"
+#include "report/run.h"
+#include "report/shared_variables.h"
+#include "report/text/failure_story.h"
+#include "report/text/wrap.h"
 #include "sim/warning.h"
-#include "sim/world/failure_story.h"
-#include "sim/world/findings.h"
 #include "sim/world/overtime.h"
-#include "sim/world/own_code.h"
-#include "sim/world/recorded_variables.h"
-#include "sim/world/report.h"
-#include "sim/world/run.h"
-#include "sim/world/shared_variables.h"
-#include "sim/world/wrap.h"
 #include "tests/harness/detector_rules.h"
 #include "tests/harness/picture.h"
 #include "tests/harness/real_files.h"
@@ -375,8 +375,7 @@ int PrintVariables(const Request& request) {
   absl::StrAppendFormat(&text, "%s: %s, seed %d, at %.3f s, hash %016x\n",
                         sim::VerdictName(result.verdict), request.test->about.name, options.seed,
                         static_cast<double>(result.virtual_time) / 1e9, result.hash);
-  if (!result.message.empty())
-    absl::StrAppend(&text, "  ", sim::SplitMessage(result.message).first, "\n");
+  if (!result.message.empty()) absl::StrAppend(&text, "  ", result.message, "\n");
   std::cout << sim::Fitted(text);
   TellRealFiles(result.warnings);
   WarnIfRunDiffers(request, result);

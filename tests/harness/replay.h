@@ -9,7 +9,7 @@
 //
 // Times are virtual seconds. These options change what is done with the run:
 //
-//   --html FILE           writes a page with a picture of the run (viewer/), in place of the log
+//   --html FILE           writes a page with a picture of the run (report/viewer/), in place of the log
 //   --variables           adds the servers' variables to the page; pages for the public go without
 //   --var NAMES           prints the changes of these fields, in place of the log (sim/variables/)
 //   --state [T]           prints the fields at this time, or at the end of the run
@@ -31,7 +31,7 @@
 #include <string>
 #include <vector>
 
-#include "sim/world/run.h"
+#include "report/run.h"
 #include "tests/harness/registry.h"
 
 namespace tests {

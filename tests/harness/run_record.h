@@ -19,7 +19,7 @@
 
 #include <boost/describe.hpp>
 
-#include "sim/report_section.h"
+#include "report/text/section.h"
 #include "sim/rule.h"
 #include "sim/verdict.h"
 #include "sim/warning.h"

@@ -22,15 +22,15 @@
 #include "absl/strings/str_join.h"
 #include "absl/strings/str_split.h"
 #include "gtest/gtest-spi.h"
+#include "report/findings.h"
+#include "report/own_code.h"
+#include "report/recorded_variables.h"
+#include "report/report.h"
+#include "report/result_records.h"
+#include "report/text/layout.h"
 #include "sim/failure.h"
 #include "sim/rules.h"
 #include "sim/warning.h"
-#include "sim/world/findings.h"
-#include "sim/world/own_code.h"
-#include "sim/world/recorded_variables.h"
-#include "sim/world/report.h"
-#include "sim/world/report_layout.h"
-#include "sim/world/result_records.h"
 #include "sim/world/signals.h"
 #include "tests/harness/detector_rules.h"
 #include "tests/harness/google_test.h"
@@ -263,17 +263,18 @@ std::string ShortReport(const LabTest& test, const sim::RunOptions& options,
 void FailAsUnrepeatable(const LabTest& test, sim::RunOptions options, const sim::RunResult& first,
                         sim::RunResult* second) {
   sim::SetBroken(sim::run_rules::kRepeatable, second);
-  const std::string first_time =
-      ". The first time: " + (first.message.empty() ? "it passed" : first.message);
+  second->explanation = {
+      absl::StrCat("The first time: ", first.message.empty() ? "it passed" : first.message, ".")};
   if (const std::string field = sim::FindUnstableField(options, BodyOf(test)); !field.empty()) {
-    second->message = field + first_time;
+    second->message = field;
     second->may_be_memory_error = false;
     second->suspects.clear();  // the report would call them harmless
     return;
   }
-  second->message = absl::StrCat("two runs with the same seed differed", first_time,
-                                 ". Does the code depend on addresses (a hash map's order), on a "
-                                 "static variable, or on uninitialized memory?");
+  second->message = "two runs with the same seed differed";
+  second->explanation.Advise(
+      "Does the code depend on addresses (a hash map's order), on a static variable, or on "
+      "uninitialized memory?");
   // AddressSanitizer finds none of these causes, and takes minutes to build.
   second->may_be_memory_error = false;
   options.finds_races = true;

@@ -17,13 +17,13 @@
 #include <string>
 #include <vector>
 
-#include "sim/report_section.h"
-#include "sim/world/run.h"
+#include "report/run.h"
+#include "report/text/section.h"
 #include "tests/harness/registry.h"
 
 namespace tests {
 
-// The body of a test in the form that sim/world/run.h expects.
+// The body of a test in the form that report/run.h expects.
 sim::RunBody BodyOf(const LabTest& test);
 
 // The words of a replay command before the test's name: "./lab replay", unless a host changes them.

@@ -25,9 +25,9 @@
 #include "absl/strings/str_format.h"
 #include "absl/strings/str_split.h"
 #include "labgob/json.h"
-#include "sim/world/findings.h"
-#include "sim/world/own_code.h"
-#include "sim/world/run.h"
+#include "report/findings.h"
+#include "report/own_code.h"
+#include "report/run.h"
 #include "sim/world/situation.h"
 #include "tests/harness/detector_rules.h"
 #include "tests/harness/host.h"
@@ -84,7 +84,7 @@ Run RecordOf(const StartedJob& started, const ConfirmedRun& run) {
           .schedule = Text(sim::StrategyName(sim::ResolveStrategy(options.strategy, options.seed))),
           .isolated = !HostFlag().empty(),
           .verdict = result.verdict,
-          .message = result.message,
+          .message = result.WholeMessage(),
           .rule = result.rule,
           .place = PlaceOfFailure(result),
           .may_be_memory_error = result.may_be_memory_error,

@@ -1,11 +1,11 @@
 // Part of Raftlab, under the MIT License (see LICENSE).
 //
-// The guesses of lab 3, which lab 4 shares. sim/world/guess.h explains the table.
+// The guesses of lab 3, which lab 4 shares. report/guess.h explains the table.
 
 #ifndef RAFTLAB_TESTS_KVRAFT_GUESSES_H_
 #define RAFTLAB_TESTS_KVRAFT_GUESSES_H_
 
-#include "sim/world/guess.h"
+#include "report/guess.h"
 #include "tests/cluster/guesses.h"
 #include "tests/kvraft/rules.h"
 

@@ -12,6 +12,7 @@
 #include "labgob/labgob.h"
 #include "linearizability/check.h"
 #include "linearizability/kv_model.h"
+#include "report/viewer/recording.h"
 #include "sim/failure.h"
 #include "sim/rules.h"
 #include "sim/world/excuses.h"

@@ -1,11 +1,11 @@
 // Part of Raftlab, under the MIT License (see LICENSE).
 //
-// The guesses of lab M. sim/world/guess.h explains the table.
+// The guesses of lab M. report/guess.h explains the table.
 
 #ifndef RAFTLAB_TESTS_MAPREDUCE_GUESSES_H_
 #define RAFTLAB_TESTS_MAPREDUCE_GUESSES_H_
 
-#include "sim/world/guess.h"
+#include "report/guess.h"
 
 namespace tests::mapreduce_guesses {
 

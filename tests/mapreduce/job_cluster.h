@@ -16,7 +16,7 @@
 #include <string>
 #include <vector>
 
-#include "sim/world/diagnoser.h"
+#include "report/diagnoser.h"
 #include "tests/cluster/basic_cluster.h"
 #include "tests/mapreduce/job_host.h"
 #include "tests/mapreduce/job_state.h"

@@ -10,8 +10,8 @@
 #include <vector>
 
 #include "absl/strings/str_format.h"
+#include "report/known_failure.h"
 #include "sim/world/excuses.h"
-#include "sim/world/known_failure.h"
 #include "sim/world/occasions.h"
 #include "tests/cluster/shown.h"
 #include "tests/harness/registry.h"

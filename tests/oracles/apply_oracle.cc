@@ -11,6 +11,7 @@
 #include "absl/strings/str_format.h"
 #include "labgob/labgob.h"
 #include "raft/members.h"
+#include "report/viewer/recording.h"
 #include "sim/failure.h"
 #include "sim/world/excuses.h"
 #include "tests/harness/plural.h"

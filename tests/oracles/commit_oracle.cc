@@ -7,9 +7,9 @@
 
 #include "absl/strings/str_format.h"
 #include "absl/strings/str_join.h"
+#include "report/guess.h"
 #include "sim/failure.h"
 #include "sim/world/excuses.h"
-#include "sim/world/guess.h"
 #include "tests/oracles/rules.h"
 
 namespace tests {

@@ -1,11 +1,11 @@
 // Part of Raftlab, under the MIT License (see LICENSE).
 //
-// The guesses of lab 2. sim/world/guess.h explains the table.
+// The guesses of lab 2. report/guess.h explains the table.
 
 #ifndef RAFTLAB_TESTS_ORACLES_GUESSES_H_
 #define RAFTLAB_TESTS_ORACLES_GUESSES_H_
 
-#include "sim/world/guess.h"
+#include "report/guess.h"
 #include "tests/oracles/rules.h"
 
 namespace tests::raft_guesses {

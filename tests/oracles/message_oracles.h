@@ -129,7 +129,7 @@ class MessageOracles {
   bool has_seen_previous_entry() const { return logs_.has_seen_previous_entry(); }
 
   // Describes the first reply with an older term than its request; empty if there was none.
-  const std::string& old_reply() const { return terms_.old_reply(); }
+  const std::optional<sim::Failure>& old_reply() const { return terms_.old_reply(); }
 
   // For reports. `seen` is a term that other sources report.
   Standing StandingOf(sim::NodeId node, int64_t seen) const;

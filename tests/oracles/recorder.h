@@ -1,6 +1,6 @@
 // Part of Raftlab, under the MIT License (see LICENSE).
 //
-// Adds Raft to the recording of a run (viewer/recording.h): the meaning of the messages, and the
+// Adds Raft to the recording of a run (report/viewer/recording.h): the meaning of the messages, and the
 // servers' states and logs as the messages show them. Does nothing if the run is not recorded.
 
 #ifndef RAFTLAB_TESTS_ORACLES_RECORDER_H_

@@ -4,7 +4,7 @@
 
 #include <utility>
 
-#include "sim/world/recorded_variables.h"
+#include "report/recorded_variables.h"
 
 namespace tests::diagnosis::writes {
 namespace {

@@ -25,7 +25,7 @@ namespace tests {
 struct Moment {
   uint64_t event = 0;
   sim::Nanos at = 0;
-  int64_t line = -1;  // its line in the recording, if there is one (viewer/recording.h)
+  int64_t line = -1;  // its line in the recording, if there is one (report/viewer/recording.h)
 };
 inline double Seconds(sim::Nanos at) { return static_cast<double>(at) / 1e9; }
 inline double Seconds(const Moment& moment) { return Seconds(moment.at); }

@@ -61,13 +61,17 @@ void TermOracle::Answered(const Answer& answer, Moment now) {
                         answer.before.how, answer.before.term, Seconds(answer.before.at)));
   }
   if (answer.answered < answer.asked && !answer.may_disregard) {
-    if (old_reply_.empty()) {
-      old_reply_ = absl::StrFormat(
-          "n%d replied to %s from n%d for term %d with the older term %d at %.3f s; a server "
-          "adopts a newer term first, and then replies with it (Figure 2, Rules for All Servers, "
-          "rule 2)",
-          answer.node, answer.method, answer.asker, answer.asked, answer.answered, Seconds(now));
-      world_.Warn(sim::kJudge, {.text = old_reply_,
+    if (!old_reply_.has_value()) {
+      old_reply_ = sim::FailureOf(
+          raft_rules::kNewestTerm,
+          absl::StrFormat("n%d replied to %s from n%d for term %d with the older term %d at %.3f s",
+                          answer.node, answer.method, answer.asker, answer.asked, answer.answered,
+                          Seconds(now)),
+          {.citation = "A server adopts a newer term first, and then replies with it (Figure 2, "
+                       "Rules for All Servers, rule 2)."});
+      // The test may fail for it much later.
+      old_reply_->diagnosis = {.acts = {world_.acts().current()}, .is_complete = true};
+      world_.Warn(sim::kJudge, {.text = old_reply_->WholeMessage(),
                                 .subject = absl::StrFormat("old term in %s", answer.method)});
     }
     if (answer.asked > server.told) {

@@ -82,7 +82,7 @@ class TermOracle {
   // previous term. That is harmless, so it is a warning, and a separate test.
   void Answered(const Answer& answer, Moment now);
   // Describes the first reply with such an old term; empty if there was none.
-  const std::string& old_reply() const { return old_reply_; }
+  const std::optional<sim::Failure>& old_reply() const { return old_reply_; }
 
  private:
   struct Server {
@@ -109,7 +109,7 @@ class TermOracle {
   sim::World& world_;
   const Saves& saves_;
   PerServer<Server> servers_;
-  std::string old_reply_;
+  std::optional<sim::Failure> old_reply_;
 };
 
 }  // namespace tests

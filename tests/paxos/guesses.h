@@ -1,11 +1,11 @@
 // Part of Raftlab, under the MIT License (see LICENSE).
 //
-// The guesses of lab P. sim/world/guess.h explains the table.
+// The guesses of lab P. report/guess.h explains the table.
 
 #ifndef RAFTLAB_TESTS_PAXOS_GUESSES_H_
 #define RAFTLAB_TESTS_PAXOS_GUESSES_H_
 
-#include "sim/world/guess.h"
+#include "report/guess.h"
 #include "tests/paxos/rules.h"
 
 namespace tests::paxos_guesses {

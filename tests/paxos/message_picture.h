@@ -1,12 +1,12 @@
 // Part of Raftlab, under the MIT License (see LICENSE).
 //
-// Adds the meaning of Paxos messages to the recording of a run (viewer/recording.h).
+// Adds the meaning of Paxos messages to the recording of a run (report/viewer/recording.h).
 
 #ifndef RAFTLAB_TESTS_PAXOS_MESSAGE_PICTURE_H_
 #define RAFTLAB_TESTS_PAXOS_MESSAGE_PICTURE_H_
 
 #include "labrpc/network.h"
-#include "viewer/recording.h"
+#include "report/viewer/recording.h"
 
 namespace tests {
 

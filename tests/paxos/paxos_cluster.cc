@@ -10,6 +10,7 @@
 #include "absl/strings/str_format.h"
 #include "labgob/labgob.h"
 #include "paxos/program.h"
+#include "report/viewer/recording.h"
 #include "sim/rules.h"
 #include "tests/cluster/live.h"
 #include "tests/paxos/guesses.h"

@@ -5,6 +5,8 @@
 #include <algorithm>
 #include <iterator>
 
+#include "report/viewer/recording.h"
+
 namespace tests::play {
 namespace {
 

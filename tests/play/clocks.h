@@ -43,9 +43,7 @@ class Clocks : public sim::Host {
   void Boot(const sim::BootImage& image) override;
   void PowerOff(NodeId node) override { inner_->PowerOff(node); }
   sim::StepResult Step(NodeId node, sim::Nanos now, std::vector<sim::Input> inputs) override;
-  std::vector<std::string> DescribeFibers(NodeId node, sim::Nanos at_least) override {
-    return inner_->DescribeFibers(node, at_least);
-  }
+  std::vector<sim::FiberWait> Waits(NodeId node) override { return inner_->Waits(node); }
   std::string TakePrinted() override { return inner_->TakePrinted(); }
 
  private:
@@ -62,7 +60,7 @@ class Clocks : public sim::Host {
     std::vector<Setting> past;
   };
 
-  // Also adds a row "clock" to the recording, with the machine and the three values (viewer/run.js).
+  // Also adds a row "clock" to the recording, with the machine and the three values (report/viewer/run.js).
   void Remember(NodeId node, sim::Nanos at, bool runs);
 
   sim::World& world_;

@@ -198,6 +198,7 @@ void Narrator::Complete(sim::RunResult* result) const {
   const bool is_rule_of_lab = !result->rule.id.empty() && result->rule.source != kManual;
   if (!is_rule_of_lab) return;
   result->message = WithStepsForTimes(result->message);
+  result->explanation.advice = WithStepsForTimes(result->explanation.advice);
   for (std::string& fact : result->diagnosis.seen) fact = WithStepsForTimes(fact);
   result->detail.insert(result->detail.begin(), "in " + Place());
 }

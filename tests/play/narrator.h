@@ -2,7 +2,7 @@
 //
 // Tells the course of a scenario in the log, the report and the recording, and ends the run.
 //
-// It adds these rows to the recording (viewer/recording.h). Steps count from 1.
+// It adds these rows to the recording (report/viewer/recording.h). Steps count from 1.
 //
 //   syntax     [kind, usage, help] for each step, goal and condition of the lab
 //   plan       title, [line in the file, text, phase] for each step, and the seed as a string
@@ -19,7 +19,8 @@
 #include <string>
 #include <vector>
 
-#include "sim/world/run.h"
+#include "report/run.h"
+#include "report/run_observers.h"
 #include "sim/world/world.h"
 #include "tests/play/driver.h"
 #include "tests/play/grammar.h"
@@ -53,8 +54,7 @@ class Narrator {
  private:
   template <class... Values>
   void AddRow(const char* kind, const Values&... values) {
-    if (viewer::Recording* recording = world_.trace().whole_recording())
-      recording->Add(kind, values...);
+    if (viewer::Recording* recording = sim::WholeRecording()) recording->Add(kind, values...);
   }
   void Log(const std::string& text);
   int step() const { return static_cast<int>(beginnings_.size()); }

@@ -3,6 +3,7 @@
 #include "tests/raft/cluster.h"
 
 #include <algorithm>
+#include <array>
 #include <memory>
 #include <utility>
 
@@ -11,7 +12,8 @@
 #include "absl/strings/str_format.h"
 #include "absl/strings/str_join.h"
 #include "labgob/labgob.h"
-#include "sim/world/recorded_variables.h"
+#include "report/recorded_variables.h"
+#include "report/viewer/recording.h"
 #include "tests/harness/call_label.h"
 #include "tests/oracles/added_fields.h"
 #include "tests/oracles/diagnosis/digest.h"
@@ -60,11 +62,12 @@ namespace {
 // The evidence for a failure of a service has neither the fields nor the messages of its Raft.
 void KeepRaftInBackground(sim::World& world) {
   sim::variables::InspectOnlyAbove({"Raft", "Persister", "ApplyChannel"});
-  world.evidence().is_background = [](const sim::Failure& failure, std::string_view line) {
-    const bool is_of_raft = failure.rule == nullptr || failure.rule->id.starts_with("raft.");
-    const auto is_in_line = [line](std::string_view text) { return line.find(text) != line.npos; };
-    constexpr std::string_view kOfRaft[] = {" Raft.", " TERM  ", " VOTE  ", " ROLE  ", " COMT  "};
-    return !is_of_raft && std::ranges::any_of(kOfRaft, is_in_line);
+  world.evidence().is_background = [](const sim::Failure& failure, sim::Topic topic,
+                                      std::string_view method) {
+    using enum sim::Topic;
+    if (failure.rule == nullptr || failure.rule->id.starts_with("raft.")) return false;
+    return method.starts_with("Raft.") ||
+           std::ranges::count(std::array{kTerm, kVote, kRole, kComt}, topic) > 0;
   };
 }
 

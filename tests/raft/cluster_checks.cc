@@ -135,10 +135,7 @@ void Cluster::CheckNoLeader() {
 }
 
 void Cluster::CheckReplyTerms() {
-  if (messages_.old_reply().empty()) return;
-  sim::Failure failure = sim::FailureOf(raft_rules::kNewestTerm, messages_.old_reply());
-  failure.diagnosis.is_complete = true;  // the reply may be long past
-  Fail(std::move(failure));
+  if (messages_.old_reply().has_value()) Fail(*messages_.old_reply());
 }
 
 void Cluster::CheckIdle(std::string_view advice) {

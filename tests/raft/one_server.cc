@@ -7,8 +7,8 @@
 #include <utility>
 
 #include "absl/strings/str_format.h"
+#include "report/run.h"
 #include "sim/world/excuses.h"
-#include "sim/world/run.h"
 #include "tests/harness/prerequisite.h"
 #include "tests/oracles/rules.h"
 

@@ -8,7 +8,7 @@
 #include "absl/strings/str_cat.h"
 #include "absl/strings/str_format.h"
 #include "labgob/labgob.h"
-#include "sim/world/known_failure.h"
+#include "report/known_failure.h"
 #include "tests/oracles/guesses.h"
 #include "tests/oracles/rules.h"
 

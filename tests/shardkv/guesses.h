@@ -1,11 +1,11 @@
 // Part of Raftlab, under the MIT License (see LICENSE).
 //
-// The guesses of lab 4. sim/world/guess.h explains the table.
+// The guesses of lab 4. report/guess.h explains the table.
 
 #ifndef RAFTLAB_TESTS_SHARDKV_GUESSES_H_
 #define RAFTLAB_TESTS_SHARDKV_GUESSES_H_
 
-#include "sim/world/guess.h"
+#include "report/guess.h"
 #include "tests/kvraft/guesses.h"
 #include "tests/shardkv/rules.h"
 

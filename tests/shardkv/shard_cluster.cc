@@ -9,6 +9,7 @@
 #include "absl/strings/str_cat.h"
 #include "absl/strings/str_format.h"
 #include "labgob/labgob.h"
+#include "report/viewer/recording.h"
 #include "sim/rules.h"
 #include "tests/raft/one_server.h"
 #include "tests/raft/wire.h"

@@ -13,6 +13,7 @@
 #include "labgob/labgob.h"
 #include "linearizability/kv_model.h"
 #include "linearizability/transactions/transaction_check.h"
+#include "report/viewer/recording.h"
 #include "sim/rules.h"
 #include "sim/world/overtime.h"
 #include "tests/cluster/history_picture.h"

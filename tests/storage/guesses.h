@@ -1,11 +1,11 @@
 // Part of Raftlab, under the MIT License (see LICENSE).
 //
-// The guesses of lab S. sim/world/guess.h explains the table.
+// The guesses of lab S. report/guess.h explains the table.
 
 #ifndef RAFTLAB_TESTS_STORAGE_GUESSES_H_
 #define RAFTLAB_TESTS_STORAGE_GUESSES_H_
 
-#include "sim/world/guess.h"
+#include "report/guess.h"
 
 namespace tests::storage_guesses {
 

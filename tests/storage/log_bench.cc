@@ -10,12 +10,13 @@
 #include <utility>
 
 #include "absl/strings/str_cat.h"
+#include "report/viewer/recording.h"
 #include "sim/check.h"
 #include "sim/fiber.h"
 #include "sim/scheduler.h"
 #include "sim/sim.h"
 #include "sim/warning_outputs.h"
-#include "sim/world/diagnoser.h"
+#include "sim/world/node_in_step.h"
 #include "storage/operation.h"
 #include "tests/harness/host.h"
 #include "tests/storage/sample.h"

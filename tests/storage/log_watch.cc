@@ -9,9 +9,9 @@
 #include "absl/strings/str_format.h"
 #include "absl/strings/str_join.h"
 #include "labgob/labgob.h"
+#include "report/diagnoser.h"
 #include "sim/failure.h"
 #include "sim/rules.h"
-#include "sim/world/diagnoser.h"
 #include "sim/world/excuses.h"
 #include "sim/world/occasions.h"
 #include "sim/world/overtime.h"
@@ -87,7 +87,7 @@ LogAnswer CallLog(sim::Host& host, sim::NodeId node, LogCall call, sim::StepResu
           sim::run_rules::kAtOnce,
           absl::StrFormat("%s on n%d does not return; a function of the log must not wait",
                           FunctionOf(call.kind), node));
-      failure.detail = host.DescribeFibers(node, 0);
+      failure.waits = host.Waits(node);
       sim::Fail(std::move(failure));
     }
     sim::StepResult result = host.Step(node, now, std::exchange(inputs, {}));

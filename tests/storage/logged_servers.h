@@ -48,9 +48,7 @@ class LoggedServers final : public sim::Host {
   void Boot(const sim::BootImage& image) override;
   void PowerOff(sim::NodeId node) override;
   sim::StepResult Step(sim::NodeId node, sim::Nanos now, std::vector<sim::Input> inputs) override;
-  std::vector<std::string> DescribeFibers(sim::NodeId node, sim::Nanos at_least) override {
-    return machines_->DescribeFibers(node, at_least);
-  }
+  std::vector<sim::FiberWait> Waits(sim::NodeId node) override { return machines_->Waits(node); }
   std::string TakePrinted() override { return machines_->TakePrinted(); }
 
  private:

@@ -95,7 +95,7 @@ def check_needs_of_a_run() -> None:
 
 
 def note_random_addresses() -> None:
-    """Otherwise each test program would print this note (sim/world/run.cc)."""
+    """Otherwise each test program would print this note (report/run.cc)."""
     try:
         import ctypes  # only a command with runs needs it
     except ImportError:  # pyenv builds Python without it, unless the system has the headers of libffi

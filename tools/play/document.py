@@ -1,5 +1,5 @@
 # Part of Raftlab, under the MIT License (see LICENSE).
-"""The HTML of the page: the picture of a run (viewer/), with the files of page/ on top of it."""
+"""The HTML of the page: the picture of a run (report/viewer/), with the files of page/ on top of it."""
 
 import html
 import json
@@ -11,7 +11,7 @@ from handout.problem import Problem
 _FILES = Path(__file__).parent / "page"
 _SCRIPTS = ("script.js", "flights.js", "ring.js", "stage.js", "branches.js", "storage.js", "actions.js", "news.js",
             "narration.js", "slow_run.js", "source.js", "controls.js")
-_NO_CONNECTIONS = "default-src 'none';"  # in the Content-Security-Policy of viewer/page.html
+_NO_CONNECTIONS = "default-src 'none';"  # in the Content-Security-Policy of report/viewer/page.html
 
 
 def live_page(picture: str, setup: Mapping[str, object]) -> str:

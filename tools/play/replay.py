@@ -1,5 +1,5 @@
 # Part of Raftlab, under the MIT License (see LICENSE).
-"""Runs a scenario or a test, and returns its picture (viewer/page.h)."""
+"""Runs a scenario or a test, and returns its picture (report/viewer/page.h)."""
 
 import contextlib
 import json
@@ -18,7 +18,7 @@ from tools.launcher import scenarios
 
 # Seconds. The engine ends an endless loop by itself, much earlier; this limit only keeps the page alive.
 _LONGEST_RUN = 180
-_DATA = re.compile(r'id="data">([^<]*)')  # in viewer/page.html
+_DATA = re.compile(r'id="data">([^<]*)')  # in report/viewer/page.html
 _FILE = Path("scenario.play")  # in a temporary folder
 _TEST = scenarios.test_name(_FILE)
 

@@ -10,7 +10,7 @@ from tools.practice.recording import Message
 
 @dataclass
 class State:
-    """Of a server, as its messages and saves show it. viewer/run.js reads the same rows."""
+    """Of a server, as its messages and saves show it. report/viewer/run.js reads the same rows."""
 
     role: str = "follower"
     term: int = 0

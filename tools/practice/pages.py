@@ -17,7 +17,7 @@ from tools.practice.recording import DATA
 
 _HERE = Path(__file__).parent
 # Exercises depend on these folders, and on those of their labs.
-_COMMON = ("labgob", "viewer", "sim", "labrpc", "linearizability", "tests/harness", "tests/cluster", "tests/oracles")
+_COMMON = ("labgob", "report", "sim", "labrpc", "linearizability", "tests/harness", "tests/cluster", "tests/oracles")
 
 
 def pages_of(root: Path, stages: Iterable[str]) -> dict[str, str]:

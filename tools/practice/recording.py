@@ -1,5 +1,5 @@
 # Part of Raftlab, under the MIT License (see LICENSE).
-"""The recording of a run, read from its picture. viewer/recording.h explains the rows.
+"""The recording of a run, read from its picture. report/viewer/recording.h explains the rows.
 
 One more row follows the line at which a run first reaches a situation: `situation`, with its id.
 """
@@ -13,7 +13,7 @@ from dataclasses import dataclass, field
 from typing import Any
 
 Row = list[Any]
-DATA = re.compile(r'(?<=id="data">)[^<]*')  # of viewer/page.html
+DATA = re.compile(r'(?<=id="data">)[^<]*')  # of report/viewer/page.html
 PARTS = ("sent", "arrived", "answered", "replied", "lost")  # of a message
 
 
@@ -92,7 +92,7 @@ class Recording:
 
 
 def pack(about: dict[str, Any], rows: list[Row], texts: list[str]) -> str:
-    """Returns the data of a picture, as viewer/page.cc writes them."""
+    """Returns the data of a picture, as report/viewer/page.cc writes them."""
     listed = ",\n".join(json.dumps(row, separators=(",", ":")) for row in rows)
     parts = (f"{json.dumps(about)}\n[{listed}]", json.dumps(texts))
     return " ".join(base64.b64encode(gzip.compress(part.encode(), mtime=0)).decode() for part in parts)

@@ -9,6 +9,8 @@
 
 #include "absl/strings/str_cat.h"
 #include "absl/strings/str_split.h"
+#include "report/text/wrap.h"
+#include "report/unstable_field.h"
 #include "runner/own_tests.h"
 #include "runner/pool.h"
 #include "runner/results/terminal.h"
@@ -18,8 +20,6 @@
 #include "runner/system/status_macros.h"
 #include "sim/rules.h"
 #include "sim/warning.h"
-#include "sim/world/unstable_field.h"
-#include "sim/world/wrap.h"
 
 namespace grading {
 namespace {

@@ -9,9 +9,9 @@
 
 #include "absl/status/status.h"
 #include "absl/strings/str_cat.h"
+#include "report/run.h"
 #include "runner/results/terminal.h"
 #include "runner/system/status_macros.h"
-#include "sim/world/run.h"
 
 namespace grading {
 namespace {

@@ -15,6 +15,8 @@
 #include "absl/strings/str_format.h"
 #include "absl/strings/str_join.h"
 #include "absl/strings/str_split.h"
+#include "report/gdb_frames.h"
+#include "report/text/wrap.h"
 #include "runner/commands.h"
 #include "runner/isolation.h"
 #include "runner/names.h"
@@ -25,8 +27,6 @@
 #include "runner/system/output_file.h"
 #include "runner/system/process.h"
 #include "runner/system/status_macros.h"
-#include "sim/world/gdb_frames.h"
-#include "sim/world/wrap.h"
 
 namespace grading {
 namespace {

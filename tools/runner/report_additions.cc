@@ -8,11 +8,11 @@
 
 #include "absl/strings/str_cat.h"
 #include "labgob/json.h"
+#include "report/text/layout.h"
 #include "runner/pool.h"
 #include "runner/solution/home_build.h"
 #include "runner/system/process.h"
 #include "sim/rules.h"
-#include "sim/world/report_layout.h"
 
 namespace grading {
 namespace {

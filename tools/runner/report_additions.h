@@ -1,7 +1,7 @@
 // Part of Raftlab, under the MIT License (see LICENSE).
 //
 // What the tool adds to a report that a student is about to read, and to no other: the compiler's warnings
-// about the student's files, and the evidence of the variables (sim/world/recorded_variables.h).
+// about the student's files, and the evidence of the variables (report/recorded_variables.h).
 
 #ifndef RAFTLAB_RUNNER_REPORT_ADDITIONS_H_
 #define RAFTLAB_RUNNER_REPORT_ADDITIONS_H_

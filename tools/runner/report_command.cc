@@ -6,6 +6,7 @@
 
 #include "absl/strings/numbers.h"
 #include "absl/strings/str_cat.h"
+#include "report/text/layout.h"
 #include "runner/commands.h"
 #include "runner/isolation.h"
 #include "runner/last_mistakes.h"
@@ -14,7 +15,6 @@
 #include "runner/results/terminal.h"
 #include "runner/system/plain_text.h"
 #include "runner/system/status_macros.h"
-#include "sim/world/report_layout.h"
 
 namespace grading {
 namespace {

@@ -6,8 +6,8 @@
 
 #include "absl/strings/str_cat.h"
 #include "labgob/json.h"
+#include "report/text/wrap.h"
 #include "runner/system/files.h"
-#include "sim/world/wrap.h"
 
 namespace grading {
 namespace {

@@ -10,6 +10,7 @@
 #include "absl/strings/match.h"
 #include "absl/strings/str_cat.h"
 #include "absl/strings/str_join.h"
+#include "report/text/wrap.h"
 #include "runner/coverage/comparison.h"
 #include "runner/own_tests.h"
 #include "runner/report_additions.h"
@@ -22,7 +23,6 @@
 #include "runner/story_warnings.h"
 #include "runner/system/files.h"
 #include "runner/system/plain_text.h"
-#include "sim/world/wrap.h"
 
 namespace grading {
 namespace {

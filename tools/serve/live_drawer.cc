@@ -16,11 +16,6 @@ namespace {
 
 using Kind = Event::Kind;
 
-std::string Readable(const std::string& bytes) {
-  const absl::StatusOr<std::string> text = labgob::Describe(bytes);
-  return text.ok() ? *text : absl::StrCat(bytes.size(), " bytes");
-}
-
 // The judge's code cannot read a message.
 struct Unreadable : std::runtime_error {
   using std::runtime_error::runtime_error;
@@ -43,7 +38,8 @@ Drawer::Drawer(sim::World* world, const std::vector<std::string>& server_groups,
 }
 
 void Drawer::Begin() {
-  world_->trace().BeginRecording();
+  recording_ = {};
+  world_->SetRecording(&recording_);
   Line(0, "TEST", "earlier events are left out");
   for (size_t i = 0; i < recorders_.size(); ++i) {
     const auto& [name, servers] = groups_[i];
@@ -125,7 +121,7 @@ void Drawer::Link(int from, int to, bool up) {
 void Drawer::Applied(int server, const std::string& bytes) {
   const absl::StatusOr<raft::ApplyMsg> msg = labgob::Decode<raft::ApplyMsg>(bytes);
   if (!msg.ok()) return;  // an event of the lab's service
-  Line(server, "APLY", absl::StrCat(msg->term, "/", msg->index, " ", Readable(msg->data)));
+  Line(server, "APLY", absl::StrCat(msg->term, "/", msg->index, " ", sim::MessageInLog(msg->data)));
   recording().Changed(server, viewer::Change::kApplied,
                       absl::StrFormat("applies entry %d of term %d", msg->index, msg->term),
                       msg->index, msg->term);
@@ -156,12 +152,13 @@ void Drawer::Message(const Event& event) {
   } else if (event.kind == Kind::kAnswered) {
     call.state = State::kReplySent;
     call.reply = event.bytes;
-    const std::string reply = Readable(call.reply);
+    const std::string reply = sim::MessageInLog(call.reply);
     Line(call.to, "RPLY", absl::StrCat(name, " to n", call.from, " ", reply));
     recording().Answered(call.id, reply);
   } else if (event.kind == Kind::kReplied) {
     call.state = State::kReplied;
-    Line(call.from, "RPLY", absl::StrCat(name, " -> n", call.to, " ", Readable(call.reply)));
+    Line(call.from, "RPLY",
+         absl::StrCat(name, " -> n", call.to, " ", sim::MessageInLog(call.reply)));
     recording().Replied(call.id);
   } else {
     Line(call.from, "DROP", name);
@@ -172,7 +169,7 @@ void Drawer::Message(const Event& event) {
 }
 
 void Drawer::Sent(const Key& key, labrpc::Call call) {
-  const std::string args = Readable(call.args);
+  const std::string args = sim::MessageInLog(call.args);
   Line(call.from, "SEND", absl::StrFormat("#%d %s -> n%d %s", call.id, call.method, call.to, args));
   recording().Sent(call.id, call.from, call.to, call.method, "", args.size());
   Moved(calls_[key] = std::move(call));

@@ -12,6 +12,7 @@
 #include <utility>
 #include <vector>
 
+#include "report/viewer/recording.h"
 #include "serve/events.h"
 #include "sim/world/world.h"
 #include "tests/oracles/recorder.h"
@@ -29,7 +30,7 @@ class Drawer {
   void Begin();
   void Add(const Event& event);
 
-  viewer::Recording& recording() { return *world_->recording(); }
+  viewer::Recording& recording() { return recording_; }
 
  private:
   // The servers of one Raft.
@@ -49,6 +50,7 @@ class Drawer {
   void Moved(const labrpc::Call& call);
 
   sim::World* world_;
+  viewer::Recording recording_;
   std::vector<Group> groups_;
   std::vector<tests::Recorder> recorders_;
   std::set<int> up_;

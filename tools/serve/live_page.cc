@@ -21,12 +21,12 @@
 #include "absl/strings/str_format.h"
 #include "absl/strings/str_split.h"
 #include "labgob/labgob.h"
+#include "report/viewer/page.h"
+#include "report/viewer/story.h"
 #include "serve/events.h"
 #include "serve/live_drawer.h"
 #include "serve/net/address.h"
 #include "sim/world/world.h"
-#include "viewer/page.h"
-#include "viewer/story.h"
 
 namespace serve {
 namespace {

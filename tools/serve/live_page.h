@@ -1,6 +1,6 @@
 // Part of Raftlab, under the MIT License (see LICENSE).
 //
-// The picture of a real cluster, while it runs: the page of viewer/page.h, which asks for the last
+// The picture of a real cluster, while it runs: the page of report/viewer/page.h, which asks for the last
 // seconds again and again. Its buttons cut links, and pause, kill and restart servers.
 
 #ifndef RAFTLAB_SERVE_LIVE_PAGE_H_

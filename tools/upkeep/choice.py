@@ -23,7 +23,7 @@ from tools.upkeep.plan import Group, cheap_tier, describe, groups_of
 
 # ninja's graph does not show which test programs a script or the runner starts, so they all depend on the harness.
 _RUNNER = "tools/runner/pool.cc"
-_HARNESS = ("sim", "labgob", "labrpc", "linearizability", "tests/harness", "tests/cluster", "tests/oracles")
+_HARNESS = ("sim", "report", "labgob", "labrpc", "linearizability", "tests/harness", "tests/cluster", "tests/oracles")
 _BUILD = ("*CMakeLists.txt", "*.cmake", "CMakePresets.json", "cmake")
 _MOST_FILES = 5  # in a sentence
 

@@ -18,8 +18,8 @@
 #include <utility>
 #include <vector>
 
-#include "sim/world/incident.h"
-#include "sim/world/value_words.h"
+#include "report/story/incident.h"
+#include "report/story/value_words.h"
 
 namespace tests::service {
 

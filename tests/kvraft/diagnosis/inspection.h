@@ -1,6 +1,6 @@
 // Part of Raftlab, under the MIT License (see LICENSE).
 //
-// Adds the evidence from a service's variables to the report of a failed run (sim/world/recorded_variables.h).
+// Adds the evidence from a service's variables to the report of a failed run (report/recorded_variables.h).
 
 #ifndef RAFTLAB_TESTS_KVRAFT_DIAGNOSIS_INSPECTION_H_
 #define RAFTLAB_TESTS_KVRAFT_DIAGNOSIS_INSPECTION_H_

@@ -1,7 +1,7 @@
 // Part of Raftlab, under the MIT License (see LICENSE).
 //
 // What the messages say about a server that has crashed. A report for a student also has the origin of the
-// bad value (sim/world/value_origin.h), but a grader's report has only this.
+// bad value (report/story/value_origin.h), but a grader's report has only this.
 
 #include <algorithm>
 

@@ -10,9 +10,10 @@
 
 #include "absl/strings/str_format.h"
 #include "absl/strings/str_join.h"
-#include "sim/world/recorded_variables.h"
-#include "sim/world/report_layout.h"
-#include "sim/world/warning_key.h"
+#include "report/recorded_variables.h"
+#include "report/text/layout.h"
+#include "report/text/warning_key.h"
+#include "report/viewer/recording.h"
 #include "tests/oracles/diagnosis/scene.h"
 #include "tests/oracles/rules.h"
 

@@ -4,7 +4,7 @@
 // so a wrong write (wrong_write.h) counts as evidence only if the violated rule depends on its variable and its
 // server, and if its damage has lasted. Any other is labelled as a separate mistake.
 //
-// The picture gets this row (viewer/real_logs.js):
+// The picture gets this row (report/viewer/real_logs.js):
 //
 //   wrong_write  machine, time in ns, last line before it, sentence, place
 

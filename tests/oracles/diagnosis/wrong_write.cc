@@ -12,6 +12,7 @@
 #include <vector>
 
 #include "absl/strings/str_format.h"
+#include "report/viewer/recording.h"
 #include "tests/oracles/diagnosis/binding.h"
 #include "tests/oracles/diagnosis/lost_state.h"
 #include "tests/oracles/diagnosis/real_state.h"

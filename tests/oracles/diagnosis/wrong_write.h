@@ -13,7 +13,7 @@
 // A finding changes no verdict. But it must be true of each design, so the rules are silent in each doubt. Many
 // further rules would accuse correct code: a new one must be silent on all variants and drawn designs.
 //
-// The picture gets this row (viewer/real_logs.js):
+// The picture gets this row (report/viewer/real_logs.js):
 //
 //   real_log  machine, time in ns, last line before it, last index of the snapshot or -1 for "unknown from
 //             here on", and the entries as [term, number of entries]
@@ -24,9 +24,9 @@
 #include <string>
 #include <vector>
 
+#include "report/viewer/recording.h"
 #include "tests/oracles/diagnosis/binding.h"
 #include "tests/oracles/diagnosis/field_walk.h"
-#include "viewer/recording.h"
 
 namespace tests::diagnosis::writes {
 

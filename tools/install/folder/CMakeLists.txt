@@ -130,7 +130,7 @@ endfunction()
 
 function(add_course_code name kind)
   add_library(${name} ${kind} ${ARGN})
-  target_compile_options(${name} PRIVATE ${unwatched_header} "-iquote${PROJECT_SOURCE_DIR}/course"
+  target_compile_options(${name} PRIVATE ${unwatched_header} "-iquote${PROJECT_SOURCE_DIR}/course" "-I${share}/report"
                          "-ffile-prefix-map=${PROJECT_SOURCE_DIR}/course/=")
   # An include without a folder may mean a header of Raftlab, as if the source lay beside it.
   foreach(source ${ARGN})

@@ -24,7 +24,7 @@ _MODULES = (r"handout/(cut|cxx|editable|labs|marks|merge|pieces|stages|step_solu
 _NOT_NEEDED = (r"(.*/)?CMakeLists\.txt|README\.md|\.(vscode|devcontainer)/.*|\.git(ignore|attributes)|"
                r"cmake/(?!solution\.|ignore_conda\.|compile_own_test\.|renew_date\.|lab_targets\.|link_test_program\.)"
                r".*\.(cmake|in|sh|yml)"
-               r"|tools/(runner|command_line)/.*\.(cc|h|txt)|tools/serve/disk/.*|viewer/.*\.(js|css|html)")
+               r"|tools/(runner|command_line)/.*\.(cc|h|txt)|tools/serve/disk/.*|report/viewer/.*\.(js|css|html)")
 
 
 class Sources(Commit):

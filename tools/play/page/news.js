@@ -3,7 +3,7 @@
 /* global run, plural, sentenceOf, stateAt, logAt, script, stepName, commandOf, serversOf */
 /* exported newsOf, newsBetween, heartbeatHint */
 
-// By the kinds of changes in viewer/recording.h. deedsOf() tells the commits.
+// By the kinds of changes in report/viewer/recording.h. deedsOf() tells the commits.
 const NEWS = {
   leads: (state) => `leads term ${state.term}`,
   stands: (state) => `stands for election in term ${state.term}`,

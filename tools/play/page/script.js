@@ -40,7 +40,7 @@ class Script {
 let script;  // of the global `run`
 function takeScript() {
   script = new Script(run);
-  for (const line of script.ends) run.lines[line].endsPlayedStep = true;  // for viewer/variables.js
+  for (const line of script.ends) run.lines[line].endsPlayedStep = true;  // for report/viewer/variables.js
 }
 
 // The name of a machine in a step.

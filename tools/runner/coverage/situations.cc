@@ -9,9 +9,9 @@
 #include "absl/strings/str_cat.h"
 #include "absl/strings/str_format.h"
 #include "labgob/json.h"
+#include "report/text/wrap.h"
 #include "runner/system/process.h"
 #include "runner/system/status_macros.h"
-#include "sim/world/wrap.h"
 
 namespace grading {
 namespace {

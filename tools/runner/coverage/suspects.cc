@@ -10,10 +10,10 @@
 #include "absl/strings/ascii.h"
 #include "absl/strings/str_cat.h"
 #include "absl/strings/str_format.h"
+#include "report/text/warning_key.h"
+#include "report/text/wrap.h"
 #include "runner/system/plain_text.h"
 #include "runner/system/sort.h"
-#include "sim/world/warning_key.h"
-#include "sim/world/wrap.h"
 
 namespace grading {
 namespace {

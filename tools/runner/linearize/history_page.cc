@@ -10,8 +10,8 @@
 #include <tuple>
 
 #include "absl/strings/str_cat.h"
-#include "viewer/recording.h"
-#include "viewer/story.h"
+#include "report/viewer/recording.h"
+#include "report/viewer/story.h"
 
 namespace grading {
 namespace {

@@ -1,6 +1,6 @@
 // Part of Raftlab, under the MIT License (see LICENSE).
 //
-// Draws a history as a page: one lane for each client. The page is that of a run (viewer/page.h).
+// Draws a history as a page: one lane for each client. The page is that of a run (report/viewer/page.h).
 
 #ifndef RAFTLAB_RUNNER_LINEARIZE_HISTORY_PAGE_H_
 #define RAFTLAB_RUNNER_LINEARIZE_HISTORY_PAGE_H_
@@ -12,7 +12,7 @@
 
 #include "linearizability/operands.h"
 #include "linearizability/report.h"
-#include "viewer/page.h"
+#include "report/viewer/page.h"
 
 namespace grading {
 

@@ -11,10 +11,10 @@
 #include "absl/strings/str_format.h"
 #include "absl/strings/str_join.h"
 #include "absl/strings/strip.h"
+#include "report/text/warning_key.h"
 #include "runner/results/causes.h"
 #include "runner/results/terminal.h"
 #include "runner/system/plain_text.h"
-#include "sim/world/warning_key.h"
 
 namespace grading {
 namespace {

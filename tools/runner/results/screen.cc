@@ -11,11 +11,12 @@
 #include "absl/strings/str_cat.h"
 #include "absl/strings/str_format.h"
 #include "absl/strings/str_join.h"
+#include "report/text/layout.h"
+#include "report/text/wrap.h"
 #include "runner/results/points_text.h"
 #include "runner/results/terminal.h"
 #include "runner/system/plain_text.h"
 #include "runner/system/sort.h"
-#include "sim/world/wrap.h"
 
 namespace grading {
 namespace {

@@ -8,10 +8,10 @@
 #include <string>
 #include <vector>
 
+#include "report/text/failure_story.h"
 #include "runner/results/causes.h"
 #include "runner/results/points.h"
 #include "runner/results/results.h"
-#include "sim/world/failure_story.h"
 
 namespace grading {
 

@@ -15,9 +15,9 @@
 #include "absl/strings/str_format.h"
 #include "absl/time/clock.h"
 #include "command_line/typed_name.h"
+#include "report/text/wrap.h"
 #include "runner/system/files.h"
 #include "runner/system/plain_text.h"
-#include "sim/world/wrap.h"
 
 namespace grading {
 namespace {

@@ -12,8 +12,8 @@
 
 #include "absl/status/statusor.h"
 #include "absl/time/time.h"
+#include "report/text/wrap.h"
 #include "runner/results/verdict.h"
-#include "sim/world/wrap.h"
 
 namespace grading {
 

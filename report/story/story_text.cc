@@ -1,0 +1,178 @@
+// Part of Raftlab, under the MIT License (see LICENSE).
+
+#include "report/story/story_text.h"
+
+#include <algorithm>
+#include <cstdlib>
+#include <filesystem>
+#include <fstream>
+#include <functional>
+#include <iterator>
+#include <utility>
+
+#include "absl/strings/ascii.h"
+#include "absl/strings/numbers.h"
+#include "absl/strings/str_cat.h"
+#include "absl/strings/str_format.h"
+#include "report/text/layout.h"
+#include "report/text/wrap.h"
+#include "sim/world/symbolize.h"
+
+namespace sim {
+namespace {
+
+using StoryLines = std::vector<std::string>;
+
+// A report indents each line of a section by up to four columns.
+constexpr size_t kSectionIndent = 4;
+constexpr size_t kTimeColumns = 9;
+constexpr size_t kRowIndent = kTimeColumns + 2;
+
+// Empty if the file is missing, or is newer than the program. A known bug keeps its sources beside its
+// shared object, and ./lab names the folder of all other sources.
+std::string SourceAt(const std::string& place) {
+  namespace fs = std::filesystem;
+  const size_t colon = place.rfind(':');
+  int number = 0;
+  if (colon == place.npos || !absl::SimpleAtoi(place.substr(colon + 1), &number)) return "";
+  const bool is_loaded = ModuleOfServers() != ".";
+  const fs::path program = is_loaded ? ModuleOfServers() : "/proc/self/exe";
+  const char* const root = std::getenv("RAFTLAB_ROOT");
+  const fs::path folder =
+      is_loaded ? program.parent_path() : fs::path(root != nullptr ? root : ".");
+  const fs::path source = folder / place.substr(0, colon);
+  std::error_code ignored;
+  if (fs::last_write_time(source, ignored) > fs::last_write_time(program, ignored)) return "";
+  std::ifstream file(source);
+  std::string text;
+  for (int line = 0; line < number; ++line) {
+    if (!std::getline(file, text)) return "";
+  }
+  absl::StripAsciiWhitespace(&text);
+  std::ranges::replace_if(text, std::not_fn(absl::ascii_isprint), '?');
+  return text;
+}
+
+// "raft/raft.cc:120 raft::Raft::Start()" has the function "Start".
+StoryRow RowOfFrame(const std::string& frame, const std::string& place) {
+  std::string function = frame.substr(std::min(place.size() + 1, frame.size()));
+  function = function.substr(0, function.find('('));
+  if (const size_t scope = function.rfind("::"); scope != function.npos) {
+    const size_t name = function.rfind(' ', scope) + 1;  // behind "a lambda in", if it has that
+    function.erase(name, scope + 2 - name);
+  }
+  return {.function = function, .place = place, .is_quoted = true};
+}
+
+// The innermost frame is often a correct accessor, so the first caller in another file follows it.
+void AddCrash(const StoryLines& backtrace, const StoryLines& places, StoryEvent* event) {
+  const auto file_of = [](const std::string& place) { return place.substr(0, place.rfind(':')); };
+  if (places.empty()) return;
+  const auto outer = std::ranges::find_if(
+      places, [&](const std::string& it) { return file_of(it) != file_of(places.front()); });
+  const size_t first = event->rows.size();
+  if (outer != places.end())
+    event->rows.push_back(RowOfFrame(backtrace[outer - places.begin()], *outer));
+  event->rows.push_back(RowOfFrame(backtrace.front(), places.front()));
+  event->rows[first].text = "stops here:";
+}
+
+// The place goes to the right of the first line that has room for it, or else on a line of its own.
+void AddRow(const StoryRow& row, std::string quote, StoryLines* lines) {
+  const size_t width = StoryWidths().row;
+  StoryLines texts = {row.text};
+  if (quote.size() + 2 > width) {
+    const size_t end = std::min(quote.rfind(' ', width - 2), width - 2);
+    texts.push_back("| " + quote.substr(0, end));
+    quote = Abbreviated("   " + quote.substr(end), width - 2);
+  }
+  if (!quote.empty()) texts.push_back("| " + quote);
+  std::erase(texts, "");
+
+  const std::string code =
+      row.function.empty() ? row.place : absl::StrCat(row.function, " (", row.place, ")");
+  const auto room_for = [&](const std::string& right) {
+    return std::ranges::find_if(texts,
+                                [&](auto& it) { return it.size() + 2 + right.size() <= width; });
+  };
+  if (!code.empty() && room_for(code) == texts.end()) texts.emplace_back();
+  // A helper may be correct, so a quoted row names its caller if that costs no further line.
+  const std::string with_caller = absl::StrCat(code, " in ", row.caller);
+  const bool names_caller =
+      row.is_quoted && !row.caller.empty() && room_for(with_caller) != texts.end();
+  const std::string& right = names_caller ? with_caller : code;
+  if (!right.empty()) {
+    std::string& left = room_for(right) != texts.end() ? *room_for(right) : texts.back();
+    left += std::string(width - std::min(width, left.size() + right.size()), ' ') + right;
+  }
+  for (const std::string& text : texts) lines->push_back(std::string(kRowIndent, ' ') + text);
+}
+
+// The judge has seen where an output came from, but only as addresses.
+void NameCodeOfActs(const std::vector<Act>& acts, StoryEvent* event) {
+  for (StoryRow& row : event->rows) {
+    for (size_t i = 0; i < acts.size(); ++i) {
+      if (row.place != PlaceholderOfAct(i)) continue;
+      const std::vector<Frame>& frames = acts[i].origins.front().frames;
+      const StoryLines own = SymbolizeOwn({frames}).front();
+      row.place = own.empty() ? "" : OwnPlaceOfFrames(frames);
+      if (!own.empty()) row.function = RowOfFrame(own.front(), row.place).function;
+    }
+  }
+}
+
+// `source_at` returns the text of a line, or "".
+template <class Function>
+StoryLines LinesOfEvent(const StoryEvent& event, Function source_at) {
+  StoryLines lines;
+  if (!event.heading.empty()) {
+    lines.push_back(absl::StrFormat("%*.3fs %s", kTimeColumns - 2,
+                                    static_cast<double>(event.at_ns) / 1e9, event.heading));
+  }
+  for (const StoryRow& row : event.rows) {
+    const std::string quote = row.is_quoted ? source_at(row.place) : "";
+    // Without its quote, a line that the sentence names would only be named again.
+    if (!event.heading.empty() || !quote.empty()) AddRow(row, quote, &lines);
+  }
+  return lines;
+}
+
+}  // namespace
+
+StoryWidths::StoryWidths() {
+  constexpr size_t kUsualColumns = 100;
+  const size_t columns = std::min(TerminalColumns().value_or(kUsualColumns), kUsualColumns);
+  heading = columns - kSectionIndent - kTimeColumns;
+  row = columns - kSectionIndent - kRowIndent;
+}
+
+size_t CountStoryRows(const StoryEvent& event) {
+  constexpr size_t kRowsOfCrash = 3;
+  const auto any_source = [](const std::string&) {
+    return std::string(StoryWidths().row / 2, 'x');
+  };
+  return LinesOfEvent(event, any_source).size() + (event.has_stopped ? kRowsOfCrash : 0);
+}
+
+std::string PlaceholderOfAct(size_t number) { return absl::StrCat("the place of act ", number); }
+
+void LayOutEvents(bool quotes, RunResult* result) {
+  std::vector<StoryEvent>& events = result->evidence.events;
+  std::ranges::sort(events, {}, [](const StoryEvent& it) { return std::pair(it.at_ns, it.order); });
+  const auto source_at = [quotes](const std::string& place) {
+    return quotes && !OwnSourcePath(place).empty() ? SourceAt(place) : "";
+  };
+  ReportSection story = {ReportSection::Kind::kWrites, "what happened"};
+  ReportSection further = {ReportSection::Kind::kEvents, "further events"};
+  for (StoryEvent& event : events) {
+    if (event.has_stopped) AddCrash(result->backtrace, result->places, &event);
+    NameCodeOfActs(result->acts, &event);
+    std::ranges::move(LinesOfEvent(event, source_at),
+                      std::back_inserter(event.is_marked ? story.lines : further.lines));
+  }
+  std::erase_if(events, std::not_fn(&StoryEvent::is_marked));
+  if (!story.lines.empty()) result->evidence.sections.push_back(std::move(story));
+  if (!further.lines.empty()) result->evidence.sections.push_back(std::move(further));
+}
+
+}  // namespace sim
