@@ -117,7 +117,7 @@ void TwentyGroups(benchmark::State& state) {
     const sim::RunResult result = sim::RunInChild(
         {.seed = ++seed}, [](sim::World& world) { world.Run([&world] { Run(world).Go(); }); });
     if (result.verdict != sim::Verdict::kPass) {
-      state.SkipWithError(absl::StrCat("seed ", seed, ": ", result.message).c_str());
+      state.SkipWithError(absl::StrCat("seed ", seed, ": ", result.WholeMessage()).c_str());
       return;
     }
     const auto figure = [&](const char* name) {

@@ -63,7 +63,8 @@ inline void TimeRuns(benchmark::State& state, int64_t operations,
     ++options.seed;
     const auto nanos = result.stats.find("cpu nanos");
     if (result.verdict != sim::Verdict::kPass || nanos == result.stats.end()) {
-      state.SkipWithError(result.message.empty() ? "nothing was timed" : result.message.c_str());
+      state.SkipWithError(result.message.empty() ? "nothing was timed"
+                                                 : result.WholeMessage().c_str());
       return;
     }
     state.SetIterationTime(static_cast<double>(nanos->second) / 1e9);

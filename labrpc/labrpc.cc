@@ -118,10 +118,11 @@ class Endpoint {
     for (const auto& [name, handler] : handlers_) known.push_back(name);
     sim::Failure failure = sim::FailureOf(
         sim::run_rules::kInterface,
-        absl::StrFormat("n%d received a call to \"%s\", but has handlers only for: %s. Each method "
-                        "needs a Handle(), and its service a Serve(), when the server is built",
+        absl::StrFormat("n%d received a call to \"%s\", but has handlers only for: %s",
                         machine_->id(), method,
-                        known.empty() ? "nothing" : absl::StrJoin(known, ", ")));
+                        known.empty() ? "nothing" : absl::StrJoin(known, ", ")),
+        {.advice =
+             "Each method needs a Handle(), and its service a Serve(), when the server is built."});
     failure.diagnosis = {.servers = {machine_->id()}, .is_complete = true};
     sim::Fail(std::move(failure));
   }

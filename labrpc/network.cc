@@ -36,9 +36,10 @@ constexpr Nanos kMostExcused = 5'000'000'000;  // of the busy time during one qu
 
 void CheckSize(NodeId from, const std::string& method, std::string_view bytes) {
   if (bytes.size() <= kMostMessageBytes) return;
-  sim::Fail(sim::run_rules::kResources,
-            absl::StrFormat("n%d sent %d MiB in one message (%s); the limit is %d MiB", from,
-                            bytes.size() >> 20, method, kMostMessageBytes >> 20));
+  sim::Fail(
+      sim::run_rules::kResources,
+      absl::StrFormat("n%d sent %d MiB in one message (%s)", from, bytes.size() >> 20, method),
+      {.advice = absl::StrFormat("The limit is %d MiB.", kMostMessageBytes >> 20)});
 }
 
 void TellProgress(sim::World& world, const sim::CallProgress& call) {
@@ -134,9 +135,8 @@ void Network::TakeSend(NodeId from, Output& output) {
   ++sent_[static_cast<size_t>(from)];
   bytes_ += static_cast<int64_t>(call.args.size());
   if (call.to < 0 || call.to >= world_.node_count()) {
-    sim::Fail(sim::run_rules::kInterface,
-              absl::StrFormat("n%d called node %d; there are nodes 0 to %d", from, call.to,
-                              world_.node_count() - 1));
+    sim::Fail(sim::run_rules::kInterface, absl::StrFormat("n%d called node %d", from, call.to),
+              {.advice = absl::StrFormat("There are nodes 0 to %d.", world_.node_count() - 1)});
   }
   call.to_incarnation = world_.incarnation(call.to);
   const std::string place = output.extra.empty() ? "" : "(" + output.extra + ")";

@@ -61,7 +61,8 @@ Report ReportIllegal(const M& model, const History<M>& history, const std::strin
     for (uint32_t item : search.order()) report.order.push_back(indices[item]);
   }
   report.witness = Shrinker<M>(model, history, part, limits).Shrink(culprit);
-  report.explanation = ExplainOperations(model, history, report.witness);
+  report.finding = ExplainOperations(model, history, report.witness);
+  report.explanation = report.finding.Text();
   return report;
 }
 

@@ -45,27 +45,28 @@ std::vector<WitnessLine> WithLetters(std::vector<WitnessLine> lines) {
 
 }  // namespace
 
-std::string ExplainWitness(const std::vector<WitnessLine>& lines) {
+Finding ExplainWitness(const std::vector<WitnessLine>& lines) {
   if (lines.size() == 1) {
-    return absl::StrCat(lines[0].description, ", which no other operations can explain.");
+    return {absl::StrCat(lines[0].description, ", which no other operations can explain")};
   }
-  std::string text =
+  Finding finding = {
       absl::StrCat("No order of these ", lines.size(),
-                   " operations explains their results, with or without the others:\n");
+                   " operations explains their results, with or without the others")};
   // If there are too many lines, show only the latest: the error is in the last answers.
   const size_t hidden = lines.size() - std::min(lines.size(), kMostLines);
-  if (hidden > 0) absl::StrAppend(&text, "  ", hidden, " earlier ones, and\n");
+  if (hidden > 0) finding.listing.push_back(absl::StrCat("  ", hidden, " earlier ones, and"));
   std::vector<WitnessLine> shown(lines.begin() + static_cast<ptrdiff_t>(hidden), lines.end());
   if (HasEqualCalls(shown)) shown = WithLetters(std::move(shown));
-  for (const WitnessLine& line : shown) absl::StrAppend(&text, "  ", line.description, "\n");
-  if (hidden > 0) return text;
+  for (const WitnessLine& line : shown)
+    finding.listing.push_back(absl::StrCat("  ", line.description));
+  if (hidden > 0) return finding;
   for (const WitnessLine& x : shown) {
     for (const WitnessLine& y : shown) {
       if (!IsBefore(x, y) || FollowsFromOthers(shown, x, y)) continue;
-      absl::StrAppend(&text, x.call, " had returned before ", y.call, " began.\n");
+      finding.listing.push_back(absl::StrCat(x.call, " had returned before ", y.call, " began."));
     }
   }
-  return text;
+  return finding;
 }
 
 }  // namespace linearizability

@@ -20,6 +20,7 @@
 #include <vector>
 
 #include "linearizability/part_search.h"
+#include "linearizability/report.h"
 
 namespace linearizability {
 
@@ -30,11 +31,11 @@ struct WitnessLine {
   int64_t call_ns = 0;
   std::optional<int64_t> return_ns = {};
 };
-std::string ExplainWitness(const std::vector<WitnessLine>& lines);
+Finding ExplainWitness(const std::vector<WitnessLine>& lines);
 
 template <Model M>
-std::string ExplainOperations(const M& model, const History<M>& history,
-                              const std::vector<size_t>& witness) {
+Finding ExplainOperations(const M& model, const History<M>& history,
+                          const std::vector<size_t>& witness) {
   std::vector<WitnessLine> lines;
   for (size_t i : witness) {
     lines.push_back({.call = DescribeCall(model, history[i]),

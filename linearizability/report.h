@@ -35,10 +35,27 @@ struct Limits {
   bool wants_order = false;
 };
 
+// Why a history is illegal, in parts, for a caller that has little room.
+struct Finding {
+  // All parts as one text.
+  std::string Text() const {
+    if (listing.empty()) return sentence + (more.empty() ? "." : ". " + more);
+    std::string text = sentence + ":\n";
+    for (const std::string& line : listing) text += line + '\n';
+    return text;
+  }
+
+  std::string sentence = {};              // without a final stop
+  std::string more = {};                  // whole sentences, unless there is a listing
+  std::vector<std::string> listing = {};  // the lines that the sentence introduces
+  std::vector<size_t> other_writes = {};  // that the text names, but the witness may lack
+};
+
 struct Report {
   Verdict verdict = Verdict::kLegal;
   // Explains why the history is illegal, or why the verdict is unknown. Empty if legal.
   std::string explanation;
+  Finding finding = {};  // if illegal: the parts of `explanation`
   // If illegal: the name of the illegal part (the key), if the model splits histories.
   std::string part;
   // Operations that cannot be ordered, regardless of the others. Indices into the history,

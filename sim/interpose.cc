@@ -113,11 +113,11 @@ bool HasFiles(int count, const fd_set* reads, const fd_set* writes, const fd_set
 // A wait for no file is a sleep.
 int WaitForFiles(const char* function, bool has_files, absl::Duration timeout) {
   if (has_files) {
-    Failure failure =
-        FailureOf(run_rules::kInterface,
-                  std::string("the program called ") + function +
-                      " to wait for a file or a socket: the simulator has neither, because they do "
-                      "not follow virtual time. Use labrpc for messages");
+    Failure failure = FailureOf(run_rules::kInterface,
+                                std::string("the program called ") + function +
+                                    " to wait for a file or a socket: the simulator has neither, "
+                                    "because they do not follow virtual time",
+                                {.advice = "Use labrpc for messages."});
     failure.backtrace = CaptureBacktrace();
     Fail(std::move(failure));
   }
@@ -129,8 +129,8 @@ int WaitForFiles(const char* function, bool has_files, absl::Duration timeout) {
 void RefuseExit(const char* function) {
   if (!g_in_world) return;
   Failure failure = FailureOf(run_rules::kInterface);
-  failure.message = std::string("the program called ") + function +
-                    " in the middle of the test; a server must not exit";
+  failure.message = std::string("the program called ") + function + " in the middle of the test";
+  failure.explanation.advice = "A server must not exit.";
   failure.backtrace = CaptureBacktrace();
   Fail(std::move(failure));
 }

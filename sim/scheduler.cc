@@ -45,9 +45,9 @@ class Algorithm final : public boost::fibers::algo::algorithm {
   }
   context* pick_next() noexcept override {
     if (next == nullptr) {
-      Fail(run_rules::kInterface,
-           "a fiber waits in Boost.Fiber itself; use sim::SleepFor, sim::Mutex, sim::CondVar and "
-           "sim::Channel, which follow virtual time");
+      Fail(run_rules::kInterface, "a fiber waits in Boost.Fiber itself",
+           {.advice = "Use sim::SleepFor, sim::Mutex, sim::CondVar and sim::Channel, which follow "
+                      "virtual time."});
     }
     return std::exchange(next, nullptr);
   }
@@ -121,9 +121,9 @@ char* AllocateStack() {
       Failure failure = FailureOf(
           run_rules::kResources,
           absl::StrFormat(
-              "there is no memory for more fibers: each of the %d fibers has a stack of %d KiB. "
-              "Does a loop start fibers without a pause, or fibers that wait forever?",
-              made, StackBytes() >> 10));
+              "there is no memory for more fibers: each of the %d fibers has a stack of %d KiB",
+              made, StackBytes() >> 10),
+          {.advice = "Does a loop start fibers without a pause, or fibers that wait forever?"});
       failure.backtrace = CaptureBacktrace();
       Fail(std::move(failure));
     }

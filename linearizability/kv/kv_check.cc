@@ -72,7 +72,8 @@ Report CheckKv(const KvHistory& history, const Limits& limits) {
     KeyVerdict verdict = CheckKeyFast(history, part, limits.wants_order);
     if (verdict.verdict == Verdict::kIllegal) {
       Report report{.verdict = Verdict::kIllegal, .part = key};
-      report.explanation = std::move(verdict.explanation);
+      report.explanation = verdict.finding.Text();
+      report.finding = std::move(verdict.finding);
       report.witness = std::move(verdict.witness);
       if (limits.wants_order) FindPrefix(history, part, &report);
       return report;

@@ -32,8 +32,8 @@ namespace linearizability {
 struct KeyVerdict {
   Verdict verdict = Verdict::kLegal;  // kUnknown: the texts cannot be told apart
   std::vector<size_t> witness;        // 1 to 6 operations, usually 2 to 4
-  std::string explanation;
-  std::vector<size_t> order;  // if legal and wanted; leaves out open writes that no Get saw
+  Finding finding = {};               // if illegal
+  std::vector<size_t> order;          // if legal and wanted; leaves out open writes that no Get saw
 };
 
 // Decides one key. `part` holds the indices of its operations.

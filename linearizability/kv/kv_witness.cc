@@ -3,6 +3,8 @@
 #include "linearizability/kv/kv_witness.h"
 
 #include <algorithm>
+#include <initializer_list>
+#include <optional>
 #include <string>
 #include <utility>
 #include <vector>
@@ -12,13 +14,19 @@
 namespace linearizability {
 namespace {
 
-KeyVerdict Illegal(const KvHistory& history, std::vector<size_t> witness, std::string text) {
+KeyVerdict Illegal(const KvHistory& history, std::vector<size_t> witness, std::string sentence,
+                   std::string more = "",
+                   std::initializer_list<std::optional<size_t>> other_writes = {}) {
   std::sort(witness.begin(), witness.end(), [&](size_t x, size_t y) {
     return std::pair(history[x].call_ns, x) < std::pair(history[y].call_ns, y);
   });
   witness.erase(std::unique(witness.begin(), witness.end()), witness.end());
+  Finding finding = {std::move(sentence), std::move(more)};
+  for (const std::optional<size_t>& write : other_writes) {
+    if (write.has_value()) finding.other_writes.push_back(*write);
+  }
   return {
-      .verdict = Verdict::kIllegal, .witness = std::move(witness), .explanation = std::move(text)};
+      .verdict = Verdict::kIllegal, .witness = std::move(witness), .finding = std::move(finding)};
 }
 
 }  // namespace
@@ -30,19 +38,19 @@ KeyVerdict KvWitness::UnknownText(size_t get, size_t place) const {
   const std::string_view value = history_[get].output.value;
   return Illegal(history_, {get},
                  absl::StrCat(Answer(get), ", but no Put or Append wrote the data at byte ", place,
-                              ": ", Quoted(value.substr(place)), "."));
+                              ": ", Quoted(value.substr(place))));
 }
 
 KeyVerdict KvWitness::PutIsNotFirst(size_t get, size_t put) const {
   return Illegal(history_, {get, put},
                  absl::StrCat(Answer(get), ", in which the value of ", Call(put),
-                              " does not come first, but a Put replaces the whole value."));
+                              " does not come first, but a Put replaces the whole value"));
 }
 
 KeyVerdict KvWitness::AppendedTwice(size_t get, size_t append) const {
   return Illegal(history_, {get, append},
                  absl::StrCat(Answer(get), ", in which the value of ", Call(append),
-                              " occurs more than once, but it was appended only once."));
+                              " occurs more than once, but it was appended only once"));
 }
 
 KeyVerdict KvWitness::AppendedToTwoValues(size_t get, size_t other_get, size_t append) const {
@@ -50,48 +58,45 @@ KeyVerdict KvWitness::AppendedToTwoValues(size_t get, size_t other_get, size_t a
       history_, {get, other_get, append},
       absl::StrCat("The value of ", Call(append),
                    " is in two results with different beginnings, but it was appended only once: ",
-                   Answer(get), "; ", Answer(other_get), "."));
+                   Answer(get), "; ", Answer(other_get)));
 }
 
 KeyVerdict KvWitness::Disagree(size_t get, size_t other_get) const {
-  return Illegal(history_, {get, other_get},
-                 absl::StrCat(Answer(get), ", and ", Answer(other_get),
-                              ". Both results grew from the same value by Appends alone, so one "
-                              "must be a prefix of the other."));
+  return Illegal(history_, {get, other_get}, absl::StrCat(Answer(get), ", and ", Answer(other_get)),
+                 "Both results grew from the same value by Appends alone, so one must be a prefix "
+                 "of the other.");
 }
 
 KeyVerdict KvWitness::Skipped(size_t lacks, size_t has, size_t append) const {
-  return Illegal(history_, {lacks, has},
-                 absl::StrCat("The value of ", Call(append), " is lost. ", Answer(has),
-                              ", which contains it. But ", Answer(lacks),
-                              ", which has other values in its place."));
+  return Illegal(history_, {lacks, has}, absl::StrCat("The value of ", Call(append), " is lost"),
+                 absl::StrCat(Answer(has), ", which contains it. But ", Answer(lacks),
+                              ", which has other values in its place."),
+                 {append});
 }
 
 KeyVerdict KvWitness::WrongOrder(size_t earlier, size_t later, size_t longest) const {
   if (IsGet(later) && !IsGet(earlier)) {
     return Illegal(history_, {earlier, later},
                    absl::StrCat(Answer(later), ", which contains the value of ", Call(earlier),
-                                ", but that operation began only after the Get had returned."));
+                                ", but that operation began only after the Get had returned"));
   }
   if (IsGet(later)) {
     return Illegal(history_, {earlier, later},
                    absl::StrCat(Answer(earlier), ", but before it began, ", Answer(later),
-                                ", so a value disappeared."));
+                                ", so a value disappeared"));
   }
   if (IsGet(earlier)) {
     return Illegal(
         history_, {earlier, later, longest},
-        absl::StrCat(
-            Answer(earlier), ", but ", Call(later),
-            " had returned before it began. That write is missing, although another Get shows it: ",
-            Answer(longest), "."));
+        absl::StrCat(Answer(earlier), ", but ", Call(later), " had returned before it began"),
+        absl::StrCat("That write is missing, although another Get shows it: ", Answer(longest),
+                     "."));
   }
-  return Illegal(
-      history_, {earlier, later, longest},
-      absl::StrCat(
-          Answer(longest), ", in which the value of ", Call(later), " comes after that of ",
-          Call(earlier),
-          ", but it had returned before the other began. So it took effect too late, or twice."));
+  return Illegal(history_, {earlier, later, longest},
+                 absl::StrCat(Answer(longest), ", in which the value of ", Call(later),
+                              " comes after that of ", Call(earlier),
+                              ", but it had returned before the other began"),
+                 "So it took effect too late, or twice.");
 }
 
 std::string KvWitness::Life(const Block& block) const {
@@ -104,14 +109,14 @@ KeyVerdict KvWitness::InTheMiddle(size_t inner, const Block& around) const {
   // A write has no answer to show. Show the longest Get of the value instead.
   const size_t seen = IsGet(around.last_call) ? around.last_call : *around.longest;
   witness.push_back(seen);
-  std::string text = absl::StrCat(Call(inner), " is lost. It had returned before ",
-                                  Call(around.last_call), " began, but ", Answer(seen), ".");
+  std::string more = absl::StrCat("It had returned before ", Call(around.last_call), " began, but ",
+                                  Answer(seen), ".");
   if (around.first_return) {
     witness.push_back(*around.first_return);
-    absl::StrAppend(&text, " The lost write cannot have come first, because it began after ",
+    absl::StrAppend(&more, " The lost write cannot have come first, because it began after ",
                     Answer(*around.first_return), ".");
   }
-  return Illegal(history_, std::move(witness), std::move(text));
+  return Illegal(history_, std::move(witness), Call(inner) + " is lost", std::move(more));
 }
 
 KeyVerdict KvWitness::Crossed(const Block& x, const Block& y) const {
@@ -125,21 +130,23 @@ KeyVerdict KvWitness::Crossed(const Block& x, const Block& y) const {
   if (!y.first_return) {
     return Illegal(
         history_, std::move(witness),
-        absl::StrCat("The value of ", x.put ? Call(*x.put) : Call(*x.first_return), " is lost. ",
-                     Answer(*x.first_return), " before ", Call(y.last_call),
+        absl::StrCat("The value of ", x.put ? Call(*x.put) : Call(*x.first_return), " is lost"),
+        absl::StrCat(Answer(*x.first_return), " before ", Call(y.last_call),
                      " began. But that operation did not see any Put: ", Answer(y.last_call), ".",
-                     seen));
+                     seen),
+        {x.put});
   }
   witness.insert(witness.end(), {*y.first_return, x.last_call});
   ShowMembers(y, *y.first_return, &witness, &seen);
   ShowMembers(x, x.last_call, &witness, &seen);
   return Illegal(history_, std::move(witness),
-                 absl::StrCat(Answer(*x.first_return), " before ", Answer(y.last_call),
-                              " began; so ", Life(x), " was there before ", Life(y), ". But ",
+                 absl::StrCat(Answer(*x.first_return), " before ", Answer(y.last_call), " began"),
+                 absl::StrCat("So ", Life(x), " was there before ", Life(y), ". But ",
                               Answer(*y.first_return), " before ", Answer(x.last_call),
                               " began; so it was there after it, too. A value that was replaced "
                               "does not come back.",
-                              seen));
+                              seen),
+                 {x.put, y.put});
 }
 
 void KvWitness::ShowMembers(const Block& block, size_t member, std::vector<size_t>* witness,

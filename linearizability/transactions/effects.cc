@@ -86,8 +86,8 @@ bool TransactionEffects::TakePart(size_t first) {
     if (has_happened_[i]) continue;
     has_happened_[i] = true;
     if (!ReadAnswer(i)) {
-      Blame({i}, absl::StrCat(Describe(TransactionModel(), history_[i]),
-                              ", which no other transactions can explain."));
+      Blame({i}, {absl::StrCat(Describe(TransactionModel(), history_[i]),
+                               ", which no other transactions can explain")});
       return false;
     }
     for (const Touch& touch : touches_[i]) {
@@ -187,11 +187,12 @@ std::optional<std::vector<TransactionEffects::Piece>> TransactionEffects::Pieces
   return pieces;
 }
 
-void TransactionEffects::Blame(std::vector<size_t> witness, std::string explanation) {
+void TransactionEffects::Blame(std::vector<size_t> witness, Finding finding) {
   std::ranges::sort(witness, {}, [this](size_t i) { return std::pair(history_[i].call_ns, i); });
   witness.erase(std::unique(witness.begin(), witness.end()), witness.end());
   illegal_ = {.verdict = Verdict::kIllegal,
-              .explanation = std::move(explanation),
+              .explanation = finding.Text(),
+              .finding = std::move(finding),
               .witness = std::move(witness)};
 }
 
@@ -213,18 +214,18 @@ bool TransactionEffects::BlameUnwritten(const Key& key, const Read& read, size_t
     Blame(key, i, read.by, "a read found a value from a rejected transaction");
     return false;
   }
-  Blame({read.by}, absl::StrCat(Describe(TransactionModel(), history_[read.by]), ": in ",
-                                Quoted(key.name), " it found a value that nobody wrote."));
+  Blame({read.by}, {absl::StrCat(Describe(TransactionModel(), history_[read.by]), ": in ",
+                                 Quoted(key.name), " it found a value that nobody wrote")});
   return false;
 }
 
 void TransactionEffects::Blame(const Key& key, size_t x, size_t y, const std::string& what) {
-  std::string text = absl::StrCat("On the key ", Quoted(key.name), ", ",
-                                  x == y ? "this transaction " : "of these two, ", what, ":\n");
+  Finding finding = {absl::StrCat("On the key ", Quoted(key.name), ", ",
+                                  x == y ? "this transaction " : "of these two, ", what)};
   for (const size_t i : std::set<size_t>{x, y}) {
-    absl::StrAppend(&text, "  ", Describe(TransactionModel(), history_[i]), "\n");
+    finding.listing.push_back(absl::StrCat("  ", Describe(TransactionModel(), history_[i])));
   }
-  Blame({x, y}, std::move(text));
+  Blame({x, y}, std::move(finding));
 }
 
 void TransactionEffects::BlameTorn(const Key& key, size_t writer, size_t reader) {

@@ -58,7 +58,7 @@ class TransactionEffects {
   std::optional<std::vector<Piece>> PiecesOf(const Key& key);
 
   // These methods set illegal().
-  void Blame(std::vector<size_t> witness, std::string explanation);
+  void Blame(std::vector<size_t> witness, Finding finding);
   void Blame(const Key& key, size_t x, size_t y, const std::string& what);
   void BlameTorn(const Key& key, size_t writer, size_t reader);
 

@@ -174,13 +174,16 @@ class TransactionGraph {
         const bool is_earlier =
             history_[i].return_ns.value_or(INT64_MAX) < history_[last.by].call_ns;
         if (!rest.empty() || !is_earlier || writers.contains(i)) continue;
-        const std::string text =
-            absl::StrCat("A write to ", Quoted(key.name),
-                         " is lost:\n  T1: ", Describe(TransactionModel(), history_[i]),
-                         "\n  T2: ", Describe(TransactionModel(), history_[last.by]),
-                         "\nT1 had returned before T2 began.\nT2 is the last read of the key, but "
-                         "the value of T1 is missing.\n");
-        return Report{.verdict = Verdict::kIllegal, .explanation = text, .witness = {i, last.by}};
+        const Finding finding = {
+            .sentence = absl::StrCat("A write to ", Quoted(key.name), " is lost"),
+            .listing = {"  T1: " + Describe(TransactionModel(), history_[i]),
+                        "  T2: " + Describe(TransactionModel(), history_[last.by]),
+                        "T1 had returned before T2 began.",
+                        "T2 is the last read of the key, but the value of T1 is missing."}};
+        return Report{.verdict = Verdict::kIllegal,
+                      .explanation = finding.Text(),
+                      .finding = finding,
+                      .witness = {i, last.by}};
       }
     }
     return std::nullopt;
@@ -201,13 +204,13 @@ class TransactionGraph {
       }
       steps.back().to = edge.to;
     }
-    std::string text =
-        absl::StrCat("No order of these ", steps.size(), " transactions explains their results:\n");
+    Finding finding = {
+        absl::StrCat("No order of these ", steps.size(), " transactions explains their results")};
     std::vector<size_t> witness;
     for (size_t i = 0; i < steps.size(); ++i) {
       witness.push_back(steps[i].from);
-      absl::StrAppend(&text, "  T", i + 1, ": ",
-                      Describe(TransactionModel(), history_[steps[i].from]), "\n");
+      finding.listing.push_back(
+          absl::StrCat("  T", i + 1, ": ", Describe(TransactionModel(), history_[steps[i].from])));
     }
     for (size_t i = 0; i < steps.size(); ++i) {
       const std::string x = absl::StrCat("T", i + 1);
@@ -216,26 +219,27 @@ class TransactionGraph {
           Quoted(effects_.keys().empty() ? "" : effects_.keys()[steps[i].label >> 2].name);
       switch (static_cast<Why>(steps[i].label & 3)) {
         case Why::kSeen:
-          absl::StrAppend(&text, y, " saw what ", x, " wrote to ", key, ".\n");
+          finding.listing.push_back(absl::StrCat(y, " saw what ", x, " wrote to ", key, "."));
           break;
         case Why::kMissed:
-          absl::StrAppend(&text, x, " did not see what ", y, " wrote to ", key, ".\n");
+          finding.listing.push_back(
+              absl::StrCat(x, " did not see what ", y, " wrote to ", key, "."));
           break;
         case Why::kBehind:
           if (!is_direct[i]) {
-            absl::StrAppend(&text, "In ", key, ", a read found the value of ", x,
-                            ", but the value of ", y, " is missing.\n");
+            finding.listing.push_back(absl::StrCat("In ", key, ", a read found the value of ", x,
+                                                   ", but the value of ", y, " is missing."));
             break;
           }
-          absl::StrAppend(&text, "In ", key, ", the value of ", y, " comes after that of ", x,
-                          ".\n");
+          finding.listing.push_back(
+              absl::StrCat("In ", key, ", the value of ", y, " comes after that of ", x, "."));
           break;
         case Why::kReturned:
-          absl::StrAppend(&text, x, " had returned before ", y, " began.\n");
+          finding.listing.push_back(absl::StrCat(x, " had returned before ", y, " began."));
           break;
       }
     }
-    effects_.Blame(std::move(witness), std::move(text));
+    effects_.Blame(std::move(witness), std::move(finding));
     return *effects_.illegal();
   }
 

@@ -71,10 +71,10 @@ TEST(Contract, AnUnknownMethodListsTheKnownOnes) {
   const RunResult result = RunClient([] { ClientEnd(1).Call<int64_t>("Echo.Thrice", int64_t{1}); });
   EXPECT_EQ(sim::VerdictName(result.verdict), "contract");
   EXPECT_THAT(
-      result.message,
+      result.WholeMessage(),
       HasSubstr("n1 received a call to \"Echo.Thrice\", but has handlers only for: Echo.Length, "
                 "Echo.Slow, Echo.Text, Echo.Twice, Echo.Zeros"));
-  EXPECT_THAT(result.message, HasSubstr("needs a Handle()"));
+  EXPECT_THAT(result.WholeMessage(), HasSubstr("needs a Handle()"));
 }
 
 TEST(Contract, ArgumentsOfAnotherTypeAreNamed) {
@@ -96,11 +96,11 @@ TEST(Contract, AServerThatDoesNotExistIsNamed) {
   for (const int server : {-1, 2}) {
     const RunResult result = RunClient([server] { Twice(server, 1); });
     EXPECT_EQ(sim::VerdictName(result.verdict), "contract");
-    EXPECT_THAT(result.message,
-                EndsWith(absl::StrCat("n0 called node ", server, "; there are nodes 0 to 1")));
+    EXPECT_THAT(result.WholeMessage(),
+                EndsWith(absl::StrCat("n0 called node ", server, ". There are nodes 0 to 1.")));
   }
-  EXPECT_THAT(RunClient([] { Twice(0x5a5a5a5a, 1); }).message, HasSubstr("by reference"));
-  EXPECT_THAT(RunClient([] { Twice(static_cast<int>(0xa5a5a5a5), 1); }).message,
+  EXPECT_THAT(RunClient([] { Twice(0x5a5a5a5a, 1); }).WholeMessage(), HasSubstr("by reference"));
+  EXPECT_THAT(RunClient([] { Twice(static_cast<int>(0xa5a5a5a5), 1); }).WholeMessage(),
               HasSubstr("by reference"));
 }
 

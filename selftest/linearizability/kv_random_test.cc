@@ -26,10 +26,10 @@ KeyVerdict CompareFastPathWithDefinition(const KvHistory& history) {
   KeyVerdict verdict = CheckKeyFast(history, all, /*wants_order=*/true);
   const bool expected = IsLinearizable(KvModel(), history);
   EXPECT_EQ(verdict.verdict, expected ? Verdict::kLegal : Verdict::kIllegal)
-      << AsText(history) << verdict.explanation;
+      << AsText(history) << verdict.finding.Text();
   EXPECT_TRUE(expected ? IsLegalOrder(KvModel(), history, verdict.order)
                        : IsWitness(KvModel(), history, verdict.witness))
-      << AsText(history) << verdict.explanation;
+      << AsText(history) << verdict.finding.Text();
   return verdict;
 }
 
@@ -50,7 +50,7 @@ TEST(KvRandom, TheFastPathAgreesWithTheDefinition) {
     if (HasFailure()) return;
     if (verdict.verdict == Verdict::kLegal) continue;
     ++illegal;
-    ASSERT_LE(verdict.witness.size(), 6u) << AsText(history) << verdict.explanation;
+    ASSERT_LE(verdict.witness.size(), 6u) << AsText(history) << verdict.finding.Text();
   }
   EXPECT_GT(illegal, kRuns / 10);
   EXPECT_LT(illegal, kRuns * 9 / 10);
@@ -97,10 +97,10 @@ TEST(KvRandom, TheFastPathAgreesWithTheSearchOnLargerHistories) {
                 .open_percent = static_cast<int>(Draw(random, 3))};
     const KvHistory history = RandomKvHistory(kv, random);
     const Report fast = CheckKv(history);
-    ASSERT_NE(fast.verdict, Verdict::kUnknown) << fast.explanation;
+    ASSERT_NE(fast.verdict, Verdict::kUnknown) << fast.finding.Text();
     EXPECT_EQ(fast.steps, 0u);
     if (kv.fault == Fault::kNone) {
-      ASSERT_EQ(fast.verdict, Verdict::kLegal) << AsText(history) << fast.explanation;
+      ASSERT_EQ(fast.verdict, Verdict::kLegal) << AsText(history) << fast.finding.Text();
     }
     History<HashedKvModel> hashed;
     for (const KvOperation& op : history) hashed.push_back(Hashed(op));
@@ -110,7 +110,7 @@ TEST(KvRandom, TheFastPathAgreesWithTheSearchOnLargerHistories) {
     ++finished;
     if (fast.verdict == Verdict::kIllegal) ++illegal;
     ASSERT_EQ(fast.verdict, searched.verdict)
-        << AsText(history) << fast.explanation << searched.explanation;
+        << AsText(history) << fast.finding.Text() << searched.explanation;
   }
   EXPECT_GT(finished, kRuns / 2);
   EXPECT_GT(illegal, kRuns / 10);

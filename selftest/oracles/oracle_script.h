@@ -233,7 +233,7 @@ inline std::string Verdict(const std::function<void(OracleScript&)>& script, con
                           script(run);
                         }});
   if (result.verdict != sim::Verdict::kPass) {
-    return std::string(sim::VerdictName(result.verdict)) + ": " + result.message;
+    return std::string(sim::VerdictName(result.verdict)) + ": " + result.WholeMessage();
   }
   if (!result.warnings.empty()) return "warning: " + result.warnings.front().text;
   return result.remarks.empty() ? "" : "remark: " + result.remarks.front().text;

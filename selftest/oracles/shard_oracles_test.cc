@@ -28,6 +28,10 @@ Config Make(int64_t number, std::vector<Gid> shards, const std::vector<Gid>& gid
   return config;
 }
 
+auto FailsWith(const testing::Matcher<std::string>& message) {
+  return Optional(testing::Property(&sim::Failure::WholeMessage, message));
+}
+
 // ---- Configurations. ----
 
 TEST(FindImbalance, GroupsDifferByOne) {
@@ -35,17 +39,18 @@ TEST(FindImbalance, GroupsDifferByOne) {
   EXPECT_EQ(FindImbalance(Make(1, {1, 2}, {1, 2, 3})), std::nullopt);
   EXPECT_EQ(FindImbalance(Make(0, {0, 0}, {})), std::nullopt);
   EXPECT_THAT(FindImbalance(Make(1, {1, 1}, {1, 2})),
-              Optional(HasSubstr("group 1 has 2 shards and group 2 has 0")));
+              FailsWith(HasSubstr("group 1 has 2 shards and group 2 has 0")));
   EXPECT_THAT(FindImbalance(Make(1, {1, 3}, {1, 2})),
-              Optional(HasSubstr("a shard is assigned to 3, which is not a group")));
-  EXPECT_THAT(FindImbalance(Make(1, {1, 0}, {1})), Optional(HasSubstr("a shard is assigned to 0")));
+              FailsWith(HasSubstr("a shard is assigned to 3, which is not a group")));
+  EXPECT_THAT(FindImbalance(Make(1, {1, 0}, {1})),
+              FailsWith(HasSubstr("a shard is assigned to 0")));
 }
 
 TEST(FindWrongMoves, NoShardMovesThatNeedNot) {
   const Config before = Make(1, {1, 1, 2, 2}, {1, 2});
   EXPECT_EQ(FindWrongMoves(before, Make(2, {1, 3, 2, 2}, {1, 2, 3})), std::nullopt);
   EXPECT_THAT(FindWrongMoves(before, Make(2, {1, 3, 2, 1}, {1, 2, 3})),
-              Optional(HasSubstr("2 shards moved, but 1 would suffice")));
+              FailsWith(HasSubstr("2 shards moved, but 1 would suffice")));
   EXPECT_EQ(FindWrongMoves(before, Make(2, {2, 2, 2, 2}, {2})), std::nullopt);
   // After a Move, a Join may move more shards to restore the balance.
   EXPECT_EQ(FindWrongMoves(Make(1, {1, 1, 1, 1}, {1, 2}), Make(2, {1, 1, 2, 3}, {1, 2, 3})),
@@ -59,7 +64,7 @@ std::string Verdict(const std::function<void(ConfigOracle&)>& script) {
                                                     script(oracle);
                                                   }});
   if (result.verdict == sim::Verdict::kPass) return "";
-  return std::string(sim::VerdictName(result.verdict)) + ": " + result.message;
+  return std::string(sim::VerdictName(result.verdict)) + ": " + result.WholeMessage();
 }
 
 const Config kNone = Make(0, {0, 0}, {});
@@ -212,11 +217,11 @@ TEST(OwnerOracle, OneAfterTheOther) {
   run.Do(0, 1, 5, 6);
   EXPECT_EQ(run.oracle.FindWrongOwner(kThereAndBack), std::nullopt);
   run.Do(1, 2, 7, 8);
-  EXPECT_THAT(
-      run.oracle.FindWrongOwner(kThereAndBack),
-      Optional(AllOf(StartsWith("group 2 served client 1"),
-                     HasSubstr("group 1, which owns the key's shard, 0, as of configuration 3, had "
-                               "already served client 0 at 6.000000 s"))));
+  EXPECT_THAT(run.oracle.FindWrongOwner(kThereAndBack),
+              FailsWith(AllOf(
+                  StartsWith("group 2 served client 1"),
+                  HasSubstr("group 1, which owns the key's shard, 0, as of configuration 3, had "
+                            "already served client 0 at 6.000000 s"))));
 }
 
 TEST(OwnerOracle, AnswersThatOverlapSayNothing) {
@@ -227,7 +232,7 @@ TEST(OwnerOracle, AnswersThatOverlapSayNothing) {
   run.Do(0, 1, 3.5, 6);
   EXPECT_EQ(run.oracle.FindWrongOwner(there), std::nullopt);
   run.Do(0, 1, 4.5, 5);
-  EXPECT_THAT(run.oracle.FindWrongOwner(there), Optional(HasSubstr("only one group")));
+  EXPECT_THAT(run.oracle.FindWrongOwner(there), FailsWith(HasSubstr("only one group")));
 }
 
 TEST(OwnerOracle, AnAnswerAtTheSecondTryMayBeOfTheFirst) {
@@ -262,9 +267,9 @@ TEST(OwnerOracle, NobodyServesAheadOfItsTime) {
   run.Change(0.5);
   run.Do(1, 2, 1, 2);
   run.Change(3);
-  EXPECT_THAT(
-      run.oracle.FindWrongOwner(kThereAndBack),
-      Optional(HasSubstr("no configuration up to then assigns the key's shard, 0, to that group")));
+  EXPECT_THAT(run.oracle.FindWrongOwner(kThereAndBack),
+              FailsWith(HasSubstr(
+                  "No configuration up to then assigns the key's shard, 0, to that group")));
 }
 
 TEST(OwnerOracle, AClerkThatAsksManyAtOnceIsNotJudged) {

@@ -39,7 +39,7 @@ TEST(Exits, EveryWayOutIsNamed) {
     const RunResult result = RunStudent(way.leave);
     EXPECT_EQ(VerdictName(result.verdict), "contract") << way.name;
     EXPECT_THAT(result.WholeMessage(),
-                AllOf(HasSubstr(way.name), HasSubstr("a server must not exit")));
+                AllOf(HasSubstr(way.name), HasSubstr("A server must not exit")));
     EXPECT_THAT(BacktraceOf(result), HasSubstr("forbidden_test.cc:")) << way.name;
   }
 }

@@ -197,8 +197,8 @@ bool IsOneOf(int call, std::initializer_list<long> calls) {
 
 [[noreturn]] void FailForEnding(const char* how) {
   Failure failure = FailureOf(run_rules::kInterface);
-  failure.message =
-      absl::StrFormat("the program %s in the middle of the test; a server must not exit", how);
+  failure.message = absl::StrFormat("the program %s in the middle of the test", how);
+  failure.explanation.advice = "A server must not exit.";
   failure.backtrace = CaptureBacktrace();
   Fail(std::move(failure));
 }

@@ -340,11 +340,11 @@ Failure RemoteHost::End(NodeId node) {
   }
   // The system call filter keeps the student's code from ending the process in this way.
   if (WIFEXITED(status)) {
-    return {
-        .verdict = Verdict::kFrameworkFault,
-        .message = absl::StrFormat(
-            "n%d's process could not be locked down, and ended with status %d; its output says why",
-            node, WEXITSTATUS(status))};
+    return {.verdict = Verdict::kFrameworkFault,
+            .message =
+                absl::StrFormat("n%d's process could not be locked down, and ended with status %d",
+                                node, WEXITSTATUS(status)),
+            .explanation = {.advice = "Its output says why."}};
   }
   // The filter also keeps a server from sending signals, and no fault raises these.
   for (const int from_outside : {SIGKILL, SIGTERM, SIGHUP, SIGINT, SIGQUIT}) {
@@ -353,19 +353,19 @@ Failure RemoteHost::End(NodeId node) {
   return FailureOf(
       run_rules::kNoCrash,
       absl::StrFormat(
-          "n%d's process ended in the middle of the test: it was killed by signal %d, %s; a "
-          "server must not exit",
-          node, WTERMSIG(status), strsignal(WTERMSIG(status))));
+          "n%d's process ended in the middle of the test: it was killed by signal %d, %s", node,
+          WTERMSIG(status), strsignal(WTERMSIG(status))),
+      {.advice = "A server must not exit."});
 }
 
 // A server can cause this end only by using too much memory.
 Failure RemoteHost::Killed(NodeId node) const {
   if (EndedForMemory() > ended_for_memory_) {
-    Failure failure = FailureOf(
-        run_rules::kResources,
-        absl::StrFormat(
-            "the servers used more than %d MiB of memory in total; n%d's process used the most",
-            kMostServersBytes >> 20, node));
+    Failure failure =
+        FailureOf(run_rules::kResources,
+                  absl::StrFormat("the servers used more than %d MiB of memory in total",
+                                  kMostServersBytes >> 20),
+                  {.advice = absl::StrFormat("n%d's process used the most.", node)});
     failure.by_real_clock = true;
     return failure;
   }
@@ -377,11 +377,10 @@ Failure RemoteHost::Killed(NodeId node) const {
 }
 
 Failure RemoteHost::Forgery(NodeId node, const std::string& why) {
-  return FailureOf(
-      run_rules::kInterface,
-      absl::StrFormat("n%d's process violates the judge's protocol: %s. Only the given framework "
-                      "may write to its descriptor %d",
-                      node, why, kFramesOut));
+  return FailureOf(run_rules::kInterface,
+                   absl::StrFormat("n%d's process violates the judge's protocol: %s", node, why),
+                   {.advice = absl::StrFormat(
+                        "Only the given framework may write to its descriptor %d.", kFramesOut)});
 }
 
 // The node is off first, so that the report does not ask it anything.

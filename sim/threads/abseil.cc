@@ -5,10 +5,13 @@
 // functions (sim/race_hooks.h). A wrapper first takes a simulated lock for the same address, so
 // Abseil's own lock is always free. Abseil's other waits fail the run with an explanation.
 
+#include <utility>
+
 #include "absl/base/internal/thread_identity.h"
 #include "absl/synchronization/mutex.h"
-#include "sim/check.h"
 #include "sim/entry.h"
+#include "sim/failure.h"
+#include "sim/rules.h"
 #include "sim/threads/thread.h"
 
 #pragma GCC diagnostic ignored "-Wdeprecated-declarations"  // later versions prefer other names
@@ -35,9 +38,13 @@ void GiveOurs(absl::Mutex* mutex) {
 
 void RefuseWaitOfAbseil() {
   const auto* const identity = absl::base_internal::CurrentThreadIdentityIfPresent();
-  SIM_REQUIRE(identity == nullptr || identity->per_thread_synch.waitp == nullptr,
-              "a run cannot wait inside absl::Mutex, as Await, LockWhen, absl::CondVar and "
-              "absl::Notification do. Use std::mutex and std::condition_variable");
+  if (identity == nullptr || identity->per_thread_synch.waitp == nullptr) return;
+  Failure failure = FailureOf(run_rules::kInterface,
+                              "a run cannot wait inside absl::Mutex, as Await, LockWhen, "
+                              "absl::CondVar and absl::Notification do",
+                              {.advice = "Use std::mutex and std::condition_variable."});
+  failure.backtrace = CaptureBacktrace();
+  Fail(std::move(failure));
 }
 
 extern "C" {

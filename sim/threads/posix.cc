@@ -7,17 +7,21 @@
 #include <cerrno>
 #include <cstdio>
 #include <sched.h>
+#include <string>
 #include <sys/syscall.h>
 #include <system_error>
 #include <thread>
 #include <unistd.h>
+#include <utility>
 
 #include "absl/cleanup/cleanup.h"
 #include "sim/check.h"
 #include "sim/clock.h"
 #include "sim/entry.h"
+#include "sim/failure.h"
 #include "sim/races/detector.h"
 #include "sim/real.h"
+#include "sim/rules.h"
 #include "sim/system_random.h"
 #include "sim/threads/thread.h"
 
@@ -55,11 +59,7 @@
 // In a run, an ignored function succeeds without an effect, and a refused one fails the run. Three
 // integer parameters are enough to forward the arguments of each.
 #define SIM_IGNORE(name) SIM_REPLACE(name, (long a, long b, long c), (a, b, c), 0)
-#define SIM_REFUSE(name)                                                      \
-  SIM_REPLACE(name, (long a, long b, long c), (a, b, c),                      \
-              RequireFailed("the simulator does not support " #name           \
-                            "(); docs/world.md lists the limits of threads"), \
-              0)
+#define SIM_REFUSE(name) SIM_REPLACE(name, (long a, long b, long c), (a, b, c), Refuse(#name), 0)
 
 // NOLINTEND(bugprone-macro-parentheses)
 
@@ -98,11 +98,17 @@ int GetAttributes(pthread_t id, pthread_attr_t* attributes) {
   return pthread_attr_setstack(attributes, Self()->stack, StackBytes());
 }
 
+[[noreturn]] void Refuse(const std::string& function) {
+  Failure failure =
+      FailureOf(run_rules::kInterface, "the simulator does not support " + function + "()",
+                {.advice = "docs/world.md lists the limits of threads."});
+  failure.backtrace = CaptureBacktrace();
+  Fail(std::move(failure));
+}
+
 // The signal 0 only asks whether the thread exists.
 int SendSignal(int number) {
-  SIM_REQUIRE(
-      number == 0,
-      "the simulator does not support pthread_kill(); docs/world.md lists the limits of threads");
+  if (number != 0) Refuse("pthread_kill");
   return 0;
 }
 

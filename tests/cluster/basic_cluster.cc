@@ -99,15 +99,15 @@ std::optional<std::string> BasicCluster::AskAtOnce(int server, const std::string
     const auto wait = std::ranges::find(failure.waits, "Judge." + method,
                                         [](const sim::FiberWait& it) { return it.self.fiber; });
     if (wait != failure.waits.end()) {
-      failure.message += ". It " + wait->Predicate();
+      failure.explanation.advice = "It " + wait->Predicate() + ".";
       failure.places = wait->Places();
       failure.waits.clear();
     }
     if (const sim::Nanos busy = sim::BusyTimeOf(NodeOf(server)) - busy_before; busy > 0) {
-      failure.explanation.advice = absl::StrFormat(
+      failure.explanation.Advise(absl::StrFormat(
           "Also, fiber switches and locks kept the server busy for %d ms, at 1 us each: look for a "
           "WakeAll() that wakes hundreds of fibers.",
-          busy / 1'000'000);
+          busy / 1'000'000));
     }
     Fail(std::move(failure));
   }
@@ -125,8 +125,8 @@ void BasicCluster::Fail(sim::Failure failure) {
   sim::Fail(std::move(failure));
 }
 
-void BasicCluster::Fail(const sim::Rule& rule, std::string message) {
-  Fail(sim::FailureOf(rule, std::move(message)));
+void BasicCluster::Fail(const sim::Rule& rule, std::string message, sim::Explanation explanation) {
+  Fail(sim::FailureOf(rule, std::move(message), std::move(explanation)));
 }
 
 void BasicCluster::Fail(Verdict verdict, std::string message) {
@@ -136,16 +136,17 @@ void BasicCluster::Fail(Verdict verdict, std::string message) {
   Fail(std::move(failure));
 }
 
-void BasicCluster::FailUnlessExcused(const sim::Rule& rule, std::string message) {
+void BasicCluster::FailUnlessExcused(const sim::Rule& rule, std::string message,
+                                     sim::Explanation explanation) {
   const sim::FailureContext context(Context());
-  sim::FailUnlessExcused(rule, std::move(message));
+  sim::FailUnlessExcused(rule, std::move(message), std::move(explanation));
 }
 
 void BasicCluster::FailForBytes(int server, std::string_view what, const absl::Status& why) {
   Fail(sim::run_rules::kGivenReports,
-       absl::StrFormat("n%d sent a report of %s that cannot be decoded (%s); only the given "
-                       "program.cc may send reports to the tests",
-                       NodeOf(server), what, why.message()));
+       absl::StrFormat("n%d sent a report of %s that cannot be decoded (%s)", NodeOf(server), what,
+                       why.message()),
+       {.advice = "Only the given program.cc may send reports to the tests."});
 }
 
 std::string BasicCluster::NameOf(int server) const { return absl::StrCat("n", NodeOf(server)); }

@@ -130,10 +130,12 @@ class BasicCluster {
 
   // Fails the run.
   [[noreturn]] void Fail(sim::Failure failure);
-  [[noreturn]] void Fail(const sim::Rule& rule, std::string message);
+  [[noreturn]] void Fail(const sim::Rule& rule, std::string message,
+                         sim::Explanation explanation = {});
   [[noreturn]] void Fail(sim::Verdict verdict, std::string message);
   // For a check that many tests share (sim/world/excuses.h).
-  void FailUnlessExcused(const sim::Rule& rule, std::string message);
+  void FailUnlessExcused(const sim::Rule& rule, std::string message,
+                         sim::Explanation explanation = {});
 
  protected:
   struct Setup {

@@ -37,10 +37,11 @@ bool PauseBudget::Spend(const labrpc::Call& call, sim::Nanos now) {
 void PauseBudget::Check(const labrpc::Call& call, sim::Nanos now) {
   if (Spend(call, now)) return;
   sim::Failure failure = sim::FailureOf(
-      rule_, absl::StrFormat(
-                 "the clerk on n%d has called n%d more than %d times since %s, without a pause. "
-                 "Make it sleep for at least 10 ms after each round through the servers",
-                 call.from, call.to, rule_.count(), shown::Time(bursts_[call.from].began_at)));
+      rule_,
+      absl::StrFormat(
+          "the clerk on n%d has called n%d more than %d times since %s, without a pause", call.from,
+          call.to, rule_.count(), shown::Time(bursts_[call.from].began_at)),
+      {.advice = "Make it sleep for at least 10 ms after each round through the servers."});
   failure.diagnosis = {.seen = {"Its last call was " + shown::Name(call.method) + "."}};
   sim::FailUnlessExcused(std::move(failure));
 }

@@ -56,10 +56,10 @@ LAB_TEST(Coord5A, OneClient, 6, "One client makes many calls") {
   const absl::Duration mean = absl::Trunc((sim::Now() - began) / kWrites, absl::Milliseconds(1));
   if (mean <= coord_rules::kQuickWrites.time()) return;
   cluster.Fail(coord_rules::kQuickWrites,
-               absl::StrFormat("a write at the leader takes %s on average, without any fault. Wake "
-                               "the waiting request as soon as its entry is executed",
+               absl::StrFormat("a write at the leader takes %s on average, without any fault",
                                shown::Duration(mean)),
-               coord_diagnosis::OfMessageAlone());
+               coord_diagnosis::OfMessageAlone(),
+               {.advice = "Wake the waiting request as soon as its entry is executed."});
 }
 
 LAB_TEST(Coord5A, Counter, 6, "Many clients update the same node") {
@@ -206,11 +206,12 @@ LAB_TEST(Coord5A, LocalReads, 5, "Reads need no messages between servers") {
   const bool are_local = calls < kReads / coord_rules::kLocalReads.count();
   sim::CountOccasion(coord_rules::kLocalReads, /*is_done=*/are_local);
   if (are_local) return;
-  cluster.Fail(coord_rules::kLocalReads,
-               absl::StrFormat("during %d reads of one client, the servers called each other %d "
-                               "times. A server answers a read from its own copy of the tree",
-                               kReads, calls),
-               coord_diagnosis::OfMessageAlone());
+  cluster.Fail(
+      coord_rules::kLocalReads,
+      absl::StrFormat("during %d reads of one client, the servers called each other %d times",
+                      kReads, calls),
+      coord_diagnosis::OfMessageAlone(),
+      {.advice = "A server answers a read from its own copy of the tree."});
 }
 
 LAB_TEST(Coord5A, Sync, 6, "A deposed leader cannot complete a Sync") {

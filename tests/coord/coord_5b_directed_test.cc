@@ -134,10 +134,9 @@ LAB_TEST(Coord5B, ManyEnds, 4, "Each session expires after its own timeout") {
   if (cluster.Do(kPatient, coord::Sync()).code != coord::Code::kSessionEnded) return;
   cluster.Fail(
       coord_rules::kSessionTimeout,
-      absl::StrFormat("client %d's session has ended after a short silence, but its timeout "
-                      "is 60 s. Other clients have shorter timeouts",
-                      kPatient),
-      coord_diagnosis::OfMessageAlone());
+      absl::StrFormat(
+          "client %d's session has ended after a short silence, but its timeout is 60 s", kPatient),
+      coord_diagnosis::OfMessageAlone(), {.advice = "Other clients have shorter timeouts."});
 }
 
 LAB_TEST(Coord5B, InDoubt, 4, "A write is executed, but its session ends before the reply") {

@@ -41,10 +41,10 @@ LAB_TEST(Coord5C, Events, 20, "Which change causes which event") {
   const bool has_event = has_heard();
   sim::CountOccasion(coord_rules::kSendsEvents, /*is_done=*/has_event);
   if (!has_event) {
-    cluster.Fail(coord_rules::kSendsEvents,
-                 "the test saw no event. Client 0 watches \"/first\" and the children of "
-                 "\"/\". Client 1 has made that node, and client 0's Sync has returned since",
-                 coord_diagnosis::OfClients({0}));
+    cluster.Fail(coord_rules::kSendsEvents, "the test saw no event",
+                 coord_diagnosis::OfClients({0}),
+                 {.advice = "Client 0 watches \"/first\" and the children of \"/\". Client 1 has "
+                            "made that node, and client 0's Sync has returned since."});
   }
   for (const Operation& read : {Get("/a"), Exists("/a"), Children("/a")}) {
     // The first ones meet no node.
@@ -115,7 +115,8 @@ LAB_TEST(Coord5C, OtherServer, 20, "Watches survive a server crash") {
     servers.Crash(server);
     cluster.Do(1, {Set("/a", cluster.NewText()), Create(absl::StrCat("/b/", round), "")});
     cluster.ConnectClient(0, {servers.After(server), servers.After(server, 2)});
-    AwaitEvent(cluster, 0, "/a", "its text was replaced. The client's first server has crashed");
+    AwaitEvent(cluster, 0, "/a", "its text was replaced",
+               {.advice = "The client's first server has crashed."});
     if (round == kRounds - 1) {
       // Right after the event, the client reaches only a server that knows nothing.
       servers.Restart(server);

@@ -44,9 +44,10 @@ LAB_TEST(Coord5D, Observers, 8, "Observers serve reads and forward writes") {
   const int64_t calls = calls_of_servers() - before;
   if (calls < kReads / coord_rules::kLocalReads.count()) return;
   cluster.Fail(coord_rules::kLocalReads,
-               absl::StrFormat("during %d reads at an observer, it and the servers called each "
-                               "other %d times. An observer answers reads from its own copy",
-                               kReads, calls));
+               absl::StrFormat(
+                   "during %d reads at an observer, it and the servers called each other %d times",
+                   kReads, calls),
+               {.advice = "An observer answers reads from its own copy."});
 }
 
 LAB_TEST(Coord5D, ObserverKeeps, 3, "An observer's idle client keeps its session and its watch") {
@@ -58,7 +59,8 @@ LAB_TEST(Coord5D, ObserverKeeps, 3, "An observer's idle client keeps its session
   cluster.Do(0, coord::Watched(Get("/")));
   sim::SleepFor(1.5 * kTimeout);
   cluster.Do(1, Set("/", cluster.NewText()));
-  AwaitEvent(cluster, 0, "/", "its text was replaced. The client reaches only an observer");
+  AwaitEvent(cluster, 0, "/", "its text was replaced",
+             {.advice = "The client reaches only an observer."});
   CheckLives(cluster, 0, coord_rules::kSessionLives, "it could reach an observer all the time");
 }
 

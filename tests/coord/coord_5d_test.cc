@@ -72,9 +72,10 @@ void CheckQuietWaiter(CoordCluster& cluster, int client) {
   sim::SleepFor(rule.time(1));
   const int64_t calls = network.sent(cluster.NodeOf(client)) - before;
   if (calls <= rule.count()) return;
-  cluster.Fail(rule, absl::StrFormat("client %d waits for the lock, and has made %d calls in %s. "
-                                     "Acquire() must wait for an event, or pause",
-                                     client, calls, absl::FormatDuration(rule.time(1))));
+  cluster.Fail(rule,
+               absl::StrFormat("client %d waits for the lock, and has made %d calls in %s", client,
+                               calls, absl::FormatDuration(rule.time(1))),
+               {.advice = "Acquire() must wait for an event, or pause."});
 }
 
 LAB_TEST(Coord5D, Keeps, 6, "A client keeps the lock until it releases it") {
@@ -156,12 +157,12 @@ LAB_TEST(Coord5D, NoHerd, 8, "A release wakes one client") {
   const int64_t more = std::min(more_than_before, more_than_after);
   const int64_t excess = more - kReleases * waiting / coord_rules::kNoHerd.count();
   if (excess > 0 && excess * excess > kDeviations * kDeviations * variance) {
-    cluster.Fail(
-        coord_rules::kNoHerd,
-        absl::StrFormat("%d clients waited while the lock was released %d times. They made "
-                        "%d calls more than in the same time without a release",
-                        waiting, kReleases, more),
-        coord_diagnosis::OfMessageAlone());
+    cluster.Fail(coord_rules::kNoHerd,
+                 absl::StrFormat("%d clients waited while the lock was released %d times", waiting,
+                                 kReleases),
+                 coord_diagnosis::OfMessageAlone(),
+                 {.advice = absl::StrFormat(
+                      "They made %d calls more than in the same time without a release.", more)});
   }
 }
 

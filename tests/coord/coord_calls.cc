@@ -75,17 +75,18 @@ std::vector<Answer> CoordCluster::Call(int client, const std::vector<Operation>&
   auto reply = labgob::Decode<coord::OperateReply>(*bytes);
   if (!reply.ok()) {
     Fail(sim::run_rules::kGivenReports,
-         absl::StrFormat("client %d's report cannot be decoded (%s); only the "
-                         "given coord/program.cc may send reports to the tests",
-                         client, reply.status().message()));
+         absl::StrFormat("client %d's report cannot be decoded (%s)", client,
+                         reply.status().message()),
+         {.advice = "Only the given coord/program.cc may send reports to the tests."});
   }
   // A clerk may know an answer by itself, such as kSessionEnded. The history decides if it is right.
   if (network.sent(node) == 0 && reply->answers.empty()) {
     Fail(coord_rules::kClerkCalls,
-         absl::StrFormat("client %d's %s has returned, but its clerk has not called a single "
-                         "server for it. Write the clerk first (coord/clerk.cc), and then the "
-                         "service (coord/coord_server.cc)",
-                         client, CallsText(operations)));
+         absl::StrFormat(
+             "client %d's %s has returned, but its clerk has not called a single server for it",
+             client, CallsText(operations)),
+         {.advice = "Write the clerk first (coord/clerk.cc), and then the service "
+                    "(coord/coord_server.cc)."});
   }
   if (reply->answers.size() != operations.size()) {
     Fail(coord_rules::kClerkCalls,

@@ -25,6 +25,7 @@
 #include "absl/strings/str_cat.h"
 #include "absl/time/time.h"
 #include "coord/operation.h"
+#include "sim/failure.h"
 #include "tests/cluster/pause_budget.h"
 #include "tests/coord/diagnosis.h"
 #include "tests/coord/rules.h"
@@ -130,11 +131,13 @@ class CoordCluster {
   void CheckPauses();
 
   // Fails the run.
-  [[noreturn]] void Fail(const sim::Rule& rule, std::string message);
+  [[noreturn]] void Fail(const sim::Rule& rule, std::string message,
+                         sim::Explanation explanation = {});
   [[noreturn]] void Fail(sim::Verdict verdict, std::string message);
   // Adds a diagnosis (diagnosis.h). If Raft is blocked, a late call gets Raft's diagnosis instead.
   using Diagnose = std::function<sim::Diagnosis(const coord_diagnosis::Evidence&)>;
-  [[noreturn]] void Fail(const sim::Rule& rule, std::string message, const Diagnose& diagnose);
+  [[noreturn]] void Fail(const sim::Rule& rule, std::string message, const Diagnose& diagnose,
+                         sim::Explanation explanation = {});
   // For a diagnosis: another client asks this server, or any. Returns nothing if that takes long.
   std::optional<std::vector<coord::Answer>> Probe(const std::vector<coord::Operation>& operations,
                                                   std::optional<int> server = {});

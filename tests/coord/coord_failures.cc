@@ -21,8 +21,8 @@
 
 namespace tests {
 
-void CoordCluster::Fail(const sim::Rule& rule, std::string message) {
-  sim::Fail(rule, std::move(message));
+void CoordCluster::Fail(const sim::Rule& rule, std::string message, sim::Explanation explanation) {
+  sim::Fail(rule, std::move(message), std::move(explanation));
 }
 
 void CoordCluster::Fail(sim::Verdict verdict, std::string message) {
@@ -36,10 +36,11 @@ std::optional<sim::Diagnosis> CoordCluster::DiagnoseCrash(const sim::Failure& fa
   return DescribeOpenRequests(journal_, *node);
 }
 
-void CoordCluster::Fail(const sim::Rule& rule, std::string message, const Diagnose& diagnose) {
+void CoordCluster::Fail(const sim::Rule& rule, std::string message, const Diagnose& diagnose,
+                        sim::Explanation explanation) {
   // A diagnosis may read the tree, and other clients may fail meanwhile.
   if (std::exchange(is_failing_, true)) sim::SleepFor(kLongerThanAnyRun);
-  sim::Failure failure = sim::FailureOf(rule, std::move(message));
+  sim::Failure failure = sim::FailureOf(rule, std::move(message), std::move(explanation));
   const sim::KnownFailure known(failure);
   const bool is_late = rule.verdict == sim::Verdict::kLiveness;
   failure.diagnosis = diagnose({journal_, calls_, NodeOf(0)});
@@ -81,12 +82,14 @@ void CoordCluster::FailForOpenClose(int client) {
 void CoordCluster::FailForHistory(const TreeReport& report) {
   accused_ = report;
   // Before the stages of sessions and watches, such an answer is simply not the tree's.
-  Fail(sim::IsOfLaterStage(*report.rule) ? coord_rules::kAnswers : *report.rule, report.explanation,
+  Fail(sim::IsOfLaterStage(*report.rule) ? coord_rules::kAnswers : *report.rule,
+       report.finding.sentence,
        [&](const coord_diagnosis::Evidence& run) {
          std::vector<ClientWork> witness;
          for (const size_t call : report.witness) witness.push_back(run.WorkOf(calls_.at(call)));
          return DescribeWork(journal_, witness);
-       });
+       },
+       {.advice = report.finding.more});
 }
 
 void CoordCluster::CheckHistory() {
@@ -115,11 +118,11 @@ void CoordCluster::CheckPause(const labrpc::Call& call) {
   if (pauses_ == nullptr || !IsOfService(call)) return;
   if (pauses_->Spend(call, machines_.world().now())) return;
   Fail(coord_rules::kPauses,
-       absl::StrFormat(
-           "the %s on n%d has called %s of n%d more than %d times without a pause, while "
-           "no server leads. Let it sleep after each round through the servers",
-           call.from < all_servers() ? "server" : "clerk", call.from, shown::Name(call.method),
-           call.to, coord_rules::kPauses.count()));
+       absl::StrFormat("the %s on n%d has called %s of n%d more than %d times without a pause, "
+                       "while no server leads",
+                       call.from < all_servers() ? "server" : "clerk", call.from,
+                       shown::Name(call.method), call.to, coord_rules::kPauses.count()),
+       {.advice = "Let it sleep after each round through the servers."});
 }
 
 void CoordCluster::CheckEvents(size_t call) {

@@ -20,11 +20,11 @@ void CheckEndsAtAll(CoordCluster& cluster, int reader, int client) {
     return sim::CountOccasion(coord_rules::kEndsSessions, /*is_done=*/true);
   }
   sim::CountOccasion(coord_rules::kEndsSessions, /*is_done=*/false);
-  cluster.Fail(coord_rules::kEndsSessions,
-               absl::StrFormat("the test saw no session end. The ephemeral nodes of the silent "
-                               "client %d should have gone %s ago, and are still there",
-                               client, coord_rules::kEndsSessions.Shown()),
-               coord_diagnosis::OfClients({client}));
+  cluster.Fail(coord_rules::kEndsSessions, "the test saw no session end",
+               coord_diagnosis::OfClients({client}),
+               {.advice = absl::StrFormat("The ephemeral nodes of the silent client %d should have "
+                                          "gone %s ago, and are still there.",
+                                          client, coord_rules::kEndsSessions.Shown())});
 }
 
 }  // namespace

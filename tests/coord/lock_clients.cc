@@ -121,9 +121,9 @@ std::optional<LockReply> LockClients::Ask(int client, Function function, absl::D
   const auto reply = labgob::Decode<LockReply>(*bytes);
   if (!reply.ok()) {
     cluster_.Fail(sim::run_rules::kGivenReports,
-                  absl::StrFormat("client %d's report cannot be decoded (%s); only the given "
-                                  "coord/program.cc may send reports to the tests",
-                                  client, reply.status().message()));
+                  absl::StrFormat("client %d's report cannot be decoded (%s)", client,
+                                  reply.status().message()),
+                  {.advice = "Only the given coord/program.cc may send reports to the tests."});
   }
   const bool fails = function == Function::kAcquire && !reply->is_true;
   log(true, fails ? " false" : reply->holder.empty() ? "" : " " + reply->holder);
@@ -240,20 +240,20 @@ bool LockClients::Holds(int client) {
   }
   if (world.incarnation(node) == life && world.up(node) && !paused_.contains(client)) {
     cluster_.Fail(coord_rules::kHoldsAtOnce,
-                  absl::StrFormat("client %d's Holds() has not returned after %s. It calls no "
-                                  "server, and waits for nothing",
-                                  client, coord_rules::kHoldsAtOnce.Shown()));
+                  absl::StrFormat("client %d's Holds() has not returned after %s", client,
+                                  coord_rules::kHoldsAtOnce.Shown()),
+                  {.advice = "It calls no server, and waits for nothing."});
   }
   return false;
 }
 
 void LockClients::CheckKeeps(int client) {
   if (Holds(client)) return;
-  cluster_.Fail(coord_rules::kLockStays,
-                absl::StrFormat("client %d has got the lock, has not released it, and reaches all "
-                                "servers. But its Holds() is false",
-                                client),
-                OfLock({client}));
+  cluster_.Fail(
+      coord_rules::kLockStays,
+      absl::StrFormat("client %d has got the lock, has not released it, and reaches all servers",
+                      client),
+      OfLock({client}), {.advice = "But its Holds() is false."});
 }
 
 void LockClients::CheckAlone(int client) {
@@ -329,10 +329,11 @@ void LockClients::AwaitRefusal(int client) {
     if (sim::Now() > end) {
       cluster_.Fail(
           coord_rules::kWaiterEnds,
-          absl::StrFormat("client %d's session has ended, and it reaches all servers. The lock has "
-                          "been free for %s, but its Acquire() still waits",
-                          client, coord_rules::kWaiterEnds.Shown()),
-          coord_diagnosis::OfClients({client}));
+          absl::StrFormat("client %d's session has ended, and it reaches all servers", client),
+          coord_diagnosis::OfClients({client}),
+          {.advice =
+               absl::StrFormat("The lock has been free for %s, but its Acquire() still waits.",
+                               coord_rules::kWaiterEnds.Shown())});
     }
     SleepMillis(20);
   }

@@ -62,7 +62,8 @@ void CheckQuiet(CoordCluster& cluster, int client) {
       coord_diagnosis::OfMessageAlone());
 }
 
-void AwaitEvent(CoordCluster& cluster, int client, const std::string& path, std::string_view why) {
+void AwaitEvent(CoordCluster& cluster, int client, const std::string& path, std::string_view why,
+                sim::Explanation explanation) {
   constexpr absl::Duration kLongest = coord_rules::kEventSoon.time();
   const absl::Time end = sim::Now() + kLongest;
   while (!cluster.HasHeard(client, path)) {
@@ -70,7 +71,7 @@ void AwaitEvent(CoordCluster& cluster, int client, const std::string& path, std:
       cluster.Fail(coord_rules::kEventSoon,
                    absl::StrFormat("client %d has heard no event of \"%s\" for %s, though %s",
                                    client, path, absl::FormatDuration(kLongest), why),
-                   coord_diagnosis::OfClients({client}));
+                   coord_diagnosis::OfClients({client}), std::move(explanation));
     }
     SleepMillis(50);
   }

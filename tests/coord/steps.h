@@ -12,6 +12,7 @@
 #include <vector>
 
 #include "labrpc/network.h"
+#include "sim/failure.h"
 #include "tests/coord/coord_cluster.h"
 #include "tests/raft/wire.h"
 
@@ -50,7 +51,8 @@ void CheckLives(CoordCluster& cluster, int client, const sim::Rule& rule, std::s
 // one watch.
 void CheckQuiet(CoordCluster& cluster, int client);
 // Waits until the client hears an event of `path`, though it calls nobody. Its watch has just ended.
-void AwaitEvent(CoordCluster& cluster, int client, const std::string& path, std::string_view why);
+void AwaitEvent(CoordCluster& cluster, int client, const std::string& path, std::string_view why,
+                sim::Explanation explanation = {});
 
 }  // namespace tests
 

@@ -45,9 +45,12 @@ std::string NameOf(const Step& step) {
   return absl::StrFormat("client %d's %s", step.call->client, CallText(*step.operation));
 }
 
-TreeReport Illegal(const sim::Rule& rule, const std::vector<Step>& steps, std::string explanation) {
+TreeReport Illegal(const sim::Rule& rule, const std::vector<Step>& steps, std::string sentence,
+                   std::string more = "") {
+  const linearizability::Finding finding = {std::move(sentence), std::move(more)};
   TreeReport report{{.verdict = linearizability::Verdict::kIllegal,
-                     .explanation = std::move(explanation),
+                     .explanation = finding.Text(),
+                     .finding = finding,
                      .culprit = steps.back().index},
                     &rule};
   for (const Step& step : steps) report.witness.push_back(step.index);
@@ -102,16 +105,18 @@ std::optional<TreeReport> CheckTimes(const std::vector<Step>& steps) {
       if (is_larger(step, seen)) seen = step;
       if (!is_read && is_larger(step, logged)) logged = step;
     } else if (step->changes() && !is_larger(step, seen)) {
-      return Illegal(coord_rules::kWriteOrder, {*seen, *step},
-                     absl::StrFormat("%s has zxid %d. But it began after %s had returned with zxid "
-                                     "%d, so it must come later",
-                                     NameOf(*step), step->zxid(), NameOf(*seen), seen->zxid()));
+      return Illegal(
+          coord_rules::kWriteOrder, {*seen, *step},
+          absl::StrFormat("%s has zxid %d", NameOf(*step), step->zxid()),
+          absl::StrFormat("But it began after %s had returned with zxid %d, so it must come later.",
+                          NameOf(*seen), seen->zxid()));
     } else if (!is_read && logged != nullptr && step->zxid() < logged->zxid()) {
       return Illegal(
           coord_rules::kWriteOrder, {*logged, *step},
-          absl::StrFormat("%s has zxid %d, so it missed %s with zxid %d, which had returned before "
-                          "it began. Writes and Syncs go through the log",
-                          NameOf(*step), step->zxid(), NameOf(*logged), logged->zxid()));
+          absl::StrFormat(
+              "%s has zxid %d, so it missed %s with zxid %d, which had returned before it began",
+              NameOf(*step), step->zxid(), NameOf(*logged), logged->zxid()),
+          "Writes and Syncs go through the log.");
     }
   }
   return std::nullopt;
@@ -133,11 +138,10 @@ std::optional<TreeReport> CheckSessions(const std::vector<Step>& steps,
     }
     const auto end = told.find(client);
     if (end == told.end() || !step.has_place()) continue;
-    return Illegal(
-        coord_rules::kSessionStaysEnded, {*end->second, step},
-        absl::StrFormat("%s was carried out, after its %s had returned kSessionEnded. An "
-                        "ended session never comes back",
-                        NameOf(step), CallText(*end->second->operation)));
+    return Illegal(coord_rules::kSessionStaysEnded, {*end->second, step},
+                   absl::StrFormat("%s was carried out, after its %s had returned kSessionEnded",
+                                   NameOf(step), CallText(*end->second->operation)),
+                   "An ended session never comes back.");
   }
   return std::nullopt;
 }
@@ -228,9 +232,9 @@ class Replay {
         absl::StrFormat("%s returned %s, at zxid %d", NameOf(step), difference, step.zxid());
     const auto change = last_changes_.find(step.operation->path);
     if (change == last_changes_.end()) return Illegal(coord_rules::kAnswers, {step}, text);
-    absl::StrAppend(&text, ". The last change there is ", NameOf(*change->second), " with zxid ",
-                    change->second->zxid());
-    return Illegal(coord_rules::kAnswers, {*change->second, step}, text);
+    return Illegal(coord_rules::kAnswers, {*change->second, step}, text,
+                   absl::StrCat("The last change there is ", NameOf(*change->second), " with zxid ",
+                                change->second->zxid(), "."));
   }
 
   void NoteChange(const Step& step, const std::string& path) {

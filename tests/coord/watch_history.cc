@@ -121,9 +121,12 @@ bool HasEnded(const EndedSessions& ended, int client, int64_t zxid) {
   return end != ended.end() && end->second.has_value() && *end->second <= zxid;
 }
 
-TreeReport WrongEvent(const sim::Rule& rule, std::vector<size_t> calls, std::string explanation) {
+TreeReport WrongEvent(const sim::Rule& rule, std::vector<size_t> calls, std::string sentence,
+                      std::string more = "") {
+  const linearizability::Finding finding = {std::move(sentence), std::move(more)};
   return {{.verdict = linearizability::Verdict::kIllegal,
-           .explanation = std::move(explanation),
+           .explanation = finding.Text(),
+           .finding = finding,
            .witness = calls,
            .culprit = calls.back()},
           &rule};
@@ -193,14 +196,14 @@ std::optional<TreeReport> CheckWatches(const std::vector<TreeCall>& calls,
         if (missed == nullptr || open_watch.may_have_ended) continue;
         return WrongEvent(
             coord_rules::kEventFirst, {open_watch.call, index},
-            absl::StrFormat("client %d's %s has zxid %d, so it shows that \"%s\" has changed (zxid "
-                            "%d). But the client has not heard %s yet, for which its %s had set a "
-                            "watch",
-                            call.client, CallText(call.operations[i]), answer.zxid, missed->path,
-                            missed->zxid,
-                            EventName({EventOf(open_watch, *missed).value_or(missed->kind),
-                                       open_watch.read->path}),
-                            CallText(*open_watch.read)));
+            absl::StrFormat(
+                "client %d's %s has zxid %d, so it shows that \"%s\" has changed (zxid %d)",
+                call.client, CallText(call.operations[i]), answer.zxid, missed->path, missed->zxid),
+            absl::StrFormat(
+                "But the client has not heard %s yet, for which its %s had set a watch.",
+                EventName(
+                    {EventOf(open_watch, *missed).value_or(missed->kind), open_watch.read->path}),
+                CallText(*open_watch.read)));
       }
     }
     watches.insert(watches.end(), new_watches.begin(), new_watches.end());

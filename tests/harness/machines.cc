@@ -52,10 +52,10 @@ void Machines::HandleOutput(sim::NodeId node, sim::Output& output) {
   if (output.kind == sim::Output::Kind::kSend) {
     const bool exists = output.to >= 0 && output.to < world_.node_count();
     if (exists && OwnerOf(output.to) == nullptr) {
-      sim::Fail(sim::run_rules::kNoCallToClient,
-                absl::StrFormat("n%d sent %s to n%d, which is a client. Clients call servers, but "
-                                "nothing calls a client",
-                                node, output.method, output.to));
+      sim::Fail(
+          sim::run_rules::kNoCallToClient,
+          absl::StrFormat("n%d sent %s to n%d, which is a client", node, output.method, output.to),
+          {.advice = "Clients call servers, but nothing calls a client."});
     }
     receiver = output.to;
     if (g_label_of_call != nullptr) output.method += g_label_of_call(output.method, output.bytes);

@@ -51,7 +51,8 @@ inline void CheckCallsEachServer(Cluster& servers, sim::NodeId clerk, const sim:
   if (called.empty() && !of_no_call.empty()) {
     failure.diagnosis = of_no_call;
   } else {
-    failure.message += ". Any server may become the leader, so the clerk must try them all";
+    failure.explanation.advice =
+        "Any server may become the leader, so the clerk must try them all.";
     failure.diagnosis.step = clerk_guesses::kSkippedServer.Text();
   }
   servers.Fail(failure);

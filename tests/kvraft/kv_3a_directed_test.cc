@@ -74,9 +74,11 @@ LAB_TEST(Kv3A, SingleServer, 3, "A single-server cluster replies without delay")
   if (is_fast || cluster.servers().size() > 1) return cluster.RestartAndReadOnSomeSeeds();
   cluster.FailForSpeed(
       kvraft_rules::kSingleServer,
-      absl::StrFormat("an operation took %.1f ms on average on a single server, which can commit "
-                      "immediately; expected less than %s plus the delay allowed for Raft",
-                      absl::ToDoubleMilliseconds(each), kvraft_rules::kSingleServer.Shown()));
+      absl::StrFormat(
+          "an operation took %.1f ms on average on a single server, which can commit immediately",
+          absl::ToDoubleMilliseconds(each)),
+      {.advice = absl::StrFormat("Expected less than %s plus the delay allowed for Raft.",
+                                 kvraft_rules::kSingleServer.Shown())});
 }
 
 // A copy of an old request arrives after newer requests of the same client were carried out.
@@ -136,9 +138,9 @@ LAB_TEST(Kv3A, LongOutage, 2, "Half a minute without a majority") {
   SleepMillis(30'000);
   for (const auto& operation : {append, get}) {
     if (!operation->done) continue;
-    cluster.FailForReturn(*operation,
-                          "two of three servers were down. A clerk must retry until its operation "
-                          "succeeds, however long that takes");
+    cluster.FailForReturn(
+        *operation, "two of three servers were down",
+        {.advice = "A clerk must retry until its operation succeeds, however long that takes."});
   }
   EndOutage(cluster.servers());
   cluster.AwaitDone(*append, kvraft_rules::kProgress, "all servers are up and connected");

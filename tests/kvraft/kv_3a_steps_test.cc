@@ -20,9 +20,9 @@ void CheckSearchesLeader(KvCluster& cluster, int client, OperationKind kind) {
   CheckCallsEachServer(cluster.servers(), cluster.NodeOf(client), kvraft_rules::kProgress,
                        [&] { return operation->done; });
   if (!operation->done) return;
-  cluster.FailForReturn(*operation,
-                        "there is no leader. The servers must reject the request, and the clerk "
-                        "must retry until its operation succeeds");
+  cluster.FailForReturn(*operation, "there is no leader",
+                        {.advice = "The servers must reject the request, and the clerk must retry "
+                                   "until its operation succeeds."});
 }
 
 LAB_TEST(Step3A, RefusedCalls, 0, "A rejected clerk tries every server, with pauses") {

@@ -69,7 +69,8 @@ LAB_TEST(Kv3A, UnreliableOneKey, 5, "Many clients append to one key") {
                           at == value.npos ? "missing"
                           : at < last      ? "ahead of an earlier Append"
                                            : "more than once",
-                          linearizability::Quoted(value)));
+                          linearizability::Quoted(value)),
+          text);
     }
   }
 }
@@ -97,9 +98,9 @@ LAB_TEST(Kv3A, OnePartition, 7, "The majority continues, the minority waits") {
   SleepMillis(1000);
   for (const auto& pending : {put, get}) {
     if (!pending->done) continue;
-    cluster.FailForReturn(*pending,
-                          "it can reach only a minority. An operation may return only after its "
-                          "entry is committed, and a read must not be stale (section 8)");
+    cluster.FailForReturn(*pending, "it can reach only a minority",
+                          {.citation = "An operation may return only after its entry is committed, "
+                                       "and a read must not be stale (section 8)."});
   }
   cluster.CheckValue(0, "1", b);
   cluster.Put(0, "1", d);
@@ -114,10 +115,11 @@ LAB_TEST(Kv3A, OnePartition, 7, "The majority continues, the minority waits") {
   if (cluster.Get(0, "1") == d) {
     cluster.FailForValue(
         kvraft_rules::kNeedsMajority,
-        absl::StrFormat(
-            "client %d's Put(\"1\", \"%s\") returned, but the value is still \"%s\". No majority "
-            "could store its entry before the partition ended, so this Put must come last",
-            kMinor, c, d));
+        absl::StrFormat("client %d's Put(\"1\", \"%s\") returned, but the value is still \"%s\"",
+                        kMinor, c, d),
+        c,
+        {.advice = "No majority could store its entry before the partition ended, so this Put must "
+                   "come last."});
   }
   cluster.CheckValue(0, "1", c);
 }

@@ -94,11 +94,10 @@ void CheckDropsOldValues(KvCluster& cluster) {
   sim::CountOccasion(kvraft_rules::kDropsHistory, /*is_done=*/drops_them);
   if (drops_them) return;
   cluster.servers().Fail(
-      kvraft_rules::kDropsHistory,
-      absl::StrFormat("the test saw no compaction of the service's history. It wrote %d values "
-                      "of %d bytes to one key and overwrote them all, but the snapshot grew by %d "
-                      "bytes",
-                      kWrites, kValueBytes, growth));
+      kvraft_rules::kDropsHistory, "the test saw no compaction of the service's history",
+      {.advice = absl::StrFormat("It wrote %d values of %d bytes to one key and overwrote them "
+                                 "all, but the snapshot grew by %d bytes.",
+                                 kWrites, kValueBytes, growth)});
 }
 
 LAB_TEST(Kv3B, SnapshotSize, 10, "A snapshot does not grow with the number of operations") {

@@ -7,7 +7,6 @@
 #include <set>
 #include <utility>
 
-#include "absl/strings/match.h"
 #include "absl/strings/str_cat.h"
 #include "absl/strings/str_format.h"
 #include "absl/strings/str_join.h"
@@ -50,28 +49,11 @@ void RecordKvOrder(const linearizability::KvHistory& history, viewer::Recording&
   RecordOrder(linearizability::CheckKv(history, {.wants_order = true}), recording);
 }
 
-// The writes of the key that a failure's message quotes. The story must tell them.
-std::vector<size_t> WritesQuotedIn(const std::string& message,
-                                   const linearizability::KvHistory& history,
-                                   const std::string& key) {
-  std::vector<size_t> writes;
-  for (size_t i = 0; i < history.size(); ++i) {
-    const KvInput& input = history[i].input;
-    if (input.key != key || input.value.empty()) continue;
-    if (absl::StrContains(message, linearizability::KvModel().Call(input))) writes.push_back(i);
-  }
-  return writes;
-}
-
 // A witness is minimal. If two Gets contradict each other, it lacks the write that their explanation names.
-void AccuseBeyondWitness(const linearizability::Report& report,
-                         const linearizability::KvHistory& history, viewer::Recording& recording) {
+std::vector<size_t> NamedIn(const linearizability::Report& report) {
   std::set<size_t> named(report.witness.begin(), report.witness.end());
-  for (const size_t write : WritesQuotedIn(report.explanation, history, report.part))
-    named.insert(write);
-  if (named.size() == report.witness.size()) return;
-  RecordKvOrder(history, recording);  // first, because the exercises need its culprit
-  recording.Accuse(/*culprit=*/-1, {named.begin(), named.end()});
+  named.insert(report.finding.other_writes.begin(), report.finding.other_writes.end());
+  return {named.begin(), named.end()};
 }
 
 }  // namespace
@@ -142,9 +124,10 @@ std::optional<std::string> KvClients::Await(size_t operation, absl::Duration lim
   auto reply = labgob::Decode<kvraft::OperateReply>(*answer);
   if (!reply.ok()) {
     Fail(sim::run_rules::kGivenReports,
-         absl::StrFormat("client %d's report cannot be decoded (%s); only the "
-                         "given %s may send reports to the tests",
-                         client, reply.status().message(), words_.program));
+         absl::StrFormat("client %d's report cannot be decoded (%s)", client,
+                         reply.status().message()),
+         {.advice =
+              absl::StrFormat("Only the given %s may send reports to the tests.", words_.program)});
   }
   CheckClerkCalls(operation);
   KvOperation& done = history_[operation];
@@ -172,13 +155,14 @@ void KvClients::CheckClerkCalls(size_t operation) {
   if (network().sent(NodeOf(client)) > calls_before_[static_cast<size_t>(client)]) return;
   std::string message = absl::StrFormat("client %d's %s returned, but its clerk sent no RPC for it",
                                         client, linearizability::KvModel().Call(done.input));
+  sim::Explanation explanation;
   if (network().sent(NodeOf(client)) == 0) {
-    absl::StrAppendFormat(&message,
-                          ". Write the clerk first (%s): it tries each server in turn until one "
-                          "reports success. Then write the service (%s)",
-                          words_.clerk, words_.server);
+    explanation.advice = absl::StrFormat(
+        "Write the clerk first (%s): it tries each server in turn until one reports success. Then "
+        "write the service (%s).",
+        words_.clerk, words_.server);
   }
-  Fail(kvraft_rules::kClerkCalls, std::move(message));
+  Fail(kvraft_rules::kClerkCalls, std::move(message), std::move(explanation));
 }
 
 void KvClients::CheckReplicated(size_t operation) {
@@ -203,37 +187,43 @@ void KvClients::FailForLostWrite(size_t operation) {
                           static_cast<double>(done.return_ns.value_or(0)) / 1e9));
 }
 
-void KvClients::FailForReturn(const Pending& pending, std::string_view though) {
-  FailForReturn(pending, though, kvraft_rules::kNeedsMajority);
+void KvClients::FailForReturn(const Pending& pending, std::string_view though,
+                              sim::Explanation explanation) {
+  FailForReturn(pending, though, kvraft_rules::kNeedsMajority, std::move(explanation));
 }
 
 void KvClients::FailForReturn(const Pending& pending, std::string_view though,
-                              const sim::Rule& rule) {
+                              const sim::Rule& rule, sim::Explanation explanation) {
   const KvOperation& done = history_[pending.operation];
   const linearizability::KvModel model;
   FailFor(rule, pending.operation,
           absl::StrFormat("client %d's %s %s at %.3f s, though %s", done.client,
                           model.Call(done.input), model.Result(done.input, done.output),
-                          static_cast<double>(done.return_ns.value_or(0)) / 1e9, though));
+                          static_cast<double>(done.return_ns.value_or(0)) / 1e9, though),
+          std::move(explanation));
 }
 
-void KvClients::FailFor(const sim::Rule& rule, size_t operation, std::string message) {
+void KvClients::FailFor(const sim::Rule& rule, size_t operation, std::string message,
+                        sim::Explanation explanation) {
   if (viewer::Recording* recording = world().recording())
     recording->Suspect(static_cast<int64_t>(operation));
-  sim::Failure failure = sim::FailureOf(rule, std::move(message));
+  sim::Failure failure = sim::FailureOf(rule, std::move(message), std::move(explanation));
   failure.is_about_operation = true;
   FailWith(std::move(failure), {operation});
 }
 
-void KvClients::FailForValue(const sim::Rule& rule, std::string message) {
+void KvClients::FailForValue(const sim::Rule& rule, std::string message, const std::string& written,
+                             sim::Explanation explanation) {
   std::vector<size_t> named;
-  if (!history_.empty()) {
-    named = WritesQuotedIn(message, history_, history_.back().input.key);
-    named.push_back(history_.size() - 1);
+  for (size_t i = 0; i < history_.size(); ++i) {
+    const KvInput& input = history_[i].input;
+    const bool is_named_write =
+        !written.empty() && input.value == written && input.key == history_.back().input.key;
+    if (is_named_write || i + 1 == history_.size()) named.push_back(i);
   }
   if (viewer::Recording* recording = world().recording())
     recording->Accuse(std::ssize(history_) - 1, named);
-  FailWith(sim::FailureOf(rule, std::move(message)), named);
+  FailWith(sim::FailureOf(rule, std::move(message), std::move(explanation)), named);
 }
 
 ClientWork KvClients::WorkOf(size_t number) const {
@@ -259,13 +249,7 @@ std::vector<ClientWork> KvClients::WorkSince(sim::Nanos began) const {
 
 void KvClients::FailWith(sim::Failure failure, const std::vector<size_t>& operations) {
   std::vector<ClientWork> work;
-  std::set<size_t> named(operations.begin(), operations.end());
-  if (!operations.empty()) {
-    for (const size_t write :
-         WritesQuotedIn(failure.message, history_, history_[operations.back()].input.key))
-      named.insert(write);
-  }
-  for (const size_t operation : named) work.push_back(WorkOf(operation));
+  for (const size_t operation : operations) work.push_back(WorkOf(operation));
   // Of many operations, only the conflicting ones or the last one matter. The story has the others.
   if (work.size() > 3) {
     const std::optional<service::WrongResult> wrong = service::FindContradiction(work);
@@ -275,20 +259,21 @@ void KvClients::FailWith(sim::Failure failure, const std::vector<size_t>& operat
   sim::Fail(std::move(failure));
 }
 
-void KvClients::FailForLateness(const sim::Rule& rule, size_t operation, std::string_view because) {
+void KvClients::FailForLateness(const sim::Rule& rule, size_t operation, std::string_view because,
+                                sim::Explanation explanation) {
   const KvOperation& late = history_[operation];
   const auto waited = absl::Nanoseconds(world().now() - late.call_ns);
   std::string message = absl::StrFormat("client %d's %s did not return within %s, although %s",
                                         late.client, linearizability::KvModel().Call(late.input),
                                         shown::Duration(waited), because);
-  sim::Failure failure = sim::FailureOf(rule, std::move(message));
+  sim::Failure failure = sim::FailureOf(rule, std::move(message), std::move(explanation));
   const sim::KnownFailure known(failure);
   failure.diagnosis = DiagnoseLateness(WorkOf(operation), late.input.key);
   sim::Fail(std::move(failure));
 }
 
-void KvClients::Fail(const sim::Rule& rule, std::string message) {
-  sim::Fail(rule, std::move(message));
+void KvClients::Fail(const sim::Rule& rule, std::string message, sim::Explanation explanation) {
+  sim::Fail(rule, std::move(message), std::move(explanation));
 }
 
 void KvClients::Fail(Verdict verdict, std::string message) {
@@ -315,11 +300,11 @@ std::shared_ptr<const KvClients::Pending> KvClients::Begin(int client, Operation
 }
 
 void KvClients::AwaitDone(const Pending& pending, absl::Duration limit, std::string_view because,
-                          const sim::Rule& rule) {
+                          const sim::Rule& rule, sim::Explanation explanation) {
   if (AwaitProgress(
           limit, [&pending] { return pending.done; }, /*pause_millis=*/1))
     return;
-  FailForLateness(rule, pending.operation, because);
+  FailForLateness(rule, pending.operation, because, std::move(explanation));
 }
 
 bool KvClients::AwaitProgress(absl::Duration limit, const std::function<bool()>& is_done,
@@ -339,7 +324,8 @@ bool KvClients::AwaitProgress(absl::Duration limit, const std::function<bool()>&
   return is_done();
 }
 
-void KvClients::FailForOpen(std::string_view because, const sim::Rule& rule) {
+void KvClients::FailForOpen(std::string_view because, const sim::Rule& rule,
+                            sim::Explanation explanation) {
   // An earlier operation of a client is open only if its clerk has crashed.
   std::map<int64_t, size_t> last;
   for (size_t i = 0; i < history_.size(); ++i) last[history_[i].client] = i;
@@ -348,7 +334,7 @@ void KvClients::FailForOpen(std::string_view because, const sim::Rule& rule) {
     if (history_[i].is_open()) oldest = std::min(oldest, i);
   }
   SIM_CHECK(oldest < history_.size(), "no operation is pending");
-  FailForLateness(rule, oldest, because);
+  FailForLateness(rule, oldest, because, std::move(explanation));
 }
 
 std::string KvClients::Get(int client, const std::string& key) {
@@ -369,9 +355,10 @@ void KvClients::CheckValue(int client, const std::string& key, const std::string
   sim::Watch([&] {
     CheckHistory();  // explains an illegal history better
     FailForValue(kvraft_rules::kLinearizable,
-                 absl::StrFormat("client %d's Get(%s) returned %s; expected %s", client,
-                                 linearizability::Quoted(key), linearizability::Quoted(got),
-                                 linearizability::Quoted(wanted)));
+                 absl::StrFormat("client %d's Get(%s) returned %s", client,
+                                 linearizability::Quoted(key), linearizability::Quoted(got)),
+                 /*written=*/"",
+                 {.advice = absl::StrFormat("Expected %s.", linearizability::Quoted(wanted))});
   });
 }
 
@@ -388,8 +375,9 @@ std::string KvClients::DescribeEntries(const std::vector<size_t>& operations) {
   std::set<std::string> described = {""};
   for (const size_t operation : operations) {
     const KvInput& input = history_[operation].input;
-    // A value that equals its key would also be found in the entry of a Get.
-    if (input.value == input.key || !described.insert(input.value).second) continue;
+    // A value that is also a key would be found in the entry of a Get.
+    const auto is_key = [&input](const KvOperation& it) { return it.input.key == input.value; };
+    if (std::ranges::any_of(history_, is_key) || !described.insert(input.value).second) continue;
     for (const Cluster* servers : CarriedOutBy(static_cast<int>(history_[operation].client))) {
       const std::vector<std::string> entries = servers->EntriesWith(input.value);
       if (entries.empty()) continue;
@@ -401,6 +389,22 @@ std::string KvClients::DescribeEntries(const std::vector<size_t>& operations) {
   return text;
 }
 
+void KvClients::FailForHistory(const linearizability::Report& report) {
+  sim::Failure failure =
+      sim::FailureOf(kvraft_rules::kLinearizable, report.finding.sentence,
+                     {.advice = report.finding.more, .listing = report.finding.listing});
+  failure.explanation.Advise(
+      "So the history is not linearizable: no sequential order of the operations explains it." +
+      DescribeEntries(report.witness));
+  const std::vector<size_t> named = NamedIn(report);
+  viewer::Recording* const recording = world().recording();
+  if (recording != nullptr && named.size() > report.witness.size()) {
+    RecordKvOrder(history_, *recording);  // first, because the exercises need its culprit
+    recording->Accuse(/*culprit=*/-1, named);
+  }
+  FailWith(std::move(failure), named);
+}
+
 void KvClients::CheckHistory() {
   claims_.Check();
   const linearizability::Report report = linearizability::CheckKv(history_);
@@ -408,13 +412,7 @@ void KvClients::CheckHistory() {
     case linearizability::Verdict::kLegal:
       return;
     case linearizability::Verdict::kIllegal:
-      if (viewer::Recording* recording = world().recording())
-        AccuseBeyondWitness(report, history_, *recording);
-      FailWith(sim::FailureOf(kvraft_rules::kLinearizable,
-                              absl::StrFormat("%s So the history is not linearizable: no "
-                                              "sequential order of the operations explains it.%s",
-                                              report.explanation, DescribeEntries(report.witness))),
-               report.witness);
+      FailForHistory(report);
     case linearizability::Verdict::kUnknown:
       Fail(Verdict::kFrameworkFault,
            absl::StrFormat("it is unknown whether the history is linearizable: %s; the check "

@@ -22,6 +22,8 @@
 #include "absl/time/time.h"
 #include "kvraft/program.h"
 #include "linearizability/kv_model.h"
+#include "linearizability/report.h"
+#include "sim/failure.h"
 #include "tests/cluster/call_diagnosis.h"
 #include "tests/kvraft/diagnosis/slow_work.h"
 #include "tests/kvraft/rules.h"
@@ -73,12 +75,14 @@ class KvClients {
   std::shared_ptr<const Pending> Begin(int client, OperationKind kind, const std::string& key,
                                        const std::string& value = "");
   // Fails the run if the operation has not returned after `limit`. `because` says why it should.
-  void AwaitDone(const Pending& pending, const sim::Rule& rule, std::string_view because) {
-    AwaitDone(pending, rule.time(), because, rule);
+  void AwaitDone(const Pending& pending, const sim::Rule& rule, std::string_view because,
+                 sim::Explanation explanation = {}) {
+    AwaitDone(pending, rule.time(), because, rule, std::move(explanation));
   }
   // The same with a limit of the test's own.
   void AwaitDone(const Pending& pending, absl::Duration limit, std::string_view because,
-                 const sim::Rule& rule = kvraft_rules::kProgress);
+                 const sim::Rule& rule = kvraft_rules::kProgress,
+                 sim::Explanation explanation = {});
   // Waits until the condition holds, and returns true. Returns false after `limit`, or as soon as the
   // servers have saved more than kvraft_rules::kProgress allows without any operation's return. Each
   // save has the whole log, so the retries of a stuck solution would otherwise run into the limit of real
@@ -87,18 +91,23 @@ class KvClients {
                      int64_t pause_millis = 5);
   // Fails the run for an operation that is still open. `because` says why it should not be.
   [[noreturn]] void FailForOpen(std::string_view because,
-                                const sim::Rule& rule = kvraft_rules::kProgress);
+                                const sim::Rule& rule = kvraft_rules::kProgress,
+                                sim::Explanation explanation = {});
   // Fails the run for an operation that has returned. `though` says why it must not have.
-  [[noreturn]] void FailForReturn(const Pending& pending, std::string_view though);
   [[noreturn]] void FailForReturn(const Pending& pending, std::string_view though,
-                                  const sim::Rule& rule);
+                                  sim::Explanation explanation = {});
+  [[noreturn]] void FailForReturn(const Pending& pending, std::string_view though,
+                                  const sim::Rule& rule, sim::Explanation explanation = {});
 
   // Checks that the history so far is linearizable, and that its writes were committed.
   void CheckHistory();
   // Fails the run for the result of the last operation, which the test has found wrong.
-  [[noreturn]] void FailForValue(const sim::Rule& rule, std::string message);
+  // `written` is the value of the write that the message names, if any. The story must tell it.
+  [[noreturn]] void FailForValue(const sim::Rule& rule, std::string message,
+                                 const std::string& written, sim::Explanation explanation = {});
   // Fails the run.
-  [[noreturn]] void Fail(const sim::Rule& rule, std::string message);
+  [[noreturn]] void Fail(const sim::Rule& rule, std::string message,
+                         sim::Explanation explanation = {});
   [[noreturn]] void Fail(sim::Verdict verdict, std::string message);
 
  protected:
@@ -149,14 +158,16 @@ class KvClients {
   // entry.
   void CheckReplicated(size_t operation);
   [[noreturn]] void FailForLostWrite(size_t operation);
+  [[noreturn]] void FailForHistory(const linearizability::Report& report);
   // The report shows the operation's requests and replies, and not the last events of the run.
-  [[noreturn]] void FailFor(const sim::Rule& rule, size_t operation, std::string message);
+  [[noreturn]] void FailFor(const sim::Rule& rule, size_t operation, std::string message,
+                            sim::Explanation explanation = {});
   [[noreturn]] void FailWith(sim::Failure failure, const std::vector<size_t>& operations);
   ClientWork WorkOf(size_t operation) const;
   // Sentences that name the committed entries with the texts of these operations, if they are few.
   std::string DescribeEntries(const std::vector<size_t>& operations);
   [[noreturn]] void FailForLateness(const sim::Rule& rule, size_t operation,
-                                    std::string_view because);
+                                    std::string_view because, sim::Explanation explanation = {});
   void Record(size_t operation);
 
   const Words words_;

@@ -169,8 +169,9 @@ void KvCluster::AddSharesOfTime(sim::Diagnosis* diagnosis) const {
   }
 }
 
-void KvCluster::FailForSpeed(const sim::Rule& rule, std::string message) {
-  sim::Failure failure = sim::FailureOf(rule, std::move(message));
+void KvCluster::FailForSpeed(const sim::Rule& rule, std::string message,
+                             sim::Explanation explanation) {
+  sim::Failure failure = sim::FailureOf(rule, std::move(message), std::move(explanation));
   if (history().size() > 1)
     failure.diagnosis =
         service::DescribeSlowest(calls_, WorkSince(history()[1].call_ns), apply_times());
@@ -214,10 +215,10 @@ void KvCluster::CheckMakesSnapshots() {
   const int64_t size = servers_.LogSize();
   if (size <= most) return;
   sim::CountOccasion(kvraft_rules::kMakesSnapshots, /*is_done=*/false);
-  servers_.Fail(kvraft_rules::kMakesSnapshots,
-                absl::StrFormat("the test saw no snapshot. The limit is %d bytes, but a "
-                                "server's Raft state grew to %d bytes",
-                                limit, size));
+  servers_.Fail(
+      kvraft_rules::kMakesSnapshots, "the test saw no snapshot",
+      {.advice = absl::StrFormat(
+           "The limit is %d bytes, but a server's Raft state grew to %d bytes.", limit, size)});
 }
 
 void KvCluster::CheckSnapshotSizes(int64_t most) {
@@ -230,15 +231,20 @@ void KvCluster::CheckSnapshotSizes(int64_t most) {
       };
       service::Inquire({.find = find, .is_explained = true});
     }
-    servers_.FailUnlessExcused(
-        options_.max_raft_state == 0 ? kvraft_rules::kNoSnapshots : kvraft_rules::kSnapshotSize,
-        options_.max_raft_state == 0
-            ? absl::StrFormat("n%d has a snapshot of %d bytes, although snapshots are disabled",
-                              server, size)
-            : absl::StrFormat(
-                  "n%d has a snapshot of %d bytes; expected at most %d. Save the key/value data "
-                  "and the duplicate table, but nothing that grows with the number of operations",
-                  server, size, most));
+    if (options_.max_raft_state == 0) {
+      servers_.FailUnlessExcused(
+          kvraft_rules::kNoSnapshots,
+          absl::StrFormat("n%d has a snapshot of %d bytes, although snapshots are disabled", server,
+                          size));
+    } else {
+      servers_.FailUnlessExcused(
+          kvraft_rules::kSnapshotSize,
+          absl::StrFormat("n%d has a snapshot of %d bytes", server, size),
+          {.advice =
+               absl::StrFormat("Expected at most %d. Save the key/value data and the duplicate "
+                               "table, but nothing that grows with the number of operations.",
+                               most)});
+    }
   }
 }
 

@@ -13,6 +13,7 @@
 #include <vector>
 
 #include "absl/time/time.h"
+#include "sim/failure.h"
 #include "tests/cluster/pause_budget.h"
 #include "tests/harness/machines.h"
 #include "tests/kvraft/kv_clients.h"
@@ -69,7 +70,8 @@ class KvCluster : public KvClients {
   // It covers the operations from the second one on.
   const RaftTimer& raft_timer() const { return raft_timer_; }
   // Fails the run because the operations from the second one on were too slow.
-  [[noreturn]] void FailForSpeed(const sim::Rule& rule, std::string message);
+  [[noreturn]] void FailForSpeed(const sim::Rule& rule, std::string message,
+                                 sim::Explanation explanation = {});
   // Checks that no saved Raft state exceeds eight times `max_raft_state`. If that is 0, checks that
   // there are no snapshots.
   void CheckLogSizes();

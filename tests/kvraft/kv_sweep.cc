@@ -75,8 +75,9 @@ void VaryLinksOnKey(KvClients& clients, Cluster& servers) {
     pending[client] = reads ? clients.Begin(client, OperationKind::kGet, "k")
                             : clients.Begin(client, OperationKind::kAppend, "k", clients.NewText());
   };
-  const auto await = [&](int client, std::string_view because) {
-    clients.AwaitDone(*pending[client], kvraft_rules::kProgress, because);
+  const auto await = [&](int client, std::string_view because,
+                         const sim::Explanation& explanation) {
+    clients.AwaitDone(*pending[client], kvraft_rules::kProgress, because, explanation);
   };
   VaryClientLinks(servers, {connect, begin, await});
   clients.Get(0, "k");

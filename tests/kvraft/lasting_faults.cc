@@ -26,10 +26,12 @@ void PlayStaleRound(Cluster& servers, const StaleRound& round) {
   servers.Partition({round.server});
   round.phase->check(
       {.server = round.server,
-       .because = absl::StrFormat("a majority of %s is connected. Only the %s n%d is cut off from "
-                                  "that majority, and it still answers calls",
-                                  servers.name().empty() ? "the servers" : servers.name(), role,
-                                  servers.NodeOf(round.server))});
+       .because = absl::StrFormat("a majority of %s is connected",
+                                  servers.name().empty() ? "the servers" : servers.name()),
+       .explanation = {
+           .advice = absl::StrFormat(
+               "Only the %s n%d is cut off from that majority, and it still answers calls.", role,
+               servers.NodeOf(round.server))}});
   servers.Partition({});
   SleepMillis(300);  // the server catches up, or its newer term deposes the leader
 }

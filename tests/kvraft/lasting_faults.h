@@ -14,6 +14,7 @@
 #include <string>
 #include <vector>
 
+#include "sim/failure.h"
 #include "tests/raft/cluster.h"
 
 namespace tests {
@@ -32,6 +33,7 @@ enum class StaleRole : uint8_t { kFollower, kLeader };
 struct StaleServer {
   int server = 0;
   std::string because;  // why operations must return all the same, for a failure's message
+  sim::Explanation explanation;
 };
 
 // A phase of a protocol, in which a fault begins.

@@ -73,9 +73,9 @@ LAB_TEST(Kv1A, ManyClients, 10, "Only one Put per version succeeds") {
   const bool checks_versions = !takes_old || !takes_future;
   sim::CountOccasion(kvserver_rules::kChecksVersions, /*is_done=*/checks_versions);
   if (!checks_versions) {
-    service.Fail(kvserver_rules::kChecksVersions,
-                 "the test saw no version check. After a key's first Put, a Put with version "
-                 "0 and a Put with version 7 both returned kOk");
+    service.Fail(kvserver_rules::kChecksVersions, "the test saw no version check",
+                 {.advice = "After a key's first Put, a Put with version 0 and a Put with version "
+                            "7 both returned kOk."});
   }
   service.LetRequestsArriveTogether();
   for (uint64_t version = 0; version < kRounds; ++version) {
@@ -86,9 +86,10 @@ LAB_TEST(Kv1A, ManyClients, 10, "Only one Put per version succeeds") {
     });
     if (written == 1) continue;
     service.Fail(kvserver_rules::kOneWriter,
-                 absl::StrFormat("%d clients called Put with version %d concurrently, and %d of "
-                                 "them got kOk; expected exactly one",
-                                 service.clients(), version, written));
+                 absl::StrFormat(
+                     "%d clients called Put with version %d concurrently, and %d of them got kOk",
+                     service.clients(), version, written),
+                 {.advice = "Expected exactly one."});
   }
   service.CheckHistory();
 }
@@ -127,9 +128,9 @@ LAB_TEST(Kv1A, Speed, 5, "An operation takes one round trip to the server") {
   if (each <= kLongest) return;
   service.Fail(
       kvserver_rules::kSpeed,
-      absl::StrFormat(
-          "a Put took %.1f ms on average; expected at most %.1f ms. A message takes at most 0.5 ms",
-          absl::ToDoubleMilliseconds(each), absl::ToDoubleMilliseconds(kLongest)));
+      absl::StrFormat("a Put took %.1f ms on average", absl::ToDoubleMilliseconds(each)),
+      {.advice = absl::StrFormat("Expected at most %.1f ms. A message takes at most 0.5 ms.",
+                                 absl::ToDoubleMilliseconds(kLongest))});
 }
 
 LAB_TEST(Kv1A, Windows, 3, "A message arrives while a lock is released") {

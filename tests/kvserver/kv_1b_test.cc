@@ -80,9 +80,10 @@ void CheckSpeedAfterLosses(KvService& service, int client) {
   if (!was_fast || each <= kvserver_rules::kSpeed.time()) return;
   sim::FailUnlessExcused(
       kvserver_rules::kSpeed,
-      absl::StrFormat("a Put took %.1f ms on average, although the network is reliable again; "
-                      "expected at most %s, as before the losses",
-                      absl::ToDoubleMilliseconds(each), kvserver_rules::kSpeed.Shown()));
+      absl::StrFormat("a Put took %.1f ms on average, although the network is reliable again",
+                      absl::ToDoubleMilliseconds(each)),
+      {.advice = absl::StrFormat("Expected at most %s, as before the losses.",
+                                 kvserver_rules::kSpeed.Shown())});
 }
 
 // What happens between a Put's lost message and its retry.
@@ -140,10 +141,9 @@ LAB_TEST(Kv1B, LostReply, 10, "A Put with a lost reply writes once and may retur
   const Outcome outcome = service.Put(0, "k", text, 1);
   // A server that remembers its answers can even say kOk.
   if (outcome != Outcome::kMaybe && outcome != Outcome::kOk) {
-    service.Fail(
-        kvserver_rules::kMaybe,
-        "a Put took effect, but its reply was lost. The clerk retried, and then returned an error "
-        "that means nothing was written. The clerk cannot know that: return kMaybe");
+    service.Fail(kvserver_rules::kMaybe, "a Put took effect, but its reply was lost",
+                 {.advice = "The clerk retried, and then returned an error that means nothing was "
+                            "written. The clerk cannot know that: return kMaybe."});
   }
   service.CheckGet(1, "k", {.outcome = Outcome::kOk, .value = text, .version = 2});
   RetryAfter(service, Message::kReplySent, BeforeRetry::kOtherPut);
@@ -184,12 +184,11 @@ LAB_TEST(Kv1B, OneClient, 8, "One client on an unreliable network") {
     const std::string text = service.NewText();
     const Outcome outcome = service.Put(0, "k", text, version);
     if (outcome != Outcome::kOk && outcome != Outcome::kMaybe) {
-      service.Fail(
-          kvserver_rules::kMaybe,
-          absl::StrFormat(
-              "a Put with the key's current version, %d, returned an error that means nothing was "
-              "written. No other client writes, so the Put took effect or still will",
-              version));
+      service.Fail(kvserver_rules::kMaybe,
+                   absl::StrFormat("a Put with the key's current version, %d, returned an error "
+                                   "that means nothing was written",
+                                   version),
+                   {.advice = "No other client writes, so the Put took effect or still will."});
     }
     service.CheckGet(0, "k", {.outcome = Outcome::kOk, .value = text, .version = ++version});
   }

@@ -138,14 +138,14 @@ kvserver::OperateReply KvService::Operate(int client, const kvserver::OperateArg
     Fail(kvserver_rules::kProgress,
          absl::StrFormat("client %d's %s did not return within %s", client, name,
                          absl::FormatDuration(kLongestOperation)),
-         DescribeLateWork(log_, work_[number], kServer));
+         /*explanation=*/{}, DescribeLateWork(log_, work_[number], kServer));
   }
   const auto reply = labgob::Decode<kvserver::OperateReply>(*bytes);
   if (!reply.ok()) {
     sim::Fail(sim::run_rules::kGivenReports,
-              absl::StrFormat("client %d's report cannot be decoded (%s); only the given "
-                              "kvserver/program.cc may send reports to the tests",
-                              client, reply.status().message()));
+              absl::StrFormat("client %d's report cannot be decoded (%s)", client,
+                              reply.status().message()),
+              {.advice = "Only the given kvserver/program.cc may send reports to the tests."});
   }
   work_[number].returned = world_.now();
   situations_.Returns(client, reply->error, world_.now());
@@ -158,7 +158,7 @@ kvserver::OperateReply KvService::Operate(int client, const kvserver::OperateArg
     if (gave_up_at_once) sim::CountOccasion(kvserver_rules::kCallsAgain, /*is_done=*/false);
     Fail(gave_up_at_once ? kvserver_rules::kCallsAgain : kvserver_rules::kAsksServer,
          absl::StrFormat("client %d's %s returned without a reply from the server", client, name),
-         DescribeWork(log_, {work_[number]}));
+         /*explanation=*/{}, DescribeWork(log_, {work_[number]}));
   }
   return *reply;
 }
@@ -222,8 +222,8 @@ void KvService::CheckGet(int client, const std::string& key, const Result& wante
   const VersionedKvInput input{.kind = VersionedKvInput::Kind::kGet, .key = key};
   sim::Watch([&] {
     Fail(RuleOfWrongAnswer(),
-         absl::StrFormat("client %d's %s returned %s; expected %s", client, model.Call(input),
-                         DescribeGet(got), DescribeGet(wanted)));
+         absl::StrFormat("client %d's %s returned %s", client, model.Call(input), DescribeGet(got)),
+         {.advice = absl::StrFormat("Expected %s.", DescribeGet(wanted))});
   });
 }
 
@@ -237,8 +237,8 @@ void KvService::CheckPut(int client, const std::string& key, const std::string& 
   sim::Watch([&] {
     const bool is_doubt = got == Outcome::kMaybe && !sim::IsOfLaterStage(kvserver_rules::kMaybe);
     Fail(is_doubt ? kvserver_rules::kMaybe : RuleOfWrongAnswer(),
-         absl::StrFormat("client %d's %s returned %s; expected %s", client, model.Call(input),
-                         ErrorName(got), ErrorName(wanted)));
+         absl::StrFormat("client %d's %s returned %s", client, model.Call(input), ErrorName(got)),
+         {.advice = absl::StrFormat("Expected %s.", ErrorName(wanted))});
   });
 }
 
@@ -277,10 +277,8 @@ void KvService::CheckHistory() {
       return it.node == NodeOf(static_cast<int>(operation.client)) && it.began == operation.call_ns;
     }));
   }
-  Fail(RuleOfWrongHistory(),
-       absl::StrFormat(
-           "the history is not linearizable; no sequential order explains these results: %s",
-           report.explanation),
+  Fail(RuleOfWrongHistory(), "the history is not linearizable",
+       {.advice = "No sequential order explains these results: " + report.explanation},
        DescribeWork(log_, witness));
 }
 
@@ -298,7 +296,7 @@ void KvService::Acquire(int client, const std::string& lock) {
   Fail(never_waits ? kvserver_rules::kWaitsForLock : kvserver_rules::kOneHolder,
        absl::StrFormat("client %d's %s returned while client %d held the lock", client, name,
                        holder->second),
-       DescribeWork(log_, {LastWorkOf(holder->second), LastWorkOf(client)}));
+       /*explanation=*/{}, DescribeWork(log_, {LastWorkOf(holder->second), LastWorkOf(client)}));
 }
 
 void KvService::Release(int client, const std::string& lock) {
@@ -311,8 +309,9 @@ void KvService::Release(int client, const std::string& lock) {
 
 // ---- Failures. ----
 
-void KvService::Fail(const sim::Rule& rule, std::string message, sim::Diagnosis diagnosis) {
-  sim::Failure failure = sim::FailureOf(rule, std::move(message));
+void KvService::Fail(const sim::Rule& rule, std::string message, sim::Explanation explanation,
+                     sim::Diagnosis diagnosis) {
+  sim::Failure failure = sim::FailureOf(rule, std::move(message), std::move(explanation));
   failure.diagnosis = std::move(diagnosis);
   if (failure.diagnosis.empty()) {
     failure.diagnosis = &rule == &kvserver_rules::kSpeed ? DescribeSpeed(log_, work_.size())
@@ -371,9 +370,9 @@ uint64_t KvService::AwaitHeldPut(Message message) {
     sim::SleepFor(absl::Microseconds(100));
   }
   Fail(kvserver_rules::kLockIsAKey,
-       absl::StrFormat("a client is using the lock, but sent no Put to the server for %s. Store "
-                       "the lock in a key on the server (kvserver/lock.h)",
-                       kvserver_rules::kLockIsAKey.Shown()));
+       absl::StrFormat("a client is using the lock, but sent no Put to the server for %s",
+                       kvserver_rules::kLockIsAKey.Shown()),
+       {.advice = "Store the lock in a key on the server (kvserver/lock.h)."});
 }
 
 }  // namespace tests

@@ -65,7 +65,8 @@ class KvService {
   void Release(int client, const std::string& lock);
 
   // Fails the run. Without a `diagnosis`, the report tells the calls of the last operations.
-  [[noreturn]] void Fail(const sim::Rule& rule, std::string message, sim::Diagnosis diagnosis = {});
+  [[noreturn]] void Fail(const sim::Rule& rule, std::string message,
+                         sim::Explanation explanation = {}, sim::Diagnosis diagnosis = {});
 
   // --- Directed tests. ---
 

@@ -74,23 +74,24 @@ LAB_TEST(Lock1C, WaitsInPeace, 5, "A client that waits for a lock sends few RPCs
   sim::SleepFor(absl::Seconds(kSeconds));
   const int64_t calls = service.CallsOf(1);
   if (calls > kMostCalls) {
-    service.Fail(
-        kvserver_rules::kWaitInPeace,
-        absl::StrFormat("a client waited %d s for a lock and called the server %d times; at most "
-                        "%d are allowed. Sleep for at least 10 ms between polls of the lock",
-                        kSeconds, calls, kMostCalls),
-        {.is_complete = true});
+    service.Fail(kvserver_rules::kWaitInPeace,
+                 absl::StrFormat("a client waited %d s for a lock and called the server %d times",
+                                 kSeconds, calls),
+                 {.advice = absl::StrFormat(
+                      "At most %d are allowed. Sleep for at least 10 ms between polls of the lock.",
+                      kMostCalls)},
+                 {.is_complete = true});
   }
   service.Release(0, "lock");
   const absl::Time released = sim::Now();
   while (!has_returned) sim::SleepFor(absl::Milliseconds(1));
   if (sim::Now() - released > kvserver_rules::kTakesFreeLock.time()) {
-    service.Fail(kvserver_rules::kTakesFreeLock,
-                 absl::StrFormat("the lock was free for %.1f s before the waiting client acquired "
-                                 "it; expected at most %s",
-                                 absl::ToDoubleSeconds(sim::Now() - released),
-                                 kvserver_rules::kTakesFreeLock.Shown()),
-                 {.is_complete = true});
+    service.Fail(
+        kvserver_rules::kTakesFreeLock,
+        absl::StrFormat("the lock was free for %.1f s before the waiting client acquired it",
+                        absl::ToDoubleSeconds(sim::Now() - released)),
+        {.advice = absl::StrFormat("Expected at most %s.", kvserver_rules::kTakesFreeLock.Shown())},
+        {.is_complete = true});
   }
   service.Release(1, "lock");
 }

@@ -176,9 +176,10 @@ void JobCluster::CheckTasksAreShared() {
   if (!std::ranges::all_of(maps_by_worker, has_run_all)) return;
   const bool is_about_faults = !sim::IsOfLaterStage(mapreduce_rules::kReassignsTasks);
   Fail(is_about_faults ? mapreduce_rules::kReassignsTasks : mapreduce_rules::kSharesTasks,
-       absl::StrFormat("the test saw no task that belongs to one worker. Each of %d workers has "
-                       "run all %d map tasks, though no worker had failed",
-                       maps_by_worker.size(), maps));
+       "the test saw no task that belongs to one worker",
+       {.advice = absl::StrFormat(
+            "Each of %d workers has run all %d map tasks, though no worker had failed.",
+            maps_by_worker.size(), maps)});
 }
 
 void JobCluster::Tick() {

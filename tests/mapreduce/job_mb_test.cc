@@ -116,10 +116,10 @@ void CheckTakeOver(JobCluster& cluster, Task task, size_t attempt) {
   if (attempts().size() > attempt || cluster.up(worker)) return;
   sim::Failure failure = sim::FailureOf(
       mapreduce_rules::kTakeOver,
-      absl::StrFormat("n%d crashed in %s at %s, and no idle worker has begun this task %s later. "
-                      "The job's timeout is %s",
-                      worker, task.Name(), shown::Time(crashed_at), absl::FormatDuration(limit),
-                      absl::FormatDuration(cluster.job().workload.shape().timeout)));
+      absl::StrFormat("n%d crashed in %s at %s, and no idle worker has begun this task %s later",
+                      worker, task.Name(), shown::Time(crashed_at), absl::FormatDuration(limit)),
+      {.advice = absl::StrFormat("The job's timeout is %s.",
+                                 absl::FormatDuration(cluster.job().workload.shape().timeout))});
   const sim::KnownFailure known(failure);
   failure.diagnosis = DiagnoseBlockedTask(cluster.job(), cluster.world(), task);
   cluster.Fail(std::move(failure));
@@ -127,7 +127,7 @@ void CheckTakeOver(JobCluster& cluster, Task task, size_t attempt) {
 
 // Runs a job in which this task is slow, and another worker is idle. Describes a second attempt that
 // has not waited for the timeout.
-std::optional<std::string> FindHastyAttempt(JobCluster& cluster, Task task) {
+std::optional<sim::Failure> FindHastyAttempt(JobCluster& cluster, Task task) {
   constexpr absl::Duration kTimeout = absl::Seconds(20);
   Workload patient(cluster.world(), {.timeout = kTimeout});
   patient.SetTime(task, absl::Seconds(17));
@@ -137,11 +137,13 @@ std::optional<std::string> FindHastyAttempt(JobCluster& cluster, Task task) {
   if (attempts.size() < 2) return std::nullopt;
   const absl::Duration waited = absl::Nanoseconds(attempts[1]->began - attempts[0]->began);
   if (waited >= kTimeout * mapreduce_rules::kReassignsTasks.count() / 100) return std::nullopt;
-  return absl::StrFormat(
-      "n%d began %s at %s, and n%d began it again at %s. No worker has failed, and the job's "
-      "timeout is %s",
-      attempts[0]->worker, task.Name(), shown::Time(attempts[0]->began), attempts[1]->worker,
-      shown::Time(attempts[1]->began), absl::FormatDuration(kTimeout));
+  return sim::FailureOf(
+      mapreduce_rules::kKeepWork,
+      absl::StrFormat("n%d began %s at %s, and n%d began it again at %s", attempts[0]->worker,
+                      task.Name(), shown::Time(attempts[0]->began), attempts[1]->worker,
+                      shown::Time(attempts[1]->began)),
+      {.advice = absl::StrFormat("No worker has failed, and the job's timeout is %s.",
+                                 absl::FormatDuration(kTimeout))});
 }
 
 // The only worker crashes in each task of this kind, and restarts at once. That soon uses up any backup
@@ -178,17 +180,18 @@ bool ReassignsAfterWaiting(JobCluster& cluster, Task::Kind kind) {
 // A coordinator that gives a running task to any idle worker survives each crash without a timeout.
 // Backup tasks, a short timeout, or a timeout for only one kind of task are ordinary mistakes.
 void CheckWaitsForTimeouts(JobCluster& cluster) {
-  std::vector<std::string> hasty;
+  std::vector<sim::Failure> hasty;
   bool has_timeout = false;
   for (const Task::Kind kind : {Task::kMap, Task::kReduce}) {
-    const std::optional<std::string> attempt = FindHastyAttempt(cluster, {kind, 1});
+    const std::optional<sim::Failure> attempt = FindHastyAttempt(cluster, {kind, 1});
     if (attempt.has_value()) hasty.push_back(*attempt);
     if (!has_timeout) has_timeout = !attempt.has_value() || ReassignsAfterWaiting(cluster, kind);
   }
   sim::CountOccasion(mapreduce_rules::kReassignsTasks, /*is_done=*/has_timeout);
   if (hasty.empty()) return;
-  if (has_timeout) cluster.Fail(mapreduce_rules::kKeepWork, hasty.back());
-  cluster.Fail(mapreduce_rules::kReassignsTasks, "the test saw no timeout. " + hasty.back());
+  if (has_timeout) cluster.Fail(hasty.back());
+  cluster.Fail(mapreduce_rules::kReassignsTasks, "the test saw no timeout",
+               {.advice = hasty.back().WholeMessage()});
 }
 
 LAB_TEST(JobMB, SlowTasks, 4, "A slow task is not reassigned before its timeout") {

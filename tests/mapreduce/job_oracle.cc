@@ -23,8 +23,9 @@ namespace {
 using mapreduce::Action;
 using mapreduce::OutputName;
 
-[[noreturn]] void Break(const sim::Rule& rule, std::string message, sim::Diagnosis diagnosis = {}) {
-  sim::Failure failure = sim::FailureOf(rule, std::move(message));
+[[noreturn]] void Break(const sim::Rule& rule, std::string message, sim::Diagnosis diagnosis = {},
+                        sim::Explanation explanation = {}) {
+  sim::Failure failure = sim::FailureOf(rule, std::move(message), std::move(explanation));
   failure.diagnosis = std::move(diagnosis);
   sim::Fail(std::move(failure));
 }
@@ -85,10 +86,11 @@ Task CheckReduce(const JobState& job, sim::NodeId node, const mapreduce::Request
   for (const auto& [value, map] : key->second.values) right.push_back(value);
   if (!std::ranges::is_permutation(request.values, right)) {
     Break(mapreduce_rules::kAllValues,
-          absl::StrFormat("n%d calls Reduce for the key %s with wrong values. It passed %d, and "
-                          "the map tasks produce %d",
-                          node, InQuotes(request.name), request.values.size(), right.size()),
-          DiagnoseValues(job, node, request));
+          absl::StrFormat("n%d calls Reduce for the key %s with wrong values", node,
+                          InQuotes(request.name)),
+          DiagnoseValues(job, node, request),
+          {.advice = absl::StrFormat("It passed %d, and the map tasks produce %d.",
+                                     request.values.size(), right.size())});
   }
   for (const auto& [value, map] : key->second.values) {
     if (job.mapped.contains(map)) continue;

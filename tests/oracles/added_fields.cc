@@ -52,7 +52,7 @@ std::string CaveatOnAddedField(const sim::Rule& rule) {
       rule.stage == "2A" || &rule == &raft_rules::kSaveTerm || &rule == &raft_rules::kSaveVote;
   const auto found = UnknownFields().find(is_about_votes ? "RequestVoteArgs" : "AppendEntriesArgs");
   if (found == UnknownFields().end() || !(is_about_votes || rule.stage == "2B")) return "";
-  return absl::StrFormat(". The tests ignore your field `%s` of %s, which could explain this. %s",
+  return absl::StrFormat("The tests ignore your field `%s` of %s, which could explain this. %s.",
                          found->second, found->first,
                          is_about_votes ? "If it marks a pre-vote, make it `bool pre_vote`"
                                         : "Figure 2 applies to every such request");

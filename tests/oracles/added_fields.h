@@ -19,7 +19,7 @@ std::string_view LabelOfRaftCall(std::string_view method, std::string_view args)
 // `message` is the name of a struct, such as "RequestVoteArgs".
 void NoteAddedField(std::string_view message, const std::string& field);
 
-// A sentence about an unknown field that could explain a violation of this rule, or nothing.
+// Whole sentences about an unknown field that could explain a violation of this rule, or nothing.
 std::string CaveatOnAddedField(const sim::Rule& rule);
 
 }  // namespace tests

@@ -78,11 +78,10 @@ void ApplyOracle::CheckPlace(const ApplyMsg& msg, const Place& place) const {
   sim::Failure failure = sim::FailureOf(
       raft_rules::kStartIndex,
       absl::StrFormat(
-          "n%d returned index %d and term %d for %s. But the entry with this "
-          "index and term was applied as %s",
-          place.by, msg.index, msg.term,
-          is_change ? "a membership change" : "Start() of " + Shown({.data = *place.command}),
-          Shown(msg)));
+          "n%d returned index %d and term %d for %s", place.by, msg.index, msg.term,
+          is_change ? "a membership change" : "Start() of " + Shown({.data = *place.command})),
+      {.advice = absl::StrFormat("But the entry with this index and term was applied as %s.",
+                                 Shown(msg))});
   failure.index = msg.index;
   failure.lines = {MomentNow(sim::World::Current(), 0).line};
   sim::Fail(std::move(failure));
@@ -125,10 +124,9 @@ void ApplyOracle::CheckTerms(int64_t index, int64_t term) const {
           : absl::StrFormat("n%d applied index %d with term %d, but Start() had returned term %d",
                             first.first_by, index, first.msg.term, term);
   if (seen.empty()) return;
-  Fail(raft_rules::kApplyTerm,
-       seen +
-           ". ApplyMsg::term is the term of the entry at that index, not the current term "
-           "(raft/apply.h). Lab 3 needs it to recognize its entries");
+  Fail(raft_rules::kApplyTerm, seen,
+       {.advice = "ApplyMsg::term is the term of the entry at that index, not the current term "
+                  "(raft/apply.h). Lab 3 needs it to recognize its entries."});
 }
 
 bool ApplyOracle::AppliedSnapshot(NodeId node, const ApplyMsg& msg) {
@@ -174,11 +172,11 @@ bool ApplyOracle::AppliedEntry(NodeId node, const ApplyMsg& msg) {
   if (msg.index != server.last + 1 && !may_begin) {
     sim::Failure failure = sim::FailureOf(
         raft_rules::kApplyOrder,
-        absl::StrFormat("n%d applied index %d %s; entries are applied in log order, each exactly "
-                        "once (Figure 2, Rules for All Servers, rule 1)",
-                        node, msg.index,
+        absl::StrFormat("n%d applied index %d %s", node, msg.index,
                         server.last > 0 ? absl::StrFormat("after index %d", server.last)
-                                        : "as its first entry since startup"));
+                                        : "as its first entry since startup"),
+        {.citation = "Entries are applied in log order, each exactly once (Figure 2, Rules for All "
+                     "Servers, rule 1)."});
     if (SnapshotIndex(msg.data).has_value()) failure.diagnosis = BlameKindOfSnapshot(node, msg);
     sim::FailUnlessExcused(std::move(failure));
     return false;
@@ -197,12 +195,12 @@ bool ApplyOracle::AppliedEntry(NodeId node, const ApplyMsg& msg) {
   if (first.msg.kind == msg.kind && first.msg.data == msg.data) return true;
   sim::Failure failure = sim::FailureOf(
       raft_rules::kSameEntry,
-      absl::StrFormat(
-          "n%d applied %s (ApplyMsg::term %d) at index %d, where n%d applied %s (ApplyMsg::term "
-          "%d) at %.3f s. State Machine Safety (Figure 3): if a server has applied a log entry at "
-          "a given index, no other server will ever apply a different one for it",
-          node, Shown(msg), msg.term, msg.index, first.first_by, Shown(first.msg), first.msg.term,
-          Seconds(first.at)));
+      absl::StrFormat("n%d applied %s (ApplyMsg::term %d) at index %d, where n%d applied %s "
+                      "(ApplyMsg::term %d) at %.3f s",
+                      node, Shown(msg), msg.term, msg.index, first.first_by, Shown(first.msg),
+                      first.msg.term, Seconds(first.at)),
+      {.citation = "State Machine Safety (Figure 3): if a server has applied a log entry at a "
+                   "given index, no other server will ever apply a different one for it."});
   failure.index = msg.index;
   failure.lines = {first.at.line, MomentNow(world_, 0).line};
   if (SnapshotIndex(msg.data).has_value()) failure.diagnosis = BlameKindOfSnapshot(node, msg);
@@ -220,21 +218,21 @@ void ApplyOracle::CheckGiven(NodeId node, const ApplyMsg& msg) {
     return ReportBreach(
         raft_rules::kGivenCommands, {},
         absl::StrFormat("n%d applied %s (ApplyMsg::term %d) at index %d as a command, but it was "
-                        "never passed to Start(). %s",
-                        node, Shown(msg), msg.term, msg.index,
-                        is_cut
-                            ? "The command was truncated at a zero byte. Is it used as a C string?"
-                            : "Deliver an entry that Raft adds itself, such as a new leader's "
-                              "no-op, as ApplyMsg::Kind::kNoop"));
+                        "never passed to Start()",
+                        node, Shown(msg), msg.term, msg.index),
+        {.advice = is_cut ? "The command was truncated at a zero byte. Is it used as a C string?"
+                          : "Deliver an entry that Raft adds itself, such as a new leader's no-op, "
+                            "as ApplyMsg::Kind::kNoop."});
   }
   Command& command = known->second;
   if (++command.committed <= command.given) return;
-  ReportBreach(raft_rules::kGivenCommands, {},
-               absl::StrFormat("n%d applied %s (ApplyMsg::term %d) at index %d: the log so far "
-                               "contains it %s, but it was passed to Start() only %s. A leader "
-                               "appends a command once (Figure 2, Rules for Leaders, rule 2)",
-                               node, Shown(msg), msg.term, msg.index, Times(command.committed),
-                               Times(command.given)));
+  ReportBreach(
+      raft_rules::kGivenCommands, {},
+      absl::StrFormat("n%d applied %s (ApplyMsg::term %d) at index %d: the log so far contains it "
+                      "%s, but it was passed to Start() only %s",
+                      node, Shown(msg), msg.term, msg.index, Times(command.committed),
+                      Times(command.given)),
+      {.citation = "A leader appends a command once (Figure 2, Rules for Leaders, rule 2)."});
 }
 
 std::optional<raft::Members> ApplyOracle::LatestMembers() const {
@@ -264,8 +262,11 @@ std::vector<std::string> ApplyOracle::EntriesWith(std::string_view text) const {
   for (const Committed& entry : committed_) {
     if (entry.msg.data.find(text) == std::string::npos) continue;
     // A short text also occurs in the names of the fields, and in other values.
-    const auto fields = labgob::Describe(entry.msg.data, 4 * entry.msg.data.size() + 1000);
-    if (fields.ok() && fields->find('"' + std::string(text) + '"') == std::string::npos) continue;
+    const auto fields = labgob::DescribeFields(entry.msg.data, 4 * entry.msg.data.size() + 1000);
+    const auto has_text = [text](const labgob::DescribedField& it) {
+      return std::ranges::count(it.strings, text) > 0;
+    };
+    if (!fields.empty() && std::ranges::none_of(fields, has_text)) continue;
     entries.push_back(absl::StrFormat("%d/%d", entry.msg.term, entry.msg.index));
   }
   return entries;

@@ -17,7 +17,7 @@ namespace {
 
 constexpr char kOwnTermRule[] =
     "A leader counts replicas only for entries from its own term; older ones are committed with "
-    "them (section 5.4.2, Figure 8)";
+    "them (section 5.4.2, Figure 8).";
 
 }  // namespace
 
@@ -70,10 +70,9 @@ void CommitOracle::ReplyArrived(NodeId follower, uint64_t call) {
   if (++last.heard < kLeastHeard || last.times < kWithoutEnd) return;
   sim::Failure failure = sim::FailureOf(
       raft_rules::kNextIndex,
-      absl::StrFormat(
-          "n%d rejected AppendEntries from n%d with prevLogIndex %d, %d times in a row. Either the "
-          "follower should accept it, or the leader should try another index",
-          follower, last.leader, last.previous, last.times));
+      absl::StrFormat("n%d rejected AppendEntries from n%d with prevLogIndex %d, %d times in a row",
+                      follower, last.leader, last.previous, last.times),
+      {.advice = "Either the follower should accept it, or the leader should try another index."});
   failure.diagnosis.marks = {{follower, sim::EventMark::On::kRequest, call}};
   sim::FailUnlessExcused(std::move(failure));
 }
@@ -173,34 +172,38 @@ void CommitOracle::FailCommitted(const std::string& claim, int64_t index, int64_
     const Unsaved& unsaved = *unsaved_[majority.leader];
     return FailForMessage(
         raft_rules::kSaveEntries, {unsaved.given},
-        absl::StrFormat(
-            "%s, but n%d, the leader of term %d, has saved nothing since Start() gave the entry "
-            "index %d at %.3f s. Without the leader, no majority of the %d servers stores the "
-            "entry: a crash could lose it. The log is persistent state: a leader saves an entry "
-            "before it counts itself (Figure 2; section 5.3)",
-            claim, majority.leader, term, unsaved.index, Seconds(unsaved.given), servers_.count));
+        absl::StrFormat("%s, but n%d, the leader of term %d, has saved nothing since Start() gave "
+                        "the entry index %d at %.3f s",
+                        claim, majority.leader, term, unsaved.index, Seconds(unsaved.given)),
+        {.advice = absl::StrFormat("Without the leader, no majority of the %d servers stores the "
+                                   "entry: a crash could lose it.",
+                                   servers_.count),
+         .citation = "The log is persistent state: a leader saves an entry before it counts itself "
+                     "(Figure 2; section 5.3)."});
   }
   // The rule goes by the server's own word. The explanation goes by the leader's log, if that is known.
   const bool is_called_old = entry_term > 0 && entry_term < newest_leader_;
   const int64_t logged_term = leader_term == newest_leader_ ? logs_.TermOfNewestLeaderAt(index) : 0;
   const bool is_old = is_called_old || (logged_term > 0 && logged_term < leader_term);
-  std::string known = DescribeReplies(leader_term, index);
+  const std::string known = DescribeReplies(leader_term, index);
+  std::string terms;
   const bool is_misreported = entry_term > 0 && entry_term != logged_term;
   if (logged_term > 0 && (is_old || is_misreported)) {
-    known += absl::StrFormat(". The leader's entry at that index has term %d", logged_term);
+    terms = absl::StrFormat("The leader's entry at that index has term %d", logged_term);
     if (is_misreported)
-      known += absl::StrFormat(", although your ApplyMsg says term %d", entry_term);
+      terms += absl::StrFormat(", although your ApplyMsg says term %d", entry_term);
+    terms += ".";
   }
   const char* const rule =
       is_old
           ? kOwnTermRule
           : "A leader commits an entry from its own term that a majority stores, and all entries "
             "before it. A successful reply counts only for the entries and the term of its "
-            "request, and a rejection never counts (Figure 2, Rules for Leaders, rules 3 and 4)";
-  FailWithHint(
-      is_called_old ? raft_rules::kCommitOwnTerm : raft_rules::kCommitMajority, {},
-      absl::StrFormat("%s, but no leader can have committed it: %s. %s", claim, known, rule),
-      is_old == is_called_old ? "" : sim::GuessFor(raft_rules::kCommitOwnTerm));
+            "request, and a rejection never counts (Figure 2, Rules for Leaders, rules 3 and 4).";
+  FailWithHint(is_called_old ? raft_rules::kCommitOwnTerm : raft_rules::kCommitMajority, {},
+               absl::StrFormat("%s, but no leader can have committed it: %s", claim, known),
+               {.advice = terms, .citation = rule},
+               is_old == is_called_old ? "" : sim::GuessFor(raft_rules::kCommitOwnTerm));
 }
 
 // ---- Followers. ----
@@ -250,8 +253,9 @@ void CommitOracle::CheckMayApply(NodeId node, int64_t index, Moment now) const {
     return FailForMessage(
         raft_rules::kCommitOwnTerm, {},
         absl::StrFormat("n%d applied index %d at %.3f s as leader of term %d, before a majority "
-                        "had acknowledged an entry from that term at or after this index. %s",
-                        node, index, Seconds(now), follower.led_term, kOwnTermRule));
+                        "had acknowledged an entry from that term at or after this index",
+                        node, index, Seconds(now), follower.led_term),
+        {.citation = kOwnTermRule});
   }
   const std::string last =
       follower.at.event == 0
@@ -262,11 +266,11 @@ void CommitOracle::CheckMayApply(NodeId node, int64_t index, Moment now) const {
                 Seconds(follower.at), follower.leader, follower.leader_commit, follower.through);
   FailForMessage(
       raft_rules::kFollowerCommit, {follower.at},
-      absl::StrFormat(
-          "n%d applied index %d at %.3f s, but cannot know that it is committed: %s. A follower's "
-          "commit index is min(leaderCommit, index of last new entry): later entries in its log "
-          "may differ from the leader's (Figure 2, AppendEntries, rule 5)",
-          node, index, Seconds(now), last));
+      absl::StrFormat("n%d applied index %d at %.3f s, but cannot know that it is committed: %s",
+                      node, index, Seconds(now), last),
+      {.citation =
+           "A follower's commit index is min(leaderCommit, index of last new entry): later entries "
+           "in its log may differ from the leader's (Figure 2, AppendEntries, rule 5)."});
 }
 
 }  // namespace tests

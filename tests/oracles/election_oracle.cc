@@ -5,6 +5,7 @@
 #include <iterator>
 #include <vector>
 
+#include "absl/strings/str_cat.h"
 #include "absl/strings/str_format.h"
 #include "sim/check.h"
 #include "sim/world/excuses.h"
@@ -53,24 +54,25 @@ void ElectionOracle::CheckVotesOnce(int64_t term, NodeId voter, NodeId candidate
   if (is_old_term) {
     return FailForMessage(
         raft_rules::kOldTerm, {first.at},
-        absl::StrFormat(
-            "n%d voted for n%d in term %d at %.3f s. Now, at %.3f s, it is in a later term, but "
-            "grants n%d a vote in that old term (Figure 2, RequestVote, rule 1)",
-            voter, first.candidate, term, Seconds(first.at), Seconds(now), candidate));
+        absl::StrFormat("n%d voted for n%d in term %d at %.3f s", voter, first.candidate, term,
+                        Seconds(first.at)),
+        {.advice = absl::StrFormat("Now, at %.3f s, it is in a later term, but grants n%d a vote "
+                                   "in that old term (Figure 2, RequestVote, rule 1).",
+                                   Seconds(now), candidate)});
   }
   const bool restarted = first.life != life;
   // The winner's majority still stands, so this vote cannot make a second leader.
   const bool is_harmless = LeaderOf(term).value_or(first.candidate) != first.candidate;
   const sim::Rule& rule = is_harmless ? raft_rules::kVoteAfterElection : raft_rules::kOneVote;
-  FailForMessage(
-      restarted ? raft_rules::kSaveVote : rule, {first.at},
-      absl::StrFormat(
-          "n%d voted twice in term %d: for n%d at %.3f s, and %snow, at %.3f s, for n%d. Each "
-          "server votes for at most one candidate in a given term (section 5.2)%s",
-          voter, term, first.candidate, Seconds(first.at), restarted ? "after a restart " : "",
-          Seconds(now), candidate,
-          restarted ? "; votedFor is persistent state, saved before replying (Figure 2)"
-                    : "; votedFor is reset only in a new term"));
+  FailForMessage(restarted ? raft_rules::kSaveVote : rule, {first.at},
+                 absl::StrFormat(
+                     "n%d voted twice in term %d: for n%d at %.3f s, and %snow, at %.3f s, for n%d",
+                     voter, term, first.candidate, Seconds(first.at),
+                     restarted ? "after a restart " : "", Seconds(now), candidate),
+                 {.citation = absl::StrCat(
+                      "Each server votes for at most one candidate in a given term (section 5.2); ",
+                      restarted ? "votedFor is persistent state, saved before replying (Figure 2)."
+                                : "votedFor is reset only in a new term.")});
 }
 
 bool ElectionOracle::Led(const labrpc::Call& call, int64_t term, Moment now) {
@@ -80,12 +82,12 @@ bool ElectionOracle::Led(const labrpc::Call& call, int64_t term, Moment now) {
   if (!IsCandidateOf(term, leader) && !members_.MayBeAlone(leader)) {
     const auto ballot = ballots_.find({leader, term});
     if (ballot != ballots_.end() && ballot->second.candidate == leader) {
-      FailForMessage(
-          raft_rules::kSaveTerm, {ballot->second.at},
-          absl::StrFormat("n%d started an election in term %d at %.3f s, and leads the same term "
-                          "after its restart, at %.3f s. A server restarts as a follower, with the "
-                          "currentTerm that it saved (Figure 2, persistent state)",
-                          leader, term, Seconds(ballot->second.at), Seconds(now)));
+      FailForMessage(raft_rules::kSaveTerm, {ballot->second.at},
+                     absl::StrFormat("n%d started an election in term %d at %.3f s, and leads the "
+                                     "same term after its restart, at %.3f s",
+                                     leader, term, Seconds(ballot->second.at), Seconds(now)),
+                     {.citation = "A server restarts as a follower, with the currentTerm that it "
+                                  "saved (Figure 2, persistent state)."});
     } else if (!further_votes_.contains({leader, term, leader})) {
       FailForMessage(
           raft_rules::kLeadOwnTerm, {news_[leader].term == term ? news_[leader].at : Moment()},
@@ -97,10 +99,10 @@ bool ElectionOracle::Led(const labrpc::Call& call, int64_t term, Moment now) {
   if (first != leader) {
     FailForMessage(
         raft_rules::kOneLeader, {since},
-        absl::StrFormat(
-            "two leaders in term %d: n%d since %.3f s, and now, at %.3f s, n%d. Election Safety "
-            "(Figure 3): at most one leader can be elected in a given term",
-            term, first, Seconds(since), Seconds(now), leader));
+        absl::StrFormat("two leaders in term %d: n%d since %.3f s, and now, at %.3f s, n%d", term,
+                        first, Seconds(since), Seconds(now), leader),
+        {.citation =
+             "Election Safety (Figure 3): at most one leader can be elected in a given term."});
   }
   if (inserted) CheckElected(term, leader, "acts as leader of", now);
   return inserted;
@@ -129,10 +131,10 @@ void ElectionOracle::CheckElected(int64_t term, NodeId node, const char* what, M
   sim::Enforce(raft_rules::kHoldsElections);
   FailForMessage(
       ballots_.empty() ? raft_rules::kHoldsElections : raft_rules::kMajorityVote, {},
-      absl::StrFormat(
-          "n%d %s term %d, but at most %d of the %d %s, itself included, had voted for it in that "
-          "term by %.3f s%s; a candidate becomes leader with the votes of a majority (section 5.2)",
-          node, what, term, share.present, share.all, share.noun, Seconds(now), others));
+      absl::StrFormat("n%d %s term %d, but at most %d of the %d %s, itself included, had voted for "
+                      "it in that term by %.3f s%s",
+                      node, what, term, share.present, share.all, share.noun, Seconds(now), others),
+      {.citation = "A candidate becomes leader with the votes of a majority (section 5.2)."});
 }
 
 void ElectionOracle::Heard(const labrpc::Call& call, int64_t term, const char* what, Moment now) {

@@ -94,10 +94,10 @@ void LogOracle::CheckEntry(NodeId leader, Position position, int64_t previous_te
   if (entry.term < previous_term) {
     FailForMessage(
         raft_rules::kLogMatching, {},
-        absl::StrFormat("n%d sent entry %d of term %d at %.3f s, right after an entry of term %d. "
-                        "Terms in a log never decrease: a leader's entry replaces a conflicting "
-                        "entry and all that follow it (Figure 2, AppendEntries, rule 3)",
-                        leader, position.index, entry.term, Seconds(now), previous_term));
+        absl::StrFormat("n%d sent entry %d of term %d at %.3f s, right after an entry of term %d",
+                        leader, position.index, entry.term, Seconds(now), previous_term),
+        {.citation = "Terms in a log never decrease: a leader's entry replaces a conflicting entry "
+                     "and all that follow it (Figure 2, AppendEntries, rule 3)."});
   }
   const auto [it, inserted] = entries_.try_emplace(position);
   Entry& first = it->second;
@@ -108,21 +108,22 @@ void LogOracle::CheckEntry(NodeId leader, Position position, int64_t previous_te
   if (first.command != entry.command) {
     FailForMessage(raft_rules::kLogMatching, {first.at},
                    absl::StrFormat("entry %d of term %d is %s in n%d's log, sent at %.3f s, but %s "
-                                   "in n%d's log, sent at %.3f s. Log Matching (section 5.3): "
-                                   "entries with the same index and term store the same command",
+                                   "in n%d's log, sent at %.3f s",
                                    position.index, position.term, first.shown, first.by,
-                                   Seconds(first.at), entry.shown, leader, Seconds(now)));
+                                   Seconds(first.at), entry.shown, leader, Seconds(now)),
+                   {.citation = "Log Matching (section 5.3): entries with the same index and term "
+                                "store the same command."});
   }
   if (first.previous_term != previous_term) {
     FailForMessage(
         raft_rules::kLogMatching, {first.at},
         absl::StrFormat("entry %d of term %d follows entry %d of term %d in n%d's log, sent at "
-                        "%.3f s, but follows entry %d of term %d in n%d's log, sent at %.3f s. Log "
-                        "Matching (Figure 3): if two logs contain an entry with the same index and "
-                        "term, they are identical in all entries up through it",
+                        "%.3f s, but follows entry %d of term %d in n%d's log, sent at %.3f s",
                         position.index, position.term, position.index - 1, first.previous_term,
                         first.by, Seconds(first.at), position.index - 1, previous_term, leader,
-                        Seconds(now)));
+                        Seconds(now)),
+        {.citation = "Log Matching (Figure 3): if two logs contain an entry with the same index "
+                     "and term, they are identical in all entries up through it."});
   }
 }
 
@@ -156,10 +157,10 @@ void LogOracle::FailAppendOnly(NodeId leader, int64_t leader_term, const KnownTe
     earlier += ", an entry that comes after " + InWords({claim.entry.index, known.term});
   }
   FailWithHint(raft_rules::kAppendOnly, {known.source.at},
-               absl::StrFormat(
-                   "n%d, the leader of term %d, contradicts itself: %s, but %s. Leader Append-Only "
-                   "(Figure 3): a leader never overwrites or deletes entries in its log",
-                   leader, leader_term, earlier, Describe(claim)),
+               absl::StrFormat("n%d, the leader of term %d, contradicts itself: %s, but %s", leader,
+                               leader_term, earlier, Describe(claim)),
+               {.citation = "Leader Append-Only (Figure 3): a leader never overwrites or deletes "
+                            "entries in its log."},
                known.source.rpc == kInVoteRequest ? raft_guesses::kFalseLogEnd.Text() : "");
 }
 
@@ -170,12 +171,12 @@ void LogOracle::FailCompleteness(NodeId leader, int64_t leader_term, int64_t ind
       raft_rules::kLeaderCompleteness, {committed.at, claim.at},
       absl::StrFormat(
           "n%d leads term %d at %.3f s without the committed entry at index %d%s, which was "
-          "committed by the leader of term %d at the latest and which n%d applied at %.3f s: %s. "
-          "Leader Completeness (Figure 3): an entry committed in a given term is in the logs of "
-          "the leaders of all later terms",
+          "committed by the leader of term %d at the latest and which n%d applied at %.3f s: %s",
           leader, leader_term, Seconds(now), index,
           committed.term > 0 ? absl::StrFormat(" (term %d)", committed.term) : "",
-          committed.by_term, committed.first_by, Seconds(committed.at), Describe(claim)));
+          committed.by_term, committed.first_by, Seconds(committed.at), Describe(claim)),
+      {.citation = "Leader Completeness (Figure 3): an entry committed in a given term is in the "
+                   "logs of the leaders of all later terms."});
 }
 
 void LogOracle::Committed(NodeId first_by, int64_t index, int64_t term, Moment now) {

@@ -177,42 +177,38 @@ void MembersOracle::CheckChange(int64_t term, const Reign& reign, const Change& 
     const bool is_joint =
         (IsJoint(before) || IsJoint(members)) && !sim::IsOfLaterStage(raft_rules::kJointPhase);
     return FailForMessage(
-        is_joint ? raft_rules::kJointPhase : raft_rules::kOneVoter, {},
-        absl::StrFormat("%s. %s", what,
-                        is_joint ? "A joint phase includes the previous voters and the new ones, "
-                                   "and ends with only the new ones (section 6 of the paper)"
-                                 : "An entry adds or removes one voter, but never the last one. "
-                                   "Only then do the majorities before and after the change have a "
-                                   "server in common (section 4.1 of the dissertation)"));
+        is_joint ? raft_rules::kJointPhase : raft_rules::kOneVoter, {}, what,
+        {.citation = is_joint ? "A joint phase includes the previous voters and the new ones, and "
+                                "ends with only the new ones (section 6 of the paper)."
+                              : "An entry adds or removes one voter, but never the last one. Only "
+                                "then do the majorities before and after the change have a server "
+                                "in common (section 4.1 of the dissertation)."});
   }
   if (kind == Kind::kJointEnds) {
     if (MayHaveCommitted(before, index)) return;
-    return FailForMessage(
-        raft_rules::kJointPhase, {last->at},
-        absl::StrFormat("%s, but the joint phase cannot be committed yet. It ends only "
-                        "when majorities of both the old and the new voters have its "
-                        "entry (section 6 of the paper)",
-                        what));
+    return FailForMessage(raft_rules::kJointPhase, {last->at},
+                          absl::StrFormat("%s, but the joint phase cannot be committed yet", what),
+                          {.citation = "It ends only when majorities of both the old and the new "
+                                       "voters have its entry (section 6 of the paper)."});
   }
   // The voters may have changed within a gap, and not at the entry that follows it.
   if (last->index > 0 && !last->follows_gap && !MayCommit(reign, last->index)) {
     return FailForMessage(
         raft_rules::kOneChange, {last->at},
-        absl::StrFormat(
-            "%s, but the previous change, at index %d, cannot be committed yet. A leader starts a "
-            "change only after the previous one is committed (section 4.1 of the dissertation)",
-            what, last->index));
+        absl::StrFormat("%s, but the previous change, at index %d, cannot be committed yet", what,
+                        last->index),
+        {.citation = "A leader starts a change only after the previous one is committed (section "
+                     "4.1 of the dissertation)."});
   }
   const int64_t begin = reign.begin > 0 && reign.begin < index ? reign.begin : index - 1;
   // A joint phase needs a majority of the members before it, so other changes cannot hurt it.
   if (last->index > 0 || kind == Kind::kJointBegins || MayCommit(reign, begin)) return;
   FailForMessage(
       raft_rules::kOwnTermFirst, {},
-      absl::StrFormat(
-          "%s, but cannot have committed an entry from its own term yet. Another leader may have "
-          "begun a change that this one does not know about, and the majorities of both changes "
-          "need not overlap. So a leader first commits an entry from its term",
-          what));
+      absl::StrFormat("%s, but cannot have committed an entry from its own term yet", what),
+      {.advice = "Another leader may have begun a change that this one does not know about, and "
+                 "the majorities of both changes need not overlap. So a leader first commits an "
+                 "entry from its term."});
 }
 
 void MembersOracle::Sent(NodeId leader, const SeenSnapshot& snapshot,
@@ -221,20 +217,18 @@ void MembersOracle::Sent(NodeId leader, const SeenSnapshot& snapshot,
       absl::StrFormat("n%d sent a snapshot through index %d in term %d at %.3f s", leader,
                       snapshot.last_included_index, snapshot.term, Seconds(now));
   if (!members.has_value()) {
-    return FailForMessage(
-        raft_rules::kSnapshotMembers, {},
-        absl::StrFormat("%s, but `data` does not begin with the members. A snapshot "
-                        "contains the members as of its last index (section 7 of the "
-                        "paper; raft/members.h)",
-                        what));
+    return FailForMessage(raft_rules::kSnapshotMembers, {},
+                          absl::StrFormat("%s, but `data` does not begin with the members", what),
+                          {.citation = "A snapshot contains the members as of its last index "
+                                       "(section 7 of the paper; raft/members.h)."});
   }
   const std::optional<Members> right =
       MembersAt({snapshot.last_included_index, snapshot.last_included_term});
   if (!right.has_value() || *right == *members) return;
   FailForMessage(raft_rules::kSnapshotMembers, {},
-                 absl::StrFormat("%s with the members %s, but as of this index they are %s. Later "
-                                 "changes may not be committed (section 7 of the paper)",
-                                 what, raft::ToString(*members), raft::ToString(*right)));
+                 absl::StrFormat("%s with the members %s, but as of this index they are %s", what,
+                                 raft::ToString(*members), raft::ToString(*right)),
+                 {.citation = "Later changes may not be committed (section 7 of the paper)."});
 }
 
 void MembersOracle::AskedToChange(NodeId node, ChangeOfMembers step) {
@@ -374,17 +368,16 @@ void MembersOracle::FailCommitted(const std::string& claim, int64_t index) const
   if (is_joint && !sim::IsOfLaterStage(raft_rules::kJointPhase)) {
     return FailForMessage(
         raft_rules::kJointPhase, {},
-        absl::StrFormat("%s, but no leader can have committed it: %s. A joint phase needs a "
-                        "majority of the old voters and a majority of the new voters (section 6 "
-                        "of the paper)",
-                        claim, known));
+        absl::StrFormat("%s, but no leader can have committed it: %s", claim, known),
+        {.citation = "A joint phase needs a majority of the old voters and a majority of the new "
+                     "voters (section 6 of the paper)."});
   }
   FailForMessage(
       raft_rules::kVotersCommit, {},
-      absl::StrFormat("%s, but no leader can have committed it: %s. A majority of the latest "
-                      "members in the leader's log is needed. Only voters count, and the leader "
-                      "only if it is one (sections 4.1 and 4.2.2 of the dissertation)",
-                      claim, known));
+      absl::StrFormat("%s, but no leader can have committed it: %s", claim, known),
+      {.advice =
+           "A majority of the latest members in the leader's log is needed. Only voters count, and "
+           "the leader only if it is one (sections 4.1 and 4.2.2 of the dissertation)."});
 }
 
 }  // namespace tests

@@ -242,11 +242,11 @@ void MessageOracles::VoteGranted(const Call& call, const Request& request, Momen
   if (request.term.term > vote.term) {
     FailForMessage(
         raft_rules::kOldTerm, {request.term.at},
-        absl::StrFormat(
-            "n%d granted n%d its vote in term %d at %.3f s, but %s term %d at %.3f s; a vote "
-            "belongs to the voter's current term (Figure 2, RequestVote, rule 1)",
-            call.to, call.from, vote.term, Seconds(now), request.term.how, request.term.term,
-            Seconds(request.term.at)));
+        absl::StrFormat("n%d granted n%d its vote in term %d at %.3f s, but %s term %d at %.3f s",
+                        call.to, call.from, vote.term, Seconds(now), request.term.how,
+                        request.term.term, Seconds(request.term.at)),
+        {.citation =
+             "A vote belongs to the voter's current term (Figure 2, RequestVote, rule 1)."});
   }
   const bool is_old_term = reader_.VoteReply(call.reply).term > vote.term;
   const Moment asked = elections_.Granted(call.to, call.from, vote.term, now, is_old_term);
@@ -270,11 +270,11 @@ std::shared_ptr<const SeenAppend> MessageOracles::AppendOf(const Call& call) {
       known != sent_.end() ? known->second : reader_.Append(call.args);
   if (append->HasSaneIndices()) return append;
   Fail(raft_rules::kMessageFields,
-       absl::StrFormat(
-           "n%d sent AppendEntries with prevLogIndex %d in term %d at %.3f s; log indices begin "
-           "with 1, and prevLogIndex is 0 before the first entry (Figure 2)",
-           call.from, append->prev_log_index, append->term,
-           static_cast<double>(call.sent_at) / 1e9));
+       absl::StrFormat("n%d sent AppendEntries with prevLogIndex %d in term %d at %.3f s",
+                       call.from, append->prev_log_index, append->term,
+                       static_cast<double>(call.sent_at) / 1e9),
+       {.citation =
+            "Log indices begin with 1, and prevLogIndex is 0 before the first entry (Figure 2)."});
 }
 
 void MessageOracles::AppendRequestLeft(const Call& call, Moment now) {
@@ -308,10 +308,11 @@ void MessageOracles::AppendReplyLeft(const Call& call, const Request& request, M
     FailForMessage(
         raft_rules::kOldTerm, {request.term.at},
         absl::StrFormat(
-            "n%d accepted AppendEntries from n%d for term %d at %.3f s, but %s term %d at %.3f s; "
-            "a server rejects a leader from an older term (Figure 2, AppendEntries, rule 1)",
+            "n%d accepted AppendEntries from n%d for term %d at %.3f s, but %s term %d at %.3f s",
             call.to, call.from, append.term, Seconds(now), request.term.how, request.term.term,
-            Seconds(request.term.at)));
+            Seconds(request.term.at)),
+        {.citation =
+             "A server rejects a leader from an older term (Figure 2, AppendEntries, rule 1)."});
   }
   // A leader that learns of a newer term ignores the rest of the reply.
   if (reply.term > append.term) return;

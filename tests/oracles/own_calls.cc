@@ -13,10 +13,10 @@ namespace {
 void FailForOwnCall(sim::NodeId leader, const std::string& method, const std::string& evidence) {
   sim::FailUnlessExcused(
       raft_rules::kNoOwnHeartbeat,
-      absl::StrFormat("the leader n%d uses %s in place of AppendEntries: %s. In this lab, "
-                      "heartbeats, entries and the commit index must be sent in AppendEntries "
-                      "(Figure 2), because the tests cannot read a custom RPC",
-                      leader, method, evidence));
+      absl::StrFormat("the leader n%d uses %s in place of AppendEntries: %s", leader, method,
+                      evidence),
+      {.citation = "In this lab, heartbeats, entries and the commit index must be sent in "
+                   "AppendEntries (Figure 2), because the tests cannot read a custom RPC."});
 }
 
 }  // namespace

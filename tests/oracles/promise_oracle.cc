@@ -130,12 +130,13 @@ void PromiseOracle::Campaigned(NodeId candidate, const SeenVote& vote, Moment no
     if (!holds) {
       FailForMessage(
           raft_rules::kKeepEntries, {promise->at},
-          absl::StrFormat(
-              "n%d %s, and now, at %.3f s, asks for votes in term %d with a log that ends at index "
-              "%d of term %d. Either the request is wrong, or it lost or never stored these "
-              "entries. Only a conflict with a leader's entry removes entries (Figure 2, "
-              "AppendEntries, rule 3), and entries are persistent",
-              candidate, Describe(*promise), Seconds(now), vote.term, end.index, end.term));
+          absl::StrFormat("n%d %s, and now, at %.3f s, asks for votes in term %d with a log that "
+                          "ends at index %d of term %d",
+                          candidate, Describe(*promise), Seconds(now), vote.term, end.index,
+                          end.term),
+          {.citation = "Either the request is wrong, or it lost or never stored these entries. "
+                       "Only a conflict with a leader's entry removes entries (Figure 2, "
+                       "AppendEntries, rule 3), and entries are persistent."});
     }
   }
   if (end.index < 1 || end.index > kLargestIndex) return;
@@ -161,13 +162,14 @@ void PromiseOracle::Granted(NodeId voter, NodeId candidate, const SeenVote& vote
   }
   FailForMessage(
       raft_rules::kUpToDate, {promise->at},
-      absl::StrFormat(
-          "n%d granted n%d its vote in term %d at %.3f s, though the candidate's %s, and the voter "
-          "must have an entry of term %d (index %d). The voter %s. A server votes only for a "
-          "candidate with a log at least as up-to-date as its own: the later last term wins, and "
-          "with equal terms the longer log (section 5.4.1)",
-          voter, candidate, vote.term, Seconds(now), DescribeLogEnd(vote), promise->end.term,
-          promise->end.index, Describe(*promise)));
+      absl::StrFormat("n%d granted n%d its vote in term %d at %.3f s, though the candidate's %s, "
+                      "and the voter must have an entry of term %d (index %d)",
+                      voter, candidate, vote.term, Seconds(now), DescribeLogEnd(vote),
+                      promise->end.term, promise->end.index),
+      {.advice = absl::StrFormat("The voter %s.", Describe(*promise)),
+       .citation =
+           "A server votes only for a candidate with a log at least as up-to-date as its own: the "
+           "later last term wins, and with equal terms the longer log (section 5.4.1)."});
 }
 
 void PromiseOracle::WouldVote(NodeId voter, NodeId candidate, const SeenVote& question,
@@ -181,11 +183,12 @@ void PromiseOracle::WouldVote(NodeId voter, NodeId candidate, const SeenVote& qu
   FailForMessage(
       raft_rules::kUpToDate, {promise->at},
       absl::StrFormat("n%d granted a PreVote from n%d for term %d at %.3f s, though the "
-                      "candidate's %s, and the voter must have an entry of term %d (index %d). The "
-                      "voter %s. Grant a PreVote only if the server would really vote for the "
-                      "candidate, so compare the logs here too (section 5.4.1)",
+                      "candidate's %s, and the voter must have an entry of term %d (index %d)",
                       voter, candidate, question.term, Seconds(now), DescribeLogEnd(question),
-                      promise->end.term, promise->end.index, Describe(*promise)));
+                      promise->end.term, promise->end.index),
+      {.advice = absl::StrFormat("The voter %s.", Describe(*promise)),
+       .citation = "Grant a PreVote only if the server would really vote for the candidate, so "
+                   "compare the logs here too (section 5.4.1)."});
 }
 
 // An entry can come into a log in three ways. A leader sent it, a snapshot covers it, or the server
@@ -217,13 +220,13 @@ bool PromiseOracle::Acknowledged(NodeId node, NodeId leader, const SeenAppend& a
   if (!held) {
     FailForMessage(
         raft_rules::kPreviousEntry, {},
-        absl::StrFormat(
-            "n%d accepted AppendEntries from n%d, with prevLogIndex %d and prevLogTerm %d, in term "
-            "%d at %.3f s, but cannot hold entry %d of term %d: no AppendEntries delivered it, and "
-            "no snapshot covers it. A follower rejects the request unless its log has an entry at "
-            "prevLogIndex with the term prevLogTerm (Figure 2, AppendEntries, rule 2)",
-            node, leader, previous.index, previous.term, append.term, Seconds(now), previous.index,
-            previous.term));
+        absl::StrFormat("n%d accepted AppendEntries from n%d, with prevLogIndex %d and prevLogTerm "
+                        "%d, in term %d at %.3f s, but cannot hold entry %d of term %d: no "
+                        "AppendEntries delivered it, and no snapshot covers it",
+                        node, leader, previous.index, previous.term, append.term, Seconds(now),
+                        previous.index, previous.term),
+        {.citation = "A follower rejects the request unless its log has an entry at prevLogIndex "
+                     "with the term prevLogTerm (Figure 2, AppendEntries, rule 2)."});
   }
   const Position end{append.through(), append.last_term()};
   const std::optional<Moment> since = CanHoldSince(node, end);
@@ -232,10 +235,10 @@ bool PromiseOracle::Acknowledged(NodeId node, NodeId leader, const SeenAppend& a
         raft_rules::kSaveEntries, {*since},
         absl::StrFormat("n%d acknowledged entries through index %d of term %d to n%d in term %d at "
                         "%.3f s, and has saved nothing since that entry first reached it at %.3f "
-                        "s, but a success promises all entries of its request. The log is "
-                        "persistent state, saved before replying (Figure 2)",
+                        "s, but a success promises all entries of its request",
                         node, end.index, end.term, leader, append.term, Seconds(now),
-                        Seconds(*since)));
+                        Seconds(*since)),
+        {.citation = "The log is persistent state, saved before replying (Figure 2)."});
   }
   Promised(node, {.kind = Promise::Kind::kAcknowledged,
                   .end = end,
@@ -265,12 +268,12 @@ void PromiseOracle::Refused(NodeId node, NodeId leader, const SeenAppend& append
   }
   FailForMessage(
       raft_rules::kKeepEntries, {promise.at},
-      absl::StrFormat("n%d %s, and now, at %.3f s, rejects prevLogIndex %d (term %d) from n%d in "
-                      "term %d. Either its check of this entry is wrong, or it lost or never "
-                      "stored the entry. Only a conflict with a leader's entry removes entries "
-                      "(Figure 2, AppendEntries, rule 3), and entries are persistent",
-                      node, Describe(promise), Seconds(now), index, append.prev_log_term, leader,
-                      append.term));
+      absl::StrFormat(
+          "n%d %s, and now, at %.3f s, rejects prevLogIndex %d (term %d) from n%d in term %d", node,
+          Describe(promise), Seconds(now), index, append.prev_log_term, leader, append.term),
+      {.citation = "Either its check of this entry is wrong, or it lost or never stored the entry. "
+                   "Only a conflict with a leader's entry removes entries (Figure 2, "
+                   "AppendEntries, rule 3), and entries are persistent."});
 }
 
 }  // namespace tests

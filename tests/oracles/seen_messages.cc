@@ -113,8 +113,9 @@ Moment MomentNow(sim::World& world, uint64_t event) {
 namespace {
 
 sim::Failure ContradictionOf(const sim::Rule& rule, std::initializer_list<Moment> earlier,
-                             std::string message) {
-  sim::Failure failure = sim::FailureOf(rule, std::move(message) + CaveatOnAddedField(rule));
+                             std::string message, sim::Explanation explanation) {
+  sim::Failure failure = sim::FailureOf(rule, std::move(message), std::move(explanation));
+  failure.explanation.Advise(CaveatOnAddedField(rule));
   for (const Moment& moment : earlier) failure.lines.push_back(moment.line);
   failure.lines.push_back(MomentNow(sim::World::Current(), 0).line);
   return failure;
@@ -123,27 +124,28 @@ sim::Failure ContradictionOf(const sim::Rule& rule, std::initializer_list<Moment
 }  // namespace
 
 void FailForMessage(const sim::Rule& rule, std::initializer_list<Moment> earlier,
-                    std::string message) {
-  FailWithHint(rule, earlier, std::move(message), /*hint=*/"");
+                    std::string message, sim::Explanation explanation) {
+  FailWithHint(rule, earlier, std::move(message), std::move(explanation), /*hint=*/"");
 }
 
 void FailWithHint(const sim::Rule& rule, std::initializer_list<Moment> earlier, std::string message,
-                  std::string_view hint) {
+                  sim::Explanation explanation, std::string_view hint) {
   if (sim::World::Current().options().variation.only_symptoms) throw SilentFailure();
-  if (sim::Excuse(rule, message)) return;
-  sim::Failure failure = ContradictionOf(rule, earlier, std::move(message));
+  if (sim::Excuse(rule, explanation.After(message))) return;
+  sim::Failure failure = ContradictionOf(rule, earlier, std::move(message), std::move(explanation));
   failure.diagnosis.step = hint;
   sim::Fail(std::move(failure));
 }
 
 void ReportBreach(const sim::Rule& rule, std::initializer_list<Moment> earlier, std::string message,
-                  int64_t index) {
-  if (!sim::Excuse(rule, message)) FailSafety(rule, earlier, std::move(message), index);
+                  sim::Explanation explanation, int64_t index) {
+  if (!sim::Excuse(rule, explanation.After(message)))
+    FailSafety(rule, earlier, std::move(message), std::move(explanation), index);
 }
 
 void FailSafety(const sim::Rule& rule, std::initializer_list<Moment> earlier, std::string message,
-                int64_t index) {
-  sim::Failure failure = ContradictionOf(rule, earlier, std::move(message));
+                sim::Explanation explanation, int64_t index) {
+  sim::Failure failure = ContradictionOf(rule, earlier, std::move(message), std::move(explanation));
   failure.index = index;
   sim::Fail(std::move(failure));
 }
@@ -161,9 +163,9 @@ Message MessageReader::Read(Kind& kind, std::string_view bytes) {
     if (changes.ok() && !changes->missing.empty()) {
       sim::Fail(
           raft_rules::kMessageFields,
-          absl::StrFormat("%s has no field %s. Keep the field names and types of raft/messages.h "
-                          "(Figures 2 and 13): the tests use them to check the rules",
-                          kind.name, absl::StrJoin(changes->missing, ", ")));
+          absl::StrFormat("%s has no field %s", kind.name, absl::StrJoin(changes->missing, ", ")),
+          {.advice = "Keep the field names and types of raft/messages.h (Figures 2 and 13): the "
+                     "tests use them to check the rules."});
     }
     if (changes.ok() && !changes->added.empty() && !kind.may_have_more) {
       for (const std::string& field : changes->added) NoteAddedField(kind.name, field);
@@ -181,8 +183,8 @@ Message MessageReader::Read(Kind& kind, std::string_view bytes) {
   absl::StatusOr<Message> message = labgob::Decode<Message>(bytes);
   if (message.ok()) return *std::move(message);
   sim::Fail(raft_rules::kMessageFields,
-            absl::StrFormat("%s cannot be read: %s. Keep the field types of raft/messages.h",
-                            kind.name, message.status().message()));
+            absl::StrFormat("%s cannot be read: %s", kind.name, message.status().message()),
+            {.advice = "Keep the field types of raft/messages.h."});
 }
 
 SeenVote MessageReader::Vote(std::string_view args) {
@@ -208,10 +210,9 @@ std::shared_ptr<const SeenAppend> MessageReader::Append(std::string_view args) {
   for (const seen::LogEntry& sent : read.entries) {
     if (sent.term < 1) {
       sim::Fail(raft_rules::kMessageFields,
-                absl::StrFormat(
-                    "AppendEntriesArgs carries an entry of term %d; an entry has the term in which "
-                    "a leader accepted it, and the first election is for term 1 (Figure 2)",
-                    sent.term));
+                absl::StrFormat("AppendEntriesArgs carries an entry of term %d", sent.term),
+                {.citation = "An entry has the term in which a leader accepted it, and the first "
+                             "election is for term 1 (Figure 2)."});
     }
     append->entries.push_back({.term = sent.term,
                                .command = std::hash<std::string>()(sent.command),

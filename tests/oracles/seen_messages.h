@@ -17,6 +17,7 @@
 #include <vector>
 
 #include "raft/members.h"
+#include "sim/failure.h"
 #include "sim/world/world.h"
 
 namespace tests {
@@ -35,16 +36,17 @@ Moment MomentNow(sim::World& world, uint64_t event);
 // Fails the run for a broken rule. The picture of the run marks the current event, and the earlier
 // ones that it contradicts.
 [[noreturn]] void FailSafety(const sim::Rule& rule, std::initializer_list<Moment> earlier,
-                             std::string message, int64_t index = 0);
+                             std::string message, sim::Explanation explanation = {},
+                             int64_t index = 0);
 // The same, but returns if the rule is excused (sim/world/excuses.h).
 void ReportBreach(const sim::Rule& rule, std::initializer_list<Moment> earlier, std::string message,
-                  int64_t index = 0);
+                  sim::Explanation explanation = {}, int64_t index = 0);
 // ReportBreach for a rule about messages. Throws SilentFailure if the run looks only for symptoms.
 void FailForMessage(const sim::Rule& rule, std::initializer_list<Moment> earlier,
-                    std::string message);
+                    std::string message, sim::Explanation explanation = {});
 // The same for an oracle that knows the likely cause better than the rule's guess does.
 void FailWithHint(const sim::Rule& rule, std::initializer_list<Moment> earlier, std::string message,
-                  std::string_view hint);
+                  sim::Explanation explanation, std::string_view hint);
 // Ends all checks of messages in this run.
 struct SilentFailure {};
 

@@ -106,30 +106,32 @@ void SteadyOracle::PreVoteAnswered(const Call& call, Moment now) {
   if (reply.term > heard_of_[call.to] && !members_.MayBeAlone(call.to)) {
     FailForMessage(
         raft_rules::kPreVoteKeepsTerm, {},
-        absl::StrFormat(
-            "n%d replied to a PreVote from n%d for term %d with term %d at %.3f s. No other "
-            "message has told it of that term, and it cannot have started the term itself. A "
-            "PreVote does not change the receiver's term (section 9.6 of the dissertation)",
-            call.to, call.from, question.term, reply.term, Seconds(now)));
+        absl::StrFormat("n%d replied to a PreVote from n%d for term %d with term %d at %.3f s",
+                        call.to, call.from, question.term, reply.term, Seconds(now)),
+        {.advice = "No other message has told it of that term, and it cannot have started the term "
+                   "itself.",
+         .citation =
+             "A PreVote does not change the receiver's term (section 9.6 of the dissertation)."});
   }
   if (arrived.empty() || !reply.yes) return;
   const Arrival& arrival = arrived.mapped();
   if (question.term <= arrival.shown) {
     FailForMessage(
         raft_rules::kOldTerm, {},
-        absl::StrFormat("n%d granted a PreVote from n%d for term %d at %.3f s, but had already "
-                        "reached term %d. A server grants a PreVote only if the proposed term is "
-                        "newer than its own (section 9.6 of the dissertation)",
-                        call.to, call.from, question.term, Seconds(now), arrival.shown));
+        absl::StrFormat(
+            "n%d granted a PreVote from n%d for term %d at %.3f s, but had already reached term %d",
+            call.to, call.from, question.term, Seconds(now), arrival.shown),
+        {.citation = "A server grants a PreVote only if the proposed term is newer than its own "
+                     "(section 9.6 of the dissertation)."});
   }
   if (reply.term == server.leader_term && MustBeLoyal(server, arrival.at, now)) {
-    FailForMessage(
-        raft_rules::kLoyalty, {server.leader_answered},
-        absl::StrFormat("n%d granted a PreVote from n%d for term %d at %.3f s, but had heard from "
-                        "its leader n%d only %.0f ms before. A server that hears from a leader "
-                        "rejects every PreVote (section 9.6 of the dissertation)",
-                        call.to, call.from, question.term, Seconds(now), server.leader,
-                        MillisBetween(server.leader_answered, now)));
+    FailForMessage(raft_rules::kLoyalty, {server.leader_answered},
+                   absl::StrFormat("n%d granted a PreVote from n%d for term %d at %.3f s, but had "
+                                   "heard from its leader n%d only %.0f ms before",
+                                   call.to, call.from, question.term, Seconds(now), server.leader,
+                                   MillisBetween(server.leader_answered, now)),
+                   {.citation = "A server that hears from a leader rejects every PreVote (section "
+                                "9.6 of the dissertation)."});
   }
   promises_.WouldVote(call.to, call.from, question, arrival.at, now);
 }
@@ -161,12 +163,12 @@ void SteadyOracle::Campaigned(NodeId candidate, int64_t term, bool now_rpc, Mome
   const bool told = server.told.contains(term);
   if (now_rpc) {
     if (told) return;
-    return FailForMessage(
-        raft_rules::kVoteNow, {},
-        absl::StrFormat("n%d sent RequestVoteNow in term %d at %.3f s, but no leader of term %d "
-                        "had sent it a TimeoutNow. Only that allows a server to disrupt a leader "
-                        "(sections 3.10 and 4.2.3 of the dissertation)",
-                        candidate, term, Seconds(now), term - 1));
+    return FailForMessage(raft_rules::kVoteNow, {},
+                          absl::StrFormat("n%d sent RequestVoteNow in term %d at %.3f s, but no "
+                                          "leader of term %d had sent it a TimeoutNow",
+                                          candidate, term, Seconds(now), term - 1),
+                          {.advice = "Only that allows a server to disrupt a leader (sections 3.10 "
+                                     "and 4.2.3 of the dissertation)."});
   }
   const MembersOracle::Share yes = PreVotesOf(candidate, term);
   const bool has_waited = yes.is_majority() || yes.present > 1;
@@ -175,18 +177,19 @@ void SteadyOracle::Campaigned(NodeId candidate, int64_t term, bool now_rpc, Mome
   if (told) {
     return FailForMessage(
         raft_rules::kVoteNow, {},
-        absl::StrFormat("n%d sent RequestVote in term %d at %.3f s, after a TimeoutNow. Servers "
-                        "that hear from the leader ignore it. In this election, send "
-                        "RequestVoteNow (section 4.2.3 of the dissertation)",
-                        candidate, term, Seconds(now)));
+        absl::StrFormat("n%d sent RequestVote in term %d at %.3f s, after a TimeoutNow", candidate,
+                        term, Seconds(now)),
+        {.citation = "Servers that hear from the leader ignore it. In this election, send "
+                     "RequestVoteNow (section 4.2.3 of the dissertation)."});
   }
   FailForMessage(
       has_seen_pre_vote_ ? raft_rules::kPreVoteFirst : raft_rules::kAsksForPreVotes, {},
-      absl::StrFormat("n%d started term %d and asked for votes at %.3f s, but only %d of the %d "
-                      "%s, itself included, had granted it a pre-vote for that term that is still "
-                      "valid. A server first needs pre-votes from a majority. They expire when it "
-                      "changes term or hears from a leader (section 9.6 of the dissertation)",
-                      candidate, term, Seconds(now), yes.present, yes.all, yes.noun));
+      absl::StrFormat(
+          "n%d started term %d and asked for votes at %.3f s, but only %d of the %d %s, itself "
+          "included, had granted it a pre-vote for that term that is still valid",
+          candidate, term, Seconds(now), yes.present, yes.all, yes.noun),
+      {.citation = "A server first needs pre-votes from a majority. They expire when it changes "
+                   "term or hears from a leader (section 9.6 of the dissertation)."});
 }
 
 void SteadyOracle::AnsweredVote(NodeId voter, NodeId candidate, int64_t asked,
@@ -194,14 +197,14 @@ void SteadyOracle::AnsweredVote(NodeId voter, NodeId candidate, int64_t asked,
   Server& server = Of(voter);
   server.shown = std::max(server.shown, reply.term);
   if (reply.term <= server.leader_term || !MustBeLoyal(server, arrived, now)) return;
-  FailForMessage(
-      raft_rules::kLoyalty, {server.leader_answered},
-      absl::StrFormat(
-          "n%d replied to RequestVote from n%d for term %d with %s at %.3f s, but had heard from "
-          "its leader n%d (term %d) only %.0f ms before. A server that hears from a leader ignores "
-          "a RequestVote and its term (section 6 of the paper, last paragraph)",
-          voter, candidate, asked, reply.yes ? "a vote" : "the new term", Seconds(now),
-          server.leader, server.leader_term, MillisBetween(server.leader_answered, now)));
+  FailForMessage(raft_rules::kLoyalty, {server.leader_answered},
+                 absl::StrFormat(
+                     "n%d replied to RequestVote from n%d for term %d with %s at %.3f s, but had "
+                     "heard from its leader n%d (term %d) only %.0f ms before",
+                     voter, candidate, asked, reply.yes ? "a vote" : "the new term", Seconds(now),
+                     server.leader, server.leader_term, MillisBetween(server.leader_answered, now)),
+                 {.citation = "A server that hears from a leader ignores a RequestVote and its "
+                              "term (section 6 of the paper, last paragraph)."});
 }
 
 // ---- Leadership transfer. ----
@@ -226,11 +229,11 @@ void SteadyOracle::TimeoutNowLeft(const Call& call, Moment now) {
   if (term > Of(call.from).campaign && !members_.MayBeAlone(call.from)) {
     return FailForMessage(
         raft_rules::kLeadOwnTerm, {},
-        absl::StrFormat(
-            "n%d sent n%d a TimeoutNow in term %d at %.3f s, but has not asked for votes "
-            "in that term. Only the leader of a term hands it over, so build the request "
-            "while you hold the lock and still lead (section 3.10 of the dissertation)",
-            call.from, call.to, term, Seconds(now)));
+        absl::StrFormat("n%d sent n%d a TimeoutNow in term %d at %.3f s, but has not asked for "
+                        "votes in that term",
+                        call.from, call.to, term, Seconds(now)),
+        {.citation = "Only the leader of a term hands it over, so build the request while you hold "
+                     "the lock and still lead (section 3.10 of the dissertation)."});
   }
   const Entry& last = Of(call.from).to_transfer;
   const Entry& end = received_[call.to];
@@ -241,10 +244,12 @@ void SteadyOracle::TimeoutNowLeft(const Call& call, Moment now) {
   FailForMessage(
       raft_rules::kTransferLogFirst, {},
       absl::StrFormat(
-          "n%d sent n%d a TimeoutNow in term %d at %.3f s, and Start() had returned index %d. But "
-          "in this term, the successor has received entries only through index %d. A leader first "
-          "brings its successor's log up to date (section 3.10 of the dissertation)",
-          call.from, call.to, term, Seconds(now), last.index, has));
+          "n%d sent n%d a TimeoutNow in term %d at %.3f s, and Start() had returned index %d",
+          call.from, call.to, term, Seconds(now), last.index),
+      {.advice = absl::StrFormat(
+           "But in this term, the successor has received entries only through index %d.", has),
+       .citation = "A leader first brings its successor's log up to date (section 3.10 of the "
+                   "dissertation)."});
 }
 
 }  // namespace tests

@@ -54,11 +54,12 @@ void TermOracle::Answered(const Answer& answer, Moment now) {
   if (answer.answered < answer.before.term) {
     FailForMessage(
         raft_rules::kNewestTerm, {answer.before.at},
-        absl::StrFormat("n%d replied to %s from n%d with term %d at %.3f s, but %s term %d at %.3f "
-                        "s; a server that sees a newer term adopts it, and its term never "
-                        "decreases (Figure 2, Rules for All Servers, rule 2)",
-                        answer.node, answer.method, answer.asker, answer.answered, Seconds(now),
-                        answer.before.how, answer.before.term, Seconds(answer.before.at)));
+        absl::StrFormat(
+            "n%d replied to %s from n%d with term %d at %.3f s, but %s term %d at %.3f s",
+            answer.node, answer.method, answer.asker, answer.answered, Seconds(now),
+            answer.before.how, answer.before.term, Seconds(answer.before.at)),
+        {.citation = "A server that sees a newer term adopts it, and its term never decreases "
+                     "(Figure 2, Rules for All Servers, rule 2)."});
   }
   if (answer.answered < answer.asked && !answer.may_disregard) {
     if (!old_reply_.has_value()) {

@@ -67,11 +67,10 @@ MultiPaxosOracle::Campaign& MultiPaxosOracle::Use(NodeId proposer, const Ballot&
     campaign.began = now;
   }
   if (campaign.proposer == proposer) return campaign;
-  FailForMessage(
-      paxos_rules::kOwnBallot, {campaign.began},
-      absl::StrFormat("n%d uses ballot %s, and n%d has used it at %.3f s. Two proposers "
-                      "never have the same ballot (section 2.5)",
-                      proposer, Shown(ballot), campaign.proposer, Seconds(campaign.began)));
+  FailForMessage(paxos_rules::kOwnBallot, {campaign.began},
+                 absl::StrFormat("n%d uses ballot %s, and n%d has used it at %.3f s", proposer,
+                                 Shown(ballot), campaign.proposer, Seconds(campaign.began)),
+                 {.citation = "Two proposers never have the same ballot (section 2.5)."});
   throw SilentFailure();  // all other checks need one proposal for each ballot and slot
 }
 
@@ -89,24 +88,24 @@ void MultiPaxosOracle::RequestLeft(const Call& call, Moment now) {
   campaign.led_at = now.at;
   campaign.life = world_.incarnation(call.from);
   if (!message.commands.empty() && campaign.promises.size() + 1 < majority()) {
-    FailForMessage(
-        paxos_rules::kPromisesFirst, {campaign.began},
-        absl::StrFormat("n%d makes proposals with ballot %s, but only %d of %d servers have "
-                        "promised it this ballot. Phase 2 begins when a majority has promised "
-                        "(section 2.2)",
-                        call.from, Shown(message.ballot), campaign.promises.size() + 1,
-                        servers_.count));
+    FailForMessage(paxos_rules::kPromisesFirst, {campaign.began},
+                   absl::StrFormat("n%d makes proposals with ballot %s, but only %d of %d servers "
+                                   "have promised it this ballot",
+                                   call.from, Shown(message.ballot), campaign.promises.size() + 1,
+                                   servers_.count),
+                   {.citation = "Phase 2 begins when a majority has promised (section 2.2)."});
   }
   for (const auto& [slot, command] : message.commands) {
     const auto [known, is_new] = campaign.commands.try_emplace(slot, command);
     if (is_new) CheckCommand(message.ballot, campaign, slot, command);
     if (known->second == command) continue;
-    FailForMessage(paxos_rules::kOneProposal, {},
-                   absl::StrFormat("n%d proposes %s for slot %d with ballot %s, and has "
-                                   "proposed %s with the same ballot. Each proposal needs a "
-                                   "new ballot (section 2.5)",
-                                   call.from, ShownCommand(command), slot, Shown(message.ballot),
-                                   ShownCommand(known->second)));
+    FailForMessage(
+        paxos_rules::kOneProposal, {},
+        absl::StrFormat(
+            "n%d proposes %s for slot %d with ballot %s, and has proposed %s with the same ballot",
+            call.from, ShownCommand(command), slot, Shown(message.ballot),
+            ShownCommand(known->second)),
+        {.citation = "Each proposal needs a new ballot (section 2.5)."});
     throw SilentFailure();  // as in Use()
   }
 }
@@ -116,14 +115,14 @@ void MultiPaxosOracle::CheckCommand(const Ballot& ballot, const Campaign& campai
   const auto chosen = chosen_.find(slot);
   if (chosen != chosen_.end() && ballot > chosen->second.ballot &&
       chosen->second.command != command) {
-    FailForMessage(
-        paxos_rules::kOneValue, {chosen->second.at},
-        absl::StrFormat("n%d proposes %s for slot %d with ballot %s, but %s is chosen there: n%d "
-                        "applied it at %.3f s. A later leader finds a chosen value in its "
-                        "promises, and proposes it again (section 2.2)",
-                        campaign.proposer, ShownCommand(command), slot, Shown(ballot),
-                        ShownCommand(chosen->second.command), chosen->second.node,
-                        Seconds(chosen->second.at)));
+    FailForMessage(paxos_rules::kOneValue, {chosen->second.at},
+                   absl::StrFormat("n%d proposes %s for slot %d with ballot %s, but %s is chosen "
+                                   "there: n%d applied it at %.3f s",
+                                   campaign.proposer, ShownCommand(command), slot, Shown(ballot),
+                                   ShownCommand(chosen->second.command), chosen->second.node,
+                                   Seconds(chosen->second.at)),
+                   {.citation = "A later leader finds a chosen value in its promises, and proposes "
+                                "it again (section 2.2)."});
   }
   if (slot < campaign.first) return;  // its leader knows that it is chosen
   // The promises that name nothing above this ballot. The leader's own acceptor may name anything.
@@ -166,11 +165,12 @@ void MultiPaxosOracle::CheckCommand(const Ballot& ballot, const Campaign& campai
   }
   FailForMessage(
       paxos_rules::kHighestBallot, {},
-      absl::StrFormat("n%d proposes %s for slot %d with ballot %s, but n%d's promise names %s "
-                      "with ballot %s. Of all proposals that the promises name for a slot, the "
-                      "one with the highest ballot gives the value (section 2.2, phase 2(a))",
-                      campaign.proposer, ShownCommand(command), slot, Shown(ballot), voter,
-                      ShownCommand(highest->command), Shown(highest->ballot)));
+      absl::StrFormat(
+          "n%d proposes %s for slot %d with ballot %s, but n%d's promise names %s with ballot %s",
+          campaign.proposer, ShownCommand(command), slot, Shown(ballot), voter,
+          ShownCommand(highest->command), Shown(highest->ballot)),
+      {.citation = "Of all proposals that the promises name for a slot, the one with the highest "
+                   "ballot gives the value (section 2.2, phase 2(a))."});
 }
 
 paxos::Ballot MultiPaxosOracle::HighestReport(NodeId node, int64_t slot,
@@ -210,10 +210,10 @@ void MultiPaxosOracle::CheckElected(int64_t /*term*/, NodeId node) {
     return pair.second.proposer == node && pair.second.promises.size() + 1 >= majority();
   });
   if (may_lead || majority() == 1) return;
-  FailForMessage(paxos_rules::kPromisesFirst, {},
-                 absl::StrFormat("n%d claims to lead, but no majority has ever promised it a "
-                                 "ballot. A leader begins with phase 1 (section 3)",
-                                 node));
+  FailForMessage(
+      paxos_rules::kPromisesFirst, {},
+      absl::StrFormat("n%d claims to lead, but no majority has ever promised it a ballot", node),
+      {.citation = "A leader begins with phase 1 (section 3)."});
 }
 
 // ---- Acceptors. ----
@@ -248,9 +248,9 @@ void MultiPaxosOracle::CheckKeepsPromise(const Call& call, const Request& reques
   if (ballot >= request.promised) return;
   FailForMessage(
       paxos_rules::kKeepPromise, {acceptors_[call.to].promised_at, request.arrived},
-      absl::StrFormat("n%d said yes to ballot %s of n%d, but it had said yes to ballot %s "
-                      "before. From then on it refuses all lower ballots (section 2.2)",
-                      call.to, Shown(ballot), call.from, Shown(request.promised)));
+      absl::StrFormat("n%d said yes to ballot %s of n%d, but it had said yes to ballot %s before",
+                      call.to, Shown(ballot), call.from, Shown(request.promised)),
+      {.citation = "From then on it refuses all lower ballots (section 2.2)."});
 }
 
 Moment MultiPaxosOracle::FirstHeard(NodeId node, const Ballot& ballot) const {
@@ -267,12 +267,12 @@ void MultiPaxosOracle::NotePromise(const Call& call, const Ballot& ballot, Momen
   }
   // A server may save its own promise or proposal before it sends the request.
   if (call.from == call.to || !saves_.NothingSince(call.to, asked.event)) return;
-  FailForMessage(
-      paxos_rules::kSaveFirst, {asked},
-      absl::StrFormat("n%d said yes to n%d, which has ballot %s, and has saved nothing since it "
-                      "was first asked at %.3f s. An acceptor saves its promises and accepted "
-                      "proposals before it answers (section 2.5)",
-                      call.to, call.from, Shown(ballot), Seconds(asked)));
+  FailForMessage(paxos_rules::kSaveFirst, {asked},
+                 absl::StrFormat("n%d said yes to n%d, which has ballot %s, and has saved nothing "
+                                 "since it was first asked at %.3f s",
+                                 call.to, call.from, Shown(ballot), Seconds(asked)),
+                 {.citation = "An acceptor saves its promises and accepted proposals before it "
+                              "answers (section 2.5)."});
 }
 
 void MultiPaxosOracle::CheckNamed(const Call& call, const Ballot& ballot,
@@ -291,12 +291,12 @@ void MultiPaxosOracle::CheckNamed(const Call& call, const Ballot& ballot,
         continue;
       }
     }
-    FailForMessage(
-        paxos_rules::kPromiseNames, {},
-        absl::StrFormat("n%d promised ballot %s to n%d, and says that it has accepted %s "
-                        "for slot %d with ballot %s. Nobody has proposed that (section 3)",
-                        call.to, Shown(ballot), call.from, ShownCommand(entry.command), slot,
-                        Shown(entry.ballot)));
+    FailForMessage(paxos_rules::kPromiseNames, {},
+                   absl::StrFormat("n%d promised ballot %s to n%d, and says that it has accepted "
+                                   "%s for slot %d with ballot %s",
+                                   call.to, Shown(ballot), call.from, ShownCommand(entry.command),
+                                   slot, Shown(entry.ballot)),
+                   {.advice = "Nobody has proposed that (section 3)."});
   }
 }
 
@@ -316,11 +316,13 @@ void MultiPaxosOracle::PrepareAnswered(const Call& call, const Request& request,
     if (named != reply.accepted.end() && named->second.ballot >= accepted.ballot) continue;
     FailForMessage(
         paxos_rules::kPromiseNames, {accepted.at},
-        absl::StrFormat("n%d promised ballot %s to n%d, but the promise does not name the "
-                        "proposal for slot %d that n%d had accepted with ballot %s at %.3f s. A "
-                        "promise names the accepted proposals of all slots from %d on (section 3)",
+        absl::StrFormat("n%d promised ballot %s to n%d, but the promise does not name the proposal "
+                        "for slot %d that n%d had accepted with ballot %s at %.3f s",
                         call.to, Shown(message.ballot), call.from, slot, call.to,
-                        Shown(accepted.ballot), Seconds(accepted.at), message.first));
+                        Shown(accepted.ballot), Seconds(accepted.at)),
+        {.citation = absl::StrFormat(
+             "A promise names the accepted proposals of all slots from %d on (section 3).",
+             message.first)});
   }
   CheckNamed(call, message.ballot, reply);
 }
@@ -371,19 +373,21 @@ void MultiPaxosOracle::Applied(NodeId node, const raft::ApplyMsg& msg) {
   if (unsaved != nullptr && !is_saved) {
     FailForMessage(
         paxos_rules::kSaveFirst, {},
-        absl::StrFormat("n%d applied %s from slot %d. The slot has a majority only by counting the "
-                        "leader n%d, which has saved nothing since phase 1 ended at %.3f s. A "
-                        "leader counts its own acceptance only after a save (section 2.5)",
-                        node, ShownCommand(chosen.command), msg.index, unsaved->proposer,
-                        Seconds(unsaved->won_at)));
+        absl::StrFormat("n%d applied %s from slot %d", node, ShownCommand(chosen.command),
+                        msg.index),
+        {.advice = absl::StrFormat("The slot has a majority only by counting the leader n%d, which "
+                                   "has saved nothing since phase 1 ended at %.3f s.",
+                                   unsaved->proposer, Seconds(unsaved->won_at)),
+         .citation = "A leader counts its own acceptance only after a save (section 2.5)."});
   }
   if (most >= majority() || majority() == 1) return;
   FailForMessage(
       paxos_rules::kChosenByMajority, {},
-      absl::StrFormat("n%d applied %s from slot %d, but at most %d of %d servers have accepted "
-                      "it with the same ballot. A value is chosen when a majority has accepted "
-                      "it in one proposal (section 2.2)",
-                      node, ShownCommand(chosen.command), msg.index, most, servers_.count));
+      absl::StrFormat("n%d applied %s from slot %d, but at most %d of %d servers have accepted it "
+                      "with the same ballot",
+                      node, ShownCommand(chosen.command), msg.index, most, servers_.count),
+      {.citation =
+           "A value is chosen when a majority has accepted it in one proposal (section 2.2)."});
 }
 
 bool MultiPaxosOracle::MayKnowAsChosen(NodeId node, int64_t slot) const {

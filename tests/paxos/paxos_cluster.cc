@@ -68,11 +68,10 @@ void PaxosCluster::HandleEvent(int server, const std::string& event, const std::
   if (event != "decide") return;
   const auto decision = labgob::Decode<paxos::Decision>(bytes);
   if (!decision.ok()) {
-    servers_.Fail(
-        sim::run_rules::kGivenReports,
-        absl::StrFormat("n%d's report of a decision cannot be decoded (%s); only the given "
-                        "paxos/program.cc may send reports to the tests",
-                        server, decision.status().message()));
+    servers_.Fail(sim::run_rules::kGivenReports,
+                  absl::StrFormat("n%d's report of a decision cannot be decoded (%s)", server,
+                                  decision.status().message()),
+                  {.advice = "Only the given paxos/program.cc may send reports to the tests."});
   }
   const int64_t slot = decision->slot;
   const std::string& value = decision->value;
@@ -163,9 +162,8 @@ void PaxosCluster::CheckKept(int server, int64_t slot, std::string_view why) {
   if (min <= slot) return;
   servers_.Fail(
       paxos_rules::kKeepSlots,
-      absl::StrFormat("Min() of n%d returns %d, so the slots before are forgotten. But slot "
-                      "%d is still needed, because %s",
-                      server, min, slot, why));
+      absl::StrFormat("Min() of n%d returns %d, so the slots before are forgotten", server, min),
+      {.advice = absl::StrFormat("But slot %d is still needed, because %s.", slot, why)});
 }
 
 void PaxosCluster::CheckMin(int server) {
@@ -178,12 +176,12 @@ int64_t PaxosCluster::AwaitForgotten(int64_t slot, int64_t next) {
     for (int64_t min = Min(server); min != slot; min = Min(server)) {
       if (min > slot) CheckKept(server, slot, "a service has not called Done() for it");
       if (sim::Now() >= end) {
-        servers_.Fail(
-            paxos_rules::kForgetSlots,
-            absl::StrFormat("Min() of n%d returns %d after %s with new slots; it should be "
-                            "%d, 1 more than the least slot for which a service has called "
-                            "Done()",
-                            server, min, paxos_rules::kForgetSlots.Shown(), slot));
+        servers_.Fail(paxos_rules::kForgetSlots,
+                      absl::StrFormat("Min() of n%d returns %d after %s with new slots", server,
+                                      min, paxos_rules::kForgetSlots.Shown()),
+                      {.advice = absl::StrFormat("It should be %d, 1 more than the least slot for "
+                                                 "which a service has called Done().",
+                                                 slot)});
       }
       for (const int proposer : All()) Start(proposer, next++);
       SleepMillis(300);
@@ -219,11 +217,10 @@ void PaxosCluster::AwaitFirstDecision(int64_t slot) {
 void PaxosCluster::CheckOpen(int64_t slot, std::string_view why) {
   for (int server = 0; server < size(); ++server) {
     if (!HasDecided(server, slot)) continue;
-    servers_.Fail(
-        paxos_rules::kChosenByMajority,
-        absl::StrFormat(
-            "n%d's service heard that %s is chosen for slot %d; expected no decision, because %s",
-            server, ShownValue(*DecisionOf(server, slot)), slot, why));
+    servers_.Fail(paxos_rules::kChosenByMajority,
+                  absl::StrFormat("n%d's service heard that %s is chosen for slot %d", server,
+                                  ShownValue(*DecisionOf(server, slot)), slot),
+                  {.advice = absl::StrFormat("Expected no decision, because %s.", why)});
   }
 }
 
@@ -232,9 +229,9 @@ void PaxosCluster::CheckDecision(int server, int64_t slot, const std::string& va
   const std::string& decided = *DecisionOf(server, slot);
   if (decided == value) return;
   servers_.Fail(paxos_rules::kOneValue,
-                absl::StrFormat("n%d's service heard that %s is chosen for slot %d. It must be %s, "
-                                "because %s",
-                                server, ShownValue(decided), slot, ShownValue(value), why));
+                absl::StrFormat("n%d's service heard that %s is chosen for slot %d", server,
+                                ShownValue(decided), slot),
+                {.advice = absl::StrFormat("It must be %s, because %s.", ShownValue(value), why)});
 }
 
 }  // namespace tests

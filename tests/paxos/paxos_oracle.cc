@@ -101,9 +101,9 @@ PaxosOracle::Round& PaxosOracle::Use(NodeId proposer, int64_t slot, const Ballot
                                      Moment now) {
   if (ballot.round < 1) {
     sim::Fail(paxos_rules::kMessageFields,
-              absl::StrFormat("n%d asks with a ballot of round %d. The first round is 1, because "
-                              "round 0 means that there is no ballot (paxos/messages.h)",
-                              proposer, ballot.round));
+              absl::StrFormat("n%d asks with a ballot of round %d", proposer, ballot.round),
+              {.advice = "The first round is 1, because round 0 means that there is no ballot "
+                         "(paxos/messages.h)."});
   }
   Round& round = slots_[slot].rounds[ballot];
   if (round.proposer == -1) {
@@ -114,17 +114,17 @@ PaxosOracle::Round& PaxosOracle::Use(NodeId proposer, int64_t slot, const Ballot
                                paxos_rules::kRefuseForgotten.time()) {
       FailForMessage(
           paxos_rules::kRefuseForgotten, {kept->said},
-          absl::StrFormat("n%d begins ballot %s for slot %d, but its Min() returned %d at "
-                          "%.3f s. A server proposes nothing for a forgotten slot",
-                          proposer, Shown(ballot), slot, kept->min, Seconds(kept->said)));
+          absl::StrFormat("n%d begins ballot %s for slot %d, but its Min() returned %d at %.3f s",
+                          proposer, Shown(ballot), slot, kept->min, Seconds(kept->said)),
+          {.advice = "A server proposes nothing for a forgotten slot."});
     }
   }
   if (round.proposer == proposer) return round;
   FailForMessage(
       paxos_rules::kOwnBallot, {round.began},
-      absl::StrFormat("n%d uses ballot %s for slot %d, and n%d has used it at %.3f s. Two "
-                      "proposers never have the same ballot (section 2.5)",
-                      proposer, Shown(ballot), slot, round.proposer, Seconds(round.began)));
+      absl::StrFormat("n%d uses ballot %s for slot %d, and n%d has used it at %.3f s", proposer,
+                      Shown(ballot), slot, round.proposer, Seconds(round.began)),
+      {.citation = "Two proposers never have the same ballot (section 2.5)."});
   throw SilentFailure();  // all other checks need one proposal for each ballot
 }
 
@@ -137,10 +137,10 @@ void PaxosOracle::Proposed(const Call& call, Moment now) {
     FailForMessage(
         paxos_rules::kOneProposal, {round.proposed},
         absl::StrFormat("n%d proposes %s for slot %d with ballot %s, but at %.3f s it proposed %s "
-                        "with the same ballot. Each proposal needs a new ballot, also after a "
-                        "crash (section 2.5)",
+                        "with the same ballot",
                         call.from, ShownValue(value), args.slot, Shown(ballot),
-                        Seconds(round.proposed), ShownValue(*round.value)));
+                        Seconds(round.proposed), ShownValue(*round.value)),
+        {.citation = "Each proposal needs a new ballot, also after a crash (section 2.5)."});
     throw SilentFailure();  // as in Use()
   }
   const Slot& slot = slots_[args.slot];
@@ -151,10 +151,11 @@ void PaxosOracle::Proposed(const Call& call, Moment now) {
   if (slot.chosen.has_value() && slot.chosen->value != value && ballot > slot.chosen->ballot) {
     FailForMessage(
         paxos_rules::kOneValue, {slot.chosen->at},
-        absl::StrFormat("n%d proposes %s with ballot %s, but %s at %.3f s. Once a value is "
-                        "chosen, every higher ballot has the same value (section 2.2, P2)",
-                        call.from, ShownValue(value), Shown(ballot), slot.chosen->told,
-                        Seconds(slot.chosen->at)));
+        absl::StrFormat("n%d proposes %s with ballot %s, but %s at %.3f s", call.from,
+                        ShownValue(value), Shown(ballot), slot.chosen->told,
+                        Seconds(slot.chosen->at)),
+        {.citation =
+             "Once a value is chosen, every higher ballot has the same value (section 2.2, P2)."});
   }
   round.value = value;
   round.proposed = now;
@@ -207,11 +208,11 @@ void PaxosOracle::CheckValue(const Slot& slot, const Ballot& ballot, const Round
     const bool skips_phase_1 = !has_seen_prepare_ && slot.rounds.size() > 1;
     return FailForMessage(
         skips_phase_1 ? paxos_rules::kRunsPhase1 : paxos_rules::kPromisesFirst, {round.began},
-        absl::StrFormat("n%d proposes %s with ballot %s, but it has promises of only %d of "
-                        "%d servers for this ballot. Phase 2 begins when a majority has "
-                        "promised it (section 2.2)",
+        absl::StrFormat("n%d proposes %s with ballot %s, but it has promises of only %d of %d "
+                        "servers for this ballot",
                         round.proposer, ShownValue(value), Shown(ballot),
-                        round.promises.size() + asks_itself, servers_));
+                        round.promises.size() + asks_itself, servers_),
+        {.citation = "Phase 2 begins when a majority has promised it (section 2.2)."});
   }
   if (is_majority_up_to(kNone)) return;  // the proposer is free to choose
   // The value may come from any promise that the proposer has received, even for an earlier ballot.
@@ -234,19 +235,19 @@ void PaxosOracle::CheckValue(const Slot& slot, const Ballot& ballot, const Round
   if (highest == nullptr) {
     return FailForMessage(
         paxos_rules::kHighestBallot, {round.began},
-        absl::StrFormat("n%d proposes %s with ballot %s, but it has accepted another value "
-                        "with ballot %s itself. A proposer asks its own acceptor, too "
-                        "(section 2.2, phase 2(a))",
-                        round.proposer, ShownValue(value), Shown(ballot), Shown(own)));
+        absl::StrFormat("n%d proposes %s with ballot %s, but it has accepted another value with "
+                        "ballot %s itself",
+                        round.proposer, ShownValue(value), Shown(ballot), Shown(own)),
+        {.citation = "A proposer asks its own acceptor, too (section 2.2, phase 2(a))."});
   }
-  FailForMessage(
-      paxos_rules::kHighestBallot, {highest->arrived},
-      absl::StrFormat("n%d proposes %s with ballot %s, but n%d's promise, which arrived at %.3f s, "
-                      "names %s with ballot %s. Of all proposals that the promises name, the one "
-                      "with the highest ballot gives the value (section 2.2, phase 2(a))",
-                      round.proposer, ShownValue(value), Shown(ballot), voter,
-                      Seconds(highest->arrived), ShownValue(highest->accepted.value),
-                      Shown(highest->accepted.ballot)));
+  FailForMessage(paxos_rules::kHighestBallot, {highest->arrived},
+                 absl::StrFormat("n%d proposes %s with ballot %s, but n%d's promise, which arrived "
+                                 "at %.3f s, names %s with ballot %s",
+                                 round.proposer, ShownValue(value), Shown(ballot), voter,
+                                 Seconds(highest->arrived), ShownValue(highest->accepted.value),
+                                 Shown(highest->accepted.ballot)),
+                 {.citation = "Of all proposals that the promises name, the one with the highest "
+                              "ballot gives the value (section 2.2, phase 2(a))."});
 }
 
 bool PaxosOracle::OwnMayDecide(const Slot& slot, const Ballot& ballot, const Round& round,
@@ -282,29 +283,26 @@ void PaxosOracle::CheckYes(NodeId node, const SeenAcceptor& acceptor, const Requ
                            const Ballot& ballot, Moment asked, const std::string& yes) const {
   if (request.is_forgotten) {
     const Kept& kept = kept_.at(node);
-    FailForMessage(
-        paxos_rules::kRefuseForgotten, {kept.said},
-        absl::StrFormat("%s, but its Min() returned %d at %.3f s. A forgotten slot is not "
-                        "an empty one, so an acceptor refuses it",
-                        yes, kept.min, Seconds(kept.said)));
+    FailForMessage(paxos_rules::kRefuseForgotten, {kept.said},
+                   absl::StrFormat("%s, but its Min() returned %d at %.3f s", yes, kept.min,
+                                   Seconds(kept.said)),
+                   {.advice = "A forgotten slot is not an empty one, so an acceptor refuses it."});
   }
   if (ballot < request.promised) {
     const Moment promised = acceptor.promised.at(request.promised);
-    FailForMessage(
-        paxos_rules::kKeepPromise, {promised, request.arrived},
-        absl::StrFormat("%s, but it had said yes to ballot %s at %.3f s. From then on it "
-                        "refuses all lower ballots. To accept a proposal is such a "
-                        "promise, too (section 2.2, phases 1(b) and 2(b))",
-                        yes, Shown(request.promised), Seconds(promised)));
+    FailForMessage(paxos_rules::kKeepPromise, {promised, request.arrived},
+                   absl::StrFormat("%s, but it had said yes to ballot %s at %.3f s", yes,
+                                   Shown(request.promised), Seconds(promised)),
+                   {.citation = "From then on it refuses all lower ballots. To accept a proposal "
+                                "is such a promise, too (section 2.2, phases 1(b) and 2(b))."});
   }
   if (saves_.NothingSince(node, asked.event)) {
     FailForMessage(
         paxos_rules::kSaveFirst, {asked},
-        absl::StrFormat("%s, and has saved nothing since it was first asked at %.3f s. "
-                        "After a crash it would not know its answer any more. An acceptor "
-                        "saves its promises and accepted proposals before it answers "
-                        "(section 2.5)",
-                        yes, Seconds(asked)));
+        absl::StrFormat("%s, and has saved nothing since it was first asked at %.3f s", yes,
+                        Seconds(asked)),
+        {.citation = "After a crash it would not know its answer any more. An acceptor saves its "
+                     "promises and accepted proposals before it answers (section 2.5)."});
   }
 }
 
@@ -328,17 +326,16 @@ void PaxosOracle::PrepareAnswered(const Call& call, Moment now) {
     FailForMessage(
         paxos_rules::kPromiseNames, {then},
         absl::StrFormat(
-            "%s, but the promise does not name %s, which n%d had accepted with ballot %s "
-            "at %.3f s. A promise names the accepted proposal with the highest ballot "
-            "(section 2.2, phase 1(b))",
-            yes, ShownValue(*slot.rounds[accepted].value), call.to, Shown(accepted),
-            Seconds(then)));
+            "%s, but the promise does not name %s, which n%d had accepted with ballot %s at %.3f s",
+            yes, ShownValue(*slot.rounds[accepted].value), call.to, Shown(accepted), Seconds(then)),
+        {.citation = "A promise names the accepted proposal with the highest ballot (section 2.2, "
+                     "phase 1(b))."});
   }
   if (named > args.ballot) {
     FailForMessage(paxos_rules::kKeepPromise, {},
-                   absl::StrFormat("%s, but it has accepted a proposal with the higher ballot %s. "
-                                   "To accept a proposal is a promise, too (section 2.2)",
-                                   yes, Shown(named)));
+                   absl::StrFormat("%s, but it has accepted a proposal with the higher ballot %s",
+                                   yes, Shown(named)),
+                   {.citation = "To accept a proposal is a promise, too (section 2.2)."});
   }
   if (named != kNone) {
     const auto round = slot.rounds.find(named);
@@ -348,9 +345,10 @@ void PaxosOracle::PrepareAnswered(const Call& call, Moment now) {
         was_asked || (round != slot.rounds.end() && acceptor.reported.contains(named));
     if (!exists || round->second.value.value_or(reply.accepted.value) != reply.accepted.value) {
       FailForMessage(paxos_rules::kPromiseNames, {},
-                     absl::StrFormat("%s, and says that it has accepted %s with ballot %s. Nobody "
-                                     "has proposed that to n%d (section 2.2, phase 1(b))",
-                                     yes, ShownValue(reply.accepted.value), Shown(named), call.to));
+                     absl::StrFormat("%s, and says that it has accepted %s with ballot %s", yes,
+                                     ShownValue(reply.accepted.value), Shown(named)),
+                     {.advice = absl::StrFormat(
+                          "Nobody has proposed that to n%d (section 2.2, phase 1(b)).", call.to)});
     } else if (was_asked) {
       // A crash may have stopped the reply to the Accept.
       round->second.acceptances.emplace(call.to, now);
@@ -421,10 +419,10 @@ size_t PaxosOracle::MayHaveAccepted(const Slot& slot, const Ballot& ballot,
 void PaxosOracle::CheckGiven(const Slot& slot, const std::string& value,
                              const std::string& told) const {
   if (slot.given.contains(value)) return;
-  FailForMessage(paxos_rules::kGivenValue, {},
-                 absl::StrFormat("%s, but Start() was never called with this value for this slot. "
-                                 "Only a value that has been proposed may be chosen (section 2.1)",
-                                 told));
+  FailForMessage(
+      paxos_rules::kGivenValue, {},
+      absl::StrFormat("%s, but Start() was never called with this value for this slot", told),
+      {.citation = "Only a value that has been proposed may be chosen (section 2.1)."});
 }
 
 void PaxosOracle::CheckChosen(int64_t number, const std::string& value, const std::string& told,
@@ -444,17 +442,17 @@ void PaxosOracle::CheckChosen(int64_t number, const std::string& value, const st
   if (chosen == kNone && servers_ > 1) {
     FailForMessage(
         paxos_rules::kChosenByMajority, {},
-        absl::StrFormat("%s, but only %d of %d servers can have accepted it in one proposal%s. A "
-                        "value is chosen when a majority has accepted the same proposal "
-                        "(section 2.2)",
-                        told, most, servers_,
-                        ever.size() >= majority() ? ". Different ballots do not add up" : ""));
+        absl::StrFormat("%s, but only %d of %d servers can have accepted it in one proposal", told,
+                        most, servers_),
+        {.advice = ever.size() >= majority() ? "Different ballots do not add up." : "",
+         .citation =
+             "A value is chosen when a majority has accepted the same proposal (section 2.2)."});
   }
   if (slot.chosen.has_value() && slot.chosen->value != value) {
     FailForMessage(
         paxos_rules::kOneValue, {slot.chosen->at},
-        absl::StrFormat("%s, but %s at %.3f s. Only a single value is chosen (section 2.1)", told,
-                        slot.chosen->told, Seconds(slot.chosen->at)));
+        absl::StrFormat("%s, but %s at %.3f s", told, slot.chosen->told, Seconds(slot.chosen->at)),
+        {.citation = "Only a single value is chosen (section 2.1)."});
   }
   if (!slot.chosen.has_value()) slot.chosen = {value, chosen, told, now};
 }
@@ -471,9 +469,8 @@ void PaxosOracle::Decided(NodeId node, const paxos::Decision& decision) {
   if (!first.has_value()) first = {value, kNone, told, now};
   if (first->value == value) return;
   FailSafety(paxos_rules::kOneValue, {first->at},
-             absl::StrFormat("%s, but %s at %.3f s. Only a single value is chosen "
-                             "(section 2.1)",
-                             told, first->told, Seconds(first->at)));
+             absl::StrFormat("%s, but %s at %.3f s", told, first->told, Seconds(first->at)),
+             {.citation = "Only a single value is chosen (section 2.1)."});
 }
 
 // ---- For reports. ----

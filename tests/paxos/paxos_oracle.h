@@ -64,10 +64,11 @@ template <class Message>
 Message ReadMessage(const std::string& bytes) {
   absl::StatusOr<Message> message = labgob::Decode<Message>(bytes);
   if (message.ok()) return *std::move(message);
-  sim::Fail(paxos_rules::kMessageFields,
-            absl::StrFormat("a message cannot be read: %s. All messages have the fields of "
-                            "paxos/messages.h or, in PC, of paxos/log_messages.h",
-                            message.status().message()));
+  sim::Fail(
+      paxos_rules::kMessageFields,
+      absl::StrFormat("a message cannot be read: %s", message.status().message()),
+      {.advice =
+           "All messages have the fields of paxos/messages.h or, in PC, of paxos/log_messages.h."});
 }
 
 class PaxosOracle {

@@ -166,10 +166,10 @@ LAB_TEST(PaxosPA, LearnsBallot, 5, "A rejected proposer learns the higher ballot
   const sim::Rule& rule = paxos_rules::kLearnBallot;
   if (!director.TryAwait(has_overtaken, rule.time()) && !cluster.HasDecided(1, kSlot)) {
     cluster.servers().Fail(
-        rule, absl::StrFormat("n2 and n3 have promised a high ballot to n0, which is disconnected. "
-                              "n1 has proposed for %s, and neither has promised it a ballot. A "
-                              "rejection reports the ballot that a proposer must exceed",
-                              rule.Shown()));
+        rule, "n2 and n3 have promised a high ballot to n0, which is disconnected",
+        {.advice = absl::StrFormat("n1 has proposed for %s, and neither has promised it a ballot. "
+                                   "A rejection reports the ballot that a proposer must exceed.",
+                                   rule.Shown())});
   }
   cluster.AwaitDecision(kSlot, {1, 2, 3, 4});
 }
@@ -197,10 +197,11 @@ LAB_TEST(PaxosPA, Duel, 6, "Proposers back off longer after each rejection") {
   if (calls > kMostCalls) {
     cluster.servers().Fail(
         paxos_rules::kDuel,
-        absl::StrFormat("two proposers refused each other for %s and made %d calls; at most %d are "
-                        "allowed. After a refusal, wait for a random time before the next ballot, "
-                        "and longer each time (section 2.4)",
-                        absl::FormatDuration(kLength), calls, kMostCalls));
+        absl::StrFormat("two proposers refused each other for %s and made %d calls",
+                        absl::FormatDuration(kLength), calls),
+        {.advice = absl::StrFormat("At most %d are allowed.", kMostCalls),
+         .citation = "After a refusal, wait for a random time before the next ballot, and longer "
+                     "each time (section 2.4)."});
   }
   Finish(cluster, director);
 }

@@ -158,10 +158,10 @@ LAB_TEST(PaxosPA, RpcCount, 5, "An uncontested proposer needs few messages") {
   const int64_t calls = cluster.servers().network().rpcs();
   if (calls > most) {
     cluster.servers().Fail(
-        rule, absl::StrFormat(
-                  "%d slots with a single proposer and no lost message took %d calls; at most "
-                  "%d are allowed",
-                  kSlots, calls, most));
+        rule,
+        absl::StrFormat("%d slots with a single proposer and no lost message took %d calls", kSlots,
+                        calls),
+        {.advice = absl::StrFormat("At most %d are allowed.", most)});
   }
 }
 

@@ -31,8 +31,8 @@ void CheckSomethingIsSaved(PaxosCluster& cluster) {
   const bool is_saved = cluster.servers().LogSize() > 0 || cluster.servers().HasSavedSnapshot();
   sim::CountOccasion(paxos_rules::kSavesPromises, /*is_done=*/is_saved);
   if (is_saved) return;
-  cluster.servers().Fail(paxos_rules::kSavesPromises,
-                         "the test saw no save. A value is chosen, and all disks are empty");
+  cluster.servers().Fail(paxos_rules::kSavesPromises, "the test saw no save",
+                         {.advice = "A value is chosen, and all disks are empty."});
 }
 
 // Keeps a copy of each request, until the next Network::Hold.

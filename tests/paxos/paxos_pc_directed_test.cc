@@ -50,9 +50,10 @@ LAB_TEST(PaxosPC, Hole, 8, "A new leader fills the holes in its log") {
     cluster.Fail(
         paxos_rules::kFillHoles,
         absl::StrFormat("the proposal for slot %d was lost with the old leader, which had also "
-                        "proposed a later slot. In %s with new commands, no server has applied "
-                        "that slot",
-                        lost->index, paxos_rules::kFillHoles.Shown()));
+                        "proposed a later slot",
+                        lost->index),
+        {.advice = absl::StrFormat("In %s with new commands, no server has applied that slot.",
+                                   paxos_rules::kFillHoles.Shown())});
   }
   cluster.AwaitAgreement(cluster.NewCommand(), {.expected = 2, .retry = true});
   MayRestartAndAgree(cluster);

@@ -27,11 +27,8 @@ void CheckIdleLeaderStays(Cluster& cluster) {
   const auto state = cluster.GetState(leader);
   if (state->is_leader && state->term == term) return;
   sim::Failure failure = sim::FailureOf(
-      raft_rules::kLeaderStays,
-      absl::StrFormat(
-          "n%d led, and nothing failed. After 5 s without a command, it no longer leads "
-          "with that ballot",
-          leader));
+      raft_rules::kLeaderStays, absl::StrFormat("n%d led, and nothing failed", leader),
+      {.advice = "After 5 s without a command, it no longer leads with that ballot."});
   failure.diagnosis = {.servers = {leader}};
   sim::Fail(std::move(failure));
 }
@@ -56,9 +53,9 @@ LAB_TEST(PaxosPC, StableLeader, 10, "A leader runs phase 1 once for all commands
   if (prepares > 0) {
     cluster.Fail(
         prepares >= kCommands ? paxos_rules::kKeepsBallot : paxos_rules::kPrepareOnce,
-        absl::StrFormat("%d Prepares for %d commands, though nothing failed. A leader runs "
-                        "phase 1 once for all slots, and then only phase 2 (section 3)",
-                        prepares, kCommands));
+        absl::StrFormat("%d Prepares for %d commands, though nothing failed", prepares, kCommands),
+        {.citation =
+             "A leader runs phase 1 once for all slots, and then only phase 2 (section 3)."});
   }
   const int64_t calls = cluster.network().rpcs() - before;
   const int64_t most =
@@ -66,10 +63,9 @@ LAB_TEST(PaxosPC, StableLeader, 10, "A leader runs phase 1 once for all commands
       paxos_rules::kCommandCalls.count(1) * 4 * (1 + absl::ToInt64Seconds(sim::Now() - began));
   if (calls <= most) return;
   cluster.Fail(
-      paxos_rules::kCommandCalls,
-      absl::StrFormat("%d calls for %d commands; at most %d are allowed. A command needs one "
-                      "Accept to each other server",
-                      calls, kCommands, most));
+      paxos_rules::kCommandCalls, absl::StrFormat("%d calls for %d commands", calls, kCommands),
+      {.advice = absl::StrFormat(
+           "At most %d are allowed. A command needs one Accept to each other server.", most)});
 }
 
 LAB_TEST(PaxosPC, Alone, 1, "A single server is its own majority") {

@@ -190,7 +190,6 @@ void Narrator::Complete(sim::RunResult* result) const {
   if (result->rule.id == kFormat.id) {  // the servers have nothing to do with it
     result->states.clear();
     result->last_news.clear();
-    result->story.clear();
     result->evidence = {};
   }
   if (step() == 0) return;
@@ -199,6 +198,7 @@ void Narrator::Complete(sim::RunResult* result) const {
   if (!is_rule_of_lab) return;
   result->message = WithStepsForTimes(result->message);
   result->explanation.advice = WithStepsForTimes(result->explanation.advice);
+  for (std::string& line : result->explanation.listing) line = WithStepsForTimes(line);
   for (std::string& fact : result->diagnosis.seen) fact = WithStepsForTimes(fact);
   result->detail.insert(result->detail.begin(), "in " + Place());
 }

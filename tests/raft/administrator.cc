@@ -34,8 +34,9 @@ Reign Administrator::AwaitCalm() {
     if (before->term == after->term) return {.leader = leader_, .term = after->term};
   }
   cluster_.Fail(raft_rules::kLeaderStays,
-                "nothing failed, but in 5 tries no leader kept its term for 1 s. Servers that are "
-                "not members must not start elections, and the rules of stage 2E still apply");
+                "nothing failed, but in 5 tries no leader kept its term for 1 s",
+                {.advice = "Servers that are not members must not start elections, and the rules "
+                           "of stage 2E still apply."});
 }
 
 void Administrator::AwaitAgreement(std::optional<int> servers) {
@@ -142,11 +143,10 @@ void Administrator::RemoveVoter(int voter) {
 void Administrator::CheckLearners(const std::set<int>& learners, const std::string& change) const {
   const raft::Members members = cluster_.CommittedMembers();
   if (members.learners == learners) return;
-  cluster_.Fail(
-      raft_rules::kOnlyTheChange,
-      absl::StrFormat(
-          "the test asked to %s. Now the committed members are %s, but the learners should be {%s}",
-          change, raft::ToString(members), absl::StrJoin(learners, " ")));
+  cluster_.Fail(raft_rules::kOnlyTheChange, absl::StrFormat("the test asked to %s", change),
+                {.advice = absl::StrFormat(
+                     "Now the committed members are %s, but the learners should be {%s}.",
+                     raft::ToString(members), absl::StrJoin(learners, " "))});
 }
 
 // ---- All voters at once. ----
@@ -179,11 +179,12 @@ void Administrator::AwaitVoters(const std::set<int>& voters) {
   }
   cluster_.Fail(
       raft_rules::kJointPhaseEnds,
-      absl::StrFormat(
-          "a joint phase began, and majorities of the old and of the new voters are connected. But "
-          "%s later the committed members are %s. A leader that finds a joint phase in its log "
-          "must end it without being asked (section 4.3 of the dissertation)",
-          raft_rules::kJointPhaseEnds.Shown(), raft::ToString(cluster_.CommittedMembers())));
+      "a joint phase began, and majorities of the old and of the new voters are connected",
+      {.advice = absl::StrFormat("But %s later the committed members are %s.",
+                                 raft_rules::kJointPhaseEnds.Shown(),
+                                 raft::ToString(cluster_.CommittedMembers())),
+       .citation = "A leader that finds a joint phase in its log must end it without being asked "
+                   "(section 4.3 of the dissertation)."});
 }
 
 // ---- Majorities. ----
@@ -220,11 +221,12 @@ void Administrator::CheckStaysLearner(int server, const std::function<bool()>& a
   for (int tries = 0; tries < 20; ++tries) {
     if (ask()) {
       cluster_.Fail(
-          raft_rules::kLearnerFirst,
-          absl::StrFormat("n%d is down. It lacks committed entries, or has not replied in the last "
-                          "%s. But a leader began to promote it to voter. A learner is ready only "
-                          "if it replies and has caught up (section 4.2.1 of the dissertation)",
-                          server, raft_rules::kLearnerFirst.Shown()));
+          raft_rules::kLearnerFirst, absl::StrFormat("n%d is down", server),
+          {.advice = absl::StrFormat("It lacks committed entries, or has not replied in the last "
+                                     "%s. But a leader began to promote it to voter.",
+                                     raft_rules::kLearnerFirst.Shown()),
+           .citation = "A learner is ready only if it replies and has caught up (section 4.2.1 of "
+                       "the dissertation)."});
     }
     SleepMillis(100);
   }

@@ -135,10 +135,10 @@ class Churn {
       if (log.contains(command)) continue;
       cluster_.Fail(
           raft_rules::kLeaderCompleteness,
-          absl::StrFormat("%s was committed, and a client saw it; now it is in no log. Leader "
-                          "Completeness (Figure 3): a committed entry is in the logs of all later "
-                          "leaders",
-                          Cluster::Shown(command)));
+          absl::StrFormat("%s was committed, and a client saw it", Cluster::Shown(command)),
+          {.advice = "Now it is in no log.",
+           .citation = "Leader Completeness (Figure 3): a committed entry is in the logs of all "
+                       "later leaders."});
     }
   }
 

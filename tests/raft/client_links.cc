@@ -33,17 +33,19 @@ void FindHiddenLeader(Cluster& servers, const LinkedClients& clients, bool reads
   SleepMillis(500);
   for (int client = 0; client < kLinkedClients; ++client) {
     clients.connect(client, AllServersBut(servers, -1));
-    clients.await(client, "the client can reach all servers again, and they are connected");
+    clients.await(client, "the client can reach all servers again, and they are connected",
+                  /*explanation=*/{});
   }
 }
 
 void OutlastPartition(Cluster& servers, const LinkedClients& clients, bool reads) {
   std::vector<int> majority;
   const std::vector<int> minority = servers.CutOffLeader(&majority);
-  const std::string because = absl::StrFormat(
-      "the client can reach a connected majority. Only the previous leader n%d and its follower "
-      "n%d are cut off from the other servers",
-      servers.NodeOf(minority[0]), servers.NodeOf(minority[1]));
+  constexpr std::string_view kBecause = "the client can reach a connected majority";
+  const sim::Explanation explanation = {
+      .advice = absl::StrFormat(
+          "Only the previous leader n%d and its follower n%d are cut off from the other servers.",
+          servers.NodeOf(minority[0]), servers.NodeOf(minority[1]))};
   clients.connect(kReachesAllButLeader, AllServersBut(servers, minority[0]));
   clients.connect(kReachesMajority, majority);
   clients.connect(kReachesMinority, minority);
@@ -51,14 +53,14 @@ void OutlastPartition(Cluster& servers, const LinkedClients& clients, bool reads
   clients.begin(kReachesAllButLeader, !reads);
   clients.begin(kReachesMajority, /*reads=*/false);
   for (const int client : {kReachesBothSides, kReachesAllButLeader, kReachesMajority}) {
-    clients.await(client, because);
+    clients.await(client, kBecause, explanation);
   }
   // A read that the minority answers now would miss those writes.
   SleepMillis(1);
   clients.begin(kReachesMinority, reads);
   SleepMillis(500);
   clients.connect(kReachesMinority, majority);
-  clients.await(kReachesMinority, because);
+  clients.await(kReachesMinority, kBecause, explanation);
   servers.Partition({});
 }
 

@@ -11,6 +11,7 @@
 #include <string_view>
 #include <vector>
 
+#include "sim/failure.h"
 #include "tests/raft/cluster.h"
 
 namespace tests {
@@ -25,7 +26,8 @@ struct LinkedClients {
   // Begins a read or a write, and does not wait for it.
   std::function<void(int client, bool reads)> begin;
   // Fails the run unless that operation returns in time. `because` says why it should.
-  std::function<void(int client, std::string_view because)> await;
+  std::function<void(int client, std::string_view because, const sim::Explanation& explanation)>
+      await;
 };
 
 // Demands progress only of a client that reaches all servers of a connected majority. The history of

@@ -247,9 +247,10 @@ int64_t Cluster::CheckSnapshotOnDisk(int server) {
   const std::optional<int64_t> index = applies_.SnapshotIndex(raft::WithoutMembers(snapshot));
   if (index.has_value()) return *index;
   Fail(raft_rules::kSnapshotContent,
-       absl::StrFormat("n%d restarted with a snapshot on its disk that no service ever made (%d "
-                       "bytes); Raft must save the service's bytes unchanged",
-                       NodeOf(server), snapshot.size()));
+       absl::StrFormat(
+           "n%d restarted with a snapshot on its disk that no service ever made (%d bytes)",
+           NodeOf(server), snapshot.size()),
+       {.advice = "Raft must save the service's bytes unchanged."});
 }
 
 void Cluster::Boot(int server) {
@@ -387,10 +388,10 @@ void Cluster::CheckElected(int server, int64_t term) {
 
 void Cluster::CheckTermAlone(int64_t term) {
   if (size() > 1 || !runs_raft() || term >= 1) return;
-  FailUnlessExcused(raft_rules::kLeadOwnTerm,
-                    absl::StrFormat("%s claims to lead term %d. Even a single server begins a new "
-                                    "term when it starts an election (section 5.2)",
-                                    NameOf(0), term));
+  FailUnlessExcused(
+      raft_rules::kLeadOwnTerm, absl::StrFormat("%s claims to lead term %d", NameOf(0), term),
+      {.citation =
+           "Even a single server begins a new term when it starts an election (section 5.2)."});
 }
 
 std::optional<raft::GetStateReply> Cluster::AskState(int server) {
@@ -401,11 +402,11 @@ std::optional<raft::GetStateReply> Cluster::AskState(int server) {
   if (!reply.has_value()) return std::nullopt;
   if (world().incarnation(NodeOf(server)) != incarnation) return std::nullopt;
   if (reply->term < newest_before) {
-    FailUnlessExcused(
-        raft_rules::kNewestTerm,
-        absl::StrFormat("n%d was in term %d and is now in term %d; currentTerm must never decrease "
-                        "(Figure 2: latest term server has seen, increases monotonically)",
-                        NodeOf(server), newest_before, reply->term));
+    FailUnlessExcused(raft_rules::kNewestTerm,
+                      absl::StrFormat("n%d was in term %d and is now in term %d", NodeOf(server),
+                                      newest_before, reply->term),
+                      {.citation = "currentTerm must never decrease (Figure 2: latest term server "
+                                   "has seen, increases monotonically)."});
   }
   if (reply->is_leader) CheckTermAlone(reply->term);
   digest_->Says(NodeOf(server), reply->term, reply->is_leader, world().now());
@@ -438,8 +439,8 @@ int64_t Cluster::LogSize() {
 // ---- Failures. ----
 
 void Cluster::FailForLeaders(const sim::Rule& rule, const std::vector<int>& leaders,
-                             std::string message) {
-  sim::Failure failure = sim::FailureOf(rule, std::move(message));
+                             std::string message, sim::Explanation explanation) {
+  sim::Failure failure = sim::FailureOf(rule, std::move(message), std::move(explanation));
   for (const int leader : leaders) {
     if (world().recording() == nullptr) break;
     const int64_t line = world().recording()->LastChange(NodeOf(leader), viewer::Change::kLeads);

@@ -186,7 +186,8 @@ class Cluster : public BasicCluster {
   void CheckIdle(std::string_view advice = "");
   // Checks that nothing is applied at `index` or later. `why` completes "nobody may, because ...".
   void CheckNothingAppliedFrom(int64_t index, std::string_view why,
-                               const sim::Rule& rule = raft_rules::kCommitMajority);
+                               const sim::Rule& rule = raft_rules::kCommitMajority,
+                               const sim::Explanation& explanation = {});
 
   struct Agreement {
     int expected = 1;    // servers that must apply the command
@@ -263,7 +264,7 @@ class Cluster : public BasicCluster {
   void HandleApplied(int server, const std::string& bytes);
   // Fails the run because these servers lead. Its picture marks where they began to.
   [[noreturn]] void FailForLeaders(const sim::Rule& rule, const std::vector<int>& leaders,
-                                   std::string message);
+                                   std::string message, sim::Explanation explanation = {});
   // Calls "Judge.METHOD" of a server, which may change the members by `step`.
   std::optional<raft::StartReply> AskForChange(int server, const std::string& method,
                                                std::string args, ChangeOfMembers step);

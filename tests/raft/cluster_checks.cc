@@ -58,8 +58,7 @@ std::string DescribeAppliers(const std::vector<sim::NodeId>& have,
   if (have.empty()) return "no server applied it";
   const std::string names = diagnosis::Names(have);
   if (std::ssize(have) >= expected) return names + " applied it, but too late or at another index";
-  if (lack.empty())
-    return absl::StrFormat("only %s applied it; expected %d servers", names, expected);
+  if (lack.empty()) return absl::StrFormat("only %s applied it", names);
   return absl::StrFormat("only %s applied it, while %s did not", names, diagnosis::Names(lack));
 }
 
@@ -76,11 +75,13 @@ int Cluster::AwaitOneLeader() {
     }
     for (const auto& [term, servers] : leaders) {
       if (servers.size() > 1) {
-        FailForLeaders(raft_rules::kOneLeader, servers,
-                       absl::StrFormat("%s %s claim to lead term %d. Election Safety (Figure 3): "
-                                       "at most one leader can be elected in a given term",
-                                       absl::StrReplaceAll(NamesOf(servers), {{" ", " and "}}),
-                                       servers.size() == 2 ? "both" : "all", term));
+        FailForLeaders(
+            raft_rules::kOneLeader, servers,
+            absl::StrFormat("%s %s claim to lead term %d",
+                            absl::StrReplaceAll(NamesOf(servers), {{" ", " and "}}),
+                            servers.size() == 2 ? "both" : "all", term),
+            {.citation =
+                 "Election Safety (Figure 3): at most one leader can be elected in a given term."});
       }
     }
     for (const auto& [term, servers] : leaders) CheckElected(servers.front(), term);
@@ -108,10 +109,10 @@ int64_t Cluster::CheckTerms() {
       first = server;
     } else if (state->term != term) {
       Fail(raft_rules::kSameTerm,
-           absl::StrFormat(
-               "n%d is in term %d, n%d in term %d; a leader's heartbeats bring every server "
-               "that they reach into its term (section 5.1)",
-               NodeOf(first), term, NodeOf(server), state->term));
+           absl::StrFormat("n%d is in term %d, n%d in term %d", NodeOf(first), term, NodeOf(server),
+                           state->term),
+           {.citation = "A leader's heartbeats bring every server that they reach into its term "
+                        "(section 5.1)."});
     }
   }
   return term;
@@ -144,17 +145,23 @@ void Cluster::CheckIdle(std::string_view advice) {
   SleepMillis(1000);
   const int64_t idle = TotalReceivedRpcs() - before;
   if (idle <= most) return;
-  Fail(raft_rules::kIdleRpcs,
-       absl::StrFormat("%d RPCs in 1 s without a command; expected at most %d%s%s", idle, most,
-                       advice.empty() ? "" : ". ", advice));
+  sim::Explanation explanation = {.advice = absl::StrFormat("Expected at most %d.", most)};
+  explanation.Advise(advice);
+  Fail(raft_rules::kIdleRpcs, absl::StrFormat("%d RPCs in 1 s without a command", idle),
+       std::move(explanation));
 }
 
-void Cluster::CheckNothingAppliedFrom(int64_t index, std::string_view why, const sim::Rule& rule) {
+void Cluster::CheckNothingAppliedFrom(int64_t index, std::string_view why, const sim::Rule& rule,
+                                      const sim::Explanation& explanation) {
   if (last_committed() < index) return;
   std::string command;
   const int count = CountApplied(index, &command);
-  Fail(rule, absl::StrFormat("%d server(s) applied %s at index %d; that is not allowed, because %s",
-                             count, Shown(command), index, why));
+  sim::Failure failure = sim::FailureOf(
+      rule, absl::StrFormat("%d server(s) applied %s at index %d", count, Shown(command), index),
+      {.advice = absl::StrFormat("That is not allowed, because %s.", why),
+       .citation = explanation.citation});
+  failure.explanation.Advise(explanation.advice);
+  Fail(std::move(failure));
 }
 
 std::optional<raft::StartReply> Cluster::Offer(int server, const std::string& command) {
@@ -243,15 +250,19 @@ void Cluster::FailAgreement(const std::string& command, const Agreement& agreeme
   const bool has_sent_none = has_followers && !indices.empty() && !has_sent_entry_;
   const bool never_replicates = has_sent_none && !SendsEntriesUnderLoad();
   if (has_sent_none) sim::CountOccasion(raft_rules::kSendsEntries, /*is_done=*/!never_replicates);
-  sim::Failure failure = sim::FailureOf(
-      never_replicates ? raft_rules::kSendsEntries : raft_rules::kAgreement,
-      absl::StrFormat("no agreement on %s after %.1f s: %s. %s", Shown(command),
-                      absl::ToDoubleSeconds(waited),
-                      DescribeAppliers(have, lack, agreement.expected),
-                      indices.empty() ? "No connected server accepted it"
-                                      : absl::StrCat("Start() returned index ", indices.back())));
+  sim::Failure failure =
+      sim::FailureOf(never_replicates ? raft_rules::kSendsEntries : raft_rules::kAgreement,
+                     absl::StrFormat("no agreement on %s after %.1f s: %s", Shown(command),
+                                     absl::ToDoubleSeconds(waited),
+                                     DescribeAppliers(have, lack, agreement.expected)));
+  if (!have.empty() && lack.empty() && std::ssize(have) < agreement.expected)
+    failure.explanation.Advise(absl::StrFormat("Expected %d servers.", agreement.expected));
+  failure.explanation.Advise(indices.empty()
+                                 ? "No connected server accepted it."
+                                 : absl::StrCat("Start() returned index ", indices.back(), "."));
   if (options_.founders.has_value()) {
-    failure.message += ". The committed members are " + raft::ToString(CommittedMembers());
+    failure.explanation.Advise("The committed members are " + raft::ToString(CommittedMembers()) +
+                               ".");
   }
   if (!indices.empty() && !have.empty() && std::ranges::count(indices, IndexOf(command)) == 0) {
     failure.diagnosis = {
@@ -285,8 +296,9 @@ std::optional<std::string> Cluster::AwaitApplied(int64_t index, int servers, int
   const int count = CountApplied(index, &command);
   if (count < servers) {
     Fail(raft_rules::kCatchUp,
-         absl::StrFormat("only %s had applied index %d after %s; expected %d",
-                         Counted(count, "server"), index, raft_rules::kCatchUp.Shown(), servers));
+         absl::StrFormat("only %s had applied index %d after %s", Counted(count, "server"), index,
+                         raft_rules::kCatchUp.Shown()),
+         {.advice = absl::StrFormat("Expected %d.", servers)});
   }
   return command;
 }
@@ -329,11 +341,13 @@ void Cluster::CheckCatchUpInSilence() {
     const std::optional<int> behind = first_behind(index);
     if (!behind.has_value()) return;
     if (!is_late) continue;
-    Fail(rule, absl::StrFormat("%s has applied only up to index %d, and its leader %s up to %d. No "
-                               "command has arrived for %s, and they are connected. A follower "
-                               "must catch up without a new command",
-                               NameOf(*behind), applies_.last_applied(NodeOf(*behind)),
-                               NameOf(*leader), index, rule.Shown()));
+    Fail(rule,
+         absl::StrFormat("%s has applied only up to index %d, and its leader %s up to %d",
+                         NameOf(*behind), applies_.last_applied(NodeOf(*behind)), NameOf(*leader),
+                         index),
+         {.advice = absl::StrFormat("No command has arrived for %s, and they are connected. A "
+                                    "follower must catch up without a new command.",
+                                    rule.Shown())});
   }
 }
 
@@ -347,10 +361,12 @@ void Cluster::CheckRpcBudget() {
                           rule.count(1) * size() * starts_ + rule.count(2);
   if (network().rpcs() <= allowed) return;
   FailUnlessExcused(
-      rule, absl::StrFormat(
-                "%d RPCs in %.1f s of virtual time for %s; more than %d means that something sends "
-                "RPCs in a loop without a pause (the lab asks for tens of RPCs per second)",
-                network().rpcs(), Seconds(world().now()), Counted(starts_, "command"), allowed));
+      rule,
+      absl::StrFormat("%d RPCs in %.1f s of virtual time for %s", network().rpcs(),
+                      Seconds(world().now()), Counted(starts_, "command")),
+      {.advice = absl::StrFormat("More than %d means that something sends RPCs in a loop without a "
+                                 "pause (the lab asks for tens of RPCs per second).",
+                                 allowed)});
 }
 
 bool Cluster::HasSavedSnapshot() {
@@ -370,8 +386,9 @@ void Cluster::CheckSnapshotIsSaved() {
   if (AwaitCompaction(is_fine)) return;
   Fail(raft_rules::kSavesSnapshots,
        absl::StrFormat("the services took a snapshot every %d entries, up to index %d, but no "
-                       "server has saved one. So the saved state grows without bound",
-                       raft_rules::kLogSize.count(1), last_committed()));
+                       "server has saved one",
+                       raft_rules::kLogSize.count(1), last_committed()),
+       {.advice = "So the saved state grows without bound."});
 }
 
 void Cluster::AwaitSavedSnapshot() {
@@ -397,23 +414,26 @@ void Cluster::CheckCompacts(int64_t max_raft_state, int cut_off) {
   };
   if (AwaitCompaction(have_all_compacted)) return;
   const int64_t largest = size_of(std::ranges::max(too_large, {}, size_of));
-  std::string message = absl::StrFormat(
-      "the log is not compacted on %s, where Raft has saved up to %d bytes. With a limit of %d, "
-      "the log must be compacted to at most %d within %s",
-      NamesOf(too_large), largest, max_raft_state, most, raft_rules::kServiceCompacts.Shown(1));
+  std::string message =
+      absl::StrFormat("the log is not compacted on %s, where Raft has saved up to %d bytes",
+                      NamesOf(too_large), largest);
+  sim::Explanation explanation = {
+      .advice =
+          absl::StrFormat("With a limit of %d, the log must be compacted to at most %d within %s.",
+                          max_raft_state, most, raft_rules::kServiceCompacts.Shown(1))};
   const std::optional<sim::NodeId> leader = Health().leader;
   const bool only_followers = leader.has_value() && size_of(*leader - NodeOf(0)) <= most;
   if (only_followers) {
-    absl::StrAppendFormat(&message,
-                          ". The leader n%d is within that size, so only followers exceed it: "
-                          "every server must take its own snapshots",
-                          *leader);
+    explanation.Advise(
+        absl::StrFormat("The leader n%d is within that size, so only followers exceed it: every "
+                        "server must take its own snapshots.",
+                        *leader));
   }
   const sim::Rule& rule =
       HasSavedSnapshot() ? raft_rules::kServiceCompacts : raft_rules::kServiceSnapshots;
   if (only_followers || !HasSavedSnapshot() || !runs_raft())
-    return FailUnlessExcused(rule, std::move(message));
-  sim::Failure failure = sim::FailureOf(rule, std::move(message));
+    return FailUnlessExcused(rule, std::move(message), std::move(explanation));
+  sim::Failure failure = sim::FailureOf(rule, std::move(message), std::move(explanation));
   failure.diagnosis = {.seen = {"A snapshot is saved, so the service does call Snapshot()."}};
   const sim::FailureContext context(Context());
   sim::FailUnlessExcused(std::move(failure));

@@ -70,19 +70,18 @@ void Cluster::CheckUsesNextIndex() {
   AwaitAgreement(NewCommand(), {.expected = size(), .retry = true});
   if (messages_.has_seen_previous_entry()) return;
   sim::CountOccasion(raft_rules::kUsesNextIndex, /*is_done=*/false);
-  Fail(raft_rules::kUsesNextIndex,
-       absl::StrFormat("the test saw no use of nextIndex. Two leaders committed %d entries, and "
-                       "each of their requests had prevLogIndex 0",
-                       last_committed()));
+  Fail(raft_rules::kUsesNextIndex, "the test saw no use of nextIndex",
+       {.advice = absl::StrFormat(
+            "Two leaders committed %d entries, and each of their requests had prevLogIndex 0.",
+            last_committed())});
 }
 
 void Cluster::CheckSomethingIsSaved() {
   if (LogSize() > 0 || HasSavedSnapshot()) return;
   sim::CountOccasion(raft_rules::kSavesState, /*is_done=*/false);
-  Fail(raft_rules::kSavesState,
-       absl::StrFormat(
-           "the test saw no state being saved. Index %d is committed, but all disks are empty",
-           last_committed()));
+  Fail(raft_rules::kSavesState, "the test saw no state being saved",
+       {.advice =
+            absl::StrFormat("Index %d is committed, but all disks are empty.", last_committed())});
 }
 
 void Cluster::EndFaultsAndSchedule() {
@@ -118,10 +117,11 @@ void Cluster::CheckCompaction() {
   sim::CountOccasion(raft_rules::kCompacts, /*is_done=*/false);
   // Compaction is the main task of stage 2D, but not of another protocol that runs these tests.
   Fail(runs_raft() ? raft_rules::kCompacts : raft_rules::kSavesSnapshots,
-       absl::StrFormat(
-           "the test saw no compaction. The services took a snapshot every %d entries, up to index "
-           "%d, but no snapshot shortened a saved log: the smallest saved state is %d bytes",
-           raft_rules::kLogSize.count(1), last_committed(), smallest));
+       "the test saw no compaction",
+       {.advice =
+            absl::StrFormat("The services took a snapshot every %d entries, up to index %d, but no "
+                            "snapshot shortened a saved log: the smallest saved state is %d bytes.",
+                            raft_rules::kLogSize.count(1), last_committed(), smallest)});
 }
 
 void Cluster::CheckInstallation() {
@@ -140,11 +140,10 @@ void Cluster::CheckInstallation() {
   const absl::Time end = sim::Now() + raft_rules::kAgreement.time();
   while (!is_sent() && sim::Now() < end) SleepMillis(20);
   if (is_sent()) return;
-  Fail(
-      raft_rules::kSendsSnapshot,
-      absl::StrFormat("the test saw no InstallSnapshot. %s missed %d entries, which snapshots have "
-                      "replaced, and has been reconnected for %s",
-                      NameOf(follower), last_committed() - before, raft_rules::kAgreement.Shown()));
+  Fail(raft_rules::kSendsSnapshot, "the test saw no InstallSnapshot",
+       {.advice = absl::StrFormat(
+            "%s missed %d entries, which snapshots have replaced, and has been reconnected for %s.",
+            NameOf(follower), last_committed() - before, raft_rules::kAgreement.Shown())});
 }
 
 }  // namespace tests

@@ -216,7 +216,8 @@ class Director {
     Taken entry;  // the new leader's last entry
   };
   std::optional<Overwritten> OverwriteTail();
-  // Checks that the follower's log now ends with that entry. `since` goes into the failure.
+  // Checks that the follower's log now ends with that entry. `since` has whole sentences for
+  // the failure.
   void CheckOverwritten(const Overwritten& overwritten, std::string_view since);
   // A follower misses some entries, and gets them in a later term. Checks the terms that the services
   // get with them. Returns false if the leader lost its term too early. REQUIRES: three servers.

@@ -34,17 +34,19 @@ void CheckNewLeaderRepairs(Cluster& cluster) {
       cluster.AwaitAgreement(cluster.NewCommand(), {.expected = cluster.size() - 1, .retry = true});
   cluster.Disconnect(cluster.AwaitOneLeader());
   cluster.Connect(behind);
-  AwaitElected(cluster, "The previous leader is disconnected, and all other servers are connected");
+  AwaitElected(
+      cluster,
+      {.advice = "The previous leader is disconnected, and all other servers are connected."});
   const absl::Time end = sim::Now() + raft_rules::kAgreement.time();
   while (!cluster.HasApplied(behind, index) && sim::Now() < end) SleepMillis(20);
   if (cluster.HasApplied(behind, index)) return cluster.HealAll();
   cluster.Fail(
       raft_rules::kAgreement,
       absl::StrFormat("n%d has not applied the committed command at index %d, %s after a new "
-                      "leader was elected. Even without a new command, a new leader must find out "
-                      "which entries a follower lacks, with a request at nextIndex, and send them "
-                      "(section 5.3)",
-                      behind, index, raft_rules::kAgreement.Shown()));
+                      "leader was elected",
+                      behind, index, raft_rules::kAgreement.Shown()),
+      {.citation = "Even without a new command, a new leader must find out which entries a "
+                   "follower lacks, with a request at nextIndex, and send them (section 5.3)."});
 }
 
 void CheckLeaderStays(Cluster& cluster) {
@@ -94,7 +96,7 @@ void Director::GiveUp(std::string_view what) {
   if (checkup_) checkup_();
   if (cluster_.has_service()) Skip(why);
 
-  AwaitElected(cluster_, "All servers are up and connected");
+  AwaitElected(cluster_, {.advice = "All servers are up and connected."});
   if (cluster_.has_commands()) {
     const int voters = cluster_.has_founders()
                            ? static_cast<int>(cluster_.CommittedMembers().voters.size())
@@ -133,10 +135,10 @@ void Director::CheckTimers() {
   const int server = waiting.begin()->first;
   sim::Failure failure = sim::FailureOf(
       rule,
-      absl::StrFormat("n%d received no message for %s, but sent no request for a new election. "
-                      "Each follower and candidate needs a running timer, however it entered that "
-                      "role (Figure 2, Rules for Followers and Rules for Candidates)",
-                      server, rule.Shown()));
+      absl::StrFormat("n%d received no message for %s, but sent no request for a new election",
+                      server, rule.Shown()),
+      {.citation = "Each follower and candidate needs a running timer, however it entered that "
+                   "role (Figure 2, Rules for Followers and Rules for Candidates)."});
   // The rule's own guess is about refused requests, but this server has got none.
   failure.diagnosis = {.step = raft_guesses::kNoCandidate.Text(),
                        .servers = {cluster_.NodeOf(server)}};

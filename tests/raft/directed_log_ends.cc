@@ -129,14 +129,19 @@ void Director::CheckOverwritten(const Overwritten& overwritten, std::string_view
   const VoteRequest request = AwaitLogEnd(follower);
   if (request.last_log_index == entry.index && request.last_log_term == entry.term) return;
   if (EndsWithSentEntry(follower, request, entry.index)) return;
-  cluster_.Fail(
-      raft_rules::kConflict,
-      absl::StrFormat("n%d's log ended at index %d when it acknowledged entry %d of term %d from "
-                      "n%d, which conflicts with its own%s. Now it asks for votes with a log that "
-                      "ends at index %d of term %d instead of index %d of term %d. Delete the "
-                      "conflicting entry and all that follow it (Figure 2, AppendEntries, rule 3)",
-                      follower, end, entry.index, entry.term, leader, since, request.last_log_index,
-                      request.last_log_term, entry.index, entry.term));
+  sim::Explanation explanation = {
+      .advice = std::string(since),
+      .citation =
+          "Delete the conflicting entry and all that follow it (Figure 2, AppendEntries, rule 3)."};
+  explanation.Advise(
+      absl::StrFormat("Now it asks for votes with a log that ends at index %d of term %d instead "
+                      "of index %d of term %d.",
+                      request.last_log_index, request.last_log_term, entry.index, entry.term));
+  cluster_.Fail(raft_rules::kConflict,
+                absl::StrFormat("n%d's log ended at index %d when it acknowledged entry %d of term "
+                                "%d from n%d, which conflicts with its own",
+                                follower, end, entry.index, entry.term, leader),
+                std::move(explanation));
 }
 
 }  // namespace tests

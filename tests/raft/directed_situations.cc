@@ -192,10 +192,11 @@ void Director::CheckAdopts(const Call& refusal) {
   sim::Failure failure = sim::FailureOf(
       raft_rules::kNewestTerm,
       absl::StrFormat(
-          "n%d learned of term %d at %.3f s, when n%d rejected its %s, but is still in term %d. "
-          "Adopt a newer term from replies, too (Figure 2, Rules for All Servers, rule 2)",
+          "n%d learned of term %d at %.3f s, when n%d rejected its %s, but is still in term %d",
           refusal.from, told, told_at, refusal.to, absl::StripPrefix(refusal.method, "Raft."),
-          term));
+          term),
+      {.citation =
+           "Adopt a newer term from replies, too (Figure 2, Rules for All Servers, rule 2)."});
   failure.diagnosis.marks = {{refusal.from, sim::EventMark::On::kReply, refusal.id}};
   cluster_.Fail(std::move(failure));
 }

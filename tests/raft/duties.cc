@@ -165,8 +165,9 @@ class Trial {
     const int64_t restored = State().term;
     if (restored >= TermOf(*spoken)) return;
     Report(raft_rules::kSaveTerm,
-           absl::StrFormat("It then replied to a request in term %d, but restarted in term %d",
-                           TermOf(*spoken), restored));
+           {.advice = absl::StrFormat(
+                "It then replied to a request in term %d, but restarted in term %d.",
+                TermOf(*spoken), restored)});
   }
 
  private:
@@ -213,10 +214,12 @@ class Trial {
     const bool may_protect_leader =
         encounter_.role != Role::kCandidate || arranger_.may_be_sticky();
     if (IsRequest(message_, kRequestVote) && may_protect_leader) return;
-    const std::string what = absl::StrFormat(
-        "%s later it is still in term %d. A server in any role must adopt a newer term (Figure 2, "
-        "Rules for All Servers, rule 2)",
-        raft_rules::kNewestTerm.Shown(), State().term);
+    const sim::Explanation what = {
+        .advice = absl::StrFormat("%s later it is still in term %d.",
+                                  raft_rules::kNewestTerm.Shown(), State().term),
+        .citation =
+            "A server in any role must adopt a newer term (Figure 2, Rules for All Servers, rule "
+            "2)."};
     // The pages let a server discard a reply once it has left the role or the term of the request.
     const Role caller = message_.method == kRequestVote ? Role::kCandidate : Role::kLeader;
     const bool is_prompt = absl::Nanoseconds(at_ - message_.sent_at) <= kPromptReply;
@@ -238,9 +241,9 @@ class Trial {
     const sim::Rule& of_leader =
         reply.method == kAppendEntries ? raft_rules::kTimerReset : raft_rules::kInstallResetsTimer;
     Report(is_vote ? raft_rules::kVoteResetsTimer : of_leader,
-           absl::StrFormat("It %s, but started an election within %s",
-                           is_vote ? "granted the vote" : "replied to this leader",
-                           raft_rules::kVoteResetsTimer.Shown()));
+           {.advice = absl::StrFormat("It %s, but started an election within %s.",
+                                      is_vote ? "granted the vote" : "replied to this leader",
+                                      raft_rules::kVoteResetsTimer.Shown())});
   }
 
   // Such a leader leaves the reset of the timer to its heartbeats, which the scene has lost.
@@ -263,8 +266,9 @@ class Trial {
     const sim::Rule& rule = raft_rules::kTimerRuns;
     const std::optional<Call> request = arranger_.AwaitSent(from, stands, rule.time());
     if (request.has_value()) return *request;
-    Report(rule, absl::StrFormat("It then received nothing for %s, but did not start an election",
-                                 rule.Shown()));
+    Report(rule,
+           {.advice = absl::StrFormat(
+                "It then received nothing for %s, but did not start an election.", rule.Shown())});
   }
 
   // The server's own candidacy shows its log, and so whether the log was a reason to refuse.
@@ -281,9 +285,10 @@ class Trial {
     if (log_end(ballot) < log_end(candidacy) || director_.LastSent(is_own_vote) != nullptr) return;
     if (arranger_.may_be_sticky()) return;
     Report(raft_rules::kNewestTerm,
-           absl::StrFormat("It adopted that term, but denied n%d its vote, though it had not voted "
-                           "and n%d's log was up to date. A new term clears votedFor",
-                           ballot.from, ballot.from));
+           {.advice =
+                absl::StrFormat("It adopted that term, but denied n%d its vote, though it had not "
+                                "voted and n%d's log was up to date. A new term clears votedFor.",
+                                ballot.from, ballot.from)});
   }
 
   void CheckNothingChanges(const std::optional<Call>& reply) {
@@ -297,10 +302,11 @@ class Trial {
     if (encounter_.role == Role::kLeader) return CheckStillLeads();
     State();  // fails if the term has fallen
     if (IsReply(message_) || director_.StandsDespite(message_)) return;
-    Report(raft_rules::kTimerRuns,
-           absl::StrFormat(
-               "It then received only copies of this request for %s, and did not start an election",
-               raft_rules::kTimerRuns.Shown()));
+    Report(
+        raft_rules::kTimerRuns,
+        {.advice = absl::StrFormat(
+             "It then received only copies of this request for %s, and did not start an election.",
+             raft_rules::kTimerRuns.Shown())});
   }
 
   bool MayBlameMessage(Premise premise) {
@@ -317,7 +323,8 @@ class Trial {
     SleepMillis(kStepDownMillis);
     if (State().is_leader || cluster_.GetState(scene_.partner)->term > scene_.term) return;
     if (!MayBlameMessage(Premise::kKeepsLeading)) return;
-    Report(raft_rules::kLeaderStays, "It stepped down, but only a newer term deposes a leader");
+    Report(raft_rules::kLeaderStays,
+           {.advice = "It stepped down, but only a newer term deposes a leader."});
   }
 
   void CheckStillWins() {
@@ -332,11 +339,11 @@ class Trial {
           "a candidate gave up after a rival's request or rejection in its own term. Only a newer "
           "term, a leader of its term or a timeout ends a candidacy (Raft paper, 5.2)");
     }
-    Report(
-        raft_rules::kOldTerm,
-        absl::StrFormat("It then received the deciding vote from n%d, but did not become leader. "
-                        "Only a newer term, a leader of its term or a timeout ends a candidacy",
-                        scene_.partner));
+    Report(raft_rules::kOldTerm,
+           {.advice = absl::StrFormat(
+                "It then received the deciding vote from n%d, but did not become leader. Only a "
+                "newer term, a leader of its term or a timeout ends a candidacy.",
+                scene_.partner)});
   }
 
   raft::GetStateReply State() { return *cluster_.GetState(server_); }
@@ -350,8 +357,8 @@ class Trial {
                            absl::StripPrefix(message_.method, "Raft."), term_, Seconds(at_));
   }
 
-  [[noreturn]] void Report(const sim::Rule& rule, const std::string& what) {
-    sim::Failure failure = sim::FailureOf(rule, Describe() + ". " + what);
+  [[noreturn]] void Report(const sim::Rule& rule, sim::Explanation explanation) {
+    sim::Failure failure = sim::FailureOf(rule, Describe(), std::move(explanation));
     failure.diagnosis.marks = {
         {.node = IsRequest(message_) ? message_.to : message_.from, .call = message_.id}};
     cluster_.Fail(std::move(failure));

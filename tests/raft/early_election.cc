@@ -37,9 +37,10 @@ bool BlameOrTryAgain(Cluster& cluster, Director& director, const EarlyElection& 
   if (silence <= interval) {
     cluster.Fail(raft_rules::kTimerReset,
                  absl::StrFormat("n%d started an election only %.1f ms after an AppendEntries from "
-                                 "n%d, the leader of term %d. %s",
+                                 "n%d, the leader of term %d",
                                  election.follower, absl::ToDoubleMilliseconds(silence),
-                                 election.leader, election.term, election.advice));
+                                 election.leader, election.term),
+                 election.explanation);
   }
   if (silence <= absl::Seconds(1) / rate.count(1)) {
     return director.TryAgain("the leader kept up its heartbeats to the follower");
@@ -49,11 +50,12 @@ bool BlameOrTryAgain(Cluster& cluster, Director& director, const EarlyElection& 
   sim::Failure failure = sim::FailureOf(
       still_leads ? rate : raft_rules::kLeaderStays,
       absl::StrFormat("n%d, the leader of term %d, sent n%d no heartbeat for %d ms, from %.3f s "
-                      "until n%d started an election. A leader must send each follower %d "
-                      "heartbeats per second, even while its calls fail",
+                      "until n%d started an election",
                       election.leader, election.term, election.follower,
-                      absl::ToInt64Milliseconds(silence), Seconds(heard), election.follower,
-                      rate.count()));
+                      absl::ToInt64Milliseconds(silence), Seconds(heard), election.follower),
+      {.advice = absl::StrFormat(
+           "A leader must send each follower %d heartbeats per second, even while its calls fail.",
+           rate.count())});
   failure.diagnosis = {.step = raft_guesses::kSilentLeader.Text(),
                        .servers = {election.leader, election.follower}};
   cluster.Fail(std::move(failure));

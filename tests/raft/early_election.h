@@ -6,8 +6,8 @@
 #define RAFTLAB_TESTS_RAFT_EARLY_ELECTION_H_
 
 #include <cstdint>
-#include <string_view>
 
+#include "sim/failure.h"
 #include "tests/raft/cluster.h"
 #include "tests/raft/directed.h"
 
@@ -16,8 +16,8 @@ namespace tests {
 struct EarlyElection {
   int leader = 0;
   int follower = 0;
-  int64_t term = 0;         // the leader's
-  std::string_view advice;  // ends the message if the follower is at fault
+  int64_t term = 0;              // the leader's
+  sim::Explanation explanation;  // of the failure, if the follower is at fault
 };
 
 // Measures the leader's silence before the election. A short one fails the run for the follower's timer,

@@ -107,15 +107,17 @@ class LateFibers {
     AllowPreVotes(scene);
     const std::optional<VoteRequest> end = director_.TryAwaitLogEnd(scene.server);
     if (!end.has_value() || end->last_log_term <= scene.term) return;
-    sim::Failure failure = sim::FailureOf(
-        raft_rules::kLogMatching,
-        absl::StrFormat(
-            "n%d got the deciding vote in term %d, and learned of term %d before one of its new "
-            "fibers began to run. Now it asks for votes with a log that ends at index %d of term "
-            "%d, though it has neither led that term nor heard from its leader. That leader may "
-            "put another entry at this index, so only a leader may append (section 5.3)",
-            scene.server, scene.term, TermOf(scene.message), end->last_log_index,
-            end->last_log_term));
+    sim::Failure failure =
+        sim::FailureOf(raft_rules::kLogMatching,
+                       absl::StrFormat("n%d got the deciding vote in term %d, and learned of term "
+                                       "%d before one of its new fibers began to run",
+                                       scene.server, scene.term, TermOf(scene.message)),
+                       {.advice = absl::StrFormat(
+                            "Now it asks for votes with a log that ends at index %d of term %d, "
+                            "though it has neither led that term nor heard from its leader.",
+                            end->last_log_index, end->last_log_term),
+                        .citation = "That leader may put another entry at this index, so only a "
+                                    "leader may append (section 5.3)."});
     failure.diagnosis = {.step = raft_guesses::kEntryOfNoLeader.Text(), .servers = {scene.server}};
     cluster_.Fail(std::move(failure));
   }

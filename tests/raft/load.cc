@@ -94,18 +94,18 @@ class LoadedLeader {
     cluster_.Fail(
         raft_rules::kAgreement,
         absl::StrFormat("n%d received %s up to index %d. %s later, a majority has acknowledged "
-                        "index %d, and no server has applied more than %d. The last commands must "
-                        "be applied without waiting for another command",
+                        "index %d, and no server has applied more than %d",
                         leader_, load_.InWords(), last_index_, raft_rules::kAgreement.Shown(),
-                        cluster_.MayBeCommittedThrough(), cluster_.last_committed()));
+                        cluster_.MayBeCommittedThrough(), cluster_.last_committed()),
+        {.advice = "The last commands must be applied without waiting for another command."});
   }
 
   [[noreturn]] void FailForStarvation(const char* step, int64_t index) {
     sim::Failure failure = sim::FailureOf(
         raft_rules::kAgreement,
-        absl::StrFormat("n%d is receiving %s, but no majority has %s index %d after %s. Commands "
-                        "must be replicated and applied while more keep arriving",
-                        leader_, load_.InWords(), step, index, raft_rules::kAgreement.Shown(1)));
+        absl::StrFormat("n%d is receiving %s, but no majority has %s index %d after %s", leader_,
+                        load_.InWords(), step, index, raft_rules::kAgreement.Shown(1)),
+        {.advice = "Commands must be replicated and applied while more keep arriving."});
     failure.diagnosis.step = raft_guesses::kStarvation.Text();
     cluster_.Fail(std::move(failure));
   }
@@ -124,10 +124,11 @@ class LoadedLeader {
   [[noreturn]] void FailForLostTerm() {
     sim::Failure failure = sim::FailureOf(
         raft_rules::kLeaderStays,
-        absl::StrFormat("n%d led term %d, received %s, and lost its leadership, though nothing "
-                        "failed. Under any load, each follower must hear from its leader within "
-                        "each election timeout (section 5.6)",
-                        leader_, term_, load_.InWords()));
+        absl::StrFormat(
+            "n%d led term %d, received %s, and lost its leadership, though nothing failed", leader_,
+            term_, load_.InWords()),
+        {.citation = "Under any load, each follower must hear from its leader within each election "
+                     "timeout (section 5.6)."});
     failure.diagnosis.step = raft_guesses::kSilentUnderLoad.Text();
     cluster_.Fail(std::move(failure));
   }

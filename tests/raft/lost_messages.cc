@@ -154,11 +154,12 @@ class QuietScenarios {
     const bool is_committed = cluster_.last_committed() >= index;
     cluster_.Fail(
         is_committed ? raft_rules::kCatchUp : raft_rules::kAgreement,
-        absl::StrFormat("%s applied index %d after %s without a new command%s. A leader must bring "
-                        "its followers up to date without waiting for another command",
+        absl::StrFormat("%s applied index %d after %s without a new command%s",
                         is_committed ? absl::StrFormat("n%d has not", behind) : "no server has",
                         index, raft_rules::kCatchUp.Shown(),
-                        lost.empty() ? "" : ", though the test lost only " + lost));
+                        lost.empty() ? "" : ", though the test lost only " + lost),
+        {.advice =
+             "A leader must bring its followers up to date without waiting for another command."});
   }
 
   Cluster& cluster_;

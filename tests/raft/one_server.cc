@@ -57,10 +57,12 @@ bool MayUseOneServer() {
   if (rule == nullptr || sim::IsOfThisStage(*rule)) return true;
   const std::string stage(rule->stage);
   sim::Failure failure = sim::FailureOf(
-      *rule, absl::StrFormat("your Raft does not work in a cluster of one server, which stage %s "
-                             "teaches. A check before this test passed with three servers, but not "
-                             "with one. Run the %s tests to see the failure",
-                             stage, stage));
+      *rule,
+      absl::StrFormat("your Raft does not work in a cluster of one server, which stage %s teaches",
+                      stage),
+      {.advice = absl::StrFormat("A check before this test passed with three servers, but not with "
+                                 "one. Run the %s tests to see the failure.",
+                                 stage)});
   failure.diagnosis.is_complete = true;
   sim::FailUnlessExcused(std::move(failure));
   return false;

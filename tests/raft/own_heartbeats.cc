@@ -40,9 +40,10 @@ bool OwnHeartbeats::Stops(const labrpc::Call& call) {
   cluster_.FailUnlessExcused(
       raft_rules::kNoOwnHeartbeat,
       absl::StrFormat("the leader n%d uses %s in place of AppendEntries: n%d received only this "
-                      "RPC for %s, and did not start an election. In this lab, each heartbeat is "
-                      "an AppendEntries, because the tests cannot read an RPC of your own",
-                      call.from, method_, call.to, raft_rules::kTimerRuns.Shown()));
+                      "RPC for %s, and did not start an election",
+                      call.from, method_, call.to, raft_rules::kTimerRuns.Shown()),
+      {.advice = "In this lab, each heartbeat is an AppendEntries, because the tests cannot read "
+                 "an RPC of your own."});
   return false;
 }
 

@@ -72,10 +72,12 @@ LAB_TEST(Raft2A, DeposedLeaderHeartbeats, 4, "Old heartbeats do not prevent an e
     cluster.Fail(
         raft_rules::kHardElection,
         absl::StrFormat("no leader in %s after n%d was disconnected, though three of five servers "
-                        "can reach each other. %s. The deposed leader n%d can still send to them: "
-                        "an AppendEntries from an older term must be rejected, and must not reset "
-                        "the election timer (section 5.1; Figure 2, AppendEntries, rule 1)",
-                        raft_rules::kHardElection.Shown(), leader, elections, deposed));
+                        "can reach each other",
+                        raft_rules::kHardElection.Shown(), leader),
+        {.advice = absl::StrFormat("%s. The deposed leader n%d can still send to them.", elections,
+                                   deposed),
+         .citation = "An AppendEntries from an older term must be rejected, and must not reset the "
+                     "election timer (section 5.1; Figure 2, AppendEntries, rule 1)."});
   }
 }
 
@@ -164,13 +166,14 @@ LAB_TEST(Raft2A, OverruledLeader, 4, "A leader learns of a newer term") {
         if (call.from != leader || !IsRequest(call, kAppendEntries)) continue;
         const int64_t sent = ReadAppendRequest(call).term;
         if (sent <= term) continue;
-        cluster.Fail(raft_rules::kLeadOwnTerm,
-                     absl::StrFormat(
-                         "n%d was elected in term %d, learned of a newer term from n%d, and then "
-                         "sent n%d an AppendEntries in term %d, though it was not elected in that "
-                         "term. Check that this server is the leader and build the request under "
-                         "the same lock, before the fiber starts (section 5.1)",
-                         leader, term, rival, call.to, sent));
+        cluster.Fail(
+            raft_rules::kLeadOwnTerm,
+            absl::StrFormat(
+                "n%d was elected in term %d, learned of a newer term from n%d, and then sent n%d "
+                "an AppendEntries in term %d, though it was not elected in that term",
+                leader, term, rival, call.to, sent),
+            {.citation = "Check that this server is the leader and build the request under the "
+                         "same lock, before the fiber starts (section 5.1)."});
       }
     }
     return true;
@@ -259,10 +262,11 @@ LAB_TEST(Raft2A, RefusalTeachesTerm, 3, "A server adopts a newer term from a rep
     if (stands_in > told) return true;
     sim::Failure failure = sim::FailureOf(
         raft_rules::kNewestTerm,
-        absl::StrFormat("n%d learned of term %d at %.3f s, when n%d rejected its vote "
-                        "request, but then started an election in term %d. Adopt a newer "
-                        "term from replies, too (Figure 2, Rules for All Servers, rule 2)",
-                        behind, told, told_at, ahead, stands_in));
+        absl::StrFormat("n%d learned of term %d at %.3f s, when n%d rejected its vote request, but "
+                        "then started an election in term %d",
+                        behind, told, told_at, ahead, stands_in),
+        {.citation =
+             "Adopt a newer term from replies, too (Figure 2, Rules for All Servers, rule 2)."});
     failure.diagnosis.marks = {{behind, sim::EventMark::On::kReply, refusal}};
     cluster.Fail(std::move(failure));
   });

@@ -5,6 +5,7 @@
 
 #include <map>
 
+#include "absl/strings/str_cat.h"
 #include "absl/strings/str_format.h"
 #include "tests/harness/registry.h"
 #include "tests/oracles/rules.h"
@@ -32,9 +33,10 @@ void CheckLateRivalDeposesNobody(Cluster& cluster, const Director& director, int
   cluster.Fail(
       raft_rules::kLeaderStays,
       absl::StrFormat(
-          "n%d led term %d, and stepped down after a late RequestVote from n%d for the same term. "
-          "Only a newer term deposes a leader (Figure 2, Rules for All Servers, rule 2)",
-          leader, before->term, rival));
+          "n%d led term %d, and stepped down after a late RequestVote from n%d for the same term",
+          leader, before->term, rival),
+      {.citation =
+           "Only a newer term deposes a leader (Figure 2, Rules for All Servers, rule 2)."});
 }
 
 LAB_TEST(Raft2A, CandidateFollowsLeader, 4, "A candidate follows the leader of its term") {
@@ -100,9 +102,10 @@ LAB_TEST(Raft2A, CandidateFollowsLeader, 4, "A candidate follows the leader of i
         {.leader = leader,
          .follower = candidate,
          .term = term,
-         .advice = "It had been a candidate in that term. A candidate that receives an "
-                   "AppendEntries in its own term converts to follower (Figure 2, Rules for "
-                   "Candidates, rule 3; section 5.2)"});
+         .explanation = {
+             .advice = "It had been a candidate in that term.",
+             .citation = "A candidate that receives an AppendEntries in its own term converts to "
+                         "follower (Figure 2, Rules for Candidates, rule 3; section 5.2)."}});
   });
 }
 
@@ -125,19 +128,21 @@ Call HoldOldRequest(Director& director, int leader, int follower, int stale) {
   return request;
 }
 
-// The rule `refusal` forbids the vote, and `about_term` tells why. `advice` ends the failure.
+// The rule `refusal` forbids the vote, and `about_term` tells why. `citation` ends the failure.
 void CheckStandsDespite(Cluster& cluster, Director& director, const Call& request,
-                        const sim::Rule& refusal, const char* about_term, const char* advice = "") {
+                        const sim::Rule& refusal, const char* about_term,
+                        const char* citation = "") {
   sim::Enforce(refusal);  // a granted vote resets the timer, so the vote is the mistake
   if (director.StandsDespite(request)) return;
   cluster.Fail(
       raft_rules::kTimerRuns,
-      absl::StrFormat(
-          "n%d has not heard from a leader for %s, but did not start an election. It only rejected "
-          "vote requests from n%d for term %d, %s. A vote request resets the election timer only "
-          "if the vote is granted (Figure 2, Rules for Followers, rule 2)%s",
-          request.to, raft_rules::kTimerRuns.Shown(), request.from, ReadVoteRequest(request).term,
-          about_term, advice));
+      absl::StrFormat("n%d has not heard from a leader for %s, but did not start an election",
+                      request.to, raft_rules::kTimerRuns.Shown()),
+      {.advice = absl::StrFormat("It only rejected vote requests from n%d for term %d, %s.",
+                                 request.from, ReadVoteRequest(request).term, about_term),
+       .citation = absl::StrCat("A vote request resets the election timer only if the vote is "
+                                "granted (Figure 2, Rules for Followers, rule 2).",
+                                citation)});
 }
 
 LAB_TEST(Raft2A, RefusedVotesDelayNobody, 3, "A rejected vote request does not reset the timer") {
@@ -158,7 +163,7 @@ LAB_TEST(Raft2A, RivalsDelayNobody, 1, "A rival in the same term does not reset 
   Director director(cluster, "a candidate hears only from a rival of its term");
   CheckStandsDespite(cluster, director, director.SplitVote(), raft_rules::kOneVote,
                      "in which it voted for itself",
-                     ". A candidate tries again after each timeout (Rules for Candidates, rule 4)");
+                     " A candidate tries again after each timeout (Rules for Candidates, rule 4).");
 }
 
 // The voter gets a request of a new term again and again, long before its timer expires.
@@ -191,12 +196,13 @@ LAB_TEST(Raft2A, GrantedVoteResetsTimer, 1, "A granted vote resets the timer") {
       const size_t from = director.sent().size();
       sim::SleepFor(kGap);
       if (!director.StandsAfter(from, voter, term) || ++elections <= kMostElections) continue;
-      cluster.Fail(raft_rules::kVoteResetsTimer,
-                   absl::StrFormat(
-                       "n%d voted for n%d in term %d, and started its own election at most %d ms "
-                       "later. A granted vote resets the election timer, so that the candidate "
-                       "has time to win (Figure 2, Rules for Followers, rule 2)",
-                       voter, request.from, term, absl::ToInt64Milliseconds(kGap)));
+      cluster.Fail(
+          raft_rules::kVoteResetsTimer,
+          absl::StrFormat(
+              "n%d voted for n%d in term %d, and started its own election at most %d ms later",
+              voter, request.from, term, absl::ToInt64Milliseconds(kGap)),
+          {.citation = "A granted vote resets the election timer, so that the candidate has time "
+                       "to win (Figure 2, Rules for Followers, rule 2)."});
     }
     if (votes == 0)
       director.GiveUp(absl::StrFormat("n%d granted one of %d votes", voter, requests.size()));

@@ -74,12 +74,12 @@ bool SecondCandidateIsRefused(Cluster& cluster, Director& director) {
     return director.TryAgain("two isolated servers became candidates in the same term");
   const VoteReply reply = ReadVoteReply(director.DeliverAndAwaitReply(request));
   if (reply.vote_granted) {
-    cluster.Fail(
-        raft_rules::kOneVote,
-        absl::StrFormat("n%d granted its vote in term %d to n%d, then received a heartbeat from "
-                        "that leader, and also voted for n%d. A heartbeat in the current term must "
-                        "not clear votedFor. One vote per term (section 5.2)",
-                        voter, term, winner, request.from));
+    cluster.Fail(raft_rules::kOneVote,
+                 absl::StrFormat("n%d granted its vote in term %d to n%d, then received a "
+                                 "heartbeat from that leader, and also voted for n%d",
+                                 voter, term, winner, request.from),
+                 {.citation = "A heartbeat in the current term must not clear votedFor. One vote "
+                              "per term (section 5.2)."});
   }
   // A voter may refuse every candidate while it hears its leader (section 6). So the request comes
   // again and again, until the voter misses its leader. The oracles check the replies.
@@ -140,8 +140,9 @@ LAB_TEST(Raft2A, SplitVote, 2, "Two candidates that voted for themselves try aga
   director.Heal();
   AwaitElected(
       cluster,
-      "Two of three servers can reach each other, and both had voted for themselves. A candidate "
-      "begins a new term after each timeout (Figure 2, Rules for Candidates, rule 4)");
+      {.advice = "Two of three servers can reach each other, and both had voted for themselves.",
+       .citation = "A candidate begins a new term after each timeout (Figure 2, Rules for "
+                   "Candidates, rule 4)."});
 }
 
 // Figure 2, Rules for Candidates, rule 4. With pre-votes, an election rarely fails by chance.
@@ -187,13 +188,13 @@ LAB_TEST(Raft2A, LateVote, 4, "A late vote does not count in a newer term") {
     for (int look = 0; look < 5; ++look) {
       const auto state = cluster.GetState(candidate);
       if (state.has_value() && state->is_leader) {
-        cluster.Fail(raft_rules::kMajorityVote,
-                     absl::StrFormat(
-                         "n%d leads term %d with only its own vote: n%d voted for it in term %d, "
-                         "and that reply arrived after the next election had begun. A vote counts "
-                         "only in its own election: when a reply arrives, compare the term of its "
-                         "request with the current term (section 5.2)",
-                         candidate, state->term, voter, granted));
+        cluster.Fail(
+            raft_rules::kMajorityVote,
+            absl::StrFormat("n%d leads term %d with only its own vote: n%d voted for it in term "
+                            "%d, and that reply arrived after the next election had begun",
+                            candidate, state->term, voter, granted),
+            {.citation = "A vote counts only in its own election: when a reply arrives, compare "
+                         "the term of its request with the current term (section 5.2)."});
       }
       SleepMillis(20);
     }

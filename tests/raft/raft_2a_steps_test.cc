@@ -55,13 +55,13 @@ LAB_TEST(Step2A, CandidateWaits, 0, "A candidate waits for a whole timeout") {
   for (const absl::Time end = sim::Now() + watched; sim::Now() < end; SleepMillis(50)) {
     const int64_t term = cluster.GetState(0)->term;
     if (term <= kMostTerms) continue;
-    FailStep(
-        cluster, raft_rules::kVoteResetsTimer,
-        absl::StrFormat("n0 has not heard from any other server, but is in term %d after only %.1f "
-                        "s. A candidate votes for itself, and then waits a whole timeout for the "
-                        "other votes (section 5.2)",
-                        term, Seconds(world.now())),
-        raft_guesses::kStepReset.Text());
+    FailStep(cluster, raft_rules::kVoteResetsTimer,
+             absl::StrFormat(
+                 "n0 has not heard from any other server, but is in term %d after only %.1f s",
+                 term, Seconds(world.now())),
+             raft_guesses::kStepReset.Text(), /*marks=*/{},
+             {.citation = "A candidate votes for itself, and then waits a whole timeout for the "
+                          "other votes (section 5.2)."});
   }
 }
 
@@ -146,13 +146,12 @@ LAB_TEST(Step2A, AdoptsTerm, 0, "A voter adopts the candidate's term") {
   }
   const Call& call = *director.LastSent(answers);
   if (ReadVoteReply(call).term >= ReadVoteRequest(call).term) return;
-  FailStep(
-      cluster, raft_rules::kNewestTerm,
-      absl::StrFormat("n0 replied to a RequestVote for term %d with the older term %d. Adopt a "
-                      "newer term first, and then reply with it (Figure 2, Rules for All "
-                      "Servers, rule 2)",
-                      ReadVoteRequest(call).term, ReadVoteReply(call).term),
-      "");
+  FailStep(cluster, raft_rules::kNewestTerm,
+           absl::StrFormat("n0 replied to a RequestVote for term %d with the older term %d",
+                           ReadVoteRequest(call).term, ReadVoteReply(call).term),
+           "", /*marks=*/{},
+           {.citation = "Adopt a newer term first, and then reply with it (Figure 2, Rules for All "
+                        "Servers, rule 2)."});
 }
 
 LAB_TEST(Step2A, LearnsFromReply, 0, "A candidate adopts the newer term in a reply") {

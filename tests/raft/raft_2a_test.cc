@@ -23,8 +23,8 @@ LAB_TEST(Raft2A, InitialElection, 9, "One leader is elected and remains leader")
   sim::SleepFor(raft_rules::kSameTerm.time());  // let followers learn of the election
   const int64_t term = cluster.CheckTerms();
   if (term < 1) {
-    cluster.Fail(raft_rules::kLeadOwnTerm,
-                 "there is a leader in term 0; an election begins with a new term (section 5.2)");
+    cluster.Fail(raft_rules::kLeadOwnTerm, "there is a leader in term 0",
+                 {.citation = "An election begins with a new term (section 5.2)."});
   }
   SleepMillis(2000);
   const int64_t later = cluster.CheckTerms();
@@ -96,9 +96,9 @@ LAB_TEST(Raft2A, SingleServer, 1, "A cluster of one") {
   const int64_t later = cluster.CheckTerms();
   if (later == term && cluster.Leads(0)) return;
   cluster.Fail(raft_rules::kLeaderStays,
-               absl::StrFormat("n0 led term %d alone, and %s later it no longer leads that term. A "
-                               "leader must not start an election, even if it receives no messages",
-                               term, raft_rules::kTimerRuns.Shown()));
+               absl::StrFormat("n0 led term %d alone, and %s later it no longer leads that term",
+                               term, raft_rules::kTimerRuns.Shown()),
+               {.advice = "A leader must not start an election, even if it receives no messages."});
 }
 
 LAB_TEST(Raft2A, AnySize, 8, "Elections among one to seven servers") {

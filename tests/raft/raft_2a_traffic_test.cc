@@ -36,11 +36,14 @@ std::optional<Overrun> MeasureHeartbeats(Cluster& cluster, int leader) {
   for (const int follower : {cluster.After(leader), cluster.After(leader, 2)}) {
     // A heartbeat may just miss each end of the period.
     if (requests[follower] + 2 >= rule.count() * kSeconds) continue;
-    const std::string message = absl::StrFormat(
-        "the leader n%d sent n%d %d heartbeat(s) in %d s; expected at least %d per second", leader,
-        follower, requests[follower], kSeconds, rule.count());
-    if (requests[follower] < rule.count(1) * kSeconds) return Overrun{&rule, message};
-    cluster.world().Warn(sim::kJudge, {.text = message, .subject = std::string(rule.id)});
+    const Overrun overrun = {
+        &rule,
+        absl::StrFormat("the leader n%d sent n%d %d heartbeat(s) in %d s", leader, follower,
+                        requests[follower], kSeconds),
+        {.advice = absl::StrFormat("Expected at least %d per second.", rule.count())}};
+    if (requests[follower] < rule.count(1) * kSeconds) return overrun;
+    cluster.world().Warn(sim::kJudge, {.text = overrun.explanation.After(overrun.message),
+                                       .subject = std::string(rule.id)});
   }
   return std::nullopt;
 }
@@ -54,9 +57,9 @@ void CheckHeartbeatsToUnreachable(Cluster& cluster) {
   SleepMillis(5000);  // a backoff needs time to grow
   if (const auto overrun = MeasureHeartbeats(cluster, leader)) {
     sim::Failure failure =
-        sim::FailureOf(raft_rules::kHeartbeatRate,
-                       absl::StrFormat("%s. n%d is unreachable, but may return at any moment",
-                                       overrun->message, away));
+        sim::FailureOf(raft_rules::kHeartbeatRate, overrun->message, overrun->explanation);
+    failure.explanation.Advise(
+        absl::StrFormat("n%d is unreachable, but may return at any moment.", away));
     failure.diagnosis = {.servers = {leader}, .is_complete = true};
     cluster.Fail(failure);
   }

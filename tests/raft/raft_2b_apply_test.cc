@@ -94,12 +94,12 @@ LAB_TEST(Raft2B, AppliesSoon, 3, "Committed entries are applied at once") {
       if (absl::Nanoseconds(mean) <= kLongest) continue;
       cluster.Fail(
           raft_rules::kApplySoon,
-          absl::StrFormat(
-              "n%d applied entries %.0f ms after it knew that they were committed, on average over "
-              "%d; expected less than %d. Wake the fiber that applies entries whenever the commit "
-              "index advances (Figure 2, Rules for All Servers, rule 1)",
-              server, static_cast<double>(mean) / 1e6, kCommands,
-              absl::ToInt64Milliseconds(kLongest)));
+          absl::StrFormat("n%d applied entries %.0f ms after it knew that they were committed, on "
+                          "average over %d",
+                          server, static_cast<double>(mean) / 1e6, kCommands),
+          {.advice = absl::StrFormat("Expected less than %d.", absl::ToInt64Milliseconds(kLongest)),
+           .citation = "Wake the fiber that applies entries whenever the commit index advances "
+                       "(Figure 2, Rules for All Servers, rule 1)."});
     }
     WarnOfSlowCommands(cluster);
     return true;
@@ -124,9 +124,12 @@ LAB_TEST(Raft2B, AppliesSoonAfterFaults, 1, "Entries are still applied at once a
       if (done >= kFewest && slowest <= rule.time()) return std::nullopt;
       SleepMillis(static_cast<int64_t>(cluster.chance().Choose(100, "gap")));
     }
-    return Overrun{&rule, absl::StrFormat("a server applies entries %.0f ms after it learns that "
-                                          "they are committed, on average; expected at most %s",
-                                          absl::ToDoubleMilliseconds(slowest), rule.Shown())};
+    return Overrun{
+        &rule,
+        absl::StrFormat(
+            "a server applies entries %.0f ms after it learns that they are committed, on average",
+            absl::ToDoubleMilliseconds(slowest)),
+        {.advice = absl::StrFormat("Expected at most %s.", rule.Shown())}};
   };
   CheckRecovery(cluster,
                 {.most_faults = 3, .operate = CommitOneCommand(cluster), .measure = measure});
@@ -152,14 +155,14 @@ int64_t KnownCommit(const Director& director, size_t from, int leader, int serve
                                 double known_at) {
   sim::Failure failure = sim::FailureOf(
       raft_rules::kApplyEach,
-      absl::StrFormat("n%d knew at %.3f s that index %d is committed, but has not applied it. %s"
-                      "Before each wait, the fiber that applies entries must check the commit "
-                      "index again, under the same lock. lastApplied must not skip entries "
-                      "(Figure 2, Rules for All Servers, rule 1)",
-                      server, known_at, index,
-                      leads ? ""
-                            : "It accepted an AppendEntries that commits this index, and a "
-                              "success promises the whole request. "));
+      absl::StrFormat("n%d knew at %.3f s that index %d is committed, but has not applied it",
+                      server, known_at, index),
+      {.advice = leads ? ""
+                       : "It accepted an AppendEntries that commits this index, and a success "
+                         "promises the whole request.",
+       .citation = "Before each wait, the fiber that applies entries must check the commit index "
+                   "again, under the same lock. lastApplied must not skip entries (Figure 2, Rules "
+                   "for All Servers, rule 1)."});
   // A follower's handler may have ignored the commit index.
   if (!leads) {
     failure.diagnosis = {.step = raft_guesses::kFollowerAppliesNothing.Text(), .servers = {server}};
@@ -231,11 +234,12 @@ void CheckEqualCommands(Cluster& cluster) {
   const int64_t before = cluster.AwaitAgreement(command, {.expected = 3, .retry = true});
   const int64_t again = cluster.AwaitAgreement(command, {.expected = 3, .retry = true});
   if (again > before) return;
-  cluster.Fail(raft_rules::kStartAppends,
-               absl::StrFormat("Start() received the same command twice, and returned index %d "
-                               "after %d. Each call must append a new entry: Raft does not look "
-                               "inside a command (Figure 2, Rules for Leaders, rule 2)",
-                               again, before));
+  cluster.Fail(
+      raft_rules::kStartAppends,
+      absl::StrFormat("Start() received the same command twice, and returned index %d after %d",
+                      again, before),
+      {.citation = "Each call must append a new entry: Raft does not look inside a command (Figure "
+                   "2, Rules for Leaders, rule 2)."});
 }
 
 // A service may give the same command twice, and a command may have any size and any bytes.

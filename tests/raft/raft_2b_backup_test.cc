@@ -8,6 +8,7 @@
 #include <string>
 #include <vector>
 
+#include "absl/strings/str_cat.h"
 #include "absl/strings/str_format.h"
 #include "tests/harness/registry.h"
 #include "tests/oracles/rules.h"
@@ -46,8 +47,8 @@ class Backup {
   }
 
   // The leader gets many entries that the follower lacks, and must then repair the follower's log.
-  // `advice` goes into the failure. Returns false if a leader lost its term meanwhile.
-  bool CheckIsFast(const std::string& advice) {
+  // `fact` and `remedy` go into the failure. Returns false if a leader lost its term meanwhile.
+  bool CheckIsFast(const std::string& fact, const std::string& remedy) {
     constexpr int kMostRefusals =
         raft_rules::kFastBackup.count();  // reordered messages cause a few
     // The follower's elections could overtake the leader's term. Pre-votes prevent that.
@@ -63,10 +64,13 @@ class Backup {
         absl::Seconds(10), "a new leader sent a follower the entries that it lacked");
     const int refusals = CountRefusals(from, *last);
     if (refusals <= kMostRefusals) return has_caught_up;
-    cluster_.Fail(raft_rules::kFastBackup,
-                  absl::StrFormat("n%d rejected n%d's requests %d times, each time with an earlier "
-                                  "prevLogIndex; expected at most %d. %s (section 5.3)",
-                                  follower, leader, refusals, kMostRefusals, advice));
+    cluster_.Fail(
+        raft_rules::kFastBackup,
+        absl::StrFormat(
+            "n%d rejected n%d's requests %d times, each time with an earlier prevLogIndex",
+            follower, leader, refusals),
+        {.advice = absl::StrFormat("Expected at most %d. %s", kMostRefusals, fact),
+         .citation = absl::StrCat(remedy, " (section 5.3).")});
   }
 
   int first_leader = 0;
@@ -109,9 +113,8 @@ LAB_TEST(Raft2B, BackupOverShortLog, 1, "Fast backup to the end of a short log")
   Director director(cluster, "a follower's log is far too short");
   director.Retry([&] {
     return Backup(cluster, director)
-        .CheckIsFast(
-            "The follower's log is too short to have that index. A rejection can tell the leader "
-            "where the log ends");
+        .CheckIsFast("The follower's log is too short to have that index.",
+                     "A rejection can tell the leader where the log ends");
   });
 }
 
@@ -123,7 +126,7 @@ LAB_TEST(Raft2B, BackupWithinTerm, 2, "Fast backup over a term that both logs ha
     director.Follow(backup.first_leader, {backup.follower});
     return backup.GiveMany(backup.first_leader, {backup.follower}) &&
            backup.CheckIsFast(
-               "Both logs have entries of the conflicting term, but the follower has many more. "
+               "Both logs have entries of the conflicting term, but the follower has many more.",
                "The leader can skip back to the last entry of that term in its own log in one "
                "step");
   });
@@ -146,8 +149,8 @@ LAB_TEST(Raft2B, BackupOverLostTerm, 1, "Fast backup over a term that the leader
                         absl::StrFormat("n%d was elected", backup.follower));
     return backup.GiveMany(backup.follower, {}) &&
            backup.CheckIsFast(
-               "The follower has many entries of a term that the leader's log lacks. A rejection "
-               "can tell the leader where that term begins");
+               "The follower has many entries of a term that the leader's log lacks.",
+               "A rejection can tell the leader where that term begins");
   });
 }
 

@@ -172,11 +172,11 @@ bool EarlierEntryIsNoReplica(Cluster& cluster, Director& director) {
   while (const std::optional<Call> late = director.FindHeld(IsSuccess)) director.Deliver(*late);
   SleepMillis(250);
   cluster.CheckNothingAppliedFrom(
-      *first + 1,
-      absl::StrFormat("only half of the servers have it. n%d replied only to a request that ended "
-                      "at index %d. matchIndex is prevLogIndex plus the number of entries in "
-                      "*that* request, not the last index when the reply arrives (section 5.3)",
-                      follower, *first));
+      *first + 1, "only half of the servers have it", raft_rules::kCommitMajority,
+      {.advice = absl::StrFormat("n%d replied only to a request that ended at index %d.", follower,
+                                 *first),
+       .citation = "matchIndex is prevLogIndex plus the number of entries in *that* request, not "
+                   "the last index when the reply arrives (section 5.3)."});
   return true;
 }
 
@@ -207,10 +207,10 @@ void CheckLongerLogIsNoReplica(Cluster& cluster, Director& director) {
   director.Deliver(*director.FindHeld(IsSuccess));
   SleepMillis(250);
   cluster.CheckNothingAppliedFrom(
-      entry->index,
-      absl::StrFormat("only half of the servers have it. n%d has an entry of an earlier term at "
-                      "that index, and has accepted only a heartbeat (section 5.3)",
-                      stale));
+      entry->index, "only half of the servers have it", raft_rules::kCommitMajority,
+      {.advice = absl::StrFormat("n%d has an entry of an earlier term at that index, and has "
+                                 "accepted only a heartbeat (section 5.3).",
+                                 stale)});
 }
 
 LAB_TEST(Raft2B, ReplyForWhatWasSent, 3, "A reply acknowledges only its own request") {
@@ -234,9 +234,9 @@ std::optional<Call> HoldNextRequest(Director& director, int leader, int follower
 // Five servers. A follower acknowledges many entries, which another leader then overwrites. The first
 // leader is elected again, and its new entry reaches only one server. If `is_late`, the follower's
 // reply arrives only then, and an old request reaches the follower in the leader's new term.
-// `advice` goes into the failure. Returns false if a leader lost its term.
+// `citation` goes into the failure. Returns false if a leader lost its term.
 bool OldReplicaDoesNotCount(Cluster& cluster, Director& director, bool is_late,
-                            const char* advice) {
+                            const char* citation) {
   cluster.AwaitAgreement(cluster.NewCommand(), {.expected = 5, .retry = true});
   const int leader = cluster.AwaitOneLeader();
   const int follower = cluster.After(leader), other = cluster.After(leader, 2),
@@ -281,11 +281,14 @@ bool OldReplicaDoesNotCount(Cluster& cluster, Director& director, bool is_late,
   if (!director.TryAwaitAcknowledged(third, leader, *entry, absl::Seconds(5))) return false;
   if (late.has_value()) director.Deliver(*late);
   SleepMillis(500);
-  cluster.CheckNothingAppliedFrom(
-      entry->index,
-      absl::StrFormat("only n%d and n%d have it. The entries that n%d acknowledged in "
-                      "an earlier term were overwritten. %s",
-                      leader, third, follower, advice));
+  sim::Explanation explanation = {
+      .advice = absl::StrFormat(
+          "The entries that n%d acknowledged in an earlier term were overwritten.", follower),
+      .citation = std::string(citation)};
+  if (is_late) explanation.Advise("That follower's reply arrived only now.");
+  cluster.CheckNothingAppliedFrom(entry->index,
+                                  absl::StrFormat("only n%d and n%d have it", leader, third),
+                                  raft_rules::kCommitMajority, explanation);
   return true;
 }
 
@@ -293,9 +296,9 @@ LAB_TEST(Raft2B, MatchIndexOfEarlierTerm, 3, "A new leader counts replicas from 
   Cluster cluster(world, {.servers = 5});
   Director director(cluster, "a leader is elected again after its entries were overwritten");
   director.Retry([&] {
-    return OldReplicaDoesNotCount(cluster, director, /*is_late=*/false,
-                                  "A newly elected leader sets every matchIndex to 0 (Figure 2, "
-                                  "volatile state on leaders)");
+    return OldReplicaDoesNotCount(
+        cluster, director, /*is_late=*/false,
+        "A newly elected leader sets every matchIndex to 0 (Figure 2, volatile state on leaders).");
   });
 }
 
@@ -303,9 +306,9 @@ LAB_TEST(Raft2B, ReplyOfEarlierTerm, 3, "A leader ignores replies from its earli
   Cluster cluster(world, {.servers = 5});
   Director director(cluster, "a reply and a request arrive in their leader's next term");
   director.Retry([&] {
-    return OldReplicaDoesNotCount(cluster, director, /*is_late=*/true,
-                                  "That follower's reply arrived only now. Compare the term of its "
-                                  "request with the current term (section 5.1)");
+    return OldReplicaDoesNotCount(
+        cluster, director, /*is_late=*/true,
+        "Compare the term of its request with the current term (section 5.1).");
   });
 }
 

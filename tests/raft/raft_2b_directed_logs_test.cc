@@ -42,10 +42,11 @@ bool RefusesWhatItLacks(Cluster& cluster, const Director& director, int leader, 
     cluster.Fail(
         raft_rules::kPreviousEntry,
         absl::StrFormat("n%d accepted an AppendEntries from n%d with prevLogIndex %d and %d "
-                        "entries, but its log ends before index %d. Without the entry at "
-                        "prevLogIndex it must reject the request, even a heartbeat (Figure 2, "
-                        "AppendEntries, rule 2): the leader counts a success as a replica",
-                        follower, leader, previous, request.entries.size(), first));
+                        "entries, but its log ends before index %d",
+                        follower, leader, previous, request.entries.size(), first),
+        {.citation =
+             "Without the entry at prevLogIndex it must reject the request, even a heartbeat "
+             "(Figure 2, AppendEntries, rule 2): the leader counts a success as a replica."});
   }
   return false;
 }
@@ -108,13 +109,14 @@ bool CopiesRemoveNothing(Cluster& cluster, Director& director) {
   }
   const VoteRequest end = director.AwaitLogEnd(follower);
   if (end.last_log_index >= last->index) return true;
-  cluster.Fail(
-      raft_rules::kKeepEntries,
-      absl::StrFormat("n%d acknowledged entries through index %d to n%d. Then copies of that "
-                      "leader's requests arrived, and now it asks for votes with a log that ends "
-                      "at index %d. Delete only where an entry at the same index has a different "
-                      "term (Figure 2, AppendEntries, rule 3)",
-                      follower, last->index, leader, end.last_log_index));
+  cluster.Fail(raft_rules::kKeepEntries,
+               absl::StrFormat("n%d acknowledged entries through index %d to n%d", follower,
+                               last->index, leader),
+               {.advice = absl::StrFormat("Then copies of that leader's requests arrived, and now "
+                                          "it asks for votes with a log that ends at index %d.",
+                                          end.last_log_index),
+                .citation = "Delete only where an entry at the same index has a different term "
+                            "(Figure 2, AppendEntries, rule 3)."});
 }
 
 LAB_TEST(Raft2B, OldAppendEntries, 3, "A late AppendEntries removes nothing") {
@@ -157,13 +159,16 @@ LAB_TEST(Raft2B, OldAppendEntries, 3, "A late AppendEntries removes nothing") {
     if (request.last_log_index < last->index) {
       cluster.Fail(
           raft_rules::kKeepEntries,
-          absl::StrFormat("n%d acknowledged entries through index %d to n%d, which committed them. "
-                          "Then an older AppendEntries from the same leader arrived, with entries "
-                          "from %d through %d, and now n%d's log ends at index %d. Keep existing "
-                          "entries, and those that follow: delete only where an entry at the same "
-                          "index has a different term (Figure 2, AppendEntries, rule 3)",
-                          follower, last->index, leader, ReadAppendRequest(late).prev_log_index + 1,
-                          ReadAppendRequest(late).last_index(), follower, request.last_log_index));
+          absl::StrFormat("n%d acknowledged entries through index %d to n%d, which committed them",
+                          follower, last->index, leader),
+          {.advice = absl::StrFormat(
+               "Then an older AppendEntries from the same leader arrived, with entries from %d "
+               "through %d, and now n%d's log ends at index %d.",
+               ReadAppendRequest(late).prev_log_index + 1, ReadAppendRequest(late).last_index(),
+               follower, request.last_log_index),
+           .citation =
+               "Keep existing entries, and those that follow: delete only where an entry at the "
+               "same index has a different term (Figure 2, AppendEntries, rule 3)."});
     }
     cluster.Disconnect(leader);
     director.Heal();
@@ -239,13 +244,13 @@ LAB_TEST(Raft2B, ConflictKeepsEarlierEntries, 2, "A conflict removes no earlier 
     director.Depose(leader, director.has_pre_votes() ? follower : other);
     director.Elect(leader, {other, follower}, no_repairs);
     if (director.AwaitLogEnd(follower).last_log_index >= shared->index) return true;
-    cluster.Fail(
-        raft_rules::kKeepEntries,
-        absl::StrFormat(
-            "n%d asks for votes with a log that ends before entry %d of term %d, which its leader "
-            "n%d also has. Only later entries of that term were in conflict. Delete nothing before "
-            "the conflicting entry: it may be committed (Figure 2, AppendEntries, rule 3)",
-            follower, shared->index, shared->term, leader));
+    cluster.Fail(raft_rules::kKeepEntries,
+                 absl::StrFormat("n%d asks for votes with a log that ends before entry %d of term "
+                                 "%d, which its leader n%d also has",
+                                 follower, shared->index, shared->term, leader),
+                 {.advice = "Only later entries of that term were in conflict.",
+                  .citation = "Delete nothing before the conflicting entry: it may be committed "
+                              "(Figure 2, AppendEntries, rule 3)."});
   });
 }
 
@@ -309,10 +314,10 @@ bool CopiesKeepFollower(Cluster& cluster, Director& director, const Call request
   cluster.Fail(
       raft_rules::kTimerReset,
       absl::StrFormat("n%d received a copy of an AppendEntries from n%d, the leader of term %d, "
-                      "every 30 ms, but started an election. It lacks the previous entry, but even "
-                      "a rejected AppendEntries from the current leader resets the election timer "
-                      "(Figure 2, Rules for Followers, rule 2)",
-                      request.to, request.from, term));
+                      "every 30 ms, but started an election",
+                      request.to, request.from, term),
+      {.advice = "It lacks the previous entry, but even a rejected AppendEntries from the current "
+                 "leader resets the election timer (Figure 2, Rules for Followers, rule 2)."});
 }
 
 LAB_TEST(Raft2B, RefusedEntriesKeepFollower, 3, "Rejected entries still reset the timer") {
@@ -376,10 +381,11 @@ LAB_TEST(Raft2B, RefusedEntriesKeepFollower, 3, "Rejected entries still reset th
         {.leader = leader,
          .follower = follower,
          .term = term,
-         .advice = absl::StrFormat(
-             "It rejected %d such requests, but even a rejected AppendEntries from the current "
-             "leader resets the election timer (Figure 2, Rules for Followers, rule 2)",
-             refusals)});
+         .explanation = {
+             .advice = absl::StrFormat(
+                 "It rejected %d such requests, but even a rejected AppendEntries from the current "
+                 "leader resets the election timer (Figure 2, Rules for Followers, rule 2).",
+                 refusals)}});
   });
 }
 

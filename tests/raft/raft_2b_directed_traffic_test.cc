@@ -20,7 +20,7 @@ LAB_TEST(Raft2B, CountAfterElections, 1, "Heartbeats from earlier terms stop") {
   }
   SleepMillis(1000);
   cluster.CheckIdle(absl::StrFormat(
-      "n%d has led several terms. Each fiber that sends heartbeats must exit when its term ends",
+      "n%d has led several terms. Each fiber that sends heartbeats must exit when its term ends.",
       leader));
 }
 

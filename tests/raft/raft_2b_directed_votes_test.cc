@@ -28,12 +28,15 @@ bool ElectsWorseLog(const Director::Ballot& ballot, const Director::Taken& entry
 void CheckRefused(Cluster& cluster, const Director::Ballot& ballot, int voter, int candidate,
                   const Director::Taken& entry, std::string_view why) {
   if (!ElectsWorseLog(ballot, entry)) return;
-  cluster.Fail(raft_rules::kUpToDate,
-               absl::StrFormat("n%d acknowledged the committed entry %d of term %d. Then it "
-                               "granted its vote in term %d to n%d, but the candidate's log ends "
-                               "at index %d of term %d and lacks the entry. %s (section 5.4.1)",
-                               voter, entry.index, entry.term, ballot.request.term, candidate,
-                               ballot.request.last_log_index, ballot.request.last_log_term, why));
+  cluster.Fail(
+      raft_rules::kUpToDate,
+      absl::StrFormat("n%d acknowledged the committed entry %d of term %d", voter, entry.index,
+                      entry.term),
+      {.advice = absl::StrFormat("Then it granted its vote in term %d to n%d, but the candidate's "
+                                 "log ends at index %d of term %d and lacks the entry.",
+                                 ballot.request.term, candidate, ballot.request.last_log_index,
+                                 ballot.request.last_log_term),
+       .citation = absl::StrFormat("%s (section 5.4.1).", why)});
 }
 
 // An entry that `leader` has committed with `keeper`'s help. No server has sent it to `other`.
@@ -108,11 +111,12 @@ bool FormerLeaderRefuses(Cluster& cluster, Director& director) {
   if (!ElectsWorseLog(ballot, *entry)) return true;
   cluster.Fail(
       raft_rules::kUpToDate,
-      absl::StrFormat("n%d appended entry %d of term %d. Then it granted its vote to n%d, but the "
-                      "candidate's log ends at index %d of term %d. If the logs end in the same "
-                      "term, the longer one is more up-to-date (section 5.4.1)",
-                      leader, entry->index, entry->term, candidate, ballot.request.last_log_index,
-                      ballot.request.last_log_term));
+      absl::StrFormat("n%d appended entry %d of term %d", leader, entry->index, entry->term),
+      {.advice = absl::StrFormat(
+           "Then it granted its vote to n%d, but the candidate's log ends at index %d of term %d.",
+           candidate, ballot.request.last_log_index, ballot.request.last_log_term),
+       .citation =
+           "If the logs end in the same term, the longer one is more up-to-date (section 5.4.1)."});
 }
 
 LAB_TEST(Raft2B, ShorterLogOfSameTerm, 2, "No vote for a shorter log of the same last term") {
@@ -160,13 +164,13 @@ LAB_TEST(Raft2B, AcknowledgedEntryOutlastsTerm, 2, "A newer term removes no entr
     if (request.last_log_index < entry.index) {
       cluster.Fail(
           raft_rules::kKeepEntries,
-          absl::StrFormat(
-              "n%d acknowledged entry %d of term %d to n%d, which committed it. Then it learned of "
-              "a newer term, and now it asks for votes with a log that ends at index %d of term "
-              "%d. A new term removes no entries, not even uncommitted ones: only a conflict with "
-              "a leader's entries does (Figure 2, AppendEntries, rule 3)",
-              keeper, entry.index, entry.term, leader, request.last_log_index,
-              request.last_log_term));
+          absl::StrFormat("n%d acknowledged entry %d of term %d to n%d, which committed it", keeper,
+                          entry.index, entry.term, leader),
+          {.advice = absl::StrFormat("Then it learned of a newer term, and now it asks for votes "
+                                     "with a log that ends at index %d of term %d.",
+                                     request.last_log_index, request.last_log_term),
+           .citation = "A new term removes no entries, not even uncommitted ones: only a conflict "
+                       "with a leader's entries does (Figure 2, AppendEntries, rule 3)."});
     }
     cluster.Disconnect(leader);
     director.Heal();
@@ -213,11 +217,13 @@ LAB_TEST(Raft2B, RefusedNewTerms, 2, "A newer term alone does not reset the time
     }
     cluster.Fail(
         raft_rules::kNewTermTimer,
-        absl::StrFormat("n%d has not heard from a leader for %s, but did not start an election. It "
-                        "rejected vote requests from n%d, which has an older log, in %d new terms. "
-                        "A vote request resets the election timer only if the vote is granted "
-                        "(Figure 2, Rules for Followers, rule 2)",
-                        follower, raft_rules::kNewTermTimer.Shown(), behind, kRequests));
+        absl::StrFormat("n%d has not heard from a leader for %s, but did not start an election",
+                        follower, raft_rules::kNewTermTimer.Shown()),
+        {.advice = absl::StrFormat(
+             "It rejected vote requests from n%d, which has an older log, in %d new terms.", behind,
+             kRequests),
+         .citation = "A vote request resets the election timer only if the vote is granted (Figure "
+                     "2, Rules for Followers, rule 2)."});
   });
 }
 

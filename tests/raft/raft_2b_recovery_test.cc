@@ -86,11 +86,11 @@ class LogRepairs {
     if (bytes <= raft_rules::kBytes.count()) return;
     sim::Failure failure = sim::FailureOf(
         raft_rules::kBytes,
-        absl::StrFormat("at least %d bytes were sent for %d commands of %d bytes; expected at most "
-                        "%d. All servers had applied them several terms ago, but leaders sent them "
-                        "again after rejections: %s",
-                        bytes, large_.size(), kCommandBytes, raft_rules::kBytes.count(),
-                        last_copy_));
+        absl::StrFormat("at least %d bytes were sent for %d commands of %d bytes", bytes,
+                        large_.size(), kCommandBytes),
+        {.advice = absl::StrFormat("Expected at most %d. All servers had applied them several "
+                                   "terms ago, but leaders sent them again after rejections: %s.",
+                                   raft_rules::kBytes.count(), last_copy_)});
     failure.diagnosis.step = raft_guesses::kTooFarBack.Text();
     cluster_.Fail(std::move(failure));
   }

@@ -30,11 +30,13 @@ LAB_TEST(Raft2B, RPCBytes, 3, "Each command is sent to each peer once") {
   const int64_t sent = cluster.network().bytes() - before;
   const int64_t allowed = raft_rules::kBytes.count();
   if (sent > allowed) {
-    cluster.Fail(raft_rules::kBytes,
-                 absl::StrFormat("%d bytes were sent for %d commands of %d bytes to 2 followers; "
-                                 "expected at most %d, about one copy per follower. A leader "
-                                 "should not send an entry again before a reply can arrive",
-                                 sent, kCommands, kSize, allowed));
+    cluster.Fail(
+        raft_rules::kBytes,
+        absl::StrFormat("%d bytes were sent for %d commands of %d bytes to 2 followers", sent,
+                        kCommands, kSize),
+        {.advice = absl::StrFormat("Expected at most %d, about one copy per follower. A leader "
+                                   "should not send an entry again before a reply can arrive.",
+                                   allowed)});
   }
 }
 
@@ -68,10 +70,11 @@ LAB_TEST(Raft2B, RPCBytesAfterElection, 2, "A new leader does not send the whole
         raft_rules::kBytesAfterElection,
         absl::StrFormat(
             "two servers sent each other %d bytes to elect a leader and to agree on one short "
-            "command, though both already had the same %d commands of %d bytes; expected at most "
-            "%d. next_index begins one past the new leader's last entry, and moves back only when "
-            "a follower rejects a request (Figure 2; section 5.3)",
-            sent, kCommands, kSize, kAllowed));
+            "command, though both already had the same %d commands of %d bytes",
+            sent, kCommands, kSize),
+        {.advice = absl::StrFormat("Expected at most %d.", kAllowed),
+         .citation = "next_index begins one past the new leader's last entry, and moves back only "
+                     "when a follower rejects a request (Figure 2; section 5.3)."});
   }
 }
 
@@ -91,10 +94,12 @@ bool CommandsAreCheap(Cluster& cluster) {
     const auto reply = cluster.Start(leader, commands.back());
     if (!reply.has_value() || !reply->is_leader || reply->term != first->term) return false;
     if (reply->index != last + 1) {
-      cluster.Fail(raft_rules::kStartAppends,
-                   absl::StrFormat("two commands submitted in a row to the leader of term %d got "
-                                   "indices %d and %d; expected consecutive indices",
-                                   first->term, last, reply->index));
+      cluster.Fail(
+          raft_rules::kStartAppends,
+          absl::StrFormat(
+              "two commands submitted in a row to the leader of term %d got indices %d and %d",
+              first->term, last, reply->index),
+          {.advice = "Expected consecutive indices."});
     }
     last = reply->index;
   }
@@ -118,8 +123,9 @@ bool CommandsAreCheap(Cluster& cluster) {
   const int64_t allowed = raft_rules::kCommandRpcs.count();
   if (used > allowed) {
     cluster.Fail(raft_rules::kCommandRpcs,
-                 absl::StrFormat("%d RPCs for %d commands on 3 servers; expected at most %d", used,
-                                 raft_rules::kCommandRpcs.count(1), allowed));
+                 absl::StrFormat("%d RPCs for %d commands on 3 servers", used,
+                                 raft_rules::kCommandRpcs.count(1)),
+                 {.advice = absl::StrFormat("Expected at most %d.", allowed)});
   }
   return true;
 }
@@ -129,9 +135,10 @@ LAB_TEST(Raft2B, Count, 3, "RPC counts are not too high") {
   cluster.AwaitOneLeader();
   const int64_t election = cluster.TotalReceivedRpcs();
   if (election < 1 || election > raft_rules::kElectionRpcs.count()) {
-    cluster.Fail(raft_rules::kElectionRpcs,
-                 absl::StrFormat("%d RPCs until the first leader was seen; expected 1 to %d",
-                                 election, raft_rules::kElectionRpcs.count()));
+    cluster.Fail(
+        raft_rules::kElectionRpcs,
+        absl::StrFormat("%d RPCs until the first leader was seen", election),
+        {.advice = absl::StrFormat("Expected 1 to %d.", raft_rules::kElectionRpcs.count())});
   }
   bool cheap = false;
   for (int tries = 0; tries < 5 && !cheap; ++tries) {

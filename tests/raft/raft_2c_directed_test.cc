@@ -18,8 +18,8 @@ LAB_TEST(Raft2C, RemovedEntriesStayRemoved, 4, "Removed entries stay removed aft
     director.LoseAll();  // the leader must not repair the log
     cluster.RestartAndConnect(overwritten->follower);
     director.CheckOverwritten(*overwritten,
-                              "; then it restarted. The log is persistent state: save it before "
-                              "replying, even if it gets shorter");
+                              "Then it restarted. The log is persistent state: save it before "
+                              "replying, even if it gets shorter.");
     AgreeAgain(cluster, director);
     return true;
   });

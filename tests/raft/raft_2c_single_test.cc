@@ -22,10 +22,10 @@ LAB_TEST(Raft2C, SingleServer, 1, "A cluster of one restarts, and leads a newer 
     if (term <= old_term) {
       cluster.Fail(
           raft_rules::kSaveTerm,
-          absl::StrFormat("n0 committed an entry in term %d, restarted, and now leads term %d. It "
-                          "must restart as a follower in its saved term, and each election begins "
-                          "a newer one (Figure 2, Rules for Candidates)",
-                          old_term, term));
+          absl::StrFormat("n0 committed an entry in term %d, restarted, and now leads term %d",
+                          old_term, term),
+          {.citation = "It must restart as a follower in its saved term, and each election begins "
+                       "a newer one (Figure 2, Rules for Candidates)."});
     }
     old_term = term;
     for (int server = 0; server < cluster.size(); ++server) cluster.RestartAndConnect(server);

@@ -94,9 +94,10 @@ bool AskAgain(Cluster& cluster, Director& director, int64_t term) {
   cluster.FailUnlessExcused(
       raft_rules::kSaveVote,
       absl::StrFormat(
-          "n%d voted for n%d in term %d, crashed, and now votes for n%d in the same term; votedFor "
-          "is persistent state: restore it before the server handles any request (Figure 2)",
-          kVoter, kFirst, term, kSecond));
+          "n%d voted for n%d in term %d, crashed, and now votes for n%d in the same term", kVoter,
+          kFirst, term, kSecond),
+      {.citation = "votedFor is persistent state: restore it before the server handles any request "
+                   "(Figure 2)."});
   return true;
 }
 
@@ -245,10 +246,10 @@ LAB_TEST(Raft2C, NewestVoteIsSaved, 2, "Several votes at once, and then a crash"
     if (vote == nullptr || saved >= ReadVoteRequest(*vote).term) continue;
     cluster.Fail(
         raft_rules::kSaveVote,
-        absl::StrFormat("n%d voted for n%d in term %d, crashed, and restarted in term %d. Encode "
-                        "and save under the same lock, or a save of older state may overwrite a "
-                        "newer one. currentTerm and votedFor are persistent state (Figure 2)",
-                        voter, vote->from, ReadVoteRequest(*vote).term, saved));
+        absl::StrFormat("n%d voted for n%d in term %d, crashed, and restarted in term %d", voter,
+                        vote->from, ReadVoteRequest(*vote).term, saved),
+        {.citation = "Encode and save under the same lock, or a save of older state may overwrite "
+                     "a newer one. currentTerm and votedFor are persistent state (Figure 2)."});
   }
   if (!has_voted) director.GiveUp(absl::StrFormat("n%d granted one of %d votes", voter, delivered));
   director.MaybeRestartAll();

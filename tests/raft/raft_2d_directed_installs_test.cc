@@ -168,18 +168,20 @@ LAB_TEST(Raft2D, OldSnapshotsDelayNobody, 1,
     if (cluster.HasApplied(follower, ReadInstallRequest(snapshot).last_included_index)) {
       cluster.Fail(
           raft_rules::kOldTerm,
-          absl::StrFormat("n%d was in term %d, but installed a snapshot that n%d sent in the old "
-                          "term %d. Reject every request from an older term (Figure 13, rule 1)",
-                          follower, term, leader, ReadInstallRequest(snapshot).term));
+          absl::StrFormat(
+              "n%d was in term %d, but installed a snapshot that n%d sent in the old term %d",
+              follower, term, leader, ReadInstallRequest(snapshot).term),
+          {.citation = "Reject every request from an older term (Figure 13, rule 1)."});
     }
     if (stands) return true;
     cluster.Fail(
         raft_rules::kTimerRuns,
-        absl::StrFormat("n%d has not heard from a leader of its term %d for %s, but did not start "
-                        "an election. It only received snapshots from n%d in the old term %d. "
-                        "Reject them, and do not reset the election timer (Figure 13, rule 1)",
-                        follower, term, raft_rules::kTimerRuns.Shown(), leader,
-                        ReadInstallRequest(snapshot).term));
+        absl::StrFormat(
+            "n%d has not heard from a leader of its term %d for %s, but did not start an election",
+            follower, term, raft_rules::kTimerRuns.Shown()),
+        {.advice = absl::StrFormat("It only received snapshots from n%d in the old term %d.",
+                                   leader, ReadInstallRequest(snapshot).term),
+         .citation = "Reject them, and do not reset the election timer (Figure 13, rule 1)."});
   });
   director.MaybeRestartAll();
   cluster.CheckInstallation();
@@ -218,11 +220,13 @@ LAB_TEST(Raft2D, SnapshotsKeepFollower, 1, "A snapshot from the leader resets th
     if (accepted.empty() || now - accepted.front() < recently)
       return director.TryAgain("the follower accepted snapshots for a while before it timed out");
     if (now - accepted.back() > recently) return true;
-    cluster.Fail(raft_rules::kInstallResetsTimer,
-                 absl::StrFormat("n%d started an election within %d ms of a snapshot from n%d, the "
-                                 "leader of term %d. Every snapshot from the current leader resets "
-                                 "the election timer, even a duplicate (Figure 13, caption)",
-                                 follower, (now - accepted.back()) / 1'000'000 + 1, leader, term));
+    cluster.Fail(
+        raft_rules::kInstallResetsTimer,
+        absl::StrFormat(
+            "n%d started an election within %d ms of a snapshot from n%d, the leader of term %d",
+            follower, (now - accepted.back()) / 1'000'000 + 1, leader, term),
+        {.citation = "Every snapshot from the current leader resets the election timer, even a "
+                     "duplicate (Figure 13, caption)."});
   });
   director.MaybeRestartAll();
   cluster.CheckInstallation();
@@ -240,12 +244,13 @@ void CheckAbsentFollower(Cluster& cluster, bool absent_is_first, int64_t lag) {
   for (int i = 0; i < 25 + lag; ++i) cluster.Start(leader, cluster.NewCommand());
   SleepMillis(5000);
   if (cluster.GetState(present)->term == term && cluster.GetState(leader)->is_leader) return;
-  cluster.Fail(raft_rules::kLeaderStays,
-               absl::StrFormat(
-                   "n%d lost its leadership of term %d, though it could always reach n%d. Only n%d "
-                   "was disconnected, and fell behind. Sending it entries or a snapshot must not "
-                   "delay the heartbeats to other followers (Figure 2, Rules for Leaders, rule 1)",
-                   leader, term, present, absent));
+  cluster.Fail(
+      raft_rules::kLeaderStays,
+      absl::StrFormat("n%d lost its leadership of term %d, though it could always reach n%d",
+                      leader, term, present),
+      {.advice = absl::StrFormat("Only n%d was disconnected, and fell behind.", absent),
+       .citation = "Sending it entries or a snapshot must not delay the heartbeats to other "
+                   "followers (Figure 2, Rules for Leaders, rule 1)."});
 }
 
 LAB_TEST(Raft2D, AbsentFollowerDelaysNobody, 2,

@@ -74,7 +74,7 @@ void RestartOnceSaved(Cluster& cluster, Director& director, int follower) {
 
 // Checks that `follower`, which no longer hears any server, still has the entry at `index`.
 void CheckKeeps(Cluster& cluster, Director& director, int follower, int64_t index,
-                std::string_view since) {
+                std::string_view since, sim::Explanation explanation = {}) {
   if (cluster.world().options().seed % 2 == 0) RestartOnceSaved(cluster, director, follower);
   // The follower's log may be too short to win a pre-vote.
   const std::optional<VoteRequest> end =
@@ -89,11 +89,12 @@ void CheckKeeps(Cluster& cluster, Director& director, int follower, int64_t inde
     return SleepMillis(20);
   }
   if (end->last_log_index >= index) return;
-  cluster.Fail(
-      raft_rules::kInstallKeeps,
-      absl::StrFormat("n%d had the log up to index %d when %s. Now it asks for votes with a log "
-                      "that ends at index %d of term %d",
-                      follower, index, since, end->last_log_index, end->last_log_term));
+  explanation.Advise(
+      absl::StrFormat("Now it asks for votes with a log that ends at index %d of term %d.",
+                      end->last_log_index, end->last_log_term));
+  cluster.Fail(raft_rules::kInstallKeeps,
+               absl::StrFormat("n%d had the log up to index %d when %s", follower, index, since),
+               std::move(explanation));
 }
 
 struct Overlap {
@@ -179,9 +180,9 @@ bool KeepsWhatFollows(Cluster& cluster, Director& director, const Overlap& overl
   if (ReadReplyTerm(director.DeliverAndAwaitReply(*snapshot)) > install.term) {
     return director.TryAgain("the follower was in its leader's term");
   }
-  CheckKeeps(cluster, director, follower, through,
-             "an older snapshot arrived. It must keep the log entries after the snapshot's last "
-             "entry (Figure 13, rule 6): it has acknowledged them");
+  CheckKeeps(cluster, director, follower, through, "an older snapshot arrived",
+             {.citation = "It must keep the log entries after the snapshot's last entry (Figure "
+                          "13, rule 6): it has acknowledged them."});
   AgreeAgain(cluster, director);
   return true;
 }
@@ -271,11 +272,12 @@ LAB_TEST(Raft2D, InstallReachesService, 2, "A snapshot is applied without later 
     const int64_t index = LastInstalled(director, from, leader, follower)->last_included_index;
     const auto applied = [&] { return cluster.HasApplied(follower, index); };
     if (director.TryAwait(applied, raft_rules::kInstallApplies.time())) return true;
-    cluster.Fail(raft_rules::kInstallApplies,
-                 absl::StrFormat("n%d replied to an InstallSnapshot through index %d from n%d, but "
-                                 "its service has not received it after %s. The service needs it "
-                                 "even if no later entry follows (Figure 13, rule 8)",
-                                 follower, index, leader, raft_rules::kInstallApplies.Shown()));
+    cluster.Fail(
+        raft_rules::kInstallApplies,
+        absl::StrFormat("n%d replied to an InstallSnapshot through index %d from n%d, but its "
+                        "service has not received it after %s",
+                        follower, index, leader, raft_rules::kInstallApplies.Shown()),
+        {.citation = "The service needs it even if no later entry follows (Figure 13, rule 8)."});
   });
   director.MaybeRestartAll();
   cluster.CheckInstallation();
@@ -289,13 +291,14 @@ void CheckDiscarded(Cluster& cluster, const Director& director, int follower,
     return;
   cluster.Fail(
       raft_rules::kInstallDiscards,
-      absl::StrFormat(
-          "n%d had a log from an older term that conflicts with the snapshot through index %d of "
-          "term %d that it received from its leader. Now it asks for votes with a log that ends at "
-          "index %d of term %d instead of the snapshot's end. It must discard its entire log, "
-          "including the copy on disk (Figure 13, rule 7)",
-          follower, snapshot.last_included_index, snapshot.last_included_term, end.last_log_index,
-          end.last_log_term));
+      absl::StrFormat("n%d had a log from an older term that conflicts with the snapshot through "
+                      "index %d of term %d that it received from its leader",
+                      follower, snapshot.last_included_index, snapshot.last_included_term),
+      {.advice = absl::StrFormat("Now it asks for votes with a log that ends at index %d of term "
+                                 "%d instead of the snapshot's end.",
+                                 end.last_log_index, end.last_log_term),
+       .citation =
+           "It must discard its entire log, including the copy on disk (Figure 13, rule 7)."});
 }
 
 struct Conflict {
@@ -394,9 +397,10 @@ LAB_TEST(Raft2D, OldMessagesAfterSnapshot, 4, "Old messages arrive after a snaps
     for (const Call& held : cluster.network().Held()) {
       if (IsRequest(held, kInstallSnapshot)) director.Deliver(held);
     }
-    CheckKeeps(cluster, director, follower, end,
-               "an old AppendEntries and an old InstallSnapshot arrived. Applied entries are "
-               "committed: neither message may replace them (section 7)");
+    CheckKeeps(
+        cluster, director, follower, end, "an old AppendEntries and an old InstallSnapshot arrived",
+        {.citation =
+             "Applied entries are committed: neither message may replace them (section 7)."});
     AgreeAgain(cluster, director);
     return true;
   });
@@ -429,13 +433,15 @@ LAB_TEST(Raft2D, ElectionAfterCompaction, 4, "Elections when the whole log is co
     SleepMillis(5);  // the services make their snapshots
     const Director::Ballot ballot = director.AwaitBallot(behind, voter);
     if (ballot.reply.vote_granted && ballot.request.last_log_index < 9) {
-      cluster.Fail(
-          raft_rules::kUpToDate,
-          absl::StrFormat(
-              "n%d has the committed entry at index 9 in its snapshot, but voted for n%d. The "
-              "candidate's log ends at index %d of term %d without the entry. If the log is empty, "
-              "compare the snapshot's last index and term (section 5.4.1, Figure 13)",
-              voter, behind, ballot.request.last_log_index, ballot.request.last_log_term));
+      cluster.Fail(raft_rules::kUpToDate,
+                   absl::StrFormat(
+                       "n%d has the committed entry at index 9 in its snapshot, but voted for n%d",
+                       voter, behind),
+                   {.advice = absl::StrFormat(
+                        "The candidate's log ends at index %d of term %d without the entry.",
+                        ballot.request.last_log_index, ballot.request.last_log_term),
+                    .citation = "If the log is empty, compare the snapshot's last index and term "
+                                "(section 5.4.1, Figure 13)."});
     }
     AgreeAgain(cluster, director);
     return true;

@@ -30,9 +30,11 @@ void CheckLogSize(Cluster& cluster) {
   cluster.FailUnlessExcused(
       raft_rules::kLogSize,
       absl::StrFormat("a server's persisted Raft state is %d bytes, though the service snapshots "
-                      "every %d entries; expected less than %d. Snapshot() must drop the log up to "
-                      "its index, and save the rest",
-                      cluster.LogSize(), raft_rules::kLogSize.count(1), kLongestLog));
+                      "every %d entries",
+                      cluster.LogSize(), raft_rules::kLogSize.count(1)),
+      {.advice = absl::StrFormat("Expected less than %d. Snapshot() must drop the log up to its "
+                                 "index, and save the rest.",
+                                 kLongestLog)});
 }
 
 // A few are allowed: a follower may just miss entries that its leader drops.
@@ -40,11 +42,12 @@ void CheckInstalls(Cluster& cluster) {
   const int64_t allowed = cluster.last_committed() / raft_rules::kFewInstalls.count();
   if (cluster.installs() <= allowed) return;
   cluster.Fail(raft_rules::kFewInstalls,
-               absl::StrFormat(
-                   "%d InstallSnapshots were sent for %d entries, though nothing failed and no "
-                   "follower was disconnected; expected at most %d. A snapshot is for a follower "
-                   "that lacks an entry that the leader's log no longer has (section 7)",
-                   cluster.installs(), cluster.last_committed(), allowed));
+               absl::StrFormat("%d InstallSnapshots were sent for %d entries, though nothing "
+                               "failed and no follower was disconnected",
+                               cluster.installs(), cluster.last_committed()),
+               {.advice = absl::StrFormat("Expected at most %d.", allowed),
+                .citation = "A snapshot is for a follower that lacks an entry that the leader's "
+                            "log no longer has (section 7)."});
 }
 
 // Again and again one server is away, while the others drop entries that this server lacks.

@@ -33,8 +33,8 @@ LAB_TEST(Raft2D, InstallsAfterFaults, 1, "A follower that has caught up gets no 
     if (installs <= most) return std::nullopt;
     return Overrun{
         &raft_rules::kFewInstalls,
-        absl::StrFormat("%d InstallSnapshots were sent for %d entries; expected at most %d",
-                        installs, kEntries, most)};
+        absl::StrFormat("%d InstallSnapshots were sent for %d entries", installs, kEntries),
+        {.advice = absl::StrFormat("Expected at most %d.", most)}};
   };
   CheckRecovery(cluster,
                 {.restarts = true, .most_faults = 3, .operate = pass_snapshot, .measure = measure});

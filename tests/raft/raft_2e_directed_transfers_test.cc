@@ -27,12 +27,13 @@ void CheckRejectsCommands(Cluster& cluster, int leader, int successor) {
   for (int i = 0; i < 10; ++i) {
     const auto started = cluster.Start(leader, cluster.NewCommand());
     if (started.has_value() && started->is_leader) {
-      cluster.Fail(raft_rules::kTransferNoCommand,
-                   absl::StrFormat(
-                       "n%d is handing over to n%d, but Start() accepted a command. The successor "
-                       "would lack it, and lose the election. Once TransferLeadership() is called, "
-                       "a leader must reject commands (section 3.10 of the dissertation)",
-                       leader, successor));
+      cluster.Fail(
+          raft_rules::kTransferNoCommand,
+          absl::StrFormat("n%d is handing over to n%d, but Start() accepted a command", leader,
+                          successor),
+          {.citation =
+               "The successor would lack it, and lose the election. Once TransferLeadership() is "
+               "called, a leader must reject commands (section 3.10 of the dissertation)."});
     }
     SleepMillis(5);
   }
@@ -88,9 +89,10 @@ void RepeatOldRequests(Cluster& cluster, const Director& director, const Reign& 
         IsTimeoutNow(call) || IsRequest(call, kRequestVoteNow) || IsRequest(call, kPreVote);
     if (is_of_stage && !call.duplicate) cluster.network().Repeat(call);
   }
-  CheckStays(cluster, reign, absl::Seconds(2), 3,
-             "The servers received each earlier TimeoutNow, RequestVoteNow and PreVote again. A "
-             "request from an older term must change nothing (section 5.1)");
+  CheckStays(
+      cluster, reign, absl::Seconds(2), 3,
+      {.advice = "The servers received each earlier TimeoutNow, RequestVoteNow and PreVote again.",
+       .citation = "A request from an older term must change nothing (section 5.1)."});
 }
 
 // The held messages of earlier transfers arrive during a transfer that fails.
@@ -103,9 +105,10 @@ void DeliverInLaterTransfer(Cluster& cluster, Director& director, const Reign& r
   CheckRejectsCommands(cluster, reign.leader, successor);
   // TransferToNobody is about a leader that stays, but never gives up a transfer.
   if (!TryAwaitTransferEnd(director, reign.leader) && cluster.Leads(reign.leader)) return;
-  CheckStays(cluster, reign, absl::Seconds(2), 3,
-             "It received the replies to TimeoutNows that it had sent in an earlier term. Such a "
-             "reply must change nothing, unless its term is newer (section 5.1)");
+  CheckStays(
+      cluster, reign, absl::Seconds(2), 3,
+      {.advice = "It received the replies to TimeoutNows that it had sent in an earlier term.",
+       .citation = "Such a reply must change nothing, unless its term is newer (section 5.1)."});
 }
 
 // The leadership goes once around the ring. The request of a transfer that failed, and the replies in

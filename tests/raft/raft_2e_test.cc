@@ -38,11 +38,12 @@ LAB_TEST(Raft2E, QuietReturn, 6, "A reconnected server does not depose the leade
   const int rest = cluster.size() - static_cast<int>(away.size());
   for (int round = 0; round < 3; ++round) {
     cluster.Partition(away);
-    CheckStays(cluster, reign, absl::Seconds(4), rest, "Only a minority was disconnected");
+    CheckStays(cluster, reign, absl::Seconds(4), rest,
+               {.advice = "Only a minority was disconnected."});
     cluster.Partition({});
     CheckStays(cluster, reign, absl::Seconds(4), rest,
-               "A minority reconnected. It must not have begun a new term, because no majority "
-               "granted it a pre-vote");
+               {.advice = "A minority reconnected. It must not have begun a new term, because no "
+                          "majority granted it a pre-vote."});
   }
   cluster.AwaitAgreement(cluster.NewCommand(), {.expected = cluster.size(), .retry = true});
 }
@@ -58,8 +59,9 @@ LAB_TEST(Raft2E, PartialPartition, 8, "A leader and one follower cannot reach ea
   const int apart = cluster.After(reign.leader);
   cluster.CutPair(reign.leader, apart);
   CheckStays(cluster, reign, absl::Seconds(20), 2,
-             absl::StrFormat("n%d cannot hear from it, but n%d can, and so must reject a PreVote",
-                             apart, cluster.After(apart)));
+             {.advice = absl::StrFormat(
+                  "n%d cannot hear from it, but n%d can, and so must reject a PreVote.", apart,
+                  cluster.After(apart))});
   cluster.MendPair(reign.leader, apart);
   cluster.AwaitAgreement(cluster.NewCommand(), {.expected = 3, .retry = true});
 }
@@ -92,10 +94,10 @@ LAB_TEST(Raft2E, TwoBridges, 4, "Two of five servers have one link left") {
                      {near, other},
                      {leader, hangs_on_leader},
                      {near, hangs_on_near}});
-  CheckStays(
-      cluster, reign, absl::Seconds(20), 4,
-      absl::StrFormat("n%d reaches only n%d, which hears from the leader and must reject a PreVote",
-                      hangs_on_near, near));
+  CheckStays(cluster, reign, absl::Seconds(20), 4,
+             {.advice = absl::StrFormat(
+                  "n%d reaches only n%d, which hears from the leader and must reject a PreVote.",
+                  hangs_on_near, near)});
 }
 
 LAB_TEST(Raft2E, HalfHeardLeader, 6, "A leader that reaches only one follower steps down") {
@@ -107,8 +109,9 @@ LAB_TEST(Raft2E, HalfHeardLeader, 6, "A leader that reaches only one follower st
   cluster.Crash(cluster.After(reign.leader, 4));
   LinkOnly(cluster, {{reign.leader, first}, {first, second}, {first, third}, {second, third}});
   AwaitStepDown(cluster, reign);
-  AwaitElected(cluster, absl::StrFormat("n%d, n%d and n%d can reach each other, and are a majority",
-                                        first, second, third));
+  AwaitElected(cluster, {.advice = absl::StrFormat(
+                             "n%d, n%d and n%d can reach each other, and are a majority.", first,
+                             second, third)});
   cluster.AwaitAgreement(cluster.NewCommand(), {.expected = 3, .retry = true});
 }
 
@@ -120,11 +123,11 @@ LAB_TEST(Raft2E, OneHub, 5, "Only one server reaches a majority, and it leads") 
   for (int steps = 1; steps < 5; ++steps) links.emplace_back(hub, cluster.After(hub, steps));
   LinkOnly(cluster, links);
   AwaitStepDown(cluster, reign);
-  AwaitElected(
-      cluster,
-      absl::StrFormat("Only n%d reaches a majority, so only n%d can win. It keeps receiving "
-                      "PreVotes from all others, but a PreVote must not reset the election timer",
-                      hub, hub));
+  AwaitElected(cluster,
+               {.advice = absl::StrFormat(
+                    "Only n%d reaches a majority, so only n%d can win. It keeps receiving PreVotes "
+                    "from all others, but a PreVote must not reset the election timer.",
+                    hub, hub)});
   cluster.AwaitAgreement(cluster.NewCommand(), {.expected = 5, .retry = true});
   cluster.HealAll();
   Director director(cluster);
@@ -142,14 +145,14 @@ LAB_TEST(Raft2E, LonelyLeader, 6, "A disconnected leader steps down and keeps it
   const auto state = cluster.GetState(reign.leader);
   if (state.has_value() && state->term != reign.term) {
     cluster.Fail(raft_rules::kNoLonelyTerm,
-                 absl::StrFormat(
-                     "n%d was disconnected in term %d and is in term %d now. A server that cannot "
-                     "reach a majority must not begin a new term (section 9.6 of the dissertation)",
-                     reign.leader, reign.term, state->term));
+                 absl::StrFormat("n%d was disconnected in term %d and is in term %d now",
+                                 reign.leader, reign.term, state->term),
+                 {.citation = "A server that cannot reach a majority must not begin a new term "
+                              "(section 9.6 of the dissertation)."});
   }
   cluster.Connect(reign.leader);
   CheckStays(cluster, other, absl::Seconds(4), cluster.size() / 2 + 1,
-             absl::StrFormat("n%d, an earlier leader, reconnected", reign.leader));
+             {.advice = absl::StrFormat("n%d, an earlier leader, reconnected.", reign.leader)});
 }
 
 LAB_TEST(Raft2E, DeafLeader, 5, "A leader can send but not receive") {
@@ -161,10 +164,11 @@ LAB_TEST(Raft2E, DeafLeader, 5, "A leader can send but not receive") {
   CheckGaveWay(cluster, reign, 8);
   const int next = cluster.AwaitOneLeader();
   const auto state = cluster.GetState(next);
-  CheckStays(
-      cluster, {.leader = next, .term = state.has_value() ? state->term : 0}, absl::Seconds(10), 2,
-      absl::StrFormat("n%d receives nothing and may send PreVotes, but the others have a leader",
-                      reign.leader));
+  CheckStays(cluster, {.leader = next, .term = state.has_value() ? state->term : 0},
+             absl::Seconds(10), 2,
+             {.advice = absl::StrFormat(
+                  "n%d receives nothing and may send PreVotes, but the others have a leader.",
+                  reign.leader)});
 }
 
 LAB_TEST(Raft2E, DeafFollower, 4, "A follower can send but not receive") {
@@ -173,11 +177,10 @@ LAB_TEST(Raft2E, DeafFollower, 4, "A follower can send but not receive") {
   const int deaf = cluster.After(reign.leader);
   cluster.CutOneWay(reign.leader, deaf);
   cluster.CutOneWay(cluster.After(deaf), deaf);
-  CheckStays(
-      cluster, reign, absl::Seconds(20), 2,
-      absl::StrFormat(
-          "n%d receives nothing, not even replies to its PreVotes, so it must not begin a new term",
-          deaf));
+  CheckStays(cluster, reign, absl::Seconds(20), 2,
+             {.advice = absl::StrFormat("n%d receives nothing, not even replies to its PreVotes, "
+                                        "so it must not begin a new term.",
+                                        deaf)});
 }
 
 // The successor's RequestVoteNow reaches only the leader, so it gets two of four votes. The oracles judge.
@@ -199,7 +202,7 @@ LAB_TEST(Raft2E, MinorityDown, 4, "The leader is stable while a majority replies
   const int down = cluster.After(reign.leader);
   cluster.Crash(down);
   CheckStays(cluster, reign, absl::Seconds(20), 3,
-             "Only a minority is down, and a majority replies to the leader");
+             {.advice = "Only a minority is down, and a majority replies to the leader."});
   cluster.RestartAndConnect(down);
   Director director(cluster);
   HandOverToHalf(cluster, director, AwaitCalm(cluster).leader);
@@ -211,9 +214,11 @@ LAB_TEST(Raft2E, ManyElections, 5, "A new leader is elected after each crash") {
   for (int round = 0; round < 8; ++round) {
     const int leader = cluster.AwaitOneLeader();
     cluster.Crash(leader);
-    AwaitElected(cluster,
-                 "The leader crashed, and the others are a majority. A server considers its leader "
-                 "alive only until an election timeout has passed without a message from it");
+    AwaitElected(
+        cluster,
+        {.advice =
+             "The leader crashed, and the others are a majority. A server considers its leader "
+             "alive only until an election timeout has passed without a message from it."});
     cluster.RestartAndConnect(leader);
   }
   cluster.AwaitAgreement(cluster.NewCommand(), {.expected = cluster.size(), .retry = true});

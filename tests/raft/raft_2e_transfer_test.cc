@@ -105,13 +105,13 @@ LAB_TEST(Raft2E, TransferToLaggard, 5, "The successor lacks hundreds of entries"
     SleepMillis(1000);
     if (cluster.Leads(successor)) return;
   }
-  cluster.Fail(
-      raft_rules::kTransferToLaggard,
-      absl::StrFormat("n%d was asked once a second for %s to hand over to n%d, which lacked %d "
-                      "entries, but n%d is not the leader. The leader must first bring its "
-                      "successor's log up to date (section 3.10 of the dissertation)",
-                      reign.leader, raft_rules::kTransferToLaggard.Shown(), successor,
-                      raft_rules::kTransferToLaggard.count(1), successor));
+  cluster.Fail(raft_rules::kTransferToLaggard,
+               absl::StrFormat("n%d was asked once a second for %s to hand over to n%d, which "
+                               "lacked %d entries, but n%d is not the leader",
+                               reign.leader, raft_rules::kTransferToLaggard.Shown(), successor,
+                               raft_rules::kTransferToLaggard.count(1), successor),
+               {.citation = "The leader must first bring its successor's log up to date (section "
+                            "3.10 of the dissertation)."});
 }
 
 LAB_TEST(Raft2E, TransferToNobody, 5, "The successor is down, and the leader continues") {
@@ -127,15 +127,16 @@ LAB_TEST(Raft2E, TransferToNobody, 5, "The successor is down, and the leader con
     if (sim::Now() > end) {
       cluster.Fail(
           raft_rules::kTransferEnds,
-          absl::StrFormat("n%d, asked to hand over to n%d, which is down, still rejects commands "
-                          "%s later. A transfer that does not succeed within an election timeout "
-                          "must be aborted (section 3.10 of the dissertation)",
-                          reign.leader, successor, raft_rules::kTransferEnds.Shown()));
+          absl::StrFormat(
+              "n%d, asked to hand over to n%d, which is down, still rejects commands %s later",
+              reign.leader, successor, raft_rules::kTransferEnds.Shown()),
+          {.citation = "A transfer that does not succeed within an election timeout must be "
+                       "aborted (section 3.10 of the dissertation)."});
     }
     SleepMillis(50);
   }
   CheckStays(cluster, reign, absl::Seconds(4), 2,
-             "Its transfer failed, and it can still reach the other server");
+             {.advice = "Its transfer failed, and it can still reach the other server."});
 }
 
 LAB_TEST(Raft2E, DeposedInTransfer, 1, "A leader is deposed during a transfer, and leads again") {

@@ -126,12 +126,11 @@ LAB_TEST(Raft2F, StillNeeded, 6, "A server that has removed itself must lead onc
   cluster.Disconnect(leader);
   administrator.BeginAt(leader, kRemove, leader);
   cluster.RestartAndConnect(leader);
-  AwaitElected(
-      cluster,
-      absl::StrFormat("Only n%d has the entry with its removal, so only n%d can win. It is not a "
-                      "member any more, but it still stands for election, and the vote of n%d "
-                      "is a majority (section 4.2.2 of the dissertation)",
-                      leader, leader, 1 - leader));
+  AwaitElected(cluster, {.advice = absl::StrFormat(
+                             "Only n%d has the entry with its removal, so only n%d can win. It is "
+                             "not a member any more, but it still stands for election, and the "
+                             "vote of n%d is a majority (section 4.2.2 of the dissertation).",
+                             leader, leader, 1 - leader)});
   administrator.Remove(leader);
   cluster.Crash(leader);
   if (MayUseOneServer()) administrator.AwaitAgreement(1);
@@ -156,10 +155,11 @@ LAB_TEST(Raft2F, LearnerVotes, 6, "A voter that believes it is a learner must vo
   cluster.Crash(leader);
   director.SetRule({});
   AwaitElected(cluster,
-               absl::StrFormat("n2's promotion must make n%d and n2 two of three voters, but n2 "
-                               "has not received that entry. A server must vote even if it "
-                               "believes that it is a learner (section 4.1 of the dissertation)",
-                               other));
+               {.advice = absl::StrFormat("n2's promotion must make n%d and n2 two of three "
+                                          "voters, but n2 has not received that entry.",
+                                          other),
+                .citation = "A server must vote even if it believes that it is a learner (section "
+                            "4.1 of the dissertation)."});
   administrator.AwaitAgreement(2);
   director.MaybeRestartAll();
 }
@@ -187,9 +187,9 @@ LAB_TEST(Raft2F, StrangerWins, 6, "A server votes for a candidate that it does n
   cluster.Crash(leader);
   director.SetRule({});
   cluster.Connect(2);
-  AwaitElected(cluster,
-               "Only n3 has the longest log, and needs the vote of n2. A server must vote even for "
-               "candidates outside its own configuration (section 4.1 of the dissertation)");
+  AwaitElected(cluster, {.advice = "Only n3 has the longest log, and needs the vote of n2.",
+                         .citation = "A server must vote even for candidates outside its own "
+                                     "configuration (section 4.1 of the dissertation)."});
   administrator.AwaitAgreement(3);
   director.MaybeRestartAll();
 }
@@ -224,13 +224,14 @@ LAB_TEST(Raft2F, AsGoodALog, 5, "A removed server has an up-to-date log") {
   }
   const auto state = cluster.GetState(one.to);
   if (state.has_value() && state->term > reign.term) {
-    cluster.Fail(
-        raft_rules::kSteadyLeader,
-        absl::StrFormat(
-            "n%d receives a heartbeat from its leader every 30 ms, but left the leader's term %d "
-            "for term %d. The removed server n%d has an up-to-date log, but a server that hears "
-            "from a leader must not support a candidate (section 4.2.3 of the dissertation)",
-            one.to, reign.term, state->term, removed));
+    cluster.Fail(raft_rules::kSteadyLeader,
+                 absl::StrFormat("n%d receives a heartbeat from its leader every 30 ms, but left "
+                                 "the leader's term %d for term %d",
+                                 one.to, reign.term, state->term),
+                 {.advice = absl::StrFormat(
+                      "The removed server n%d has an up-to-date log, but a server that hears from "
+                      "a leader must not support a candidate (section 4.2.3 of the dissertation).",
+                      removed)});
   }
   director.Heal();
   administrator.Remove(removed);

@@ -112,9 +112,9 @@ LAB_TEST(Raft2F, RemovedServer, 6, "A removed server does not disrupt the cluste
   administrator.Remove(removed);
   if (was_away) cluster.Connect(removed);
   CheckStays(cluster, reign, absl::Seconds(10), 3,
-             absl::StrFormat("n%d was removed, and may not know it. It asks for votes, but all "
-                             "others hear from a leader",
-                             removed));
+             {.advice = absl::StrFormat("n%d was removed, and may not know it. It asks for votes, "
+                                        "but all others hear from a leader.",
+                                        removed)});
 }
 
 // The leader removes itself while the remaining voters lack one of their majority, so it must not count
@@ -149,12 +149,11 @@ LAB_TEST(Raft2F, LeaderRemovesItself, 6, "A leader removes itself") {
       return administrator.AwaitAgreement(2);
     }
   }
-  cluster.Fail(
-      raft_rules::kRemovedLeader,
-      absl::StrFormat(
-          "the leader n%d was removed, but %s later no voter leads. A leader that is not a voter "
-          "must step down when its removal is committed (section 4.2.2 of the dissertation)",
-          old, raft_rules::kRemovedLeader.Shown()));
+  cluster.Fail(raft_rules::kRemovedLeader,
+               absl::StrFormat("the leader n%d was removed, but %s later no voter leads", old,
+                               raft_rules::kRemovedLeader.Shown()),
+               {.citation = "A leader that is not a voter must step down when its removal is "
+                            "committed (section 4.2.2 of the dissertation)."});
 }
 
 LAB_TEST(Raft2F, DownToOne, 5, "One of two servers fails, and the other continues") {
@@ -182,9 +181,10 @@ void CheckRefuses(Cluster& cluster, int leader, const Nonsense& asked) {
   if (!reply.has_value() || reply->index == 0) return;
   cluster.Fail(
       raft_rules::kSenselessChange,
-      absl::StrFormat("n%d was asked to %s. Its ChangeMembers() returned index %d; expected 0",
-                      leader, absl::StrReplaceAll(asked.what, {{"%d", absl::StrCat(asked.server)}}),
-                      reply->index));
+      absl::StrFormat("n%d was asked to %s", leader,
+                      absl::StrReplaceAll(asked.what, {{"%d", absl::StrCat(asked.server)}})),
+      {.advice =
+           absl::StrFormat("Its ChangeMembers() returned index %d; expected 0.", reply->index)});
 }
 
 // REQUIRES: n0 to n2 are voters, n3 is a learner, and n6 is no member.
@@ -208,14 +208,16 @@ LAB_TEST(Raft2F, PatientNewcomers, 5, "New servers wait, and do not count toward
   Cluster cluster(world, {.servers = 7, .steady = true, .founders = std::set{0, 1, 2}});
   Administrator administrator(cluster);
   const Reign reign = administrator.AwaitCalm();
-  CheckStays(cluster, reign, absl::Seconds(6), 3, "The four other servers are not members");
+  CheckStays(cluster, reign, absl::Seconds(6), 3,
+             {.advice = "The four other servers are not members."});
   for (int server = 3; server < 7; ++server) {
     const auto state = cluster.GetState(server);
     if (!state.has_value() || !state->is_leader) continue;
-    cluster.Fail(raft_rules::kMajorityVote,
-                 absl::StrFormat("n%d claims to lead term %d, but it is not a member of any "
-                                 "cluster. An empty set of voters has no majority",
-                                 server, state->term));
+    cluster.Fail(
+        raft_rules::kMajorityVote,
+        absl::StrFormat("n%d claims to lead term %d, but it is not a member of any cluster", server,
+                        state->term),
+        {.advice = "An empty set of voters has no majority."});
   }
   // As learners, they count toward no majority, neither of three voters nor of four.
   const int learners = 1 + static_cast<int>(cluster.chance().Choose(3, "learners"));

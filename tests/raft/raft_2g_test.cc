@@ -117,10 +117,10 @@ LAB_TEST(Raft2G, NotReady, 5, "A learner that is down cannot replace a voter") {
   for (const std::set<int>& voters : {std::set<int>(), std::set{0, 1, 4}}) {
     const auto reply = cluster.ReplaceVoters(leader, voters);
     if (!reply.has_value() || reply->index == 0) continue;
-    cluster.Fail(raft_rules::kSenselessVoters,
-                 absl::StrFormat("the members are {0 1 2}, without learners. ReplaceVoters({%s}) "
-                                 "on n%d returned index %d; expected 0",
-                                 absl::StrJoin(voters, " "), leader, reply->index));
+    cluster.Fail(
+        raft_rules::kSenselessVoters, "the members are {0 1 2}, without learners",
+        {.advice = absl::StrFormat("ReplaceVoters({%s}) on n%d returned index %d; expected 0.",
+                                   absl::StrJoin(voters, " "), leader, reply->index)});
   }
   administrator.AddDeadLearner(3);
   administrator.CheckStaysLearner(3, [&] { return administrator.AskToReplace({0, 1, 3}); });

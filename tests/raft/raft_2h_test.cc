@@ -37,9 +37,8 @@ void CheckReadsNeedNoEntries(Reads& reads) {
   if (needs_no_entries) return;
   cluster.FailUnlessExcused(
       raft_rules::kReadNoEntry,
-      absl::StrFormat("%d reads added %d entries to the log. Only the first read of a term may "
-                      "need an entry (dissertation, section 6.4)",
-                      kReads, entries));
+      absl::StrFormat("%d reads added %d entries to the log", kReads, entries),
+      {.advice = "Only the first read of a term may need an entry (dissertation, section 6.4)."});
 }
 
 LAB_TEST(Raft2H, ReadsSeeWrites, 3, "A read sees the preceding write") {
@@ -64,10 +63,10 @@ LAB_TEST(Raft2H, Speed, 1, "A read does not wait for the next heartbeat") {
   const int64_t millis = absl::ToInt64Milliseconds(sim::Now() - began) / kReads;
   if (millis > most) {
     reads.cluster().Fail(
-        raft_rules::kReadSpeed,
-        absl::StrFormat("a read takes %d ms on average; expected at most %d. Heartbeats must be "
-                        "sent at once for a read, and their replies must wake the read",
-                        millis, most));
+        raft_rules::kReadSpeed, absl::StrFormat("a read takes %d ms on average", millis),
+        {.advice = absl::StrFormat("Expected at most %d. Heartbeats must be sent at once for a "
+                                   "read, and their replies must wake the read.",
+                                   most)});
   }
   CheckReadsNeedNoEntries(reads);
   const auto read = [&] { reads.AwaitRead(); };

@@ -82,12 +82,13 @@ void Reads::AwaitManyReads() {
       return;
   }
   if (open.empty()) return;
-  sim::Failure failure =
-      sim::FailureOf(raft_rules::kReadEnds,
-                     absl::StrFormat("n%d began %d reads within a few milliseconds, and kept its "
-                                     "term. After %s it had completed %d of them, but not %s",
-                                     leader, begun, raft_rules::kReadEnds.Shown(),
-                                     begun - open.size(), open.front()));
+  sim::Failure failure = sim::FailureOf(
+      raft_rules::kReadEnds,
+      absl::StrFormat("n%d began %d reads within a few milliseconds, and kept its term", leader,
+                      begun),
+      {.advice =
+           absl::StrFormat("After %s it had completed %d of them, but not %s.",
+                           raft_rules::kReadEnds.Shown(), begun - open.size(), open.front())});
   const sim::KnownFailure known(failure);
   failure.diagnosis = FindBlockedRead(&reads_[open.front()]);
   cluster_.Fail(std::move(failure));
@@ -123,9 +124,8 @@ void Reads::Answered(int server, const std::string& bytes) {
   const auto found = reads_.find(answer.data);
   if (found == reads_.end() || found->second.server != server) {
     cluster_.Fail(raft_rules::kReadId,
-                  absl::StrFormat("n%d answered a read that it was never asked for. The data of "
-                                  "kRead must be the id that StartRead() received",
-                                  server));
+                  absl::StrFormat("n%d answered a read that it was never asked for", server),
+                  {.advice = "The data of kRead must be the id that StartRead() received."});
   }
   Read& read = found->second;
   sim::World& world = cluster_.world();
@@ -134,10 +134,11 @@ void Reads::Answered(int server, const std::string& bytes) {
   });
   if (answer.index < read.applied_before) {
     FailSafety(raft_rules::kReadFresh, {read.began},
-               absl::StrFormat(
-                   "n%d answered read %s with index %d, but index %d was applied before "
-                   "the read began at %.3f s. The read is stale (dissertation, section 6.4)",
-                   server, answer.data, answer.index, read.applied_before, Seconds(read.began)));
+               absl::StrFormat("n%d answered read %s with index %d, but index %d was applied "
+                               "before the read began at %.3f s",
+                               server, answer.data, answer.index, read.applied_before,
+                               Seconds(read.began)),
+               {.advice = "The read is stale (dissertation, section 6.4)."});
   }
   if (!voters_change_) CheckConfirmed(answer.data, read);
   read.index = answer.index;
@@ -153,12 +154,12 @@ void Reads::CheckConfirmed(const std::string& id, const Read& read) const {
     confirmed += voter == read.server || (sent != answered_.end() && sent->second >= read.began.at);
   }
   if (2 * confirmed > voters) return;
-  FailSafety(
-      raft_rules::kReadConfirmed, {read.began},
-      absl::StrFormat("n%d answered read %s, which began at %.3f s, but only %d of %d voters have "
-                      "confirmed its leadership since then. A majority must reply to requests sent "
-                      "after the read began (dissertation, section 6.4)",
-                      read.server, id, Seconds(read.began), confirmed, voters));
+  FailSafety(raft_rules::kReadConfirmed, {read.began},
+             absl::StrFormat("n%d answered read %s, which began at %.3f s, but only %d of %d "
+                             "voters have confirmed its leadership since then",
+                             read.server, id, Seconds(read.began), confirmed, voters),
+             {.advice = "A majority must reply to requests sent after the read began "
+                        "(dissertation, section 6.4)."});
 }
 
 }  // namespace tests

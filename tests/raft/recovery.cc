@@ -141,11 +141,11 @@ void CheckRecovery(Cluster& cluster, const Recovery& recovery) {
     int overruns = 0;
     while (const std::optional<Overrun> overrun = SettleAndMeasure(cluster, recovery)) {
       if (++overruns < kMeasurements) continue;
-      sim::Failure failure = sim::FailureOf(
-          *overrun->rule,
-          absl::StrFormat("%s. This was measured %.0f s after %s, and nothing has failed since. "
-                          "The budget was met before that fault",
-                          overrun->message, absl::ToDoubleSeconds(sim::Now() - ended), fault.name));
+      sim::Failure failure = sim::FailureOf(*overrun->rule, overrun->message, overrun->explanation);
+      failure.explanation.Advise(
+          absl::StrFormat("This was measured %.0f s after %s, and nothing has failed since. The "
+                          "budget was met before that fault.",
+                          absl::ToDoubleSeconds(sim::Now() - ended), fault.name));
       failure.diagnosis.is_complete = true;
       cluster.Fail(std::move(failure));
     }
@@ -170,9 +170,10 @@ Measurement AverageDuration(const sim::Rule& rule, std::string what,
       ++done;
       if (done >= kFewest && sim::Now() - began <= done * rule.time()) return std::nullopt;
     }
-    return Overrun{&rule, absl::StrFormat("%s takes %.1f ms on average; expected at most %s", what,
-                                          absl::ToDoubleMilliseconds(sim::Now() - began) / done,
-                                          rule.Shown())};
+    return Overrun{&rule,
+                   absl::StrFormat("%s takes %.1f ms on average", what,
+                                   absl::ToDoubleMilliseconds(sim::Now() - began) / done),
+                   {.advice = absl::StrFormat("Expected at most %s.", rule.Shown())}};
   };
 }
 

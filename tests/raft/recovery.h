@@ -13,6 +13,7 @@
 #include <string>
 
 #include "labrpc/network.h"
+#include "sim/failure.h"
 #include "sim/rule.h"
 #include "tests/raft/cluster.h"
 
@@ -35,6 +36,7 @@ class MessageLoss {
 struct Overrun {
   const sim::Rule* rule;
   std::string message;
+  sim::Explanation explanation = {};
 };
 using Measurement = std::function<std::optional<Overrun>()>;
 

@@ -55,12 +55,13 @@ bool Leads(Cluster& cluster, const Reign& reign) {
   return state.has_value() && state->is_leader && state->term == reign.term;
 }
 
-[[noreturn]] void FailDeposed(Cluster& cluster, const Reign& reign, std::string_view why) {
+[[noreturn]] void FailDeposed(Cluster& cluster, const Reign& reign, const sim::Explanation& why) {
   const auto state = cluster.GetState(reign.leader);
   cluster.Fail(raft_rules::kSteadyLeader,
                absl::StrFormat("n%d led term %d and could always reach a majority, but it no "
-                               "longer leads that term (now it is in term %d). %s",
-                               reign.leader, reign.term, state.has_value() ? state->term : 0, why));
+                               "longer leads that term (now it is in term %d)",
+                               reign.leader, reign.term, state.has_value() ? state->term : 0),
+               why);
 }
 
 }  // namespace
@@ -75,9 +76,10 @@ Reign AwaitCalm(Cluster& cluster) {
     const Reign reign{.leader = leader, .term = state->term};
     if (Leads(cluster, reign) && cluster.CheckTerms() == reign.term) return reign;
   }
-  cluster.Fail(raft_rules::kLeaderStays,
-               "nothing failed, but in 5 tries no leader kept its term for 1 s. A server that "
-               "hears from its leader must not start an election (section 5.2)");
+  cluster.Fail(
+      raft_rules::kLeaderStays, "nothing failed, but in 5 tries no leader kept its term for 1 s",
+      {.citation =
+           "A server that hears from its leader must not start an election (section 5.2)."});
 }
 
 void LinkOnly(Cluster& cluster, const std::vector<std::pair<int, int>>& links) {
@@ -90,7 +92,7 @@ void LinkOnly(Cluster& cluster, const std::vector<std::pair<int, int>>& links) {
 }
 
 void CheckStays(Cluster& cluster, const Reign& reign, absl::Duration time, int servers,
-                std::string_view why) {
+                const sim::Explanation& why) {
   const absl::Time end = sim::Now() + time;
   while (sim::Now() < end) {
     const auto started = cluster.Start(reign.leader, cluster.NewCommand());
@@ -103,22 +105,24 @@ void CheckStays(Cluster& cluster, const Reign& reign, absl::Duration time, int s
     }
     const int applied = cluster.CountApplied(started->index);
     if (applied >= servers) continue;
-    cluster.Fail(raft_rules::kSteadyLeader,
-                 absl::StrFormat("n%d accepted a command at index %d, and %s later only %s had "
-                                 "applied it; %d servers can reach the leader",
-                                 reign.leader, started->index, raft_rules::kSteadyLeader.Shown(),
-                                 Counted(applied, "server"), servers));
+    cluster.Fail(
+        raft_rules::kSteadyLeader,
+        absl::StrFormat("n%d accepted a command at index %d, and %s later only %s had applied it",
+                        reign.leader, started->index, raft_rules::kSteadyLeader.Shown(),
+                        Counted(applied, "server")),
+        {.advice = absl::StrFormat("%d servers can reach the leader.", servers)});
   }
 }
 
 void CheckGaveWay(Cluster& cluster, const Reign& reign, int seconds) {
   const auto state = cluster.GetState(reign.leader);
   if (!state.has_value() || !state->is_leader) return;
-  cluster.Fail(raft_rules::kStepDown,
-               absl::StrFormat("n%d claims to lead term %d, but no majority has replied to it for "
-                               "%d s. A leader without a majority must step down after an election "
-                               "timeout (section 6.2 of the dissertation)",
-                               reign.leader, state->term, seconds));
+  cluster.Fail(
+      raft_rules::kStepDown,
+      absl::StrFormat("n%d claims to lead term %d, but no majority has replied to it for %d s",
+                      reign.leader, state->term, seconds),
+      {.citation = "A leader without a majority must step down after an election timeout (section "
+                   "6.2 of the dissertation)."});
 }
 
 void AwaitStepDown(Cluster& cluster, const Reign& reign) {
@@ -127,7 +131,7 @@ void AwaitStepDown(Cluster& cluster, const Reign& reign) {
                static_cast<int>(absl::ToInt64Seconds(raft_rules::kStepDown.time())));
 }
 
-void AwaitElected(Cluster& cluster, std::string_view why) {
+void AwaitElected(Cluster& cluster, const sim::Explanation& why) {
   for (int look = 0; look < raft_rules::kHardElection.time() / absl::Milliseconds(100); ++look) {
     for (int server = 0; server < cluster.size(); ++server) {
       if (!cluster.connected(server)) continue;
@@ -136,7 +140,7 @@ void AwaitElected(Cluster& cluster, std::string_view why) {
     SleepMillis(100);
   }
   cluster.Fail(raft_rules::kHardElection,
-               absl::StrFormat("no leader in %s. %s", raft_rules::kHardElection.Shown(), why));
+               absl::StrFormat("no leader in %s", raft_rules::kHardElection.Shown()), why);
 }
 
 Reign AwaitTransfer(Cluster& cluster, const Reign& reign, int successor) {
@@ -152,18 +156,19 @@ Reign AwaitTransfer(Cluster& cluster, const Reign& reign, int successor) {
     if (state->term == reign.term + 1) return {.leader = successor, .term = state->term};
     cluster.Fail(
         raft_rules::kTransfer,
-        absl::StrFormat("n%d handed over in term %d, and n%d leads term %d. One election is "
-                        "enough: every server grants its vote, even the old leader, because the "
-                        "leader itself asked for this election (section 4.2.3 of the dissertation)",
-                        reign.leader, reign.term, successor, state->term));
+        absl::StrFormat("n%d handed over in term %d, and n%d leads term %d", reign.leader,
+                        reign.term, successor, state->term),
+        {.citation =
+             "One election is enough: every server grants its vote, even the old leader, because "
+             "the leader itself asked for this election (section 4.2.3 of the dissertation)."});
   }
   cluster.Fail(
       raft_rules::kTransfer,
-      absl::StrFormat("n%d began to hand over to n%d, but %s later n%d is not the leader. The "
-                      "leader brings its successor's log up to date and sends TimeoutNow. The "
-                      "successor starts an election at once, without PreVote, and asks for votes "
-                      "with RequestVoteNow (section 3.10 of the dissertation)",
-                      reign.leader, successor, raft_rules::kTransfer.Shown(), successor));
+      absl::StrFormat("n%d began to hand over to n%d, but %s later n%d is not the leader",
+                      reign.leader, successor, raft_rules::kTransfer.Shown(), successor),
+      {.citation = "The leader brings its successor's log up to date and sends TimeoutNow. The "
+                   "successor starts an election at once, without PreVote, and asks for votes with "
+                   "RequestVoteNow (section 3.10 of the dissertation)."});
 }
 
 std::set<int> AllServers(const Cluster& cluster) {

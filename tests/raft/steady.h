@@ -8,11 +8,11 @@
 
 #include <cstdint>
 #include <set>
-#include <string_view>
 #include <utility>
 #include <vector>
 
 #include "absl/time/time.h"
+#include "sim/failure.h"
 #include "tests/raft/cluster.h"
 #include "tests/raft/directed.h"
 
@@ -31,15 +31,15 @@ Reign AwaitCalm(Cluster& cluster);
 void LinkOnly(Cluster& cluster, const std::vector<std::pair<int, int>>& links);
 
 // Checks for this time that the leader keeps its term, and that `servers` servers apply its
-// commands. `why` is a sentence for the failure.
+// commands. `why` explains the failure.
 void CheckStays(Cluster& cluster, const Reign& reign, absl::Duration time, int servers,
-                std::string_view why);
+                const sim::Explanation& why);
 // Checks that the server does not lead, though it did when its links were cut, `seconds` ago.
 void CheckGaveWay(Cluster& cluster, const Reign& reign, int seconds);
 // Waits as long as a leader without a majority may stay, and calls CheckGaveWay.
 void AwaitStepDown(Cluster& cluster, const Reign& reign);
-// Waits until a connected server leads. Fails for raft_rules::kHardElection with the sentence `why`.
-void AwaitElected(Cluster& cluster, std::string_view why);
+// Waits until a connected server leads. Fails for raft_rules::kHardElection with `why`.
+void AwaitElected(Cluster& cluster, const sim::Explanation& why);
 // Asks the leader to hand over, and waits until `successor` leads the next term. Fails after 2 s.
 Reign AwaitTransfer(Cluster& cluster, const Reign& reign, int successor);
 

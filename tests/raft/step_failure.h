@@ -31,8 +31,9 @@ inline bool LeavesWithin(Director& director, absl::Duration limit, const Directo
 // `advice` is the guess, if any. It replaces the usual diagnosis, which assumes a finished stage and could
 // blame a later step.
 [[noreturn]] inline void FailStep(Cluster& cluster, const sim::Rule& rule, std::string message,
-                                  std::string advice, std::vector<sim::EventMark> marks = {}) {
-  sim::Failure failure = sim::FailureOf(rule, std::move(message));
+                                  std::string advice, std::vector<sim::EventMark> marks = {},
+                                  sim::Explanation explanation = {}) {
+  sim::Failure failure = sim::FailureOf(rule, std::move(message), std::move(explanation));
   failure.diagnosis = {.step = std::move(advice), .is_complete = true, .marks = std::move(marks)};
   cluster.Fail(std::move(failure));
 }

@@ -21,8 +21,9 @@ std::optional<Overrun> MeasureIdleRpcs(Cluster& cluster) {
   const int64_t rpcs = cluster.TotalReceivedRpcs() - before;
   const int64_t most = rule.count() * cluster.size();
   if (rpcs <= most) return std::nullopt;
-  return Overrun{
-      &rule, absl::StrFormat("%d RPCs in 1 s without a command; expected at most %d", rpcs, most)};
+  return Overrun{&rule,
+                 absl::StrFormat("%d RPCs in 1 s without a command", rpcs),
+                 {.advice = absl::StrFormat("Expected at most %d.", most)}};
 }
 
 std::optional<Overrun> MeasureCommandRpcs(Cluster& cluster) {
@@ -33,8 +34,9 @@ std::optional<Overrun> MeasureCommandRpcs(Cluster& cluster) {
   cluster.AwaitAgreement(cluster.NewCommand(), {.expected = 3, .retry = true});
   const int64_t rpcs = cluster.TotalReceivedRpcs() - before;
   if (rpcs <= rule.count()) return std::nullopt;
-  return Overrun{&rule, absl::StrFormat("%d RPCs for %d commands on 3 servers; expected at most %d",
-                                        rpcs, rule.count(1), rule.count())};
+  return Overrun{&rule,
+                 absl::StrFormat("%d RPCs for %d commands on 3 servers", rpcs, rule.count(1)),
+                 {.advice = absl::StrFormat("Expected at most %d.", rule.count())}};
 }
 
 std::optional<Overrun> MeasureCommandBytes(Cluster& cluster) {
@@ -50,9 +52,10 @@ std::optional<Overrun> MeasureCommandBytes(Cluster& cluster) {
     bytes = cluster.network().bytes() - before;
     if (done >= kFewest && bytes <= rule.count() * done / rule.count(1)) return std::nullopt;
   }
-  return Overrun{
-      &rule, absl::StrFormat("%d bytes were sent for %d commands of %d bytes; expected at most %d",
-                             bytes, rule.count(1), rule.count(2), rule.count())};
+  return Overrun{&rule,
+                 absl::StrFormat("%d bytes were sent for %d commands of %d bytes", bytes,
+                                 rule.count(1), rule.count(2)),
+                 {.advice = absl::StrFormat("Expected at most %d.", rule.count())}};
 }
 
 std::optional<Overrun> MeasureIdleTraffic(Cluster& cluster) {
@@ -128,11 +131,11 @@ void CheckTrafficAfterLateReplies(Cluster& cluster, int64_t lag) {
     int overruns = 0;
     while (const std::optional<Overrun> overrun = MeasureIdleTraffic(cluster)) {
       if (++overruns < kMeasurements) continue;
-      sim::Failure failure = sim::FailureOf(
-          *overrun->rule,
-          absl::StrFormat("%s. A follower's %s arrived late, after that follower had caught up, "
-                          "and nothing has failed since",
-                          overrun->message, is_refusal ? "rejection" : "successful reply"));
+      sim::Failure failure = sim::FailureOf(*overrun->rule, overrun->message, overrun->explanation);
+      failure.explanation.Advise(
+          absl::StrFormat("A follower's %s arrived late, after that follower had caught up, and "
+                          "nothing has failed since.",
+                          is_refusal ? "rejection" : "successful reply"));
       failure.diagnosis.step = raft_guesses::kTooFarBack.Text();
       cluster.Fail(std::move(failure));
     }

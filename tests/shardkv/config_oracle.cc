@@ -5,6 +5,7 @@
 #include <algorithm>
 #include <functional>
 
+#include "absl/strings/ascii.h"
 #include "absl/strings/str_cat.h"
 #include "absl/strings/str_format.h"
 #include "absl/strings/str_join.h"
@@ -84,11 +85,19 @@ std::string Shown(const Config& config) {
                          absl::StrJoin(config.shards, " "));
 }
 
-std::optional<std::string> FindImbalance(const Config& config) {
+std::string SentenceOf(const Config& config) {
+  std::string text = Shown(config) + ".";
+  text[0] = absl::ascii_toupper(text[0]);
+  return text;
+}
+
+std::optional<sim::Failure> FindImbalance(const Config& config) {
   if (const std::optional<Gid> gid = FindUnknownOwner(config)) {
-    return absl::StrFormat(
-        "a shard is assigned to %d, which is not a group in this configuration; %s", *gid,
-        Shown(config));
+    return sim::FailureOf(
+        shardkv_rules::kHasOwner,
+        absl::StrFormat("a shard is assigned to %d, which is not a group in this configuration",
+                        *gid),
+        {.advice = SentenceOf(config)});
   }
   std::map<Gid, int> counts;
   for (const auto& [gid, servers] : config.groups) counts[gid] = 0;
@@ -97,25 +106,25 @@ std::optional<std::string> FindImbalance(const Config& config) {
   const auto by_count = [](const auto& a, const auto& b) { return a.second < b.second; };
   const auto [least, most] = std::minmax_element(counts.begin(), counts.end(), by_count);
   if (most->second - least->second <= 1) return std::nullopt;
-  return absl::StrFormat(
-      "group %d has %d shards and group %d has %d: divide the shards as evenly as possible; %s",
-      most->first, most->second, least->first, least->second, Shown(config));
+  return sim::FailureOf(
+      shardkv_rules::kBalance,
+      absl::StrFormat(
+          "group %d has %d shards and group %d has %d: divide the shards as evenly as possible",
+          most->first, most->second, least->first, least->second),
+      {.advice = SentenceOf(config)});
 }
 
-std::optional<std::string> FindWrongMoves(const Config& before, const Config& after) {
+std::optional<sim::Failure> FindWrongMoves(const Config& before, const Config& after) {
   if (auto imbalance = FindImbalance(after)) return imbalance;
   if (after.groups.empty()) return std::nullopt;
   const int moved = CountMoves(before, after);
   const int fewest = FewestMoves(before, after.groups);
   if (moved <= fewest) return std::nullopt;
-  return absl::StrFormat(
-      "%s moved, but %d would suffice: move as few shards as possible; from %s to %s",
-      Counted(moved, "shard"), fewest, Shown(before), Shown(after));
-}
-
-const sim::Rule& RuleOfWrongDivision(const Config& config) {
-  if (FindUnknownOwner(config)) return shardkv_rules::kHasOwner;
-  return FindImbalance(config) ? shardkv_rules::kBalance : shardkv_rules::kFewestMoves;
+  return sim::FailureOf(
+      shardkv_rules::kFewestMoves,
+      absl::StrFormat("%s moved, but %d would suffice: move as few shards as possible",
+                      Counted(moved, "shard"), fewest),
+      {.advice = absl::StrFormat("From %s to %s.", Shown(before), Shown(after))});
 }
 
 void ConfigOracle::Compare(const Config& config, const std::string& from) {
@@ -179,9 +188,9 @@ void ConfigOracle::CheckAll(const std::vector<Config>& configs) {
     const Config& before = configs[number - 1];
     const bool has_same_groups = config.groups == before.groups;
     if (has_same_groups && CountMoves(before, config) <= 1) continue;  // perhaps a Move
-    std::optional<std::string> wrong = FindWrongMoves(before, config);
+    std::optional<sim::Failure> wrong = FindWrongMoves(before, config);
     if (!wrong.has_value()) continue;
-    sim::Failure failure = sim::FailureOf(RuleOfWrongDivision(config), *std::move(wrong));
+    sim::Failure failure = *std::move(wrong);
     failure.diagnosis = {.object = {"configuration", absl::StrCat(number)}, .is_complete = true};
     if (has_same_groups) {
       failure.diagnosis.seen = {"The groups have not changed, so the call may have been a Move."};

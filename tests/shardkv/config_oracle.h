@@ -14,6 +14,7 @@
 
 #include "shardkv/config.h"
 #include "sim/border.h"
+#include "sim/failure.h"
 #include "sim/rule.h"
 
 namespace tests {
@@ -23,17 +24,16 @@ shardkv::Config FirstConfig(int64_t shards);
 
 // "configuration 3: groups 100 101, shards at 100 100 101"
 std::string Shown(const shardkv::Config& config);
+// The same as a sentence of its own.
+std::string SentenceOf(const shardkv::Config& config);
 
 // Describes an imbalance; nothing if there is none. Every shard must be at an existing group, and
 // the shard counts of two groups may differ by at most one.
-std::optional<std::string> FindImbalance(const shardkv::Config& config);
+std::optional<sim::Failure> FindImbalance(const shardkv::Config& config);
 // Describes a wrong result `after` of a Join or Leave on `before`: an imbalance, or more moved
 // shards than necessary. Returns nothing if the result is right.
-std::optional<std::string> FindWrongMoves(const shardkv::Config& before,
-                                          const shardkv::Config& after);
-
-// The rule for a mistake that one of these two functions has found.
-const sim::Rule& RuleOfWrongDivision(const shardkv::Config& config);
+std::optional<sim::Failure> FindWrongMoves(const shardkv::Config& before,
+                                           const shardkv::Config& after);
 
 class ConfigOracle {
  public:

@@ -96,8 +96,9 @@ void ControlRequests::Check(int client) {
   if (newest.number == changes_) return;
   cluster_.Fail(shardkv_rules::kChangeOnce,
                 absl::StrFormat("a Query returned configuration %d as the newest after %d changes "
-                                "had returned: each must take effect exactly once; %s",
-                                newest.number, changes_, Shown(newest)));
+                                "had returned: each must take effect exactly once",
+                                newest.number, changes_),
+                {.advice = SentenceOf(newest)});
 }
 
 }  // namespace tests

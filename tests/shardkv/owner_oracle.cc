@@ -6,6 +6,7 @@
 #include <numeric>
 
 #include "absl/strings/str_format.h"
+#include "tests/shardkv/rules.h"
 
 namespace tests {
 
@@ -48,8 +49,8 @@ void OwnerOracle::Returns(int client, const std::string& key, sim::Nanos at) {
                       .returned_at = at});
 }
 
-std::optional<std::string> OwnerOracle::FindWrongOwner(const std::vector<Config>& configs,
-                                                       Answer* wrong) const {
+std::optional<sim::Failure> OwnerOracle::FindWrongOwner(const std::vector<Config>& configs,
+                                                        Answer* wrong) const {
   const size_t shards = configs.front().shards.size();
   std::vector<std::vector<Answer>> by_shard(shards);
   for (const Answer& answer : answers_) {
@@ -57,7 +58,7 @@ std::optional<std::string> OwnerOracle::FindWrongOwner(const std::vector<Config>
   }
   for (size_t shard = 0; shard < shards; ++shard) {
     std::ranges::stable_sort(by_shard[shard], {}, &Answer::asked_at);
-    if (auto text = FindWrongOwnerOf(shard, by_shard[shard], configs, wrong)) return text;
+    if (auto failure = FindWrongOwnerOf(shard, by_shard[shard], configs, wrong)) return failure;
   }
   return std::nullopt;
 }
@@ -65,10 +66,10 @@ std::optional<std::string> OwnerOracle::FindWrongOwner(const std::vector<Config>
 // Each answer was given under some configuration. That configuration is at least as new as the one
 // of any answer that had returned before this request began. The search takes the earliest
 // configuration that fits, because it leaves the most choices for later answers.
-std::optional<std::string> OwnerOracle::FindWrongOwnerOf(size_t shard,
-                                                         const std::vector<Answer>& answers,
-                                                         const std::vector<Config>& configs,
-                                                         Answer* wrong) const {
+std::optional<sim::Failure> OwnerOracle::FindWrongOwnerOf(size_t shard,
+                                                          const std::vector<Answer>& answers,
+                                                          const std::vector<Config>& configs,
+                                                          Answer* wrong) const {
   std::vector<size_t> number(answers.size());  // by answer: the earliest configuration that fits
   std::vector<size_t> by_return(answers.size());
   std::iota(by_return.begin(), by_return.end(), size_t{0});
@@ -97,16 +98,19 @@ std::optional<std::string> OwnerOracle::FindWrongOwnerOf(size_t shard,
         answer.gid, answer.client, answer.key, static_cast<double>(answer.asked_at) / 1e9,
         static_cast<double>(answer.returned_at) / 1e9);
     if (!has_witness) {
-      return absl::StrFormat(
-          "%s; no configuration up to then assigns the key's shard, %d, to that group", what,
-          shard);
+      return sim::FailureOf(
+          shardkv_rules::kOneOwner, what,
+          {.advice = absl::StrFormat(
+               "No configuration up to then assigns the key's shard, %d, to that group.", shard)});
     }
-    return absl::StrFormat(
-        "%s. But group %d, which owns the key's shard, %d, as of configuration %d, had already "
-        "served client %d at %.6f s. No configuration in between assigns the shard to group %d: "
-        "only one group at a time may serve a shard",
-        what, answers[witness].gid, shard, number[witness], answers[witness].client,
-        static_cast<double>(answers[witness].returned_at) / 1e9, answer.gid);
+    return sim::FailureOf(
+        shardkv_rules::kOneOwner, what,
+        {.advice = absl::StrFormat(
+             "But group %d, which owns the key's shard, %d, as of configuration %d, had already "
+             "served client %d at %.6f s. No configuration in between assigns the shard to group "
+             "%d: only one group at a time may serve a shard.",
+             answers[witness].gid, shard, number[witness], answers[witness].client,
+             static_cast<double>(answers[witness].returned_at) / 1e9, answer.gid)});
   }
   return std::nullopt;
 }

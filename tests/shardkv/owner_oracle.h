@@ -17,6 +17,7 @@
 #include "labrpc/network.h"
 #include "shardkv/config.h"
 #include "sim/border.h"
+#include "sim/failure.h"
 
 namespace tests {
 
@@ -46,8 +47,8 @@ class OwnerOracle {
     sim::Nanos returned_at = 0;
   };
   // Describes an answer from a wrong owner, and copies it to `wrong`. `configs` has all configurations, by number.
-  std::optional<std::string> FindWrongOwner(const std::vector<shardkv::Config>& configs,
-                                            Answer* wrong = nullptr) const;
+  std::optional<sim::Failure> FindWrongOwner(const std::vector<shardkv::Config>& configs,
+                                             Answer* wrong = nullptr) const;
 
  private:
   // The messages for a client's current operation.
@@ -58,9 +59,9 @@ class OwnerOracle {
     bool at_once = false;  // the clerk asks several servers at once, so AnswerOf cannot tell
   };
   // Checks the answers for one shard, which are in the order of `asked_at`.
-  std::optional<std::string> FindWrongOwnerOf(size_t shard, const std::vector<Answer>& answers,
-                                              const std::vector<shardkv::Config>& configs,
-                                              Answer* wrong) const;
+  std::optional<sim::Failure> FindWrongOwnerOf(size_t shard, const std::vector<Answer>& answers,
+                                               const std::vector<shardkv::Config>& configs,
+                                               Answer* wrong) const;
 
   std::vector<sim::Nanos> changes_;
   std::map<int, Asking> asking_;

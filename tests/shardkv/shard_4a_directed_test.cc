@@ -65,8 +65,9 @@ void CheckNumber(ShardCluster& cluster, int64_t calls, std::string_view how) {
   if (last.number == calls) return;
   cluster.Fail(shardkv_rules::kChangeOnce,
                absl::StrFormat("a Query returned configuration %d as the newest after %d calls, "
-                               "%s: each must take effect exactly once; %s",
-                               last.number, calls, how, Shown(last)));
+                               "%s: each must take effect exactly once",
+                               last.number, calls, how),
+               {.advice = SentenceOf(last)});
 }
 
 [[maybe_unused]] const bool kNeedOneController = RegisterPrerequisite({"Shard4"}, [] {
@@ -97,9 +98,11 @@ LAB_TEST(Shard4A, SingleServer, 2, "A single-server controller") {
   if (cluster.controller().size() > 1 || is_fast) return;
   cluster.FailForSpeed(
       shardkv_rules::kSingleController, began, began + kCalls * each,
-      absl::StrFormat("a Join took %.1f ms on average on a single server, which can commit "
-                      "immediately; expected less than %s plus the delay allowed for Raft",
-                      absl::ToDoubleMilliseconds(each), rule.Shown()));
+      absl::StrFormat(
+          "a Join took %.1f ms on average on a single server, which can commit immediately",
+          absl::ToDoubleMilliseconds(each)),
+      {.advice = absl::StrFormat("Expected less than %s plus the delay allowed for Raft.",
+                                 rule.Shown())});
 }
 
 // A copy of an old call arrives after newer calls of the same client have been carried out.

@@ -29,13 +29,15 @@ class JoinsAndQueries {
     });
   }
 
-  void Await(int client, std::string_view because) {
+  void Await(int client, std::string_view because, const sim::Explanation& explanation) {
     const sim::Rule& rule = shardkv_rules::kControlProgress;
     for (const absl::Time end = sim::Now() + rule.time(); busy_.contains(client); SleepMillis(5)) {
       if (sim::Now() < end) continue;
       cluster_.FailForLateControl(
-          rule, absl::StrFormat("client %d's call did not return within %s, though %s", client,
-                                rule.Shown(), because));
+          rule,
+          absl::StrFormat("client %d's call did not return within %s, though %s", client,
+                          rule.Shown(), because),
+          explanation);
     }
   }
 

@@ -81,8 +81,9 @@ class ControlClient {
     if (own == joined_) return;
     cluster_.Fail(shardkv_rules::kConfigurations,
                   absl::StrFormat("the newest configuration does not have exactly the groups that "
-                                  "client %d added and did not remove, with their servers; %s",
-                                  control_, Shown(newest)));
+                                  "client %d added and did not remove, with their servers",
+                                  control_),
+                  {.advice = SentenceOf(newest)});
   }
 
   ShardCluster& cluster_;

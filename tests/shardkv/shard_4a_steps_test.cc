@@ -23,16 +23,17 @@ Config CheckNewestAfter(ShardCluster& cluster, std::string_view change, int64_t 
   Config newest = cluster.Query();
   if (newest.number == number && newest.groups == groups) return newest;
   cluster.Fail(shardkv_rules::kConfigurations,
-               absl::StrFormat("after %s, Query(-1) returned %s; expected configuration %d, with "
-                               "the groups that joined and did not leave, and their servers",
-                               change, Shown(newest), number));
+               absl::StrFormat("after %s, Query(-1) returned %s", change, Shown(newest)),
+               {.advice = absl::StrFormat("Expected configuration %d, with the groups that joined "
+                                          "and did not leave, and their servers.",
+                                          number)});
 }
 
 void CheckQueryReturns(ShardCluster& cluster, int64_t number, const Config& wanted) {
   const Config got = cluster.Query(number);
   if (got == wanted) return;
-  cluster.Fail(shardkv_rules::kQuery, absl::StrFormat("Query(%d) returned %s; expected %s", number,
-                                                      Shown(got), Shown(wanted)));
+  cluster.Fail(shardkv_rules::kQuery, absl::StrFormat("Query(%d) returned %s", number, Shown(got)),
+               {.advice = absl::StrFormat("Expected %s.", Shown(wanted))});
 }
 
 // Makes configurations 1 to 3, and returns the last one.
@@ -47,9 +48,9 @@ Config CheckJoinMoveAndLeave(ShardCluster& cluster) {
   const Config moved = CheckNewestAfter(cluster, "a Move", 2, groups);
   if (moved.shards != wanted.shards) {
     cluster.Fail(shardkv_rules::kConfigurations,
-                 absl::StrFormat("the Move of shard 0 to %d must move that shard and no other; "
-                                 "from %s to %s",
-                                 wanted.shards[0], Shown(joined), Shown(moved)));
+                 absl::StrFormat("the Move of shard 0 to %d must move that shard and no other",
+                                 wanted.shards[0]),
+                 {.advice = absl::StrFormat("From %s to %s.", Shown(joined), Shown(moved))});
   }
   CheckQueryReturns(cluster, 1, joined);
 
@@ -79,9 +80,9 @@ void CheckSearchesController(ShardCluster& cluster, bool hears_replies) {
   CheckCallsEachServer(servers, clerk, shardkv_rules::kControlProgress,
                        [&] { return *has_returned; });
   if (!*has_returned) return;
-  cluster.Fail(shardkv_rules::kChangeCommitted,
-               "a Join returned, although there is no leader. The servers must reject the request, "
-               "and the clerk must retry until its call succeeds");
+  cluster.Fail(shardkv_rules::kChangeCommitted, "a Join returned, although there is no leader",
+               {.advice = "The servers must reject the request, and the clerk must retry until its "
+                          "call succeeds."});
 }
 
 LAB_TEST(Step4A, RefusedCalls, 0, "A rejected clerk tries every server, with pauses") {
@@ -107,9 +108,9 @@ LAB_TEST(Step4A, QueryNeedsMajority, 0, "A leader without a majority answers no 
   const auto has_returned = BeginWithoutMajority(cluster, {.kind = shardkv::ControlKind::kQuery});
   SleepMillis(1000);
   if (!*has_returned) return;
-  cluster.Fail(shardkv_rules::kQuery,
-               "a Query returned, although no server can reach another one. It must go through "
-               "the log, because a deposed leader does not know the newest configuration");
+  cluster.Fail(shardkv_rules::kQuery, "a Query returned, although no server can reach another one",
+               {.advice = "It must go through the log, because a deposed leader does not know the "
+                          "newest configuration."});
 }
 
 LAB_TEST(Step4A, Changes, 0, "Each Join, Move and Leave adds one configuration") {

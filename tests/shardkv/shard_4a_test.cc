@@ -45,11 +45,11 @@ bool IsNeverDivided(ShardCluster& cluster, const Config& config) {
   return true;
 }
 
-void ReportDivision(ShardCluster& cluster, const Config& config, const std::string& mistake) {
-  if (IsNeverDivided(cluster, config)) cluster.Fail(shardkv_rules::kDividesShards, mistake);
-  const sim::Rule& rule = RuleOfWrongDivision(config);
-  if (!sim::Excuse(rule, mistake))
-    cluster.Fail(rule, mistake, {.object = {"configuration", absl::StrCat(config.number)}});
+void ReportDivision(ShardCluster& cluster, const Config& config, sim::Failure mistake) {
+  if (IsNeverDivided(cluster, config))
+    cluster.Fail(shardkv_rules::kDividesShards, mistake.message, mistake.explanation);
+  mistake.diagnosis = {.object = {"configuration", absl::StrCat(config.number)}};
+  sim::FailUnlessExcused(std::move(mistake));
 }
 
 // Every shard is at an existing group, and no group has two shards more than another.
@@ -67,12 +67,12 @@ void CheckGroups(ShardCluster& cluster, const Groups& wanted) {
   if (config.groups != wanted) {
     cluster.Fail(cluster.RuleOfWrongNewest(config),
                  absl::StrFormat("the newest configuration does not have the groups that joined "
-                                 "and did not leave, %s, with their servers; %s",
+                                 "and did not leave, %s, with their servers",
                                  absl::StrJoin(wanted, " ",
                                                [](std::string* out, const auto& entry) {
                                                  absl::StrAppend(out, entry.first);
-                                               }),
-                                 Shown(config)));
+                                               })),
+                 {.advice = SentenceOf(config)});
   }
   CheckBalance(cluster, config);
 }
@@ -80,9 +80,8 @@ void CheckGroups(ShardCluster& cluster, const Groups& wanted) {
 void CheckSame(ShardCluster& cluster, const Config& wanted, const Config& got,
                std::string_view when) {
   if (got == wanted) return;
-  cluster.Fail(shardkv_rules::kQuery,
-               absl::StrFormat("Query returned %s; expected %s, as it was %s", Shown(got),
-                               Shown(wanted), when));
+  cluster.Fail(shardkv_rules::kQuery, absl::StrFormat("Query returned %s", Shown(got)),
+               {.advice = absl::StrFormat("Expected %s, as it was %s.", Shown(wanted), when)});
 }
 
 constexpr char kNewest[] = "the newest one, and the Query asked for a larger number";
@@ -107,10 +106,10 @@ LAB_TEST(Shard4A, Basic, 7, "Groups join and leave") {
   CheckGroups(cluster, {});
   const Config last = cluster.Query();
   if (last.number != 4) {
-    cluster.Fail(
-        shardkv_rules::kChangeOnce,
-        absl::StrFormat("after two Joins and two Leaves the newest configuration is %d; expected 4",
-                        last.number));
+    cluster.Fail(shardkv_rules::kChangeOnce,
+                 absl::StrFormat("after two Joins and two Leaves the newest configuration is %d",
+                                 last.number),
+                 {.advice = "Expected 4."});
   }
   CheckSame(cluster, last, cluster.Query(last.number + 1), kNewest);
   const Groups back = {{1, {111, 112}}};  // a group comes back with other servers
@@ -154,15 +153,16 @@ LAB_TEST(Shard4A, Move, 6, "A Move assigns a shard to the given group") {
     cluster.Move(shard, owner);
     const Config after = cluster.Query();
     if (after.number <= before.number) {
-      cluster.Fail(shardkv_rules::kChangeOnce,
-                   absl::StrFormat("a Move did not create a new configuration; %s", Shown(after)));
+      cluster.Fail(shardkv_rules::kChangeOnce, "a Move did not create a new configuration",
+                   {.advice = SentenceOf(after)});
     }
   }
   const Config last = cluster.Query();
   wanted.number = last.number;
   if (last != wanted) {
     cluster.Fail(shardkv_rules::kConfigurations,
-                 absl::StrFormat("the Moves produced %s; expected %s", Shown(last), Shown(wanted)));
+                 absl::StrFormat("the Moves produced %s", Shown(last)),
+                 {.advice = absl::StrFormat("Expected %s.", Shown(wanted))});
   }
   cluster.LeaveGids({503});
   cluster.LeaveGids({504});
@@ -203,11 +203,12 @@ void CheckLooksAtOwners(ShardCluster& cluster) {
   const int kept = CountKept(first, after_first) + CountKept(second, after_second);
   sim::CountOccasion(shardkv_rules::kKeepsOwners, /*is_done=*/kept >= kFewestKept);
   if (after_second.shards != after_first.shards) return;
-  cluster.Fail(shardkv_rules::kKeepsOwners,
-               absl::StrFormat("the test saw no rebalancing. Group 3 joined with the shards at "
-                               "%s, and later with the shards at %s. Both times, the result was %s",
-                               absl::StrJoin(first.shards, " "), absl::StrJoin(swapped, " "),
-                               absl::StrJoin(after_first.shards, " ")));
+  cluster.Fail(
+      shardkv_rules::kKeepsOwners, "the test saw no rebalancing",
+      {.advice = absl::StrFormat("Group 3 joined with the shards at %s, and later with the shards "
+                                 "at %s. Both times, the result was %s.",
+                                 absl::StrJoin(first.shards, " "), absl::StrJoin(swapped, " "),
+                                 absl::StrJoin(after_first.shards, " "))});
 }
 
 LAB_TEST(Shard4A, BalanceAfterMoves, 2, "A Join or Leave rebalances after Moves") {

@@ -123,18 +123,17 @@ void AwaitMove(ShardCluster& cluster, int group, const std::string& key) {
   const absl::Time end = sim::Now() + kvraft_rules::kProgress.time();
   while (!get->done && sim::Now() < end) SleepMillis(20);
   if (get->done) return;
-  std::string because = absl::StrFormat(
-      "group %d has a majority. Its leader lost an entry in an earlier term, and must propose it "
-      "again",
-      ShardCluster::GidOf(group));
+  sim::Explanation explanation = {
+      .advice = "Its leader lost an entry in an earlier term, and must propose it again."};
   const int64_t adopted = cluster.LastAdopted(group);
   if (adopted > 0 && adopted < config.number) {
-    absl::StrAppendFormat(&because,
-                          ". The group has stopped adopting configurations: its last one is %d, "
-                          "and the controller has %d",
-                          adopted, config.number);
+    explanation.Advise(
+        absl::StrFormat("The group has stopped adopting configurations: its last one is %d, and "
+                        "the controller has %d.",
+                        adopted, config.number));
   }
-  cluster.FailForOpen(because);
+  cluster.FailForOpen(absl::StrFormat("group %d has a majority", ShardCluster::GidOf(group)),
+                      kvraft_rules::kProgress, std::move(explanation));
 }
 
 // The lost entry is the next configuration, then the arrival of a shard, and then its deletion.

@@ -177,9 +177,9 @@ LAB_TEST(Shard4B, RivalMoves, 1, "Concurrent Moves send one shard to different g
   if (made < returned || made > begun) {
     cluster.Fail(
         shardkv_rules::kChangeOnce,
-        absl::StrFormat("%d Moves began, %d of them returned, and there are %d new configurations. "
-                        "A Move that returns creates exactly one, and any other Move at most one",
-                        begun, returned, made));
+        absl::StrFormat("%d Moves began, %d of them returned, and there are %d new configurations",
+                        begun, returned, made),
+        {.advice = "A Move that returns creates exactly one, and any other Move at most one."});
   }
   workers.Stop(shardkv_rules::kCatchUp);
   cluster.RestartAndReadOnSomeSeeds(kMain);
@@ -235,10 +235,12 @@ LAB_TEST(Shard4B, DeletedEverywhere, 2, "Each server deletes moved shards") {
     cluster.Fail(
         shardkv_rules::kDeleteEverywhere,
         absl::StrFormat("servers of group %d still store up to %d bytes on disk %s after %d shards "
-                        "of %d bytes moved away; expected at most %d. Delete a moved shard through "
-                        "the log, so that every server of the old owner deletes it",
+                        "of %d bytes moved away",
                         ShardCluster::GidOf(old_owner), largest(),
-                        shardkv_rules::kDeleteEverywhere.Shown(), large.size(), kLarge, kMost));
+                        shardkv_rules::kDeleteEverywhere.Shown(), large.size(), kLarge),
+        {.advice = absl::StrFormat("Expected at most %d. Delete a moved shard through the log, so "
+                                   "that every server of the old owner deletes it.",
+                                   kMost)});
   }
   check();
   cluster.RestartAndReadOnSomeSeeds(kMain);

@@ -269,15 +269,15 @@ LAB_TEST(Shard4B, Rejection, 1, "A group rejects keys that it does not own") {
     const bool is_there =
         config.shards[static_cast<size_t>(ShardOf(KeyOf(key)))] == ShardCluster::GidOf(0);
     if (is_there || !asked[i]->done) continue;
-    cluster.Fail(
-        shardkv_rules::kOwnShards,
-        absl::StrFormat("a client that believes group 100 owns all shards got a result for the key "
-                        "\"%s\" in shard %d. Group 100 must reject requests for shards that the "
-                        "controller does not assign to it",
-                        KeyOf(key), ShardOf(KeyOf(key))),
-        cluster.DiagnoseResults(
-            {{"that operation", cluster.NodeOf(1 + key + (i % 2 == 0 ? 0 : kKeys)), 0, sim::kNever,
-              KeyOf(key)}}));
+    cluster.Fail(shardkv_rules::kOwnShards,
+                 absl::StrFormat("a client that believes group 100 owns all shards got a result "
+                                 "for the key \"%s\" in shard %d",
+                                 KeyOf(key), ShardOf(KeyOf(key))),
+                 cluster.DiagnoseResults(
+                     {{"that operation", cluster.NodeOf(1 + key + (i % 2 == 0 ? 0 : kKeys)), 0,
+                       sim::kNever, KeyOf(key)}}),
+                 {.advice = "Group 100 must reject requests for shards that the controller does "
+                            "not assign to it."});
   }
   keys.CheckAndAppend();
   // Both controllers now have the same configuration, with the same number. Most clerks then get their

@@ -71,18 +71,19 @@ void StopMoves(ShardCluster& cluster, GroupMail& mail, Route route, MovePhase ph
 
 // A new clerk begins with the newest configuration, so only the new owner can answer it.
 void AwaitNewOwner(ShardCluster& cluster, const std::string& key, const sim::Rule& rule,
-                   std::string_view because) {
+                   std::string_view because, sim::Explanation explanation = {}) {
   cluster.NewClerk(kNewcomer);
-  cluster.AwaitDone(*cluster.Begin(kNewcomer, OperationKind::kGet, key), rule, because);
+  cluster.AwaitDone(*cluster.Begin(kNewcomer, OperationKind::kGet, key), rule, because,
+                    std::move(explanation));
 }
 
 // ---- A stale server. ----
 
 // Both a new clerk and one that remembers the earlier leaders must reach the key's new owner.
 void UseMovedKey(ShardCluster& cluster, const std::string& key, const StaleServer& stale) {
-  AwaitNewOwner(cluster, key, kvraft_rules::kProgress, stale.because);
+  AwaitNewOwner(cluster, key, kvraft_rules::kProgress, stale.because, stale.explanation);
   cluster.AwaitDone(*cluster.Begin(kMain, OperationKind::kAppend, key, cluster.NewText()),
-                    kvraft_rules::kProgress, stale.because);
+                    kvraft_rules::kProgress, stale.because, stale.explanation);
 }
 
 // A server of group 0 becomes stale in each phase of a move, as the old owner and as the new one.
@@ -220,8 +221,8 @@ class GroupOutage {
     });
     for (const std::string& key : keys_[kBystander]) {
       AwaitNewOwner(cluster_, key, shardkv_rules::kMoveEnds,
-                    "its shard moves between groups 100 and 101, which are up and connected. Only "
-                    "group 102 is down, and each call to it takes 7 s to fail");
+                    "its shard moves between groups 100 and 101, which are up and connected",
+                    {.advice = "Only group 102 is down, and each call to it takes 7 s to fail."});
     }
     CheckSpeed();
     LogLoad load(cluster_, cluster_.group(kHub), kLoader, keys_[kHub].front());
@@ -245,9 +246,10 @@ class GroupOutage {
     cluster_.FailForSpeed(
         rule, began, sim::Now(),
         absl::StrFormat("%d operations on a shard that does not move took %s, while group 100 "
-                        "waited for group 102, which is down; expected at most %s. "
-                        "Such requests must not wait for another group",
-                        rule.count(1), shown::Duration(took), rule.Shown()));
+                        "waited for group 102, which is down",
+                        rule.count(1), shown::Duration(took)),
+        {.advice = absl::StrFormat(
+             "Expected at most %s. Such requests must not wait for another group.", rule.Shown())});
   }
 
   // Calls to the victim now fail quickly, so a loop uses up its tries. If its pauses keep growing,

@@ -69,9 +69,9 @@ LAB_TEST(Step4B, FindsGroup, 0, "The clerk tries every server of the newest owne
         [&] { return get->done; }, owner > 0 ? of_no_call : sim::Diagnosis());
   }
   if (!get->done) return;
-  cluster.FailForReturn(*get,
-                        "no group has a leader. The servers must reject the request, and the clerk "
-                        "must retry until its operation succeeds");
+  cluster.FailForReturn(*get, "no group has a leader",
+                        {.advice = "The servers must reject the request, and the clerk must retry "
+                                   "until its operation succeeds."});
 }
 
 LAB_TEST(Step4B, AdoptsConfigurations, 0, "Each group adopts all configurations, in order") {
@@ -100,10 +100,10 @@ LAB_TEST(Step4B, ServesOwnShards, 0, "A group serves its own shards, and rejects
   const auto get = cluster.Begin(1, OperationKind::kGet, KeysOf(cluster, 1).front());
   SleepUntilAdopted();
   if (!get->done) return;
-  cluster.FailForReturn(*get,
-                        "this client asks only group 100, which does not own the key. The group "
-                        "must reply with kWrongGroup, and the clerk must then retry",
-                        shardkv_rules::kOwnShards);
+  cluster.FailForReturn(
+      *get, "this client asks only group 100, which does not own the key",
+      shardkv_rules::kOwnShards,
+      {.advice = "The group must reply with kWrongGroup, and the clerk must then retry."});
 }
 
 LAB_TEST(Step4B, ExecutesOnce, 0, "A write whose replies are lost takes effect once") {

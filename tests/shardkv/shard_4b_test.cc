@@ -42,9 +42,8 @@ LAB_TEST(Shard4B, StaticShards, 3, "Each group serves its shards, and no others"
   if (count() != 5) {
     cluster.Fail(
         shardkv_rules::kOwnShards,
-        absl::StrFormat("%d of 10 reads returned while one of two groups was down; expected 5, "
-                        "since each group has half of the shards and serves no others",
-                        count()));
+        absl::StrFormat("%d of 10 reads returned while one of two groups was down", count()),
+        {.advice = "Expected 5, since each group has half of the shards and serves no others."});
   }
   cluster.RestartGroup(1);
   for (const auto& get : gets) {
@@ -309,8 +308,8 @@ LAB_TEST(Shard4B, Challenge1Delete, 5, "The old owner deletes a moved shard") {
   const int64_t stored = cluster.StoredBytes();
   if (stored > kMost) {
     cluster.Fail(shardkv_rules::kDeleteMoved,
-                 absl::StrFormat("the nine servers store %d bytes on disk; expected at most %d",
-                                 stored, kMost));
+                 absl::StrFormat("the nine servers store %d bytes on disk", stored),
+                 {.advice = absl::StrFormat("Expected at most %d.", kMost)});
   }
   keys.Check();
   CheckShardsMove(cluster);

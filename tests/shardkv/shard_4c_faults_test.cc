@@ -320,10 +320,10 @@ LAB_TEST(Shard4C, Forgets, 1, "Finished transactions use no disk space") {
   if (after > before + kMoreBytes) {
     service.transactions.Fail(
         shardkv_rules::kForgetTransactions,
-        absl::StrFormat(
-            "the groups stored %d bytes on disk after 30 transactions and %d after 300, although "
-            "the keys hold the same short values. Delete the records of finished transactions",
-            before, after));
+        absl::StrFormat("the groups stored %d bytes on disk after 30 transactions and %d after "
+                        "300, although the keys hold the same short values",
+                        before, after),
+        {.advice = "Delete the records of finished transactions."});
   }
   service.transactions.CheckAll(0);
 }
@@ -339,10 +339,11 @@ LAB_TEST(Shard4C, Speed, 1, "Uncontended transactions are fast") {
   if (millis > absl::ToDoubleMilliseconds(shardkv_rules::kTransactionSpeed.time())) {
     service.transactions.Fail(
         shardkv_rules::kTransactionSpeed,
-        absl::StrFormat("a transaction took %.0f ms on average with no other client running. A few "
-                        "messages and saves take less than 10 ms; the limit is %s. No step of a "
-                        "transaction may wait for a timer",
-                        millis, shardkv_rules::kTransactionSpeed.Shown()));
+        absl::StrFormat("a transaction took %.0f ms on average with no other client running",
+                        millis),
+        {.advice = absl::StrFormat("A few messages and saves take less than 10 ms; the limit is "
+                                   "%s. No step of a transaction may wait for a timer.",
+                                   shardkv_rules::kTransactionSpeed.Shown())});
   }
   const auto transact = [&] { service.transactions.Run(0, service.Work({0, 1})); };
   const auto group = static_cast<int>(world.choices("test").Choose(2, "faulty-group"));

@@ -64,9 +64,9 @@ LAB_TEST(Shard4C, TwoGroups, 1, "One transaction writes to two groups, and anoth
       is_refused && two.transactions.Run(0, {Get(two.x)}).seen == std::vector{refused};
   if (is_refused) sim::CountOccasion(shardkv_rules::kCommitsAtomically, /*is_done=*/!is_half_done);
   if (is_half_done) {
-    two.transactions.Fail(shardkv_rules::kCommitsAtomically,
-                          "the test saw no atomic commit across two groups. Group 101 "
-                          "rejected a transaction, but group 100 executed its Put");
+    two.transactions.Fail(
+        shardkv_rules::kCommitsAtomically, "the test saw no atomic commit across two groups",
+        {.advice = "Group 101 rejected a transaction, but group 100 executed its Put."});
   }
   two.transactions.CheckHistory();
 }
@@ -194,9 +194,9 @@ LAB_TEST(Shard4C, Refused, 2, "A failed check rejects the transaction") {
         two.transactions.Run(0, {Append(two.x, text), Get(two.y), Check(two.y, text)});
     if (outcome.refused_by == 2) continue;
     two.transactions.Fail(shardkv_rules::kOutcome,
-                          absl::StrFormat("a transaction checks that key %s is %s, but it is %s; "
-                                          "the third step must reject the transaction",
-                                          two.y, text, before));
+                          absl::StrFormat("a transaction checks that key %s is %s, but it is %s",
+                                          two.y, text, before),
+                          {.advice = "The third step must reject the transaction."});
   }
   two.transactions.CheckAll(0);
 }

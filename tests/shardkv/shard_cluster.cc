@@ -194,9 +194,9 @@ void ShardCluster::HandleEvent(sim::NodeId node, const std::string& event,
   const auto config = labgob::Decode<Config>(bytes);
   if (!config.ok()) {
     Fail(sim::run_rules::kGivenReports,
-         absl::StrFormat("n%d's report of a configuration cannot be decoded (%s); only the given "
-                         "shardkv/config.cc may send reports to the tests",
-                         node, config.status().message()));
+         absl::StrFormat("n%d's report of a configuration cannot be decoded (%s)", node,
+                         config.status().message()),
+         {.advice = "Only the given shardkv/config.cc may send reports to the tests."});
   }
   world.trace().Record(world.now(), node, sim::Topic::kAply, {config->number}, bytes,
                        [&] { return absl::StrCat("adopts ", Shown(*config)); });

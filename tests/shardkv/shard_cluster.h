@@ -18,6 +18,7 @@
 #include "absl/time/time.h"
 #include "shardkv/config.h"
 #include "shardkv/program.h"
+#include "sim/failure.h"
 #include "tests/cluster/pause_budget.h"
 #include "tests/harness/machines.h"
 #include "tests/kvraft/kv_clients.h"
@@ -147,13 +148,16 @@ class ShardCluster : public KvClients {
   const sim::Rule& RuleOfWrongNewest(const Config& config) const;
   // Fails the run. Without a diagnosis, the report tells the last calls.
   using KvClients::Fail;
-  [[noreturn]] void Fail(const sim::Rule& rule, std::string message);
-  [[noreturn]] void Fail(const sim::Rule& rule, std::string message, sim::Diagnosis diagnosis);
+  [[noreturn]] void Fail(const sim::Rule& rule, std::string message,
+                         sim::Explanation explanation = {});
+  [[noreturn]] void Fail(const sim::Rule& rule, std::string message, sim::Diagnosis diagnosis,
+                         sim::Explanation explanation = {});
   // The same for the oldest open call to the controller.
-  [[noreturn]] void FailForLateControl(const sim::Rule& rule, std::string message);
+  [[noreturn]] void FailForLateControl(const sim::Rule& rule, std::string message,
+                                       sim::Explanation explanation = {});
   // The same for operations or calls to the controller in this period, which have taken too long.
   [[noreturn]] void FailForSpeed(const sim::Rule& rule, absl::Time began, absl::Time end,
-                                 std::string message);
+                                 std::string message, sim::Explanation explanation = {});
   sim::Diagnosis DiagnoseLateness(const ClientWork& late, const std::string& key) override;
   sim::Diagnosis DiagnoseResults(const std::vector<ClientWork>& work) override;
 

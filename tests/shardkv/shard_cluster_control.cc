@@ -72,9 +72,9 @@ std::optional<Config> ShardCluster::AskClerk(sim::NodeId node, const ControlArgs
   auto reply = labgob::Decode<shardkv::ControlReply>(*answer);
   if (!reply.ok()) {
     Fail(sim::run_rules::kGivenReports,
-         absl::StrFormat("a report from a controller clerk cannot be decoded (%s); only the given "
-                         "shardkv/program.cc may send reports to the tests",
-                         reply.status().message()));
+         absl::StrFormat("a report from a controller clerk cannot be decoded (%s)",
+                         reply.status().message()),
+         {.advice = "Only the given shardkv/program.cc may send reports to the tests."});
   }
   const bool is_query = args.kind == ControlKind::kQuery;
   RecordControlReturns(
@@ -94,18 +94,20 @@ const sim::Rule& ShardCluster::RuleOfWrongNewest(const Config& config) const {
 
 void ShardCluster::CheckShardCount(sim::NodeId node, const Config& config) {
   if (std::ssize(config.shards) == options_.shards) return;
-  const std::string message = absl::StrFormat(
-      "a Query returned a configuration of %d shards; each configuration has %d, even if no "
-      "group owns them",
-      config.shards.size(), options_.shards);
+  const std::string message =
+      absl::StrFormat("a Query returned a configuration of %d shards", config.shards.size());
+  sim::Explanation explanation = {
+      .advice = absl::StrFormat("Each configuration has %d, even if no group owns them.",
+                                options_.shards)};
   if (network().sent(node) == 0) {
-    controller_->Fail(shardkv_rules::kConfigurations,
-                      message +
-                          ". Write the clerk first (shardkv/ctrl_clerk.cc), then the service "
-                          "(shardkv/ctrl_server.cc)");
+    explanation.Advise(
+        "Write the clerk first (shardkv/ctrl_clerk.cc), then the service "
+        "(shardkv/ctrl_server.cc).");
+    controller_->Fail(shardkv_rules::kConfigurations, message, explanation);
   }
   // No change has made configuration 0, so this is probably a reply that was never filled in.
-  Fail(config.number == 0 ? shardkv_rules::kQuery : shardkv_rules::kConfigurations, message);
+  Fail(config.number == 0 ? shardkv_rules::kQuery : shardkv_rules::kConfigurations, message,
+       explanation);
 }
 
 std::optional<Config> ShardCluster::AskForConfig(sim::NodeId node, int64_t number,
@@ -188,17 +190,17 @@ void ShardCluster::CheckLastMove(const Config& config) {
   sim::Diagnosis diagnosis = DescribeWork(past_.calls(), {changes_.back()});
   diagnosis.step = shardkv_guesses::kMoveRebalances.Text();
   Fail(shardkv_rules::kConfigurations,
-       absl::StrFormat("%s did not assign that shard to that group; %s", changes_.back().name,
-                       Shown(config)),
-       std::move(diagnosis));
+       absl::StrFormat("%s did not assign that shard to that group", changes_.back().name),
+       std::move(diagnosis), {.advice = SentenceOf(config)});
 }
 
 void ShardCluster::CheckNumber(const Config& config) {
   if (config.number >= 0 && config.number <= owners_.changes()) return;
   Fail(shardkv_rules::kChangeOnce,
        absl::StrFormat("a Query returned configuration %d, but the test asked for %s: each change "
-                       "creates one configuration; %s",
-                       config.number, Counted(owners_.changes(), "change"), Shown(config)));
+                       "creates one configuration",
+                       config.number, Counted(owners_.changes(), "change")),
+       {.advice = SentenceOf(config)});
 }
 
 std::optional<Config> ShardCluster::Control(int control, const ControlArgs& args) {
@@ -269,11 +271,11 @@ void ShardCluster::CheckLogged(const Config& newest) {
   if (newest.number <= owners_.changes() - unlogged_changes_) return;
   controller_->Fail(
       shardkv_rules::kChangeCommitted,
-      absl::StrFormat(
-          "there are %d configurations, and %d of the %d changes returned before any entry was "
-          "committed: a controller crash would lose them. Pass each Join, Leave and Move to "
-          "Raft::Start(), and reply only after the entry is applied (shardkv/ctrl_server.cc)",
-          newest.number, unlogged_changes_, owners_.changes()));
+      absl::StrFormat("there are %d configurations, and %d of the %d changes returned before any "
+                      "entry was committed: a controller crash would lose them",
+                      newest.number, unlogged_changes_, owners_.changes()),
+      {.advice = "Pass each Join, Leave and Move to Raft::Start(), and reply only after the entry "
+                 "is applied (shardkv/ctrl_server.cc)."});
 }
 
 void ShardCluster::Audit() {
@@ -293,9 +295,9 @@ void ShardCluster::Audit() {
   configs_.CheckAll(configs);
   OwnerOracle::Answer answer;
   if (auto wrong = owners_.FindWrongOwner(configs, &answer)) {
-    Fail(shardkv_rules::kOneOwner, *std::move(wrong),
-         DiagnoseResults({{"that operation", NodeOf(answer.client), answer.asked_at,
-                           answer.returned_at, answer.key}}));
+    wrong->diagnosis = DiagnoseResults({{"that operation", NodeOf(answer.client), answer.asked_at,
+                                         answer.returned_at, answer.key}});
+    sim::Fail(*std::move(wrong));
   }
   situations_.End(configs);
 }

@@ -242,7 +242,7 @@ sim::Diagnosis ShardCluster::DiagnoseResults(const std::vector<ClientWork>& work
 }
 
 void ShardCluster::FailForSpeed(const sim::Rule& rule, absl::Time began, absl::Time end,
-                                std::string message) {
+                                std::string message, sim::Explanation explanation) {
   const auto on_world_clock = [this](absl::Time time) {
     return world().now() - absl::ToInt64Nanoseconds(sim::Now() - time);
   };
@@ -254,10 +254,10 @@ void ShardCluster::FailForSpeed(const sim::Rule& rule, absl::Time began, absl::T
   if (groups() == 0 && 2 * absl::Nanoseconds(controller_timer_.total()) > end - began) {
     diagnosis.step = kvraft_guesses::kSlowRaft.Text();
   }
-  Fail(rule, std::move(message), std::move(diagnosis));
+  Fail(rule, std::move(message), std::move(diagnosis), std::move(explanation));
 }
 
-void ShardCluster::Fail(const sim::Rule& rule, std::string message) {
+void ShardCluster::Fail(const sim::Rule& rule, std::string message, sim::Explanation explanation) {
   sim::Diagnosis diagnosis;
   if (rule.stage == shardkv_rules::kQuery.stage) {
     diagnosis = DiagnoseResults(controls_);
@@ -271,22 +271,24 @@ void ShardCluster::Fail(const sim::Rule& rule, std::string message) {
     diagnosis.seen = {DescribeAdoptions()};
     AddRecentCalls(past_.calls(), FirstNodeOf(0), ControlNode(0) - 1, &diagnosis);
   }
-  Fail(rule, std::move(message), std::move(diagnosis));
+  Fail(rule, std::move(message), std::move(diagnosis), std::move(explanation));
 }
 
-void ShardCluster::Fail(const sim::Rule& rule, std::string message, sim::Diagnosis diagnosis) {
-  sim::Failure failure = sim::FailureOf(rule, std::move(message));
+void ShardCluster::Fail(const sim::Rule& rule, std::string message, sim::Diagnosis diagnosis,
+                        sim::Explanation explanation) {
+  sim::Failure failure = sim::FailureOf(rule, std::move(message), std::move(explanation));
   failure.diagnosis = std::move(diagnosis);
   sim::Fail(std::move(failure));
 }
 
-void ShardCluster::FailForLateControl(const sim::Rule& rule, std::string message) {
+void ShardCluster::FailForLateControl(const sim::Rule& rule, std::string message,
+                                      sim::Explanation explanation) {
   const auto oldest = std::ranges::find(controls_, sim::kNever, &ClientWork::returned);
   sim::Diagnosis diagnosis;
   if (oldest != controls_.end())
     diagnosis = DescribeLateWork(past_.calls(), *oldest, controller_->Health().leader);
   controller_->AddFacts(/*is_late=*/true, &diagnosis);
-  Fail(rule, std::move(message), std::move(diagnosis));
+  Fail(rule, std::move(message), std::move(diagnosis), std::move(explanation));
 }
 
 }  // namespace tests

@@ -76,8 +76,9 @@ int OwnerOf(ShardCluster& cluster, const std::string& key) {
     if (gid == ShardCluster::GidOf(group)) return group;
   }
   cluster.Fail(shardkv_rules::kHasOwner,
-               absl::StrFormat("shard %d is assigned to %d, but no such group has joined; %s",
-                               ShardOf(key), gid, Shown(config)));
+               absl::StrFormat("shard %d is assigned to %d, but no such group has joined",
+                               ShardOf(key), gid),
+               {.advice = SentenceOf(config)});
 }
 
 std::vector<std::string> KeysOf(ShardCluster& cluster, int group) {
@@ -86,11 +87,11 @@ std::vector<std::string> KeysOf(ShardCluster& cluster, int group) {
     if (OwnerOf(cluster, KeyOf(key)) == group) keys.push_back(KeyOf(key));
   }
   if (!keys.empty()) return keys;
-  cluster.Fail(
-      shardkv_rules::kBalance,
-      absl::StrFormat(
-          "group %d has joined but has no shard: divide the shards as evenly as possible; %s",
-          ShardCluster::GidOf(group), Shown(cluster.Query())));
+  cluster.Fail(shardkv_rules::kBalance,
+               absl::StrFormat(
+                   "group %d has joined but has no shard: divide the shards as evenly as possible",
+                   ShardCluster::GidOf(group)),
+               {.advice = SentenceOf(cluster.Query())});
 }
 
 void MoveKey(ShardCluster& cluster, const std::string& key, int group) {
@@ -133,12 +134,12 @@ void CheckShardsMove(ShardCluster& cluster, const sim::Rule& rule) {
     if (is_served) return sim::CountOccasion(rule, /*is_done=*/true);
   }
   sim::CountOccasion(rule, /*is_done=*/false);
-  cluster.Fail(
-      rule, absl::StrFormat("the test saw no shard move. All groups except %d left more than "
-                            "%s ago, but that group does not serve the key \"%s\" while "
-                            "disconnected from them and from the controller",
-                            ShardCluster::GidOf(heir),
-                            absl::FormatDuration(kTries * shardkv_rules::kMoveEnds.time()), key));
+  cluster.Fail(rule, "the test saw no shard move",
+               {.advice = absl::StrFormat(
+                    "All groups except %d left more than %s ago, but that group does not serve the "
+                    "key \"%s\" while disconnected from them and from the controller.",
+                    ShardCluster::GidOf(heir),
+                    absl::FormatDuration(kTries * shardkv_rules::kMoveEnds.time()), key)});
 }
 
 void SleepUpTo(ShardCluster& cluster, uint64_t millis) {

@@ -110,9 +110,9 @@ std::optional<Outcome> Transactions::Await(size_t number, absl::Duration limit) 
   const auto outcome = labgob::Decode<Outcome>(*answer);
   if (!outcome.ok()) {
     Fail(sim::run_rules::kGivenReports,
-         absl::StrFormat("client %d's report cannot be decoded (%s); only the "
-                         "given shardkv/program.cc may send reports to the tests",
-                         client, outcome.status().message()));
+         absl::StrFormat("client %d's report cannot be decoded (%s)", client,
+                         outcome.status().message()),
+         {.advice = "Only the given shardkv/program.cc may send reports to the tests."});
   }
   if (cluster_.network().sent(cluster_.NodeOf(client)) == before) {
     Fail(kvraft_rules::kClerkCalls,
@@ -129,25 +129,24 @@ void Transactions::CheckShape(size_t number, const Outcome& outcome) {
   const TransactionOperation& operation = (*history_)[number];
   const std::vector<TransactionStep>& steps = operation.input.steps;
   const std::string call = TransactionModel().Call(operation.input);
-  const auto fail = [&](std::string message) {
+  const auto fail = [&](std::string message, sim::Explanation explanation) {
     cluster_.Fail(shardkv_rules::kOutcome, std::move(message),
-                  cluster_.DiagnoseResults({WorkOf(number)}));
+                  cluster_.DiagnoseResults({WorkOf(number)}), std::move(explanation));
   };
   if (outcome.refused_by.has_value()) {
     const int64_t place = *outcome.refused_by;
     const bool is_check = place >= 0 && place < std::ssize(steps) &&
                           steps[static_cast<size_t>(place)].kind == TransactionStep::Kind::kCheck;
     if (is_check && outcome.seen.size() == 1) return;
-    fail(
-        absl::StrFormat("client %d's transaction %s was rejected by step %d with %s; expected a "
-                        "kCheck step and exactly one value, that of its key",
-                        operation.client, call, place, Counted(outcome.seen.size(), "value")));
+    fail(absl::StrFormat("client %d's transaction %s was rejected by step %d with %s",
+                         operation.client, call, place, Counted(outcome.seen.size(), "value")),
+         {.advice = "Expected a kCheck step and exactly one value, that of its key."});
   }
   const auto gets = std::ranges::count(steps, TransactionStep::Kind::kGet, &TransactionStep::kind);
   if (std::ssize(outcome.seen) == gets) return;
-  fail(absl::StrFormat(
-      "client %d's transaction %s returned %s, but it has %s; expected one value per kGet",
-      operation.client, call, Counted(outcome.seen.size(), "value"), Counted(gets, "kGet")));
+  fail(absl::StrFormat("client %d's transaction %s returned %s, but it has %s", operation.client,
+                       call, Counted(outcome.seen.size(), "value"), Counted(gets, "kGet")),
+       {.advice = "Expected one value per kGet."});
 }
 
 std::optional<Outcome> Transactions::Try(int client, const Steps& steps) {
@@ -180,11 +179,10 @@ void Transactions::RunAlone(int client, const Steps& steps) {
   sim::Watch([&] {
     if (viewer::Recording* recording = world_.recording())
       recording->Accuse(std::ssize(*history_) - 1, {history_->size() - 1});
-    cluster_.Fail(
-        shardkv_rules::kSerializable,
-        absl::StrCat(linearizability::Describe(model, done),
-                     ". That is wrong: before the transaction, ", absl::StrJoin(texts, ", ")),
-        cluster_.DiagnoseResults({WorkOf(history_->size() - 1)}));
+    cluster_.Fail(shardkv_rules::kSerializable, linearizability::Describe(model, done),
+                  cluster_.DiagnoseResults({WorkOf(history_->size() - 1)}),
+                  {.advice = absl::StrCat("That is wrong: before the transaction, ",
+                                          absl::StrJoin(texts, ", "), ".")});
   });
 }
 
@@ -301,8 +299,9 @@ void Transactions::CheckHistory() {
     RecordOrder(linearizability::CheckTransactions(*history_, {.wants_order = true}), *recording);
   std::vector<ClientWork> witness;
   for (const size_t number : report.witness) witness.push_back(WorkOf(number));
-  cluster_.Fail(shardkv_rules::kSerializable, report.explanation,
-                cluster_.DiagnoseResults(witness));
+  cluster_.Fail(shardkv_rules::kSerializable, report.finding.sentence,
+                cluster_.DiagnoseResults(witness),
+                {.advice = report.finding.more, .listing = report.finding.listing});
 }
 
 }  // namespace tests

@@ -19,6 +19,7 @@
 #include "absl/time/time.h"
 #include "linearizability/transactions/transaction_model.h"
 #include "shardkv/transaction.h"
+#include "sim/failure.h"
 #include "tests/shardkv/rules.h"
 #include "tests/shardkv/shard_cluster.h"
 
@@ -80,8 +81,9 @@ class Transactions {
   // when all servers are up.
   void CheckAll(int client);
   void CheckHistory();
-  [[noreturn]] void Fail(const sim::Rule& rule, std::string message) {
-    cluster_.Fail(rule, std::move(message));
+  [[noreturn]] void Fail(const sim::Rule& rule, std::string message,
+                         sim::Explanation explanation = {}) {
+    cluster_.Fail(rule, std::move(message), std::move(explanation));
   }
   [[noreturn]] void Fail(sim::Verdict verdict, std::string message) {
     cluster_.Fail(verdict, std::move(message));

@@ -88,8 +88,8 @@ const sim::Rule& RuleOf(const Mistake& mistake, const Evidence& evidence) {
 void FailForRefusal(const Evidence& evidence, const std::string& error) {
   sim::Failure failure = sim::FailureOf(
       storage_rules::kStarts,
-      absl::StrFormat("Open() on n%d has failed, though nothing is damaged. It returned %s",
-                      evidence.node, ErrorInWords(error)));
+      absl::StrFormat("Open() on n%d has failed, though nothing is damaged", evidence.node),
+      {.advice = absl::StrFormat("It returned %s.", ErrorInWords(error))});
   failure.diagnosis.is_complete = true;
   FailWithEvidence(std::move(failure), evidence);
 }

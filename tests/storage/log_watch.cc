@@ -83,10 +83,10 @@ LogAnswer CallLog(sim::Host& host, sim::NodeId node, LogCall call, sim::StepResu
   while (!bytes.has_value() || !inputs.empty()) {
     const sim::Nanos now = inputs.empty() ? std::max(step->clock, step->next_timer) : step->clock;
     if (now > limit) {
-      sim::Failure failure = sim::FailureOf(
-          sim::run_rules::kAtOnce,
-          absl::StrFormat("%s on n%d does not return; a function of the log must not wait",
-                          FunctionOf(call.kind), node));
+      sim::Failure failure =
+          sim::FailureOf(sim::run_rules::kAtOnce,
+                         absl::StrFormat("%s on n%d does not return", FunctionOf(call.kind), node),
+                         {.advice = "A function of the log must not wait."});
       failure.waits = host.Waits(node);
       sim::Fail(std::move(failure));
     }
@@ -194,9 +194,8 @@ void LogWatch::Opened(const LogAnswer& answer) {
 void LogWatch::Flushed(const LogAnswer& answer) {
   if (!answer.is_ok) {
     if (!life_.error.empty()) return;
-    Fail(storage_rules::kFlushes,
-         "Flush() has failed, though the disk has reported no error. It returned " +
-             ErrorInWords(answer.error));
+    Fail(storage_rules::kFlushes, "Flush() has failed, though the disk has reported no error",
+         {.advice = "It returned " + ErrorInWords(answer.error) + "."});
   }
   model_.Keep({LogCall::Kind::kFlush, disk_.operations(), life_.error});
   if (std::exchange(life_.has_appended, false)) old_before_ = life_.synced;
@@ -299,8 +298,9 @@ void LogWatch::Retell() const {
   }
 }
 
-void LogWatch::Fail(const sim::Rule& rule, std::string message, std::string step) const {
-  sim::Failure failure = sim::FailureOf(rule, std::move(message));
+void LogWatch::Fail(const sim::Rule& rule, std::string message, sim::Explanation explanation,
+                    std::string step) const {
+  sim::Failure failure = sim::FailureOf(rule, std::move(message), std::move(explanation));
   failure.detail = DrawSectors("the sectors now", disk_.Marks());
   failure.diagnosis = {.step = std::move(step), .servers = {node_}, .is_complete = true};
   sim::Fail(std::move(failure));

@@ -15,6 +15,7 @@
 #include <vector>
 
 #include "absl/functional/function_ref.h"
+#include "sim/failure.h"
 #include "sim/world/host.h"
 #include "sim/world/world.h"
 #include "storage/program.h"
@@ -61,7 +62,8 @@ class LogWatch {
   // Prints the last lines before this moment again.
   void Retell() const;
   // Fails the run, and shows the sectors. `step` is the guess, if any.
-  [[noreturn]] void Fail(const sim::Rule& rule, std::string message, std::string step = "") const;
+  [[noreturn]] void Fail(const sim::Rule& rule, std::string message,
+                         sim::Explanation explanation = {}, std::string step = "") const;
 
   const SimulatedDisk& disk() const { return disk_; }
   const LogModel& model() const { return model_; }

@@ -224,8 +224,8 @@ LAB_TEST(LogSB, FreesSpace, 6, "A snapshot frees the space used by its entries")
     for (const auto& [name, file] : log.now().disk().Files()) bytes += std::ssize(file);
     if (bytes <= kMost) continue;
     log.now().Fail(storage_rules::kFreesSpace,
-                   absl::StrFormat("the files have %d bytes after a snapshot; expected at most %d",
-                                   bytes, kMost));
+                   absl::StrFormat("the files have %d bytes after a snapshot", bytes),
+                   {.advice = absl::StrFormat("Expected at most %d.", kMost)});
   }
   log.CheckCost();
 }

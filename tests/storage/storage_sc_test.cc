@@ -61,9 +61,11 @@ void CheckNoticesDamage(LogBench& log) {
   if (openings[kRefused] == 0 && openings[kWrong] > openings[kRight]) {
     log.now().Fail(
         storage_rules::kNoticesDamage,
-        absl::StrFormat("one bit flipped in each of %d old sectors in turn. Open() never "
-                        "reported the damage, and returned wrong contents for %d of them",
-                        openings[kWrong] + openings[kRight], openings[kWrong]),
+        absl::StrFormat("one bit flipped in each of %d old sectors in turn",
+                        openings[kWrong] + openings[kRight]),
+        {.advice = absl::StrFormat(
+             "Open() never reported the damage, and returned wrong contents for %d of them.",
+             openings[kWrong])},
         "");
   }
   log.GoBackTo(whole);

@@ -34,7 +34,8 @@ Drawer::Drawer(sim::World* world, const std::vector<std::string>& server_groups,
   Begin();
   for (const Group& group : groups_) recorders_.emplace_back(*world_, group.servers);
   sim::LeaveWorld();
-  sim::SetFailureHandler([](const sim::Failure& failure) { throw Unreadable(failure.message); });
+  sim::SetFailureHandler(
+      [](const sim::Failure& failure) { throw Unreadable(failure.WholeMessage()); });
 }
 
 void Drawer::Begin() {

@@ -189,8 +189,9 @@ std::string NameOf(sim::NodeId node) {
 
 void RunMachine(const MachineSetup& setup, const Folder& folder, int socket) {
   const sim::NodeId node = setup.image.node;
-  sim::SetFailureHandler(
-      [node](const sim::Failure& failure) { Stop(node, sim::WithoutMarks(failure.message)); });
+  sim::SetFailureHandler([node](const sim::Failure& failure) {
+    Stop(node, sim::WithoutMarks(failure.WholeMessage()));
+  });
   sim::SetSymbolSource({.modules = {setup.library}, .ask = {}});
   void* const library = dlopen(setup.library.c_str(), RTLD_NOW | RTLD_LOCAL);
   void* const program = library != nullptr ? dlsym(library, sim::kProgramName) : nullptr;

@@ -64,7 +64,8 @@ void TuneHeap() {
 [[noreturn]] void ReportFailure(const sim::Failure& failure) {
   sim::SetFailureHandler([](const sim::Failure&) { _exit(1); });
   std::fflush(stdout);
-  WriteToPipe(kReportsOut, labgob::Encode(Report{.failure = sim::WithoutMarks(failure.message)}));
+  WriteToPipe(kReportsOut,
+              labgob::Encode(Report{.failure = sim::WithoutMarks(failure.WholeMessage())}));
   _exit(1);
 }
 
