@@ -6,7 +6,7 @@ raftlab_unit_test(message_oracles_test
 raftlab_unit_test(diagnosis_test SOURCES diagnosis_elections_test.cc diagnosis_logs_test.cc log_tree_test.cc DEPS test_oracles)
 raftlab_unit_test(shard_oracles_test SOURCES shard_oracles_test.cc DEPS shardkv_test_support local_host shardkv_program)
 raftlab_unit_test(compaction_watch_test SOURCES compaction_watch_test.cc DEPS raft_test_support local_host raft_program)
-raftlab_unit_test(persister_test SOURCES persister_test.cc DEPS raft)
+raftlab_unit_test(persister_test SOURCES persister_test.cc DEPS report raft)
 
 # Rare runs in which a correct server looks wrong.
 raftlab_check(only_voter_after_a_crash COMMAND raft_tests --gtest_filter=Raft2F.Swarm --seed 1501 --strategy random)
