@@ -16,11 +16,15 @@
 namespace labgob {
 namespace {
 
+enum class Style : uint8_t { kWithTypes, kPlain, kBrief };
+
 // Prints values while it reads them. `budget` is the approximate number of characters for a value.
 // A string or a container gets half of the budget around it.
 class Printer {
  public:
-  Printer(const Schema& schema, Reader& in) : schema_(schema), in_(in) {}
+  // Lists the printed integers and strings in `field`, unless that is null.
+  Printer(const Schema& schema, Reader& in, Style style, DescribedField* field)
+      : schema_(schema), in_(in), style_(style), field_(field) {}
 
   bool Value(int type, size_t budget, int depth);
   std::string Take(size_t max_chars);
@@ -28,14 +32,28 @@ class Printer {
  private:
   bool Elements(const Schema::Node& node, size_t budget, int depth);
   bool Element(const Schema::Node& node, size_t budget, int depth);
+  bool SkipElements(const Schema::Node& node, size_t count, int depth);
   bool Struct(const Schema::Node& node, size_t budget, int depth);
   void String(std::string_view bytes, size_t budget);
   void Floating(Kind kind, double value);
 
   const Schema& schema_;
   Reader& in_;
+  const Style style_;
+  DescribedField* const field_;
   std::string out_;
 };
+
+absl::StatusOr<std::string> Print(std::string_view bytes, size_t max_chars, Style style,
+                                  DescribedField* field) {
+  Reader in(bytes);
+  const absl::StatusOr<Schema> schema = Schema::Parse(in);
+  if (!schema.ok()) return schema.status();
+  Printer printer(*schema, in, style, field);
+  if (!printer.Value(schema->root(), max_chars, 0)) return Malformed(in.why());
+  if (in.remaining() != 0) return Malformed("bytes are left behind the value");
+  return printer.Take(max_chars);
+}
 
 bool Printer::Value(int type, size_t budget, int depth) {
   const Schema::Node& node = schema_.node(type);
@@ -82,6 +100,7 @@ bool Printer::Value(int type, size_t budget, int depth) {
         out_ += node.values[integer.bits];
       } else {
         out_ += integer.ToString();
+        if (field_ != nullptr) field_->integers.push_back(integer.ToString());
       }
       return true;
   }
@@ -90,6 +109,10 @@ bool Printer::Value(int type, size_t budget, int depth) {
 bool Printer::Elements(const Schema::Node& node, size_t budget, int depth) {
   size_t count = 0;
   if (!in_.Count(count)) return false;
+  if (style_ == Style::kBrief && count > 0) {
+    absl::StrAppend(&out_, "[", count, count == 1 ? " item]" : " items]");
+    return SkipElements(node, count, depth);
+  }
   const bool list = node.kind == Kind::kList;
   const size_t begin = out_.size();
   out_ += list ? "[" : "{";
@@ -97,10 +120,7 @@ bool Printer::Elements(const Schema::Node& node, size_t budget, int depth) {
     if (i > 0) out_ += ", ";
     if (out_.size() - begin >= budget) {
       absl::StrAppend(&out_, "... ", count - i, " more");
-      for (; i < count; ++i) {
-        if (!schema_.Skip(node.first, in_, depth + 1)) return false;
-        if (node.kind == Kind::kMap && !schema_.Skip(node.second, in_, depth + 1)) return false;
-      }
+      if (!SkipElements(node, count - i, depth)) return false;
       break;
     }
     if (!Element(node, budget, depth)) return false;
@@ -116,8 +136,16 @@ bool Printer::Element(const Schema::Node& node, size_t budget, int depth) {
   return Value(node.second, budget, depth + 1);
 }
 
+bool Printer::SkipElements(const Schema::Node& node, size_t count, int depth) {
+  for (size_t i = 0; i < count; ++i) {
+    if (!schema_.Skip(node.first, in_, depth + 1)) return false;
+    if (node.kind == Kind::kMap && !schema_.Skip(node.second, in_, depth + 1)) return false;
+  }
+  return true;
+}
+
 bool Printer::Struct(const Schema::Node& node, size_t budget, int depth) {
-  out_.append(node.name);
+  if (style_ == Style::kWithTypes) out_.append(node.name);
   out_ += "{";
   if (node.fields.empty() && !in_.Prefix({"\0", 1})) return in_.Fail("a struct is broken");
   std::string_view separator = "";
@@ -134,12 +162,17 @@ void Printer::String(std::string_view bytes, size_t budget) {
   // An encoded value, such as a command in an entry, gets half of the string's budget.
   constexpr size_t kLeastRoom = 40;
   if (!bytes.empty() && static_cast<uint8_t>(bytes[0]) == kMagic && budget / 2 >= kLeastRoom) {
-    if (const absl::StatusOr<std::string> inner = Describe(bytes, budget / 2); inner.ok()) {
+    if (const auto inner = Print(bytes, budget / 2, style_, field_); inner.ok()) {
       out_ += *inner;
       return;
     }
   }
-  const size_t shown = std::min(bytes.size(), std::max<size_t>(budget / 2, 8));
+  if (field_ != nullptr) field_->strings.emplace_back(bytes);
+  // With its length, a string that is cut is about as long as the longest one that is not.
+  constexpr size_t kLongestBriefString = 28;
+  constexpr size_t kBriefBeginning = 11;
+  size_t shown = std::min(bytes.size(), std::max<size_t>(budget / 2, 8));
+  if (style_ == Style::kBrief && shown > kLongestBriefString) shown = kBriefBeginning;
   absl::StrAppend(&out_, "\"", absl::CHexEscape(absl::string_view(bytes.data(), shown)));
   if (shown == bytes.size()) {
     out_ += "\"";
@@ -204,13 +237,7 @@ class Comparison {
 }  // namespace
 
 absl::StatusOr<std::string> Describe(std::string_view bytes, size_t max_chars) {
-  Reader in(bytes);
-  const absl::StatusOr<Schema> schema = Schema::Parse(in);
-  if (!schema.ok()) return schema.status();
-  Printer printer(*schema, in);
-  if (!printer.Value(schema->root(), max_chars, 0)) return Malformed(in.why());
-  if (in.remaining() != 0) return Malformed("bytes are left behind the value");
-  return printer.Take(max_chars);
+  return Print(bytes, max_chars, Style::kWithTypes, nullptr);
 }
 
 std::vector<DescribedField> DescribeFields(std::string_view bytes, size_t max_chars) {
@@ -225,12 +252,12 @@ std::vector<DescribedField> DescribeFields(std::string_view bytes, size_t max_ch
   std::vector<DescribedField> fields;
   for (const auto& [name, type] : types) {
     DescribedField& field = fields.emplace_back(DescribedField{std::string(name)});
-    const Kind kind = schema->node(type).kind;
-    if (kind == Kind::kList || kind == Kind::kSet || kind == Kind::kMap)
-      Reader(in).Count(field.items.emplace());
-    Printer printer(*schema, in);
-    if (!printer.Value(type, 2 * max_chars, 1)) return {};
-    field.text = printer.Take(max_chars);
+    Reader again = in;
+    Printer plain(*schema, in, Style::kPlain, &field);
+    Printer brief(*schema, again, Style::kBrief, nullptr);
+    if (!plain.Value(type, 2 * max_chars, 1) || !brief.Value(type, 2 * max_chars, 1)) return {};
+    field.text = plain.Take(max_chars);
+    field.brief = brief.Take(max_chars);
   }
   return fields;
 }

@@ -80,11 +80,14 @@ absl::Status DecodeInto(std::string_view bytes, T& target);
 // `max_chars` characters, and ends with `...` if it was cut. Errors as in Decode.
 absl::StatusOr<std::string> Describe(std::string_view bytes, size_t max_chars = 400);
 
-// One field of an encoded struct, with its value as Describe shows it.
+// One field of an encoded struct.
 struct DescribedField {
-  std::string name;  // empty if the bytes hold no struct
-  std::string text;
-  std::optional<size_t> items;  // of a container
+  std::string name;        // empty if the bytes hold no struct
+  std::string text = {};   // as Describe shows the value, but without the names of structs
+  std::string brief = {};  // the same with only the sizes of containers, and with long strings cut
+  // The values that `text` shows, at any depth. The strings are whole, and not escaped.
+  std::vector<std::string> integers = {};
+  std::vector<std::string> strings = {};
 };
 // Each field gets about `max_chars`. Returns no field for bytes that are not from Encode.
 std::vector<DescribedField> DescribeFields(std::string_view bytes, size_t max_chars);

@@ -33,6 +33,7 @@ Diagnosis Diagnoser::Of(const Failure& failure) {
       // The events that the failure's own sentence names stay.
       const std::vector<EventMark>& named = failure.diagnosis.marks;
       found->marks.insert(found->marks.begin(), named.begin(), named.end());
+      if (found->servers.empty()) found->servers = failure.diagnosis.servers;
       return *std::move(found);
     }
   }

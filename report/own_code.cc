@@ -6,6 +6,7 @@
 
 #include "absl/strings/str_cat.h"
 #include "absl/strings/str_format.h"
+#include "absl/strings/str_join.h"
 #include "report/text/warning_key.h"
 #include "sim/world/symbolize.h"
 
@@ -14,34 +15,34 @@ namespace {
 
 constexpr size_t kMostFrames = 3;
 
-struct Code {
-  std::vector<std::string> lines;  // innermost first
-  std::string start;
-};
-
-std::vector<Code> CodeOf(const std::vector<Origin>& origins) {
-  std::vector<std::vector<Frame>> backtraces;
+void LookUpOrigins(const std::vector<Origin>& origins) {
+  std::vector<Frame> frames;
   for (const Origin& origin : origins) {
-    backtraces.push_back(origin.frames);
-    backtraces.push_back({origin.start});
+    frames.insert(frames.end(), origin.frames.begin(), origin.frames.end());
+    frames.push_back(origin.start);
   }
-  std::vector<std::vector<std::string>> lines = SymbolizeOwn(backtraces);
-  std::vector<Code> code;
-  for (size_t i = 0; i < lines.size(); i += 2) {
-    lines[i].erase(std::unique(lines[i].begin(), lines[i].end()), lines[i].end());
-    // A lambda on the line that starts the fiber only repeats that line.
-    const std::string started_at = OwnPlaceOfFrames(backtraces[i + 1]);
-    if (lines[i].size() > 1 && lines[i].back().starts_with(started_at + " ")) lines[i].pop_back();
-    lines[i].resize(std::min(lines[i].size(), kMostFrames));
-    code.push_back({std::move(lines[i]), lines[i + 1].empty() ? "" : lines[i + 1].front()});
-  }
-  return code;
+  LookUpFrames(frames);
+}
+
+// The heading, and below it the innermost lines.
+void AddOrigin(const std::string& heading, const Origin& origin, std::vector<std::string>* rows) {
+  std::vector<CodeLine> lines = Symbolize(origin.frames);
+  lines.erase(std::unique(lines.begin(), lines.end()), lines.end());
+  // A lambda on the line that starts the fiber only repeats that line.
+  const std::vector<CodeLine> start = Symbolize({origin.start});
+  if (lines.size() > 1 && !start.empty() && lines.back().place == start.front().place)
+    lines.pop_back();
+  lines.resize(std::min(lines.size(), kMostFrames));
+  rows->push_back(heading + ":");
+  for (const CodeLine& line : lines) rows->push_back("  " + line.ToString());
+  if (!start.empty()) rows->push_back("  in a fiber from " + start.front().ToString());
 }
 
 // Such as "raft/raft.cc:120".
 std::string PlaceOfOrigin(const Origin& origin) {
-  const std::string place = OwnPlaceOfFrames(origin.frames);
-  return place.empty() ? OwnPlaceOfFrames({origin.start}) : place;
+  std::vector<CodeLine> lines = Symbolize(origin.frames);
+  if (lines.empty()) lines = Symbolize({origin.start});
+  return lines.empty() ? "" : lines.front().place;
 }
 
 std::string ShownPlaceOf(const Origin& origin) {
@@ -51,35 +52,35 @@ std::string ShownPlaceOf(const Origin& origin) {
 
 }  // namespace
 
-std::string DescribeRace(const Race& race) {
-  const std::vector<Code> code = CodeOf(race.act.origins);
-  std::string text =
-      absl::StrCat(kRaceWarning, "two fibers use the same memory, and no lock orders them.");
-  for (size_t i = 0; i < code.size(); ++i) {
-    const Origin& origin = race.act.origins[i];
-    absl::StrAppendFormat(&text, "\n%s the fiber \"%s\" %s:", i == 0 ? "First" : "Then",
-                          origin.fiber, origin.note);
-    for (const std::string& line : code[i].lines) absl::StrAppend(&text, "\n  ", line);
-    if (!code[i].start.empty()) absl::StrAppend(&text, "\n  in a fiber from ", code[i].start);
+ReportSection AccessesOfRace(const Race& race) {
+  LookUpOrigins(race.act.origins);
+  ReportSection accesses = {ReportSection::Kind::kDetail};
+  for (const Origin& origin : race.act.origins) {
+    AddOrigin(absl::StrFormat("%s the fiber \"%s\" %s", accesses.lines.empty() ? "First" : "Then",
+                              origin.fiber, origin.note),
+              origin, &accesses.lines);
   }
-  return text;
+  return accesses;
+}
+
+std::string DescribeRace(const Race& race) {
+  return absl::StrCat(kRaceWarning, "two fibers use the same memory, and no lock orders them.\n",
+                      absl::StrJoin(AccessesOfRace(race).lines, "\n"));
 }
 
 std::string DescribeMisuse(const std::vector<Origin>& misuse) {
-  if (misuse.empty()) return "";
-  const std::vector<Code> code = CodeOf(misuse);
-  std::string text = kMisuseWarning;
-  for (size_t i = 0; i < code.size() && (i == 0 || !code[i].lines.empty()); ++i) {
-    absl::StrAppend(&text, i == 0 ? "" : "\n", misuse[i].note, ":");
-    for (const std::string& line : code[i].lines) absl::StrAppend(&text, "\n  ", line);
-    if (!code[i].start.empty()) absl::StrAppend(&text, "\n  in a fiber from ", code[i].start);
+  LookUpOrigins(misuse);
+  std::vector<std::string> rows;
+  for (const Origin& origin : misuse) {
+    if (!rows.empty() && Symbolize(origin.frames).empty()) break;
+    AddOrigin(absl::StrCat(rows.empty() ? kMisuseWarning : "", origin.note), origin, &rows);
   }
-  return text;
+  return absl::StrJoin(rows, "\n");
 }
 
 std::string DescribeRaceBriefly(const Race& race) {
   const std::vector<Origin>& origins = race.act.origins;
-  CodeOf(origins);  // looks up both accesses with one addr2line
+  LookUpOrigins(origins);
   return absl::StrCat(kRaceWarning, "no lock orders ", ShownPlaceOf(origins.front()), " and ",
                       ShownPlaceOf(origins.back()));
 }

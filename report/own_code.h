@@ -8,13 +8,16 @@
 #include <string>
 #include <vector>
 
+#include "report/text/section.h"
 #include "sim/world/acts.h"
 
 namespace sim {
 
 // Several lines. The text names no node and no time, so it is the same in all runs with this race.
 std::string DescribeRace(const Race& race);
-// The same for a mistake of C++. Empty if there is none.
+// Its lines after the first one. They name the variable if the run has recorded variables.
+ReportSection AccessesOfRace(const Race& race);
+// Several lines about a mistake of C++. Empty if there is none.
 std::string DescribeMisuse(const std::vector<Origin>& misuse);
 
 // One line each, for findings that have not changed the run.

@@ -57,9 +57,8 @@ std::string PlaceOfUse(const races::SharedWord& word) {
   for (const void* const caller : word.callers) {
     if (caller != nullptr) frames.push_back(FrameOf(caller));
   }
-  const std::vector<std::string> lines = SymbolizeOwn({frames}).front();
-  return lines.empty() ? ""
-                       : lines.front().substr(0, lines.front().find(' ', lines.front().find(':')));
+  const std::vector<CodeLine> lines = Symbolize(frames);
+  return lines.empty() ? "" : lines.front().place;
 }
 
 std::vector<std::string> DescribeWrittenWords(const std::map<uint64_t, std::string>& symbols) {

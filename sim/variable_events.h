@@ -113,6 +113,7 @@ struct Detail {
   // Only if the recorder compares by leaves.
   std::string_view bytes = {};               // the whole new string
   std::optional<std::string_view> key = {};  // in the innermost map that has strings as keys
+  bool is_presence = false;                  // tells only that an item of a map or a set exists
 };
 
 struct Event;
@@ -142,6 +143,7 @@ struct FieldChange {
   std::vector<size_t> position = {};  // the index of each member on the path, in its declaration
   Shape shape = Shape::kAbsent;       // a field is absent while the pointer to its struct is null
   std::string text = {};              // the new value, unless the field is a container
+  Detail::Form form = Detail::Form::kOther;
   const Type* type = nullptr;
   uintptr_t address = 0;
   // In a container, `added` takes the place of `removed` items from `begin` on, and `size` items

@@ -36,10 +36,10 @@ struct Answer {
   bool is_refusal = false;  // the text says why the query has no answer
 };
 
-// A number, flag or string of a root object, at any depth.
+// A value in a root object, at any depth.
 struct Leaf {
   std::string_view path;  // empty if there is none
-  std::string_view text;
+  std::string_view text;  // only of a number, flag or string
 };
 
 // A fiber that begins to run. The default stands for the end of a step.
@@ -103,11 +103,13 @@ class Recorder {
 
   // A state ends with the machine `accused`, which then stays on the screen. It may be kJudge.
   virtual Answer Finish(NodeId accused) = 0;
-  // These three require that Finish() was called. Only a query for events has the list of events. The
+  // These two require that Finish() was called. Only a query for events has the list of events. The
   // picture has the writes, unless its first ones are lost.
   virtual Stream Events() = 0;
   // The one that a machine was working on when the run ended, or null.
   virtual const Event* LastEvent() = 0;
+
+  // The value that owns this byte, as of the last snapshot. A container owns its pointers and its size.
   virtual Leaf LeafAt(NodeId node, const void* address) = 0;
 
   // These three serve the inspection of a service, and require that there is no root yet.

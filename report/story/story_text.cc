@@ -48,33 +48,31 @@ std::string SourceAt(const std::string& place) {
   for (int line = 0; line < number; ++line) {
     if (!std::getline(file, text)) return "";
   }
+  // A compiler may attribute a statement to the line of its last bracket.
+  if (std::ranges::none_of(text, absl::ascii_isalnum)) return "";
   absl::StripAsciiWhitespace(&text);
   std::ranges::replace_if(text, std::not_fn(absl::ascii_isprint), '?');
   return text;
 }
 
-// "raft/raft.cc:120 raft::Raft::Start()" has the function "Start".
-StoryRow RowOfFrame(const std::string& frame, const std::string& place) {
-  std::string function = frame.substr(std::min(place.size() + 1, frame.size()));
-  function = function.substr(0, function.find('('));
-  if (const size_t scope = function.rfind("::"); scope != function.npos) {
-    const size_t name = function.rfind(' ', scope) + 1;  // behind "a lambda in", if it has that
-    function.erase(name, scope + 2 - name);
+// The innermost frame is often a correct accessor, so the first caller in another file comes before it.
+// But the lambda at the bottom of a stack usually does no more than start the fiber.
+void AddCrash(const std::vector<CodeLine>& lines, StoryEvent* event) {
+  if (lines.empty()) return;
+  const auto outer = std::ranges::find_if(
+      lines, [&lines](const CodeLine& it) { return it.file != lines.front().file; });
+  StoryRow row = {"stops here:", {lines.front().name, lines.front().place}, {}, /*is_quoted=*/true};
+  if (!std::ranges::all_of(outer, lines.end(), &CodeLine::is_lambda)) {
+    event->rows.push_back(
+        {std::exchange(row.text, ""), {outer->name, outer->place}, {}, /*is_quoted=*/true});
+  } else if (outer == lines.begin() + 1 && outer != lines.end()) {
+    row.caller = {outer->name, outer->place};
   }
-  return {.function = function, .place = place, .is_quoted = true};
+  event->rows.push_back(std::move(row));
 }
 
-// The innermost frame is often a correct accessor, so the first caller in another file follows it.
-void AddCrash(const StoryLines& backtrace, const StoryLines& places, StoryEvent* event) {
-  const auto file_of = [](const std::string& place) { return place.substr(0, place.rfind(':')); };
-  if (places.empty()) return;
-  const auto outer = std::ranges::find_if(
-      places, [&](const std::string& it) { return file_of(it) != file_of(places.front()); });
-  const size_t first = event->rows.size();
-  if (outer != places.end())
-    event->rows.push_back(RowOfFrame(backtrace[outer - places.begin()], *outer));
-  event->rows.push_back(RowOfFrame(backtrace.front(), places.front()));
-  event->rows[first].text = "stops here:";
+std::string TextOfCode(const StoryCode& code) {
+  return code.function.empty() ? code.place : absl::StrCat(code.function, " (", code.place, ")");
 }
 
 // The place goes to the right of the first line that has room for it, or else on a line of its own.
@@ -89,17 +87,16 @@ void AddRow(const StoryRow& row, std::string quote, StoryLines* lines) {
   if (!quote.empty()) texts.push_back("| " + quote);
   std::erase(texts, "");
 
-  const std::string code =
-      row.function.empty() ? row.place : absl::StrCat(row.function, " (", row.place, ")");
+  const std::string code = TextOfCode(row.code);
   const auto room_for = [&](const std::string& right) {
     return std::ranges::find_if(texts,
                                 [&](auto& it) { return it.size() + 2 + right.size() <= width; });
   };
   if (!code.empty() && room_for(code) == texts.end()) texts.emplace_back();
   // A helper may be correct, so a quoted row names its caller if that costs no further line.
-  const std::string with_caller = absl::StrCat(code, " in ", row.caller);
+  const std::string with_caller = absl::StrCat(code, " in ", TextOfCode(row.caller));
   const bool names_caller =
-      row.is_quoted && !row.caller.empty() && room_for(with_caller) != texts.end();
+      row.is_quoted && !row.caller.place.empty() && room_for(with_caller) != texts.end();
   const std::string& right = names_caller ? with_caller : code;
   if (!right.empty()) {
     std::string& left = room_for(right) != texts.end() ? *room_for(right) : texts.back();
@@ -111,13 +108,9 @@ void AddRow(const StoryRow& row, std::string quote, StoryLines* lines) {
 // The judge has seen where an output came from, but only as addresses.
 void NameCodeOfActs(const std::vector<Act>& acts, StoryEvent* event) {
   for (StoryRow& row : event->rows) {
-    for (size_t i = 0; i < acts.size(); ++i) {
-      if (row.place != PlaceholderOfAct(i)) continue;
-      const std::vector<Frame>& frames = acts[i].origins.front().frames;
-      const StoryLines own = SymbolizeOwn({frames}).front();
-      row.place = own.empty() ? "" : OwnPlaceOfFrames(frames);
-      if (!own.empty()) row.function = RowOfFrame(own.front(), row.place).function;
-    }
+    if (row.act < 0 || row.act >= std::ssize(acts)) continue;
+    const std::vector<CodeLine> lines = Symbolize(acts[row.act].origins.front().frames);
+    if (!lines.empty()) row.code = {lines.front().name, lines.front().place};
   }
 }
 
@@ -130,7 +123,7 @@ StoryLines LinesOfEvent(const StoryEvent& event, Function source_at) {
                                     static_cast<double>(event.at_ns) / 1e9, event.heading));
   }
   for (const StoryRow& row : event.rows) {
-    const std::string quote = row.is_quoted ? source_at(row.place) : "";
+    const std::string quote = row.is_quoted ? source_at(row.code.place) : "";
     // Without its quote, a line that the sentence names would only be named again.
     if (!event.heading.empty() || !quote.empty()) AddRow(row, quote, &lines);
   }
@@ -154,8 +147,6 @@ size_t CountStoryRows(const StoryEvent& event) {
   return LinesOfEvent(event, any_source).size() + (event.has_stopped ? kRowsOfCrash : 0);
 }
 
-std::string PlaceholderOfAct(size_t number) { return absl::StrCat("the place of act ", number); }
-
 void LayOutEvents(bool quotes, RunResult* result) {
   std::vector<StoryEvent>& events = result->evidence.events;
   std::ranges::sort(events, {}, [](const StoryEvent& it) { return std::pair(it.at_ns, it.order); });
@@ -165,7 +156,7 @@ void LayOutEvents(bool quotes, RunResult* result) {
   ReportSection story = {ReportSection::Kind::kWrites, "what happened"};
   ReportSection further = {ReportSection::Kind::kEvents, "further events"};
   for (StoryEvent& event : events) {
-    if (event.has_stopped) AddCrash(result->backtrace, result->places, &event);
+    if (event.has_stopped) AddCrash(Symbolize(result->frames, CodeOf::kLab), &event);
     NameCodeOfActs(result->acts, &event);
     std::ranges::move(LinesOfEvent(event, source_at),
                       std::back_inserter(event.is_marked ? story.lines : further.lines));

@@ -7,7 +7,6 @@
 #define RAFTLAB_REPORT_STORY_STORY_TEXT_H_
 
 #include <cstddef>
-#include <string>
 
 #include "report/run.h"
 #include "report/text/section.h"
@@ -24,9 +23,6 @@ struct StoryWidths {
 
 // The rows that the event will need, if each quote fits into one.
 size_t CountStoryRows(const StoryEvent& event);
-
-// Stands in a row for the place of RunResult::acts[number], until LayOutEvents looks that place up.
-std::string PlaceholderOfAct(size_t number);
 
 // Adds two sections to the result's evidence, each in the order of time: the story, and the further
 // events. Only the events of the story remain in the evidence, with their real places.

@@ -61,7 +61,7 @@ std::vector<ReadField> PossibleSources(int64_t index, const std::vector<ReadFiel
   std::vector<ReadField> with_offset;
   for (const ReadField& field : reads) {
     const auto is_offset = [&](const ReadField& other) {
-      return &other != &field && !other.path.empty() && fits(field, NumberIn(other).value_or(0));
+      return &other != &field && fits(field, NumberIn(other).value_or(0));
     };
     if (fits(field, 0)) {
       direct.push_back(field);

@@ -17,7 +17,7 @@
 namespace sim::variables {
 
 struct ReadField {
-  std::string path;  // empty for a field of a message
+  std::string path;
   std::string text;
 };
 

@@ -3,15 +3,12 @@
 #include "report/story/value_words.h"
 
 #include <algorithm>
-#include <iterator>
 #include <set>
 #include <tuple>
 #include <utility>
 
-#include "absl/strings/ascii.h"
 #include "absl/strings/escaping.h"
 #include "absl/strings/str_cat.h"
-#include "absl/strings/str_join.h"
 #include "absl/strings/str_replace.h"
 #include "absl/strings/str_split.h"
 #include "labgob/labgob.h"
@@ -22,8 +19,8 @@ namespace {
 
 constexpr size_t kShortValue = 28;
 constexpr size_t kLongestValue = 56;
-constexpr size_t kMostFieldChars = 600;  // before the empty members of a struct are left out
-constexpr size_t kMostFieldRows = 4;     // a server may send any struct
+constexpr size_t kMostFieldChars = 600;
+constexpr size_t kMostFieldRows = 4;  // a server may send any struct
 
 std::string Items(size_t count) { return absl::StrCat(count, count == 1 ? " item" : " items"); }
 
@@ -56,83 +53,35 @@ std::string ResizeWords(const std::string& name, const Detail& first, const Deta
 
 // ---- Messages. ----
 
-// `{round: 1}` says as much as `Ballot{round: 1}`.
-std::string WithoutTypeNames(const std::string& value) {
-  if (value.starts_with('"')) return value;
-  std::string kept;
-  for (const char c : value) {
-    while (c == '{' && !kept.empty() && absl::ascii_isalnum(kept.back())) kept.pop_back();
-    kept += c;
+// Shrinks one field after the other, until all fit into the columns.
+std::vector<std::string> FieldWords(std::string_view bytes, size_t columns,
+                                    const Aliases& aliases) {
+  std::vector<labgob::DescribedField> fields = labgob::DescribeFields(bytes, kMostFieldChars);
+  size_t needed = 0;
+  for (labgob::DescribedField& field : fields) {
+    if (!field.name.empty()) field.name += '=';
+    absl::StrReplaceAll(aliases, &field.text);
+    absl::StrReplaceAll(aliases, &field.brief);
+    needed += field.name.size() + field.text.size() + 1;
   }
-  return kept;
-}
-
-// `{key: "a", serial: 0}` becomes `{key: "a"}`.
-std::string WithoutEmptyMembers(std::string text) {
-  if (!text.starts_with('{')) return text;
-  for (const std::string_view empty : {": \"\"", ": 0", ": []", ": {}"}) {
-    for (size_t at = text.rfind(empty); at != text.npos;
-         at = at > 0 ? text.rfind(empty, at - 1) : text.npos) {
-      const size_t end = at + empty.size();
-      if (end == text.size() || (text[end] != ',' && text[end] != '}')) continue;
-      at = text.find_last_of(" {", at) + 1;
-      text.erase(at, end - at + (text[end] == ',' ? 2 : 0));
-    }
-    absl::StrReplaceAll({{", }", "}"}}, &text);
+  std::vector<std::string> words;
+  for (const labgob::DescribedField& field : fields) {
+    const bool can_shrink = field.text.size() > std::max(field.brief.size(), kShortValue / 2);
+    const bool shrinks = can_shrink && needed > columns + 1;
+    if (shrinks) needed -= field.text.size() - field.brief.size();
+    words.push_back(field.name + (shrinks ? field.brief : field.text));
   }
-  return text;
-}
-
-// `{index: 9, commands: ["a", "b"]}` becomes `{index: 9, commands: [...]}`.
-std::string WithoutLists(const std::string& text) {
-  std::string kept;
-  int depth = 0;
-  bool is_quoted = false;
-  for (size_t i = 0; i < text.size(); ++i) {
-    const size_t length = is_quoted && text[i] == '\\' ? 2 : 1;
-    if (text[i] == '"') is_quoted = !is_quoted;
-    if (!is_quoted && text[i] == ']' && depth > 0) --depth;
-    if (depth == 0) kept += text.substr(i, length);
-    if (!is_quoted && text[i] == '[' && depth++ == 0 && text[i + 1] != ']') kept += "...";
-    i += length - 1;
-  }
-  return kept;
-}
-
-std::string FieldWords(const labgob::DescribedField& field) {
-  return absl::StrCat(field.name, field.name.empty() ? "" : "=", field.text);
-}
-
-// Shrinks the fields that say least for their length, until the rest fits or nothing is left to shrink.
-void ShrinkFields(size_t lead, size_t width, std::vector<labgob::DescribedField>* fields) {
-  const auto exceeds = [&](size_t rows) {
-    size_t columns = lead;
-    for (const labgob::DescribedField& field : *fields) columns += FieldWords(field).size() + 1;
-    return columns > rows * width + 1;
-  };
-  for (labgob::DescribedField& field : *fields) {
-    if (exceeds(1) && field.items > 0U && field.text.size() > kShortValue / 2)
-      field.text = '[' + Items(*field.items) + ']';
-    if (exceeds(1) && field.text.starts_with('{')) field.text = WithoutLists(field.text);
-  }
-  for (labgob::DescribedField& field : *fields) {
-    if (exceeds(1) && field.text.starts_with('"'))
-      field.text = Abbreviated(field.text, kShortValue);
-  }
-  for (labgob::DescribedField& field : *fields) {
-    if (exceeds(2)) field.text = Abbreviated(WithoutEmptyMembers(std::move(field.text)), width * 2);
-  }
+  return words;
 }
 
 // Terms, indices and serial numbers are shorter.
 std::set<std::string> LongNumbersIn(std::string_view bytes) {
   constexpr size_t kShortestId = 8;
   std::set<std::string> numbers;
-  const std::string text = labgob::Describe(bytes).value_or("");
-  for (const absl::string_view word : absl::StrSplit(text, absl::ByAnyChar(" ,{}[]"))) {
-    const absl::string_view digits = absl::StripPrefix(word, "-");
-    if (digits.size() >= kShortestId && std::ranges::all_of(digits, absl::ascii_isdigit))
-      numbers.emplace(word);
+  for (const labgob::DescribedField& field : labgob::DescribeFields(bytes, kMostFieldChars)) {
+    for (const std::string& number : field.integers) {
+      if (number.size() >= kShortestId) numbers.insert(number);
+    }
   }
   return numbers;
 }
@@ -145,7 +94,7 @@ std::string ChangeWords(const Detail& first, const Detail& last, std::string_vie
   if (first.kind == kResized && last.kind == kResized) return ResizeWords(name, first, last);
   if (last.kind == kRemoved)
     return name.ends_with(']') ? name + " is erased" : absl::StrCat(name, " loses ", last.before);
-  if (last.kind == kAdded && last.after == "present") return name + " is inserted";
+  if (last.is_presence) return name + " is inserted";
   const bool is_appended = old_bytes.size() > kShortValue / 2 && last.bytes.starts_with(old_bytes);
   if (is_appended) {
     const std::string tail(last.bytes.substr(old_bytes.size()));
@@ -173,7 +122,7 @@ std::string_view ShortPath(std::string_view path) {
 
 // A number stands for a machine if it occurs in its first two different requests of one method. Other
 // machines only pass it on, so the first sender counts.
-Aliases FindAliases(const Stream& stream, absl::FunctionRef<std::string(NodeId)> name_of) {
+Aliases FindAliases(const Stream& stream, const Evidence& names) {
   struct Sample {
     std::string_view first;
     std::set<std::string> numbers;
@@ -205,25 +154,21 @@ Aliases FindAliases(const Stream& stream, absl::FunctionRef<std::string(NodeId)>
   for (const auto& [node, sample] : in_order) {
     // Of several numbers, any may be something else, such as the id of a request.
     if (sample->numbers.size() != 1) continue;
-    const std::string name = name_of(node);
     // One request alone counts only for a client, which has a name.
-    if (sample->is_complete || name != absl::StrCat("n", node))
-      aliases.emplace(*sample->numbers.begin(), '<' + name + '>');
+    if (sample->is_complete || names.HasName(node))
+      aliases.emplace(*sample->numbers.begin(), '<' + names.NameOf(node) + '>');
   }
   return aliases;
 }
 
 std::vector<std::string> FieldRows(const std::string& lead, std::string_view bytes, size_t width,
                                    const Aliases& aliases) {
-  std::vector<labgob::DescribedField> fields = labgob::DescribeFields(bytes, kMostFieldChars);
-  if (fields.empty()) return {lead};
-  for (labgob::DescribedField& field : fields)
-    field.text = absl::StrReplaceAll(WithoutTypeNames(field.text), aliases);
-  std::vector<std::string> rows = {lead.empty() ? "" : lead + ":"};
-  ShrinkFields(lead.empty() ? 0 : lead.size() + 2, width, &fields);
-  for (const labgob::DescribedField& field : fields) {
-    std::vector<std::string> parts = {FieldWords(field)};
-    if (parts.front().size() > width) parts = absl::StrSplit(FieldWords(field), ' ');
+  const size_t used = lead.empty() ? 0 : std::min(lead.size() + 2, width);
+  const std::vector<std::string> fields = FieldWords(bytes, width - used, aliases);
+  std::vector<std::string> rows = {lead.empty() || fields.empty() ? lead : lead + ":"};
+  for (const std::string& field : fields) {
+    std::vector<std::string> parts = {field};
+    if (field.size() > width) parts = absl::StrSplit(field, ' ');
     for (const std::string& part : parts) {
       if (!rows.back().empty() && rows.back().size() + 1 + part.size() > width) rows.emplace_back();
       absl::StrAppend(&rows.back(), rows.back().empty() ? "" : " ", Abbreviated(part, width));
@@ -236,17 +181,24 @@ std::vector<std::string> FieldRows(const std::string& lead, std::string_view byt
   return rows;
 }
 
-std::string JoinedWithin(const std::vector<std::string>& texts, size_t width) {
+std::vector<std::string> JoinedRows(const std::vector<std::string>& texts, size_t width,
+                                    size_t whole) {
+  constexpr size_t kMostWhole = 3;
   constexpr size_t kRoomForRest = 8;
-  std::string joined =
-      Abbreviated(texts.front(), std::max(width, kShortValue + kLongestValue) - kRoomForRest);
+  const size_t longest = std::max(width, kShortValue + kLongestValue) - kRoomForRest;
+  std::vector<std::string> rows = {Abbreviated(texts.front(), longest)};
   for (size_t i = 1; i < texts.size(); ++i) {
-    const size_t needed =
-        joined.size() + 2 + texts[i].size() + (i + 1 < texts.size() ? kRoomForRest : 0);
-    if (needed > width) return absl::StrCat(joined, ", ", texts.size() - i, " more");
-    joined += ", " + texts[i];
+    const size_t rest = i + 1 < texts.size() ? kRoomForRest : 0;
+    if (rows.back().size() + 2 + texts[i].size() + rest <= width) {
+      rows.back() += ", " + texts[i];
+    } else if (i < std::min(whole, kMostWhole)) {
+      rows.push_back(Abbreviated(texts[i], longest));
+    } else {
+      absl::StrAppend(&rows.back(), ", ", texts.size() - i, " more");
+      break;
+    }
   }
-  return joined;
+  return rows;
 }
 
 }  // namespace sim::variables

@@ -11,8 +11,8 @@
 #include <string_view>
 #include <vector>
 
-#include "absl/functional/function_ref.h"
 #include "sim/variable_events.h"
+#include "sim/world/evidence.h"
 
 namespace sim::variables {
 
@@ -28,15 +28,17 @@ std::string_view ShortPath(std::string_view path);
 
 // Long random numbers, such as a client's id, with the name of the machine that has chosen each.
 using Aliases = std::map<std::string, std::string>;
-Aliases FindAliases(const Stream& stream, absl::FunctionRef<std::string(NodeId)> name_of);
+Aliases FindAliases(const Stream& stream, const Evidence& names);
 
 // `lead: term=1 entries=[2 items]`, in as many rows as it needs. Any number or flag may be the deciding
 // one, so only long strings and containers shrink. `lead` may be empty.
 std::vector<std::string> FieldRows(const std::string& lead, std::string_view bytes, size_t width,
                                    const Aliases& aliases = {});
 
-// "a, b, 3 more". The first text is always shown. REQUIRES: there is one.
-std::string JoinedWithin(const std::vector<std::string>& texts, size_t width);
+// "a, b, 3 more". The first `whole` texts, up to three, get further rows if they need them.
+// REQUIRES: there is a text.
+std::vector<std::string> JoinedRows(const std::vector<std::string>& texts, size_t width,
+                                    size_t whole);
 
 }  // namespace sim::variables
 

@@ -99,8 +99,7 @@ class Excerpt {
   bool Grow(int64_t* room) {
     if (shown_ == whole_.lines.size()) return false;
     const size_t count = shown_ + (IntroducesNextLine(shown_) ? 2 : 1);
-    std::string longer = TextOfSection(
-        {kind(), whole_.title, IsTimeline(kind()) ? LastLines(count) : FirstLines(count)});
+    std::string longer = TextOfSection({kind(), whole_.title, LinesToShow(count)});
     const int64_t cost = RowsOfText(longer) - RowsOfText(text_);
     if (cost > *room) return false;
     *room -= cost;
@@ -116,25 +115,13 @@ class Excerpt {
     return whole_.lines[i + 1].find_first_not_of(' ') > whole_.lines[i].find_first_not_of(' ');
   }
 
-  std::vector<std::string> FirstLines(size_t count) const {
+  std::vector<std::string> LinesToShow(size_t count) const {
+    if (IsTimeline(kind()))
+      return {whole_.lines.end() - static_cast<ptrdiff_t>(count), whole_.lines.end()};
     std::vector<std::string> lines(whole_.lines.begin(),
                                    whole_.lines.begin() + static_cast<ptrdiff_t>(count));
     if (const size_t more = whole_.lines.size() - count; more > 0)
       absl::StrAppend(&lines.back(), " (", more, more == 1 ? " more line)" : " more lines)");
-    return lines;
-  }
-
-  // Prefers the pinned lines, and then the latest ones.
-  std::vector<std::string> LastLines(size_t count) const {
-    size_t pinned = std::min(count, whole_.pinned.size());
-    size_t others = count - pinned;
-    std::vector<std::string> lines;
-    for (size_t i = whole_.lines.size(); i-- > 0;) {
-      size_t& left = std::ranges::count(whole_.pinned, static_cast<int>(i)) > 0 ? pinned : others;
-      if (left == 0) continue;
-      --left;
-      lines.insert(lines.begin(), whole_.lines[i]);
-    }
     return lines;
   }
 
@@ -154,7 +141,7 @@ void AddSection(ReportSection section, std::vector<ReportSection>* report) {
 void AddVariableEvidence(const VariableEvidence& evidence, const std::string& replay,
                          std::vector<ReportSection>* report) {
   using enum ReportSection::Kind;
-  for (const ReportSection::Kind kind : {kHint, kWrites, kEvents}) {
+  for (const ReportSection::Kind kind : {kHint, kDetail, kWrites, kEvents}) {
     const auto is_of_kind = [kind](const ReportSection& it) { return it.kind == kind; };
     if (std::ranges::any_of(evidence.sections, is_of_kind)) std::erase_if(*report, is_of_kind);
   }

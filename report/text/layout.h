@@ -24,8 +24,8 @@ std::string Abbreviated(const std::string& line, size_t most);
 
 // Inserts the section at the place of its kind, unless it is empty.
 void AddSection(ReportSection section, std::vector<ReportSection>* report);
-// `replay` is the command that repeats the run. The evidence's guess, story and further events replace
-// the judge's, so that no event is told twice. Even an empty guess does. Its facts come before the judge's.
+// `replay` is the command that repeats the run. The evidence's guess, details, story and further events
+// replace the judge's, so that nothing is told twice. Even an empty guess does. Its facts come first.
 void AddVariableEvidence(const VariableEvidence& evidence, const std::string& replay,
                          std::vector<ReportSection>* report);
 

@@ -59,25 +59,33 @@ struct ReportSection {
 };
 BOOST_DESCRIBE_STRUCT(ReportSection, (), (kind, title, lines, pinned))
 
+struct StoryCode {
+  std::string function = {};
+  std::string place = {};  // "raft/raft.cc:120"
+};
+BOOST_DESCRIBE_STRUCT(StoryCode, (), (function, place))
+
 // A row of a story: what a piece of the student's code has done.
 struct StoryRow {
   std::string text;  // empty for the inner frame of a crash, which is only quoted
-  std::string function = {};
-  std::string place = {};   // "raft/raft.cc:120"
-  std::string caller = {};  // "Handle (raft/raft.cc:7)"
+  StoryCode code = {};
+  StoryCode caller = {};
   bool is_quoted = false;
+  int act = -1;  // the index of the one in RunResult::acts whose code still has to be looked up
 };
-BOOST_DESCRIBE_STRUCT(StoryRow, (), (text, function, place, caller, is_quoted))
+BOOST_DESCRIBE_STRUCT(StoryRow, (), (text, code, caller, is_quoted, act))
 
 struct StoryEvent {
   int64_t at_ns = 0;
   int64_t order = 0;  // in the run
   std::string heading;
+  std::string handler = {};  // the method, if a request has triggered the event
   std::vector<StoryRow> rows = {};
   bool has_stopped = false;  // the machine has crashed or hung in this event
   bool is_marked = true;     // otherwise only the whole report has room for it
 };
-BOOST_DESCRIBE_STRUCT(StoryEvent, (), (at_ns, order, heading, rows, has_stopped, is_marked))
+BOOST_DESCRIBE_STRUCT(StoryEvent, (),
+                      (at_ns, order, heading, handler, rows, has_stopped, is_marked))
 
 // What a repeat of the run has learnt from the student's variables.
 struct VariableEvidence {
@@ -92,11 +100,9 @@ struct VariableEvidence {
   // The machine and the time at which a picture opens. With -1, it opens at the failure.
   int node = -1;
   int64_t at_ns = 0;
-  // A statement that is certainly at fault and its callers, each as "raft/raft.cc:120". Usually empty.
-  std::vector<std::string> places = {};
 };
 BOOST_DESCRIBE_STRUCT(VariableEvidence, (),
-                      (events, sections, aliases, options, state_options, node, at_ns, places))
+                      (events, sections, aliases, options, state_options, node, at_ns))
 
 }  // namespace sim
 

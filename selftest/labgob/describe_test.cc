@@ -109,6 +109,21 @@ TEST(Describe, AValueInAString) {
   EXPECT_LE(Text(deep).size(), 400u);
 }
 
+TEST(Describe, FieldsHaveABriefFormAndListTheirValues) {
+  const std::string command = Encode(AppendEntriesArgs{.entries = {{7, "a\nName{"}}});
+  const auto fields = labgob::DescribeFields(Encode(LogEntry{1, command}), 600);
+  ASSERT_EQ(fields.size(), 2U);
+  EXPECT_EQ(fields[1].name, "command");
+  EXPECT_EQ(
+      fields[1].text,
+      R"({term: 3, leader_id: 1, entries: [{term: 7, command: "a\nName{"}], leader_commit: -1})");
+  EXPECT_EQ(fields[1].brief, "{term: 3, leader_id: 1, entries: [1 item], leader_commit: -1}");
+  EXPECT_THAT(fields[1].integers, ElementsAre("3", "1", "7", "-1"));
+  EXPECT_THAT(fields[1].strings, ElementsAre("a\nName{"));
+  EXPECT_EQ(labgob::DescribeFields(Encode(std::string(40, 'x')), 600).at(0).brief,
+            R"("xxxxxxxxxxx..." (40 bytes))");
+}
+
 struct Stamped {
   int64_t term = 0;
   std::vector<std::pair<int, std::optional<LogEntry>>> entries;

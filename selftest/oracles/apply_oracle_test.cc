@@ -7,6 +7,7 @@
 #include "gmock/gmock.h"
 #include "gtest/gtest.h"
 #include "selftest/oracles/oracle_script.h"
+#include "sim/check.h"
 
 namespace tests {
 namespace {
@@ -31,6 +32,28 @@ TEST(ApplyOracle, RecognisesASnapshotOfTheWrongKind) {
     EXPECT_THAT(result.diagnosis.seen,
                 testing::Contains("This ApplyMsg holds a snapshot, but its kind is kCommand."));
   }
+}
+
+struct KeyAndValue {
+  std::string key;
+  std::string value;
+};
+BOOST_DESCRIBE_STRUCT(KeyAndValue, (), (key, value))
+
+TEST(ApplyOracle, FindsAValueOnlyInTheEntriesThatHaveItWhole) {
+  const auto test = [](sim::World& world) {
+    ApplyOracle applies(world, {.count = 1});
+    int64_t index = 0;
+    for (const char* value : {"a", "", "\"a\" and", "a\n"}) {
+      const std::string data = labgob::Encode(KeyAndValue{"k", value});
+      applies.Given(data);
+      applies.Applied(0, {.index = ++index, .term = 1, .data = data});
+    }
+    SIM_CHECK(applies.EntriesWith("a") == std::vector<std::string>{"1/1"}, "a short value");
+    SIM_CHECK(applies.EntriesWith("a\n") == std::vector<std::string>{"1/4"}, "an escaped value");
+  };
+  const sim::RunResult result = sim::RunScenario({.nodes = 1, .test = test});
+  EXPECT_EQ(result.verdict, sim::Verdict::kPass) << result.message;
 }
 
 }  // namespace

@@ -36,6 +36,11 @@ says_first "$differs"
 says "raftlab_program::boots, changed at $(place_of 'the changed variable')"
 says '1A: 100.0 of 100.0'
 
+use "$habits/DANGLING"
+exits 1 "$tool" test 1A --seeds 1
+says "$(place_of 'the dangling read')"
+! grep -qE 'in the grader|unrepeatable' "$work/said" || fail "a failure with a C++ error is also told as a difference"
+
 use "$habits/FILE"
 exits 1 "$tool" test 1A --seeds 1
 says_first "$differs"

@@ -37,7 +37,8 @@ TestResult BrokenBy(const std::string& name, const std::string& stage, Verdict v
   return result;
 }
 
-std::string ScreenOf(const std::vector<TestResult>& results) {
+std::string ScreenOf(const std::vector<TestResult>& results,
+                     const std::vector<sim::StoryEvent>& story = {}) {
   std::vector<grading::Test> tests;
   tests.reserve(results.size());
   for (const TestResult& result : results) tests.push_back(result.test);
@@ -48,6 +49,7 @@ std::string ScreenOf(const std::vector<TestResult>& results) {
   std::string screen = ScreenText({.results = all,
                                    .sheet = sheet,
                                    .causes = OrderedCauses(all, sheet, tests),
+                                   .story = story,
                                    .progress = StageRows(sheet),
                                    .next = "Next: test again\n"});
   unsetenv(sim::kColumnsVariable);
@@ -73,6 +75,11 @@ TEST(ScreenTest, ACheapRuleEarlierInTheRunDoesNotComeFirst) {
   EXPECT_THAT(screen, HasSubstr("(rule logs"));
   EXPECT_THAT(screen, HasSubstr("Earlier in this run, and possibly the cause"));
   EXPECT_THAT(screen, HasSubstr("The report of Raft2B.Effect"));
+  // A line that is proven wrong needs no second suspect, unlike the line of a crash.
+  sim::StoryEvent event = {.rows = {{.is_quoted = true}}};
+  EXPECT_THAT(ScreenOf({result}, {event}), Not(HasSubstr("Earlier in this run")));
+  event.has_stopped = true;
+  EXPECT_THAT(ScreenOf({result}, {event}), HasSubstr("Earlier in this run"));
   result.runs.front().verdict = Verdict::kBudget;
   EXPECT_THAT(ScreenOf({result}), Not(HasSubstr("Earlier in this run")));
 }
@@ -203,9 +210,9 @@ TEST(ReportLayoutTest, AnEventKeepsItsSourceLine) {
             "  code:\n    one\n     a.cc:1 (2 more lines)\n");
 }
 
-TEST(ReportLayoutTest, AStoryKeepsItsPinnedLinesAndItsEnd) {
-  EXPECT_EQ(sim::ShortReportText({{Part::kStory, "story", {"a", "b", "c", "d"}, {0}}}, 3),
-            "  story:\n    a\n    d\n");
+TEST(ReportLayoutTest, ALogKeepsItsEnd) {
+  EXPECT_EQ(sim::ShortReportText({{Part::kStory, "story", {"a", "b", "c", "d"}}}, 3),
+            "  story:\n    c\n    d\n");
 }
 
 // Twelve tests of a stage, of which some fail.

@@ -112,30 +112,18 @@ TEST(StoryWarnings, OnlyThoseInAFunctionOfTheStoryArePrinted) {
                                              "toy/toy.cc:6: assignment"};
   const std::string in_vote =
       "toy/toy.cc:3: warning: parentheses\ntoy/toy.cc:2: warning: unused n [-Wunused-variable]\n";
-  EXPECT_EQ(WarningRowsFor("n1 gets Vote from n0", warnings, files), in_vote);
-  EXPECT_EQ(WarningRowsFor("stops here (toy/toy.cc:4)", warnings, files), in_vote);
-  EXPECT_EQ(WarningRowsFor("Save (toy/toy.cc:5)", warnings, files),
-            "toy/toy.cc:6: warning: assignment\n");
-  EXPECT_EQ(WarningRowsFor("PreVote (toy/toy.cc:40)", warnings, files), "");
-}
-
-TEST(StepCode, TheInnermostCodeOfAnyStepDecides) {
-  const Texts files = {{"toy/toy.cc",
-                        "int Helper() { return 1; }\n"
-                        "void Toy::Save() {\n  Helper();\n}\n"
-                        "void Toy::Vote() {\n  Save();\n}\n"},
-                       {"toy/extra.cc", "void Extra() {}\n"}};
-  const PageStep voting = {.introduces = {"Toy::Vote"}};
-  const PageStep saving = {.introduces = {"Toy::Save", "toy/extra.cc"}, .changes = {"Toy::Vote"}};
-  const auto blamed = [&](const PageStep& step, const std::vector<std::string>& places) {
-    return CodeOfOtherStep(places, step, {voting, saving}, files);
+  const auto rows_for = [&](const grading::Run& run, const sim::StoryEvent& event) {
+    return WarningRowsFor(run, {event}, warnings, files);
   };
-  EXPECT_EQ(blamed(voting, {"toy/toy.cc:1", "toy/toy.cc:3", "toy/toy.cc:6"}), "Toy::Save()");
-  EXPECT_EQ(blamed(voting, {"toy/extra.cc:1"}), "toy/extra.cc:1");
-  EXPECT_EQ(blamed(voting, {"toy/toy.cc:1", "toy/toy.cc:6"}), "");
-  EXPECT_EQ(blamed(saving, {"toy/toy.cc:6"}), "");
-  EXPECT_EQ(blamed(voting, {"sim/sim.cc:3", "no place"}), "");
-  EXPECT_EQ(blamed(PageStep(), {"toy/toy.cc:3"}), "");
+  EXPECT_EQ(rows_for({}, {.handler = "Vote"}), in_vote);
+  EXPECT_EQ(rows_for({.places = {"toy/toy.cc:4"}}, {}), in_vote);
+  EXPECT_EQ(rows_for({}, {.rows = {{.code = {"Save", "toy/toy.cc:5"}}}}),
+            "toy/toy.cc:6: warning: assignment\n");
+  EXPECT_EQ(rows_for({}, {.rows = {{.caller = {"Vote", "toy/toy.cc:3"}, .is_quoted = true}}}),
+            in_vote);
+  EXPECT_EQ(rows_for({.places = {"toy/toy.cc:40"}},
+                     {.heading = "n1 gets PreVote: key=\"Vote\"", .handler = "PreVote"}),
+            "");
 }
 
 }  // namespace

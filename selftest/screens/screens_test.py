@@ -29,6 +29,8 @@ DECIDING = {
     "K09": r'value=("\w+") client_id=<client \d> sequence=(\d+) .* value=\1 client_id=<client \d> sequence=(?!\2)',
     "K07": r"a snapshot through index \d+: values=\[\d+ items\] ",
     "GS3": r"time\) \| sim::MutexLock \S+ \S+ \| sim::MutexLock \S+ \S+ \| sim::SleepFor\S+ \S+$",
+    "GS4": r"stops here: RunElectionTimer \(.* \| \S*peers_.at",
+    "GS5": r"writes (\S+), and holds the mutex .* reads \1, and holds no lock",
     "K67": r'values\["a"\] = "x1y',
 }
 

@@ -335,7 +335,8 @@ TEST(Backtraces, ALibraryInsideTheProjectIsNotTheStudentsCode) {
 TEST_F(RemoteNodes, OnlyTheNodesOwnModulesAreLookedInto) {
   Start();
   const std::string module = NodeHostModules().back();
-  EXPECT_THAT(Symbolize({{"/lab/other.so", 0x1000}, {module, ~uint64_t{0}}}, false), IsEmpty());
+  EXPECT_THAT(Symbolize({{"/lab/other.so", 0x1000}, {module, ~uint64_t{0}}}, CodeOf::kLab),
+              IsEmpty());
   EXPECT_EQ(SymbolsFromNodeHost(std::string(1 << 20, 'x')), "");
   EXPECT_EQ(SymbolsFromNodeHost("--no-such-flag"), "");
 }
@@ -357,14 +358,15 @@ head -c 3000000 /dev/zero | tr '\000' 'z'
   const std::string path = std::getenv("PATH");
   setenv("PATH", absl::StrCat(folder, ":", path).c_str(), 1);
   Start();
-  const auto lines = Symbolize({{NodeHostModules().back(), 0x1000}}, false);
+  const auto lines = Symbolize({{NodeHostModules().back(), 0x1000}}, CodeOf::kLab);
   setenv("PATH", path.c_str(), 1);
   std::filesystem::remove_all(folder);
   ASSERT_GE(lines.size(), 2u);
-  EXPECT_EQ(lines[0], "raft/raft.cc:7 ?[31mred");
-  for (const std::string& line : lines) {
-    EXPECT_THAT(line, StartsWith("raft/raft.cc:"));
-    EXPECT_LT(line.size(), 400u);
+  EXPECT_EQ(lines[0].ToString(), "raft/raft.cc:7 ?[31mred");
+  EXPECT_EQ(lines[0].name, "?[31mred");
+  for (const CodeLine& line : lines) {
+    EXPECT_THAT(line.place, StartsWith("raft/raft.cc:"));
+    EXPECT_LT(line.ToString().size() + line.name.size(), 400u);
   }
   EXPECT_LE(lines.size(), 100u);
 }

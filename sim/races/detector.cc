@@ -4,6 +4,7 @@
 
 #include <algorithm>
 #include <array>
+#include <bit>
 #include <cstdint>
 #include <map>
 #include <utility>
@@ -148,7 +149,10 @@ void Check(const Actor& self, Access now, Cell* cell) {
     const bool has_write = now.is_write || old.is_write;
     const bool conflicts = overlaps && has_write;
     if (conflicts && !is_ordered) {
-      Report({old.site, old.is_write}, {now.site, now.is_write});
+      const uintptr_t byte =
+          cell->word * 8 + std::countr_zero(static_cast<uint8_t>(old.bytes & now.bytes));
+      Report({old.site, old.is_write}, {now.site, now.is_write},
+             reinterpret_cast<const void*>(byte));
       old.bytes = 0;
     }
     // Whatever would race with the old access now races with this one, unless a read follows a write.

@@ -13,6 +13,7 @@
 #include "sim/choices.h"
 #include "sim/machine.h"
 #include "sim/origin.h"
+#include "sim/variable_hooks.h"
 
 namespace sim::races {
 namespace {
@@ -57,10 +58,18 @@ std::string LocksOf(const Site& site) {
   return locks.empty() ? "no lock" : absl::StrJoin(locks, " and ");
 }
 
-Origin OriginOfSide(Side side) {
+// Only a run that records variables knows their names.
+std::string VariableAt(const void* address) {
+  if (variables::g_recorder == nullptr) return "";
+  const NodeId node = Machine::Current()->id();
+  return std::string(variables::RecorderCall()->LeafAt(node, address).path);
+}
+
+Origin OriginOfSide(Side side, const std::string& variable) {
   const Site& site = SiteOf(side.site);
   Origin origin = OriginOf(site.fiber, site.trail, site.started_by);
-  origin.note = absl::StrCat(side.is_write ? "writes" : "reads", ", and holds ", LocksOf(site));
+  origin.note = absl::StrCat(side.is_write ? "writes" : "reads", variable.empty() ? "" : " ",
+                             variable, ", and holds ", LocksOf(site));
   return origin;
 }
 
@@ -81,7 +90,7 @@ SiteId SiteHere(const Fiber& self) {
   return 0;
 }
 
-void Report(Side earlier, Side later) {
+void Report(Side earlier, Side later, const void* address) {
   if (earlier.site == 0 || later.site == 0) return;
   const Unwatched unwatched;
   // One missing lock makes many pairs of accesses race. To report that mistake once, races are
@@ -93,10 +102,12 @@ void Report(Side earlier, Side later) {
   const Side blamed = blame(earlier) < blame(later) ? earlier : later;
   static auto* const reported = new std::set<decltype(blame(blamed))>;
   if (!reported->insert(blame(blamed)).second) return;
-  const Origin culprit = OriginOfSide(blamed);
-  Machine::Current()->Emit({.kind = Output::Kind::kRace,
-                            .bytes = absl::StrCat(culprit.fiber, " ", culprit.start.offset),
-                            .origins = {OriginOfSide(earlier), OriginOfSide(later)}});
+  const std::string variable = VariableAt(address);
+  const Origin culprit = OriginOfSide(blamed, variable);
+  Machine::Current()->Emit(
+      {.kind = Output::Kind::kRace,
+       .bytes = absl::StrCat(culprit.fiber, " ", culprit.start.offset),
+       .origins = {OriginOfSide(earlier, variable), OriginOfSide(later, variable)}});
 }
 
 }  // namespace sim::races

@@ -24,8 +24,9 @@ struct Side {
   bool is_write = false;
 };
 
-// Emits the race, unless this process has emitted one with the same fiber to blame.
-void Report(Side earlier, Side later);
+// Emits the race, unless this process has emitted one with the same fiber to blame. Both sides have
+// accessed the byte at `address`.
+void Report(Side earlier, Side later, const void* address);
 
 }  // namespace sim::races
 

@@ -168,7 +168,8 @@ class DetailFinder {
                           .before = old != nullptr ? kPresent : "",
                           .after = now != nullptr ? kPresent : "",
                           .type = item.type,
-                          .key = key_});
+                          .key = key_,
+                          .is_presence = true});
     }
     if (has_value) Compare(inner, PartOf(old, 1), PartOf(now, 1));
     key_ = outer_key;
@@ -220,6 +221,7 @@ FieldChange ChangeOfField(const FieldName& name, const Value* old, const Value* 
   } else {
     change.shape = Shape::kPlain;
     change.text = FieldText(*now);
+    change.form = FormOf(*ContentOf(now));
   }
   return change;
 }

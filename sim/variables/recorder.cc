@@ -141,9 +141,9 @@ class SnapshotRecorder final : public Recorder {
   Leaf LeafAt(NodeId node, const void* address) override {
     for (const Value* value : index_.Overlapping(reinterpret_cast<Address>(address), 1)) {
       const Root* const root = RootOf(node, value);
-      if (root == nullptr || !value->is_leaf() || value->type->is_holder()) continue;
+      if (root == nullptr) continue;
       answer_ = PathOf(*value, root->name.path);
-      return {answer_, value->text};
+      return {answer_, value->type->is_holder() ? std::string_view() : value->text};
     }
     return {};
   }

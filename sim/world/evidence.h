@@ -49,6 +49,7 @@ class Evidence {
 
   // A report calls a machine "n3", unless it has a name, such as "client 0".
   void SetName(NodeId node, std::string name) { names_[node] = std::move(name); }
+  bool HasName(NodeId node) const { return names_.contains(node); }
   std::string NameOf(NodeId node) const;
 
   // Notes that a machine has restarted, or has saved a snapshot. `what` must be a literal.

@@ -3,7 +3,8 @@
 #include "sim/world/marks.h"
 
 #include <algorithm>
-#include <map>
+#include <iterator>
+#include <set>
 #include <string_view>
 #include <utility>
 
@@ -49,9 +50,9 @@ std::vector<Frame> FramesOfMark(const std::string& offsets) {
 }
 
 // The place may go into JSON, so it has no quotes.
-std::string PlaceIn(const std::vector<std::string>& lines) {
-  if (lines.empty()) return kUnknownLine;
-  std::string place = lines[0].substr(0, lines[0].find(' ', lines[0].find(':')));
+std::string PlaceOfMark(const std::string& offsets) {
+  const std::vector<CodeLine> lines = Symbolize(FramesOfMark(offsets));
+  std::string place = lines.empty() ? kUnknownLine : lines.front().place;
   std::erase_if(place, [](char c) { return c == '"' || c == '\\'; });
   return place;
 }
@@ -59,27 +60,20 @@ std::string PlaceIn(const std::vector<std::string>& lines) {
 }  // namespace
 
 void ReplaceMarks(const std::vector<std::string*>& texts) {
-  static auto* const places = new std::map<std::string, std::string>;
-  std::vector<std::string*> asked;
-  std::vector<std::vector<Frame>> backtraces;
-  const auto look_up = [&] {
-    const auto lines = SymbolizeOwn(std::exchange(backtraces, {}));
-    for (size_t i = 0; i < lines.size(); ++i) *asked[i] = PlaceIn(lines[i]);
-    asked.clear();
-  };
-  const auto ask = [&](const std::string& offsets) {
-    if (places->size() == kMostMarks || places->contains(offsets)) return "";
-    asked.push_back(&(*places)[offsets]);
-    backtraces.push_back(FramesOfMark(offsets));
-    if (asked.size() == kMarksInLookUp) look_up();
+  static auto* const known = new std::set<std::string>;
+  std::vector<Frame> frames;
+  const auto ask = [&frames](const std::string& offsets) {
+    if (known->size() == kMostMarks || !known->insert(offsets).second) return "";
+    std::ranges::move(FramesOfMark(offsets), std::back_inserter(frames));
+    if (known->size() % kMarksInLookUp == 0) LookUpFrames(std::exchange(frames, {}));
     return "";
   };
   for (const std::string* text : texts) WithEachMark(*text, ask);
-  if (!asked.empty()) look_up();
-  if (places->empty()) return;
+  LookUpFrames(frames);
+  if (known->empty()) return;
   for (std::string* text : texts) {
     *text = WithEachMark(*text, [](const std::string& offsets) {
-      return places->contains(offsets) ? places->at(offsets) : kUnknownLine;
+      return known->contains(offsets) ? PlaceOfMark(offsets) : kUnknownLine;
     });
   }
 }

@@ -65,13 +65,22 @@ std::string Readable(std::string text) {
   return text;
 }
 
-// Returns the name as a student has written it: without parameters and arguments of templates.
-std::string PlainName(const std::string& symbol) {
+// `name` is empty for a lambda whose function is unknown.
+CodeLine LineInFunction(const std::string& name, bool is_lambda) {
+  if (name.empty()) return {.function = "a lambda", .name = "a lambda", .is_lambda = true};
+  return {.function = absl::StrCat(is_lambda ? "a lambda in " : "", name, "()"),
+          .name = name.substr(name.find_last_of(": ") + 1),
+          .is_lambda = is_lambda};
+}
+
+// Has the name as a student has written it: without parameters and arguments of templates.
+CodeLine LineInSymbol(const std::string& symbol) {
   constexpr absl::string_view kStoredLambda = "std::_Function_handler<";
   const std::string name =
       absl::StrReplaceAll(symbol, {{"(anonymous namespace)::", ""}, {"[abi:cxx11]", ""}});
-  if (absl::StartsWith(name, "operator()")) return "a lambda";
-  if (name == "_M_run" || absl::EndsWith(name, ">::_M_run()")) return "the function of a thread";
+  if (absl::StartsWith(name, "operator()")) return LineInFunction("", /*is_lambda=*/true);
+  if (name == "_M_run" || absl::EndsWith(name, ">::_M_run()"))
+    return {.function = "the function of a thread", .name = "a thread", .is_lambda = true};
   // The handler's first argument is a signature, and the second one names the lambda's function.
   const bool is_stored = absl::StartsWith(name, kStoredLambda);
   bool is_signature = is_stored;
@@ -81,27 +90,23 @@ std::string PlainName(const std::string& symbol) {
     const char c = name[i];
     if (depth == 0 && !is_signature && absl::EndsWith(plain, "::operator")) break;
     if (depth == 0 && !is_signature && c == '(') {
-      return absl::StrCat(absl::StrContains(name.substr(i), "{lambda") ? "a lambda in " : "",
-                          absl::StripAsciiWhitespace(plain), "()");
+      return LineInFunction(std::string(absl::StripAsciiWhitespace(plain)),
+                            absl::StrContains(name.substr(i), "{lambda"));
     }
     if (c == '<' || c == '(') ++depth;
     if (depth == 0 && !is_signature) plain += c;
     if (c == '>' || c == ')') --depth;
     if (depth == 0 && c == ',') is_signature = false;
   }
-  return is_stored ? "a lambda" : name;
+  if (is_stored) return LineInFunction("", /*is_lambda=*/true);
+  return {.function = name, .name = name};
 }
 
 using Address = std::pair<std::string, uint64_t>;  // module and offset
 
-struct SymbolizedLine {
-  std::string place;
-  std::string function;
-};
-
 // The lines of each address that was looked up. Many runs of a wrong server fail at the same place.
-std::map<Address, std::vector<SymbolizedLine>>& KnownLines() {
-  static auto* const known = new std::map<Address, std::vector<SymbolizedLine>>;
+std::map<Address, std::vector<CodeLine>>& KnownLines() {
+  static auto* const known = new std::map<Address, std::vector<CodeLine>>;
   return *known;
 }
 
@@ -109,7 +114,7 @@ std::map<Address, std::vector<SymbolizedLine>>& KnownLines() {
 void ReadAnswer(const std::string& text, const std::string& module,
                 const std::set<uint64_t>& asked) {
   const std::vector<std::string> answer = absl::StrSplit(text, '\n');
-  std::vector<SymbolizedLine>* lines = nullptr;
+  std::vector<CodeLine>* lines = nullptr;
   for (size_t i = 0; i + 1 < answer.size(); ++i) {
     uint64_t offset = 0;
     if (answer[i].size() == kAddressBytes && absl::SimpleHexAtoi(answer[i], &offset) &&
@@ -118,12 +123,16 @@ void ReadAnswer(const std::string& text, const std::string& module,
       lines->clear();
       continue;
     }
-    const std::string name = PlainName(answer[i]);
+    CodeLine line = LineInSymbol(answer[i]);
     const std::string& place = answer[++i];
-    const std::string path = OwnPath(place.substr(0, place.find(" (discriminator")));
-    if (lines == nullptr || path.empty() || lines->size() == kMostSymbols) continue;
-    const char* more = name.size() > kMostNameBytes ? "..." : "";
-    lines->push_back({Readable(path), Readable(name.substr(0, kMostNameBytes) + more)});
+    line.place = Readable(OwnPath(place.substr(0, place.find(" (discriminator"))));
+    if (lines == nullptr || line.place.empty() || lines->size() == kMostSymbols) continue;
+    line.file = line.place.substr(0, line.place.rfind(':'));
+    for (std::string* const text : {&line.function, &line.name}) {
+      *text =
+          Readable(text->substr(0, kMostNameBytes) + (text->size() > kMostNameBytes ? "..." : ""));
+    }
+    lines->push_back(std::move(line));
   }
 }
 
@@ -150,44 +159,9 @@ Address AddressOf(const Frame& frame) {
   return {is_self ? "" : frame.module.empty() ? "?" : frame.module, frame.offset};
 }
 
-void LookUp(const std::vector<Frame>& frames) {
-  std::map<std::string, std::set<uint64_t>> unknown;
-  for (const Frame& frame : frames) {
-    const Address address = AddressOf(frame);
-    if (KnownLines().try_emplace(address).second) unknown[address.first].insert(address.second);
-  }
-  for (const auto& [module, asked] : unknown) {
-    std::string offsets;
-    for (const uint64_t offset : asked) absl::StrAppendFormat(&offsets, " 0x%x", offset);
-    if (module.empty()) {
-      ReadAnswer(Addr2Line(absl::StrCat(kFlags, "/proc/", getpid(), "/exe", offsets)), module,
-                 asked);
-    } else if (std::ranges::count(g_source.modules, module) > 0 &&
-               !absl::StrContains(module, " ")) {
-      const std::string arguments = absl::StrCat(kFlags, module, offsets);
-      ReadAnswer(g_source.ask ? g_source.ask(arguments) : Addr2Line(arguments), module, asked);
-    }
-  }
-}
-
 bool IsOfFramework(const std::string& line) {
   return (line.starts_with("sim/") || line.starts_with("labrpc/")) &&
          !absl::StrContains(line, "_test.cc:");
-}
-
-std::vector<SymbolizedLine> LinesOfFrames(const std::vector<Frame>& frames, bool framework) {
-  LookUp(frames);
-  std::vector<SymbolizedLine> lines;
-  for (const Frame& frame : frames) {
-    for (const SymbolizedLine& line : KnownLines()[AddressOf(frame)]) {
-      const bool is_shown = framework || !IsOfFramework(line.place);
-      if (is_shown && lines.size() < kMostSymbols) lines.push_back(line);
-    }
-  }
-  // Students do not edit the given files, but those are better than no place at all.
-  const auto is_given = [](const SymbolizedLine& line) { return IsInGivenFile(line.place); };
-  if (!framework && !std::ranges::all_of(lines, is_given)) std::erase_if(lines, is_given);
-  return lines;
 }
 
 }  // namespace
@@ -215,36 +189,40 @@ std::string ModuleOfServers() { return g_source.modules.empty() ? "." : g_source
 
 void SetGivenFiles(std::string_view paths) { g_given = paths; }
 
-std::vector<std::string> Symbolize(std::vector<Frame> frames, bool framework) {
-  std::vector<std::string> lines;
-  for (const auto& [place, function] : LinesOfFrames(frames, framework))
-    lines.push_back(absl::StrCat(place, " ", function));
-  return lines;
-}
-
-std::vector<std::string> PlacesOfFrames(const std::vector<Frame>& frames, bool framework) {
-  std::vector<std::string> places;
-  for (const SymbolizedLine& line : LinesOfFrames(frames, framework)) places.push_back(line.place);
-  return places;
-}
-
-std::string OwnPlaceOfFrames(const std::vector<Frame>& frames) {
-  const std::vector<std::string> places = PlacesOfFrames(frames, /*framework=*/false);
-  const auto own = std::ranges::find_if_not(places, IsInGivenFile);
-  return own == places.end() ? "" : *own;
-}
-
-std::vector<std::vector<std::string>> SymbolizeOwn(
-    const std::vector<std::vector<Frame>>& backtraces) {
-  std::vector<Frame> all;
-  for (const std::vector<Frame>& frames : backtraces)
-    all.insert(all.end(), frames.begin(), frames.end());
-  LookUp(all);
-  std::vector<std::vector<std::string>> own;
-  for (const std::vector<Frame>& frames : backtraces) {
-    std::erase_if(own.emplace_back(Symbolize(frames, false)), IsInGivenFile);
+void LookUpFrames(const std::vector<Frame>& frames) {
+  std::map<std::string, std::set<uint64_t>> unknown;
+  for (const Frame& frame : frames) {
+    const Address address = AddressOf(frame);
+    if (KnownLines().try_emplace(address).second) unknown[address.first].insert(address.second);
   }
-  return own;
+  for (const auto& [module, asked] : unknown) {
+    std::string offsets;
+    for (const uint64_t offset : asked) absl::StrAppendFormat(&offsets, " 0x%x", offset);
+    if (module.empty()) {
+      ReadAnswer(Addr2Line(absl::StrCat(kFlags, "/proc/", getpid(), "/exe", offsets)), module,
+                 asked);
+    } else if (std::ranges::count(g_source.modules, module) > 0 &&
+               !absl::StrContains(module, " ")) {
+      const std::string arguments = absl::StrCat(kFlags, module, offsets);
+      ReadAnswer(g_source.ask ? g_source.ask(arguments) : Addr2Line(arguments), module, asked);
+    }
+  }
+}
+
+std::vector<CodeLine> Symbolize(const std::vector<Frame>& frames, CodeOf wanted) {
+  LookUpFrames(frames);
+  std::vector<CodeLine> lines;
+  for (const Frame& frame : frames) {
+    for (const CodeLine& line : KnownLines()[AddressOf(frame)]) {
+      const bool is_shown = wanted == CodeOf::kFramework || !IsOfFramework(line.place);
+      if (is_shown && lines.size() < kMostSymbols) lines.push_back(line);
+    }
+  }
+  // Students do not edit the given files, but those may be better than no place at all.
+  const auto is_given = [](const CodeLine& line) { return IsInGivenFile(line.place); };
+  const bool needs_given = wanted == CodeOf::kLab && std::ranges::all_of(lines, is_given);
+  if (wanted != CodeOf::kFramework && !needs_given) std::erase_if(lines, is_given);
+  return lines;
 }
 
 }  // namespace sim

@@ -3,6 +3,7 @@
 #ifndef RAFTLAB_SIM_WORLD_SYMBOLIZE_H_
 #define RAFTLAB_SIM_WORLD_SYMBOLIZE_H_
 
+#include <cstdint>
 #include <functional>
 #include <string>
 #include <string_view>
@@ -12,24 +13,36 @@
 
 namespace sim {
 
-// Returns "raft/raft.cc:120 raft::Raft::Start(...)" for each frame of the project's own code,
-// with frames of sim/ only if `framework`. Otherwise the given files stay out, too, unless they have
-// all frames. Needs binutils' addr2line and debug information.
-// Slow (a process per module): for reports only.
-std::vector<std::string> Symbolize(std::vector<Frame> frames, bool framework);
-// The same without the functions: "raft/raft.cc:120".
-std::vector<std::string> PlacesOfFrames(const std::vector<Frame>& frames, bool framework);
-// The innermost place outside of the given files, or "".
-std::string OwnPlaceOfFrames(const std::vector<Frame>& frames);
+// A line of the project's own code on a stack.
+struct CodeLine {
+  std::string ToString() const { return place + ' ' + function; }
+  bool operator==(const CodeLine&) const = default;
 
-// The same for several backtraces, with one process for all. The given files of the labs stay out.
-std::vector<std::vector<std::string>> SymbolizeOwn(
-    const std::vector<std::vector<Frame>>& backtraces);
-// Their paths, with spaces between them. REQUIRES: the text lives as long as the program.
+  std::string file = {};
+  std::string place = {};     // "raft/raft.cc:120"
+  std::string function = {};  // "raft::Raft::Start()", or "a lambda in raft::Raft::Start()"
+  std::string name = {};      // "Start" for both
+  bool is_lambda = false;
+};
+
+enum class CodeOf : uint8_t {
+  kStudent,
+  kLab,        // the given files, too, but only if the student's files have no frame
+  kFramework,  // all of the project
+};
+
+// Innermost first. Needs binutils' addr2line and debug information. Frames that this process has not
+// looked up yet are slow (a process per module), so this is for reports only.
+std::vector<CodeLine> Symbolize(const std::vector<Frame>& frames, CodeOf wanted = CodeOf::kStudent);
+// Saves processes before several calls of Symbolize.
+void LookUpFrames(const std::vector<Frame>& frames);
+
+// The paths of the given files of the labs, with spaces between them.
+// REQUIRES: the text lives as long as the program.
 void SetGivenFiles(std::string_view paths);
 // `line` begins with a path or a place, such as "raft/server.h:89".
 bool IsInGivenFile(const std::string& line);
-// Returns the path of a source as SymbolizeOwn shows it, or "" if that function leaves the source out.
+// Returns the path of a source as Symbolize shows it, or "" if the source is not the student's.
 std::string OwnSourcePath(const std::string& path);
 
 // From now on, Symbolize also returns frames of sources outside of Raftlab, with their whole paths.

@@ -35,9 +35,10 @@ std::vector<std::string> PlacesOfStory(const sim::VariableEvidence& evidence) {
   for (const bool is_quoted : {true, false}) {
     for (const sim::StoryEvent& event : evidence.events) {
       for (const sim::StoryRow& row : event.rows) {
-        if (row.place.empty() || row.is_quoted != is_quoted) continue;
+        const sim::StoryCode& code = row.code;
+        if (code.place.empty() || row.is_quoted != is_quoted) continue;
         const std::string place =
-            row.function.empty() ? row.place : row.place + " " + row.function + "()";
+            code.function.empty() ? code.place : code.place + " " + code.function + "()";
         if (std::ranges::count(places, place) == 0) places.push_back(place);
       }
     }

@@ -35,12 +35,15 @@ bool BlameOrTryAgain(Cluster& cluster, Director& director, const EarlyElection& 
   const absl::Duration interval = absl::Seconds(1) / rate.count();
   const absl::Duration silence = absl::Nanoseconds(stood->sent_at - heard);
   if (silence <= interval) {
-    cluster.Fail(raft_rules::kTimerReset,
-                 absl::StrFormat("n%d started an election only %.1f ms after an AppendEntries from "
-                                 "n%d, the leader of term %d",
-                                 election.follower, absl::ToDoubleMilliseconds(silence),
-                                 election.leader, election.term),
-                 election.explanation);
+    sim::Failure failure = sim::FailureOf(
+        raft_rules::kTimerReset,
+        absl::StrFormat("n%d started an election only %.1f ms after an AppendEntries from "
+                        "n%d, the leader of term %d",
+                        election.follower, absl::ToDoubleMilliseconds(silence), election.leader,
+                        election.term),
+        election.explanation);
+    failure.diagnosis.servers = {cluster.NodeOf(election.follower)};
+    cluster.Fail(std::move(failure));
   }
   if (silence <= absl::Seconds(1) / rate.count(1)) {
     return director.TryAgain("the leader kept up its heartbeats to the follower");

@@ -289,7 +289,7 @@ void CheckDiscarded(Cluster& cluster, const Director& director, int follower,
                                   end.last_log_term == snapshot.last_included_term;
   if (ends_with_snapshot || director.EndsWithSentEntry(follower, end, snapshot.last_included_index))
     return;
-  cluster.Fail(
+  sim::Failure failure = sim::FailureOf(
       raft_rules::kInstallDiscards,
       absl::StrFormat("n%d had a log from an older term that conflicts with the snapshot through "
                       "index %d of term %d that it received from its leader",
@@ -299,6 +299,8 @@ void CheckDiscarded(Cluster& cluster, const Director& director, int follower,
                                  end.last_log_index, end.last_log_term),
        .citation =
            "It must discard its entire log, including the copy on disk (Figure 13, rule 7)."});
+  failure.diagnosis.servers = {cluster.NodeOf(follower)};
+  cluster.Fail(std::move(failure));
 }
 
 struct Conflict {

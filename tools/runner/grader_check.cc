@@ -81,6 +81,13 @@ std::vector<std::string> WarningsOf(const Run& run, sim::Warning::Kind kind) {
   return found;
 }
 
+// Null if the run has none.
+const sim::Warning* MisuseIn(const Run& run) {
+  const auto misuse =
+      std::ranges::find(run.warning_records, sim::Warning::Kind::kMisuse, &sim::Warning::kind);
+  return misuse != run.warning_records.end() ? &*misuse : nullptr;
+}
+
 // The detector changes no run, so the repeat needs it only to find the same violation again.
 Job IsolatedJobFor(Job job, const Run& home) {
   job.finds_races =
@@ -244,6 +251,10 @@ absl::Status GraderCheck::RepeatIn(const std::string& program,
 
 void GraderCheck::Compare(const HomeRun& home, const Run& isolated) {
   if (!AreSame(home.run, isolated)) {
+    // The report of the failure tells its C++ error, after which any two runs may differ.
+    const bool both_fail = IsFailure(home.run.verdict) && IsFailure(isolated.verdict);
+    const bool is_refused = !WarningsOf(isolated, sim::Warning::Kind::kRefusal).empty();
+    if (both_fail && !is_refused && MisuseIn(home.run) != nullptr) return;
     const Explanation why = Explain(home, isolated);
     differs_ = why.is_due_to_isolation || !upholds_failure_;
     const char* const title = why.is_undefined_behaviour
@@ -282,10 +293,14 @@ GraderCheck::Explanation GraderCheck::Explain(const HomeRun& home, const Run& is
   // After a refusal, a program may go on in the same way. Then the cause is another one.
   if (!text.empty() && IsFailure(isolated.verdict))
     return {.text = text, .is_due_to_isolation = true};
-  const std::vector<std::string> misuses = WarningsOf(home.run, sim::Warning::Kind::kMisuse);
-  if (!misuses.empty())
-    return {.text = absl::StrCat(text, "The likely cause is a ", misuses.front(), "\n"),
+  if (const sim::Warning* const misuse = MisuseIn(home.run)) {
+    // If a failure is reported below, its report has the whole text.
+    const std::string place = misuse->place.empty() ? "" : " at " + misuse->place;
+    const std::string cause =
+        HasPassed(isolated) && !upholds_failure_ ? misuse->text : "C++ error" + place + ".";
+    return {.text = absl::StrCat(text, "The likely cause is a ", cause, "\n"),
             .is_undefined_behaviour = true};
+  }
   text += SharedVariablesText(site_.ProgramPath(home.test->program), home.job);
   if (!text.empty()) return {.text = text, .is_due_to_isolation = true};
   if (const std::string field = UnstableFieldOf(home); !field.empty())

@@ -65,7 +65,7 @@ sim::ReportSection CompilerWarnings(const Site& site, const std::string& program
 
 }  // namespace
 
-std::vector<std::string> CompleteReport(const Campaign& campaign, const Site& site, Run* run) {
+std::vector<sim::StoryEvent> CompleteReport(const Campaign& campaign, const Site& site, Run* run) {
   const Test& test = *std::ranges::find(campaign.tests, run->test, &Test::name);
   const Launch launch = LaunchOf(campaign, site, test.program);
   // A repeat would add to the counts of lines.
@@ -74,17 +74,17 @@ std::vector<std::string> CompleteReport(const Campaign& campaign, const Site& si
   if (run->sections.empty()) return {};
 
   // After a grave C++ error, any variable may be wrong. Isolated servers show no variables, and a
-  // program that counts lines has no hooks. A finding of the detector has its lines already.
+  // program that counts lines has no hooks. The report of a memory error has its lines already.
   const bool has_misuse = std::ranges::count(run->sections, sim::ReportSection::Kind::kGraveMisuse,
                                              &sim::ReportSection::kind) > 0;
   sim::VariableEvidence evidence;
-  const bool needs_variables = !has_misuse && sim::run_rules::DetectorRule(run->rule.id) == nullptr;
+  const bool needs_variables = !has_misuse && run->rule.id != sim::run_rules::kNoMemoryError.id;
   if (launch.kind == Launch::Kind::kPlain && needs_variables)
     evidence = EvidenceOfVariables(launch.path, *run);
   sim::AddVariableEvidence(evidence, ReplayLine(*run, run->strategy), &run->sections);
   sim::AddSection(CompilerWarnings(site, test.program), &run->sections);
   run->report = sim::ShortReportText(run->sections, sim::kRowsOfStoredReport);
-  return evidence.places;
+  return evidence.events;
 }
 
 std::string CompilerWarningsText(const Campaign& campaign, const Site& site) {

@@ -15,9 +15,9 @@
 
 namespace grading {
 
-// Changes only the run's report, which it first obtains if the run has none. Returns the places of the
-// decisive write, if the variables show one. REQUIRES: the run is of this campaign.
-std::vector<std::string> CompleteReport(const Campaign& campaign, const Site& site, Run* run);
+// Changes only the run's report, which it first obtains if the run has none. Returns the events of its
+// story, if the variables tell one. REQUIRES: the run is of this campaign.
+std::vector<sim::StoryEvent> CompleteReport(const Campaign& campaign, const Site& site, Run* run);
 
 // For a campaign without a failure: the section with the warnings of the first lab that has any.
 std::string CompilerWarningsText(const Campaign& campaign, const Site& site);

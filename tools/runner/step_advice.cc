@@ -9,16 +9,6 @@
 namespace grading {
 namespace {
 
-// A broken table of another stage only costs its part of the advice.
-std::vector<PageStep> StepsOfAllStages(const Site& site, const Catalog& catalog) {
-  std::vector<PageStep> all;
-  for (const Stage& stage : StagesOf(catalog.labs)) {
-    const auto steps = ReadSteps(site.root, stage.name).value_or(std::vector<PageStep>());
-    all.insert(all.end(), steps.begin(), steps.end());
-  }
-  return all;
-}
-
 // No stub crashes, spins or deadlocks, so the student's own code has done that.
 bool HasStopped(const Run& run) {
   const bool has_misuse = std::ranges::count(run.sections, sim::ReportSection::Kind::kGraveMisuse,
@@ -30,8 +20,7 @@ bool HasStopped(const Run& run) {
 }  // namespace
 
 StepAdvice AdviceFor(const PageStep& step, const std::string& stage, StepArrival arrival,
-                     const Run& failure, const std::vector<std::string>& wrong_write,
-                     const Texts& files, const Site& site, const Catalog& catalog) {
+                     const Run& failure, const Texts& files, const Site& site) {
   const Texts skeleton = ReceivedSkeletons(site.root);
   // On arrival, even a crash may only mean that the step is missing. But a student may also work ahead.
   const bool is_unwritten = arrival == StepArrival::kJustNow
@@ -40,12 +29,10 @@ StepAdvice AdviceFor(const PageStep& step, const std::string& stage, StepArrival
   // No missing step makes two runs differ.
   if (is_unwritten && failure.verdict != Verdict::kNondeterministic)
     return {.task = TaskText(step, stage), .needs_story = false};
-  // A crash is often in correct code that uses a wrong value, so its place is no advice.
   // A student who has leapt here has not seen the task, and only a filled stub shows that they know it.
   const bool may_need_task = arrival == StepArrival::kByLeap &&
                              (step.introduces.empty() || IsUntouched(step, files, skeleton));
-  return {.task = may_need_task ? TaskText(step, stage) : "",
-          .other_code = CodeOfOtherStep(wrong_write, step, StepsOfAllStages(site, catalog), files)};
+  return {.task = may_need_task ? TaskText(step, stage) : ""};
 }
 
 }  // namespace grading

@@ -6,7 +6,6 @@
 #define RAFTLAB_RUNNER_STEP_ADVICE_H_
 
 #include <string>
-#include <vector>
 
 #include "runner/arrival.h"
 #include "runner/catalog.h"
@@ -20,14 +19,11 @@ struct StepAdvice {
   std::string task;
   // If false, the task takes the place of the failure's story. Otherwise it comes before the story.
   bool needs_story = true;
-  // Set if the evidence lies in the code of another step: "Raft::Lead()".
-  std::string other_code;
 };
 
-// `failure` has its complete report. `wrong_write` are the places of the write that caused it, if known.
+// `failure` has its complete report.
 StepAdvice AdviceFor(const PageStep& step, const std::string& stage, StepArrival arrival,
-                     const Run& failure, const std::vector<std::string>& wrong_write,
-                     const Texts& files, const Site& site, const Catalog& catalog);
+                     const Run& failure, const Texts& files, const Site& site);
 
 }  // namespace grading
 

@@ -7,7 +7,6 @@
 #include <set>
 
 #include "absl/strings/match.h"
-#include "absl/strings/numbers.h"
 #include "runner/defined_functions.h"
 #include "runner/solution/outline.h"
 #include "runner/solution/tokens.h"
@@ -70,22 +69,6 @@ bool IsSkeletons(const std::string& code, const Texts& files, const Texts& skele
   return written.has_value() && given.has_value() && std::ranges::includes(*given, *written);
 }
 
-// The functions and files of the step that contain this place.
-std::vector<std::string> CodeAround(const std::string& place, const PageStep& step,
-                                    const Texts& files) {
-  const size_t colon = place.rfind(':');
-  const auto file = files.find(place.substr(0, colon));
-  int line = 0;
-  if (file == files.end() || !absl::SimpleAtoi(place.substr(colon + 1), &line)) return {};
-  const auto has_line = [line](const DefinedFunction& body) { return body.HasLine(line); };
-  std::vector<std::string> around = step.introduces;
-  around.insert(around.end(), step.changes.begin(), step.changes.end());
-  std::erase_if(around, [&](const std::string& code) {
-    return code != file->first && std::ranges::none_of(BodiesOf(code, file->second), has_line);
-  });
-  return around;
-}
-
 }  // namespace
 
 Texts FilesOfLab(const std::string& root, const std::vector<Lab>& labs,
@@ -131,24 +114,6 @@ bool IsUntouchedSince(const Texts& at_start, const Texts& files, const PageStep&
     return CountUses(word, files) > CountUses(word, at_start);
   };
   return std::ranges::all_of(own_code, is_same) && std::ranges::none_of(step.uses, has_new_use);
-}
-
-std::string CodeOfOtherStep(const std::vector<std::string>& places, const PageStep& step,
-                            const std::vector<PageStep>& all_steps, const Texts& files) {
-  // A course's own table may not say which code its step is about.
-  if (step.introduces.empty() && step.changes.empty()) return "";
-  for (const std::string& place : places) {
-    if (!CodeAround(place, step, files).empty()) return "";
-    bool is_in_named_file = false;
-    for (const PageStep& other : all_steps) {
-      for (const std::string& code : CodeAround(place, other, files)) {
-        if (!NamesFile(code)) return code + "()";
-        is_in_named_file = true;
-      }
-    }
-    if (is_in_named_file) return place;
-  }
-  return "";
 }
 
 }  // namespace grading

@@ -1,7 +1,6 @@
 // Part of Raftlab, under the MIT License (see LICENSE).
 //
-// What the student's current files say about a step: whether they have begun it, and which step a line
-// of code belongs to.
+// What the student's current files say about a step: whether they have begun it.
 
 #ifndef RAFTLAB_RUNNER_STEP_CODE_H_
 #define RAFTLAB_RUNNER_STEP_CODE_H_
@@ -29,12 +28,6 @@ bool HasNoStubLeft(const PageStep& step, const Texts& files, const Texts& skelet
 // this step changes is as at the start of the stage, and none of its `uses` has been added.
 bool IsUntouchedSince(const Texts& at_start, const Texts& files, const PageStep& step,
                       const std::vector<PageStep>& earlier_steps);
-
-// `places` are lines such as "raft/log.cc:12", innermost first. The first one that belongs to any of
-// `all_steps` decides, because a helper belongs to its caller. Returns "Raft::Lead()", or the place itself
-// if a step names only its file. Returns "" if that code is part of `step`, too, or if there is none.
-std::string CodeOfOtherStep(const std::vector<std::string>& places, const PageStep& step,
-                            const std::vector<PageStep>& all_steps, const Texts& files);
 
 }  // namespace grading
 

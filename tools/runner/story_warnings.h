@@ -8,14 +8,15 @@
 #include <string>
 #include <vector>
 
+#include "runner/results/results.h"
 #include "runner/solution/source_tree.h"
 
 namespace grading {
 
 // Returns a row for each of the first few such warnings. `warnings` are from WarningsAtHome(). A function
-// belongs to the story if the reader sees its name or one of its lines there.
-std::string WarningRowsFor(const std::string& story, const std::vector<std::string>& warnings,
-                           const Texts& files);
+// belongs to the story if it handles one of its events, or has a line of an event or of the run's findings.
+std::string WarningRowsFor(const Run& run, const std::vector<sim::StoryEvent>& story,
+                           const std::vector<std::string>& warnings, const Texts& files);
 
 }  // namespace grading
 

@@ -270,13 +270,12 @@ class TestPass {
     }
     Run* const shown = const_cast<Run*>(outcome_.shown());  // it is in our results
     if (shown == nullptr) return;
-    const std::vector<std::string> wrong_write = CompleteReport(campaign_, site_, shown);
+    outcome_.story = CompleteReport(campaign_, site_, shown);
     if (!failing_step_.has_value()) return;
     const Rung& rung = *outcome_.rung;
     const Texts files = FilesOfStage(rung.stage);
     const StepArrival arrival = ArrivalAt(site_, rung, CodeOfStage(rung.stage), files);
-    outcome_.advice =
-        AdviceFor(*failing_step_, rung.stage, arrival, *shown, wrong_write, files, site_, catalog_);
+    outcome_.advice = AdviceFor(*failing_step_, rung.stage, arrival, *shown, files, site_);
   }
 
   // A failing rung shows no points, so it only needs to know that the grader sees its failure, too.

@@ -73,12 +73,6 @@ Results WithoutStepChecks(Results results, const Catalog& catalog) {
   return results;
 }
 
-// Without evidence in a line of code, the mistake may be in this step or in any other.
-std::string TaskOnStep(const Rung& rung, const StepAdvice& advice) {
-  if (!advice.needs_story) return absl::StrCat("write step ", rung.number);
-  return advice.other_code.empty() ? "fix this" : "look at " + advice.other_code;
-}
-
 // After a step has failed again, the row above has the student's own place.
 std::string PlaceOfFailure(const TestOutcome& outcome) {
   const Rung& rung = *outcome.rung;
@@ -92,8 +86,9 @@ std::string TaskRows(const TestOutcome& outcome) {
                       outcome.advice.task, "\n");
 }
 
-std::string EarlierRungRow(const std::optional<Rung>& rung) {
-  if (!rung.has_value()) return "";
+std::string EarlierRungRow(const TestOutcome& outcome) {
+  const std::optional<Rung>& rung = outcome.earlier_rung;
+  if (!rung.has_value() || QuotesWrongLine(outcome.story)) return "";
   return absl::StrCat("Step ", rung->number, " of ", rung->stage,
                       " fails too, and may be the cause: ", tests::LabCommand(), " test ",
                       rung->stage, "\n");
@@ -231,6 +226,7 @@ std::string TestOutput::LastScreen() const {
   return ScreenText({.results = outcome.results,
                      .sheet = outcome.scores,
                      .causes = outcome.causes,
+                     .story = outcome.story,
                      .progress = ProgressRows(),
                      .place = place,
                      .next = WarningRows() + RetestRows() + TiesText(campaign, site),
@@ -261,7 +257,7 @@ std::string TestOutput::WarningRows() const {
   const std::string& program = outcome.causes.front().tests.front().test->test.program;
   const std::vector<std::string> warnings = WarningsAtHome({site.build, FolderOf(program)});
   if (warnings.empty()) return "";
-  return WarningRowsFor(StoryOf(*outcome.shown()).text, warnings,
+  return WarningRowsFor(*outcome.shown(), outcome.story, warnings,
                         FilesOfLab(site.root, catalog.labs, program));
 }
 
@@ -274,7 +270,8 @@ std::string TestOutput::RetestRows() const {
                            : test.stage == kOwnStage ? test.name
                                                      : test.stage;
   const bool is_step = rung.has_value() && !rung->is_whole_stage();
-  const std::string task = is_step ? TaskOnStep(*rung, outcome.advice) : "fix this";
+  const bool is_unwritten = is_step && !outcome.advice.needs_story;
+  const std::string task = is_unwritten ? absl::StrCat("write step ", rung->number) : "fix this";
   const std::string retest = std::getenv("RAFTLAB_WATCHING") != nullptr
                                  ? " and save"
                                  : absl::StrCat(", then run ", lab, " test ", name,
@@ -284,7 +281,7 @@ std::string TestOutput::RetestRows() const {
                                        absl::StrCat("Whole report: ", lab, " report")};
   if (is_step)
     commands.push_back(OtherCurrentStage(name) ? "Hints: ./lab hint " + name : "Hints: ./lab hint");
-  return EarlierRungRow(outcome.earlier_rung) + RowsOf(commands);
+  return EarlierRungRow(outcome) + RowsOf(commands);
 }
 
 std::string TestOutput::LongText() const {

@@ -31,11 +31,12 @@ struct TestOutcome {
   ClimbNews news;                    // if there is a `rung`
   bool was_cut_short = false;
   bool has_flood = false;
-  std::vector<Stage> whole;         // the stages of which all tests have run to their end
-  ScoreSheet scores;                // of the whole stages
-  std::vector<Cause> causes;        // from OrderedCauses()
-  StoppedRuns earlier_stages;       // that the whole stages build on, if these pass
-  bool has_other_failures = false;  // of earlier commands, which --failed would repeat
+  std::vector<Stage> whole;            // the stages of which all tests have run to their end
+  ScoreSheet scores;                   // of the whole stages
+  std::vector<Cause> causes;           // from OrderedCauses()
+  std::vector<sim::StoryEvent> story;  // of shown(), from CompleteReport()
+  StoppedRuns earlier_stages;          // that the whole stages build on, if these pass
+  bool has_other_failures = false;     // of earlier commands, which --failed would repeat
 };
 
 // Whether a failure gets only one screen, without the table of tests.

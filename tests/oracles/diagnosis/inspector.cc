@@ -175,9 +175,6 @@ class EvidenceChooser {
     sim::VariableEvidence& evidence = result_.evidence;
     evidence.sections = {{ReportSection::Kind::kFacts, sim::kFactsTitle, {fact}, pinned},
                          {ReportSection::Kind::kHint, sim::kGuessTitle, guess}};
-    for (const auto* const line : {wrong.where.site.line, wrong.where.site.caller}) {
-      if (line != nullptr && IsLineProvenWrong(wrong)) evidence.places.push_back(line->Place());
-    }
   }
 
   // The time of the accused server's last output that the failure is about. No later write has caused it.

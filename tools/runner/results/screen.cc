@@ -213,13 +213,19 @@ sim::FailureStory StoryOf(const Run& run, const std::string& price) {
   return story;
 }
 
+bool QuotesWrongLine(const std::vector<sim::StoryEvent>& story) {
+  return std::ranges::any_of(story, [](const sim::StoryEvent& event) {
+    return !event.has_stopped && std::ranges::any_of(event.rows, &sim::StoryRow::is_quoted);
+  });
+}
+
 std::string ScreenText(const Screen& screen) {
   const Cause& cause = screen.causes.front();
   const Run& run = cause.first();
   const sim::FailureStory story = StoryOf(run, PriceOf(screen.results, screen.sheet, cause));
   const std::string title = screen.place.empty() ? story.title : screen.place + ": " + story.title;
-  const std::string below =
-      EarlierViolation(screen.causes) + story.guess + AlsoRow(screen, run.sections) + screen.next;
+  const std::string earlier = QuotesWrongLine(screen.story) ? "" : EarlierViolation(screen.causes);
+  const std::string below = earlier + story.guess + AlsoRow(screen, run.sections) + screen.next;
   return absl::StrCat(Fitted(PlainText(screen.progress)),
                       Paint(run.verdict, Fitted(PlainText(title)), screen.colour), "\n", story.text,
                       "\n", Fitted(PlainText(below)));

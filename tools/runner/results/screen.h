@@ -39,13 +39,17 @@ std::string CompilerWarningsIn(const Run& run);
 // A run without a report gets one from its message. All text is safe to print.
 sim::FailureStory StoryOf(const Run& run, const std::string& price = "");
 
+// If so, the screen suggests no other cause. The line of a crash does not count, since it is often correct.
+bool QuotesWrongLine(const std::vector<sim::StoryEvent>& story);
+
 struct Screen {
   const Results& results;
-  const ScoreSheet& sheet;           // only of stages that have run completely
-  const std::vector<Cause>& causes;  // from OrderedCauses(); not empty
-  std::string progress = {};         // the rows above the story
-  std::string place = {};            // as in "2B, step 3 of 6 (committing)"
-  std::string next = {};             // the rows below the story, which say what to do
+  const ScoreSheet& sheet;                  // only of stages that have run completely
+  const std::vector<Cause>& causes;         // from OrderedCauses(); not empty
+  std::vector<sim::StoryEvent> story = {};  // of the first cause, if its events are known
+  std::string progress = {};                // the rows above the story
+  std::string place = {};                   // as in "2B, step 3 of 6 (committing)"
+  std::string next = {};                    // the rows below the story, which say what to do
   bool colour = false;
 };
 
