@@ -5,6 +5,7 @@
 #include <algorithm>
 #include <cerrno>
 #include <dlfcn.h>
+#include <iterator>
 #include <string>
 #include <sys/resource.h>
 #include <sys/time.h>
@@ -17,6 +18,7 @@
 #include "absl/strings/str_join.h"
 #include "labgob/labgob.h"
 #include "labgob/wire.h"
+#include "report/own_code.h"
 #include "report/run_observers.h"
 #include "report/story/event_choice.h"
 #include "report/story/event_words.h"
@@ -129,7 +131,8 @@ NodeId AccusedIn(const RunResult& result) {
   if (result.verdict == Verdict::kPass) return kJudge;
   if (const NodeId node = NodeInStep::node().value_or(kJudge); node != kJudge) return node;
   if (!result.diagnosis.servers.empty()) return result.diagnosis.servers.front();
-  return result.acts.empty() ? kJudge : result.acts.back().node;
+  if (!result.acts.empty()) return result.acts.back().node;
+  return result.diagnosis.marks.empty() ? kJudge : result.diagnosis.marks.front().node;
 }
 
 Incident IncidentOf(const Failure& failure, const RunResult& result) {
@@ -140,6 +143,8 @@ Incident IncidentOf(const Failure& failure, const RunResult& result) {
                        .is_about_saves = result.is_about_saves,
                        .has_listing = !failure.detail.empty() || !failure.waits.empty() ||
                                       !failure.explanation.listing.empty(),
+                       .is_about_operation = failure.is_about_operation ||
+                                             failure.verdict == Verdict::kLinearizability,
                        .verdict = result.verdict,
                        .diagnosis = result.diagnosis,
                        .acts = result.acts,
@@ -168,16 +173,11 @@ Stream WithoutEarlierTries(Stream stream) {
   return EventsOfThisTry(stream);
 }
 
-// A request's own numbers come first. They have no path, but keep a field from fitting by chance.
 std::vector<ReadField> FieldsReadIn(const Event& event, Recorder& recorder) {
   std::vector<ReadField> fields;
-  if (event.trigger.kind != Trigger::Kind::kReply) {
-    for (const labgob::DescribedField& field : labgob::DescribeFields(event.trigger.request, 20))
-      fields.push_back({"", field.text});
-  }
   for (const void* const address : LastReads()) {
     const Leaf leaf = recorder.LeafAt(event.node, address);
-    if (!leaf.path.empty() && std::ranges::count(fields, leaf.path, &ReadField::path) == 0)
+    if (!leaf.text.empty() && std::ranges::count(fields, leaf.path, &ReadField::path) == 0)
       fields.push_back({std::string(leaf.path), std::string(leaf.text)});
   }
   return fields;
@@ -231,19 +231,37 @@ std::string TraceOptions(const std::vector<ChosenEvent>& chosen) {
                          chosen.front().event->node);
 }
 
-// The story of a run without recorded variables. Its further events are the lines of its log.
+// Without a marked action, the reply says most about an event, and a save least.
+viewer::EventKey KeyOf(const ChosenEvent& chosen) {
+  const Event& event = *chosen.event;
+  viewer::EventKey key = {event.node, event.trigger.message};
+  for (const Mark& mark : chosen.marks) {
+    if (mark.action != nullptr) key.times_ns.push_back(mark.action->at);
+  }
+  if (event.trigger.kind == Trigger::Kind::kBoot) key.times_ns.push_back(event.moment.step_at);
+  if (event.trigger.kind == Trigger::Kind::kReceipt) key.times_ns.push_back(event.moment.at);
+  using enum Output::Kind;
+  for (const Output::Kind kind : {kReply, kSend, kEvent, kPersist}) {
+    for (const Action& action : event.actions) {
+      if (action.kind == kind) key.times_ns.push_back(action.at);
+    }
+  }
+  return key;
+}
+
+// The story of a run without recorded variables.
 void TellSeenEvents(const Incident& incident, World& world, RunResult* result) {
   SeenEvents& seen = g_run_observers->events;
   const bool is_in_step = NodeInStep::node().value_or(kJudge) != kJudge;
   const Event* const stop = incident.has_stopped && is_in_step ? seen.CurrentEvent() : nullptr;
-  for (size_t i = 0; i < incident.acts.size(); ++i)
-    seen.SetPlace(incident.acts[i].node, incident.acts[i].at, PlaceholderOfAct(i));
   const Stream stream = EventsOfThisTry(seen.Events());
   const Inspector& inspector = InspectorOfRun();
   const Inspection found = inspector ? inspector(stream, incident, nullptr) : Inspection();
-  PutIntoWords(ChooseEvents(stream, incident, CluesOf(found, stop)), stream, incident, {},
-               world.evidence(), &result->evidence);
-  std::erase_if(result->evidence.events, std::not_fn(&StoryEvent::is_marked));
+  Clues clues = CluesOf(found, stop);
+  clues.knows_protocol = inspector || ServiceInspectorOfRun();
+  const std::vector<ChosenEvent> chosen = ChooseEvents(stream, incident, clues);
+  PutIntoWords(chosen, stream, incident, {}, world.evidence(), &result->evidence);
+  std::ranges::transform(chosen, std::back_inserter(result->chosen), KeyOf);
 }
 
 // The result goes only to InspectRepeat.
@@ -263,6 +281,7 @@ void Inspect(Recorder& recorder, const Incident& incident, World& world, RunResu
     const std::vector<ChosenEvent> chosen = ChooseEvents(stream, incident, clues);
     PutIntoWords(chosen, EventsOfThisTry(recorder.Events()), incident, found.words,
                  world.evidence(), &found.evidence);
+    std::ranges::transform(chosen, std::back_inserter(result->chosen), KeyOf);
     if (found.evidence.options.empty()) found.evidence.options = TraceOptions(chosen);
   }
   result->evidence = found.evidence;
@@ -334,7 +353,13 @@ Inspection InspectRepeat(RunOptions options, const RunBody& body, std::optional<
                              is_same_run ? "it could not read the servers' fields."
                                          : "the recorded run took a different course.")}}};
   }
+  // The report of a race tells no events, even if its run went on and failed.
+  if (options.variation.stop_at == run_rules::kNoRace.id) {
+    if (repeat.races.empty()) return {};
+    return {.evidence = {.sections = {AccessesOfRace(repeat.races.front())}}};
+  }
   return {.evidence = repeat.evidence,
+          .chosen = repeat.chosen,
           .culprit = repeat.detail.at(0),
           .finding = repeat.detail.at(1),
           .fields = repeat.detail.at(2)};

@@ -34,6 +34,7 @@ struct Inspection {
   ServiceWords words = {};
   // An inspector adds facts, its own guess, and the options of replays.
   VariableEvidence evidence = {};
+  std::vector<viewer::EventKey> chosen = {};  // as in RunResult
   std::string culprit = {};  // the statement or field that the evidence blames, if any
   std::string finding = {};  // lines about the run's first wrong write, even if the run passes
   std::string fields = {};   // which field holds which variable of the protocol

@@ -127,23 +127,12 @@ std::string MomentOfEnd(const RunResult& result) {
                          static_cast<double>(result.virtual_time) / 1e9);
 }
 
-// The story if the run has one, and otherwise its last events.
-ReportSection EventsOf(const RunResult& result) {
-  if (result.story.empty()) {
-    // The calls of a simulated disk (lab S) are no events of a machine, so only the log tells them.
-    const bool tells_disk = result.is_about_saves && result.evidence.events.empty();
-    return {tells_disk ? SectionKind::kStory : SectionKind::kEvents, "the events before it",
-            LinesOf(LastOf(result.last_news, kMostEvents))};
-  }
-  ReportSection story = {SectionKind::kStory, "what led to the failure"};
-  for (const ToldEvent& told : result.story) {
-    // A shortened story must still have the operations that the message names, and their likely cause.
-    if (told.is_accused || told.is_before_answer)
-      story.pinned.push_back(static_cast<int>(story.lines.size()));
-    story.lines.push_back(
-        absl::StrFormat("%8.3fs %s", static_cast<double>(told.at) / 1e9, told.sentence));
-  }
-  return story;
+// The further events of the evidence replace this end of the log.
+ReportSection LastLinesOf(const RunResult& result) {
+  // The calls of a simulated disk (lab S) are no events of a machine, so only the log tells them.
+  const bool tells_disk = result.is_about_saves && result.evidence.events.empty();
+  return {tells_disk ? SectionKind::kStory : SectionKind::kEvents, "the events before it",
+          LinesOf(LastOf(result.last_news, kMostEvents))};
 }
 
 // A racing access reads whole values here, but it may act on a stale one. Nothing tells whether it has.
@@ -196,7 +185,7 @@ std::vector<ReportSection> BuildReport(const RunResult& result, const std::strin
   add({SectionKind::kBacktrace, "where it happened", LinesOf(Folded(result.backtrace))});
   add(SideFindingsOf(result));
   add({SectionKind::kStates, "server state, inferred from messages", LinesOf(result.states)});
-  add(EventsOf(result));
+  add(LastLinesOf(result));
   add(OtherWarningsOf(result.warnings));
   add({SectionKind::kOutput, "the program printed",
        LastOf(LinesOf(result.output), kMostPrintedLines)});

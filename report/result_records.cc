@@ -24,6 +24,11 @@
 #include "sim/world/situation.h"
 #include "sim/world/symbolize.h"
 
+namespace viewer {
+BOOST_DESCRIBE_STRUCT(EventKey, (), (machine, message, times_ns))
+BOOST_DESCRIBE_STRUCT(ToldLine, (), (line, at_ns, is_mark, sentence))
+}  // namespace viewer
+
 namespace sim {
 
 BOOST_DESCRIBE_STRUCT(Frame, (), (module, offset))
@@ -40,14 +45,13 @@ BOOST_DESCRIBE_STRUCT(Diagnosis, (),
                       (seen, step, servers, acts, until, object, is_complete, marks, summary,
                        told_waits))
 BOOST_DESCRIBE_STRUCT(Explanation, (), (advice, citation, listing))
-BOOST_DESCRIBE_STRUCT(ToldEvent, (), (line, at, is_mark, sentence, is_accused, is_before_answer))
 BOOST_DESCRIBE_STRUCT(RunResult, (),
                       (verdict, message, explanation, rule, slips, diagnosis, may_be_memory_error,
                        is_about_saves, context, by_real_clock, detail, states, fibers, acts, races,
                        misuse, frames, last_news, backtrace, last_lines, warnings, remarks, output,
                        hash, events, virtual_time, cpu_micros, real_micros, queued_micros,
                        waited_micros, peak_kilobytes, stats, situations, next_deviations, tape,
-                       index, is_contradiction, is_about_operation, recording, story, seen,
+                       index, is_contradiction, is_about_operation, recording, chosen, story, seen,
                        suspects, variables, why_no_variables, has_root_objects, occasions, places,
                        evidence))
 
@@ -90,17 +94,12 @@ void AddEvidence(World& world, const Failure& failure, RunResult* result) {
       LastNewsFor(failure, !failure.backtrace.empty() || result->is_about_saves, world);
 }
 
-bool IsOfAccused(const viewer::Recording& recording, int64_t line) {
-  return std::ranges::any_of(recording.operations(), [line](const auto& operation) {
-    const bool has_line = operation.began == line || operation.returned == line;
-    return operation.is_accused && has_line;
-  });
-}
-
-void AddStory(World& world, const RunOptions& options, std::vector<int64_t> marks,
-              RunResult* result) {
+void AddStory(World& world, const RunOptions& options, const Failure& failure, RunResult* result) {
   viewer::Recording& recording = *WholeRecording();
-  marks.insert(marks.begin(), options.marks.begin(), options.marks.end());
+  viewer::Story story = options.story;
+  story.events.insert(story.events.end(), result->chosen.begin(), result->chosen.end());
+  std::vector<int64_t>& marks = story.marks;
+  marks.insert(marks.end(), failure.lines.begin(), failure.lines.end());
   if (result->verdict == Verdict::kPass) marks = world.lines_of_races();
   const int64_t lines =
       world.recording() != nullptr ? recording.last_line() + 1 : 0;  // or it is full
@@ -108,19 +107,8 @@ void AddStory(World& world, const RunOptions& options, std::vector<int64_t> mark
   std::ranges::sort(marks);
   marks.erase(std::unique(marks.begin(), marks.end()), marks.end());
   world.AddLastRows(recording);
-  const viewer::Story story = viewer::FindStory(recording, marks, options.also_tell);
-  viewer::AddStory(story, marks, &recording);
-  const auto told = [&](const std::vector<viewer::Told>& lines) {
-    std::vector<ToldEvent> events;
-    for (const auto& [line, sentence] : lines) {
-      events.push_back({line, recording.line(line).at_ns, std::ranges::count(marks, line) > 0,
-                        sentence, IsOfAccused(recording, line),
-                        story.before_answer.contains(line)});
-    }
-    return events;
-  };
-  result->story = told(story.told);
-  result->seen = told(viewer::EventsBetween(recording, options.look_from, options.look_until));
+  result->story = viewer::AddStory(story, &recording);
+  result->seen = viewer::LinesBetween(recording, options.look_from, options.look_until);
   result->recording = recording.Take();
 }
 
@@ -175,11 +163,11 @@ std::vector<std::string*> TextsOf(RunResult* result) {
   }
   for (StoryEvent& event : result->evidence.events) {
     texts.push_back(&event.heading);
-    for (StoryRow& row : event.rows) texts.push_back(&row.place);
+    for (StoryRow& row : event.rows) texts.push_back(&row.code.place);
   }
   for (Slip& slip : result->slips) texts.push_back(&slip.message);
   for (auto* events : {&result->story, &result->seen}) {
-    for (ToldEvent& event : *events) texts.push_back(&event.sentence);
+    for (viewer::ToldLine& event : *events) texts.push_back(&event.sentence);
   }
   for (Race& race : result->races) {
     for (Origin& origin : race.act.origins)
@@ -228,7 +216,7 @@ std::string WriteResult(const Failure& failure, const RunOptions& options, const
     result.stats = world->stats();
     result.next_deviations = world->next_deviations();
     variables::FinishRun(*world, failure, &result);
-    if (WholeRecording() != nullptr) AddStory(*world, options, failure.lines, &result);
+    if (WholeRecording() != nullptr) AddStory(*world, options, failure, &result);
   }
   if (g_scripted_run.complete_result) g_scripted_run.complete_result(&result);
   return labgob::Encode(result);
@@ -245,8 +233,11 @@ RunResult ReadResult(std::string_view bytes) {
   RunResult result = labgob::Decode<RunResult>(bytes).value_or(
       RunResult{.message = "the result of the run cannot be read"});
   const bool shows_framework = result.verdict == Verdict::kFrameworkFault;
-  result.backtrace = Symbolize(result.frames, shows_framework);
-  result.places = PlacesOfFrames(result.frames, shows_framework);
+  for (const CodeLine& line :
+       Symbolize(result.frames, shows_framework ? CodeOf::kFramework : CodeOf::kLab)) {
+    result.backtrace.push_back(line.ToString());
+    result.places.push_back(line.place);
+  }
   ReplaceMarks(TextsOf(&result));
   variables::LayOutStory(&result);
   // Different marks may have named the same line.

@@ -16,6 +16,7 @@
 #include <vector>
 
 #include "report/text/section.h"
+#include "report/viewer/story.h"
 #include "sim/failure.h"
 #include "sim/limits.h"
 #include "sim/races/uninitialised.h"
@@ -37,23 +38,12 @@ struct RunOptions {
   std::string replay_tape;   // text of a tape with the choices; empty: drawn from the seed
   bool record_tape = false;  // return the tape of the run
   World::Variation variation = {};
-  bool record_run = false;  // return the recording of the run and its story. REQUIRES: verbose
-  std::vector<int64_t> marks = {};  // lines that the story must have, and marks
-  int64_t also_tell = -1;           // a line that the story must have
-  Nanos look_from = 0;              // return the events between these two moments
+  bool record_run = false;   // return the recording of the run and its story. REQUIRES: verbose
+  viewer::Story story = {};  // what other runs add to this run's own events and marks
+  Nanos look_from = 0;       // return the lines between these two moments
   Nanos look_until = 0;
   bool finds_races = false;
   bool is_scored = false;  // its findings cost points, so they must not depend on earlier runs
-};
-
-// One event of a story.
-struct ToldEvent {
-  int64_t line = 0;  // of the recording
-  Nanos at = 0;
-  bool is_mark = false;  // one of those that contradict each other
-  std::string sentence;
-  bool is_accused = false;        // begins or ends an operation that the failure is about
-  bool is_before_answer = false;  // as in viewer::Story
 };
 
 struct RunResult {
@@ -100,8 +90,9 @@ struct RunResult {
   bool is_contradiction = false;    // events contradict each other, whatever the test expects
   bool is_about_operation = false;  // as in Failure
   std::string recording;
-  std::vector<ToldEvent> story;
-  std::vector<ToldEvent> seen;  // between look_from and look_until, the most telling first
+  std::vector<viewer::EventKey> chosen;  // the events of the evidence, of all ranks
+  std::vector<viewer::ToldLine> story;   // the list in the picture
+  std::vector<viewer::ToldLine> seen;    // between look_from and look_until, the most telling first
   // Reads of a fill pattern. After ExamineFindings (findings.h), only the uninitialised fields that were
   // sent or saved without changing the run.
   std::vector<races::Suspect> suspects;

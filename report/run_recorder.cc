@@ -88,6 +88,10 @@ void RunRecorder::BeforeStep(NodeId node, Nanos /*now*/, std::span<const Input> 
   if (!is_full()) recording_.BeginStep(node);
 }
 
+void RunRecorder::OnOutput(NodeId node, const Output& output) {
+  if (!is_full()) recording_.BeginOutput(node, output.at);
+}
+
 void RunRecorder::OnSave(NodeId node, bool has_new_snapshot) {
   constexpr size_t kShownStateBytes = 1000;
   if (is_full()) return;

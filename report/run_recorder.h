@@ -37,6 +37,7 @@ class RunRecorder final : public Observer {
   void OnLink(NodeId from, NodeId to, bool is_up) override;
   void OnCall(const CallProgress& call) override;
   void BeforeStep(NodeId node, Nanos now, std::span<const Input> inputs) override;
+  void OnOutput(NodeId node, const Output& output) override;
   void OnSave(NodeId node, bool has_new_snapshot) override;
   void OnRace(const Race& race) override;
   void AfterOutputs(NodeId node) override;

@@ -6,6 +6,7 @@
 #include <set>
 #include <utility>
 
+#include "report/story/message_history.h"
 #include "report/story/object_history.h"
 
 namespace sim::variables {
@@ -93,6 +94,7 @@ class Chooser {
     for (const Mark& mark : HistoryOf(diagnosis_.object, stream_, diagnosis_.until, kMostOfHistory))
       Add(needs_context && !has_culprit ? Rank::kContext : Rank::kBackground, mark);
     AddLastChanges();
+    AddMessages();
     return std::move(chosen_);
   }
 
@@ -183,6 +185,25 @@ class Chooser {
       const bool has_made_state = chosen_.empty() && !incident_.is_about_time();
       const bool is_told = may_tell && (is_trigger || has_made_state);
       Add(is_told ? Rank::kContext : Rank::kBackground, {mark.event});
+    }
+  }
+
+  // The messages that have led to the events of the sentence, and to the answers of accused operations.
+  void AddMessages() {
+    std::vector<Marks> found;
+    for (const ChosenEvent& chosen : chosen_) {
+      if (chosen.is_named || chosen.rank == Rank::kStop)
+        found.push_back(SendersOf(*chosen.event, stream_));
+    }
+    for (const Act& act : incident_.acts) {
+      const Mark call = MarkOfAct(act, stream_);
+      if (!incident_.is_about_operation || call.event == nullptr) continue;
+      if (act.kind == Output::Kind::kSend) found.push_back(LostRepliesBefore(*call.event, stream_));
+      if (act.kind == Output::Kind::kReply && !clues_.knows_protocol)
+        found.push_back(ChangesBefore(call, stream_));
+    }
+    for (const Marks& marks : found) {
+      for (const Mark& mark : marks) Add(Rank::kBackground, mark);
     }
   }
 

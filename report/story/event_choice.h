@@ -23,7 +23,7 @@ enum class Rank : uint8_t {
   kNamed,       // the failure's sentence or fact is about it
   kOrigin,      // it has made the state that is wrong, perhaps long before
   kContext,     // it belongs to the same operation or object
-  kBackground,  // only the whole report has it
+  kBackground,  // only the whole report and the picture have it
 };
 
 // What the run and its recorded values say about a failure. In each list, the most important mark comes first.
@@ -33,6 +33,7 @@ struct Clues {
   bool is_conclusive = false;  // the findings show the mistake, so the story needs no context
   std::vector<Mark> origins = {};
   Nanos failed_at = kNever;
+  bool knows_protocol = true;  // by an inspector, or by recorded writes
 };
 
 struct ChosenEvent {

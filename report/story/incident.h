@@ -24,7 +24,8 @@ struct Incident {
   NodeId accused = kJudge;     // kJudge if no machine is
   bool has_stopped = false;    // the accused machine has not finished its last step
   bool is_about_saves = false;
-  bool has_listing = false;  // its own, such as the operations that contradict each other
+  bool has_listing = false;         // its own, such as the operations that contradict each other
+  bool is_about_operation = false;  // its acts are the last calls of the accused operations
   Verdict verdict = Verdict::kPass;
   Diagnosis diagnosis = {};
   std::vector<Act> acts = {};

@@ -4,6 +4,7 @@
 
 #include <utility>
 
+#include "sim/choices.h"
 #include "sim/memory.h"
 
 namespace sim::variables {
@@ -13,6 +14,7 @@ constexpr size_t kMostSeenEvents = 20'000;
 // A server controls both, and a flood must not exhaust the judge's memory.
 constexpr size_t kMostSeenActions = 64;
 constexpr size_t kLongestSeenName = 100;
+constexpr size_t kLongestSeenState = 256;
 
 std::string ShortMethod(std::string_view method) {
   return std::string(method.substr(method.find('.') + 1, kLongestSeenName));
@@ -96,17 +98,11 @@ void SeenEvents::OnOutput(NodeId node, const Output& output) {
   action.name = seen.Keep(request ? seen.event.trigger.name : ShortMethod(output.method));
   action.has_snapshot = is_save && output.has_extra && !output.extra.empty();
   action.bytes = seen.Keep(is_save ? output.extra : output.bytes);
-  seen.event.actions.push_back(action);
-}
-
-void SeenEvents::SetPlace(NodeId node, Nanos at, std::string place) {
-  const SourceLine& line = places_.emplace_back(SourceLine{.file = std::move(place)});
-  for (const SeenPtr& seen : listed_) {
-    if (seen->event.node != node) continue;
-    for (Action& action : seen->event.actions) {
-      if (action.at == at && action.kind != Output::Kind::kReply) action.site.line = &line;
-    }
+  if (is_save && !action.has_snapshot) {
+    const bool is_long = output.bytes.size() > kLongestSeenState;
+    action.bytes = seen.Keep(is_long ? std::to_string(HashBytes(output.bytes)) : output.bytes);
   }
+  seen.event.actions.push_back(action);
 }
 
 Stream SeenEvents::Events() {

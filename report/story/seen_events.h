@@ -3,6 +3,7 @@
 // The events of a run as the judge sees them at the border: what each machine got, and what it then saved,
 // sent and replied. They have no writes, and need nothing from the student's process, so that a run with
 // isolated servers has a story too. Only a run with a log notes them, and it keeps only the latest ones.
+// A save without a snapshot has the bytes of its state, or their hash if they are long.
 
 #ifndef RAFTLAB_REPORT_STORY_SEEN_EVENTS_H_
 #define RAFTLAB_REPORT_STORY_SEEN_EVENTS_H_
@@ -39,8 +40,6 @@ class SeenEvents final : public Observer {
 
   // The one that the current step works on. REQUIRES: a step has begun.
   const Event* CurrentEvent() { return &Current().event; }
-  // Gives the machine's output at this time a place, which the judge's side cannot look up itself.
-  void SetPlace(NodeId node, Nanos at, std::string place);
   // Valid until the next call of another function.
   Stream Events();
 
@@ -66,7 +65,6 @@ class SeenEvents final : public Observer {
   std::list<SeenPtr> listed_;
   std::map<NodeId, Machine> machines_;
   std::map<NodeId, std::list<SeenPtr>> boots_;
-  std::list<SourceLine> places_;
   int64_t last_line_ = -1;
   NodeId node_ = kJudge;  // of the current step
   Moment step_ = {};

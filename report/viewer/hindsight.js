@@ -56,9 +56,9 @@ function endSilentReigns(run) {
   }
 }
 
-// The lanes leave out routine messages. But a heartbeat that the list of events names is not routine.
+// The lanes leave out routine messages. But a heartbeat of the story is not routine, and each message has two ends.
 function drawToldMessages({ lines, told, marks, story }) {
-  for (const line of [...told.map((it) => it.line), ...marks]) {
+  for (const line of [...story, ...told.map((it) => it.line), ...marks]) {
     if (!lines[line].message) continue;
     const { sent, arrived, answered, replied } = lines[line].message;
     for (const end of line >= answered ? [answered, replied] : [sent, arrived]) {

@@ -41,7 +41,11 @@ void Recording::AddLine(int64_t at_ns, int machine, std::string_view topic, std:
   line.fails = topic == "FAIL";
   const bool is_of_log =
       machine >= 0 && steps_.empty() && (topic == "DISK" || topic == "CRSH");  // lab S
-  if ((machine < 0 && topic == "TEST") || is_of_log) line.text = text;
+  line.is_of_test = (machine < 0 && topic == "TEST") || is_of_log;
+  if (topic == "BOOT") BeginOutput(machine, at_ns);
+  const bool is_output = next_output_.has_value() && next_output_->first == machine;
+  if (is_output) outputs_[*std::exchange(next_output_, std::nullopt)].push_back(last_line() + 1);
+  if (line.is_of_test || is_output) line.text = text;
   if (const auto work = working_.find(machine); work != working_.end()) line.step = work->second;
   lines_.push_back(std::move(line));
   Add("line", at_ns, machine, topic, Text(std::string(text)));
@@ -54,9 +58,15 @@ void Recording::AddClient(int machine, int64_t number) {
 
 void Recording::BeginStep(int machine) {
   const int64_t step = std::ssize(steps_);
-  steps_.push_back({.machine = machine, .inputs = std::exchange(waiting_[machine], {})});
-  for (const int64_t input : steps_.back().inputs) next_[input] = step;
+  steps_.push_back({.machine = machine});
+  for (const int64_t input : std::exchange(waiting_[machine], {})) next_[input] = step;
   working_[machine] = step;
+  next_output_.reset();  // some outputs have no line
+}
+
+std::vector<int64_t> Recording::OutputsAt(int machine, int64_t at_ns) const {
+  const auto found = outputs_.find({machine, at_ns});
+  return found != outputs_.end() ? found->second : std::vector<int64_t>();
 }
 
 void Recording::Changed(int machine, Change change, const std::string& sentence, int64_t number,
@@ -65,23 +75,15 @@ void Recording::Changed(int machine, Change change, const std::string& sentence,
   Line& line = lines_.back();
   line.changes |= 1u << static_cast<int>(change);
   last_[{machine, change}] = last_line();
-  if (change < line.most) {
+  // What a machine has lost in a power cut says less than its boot.
+  if (change == Change::kPower || (change < line.most && line.most != Change::kPower)) {
     line.most = change;
     line.sentence = NameOf(machine) + " " + sentence;
   }
-  if (change == Change::kApplied) line.applied = number;
   if (line.step >= 0 && steps_[static_cast<size_t>(line.step)].machine == machine) {
     steps_[static_cast<size_t>(line.step)].changed = true;
   }
   Add("change", machine, kChangeNames[static_cast<size_t>(change)], number, term);
-}
-
-void Recording::Took(int machine, int64_t from, int64_t to, int64_t term,
-                     const std::string& sentence) {
-  if (lines_.empty()) return;
-  lines_.back().took_from = from;
-  lines_.back().took_to = to;
-  Changed(machine, Change::kTook, sentence, to, term);
 }
 
 // ---- Messages. ----
@@ -213,7 +215,7 @@ bool Recording::IsHot(int64_t number) const {
   const Line& it = line(number);
   if (it.fails || it.changes != 0) return true;
   constexpr int64_t kPrepared = 1'000'000;  // a test of servers first connects them
-  if (!it.text.empty()) return it.at_ns > kPrepared || steps_.empty();
+  if (it.is_of_test) return it.at_ns > kPrepared || steps_.empty();
   if (it.message == 0) return false;
   const Message& about = message(it.message);
   if (number == about.lost) return false;

@@ -52,6 +52,7 @@
 #include <cstdint>
 #include <iterator>
 #include <map>
+#include <optional>
 #include <string>
 #include <string_view>
 #include <tuple>
@@ -93,19 +94,14 @@ class Recording {
   struct Line {
     int machine = -1;
     int64_t at_ns = 0;
-    std::string text;      // of lines of the test itself, and of a log that the test calls
-    int64_t step = -1;     // the work that it belongs to
-    uint64_t message = 0;  // 0: none
-    uint32_t changes = 0;  // a bit for each Change
+    bool is_of_test = false;  // or of a log that the test calls
+    std::string text;         // only of those lines, and of outputs
+    int64_t step = -1;        // the work that it belongs to
+    uint64_t message = 0;     // 0: none
+    uint32_t changes = 0;     // a bit for each Change
     Change most = Change::kNone;
-    std::string sentence;   // tells this change
-    int64_t applied = 0;    // index of an applied entry
-    int64_t took_from = 0;  // indices of entries that came into a log
-    int64_t took_to = -1;
+    std::string sentence;  // tells this change
     bool fails = false;
-    // Only a protocol that uses the library has these two.
-    std::string content = {};    // the fields of a message that arrives from another server
-    std::string new_state = {};  // a sentence: the server saves or shows something new
 
     bool Has(Change change) const { return (changes >> static_cast<int>(change) & 1) != 0; }
   };
@@ -128,10 +124,9 @@ class Recording {
     std::string reply;    // its text, if the kind is other
     std::string carried;  // its entries: "entry 2 of term 1"
   };
-  // The work of a machine at one moment, and the messages that it works on.
+  // The work of a machine at one moment.
   struct Step {
     int machine = -1;
-    std::vector<int64_t> inputs;  // lines
     bool changed = false;
   };
   struct Operation {
@@ -145,11 +140,11 @@ class Recording {
   void AddClient(int machine, int64_t number);
   // The following lines of the machine are its work, up to its next input.
   void BeginStep(int machine);
+  // The machine's next line tells an output that it has made at this time of its own clock.
+  void BeginOutput(int machine, int64_t at_ns) { next_output_ = {machine, at_ns}; }
   // The last line changed this. `sentence` continues the machine's name: "leads term 2".
   void Changed(int machine, Change change, const std::string& sentence, int64_t number = 0,
                int64_t term = 0);
-  // The log of the machine has new entries. The last one is of this term.
-  void Took(int machine, int64_t from, int64_t to, int64_t term, const std::string& sentence);
 
   // The last line is about this message.
   void Sent(uint64_t id, int from, int to, const std::string& method, const std::string& place,
@@ -159,12 +154,6 @@ class Recording {
   void Answered(uint64_t id, const std::string& reply);
   void Replied(uint64_t id);
   void Lost(uint64_t id, const char* why);
-  // The message that has arrived at the last line comes from another server, and has these fields.
-  void SetContent(std::string fields) { lines_.back().content = std::move(fields); }
-  // At the last line, the machine saves or shows something new. `sentence` continues its name.
-  void SetNewState(int machine, const std::string& sentence) {
-    lines_.back().new_state = NameOf(machine) + " " + sentence;
-  }
   // Its meaning for Raft. `carried` describes its entries, for the story.
   void Request(uint64_t id, const char* kind, int64_t term,
                const std::vector<int64_t>& terms_of_entries = {}, std::string carried = "");
@@ -195,7 +184,10 @@ class Recording {
   const std::vector<Line>& lines() const { return lines_; }
   const Line& line(int64_t number) const { return lines_[static_cast<size_t>(number)]; }
   const Message& message(uint64_t id) const { return messages_.at(id); }
-  const std::vector<Step>& steps() const { return steps_; }
+  bool HasMessage(uint64_t id) const { return messages_.contains(id); }
+  // REQUIRES: the line is about a message.
+  const Message& MessageAt(int64_t number) const { return message(line(number).message); }
+  std::vector<int64_t> OutputsAt(int machine, int64_t at_ns) const;
   const std::vector<Operation>& operations() const { return operations_; }
   // "n2", or "client 0".
   std::string NameOf(int machine) const;
@@ -253,6 +245,8 @@ class Recording {
   std::map<int, std::vector<int64_t>> waiting_;     // inputs for each machine's next step
   std::map<std::pair<int, Change>, int64_t> last_;  // the last line with this change of a machine
   std::map<int, int64_t> clients_;                  // number of the client on a machine
+  std::map<std::pair<int, int64_t>, std::vector<int64_t>> outputs_;  // lines, by machine and time
+  std::optional<std::pair<int, int64_t>> next_output_;
   std::vector<Operation> operations_;
   std::map<int64_t, size_t> numbered_;  // in operations_, by number in the history
 };

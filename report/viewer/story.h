@@ -1,40 +1,47 @@
 // Part of Raftlab, under the MIT License (see LICENSE).
 //
-// The story of a run: the events that led to its failure, and nothing else. It goes back from the
-// events that contradict each other, each time to the message that made a machine act. Nearly
-// everything happened before a failure, since heartbeats connect all machines. So only messages that
-// changed something count.
+// The list of events beside a picture. The picture chooses no events for a failure: it finds the lines of
+// those that report/story/event_choice.h has chosen, and gives each line a sentence.
 
 #ifndef RAFTLAB_REPORT_VIEWER_STORY_H_
 #define RAFTLAB_REPORT_VIEWER_STORY_H_
 
 #include <cstdint>
-#include <set>
 #include <string>
-#include <tuple>
 #include <vector>
-
-#include "report/viewer/recording.h"
 
 namespace viewer {
 
-using Told = std::tuple<int64_t, std::string>;  // a line, and a sentence about it
+class Recording;
 
-struct Story {
-  std::set<int64_t> lines;  // all lines of the story, also the other ends of its messages
-  std::vector<Told> told;
-  std::set<int64_t> before_answer = {};  // the lines of LinesBeforeAnswer (last_inputs.h)
+// Identifies an event in each repeat of its run.
+struct EventKey {
+  int machine = 0;
+  uint64_t message = 0;  // the call whose request, reply or loss has triggered it; 0: none
+  // Of its outputs or its boot, on the machine's clock. The one that matters most comes first.
+  std::vector<int64_t> times_ns = {};
 };
 
-// `marks` are the lines that contradict each other. Of a run that passed, the story tells the
-// elections, the power cuts and the test's own actions. `also` is a line that the story must have.
-Story FindStory(const Recording& recording, const std::vector<int64_t>& marks,
-                int64_t also = Recording::kNoLine);
-// Adds the last rows to the recording: what matters, the story and the marks.
-void AddStory(const Story& story, const std::vector<int64_t>& marks, Recording* recording);
+struct Story {
+  std::vector<EventKey> events = {};
+  std::vector<int64_t> marks = {};  // the lines that contradict each other
+  int64_t also = -1;                // a further line to list
+};
 
-// The events between two moments: at first what the test does, then losses, then all others.
-std::vector<Told> EventsBetween(const Recording& recording, int64_t from_ns, int64_t until_ns);
+struct ToldLine {
+  int64_t line = 0;
+  int64_t at_ns = 0;
+  bool is_mark = false;
+  std::string sentence;
+};
+
+// Adds the last rows to the recording, and returns the list. It also has the ends of the accused
+// operations. If the run has passed, or its failure is about no event, the list is a summary: the
+// elections, the power cuts and the test's own actions.
+std::vector<ToldLine> AddStory(const Story& story, Recording* recording);
+
+// The lines between two moments: at first what the test does, then losses, then all others.
+std::vector<ToldLine> LinesBetween(const Recording& recording, int64_t from_ns, int64_t until_ns);
 
 }  // namespace viewer
 

@@ -53,8 +53,7 @@ tells 'seed 1 passes: there is nothing to explain'
 name=K01_no_duplicate_detection
 "$build/grading/kvraft_tests_loaded" --server "$("$staff" mutants --build-only "$name")" --seeds 1 \
   --gtest_filter=Kv3A.UnreliableOneKey >"$work/said"
-tells 'what led to the failure:'
-tells "client [0-9]+'s KvServer.PutAppend to n[0-9]: reply lost"
-tells 'client [0-9]+ is done: Get'
+tells 'client [0-9]+ gets no reply to its PutAppend to n[0-9]'
+tells 'n[0-9] gets Get from client [0-9]+'
 
 finish

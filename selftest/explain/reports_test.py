@@ -90,16 +90,16 @@ class Reports(unittest.TestCase):
         program = self.witness_of("kvraft", "K01_no_duplicate")[0]
         for seed in range(1, 5):
             [run] = runs_of(program, ["Kv3A.UnreliableOneKey"], seed)
-            story = re.findall(r"(?m)^ +\d+\.\d{3}s (.*)", run["report"].partition("what led to the failure:")[2])
-            writes = [set(re.findall(r"Append\(.*?\)", text)) for text in (run["message"], " ".join(story))]
-            self.assertEqual(len(writes[0]), 1, run["report"])
-            self.assertEqual(*writes, run["report"])
-            self.assertIn("is done: Get", story[-1])
+            story = run["report"].partition("what happened:")[2]
+            written = set(re.findall(r'Append\(".*?", (".*?")\)', run["message"]))
+            self.assertEqual(len(written), 1, run["report"])
+            self.assertEqual(written, set(re.findall(r'kind=kAppend key=\S+ value=(\S+)', story)), run["report"])
+            self.assertIn("gets Get from client", max(re.findall(r"(?m)^ +\d+\.\d{3}s .*", story)))
 
     def test_a_wrong_read_shows_the_restarts_before_it_and_no_later_ones(self):
         program = self.witness_of("kvraft", "K07_duplicates")[0]
         [run] = runs_of(program, ["Kv3B.SnapshotUnreliableRecoverConcurrentPartition"])
-        read = float(re.findall(r"([\d.]+)s client \d+ is done: Get", run["report"])[-1])
+        read = float(re.findall(r"([\d.]+)s n\d+ gets Get from client", run["report"])[-1])
         restarts = re.findall(r"restarted at ([\d.]+) s", run["report"])
         self.assertTrue(restarts, run["report"])
         self.assertLess(max(map(float, restarts)), read, run["report"])

@@ -167,10 +167,10 @@ class Probes(ProbeCase):
             self.assertRegex(report, cause)
             self.assertNotRegex(report, r"course|clerk|runner\.cc:\d+: Failure")
 
-    def test_the_story_has_the_last_messages_and_the_last_changes_of_the_answering_server(self) -> None:
-        story = self.probe("Fails.OldMessage", code=1).split("what led to the failure")[1]
-        self.assertRegex(story, r"n1 receives Probe.Set from n0: 42 .*n1 saves 42 .*n1 receives Probe.Set from n0: 41 "
-                                r".*n1 saves 41 .*n1 receives Probe.Get from n0: 139 .*n1 answers client 0 with 41")
+    def test_the_story_has_the_last_changes_of_the_answering_server(self) -> None:
+        story = self.probe("Fails.OldMessage", code=1).split("further events")[1]
+        self.assertRegex(story, r"n1 gets Set from n0: 42 saves: 42 .*n1 gets Set from n0: 41 saves: 41 "
+                                r"\S+ n1 gets Get from client 0: 0 replies: 41")
 
     def test_no_report_speaks_of_raft(self) -> None:
         self.assertNotRegex(self.probe("Fails.*:Limits.LongRun", code=1), r"\b(elect|leader|terms?\b|majorit)")

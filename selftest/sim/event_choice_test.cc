@@ -90,11 +90,34 @@ class EventChoice : public testing::Test {
     return times;
   }
 
+  // The times of the events that only the whole report and the picture have.
+  std::vector<Nanos> Background() {
+    std::vector<Nanos> times;
+    for (const ChosenEvent& chosen : ChooseEvents({listed_, writes_}, incident_, clues_)) {
+      if (chosen.rank == Rank::kBackground) times.push_back(chosen.event->moment.at);
+    }
+    return times;
+  }
+
+  // An event of this machine, about the call with this number. Its peer is the other one of n0 and n1.
+  Event& OfCall(NodeId node, Trigger::Kind kind, uint64_t call, std::string_view request = "") {
+    Event& event = Gets("Call");
+    event.node = node;
+    event.trigger = {
+        .kind = kind, .name = "Call", .peer = 1 - node, .message = call, .request = request};
+    return event;
+  }
+
+  static void Sends(Event& event, std::string_view request) {
+    event.actions.push_back(
+        {.at = event.moment.at, .name = "Call", .peer = 1 - event.node, .bytes = request});
+  }
+
   std::vector<std::string> QuotedPlaces() {
     std::vector<std::string> places;
     for (const StoryEvent& event : Story()) {
       for (const StoryRow& row : event.rows) {
-        if (row.is_quoted) places.push_back(row.place);
+        if (row.is_quoted) places.push_back(row.code.place);
       }
     }
     return places;
@@ -183,6 +206,57 @@ TEST_F(EventChoice, AnInsertedItemHasItsFinalValue) {
   Writes(put, {.path = "m[1]", .before = "0", .after = "5"}).site = {};
   clues_.findings = {Mark::Of(insertion)};
   EXPECT_EQ(Story().front().rows.at(0).text, "m[1] = 5");
+}
+
+TEST_F(EventChoice, ARowNamesTheLineThatHasWrittenItsValue) {
+  Event& named = Gets("Named");
+  Writes(named, {.path = "x", .before = "0", .after = "1"});
+  Writes(named, {.path = "y", .before = "0", .after = "1"});
+  Writes(named, {.path = "x", .before = "1", .after = "2"});
+  Replies(named);
+  const StoryRow row = Story().front().rows.at(0);
+  EXPECT_EQ(row.text, "x: 0 -> 2, y: 0 -> 1");
+  EXPECT_EQ(row.code.place, "a.cc:3");
+}
+
+TEST_F(EventChoice, ANamedReplyLeadsBackToItsHandlerAndToItsRequest) {
+  using enum Trigger::Kind;
+  Sends(OfCall(0, kTimer, 0), "wanted");
+  Sends(OfCall(0, kTimer, 0), "other");
+  OfCall(1, kRequest, 7, "wanted");
+  OfCall(1, kRequest, 8, "other");
+  Replies(OfCall(0, kReply, 7, "wanted"));
+  EXPECT_THAT(Times(), ElementsAre(5));
+  EXPECT_THAT(Background(), ElementsAre(3, 1));
+}
+
+TEST_F(EventChoice, AnAccusedOperationHasItsOwnLostReplies) {
+  using enum Trigger::Kind;
+  OfCall(1, kRequest, 1);
+  OfCall(0, kLostCall, 1);  // of an earlier operation
+  OfCall(0, kCallOfTest, 0);
+  OfCall(1, kRequest, 2);
+  OfCall(0, kLostCall, 2);
+  OfCall(0, kLostCall, 3);  // has reached no server
+  Sends(OfCall(0, kTimer, 0), "last try");
+  incident_.acts = {{.at = 7}};
+  EXPECT_THAT(Background(), IsEmpty());
+  incident_.is_about_operation = true;
+  EXPECT_THAT(Background(), ElementsAre(5, 4));
+}
+
+TEST_F(EventChoice, AWrongAnswerOfAnUnknownProtocolHasItsServersLastTwoChanges) {
+  const auto saves = [this](std::string_view state) {
+    Event& event = Gets("Set");
+    event.actions = {{.kind = Output::Kind::kPersist, .at = event.moment.at, .bytes = state}};
+  };
+  for (const std::string_view state : {"41", "42", "41", "41"}) saves(state);
+  Replies(Gets("Get"));
+  saves("43");
+  incident_.is_about_operation = true;
+  EXPECT_THAT(Background(), IsEmpty());
+  clues_.knows_protocol = false;
+  EXPECT_THAT(Background(), ElementsAre(2, 3));
 }
 
 TEST(SeenEvents, ALateReplyBelongsToItsRequestAndAnIdleTimerIsNoEvent) {

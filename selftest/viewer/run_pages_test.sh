@@ -74,7 +74,7 @@ server=$("$staff" mutants --build-only R14_old_term_committed_by_counting) || fa
 draw figure8 Raft2B.Figure8StepByStep 1 "$build/grading/raft_tests_loaded" --server "$server"
 ask figure8 "say('story', textAt(ui.cursor, '#detail')); say('states', textAt(ui.cursor, '#states'));
   say('columns', [1, 2].map(countColumnsOf)); say('lost', findLostEnds());
-  say('arrived', [...run.messages.values()].some((it) => it.count && it.to === 2 && run.story.has(it.arrived)))"
+  say('arrived', [...run.messages.values()].some((it) => it.count && it.to === 3 && run.story.has(it.arrived)))"
 said figure8 story '.*sends n[0-9] entry 2 of term 1, in term [2-9].*'
 said figure8 states 'inferred .*'
 said figure8 columns 1,1

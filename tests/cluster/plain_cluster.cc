@@ -8,7 +8,6 @@
 #include "absl/strings/str_format.h"
 #include "sim/check.h"
 #include "sim/report_to_test.h"
-#include "tests/cluster/shown.h"
 #include "viewer/facts.h"
 
 namespace tests {
@@ -31,6 +30,7 @@ PlainCluster::PlainCluster(sim::World& world, Options options)
   SwitchOn();
   for (int client = 0; client < clients(); ++client) {
     AddOwnClient(ClientNode(client));
+    world.evidence().SetName(ClientNode(client), absl::StrCat("client ", client));
     if (viewer::Recording* recording = world.recording()) {
       recording->AddClient(ClientNode(client), client);
       recording->Add("change", ClientNode(client), "power", 1, 0);
@@ -73,7 +73,6 @@ void PlainCluster::Boot(int server) {
 }
 
 void PlainCluster::HandleOutput(int server, sim::Output& output) {
-  if (output.kind == sim::Output::Kind::kPersist) RecordSave(server);
   if (output.kind != sim::Output::Kind::kEvent) return;
   if (output.method == sim::kShownEvent) {
     const auto [name, text] =
@@ -97,7 +96,6 @@ void PlainCluster::Show(int server, const std::string& name, const std::string& 
                        absl::StrCat(name, ": ", text));
   viewer::Recording* const recording = world().recording();
   if (recording == nullptr) return;
-  recording->SetNewState(NodeOf(server), shown::Name(absl::StrCat("shows ", name, ": ", text)));
   viewer::Facts facts(*recording, NodeOf(server));
   if (!is_role) return facts.Set(kStateRows, name, {.label = name, .text = text});
   if (std::ranges::count(roles_, text) == 0) roles_.push_back(text);
@@ -106,26 +104,7 @@ void PlainCluster::Show(int server, const std::string& name, const std::string& 
   recording->Changed(NodeOf(server), viewer::Change::kRole, "is now " + text);
 }
 
-void PlainCluster::RecordSave(int server) {
-  viewer::Recording* const recording = world().recording();
-  const std::string& state = world().disk(NodeOf(server)).state;
-  if (recording == nullptr || std::exchange(recorded_saves_[server], state) == state) return;
-  recording->SetNewState(NodeOf(server), "saves " + shown::Fields(state));
-}
-
-void PlainCluster::RecordContent(const labrpc::Call& call) {
-  using enum labrpc::Call::State;
-  viewer::Recording* const recording = world().recording();
-  if (recording == nullptr) return;
-  if (call.state == kHandling) recording->SetContent(shown::Fields(call.args));
-  // EventLoop acknowledges each one-way message in this way, and its sender never sees that.
-  const bool is_acknowledgement = call.reply == labgob::Encode(true);
-  if (call.state == kReplied && !is_acknowledgement)
-    recording->SetContent(shown::Fields(call.reply));
-}
-
 void PlainCluster::HandleMessage(const labrpc::Call& call) {
-  RecordContent(call);
   if (options_.watch) options_.watch(call);
 }
 

@@ -97,17 +97,13 @@ class PlainCluster final : public BasicCluster {
   std::vector<std::string> DescribeServers() const override;
   void Show(int server, const std::string& name, const std::string& text);
   void TellSlowDisk(int server);
-  // For the story of a failure.
-  void RecordSave(int server);
-  void RecordContent(const labrpc::Call& call);
 
   const Options options_;
   CallJournal journal_{world()};
   absl::Duration slowest_save_;
   std::map<std::string, std::function<void(int, const std::string&)>> on_report_;
   std::vector<std::map<std::string, std::string>> shown_{Index(size())};  // by server
-  std::map<int, std::string> recorded_saves_;  // the last one of each server
-  std::vector<std::string> roles_;             // the place of a role gives its colour
+  std::vector<std::string> roles_;  // the place of a role gives its colour
 };
 
 }  // namespace tests

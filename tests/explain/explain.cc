@@ -191,7 +191,7 @@ class Explainer {
     run.look_until = step->until;
     const sim::RunResult result = laboratory_.Run(run);
     // A new part of the test has a failure rate of its own, but its beginning causes nothing.
-    const auto starts_over = [](const sim::ToldEvent& it) {
+    const auto starts_over = [](const viewer::ToldLine& it) {
       return it.sentence.ends_with(kStartOverLine);
     };
     if (result.seen.empty() || std::ranges::any_of(result.seen, starts_over)) return;
@@ -210,11 +210,11 @@ class Explainer {
   sim::RunResult Record() {
     sim::RunOptions run = best_;
     run.verbose = run.record_run = true;
-    if (likely_.has_value()) run.also_tell = likely_->line;
+    run.story = {.events = inspection_.chosen, .also = likely_.has_value() ? likely_->line : -1};
     sim::RunResult result = sim::RunInChild(run, BodyOf(test_));
     told_ = result;
     if (!inspection_.evidence.sections.empty()) told_.evidence = inspection_.evidence;
-    for (const sim::ToldEvent& told : result.story) {
+    for (const viewer::ToldLine& told : result.story) {
       if (told.is_mark) broken_.insert(told.line);
     }
     // A symptom that comes much later has a story of its own.
@@ -222,7 +222,8 @@ class Explainer {
       return result;
     }
     shows_ = symptom_->message != failed_.message;
-    run.marks.assign(broken_.begin(), broken_.end());
+    run.story.events.insert(run.story.events.end(), result.chosen.begin(), result.chosen.end());
+    run.story.marks.assign(broken_.begin(), broken_.end());
     run.variation.only_symptoms = true;
     return sim::RunInChild(run, BodyOf(test_));
   }
@@ -233,20 +234,15 @@ class Explainer {
     std::cout << sim::Fitted(name + ": " + first_failed_.message) << "\n";
     if (IsShrunk()) TellWhatIsLeft();
     std::cout << "\n";
-    if (HasFocus()) {
-      std::cout << sim::WholeReportText(SectionsWithEvidence()) << "\n";
-      // Without conflicting events, a story only has the elections and faults of arbitrary groups.
-      if (failed_.verdict == sim::Verdict::kLiveness || failed_.verdict == sim::Verdict::kBudget)
-        result.story.clear();
-    }
+    if (HasFocus()) std::cout << sim::WholeReportText(SectionsWithEvidence()) << "\n";
     std::string marks;
-    for (const sim::ToldEvent& told : result.story) {
+    for (const viewer::ToldLine& told : result.story) {
       const char mark = likely_.has_value() && told.line == likely_->line ? '>'
                         : !told.is_mark                                   ? ' '
                         : broken_.contains(told.line)                     ? '!'
                                                                           : 'x';
       marks += mark;
-      TellEvent(mark, told.at, told.sentence);
+      TellEvent(mark, told.at_ns, told.sentence);
     }
     // Some failures have no event of their own, such as too long a silence.
     const char last = shows_ ? 'x' : '!';
@@ -336,7 +332,7 @@ class Explainer {
   bool shows_ = false;  // the story ends with the symptom
   std::map<sim::Nanos, double> points_;
   std::optional<Step> step_;
-  std::optional<sim::ToldEvent> likely_;
+  std::optional<viewer::ToldLine> likely_;
 };
 
 }  // namespace

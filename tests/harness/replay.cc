@@ -2,6 +2,7 @@
 
 #include "tests/harness/replay.h"
 
+#include <algorithm>
 #include <cmath>
 #include <fstream>
 #include <iostream>
@@ -304,13 +305,23 @@ void AddEvidenceOfVariables(const Request& request, sim::RunResult* result) {
   if (!has_failed || !sim::variables::CanBeInspected(*result)) return;
   const bool is_for_public = request.options.record_run && !sim::variables::HasQuery();
   if (is_for_public) return;
-  sim::VariableEvidence recorded =
-      sim::variables::InspectRepeat(request.options, BodyOf(*request.test), result->hash).evidence;
+  sim::RunOptions options = request.options;
+  if (result->rule.id == sim::run_rules::kNoRace.id) options.variation.stop_at = result->rule.id;
+  sim::variables::Inspection found =
+      sim::variables::InspectRepeat(options, BodyOf(*request.test), result->hash);
+  if (options.record_run && !found.chosen.empty()) {  // the picture gets the same events
+    options.story.events = found.chosen;
+    sim::RunResult again = sim::ChildRun::Start(options, BodyOf(*request.test)).Collect();
+    if (again.hash == result->hash) result->recording = std::move(again.recording);
+  }
+  sim::VariableEvidence& recorded = found.evidence;
   // If the recorder has given up, the judge's own story stays.
   if (recorded.events.empty()) {
     recorded.events = result->evidence.events;
-    for (const sim::ReportSection& section : result->evidence.sections)
-      recorded.sections.push_back(section);
+    for (const sim::ReportSection& section : result->evidence.sections) {
+      if (std::ranges::count(recorded.sections, section.kind, &sim::ReportSection::kind) == 0)
+        recorded.sections.push_back(section);
+    }
   }
   result->evidence = std::move(recorded);
 }

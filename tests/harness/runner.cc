@@ -222,8 +222,6 @@ namespace {
 // should show before the first failure, because such a failure cannot be replayed.
 constexpr uint64_t kSeedsToASecondLook = 10;
 
-constexpr uint64_t kMostRecorded = 200'000;  // events
-
 // A timeout of the real clock or a fault of the framework may not happen again.
 bool MayBeAccident(const sim::RunResult& result) {
   return result.by_real_clock || result.verdict == sim::Verdict::kHang ||
@@ -293,10 +291,6 @@ ConfirmedRun Confirm(const LabTest& test, const sim::RunOptions& options,
   sim::RunOptions verbose = options;
   verbose.verbose = true;
   verbose.finds_races = true;
-  // The last events of a run say little about operations long before.
-  verbose.record_run =
-      (first.verdict == sim::Verdict::kLinearizability || first.is_about_operation) &&
-      first.events < kMostRecorded;
   sim::RunResult second = sim::RunInChild(passed ? options : verbose, BodyOf(test));
   const bool same = second.verdict == first.verdict && second.hash == first.hash;
   if (passed && (same || MayBeAccident(second))) return {first, ""};

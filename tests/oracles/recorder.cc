@@ -199,8 +199,7 @@ void Recorder::Holds(NodeId node, int64_t before, const std::vector<SeenEntry>& 
     const auto last = static_cast<int64_t>(log.entries.size());
     if (dropped > 0)
       absl::StrAppend(&sentence, ", where it had shown ", dropped == 1 ? "another" : "others");
-    recording()->Took(node, static_cast<int64_t>(index) + 1, last, log.entries.back().term,
-                      sentence);
+    recording()->Changed(node, Change::kTook, sentence, last, log.entries.back().term);
   }
   if (log.saved_at > since) log.saved = log.entries;
 }

@@ -22,6 +22,7 @@
 #include "absl/strings/str_split.h"
 #include "labgob/labgob.h"
 #include "report/viewer/page.h"
+#include "report/viewer/recording.h"
 #include "report/viewer/story.h"
 #include "serve/events.h"
 #include "serve/live_drawer.h"
@@ -115,7 +116,7 @@ class Page {
     drawer.Begin();
     for (const Event& event : events_) drawer.Add(event);
     viewer::Recording& recording = drawer.recording();
-    viewer::AddStory(viewer::FindStory(recording, {}), {}, &recording);
+    viewer::AddStory({}, &recording);
     const viewer::About about = {
         .test = "a cluster of your servers", .verdict = "live", .is_live = true};
     const std::string rows = recording.Take();

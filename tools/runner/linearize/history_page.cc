@@ -84,7 +84,7 @@ std::string DrawHistory(const viewer::About& about, const std::vector<DrawnOpera
     recording.AddLine(events.rbegin()->first.first, -1, "FAIL", report.explanation);
     recording.Accuse(report.culprit ? static_cast<int64_t>(*report.culprit) : -1, report.witness);
   }
-  viewer::AddStory(viewer::FindStory(recording, {}), {}, &recording);
+  viewer::AddStory({}, &recording);
   return viewer::MakePage(about, recording.Take());
 }
 
