@@ -54,7 +54,7 @@ class Player {
 
  private:
   // A world's options are constant, and the harness has chosen them without knowing the header. Nothing
-  // has run yet, so only the trace has a state: where its lines go.
+  // has run yet, so the only state is where the lines and the rows of the picture go.
   void RemakeWorld() {
     sim::World::Options options = world_.options();
     options.limit = absl::ToInt64Nanoseconds(kLongerThanAnyRun);
@@ -65,9 +65,11 @@ class Player {
     }
     if (script_.takeover.has_value()) options.variation.deviations = script_.takeover->deviations;
     sim::Trace trace = std::move(world_.trace());
+    viewer::Recording* const recording = world_.recording();
     std::destroy_at(&world_);
     std::construct_at(&world_, options);
     world_.trace() = std::move(trace);
+    world_.SetRecording(recording);
   }
 
   const LabTest& TestOf(const Takeover& takeover) {
