@@ -2,7 +2,7 @@
 
 /* global run, ui, $, Machine, unpack, readRun, useRun, takeTexts, measure, makeRoom, clampView, goTo */
 /* global Script, script, takeScript, stage, notify, showProblem, dress, flightsAt, slowRun, showInspector */
-/* global remember, recall, showLibrary */
+/* global remember, recall, showLibrary, showSteps */
 /* exported setup, game, resume, addStep, takeOver, switchBranch, inTurn, saveBranch, awaitsVariables */
 
 // All changes of `game` go through inTurn(), so none can come between an await and the next line.
@@ -110,7 +110,9 @@ async function loadVariables(shown) {
     const { recording, report, story } = await fetchRun(game.branch.text, true);
     // They are listed by the lines of their run. After a save in the editor, that may be another run.
     if (shown === run && recording.lines.length === shown.lines.length) {
-      Object.assign(shown, { variables: recording.variables, terminalStory: story });
+      Object.assign(shown, { variables: recording.variables, terminalStory: story, told: recording.told });
+      ui.list = recording.told.map((it) => it.line);  // the variables add events to the story
+      if (!script.isScenario) showSteps();
       game.report = report;
     }
   } catch (error) {

@@ -163,7 +163,8 @@ function newsHtml() {
 // The terminal's text has paragraphs, which it wraps, and indented rows. A bar begins a quoted line of the code.
 function terminalStoryHtml(text) {
   const unwrapped = text.replace(/(?<=^\S.*)\n(?=\S)/gm, " "), caption = endingCaption().headline;
-  const rest = unwrapped.startsWith(caption) ? unwrapped.slice(caption.length).replace(/^ (?! )/, "") : unwrapped;
+  const afterCaption = unwrapped.slice(caption.length).replace(/^\.?( (?! ))?/, "");
+  const rest = unwrapped.startsWith(caption) ? afterCaption : unwrapped;
   const lines = rest.split("\n").filter((line) => line.trim());
   return lines.map((line) => {
     const quote = /^\s+\| (.*)/.exec(line);
