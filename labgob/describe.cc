@@ -147,6 +147,8 @@ bool Printer::SkipElements(const Schema::Node& node, size_t count, int depth) {
 bool Printer::Struct(const Schema::Node& node, size_t budget, int depth) {
   if (style_ == Style::kWithTypes) out_.append(node.name);
   out_ += "{";
+  const size_t first_field = out_.size();
+  Reader start = in_;
   if (node.fields.empty() && !in_.Prefix({"\0", 1})) return in_.Fail("a struct is broken");
   std::string_view separator = "";
   for (const Schema::Field& field : node.fields) {
@@ -154,6 +156,9 @@ bool Printer::Struct(const Schema::Node& node, size_t budget, int depth) {
     if (!Value(field.type, budget, depth + 1)) return false;
     separator = ", ";
   }
+  // Zero, false and each empty value are encoded as zeros.
+  const size_t length = start.remaining() - in_.remaining();
+  if (style_ == Style::kBrief && start.Prefix(std::string(length, '\0'))) out_.resize(first_field);
   out_ += "}";
   return true;
 }

@@ -73,7 +73,8 @@ class EventTeller {
   void AddOwnRequest() {
     const bool is_about_reply =
         chosen_.is_named && std::ranges::none_of(chosen_.marks, &Mark::action);
-    if ((is_main_ || is_about_reply) && !event_.trigger.request.empty())
+    shows_own_request_ = (is_main_ || is_about_reply) && !event_.trigger.request.empty();
+    if (shows_own_request_)
       AddRows(RowsOfFields("its request was", event_.trigger.request), {}, &told_.rows);
   }
 
@@ -209,8 +210,10 @@ class EventTeller {
     words.push_back(ActionWords(*action));
     // The failure does not depend on the fields of a request that merely follows.
     const bool is_mere_request = mark == nullptr && action->kind == Output::Kind::kSend;
+    const bool is_retry = shows_own_request_ && action->bytes == event_.trigger.request;
+    if (is_retry) words.back() += ", with the same fields";
     const Texts rows =
-        RowsOfFields(absl::StrJoin(words, "; "), is_mere_request ? "" : action->bytes);
+        RowsOfFields(absl::StrJoin(words, "; "), is_mere_request || is_retry ? "" : action->bytes);
     // The action's place is needed unless a write has named its handler, or some code of a sender.
     const SourceLine* const handler =
         action->kind == Output::Kind::kReply && is_main_ ? action->site.line : nullptr;
@@ -228,6 +231,7 @@ class EventTeller {
   const ChosenEvent& chosen_;
   const Event& event_;
   const bool is_main_;
+  bool shows_own_request_ = false;
   StoryEvent told_;
 };
 

@@ -92,11 +92,12 @@ void AddRow(const StoryRow& row, std::string quote, StoryLines* lines) {
     return std::ranges::find_if(texts,
                                 [&](auto& it) { return it.size() + 2 + right.size() <= width; });
   };
-  if (!code.empty() && room_for(code) == texts.end()) texts.emplace_back();
-  // A helper may be correct, so a quoted row names its caller if that costs no further line.
+  const bool has_own_line = !code.empty() && room_for(code) == texts.end();
+  if (has_own_line) texts.emplace_back();
+  // A helper may be correct. So its caller follows a quote, or fills a line that the place has to itself.
   const std::string with_caller = absl::StrCat(code, " in ", TextOfCode(row.caller));
-  const bool names_caller =
-      row.is_quoted && !row.caller.place.empty() && room_for(with_caller) != texts.end();
+  const bool wants_caller = !row.caller.place.empty() && (row.is_quoted || has_own_line);
+  const bool names_caller = wants_caller && room_for(with_caller) != texts.end();
   const std::string& right = names_caller ? with_caller : code;
   if (!right.empty()) {
     std::string& left = room_for(right) != texts.end() ? *room_for(right) : texts.back();

@@ -122,6 +122,11 @@ TEST(Describe, FieldsHaveABriefFormAndListTheirValues) {
   EXPECT_THAT(fields[1].strings, ElementsAre("a\nName{"));
   EXPECT_EQ(labgob::DescribeFields(Encode(std::string(40, 'x')), 600).at(0).brief,
             R"("xxxxxxxxxxx..." (40 bytes))");
+  const auto brief_of = [](const LogEntry& entry) {
+    return labgob::DescribeFields(Encode(LogEntry{1, Encode(entry)}), 600).at(1).brief;
+  };
+  EXPECT_EQ(brief_of({0, ""}), "{}");
+  EXPECT_EQ(brief_of({0, "a"}), R"({term: 0, command: "a"})");
 }
 
 struct Stamped {

@@ -136,6 +136,13 @@ void BasicCluster::Fail(Verdict verdict, std::string message) {
   Fail(std::move(failure));
 }
 
+void BasicCluster::Accuse(sim::NodeId node, const sim::Rule& rule, std::string message,
+                          sim::Explanation explanation) {
+  sim::Failure failure = sim::FailureOf(rule, std::move(message), std::move(explanation));
+  failure.diagnosis.servers = {node};
+  Fail(std::move(failure));
+}
+
 void BasicCluster::FailUnlessExcused(const sim::Rule& rule, std::string message,
                                      sim::Explanation explanation) {
   const sim::FailureContext context(Context());

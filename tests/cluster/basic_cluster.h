@@ -133,6 +133,9 @@ class BasicCluster {
   [[noreturn]] void Fail(const sim::Rule& rule, std::string message,
                          sim::Explanation explanation = {});
   [[noreturn]] void Fail(sim::Verdict verdict, std::string message);
+  // For a message about one machine, whose events the story then tells.
+  [[noreturn]] void Accuse(sim::NodeId node, const sim::Rule& rule, std::string message,
+                           sim::Explanation explanation = {});
   // For a check that many tests share (sim/world/excuses.h).
   void FailUnlessExcused(const sim::Rule& rule, std::string message,
                          sim::Explanation explanation = {});

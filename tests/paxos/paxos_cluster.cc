@@ -68,10 +68,10 @@ void PaxosCluster::HandleEvent(int server, const std::string& event, const std::
   if (event != "decide") return;
   const auto decision = labgob::Decode<paxos::Decision>(bytes);
   if (!decision.ok()) {
-    servers_.Fail(sim::run_rules::kGivenReports,
-                  absl::StrFormat("n%d's report of a decision cannot be decoded (%s)", server,
-                                  decision.status().message()),
-                  {.advice = "Only the given paxos/program.cc may send reports to the tests."});
+    servers_.Accuse(server, sim::run_rules::kGivenReports,
+                    absl::StrFormat("n%d's report of a decision cannot be decoded (%s)", server,
+                                    decision.status().message()),
+                    {.advice = "Only the given paxos/program.cc may send reports to the tests."});
   }
   const int64_t slot = decision->slot;
   const std::string& value = decision->value;
@@ -217,10 +217,10 @@ void PaxosCluster::AwaitFirstDecision(int64_t slot) {
 void PaxosCluster::CheckOpen(int64_t slot, std::string_view why) {
   for (int server = 0; server < size(); ++server) {
     if (!HasDecided(server, slot)) continue;
-    servers_.Fail(paxos_rules::kChosenByMajority,
-                  absl::StrFormat("n%d's service heard that %s is chosen for slot %d", server,
-                                  ShownValue(*DecisionOf(server, slot)), slot),
-                  {.advice = absl::StrFormat("Expected no decision, because %s.", why)});
+    servers_.Accuse(server, paxos_rules::kChosenByMajority,
+                    absl::StrFormat("n%d's service heard that %s is chosen for slot %d", server,
+                                    ShownValue(*DecisionOf(server, slot)), slot),
+                    {.advice = absl::StrFormat("Expected no decision, because %s.", why)});
   }
 }
 
@@ -228,10 +228,11 @@ void PaxosCluster::CheckDecision(int server, int64_t slot, const std::string& va
                                  std::string_view why) {
   const std::string& decided = *DecisionOf(server, slot);
   if (decided == value) return;
-  servers_.Fail(paxos_rules::kOneValue,
-                absl::StrFormat("n%d's service heard that %s is chosen for slot %d", server,
-                                ShownValue(decided), slot),
-                {.advice = absl::StrFormat("It must be %s, because %s.", ShownValue(value), why)});
+  servers_.Accuse(
+      server, paxos_rules::kOneValue,
+      absl::StrFormat("n%d's service heard that %s is chosen for slot %d", server,
+                      ShownValue(decided), slot),
+      {.advice = absl::StrFormat("It must be %s, because %s.", ShownValue(value), why)});
 }
 
 }  // namespace tests

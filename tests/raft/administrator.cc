@@ -220,8 +220,8 @@ void Administrator::AddDeadLearner(int server) {
 void Administrator::CheckStaysLearner(int server, const std::function<bool()>& ask) {
   for (int tries = 0; tries < 20; ++tries) {
     if (ask()) {
-      cluster_.Fail(
-          raft_rules::kLearnerFirst, absl::StrFormat("n%d is down", server),
+      cluster_.Accuse(
+          server, raft_rules::kLearnerFirst, absl::StrFormat("n%d is down", server),
           {.advice = absl::StrFormat("It lacks committed entries, or has not replied in the last "
                                      "%s. But a leader began to promote it to voter.",
                                      raft_rules::kLearnerFirst.Shown()),
@@ -260,10 +260,11 @@ void SweepChangeTwice(Cluster& cluster, const std::function<void()>& prepare,
     // A stalled call may go on after a whole joint phase has ended, and may then begin another one
     // with the same voters. The oracles judge such changes, which have an entry between them.
     if (*begun.rbegin() > *begun.begin() + 1) return;
-    cluster.Fail(raft_rules::kOneChange,
-                 absl::StrFormat("n%d was asked twice at the same moment for a membership change, "
-                                 "and accepted both, at indices %d and %d",
-                                 leader, *begun.begin(), *begun.rbegin()));
+    cluster.Accuse(
+        leader, raft_rules::kOneChange,
+        absl::StrFormat("n%d was asked twice at the same moment for a membership change, "
+                        "and accepted both, at indices %d and %d",
+                        leader, *begun.begin(), *begun.rbegin()));
   };
   const auto agree = [&] {
     cluster.AwaitAgreement(cluster.NewCommand(), {.expected = 3, .retry = true});

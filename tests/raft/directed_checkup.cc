@@ -40,8 +40,8 @@ void CheckNewLeaderRepairs(Cluster& cluster) {
   const absl::Time end = sim::Now() + raft_rules::kAgreement.time();
   while (!cluster.HasApplied(behind, index) && sim::Now() < end) SleepMillis(20);
   if (cluster.HasApplied(behind, index)) return cluster.HealAll();
-  cluster.Fail(
-      raft_rules::kAgreement,
+  cluster.Accuse(
+      behind, raft_rules::kAgreement,
       absl::StrFormat("n%d has not applied the committed command at index %d, %s after a new "
                       "leader was elected",
                       behind, index, raft_rules::kAgreement.Shown()),
@@ -57,10 +57,10 @@ void CheckLeaderStays(Cluster& cluster) {
   SleepMillis(5000);
   const auto state = cluster.GetState(leader);
   if (state->is_leader && state->term == term) return;
-  cluster.Fail(raft_rules::kLeaderStays,
-               absl::StrFormat("n%d was the leader of term %d. 5 s later it no longer is, though "
-                               "nothing failed (section 5.6)",
-                               leader, term));
+  cluster.Accuse(leader, raft_rules::kLeaderStays,
+                 absl::StrFormat("n%d was the leader of term %d. 5 s later it no longer is, though "
+                                 "nothing failed (section 5.6)",
+                                 leader, term));
 }
 
 }  // namespace

@@ -137,11 +137,12 @@ void Director::CheckOverwritten(const Overwritten& overwritten, std::string_view
       absl::StrFormat("Now it asks for votes with a log that ends at index %d of term %d instead "
                       "of index %d of term %d.",
                       request.last_log_index, request.last_log_term, entry.index, entry.term));
-  cluster_.Fail(raft_rules::kConflict,
-                absl::StrFormat("n%d's log ended at index %d when it acknowledged entry %d of term "
-                                "%d from n%d, which conflicts with its own",
-                                follower, end, entry.index, entry.term, leader),
-                std::move(explanation));
+  cluster_.Accuse(
+      follower, raft_rules::kConflict,
+      absl::StrFormat("n%d's log ended at index %d when it acknowledged entry %d of term "
+                      "%d from n%d, which conflicts with its own",
+                      follower, end, entry.index, entry.term, leader),
+      std::move(explanation));
 }
 
 }  // namespace tests

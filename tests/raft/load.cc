@@ -91,8 +91,8 @@ class LoadedLeader {
     while (cluster_.last_committed() < last_index_ && sim::Now() < end) SleepMillis(10);
     if (cluster_.last_committed() >= last_index_) return;
     if (cluster_.CheckTerms() != term_) FailForLostTerm();
-    cluster_.Fail(
-        raft_rules::kAgreement,
+    cluster_.Accuse(
+        leader_, raft_rules::kAgreement,
         absl::StrFormat("n%d received %s up to index %d. %s later, a majority has acknowledged "
                         "index %d, and no server has applied more than %d",
                         leader_, load_.InWords(), last_index_, raft_rules::kAgreement.Shown(),
@@ -113,8 +113,8 @@ class LoadedLeader {
   [[noreturn]] void FailForStart(const raft::StartReply& reply) {
     const auto state = cluster_.GetState(leader_);
     if (!state.has_value() || !state->is_leader || state->term != term_) FailForLostTerm();
-    cluster_.Fail(
-        raft_rules::kStartAppends,
+    cluster_.Accuse(
+        leader_, raft_rules::kStartAppends,
         absl::StrFormat("n%d received %s and still claims to lead term %d, but its Start() %s",
                         leader_, load_.InWords(), term_,
                         reply.is_leader ? absl::StrFormat("returned term %d", reply.term)

@@ -166,8 +166,8 @@ LAB_TEST(Raft2A, OverruledLeader, 4, "A leader learns of a newer term") {
         if (call.from != leader || !IsRequest(call, kAppendEntries)) continue;
         const int64_t sent = ReadAppendRequest(call).term;
         if (sent <= term) continue;
-        cluster.Fail(
-            raft_rules::kLeadOwnTerm,
+        cluster.Accuse(
+            leader, raft_rules::kLeadOwnTerm,
             absl::StrFormat(
                 "n%d was elected in term %d, learned of a newer term from n%d, and then sent n%d "
                 "an AppendEntries in term %d, though it was not elected in that term",

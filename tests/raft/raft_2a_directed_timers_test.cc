@@ -30,8 +30,8 @@ void CheckLateRivalDeposesNobody(Cluster& cluster, const Director& director, int
   cluster.network().Repeat(*request);
   SleepMillis(20);
   if (cluster.GetState(leader).value_or(*before).is_leader) return;
-  cluster.Fail(
-      raft_rules::kLeaderStays,
+  cluster.Accuse(
+      leader, raft_rules::kLeaderStays,
       absl::StrFormat(
           "n%d led term %d, and stepped down after a late RequestVote from n%d for the same term",
           leader, before->term, rival),
@@ -134,8 +134,8 @@ void CheckStandsDespite(Cluster& cluster, Director& director, const Call& reques
                         const char* citation = "") {
   sim::Enforce(refusal);  // a granted vote resets the timer, so the vote is the mistake
   if (director.StandsDespite(request)) return;
-  cluster.Fail(
-      raft_rules::kTimerRuns,
+  cluster.Accuse(
+      request.to, raft_rules::kTimerRuns,
       absl::StrFormat("n%d has not heard from a leader for %s, but did not start an election",
                       request.to, raft_rules::kTimerRuns.Shown()),
       {.advice = absl::StrFormat("It only rejected vote requests from n%d for term %d, %s.",
@@ -196,8 +196,8 @@ LAB_TEST(Raft2A, GrantedVoteResetsTimer, 1, "A granted vote resets the timer") {
       const size_t from = director.sent().size();
       sim::SleepFor(kGap);
       if (!director.StandsAfter(from, voter, term) || ++elections <= kMostElections) continue;
-      cluster.Fail(
-          raft_rules::kVoteResetsTimer,
+      cluster.Accuse(
+          voter, raft_rules::kVoteResetsTimer,
           absl::StrFormat(
               "n%d voted for n%d in term %d, and started its own election at most %d ms later",
               voter, request.from, term, absl::ToInt64Milliseconds(kGap)),

@@ -74,12 +74,12 @@ bool SecondCandidateIsRefused(Cluster& cluster, Director& director) {
     return director.TryAgain("two isolated servers became candidates in the same term");
   const VoteReply reply = ReadVoteReply(director.DeliverAndAwaitReply(request));
   if (reply.vote_granted) {
-    cluster.Fail(raft_rules::kOneVote,
-                 absl::StrFormat("n%d granted its vote in term %d to n%d, then received a "
-                                 "heartbeat from that leader, and also voted for n%d",
-                                 voter, term, winner, request.from),
-                 {.citation = "A heartbeat in the current term must not clear votedFor. One vote "
-                              "per term (section 5.2)."});
+    cluster.Accuse(voter, raft_rules::kOneVote,
+                   absl::StrFormat("n%d granted its vote in term %d to n%d, then received a "
+                                   "heartbeat from that leader, and also voted for n%d",
+                                   voter, term, winner, request.from),
+                   {.citation = "A heartbeat in the current term must not clear votedFor. One vote "
+                                "per term (section 5.2)."});
   }
   // A voter may refuse every candidate while it hears its leader (section 6). So the request comes
   // again and again, until the voter misses its leader. The oracles check the replies.
@@ -188,8 +188,8 @@ LAB_TEST(Raft2A, LateVote, 4, "A late vote does not count in a newer term") {
     for (int look = 0; look < 5; ++look) {
       const auto state = cluster.GetState(candidate);
       if (state.has_value() && state->is_leader) {
-        cluster.Fail(
-            raft_rules::kMajorityVote,
+        cluster.Accuse(
+            candidate, raft_rules::kMajorityVote,
             absl::StrFormat("n%d leads term %d with only its own vote: n%d voted for it in term "
                             "%d, and that reply arrived after the next election had begun",
                             candidate, state->term, voter, granted),

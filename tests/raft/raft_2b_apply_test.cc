@@ -92,8 +92,8 @@ LAB_TEST(Raft2B, AppliesSoon, 3, "Committed entries are applied at once") {
     for (int server = 0; server < cluster.size(); ++server) {
       const Nanos mean = delays.MeanOf(server);
       if (absl::Nanoseconds(mean) <= kLongest) continue;
-      cluster.Fail(
-          raft_rules::kApplySoon,
+      cluster.Accuse(
+          server, raft_rules::kApplySoon,
           absl::StrFormat("n%d applied entries %.0f ms after it knew that they were committed, on "
                           "average over %d",
                           server, static_cast<double>(mean) / 1e6, kCommands),

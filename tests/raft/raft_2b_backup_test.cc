@@ -64,8 +64,8 @@ class Backup {
         absl::Seconds(10), "a new leader sent a follower the entries that it lacked");
     const int refusals = CountRefusals(from, *last);
     if (refusals <= kMostRefusals) return has_caught_up;
-    cluster_.Fail(
-        raft_rules::kFastBackup,
+    cluster_.Accuse(
+        follower, raft_rules::kFastBackup,
         absl::StrFormat(
             "n%d rejected n%d's requests %d times, each time with an earlier prevLogIndex",
             follower, leader, refusals),

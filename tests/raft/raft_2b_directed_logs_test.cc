@@ -39,8 +39,8 @@ bool RefusesWhatItLacks(Cluster& cluster, const Director& director, int leader, 
                        });
     if (!lacks || !IsReply(call)) continue;
     if (!ReadAppendReply(call).success) return true;
-    cluster.Fail(
-        raft_rules::kPreviousEntry,
+    cluster.Accuse(
+        follower, raft_rules::kPreviousEntry,
         absl::StrFormat("n%d accepted an AppendEntries from n%d with prevLogIndex %d and %d "
                         "entries, but its log ends before index %d",
                         follower, leader, previous, request.entries.size(), first),
@@ -109,14 +109,15 @@ bool CopiesRemoveNothing(Cluster& cluster, Director& director) {
   }
   const VoteRequest end = director.AwaitLogEnd(follower);
   if (end.last_log_index >= last->index) return true;
-  cluster.Fail(raft_rules::kKeepEntries,
-               absl::StrFormat("n%d acknowledged entries through index %d to n%d", follower,
-                               last->index, leader),
-               {.advice = absl::StrFormat("Then copies of that leader's requests arrived, and now "
-                                          "it asks for votes with a log that ends at index %d.",
-                                          end.last_log_index),
-                .citation = "Delete only where an entry at the same index has a different term "
-                            "(Figure 2, AppendEntries, rule 3)."});
+  cluster.Accuse(
+      follower, raft_rules::kKeepEntries,
+      absl::StrFormat("n%d acknowledged entries through index %d to n%d", follower, last->index,
+                      leader),
+      {.advice = absl::StrFormat("Then copies of that leader's requests arrived, and now "
+                                 "it asks for votes with a log that ends at index %d.",
+                                 end.last_log_index),
+       .citation = "Delete only where an entry at the same index has a different term "
+                   "(Figure 2, AppendEntries, rule 3)."});
 }
 
 LAB_TEST(Raft2B, OldAppendEntries, 3, "A late AppendEntries removes nothing") {
@@ -157,8 +158,8 @@ LAB_TEST(Raft2B, OldAppendEntries, 3, "A late AppendEntries removes nothing") {
     director.DeliverAndAwaitReply(late);
     const VoteRequest request = director.AwaitLogEnd(follower);
     if (request.last_log_index < last->index) {
-      cluster.Fail(
-          raft_rules::kKeepEntries,
+      cluster.Accuse(
+          follower, raft_rules::kKeepEntries,
           absl::StrFormat("n%d acknowledged entries through index %d to n%d, which committed them",
                           follower, last->index, leader),
           {.advice = absl::StrFormat(
@@ -244,13 +245,14 @@ LAB_TEST(Raft2B, ConflictKeepsEarlierEntries, 2, "A conflict removes no earlier 
     director.Depose(leader, director.has_pre_votes() ? follower : other);
     director.Elect(leader, {other, follower}, no_repairs);
     if (director.AwaitLogEnd(follower).last_log_index >= shared->index) return true;
-    cluster.Fail(raft_rules::kKeepEntries,
-                 absl::StrFormat("n%d asks for votes with a log that ends before entry %d of term "
-                                 "%d, which its leader n%d also has",
-                                 follower, shared->index, shared->term, leader),
-                 {.advice = "Only later entries of that term were in conflict.",
-                  .citation = "Delete nothing before the conflicting entry: it may be committed "
-                              "(Figure 2, AppendEntries, rule 3)."});
+    cluster.Accuse(
+        follower, raft_rules::kKeepEntries,
+        absl::StrFormat("n%d asks for votes with a log that ends before entry %d of term "
+                        "%d, which its leader n%d also has",
+                        follower, shared->index, shared->term, leader),
+        {.advice = "Only later entries of that term were in conflict.",
+         .citation = "Delete nothing before the conflicting entry: it may be committed "
+                     "(Figure 2, AppendEntries, rule 3)."});
   });
 }
 
@@ -286,8 +288,8 @@ LAB_TEST(Raft2B, CommitOnlyWhatIsChecked, 2, "A follower commits only verified e
     director.Follow(leader, {other, follower}, no_entries);
     SleepMillis(1000);
     if (cluster.CountApplied(last->index) > 2) {
-      cluster.Fail(
-          raft_rules::kFollowerCommit,
+      cluster.Accuse(
+          follower, raft_rules::kFollowerCommit,
           absl::StrFormat(
               "n%d applied index %d, though no AppendEntries with one of the leader's entries has "
               "reached it. commitIndex becomes the smaller of leaderCommit and the last entry that "
@@ -311,8 +313,8 @@ bool CopiesKeepFollower(Cluster& cluster, Director& director, const Call request
   if (cluster.GetState(request.to)->term != term)
     return director.TryAgain("the follower was in its leader's term");
   if (!director.StandsDespite(request)) return true;
-  cluster.Fail(
-      raft_rules::kTimerReset,
+  cluster.Accuse(
+      request.to, raft_rules::kTimerReset,
       absl::StrFormat("n%d received a copy of an AppendEntries from n%d, the leader of term %d, "
                       "every 30 ms, but started an election",
                       request.to, request.from, term),

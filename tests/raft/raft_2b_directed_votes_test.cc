@@ -28,8 +28,8 @@ bool ElectsWorseLog(const Director::Ballot& ballot, const Director::Taken& entry
 void CheckRefused(Cluster& cluster, const Director::Ballot& ballot, int voter, int candidate,
                   const Director::Taken& entry, std::string_view why) {
   if (!ElectsWorseLog(ballot, entry)) return;
-  cluster.Fail(
-      raft_rules::kUpToDate,
+  cluster.Accuse(
+      voter, raft_rules::kUpToDate,
       absl::StrFormat("n%d acknowledged the committed entry %d of term %d", voter, entry.index,
                       entry.term),
       {.advice = absl::StrFormat("Then it granted its vote in term %d to n%d, but the candidate's "
@@ -109,8 +109,8 @@ bool FormerLeaderRefuses(Cluster& cluster, Director& director) {
     return director.TryAgain("a leader without a majority stepped down");
   const Director::Ballot ballot = director.AwaitBallot(candidate, leader);
   if (!ElectsWorseLog(ballot, *entry)) return true;
-  cluster.Fail(
-      raft_rules::kUpToDate,
+  cluster.Accuse(
+      leader, raft_rules::kUpToDate,
       absl::StrFormat("n%d appended entry %d of term %d", leader, entry->index, entry->term),
       {.advice = absl::StrFormat(
            "Then it granted its vote to n%d, but the candidate's log ends at index %d of term %d.",
@@ -162,8 +162,8 @@ LAB_TEST(Raft2B, AcknowledgedEntryOutlastsTerm, 2, "A newer term removes no entr
     director.AwaitBallot(other, keeper);  // it brings a newer term; the answer does not matter
     const VoteRequest request = director.AwaitLogEnd(keeper);
     if (request.last_log_index < entry.index) {
-      cluster.Fail(
-          raft_rules::kKeepEntries,
+      cluster.Accuse(
+          keeper, raft_rules::kKeepEntries,
           absl::StrFormat("n%d acknowledged entry %d of term %d to n%d, which committed it", keeper,
                           entry.index, entry.term, leader),
           {.advice = absl::StrFormat("Then it learned of a newer term, and now it asks for votes "
@@ -215,8 +215,8 @@ LAB_TEST(Raft2B, RefusedNewTerms, 2, "A newer term alone does not reset the time
       director.Deliver(request);
       if (director.TryAwait(stands, raft_rules::kNewTermTimer.time() / kRequests)) return true;
     }
-    cluster.Fail(
-        raft_rules::kNewTermTimer,
+    cluster.Accuse(
+        follower, raft_rules::kNewTermTimer,
         absl::StrFormat("n%d has not heard from a leader for %s, but did not start an election",
                         follower, raft_rules::kNewTermTimer.Shown()),
         {.advice = absl::StrFormat(

@@ -39,8 +39,8 @@ Director::Taken AppendAt(Cluster& cluster, Director& director, int leader) {
   const std::optional<Director::Taken> entry = director.Give(leader);
   if (entry.has_value()) return *entry;
   if (!cluster.Leads(leader)) {
-    cluster.Fail(
-        raft_rules::kLeaderStays,
+    cluster.Accuse(
+        leader, raft_rules::kLeaderStays,
         absl::StrFormat("n%d is no longer the leader, though it can reach a majority", leader));
   }
   FailStep(cluster, raft_rules::kStartAppends,

@@ -30,8 +30,8 @@ raft::StartReply MustStart(Cluster& cluster, int leader, const std::string& comm
   const auto reply = cluster.Start(leader, command);
   if (!reply.has_value() || !reply->is_leader) {
     if (!cluster.Leads(leader)) Skip("the leader was deposed just before its command arrived");
-    cluster.Fail(
-        raft_rules::kStartAppends,
+    cluster.Accuse(
+        leader, raft_rules::kStartAppends,
         absl::StrFormat("n%d claims to be leader, but rejected Start(\"%s\")", leader, command),
         {.advice = "A leader must accept commands even if it cannot reach the others."});
   }

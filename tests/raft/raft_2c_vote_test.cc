@@ -244,8 +244,8 @@ LAB_TEST(Raft2C, NewestVoteIsSaved, 2, "Several votes at once, and then a crash"
     has_voted |= vote != nullptr;
     if (vote == nullptr) SleepMillis(1000);  // a server may refuse all votes soon after its boot
     if (vote == nullptr || saved >= ReadVoteRequest(*vote).term) continue;
-    cluster.Fail(
-        raft_rules::kSaveVote,
+    cluster.Accuse(
+        voter, raft_rules::kSaveVote,
         absl::StrFormat("n%d voted for n%d in term %d, crashed, and restarted in term %d", voter,
                         vote->from, ReadVoteRequest(*vote).term, saved),
         {.citation = "Encode and save under the same lock, or a save of older state may overwrite "

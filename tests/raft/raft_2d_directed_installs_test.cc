@@ -166,16 +166,16 @@ LAB_TEST(Raft2D, OldSnapshotsDelayNobody, 1,
     const int64_t term = cluster.GetState(follower)->term;
     const bool stands = director.StandsDespite(snapshot);
     if (cluster.HasApplied(follower, ReadInstallRequest(snapshot).last_included_index)) {
-      cluster.Fail(
-          raft_rules::kOldTerm,
+      cluster.Accuse(
+          follower, raft_rules::kOldTerm,
           absl::StrFormat(
               "n%d was in term %d, but installed a snapshot that n%d sent in the old term %d",
               follower, term, leader, ReadInstallRequest(snapshot).term),
           {.citation = "Reject every request from an older term (Figure 13, rule 1)."});
     }
     if (stands) return true;
-    cluster.Fail(
-        raft_rules::kTimerRuns,
+    cluster.Accuse(
+        follower, raft_rules::kTimerRuns,
         absl::StrFormat(
             "n%d has not heard from a leader of its term %d for %s, but did not start an election",
             follower, term, raft_rules::kTimerRuns.Shown()),
@@ -220,8 +220,8 @@ LAB_TEST(Raft2D, SnapshotsKeepFollower, 1, "A snapshot from the leader resets th
     if (accepted.empty() || now - accepted.front() < recently)
       return director.TryAgain("the follower accepted snapshots for a while before it timed out");
     if (now - accepted.back() > recently) return true;
-    cluster.Fail(
-        raft_rules::kInstallResetsTimer,
+    cluster.Accuse(
+        follower, raft_rules::kInstallResetsTimer,
         absl::StrFormat(
             "n%d started an election within %d ms of a snapshot from n%d, the leader of term %d",
             follower, (now - accepted.back()) / 1'000'000 + 1, leader, term),
@@ -244,8 +244,8 @@ void CheckAbsentFollower(Cluster& cluster, bool absent_is_first, int64_t lag) {
   for (int i = 0; i < 25 + lag; ++i) cluster.Start(leader, cluster.NewCommand());
   SleepMillis(5000);
   if (cluster.GetState(present)->term == term && cluster.GetState(leader)->is_leader) return;
-  cluster.Fail(
-      raft_rules::kLeaderStays,
+  cluster.Accuse(
+      leader, raft_rules::kLeaderStays,
       absl::StrFormat("n%d lost its leadership of term %d, though it could always reach n%d",
                       leader, term, present),
       {.advice = absl::StrFormat("Only n%d was disconnected, and fell behind.", absent),

@@ -92,9 +92,9 @@ void CheckKeeps(Cluster& cluster, Director& director, int follower, int64_t inde
   explanation.Advise(
       absl::StrFormat("Now it asks for votes with a log that ends at index %d of term %d.",
                       end->last_log_index, end->last_log_term));
-  cluster.Fail(raft_rules::kInstallKeeps,
-               absl::StrFormat("n%d had the log up to index %d when %s", follower, index, since),
-               std::move(explanation));
+  cluster.Accuse(follower, raft_rules::kInstallKeeps,
+                 absl::StrFormat("n%d had the log up to index %d when %s", follower, index, since),
+                 std::move(explanation));
 }
 
 struct Overlap {
@@ -272,8 +272,8 @@ LAB_TEST(Raft2D, InstallReachesService, 2, "A snapshot is applied without later 
     const int64_t index = LastInstalled(director, from, leader, follower)->last_included_index;
     const auto applied = [&] { return cluster.HasApplied(follower, index); };
     if (director.TryAwait(applied, raft_rules::kInstallApplies.time())) return true;
-    cluster.Fail(
-        raft_rules::kInstallApplies,
+    cluster.Accuse(
+        follower, raft_rules::kInstallApplies,
         absl::StrFormat("n%d replied to an InstallSnapshot through index %d from n%d, but its "
                         "service has not received it after %s",
                         follower, index, leader, raft_rules::kInstallApplies.Shown()),
@@ -289,8 +289,8 @@ void CheckDiscarded(Cluster& cluster, const Director& director, int follower,
                                   end.last_log_term == snapshot.last_included_term;
   if (ends_with_snapshot || director.EndsWithSentEntry(follower, end, snapshot.last_included_index))
     return;
-  sim::Failure failure = sim::FailureOf(
-      raft_rules::kInstallDiscards,
+  cluster.Accuse(
+      follower, raft_rules::kInstallDiscards,
       absl::StrFormat("n%d had a log from an older term that conflicts with the snapshot through "
                       "index %d of term %d that it received from its leader",
                       follower, snapshot.last_included_index, snapshot.last_included_term),
@@ -299,8 +299,6 @@ void CheckDiscarded(Cluster& cluster, const Director& director, int follower,
                                  end.last_log_index, end.last_log_term),
        .citation =
            "It must discard its entire log, including the copy on disk (Figure 13, rule 7)."});
-  failure.diagnosis.servers = {cluster.NodeOf(follower)};
-  cluster.Fail(std::move(failure));
 }
 
 struct Conflict {
@@ -435,15 +433,16 @@ LAB_TEST(Raft2D, ElectionAfterCompaction, 4, "Elections when the whole log is co
     SleepMillis(5);  // the services make their snapshots
     const Director::Ballot ballot = director.AwaitBallot(behind, voter);
     if (ballot.reply.vote_granted && ballot.request.last_log_index < 9) {
-      cluster.Fail(raft_rules::kUpToDate,
-                   absl::StrFormat(
-                       "n%d has the committed entry at index 9 in its snapshot, but voted for n%d",
-                       voter, behind),
-                   {.advice = absl::StrFormat(
-                        "The candidate's log ends at index %d of term %d without the entry.",
-                        ballot.request.last_log_index, ballot.request.last_log_term),
-                    .citation = "If the log is empty, compare the snapshot's last index and term "
-                                "(section 5.4.1, Figure 13)."});
+      cluster.Accuse(
+          voter, raft_rules::kUpToDate,
+          absl::StrFormat(
+              "n%d has the committed entry at index 9 in its snapshot, but voted for n%d", voter,
+              behind),
+          {.advice =
+               absl::StrFormat("The candidate's log ends at index %d of term %d without the entry.",
+                               ballot.request.last_log_index, ballot.request.last_log_term),
+           .citation = "If the log is empty, compare the snapshot's last index and term "
+                       "(section 5.4.1, Figure 13)."});
     }
     AgreeAgain(cluster, director);
     return true;

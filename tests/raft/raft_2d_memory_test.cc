@@ -42,12 +42,13 @@ LAB_TEST(Raft2D, FreesMemory, 1, "Compaction frees memory") {
   const std::vector<int64_t> after = MemoryAfter(cluster, kCommands);
   for (size_t server = 0; server < after.size(); ++server) {
     if (after[server] - before[server] <= kMostGrowth) continue;
-    cluster.Fail(raft_rules::kFreeMemory,
-                 absl::StrFormat("n%d's memory use grew by more than %d KB during %d commands of "
-                                 "%d KB, though its service took snapshots that cover them",
-                                 server, kMostGrowth / 1000, kCommands, kLargeCommandBytes / 1000),
-                 {.citation = "A snapshot must free its entries (section 7). No log, queue or "
-                              "waiting fiber may keep them."});
+    cluster.Accuse(
+        server, raft_rules::kFreeMemory,
+        absl::StrFormat("n%d's memory use grew by more than %d KB during %d commands of "
+                        "%d KB, though its service took snapshots that cover them",
+                        server, kMostGrowth / 1000, kCommands, kLargeCommandBytes / 1000),
+        {.citation = "A snapshot must free its entries (section 7). No log, queue or "
+                     "waiting fiber may keep them."});
   }
   WarnOfKeptEntries(cluster, kLargeCommandBytes);
 }

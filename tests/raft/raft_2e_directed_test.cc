@@ -142,12 +142,12 @@ LAB_TEST(Raft2E, LostCandidate, 4, "An isolated candidate rejoins the cluster") 
     }
   }
   const int candidate = director.LastSent(stands)->from;
-  cluster.Fail(raft_rules::kLostCandidate,
-               absl::StrFormat("n%d began a term that no other server saw. %s later the servers "
-                               "are still in different terms",
-                               candidate, raft_rules::kLostCandidate.Shown()),
-               {.citation = "It must reject AppendEntries from the old term with its newer term, "
-                            "so that the leader steps down (Figure 2, AppendEntries, rule 1)."});
+  cluster.Accuse(candidate, raft_rules::kLostCandidate,
+                 absl::StrFormat("n%d began a term that no other server saw. %s later the servers "
+                                 "are still in different terms",
+                                 candidate, raft_rules::kLostCandidate.Shown()),
+                 {.citation = "It must reject AppendEntries from the old term with its newer term, "
+                              "so that the leader steps down (Figure 2, AppendEntries, rule 1)."});
   director.MaybeRestartAll();
 }
 
@@ -283,14 +283,14 @@ void CheckSameLogEnd(Cluster& cluster, const Call& vote_request, const Call& pre
   const auto real = labgob::Decode<ClaimedLogEnd>(vote_request.args).value_or(ClaimedLogEnd{});
   const auto claimed = labgob::Decode<ClaimedLogEnd>(pre_vote.args).value_or(real);
   if (claimed == real) return;
-  cluster.Fail(raft_rules::kUpToDate,
-               absl::StrFormat("n%d asked for votes with a log that ends at index %d of term %d",
-                               pre_vote.from, real.last_log_index, real.last_log_term),
-               {.advice = absl::StrFormat(
-                    "It has received no entry since, but its PreVote says index %d of term %d.",
-                    claimed.last_log_index, claimed.last_log_term),
-                .citation = "The receiver compares logs as for a vote, so both requests must "
-                            "describe the last entry (section 9.6 of the dissertation)."});
+  cluster.Accuse(pre_vote.from, raft_rules::kUpToDate,
+                 absl::StrFormat("n%d asked for votes with a log that ends at index %d of term %d",
+                                 pre_vote.from, real.last_log_index, real.last_log_term),
+                 {.advice = absl::StrFormat(
+                      "It has received no entry since, but its PreVote says index %d of term %d.",
+                      claimed.last_log_index, claimed.last_log_term),
+                  .citation = "The receiver compares logs as for a vote, so both requests must "
+                              "describe the last entry (section 9.6 of the dissertation)."});
 }
 
 // The voter enters the candidate's term, and then receives the PreVote for that term again. The oracles
@@ -391,11 +391,11 @@ LAB_TEST(Raft2E, LateYes, 1, "Granted pre-votes arrive too late") {
   if (yes.has_value() && before.has_value() && before->is_leader) {
     director.Deliver(*yes);
     if (cluster.GetState(candidate)->term > before->term) {
-      cluster.Fail(raft_rules::kSteadyLeader,
-                   absl::StrFormat("n%d led term %d, and started another election when a late "
-                                   "reply to its PreVote arrived",
-                                   candidate, before->term),
-                   {.advice = "A leader must ignore such a reply."});
+      cluster.Accuse(candidate, raft_rules::kSteadyLeader,
+                     absl::StrFormat("n%d led term %d, and started another election when a late "
+                                     "reply to its PreVote arrived",
+                                     candidate, before->term),
+                     {.advice = "A leader must ignore such a reply."});
     }
   }
   director.Heal();
@@ -424,12 +424,12 @@ LAB_TEST(Raft2E, PreVotesDelayNobody, 3, "A PreVote does not reset an election t
     SleepMillis(30);
   }
   if (director.LastSent(asks) == nullptr) {
-    cluster.Fail(raft_rules::kPreVoteTimer,
-                 absl::StrFormat("n%d has heard from no leader for %s but sent no PreVote",
-                                 first.to, raft_rules::kPreVoteTimer.Shown()),
-                 {.advice = absl::StrFormat("It receives one from n%d every 30 ms.", first.from),
-                  .citation = "A PreVote changes nothing at its receiver, not even the election "
-                              "timer (section 9.6 of the dissertation)."});
+    cluster.Accuse(first.to, raft_rules::kPreVoteTimer,
+                   absl::StrFormat("n%d has heard from no leader for %s but sent no PreVote",
+                                   first.to, raft_rules::kPreVoteTimer.Shown()),
+                   {.advice = absl::StrFormat("It receives one from n%d every 30 ms.", first.from),
+                    .citation = "A PreVote changes nothing at its receiver, not even the election "
+                                "timer (section 9.6 of the dissertation)."});
   }
   director.Heal();
   cluster.AwaitAgreement(cluster.NewCommand(), {.expected = 2, .retry = true});
@@ -484,8 +484,8 @@ LAB_TEST(Raft2E, SnapshotIsHeard, 2, "A snapshot reply counts toward the leader'
     const absl::Duration stay = std::min(absl::Milliseconds(120), *patience / 4);
     sim::SleepFor(stay);
     if (leads()) continue;
-    cluster.Fail(
-        raft_rules::kSteadyLeader,
+    cluster.Accuse(
+        follower, raft_rules::kSteadyLeader,
         absl::StrFormat("n%d replied to a snapshot from n%d, so that leader had reached a majority",
                         follower, reign->leader),
         {.advice = absl::StrFormat("But less than %d ms later, n%d is no longer the leader.",

@@ -27,8 +27,8 @@ void CheckRejectsCommands(Cluster& cluster, int leader, int successor) {
   for (int i = 0; i < 10; ++i) {
     const auto started = cluster.Start(leader, cluster.NewCommand());
     if (started.has_value() && started->is_leader) {
-      cluster.Fail(
-          raft_rules::kTransferNoCommand,
+      cluster.Accuse(
+          leader, raft_rules::kTransferNoCommand,
           absl::StrFormat("n%d is handing over to n%d, but Start() accepted a command", leader,
                           successor),
           {.citation =

@@ -144,11 +144,11 @@ LAB_TEST(Raft2E, LonelyLeader, 6, "A disconnected leader steps down and keeps it
   SleepMillis(3000);
   const auto state = cluster.GetState(reign.leader);
   if (state.has_value() && state->term != reign.term) {
-    cluster.Fail(raft_rules::kNoLonelyTerm,
-                 absl::StrFormat("n%d was disconnected in term %d and is in term %d now",
-                                 reign.leader, reign.term, state->term),
-                 {.citation = "A server that cannot reach a majority must not begin a new term "
-                              "(section 9.6 of the dissertation)."});
+    cluster.Accuse(reign.leader, raft_rules::kNoLonelyTerm,
+                   absl::StrFormat("n%d was disconnected in term %d and is in term %d now",
+                                   reign.leader, reign.term, state->term),
+                   {.citation = "A server that cannot reach a majority must not begin a new term "
+                                "(section 9.6 of the dissertation)."});
   }
   cluster.Connect(reign.leader);
   CheckStays(cluster, other, absl::Seconds(4), cluster.size() / 2 + 1,

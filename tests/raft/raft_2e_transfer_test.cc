@@ -40,8 +40,8 @@ void CheckFollowerRefuses(Cluster& cluster, int follower, int successor) {
   const auto before = cluster.GetState(follower);
   if (!before.has_value() || before->is_leader || !cluster.Transfer(follower, successor)) return;
   if (cluster.GetState(follower).value_or(*before).is_leader) return;
-  cluster.Fail(
-      raft_rules::kOnlyLeaderTransfers,
+  cluster.Accuse(
+      follower, raft_rules::kOnlyLeaderTransfers,
       absl::StrFormat("n%d is not the leader, but its TransferLeadership(%d) returned true",
                       follower, successor));
 }
@@ -105,13 +105,13 @@ LAB_TEST(Raft2E, TransferToLaggard, 5, "The successor lacks hundreds of entries"
     SleepMillis(1000);
     if (cluster.Leads(successor)) return;
   }
-  cluster.Fail(raft_rules::kTransferToLaggard,
-               absl::StrFormat("n%d was asked once a second for %s to hand over to n%d, which "
-                               "lacked %d entries, but n%d is not the leader",
-                               reign.leader, raft_rules::kTransferToLaggard.Shown(), successor,
-                               raft_rules::kTransferToLaggard.count(1), successor),
-               {.citation = "The leader must first bring its successor's log up to date (section "
-                            "3.10 of the dissertation)."});
+  cluster.Accuse(reign.leader, raft_rules::kTransferToLaggard,
+                 absl::StrFormat("n%d was asked once a second for %s to hand over to n%d, which "
+                                 "lacked %d entries, but n%d is not the leader",
+                                 reign.leader, raft_rules::kTransferToLaggard.Shown(), successor,
+                                 raft_rules::kTransferToLaggard.count(1), successor),
+                 {.citation = "The leader must first bring its successor's log up to date (section "
+                              "3.10 of the dissertation)."});
 }
 
 LAB_TEST(Raft2E, TransferToNobody, 5, "The successor is down, and the leader continues") {
@@ -125,8 +125,8 @@ LAB_TEST(Raft2E, TransferToNobody, 5, "The successor is down, and the leader con
     const auto started = cluster.Start(reign.leader, cluster.NewCommand());
     if (started.has_value() && started->is_leader) break;
     if (sim::Now() > end) {
-      cluster.Fail(
-          raft_rules::kTransferEnds,
+      cluster.Accuse(
+          reign.leader, raft_rules::kTransferEnds,
           absl::StrFormat(
               "n%d, asked to hand over to n%d, which is down, still rejects commands %s later",
               reign.leader, successor, raft_rules::kTransferEnds.Shown()),

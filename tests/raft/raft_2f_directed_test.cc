@@ -79,10 +79,10 @@ LAB_TEST(Raft2F, OneAtATime, 6, "A second change is requested before the first i
   administrator.BeginAt(leader, kRemove, one);
   for (int tries = 0; tries < 10; ++tries) {
     if (Begins(cluster, leader, kRemove, other)) {
-      cluster.Fail(raft_rules::kOneChange,
-                   absl::StrFormat("n%d began to remove n%d, but the removal of n%d is not "
-                                   "committed: nobody else has received it",
-                                   leader, other, one));
+      cluster.Accuse(leader, raft_rules::kOneChange,
+                     absl::StrFormat("n%d began to remove n%d, but the removal of n%d is not "
+                                     "committed: nobody else has received it",
+                                     leader, other, one));
     }
     SleepMillis(10);
   }
@@ -224,14 +224,15 @@ LAB_TEST(Raft2F, AsGoodALog, 5, "A removed server has an up-to-date log") {
   }
   const auto state = cluster.GetState(one.to);
   if (state.has_value() && state->term > reign.term) {
-    cluster.Fail(raft_rules::kSteadyLeader,
-                 absl::StrFormat("n%d receives a heartbeat from its leader every 30 ms, but left "
-                                 "the leader's term %d for term %d",
-                                 one.to, reign.term, state->term),
-                 {.advice = absl::StrFormat(
-                      "The removed server n%d has an up-to-date log, but a server that hears from "
-                      "a leader must not support a candidate (section 4.2.3 of the dissertation).",
-                      removed)});
+    cluster.Accuse(
+        one.to, raft_rules::kSteadyLeader,
+        absl::StrFormat("n%d receives a heartbeat from its leader every 30 ms, but left "
+                        "the leader's term %d for term %d",
+                        one.to, reign.term, state->term),
+        {.advice = absl::StrFormat(
+             "The removed server n%d has an up-to-date log, but a server that hears from "
+             "a leader must not support a candidate (section 4.2.3 of the dissertation).",
+             removed)});
   }
   director.Heal();
   administrator.Remove(removed);

@@ -179,8 +179,8 @@ struct Nonsense {
 void CheckRefuses(Cluster& cluster, int leader, const Nonsense& asked) {
   const auto reply = cluster.ChangeMembers(leader, asked.change, asked.server);
   if (!reply.has_value() || reply->index == 0) return;
-  cluster.Fail(
-      raft_rules::kSenselessChange,
+  cluster.Accuse(
+      leader, raft_rules::kSenselessChange,
       absl::StrFormat("n%d was asked to %s", leader,
                       absl::StrReplaceAll(asked.what, {{"%d", absl::StrCat(asked.server)}})),
       {.advice =
@@ -213,8 +213,8 @@ LAB_TEST(Raft2F, PatientNewcomers, 5, "New servers wait, and do not count toward
   for (int server = 3; server < 7; ++server) {
     const auto state = cluster.GetState(server);
     if (!state.has_value() || !state->is_leader) continue;
-    cluster.Fail(
-        raft_rules::kMajorityVote,
+    cluster.Accuse(
+        server, raft_rules::kMajorityVote,
         absl::StrFormat("n%d claims to lead term %d, but it is not a member of any cluster", server,
                         state->term),
         {.advice = "An empty set of voters has no majority."});

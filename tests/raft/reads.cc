@@ -123,9 +123,9 @@ void Reads::Answered(int server, const std::string& bytes) {
   const raft::ApplyMsg answer = labgob::Decode<raft::ApplyMsg>(bytes).value_or(raft::ApplyMsg{});
   const auto found = reads_.find(answer.data);
   if (found == reads_.end() || found->second.server != server) {
-    cluster_.Fail(raft_rules::kReadId,
-                  absl::StrFormat("n%d answered a read that it was never asked for", server),
-                  {.advice = "The data of kRead must be the id that StartRead() received."});
+    cluster_.Accuse(server, raft_rules::kReadId,
+                    absl::StrFormat("n%d answered a read that it was never asked for", server),
+                    {.advice = "The data of kRead must be the id that StartRead() received."});
   }
   Read& read = found->second;
   sim::World& world = cluster_.world();

@@ -57,11 +57,11 @@ bool Leads(Cluster& cluster, const Reign& reign) {
 
 [[noreturn]] void FailDeposed(Cluster& cluster, const Reign& reign, const sim::Explanation& why) {
   const auto state = cluster.GetState(reign.leader);
-  cluster.Fail(raft_rules::kSteadyLeader,
-               absl::StrFormat("n%d led term %d and could always reach a majority, but it no "
-                               "longer leads that term (now it is in term %d)",
-                               reign.leader, reign.term, state.has_value() ? state->term : 0),
-               why);
+  cluster.Accuse(reign.leader, raft_rules::kSteadyLeader,
+                 absl::StrFormat("n%d led term %d and could always reach a majority, but it no "
+                                 "longer leads that term (now it is in term %d)",
+                                 reign.leader, reign.term, state.has_value() ? state->term : 0),
+                 why);
 }
 
 }  // namespace
@@ -105,8 +105,8 @@ void CheckStays(Cluster& cluster, const Reign& reign, absl::Duration time, int s
     }
     const int applied = cluster.CountApplied(started->index);
     if (applied >= servers) continue;
-    cluster.Fail(
-        raft_rules::kSteadyLeader,
+    cluster.Accuse(
+        reign.leader, raft_rules::kSteadyLeader,
         absl::StrFormat("n%d accepted a command at index %d, and %s later only %s had applied it",
                         reign.leader, started->index, raft_rules::kSteadyLeader.Shown(),
                         Counted(applied, "server")),
@@ -117,8 +117,8 @@ void CheckStays(Cluster& cluster, const Reign& reign, absl::Duration time, int s
 void CheckGaveWay(Cluster& cluster, const Reign& reign, int seconds) {
   const auto state = cluster.GetState(reign.leader);
   if (!state.has_value() || !state->is_leader) return;
-  cluster.Fail(
-      raft_rules::kStepDown,
+  cluster.Accuse(
+      reign.leader, raft_rules::kStepDown,
       absl::StrFormat("n%d claims to lead term %d, but no majority has replied to it for %d s",
                       reign.leader, state->term, seconds),
       {.citation = "A leader without a majority must step down after an election timeout (section "
@@ -145,25 +145,26 @@ void AwaitElected(Cluster& cluster, const sim::Explanation& why) {
 
 Reign AwaitTransfer(Cluster& cluster, const Reign& reign, int successor) {
   if (!cluster.Transfer(reign.leader, successor)) {
-    cluster.Fail(raft_rules::kTransfer,
-                 absl::StrFormat("n%d leads term %d, but its TransferLeadership(%d) returned false",
-                                 reign.leader, reign.term, successor));
+    cluster.Accuse(
+        reign.leader, raft_rules::kTransfer,
+        absl::StrFormat("n%d leads term %d, but its TransferLeadership(%d) returned false",
+                        reign.leader, reign.term, successor));
   }
   for (int look = 0; look < raft_rules::kTransfer.time() / absl::Milliseconds(10); ++look) {
     SleepMillis(10);
     const auto state = cluster.GetState(successor);
     if (!state.has_value() || !state->is_leader) continue;
     if (state->term == reign.term + 1) return {.leader = successor, .term = state->term};
-    cluster.Fail(
-        raft_rules::kTransfer,
+    cluster.Accuse(
+        reign.leader, raft_rules::kTransfer,
         absl::StrFormat("n%d handed over in term %d, and n%d leads term %d", reign.leader,
                         reign.term, successor, state->term),
         {.citation =
              "One election is enough: every server grants its vote, even the old leader, because "
              "the leader itself asked for this election (section 4.2.3 of the dissertation)."});
   }
-  cluster.Fail(
-      raft_rules::kTransfer,
+  cluster.Accuse(
+      reign.leader, raft_rules::kTransfer,
       absl::StrFormat("n%d began to hand over to n%d, but %s later n%d is not the leader",
                       reign.leader, successor, raft_rules::kTransfer.Shown(), successor),
       {.citation = "The leader brings its successor's log up to date and sends TimeoutNow. The "

@@ -120,6 +120,9 @@ Found FindBlockedApply(const Scene& scene, NodeId node) {
   }
   found.seen = {StrFormat("n%d %s, but its service has entries only through index %d.", node, knows,
                           applied)};
+  // A service may have got stuck on its last entry.
+  if (scene.has_service && applied > 0)
+    found.marks.push_back({.node = node, .until = life.applied.at()});
   return found;
 }
 
