@@ -53,17 +53,20 @@ std::string ResizeWords(const std::string& name, const Detail& first, const Deta
 
 // ---- Messages. ----
 
-// Shrinks one field after the other, until all fit into the columns.
-std::vector<std::string> FieldWords(std::string_view bytes, size_t columns,
+// Shrinks one field after the other, until all fit into as few rows as their briefest forms would.
+std::vector<std::string> FieldWords(std::string_view bytes, size_t used, size_t width,
                                     const Aliases& aliases) {
   std::vector<labgob::DescribedField> fields = labgob::DescribeFields(bytes, kMostFieldChars);
-  size_t needed = 0;
+  size_t needed = used;
+  size_t least = used;
   for (labgob::DescribedField& field : fields) {
     if (!field.name.empty()) field.name += '=';
     absl::StrReplaceAll(aliases, &field.text);
     absl::StrReplaceAll(aliases, &field.brief);
     needed += field.name.size() + field.text.size() + 1;
+    least += field.name.size() + std::min(field.brief.size(), field.text.size()) + 1;
   }
+  const size_t columns = std::max<size_t>((least + width - 2) / width, 1) * width;
   std::vector<std::string> words;
   for (const labgob::DescribedField& field : fields) {
     const bool can_shrink = field.text.size() > std::max(field.brief.size(), kShortValue / 2);
@@ -164,7 +167,7 @@ Aliases FindAliases(const Stream& stream, const Evidence& names) {
 std::vector<std::string> FieldRows(const std::string& lead, std::string_view bytes, size_t width,
                                    const Aliases& aliases) {
   const size_t used = lead.empty() ? 0 : std::min(lead.size() + 2, width);
-  const std::vector<std::string> fields = FieldWords(bytes, width - used, aliases);
+  const std::vector<std::string> fields = FieldWords(bytes, used, width, aliases);
   std::vector<std::string> rows = {lead.empty() || fields.empty() ? lead : lead + ":"};
   for (const std::string& field : fields) {
     std::vector<std::string> parts = {field};
