@@ -280,7 +280,6 @@ void Machine::CountTurn(Place place) {
       "immediately. Look for a deadline that has passed and is never renewed, or for a loop that "
       "repeats a call or a message.";
   if (place.line > 0) failure.places = {place.ToString()};
-  failure.waits = Waits();
   failure.backtrace = CaptureBacktrace();
   Fail(std::move(failure));
 }
@@ -411,8 +410,10 @@ void Machine::CheckDeadlock() {
                       id_, stuck->Wait().Describe());
   failure.places = stuck->Wait().Places();
   failure.waits = Waits();
-  std::erase_if(failure.waits,
-                [&](const FiberWait& it) { return it.self.place == failure.places.front(); });
+  std::erase_if(failure.waits, [&failure](const FiberWait& it) {
+    const bool is_stuck = it.self.waits == WaitKind::kMutex || it.self.waits == WaitKind::kSend;
+    return !is_stuck || it.self.place == failure.places.front();
+  });
   Fail(std::move(failure));
 }
 

@@ -132,6 +132,8 @@ void Mutex::CheckNoCircle(const Fiber* self, Place place) const {
     failure.places.push_back(mutex->held_at_.ToString());
   }
   failure.waits = self->machine->Waits();
+  std::erase_if(failure.waits,
+                [](const FiberWait& it) { return it.self.waits != WaitKind::kMutex; });
   failure.backtrace =
       CaptureBacktrace();  // the lock is often in a getter, and the mistake in its caller
   Fail(std::move(failure));

@@ -151,7 +151,7 @@ std::string Pre(std::string_view text, const Listings& listings, const std::stri
   return absl::StrCat("<pre tabindex=\"0\" dir=\"ltr\">", listings.Linked(text, stage), "</pre>\n");
 }
 
-// The report without its log, and without the parts that the page shows above it.
+// The report without its further events, and without the parts that the page shows above it.
 std::string FactsOfReport(const Run& run) {
   using Kind = sim::ReportSection::Kind;
   constexpr Kind kShownElsewhere[] = {Kind::kHeadline,     Kind::kMessage, Kind::kListing,
@@ -166,25 +166,16 @@ std::string FactsOfReport(const Run& run) {
   return text;
 }
 
-// The facts of a report, and its log with the last events first. Most of the log is folded.
+// The facts of a report, and its further events, which are folded.
 std::string Report(const Run& run, const Listings& listings, const std::string& stage) {
-  const auto pre = [&](std::string_view text) { return Pre(text, listings, stage); };
-  constexpr size_t kShown = 12;  // lines
-  const auto shortened = [](const std::string& text) {
-    return CutText(PlainText(text), kMostOfAReport);
+  const auto pre = [&](const std::string& text) {
+    return Pre(CutText(PlainText(text), kMostOfAReport), listings, stage);
   };
-  std::string text = pre(shortened(FactsOfReport(run)));
-  const auto log =
+  const auto events =
       std::ranges::find(run.sections, sim::ReportSection::Kind::kEvents, &sim::ReportSection::kind);
-  if (log == run.sections.end() || log->lines.empty()) return text;
-  std::vector<std::string> lines = absl::StrSplit(shortened(absl::StrJoin(log->lines, "\n")), '\n');
-  std::ranges::reverse(lines);
-  const auto shown = lines.begin() + static_cast<ptrdiff_t>(std::min(kShown, lines.size()));
-  absl::StrAppend(&text, "<p class=\"soft\">The last events, the newest first:</p>\n",
-                  pre(absl::StrJoin(lines.begin(), shown, "\n")));
-  if (shown == lines.end()) return text;
-  return absl::StrCat(text, "<details><summary>", Plural(lines.end() - shown, "earlier event"),
-                      "</summary>\n", pre(absl::StrJoin(shown, lines.end(), "\n")), "</details>\n");
+  if (events == run.sections.end() || events->lines.empty()) return pre(FactsOfReport(run));
+  return absl::StrCat(pre(FactsOfReport(run)), "<details><summary>Further events</summary>\n",
+                      pre(absl::StrJoin(events->lines, "\n")), "</details>\n");
 }
 
 // A grader replays the stored files, in the sandbox. A student replays those in the student's own folder,

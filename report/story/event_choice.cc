@@ -165,9 +165,10 @@ class Chooser {
     });
   }
 
-  // The last changes of the accused machines are the background. But a failure that names neither an
-  // event nor a line depends on those that it follows at once, and a wrong state on the very last one.
+  // The last changes of the accused machines are the background of a timeout. A failure that names neither
+  // an event nor a line depends on those that it follows at once, and a wrong state on the very last one.
   void AddLastChanges() {
+    if (!chosen_.empty() && !incident_.is_about_time()) return;
     std::vector<NodeId> nodes = diagnosis_.servers;
     if (nodes.empty() && incident_.accused != kJudge) nodes = {incident_.accused};
     nodes.resize(std::min<size_t>(nodes.size(), incident_.is_about_time() ? 2 : 1));

@@ -52,7 +52,7 @@ TEST(StudentHtmlTest, DoesNotTellWhereTheGraderKeepsThings) {
               Not(HasSubstr("submissions/partial.zip")));
 }
 
-TEST(StudentHtmlTest, TheNewestEventsOfAnOldReportComeFirst) {
+TEST(StudentHtmlTest, TheEventsOfAReportAreFoldedAndInOrder) {
   Grade grade = SomeClass().grades[5];
   grading::Run& run = grade.results.tests[1].runs[1];
   run.message = "n0 waits; nobody answers";
@@ -66,8 +66,8 @@ TEST(StudentHtmlTest, TheNewestEventsOfAnOldReportComeFirst) {
   EXPECT_THAT(html, HasSubstr("<h3>2A: n0 waits.</h3>"));
   EXPECT_THAT(html, HasSubstr("<p>Nobody answers</p>"));
   EXPECT_THAT(html, HasSubstr("\">    the servers:&#10;      n0 up&#10;</pre>"));
-  EXPECT_THAT(html, HasSubstr("\">   19s event&#10;   18s event"));
-  EXPECT_THAT(html, HasSubstr("<summary>8 earlier events</summary>"));
+  EXPECT_THAT(html, HasSubstr("   18s event&#10;   19s event</pre>\n</details>"));
+  EXPECT_THAT(html, HasSubstr("<summary>Further events</summary>"));
   EXPECT_THAT(html, HasSubstr("it costs 15 points"));
 }
 
@@ -80,7 +80,7 @@ TEST(StudentHtmlTest, ASectionIsShownByItsKind) {
       {.kind = Kind::kCommand, .lines = {"the next command"}}};
   const std::string html = StudentHtml(StudentView(grade));
   EXPECT_THAT(html, HasSubstr(">  facts:&#10;    n0 is up&#10;</pre>"));
-  EXPECT_THAT(html, HasSubstr(">  replay: newer&#10;older</pre>"));
+  EXPECT_THAT(html, HasSubstr(">older&#10;  replay: newer</pre>"));
   EXPECT_THAT(html, Not(HasSubstr("the next command")));
 }
 

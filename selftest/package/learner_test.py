@@ -120,8 +120,10 @@ class LearnerTest(InstalledCase):
         for words in (["init"], ["add", "."], ["-c", "user.name=A", "-c", "user.email=a@example.org", "commit", "-m", "1A"]):
             self.run_in(self.folder, "git", *words)
         self.lab("next", "1C")
-        self.assertNotRegex(self.run_in(self.folder, "git", "diff", says="+++ b/kvserver/lock.cc"), r'(?m)^[-+] +"')
-        self.assertEqual(self.run_in(self.folder, "git", "diff", "--cached"), "")
+        added = self.run_in(self.folder, "git", "diff", "HEAD", says="+++ b/kvserver/lock.cc")
+        self.assertNotRegex(added, r'(?m)^[-+] +"')
+        self.assertEqual(self.run_in(self.folder, "git", "diff", "--cached", "--diff-filter=M"), "")
+        self.run_in(self.folder, "git", "stash", "create")
 
     def test_a_stage_is_not_done_while_an_earlier_one_fails(self):
         self.lab("next")

@@ -145,7 +145,7 @@ class Everyday(SolutionCase):
         for _ in range(2):  # the second build compiles nothing
             said = self.at_home(code=3)
             for error in (r"error: A grader will not have \S*.*outside\.h: it is outside your folder",
-                          r"error: A grader will not have sim/world/wrap\.h: it is a part of Raftlab",
+                          r"error: A grader will not have report/text/wrap\.h: it is a part of Raftlab",
                           r"kvserver/ has 6\d C\+\+ files that are not given, and the limit is 64"):
                 self.assertRegex(said, error)
 

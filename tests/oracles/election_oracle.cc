@@ -112,6 +112,7 @@ bool ElectionOracle::Led(const labrpc::Call& call, int64_t term, Moment now) {
 void ElectionOracle::CheckElected(int64_t term, NodeId node, const char* what, Moment now) const {
   std::vector<NodeId> votes = {node};
   std::string others;
+  std::vector<Moment> other_votes;
   for (NodeId voter = servers_.first; voter < servers_.end(); ++voter) {
     const auto ballot = ballots_.find({voter, term});
     if (voter == node || ballot == ballots_.end()) continue;
@@ -120,6 +121,7 @@ void ElectionOracle::CheckElected(int64_t term, NodeId node, const char* what, M
     } else {
       others += absl::StrFormat(", and n%d voted for n%d at %.3f s", voter,
                                 ballot->second.candidate, Seconds(ballot->second.at));
+      other_votes.push_back(ballot->second.at);
     }
   }
   const MembersOracle::Share share = members_.ShareOf(votes, term, node);
@@ -130,7 +132,7 @@ void ElectionOracle::CheckElected(int64_t term, NodeId node, const char* what, M
   // Without any election, no test can go on to its own subject.
   sim::Enforce(raft_rules::kHoldsElections);
   FailForMessage(
-      ballots_.empty() ? raft_rules::kHoldsElections : raft_rules::kMajorityVote, {},
+      ballots_.empty() ? raft_rules::kHoldsElections : raft_rules::kMajorityVote, other_votes,
       absl::StrFormat("n%d %s term %d, but at most %d of the %d %s, itself included, had voted for "
                       "it in that term by %.3f s%s",
                       node, what, term, share.present, share.all, share.noun, Seconds(now), others),

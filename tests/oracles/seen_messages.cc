@@ -112,7 +112,7 @@ Moment MomentNow(sim::World& world, uint64_t event) {
 
 namespace {
 
-sim::Failure ContradictionOf(const sim::Rule& rule, std::initializer_list<Moment> earlier,
+sim::Failure ContradictionOf(const sim::Rule& rule, const std::vector<Moment>& earlier,
                              std::string message, sim::Explanation explanation) {
   sim::Failure failure = sim::FailureOf(rule, std::move(message), std::move(explanation));
   failure.explanation.Advise(CaveatOnAddedField(rule));
@@ -123,12 +123,12 @@ sim::Failure ContradictionOf(const sim::Rule& rule, std::initializer_list<Moment
 
 }  // namespace
 
-void FailForMessage(const sim::Rule& rule, std::initializer_list<Moment> earlier,
-                    std::string message, sim::Explanation explanation) {
+void FailForMessage(const sim::Rule& rule, const std::vector<Moment>& earlier, std::string message,
+                    sim::Explanation explanation) {
   FailWithHint(rule, earlier, std::move(message), std::move(explanation), /*hint=*/"");
 }
 
-void FailWithHint(const sim::Rule& rule, std::initializer_list<Moment> earlier, std::string message,
+void FailWithHint(const sim::Rule& rule, const std::vector<Moment>& earlier, std::string message,
                   sim::Explanation explanation, std::string_view hint) {
   if (sim::World::Current().options().variation.only_symptoms) throw SilentFailure();
   if (sim::Excuse(rule, explanation.After(message))) return;
@@ -137,13 +137,13 @@ void FailWithHint(const sim::Rule& rule, std::initializer_list<Moment> earlier, 
   sim::Fail(std::move(failure));
 }
 
-void ReportBreach(const sim::Rule& rule, std::initializer_list<Moment> earlier, std::string message,
+void ReportBreach(const sim::Rule& rule, const std::vector<Moment>& earlier, std::string message,
                   sim::Explanation explanation, int64_t index) {
   if (!sim::Excuse(rule, explanation.After(message)))
     FailSafety(rule, earlier, std::move(message), std::move(explanation), index);
 }
 
-void FailSafety(const sim::Rule& rule, std::initializer_list<Moment> earlier, std::string message,
+void FailSafety(const sim::Rule& rule, const std::vector<Moment>& earlier, std::string message,
                 sim::Explanation explanation, int64_t index) {
   sim::Failure failure = ContradictionOf(rule, earlier, std::move(message), std::move(explanation));
   failure.index = index;

@@ -9,7 +9,6 @@
 #define RAFTLAB_TESTS_ORACLES_SEEN_MESSAGES_H_
 
 #include <cstdint>
-#include <initializer_list>
 #include <memory>
 #include <optional>
 #include <string>
@@ -35,17 +34,17 @@ Moment MomentNow(sim::World& world, uint64_t event);
 
 // Fails the run for a broken rule. The picture of the run marks the current event, and the earlier
 // ones that it contradicts.
-[[noreturn]] void FailSafety(const sim::Rule& rule, std::initializer_list<Moment> earlier,
+[[noreturn]] void FailSafety(const sim::Rule& rule, const std::vector<Moment>& earlier,
                              std::string message, sim::Explanation explanation = {},
                              int64_t index = 0);
 // The same, but returns if the rule is excused (sim/world/excuses.h).
-void ReportBreach(const sim::Rule& rule, std::initializer_list<Moment> earlier, std::string message,
+void ReportBreach(const sim::Rule& rule, const std::vector<Moment>& earlier, std::string message,
                   sim::Explanation explanation = {}, int64_t index = 0);
 // ReportBreach for a rule about messages. Throws SilentFailure if the run looks only for symptoms.
-void FailForMessage(const sim::Rule& rule, std::initializer_list<Moment> earlier,
-                    std::string message, sim::Explanation explanation = {});
+void FailForMessage(const sim::Rule& rule, const std::vector<Moment>& earlier, std::string message,
+                    sim::Explanation explanation = {});
 // The same for an oracle that knows the likely cause better than the rule's guess does.
-void FailWithHint(const sim::Rule& rule, std::initializer_list<Moment> earlier, std::string message,
+void FailWithHint(const sim::Rule& rule, const std::vector<Moment>& earlier, std::string message,
                   sim::Explanation explanation, std::string_view hint);
 // Ends all checks of messages in this run.
 struct SilentFailure {};

@@ -18,6 +18,7 @@ from tools.launcher import scenarios
 
 # Seconds. The engine ends an endless loop by itself, much earlier; this limit only keeps the page alive.
 _LONGEST_RUN = 180
+_COLUMNS_OF_PANEL = "72"
 _DATA = re.compile(r'id="data">([^<]*)')  # in report/viewer/page.html
 _FILE = Path("scenario.play")  # in a temporary folder
 _TEST = scenarios.test_name(_FILE)
@@ -67,7 +68,7 @@ class Engine(NamedTuple):
         report = "".join(line for line in output.splitlines(True) if str(page) not in line)
         if has_passed or not self.records_variables:
             return Replay(picture, report)
-        _, story = _run([*command, "--story"], environment)
+        _, story = _run([*command, "--story"], {**environment, "RAFTLAB_COLUMNS": _COLUMNS_OF_PANEL})
         return Replay(picture, report, story.partition("\n")[2])  # the first line only names the test
 
     def always_passes(self, text: str, runs: Sequence[tuple[int, str]]) -> bool:

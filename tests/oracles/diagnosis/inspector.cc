@@ -73,18 +73,19 @@ std::string CulpritOf(const WrongWrite& wrong) {
 }
 
 // A handler that acknowledges too much may have appended correctly, and a write that a restart has
-// undone is correct in itself.
-bool IsLineProvenWrong(const WrongWrite& wrong) {
-  if (wrong.kind != WrongWrite::Kind::kWrite) return false;
+// undone is correct in itself. The line that sets a role only follows a decision elsewhere.
+bool IsLineProvenWrong(const WrongWrite& wrong, const Binding& bound) {
+  if (wrong.kind != WrongWrite::Kind::kWrite || wrong.paths.front() == bound.role) return false;
   return wrong.call == 0 || wrong.write->removed > 0;
 }
 
 // The wrong write comes first.
-std::vector<Mark> MarksOf(const WrongWrite& wrong, const sim::variables::Stream& stream) {
+std::vector<Mark> MarksOf(const WrongWrite& wrong, const Binding& bound,
+                          const sim::variables::Stream& stream) {
   std::vector<Mark> marks;
   if (wrong.write != nullptr) {
     marks.push_back(Mark::Of(*wrong.write));
-    marks.back().is_decisive = IsLineProvenWrong(wrong);
+    marks.back().is_decisive = IsLineProvenWrong(wrong, bound);
   }
   if (wrong.kind == WrongWrite::Kind::kRestart) {
     for (const Write* const write : wrong.where.event->writes) {
@@ -109,7 +110,7 @@ class EvidenceChooser {
                     viewer::Recording* recording) {
     const WrongWrite* const cause = CauseAmong(findings);
     if (cause != nullptr) ShowCause(*cause, stream);
-    const bool is_explained = cause != nullptr && (IsLineProvenWrong(*cause) ||
+    const bool is_explained = cause != nullptr && (IsLineProvenWrong(*cause, bound_) ||
                                                    cause->kind == WrongWrite::Kind::kRestart);
     // A crash has its own origins, in the fields that it has read.
     if (!is_explained && !incident_.has_stopped) AddOrigins(stream);
@@ -161,7 +162,7 @@ class EvidenceChooser {
 
   void ShowCause(const WrongWrite& wrong, const sim::variables::Stream& stream) {
     result_.culprit = CulpritOf(wrong);
-    result_.marks = MarksOf(wrong, stream);
+    result_.marks = MarksOf(wrong, bound_, stream);
     result_.is_conclusive = true;
     const std::string fact = absl::StrFormat("On n%d, %s.", wrong.where.node, wrong.sentence);
     // The event itself shows all that a sentence could say about a changed vote.

@@ -2,6 +2,7 @@
 """Prepares a student's folder for git."""
 
 import contextlib
+import os
 import subprocess
 from collections.abc import Sequence
 from pathlib import Path
@@ -21,12 +22,13 @@ def with_git_settings(folder: Path, path: str) -> Files:
     return {path: f"{present}\n{missing}" if present else missing}
 
 
-def announce_new_files(folder: Path, paths: Sequence[str]) -> None:
-    """If git tracks the folder, `git diff` and `git commit -a` now include the new files. No content is staged."""
-    def git(*words: str) -> bool:
-        return subprocess.run(["git", "-C", folder, *words], stdin=subprocess.DEVNULL, capture_output=True,
-                              check=False).returncode == 0
+def add_new_files(folder: Path, paths: Sequence[str]) -> None:
+    """If git tracks the folder, stages the untracked ones. `git stash` would refuse those of --intent-to-add."""
+    def git(*words: str) -> list[str]:
+        done = subprocess.run(["git", "-C", folder, "--literal-pathspecs", *words], stdin=subprocess.DEVNULL,
+                              capture_output=True, check=False)
+        return os.fsdecode(done.stdout).split("\0")[:-1]
 
     with contextlib.suppress(OSError):  # git need not be installed
-        if paths and git("ls-files", "--error-unmatch", RECORD):
-            git("--literal-pathspecs", "add", "--intent-to-add", "--", *paths)
+        if paths and git("ls-files", "-z", RECORD):
+            git("add", "--", *git("ls-files", "-z", "--others", "--exclude-standard", "--", *paths))

@@ -16,7 +16,7 @@ from tools.install.folder.course_news import advice_on, news_between
 from tools.install.folder.course_source import Followed, is_address, old_and_new, stored_in, taking, write_course
 from tools.install.folder.earlier_work import MOST_NAMES, labs_below, take_ours, take_over
 from tools.install.folder.electives import note_on_electives
-from tools.install.folder.git import announce_new_files, with_git_settings
+from tools.install.folder.git import add_new_files, with_git_settings
 from tools.install.folder.record import (CLONE, IS_PORTABLE, RAFTLAB, RAFTLAB_OUTSIDE, RECORD, STAFF_PACKAGE,
                                          Record, check_version, installed_version, read_record, unfinished_stage)
 from tools.install.folder.solutions import IN_A_COURSE
@@ -105,7 +105,7 @@ def add_next(workspace: Workspace, folder: Path, stage: str | None, named: Follo
         with taking(folder, new):
             changed = _add_stage(workspace, stage, folder, view, record, course, earlier) if stage else []
         _finish(folder, view, record)
-    announce_new_files(folder, changed)
+    add_new_files(folder, changed)
     _tell(news, end="")
     if stage is None:
         _tell(f"{_no_next_stage(record.stage, new)} None of your files has changed.")
@@ -134,7 +134,7 @@ def upgrade(folder: Path, named: Followed | None) -> None:
         if not (folder / _TASKS).exists():
             write_files(folder, {_TASKS: read_text(HERE / "files" / _FILES[_TASKS])})
         _finish(folder, view, record)
-    announce_new_files(folder, changed)
+    add_new_files(folder, changed)
     _tell(news_between(old_course, new_course), end="")
     _tell(f"This folder is for Raftlab {record.version}" + (" already. " if old == record.version else f"; it was for {old}. ")
           + (f"New code is in {', '.join(changed)}." if changed else "Your code has not changed."))

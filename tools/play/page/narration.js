@@ -160,30 +160,14 @@ function newsHtml() {
   return `<h2>${heading}</h2>${rows.join("") || '<p class="soft">The messages show no change.</p>'}`;
 }
 
-// The terminal's text has paragraphs, which it wraps, and indented rows. A bar begins a quoted line of the code.
-function terminalStoryHtml(text) {
-  const unwrapped = text.replace(/(?<=^\S.*)\n(?=\S)/gm, " "), caption = endingCaption().headline;
-  const afterCaption = unwrapped.slice(caption.length).replace(/^\.?( (?! ))?/, "");
-  const rest = unwrapped.startsWith(caption) ? afterCaption : unwrapped;
-  const lines = rest.split("\n").filter((line) => line.trim());
-  return lines.map((line) => {
-    const quote = /^\s+\| (.*)/.exec(line);
-    if (quote) return `<p class="row-of-event quote"><code>${escapeHtml(quote[1])}</code></p>`;
-    return `<p class="${/^\s{10}/.test(line) ? "row-of-event" : ""}">${escapeHtml(line)}</p>`;
-  }).join("");
-}
-
-// The page must lead to the same lines as the terminal, so it has no choice of its own.
+// The page must lead to the same lines as the terminal, so it shows the terminal's story.
 function reportHtml() {
   const { headline, seen } = run.about;
-  const story = awaitsVariables() ? '<p class="stale">Recording your variables…</p>'
-    : terminalStoryHtml(run.terminalStory || "");
-  const told = (run.terminalStory || "").replace(/\s+/g, " ");
-  const facts = [headline.more, ...seen].filter((text) => !told.includes(text))
-    .map((text) => `<p>${escapeHtml(text)}</p>`).join("");
   const whole = `<details><summary>The whole report</summary><pre>${escapeHtml(game.report)}</pre></details>`;
-  return (story && `<h2>What happened</h2><div id="story">${story}</div>`) +
-    (facts && `<h2>What the judge saw</h2>${facts}`) + (game.report ? whole : "");
+  const facts = [headline.more, ...seen].filter(Boolean).map((text) => `<p>${escapeHtml(text)}</p>`).join("");
+  let story = run.terminalStory ? `<pre id="story">${escapeHtml(run.terminalStory)}</pre>` : facts;
+  if (awaitsVariables()) story = '<p class="stale">Recording your variables…</p>';
+  return (story && `<h2>What happened</h2>${story}`) + (game.report ? whole : "");
 }
 
 function showInspector() {
