@@ -70,7 +70,9 @@ inline std::string Text(const std::string& text) {
   return Number(static_cast<uint32_t>(text.size())) + text;
 }
 inline std::string Failed(const std::string& verdict, const std::string& message) {
-  return Text(verdict) + Text(message) + Number(0) + Number(0) + '\0' + '\0';
+  // No advice, places, waits, details or frames.
+  return Text(verdict) + Text(message) + Text("") + Number(0) + Number(0) + Number(0) + Number(0) +
+         '\0' + '\0';
 }
 
 // Leads, says this server, without an election: the first one that got hold of something.

@@ -201,7 +201,7 @@ TEST_F(RemoteNodes, ALogGoesNowhere) {
 TEST_F(RemoteNodes, ACrashNamesTheRefusalOfItsStep) {
   const RunResult result = Run("crash after refusal");
   EXPECT_EQ(VerdictName(result.verdict), "crash");
-  EXPECT_THAT(result.message, HasSubstr("\"openat\" at selftest/sim/nodes_test.cc:"));
+  EXPECT_THAT(result.WholeMessage(), HasSubstr("\"openat\" at selftest/sim/nodes_test.cc:"));
 }
 
 #if defined(__x86_64__)
