@@ -68,7 +68,7 @@ class Engine(NamedTuple):
         report = "".join(line for line in output.splitlines(True) if str(page) not in line)
         if has_passed or not self.records_variables:
             return Replay(picture, report)
-        _, story = _run([*command, "--story"], {**environment, "RAFTLAB_COLUMNS": _COLUMNS_OF_PANEL})
+        _, story = _run([*command, "--story"], {**(environment or {}), "RAFTLAB_COLUMNS": _COLUMNS_OF_PANEL})
         return Replay(picture, report, story.partition("\n")[2])  # the first line only names the test
 
     def always_passes(self, text: str, runs: Sequence[tuple[int, str]]) -> bool:
@@ -109,8 +109,9 @@ def _without_file(path: Path, output: str) -> str:
 @contextlib.contextmanager
 def _started(command: Sequence[str], environment: Mapping[str, str] | None, stdin: int,
              stderr: int) -> Iterator[subprocess.Popen[bytes]]:
-    variables = {**plain_locale(), **(environment or {})}
+    variables = plain_locale()
     variables.pop("RAFTLAB_COLUMNS", None)  # the page is no terminal, and wraps long lines itself
+    variables.update(environment or {})
     with subprocess.Popen(command, env=variables, stdin=stdin, stdout=subprocess.PIPE, stderr=stderr,
                           start_new_session=True) as program:
         try:
