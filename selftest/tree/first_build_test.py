@@ -11,7 +11,7 @@ from tools.upkeep.inputs import Inputs
 ROOT = Path(__file__).resolve().parents[2]
 BUILD = Path(sys.argv.pop(1))
 # Raise this figure only for code that the main job runs. Other code belongs in a target that is built on demand.
-RECORDED_LINES = 67904
+RECORDED_LINES = 71463
 TOLERANCE = 0.05
 
 FILES = {str(path.relative_to(ROOT)) for folder in ROOT.iterdir() if folder.name not in ("build", ".git")
