@@ -18,7 +18,7 @@ from tools.launcher import scenarios
 
 # Seconds. The engine ends an endless loop by itself, much earlier; this limit only keeps the page alive.
 _LONGEST_RUN = 180
-_COLUMNS_OF_PANEL = "72"
+_COLUMNS_OF_PANEL = "60"
 _DATA = re.compile(r'id="data">([^<]*)')  # in report/viewer/page.html
 _FILE = Path("scenario.play")  # in a temporary folder
 _TEST = scenarios.test_name(_FILE)
