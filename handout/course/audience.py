@@ -14,11 +14,14 @@ from handout.course.model import Course
 from handout.course.scenarios import header_line, source_path
 from handout.course.symbols import Needs, helpers_of, known_needs
 from handout.course.tests import without_comments
-from handout.files import CXX_SUFFIXES, Files
+from handout.files import CXX_SUFFIXES, Files, sha256_of
 from handout.labs import stages_of
 
 _ABSENT = "its stage is not in [stages]"
 _SECRET = "its path says hidden or private"
+# Up to 0.22.0, `course --new` wrote a page weeks.md, which does not follow course.toml. These are its two digests.
+_GENERATED_SCHEDULES = ("4df038e3f52e949be013b885ec06f94f62d980b5f12188e533ea15ab3f0901e5",
+                        "43d979554a0ecdf835821d324f4b8750ca3d23d678e1d15eed9e4b79a64a3770")
 _LINK = re.compile(r"""(?:\]\(|\]: +|\b(?:src|href)=)["'<]?([\w./+-]+)""")
 _IMAGE = re.compile(r"""(?:!\[[^\]]*\]\(|\bsrc=)["'<]?([\w./+-]+)""")
 _QUOTED_PATH = re.compile(r'["<]([\w./+-]+)[">]')  # in an #include, or the name of a data file
@@ -93,6 +96,8 @@ def _by_kind(course: Course, path: str) -> Audience | None:
         return Audience("", "hidden test") if tests[0].hidden else from_stage(stages, "public test")
     if is_secret(path):
         return Audience("", _SECRET) if path.endswith(CXX_SUFFIXES) else None
+    if path == f"{PAGES}weeks.md" and sha256_of(course.files[path]) in _GENERATED_SCHEDULES:
+        return Audience("", "unedited since `course --new`; students get the schedule of course.toml")
     if path.startswith(PAGES) and (course.root / path).exists():
         return from_stage([stage_of_our_page(course, path) or course.stages[0]], "replaces ours")
     if re.fullmatch(rf"{PAGES}(.*\.md|steps/\w\w\.json)", path):

@@ -4,9 +4,11 @@
 from dataclasses import replace
 from pathlib import Path
 
+from handout.assignments import key_of
 from handout.course.disk import is_there
 from handout.course.entries import Mistake, nearest
 from handout.course.folder import own_files, own_labs, own_tests
+from handout.course.limits import with_limits
 from handout.course.model import Course
 from handout.course.record import Points, read_record
 from handout.course.scenarios import sources_of_scenarios
@@ -36,7 +38,7 @@ def load_course(path: Path, root: Path = ROOT, with_tests: bool = True) -> Cours
     folder = folder_of(path)
     try:
         settings = read_settings(folder / FILE)
-        course = _join(folder, root, settings, with_tests)
+        course = with_limits(_join(folder, root, settings, with_tests), settings.limits)
         if not with_tests:  # [points] and `dropped` apply only to declared tests
             return replace(course, declared=[Test(name, 0, "") for name in course.named])
         _check_tests(settings, course.declared, course.record or {})
@@ -68,7 +70,7 @@ def _join(folder: Path, root: Path, settings: Settings, with_tests: bool) -> Cou
                   absent=[stage for lab in labs for stage in lab.stages if stage not in settings.shares],
                   race_is_rule=settings.race_is_rule, schedule=settings.schedule, seeds=settings.seeds,
                   key=_key_of(settings, folder, files), replaced=replaced, remarks=remarks,
-                  labs=[lab for lab in labs if lab not in idle], declared=declared, record=record,
+                  labs=[lab for lab in labs if lab not in idle], declared=declared, record=record, limits={},
                   files={path: text for path, text in files.items() if not path.startswith(places)},
                   unused=[f"{lab.folder}/" for lab in idle] + [
                       test.name for test in own if test.stage not in settings.shares and not test.path.startswith(places)])
@@ -116,22 +118,27 @@ def _key_of(settings: Settings, folder: Path, files: Files) -> Path | None:
     return key
 
 
-def _check_stages(settings: Settings, labs: list[Lab]) -> None:
-    stages, known = list(settings.shares), stages_of(labs)
+def check_stage_order(stages: list[str], labs: list[Lab], place: str) -> None:
+    """`place` tells the user where the stages are listed."""
+    known = stages_of(labs)
     for stage in stages:
         if stage not in known:
             raise Mistake(f"there is no stage {stage}; the nearest is {nearest(stage, known)}, and all are {' '.join(known)}.")
     for at, stage in enumerate(stages):
         for needed in _needs_of(stage, labs):
             if needed not in stages:
-                raise Mistake(f"{stage} needs {needed}, which is not in [stages]; add {needed}, or leave out {stage}.")
+                raise Mistake(f"{stage} needs {needed}, which is not in {place}; add {needed}, or leave out {stage}.")
             if needed not in stages[:at]:
-                raise Mistake(f"{stage} needs {needed}, so {needed} must come before {stage} in [stages].")
+                raise Mistake(f"{stage} needs {needed}, so {needed} must come before {stage} in {place}.")
     for lab in labs:  # a skeleton grows in the order of its lab
         chosen = [stage for stage in stages if stage in lab.stages]
         for stage, following in zip(chosen, chosen[1:]):
             if lab.stages.index(stage) > lab.stages.index(following):
-                raise Mistake(f"{following} must come before {stage} in [stages], as in lab {lab.name}.")
+                raise Mistake(f"{following} must come before {stage} in {place}, as in lab {lab.name}.")
+
+
+def _check_stages(settings: Settings, labs: list[Lab]) -> None:
+    check_stage_order(list(settings.shares), labs, "[stages]")
     if abs(sum(settings.shares.values()) - 100) > 0.101:  # three times 33.3 is good enough
         raise Mistake(f"the shares in [stages] are percentages, but add up to {sum(settings.shares.values()):g}.")
 
@@ -147,10 +154,13 @@ def _released(settings: Settings) -> list[str]:
     stages = list(settings.shares)
     if not settings.released:
         return stages[:1] if settings.released is None else []
-    if settings.released not in stages:
-        raise Mistake(f"released names {settings.released}, which is not in [stages]; "
-                      f"the nearest is {nearest(settings.released, stages)}.")
-    return stages[:stages.index(settings.released) + 1]
+    assignments = [it for it in settings.schedule.assignments if it.stages]
+    lasts = {key_of(name): it.stages[-1] for it in assignments for name in ("+".join(it.stages), it.name)}
+    last = settings.released if settings.released in stages else lasts.get(key_of(settings.released))
+    if last is None:
+        raise Mistake(f"released names {settings.released}, which is not in [stages] and is no assignment; "
+                      f"the nearest is {nearest(settings.released, [*stages, *(it.name for it in assignments)])}.")
+    return stages[:stages.index(last) + 1]
 
 
 def _check_tests(settings: Settings, declared: list[Test], record: Points) -> None:

@@ -5,6 +5,7 @@ import json
 import re
 from dataclasses import dataclass, replace
 from pathlib import Path
+from typing import Literal
 
 from handout.course.marking import markings_json
 from handout.course.published import PUBLISHED, TREE_SCHEMA
@@ -15,6 +16,8 @@ from handout.files import Files
 from handout.labs import Lab, lab_of, labs_until
 
 KEY = "course.key"
+# By the rule's id: False for a budget that is off, or else all limits of the rule, with a time as in "3 s".
+Limits = dict[str, list[int | str] | Literal[False]]
 
 
 @dataclass(frozen=True)
@@ -27,7 +30,8 @@ class Course:
     released: list[str]  # the first stages: students may see them
     absent: list[str]  # the stages of Raftlab and of the own labs that the course leaves out
     points: Points  # only the changed ones
-    dropped: list[str]
+    dropped: list[str]  # also those that check only budgets which are off
+    limits: Limits  # only of the changed rules
     counting: str  # "by-share", "by-mistake" or "strict"; empty if the course does not say
     race_is_rule: bool | None  # None if the course does not say
     schedule: Schedule
@@ -92,15 +96,15 @@ class Course:
     def for_students(self, stages: list[str]) -> str:
         """Returns a course.json with only these stages. It has the sum of the hidden tests, and none of their names."""
         public = {test.name for test in self.declared if test.stage in stages and not test.hidden}
-        return self._json(stages, public, "", self._schedule(stages))
+        return self._json(stages, public, "", self._schedule())
 
     def for_staff(self, with_folder: bool) -> str:
         """Returns the course.json of a tree that has the hidden tests. An autograder gets no folder and no dates."""
         names = {test.name for test in self.declared}
         if not with_folder:
             undated = [replace(it, due=None, last_day=None).as_json() for it in self.schedule.assignments]
-            return self._json(self.stages, names, "", self._schedule([]) | {"assignments": undated, "late": []})
-        grading = self._schedule(self.stages) | {"seeds": self.seeds, "key": str(self.key or "")}
+            return self._json(self.stages, names, "", self._schedule() | {"assignments": undated, "late": []})
+        grading = self._schedule() | {"seeds": self.seeds, "key": str(self.key or "")}
         if self.schedule.free_days_order:
             grading["free_days_order"] = self.schedule.free_days_order
         return self._json(self.stages, names, str(self.folder), grading)
@@ -126,17 +130,16 @@ class Course:
             "schema": TREE_SCHEMA, "name": self.name, "skeleton": self.skeleton, "folder": folder,
             **({"counting": self.counting} if self.counting else {}),
             **({} if self.race_is_rule is None else {"race_is_rule": self.race_is_rule}),
+            **({"limits": self.limits} if self.limits else {}),
             "grading": grading,
             "stages": [about(stage) for stage in stages],
             **markings_json([assignment.by_hand for assignment in self.schedule.assignments], stages, bool(folder)),
             "points": [{"test": test, "points": points} for test, points in self.points.items() if test in present],
             "dropped": dropped}, indent=1, ensure_ascii=False) + "\n"
 
-    def _schedule(self, stages: list[str]) -> dict[str, object]:
-        """Returns CourseGrading of tools/runner/course.h for students of these stages: without seeds and key."""
-        begun = [assignment for assignment in self.schedule.assignments
-                 if not assignment.stages or set(assignment.stages) & set(stages)]
-        return {"assignments": [assignment.as_json() for assignment in begun],
+    def _schedule(self) -> dict[str, object]:
+        """Returns CourseGrading of tools/runner/course.h for students: with all dates, but without seeds and key."""
+        return {"assignments": [assignment.as_json() for assignment in self.schedule.assignments],
                 "late": [{"what": key.replace("_", " "), "value": value} for key, value in self.schedule.late.items()],
                 "time_zone": self.schedule.time_zone, "seeds": 0, "key": ""}
 

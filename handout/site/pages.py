@@ -49,8 +49,6 @@ class Site:
     shares: dict[str, float] = field(default_factory=dict)  # of a course: the percent of each stage
     downloads: Files = field(default_factory=dict)  # of a course, by their names
     own_stages: list[str] = field(default_factory=list)  # of a course's own labs, which the package lacks
-    assignments: list[Assignment] = field(default_factory=list)
-    late_policy: str = ""
     problems: list[str] = field(default_factory=list)  # of the file for the package
     course: Course | None = None
     published: Files = field(default_factory=dict)  # the contents of the file for the package, if the site offers it
@@ -116,8 +114,6 @@ def _add_downloads(site: Site, course: Course) -> None:
     """Adds the released archives that lie in the course's folder. A stage without an archive needs the package."""
     site.downloads = released_archives(course)
     publication = publication_of(course)
-    fields = json.loads(publication.text)
-    site.assignments, site.late_policy = assignments_in(fields), course.schedule.explained(late_policy_in(fields))
     uncovered = [stage for stage in site.stages if not _archives_of(site, stage)]
     for stage in (stage for stage in uncovered if stage in site.own_stages):
         say(f"WARNING: students cannot begin {stage} without its handout. Type `./lab release {stage} --course FOLDER "
@@ -168,7 +164,7 @@ def _home_of(site: Site) -> str:
         *(picture if _PICTURE in site.files else []),
         *(_first_steps(site) if site.stages else ["No stage is released yet."]), "",
         *(["## Stages", "", *_stage_rows(site), ""] if site.stages else []),
-        *_assignment_rows(site), *_scoring_policy(site),
+        *(_schedule_of(site.course) if site.course else []), *_scoring_policy(site),
         *(section_for_mac(site.portable_archives) if _begins_with_archive(site) else []),
         *(section_of_downloads(site.installers) if site.installers else []),
         "## Read next", "", *others,
@@ -231,16 +227,26 @@ def _ways_to_begin(site: Site, stage: str) -> str:
     return " or ".join(ways) or f"handout-{stage}.tar.gz, from your course"
 
 
-def _assignment_rows(site: Site) -> list[str]:
-    if not site.assignments:
-        return []
-    columns = {"assignment": [_plain(it.name) for it in site.assignments],
-               "stages": [", ".join(it.stages) for it in site.assignments],
-               "due": [it.due for it in site.assignments],
-               "last day": [it.last_day for it in site.assignments],
-               "grading": [_plain(it.marking) for it in site.assignments]}
-    late = [f"Late work: {site.late_policy}.", ""] if site.late_policy else []
-    return ["## Assignments", "", *_table_of(columns), "", *late]
+def _schedule_of(course: Course) -> list[str]:
+    def subject_of(stage: str) -> str:
+        lab = lab_of(stage, course.labs)
+        is_private = lab in course.own_labs and stage not in course.released
+        return "" if is_private else _plain(lab.title(stage))
+
+    fields = json.loads(course.for_students(course.released))
+    stated = {it.stages[0]: it for it in assignments_in(fields)}
+    joined = {stage for it in stated.values() for stage in it.stages[1:]}
+    assignments = [stated.get(stage) or Assignment(stage, [stage], "", "", "")
+                   for stage in course.stages if stage not in joined]
+    columns = {"assignment": [_plain(it.name) for it in assignments],
+               "stages": [", ".join(it.stages) for it in assignments],
+               "due": [it.due for it in assignments],
+               "last day": [it.last_day for it in assignments],
+               "grading": [_plain(it.marking) for it in assignments],
+               "share": [f"{sum(course.shares[stage] for stage in it.stages):g}%" for it in assignments],
+               "subject": ["; ".join(filter(None, map(subject_of, it.stages))) for it in assignments]}
+    late_policy = course.schedule.explained(late_policy_in(fields))
+    return ["## Assignments", "", *_table_of(columns), "", *([f"Late work: {late_policy}.", ""] if late_policy else [])]
 
 
 def _scoring_policy(site: Site) -> list[str]:

@@ -2,9 +2,11 @@
 """A new course, and the file for its students: what travels, what never does, and what a reader refuses."""
 
 import json
+import shutil
 import subprocess
 import unittest
-from datetime import date
+from datetime import date, timedelta
+from pathlib import Path
 
 from course_case import CourseCase, hidden_test
 
@@ -13,31 +15,62 @@ from handout.course.pages import pages_of
 from handout.course.publish import publication_of
 from handout.course.published import MOST_BYTES, parse_published
 from handout.files import bytes_of, text_of, write_files
-from handout.labs import ROOT
+from handout.labs import ROOT, stages_of
 from handout.leaks import problems_of_pages, solution_lines
 from handout.problem import Problem
 from tools.launcher.read import write_pages
 from tools.publish.new_course import files_of_plan
+from tools.publish.syllabus import plan_of
 
 PUBLIC = "tests/raft/raft_2a_own_test.cc"
 
 
 class NewCourseTest(CourseCase):
+    def plan(self, assignments=None, weeks=None):
+        """Returns the new course, and the assignments that its students see on the first day."""
+        shutil.rmtree(self.folder)
+        write_files(self.folder, files_of_plan(plan_of(assignments, weeks), date(2027, 9, 6), "Europe/Berlin"))
+        course = self.load()
+        return course, assignments_in(json.loads(publication_of(course).text))
+
     def test_each_plan_is_a_course_with_the_weeks_of_the_manual(self):
         manual = (ROOT / "docs/planning.md").read_text()
-        for plan, last_due in (("10", "Sun 2027-11-14 23:59 CET"), ("14", "Sun 2027-12-12 23:59 CET")):
-            files = files_of_plan(plan, date(2027, 9, 6), "Europe/Berlin")
-            write_files(self.folder, files)
-            course = self.load()
+        for weeks, last_due in ((10, "Sun 2027-11-14 23:59 CET"), (14, "Sun 2027-12-12 23:59 CET")):
+            course, assignments = self.plan(weeks=weeks)
             self.assertEqual(json.loads(course.for_staff(with_folder=True))["grading"]["free_days_order"], "deadline")
             self.assertNotIn("free_days_order", course.for_students(course.stages))
-            assignments = assignments_in(json.loads(course.for_students(course.stages)))
             self.assertEqual([assignment.name for assignment in assignments], course.stages)
             self.assertEqual((assignments[0].due, assignments[-1].due), ("Sun 2027-09-12 23:59 CEST", last_due))
-            rows = [line.split("|") for line in files["handout/pages/weeks.md"].splitlines() if "](" in line]
-            self.assertEqual(len(rows), len(course.stages))
-            for row in rows:
-                self.assertIn(f"|{row[1]}|{row[3].partition('(')[0]}", manual)
+            self.assertEqual([path for path in course.files if path.endswith(".md")], [])
+            for planned in plan_of(None, weeks):
+                self.assertIn(f" {planned.last_week} | [{''.join(planned.shares)}]", manual)
+
+    def test_a_list_of_assignments_is_a_course_with_all_its_dates(self):
+        course, assignments = self.plan("2a+2B, 2C,2D,3A+3B")
+        self.assertEqual((course.released, course.files), (["2A", "2B"], {}))
+        self.assertEqual([(it.name, it.due[4:14]) for it in assignments],
+                         [("2A+2B", "2027-09-26"), ("2C", "2027-10-03"), ("2D", "2027-10-10"), ("3A+3B", "2027-10-31")])
+        everything = ",".join(stages_of(course.labs))
+        for typed, weeks in (("2A,2B+2C,2D", 3), ("2A,2B+2C,2D", 12), ("MA", 1), (everything, 30)):
+            course, assignments = self.plan(typed, weeks)
+            self.assertEqual(sum(course.shares.values()), 100)
+            self.assertEqual(len({it.due for it in assignments}), typed.count(",") + 1)
+            self.assertIn(str(date(2027, 9, 5) + timedelta(weeks=weeks)), assignments[-1].due)
+
+    def test_an_assignment_can_be_released_by_its_name(self):
+        self.settle("2A = 40;2B = 30;2C = 20;2D = 10", top='released = "the log"',
+                    points='[[assignments]];name = "The Log";stages = ["2B", "2C"]')
+        self.assertEqual(self.load().released, ["2A", "2B", "2C"])
+
+    def test_a_generated_schedule_is_published_only_after_an_edit(self):
+        self.settle()
+        page = "handout/pages/weeks.md"
+        self.write("handout/pages/notes.md", "[Our weeks](weeks.md)\n")
+        ten = (Path(__file__).parent / "weeks-0.22.0.txt").read_text()
+        fourteen = ten + "| 11 | Shards | [4A](4A.md) |\n| 12 to 14 | Moving data between groups | [4B](4B.md) |\n"
+        for text, is_published in ((ten, False), (fourteen.replace("\n", "\r\n"), False), (ten + "Exam.\n", True)):
+            self.write(page, text)
+            self.assertEqual(page in publication_of(self.load()).files, is_published)
 
     def test_a_new_folder_is_private_and_an_existing_one_keeps_its_mode(self):
         self.folder.chmod(0o750)
@@ -55,6 +88,11 @@ class NewCourseTest(CourseCase):
         self.write("notes.txt", "Mine.")
         for words, part in ((["new", "--first-day", "6.9.27"], "as in 2027-09-06"),
                             (["new", "--weeks", "12"], "10 or 14"),
+                            (["new", "--assignments", "2A,2C"], "2C needs 2B, which is not in the list"),
+                            (["new", "--assignments", "2A,2A+2B"], "2A appears twice"),
+                            (["new", "--assignments", "2A,,2B"], "as in 2A,2B+2C"),
+                            (["new", "--assignments", "2A,2X"], "there is no stage 2X"),
+                            (["new", "--assignments", "2A,2B", "--weeks", "1"], "too short"),
                             (["new", "--time-zone", "Berlin"], "Europe/Berlin"), ([self.folder], "not an empty folder")):
             done = subprocess.run([ROOT / "lab", "course", "--new", *words], cwd=self.work, capture_output=True,
                                   text=True)
@@ -83,7 +121,7 @@ class PublishedTest(CourseCase):
             "handout/pages/figures/unused.png": ""})
         publication = publication_of(self.load())
         self.assertEqual((publication.problems, publication.obstacles), ([], []))
-        self.assertNotRegex(publication.text, "Secret|Cutoff|Later|2B")
+        self.assertNotRegex(publication.text, "Secret|Cutoff|Later|Raft2B")
         published = parse_published(bytes_of(publication.text), "it")
         self.assertCountEqual(published.files, [
             PUBLIC, "tests/raft/steps.h", "tests/raft/raft_2a_lost-vote_test.play", "handout/pages/notes.md",
@@ -91,7 +129,9 @@ class PublishedTest(CourseCase):
         self.assertEqual(bytes_of(published.files["handout/pages/figures/a.png"]), b"\x89PNG\r\n\0")
         self.assertEqual((published.public_tests["Raft2A.Ours"], published.public_tests["Raft2A.LostVote"]), (3, 5))
         self.assertEqual(published.fields["stages"][0]["hidden_points"], 3 + 5)
-        self.assertEqual([it.due for it in assignments_in(published.fields)], ["Fri 2027-10-01 23:59 UTC"])
+        self.assertEqual(published.stages, ["2A"])
+        self.assertEqual([(it.name, it.due) for it in assignments_in(published.fields)],
+                         [("2A", "Fri 2027-10-01 23:59 UTC"), ("2B", "")])
 
     def test_a_file_is_private_unless_something_released_needs_it(self):
         given = {PUBLIC: '#include "tests/raft/steps_2b.h"\n// "README.md"\n' + hidden_test("Raft2A", "Ours"),

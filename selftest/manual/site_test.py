@@ -255,6 +255,14 @@ class StartPage(Case):
         self.assertIn("docs/points.md", files["handout/pages/2A.md"])
         self.assertNotRegex(files["handout/pages/2A.md"], r"2\.5%|half the points")
 
+    def test_the_schedule_has_all_assignments_before_any_is_released(self):
+        write_files(self.work / "course", {"course.toml": (
+            'name = "C"\nreleased = ""\ntime_zone = "UTC"\n[stages]\n2A = 20\n2B = 50\n2C = 30\n'
+            '[[assignments]]\nname = "Log"\nstages = ["2B", "2C"]\ndue = 2027-10-01\n')})
+        self.assertIn("| 2A | 2A |  | 20% | Leader election |\n"
+                      "| Log | 2B, 2C | Fri 2027-10-01 23:59 UTC | 80% | The log; Persistence",
+                      site_of_course(self.work / "course").files["README.md"])
+
     def test_a_released_stage_without_an_archive_begins_with_the_package(self):
         write_files(self.work / "course", {"handout-2A.tar.gz": "", "course.toml": (
             'name = "C"\nreleased = "2B"\ntime_zone = "UTC"\n[stages]\n2A = 50\n2B = 50\n'

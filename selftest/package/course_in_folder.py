@@ -71,6 +71,12 @@ class CourseInFolder(InstalledCase):
         server.stop()
         self.assertRegex(self.raftlab(folder, "next", "1A"), r"cannot fetch .* Continuing with.*\nThe current stage")
 
+    def test_a_folder_has_the_dates_of_later_assignments(self) -> None:
+        settings = ('name = "C"\ntime_zone = "UTC"\n[stages]\n1A = 50\n1B = 30\n1C = 20\n'
+                    '[[assignments]]\nname = "Lost messages"\nstages = ["1B", "1C"]\ndue = 2027-10-01\n')
+        folder = self.start("1A", "--course", self.publish(files={"course.toml": settings}))
+        self.raftlab(folder, "status", says="Lost messages  1B+1C  due Fri 2027-10-01 23:59 UTC")
+
     def test_a_refused_course_changes_nothing(self) -> None:
         course = self.publish()
         server = self.serve(course)

@@ -1,94 +1,78 @@
 # Part of Raftlab, under the MIT License (see LICENSE).
-"""`./lab course --new`: writes a course's folder from one of the plans of docs/planning.md."""
+"""`./lab course --new`: writes a course's folder from a list of assignments."""
 
+import json
 import os
 import secrets
 import shlex
 from datetime import date, timedelta
 from pathlib import Path
 from string import Template
-from typing import NamedTuple
 from zoneinfo import available_timezones
 
 from handout.course.entries import nearest
 from handout.course.model import KEY
 from handout.files import Files, read_text, write_files, write_whole
+from handout.labs import lab_of, load_labs
 from handout.private import make_private_folder
 from handout.problem import COMMAND, Problem
 from tools.launcher.call import Call
+from tools.publish.syllabus import Planned, plan_of
 
 _TEMPLATES = Path(__file__).with_name("templates")
 _EXAMPLE = "tests/kvserver/kv_1a_example_hidden_test.cc"
-
-
-class Part(NamedTuple):
-    stage: str
-    last_week: int
-    lecture: str
-    shares: dict[str, int]  # percent of the course, in each plan that has the stage
-
-
-_PARTS = [
-    Part("1A", 1, "Remote calls", {"10": 4, "14": 3}),
-    Part("1B", 2, "Lost messages, and retries", {"10": 6, "14": 4}),
-    Part("2A", 3, "Leaders and terms", {"10": 15, "14": 10}),
-    Part("2B", 5, "A replicated log", {"10": 20, "14": 15}),
-    Part("2C", 6, "Crashes and disks", {"10": 15, "14": 10}),
-    Part("3A", 8, "Linearizability", {"10": 20, "14": 15}),
-    Part("2D", 9, "Snapshots", {"10": 10, "14": 8}),
-    Part("3B", 10, "Services with snapshots", {"10": 10, "14": 7}),
-    Part("4A", 11, "Shards", {"14": 8}),
-    Part("4B", 14, "Moving data between groups", {"14": 20}),
-]
+_MOST_WEEKS = 52
 
 
 def write_course(call: Call) -> None:
     line = call.line
-    folder, plan = Path(line.value("FOLDER")), line.value("--weeks") if "--weeks" in line.values else "10"
-    if plan not in _PARTS[0].shares:
-        raise Problem(f"--weeks {plan}: our plans have {' or '.join(_PARTS[0].shares)} weeks.")
+    folder = Path(line.value("FOLDER"))
+    plan = plan_of(line.value("--assignments") if "--assignments" in line.values else None,
+                   line.number("--weeks", 0, most=_MOST_WEEKS) if "--weeks" in line.values else None)
     first_day = _date_of(line.value("--first-day")) if "--first-day" in line.values else None
     zone = _zone_of(line.value("--time-zone")) if "--time-zone" in line.values else _zone_of_machine()
     if os.path.lexists(folder) and (not folder.is_dir() or any(folder.glob("[!.]*"))):
         raise Problem(f"{folder} exists already and is not an empty folder; name a new one.")
+    files = files_of_plan(plan, first_day, zone)
     make_private_folder(folder)
-    write_files(folder, files_of_plan(plan, first_day, zone))
+    write_files(folder, files)
     write_whole(folder / KEY, f"{secrets.token_hex(32)}\n".encode(), private=True)
     launcher = os.environ.get(COMMAND, "./lab")
-    quoted = shlex.quote(str(folder))
+    quoted, first = shlex.quote(str(folder)), _name_of(plan[0])
+    weeks = f"{plan[-1].last_week} week{'s' if plan[-1].last_week > 1 else ''}"
     dates = f"Its dates are in the zone {zone}." if first_day else "It has no dates, because --first-day was not given."
-    print(f"{folder} has a course of {plan} weeks, in which stage 1A is released. {dates}\n"
-          f"Write its name into {folder / 'course.toml'}. {_EXAMPLE} is a hidden test that counts.\n"
-          "Then build the students' archive in a clone, give them the website, and grade their work:\n\n"
-          "  LAB_CONDA=1 ./lab install\n"
-          f"  ./lab package --portable && cp build/packages/raftlab-linux-*.tar.gz {quoted}/\n"
+    example = f"{_EXAMPLE} is a hidden test that counts.\n" if _EXAMPLE in files else ""
+    print(f"{folder} has a course of {weeks}, in which {first} is released. {dates}\n{example}"
+          f"Write its name into {folder / 'course.toml'}, and check the dates and weights there.\n"
+          "Then give students the website, and grade their work:\n\n"
           f"  {launcher} site --course {quoted} --out site/\n"
-          f"  {launcher} grade submissions/ --stages 1A --course {quoted} --out grades/")
+          f"  {launcher} grade submissions/ --stages {first} --course {quoted} --out grades/")
 
 
-def files_of_plan(plan: str, first_day: date | None, zone: str) -> Files:
-    parts = [part for part in _PARTS if plan in part.shares]
-    weeks = [_weeks(before + 1, part.last_week) for before, part in zip([0, *(it.last_week for it in parts)], parts)]
+def files_of_plan(plan: list[Planned], first_day: date | None, zone: str) -> Files:
+    labs = load_labs()
+    shares = {stage: share for assignment in plan for stage, share in assignment.shares.items()}
     values = {
         "zone": zone,
-        "stages": "\n".join(f"{part.stage} = {part.shares[plan]:<3}  # {part.lecture.lower()}" for part in parts),
-        "assignments": "\n\n".join(_assignment(part, first_day) for part in parts),
-        "weeks": "\n".join(f"| {text} | {part.lecture} | [{part.stage}]({part.stage}.md) |"
-                           for text, part in zip(weeks, parts))}
+        "released": _name_of(plan[0]),
+        "stages": "\n".join(f"{stage} = {share:<3}  # {lab_of(stage, labs).title(stage)}"
+                            for stage, share in shares.items()),
+        "assignments": "\n\n".join(_entry_of(assignment, first_day) for assignment in plan)}
     return {path: Template(read_text(_TEMPLATES / f"{Path(path).name}.in")).substitute(values)
-            for path in ("course.toml", "handout/pages/weeks.md", _EXAMPLE)}
+            for path in ["course.toml", *([_EXAMPLE] if "1A" in shares else [])]}
 
 
-def _assignment(part: Part, first_day: date | None) -> str:
+def _name_of(assignment: Planned) -> str:
+    return "+".join(assignment.shares)
+
+
+def _entry_of(assignment: Planned, first_day: date | None) -> str:
+    week = assignment.last_week
     if first_day is None:
-        due = f'# due = "YYYY-MM-DD 23:59"   # the end of week {part.last_week}'
+        due = f'# due = "YYYY-MM-DD 23:59"   # the end of week {week}'
     else:
-        due = f'due = "{first_day + timedelta(weeks=part.last_week, days=-1)} 23:59"   # week {part.last_week}'
-    return f'[[assignments]]\nstages = ["{part.stage}"]\n{due}'
-
-
-def _weeks(first: int, last: int) -> str:
-    return str(first) if first == last else f"{first} {'and' if first + 1 == last else 'to'} {last}"
+        due = f'due = "{first_day + timedelta(weeks=week, days=-1)} 23:59"   # week {week}'
+    return f"[[assignments]]\nstages = {json.dumps(list(assignment.shares))}\n{due}"
 
 
 def _date_of(word: str) -> date:
