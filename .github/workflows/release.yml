@@ -40,6 +40,7 @@ jobs:
           if-no-files-found: error
 
   packages:
+    needs: portable  # the staff's package carries both archives, for a course's website
     strategy:
       fail-fast: false
       matrix:
@@ -62,11 +63,19 @@ jobs:
       - uses: actions/checkout@v6
         with:
           persist-credentials: false
+      - uses: actions/download-artifact@v7
+        with:
+          pattern: portable-*
+          merge-multiple: true
+          path: build/packages
       - run: ./lab package
       - name: Use the packages
         run: |
           apt-get install -y --no-install-recommends ./build/packages/*.deb
           selftest/package/main_job.sh
+          cd "$(mktemp -d)"
+          raftlab course --new course && raftlab site --course course
+          ls site/downloads/raftlab-linux-x86_64.tar.gz site/downloads/raftlab-linux-aarch64.tar.gz
       - uses: actions/upload-artifact@v6
         with:
           name: packages-debian-${{ matrix.debian }}-${{ runner.arch }}

@@ -14,8 +14,8 @@ from handout.course.record import Points, read_record
 from handout.course.scenarios import sources_of_scenarios
 from handout.course.settings import FILE, Settings, read_settings
 from handout.course.taken_names import alias_of, with_aliases
-from handout.course.tests import STEP_CHECKS, Test, declared_tests, stage_of
-from handout.files import Files, is_folder_guide, read_text
+from handout.course.tests import Test, declared_tests, our_sources, stage_of
+from handout.files import Files, is_folder_guide
 from handout.labs import ROOT, Lab, lab_of, load_labs, stages_of
 from handout.problem import Problem
 
@@ -70,6 +70,7 @@ def _join(folder: Path, root: Path, settings: Settings, with_tests: bool) -> Cou
                   absent=[stage for lab in labs for stage in lab.stages if stage not in settings.shares],
                   race_is_rule=settings.race_is_rule, schedule=settings.schedule, seeds=settings.seeds,
                   key=_key_of(settings, folder, files), replaced=replaced, remarks=remarks,
+                  archives=settings.archives,
                   labs=[lab for lab in labs if lab not in idle], declared=declared, record=record, limits={},
                   files={path: text for path, text in files.items() if not path.startswith(places)},
                   unused=[f"{lab.folder}/" for lab in idle] + [
@@ -79,9 +80,7 @@ def _join(folder: Path, root: Path, settings: Settings, with_tests: bool) -> Cou
 def _join_tests(folder: Path, root: Path, labs: list[Lab], files: Files,
                 record: Points | None) -> tuple[Files, list[Test], list[str], list[str]]:
     """Returns the fields `files`, `declared`, `replaced` and `remarks` of the course."""
-    sources = {path.relative_to(root).as_posix(): read_text(path)
-               for lab in labs for path in sorted((root / "tests" / lab.folder).glob("*_test.cc"))
-               if not path.name.endswith(STEP_CHECKS)}
+    sources = our_sources(root, [lab.folder for lab in labs])
     ours = {test.name: test for path in sources for test in declared_tests(path, sources)}
     # The course had a name first if its record lacks our test. A replaced test never enters the record.
     reserved = [test for test in ours.values() if test.name in (record or {})]

@@ -37,6 +37,7 @@ class Course:
     schedule: Schedule
     seeds: int  # of each test in a grading; 0 if the course does not say
     key: Path | None  # the file that course.toml names as the course key
+    archives: list[str]  # the addresses of the students' portable archives, if the site only links to them
     labs: list[Lab]  # all of Raftlab, and the own labs that the course uses
     files: Files  # the own tests, pages and labs, by their paths in the tree
     declared: list[Test]  # all tests of the labs, with the points in their sources

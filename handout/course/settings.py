@@ -14,11 +14,13 @@ from handout.files import plain_text
 
 FILE = "course.toml"
 _FORMAT = 1
-_TABLES = ("stages", "points", "late", "assignments")
+_TABLES = ("stages", "points", "limits", "late", "assignments")
 _KEYS = ("format", "name", "skeleton", "counting", "races", "released", "dropped", "time_zone", "seeds", "key",
-         *_TABLES)
+         "archives", *_TABLES)
 _SKELETONS = ("guided", "bare")
 _COUNTINGS = ("by-share", "by-mistake", "strict")
+# A student's shell gets this address between double quotes, so it has no character that is special there.
+_ARCHIVE = re.compile(r"(https://[\w.:-]+/(?:[\w.~%+@=-]+/)*)raftlab-linux-(?:x86_64|aarch64)\.tar\.gz", re.ASCII)
 _MOST_POINTS = 1_000_000
 _MOST_SEEDS = 100_000
 _MOST_BYTES = 256 << 10
@@ -33,11 +35,13 @@ class Settings:
     shares: dict[str, float]  # in the order of the term
     points: dict[str, float]
     dropped: list[str]
+    limits: Table  # by the rule's id; limits.py checks the values
     counting: str  # empty if the course does not say
     race_is_rule: bool | None  # None if the course does not say
     schedule: Schedule
     seeds: int  # of each test in a grading; 0 if the course does not say
     key: str  # the path of the course key, from the course's folder; empty if the course names none
+    archives: list[str]  # the addresses of the students' portable archives
 
 
 def read_settings(path: Path) -> Settings:
@@ -70,7 +74,8 @@ def _settings_in(table: Table) -> Settings:
     return Settings(name=name.strip(), skeleton=skeleton, counting=counting,
                     race_is_rule=races == "rule" if "races" in table else None,
                     shares=shares, points=_points(table), schedule=read_schedule(table, shares, _KEYS),
-                    seeds=_seeds(table), key=text_in(table, "key", ""),
+                    limits=_table_in(table, "limits", '"raft.idle-rpcs" = 8'),
+                    seeds=_seeds(table), key=text_in(table, "key", ""), archives=_archives(table),
                     released=text_in(table, "released", "") if "released" in table else None, dropped=_dropped(table))
 
 
@@ -128,8 +133,19 @@ def _seeds(table: Table) -> int:
     return seeds
 
 
+def _archives(table: Table) -> list[str]:
+    addresses = table.get("archives", [])
+    found = [_ARCHIVE.fullmatch(str(address)) for address in addresses] if isinstance(addresses, list) else [None]
+    if not all(found):
+        raise Mistake("archives must list https addresses that end with the name of a portable archive, as in "
+                      'archives = ["https://example.edu/raftlab-linux-x86_64.tar.gz"].')
+    if len({match[1] for match in found if match}) > 1:
+        raise Mistake("the addresses in archives may differ only in the name of the file.")
+    return list(dict.fromkeys(match[0] for match in found if match))
+
+
 def _entries(table: Table, prefix: str = "") -> Iterator[tuple[str, object]]:
-    """TOML takes the dot in the name of a test for a table."""
+    """TOML takes the dot in the name of a test or a rule for a table."""
     for key, value in table.items():
         if isinstance(value, dict) and value:
             yield from _entries(value, f"{prefix}{key}.")
@@ -137,16 +153,23 @@ def _entries(table: Table, prefix: str = "") -> Iterator[tuple[str, object]]:
             yield prefix + key, value
 
 
-def _numbers(table: Table, key: str, example: str) -> dict[str, float]:
+def _table_in(table: Table, key: str, example: str) -> Table:
     inner = table.get(key, {})
     if not isinstance(inner, dict):
         raise Mistake(f"{key} must be a table: write [{key}], followed by lines such as {example}.")
-    numbers: dict[str, float] = {}
+    entries: Table = {}
     for name, value in _entries(inner):
         if name in _KEYS:
             raise Mistake(f"{name} appears below [{key}], so it belongs to that table; move it to the top of the file.")
-        if name in numbers:
+        if name in entries:
             raise Mistake(f"{name} appears twice in [{key}]; keep one.")
+        entries[name] = value
+    return entries
+
+
+def _numbers(table: Table, key: str, example: str) -> dict[str, float]:
+    numbers: dict[str, float] = {}
+    for name, value in _table_in(table, key, example).items():
         if isinstance(value, bool) or not isinstance(value, int | float) or not abs(value) <= _MOST_POINTS:
             raise Mistake(f"{name} in [{key}] needs a number up to {_MOST_POINTS:,}, as in {example}, not {value!r}.")
         numbers[name] = float(value)

@@ -5,24 +5,31 @@ The commands name downloaded files, because only the browser knows the site's ad
 """
 
 from handout.course.published import PUBLISHED
-from handout.site.installers import ARCHIVE_FOLDER, CHECKSUMS, Installer, archive_name
+from handout.site.installers import ARCHIVE_FOLDER, CHECKSUMS, PROCESSORS, Installer, archive_name, lacking_processors
 
-_PROCESSORS = {"x86_64": "Intel or AMD", "aarch64": "Arm"}
+_MACS = {"x86_64": "an Intel processor", "aarch64": "Apple silicon"}
 
 
 def download_link(name: str) -> str:
     return f"[{name}](downloads/{name})"
 
 
-def commands_with_archive(stage: str, archives: list[Installer]) -> list[str]:
-    name = archives[0].name if len(archives) == 1 else archive_name("$(uname -m)")
+def commands_with_archive(stage: str, archives: list[str]) -> list[str]:
+    """`archives` are the names of the site's files, or addresses in one folder of another site."""
+    folder, _, name = archives[0].rpartition("/")
+    name = name if len(archives) == 1 else archive_name("$(uname -m)")
+    if folder:
+        download, unpack = "", f'curl -fLo ~/raftlab.tar.gz "{folder}/{name}" && tar -C ~ -xzf ~/raftlab.tar.gz &&'
+    else:
+        download, unpack = "[the archive](#downloads) and ", f"tar -C ~ -xzf {name} &&"
     return [
-        "Run these commands on Linux. On Windows, [set up WSL](docs/other-systems.md#windows) first; "
+        "Run these commands on Linux. On Windows, [set up WSL](docs/install.md#windows) first; "
         "on a Mac, [start a container](#on-a-mac).",
-        f'<span class="without-address">Download [the archive](#downloads) and {download_link(PUBLISHED)} '
+        *(f"This course has no archive for {PROCESSORS[it]} processors." for it in lacking_processors(archives)),
+        f'<span class="without-address">Download {download}{download_link(PUBLISHED)} '
         "into the current folder beforehand.</span>", "",
         "```sh",
-        f"tar -C ~ -xzf {name} &&",
+        unpack,
         f"~/{ARCHIVE_FOLDER}/bin/raftlab start {stage} ~/my-labs --course {PUBLISHED} &&",
         "cd ~/my-labs &&",
         "./lab test",
@@ -32,17 +39,16 @@ def commands_with_archive(stage: str, archives: list[Installer]) -> list[str]:
         "`curl` is missing, or this site needs a login.", ""]
 
 
-def section_for_mac(archives: list[Installer]) -> list[str]:
-    has_arm = any(archive.processor == "aarch64" for archive in archives)
-    emulation = [] if has_arm else [
-        "This course has no archive for Arm, so a Mac with Apple silicon runs the container in an emulator, "
-        "which is slower and cannot run the debugger or `--isolated`.", ""]
+def section_for_mac(archives: list[str]) -> list[str]:
+    lacking = lacking_processors(archives)
+    platform = "" if not lacking else f" --platform linux/{'amd64' if 'aarch64' in lacking else 'arm64'}"
+    emulation = [f"This course has no archive for a Mac with {_MACS[it]}, so that Mac runs the container in an "
+                 "emulator, which is slower and cannot run the debugger or `--isolated`.\n" for it in lacking]
     return [
         "## On a Mac", "",
         "Install Docker, start Linux with this command, and run [the first commands](#begin) in it:", "",
         "```sh",
-        f"docker run -it --name raftlab{'' if has_arm else ' --platform linux/amd64'} "
-        "--security-opt seccomp=unconfined \\",
+        f"docker run -it --name raftlab{platform} --security-opt seccomp=unconfined \\",
         "  -v ~/my-labs:/root/my-labs -v ~/Downloads:/downloads:ro -w /downloads \\",
         "  buildpack-deps:bookworm-curl",
         "```", "",
@@ -65,5 +71,5 @@ def checksums_of(installers: list[Installer]) -> str:
 
 def _system_of(installer: Installer) -> str:
     if installer.processor:
-        return f"any Linux on {_PROCESSORS.get(installer.processor, installer.processor)}"
+        return f"any Linux on {PROCESSORS.get(installer.processor, installer.processor)}"
     return "[one Debian or Ubuntu release](docs/install.md#debian-packages)"

@@ -1,5 +1,5 @@
 # Part of Raftlab, under the MIT License (see LICENSE).
-"""The portable archives and Debian packages that an instructor keeps beside course.toml, for the site to offer."""
+"""The portable archives and Debian packages that a site offers: those beside course.toml, or else the release's."""
 
 import gzip
 import hashlib
@@ -12,6 +12,7 @@ from collections.abc import Iterator
 from pathlib import Path
 from typing import IO, NamedTuple, cast
 
+from handout.course.model import Course
 from handout.files import text_of
 from handout.labs import ROOT, Lab, version_of
 from handout.leaks import is_copy_of_solution, secret_lines_of
@@ -19,6 +20,8 @@ from handout.problem import Problem, Progress, say
 
 ARCHIVE_FOLDER = "raftlab-portable"  # the top folder of every version, so that a newer archive upgrades in place
 CHECKSUMS = "SHA256SUMS"
+PROCESSORS = {"x86_64": "Intel or AMD", "aarch64": "Arm"}
+SHIPPED = "downloads"  # the folder of the release's archives, among the programs of the staff's package
 # Compiled solutions, the staff's sources, and inner archives, of which a student's installation has none.
 _FOR_STAFF = re.compile(r"(^|/)(raftlab-staff|known_bugs|variants|releases|\.git)/|_hidden_test|_server\.so$"
                         r"|_reference\.a$|\.(tar(\.\w+)?|tgz|zip|deb)$")
@@ -36,8 +39,29 @@ def archive_name(processor: str) -> str:
     return f"raftlab-linux-{processor}.tar.gz"
 
 
-def installers_in(folder: Path, labs: list[Lab]) -> list[Installer]:
+def lacking_processors(archives: list[str]) -> list[str]:
+    """`archives` are names or addresses."""
+    return [processor for processor in PROCESSORS if not any(it.endswith(archive_name(processor)) for it in archives)]
+
+
+def installers_of(course: Course) -> list[Installer]:
     """Raises a Problem if one of them is damaged or contains solutions."""
+    own = _installers_in(course.folder, course.labs)
+    if course.archives and (archive := next((it for it in own if it.processor), None)):
+        raise Problem(f"course.toml links to archives, so {archive.path} would not be used; keep one of the two.")
+    # An archive has the pages and tests of all stages, which a course with handouts may want to hide.
+    begins_with_handout = (course.folder / f"handout-{course.stages[0]}.tar.gz").exists()
+    if own or course.archives or begins_with_handout:
+        return own
+    return _installers_in(course.root / "build/installed" / SHIPPED, course.labs)  # see tools/install/folder/staff.py
+
+
+def archives_of_version(folder: Path, version: str) -> list[Path]:
+    """Returns the portable archives in the folder that belong to this release."""
+    return [path for path in sorted(folder.glob(archive_name("*"))) if _inspect(path, set()).version == version]
+
+
+def _installers_in(folder: Path, labs: list[Lab]) -> list[Installer]:
     paths = sorted(folder.glob("raftlab*linux*.tar*gz")) + sorted(folder.glob("raftlab*.deb"))
     for other in sorted(set(folder.glob("raftlab*.t*[rz]")) - set(paths)):
         say(f"{other} is not offered, because a portable archive has a name such as {archive_name('x86_64')}.")
@@ -71,7 +95,8 @@ def _inspect(path: Path, secret_lines: set[str]) -> Installer:
     except (tarfile.TarError, gzip.BadGzipFile, EOFError, zlib.error) as error:
         raise Problem(f"{path} is damaged or incomplete; copy it again.") from error
     if not version or not (is_debian or processor):
-        raise Problem(f"{path} was not made by `./lab package{'' if is_debian else ' --portable'}`; replace it.")
+        kind = "Debian package" if is_debian else "portable archive"
+        raise Problem(f"{path} is not a {kind} of Raftlab; replace it with that of the release.")
     name = re.sub(r"[^\w.-]+", "-", path.name, flags=re.ASCII) if is_debian else archive_name(processor)
     return Installer(path, name, version, processor, hashlib.sha256(path.read_bytes()).hexdigest())
 

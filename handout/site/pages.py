@@ -8,12 +8,14 @@ from collections.abc import Iterable
 from dataclasses import dataclass, field
 from pathlib import Path
 
-from handout.assignments import Assignment, assignments_in, late_policy_in
+from handout.assignments import Assignment, assignments_in, late_policy_in, printable
+from handout.chapter import chapter_of
 from handout.comments import without_comments
 from handout.course.audience import given_files
 from handout.course.contents import is_attachment
 from handout.course.load import load_course
 from handout.course.model import Course
+from handout.course.page_warnings import warn_of_pages
 from handout.course.pages import pages_of
 from handout.course.publish import publication_of
 from handout.course.published import PUBLISHED
@@ -29,7 +31,7 @@ from handout.release import unpack_command
 from handout.site.archives import released_archives
 from handout.site.first_day import (checksums_of, commands_with_archive, download_link, section_for_mac,
                                     section_of_downloads)
-from handout.site.installers import CHECKSUMS, Installer, installers_in
+from handout.site.installers import CHECKSUMS, Installer, installers_of
 
 PAGES = "handout/pages/"
 HOME = "README.md"
@@ -55,8 +57,9 @@ class Site:
     installers: list[Installer] = field(default_factory=list)  # they are large, so their `files` are empty
 
     @property
-    def portable_archives(self) -> list[Installer]:
-        return [installer for installer in self.installers if installer.processor]
+    def portable_archives(self) -> list[str]:
+        """Their names among the downloads, or their addresses."""
+        return [it.name for it in self.installers if it.processor] + (self.course.archives if self.course else [])
 
     @property
     def menu(self) -> Menu:
@@ -97,12 +100,13 @@ def site_of_stage(stage: str, skeleton: str) -> Site:
 def site_of_course(folder: Path) -> Site:
     course = load_course(folder)
     find_helpers(course)
+    warn_of_pages(course)
     pages = pages_of(course, course.released)
     data = {path: text for path, text in given_files(course, course.released).items()
             if path.startswith("tests/") and is_attachment(path, text)}  # a page may link to these
     site = Site(course.name, course.labs, course.released, pages | data, True, course.secret_names, course.shares,
                 own_stages=[stage for lab in course.own_labs for stage in lab.stages], course=course)
-    site.installers = installers_in(course.folder, course.labs)
+    site.installers = installers_of(course)
     if course.released:
         _add_downloads(site, course)
     if site.installers:
@@ -118,7 +122,7 @@ def _add_downloads(site: Site, course: Course) -> None:
     for stage in (stage for stage in uncovered if stage in site.own_stages):
         say(f"WARNING: students cannot begin {stage} without its handout. Type `./lab release {stage} --course FOLDER "
             f"--out FOLDER/handout-{stage}.tar.gz`, and write the site again.")
-    if set(site.stages if site.installers else uncovered) - set(site.own_stages):
+    if set(site.stages if site.installers or course.archives else uncovered) - set(site.own_stages):
         site.downloads[PUBLISHED], site.problems = publication.text, publication.problems
         site.published = publication.files
         for sentence in publication.obstacles:
@@ -138,14 +142,14 @@ def _for_students(site: Site, skeleton: str, own: Iterable[str] = ()) -> Site:
     files = {path: text if is_attachment(path, text)
              else guide("LAB_GUIDE", path, without_marked("LAB_STAFF", path, text))
              for path, text in (site.files | _read(STUDENT_PAGES)).items()}
-    # A heading in a comment must not become a title on the first page.
-    files |= {path: without_comments(text) for path, text in files.items() if path.endswith(".md")}
     site.files = {}
     pending = [f"{PAGES}when-a-test-fails.md", *own, *(f"{PAGES}{stage}.md" for stage in site.stages)]
     while pending:
         if (path := pending.pop()) in files and path not in site.files:
             site.files[path] = files[path]
-            pending += [linked for linked, _ in links_in(path, files[path])] if path.endswith(".md") else []
+            # The comments stay until the site is written, because they mark the figures that get a live picture.
+            visible = without_comments(files[path]) if path.endswith(".md") else ""
+            pending += [linked for linked, _ in links_in(path, visible)]
     site.files |= {path: files[path] for path in STUDENT_PAGES if path in files}
     site.files |= {f"downloads/{name}": text for name, text in site.downloads.items()}
     site.files[HOME] = _home_of(site)
@@ -186,7 +190,7 @@ def _first_steps(site: Site) -> list[str]:
     task = f"The tests fail until you write your part. [The page of {first}]({PAGES}{first}.md) explains the task."
     if _begins_with_archive(site):
         return ["## Begin", "", *commands_with_archive(first, site.portable_archives), task, ""]
-    lines = ["## Begin", "", "You need Linux. On Windows or a Mac, [prepare your laptop](docs/other-systems.md) first.", ""]
+    lines = ["## Begin", "", "You need Linux. On Windows or a Mac, [prepare your laptop](docs/install.md#windows) first.", ""]
     handout = f"handout-{first}.tar.gz"
     with_handout = ["```sh", unpack_command(handout), f"./lab test {first}", "```", ""]
     if PUBLISHED in site.downloads and first not in site.own_stages:
@@ -272,8 +276,7 @@ def _linked_files(pages: Files) -> list[str]:
 
 
 def _title_of(path: str, text: str) -> str:
-    heading = re.search(r"^# +(.*\S)", text, re.MULTILINE)
-    return heading[1].replace("`", "") if heading else Path(path).stem
+    return printable(" ".join(chapter_of(text).title.split())) or Path(path).stem
 
 
 def _plain(text: str) -> str:

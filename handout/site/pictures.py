@@ -33,10 +33,11 @@ class Run:
     page: str = ""  # the first page with the figure
 
 
-def add_pictures(site: Site, build: Path) -> None:
-    """Adds runs/FIGURE.html, and links each use of the figure to it."""
+def add_pictures(site: Site, build: Path, may_compile: bool) -> None:
+    """Adds runs/FIGURE.html, and links each use of the figure to it. The run of a known bug needs a compiler."""
     labs = [lab for lab in load_labs() if set(lab.stages) & set(site.stages)]  # only these are built
-    runs = {name: run for name, run in _runs_in(site).items() if stage_of(run.test) in site.stages}
+    runs = {name: run for name, run in _runs_in(site).items() if stage_of(run.test) in site.stages
+            and (may_compile or run.is_story or not run.bug)}
     public = {test["name"] for lab in labs for test in public_tests(build, lab)}
     for name in [name for name, run in runs.items() if run.test not in public]:
         say(f"the figure {name} is static because {runs.pop(name).test} is not one of Raftlab's public tests.")

@@ -27,8 +27,10 @@ from handout.problem import Problem
 from handout.site.folder import COURSE as FOR_COURSE
 from handout.site.folder import STAFF, Audience, SiteFolder
 from handout.site.generator import generate
+from handout.site.installers import archives_of_version
 from handout.site.leaks import secrets_in, unpacked
 from handout.site.pages import Site, site_of_course, site_of_stage
+from handout.site.pictures import _runs_in
 from selftest.counted import at_least
 
 LIST = SiteFolder.list_name
@@ -248,6 +250,10 @@ class StartPage(Case):
         self.assertIn("raftlab start 2A my-labs --course course.json", files["README.md"])
         self.assertNotRegex(files["downloads/course.json"], "2B|SecretBallot")
 
+    def test_the_pages_still_name_the_runs_of_their_figures(self):
+        write_files(self.work / "course", COURSE)
+        self.assertIn("2A-terms", _runs_in(site_of_course(self.work / "course")))
+
     def test_a_strict_course_names_its_policy_and_no_deduction(self):
         write_files(self.work / "course", {"course.toml": 'name = "C"\ncounting = "strict"\n[stages]\n2A = 100\n'})
         files = site_of_course(self.work / "course").files
@@ -295,7 +301,7 @@ class Installers(Case):
         self.provide("raftlab_1 [bookworm].deb")
         said = self.site("--course", "course", "--no-runs")
         self.assertIn("is Raftlab 0.1.0", said)
-        self.assertNotIn("nothing to download", said)
+        self.assertNotRegex(said, "nothing to download|emulator")
         files = texts_of(self.out)
         self.assert_closed(files)
         self.assertIn(f"{hashlib.sha256(archive.read_bytes()).hexdigest()}  {self.ARCHIVE}", files["index.html"])
@@ -319,7 +325,33 @@ class Installers(Case):
 
     def test_a_site_without_any_says_so(self):
         write_files(self.work / "course", COURSE)
-        self.assertIn("nothing to download", self.site("--course", "course", "--no-runs"))
+        self.assertRegex(self.site("--course", "course", "--no-runs"), "nothing to download.*Copy both files")
+
+    def link(self, *addresses):
+        settings = f"archives = {list(addresses)}\n" + COURSE["course.toml"]
+        write_files(self.work / "course", COURSE | {"course.toml": settings})
+        return self.work / "course"
+
+    def test_a_course_may_link_to_the_archives_and_hears_of_a_lacking_one(self):
+        intel, arm = (f"https://example.edu/v1/raftlab-linux-{name}.tar.gz" for name in ("x86_64", "aarch64"))
+        home = site_of_course(self.link(intel, arm)).files["README.md"]
+        self.assertIn('curl -fLo ~/raftlab.tar.gz "https://example.edu/v1/raftlab-linux-$(uname -m).tar.gz"', home)
+        self.assertNotRegex(home, "has no archive|--platform")
+        self.assertRegex(site_of_course(self.link(arm)).files["README.md"], "(?s)no archive for Intel.*linux/arm64")
+        self.assertRegex(self.site("--course", self.link(intel), "--no-runs"), "Arm processors.*linux-aarch64")
+        files = texts_of(self.out)
+        self.assert_closed(files)
+        self.assertEqual([path for path in files if path.startswith("downloads/")], ["downloads/course.json"])
+        self.assertRegex(re.sub("<[^>]*>", "", files["index.html"]), f"(?s)no archive for Arm.*{intel}")
+        for wrong in ([intel.replace("https", "http")], [intel.replace("v1", "$(id)")], ["https://example.edu/"], [1],
+                      [intel, arm.replace("v1", "v2")]):
+            self.assertRaisesRegex(Problem, "course.toml: .*archives", site_of_course, self.link(*wrong))
+        self.provide(self.ARCHIVE)
+        self.assertRaisesRegex(Problem, "keep one of the two", site_of_course, self.link(intel))
+
+    def test_the_staffs_package_takes_only_the_archives_of_its_version(self):
+        archive = self.provide(self.ARCHIVE)
+        self.assertEqual([archives_of_version(archive.parent, it) for it in ("0.1.0", "0.2.0")], [[archive], []])
 
 
 class Project(Case):

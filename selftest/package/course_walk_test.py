@@ -7,6 +7,7 @@ import re
 import resource
 import shutil
 import subprocess
+import tarfile
 import unittest
 from pathlib import Path
 
@@ -14,7 +15,8 @@ from course_server import CourseServer
 from installed import BUILD, InstalledCase
 
 from handout.files import write_files
-from handout.labs import ROOT
+from handout.labs import ROOT, version_of
+from handout.site.installers import ARCHIVE_FOLDER, PROCESSORS, SHIPPED, archive_name
 
 TEST = "tests/kvserver/kv_1a_first_test.cc"
 FIRST_PUT = """#include "tests/harness/registry.h"
@@ -36,6 +38,14 @@ class CourseWalk(InstalledCase):
         for component in ("raftlab", "student", "staff"):
             subprocess.run(["cmake", "--install", BUILD, "--prefix", prefix, "--component", component], check=True,
                            stdout=subprocess.DEVNULL)
+        # Stand-ins for the release's portable archives, which take too long to build.
+        shipped = prefix / "lib/raftlab-staff/programs" / SHIPPED
+        shipped.mkdir(exist_ok=True)
+        for processor in PROCESSORS:
+            write_files(cls.work / processor, {"share/raftlab/VERSION": version_of(ROOT),
+                                               "libexec/raftlab/facts.sh": f"processor={processor}\n"})
+            with tarfile.open(shipped / archive_name(processor), "w:gz") as archive:
+                archive.add(cls.work / processor, ARCHIVE_FOLDER)
 
     def setUp(self):
         self.environment |= {"CCACHE_DISABLE": "1"}
@@ -83,10 +93,24 @@ class CourseWalk(InstalledCase):
         stored = next(self.work.glob("grades/received/ada/1A-*/run-1.json")).read_text()
         self.assertRegex(stored, "(?s)(?=.*Kv1A.FirstPut)(?=.*Kv1A.KeysWithOnePrefix)")
         self.assertEqual(list(self.work.glob("cache/raftlab/courses/*/workshop")), [])  # no framework was compiled
-        for place in (self.work, folder):
-            self.raftlab(place, "read", "planning", says="docs/planning.html")
-            self.raftlab(place, "read", "review-answers", says="grading/review-answers.html")
+        self.raftlab(self.work, "read", "planning", says="docs/planning.html")
+        self.raftlab(self.work, "read", "review-answers", says="grading/review-answers.html")
+        self.raftlab(folder, "read", "review-answers", code=2, says="your course has no such page")
         self.assertEqual(list(folder.rglob("review-answers*")), [])
+
+    def test_new_edit_and_site_build_nothing(self):
+        self.type(self.work, "raftlab course --new raft --assignments 2A,2B+2C,2D,3A+3B --first-day 2027-09-06")
+        settings = self.work / "raft/course.toml"
+        settings.write_text(settings.read_text().replace('released = "2A"', 'released = "2B+2C"'))
+        self.assertNotIn("WARNING", self.type(self.work, "raftlab site --course raft --out raft-site"))
+        self.assertEqual(list(self.work.glob("cache/raftlab/source-*/build/*/build.ninja")), [])
+        site = self.work / "raft-site"
+        archives = [f"downloads/{archive_name(processor)}" for processor in PROCESSORS]
+        for path in (*archives, "runs/2A-terms.html", "play/figure8.html"):
+            self.assertTrue((site / path).is_file(), path)
+        self.assertIn("Sun 2027-10-31 23:59", (site / "index.html").read_text())
+        folder = self.start("2A", "--course", site / "downloads/course.json")
+        self.raftlab(folder, "status", says="3A+3B  due Sun 2027-10-31 23:59")
 
     def test_a_folder_plays_a_scenario_names_a_lacking_test_and_packs_two_labs(self):
         course = self.work / "two-labs"

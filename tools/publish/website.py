@@ -10,18 +10,20 @@ from pathlib import Path
 sys.dont_write_bytecode = True
 sys.path[0] = str(Path(__file__).resolve().parents[2])
 
+from handout.chapter import renderer  # noqa: E402
 from handout.course.published import PUBLISHED  # noqa: E402
 from handout.course.students_build import try_published  # noqa: E402
 from handout.labs import ROOT, load_labs, stages_of  # noqa: E402
-from handout.problem import FAILED, FAULT, USAGE, Problem, Progress, exit_on_problem, say  # noqa: E402
+from handout.problem import FAILED, FAULT, USAGE, Fault, Problem, Progress, exit_on_problem, say  # noqa: E402
 from handout.site.exercises import add_exercises  # noqa: E402
 from handout.site.folder import COURSE, STAFF, STAGE, Audience, SiteFolder  # noqa: E402
 from handout.site.generator import generate  # noqa: E402
+from handout.site.installers import PROCESSORS, archive_name, lacking_processors  # noqa: E402
 from handout.site.leaks import secrets_in  # noqa: E402
 from handout.site.pages import Site, site_of_course, site_of_project, site_of_stage  # noqa: E402
 from handout.site.pictures import add_pictures  # noqa: E402
 from tools.launcher.command_line import CommandLine, read_own  # noqa: E402
-from tools.launcher.workspace import open_tree  # noqa: E402
+from tools.launcher.workspace import Kind, open_tree  # noqa: E402
 from tools.practice.pages import pages_of  # noqa: E402
 from tools.practice.programs import build_of  # noqa: E402
 from tools.publish.recordings import add_recordings  # noqa: E402
@@ -36,6 +38,14 @@ def check_options(line: CommandLine) -> None:
         raise Problem(f"--skeleton {line.value('--skeleton')}: choose guided or bare.")
     if not line.value("--stage"):
         raise Problem("--skeleton needs --stage; a course names its skeleton in course.toml.")
+
+
+def check_renderer() -> None:
+    try:
+        renderer()
+    except ImportError as error:
+        raise Fault(f"the site needs markdown-it-py and Pygments ({error}): install the packages python3-markdown-it "
+                    "and python3-pygments.") from error
 
 
 def choose_audience(line: CommandLine, out: SiteFolder) -> Audience:
@@ -67,7 +77,9 @@ def build_labs_of(site: Site) -> Path:
     """Builds the programs that draw the runs of the site's stages, and returns the build folder."""
     workspace = open_tree(ROOT, build_of(ROOT).name)
     labs = [lab.folder for lab in workspace.labs if set(lab.stages) & set(site.stages)]
-    targets = [f"{lab}_{kind}" for lab in labs for kind in ("tests", "tests_loaded", "server")]
+    # The staff's package has all these programs but the one for known bugs, which would need a build of Raftlab.
+    kinds = ["tests", "server", *([] if workspace.kind is Kind.SOURCE else ["tests_loaded"])]
+    targets = [f"{lab}_{kind}" for lab in labs for kind in kinds]
     build = workspace.provide(["raftlab_staff", *targets]).build
     os.environ.update(RAFTLAB_ROOT=str(ROOT), RAFTLAB_BUILD=str(build), RAFTLAB_LABS="\n".join(labs))
     return build
@@ -76,8 +88,9 @@ def build_labs_of(site: Site) -> Path:
 def write_site(site: Site, out: SiteFolder, audience: Audience, build: Path | None) -> None:
     """Without a build, the site has no live pictures, no recorded scenarios and no exercises."""
     if build is not None:
-        add_pictures(site, build)
-        add_recordings(site, open_tree(ROOT, build_of(ROOT).name))
+        workspace = open_tree(ROOT, build_of(ROOT).name)
+        add_pictures(site, build, may_compile=workspace.kind is not Kind.SOURCE)
+        add_recordings(site, workspace)
         add_exercises(site, pages_of(ROOT, site.stages))
     site.remove_markers_and_dead_links()
     if site.is_for_students and (secrets := list(secrets_in(site))):
@@ -89,18 +102,32 @@ def write_site(site: Site, out: SiteFolder, audience: Audience, build: Path | No
     pages = sum(path.endswith(".md") for path in site.files)
     readers = {STAFF: "the staff", COURSE: "students", STAGE: f"students of {audience.stage}"}[audience.option]
     say(f"wrote {pages} pages for {readers}: open {out.folder / 'index.html'}")
+    if site.is_for_students:
+        warn_of_lacking_archives(site)
+
+
+def warn_of_lacking_archives(site: Site) -> None:
     # A site offers course.json for the stages that have no handout.
-    needs_raftlab = PUBLISHED in site.downloads or not site.downloads
-    if site.is_for_students and needs_raftlab and not site.installers:
-        place = f"into {site.course.folder}" if site.course else "into a course's folder, for `site --course`"
-        say("WARNING: students have nothing to download and install. Run `./lab package --portable` in a clone, "
-            f"and copy the archive {place}.")
+    if site.downloads and PUBLISHED not in site.downloads:
+        return
+    if site.course is None:
+        say("WARNING: students have nothing to download and install. A site with --course offers Raftlab itself.")
+        return
+    advice = (f"Copy both files {archive_name('*')} of the release into {site.course.folder}, "
+              "or list their addresses as `archives` in course.toml.")
+    if site.portable_archives:
+        for processor in lacking_processors(site.portable_archives):
+            say(f"WARNING: students with {PROCESSORS[processor]} processors need an emulator, which has no debugger, "
+                f"because the site lacks {archive_name(processor)}. {advice}")
+    elif not site.installers:
+        say(f"WARNING: students have nothing to download and install. {advice}")
 
 
 def main() -> None:
     with exit_on_problem(USAGE):
         line = read_own("site", sys.argv[1:])
         check_options(line)
+        check_renderer()
         out = SiteFolder(line.path("--out") or Path("site"))
         audience = choose_audience(line, out)
         site = site_for(audience, line)

@@ -15,6 +15,7 @@ from pathlib import Path
 from handout.files import Files, bytes_of, read_text
 from handout.labs import ROOT, stages_of
 from handout.problem import FAILED, Problem, Progress, exit_on_problem
+from handout.site.installers import SHIPPED, archives_of_version
 from tools.install.package.secrets import secrets_in_binaries, secrets_in_texts
 from tools.install.package.sources import Sources, shared_files, students_tree
 from tools.launcher.stale_builds import compiler_of_package
@@ -81,6 +82,9 @@ def install_staff(sources: Sources, version: str, prefix: Path) -> None:
     """../folder/staff.py uses these files."""
     staff = prefix / "lib/raftlab-staff"
     archive = _archive_of(sources)
+    shutil.rmtree(staff / "programs" / SHIPPED, ignore_errors=True)
+    for portable in archives_of_version(sources.root / "build/packages", version):  # for a course's website
+        _write(staff / "programs" / SHIPPED / portable.name, portable.read_bytes())
     names = "\n".join(sorted(str(path.relative_to(staff)) for path in staff.glob("programs/*/*") if not path.is_symlink()))
     shutil.rmtree(staff / "practice", ignore_errors=True)
     if _exercises_of(sources):  # with their cache, a release needs no known bug

@@ -22,6 +22,7 @@ from tools.launcher.workspace import RELEASE
 _FOR_STUDENTS = re.compile(r"g\+\+|cmake|ninja|python3|binutils|bubblewrap|lib(boost|absl|gtest|gmock)|nlohmann|zlib")
 _FOR_THE_BOOK = ["python3-markdown-it", "python3-pygments"]  # `raftlab read` imports them
 _FOR_COURSES = ["ca-certificates", "tzdata"]  # for the https address of a course, and for its dates
+_FOR_THE_SITE = ["mkdocs", "mkdocs-material"]
 
 
 def make_packages(call: Call) -> None:
@@ -68,7 +69,7 @@ def _make_portable(call: Call) -> None:
         _install(build, ["raftlab", "student"], Path(prefix))
         archive = pack_archive(Path(prefix), Path(compiler).parents[1], root / "build/packages")
     print(f"{archive.stat().st_size / 2**20:.0f}M\t{archive}")
-    say("copy it next to your course.toml, and `./lab site --course DIR` offers it to your students.")
+    say("a course's website offers it if it lies next to course.toml, or if you now build the staff's package.")
 
 
 def _prefix_of(typed: str) -> Path:
@@ -90,8 +91,9 @@ def _install(build: Path, components: list[str], prefix: Path) -> None:
 def _pack(root: Path, build: Path, components: list[str]) -> None:
     packages = os.environ["LAB_PACKAGES"].split()  # the list in the file `lab`
     for_students = _dependencies([*filter(_FOR_STUDENTS.match, packages), *_FOR_THE_BOOK, *_FOR_COURSES])
+    for_staff = _dependencies([*packages, *_FOR_THE_SITE])
     settings = {"COMPONENTS_ALL": ";".join(components), "DEBIAN_STUDENTS_PACKAGE_DEPENDS": for_students,
-                "DEBIAN_STAFF_PACKAGE_DEPENDS": f"raftlab (= {version_of(root)}),{_dependencies(packages)}"}
+                "DEBIAN_STAFF_PACKAGE_DEPENDS": f"raftlab (= {version_of(root)}),{for_staff}"}
     if email := os.environ.get("DEBEMAIL"):
         settings["DEBIAN_PACKAGE_MAINTAINER"] = f"{os.environ.get('DEBFULLNAME') or 'Raftlab maintainers'} <{email}>"
     made, out = build / "package/made", root / "build/packages"
