@@ -23,7 +23,9 @@ Remarks RemarkOnChangedTests(const Site& site, const Catalog& catalog, const Sto
   for (const StoredResult* result : CurrentResults(store.results)) {
     const auto test = std::ranges::find(catalog.tests, result->stage(), &Test::stage);
     if (test == catalog.tests.end() || result->files.empty()) continue;
-    const bool has_reference_below = result->raft == "reference";
+    // A course that chooses another Raft has changed its tests.
+    const std::string& raft = catalog.course.raft.empty() ? result->raft : catalog.course.raft;
+    const bool has_reference_below = raft == "reference";
     const auto [judge, is_new] = judges.try_emplace({result->stage(), has_reference_below});
     if (is_new) {
       const Sdk sdk =

@@ -105,6 +105,16 @@ absl::StatusOr<Way> ChooseWay(const std::string& asked, const Course& course,
       .value_or(last == nullptr ? Way::kByShare : last->score.way);
 }
 
+// `stages` are the graded ones that run on a Raft.
+absl::StatusOr<std::string> ChooseRaft(const std::string& asked, const Course& course,
+                                       const std::vector<Stage>& stages, const Store& store) {
+  if (course.raft.empty() || stages.empty())
+    return ChooseShared("--raft", asked, RecordedRaft, stages, store);
+  if (asked.empty() || asked == course.raft) return course.raft;
+  return absl::InvalidArgumentError(absl::StrCat(
+      "--raft ", asked, ": course.toml chooses another Raft for its students. Change it there."));
+}
+
 // A result of an earlier release shows the rule only by a violation.
 std::string RecordedRaces(const StoredResult& result) {
   if (!result.races.empty()) return result.races;
@@ -247,7 +257,8 @@ absl::StatusOr<std::string> KeepKey(const std::string& path, const GradeOptions&
 void PrintKeptChoices(const GradeOptions& options, const Course& course) {
   const Choices& chosen = options.chosen;
   std::set<std::string> kept;
-  if (options.raft.empty() && chosen.raft == "reference") kept.insert("--raft reference");
+  if (options.raft.empty() && course.raft.empty() && chosen.raft == "reference")
+    kept.insert("--raft reference");
   if (options.campaign.strategy.empty() && !chosen.strategy.empty() &&
       chosen.strategy != kDefaultStrategy)
     kept.insert("--strategy " + chosen.strategy);
@@ -314,8 +325,7 @@ absl::StatusOr<Choices> MakeChoices(const GradeOptions& options, const Catalog& 
           std::filesystem::absolute(seeds.key.empty() ? OwnKeyFile(options.out) : seeds.key);
     choices.seeds.push_back(std::move(seeds));
   }
-  ASSIGN_OR_RETURN(choices.raft,
-                   ChooseShared("--raft", options.raft, RecordedRaft, on_raft, store));
+  ASSIGN_OR_RETURN(choices.raft, ChooseRaft(options.raft, all.course, on_raft, store));
   ASSIGN_OR_RETURN(choices.strategy, ChooseShared("--strategy", options.campaign.strategy,
                                                   RecordedStrategy, catalog.stages, store));
   return choices;

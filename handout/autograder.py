@@ -2,8 +2,8 @@
 """`./lab gradescope`: makes the archive of an autograder.
 
 Its root has setup.sh, run_autograder, settings.sh and course.key. The folder raftlab/ has the tree with skeletons in
-place of the references, because the autograder never builds a reference. bin/micromamba installs a compiler on
-Gradescope's Ubuntu 22.04, where apt's packages are too old.
+place of the references, except for our Raft if the course grades these stages on it. bin/micromamba installs a compiler
+on Gradescope's Ubuntu 22.04, where apt's packages are too old.
 """
 
 import os
@@ -15,6 +15,7 @@ from handout.commit import Commit, zip_of
 from handout.course.audience import audience_of
 from handout.course.load import load_course
 from handout.files import read_text, write_whole
+from handout.labs import lab_of
 from handout.output_folder import OutputFolder
 from handout.problem import Problem, say
 from handout.release import size_and_sum
@@ -48,6 +49,10 @@ def make_autograder(root: Path, stages: str, seeds: str, minutes: str, visibilit
         tree = commit.course.with_index(tree, commit.course.for_staff(with_folder=False))
     for lab in commit.labs:
         tree |= lab.skeleton()  # a lab's tests may include its messages.h
+    if commit.course and commit.course.raft == "reference":
+        # As in grading/choices.cc, the choice applies to each lab that builds on another.
+        below = {folder for stage in stages.split(",") for folder in lab_of(stage, commit.labs).builds_on}
+        tree |= {path: text for lab in commit.labs if lab.folder in below for path, text in lab.reference().items()}
     tree["CMakeLists.txt"], count = re.subn(r"(option\(LAB_SOLUTION .*) (ON|OFF)\)", r"\1 OFF)", tree["CMakeLists.txt"])
     if count != 1:
         raise Problem("CMakeLists.txt has no option LAB_SOLUTION to switch off.")

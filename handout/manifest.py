@@ -33,8 +33,12 @@ class Manifest(NamedTuple):
 
     @classmethod
     def read(cls, folder: str, root: Path, tracked: Collection[str] | None = None) -> Self:
+        return cls.parse(plain_text((root / folder / "lab.json").read_bytes()), folder, root, tracked)
+
+    @classmethod
+    def parse(cls, text: str, folder: str, root: Path, tracked: Collection[str] | None = None) -> Self:
         try:
-            fields = json.loads(plain_text((root / folder / "lab.json").read_bytes()))
+            fields = json.loads(text)
             stages = {stage["name"]: stage for stage in fields["stages"]}
             edited = {f"{folder}/{name}": stage for stage, about in stages.items() for name in about["edited"]}
             return cls(
@@ -69,6 +73,10 @@ class Manifest(NamedTuple):
         """A lab with handouts of its own uses other labs only from its first stage that needs one."""
         has_begun = any(name in self.needs for name in self.stages[:self.stages.index(stage) + 1])
         return [] if self.is_alone and self.needs and not has_begun else self.builds_on
+
+    def runs_on_raft(self, stage: str) -> bool:
+        """Whether the stage's servers use a solution of lab 2."""
+        return "raft" in self.builds_on_in(stage) and "raft" not in self.given_only
 
     def own_files(self, top: Path) -> list[str]:
         """Returns the paths of a student's code for this lab, in the tree at `top`."""

@@ -70,7 +70,7 @@ def _join(folder: Path, root: Path, settings: Settings, with_tests: bool) -> Cou
                   absent=[stage for lab in labs for stage in lab.stages if stage not in settings.shares],
                   race_is_rule=settings.race_is_rule, schedule=settings.schedule, seeds=settings.seeds,
                   key=_key_of(settings, folder, files), replaced=replaced, remarks=remarks,
-                  archives=settings.archives,
+                  archives=settings.archives, raft=settings.raft,
                   labs=[lab for lab in labs if lab not in idle], declared=declared, record=record, limits={},
                   files={path: text for path, text in files.items() if not path.startswith(places)},
                   unused=[f"{lab.folder}/" for lab in idle] + [
@@ -138,6 +138,11 @@ def check_stage_order(stages: list[str], labs: list[Lab], place: str) -> None:
 
 def _check_stages(settings: Settings, labs: list[Lab]) -> None:
     check_stage_order(list(settings.shares), labs, "[stages]")
+    # The grader takes the reference of every lab below the graded one (SdkOf() in tools/runner/sdk.cc).
+    for lab in (lab for lab in labs if settings.raft == "reference" and lab.stages[0] in settings.shares):
+        for below in sorted(set(lab.builds_on) - {"raft"}):
+            raise Mistake(f'with raft = "ours", lab {lab.name} would also be graded on our {below}/; '
+                          "remove that line, and pass --raft reference for the other labs.")
     if abs(sum(settings.shares.values()) - 100) > 0.101:  # three times 33.3 is good enough
         raise Mistake(f"the shares in [stages] are percentages, but add up to {sum(settings.shares.values()):g}.")
 

@@ -38,6 +38,7 @@ class Course:
     seeds: int  # of each test in a grading; 0 if the course does not say
     key: Path | None  # the file that course.toml names as the course key
     archives: list[str]  # the addresses of the students' portable archives, if the site only links to them
+    raft: str  # on which services are graded: "reference" or "own"; empty if the course does not say
     labs: list[Lab]  # all of Raftlab, and the own labs that the course uses
     files: Files  # the own tests, pages and labs, by their paths in the tree
     declared: list[Test]  # all tests of the labs, with the points in their sources
@@ -132,6 +133,7 @@ class Course:
             **({"counting": self.counting} if self.counting else {}),
             **({} if self.race_is_rule is None else {"race_is_rule": self.race_is_rule}),
             **({"limits": self.limits} if self.limits else {}),
+            **({"raft": self.raft} if self.raft else {}),
             "grading": grading,
             "stages": [about(stage) for stage in stages],
             **markings_json([assignment.by_hand for assignment in self.schedule.assignments], stages, bool(folder)),

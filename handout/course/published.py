@@ -6,7 +6,9 @@ The file for students with the package (publish.py) has these fields more:
     raftlab         the version that has written it
     published       the Unix time at which it was written, so that a folder can recognise an older file
     public_tests    the name and the points of each public test of the released stages, also of Raftlab's
-    files           the course's pages and public tests: each has its `path`, and its `text` or its bytes in `base64`
+    files           the course's pages, public tests and labs: each has its `path`, and its `text` or bytes in `base64`
+
+A lab consists of LAB/lab.json, its given files beside that manifest, and its skeleton in handout/skeletons/LAB/.
 
 Such a file may come from the network, so all of it is checked before anything is written. The shapes below must
 accept nothing that ReadCourse() in tools/runner/course.cc refuses, such as an unknown key.
@@ -25,33 +27,47 @@ from handout.files import Files, plain_text, text_of
 from handout.problem import Problem
 
 PUBLISHED = "course.json"
-_SCHEMA = "raftlab-course-3"
+_SCHEMA = "raftlab-course-4"
 TREE_SCHEMA = "raftlab-course-1"  # up to 0.14.0, also that of a published file
 MOST_BYTES = 16 << 20
 MOST_FILES = 500
 LOGIN_HINT = "If the file needs a login, download it in your browser, and pass the file with --course."
 # Only the last part has a dot, and not at its beginning. So no path leaves its folder, and no file is another's folder.
-PLACE = re.compile(r"(?=.{,200}\Z)(tests/[a-z0-9]+|handout/pages)(/[\w+-]+)*/[\w+-][\w.+-]*\.\w+", re.ASCII)
+_FILE_NAME = re.compile(r"[\w+-][\w.+-]*\.\w+", re.ASCII)
+LAB_FOLDER = re.compile("[a-z][a-z0-9]*")
+PLACE = re.compile(r"(?=.{,200}\Z)((tests/[a-z0-9]+|handout/pages)(/[\w+-]+)*"
+                   rf"|(handout/skeletons/)?(?P<lab>{LAB_FOLDER.pattern}))/{_FILE_NAME.pattern}", re.ASCII)
+# A course or a student's folder uses these names, so no lab's folder may have them.
+RESERVED_FOLDERS = ("build", "course", "disks", "folder", "given")
 
 _NUMBER = (int, float)
 _STAGE = re.compile("[0-9A-Z]{2}")
 _TEST = re.compile(r"\w+\.\w+", re.ASCII)
+_RULE = re.compile(r"[a-z0-9.-]{1,100}")
+_TIME = re.compile(r"[0-9.]{1,20} m?s")
 _POINTS = [{"test": _TEST, "points": _NUMBER}]
 _ASSIGNMENT = {"name": str, "stages": [_STAGE], "due": int, "last_day": int, "time_zone": str, "weight": _NUMBER,
                "is_of_course": bool}
 _RUBRIC_ITEM = {"name": str, "points": _NUMBER, "text": str}
 _PART = {"name": str, "points": _NUMBER, "rubric": [_RUBRIC_ITEM]}
 _MARKING = {"assignment": str, "stages": [_STAGE], "documents": [str], "parts": [_PART]}
+# As ReadManifest() in tools/runner/labs.cc.
+_MANIFEST = {"lab": re.compile("[0-9A-Z]"), "title": str, "builds_on": [LAB_FOLDER], "given_only?": [LAB_FOLDER],
+             "given": [_FILE_NAME], "optional": [_FILE_NAME], "core?": [_STAGE], "alone?": bool,
+             "stages": [{"name": _STAGE, "title": str, "share": _NUMBER, "edited": [_FILE_NAME], "needs?": [_STAGE]}]}
 _SHAPE_OF_TREE = {
     "schema": str, "name": str, "skeleton": re.compile("guided|bare"), "folder": str,
     "stages": [{"name": _STAGE, "share": _NUMBER, "percent": _NUMBER, "hidden_points": _NUMBER}],
-    "points": _POINTS, "dropped": [_TEST], "counting?": str, "race_is_rule?": bool,
+    "points": _POINTS, "dropped": [_TEST], "counting?": str, "raft?": re.compile("reference|own"),
+    "race_is_rule?": bool,
+    "limits?": dict,
     "grading?": {"assignments": [_ASSIGNMENT], "late": [{"what": str, "value": _NUMBER}], "time_zone": str,
                  "seeds": range(1 << 31), "key": str, "free_days_order?": str},
     "markings?": [_MARKING]}
 _SHAPE = _SHAPE_OF_TREE | {"folder": re.compile(""), "raftlab": re.compile(r"[0-9.]{1,20}"), "public_tests": _POINTS,
                            "files": [{"path": PLACE, "text?": str, "base64?": str}]}
-_SHAPES = {TREE_SCHEMA: _SHAPE_OF_TREE, "raftlab-course-2": _SHAPE, _SCHEMA: _SHAPE | {"published": _NUMBER}}
+_SHAPES = {TREE_SCHEMA: _SHAPE_OF_TREE, "raftlab-course-2": _SHAPE,
+           **dict.fromkeys(["raftlab-course-3", _SCHEMA], _SHAPE | {"published": _NUMBER})}
 
 
 class LaterFormat(Problem):
@@ -103,6 +119,8 @@ def parse_published(data: bytes, origin: str) -> Published:
         stages = [stage["name"] for stage in fields["stages"]]
         if not stages or len(set(stages)) < len(stages):
             raise _damaged(origin, "stages")
+        if not all(_RULE.fullmatch(rule) and _are_limits(entry) for rule, entry in fields.get("limits", {}).items()):
+            raise _damaged(origin, "limits")
         files = _files_in(origin, fields.get("files", []))
     except (ValueError, KeyError, TypeError, RecursionError) as error:
         hint = f"An instructor writes it with `./lab course FOLDER --publish {PUBLISHED}`."
@@ -112,6 +130,13 @@ def parse_published(data: bytes, origin: str) -> Published:
     return Published(fields["name"], fields["skeleton"], stages, text, fields, files, fields.pop("published", 0))
 
 
+def _are_limits(entry: Any) -> bool:
+    def is_limit(value: Any) -> bool:
+        return bool(_TIME.fullmatch(value)) if isinstance(value, str) else type(value) is int and 0 <= value < 1 << 31
+
+    return entry is False or (isinstance(entry, list) and 1 <= len(entry) <= 4 and all(map(is_limit, entry)))
+
+
 def _files_in(origin: str, entries: list[dict[str, Any]]) -> Files:
     if len(entries) > MOST_FILES:
         raise Problem(f"{origin} has {len(entries):,} files, and the limit is {MOST_FILES}.")
@@ -119,7 +144,24 @@ def _files_in(origin: str, entries: list[dict[str, Any]]) -> Files:
              for entry in entries}
     if len(files) < len(entries):
         raise _damaged(origin, "files")
+    for folder in labs_among(files):
+        if f"{folder}/lab.json" not in files:
+            raise _damaged(origin, "files.path")
+        check_manifest(f"{folder}/lab.json in {origin}", files[f"{folder}/lab.json"])
     return files
+
+
+def labs_among(files: Files) -> list[str]:
+    """Returns the folders of the labs that have a manifest, a given file or a skeleton among these files."""
+    return sorted({place["lab"] for place in map(PLACE.fullmatch, files) if place and place["lab"]})
+
+
+def check_manifest(origin: str, text: str) -> None:
+    manifest = json.loads(text, parse_constant=int)
+    _check_shape(origin, "", manifest, _MANIFEST)
+    stages = [stage["name"] for stage in manifest["stages"]]
+    if not stages or len(set(stages)) < len(stages) or any(stage[0] != manifest["lab"] for stage in stages):
+        raise _damaged(origin, "stages")
 
 
 def _check_shape(origin: str, field: str, value: Any, shape: Any) -> None:
@@ -145,7 +187,7 @@ def _check_shape(origin: str, field: str, value: Any, shape: Any) -> None:
             raise _damaged(origin, field)
     elif isinstance(shape, (dict, list)) or isinstance(value, bool) != (shape is bool) or not isinstance(value, shape):
         raise _damaged(origin, field)
-    elif not isinstance(value, str) and not 0 <= value < 1e11:  # also a date, in seconds
+    elif not isinstance(value, (str, dict)) and not 0 <= value < 1e11:  # also a date, in seconds
         raise _damaged(origin, field)
 
 

@@ -16,11 +16,12 @@ FILE = "course.toml"
 _FORMAT = 1
 _TABLES = ("stages", "points", "limits", "late", "assignments")
 _KEYS = ("format", "name", "skeleton", "counting", "races", "released", "dropped", "time_zone", "seeds", "key",
-         "archives", *_TABLES)
+         "archives", "raft", *_TABLES)
 _SKELETONS = ("guided", "bare")
 _COUNTINGS = ("by-share", "by-mistake", "strict")
 # A student's shell gets this address between double quotes, so it has no character that is special there.
 _ARCHIVE = re.compile(r"(https://[\w.:-]+/(?:[\w.~%+@=-]+/)*)raftlab-linux-(?:x86_64|aarch64)\.tar\.gz", re.ASCII)
+_RAFTS = {"ours": "reference", "own": "own"}  # with their names at `grade --raft`
 _MOST_POINTS = 1_000_000
 _MOST_SEEDS = 100_000
 _MOST_BYTES = 256 << 10
@@ -42,6 +43,7 @@ class Settings:
     seeds: int  # of each test in a grading; 0 if the course does not say
     key: str  # the path of the course key, from the course's folder; empty if the course names none
     archives: list[str]  # the addresses of the students' portable archives
+    raft: str  # on which services are graded: "reference" or "own"; empty if the course does not say
 
 
 def read_settings(path: Path) -> Settings:
@@ -75,7 +77,7 @@ def _settings_in(table: Table) -> Settings:
                     race_is_rule=races == "rule" if "races" in table else None,
                     shares=shares, points=_points(table), schedule=read_schedule(table, shares, _KEYS),
                     limits=_table_in(table, "limits", '"raft.idle-rpcs" = 8'),
-                    seeds=_seeds(table), key=text_in(table, "key", ""), archives=_archives(table),
+                    seeds=_seeds(table), key=text_in(table, "key", ""), archives=_archives(table), raft=_raft(table),
                     released=text_in(table, "released", "") if "released" in table else None, dropped=_dropped(table))
 
 
@@ -131,6 +133,13 @@ def _seeds(table: Table) -> int:
     if isinstance(seeds, bool) or not isinstance(seeds, int) or not 1 <= seeds <= _MOST_SEEDS:
         raise Mistake(f"seeds must be a whole number from 1 to {_MOST_SEEDS:,}, as in seeds = 20, not {seeds!r}.")
     return seeds
+
+
+def _raft(table: Table) -> str:
+    word = text_in(table, "raft", "")
+    if "raft" in table and word not in _RAFTS:
+        raise Mistake(f"raft must be 'ours', for Raftlab's, or 'own', for each student's, not {word!r}.")
+    return _RAFTS.get(word, "")
 
 
 def _archives(table: Table) -> list[str]:

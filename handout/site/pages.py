@@ -8,7 +8,7 @@ from collections.abc import Iterable
 from dataclasses import dataclass, field
 from pathlib import Path
 
-from handout.assignments import Assignment, assignments_in, late_policy_in, printable
+from handout.assignments import Assignment, assignments_in, late_policy_in, note_on_raft, printable
 from handout.chapter import chapter_of
 from handout.comments import without_comments
 from handout.course.audience import given_files
@@ -250,7 +250,8 @@ def _schedule_of(course: Course) -> list[str]:
                "share": [f"{sum(course.shares[stage] for stage in it.stages):g}%" for it in assignments],
                "subject": ["; ".join(filter(None, map(subject_of, it.stages))) for it in assignments]}
     late_policy = course.schedule.explained(late_policy_in(fields))
-    return ["## Assignments", "", *_table_of(columns), "", *([f"Late work: {late_policy}.", ""] if late_policy else [])]
+    notes = [f"Late work: {late_policy}." if late_policy else "", note_on_raft(fields)]
+    return ["## Assignments", "", *_table_of(columns), "", *(f"{note}\n" for note in notes if note)]
 
 
 def _scoring_policy(site: Site) -> list[str]:

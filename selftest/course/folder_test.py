@@ -42,6 +42,7 @@ WRONG_ENTRIES = [
     ({"top": 'skeleton = "bear"'}, "the nearest is bare."),
     ({"top": "format = 2;term = 1"}, "it has format 2"),
     ({"top": 'format = "1"'}, "write format = 1"),
+    ({"top": 'raft = "reference"'}, "raft must be 'ours'"),
     ({"top": 'released = "2B"'}, "released names 2B"),
     ({"top": 'name = "Other"'}, "name appears twice, in lines 1 and 2"),
     ({"name": " "}, "needs a single-line name"),
@@ -203,8 +204,8 @@ class FolderTest(CourseCase):
         self.settle()
         listed = [json.loads(line) for lab in load_labs() for line in subprocess.check_output(
             [f"{os.environ['RAFTLAB_BUILD']}/tests/{lab.folder}_tests", "--list"]).splitlines()]
-        self.assertCountEqual([(test.name, test.points, test.hidden) for test in self.load().declared],
-                              [(test["name"], test["points"], test["hidden"]) for test in listed])
+        self.assertCountEqual([(test.name, test.points, test.hidden, test.title) for test in self.load().declared],
+                              [(test["name"], test["points"], test["hidden"], test["title"]) for test in listed])
 
     def test_a_new_version_reports_its_tests(self):
         self.settle()

@@ -70,6 +70,18 @@ class HandoutsTest(CourseInRepository):
             self.assertIn(b"Your code here", archive.read("raftlab/toy/sum.cc"))
         self.assertEqual((course["points"], course["folder"]), ([{"test": "Toy0A.Secret", "points": 9}], ""))
 
+    def test_only_the_autograder_of_a_service_has_our_raft(self):
+        self.settle("2A = 25;2B = 25;2C = 25;3A = 25", top='raft = "ours"')
+        self.write("key", "a key")
+        for stages, solved in (("2C", []), ("3A", ["raft/election.cc"])):
+            self.expect(0, "env", f"PYTHONPATH={REPOSITORY}", "python3", "-BPm", "handout", "autograder",
+                        f"--course={self.folder}", stages, "2", "10", "hidden", self.folder / "key",
+                        self.work / "a.zip")
+            with zipfile.ZipFile(self.work / "a.zip") as archive:
+                self.assertEqual(json.loads(archive.read("raftlab/course.json"))["raft"], "reference")
+                self.assertEqual([path for path in ("raft/election.cc", "kvraft/kv_server.cc")
+                                  if b"Your code here" not in archive.read(f"raftlab/{path}")], solved)
+
 
 if __name__ == "__main__":
     unittest.main()

@@ -85,6 +85,21 @@ class ChoicesTest(unittest.TestCase):
         self.grade("3B", "--raft", "own")
         self.assertIn("grade them separately", self.grade("3A,3B", code=2))
 
+    def test_a_course_chooses_the_raft(self):
+        def write_course(top):
+            (self.work / "course/course.toml").write_text(
+                f'name = "Systems"\n{top}\n[stages]\n1A = 20\n2A = 20\n2B = 20\n2C = 20\n3A = 20\n')
+
+        (self.work / "course").mkdir()
+        write_course("")
+        self.grade("3A", "--course", "course")
+        self.assertEqual(self.report()["raft"], "own")
+        write_course('raft = "ours"')
+        self.assertNotIn("--raft", self.grade("3A"))
+        self.assertEqual(self.report()["raft"], "reference")
+        self.assertIn("Change it there", self.grade("3A", "--raft", "own", code=2))
+        self.grade("1A")  # it has no service
+
     def commit(self, name, branch, text):
         """Commits to the branch, and leaves HEAD on main. Returns the commit."""
         folder = self.work / "class" / name

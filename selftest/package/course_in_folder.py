@@ -48,6 +48,9 @@ class CourseInFolder(InstalledCase):
         terms = "due Fri 2027-10-01 23:59 CEST; tests 80, design 20 points; students submit DESIGN.md"
         self.raftlab(folder, "status", says=f"Lab 1  1A+1B  {terms}")
         self.raftlab(folder, "read", "weeks")
+        for page in ("1B", "review-answers"):
+            self.raftlab(folder, "read", page, code=2, says="your course has no such page")
+        self.assertEqual(list(folder.glob("raftlab-pages/**/1B.*")), [])
         self.assertIn("does not use `Kv1A.PutAndGet`", (folder / "given/handout/pages/1A.md").read_text())
         self.raftlab(folder, "submit", "lab one", code=2, says="The assignments are: Lab 1.")
         self.assertEqual(len(server.requests), 1)
@@ -63,7 +66,7 @@ class CourseInFolder(InstalledCase):
                      f"{TEST} has changed"):
             self.assertIn(news, said)
         self.assertEqual((folder / "given/course" / TEST).read_text(), corrected)
-        self.assertEqual((folder / "given/handout/pages/1A.md").read_text(), "# Ours\n")
+        self.assertRegex((folder / "given/handout/pages/1A.md").read_text(), r"(?s)\A# Ours\n.*`Kv1A.Corrected`")
         self.assertNotIn("Ours", (self.prefix / "share/raftlab/handout/pages/1A.md").read_text())
 
         self.publish(released="1B")
@@ -76,6 +79,16 @@ class CourseInFolder(InstalledCase):
                     '[[assignments]]\nname = "Lost messages"\nstages = ["1B", "1C"]\ndue = 2027-10-01\n')
         folder = self.start("1A", "--course", self.publish(files={"course.toml": settings}))
         self.raftlab(folder, "status", says="Lost messages  1B+1C  due Fri 2027-10-01 23:59 UTC")
+
+    def test_a_student_hears_that_the_grader_has_our_raft(self) -> None:
+        settings = 'name = "C"\nreleased = "3A"\n%s[stages]\n2A = 25\n2B = 25\n2C = 25\n3A = 25\n'
+        folder = self.start("2C", "--course", self.publish(files={"course.toml": settings % ""}))
+        self.assertNotIn("our Raft", self.raftlab(folder, "status"))
+        self.publish(files={"course.toml": settings % 'raft = "ours"\n'})
+        self.raftlab(folder, "next", says="with our Raft")
+        self.raftlab(folder, "status", says="with our Raft")
+        shutil.rmtree(folder / "kvraft")  # so that nothing is compiled
+        self.raftlab(folder, "submit", "3A", "--no-tests", code=2, says="with our Raft")
 
     def test_a_refused_course_changes_nothing(self) -> None:
         course = self.publish()

@@ -1,14 +1,16 @@
 # Part of Raftlab, under the MIT License (see LICENSE).
-"""The stages and the assignments of a workspace's course (tools/runner/course.h), for `status` and `submit`."""
+"""The stages and the assignments of a workspace's course (tools/runner/course.h), and the course's limits."""
 
 from __future__ import annotations
 
 import json
+import os
 import re
 from typing import NamedTuple
 
-from handout.assignments import Assignment, assignments_in, key_of, late_policy_in
+from handout.assignments import Assignment, assignments_in, key_of, late_policy_in, note_on_raft
 from handout.files import plain_text
+from handout.machine import LIMITS
 from handout.problem import Problem, say
 from tools.launcher.command_line import CommandLine, hint_of_nearest, parse
 from tools.launcher.workspace import Workspace
@@ -18,6 +20,7 @@ class Schedule(NamedTuple):
     stages: list[str]  # those that the workspace has, in the order of the course
     assignments: list[Assignment]
     late_policy: str
+    note_on_raft: str = ""
 
 
 def schedule_of(workspace: Workspace) -> Schedule:
@@ -28,18 +31,33 @@ def schedule_of(workspace: Workspace) -> Schedule:
     try:
         course = json.loads(plain_text(path.read_bytes()))
         stages = [stage["name"] for stage in course["stages"] if stage["name"] in received]
-        return Schedule(stages, assignments_in(course), late_policy_in(course))
+        return Schedule(stages, assignments_in(course), late_policy_in(course), note_on_raft(course))
     except (ValueError, KeyError, TypeError, AttributeError, OverflowError, RecursionError) as error:
         raise Problem("course.json is damaged; restore it, or get it again from your course.") from error
 
 
+def pass_limits_to_tests(workspace: Workspace) -> None:
+    """For a command that starts a test program without the tool, which does the same (tools/runner/course_limits.h)."""
+    schedule_of(workspace)  # reports a damaged file
+    path = workspace.root / "course.json"
+    course = json.loads(plain_text(path.read_bytes())) if path.exists() else {}
+    os.environ[LIMITS] = json.dumps(course.get("limits", {}))
+
+
 def schedule_text(schedule: Schedule) -> str:
-    """Returns a line for each assignment, and one for the late policy."""
+    """Returns a line for each assignment, and one each for the late policy and the grader's Raft."""
     rows = [(assignment.name, "+".join(assignment.stages), assignment.terms) for assignment in schedule.assignments]
     widths = [max(len(cell) for cell in column) for column in zip(*rows)]
     lines = ["  " + "  ".join(map(str.ljust, row, widths)).rstrip() + "\n" for row in rows]
     late = f"Late work: {schedule.late_policy}.\n" if schedule.late_policy else ""
-    return ("\nAssignments:\n" if lines else "") + "".join(lines) + late
+    raft = f"{schedule.note_on_raft}\n" if schedule.note_on_raft else ""
+    return ("\nAssignments:\n" if lines else "") + "".join(lines) + late + raft
+
+
+def tell_of_graders_raft(workspace: Workspace, stages: list[str]) -> None:
+    runs_on_raft = any(lab.runs_on_raft(stage) for lab in workspace.labs for stage in lab.stages if stage in stages)
+    if runs_on_raft and (note := schedule_of(workspace).note_on_raft):
+        print(note, flush=True)
 
 
 def with_stages_of_assignment(workspace: Workspace, line: CommandLine) -> CommandLine:

@@ -35,10 +35,11 @@ def run_tests(call: Call) -> int:
 
 def submit(call: Call) -> int:
     """A grader leaves out a stray source that does not compile. So the files may be fine although no test builds."""
-    from tools.launcher.assignments import with_stages_of_assignment  # `test` needs no dates
+    from tools.launcher.assignments import tell_of_graders_raft, with_stages_of_assignment  # `test` needs no dates
 
     line = with_stages_of_assignment(call.workspace, call.line)
     stages = line.value("STAGE").upper().split("+")
+    tell_of_graders_raft(call.workspace, stages)
     labs = [lab.folder for lab in call.workspace.labs if set(stages) & set(lab.stages)]
     os.environ["RAFTLAB_LABS"] = "\n".join(labs)
     call = call._replace(line=line, labs=labs, program=[*call.program[:2], *line.words])

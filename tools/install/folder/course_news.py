@@ -4,7 +4,7 @@
 from collections.abc import Iterator, Mapping
 from typing import Any
 
-from handout.assignments import assignments_in, late_policy_in, printable
+from handout.assignments import assignments_in, late_policy_in, note_on_raft, printable
 from handout.course.published import PUBLISHED, Published
 from handout.course.tests import stage_of
 from tools.install.folder.course_source import Followed
@@ -13,7 +13,7 @@ from tools.install.folder.record import RAFTLAB, installed_version
 _MOST_LINES = 30
 # The fields whose changes get sentences of their own, or mean nothing to a student.
 _EXPLAINED = {"schema", "raftlab", "folder", "name", "stages", "grading", "points", "dropped", "public_tests", "files",
-              "markings"}
+              "limits", "markings", "raft"}
 
 
 def news_between(old: Followed | None, new: Followed | None) -> str:
@@ -51,9 +51,21 @@ def _of_settings(old: Published, new: Published) -> Iterator[str]:
             was, now = before[stage["name"]].get(key), stage.get(key)
             if was != now and isinstance(was, (int, float)) and isinstance(now, (int, float)):
                 yield f"{stage['name']} has {now:g} {what}, and had {was:g}."
+    yield from _of_limits(old.fields.get("limits", {}), new.fields.get("limits", {}))
+    if note_on_raft(new.fields) != note_on_raft(old.fields):
+        yield note_on_raft(new.fields) or "The labs that build on Raft are no longer graded with our Raft."
     for key in sorted((old.fields.keys() | new.fields.keys()) - _EXPLAINED):
         if new.fields.get(key) != old.fields.get(key):
             yield f"The setting `{printable(key[:40])}` of {PUBLISHED} has changed."
+
+
+def _of_limits(before: Mapping[str, Any], after: Mapping[str, Any]) -> Iterator[str]:
+    for rule in sorted(before.keys() | after.keys()):
+        if rule not in after:
+            yield f"The rule {rule} has Raftlab's limits again."
+        elif after[rule] != before.get(rule):
+            limits = "; ".join(map(str, after[rule] or []))
+            yield f"The rule {rule} has new limits: {limits}." if limits else f"The rule {rule} is off."
 
 
 def _of_assignments(old: Published, new: Published) -> Iterator[str]:
