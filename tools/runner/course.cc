@@ -50,10 +50,11 @@ absl::StatusOr<Course> ReadCourse(const std::string& root) {
   if (!text.ok()) return text.status();
   absl::StatusOr<nlohmann::json> json = labgob::OpenDocument("raftlab-course-1", *text);
   // A published file has some fields more, for the launcher (handout/course/published.py).
-  for (const char* schema : {"raftlab-course-2", "raftlab-course-3"}) {
+  for (const char* schema : {"raftlab-course-2", "raftlab-course-3", "raftlab-course-4"}) {
     if (!json.ok()) json = labgob::OpenDocument(schema, *text);
   }
-  for (const char* key : {"raftlab", "published", "public_tests", "files"}) {
+  // Only the test programs read the limits (course_limits.h).
+  for (const char* key : {"raftlab", "published", "public_tests", "files", "limits"}) {
     if (json.ok()) json->erase(key);
   }
   if (json.ok()) json->emplace("grading", labgob::ToJson(CourseGrading()));
@@ -62,6 +63,7 @@ absl::StatusOr<Course> ReadCourse(const std::string& root) {
   if (json.ok()) json->emplace("counting", "");
   if (json.ok()) json->emplace("states_races", json->contains("race_is_rule"));
   if (json.ok()) json->emplace("race_is_rule", true);
+  if (json.ok()) json->emplace("raft", "");
   if (json.ok()) json->emplace("markings", nlohmann::json::array());
   absl::StatusOr<Course> course = json.ok() ? labgob::FromJson<Course>(*json) : json.status();
   if (course.ok()) return course;

@@ -65,6 +65,7 @@ struct Course {
   std::string counting;       // one of kWayNames; empty if the course does not say
   bool race_is_rule = true;   // and so is a memory error; otherwise both are only warnings
   bool states_races = false;  // course.toml has that choice, and does not leave it to the default
+  std::string raft;           // as in `grade --raft`; empty if the course does not say
   CourseGrading grading;
   std::vector<Marking> markings;  // of the assignments that have documents or marked parts
 
@@ -81,7 +82,7 @@ struct Course {
 };
 BOOST_DESCRIBE_STRUCT(Course, (),
                       (name, skeleton, folder, stages, points, dropped, counting, race_is_rule,
-                       states_races, grading, markings))
+                       states_races, raft, grading, markings))
 
 // The course of the tree `root`.
 absl::StatusOr<Course> ReadCourse(const std::string& root);
