@@ -1,9 +1,10 @@
 # Part of Raftlab, under the MIT License (see LICENSE).
-"""The files of a handout that students may make their own, besides their code: README.md, LICENSE and the settings.
+"""The files that students may make their own, besides their code: README.md, LICENSE, the settings, and a course's.
 
 tar would overwrite them, so an update carries them in its plan (update.py).
 """
 
+import contextlib
 import os
 from collections.abc import Collection, Mapping
 from pathlib import Path
@@ -19,8 +20,11 @@ def is_editable(path: str) -> bool:
     return path in ("README.md", "LICENSE") or path.startswith(".")
 
 
-def replace_unedited(root: Path, files: Files, programs: Collection[str], received: Mapping[str, str]) -> None:
-    """`received` has the SHA-256 of each file as the tree last received it. A deleted file stays deleted."""
+def replace_unedited(root: Path, files: Files, programs: Collection[str], received: Mapping[str, str]) -> Files:
+    """Returns the files whose place has something of the student's. A deleted file stays deleted.
+
+    `received` has the SHA-256 of each file as the tree last received it.
+    """
     kept: Files = {}
     for name, text in files.items():
         path, old, new = root / name, received.get(name), sha256_of(text)
@@ -28,12 +32,36 @@ def replace_unedited(root: Path, files: Files, programs: Collection[str], receiv
             continue
         present = sha256_of(read_text(path)) if path.is_file() else ""
         is_new_here = old is None and not os.path.lexists(path)
-        if is_new_here or present in (old, new):
+        if _is_diverted(root, name):
+            kept[name] = text
+        elif is_new_here or present in (old, new):
             write_files(root, {name: text})
             if name in programs:
                 path.chmod(0o755)
         elif os.path.lexists(path):
             kept[name] = text
+    return kept
+
+
+def offer_new_versions(root: Path, kept: Files) -> None:
     if kept:
         write_files(root / _NEW_VERSIONS, kept)
         say(f"keeping your {', '.join(kept)}; ours are in {_NEW_VERSIONS}/.")
+
+
+def remove_unedited(root: Path, received: Mapping[str, str]) -> None:
+    """Removes files that the tree has received earlier, unless the student has changed them."""
+    for name, old in received.items():
+        path = root / name
+        if path.is_file() and not _is_diverted(root, name) and sha256_of(read_text(path)) == old:
+            path.unlink()
+        # After an interruption, the file or its folder may be gone already.
+        for folder in Path(name).parents[:-1]:
+            with contextlib.suppress(OSError):  # only an empty folder can be removed
+                (root / folder).rmdir()
+
+
+def _is_diverted(root: Path, name: str) -> bool:
+    """Whether the student has put a link on the way to the file, or a file in place of one of its folders."""
+    folders = [root / folder for folder in Path(name).parents[:-1]]
+    return any(path.is_symlink() for path in [root / name, *folders]) or any(path.is_file() for path in folders)

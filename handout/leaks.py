@@ -1,6 +1,7 @@
 # Part of Raftlab, under the MIT License (see LICENSE).
 """Finds things in a students' tree that do not belong there. Each function yields one sentence for each finding."""
 
+import os
 import posixpath
 import re
 from collections.abc import Callable, Iterator
@@ -8,6 +9,8 @@ from pathlib import Path
 
 from handout.commit import Commit
 from handout.course.contents import is_attachment, is_binary, searchable
+from handout.course.model import Course
+from handout.course.top_files import top_files_in
 from handout.files import CXX_SUFFIXES, Files, read_text
 from handout.labs import ROOT, Lab
 from handout.manual.links import DESTINATION
@@ -21,7 +24,9 @@ _FEWEST_LINES_OF_A_COPY = 3  # another version's given code may share a few line
 
 
 def problems_in(commit: Commit, tree: Files) -> Iterator[str]:
-    own = {path: text for path, text in tree.items() if commit.course and path in commit.course.files}
+    of_course = commit.course.files if commit.course else {}
+    at_top = top_files_in(of_course)
+    own = {path: text for path, text in tree.items() if path in of_course or path in at_top}
     attachments = searchable({path: text for path, text in own.items() if is_attachment(path, text)})
     tree = tree | attachments
     # A course's binary attachments are searched only for secrets. A PDF often records the paths of its sources.
@@ -33,7 +38,10 @@ def problems_in(commit: Commit, tree: Files) -> Iterator[str]:
         for path in tree.keys() - lab.given_files().keys() - lab.edited.keys():
             if path.startswith(f"{lab.folder}/") and path.endswith(_OTHER_CXX_SUFFIXES):
                 yield f"{path} may be a part of the solution. Name it .h or .cc, or list it as given in lab.json."
-    yield from problems_of_pages(tree)
+    # A file at the top also goes into folders, where its links lead to other files.
+    yield from problems_of_pages({path: "" if path in at_top else text for path, text in tree.items()})
+    if commit.course:
+        yield from private_files_in(commit.course, {path: tree[path] for path in own if path in at_top})
     yield from _lines_with(texts, _MARK, "has a marker for staff-only text")
     # A path of one word, such as /raftlab in the container, tells nothing about a machine.
     for folder in (str(commit.root), f"{Path.home()}/"):
@@ -47,6 +55,17 @@ def problems_in(commit: Commit, tree: Files) -> Iterator[str]:
 def names_of_hidden_tests(tests: list[str], tree: Files) -> Iterator[str]:
     for test in tests:
         yield from _lines_with(tree, test.replace(".", r"(\.|_|, *)") + r"(?![A-Za-z0-9])", "names a hidden test")
+
+
+def private_files_in(course: Course, files: Files) -> Iterator[str]:
+    """Looks for the course key, and for the names of the course's files with hidden tests."""
+    has_key = os.access(course.key_file, os.R_OK) and course.key_file.is_file()
+    key = read_text(course.key_file).strip() if has_key else ""
+    hidden_files = {posixpath.basename(test.path) for test in course.declared if test.hidden}
+    for path, text in sorted(files.items()):
+        yield from (f"{path} names the hidden file {name}." for name in sorted(hidden_files) if name in text)
+        if key and key in text:
+            yield f"{path} has the course key."
 
 
 def hidden_tests_of(commit: Commit) -> list[str]:
@@ -89,7 +108,7 @@ def secret_strings(commit: Commit, tree: Files) -> list[str]:
 
 
 def is_given_code(path: str, labs: list[Lab]) -> bool:
-    is_for_staff = re.match("(bench|grading|selftest|handout|tests/[^/]*/(known_bugs|variants))/", path)
+    is_for_staff = re.match("(bench|examples|grading|selftest|handout|tests/[^/]*/(known_bugs|variants))/", path)
     return path.endswith(CXX_SUFFIXES) and not is_for_staff and not any(lab.is_solution(path) for lab in labs)
 
 

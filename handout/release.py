@@ -18,6 +18,7 @@ from handout.commit import LONG_AGO, Commit, files_in
 from handout.course.model import Course
 from handout.course.publish import lacking_helpers, lacking_include
 from handout.course.students_build import find_helpers
+from handout.course.top_files import top_files_in
 from handout.cut import solution_of
 from handout.editable import is_editable
 from handout.files import MANIFEST, Files, locked, read_text, sums_in, write_whole
@@ -109,7 +110,8 @@ def update_of(commit: Commit, edition: Edition, tree: Files, previous: Files) ->
     sums = sums_in(previous.get(MANIFEST, ""))
     earlier = {path: text for path, text in previous.items()
                if path not in sums and any(lab.is_solution(path) for lab in labs)}
-    editable = {path: text for path, text in tree.items() if is_editable(path)}
+    of_course = top_files_in(commit.course.files if commit.course else {})
+    editable = {path: text for path, text in tree.items() if is_editable(path) or path in of_course}
     plan = Plan(stages, edition.kind, {lab.folder: lab.given for lab in labs}, skeleton,
                 interface=skeletons_of(commit, edition.stage, "bare"),
                 edited=[path for lab in labs for path in lab.edited], sums=sums,

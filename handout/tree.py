@@ -12,6 +12,7 @@ from handout.course.contents import is_attachment
 from handout.course.folder import is_secret
 from handout.course.model import Course
 from handout.course.pages import about_course, fitted
+from handout.course.top_files import TOP
 from handout.cut import given_of, skeleton_of
 from handout.files import (MANIFEST, RECEIVED_SKELETONS, SHARED_MODULES, SOURCE_SUFFIXES, Files, is_folder_guide,
                            read_text, sha256_of, sums_in)
@@ -63,7 +64,7 @@ def tree_of(commit: Commit, edition: Edition, exercises: Files | None = None) ->
         for path in lab.given_files():
             del files[path]
         files |= given_of(lab, last)
-        files[f"{lab.folder}/lab.json"] = _manifest_of(lab, files[f"{lab.folder}/lab.json"], stages)
+        files[f"{lab.folder}/lab.json"] = manifest_of(lab, files[f"{lab.folder}/lab.json"], stages)
     _name_stage_in_examples(files, edition.stage, commit.course.dropped if commit.course else [])
     if commit.course:
         files = _for_course(commit.course, edition.stage, files)
@@ -71,14 +72,14 @@ def tree_of(commit: Commit, edition: Edition, exercises: Files | None = None) ->
     files = {path: text if path in attachments else _for_students(path, text, edition, stages)
              for path, text in files.items()}
     # Otherwise git would convert their line ends in a student's repository.
-    files[".gitattributes"] += "".join(f"/{path} -text\n" for path in attachments)
+    files[".gitattributes"] += "".join(f"/{path.removeprefix(TOP)} -text\n" for path in attachments)
     files = _without_unused_figures(commit, files)
     files |= {path: without_dead_links(path, files[path], files) for path in STUDENT_PAGES if path in files}
     # A lab page may link to any page of the manual. Its other dead links are errors (leaks.py).
     absent = TITLES.keys() - files.keys()
     files |= {path: without_dead_links(path, text, {target for target, _ in links_in(path, text)} - absent)
               for path, text in files.items() if path.startswith("handout/pages/") and path.endswith(".md")}
-    files |= exercises or {}
+    files = {path.removeprefix(TOP): text for path, text in files.items()} | (exercises or {})
     skeleton = skeletons_of(commit, edition.stage, edition.kind)
     files[RECEIVED_SKELETONS] = sources_as_json(skeleton)
     version = f"Raftlab {version_of(commit.root)}"
@@ -138,12 +139,13 @@ def _held_back(course: Course | None, stage: str) -> list[str]:
 
 def _for_course(course: Course, stage: str, files: Files) -> Files:
     stages = course.stages_until(stage)
-    files = files | fitted(course, {path: text for path, text in files.items() if path.startswith("handout/pages/")})
+    pages = {path: text for path, text in files.items() if path.startswith("handout/pages/")}
+    files = files | fitted(course, stages, pages)
     files["README.md"] += about_course(course, stages, files)
     return course.with_index(files, course.for_students(stages))
 
 
-def _manifest_of(lab: Lab, text: str, stages: list[str]) -> str:
+def manifest_of(lab: Lab, text: str, stages: list[str]) -> str:
     manifest = json.loads(text.removeprefix("\ufeff"))
     last = [stage for stage in lab.stages if stage in stages][-1:] or lab.stages
     manifest |= {"builds_on": lab.builds_on_in(last[0]), "given": lab.given, "optional": [],

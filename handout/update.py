@@ -4,7 +4,6 @@
 Each step may be repeated, and the plan is removed last. So the next ./lab resumes an interrupted update.
 """
 
-import contextlib
 import json
 import os
 import posixpath
@@ -20,7 +19,7 @@ from pathlib import Path
 from typing import Any
 
 from handout import cxx
-from handout.editable import replace_unedited
+from handout.editable import offer_new_versions, remove_unedited, replace_unedited
 from handout.files import (CXX_SUFFIXES, MANIFEST, SOURCE_SUFFIXES, Files, read_text, sha256_of, sums_in,
                            write_files)
 from handout.machine import compiler_jobs
@@ -112,8 +111,9 @@ def _complete(root: Path, plan: Plan) -> None:
     say(f"completing the update to {stage}")
     # The manifest is that of a later update if two were unpacked at once.
     sums = sums_in(manifest) | {path: sha256_of(text) for path, text in plan.editable.items()}
-    replace_unedited(root, plan.editable, plan.programs, receipt.sums)
-    _remove_old(root, {path: old for path, old in receipt.sums.items() if path not in sums and path not in plan.edited})
+    gone = {path: old for path, old in receipt.sums.items() if path not in sums and path not in plan.edited}
+    remove_unedited(root, gone)
+    offer_new_versions(root, replace_unedited(root, plan.editable, plan.programs, receipt.sums))
     changed = merge_skeletons(root, root, plan, receipt)
     write_files(root, {RECEIPT: Receipt(stage, receipt.kinds, receipt.digests, sums).text()})
     say(f"the update to {stage} has " + (f"added code to {', '.join(changed)}." if changed else
@@ -172,18 +172,6 @@ def _receipt_in(root: Path, plan: Plan) -> Receipt:
         built = sums_in("".join(map(read_text, root.glob(f"build/*/{MANIFEST}"))))  # earlier releases keep a copy there
         return Receipt(digests=plan.digests, sums=plan.sums | built)
     return Receipt.read(root)
-
-
-def _remove_old(root: Path, sums: dict[str, str]) -> None:
-    """Removes files of an earlier handout, unless the student has changed them."""
-    for name, old in sums.items():
-        path = root / name
-        if path.is_file() and sha256_of(read_text(path)) == old:
-            path.unlink()
-        # After an interruption, the file or its folder may be gone already.
-        for folder in Path(name).parents[:-1]:
-            with contextlib.suppress(OSError):  # only an empty folder can be removed
-                (root / folder).rmdir()
 
 
 def _merge_lab(root: Path, framework: Path, lab: str, mine: Files, plan: Plan,

@@ -14,6 +14,7 @@ from handout.course.model import Course
 from handout.course.scenarios import header_line, source_path
 from handout.course.symbols import Needs, helpers_of, known_needs
 from handout.course.tests import without_comments
+from handout.course.top_files import TOP
 from handout.files import CXX_SUFFIXES, Files, sha256_of
 from handout.labs import stages_of
 
@@ -100,9 +101,10 @@ def _by_kind(course: Course, path: str) -> Audience | None:
         return Audience("", "unedited since `course --new`; students get the schedule of course.toml")
     if path.startswith(PAGES) and (course.root / path).exists():
         return from_stage([stage_of_our_page(course, path) or course.stages[0]], "replaces ours")
-    if re.fullmatch(rf"{PAGES}(.*\.md|steps/\w\w\.json)", path):
+    if re.fullmatch(rf"{PAGES}(.*\.md|steps/\w\w\.json)|{TOP}.*", path):
         named = [course.stages[0], *_words_of(path), *_first_stages_of_labs(course, path)]
-        return from_stage([] if _is_for_absent_stage(course, path) else named, "page")
+        kind = "goes to the top of their folder" if path.startswith(TOP) else "page"
+        return from_stage([] if _is_for_absent_stage(course, path) else named, kind)
     if _FOUND_BY_PLACE.fullmatch(path):
         lab = next(lab for lab in course.labs if lab.folder == path.split("/")[1])
         words = [lab.stages[0], header_line("lab", course.files[path]).upper(), *_words_of(path)]
@@ -137,7 +139,7 @@ def _named_by(course: Course, user: str, for_students: bool) -> tuple[set[str], 
         return {path for path in paths if not (for_students and is_secret(path))}
 
     text = searchable({user: course.files[user]})[user]
-    if is_binary(text) or user.lower().endswith((".svg", ".play")):
+    if is_binary(text) or user.lower().endswith((".svg", ".play")) or user.startswith(TOP):
         return set(), set()
     text = students_text(course, user, text) if for_students else text
     if user.lower().endswith((".md", ".html", ".htm")):
@@ -204,7 +206,7 @@ def _is_for_absent_stage(course: Course, path: str) -> bool:
     """For pages and their attachments. A word such as 7B is a stage, even if its lab has been deleted."""
     named = set(_words_of(path)) & set(course.absent) | set(re.findall(r"(?<![^\W_])\d[A-Z](?![^\W_])", path))
     named.update(_first_stages_of_labs(course, path))
-    return path.startswith(PAGES) and not named <= set(course.stages)
+    return path.startswith((PAGES, TOP)) and not named <= set(course.stages)
 
 
 def _latest(course: Course, words: list[str]) -> str:

@@ -9,26 +9,32 @@ from pathlib import Path, PurePosixPath
 from handout.course.contents import content_of, is_binary
 from handout.course.disk import files_below
 from handout.course.entries import nearest
+from handout.course.published import LAB_FOLDER, RESERVED_FOLDERS
 from handout.course.scenarios import SUFFIX as SCENARIO
 from handout.course.scenarios import scenario_test
 from handout.course.tests import HIDDEN, Test, declared_tests
+from handout.course.top_files import TOP, obstacle_of
 from handout.files import Files
 from handout.labs import Lab, lab_in, stages_of
 from handout.problem import Problem
 
 PAGES = "handout/pages/"
 _BACKUP = re.compile(r"(.*/)?[.#].*|.*(~|\.bak|\.orig|\.swp|/Thumbs\.db)")
+_LITTER = re.compile(r"\.?#.*|\._.*|\.DS_Store|Thumbs\.db|.*(~|\.bak|\.orig|\.swp)")  # other hidden files are settings
 
 
 def own_labs(folder: Path, root: Path, ours: list[Lab]) -> list[Lab]:
     labs: list[Lab] = []
     for manifest in sorted(folder.glob("[!.]*/lab.json")):
         lab = lab_in(manifest.parent.name, folder)
-        if (root / lab.folder).exists() or (root / "tests" / lab.folder).exists():
+        if extended := next((other for other in ours if other.name == lab.name), None):
+            raise Problem(f"{manifest}: {extended.folder}/ is lab {lab.name} already, and a course cannot add a stage "
+                          f'to it; give your lab another digit or letter, with "builds_on": ["{extended.folder}"].')
+        if lab.folder in RESERVED_FOLDERS or (root / lab.folder).exists() or (root / "tests" / lab.folder).exists():
             raise Problem(f"{manifest.parent}: Raftlab has a folder {lab.folder}/, too; give your lab another folder.")
-        if not re.fullmatch("[a-z][a-z0-9]*", lab.folder):
+        if not LAB_FOLDER.fullmatch(lab.folder):
             raise Problem(f"{manifest.parent}: a lab's folder name may only contain lowercase letters and digits.")
-        if other := next((other for other in ours + labs if other.name == lab.name), None):
+        if other := next((other for other in labs if other.name == lab.name), None):
             raise Problem(f"{manifest}: {other.folder}/ is lab {lab.name} already; give your lab another digit or letter.")
         for stage in lab.stages:
             if not re.fullmatch("[0-9A-Z]{2}", str(stage)) or stage[0] != lab.name:
@@ -52,6 +58,7 @@ def own_files(folder: Path, labs: list[Lab], with_tests: bool) -> Files:
             files[name] = content_of(name, path.read_bytes())
     if with_tests:
         _check_strays(folder, files, labs)
+        files |= _top_files(folder / TOP, labs)
     return files
 
 
@@ -83,6 +90,18 @@ def own_tests(folder: Path, files: Files, sources: Files, labs: list[Lab],
 def is_secret(path: str) -> bool:
     """Whether the path marks a file as private, even if a public test or a page refers to it."""
     return bool(re.search(r"hidden|private/|private.*\.md", path.removeprefix("tests/").partition("/")[2].lower()))
+
+
+def _top_files(top: Path, labs: list[Lab]) -> Files:
+    paths = {path.relative_to(top).as_posix(): path for path in sorted(files_below(top))
+             if not _LITTER.fullmatch(path.name)}
+    for name, path in paths.items():
+        why = obstacle_of(name, paths, [lab.folder for lab in labs])
+        if not why and not (path.is_file() and path.resolve().is_relative_to(top.resolve())):
+            why = f"it is neither a file nor a link to a file in {TOP}"
+        if why:
+            raise Problem(f"{path} cannot go into a student's folder, because {why}.")
+    return {TOP + name: content_of(TOP + name, path.read_bytes()) for name, path in paths.items()}
 
 
 def _tests_of(folder: Path, path: str, files: Files, sources: Files, lab: Lab) -> list[Test]:

@@ -1,14 +1,16 @@
 # Part of Raftlab, under the MIT License (see LICENSE).
-"""One program has a course's tests of a whole lab. These digests say which of them judge each stage.
+"""One program has a course's tests of a whole lab. These digests say which of them, and which limits, judge each stage.
 
-So a new test of 1B leaves the results of 1A current (grading/judge_version.h).
+So a new test or limit of 1B leaves the results of 1A current (grading/judge_version.h).
 """
 
 import re
 from pathlib import Path
 
+from handout.course.limits import limits_by_stage
 from handout.course.model import Course
 from handout.course.tests import stage_of
+from handout.course.top_files import TOP
 from handout.files import Files, sha256_of
 
 _STRING = r'"(?:\\.|[^"\\\n])*"'
@@ -17,6 +19,18 @@ _TEST = re.compile(rf"LAB_TEST \( (\w+) , (\w+) , [^,]+ ,(?: {_STRING})+")
 
 
 def judged_by(course: Course, build: Path) -> Files:
+    """For each stage that the course changes: the path of a judge, and in a second line the course's digests.
+
+    An empty path stands for the judge of the course's site.
+    """
+    files = _judged_by_tests(course, build)
+    for stage, limits in limits_by_stage(course).items():
+        if limits:
+            files[stage] = files.get(stage, "\n") + sha256_of(repr(limits))
+    return files
+
+
+def _judged_by_tests(course: Course, build: Path) -> Files:
     """For each stage of an extended lab: the path of Raftlab's own judge, and in a second line the course's digest."""
     sources = _sources_of_tests(course)
     stages = {path: _stages_of(path, sources, course) for path in sources}
@@ -37,7 +51,7 @@ def versions_of_tests(course: Course) -> dict[str, str]:
     declared = {path: {f"{suite}.{name}" for suite, name in _TEST.findall(code)}
                 | {test.name for test in course.declared if test.path == path} for path, code in sources.items()}
     shared = [code for path, code in sources.items() if not declared[path] or _is_included(path, sources)]
-    shared += [text for path, text in course.files.items() if not path.startswith(("tests/", "handout/"))]
+    shared += [text for path, text in course.files.items() if not path.startswith(("tests/", "handout/", TOP))]
     common = sha256_of(repr(sorted(shared)))
     return {test.name: sha256_of(common + "".join(sorted(_TEST.sub(r"\1.\2", code) for path, code in sources.items()
                                                          if test.name in declared[path])))

@@ -3,8 +3,6 @@
 
 import base64
 import json
-import os
-import posixpath
 import re
 from collections.abc import Iterator
 from dataclasses import dataclass
@@ -13,20 +11,22 @@ from handout.course.audience import given_files, included_by
 from handout.course.contents import is_attachment, is_binary, searchable, students_text
 from handout.course.folder import PAGES
 from handout.course.model import Course
-from handout.course.pages import pages_of
+from handout.course.pages import changed_pages, pages_of
 from handout.course.published import MOST_BYTES, MOST_FILES, PLACE, PUBLISHED, stamp
+from handout.course.published_labs import SKELETONS, files_of_labs, problems_of_labs
 from handout.course.site import sources_of
 from handout.course.symbols import known_needs
-from handout.files import Files, bytes_of, read_text
+from handout.course.top_files import TOP
+from handout.files import Files, bytes_of
 from handout.labs import version_of
-from handout.leaks import is_given_code, lines_of_the_solution, names_of_hidden_tests
+from handout.leaks import is_given_code, lines_of_the_solution, names_of_hidden_tests, private_files_in
 
 
 @dataclass(frozen=True)
 class Publication:
     text: str
     files: Files  # those in `text`
-    obstacles: list[str]  # a sentence for each released file that cannot travel in it. No own lab can, either.
+    obstacles: list[str]  # a sentence for each released file that cannot travel in it
     problems: list[str]  # a sentence for each reason why students must not get the file
 
 
@@ -42,16 +42,19 @@ def publication_of(course: Course) -> Publication:
     text = _text_of(fields, files)
     left_out = [f"{course.folder / path} cannot be published, because {why}." for path, why in obstacles.items()]
     searched = searchable(files) | {"course.toml": json.dumps(fields, ensure_ascii=False)}
-    problems = [*_secrets_in(course, searched), *_exceeded_limits(files, text), *lacking_helpers(course, files)]
+    problems = [*_secrets_in(course, searched), *_exceeded_limits(files, text), *lacking_helpers(course, files),
+                *problems_of_labs(course, files)]
     return Publication(text, files, left_out, problems)
 
 
 def _released_files(course: Course) -> Files:
-    """The package has Raftlab's pages, and cannot build a custom lab."""
-    places = (PAGES, *(f"tests/{lab.folder}/" for lab in course.labs if lab not in course.own_labs))
+    """The package has Raftlab's pages and labs."""
+    places = (PAGES, TOP, "tests/")
     pages = pages_of(course, course.released)
-    return {path: students_text(course, path, pages.get(path, text))
-            for path, text in given_files(course, course.released).items() if path.startswith(places)}
+    released = given_files(course, course.released) | changed_pages(course, course.released)
+    files = {path: students_text(course, path, pages.get(path, text))
+             for path, text in released.items() if path.startswith(places)}
+    return files | files_of_labs(course)
 
 
 def _take_out_obstacles(course: Course, files: Files) -> dict[str, str]:
@@ -81,12 +84,14 @@ def _take_out_excess(fields: dict[str, object], files: Files) -> dict[str, str]:
 def _obstacle_of(course: Course, path: str, text: str, files: Files) -> str:
     if not PLACE.fullmatch(path):
         return "its name needs a suffix, and its path no other dot and at most 200 characters"
+    if any(re.fullmatch(rf"tests/{lab.folder}/[^/]*_(test\.play|scenario_test\.cc)", path) for lab in course.own_labs):
+        return "the package plays no scenarios of a custom lab"
     return lacking_include(course, path, text, files)
 
 
 def lacking_include(course: Course, path: str, text: str, files: Files) -> str:
     """Returns why a source cannot compile with only `files` of the course, or ""."""
-    lacking = [other for other in included_by(course, path, text) if other not in files]
+    lacking = [other for other in included_by(course, path, text) if not {other, SKELETONS + other} & files.keys()]
     return f"it includes {lacking[0]}, which students do not get" if lacking else ""
 
 
@@ -118,12 +123,7 @@ def _entry_of(path: str, text: str) -> dict[str, str]:
 
 def _secrets_in(course: Course, files: Files) -> Iterator[str]:
     yield from names_of_hidden_tests(course.secret_names, files)
-    key = read_text(course.key_file).strip() if os.access(course.key_file, os.R_OK) and course.key_file.is_file() else ""
-    hidden_files = {posixpath.basename(test.path) for test in course.declared if test.hidden}
-    for path, text in sorted(files.items()):
-        yield from (f"{path} names the hidden file {name}." for name in sorted(hidden_files) if name in text)
-        if key and key in text:
-            yield f"{path} has the course key."
+    yield from private_files_in(course, files)
     given = {path: text for path, text in sources_of(course).items() if is_given_code(path, course.labs)}
     yield from lines_of_the_solution(course.labs, given, files)
 

@@ -23,7 +23,9 @@ import time
 from pathlib import Path
 from typing import Any, NamedTuple
 
+from handout.course.top_files import TOP_PATH, obstacle_of, top_files_in
 from handout.files import Files, plain_text, text_of
+from handout.labs import load_labs
 from handout.problem import Problem
 
 PUBLISHED = "course.json"
@@ -35,7 +37,7 @@ LOGIN_HINT = "If the file needs a login, download it in your browser, and pass t
 # Only the last part has a dot, and not at its beginning. So no path leaves its folder, and no file is another's folder.
 _FILE_NAME = re.compile(r"[\w+-][\w.+-]*\.\w+", re.ASCII)
 LAB_FOLDER = re.compile("[a-z][a-z0-9]*")
-PLACE = re.compile(r"(?=.{,200}\Z)((tests/[a-z0-9]+|handout/pages)(/[\w+-]+)*"
+PLACE = re.compile(rf"(?=.{{,200}}\Z)({TOP_PATH}|(tests/[a-z0-9]+|handout/pages)(/[\w+-]+)*"
                    rf"|(handout/skeletons/)?(?P<lab>{LAB_FOLDER.pattern}))/{_FILE_NAME.pattern}", re.ASCII)
 # A course or a student's folder uses these names, so no lab's folder may have them.
 RESERVED_FOLDERS = ("build", "course", "disks", "folder", "given")
@@ -144,6 +146,11 @@ def _files_in(origin: str, entries: list[dict[str, Any]]) -> Files:
              for entry in entries}
     if len(files) < len(entries):
         raise _damaged(origin, "files")
+    at_top = top_files_in(files)
+    labs = [*(lab.folder for lab in load_labs()), *labs_among(files)] if at_top else []
+    for name in at_top:
+        if why := obstacle_of(name, at_top, labs):
+            raise Problem(f"{origin} has a file {name} that cannot go into your folder, because {why}.")
     for folder in labs_among(files):
         if f"{folder}/lab.json" not in files:
             raise _damaged(origin, "files.path")

@@ -8,6 +8,13 @@ raftlab_check(shared_facts ABOUT handout/course handout/assignments.py tools/lau
               COMMAND ${python} ${here}/shared_facts_test.py)
 raftlab_check(course_published ABOUT handout/course handout/pages docs/planning.md tests/raft tools/publish
               COMMAND ${python} ${here}/published_test.py)
+raftlab_check(course_contract ABOUT handout/course handout/pages tests/*/rules.h NEEDS markdown-it
+              COMMAND ${python} ${here}/contract_test.py)
+raftlab_check(course_published_labs ABOUT handout/course handout/cut.py handout/leaks.py examples/batching
+                    tools/launcher/staff_labs.py
+              COMMAND ${python} ${here}/published_labs_test.py)
+raftlab_check(course_top_files ABOUT handout/course handout/tree.py handout/leaks.py handout/release.py cmake/framework_folders.txt
+              COMMAND ${python} ${here}/top_files_test.py)
 raftlab_check(output_folder ABOUT tools/publish COMMAND ${python} ${here}/output_folder_test.py)
 if(TARGET raftlab_student_package)  # only that build has the archives
   raftlab_check(course_scenario ABOUT handout/course tests/play tests/raft/play tests/raft/variants
@@ -15,12 +22,16 @@ if(TARGET raftlab_student_package)  # only that build has the archives
                 COMMAND ${python} ${here}/linked_test.py Everyday)
   raftlab_check(course_helpers ABOUT handout/course COMMAND ${python} ${here}/helpers_test.py SymbolsTest Everyday)
   raftlab_check(course_helpers_long LONG COMMAND ${python} ${here}/helpers_test.py Long)
+  raftlab_check(course_limits_long LONG COMMAND ${python} ${here}/limits_test.py Long)
   raftlab_check(course_linked LONG COMMAND ${python} ${here}/linked_test.py Long)
 endif()
 if(LAB_SOLUTION)
   raftlab_check(course_handouts ABOUT handout/course handout/pages tools/publish COMMAND ${python} ${here}/handouts_test.py)
   raftlab_check(course_grades ABOUT handout/course grading/term grading/reports/gradebook* grading/reports/assignments_*
                 COMMAND ${python} ${here}/grades_test.py)
+  raftlab_check(course_limits ABOUT handout/course tests/*/rules.h sim/world/adjustable* tools/runner/course*
+                      grading/course_site* grading/judge_version*
+                COMMAND ${python} ${here}/limits_test.py Entries Runs)
   raftlab_check(course_marks ABOUT handout/course ${class_reports} grading/term docs/marks.md
                 NEEDS chromium COMMAND ${python} ${here}/marks_test.py)
   raftlab_check(typed_name ABOUT lab handout/problem.py tools/command_line ${terminal} grading/*.cc

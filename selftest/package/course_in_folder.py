@@ -2,6 +2,7 @@
 """A student's folder follows its course. These tests compile nothing, and share the installation of folder_test.py."""
 
 import json
+import shutil
 from pathlib import Path
 
 from course_server import CourseServer
@@ -9,6 +10,7 @@ from installed import InstalledCase, contents_of
 
 from handout.course.load import load_course
 from handout.course.publish import publication_of
+from handout.course.top_files import obstacle_of
 from handout.files import write_files
 
 TEST = "tests/kvserver/kv_1a_own_test.cc"
@@ -89,6 +91,28 @@ class CourseInFolder(InstalledCase):
         self.raftlab(folder, "status", says="with our Raft")
         shutil.rmtree(folder / "kvraft")  # so that nothing is compiled
         self.raftlab(folder, "submit", "3A", "--no-tests", code=2, says="with our Raft")
+
+    def test_the_files_of_a_course_follow_it_until_the_student_edits_them(self) -> None:
+        names = ["AGENTS.md", ".github/rules.md", "edited.md", "deleted.md", "gone.md", "gone-but-edited.md"]
+        course = self.publish(files={f"folder/{name}": "first\n" for name in names})
+        folder, outside = self.start("1A", "--course", course), self.work / "outside"
+        self.assertEqual({(folder / name).read_text() for name in names}, {"first\n"})
+        ours = [path.name for path in folder.iterdir() if path.name not in [*names, ".github"]]
+        self.assertEqual([name for name in ours if not obstacle_of(name, [], ["kvserver"])], [])
+
+        write_files(folder, dict.fromkeys(["edited.md", "gone-but-edited.md", "own.md", "plain"], "mine\n"))
+        (folder / "deleted.md").unlink()
+        outside.mkdir()
+        (folder / "linked").symlink_to(outside)
+        shutil.rmtree(course / "folder")
+        later = [*names[:4], "own.md", "plain/a.md", "linked/a.md"]
+        self.publish(files={f"folder/{name}": "second\n" for name in later})
+        self.raftlab(folder, "upgrade", says="keeping your edited.md, linked/a.md, own.md, plain/a.md;")
+        self.assertEqual({name: text for name, text in contents_of(folder).items() if name in names + later},
+                         dict.fromkeys(names[:2], b"second\n")
+                         | dict.fromkeys(["edited.md", "gone-but-edited.md", "own.md"], b"mine\n"))
+        self.assertEqual((contents_of(outside), (folder / "given/course/folder/own.md").read_text()), ({}, "second\n"))
+        self.assertNotIn("keeping", self.raftlab(folder, "upgrade"))
 
     def test_a_refused_course_changes_nothing(self) -> None:
         course = self.publish()

@@ -12,17 +12,20 @@ import signal
 import sys
 from pathlib import Path
 
+from tools.install.folder.course_files import deliver_course_files
 from tools.install.folder.course_news import advice_on, news_between
 from tools.install.folder.course_source import Followed, is_address, old_and_new, stored_in, taking, write_course
 from tools.install.folder.earlier_work import MOST_NAMES, labs_below, take_ours, take_over
 from tools.install.folder.electives import note_on_electives
 from tools.install.folder.git import add_new_files, with_git_settings
+from tools.install.folder.labs import course_in, labs_of
 from tools.install.folder.record import (CLONE, IS_PORTABLE, RAFTLAB, RAFTLAB_OUTSIDE, RECORD, STAFF_PACKAGE,
                                          Record, check_version, installed_version, read_record, unfinished_stage)
 from tools.install.folder.solutions import IN_A_COURSE
 from tools.install.folder.view import COURSE, HERE, refresh, view_of
-from handout.assignments import assignments_in, printable
+from handout.assignments import assignments_in, key_of, printable
 from handout.course.published import Published
+from handout.course.top_files import top_files_in
 from handout.cut import skeleton_of
 from handout.files import Files, read_text, write_files
 from handout.labs import Lab, lab_of, load_labs, stages_of
@@ -44,12 +47,12 @@ _FILES = {"README.md": "README.md", "lab": "lab", ".gitignore": "gitignore", ".g
 
 def list_stages(followed: Followed | None) -> None:
     course = followed.course if followed else None
-    for lab in load_labs():
+    for lab in labs_of(course):
         stages = [stage for stage in lab.stages if course is None or stage in course.stages]
         if stages:
-            _tell(f"Lab {lab.name}: {lab.title()}")
+            _tell(f"Lab {lab.name}: {printable(lab.title())}")
         for stage in stages:
-            _tell(f"  {stage}  {lab.title(stage)}{'' if course or stage in lab.core else ' (elective)'}")
+            _tell(f"  {stage}  {printable(lab.title(stage))}{'' if course or stage in lab.core else ' (elective)'}")
     first, option = (followed.course.stages[0], f" --course {shlex.quote(followed.source)}") if followed else ("2A", "")
     _tell(f"\nBegin with a stage and a new folder, as in: {RAFTLAB_OUTSIDE} start {first} my-work{option}")
 
@@ -58,8 +61,6 @@ def start(workspace: Workspace, stage: str, folder: Path, skeleton: str | None, 
           earlier: Path | None, takes_ours: bool) -> None:
     if (folder / RECORD).exists():
         raise Problem(f"{folder} is already a Raftlab folder. There, `{RAFTLAB} next` adds the next stage.")
-    if earlier and followed is None:
-        followed = stored_in(earlier)
     course = followed.course if followed else None
     lab = _lab_of(stage, course)
     if course and skeleton and skeleton != course.skeleton:
@@ -67,14 +68,15 @@ def start(workspace: Workspace, stage: str, folder: Path, skeleton: str | None, 
     record = Record(installed_version(), stage, skeleton or (course.skeleton if course else "guided"))
     if takes_ours and (course or stored_in(folder)):
         raise Problem(IN_A_COURSE)
-    files = take_over(earlier, lab, stage, record) if earlier else take_ours(lab, stage, record) if takes_ours else {}
+    files = take_ours(lab, stage, record) if takes_ours else {}
+    files |= take_over(earlier, lab, stage, record, labs_of(course)) if earlier else {}
     _check_labs_below(lab, stage, record, f"{RAFTLAB_OUTSIDE} start {stage} {shlex.quote(str(folder))}", course)
     is_fresh = lab.folder not in record.labs
     if is_fresh:
         files |= skeleton_of(lab, stage, record.skeleton == "bare")
     # The folder may have an earlier download of the course. Any other file of that name is refused here.
     stored_in(folder)
-    _create(folder, files, record, offers_solutions=course is None and bool(CLONE or STAFF_PACKAGE.is_dir()))
+    _create(folder, files, record, course)
     write_course(folder, followed.files() if followed else {})
     with view_of(folder.resolve()) as view:
         _add(workspace, stage, folder.resolve(), view, record, is_new=True)
@@ -97,7 +99,7 @@ def add_next(workspace: Workspace, folder: Path, stage: str | None, named: Follo
         course, news = new.course if new else None, news_between(old, new)
         if stage is None and course is None and (note := note_on_electives(record.stage)):
             _tell(f"{note} You can still type that afterwards.")
-        stage = stage or _stage_after(record.stage, course)
+        stage = stage_named(stage, course, record) if stage else _stage_after(record.stage, course)
         if stage is None and not (news and earlier is None):
             raise Problem(_no_next_stage(record.stage, new))
         skipped = _skipped_on_the_way(stage, record, course) if stage else []
@@ -128,7 +130,9 @@ def upgrade(folder: Path, named: Followed | None) -> None:
                           f"continues with one of its stages: {' '.join(named.course.stages)}.")
         record.skeleton = new_course.course.skeleton if new_course else record.skeleton
         with taking(folder, new_course):
-            changed = _merge(record.labs, folder, view, record)
+            labs = labs_of(course_in(folder))
+            changed = _merge([(lab, record.stages_of(lab)[-1]) for lab in labs if lab.folder in record.labs], folder,
+                             view, record)
         has_new_image = _rename_image(folder, old, record.version)
         write_files(folder, with_git_settings(folder, ".gitattributes") | _with_way_to_launcher(folder))
         if not (folder / _TASKS).exists():
@@ -142,8 +146,29 @@ def upgrade(folder: Path, named: Followed | None) -> None:
         _tell(f"{_CONTAINER} now names the image raftlab:{record.version}.")
 
 
+def stage_named(word: str, course: Published | None, record: Record | None = None) -> str:
+    """The name of an assignment stands for its first stage that the folder lacks, or else for its last one."""
+    if course is None or word.upper() in course.stages:
+        return word.upper()
+    assignments = assignments_in(course.fields)
+    for assignment in assignments:
+        stages = [stage for stage in assignment.stages if stage in course.stages]
+        if stages and key_of(word) in (key_of(assignment.name), key_of("+".join(assignment.stages))):
+            received = _received(record, course) if record else []
+            return next((stage for stage in stages if stage not in received), stages[-1])
+    if assignments and len(word) != len(course.stages[0]):
+        raise Problem(f"your course has not released a stage or an assignment {printable(word)}; its stages are "
+                      f"{' '.join(course.stages)}, and its assignments are {', '.join(it.name for it in assignments)}.")
+    return word.upper()
+
+
+def _received(record: Record, course: Published) -> list[str]:
+    return [stage for lab in labs_of(course) for stage in record.stages_of(lab)]
+
+
 def _finish(folder: Path, view: Path, record: Record) -> None:
     refresh(view, folder, record)
+    deliver_course_files(folder)
     # Once the record is written, a rerun of `next` would add another stage, so the command no longer stops for Ctrl-C.
     # Unlike SIG_IGN, a handler does not pass on to the programs that the command starts.
     for number in (signal.SIGINT, signal.SIGTERM):
@@ -153,12 +178,12 @@ def _finish(folder: Path, view: Path, record: Record) -> None:
 
 def _add_stage(workspace: Workspace, stage: str, folder: Path, view: Path, record: Record, course: Published | None,
                earlier: Path | None) -> list[str]:
-    lab, received = _lab_of(stage, course), dict(record.labs)
-    files = take_over(earlier, lab, stage, record) if earlier else {}
+    lab = _lab_of(stage, course)
+    is_new = stage not in record.stages_of(lab)
+    files = take_over(earlier, lab, stage, record, labs_of(course)) if earlier else {}
     _check_labs_below(lab, stage, record, f"{RAFTLAB} next {stage}", course)
     record.stage = stage
     _copy_code(folder, files, record)
-    is_new = lab.folder not in received or lab.stages.index(stage) > lab.stages.index(received[lab.folder])
     return _add(workspace, stage, folder, view, record, is_new)
 
 
@@ -186,12 +211,13 @@ def _rename_image(folder: Path, old: str, new: str) -> bool:
 
 
 def _lab_of(stage: str, course: Published | None) -> Lab:
-    labs = load_labs()
+    labs = labs_of(course)
     if course and stage not in course.stages:
         raise Problem(f"your course has not released a stage {stage}; its stages are {' '.join(course.stages)}. "
                       f"If it has by now, give the newer {COURSE} with --course.")
     if course and stage not in stages_of(labs):
-        raise Problem(f"{stage} is a custom stage, or belongs to another version. Ask for its handout.")
+        raise Problem(f"{stage} is in neither this version of Raftlab nor your {COURSE}; ask your instructor to "
+                      "publish the course with this version.")
     return lab_of(stage, labs)
 
 
@@ -207,8 +233,7 @@ def _skipped_on_the_way(stage: str, record: Record, course: Published | None) ->
     if course is None or not {record.stage, stage} <= set(course.stages):
         return []
     between = course.stages[course.stages.index(record.stage) + 1:course.stages.index(stage)]
-    received = [name for lab in load_labs() if lab.folder in record.labs
-                for name in lab.stages[:lab.stages.index(record.labs[lab.folder]) + 1]]
+    received = _received(record, course)
     return [name for name in between if name not in received]
 
 
@@ -223,7 +248,7 @@ def _no_next_stage(stage: str, followed: Followed | None) -> str:
 
 def _check_labs_below(lab: Lab, stage: str, record: Record, command: str, course: Published | None) -> None:
     stages = lab.stages[:lab.stages.index(stage) + 1]
-    for below in labs_below(lab, stage):
+    for below in labs_below(lab, stage, labs_of(course)):
         needs = [name for name in below.stages if any(name in lab.needs.get(each, []) for each in stages)]
         needed, title = (needs or below.stages[:1])[-1], below.title()
         if below.folder not in record.labs:
@@ -233,7 +258,7 @@ def _check_labs_below(lab: Lab, stage: str, record: Record, command: str, course
                 f"  your course has given one: unpack it, then {command} --from ITS_FOLDER\n"
                 f"  write one first:           {RAFTLAB} {command.split()[1]} {below.stages[0]}, and then `{RAFTLAB} next`"
                 + ("" if course else f"\n  take ours:                 {_with_our_solution(command)}"))
-        if below.stages.index(record.labs[below.folder]) < below.stages.index(needed):
+        if needed not in record.stages_of(below):
             say(f"{stage} needs a {title} that passes {needed}, and your {below.folder}/ has only "
                 f"{record.labs[below.folder]}. `{RAFTLAB} next {needed}` adds the rest.")
 
@@ -246,18 +271,19 @@ def _with_our_solution(command: str) -> str:
     return f'with the package raftlab-staff, {command} --from "$(raftlab source)"'
 
 
-def _create(folder: Path, files: Files, record: Record, offers_solutions: bool) -> None:
+def _create(folder: Path, files: Files, record: Record, course: Published | None) -> None:
     """The folder may be a fresh git repository, or the remains of an interrupted start."""
     if folder.exists() and not folder.is_dir():
         raise Problem(f"{folder} is a file; name a new folder.")
-    expected = {path.split("/")[0] for path in [*files, *_FILES]} | {"LICENSE", COURSE, PAGES}
+    of_course = top_files_in(course.files if course else {})
+    expected = {path.split("/")[0] for path in [*files, *_FILES, *of_course]} | {"LICENSE", COURSE, PAGES}
     others = [path.name for path in sorted(folder.glob("[!.]*")) if path.name not in expected and not path.is_symlink()]
     if others:
         raise Problem(f"{folder} has other files already, such as {others[0]}; name a new folder.")
     _copy_code(folder, files, record)
     texts = {path: read_text(HERE / "files" / name).replace("@VERSION@", installed_version())
              for path, name in _FILES.items()}
-    if not offers_solutions:
+    if course or not (CLONE or STAFF_PACKAGE.is_dir()):
         texts["README.md"] = re.sub(r"(?m)^\./lab solution .*\n", "", texts["README.md"])
     if IS_PORTABLE:  # its users do not have our image
         del texts[_CONTAINER]
@@ -292,9 +318,9 @@ def _copy_code(folder: Path, files: Files, record: Record) -> None:
 
 def _add(workspace: Workspace, stage: str, folder: Path, view: Path, record: Record, is_new: bool) -> list[str]:
     """Merges the stage's skeleton, and notes it in the record. Returns the paths of the changed files."""
-    lab = lab_of(stage, load_labs())
-    last = max(stage, record.labs.get(lab.folder, stage), key=lab.stages.index)
-    changed = _merge({lab.folder: last}, folder, view, record)
+    lab = lab_of(stage, labs_of(course_in(folder)))
+    last = max([stage, *record.stages_of(lab)], key=lab.stages.index)
+    changed = _merge([(lab, last)], folder, view, record)
     record.labs[lab.folder] = last
     if is_new:  # otherwise the student has returned to a stage
         refresh(view, folder, record)
@@ -304,14 +330,13 @@ def _add(workspace: Workspace, stage: str, folder: Path, view: Path, record: Rec
     return changed
 
 
-def _merge(stages: dict[str, str], folder: Path, view: Path, record: Record) -> list[str]:
-    """`stages` has the wanted stage of each lab."""
-    labs = [lab_of(stage, load_labs()) for stage in stages.values()]
-
+def _merge(labs: list[tuple[Lab, str]], folder: Path, view: Path, record: Record) -> list[str]:
+    """Each lab comes with its wanted stage."""
     def skeletons(bare: bool) -> Files:
-        return {path: text for lab in labs for path, text in skeleton_of(lab, stages[lab.folder], bare).items()}
+        return {path: text for lab, stage in labs for path, text in skeleton_of(lab, stage, bare).items()}
 
-    plan = Plan(list(stages.values()), record.skeleton, {lab.folder: lab.given for lab in labs},
+    stages = [stage for _, stage in labs] or [record.stage]
+    plan = Plan(stages, record.skeleton, {lab.folder: lab.given for lab, _ in labs},
                 skeletons(record.skeleton == "bare"), skeletons(True), edited=[], digests={}, sums={})
     refresh(view, folder, record)
     receipt = Receipt(kinds=record.kinds, digests=record.digests)

@@ -19,7 +19,8 @@ from tools.launcher.table import TABLE
 _FOLDER = "tools/install/folder"
 # That package imports the modules of handout/ that cut and merge skeletons, or read a course.
 _MODULES = (r"handout/(cut|cxx|editable|labs|marks|merge|pieces|stages|step_solution|update)\.py"
-            r"|handout/course/(__init__|dropped|published|tests)\.py|tools/install/__init__\.py")
+            r"|handout/(course/excerpts|manual/links)\.py"
+            r"|handout/course/(__init__|dropped|published|tests|top_files)\.py|tools/install/__init__\.py")
 # The build of a handout, and the sources of programs that the package has compiled.
 _NOT_NEEDED = (r"(.*/)?CMakeLists\.txt|README\.md|\.(vscode|devcontainer)/.*|\.git(ignore|attributes)|"
                r"cmake/(?!solution\.|ignore_conda\.|compile_own_test\.|renew_date\.|lab_targets\.|link_test_program\.)"
