@@ -79,4 +79,4 @@ def make_autograder(root: Path, stages: str, seeds: str, minutes: str, visibilit
         f"and {len(stages.split(','))}00 points.")
     if not micromamba:
         say("WARNING: this autograder cannot be built on Ubuntu 22.04, because no micromamba for Linux on x86-64 was "
-            "found here. Install it (docs/other-systems.md) and rerun the command.")
+            "found here. Install it (docs/install.md) and rerun the command.")

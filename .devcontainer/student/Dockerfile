@@ -1,4 +1,4 @@
-# The container for students: the package raftlab, without the checkout and without any solution (tools/install/README.md).
+# The container for students: the package raftlab, without the checkout and without any solution (docs/install.md).
 # It builds the package for the processor that it is built on.
 FROM debian:13 AS build
 COPY . /raftlab

@@ -8,7 +8,7 @@ STUDENTS = "Students"
 CONTENTS = {
     STUDENTS: {
         "docs/other-systems.md": "Supported systems",
-        "docs/install.md": "Installing the package",
+        "docs/install.md": "Installation",
         "docs/your-folder.md": "Your folder",
         "docs/world.md": "The simulated world",
         "handout/pages/when-a-test-fails.md": "When a test fails",
@@ -29,6 +29,7 @@ CONTENTS = {
     },
     "Instructors": {
         "docs/planning.md": "Teaching a course",
+        "docs/syllabus.md": "The syllabus",
         "docs/from-mit.md": "Coming from MIT",
         "docs/course.md": "The course folder",
         "docs/handouts.md": "Handouts",

@@ -6,7 +6,7 @@ raftlab_check(course_folder ABOUT handout/course handout/pages ${graded_tests} C
 raftlab_check(shared_facts ABOUT handout/course handout/assignments.py tools/launcher/environment.py grading/commands.h
               tests/harness/seeds.h tests/harness/registry.h tools/runner/results
               COMMAND ${python} ${here}/shared_facts_test.py)
-raftlab_check(course_published ABOUT handout/course handout/pages docs/planning.md tests/raft tools/publish
+raftlab_check(course_published ABOUT handout/course handout/pages docs/syllabus.md tests/raft tools/publish
               COMMAND ${python} ${here}/published_test.py)
 raftlab_check(course_contract ABOUT handout/course handout/pages tests/*/rules.h NEEDS markdown-it
               COMMAND ${python} ${here}/contract_test.py)

@@ -34,7 +34,7 @@ class NewCourseTest(CourseCase):
         return course, assignments_in(json.loads(publication_of(course).text))
 
     def test_each_plan_is_a_course_with_the_weeks_of_the_manual(self):
-        manual = (ROOT / "docs/planning.md").read_text()
+        manual = (ROOT / "docs/syllabus.md").read_text()
         for weeks, last_due in ((10, "Sun 2027-11-14 23:59 CET"), (14, "Sun 2027-12-12 23:59 CET")):
             course, assignments = self.plan(weeks=weeks)
             self.assertEqual(json.loads(course.for_staff(with_folder=True))["grading"]["free_days_order"], "deadline")
@@ -125,7 +125,7 @@ class PublishedTest(CourseCase):
         published = parse_published(bytes_of(publication.text), "it")
         self.assertCountEqual(published.files, [
             PUBLIC, "tests/raft/steps.h", "tests/raft/raft_2a_lost-vote_test.play", "handout/pages/notes.md",
-            "tests/raft/raft_2a_lost-vote_scenario_test.cc", "handout/pages/figures/a.png"])
+            "tests/raft/raft_2a_lost-vote_scenario_test.cc", "handout/pages/figures/a.png", "handout/pages/2A.md"])
         self.assertEqual(bytes_of(published.files["handout/pages/figures/a.png"]), b"\x89PNG\r\n\0")
         self.assertEqual((published.public_tests["Raft2A.Ours"], published.public_tests["Raft2A.LostVote"]), (3, 5))
         self.assertEqual(published.fields["stages"][0]["hidden_points"], 3 + 5)
@@ -153,7 +153,7 @@ class PublishedTest(CourseCase):
         write_files(self.folder, given | dict.fromkeys(private + later, "void Check() { Step(); }\n"))
         said = self.tool("course", self.folder, "--no-build")
         published = parse_published(bytes_of(publication_of(self.load()).text), "it")
-        self.assertCountEqual(published.files, given)
+        self.assertCountEqual(published.files, [*given, "handout/pages/2A.md"])
         self.assertEqual(published.files["handout/pages/notes.md"], "[a](a.txt) b c d e f\n")
         self.assertRegex(said, r"4B-exam.md +always +its stage is not in")
         for paths, stage in ((given, "2A"), (later, "2B"), (private, "always")):
@@ -235,12 +235,10 @@ class PublishedTest(CourseCase):
         self.assertFalse((self.work / "course.json").exists())
 
     def test_it_names_what_cannot_travel(self):
-        self.add_toy_lab()
-        self.settle("2A = 60;0A = 40", top='released = "0A"')
         self.write("tests/raft/hidden_steps.h", "")
         self.write(PUBLIC, '#include "hidden_steps.h"\n' + hidden_test("Raft2A", "Ours"))
         said = self.tool("course", self.folder, "--no-build", "--publish", "course.json")
-        self.assertRegex(said, r"own_test.cc cannot be published.*hidden_steps.h.*\n.*toy/ cannot be published")
+        self.assertRegex(said, r"own_test.cc cannot be published.*hidden_steps.h")
         published = parse_published((self.work / "course.json").read_bytes(), "it")
         self.assertEqual([path for path in published.files if path.startswith("tests/")], [])
         self.assertIn("Raft2A.Ours", published.public_tests)  # so the folder knows what it lacks

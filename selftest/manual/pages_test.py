@@ -21,7 +21,7 @@ MANUAL = {path: (ROOT / path).read_text() for path in ["README.md", INDEX, *TITL
 PAGES = MANUAL | {str(path.relative_to(ROOT)): path.read_text()
                   for pattern in ("handout/pages/*.md", "examples/*/README.md", *GUIDES) for path in ROOT.glob(pattern)}
 # Files of the reader, of a handout, or of an earlier release.
-ELSEWHERE = re.compile(r"[A-Z]{3}|toy|mine|0A|hidden|_own_|weeks|notes|lost-entry|lecture|received\.json|facts\.py|rubric\.csv|release\.sh|handout/practice|handout/new|\.\.\.")
+ELSEWHERE = re.compile(r"[A-Z]{3}|batch/|mine|6A|hidden|_own_|weeks|notes|lost-entry|lecture|received\.json|facts\.py|rubric\.csv|release\.sh|handout/practice|handout/new|\.\.\.")
 
 
 def dead_links(page, text):
@@ -74,8 +74,12 @@ class PagesTest(unittest.TestCase):
 
     def test_each_stage_has_a_difficulty(self):
         stages = stages_of(load_labs())
-        rows = re.findall(r"^\| (?:easy|medium|hard) \|.*", MANUAL["docs/planning.md"], re.MULTILINE)
+        rows = re.findall(r"^\| (?:easy|medium|hard) \|.*", MANUAL["docs/syllabus.md"], re.MULTILINE)
         self.assertCountEqual(re.findall(r"\b[0-9A-Z][A-Z]\b", "".join(rows)), stages)
+
+    def test_the_route_of_an_instructor_is_short(self):
+        route = ("README.md", "docs/planning.md", "docs/install.md")
+        self.assertLessEqual(sum(len(MANUAL[page].split()) for page in route), 3000)
 
     def test_named_files_exist(self):
         folders = "|".join(path.name for path in ROOT.iterdir() if path.is_dir() and not path.name.startswith(("build", ".", "site")))
