@@ -160,6 +160,14 @@ class PublishedTest(CourseCase):
             for path in paths:
                 self.assertRegex(said, rf"\n{path} +{stage} ")
 
+    def test_the_page_of_a_service_names_our_raft_and_none_of_its_code_travels(self):
+        self.settle("2A = 25;2B = 25;2C = 25;3A = 25", top='released = "3A";raft = "ours"')
+        publication = publication_of(self.load())
+        self.assertEqual(publication.problems, [])
+        self.assertEqual([path for path, text in publication.files.items() if "with our Raft" in text],
+                         ["handout/pages/3A.md"])
+        self.assertEqual([path for path in publication.files if path.startswith("raft/")], [])
+
     def test_only_the_first_stage_is_released_by_default(self):
         self.settle("2A = 60;2B = 40")
         self.assertEqual(self.load().released, ["2A"])
