@@ -35,10 +35,11 @@ MOST_BYTES = 16 << 20
 MOST_FILES = 500
 LOGIN_HINT = "If the file needs a login, download it in your browser, and pass the file with --course."
 # Only the last part has a dot, and not at its beginning. So no path leaves its folder, and no file is another's folder.
+# top_files.py has its own rules for folder/.
 _FILE_NAME = re.compile(r"[\w+-][\w.+-]*\.\w+", re.ASCII)
 LAB_FOLDER = re.compile("[a-z][a-z0-9]*")
-PLACE = re.compile(rf"(?=.{{,200}}\Z)({TOP_PATH}|(tests/[a-z0-9]+|handout/pages)(/[\w+-]+)*"
-                   rf"|(handout/skeletons/)?(?P<lab>{LAB_FOLDER.pattern}))/{_FILE_NAME.pattern}", re.ASCII)
+PLACE = re.compile(rf"(?=.{{,200}}\Z)({TOP_PATH}|((tests/[a-z0-9]+|handout/pages)(/[\w+-]+)*"
+                   rf"|(handout/skeletons/)?(?P<lab>{LAB_FOLDER.pattern}))/{_FILE_NAME.pattern})", re.ASCII)
 # A course or a student's folder uses these names, so no lab's folder may have them.
 RESERVED_FOLDERS = ("build", "course", "disks", "folder", "given")
 

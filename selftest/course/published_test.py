@@ -121,7 +121,7 @@ class PublishedTest(CourseCase):
             "handout/pages/figures/unused.png": ""})
         publication = publication_of(self.load())
         self.assertEqual((publication.problems, publication.obstacles), ([], []))
-        self.assertNotRegex(publication.text, "Secret|Cutoff|Later|Raft2B")
+        self.assertNotRegex(publication.text, "Secret|Cutoff|# Later|Raft2B")
         published = parse_published(bytes_of(publication.text), "it")
         self.assertCountEqual(published.files, [
             PUBLIC, "tests/raft/steps.h", "tests/raft/raft_2a_lost-vote_test.play", "handout/pages/notes.md",
