@@ -18,7 +18,10 @@ FENCED_CODE = r"^[ \t]*(?P<fence>```|~~~)(?s:.*?)^[ \t]*(?P=fence).*"
 _LINE = rf"(?:{FENCED_CODE}|.*)\n"  # a block of code counts as one line, because # begins a comment there
 _HEADING = re.compile(r"(#{1,6}) ")
 _CHECKS = "**Checked by:**"
-_LISTED_STEP = re.compile(r"(\d+)\. \*\*([^*]+)\.\*\*\n")
+_LISTED_STEP = re.compile(r"(\d+)\. \*\*([^*]+)\.\*\*\s*")
+_HINTS_HEADING = re.compile(r"#{2,6} +\**Hints?[:*# \t]*\n", re.IGNORECASE)
+_HINTS_LABEL = re.compile(r"( *)[*_]*Hints?[*_]*:[*_]*[ \t]*\n", re.IGNORECASE)
+_ITEM = re.compile(r" *(?:([-*+])|\d+([.)]))[ \t]")
 
 
 def with_boxes(markdown: str) -> str:
@@ -35,12 +38,12 @@ def with_boxes(markdown: str) -> str:
 # Each of the next three functions returns the box that begins at the first line, and the number of lines in it.
 
 def _task(lines: list[str]) -> tuple[str, int] | None:
-    if not re.fullmatch(r"### Task \d+\n", lines[0]):
+    if not re.fullmatch(r"### Task \d+\s*", lines[0]):
         return None
     end = _end_of_section(lines)
     checks = next((at for at in range(end) if lines[at].startswith(_CHECKS)), end)
     end = next((at for at in range(checks, end) if lines[at].isspace()), end)
-    return _boxed("".join(lines[:end])), end
+    return _boxed(lines[0], "".join(lines[1:end])), end
 
 
 def _listed_step(lines: list[str]) -> tuple[str, int] | None:
@@ -52,16 +55,17 @@ def _listed_step(lines: list[str]) -> tuple[str, int] | None:
     task = textwrap.dedent("".join(lines[1:end]))
     if _CHECKS not in task:
         return None
-    return _boxed(f"### Step {step[1]}: {step[2]}\n{task}"), end
+    return _boxed(f"### Step {step[1]}: {step[2]}\n", task), end
 
 
 def _hints(lines: list[str]) -> tuple[str, int] | None:
-    if re.fullmatch(r"#{2,6} Hints\n", lines[0]):
+    if _HINTS_HEADING.fullmatch(lines[0]):
         end = _end_of_section(lines)
+        end = next((at for at in range(end) if lines[at].startswith(_CHECKS)), end) if lines[0][2] == "#" else end
         return lines[0] + _folded("Show the hints", lines[1:end]), end
-    if lines[0] == "Hints:\n":
-        end = _end_of_indent(lines, "- ")
-        return _folded("Hints", lines[1:end]), end
+    label = _HINTS_LABEL.fullmatch(lines[0])
+    if label and (end := _end_of_list(lines, label[1])):
+        return _folded("Hints", lines[1:end], label[1]), end
     return None
 
 
@@ -77,15 +81,35 @@ def _end_of_section(lines: list[str]) -> int:
     return len(lines)
 
 
-def _end_of_indent(lines: list[str], *bullets: str) -> int:
-    inside = (" ", "\n", *bullets)
-    return next((at for at in range(1, len(lines)) if not lines[at].startswith(inside)), len(lines))
+def _end_of_indent(lines: list[str]) -> int:
+    return next((at for at in range(1, len(lines)) if not lines[at].startswith((" ", "\n"))), len(lines))
 
 
-def _boxed(text: str) -> str:
-    return f"\n{TASK}\n\n{text}\n</section>\n\n"
+def _end_of_list(lines: list[str], indent: str) -> int:
+    """The list follows the first line, which has this indent. Returns 0 if there is none."""
+    filled = [at for at in range(1, len(lines)) if not lines[at].isspace()]
+    first = _ITEM.match(lines[filled[0]]) if filled and lines[filled[0]].startswith(indent) else None
+    if not first:
+        return 0
+    for at in filled:
+        line, item = lines[at], _ITEM.match(lines[at])
+        if line.startswith((f"{indent} ", f"{indent}\t")):
+            continue
+        if item:
+            is_inside = line.startswith(indent) and item.groups() == first.groups()
+        else:  # a paragraph may go on without its indent
+            is_inside = not lines[at - 1].isspace() and not line.lstrip().startswith(("#", "<", _CHECKS))
+        if not is_inside:
+            return at
+    return len(lines)
 
 
-def _folded(summary: str, lines: list[str]) -> str:
+def _boxed(heading: str, text: str) -> str:
+    return f"\n{TASK}\n\n{heading}{with_boxes(text)}</section>\n\n"
+
+
+def _folded(summary: str, lines: list[str], indent: str = "") -> str:
     text = "".join(lines)
-    return f"\n{HINTS}\n<summary>{summary}</summary>\n\n{text}\n</details>\n\n" if text.strip() else "\n"
+    if not text.strip():
+        return "\n"
+    return f"\n{indent}{HINTS}<summary>{summary}</summary>\n\n{text}\n{indent}</details>\n\n"

@@ -18,9 +18,9 @@ CXX_SUFFIXES = HEADER_SUFFIXES + SOURCE_SUFFIXES
 MANIFEST = "MANIFEST.sha256"  # of a handout: all its files except the skeletons
 # The modules of this package that the launcher and the build need. So every tree has them.
 SHARED_MODULES = [f"handout/{name}.py"
-                  for name in ("__init__", "assignments", "boxes", "comments", "files", "machine", "manifest",
-                               "manual/__init__", "manual/contents", "own_files", "own_tests", "private", "problem",
-                               "records")] + ["handout/boxes.css"]
+                  for name in ("__init__", "assignments", "boxes", "chapter", "chapter_links", "comments", "files",
+                               "inert_html", "machine", "manifest", "manual/__init__", "manual/contents", "own_files",
+                               "own_tests", "private", "problem", "records")] + ["handout/boxes.css"]
 # The skeletons that a student's tree has received, as JSON. The build recognises an untouched file by them.
 RECEIVED_SKELETONS = "handout/.skeletons.json"
 
@@ -37,6 +37,11 @@ def plain_text(data: bytes) -> str:
     if data.startswith((codecs.BOM_UTF16_LE, codecs.BOM_UTF16_BE)):
         data = data.decode("utf-16", "replace").encode()
     return re.sub("\r\n?", "\n", text_of(data).removeprefix("\ufeff"))
+
+
+def as_unicode(text: str) -> str:
+    """For text that people read. Bytes that are not UTF-8 count as Windows-1252, which includes Latin-1."""
+    return re.sub("[\udc80-\udcff]+", lambda found: bytes_of(found[0]).decode("cp1252", "replace"), text)
 
 
 def bytes_of(text: str) -> bytes:

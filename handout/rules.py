@@ -1,5 +1,6 @@
 # Part of Raftlab, under the MIT License (see LICENSE).
 """Lists the rules of each stage at the end of its page, from the tables that sim/rule.h explains.
+It also fills in the limits that the prose quotes (quoted_limits.py).
 
   python3 -m handout.rules            writes the pages
   python3 -m handout.rules --check    writes nothing; exit code 1 if a page differs from the tables
@@ -8,22 +9,29 @@
 import argparse
 import re
 import sys
+from collections.abc import Callable
 from dataclasses import dataclass
 from pathlib import Path
 
+from handout.course.tests import string_of, without_comments
 from handout.labs import ROOT, Lab, load_labs
 from handout.problem import Problem
+from handout.quoted_limits import shown, with_limits
 
 HEADING = "## Rules of the tests\n"
 QUESTIONS = "## Three questions\n"
 
-_TEXT = r'(?:"[^"\\]*"\s*)+'
-_ROW = re.compile(rf"""(?P<type>Rule|Conduct|MainTask) \s+ (?P<name>\w+) \s* \{{ \s* (?P<id>{_TEXT}), \s* k(?P<verdict>\w+), \s* (?P<stage>{_TEXT}), \s*
-                       (?P<source>{_TEXT}), \s* (?P<sentence>{_TEXT})
+_INTRODUCTION = "A failure report gives the violated rule's id"
+_GENERATED = re.compile(rf"^{_INTRODUCTION}.*|^<details>\n<summary>The rules (?:of|that) (?s:.*?)</details>",
+                        re.MULTILINE)
+_TEXT = r'(?:"(?:\\.|[^"\\])*"\s*)+'
+_ROW = re.compile(rf"""(?P<type>Rule|Conduct|MainTask) \s+ (?P<name>\w+) [\s=]* [{{(] \s* (?P<id>{_TEXT}),
+                       \s* (?:\w+::)* k(?P<verdict>\w+), \s* (?P<stage>{_TEXT}),
+                       \s* (?P<source>{_TEXT}), \s* (?P<sentence>{_TEXT})
                        (?: , \s* \{{ (?P<limits>[^{{}}]*) \}} (?: , \s* (?P<subject>[\w:]+|\{{\}})
-                       (?: , \s* (?P<where>{_TEXT}) )? )? )? \s* \}};""", re.VERBOSE)
+                       (?: , \s* (?P<where>{_TEXT}) )? )? )? [\s,]* [}})];""", re.VERBOSE)
 _KINDS = {"Rule": "outcome", "Conduct": "conduct", "MainTask": "main task"}
-_SECONDS = {"Seconds": 1.0, "Milliseconds": 1e-3, "Microseconds": 1e-6}
+_UNITS = {"Minutes": "min", "Seconds": "s", "Milliseconds": "ms", "Microseconds": "us"}
 
 
 @dataclass(frozen=True)
@@ -37,9 +45,16 @@ class Rule:
     limits: list[str]  # as the page shows them
     is_about_saves: bool = False
     kind: str = "outcome"
+    is_off: bool = False  # in a course
 
     def row(self) -> str:
-        return f"| {self.id} | {self.sentence.format(*self.limits)} | {self.verdict} | {self.kind} | {self.source} |\n"
+        return f"| {as_text(self.id)} | {self._demand()} | {self.verdict} | {self.kind} | {as_text(self.source)} |\n"
+
+    def item(self) -> str:
+        return f"{as_text(self.id)}: {self._demand()}"
+
+    def _demand(self) -> str:
+        return "Your course has turned this rule off." if self.is_off else as_text(self.sentence.format(*self.limits))
 
 
 @dataclass(frozen=True)
@@ -55,7 +70,9 @@ class Tables:
 def load_tables(root: Path = ROOT) -> Tables:
     tables = Tables({}, [])
     for path in [root / "sim" / "rules.h", *sorted(root.glob("tests/*/rules.h"))]:
-        _read_table(path.read_text(encoding="utf-8", errors="replace"), str(path.relative_to(root)), tables)
+        text = without_comments(path.read_text(encoding="utf-8", errors="replace"))
+        tables.rules.update((rule.name, rule) for rule in rules_in(text, str(path.relative_to(root)), _refuse))
+        tables.shared.extend(shared_in(text))
     ids = [rule.id for rule in tables.rules.values()]
     problems = [f"two rules have the id {id_}." for id_ in sorted(set(ids)) if ids.count(id_) > 1]
     problems += [f"stage {stage} shares {name}, which no table has." for stage, name in tables.shared if name not in tables.rules]
@@ -64,22 +81,31 @@ def load_tables(root: Path = ROOT) -> Tables:
     return tables
 
 
-def _read_table(text: str, path: str, tables: Tables) -> None:
-    text = re.sub(r"^\s*//.*", "", text, flags=re.MULTILINE)
-    namespace = re.search(r"namespace (?:\w+::)*(\w+) \{", text)
-    if namespace is None:
-        raise Problem(f"{path} has no namespace; see sim/rule.h.")
-    for begin in re.finditer(r"\b(?:Rule|Conduct|MainTask)\s+(k\w+)", text):
-        row = _ROW.match(text, begin.start())
-        if row is None:
-            raise Problem(f"{path}: {begin[1]} is not a row of literals; see sim/rule.h.")
-        rule = _rule_of(row, namespace[1], f"{path}: {begin[1]}")
-        tables.rules[rule.name] = rule
-    tables.shared.extend(re.findall(r'\{"(\w+)",\s*(?:\w+::)*?(\w+::\w+)[,}]', text))
+def rules_in(source: str, path: str, complain: Callable[[str], None]) -> list[Rule]:
+    """Reads a source without comments. `complain` gets a sentence for each row that cannot be read."""
+    namespaces = re.findall(r"namespace (?:\w+::)*(\w+) \{", source)
+    rules = []
+    for begin in re.finditer(r'\b(?:Rule|Conduct|MainTask)\s+(k[A-Z]\w*|\w+(?=[\s=]*[{(]\s*[."]))', source):
+        try:
+            row = _ROW.match(source, begin.start())
+            if row is None:
+                raise Problem(f"{path}: {begin[1]} is not a row of literals; see sim/rule.h.")
+            rules.append(_rule_of(row, namespaces[-1] if namespaces else "", f"{path}: {begin[1]}"))
+        except Problem as problem:
+            complain(" ".join(problem.args))
+    return rules
+
+
+def shared_in(source: str) -> list[tuple[str, str]]:
+    return re.findall(r'\{"(\w+)",\s*(?:\w+::)*?(\w+::\w+)[,}]', source)
+
+
+def _refuse(sentence: str) -> None:
+    raise Problem(sentence)
 
 
 def _rule_of(row: re.Match[str], namespace: str, place: str) -> Rule:
-    id_, stage, source, sentence = ("".join(re.findall(r'"([^"]*)"', row[key])) for key in ("id", "stage", "source", "sentence"))
+    id_, stage, source, sentence = (string_of(row[key]) for key in ("id", "stage", "source", "sentence"))
     limits = [_shown(limit.strip(), place) for limit in (row["limits"] or "").split(",") if limit.strip()]
     if set(re.findall(r"\{.?\}?|\}", sentence)) != {f"{{{i}}}" for i in range(len(limits))}:
         raise Problem(f"{place}: the sentence must name each limit as {{0}}, {{1}} or {{2}}, and has no other braces.")
@@ -88,15 +114,18 @@ def _rule_of(row: re.Match[str], namespace: str, place: str) -> Rule:
 
 
 def _shown(limit: str, place: str) -> str:
-    """Shows a limit as Rule::Shown() does."""
     digits = limit.replace("'", "")
     if digits.isdecimal():
-        return f"{int(digits):,}"
+        return shown(digits)
     time = re.fullmatch(r"absl::(\w+)\((\d+)\)", digits)
-    if time is None or time[1] not in _SECONDS:
+    if time is None or time[1] not in _UNITS:
         raise Problem(f"{place}: the limit {limit} is neither an integer nor a duration such as absl::Seconds(5).")
-    seconds = int(time[2]) * _SECONDS[time[1]]
-    return f"{seconds * 1000:g} ms" if seconds < 1 else f"{seconds:g} s"
+    return shown(f"{time[2]} {_UNITS[time[1]]}")
+
+
+def as_text(words: str) -> str:
+    """No character of a title or a sentence may count as Markdown or HTML, or end a table cell."""
+    return re.sub(r"[\\`*<\[|~]|&(?=#?\w+;)|(?<![^\W_])_|_(?![^\W_])", r"\\\g<0>", words)
 
 
 def folded(summary: str, table: str) -> str:
@@ -111,7 +140,7 @@ def _table(rules: list[Rule]) -> str:
 def section(tables: Tables, lab: Lab, stage: str) -> str:
     """Returns the generated end of a stage's page. It has no rule of a later stage."""
     is_first = stage == lab.stages[0]
-    text = HEADING + "\nA failure report gives the violated rule's id and its *verdict*, the type of failure. The"
+    text = f"{HEADING}\n{_INTRODUCTION} and its *verdict*, the type of failure. The"
     text += " rule's *kind* is *outcome* if it is about your servers' results, and *conduct* if it is about how they"
     text += " follow the protocol."
     if any(rule.kind == "main task" for rule in tables.of_stage(stage)):
@@ -130,8 +159,10 @@ def section(tables: Tables, lab: Lab, stage: str) -> str:
 
 
 def with_section(page: str, new: str) -> str:
-    """Replaces the section, and puts it at the end of the page, but before the closing questions. Other text stays."""
-    page = re.sub(rf"^{HEADING}.*?(?=^## |\Z)", "", page, flags=re.MULTILINE | re.DOTALL)
+    """Replaces the generated part of the section. A new section comes last, but before the closing questions."""
+    if old := re.search(rf"^{HEADING}(.*?)(?=^## |\Z)", page, flags=re.MULTILINE | re.DOTALL):
+        parts = [page[:old.start()] + new, _GENERATED.sub("", old[1]).lstrip("\n"), page[old.end():]]
+        return "\n".join(part.rstrip("\n") + "\n" for part in parts if part)
     body, heading, questions = page.partition("\n" + QUESTIONS)
     return body.rstrip("\n") + "\n\n" + new + heading + questions
 
@@ -139,6 +170,7 @@ def with_section(page: str, new: str) -> str:
 def stale_pages(root: Path = ROOT) -> dict[Path, str]:
     """Returns the right text of each page that differs from the tables. A lab without rules needs no section."""
     tables = load_tables(root)
+    limits = {rule.id: rule.limits for rule in tables.rules.values()}
     stale = {}
     for lab in load_labs(root):
         if not any(tables.of_stage(stage) for stage in lab.stages):
@@ -148,7 +180,7 @@ def stale_pages(root: Path = ROOT) -> dict[Path, str]:
             if not path.exists():
                 raise Problem(f"there is no handout/pages/{stage}.md for the rules of stage {stage}.")
             page = path.read_text(encoding="utf-8", errors="surrogateescape")
-            if (right := with_section(page, section(tables, lab, stage))) != page:
+            if (right := with_section(with_limits(page, limits), section(tables, lab, stage))) != page:
                 stale[path] = right
     return stale
 

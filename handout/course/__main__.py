@@ -7,14 +7,17 @@ from dataclasses import replace
 from datetime import datetime
 from pathlib import Path
 
+from handout.course.adjustable import load_adjustable
 from handout.course.audience import audience_of, has_unpaired_helper
 from handout.course.changes import accept, report_changes
+from handout.course.limits import tests_without_subject
 from handout.course.link import course_of, remember
 from handout.course.load import load_course
 from handout.course.model import Course
+from handout.course.page_warnings import warn_of_pages
 from handout.course.publish import publication_of
 from handout.course.record import RECORD
-from handout.course.runs import failure_of_reference
+from handout.course.runs import failure_of_reference, missed_limit
 from handout.course.settings import FILE
 from handout.course.site import Site, make_site
 from handout.course.students_build import find_helpers, try_published
@@ -25,15 +28,17 @@ from handout.problem import USAGE, Problem, exit_on_problem, say
 def show(arguments: argparse.Namespace) -> None:
     """The end of `./lab course`, after prepare()."""
     course = load_course(arguments.course)
-    if arguments.build and (failure := failure_of_reference(course, arguments.build, course.stages)):
+    if arguments.build and (failure := _failure_in(course, arguments.build, course.stages)):
         raise Problem(failure)
     sys.stdout.buffer.write(bytes_of(_summary(course) + "\n" + _own_tests(course) + _assignments(course)))
+    sys.stdout.buffer.write(bytes_of(_limits(course)))
     sys.stdout.flush()
     print(*(assignment.by_hand.summary() for assignment in course.schedule.assignments), sep="", end="", flush=True)
     # A wrong guess would break every student's build or leak a helper, so this overrides --no-build.
     needs_symbols = bool(arguments.publish) and has_unpaired_helper(course)
     find_helpers(course, may_compile=bool(arguments.build) or needs_symbols)
     print(_files(course), end="", flush=True)
+    warn_of_pages(course)
     for name in course.unused:
         say(f"{name} is not used, because its stage is not in [stages].")
     if arguments.accept:
@@ -59,12 +64,17 @@ def prepare(arguments: argparse.Namespace) -> None:
 
 
 def check(arguments: argparse.Namespace) -> None:
-    failure = failure_of_reference(load_course(arguments.course), arguments.build, arguments.stages.split(","))
+    failure = _failure_in(load_course(arguments.course), arguments.build, arguments.stages.split(","))
     arguments.answer.write_bytes(bytes_of(failure))
 
 
 def link(arguments: argparse.Namespace) -> None:
     remember(load_course(arguments.course, with_tests=False), arguments.grades)
+
+
+def _failure_in(course: Course, build: Path, stages: list[str]) -> str:
+    """A limit comes first, because the course's own tests may fail only as its consequence."""
+    return missed_limit(course, build, stages) or failure_of_reference(course, build, stages)
 
 
 def _site_with_tests(arguments: argparse.Namespace) -> Site:
@@ -86,10 +96,6 @@ def _publish(course: Course, out: Path, build: Path | None) -> None:
         raise Problem(*publication.problems, "nothing was published: fix the problems above.")
     try_published(course, publication.files, may_build=bool(build))
     write_whole(out, bytes_of(publication.text))
-    for lab in course.own_labs:
-        for stage in (stage for stage in lab.stages if stage in course.released):
-            say(f"WARNING: your lab {lab.folder}/ cannot be published in the file. Give students of {stage} a handout: "
-                f"`./lab release {stage} --course FOLDER`.")
     say(f"wrote {out}, with the stages {' '.join(course.released)}. Put it on a web server. "
         f"Students then run: raftlab start {course.released[0]} my-labs --course ITS_ADDRESS")
 
@@ -121,6 +127,17 @@ def _own_tests(course: Course) -> str:
     rows = [[test.name, f"{test.points:g}", "hidden" if test.hidden else "public", test.path]
             for test in course.tests if test.path in course.files]
     return _table([["your test", "points", "kind", "file"], *rows]) if rows else ""
+
+
+def _limits(course: Course) -> str:
+    if not course.limits:
+        return ""
+    rules = load_adjustable(course.root)
+    rows = [[id_, "; ".join(rules[id_].rule.limits) or "on", "; ".join(map(str, entry)) if entry else "off"]
+            for id_, entry in course.limits.items()]
+    idle = tests_without_subject(course)
+    dropped = f"Dropped, because they check only budgets that are off: {', '.join(idle)}.\n" if idle else ""
+    return _table([["rule", "Raftlab's limits", "yours"], *rows]) + dropped
 
 
 def _files(course: Course) -> str:

@@ -5,7 +5,7 @@ import re
 
 from handout.comments import without_comments
 from handout.course.model import Course
-from handout.files import CXX_SUFFIXES, Files, bytes_of, plain_text, text_of
+from handout.files import CXX_SUFFIXES, Files, as_unicode, bytes_of, plain_text, text_of
 from handout.marks import with_marked, without_marked
 
 _INTERPRETED = re.compile(r".*\.(md|play|cmake|bug|variant)|.*/CMakeLists\.txt|[^/]*/lab\.json|tests/[^/]*/costs\.csv")
@@ -16,7 +16,9 @@ _MARK = re.compile("LAB_(STAFF|GUIDE) (begin|end)")
 def content_of(path: str, data: bytes) -> str:
     """Only a file that Raftlab interprets is converted to UTF-8 with plain line ends."""
     text = plain_text(data)
-    return text_of(data) if is_attachment(path, text) else text
+    if is_attachment(path, text):
+        return text_of(data)
+    return as_unicode(text) if _INTERPRETED_PAGE.fullmatch(path) else text
 
 
 def is_attachment(path: str, text: str) -> bool:

@@ -7,11 +7,13 @@ from pathlib import PurePosixPath
 
 from handout.assignments import assignments_in
 from handout.course.audience import given_files, stage_of_our_page
+from handout.course.contract import Contract
 from handout.course.dropped import without_dropped
+from handout.course.excerpts import excerpts_for
 from handout.course.folder import PAGES
 from handout.course.model import Course
 from handout.files import Files, read_text
-from handout.manual.links import anchors_of, links_in, without_dead_links
+from handout.manual.links import links_in, without_dead_links
 
 _LINK = re.compile(r"\[([^\]]*)\]\(([\w.-]+\.md)(?:#([^)]*))?\)")
 
@@ -21,11 +23,20 @@ def pages_of(course: Course, stages: list[str]) -> Files:
     ours = {path: text for path, text in _our_pages(course).items()
             if path not in course.files and stage_of_our_page(course, path) in ("", *stages)}
     own = {path: text for path, text in given_files(course, stages).items() if path.startswith(PAGES)}
-    return fitted(course, ours | own)
+    return fitted(course, stages, ours | own)
 
 
-def fitted(course: Course, pages: Files) -> Files:
-    """Takes the dropped tests out of the tables, and mends the links to pages that students do not have."""
+def changed_pages(course: Course, stages: list[str]) -> Files:
+    """Returns those of Raftlab's pages that have other tests, rules or steps in this course, as they are in Raftlab."""
+    contract = Contract(course, stages)
+    paths = {f"{PAGES}{stage}.md" for stage in stages} - course.files.keys()
+    return {path: text for path, text in _our_pages(course).items()
+            if path in paths and contract.filled(path, text) != text}
+
+
+def fitted(course: Course, stages: list[str], pages: Files) -> Files:
+    """Fills in the course's tests and rules, and mends the links to pages that students do not have."""
+    contract = Contract(course, stages)
     missing = {path for path in [*_our_pages(course), *course.files] if path.startswith(PAGES)} - pages.keys()
     pages = pages | _excerpts(course, pages)
 
@@ -34,6 +45,7 @@ def fitted(course: Course, pages: Files) -> Files:
         return link[1] if is_dead else link[0]
 
     def fit(path: str, text: str) -> str:
+        text = contract.filled(path, text)
         text = without_dead_links(path, text, {target for target, _ in links_in(path, text)} - withheld)
         return _LINK.sub(mended, without_dropped(course.dropped, text))
 
@@ -48,19 +60,10 @@ def _our_pages(course: Course) -> Files:
 
 
 def _excerpts(course: Course, pages: Files) -> Files:
-    """A section is part of a stage's contract if our page links to it. So it comes even without the rest of its page.
-
-    The text is always Raftlab's, because a course's replacement for the missing page has not been released.
-    """
+    """The text is always Raftlab's, because a course's replacement for the missing page has not been released."""
     missing = {path: text for path, text in _our_pages(course).items() if path not in pages}
-    links = {(PAGES + link[2], link[3]) for path, text in pages.items() if path not in course.files
-             for link in _LINK.finditer(text) if link[3]}
-    excerpts: Files = {}
-    for path, anchor in sorted(links):
-        for section in re.split(r"^(?=#{2,} )", missing.get(path, ""), flags=re.MULTILINE):
-            if anchor in anchors_of(section):
-                excerpts[path] = excerpts.get(path, f"# From the page of {PurePosixPath(path).stem}\n\n") + section
-    return excerpts
+    ours = [(path, text) for path, text in pages.items() if path not in course.files and path.endswith(".md")]
+    return excerpts_for(ours, missing)
 
 
 def about_course(course: Course, stages: list[str], tree: Files) -> str:

@@ -15,9 +15,9 @@ from handout.problem import Problem
 from handout.rules import stale_pages
 
 
-def right_texts(build: Path, failures: Failures) -> dict[Path, str]:
+def right_texts(failures: Failures) -> dict[Path, str]:
     """Returns the new text of each page that is stale. Leaves out the pages that fail."""
-    tables, with_rules = Tables(build), stale_pages()
+    tables, with_rules = Tables(), stale_pages()
     pages = [path for pattern in ("README.md", "docs/*.md", "handout/pages/*.md") for path in sorted(ROOT.glob(pattern))]
     texts = {}
     for path in pages:
@@ -36,7 +36,7 @@ def main() -> int:
     build = (options.build or ROOT / "build/release").resolve()
     failures = Failures()
     try:
-        stale = right_texts(build, failures)
+        stale = right_texts(failures)
     except Problem as problem:
         print(problem, file=sys.stderr)
         return 2

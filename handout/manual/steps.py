@@ -8,7 +8,7 @@ import json
 import textwrap
 from dataclasses import dataclass
 
-from handout.files import read_text
+from handout.files import Files, read_text
 from handout.labs import ROOT
 from handout.problem import Problem
 
@@ -20,32 +20,36 @@ class Step:
     task: str  # Markdown; its last line names the checks, in the form that course/dropped.py expects
 
 
-def steps_of(stage: str) -> list[Step]:
-    steps = []
-    for number, row in enumerate(json.loads(read_text(ROOT / f"handout/pages/steps/{stage}.json")), 1):
-        lines = _with_hanging_indents(row["text"])
-        if row.get("passes"):
-            lines += ["", "**Checked by:** " + ", ".join(f"`{name}`" for name in row["passes"])]
-        steps.append(Step(number, row["title"], "\n".join(lines) + "\n"))
+def steps_of(stage: str, own_files: Files = {}) -> list[Step]:
+    """A table among a course's `own_files` replaces Raftlab's."""
+    path, steps = f"handout/pages/steps/{stage}.json", []
+    try:
+        for number, row in enumerate(json.loads(own_files.get(path) or read_text(ROOT / path)), 1):
+            lines = _with_hanging_indents(row["text"])
+            if row.get("passes"):
+                lines += ["", "**Checked by:** " + ", ".join(f"`{name}`" for name in row["passes"])]
+            steps.append(Step(number, str(row["title"]), "\n".join(lines) + "\n"))
+    except (FileNotFoundError, ValueError, LookupError, TypeError, AttributeError) as error:
+        raise Problem(f"{path} must be a JSON list of steps, each with a title and a text.") from error
     return steps
 
 
-def list_of_steps(stage: str) -> str:
+def list_of_steps(stage: str, own_files: Files = {}) -> str:
     text = _introduction(stage)
-    for step in steps_of(stage):
+    for step in steps_of(stage, own_files):
         marker = f"{step.number}. "
         text += f"\n{marker}**{step.title.capitalize()}.**\n\n{textwrap.indent(step.task, ' ' * len(marker))}"
     return text
 
 
-def heading_of_step(name: str) -> str:
-    step = _step_called(name)
+def heading_of_step(name: str, own_files: Files = {}) -> str:
+    step = _step_called(name, own_files)
     introduction = _introduction(name.split()[0]) if step.number == 1 else ""
     return f"{introduction}\n## Step {step.number}: {step.title}\n"
 
 
-def task_of_step(name: str) -> str:
-    step = _step_called(name)
+def task_of_step(name: str, own_files: Files = {}) -> str:
+    step = _step_called(name, own_files)
     return f"\n### Task {step.number}\n\n{step.task}"
 
 
@@ -55,10 +59,10 @@ def _introduction(stage: str) -> str:
             f"whole stage, as `./lab test {stage} --all` does at any time.\n")
 
 
-def _step_called(name: str) -> Step:
+def _step_called(name: str, own_files: Files) -> Step:
     """A marker names a step by its stage and number, as in "2A 1"."""
     stage, _, number = name.partition(" ")
-    for step in steps_of(stage):
+    for step in steps_of(stage, own_files):
         if str(step.number) == number:
             return step
     raise Problem(f'a page has a marker for the step "{name}", which is not in handout/pages/steps/{stage}.json.')

@@ -1,5 +1,9 @@
 # Part of Raftlab, under the MIT License (see LICENSE).
-"""Lets MkDocs, with the theme Material, turn the pages of a site into HTML."""
+"""Turns the pages of a site into HTML. The book's renderer writes their text (handout/chapter.py).
+
+MkDocs, with the theme Material, adds the menus and the search. Its own Markdown differs from that of the book and of
+GitHub, so it gets only an outline of each page, and the text then takes the place that theme/main.html leaves.
+"""
 
 import html
 import json
@@ -8,28 +12,35 @@ import shutil
 import subprocess
 from pathlib import Path
 
-from handout.boxes import FENCED_CODE, HINTS, STYLE, TASK, with_boxes
+from handout.boxes import STYLE
+from handout.chapter import Chapter, chapter_of
+from handout.chapter_links import html_path, with_live_links
 from handout.files import read_text, write_files
 from handout.problem import Problem
 from handout.site.pages import Menu, Site
 
 _THEME = Path(__file__).with_name("theme")
 _BOXES = f"assets/{STYLE.name}"
+_PLACE_OF_TEXT = "<!-- the text of the page -->"
+_HEADING = re.compile(r'<h([1-6]) id="([^"]*)">(.*?)</h\1>', re.DOTALL)
 
 
 def generate(site: Site, work: Path) -> Path:
     """Returns a folder in `work` with the finished site."""
     if not shutil.which("mkdocs"):
         raise Problem("the site needs MkDocs and its theme: install the packages mkdocs and mkdocs-material.")
-    pages = {path: _with_markdown_in_boxes(_with_deep_indents(with_boxes(text)))
-             for path, text in site.files.items() if path.endswith(".md")}
-    write_files(work / "pages", site.files | pages | {_BOXES: read_text(STYLE)})
+    chapters = {path: chapter_of(text) for path, text in site.files.items() if path.endswith(".md")}
+    outlines = {path: _outline_of(chapter) for path, chapter in chapters.items()}
+    write_files(work / "pages", site.files | outlines | {_BOXES: read_text(STYLE)})
     # JSON is YAML, and its strings need no further care.
     write_files(work, {"mkdocs.yml": json.dumps(_settings_of(site), ensure_ascii=False)})
     done = subprocess.run(["mkdocs", "build", "--quiet"], cwd=work, capture_output=True, text=True, errors="replace", check=False)
     if done.returncode != 0:
         raise Problem(f"MkDocs failed:\n{done.stderr.strip()}")
     made = work / "site"
+    for page in chapters:
+        text = _for_theme(with_live_links(page, chapters, site.files.get))
+        write_files(made, {html_path(page): read_text(made / html_path(page)).replace(_PLACE_OF_TEXT, text, 1)})
     for installer in site.installers:
         shutil.copyfile(installer.path, made / "downloads" / installer.name)
     _add_search_from_disk(made)
@@ -51,8 +62,7 @@ def _settings_of(site: Site) -> dict[str, object]:
         "use_directory_urls": False,  # a disk has no default page for a folder
         "nav": _navigation_of(site.menu),
         "theme": {"name": "material", "custom_dir": str(_THEME), "font": False, "palette": palettes},
-        "markdown_extensions": ["sane_lists", "pymdownx.superfences", {"pymdownx.highlight": {"guess_lang": False}},
-                                {"toc": {"permalink": True, "toc_depth": 2}}, "md_in_html"],
+        "markdown_extensions": ["attr_list"],
         "extra_css": ["assets/site.css", _BOXES],
     }
 
@@ -61,41 +71,34 @@ def _navigation_of(menu: Menu) -> list[object]:
     return [{html.escape(title): entry if isinstance(entry, str) else _navigation_of(entry)} for title, entry in menu]
 
 
-def _with_markdown_in_boxes(text: str) -> str:
-    """GitHub renders the Markdown inside <details>. MkDocs does so only if the tag asks for it."""
-    return re.sub(rf"(?m){FENCED_CODE}|^(?P<tag><details>|<details open>|{HINTS}|{TASK})",
-                  lambda found: f'{found["tag"][:-1]} markdown="1">' if found["tag"] else found[0], text)
+def _outline_of(chapter: Chapter) -> str:
+    """Returns Markdown with the title and the sections for the page's menu, and their plain text for the search."""
+    outline, begin = "", 0
+    for heading in (found for found in _HEADING.finditer(chapter.body) if found[1] in "12"):
+        title = re.sub(r"[\\`*_{}\[\]#]", lambda sign: f"&#{ord(sign[0])};",
+                       html.escape(_text_of(heading[3]), quote=False))
+        outline += _for_search(chapter.body[begin:heading.start()])
+        outline += f"# {title}\n\n" if heading[1] == "1" else f"## {title} {{#{heading[2]}}}\n\n"
+        begin = heading.end()
+    return outline + _for_search(chapter.body[begin:])
 
 
-def _with_deep_indents(text: str) -> str:
-    """GitHub indents the rest of a list item by two or three spaces. MkDocs needs four, and an empty line before a list."""
-    lines: list[str] = []
-    widths: list[int] = []  # of the open items
-    is_code = False
-    for line in text.split("\n"):
-        depth = len(line) - len(line.lstrip(" "))
-        item = None if is_code else re.match(r" *(?:[-*]|\d+\.) +", line)
-        is_in_list = bool(widths)
-        if line.strip() and not is_code:
-            widths = [width for width in widths if width <= depth]
-        if item and not is_in_list and lines and lines[-1].strip():
-            if not re.match(r" *(?:[-*]|1\.) ", line):  # a sentence whose line begins with a number
-                item = None
-            else:
-                lines.append("")
-        elif item and is_in_list and _follows_block(lines):
-            lines.append("")
-        lines.append(" " * 4 * len(widths) + line[min(depth, widths[-1]):] if widths and line else line)
-        if item:
-            widths.append(item.end())
-        is_code ^= line.lstrip().startswith("```")
-    return "\n".join(lines)
+def _for_search(body: str) -> str:
+    """The search splits words only at spaces and hyphens, so it also gets the parts of names such as sim::SleepFor."""
+    text = _text_of(body)
+    parts = [part for word in text.split() if re.search(r"\w[^\w'-]+\w", word) for part in re.findall(r"\w\w+", word)]
+    return f"<p>{html.escape(' '.join([text, *dict.fromkeys(parts)]))}</p>\n\n"
 
 
-def _follows_block(lines: list[str]) -> bool:
-    """True if the last paragraph is a later one of its item. MkDocs would take the next item for a part of it."""
-    paragraph = "\n".join(lines[-50:]).split("\n\n")[-1]
-    return paragraph.startswith(" ") and not paragraph.endswith("\n")
+def _text_of(body: str) -> str:
+    within_word = r"</?(?:a|b|code|em|i|kbd|span|strong|sub|sup)\b[^>]*>"
+    return " ".join(html.unescape(re.sub("<[^>]*>", " ", re.sub(within_word, "", body))).split())
+
+
+def _for_theme(body: str) -> str:
+    """The theme colours code, and shows the link to a heading, by these classes."""
+    linked = r'<h\1 id="\2">\3<a class="headerlink" href="#\2" title="Permanent link">&para;</a></h\1>'
+    return _HEADING.sub(linked, body).replace("<pre><code", '<pre class="highlight"><code')
 
 
 def _add_search_from_disk(made: Path) -> None:

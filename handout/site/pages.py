@@ -50,7 +50,6 @@ class Site:
     hidden_tests: list[str] = field(default_factory=list)
     shares: dict[str, float] = field(default_factory=dict)  # of a course: the percent of each stage
     downloads: Files = field(default_factory=dict)  # of a course, by their names
-    own_stages: list[str] = field(default_factory=list)  # of a course's own labs, which the package lacks
     problems: list[str] = field(default_factory=list)  # of the file for the package
     course: Course | None = None
     published: Files = field(default_factory=dict)  # the contents of the file for the package, if the site offers it
@@ -105,7 +104,7 @@ def site_of_course(folder: Path) -> Site:
     data = {path: text for path, text in given_files(course, course.released).items()
             if path.startswith("tests/") and is_attachment(path, text)}  # a page may link to these
     site = Site(course.name, course.labs, course.released, pages | data, True, course.secret_names, course.shares,
-                own_stages=[stage for lab in course.own_labs for stage in lab.stages], course=course)
+                course=course)
     site.installers = installers_of(course)
     if course.released:
         _add_downloads(site, course)
@@ -119,10 +118,7 @@ def _add_downloads(site: Site, course: Course) -> None:
     site.downloads = released_archives(course)
     publication = publication_of(course)
     uncovered = [stage for stage in site.stages if not _archives_of(site, stage)]
-    for stage in (stage for stage in uncovered if stage in site.own_stages):
-        say(f"WARNING: students cannot begin {stage} without its handout. Type `./lab release {stage} --course FOLDER "
-            f"--out FOLDER/handout-{stage}.tar.gz`, and write the site again.")
-    if set(site.stages if site.installers or course.archives else uncovered) - set(site.own_stages):
+    if site.installers or course.archives or uncovered:
         site.downloads[PUBLISHED], site.problems = publication.text, publication.problems
         site.published = publication.files
         for sentence in publication.obstacles:
@@ -182,7 +178,7 @@ def _first_stage(site: Site) -> str:
 
 
 def _begins_with_archive(site: Site) -> bool:
-    return bool(site.stages and site.portable_archives) and _first_stage(site) not in site.own_stages
+    return bool(site.stages and site.portable_archives)
 
 
 def _first_steps(site: Site) -> list[str]:
@@ -193,7 +189,7 @@ def _first_steps(site: Site) -> list[str]:
     lines = ["## Begin", "", "You need Linux. On Windows or a Mac, [prepare your laptop](docs/install.md#windows) first.", ""]
     handout = f"handout-{first}.tar.gz"
     with_handout = ["```sh", unpack_command(handout), f"./lab test {first}", "```", ""]
-    if PUBLISHED in site.downloads and first not in site.own_stages:
+    if PUBLISHED in site.downloads:
         how = "Download a [package](#downloads) and [install it](docs/install.md#debian-packages)." if site.installers \
             else "This site has no download of Raftlab, so ask your course for it and [install it](docs/install.md)."
         lines += [f"{how} `--course` takes the address of {download_link(PUBLISHED)}, "
@@ -219,12 +215,10 @@ def _stage_rows(site: Site) -> list[str]:
 
 def _ways_to_begin(site: Site, stage: str) -> str:
     ways = [download_link(name) for name in site.downloads if name.endswith(f"-{stage}.tar.gz")]
-    if PUBLISHED in site.downloads and stage not in site.own_stages:
-        with_package = [name for name in site.stages if name not in site.own_stages]
-        is_first = stage == with_package[0]
-        if not is_first:
+    if PUBLISHED in site.downloads:
+        if stage != site.stages[0]:
             ways.append(f"`{'./lab' if site.portable_archives else 'raftlab'} next {stage}`")
-        elif site.portable_archives and stage == site.stages[0]:
+        elif site.portable_archives:
             ways.append("[the commands above](#begin)")
         else:
             ways.append(f"`raftlab start {stage} my-labs --course {PUBLISHED}`")

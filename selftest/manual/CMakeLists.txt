@@ -3,9 +3,13 @@ set(python ${CMAKE_COMMAND} -E env PYTHONPATH=${PROJECT_SOURCE_DIR} RAFTLAB_BUIL
 set(here ${CMAKE_CURRENT_SOURCE_DIR})
 raftlab_check(manual_pages COMMAND ${python} ${here}/pages_test.py)
 raftlab_check(core_pages NEEDS markdown-it COMMAND ${python} ${here}/core_pages_test.py)
-set(book tools/launcher/read.py tools/launcher/book handout/comments.py handout/boxes.py handout/boxes.css)
+set(book tools/launcher/read.py tools/launcher/book handout/chapter*.py handout/inert_html.py handout/comments.py
+         handout/boxes.py handout/boxes.css)
 raftlab_check(book NEEDS markdown-it pygmentize COMMAND ${python} ${here}/book_test.py Chapters Books)
 raftlab_check(book_in_browser ABOUT ${book} NEEDS markdown-it pygmentize chromium COMMAND ${python} ${here}/book_test.py InBrowser)
+raftlab_check(same_page ABOUT ${book} handout/site handout/course NEEDS markdown-it mkdocs
+              COMMAND ${python} ${here}/same_page_test.py Texts)
+raftlab_check(same_page_in_browser LONG NEEDS markdown-it mkdocs chromium COMMAND ${python} ${here}/same_page_test.py InBrowser)
 raftlab_check(page_api ABOUT handout/pages/?A.md handout/pages/2?.md handout/skeletons *.h
               COMMAND ${python} ${here}/page_api_test.py ${CMAKE_CXX_COMPILER})
 raftlab_check(public_api ABOUT docs tools/publish/templates examples *.h

@@ -13,6 +13,7 @@ import unittest
 from pathlib import Path
 from urllib.parse import unquote
 
+from handout import chapter
 from handout.files import Files, read_text, write_files
 from handout.labs import ROOT
 from handout.manual.links import anchors_of
@@ -20,7 +21,6 @@ from handout.manual.steps import steps_of
 from handout.tree import Edition, tree_of
 from selftest.manual.chromium import open_tab
 from tools.install.package.sources import Sources
-from tools.launcher.book import chapter
 from tools.launcher.book.menu import marks_of_steps
 from tools.launcher.read import write_pages
 
@@ -76,10 +76,17 @@ class Chapters(unittest.TestCase):
     def test_hints_are_folded_without_what_follows_them(self) -> None:
         for page in ("## Hints\n\n- secret\n\n```sh\n# comment\n```\n\n### More\n\nsecret\n\n## Next\n\nplain\n",
                      "## Hints\n\nsecret\n\n<details><summary>Tolerances</summary>\n\nplain\n\n</details>\n",
-                     "Hints:\n\n- secret\n  secret\n- secret\n\nplain\n"):
+                     "Hints:\n\n- secret\n  secret\n- secret\n\nplain\n",
+                     "**Hints:** \n* secret\nsecret\n* secret\n\n1. plain\n",
+                     "Hint:\n\n1. secret\n\n   secret\n2. secret\n## plain\n",
+                     "- a\n\n  Hints:\n  + secret\n- plain\n",
+                     "### Task 1  \n\nHints:\n- secret\n\n**Checked by:** plain\n",
+                     "### Task 1\n\n#### Hints\n\nsecret\n\n**Checked by:** plain\n",
+                     "1. **A step.**\n\n   Hints:\n   1) secret\n\n   **Checked by:** plain\n"):
             with self.subTest(page):
                 [hints] = re.findall(HINTS, body_of(page))
                 self.assertEqual((hints.count("secret"), "plain" in hints), (page.count("secret"), False))
+                self.assertEqual(len(re.findall(TASK, body_of(page))), page.count("Checked by"))
 
     def test_a_fold_has_markdown_inside_however_it_is_written(self) -> None:
         for page in ("<details><summary>A `b`</summary>\n- **c**\n</details>\nafter",
@@ -90,19 +97,24 @@ class Chapters(unittest.TestCase):
                                             r".*</details>.*after")
 
     def test_unmatched_tags_are_balanced(self) -> None:
-        for page in ("<details><summary>A</summary>\n\nb", "a\n\n</details>\n\n</section>", "\ufdd0\ufdd6"):
+        for page in ("<details><summary>A</summary>\n\nb", "a\n\n</details>\n\n</section>",
+                     "<section><details>a</section>"):
             body = body_of(page)
             self.assertEqual((body.count("<details"), body.count("<section")),
                              (body.count("</details>"), body.count("</section>")))
 
-    def test_no_other_html_passes_and_code_stays_as_it_is(self) -> None:
+    def test_no_script_passes_and_code_stays_as_it_is(self) -> None:
         body = body_of("# Ours\n\n<details open><summary>A <script>b</script></summary>\n\n## Inside\n</details>\n\n"
                        "```\n</details>\n## Hints\n<!-- a -->\n```\n`</details>`\n\n"
                        "<!--\nFor TAs\n-->\n\nPress <kbd>F</kbd>.")
         self.assertRegex(body, r'(?s)<details open>.*<h2 id="inside">.*</details>')
         self.assertIn("<code>&lt;/details&gt;\n## Hints\n&lt;!-- a --&gt;\n</code>", body)
         self.assertIn("<code>&lt;/details&gt;</code>", body)
-        self.assertNotRegex(body, "<script|For TAs|kbd")
+        self.assertNotRegex(body, "<script|For TAs")
+        self.assertRegex(body, "(?s)&lt;script&gt;b.*<kbd>F</kbd>")
+        for page in ("<img src=a onerror=b>", '<A HREF=" Java&#9;script:b">a</A>', "<div>\n<svg/onload=b>\n<img src='",
+                     '<a href="data:text/html,b">a</a>', """<p title='"><script>'>"""):
+            self.assertNotRegex(body_of(page), "(?i)onerror|href|<svg|<img src='|<script")
 
     def test_colours_change_no_character(self) -> None:
         code = 'if (a < 1\'000) Go("<b> // c");  // "d" & </code>\n./lab test --seed 1 # e\n'
@@ -163,6 +175,16 @@ class Books(Case):
         self.assertEqual(dead_links_in(self.book), [])
         first, second = re.findall(r"<p>.*</p>", read_text(self.book / "handout/pages/weeks.html"))
         self.assertEqual((first.count("<a "), first.count("<img "), second), (7, 1, "<p>h i j k l m n</p>"))
+
+    def test_a_withdrawn_page_leaves_the_book_with_its_attachments(self) -> None:
+        self.write_tree({"handout/pages/exam/a.md": "[a](a.pdf)", "handout/pages/exam/a.pdf": ""})
+        write_files(self.book, {"practice/2A.html": ""})
+        write_pages(self.root, self.book)
+        self.assertEqual(len(list(self.book.rglob("a.*"))), 2)
+        (self.root / "handout/pages/exam/a.md").unlink()
+        write_pages(self.root, self.book)
+        self.assertEqual(list(self.book.rglob("a.*")), [])
+        self.assertTrue((self.book / "practice/2A.html").exists())
 
     def test_titles_stay_text(self) -> None:
         title = r'\<img src=x> & "$body"'

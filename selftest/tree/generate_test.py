@@ -96,9 +96,9 @@ class PagesTest(FolderTest):
         self.write("README.md", "broken")
         page = self.write("docs/page.md", "old")
         tables = mock.Mock(filled=lambda text: {"old": "new"}[text])
-        with mock.patch.multiple("handout.manual.__main__", ROOT=self.folder, Tables=lambda _: tables,
+        with mock.patch.multiple("handout.manual.__main__", ROOT=self.folder, Tables=lambda: tables,
                                  stale_pages=dict):
-            self.assertEqual(right_texts(self.folder, Failures()), {page: "new"})
+            self.assertEqual(right_texts(Failures()), {page: "new"})
         self.assertRegex(self.errors.getvalue(), "README.md: KeyError")
 
 

@@ -12,7 +12,9 @@ from pathlib import Path
 sys.path.insert(0, str(Path(__file__).resolve().parents[2]))
 
 from handout.labs import ROOT, load_labs  # noqa: E402
+from handout.manual.runs import MARKED  # noqa: E402
 from handout.problem import Problem  # noqa: E402
+from handout.quoted_limits import QUOTED  # noqa: E402
 from handout.rules import HEADING, QUESTIONS, load_tables, stale_pages  # noqa: E402
 from selftest.counted import at_least  # noqa: E402
 
@@ -44,6 +46,48 @@ def rules_in(path):
     # These two demand nothing, unless another check names the rule.
     code = re.sub(r"(?:Enforce|CountOccasion)\([^;]*;", "", SOURCES[path])
     return set(re.findall(r"\w+_rules::k(?!Shared\b)\w+", code)).union(*(rules_in(ROOT / other) for other in included))
+
+
+QUANTITY = re.compile(r"(?<![\w.,])(\d[\d,.]*)\s+(m?s\b|(?=RPCs|bytes|calls|commands|entries|heartbeats|percent|"
+                      r"rejections|syncs|times|[KM]iB))")
+# These numbers equal a limit of their lab by chance. Each comes with the words before it.
+COINCIDENCES = {"2D": ["up to 1 s"], "3A": ["ms to 1 s", "ms to 1 s"], "3B": ["up to 500"], "4A": ["ms to 1 s"],
+                "4D": ["0.5 to 2 s"], "5D": ["queue every 100 ms", "up to 1 s", "20 to 200 ms"],
+                "MB": ["an extra 5 s"], "PA": ["up to 1 s"]}
+
+
+def untied_limits(page, rules):
+    """Returns each quantity in the prose that equals a limit, and has no marker."""
+    prose = re.sub(rf"(?ms)^{HEADING}.*?(?=^## |\Z)|```.*?```", "", QUOTED.sub("_", MARKED.sub("", page)))
+    limits = {limit.replace(",", "") for rule in rules for limit in rule.limits}
+    return [" ".join([*prose[:it.start()].split()[-2:], *it[0].split()]) for it in QUANTITY.finditer(prose)
+            if f"{it[1].replace(',', '')} {it[2]}".strip() in limits]
+
+
+class ProseTest(unittest.TestCase):
+    maxDiff = None
+
+    def test_a_limit_in_the_prose_has_a_marker(self):
+        untied = {}
+        for lab in load_labs():
+            for at, stage in enumerate(lab.stages):
+                rules = [rule for earlier in lab.stages[:at + 1] for rule in TABLES.of_stage(earlier)]
+                if found := untied_limits((ROOT / f"handout/pages/{stage}.md").read_text(), rules):
+                    untied[stage] = found
+        self.assertEqual(untied, COINCIDENCES, "handout/quoted_limits.py explains the markers")
+
+    def test_a_limit_without_a_marker_is_found(self):
+        page = "Elect within 5 s, not 7 s or <!-- limit: raft.election -->5 s<!-- end -->. Send only 1000\nRPCs."
+        self.assertEqual(untied_limits(page, TABLES.of_stage("2A")), ["Elect within 5 s", "Send only 1000"])
+
+    def test_skeletons_and_steps_quote_no_limit(self):
+        """A course cannot change the files that a student has received."""
+        for lab in load_labs():
+            texts = [*(lab.skeleton() | lab.given_files()).values()]
+            comments = " ".join(re.findall("//(.*)", "".join(texts)))
+            steps = " ".join(path.read_text() for path in ROOT.glob(f"handout/pages/steps/{lab.name}?.json"))
+            rules = [rule for stage in lab.stages for rule in TABLES.of_stage(stage)]
+            self.assertEqual(untied_limits(comments + steps, rules), [], lab.folder)
 
 
 class TreeTest(unittest.TestCase):
@@ -127,7 +171,13 @@ class GeneratorTest(unittest.TestCase):
         right = page.read_text()
         edited = right.replace("| raft.agreement |", "| raft.other |")
         page.write_text(edited.replace(QUESTIONS, "## Our course\n\nWords.\n\n" + QUESTIONS))
-        self.assertEqual(stale_pages(self.root), {page: right.replace(HEADING, "## Our course\n\nWords.\n\n" + HEADING)})
+        self.assertEqual(stale_pages(self.root),
+                         {page: right.replace(QUESTIONS, "## Our course\n\nWords.\n\n" + QUESTIONS)})
+
+    def test_a_changed_limit_reaches_the_prose(self):
+        self.table.write_text(self.table.read_text().replace('all of them.", {20}', 'all of them.", {7}'))
+        self.assertIn("at most <!-- limit: 3 x raft.idle-rpcs -->21<!-- end --> RPCs",
+                      stale_pages(self.root)[self.root / "handout/pages/2B.md"])
 
     def test_a_wrong_row_gets_a_sentence(self):
         for row, words in (('"raft.election", kSafety, "2A", "a", "b"', "two rules have the id raft.election"),

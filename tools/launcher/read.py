@@ -4,15 +4,17 @@
 from __future__ import annotations
 
 import html
-import shutil
+import os
+import posixpath
 from pathlib import Path
 from string import Template
 
 from handout.boxes import STYLE
+from handout.chapter import chapter_of
+from handout.chapter_links import address_of, html_path, with_live_links
+from handout.files import Files, as_unicode, bytes_of, plain_text, read_text
 from handout.manifest import Manifest
 from handout.problem import Fault, Problem
-from tools.launcher.book.chapter import chapter_of
-from tools.launcher.book.links import address_of, html_path, with_live_links
 from tools.launcher.book.menu import PAST_ALL_STEPS, marks_of_steps, neighbours_of, parts_of, sidebar_of
 from tools.launcher.browser import show_page
 from tools.launcher.call import Call
@@ -21,6 +23,7 @@ from tools.launcher.table import STAFF
 
 _BOOK = Path(__file__).with_name("book")
 _ASSETS = "assets"  # a folder of the written book
+_WITH_ATTACHMENTS = ("handout/pages/", "docs/", "tests/")  # a page may link to the files in these folders
 
 
 def open_page(call: Call) -> None:
@@ -28,6 +31,8 @@ def open_page(call: Call) -> None:
     root = call.workspace.root
     pages = _pages_in(root)
     page = next((page for page in pages if Path(page).stem.lower() == wanted), None)
+    if page is None and (root / "course.json").exists():  # the staff's book has all stages, and the review answers
+        raise Problem(f"your course has no such page; name one of these: {' '.join(Path(it).stem for it in pages)}")
     if page is None and STAFF in call.workspace.audiences and STAFF in call.workspace.delegates:
         call.workspace.delegates[STAFF](call.workspace, call.line)  # the staff's package has the whole manual
     if page is None:
@@ -45,26 +50,43 @@ def open_page(call: Call) -> None:
 
 def write_pages(root: Path, out: Path) -> dict[str, str]:
     """Returns the anchor at which each page opens, or "" for its top."""
-    chapters = {page: chapter_of((root / page).read_text("utf-8-sig", "replace")) for page in _pages_in(root)}
+    chapters = {page: chapter_of(as_unicode(plain_text((root / page).read_bytes()))) for page in _pages_in(root)}
     labs, rungs = Manifest.read_all(root), read_last_rungs(root)
     template = Template((_BOOK / "page.html").read_text("utf-8"))
-    copies = {f"{_ASSETS}/{file.name}": file for file in (_BOOK / "book.css", _BOOK / "book.js", STYLE)}
+    book = {f"{_ASSETS}/{file.name}": read_text(file) for file in (_BOOK / "book.css", _BOOK / "book.js", STYLE)}
     starts = {}
     for page, chapter in chapters.items():
         name = Path(page).stem
-        body, attachments = with_live_links(root, page, chapters)
-        copies |= attachments
+        body = with_live_links(page, chapters, lambda path: _attach(root, page, path, book))
         parts = parts_of(root, labs, chapters, page)
         is_finished = name not in rungs and has_passed_all_steps(root, name)
         marks = marks_of_steps(chapter, PAST_ALL_STEPS if is_finished else rungs.get(name, {}).get("rung"))
         starts[page] = _start_of(marks)
-        text = template.substitute(title=html.escape(chapter.title or name), assets=address_of(_ASSETS, page),
-                                   start=starts[page], sidebar=sidebar_of(parts, page, chapter.headings, marks),
-                                   body=body, neighbours=neighbours_of(parts, page))
-        _place_for(out, html_path(page)).write_text(text, "utf-8", "replace")
-    for path, source in copies.items():
-        shutil.copyfile(source, _place_for(out, path))
+        book[html_path(page)] = template.substitute(
+            title=html.escape(chapter.title or name), assets=address_of(_ASSETS, page), start=starts[page], body=body,
+            sidebar=sidebar_of(parts, page, chapter.headings, marks), neighbours=neighbours_of(parts, page))
+    _replace(out, book)
     return starts
+
+
+def _attach(root: Path, page: str, path: str, book: Files) -> str | None:
+    """Adds a file to which the page links, and returns its contents."""
+    if path not in book and path.startswith(_WITH_ATTACHMENTS):
+        # In a student's folder, the pages lie behind a link, and a course's data lies beside their real place.
+        source = (root / page).parent / posixpath.relpath(path, posixpath.dirname(page) or ".")
+        if os.path.isfile(source):
+            book[path] = read_text(source)
+    return book.get(path)
+
+
+def _replace(out: Path, book: Files) -> None:
+    """Also removes what a course has withdrawn. Other commands write into other folders of `out`."""
+    for old in (file for folder in _WITH_ATTACHMENTS for file in list((out / folder).rglob("*"))):
+        if not old.is_dir() and old.relative_to(out).as_posix() not in book:
+            old.unlink(missing_ok=True)
+    for path, text in book.items():
+        (out / path).parent.mkdir(parents=True, exist_ok=True)
+        (out / path).write_bytes(bytes_of(text))
 
 
 def _pages_in(root: Path) -> list[str]:
@@ -80,8 +102,3 @@ def _start_of(marks: dict[str, str]) -> str:
     if "done" not in marks.values():
         return ""
     return next((anchor for anchor, mark in marks.items() if mark == "current"), "")
-
-
-def _place_for(out: Path, path: str) -> Path:
-    (out / path).parent.mkdir(parents=True, exist_ok=True)
-    return out / path

@@ -9,6 +9,7 @@ from handout.course.changes import report_changes
 from handout.course.entries import nearest
 from handout.course.load import check_stage, load_course
 from handout.course.model import Course
+from handout.course.page_warnings import warn_of_pages
 from handout.labs import ROOT, load_labs, stages_of
 from handout.output_folder import OutputFolder
 from handout.problem import FAILED, USAGE, Problem, exit_on_problem
@@ -64,6 +65,7 @@ def check_with_course(order: Order, course: Course) -> None:
     if order.skeleton not in (None, course.skeleton):
         raise Problem(f"the course has the {course.skeleton} skeleton: change course.toml, or leave out --skeleton.")
     report_changes(course)
+    warn_of_pages(course)
 
 
 def main() -> None:

@@ -17,11 +17,11 @@ from collections.abc import Iterator, Sequence
 from pathlib import Path
 from typing import Union
 
-from handout.course.published import Published, read_published
+from tools.install.folder.labs import PublishedLab, course_in, labs_of, sources_in_stage, text_of_file
 from tools.install.folder.record import CLONE, PROGRAMS, Record
 from handout.files import (CXX_SUFFIXES, MANIFEST, RECEIVED_SKELETONS, SHARED_MODULES, SOURCE_SUFFIXES, locked,
                            read_text, write_changed, write_files)
-from handout.labs import ROOT, Lab, lab_of, load_labs
+from handout.labs import ROOT, Lab, lab_of
 from handout.machine import user_cache
 from handout.own_files import code_in
 from handout.own_tests import OwnTests
@@ -51,23 +51,26 @@ def view_of(folder: Path) -> Iterator[Path]:
 
 def refresh(view: Path, folder: Path, record: Record) -> None:
     """Changes only the entries that differ, so that nothing is built again without need."""
-    labs = load_labs()
+    course = course_in(folder)
+    labs = labs_of(course)
     _remove_dead_links(view)
     _keep_own_data(view, folder)
     entries, variables = _framework(record, labs), _variables_for_cmake(view, folder, record, labs)
-    if course := course_in(folder):
+    if course:
         from tools.install.folder import course_view  # a folder without a course must not wait for it
 
-        entries |= course_view.entries_of(course, view, _pages_of(record))
+        entries |= course_view.entries_of(course, view, _pages_of(record), record)
         if record.skeleton == "bare":  # the steps are those of the guided skeleton
             entries = {path: it for path, it in entries.items() if not path.startswith("course/handout/pages/steps/")}
         variables |= course_view.variables_for_cmake(course, record, labs)
     entries["folder.cmake"] = "".join(f"set({name}{''.join(f' [=[{word}]=]' for word in words)})\n"
                                       for name, words in variables.items())
     for lab in labs:
-        entries |= _entries_of(lab, folder, record)
-    entries["build/compile_commands.json"] = _commands_for_editors(folder, record, labs)
-    for old in [view / COURSE, *(path for lab in labs for path in (view / lab.folder).glob("*"))]:
+        entries |= _entries_of(lab, view, folder, record)
+    entries["build/compile_commands.json"] = _commands_for_editors(view, folder, record, labs)
+    # The view may still have a lab that the course has withdrawn.
+    places = {*(view / lab.folder for lab in labs), *(path.parent for path in view.glob("[!.]*/lab.json"))}
+    for old in [view / COURSE, *(path for place in places if not place.is_symlink() for path in place.glob("*"))]:
         if str(old.relative_to(view)) not in entries:
             old.unlink(missing_ok=True)
     _remove_old_files_of_course(view, entries)
@@ -83,12 +86,7 @@ def refresh(view: Path, folder: Path, record: Record) -> None:
                 _link(folder / name, target)
 
 
-def course_in(folder: Path) -> Published | None:
-    return read_published(folder) if (folder / COURSE).exists() else None
-
-
-def warn_of_unused_files(folder: Path, record: Record) -> None:
-    labs = load_labs()
+def warn_of_unused_files(folder: Path, record: Record, labs: list[Lab]) -> None:
     for lab in labs:
         for path in _files_in(folder / lab.folder):
             if path.name in lab.given and not _is_given_text(path, lab):
@@ -99,8 +97,9 @@ def warn_of_unused_files(folder: Path, record: Record) -> None:
 
 def _is_given_text(path: Path, lab: Lab) -> bool:
     """A copy from a handout may be that of any stage."""
-    originals = [ROOT / lab.folder / path.name, *(HERE / f"programs/{stage}.cc" for stage in lab.stages)]
-    return read_text(path).split() in [read_text(original).split() for original in originals]
+    originals = [text_of_file(lab, path.name),
+                 *(text for stage in lab.stages for text in sources_in_stage(lab, stage).values())]
+    return read_text(path).split() in [original.split() for original in originals]
 
 
 def _make_place(folder: Path) -> Path:
@@ -160,8 +159,10 @@ def _pages_of(record: Record) -> Path:
 def _framework(record: Record, labs: list[Lab]) -> Entries:
     apart = {"handout", "lab", "VERSION", "DIGEST", *(lab.folder for lab in labs)}
     entries: Entries = {path.name: path for path in ROOT.glob("[!.]*") if path.name not in apart}
-    entries |= {path: ROOT / path for path in [*SHARED_MODULES, RECEIVED_SKELETONS]}
-    entries |= {"CMakeLists.txt": HERE / "CMakeLists.txt",
+    entries |= {path: ROOT / path for path in SHARED_MODULES}
+    skeletons = {path: text for lab in labs if isinstance(lab, PublishedLab) for path, text in lab.skeleton().items()}
+    entries |= {RECEIVED_SKELETONS: json.dumps(json.loads(read_text(ROOT / RECEIVED_SKELETONS)) | skeletons),
+                "CMakeLists.txt": HERE / "CMakeLists.txt",
                 "build/raftlab": _LAUNCHER,
                 "handout/practice": ROOT / "handout/practice",
                 "handout/pages": _pages_of(record),
@@ -169,17 +170,17 @@ def _framework(record: Record, labs: list[Lab]) -> Entries:
     return entries
 
 
-def _entries_of(lab: Lab, folder: Path, record: Record) -> Entries:
+def _entries_of(lab: Lab, view: Path, folder: Path, record: Record) -> Entries:
     """A lab that the student has not begun has no stages. Other labs may still need its given files."""
-    manifest = json.loads(read_text(ROOT / lab.folder / "lab.json"))
-    last = record.labs.get(lab.folder)
-    stage = last if last in lab.stages else lab.stages[0]
-    manifest["stages"] = manifest["stages"][:lab.stages.index(stage) + 1] if last == stage else []
+    manifest = json.loads(text_of_file(lab, "lab.json"))
+    received = record.stages_of(lab)
+    stage = received[-1] if received else lab.stages[0]
+    manifest["stages"] = manifest["stages"][:len(received)]
     manifest["builds_on"] = lab.builds_on_in(stage)
-    own = list((folder / lab.folder).glob("[!.]*")) if last else []
-    entries: Entries = {f"{lab.folder}/{path.name}": path for path in own + list((ROOT / lab.folder).glob("*"))}
-    return entries | {f"{lab.folder}/lab.json": json.dumps(manifest, indent=2) + "\n",
-                      f"{lab.folder}/program.cc": read_text(HERE / f"programs/{stage}.cc")}
+    own = list((folder / lab.folder).glob("[!.]*")) if received else []
+    given = [view / lab.root / lab.folder / name for name in lab.given]
+    entries: Entries = {f"{lab.folder}/{path.name}": path for path in own + given}
+    return entries | sources_in_stage(lab, stage) | {f"{lab.folder}/lab.json": json.dumps(manifest, indent=2) + "\n"}
 
 
 def _variables_for_cmake(view: Path, folder: Path, record: Record, labs: list[Lab]) -> dict[str, Sequence[str | Path]]:
@@ -189,19 +190,23 @@ def _variables_for_cmake(view: Path, folder: Path, record: Record, labs: list[La
     published = sorted(folder.glob("solution-2[D-Z]"))[-1:]
     values: dict[str, Sequence[str | Path]] = {
         "share": [ROOT], "folder": [folder], "labs": [lab.folder for lab in labs if lab.folder in record.labs],
-        "published": published}
+        "published": published, "all_labs": [lab.folder for lab in labs]}
+    for lab in labs:
+        values |= {f"{lab.folder}_root": [view / lab.root], f"{lab.folder}_builds_on": lab.builds_on,
+                   f"{lab.folder}_given": lab.given}
     return values | {f"{lab.folder}_own_tests": OwnTests(folder).sources(lab) for lab in labs}
 
 
-def _commands_for_editors(folder: Path, record: Record, labs: list[Lab]) -> str:
+def _commands_for_editors(view: Path, folder: Path, record: Record, labs: list[Lab]) -> str:
     """Editors get the list before any build, and without the options that only g++ knows."""
     compiler = compiler_of_package(PROGRAMS) or "c++"
     # g++ rejects -Wthread-safety, so that option is in .clangd.
     warnings = ["-Wall", "-Wextra", "-Wshadow", "-Wno-missing-field-initializers", "-Wno-unused-parameter"]
+    roots = [f"-I{root}" for root in dict.fromkeys([ROOT, *(view / lab.root for lab in labs), folder])]
     return json.dumps([
         {"directory": str(folder), "file": str(path),
-         "arguments": [compiler, "-std=c++20", *warnings, *header_options(compiler), f"-I{ROOT}", f"-I{folder}",
-                       f"-iquote{ROOT / lab.folder}", f"-idirafter{folder / lab.folder}",
+         "arguments": [compiler, "-std=c++20", *warnings, *header_options(compiler), *roots,
+                       f"-iquote{view / lab.root / lab.folder}", f"-idirafter{folder / lab.folder}",
                        "-include", str(ROOT / "cmake/precompiled.h"), "-c", str(path)]}
         for lab in labs if lab.folder in record.labs
         for path in _sources_of(folder, lab)], indent=1) + "\n"

@@ -9,10 +9,10 @@ from html import escape
 from pathlib import Path, PurePosixPath
 from typing import Any, NamedTuple
 
+from handout.chapter import Chapter, Heading
+from handout.chapter_links import address_of, html_path
 from handout.manifest import Manifest
 from handout.manual.contents import TITLES
-from tools.launcher.book.chapter import Chapter, Heading
-from tools.launcher.book.links import address_of, html_path
 
 PAST_ALL_STEPS = {"number": 1, "steps": 0}  # the rung of a finished stage
 _PAGES = "handout/pages/"
@@ -34,7 +34,7 @@ class Part(NamedTuple):
 def parts_of(root: Path, labs: list[Manifest], chapters: Mapping[str, Chapter], page: str) -> list[Part]:
     """Lists the stages of the tree, then a course's own pages, and then the manual.
 
-    A student's folder has the pages of all stages. It lists the rest of a begun lab, unless a course sets the pace.
+    A student's folder also has the pages of later stages. It lists the rest of a begun lab, unless it has a course.
     """
     received = {f"{_PAGES}{stage}.md" for lab in labs for stage in lab.stages}
     ahead = [path for path in chapters.keys() - received if chapters[path].title.startswith(f"Lab {_name_of(path)}:")]

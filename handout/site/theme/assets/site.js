@@ -4,12 +4,15 @@
 
 /* global searchWorker */
 
+// The search would take the colons of sim::SleepFor for its own syntax.
+window.__search = { transform: (query) => query.replace(/[:^~+*"()<>]/g, " ").trim() };
+
 // A page from a disk may not fetch the search index, or start a worker from a file. Both come as scripts instead.
 if (location.protocol === "file:") {
   const script = document.createElement("script");
   script.src = new URL("../search/search_index.js", document.currentScript.src);
   // Material 8 takes the index from here. Later versions load that script themselves.
-  window.__search = { index: new Promise((resolve) => { script.onload = () => resolve(window.__index); }) };
+  window.__search.index = new Promise((resolve) => { script.onload = () => resolve(window.__index); });
   document.head.append(script);
   window.Worker = class extends Worker {
     constructor() { super(URL.createObjectURL(new Blob([searchWorker], { type: "text/javascript" }))); }
