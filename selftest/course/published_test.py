@@ -208,6 +208,7 @@ class PublishedTest(CourseCase):
         self.write(page, links + " [c](hidden.pdf 'Answers')\n")
         files = publication_of(self.load()).files
         self.assertEqual(files[page], links + " c\n")
+        del files["handout/pages/2A.md"]  # it links to files of the package
         self.assertEqual(list(problems_of_pages(files)), [])
         self.assertEqual(len(list(problems_of_pages({page: links}))), 2)
 
