@@ -28,6 +28,19 @@ function(raftlab_add_own_tests lab)
   set_target_properties(${lab}_own PROPERTIES UNITY_BUILD OFF CXX_COMPILER_LAUNCHER "${launcher}")
 endfunction()
 
+# raftlab_add_given_files(LAB): the object LAB_given_files, for a lab that the prebuilt harness does not know. It names the
+# given files, so that a report does not take their lines for the student's (tests/harness/main.cc).
+function(raftlab_add_given_files lab)
+  set(paths "")
+  foreach(each ${lab} ${${lab}_builds_on})
+    foreach(file ${${each}_given})
+      string(APPEND paths "${each}/${file} ")
+    endforeach()
+  endforeach()
+  file(CONFIGURE OUTPUT ${lab}_given_files.cc @ONLY CONTENT "namespace tests {\nconst char* GivenFiles() { return \"@paths@\"; }\n}\n")
+  add_library(${lab}_given_files OBJECT ${CMAKE_CURRENT_BINARY_DIR}/${lab}_given_files.cc)
+endfunction()
+
 # raftlab_lab_program(NAME LAB HOST): a program with the lab's tests.
 function(raftlab_lab_program name lab host)
   set(folder ${PROJECT_BINARY_DIR}/${lab})

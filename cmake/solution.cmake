@@ -1,7 +1,7 @@
 # A lab's solution in a build. CMake compiles none of its sources. Each build runs the program raftlab_solution, which makes
 # the same plan as ./lab submit and the grader (tools/runner/solution/plan.h), and has its own cache of objects.
 #
-# Both a tree and a student's folder (tools/install/folder/) set these variables first:
+# A tree, a student's folder (tools/install/folder/) and a course (handout/course/) set these variables first:
 #
 #   solution_builder                           that program, as a target or a path
 #   solution_host                              a program in tests/ of the build that exports all that a server may call

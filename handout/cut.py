@@ -20,16 +20,21 @@ _HINT = re.compile(r"^( *// Your code here(?: \([^)]*\))?).*(?:\n *//.*)*", re.M
 
 def skeleton_of(lab: Lab, stage: str, bare: bool = False) -> Files:
     """Returns the files that students begin with. The bare skeleton leaves the design to them."""
-    skeleton = lab.skeleton()
-    # The given files of a lab in one source may include the files of any stage.
-    firsts = {path: lab.stages[0] if lab.is_one_source() else lab.edited.get(path, lab.stages[0]) for path in skeleton}
-    files = _cut(lab, skeleton, firsts, stage, "" if lab.is_one_source() else "handout/skeletons/")
-    files = {path: without_marked("LAB_STAFF", path, text) for path, text in files.items()}
+    files = marked_skeleton_of(lab, stage)
     if bare and lab.has_guide():
         rest = {path: _tidy(_HINT.sub(r"\1.", without_marked("LAB_GUIDE", path, text))) for path, text in files.items()}
         emptied = [path for path in rest if cxx.declarations_of(files[path]) and not cxx.declarations_of(rest[path])]
         return {path: text for path, text in rest.items() if path not in emptied or not path.endswith(SOURCE_SUFFIXES)}
     return {path: with_marked("LAB_GUIDE", path, text) for path, text in files.items()}
+
+
+def marked_skeleton_of(lab: Lab, stage: str) -> Files:
+    """Returns the guided skeleton with the marks of its guide, so that the bare one can still be made from it."""
+    skeleton = lab.skeleton()
+    # The given files of a lab in one source may include the files of any stage.
+    firsts = {path: lab.stages[0] if lab.is_one_source() else lab.edited.get(path, lab.stages[0]) for path in skeleton}
+    files = _cut(lab, skeleton, firsts, stage, "" if lab.is_one_source() else "handout/skeletons/")
+    return {path: without_marked("LAB_STAFF", path, text) for path, text in files.items()}
 
 
 def solution_of(lab: Lab, stage: str) -> Files:

@@ -1,5 +1,5 @@
-# Links a course's tests with the framework that is built already. linking.py configures this project, and writes the
-# file course.cmake into its build folder:
+# Links a course's tests and labs with the framework that is built already. linking.py configures this project, and writes
+# the file course.cmake into its build folder:
 #
 #   facts            the package's file with compiler and options (tools/install/package/CMakeLists.txt), if it exists
 #   tree             Raftlab's sources, with the course's files among them
@@ -9,6 +9,8 @@
 #   for_students     whether the tree has the files as students get them
 #   labs             the labs with tests of the course
 #   local, remote    the archives of the two hosts
+#   own_labs         the labs whose servers are built here; then also all_labs, with LAB_builds_on and LAB_given
+#   programs         Raftlab's programs, which build these servers
 #
 # and for each lab LAB_sources, LAB_whole (the archives of its tests), LAB_support and LAB_reference. designs.cmake may
 # call add_solution() and add_design().
@@ -29,6 +31,38 @@ list(APPEND CMAKE_PREFIX_PATH "${tools}")  # an environment of conda has the lib
 include("${tree}/cmake/dependencies.cmake")
 include("${tree}/cmake/lab_targets.cmake")
 set(CMAKE_CXX_SCAN_FOR_MODULES OFF)
+
+if(own_labs)
+  # The servers are built as in a student's folder, with the grader's options and its precompiled headers.
+  include("${tree}/cmake/races.cmake")
+  include("${tree}/cmake/solution.cmake")
+  raftlab_race_options(raftlab_race_options ${options})
+  set(solution_builder "${programs}/runner/raftlab_solution")
+  set(solution_host node_host)
+  set(solution_framework "${tree}")
+  set(solution_work "${tree}")
+  set(solution_our_folders "${programs}")
+  list(GET own_labs 0 first)
+  set(solution_options_target ${first}_given_files)
+  set(solution_options ${options} -w -DLAB_SOLUTION=1 "-I${PROJECT_BINARY_DIR}/precompiled" "-I${tree}"
+      $<$<CXX_COMPILER_ID:GNU>:--param=ggc-min-heapsize=1000000> $<$<CXX_COMPILER_ID:GNU>:-fno-var-tracking>
+      "-ffile-prefix-map=${tree}/=" "-fdebug-prefix-map=${PROJECT_BINARY_DIR}=")
+  set(watched_precompiled "${programs}/grading/precompiled.h.gch")
+  set(watched_header -include cmake/precompiled.h)
+  file(MAKE_DIRECTORY ${PROJECT_BINARY_DIR}/precompiled/cmake ${PROJECT_BINARY_DIR}/tests)
+  file(CREATE_LINK "${watched_precompiled}" ${PROJECT_BINARY_DIR}/precompiled/cmake/precompiled.h.gch SYMBOLIC)
+  file(CREATE_LINK "${programs}/tests/node_host" ${PROJECT_BINARY_DIR}/tests/node_host SYMBOLIC)
+  add_custom_target(node_host)
+  foreach(lab ${all_labs})
+    raftlab_describe_solution(${lab} RARELY_EDITED)
+  endforeach()
+  foreach(lab ${own_labs})
+    raftlab_add_solution(${lab})
+    raftlab_add_given_files(${lab})
+    set(${lab}_reference ${PROJECT_BINARY_DIR}/${lab}/joined.o)
+    set(${lab}_whole $<TARGET_OBJECTS:${lab}_given_files>)
+  endforeach()
+endif()
 
 # The judge has no soft assertions. The map keeps the place of the course out of the judge's version.
 list(REMOVE_ITEM options -UNDEBUG -DRAFTLAB_SOFT_ASSERT)
@@ -81,5 +115,9 @@ foreach(lab ${labs})
   add_library(${lab}_course OBJECT ${${lab}_sources})
   add_tests(${lab}_tests ${lab} "${local}" "${${lab}_reference}")
   add_tests(${lab}_judge ${lab} "${remote}")
+  if(lab IN_LIST own_labs)
+    add_dependencies(${lab}_tests ${lab}_server ${lab}_given_files)
+    add_dependencies(${lab}_judge ${lab}_given_files)
+  endif()
 endforeach()
 include("${CMAKE_BINARY_DIR}/designs.cmake" OPTIONAL)

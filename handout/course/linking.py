@@ -1,8 +1,7 @@
 # Part of Raftlab, under the MIT License (see LICENSE).
-"""Compiles only a course's own tests, and links them with the framework's archives. CMakeLists.txt has the rules."""
+"""Compiles a course's tests and labs, and links them with the framework's archives. CMakeLists.txt has the rules."""
 
 import json
-import re
 import shlex
 from collections.abc import Mapping, Sequence
 from dataclasses import dataclass
@@ -11,8 +10,7 @@ from pathlib import Path
 from handout.course.building import run_build
 from handout.course.model import Course
 from handout.course.scenarios import SUFFIX as SCENARIO
-from handout.course.symbols import helpers_of
-from handout.course.tests import PLAYER
+from handout.course.tests import PLAYER, helpers_in, included_labs
 from handout.files import locked, read_text, sha256_of, write_files
 from handout.machine import compiler_jobs
 from handout.problem import run_with_progress
@@ -26,6 +24,7 @@ class Archives:
 
     facts: Path  # package.cmake
     folders: list[Path]
+    programs: Path  # it has Raftlab's programs, at their paths in a build folder
     build: Path | None  # of a checkout, which builds an archive when it is needed first
 
     @classmethod
@@ -33,15 +32,26 @@ class Archives:
         """Returns None for a preset without archives, such as one with a sanitizer."""
         if (build / "package.cmake").exists():  # a link to the package (tools/install/folder/staff.py)
             facts = (build / "package.cmake").resolve()
-            return cls(facts, [build / "archives", facts.parents[1]], None)
+            return cls(facts, [build / "archives", facts.parents[1]], build, None)
         if (build / "package/package.cmake").exists():
             folders = [build / name for name in ("package", "tests", "report", "sim", "labgob", "linearizability")]
-            return cls(build / "package/package.cmake", folders, build)
+            return cls(build / "package/package.cmake", folders, build, build)
         return None
 
     def named(self, *patterns: str) -> list[Path]:
         return [path for pattern in patterns for folder in self.folders
                 for path in sorted(folder.glob(f"lib{pattern}.a"))]
+
+
+def can_link(course: Course, labs: list[str]) -> bool:
+    """The archives have the player of scenarios only for Raftlab's labs."""
+    return not any(lab.folder in labs and _has_scenarios(course, lab.folder) for lab in course.own_labs)
+
+
+def programs_of(lab: str, course: Course) -> list[str]:
+    """Returns the paths of a build folder that depend on the course. The servers of our labs do not."""
+    is_own = any(own.folder == lab for own in course.own_labs)
+    return [f"tests/{lab}_tests", f"tests/{lab}_judge", *([f"{lab}/lib{lab}_server.so"] if is_own else [])]
 
 
 class Linker:
@@ -54,10 +64,11 @@ class Linker:
         compiler = read_text(archives.facts).partition("\n")[0] if archives else ""
         self.folder = tree.parent / "linked" / sha256_of(compiler)[:8]
         self._labs = [lab.folder for lab in course.labs if course.test_sources(lab.folder)]
+        self._own = [lab.folder for lab in course.own_labs]
 
     def compile(self, sources: list[str]) -> dict[str, Path]:
         """Returns the object file of each source that compiles."""
-        self._write("course.cmake", _as_cmake(self._variables()))
+        self._write("course.cmake", _as_cmake(self._variables(idle=[])))
         self._build(["build.ninja"], "CMake cannot configure the course's tests")
         commands = json.loads(read_text(self.folder / "compile_commands.json"))
         outputs = {Path(entry["file"]): _output_of(entry["command"]) for entry in commands}
@@ -71,34 +82,34 @@ class Linker:
 
     def link_tests(self, labs: list[str]) -> dict[str, Path]:
         """Returns the programs of these labs, by their paths in a build folder."""
-        self._provide_archives(labs)
-        self._write("course.cmake", _as_cmake(self._variables()))
-        names = [f"{lab}_{kind}" for lab in labs for kind in ("tests", "judge")]
-        self._build(names, "the course's tests do not link")
-        return {f"tests/{name}": self.folder / name for name in names}
+        idle = [lab for lab in self._own if lab not in labs]
+        self._provide_archives(labs, idle)
+        self._write("course.cmake", _as_cmake(self._variables(idle)))
+        for lab in labs:
+            if lab in self._own:
+                self._build([f"{lab}_course", f"{lab}_server"], f"{self._course.folder / lab}/ does not build")
+        self._build([f"{lab}_{kind}" for lab in labs for kind in ("tests", "judge")], "the course's tests do not link")
+        return {path: self.folder / path.removeprefix("tests/")
+                for lab in labs for path in programs_of(lab, self._course)}
 
     def link_designs(self, rules: str, names: list[str]) -> None:
         """`rules` calls add_design() of CMakeLists.txt. REQUIRES: link_tests() has run."""
         self._write("designs.cmake", rules)
         self._build(names, "one of our designs does not build with the course's tests")
 
-    def _has_scenarios(self, lab: str) -> bool:
-        return any(it.path.startswith(f"tests/{lab}/") and it.path.endswith(SCENARIO) for it in self._course.declared)
-
-    def _provide_archives(self, labs: list[str]) -> None:
+    def _provide_archives(self, labs: list[str], idle: list[str]) -> None:
         build = self._archives.build if self._archives else None
         if build is None:
             return
-        # A test may use the clusters of another lab, and the oracles come with lab 2.
-        texts = "\n".join(text for path, text in self._course.files.items() if path.startswith("tests/"))
-        included = {"raft" if name == "oracles" else name for name in re.findall(r'#include "tests/(\w+)/', texts)}
-        targets = [f"{lab.folder}_for_course" for lab in self._course.labs if lab.folder in {*labs, *included}]
-        targets += [f"{lab}_play_archive" for lab in labs if self._has_scenarios(lab)]
+        used = {*labs, *included_labs(self._course.files, idle)}  # a test may use the clusters of another lab
+        targets = sorted({"raftlab_for_own_labs" if lab.folder in self._own else f"{lab.folder}_for_course"
+                          for lab in self._course.labs if lab.folder in used})
+        targets += [f"{lab}_play_archive" for lab in labs if _has_scenarios(self._course, lab)]
         with locked(build.parent / f".lock-{build.name}"):  # that of tools/launcher/locks.py
             run_build(self._course, self._tree, "the framework does not build",
                       ["cmake", "--build", str(build), "-j", str(compiler_jobs()), "--target", *targets])
 
-    def _variables(self) -> dict[str, Sequence[str | Path]]:
+    def _variables(self, idle: list[str]) -> dict[str, Sequence[str | Path]]:
         def named(*patterns: str) -> list[Path]:
             return self._archives.named(*patterns) if self._archives else []
 
@@ -107,10 +118,15 @@ class Linker:
             "for_students": ["ON"] if self._for_students else [],
             "players": [path for path in self._course.files if PLAYER.fullmatch(path)],
             "libraries": named("*_test_support", "test_oracles", "sim_isolation", *_LIBRARY),
-            "support": helpers_of(self._course),
+            "support": helpers_in(self._course.files, idle),
             "local": named("local_host_archive"), "remote": named("remote_host_archive")}
+        if self._archives and self._own:
+            variables |= {"programs": [self._archives.programs], "own_labs": self._own,
+                          "all_labs": [lab.folder for lab in self._course.labs]}
+            variables |= {f"{lab.folder}_builds_on": lab.builds_on for lab in self._course.labs}
+            variables |= {f"{lab.folder}_given": lab.given for lab in self._course.labs}
         for lab in self._labs:
-            player = named(f"{lab}_play_archive") if self._has_scenarios(lab) else []
+            player = named(f"{lab}_play_archive") if _has_scenarios(self._course, lab) else []
             variables |= {f"{lab}_sources": self._course.test_sources(lab),
                           f"{lab}_whole": named(f"{lab}_public_tests", f"{lab}_hidden_tests") + player,
                           f"{lab}_support": named(f"{lab}_test_support"), f"{lab}_reference": named(f"{lab}_reference")}
@@ -130,6 +146,10 @@ class Linker:
                       ["cmake", "-G", "Ninja", "-S", str(self._course.root / "handout/course"), "-B", str(self.folder)])
         run_build(self._course, self._tree, failure,
                   ["ninja", "-C", str(self.folder), "-j", str(compiler_jobs()), *targets])
+
+
+def _has_scenarios(course: Course, lab: str) -> bool:
+    return any(it.path.startswith(f"tests/{lab}/") and it.path.endswith(SCENARIO) for it in course.declared)
 
 
 def _output_of(command: str) -> str:

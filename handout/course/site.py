@@ -2,8 +2,8 @@
 """Joins Raftlab and a course into a site, on which the staff's tool works. Neither of the two folders changes.
 
     COURSES/KEY/root/         a copy of Raftlab's sources with those of one course, and its course.json
-    COURSES/KEY/linked/       the build of the course's tests, against the framework's archives (linking.py)
-    COURSES/workshop/         for own labs and other presets: the whole build of the last such course (workshop.py)
+    COURSES/KEY/linked/       the build of the course's tests and labs, against the framework's archives (linking.py)
+    COURSES/workshop/         for other presets: the whole build of the last such course (workshop.py)
     COURSES/KEY/PRESET/       the programs: links to Raftlab's own, and copies from one of these two builds
     COURSES/KEY/students/     the same folders for the files as students get them (students_build.py)
 """
@@ -18,10 +18,10 @@ from dataclasses import dataclass
 from pathlib import Path
 
 from handout.course.judged_by import judged_by
-from handout.course.linking import Archives, Linker
+from handout.course.linking import Archives, Linker, can_link, programs_of
 from handout.course.model import Course
 from handout.course.published import PUBLISHED
-from handout.course.workshop import build_in_workshop, programs_of
+from handout.course.workshop import build_in_workshop
 from handout.files import SHARED_MODULES, Files, locked, read_text, sha256_of, write_changed
 from handout.marks import without_marked
 from handout.machine import user_cache
@@ -40,8 +40,10 @@ class Site:
 
 def make_site(course: Course, build: Path, wanted: list[str], with_programs: bool, for_students: bool = False) -> Site:
     """`build` has Raftlab's programs of the labs in `wanted`. An empty list stands for all labs."""
+    # In doubt, the launcher names all labs that it knows. It may not know the course.
+    wants_all = not wanted or all(lab.folder in wanted or lab in course.own_labs for lab in course.labs)
     used = [lab for lab in course.labs if lab.stages[0] in course.stages]
-    labs = [lab.folder for lab in used if not wanted or lab.folder in wanted or lab in course.own_labs]
+    labs = [lab.folder for lab in used if wants_all or lab.folder in wanted]
     if not labs:
         raise Problem(f"the course has no stage of {wanted[0]}/; its stages are {' '.join(course.stages)}.")
     extended = [lab.folder for lab in used if course.test_sources(lab.folder)]
@@ -57,7 +59,7 @@ def make_site(course: Course, build: Path, wanted: list[str], with_programs: boo
         # Another command may be using the programs of the labs that this one does not build.
         programs: Programs = {path: None for lab in extended for path in programs_of(lab, course)}
         archives = Archives.of_build(build)
-        if due and archives and not course.own_labs:
+        if due and archives and can_link(course, due):
             programs |= Linker(course, archives, site.root, for_students).link_tests(due)
         elif due:
             _mirror({path: text for path, text in sources.items() if path != PUBLISHED}, courses / "workshop")

@@ -9,10 +9,12 @@ from handout.course.audience import audience_of
 from handout.course.contents import students_text
 from handout.course.folder import is_secret
 from handout.course.model import Course
+from handout.course.published_labs import released_labs
 from handout.course.runs import failure_of_reference
 from handout.course.site import compiled_for_students, make_site
 from handout.course.symbols import helpers_of, known_needs, needs_in, remember_needs
 from handout.course.tests import PLAYER
+from handout.cut import skeleton_of, solution_of
 from handout.files import Files
 from handout.problem import Problem, say
 
@@ -44,8 +46,10 @@ def find_helpers(course: Course, may_compile: bool = True) -> None:
 
 
 def try_published(course: Course, files: Files, may_build: bool) -> None:
-    """Links and runs the tests among `files`, in a tree that has no other file of the course."""
-    published = _with_only(course, files)
+    """Links and runs the tests among `files`, in a tree that has no other file of the course but its solutions."""
+    own = released_labs(course)
+    solutions = {path: text for lab, last in own for path, text in solution_of(lab, last).items()}
+    published = _with_only(course, files | solutions)
     labs = [lab.folder for lab in published.labs if published.test_sources(lab.folder)]
     if not labs:
         return
@@ -53,10 +57,15 @@ def try_published(course: Course, files: Files, may_build: bool) -> None:
         say("NOT VERIFIED: the course's published tests were neither linked nor run.")
         return
     try:
+        for lab, last in own:  # students begin with the skeleton, so it must build too
+            if lab.folder in labs:
+                below = {path: text for path, text in solutions.items() if not lab.is_solution(path)}
+                begun = _with_only(course, files | below | skeleton_of(lab, last, course.skeleton == "bare"))
+                make_site(begun, _framework_build(course), [lab.folder], with_programs=True, for_students=True)
         site = make_site(published, _framework_build(course), labs, with_programs=True, for_students=True)
     except Problem as problem:
-        raise Problem(*problem.args, "nothing was published, because the public tests must build without the withheld "
-                                     "files and the sections for the staff.") from problem
+        raise Problem(*problem.args, "nothing was published, because the public tests and the skeletons must "
+                                     "build without the withheld files and the sections for the staff.") from problem
     if failure := failure_of_reference(published, site.build, [it for it in published.stages if it in course.released]):
         raise Problem(f"nothing was published, because {failure}")
 
@@ -75,8 +84,8 @@ def _read_symbols(course: Course) -> None:
 
 
 def _with_only(course: Course, files: Files) -> Course:
-    """Returns the course as a student with the package has it, which is without custom labs."""
-    labs = [lab for lab in course.labs if lab not in course.own_labs]
+    """Returns the course as a student with the package has it, which is without its unreleased labs."""
+    labs = [lab for lab in course.labs if lab not in course.own_labs or f"{lab.folder}/lab.json" in files]
     shares = {stage: share for stage, share in course.shares.items() if any(stage in lab.stages for lab in labs)}
     declared = [test for test in course.declared if test.path in files or test.path not in course.files]
     return replace(course, files=files, labs=labs, shares=shares, declared=declared)

@@ -13,7 +13,7 @@ from pathlib import Path
 
 from handout.course.folder import PAGES, is_secret
 from handout.course.model import Course
-from handout.course.tests import SUPPORT
+from handout.course.tests import SUPPORT, helpers_in
 from handout.files import bytes_of, sha256_of, write_whole
 from handout.labs import version_of
 from handout.machine import user_cache
@@ -35,7 +35,7 @@ class _Symbols:
 
 def helpers_of(course: Course) -> list[str]:
     """Returns the sources without tests. Every build puts them into an archive, so an unused one has no effect."""
-    return [path for path in course.files if SUPPORT.fullmatch(path)]
+    return helpers_in(course.files, idle=[])
 
 
 def needs_in(objects: dict[str, Path]) -> Needs:

@@ -1,5 +1,5 @@
 # Part of Raftlab, under the MIT License (see LICENSE).
-"""Builds a course with Raftlab's own CMake files, framework and all. An own lab needs this, and so does a sanitizer.
+"""Builds a course with Raftlab's own CMake files, framework and all. A sanitizer needs this, for example.
 
 All courses share the workshop. So the framework is compiled once, and a judge does not depend on its course's place.
 """
@@ -8,16 +8,11 @@ import json
 from pathlib import Path
 
 from handout.course.building import run_build
+from handout.course.linking import programs_of
 from handout.course.model import Course
 from handout.files import read_text
 from handout.machine import compiler_jobs
 from handout.problem import say
-
-
-def programs_of(lab: str, course: Course) -> list[str]:
-    """Returns the paths of a build folder that depend on the course. The servers of our labs do not."""
-    is_own = any(own.folder == lab for own in course.own_labs)
-    return [f"tests/{lab}_tests", f"tests/{lab}_judge", *([f"{lab}/lib{lab}_server.so"] if is_own else [])]
 
 
 def build_in_workshop(course: Course, workshop: Path, preset: str, labs: list[str]) -> dict[str, Path]:

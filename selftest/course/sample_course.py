@@ -40,7 +40,7 @@ def solution() -> Files:
 
 
 def copy_without_own_lab(course: Path, copy: Path) -> Path:
-    """For commands that compile tests: a custom lab makes them rebuild the framework, which own_lab_test.py covers."""
+    """For commands that compile tests: a custom lab costs them some seconds, and own_lab_test.py covers it."""
     shutil.rmtree(copy, ignore_errors=True)
     shutil.copytree(course, copy, ignore=shutil.ignore_patterns("toy", "0A.md"))
     settings = copy / "course.toml"

@@ -20,7 +20,7 @@ from pathlib import Path
 
 from handout.cut import skeleton_of
 from handout.files import HEADER_SUFFIXES, SOURCE_SUFFIXES, write_files
-from handout.labs import lab_in
+from handout.labs import lab_in, load_labs
 from handout.own_files import files_below
 from tools.install.folder.earlier_work import take_over
 from tools.install.folder.record import Record
@@ -141,7 +141,7 @@ class SameFilesTest(unittest.TestCase):
             copy = self.work / f"copy of {folder.name}"
             (folder / "raftlab.json").unlink()
             with self.subTest(folder.name), contextlib.redirect_stderr(io.StringIO()) as said:
-                files = take_over(folder, KVRAFT, "3A", Record("0.0.0", "3A", "guided"))
+                files = take_over(folder, KVRAFT, "3A", Record("0.0.0", "3A", "guided"), load_labs())
                 write_files(copy, files)
                 self.assertEqual(paths_in(intakes_of([copy])[0], "home"), paths_in(intake, "home"))
                 for lab in (RAFT, KVRAFT):

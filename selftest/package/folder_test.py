@@ -10,6 +10,7 @@ from pathlib import Path
 
 import course_in_folder
 import evidence
+import lab_of_course_in_folder
 from installed import BUILD, contents_of
 
 from handout.files import write_files
@@ -17,7 +18,8 @@ from handout.labs import ROOT, load_labs
 from tools.install.package.sources import Sources
 
 
-class FolderTest(course_in_folder.CourseInFolder, evidence.EvidenceInFolder):
+class FolderTest(course_in_folder.CourseInFolder, evidence.EvidenceInFolder,
+                 lab_of_course_in_folder.LabOfCourseInFolder):
     @classmethod
     def install(cls, prefix: Path) -> None:
         for component in ("raftlab", "student"):

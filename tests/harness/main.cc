@@ -11,8 +11,15 @@ namespace {
 
 }  // namespace
 
+namespace tests {
+
+// The programs of a lab that is built later have a definition of their own (cmake/lab_targets.cmake).
+[[gnu::weak]] const char* GivenFiles() { return RAFTLAB_GIVEN_FILES; }
+
+}  // namespace tests
+
 int main(int argc, char** argv) {
   sim::EndLoading();
-  sim::SetGivenFiles(RAFTLAB_GIVEN_FILES);
+  sim::SetGivenFiles(tests::GivenFiles());
   return tests::Main(argc, argv);
 }

@@ -35,11 +35,12 @@ def stage_named(workspace: Workspace, line: CommandLine) -> str:
     return stages.pop() if len(stages) == 1 else ""
 
 
-def labs_named(workspace: Workspace, names: Sequence[str]) -> list[str]:
+def labs_named(workspace: Workspace, names: Sequence[str], of_course: Sequence[Manifest] = ()) -> list[str]:
     """Returns the folders of the labs for names such as 2, 2A or Raft2A.ReElection."""
-    named = [labs_of_own_suite(workspace, name) or _labs_of(name, workspace.labs) for name in names]
+    known = [*workspace.labs, *of_course]
+    named = [labs_of_own_suite(workspace, name) or _labs_of(name, known) for name in names]
     is_in_doubt = not named or not all(named)
-    return [lab.folder for lab in workspace.labs if is_in_doubt or any(lab.folder in labs for labs in named)]
+    return [lab.folder for lab in known if is_in_doubt or any(lab.folder in labs for labs in named)]
 
 
 def labs_of_own_suite(workspace: Workspace, name: str) -> list[str]:

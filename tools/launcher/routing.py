@@ -151,6 +151,8 @@ def _run(workspace: Workspace, line: CommandLine) -> int:
 def _labs_of(workspace: Workspace, line: CommandLine) -> list[str]:
     """In doubt, a command is about all labs."""
     source = line.command.labs
+    if ":" not in source and source in line.values and "--course" in line.values:
+        source = "tools.launcher.staff_labs:of_names_in_course"
     if ":" in source:
         labs: list[str] = _function_named(source)(workspace, line)
         return labs
@@ -162,7 +164,8 @@ def _provide_program(workspace: Workspace, line: CommandLine, labs: list[str], s
     command = line.command
     patterns = dict.fromkeys([*command.targets, *([] if workspace.has_sanitizer else command.unsanitized_targets),
                               *(command.inspection_targets if labs else [])])
-    targets = [pattern.format(lab=lab) for pattern in patterns for lab in (labs if "{lab}" in pattern else [""])]
+    built = [lab.folder for lab in workspace.labs if lab.folder in labs] if labs else []  # the tool builds a course's
+    targets = [pattern.format(lab=lab) for pattern in patterns for lab in (built if "{lab}" in pattern else [""])]
     targets = [scenarios.twin_of(target) for target in targets]
     path, *words = command.program.format(command=command.name).split() or [""]
     if command.preset and not workspace.chosen_preset:  # the program itself is built already with the usual one

@@ -3,15 +3,17 @@
 
 import contextlib
 import re
-from collections.abc import Iterable
+from collections.abc import Iterable, Sequence
 from fnmatch import fnmatchcase
 from pathlib import Path
 from typing import TYPE_CHECKING
 
 from handout.assignments import key_of
+from handout.manifest import Manifest
 from handout.problem import Problem
 from tools.launcher.command_line import CommandLine, parse
 from tools.launcher.grades_folder import planned_stages, stored_stages
+from tools.launcher.needed_labs import labs_named
 from tools.launcher.workspace import Workspace
 
 if TYPE_CHECKING:
@@ -46,7 +48,13 @@ def _replace(line: CommandLine, name: str, value: str) -> CommandLine:
 
 
 def of_stages(workspace: Workspace, line: CommandLine) -> list[str]:
-    return _labs_of(workspace, _stages_in(line.value("--stages")) or _stages_of_course(line, None))
+    stages = _stages_in(line.value("--stages")) or _stages_of_course(line, None)
+    return _labs_in_course(workspace, line, None, stages)
+
+
+def of_names_in_course(workspace: Workspace, line: CommandLine) -> list[str]:
+    course = _course_of(line, None)
+    return labs_named(workspace, line.values[line.command.labs], course.own_labs if course else [])
 
 
 def of_grading(workspace: Workspace, line: CommandLine) -> list[str]:
@@ -60,12 +68,24 @@ def of_grading(workspace: Workspace, line: CommandLine) -> list[str]:
     stored = stored_stages(grades)
     if not asked and stored == []:
         return []  # the tool asks for --stages
-    return _labs_of(workspace, None if stored is None else asked + stored)
+    return _labs_in_course(workspace, line, grades, None if stored is None else asked + stored)
+
+
+def of_limits(workspace: Workspace, line: CommandLine) -> list[str]:
+    """Without limits, a course is checked with programs of its own. With them, our tests run on the reference."""
+    course = None if "--no-build" in line.values else _course_of(line, None)
+    asked = _stages_in(line.value("--stages") or line.value("STAGE"))
+    # No labs stand for all, but an autograder needs an own lab only if it grades that lab.
+    if course is None or not (course.limits or (asked and course.own_labs)):
+        return []
+    return _labs_of(workspace, asked or course.stages, course.own_labs)
 
 
 def of_export(workspace: Workspace, line: CommandLine) -> list[str]:
     grades = Path(line.value("OUT_DIR"))
-    return _labs_of(workspace, stored_stages(grades)) if grades.is_dir() else []  # then the tool asks for a folder
+    if not grades.is_dir():
+        return []  # the tool asks for a folder
+    return _labs_in_course(workspace, line, grades, stored_stages(grades))
 
 
 def of_known_bugs(workspace: Workspace, line: CommandLine) -> list[str]:
@@ -89,10 +109,18 @@ def _homes_of_bug(workspace: Workspace, name: str) -> set[str]:
             if fnmatchcase(f"{bug.stem}_", f"{name}_*")}
 
 
-def _labs_of(workspace: Workspace, stages: Iterable[str] | None) -> list[str]:
-    """A stage begins with the name of its lab. If no stage is ours, as in a course's own lab, all labs count."""
+def _labs_in_course(workspace: Workspace, line: CommandLine, grades: Path | None,
+                    stages: list[str] | None) -> list[str]:
+    """Reads the course only if a stage may belong to one of its own labs."""
+    are_ours = {stage[:1].upper() for stage in stages or []} <= {lab.name for lab in workspace.labs}
+    course = None if are_ours else _course_of(line, grades)
+    return _labs_of(workspace, stages, course.own_labs if course else [])
+
+
+def _labs_of(workspace: Workspace, stages: Iterable[str] | None, of_course: Sequence[Manifest] = ()) -> list[str]:
+    """A stage begins with the name of its lab. If no stage is known, all labs count."""
     wanted = [stage.upper() for stage in stages or []]
-    labs = [lab.folder for lab in workspace.labs if any(stage.startswith(lab.name) for stage in wanted)]
+    labs = [lab.folder for lab in (*workspace.labs, *of_course) if any(stage.startswith(lab.name) for stage in wanted)]
     return labs or [lab.folder for lab in workspace.labs]
 
 
@@ -110,7 +138,8 @@ def _course_of(line: CommandLine, grades: Path | None) -> "Course | None":
     from handout.course.link import LINK, course_of  # a handout has no such module, and no command of the staff
     from handout.course.load import load_course
 
-    named = Path(line.value("--course")) if line.value("--course") else None
+    folder = line.value("FOLDER" if line.row.name == "course" else "--course")
+    named = Path(folder) if folder else None
     with contextlib.suppress(Problem, OSError):
         if grades is not None and (grades / LINK).exists():
             return course_of(grades, named)

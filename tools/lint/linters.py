@@ -38,6 +38,11 @@ class Job:
         return re.sub(r"-\d+$", "", self.program)
 
 
+def _course_around(file: Path) -> Path | None:
+    """Returns the nearest folder with a lab, which is where the includes of that lab begin."""
+    return next((folder for folder in file.parents[1:3] if any(folder.glob("*/lab.json"))), None)
+
+
 def _as_lab(variant: Path, build: Path) -> Path:
     """Returns a folder in which the variant has the name of its lab, as its includes expect."""
     link = build / "lint/variants" / variant.name / variant.parents[1].name
@@ -70,6 +75,8 @@ def clang_tidy(tree: Tree, build: Path) -> Iterator[Job]:
             checks = ["--checks=-clang-diagnostic-unused-*"]
         elif file.parents[1].match(VARIANTS):
             options = [f"-I{_as_lab(file.parent, build)}", f"-I{tree.root}", *options]
+        elif (course := _course_around(file)) and course != tree.root:
+            options = [f"-I{course}", *options]
         headers = compilation.headers_of(file, options)
         linted = sorted(headers.intersection(files))
         covered.update(linted)

@@ -1,13 +1,14 @@
 # The build of a student's folder. It is the top CMakeLists.txt of the folder's view (view.py), and has the same
-# targets as a handout. It compiles only the student's files, and takes the rest from the installed package.
+# targets as a handout. It compiles only the student's and the course's files, and takes the rest from the installed package.
 cmake_minimum_required(VERSION 3.25)
 
-# From the view: share, folder, labs, published, and for each lab LAB_own_tests, LAB_course_tests and
-# LAB_has_graded_scenarios. course_support has the other sources of the course (course_view.py).
+# From the view: share, folder, all_labs, labs (the received ones), published, and for each lab LAB_root (the tree that has
+# its folder), LAB_builds_on, LAB_given, LAB_own_tests, LAB_course_tests and LAB_has_graded_scenarios. course_support has
+# the other sources of the course's tests (course_view.py).
 include("${CMAKE_SOURCE_DIR}/folder.cmake")
 cmake_path(SET prefix NORMALIZE "${share}/../..")
 set(programs "${prefix}lib/raftlab/programs")
-# From ../package/CMakeLists.txt: compiler, options, all_labs, and for each lab LAB_builds_on and LAB_ready.
+# From ../package/CMakeLists.txt: compiler, options, and LAB_ready for each of the package's labs.
 include("${programs}/package.cmake")
 include("${share}/cmake/ignore_conda.cmake")
 
@@ -58,9 +59,14 @@ if(LAB_SANITIZE)
 endif()
 raftlab_race_options(raftlab_race_options ${options} "${CMAKE_CXX_FLAGS}")
 set(solution_options ${options} -Wall -Wextra -Wno-missing-field-initializers -Wno-unused-parameter -DLAB_SOLUTION=1)
-# Reports show only paths such as raft/raft.cc (sim/world/symbolize.cc).
-foreach(place "${folder}/" "${share}/" "${PROJECT_SOURCE_DIR}/")
-  list(APPEND solution_options "-fdebug-prefix-map=${place}=" "-fmacro-prefix-map=${place}=")
+set(roots "${share}")
+foreach(lab ${all_labs})
+  list(APPEND roots "${${lab}_root}")
+endforeach()
+list(REMOVE_DUPLICATES roots)
+# Reports show only paths such as raft/raft.cc (sim/world/symbolize.cc). Of two maps that fit, the later one counts.
+foreach(place "${folder}" "${PROJECT_SOURCE_DIR}" ${roots})
+  list(APPEND solution_options "-fdebug-prefix-map=${place}/=" "-fmacro-prefix-map=${place}/=")
 endforeach()
 list(APPEND solution_options "-fdebug-prefix-map=${PROJECT_BINARY_DIR}=")
 set(moved)
@@ -75,7 +81,9 @@ if(LAB_ON_PAXOS AND NOT EXISTS "${folder}/paxos/paxos_log.h")
   message(FATAL_ERROR "This folder has no stage PC, which is the log on Paxos.")
 endif()
 # A given file comes before a student's copy of it.
-list(APPEND solution_options "-I${programs}" "-I${share}" "-I${folder}")
+foreach(place "${programs}" ${roots} "${folder}")
+  list(APPEND solution_options "-I${place}")
+endforeach()
 add_compile_options(${solution_options})
 separate_arguments(flags UNIX_COMMAND "${CMAKE_CXX_FLAGS}")
 list(PREPEND solution_options ${flags})
@@ -110,7 +118,7 @@ function(raftlab_link_player name lab)
 endfunction()
 function(raftlab_own_test_code name lab)
   add_library(${name} OBJECT ${ARGN})
-  target_compile_options(${name} PRIVATE ${unwatched_header} "-iquote${share}/tests/${lab}")
+  target_compile_options(${name} PRIVATE ${unwatched_header} "-iquote${${lab}_root}/tests/${lab}" "-I${share}/report")
   set_source_files_properties(${${lab}_own_tests} PROPERTIES COMPILE_OPTIONS "-includetests/harness/own_tests.h")
 endfunction()
 function(raftlab_test_program name lab host)
@@ -118,7 +126,12 @@ function(raftlab_test_program name lab host)
   if(TARGET ${lab}_course)
     target_link_libraries(${name} PRIVATE ${lab}_course course_support)
   endif()
-  set(whole "${programs}/archives/lib${host}_archive.a" "${programs}/archives/lib${lab}_public_tests.a")
+  set(whole "${programs}/archives/lib${host}_archive.a")
+  if(TARGET ${lab}_given_files)
+    target_link_libraries(${name} PRIVATE ${lab}_given_files)
+  else()
+    list(APPEND whole "${programs}/archives/lib${lab}_public_tests.a")
+  endif()
   # The lab's own archive comes first, because other labs may use the same names.
   set(support "${archives}")
   list(FILTER support INCLUDE REGEX "/lib${lab}_test_support[.]a$")
@@ -154,7 +167,7 @@ set(solution_builder "${programs}/runner/raftlab_solution")
 set(solution_host node_host)
 set(solution_framework "${PROJECT_SOURCE_DIR}")
 set(solution_work "${folder}")
-set(solution_our_folders "${share}" "${programs}")
+set(solution_our_folders ${roots} "${programs}")
 set(solution_options_target nothing)
 # A lab that the folder has not received may still have given sources for the labs above it.
 foreach(lab ${all_labs})
@@ -162,7 +175,7 @@ foreach(lab ${all_labs})
     list(APPEND ${lab}_builds_on paxos)
     set(${lab}_extra_tests "${share}/tests/paxos/paxos_pc_rules_test.cc")
   endif()
-  set(${lab}_include_options "-iquote${share}/${lab}")
+  set(${lab}_include_options "-iquote${${lab}_root}/${lab}")
   set(ready)
   if(CMAKE_BUILD_TYPE STREQUAL Release AND NOT LAB_SANITIZE)
     foreach(source ${${lab}_ready})
@@ -173,6 +186,9 @@ foreach(lab ${all_labs})
 endforeach()
 
 foreach(lab ${labs})
+  if(NOT EXISTS "${programs}/archives/lib${lab}_public_tests.a")  # the package was built without this lab
+    raftlab_add_given_files(${lab})
+  endif()
   raftlab_add_solution(${lab})
   target_link_libraries(${lab} INTERFACE raftlab::labrpc)
   raftlab_add_own_tests(${lab} ${${lab}_own_tests} ${${lab}_extra_tests})

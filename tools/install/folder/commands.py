@@ -9,7 +9,7 @@ from pathlib import Path
 
 from handout.problem import Problem, say
 from tools.install.folder import growth
-from tools.install.folder.course_source import Followed, fetch
+from tools.install.folder.course_source import Followed, fetch, stored_in
 from tools.install.folder.record import CLONE
 from tools.install.folder.workspace import folder_of
 from tools.launcher.call import Call
@@ -20,18 +20,21 @@ _LOWEST_PRIORITY = 19
 
 
 def start(call: Call) -> None:
-    stage, skeleton = call.line.value("STAGE").upper(), call.line.value("--skeleton")
+    stage, skeleton = call.line.value("STAGE"), call.line.value("--skeleton")
     if "--skeleton" in call.line.values and skeleton not in ("guided", "bare"):
         raise Problem(f"--skeleton {skeleton}: choose guided or bare.")
     if not stage:
         growth.list_stages(_course_of(call))
         return
+    earlier = call.line.path("--from")
+    followed = _course_of(call) or (stored_in(earlier) if earlier else None)
+    stage = growth.stage_named(stage, followed.course if followed else None)
     folder = Path(call.line.value("FOLDER") or f"my-{stage}")
     takes_ours = "--our-solutions" in call.line.values
     if takes_ours and "--from" in call.line.values:
         raise Problem("--from and --our-solutions both supply the earlier stages, so give only one of them.")
     _make_resumable()
-    growth.start(call.workspace, stage, folder, skeleton or None, _course_of(call), call.line.path("--from"), takes_ours)
+    growth.start(call.workspace, stage, folder, skeleton or None, followed, earlier, takes_ours)
     if CLONE and all(stream.isatty() for stream in (sys.stdin, sys.stdout, sys.stderr)):
         _begin_first_build(CLONE, folder.resolve())
 
@@ -39,7 +42,7 @@ def start(call: Call) -> None:
 def add_next(call: Call) -> None:
     _make_resumable()
     folder = folder_of(call.workspace, call.line)
-    stage = call.line.value("STAGE").upper() or None
+    stage = call.line.value("STAGE") or None
     growth.add_next(call.workspace, folder, stage, _course_of(call), call.line.path("--from"))
 
 

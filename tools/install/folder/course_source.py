@@ -11,8 +11,10 @@ from typing import NamedTuple
 
 from handout.course.published import MOST_BYTES, PUBLISHED, LaterFormat, Published, parse_published, read_published
 from handout.course.tests import declared_tests
+from handout.cut import skeleton_of
 from handout.files import Files, plain_text, sha256_of, write_files, write_whole
 from handout.problem import Problem, say
+from tools.install.folder.labs import PublishedLab, labs_of, sources_in_stage
 from tools.install.folder.record import RAFTLAB, Record
 
 SOURCE = ".course-source.json"
@@ -42,9 +44,14 @@ def fetch(word: str) -> Followed:
     else:
         stays = (os.path.isfile(word) or os.path.isdir(word)) and not word.startswith(("/dev/", "/proc/"))
         course, source = read_published(Path(word)), os.path.abspath(word) if stays and word.isprintable() else ""
+    # These calls raise now what the folder would raise in later commands.
     for path in course.files:
         if re.fullmatch(r"tests/\w+/[^/]*_test\.cc", path):
-            declared_tests(path, course.files)  # raises now what the folder's view would raise in every command
+            declared_tests(path, course.files)
+    for lab in labs_of(course):
+        if isinstance(lab, PublishedLab):
+            sources_in_stage(lab, lab.stages[0])
+            skeleton_of(lab, lab.stages[0])
     return Followed(course, source)
 
 

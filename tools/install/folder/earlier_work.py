@@ -5,7 +5,7 @@ from pathlib import Path
 
 from handout.cut import skeleton_of
 from handout.files import MANIFEST, Files, is_folder_guide, read_text
-from handout.labs import Lab, lab_of, labs_until, load_labs
+from handout.labs import Lab, lab_of, load_labs
 from handout.own_files import files_below
 from handout.own_tests import OwnTests
 from handout.pieces import digests_of
@@ -20,10 +20,10 @@ MOST_NAMES = 20  # of files in one sentence
 REUSED = {"4A": ["3B"], "5A": ["3B"], "PC": ["2D", "3B"]}
 
 
-def labs_below(lab: Lab, stage: str) -> list[Lab]:
+def labs_below(lab: Lab, stage: str, labs: list[Lab]) -> list[Lab]:
     """Returns the labs whose solutions the stage needs."""
-    needed = set(lab.builds_on) - set(lab.given_only)
-    return [below for below, _ in labs_until(stage, load_labs()) if below.folder in needed]
+    needed = set(lab.builds_on_in(stage)) - set(lab.given_only)
+    return [below for below in labs if below.folder in needed]
 
 
 def take_ours(lab: Lab, stage: str, record: Record) -> Files:
@@ -31,7 +31,7 @@ def take_ours(lab: Lab, stage: str, record: Record) -> Files:
     # A later stage of the lab may need more of a lab below, and the folder must be able to go on to it.
     needed = {name for needs in lab.needs.values() for name in needs}
     solved = [([name for name in below.stages if name in needed] or below.stages[-1:])[-1]
-              for below in labs_below(lab, stage)]
+              for below in labs_below(lab, stage, load_labs())]
     solved += lab.stages[:lab.stages.index(stage)][-1:]
     if not solved:
         raise Problem(f"{stage} builds on no other stage, so leave out --our-solutions.")
@@ -50,12 +50,12 @@ def take_ours(lab: Lab, stage: str, record: Record) -> Files:
     return files
 
 
-def take_over(earlier: Path, lab: Lab, stage: str, record: Record) -> Files:
+def take_over(earlier: Path, lab: Lab, stage: str, record: Record, labs: list[Lab]) -> Files:
     """Returns the files of the needed labs in another folder, and notes their stages in the record."""
     if not earlier.is_dir():
         raise Problem(f"--from {earlier} is not a folder. If it is an archive, unpack it first.")
     is_checkout = (earlier / "handout/skeletons").is_dir()  # its solution of the lab itself would spoil the task
-    wanted = [each for each in [*labs_below(lab, stage), lab]
+    wanted = [each for each in [*labs_below(lab, stage, labs), lab]
               if each.folder not in record.labs and not (is_checkout and each == lab)]
     files: Files = {}
     for each in wanted:
@@ -64,7 +64,7 @@ def take_over(earlier: Path, lab: Lab, stage: str, record: Record) -> Files:
         found = {path: read_text(top / path) for path in each.own_files(top)}
         if found:
             _note_received(earlier, each, found, record)
-            files |= found | _own_tests_in(earlier, each)
+            files |= found | _own_tests_in(earlier, each, labs)
             own = [path.removeprefix(f"{each.folder}/") for path in found]
             _name_the_rest(top / each.folder, [*own, *each.given, "lab.json"])
     if is_checkout and stage != lab.stages[0] and lab.folder not in record.labs:
@@ -77,11 +77,11 @@ def take_over(earlier: Path, lab: Lab, stage: str, record: Record) -> Files:
     return files
 
 
-def _own_tests_in(earlier: Path, lab: Lab) -> Files:
+def _own_tests_in(earlier: Path, lab: Lab, labs: list[Lab]) -> Files:
     """Returns the student's files in tests/, except those in the folders of other labs."""
     if not (earlier / RECORD).exists() and not (earlier / MANIFEST).exists():
         return {}
-    others = [earlier / "tests" / other.folder for other in load_labs() if other.folder != lab.folder]
+    others = [earlier / "tests" / other.folder for other in labs if other.folder != lab.folder]
     return {str(path.relative_to(earlier)): read_text(path) for path in OwnTests(earlier).all_files()
             if not any(map(path.is_relative_to, others))}
 
@@ -98,7 +98,7 @@ def _note_received(earlier: Path, lab: Lab, files: Files, record: Record) -> Non
     """Code without a record counts as a solution of the last stage that has brought one of its files."""
     if (earlier / RECORD).exists() and lab.folder in (other := read_record(earlier)).labs:
         check_version(other, may_be_older=True)
-        stage, receipt = other.labs[lab.folder], Receipt(kinds=other.kinds, digests=other.digests)
+        stage, receipt = other.stages_of(lab)[-1], Receipt(kinds=other.kinds, digests=other.digests)
     elif (earlier / RECEIPT).exists():
         receipt = Receipt.read(earlier)
         stage = receipt.stage if receipt.stage in lab.stages else lab.stages[-1]

@@ -10,8 +10,9 @@ import shlex
 import shutil
 from pathlib import Path
 
+from handout.course.published import LAB_FOLDER, PUBLISHED
 from handout.files import read_text, write_files
-from handout.labs import ROOT, load_labs
+from handout.labs import ROOT, Lab, load_labs
 from handout.problem import Problem
 from handout.records import SKELETON_KIND, are_digests, has_shape, read_json
 
@@ -42,6 +43,13 @@ class Record:
         self.kinds = {} if kinds is None else kinds  # this field and the next are those of update.Receipt
         self.digests = {} if digests is None else digests
 
+    def stages_of(self, lab: Lab) -> list[str]:
+        """Returns the received stages. A course may have withdrawn the last ones of its own lab."""
+        last = self.labs.get(lab.folder)
+        if last is None:
+            return []
+        return lab.stages[:lab.stages.index(last) + 1] if last in lab.stages else lab.stages
+
     def write_draft(self, folder: Path) -> None:
         write_files(folder, {_DRAFT: json.dumps({"schema": SCHEMA} | vars(self), indent=1) + "\n"})
 
@@ -67,7 +75,7 @@ def read_record(folder: Path) -> Record:
     schema, version = fields.pop("schema", ""), fields.get("version")
     has_version = has_shape(version, _VERSION)
     is_whole = fields.keys() == {*_SHAPE, "digests"} and has_shape(fields, _SHAPE) and are_digests(fields["digests"])
-    if schema == SCHEMA and is_whole and _has_known_stages(record := Record(**fields)):
+    if schema == SCHEMA and is_whole and _has_known_stages(record := Record(**fields), folder):
         return record
     if has_version and _numbers_of(str(version)) > _numbers_of(installed_version()):
         raise _too_new(str(version))
@@ -77,9 +85,15 @@ def read_record(folder: Path) -> Record:
                   f"folder with `{RAFTLAB} start STAGE NEW --from THIS`.")
 
 
-def _has_known_stages(record: Record) -> bool:
+def _has_known_stages(record: Record, folder: Path) -> bool:
     """Each lab must have one of its own stages, and the current stage must be among the received ones."""
     stages = {lab.folder: lab.stages for lab in load_labs()}
+    # The record is read without the course, which may be damaged, or may have withdrawn a lab of its own.
+    names = {stage[0] for known in stages.values() for stage in known}
+    for lab, last in record.labs.items():
+        is_of_course = re.fullmatch("[0-9A-Z]{2}", last) and last[0] not in names and LAB_FOLDER.fullmatch(lab)
+        if lab not in stages and is_of_course and ((folder / PUBLISHED).exists() or (folder / lab).is_dir()):
+            stages[lab] = [record.stage, last] if re.fullmatch(f"{last[0]}[0-9A-Z]", record.stage) else [last]
     if not all(last in stages.get(lab, []) for lab, last in record.labs.items()):
         return False
     return any(record.stage in stages[lab][:stages[lab].index(last) + 1] for lab, last in record.labs.items())

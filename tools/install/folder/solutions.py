@@ -11,8 +11,8 @@ from pathlib import Path
 from handout.labs import ROOT, Lab, lab_of, load_labs
 from handout.problem import Problem
 from handout.step_solution import Step, given_away, listing_of, pieces_by_step, pieces_of_stage, steps_of
+from tools.install.folder.labs import course_in
 from tools.install.folder.record import CLONE, RAFTLAB, STAFF_PACKAGE, read_record
-from tools.install.folder.view import course_in
 from tools.launcher.call import Call
 from tools.launcher.needed_labs import read_last_rungs, read_last_runs
 

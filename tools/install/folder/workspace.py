@@ -9,14 +9,16 @@ from collections.abc import Sequence
 from pathlib import Path
 from typing import NoReturn
 
+from handout.course.published import PUBLISHED, Published
 from handout.files import MANIFEST, read_text
-from handout.labs import ROOT, lab_of, load_labs
+from handout.labs import ROOT, Lab, lab_of, load_labs, stages_of
 from handout.own_tests import OwnTests
 from handout.problem import Fault, Problem, Verbatim
 from tools.install.folder.electives import advice_after
+from tools.install.folder.labs import course_in, labs_of
 from tools.install.folder.record import (CLONE, IS_PORTABLE, PROGRAMS, RAFTLAB, RAFTLAB_OUTSIDE, RECORD,
                                          STAFF_PACKAGE, Record, check_version, read_record)
-from tools.install.folder.view import course_in, refresh, view_of, warn_of_unused_files
+from tools.install.folder.view import refresh, view_of, warn_of_unused_files
 from tools.launcher import scenarios
 from tools.launcher.call import Call
 from tools.launcher.command_line import CommandLine
@@ -76,7 +78,7 @@ def _enter(workspace: Workspace, line: CommandLine) -> tuple[Workspace, CommandL
     command = line.command
     if command.outside_folder == "runs":
         if workspace.work is not None and command.folder_defaults:
-            line = _with_defaults(line, workspace.work, read_record(workspace.work))
+            line = _with_defaults(line, workspace.work, read_record(workspace.work), labs_of(course_in(workspace.work)))
         return workspace, line
     if workspace.work is None and command.outside_folder == STAFF and STAFF in workspace.audiences:
         _to_staff(workspace, line)
@@ -84,38 +86,42 @@ def _enter(workspace: Workspace, line: CommandLine) -> tuple[Workspace, CommandL
     with view_of(folder) as view:
         record = read_record(folder)
         check_version(record)
+        course = course_in(folder)
+        labs = labs_of(course)
+        if record.stage not in stages_of(labs):
+            raise Problem(f"your stage {record.stage} comes with a course, and this folder has no {PUBLISHED} with "
+                          f"that stage; `{RAFTLAB} upgrade --course FILE` restores it.")
         refresh(view, folder, record)
-    warn_of_unused_files(folder, record)
+    warn_of_unused_files(folder, record, labs)
     workspace = workspace._replace(root=view)
     for name in line.values.get(command.labs, []):
-        _check_received(workspace, record, name)
+        _check_received(workspace, record, name, course, labs)
     if workspace.has_sanitizer and any(target.endswith("_server") for target in command.targets):
         raise Problem("the installed Raftlab has sanitizers only for servers in the test's own process, "
                       "so not for serve, wordcount or --isolated.")
     if IS_PORTABLE and workspace.preset == "clang":
         raise Problem("the portable archive has only g++, so leave out --preset clang.")
     if command.records_progress:
-        _leave_notes_for_test(folder, record)
-    return workspace, _with_defaults(line, folder, record)
+        _leave_notes_for_test(record, course, labs)
+    return workspace, _with_defaults(line, folder, record, labs)
 
 
-def _leave_notes_for_test(folder: Path, record: Record) -> None:
+def _leave_notes_for_test(record: Record, course: Published | None, labs: list[Lab]) -> None:
     """`test` needs them for the commands that it suggests (tools/runner/test_output.cc)."""
     os.environ["RAFTLAB_CURRENT_STAGE"] = record.stage
-    course = course_in(folder)
     if course is None:
         os.environ["RAFTLAB_AFTER_STAGE"] = advice_after(record)
         return
     from tools.install.folder.course_view import note_on_lacking_tests
 
-    if note := note_on_lacking_tests(course, record, load_labs()):
+    if note := note_on_lacking_tests(course, record, labs):
         os.environ["RAFTLAB_LACKING_TESTS"] = note
 
 
-def _with_defaults(line: CommandLine, folder: Path, record: Record) -> CommandLine:
+def _with_defaults(line: CommandLine, folder: Path, record: Record, labs: list[Lab]) -> CommandLine:
     if not line.command.folder_defaults:
         return line
-    lab = lab_of(record.stage, load_labs())
+    lab = lab_of(record.stage, labs)
     has_own_tests = OwnTests(folder).sources(lab) or OwnTests(folder).scenarios([lab.folder])
     facts = {"stage": record.stage, "lab_name": lab.name, "folder": folder,
              "own_tests": "own" if has_own_tests else ""}
@@ -124,22 +130,26 @@ def _with_defaults(line: CommandLine, folder: Path, record: Record) -> CommandLi
                                for name, words in line.command.folder_defaults.items()})
 
 
-def _check_received(workspace: Workspace, record: Record, word: str) -> None:
+def _check_received(workspace: Workspace, record: Record, word: str, course: Published | None, labs: list[Lab]) -> None:
     """Refuses a lab, a stage or a test that the folder lacks. The tool would take it for a part of a test's name."""
     suite = re.match(r"[A-Z][a-z]+([0-9A-Z][A-Z])(\.|$)", word)
     name = suite[1] if suite else word.upper().removeprefix("LAB")
-    wanted = [stage for lab in load_labs() for stage in lab.stages if name in (lab.name, stage)]
+    wanted = [stage for lab in labs for stage in lab.stages if name in (lab.name, stage)]
     received = [stage for lab in workspace.labs for stage in lab.stages]
     if wanted and wanted[0] not in received and not labs_of_own_suite(workspace, word):
+        advice = f"`{RAFTLAB} next {wanted[0]}` adds stage {wanted[0]}."
+        if course and wanted[0] not in course.stages:
+            advice = f"Your copy of the course does not have it either; `{RAFTLAB} upgrade` looks for a newer copy."
         raise Problem(f"this folder has no {'stage' if name in wanted else 'lab'} {name}; its current stage is "
-                      f"{record.stage}. `{RAFTLAB} next {wanted[0]}` adds stage {wanted[0]}.")
+                      f"{record.stage}. {advice}")
 
 
 def _supply_from_clone(workspace: Workspace, targets: Sequence[str], program: str) -> None:
     """A package has all its files. A clone builds them when a folder needs them first (../clone/links.py)."""
     needed = [program] if program else []
     if targets:
-        needed += [f"{lab.folder}_for_folder" for lab in workspace.labs]
+        used = {lab.folder for lab in workspace.labs} | _labs_in_tests_of_course(workspace)
+        needed += ["raftlab_for_folder", *(f"{lab.folder}_for_folder" for lab in load_labs() if lab.folder in used)]
         has_own_tests = any(workspace.own_tests.sources(lab) for lab in workspace.labs)
         if has_own_tests or (workspace.root / "course/tests").exists():  # these tests may use any library
             needed.append("raftlab_archives")
@@ -156,6 +166,17 @@ def _supply_from_clone(workspace: Workspace, targets: Sequence[str], program: st
         raise KeyboardInterrupt
     if code != 0:
         raise Fault()  # the clone has said why
+
+
+def _labs_in_tests_of_course(workspace: Workspace) -> set[str]:
+    """A course's test may use the clusters of a lab that the folder has not received."""
+    course = course_in(workspace.work) if workspace.work else None
+    if course is None or workspace.work is None:
+        return set()
+    from handout.course.tests import included_labs
+    from tools.install.folder.course_view import idle_labs
+
+    return included_labs(course.files, idle_labs(read_record(workspace.work), labs_of(course)))
 
 
 def _to_staff(workspace: Workspace, line: CommandLine) -> NoReturn:
