@@ -13,6 +13,7 @@ from handout.editable import remove_unedited, replace_unedited
 from handout.files import sha256_of, write_files
 from handout.problem import Problem, say
 from handout.records import RELATIVE_PATH, has_shape, read_json
+from tools.install.folder.git import add_new_files
 from tools.install.folder.labs import course_in
 
 _RECEIVED = ".course-files.json"
@@ -31,6 +32,7 @@ def deliver_course_files(folder: Path) -> None:
     if kept:
         say(f"keeping your {', '.join(kept)}; your course's new versions are in given/course/{TOP}.")
     write_files(folder, {_RECEIVED: json.dumps({"schema": _SCHEMA, "sums": sums}, indent=1) + "\n"})
+    add_new_files(folder, [_RECEIVED, *(name for name in files if name not in received and name not in kept)])
 
 
 def _received_in(folder: Path) -> dict[str, str]:
