@@ -78,7 +78,7 @@ def _outline_of(chapter: Chapter) -> str:
         title = re.sub(r"[\\`*_{}\[\]#]", lambda sign: f"&#{ord(sign[0])};",
                        html.escape(_text_of(heading[3]), quote=False))
         outline += _for_search(chapter.body[begin:heading.start()])
-        outline += f"# {title}\n\n" if heading[1] == "1" else f"## {title} {{#{heading[2]}}}\n\n"
+        outline += f"{'#' * int(heading[1])} {title} {{#{heading[2]}}}\n\n"
         begin = heading.end()
     return outline + _for_search(chapter.body[begin:])
 
