@@ -2,17 +2,20 @@
 
 #include "grading/course_site.h"
 
+#include <cstdlib>
 #include <filesystem>
 #include <sstream>
 #include <unistd.h>
 
 #include "absl/strings/str_cat.h"
 #include "runner/course.h"
+#include "runner/course_limits.h"
 #include "runner/results/terminal.h"
 #include "runner/system/files.h"
 #include "runner/system/output_file.h"
 #include "runner/system/process.h"
 #include "runner/system/status_macros.h"
+#include "sim/world/adjustable.h"
 
 namespace grading {
 namespace {
@@ -62,6 +65,7 @@ absl::StatusOr<int> RunInCourse(const CourseRequest& request, const Site& framew
   Site site = framework;
   ASSIGN_OR_RETURN(const int code, PrepareCourseSite(request, &site));
   if (code != kPassed) return code;
+  PassLimitsToTests(site.root);
   ASSIGN_OR_RETURN(const int outcome, action(site));
   // The course has decided this export, so it also decides the next one. A folder may be read-only.
   const bool is_export = !request.needs_programs && !request.grades.empty();
@@ -85,8 +89,9 @@ absl::Status RememberCourse(const Site& site, const std::string& grades) {
 absl::Status CheckTestsOfCourse(const Site& site, const std::string& stages) {
   ASSIGN_OR_RETURN(const Course course, ReadCourse(site.root));
   ASSIGN_OR_RETURN(const bool has_tests, PathExists(site.root + "/tests/course_sources.txt"));
+  const bool has_limits = std::getenv(sim::kLimitsVariable) != nullptr;
   // An autograder has neither the course's folder nor the reference, and was checked when it was made.
-  if (course.folder.empty() || !has_tests) return absl::OkStatus();
+  if (course.folder.empty() || !(has_tests || has_limits)) return absl::OkStatus();
   ASSIGN_OR_RETURN(const auto scratch, ScratchFolder::Make());
   const std::string answer = scratch.path() + "/failure";
   ASSIGN_OR_RETURN(

@@ -57,7 +57,7 @@ absl::StatusOr<std::string> JudgeVersion(const Site& site, const std::string& pr
   std::string parts;
   if (const auto of_course = ReadTextFile(site.build + "/judged_by/" + stage); of_course.ok()) {
     const size_t newline = of_course->find('\n');
-    judge = of_course->substr(0, newline);
+    if (newline > 0) judge = of_course->substr(0, newline);
     parts = of_course->substr(newline + 1);
   }
   for (const std::string& path : {site.NodeHostPath(), judge}) {

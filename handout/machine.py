@@ -17,6 +17,7 @@ MIB = 1 << 20
 COMPILER_BYTES = 1100 * MIB
 RUN_BYTES = 256 * MIB
 
+LIMITS = "RAFTLAB_LIMITS"  # the variable with a course's limits (sim/world/adjustable.h)
 BUILD_JOBS = "CMAKE_BUILD_PARALLEL_LEVEL"
 # It has the same value if a launcher has set BUILD_JOBS. Then that value is no wish of the user, and may be outdated.
 CHOSEN_BUILD_JOBS = "RAFTLAB_CHOSEN_BUILD_JOBS"

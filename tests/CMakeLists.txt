@@ -146,6 +146,12 @@ if(EXISTS ${PROJECT_SOURCE_DIR}/course.json)
   if(race_is_rule STREQUAL "OFF")
     set(races warning)
   endif()
+  # ctest runs this script, so its tests inherit the course's limits (sim/world/adjustable.h).
+  string(JSON limits ERROR_VARIABLE lacks_limits GET "${course_text}" limits)
+  if(NOT lacks_limits)
+    file(WRITE ${CMAKE_CURRENT_BINARY_DIR}/limits.cmake "set(ENV{RAFTLAB_LIMITS} [==[${limits}]==])\n")
+    set_property(DIRECTORY APPEND PROPERTY TEST_INCLUDE_FILES ${CMAKE_CURRENT_BINARY_DIR}/limits.cmake)
+  endif()
 endif()
 
 foreach(lab ${raftlab_labs})

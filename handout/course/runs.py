@@ -9,11 +9,12 @@ from dataclasses import dataclass
 from pathlib import Path
 
 from handout.course.judged_by import versions_of_tests
+from handout.course.limits import limits_by_stage, stages_to_try
 from handout.course.model import Course
 from handout.course.site import sources_of
 from handout.files import read_text, sha256_of, write_whole
-from handout.machine import RUN_BYTES, jobs_that_fit
-from handout.problem import Problem
+from handout.machine import LIMITS, RUN_BYTES, jobs_that_fit
+from handout.problem import Problem, counted
 
 USUAL_SEEDS = 20  # as in a grading
 
@@ -24,19 +25,23 @@ class Run:
     seed: int
     verdict: str  # "pass", "skip", "framework-fault", or the kind of a failure
     message: str
+    rule: str  # the id of the violated one, if any
 
 
-def run_tests(program: Path, tests: list[str], seeds: Iterable[int], settings: Mapping[str, str] = {}) -> list[Run]:
-    """`settings` are added to the environment."""
+def run_tests(course: Course, program: Path, tests: list[str], seeds: Iterable[int],
+              settings: Mapping[str, str] = {}) -> list[Run]:
+    """The runs have the course's limits. `settings` are added to the environment."""
+    environment = {**os.environ, LIMITS: json.dumps(course.limits), **settings}
     pairs = [(test, seed) for seed in seeds for test in tests]
     jobs = "".join(json.dumps({"id": number, "test": test, "seed": seed, "strategy": "mix", "log": False}) + "\n"
                    for number, (test, seed) in enumerate(pairs))
     done = subprocess.run([str(program), "--worker", "--jobs", str(jobs_that_fit(RUN_BYTES))], input=jobs, check=False,
-                          capture_output=True, encoding="utf-8", errors="replace", env={**os.environ, **settings})
+                          capture_output=True, encoding="utf-8", errors="replace", env=environment)
     answers = {answer["id"]: answer["run"] for answer in map(json.loads, filter(None, done.stdout.split("\n")))}
     if len(answers) < len(pairs):
         raise Problem(f"{program} exited early, with exit code {done.returncode}: {done.stderr[-500:]}")
-    return [Run(*pair, answers[number]["verdict"], answers[number]["message"]) for number, pair in enumerate(pairs)]
+    return [Run(*pair, answers[number]["verdict"], answers[number]["message"], answers[number]["rule"]["id"])
+            for number, pair in enumerate(pairs)]
 
 
 def failure_of_reference(course: Course, build: Path, stages: list[str]) -> str:
@@ -47,13 +52,14 @@ def failure_of_reference(course: Course, build: Path, stages: list[str]) -> str:
     versions = versions_of_tests(course)
     tests = [test for test in course.tests if test.name in versions and test.stage in stages]
     framework = sha256_of(repr(sorted(sources_of(course).items()))) if tests else ""
+    limits = limits_by_stage(course)
     for test in tests:
-        record, version = build / "passed" / test.name, f"{framework} {versions[test.name]}"
+        record, version = build / "passed" / test.name, f"{framework} {versions[test.name]} {limits[test.stage]}"
         program = build / f"{Path(test.path).parent}_tests"
         # A command builds only the labs that it needs.
         if not program.exists() or (record.exists() and read_text(record) == version):
             continue
-        runs = run_tests(program, [test.name], range(1, USUAL_SEEDS + 1))
+        runs = run_tests(course, program, [test.name], range(1, USUAL_SEEDS + 1))
         if failure := _failure_in(runs, course.folder / test.path):
             return failure
         record.parent.mkdir(exist_ok=True)
@@ -61,13 +67,48 @@ def failure_of_reference(course: Course, build: Path, stages: list[str]) -> str:
     return ""
 
 
-def _failure_in(runs: list[Run], source: Path) -> str:
-    """Like the grader, it accepts skipped runs as long as half of the runs count."""
+def missed_limit(course: Course, build: Path, stages: list[str]) -> str:
+    """Like failure_of_reference(), for Raftlab's tests under the course's limits. `build` must have their programs."""
+    limits = limits_by_stage(course)
+    stages = [stage for stage in stages_to_try(course) if stage in stages]
+    framework = sha256_of(repr(sorted(sources_of(course).items()))) if stages else ""
+    for stage in counted("trying the course's limits", stages):
+        tests = [test for test in course.tests if test.stage == stage and test.path not in course.files]
+        names = [test.name for test in tests]
+        record, version = build / "passed" / stage, f"{framework} {limits[stage]} {names}"
+        if not tests or (record.exists() and read_text(record) == version):
+            continue
+        program = build / f"{Path(tests[0].path).parent}_tests"
+        runs = run_tests(course, program, names, [1])  # most misses show at once
+        if all(run.verdict in ("pass", "skip") for run in runs):
+            runs += run_tests(course, program, names, range(2, USUAL_SEEDS + 1))
+            lost = [run for name in names for run in _lost_runs([it for it in runs if it.test == name])]
+        else:
+            lost = [run for run in runs if run.verdict not in ("pass", "skip")]
+        if lost:
+            return _about_missed_limit(next((run for run in lost if run.rule in course.limits), lost[0]), course)
+        record.parent.mkdir(exist_ok=True)
+        write_whole(record, version.encode())
+    return ""
+
+
+def _about_missed_limit(run: Run, course: Course) -> str:
+    what = f"misses your limit of {run.rule} in" if run.rule in course.limits else "loses points under your limits in"
+    message = " ".join(run.message.split()).rstrip(".")
+    return f"the reference solution {what} {run.test} (seed {run.seed}: {message}); loosen [limits] in course.toml."
+
+
+def _lost_runs(runs: list[Run]) -> list[Run]:
+    """For the runs of one test. Like the grader, it accepts skipped runs as long as half of the runs count."""
     failed = [run for run in runs if run.verdict not in ("pass", "skip")]
     skipped = [run for run in runs if run.verdict == "skip"]
-    if not failed and 2 * len(skipped) <= len(runs):
+    return failed or (skipped if 2 * len(skipped) > len(runs) else [])
+
+
+def _failure_in(runs: list[Run], source: Path) -> str:
+    if not (lost := _lost_runs(runs)):
         return ""
-    lost = failed or skipped
+    failed = lost[0].verdict != "skip"
     message = " ".join(lost[0].message.split()).rstrip(".")
     if lost[0].verdict == "framework-fault" and message.startswith(source.name):  # a scenario's line is malformed
         return f"{source.parent}/{message}."

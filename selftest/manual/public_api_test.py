@@ -68,8 +68,7 @@ class PublicApiTest(unittest.TestCase):
         files = re.findall(r"(?s)<!-- file: \S+ -->\n```cpp\n(.*?)```", "".join(PAGES.values()))
         faults = f"namespace tests {{ void Faults(sim::World& world) {{ {blocks_of('writing-tests.md')[1]} }} }}"
         rule, use = blocks_of("rules.md")
-        rules = (f"namespace tests::raft_rules::shown {{ {rule} }}\n"
-                 f"namespace tests {{ void Limit(Cluster& cluster, int rpcs) {{ {use} }} }}")
+        rules = f"namespace tests {{ {rule} void Limit(Cluster& cluster, int rpcs) {{ {use} }} }}"
         fragments = [PRELUDE, blocks_of("library.md")[1], faults, rules]
         self.assert_compiles([*at_least(4, files), TEMPLATE.read_text(), *fragments])
 

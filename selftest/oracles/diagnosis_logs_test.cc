@@ -234,8 +234,8 @@ TEST_F(Logs, HostileNumbersDoNoHarm) {
     Install(2, number);
     Beat({.previous = number, .entries = 2},
          {.commit = number, .reply = {number, false, number, number}});
-    for (const sim::Rule* rule :
-         {&raft_rules::kElection, &raft_rules::kLeaderStays, &raft_rules::kOneLeader}) {
+    for (const sim::Rule* rule : std::vector<const sim::Rule*>{
+             &raft_rules::kElection, &raft_rules::kLeaderStays, &raft_rules::kOneLeader}) {
       EXPECT_LT(Told(*rule).size(), 2000U);
     }
   }

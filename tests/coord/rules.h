@@ -6,12 +6,15 @@
 #define RAFTLAB_TESTS_COORD_RULES_H_
 
 #include "sim/rule.h"
+#include "sim/world/adjustable.h"
 #include "tests/oracles/rules.h"
 
 namespace tests::coord_rules {
 
+using sim::Adjustable;
 using sim::Conduct;
 using sim::MainTask;
+using sim::Off;
 using sim::Rule;
 using enum sim::Verdict;
 
@@ -36,14 +39,14 @@ inline constexpr Rule kProgress{"coord.progress", kLiveness, "5A", "this lab",
 inline constexpr MainTask kLocalReads{"coord.local-reads", kBudget, "5A", "this lab",
     "Reads are served from the local copy: the servers make fewer than one call per {0} reads.",
     {2}};
-inline constexpr Conduct kPauses{"coord.pauses", kBudget, "5A", "this lab",
+inline constinit Conduct kPauses{"coord.pauses", kBudget, "5A", "this lab",
     "While one client is waiting and there is no leader, a clerk or server calls a server at most "
     "{0} times within {1} without pausing for at least {2}. Raft's calls do not count.",
     {150, absl::Seconds(1), absl::Milliseconds(1)}};
-inline constexpr Conduct kQuickWrites{"coord.quick-writes", kBudget, "5A", "this lab",
+inline constinit Conduct kQuickWrites{"coord.quick-writes", kBudget, "5A", "this lab",
     "Without faults, a write sent to the leader takes at most {0} on average.",
     {absl::Milliseconds(300)}};
-inline constexpr Conduct kNoSnapshots{"coord.no-snapshots", kBudget, "5A", "coord/coord_server.h",
+inline constinit Conduct kNoSnapshots{"coord.no-snapshots", kBudget, "5A", "coord/coord_server.h",
     "A server takes no snapshots if the size of Raft's state is unlimited."};
 
 inline constexpr Rule kSessionLives{"coord.session-lives", kLinearizability, "5B", "this lab",
@@ -68,10 +71,10 @@ inline constexpr Rule kToldOfEnd{"coord.told-of-end", kSafety, "5B", "this lab",
 inline constexpr Rule kSessionStaysEnded{
     "coord.session-stays-ended", kLinearizability, "5B", "this lab",
     "Once a client has received kSessionEnded, none of its operations is executed."};
-inline constexpr Conduct kQuietClerk{"coord.quiet-clerk", kBudget, "5B", "this lab",
+inline constinit Conduct kQuietClerk{"coord.quiet-clerk", kBudget, "5B", "this lab",
     "A clerk makes at most {0} calls per second while its client is idle and has at most one "
     "watch.", {150}};
-inline constexpr Conduct kQuietLog{"coord.quiet-log", kBudget, "5B", "this lab",
+inline constinit Conduct kQuietLog{"coord.quiet-log", kBudget, "5B", "this lab",
     "Ended sessions cause no work: while clients are idle and only sessions with long timeouts "
     "remain, the log grows by at most {0} entries per second.", {25}};
 
@@ -98,7 +101,7 @@ inline constexpr Rule kHolderName{"coord.holder-name", kSafety, "5D", "this lab"
 inline constexpr Rule kLockResults{"coord.lock-results", kContract, "5D", "coord/lock.h",
     "Acquire() returns false if and only if the session has ended. After Release() or Close(), "
     "Holds() is false."};
-inline constexpr Rule kWaiterEnds{"coord.waiter-ends", kLiveness, "5D", "this lab",
+inline constinit Rule kWaiterEnds{"coord.waiter-ends", kLiveness, "5D", "this lab",
     "If a waiting client's session has ended, its Acquire() returns within {0} once the client "
     "can reach the servers and the lock is free.", {absl::Seconds(10)}};
 inline constexpr Rule kHoldsAtOnce{"coord.holds-at-once", kContract, "5D", "coord/lock.h",
@@ -113,12 +116,24 @@ inline constexpr Rule kLockProgress{"coord.lock-progress", kLiveness, "5D", "thi
     "While all servers are connected, every call on a free lock returns within {0}. So does "
     "Holder() while a client holds the lock.",
     {absl::Seconds(20)}};
-inline constexpr Conduct kQuietWaiter{"coord.quiet-waiter", kBudget, "5D", "this lab",
+inline constinit Conduct kQuietWaiter{"coord.quiet-waiter", kBudget, "5D", "this lab",
     "While another client holds the lock, a waiting client makes at most {0} calls in {1}.",
     {100, absl::Milliseconds(200)}};
-inline constexpr Conduct kNoHerd{"coord.no-herd", kBudget, "5D", "this lab",
+inline constinit Conduct kNoHerd{"coord.no-herd", kBudget, "5D", "this lab",
     "A release wakes one client. On average, each other waiting client makes at most one extra "
     "call per {0} releases, compared with an equally long period without releases.", {2}};
+
+// What a course may change. sim/world/adjustable.h explains this list.
+inline const Adjustable kAdjustable[] = {
+    {kPauses, {{10, 10'000}}, Off{}},
+    {kQuickWrites, {{absl::Milliseconds(2), absl::Milliseconds(2000)}}, Off{}},
+    {kNoSnapshots, {}, Off{}},
+    {kQuietClerk, {{1, 10'000}}, Off{}},
+    {kQuietLog, {{1, 1'000}}, Off{}},
+    {kWaiterEnds, {{absl::Seconds(2), absl::Seconds(20)}}},
+    {kQuietWaiter, {{1, 10'000}}, Off{}},
+    {kNoHerd, {{1, 6}}, Off{"Coord5D.NoHerd"}},
+};
 // clang-format on
 
 inline constexpr sim::SharedRule kShared[] = {

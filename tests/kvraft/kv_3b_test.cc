@@ -102,7 +102,7 @@ void CheckDropsOldValues(KvCluster& cluster) {
 
 LAB_TEST(Kv3B, SnapshotSize, 10, "A snapshot does not grow with the number of operations") {
   sim::Enforce(kvraft_rules::kSnapshotSize);
-  constexpr int64_t kLargestSnapshot = kvraft_rules::kSnapshotSize.count();
+  const int64_t allowed = kvraft_rules::kSnapshotSize.count();
   KvCluster cluster(world, {.servers = 3, .clients = 2, .max_raft_state = kMaxRaftState});
   // Slowness is the subject of Kv3B.Speed.
   const absl::Time end = sim::Now() + absl::Seconds(60);
@@ -112,8 +112,8 @@ LAB_TEST(Kv3B, SnapshotSize, 10, "A snapshot does not grow with the number of op
     cluster.CheckValue(1, "x", text);
   }
   cluster.CheckLogSizes();
-  if (LargestSnapshot(cluster.servers()) > kLargestSnapshot) CheckDropsOldValues(cluster);
-  cluster.CheckSnapshotSizes(kLargestSnapshot);
+  if (LargestSnapshot(cluster.servers()) > allowed) CheckDropsOldValues(cluster);
+  cluster.CheckSnapshotSizes(allowed);
 }
 
 // If reads go through the log, they fill it as writes do.

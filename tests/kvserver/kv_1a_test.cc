@@ -118,19 +118,19 @@ LAB_TEST(Kv1A, Counter, 10, "A shared counter loses no increments") {
 
 LAB_TEST(Kv1A, Speed, 5, "An operation takes one round trip to the server") {
   constexpr int kOperations = 100;
-  constexpr absl::Duration kLongest = kvserver_rules::kSpeed.time();
+  const absl::Duration longest = kvserver_rules::kSpeed.time();
   KvService service(world, {});
   const absl::Time began = sim::Now();
   for (uint64_t version = 0; version < kOperations; ++version) {
     service.CheckPut(0, "k", service.NewText(), version, Outcome::kOk);
   }
   const absl::Duration each = (sim::Now() - began) / kOperations;
-  if (each <= kLongest) return;
+  if (each <= longest) return;
   service.Fail(
       kvserver_rules::kSpeed,
       absl::StrFormat("a Put took %.1f ms on average", absl::ToDoubleMilliseconds(each)),
       {.advice = absl::StrFormat("Expected at most %.1f ms. A message takes at most 0.5 ms.",
-                                 absl::ToDoubleMilliseconds(kLongest))});
+                                 absl::ToDoubleMilliseconds(longest))});
 }
 
 LAB_TEST(Kv1A, Windows, 3, "A message arrives while a lock is released") {

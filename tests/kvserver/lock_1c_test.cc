@@ -63,7 +63,7 @@ LAB_TEST(Lock1C, ManyClients, 10, "Only one client at a time holds a lock") {
 LAB_TEST(Lock1C, WaitsInPeace, 5, "A client that waits for a lock sends few RPCs") {
   // Long enough to see that no client takes the lock from a slow holder.
   constexpr int64_t kSeconds = 8;
-  constexpr int64_t kMostCalls = kvserver_rules::kWaitInPeace.count() * kSeconds;
+  const int64_t most_calls = kvserver_rules::kWaitInPeace.count() * kSeconds;
   KvService service(world, {.clients = 2});
   service.Acquire(0, "lock");
   bool has_returned = false;
@@ -73,13 +73,13 @@ LAB_TEST(Lock1C, WaitsInPeace, 5, "A client that waits for a lock sends few RPCs
   });
   sim::SleepFor(absl::Seconds(kSeconds));
   const int64_t calls = service.CallsOf(1);
-  if (calls > kMostCalls) {
+  if (calls > most_calls) {
     service.Fail(kvserver_rules::kWaitInPeace,
                  absl::StrFormat("a client waited %d s for a lock and called the server %d times",
                                  kSeconds, calls),
                  {.advice = absl::StrFormat(
                       "At most %d are allowed. Sleep for at least 10 ms between polls of the lock.",
-                      kMostCalls)},
+                      most_calls)},
                  {.is_complete = true});
   }
   service.Release(0, "lock");

@@ -6,11 +6,14 @@
 #define RAFTLAB_TESTS_KVSERVER_RULES_H_
 
 #include "sim/rule.h"
+#include "sim/world/adjustable.h"
 
 namespace tests::kvserver_rules {
 
+using sim::Adjustable;
 using sim::Conduct;
 using sim::MainTask;
+using sim::Off;
 using sim::Rule;
 using enum sim::Verdict;
 
@@ -29,7 +32,7 @@ inline constexpr Rule kAsksServer{"kvserver.asks-server", kContract, "1A", "this
 inline constexpr Rule kProgress{"kvserver.progress", kLiveness, "1A", "this lab",
     "An operation returns within {0}. All clients of a test finish their work within {1}.",
     {absl::Seconds(30), absl::Seconds(100)}};
-inline constexpr Conduct kSpeed{"kvserver.speed", kBudget, "1A", "this lab",
+inline constinit Conduct kSpeed{"kvserver.speed", kBudget, "1A", "this lab",
     "A Put takes at most {0} on average on a reliable network.", {absl::Milliseconds(3)}};
 
 inline constexpr Rule kMaybe{"kvserver.maybe", kSafety, "1B", "this lab",
@@ -46,11 +49,17 @@ inline constexpr MainTask kWaitsForLock{"kvserver.one-holder.never", kSafety, "1
 inline constexpr Rule kLockIsAKey{"kvserver.lock-is-a-key", kLiveness, "1C", "kvserver/lock.h",
     "To acquire or release a lock, a client sends a Put to the server within {0}.",
     {absl::Seconds(30)}};
-inline constexpr Conduct kWaitInPeace{"kvserver.wait-in-peace", kBudget, "1C", "this lab",
+inline constinit Conduct kWaitInPeace{"kvserver.wait-in-peace", kBudget, "1C", "this lab",
     "A client that is waiting for a lock sends at most {0} RPCs per second.", {400}};
 inline constexpr Rule kTakesFreeLock{"kvserver.takes-free-lock", kLiveness, "1C", "this lab",
     "On a reliable network, a single waiting client acquires the lock within {0} of its release.",
     {absl::Seconds(2)}};
+
+// What a course may change. sim/world/adjustable.h explains this list.
+inline const Adjustable kAdjustable[] = {
+    {kSpeed, {{absl::Milliseconds(1), absl::Milliseconds(200)}}, Off{"Kv1A.Speed"}},
+    {kWaitInPeace, {{100, 10'000}}, Off{}},
+};
 // clang-format on
 
 }  // namespace tests::kvserver_rules

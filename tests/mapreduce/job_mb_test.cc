@@ -189,6 +189,7 @@ void CheckWaitsForTimeouts(JobCluster& cluster) {
   }
   sim::CountOccasion(mapreduce_rules::kReassignsTasks, /*is_done=*/has_timeout);
   if (hasty.empty()) return;
+  if (has_timeout && sim::IsOff(mapreduce_rules::kKeepWork)) return;
   if (has_timeout) cluster.Fail(hasty.back());
   cluster.Fail(mapreduce_rules::kReassignsTasks, "the test saw no timeout",
                {.advice = hasty.back().WholeMessage()});

@@ -6,11 +6,14 @@
 #define RAFTLAB_TESTS_MAPREDUCE_RULES_H_
 
 #include "sim/rule.h"
+#include "sim/world/adjustable.h"
 
 namespace tests::mapreduce_rules {
 
+using sim::Adjustable;
 using sim::Conduct;
 using sim::MainTask;
+using sim::Off;
 using sim::Rule;
 using enum sim::Verdict;
 
@@ -27,7 +30,7 @@ inline constexpr Rule kAllValues{"mapreduce.all-values", kSafety, "MA", "MapRedu
 inline constexpr Rule kWork{"mapreduce.work", kContract, "MA", "this lab",
     "The workers call Map for each input file, and Reduce for each key. The coordinator calls "
     "neither."};
-inline constexpr Conduct kOnce{"mapreduce.once", kBudget, "MA", "this lab",
+inline constinit Conduct kOnce{"mapreduce.once", kBudget, "MA", "this lab",
     "Without faults, Map runs once per input file and Reduce runs once per key."};
 inline constexpr MainTask kSharesTasks{"mapreduce.once.never", kBudget, "MA", "MapReduce paper, 3.1",
     "Tasks are divided among the workers: without faults, they do not all run the same map task."};
@@ -37,13 +40,13 @@ inline constexpr Rule kParallel{"mapreduce.parallel", kLiveness, "MA", "MapReduc
 inline constexpr Rule kNoEarlyEnd{"mapreduce.no-early-end", kSafety, "MA", "this lab",
     "On the coordinator and on every worker, Run() returns only once all final files are "
     "complete. These files do not change afterwards."};
-inline constexpr Conduct kEnd{"mapreduce.end", kLiveness, "MA", "this lab",
+inline constinit Conduct kEnd{"mapreduce.end", kLiveness, "MA", "this lab",
     "Without faults, Run() returns on all machines within {0} after the last final file is "
     "complete.", {absl::Seconds(5)}};
 inline constexpr Rule kProgress{"mapreduce.progress", kLiveness, "MA", "this lab",
     "If a worker is running, a job ends within {0} of its start or last fault. By then, Run() has "
     "returned on the coordinator and on every running worker.", {absl::Seconds(45)}};
-inline constexpr Conduct kWaitInPeace{"mapreduce.wait-in-peace", kBudget, "MA", "this lab",
+inline constinit Conduct kWaitInPeace{"mapreduce.wait-in-peace", kBudget, "MA", "this lab",
     "On a reliable network, a machine's RPCs and file reads total at most {0} per second.",
     {1'000}};
 inline constexpr Rule kInputsStay{"mapreduce.inputs-stay", kContract, "MA", "mapreduce/files.h",
@@ -60,13 +63,21 @@ inline constexpr Conduct kFinal{"mapreduce.final", kSafety, "MB", "MapReduce pap
 inline constexpr Rule kTakeOver{"mapreduce.take-over", kLiveness, "MB", "MapReduce paper, 3.3",
     "On a reliable network, if a worker crashes during a task, an idle worker starts that task "
     "within the job's timeout plus {0}.", {absl::Seconds(5)}};
-inline constexpr Conduct kKeepWork{"mapreduce.keep-work", kBudget, "MB", "this lab",
+inline constinit Conduct kKeepWork{"mapreduce.keep-work", kBudget, "MB", "this lab",
     "On a reliable network, each task runs at most once, not counting runs on workers that have "
     "ever crashed or paused."};
 inline constexpr MainTask kReassignsTasks{
     "mapreduce.keep-work.never", kBudget, "MB", "MapReduce paper, 3.3",
     "Tasks have an owner and a timeout: without faults, the workers do not all run every map "
     "task, and no task is reassigned within the first {0} percent of its timeout.", {10}};
+
+// What a course may change. sim/world/adjustable.h explains this list.
+inline const Adjustable kAdjustable[] = {
+    {kOnce, {}, Off{"JobMA.JobCount"}},
+    {kEnd, {{absl::Seconds(1), absl::Seconds(10)}}},
+    {kWaitInPeace, {{10, 100'000}}, Off{}},
+    {kKeepWork, {}, Off{}},
+};
 // clang-format on
 
 }  // namespace tests::mapreduce_rules

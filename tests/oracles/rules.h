@@ -6,11 +6,14 @@
 #define RAFTLAB_TESTS_ORACLES_RULES_H_
 
 #include "sim/rule.h"
+#include "sim/world/adjustable.h"
 
 namespace tests::raft_rules {
 
+using sim::Adjustable;
 using sim::Conduct;
 using sim::MainTask;
+using sim::Off;
 using sim::Rule;
 using enum sim::Verdict;
 
@@ -22,13 +25,13 @@ inline constexpr Rule kMessageFields{
 inline constexpr Conduct kNoOwnHeartbeat{"raft.no-own-heartbeat", kContract, "2A", "this lab",
     "A custom RPC must not replace AppendEntries. While a leader is sending RPCs, it sends an "
     "AppendEntries at least every {0}.", {absl::Seconds(1)}};
-inline constexpr Rule kElection{"raft.election", kLiveness, "2A", "Raft paper, 5.2",
+inline constinit Rule kElection{"raft.election", kLiveness, "2A", "Raft paper, 5.2",
     "If a majority of the servers is up and connected, it elects a leader within {0}.",
     {absl::Seconds(5)}};
 inline constexpr Conduct kElectsAlone{"raft.election.alone", kLiveness, "2A", "Raft paper, 5.2",
     "A single-server cluster elects its only server. Only later stages report this rule, and "
     "they then test with more servers where possible."};
-inline constexpr Rule kHardElection{"raft.hard-election", kLiveness, "2A", "Raft paper, 5.2",
+inline constinit Rule kHardElection{"raft.hard-election", kLiveness, "2A", "Raft paper, 5.2",
     "After a split vote, a crash or a partial partition, a connected majority elects a leader "
     "within {0}, even if a deposed leader keeps sending heartbeats.", {absl::Seconds(10)}};
 inline constexpr Rule kOneLeader{"raft.one-leader", kSafety, "2A", "Raft paper, Figure 3",
@@ -77,11 +80,11 @@ inline constexpr Rule kTimerRuns{"raft.timer-runs", kLiveness, "2A", "Raft paper
 inline constexpr Conduct kHeartbeatRate{"raft.heartbeat-rate", kBudget, "2A", "this lab",
     "A leader sends each follower at least {0} heartbeats per second, even during and after RPC "
     "failures. A lower rate causes a warning, and a rate below {1} fails.", {5, 3}};
-inline constexpr Conduct kRpcBudget{"raft.rpc-budget", kBudget, "2A", "this lab",
+inline constinit Conduct kRpcBudget{"raft.rpc-budget", kBudget, "2A", "this lab",
     "In a whole run, N servers send at most {0} x N x (N - 1) RPCs per second, plus {1} x N per "
     "command, plus a fixed allowance of {2}.", {60, 20, 1'000}};
 
-inline constexpr Rule kAgreement{"raft.agreement", kLiveness, "2B", "Raft paper, 5.3",
+inline constinit Rule kAgreement{"raft.agreement", kLiveness, "2B", "Raft paper, 5.3",
     "The servers in a connected majority apply a command within {0}, or within {1} if there is no "
     "new election. On an unreliable network, time without a leader extends the first limit to at "
     "most {2}.", {absl::Seconds(10), absl::Seconds(2), absl::Seconds(30)}};
@@ -90,7 +93,7 @@ inline constexpr Conduct kCommitsAlone{"raft.agreement.alone", kLiveness, "2B", 
     "they then test with more servers where possible."};
 inline constexpr MainTask kSendsEntries{"raft.agreement.never", kLiveness, "2B", "Raft paper, 5.3",
     "Log replication is implemented: a leader sends its log entries to its followers."};
-inline constexpr Rule kCatchUp{"raft.catch-up", kLiveness, "2B", "Raft paper, 5.3",
+inline constinit Rule kCatchUp{"raft.catch-up", kLiveness, "2B", "Raft paper, 5.3",
     "A connected server applies a committed entry within {0}.", {absl::Seconds(30)}};
 inline constexpr Rule kNextIndex{"raft.next-index", kLiveness, "2B", "Raft paper, 5.3",
     "A leader decreases nextIndex after a rejection. It sends the same rejected request fewer "
@@ -145,32 +148,32 @@ inline constexpr Conduct kNewTermTimer{"raft.new-term-timer", kLiveness, "2B", "
     "A server that hears from no leader starts an election within {0}, even while it keeps "
     "rejecting vote requests with higher and higher terms.",
     {absl::Seconds(3)}};
-inline constexpr Conduct kApplySoon{"raft.apply-soon", kBudget, "2B", "this lab",
+inline constinit Conduct kApplySoon{"raft.apply-soon", kBudget, "2B", "this lab",
     "On average, a server applies an entry within {0} of learning that it is committed.",
     {absl::Milliseconds(30)}};
-inline constexpr Conduct kApplyEach{"raft.apply-each", kBudget, "2B", "this lab",
+inline constinit Conduct kApplyEach{"raft.apply-each", kBudget, "2B", "this lab",
     "A server applies every entry within {0} of learning that it is committed.",
     {absl::Milliseconds(80)}};
-inline constexpr Conduct kFastBackup{"raft.fast-backup", kBudget, "2B", "Raft paper, 5.3",
+inline constinit Conduct kFastBackup{"raft.fast-backup", kBudget, "2B", "Raft paper, 5.3",
     "A leader needs at most {0} rejections to back up over {1} entries that a follower lacks or "
     "must replace.", {25, 100}};
-inline constexpr Conduct kBytes{"raft.bytes", kBudget, "2B", "this lab",
+inline constinit Conduct kBytes{"raft.bytes", kBudget, "2B", "this lab",
     "Three servers send at most {0} bytes in total for {1} commands of {2} bytes each.",
     {200'000, 10, 5'000}};
-inline constexpr Conduct kBytesAfterElection{"raft.bytes-after-election", kBudget, "2B", "this lab",
+inline constinit Conduct kBytesAfterElection{"raft.bytes-after-election", kBudget, "2B", "this lab",
     "Two servers with identical logs send at most {0} bytes to elect a leader and commit a short "
     "command.", {50'000}};
 inline constexpr MainTask kUsesNextIndex{
     "raft.bytes-after-election.whole-log", kBudget, "2B", "Raft paper, 5.3",
     "Leaders use nextIndex instead of always sending the whole log. Graded tests report this "
     "only if they resend the log both for new commands and after an election."};
-inline constexpr Conduct kElectionRpcs{"raft.election-rpcs", kBudget, "2B", "this lab",
+inline constinit Conduct kElectionRpcs{"raft.election-rpcs", kBudget, "2B", "this lab",
     "Three servers send at most {0} RPCs in total before the test finds their first leader.",
     {30}};
-inline constexpr Conduct kCommandRpcs{"raft.command-rpcs", kBudget, "2B", "this lab",
+inline constinit Conduct kCommandRpcs{"raft.command-rpcs", kBudget, "2B", "this lab",
     "Three servers send at most {0} RPCs in total for {1} back-to-back commands.",
     {100, 12}};
-inline constexpr Conduct kIdleRpcs{"raft.idle-rpcs", kBudget, "2B", "this lab",
+inline constinit Conduct kIdleRpcs{"raft.idle-rpcs", kBudget, "2B", "this lab",
     "An idle cluster of N servers sends at most {0} x N RPCs per second in total. The leader may "
     "send all of them.", {20}};
 
@@ -202,7 +205,7 @@ inline constexpr Rule kInstallDiscards{
 inline constexpr Rule kInstallKeeps{"raft.install-keeps", kSafety, "2D", "Raft paper, Figure 13",
     "If a snapshot matches a follower's log, the follower keeps the entries after it. A stale "
     "request never removes applied entries."};
-inline constexpr Rule kInstallApplies{
+inline constinit Rule kInstallApplies{
     "raft.install-applies", kLiveness, "2D", "Raft paper, Figure 13",
     "The service receives an installed snapshot within {0}, even if no entry follows it.",
     {absl::Seconds(2)}};
@@ -222,9 +225,9 @@ inline constexpr MainTask kCompacts{"raft.log-size.never", kBudget, "2D", "Raft 
     "size limit does not keep growing."};
 inline constexpr Rule kSendsSnapshot{"raft.agreement.no-install", kLiveness, "2D", "Raft paper, 7",
     "A leader sends InstallSnapshot to a follower that has missed hundreds of entries."};
-inline constexpr Conduct kFewInstalls{"raft.few-installs", kBudget, "2D", "this lab",
+inline constinit Conduct kFewInstalls{"raft.few-installs", kBudget, "2D", "this lab",
     "While nothing fails, at most one InstallSnapshot is sent for every {0} entries.", {3}};
-inline constexpr Conduct kFreeMemory{"raft.free-memory", kBudget, "2D", "this lab",
+inline constinit Conduct kFreeMemory{"raft.free-memory", kBudget, "2D", "this lab",
     "A server frees compacted entries: its memory grows by at most {0} percent of the size of the "
     "commands that snapshots have replaced.", {75}};
 
@@ -279,7 +282,7 @@ inline constexpr Rule kTransferToLaggard{
 inline constexpr Rule kOnlyLeaderTransfers{
     "raft.only-leader-transfers", kContract, "2E", "raft/raft.h",
     "TransferLeadership() returns false on a server that is not the leader."};
-inline constexpr Rule kTransferEnds{"raft.transfer-ends", kLiveness, "2E", "dissertation, 3.10",
+inline constinit Rule kTransferEnds{"raft.transfer-ends", kLiveness, "2E", "dissertation, 3.10",
     "If the successor in a transfer is down, the leader accepts commands again within {0}.",
     {absl::Seconds(5)}};
 
@@ -294,7 +297,7 @@ inline constexpr Rule kVotersCommit{"raft.voters-commit", kSafety, "2F", "disser
     "leader's log. The leader counts only if it is a voter."};
 inline constexpr Rule kSnapshotMembers{"raft.snapshot-members", kSafety, "2F", "Raft paper, 7",
     "A snapshot begins with the cluster's members as of its last index."};
-inline constexpr Rule kChangeEnds{"raft.change-ends", kLiveness, "2F", "dissertation, 4.1",
+inline constinit Rule kChangeEnds{"raft.change-ends", kLiveness, "2F", "dissertation, 4.1",
     "A membership change is committed within {0}, if it is requested repeatedly. Its entry is "
     "applied as a kNoop that carries the members.", {absl::Seconds(20)}};
 inline constexpr MainTask kBeginsChanges{
@@ -338,11 +341,11 @@ inline constexpr Rule kReadFresh{"raft.read-fresh", kSafety, "2H", "dissertation
 inline constexpr Rule kReadConfirmed{"raft.read-confirmed", kSafety, "2H", "dissertation, 6.4",
     "A leader answers a read only after a majority of the voters has replied to requests sent "
     "after the read began."};
-inline constexpr Rule kReadEnds{"raft.read-ends", kLiveness, "2H", "dissertation, 6.4",
+inline constinit Rule kReadEnds{"raft.read-ends", kLiveness, "2H", "dissertation, 6.4",
     "With a connected majority, a read completes within {0}, even if there are no writes. A "
     "leader answers every read unless its term ends.",
     {absl::Seconds(10)}};
-inline constexpr Conduct kReadSpeed{"raft.read-speed", kBudget, "2H", "this lab",
+inline constinit Conduct kReadSpeed{"raft.read-speed", kBudget, "2H", "this lab",
     "A read takes at most {0} on average.", {absl::Milliseconds(50)}};
 inline constexpr MainTask kReadNoEntry{"raft.read-no-entry", kBudget, "2H", "dissertation, 6.4",
     "Reads bypass the log: it grows by fewer than {0} entries during {1} reads.", {10, 20}};
@@ -353,6 +356,40 @@ inline constexpr Conduct kServiceCompacts{"raft.service-compacts", kBudget, "", 
 inline constexpr Rule kServiceSnapshots{"raft.service-compacts.never", kBudget, "", "Raft paper, 7",
     "A service that was given a size limit takes snapshots. No snapshot test can pass without "
     "this."};
+
+// What a course may change. sim/world/adjustable.h explains this list.
+inline const Adjustable kAdjustable[] = {
+    {kElection, {{absl::Seconds(2), absl::Seconds(15)}}},
+    {kHardElection, {{absl::Seconds(2), absl::Seconds(20)}}},
+    {kRpcBudget, {{10, 1'000}, {2, 1'000}, {100, 100'000}}, Off{}},
+    {kAgreement, {{absl::Seconds(4), absl::Seconds(20)}}},
+    {kCatchUp, {{absl::Seconds(5), absl::Seconds(30)}}},
+    {kApplySoon, {{absl::Milliseconds(2), absl::Milliseconds(500)}},
+     Off{"Raft2B.AppliesSoon Raft2B.AppliesSoonAfterFaults"}},
+    {kApplyEach, {{absl::Milliseconds(2), absl::Milliseconds(500)}}, Off{"Raft2B.NoLostWakeUp"}},
+    {kFastBackup, {{1, 99}},
+     Off{"Raft2B.BackupOverShortLog Raft2B.BackupWithinTerm Raft2B.BackupOverLostTerm"}},
+    {kBytes, {{100'000, 2'000'000}},
+     Off{"Raft2B.RPCBytes LogPC.RPCBytes Raft2B.RPCBytesAfterRefusal Raft2B.TrafficAfterFaults "
+         "Raft2C.TrafficAfterRestarts Raft2B.TrafficAfterLateReplies "
+         "Raft2D.InstallsAfterLateReplies"}},
+    {kBytesAfterElection, {{1'000, 90'000}},
+     Off{"Raft2B.RPCBytesAfterElection LogPC.RPCBytesAfterElection"}},
+    {kElectionRpcs, {{2, 1'000}}, Off{"Raft2B.Count LogPC.Count"}},
+    {kCommandRpcs, {{2, 1'000}},
+     Off{"Raft2B.Count LogPC.Count Raft2B.TrafficAfterFaults Raft2C.TrafficAfterRestarts"}},
+    {kIdleRpcs, {{1, 1'000}},
+     Off{"Raft2B.CountAfterElections Raft2B.Count LogPC.Count Raft2B.TrafficAfterFaults "
+         "Raft2C.TrafficAfterRestarts Raft2B.TrafficAfterLateReplies "
+         "Raft2D.InstallsAfterLateReplies"}},
+    {kInstallApplies, {{absl::Seconds(1), absl::Seconds(10)}}},
+    {kFewInstalls, {{1, 10}}, Off{"Raft2D.InstallsAfterFaults Raft2D.InstallsAfterLateReplies"}},
+    {kFreeMemory, {{10, 95}}, Off{"Raft2D.FreesMemory"}},
+    {kTransferEnds, {{absl::Seconds(1), absl::Seconds(10)}}},
+    {kChangeEnds, {{absl::Seconds(5), absl::Seconds(30)}}},
+    {kReadEnds, {{absl::Seconds(2), absl::Seconds(20)}}},
+    {kReadSpeed, {{absl::Milliseconds(2), absl::Milliseconds(500)}}, Off{"Raft2H.Speed"}},
+};
 // clang-format on
 
 }  // namespace tests::raft_rules

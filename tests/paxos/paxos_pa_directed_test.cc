@@ -175,8 +175,8 @@ LAB_TEST(PaxosPA, LearnsBallot, 5, "A rejected proposer learns the higher ballot
 }
 
 LAB_TEST(PaxosPA, Duel, 6, "Proposers back off longer after each rejection") {
-  constexpr absl::Duration kLength = paxos_rules::kDuel.time(1);
-  constexpr int64_t kMostCalls = paxos_rules::kDuel.count();
+  const absl::Duration length = paxos_rules::kDuel.time(1);
+  const int64_t most_calls = paxos_rules::kDuel.count();
   PaxosCluster cluster(world, {});
   cluster.AwaitFirstDecision(kSlot + 1);
   Director director(cluster.servers());
@@ -192,14 +192,14 @@ LAB_TEST(PaxosPA, Duel, 6, "Proposers back off longer after each rejection") {
     return Fate::kDeliver;
   });
   for (const int server : {0, 1}) cluster.StartOnce(server, kSlot);
-  sim::SleepFor(kLength);
+  sim::SleepFor(length);
   const int64_t calls = cluster.servers().network().rpcs();
-  if (calls > kMostCalls) {
+  if (calls > most_calls) {
     cluster.servers().Fail(
         paxos_rules::kDuel,
         absl::StrFormat("two proposers refused each other for %s and made %d calls",
-                        absl::FormatDuration(kLength), calls),
-        {.advice = absl::StrFormat("At most %d are allowed.", kMostCalls),
+                        absl::FormatDuration(length), calls),
+        {.advice = absl::StrFormat("At most %d are allowed.", most_calls),
          .citation = "After a refusal, wait for a random time before the next ballot, and longer "
                      "each time (section 2.4)."});
   }

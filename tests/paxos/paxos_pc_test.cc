@@ -50,9 +50,11 @@ LAB_TEST(PaxosPC, StableLeader, 10, "A leader runs phase 1 once for all commands
     cluster.AwaitAgreement(cluster.NewCommand(), {.expected = 5});
     sim::CountOccasion(paxos_rules::kKeepsBallot, /*is_done=*/prepares == prepares_before);
   }
-  if (prepares > 0) {
+  const sim::Rule& rule =
+      prepares >= kCommands ? paxos_rules::kKeepsBallot : std::as_const(paxos_rules::kPrepareOnce);
+  if (prepares > 0 && !sim::IsOff(rule)) {
     cluster.Fail(
-        prepares >= kCommands ? paxos_rules::kKeepsBallot : paxos_rules::kPrepareOnce,
+        rule,
         absl::StrFormat("%d Prepares for %d commands, though nothing failed", prepares, kCommands),
         {.citation =
              "A leader runs phase 1 once for all slots, and then only phase 2 (section 3)."});

@@ -6,12 +6,15 @@
 #define RAFTLAB_TESTS_PAXOS_RULES_H_
 
 #include "sim/rule.h"
+#include "sim/world/adjustable.h"
 #include "tests/oracles/rules.h"
 
 namespace tests::paxos_rules {
 
+using sim::Adjustable;
 using sim::Conduct;
 using sim::MainTask;
+using sim::Off;
 using sim::Rule;
 using enum sim::Verdict;
 
@@ -55,10 +58,10 @@ inline constexpr Rule kDecisionAlone{"paxos.decision-alone", kLiveness, "PA", "t
 inline constexpr Rule kLearnBallot{"paxos.learn-ballot", kLiveness, "PA", "Paxos Made Simple, 2.2",
     "A proposer overtakes a much higher ballot left by a disconnected proposer within {0}.",
     {absl::Seconds(5)}};
-inline constexpr Conduct kDuel{"paxos.duel", kBudget, "PA", "Paxos Made Simple, 2.4",
+inline constinit Conduct kDuel{"paxos.duel", kBudget, "PA", "Paxos Made Simple, 2.4",
     "Two proposers that keep preempting each other for {1} make at most {0} RPCs.",
     {3'000, absl::Seconds(10)}};
-inline constexpr Conduct kSlotCalls{"paxos.slot-calls", kBudget, "PA", "this lab",
+inline constinit Conduct kSlotCalls{"paxos.slot-calls", kBudget, "PA", "this lab",
     "Three servers with a single proposer make at most {0} RPCs per slot in total, plus {1} per "
     "second, plus a fixed allowance of {2}.", {15, 10, 10}};
 
@@ -78,20 +81,20 @@ inline constexpr Conduct kRefuseForgotten{"paxos.refuse-forgotten", kSafety, "PB
 inline constexpr Rule kForgetSlots{"paxos.forget-slots", kLiveness, "PB", "this lab",
     "As long as new slots are being started, every server forgets a slot within {0} after all "
     "services are done with it.", {absl::Seconds(12)}};
-inline constexpr Conduct kFreeDisk{"paxos.free-disk", kBudget, "PB", "this lab",
+inline constinit Conduct kFreeDisk{"paxos.free-disk", kBudget, "PB", "this lab",
     "Once slots with large values are forgotten, the saved state is at most {0} percent of its "
     "previous size.", {50}};
 
-inline constexpr Rule kFillHoles{"paxos.fill-holes", kLiveness, "PC", "Paxos Made Simple, 3",
+inline constinit Rule kFillHoles{"paxos.fill-holes", kLiveness, "PC", "Paxos Made Simple, 3",
     "A new leader fills every hole. As long as new commands arrive, the missing slot is applied "
     "within {0}.",
     {absl::Seconds(10)}};
-inline constexpr Conduct kPrepareOnce{"paxos.prepare-once", kBudget, "PC", "Paxos Made Simple, 3",
+inline constinit Conduct kPrepareOnce{"paxos.prepare-once", kBudget, "PC", "Paxos Made Simple, 3",
     "A leader sends no further Prepare as long as nothing fails."};
 inline constexpr MainTask kKeepsBallot{
     "paxos.prepare-once.never", kBudget, "PC", "Paxos Made Simple, 3",
     "A leader keeps its ballot: it does not send a Prepare for each command."};
-inline constexpr Conduct kCommandCalls{"paxos.command-calls", kBudget, "PC", "this lab",
+inline constinit Conduct kCommandCalls{"paxos.command-calls", kBudget, "PC", "this lab",
     "For each other server, a leader makes at most {0} RPCs per command, plus {1} per second.",
     {2, 30}};
 
@@ -119,6 +122,16 @@ inline constexpr sim::SharedRule kShared[] = {
     {"PC", raft_rules::kSnapshotContent},
     {"PC", raft_rules::kLogSize},
     {"PC", raft_rules::kFewInstalls},
+};
+
+// What a course may change. sim/world/adjustable.h explains this list.
+inline const Adjustable kAdjustable[] = {
+    {kDuel, {{100, 100'000}}, Off{"PaxosPA.Duel"}},
+    {kSlotCalls, {{1, 1'000}, {0, 1'000}, {0, 1'000}}, Off{"PaxosPA.RpcCount"}},
+    {kFreeDisk, {{1, 95}}, Off{"PaxosPB.Memory"}},
+    {kFillHoles, {{absl::Seconds(2), absl::Seconds(20)}}},
+    {kPrepareOnce, {}, Off{}},
+    {kCommandCalls, {{1, 100}, {1, 1'000}}, Off{}},
 };
 // clang-format on
 

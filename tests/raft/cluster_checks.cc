@@ -65,7 +65,7 @@ std::string DescribeAppliers(const std::vector<sim::NodeId>& have,
 }  // namespace
 
 int Cluster::AwaitOneLeader() {
-  for (int look = 0; look < raft_rules::kElection.time() / absl::Milliseconds(500); ++look) {
+  for (int look = 0; look * absl::Milliseconds(500) < raft_rules::kElection.time(); ++look) {
     SleepMillis(450 + static_cast<int64_t>(chance().Choose(100, "look-for-leader")));
     std::map<int64_t, std::vector<int>> leaders;
     for (int server = 0; server < size(); ++server) {
@@ -250,11 +250,11 @@ void Cluster::FailAgreement(const std::string& command, const Agreement& agreeme
   const bool has_sent_none = has_followers && !indices.empty() && !has_sent_entry_;
   const bool never_replicates = has_sent_none && !SendsEntriesUnderLoad();
   if (has_sent_none) sim::CountOccasion(raft_rules::kSendsEntries, /*is_done=*/!never_replicates);
-  sim::Failure failure =
-      sim::FailureOf(never_replicates ? raft_rules::kSendsEntries : raft_rules::kAgreement,
-                     absl::StrFormat("no agreement on %s after %.1f s: %s", Shown(command),
-                                     absl::ToDoubleSeconds(waited),
-                                     DescribeAppliers(have, lack, agreement.expected)));
+  sim::Failure failure = sim::FailureOf(
+      never_replicates ? raft_rules::kSendsEntries : std::as_const(raft_rules::kAgreement),
+      absl::StrFormat("no agreement on %s after %.1f s: %s", Shown(command),
+                      absl::ToDoubleSeconds(waited),
+                      DescribeAppliers(have, lack, agreement.expected)));
   if (!have.empty() && lack.empty() && std::ssize(have) < agreement.expected)
     failure.explanation.Advise(absl::StrFormat("Expected %d servers.", agreement.expected));
   failure.explanation.Advise(indices.empty()

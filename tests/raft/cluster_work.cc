@@ -54,9 +54,9 @@ bool Cluster::AwaitCompaction(const std::function<bool()>& is_compacted) {
 }
 
 void Cluster::CheckUsesNextIndex() {
-  // One copy of these commands is twice the budget, so no allowed design reaches the failure.
+  // One copy of these commands exceeds each course's raft.bytes-after-election.
   constexpr int kCommands = 20;
-  constexpr size_t kSize = 2 * raft_rules::kBytesAfterElection.count() / kCommands;
+  constexpr size_t kSize = 5000;
   if (!runs_raft()) return;
   for (int i = 0; i < kCommands; ++i) {
     if (messages_.has_seen_previous_entry()) return;

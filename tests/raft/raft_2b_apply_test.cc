@@ -77,7 +77,7 @@ class ApplyDelays {
 
 LAB_TEST(Raft2B, AppliesSoon, 3, "Committed entries are applied at once") {
   constexpr int kCommands = 20;
-  constexpr absl::Duration kLongest = raft_rules::kApplySoon.time();
+  const absl::Duration longest = raft_rules::kApplySoon.time();
   Cluster cluster(world, {.servers = 3});
   Director director(cluster, "one leader commits many commands, one after another");
   director.Retry([&] {
@@ -91,13 +91,13 @@ LAB_TEST(Raft2B, AppliesSoon, 3, "Committed entries are applied at once") {
     }
     for (int server = 0; server < cluster.size(); ++server) {
       const Nanos mean = delays.MeanOf(server);
-      if (absl::Nanoseconds(mean) <= kLongest) continue;
+      if (absl::Nanoseconds(mean) <= longest) continue;
       cluster.Accuse(
           server, raft_rules::kApplySoon,
           absl::StrFormat("n%d applied entries %.0f ms after it knew that they were committed, on "
                           "average over %d",
                           server, static_cast<double>(mean) / 1e6, kCommands),
-          {.advice = absl::StrFormat("Expected less than %d.", absl::ToInt64Milliseconds(kLongest)),
+          {.advice = absl::StrFormat("Expected less than %d.", absl::ToInt64Milliseconds(longest)),
            .citation = "Wake the fiber that applies entries whenever the commit index advances "
                        "(Figure 2, Rules for All Servers, rule 1)."});
     }
@@ -180,7 +180,7 @@ LAB_TEST(Raft2B, NoLostWakeUp, 2, "A commit during the delivery of another entry
   constexpr int kRounds = 40;
   constexpr int kCommands = 3;
   // For each entry. A Raft that polls, and passes AppliesSoon, needs less.
-  constexpr absl::Duration kLongest = raft_rules::kApplyEach.time();
+  const absl::Duration longest = raft_rules::kApplyEach.time();
   Cluster cluster(world, {.servers = 3});
   Director director(cluster, "a server learns of several commits at once");
   director.Retry([&] {
@@ -202,8 +202,7 @@ LAB_TEST(Raft2B, NoLostWakeUp, 2, "A commit during the delivery of another entry
       const int64_t known = KnownCommit(director, from, leader, server);
       const double known_at = Seconds(world.now());
       for (int64_t index = 1; index <= known; ++index) {
-        if (director.TryAwait([&] { return cluster.HasApplied(server, index); }, kLongest))
-          continue;
+        if (director.TryAwait([&] { return cluster.HasApplied(server, index); }, longest)) continue;
         const auto state = cluster.GetState(leader);
         if (!state->is_leader || state->term != term)
           return director.TryAgain("the leader kept its term");

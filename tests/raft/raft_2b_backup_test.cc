@@ -20,8 +20,6 @@ namespace {
 
 using labrpc::Call;
 
-constexpr int kManyEntries = raft_rules::kFastBackup.count(1);
-
 // Five servers, whose logs are the same at first. The test prepares the follower's log.
 class Backup {
  public:
@@ -37,7 +35,7 @@ class Backup {
   // Gives many commands to a leader, and waits until `followers` have them. Returns false if it fails.
   bool GiveMany(int to, const std::vector<int>& followers) {
     std::optional<Director::Taken> last;
-    for (int i = 0; i < kManyEntries; ++i) last = director_.Give(to);
+    for (int i = 0; i < raft_rules::kFastBackup.count(1); ++i) last = director_.Give(to);
     const auto has_them = [&](int server) {
       return director_.HasAcknowledged(server, to, last->term, last->index);
     };
@@ -49,8 +47,7 @@ class Backup {
   // The leader gets many entries that the follower lacks, and must then repair the follower's log.
   // `fact` and `remedy` go into the failure. Returns false if a leader lost its term meanwhile.
   bool CheckIsFast(const std::string& fact, const std::string& remedy) {
-    constexpr int kMostRefusals =
-        raft_rules::kFastBackup.count();  // reordered messages cause a few
+    const int64_t most = raft_rules::kFastBackup.count();  // reordered messages cause a few
     // The follower's elections could overtake the leader's term. Pre-votes prevent that.
     if (!director_.has_pre_votes()) cluster_.Pause(follower);
     const auto last = LeadWithLongLog();
@@ -63,13 +60,13 @@ class Backup {
         [&] { return director_.HasAcknowledged(follower, leader, last->term, last->index); },
         absl::Seconds(10), "a new leader sent a follower the entries that it lacked");
     const int refusals = CountRefusals(from, *last);
-    if (refusals <= kMostRefusals) return has_caught_up;
+    if (refusals <= most) return has_caught_up;
     cluster_.Accuse(
         follower, raft_rules::kFastBackup,
         absl::StrFormat(
             "n%d rejected n%d's requests %d times, each time with an earlier prevLogIndex",
             follower, leader, refusals),
-        {.advice = absl::StrFormat("Expected at most %d. %s", kMostRefusals, fact),
+        {.advice = absl::StrFormat("Expected at most %d. %s", most, fact),
          .citation = absl::StrCat(remedy, " (section 5.3).")});
   }
 

@@ -40,7 +40,7 @@ class LogRepairs {
   explicit LogRepairs(Cluster& cluster) : cluster_(cluster) {
     for (int i = 0; i < raft_rules::kBytes.count(1); ++i) {
       std::string command = cluster.NewCommand();
-      command.resize(kCommandBytes, 'x');
+      command.resize(command_bytes_, 'x');
       large_.insert(cluster.AwaitAgreement(command, {.expected = 3, .retry = true}));
     }
     cluster.CheckUsesNextIndex();
@@ -82,12 +82,12 @@ class LogRepairs {
   }
 
   void CheckBytes() {
-    const int64_t bytes = (2 * std::ssize(large_) + copies_) * kCommandBytes;
+    const int64_t bytes = (2 * std::ssize(large_) + copies_) * command_bytes_;
     if (bytes <= raft_rules::kBytes.count()) return;
     sim::Failure failure = sim::FailureOf(
         raft_rules::kBytes,
         absl::StrFormat("at least %d bytes were sent for %d commands of %d bytes", bytes,
-                        large_.size(), kCommandBytes),
+                        large_.size(), command_bytes_),
         {.advice = absl::StrFormat("Expected at most %d. All servers had applied them several "
                                    "terms ago, but leaders sent them again after rejections: %s.",
                                    raft_rules::kBytes.count(), last_copy_)});
@@ -96,8 +96,6 @@ class LogRepairs {
   }
 
  private:
-  static constexpr int64_t kCommandBytes = raft_rules::kBytes.count(2);
-
   void Give(int leader, int commands) {
     for (int i = 0; i < commands; ++i) cluster_.Start(leader, cluster_.NewCommand());
   }
@@ -123,6 +121,7 @@ class LogRepairs {
                         call.to, request.prev_log_index + 1, request.last_index());
   }
 
+  const int64_t command_bytes_ = raft_rules::kBytes.count(2);
   Cluster& cluster_;
   std::set<int64_t> large_;                     // indices
   std::set<std::pair<int, int64_t>> refusals_;  // follower and term

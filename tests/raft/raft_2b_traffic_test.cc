@@ -19,10 +19,10 @@ LAB_TEST(Raft2B, RPCBytes, 3, "Each command is sent to each peer once") {
   cluster.AwaitAgreement("99", {.expected = 3});
   const int64_t before = cluster.network().bytes();
 
-  constexpr int kCommands = raft_rules::kBytes.count(1);
-  constexpr int kSize = raft_rules::kBytes.count(2);
-  for (int i = 0; i < kCommands; ++i) {
-    std::string command(kSize, ' ');
+  const int64_t commands = raft_rules::kBytes.count(1);
+  const int64_t size = raft_rules::kBytes.count(2);
+  for (int i = 0; i < commands; ++i) {
+    std::string command(size, ' ');
     for (char& c : command) c = static_cast<char>('a' + cluster.chance().Choose(26, "letter"));
     cluster.AwaitAgreement(command, {.expected = 3});
   }
@@ -33,7 +33,7 @@ LAB_TEST(Raft2B, RPCBytes, 3, "Each command is sent to each peer once") {
     cluster.Fail(
         raft_rules::kBytes,
         absl::StrFormat("%d bytes were sent for %d commands of %d bytes to 2 followers", sent,
-                        kCommands, kSize),
+                        commands, size),
         {.advice = absl::StrFormat("Expected at most %d, about one copy per follower. A leader "
                                    "should not send an entry again before a reply can arrive.",
                                    allowed)});
@@ -63,16 +63,16 @@ LAB_TEST(Raft2B, RPCBytesAfterElection, 2, "A new leader does not send the whole
   cluster.AwaitAgreement(cluster.NewCommand(), {.expected = 2, .retry = true});
 
   const int64_t sent = received() - before;
-  constexpr int64_t kAllowed = raft_rules::kBytesAfterElection.count();
-  sim::CountOccasion(raft_rules::kUsesNextIndex, /*is_done=*/sends_only_news || sent <= kAllowed);
-  if (sent > kAllowed) {
+  const int64_t allowed = raft_rules::kBytesAfterElection.count();
+  sim::CountOccasion(raft_rules::kUsesNextIndex, /*is_done=*/sends_only_news || sent <= allowed);
+  if (sent > allowed) {
     cluster.Fail(
         raft_rules::kBytesAfterElection,
         absl::StrFormat(
             "two servers sent each other %d bytes to elect a leader and to agree on one short "
             "command, though both already had the same %d commands of %d bytes",
             sent, kCommands, kSize),
-        {.advice = absl::StrFormat("Expected at most %d.", kAllowed),
+        {.advice = absl::StrFormat("Expected at most %d.", allowed),
          .citation = "next_index begins one past the new leader's last entry, and moves back only "
                      "when a follower rejects a request (Figure 2; section 5.3)."});
   }
@@ -81,7 +81,7 @@ LAB_TEST(Raft2B, RPCBytesAfterElection, 2, "A new leader does not send the whole
 // Checks the cost of ten commands. Returns false if the leader's term ended meanwhile.
 bool CommandsAreCheap(Cluster& cluster) {
   // The test waits for all commands but the first and the last.
-  constexpr int kCommands = raft_rules::kCommandRpcs.count(1) - 2;
+  const int64_t awaited = raft_rules::kCommandRpcs.count(1) - 2;
   const int leader = cluster.AwaitOneLeader();
   const int64_t before = cluster.TotalReceivedRpcs();
 
@@ -89,7 +89,7 @@ bool CommandsAreCheap(Cluster& cluster) {
   if (!first.has_value() || !first->is_leader) return false;
   std::vector<std::string> commands;
   int64_t last = first->index;
-  for (int i = 1; i < kCommands + 2; ++i) {
+  for (int i = 1; i < awaited + 2; ++i) {
     commands.push_back(cluster.NewCommand());
     const auto reply = cluster.Start(leader, commands.back());
     if (!reply.has_value() || !reply->is_leader || reply->term != first->term) return false;
@@ -103,7 +103,7 @@ bool CommandsAreCheap(Cluster& cluster) {
     }
     last = reply->index;
   }
-  for (int i = 1; i <= kCommands; ++i) {
+  for (int i = 1; i <= awaited; ++i) {
     const auto command = cluster.AwaitApplied(first->index + i, cluster.size(), first->term);
     if (!command.has_value()) return false;
     if (*command != commands[static_cast<size_t>(i - 1)]) {

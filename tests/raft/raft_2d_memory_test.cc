@@ -35,18 +35,18 @@ std::vector<int64_t> MemoryAfter(Cluster& cluster, int commands) {
 LAB_TEST(Raft2D, FreesMemory, 1, "Compaction frees memory") {
   constexpr int kCommands = 150;
   // This leaves room for buffers that grow, and for a few old entries that a Raft may keep.
-  constexpr int64_t kMostGrowth =
+  const int64_t most_growth =
       kCommands * kLargeCommandBytes * raft_rules::kFreeMemory.count() / 100;
   Cluster cluster(world, {.servers = 3, .snapshots = true});
   const std::vector<int64_t> before = MemoryAfter(cluster, 20);
   const std::vector<int64_t> after = MemoryAfter(cluster, kCommands);
   for (size_t server = 0; server < after.size(); ++server) {
-    if (after[server] - before[server] <= kMostGrowth) continue;
+    if (after[server] - before[server] <= most_growth) continue;
     cluster.Accuse(
         server, raft_rules::kFreeMemory,
         absl::StrFormat("n%d's memory use grew by more than %d KB during %d commands of "
                         "%d KB, though its service took snapshots that cover them",
-                        server, kMostGrowth / 1000, kCommands, kLargeCommandBytes / 1000),
+                        server, most_growth / 1000, kCommands, kLargeCommandBytes / 1000),
         {.citation = "A snapshot must free its entries (section 7). No log, queue or "
                      "waiting fiber may keep them."});
   }

@@ -39,6 +39,7 @@ void CheckLogSize(Cluster& cluster) {
 
 // A few are allowed: a follower may just miss entries that its leader drops.
 void CheckInstalls(Cluster& cluster) {
+  if (sim::IsOff(raft_rules::kFewInstalls)) return;
   const int64_t allowed = cluster.last_committed() / raft_rules::kFewInstalls.count();
   if (cluster.installs() <= allowed) return;
   cluster.Fail(raft_rules::kFewInstalls,

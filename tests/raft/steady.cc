@@ -132,7 +132,7 @@ void AwaitStepDown(Cluster& cluster, const Reign& reign) {
 }
 
 void AwaitElected(Cluster& cluster, const sim::Explanation& why) {
-  for (int look = 0; look < raft_rules::kHardElection.time() / absl::Milliseconds(100); ++look) {
+  for (int look = 0; look * absl::Milliseconds(100) < raft_rules::kHardElection.time(); ++look) {
     for (int server = 0; server < cluster.size(); ++server) {
       if (!cluster.connected(server)) continue;
       if (cluster.Leads(server)) return;

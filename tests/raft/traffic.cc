@@ -64,7 +64,8 @@ std::optional<Overrun> MeasureIdleTraffic(Cluster& cluster) {
   const int64_t installs_before = cluster.installs();
   SleepMillis(int64_t{1000} * (kSeconds - 1));
   if (auto overrun = MeasureIdleRpcs(cluster)) return overrun;
-  if (const int64_t installs = cluster.installs() - installs_before; installs > 0) {
+  const int64_t installs = cluster.installs() - installs_before;
+  if (installs > 0 && !sim::IsOff(raft_rules::kFewInstalls)) {
     return Overrun{&raft_rules::kFewInstalls,
                    absl::StrFormat("%d InstallSnapshots were sent in %d s without a command",
                                    installs, kSeconds)};

@@ -6,13 +6,16 @@
 #define RAFTLAB_TESTS_SHARDKV_RULES_H_
 
 #include "sim/rule.h"
+#include "sim/world/adjustable.h"
 #include "tests/kvraft/rules.h"
 #include "tests/oracles/rules.h"
 
 namespace tests::shardkv_rules {
 
+using sim::Adjustable;
 using sim::Conduct;
 using sim::MainTask;
+using sim::Off;
 using sim::Rule;
 using enum sim::Verdict;
 
@@ -50,7 +53,7 @@ inline constexpr Rule kControlProgressSoon{
     "shard.control-progress-soon", kLiveness, "4A", "this lab",
     "A Join that was waiting for a majority returns within {0} once all servers are connected.",
     {absl::Seconds(10)}};
-inline constexpr Conduct kSingleController{"shard.single-controller", kBudget, "4A", "this lab",
+inline constinit Conduct kSingleController{"shard.single-controller", kBudget, "4A", "this lab",
     "A Join on a single server takes less than {0} on average, not counting up to {1} from the "
     "request's arrival until Raft delivers its entry.",
     {absl::Milliseconds(20), absl::Milliseconds(35)}};
@@ -71,13 +74,13 @@ inline constexpr MainTask kMovesShards{"shard.move-ends.never", kLiveness, "4B",
 inline constexpr Rule kCatchUp{"shard.catch-up", kLiveness, "4B", "this lab",
     "After a burst of configuration changes or random faults, all operations return within {0}.",
     {absl::Seconds(60)}};
-inline constexpr Conduct kServedMeanwhile{"shard.served-meanwhile", kBudget, "4B", "this lab",
+inline constinit Conduct kServedMeanwhile{"shard.served-meanwhile", kBudget, "4B", "this lab",
     "A group keeps serving its shards while it waits for another group: {1} operations with "
     "short pauses between them take at most {0}.", {absl::Seconds(12), 40}};
-inline constexpr Conduct kDeleteEverywhere{"shard.delete-everywhere", kBudget, "4B", "this lab",
+inline constinit Conduct kDeleteEverywhere{"shard.delete-everywhere", kBudget, "4B", "this lab",
     "Each server of the old owner deletes a moved shard within {0}. If only short values remain, "
     "it stores at most {1} bytes on disk.", {absl::Seconds(12), 15'000}};
-inline constexpr Conduct kDeleteMoved{"shard.delete-moved", kBudget, "4B", "this lab",
+inline constinit Conduct kDeleteMoved{"shard.delete-moved", kBudget, "4B", "this lab",
     "After {1} values of {2} bytes each have moved many times, the nine servers store at most "
     "{0} bytes on disk in total.", {117'000, 30, 1'000}};
 
@@ -95,16 +98,16 @@ inline constexpr Rule kTransactionProgress{
     "shard.transaction-progress", kLiveness, "4C", "this lab",
     "A transaction returns within {0} while the groups that it needs are up and connected.",
     {absl::Seconds(20)}};
-inline constexpr Rule kTransactionsEnd{"shard.transactions-end", kLiveness, "4C", "this lab",
+inline constinit Rule kTransactionsEnd{"shard.transactions-end", kLiveness, "4C", "this lab",
     "In tests with few faults, all pending transactions return within {0} once no new ones start.",
     {absl::Seconds(10)}};
 inline constexpr Rule kTransactionsRecover{
     "shard.transactions-recover", kLiveness, "4C", "this lab",
     "After random faults, all pending transactions return within {0}.", {absl::Seconds(30)}};
-inline constexpr Conduct kForgetTransactions{"shard.forget-transactions", kBudget, "4C", "this lab",
+inline constinit Conduct kForgetTransactions{"shard.forget-transactions", kBudget, "4C", "this lab",
     "The disk usage of two groups grows by at most {0} bytes over a few hundred transactions on "
     "the same keys.", {20'000}};
-inline constexpr Conduct kTransactionSpeed{"shard.transaction-speed", kBudget, "4C", "this lab",
+inline constinit Conduct kTransactionSpeed{"shard.transaction-speed", kBudget, "4C", "this lab",
     "A transaction on two groups takes at most {0} on average while all other clients are idle.",
     {absl::Milliseconds(40)}};
 
@@ -121,6 +124,19 @@ inline constexpr Rule kNoStarvation{"shard.no-starvation", kLiveness, "4D", "thi
 inline constexpr Rule kOtherKeys{"shard.other-keys", kLiveness, "4D", "this lab",
     "A transaction that is waiting for a key does not block transactions on other shards: they "
     "return within {0}.", {absl::Seconds(20)}};
+
+// What a course may change. sim/world/adjustable.h explains this list.
+inline const Adjustable kAdjustable[] = {
+    {kSingleController,
+     {{absl::Milliseconds(2), absl::Milliseconds(200)},
+      {absl::Milliseconds(2), absl::Milliseconds(200)}}, Off{}},
+    {kServedMeanwhile, {{absl::Seconds(2), absl::Seconds(20)}}, Off{}},
+    {kDeleteEverywhere, {{}, {1'000, 19'000}}, Off{"Shard4B.DeletedEverywhere"}},
+    {kDeleteMoved, {{90'000, 200'000}}, Off{"Shard4B.Challenge1Delete"}},
+    {kTransactionsEnd, {{absl::Seconds(2), absl::Seconds(20)}}},
+    {kForgetTransactions, {{2'000, 200'000}}, Off{"Shard4C.Forgets"}},
+    {kTransactionSpeed, {{absl::Milliseconds(10), absl::Milliseconds(200)}}, Off{"Shard4C.Speed"}},
+};
 // clang-format on
 
 inline constexpr sim::SharedRule kShared[] = {

@@ -192,7 +192,7 @@ LAB_TEST(Shard4B, RivalMoves, 1, "Concurrent Moves send one shard to different g
 // little data on its disk.
 LAB_TEST(Shard4B, DeletedEverywhere, 2, "Each server deletes moved shards") {
   constexpr size_t kLarge = 20'000;
-  constexpr int64_t kMost = shardkv_rules::kDeleteEverywhere.count(1);
+  const int64_t allowed = shardkv_rules::kDeleteEverywhere.count(1);
   ShardCluster cluster(world, {.groups = 2, .max_raft_state = 1});
   cluster.Join({0, 1});
   // One shard stays in each group, so that the group has something to do.
@@ -228,10 +228,10 @@ LAB_TEST(Shard4B, DeletedEverywhere, 2, "Each server deletes moved shards") {
       return most;
     };
     const absl::Time end = sim::Now() + shardkv_rules::kDeleteEverywhere.time();
-    for (; largest() > kMost && sim::Now() < end; SleepMillis(300)) {
+    for (; largest() > allowed && sim::Now() < end; SleepMillis(300)) {
       cluster.Put(kMain, stays[static_cast<size_t>(old_owner)], cluster.NewText());
     }
-    if (largest() <= kMost) continue;
+    if (largest() <= allowed) continue;
     cluster.Fail(
         shardkv_rules::kDeleteEverywhere,
         absl::StrFormat("servers of group %d still store up to %d bytes on disk %s after %d shards "
@@ -240,7 +240,7 @@ LAB_TEST(Shard4B, DeletedEverywhere, 2, "Each server deletes moved shards") {
                         shardkv_rules::kDeleteEverywhere.Shown(), large.size(), kLarge),
         {.advice = absl::StrFormat("Expected at most %d. Delete a moved shard through the log, so "
                                    "that every server of the old owner deletes it.",
-                                   kMost)});
+                                   allowed)});
   }
   check();
   cluster.RestartAndReadOnSomeSeeds(kMain);

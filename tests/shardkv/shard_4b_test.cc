@@ -276,11 +276,10 @@ LAB_TEST(Shard4B, Unreliable3, 5, "Clients write shared keys while messages are 
 }
 
 LAB_TEST(Shard4B, Challenge1Delete, 5, "The old owner deletes a moved shard") {
-  constexpr int kMany = shardkv_rules::kDeleteMoved.count(1);
-  constexpr size_t kValueSize = shardkv_rules::kDeleteMoved.count(2);
   ShardCluster cluster(world, {.max_raft_state = 1});
   cluster.Join({0});
-  Keys keys(cluster, kMany, kValueSize);
+  Keys keys(cluster, static_cast<int>(shardkv_rules::kDeleteMoved.count(1)),
+            static_cast<size_t>(shardkv_rules::kDeleteMoved.count(2)));
   keys.Check(3);
   for (int round = 0; round < 2; ++round) {
     cluster.Join({1});
@@ -300,16 +299,16 @@ LAB_TEST(Shard4B, Challenge1Delete, 5, "The old owner deletes a moved shard") {
     SleepMillis(1000);
     keys.Check(3);
   }
-  constexpr int64_t kMost = shardkv_rules::kDeleteMoved.count();
+  const int64_t allowed = shardkv_rules::kDeleteMoved.count();
   // The last moves may take as long as any move, and their deletions as long as any deletion.
   const absl::Time end =
       sim::Now() + shardkv_rules::kMoveEnds.time() + shardkv_rules::kDeleteEverywhere.time();
-  for (; cluster.StoredBytes() > kMost && sim::Now() < end; SleepMillis(2000)) keys.Check(kKeys);
+  for (; cluster.StoredBytes() > allowed && sim::Now() < end; SleepMillis(2000)) keys.Check(kKeys);
   const int64_t stored = cluster.StoredBytes();
-  if (stored > kMost) {
+  if (stored > allowed) {
     cluster.Fail(shardkv_rules::kDeleteMoved,
                  absl::StrFormat("the nine servers store %d bytes on disk", stored),
-                 {.advice = absl::StrFormat("Expected at most %d.", kMost)});
+                 {.advice = absl::StrFormat("Expected at most %d.", allowed)});
   }
   keys.Check();
   CheckShardsMove(cluster);

@@ -312,12 +312,12 @@ LAB_TEST(Shard4C, Forgets, 1, "Finished transactions use no disk space") {
     }
     return service.cluster.StoredBytes();
   };
-  constexpr int64_t kMoreBytes = shardkv_rules::kForgetTransactions.count();
+  const int64_t more_bytes = shardkv_rules::kForgetTransactions.count();
   const int64_t before = work(30);
   int64_t after = work(70);
   // If the disks grow at all, more transactions show whether the growth ends.
-  if (after > before + kMoreBytes / 10) after = work(200);
-  if (after > before + kMoreBytes) {
+  if (after > before + more_bytes / 10) after = work(200);
+  if (after > before + more_bytes) {
     service.transactions.Fail(
         shardkv_rules::kForgetTransactions,
         absl::StrFormat("the groups stored %d bytes on disk after 30 transactions and %d after "

@@ -6,6 +6,7 @@
 #define RAFTLAB_TESTS_STORAGE_RULES_H_
 
 #include "sim/rule.h"
+#include "sim/world/adjustable.h"
 
 #if __has_include("tests/oracles/rules.h")  // the handouts of SA and SB have no Raft
 #include "tests/oracles/rules.h"
@@ -13,8 +14,10 @@
 
 namespace tests::storage_rules {
 
+using sim::Adjustable;
 using sim::Conduct;
 using sim::MainTask;
+using sim::Off;
 using sim::Rule;
 using enum sim::Verdict;
 
@@ -37,7 +40,7 @@ inline constexpr Rule kFlushes{"storage.flushes", kLiveness, "SA", "this lab",
 inline constexpr MainTask kFewBytes{"storage.few-bytes", kBudget, "SA", "this lab",
     "After Open(), the log writes at most {0} times as many bytes as it is given, plus {1} bytes "
     "per call, plus a fixed {2} bytes.", {4, 512, 16'384}, Rule::kAboutSaves};
-inline constexpr Conduct kFewSyncs{"storage.few-syncs", kBudget, "SA", "this lab",
+inline constinit Conduct kFewSyncs{"storage.few-syncs", kBudget, "SA", "this lab",
     "Appending {0} short entries and calling Flush() once takes at most {1} syncs on average.",
     {40, 6}, Rule::kAboutSaves};
 
@@ -53,7 +56,7 @@ inline constexpr MainTask kWritesChanges{"storage.few-bytes.rewrite", kBudget, "
 inline constexpr Rule kAfterError{"storage.after-error", kSafety, "SB", "this lab",
     "After a disk error, Flush() and Open() succeed only if their result is durable.",
     {}, Rule::kAboutSaves};
-inline constexpr Conduct kFreesSpace{"storage.frees-space", kBudget, "SB", "this lab",
+inline constinit Conduct kFreesSpace{"storage.frees-space", kBudget, "SB", "this lab",
     "After a snapshot and a Flush(), the files total at most {0} times the size of the snapshot "
     "and the remaining entries, plus {1} bytes.", {3, 16'384}, Rule::kAboutSaves};
 
@@ -65,6 +68,12 @@ inline constexpr MainTask kNoticesDamage{"storage.honest.never", kSafety, "SC",
     "The log detects damage: Open() reports or repairs a damaged sector in the middle of the "
     "log.",
     {}, Rule::kAboutSaves};
+
+// What a course may change. sim/world/adjustable.h explains this list.
+inline const Adjustable kAdjustable[] = {
+    {kFewSyncs, {{}, {1, 39}}, Off{"LogSA.FewSyncs"}},
+    {kFreesSpace, {{1, 20}, {0, 1'000'000}}, Off{"LogSB.FreesSpace"}},
+};
 // clang-format on
 
 #if __has_include("tests/oracles/rules.h")

@@ -206,8 +206,8 @@ LAB_TEST(LogSB, CutInRecovery, 9, "The power fails again, after each operation o
 LAB_TEST(LogSB, FreesSpace, 6, "A snapshot frees the space used by its entries") {
   constexpr int64_t kSnapshotBytes = 4000;
   constexpr int64_t kEntryBytes = 500;
-  constexpr int64_t kMost = storage_rules::kFreesSpace.count(0) * (kSnapshotBytes + kEntryBytes) +
-                            storage_rules::kFreesSpace.count(1);
+  const int64_t most = storage_rules::kFreesSpace.count(0) * (kSnapshotBytes + kEntryBytes) +
+                       storage_rules::kFreesSpace.count(1);
   LogBench log(world);
   const auto compact = [&] {
     log.AppendNew(4, kEntryBytes);
@@ -222,10 +222,10 @@ LAB_TEST(LogSB, FreesSpace, 6, "A snapshot frees the space used by its entries")
     compact();
     int64_t bytes = 0;
     for (const auto& [name, file] : log.now().disk().Files()) bytes += std::ssize(file);
-    if (bytes <= kMost) continue;
+    if (bytes <= most) continue;
     log.now().Fail(storage_rules::kFreesSpace,
                    absl::StrFormat("the files have %d bytes after a snapshot", bytes),
-                   {.advice = absl::StrFormat("Expected at most %d.", kMost)});
+                   {.advice = absl::StrFormat("Expected at most %d.", most)});
   }
   log.CheckCost();
 }

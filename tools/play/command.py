@@ -11,6 +11,7 @@ from handout.manifest import Manifest
 from handout.own_tests import SCENARIO_LABS
 from handout.problem import Problem, say
 from tools.launcher import scenarios
+from tools.launcher.assignments import pass_limits_to_tests
 from tools.launcher.browser import open_in_browser
 from tools.launcher.call import Call
 from tools.launcher.command_line import CommandLine, hint_of_nearest
@@ -26,6 +27,7 @@ from tools.play.session import Opening, Session, read_scenario
 def play(call: Call) -> None:
     port = call.line.number("--port", default=0, least=0, most=2**16 - 1)
     address = _address(call.line)
+    pass_limits_to_tests(call.workspace)
     session = Session(call, choose_opening(call.workspace, call.line))
     try:
         server = Server(session, port, address)

@@ -38,6 +38,11 @@ class Design:
         return f"{self.lab.folder}_on_{self.name}" if self.files else f"{self.lab.folder}_tests"
 
     @property
+    def follows_limits(self) -> bool:
+        """`course` checks the reference against the course's limits, and the designs full_budgets* read them."""
+        return not self.files or self.name.startswith("full_budgets")
+
+    @property
     def is_seeded(self) -> bool:
         return f"{self.lab.folder}/freedoms.h" in self.files
 
@@ -49,7 +54,7 @@ def try_designs(call: Call) -> int:
     labs = [lab for lab in course.labs if any(test.stage in lab.stages for test in tests)]
     designs = [design for lab in labs for design in _designs_of(lab) if any(it.stage in design.stages for it in tests)]
     programs = _build(course, labs, designs)
-    runs = [_runs_of(design, programs, tests, seeds) for design in counted("trying the designs", designs)]
+    runs = [_runs_of(design, course, programs, tests, seeds) for design in counted("trying the designs", designs)]
     verdicts = [_report(test, list(zip(designs, runs))) for test in tests]
     return 0 if all(verdicts) else FAILED
 
@@ -125,18 +130,20 @@ def _solution_rule(name: str, folder: Path, files: list[Path]) -> str:
     return f"add_solution({name} [=[{folder}]=] {sources})\n"
 
 
-def _runs_of(design: Design, programs: Path, tests: list[Test], seeds: int) -> list[Run]:
-    """A seeded solution is another design with each draw, so each of its seeds has a draw of its own."""
+def _runs_of(design: Design, course: Course, programs: Path, tests: list[Test], seeds: int) -> list[Run]:
+    """Leaves out each run in which the design exceeds a limit that the course has changed: it is not correct there."""
     program, names = programs / design.program, [test.name for test in tests if test.stage in design.stages]
-    if not design.is_seeded:
-        return run_tests(program, names, range(1, seeds + 1))
-    return [run for seed in range(1, seeds + 1) for run in run_tests(program, names, [seed], {_DRAW: str(seed)})]
+    if design.is_seeded:  # it is another design with each draw, so each of its seeds has a draw of its own
+        runs = [run for seed in range(1, seeds + 1)
+                for run in run_tests(course, program, names, [seed], {_DRAW: str(seed)})]
+    else:
+        runs = run_tests(course, program, names, range(1, seeds + 1))
+    return [run for run in runs if design.follows_limits or run.rule not in course.limits]
 
 
 def _report(test: Test, results: list[tuple[Design, list[Run]]]) -> bool:
     """Prints the result of one test, and returns whether each design would get its points."""
-    tried = [(design, [run for run in runs if run.test == test.name]) for design, runs in results
-             if test.stage in design.stages]
+    tried = [(design, own) for design, runs in results if (own := [run for run in runs if run.test == test.name])]
     lines, is_fair = [], True
     for design, runs in tried:
         skipped = [run for run in runs if run.verdict == "skip"]

@@ -8,6 +8,7 @@
 #include "absl/strings/str_cat.h"
 #include "absl/strings/str_join.h"
 #include "command_line/last_resort.h"
+#include "runner/course_limits.h"
 #include "runner/names.h"
 #include "runner/results/terminal.h"
 
@@ -53,7 +54,9 @@ int RunTool(int argc, char** argv, const Subcommands& subcommands, PrepareForSta
     const Action action = for_staff == nullptr ? prepare(line) : for_staff(line, prepare);
     if (const absl::Status status = line.Check(); !status.ok()) return Complain(status);
     if (line.PrintHelpIfAsked()) return kPassed;
-    const int code = ExitCodeOf(action(Site::Find()));
+    const Site site = Site::Find();
+    PassLimitsToTests(site.root);
+    const int code = ExitCodeOf(action(site));
     const absl::Status printed = CheckStandardOutput();
     return printed.ok() ? code : Complain(printed);
   }
