@@ -23,7 +23,7 @@ from handout.site.leaks import secrets_in  # noqa: E402
 from handout.site.pages import Site, site_of_course, site_of_project, site_of_stage  # noqa: E402
 from handout.site.pictures import add_pictures  # noqa: E402
 from tools.launcher.command_line import CommandLine, read_own  # noqa: E402
-from tools.launcher.workspace import Kind, open_tree  # noqa: E402
+from tools.launcher.workspace import Kind, Workspace, open_tree  # noqa: E402
 from tools.practice.pages import pages_of  # noqa: E402
 from tools.practice.programs import build_of  # noqa: E402
 from tools.publish.recordings import add_recordings  # noqa: E402
@@ -73,9 +73,8 @@ def site_for(audience: Audience, line: CommandLine) -> Site:
     return site_of_project() if audience.option == STAFF else site_of_stage(audience.stage, audience.skeleton)
 
 
-def build_labs_of(site: Site) -> Path:
+def build_labs_of(site: Site, workspace: Workspace) -> Path:
     """Builds the programs that draw the runs of the site's stages, and returns the build folder."""
-    workspace = open_tree(ROOT, build_of(ROOT).name)
     labs = [lab.folder for lab in workspace.labs if set(lab.stages) & set(site.stages)]
     # The staff's package has all these programs but the one for known bugs, which would need a build of Raftlab.
     kinds = ["tests", "server", *([] if workspace.kind is Kind.SOURCE else ["tests_loaded"])]
@@ -85,10 +84,9 @@ def build_labs_of(site: Site) -> Path:
     return build
 
 
-def write_site(site: Site, out: SiteFolder, audience: Audience, build: Path | None) -> None:
+def write_site(site: Site, out: SiteFolder, audience: Audience, workspace: Workspace, build: Path | None) -> None:
     """Without a build, the site has no live pictures, no recorded scenarios and no exercises."""
     if build is not None:
-        workspace = open_tree(ROOT, build_of(ROOT).name)
         add_pictures(site, build, may_compile=workspace.kind is not Kind.SOURCE)
         add_recordings(site, workspace)
         add_exercises(site, pages_of(ROOT, site.stages))
@@ -132,9 +130,10 @@ def main() -> None:
         audience = choose_audience(line, out)
         site = site_for(audience, line)
     with exit_on_problem(FAULT):
-        build = None if "--no-runs" in line.values else build_labs_of(site)
+        workspace = open_tree(ROOT, build_of(ROOT).name)
+        build = None if "--no-runs" in line.values else build_labs_of(site, workspace)
     with exit_on_problem(FAILED):
-        write_site(site, out, audience, build)
+        write_site(site, out, audience, workspace, build)
 
 
 if __name__ == "__main__":
