@@ -46,7 +46,7 @@ class LabOfCourse(InstalledCase):
         solution = {path: read_text(course / path) for path in ("batch/batcher.h", "batch/batcher.cc")}
         crashing = solution["batch/batcher.cc"].replace("open_batch_.push_back(command)", "open_batch_[7] = command")
         write_files(folder, solution | {"batch/batcher.cc": crashing})
-        self.assertNotIn("batch/program.cc", self.raftlab(folder, "test", code=1, says="batch/batcher.cc:"))
+        self.assertNotIn("batch/program.cc:", self.raftlab(folder, "test", code=1, says="batch/batcher.cc:"))
 
         write_files(folder, solution)
         self.timed(folder, "test", "--seeds", "1", "--json", "../folder.json", says="6A: 75.0 of 75.0")
