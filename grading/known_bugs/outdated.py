@@ -43,6 +43,9 @@ def why_names_are_lost(solution: Solution, lab: Lab) -> str:
 def lost_names(solution: Solution, lab: Lab) -> list[str]:
     """Returns the names that the change uses, and that neither the change nor the code around it declares."""
     known = _words_around(lab.root, lab.folder).union(_OTHERS_METHODS, *map(_words_in, solution.base.values()))
+    # A variant may read the limits from a table of rules.
+    tables = re.findall(r'#include "(tests/\w+/rules\.h)"', "".join(solution.files.values()))
+    known = known.union(*(_words_in((lab.root / table).read_text()) for table in set(tables)))
     used: set[str] = set()
     declared: set[str] = set()
     for path, text in solution.files.items():
