@@ -131,6 +131,7 @@ foreach(lab ${raftlab_labs})
   if(TARGET ${lab}_play)
     install_archive(${lab}_play_archive $<TARGET_OBJECTS:test_play> $<TARGET_OBJECTS:${lab}_play>)
     install_programs(staff ${lab}_tests_play)  # a website records the scenarios with it
+    set_target_properties(${lab}_tests_play PROPERTIES EXCLUDE_FROM_ALL OFF)  # `cmake --install` builds nothing
   endif()
   # A given source is ready if its object is the same for every student.
   set(given ${${lab}_given})
