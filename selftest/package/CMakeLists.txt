@@ -31,7 +31,9 @@ raftlab_check(interruption_long LONG COMMAND ${python} ${here}/interruption_test
 raftlab_check(damaged_records ABOUT ${of_folders} tools/launcher/needed_labs.py COMMAND ${python} ${here}/damage_test.py)
 raftlab_check(first_use ABOUT lab cmake/conda.sh tools/install/portable COMMAND ${python} ${here}/first_use_test.py)
 raftlab_check(course_walk LONG NEEDS mkdocs COMMAND env LAB_NO_PRACTICE=1 ${python} ${here}/course_walk_test.py)
-raftlab_check(lab_of_course LONG COMMAND env LAB_NO_PRACTICE=1 ${python} ${here}/lab_of_course_test.py)
+raftlab_check(lab_of_course LONG NEEDS mkdocs unzip setpriv
+              COMMAND env LAB_NO_PRACTICE=1 ${python} ${here}/lab_of_course_test.py)
+set_tests_properties(lab_of_course PROPERTIES RESOURCE_LOCK release_test)  # for the autograder's folder
 raftlab_check(packages LONG RANK 5 NEEDS dpkg-deb gdb lintian COMMAND ${python} ${here}/packages_test.py)
 foreach(release 12 13)
   raftlab_check(packages_on_debian_${release} SOAK COMMAND ${here}/bare_system.sh ${release})
