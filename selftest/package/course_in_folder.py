@@ -165,6 +165,17 @@ class CourseInFolder(InstalledCase):
         self.raftlab(folder, "status", says="due Thu 2026-10-08 23:59 CEST, last day Thu 2026-10-15")
         self.assertIn("LAB_TEST(Kv1A, ", (folder / "given/course" / TEST).read_text())
 
+    def test_a_published_file_of_the_fourth_format_opens(self) -> None:
+        folder = self.start("2B", "--course", self.unpack("course-4") / "course.json")
+        self.assertRegex(self.raftlab(folder, "status"), "(?s)due Thu 2026-10-22 23:59 CEST.*our Raft")
+        self.assertEqual((folder / "AGENTS.md").read_text(), "Explain, but write no code for the labs.\n")
+        self.assertEqual(json.loads((folder / "given/course.json").read_text())["limits"],
+                         {"raft.apply-soon": False, "raft.idle-rpcs": [10]})
+        self.assertIn("at most 10 x N RPCs", (folder / "given/handout/pages/2B.md").read_text())
+        self.raftlab(folder, "next", says="The current stage is 6A")
+        self.assertEqual(contents_of(folder / "batch").keys(), {"batcher.h", "batcher.cc"})
+        self.assertIn("LAB_TEST(Batch6A, Burst", (folder / "given/course/tests/batch/batch_6a_test.cc").read_text())
+
     def test_a_folder_of_an_earlier_release_keeps_its_course_and_its_points(self) -> None:
         for sample in ("course-fc0ba328", "course-47b1ae58", "course-772a2dc6", "course-de837617", "course-2ac824e0"):
             with self.subTest(sample):
