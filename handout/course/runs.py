@@ -67,8 +67,11 @@ def failure_of_reference(course: Course, build: Path, stages: list[str]) -> str:
     return ""
 
 
-def missed_limit(course: Course, build: Path, stages: list[str]) -> str:
-    """Like failure_of_reference(), for Raftlab's tests under the course's limits. `build` must have their programs."""
+def missed_limit(course: Course, build: Path, stages: list[str], programs: Path | None = None) -> str:
+    """Like failure_of_reference(), for Raftlab's tests under the course's limits.
+
+    `build` remembers what has passed. It must have the tests' programs, unless `programs` names another build.
+    """
     limits = limits_by_stage(course)
     stages = [stage for stage in stages_to_try(course) if stage in stages]
     framework = sha256_of(repr(sorted(sources_of(course).items()))) if stages else ""
@@ -78,7 +81,7 @@ def missed_limit(course: Course, build: Path, stages: list[str]) -> str:
         record, version = build / "passed" / stage, f"{framework} {limits[stage]} {names}"
         if not tests or (record.exists() and read_text(record) == version):
             continue
-        program = build / f"{Path(tests[0].path).parent}_tests"
+        program = (programs or build) / f"{Path(tests[0].path).parent}_tests"
         runs = run_tests(course, program, names, [1])  # most misses show at once
         if all(run.verdict in ("pass", "skip") for run in runs):
             runs += run_tests(course, program, names, range(2, USUAL_SEEDS + 1))

@@ -8,14 +8,16 @@ from pathlib import Path
 from handout.course.audience import audience_of
 from handout.course.contents import students_text
 from handout.course.folder import is_secret
+from handout.course.limits import stages_to_try
 from handout.course.model import Course
 from handout.course.published_labs import released_labs
-from handout.course.runs import failure_of_reference
+from handout.course.runs import failure_of_reference, missed_limit
 from handout.course.site import compiled_for_students, make_site
 from handout.course.symbols import helpers_of, known_needs, needs_in, remember_needs
 from handout.course.tests import PLAYER
 from handout.cut import skeleton_of, solution_of
 from handout.files import Files
+from handout.labs import lab_of
 from handout.problem import Problem, say
 
 
@@ -67,6 +69,19 @@ def try_published(course: Course, files: Files, may_build: bool) -> None:
         raise Problem(*problem.args, "nothing was published, because the public tests and the skeletons must "
                                      "build without the withheld files and the sections for the staff.") from problem
     if failure := failure_of_reference(published, site.build, [it for it in published.stages if it in course.released]):
+        raise Problem(f"nothing was published, because {failure}")
+
+
+def try_limits(course: Course, may_build: bool) -> None:
+    """Checks the limits of each begun lab, because a page also quotes those of its lab's later stages."""
+    stages = [stage for stage in stages_to_try(course) if lab_of(stage, course.labs).stages[0] in course.released]
+    if not stages:
+        return
+    if not may_build:
+        say("NOT VERIFIED: whether the reference solution keeps the course's limits.")
+        return
+    framework = _framework_build(course)
+    if failure := missed_limit(course, make_site(course, framework, [], with_programs=False).build, stages, framework):
         raise Problem(f"nothing was published, because {failure}")
 
 

@@ -18,6 +18,7 @@ from handout.course.judged_by import judged_by
 from handout.course.publish import publication_of
 from handout.course.published import parse_published
 from handout.course.runs import run_tests
+from handout.course.students_build import try_limits
 from handout.labs import ROOT, load_labs
 from handout.problem import Problem
 from tools.install.folder.course_news import news_between
@@ -140,6 +141,13 @@ class Runs(LimitsCase):
                          r"the reference solution misses your limit of raft.idle-rpcs .* Expected at most 6\b")
         said = self.tool("replay", "Raft2B.Count", "--seed", "1", "--course", self.folder, code=1)
         self.assertIn("at most 2 x N RPCs", said)
+
+    def test_a_site_checks_the_limits_of_a_begun_lab(self):
+        self.limit("raft.idle-rpcs = 2", "1A = 20;2A = 40;2B = 40")
+        try_limits(self.load(), may_build=True)
+        self.limit("raft.idle-rpcs = 2")
+        with self.assertRaisesRegex(Problem, "nothing was published, .* misses your limit of raft.idle-rpcs"):
+            try_limits(self.load(), may_build=True)
 
     def test_a_budget_that_is_off_ends_no_run(self):
         self.limit("raft.election-rpcs = 2")

@@ -12,7 +12,7 @@ sys.path[0] = str(Path(__file__).resolve().parents[2])
 
 from handout.chapter import renderer  # noqa: E402
 from handout.course.published import PUBLISHED  # noqa: E402
-from handout.course.students_build import try_published  # noqa: E402
+from handout.course.students_build import try_limits, try_published  # noqa: E402
 from handout.labs import ROOT, load_labs, stages_of  # noqa: E402
 from handout.problem import FAILED, FAULT, USAGE, Fault, Problem, Progress, exit_on_problem, say  # noqa: E402
 from handout.site.exercises import add_exercises  # noqa: E402
@@ -86,6 +86,8 @@ def build_labs_of(site: Site, workspace: Workspace) -> Path:
 
 def write_site(site: Site, out: SiteFolder, audience: Audience, workspace: Workspace, build: Path | None) -> None:
     """Without a build, the site has no live pictures, no recorded scenarios and no exercises."""
+    if site.course:
+        try_limits(site.course, may_build=build is not None)
     if build is not None:
         add_pictures(site, build, may_compile=workspace.kind is not Kind.SOURCE)
         add_recordings(site, workspace)
