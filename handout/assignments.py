@@ -57,12 +57,12 @@ def late_policy_in(course: Mapping[str, Any]) -> str:
     return ", ".join(rule.removesuffix("s") if rule.startswith("1 ") else rule for rule in rules)
 
 
-def note_on_raft(course: Mapping[str, Any]) -> str:
+def note_on_raft(course: Mapping[str, Any], page: str = "the page of 2D") -> str:
     """Returns a sentence for students if the course grades their services on our Raft; otherwise ""."""
     if course.get("raft") != "reference":
         return ""
     return ("Your course grades the labs that build on Raft with our Raft, while your tests run on yours. "
-            "So rely only on what the page of 2D lets a service assume.")
+            f"So rely only on what {page} lets a service assume.")
 
 
 def printable(text: str) -> str:

@@ -82,10 +82,15 @@ class Contract:
         return _below_title(page, _NOTICE + items)
 
     def _with_note_on_raft(self, page: str, stage: str) -> str:
-        note = note_on_raft({"raft": self._course.raft})
-        if not note or note in page or not lab_of(stage, self._course.labs).runs_on_raft(stage):
-            return page
-        return _below_title(page, f"> **{note}**\n")
+        note = note_on_raft_in(self._course, stage)
+        return page if note in page else _below_title(page, f"> **{note}**\n")
+
+
+def note_on_raft_in(course: Course, stage: str) -> str:
+    """Returns the Markdown for the stage's page, or "" if that needs no note."""
+    if not lab_of(stage, course.labs).runs_on_raft(stage):
+        return ""
+    return note_on_raft({"raft": course.raft}, "[the page of 2D](2D.md#what-a-service-may-assume)")
 
 
 def _below_title(page: str, lines: str) -> str:

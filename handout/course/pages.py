@@ -7,7 +7,7 @@ from pathlib import PurePosixPath
 
 from handout.assignments import assignments_in
 from handout.course.audience import given_files, stage_of_our_page
-from handout.course.contract import Contract
+from handout.course.contract import Contract, note_on_raft_in
 from handout.course.dropped import without_dropped
 from handout.course.excerpts import excerpts_for
 from handout.course.folder import PAGES
@@ -34,11 +34,18 @@ def changed_pages(course: Course, stages: list[str]) -> Files:
             if path in paths and contract.filled(path, text) != text}
 
 
+def excerpts_for_own_labs(course: Course, stages: list[str]) -> Files:
+    """A student's folder finds only the excerpts to which Raftlab's pages link."""
+    missing = {path: text for path, text in _our_pages(course).items() if stage_of_our_page(course, path) not in stages}
+    own = [stage for lab in course.own_labs for stage in lab.stages if stage in stages]
+    return excerpts_for(_notes_on_raft(course, own), missing)
+
+
 def fitted(course: Course, stages: list[str], pages: Files) -> Files:
     """Fills in the course's tests and rules, and mends the links to pages that students do not have."""
     contract = Contract(course, stages)
     missing = {path for path in [*_our_pages(course), *course.files] if path.startswith(PAGES)} - pages.keys()
-    pages = pages | _excerpts(course, pages)
+    pages = pages | _excerpts(course, stages, pages)
 
     def mended(link: re.Match[str]) -> str:
         is_dead = PAGES + link[2] in missing and (PAGES + link[2] not in pages or link[3] is None)
@@ -59,11 +66,15 @@ def _our_pages(course: Course) -> Files:
             for path in sorted([*folder.glob("*.md"), *folder.glob("figures/*")])}
 
 
-def _excerpts(course: Course, pages: Files) -> Files:
+def _excerpts(course: Course, stages: list[str], pages: Files) -> Files:
     """The text is always Raftlab's, because a course's replacement for the missing page has not been released."""
     missing = {path: text for path, text in _our_pages(course).items() if path not in pages}
     ours = [(path, text) for path, text in pages.items() if path not in course.files and path.endswith(".md")]
-    return excerpts_for(ours, missing)
+    return excerpts_for(ours + _notes_on_raft(course, stages), missing)
+
+
+def _notes_on_raft(course: Course, stages: list[str]) -> list[tuple[str, str]]:
+    return [(f"{PAGES}{stage}.md", note_on_raft_in(course, stage)) for stage in stages]
 
 
 def about_course(course: Course, stages: list[str], tree: Files) -> str:

@@ -11,7 +11,7 @@ from handout.course.audience import given_files, included_by
 from handout.course.contents import is_attachment, is_binary, searchable, students_text
 from handout.course.folder import PAGES
 from handout.course.model import Course
-from handout.course.pages import changed_pages, pages_of
+from handout.course.pages import changed_pages, excerpts_for_own_labs, pages_of
 from handout.course.published import MOST_BYTES, MOST_FILES, PLACE, PUBLISHED, stamp
 from handout.course.published_labs import SKELETONS, files_of_labs, problems_of_labs
 from handout.course.site import sources_of
@@ -52,6 +52,7 @@ def _released_files(course: Course) -> Files:
     places = (PAGES, TOP, "tests/")
     pages = pages_of(course, course.released)
     released = given_files(course, course.released) | changed_pages(course, course.released)
+    released |= excerpts_for_own_labs(course, course.released)
     files = {path: students_text(course, path, pages.get(path, text))
              for path, text in released.items() if path.startswith(places)}
     return files | files_of_labs(course)

@@ -48,6 +48,13 @@ class PublishedLabs(CourseCase):
         self.settle("2A = 30;2B = 45;6A = 25", top='released = "2B"')
         self.assertNotRegex(self.published().text, "batch|6A")
 
+    def test_a_lab_on_our_raft_comes_with_what_it_may_assume(self):
+        self.copy_batching()
+        self.settle("2A = 30;2B = 45;6A = 25", top='released = "6A";raft = "ours"')
+        files = self.published().files
+        self.assertIn("(2D.md#what-a-service-may-assume)", files["handout/pages/6A.md"])
+        self.assertRegex(files["handout/pages/2D.md"], r"\A# From the page of 2D\n\n### What a service may assume\n")
+
     def test_a_folder_cuts_the_skeleton_of_a_handout_and_gets_no_later_stage(self):
         for kind, released in (("guided", "0A"), ("guided", "0B"), ("bare", "0A"), ("bare", "0B")):
             with self.subTest(kind=kind, released=released):
