@@ -81,6 +81,7 @@ class CourseInFolder(InstalledCase):
                     '[[assignments]]\nname = "Lost messages"\nstages = ["1B", "1C"]\ndue = 2027-10-01\n')
         folder = self.start("1A", "--course", self.publish(files={"course.toml": settings}))
         self.raftlab(folder, "status", says="Lost messages  1B+1C  due Fri 2027-10-01 23:59 UTC")
+        self.raftlab(folder, "next", "Lost messages", code=2, says="has not released a stage 1B")
 
     def test_a_student_hears_that_the_grader_has_our_raft(self) -> None:
         settings = 'name = "C"\nreleased = "3A"\n%s[stages]\n2A = 25\n2B = 25\n2C = 25\n3A = 25\n'

@@ -152,12 +152,14 @@ def stage_named(word: str, course: Published | None, record: Record | None = Non
         return word.upper()
     assignments = assignments_in(course.fields)
     for assignment in assignments:
-        stages = [stage for stage in assignment.stages if stage in course.stages]
-        if stages and key_of(word) in (key_of(assignment.name), key_of("+".join(assignment.stages))):
+        if assignment.stages and key_of(word) in (key_of(assignment.name), key_of("+".join(assignment.stages))):
+            stages = [stage for stage in assignment.stages if stage in course.stages]
+            if not stages:
+                return assignment.stages[0]  # the caller refuses it as not released
             received = _received(record, course) if record else []
             return next((stage for stage in stages if stage not in received), stages[-1])
     if assignments and len(word) != len(course.stages[0]):
-        raise Problem(f"your course has not released a stage or an assignment {printable(word)}; its stages are "
+        raise Problem(f"your course has no stage or assignment {printable(word)}; its released stages are "
                       f"{' '.join(course.stages)}, and its assignments are {', '.join(it.name for it in assignments)}.")
     return word.upper()
 
@@ -188,7 +190,8 @@ def _add_stage(workspace: Workspace, stage: str, folder: Path, view: Path, recor
 
 
 def _about_course(course: Published) -> str:
-    pages = [Path(path).stem for path in course.files if re.fullmatch(r"handout/pages/[^/]*\.md", path)]
+    # A lab page is among the files as soon as the course changes one of its limits or tests.
+    pages = [Path(path).stem for path in course.files if re.fullmatch(r"handout/pages/(?![0-9A-Z]{2}\.)[^/]*\.md", path)]
     hint = f" `{RAFTLAB} read PAGE` opens its pages: {' '.join(pages[:MOST_NAMES])}." if pages else ""
     if any(path.startswith("tests/") for path in course.files):
         hint += "\nThe course's own tests are code that runs on your machine, so follow only a course that you trust."
