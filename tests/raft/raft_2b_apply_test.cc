@@ -6,10 +6,14 @@
 #include <map>
 #include <optional>
 #include <span>
+#include <string>
 #include <utility>
+#include <vector>
 
 #include "absl/strings/str_format.h"
+#include "tests/cluster/deviations.h"
 #include "tests/harness/registry.h"
+#include "tests/harness/seed_variants.h"
 #include "tests/oracles/guesses.h"
 #include "tests/oracles/rules.h"
 #include "tests/raft/cluster.h"
@@ -175,41 +179,104 @@ int64_t KnownCommit(const Director& director, size_t from, int leader, int serve
   cluster.Fail(std::move(failure));
 }
 
-// A paused server gets several messages at once, so its commit index moves while it applies.
+// Gives a leader commands, and checks that a server applies those that it knows to be committed. A round returns false
+// if the leader has changed.
+class CommitRounds {
+ public:
+  CommitRounds(Cluster& cluster, Director& director)
+      : cluster_(cluster),
+        director_(director),
+        leader_(cluster.AwaitOneLeader()),
+        term_(cluster.GetState(leader_)->term) {}
+
+  // A paused server gets several messages at once, so its commit index moves while it applies.
+  bool PauseEachServer() {
+    constexpr int kRounds = 40;
+    for (int round = 0; round < kRounds; ++round) {
+      const int server = cluster_.After(leader_, round);
+      const size_t from = director_.sent().size();
+      CommitDuringPause(server);
+      if (!HasApplied(server, from)) return false;
+    }
+    return true;
+  }
+
+  // Chance seldom lets the commit index move between two critical sections of the fiber that applies. So a follower's
+  // pause begins at each of its windows in turn.
+  bool PauseAtEachWindow() {
+    constexpr size_t kMostWindows = 16;
+    const int follower = cluster_.After(leader_);
+    std::vector<Deviation> stops = CommitTwo({});
+    std::erase_if(stops, [&](const Deviation& it) {
+      return it.kind != Deviation::Kind::kStop || it.node != cluster_.NodeOf(follower) ||
+             it.count > 1;
+    });
+    std::vector<std::string>& notes = cluster_.world().notes();
+    for (const Deviation& stop : std::span(stops).last(std::min(stops.size(), kMostWindows))) {
+      const size_t from = director_.sent().size();
+      const size_t other_notes = notes.size();
+      CommitTwo({stop});
+      if (!HasApplied(follower, from)) return false;
+      notes.resize(other_notes);
+    }
+    return true;
+  }
+
+ private:
+  void CommitDuringPause(int server) {
+    constexpr int kCommands = 3;
+    if (server != leader_) cluster_.Pause(server);
+    for (int i = 0; i < kCommands; ++i) {
+      director_.Give(leader_);
+      if (server != leader_) SleepMillis(2);
+    }
+    if (server == leader_) cluster_.Pause(server);
+    SleepMillis(2);
+    cluster_.Resume(server);
+  }
+
+  // Returns the deviations that were possible.
+  std::vector<Deviation> CommitTwo(std::vector<Deviation> stops) {
+    const Deviator deviator(
+        cluster_.world(), {&cluster_.network(), cluster_.NodeOf(0), cluster_.size()},
+        std::move(stops), [this](int server) { CommitDuringPause(server); }, /*sees_windows=*/true);
+    for (int i = 0; i < 2; ++i) {
+      director_.Give(leader_);
+      SleepMillis(2);
+    }
+    return deviator.possible();
+  }
+
+  // `from` is the number of the round's first message.
+  bool HasApplied(int server, size_t from) {
+    // For each entry. A Raft that polls, and passes AppliesSoon, needs less.
+    const absl::Duration longest = raft_rules::kApplyEach.time();
+    SleepMillis(5);
+    const int64_t known = KnownCommit(director_, from, leader_, server);
+    const double known_at = Seconds(cluster_.world().now());
+    for (int64_t index = 1; index <= known; ++index) {
+      if (director_.TryAwait([&] { return cluster_.HasApplied(server, index); }, longest)) continue;
+      const auto state = cluster_.GetState(leader_);
+      if (!state->is_leader || state->term != term_) return false;
+      FailUnapplied(cluster_, server, server == leader_, index, known_at);
+    }
+    return true;
+  }
+
+  Cluster& cluster_;
+  Director& director_;
+  const int leader_;
+  const int64_t term_;
+};
+
 LAB_TEST(Raft2B, NoLostWakeUp, 2, "A commit during the delivery of another entry") {
-  constexpr int kRounds = 40;
-  constexpr int kCommands = 3;
-  // For each entry. A Raft that polls, and passes AppliesSoon, needs less.
-  const absl::Duration longest = raft_rules::kApplyEach.time();
   Cluster cluster(world, {.servers = 3});
   Director director(cluster, "a server learns of several commits at once");
   director.Retry([&] {
     cluster.AwaitAgreement(cluster.NewCommand(), {.expected = 3, .retry = true});
-    const int leader = cluster.AwaitOneLeader();
-    const int64_t term = cluster.GetState(leader)->term;
-    for (int round = 0; round < kRounds; ++round) {
-      const int server = cluster.After(leader, round);
-      const size_t from = director.sent().size();
-      if (server != leader) cluster.Pause(server);
-      for (int i = 0; i < kCommands; ++i) {
-        director.Give(leader);
-        if (server != leader) SleepMillis(2);
-      }
-      if (server == leader) cluster.Pause(server);
-      SleepMillis(2);
-      cluster.Resume(server);
-      SleepMillis(5);
-      const int64_t known = KnownCommit(director, from, leader, server);
-      const double known_at = Seconds(world.now());
-      for (int64_t index = 1; index <= known; ++index) {
-        if (director.TryAwait([&] { return cluster.HasApplied(server, index); }, longest)) continue;
-        const auto state = cluster.GetState(leader);
-        if (!state->is_leader || state->term != term)
-          return director.TryAgain("the leader kept its term");
-        FailUnapplied(cluster, server, server == leader, index, known_at);
-      }
-    }
-    return true;
+    CommitRounds rounds(cluster, director);
+    return (rounds.PauseEachServer() && rounds.PauseAtEachWindow()) ||
+           director.TryAgain("the leader kept its term");
   });
 }
 
@@ -249,7 +316,7 @@ LAB_TEST(Raft2B, AnyCommands, 2, "Identical commands, and commands with arbitrar
 
   const int leader = cluster.AwaitOneLeader();
   StartAtOnce(cluster, leader, kMostBytes / 8);
-  const int64_t bytes = kMostBytes >> (world.options().seed % 4);
+  const int64_t bytes = kMostBytes >> VariantOfSeed(world, 4);
   // Code that reads a command as a C string takes this one for an empty no-op.
   const std::string command = '\0' + CommandOfSize(cluster, bytes - 1);
   cluster.AwaitAgreement(command, {.expected = 3, .retry = true});
