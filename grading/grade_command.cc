@@ -188,6 +188,7 @@ absl::StatusOr<GradedClass> GradeAll(const Prepared& prepared,
   GradingPlan plan = prepared.plan;
   plan.entry = options.entry;
   plan.shared_folder = shared.path();
+  if (sandbox.kind() == Sandbox::Kind::kBubblewrap) plan.kept_folder = options.out + "/objects";
   ClassProgress progress(absl::Now());
   CatchInterrupts();
   GradedClass all;

@@ -42,6 +42,7 @@ struct GradingPlan {
   std::string compiler;
   int entry = 0;              // of the log
   std::string shared_folder;  // as in StudentBuildRequest
+  std::string kept_folder;    // likewise
   TimeBudget budget;
 
   // These connect one submission to the grading of its class (grade_class.h).

@@ -139,6 +139,7 @@ absl::StatusOr<LabBuild> BuildSelection(const GradingPlan& plan, std::vector<Sta
                                  .node_host = site.NodeHostPath(),
                                  .on_compile = plan.on_compile,
                                  .shared_folder = plan.shared_folder,
+                                 .kept_folder = plan.kept_folder,
                                  .jobs = plan.jobs,
                                  .deadline = plan.budget.deadline()};
   for (const TakenFile& file : FilesOfLab(submission, request.sdk))

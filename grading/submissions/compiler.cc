@@ -19,6 +19,7 @@
 #include "labgob/labgob.h"
 #include "runner/system/files.h"
 #include "runner/system/status_macros.h"
+#include "runner/version.h"
 
 namespace grading {
 
@@ -44,6 +45,30 @@ int ReportToParent(absl::StatusOr<CompiledUnit> result) {
   if (stream == nullptr) return 1;
   const bool is_written = std::fwrite(report.data(), report.size(), 1, stream) == 1;
   return std::fclose(stream) == 0 && is_written ? 0 : 1;
+}
+
+absl::Status WriteSource(const Toolchain& toolchain, const std::string& path,
+                         std::string_view text) {
+  RETURN_IF_ERROR(WriteNewFile(toolchain.sources(), path, text));
+  // g++ takes two equal files with `#pragma once` for one only if they also have the same date.
+  static const auto date = std::filesystem::file_time_type::clock::now();
+  std::error_code error;
+  std::filesystem::last_write_time(toolchain.sources() + "/" + path, date, error);
+  return error ? FileError("write", path, error.value()) : absl::OkStatus();
+}
+
+// A kept file begins with the digest of the rest. One that is missing or damaged only costs its compilation.
+std::optional<std::string> ReadKept(const std::string& path) {
+  const std::string text = ReadTextFile(path).value_or("");
+  std::string report = text.substr(text.find('\n') + 1);
+  if (!text.starts_with(Sha256Hex(report))) return std::nullopt;
+  return report;
+}
+
+void Keep(const std::string& path, const std::string& report) {
+  std::error_code ignored;
+  std::filesystem::create_directory(std::filesystem::path(path).parent_path(), ignored);
+  PublishSharedFile(path, absl::StrCat(Sha256Hex(report), "\n", report)).IgnoreError();
 }
 
 absl::Status RemoveFromBuild(const std::string& path) {
@@ -79,16 +104,20 @@ absl::Status SandboxedCompiler::Prepare() {
 }
 
 absl::Status SandboxedCompiler::Write(const std::string& path, std::string_view text) {
-  RETURN_IF_ERROR(WriteNewFile(toolchain_.sources(), path, text));
-  // g++ takes two equal files with `#pragma once` for one only if they also have the same date.
-  static const auto date = std::filesystem::file_time_type::clock::now();
-  std::error_code error;
-  std::filesystem::last_write_time(toolchain_.sources() + "/" + path, date, error);
-  return error ? FileError("write", path, error.value()) : absl::OkStatus();
+  return WriteSource(toolchain_, path, text);
 }
 
 void SandboxedCompiler::Share(const Unit& unit, SharedUnit shared) {
   shared_[unit] = std::move(shared);
+}
+
+const SharedUnit* SandboxedCompiler::SharedOf(const Unit& unit) const {
+  if (const auto shared = shared_.find(unit); shared != shared_.end()) return &shared->second;
+  const auto lab = labs_below_.find(TopFolderOf(unit[0]));
+  const auto is_in_lab = [&](const std::string& source) {
+    return TopFolderOf(source) == lab->first;
+  };
+  return lab != labs_below_.end() && std::ranges::all_of(unit, is_in_lab) ? &lab->second : nullptr;
 }
 
 SandboxedCompiler::Job& SandboxedCompiler::JobOf(const Unit& unit) {
@@ -96,9 +125,14 @@ SandboxedCompiler::Job& SandboxedCompiler::JobOf(const Unit& unit) {
   if (!job.unit.empty()) return job;
   job.unit = unit;
   job.stem = absl::StrCat(jobs_.size() - 1);
-  if (const auto shared = shared_.find(unit); shared != shared_.end()) {
-    const std::string inputs = labgob::Encode(shared->second.files) + absl::StrJoin(unit, "\n");
-    job.shared_file = absl::StrCat(shared_objects_, "/", Sha256Hex(inputs));
+  job.shared = SharedOf(unit);
+  if (job.shared == nullptr) return job;
+  const std::string inputs =
+      Sha256Hex(labgob::Encode(job.shared->files) + absl::StrJoin(unit, "\n"));
+  job.shared_file = absl::StrCat(shared_objects_, "/", inputs);
+  if (!job.shared->is_reference && !request_.kept_folder.empty()) {
+    static const std::string tools = absl::StrCat(Version(), CompilerVersion(), CompilerOptions());
+    job.kept_file = absl::StrCat(request_.kept_folder, "/", Sha256Hex(tools + inputs));
   }
   return job;
 }
@@ -117,14 +151,13 @@ absl::StatusOr<Compilation> SandboxedCompiler::Compile(const Unit& unit) {
   Job& job = JobOf(unit);
   if (job.is_charged) return job.result.run.compilation;
   const bool is_shared = !job.shared_file.empty();
-  const bool is_reference = is_shared && shared_.at(unit).is_reference;
+  const bool is_reference = is_shared && job.shared->is_reference;
   // The budget is spent in the order of the plan's requests, not in the order in which the jobs end.
   if (!is_reference && IsOverBudget()) return Compilation{.failure = kOverBudget};
   if (on_compile_) on_compile_(unit);
   RETURN_IF_ERROR(Await(&job));
-  const bool is_given = is_shared && !is_reference;
-  if (is_given && !job.result.run.compilation.ok()) {
-    // It may need a file of the submission after all, which only the compiler's search path reveals.
+  if (is_shared && !is_reference && !job.result.run.compilation.ok()) {
+    // It may need another file of the submission after all, which only the compiler's search path reveals.
     job.shared_file.clear();
     job.is_done = false;
     return Compile(unit);
@@ -162,6 +195,7 @@ absl::Status SandboxedCompiler::TryToStart(Job* job) {
   const absl::StatusOr<std::string> report = ReadTextFile(job->shared_file);
   if (report.ok()) return Finish(job, *report);
   if (!absl::IsNotFound(report.status())) return report.status();
+  if (const auto kept = ReadKept(job->kept_file)) return Finish(job, *kept);
   return ClaimSharedFile(job->shared_file, [&] { return Fork(job); });
 }
 
@@ -213,14 +247,16 @@ absl::StatusOr<CompiledUnit> SandboxedCompiler::CompileOwn(const Job& job) const
   return CompiledUnit{.run = std::move(run)};
 }
 
-// Nothing of the submission reaches this compiler: no file, no search path, and not the job's stem.
+// Only the unit's own files reach this compiler: no other file or search path of the submission, and not the job's stem.
 absl::StatusOr<CompiledUnit> SandboxedCompiler::CompileShared(const Job& job) const {
   const std::string folder = absl::StrCat(scratch_, "/shared", job.stem);
   Toolchain clean(toolchain_.settings(), folder);
   RETURN_IF_ERROR(clean.Prepare());
-  for (const auto& [path, text] : shared_.at(job.unit).files)
-    RETURN_IF_ERROR(WriteNewFile(clean.sources(), path, text));
-  ASSIGN_OR_RETURN(CompilerRun run, clean.Compile(job.unit, Sdk(), "0"));
+  for (const auto& [path, text] : job.shared->files)
+    RETURN_IF_ERROR(WriteSource(clean, path, text));
+  Sdk sdk;
+  if (!job.shared->lab.empty()) sdk.folders = {job.shared->lab};
+  ASSIGN_OR_RETURN(CompilerRun run, clean.Compile(job.unit, sdk, "0"));
   std::optional<std::string> object =
       ReadFileBelow(clean.objects(), "0.o", request_.limits.file_bytes);
   RETURN_IF_ERROR(RemoveFromBuild(folder));
@@ -230,7 +266,9 @@ absl::StatusOr<CompiledUnit> SandboxedCompiler::CompileShared(const Job& job) co
   if (!result.run.compilation.ok()) return result;
   if (!object.has_value()) return absl::InternalError("cannot read the compiler's output.");
   result.object = *std::move(object);
-  RETURN_IF_ERROR(PublishSharedFile(job.shared_file, labgob::Encode(result)));
+  const std::string report = labgob::Encode(result);
+  RETURN_IF_ERROR(PublishSharedFile(job.shared_file, report));
+  if (!job.kept_file.empty()) Keep(job.kept_file, report);
   return result;
 }
 

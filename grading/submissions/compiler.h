@@ -47,6 +47,8 @@ class SandboxedCompiler : public SolutionCompiler {
   absl::Status Write(const std::string& path, std::string_view text);
   // The submission's compiler sees neither the files nor the object of this unit.
   void Share(const Unit& unit, SharedUnit shared);
+  // The same for the other units of each of these labs (FindLabsBelow).
+  void ShareLabs(std::map<std::string, SharedUnit> labs) { labs_below_ = std::move(labs); }
 
   absl::Status Announce(const std::vector<Unit>& units) override;
   absl::StatusOr<Compilation> Compile(const Unit& unit) override;
@@ -67,8 +69,10 @@ class SandboxedCompiler : public SolutionCompiler {
  private:
   struct Job {
     Unit unit;
-    std::string stem;         // of the object
+    std::string stem;  // of the object
+    const SharedUnit* shared = nullptr;
     std::string shared_file;  // empty unless the unit is shared
+    std::string kept_file;    // a copy of that file for later commands, or empty
     std::optional<Child> child;
     std::string report;  // the child's output so far
     bool is_done = false;
@@ -76,6 +80,7 @@ class SandboxedCompiler : public SolutionCompiler {
     bool is_charged = false;  // the plan has asked for it
   };
 
+  const SharedUnit* SharedOf(const Unit& unit) const;
   Job& JobOf(const Unit& unit);
   absl::Status Await(Job* job);
   absl::Status StartJobs();
@@ -94,6 +99,7 @@ class SandboxedCompiler : public SolutionCompiler {
   const std::string shared_objects_;  // a folder
   std::function<void(const Unit&)> on_compile_;
   std::map<Unit, SharedUnit> shared_;
+  std::map<std::string, SharedUnit> labs_below_;
   std::map<Unit, Job> jobs_;
   std::list<Job*> queued_;
   std::list<Job*> running_;

@@ -49,6 +49,9 @@ class Builder {
     RETURN_IF_ERROR(AddStudentsFiles());
     for (auto& [unit, shared] : FindSharedUnits(input_, given_))
       compiler_.Share(unit, std::move(shared));
+    // Without bubblewrap, another submission's compiler could change such an object.
+    if (sandbox_.kind() == Sandbox::Kind::kBubblewrap)
+      compiler_.ShareLabs(FindLabsBelow(input_, given_));
     ASSIGN_OR_RETURN(const Plan plan, MakePlan());
     RETURN_IF_ERROR(Report(plan));
     result_.outcome.cpu_seconds = compiler_.cpu_seconds();

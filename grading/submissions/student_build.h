@@ -44,6 +44,8 @@ struct StudentBuildRequest {
   // A scratch folder through which the builds of one command share objects, also across processes. It must
   // outlive them all. If the path is empty, nothing is shared.
   std::string shared_folder;
+  std::string
+      kept_folder;  // keeps those objects for later commands, except the reference's; may be empty
   std::function<int()> jobs;  // how many compilers may run right now; null means 1
   absl::Time deadline = absl::InfiniteFuture();  // running compilers are killed at this time
 };

@@ -90,6 +90,53 @@ TEST_F(SharedBuildTest, AGivenSourceFindsAStudentsHeaderInAnotherLab) {
   EXPECT_THAT(SharedObjects(), SizeIs(0));
 }
 
+class LabBelowTest : public SharedBuildTest {
+ protected:
+  void SetUp() override {
+    SharedBuildTest::SetUp();
+    if (found_.sandbox.kind() != Sandbox::Kind::kBubblewrap) GTEST_SKIP() << "needs bubblewrap";
+    request_.kept_folder = folder_ / "kept";
+    request_.sdk.sources = {};
+    request_.sdk.folders.emplace_back("below");
+    request_.sdk.labs.push_back({"below", {"below/log.cc"}, {}});
+    Write("below/word.h", "#define WORD \"first word\"\n");
+    Write("below/log.cc", "#include <word.h>\nconst char* word = WORD;\n");
+  }
+
+  std::string LibraryOfNextCommand() {
+    std::filesystem::remove_all(folder_ / "shared/hidden");
+    return BuiltLibrary();
+  }
+};
+
+TEST_F(LabBelowTest, IsCompiledAgainOnlyAfterAChangeOfItsFiles) {
+  EXPECT_THAT(LibraryOfNextCommand(), HasSubstr("first word"));
+  EXPECT_THAT(SharedObjects(), SizeIs(1));
+  FolderFixture::Write("raft/raft.cc", "const char* mine = \"next stage\";\n");
+  EXPECT_THAT(LibraryOfNextCommand(), AllOf(HasSubstr("first word"), HasSubstr("next stage")));
+  EXPECT_THAT(SharedObjects(), SizeIs(0));
+  FolderFixture::Write("below/word.h", "#define WORD \"second word\"\n");
+  EXPECT_THAT(LibraryOfNextCommand(), HasSubstr("second word"));
+}
+
+TEST_F(LabBelowTest, ADamagedObjectIsCompiledAgain) {
+  const std::string first = LibraryOfNextCommand();
+  for (const auto& file : std::filesystem::directory_iterator(request_.kept_folder))
+    std::filesystem::resize_file(file, file.file_size() / 2);
+  EXPECT_TRUE(LibraryOfNextCommand() == first);
+  EXPECT_THAT(SharedObjects(), SizeIs(1));
+}
+
+TEST_F(LabBelowTest, StillSeesTheLabAboveIt) {
+  Write("raft/above.h", "#define WORD \"word from above\"\n");
+  for (const char* text :
+       {"#include <above.h>\n",
+        "#if __has_include(<above.h>)\n#include <above.h>\n#else\n#define WORD 0\n#endif\n"}) {
+    FolderFixture::Write("below/word.h", text);
+    EXPECT_THAT(LibraryOfNextCommand(), HasSubstr("word from above"));
+  }
+}
+
 TEST_F(SharedBuildTest, TheReferenceIsCompiledOnceEvenIfItsSourcesCannotBeJoined) {
   request_.sdk.sources = {};
   request_.sdk.unseen = {"below/a.cc", "below/b.cc", "below/unguarded.h"};

@@ -23,7 +23,8 @@ inline constexpr char kOpaqueFolder[] = "grading/submissions/opaque";
 
 // The given files around the student's files in one lab.
 struct Sdk {
-  std::vector<std::string> folders;         // their solutions are the student's
+  std::vector<std::string>
+      folders;  // the lab and those below it, if their solutions are the student's
   std::vector<std::string> header_folders;  // their headers are given, without subfolders
   std::vector<std::string> files;
   std::vector<std::string> sources;  // those of `files` that are compiled
