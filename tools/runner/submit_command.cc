@@ -22,6 +22,7 @@
 #include "runner/results/terminal.h"
 #include "runner/sdk.h"
 #include "runner/solution/diagnostics.h"
+#include "runner/solution/home_build.h"
 #include "runner/solution/local_compiler.h"
 #include "runner/solution/remarks.h"
 #include "runner/submit_documents.h"
@@ -148,6 +149,7 @@ class FreshCopy {
       // LAB_STAFF end
       // No file of a student has a part such as ".unit" in its path.
       settings.labs[lab] = {.command = command, .folder = absl::StrCat(top(), "/", lab, ".units")};
+      settings.ready.merge(ReadySources({site_.build, lab}));
     }
     return settings;
   }

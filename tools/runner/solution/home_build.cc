@@ -169,7 +169,7 @@ class HomeBuild {
     for (const std::string& folder : input_.sdk.folders) {
       const HomeLab lab = {home_.build, folder};
       settings.labs[folder] = CompilationOf(lab, "objects");
-      settings.ready.merge(PathsByName(RequestOf(lab).ready));
+      settings.ready.merge(ReadySources(lab));
       settings.alone.merge(LikelyEdits(folder));
     }
     const bool is_first_build = !std::filesystem::exists(home_.PathOf(kLastPlan));
@@ -266,6 +266,10 @@ absl::StatusOr<bool> BuildAtHome(const HomeLab& home) {
 
 absl::StatusOr<bool> BuildCoveredAtHome(const HomeLab& home) {
   return WithIntactSnapshot([&] { return HomeBuild(home).BuildCovered(); });
+}
+
+std::map<std::string, std::string> ReadySources(const HomeLab& home) {
+  return PathsByName(RequestOf(home).ready);
 }
 
 std::vector<std::string> RemarksOnLastBuild(const HomeLab& home) {

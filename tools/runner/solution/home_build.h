@@ -6,6 +6,7 @@
 #ifndef RAFTLAB_RUNNER_SOLUTION_HOME_BUILD_H_
 #define RAFTLAB_RUNNER_SOLUTION_HOME_BUILD_H_
 
+#include <map>
 #include <string>
 #include <vector>
 
@@ -28,6 +29,9 @@ struct HomeLab {
 absl::StatusOr<bool> BuildAtHome(const HomeLab& home);
 // The second one writes covered.o, which counts its lines for `./lab test --coverage`.
 absl::StatusOr<bool> BuildCoveredAtHome(const HomeLab& home);
+
+// By each given source of the lab that the installed package has compiled, its archive.
+std::map<std::string, std::string> ReadySources(const HomeLab& home);
 
 // What the student should know about the last build, such as a file that no commit would have.
 std::vector<std::string> RemarksOnLastBuild(const HomeLab& home);
