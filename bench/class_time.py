@@ -84,7 +84,7 @@ def main() -> None:
     parser.add_argument("labs", nargs="*", metavar="COMMAND", default=[str(ROOT / "lab")],
                         help="the ./lab of a built checkout, or an installed raftlab (default: this checkout)")
     parser.add_argument("--stages", default="2B,3A")
-    parser.add_argument("--seeds", default="20")
+    parser.add_argument("--seeds", help="default: that of each command")
     parser.add_argument("--jobs", nargs="+", default=[str(len(os.sched_getaffinity(0)))])
     options = parser.parse_args()
     if ctypes.CDLL(None).prctl(PR_SET_CHILD_SUBREAPER, 1, 0, 0, 0) != 0:
@@ -94,7 +94,8 @@ def main() -> None:
         for student in CLASS:
             write_submission(student, Path(work, "class", student.name))
         Path(work, "key").write_text("5eed" * 16 + "\n", encoding="ascii")
-        grade = ["grade", f"{work}/class", "--stages", options.stages, "--seeds", options.seeds, "--key", f"{work}/key"]
+        grade = ["grade", f"{work}/class", "--stages", options.stages, "--key", f"{work}/key"]
+        grade += ["--seeds", options.seeds] if options.seeds else []
         first = None
         print("jobs  wall s  ratio   CPU s  ratio  cores  command")
         for lab in options.labs:

@@ -5,7 +5,7 @@
   bench/edit_loop.py OTHER [--rounds 3]
 
 OTHER is a checkout with a complete release build, or the prefix of an installed package. Each Raftlab gets a student's
-folder with the whole reference of lab 2. The figures are the CPU seconds of `raftlab test` with all its processes: the
+folder with the whole references of labs 2 and 4. The figures are the CPU seconds of `raftlab test` with all its processes: the
 median over the rounds. The two take turns, because the speed of a machine changes.
 """
 
@@ -25,13 +25,17 @@ from handout.files import write_files  # noqa: E402
 from handout.labs import lab_in  # noqa: E402
 
 ONE_TEST = ["Raft2A.InitialElection", "--seed", "1"]
+TEST_OF_4B = ["Shard4B.StaticShards", "--seed", "1"]
 # The steps of a round: the file to edit, and the arguments of `test`. In each round, the last edit is of another source.
 STEPS = {"no edit": ("", ONE_TEST),
          "edit of a source": ("raft/election.cc", ONE_TEST),
          "edit of raft.h": ("raft/raft.h", ONE_TEST),
          "then that source again": ("raft/election.cc", ONE_TEST),
          "then another source": ("raft/{other}.cc", ONE_TEST),
-         "all of 2B, no edit": ("", ["2B"])}
+         "all of 2B, no edit": ("", ["2B"]),
+         "4B, no edit": ("", TEST_OF_4B),
+         "4B, edit of a source": ("shardkv/shard_server.cc", TEST_OF_4B),
+         "all of 4B, no edit": ("", ["4B", "--all"])}
 OTHER_SOURCES = ("replication", "commit", "snapshot", "raft")
 
 
@@ -50,7 +54,8 @@ class Student:
             for component in ("raftlab", "student"):
                 self._run(raftlab, "cmake", "--install", "build/release", "--prefix", work / "prefix", "--component", component)
         self._run(raftlab, self._command, "start", "2H", self._folder)
-        write_files(self._folder, lab_in("raft").reference())
+        self._run(self._folder, self._command, "next", "4B")
+        write_files(self._folder, lab_in("raft").reference() | lab_in("shardkv").reference())
         self._edits = 0
 
     def seconds_of(self, edited: str, words: list[str]) -> float:

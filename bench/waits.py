@@ -26,19 +26,25 @@ class Wait:
     is_fresh: bool = False
 
 
-def waits_with(seeds: int) -> dict[str, Wait]:
-    submit = ("mkdir -p $work/class/ada && cp -r kvserver raft kvraft shardkv $work/class/ada && "
-              "./lab build && ninja -C build/release")
-    return {
-        "first": Wait("{first}", is_fresh=True),
-        "selftest": Wait("{tests}", before="{first}", is_fresh=True),
-        # The skeleton fails its tests, which is exit code 1.
-        "folder": Wait("cd $work/my && { ./lab test 2A; [ $? = 1 ]; }", before="./lab start 2A $work/my", is_fresh=True),
-        "handout": Wait("$work/handout/lab build 2A", before="python3 -Bm handout tree . 2A $work/handout"),
-        **{stage: Wait(f"./lab test {stage}", before=f"./lab build {stage}") for stage in ("3A", "4B")},
-        **{f"grade-{stage}": Wait(f"./lab grade $work/class --stages {stage} --seeds 1..{seeds} --out $work/grades", before=submit)
-           for stage in GRADED},
-    }
+def grading(*commands: str, change: str = "") -> Wait:
+    """Each command grades these stages of the reference into one folder. `change` is a variant of its Raft."""
+    submit = "mkdir -p $work/class/ada && cp -r kvserver raft kvraft shardkv $work/class/ada"
+    if change:
+        submit = f"mkdir $work/class && python3 -Bm grading.known_bugs write --unchecked raft tests/raft/{change} $work/class/ada"
+    return Wait(" && ".join(f"./lab grade $work/class --stages {stages} --out $work/grades" for stages in commands),
+                before=f"{submit} && ./lab build --staff --isolated 1 2 3 4")
+
+
+WAITS = {
+    "first": Wait("{first}", is_fresh=True),
+    "selftest": Wait("{tests}", before="{first}", is_fresh=True),
+    # The skeleton fails its tests, which is exit code 1.
+    "folder": Wait("cd $work/my && { ./lab test 2A; [ $? = 1 ]; }", before="./lab start 2A $work/my", is_fresh=True),
+    "handout": Wait("$work/handout/lab build 2A", before="python3 -Bm handout tree . 2A $work/handout"),
+    **{stage: Wait(f"./lab test {stage} --all", before=f"./lab build {stage}") for stage in ("3A", "4B")},
+    "semester": grading(*GRADED),
+    "polling": grading("2A", "2B", "2C", "2D", change="variants/polling_ticker"),
+}
 
 
 def machine_seconds() -> float:
@@ -70,15 +76,13 @@ def measure(checkout: Path, wait: Wait) -> float:
 def main() -> None:
     parser = argparse.ArgumentParser(description=__doc__)
     parser.add_argument("other", type=Path, metavar="OTHER", help="the root of the other checkout")
-    parser.add_argument("names", nargs="*", metavar="WAIT", help=f"{', '.join(waits_with(1))} (default all)")
-    parser.add_argument("--seeds", type=int, default=20, help="of the grader")
+    parser.add_argument("names", nargs="*", metavar="WAIT", help=f"{', '.join(WAITS)} (default all)")
     options = parser.parse_args()
-    waits = waits_with(options.seeds)
-    if unknown := set(options.names) - waits.keys():
+    if unknown := set(options.names) - WAITS.keys():
         parser.error(f"there is no wait called {min(unknown)}")
     print(f"{'CPU seconds':12} {'other':>7} {'this':>7} {'ratio':>6}")
-    for name in options.names or waits:
-        theirs, ours = (measure(checkout, waits[name]) for checkout in (options.other.resolve(), ROOT))
+    for name in options.names or WAITS:
+        theirs, ours = (measure(checkout, WAITS[name]) for checkout in (options.other.resolve(), ROOT))
         print(f"{name:12} {theirs:7.1f} {ours:7.1f} {ours / theirs:6.2f}", flush=True)
 
 
