@@ -17,7 +17,7 @@
 #include "grading/term/settings.h"
 #include "grading/term/time_zone.h"
 #include "runner/results/terminal.h"
-#include "runner/seeds.h"
+#include "runner/seed_plan.h"
 #include "runner/system/files.h"
 #include "runner/system/output_file.h"
 #include "runner/system/sort.h"
@@ -36,6 +36,7 @@ bool IsRange(const std::string& seeds) { return absl::StrContains(seeds, ".."); 
 std::string RecordedSeeds(const StoredResult& result) {
   const std::vector<uint64_t>& seeds = result.runs.seeds;
   if (seeds.empty() || result.judge == kUnknownJudge) return "";
+  if (ArePlanned(seeds)) return kPlannedSeeds;
   // A key gives seeds of 53 bits.
   if (seeds.front() > UINT32_MAX) return absl::StrCat(seeds.size());
   return absl::StrCat(seeds.front(), "..", seeds.back());
@@ -149,7 +150,9 @@ std::string DigestOfKey(const std::string& path) {
 }
 
 bool BeginsWithSeedOf(const std::string& key, const StoredResult& result) {
-  return !result.runs.seeds.empty() && result.runs.seeds.front() == DeriveSeeds(key, 1).front();
+  const std::vector<uint64_t>& seeds = result.runs.seeds;
+  if (ArePlanned(seeds)) return seeds == DerivePlannedSeeds(key);
+  return !seeds.empty() && seeds.front() == DeriveSeeds(key, 1).front();
 }
 
 struct SeedChooser {
@@ -178,7 +181,12 @@ struct SeedChooser {
     if (last == nullptr) return SharedSeeds(course);
     const std::string stated = StatedSeeds(course);
     if (!stated.empty() && !Overrides(*last, stage, stated, RecordedSeeds(*last))) return stated;
-    return options.key.empty() ? RecordedSeeds(*last) : absl::StrCat(last->runs.seeds.size());
+    const std::string recorded = RecordedSeeds(*last);
+    // These were the default of the releases that recorded no choice about races, so nobody has asked for them.
+    const bool was_default = last->races.empty() && recorded == absl::StrCat(kSeedsOfPlan);
+    if (was_default && last->stage() != stage) return kPlannedSeeds;
+    return IsRange(recorded) && !options.key.empty() ? absl::StrCat(last->runs.seeds.size())
+                                                     : recorded;
   }
 
   // Empty if there is no key yet.
@@ -342,7 +350,7 @@ absl::Status KeepChoices(const GradeOptions& options, const Course& course, Clas
   std::vector<ChoiceInCourse> made;
   for (const StageSeeds& it : options.chosen.seeds) {
     made.push_back({it.stage, StatedSeeds(course), it.seeds});
-    ASSIGN_OR_RETURN(const auto seeds, ParseSeeds(it.seeds));
+    ASSIGN_OR_RETURN(const auto seeds, ParseSeedsOrPlan(it.seeds));
     grades->seeds = static_cast<int>(seeds.size());
     grades->seed_policy = it.key.empty() ? "fixed" : "keyed";
     const std::string earlier = std::exchange(grades->seed_commitment, "");
@@ -376,7 +384,7 @@ std::string SharedKeyFile(const Course& course, const std::string& output) {
 }
 
 std::string SharedSeeds(const Course& course) {
-  return course.grading.seeds > 0 ? StatedSeeds(course) : kDefaultGradeSeeds;
+  return course.grading.seeds > 0 ? StatedSeeds(course) : kPlannedSeeds;
 }
 
 bool DiffersFromAutograder(const GradeOptions& options, const Course& course) {

@@ -32,7 +32,7 @@ absl::Status KeepChoices(const GradeOptions& options, const Course& course, Clas
 // After a withdrawal, the class page names the strategy and the scoring policies of the results that are left.
 void NoteChoicesThatCount(Store* store);
 
-// The key and the number of seeds that `grade` and `gradescope` share by default. Without a course, the key is
+// The key and the value of --seeds that `grade` and `gradescope` share by default. Without a course, the key is
 // beside the command's `output`. It may not exist yet.
 std::string SharedKeyFile(const Course& course, const std::string& output);
 std::string SharedSeeds(const Course& course);

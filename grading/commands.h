@@ -15,9 +15,6 @@
 
 namespace grading {
 
-// Of each test, for `grade` and `gradescope`.
-inline constexpr char kDefaultGradeSeeds[] = "20";
-
 // What the options, the course and the folder decide together (choices.h).
 struct Choices {
   std::string raft;
@@ -94,6 +91,7 @@ struct MutantsOptions {
   int generate = 0;    // the number of edits to draw; `names` are then labs and variants
   bool quick = false;
   bool write_witnesses = false;
+  bool rates = false;
   bool no_variants = false;
   bool build_only = false;  // build them and print the paths, but run nothing
 };

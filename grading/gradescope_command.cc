@@ -22,7 +22,7 @@
 #include "runner/course.h"
 #include "runner/names.h"
 #include "runner/results/terminal.h"
-#include "runner/seeds.h"
+#include "runner/seed_plan.h"
 #include "runner/system/output_file.h"
 #include "runner/system/process.h"
 #include "runner/system/status_macros.h"
@@ -140,7 +140,7 @@ absl::StatusOr<int> GradescopeCommand(const AutograderOptions& options, const Si
   ASSIGN_OR_RETURN(const Course course, ReadCourse(site.root));
   ASSIGN_OR_RETURN(const auto stages, StagesOf(options, site));
   const std::string seeds = Or(options.seeds, SharedSeeds(course));
-  ASSIGN_OR_RETURN(const auto wanted_seeds, ParseSeeds(seeds));
+  ASSIGN_OR_RETURN(const auto wanted_seeds, ParseSeedsOrPlan(seeds));
   const int wanted = static_cast<int>(wanted_seeds.size());
   ASSIGN_OR_RETURN(const auto costs, LoadCosts(site));
   const double seconds = SecondsOfASeed(stages, costs);

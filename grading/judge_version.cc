@@ -10,6 +10,7 @@
 #include "absl/status/status.h"
 #include "absl/strings/str_cat.h"
 #include "grading/submissions/crypto.h"
+#include "runner/seed_plan.h"
 #include "runner/system/files.h"
 #include "runner/system/process.h"
 #include "runner/system/status_macros.h"
@@ -68,6 +69,7 @@ absl::StatusOr<std::string> JudgeVersion(const Site& site, const std::string& pr
     }
     parts += judges;
   }
+  parts += ReadTextFile(SeedPlanPath(site.root, FolderOf(program))).value_or("");
   std::vector<std::string> paths = GivenFiles(sdk, site.root);
   paths.insert(paths.end(), sdk.unseen.begin(), sdk.unseen.end());
   for (const std::string& path : OpaqueFiles(sdk, site.root)) {

@@ -15,7 +15,7 @@
 namespace grading {
 namespace {
 
-constexpr int kFirstSeeds = 5;
+constexpr int kFirstSeeds = 3;  // the seed plan gives them to every test
 
 struct LendOptions {
   std::string submission;
@@ -40,7 +40,11 @@ absl::StatusOr<int> LendJudge(const LendOptions& options, const Site& site) {
   if (!options.key.empty()) {
     HideFromSandbox(options.key);
     ASSIGN_OR_RETURN(const std::string key, ReadKeyFile(options.key));
-    loan.seeds = DeriveSeeds(StageKey(key, loan.tests.at(0).stage), kFirstSeeds);
+    const std::string of_stage = StageKey(key, loan.tests.at(0).stage);
+    // A grading may follow the seed plan, or name a number of seeds.
+    loan.seeds = DerivePlannedSeeds(of_stage);
+    loan.seeds.resize(kFirstSeeds);
+    for (const uint64_t seed : DeriveSeeds(of_stage, kFirstSeeds)) loan.seeds.push_back(seed);
   }
   const Test& test = loan.tests.at(0);
   const absl::StatusOr<Isolation> isolation =

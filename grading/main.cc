@@ -112,6 +112,9 @@ Action PrepareMutants(Arguments& line) {
   line.Read("--sample", &options.sample);
   line.Read("--zoo", &options.zoo);
   line.Read("--build-only", &options.build_only);
+  line.Read("--rates", &options.rates);
+  line.Exclude("--rates",
+               {"--quick", "--write-witnesses", "--seeds", "--tests", "--draws", "--generate"});
   line.Read("--draws", &options.draws);
   line.Exclude("--draws", {"--quick", "--write-witnesses", "--no-variants", "--seeds", "--stage"});
   line.Read("--generate", &options.generate, 1, 100'000);

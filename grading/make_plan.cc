@@ -48,7 +48,7 @@ absl::Status MakePlan(const GradeOptions& options, const Site& site, const Catal
                       GradingPlan* plan) {
   CampaignOptions with_strategy = options.campaign;
   with_strategy.strategy = options.chosen.strategy;
-  ASSIGN_OR_RETURN(const auto campaign, MakeCampaign("grade", with_strategy, kDefaultGradeSeeds));
+  ASSIGN_OR_RETURN(const auto campaign, MakeCampaign("grade", with_strategy));
   plan->seeds = options.chosen.seeds;
   plan->countings = options.chosen.countings;
   plan->warned_stages = options.chosen.warned_stages;

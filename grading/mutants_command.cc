@@ -4,6 +4,7 @@
 
 #include <algorithm>
 #include <filesystem>
+#include <functional>
 #include <utility>
 
 #include "absl/status/status.h"
@@ -13,6 +14,7 @@
 #include "grading/known_bugs/generated_zoo.h"
 #include "grading/known_bugs/header.h"
 #include "grading/known_bugs/kill_matrix_report.h"
+#include "grading/known_bugs/kill_rates.h"
 #include "grading/known_bugs/mutant_build.h"
 #include "grading/known_bugs/mutant_run.h"
 #include "grading/submissions/crypto.h"
@@ -44,7 +46,8 @@ absl::StatusOr<std::vector<Mutant>> SelectZoo(const MutantsOptions& options, con
   }
   ASSIGN_OR_RETURN(auto all, LoadZoo(options.zoo.empty() ? site.root + "/tests" : options.zoo,
                                      site.root + "/releases/solutions", labs));
-  if (options.no_variants) std::erase_if(all, [](const Mutant& mutant) { return mutant.control; });
+  if (options.no_variants || options.rates)
+    std::erase_if(all, [](const Mutant& mutant) { return mutant.control; });
   return SelectMutants(all, options.names, options.stage);
 }
 
@@ -60,6 +63,7 @@ bool HasTests(const Mutant& mutant, const std::vector<Test>& tests) {
 std::string OutFolder(const MutantsOptions& options, const Site& site) {
   if (!options.out.empty()) return options.out;
   if (options.generate > 0) return site.build + "/generated-bugs";
+  if (options.rates) return site.build + "/mutant-rates";
   if (!options.draws.empty()) return site.build + "/mutant-report-draws";
   return site.build + (options.tests.empty() ? "/mutant-report" : "/mutant-report-some-tests");
 }
@@ -103,7 +107,7 @@ absl::Status MakeRun(const MutantsOptions& options, const Site& site, ZooRun* ru
     std::string* const digest = &run->tests_digests[mutant.folder];
     if (!mutant.wrong.empty() || !digest->empty()) continue;
     ASSIGN_OR_RETURN(const auto program, ReadTextFile(LoadedTestsPath(site, mutant.folder)));
-    *digest = Sha256Hex(program);
+    *digest = Sha256Hex(program) + (options.rates ? " rates" : "");
   }
   *how =
       absl::StrCat("at most ", Plural(static_cast<int64_t>(run->plan.seeds), "seed"), " per test");
@@ -120,6 +124,8 @@ absl::Status MakeRun(const MutantsOptions& options, const Site& site, ZooRun* ru
     *how = absl::StrCat("quick, with the sample ", word, "; again: ./lab mutants --quick --sample ",
                         word);
   }
+  run->plan.rates = options.rates;
+  if (options.rates) *how = "for their kill rates";
   for (const Test& test : tests) {
     if (run->tests_digests.contains(FolderOf(test.program))) run->plan.tests.push_back(test);
   }
@@ -193,6 +199,18 @@ int ExitCodeOf(const std::vector<ZooEntry>& zoo) {
   return code;
 }
 
+bool HasRun(const ZooEntry& entry) {
+  return entry.result.problem.empty() && entry.result.fault.empty();
+}
+
+absl::StatusOr<int> RecordRates(std::vector<ZooEntry> zoo) {
+  const bool lacks_some = std::erase_if(zoo, std::not_fn(HasRun)) > 0;
+  RETURN_IF_ERROR(WriteKillRates(zoo));
+  Print(absl::StrCat("Recorded the rates of ", Plural(std::ssize(zoo), "known bug"),
+                     ". `./lab generate` turns them into the seed plan.\n"));
+  return lacks_some ? kFailed : kPassed;
+}
+
 absl::StatusOr<int> RunMutants(const MutantsOptions& options, const Site& site) {
   ZooRun run;
   std::vector<Mutant> zoo;
@@ -209,9 +227,10 @@ absl::StatusOr<int> RunMutants(const MutantsOptions& options, const Site& site) 
   absl::Status status = RunZoo(
       run, zoo,
       [&](const ZooEntry& entry) {
-        bad += IsBad(FateOf(entry.mutant, entry.result));
+        const bool has_rates = options.rates && HasRun(entry);
+        bad += !has_rates && IsBad(FateOf(entry.mutant, entry.result));
         bar.Clear();
-        Print(MutantLine(entry, width));
+        Print(has_rates ? RatesLine(entry, width) : MutantLine(entry, width));
         entries.push_back(entry);
       },
       [&](const std::vector<std::string>& names) {
@@ -220,8 +239,9 @@ absl::StatusOr<int> RunMutants(const MutantsOptions& options, const Site& site) 
   bar.Clear();
   Sort(entries, {},
        [&](const ZooEntry& entry) { return std::ranges::find(zoo, entry.mutant) - zoo.begin(); });
+  if (status.ok() && options.rates) return RecordRates(entries);
   if (status.ok() && zoo.size() == 1) status = PrintBugReport(entries.front(), run);
-  Print(ZooSummary(run.plan, entries));
+  if (!options.rates) Print(ZooSummary(run.plan, entries));
   if (options.write_witnesses) status.Update(WriteHeaders(entries));
   if (absl::IsCancelled(status)) {
     Print("Interrupted. Run the same command again to resume.\n");

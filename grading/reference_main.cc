@@ -80,7 +80,7 @@ absl::StatusOr<int> GradeReference(const Options& options, const Site& site) {
   ASSIGN_OR_RETURN(ReportFiles files, ReportFiles::Open(options.campaign));
 
   campaign.tests = selected.tests;
-  campaign.Follow(catalog.course);
+  campaign.Follow(catalog);
   const bool is_short = !options.all_rows && isatty(STDOUT_FILENO) == 1;
   campaign.prints_table = !is_short;
   const Results results = RunCampaign(campaign, site);

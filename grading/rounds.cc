@@ -43,7 +43,7 @@ absl::Status Rounds::Run() {
   RETURN_IF_ERROR(TakeTurns());
   postpones_slow_stages_ = false;
   RETURN_IF_ERROR(TakeTurns());
-  CountMissing(seeds_.begin()->second.size());
+  CountMissing();
   return absl::OkStatus();
 }
 
@@ -71,9 +71,10 @@ bool Rounds::HasTimeFor(size_t place) const {
   return absl::Now() < (place < kLeastSeeds ? budget_.deadline() : budget_.end());
 }
 
-size_t Rounds::EndOfRound(size_t begin) const {
+size_t Rounds::EndOfRound(const std::string& stage) const {
+  const size_t begin = stages_.at(stage).next_place;
   if (begin == 0) return 1;
-  size_t end = seeds_.begin()->second.size();
+  size_t end = seeds_.at(stage).size();
   if (begin < kSeedsWithoutPass) end = std::min(end, kSeedsWithoutPass);
   if (!budget_.is_limited()) return end;
   // The time may end in any round, and all tests should then have about the same seeds. So a round has
@@ -83,38 +84,50 @@ size_t Rounds::EndOfRound(size_t begin) const {
 }
 
 absl::Status Rounds::RunRound(const std::string& stage) {
-  const std::vector<uint64_t>& seeds = seeds_.at(stage);
   const size_t begin = stages_.at(stage).next_place;
-  const size_t end = EndOfRound(begin);
-  left_ = 0;
-  for (const Test& test : campaign_.tests)
-    left_ += static_cast<int>(seeds.size() - stages_.at(test.stage).next_place);
-
-  Campaign part = campaign_;
-  std::erase_if(part.tests, [&](const Test& test) { return test.stage != stage; });
-  for (const Test& test : part.tests) part.watched_seeds[test.name] = WatchedSeed(seeds);
-  part.seeds = {seeds.begin() + static_cast<ptrdiff_t>(begin),
-                seeds.begin() + static_cast<ptrdiff_t>(end)};
+  const size_t end = EndOfRound(stage);
   bool was_postponed = false;
-  part.go_on = [&] {
+  const auto go_on = [&] {
     was_postponed = was_postponed || MustWait(stage);
     return HasTimeFor(begin) && !was_postponed;
   };
-  // A postponed round begins again.
-  for (const Test& test : part.tests) {
-    std::erase_if(results_[index_.at(test.name)].runs, [&](const grading::Run& run) {
-      return std::ranges::count(part.seeds, run.seed) > 0;
-    });
-  }
-  // A result keeps only the reports of a test's lowest failing seeds (BoundTexts).
-  NameReportedFailures(results_, KnownFailures::kConfirm, site_, &part);
-  RETURN_IF_ERROR(RunPools(
-      part, site_, [this](grading::Run run) { Take(std::move(run)); }, [] {}));
+  RETURN_IF_ERROR(RunUpTo(stage, end, go_on));
+  RETURN_IF_ERROR(RunUpTo(stage, end, go_on));  // a test that has just failed wants more seeds
   if (was_postponed) return absl::OkStatus();
   stages_.at(stage).next_place = end;
-  DropHopeless(stage,
-               end == 1 && seeds.size() > 1 ? StuckTests(results_) : std::set<std::string>());
+  if (end == 1) WidenForMainTasks(stage, results_, &campaign_.seed_plan);
+  const bool may_be_stuck = end == 1 && seeds_.at(stage).size() > 1;
+  DropHopeless(stage, may_be_stuck ? StuckTests(results_) : std::set<std::string>());
   return absl::OkStatus();
+}
+
+absl::Status Rounds::RunUpTo(const std::string& stage, size_t end,
+                             const std::function<bool()>& go_on) {
+  const std::vector<uint64_t>& seeds = seeds_.at(stage);
+  Campaign part = campaign_;
+  part.tests.clear();
+  part.go_on = go_on;
+  left_ = 0;
+  for (const Test& test : campaign_.tests) {
+    left_ += RunsLeft(test);
+    if (test.stage != stage) continue;
+    std::vector<uint64_t> left =
+        SeedsLeft(part.seed_plan, results_[index_.at(test.name)], seeds, end);
+    if (left.empty()) continue;
+    part.tests.push_back(test);
+    part.own_seeds[test.name] = std::move(left);
+    part.watched_seeds[test.name] = WatchedSeed(seeds);
+  }
+  // A result keeps only the reports of a test's lowest failing seeds (BoundTexts).
+  NameReportedFailures(results_, site_, &part);
+  return RunPools(
+      part, site_, [this](grading::Run run) { Take(std::move(run)); }, [] {});
+}
+
+int Rounds::RunsLeft(const Test& test) const {
+  const TestResult& result = results_[index_.at(test.name)];
+  const size_t wanted = WantedCount(campaign_.seed_plan, result, seeds_.at(test.stage).size());
+  return static_cast<int>(wanted - result.runs.size());
 }
 
 void Rounds::Take(grading::Run run) {
@@ -138,18 +151,18 @@ void Rounds::DropHopeless(const std::string& stage, const std::set<std::string>&
   });
 }
 
-void Rounds::CountMissing(size_t seeds) {
+void Rounds::CountMissing() {
   for (const Test& test : campaign_.tests) {
+    const int left = RunsLeft(test);
+    if (left == 0) continue;
     TestResult& result = results_[index_.at(test.name)];
-    const auto runs = result.runs.size();
-    if (runs >= seeds) continue;
     StageTime& time = stages_.at(test.stage);
     const bool is_slow = time.is_slow();
     if (is_slow) {
-      result.lost = static_cast<int>(seeds - runs);
+      result.lost = left;
     } else {
-      result.missing =
-          static_cast<int>(std::min(seeds, kLeastSeeds) - std::min({seeds, kLeastSeeds, runs}));
+      const size_t below_least = kLeastSeeds - std::min(kLeastSeeds, result.runs.size());
+      result.missing = std::min(left, static_cast<int>(below_least));
     }
     time.out_of_time =
         is_slow

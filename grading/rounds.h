@@ -22,7 +22,7 @@ namespace grading {
 
 class Rounds {
  public:
-  // The seeds of each stage. All have the same number of them.
+  // The seeds of each stage. The seed plan of the campaign may give a test fewer.
   using Seeds = std::map<std::string, std::vector<uint64_t>>;
 
   // `on_run` is called as in GradingPlan. `site` must outlive this object.
@@ -58,13 +58,17 @@ class Rounds {
   absl::Status TakeTurns();
   // Whether the budget allows a run of the seed at this place of its list.
   bool HasTimeFor(size_t place) const;
-  // The end of the round that starts at this place of the seeds.
-  size_t EndOfRound(size_t begin) const;
+  // The place in the seeds at which the next round of the stage ends.
+  size_t EndOfRound(const std::string& stage) const;
   absl::Status RunRound(const std::string& stage);
+  // Runs what is left of the stage's first `end` seeds, as long as `go_on` allows.
+  absl::Status RunUpTo(const std::string& stage, size_t end, const std::function<bool()>& go_on);
+  // The runs that the test still wants.
+  int RunsLeft(const Test& test) const;
   void Take(grading::Run run);
   void DropHopeless(const std::string& stage, const std::set<std::string>& stuck);
   // Counts the missing seeds of the tests that were unfinished when the time was over.
-  void CountMissing(size_t seeds);
+  void CountMissing();
 
   Campaign campaign_;
   const Seeds seeds_;

@@ -15,7 +15,7 @@
 #include "grading/run_findings.h"
 #include "grading/submissions/crypto.h"
 #include "runner/campaign.h"
-#include "runner/seeds.h"
+#include "runner/seed_plan.h"
 #include "runner/system/status_macros.h"
 
 namespace grading {
@@ -24,10 +24,11 @@ namespace {
 absl::StatusOr<std::vector<uint64_t>> SeedsFor(const GradingPlan& plan, const Stage& stage) {
   const auto chosen = std::ranges::find(plan.seeds, stage.name, &StageSeeds::stage);
   if (chosen == plan.seeds.end()) return absl::InternalError(stage.name + " has no seeds.");
-  ASSIGN_OR_RETURN(std::vector<uint64_t> seeds, ParseSeeds(chosen->seeds));
+  ASSIGN_OR_RETURN(std::vector<uint64_t> seeds, ParseSeedsOrPlan(chosen->seeds));
   if (chosen->key.empty()) return seeds;
   // The key is read only now, after the process that read the submission's archive has ended.
   ASSIGN_OR_RETURN(const auto key, ReadKeyFile(chosen->key));
+  if (chosen->seeds == kPlannedSeeds) return DerivePlannedSeeds(chosen->KeyFrom(key));
   return DeriveSeeds(chosen->KeyFrom(key), static_cast<int>(seeds.size()));
 }
 
@@ -64,7 +65,8 @@ absl::Status RunBuilt(const GradingPlan& plan, const LabBuilds& builds, const Si
                        .countings = plan.countings,
                        .warned_stages = plan.warned_stages,
                        .jobs_now = plan.jobs,
-                       .deadline = plan.budget.deadline()};
+                       .deadline = plan.budget.deadline(),
+                       .seed_plan = plan.catalog.seed_plan};
   for (const auto& [program, built] : builds) {
     for (const auto& [stage, build] : built.stages) {
       if (!open->contains(stage)) continue;
@@ -82,6 +84,9 @@ absl::Status RunBuilt(const GradingPlan& plan, const LabBuilds& builds, const Si
   std::ranges::copy_if(plan.catalog.tests, std::back_inserter(campaign.tests), [&](const Test& it) {
     return open->contains(it.stage) && open->at(it.stage).build.ok;
   });
+  for (const Test& test : campaign.tests) {
+    if (!ArePlanned(open->at(test.stage).runs.seeds)) campaign.seed_plan.erase(test.name);
+  }
   Rounds::Seeds seeds;
   for (const auto& [stage, result] : *open) seeds[stage] = result.runs.seeds;
   const absl::Time start = absl::Now();

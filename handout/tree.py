@@ -161,7 +161,7 @@ def _for_students(path: str, text: str, edition: Edition, stages: list[str]) -> 
         raise Problem(f"{path} holds a part of the solution, and no lab.json lets students edit it.")
     if path.endswith(".md"):
         text = without_comments(text)
-    if re.fullmatch(r"tests/.*/costs\.csv", path):
+    if re.fullmatch(r"tests/.*/(costs|seeds)\.csv", path):
         return "".join(re.findall(rf"^(?:test,|[A-Za-z]+(?:{'|'.join(stages)})\.).*\n", text, re.MULTILINE))
     if not edition.has_explain and path == "README.md":
         return re.sub(r".*lab explain.*\n", "", text)

@@ -110,7 +110,7 @@ LAB_MICROMAMBA=$key lab 1 'not a standalone program' 2A --out "$zip"
 [[ $(uname -m) != x86_64 ]] || export LAB_MICROMAMBA=/bin/false
 
 # The default is the seeds of `grade`, with as much time as they need.
-lab 0 'stages 2A, 20 seeds, a limit of 10 minutes' 2A --out "$out/other.zip"
+lab 0 'stages 2A, planned seeds, a limit of 10 minutes' 2A --out "$out/other.zip"
 lab 0 'stages 2A,2B, 200 seeds, a limit of 40 minutes' 2B --seeds 200 --out "$out/other.zip"
 lab 0 'stages 2A, 2 seeds, a limit of 10 minutes' 2A --seeds 2 --key-file "$key" --out "$zip"
 lab 0 'wrote' --stages 2A --seeds 2 --key-file "$key" --out "$out/again.zip"

@@ -18,8 +18,8 @@ namespace {
 constexpr uint64_t kQuickControlSeeds = 3;
 
 bool IsKill(const Mutant& mutant, Verdict verdict) {
-  return IsFailure(verdict) && (mutant.control || mutant.kind == "nondeterminism" ||
-                                verdict != Verdict::kNondeterministic);
+  return IsFailure(verdict) &&
+         (mutant.control || mutant.needs_repeats() || verdict != Verdict::kNondeterministic);
 }
 
 bool AnyKill(const MutantResult& result) { return FirstKill(result, "").has_value(); }
@@ -108,6 +108,7 @@ bool IsWanted(const MutantPlan& plan, const Mutant& mutant, const MutantResult& 
 void Record(const Mutant& mutant, const Run& run, MutantTest* test) {
   test->cpu_ms.push_back(run.cpu_ms);
   if (IsKill(mutant, run.verdict)) {
+    ++test->kills;
     test->verdict = run.verdict;
     test->message = run.message;
     test->rule = run.rule.id;

@@ -26,7 +26,7 @@ inline constexpr uint64_t kEveryTest = 20;
 // A mutant that hangs costs seconds in every run. Its runs stop after this much CPU time of all
 // tests together, if the tests of its stage have killed it.
 inline constexpr double kEnoughCpuSeconds = 30;
-// Students and graders run this many seeds by default.
+// For generated edits, and for a seeded solution whose test skips.
 inline constexpr uint64_t kUsualSeeds = 10;
 
 // The runs of one test on one mutant.
@@ -41,6 +41,7 @@ struct MutantTest {
   std::vector<std::string> uncertain;  // neither a kill nor a pass: "seed 3: ..."
   int skips = 0;                       // the number of skipped runs
   std::string first_skip;              // "seed 3: ..."
+  int kills = 0;                       // more than one only for a rate (kill_rates.h)
 
   bool killed() const { return verdict != Verdict::kPass; }
   uint64_t seeds() const { return cpu_ms.size(); }  // also the seed of the kill, if there is one
@@ -49,7 +50,7 @@ struct MutantTest {
 };
 BOOST_DESCRIBE_STRUCT(MutantTest, (),
                       (test, stage, cpu_ms, verdict, message, rule, report, uncertain, skips,
-                       first_skip))
+                       first_skip, kills))
 
 // The runs of all tests on one mutant.
 struct MutantResult {
@@ -76,6 +77,7 @@ struct MutantPlan {
   std::vector<Test> tests;
   uint64_t seeds = 100;  // maximum for each test
   bool quick = false;    // only the witness and the stage's tests, and only until the first kill
+  bool rates = false;    // the runs of kill_rates.h, which go on after a kill
 };
 
 // The plan with only the tests of the mutant's lab, and of the stages that a control solves. For a

@@ -9,7 +9,7 @@ namespace {
 
 using Json = nlohmann::ordered_json;
 
-constexpr char kMutantSchema[] = "raftlab-mutant-6";
+constexpr char kMutantSchema[] = "raftlab-mutant-7";
 constexpr char kMatrixSchema[] = "raftlab-mutants-4";
 
 // A mutant, its fate, and its tests.

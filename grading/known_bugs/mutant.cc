@@ -21,6 +21,7 @@
 #include "runner/system/files.h"
 #include "runner/system/sort.h"
 #include "runner/system/status_macros.h"
+#include "sim/rules.h"
 
 namespace grading {
 namespace {
@@ -169,6 +170,12 @@ std::vector<const Mutant*> Called(const std::vector<Mutant>& zoo, const std::str
 }
 
 }  // namespace
+
+bool Mutant::is_watched() const {
+  return std::ranges::any_of(reported_as, [](const std::string& id) {
+    return sim::run_rules::DetectorRule(id) != nullptr;
+  });
+}
 
 int SeedsToKill(const Mutant& mutant) { return mutant.hard == 1 ? 1 : mutant.hard == 2 ? 20 : 100; }
 

@@ -51,6 +51,10 @@ struct Mutant {
   std::string shown() const { return control ? "variant" + id().substr(id().find('-')) : id(); }
   // Drawn by generate.py, so it may be harmless, or no program at all.
   bool generated() const { return kind == "generated"; }
+  // Only a repeat of a run shows such a bug.
+  bool needs_repeats() const { return kind == "nondeterminism"; }
+  // The race detector is slow, so only a bug that lists one of its rules gets it.
+  bool is_watched() const;
   // The seed of a test's first, second... run. Each draw begins with a seed of its own.
   uint64_t SeedOfRun(uint64_t run) const { return draw == 0 ? run : draw + run - 1; }
 

@@ -12,6 +12,7 @@
 #include "absl/strings/str_cat.h"
 #include "absl/time/clock.h"
 #include "grading/known_bugs/kill_matrix_report.h"
+#include "grading/known_bugs/kill_rates.h"
 #include "grading/known_bugs/mutant_build.h"
 #include "grading/submissions/crypto.h"
 #include "runner/pool.h"
@@ -21,7 +22,6 @@
 #include "runner/system/output_file.h"
 #include "runner/system/process.h"
 #include "runner/system/status_macros.h"
-#include "sim/rules.h"
 #include "tests/harness/freedom.h"
 
 namespace grading {
@@ -105,23 +105,21 @@ class OneMutant {
   }
 
   PoolOptions OptionsFor(const MutantBuild& build) const {
+    std::vector<std::string> arguments = {"--server", build.library};
+    if (plan_.rates && !mutant_.needs_repeats()) arguments.emplace_back("--no-reports");
     return {.program = LoadedTestsPath(run_.site, mutant_.folder),
-            .arguments = {"--server", build.library},
+            .arguments = std::move(arguments),
             .attempts = 1,
             // Enough for a run and its confirmation that both reach their time limits.
             .silence = absl::Minutes(10)};
   }
 
-  // The detector is slow, so only a bug that lists one of its rules gets it.
   Job JobFor(const std::string& test, uint64_t seed) const {
-    const bool is_watched = std::ranges::any_of(mutant_.reported_as, [](const std::string& id) {
-      return sim::run_rules::DetectorRule(id) != nullptr;
-    });
     return {.test = test,
             .seed = seed,
             .strategy = std::string(kDefaultStrategy),
-            .finds_races = is_watched,
-            .race_is_rule = is_watched};
+            .finds_races = mutant_.is_watched(),
+            .race_is_rule = mutant_.is_watched()};
   }
 
   absl::Status RunWitness(const MutantBuild& build) {
@@ -135,15 +133,20 @@ class OneMutant {
   }
 
   absl::Status Search(const MutantBuild& build) {
-    const std::vector<MutantRun> runs = AllRuns(plan_);
+    const std::vector<MutantRun> runs = plan_.rates ? RunsForRates(plan_, mutant_) : AllRuns(plan_);
+    const uint64_t skipped_seeds = plan_.rates ? kSeedsBeforeRates : 0;
     std::vector<Job> jobs;
     for (const MutantRun& run : runs)
-      jobs.push_back(JobFor(plan_.tests[run.test].name, mutant_.SeedOfRun(run.seed)));
+      jobs.push_back(
+          JobFor(plan_.tests[run.test].name, mutant_.SeedOfRun(run.seed) + skipped_seeds));
     const absl::Time start = absl::Now();
     const double before = result_.real_seconds;
     absl::Time kept = start;
     PoolOptions options = OptionsFor(build);
-    options.wanted = [&](size_t job) { return IsWanted(plan_, mutant_, result_, runs[job]); };
+    options.wanted = [&](size_t job) {
+      return plan_.rates ? IsWantedForRates(mutant_, result_, runs[job])
+                         : IsWanted(plan_, mutant_, result_, runs[job]);
+    };
     Pool pool(
         options, jobs,
         [&](grading::Run run) {

@@ -24,6 +24,7 @@
 #include "grading/reports/tasks_html.h"
 #include "grading/tables/text.h"
 #include "runner/results/causes.h"
+#include "runner/seed_plan.h"
 #include "runner/system/plain_text.h"
 #include "runner/system/sort.h"
 
@@ -427,8 +428,9 @@ std::string SeedsText(const ClassGrades& grades, const std::string& stage) {
   if (lists.empty()) return "";
   std::string text = stage + ": the students have different seeds";
   if (lists.size() == 1) {
-    text = absl::StrCat(stage, ": ", Plural(std::ssize(*lists.begin()), "seed"),
-                        " per test, the same for all");
+    const std::vector<uint64_t>& seeds = *lists.begin();
+    text = absl::StrCat(stage, ArePlanned(seeds) ? ": up to " : ": ",
+                        Plural(std::ssize(seeds), "seed"), " per test, the same for all");
   }
   for (const SeedProof& proof : grades.seed_proofs) {
     if (proof.stage == stage) absl::StrAppend(&text, "; SHA-256 of their key: ", proof.digest);

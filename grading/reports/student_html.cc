@@ -409,7 +409,7 @@ std::string Provenance(const Grade& grade) {
       "<section>\n<h2>Graded with</h2>\n<dl>\n", Fact("Submission", grade.submission),
       Fact("SHA-256 of the files", grade.digest), Fact("Compiler", grade.compiler),
       Fact("Raft used by the services", RaftText(grade)), Fact("Strategy", grade.results.strategy),
-      Fact("Seeds of each test", absl::StrCat(grade.results.seeds.size())), "</dl>\n");
+      Fact("Most seeds of a test", absl::StrCat(grade.results.seeds.size())), "</dl>\n");
   if (!grade.files.empty()) {
     text += "<details><summary>Graded files</summary>\n<ul>\n";
     for (const TakenFile& file : grade.files) {

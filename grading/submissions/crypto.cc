@@ -19,9 +19,11 @@
 #include "absl/status/status.h"
 #include "absl/strings/escaping.h"
 #include "absl/strings/str_cat.h"
+#include "runner/seed_plan.h"
 #include "runner/seeds.h"
 #include "runner/system/files.h"
 #include "runner/system/output_file.h"
+#include "runner/system/sort.h"
 #include "runner/system/status_macros.h"
 
 namespace grading {
@@ -104,6 +106,14 @@ std::vector<uint64_t> DeriveSeeds(std::string_view key, int count) {
     const uint64_t seed = SeedOf(HmacSha256(key, absl::StrCat("raftlab seed ", i)));
     if (known.insert(seed).second) seeds.push_back(seed);
   }
+  return seeds;
+}
+
+std::vector<uint64_t> DerivePlannedSeeds(std::string_view key) {
+  std::vector<uint64_t> seeds = DeriveSeeds(key, kSeedsOfPlan);
+  Sort(seeds);
+  static_assert(kLargestSeed % kCycleOfVariants >= kSeedsOfPlan);
+  for (uint64_t place = 0; uint64_t & seed : seeds) seed += ++place - seed % kCycleOfVariants;
   return seeds;
 }
 

@@ -25,7 +25,7 @@ inline constexpr size_t kLongestKey = 1 << 16;  // bytes
 // The source of a stage's seeds.
 struct StageSeeds {
   std::string stage;
-  std::string seeds;      // a number, or a range A..B
+  std::string seeds;      // a number, a range A..B, or kPlannedSeeds
   std::string key;        // the path of the course key; empty for a range
   bool is_early = false;  // the stage began before 0.8.0, and uses the course key itself
 
@@ -47,6 +47,9 @@ std::string StageKey(std::string_view course_key, const std::string& stage);
 // larger count continues the list. Candidate i, from 0, is the first 8 bytes of the HMAC of
 // "raftlab seed i", big-endian and modulo 2^53. Zeros and duplicates are skipped.
 std::vector<uint64_t> DeriveSeeds(std::string_view key, int count);
+
+// The seeds of the seed plan: those of DeriveSeeds(), sorted, and then each moved a little, so that ArePlanned() holds.
+std::vector<uint64_t> DerivePlannedSeeds(std::string_view key);
 
 // The SHA-256 of the key. A course may publish it before the deadline to prove later that the key
 // was already fixed.

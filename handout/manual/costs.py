@@ -3,7 +3,9 @@
 
 import json
 import subprocess
+from collections.abc import Sequence
 from pathlib import Path
+from typing import Any
 
 from handout.files import read_text
 from handout.labs import Lab
@@ -16,13 +18,16 @@ def costs_file(lab: Lab) -> Path:
     return lab.root / "tests" / lab.folder / "costs.csv"
 
 
-def costs_text(build: Path, lab: Lab) -> str:
-    names = [test["name"] for test in public_tests(build, lab)]
+def first_runs(build: Path, lab: Lab, names: Sequence[str]) -> list[dict[str, Any]]:
+    """Runs each test once on the reference, and returns each tests::Answer."""
     jobs = [{"id": at, "test": name, "seed": _SEED, "strategy": "mix", "log": False} for at, name in enumerate(names)]
     worker = subprocess.run([build / f"tests/{lab.folder}_tests", "--worker", "--jobs", "2"], check=True, text=True,
                             input="".join(json.dumps(job) + "\n" for job in jobs), stdout=subprocess.PIPE)
-    run_of = {answer["id"]: answer["run"] for answer in map(json.loads, worker.stdout.splitlines())}
-    runs = [run_of[job["id"]] for job in jobs]
+    return sorted(map(json.loads, worker.stdout.splitlines()), key=lambda answer: answer["id"])
+
+
+def costs_text(build: Path, lab: Lab) -> str:
+    runs = [answer["run"] for answer in first_runs(build, lab, [test["name"] for test in public_tests(build, lab)])]
     rows = [f"{run['test']},{run['virtual_seconds']:.1f},{run['rpcs']},{run['bytes']}\n" for run in runs]
     return "".join(["test,virtual_seconds,rpcs,bytes\n", *rows])
 

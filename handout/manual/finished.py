@@ -3,6 +3,7 @@
 
 import functools
 import hashlib
+from collections.abc import Callable
 from pathlib import Path
 
 from handout.files import bytes_of, read_text, write_whole
@@ -29,18 +30,21 @@ class Finished:
         self._folder.mkdir(exist_ok=True)
         mark.touch()
 
+    def update(self, file: Path, inputs: list[Path], make_text: Callable[[], str]) -> bool:
+        """Makes the file, unless the same inputs have written the same text. Returns whether it has changed."""
+        old = read_text(file) if file.exists() else ""
+        if self.mark_of(inputs, old).exists():
+            return False
+        new = make_text()
+        if new != old:
+            write_whole(file, bytes_of(new))
+        self.add(self.mark_of(inputs, new))
+        return new != old
+
 
 def update_costs(build: Path, lab: Lab, finished: Finished) -> bool:
-    """Runs each test of the lab, unless the same program has written the same file. Returns whether it has changed."""
-    file, programs = costs_file(lab), [build / f"tests/{lab.folder}_tests", Path(__file__).with_name("costs.py")]
-    old = read_text(file) if file.exists() else ""
-    if finished.mark_of(programs, old).exists():
-        return False
-    new = costs_text(build, lab)
-    if new != old:
-        write_whole(file, bytes_of(new))
-    finished.add(finished.mark_of(programs, new))
-    return new != old
+    inputs = [build / f"tests/{lab.folder}_tests", Path(__file__).with_name("costs.py")]
+    return finished.update(costs_file(lab), inputs, lambda: costs_text(build, lab))
 
 
 def _digest_of_file(path: Path) -> str:

@@ -65,6 +65,7 @@ raftlab_check(own_files ABOUT grading/term COMMAND ${here}/own_files_test.sh ${t
 raftlab_program(intake_list intake_list.cc grading)
 raftlab_check(same_files ABOUT selftest/grading/intake_list.cc COMMAND ${CMAKE_COMMAND} -E env PYTHONPATH=${PROJECT_SOURCE_DIR}
               python3 -B ${here}/same_files_test.py $<TARGET_FILE:intake_list>)
+raftlab_check(planned_seeds NEEDS python3 COMMAND python3 -B ${here}/planned_seeds_test.py ${tool})
 raftlab_check(detector_rules LONG NEEDS python3 COMMAND python3 -B ${here}/detector_rules_test.py ${tool})
 raftlab_check(counting LONG NEEDS python3 COMMAND ${here}/counting_test.py ${tool})
 raftlab_check(same_points LONG COMMAND ${here}/same_points_test.sh ${tool})

@@ -4,6 +4,7 @@
 
 #include <filesystem>
 #include <fstream>
+#include <numeric>
 #include <set>
 #include <unistd.h>
 
@@ -11,6 +12,7 @@
 #include <gtest/gtest.h>
 
 #include "absl/strings/escaping.h"
+#include "runner/seed_plan.h"
 #include "runner/seeds.h"
 
 namespace grading {
@@ -42,6 +44,22 @@ TEST(Crypto, HmacSha256) {
 TEST(Crypto, SeedsAreKnown) {
   EXPECT_THAT(DeriveSeeds(kKey, 3),
               ElementsAre(8867816627171899u, 7564230526512829u, 7695188407559560u));
+}
+
+TEST(Crypto, PlannedSeedsAreSecretAndCoverTheVariantsInTurn) {
+  const std::vector<uint64_t> seeds = DerivePlannedSeeds(kKey);
+  ASSERT_EQ(seeds.size(), 20u);
+  for (uint64_t place = 0; place < seeds.size(); ++place) {
+    EXPECT_GT(seeds[place], UINT32_MAX);
+    for (uint64_t variants = 2; variants <= 12; ++variants)
+      EXPECT_EQ(seeds[place] % variants, (place + 1) % variants);
+  }
+  EXPECT_NE(seeds, DerivePlannedSeeds(StageKey(kKey, "2A")));
+  EXPECT_TRUE(ArePlanned(seeds));
+  EXPECT_FALSE(ArePlanned(DeriveSeeds(kKey, 20)));
+  std::vector<uint64_t> range(20);
+  std::iota(range.begin(), range.end(), 1);
+  EXPECT_FALSE(ArePlanned(range));
 }
 
 TEST(Crypto, EachStageHasItsOwnKey) {

@@ -95,6 +95,26 @@ TEST_F(FakeGrading, EachTestIsWatchedOnceLocallyAndAtTheGrader) {
   }
 }
 
+TEST_F(FakeGrading, TheSeedPlanGivesTheSameRunsLocallyAndAtTheGrader) {
+  setenv("FAKE_RULES", "Raft2A.Fails:4:safety;Raft2A.Passes:6:safety;Raft2A.Skips:1:skip", 1);
+  campaign_.seed_plan = {{"Raft2A.Passes", 5}, {"Raft2A.Fails", 4}, {"Raft2A.Skips", 3}};
+  for (const char* name : {"Raft2A.Passes", "Raft2A.Fails", "Raft2A.Skips", "Raft2A.OfACourse"})
+    campaign_.tests.push_back({.name = name, .stage = "2A", .program = "fake"});
+  campaign_.seeds = *ParseSeedsOrPlan(kPlannedSeeds);
+  campaign_.prints_table = false;
+  Rounds rounds(campaign_, {{"2A", campaign_.seeds}}, {}, site_, [](int, int) {});
+  ASSERT_TRUE(rounds.Run().ok());
+  for (const auto& results : {rounds.TakeResults(), RunCampaign(campaign_, site_).tests}) {
+    std::vector<size_t> runs;
+    for (const TestResult& result : results) {
+      runs.push_back(result.runs.size());
+      EXPECT_EQ(result.missing + result.lost, 0);
+    }
+    EXPECT_EQ(runs, (std::vector<size_t>{5, 20, 20, 20}));
+  }
+  unsetenv("FAKE_RULES");
+}
+
 TEST_F(FakeGrading, ASlowStageRunsLastAndAloneLosesSeeds) {
   setenv("FAKE_SLOW", "Raft2A.Slow", 1);
   const std::vector<uint64_t> seeds = {1, 2, 3, 4, 5, 6, 7, 8, 9, 10};

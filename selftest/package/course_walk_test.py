@@ -127,7 +127,7 @@ class CourseWalk(InstalledCase):
         said = self.raftlab(folder, "test", "--seeds", "1", says="Raft2A.FirstLeader")
         self.assertRegex(said, "this folder lacks.*Raft2A.OfAnotherVersion")
         self.assertNotIn("All tests pass", said)
-        self.raftlab(folder, "submit", "warm up", says="2A: With seed 1")
+        self.raftlab(folder, "submit", "warm up", says="2A: Your files earn")
         packed = self.run_in(folder, "cmake", "-E", "tar", "tf", "handin-Warm-up.zip").split()
         self.assertLessEqual({"kvserver/server.cc", "raft/raft.cc"}, set(packed))
 

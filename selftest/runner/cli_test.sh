@@ -8,7 +8,7 @@ tool=$1 reference=$2 fake=$3 testdata=$4 lab=$(dirname "$0")/../../lab
 # shellcheck source=selftest/checks.sh
 . "$(dirname "$0")/../checks.sh"
 mkdir -p "$work/build/tests" "$work/root"/{raft,tests/raft} "$work/state"
-ln -s "$fake" "$work/build/tests/raft_tests"
+for program in raft_tests raft_judge; do ln -s "$fake" "$work/build/tests/$program"; done
 cp "$testdata/lab.json" "$work/root/raft/" && cp "$testdata/costs.csv" "$work/root/tests/raft/"
 export RAFTLAB_ROOT=$work/root RAFTLAB_BUILD=$work/build FAKE_STATE=$work/state
 
@@ -25,12 +25,12 @@ with() {
 }
 
 with
-expect 0 '28 tests, 280 runs: 28 passed' test
+expect 0 '28 tests, 560 runs: 28 passed' test
 expect 0 '3 tests, 600 runs: 3 passed' test 2A --seeds 200 --jobs 3
 expect 0 '0 failures in 200 seeds: a bug that appears in more than 1.5%' test 2A --seeds 200
 expect 0 '28 tests, 28 runs' test lab2 --seed 5
 expect 0 '2 tests, 202 runs' test '*churn' --seeds 100..200
-expect 0 '4 tests, 40 runs' test 2A backup
+expect 0 '4 tests, 80 runs' test 2A backup
 expect 0 'Raft2A.InitialElection: 1,001 RPCs (ours: 100)' test 2A
 expect 0 '2A: 100.0 of 100.0' test 2A
 expect 0 'Raft2B.Backup' list 2B
@@ -39,9 +39,9 @@ tool=$lab expect 0 'docs/points.md' grade --help
 
 # Failures.
 with FAKE_RULES='Raft2B.Backup:4:safety;Raft2B.Backup:7:liveness;Raft2B.Count:2:skip'
-expect 1 'tests with this failure: Raft2B.Backup (1 of 10)' test 2B
+expect 1 'tests with this failure: Raft2B.Backup (1 of 20)' test 2B
 expect 1 'replay it: ./lab replay Raft2B.Backup --seed 4 --strategy fifo' test 2B --strategy fifo
-expect 0 '9/9' test Count
+expect 0 '19/19' test Count
 expect 0 'It counts neither for nor against you' test Count
 expect 1 'inconclusive (Raft2B.Count)' test Count --seeds 2..2
 with FAKE_RULES='Raft2B.Backup:1:contract' # with invalid UTF-8 and an escape in its report
@@ -50,10 +50,25 @@ grep -q $'\x1b' "$work/said" && fail "an escape reached the terminal"
 grep -q 'schema": "raftlab-results-2' "$work/results.json" || fail "no JSON"
 grep -q '<failure type="contract"' "$work/junit.xml" || fail "no JUnit"
 
+# The seed plan. ManyElections has no row, so it gets all seeds.
+printf '%s\n' test,seeds Raft2A.InitialElection,3 Raft2A.ReElection,7 >"$work/root/tests/raft/seeds.csv"
+with
+expect 0 '3 tests, 30 runs: 3 passed' test 2A
+expect 0 '3 tests, 15 runs: 3 passed' test 2A --seeds 5
+expect 0 '3 tests, 60 runs: 3 passed' test 2A --seeds 20
+with FAKE_RULES='Raft2A.InitialElection:3:safety;Raft2A.InitialElection:19:safety;Raft2A.ReElection:8:safety'
+expect 1 '3 tests, 47 runs' test 2A
+says 'Raft2A.InitialElection (2 of 20)'
+with FAKE_RULES='Raft2A.ReElection:7:skip'
+expect 0 '3 tests, 43 runs' test 2A
+echo Raft2A.ManyElections,some >>"$work/root/tests/raft/seeds.csv"
+expect 3 'seeds.csv, row 4 is not a test with its number of seeds' test 2A
+rm "$work/root/tests/raft/seeds.csv"
+
 # Hopeless tests get no more seeds, unless the user has named the seeds.
 mkdir "$work/root/build"
 with FAKE_RULES='Raft2A.ReElection:*:safety'
-expect 1 '3 tests, 25 runs' test 2A
+expect 1 '3 tests, 45 runs' test 2A
 says '1 test failed in every run, so the remaining seeds were skipped'
 says '2A: 54.0 of'
 expect 1 '1 test, 5 runs' test --failed
@@ -62,11 +77,11 @@ expect 2 'none of these tests failed' test 2B --failed
 expect 1 '3 tests, 30 runs' test 2A --seeds 10
 says '2A: 54.0 of'
 with FAKE_RULES='*:5:pass;Raft2A.ReElection:*:safety'
-expect 1 '3 tests, 30 runs' test 2A
+expect 1 '3 tests, 60 runs' test 2A
 with FAKE_RULES='Raft2A.ReElection:*:hang'
-expect 1 '3 tests, 21 runs' test 2A
+expect 1 '3 tests, 41 runs' test 2A
 with FAKE_RULES='Raft2B.Count:*:pass;Raft2B.Backup:*:crash;*:*:safety'
-expect 1 '10 tests, 19 runs' test 2B
+expect 1 '10 tests, 29 runs' test 2B
 expect 1 '10 tests, 100 runs' test 2B --seeds 10
 
 # A terminal is told of the first failure while a later run has not ended. Ctrl-C then prints its report.
@@ -79,7 +94,7 @@ def interrupt_at_notice(terminal):
         os.write(terminal, b"\x03")
     return text
 pty.spawn(sys.argv[1:], interrupt_at_notice)' "$tool" test 2A --jobs 1 </dev/null
-says 'Interrupted: '
+says 'Interrupted before'
 [[ $(grep -c 'wanted 1' "$work/said") == 1 ]] || fail "the first report does not come once"
 with FAKE_RULES='Raft2A.ReElection:*:safety'
 exits 0 python3 -c 'import pty, sys; pty.spawn(sys.argv[1:])' "$tool" test 2A --jobs 1 </dev/null
@@ -227,7 +242,7 @@ sleep 1
 kill -INT $pid
 wait $pid
 [[ $? == 130 ]] || fail "the exit code after Ctrl-C is not 130"
-grep -q '^Interrupted: .* runs not done' "$work/said" || fail "nothing about the interruption"
+grep -q '^Interrupted before the last run' "$work/said" || fail "nothing about the interruption"
 grep -q '"interrupted_by": 2' "$work/part.json" || fail "no JSON after the interruption"
 
 finish

@@ -112,8 +112,8 @@ class StepsTest(FolderTest):
             started.extend(word for word in command if word in ("check", "handout.manual"))
             return failing not in command
 
-        with mock.patch.multiple(generate, _succeeds=succeeds, changes_of=mock.DEFAULT, _write_costs=mock.DEFAULT,
-                                 _write_witnesses=lambda *_: False, _write_examples=mock.DEFAULT):
+        with mock.patch.multiple(generate, _succeeds=succeeds, changes_of=mock.DEFAULT, _write_tables=mock.DEFAULT,
+                                 _run_changed_bugs=lambda *_: False, _write_examples=mock.DEFAULT):
             self.assertEqual(generate.generate(call), 1)
         return started, call.workspace.provide.called
 

@@ -293,7 +293,7 @@ builds 'raftlab raft_tests raft_judge raft_server node_host raftlab_variables' t
 builds 'raftlab raft_tests raftlab_variables' --preset asan test 2A
 echo '{"configurePresets": [{"name": "mine", "inherits": ["asan"]}]}' >"$root/CMakeUserPresets.json"
 builds 'raftlab raft_tests raftlab_variables' --preset mine test 2A  # its sanitizer counts, and not its name
-builds 'raftlab kvraft_tests' list 3
+builds 'raftlab kvraft_judge' list 3
 both_labs='raftlab raft_tests kvraft_tests raft_judge kvraft_judge raft_server kvraft_server node_host raftlab_variables'
 builds "$both_labs" test 2A --seed 1 3B
 builds "$both_labs" test 2A backup

@@ -131,8 +131,9 @@ struct Answer {
   bool has_restart = false;  // of a machine, in this run
   // The run's last warnings describe these data races. A race has the same id in all runs.
   std::vector<std::string> race_ids = {};
+  int64_t variants = 0;  // of the test, as far as this run knows (seed_variants.h)
 };
-BOOST_DESCRIBE_STRUCT(Answer, (), (id, run, has_restart, race_ids))
+BOOST_DESCRIBE_STRUCT(Answer, (), (id, run, has_restart, race_ids, variants))
 
 }  // namespace tests
 

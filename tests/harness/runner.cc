@@ -216,11 +216,19 @@ std::string ReplayCommand(const LabTest& test, const sim::RunOptions& options) {
   return command + HostFlag();
 }
 
+std::string StopOfReplay(const LabTest& test, const sim::RunOptions& options,
+                         const sim::RunResult& result) {
+  if (sim::IsLaterStage(result.rule.stage, test.about.stage)) return result.rule.id;
+  return result.slips.empty() ? "" : options.variation.stop_at;
+}
+
 namespace {
 
-// Every tenth seed that passes runs twice, too. A Raft may depend on more than the seed. This
-// should show before the first failure, because such a failure cannot be replayed.
-constexpr uint64_t kSeedsToASecondLook = 10;
+// Every tenth run that passes is repeated, too. A Raft may depend on more than the seed. This should show before the
+// first failure, because such a failure cannot be replayed. The tests take turns, since most get fewer than ten seeds.
+bool GetsSecondLook(const LabTest& test, uint64_t seed) {
+  return (seed + test.about.name.size()) % 10 == 0;
+}
 
 // A timeout of the real clock or a fault of the framework may not happen again.
 bool MayBeAccident(const sim::RunResult& result) {
@@ -228,24 +236,14 @@ bool MayBeAccident(const sim::RunResult& result) {
          result.verdict == sim::Verdict::kFrameworkFault;
 }
 
-// A plain replay stops at the first rule of conduct, and never at a rule of a later stage.
-std::string StopOfReplay(const LabTest& test, const sim::RunOptions& options,
-                         const sim::RunResult& result) {
-  if (sim::IsLaterStage(result.rule.stage, test.about.stage)) return result.rule.id;
-  return result.slips.empty() ? "" : options.variation.stop_at;
-}
-
 // A log makes a run several times as slow. So only the first long waits in vain get one, for each rule.
 constexpr uint64_t kLongRun = 10'000;  // events
 constexpr int kMostLongReports = 2;
 
-bool IsLongWait(const sim::RunResult& result) {
-  return result.verdict == sim::Verdict::kLiveness && result.events >= kLongRun;
-}
-
 bool HasEnoughReports(const sim::RunResult& result) {
   static std::map<std::string, int> reports;
-  return IsLongWait(result) && ++reports[result.rule.id] > kMostLongReports;
+  const bool is_long_wait = result.verdict == sim::Verdict::kLiveness && result.events >= kLongRun;
+  return is_long_wait && ++reports[result.rule.id] > kMostLongReports;
 }
 
 std::string ShortReport(const LabTest& test, const sim::RunOptions& options,
@@ -285,7 +283,7 @@ void FailAsUnrepeatable(const LabTest& test, sim::RunOptions options, const sim:
 ConfirmedRun Confirm(const LabTest& test, const sim::RunOptions& options,
                      const sim::RunResult& first) {
   const bool passed = first.verdict == sim::Verdict::kPass || first.verdict == sim::Verdict::kSkip;
-  if (passed && options.seed % kSeedsToASecondLook != 0) return {first, ""};
+  if (passed && !GetsSecondLook(test, options.seed)) return {first, ""};
   if (!passed && HasEnoughReports(first))
     return {first, ShortReport(test, options, first), StopOfReplay(test, options, first)};
   sim::RunOptions verbose = options;
@@ -321,18 +319,6 @@ ConfirmedRun Confirm(const LabTest& test, const sim::RunOptions& options,
           .report = sim::ShortReportText(sections, sim::kRowsOfStoredReport),
           .stop_at = replay.variation.stop_at,
           .sections = sections};
-}
-
-ConfirmedRun ConfirmQuietly(const LabTest& test, const sim::RunOptions& options,
-                            const sim::RunResult& first) {
-  if (MayBeAccident(first)) return Confirm(test, options, first);
-  if (IsLongWait(first)) return {first, "", StopOfReplay(test, options, first)};
-  sim::RunResult second = sim::ChildRun::Start(options, BodyOf(test)).Collect();
-  if (second.verdict != first.verdict || second.hash != first.hash)
-    return Confirm(test, options, first);
-  second.cpu_micros = first.cpu_micros;
-  second.real_micros = first.real_micros;
-  return {second, "", StopOfReplay(test, options, second)};
 }
 
 namespace {

@@ -35,6 +35,11 @@ std::string& HelpOfHost();
 // Returns `./lab replay Raft2A.InitialElection --seed 17`, with all options that are not defaults.
 std::string ReplayCommand(const LabTest& test, const sim::RunOptions& options);
 
+// The option --stop-at that a replay of the result needs, or "". A plain replay stops at the first rule of conduct, and
+// never at a rule of a later stage.
+std::string StopOfReplay(const LabTest& test, const sim::RunOptions& options,
+                         const sim::RunResult& result);
+
 struct ConfirmedRun {
   sim::RunResult result;
   std::string report;                             // for people; empty on pass and skip
@@ -43,15 +48,10 @@ struct ConfirmedRun {
 };
 
 // Repeats a failed run with a full log, to confirm the verdict before a student loses points. Every
-// tenth seed that passed is repeated, too. If the two runs differ, the verdict is
+// tenth run that passed is repeated, too. If the two runs differ, the verdict is
 // kNondeterministic.
 ConfirmedRun Confirm(const LabTest& test, const sim::RunOptions& options,
                      const sim::RunResult& first);
-
-// The same for a failed run whose report nobody will read. The repeat has no log and no backtraces, which
-// cost several times as much as the run. There is a report only if the repeat differs.
-ConfirmedRun ConfirmQuietly(const LabTest& test, const sim::RunOptions& options,
-                            const sim::RunResult& first);
 
 int Main(int argc, char** argv);
 

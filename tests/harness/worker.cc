@@ -9,7 +9,6 @@
 #include <iostream>
 #include <map>
 #include <poll.h>
-#include <set>
 #include <signal.h>
 #include <string>
 #include <sys/signalfd.h>
@@ -40,8 +39,7 @@ namespace {
 
 // The failures of which the caller has a report (worker.h).
 struct Reported {
-  std::set<std::string> keys;             // --reported
-  std::map<std::string, uint64_t> seeds;  // --reported-at
+  std::map<std::string, uint64_t> seeds;  // by key
   bool is_all = false;  // --no-reports: the caller itself repeats the failure that it shows
 };
 
@@ -119,29 +117,26 @@ sim::RunResult EndedBy(const sim::Slip& slip, const sim::RunResult& whole) {
           .real_micros = whole.real_micros};
 }
 
-// True if the run has failed, and each of its failures is among `reported`.
-bool IsReported(const Job& job, const sim::RunResult& whole,
-                const std::set<std::string>& reported) {
+// True if the run has failed, and a lower seed has a report of each of its failures.
+bool IsReported(const Job& job, const sim::RunResult& whole, const Reported& reported) {
   // Here the repeat also decides points: it may show that the machine was only busy.
   const bool may_be_accident = whole.by_real_clock || whole.verdict == sim::Verdict::kHang;
   if (may_be_accident) return false;
+  const auto is_known = [&](const std::string& rule, const std::string& place) {
+    const auto known = reported.seeds.find(KeyOfFailure(job.test, rule, place));
+    return known != reported.seeds.end() && known->second < job.seed;
+  };
   for (const sim::Slip& slip : whole.slips) {
-    if (!reported.contains(KeyOfFailure(job.test, slip.rule.id, ""))) return false;
+    if (!is_known(slip.rule.id, "")) return false;
   }
   if (whole.verdict == sim::Verdict::kPass) return !whole.slips.empty();
-  if (whole.rule.id.empty()) return false;
-  return reported.contains(KeyOfFailure(job.test, whole.rule.id, PlaceOfFailure(whole)));
+  return !whole.rule.id.empty() && is_known(whole.rule.id, PlaceOfFailure(whole));
 }
 
 ConfirmedRun ConfirmIfNeeded(const StartedJob& started, const sim::RunOptions& options,
                              const sim::RunResult& result) {
-  if (!started.needs_report) return {.result = result};
-  const std::map<std::string, uint64_t>& seeds = started.reported->seeds;
-  const auto known =
-      seeds.find(KeyOfFailure(started.job.test, result.rule.id, PlaceOfFailure(result)));
-  const bool has_report = known != seeds.end() && known->second < options.seed;
-  if (has_report) return ConfirmQuietly(*started.test, options, result);
-  return Confirm(*started.test, options, result);
+  if (started.needs_report) return Confirm(*started.test, options, result);
+  return {.result = result, .stop_at = StopOfReplay(*started.test, options, result)};
 }
 
 // Confirms the first broken rule of the run, which may have gone on after that rule.
@@ -278,7 +273,7 @@ void FinishEnded(const std::string& reached, std::map<pid_t, StartedJob>* runnin
       whole.suspects.clear();  // the repeat for the report examines them
     }
     started.needs_report =
-        !started.reported->is_all && !IsReported(started.job, whole, started.reported->keys);
+        !started.reported->is_all && !IsReported(started.job, whole, *started.reported);
     const ConfirmedRun run = ConfirmFirst(started, whole);
     if (!reached.empty()) {
       std::ofstream(reached, std::ios::app)
@@ -290,7 +285,8 @@ void FinishEnded(const std::string& reached, std::map<pid_t, StartedJob>* runnin
     Answer answer = {
         .id = started.job.id,
         .run = RecordOf(started, run),
-        .has_restart = std::ranges::count(whole.situations, sim::faults::kRestart.id) > 0};
+        .has_restart = std::ranges::count(whole.situations, sim::faults::kRestart.id) > 0,
+        .variants = whole.stats["variants"]};
     if (!whole.slips.empty() && run.result.rule == whole.slips.front().rule) {
       AddRest(started, whole, &answer.run);
     }
@@ -365,11 +361,10 @@ int ServeJobs(const std::vector<std::string>& arguments) {
   Reported reported;
   reported.is_all = std::ranges::count(arguments, "--no-reports") > 0;
   for (size_t i = 1; i < arguments.size(); ++i) {
-    if (arguments[i - 1] == "--reported") reported.keys.insert(arguments[i]);
-    if (arguments[i - 1] != "--reported-at") continue;
+    if (arguments[i - 1] != "--reported") continue;
     if (i + 1 == arguments.size() ||
         !absl::SimpleAtoi(arguments[i], &reported.seeds[arguments[i + 1]])) {
-      std::cerr << "--reported-at needs a seed and a key\n";
+      std::cerr << "--reported needs a seed and a key\n";
       return 2;
     }
   }

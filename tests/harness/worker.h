@@ -15,11 +15,8 @@ int ListTests();
 int ListSituations();
 int ServeJobs(const std::vector<std::string>& arguments);
 
-// With `--reported KEY`, which may come many times, the caller says that it has a report of this failure.
-// The worker does not repeat a run that has only such failures, so its answer has no report.
-//
-// With `--reported-at SEED KEY`, the caller needs no report of this failure from a higher seed. The worker
-// still repeats such a run to confirm its verdict, but without the log that a report needs.
+// With `--reported SEED KEY`, which may come many times, the caller says that it has a report of this failure with
+// that seed. The worker does not repeat a run with a higher seed that has only such failures, so its answer has no report.
 inline std::string KeyOfFailure(const std::string& test, const std::string& rule,
                                 const std::string& place) {
   return test + " " + rule + " " + place;

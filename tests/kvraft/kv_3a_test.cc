@@ -10,6 +10,7 @@
 #include "absl/strings/str_format.h"
 #include "linearizability/kv_model.h"
 #include "tests/harness/registry.h"
+#include "tests/harness/seed_variants.h"
 #include "tests/kvraft/kv_cluster.h"
 #include "tests/kvraft/kv_sweep.h"
 #include "tests/kvraft/kv_workload.h"
@@ -76,7 +77,7 @@ LAB_TEST(Kv3A, UnreliableOneKey, 5, "Many clients append to one key") {
 }
 
 LAB_TEST(Kv3A, OnePartition, 7, "The majority continues, the minority waits") {
-  const bool reliable = world.options().seed % 2 == 1;
+  const bool reliable = VariantOfSeed(world, 2) == 1;
   KvCluster cluster(world, {.servers = 5, .clients = 3, .reliable = reliable});
   constexpr int kMinor = 1, kOtherMinor = 2;
   const std::string a = cluster.NewText(), b = cluster.NewText(), c = cluster.NewText(),

@@ -6,6 +6,7 @@
 #include "absl/strings/str_join.h"
 #include "sim/world/occasions.h"
 #include "tests/cluster/calls.h"
+#include "tests/harness/seed_variants.h"
 #include "tests/oracles/rules.h"
 #include "tests/raft/scenarios.h"
 
@@ -205,7 +206,7 @@ std::vector<int> Administrator::LeaveVoters(int count, int leader) {
 
 void Administrator::AddDeadLearner(int server) {
   enum Death : uint8_t { kLongAgo, kAtOnce, kBeforeCommits };
-  const uint64_t death = cluster_.world().options().seed % 3;
+  const uint64_t death = VariantOfSeed(cluster_.world(), 3);
   if (death == kAtOnce) cluster_.Crash(server);
   Await(Change::kAddLearner, server);
   if (death == kAtOnce) return;

@@ -15,6 +15,7 @@
 #include "report/recorded_variables.h"
 #include "report/viewer/recording.h"
 #include "tests/harness/call_label.h"
+#include "tests/harness/seed_variants.h"
 #include "tests/oracles/added_fields.h"
 #include "tests/oracles/diagnosis/digest.h"
 #include "tests/oracles/diagnosis/inspector.h"
@@ -120,7 +121,7 @@ int Cluster::StartOverWithLeader() {
 void Cluster::AwaitProgressOfMajority() {
   const int majority = HealMajority();
   // A command right after the faults finds other bugs, so the seeds take turns.
-  if (world().options().seed % 2 == 0) CheckCatchUpInSilence();
+  if (VariantOfSeed(world(), 2) == 0) CheckCatchUpInSilence();
   AwaitAgreement(NewCommand(), {.expected = majority, .retry = true});
 }
 

@@ -8,6 +8,7 @@
 
 #include "absl/strings/str_format.h"
 #include "sim/sim.h"
+#include "tests/harness/seed_variants.h"
 
 namespace tests {
 namespace {
@@ -322,7 +323,7 @@ bool Director::TryAgain(std::string_view what) {
 }
 
 void Director::MaybeRestartAll() {
-  if (cluster_.world().options().seed % 2 == 0 || !HasTimeForRound()) return;
+  if (VariantOfSeed(cluster_.world(), 2) == 0 || !HasTimeForRound()) return;
   for (int server = 0; server < cluster_.size(); ++server) cluster_.Crash(server);
   Heal();
   cluster_.HealAll();
@@ -355,7 +356,7 @@ std::optional<Director::Taken> Director::Give(int leader) {
 void AgreeAgain(Cluster& cluster, Director& director) {
   director.Heal();
   // A command right after the schedule finds other bugs, so the seeds take turns.
-  if (cluster.world().options().seed % 2 == 0) cluster.CheckCatchUpInSilence();
+  if (VariantOfSeed(cluster.world(), 2) == 0) cluster.CheckCatchUpInSilence();
   cluster.AwaitAgreement(cluster.NewCommand(), {.expected = cluster.size(), .retry = true});
 }
 

@@ -37,6 +37,7 @@
 
 #include "absl/strings/str_format.h"
 #include "absl/strings/strip.h"
+#include "tests/harness/seed_variants.h"
 #include "tests/oracles/rules.h"
 #include "tests/raft/directed.h"
 #include "tests/raft/encounters.h"
@@ -376,7 +377,7 @@ class Trial {
   const int64_t term_ = TermOf(message_);
   const sim::Nanos at_ = cluster_.world().now();
   // Checks of the timer and checks of votes spoil each other, so the seeds take turns.
-  const bool is_about_timer_ = cluster_.world().options().seed % 2 == 0;
+  const bool is_about_timer_ = VariantOfSeed(cluster_.world(), 2) == 0;
 };
 
 struct Cell {

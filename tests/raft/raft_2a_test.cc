@@ -6,6 +6,7 @@
 #include "sim/world/excuses.h"
 #include "sim/world/occasions.h"
 #include "tests/harness/registry.h"
+#include "tests/harness/seed_variants.h"
 #include "tests/oracles/rules.h"
 #include "tests/raft/cluster.h"
 #include "tests/raft/crossings.h"
@@ -102,7 +103,7 @@ LAB_TEST(Raft2A, SingleServer, 1, "A cluster of one") {
 }
 
 LAB_TEST(Raft2A, AnySize, 8, "Elections among one to seven servers") {
-  const int servers = 1 + static_cast<int>(world.options().seed % 7);
+  const int servers = 1 + static_cast<int>(VariantOfSeed(world, 7));
   Cluster cluster(world, {.servers = servers});
   const int leader = cluster.AwaitOneLeader();
   if (servers == 1) return;

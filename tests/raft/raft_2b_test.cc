@@ -14,6 +14,7 @@
 #include "sim/mutex.h"
 #include "tests/cluster/calls.h"
 #include "tests/harness/registry.h"
+#include "tests/harness/seed_variants.h"
 #include "tests/oracles/rules.h"
 #include "tests/raft/cluster.h"
 #include "tests/raft/crossings.h"
@@ -195,7 +196,7 @@ LAB_TEST(Raft2B, CatchUp, 2, "A follower catches up with hundreds of commands") 
   constexpr int kMany = 400;
   Cluster cluster(world, {.servers = 3});
   cluster.AwaitAgreement(cluster.NewCommand(), {.expected = 3, .retry = true});
-  const int rounds = world.options().seed % 4 == 0 ? 3 : 1;  // long logs are expensive
+  const int rounds = VariantOfSeed(world, 4) == 0 ? 3 : 1;  // long logs are expensive
   for (int round = 0; round < rounds; ++round) {
     const int leader = cluster.AwaitOneLeader();
     const int follower = cluster.After(leader);
@@ -279,7 +280,7 @@ void CheckOneShortCommitsNothing(Cluster& cluster) {
 }
 
 LAB_TEST(Raft2B, AnySize, 2, "Agreement among one to seven servers") {
-  const int servers = SupportedSize(1 + static_cast<int>(world.options().seed % 7));
+  const int servers = SupportedSize(1 + static_cast<int>(VariantOfSeed(world, 7)));
   Cluster cluster(world, {.servers = servers});
   cluster.AwaitAgreement("1", {.expected = servers});
   cluster.AwaitAgreement("2", {.expected = servers});

@@ -10,6 +10,7 @@
 
 #include "absl/strings/str_format.h"
 #include "tests/harness/registry.h"
+#include "tests/harness/seed_variants.h"
 #include "tests/oracles/rules.h"
 #include "tests/raft/cluster.h"
 #include "tests/raft/crossings.h"
@@ -75,7 +76,7 @@ void RestartOnceSaved(Cluster& cluster, Director& director, int follower) {
 // Checks that `follower`, which no longer hears any server, still has the entry at `index`.
 void CheckKeeps(Cluster& cluster, Director& director, int follower, int64_t index,
                 std::string_view since, sim::Explanation explanation = {}) {
-  if (cluster.world().options().seed % 2 == 0) RestartOnceSaved(cluster, director, follower);
+  if (VariantOfSeed(cluster.world(), 2) == 0) RestartOnceSaved(cluster, director, follower);
   // The follower's log may be too short to win a pre-vote.
   const std::optional<VoteRequest> end =
       director.has_pre_votes() ? director.TryAwaitLogEnd(follower) : director.AwaitLogEnd(follower);
@@ -341,7 +342,7 @@ LAB_TEST(Raft2D, InstallRemovesConflict, 4, "A snapshot replaces a conflicting l
   Director director(cluster, "a snapshot conflicts with a follower's log");
   SnapshotRetries retries(cluster, director);
   // The log may be wrong only in memory, or only on disk. Slow servers have time for one of the two.
-  bool restarts = world.options().seed % 2 == 0;
+  bool restarts = VariantOfSeed(world, 2) == 0;
   for (int round = 0; round < 2 && director.HasTimeForRound(); ++round, restarts = !restarts) {
     int tries = 0;
     retries.Retry([&](int64_t lag) {

@@ -5,6 +5,7 @@
 #include <array>
 
 #include "tests/harness/registry.h"
+#include "tests/harness/seed_variants.h"
 #include "tests/raft/cluster.h"
 #include "tests/raft/one_server.h"
 #include "tests/raft/restarts.h"
@@ -35,7 +36,7 @@ LAB_TEST(Raft2D, AnySnapshots, 2, "Snapshots at any index and from any fiber, on
   constexpr int kRounds = 8;
   constexpr int64_t kMostBytes = 2000;
   constexpr sim::Nanos kLastRound = 60'000'000'000;
-  Cluster cluster(world, {.servers = SupportedSize(kSizes.at(world.options().seed % kSizes.size())),
+  Cluster cluster(world, {.servers = SupportedSize(kSizes.at(VariantOfSeed(world, kSizes.size()))),
                           .snapshots = true,
                           .slowest_save = absl::Milliseconds(4)});
   cluster.network().SetLongDelays(false);

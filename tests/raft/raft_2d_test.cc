@@ -7,6 +7,7 @@
 #include "absl/strings/str_format.h"
 #include "sim/world/excuses.h"
 #include "tests/harness/registry.h"
+#include "tests/harness/seed_variants.h"
 #include "tests/oracles/rules.h"
 #include "tests/raft/cluster.h"
 #include "tests/raft/crossings.h"
@@ -118,7 +119,7 @@ LAB_TEST(Raft2D, SnapshotInstallUnCrash, 7, "Install snapshots after a crash (un
   SnapshotAndInstall(world, Fault::kCrash, false);
 }
 
-bool IsOddSeed(const sim::World& world) { return world.options().seed % 2 == 1; }
+bool IsOddSeed(sim::World& world) { return VariantOfSeed(world, 2) == 1; }
 
 void RestartAll(Cluster& cluster) {
   for (int server = 0; server < cluster.size(); ++server) cluster.Crash(server);

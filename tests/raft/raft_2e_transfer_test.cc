@@ -4,6 +4,7 @@
 
 #include "absl/strings/str_format.h"
 #include "tests/harness/registry.h"
+#include "tests/harness/seed_variants.h"
 #include "tests/oracles/rules.h"
 #include "tests/raft/cluster.h"
 #include "tests/raft/crash_sweep.h"
@@ -68,7 +69,7 @@ void DelayVotes(Cluster& cluster, Director& director, int leader, int successor)
 
 LAB_TEST(Raft2E, Transfer, 7, "A leader hands over to a chosen server") {
   sim::Enforce(raft_rules::kVoteNow);
-  const auto slowest_save = absl::Milliseconds(world.options().seed % 2 * 8);
+  const auto slowest_save = absl::Milliseconds(VariantOfSeed(world, 2) * 8);
   Cluster cluster(world, {.servers = 5, .slowest_save = slowest_save, .steady = true});
   Director director(cluster);
   Reign reign = AwaitCalm(cluster);

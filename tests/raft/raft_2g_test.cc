@@ -10,6 +10,7 @@
 #include "absl/strings/str_format.h"
 #include "absl/strings/str_join.h"
 #include "tests/harness/registry.h"
+#include "tests/harness/seed_variants.h"
 #include "tests/oracles/rules.h"
 #include "tests/raft/administrator.h"
 #include "tests/raft/cluster.h"
@@ -99,7 +100,7 @@ LAB_TEST(Raft2G, BothMajorities, 8, "A majority of the old or of the new voters 
       {.newcomers = 2, .leader_stays = true, .short_set = kNew},   // of three new voters
   };
   // Every seed plays both rows with four voters, and the seeds take turns with the other two.
-  const size_t first_row = world.options().seed % 2;
+  const size_t first_row = VariantOfSeed(world, 2);
   const std::set<int> founders = first_row == 0 ? std::set{0, 1, 2} : std::set{0, 1, 2, 3};
   Cluster cluster(world, {.servers = 7, .steady = true, .founders = founders});
   Administrator administrator(cluster);

@@ -7,6 +7,7 @@
 #include "sim/world/excuses.h"
 #include "sim/world/occasions.h"
 #include "tests/harness/registry.h"
+#include "tests/harness/seed_variants.h"
 #include "tests/oracles/rules.h"
 #include "tests/raft/administrator.h"
 #include "tests/raft/directed.h"
@@ -232,7 +233,7 @@ void ReadBetweenTwoTerms(Reads& reads, Director& director) {
 LAB_TEST(Raft2H, PausedLeader, 2, "A paused leader resumes after another is elected") {
   sim::Enforce(raft_rules::kReadNoEntry);
   Reads reads(world,
-              {.servers = 3, .slowest_save = absl::Milliseconds(world.options().seed % 2 * 4)});
+              {.servers = 3, .slowest_save = absl::Milliseconds(VariantOfSeed(world, 2) * 4)});
   Cluster& cluster = reads.cluster();
   const int leader = AwaitCalm(cluster).leader;
   reads.AwaitRead();

@@ -2,6 +2,7 @@
 
 #include "tests/raft/swarm.h"
 
+#include "tests/harness/seed_variants.h"
 #include "tests/raft/requests.h"
 #include "tests/raft/rush.h"
 
@@ -46,7 +47,7 @@ void RunSwarm(sim::World& world, const Swarm& swarm) {
   }
   // A pause also heals, and would hide the mistakes that need a command at once. So only half of the
   // runs end in silence.
-  const bool ends_in_silence = world.options().seed % 2 == 0;
+  const bool ends_in_silence = VariantOfSeed(world, 2) == 0;
   if (ends_in_silence) cluster.CheckCatchUpInSilence();
   cluster.AwaitAgreement(cluster.NewCommand(), {.expected = majority, .retry = true});
   cluster.HealAll();

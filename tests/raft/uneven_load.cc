@@ -4,6 +4,7 @@
 
 #include <cstdint>
 
+#include "tests/harness/seed_variants.h"
 #include "tests/raft/cluster.h"
 #include "tests/raft/one_server.h"
 
@@ -42,7 +43,7 @@ void ShufflePartitions(Cluster& cluster, bool crashes) {
 
 void RunUnevenLoad(sim::World& world, const UnevenLoad& load) {
   constexpr int kRounds = 3;
-  const int size = SupportedSize(load.sizes.begin()[world.options().seed % load.sizes.size()]);
+  const int size = SupportedSize(load.sizes.begin()[VariantOfSeed(world, load.sizes.size())]);
   Cluster cluster(world, {.servers = size, .snapshots = load.snapshots});
   cluster.network().SetLongDelays(false);
   cluster.AwaitAgreement(cluster.NewCommand(), {.expected = size, .retry = true});

@@ -12,6 +12,7 @@
 #include "absl/strings/str_format.h"
 #include "shardkv/config.h"
 #include "tests/harness/registry.h"
+#include "tests/harness/seed_variants.h"
 #include "tests/kvraft/kv_sweep.h"
 #include "tests/kvraft/rules.h"
 #include "tests/shardkv/rules.h"
@@ -74,7 +75,7 @@ LAB_TEST(Shard4B, ManyGroups, 2, "Shards move among eight groups") {
   ShardCluster cluster(world, {.groups = kGroups,
                                .sizes = {3, 1, 1, 1, 1, 1, 1, 1},
                                .controllers = 1,
-                               .reliable = world.options().seed % 2 == 1,
+                               .reliable = VariantOfSeed(world, 2) == 1,
                                .max_raft_state = SomeLimit(world)});
   cluster.Join({0});
   Keys keys(cluster, kKeys);

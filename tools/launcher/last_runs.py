@@ -37,5 +37,5 @@ def _step_of(reached: dict[str, Any]) -> str:
 
 
 def _score_of(tested: dict[str, Any]) -> str:
-    seeds = f"{tested['seeds']:,} seed{'' if tested['seeds'] == 1 else 's'}"
-    return f"{tested['points']:.1f} of {tested['possible']:.1f} with {seeds}"
+    seeds = f" with {tested['seeds']:,} seed{'' if tested['seeds'] == 1 else 's'}" if tested["seeds"] else ""
+    return f"{tested['points']:.1f} of {tested['possible']:.1f}{seeds}"

@@ -30,14 +30,15 @@
 namespace grading {
 namespace {
 
-const std::vector<uint64_t>& PlannedSeeds(const Campaign& campaign, const std::string& test) {
+const std::vector<uint64_t>& SeedsOf(const Campaign& campaign, const std::string& test) {
   const auto own = campaign.own_seeds.find(test);
   return own == campaign.own_seeds.end() ? campaign.seeds : own->second;
 }
 
 int PlannedRuns(const Campaign& campaign) {
   size_t runs = 0;
-  for (const Test& test : campaign.tests) runs += PlannedSeeds(campaign, test.name).size();
+  for (const Test& test : campaign.tests)
+    runs += PlannedCount(campaign.seed_plan, test.name, SeedsOf(campaign, test.name).size());
   return static_cast<int>(runs);
 }
 
@@ -47,6 +48,7 @@ class LiveTable {
  public:
   explicit LiveTable(const Campaign& campaign)
       : campaign_(campaign),
+        plan_(campaign.seed_plan),
         strategy_(campaign.strategy),
         prints_table_(campaign.prints_table),
         may_print_(campaign.may_print),
@@ -60,9 +62,9 @@ class LiveTable {
   }
 
   void Add(Run run) {
-    ++done_;
     if (IsFailure(run.verdict) && failed_++ == 0) PrintFirstFailure(run);
     TestResult& result = results_[index_.at(run.test)];
+    if (PlannedRunsLeft(result) > 0) ++done_;
     result.runs.push_back(std::move(run));
     while (next_ < results_.size() && IsComplete(results_[next_])) PrintNext();
     Idle();
@@ -70,11 +72,10 @@ class LiveTable {
 
   // The test gets no more runs.
   void Stop(const std::string& test) {
-    if (!stopped_.insert(test).second) return;
-    done_ += static_cast<int>(PlannedSeeds(campaign_, test).size() -
-                              results_[index_.at(test)].runs.size());
+    if (stopped_.insert(test).second) done_ += PlannedRunsLeft(results_[index_.at(test)]);
   }
 
+  SeedPlan& plan() { return plan_; }
   bool is_stopped(const Test& test) const { return stopped_.contains(test.name); }
   const std::vector<TestResult>& results() const { return results_; }
   bool has_failure() const { return failed_ > 0; }
@@ -93,6 +94,13 @@ class LiveTable {
   }
 
  private:
+  // The progress bar leaves out the seeds that a failure adds.
+  int PlannedRunsLeft(const TestResult& result) const {
+    const std::string& test = result.test.name;
+    const size_t planned = PlannedCount(campaign_.seed_plan, test, SeedsOf(campaign_, test).size());
+    return static_cast<int>(planned - std::min(planned, result.runs.size()));
+  }
+
   // Begins the output, at the first call. Returns false if the campaign must be silent.
   bool Open() {
     if (is_open_.has_value()) return *is_open_;
@@ -109,8 +117,8 @@ class LiveTable {
   }
 
   bool IsComplete(const TestResult& result) const {
-    return result.runs.size() == PlannedSeeds(campaign_, result.test.name).size() ||
-           is_stopped(result.test);
+    const size_t all = SeedsOf(campaign_, result.test.name).size();
+    return result.runs.size() == WantedCount(plan_, result, all) || is_stopped(result.test);
   }
 
   void PrintNext() {
@@ -122,6 +130,7 @@ class LiveTable {
   }
 
   const Campaign& campaign_;
+  SeedPlan plan_;
   const std::string strategy_;
   const bool prints_table_;
   const std::function<bool()> may_print_;
@@ -143,7 +152,7 @@ std::vector<Job> JobsOf(const Campaign& campaign, const std::string& program) {
     if (test.program != program) continue;
     const bool is_strict = WayOf(campaign.countings, test.stage) == Way::kStrict;
     const bool race_is_rule = std::ranges::count(campaign.warned_stages, test.stage) == 0;
-    const std::vector<uint64_t>& seeds = PlannedSeeds(campaign, test.name);
+    const std::vector<uint64_t>& seeds = SeedsOf(campaign, test.name);
     if (seeds.empty()) continue;
     const auto chosen = campaign.watched_seeds.find(test.name);
     const uint64_t watched =
@@ -161,25 +170,20 @@ std::vector<Job> JobsOf(const Campaign& campaign, const std::string& program) {
   return jobs;
 }
 
-// Runs the seeds at the places from `begin` to before `end`, for each test that is not stopped.
-absl::Status RunRound(const Campaign& campaign, const Site& site, size_t begin, size_t end,
-                      LiveTable* live) {
+// Runs what is left of the first `end` seeds, for each test that is not stopped.
+absl::Status RunRound(const Campaign& campaign, const Site& site, size_t end, LiveTable* live) {
   Campaign round = campaign;
-  std::erase_if(round.tests, [live](const Test& test) { return live->is_stopped(test); });
-  for (const Test& test : round.tests) {
-    const std::vector<uint64_t>& seeds = PlannedSeeds(campaign, test.name);
-    if (!seeds.empty()) round.watched_seeds[test.name] = WatchedSeed(seeds);
+  round.tests.clear();
+  for (const TestResult& result : live->results()) {
+    const std::string& test = result.test.name;
+    const std::vector<uint64_t>& seeds = SeedsOf(campaign, test);
+    round.own_seeds[test] = SeedsLeft(live->plan(), result, seeds, end);
+    if (round.own_seeds[test].empty() || live->is_stopped(result.test)) continue;
+    round.tests.push_back(result.test);
+    round.watched_seeds[test] = WatchedSeed(seeds);
   }
-  const auto narrow = [begin, end](std::vector<uint64_t>& seeds) {
-    seeds.resize(std::min(end, seeds.size()));
-    seeds.erase(seeds.begin(),
-                seeds.begin() + static_cast<ptrdiff_t>(std::min(begin, seeds.size())));
-  };
-  narrow(round.seeds);
-  for (auto& [test, seeds] : round.own_seeds) narrow(seeds);
   if (campaign.stops_at_failure) round.go_on = [live] { return !live->has_failure(); };
-  if (!campaign.needs_all_reports)
-    NameReportedFailures(live->results(), KnownFailures::kAccept, site, &round);
+  if (!campaign.needs_all_reports) NameReportedFailures(live->results(), site, &round);
   return RunPools(
       round, site, [live](Run run) { live->Add(std::move(run)); }, [live] { live->Idle(); });
 }
@@ -197,24 +201,30 @@ void StopHopelessTests(const Campaign& campaign, size_t seeds_done, LiveTable* l
   }
 }
 
-// Tests are stopped only between rounds, so the results do not depend on the order in which runs end.
+// A test's seeds change only between rounds, so the results do not depend on the order in which runs end.
 absl::Status RunRounds(const Campaign& campaign, const Site& site, LiveTable* live) {
   const size_t seeds = campaign.seeds.size();
-  size_t end = 1;
-  for (size_t begin = 0; begin < seeds;) {
-    RETURN_IF_ERROR(RunRound(campaign, site, begin, end, live));
-    StopHopelessTests(campaign, end, live);
-    const bool may_stop_more =
-        campaign.stops_hopeless_tests && std::ranges::any_of(live->results(), HasOnlyLosses);
-    begin = end;
-    end = may_stop_more && begin < kSeedsWithoutPass ? std::min(kSeedsWithoutPass, seeds) : seeds;
+  RETURN_IF_ERROR(RunRound(campaign, site, 1, live));
+  StopHopelessTests(campaign, 1, live);
+  std::set<std::string> stages;
+  for (const Test& test : campaign.tests) {
+    if (stages.insert(test.stage).second)
+      WidenForMainTasks(test.stage, live->results(), &live->plan());
   }
-  return absl::OkStatus();
+  if (campaign.stops_hopeless_tests && std::ranges::any_of(live->results(), HasOnlyLosses)) {
+    RETURN_IF_ERROR(RunRound(campaign, site, kSeedsWithoutPass, live));
+    StopHopelessTests(campaign, kSeedsWithoutPass, live);
+  }
+  RETURN_IF_ERROR(RunRound(campaign, site, seeds, live));
+  // The tests that have failed in that round now want all seeds.
+  return campaign.seed_plan.empty() ? absl::OkStatus() : RunRound(campaign, site, seeds, live);
 }
 
 }  // namespace
 
-void Campaign::Follow(const Course& course) {
+void Campaign::Follow(const Catalog& catalog) {
+  const Course& course = catalog.course;
+  if (is_planned) seed_plan = catalog.seed_plan;
   countings = course.countings();
   if (course.race_is_rule) return;
   warned_stages = {kOwnStage};
@@ -250,8 +260,9 @@ absl::StatusOr<Campaign> MakeCampaign(const std::string& command, const Campaign
     ASSIGN_OR_RETURN(const auto seed, ParseSeed(options.seed));
     campaign.seeds = {seed};
   } else {
-    ASSIGN_OR_RETURN(campaign.seeds,
-                     ParseSeeds(options.seeds.empty() ? default_seeds : options.seeds));
+    const std::string& seeds = options.seeds.empty() ? default_seeds : options.seeds;
+    campaign.is_planned = seeds == kPlannedSeeds;
+    ASSIGN_OR_RETURN(campaign.seeds, ParseSeedsOrPlan(seeds));
   }
   ASSIGN_OR_RETURN(campaign.jobs, ParseJobs(options.jobs));
   ASSIGN_OR_RETURN(campaign.strategy, ParseStrategy(options.strategy));
@@ -301,8 +312,8 @@ Launch LaunchOf(const Campaign& campaign, const Site& site, const std::string& p
   return named != campaign.launches.end() ? named->second : Launch{site.ProgramPath(program)};
 }
 
-void NameReportedFailures(const std::vector<TestResult>& results, KnownFailures treatment,
-                          const Site& site, Campaign* round) {
+void NameReportedFailures(const std::vector<TestResult>& results, const Site& site,
+                          Campaign* round) {
   for (const Cause& cause : FindCauses(results)) {
     for (const Cause::In& in : cause.tests) {
       const Test& test = in.test->test;
@@ -311,11 +322,7 @@ void NameReportedFailures(const std::vector<TestResult>& results, KnownFailures 
       round->launches.try_emplace(test.program, Launch{site.ProgramPath(test.program)});
       std::vector<std::string>& arguments = round->launches[test.program].arguments;
       const std::string key = tests::KeyOfFailure(test.name, run.rule.id, run.place);
-      if (treatment == KnownFailures::kAccept) {
-        arguments.insert(arguments.begin(), {"--reported", key});
-      } else if (!run.report.empty()) {
-        arguments.insert(arguments.begin(), {"--reported-at", absl::StrCat(run.seed), key});
-      }
+      arguments.insert(arguments.begin(), {"--reported", absl::StrCat(run.seed), key});
     }
   }
 }

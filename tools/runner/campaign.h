@@ -27,7 +27,7 @@ namespace grading {
 // The options as typed. Empty means not given.
 struct CampaignOptions {
   std::vector<std::string> names;  // stages, tests, patterns; empty means all
-  std::string seeds;               // "200", "100..200"
+  std::string seeds;               // "200", "100..200", or kPlannedSeeds
   std::string seed;
   std::string jobs;
   std::string strategy;
@@ -81,9 +81,11 @@ struct Campaign {
   bool prints_table = true;  // a row for each test
   // The tests that run only some of `seeds`, by name.
   std::map<std::string, std::vector<uint64_t>> own_seeds = {};
+  bool is_planned = false;  // nobody has named the seeds
+  SeedPlan seed_plan = {};
 
-  // Counts as the course does.
-  void Follow(const Course& course);
+  // Counts as the course does, and takes the seed plan if the campaign is planned.
+  void Follow(const Catalog& catalog);
 };
 
 // A run with the race detector costs several plain ones, and most races show with any seed. So a
@@ -92,7 +94,7 @@ uint64_t WatchedSeed(const std::vector<uint64_t>& seeds);
 
 // Checks the numbers and the name of the strategy. This does not need the test programs.
 absl::StatusOr<Campaign> MakeCampaign(const std::string& command, const CampaignOptions& options,
-                                      const std::string& default_seeds);
+                                      const std::string& default_seeds = kPlannedSeeds);
 
 // The tests that `names` select, each once, in the catalog's order.
 absl::StatusOr<std::vector<Test>> SelectAll(const std::vector<Test>& tests,
@@ -109,14 +111,11 @@ std::vector<std::string> ProgramsOf(const std::vector<Test>& tests);
 
 Launch LaunchOf(const Campaign& campaign, const Site& site, const std::string& program);
 
-// What a worker does about a failure that needs no further report (tests/harness/worker.h).
-enum class KnownFailures { kAccept, kConfirm };
-
 // Tells the workers of `round` that the failures in `results` have their reports.
-void NameReportedFailures(const std::vector<TestResult>& results, KnownFailures treatment,
-                          const Site& site, Campaign* round);
+void NameReportedFailures(const std::vector<TestResult>& results, const Site& site,
+                          Campaign* round);
 
-// Runs every test over all seeds and prints nothing. The errors are those of Pool::Run().
+// Runs every test over all its seeds, without the seed plan, and prints nothing. The errors are those of Pool::Run().
 absl::Status RunPools(const Campaign& campaign, const Site& site,
                       const std::function<void(Run)>& done, const std::function<void()>& idle);
 

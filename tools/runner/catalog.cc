@@ -36,12 +36,14 @@ std::string SuffixOfTwin(const std::string& program) {
   return std::getenv(("RAFTLAB_SCENARIOS_" + FolderOf(program)).c_str()) != nullptr ? "_play" : "";
 }
 
-absl::StatusOr<std::vector<Test>> ListTests(const Site& site, const std::string& program) {
-  const std::string path = site.ProgramPath(program);
+absl::StatusOr<std::vector<Test>> ListTests(const Site& site, const std::string& program,
+                                            Lister lister) {
+  const std::string path =
+      lister == Lister::kJudge ? site.JudgePath(program) : site.ProgramPath(program);
   if (access(path.c_str(), X_OK) != 0) {
     return absl::NotFoundError(absl::StrCat("there is no test program at ", path,
                                             "; build it: cmake --build ", site.build, " --target ",
-                                            program, "."));
+                                            path.substr(path.rfind('/') + 1), "."));
   }
   const absl::StatusOr<std::string> output =
       OutputOf({path, "--list", "--step-checks"}, kListTimeout);
@@ -110,7 +112,7 @@ std::vector<Test> Catalog::CandidatesFor(const std::string& name) const {
   return SelectTests(RunnableTests(), name).ok() ? RunnableTests() : TestsAndStepChecks();
 }
 
-absl::StatusOr<Catalog> LoadCatalog(const Site& site) {
+absl::StatusOr<Catalog> LoadCatalog(const Site& site, Lister lister) {
   ASSIGN_OR_RETURN(auto labs, LoadLabs(site.root));
   ASSIGN_OR_RETURN(auto course, ReadCourse(site.root));
   std::vector<Stage> stages = StagesOf(labs);
@@ -129,11 +131,12 @@ absl::StatusOr<Catalog> LoadCatalog(const Site& site) {
   std::vector<Test> own_tests;
   std::vector<Test> listed;
   for (const std::string& program : programs) {
-    ASSIGN_OR_RETURN(auto tests, ListTests(site, program));
+    ASSIGN_OR_RETURN(auto tests, ListTests(site, program, lister));
     TakeStepChecks(stages, &tests, &catalog.step_checks);
     ASSIGN_OR_RETURN(const auto own, TakeOwnTests(LabOf(labs, program), site.IsStudents(), &tests));
     own_tests.insert(own_tests.end(), own.begin(), own.end());
     listed.insert(listed.end(), tests.begin(), tests.end());
+    RETURN_IF_ERROR(ReadSeedPlan(SeedPlanPath(site.root, FolderOf(program)), &catalog.seed_plan));
   }
   course.Apply(&listed);
   std::erase_if(listed, [&](const Test& test) {
@@ -165,7 +168,7 @@ absl::StatusOr<Catalog> LoadCatalog(const Site& site) {
 // LAB_STAFF begin
 absl::StatusOr<Catalog> SelectStages(const Catalog& all, const std::string& wanted) {
   if (wanted.empty()) return all;
-  Catalog selected = {.labs = all.labs, .course = all.course};
+  Catalog selected = {.labs = all.labs, .course = all.course, .seed_plan = all.seed_plan};
   std::vector<std::string> known;
   for (const Stage& stage : all.stages) known.push_back(stage.name);
   std::set<std::string> names;

@@ -15,6 +15,7 @@
 #include "runner/labs.h"
 #include "runner/results/costs.h"
 #include "runner/results/results.h"
+#include "runner/seed_plan.h"
 
 namespace grading {
 
@@ -55,11 +56,15 @@ struct Catalog {
   std::vector<Test> tests;             // stage by stage, in the programs' order
   Course course;                       // `stages` and `tests` follow it already
   std::vector<Test> step_checks = {};  // ladder.h explains them
+  SeedPlan seed_plan = {};
 };
+
+// Both programs of a lab have the same tests.
+enum class Lister { kTestProgram, kJudge };
 
 // The user can repair an InvalidArgument or NotFound error. Any other error is a fault of the
 // framework.
-absl::StatusOr<Catalog> LoadCatalog(const Site& site);
+absl::StatusOr<Catalog> LoadCatalog(const Site& site, Lister lister = Lister::kTestProgram);
 // LAB_STAFF begin
 // The stages in `wanted` ("2A,2B") and their tests. An empty string selects all stages.
 absl::StatusOr<Catalog> SelectStages(const Catalog& all, const std::string& wanted);

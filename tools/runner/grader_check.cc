@@ -176,7 +176,10 @@ void GraderCheck::ChoosePassingRuns(const std::string& stage, std::vector<HomeRu
   choose(passing.front());
 
   uint64_t all_events = 0;
-  for (const HomeRun* it : passing) all_events += it->run.events * campaign_.seeds.size();
+  for (const HomeRun* it : passing) {
+    all_events +=
+        it->run.events * PlannedCount(campaign_.seed_plan, it->job.test, campaign_.seeds.size());
+  }
   uint64_t events = 0;
   for (size_t i = 0; i < std::min(passing.size(), kMostRepeatsOfAStage); ++i) {
     events += passing[i]->run.events;

@@ -21,7 +21,7 @@ std::string PathOfLastRuns(const Site& site) { return ProgressFolder(site) + "/l
 // Up to release 0.18.0, the file had one range of seeds for all failed tests.
 struct OldLastRuns {
   std::vector<std::string> failed;
-  std::string seeds;  // "1..50"; empty for the default of 10
+  std::string seeds;  // "1..50"; empty for 1..10
   ReportedFailure reported;
   std::vector<TestedStage> stages;
 };
@@ -94,6 +94,7 @@ absl::Status LastRuns::SelectFailed(const CampaignOptions& options, Campaign* ca
     campaign->own_seeds[failure.test] = failure.seeds;
     seeds.insert(failure.seeds.begin(), failure.seeds.end());
   }
+  campaign->is_planned = false;
   campaign->seeds.assign(seeds.begin(), seeds.end());
   return absl::OkStatus();
 }

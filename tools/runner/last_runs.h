@@ -34,8 +34,8 @@ struct TestedStage {
   std::string name;
   double points = 0;
   double possible = 0;
-  int64_t seeds = 0;
-  std::string code;  // DigestOfCode() at that time
+  int64_t seeds = 0;  // of each test, or 0 for the seed plan
+  std::string code;   // DigestOfCode() at that time
 };
 BOOST_DESCRIBE_STRUCT(TestedStage, (), (name, points, possible, seeds, code))
 

@@ -11,7 +11,7 @@
 namespace grading {
 
 absl::StatusOr<int> ListCommand(const std::vector<std::string>& names, const Site& site) {
-  ASSIGN_OR_RETURN(const Catalog catalog, LoadCatalog(site));
+  ASSIGN_OR_RETURN(const Catalog catalog, LoadCatalog(site, Lister::kJudge));
   ASSIGN_OR_RETURN(const auto tests, SelectInCatalog(catalog, names));
   size_t width = 4;
   for (const Test& test : tests) width = std::max(width, test.name.size());

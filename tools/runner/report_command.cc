@@ -33,7 +33,7 @@ absl::Status CompleteStoredReport(const Site& site, Run* run) {
   ASSIGN_OR_RETURN(const Catalog catalog, LoadCatalog(site));
   Campaign campaign;
   campaign.tests = catalog.TestsAndStepChecks();
-  campaign.Follow(catalog.course);
+  campaign.Follow(catalog);
   const auto test = std::ranges::find(campaign.tests, run->test, &Test::name);
   if (test == campaign.tests.end()) return absl::OkStatus();  // such as a deleted test of one's own
 

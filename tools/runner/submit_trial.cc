@@ -3,10 +3,10 @@
 #include "runner/submit_trial.h"
 
 #include <algorithm>
-#include <optional>
 #include <utility>
 #include <vector>
 
+#include "absl/strings/str_cat.h"
 #include "absl/strings/str_format.h"
 #include "runner/campaign.h"
 #include "runner/isolation.h"
@@ -14,7 +14,6 @@
 #include "runner/results/points_text.h"
 #include "runner/results/terminal.h"
 #include "runner/system/plain_text.h"
-#include "runner/system/process.h"
 #include "runner/system/status_macros.h"
 #include "runner/test_output.h"
 
@@ -26,36 +25,19 @@ struct Trial {
   std::vector<TestResult> results;
 };
 
-// Runs tests without a table and without reports. With a `library`, its servers run isolated.
-// REQUIRES: the campaign has tests, all of one program.
-absl::StatusOr<std::vector<TestResult>> RunTrial(Campaign campaign, const Site& site,
-                                                 const std::string& library) {
-  std::optional<Isolation> isolation;
-  if (!library.empty()) {
-    ASSIGN_OR_RETURN(Isolation made, Isolation::Make(site, FindSandbox().sandbox, library));
-    const std::string& program = campaign.tests.front().program;
-    campaign.launches[program] = JudgeOf(site, program, isolation.emplace(std::move(made)));
-  }
-  std::vector<TestResult> results;
-  results.reserve(campaign.tests.size());
-  for (const Test& test : campaign.tests) results.push_back({.test = test});
-  ProgressBar bar(static_cast<int>(results.size() * campaign.seeds.size()));
-  int done = 0;
-  const auto keep = [&](Run run) {
-    bar.Update(++done, std::nullopt, run.test);
-    const auto result =
-        std::ranges::find(results, run.test, [](const TestResult& it) { return it.test.name; });
-    result->runs.push_back(std::move(run));
-  };
-  RETURN_IF_ERROR(RunPools(campaign, site, keep, [] {}));
-  return results;
+// Prints only a progress bar.
+absl::StatusOr<std::vector<TestResult>> RunQuietly(Campaign campaign, const Site& site) {
+  campaign.prints_table = false;
+  campaign.stops_hopeless_tests = true;
+  campaign.needs_all_reports = false;
+  Results results = RunCampaign(campaign, site);
+  if (results.interrupted_by != 0) return absl::CancelledError("the tests were interrupted.");
+  if (!results.fault.empty()) return absl::InternalError(results.fault);
+  return std::move(results.tests);
 }
 
-absl::StatusOr<Trial> ScoreOf(const Campaign& campaign, const Catalog& catalog, const Site& site,
-                              const std::string& library = "") {
-  ASSIGN_OR_RETURN(const std::vector<TestResult> results, RunTrial(campaign, site, library));
-  const ScoreSheet sheet = ScoresOf(catalog.stages, catalog, {.tests = results});
-  return Trial{sheet.stages.at(0), results};
+Trial TrialOf(const std::vector<TestResult>& results, const Catalog& catalog) {
+  return {ScoresOf(catalog.stages, catalog, {.tests = results}).stages.at(0), results};
 }
 
 // The report of the first run that has failed in another way than in `other`, or "".
@@ -75,9 +57,7 @@ std::string Comparison(const Trial& own, const Trial& graded) {
   if (own.score.points == graded.score.points &&
       std::ranges::equal(own.score.tests, graded.score.tests, {}, &TestScore::points,
                          &TestScore::points)) {
-    return absl::StrFormat(
-        "With seed 1, your files earn %.1f points with isolated servers, as in `./lab test`.\n",
-        ShownPoints(graded.score));
+    return "With seed 1, isolated servers give the same points.\n";
   }
   const std::string report = OwnFailure(graded, own);
   return absl::StrFormat(
@@ -98,19 +78,24 @@ std::string HiddenPointsLine(const StageScore& score, const Course& course) {
                          public_points, 100 - public_points);
 }
 
-absl::StatusOr<std::string> CompareWithGrader(const Trial& own, const Campaign& campaign,
+// Repeats the first seed with the servers of `library`, each in its own process.
+absl::StatusOr<std::string> CompareWithGrader(std::vector<TestResult> own, Campaign campaign,
                                               const Catalog& catalog, const std::string& library,
                                               const Site& site) {
   const FoundSandbox found = FindSandbox();
   if (!found.warning.empty()) Complain(absl::UnavailableError(found.warning));
   if (const absl::Status machine = TryIsolation(site, found.sandbox); !machine.ok()) {
-    return absl::StrFormat(
-        "With seed 1, your files earn %.1f points in `./lab test`.\n"
-        "Could not check whether the grader gets the same results: %s\n",
-        ShownPoints(own.score), machine.message());
+    return absl::StrCat(
+        "Could not check whether the grader gets the same results: ", machine.message(), "\n");
   }
-  ASSIGN_OR_RETURN(const Trial graded, ScoreOf(campaign, catalog, site, library));
-  return Comparison(own, graded);
+  ASSIGN_OR_RETURN(const Isolation isolation, Isolation::Make(site, found.sandbox, library));
+  const std::string& program = campaign.tests.front().program;
+  campaign.launches[program] = JudgeOf(site, program, isolation);
+  campaign.seeds.resize(1);
+  campaign.is_watched = false;  // as that seed was at home
+  ASSIGN_OR_RETURN(const auto graded, RunQuietly(campaign, site));
+  for (TestResult& result : own) result.runs.resize(1);
+  return Comparison(TrialOf(own, catalog), TrialOf(graded, catalog));
 }
 
 }  // namespace
@@ -118,14 +103,15 @@ absl::StatusOr<std::string> CompareWithGrader(const Trial& own, const Campaign& 
 absl::StatusOr<std::string> TryBothWays(const std::string& stage, const std::string& library,
                                         const Site& site) {
   ASSIGN_OR_RETURN(const Catalog catalog, LoadCatalog(site));
-  ASSIGN_OR_RETURN(Campaign campaign, MakeCampaign("test", {}, "1"));
+  ASSIGN_OR_RETURN(Campaign campaign, MakeCampaign("test", {}));
   ASSIGN_OR_RETURN(campaign.tests, SelectAll(catalog.tests, {stage}));
-  campaign.Follow(catalog.course);
-  CatchInterrupts();
-  ASSIGN_OR_RETURN(const Trial own, ScoreOf(campaign, catalog, site));
+  campaign.Follow(catalog);
+  ASSIGN_OR_RETURN(const auto own, RunQuietly(campaign, site));
   ASSIGN_OR_RETURN(const std::string comparison,
                    CompareWithGrader(own, campaign, catalog, library, site));
-  return comparison + HiddenPointsLine(own.score, catalog.course);
+  const StageScore score = TrialOf(own, catalog).score;
+  return absl::StrFormat("Your files earn %.1f points in `./lab test`.\n%s%s", ShownPoints(score),
+                         comparison, HiddenPointsLine(score, catalog.course));
 }
 
 }  // namespace grading

@@ -31,8 +31,6 @@
 namespace grading {
 namespace {
 
-constexpr char kDefaultSeeds[] = "10";
-
 absl::Status PrintCoverage(const Site& site, const Catalog& catalog, const Campaign& campaign,
                            const Results& results) {
   absl::StatusOr<std::string> text = CoverageText(site, catalog, campaign);
@@ -155,7 +153,7 @@ class TestPass {
   }
 
   absl::Status Plan() {
-    ASSIGN_OR_RETURN(campaign_, MakeCampaign("test", options_, kDefaultSeeds));
+    ASSIGN_OR_RETURN(campaign_, MakeCampaign("test", options_));
     ASSIGN_OR_RETURN(catalog_, LoadCatalog(site_));
     ASSIGN_OR_RETURN(costs_, LoadCosts(site_));
     if (options_.failed) {
@@ -167,7 +165,7 @@ class TestPass {
     if (site_.IsStudents() && WantsLadder(options_)) {
       ASSIGN_OR_RETURN(ladder_, Ladder::Find(site_, catalog_, options_.names));
     }
-    campaign_.Follow(catalog_.course);
+    campaign_.Follow(catalog_);
     campaign_.prints_table = !HasShortOutput(options_);
     campaign_.stops_at_failure = options_.fail_fast;
     campaign_.stops_hopeless_tests = !WantsAllSeeds(options_) && !options_.failed;
@@ -329,8 +327,8 @@ class TestPass {
       if (ladder_.has_value() || score.points == score.possible) ForgetClimb(stage, &last);
       if (ladder_.has_value()) RememberClimb(ladder_->LastRungOf(stage));
       std::erase_if(last.stages, [&](const TestedStage& old) { return old.name == stage; });
-      last.stages.push_back({stage, ShownPoints(score), score.possible,
-                             std::ssize(outcome_.results.seeds), CodeOfStage(stage)});
+      const int64_t seeds = campaign_.is_planned ? 0 : std::ssize(outcome_.results.seeds);
+      last.stages.push_back({stage, ShownPoints(score), score.possible, seeds, CodeOfStage(stage)});
     }
     last.Add(outcome_.results, outcome_.shown());
     if (outcome_.earlier_stages.stopped_by.has_value())

@@ -4,7 +4,7 @@
 import os
 import subprocess
 import sys
-from collections.abc import Collection, Sequence
+from collections.abc import Callable, Collection, Sequence
 from pathlib import Path
 
 from handout.course.tests import stage_of
@@ -20,6 +20,7 @@ from tools.launcher.environment import check_needs_of_a_run
 from tools.upkeep.changes import Changes, changes_of, files_of
 from tools.upkeep.inputs import Inputs
 from tools.upkeep.renames import renamed_bugs
+from tools.upkeep.seed_plan import plan_file, update_plan
 
 _FIGURES = "handout/pages/make_figures"
 
@@ -44,8 +45,9 @@ def generate(call: Call) -> int:
 
     # In this order: new costs show that a lab's runs have changed.
     results = {
-        "the witnesses of known bugs": _write_witnesses(root, build, changes),
-        "the costs of tests": _write_costs(build, labs),
+        "the witnesses and kill rates of known bugs": _run_changed_bugs(root, build, changes),
+        "the costs of tests": _write_tables(build, labs, costs_file, update_costs),
+        "the seed plan": _write_tables(build, labs, plan_file, update_plan),
         "the examples on lab pages": _write_examples(root, build, labs, changes.since, "--all" in call.line.values),
         "the tables": _succeeds(root, sys.executable, "-Bm", "handout.manual", "--build", build),
     }
@@ -57,8 +59,8 @@ def generate(call: Call) -> int:
     return 0
 
 
-def _write_witnesses(root: Path, build: Path, changes: Changes) -> bool:
-    """A changed known bug is run, and gets the test and the seed that kill it. `mutants` keeps builds and results."""
+def _run_changed_bugs(root: Path, build: Path, changes: Changes) -> bool:
+    """A changed known bug gets the test and the seed that kill it, and its rates. `mutants` keeps builds and results."""
     bugs = [path for path in sorted(changes.files)
             if Path(path).match("tests/*/known_bugs/*.bug") and (root / path).exists()]
     renamed = renamed_bugs(root, changes, bugs)
@@ -67,15 +69,17 @@ def _write_witnesses(root: Path, build: Path, changes: Changes) -> bool:
     names = [Path(path).stem for path in bugs if path not in renamed]
     if not names:
         return True
-    return _succeeds(root, build / "grading/raftlab_staff", "mutants", "--write-witnesses", "--no-variants", *names)
+    return all(_succeeds(root, build / "grading/raftlab_staff", "mutants", job, "--no-variants", *names)
+               for job in ("--write-witnesses", "--rates"))
 
 
-def _write_costs(build: Path, labs: Sequence[Lab]) -> bool:
+def _write_tables(build: Path, labs: Sequence[Lab], file_of: Callable[[Lab], Path],
+                  update: Callable[[Path, Lab, Finished], bool]) -> bool:
     failures, finished = Failures(), Finished(build)
     for lab in labs:
-        with failures.at(costs_file(lab)):
-            if update_costs(build, lab, finished):
-                print(f"wrote {costs_file(lab).relative_to(lab.root)}", flush=True)
+        with failures.at(file_of(lab)):
+            if update(build, lab, finished):
+                print(f"wrote {file_of(lab).relative_to(lab.root)}", flush=True)
     return not failures.places
 
 

@@ -259,10 +259,8 @@ std::string SummaryText(const Results& results, bool with_confidence) {
       absl::StrJoin(outcome, ", "), results.real_seconds, Whole(virtual_seconds));
   const bool complete = results.interrupted_by == 0 && results.fault.empty();
   if (!complete) {
-    const int64_t planned =
-        static_cast<int64_t>(tests) * static_cast<int64_t>(results.seeds.size());
-    absl::StrAppend(&text, results.interrupted_by != 0 ? "Interrupted: " : "Given up: ",
-                    Plural(planned - runs, "run"), " not done.\n");
+    absl::StrAppend(&text, results.interrupted_by != 0 ? "Interrupted" : "Given up",
+                    " before the last run.\n");
   }
   // The confidence needs every seed of every test, without a failure, a skip or a fault.
   const bool clean =

@@ -174,7 +174,7 @@ std::string SubsetRow(const Results& results, bool is_rerun) {
 
 std::string StoppedTestsText(const Results& results) {
   const auto stopped = std::ranges::count_if(results.tests, [&results](const TestResult& test) {
-    return test.runs.size() < results.seeds.size();
+    return test.runs.size() < results.seeds.size() && test.losses() == std::ssize(test.runs);
   });
   if (stopped == 0) return "";
   return absl::StrCat(Plural(stopped, "test"),
