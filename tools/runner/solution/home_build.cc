@@ -166,14 +166,14 @@ class HomeBuild {
     settings.link = {request_.compiler};
     std::ranges::copy(LinkerOptions(settings.framework), std::back_inserter(settings.link));
     std::ranges::copy(request_.link_options, std::back_inserter(settings.link));
+    const bool is_first_build = !std::filesystem::exists(home_.PathOf(kLastPlan));
     for (const std::string& folder : input_.sdk.folders) {
       const HomeLab lab = {home_.build, folder};
       settings.labs[folder] = CompilationOf(lab, "objects");
       settings.ready.merge(ReadySources(lab));
-      settings.alone.merge(LikelyEdits(folder));
+      const bool is_rarely_edited = request_.rarely_edited || folder != home_.lab;
+      if (!is_first_build || !is_rarely_edited) settings.alone.merge(LikelyEdits(folder));
     }
-    const bool is_first_build = !std::filesystem::exists(home_.PathOf(kLastPlan));
-    if (is_first_build && request_.rarely_edited) settings.alone.clear();
     return settings;
   }
 
