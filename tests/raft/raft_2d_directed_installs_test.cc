@@ -12,6 +12,7 @@
 #include "tests/oracles/rules.h"
 #include "tests/raft/cluster.h"
 #include "tests/raft/directed.h"
+#include "tests/raft/meetings.h"
 #include "tests/raft/snapshot_lag.h"
 
 namespace tests {
@@ -309,7 +310,7 @@ LAB_TEST(Raft2D, TwoSnapshotsAtOnce, 3, "The newer of two snapshots wins") {
   Cluster cluster(world, {.servers = 3, .snapshots = true});
   Director director(cluster, "two snapshots reach a follower together");
   SnapshotRetries retries(cluster, director);
-  for (int round = 0; round < 6 && director.HasTimeForRound(); ++round) {
+  for (Meetings meetings(cluster, 6); meetings.HasNext() && director.HasTimeForRound();) {
     retries.Retry([&](int64_t lag) {
       const int leader = cluster.StartOverWithLeader();
       const int follower = cluster.After(leader);
@@ -319,11 +320,10 @@ LAB_TEST(Raft2D, TwoSnapshotsAtOnce, 3, "The newer of two snapshots wins") {
       const int64_t after = ReadInstallRequest(*older).last_included_index;
       const auto newer = HoldSnapshot(director, leader, follower, 22 + 2 * lag, after);
       if (!newer.has_value()) return false;
-      cluster.Pause(follower);
-      for (const Call& snapshot : {*older, *newer}) director.Deliver(snapshot);
-      cluster.Resume(follower);
-      SleepMillis(20);
-      CheckCatchesUp(cluster, director);
+      meetings.Play({.server = follower,
+                     .first = [&] { director.Deliver(*older); },
+                     .second = [&] { director.Deliver(*newer); },
+                     .check = [&] { CheckCatchesUp(cluster, director); }});
       return true;
     });
   }
@@ -357,7 +357,7 @@ LAB_TEST(Raft2D, SnapshotsMeet, 2, "The service's snapshot races with a newer on
   SnapshotRetries retries(cluster, director);
   constexpr int kMostPushes = 4;
   int pushed = 0;  // tries in which the leader's snapshot came before the follower had made its own
-  for (int round = 0; round < 10 && director.HasTimeForRound(); ++round) {
+  for (Meetings meetings(cluster, 10); meetings.HasNext() && director.HasTimeForRound();) {
     retries.Retry([&](int64_t lag) {
       cluster.StartOver();
       const int leader = cluster.AwaitOneLeader();
@@ -383,15 +383,14 @@ LAB_TEST(Raft2D, SnapshotsMeet, 2, "The service's snapshot races with a newer on
         // If a leader insists on its own snapshot, then two snapshots never meet at its follower.
         const bool is_pushed = !has_stalled && director.LastSent(installs) != nullptr;
         if (!is_pushed || ++pushed <= kMostPushes) return false;
+        meetings.Skip();
         CheckCatchesUp(cluster, director);
         return true;
       }
-      cluster.Pause(follower);
-      cluster.EndStall();
-      director.Deliver(*snapshot);
-      cluster.Resume(follower);
-      SleepMillis(20);
-      CheckCatchesUp(cluster, director);
+      meetings.Play({.server = follower,
+                     .first = [&] { cluster.EndStall(); },
+                     .second = [&] { director.Deliver(*snapshot); },
+                     .check = [&] { CheckCatchesUp(cluster, director); }});
       return true;
     });
   }
