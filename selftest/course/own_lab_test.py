@@ -34,7 +34,7 @@ class OwnLabTest(CourseInRepository):
         self.assertIn("0A: 75.0 of 75.0; hidden tests give 25.0 more", self.lab("test"))
         (self.work / "class").mkdir()
         said = self.lab("submit", "0A", "--out", self.work / "class/ada.zip")
-        self.assertIn("your files earn 75.0 points", said)
+        self.assertIn("Your files earn 75.0 points", said)
         self.assertIn("hidden tests give 25.0 more", said)
 
         self.tool("grade", "class", "--seeds", "2", "--out", "grades", "--course", self.folder)

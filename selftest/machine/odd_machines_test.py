@@ -112,7 +112,7 @@ class OddMachinesTest(InstalledCase):
                     self.see_doctor(visit, folder)
                     self.grade(visit, folder)
                 if IS_SLOW and not machine.no_tests:
-                    said = visit.type(folder, "./lab", "submit", says="your files earn 100.0 points")
+                    said = visit.type(folder, "./lab", "submit", says="Your files earn 100.0 points")
                     self.assertEqual(NOT_CHECKED in said, bool(machine.no_isolation), said)
 
     def begin(self, visit):

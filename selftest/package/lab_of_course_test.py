@@ -53,7 +53,7 @@ LAB_TEST(Raft2B, Quiet, 5, "A lonely leader is quiet") {
 """
 # The student's Raft sends 36 idle RPCs per second, where Raftlab allows 60 and the course 30. It applies entries
 # after 45 ms, where raft.apply-soon allows 30.
-# Quotes raft/constants.h: `kHeartbeatInterval = absl::Milliseconds(110);`
+# Quotes raft/constants.h: `Milliseconds(110)`
 # Quotes raft/commit.cc: `ApplyMsg next;`
 EDITS = {"raft/constants.h": ("Milliseconds(110)", "Milliseconds(55)"),
          "raft/commit.cc": ("ApplyMsg next;", """ApplyMsg next;
@@ -238,7 +238,7 @@ class LabOfCourse(InstalledCase):
 
         (self.work / "class").mkdir()
         said = self.student("submit", "Batching", "--out", f"{self.work}/class/ada.zip", says="hidden tests give 25.0")
-        self.assertEqual([float(it) for it in re.findall(r"your files earn ([\d.]+) points", said)], [points, 75])
+        self.assertEqual([float(it) for it in re.findall(r"Your files earn ([\d.]+) points", said)], [points, 75])
 
         graded = Outcome({"2B": points, "6A": 100}, listed, FAILURES)
         self.staff("grade", "class", "--stages", ",".join(STAGES), "--out", "grades", "--course", "batching")
