@@ -6,6 +6,7 @@ raftlab_embed(labgob_json ${page})
 
 file(GLOB sources CONFIGURE_DEPENDS *.cc story/*.cc)
 raftlab_library(report SOURCES ${sources} DEPS viewer sim)
+target_compile_options(${raftlab_prefix}report PRIVATE ${raftlab_quick_to_compile})
 # The tests of a lab include "viewer/facts.h".
 target_include_directories(${raftlab_prefix}report INTERFACE $<BUILD_INTERFACE:${CMAKE_CURRENT_SOURCE_DIR}>
                                                              $<INSTALL_INTERFACE:include/raftlab/report>)
